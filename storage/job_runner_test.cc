@@ -313,7 +313,8 @@ void DamageATable(const std::string& path) {
 
 TEST_F(JobRunnerTest, ADamagedBlockDoesNotTravel) {
   Master leader(leader_path);
-  leader.Write(leader_model, random, 120);
+  // So few tables start no compaction, which could replace the damaged one by a sound one.
+  leader.Write(leader_model, random, 10);
   ASSERT_TRUE(leader.directory->Flush().ok());
   DamageATable(JoinPath(leader_path, "generation-000001"));
   const Transfer transfer = Transfer::Take(leader);
