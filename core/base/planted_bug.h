@@ -102,7 +102,16 @@ enum class PlantedBug : uint8_t {
   kD18SumsNotChecked,           // nobody compares bytes with the checksums that come with them
   kD19DeadNotUsed,              // the search for orphans does not know of dead objects
   kD20OpenNotUsed,              // nor of blocks that are being written
-  kCanary,                      // fails on purpose, to show that failures are reported
+  kJ01AnswerBeforeAppend,       // a write is answered before the journal has it
+  kJ02ReadsIgnoreLease,         // a leader answers reads after its lease has ended
+  kJ03FenceNotTaken,            // a master begins to lead without a new revision of the fence
+  kJ04FollowerSkipsRow,         // a follower leaves out a changed row
+  kJ05RenewedFenceTaken,        // a master takes a fence that has changed since it waited
+  kJ06LookRenewsLease,          // to read the fence counts as a renewal of the lease
+  kJ07PlaceNotDerived,          // a loaded state lacks the place of a file that was changed lately
+  kJ08DiskAheadOfJournal,       // a leader writes changes to its disk before the journal has them
+  kJ09LogBeforeFold,  // a recovered mirror becomes a log before its data table is complete
+  kCanary,            // fails on purpose, to show that failures are reported
   kCount,
 };
 

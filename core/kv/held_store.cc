@@ -21,11 +21,13 @@ void HeldStore::Number(uint64_t number) {
 
 absl::Status HeldStore::Release(uint64_t number) {
   const size_t before = held_.size();
+  WriteBatch released;
   while (!held_.empty() && held_.front().number != 0 && held_.front().number <= number) {
-    JFS_RETURN_IF_ERROR(below_->Write(held_.front().batch));
+    released.Append(held_.front().batch);
     held_.pop_front();
   }
   if (held_.size() == before) return absl::OkStatus();
+  JFS_RETURN_IF_ERROR(below_->Write(released));
   all_.Clear();
   for (const Held& held : held_) all_.Append(held.batch);
   return absl::OkStatus();

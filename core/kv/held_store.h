@@ -35,7 +35,7 @@ class HeldStore : public StateStore {
 
   // Gives a number to all batches that have none yet. REQUIRES: numbers rise.
   void Number(uint64_t number);
-  // Writes the batches up to this number to the store below, each by itself. After an error the
+  // Writes the batches up to this number to the store below, all as one. After an error the
   // store must not be used any more.
   absl::Status Release(uint64_t number);
 

@@ -105,6 +105,10 @@ ots::RowChange PutFence(const Fence& fence) {
   };
   AddEnd("", fence, &change.row.cells);
   if (fence.vacant) change.row.cells.push_back(Number("vacant", 1));
+  if (fence.holder != 0) {
+    change.row.cells.push_back(Bits("holder", fence.holder));
+    change.row.cells.push_back(Number("kept_after", fence.kept_after));
+  }
   if (!HasBackfill(fence)) return change;
   change.row.cells.push_back(Number("copy", fence.copy));
   change.row.cells.push_back(Number("begins", fence.begins));
@@ -120,6 +124,12 @@ ots::RowChange PutFence(const Fence& fence) {
 }
 
 }  // namespace
+
+bool IsLog(const Fence& fence) {
+  if (fence.state != FenceState::kOpen || fence.holder == 0) return false;
+  // A mirror that was just recovered has no run with every row yet.
+  return fence.last > fence.kept_after || (fence.last == 0 && fence.lineage == 1);
+}
 
 std::optional<Fence> ReadableCopy(const Fence& fence) {
   if (!fence.filling.has_value()) return fence;
@@ -174,6 +184,11 @@ absl::StatusOr<Fence> DecodeFence(const ots::Row& row) {
   out.parts = in.Number("parts");
   out.touches = in.Number("touches");
   out.vacant = in.Has("vacant");
+  if (in.Has("holder")) {
+    out.holder = in.Bits("holder");
+    out.kept_after = in.Number("kept_after", out.last);
+    if (in.status().ok() && out.holder == 0) in.Fail("its holder is zero");
+  }
   if (in.status().ok() && out.revision == 0) in.Fail("its revision is zero");
   if (version == kFilledVersion) {
     out.copy = ReadCopy("copy", &in);

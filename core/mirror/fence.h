@@ -65,8 +65,17 @@ struct Fence : CopyEnd {
   uint64_t touches = 0;
   // The writer has given its place up. Another master may take it at once.
   bool vacant = false;
+  // Not 0: the writer has a lease, because the journal is the log of its cluster. Each attempt to
+  // lead has another number.
+  uint64_t holder = 0;
+  // With a holder: the journal has every run after this sequence, and these runs have every row of
+  // the state. It is not beyond the checkpoint once there is such a run.
+  uint64_t kept_after = 0;
   friend bool operator==(const Fence&, const Fence&) = default;
 };
+
+// Returns whether the journal is the log of a cluster, so that a master can follow it and go on.
+bool IsLog(const Fence& fence);
 
 // Returns the fence as a recovery must read it: without a back-fill that is not complete. Returns
 // nothing if there is no complete copy.

@@ -39,6 +39,21 @@ ots::Cell* Cell(ots::Row* row, std::string_view name) {
   return nullptr;
 }
 
+TEST(Fence, SaysWhetherTheJournalIsALog) {
+  Fence fence = Example();
+  EXPECT_FALSE(IsLog(fence));
+  fence.holder = UINT64_MAX;
+  fence.kept_after = fence.last;
+  EXPECT_FALSE(IsLog(fence)) << "no run has every row yet";
+  fence.kept_after = fence.checkpoint;
+  EXPECT_TRUE(IsLog(fence));
+  EXPECT_EQ(DecodeFence(ChangeFence(fence).row).value_or(Fence()), fence);
+  fence.state = FenceState::kSealed;
+  EXPECT_FALSE(IsLog(fence));
+  fence.kept_after = fence.last + 1;
+  EXPECT_TRUE(absl::IsDataLoss(DecodeFence(ChangeFence(fence).row).status()));
+}
+
 TEST(Fence, IsReadAsItWasWritten) {
   Fence fence = Example();
   for (const FenceState state : {FenceState::kOpen, FenceState::kSealed}) {

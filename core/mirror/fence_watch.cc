@@ -8,7 +8,7 @@ bool FenceWatch::Saw(const Fence& fence, Micros begun, Micros ended) {
   CHECK(fence.state == FenceState::kOpen) << "the fence is already sealed";
   CHECK_LE(begun, ended);
   const bool unchanged = fence_.has_value() && *fence_ == fence;
-  if (!unchanged || ended - seen_last_ > quiet_time_ / 3) {
+  if (!unchanged || ended - seen_last_ > longest_gap_) {
     fence_ = fence;
     since_ = ended;
   }

@@ -12,11 +12,12 @@ namespace jfs::mirror {
 // monotonic clock counts, not the times of the writer or of the service.
 class FenceWatch {
  public:
-  explicit FenceWatch(Duration quiet_time) : quiet_time_(quiet_time) {}
+  FenceWatch(Duration quiet_time, Duration longest_gap)
+      : quiet_time_(quiet_time), longest_gap_(longest_gap) {}
 
   // Takes the result of a read that began and ended at these times. It showed an open fence.
-  // Returns whether the fence has not changed for the quiet time. If two reads are more than a
-  // third of the quiet time apart, the wait starts again: while this master could not reach the
+  // Returns whether the fence has not changed for the quiet time. If two reads are more than
+  // `longest_gap` apart, the wait starts again: while this master could not reach the
   // service, a living writer may not have reached it either.
   bool Saw(const Fence& fence, Micros begun, Micros ended);
 
@@ -25,7 +26,7 @@ class FenceWatch {
   Duration quiet() const { return quiet_; }
 
  private:
-  const Duration quiet_time_;
+  const Duration quiet_time_, longest_gap_;
   std::optional<Fence> fence_;
   Micros since_;      // end of the first look at this fence
   Micros seen_last_;  // end of the last one

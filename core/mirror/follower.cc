@@ -12,7 +12,8 @@ Follower::Follower(const FollowLimits& limits, const std::optional<FollowedTo>& 
     : limits_(limits),
       anew_(!from.has_value()),
       done_(from.value_or(FollowedTo())),
-      watch_(limits.lease),
+      // A lease also ends while nobody reaches Tablestore.
+      watch_(limits.lease, kNever.value),
       backoff_(limits.retry_first, limits.retry_longest) {}
 
 FollowOutput Follower::Step(Micros now, std::span<const CallEnded> ended) {
@@ -37,7 +38,8 @@ void Follower::Advance() {
     return;
   }
   // Looks go on while much is read. Otherwise the writer could seem to be gone.
-  if (now_ >= next_look_) {
+  // But if a look takes longer than the interval, pages must still have their turn.
+  if (now_ >= next_look_ && !(behind() && called_at_ == looked_at_)) {
     next_look_ = now_ + limits_.look_interval;
     return Send(Purpose::kLook, ots::GetRow(kJournalTable, FenceKey()));
   }
@@ -86,28 +88,38 @@ void Follower::Looked(const ots::Outcome& outcome) {
 }
 
 void Follower::Saw(const Fence& fence) {
-  const auto unfit = [&](std::string_view why) {
-    Stop(Phase::kUnfit, Concat("The journal (", FormatFence(fence), ") ", why));
-  };
-  if (fence.state != FenceState::kOpen) return unfit("was sealed for a recovery");
-  if (fence.last < done_.last || (fence.last == done_.last && fence.chain != done_.chain)) {
-    return unfit(Concat("is not that of this master's state, which goes to sequence ", done_.last));
+  if (!IsLog(fence)) {
+    return Stop(Phase::kNoLog,
+                fence.holder == 0
+                    ? "namespace.ots.instance has the mirror of a cluster with another "
+                      "namespace.backend.type"
+                    : "a recovery from namespace.ots.instance has begun, and is not complete");
   }
-  if (fence_.has_value() && fence_->copy != fence.copy) {
+  if (fence.last < done_.last || (fence.last == done_.last && fence.chain != done_.chain)) {
+    return Stop(Phase::kUnfit,
+                Concat("The journal of cluster ", fence.cluster,
+                       " is not that of this master's state, which goes to sequence ", done_.last,
+                       ". Check namespace.ots.instance, or empty namespace.meta-dir"));
+  }
+  if (fence_.has_value() && (fence_->copy != fence.copy || fence_->lineage != fence.lineage)) {
     return Stop(Phase::kTooOld, "the journal has begun anew");
   }
-  if (!anew_ && done_.last == 0 && fence.last > 0) {
-    fence_ = fence;
-    return Stop(Phase::kTooOld, "this master has no state yet");
+  if (!reader_.has_value() && fence.last > 0) {
+    if (anew_) {
+      reader_.emplace(fence.copy, fence.kept_after, std::nullopt, limits_.run_bytes);
+    } else if (done_.last > fence.kept_after) {
+      reader_.emplace(fence.copy, done_.last, done_.chain, limits_.run_bytes);
+    } else {
+      // A state that ends just there may be of the lineage before.
+      return Stop(Phase::kTooOld, done_.last == 0 ? "this master has no state yet"
+                                                  : "this master was away for too long");
+    }
   }
-  if (!reader_.has_value() && anew_) reader_.emplace(fence.copy, limits_.run_bytes);
-  if (!reader_.has_value()) {
-    reader_.emplace(fence.copy, done_.last, done_.chain, limits_.run_bytes);
-  }
-  const bool quiet = watch_.Saw(fence, called_at_, now_);
+  lease_ended_ = watch_.Saw(fence, called_at_, now_) || fence.vacant;
   fence_ = fence;
+  looked_at_ = called_at_;
   problem_.clear();
-  phase_ = (quiet || fence.vacant) && !behind() ? Phase::kVacant : Phase::kFollowing;
+  phase_ = lease_ended_ && !behind() ? Phase::kVacant : Phase::kFollowing;
 }
 
 void Follower::Read(const ots::Outcome& outcome) {
@@ -120,6 +132,7 @@ void Follower::Read(const ots::Outcome& outcome) {
   }
   if (!out_.runs.empty()) done_ = {out_.runs.back().last, out_.runs.back().chain};
   backoff_.Succeeded();
+  if (lease_ended_ && !behind()) phase_ = Phase::kVacant;
   // The writer deletes runs that are in the data table.
   if (!taken.ok()) Stop(Phase::kTooOld, std::string(ToStd(taken.message())));
 }

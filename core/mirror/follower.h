@@ -50,9 +50,10 @@ class Follower {
     kVacant,     // nobody writes it any more, and the state has everything
     kTooOld,     // the state must be loaded anew, because the journal does not go on from there
     kUnfit,      // the journal is not that of this state, see problem()
+    kNoLog,      // the journal is that of an ordinary mirror, or it is sealed
   };
 
-  // Goes on after `from`. Nothing: begins with the oldest run that the journal has.
+  // Goes on after `from`. Nothing: begins with the oldest run that the journal keeps.
   Follower(const FollowLimits& limits, const std::optional<FollowedTo>& from);
 
   // Performs one turn. Call it when calls have ended, or when the deadline has passed.
@@ -61,6 +62,8 @@ class Follower {
   Phase phase() const { return phase_; }
   // Returns the fence as it was seen last.
   const std::optional<Fence>& fence() const { return fence_; }
+  // Returns when that look began.
+  Micros looked_at() const { return looked_at_; }
   // Returns what is wrong, or the error of the last call. Empty if all is well.
   const std::string& problem() const { return problem_; }
 
@@ -75,7 +78,9 @@ class Follower {
   void Send(Purpose purpose, ots::Request request);
   void Stop(Phase phase, std::string problem);
   void Failed(std::string problem);
-  bool stopped() const { return phase_ == Phase::kTooOld || phase_ == Phase::kUnfit; }
+  bool stopped() const {
+    return phase_ == Phase::kTooOld || phase_ == Phase::kUnfit || phase_ == Phase::kNoLog;
+  }
   bool behind() const { return fence_.has_value() && done_.last < fence_->last; }
 
   const FollowLimits limits_;
@@ -84,6 +89,8 @@ class Follower {
   Phase phase_ = Phase::kLooking;
   std::string problem_;
   std::optional<Fence> fence_;
+  Micros looked_at_;
+  bool lease_ended_ = false;  // that of fence_
   FenceWatch watch_;
   std::optional<RunReader> reader_;
   Backoff backoff_;

@@ -74,7 +74,7 @@ class Loader::Impl {
       : limits_(limits),
         cluster_(std::move(cluster)),
         bugs_(bugs),
-        watch_(limits.quiet_time),
+        watch_(limits.quiet_time, limits.quiet_time / 3),
         fence_lane_(limits),
         page_lane_(limits),
         sealed_(std::move(sealed)) {
@@ -106,6 +106,7 @@ class Loader::Impl {
     status.failure = failed_.value_or("");
     status.rows = rows_given_;
     if (status.phase == LoadPhase::kWaiting) {
+      status.waits_for_log = IsLog(*watch_.fence());
       status.waiting_for = Concat(WriterText(*watch_.fence()), "; its mirror has not changed for ",
                                   watch_.quiet() / kSecond, " s; it is sealed after ",
                                   limits_.quiet_time / kSecond, " s");

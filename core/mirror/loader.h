@@ -79,10 +79,11 @@ enum class LoadPhase : uint8_t {
 
 struct LoadStatus {
   LoadPhase phase = LoadPhase::kLooking;
-  std::string waiting_for;  // kWaiting: the cluster that still writes the mirror
-  std::string problem;      // of the last call that failed
-  std::string failure;      // kFailed: LoadOutput::failed
-  uint64_t rows = 0;        // given out by this loader
+  std::string waiting_for;     // kWaiting: the cluster that still writes the mirror
+  bool waits_for_log = false;  // kWaiting: the journal is the log of that cluster
+  std::string problem;         // of the last call that failed
+  std::string failure;         // kFailed: LoadOutput::failed
+  uint64_t rows = 0;           // given out by this loader
 };
 
 class Loader {

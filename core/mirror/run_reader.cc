@@ -36,10 +36,10 @@ ots::Request RunReader::NextPage(uint64_t last, uint32_t max_rows) {
   asked_last_ = last;
   ots::RangeRequest range;
   range.table = std::string(kJournalTable);
-  range.inclusive_start = next_.has_value()
-                              ? *next_
-                              : JournalKey(copy_, begins_ && !partial_.has_value() ? 0 : after_ + 1,
-                                           partial_.has_value() ? partial_->part + 1 : 0);
+  range.inclusive_start =
+      next_.has_value()
+          ? *next_
+          : JournalKey(copy_, after_ + 1, partial_.has_value() ? partial_->part + 1 : 0);
   range.exclusive_end = JournalKey(copy_, last + 1, 0);
   range.limit = static_cast<int32_t>(max_rows);
   return ots::GetRange(range);
@@ -66,10 +66,6 @@ absl::Status RunReader::AddRow(JournalRow row, std::vector<JournalRun>* runs) {
   // A part that another writer left behind: it began the same run in more parts, then lost the
   // fence.
   if (row.first <= after_) return absl::OkStatus();
-  if (begins_ && !partial_.has_value()) {
-    if (row.part != 0) return absl::OkStatus();
-    after_ = row.first - 1;
-  }
   const uint64_t part = partial_.has_value() ? partial_->part + 1 : 0;
   if (row.first != after_ + 1 || row.part != part) {
     return absl::DataLossError(Concat("the journal has a run that begins at sequence ", row.first,
@@ -92,13 +88,12 @@ absl::Status RunReader::AddRow(JournalRow row, std::vector<JournalRun>* runs) {
   }
   partial_.reset();
   JFS_ASSIGN_OR_RETURN(const std::vector<std::string> rows, UnpackRun(row.bytes, max_run_bytes_));
-  if (begins_) {
-    outbox::OutboxRow first;
-    if (!rows.empty() && outbox::DecodeOutboxRow(rows.front(), &first))
-      chain_ = first.previous_chain;
-    begins_ = false;
+  if (outbox::OutboxRow first;
+      !chain_.has_value() && !rows.empty() && outbox::DecodeOutboxRow(rows.front(), &first)) {
+    chain_ = first.previous_chain;
   }
-  JournalRun run{.first = row.first, .last = row.last, .chain = chain_, .lineage = row.lineage};
+  JournalRun run{
+      .first = row.first, .last = row.last, .chain = chain_.value_or(0), .lineage = row.lineage};
   JFS_RETURN_IF_ERROR(DecodeRun(rows, row.first, &run.chain, &run.rows));
   if (run.rows.empty() || run.rows.back().last != row.last) {
     return absl::DataLossError(Concat("the journal run of sequence ", row.first,

@@ -33,12 +33,10 @@ absl::Status DecodeRun(const std::vector<std::string>& rows, uint64_t first, uin
 class RunReader {
  public:
   // Begins after sequence `after` of a copy, which is the end of a run; `chain` is the chain there.
-  // Refuses runs that would be longer than `max_run_bytes` unpacked.
-  RunReader(uint64_t copy, uint64_t after, uint64_t chain, uint64_t max_run_bytes)
+  // Without it, the first run is believed. Refuses runs that would be longer than `max_run_bytes`
+  // unpacked.
+  RunReader(uint64_t copy, uint64_t after, std::optional<uint64_t> chain, uint64_t max_run_bytes)
       : copy_(copy), after_(after), chain_(chain), max_run_bytes_(max_run_bytes) {}
-  // Begins with the oldest run that the journal still has.
-  RunReader(uint64_t copy, uint64_t max_run_bytes)
-      : copy_(copy), begins_(true), max_run_bytes_(max_run_bytes) {}
 
   // Returns the request for the next page of runs up to `last`, with at most `max_rows` rows.
   // REQUIRES: after() < last.
@@ -55,9 +53,8 @@ class RunReader {
   absl::Status AddRow(JournalRow row, std::vector<JournalRun>* runs);
 
   const uint64_t copy_;
-  bool begins_ = false;  // the first run decides about the next two
   uint64_t after_ = 0;
-  uint64_t chain_ = 0;
+  std::optional<uint64_t> chain_;
   const uint64_t max_run_bytes_;
   uint64_t asked_last_ = 0;
   std::optional<ots::PrimaryKey> next_;  // where the next page starts, if the last one said so

@@ -17,6 +17,9 @@ std::string Named(const Fence& fence) { return Concat("(", FormatFence(fence), "
 // Makes `writer` the owner of the fence. An unfinished run begins again, because the previous
 // writer may have cut it into other parts.
 void SetOwner(const Writer& writer, Fence* fence) {
+  fence->holder = writer.lease.has_value() ? writer.lease->holder : 0;
+  if (writer.claim.has_value()) fence->kept_after = fence->last;
+  if (fence->holder == 0) fence->kept_after = 0;
   fence->state = FenceState::kOpen;
   fence->cluster = writer.cluster;
   fence->lineage = writer.lineage;
@@ -117,9 +120,7 @@ TakeOver Create(const Writer& writer, OutboxEnd end, bool still_claims) {
                               "-metaDisable'."));
   }
   TakeOver out{.kind = TakeOver::Kind::kCreate, .begins_copy = true};
-  out.after.cluster = writer.cluster;
-  out.after.lineage = writer.lineage;
-  out.after.term = writer.term;
+  SetOwner(writer, &out.after);
   return out;
 }
 

@@ -53,7 +53,9 @@ UploadStatus Uploader::Impl::status() const {
   status.mirrored = fence_.last;
   status.folded = fence_.checkpoint;
   status.complete = !fence_.filling.has_value();
-  status.confirmed_at = phase_ == UploadPhase::kRunning ? confirmed_at_ : Micros(0);
+  if (phase_ == UploadPhase::kRunning) {
+    status.renewed_at = bugs_.Has(PlantedBug::kJ06LookRenewsLease) ? confirmed_at_ : renewed_at_;
+  }
   if (fence_.filling.has_value()) {
     status.backfilled_rows = fence_.filling->rows;
     // A directory has a row and an entry, a file only an entry. Other rows are rare.

@@ -72,6 +72,14 @@ struct BackfillPlan {
   std::string replaces;
 };
 
+// With it, a writer takes the fence of a journal that is a log.
+struct LeaseBid {
+  uint64_t holder = 0;  // see Fence::holder
+  // The lease of the writer before has ended with this revision of the fence. Any other revision
+  // means that somebody has a lease again. 0: there was no fence, or the writer claims a mirror.
+  uint64_t revision = 0;
+};
+
 // Identifies the writer. It does not change during the life of an uploader, which is one term of a
 // leader.
 struct Writer {
@@ -85,6 +93,8 @@ struct Writer {
   std::optional<BackfillPlan> backfill;
   // Only find out whether a back-fill could begin now, and then stop. Nothing is written.
   bool look_only = false;
+  // Set: the journal is the log of the cluster. Such a writer takes the fence at most once.
+  std::optional<LeaseBid> lease;
 };
 
 // The end of the outbox at the time of a step.
@@ -116,8 +126,9 @@ struct UploadStatus {
   bool complete = true;
   // Rows of the state in the new copy, also by earlier leaders, and about how many there will be.
   uint64_t backfilled_rows = 0, backfill_total = 0;
-  // This writer had the fence at this time. 0: it has not taken it yet.
-  Micros confirmed_at = Micros(0);
+  // This writer has changed the fence at this time, or later. So its lease counts from here.
+  // Nothing: it does not have the fence.
+  std::optional<Micros> renewed_at;
   Micros last_success = Micros(0);
 };
 

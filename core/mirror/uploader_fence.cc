@@ -5,6 +5,7 @@
 // does no harm, because nothing depends on it yet. A journal row is written atomically with the
 // fence.
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.h"
@@ -82,7 +83,19 @@ void Uploader::Impl::FenceRead(const ots::Outcome& outcome, Micros since) {
   Decide(fence);
 }
 
+bool Uploader::Impl::IsLeased(const std::optional<Fence>& fence) const {
+  if (!writer_.lease.has_value() || !fence.has_value()) return false;
+  if (admitted_) return true;
+  if (writer_.claim.has_value()) return fence->state == FenceState::kOpen;
+  return fence->revision != writer_.lease->revision &&
+         !bugs_.Has(PlantedBug::kJ05RenewedFenceTaken);
+}
+
 void Uploader::Impl::Decide(const std::optional<Fence>& fence) {
+  if (IsLeased(fence)) {
+    return Refuse(Concat("another master has the fence: ", FormatFence(*fence)),
+                  Event::Severity::kInfo);
+  }
   std::optional<uint64_t> own_chain;
   if (fence.has_value() && !writer_.claim_only) {
     // A recovery continues the copy from before a back-fill.
@@ -126,7 +139,12 @@ void Uploader::Impl::Decide(const std::optional<Fence>& fence) {
     return Prepare(take.after.copy, take.begins_copy);
   }
   if (unfit_.has_value()) return Refuse(*unfit_, Event::Severity::kError);
+  if (taking_ != take.after) taking_since_ = now_;
   taking_ = take.after;
+  if (bugs_.Has(PlantedBug::kJ03FenceNotTaken) && fence.has_value() && IsLog(*fence)) {
+    --taking_->revision;
+    return FenceTaken(now_);
+  }
   fence_busy_ = true;
   const ots::RowChange change =
       take.kind == TakeOver::Kind::kCreate ? CreateFence(take.after) : ChangeFence(take.after);
@@ -172,6 +190,7 @@ void Uploader::Impl::FenceTaken(Micros since) {
   phase_ = UploadPhase::kRunning;
   changed_at_ = now_;
   confirmed_at_ = since;
+  renewed_at_ = taking_since_;
   change_.reset();
   guarded_.reset();
   run_.reset();
@@ -225,6 +244,10 @@ Uploader::Impl::Change Uploader::Impl::BeginChange() const {
   DescribeBackfill(&change.after);
   change.after.checkpoint = folded.last;
   change.after.checkpoint_chain = folded.chain;
+  if (writer_.lease.has_value()) {
+    change.after.kept_after = std::max(fence_.kept_after, std::min(expired_, folded.last));
+  }
+  change.begun = now_;
   return change;
 }
 
@@ -395,6 +418,7 @@ void Uploader::Impl::ChangeHappened(Micros since) {
   }
   const bool completed = fence_.filling.has_value() && !change_->after.filling.has_value();
   fence_ = change_->after;
+  renewed_at_ = change_->begun;
   change_.reset();
   if (fence_.vacant) {
     phase_ = UploadPhase::kDone;

@@ -168,7 +168,8 @@ uint64_t Uploader::Impl::TrimLimit() {
     expired_ = kept_.front().second;
     kept_.pop_front();
   }
-  return std::min(expired_, fence_.checkpoint);
+  // The fence says first which runs go. A deletion may leave gaps, and no master must begin there.
+  return std::min(fence_.kept_after, fence_.checkpoint);
 }
 
 void Uploader::Impl::AdvanceTrim() {

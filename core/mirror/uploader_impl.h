@@ -58,6 +58,7 @@ class Uploader::Impl {
   // another writer's. It does not matter which attempt has arrived.
   struct Change {
     Fence after;
+    Micros begun;                           // no attempt is older
     std::optional<ots::RowChange> journal;  // written together with the fence
     // The outcome of the last attempt is not known: read the fence first.
     bool look_first = false;
@@ -95,6 +96,8 @@ class Uploader::Impl {
   void ReadFence();
   void FenceRead(const ots::Outcome& outcome, Micros since);
   void Decide(const std::optional<Fence>& fence);
+  // Returns whether another master may have a lease on this fence.
+  bool IsLeased(const std::optional<Fence>& fence) const;
   void FenceTaken(Micros since);
   void TakeFenceEnded(const ots::Outcome& outcome, Micros since);
   // Returns the chain of the own outbox at `sequence`, if it is known.
@@ -172,6 +175,7 @@ class Uploader::Impl {
 
   // While taking the fence: the last fence that was sent.
   std::optional<Fence> taking_;
+  Micros taking_since_;  // no attempt with it is older
   Backoff fence_backoff_;
   bool fence_busy_ = false;  // a call about the fence is under way: one at a time
 
@@ -179,6 +183,7 @@ class Uploader::Impl {
   Fence fence_;  // as it was known last
   Micros changed_at_;
   Micros confirmed_at_;
+  Micros renewed_at_;  // see UploadStatus
   std::optional<Change> change_;
   std::optional<GuardedWrite> guarded_;
   std::optional<Run> run_;

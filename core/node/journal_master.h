@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -25,12 +26,15 @@ namespace jfs::node {
 
 // How a state is loaded from the mirror, because there is none, or because it is too old.
 struct StateLoading {
-  Micros not_before;
   bool cleared = false;
   std::string cleared_to;  // there are no rows before this key
   // The journal has everything after this sequence, and the data table what was before.
   uint64_t begins = 0;
   std::optional<mirror::TableReader> table;
+  // When the table was read to its end, and how far the journal went after that. The table lacks
+  // what has changed meanwhile, so the state is complete only there.
+  std::optional<Micros> table_read_at;
+  std::optional<uint64_t> ends;
 };
 
 // One master of a cluster whose log is the journal of its mirror in Tablestore. The masters do not
@@ -44,6 +48,9 @@ struct StateLoading {
 // The leader is a Node of a cluster of one master. Its answers wait until the journal has what they
 // tell, and so do the changes of its state (HeldStore). So no disk ever has more than the journal,
 // and a leader that loses its place goes on as a follower.
+//
+// With MirrorConfig::recovery, the masters also go on with the mirror of another backend. Each one
+// recovers from it as such a Node does. The first that claims the mirror makes its journal a log.
 class JournalMaster {
  public:
   // `config.raft` does not matter, and nothing is logged. The rest is as for Node. REQUIRES:
@@ -60,12 +67,20 @@ class JournalMaster {
   bool serving() const;
   // Returns null while this master follows.
   const ns::Namespace* state() const { return leader_ == nullptr ? nullptr : leader_->state(); }
+  const raft::Entry* entry(raft::LogIndex index) const {
+    return leader_ == nullptr ? nullptr : leader_->entry(index);
+  }
   const kv::View& rows() const;
   // While this master follows, these have only its position, and what is wrong.
   NodeStatus status() const;
   MirrorStatus mirror_status() const;
 
  private:
+  // This row marks a state that is being loaded or recovered, and cannot be used.
+  static constexpr std::string_view kLoadingKey = std::string_view("\0loading", 8);
+  // After the first attempt to lead or to follow that has failed.
+  static constexpr Duration kPause = kSecond;
+
   enum class CallKind : uint8_t { kWrite, kRead };
   // Who has asked for a job: each time as leader or follower has a number.
   struct Job {
@@ -78,26 +93,38 @@ class JournalMaster {
   // Returns the token that the present role has given to a job, if it has asked for it.
   std::optional<JobToken> Asked(JobToken token);
   void Fail(absl::Status status);
+  // Answers a call without the namespace, and adds what is wrong.
+  void Refuse(CallHandle call, ClientReply::Outcome outcome);
+  void MaybeFlush();
 
+  // journal_master_follow.cc
   absl::Status BeginFollowing();
   absl::Status Follow(const std::vector<Input>& inputs);
   absl::Status ApplyRuns(const std::vector<mirror::JournalRun>& runs);
   void Ask(std::vector<mirror::Call> calls, uint64_t reader);
+  // Decides what to do when there is no leader to follow.
+  absl::Status ActWithoutLeader();
+  // Says why this master cannot go on, and looks again later.
+  absl::Status AwaitOperator(std::string why);
   void BeginLoading(const std::string& why);
-  // The mirror is of a cluster with another backend. Looks again later.
-  void LeaveAlone();
   // Removes some of the old state. Returns whether there is nothing left.
   absl::StatusOr<bool> ClearState();
-  void MaybeFlush();
   absl::Status Load(std::span<const mirror::CallEnded> ended);
 
+  // journal_master_lead.cc
   absl::Status BeginLeading();
+  Config MakeLeaderConfig(const mirror::LeaseBid& bid) const;
+  // Returns when a leader stops waiting for Tablestore.
+  Micros PatienceEnds() const;
   // Carries out what the leader wants.
-  void Lead(Output output);
+  absl::Status Lead(Output output);
+  // Notes for which sequence of the journal the latest changes of the state wait.
+  absl::Status NumberChanges();
+  // Returns why the recovery will never end, or an empty text.
+  std::string WhyRecoveryIsOver() const;
   void Pass(Output output);
-  // Gives the place up once all calls have their answers.
-  void GiveUp();
-  void StepDown(const std::string& why);
+  void PassReply(ClientReply reply);
+  absl::Status StepDown(const std::string& why);
 
   const Config config_;
   const mirror::FollowLimits limits_;
@@ -119,20 +146,29 @@ class JournalMaster {
   // As follower.
   std::optional<ns::Replica> replica_;
   std::optional<mirror::Follower> follower_;
-  raft::EntryId applied_;  // as in the store
-  Micros next_attempt_;    // to lead, or to follow after all
-  Duration pause_;         // after an attempt that fails
-  std::string said_;       // why the state was loaded last
+  Micros next_attempt_;       // to lead, or to follow after all
+  Duration pause_ = kPause;   // after the next attempt that fails
+  uint64_t last_holder_ = 0;  // of the fence, as far as this master knows
+  bool awaits_operator_ = false;
+  std::string said_;  // last, about loading or waiting
   std::optional<StateLoading> loading_;
+  // Why the last recovery has failed, and when the next one may begin.
+  std::string recovery_failure_;
+  Micros next_recovery_;
 
   // As leader.
   std::unique_ptr<kv::HeldStore> held_;
   std::unique_ptr<Node> leader_;
   std::map<CallHandle, CallKind> calls_;  // without an answer
-  Micros confirmed_at_;                   // the journal was this master's at this time
-  bool gives_up_ = false;
+  uint64_t holder_ = 0;                   // see mirror::Fence
+  bool recovers_ = false;                 // and has not claimed the mirror yet
+  std::optional<Micros> tries_since_;     // to take the fence
+  std::optional<Micros> renewed_at_;      // the lease
+  std::optional<Micros> gives_up_since_;
+  bool lease_returned_ = false;  // the fence may say at any moment that it is vacant
 
   bool draining_ = false;
+  bool disk_low_ = false;
 };
 
 }  // namespace jfs::node

@@ -22,8 +22,6 @@ constexpr Duration kReportAgain = 5 * kSecond;
 // than Tablestore takes them, the mirror becomes stale again and again.
 constexpr Duration kBackfillPause = 30 * kSecond;
 
-constexpr uint64_t kManyRows = 1000;  // of the outbox
-
 // What a leader knows of the fence that an earlier one has sealed: enough to load from.
 mirror::Fence SealedFence(const ns::RecoveryRecord& record) {
   mirror::Fence fence;
@@ -57,6 +55,13 @@ MirrorSetting MirrorConfig::setting() const {
 absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& config) {
   const ns::RecoveryRecord& recovery = state.recovery();
   if (recovery.state != ns::RecoveryState::kNone) return absl::OkStatus();
+  if (config.whole()) return absl::OkStatus();
+  if (state.mirror().record.whole) {
+    return absl::FailedPreconditionError(
+        "namespace.meta-dir has the state of a master with namespace.backend.type=ots. Give this "
+        "master an empty directory. docs/operations.md says how to change the backend of a "
+        "cluster");
+  }
   const bool empty = state.position().sequence() == 0;
   if (config.recovery && !empty) {
     return absl::FailedPreconditionError(
@@ -174,6 +179,7 @@ absl::StatusOr<bool> MirrorCoordinator::Step(const Turn& turn, Calls* calls, Out
   writer.cluster = ClusterText(turn.cluster);
   writer.lineage = turn.state->position().lineage();
   writer.term = turn.term.value;
+  writer.lease = config_.lease;
   JFS_RETURN_IF_ERROR(stale ? BeginBackfill(turn, std::move(writer), calls, out)
                             : KeepMirror(turn, std::move(writer), calls, out));
   return true;
@@ -237,6 +243,7 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Turn& turn, Calls* calls, O
   mirror::Writer writer;
   writer.cluster = ClusterText(turn.cluster);
   writer.term = turn.term.value;
+  writer.lease = config_.lease;
   switch (recovery.state) {
     case ns::RecoveryState::kFailed:
       SetProblem(absl::StrCat("the recovery has failed: ", recovery.failure), out);
@@ -253,7 +260,7 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Turn& turn, Calls* calls, O
       if (absl::Status status = Recover(turn, calls, out); !status.ok()) return status;
       return false;
     case ns::RecoveryState::kFinished: {
-      if (setting.recovery) {
+      if (setting.recovery && !config_.whole()) {
         SetProblem("", out);
         return false;
       }
@@ -266,10 +273,11 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Turn& turn, Calls* calls, O
           !status.ok()) {
         return status;
       }
-      if (admitted_ && MayPropose(turn.now)) {
+      if (MayClaim() && MayPropose(turn.now)) {
         calls->AddInternal(ns::ClaimRecovered{.lineage = static_cast<uint16_t>(writer.lineage),
                                               .mirror_on = setting.upload,
-                                              .outbox_bytes = config_.outbox_bytes});
+                                              .outbox_bytes = config_.outbox_bytes,
+                                              .whole = config_.whole()});
       }
       return false;
     }
@@ -291,7 +299,7 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Turn& turn, Calls* calls, O
   if (absl::Status status = Upload(turn, writer, {}, calls, out); !status.ok()) return status;
   if (admitted_ && MayPropose(turn.now)) {
     calls->AddInternal(
-        ns::SetMirror{.on = true, .outbox_bytes = config_.outbox_bytes, .whole = config_.whole});
+        ns::SetMirror{.on = true, .outbox_bytes = config_.outbox_bytes, .whole = config_.whole()});
   }
   return false;
 }
@@ -314,7 +322,7 @@ absl::Status MirrorCoordinator::Upload(const Turn& turn, const mirror::Writer& w
     machine_deadline_ = uploaded.next_deadline;
     if (!uploaded.fatal.ok()) return uploaded.fatal;
     admitted_ = admitted_ || uploaded.admitted;
-    if (uploaded.progress.has_value() && MayReport(*turn.state, *calls)) {
+    if (uploaded.progress.has_value() && MayReport(*turn.state, *uploaded.progress)) {
       calls->AddInternal(ns::MirrorProgress{*uploaded.progress});
       progress_proposed_ = turn.now;
     }
@@ -323,7 +331,8 @@ absl::Status MirrorCoordinator::Upload(const Turn& turn, const mirror::Writer& w
   const mirror::UploadStatus status = uploader_->status();
   // Nobody hears of a proposal that was dropped, and the uploader says everything once.
   const ns::MirrorRecord& record = turn.state->mirror().record;
-  if (record.recording() && status.mirrored > record.mirrored && MayReport(*turn.state, *calls)) {
+  if (record.recording() && status.mirrored > record.mirrored &&
+      MayReport(*turn.state, status.mirrored)) {
     if (turn.now >= progress_proposed_ + kReportAgain) {
       calls->AddInternal(ns::MirrorProgress{status.mirrored});
       progress_proposed_ = turn.now;
@@ -335,11 +344,20 @@ absl::Status MirrorCoordinator::Upload(const Turn& turn, const mirror::Writer& w
   return absl::OkStatus();
 }
 
-// If the journal is the log, a report makes the journal longer, and that is worth a report again.
-// So it waits for other changes, or until it is worth the trouble.
-bool MirrorCoordinator::MayReport(const ns::Namespace& state, const Calls& calls) {
-  const ns::Namespace::MirrorStatus mirror = state.mirror();
-  return !mirror.record.whole || calls.waiting() || mirror.outbox_rows >= kManyRows;
+// If the journal is the log, a report makes the journal longer by one. That alone must not be worth
+// the next report.
+bool MirrorCoordinator::MayReport(const ns::Namespace& state, uint64_t mirrored) {
+  const ns::MirrorRecord record = state.mirror().record;
+  return !record.whole || mirrored > record.mirrored + 1;
+}
+
+// Masters that follow a log do not read the runs of the cluster before. So the data table must have
+// them first.
+bool MirrorCoordinator::MayClaim() const {
+  if (!admitted_) return false;
+  if (!config_.whole() || bugs_.Has(PlantedBug::kJ09LogBeforeFold)) return true;
+  const mirror::UploadStatus status = uploader_->status();
+  return status.folded == status.mirrored;
 }
 
 absl::Status MirrorCoordinator::Recover(const Turn& turn, Calls* calls, Output* out) {

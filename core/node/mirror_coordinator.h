@@ -30,8 +30,9 @@ struct MirrorConfig {
   // ...ots.wait, only with `upload`: clients are told only what the mirror has, too
   // (mirror_wait.h).
   bool wait = false;
-  // The journal of the mirror is the log of the cluster (journal_master.h). Only with `wait`.
-  bool whole = false;
+  // Set: the journal of the mirror is the log of the cluster (journal_master.h). Only with `wait`.
+  // With `recovery`, the mirror is claimed as soon as it is loaded.
+  std::optional<mirror::LeaseBid> lease;
   // For the agreement of all masters and for messages; who is called is the driver's business.
   std::string instance, endpoint;
   uint64_t outbox_bytes = uint64_t{1} << 30;  // the outbox's cap
@@ -40,6 +41,7 @@ struct MirrorConfig {
   uint32_t recount_rows_per_step = 20'000;
 
   MirrorSetting setting() const;
+  bool whole() const { return lease.has_value(); }
 };
 
 // For status pages, of one master; what only the leader knows is absent elsewhere.
@@ -105,7 +107,8 @@ class MirrorCoordinator {
 
   void BeginTerm(const Turn& turn);
   void EndUpload();
-  static bool MayReport(const ns::Namespace& state, const Calls& calls);
+  static bool MayReport(const ns::Namespace& state, uint64_t mirrored);
+  bool MayClaim() const;
   // True at most once a second: the same proposal is not made again while it is under way.
   bool MayPropose(Micros now);
   absl::StatusOr<bool> Decide(const Turn& turn, Calls* calls, Output* out);

@@ -34,6 +34,9 @@ class MirrorWait {
     uint64_t last = 0;      // the sequence of the state
     uint64_t mirrored = 0;  // the mirror has everything up to this sequence
     std::string problem;    // why it does not have more, or empty
+    // The journal is the log. Then a remembered answer waits for `last`, too: it also tells a
+    // writer that this master has heard of it, which counts only if this master still leads.
+    bool is_log = false;
   };
   // Ends a turn: keeps back the answers in `out` that are newer than the mirror, and adds those
   // that may leave now.

@@ -68,7 +68,7 @@ void Node::GiveUpMirror() {
 }
 const ns::Namespace* Node::state() const { return journal_ ? journal_->state() : impl_->state(); }
 const raft::Entry* Node::entry(raft::LogIndex index) const {
-  return journal_ ? nullptr : impl_->entry(index);
+  return journal_ ? journal_->entry(index) : impl_->entry(index);
 }
 const kv::View& Node::rows() const { return journal_ ? journal_->rows() : impl_->rows(); }
 
@@ -191,7 +191,7 @@ void Node::Impl::TakeClientCommand(ClientCommand call) {
   } else if (!raft.ready || phase_ != Phase::kRunning || call.command.ns == 0 ||
              !namespace_->has_namespaces()) {
     refusal.outcome = ClientReply::Outcome::kNotReady;
-  } else if (AboutMirror(call.command.operation)) {
+  } else if (AboutMirror(call.command.operation) && !config_.mirror.whole()) {
     if (config_.mirror.wait) mirror_wait_.Exempt(call.call);
     calls_.Add(call, &out_);
     return;

@@ -15,6 +15,8 @@ namespace {
 
 // Changes that the mirror may lack while disks are low and rows of deleted trees are removed.
 constexpr uint64_t kMostUnmirrored = 10'000;
+// The same in bytes, if the journal is the log. Until it has them, the changes are in memory.
+constexpr uint64_t kMostHeldBytes = 16 << 20;
 
 }  // namespace
 
@@ -112,8 +114,9 @@ void Node::Impl::ServeReads() {
     ready_reads_.erase(ready_reads_.begin());
     ClientReply reply{.call = read.call, .at = applied_, .by_lease = read.by_lease};
     if (!read.renew.empty()) {
-      // This tells nothing of the state.
-      if (config_.mirror.wait) mirror_wait_.Exempt(read.call);
+      // This tells nothing of the tree. But if the journal is the log, a release of these leases
+      // may still be on its way there, and must not come after the answer.
+      if (config_.mirror.wait && !config_.mirror.whole()) mirror_wait_.Exempt(read.call);
       for (const std::string& holder : read.renew) {
         if (!LeasesOfTerm().Renew(holder, now_)) reply.outcome = ClientReply::Outcome::kNotReady;
       }
@@ -211,13 +214,17 @@ void Node::Impl::ProposeLeaderCommands() {
     calls_.AddInternal(ns::Advance{});
   }
   ReleaseDueLeases();
-  // Each row that goes leaves one for the mirror. While disks are low, these must not pile up.
-  const bool crowded =
-      raft.disks_low && namespace_->mirror().record.recording() &&
-      namespace_->position().sequence() > namespace_->mirror().record.mirrored + kMostUnmirrored;
-  if (namespace_->deletes_pending() && now_ >= FinishDeletesDue() && !crowded) {
+  if (namespace_->deletes_pending() && now_ >= FinishDeletesDue()) {
     last_finish_deletes_ = now_;
     finish_deletes_at_ = applied_.index;
+    // Each row that goes leaves one for the mirror. These must not pile up where room is short.
+    const ns::Namespace::MirrorStatus mirror = namespace_->mirror();
+    const bool disks_crowded =
+        raft.disks_low && mirror.record.recording() &&
+        namespace_->position().sequence() > mirror.record.mirrored + kMostUnmirrored;
+    const bool memory_crowded = mirror.record.whole && mirror.outbox_bytes > kMostHeldBytes &&
+                                mirror_.recoverable(*namespace_) < mirror.record.last;
+    if (disks_crowded || memory_crowded) return;
     calls_.AddInternal(ns::FinishDeletes{config_.finish_deletes_rows});
   }
 }

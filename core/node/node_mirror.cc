@@ -50,7 +50,8 @@ void Node::Impl::HoldAnswers() {
     progress = {.leads = was_leader_,
                 .last = namespace_->position().sequence(),
                 .mirrored = mirror_.recoverable(*namespace_),
-                .problem = mirror_.WhyBehind(*namespace_)};
+                .problem = mirror_.WhyBehind(*namespace_),
+                .is_log = config_.mirror.whole()};
   }
   mirror_wait_.EndTurn(now_, progress, &out_);
 }

@@ -56,7 +56,7 @@ void Node::Impl::BeginRunning() {
     Fail(std::move(status));
     return;
   }
-  absl::StatusOr<Startup> startup = config_.mirror.whole && state.has_value()
+  absl::StatusOr<Startup> startup = config_.mirror.whole() && state.has_value()
                                         ? GoOnAfter(*state)
                                         : DecideStartup(recovered, state);
   if (!startup.ok()) {

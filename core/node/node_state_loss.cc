@@ -32,7 +32,7 @@ bool Node::Impl::OthersCanReplace(const absl::Status& status) const {
 }
 
 void Node::Impl::FailWithoutState(absl::Status status) {
-  if (!absl::IsDataLoss(status)) {
+  if (!absl::IsDataLoss(status) || config_.mirror.whole()) {
     Fail(std::move(status));
     return;
   }

@@ -36,13 +36,16 @@ constexpr bool kNamesServer =
     std::is_same_v<Op, AddBlock> || std::is_same_v<Op, Append> ||
     std::is_same_v<Op, UpdatePipeline> || std::is_same_v<Op, EndBlockRecovery>;
 
+template <typename Op>
+constexpr bool kBeginsMirror = std::is_same_v<Op, SetMirror> || std::is_same_v<Op, ClaimRecovered>;
+
 uint8_t VersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
         if constexpr (kNamesServer<Op>) {
           if (!op.server.empty()) return kSecondVersion;
-        } else if constexpr (std::is_same_v<Op, SetMirror>) {
+        } else if constexpr (kBeginsMirror<Op>) {
           if (op.whole) return kSecondVersion;
         }
         return kOperationVersion;
@@ -54,8 +57,7 @@ uint8_t NewestVersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
-        return kNamesServer<Op> || std::is_same_v<Op, SetMirror> ? kSecondVersion
-                                                                 : kOperationVersion;
+        return kNamesServer<Op> || kBeginsMirror<Op> ? kSecondVersion : kOperationVersion;
       },
       operation);
 }
@@ -270,7 +272,7 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
   Fields(a, op);
   if constexpr (kNamesServer<std::remove_const_t<Op>>) {
     if (version >= kSecondVersion) a.Text(op.server);
-  } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetMirror>) {
+  } else if constexpr (kBeginsMirror<std::remove_const_t<Op>>) {
     if (version >= kSecondVersion) a.Flag(op.whole);
   }
 }

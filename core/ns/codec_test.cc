@@ -42,6 +42,7 @@ CommandBatch BatchOfEverything() {
       FinishRecovery{true, ""},
       FinishRecovery{false, "a reason"},
       ClaimRecovered{4, true, 4096},
+      ClaimRecovered{4, true, 4096, true},
       BeginLineage{1 << 20},
       RenameNamespace{"test", "prod"},
       Append{"/f", "client", false, 0, "server"},

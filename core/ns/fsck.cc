@@ -287,7 +287,8 @@ class Checker {
       findings_.Add("the outbox ends at sequence ", rows_.mirror.last, ", the state has ",
                     rows_.counters->sequence);
     }
-    if (rows_.outbox_bytes > rows_.mirror.cap_bytes) {
+    // A log cannot be given up, so its outbox has no cap.
+    if (rows_.outbox_bytes > rows_.mirror.cap_bytes && !rows_.mirror.whole) {
       findings_.Add("the outbox takes ", rows_.outbox_bytes, " bytes, its cap is ",
                     rows_.mirror.cap_bytes);
     }

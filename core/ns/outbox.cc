@@ -37,10 +37,11 @@ void Outbox::Decide(bool on, uint64_t cap_bytes, bool empty, bool whole) {
   if (on && recording()) record_.cap_bytes = cap_bytes;
 }
 
-void Outbox::Continue(bool on, uint64_t cap_bytes, uint64_t last, uint64_t chain) {
+void Outbox::Continue(bool on, uint64_t cap_bytes, uint64_t last, uint64_t chain, bool whole) {
   CHECK(record_.state == MirrorState::kUndecided);
   record_ = on ? MirrorRecord{MirrorState::kOn, cap_bytes, last, last, chain}
                : MirrorRecord{.state = MirrorState::kOff};
+  record_.whole = on && whole;
 }
 
 void Outbox::BeginBackfill(uint64_t begins, InodeId new_inodes, uint64_t cap_bytes,
@@ -66,6 +67,8 @@ void Outbox::Disable() { Stop(MirrorState::kOff); }
 
 void Outbox::Leave() {
   if (recording()) Stop(MirrorState::kStale);
+  // The new cluster has a log of its own.
+  record_.whole = false;
 }
 
 void Outbox::Stop(MirrorState state) {

@@ -39,7 +39,7 @@ class Outbox {
   void Decide(bool on, uint64_t cap_bytes, bool empty, bool whole = false);
   // Continues after a recovery: the mirror has everything up to `last`, with that chain. REQUIRES:
   // nothing is decided yet.
-  void Continue(bool on, uint64_t cap_bytes, uint64_t last, uint64_t chain);
+  void Continue(bool on, uint64_t cap_bytes, uint64_t last, uint64_t chain, bool whole);
   // Begins a back-fill with the mutation `begins`: from there on, everything is recorded. Rows from
   // before are no longer needed.
   // `new_inodes`: the next id of an inode.

@@ -301,7 +301,8 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
     return NotPossible(absl::StrCat("lineage ", op.lineage, " does not follow ", source.lineage));
   }
   StartLineage(op.lineage, 0, &counters);
-  state.outbox.Continue(op.mirror_on, op.outbox_bytes, source.last, source.chain);
+  state.outbox.Continue(op.mirror_on, op.outbox_bytes, source.last, source.chain, op.whole);
+  if (state.outbox.record().whole) tx->RaiseFeatureLevel(SchemaRecord::kWholeFeatureLevel);
   state.recovery = RecoveryRecord{};
   tx->WriteRecovery();
   tx->FollowOutbox();

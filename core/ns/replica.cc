@@ -30,22 +30,24 @@ absl::StatusOr<std::optional<std::string>> ReadRow(const kv::View& view, const s
 
 }  // namespace
 
-absl::StatusOr<Replica> Replica::Open(const kv::View& view) {
+absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
   const std::string record_key = MetaKey(MetaRow::kMirror);
   const std::string hash_key = MetaKey(MetaRow::kStateHash);
   JFS_ASSIGN_OR_RETURN(const std::optional<std::string> record, ReadRow(view, record_key));
   JFS_ASSIGN_OR_RETURN(const std::optional<std::string> hash, ReadRow(view, hash_key));
   if (!hash.has_value()) {
-    Replica empty(MirrorRecord{.state = MirrorState::kOn, .whole = true});
-    return empty;
+    return Replica(MirrorRecord{.state = MirrorState::kOn, .whole = true}, bugs);
   }
   MirrorRecord decoded;
   if (record.has_value() && !DecodeRecord(*record, &decoded)) return DamagedRow(record_key);
   if (!decoded.whole) {
     return absl::FailedPreconditionError(
-        "this state is of a cluster whose log is not in Tablestore, so it cannot follow one");
+        "namespace.meta-dir has the state of a master with another namespace.backend.type. Give "
+        "this "
+        "master an empty directory. docs/operations.md says how to change the backend of a "
+        "cluster");
   }
-  Replica replica(decoded);
+  Replica replica(decoded, bugs);
   replica.record_hash_ = RowHash(record_key, *record);
   Decoder in(*hash);
   replica.state_hash_ = in.U64();
@@ -59,9 +61,11 @@ absl::StatusOr<Replica> Replica::Open(const kv::View& view) {
   return replica;
 }
 
-Replica Replica::BeginLoading(uint64_t last, uint64_t chain) {
-  Replica replica(MirrorRecord{
-      .state = MirrorState::kOn, .mirrored = last, .last = last, .chain = chain, .whole = true});
+Replica Replica::BeginLoading(uint64_t last, uint64_t chain, PlantedBugs bugs) {
+  Replica replica(
+      MirrorRecord{
+          .state = MirrorState::kOn, .mirrored = last, .last = last, .chain = chain, .whole = true},
+      bugs);
   replica.loading_ = true;
   return replica;
 }
@@ -91,6 +95,21 @@ absl::Status Replica::Write(const kv::View& present, const std::string& key,
   return absl::OkStatus();
 }
 
+absl::Status Replica::DerivePlace(const kv::View& present, const std::string& key,
+                                  const std::string& value, uint64_t* state_hash,
+                                  kv::WriteBatch* changes) {
+  InodeId directory = 0;
+  std::string_view name;
+  if (!ParseEntryKey(key, &directory, &name)) return absl::OkStatus();
+  std::optional<InodeId> file;
+  if (!FileOfEntry(value, &file)) return DamagedRow(key);
+  if (!file.has_value()) return absl::OkStatus();
+  const std::string place = FilePlaceKey(*file);
+  if (changed_.contains(Hash64(place, 0))) return absl::OkStatus();
+  const FilePlaceRecord record{directory, std::string(name)};
+  return Write(present, place, EncodeRecord(record), state_hash, changes);
+}
+
 absl::Status Replica::AddRow(const kv::View& view, const std::string& key, const std::string& value,
                              kv::WriteBatch* batch) {
   CHECK(loading_);
@@ -99,18 +118,7 @@ absl::Status Replica::AddRow(const kv::View& view, const std::string& key, const
   kv::WriteBatch changes;
   uint64_t state_hash = state_hash_;
   JFS_RETURN_IF_ERROR(Write(present, key, value, &state_hash, &changes));
-  // A mirror does not have the row that leads from a file to its entry.
-  InodeId directory = 0;
-  std::string_view name;
-  std::optional<InodeId> file;
-  if (ParseEntryKey(key, &directory, &name)) {
-    if (!FileOfEntry(value, &file)) return DamagedRow(key);
-    const std::string place = file ? FilePlaceKey(*file) : "";
-    if (file && !changed_.contains(Hash64(place, 0))) {
-      const FilePlaceRecord record{directory, std::string(name)};
-      JFS_RETURN_IF_ERROR(Write(present, place, EncodeRecord(record), &state_hash, &changes));
-    }
-  }
+  JFS_RETURN_IF_ERROR(DerivePlace(present, key, value, &state_hash, &changes));
   WriteHash(state_hash, &changes);
   state_hash_ = state_hash;
   batch->Append(changes);
@@ -131,17 +139,21 @@ absl::Status Replica::Apply(const kv::View& view, const outbox::OutboxRow& row, 
   kv::WriteBatch changes;
   uint64_t state_hash = state_hash_;
   const kv::Overlay present(&view, batch);
-  for (const outbox::RowChange& change : row.changes) {
-    JFS_RETURN_IF_ERROR(Write(present, change.key, change.after, &state_hash, &changes));
-  }
   for (const outbox::RowValue& other : row.others) {
     JFS_RETURN_IF_ERROR(Write(present, other.key, other.value, &state_hash, &changes));
+    if (loading_) changed_.try_emplace(Hash64(other.key, 0), true);
   }
-  if (loading_) {
-    for (const outbox::RowChange& change : row.changes)
-      changed_.try_emplace(Hash64(change.key, 0), true);
-    for (const outbox::RowValue& other : row.others)
-      changed_.try_emplace(Hash64(other.key, 0), true);
+  for (const outbox::RowChange& change : row.changes) {
+    if (bugs_.Has(PlantedBug::kJ04FollowerSkipsRow) && Hash64(change.key, row.last) % 500 == 0) {
+      continue;
+    }
+    JFS_RETURN_IF_ERROR(Write(present, change.key, change.after, &state_hash, &changes));
+    if (!loading_) continue;
+    changed_.try_emplace(Hash64(change.key, 0), true);
+    // The file may be older than the journal. Then AddRow leaves its entry out.
+    if (change.after.has_value() && !bugs_.Has(PlantedBug::kJ07PlaceNotDerived)) {
+      JFS_RETURN_IF_ERROR(DerivePlace(present, change.key, *change.after, &state_hash, &changes));
+    }
   }
   for (const auto& [key, hash] : own_outbox_) {
     state_hash -= hash;

@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/lookup_map.h"
+#include "core/base/planted_bug.h"
 #include "core/kv/view.h"
 #include "core/kv/write_batch.h"
 #include "core/ns/mirror_record.h"
@@ -29,12 +30,12 @@ class Replica {
   // Reads how far the state goes. Returns DataLoss if a row cannot be decoded, and
   // FailedPrecondition if the state is not empty and was no replica, nor the state of such a
   // master.
-  static absl::StatusOr<Replica> Open(const kv::View& view);
+  static absl::StatusOr<Replica> Open(const kv::View& view, PlantedBugs bugs = {});
 
   // Begins with an empty state, which is to be loaded from a mirror: from its data table, and from
   // its journal after sequence `last`. Both may come in any order. Until FinishLoading, the state
   // cannot be used.
-  static Replica BeginLoading(uint64_t last, uint64_t chain);
+  static Replica BeginLoading(uint64_t last, uint64_t chain, PlantedBugs bugs = {});
   // Adds a row of the data table that is not newer than `last` of BeginLoading. Does nothing if the
   // journal has changed it since. DataLoss if it cannot be decoded.
   absl::Status AddRow(const kv::View& view, const std::string& key, const std::string& value,
@@ -54,15 +55,20 @@ class Replica {
                      kv::WriteBatch* batch);
 
  private:
-  explicit Replica(MirrorRecord record) : record_(std::move(record)) {}
+  Replica(MirrorRecord record, PlantedBugs bugs) : record_(std::move(record)), bugs_(bugs) {}
 
   // Writes or removes a row. The value that it has now is read.
   absl::Status Write(const kv::View& present, const std::string& key,
                      const std::optional<std::string>& value, uint64_t* state_hash,
                      kv::WriteBatch* changes);
+  // If the row is the entry of a file, writes the row that leads from the file to it, unless the
+  // journal had that one. The data table has no such rows.
+  absl::Status DerivePlace(const kv::View& present, const std::string& key,
+                           const std::string& value, uint64_t* state_hash, kv::WriteBatch* changes);
   void WriteHash(uint64_t state_hash, kv::WriteBatch* changes) const;
 
   MirrorRecord record_;
+  PlantedBugs bugs_;
   bool loading_ = false;
   // While loading: hashes of the keys in the journal. There can be millions.
   LookupMap<uint64_t, bool> changed_;

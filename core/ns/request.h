@@ -415,6 +415,7 @@ struct ClaimRecovered {
   uint16_t lineage = 0;  // the loaded one, plus one
   bool mirror_on = false;
   uint64_t outbox_bytes = uint64_t{1} << 30;
+  bool whole = false;  // as in SetMirror
 };
 
 // ---- A new cluster with the state of an earlier one ----

@@ -71,6 +71,7 @@ class JournalCluster {
   }
 
   void Drain(size_t i) { masters_[i].inbox.push_back(node::Drain{}); }
+  void FillDisk(size_t i) { masters_[i].inbox.push_back(DiskSpace{true}); }
   bool drained(size_t i) const { return masters_[i].drained; }
   // Waits until another master leads. Returns how long that took.
   Duration AwaitAnother(size_t than) {
@@ -141,6 +142,7 @@ class JournalCluster {
   }
 
   mirror::VirtualService& service() { return service_; }
+  const Node& node(size_t i) const { return *masters_[i].node; }
   const kv::MemoryStore& store(size_t i) const { return *masters_[i].store; }
   std::string Story() const {
     std::string text;
@@ -260,6 +262,69 @@ TEST(JournalMasterTest, AMasterThatWakesUpAnswersNothingOld) {
   EXPECT_EQ(cluster.Call(ns::Delete{"/a", true}).code, ns::Code::kOk);
   EXPECT_NE(cluster.Leader(), first);
   EXPECT_NE(cluster.Await(old).outcome, ClientReply::Outcome::kReply) << cluster.Story();
+}
+
+TEST(JournalMasterTest, AnotherMasterGoesOnWheneverTheFirstOneDies) {
+  for (Duration life = 0; life < kSecond; life += life / 10 + kMillisecond) {
+    JournalCluster cluster(1);
+    cluster.Run(life);
+    cluster.Wipe(0);
+    cluster.Start(0);
+    cluster.AwaitLeader();
+    ASSERT_FALSE(HasFailure()) << "it died after " << life << " us";
+  }
+}
+
+TEST(JournalMasterTest, WithoutTablestoreClientsHearWhyAndAreSentOn) {
+  JournalCluster cluster(1);
+  EXPECT_EQ(cluster.Call(ns::Mkdirs{.path = "/a"}).code, ns::Code::kOk);
+  cluster.service().faults().Add({.kind = ots_mock::FaultKind::kThrottle});
+  EXPECT_EQ(cluster.Await(cluster.Send(0, ns::Mkdirs{.path = "/b"})).outcome,
+            ClientReply::Outcome::kNotMirrored);
+  cluster.Run(40 * kSecond);
+  const ClientReply reply = cluster.Await(cluster.Ask(0, ns::GetFileInfo{"/a"}));
+  EXPECT_EQ(reply.outcome, ClientReply::Outcome::kNotLeader);
+  EXPECT_EQ(reply.reply.arguments.size(), 1u) << cluster.Story();
+}
+
+TEST(JournalMasterTest, AStateMayTakeLongToOpen) {
+  JournalCluster cluster(1);
+  while (cluster.node(0).state() == nullptr) cluster.Run(100);
+  cluster.Pause(0, 20 * kSecond);
+  cluster.AwaitLeader();
+  EXPECT_EQ(cluster.Story().find("does not lead any more"), std::string::npos) << cluster.Story();
+}
+
+TEST(JournalMasterTest, ALeaderKnowsThatItsDiskWasLowBefore) {
+  JournalCluster cluster(2);
+  cluster.AwaitLeader();
+  cluster.Run(5 * kSecond);
+  const size_t next = 1 - *cluster.Leader();
+  cluster.FillDisk(next);
+  cluster.Kill(1 - next);
+  cluster.AwaitLeader();
+  EXPECT_EQ(cluster.Await(cluster.Send(next, ns::Mkdirs{.path = "/a"})).outcome,
+            ClientReply::Outcome::kDiskLow);
+}
+
+TEST(JournalMasterTest, AMasterEndsAlsoWithoutTablestore) {
+  JournalCluster cluster(1);
+  cluster.AwaitLeader();
+  cluster.service().faults().Add({.kind = ots_mock::FaultKind::kThrottle});
+  cluster.Drain(0);
+  cluster.Run(4 * kSecond);
+  EXPECT_TRUE(cluster.drained(0));
+}
+
+// Objects of deleted files stay in the block store until then.
+TEST(JournalMasterTest, AnIdleStateLearnsWhatTheJournalHasAndThenRests) {
+  JournalCluster cluster(1);
+  const uint64_t sequence = cluster.Call(ns::Mkdirs{.path = "/a"}).position.sequence();
+  cluster.Run(10 * kSecond);
+  const ns::MirrorRecord record = cluster.node(0).state()->mirror().record;
+  EXPECT_GE(record.mirrored, sequence);
+  cluster.Run(30 * kSecond);
+  EXPECT_EQ(cluster.node(0).state()->mirror().record.last, record.last);
 }
 
 // A client that calls until it gets an answer. Each call has an id, so it must count once.

@@ -160,7 +160,7 @@ const WatchCase kWatchCases[] = {
 
 struct WatchTest : testing::TestWithParam<WatchCase> {};
 TEST_P(WatchTest, Looks) {
-  FenceWatch watch(30 * kSecond);
+  FenceWatch watch(30 * kSecond, 10 * kSecond);
   for (const Look& look : GetParam().looks) {
     const Fence fence{.revision = look.revision};
     EXPECT_EQ(watch.Saw(fence, Micros(look.begun * kSecond), Micros(look.ended * kSecond)),
@@ -173,7 +173,7 @@ INSTANTIATE_TEST_SUITE_P(All, WatchTest, testing::ValuesIn(kWatchCases),
                          [](const auto& info) { return std::string(info.param.name); });
 
 TEST(WatchTest, WithoutAnyQuietTimeAtOnce) {
-  FenceWatch watch(0);
+  FenceWatch watch(0, 0);
   EXPECT_TRUE(watch.Saw(Fence{}, Micros(7), Micros(7)));
 }
 
