@@ -73,6 +73,8 @@ constexpr KeyInfo kKeys[] = {
      "start from the copy in Tablestore, read-only, with an empty meta-dir on every master"},
     {"namespace.backend.rocksdb.recovery.mode", "false",
      "the same for namespace.backend.type=rocksdb"},
+    {"namespace.backend.ots.recovery.mode", "false",
+     "go on with the mirror of a cluster with another backend, once that cluster has stopped"},
 };
 
 constexpr NamespaceField kNamespaceFields[] = {

@@ -15,13 +15,9 @@
 #include "core/base/overload.h"
 #include "core/base/status_macros.h"
 #include "core/base/version.h"
-#include "core/kv/memory_store.h"
 #include "core/node/applied_row.h"
 #include "core/ns/keys.h"
 #include "net/socket.h"
-#include "server/dead_objects.h"
-#include "server/master_status.h"
-#include "server/mirrored_rows.h"
 #include "server/status_page.h"
 #include "server/storage_options.h"
 #include "spdlog/spdlog.h"
@@ -44,6 +40,10 @@ constexpr uint64_t kKeptSegments = 4;
 // While a copy of the state is on its way, the log has to be kept from its position on. If the log
 // exceeds this, the copy is useless when it arrives.
 constexpr uint64_t kSegmentsForSnapshots = 16;
+// With the backend ots, the next leader must serve five seconds after a crash. After a busy time it
+// needs two of them to open its state. This is no setting, because all masters need the same lease.
+constexpr mirror::FollowLimits kJournalLimits = {.lease = 2 * kSecond,
+                                                 .look_interval = 200 * kMillisecond};
 constexpr Duration kDataServersInterval = kSecond;
 // A writer of a mirror that has nothing to write shows itself three times in this.
 constexpr Duration kSafeSealAfter = 30 * kSecond;
@@ -58,10 +58,6 @@ net::hadoop::IpcServer::Options ClientLimits() {
   spdlog::info(Concat("up to ", options.max_connections, " client connections; ", files,
                       " files may be open in all"));
   return options;
-}
-
-absl::Status NoState() {
-  return absl::FailedPreconditionError("this master only follows the leader: ask that one");
 }
 
 net::hadoop::ServiceFacts Facts(const Config& config) {
@@ -225,7 +221,7 @@ node::Config Master::NodeConfig() const {
   config.log.segment_bytes = config_.log_segment_bytes;
   config.log.block_bytes = log_disk_->block_bytes();
   config.flush_after_log_bytes = config_.log_segment_bytes;
-  if (config_.backend == Backend::kOts) config.journal.emplace();
+  if (config_.backend == Backend::kOts) config.journal = kJournalLimits;
   config.namespaces.clear();
   for (const NamespaceConfig& ns : config_.namespaces) config.namespaces.push_back(ns.name);
   config.limits.retry_cache_bytes = config_.retry_cache_bytes;
@@ -256,6 +252,8 @@ void Master::EndTurn() {
     Perform(node_->Start(now));
     return;
   }
+  // The empty task makes the next turn begin at once.
+  if (service_->SubmitImports()) loop_->Post([] {});
   if (inputs_.empty() && now < deadline_) return;
   if (logged_since_look_ * kReserveParts > config_.disk_reserve_bytes) LookAtFreeSpace();
   const std::vector<node::Input> inputs = std::exchange(inputs_, {});
@@ -397,8 +395,9 @@ MirrorFacts Master::Mirror() const {
   facts.upload = config_.mirror.upload;
   facts.recovery = config_.mirror.recovery;
   facts.mirror = node_->mirror_status();
-  if (node_->state() != nullptr) facts.position = node_->state()->position();
-  const bool leads = node_->status().raft.role == raft::Role::kLeader;
+  const node::NodeStatus status = node_->status();
+  facts.position = status.position;
+  const bool leads = status.raft.role == raft::Role::kLeader;
   facts.leads = leads && node_->LeaseValid(net::EventLoop::Now());
   facts.mirror.synced = facts.mirror.synced && facts.leads;
   const ns::RecoveryRecord& recovery = facts.mirror.recovery;
@@ -439,11 +438,13 @@ void Master::PublishStatus() {
 }
 
 void Master::UpdateIdentity() {
-  // Neither changes once the cluster is formed.
-  if (identified_ && cluster_ != ClusterId{}) return;
+  // Neither changes once the cluster is formed. Without Raft, masters that begin together each try
+  // a cluster id of their own, and only that of a serving leader is certain.
+  if (identity_final_) return;
   const node::NodeStatus status = node_->status();
   if (status.phase == node::Phase::kRecovering || status.phase == node::Phase::kStopped) return;
   const ClusterId cluster = status.raft.membership.cluster;
+  identity_final_ = config_.backend == Backend::kOts ? status.serving : cluster != ClusterId{};
   if (identified_ && cluster == cluster_) return;
   identified_ = true;
   cluster_ = cluster;
@@ -462,157 +463,6 @@ void Master::Drain() {
   draining_ = true;
   ipc_server_->StopListening();
   inputs_.push_back(node::Drain{});
-}
-
-// ---- What peers and clients want ----
-
-void Master::OnPayload(NodeId from, node::Lane, SharedBytes payload) {
-  inputs_.push_back(node::PeerPayload{from, std::move(payload)});
-}
-
-void Master::Submit(node::ClientCommand command) { inputs_.push_back(std::move(command)); }
-void Master::Submit(node::ClientRead read) { inputs_.push_back(std::move(read)); }
-bool Master::RenewLeases(node::CallHandle call, ns::NamespaceId /*ns*/,
-                         const std::vector<std::string>& holders) {
-  // Client names are unique in the whole world: a lease is a holder's in whatever namespace.
-  inputs_.push_back(node::RenewLeases{call, holders});
-  return true;
-}
-
-ns::NamespaceId Master::NamespaceOf(uint32_t listener) {
-  // 0: no such namespace yet, and the node answers that it is not ready.
-  if (node_->state() == nullptr) return 0;
-  return node_->state()->FindNamespace(config_.namespaces[listener].name).value_or(0);
-}
-
-void Master::ListNamespaces(::jfs::jindo::ReportDataServerResponseProto* out) {
-  if (node_->state() == nullptr) return;
-  for (const ns::Namespace::NamespaceInfo& info : node_->state()->namespaces()) {
-    auto* name = out->add_namespaces();
-    name->set_id(info.id);
-    name->set_name(info.name);
-    for (const std::string& former : info.former_names) name->add_formernames(former);
-  }
-}
-
-WallMillis Master::WallTime() { return WallNow(); }
-
-bool Master::Serving() { return node_->serving(); }
-
-net::hadoop::LocalState Master::Local(ns::NamespaceId ns) {
-  const node::NodeStatus status = node_->status();
-  net::hadoop::LocalState local;
-  using Role = net::hadoop::LocalState::Role;
-  if (status.phase == node::Phase::kRecovering) {
-    local.role = Role::kStarting;
-  } else {
-    local.role = status.serving ? Role::kLeader : Role::kFollower;
-  }
-  if (const std::optional<ns::Namespace::Totals> sums = TotalsOf(ns); sums.has_value()) {
-    local.used = sums->bytes;
-    local.capacity = sums->bytes;
-    local.safe_mode = InSafeMode(ns);
-  }
-  return local;
-}
-
-bool Master::InSafeMode(ns::NamespaceId ns) const {
-  // The answer is in memory: no row is read for it.
-  const kv::MemoryStore no_rows;
-  ns::Reply reply;
-  const absl::Status read =
-      node_->state()->Read(no_rows, {.ns = ns, .caller = {}, .query = ns::GetSafeMode{}}, &reply);
-  const auto* truth = std::get_if<ns::Truth>(&reply.value);
-  return read.ok() && truth != nullptr && truth->value;
-}
-
-std::optional<ns::Namespace::Totals> Master::TotalsOf(ns::NamespaceId ns) const {
-  if (node_->state() == nullptr) return std::nullopt;
-  for (const ns::Namespace::NamespaceInfo& info : node_->state()->namespaces()) {
-    if (info.id == ns) return node_->state()->totals(ns);
-  }
-  return std::nullopt;
-}
-
-void Master::MetaStatus(::jfs::jindo::MetaStatusResponseProto* out) {
-  DescribeMasters(config_, node_->status(), peers_.get(), Mirror(), out);
-}
-
-void Master::StateHash(ns::NamespaceId ns, ::jfs::jindo::StateHashResponseProto* out) {
-  const node::NodeStatus status = node_->status();
-  const ns::Namespace::Totals sums = TotalsOf(ns).value_or(ns::Namespace::Totals());
-  out->set_appliedindex(status.raft.applied.value);
-  out->set_appliedterm(status.applied_term.value);
-  out->set_statehash(status.state_hash);
-  out->set_position(status.position.packed);
-  out->set_directories(sums.directories);
-  out->set_files(sums.files);
-  out->set_bytes(sums.bytes);
-}
-
-absl::Status Master::TransferLeadership(const std::string& address) {
-  if (!node_->serving()) {
-    return absl::FailedPreconditionError("this master does not lead: ask the leader");
-  }
-  if (address.empty()) {
-    inputs_.push_back(node::TransferLeadership{});
-    return absl::OkStatus();
-  }
-  if (config_.backend == Backend::kOts) {
-    return absl::InvalidArgumentError(
-        "with namespace.backend.type=ots, nobody can choose the next leader: leave out the "
-        "address");
-  }
-  for (size_t i = 0; i < config_.masters.size(); ++i) {
-    if (config_.shown_address(NodeId(i + 1)).ToString() != address) continue;
-    inputs_.push_back(node::TransferLeadership{NodeId(i + 1)});
-    return absl::OkStatus();
-  }
-  return absl::InvalidArgumentError(
-      absl::StrCat("'", address, "' is not in namespace.backend.raft.initial-conf"));
-}
-
-absl::StatusOr<ns::BeginBackfill> Master::PlanBackfill() {
-  if (!config_.mirror.upload) {
-    return absl::FailedPreconditionError(
-        "this master does not know where the mirror should be: set ...async.ots.enabled to true, "
-        "and namespace.ots.*, in the configuration of all masters, and restart them one by one");
-  }
-  return ns::BeginBackfill{.outbox_bytes = config_.mirror.outbox_bytes, .replaces = {}};
-}
-
-std::optional<ns::Reply> Master::Recovering() {
-  const node::NodeStatus status = node_->status();
-  const ns::RecoveryRecord recovery = node_->mirror_status().recovery;
-  const bool to_begin = config_.mirror.recovery && recovery.state == ns::RecoveryState::kNone &&
-                        status.position.sequence() == 0;
-  if (status.raft.role != raft::Role::kLeader) return std::nullopt;
-  ns::Reply refusal;
-  refusal.position = status.position;
-  if (to_begin || recovery.state == ns::RecoveryState::kLoading) {
-    refusal.code = ns::Code::kRecoveryLoading;
-    refusal.arguments = {absl::StrCat(ns::RecoveryPercent(recovery))};
-    return refusal;
-  }
-  if (recovery.state == ns::RecoveryState::kFailed) {
-    refusal.code = ns::Code::kRecoveryFailed;
-    refusal.arguments = {recovery.failure};
-    return refusal;
-  }
-  return std::nullopt;
-}
-
-absl::Status Master::MirroredRows(const ::jfs::jindo::MirroredRowsRequestProto& in,
-                                  ::jfs::jindo::MirroredRowsResponseProto* out) {
-  if (node_->state() == nullptr) return NoState();
-  out->set_position(node_->state()->position().packed);
-  return ReadMirroredRows(node_->rows(), in.startafter(), in.limit(), out);
-}
-
-absl::Status Master::CountDeadObjects(const ::jfs::jindo::CountDeadObjectsRequestProto& in,
-                                      ::jfs::jindo::CountDeadObjectsResponseProto* out) {
-  if (node_->state() == nullptr) return NoState();
-  return CountDeadObjectsIn(*node_->state(), node_->rows(), in.startafter(), out);
 }
 
 }  // namespace jfs::server

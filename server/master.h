@@ -149,6 +149,7 @@ class Master : public Daemon,
   Micros deadline_;
   net::EventLoop::TimerId timer_;
   bool identified_ = false;
+  bool identity_final_ = false;
   ClusterId cluster_;
   bool draining_ = false;
   absl::Status fatal_;

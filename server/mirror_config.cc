@@ -117,10 +117,11 @@ absl::Status ReadDestination(const ConfigReader& reader, std::string_view wanted
 absl::StatusOr<MirrorConfig> ReadMirrorConfig(const ConfigReader& reader,
                                               std::string_view backend) {
   MirrorConfig out;
-  // The backend of this name keeps nothing else, so there is nothing to switch.
+  // The backend of this name keeps nothing else, so its mirror cannot be switched off.
   const bool whole = backend == "ots";
   if (whole) {
     out.upload = out.wait = true;
+    JFS_RETURN_IF_ERROR(reader.Bool(RecoveryKey(backend), &out.recovery));
   } else {
     JFS_RETURN_IF_ERROR(ReadSwitches(reader, backend, &out));
   }

@@ -31,8 +31,11 @@ std::optional<IpcError> NodeError(const node::ClientReply& reply, Category categ
   switch (reply.outcome) {
     case Outcome::kReply:
       break;
-    case Outcome::kNotLeader:
-      return hadoop::StandbyError(category);
+    case Outcome::kNotLeader: {
+      IpcError error = hadoop::StandbyError(category);
+      if (!reply.reply.arguments.empty()) error.message += " Reason: " + reply.reply.arguments[0];
+      return error;
+    }
     case Outcome::kNotReady:
       return hadoop::RetriableError("This master leads, but is not ready to serve yet. Try again.");
     case Outcome::kBusy:
@@ -393,6 +396,10 @@ IpcError ClientService::NotServing(Category category) {
 
 void ClientService::ImportBatch(const Request& request, const ns::Caller& caller,
                                 MethodStats* stats) {
+  constexpr size_t kMostWaiting = 256;
+  if (imports_.size() >= kMostWaiting) {
+    return Refuse(request.handle, *NodeError({.outcome = Outcome::kBusy}, Category::kWrite), stats);
+  }
   ::jfs::jindo::ImportBatchRequestProto in;
   if (!in.ParseFromString(request.call.request)) {
     return Refuse(request.handle, hadoop::BadRequestError(request.call.method), stats);
@@ -411,18 +418,39 @@ void ClientService::ImportBatch(const Request& request, const ns::Caller& caller
   const ns::NamespaceId ns = host_->NamespaceOf(request.listener);
   auto batch = std::make_shared<Batch>();
   batch->handle = request.handle;
-  batch->replies.resize(operations->size());
+  batch->replies.reserve(operations->size());
   batch->missing = operations->size();
   batch->stats = stats;
-  for (size_t i = 0; i < operations->size(); ++i) {
-    jindo::BatchOperation& operation = (*operations)[i];
-    const node::CallHandle call = Remember({.plan = {}, .batch = batch, .place = i});
-    host_->Submit(node::ClientCommand{
-        .call = call,
-        .command = {.ns = ns,
-                    .caller = caller,
-                    .call = {.client = request.call.identity.client_id, .call = operation.call_id},
-                    .operation = std::move(operation.operation)}});
+  imports_.push_back(
+      {.batch = std::move(batch),
+       .common = {.ns = ns, .caller = caller, .call = {.client = request.call.identity.client_id}},
+       .operations = *std::move(operations)});
+}
+
+bool ClientService::SubmitImports() {
+  for (size_t left = kImportedPerTurn; left > 0 && !imports_.empty(); --left) {
+    Import& first = imports_.front();
+    const size_t place = first.batch->replies.size();
+    first.batch->replies.emplace_back();
+    node::ClientCommand next{.call = Remember({.plan = {}, .batch = first.batch, .place = place}),
+                             .command = first.common};
+    next.command.call.call = first.operations[place].call_id;
+    next.command.operation = std::move(first.operations[place].operation);
+    if (place + 1 == first.operations.size()) imports_.pop_front();
+    host_->Submit(std::move(next));
+  }
+  return !imports_.empty();
+}
+
+// An operation has to be sent again. Those that wait behind it may need it, so they must not pass.
+void ClientService::RefuseImports(const node::ClientReply& refusal) {
+  while (!imports_.empty()) {
+    const Import first = std::move(imports_.front());
+    imports_.pop_front();
+    Batch& batch = *first.batch;
+    batch.missing -= first.operations.size() - batch.replies.size();
+    batch.replies.push_back(refusal);
+    if (batch.missing == 0) AnswerBatch(batch);
   }
 }
 
@@ -434,6 +462,9 @@ void ClientService::OnReply(const node::ClientReply& reply) {
   if (pending.batch == nullptr) return AnswerNode(pending, reply);
   pending.batch->replies[pending.place] = reply;
   if (--pending.batch->missing == 0) AnswerBatch(*pending.batch);
+  const bool settled = reply.outcome == Outcome::kReply || reply.outcome == Outcome::kDiskLow ||
+                       reply.outcome == Outcome::kTooLarge;
+  if (!settled && !pending.batch->plan.has_value()) RefuseImports(reply);
 }
 
 void ClientService::AnswerNode(const Pending& pending, const node::ClientReply& reply) {

@@ -2,6 +2,7 @@
 #define NET_SERVICE_CLIENT_SERVICE_H_
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -10,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
+#include "absl/container/node_hash_map.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
@@ -20,6 +21,7 @@
 #include "net/hadoop/ipc_server.h"
 #include "net/hadoop/translate.h"
 #include "net/jindo/proto/jindo.pb.h"
+#include "net/jindo/translate.h"
 
 // Connects the clients' calls with the node. It decides what a call is and finds the groups of its
 // caller. Then it passes commands and reads to the node, and turns the node's replies into answers.
@@ -120,6 +122,11 @@ class ClientService : public hadoop::CallHandler {
   // host has checked it, and has turned the reply into kNotReady if the lease has run out.
   void OnReply(const node::ClientReply& reply);
 
+  // Submits the next operations of imports, which can have thousands. The host calls this once in
+  // each turn, before the node gets its inputs. Returns whether more wait for the next turn.
+  bool SubmitImports();
+  static constexpr size_t kImportedPerTurn = 256;
+
   size_t pending() const { return pending_.size(); }
   // Limits for calls that wait for the groups of a user. Further callers are told to try again
   // later.
@@ -136,6 +143,12 @@ class ClientService : public hadoop::CallHandler {
     std::vector<node::ClientReply> replies;
     size_t missing = 0;
     MethodStats* stats = nullptr;
+  };
+  // A call of importBatch whose operations are not all submitted.
+  struct Import {
+    std::shared_ptr<Batch> batch;  // has a place for the reply to each submitted one
+    ns::Command common;            // what all its commands share
+    std::vector<jindo::BatchOperation> operations;
   };
   struct Pending {
     hadoop::IpcHandle handle = 0;
@@ -180,6 +193,7 @@ class ClientService : public hadoop::CallHandler {
   // Returns the error for calls that only a serving master can answer.
   hadoop::IpcError NotServing(hadoop::Category category);
   void ImportBatch(const Request& request, const ns::Caller& caller, MethodStats* stats);
+  void RefuseImports(const node::ClientReply& refusal);
   void AnswerNode(const Pending& pending, const node::ClientReply& reply);
   void AnswerBatch(const Batch& batch);
   void AnswerOperations(const Batch& batch);
@@ -196,7 +210,9 @@ class ClientService : public hadoop::CallHandler {
   CallerResolver* const callers_;
   ServiceHost* const host_;
   hadoop::IpcServer* server_ = nullptr;
-  absl::flat_hash_map<uint64_t, Pending> pending_;
+  // The elements are large. To move all of them when the table grows would make a turn long.
+  absl::node_hash_map<uint64_t, Pending> pending_;
+  std::deque<Import> imports_;
   uint64_t next_call_ = 1;
   std::map<std::string, MethodStats, std::less<>> stats_;
   size_t parked_calls_ = 0, parked_bytes_ = 0;

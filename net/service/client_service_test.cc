@@ -126,9 +126,9 @@ TEST_F(ClientServiceTest, CallsWaitForTheGroupsOfTheirCaller) {
   service_.OnReply({.call = host_.commands[0].call, .reply = Done(1)});
 }
 
-::jfs::jindo::ImportBatchRequestProto Batch(uint32_t first_call_id) {
+::jfs::jindo::ImportBatchRequestProto Batch(uint32_t first_call_id, uint32_t count = 3) {
   ::jfs::jindo::ImportBatchRequestProto out;
-  for (uint32_t i = 0; i < 3; ++i) {
+  for (uint32_t i = 0; i < count; ++i) {
     auto* operation = out.add_operations();
     operation->set_callid(first_call_id + i);
     operation->mutable_mkdirs()->set_path("/d" + std::to_string(i));
@@ -166,6 +166,26 @@ TEST_F(ClientServiceTest, BatchIsAnsweredWhenAllOfItIs) {
   EXPECT_EQ(response.results(1).logindex(), 30u);
   EXPECT_EQ(response.results(1).ordinal(), 1u);
   EXPECT_EQ(results_[0].state_id, static_cast<int64_t>(ns::Position::Of(1, 6).packed));
+}
+
+TEST_F(ClientServiceTest, ALargeBatchTakesSeveralTurnsAndKeepsItsOrder) {
+  constexpr size_t kTurn = ClientService::kImportedPerTurn, kAll = 3 * kTurn + 1;
+  auto client = Client("alice");
+  client->Submit(kJindoProtocol, "importBatch",
+                 Batch(static_cast<uint32_t>(client->ReserveCallIds(kAll)), kAll));
+  ASSERT_TRUE(Until(client.get(), [&] { return !host_.commands.empty(); }));
+  ASSERT_EQ(host_.commands.size(), kTurn);
+  const ns::CallId first = host_.commands[0].command.call;
+  for (const auto& command : std::exchange(host_.commands, {})) {
+    service_.OnReply({.call = command.call, .outcome = ClientReply::Outcome::kBusy});
+  }
+  ASSERT_TRUE(Until(client.get(), [&] { return host_.commands.size() == kAll; }));
+  EXPECT_EQ(host_.commands[0].command.call, first) << "the rest has passed the refused part";
+  for (const auto& one : host_.commands) service_.OnReply({.call = one.call, .reply = Done(1)});
+  ASSERT_TRUE(Result(client.get()));
+  ::jfs::jindo::ImportBatchResponseProto response;
+  ASSERT_TRUE(response.ParseFromString(results_[0].response));
+  EXPECT_EQ(response.results_size(), static_cast<int>(kAll));
 }
 
 TEST_F(ClientServiceTest, BatchWithAnUncertainPartIsAskedForAgainAsAWhole) {

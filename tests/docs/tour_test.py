@@ -83,22 +83,22 @@ class PlantedTest(unittest.TestCase):
         return problems(f"{HEADER}\n| --- | --- | --- |\n{row}\n")
 
     def test_right_rows_pass(self):
-        self.assertEqual(self.check("| a | [server/master.cc](../server/master.cc) | `Master::Submit`, `ClientLimits` |"), [])
+        self.assertEqual(self.check("| a | [server/master.cc](../server/master.cc) | `Master::EndTurn`, `ClientLimits` |"), [])
 
     def test_a_missing_file_is_reported(self):
-        found = self.check("| a | [server/nothing.cc](../server/nothing.cc) | `Master::Submit` |")
+        found = self.check("| a | [server/nothing.cc](../server/nothing.cc) | `Master::EndTurn` |")
         self.assertEqual(found, ["docs/tour.md:3: there is no file server/nothing.cc"])
 
     def test_a_missing_function_is_reported(self):
-        found = self.check("| a | [server/master.cc](../server/master.cc) | `Master::Submit`, `Master::Nothing` |")
+        found = self.check("| a | [server/master.cc](../server/master.cc) | `Master::EndTurn`, `Master::Nothing` |")
         self.assertEqual(found, ["docs/tour.md:3: server/master.cc does not define Master::Nothing"])
 
     def test_a_function_that_is_only_called_is_reported(self):
-        found = self.check("| a | [server/master.cc](../server/master.cc) | `DescribeMasters` |")
-        self.assertEqual(found, ["docs/tour.md:3: server/master.cc does not define DescribeMasters"])
+        found = self.check("| a | [server/master.cc](../server/master.cc) | `DescribeStatus` |")
+        self.assertEqual(found, ["docs/tour.md:3: server/master.cc does not define DescribeStatus"])
 
     def test_a_row_without_a_link_is_reported(self):
-        self.assertEqual(len(self.check("| a | server/master.cc | `Master::Submit` |")), 1)
+        self.assertEqual(len(self.check("| a | server/master.cc | `Master::EndTurn` |")), 1)
 
     def test_definitions(self):
         text = "void A::B(const C& c) const {\n  if (Called(c)) {\n    x.D(c);\n  }\n}\nint E();\nint A::F(G) override {}\n"

@@ -71,6 +71,40 @@ TEST_F(TablestoreBackend, TheMirrorOfAnotherBackendIsLeftAlone) {
   owner.Terminate();
 }
 
+TEST_F(TablestoreBackend, GoesOnWithTheMirrorOfMastersWithRaft) {
+  const MockTablestore tablestore(Path("tablestore"));
+  {
+    MirroredGroup group(3, Path("raft"));
+    group.Start(tablestore, {kUpload, kWait});
+    TestClient client = group.Client();
+    for (int i = 0; i < 30; ++i) ASSERT_EQ(client.Mkdirs(absl::StrCat("/a/", i)), "");
+    group.Kill();
+  }
+  {
+    MirroredGroup group(2, Path("ots"), "ots");
+    group.Start(tablestore, {kRecover}, {"--namespace.ots.seal-after-ms=2000"});
+    ASSERT_EQ(group.Client().Mkdirs("/b"), "") << group.Logs();
+    EXPECT_TRUE(Eventually([&] { return group.Jfs("-metaStatus").status == 0; })) << group.Status();
+    group.Kill();
+  }
+  // From now on the key is not needed, nor a disk.
+  MirroredGroup group(1, Path("new"), "ots");
+  group.Start(tablestore, {});
+  TestClient client = group.Client();
+  EXPECT_TRUE(client.Exists("/a/29")) << group.Logs();
+  EXPECT_TRUE(client.Exists("/b"));
+}
+
+TEST_F(TablestoreBackend, ARecoveryDoesNotBeginAnEmptyTree) {
+  const MockTablestore tablestore(Path("tablestore"));
+  MirroredGroup group(1, Path("masters"), "ots");
+  group.Start(tablestore, {kRecover});
+  EXPECT_TRUE(Eventually([&] {
+    return group.Logs().find("there is no mirror to load") != std::string::npos;
+  })) << group.Logs();
+  EXPECT_EQ(group.LeaderLine(), "");
+}
+
 // The journal is a mirror, too. So three masters with Raft can recover from it.
 TEST_F(TablestoreBackend, MastersWithRaftGoOnWithItsMirror) {
   const MockTablestore tablestore(Path("tablestore"));

@@ -132,6 +132,7 @@ class ClientServiceTest : public testing::Test {
  protected:
   ClientServiceTest() : service_({}, &host_, &host_), server_(loop_.get(), &service_, {}) {
     service_.set_server(&server_);
+    loop_->AtTurnEnd([this] { service_.SubmitImports(); });
     EXPECT_TRUE(server_.Listen({.host = "127.0.0.1", .port = 0}, 1).ok());
   }
   std::unique_ptr<IpcClient> Client(const std::string& user) {

@@ -1,0 +1,172 @@
+// What peers and clients want from a master.
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+#include "core/kv/memory_store.h"
+#include "server/dead_objects.h"
+#include "server/master.h"
+#include "server/master_status.h"
+#include "server/mirrored_rows.h"
+#include "server/storage_options.h"
+
+namespace jfs::server {
+namespace {
+
+absl::Status NoState() {
+  return absl::FailedPreconditionError("this master only follows the leader: ask that one");
+}
+
+}  // namespace
+
+void Master::OnPayload(NodeId from, node::Lane, SharedBytes payload) {
+  inputs_.push_back(node::PeerPayload{from, std::move(payload)});
+}
+
+void Master::Submit(node::ClientCommand command) { inputs_.push_back(std::move(command)); }
+void Master::Submit(node::ClientRead read) { inputs_.push_back(std::move(read)); }
+bool Master::RenewLeases(node::CallHandle call, ns::NamespaceId /*ns*/,
+                         const std::vector<std::string>& holders) {
+  // Client names are unique in the whole world: a lease is a holder's in whatever namespace.
+  inputs_.push_back(node::RenewLeases{call, holders});
+  return true;
+}
+
+ns::NamespaceId Master::NamespaceOf(uint32_t listener) {
+  // 0: no such namespace yet, and the node answers that it is not ready.
+  if (node_->state() == nullptr) return 0;
+  return node_->state()->FindNamespace(config_.namespaces[listener].name).value_or(0);
+}
+
+void Master::ListNamespaces(::jfs::jindo::ReportDataServerResponseProto* out) {
+  if (node_->state() == nullptr) return;
+  for (const ns::Namespace::NamespaceInfo& info : node_->state()->namespaces()) {
+    auto* name = out->add_namespaces();
+    name->set_id(info.id);
+    name->set_name(info.name);
+    for (const std::string& former : info.former_names) name->add_formernames(former);
+  }
+}
+
+WallMillis Master::WallTime() { return WallNow(); }
+
+bool Master::Serving() { return node_->serving(); }
+
+net::hadoop::LocalState Master::Local(ns::NamespaceId ns) {
+  const node::NodeStatus status = node_->status();
+  net::hadoop::LocalState local;
+  using Role = net::hadoop::LocalState::Role;
+  if (status.phase == node::Phase::kRecovering) {
+    local.role = Role::kStarting;
+  } else {
+    local.role = status.serving ? Role::kLeader : Role::kFollower;
+  }
+  if (const std::optional<ns::Namespace::Totals> sums = TotalsOf(ns); sums.has_value()) {
+    local.used = sums->bytes;
+    local.capacity = sums->bytes;
+    local.safe_mode = InSafeMode(ns);
+  }
+  return local;
+}
+
+bool Master::InSafeMode(ns::NamespaceId ns) const {
+  // The answer is in memory: no row is read for it.
+  const kv::MemoryStore no_rows;
+  ns::Reply reply;
+  const absl::Status read =
+      node_->state()->Read(no_rows, {.ns = ns, .caller = {}, .query = ns::GetSafeMode{}}, &reply);
+  const auto* truth = std::get_if<ns::Truth>(&reply.value);
+  return read.ok() && truth != nullptr && truth->value;
+}
+
+std::optional<ns::Namespace::Totals> Master::TotalsOf(ns::NamespaceId ns) const {
+  if (node_->state() == nullptr) return std::nullopt;
+  for (const ns::Namespace::NamespaceInfo& info : node_->state()->namespaces()) {
+    if (info.id == ns) return node_->state()->totals(ns);
+  }
+  return std::nullopt;
+}
+
+void Master::MetaStatus(::jfs::jindo::MetaStatusResponseProto* out) {
+  DescribeMasters(config_, node_->status(), peers_.get(), Mirror(), out);
+}
+
+void Master::StateHash(ns::NamespaceId ns, ::jfs::jindo::StateHashResponseProto* out) {
+  const node::NodeStatus status = node_->status();
+  const ns::Namespace::Totals sums = TotalsOf(ns).value_or(ns::Namespace::Totals());
+  out->set_appliedindex(status.raft.applied.value);
+  out->set_appliedterm(status.applied_term.value);
+  out->set_statehash(status.state_hash);
+  out->set_position(status.position.packed);
+  out->set_directories(sums.directories);
+  out->set_files(sums.files);
+  out->set_bytes(sums.bytes);
+}
+
+absl::Status Master::TransferLeadership(const std::string& address) {
+  if (!node_->serving()) {
+    return absl::FailedPreconditionError("this master does not lead: ask the leader");
+  }
+  if (address.empty()) {
+    inputs_.push_back(node::TransferLeadership{});
+    return absl::OkStatus();
+  }
+  if (config_.backend == Backend::kOts) {
+    return absl::InvalidArgumentError(
+        "with namespace.backend.type=ots, nobody can choose the next leader: leave out the "
+        "address");
+  }
+  for (size_t i = 0; i < config_.masters.size(); ++i) {
+    if (config_.shown_address(NodeId(i + 1)).ToString() != address) continue;
+    inputs_.push_back(node::TransferLeadership{NodeId(i + 1)});
+    return absl::OkStatus();
+  }
+  return absl::InvalidArgumentError(
+      absl::StrCat("'", address, "' is not in namespace.backend.raft.initial-conf"));
+}
+
+absl::StatusOr<ns::BeginBackfill> Master::PlanBackfill() {
+  if (!config_.mirror.upload) {
+    return absl::FailedPreconditionError(
+        "this master does not know where the mirror should be: set ...async.ots.enabled to true, "
+        "and namespace.ots.*, in the configuration of all masters, and restart them one by one");
+  }
+  return ns::BeginBackfill{.outbox_bytes = config_.mirror.outbox_bytes, .replaces = {}};
+}
+
+std::optional<ns::Reply> Master::Recovering() {
+  const node::NodeStatus status = node_->status();
+  const ns::RecoveryRecord recovery = node_->mirror_status().recovery;
+  const bool to_begin = config_.mirror.recovery && recovery.state == ns::RecoveryState::kNone &&
+                        status.position.sequence() == 0;
+  if (status.raft.role != raft::Role::kLeader) return std::nullopt;
+  ns::Reply refusal;
+  refusal.position = status.position;
+  if (to_begin || recovery.state == ns::RecoveryState::kLoading) {
+    refusal.code = ns::Code::kRecoveryLoading;
+    refusal.arguments = {absl::StrCat(ns::RecoveryPercent(recovery))};
+    return refusal;
+  }
+  if (recovery.state == ns::RecoveryState::kFailed) {
+    refusal.code = ns::Code::kRecoveryFailed;
+    refusal.arguments = {recovery.failure};
+    return refusal;
+  }
+  return std::nullopt;
+}
+
+absl::Status Master::MirroredRows(const ::jfs::jindo::MirroredRowsRequestProto& in,
+                                  ::jfs::jindo::MirroredRowsResponseProto* out) {
+  if (node_->state() == nullptr) return NoState();
+  out->set_position(node_->state()->position().packed);
+  return ReadMirroredRows(node_->rows(), in.startafter(), in.limit(), out);
+}
+
+absl::Status Master::CountDeadObjects(const ::jfs::jindo::CountDeadObjectsRequestProto& in,
+                                      ::jfs::jindo::CountDeadObjectsResponseProto* out) {
+  if (node_->state() == nullptr) return NoState();
+  return CountDeadObjectsIn(*node_->state(), node_->rows(), in.startafter(), out);
+}
+
+}  // namespace jfs::server
