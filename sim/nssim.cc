@@ -1,6 +1,4 @@
 // nssim: the simulator on the command line. See --help and docs/simulator.md.
-#include <malloc.h>
-
 #include <csignal>
 #include <cstdint>
 #include <iostream>
@@ -94,6 +92,9 @@ int Main(int argc, char** argv) {
   auto* seed_option = app.add_option("--seed", seed, "replay this seed");
   auto* seeds_option = app.add_option("--seeds", seeds, "run these seeds: A..B");
   seed_option->excludes(seeds_option);
+  std::string backend = "raft";
+  app.add_option("--backend", backend, "namespace.backend.type of the masters; the default is raft")
+      ->check(CLI::IsMember({"raft", "ots"}));
   app.add_flag("--trace", trace, "with --seed: print a trace");
   app.add_option("--without", without, "names of faults that do not occur, separated by spaces");
   app.add_option("--plant", bug, "switch on this planted bug, for example R03 (docs/mutants.md)");
@@ -129,6 +130,7 @@ int Main(int argc, char** argv) {
   FaultSet off;
   if (!ParseFaults(without, &off)) return 2;
   RunOptions run;
+  if (backend == "ots") run.backend = Backend::kOts;
   run.allowed = FaultSet::All().Without(off);
   run.core_checks = !core_checks_off;
   run.destroy_unformed = destroy_unformed;
@@ -139,6 +141,7 @@ int Main(int argc, char** argv) {
       return 2;
     }
     run.bugs = PlantedBugs(mutant->bug);
+    if (mutant->backend == Backend::kOts) run.backend = Backend::kOts;
   }
   if (seeds.empty()) {
     run.seed = seed;
@@ -161,12 +164,7 @@ int Main(int argc, char** argv) {
 }  // namespace
 }  // namespace jfs::sim
 
-int main(int argc, char** argv) {
-  // Each seed frees all its disks and stores, and the next one needs the same memory again.
-  // Returning it to the kernel in between costs a tenth of the time.
-  constexpr int kKept = 256 << 20;  // bytes
-  mallopt(M_MMAP_THRESHOLD, 32 << 20);
-  mallopt(M_TRIM_THRESHOLD, kKept);
-  mallopt(M_TOP_PAD, 16 << 20);
-  return jfs::sim::Main(argc, argv);
-}
+// Read by jemalloc. A run jumps through much memory, and large pages make that cheaper.
+const char* malloc_conf = "thp:always";
+
+int main(int argc, char** argv) { return jfs::sim::Main(argc, argv); }

@@ -23,7 +23,8 @@ step_determinism() {
 # A fixed sample of simulated clusters; each seed counts. Campaigns take other seeds: `nssim --seeds A..B`.
 step_simulator() {
   bazel_build //sim:nssim &&
-    counted bazel-bin/sim/nssim --seeds 1..100 --jobs 2
+    counted bazel-bin/sim/nssim --seeds 1..100 --jobs 2 &&
+    counted bazel-bin/sim/nssim --backend ots --seeds 1..100 --jobs 2
 }
 
 # A real NameNode as the judge of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Java, Maven and
@@ -44,7 +45,7 @@ step_lint() { tools/lint.sh; }
 declare -A ABOUT=(
   [unit]="builds everything and runs all tests"
   [determinism]="builds the simulator with clang too; equal seeds must give equal events"
-  [simulator]="a hundred simulated clusters"
+  [simulator]="a hundred simulated clusters with the backend raft, and as many with ots"
   [hadoop]="a real NameNode as the judge; fetches Hadoop's jars the first time"
   [lint]="clang-format and clang-tidy"
 )

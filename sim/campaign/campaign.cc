@@ -68,6 +68,7 @@ Record DecodeRecord(const std::string& bytes) {
 // Returns the command that runs `seed` again, with all options that can change the run.
 std::string ReplayCommand(const RunOptions& run, uint64_t seed) {
   std::string command = absl::StrCat("nssim --seed ", seed, " --trace");
+  if (run.backend == Backend::kOts) command += " --backend ots";
   const FaultSet off = FaultSet::All().Without(run.allowed);
   if (!off.empty()) absl::StrAppend(&command, " --without \"", off.ToString(), "\"");
   for (const Mutant& mutant : Mutants()) {
@@ -149,6 +150,8 @@ int ReportCampaign(const CampaignOptions& options, const CampaignResult& result,
   for (int i = 0; i < kProbes; ++i) {
     const auto probe = static_cast<Probe>(i);
     const std::string_view text = kProbeTexts[static_cast<size_t>(i)];
+    const bool expected = (probe >= kFirstJournalProbe) == (options.run.backend == Backend::kOts);
+    if (!expected && result.probes.count(probe) == 0) continue;
     out << absl::StreamFormat("%14d  %s\n", result.probes.count(probe), text);
     if (result.probes.count(probe) == 0) never.push_back(text);
   }

@@ -25,6 +25,10 @@ constexpr uint64_t kBaseDistance = 1'000'000;
 #define JFS_SIM_NETWORK_FAULTS                                                                \
   F::kNetDrop, F::kNetReset, F::kNetDuplicate, F::kNetReorder, F::kNetClog, F::kNetPartition, \
       F::kNetHalfOpen, F::kNetCorrupt
+// All faults that keep a living leader from the fence in Tablestore.
+#define JFS_SIM_LATE_RENEWALS                                                                     \
+  F::kPause, F::kNetPartition, F::kTablestoreOutage, F::kTablestoreThrottle, F::kTablestoreError, \
+      F::kTablestoreLate, F::kTablestoreLost, F::kTablestorePartial
 // All faults that make a process lose what was not durable.
 #define JFS_SIM_CRASHES \
   F::kCrash, F::kSendCrash, F::kInstallCrash, F::kDiskError, F::kDiskFull, F::kDrain
@@ -270,6 +274,43 @@ const std::vector<Mutant>& AllMutants() {
        {F::kNetCorrupt, F::kStoreRot}},
       {PlantedBug::kD19DeadNotUsed, "D19", "dead objects look like orphans", {}},
       {PlantedBug::kD20OpenNotUsed, "D20", "objects of open blocks look like orphans", {}},
+      {PlantedBug::kJ01AnswerBeforeAppend,
+       "J01",
+       "a write is answered before the append",
+       {},
+       Backend::kOts},
+      {PlantedBug::kJ02ReadsIgnoreLease,
+       "J02",
+       "reads do not ask the lease",
+       {JFS_SIM_LATE_RENEWALS},
+       Backend::kOts},
+      {PlantedBug::kJ03FenceNotTaken, "J03", "take-over without a new revision", {}, Backend::kOts},
+      {PlantedBug::kJ04FollowerSkipsRow, "J04", "a follower skips a row", {}, Backend::kOts},
+      {PlantedBug::kJ05RenewedFenceTaken,
+       "J05",
+       "a fence is taken although it was renewed",
+       {},
+       Backend::kOts},
+      {PlantedBug::kJ06LookRenewsLease,
+       "J06",
+       "a look at the fence renews the lease",
+       {JFS_SIM_LATE_RENEWALS},
+       Backend::kOts},
+      {PlantedBug::kJ07PlaceNotDerived,
+       "J07",
+       "a loaded state lacks the place of a file",
+       {},
+       Backend::kOts},
+      {PlantedBug::kJ08DiskAheadOfJournal,
+       "J08",
+       "a disk is ahead of the journal",
+       {},
+       Backend::kOts},
+      {PlantedBug::kJ09LogBeforeFold,
+       "J09",
+       "a mirror becomes a log before it is folded",
+       {},
+       Backend::kOts},
       {PlantedBug::kCanary, "canary", "fails on purpose", {}},
   };
   return mutants;
@@ -296,6 +337,7 @@ Kill RunTask(const Task& task, const MutantOptions& how) {
   Kill kill;
   RunOptions options;
   options.bugs = PlantedBugs(task.mutant->bug);
+  options.backend = task.mutant->backend;
   options.core_checks = task.kind != Task::Kind::kChecksOff;
   if (task.kind == Task::Kind::kExposureOff) {
     for (const FaultKind fault : task.mutant->exposed_by) options.allowed.Remove(fault);
@@ -415,7 +457,7 @@ int RunMutants(const MutantOptions& options, std::ostream& out) {
   std::map<std::string_view, Verdict> verdicts;
   std::map<std::string_view, size_t> left;
   for (const Task& task : tasks) ++left[task.mutant->name];
-  std::set<uint64_t> sick_seeds;
+  std::set<std::pair<uint64_t, Backend>> sick_seeds;
   uint64_t killed = 0;
   ForkPool pool;
   pool.jobs = options.jobs;
@@ -424,7 +466,7 @@ int RunMutants(const MutantOptions& options, std::ostream& out) {
   pool.done = [&](uint64_t number, std::optional<std::string> bytes) {
     const Task& task = tasks[number];
     const Kill kill = bytes.has_value() ? DecodeKill(*bytes) : Kill{1, "process", {}, 0};
-    sick_seeds.insert(kill.sick_seeds.begin(), kill.sick_seeds.end());
+    for (const uint64_t seed : kill.sick_seeds) sick_seeds.emplace(seed, task.mutant->backend);
     Verdict& verdict = verdicts[task.mutant->name];
     switch (task.kind) {
       case Task::Kind::kBase:
@@ -445,8 +487,9 @@ int RunMutants(const MutantOptions& options, std::ostream& out) {
   };
   pool.Run(tasks.size());
   out << killed << " of " << chosen.size() << " planted bugs killed in every base" << std::endl;
-  for (const uint64_t seed : sick_seeds) {
-    out << "fails without a planted bug, and counts as no kill: nssim --seed " << seed << std::endl;
+  for (const auto& [seed, backend] : sick_seeds) {
+    out << "fails without a planted bug, and counts as no kill: nssim --seed " << seed
+        << (backend == Backend::kOts ? " --backend ots" : "") << std::endl;
   }
   return sick_seeds.empty() ? 0 : 1;
 }

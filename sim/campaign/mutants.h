@@ -22,6 +22,7 @@ struct Mutant {
   std::string_view name;  // number in docs/mutants.md, e.g. "R03"
   std::string_view what;
   std::vector<FaultKind> exposed_by;  // empty: needs no fault at all
+  Backend backend = Backend::kRaft;   // of the runs that look for it
 };
 
 const std::vector<Mutant>& Mutants();

@@ -83,7 +83,12 @@ Cluster::Cluster(World* world, Probes* probes, const RunConfig& config, uint64_t
       promises_(nodes_.size()),
       excuses_(nodes_.size(), 0),
       left_down_(nodes_.size(), false),
-      clients_cut_(nodes_.size()) {
+      clients_cut_(nodes_.size()),
+      tablestore_cut_(nodes_.size()) {
+  if (config.node.journal.has_value()) {
+    journal_ = std::make_unique<JournalOracle>(&history_, probes, config.node.journal->lease);
+    tablestore_->WatchFence([this](const mirror::Fence& fence) { SeeFence(fence); });
+  }
   for (const NodeId id : nodes_) {
     ProcessOptions options;
     options.config = config.node;
@@ -184,45 +189,63 @@ void Cluster::Stepped(NodeId node, const node::Node& state, const node::Output& 
     if (absl::StartsWith(event.text, "cut a torn batch")) probes_->Hit(Probe::kTornTails);
     if (absl::StrContains(event.text, "is ahead of")) probes_->Hit(Probe::kStateAheadOfLog);
   }
-  const uint64_t run = process(node).run();
   Process& stepped = process(node);
-  raft_oracle_.AfterStep(world_->now(), stepped.LocalNow(), node, run, state, status);
-  clocks_.Shows(node, stepped.clock().Wall(world_->now()), world_->now());
-  promises_.AfterStep(node, state, status);
+  if (journal_ != nullptr) {
+    if (!output.fatal.ok()) return;
+    journal_->AfterStep(node, state, stepped.state().store().contents());
+    journal_->CheckLease(node, state, stepped.LocalNow());
+  } else {
+    raft_oracle_.AfterStep(world_->now(), stepped.LocalNow(), node, stepped.run(), state, status);
+    clocks_.Shows(node, stepped.clock().Wall(world_->now()), world_->now());
+    promises_.AfterStep(node, state, status);
+    SeeCommitted();
+    SeeMirror(state);
+  }
+  for (const node::ClientReply& reply : output.replies) SeeAnswer(node, reply);
+}
+
+void Cluster::SeeAnswer(NodeId node, const node::ClientReply& reply) {
+  if (reply.outcome != node::ClientReply::Outcome::kReply || RefusedInRecovery(reply)) return;
+  const auto found = pending_.find(PendingKey(node, process(node).run(), reply.call));
+  if (found == pending_.end()) return;
+  Pending& pending = found->second;
+  pending.place = journal_ == nullptr ? reply.at : journal_->FindPlace(node, reply.at.index);
+  if (const auto* read = std::get_if<ns::ReadRequest>(&pending.call)) {
+    if (journal_ != nullptr) journal_->CheckHasFence(node);
+    node::ClientReply placed = reply;
+    placed.at = pending.place;
+    clients_.ReadAnswered(*read, placed);
+  } else if (const auto* renewal = std::get_if<Renewal>(&pending.call)) {
+    probes_->Hit(Probe::kLeasesRenewed);
+    for (const std::string& holder : renewal->holders)
+      file_leases_.Renewed(holder, pending.arrived);
+  } else if (const std::string* holder = OpenedFor(pending.call, reply)) {
+    file_leases_.Renewed(*holder, pending.arrived);
+  }
+}
+
+void Cluster::SeeFence(const mirror::Fence& fence) {
+  if (world_->tracing()) world_->Trace("ots", absl::StrCat("fence: ", mirror::FormatFence(fence)));
+  journal_->AfterChange(fence);
+  mirrored_ = history_.mutations();
   SeeCommitted();
-  SeeMirror(state);
-  for (const node::ClientReply& reply : output.replies) {
-    if (reply.outcome != node::ClientReply::Outcome::kReply || RefusedInRecovery(reply)) continue;
-    const auto pending = pending_.find(PendingKey(node, run, reply.call));
-    if (pending == pending_.end()) continue;
-    if (const auto* read = std::get_if<ns::ReadRequest>(&pending->second.call)) {
-      clients_.ReadAnswered(*read, reply);
-    } else if (const auto* renewal = std::get_if<Renewal>(&pending->second.call)) {
-      probes_->Hit(Probe::kLeasesRenewed);
-      for (const std::string& holder : renewal->holders) {
-        file_leases_.Renewed(holder, pending->second.arrived);
-      }
-    } else if (const std::string* holder = OpenedFor(pending->second.call, reply)) {
-      file_leases_.Renewed(*holder, pending->second.arrived);
-    }
+  for (const auto& one : processes_) {
+    if (one->running()) journal_->CheckLease(one->id(), *one->node(), one->LocalNow());
   }
 }
 
 void Cluster::SeeCommitted() {
   for (; committed_seen_ < history_.last(); ++committed_seen_) {
     const CommittedHistory::Entry& entry = history_.at(committed_seen_ + 1);
-    if (!entry.commands.empty()) {
+    // Masters without Raft do not hear each other's clocks.
+    if (!entry.commands.empty() && journal_ == nullptr) {
       clocks_.Committed(committed_seen_ + 1, entry.wall, world_->now());
     }
-    uint64_t before = committed_seen_ == 0 ? 0 : history_.at(committed_seen_).sequence;
     for (const CommittedHistory::Command& command : entry.commands) {
-      const uint64_t after = command.reply.position.sequence();
       if (const auto* release = std::get_if<ns::ReleaseLease>(&command.command.operation)) {
-        const bool effective = after != before;
-        if (effective) probes_->Hit(Probe::kLeasesReleased);
-        file_leases_.Released(*release, effective, world_->now());
+        if (command.changed) probes_->Hit(Probe::kLeasesReleased);
+        file_leases_.Released(*release, command.changed, world_->now());
       }
-      if (!command.repeated) before = after;
     }
   }
 }
@@ -275,6 +298,7 @@ void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
   }
   Pending pending = std::move(at->second);
   pending_.erase(at);
+  if (journal_ != nullptr) reply.at = pending.place;
   const auto* write = std::get_if<ns::Command>(&pending.call);
   using Outcome = node::ClientReply::Outcome;
   world_->Note(HashCombine(reply.call.value, static_cast<uint64_t>(reply.outcome)));
@@ -338,10 +362,12 @@ void Cluster::CallTablestore(NodeId node, uint64_t run, node::CallTablestore cal
     probes_->Hit(Probe::kStaleWriters);
   }
   const node::JobToken token = call.token;
-  const auto alive = [this, node, run] {
-    return process(node).running() && process(node).run() == run;
+  const auto caller = [this, node, run] {
+    using Caller = Tablestore::Caller;
+    if (!process(node).running() || process(node).run() != run) return Caller::kDead;
+    return world_->now() < tablestore_cut_[node.value - 1] ? Caller::kCutOff : Caller::kConnected;
   };
-  tablestore_->Call(who, std::move(call.request), call.options, alive,
+  tablestore_->Call(who, std::move(call.request), call.options, caller,
                     [this, node, run, token](ots::Outcome outcome) {
                       if (process(node).run() != run) return;
                       process(node).Take(node::TablestoreAnswered{token, std::move(outcome)});
@@ -403,8 +429,13 @@ void Cluster::DropPending(NodeId node) {
 void Cluster::Died(NodeId node, Death death) {
   network_.CloseAll(node);
   DropPending(node);
+  // Such a master asks for an empty disk, and loses nothing by it.
+  const bool rotten_replica = journal_ != nullptr && absl::IsDataLoss(death.status) &&
+                              process(node).state().store().rotten();
   if (!death.check_failure.empty()) {
     ++check_failures_;
+  } else if (rotten_replica) {
+    process(node).LoseDisks(DisksLost::kBoth);
   } else if (!death.drained && !death.injected && excuses_[node.value - 1] == 0) {
     Violate("stopped", absl::StrCat("node ", node.value, " stopped without a fault of its disk: ",
                                     death.status.ToString()));
@@ -419,7 +450,7 @@ void Cluster::Died(NodeId node, Death death) {
     Violate("stopped", absl::StrCat("node ", node.value,
                                     " ends because of its state, but others could send it one"));
   }
-  if (absl::IsDataLoss(death.status)) OperatorMovesLogAway(node, death.status);
+  if (absl::IsDataLoss(death.status) && !rotten_replica) OperatorMovesLogAway(node, death.status);
   if (absl::IsFailedPrecondition(death.status)) OperatorEmptiesDisk(node, death.status);
   // Some supervisors are quick.
   const DecisionKey decision = DecisionKey::Of(node.value, process(node).run(), 78);
@@ -498,7 +529,7 @@ bool Cluster::BeginAgainWith(NodeId left) {
 
 void Cluster::CheckDurable(const node::ClientReply& reply) {
   // Once something was destroyed, what disks hold and what they had promised are two things.
-  if (destroyed_) return;
+  if (destroyed_ || journal_ != nullptr) return;
   probes_->Hit(Probe::kDurabilityChecks);
   size_t holding = 0;
   for (const NodeId node : nodes_) {

@@ -22,6 +22,7 @@
 #include "sim/oracle/client_oracle.h"
 #include "sim/oracle/clock_oracle.h"
 #include "sim/oracle/committed_history.h"
+#include "sim/oracle/journal_oracle.h"
 #include "sim/oracle/lease_oracle.h"
 #include "sim/oracle/raft_oracle.h"
 #include "sim/tablestore/tablestore.h"
@@ -56,6 +57,8 @@ class Cluster : public NetworkHost, public ProcessHost {
   // The node's disk is new: it may know nothing.
   void ForgetDisk(NodeId node);
   const RunConfig& config() const { return config_; }
+  // Returns the oracle of a cluster whose log is in Tablestore, or null.
+  const JournalOracle* journal() const { return journal_.get(); }
 
   // Kills the process and starts it again later, unless it has been left down for good.
   void Crash(NodeId node, Duration restart_after);
@@ -69,6 +72,8 @@ class Cluster : public NetworkHost, public ProcessHost {
   void ExcuseOver(NodeId node) { --excuses_.at(node.value - 1); }
   // Clients reach `node` again only then.
   void CutClients(NodeId node, Micros until) { clients_cut_.at(node.value - 1) = until; }
+  // `node` reaches Tablestore again only then.
+  void CutTablestore(NodeId node, Micros until) { tablestore_cut_.at(node.value - 1) = until; }
   // From now on what a disk holds and what it had promised are two things: quorum durability is no
   // longer verified by what the disks hold. `node` is the one whose disk it is, until Repaired().
   void NoteDestroyed(NodeId node);
@@ -103,6 +108,7 @@ class Cluster : public NetworkHost, public ProcessHost {
     DecisionKey decision;
     Answer answer;
     Micros arrived;
+    raft::EntryId place;  // of its answer in the history
   };
   using PendingKey = std::tuple<NodeId, uint64_t, node::CallHandle>;
 
@@ -116,6 +122,8 @@ class Cluster : public NetworkHost, public ProcessHost {
   void OperatorMovesLogAway(NodeId node, const absl::Status& verdict);
   void OperatorEmptiesDisk(NodeId node, const absl::Status& verdict);
   void DropPending(NodeId node);
+  void SeeAnswer(NodeId node, const node::ClientReply& reply);
+  void SeeFence(const mirror::Fence& fence);
   void SeeMirror(const node::Node& state);
   void CheckAwaited(NodeId node, const Call& call, const node::ClientReply& reply) const;
 
@@ -131,6 +139,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   CommittedHistory history_;
   ClientOracle clients_;
   RaftOracle raft_oracle_;
+  std::unique_ptr<JournalOracle> journal_;  // instead
   LeaseOracle file_leases_;
   ClockOracle clocks_;
   uint64_t committed_seen_ = 0;  // of all entries, how many
@@ -139,7 +148,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   std::vector<int> excuses_;
   std::vector<bool> left_down_;
   bool starts_held_ = false;
-  std::vector<Micros> clients_cut_;
+  std::vector<Micros> clients_cut_, tablestore_cut_;
   bool destroyed_ = false;
   std::optional<NodeId> victim_;
   uint64_t last_handle_ = 0;

@@ -51,6 +51,12 @@ void Nemesis::Trace(NodeId node, std::string_view text) {
 void Nemesis::Round() {
   if (world_->frozen() || stopped_) return;
   ++round_;
+  if (!spared_ && cluster_->journal() != nullptr) StrikeJournalCluster();
+  if (!spared_ && cluster_->journal() == nullptr) StrikeRaftCluster();
+  world_->After(cluster_->config().nemesis_interval, [this] { Round(); });
+}
+
+void Nemesis::StrikeRaftCluster() {
   CheckRepaired();
   CheckAllWhole();
   ProbeRecovery();
@@ -61,7 +67,6 @@ void Nemesis::Round() {
     StrikeNode(node);
     Destroy(node);
   }
-  world_->After(cluster_->config().nemesis_interval, [this] { Round(); });
 }
 
 void Nemesis::StrikeNode(NodeId node) {
@@ -92,6 +97,28 @@ void Nemesis::StrikeNode(NodeId node) {
     process.Take(node::TransferLeadership{NodeId(to)});
     probes_->Hit(Probe::kTransfers);
   }
+  if (cluster_->journal() == nullptr) StrikeLogDisk(node);
+  if (Strikes(FaultKind::kClockStep, who, rate)) {
+    const uint64_t span = 7'200'000;
+    const uint64_t drawn =
+        world_->Between(Stream::kClock, DecisionKey::Of(round_, who, 7), 0, span);
+    const int64_t step = static_cast<int64_t>(drawn) - static_cast<int64_t>(span / 2);
+    process.clock().StepWall(step);
+    probes_->Hit(Probe::kClockSteps);
+    Trace(node, absl::StrCat("wall clock steps by ", step, " ms"));
+  }
+  if (Strikes(FaultKind::kClockRate, who, rate)) {
+    const uint64_t drawn =
+        world_->Between(Stream::kClock, DecisionKey::Of(round_, who, 8), 0, 2 * kMaxClockRatePpm);
+    process.clock().SetRate(now, static_cast<int64_t>(drawn) - kMaxClockRatePpm);
+  }
+}
+
+void Nemesis::StrikeLogDisk(NodeId node) {
+  const Ratio rate = cluster_->config().nemesis_rate;
+  const uint64_t who = node.value;
+  Process& process = cluster_->process(node);
+  const Micros now = world_->now();
   if (Strikes(FaultKind::kDiskSlow, who, rate)) {
     process.disk().SlowUntil(now + Length(FaultKind::kDiskSlow, who, kSecond, 8 * kSecond), 50);
     Trace(node, "slow disk");
@@ -125,20 +152,6 @@ void Nemesis::StrikeNode(NodeId node) {
       cluster_->process(node).state().SetRoom(true);
       cluster_->process(node).Take(node::DiskSpace{false});
     });
-  }
-  if (Strikes(FaultKind::kClockStep, who, rate)) {
-    const uint64_t span = 7'200'000;
-    const uint64_t drawn =
-        world_->Between(Stream::kClock, DecisionKey::Of(round_, who, 7), 0, span);
-    const int64_t step = static_cast<int64_t>(drawn) - static_cast<int64_t>(span / 2);
-    process.clock().StepWall(step);
-    probes_->Hit(Probe::kClockSteps);
-    Trace(node, absl::StrCat("wall clock steps by ", step, " ms"));
-  }
-  if (Strikes(FaultKind::kClockRate, who, rate)) {
-    const uint64_t drawn =
-        world_->Between(Stream::kClock, DecisionKey::Of(round_, who, 8), 0, 2 * kMaxClockRatePpm);
-    process.clock().SetRate(now, static_cast<int64_t>(drawn) - kMaxClockRatePpm);
   }
 }
 
@@ -408,7 +421,9 @@ std::vector<NodeId> Nemesis::HealQuorum() {
   // Sometimes a minority stays out. A node that is not repaired yet goes first, because the
   // majority must not need it.
   std::vector<NodeId> healed = nodes;
-  const uint64_t most = one_disk_has_ == 0 ? (nodes.size() - 1) / 2 : 0;
+  uint64_t most = one_disk_has_ == 0 ? (nodes.size() - 1) / 2 : 0;
+  // Without Raft, one master is enough.
+  if (cluster_->journal() != nullptr) most = nodes.size() - 1;
   const uint64_t out = world_->Between(Stream::kNemesis, DecisionKey::Of(20), 0, most);
   for (uint64_t i = 0; i < out; ++i) {
     size_t pick = world_->Between(Stream::kNemesis, DecisionKey::Of(21, i), 0, healed.size() - 1);
@@ -422,7 +437,10 @@ std::vector<NodeId> Nemesis::HealQuorum() {
     const uint64_t fate = world_->Between(Stream::kNemesis, DecisionKey::Of(22, i), 0, 2);
     Trace(node, fate == 0 ? "stays down" : fate == 1 ? "stays cut off" : "stands still for ever");
     if (fate == 0) cluster_->Crash(node, kSecond);
-    if (fate == 1) {
+    if (fate == 1 && cluster_->journal() != nullptr) {
+      // Clients still reach it, and it must send them away.
+      cluster_->CutTablestore(node, kNever);
+    } else if (fate == 1) {
       cluster_->network().Isolate(node);
       cluster_->CutClients(node, kNever);
     }
@@ -444,6 +462,7 @@ void Nemesis::Heal(const std::vector<NodeId>& nodes) {
     process.ResumeNow();
     process.Take(node::DiskSpace{false});
     cluster_->CutClients(node, Micros());
+    cluster_->CutTablestore(node, Micros());
     cluster_->StartIfDown(node);
     Trace(node, "healed");
   }

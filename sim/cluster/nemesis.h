@@ -19,7 +19,7 @@ namespace jfs::sim {
 // to keep. Such faults hit a second node only after the first one is repaired. A node is repaired
 // when its process runs, when it counts in the membership again, and when it has caught up with
 // everything that was committed when it was hit. All other faults can strike any number of nodes at
-// once.
+// once. If the log is in Tablestore, no disk has promised anything, and all faults can.
 class Nemesis {
  public:
   Nemesis(World* world, Probes* probes, Cluster* cluster);
@@ -29,6 +29,8 @@ class Nemesis {
 
   // Ends the rounds: this cluster is given up, or has to be left alone for a while.
   void Stop() { stopped_ = true; }
+  // While the cluster is spared, the rounds do nothing.
+  void Spare(bool spare) { spared_ = spare; }
   // Ends every fault that strikes a node now, and starts the nodes that are down.
   void HealAll();
 
@@ -36,13 +38,18 @@ class Nemesis {
   // The other nodes may stay broken for ever. Returns the healed nodes.
   std::vector<NodeId> HealQuorum();
 
+  // Gives all masters empty disks, and starts them again. REQUIRES: their log is in Tablestore.
+  void LoseAllDisks();
+
   // Faults that struck in this run, for reports.
   uint64_t strikes() const { return strikes_; }
 
  private:
   void Heal(const std::vector<NodeId>& nodes);
   void Round();
+  void StrikeRaftCluster();
   void StrikeNode(NodeId node);
+  void StrikeLogDisk(NodeId node);
   void StrikeNetwork();
   void Destroy(NodeId node);
   void EndExcuse(NodeId node);
@@ -56,6 +63,9 @@ class Nemesis {
   // to `committed`.
   bool IsWhole(NodeId node, uint64_t committed) const;
   void ProbeRecovery();
+  // nemesis_journal.cc
+  void StrikeJournalCluster();
+  void StrikeReplica(NodeId node);
   bool Strikes(FaultKind kind, uint64_t who, Ratio rate);
   Duration Length(FaultKind kind, uint64_t who, Duration low, Duration high) const;
   void Trace(NodeId node, std::string_view text);
@@ -67,6 +77,7 @@ class Nemesis {
   uint64_t round_ = 0;
   uint64_t strikes_ = 0;
   bool stopped_ = false;
+  bool spared_ = false;
   uint64_t victim_committed_ = 0;  // committed entries when the victim was last hit
   Micros victim_settles_;          // when its last fault is over and has led to a restart
   // Only one disk has everything up to this entry. So nothing may be destroyed. 0: no.

@@ -129,7 +129,38 @@ void DrawMirror(const Swarm& swarm, RunConfig& config) {
   mirror.recount_rows_per_step = static_cast<uint32_t>(swarm.OneOf(280, {5, 20'000}));
 }
 
+// Changes what was drawn for a run with Raft.
+void DrawJournal(const Swarm& swarm, RunConfig& config) {
+  config.upload = config.node.mirror.upload = true;
+  config.journal_masters = static_cast<int>(swarm.OneOf(300, {1, 2, 3, 3, 4}));
+  config.journal.page_rows = static_cast<uint32_t>(swarm.OneOf(301, {20, 200}));
+  config.begins_with_raft = swarm.Between(302, 0, 4) == 0;
+  config.losses = swarm.Between(303, 0, 7) == 0 ? 1 : 0;
+  config.node.raft.cached_bytes = 64 << 20;
+  // The journal keeps its runs a little longer than this. They must expire within a run.
+  config.node.limits.retry_cache_millis = swarm.OneOf(304, {35'000, 35'000, 600'000});
+  // These runs are about changes of the leader, and each write costs a request to Tablestore.
+  config.think_high = swarm.OneOf(305, {200, 1000, 2000, 3000}) * kMillisecond;
+  config.operations = 100;
+  // Each answer waits for several requests to Tablestore. If those are slow, clients need patience,
+  // and a request must carry more than a few rows.
+  config.client_timeout = std::max(config.client_timeout, 25 * config.tablestore.latency_high);
+  if (config.tablestore.latency_high >= 100 * kMillisecond) {
+    mirror::UploadLimits& upload = config.node.mirror.upload_limits;
+    upload.run_bytes = std::max<uint64_t>(upload.run_bytes, 100'000);
+    upload.part_bytes = std::max<uint64_t>(upload.part_bytes, 10'000);
+  }
+}
+
 }  // namespace
+
+RunConfig WithJournal(RunConfig config) {
+  config.nodes = config.journal_masters;
+  config.node.journal = config.journal;
+  // A change of the leader takes several times as long as with Raft.
+  config.nemesis_interval *= 2;
+  return config;
+}
 
 RunConfig DrawConfig(const RunOptions& options) {
   RunConfig config;
@@ -188,11 +219,16 @@ RunConfig DrawConfig(const RunOptions& options) {
   config.read_percent = static_cast<uint32_t>(swarm.OneOf(243, {10, 40, 60}));
   config.search_history = swarm.Between(244, 0, 49) == 0;
   config.safety_time = swarm.Between(245, 60, 75) * kSecond;
+  if (options.backend == Backend::kOts) DrawJournal(swarm, config);
   return config;
 }
 
 std::string RunConfig::ToString() const {
   return absl::StrCat(
+      options.backend == Backend::kOts
+          ? absl::StrCat(journal_masters, " masters with the backend ots",
+                         begins_with_raft ? ", after a cluster with raft" : "", "; for raft: ")
+          : "",
       nodes, " nodes, election timeout ", node.raft.election_timeout / kMillisecond,
       election_timeouts.empty() ? "" : " or another at each start", " ms, segments ",
       node.log.segment_bytes, " B in blocks of ", node.log.block_bytes, ", flush after ",

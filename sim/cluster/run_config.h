@@ -17,9 +17,13 @@
 
 namespace jfs::sim {
 
+// Where the log of a cluster is: on the disks of its masters, or in Tablestore.
+enum class Backend : uint8_t { kRaft, kOts };
+
 // What the caller decides about a run. Everything else follows from the seed.
 struct RunOptions {
   uint64_t seed = 1;
+  Backend backend = Backend::kRaft;
   // Faults that may occur. The seed chooses among them.
   FaultSet allowed = FaultSet::All();
   PlantedBugs bugs;
@@ -59,6 +63,12 @@ struct RunConfig {
   Duration recovery_bound = 600 * kSecond;
   Duration later_safety_time = 20 * kSecond;
 
+  // With Backend::kOts: the masters, and whether they go on with the mirror of a cluster with Raft.
+  // After one of the `losses`, masters with Raft go on.
+  int journal_masters = 3;
+  mirror::FollowLimits journal;
+  bool begins_with_raft = false;
+
   // Without data servers, files have no contents.
   int data_servers = 0;
   BlockStoreOptions blocks;
@@ -84,6 +94,8 @@ struct RunConfig {
 };
 
 RunConfig DrawConfig(const RunOptions& options);
+// Returns the configuration for a cluster of this run whose log is in Tablestore.
+RunConfig WithJournal(RunConfig config);
 
 }  // namespace jfs::sim
 

@@ -118,6 +118,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::BeginLineage& call
     throw WithAnyMessage(IOException(""));
   }
   StartLineage(static_cast<uint16_t>(state_.lineage + 1), call.skip);
+  state_.journal_is_log = false;
   return std::monostate{};
 }
 
@@ -134,6 +135,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::ClaimRecovered& ca
   state_.cursor.clear();
   state_.expected = nullptr;
   state_.mirror_decided = true;
+  state_.journal_is_log = call.mirror_on && call.whole;
   return std::monostate{};
 }
 

@@ -28,6 +28,7 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
   wall_ = std::max(wall_, batch.wall.value);
   log_millis_ += std::min(batch.elapsed_millis, kMostPerBatch);
   ExpireRemembered();
+  const uint64_t sequence_before = state_.sequence;
   std::vector<Outcome> outcomes;
   for (const ns::Command& command : batch.commands) {
     if (std::optional<Outcome> answer = AnswerUnderRecovery(command); answer.has_value()) {
@@ -55,6 +56,11 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
                                    command.caller.user};
     }
   }
+  // A log has every batch, also one with nothing but reports and repeated calls.
+  if (state_.journal_is_log && state_.sequence == sequence_before) {
+    ++state_.sequence;
+    versions_[++version_] = Newest();
+  }
   return outcomes;
 }
 
@@ -69,6 +75,10 @@ Outcome ReferenceNamespace::Execute(const ns::Command& command) {
   } catch (const Refusal& refusal) {
     outcome.refusal = refusal;
     result = execution.refused();
+  }
+  outcome.changed = result.changed;
+  if (result.state.journal_is_log) {
+    result.changed = !std::holds_alternative<ns::MirrorProgress>(command.operation);
   }
   if (result.changed || result.state.safe_mode != state_.safe_mode ||
       result.state.recovery != state_.recovery) {

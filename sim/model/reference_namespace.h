@@ -25,6 +25,7 @@ struct Outcome {
   uint64_t sequence = 0;
   // The call was executed before. This is its first answer again.
   bool repeated = false;
+  bool changed = false;  // the tree, when the call was executed
 };
 
 // A second implementation of the namespace. Tests compare the answers of core/ns with it. It
@@ -109,6 +110,7 @@ class ReferenceNamespace {
     uint64_t sequence = 0;
     uint16_t lineage = 1;
     bool mirror_decided = false;
+    bool journal_is_log = false;      // then each command has a position of its own
     std::vector<ns::Volume> volumes;  // by number, from 1
     Recovery recovery = Recovery::kNone;
     ns::BeginRecovery source;  // what is being recovered; `cursor` says how far that is

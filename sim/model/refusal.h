@@ -25,6 +25,9 @@ struct Refusal {
 inline Refusal IOException(std::string message) {
   return {"java.io.IOException", std::move(message)};
 }
+inline Refusal Unsupported(std::string message) {
+  return {"java.lang.UnsupportedOperationException", std::move(message)};
+}
 inline Refusal Retriable(std::string message) {
   return {"org.apache.hadoop.ipc.RetriableException", std::move(message)};
 }

@@ -196,7 +196,8 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::FinishDeletes&) {
 }
 
 // A read cannot see whether there is a mirror.
-ns::Value ReferenceNamespace::Execution::operator()(const ns::SetMirror&) {
+ns::Value ReferenceNamespace::Execution::operator()(const ns::SetMirror& call) {
+  if (!state_.mirror_decided && state_.sequence == 0) state_.journal_is_log = call.on && call.whole;
   state_.mirror_decided = true;
   return std::monostate{};
 }
@@ -207,6 +208,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::MirrorProgress&) {
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::DisableMirror&) {
   CheckSuperuser(caller_, "metaDisable");
+  if (state_.journal_is_log) throw WithAnyMessage(Unsupported(""));
   state_.mirror_decided = true;
   return std::monostate{};
 }
@@ -214,6 +216,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::DisableMirror&) {
 // The mirror needs a position at which it begins.
 ns::Value ReferenceNamespace::Execution::operator()(const ns::BeginBackfill&) {
   CheckSuperuser(caller_, "metaBackfill");
+  if (state_.journal_is_log) throw WithAnyMessage(Unsupported(""));
   changed_ = state_.mirror_decided;
   return std::monostate{};
 }

@@ -118,7 +118,6 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
     const uint64_t at = lost_->IndexOf(recovery.source.last);
     model_.ExpectRecovered(lost_->model_, lost_->at(at).version);
   }
-  uint64_t sequence = model_.sequence();
   const std::vector<model::Outcome> outcomes = model_.Apply(*batch);
   if (replies.size() != batch->commands.size() || outcomes.size() != replies.size()) {
     Violate("reply", absl::StrCat("index ", index, ": ", batch->commands.size(), " commands, ",
@@ -148,11 +147,11 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
     if (outcome.repeated) {
       probes_->Hit(Probe::kRetriesAnswered);
     } else {
-      CountSituations(command, replies[i], outcome, outcome.sequence != sequence);
+      CountSituations(command, replies[i], outcome, outcome.changed);
       if (synced_ != nullptr) synced_->OnCommand(command.operation, replies[i]);
-      sequence = outcome.sequence;
     }
-    entry.commands.push_back(Command{std::move(command), std::move(replies[i]), outcome.repeated});
+    entry.commands.push_back(
+        Command{std::move(command), std::move(replies[i]), outcome.repeated, outcome.changed});
   }
 }
 

@@ -34,6 +34,7 @@ class CommittedHistory {
     ns::Command command;
     ns::Reply reply;        // the answer of core/ns, equal to the model's
     bool repeated = false;  // a retry of a call that was executed before
+    bool changed = false;   // the tree
   };
   struct Entry {
     raft::Term term;
@@ -77,6 +78,8 @@ class CommittedHistory {
   kv::MemoryStore::Map MirroredRowsAt(uint64_t sequence) const;
   // Returns the mirrored rows of the newest state.
   kv::MemoryStore::Map MirroredRows() const;
+  // Returns all its rows.
+  const kv::MemoryStore::Map& rows() const { return store_.contents(); }
   const ns::Namespace& state() const { return *namespace_; }
 
   // Counts the rows again (ns::Fsck), walks through the whole tree, and compares it with the model.

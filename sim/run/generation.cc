@@ -183,8 +183,15 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
     if (!process.running()) return false;
     const node::NodeStatus status = process.node()->status();
     if (status.phase != node::Phase::kRunning || status.raft.recovering) return false;
-    if (status.raft.applied.value != last || status.raft.last_index.value != last) return false;
     const ns::Namespace* state = process.node()->state();
+    if (cluster_.journal() != nullptr) {
+      if (status.position.sequence() != cluster_.history().mutations()) return false;
+      if (state == nullptr) continue;
+      // Until the state says that the journal has a deletion, its objects stay.
+      if (state->mirror().record.mirrored + 1 < status.position.sequence()) return false;
+    } else if (status.raft.applied.value != last || status.raft.last_index.value != last) {
+      return false;
+    }
     if (state == nullptr || state->deletes_pending()) return false;
     const bool leads = status.raft.role == raft::Role::kLeader;
     const ns::MirrorState mirrored = state->mirror().record.state;

@@ -13,11 +13,11 @@
 
 #include "core/mirror/fence.h"
 #include "core/ns/fsck.h"
-#include "core/ns/keys.h"
 #include "core/ns/namespace.h"
 #include "sim/block_store/block_store.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/cluster/process.h"
+#include "sim/oracle/same_rows.h"
 #include "sim/oracle/search_checker.h"
 #include "sim/run/generation.h"
 #include "sim/run/mirror_image.h"
@@ -46,8 +46,8 @@ class Run {
         store_(&world_, &result->probes, config.blocks) {}
 
   void Go() {
-    node::MirrorConfig first = config_.node.mirror;
-    Begin(first);
+    Begin(config_.begins_with_raft ? Backend::kRaft : config_.options.backend);
+    if (config_.begins_with_raft) MoveToJournal();
     current_->StartClients();
     BeDangerous(config_.safety_time, config_.longest_safety_time, config_.operations);
     if (config_.options.bugs.Has(PlantedBug::kCanary)) {
@@ -61,6 +61,7 @@ class Run {
     }
     const std::vector<NodeId> healed = HealQuorum();
     MakeProgress(healed);
+    if (current_->cluster().journal() != nullptr) LoseAllDisks(healed);
     ComeToRest(healed);
     CheckMirror();
     CheckSearchHistory();
@@ -78,16 +79,17 @@ class Run {
   }
 
  private:
-  Generation* Add(const node::MirrorConfig& mirror) {
+  Generation* Add(const node::MirrorConfig& mirror, Backend backend = Backend::kRaft) {
     const bool searched = config_.search_history && generations_.empty();
     generations_.push_back(std::make_unique<Generation>(
-        &world_, &result_->probes, config_, generations_.size(), mirror,
-        config_.upload ? &tablestore_ : nullptr, &store_, searched ? &search_history_ : nullptr));
+        &world_, &result_->probes, backend == Backend::kOts ? WithJournal(config_) : config_,
+        generations_.size(), mirror, config_.upload ? &tablestore_ : nullptr, &store_,
+        searched ? &search_history_ : nullptr));
     return generations_.back().get();
   }
 
-  void Begin(const node::MirrorConfig& mirror) {
-    current_ = Add(mirror);
+  void Begin(Backend backend) {
+    current_ = Add(config_.node.mirror, backend);
     current_->Start();
   }
 
@@ -150,6 +152,60 @@ class Run {
     }
   }
 
+  // ---- Masters whose log is in Tablestore ----
+
+  // A cluster with Raft works for a while, and ends. Masters without Raft go on with its mirror.
+  void MoveToJournal() {
+    Generation* const before = current_;
+    before->StartClients();
+    AdvanceUntil(world_.now() + config_.later_safety_time);
+    // With a small outbox, their load could keep the mirror stale.
+    if (before->cluster().mirrored() == 0) before->StopClients();
+    Await("a first change in the mirror", [&] { return before->cluster().mirrored() > 0; });
+    before->Destroy();
+    node::MirrorConfig recovering = config_.node.mirror;
+    recovering.recovery = true;
+    current_ = Add(recovering, Backend::kOts);
+    current_->cluster().history().RecoverFrom(&before->cluster().history());
+    current_->Start();
+    Await("a log in Tablestore", [&] { return current_->Settled(); });
+    const uint64_t last = tablestore_.MirrorFence()->kept_after;
+    CheckNothingMirroredIsLost(last, *before);
+    CompareRows("recovery", before->cluster().history().MirroredRowsAt(last),
+                current_->cluster().history().MirroredRowsAt(last));
+    result_->probes.Hit(Probe::kMovesToJournal);
+    // The key does no harm as long as no other cluster recovers.
+    if (config_.losses > 0) current_->Reconfigure(config_.node.mirror);
+  }
+
+  // Goes on until `reached` is true. If that takes long, the masters are spared until then.
+  // Some networks and services are too bad even so. Then all faults end.
+  template <typename Condition>
+  void Await(const char* what, Condition reached) {
+    const Micros begin = world_.now();
+    while (!reached()) {
+      Advance();
+      current_->nemesis().Spare(world_.now() > begin + config_.recovery_danger);
+      if (world_.now() > begin + config_.recovery_bound / 2) world_.FreezeFaults();
+      if (world_.now() > begin + 2 * config_.recovery_bound) {
+        Violate("liveness",
+                absl::StrCat("in vain, the run waits for ", what, ". ", current_->StatusTable()));
+      }
+    }
+    current_->nemesis().Spare(false);
+  }
+
+  // Each run ends with the loss of all machines, while clients write.
+  void LoseAllDisks(const std::vector<NodeId>& healed) {
+    // Only a leader that stays for so long deletes runs. Then new masters need the data table.
+    const Duration remembered = config_.node.limits.retry_cache_millis * kMillisecond;
+    if (remembered < config_.progress_bound && Draw(20, 0, 1) == 0) {
+      AdvanceUntil(world_.now() + remembered * 5 / 4);
+    }
+    current_->nemesis().LoseAllDisks();
+    MakeProgress(healed);
+  }
+
   // ---- The loss of a cluster, and the recovery ----
 
   void LoseAndRecover() {
@@ -187,7 +243,9 @@ class Run {
       const bool sealed = std::any_of(racers.begin(), racers.end(), [](Generation* racer) {
         return racer->cluster().history().state().recovery().state != ns::RecoveryState::kNone;
       });
+      // Without Raft, a change of the leader takes longer than the quiet time of these runs.
       const bool writes =
+          lost->cluster().journal() == nullptr &&
           lost->cluster().history().state().mirror().record.state == ns::MirrorState::kOn &&
           fence.has_value() && fence->term == term.value && TermOf(*lost) == term;
       if (sealed && writes && !TablestoreFails()) {
@@ -251,10 +309,8 @@ class Run {
   // as mirrored must be there.
   void CheckRecovered(const Generation& racer, const Generation& lost) {
     const uint64_t last = racer.cluster().history().state().recovery().source.last;
-    if (last < lost.cluster().mirrored()) {
-      Violate("recovery", absl::StrCat("recovered at ", last, ", but ", lost.cluster().mirrored(),
-                                       " was called mirrored"));
-    }
+    CheckNothingMirroredIsLost(last, lost);
+    if (lost.cluster().journal() != nullptr) result_->probes.Hit(Probe::kMovesToRaft);
     const kv::MemoryStore::Map expected = lost.cluster().history().MirroredRowsAt(last);
     const kv::MemoryStore::Map found = racer.cluster().history().MirroredRows();
     CompareRows("recovery", expected, found);
@@ -281,18 +337,16 @@ class Run {
     if (terms.size() > 1) result_->probes.Hit(Probe::kRecoveriesResumed);
   }
 
+  static void CheckNothingMirroredIsLost(uint64_t last, const Generation& lost) {
+    if (last >= lost.cluster().mirrored()) return;
+    Violate("recovery", absl::StrCat("recovered at ", last, ", but ", lost.cluster().mirrored(),
+                                     " was called mirrored"));
+  }
+
   static void CompareRows(const char* oracle, const kv::MemoryStore::Map& expected,
                           const kv::MemoryStore::Map& found) {
-    for (const auto& [key, value] : expected) {
-      const auto at = found.find(key);
-      if (at == found.end()) Violate(oracle, absl::StrCat("row ", ns::KeyText(key), " is missing"));
-      if (at->second != value) Violate(oracle, absl::StrCat("row ", ns::KeyText(key), " differs"));
-    }
-    for (const auto& [key, value] : found) {
-      if (!expected.contains(key)) {
-        Violate(oracle, absl::StrCat("row ", ns::KeyText(key), " should not be there"));
-      }
-    }
+    std::string difference = FindDifference(expected, found);
+    if (!difference.empty()) Violate(oracle, std::move(difference));
   }
 
   // Ends recovery mode. One of the clusters gets the mirror; the others do not go on.
@@ -350,9 +404,11 @@ class Run {
 
   void MakeProgress(const std::vector<NodeId>& healed) {
     Micros limit = world_.now() + config_.progress_bound;
-    // A new cluster first has to reach its mirror. A transaction of a dead leader may still lock
-    // it.
-    if (!current_->Settled()) limit = limit + 2 * kTransactionLock;
+    // A new cluster first has to reach its mirror, and one without Raft always. A transaction of a
+    // dead leader may still lock it.
+    if (!current_->Settled() || current_->cluster().journal() != nullptr) {
+      limit = limit + 2 * kTransactionLock;
+    }
     const Micros last_limit = limit + 10 * config_.progress_bound;
     uint64_t caught_up = current_->ShortestLog(healed);
     const uint64_t goal = current_->writes_acknowledged() + kProgressWrites;
@@ -416,6 +472,9 @@ class Run {
     CheckContents();
     CountUseless();
     for (const NodeId node : healed) {
+      if (const JournalOracle* journal = current_->cluster().journal()) {
+        journal->CheckRows(node, current_->cluster().process(node).state().store().contents());
+      }
       const absl::StatusOr<std::vector<std::string>> findings =
           ns::Fsck(current_->cluster().process(node).state().store());
       if (!findings.ok() || !findings->empty()) {

@@ -93,6 +93,21 @@ TEST_F(RunTest, TheCanaryIsReported) {
   EXPECT_EQ(result.violation->oracle, "canary");
 }
 
+TEST_F(RunTest, TheOraclesOfTheBackendOtsSeePlantedBugs) {
+  const std::pair<PlantedBug, const char*> cases[] = {
+      {PlantedBug::kJ01AnswerBeforeAppend, "acknowledged-write"},
+      {PlantedBug::kJ03FenceNotTaken, "fence"},
+      {PlantedBug::kJ04FollowerSkipsRow, "replica"}};
+  for (const auto& [bug, oracle] : cases) {
+    RunOptions options{.backend = Backend::kOts, .bugs = PlantedBugs(bug)};
+    bool seen = false;
+    for (; options.seed <= 50 && !seen; ++options.seed) {
+      seen = RunSeed(options, nullptr).violation.value_or(Violation()).oracle == oracle;
+    }
+    EXPECT_TRUE(seen) << oracle;
+  }
+}
+
 TEST_F(RunTest, SeedsThatOnceFailedPass) {
   std::ifstream file("sim/testdata/regressions.txt");
   ASSERT_TRUE(file.is_open());

@@ -38,7 +38,7 @@ struct Tablestore::UnderWay {
   DecisionKey who;
   ots::Request request;
   ots::RetryingCall machine;
-  Alive alive;
+  AskCaller caller;
   Done done;
   uint64_t attempts = 0;
 };
@@ -69,6 +69,12 @@ ots::Answer Tablestore::Execute(const ots::Request& request, uint64_t row_seed, 
   absl::StatusOr<ots::Answer> answer =
       engine_->Execute(request, ServiceTime(), partial ? fails : nullptr);
   CHECK(answer.ok()) << answer.status().ToString();
+  if (watcher_ != nullptr && !ots::IsRead(request.operation)) {
+    const std::optional<mirror::Fence> fence = MirrorFence();
+    if (fence.has_value() && std::exchange(watched_revision_, fence->revision) != fence->revision) {
+      watcher_(*fence);
+    }
+  }
   return *std::move(answer);
 }
 
@@ -96,11 +102,11 @@ ots::Answer Tablestore::ExecuteUnheard(const ots::Request& request, uint64_t row
 }
 
 void Tablestore::Call(DecisionKey who, ots::Request request, const ots::CallOptions& options,
-                      Alive alive, Done done) {
+                      AskCaller caller, Done done) {
   const ots::Operation operation = request.operation;
   auto call = std::make_shared<UnderWay>(UnderWay{who, std::move(request),
                                                   ots::RetryingCall(operation, options),
-                                                  std::move(alive), std::move(done)});
+                                                  std::move(caller), std::move(done)});
   ots::NextStep first = call->machine.Start(world_->now());
   Take(std::move(call), std::move(first));
 }
@@ -115,7 +121,7 @@ void Tablestore::Take(std::shared_ptr<UnderWay> call, ots::NextStep step) {
     std::move(call->done)(std::move(*outcome));
   } else if (const auto* pause = std::get_if<ots::Pause>(&step)) {
     world_->At(std::max(pause->until, world_->now()), [this, call = std::move(call)]() mutable {
-      if (!call->alive()) return;
+      if (call->caller() == Caller::kDead) return;
       ots::NextStep next = call->machine.Resume(world_->now());
       Take(std::move(call), std::move(next));
     });
@@ -127,7 +133,7 @@ void Tablestore::Take(std::shared_ptr<UnderWay> call, ots::NextStep step) {
 void Tablestore::EndAt(Micros at, std::shared_ptr<UnderWay> call, ots::AttemptEnd end) {
   world_->At(
       std::max(at, world_->now()), [this, call = std::move(call), end = std::move(end)]() mutable {
-        if (!call->alive()) return;
+        if (call->caller() == Caller::kDead) return;
         const uint64_t jitter =
             world_->Draw(Stream::kTablestore, DecisionKey(call->who).Add(call->attempts).Add(9));
         ots::NextStep next = call->machine.AttemptEnded(end, world_->now(), jitter);
@@ -147,6 +153,10 @@ void Tablestore::Attempt(const std::shared_ptr<UnderWay>& call, Micros until) {
   const Micros arrives = world_->now() + draw(1, options_.latency_low, options_.latency_high);
   const Micros back = arrives + draw(2, options_.latency_low, options_.latency_high);
 
+  if (call->caller() == Caller::kCutOff) {
+    EndAt(back, call, ots::AttemptFailed{false, "no route to host"});
+    return;
+  }
   const uint64_t slot = world_->now().value / options_.outage_slot;
   if (world_->Fault(FaultKind::kTablestoreOutage, DecisionKey::Of(4000, slot), options_.outage)) {
     probes_->Hit(Probe::kTablestoreOutages);

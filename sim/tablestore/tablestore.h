@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "absl/functional/any_invocable.h"
 
@@ -41,15 +42,20 @@ struct TablestoreOptions {
 class Tablestore {
  public:
   using Done = absl::AnyInvocable<void(ots::Outcome) &&>;
-  using Alive = absl::AnyInvocable<bool() const>;
+  // What has become of the process that makes a call.
+  enum class Caller : uint8_t { kConnected, kCutOff, kDead };
+  using AskCaller = absl::AnyInvocable<Caller() const>;
+  using FenceWatcher = absl::AnyInvocable<void(const mirror::Fence&)>;
 
   Tablestore(World* world, Probes* probes, TablestoreOptions options);
 
-  // Makes the call. `who` identifies it, uniquely in the whole run. When `alive` returns false, the
-  // calling process has died. Then there are no more attempts and `done` is not called, but
+  // Makes the call. `who` identifies it, uniquely in the whole run. When the calling process has
+  // died, there are no more attempts and `done` is not called, but
   // requests on the way still take effect.
-  void Call(DecisionKey who, ots::Request request, const ots::CallOptions& options, Alive alive,
-            Done done);
+  void Call(DecisionKey who, ots::Request request, const ots::CallOptions& options,
+            AskCaller caller, Done done);
+  // From now on, `watcher` hears of each change of the fence at once. For oracles.
+  void WatchFence(FenceWatcher watcher) { watcher_ = std::move(watcher); }
 
   // All rows, for oracles.
   const kv::MemoryStore& rows() const { return store_; }
@@ -77,6 +83,8 @@ class Tablestore {
   TablestoreOptions options_;
   kv::MemoryStore store_;
   std::unique_ptr<ots_mock::Engine> engine_;
+  FenceWatcher watcher_;
+  uint64_t watched_revision_ = 0;
 };
 
 }  // namespace jfs::sim

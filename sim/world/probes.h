@@ -134,7 +134,18 @@ namespace jfs::sim {
   X(kOrphansDeleted, "orphans deleted")                                \
   X(kSearchesGivenUp, "searches for orphans given up")                 \
   X(kObjectsDeleted, "objects deleted")                                \
-  X(kObjectsChecked, "objects found as expected")
+  X(kObjectsChecked, "objects found as expected")                      \
+  X(kFencesTaken, "fences taken after a lease")                        \
+  X(kFencesHandedOver, "fences handed over")                           \
+  X(kEmptyLogsTaken, "fences taken before the first append")           \
+  X(kTwoLeaders, "steps of a leader that has lost the fence")          \
+  X(kEntriesDropped, "entries that never reached the journal")         \
+  X(kCutFromTablestore, "masters cut off from Tablestore")             \
+  X(kAllDisksLost, "disks of all masters lost")                        \
+  X(kRunsExpired, "old runs given up")                                 \
+  X(kReplicasCompared, "states compared with the journal")             \
+  X(kMovesToJournal, "clusters that went from raft to ots")            \
+  X(kMovesToRaft, "clusters that went from ots to raft")
 
 enum class Probe : uint8_t {
 #define JFS_SIM_PROBE_ENUM(name, text) name,
@@ -143,6 +154,8 @@ enum class Probe : uint8_t {
       kCount
 };
 inline constexpr int kProbes = static_cast<int>(Probe::kCount);
+// This probe and all after it are for campaigns with the backend ots, and the others for raft.
+inline constexpr Probe kFirstJournalProbe = Probe::kFencesTaken;
 
 inline constexpr std::array<std::string_view, kProbes> kProbeTexts = {
 #define JFS_SIM_PROBE_TEXT(name, text) text,
