@@ -82,6 +82,6 @@ check_contents() {
     before=${mark:-$before}
   done < <(find "$sources" -mindepth 1 -maxdepth 1 -printf '%f\n' | sort -n)
   find "$back" -type f -printf '%s\n' |
-    awk -v lost="$lost" '{ bytes += $1 } END { printf "read %d files with %.0f bytes, %d files lost\n", NR, bytes, lost }'
+    awk -v lost="$lost" '{ bytes += $1 } END { printf "read %d files with %.0f bytes, %d files are not there and were not promised\n", NR, bytes, lost }'
   return "$wrong"
 }

@@ -8,7 +8,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 usage() {
   cat <<'TEXT'
-usage: tools/leader_kills.sh [--kills N] [--tree DIR] [--bin DIR] [--seed N]
+usage: tools/leader_kills.sh [--kills N] [--backend ots] [--tree DIR] [--bin DIR] [--seed N]
 
 Starts three masters on this machine. Each round does this:
 
@@ -21,15 +21,17 @@ Exit status 0: no round lost anything or found anything wrong. If an import ends
 any effect, its round is checked, but it is not one of the N.
 
   --kills N  number of leader kills under load (default 50)
-  --bin DIR  take namespaced and jindo from DIR instead of building them
+  --backend ots  masters whose log is in Tablestore. Step 4 compares the leader with Tablestore instead
+  --bin DIR  take the programs from DIR instead of building them
   --seed N   seed of the random points
 TEXT
 }
 
-kills=50 tree=/usr/share bin='' seed=$$
+kills=50 tree=/usr/share bin='' seed=$$ backend=()
 while (($# > 0)); do
   case "$1" in
     --kills) kills=${2:?--kills needs a number}; shift ;;
+    --backend) backend=(--backend "${2:?--backend needs a name}"); shift ;;
     --tree) tree=${2:?--tree needs a directory}; shift ;;
     --bin) bin=${2:?--bin needs a directory}; shift ;;
     --seed) seed=${2:?--seed needs a number}; shift ;;
@@ -64,7 +66,8 @@ jindo() { "$work/bin/jindo" "$@"; }
 
 mkdir -p "$work/bin"
 if [[ -n $bin ]]; then install "$bin/namespaced" "$bin/storaged" "$bin/jindo" "$work/bin/"; else build_programs "$work/bin"; fi
-cluster start --masters 3 > "$work/start.out" || die "$(cat "$work/start.out")"
+if [[ -n $bin && ${#backend[@]} -gt 0 ]]; then install "$bin/ots_mock" "$work/bin/"; fi
+cluster start --masters 3 "${backend[@]}" > "$work/start.out" || die "$(cat "$work/start.out")"
 JINDO_MASTERS=$(cluster masters)
 export JINDO_MASTERS
 jindo fs -mkdir /kills
@@ -77,6 +80,8 @@ sed 's/^/  /' "$work/undisturbed.out"
 
 checked=0 missing=0 wrong=0 refused_present=0 problems=0 late=0
 times=()
+compare=(-stateHash --wait 60)
+if ((${#backend[@]} > 0)); then compare=(-metaVerify --conf "$work/conf/master-1.cfg"); fi
 for ((round = 1, under_load = 0; under_load < kills; round++)); do
   if ((round > 3 * kills + 3)); then die "most imports end before the kill: take a larger tree"; fi
   log=$work/round-$round.ack
@@ -105,7 +110,7 @@ for ((round = 1, under_load = 0; under_load < kills; round++)); do
     die "round $round: the killed master does not come back"
   fi
   equal=0
-  jindo jfs -stateHash --wait 60 > "$work/hash.out" 2>&1 || equal=$?
+  jindo jfs "${compare[@]}" > "$work/hash.out" 2>&1 || equal=$?
   printf 'round %d: %s after %d operations, next acknowledgement %s ms later; checked %d, missing %d, wrong %d, refused-but-present %d\n' \
     "$round" "${killed% at *}" "$point" "${next:-(none)}" "$c" "$m" "$w" "$r"
   if ((status != 0)); then sed 's/^/  import: /' "$work/import.out"; fi

@@ -57,12 +57,12 @@ class ContentsTest(unittest.TestCase):
         self.assertEqual(text, said.strip())
 
     def test_accepts_equal_files(self):
-        self.accepts("1:250", "read 6 files with 108 bytes, 0 files lost")
+        self.accepts("1:250", "read 6 files with 108 bytes, 0 files are not there and were not promised")
 
     def test_accepts_that_files_after_the_position_are_lost(self):
         self.remove("2/a", "3/a", "3/b")
         os.rmdir(self.path("cluster/load/3"))
-        self.accepts("1:199", "read 3 files with 54 bytes, 3 files lost")
+        self.accepts("1:199", "read 3 files with 54 bytes, 3 files are not there and were not promised")
 
     def test_refuses_that_an_acknowledged_file_is_missing(self):
         self.remove("2/a")
