@@ -37,6 +37,13 @@ enum class PlantedBug : uint8_t {
   kR29LogNotKept,               // a leader drops entries that an answering follower still needs
   kR30LowDisksCounted,          // disks count as low when a majority is, whoever else is down
   kR31NoRestAfterSnapshot,      // a snapshot that failed is tried again at once
+  kR32FlushCoversLaterWrites,   // entries applied during a flush count as flushed
+  kR33SnapshotFailureUntold,    // Raft does not hear that a snapshot has failed
+  kR34MemoryOutlivesSnapshot,   // the tree in memory is kept after a snapshot
+  kR35DamagedLogVotes,          // a master votes although its log has lost entries
+  kR36LogStaysBehindState,      // a log that is behind the state is not restarted
+  kR37OldMembersInState,        // a rescued state still names the old members
+  kR38RestoreRepeatsIds,        // two restores give out the same ids
   kN01RenameCycle,              // rename does not check whether the target is below the source
   kN02RetryAppliedTwice,        // a retried call is executed again
   kN03RenameMiscounts,          // a rename that replaces a target leaves wrong counts
@@ -82,6 +89,14 @@ enum class PlantedBug : uint8_t {
   kA13NoTombstoneInBackfill,    // a row that was copied, and is deleted then, stays in the mirror
   kA14LateAnswersLeave,         // answers that wait for the mirror leave when it is late
   kA15ReadsDoNotWait,           // reads by lease do not wait for the mirror
+  kA16TrimOneTooMany,           // the run after the checkpoint is deleted, too
+  kA17SweepInBackfill,          // tombstones are removed during a back-fill
+  kA18OldCopyGoesFirst,         // the old copy goes before the new one is complete
+  kA19EmptyPageEndsLoad,        // an empty page counts as the end of the table
+  kA20BackfillCursorAhead,      // a back-fill notes what it has read, not written
+  kA21FailedSealCounts,         // a seal that has failed counts as written
+  kA22LeaseIdsBeginAgain,       // a recovery forgets the next id of a lease
+  kA23ResumeSkipsJournal,       // a back-fill that goes on skips unfolded runs
   kD01PurgeByApplied,           // objects are deleted that the mirror still needs
   kD02AckBeforeStored,          // the end of a block is acknowledged before the block is stored
   kD03CopyDroppedEarly,         // the second server drops its copy before the block is stored
@@ -102,6 +117,14 @@ enum class PlantedBug : uint8_t {
   kD18SumsNotChecked,           // nobody compares bytes with the checksums that come with them
   kD19DeadNotUsed,              // the search for orphans does not know of dead objects
   kD20OpenNotUsed,              // nor of blocks that are being written
+  kD21CutBytesComeBack,         // truncated bytes come back after an append
+  kD22ConcatBuriesBlocks,       // objects that a concat has moved are deleted
+  kD23FailedUploadCounts,       // an upload that has failed counts as stored
+  kD24ReplacedObjectStays,      // an object that an append replaces is never deleted
+  kD25FirstPageOfUsed,          // the search for orphans reads only one page
+  kD26RecoveryKeepsOldLength,   // a recovery cuts a block to the masters' length
+  kD27EmptyServerAskedAgain,    // a server without a copy stalls a recovery
+  kD28FailureDropsCopy,         // a block that cannot be stored loses its copy
   kJ01AnswerBeforeAppend,       // a write is answered before the journal has it
   kJ02ReadsIgnoreLease,         // a leader answers reads after its lease has ended
   kJ03FenceNotTaken,            // a master begins to lead without a new revision of the fence
@@ -110,8 +133,15 @@ enum class PlantedBug : uint8_t {
   kJ06LookRenewsLease,          // to read the fence counts as a renewal of the lease
   kJ07PlaceNotDerived,          // a loaded state lacks the place of a file that was changed lately
   kJ08DiskAheadOfJournal,       // a leader writes changes to its disk before the journal has them
-  kJ09LogBeforeFold,  // a recovered mirror becomes a log before its data table is complete
-  kCanary,            // fails on purpose, to show that failures are reported
+  kJ09LogBeforeFold,          // a recovered mirror becomes a log before its data table is complete
+  kJ10HalfLoadedStateUsed,    // a state that is half loaded is used after a start
+  kJ11LoadOverOldState,       // a state is loaded on top of the old one
+  kJ12GapNeverBridged,        // a follower that is too far behind never loads
+  kJ13LeaseFromAnswer,        // a lease counts from the answer, not the request
+  kJ14LoadDropsDeletions,     // deletions are left out while a state is loaded
+  kJ15ErrorEndsTablePart,     // a failed read counts as the end of the rows
+  kJ16RivalFenceCountsAsOwn,  // another leader's fence counts as the own change
+  kCanary,                    // fails on purpose, to show that failures are reported
   kCount,
 };
 

@@ -131,7 +131,8 @@ void BlockWriter::OnDone() {
   if (std::holds_alternative<AwaitStored>(step_)) return End(true, "");
   const auto* answer = std::get_if<Acknowledge>(&step_);
   CHECK(answer != nullptr) << "step " << step_.index() << " cannot be done";
-  if (answer->result != Acknowledge::Result::kOk) return End(false, std::move(error_));
+  const bool drop = packet_.last && bugs_.Has(PlantedBug::kD28FailureDropsCopy);
+  if (answer->result != Acknowledge::Result::kOk) return End(drop, std::move(error_));
   if (packet_.last) return AfterLastPacket();
   step_ = AwaitPacket{};
 }
@@ -139,6 +140,9 @@ void BlockWriter::OnDone() {
 void BlockWriter::OnFailed(std::string error) {
   CHECK(!std::holds_alternative<AwaitPacket>(step_) && !std::holds_alternative<AwaitNext>(step_) &&
         !std::holds_alternative<EndWrite>(step_));
+  if (std::holds_alternative<StoreObject>(step_) && bugs_.Has(PlantedBug::kD23FailedUploadCounts)) {
+    return OnDone();
+  }
   // An answer that cannot be sent needs no other answer.
   const bool answered =
       std::holds_alternative<Acknowledge>(step_) || std::holds_alternative<AwaitStored>(step_);

@@ -83,7 +83,7 @@ void OrphanSearch::OnUsed(const ns::Reply& reply) {
   // What was marked stays marked: it was used at some time, and the masters look after its end.
   for (const ns::UsedObjects::One& one : used.objects) MarkUsed(one);
   if (used.moved.packed > first_.packed) return AskFromTheBeginning();
-  if (!used.next.empty()) {
+  if (!used.next.empty() && !bugs_.Has(PlantedBug::kD25FirstPageOfUsed)) {
     step_ = AskForUsed{{.from = used.next}};
     return;
   }

@@ -79,6 +79,7 @@ absl::Status DataReader::Add(const ots::RangePage& page) {
                                       ", which is no key of such a table"));
   }
   next_ = page.next_start;
+  if (page.rows.empty() && bugs_.Has(PlantedBug::kA19EmptyPageEndsLoad)) next_.reset();
   if (!next_.has_value()) builder_.Close(journal_);
   return absl::OkStatus();
 }

@@ -257,6 +257,8 @@ class Loader::Impl {
     may_seal_ = false;
     if (ots::Is(outcome.error, ots::ErrorCode::kConditionCheckFail)) {
       fence_lane_.Helped(now_);
+    } else if (bugs_.Has(PlantedBug::kA21FailedSealCounts)) {
+      HoldSealed(seal_);
     } else {
       Trouble(&fence_lane_, outcome.problem);
     }

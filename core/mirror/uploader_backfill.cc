@@ -74,7 +74,8 @@ void Uploader::Impl::DescribeBackfill(Fence* after) const {
     after->filling.reset();
     return;
   }
-  after->filling->through = backfill_->through();
+  const bool ahead = bugs_.Has(PlantedBug::kA20BackfillCursorAhead);
+  after->filling->through = ahead ? backfill_->read_through() : backfill_->through();
   after->filling->rows = backfill_->rows();
 }
 
@@ -93,7 +94,8 @@ void Uploader::Impl::AdvanceOldCopies() {
   if (checking_old_copies_ || !Confirmed()) return;
   if (!old_copies_backoff_.Ready(now_)) return WakeAt(old_copies_backoff_.until());
   std::set<uint64_t> keep = {fence_.copy};
-  if (fence_.filling.has_value() && fence_.filling->before.has_value()) {
+  if (fence_.filling.has_value() && fence_.filling->before.has_value() &&
+      !bugs_.Has(PlantedBug::kA18OldCopyGoesFirst)) {
     keep.insert(fence_.filling->before->copy);
   }
   checking_old_copies_ = true;

@@ -62,6 +62,10 @@ void Uploader::Impl::FenceRead(const ots::Outcome& outcome, Micros since) {
   if (phase_ == UploadPhase::kRunning) {
     CHECK(change_.has_value());
     if (fence == change_->after) return ChangeHappened(since);
+    if (bugs_.Has(PlantedBug::kJ16RivalFenceCountsAsOwn) && fence.has_value() &&
+        fence->revision == change_->after.revision) {
+      return ChangeHappened(since);
+    }
     if (fence == fence_) {
       // The change has not happened yet, and perhaps never will. Another attempt does no harm: one
       // of the two will be refused.
@@ -202,6 +206,9 @@ void Uploader::Impl::FenceTaken(Micros since) {
       fence_.filling.has_value() && !bugs_.Has(PlantedBug::kA13NoTombstoneInBackfill);
   fold_.emplace(RunEnd{fence_.checkpoint, fence_.checkpoint_chain},
                 filling ? UINT64_MAX : fence_.last, bugs_);
+  if (filling && bugs_.Has(PlantedBug::kA23ResumeSkipsJournal)) {
+    fold_.emplace(RunEnd{fence_.last, fence_.chain}, UINT64_MAX, bugs_);
+  }
   fold_calls_ = 0;
   reader_.reset();
   damage_.reset();
@@ -418,7 +425,7 @@ void Uploader::Impl::ChangeHappened(Micros since) {
   }
   const bool completed = fence_.filling.has_value() && !change_->after.filling.has_value();
   fence_ = change_->after;
-  renewed_at_ = change_->begun;
+  renewed_at_ = bugs_.Has(PlantedBug::kJ13LeaseFromAnswer) ? now_ : change_->begun;
   change_.reset();
   if (fence_.vacant) {
     phase_ = UploadPhase::kDone;

@@ -185,6 +185,7 @@ void Uploader::Impl::AdvanceTrim() {
   if (!trim_backoff_.Ready(now_)) return WakeAt(trim_backoff_.until());
   trimming_ = true;
   trimming_to_ = limit;
+  if (bugs_.Has(PlantedBug::kA16TrimOneTooMany)) ++trimming_to_;
   // A checkpoint is the end of a run. This range also has parts of runs that a writer did not
   // finish because it lost the fence.
   Send(Purpose::kTrim,
@@ -216,7 +217,8 @@ void Uploader::Impl::TrimEnded(const ots::Outcome& outcome) {
 
 void Uploader::Impl::AdvanceTombstones() {
   // A row that a back-fill has copied may be sent again at any time. Only a tombstone stops it.
-  if (sweeping_ || backfill_.has_value() || !Confirmed()) return;
+  const bool filling = backfill_.has_value() && !bugs_.Has(PlantedBug::kA17SweepInBackfill);
+  if (sweeping_ || filling || !Confirmed()) return;
   if (!sweep_backoff_.Ready(now_)) return WakeAt(sweep_backoff_.until());
   sweeping_ = true;
   Send(Purpose::kTombstones, tombstones_.Start(DataTableOf(fence_.copy), fence_.checkpoint),

@@ -27,6 +27,7 @@ absl::Status JournalMaster::BeginFollowing() {
   std::string unused;
   bool half_loaded = false;
   JFS_RETURN_IF_ERROR(store_->Get(kLoadingKey, &unused, &half_loaded));
+  if (role_ == 1 && config_.bugs.Has(PlantedBug::kJ10HalfLoadedStateUsed)) half_loaded = false;
   if (half_loaded) {
     BeginLoading("it was not complete");
     return absl::OkStatus();
@@ -102,6 +103,10 @@ absl::Status JournalMaster::ActWithoutLeader() {
       return AwaitOperator(why);
     case Phase::kTooOld:
       next_attempt_ = now_ + kPause;
+      if (config_.bugs.Has(PlantedBug::kJ12GapNeverBridged) && !loading_.has_value() &&
+          replica_->last() > 0) {
+        return BeginFollowing();
+      }
       BeginLoading(why);
       break;
     case Phase::kNoLog:
@@ -141,7 +146,7 @@ absl::Status JournalMaster::ApplyRuns(const std::vector<mirror::JournalRun>& run
   for (const mirror::JournalRun& run : runs) {
     if (loading_.has_value() && !loading_->table.has_value()) {
       loading_->begins = run.first - 1;
-      loading_->table.emplace(follower_->fence()->copy);
+      loading_->table.emplace(follower_->fence()->copy, config_.bugs);
       replica_ =
           ns::Replica::BeginLoading(run.first - 1, run.rows.front().previous_chain, config_.bugs);
     }
@@ -180,6 +185,7 @@ absl::StatusOr<bool> JournalMaster::ClearState() {
   const auto at = store_->Scan(loading_->cleared_to, "");
   for (; at->Valid() && rows < kRowsClearedAtOnce; at->Next()) {
     if (at->key() == kLoadingKey || at->key() == kAppliedKey) continue;
+    if (config_.bugs.Has(PlantedBug::kJ11LoadOverOldState)) break;
     batch.Delete(at->key());
     loading_->cleared_to = std::string(at->key());
     ++rows;

@@ -264,6 +264,7 @@ void Node::Impl::OnStateFlushed(const StateFlushed& flushed) {
   durable_cluster_ = flushed_cluster_;
   if (flushed.persisted.index > state_durable_.index) {
     state_durable_ = flushed.persisted;
+    if (config_.bugs.Has(PlantedBug::kR32FlushCoversLaterWrites)) state_durable_ = applied_;
     StepRaft(raft::StateDurable{state_durable_});
   }
   log_bytes_at_flush_ = log_->bytes_kept();

@@ -70,7 +70,7 @@ void Node::Impl::SweepSenders() {
         absl::StrCat("snapshot for master ", over.to.value,
                      over.ok ? absl::StrCat(" installed at index ", over.at.index.value)
                              : absl::StrCat(" given up: ", ended->reason())));
-    StepRaft(over);
+    if (over.ok || !config_.bugs.Has(PlantedBug::kR33SnapshotFailureUntold)) StepRaft(over);
   }
 }
 
@@ -107,7 +107,7 @@ void Node::Impl::MaybeInstall() {
   Say(Event::Severity::kInfo,
       absl::StrCat("installing a snapshot at index ", receiver_.at().index.value));
   phase_ = Phase::kInstalling;
-  namespace_.reset();
+  if (!config_.bugs.Has(PlantedBug::kR34MemoryOutlivesSnapshot)) namespace_.reset();
   // A flush of the old state proves nothing about the new one.
   flush_job_.reset();
   install_job_ = job_tokens_.Next();

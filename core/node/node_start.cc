@@ -36,6 +36,9 @@ void Node::Impl::OnRecovery(log::RecoveryOutput output) {
 // Reads how far the state goes. `row` is empty if there is no state yet.
 absl::Status Node::Impl::ReadState(std::optional<AppliedRow>* row) {
   JFS_ASSIGN_OR_RETURN(*row, ReadAppliedRow(*store_));
+  if (namespace_ != nullptr && config_.bugs.Has(PlantedBug::kR34MemoryOutlivesSnapshot)) {
+    return absl::OkStatus();
+  }
   // Open the tree now: if it cannot be read, the start is the same as without a state.
   JFS_ASSIGN_OR_RETURN(namespace_, ns::Namespace::Open(*store_, config_.bugs));
   return absl::OkStatus();
@@ -125,10 +128,13 @@ void Node::Impl::BeginRunning() {
       absl::StrCat("recovered: log ", begin.base.index.value, "..", log_end_at_start_.value,
                    ", state at ", applied_.index.value, ", term ", begin.hard_state.term.value));
   const std::optional<raft::EntryId> reset = startup->reset_log_to;
+  if (config_.bugs.Has(PlantedBug::kR35DamagedLogVotes)) begin.damaged = false;
   config_.raft.incarnation = incarnation_;
   raft_ = std::make_unique<raft::Raft>(config_.raft, std::move(begin), now_,
                                        Mix64(seed_ ^ incarnation_.value));
-  if (reset.has_value()) {
+  const bool stays =
+      !config_.mirror.whole() && config_.bugs.Has(PlantedBug::kR36LogStaysBehindState);
+  if (reset.has_value() && !stays) {
     log::Batch batch;
     batch.token = ++last_log_token_;
     batch.hard_state = last_hard_state_;
@@ -147,6 +153,7 @@ void Node::Impl::BeginRunning() {
 absl::Status Node::Impl::LeaveEarlierCluster(const raft::Membership& membership) {
   const ClusterId earlier = applied_row_.membership.cluster;
   if (earlier == ClusterId{} || earlier == membership.cluster) return absl::OkStatus();
+  if (config_.bugs.Has(PlantedBug::kR37OldMembersInState)) return absl::OkStatus();
   applied_row_.membership = membership;
   kv::WriteBatch batch;
   batch.Put(kAppliedKey, EncodeAppliedRow(applied_row_));

@@ -280,7 +280,9 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const FinishRecovery& op) {
   counters.lineage = recovery.source.lineage;
   counters.sequence = recovery.source.last;
   counters.wall = std::max(counters.wall, recovery.source.wall);
-  counters.next_lease = recovery.source.next_lease;
+  if (!state.bugs.Has(PlantedBug::kA22LeaseIdsBeginAgain)) {
+    counters.next_lease = recovery.source.next_lease;
+  }
   counters.next_namespace = recovery.source.next_namespace;
   recovery.state = RecoveryState::kFinished;
   tx->WriteRecovery();
@@ -318,7 +320,8 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginLineage& op) {
   if (counters.lineage >= kLastLineage) {
     return NotPossible(absl::StrCat("lineage ", counters.lineage, " has none after it"));
   }
-  StartLineage(static_cast<uint16_t>(counters.lineage + 1), std::min(op.skip, kMostSkipped),
+  const uint64_t skip = state.bugs.Has(PlantedBug::kR38RestoreRepeatsIds) ? 0 : op.skip;
+  StartLineage(static_cast<uint16_t>(counters.lineage + 1), std::min(skip, kMostSkipped),
                &counters);
   state.outbox.Leave();
   tx->FollowOutbox();

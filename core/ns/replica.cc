@@ -147,6 +147,10 @@ absl::Status Replica::Apply(const kv::View& view, const outbox::OutboxRow& row, 
     if (bugs_.Has(PlantedBug::kJ04FollowerSkipsRow) && Hash64(change.key, row.last) % 500 == 0) {
       continue;
     }
+    if (loading_ && !change.after.has_value() && !changed_.contains(Hash64(change.key, 0)) &&
+        bugs_.Has(PlantedBug::kJ14LoadDropsDeletions)) {
+      continue;
+    }
     JFS_RETURN_IF_ERROR(Write(present, change.key, change.after, &state_hash, &changes));
     if (!loading_) continue;
     changed_.try_emplace(Hash64(change.key, 0), true);

@@ -68,7 +68,7 @@ void PutLease(Transaction* tx, const Directory* parent, std::string_view name,
 // Ends the lease of a removed file, and marks its other rows for removal.
 void ReleaseFile(Transaction* tx, const FileRecord& file, Blocks blocks = Blocks::kRemoved) {
   if (file.open) tx->state().open_files.Remove(file.id, &tx->rows());
-  if (blocks == Blocks::kRemoved) {
+  if (blocks == Blocks::kRemoved || tx->state().bugs.Has(PlantedBug::kD22ConcatBuriesBlocks)) {
     for (const Block& block : file.inline_blocks) BuryObject(tx, block);
   }
   const bool block_rows = blocks == Blocks::kRemoved && file.block_count > kInlineBlocks;

@@ -72,7 +72,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
     file.writer = FirstServers(op.server, file.replication);
     // The object can still have bytes that a truncation has removed. They must not count as bytes
     // of this writer.
-    if (last->block.bytes < last->block.object.bytes) {
+    if (last->block.bytes < last->block.object.bytes &&
+        !tx->state().bugs.Has(PlantedBug::kD21CutBytesComeBack)) {
       file.truncated_block_bytes = last->block.bytes;
     }
   }

@@ -63,7 +63,8 @@ void UpdateLastBlock(Transaction* tx, FileRecord* file, StoredBlock* last) {
 
 // Gives the last block its object, and all bytes of it. The object that it had dies.
 void PutObject(Transaction* tx, FileRecord* file, const Object& object, StoredBlock* last) {
-  if (last->block.object != object) BuryObject(tx, last->block);
+  const bool stays = tx->state().bugs.Has(PlantedBug::kD24ReplacedObjectStays);
+  if (last->block.object != object && !stays) BuryObject(tx, last->block);
   file->length += object.bytes - last->block.bytes;
   last->block.bytes = object.bytes;
   last->block.object = object;
@@ -147,9 +148,12 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& 
   if (op.object.exists()) {
     PutObject(tx, &file, op.object, &last);
     if (!file.writer.empty()) file.truncated_block_bytes.reset();
+    if (tx->state().bugs.Has(PlantedBug::kD26RecoveryKeepsOldLength)) {
+      file.truncated_block_bytes = file.open_block_bytes;
+    }
   } else if (const std::string others = WithoutServer(file.writer, op.server);
              !others.empty() && others != file.writer) {
-    file.writer = others;
+    if (!tx->state().bugs.Has(PlantedBug::kD27EmptyServerAskedAgain)) file.writer = others;
     UpdateFile(tx, at.parent, at.name, *at.file, file);
     return Answer(Truth{false});
   }
