@@ -95,6 +95,7 @@ Master::Master(const Config& config, net::EventLoop* loop)
 Master::~Master() {
   readers_.clear();
   loop_->Cancel(timer_);
+  loop_->Cancel(delay_timer_);
   loop_->CancelFlush(this);
 }
 
@@ -166,6 +167,7 @@ absl::Status Master::Open() {
   if (absl::Status status = OpenPorts(); !status.ok()) return status;
   WatchFreeSpace();
   WatchDataServers();
+  WatchProcessors();
   PublishStatus();
   loop_->AtTurnEnd([this] { EndTurn(); });
   // The first turn starts the node.
@@ -390,6 +392,11 @@ void Master::WatchDataServers() {
   loop_->After(kDataServersInterval, [this] { WatchDataServers(); });
 }
 
+void Master::WatchProcessors() {
+  delay_.BeginPeriod(processors_.Look());
+  loop_->After(CommitDelay::kPeriod, [this] { WatchProcessors(); });
+}
+
 MirrorFacts Master::Mirror() const {
   MirrorFacts facts;
   facts.upload = config_.mirror.upload;
@@ -462,6 +469,7 @@ void Master::Drain() {
   }
   draining_ = true;
   ipc_server_->StopListening();
+  delay_.GiveUp(&inputs_);
   inputs_.push_back(node::Drain{});
 }
 

@@ -21,9 +21,11 @@
 #include "net/resolver.h"
 #include "net/service/client_service.h"
 #include "server/backups.h"
+#include "server/commit_delay.h"
 #include "server/config.h"
 #include "server/mirror_status.h"
 #include "server/process/program.h"
+#include "server/processor_watch.h"
 #include "server/tablestore_calls.h"
 #include "server/turn_times.h"
 #include "server/user_groups.h"
@@ -114,6 +116,7 @@ class Master : public Daemon,
   void OpenBackups();
   absl::Status ReadyForBackup() const;
   void WatchDataServers();
+  void WatchProcessors();
   void PublishStatus();
   void AcceptPlace(const node::NodeStatus& status);
   MirrorFacts Mirror() const;
@@ -145,6 +148,9 @@ class Master : public Daemon,
 
   std::vector<node::Input> inputs_;              // of this turn
   std::vector<log::DiskRequest> disk_requests_;  // of this turn
+  ProcessorWatch processors_;
+  CommitDelay delay_;
+  net::EventLoop::TimerId delay_timer_;
   bool started_ = false;
   Micros deadline_;
   net::EventLoop::TimerId timer_;

@@ -24,7 +24,15 @@ void Master::OnPayload(NodeId from, node::Lane, SharedBytes payload) {
   inputs_.push_back(node::PeerPayload{from, std::move(payload)});
 }
 
-void Master::Submit(node::ClientCommand command) { inputs_.push_back(std::move(command)); }
+void Master::Submit(node::ClientCommand command) {
+  const Micros before = delay_.deadline();
+  delay_.Submit(Now(), std::move(command), &inputs_);
+  if (delay_.deadline() == before) return;
+  loop_->Cancel(delay_timer_);
+  if (delay_.deadline() == kNever) return;
+  delay_timer_ = loop_->At(delay_.deadline(), [this] { delay_.GiveUp(&inputs_); });
+}
+
 void Master::Submit(node::ClientRead read) { inputs_.push_back(std::move(read)); }
 bool Master::RenewLeases(node::CallHandle call, ns::NamespaceId /*ns*/,
                          const std::vector<std::string>& holders) {
