@@ -95,6 +95,7 @@ absl::StatusOr<std::optional<OpenBlocks::View>> OpenBlocks::Look(ns::BlockId id)
   const std::lock_guard lock(entry->mutex);
   JFS_RETURN_IF_ERROR(Load(id, entry.get()));
   if (entry->files == nullptr || entry->removed) return std::nullopt;
+  entry->looked_at = true;
   return View{entry->block, entry->files, entry->taken};
 }
 
@@ -231,7 +232,7 @@ absl::Status OpenBlocks::Claim::Create(const blocks::OpenBlock& block, uint64_t 
   JFS_ASSIGN_OR_RETURN(const std::string directory, all_->ChooseDirectory(bytes));
   // They can be in another directory.
   if (entry_->files != nullptr) JFS_RETURN_IF_ERROR(entry_->files->Remove());
-  JFS_ASSIGN_OR_RETURN(StagedFiles files, StagedFiles::Create(directory, block));
+  JFS_ASSIGN_OR_RETURN(StagedFiles files, StagedFiles::Create(directory, block, &all_->spares_));
   const std::lock_guard lock(entry_->mutex);
   {
     // The block will have another object.
@@ -268,7 +269,9 @@ void OpenBlocks::Claim::Remove(const ns::Object& object) {
   if (object.exists()) all_->Remember(id_, object, entry_->block.generation_stamp);
   const std::lock_guard lock(entry_->mutex);
   // What cannot be removed now is found after the next start, and cleaned then.
-  if (entry_->files != nullptr) {
+  if (object.exists() && entry_->files != nullptr && !entry_->looked_at) {
+    (void)entry_->files->Retire(&all_->spares_);
+  } else if (entry_->files != nullptr) {
     (void)entry_->files->Remove();
   } else if (!entry_->directory.empty()) {
     // Nobody has looked at the block since the start.

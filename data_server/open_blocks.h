@@ -83,6 +83,7 @@ class OpenBlocks {
     std::shared_ptr<StagedFiles> files;  // null before the first Look
     blocks::OpenBlock block;             // acknowledged
     bool checked = false;                // `block` has its bytes
+    bool looked_at = false;              // so somebody may still read the files
     bool taken = false;
     bool removed = false;  // the entry is no longer in the map
     std::function<void()> interrupt;
@@ -103,6 +104,7 @@ class OpenBlocks {
 
   const Options options_;
   std::vector<storage::UniqueFd> locks_;
+  SpareFiles spares_;
   std::mutex mutex_;  // guards all below. Taken after the mutex of an entry, never before.
   std::map<ns::BlockId, std::shared_ptr<Entry>> blocks_;
   std::map<ns::BlockId, Stored> stored_;

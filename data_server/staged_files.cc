@@ -28,6 +28,7 @@ namespace {
 
 constexpr std::string_view kDataSuffix = ".data";
 constexpr std::string_view kSumsSuffix = ".sums";
+constexpr std::string_view kSpareSuffix = ".spare";
 constexpr std::string_view kCopySuffix = ".data.copy";
 constexpr uint64_t kPieceBytes = uint64_t{1} << 20;
 constexpr mode_t kFileMode = 0640;
@@ -41,6 +42,10 @@ ns::BlockId IdOf(std::string_view name, std::string_view suffix) {
   if (!name.ends_with(suffix)) return 0;
   name.remove_suffix(suffix.size());
   return absl::SimpleHexAtoi(ToAbsl(name), &id) && NameOf(id) == name ? id : 0;
+}
+
+bool RenameToFreeName(const std::string& from, const std::string& to) {
+  return renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) == 0;
 }
 
 absl::Status ReadAll(int fd, const std::string& path, uint64_t offset, uint64_t bytes, char* to) {
@@ -68,9 +73,27 @@ absl::Status StagedFiles::OpenBoth(int flags) {
   return absl::OkStatus();
 }
 
+// Returns false if anything is unusual. Then Create begins again without a spare file.
+bool StagedFiles::Adopt(SpareFiles::File spare, std::string_view header) {
+  data_ =
+      storage::UniqueFd(open(data_path_.c_str(), O_RDWR | O_CLOEXEC | O_CREAT | O_EXCL, kFileMode));
+  sums_ = std::move(spare.fd);
+  const bool adopted = data_.valid() && ftruncate(sums_.get(), blocks::kLocalHeaderBytes) == 0 &&
+                       storage::WriteAt(sums_.get(), 0, header.data(), header.size()) == 0 &&
+                       RenameToFreeName(spare.path, sums_path_);
+  if (!adopted) unlink(spare.path.c_str());
+  return adopted;
+}
+
 absl::StatusOr<StagedFiles> StagedFiles::Create(const std::string& directory,
-                                                const blocks::OpenBlock& block) {
+                                                const blocks::OpenBlock& block,
+                                                SpareFiles* spares) {
   StagedFiles files(directory, block.id);
+  files.created_ = true;
+  std::string header = blocks::EncodeLocalId(block);
+  header.resize(blocks::kLocalHeaderBytes);
+  auto spare = spares == nullptr ? std::nullopt : spares->Take(directory, block.id);
+  if (spare && files.Adopt(*std::move(spare), header)) return files;
   absl::Status opened = files.OpenBoth(O_CREAT | O_EXCL);
   if (absl::IsAlreadyExists(opened)) {
     // An object can share the old file, so it must not be cut.
@@ -78,8 +101,6 @@ absl::StatusOr<StagedFiles> StagedFiles::Create(const std::string& directory,
     opened = files.OpenBoth(O_CREAT | O_EXCL);
   }
   JFS_RETURN_IF_ERROR(opened);
-  std::string header = blocks::EncodeLocalId(block);
-  header.resize(blocks::kLocalHeaderBytes);
   if (const int error = storage::WriteAt(files.sums_.get(), 0, header.data(), header.size())) {
     return storage::ErrnoStatus(error, "write", files.sums_path_);
   }
@@ -110,7 +131,7 @@ absl::StatusOr<std::vector<ns::BlockId>> StagedFiles::List(const std::string& di
     const std::string_view name = entry->d_name;
     if (const ns::BlockId id = IdOf(name, kDataSuffix)) data.insert(id);
     if (const ns::BlockId id = IdOf(name, kSumsSuffix)) sums.insert(id);
-    if (IdOf(name, kCopySuffix) != 0) useless.emplace_back(name);
+    if (IdOf(name, kCopySuffix) != 0 || IdOf(name, kSpareSuffix) != 0) useless.emplace_back(name);
   }
   std::vector<ns::BlockId> both;
   std::set_intersection(data.begin(), data.end(), sums.begin(), sums.end(),
@@ -269,6 +290,16 @@ absl::Status StagedFiles::ReadSums(uint64_t first_chunk, uint64_t chunks, char* 
   return ReadAll(sums_.get(), sums_path_,
                  blocks::kLocalHeaderBytes + first_chunk * blocks::kSumBytes,
                  chunks * blocks::kSumBytes, to);
+}
+
+absl::Status StagedFiles::Retire(SpareFiles* spares) {
+  // A power cut must not bring back a name that is durable with the contents of another block.
+  if (!created_ || names_are_durable_ || !lost_.ok()) return Remove();
+  const std::string path = storage::JoinPath(directory_, Concat(NameOf(id_), kSpareSuffix));
+  if (!RenameToFreeName(sums_path_, path)) return Remove();
+  spares->Put({directory_, path, id_, std::move(sums_)});
+  if (unlink(data_path_.c_str()) == 0) return absl::OkStatus();
+  return storage::ErrnoStatus(errno, "remove", data_path_);
 }
 
 absl::Status StagedFiles::Remove() {

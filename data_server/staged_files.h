@@ -12,6 +12,7 @@
 
 #include "core/blocks/object_store.h"
 #include "core/blocks/open_block.h"
+#include "data_server/spare_files.h"
 #include "storage/posix.h"
 
 namespace jfs::data_server {
@@ -20,9 +21,11 @@ namespace jfs::data_server {
 // One thread writes. Meanwhile others may read what was written before.
 class StagedFiles {
  public:
-  // Creates the files of a new block. Replaces older ones of the same block.
+  // Creates the files of a new block. Replaces older ones of the same block. If there are
+  // `spares`, the checksum file can come from them.
   static absl::StatusOr<StagedFiles> Create(const std::string& directory,
-                                            const blocks::OpenBlock& block);
+                                            const blocks::OpenBlock& block,
+                                            SpareFiles* spares = nullptr);
   // Opens the files that an earlier process has left. `*block` becomes what they say, but without
   // the bytes. DataLoss if they do not say that it is this block.
   static absl::StatusOr<StagedFiles> Open(const std::string& directory, ns::BlockId id,
@@ -58,6 +61,8 @@ class StagedFiles {
   blocks::LocalFile file() const { return {data_.get(), data_path_}; }
   // Removes the files. Who has them open can still read.
   absl::Status Remove();
+  // Like Remove, but may give the checksum file to `spares`. REQUIRES: nobody reads these files.
+  absl::Status Retire(SpareFiles* spares);
   static absl::Status Remove(const std::string& directory, ns::BlockId id) {
     return StagedFiles(directory, id).Remove();
   }
@@ -65,12 +70,14 @@ class StagedFiles {
  private:
   StagedFiles(std::string directory, ns::BlockId id);
   absl::Status OpenBoth(int flags);
+  bool Adopt(SpareFiles::File spare, std::string_view header);
   void Preallocate(uint64_t end);
 
   std::string directory_;
   ns::BlockId id_;
   std::string data_path_, sums_path_;
   storage::UniqueFd data_, sums_;
+  bool created_ = false;  // here, so no other StagedFiles has them open
   bool names_are_durable_ = false;
   uint64_t allocated_ = 0;  // bytes of the disk, from the beginning of the data file on
   absl::Status lost_;       // the error of a sync

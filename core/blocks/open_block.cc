@@ -56,6 +56,7 @@ PacketError AddPacket(const SumFormat& format, const Packet& packet, OpenBlock* 
   // Most packets have the chunks of the block. Then their checksums are computed only once.
   const bool same_chunks = format == SumFormat{} && known == 0 && block->bytes % kChunkBytes == 0;
   Decoder packet_sums(packet.sums);
+  if (same_chunks) addition->sums = packet.sums;
   Encoder sums(&addition->sums);
   for (std::string_view rest = addition->data; !rest.empty();) {
     const uint64_t in_chunk = block->bytes % kChunkBytes;
@@ -65,7 +66,7 @@ PacketError AddPacket(const SumFormat& format, const Packet& packet, OpenBlock* 
     block->crc32c = same_chunks && part.size() == kChunkBytes
                         ? JoinChunkCrc32c(block->crc32c, block->chunk_crc32c)
                         : Crc32c(part, block->crc32c);
-    sums.U32(block->chunk_crc32c);
+    if (!same_chunks) sums.U32(block->chunk_crc32c);
     block->bytes += part.size();
     rest.remove_prefix(part.size());
   }
