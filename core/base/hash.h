@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "core/base/random.h"
+
 namespace jfs {
 
 // Returns the XXH64 of `bytes`. It is the same on every platform and in every version, because
@@ -12,7 +14,7 @@ namespace jfs {
 uint64_t Hash64(std::string_view bytes, uint64_t seed = 0);
 
 // Adds `value` to a running hash. The order of the values matters.
-uint64_t HashCombine(uint64_t hash, uint64_t value);
+constexpr uint64_t HashCombine(uint64_t hash, uint64_t value) { return Mix64(hash ^ Mix64(value)); }
 
 }  // namespace jfs
 

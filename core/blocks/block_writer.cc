@@ -28,8 +28,8 @@ std::string TextOf(PacketError error, const Packet& packet, const OpenBlock& blo
 }  // namespace
 
 BlockWriter::BlockWriter(const OpenBlock& block, const SumFormat& sums, Ending ending,
-                         bool has_next, PlantedBugs bugs)
-    : block_(block), sums_(sums), ending_(ending), has_next_(has_next), bugs_(bugs) {
+                         bool has_next, PlantedBugs bugs, Whims whims)
+    : block_(block), sums_(sums), ending_(ending), has_next_(has_next), bugs_(bugs), whims_(whims) {
   if (has_packets()) return;
   if (ending == Ending::kKept) {
     step_ = AwaitStored{};
@@ -41,6 +41,7 @@ BlockWriter::BlockWriter(const OpenBlock& block, const SumFormat& sums, Ending e
 void BlockWriter::OnPacket(const Packet& packet) {
   CHECK(std::holds_alternative<AwaitPacket>(step_));
   packet_ = packet;
+  if (whims_.Draw(Whim::kNeedlessSync, block_.id + block_.bytes)) packet_.sync = true;
   const uint64_t offset = block_.bytes;
   Addition addition;
   const PacketError error = AddPacket(sums_, packet, &block_, &addition, bugs_);

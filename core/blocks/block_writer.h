@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "core/base/planted_bug.h"
+#include "core/base/whims.h"
 #include "core/blocks/object_format.h"
 #include "core/blocks/open_block.h"
 #include "core/blocks/packet.h"
@@ -85,7 +86,7 @@ class BlockWriter {
 
   // `sums` is the format of the packets. `has_next`: they are passed on to another server.
   BlockWriter(const OpenBlock& block, const SumFormat& sums, Ending ending, bool has_next = false,
-              PlantedBugs bugs = {});
+              PlantedBugs bugs = {}, Whims whims = {});
 
   // Returns the same step until its result is known.
   const WriteStep& Next() const { return step_; }
@@ -119,6 +120,7 @@ class BlockWriter {
   Ending ending_;
   bool has_next_;
   PlantedBugs bugs_;
+  Whims whims_;
   WriteStep step_;
   Packet packet_;        // that is being handled
   Acknowledge answer_;   // that waits for the next server

@@ -11,6 +11,7 @@
 
 #include "core/base/identity.h"
 #include "core/base/planted_bug.h"
+#include "core/base/whims.h"
 #include "core/log/disk.h"
 #include "core/log/record.h"
 
@@ -30,6 +31,7 @@ struct Options {
   // with them, and ends only when it needs another file.
   uint32_t spare_segments = 2;
   uint32_t writes_in_flight = 4;
+  Whims whims;
   PlantedBugs bugs;
 };
 

@@ -161,7 +161,14 @@ size_t Log::Impl::GroupSize(uint64_t* operation_bytes, uint64_t* operation_count
 // necessary. Returns false while that one is being made. A batch that is too large for any segment
 // gets one of its own size.
 bool Log::Impl::MakeRoom(uint64_t blocks) {
-  const auto fits = [&] { return live_.back().blocks - live_.back().used >= blocks; };
+  const auto fits = [&] {
+    const LiveSegment& open = live_.back();
+    if (open.used > open.blocks / 4 + 1 &&
+        start_.options.whims.Draw(Whim::kEarlyRoll, open.epoch)) {
+      return false;
+    }
+    return open.blocks - open.used >= blocks;
+  };
   while (!fits()) {
     if (!next_segment_) {
       if (!pool_.preparing()) {

@@ -13,6 +13,7 @@
 #include "core/base/event.h"
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
+#include "core/base/whims.h"
 #include "core/mirror/fence.h"
 #include "core/mirror/io.h"
 
@@ -55,6 +56,7 @@ struct UploadLimits {
   // folds.
   uint64_t backfill_rows_per_second = 20'000;
   uint32_t backfill_calls = 4;
+  Whims whims;
 };
 
 // The sealed mirror that a recovered store was loaded from. The store must still claim it.

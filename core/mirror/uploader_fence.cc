@@ -305,6 +305,7 @@ bool Uploader::Impl::LoadRun() {
     WakeAt(now_ + limits_.retry_first);
     return false;
   }
+  if (limits_.whims.Draw(Whim::kShortRun, fence_.revision)) rows.resize(1);
   Run run;
   run.first = fence_.last + 1;
   run.end.chain = fence_.chain;
@@ -445,7 +446,8 @@ void Uploader::Impl::RunAppended() {
   status_.appended_rows += run_->rows.size();
   status_.appended_bytes += run_->packed.size();
   // If memory is full, the run is read back from the journal later.
-  if (fold_->added().last + 1 == run_->first && fold_->bytes() < limits_.memory_bytes) {
+  if (fold_->added().last + 1 == run_->first && fold_->bytes() < limits_.memory_bytes &&
+      !limits_.whims.Draw(Whim::kReadBack, fence_.revision)) {
     fold_->Add(writer_.lineage, run_->rows, run_->end, now_ + limits_.fold_delay);
   }
   run_.reset();

@@ -68,7 +68,8 @@ void Uploader::Impl::FoldEnded(const UnderWay& call, const ots::Outcome& outcome
   std::string problem;
   const std::vector<bool> done = RowsDone(outcome, call.rows, &problem);
   const auto folded = static_cast<uint64_t>(std::count(done.begin(), done.end(), true));
-  fold_->Ended(call.batch, done);
+  const bool again = limits_.whims.Draw(Whim::kFoldTwice, call.batch).has_value();
+  fold_->Ended(call.batch, again ? std::vector<bool>(call.rows, false) : done);
   status_.folded_rows += folded;
   if (folded == call.rows) {
     fold_window_ = std::min(fold_window_ + 1, limits_.fold_calls);

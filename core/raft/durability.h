@@ -41,6 +41,8 @@ class Durability {
   // Returns since when the disk has completed nothing, although there are orders. An order that
   // waits for others in a queue does not count: each of them may be quick.
   std::optional<Micros> quiet_since() const;
+  // See Raft::Digest.
+  uint64_t Digest() const;
 
  private:
   struct Order {

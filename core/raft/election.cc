@@ -232,7 +232,11 @@ void Raft::Impl::BecomeLeader() {
   lead_->first_index = log_.last_index() + 1;
   for (const Member& member : hard_.membership.members) {
     if (member.node == config_.self) continue;
-    Progress progress(member, log_.last_index() + 1);
+    LogIndex next = log_.last_index() + 1;
+    if (auto whim = config_.whims.Draw(Whim::kLowStart, now_.value + member.node.value)) {
+      next = next - std::min(whim->Between(1, 8), next - log_.first_index());
+    }
+    Progress progress(member, next);
     progress.last_heard = now_;
     lead_->followers.emplace(member.node, progress);
   }

@@ -31,6 +31,7 @@ class Raft::Impl {
   RoleSummary role_summary() const;
   const Membership& membership() const { return hard_.membership; }
   Status status() const;
+  uint64_t Digest() const;
 
  private:
   // ---- raft.cc: dispatch, timers, what every step ends with ----
@@ -124,6 +125,8 @@ class Raft::Impl {
   void SendAppends(Progress& progress);
   void OrderSnapshot(Progress& progress);
   void SendAppend(Progress& progress, std::vector<Entry> entries);
+  void SendEntries(NodeId to, LogIndex previous, std::vector<Entry> entries);
+  void SendOutOfTurn(NodeId to, Random whim);
   void MaybeCommit();
   void CompleteRounds();
   bool NeedsLowDisk() const;
@@ -209,6 +212,7 @@ class Raft::Impl {
     std::deque<PendingRead> reads;
   };
 
+  // A new field, here or in the types above, also belongs into digest.cc.
   const Config config_;
   const uint64_t session_;
   Random random_;

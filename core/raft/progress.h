@@ -102,6 +102,8 @@ class Progress {
   bool disk_low = false;
   Micros state_lost_until;  // until then, its last request for a state counts
 
+  // See Raft::Digest.
+  uint64_t Digest() const;
   size_t in_flight_messages() const { return in_flight_.size(); }
   size_t in_flight_bytes() const { return in_flight_bytes_; }
 

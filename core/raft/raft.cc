@@ -24,6 +24,8 @@ uint64_t SessionOf(const Config& config, uint64_t seed) {
 
 Raft::Raft(Config config, Recovered recovered, Micros now, uint64_t seed)
     : impl_(std::make_unique<Impl>(std::move(config), std::move(recovered), now, seed)) {}
+Raft::Raft(const Raft& other) : impl_(std::make_unique<Impl>(*other.impl_)) {}
+Raft::Raft(Raft&& other) noexcept = default;
 Raft::~Raft() = default;
 Output Raft::Step(Micros now, const Input& input) { return impl_->Step(now, input); }
 bool Raft::LeaseValid(Micros now) const { return impl_->LeaseValid(now); }

@@ -9,6 +9,7 @@
 #include "core/base/identity.h"
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
+#include "core/base/whims.h"
 #include "core/raft/io.h"
 #include "core/raft/types.h"
 
@@ -62,6 +63,7 @@ struct Config {
   // only slightly behind needs no snapshot. Simulations that want snapshots use a small value.
   size_t trailing_bytes = size_t{1} << 20;
 
+  Whims whims;
   PlantedBugs bugs;
   // False only in campaigns that measure which planted bugs the simulator's oracles find
   // by themselves.
@@ -150,7 +152,9 @@ class Raft {
   // exceeds hard_state.term.
   Raft(Config config, Recovered recovered, Micros now, uint64_t seed);
   ~Raft();
-  Raft(const Raft&) = delete;
+  // Only for searches that try several futures of one state.
+  Raft(const Raft& other);
+  Raft(Raft&& other) noexcept;
   Raft& operator=(const Raft&) = delete;
 
   // Handles one input and returns what the caller must do now (see Output). REQUIRES: `now` never
@@ -171,6 +175,10 @@ class Raft {
   const Membership& membership() const;
   // Returns a copy of everything that status pages and oracles show or check.
   Status status() const;
+  // Returns a hash of all that this peer remembers, except times and random numbers. So two peers
+  // with equal digests behave alike if their timers have run out. For the exhaustive search.
+  // REQUIRES: the cluster is formed.
+  uint64_t Digest() const;
 
  private:
   class Impl;

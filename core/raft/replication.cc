@@ -42,6 +42,9 @@ void Raft::Impl::LeaderTimers() {
   ++lead_->unanswered;
   for (auto& [node, progress] : lead_->followers) {
     progress.Resume();
+    if (auto whim = config_.whims.Draw(Whim::kOldAppend, now_.value + node.value)) {
+      SendOutOfTurn(node, *whim);
+    }
     if (progress.state() == Progress::State::kReplicate && progress.Stalled()) {
       // Appends in flight may be lost. An empty append after them makes the follower say so. If the
       // log is already compacted beyond that place, start again after the last acknowledged entry.
@@ -125,6 +128,9 @@ void Raft::Impl::SendAppends(Progress& progress) {
       if (!entries.empty() && bytes > config_.append_bytes) break;
       entries.push_back(*entry);
     }
+    if (auto whim = config_.whims.Draw(Whim::kShortAppend, now_.value + next.value)) {
+      entries.resize(whim->Between(probing ? 0 : 1, entries.size()));
+    }
     SendAppend(progress, std::move(entries));
   }
 }
@@ -141,13 +147,25 @@ void Raft::Impl::SendAppend(Progress& progress, std::vector<Entry> entries) {
   size_t bytes = 0;
   for (const Entry& entry : entries) bytes += entry.charged_bytes();
   const LogIndex last = previous + entries.size();
-  Send(progress.member().node, AppendRequest{.previous_index = previous,
-                                             .previous_term = log_.term(previous),
-                                             .commit = commit_,
-                                             .round = lead_->rounds.latest(),
-                                             .entries = std::move(entries)});
+  SendEntries(progress.member().node, previous, std::move(entries));
   progress.Sent(last, bytes);
   progress.last_append = now_;
+}
+
+void Raft::Impl::SendEntries(NodeId to, LogIndex previous, std::vector<Entry> entries) {
+  Send(to, AppendRequest{.previous_index = previous,
+                         .previous_term = log_.term(previous),
+                         .commit = commit_,
+                         .round = lead_->rounds.latest(),
+                         .entries = std::move(entries)});
+}
+
+void Raft::Impl::SendOutOfTurn(NodeId to, Random whim) {
+  const LogIndex end = log_.last_index() + 1;
+  const LogIndex first = end - std::min(whim.Below(8), end - log_.cached_first());
+  std::vector<Entry> entries(whim.Between(0, end - first));
+  for (size_t i = 0; i < entries.size(); ++i) entries[i] = *log_.at(first + i);
+  SendEntries(to, first - 1, std::move(entries));
 }
 
 void Raft::Impl::On(const LogRead& input) {
