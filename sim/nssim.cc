@@ -2,7 +2,6 @@
 #include <csignal>
 #include <cstdint>
 #include <iostream>
-#include <sstream>
 #include <string>
 #include <vector>
 
@@ -11,14 +10,18 @@
 #include "absl/strings/str_split.h"
 #include <CLI/CLI.hpp>
 
+#include "core/base/status_macros.h"
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/mutants.h"
-#include "sim/cluster/process.h"
-#include "sim/run/run.h"
+#include "sim/campaign/one_run.h"
+#include "sim/campaign/raft_campaign.h"
+#include "sim/raft_tier/exhaust.h"
+#include "sim/raft_tier/search.h"
 
 namespace jfs::sim {
 namespace {
 
+constexpr int kMisused = 2;
 constexpr int kInterrupted = 130;  // as a shell reports Ctrl-C
 
 // Parses "7" or "1..5000".
@@ -28,22 +31,6 @@ bool ParseSeeds(const std::string& text, uint64_t* first, uint64_t* last) {
   *last = *first;
   if (ends.size() == 2 && !absl::SimpleAtoi(ends.back(), last)) return false;
   return *first <= *last;
-}
-
-// Parses names of faults, separated by spaces or commas.
-bool ParseFaults(const std::string& text, FaultSet* faults) {
-  const std::vector<std::string> names =
-      absl::StrSplit(text, absl::ByAnyChar(" ,"), absl::SkipEmpty());
-  for (const std::string& name : names) {
-    const std::optional<FaultKind> kind = FaultByName(name);
-    if (!kind.has_value()) {
-      std::cerr << "nssim: there is no fault '" << name
-                << "'; the faults are: " << FaultSet::All().ToString() << "\n";
-      return false;
-    }
-    faults->Add(*kind);
-  }
-  return true;
 }
 
 volatile std::sig_atomic_t interrupted = 0;
@@ -58,107 +45,212 @@ void AwaitInterrupt() {
   sigaction(SIGTERM, &action, nullptr);
 }
 
-int ReplayOne(const RunOptions& options, bool trace) {
-  const RunResult result = RunSeed(options, trace ? &std::cout : nullptr);
-  std::cout << absl::StreamFormat(
-      "seed %d: event hash %016x, %d events, %.3f virtual seconds, %d operations acknowledged, "
-      "%d mutations\n",
-      options.seed, result.fingerprint, result.events,
-      static_cast<double>(result.virtual_time.value) / 1e6, result.acknowledged, result.mutations);
-  std::cout << "  " << result.config << "\n";
-  if (!result.violation.has_value()) {
-    std::cout << "1 passed, 0 failed" << std::endl;
-    return 0;
+bool IsInterrupted() { return interrupted != 0; }
+
+// All options of all commands.
+struct Arguments {
+  std::string recipe = "1", seeds, backend = "raft", without, bug;
+  bool core_checks_off = false, destroy_unformed = false, blind = false;
+  CampaignOptions campaign = {.stopped = IsInterrupted};
+  Explanation explanation = {.stopped = IsInterrupted};
+  raft_tier::Bound bound;
+  uint64_t most_states = 200'000'000;
+  MutantOptions mutants = {.stopped = IsInterrupted};
+  std::vector<std::string> only, files;
+  std::string tier, file;
+};
+
+void AddChecksOption(CLI::App* app, Arguments* in) {
+  app->add_flag("--core-checks-off", in->core_checks_off,
+                "the masters do not check Raft's invariants themselves");
+}
+
+void AddSubjectOptions(CLI::App* app, Arguments* in) {
+  app->add_option("--plant", in->bug,
+                  "switch on this planted bug, for example R03 (docs/mutants.md)");
+  AddChecksOption(app, in);
+}
+
+std::vector<CLI::Option*> AddExplanationOptions(CLI::App* app, Explanation* how) {
+  return {app->add_flag("--trace", how->trace, "print what happens"),
+          app->add_option("--shrink", how->shrunk_file,
+                          "make a failing run short, and write it to this file"),
+          app->add_option("--shrink-seconds", how->shrink_seconds, "processor time for that"),
+          app->add_option("--page", how->page_file, "draw the run in this HTML file")};
+}
+
+void AddRunOptions(CLI::App* app, Arguments* in) {
+  auto* seeds = app->add_option("--seeds", in->seeds, "a campaign: A..B");
+  app->add_option("--minutes", in->campaign.minutes, "start no new run after this time")
+      ->needs(seeds);
+  app->add_option("--jobs", in->campaign.jobs, "processes at a time")->check(CLI::Range(1, 256));
+  app->add_option("--seed", in->recipe, "one run: a seed, or a recipe like 7/120:3")
+      ->excludes(seeds);
+  for (CLI::Option* option : AddExplanationOptions(app, &in->explanation)) option->excludes(seeds);
+  AddSubjectOptions(app, in);
+}
+
+void AddClusterOptions(CLI::App* app, Arguments* in) {
+  AddRunOptions(app, in);
+  app->add_option("--backend", in->backend, "namespace.backend.type of the masters")
+      ->check(CLI::IsMember({"raft", "ots"}));
+  app->add_option("--without", in->without,
+                  "names of faults that do not occur, separated by spaces");
+  app->add_flag("--destroy-unformed", in->destroy_unformed,
+                "disks may also be lost before the cluster has committed anything");
+  app->add_flag("--split", in->campaign.splits, "continue runs in several ways at rare probes");
+}
+
+void AddExhaustOptions(CLI::App* app, Arguments* in) {
+  raft_tier::Bound& bound = in->bound;
+  const CLI::Range few(0, 20);
+  app->add_option("--masters", bound.masters)
+      ->check(CLI::Range(uint64_t{1}, raft_tier::kMostMasters));
+  app->add_option("--ticks", bound.ticks, "campaigns and rounds of heartbeats")->check(few);
+  app->add_option("--commands", bound.commands)->check(few);
+  app->add_option("--crashes", bound.crashes)->check(few);
+  app->add_option("--duplicates", bound.duplicates, "messages that arrive twice")->check(few);
+  app->add_option("--link-messages", bound.link_messages, "under way from one master to another")
+      ->check(CLI::Range(1, 20));
+  app->add_flag("--instant-disks", bound.instant_disks, "each write ends at once");
+  app->add_option("--most-states", in->most_states, "give up then; each takes up to 30 bytes");
+  AddExplanationOptions(app, &in->explanation);
+  AddSubjectOptions(app, in);
+}
+
+void AddMutantOptions(CLI::App* app, Arguments* in) {
+  MutantOptions& mutants = in->mutants;
+  auto* only =
+      app->add_option("--only", in->only, "only these planted bugs: R03,N01")->delimiter(',');
+  app->add_option("--tier", in->tier, "only those of this tier")
+      ->check(CLI::IsMember({"raft", "cluster", "ots"}))
+      ->excludes(only);
+  app->add_option("--jobs", mutants.jobs, "processes at a time")->check(CLI::Range(1, 256));
+  app->add_option("--bases", mutants.bases, "searches for each bug, with different seeds")
+      ->check(CLI::Range(1, 1000));
+  app->add_option("--seconds", mutants.seconds, "processor time until a search gives up");
+  app->add_flag("--blind", in->blind, "do not split runs");
+  app->add_flag("--unexposed", mutants.unexposed,
+                "whole clusters without the faults that expose the bug: it should survive");
+  AddChecksOption(app, in);
+}
+
+absl::StatusOr<RunOptions> MakeRunOptions(const Arguments& in) {
+  const std::optional<Recipe> recipe = ParseRecipe(in.recipe);
+  if (!recipe) {
+    return absl::InvalidArgumentError("--seed wants a number, or a recipe like 7/120:3, not '" +
+                                      in.recipe + "'");
   }
-  std::cout << "FAILED: " << result.violation->oracle << ": " << result.violation->text << "\n"
-            << "0 passed, 1 failed" << std::endl;
-  return 1;
+  JFS_ASSIGN_OR_RETURN(const FaultSet off, ParseFaults(in.without));
+  RunOptions run = {.seed = recipe->seed,
+                    .branches = recipe->branches,
+                    .backend = in.backend == "ots" ? Backend::kOts : Backend::kRaft,
+                    .allowed = FaultSet::All().Without(off),
+                    .core_checks = !in.core_checks_off,
+                    .destroy_unformed = in.destroy_unformed};
+  if (in.bug.empty()) return run;
+  JFS_ASSIGN_OR_RETURN(const Mutant* mutant, FindMutant(in.bug));
+  run.bugs = PlantedBugs(mutant->bug);
+  if (mutant->tier == Tier::kOts) run.backend = Backend::kOts;
+  return run;
+}
+
+absl::StatusOr<int> RunSeeds(const Arguments& in, bool raft_alone) {
+  CampaignOptions campaign = in.campaign;
+  JFS_ASSIGN_OR_RETURN(campaign.run, MakeRunOptions(in));
+  if (in.seeds.empty()) {
+    const RunOptions& run = campaign.run;
+    Scenario scenario = {run};
+    if (raft_alone) scenario.script = raft_tier::Expand({run.seed, run.branches}, SubjectOf(run));
+    return ExplainRun(scenario, in.explanation, std::cout);
+  }
+  if (!ParseSeeds(in.seeds, &campaign.first_seed, &campaign.last_seed)) {
+    return absl::InvalidArgumentError("--seeds wants A..B, for example 1..5000, not '" + in.seeds +
+                                      "'");
+  }
+  if (!raft_alone) return ReportCampaign(campaign, RunCampaign(campaign, std::cout), std::cout);
+  campaign.splits = !in.blind;
+  return RunRaftCampaign(campaign, std::cout);
+}
+
+absl::StatusOr<int> Exhaust(const Arguments& in) {
+  JFS_ASSIGN_OR_RETURN(const RunOptions run, MakeRunOptions(in));
+  uint64_t millions = 0;
+  const auto go_on = [&](uint64_t states) {
+    if (states / 1'000'000 > millions) std::cout << ++millions << " million states" << std::endl;
+    return !IsInterrupted() && states < in.most_states;
+  };
+  const raft_tier::Exhausted result = raft_tier::Exhaust(in.bound, SubjectOf(run), go_on);
+  std::cout << absl::StreamFormat("%d states, %d transitions, digest %016x\n", result.states,
+                                  result.transitions, result.digest);
+  if (result.failing) return ExplainRun({run, result.failing}, in.explanation, std::cout);
+  std::cout << (result.complete
+                    ? "these are all within the bound\n1 passed, 0 failed\n"
+                    : "given up: there are more within the bound\n0 passed, 1 failed\n");
+  return result.complete ? 0 : 1;
+}
+
+absl::StatusOr<int> HuntMutants(const Arguments& in) {
+  MutantOptions options = in.mutants;
+  options.splits = !in.blind;
+  options.core_checks = !in.core_checks_off;
+  for (const std::string& name : in.only) {
+    JFS_ASSIGN_OR_RETURN(options.mutants.emplace_back(), FindMutant(name));
+  }
+  for (const Mutant& mutant : Mutants()) {
+    const bool wanted = in.only.empty() && (in.tier.empty() || in.tier == NameOf(mutant.tier));
+    if (wanted && mutant.bug != PlantedBug::kCanary) options.mutants.push_back(&mutant);
+  }
+  return RunMutants(options, std::cout);
+}
+
+absl::StatusOr<int> RunCommand(const CLI::App& app, const Arguments& in) {
+  if (!app.get_subcommands().empty() && !app.parse_order().empty()) {
+    return absl::InvalidArgumentError("write options after the name of the command");
+  }
+  if (app.got_subcommand("exhaust")) return Exhaust(in);
+  if (app.got_subcommand("mutants")) return HuntMutants(in);
+  if (app.got_subcommand("check")) return CheckScenarioFiles(in.files, std::cout);
+  if (!app.got_subcommand("play")) return RunSeeds(in, app.got_subcommand("raft"));
+  JFS_ASSIGN_OR_RETURN(const Scenario scenario, ReadScenario(in.file));
+  return ExplainRun(scenario, in.explanation, std::cout);
 }
 
 int Main(int argc, char** argv) {
   CLI::App app{
       "Runs whole clusters of masters in a virtual world that breaks networks, disks, clocks and "
       "processes, and checks their answers. Equal seeds give equal runs.\n"
-      "  nssim --seed 7 --trace        one run, with a trace of what happens\n"
-      "  nssim --seeds 1..5000         a campaign\n"
-      "  nssim mutants                 how fast each planted bug is found"};
-  uint64_t seed = 1;
-  std::string seeds;
-  bool trace = false;
-  std::string without;
-  std::string bug;
-  bool core_checks_off = false;
-  CampaignOptions campaign;
-  auto* seed_option = app.add_option("--seed", seed, "replay this seed");
-  auto* seeds_option = app.add_option("--seeds", seeds, "run these seeds: A..B");
-  seed_option->excludes(seeds_option);
-  std::string backend = "raft";
-  app.add_option("--backend", backend, "namespace.backend.type of the masters; the default is raft")
-      ->check(CLI::IsMember({"raft", "ots"}));
-  app.add_flag("--trace", trace, "with --seed: print a trace");
-  app.add_option("--without", without, "names of faults that do not occur, separated by spaces");
-  app.add_option("--plant", bug, "switch on this planted bug, for example R03 (docs/mutants.md)");
-  app.add_flag("--core-checks-off", core_checks_off,
-               "no checks of Raft's invariants; a failed CHECK ends only its process");
-  bool destroy_unformed = false;
-  app.add_flag("--destroy-unformed", destroy_unformed,
-               "disks may also be lost before the cluster has committed anything");
-  app.add_option("--minutes", campaign.minutes,
-                 "with --seeds: start no new seed after this many minutes");
-  app.add_option("--jobs", campaign.jobs, "with --seeds: processes at a time")
-      ->check(CLI::Range(1, 256));
-
-  MutantOptions mutants;
-  std::string only;
-  auto* mutants_command = app.add_subcommand("mutants", "run every planted bug");
-  mutants_command->add_option("--only", only, "only these planted bugs: R03,N01");
-  mutants_command->add_option("--jobs", mutants.jobs, "processes at a time")
-      ->check(CLI::Range(1, 256));
-  mutants_command->add_option("--bases", mutants.bases,
-                              "number of bases, which are ranges of seeds");
-  mutants_command->add_option("--seeds-per-base", mutants.seeds_per_base,
-                              "seeds of a base before a planted bug counts as not found");
-  mutants_command->add_option("--control-seeds", mutants.control_seeds,
-                              "seeds for each of the two control runs");
+      "  nssim --seeds 1..5000                          a campaign\n"
+      "  nssim --seed 7 --trace                         one run, with all that happens\n"
+      "  nssim --seed 7 --shrink s.txt --page s.html    make a failing run short, and draw it\n"
+      "  nssim raft --seeds 1..1000000                  a campaign of Raft alone"};
+  app.option_defaults()->always_capture_default();
+  app.require_subcommand(0, 1);
+  Arguments in;
+  AddClusterOptions(&app, &in);
+  CLI::App* const raft = app.add_subcommand("raft", "run Raft alone, thousands of times a second");
+  AddRunOptions(raft, &in);
+  raft->add_flag("--blind", in.blind, "do not split runs");
+  AddExhaustOptions(app.add_subcommand("exhaust", "visit all states of Raft within a bound"), &in);
+  AddMutantOptions(app.add_subcommand("mutants", "measure how fast planted bugs are found"), &in);
+  CLI::App* const play = app.add_subcommand("play", "make the run of a scenario");
+  play->add_option("file", in.file)->required();
+  AddExplanationOptions(play, &in.explanation);
+  app.add_subcommand("check", "check that scenarios end as they say")
+      ->add_option("files", in.files)
+      ->required();
   CLI11_PARSE(app, argc, argv);
 
   InstallCheckHandler();
-  if (mutants_command->parsed()) {
-    mutants.only = absl::StrSplit(only, ',', absl::SkipEmpty());
-    return RunMutants(mutants, std::cout);
-  }
-  FaultSet off;
-  if (!ParseFaults(without, &off)) return 2;
-  RunOptions run;
-  if (backend == "ots") run.backend = Backend::kOts;
-  run.allowed = FaultSet::All().Without(off);
-  run.core_checks = !core_checks_off;
-  run.destroy_unformed = destroy_unformed;
-  if (!bug.empty()) {
-    const Mutant* mutant = FindMutant(bug);
-    if (mutant == nullptr) {
-      std::cerr << "nssim: there is no planted bug '" << bug << "'; docs/mutants.md lists them\n";
-      return 2;
-    }
-    run.bugs = PlantedBugs(mutant->bug);
-    if (mutant->backend == Backend::kOts) run.backend = Backend::kOts;
-  }
-  if (seeds.empty()) {
-    run.seed = seed;
-    return ReplayOne(run, trace);
-  }
-  if (!ParseSeeds(seeds, &campaign.first_seed, &campaign.last_seed)) {
-    std::cerr << "nssim: --seeds wants A..B, for example 1..5000, not '" << seeds << "'\n";
-    return 2;
-  }
-  campaign.run = run;
-  campaign.stopped = [] { return interrupted != 0; };
   AwaitInterrupt();
-  const CampaignResult result = RunCampaign(campaign, std::cout);
-  const int code = ReportCampaign(campaign, result, std::cout);
-  if (interrupted == 0) return code;
-  std::cout << "interrupted: not all seeds ran" << std::endl;
-  return code == 0 ? kInterrupted : code;
+  const absl::StatusOr<int> code = RunCommand(app, in);
+  if (!code.ok()) {
+    std::cerr << "nssim: " << code.status().message() << "\n";
+    return kMisused;
+  }
+  if (!IsInterrupted()) return *code;
+  std::cout << "interrupted: not everything ran" << std::endl;
+  return *code == 0 ? kInterrupted : *code;
 }
 
 }  // namespace

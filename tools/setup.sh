@@ -18,8 +18,8 @@ BUILD_PACKAGES=(
   libmicrohttpd-dev libcpp-httplib-dev libcurl4-openssl-dev libzstd-dev libxxhash-dev zlib1g-dev libssl-dev
   libpugixml-dev
 )
-# The second compiler, the fuzzer and the linters: what tools/test.sh needs besides.
-CHECK_PACKAGES=(clang-14 libclang-rt-14-dev llvm-14 clang-format-14 clang-tidy-14 shellcheck)
+# The second compiler, the fuzzer, the linters and a browser: what tools/test.sh needs besides.
+CHECK_PACKAGES=(clang-14 libclang-rt-14-dev llvm-14 clang-format-14 clang-tidy-14 shellcheck chromium)
 # What bench/commit_path compares itself with: etcd and the load generator that drives it.
 BENCH_PACKAGES=(etcd-server etcd-client nghttp2-client)
 # Clients of other makes that tests and the quickstart talk to us with.

@@ -54,6 +54,11 @@ counted() {
   return "$status"
 }
 
+# Runs a command that counts as one check, by its exit status.
+counted_once() {
+  if "$@"; then tally 1 0; else tally 0 1; return 1; fi
+}
+
 # run_steps NAME...: runs the steps, prints the summary, and returns whether all passed.
 run_steps() {
   local name status seconds passed failed total_passed=0 total_failed=0

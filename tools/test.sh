@@ -20,11 +20,20 @@ step_determinism() {
     tools/same_events.sh 1..20 bazel-bin/sim/nssim "$by_clang/sim/nssim"
 }
 
-# A fixed sample of simulated clusters; each seed counts. Campaigns take other seeds: `nssim --seeds A..B`.
+# A fixed sample of each tier; each seed counts. Campaigns take other seeds: `nssim --seeds A..B`.
 step_simulator() {
-  bazel_build //sim:nssim &&
-    counted bazel-bin/sim/nssim --seeds 1..100 --jobs 2 &&
-    counted bazel-bin/sim/nssim --backend ots --seeds 1..100 --jobs 2
+  local status=0 nssim=bazel-bin/sim/nssim scenarios=sim/testdata/scenarios
+  bazel_build //sim:nssim || return 1
+  counted "$nssim" --seeds 1..100 --jobs 2 || status=1
+  counted "$nssim" --backend ots --seeds 1..100 --jobs 2 || status=1
+  counted "$nssim" check "$scenarios"/*.txt || status=1
+  counted tests/browser/run_page.py "$nssim" "$scenarios"/{R03,N13}.txt || status=1
+  # docs/raft-tier.md states these bounds.
+  counted "$nssim" exhaust --ticks 2 --commands 1 || status=1
+  counted "$nssim" exhaust --ticks 2 --commands 1 --crashes 1 --instant-disks || status=1
+  counted_once "$nssim" raft --seeds 1..400000 --jobs 2 || status=1
+  counted_once "$nssim" mutants --tier raft --core-checks-off --bases 1 --jobs 2 || status=1
+  return "$status"
 }
 
 # A real NameNode as the judge of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Java, Maven and
@@ -45,7 +54,7 @@ step_lint() { tools/lint.sh; }
 declare -A ABOUT=(
   [unit]="builds everything and runs all tests"
   [determinism]="builds the simulator with clang too; equal seeds must give equal events"
-  [simulator]="a hundred simulated clusters with the backend raft, and as many with ots"
+  [simulator]="a hundred simulated clusters of each backend, a minute of Raft alone, and the kept scenarios"
   [hadoop]="a real NameNode as the judge; fetches Hadoop's jars the first time"
   [lint]="clang-format and clang-tidy"
 )

@@ -158,6 +158,7 @@ void DataServer::Write(DecisionKey who, const Transfer& transfer, Done done) {
     const ns::Reply ok;
     return std::move(done)(&ok);
   }
+  synced_->OnSending(block.id, transfer.bytes);
   Peer next;
   if (transfer.servers.size() > 1) {
     const std::string& name = transfer.servers[1];
@@ -200,7 +201,8 @@ uint64_t DataServer::Begin(DecisionKey who, const blocks::OpenBlock& block,
                            Peer next) {
   const uint64_t id = ++last_writer_;
   blocks_[block.id].writer = id;
-  Writer writer{.machine = blocks::BlockWriter(block, {}, ending, next.server != nullptr, bugs_),
+  Writer writer{.machine = blocks::BlockWriter(block, {}, ending, next.server != nullptr, bugs_,
+                                               all_->whims()),
                 .who = DecisionKey(who).Add(run_).Add(id),
                 .transfer = transfer,
                 .done = std::move(done)};

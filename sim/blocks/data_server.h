@@ -39,6 +39,7 @@ class DataServerGroup {
   virtual std::vector<std::string> live() const = 0;
   // REQUIRES: there is one with this name.
   virtual DataServer* Find(const std::string& name) const = 0;
+  virtual Whims whims() const = 0;
   // An object is deleted when it has been dead for so long.
   virtual uint64_t dead_for_millis() const = 0;
   // For so long after a client has asked for a block, the client must find its object. Shorter than
@@ -106,6 +107,7 @@ class DataServer : public CallSource {
     Transfer transfer;
     Done done;
     uint64_t sent = 0;                // bytes
+    uint64_t synced = 0;              // bytes
     uint64_t steps = 0;               // done
     std::string packet;               // its data
     std::string sums;                 // and their checksums
@@ -149,7 +151,10 @@ class DataServer : public CallSource {
   void SendPacket(uint64_t id);
   void WriteLocally(uint64_t id);
   void SyncLocally(uint64_t id);
+  void BeginStoring(uint64_t id) { StoreObject(id, 0); }
   void StoreObject(uint64_t id, int attempts);
+  // Violates unless the block of this writer would have `bytes` bytes after a power cut now.
+  void CheckDurable(uint64_t id, uint64_t bytes) const;
   void Acknowledge(uint64_t id);
   void Acknowledged(uint64_t id);
   void End(uint64_t id);

@@ -19,8 +19,8 @@ constexpr Ratio kCrashes{1, 40};
 }  // namespace
 
 DataServers::DataServers(World* world, Probes* probes, BlockStore* store, uint64_t generation,
-                         int count, PlantedBugs bugs)
-    : world_(world), generation_(generation) {
+                         int count, PlantedBugs bugs, Whims whims)
+    : world_(world), whims_(whims), generation_(generation) {
   const bool soon = world->Between(Stream::kBlockStore, DecisionKey::Of(5700), 0, 1) == 0;
   dead_for_millis_ = soon ? 2'000 : 25'000;
   for (int i = 1; i <= count; ++i) names_.push_back(absl::StrCat("data-", generation, "-", i));

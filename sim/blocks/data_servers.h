@@ -21,7 +21,7 @@ class DataServers : public DataServerGroup {
  public:
   // `generation` is the number of the cluster. Its servers have names of their own.
   DataServers(World* world, Probes* probes, BlockStore* store, uint64_t generation, int count,
-              PlantedBugs bugs);
+              PlantedBugs bugs, Whims whims);
   DataServers(const DataServers&) = delete;
   DataServers& operator=(const DataServers&) = delete;
 
@@ -29,6 +29,7 @@ class DataServers : public DataServerGroup {
   const std::vector<std::string>& names() const override { return names_; }
   std::vector<std::string> live() const override;
   DataServer* Find(const std::string& name) const override;
+  Whims whims() const override { return whims_; }
   uint64_t dead_for_millis() const override { return dead_for_millis_; }
   Duration readers_time() const override { return dead_for_millis_ > 20'000 ? 2 * kSecond : 0; }
   // Must hear of all commands of the masters.
@@ -50,6 +51,7 @@ class DataServers : public DataServerGroup {
   Duration DrawDelay(DecisionKey who, Duration high) const;
 
   World* world_;
+  Whims whims_;
   uint64_t generation_;
   uint64_t dead_for_millis_;
   SyncedBytes synced_;

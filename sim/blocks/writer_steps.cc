@@ -4,11 +4,13 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/concat.h"
 #include "core/base/overload.h"
 #include "core/blocks/local_block.h"
 #include "core/blocks/object_format.h"
 #include "sim/blocks/data_server.h"
 #include "sim/blocks/local_files.h"
+#include "sim/oracle/violation.h"
 
 // What a data server does for a blocks::BlockWriter, step by step, and what two data servers tell
 // each other meanwhile.
@@ -20,6 +22,7 @@ constexpr Duration kNetLow = 50, kNetHigh = 10 * kMillisecond;
 constexpr int kStoreAttempts = 8;
 constexpr uint32_t kStampsAtOnce = 20;
 constexpr Ratio kConnectionBreaks{1, 40};
+constexpr Ratio kBreaksWhileStoring{1, 8};
 constexpr Ratio kPacketsDamaged{1, 60};
 // Servers crash most often when it hurts: right after they have promised something.
 constexpr Ratio kCrashesAfterSync{1, 25};
@@ -62,10 +65,12 @@ void DataServer::Drive(uint64_t id) {
                    // The server notices only later that the writer has gone, and goes on.
                    if (world_->Fault(FaultKind::kNetReset,
                                      DecisionKey(writer.who).Add(writer.steps).Add(14),
-                                     kConnectionBreaks)) {
+                                     kBreaksWhileStoring)) {
                      Tell(&writer, "the connection broke");
+                     // Its report can meet any step of the writer that goes on elsewhere.
+                     return Later(id, kNetLow, 2 * kSecond, &DataServer::BeginStoring);
                    }
-                   StoreObject(id, 0);
+                   BeginStoring(id);
                  },
                  [&](const blocks::ReportBlock& report) {
                    asks_.push_back({report.command, id});
@@ -122,6 +127,7 @@ void DataServer::WriteLocally(uint64_t id) {
   const auto& write = std::get<blocks::WriteLocally>(writer.machine.Next());
   LocalBlock& local = blocks_.at(writer.machine.block().id);
   PutLocally(write.offset, write.addition, &local.data, &local.sums);
+  if (writer.synced > 0) CheckDurable(id, writer.synced);
   writer.machine.OnDone();
   Drive(id);
 }
@@ -131,10 +137,23 @@ void DataServer::SyncLocally(uint64_t id) {
   const auto& sync = std::get<blocks::SyncLocally>(writer.machine.Next());
   LocalBlock& local = blocks_.at(writer.machine.block().id);
   local.sums.replace(sync.mark_offset, sync.mark.size(), sync.mark);
-  local.synced_data = local.data.size();
+  writer.synced = local.synced_data = local.data.size();
   local.synced_sums = local.sums.size();
   writer.machine.OnDone();
   Drive(id);
+}
+
+void DataServer::CheckDurable(uint64_t id, uint64_t bytes) const {
+  const auto writer = writers_.find(id);
+  if (writer == writers_.end()) return;
+  const ns::BlockId block = writer->second.machine.block().id;
+  // The worst case: newer checksums have reached the disk, but not their bytes.
+  LocalBlock left = blocks_.at(block);
+  left.data.resize(left.synced_data);
+  const uint64_t found = Load(left).value_or(blocks::OpenBlock()).bytes;
+  if (found >= bytes) return;
+  Violate("synced-bytes", Concat("a power cut would leave ", found, " bytes of block ", block,
+                                 " on ", name_, ", but ", bytes, " count as durable"));
 }
 
 void DataServer::StoreObject(uint64_t id, int attempts) {
@@ -175,7 +194,11 @@ void DataServer::Acknowledge(uint64_t id) {
   if (ok && first && writer.next_ok && writer.sync && !writer.ended &&
       block.bytes > writer.transfer.stored_bytes) {
     std::set<std::string> servers = {name_};
-    if (writer.next.server != nullptr) servers.insert(writer.next.server->name_);
+    CheckDurable(id, writer.sent);
+    if (writer.next.server != nullptr) {
+      writer.next.server->CheckDurable(writer.next.writer, writer.sent);
+      servers.insert(writer.next.server->name_);
+    }
     synced_->OnAcknowledged(block.id, block.bytes, std::move(servers));
     const DecisionKey who = DecisionKey(writer.who).Add(writer.steps).Add(11);
     if (world_->Fault(FaultKind::kDataServerCrash, who, kCrashesAfterSync)) {

@@ -5,13 +5,13 @@
 #include <ostream>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 
 #include "core/base/codec.h"
 #include "core/base/hash.h"
+#include "sim/campaign/failure.h"
 #include "sim/campaign/fork_pool.h"
-#include "sim/campaign/mutants.h"
+#include "sim/campaign/splitter.h"
 
 namespace jfs::sim {
 namespace {
@@ -26,6 +26,8 @@ uint64_t MicrosSince(Clock::time_point start) {
 // What a child process reports about one seed.
 struct Record {
   RunResult result;
+  std::optional<Failure> failure;
+  uint64_t branches = 0;
   uint64_t run_micros = 0;
 };
 
@@ -33,11 +35,8 @@ std::string Encode(const Record& record) {
   std::string bytes;
   Encoder out(&bytes);
   const RunResult& result = record.result;
-  out.Bool(result.violation.has_value());
-  if (result.violation.has_value()) {
-    out.Bytes(result.violation->oracle);
-    out.Bytes(result.violation->text);
-  }
+  EncodeFailure(record.failure, &out);
+  out.U64(record.branches);
   for (const uint64_t count : result.probes.counts()) out.U64(count);
   out.U64(result.virtual_time.value);
   out.U64(result.events);
@@ -51,11 +50,8 @@ Record DecodeRecord(const std::string& bytes) {
   Record record;
   Decoder in(bytes);
   RunResult& result = record.result;
-  if (in.Bool()) {
-    std::string oracle(in.Bytes());
-    std::string text(in.Bytes());
-    result.violation = Violation{std::move(oracle), std::move(text)};
-  }
+  record.failure = DecodeFailure(&in);
+  record.branches = in.U64();
   for (uint64_t& count : result.probes.counts()) count = in.U64();
   result.virtual_time = Micros(in.U64());
   result.events = in.U64();
@@ -65,20 +61,6 @@ Record DecodeRecord(const std::string& bytes) {
   return record;
 }
 
-// Returns the command that runs `seed` again, with all options that can change the run.
-std::string ReplayCommand(const RunOptions& run, uint64_t seed) {
-  std::string command = absl::StrCat("nssim --seed ", seed, " --trace");
-  if (run.backend == Backend::kOts) command += " --backend ots";
-  const FaultSet off = FaultSet::All().Without(run.allowed);
-  if (!off.empty()) absl::StrAppend(&command, " --without \"", off.ToString(), "\"");
-  for (const Mutant& mutant : Mutants()) {
-    if (run.bugs.Has(mutant.bug)) command.append(" --plant ").append(mutant.name);
-  }
-  if (!run.core_checks) absl::StrAppend(&command, " --core-checks-off");
-  if (run.destroy_unformed) absl::StrAppend(&command, " --destroy-unformed");
-  return command;
-}
-
 }  // namespace
 
 CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
@@ -86,6 +68,7 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
   const Clock::time_point start = Clock::now();
   uint64_t last_progress = 0;
   const uint64_t seeds = options.last_seed - options.first_seed + 1;
+  Splitter splitter;  // each child has its own
   ForkPool pool;
   pool.jobs = options.jobs;
   pool.work = [&](uint64_t task) {
@@ -93,7 +76,11 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
     RunOptions run = options.run;
     run.seed = options.first_seed + task;
     Record record;
-    record.result = RunSeed(run, nullptr);
+    const uint64_t branches = splitter.branches();
+    record.result = options.splits ? splitter.Run(&run) : RunSeed(run, nullptr);
+    record.branches = splitter.branches() - branches;
+    if (record.result.violation)
+      record.failure = {{run.seed, run.branches}, *record.result.violation};
     record.run_micros = MicrosSince(begin);
     return Encode(record);
   };
@@ -103,7 +90,7 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
     if (bytes.has_value()) {
       record = DecodeRecord(*bytes);
     } else {
-      record.result.violation = Violation{"process", "the simulator itself crashed on this seed"};
+      record.failure = {{seed}, Violation{"process", "the simulator itself crashed on this seed"}};
     }
     total.probes.Add(record.result.probes);
     total.virtual_micros += record.result.virtual_time.value;
@@ -112,11 +99,12 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
     total.run_micros += record.run_micros;
     // A sum does not depend on the order in which runs end.
     total.fingerprint += HashCombine(seed, record.result.fingerprint);
-    if (record.result.violation.has_value()) {
-      out << "seed " << seed << " FAILED: " << record.result.violation->oracle << ": "
-          << record.result.violation->text << "\n  replay: " << ReplayCommand(options.run, seed)
-          << std::endl;
-      total.failures.push_back(CampaignFailure{seed, *record.result.violation});
+    total.branches += record.branches;
+    if (const auto& failure = record.failure) {
+      out << "seed " << seed << " FAILED: " << failure->violation.oracle << ": "
+          << failure->violation.text
+          << "\n  replay: " << FormatReplay("nssim", options.run, failure->recipe) << std::endl;
+      total.failures.push_back(*failure);
     } else {
       ++total.passed;
     }
@@ -138,7 +126,7 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
   pool.Run(seeds);
   total.wall_micros = MicrosSince(start);
   std::sort(total.failures.begin(), total.failures.end(),
-            [](const auto& a, const auto& b) { return a.seed < b.seed; });
+            [](const auto& a, const auto& b) { return a.recipe.seed < b.recipe.seed; });
   return total;
 }
 
@@ -160,6 +148,7 @@ int ReportCampaign(const CampaignOptions& options, const CampaignResult& result,
       "\n%d runs, %d virtual seconds, %d operations acknowledged, %d events; %.1f s on the clock\n",
       ended, result.virtual_micros / kSecond, result.acknowledged, result.events,
       static_cast<double>(result.wall_micros) / 1e6);
+  if (options.splits) out << result.branches << " more runs have branched off at rare probes\n";
   if (ended > 0 && run_seconds > 0) {
     out << absl::StreamFormat("simulated to real time per core %.0f : 1, %.3f s a seed\n",
                               static_cast<double>(result.virtual_micros) / 1e6 / run_seconds,
@@ -167,9 +156,9 @@ int ReportCampaign(const CampaignOptions& options, const CampaignResult& result,
   }
   out << absl::StreamFormat("event hash of all runs: %016x\n", result.fingerprint);
   for (const std::string_view text : never) out << "never reached: " << text << "\n";
-  for (const CampaignFailure& failure : result.failures) {
-    out << "failed seed " << failure.seed << " (" << failure.violation.oracle
-        << "): " << ReplayCommand(options.run, failure.seed) << "\n";
+  for (const Failure& failure : result.failures) {
+    out << "failed seed " << failure.recipe.seed << " (" << failure.violation.oracle
+        << "): " << FormatReplay("nssim", options.run, failure.recipe) << "\n";
   }
   const bool probes_failed = !never.empty() && ended >= options.seeds_to_hit_all_probes;
   if (probes_failed) out << "a campaign of this size must reach everything\n";

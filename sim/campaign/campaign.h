@@ -18,6 +18,7 @@ struct CampaignOptions {
   uint64_t last_seed = 1;
   RunOptions run;  // without seed
   int jobs = 1;
+  bool splits = false;   // see Splitter
   uint64_t minutes = 0;  // start no new seed after this time; 0: no limit
   // Asked before each seed. True: start no more.
   std::function<bool()> stopped = [] { return false; };
@@ -25,17 +26,12 @@ struct CampaignOptions {
   uint64_t seeds_to_hit_all_probes = 1000;
 };
 
-struct CampaignFailure {
-  uint64_t seed = 0;
-  Violation violation;
-};
-
 struct CampaignResult {
   uint64_t passed = 0;
-  std::vector<CampaignFailure> failures;  // by seed
+  std::vector<Failure> failures;  // by seed
   Probes probes;
   uint64_t virtual_micros = 0, wall_micros = 0, run_micros = 0;  // run: summed over all jobs
-  uint64_t events = 0, acknowledged = 0;
+  uint64_t events = 0, acknowledged = 0, branches = 0;
   // A hash over the event hashes of all runs, in any order. It is the same for equal seeds, for any
   // number of jobs and any compiler.
   uint64_t fingerprint = 0;

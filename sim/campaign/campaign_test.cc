@@ -5,17 +5,20 @@
 #include <sstream>
 #include <string>
 
+#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
 #include "sim/campaign/fork_pool.h"
 #include "sim/campaign/mutants.h"
-#include "sim/cluster/process.h"
+#include "sim/campaign/raft_campaign.h"
 #include "sim/cluster/run_config.h"
 #include "sim/oracle/violation.h"
 #include "sim/run/run.h"
 
 namespace jfs::sim {
 namespace {
+
+using testing::HasSubstr;
 
 TEST(ForkPoolTest, EveryTaskOnceAndACrashEndsOnlyItsOwn) {
   std::set<uint64_t> ended;
@@ -102,52 +105,53 @@ TEST(MutantsTest, EverySwitchIsListedOnce) {
   std::set<PlantedBug> seen;
   for (const Mutant& mutant : Mutants()) {
     EXPECT_TRUE(seen.insert(mutant.bug).second) << mutant.name;
-    EXPECT_EQ(FindMutant(mutant.name), &mutant);
+    EXPECT_EQ(FindMutant(mutant.name).value(), &mutant);
   }
   EXPECT_EQ(seen.size(), static_cast<size_t>(PlantedBug::kCount));
 }
 
-TEST(MutantsTest, TheCanaryIsKilledAtOnce) {
+TEST(MutantsTest, EachBugIsLookedForInItsTier) {
   InstallCheckHandler();
-  MutantOptions options;
-  options.only = {"canary"};
-  options.bases = 1;
-  options.seeds_per_base = 2;
-  options.control_seeds = 1;
   std::ostringstream out;
-  EXPECT_EQ(RunMutants(options, out), 0);
-  EXPECT_NE(out.str().find("seeds to kill: 1\n"), std::string::npos) << out.str();
-  EXPECT_NE(out.str().find("seen by: canary 1"), std::string::npos) << out.str();
-  options.only = {"R99"};
-  EXPECT_EQ(RunMutants(options, out), 2);
+  EXPECT_EQ(RunMutants({.mutants = {*FindMutant("canary"), *FindMutant("R01")}, .bases = 1}, out),
+            0);
+  EXPECT_THAT(out.str(), HasSubstr("| 1 | canary | 10000001 |\n| R01 | raft |"));
+  EXPECT_THAT(out.str(), HasSubstr("2 of 2 planted bugs killed"));
+}
+
+TEST(MutantsTest, ASurvivorFailsTheTable) {
+  MutantOptions options = {.mutants = {*FindMutant("N01")}, .bases = 1, .seconds = 0};
+  options.run = [](RunOptions*, Splitter*) { return RunResult(); };
+  std::ostringstream out;
+  EXPECT_EQ(RunMutants(options, out), 1);
+  EXPECT_THAT(out.str(), HasSubstr("| N01 | cluster | - | - | SURVIVES |"));
 }
 
 TEST(MutantsTest, WhatFailsWithoutThePlantedBugIsNoKill) {
-  MutantOptions options;
-  options.only = {"R03"};
-  options.bases = 2;
-  options.seeds_per_base = 9;
-  options.control_seeds = 3;
-  // One seed of each base fails with and without the bug. Another one, in the first base, fails
-  // only with the bug.
-  options.run = [](const RunOptions& run) {
+  MutantOptions options = {.mutants = {*FindMutant("N01")}, .bases = 2};
+  options.run = [](RunOptions* run, Splitter*) {
     RunResult result;
-    const bool planted = run.bugs.Has(PlantedBug::kR03CommitOldTerm);
-    if (run.seed == 1'000'004 || run.seed == 2'000'002 || (run.seed == 1'000'006 && planted)) {
+    const bool planted = run->bugs.Has(PlantedBug::kN01RenameCycle);
+    if (run->seed == 20'000'002 || (run->seed == 10'000'006 && planted)) {
       result.violation = Violation{"recovery", ""};
     }
     return result;
   };
   std::ostringstream out;
   EXPECT_EQ(RunMutants(options, out), 1);
-  EXPECT_NE(out.str().find("seeds to kill: 6 -\n"), std::string::npos) << out.str();
-  EXPECT_NE(out.str().find("seen by: recovery 1\n"), std::string::npos) << out.str();
-  EXPECT_NE(
-      out.str().find("0 of 1 planted bugs killed in every base\n"
-                     "fails without a planted bug, and counts as no kill: nssim --seed 1000004\n"
-                     "fails without a planted bug, and counts as no kill: nssim --seed 2000002\n"),
-      std::string::npos)
-      << out.str();
+  EXPECT_THAT(out.str(), HasSubstr("| 6 - | recovery | 10000006 |"));
+  EXPECT_THAT(out.str(), HasSubstr("counts as no kill: nssim --seed 20000002 --trace\n"));
+}
+
+TEST(RaftCampaignTest, AFailureIsReportedWithItsReplay) {
+  InstallCheckHandler();
+  CampaignOptions options = {.last_seed = 50};
+  std::ostringstream out;
+  EXPECT_EQ(RunRaftCampaign(options, out), 0);
+  EXPECT_THAT(out.str(), HasSubstr("\n50 passed, 0 failed\n"));
+  options.run.bugs = PlantedBugs(PlantedBug::kR01VoteNotDurable);
+  EXPECT_EQ(RunRaftCampaign(options, out), 1);
+  EXPECT_THAT(out.str(), testing::ContainsRegex("nssim raft --seed [0-9]+ --trace --plant R01"));
 }
 
 }  // namespace

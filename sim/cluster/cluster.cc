@@ -9,10 +9,8 @@
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/overload.h"
-#include "core/node/log_conversion.h"
 #include "core/ots/exchange.h"
 #include "sim/model/text.h"
-#include "sim/oracle/durability.h"
 #include "sim/oracle/reply_match.h"
 #include "sim/oracle/violation.h"
 
@@ -33,6 +31,8 @@ NetworkOptions NetworkOf(const RunConfig& config, uint64_t generation) {
 
 // Quorum durability is verified at one acknowledgement in so many: it reads whole logs.
 constexpr uint64_t kDurabilityInterval = 16;
+// An operator would notice so many failed CHECKs, even if clients do not.
+constexpr uint64_t kManyAborts = 5;
 // The clients are as far away as a master, plus a little.
 constexpr Duration kClientDelay = 100;
 
@@ -76,6 +76,7 @@ Cluster::Cluster(World* world, Probes* probes, const RunConfig& config, uint64_t
       tablestore_(tablestore),
       nodes_(NodesOf(config)),
       network_(world, probes, NetworkOf(config, generation), this, nodes_),
+      painter_(world, generation),
       history_(config.options.bugs, probes),
       clients_(&history_, probes),
       raft_oracle_(&history_, probes, config.node.raft.snapshot_pin_bytes >= (256 << 20)),
@@ -164,6 +165,7 @@ node::PeerHello Cluster::Hello(NodeId from, NodeId to, node::Lane lane) const {
 }
 
 void Cluster::Deliver(NodeId from, NodeId to, SharedBytes payload) {
+  painter_.SeeDelivered(from, to, payload);
   process(to).Take(node::PeerPayload{from, std::move(payload)});
 }
 
@@ -171,6 +173,7 @@ void Cluster::SendToPeer(NodeId from, node::SendPayload payload) {
   if (payload.to == NodeId() || payload.to.value > nodes_.size() || payload.to == from) {
     Violate("send", absl::StrCat("node ", from.value, " sends to node ", payload.to.value));
   }
+  painter_.SeeSent(payload.payload);
   network_.Send(from, payload.to, payload.lane, std::move(payload.payload));
 }
 
@@ -190,16 +193,22 @@ void Cluster::Stepped(NodeId node, const node::Node& state, const node::Output& 
     if (absl::StrContains(event.text, "is ahead of")) probes_->Hit(Probe::kStateAheadOfLog);
   }
   Process& stepped = process(node);
+  painter_.SeeStep(node, stepped.run(), status.raft);
+  const std::pair standing(status.raft.role, status.phase);
+  if (std::exchange(standings_[node], standing) != standing && on_turning_point_) {
+    on_turning_point_(node);
+  }
   if (journal_ != nullptr) {
     if (!output.fatal.ok()) return;
-    journal_->AfterStep(node, state, stepped.state().store().contents());
+    journal_->AfterStep(node, state, status, stepped.state().store().intact());
     journal_->CheckLease(node, state, stepped.LocalNow());
   } else {
     raft_oracle_.AfterStep(world_->now(), stepped.LocalNow(), node, stepped.run(), state, status);
     clocks_.Shows(node, stepped.clock().Wall(world_->now()), world_->now());
     promises_.AfterStep(node, state, status);
     SeeCommitted();
-    SeeMirror(state);
+    CheckFlushed(node, status);
+    SeeMirror(node, state);
   }
   for (const node::ClientReply& reply : output.replies) SeeAnswer(node, reply);
 }
@@ -357,7 +366,7 @@ void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
 
 void Cluster::CallTablestore(NodeId node, uint64_t run, node::CallTablestore call) {
   if (tablestore_ == nullptr) Violate("mirror", "a call of Tablestore where there is none");
-  const DecisionKey who = DecisionKey::Of(5000, generation_, node.value, run, call.token.value);
+  const DecisionKey who = DecisionKey::Of(5000, generation_, node.value, run);
   if (!ots::IsRead(call.request.operation) && raft_oracle_.OlderThanALeader(node)) {
     probes_->Hit(Probe::kStaleWriters);
   }
@@ -367,14 +376,14 @@ void Cluster::CallTablestore(NodeId node, uint64_t run, node::CallTablestore cal
     if (!process(node).running() || process(node).run() != run) return Caller::kDead;
     return world_->now() < tablestore_cut_[node.value - 1] ? Caller::kCutOff : Caller::kConnected;
   };
-  tablestore_->Call(who, std::move(call.request), call.options, caller,
+  tablestore_->Call(who, token.value, std::move(call.request), call.options, caller,
                     [this, node, run, token](ots::Outcome outcome) {
                       if (process(node).run() != run) return;
                       process(node).Take(node::TablestoreAnswered{token, std::move(outcome)});
                     });
 }
 
-void Cluster::SeeMirror(const node::Node& state) {
+void Cluster::SeeMirror(NodeId node, const node::Node& state) {
   if (tablestore_ == nullptr || state.state() == nullptr) return;
   const ns::MirrorRecord& record = state.state()->mirror().record;
   if (record.state == ns::MirrorState::kStale && record.last > stale_since_) {
@@ -385,9 +394,14 @@ void Cluster::SeeMirror(const node::Node& state) {
     backfill_ = record.begins;
     probes_->Hit(Probe::kBackfills);
   }
+  const node::MirrorStatus status = state.mirror_status();
+  if (status.upload && !status.upload->complete && status.upload->tombstones_removed > 0) {
+    Violate("mirror", absl::StrCat("node ", node.value,
+                                   " removes tombstones during a back-fill, "
+                                   "which may still send the deleted rows"));
+  }
   // Until it is complete, a recovery gets the mirror from before.
   if (record.state == ns::MirrorState::kFilling) return;
-  const node::MirrorStatus status = state.mirror_status();
   if (status.answers_waiting > 0) probes_->Hit(Probe::kMirrorAwaited);
   uint64_t mirrored = record.mirrored;
   if (status.upload.has_value() && status.upload->complete) {
@@ -433,7 +447,9 @@ void Cluster::Died(NodeId node, Death death) {
   const bool rotten_replica = journal_ != nullptr && absl::IsDataLoss(death.status) &&
                               process(node).state().store().rotten();
   if (!death.check_failure.empty()) {
-    ++check_failures_;
+    if (++check_failures_ == kManyAborts) {
+      Violate("stopped", absl::StrCat("masters abort again and again: ", death.check_failure));
+    }
   } else if (rotten_replica) {
     process(node).LoseDisks(DisksLost::kBoth);
   } else if (!death.drained && !death.injected && excuses_[node.value - 1] == 0) {
@@ -458,93 +474,6 @@ void Cluster::Died(NodeId node, Death death) {
   const Duration delay =
       world_->Between(Stream::kNemesis, decision, 5 * kMillisecond, (2 * kSecond) >> shift);
   world_->After(delay, [this, node] { StartIfDown(node); });
-}
-
-void Cluster::OperatorMovesLogAway(NodeId node, const absl::Status& verdict) {
-  if (node != victim_) {
-    Violate("stopped", absl::StrCat("node ", node.value,
-                                    " calls its disk lost, but nothing of it was destroyed: ",
-                                    verdict.ToString()));
-  }
-  process(node).LoseDisks(DisksLost::kLog);
-  ForgetDisk(node);
-  if (world_->tracing()) {
-    world_->Trace(absl::StrCat("!", MasterName(generation_, node)),
-                  "the operator moves the log away");
-  }
-}
-
-// The disk was prepared for this cluster, and has lost its log since. The master asks for this if
-// the others have a leader.
-void Cluster::OperatorEmptiesDisk(NodeId node, const absl::Status& verdict) {
-  if (node != victim_) {
-    Violate("stopped", absl::StrCat("node ", node.value,
-                                    " asks for an empty disk, but nothing of it was destroyed: ",
-                                    verdict.ToString()));
-  }
-  const bool led = std::any_of(nodes_.begin(), nodes_.end(), [this](NodeId other) {
-    return process(other).running() && process(other).node()->serving();
-  });
-  if (!led) return;
-  process(node).LoseDisks(DisksLost::kBoth);
-  ForgetDisk(node);
-  if (world_->tracing()) {
-    world_->Trace(absl::StrCat("!", MasterName(generation_, node)),
-                  "the operator empties the disk");
-  }
-}
-
-log::RecoveredLog Cluster::LogOf(NodeId node) const {
-  const Process& holder = process(node);
-  absl::StatusOr<log::RecoveredLog> log =
-      RecoverFiles(holder.disk().DurableFiles(), holder.config().log);
-  if (!log.ok()) {
-    Violate("recovery", absl::StrCat("log of node ", node.value,
-                                     " cannot be recovered: ", log.status().ToString()));
-  }
-  return *std::move(log);
-}
-
-bool Cluster::BeginAgainWith(NodeId left) {
-  const uint64_t last = history_.last();
-  const raft::EntryId committed = {.index = raft::LogIndex(last), .term = history_.at(last).term};
-  if (!Holds(LogOf(left), process(left).state().DurablePosition(), committed)) return false;
-  for (const NodeId node : nodes_) {
-    process(node).ForgetCopy();
-    if (node == left) continue;
-    process(node).LoseDisks(DisksLost::kBoth);
-    ForgetDisk(node);
-  }
-  process(left).Rescue();
-  raft_oracle_.BeginNewCluster();
-  // From now on, all entries of this log are committed.
-  const log::RecoveredLog log = LogOf(left);
-  const raft::Term term(log.entries.back().term);
-  for (const log::LogEntry& entry : log.entries) {
-    if (entry.index > last) history_.Observe(left, term, node::FromLog(entry));
-  }
-  destroyed_ = true;
-  return true;
-}
-
-void Cluster::CheckDurable(const node::ClientReply& reply) {
-  // Once something was destroyed, what disks hold and what they had promised are two things.
-  if (destroyed_ || journal_ != nullptr) return;
-  probes_->Hit(Probe::kDurabilityChecks);
-  size_t holding = 0;
-  for (const NodeId node : nodes_) {
-    const log::RecoveredLog log = LogOf(node);
-    if (log.damaged) {
-      Violate("recovery", absl::StrCat("log of node ", node.value,
-                                       " is called damaged, but nothing was: ", log.damage));
-    }
-    if (Holds(log, process(node).state().DurablePosition(), reply.at)) ++holding;
-  }
-  if (holding <= nodes_.size() / 2) {
-    Violate("quorum-durability", absl::StrCat("index ", reply.at.index.value, " of term ",
-                                              reply.at.term.value, " is acknowledged, but only ",
-                                              holding, " of ", nodes_.size(), " disks hold it"));
-  }
 }
 
 }  // namespace jfs::sim

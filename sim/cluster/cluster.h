@@ -2,6 +2,7 @@
 #define SIM_CLUSTER_CLUSTER_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -16,6 +17,7 @@
 #include "core/ns/request.h"
 #include "sim/cluster/call_source.h"
 #include "sim/cluster/disk_promises.h"
+#include "sim/cluster/painter.h"
 #include "sim/cluster/process.h"
 #include "sim/cluster/run_config.h"
 #include "sim/network/network.h"
@@ -44,6 +46,10 @@ class Cluster : public NetworkHost, public ProcessHost {
   ~Cluster() override;
 
   void StartAll();
+  // `watcher` is called inside the step in which a master gets another role or phase.
+  void WatchTurningPoints(std::function<void(NodeId)> watcher) {
+    on_turning_point_ = std::move(watcher);
+  }
   // A client's call to `to`; `decision` names this attempt.
   void Submit(NodeId to, Call call, DecisionKey decision, Answer answer);
 
@@ -113,6 +119,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   using PendingKey = std::tuple<NodeId, uint64_t, node::CallHandle>;
 
   void Arrive(NodeId to, Call call, DecisionKey decision, Answer answer);
+  void CheckFlushed(NodeId node, const node::NodeStatus& status) const;
   void CheckDurable(const node::ClientReply& reply);
   // Returns what is left of a master's log after a crash now. Violates if it cannot be recovered.
   log::RecoveredLog LogOf(NodeId node) const;
@@ -124,7 +131,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   void DropPending(NodeId node);
   void SeeAnswer(NodeId node, const node::ClientReply& reply);
   void SeeFence(const mirror::Fence& fence);
-  void SeeMirror(const node::Node& state);
+  void SeeMirror(NodeId node, const node::Node& state);
   void CheckAwaited(NodeId node, const Call& call, const node::ClientReply& reply) const;
 
   World* world_;
@@ -136,6 +143,9 @@ class Cluster : public NetworkHost, public ProcessHost {
   uint64_t stale_since_ = 0, backfill_ = 0;  // the latest ones that were seen
   std::vector<NodeId> nodes_;
   Network network_;
+  Painter painter_;
+  std::function<void(NodeId)> on_turning_point_;
+  std::map<NodeId, std::pair<raft::Role, node::Phase>> standings_;
   CommittedHistory history_;
   ClientOracle clients_;
   RaftOracle raft_oracle_;

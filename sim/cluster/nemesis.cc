@@ -27,6 +27,28 @@ void Nemesis::Start() {
                                             static_cast<int64_t>(rate) - kMaxClockRatePpm);
   }
   world_->After(cluster_->config().nemesis_interval, [this] { Round(); });
+  if (!cluster_->config().pounces) return;
+  cluster_->WatchTurningPoints([this](NodeId node) {
+    const Duration delay = Length(FaultKind::kCrash, 400 + node.value, 1, 40 * kMillisecond);
+    world_->After(delay, [this, node] { Pounce(node); });
+  });
+}
+
+void Nemesis::Pounce(NodeId node) {
+  if (stopped_ || spared_) return;
+  constexpr Ratio kRate{1, 8};
+  const uint64_t who = DecisionKey::Of(node.value, ++turning_points_[node]).hash();
+  const Duration length = Length(FaultKind::kCrash, who, 50 * kMillisecond, 4 * kSecond);
+  if (Strikes(FaultKind::kCrash, who, kRate)) {
+    Trace(node, "crash at a turning point");
+    cluster_->Crash(node, length);
+  } else if (Strikes(FaultKind::kPause, who, kRate)) {
+    Trace(node, absl::StrCat("pause ", length, " us at a turning point"));
+    cluster_->process(node).PauseUntil(world_->now() + length);
+  } else {
+    return;
+  }
+  probes_->Hit(Probe::kSecondFaults);
 }
 
 bool Nemesis::Strikes(FaultKind kind, uint64_t who, Ratio rate) {
@@ -51,6 +73,7 @@ void Nemesis::Trace(NodeId node, std::string_view text) {
 void Nemesis::Round() {
   if (world_->frozen() || stopped_) return;
   ++round_;
+  turning_points_.clear();
   if (!spared_ && cluster_->journal() != nullptr) StrikeJournalCluster();
   if (!spared_ && cluster_->journal() == nullptr) StrikeRaftCluster();
   world_->After(cluster_->config().nemesis_interval, [this] { Round(); });

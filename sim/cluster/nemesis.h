@@ -2,6 +2,7 @@
 #define SIM_CLUSTER_NEMESIS_H_
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -38,8 +39,10 @@ class Nemesis {
   // The other nodes may stay broken for ever. Returns the healed nodes.
   std::vector<NodeId> HealQuorum();
 
-  // Gives all masters empty disks, and starts them again. REQUIRES: their log is in Tablestore.
-  void LoseAllDisks();
+  // Both end all masters, and start them again. After the loss, they have empty disks, or the
+  // copies. REQUIRES: their log is in Tablestore.
+  void CopyAllDisks();
+  void LoseAllDisks(bool put_copies_back = false);
 
   // Faults that struck in this run, for reports.
   uint64_t strikes() const { return strikes_; }
@@ -47,6 +50,8 @@ class Nemesis {
  private:
   void Heal(const std::vector<NodeId>& nodes);
   void Round();
+  // A new role or phase is mostly the result of a fault. This adds a second one, right after it.
+  void Pounce(NodeId node);
   void StrikeRaftCluster();
   void StrikeNode(NodeId node);
   void StrikeLogDisk(NodeId node);
@@ -75,6 +80,7 @@ class Nemesis {
   Probes* probes_;
   Cluster* cluster_;
   uint64_t round_ = 0;
+  std::map<NodeId, uint64_t> turning_points_;  // in this round
   uint64_t strikes_ = 0;
   bool stopped_ = false;
   bool spared_ = false;

@@ -19,12 +19,21 @@ void Nemesis::StrikeJournalCluster() {
   }
 }
 
-void Nemesis::LoseAllDisks() {
+void Nemesis::CopyAllDisks() {
+  Trace(NodeId(), "all disks are copied");
+  for (const NodeId node : cluster_->nodes()) {
+    cluster_->Crash(node, kSecond);
+    cluster_->process(node).CopyDisks();
+  }
+}
+
+void Nemesis::LoseAllDisks(bool put_copies_back) {
   Trace(NodeId(), "all disks lost");
   probes_->Hit(Probe::kAllDisksLost);
   for (const NodeId node : cluster_->nodes()) {
     cluster_->Crash(node, Length(FaultKind::kLastDisk, node.value, kMillisecond, 4 * kSecond));
     cluster_->process(node).LoseDisks(DisksLost::kBoth);
+    if (put_copies_back) cluster_->process(node).PutCopyBack();
   }
 }
 

@@ -13,17 +13,9 @@
 #include "core/node/applied_row.h"
 #include "core/node/founding.h"
 #include "sim/disk/carry_out.h"
+#include "sim/oracle/violation.h"
 
 namespace jfs::sim {
-namespace {
-
-[[noreturn]] void ThrowCheckFailed(const CheckFailure& failure) {
-  throw CheckFailed{absl::StrCat(failure.file, ":", failure.line, ": ", failure.message)};
-}
-
-}  // namespace
-
-void InstallCheckHandler() { SetCheckFailureHandler(&ThrowCheckFailed); }
 
 Process::Process(World* world, Probes* probes, NodeId node, ProcessOptions options, NodeClock clock,
                  ProcessHost* host)
@@ -79,7 +71,8 @@ void Process::Start() {
       1);
   const uint64_t seed =
       world_->Draw(Stream::kNodeSeed, DecisionKey::Of(id_.value, run_, 1, options_.generation));
-  if (world_->tracing()) world_->Trace(name(), absl::StrCat("start, run ", run_));
+  if (world_->tracing())
+    world_->Trace(name(), absl::StrCat("start, run ", run_), Timeline::Kind::kFollows);
   node::Output out;
   const bool alive = Guarded([&] {
     node_ = std::make_unique<node::Node>(std::move(config), state_.Open(), LocalNow(), seed);
@@ -95,7 +88,7 @@ void Process::Kill() {
   ++tick_generation_;
   disk_.Crash(host_->MayForget(id_));
   state_.Crash();
-  if (world_->tracing()) world_->Trace(name(), "dead");
+  if (world_->tracing()) world_->Trace(name(), "dead", Timeline::Kind::kDown);
 }
 
 void Process::End(Death death) {

@@ -66,13 +66,6 @@ class ProcessHost {
   virtual void Died(NodeId node, Death death) = 0;
 };
 
-// Thrown by a failed CHECK while a simulation runs (InstallCheckHandler).
-struct CheckFailed {
-  std::string text;
-};
-// From now on a failed CHECK throws CheckFailed instead of ending this program.
-void InstallCheckHandler();
-
 // Which of a machine's disks: the log and the state may lie on two.
 enum class DisksLost : uint8_t { kBoth, kLog, kState };
 

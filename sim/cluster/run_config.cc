@@ -219,7 +219,16 @@ RunConfig DrawConfig(const RunOptions& options) {
   config.read_percent = static_cast<uint32_t>(swarm.OneOf(243, {10, 40, 60}));
   config.search_history = swarm.Between(244, 0, 49) == 0;
   config.safety_time = swarm.Between(245, 60, 75) * kSecond;
-  if (options.backend == Backend::kOts) DrawJournal(swarm, config);
+  config.loyal_reader = swarm.Between(246, 0, 3) == 0;
+  config.narrow_writers = static_cast<int>(swarm.OneOf(247, {0, 0, 0, 1}));
+  config.pounces = swarm.Between(233, 0, 2) == 0;
+  if (swarm.Coin(310)) config.whims = Whims(options.seed);
+  raft.whims = config.node.log.whims = config.node.mirror.upload_limits.whims = config.whims;
+  if (options.backend == Backend::kOts) {
+    DrawJournal(swarm, config);
+  } else {
+    DrawFocus(swarm.Between(311, 0, UINT64_MAX), &config);
+  }
   return config;
 }
 
@@ -238,6 +247,7 @@ std::string RunConfig::ToString() const {
       upload ? absl::StrCat(", mirror", node.mirror.wait ? " that answers wait for" : "", ", ",
                             losses, " losses")
              : "",
+      focus.empty() ? "" : ", focus on " + focus,
       "; faults: ", faults.empty() ? "none" : faults.ToString());
 }
 

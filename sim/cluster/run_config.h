@@ -2,6 +2,7 @@
 #define SIM_CLUSTER_RUN_CONFIG_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,8 @@
 #include "sim/state/state_device.h"
 #include "sim/tablestore/tablestore.h"
 #include "sim/world/fault.h"
+#include "sim/world/incidents.h"
+#include "sim/world/recipe.h"
 
 namespace jfs::sim {
 
@@ -23,6 +26,7 @@ enum class Backend : uint8_t { kRaft, kOts };
 // What the caller decides about a run. Everything else follows from the seed.
 struct RunOptions {
   uint64_t seed = 1;
+  std::vector<Branch> branches;  // see Recipe
   Backend backend = Backend::kRaft;
   // Faults that may occur. The seed chooses among them.
   FaultSet allowed = FaultSet::All();
@@ -32,6 +36,10 @@ struct RunOptions {
   bool core_checks = true;
   // Allows destroying faults from the first moment, not only after the cluster has formed.
   bool destroy_unformed = false;
+  // For shrunk runs: only these faults strike, and until the faults end, clients make only these
+  // calls.
+  std::optional<std::vector<Strike>> only_strikes;
+  std::optional<std::vector<CallName>> only_calls;
 };
 
 // Everything that distinguishes one run from another, drawn from the seed: which faults occur, how
@@ -39,6 +47,7 @@ struct RunOptions {
 struct RunConfig {
   RunOptions options;
   FaultSet faults;
+  std::string focus;  // see DrawFocus; empty: none
   int nodes = 3;
   node::Config node;                        // without decision
   std::vector<Duration> election_timeouts;  // see ProcessOptions
@@ -52,6 +61,8 @@ struct RunConfig {
   Duration nemesis_interval = 500 * kMillisecond;
   Ratio nemesis_rate{1, 40};
   Ratio send_crash{1, 1000};
+  bool pounces = false;  // see Nemesis::Pounce
+  Whims whims;           // of the data servers; `node` has the same ones
 
   // What the cluster is told about the mirror. If `upload` is false, this run has no Tablestore.
   bool upload = false;
@@ -78,6 +89,11 @@ struct RunConfig {
   Duration client_timeout = 2 * kSecond;
   Duration client_patience = 20 * kSecond;
   uint32_t read_percent = 40;
+  bool loyal_reader = false;  // one more client: see LoyalReader
+  int narrow_writers = 0;     // more clients: see NarrowWriter
+  bool own_files = false;     // see ContentWriter
+  // An operator begins one back-fill at this time, and clients begin none. 0: they do.
+  Duration backfill_after = 0;
   bool search_history = false;  // small histories are also checked by search
 
   // The safety phase lasts at least this long. It goes on until this many operations are
@@ -94,6 +110,10 @@ struct RunConfig {
 };
 
 RunConfig DrawConfig(const RunOptions& options);
+// Some situations need five or six settings at once, and independent draws hardly ever give that.
+// This changes a drawn configuration so that one part of the system is busy all the time. `draw` is
+// a random number; half of them change nothing.
+void DrawFocus(uint64_t draw, RunConfig* config);
 // Returns the configuration for a cluster of this run whose log is in Tablestore.
 RunConfig WithJournal(RunConfig config);
 

@@ -118,7 +118,7 @@ void Network::Send(NodeId from, NodeId to, node::Lane lane, SharedBytes payload)
   const uint64_t content = Hash64(payload.view());
   DecisionKey decision =
       DecisionKey::Of(from.value, to.value, static_cast<uint64_t>(lane), content);
-  decision.Add(repetitions_[decision.hash()]++);
+  decision.Add(repetitions_.emplace(decision.hash(), 0).first->second++);
   world_->Note(decision.hash());
 
   if (world_->Fault(FaultKind::kNetDrop, decision, options_.drop)) {

@@ -10,6 +10,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/identity.h"
+#include "core/base/lookup_map.h"
 #include "core/base/time.h"
 #include "core/node/io.h"
 #include "core/node/peer_wire.h"
@@ -121,7 +122,7 @@ class Network {
   std::vector<NodeId> isolated_;
   // How often the same bytes were sent between the same two nodes. Distinguishes the decisions
   // about equal messages.
-  std::map<uint64_t, uint32_t> repetitions_;
+  LookupMap<uint64_t, uint32_t> repetitions_;
 };
 
 }  // namespace jfs::sim

@@ -31,9 +31,8 @@ kv::MemoryStore::Map SharedRowsOf(const kv::MemoryStore::Map& all) {
 
 }  // namespace
 
-void JournalOracle::AfterStep(NodeId node, const node::Node& master,
-                              const kv::MemoryStore::Map& disk) {
-  const node::NodeStatus status = master.status();
+void JournalOracle::AfterStep(NodeId node, const node::Node& master, const node::NodeStatus& status,
+                              const kv::MemoryStore& disk) {
   if (master.state() == nullptr) {
     if (status.position.sequence() > history_->mutations() &&
         leaderships_.contains(fence_.holder)) {
@@ -57,18 +56,18 @@ void JournalOracle::AfterStep(NodeId node, const node::Node& master,
 }
 
 void JournalOracle::Begin(NodeId node, const node::NodeStatus& status,
-                          const kv::MemoryStore::Map& disk) {
+                          const kv::MemoryStore& disk) {
   latest_[node] = status.incarnation.value;
   Leadership& leadership = leaderships_[status.incarnation.value];
   leadership.node = node;
   leadership.seen = status.state_durable.index;
-  absl::StatusOr<ns::Replica> replica = ns::Replica::Open(kv::MemoryStore(disk));
+  absl::StatusOr<ns::Replica> replica = ns::Replica::Open(disk);
   // A master that recovers has no state yet.
   const uint64_t sequence = replica.ok() ? replica->last() : 0;
   uint64_t place = history_->last();
   while (place > 0 && (sequence == 0 || history_->at(place).sequence > sequence)) --place;
   leadership.places[leadership.seen] = place;
-  if (sequence > 0 && place == history_->last()) CheckRows(node, disk);
+  if (sequence > 0 && place == history_->last()) CheckRows(node, disk.contents());
 }
 
 void JournalOracle::AfterChange(const mirror::Fence& fence) {

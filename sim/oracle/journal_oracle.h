@@ -27,7 +27,8 @@ class JournalOracle {
       : history_(history), probes_(probes), lease_(lease) {}
 
   // Call this after each step of a master. `disk` has the rows of its state store.
-  void AfterStep(NodeId node, const node::Node& master, const kv::MemoryStore::Map& disk);
+  void AfterStep(NodeId node, const node::Node& master, const node::NodeStatus& status,
+                 const kv::MemoryStore& disk);
   // Call this after each change of the fence.
   void AfterChange(const mirror::Fence& fence);
   // Checks that a master believes in its lease only while nobody else may take the fence. Call this
@@ -52,7 +53,7 @@ class JournalOracle {
     std::map<raft::LogIndex, uint64_t> places;
   };
 
-  void Begin(NodeId node, const node::NodeStatus& status, const kv::MemoryStore::Map& disk);
+  void Begin(NodeId node, const node::NodeStatus& status, const kv::MemoryStore& disk);
   void Commit(Leadership* leadership, const mirror::Fence& fence);
 
   CommittedHistory* history_;

@@ -16,6 +16,20 @@ void SyncedBytes::OnAcknowledged(ns::BlockId block, uint64_t bytes, std::set<std
   if (!ended_.contains(block)) promises_[block] = {bytes, std::move(servers)};
 }
 
+void SyncedBytes::OnSending(ns::BlockId block, uint64_t bytes) {
+  const auto found = appended_.find(block);
+  if (found != appended_.end()) found->second.most = std::max(found->second.most, bytes);
+}
+
+void SyncedBytes::CheckRecovered(ns::BlockId block, uint64_t bytes) const {
+  const auto found = appended_.find(block);
+  if (found == appended_.end()) return;
+  const auto [least, most] = found->second;
+  if (bytes >= least && bytes <= most) return;
+  Violate("blocks", absl::StrCat("a recovery stores ", bytes, " bytes of block ", block,
+                                 ", but its last writer found ", least, " and sent up to ", most));
+}
+
 void SyncedBytes::OnDiskLost(const std::string& server) {
   for (auto& [block, promise] : promises_) promise.servers.erase(server);
 }
@@ -27,7 +41,11 @@ void SyncedBytes::OnCommand(const ns::Operation& operation, const ns::Reply& rep
   }
   if (const auto* append = std::get_if<ns::Append>(&operation)) {
     const auto& last_block = std::get<ns::AppendPoint>(reply.value).last_block;
-    if (last_block && !append->new_block) ended_.erase(last_block->id);
+    if (!last_block || append->new_block) return;
+    ended_.erase(last_block->id);
+    // Clients without contents claim lengths that no object has.
+    appended_[last_block->id] = {std::min(last_block->bytes, stored_[last_block->id]),
+                                 last_block->bytes};
     return;
   }
   if (const auto* pipeline = std::get_if<ns::UpdatePipeline>(&operation)) {
@@ -42,11 +60,13 @@ void SyncedBytes::OnCommand(const ns::Operation& operation, const ns::Reply& rep
   const auto* ended = std::get_if<ns::EndBlockRecovery>(&operation);
   // If the answer is false, another data server ends the recovery.
   if (ended == nullptr || !std::get<ns::Truth>(reply.value).value) return;
+  if (ended->object.exists()) CheckRecovered(ended->block, ended->object.bytes);
   Keep(ended->block, ended->object.bytes);
 }
 
 void SyncedBytes::Keep(ns::BlockId block, uint64_t bytes) {
   ended_.insert(block);
+  if (bytes > 0) stored_[block] = bytes;
   const auto promise = promises_.extract(block);
   if (promise.empty() || promise.mapped().servers.empty()) return;
   if (bytes >= promise.mapped().bytes) return;

@@ -1,8 +1,13 @@
 #ifndef SIM_ORACLE_VIOLATION_H_
 #define SIM_ORACLE_VIOLATION_H_
 
+#include <optional>
 #include <string>
 #include <utility>
+
+#include "absl/functional/function_ref.h"
+
+#include "sim/world/recipe.h"
 
 namespace jfs::sim {
 
@@ -16,6 +21,22 @@ struct Violation {
 [[noreturn]] inline void Violate(std::string oracle, std::string text) {
   throw Violation{std::move(oracle), std::move(text)};
 }
+
+// A run that has failed.
+struct Failure {
+  Recipe recipe;
+  Violation violation;
+};
+
+// Thrown by a failed CHECK while a simulation runs (InstallCheckHandler).
+struct CheckFailed {
+  std::string text;
+};
+// From now on a failed CHECK throws CheckFailed instead of ending this program.
+void InstallCheckHandler();
+
+// Calls `run`, and returns what it has violated. A failed CHECK violates the oracle "check".
+std::optional<Violation> CatchViolation(absl::FunctionRef<void()> run);
 
 }  // namespace jfs::sim
 

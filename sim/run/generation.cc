@@ -6,9 +6,12 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/ns/namespace.h"
+#include "sim/workload/backfill_starter.h"
 #include "sim/workload/content_reader.h"
 #include "sim/workload/content_writer.h"
 #include "sim/workload/generator.h"
+#include "sim/workload/loyal_reader.h"
+#include "sim/workload/narrow_writer.h"
 #include "sim/workload/safe_mode_ender.h"
 #include "sim/workload/search_source.h"
 
@@ -42,7 +45,8 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
     : config_(With(config, mirror)),
       number_(number),
       cluster_(world, probes, config_, number, tablestore),
-      data_servers_(world, probes, store, number, config.data_servers, config.options.bugs),
+      data_servers_(world, probes, store, number, config.data_servers, config.options.bugs,
+                    config.whims),
       orphan_finder_(probes, store, number, config.options.bugs),
       nemesis_(world, probes, &cluster_) {
   const auto add = [&](int client, std::unique_ptr<CallSource> source) {
@@ -52,7 +56,7 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
   int client = 0;
   for (; client < config_.clients; ++client) {
     add(client, std::make_unique<Generator>(world, client, config_.read_percent,
-                                            config_.node.mirror.upload));
+                                            mirror.upload && config.backfill_after == 0));
   }
   if (history != nullptr) {
     for (; client < config_.clients + kSearchClients; ++client) {
@@ -74,11 +78,17 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
                                                        std::make_unique<Forward>(&orphan_finder_)));
   }
   for (int i = 0; !names.empty() && i < kContentWriters; ++i, ++client) {
-    add(client, std::make_unique<ContentWriter>(world, client, names));
+    add(client, std::make_unique<ContentWriter>(world, client, names, config.own_files));
   }
   if (!names.empty()) {
     add(client, std::make_unique<ContentReader>(world, client, names));
     ++client;
+  }
+  if (config.loyal_reader) add(client++, std::make_unique<LoyalReader>());
+  for (int i = 0; i < config.narrow_writers; ++i)
+    add(client++, std::make_unique<NarrowWriter>(world, i));
+  if (mirror.upload && config.backfill_after > 0) {
+    add(client, std::make_unique<BackfillStarter>(world, world->now() + config.backfill_after));
   }
   cluster_.history().TellTo(data_servers_.synced());
 }

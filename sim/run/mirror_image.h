@@ -17,6 +17,9 @@ struct MirrorImage {
 // does. Violates if the mirror contradicts itself.
 MirrorImage ReadMirror(Tablestore* tablestore);
 
+// Violates if the fence says that a back-fill has copied up to a row that is not there.
+void CheckBackfill(Tablestore* tablestore, const mirror::Fence& fence);
+
 }  // namespace jfs::sim
 
 #endif  // SIM_RUN_MIRROR_IMAGE_H_

@@ -4,7 +4,6 @@
 #include <memory>
 #include <optional>
 #include <ostream>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,8 +16,9 @@
 #include "sim/block_store/block_store.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/cluster/process.h"
-#include "sim/oracle/same_rows.h"
+#include "sim/oracle/seal_oracle.h"
 #include "sim/oracle/search_checker.h"
+#include "sim/run/check_recovery.h"
 #include "sim/run/generation.h"
 #include "sim/run/mirror_image.h"
 #include "sim/tablestore/tablestore.h"
@@ -36,16 +36,25 @@ constexpr Duration kTreeInterval = 10 * kSecond;
 // Writes that a healed majority must acknowledge.
 constexpr uint64_t kProgressWrites = 20;
 
+// Thrown at RunHooks::until.
+struct GivenUp {};
+
 class Run {
  public:
-  Run(const RunConfig& config, std::ostream* trace, RunResult* result)
+  Run(const RunConfig& config, std::ostream* trace, const RunHooks& hooks, RunResult* result)
       : config_(config),
+        hooks_(hooks),
         result_(result),
-        world_(config.options.seed, config.faults, trace),
+        world_(config.options.seed, config.faults, trace, hooks.timeline),
         tablestore_(&world_, &result->probes, config.tablestore),
-        store_(&world_, &result->probes, config.blocks) {}
+        store_(&world_, &result->probes, config.blocks) {
+    for (const Branch branch : config.options.branches) world_.AddBranch(branch);
+    if (config.options.only_strikes) world_.strikes().KeepOnly(*config.options.only_strikes);
+    if (config.options.only_calls) world_.calls().KeepOnly(*config.options.only_calls);
+  }
 
   void Go() {
+    if (config_.losses > 0 || config_.begins_with_raft || config_.backfill_after > 0) WatchFence();
     Begin(config_.begins_with_raft ? Backend::kRaft : config_.options.backend);
     if (config_.begins_with_raft) MoveToJournal();
     current_->StartClients();
@@ -76,6 +85,9 @@ class Run {
       result_->check_failures += generation->cluster().process_check_failures();
     }
     if (current_ != nullptr) result_->mutations = current_->cluster().history().mutations();
+    if (!result_->violation) return;
+    result_->strikes = world_.strikes().ListAdmitted();
+    result_->calls = world_.calls().ListAdmitted();
   }
 
  private:
@@ -86,6 +98,15 @@ class Run {
         generations_.size(), mirror, config_.upload ? &tablestore_ : nullptr, &store_,
         searched ? &search_history_ : nullptr));
     return generations_.back().get();
+  }
+
+  void WatchFence() {
+    const Duration quiet = config_.node.mirror.load_limits.quiet_time;
+    SealOracle oracle(quiet * (1'000'000 - kMaxClockRatePpm) / 1'000'000);
+    tablestore_.WatchFence([this, oracle](const mirror::Fence& fence) mutable {
+      oracle.AfterChange(world_.now(), fence);
+      CheckBackfill(&tablestore_, fence);
+    });
   }
 
   void Begin(Backend backend) {
@@ -114,6 +135,18 @@ class Run {
       CheckContents();
     }
     if (search_history_.size() >= kSearchOperations) current_->StopSearching();
+    CallHooks();
+  }
+
+  void CallHooks() {
+    if (world_.now() > hooks_.until) throw GivenUp{};
+    const std::vector<Probe>& hits = result_->probes.first_hits();
+    while (hooks_.on_first_hit && !world_.frozen() && hits_told_ < hits.size()) {
+      // Other events of this microsecond have run already.
+      const uint64_t at = world_.now().value + 1;
+      if (const auto salt = hooks_.on_first_hit(hits[hits_told_++], at))
+        world_.AddBranch({at, *salt});
+    }
   }
 
   // All objects must exist that the newest state needs, and those that a recovery would need now.
@@ -199,10 +232,17 @@ class Run {
   void LoseAllDisks(const std::vector<NodeId>& healed) {
     // Only a leader that stays for so long deletes runs. Then new masters need the data table.
     const Duration remembered = config_.node.limits.retry_cache_millis * kMillisecond;
-    if (remembered < config_.progress_bound && Draw(20, 0, 1) == 0) {
-      AdvanceUntil(world_.now() + remembered * 5 / 4);
+    const bool waits = remembered < config_.progress_bound && Draw(20, 0, 1) == 0;
+    const bool old_copies = waits && config_.faults.Has(FaultKind::kOldCopy);
+    if (old_copies) {
+      current_->nemesis().CopyAllDisks();
+      MakeProgress(healed);
     }
-    current_->nemesis().LoseAllDisks();
+    if (waits) AdvanceUntil(world_.now() + remembered * 5 / 4);
+    current_->nemesis().LoseAllDisks(old_copies);
+    // In the middle of the load, and longer than any call is repeated.
+    if (config_.faults.Has(FaultKind::kTablestoreOutage))
+      tablestore_.PlanOutage(Draw(21, 0, 15), 12 * kSecond);
     MakeProgress(healed);
   }
 
@@ -217,7 +257,7 @@ class Run {
     if (fate == kSleeps) lost->FallAsleep();
     if (fate == kLivesOn) {
       // A recovery that was started by mistake or too early. It must wait.
-      lost->StopClients();
+      if (Draw(4, 0, 1) == 0) lost->StopClients();
       lost->nemesis().Stop();
       lost->nemesis().HealAll();
     }
@@ -231,27 +271,7 @@ class Run {
       racers.back()->cluster().history().RecoverFrom(&lost->cluster().history());
     }
     if (fate == kLivesOn) {
-      current_ = lost;
-      const raft::Term term = TermOf(*lost);
-      const std::optional<mirror::Fence> fence = tablestore_.MirrorFence();
-      for (Generation* racer : racers) racer->Start();
-      AdvanceUntil(world_.now() + Draw(3, 5, 15) * kSecond);
-      // A living writer can look dead if requests to Tablestore fail, if one leader follows the
-      // other, or if a lock of a dead leader keeps the present one from the fence. Then its mirror
-      // may be sealed, which does no harm. A cluster that has given up its mirror as stale does not
-      // write to it any more.
-      const bool sealed = std::any_of(racers.begin(), racers.end(), [](Generation* racer) {
-        return racer->cluster().history().state().recovery().state != ns::RecoveryState::kNone;
-      });
-      // Without Raft, a change of the leader takes longer than the quiet time of these runs.
-      const bool writes =
-          lost->cluster().journal() == nullptr &&
-          lost->cluster().history().state().mirror().record.state == ns::MirrorState::kOn &&
-          fence.has_value() && fence->term == term.value && TermOf(*lost) == term;
-      if (sealed && writes && !TablestoreFails()) {
-        Violate("recovery", "a mirror was sealed under a cluster that lives");
-      }
-      if (!sealed) result_->probes.Hit(Probe::kSealsWaited);
+      RecoverTooEarly(lost, racers);
       lost->Destroy();
     } else {
       for (Generation* racer : racers) racer->Start();
@@ -264,6 +284,36 @@ class Run {
     }
     Claim(racers);
     if (fate == kSleeps) lost->Destroy();
+  }
+
+  // Starts the recoveries while the cluster still lives.
+  void RecoverTooEarly(Generation* lost, const std::vector<Generation*>& racers) {
+    current_ = lost;
+    const raft::Term term = TermOf(*lost);
+    const std::optional<mirror::Fence> fence = tablestore_.MirrorFence();
+    for (Generation* racer : racers) racer->Start();
+    // Then the writer comes back at about the time of the seal.
+    const bool cut_off =
+        world_.Fault(FaultKind::kNetPartition, DecisionKey::Of(601, lost->number()), {2, 3});
+    const Micros back = world_.now() + (cut_off ? Draw(5, 3 * kSecond, 9 * kSecond) : 0);
+    for (const NodeId node : lost->cluster().nodes()) lost->cluster().CutTablestore(node, back);
+    AdvanceUntil(back + Draw(3, 5, 15) * kSecond);
+    // A living writer can look dead if requests to Tablestore fail, if one leader follows the
+    // other, or if a lock of a dead leader keeps the present one from the fence. Then its mirror
+    // may be sealed, which does no harm. A cluster that has given up its mirror as stale does not
+    // write to it any more.
+    const bool sealed = std::any_of(racers.begin(), racers.end(), [](Generation* racer) {
+      return racer->cluster().history().state().recovery().state != ns::RecoveryState::kNone;
+    });
+    // Without Raft, a change of the leader takes longer than the quiet time of these runs.
+    const bool writes =
+        lost->cluster().journal() == nullptr &&
+        lost->cluster().history().state().mirror().record.state == ns::MirrorState::kOn &&
+        fence.has_value() && fence->term == term.value && TermOf(*lost) == term;
+    if (sealed && writes && !cut_off && !TablestoreFails()) {
+      Violate("recovery", "a mirror was sealed under a cluster that lives");
+    }
+    result_->probes.Hit(sealed ? Probe::kSealedAlive : Probe::kSealsWaited);
   }
 
   // Returns the term of the last leader that has committed something.
@@ -302,51 +352,7 @@ class Run {
     }
     if (!calm) racer->nemesis().Stop();
     racer->nemesis().HealAll();
-    CheckRecovered(*racer, lost);
-  }
-
-  // The recovered rows must be exactly those of the reported position. Everything that was reported
-  // as mirrored must be there.
-  void CheckRecovered(const Generation& racer, const Generation& lost) {
-    const uint64_t last = racer.cluster().history().state().recovery().source.last;
-    CheckNothingMirroredIsLost(last, lost);
-    if (lost.cluster().journal() != nullptr) result_->probes.Hit(Probe::kMovesToRaft);
-    const kv::MemoryStore::Map expected = lost.cluster().history().MirroredRowsAt(last);
-    const kv::MemoryStore::Map found = racer.cluster().history().MirroredRows();
-    CompareRows("recovery", expected, found);
-    const NamedObjects objects = CheckObjects("a recovered namespace", found, store_);
-    const NamedObjects before = FindObjects(lost.cluster().history().MirroredRows());
-    for (const auto& [name, file] : objects.needed) {
-      if (!before.needed.contains(name)) result_->probes.Hit(Probe::kObjectsRevived);
-    }
-    result_->probes.Hit(Probe::kRecoveries);
-    if (lost.cluster().history().state().mirror().record.state == ns::MirrorState::kFilling) {
-      result_->probes.Hit(Probe::kRecoveredBefore);
-    }
-    result_->probes.Hit(Probe::kRowsCompared, expected.size());
-    result_->probes.Hit(Probe::kPositionsLost, lost.cluster().history().mutations() - last);
-    std::set<raft::Term> terms;
-    const CommittedHistory& history = racer.cluster().history();
-    for (uint64_t index = 1; index <= history.last(); ++index) {
-      for (const CommittedHistory::Command& command : history.at(index).commands) {
-        if (std::holds_alternative<ns::LoadRows>(command.command.operation)) {
-          terms.insert(history.at(index).term);
-        }
-      }
-    }
-    if (terms.size() > 1) result_->probes.Hit(Probe::kRecoveriesResumed);
-  }
-
-  static void CheckNothingMirroredIsLost(uint64_t last, const Generation& lost) {
-    if (last >= lost.cluster().mirrored()) return;
-    Violate("recovery", absl::StrCat("recovered at ", last, ", but ", lost.cluster().mirrored(),
-                                     " was called mirrored"));
-  }
-
-  static void CompareRows(const char* oracle, const kv::MemoryStore::Map& expected,
-                          const kv::MemoryStore::Map& found) {
-    std::string difference = FindDifference(expected, found);
-    if (!difference.empty()) Violate(oracle, std::move(difference));
+    CheckRecovered(*racer, lost, store_, &result_->probes);
   }
 
   // Ends recovery mode. One of the clusters gets the mirror; the others do not go on.
@@ -514,6 +520,8 @@ class Run {
   }
 
   const RunConfig config_;
+  const RunHooks& hooks_;
+  size_t hits_told_ = 0;
   RunResult* result_;
   World world_;
   Tablestore tablestore_;
@@ -528,18 +536,16 @@ class Run {
 
 }  // namespace
 
-RunResult RunSeed(const RunOptions& options, std::ostream* trace) {
+RunResult RunSeed(const RunOptions& options, std::ostream* trace, const RunHooks& hooks) {
   RunResult result;
   const RunConfig config = DrawConfig(options);
   result.config = config.ToString();
   if (trace != nullptr) *trace << "seed " << options.seed << ": " << result.config << "\n";
-  Run run(config, trace, &result);
+  Run run(config, trace, hooks, &result);
   try {
-    run.Go();
-  } catch (const Violation& violation) {
-    result.violation = violation;
-  } catch (const CheckFailed& failed) {
-    result.violation = Violation{"check", failed.text};
+    result.violation = CatchViolation([&] { run.Go(); });
+  } catch (const GivenUp&) {
+    // Nothing was violated until then.
   }
   run.Report();
   if (trace != nullptr && result.violation.has_value()) {

@@ -44,7 +44,7 @@ class RewindStore : public kv::StateStore {
 
   const kv::MemoryStore::Map& contents() const { return store_.contents(); }
   // Reads also what has rotted.
-  const kv::View& intact() const { return store_; }
+  const kv::MemoryStore& intact() const { return store_; }
 
  private:
   kv::MemoryStore store_;

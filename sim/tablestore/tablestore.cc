@@ -14,6 +14,8 @@
 #include "core/mirror/fence.h"
 #include "core/mirror/tables.h"
 #include "core/ots/error.h"
+#include "core/ots/plain_buffer.h"
+#include "core/ots/proto/tablestore.pb.h"
 #include "core/ots/requests.h"
 
 namespace jfs::sim {
@@ -21,6 +23,22 @@ namespace {
 
 // In a batch that fails in part, one row in this many fails.
 constexpr uint64_t kRowFailsOneIn = 4;
+
+// The first write of a process takes, seals or claims the fence. There are few of those.
+constexpr Ratio kFirstWriteLate{1, 3};
+
+// The service may end a page anywhere, even before its first row.
+void CutPage(uint64_t draw, std::string* body) {
+  ots::RangePage page = ots::ReadGetRange(*body).value();
+  if (page.rows.empty()) return;
+  const size_t kept = draw % 2 == 0 ? 0 : draw / 2 % page.rows.size();
+  ots::wire::GetRangeResponse response;
+  CHECK(response.ParseFromString(*body));
+  response.set_next_start_primary_key(ots::EncodeKey(page.rows[kept].primary_key));
+  page.rows.resize(kept);
+  response.set_rows(ots::EncodeRows(page.rows));
+  *body = response.SerializeAsString();
+}
 
 std::string NameOf(const ots::Request& request) {
   return std::string(ots::OperationName(request.operation));
@@ -35,6 +53,7 @@ ots::AttemptAnswered Failed(ots::ErrorCode code) {
 }  // namespace
 
 struct Tablestore::UnderWay {
+  uint64_t process = 0;
   DecisionKey who;
   ots::Request request;
   ots::RetryingCall machine;
@@ -69,10 +88,13 @@ ots::Answer Tablestore::Execute(const ots::Request& request, uint64_t row_seed, 
   absl::StatusOr<ots::Answer> answer =
       engine_->Execute(request, ServiceTime(), partial ? fails : nullptr);
   CHECK(answer.ok()) << answer.status().ToString();
-  if (watcher_ != nullptr && !ots::IsRead(request.operation)) {
+  if (partial && request.operation == ots::Operation::kGetRange && !answer->error) {
+    CutPage(row_seed, &answer->body);
+  }
+  if (!watchers_.empty() && !ots::IsRead(request.operation)) {
     const std::optional<mirror::Fence> fence = MirrorFence();
-    if (fence.has_value() && std::exchange(watched_revision_, fence->revision) != fence->revision) {
-      watcher_(*fence);
+    if (fence.has_value() && std::exchange(watched_, fence) != fence) {
+      for (FenceWatcher& watcher : watchers_) watcher(*fence);
     }
   }
   return *std::move(answer);
@@ -101,12 +123,30 @@ ots::Answer Tablestore::ExecuteUnheard(const ots::Request& request, uint64_t row
   return answer;
 }
 
-void Tablestore::Call(DecisionKey who, ots::Request request, const ots::CallOptions& options,
-                      AskCaller caller, Done done) {
+void Tablestore::Land(uint64_t late) {
+  const auto found = late_.extract(late);
+  if (found.empty()) return;
+  const ots::Request& request = found.mapped().request;
+  if (world_->tracing()) world_->Trace("ots", absl::StrCat(NameOf(request), " lands late"));
+  world_->Note(HashCombine(0x1a7e, ExecuteUnheard(request, 0, false).error.has_value()));
+}
+
+void Tablestore::Collide(const UnderWay& call, Late::Aim aim) {
+  if (ots::IsRead(call.request.operation)) return;
+  const auto found = std::find_if(late_.rbegin(), late_.rend(), [&](const auto& one) {
+    return one.second.aim == aim && one.second.process != call.process;
+  });
+  if (found == late_.rend()) return;
+  probes_->Hit(Probe::kCollisions);
+  Land(found->first);
+}
+
+void Tablestore::Call(DecisionKey process, uint64_t number, ots::Request request,
+                      const ots::CallOptions& options, AskCaller caller, Done done) {
   const ots::Operation operation = request.operation;
-  auto call = std::make_shared<UnderWay>(UnderWay{who, std::move(request),
-                                                  ots::RetryingCall(operation, options),
-                                                  std::move(caller), std::move(done)});
+  auto call = std::make_shared<UnderWay>(
+      UnderWay{process.hash(), DecisionKey(process).Add(number), std::move(request),
+               ots::RetryingCall(operation, options), std::move(caller), std::move(done)});
   ots::NextStep first = call->machine.Start(world_->now());
   Take(std::move(call), std::move(first));
 }
@@ -141,6 +181,16 @@ void Tablestore::EndAt(Micros at, std::shared_ptr<UnderWay> call, ots::AttemptEn
       });
 }
 
+bool Tablestore::MeetOutage() {
+  if (planned_outage_ && planned_outage_->after_attempts-- == 0) {
+    away_until_ = world_->now() + planned_outage_->length;
+    planned_outage_.reset();
+  }
+  const uint64_t slot = world_->now().value / options_.outage_slot;
+  return world_->now() < away_until_ ||
+         world_->Fault(FaultKind::kTablestoreOutage, DecisionKey::Of(4000, slot), options_.outage);
+}
+
 void Tablestore::Attempt(const std::shared_ptr<UnderWay>& call, Micros until) {
   ++call->attempts;
   const DecisionKey decision = DecisionKey(call->who).Add(call->attempts);
@@ -157,8 +207,7 @@ void Tablestore::Attempt(const std::shared_ptr<UnderWay>& call, Micros until) {
     EndAt(back, call, ots::AttemptFailed{false, "no route to host"});
     return;
   }
-  const uint64_t slot = world_->now().value / options_.outage_slot;
-  if (world_->Fault(FaultKind::kTablestoreOutage, DecisionKey::Of(4000, slot), options_.outage)) {
+  if (MeetOutage()) {
     probes_->Hit(Probe::kTablestoreOutages);
     EndAt(back, call, ots::AttemptFailed{false, "connection refused"});
     return;
@@ -174,29 +223,33 @@ void Tablestore::Attempt(const std::shared_ptr<UnderWay>& call, Micros until) {
     return;
   }
   // The caller gets no answer in time, and the request takes effect much later.
-  if (fault(FaultKind::kTablestoreLate, options_.late)) {
+  const ots::Operation operation = call->request.operation;
+  const bool first = operation == ots::Operation::kPutRow && writers_.insert(call->process).second;
+  if (fault(FaultKind::kTablestoreLate, first ? kFirstWriteLate : options_.late)) {
     probes_->Hit(Probe::kTablestoreLate);
     // Mostly soon, while the caller goes on with other requests.
     const uint64_t shift = draw(4, 0, 6);
     const Duration late = draw(5, 10 * kMillisecond, options_.late_bound >> shift);
-    world_->At(arrives + late, [this, request = call->request] {
-      world_->Note(HashCombine(0x1a7e, ExecuteUnheard(request, 0, false).error.has_value()));
-      if (world_->tracing()) {
-        world_->Trace("ots", absl::StrCat(NameOf(request), " lands late"));
-      }
-    });
+    const bool aims = !ots::IsRead(call->request.operation) && draw(8, 0, 2) == 0;
+    const Late::Aim aim = draw(10, 0, 1) == 0 ? Late::Aim::kBefore : Late::Aim::kAfter;
+    late_[++last_late_] = {call->request, call->process, aims ? aim : Late::Aim::kNone};
+    world_->At(arrives + (aims ? options_.late_bound : late),
+               [this, number = last_late_] { Land(number); });
     EndAt(std::min(back + draw(6, 0, kSecond), until), call,
           ots::AttemptFailed{true, "no answer in time"});
     return;
   }
-  const bool partial = call->request.operation == ots::Operation::kBatchWriteRow &&
-                       fault(FaultKind::kTablestorePartial, options_.partial);
+  const bool partial =
+      (operation == ots::Operation::kBatchWriteRow || operation == ots::Operation::kGetRange) &&
+      fault(FaultKind::kTablestorePartial, options_.partial);
   if (partial) probes_->Hit(Probe::kTablestorePartial);
   const bool lost = fault(FaultKind::kTablestoreLost, options_.lost);
   world_->At(arrives,
              [this, call, back, until, partial, error, lost, seed = draw(7, 0, UINT32_MAX)] {
+               Collide(*call, Late::Aim::kBefore);
                ots::Answer answer = lost ? ExecuteUnheard(call->request, seed, partial)
                                          : Execute(call->request, seed, partial);
+               Collide(*call, Late::Aim::kAfter);
                if (lost) {
                  probes_->Hit(Probe::kTablestoreLost);
                  EndAt(back, call, ots::AttemptFailed{true, "connection reset"});

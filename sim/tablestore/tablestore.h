@@ -2,9 +2,12 @@
 #define SIM_TABLESTORE_TABLESTORE_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
+#include <vector>
 
 #include "absl/functional/any_invocable.h"
 
@@ -49,13 +52,16 @@ class Tablestore {
 
   Tablestore(World* world, Probes* probes, TablestoreOptions options);
 
-  // Makes the call. `who` identifies it, uniquely in the whole run. When the calling process has
-  // died, there are no more attempts and `done` is not called, but
-  // requests on the way still take effect.
-  void Call(DecisionKey who, ots::Request request, const ots::CallOptions& options,
-            AskCaller caller, Done done);
+  // Makes the call. `process` and `number` identify it, uniquely in the whole run. When the calling
+  // process has died, there are no more attempts and `done` is not called, but requests on the way
+  // still take effect.
+  void Call(DecisionKey process, uint64_t number, ots::Request request,
+            const ots::CallOptions& options, AskCaller caller, Done done);
   // From now on, `watcher` hears of each change of the fence at once. For oracles.
-  void WatchFence(FenceWatcher watcher) { watcher_ = std::move(watcher); }
+  void WatchFence(FenceWatcher watcher) { watchers_.push_back(std::move(watcher)); }
+
+  // Lets so many more attempts through, and is then away for `length`. Also after the faults.
+  void PlanOutage(uint64_t attempts, Duration length) { planned_outage_ = {attempts, length}; }
 
   // All rows, for oracles.
   const kv::MemoryStore& rows() const { return store_; }
@@ -67,6 +73,14 @@ class Tablestore {
 
  private:
   struct UnderWay;
+  // A request whose sender has given up. At a random time it would hardly ever do harm. So some
+  // wait for a write of another process, and land right before or after it.
+  struct Late {
+    enum class Aim : uint8_t { kNone, kBefore, kAfter };
+    ots::Request request;
+    uint64_t process = 0;
+    Aim aim = Aim::kNone;
+  };
 
   void Take(std::shared_ptr<UnderWay> call, ots::NextStep step);
   void Attempt(const std::shared_ptr<UnderWay>& call, Micros until);
@@ -75,6 +89,10 @@ class Tablestore {
   ots::Answer Execute(const ots::Request& request, uint64_t row_seed, bool partial);
   // Executes a request whose sender will not get the answer.
   ots::Answer ExecuteUnheard(const ots::Request& request, uint64_t row_seed, bool partial);
+  void Land(uint64_t late);
+  void Collide(const UnderWay& call, Late::Aim aim);
+  // Returns whether an attempt that begins now meets an outage.
+  bool MeetOutage();
   bool MirrorIsSealed();
   WallMillis ServiceTime() const;
 
@@ -83,8 +101,17 @@ class Tablestore {
   TablestoreOptions options_;
   kv::MemoryStore store_;
   std::unique_ptr<ots_mock::Engine> engine_;
-  FenceWatcher watcher_;
-  uint64_t watched_revision_ = 0;
+  std::vector<FenceWatcher> watchers_;
+  std::optional<mirror::Fence> watched_;
+  std::map<uint64_t, Late> late_;  // by number
+  uint64_t last_late_ = 0;
+  std::set<uint64_t> writers_;  // processes that have sent a PutRow
+  struct PlannedOutage {
+    uint64_t after_attempts;
+    Duration length;
+  };
+  std::optional<PlannedOutage> planned_outage_;
+  Micros away_until_;
 };
 
 }  // namespace jfs::sim

@@ -6,11 +6,27 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 
+#include "core/base/overload.h"
+#include "sim/model/text.h"
+
 namespace jfs::sim {
 namespace {
 
 constexpr Duration kRetryLow = 10 * kMillisecond;
 constexpr Duration kRetryHigh = 300 * kMillisecond;
+
+std::string DescribeCall(const Call& call) {
+  return std::visit(
+      Overload{[](const ns::Command& command) { return model::TextOf(command.operation); },
+               [](const ns::ReadRequest& read) { return model::TextOf(read.query); },
+               [](const Renewal& renewal) { return "renews the lease of " + renewal.holders[0]; },
+               [](const Transfer& transfer) {
+                 return absl::StrCat("fills block ", transfer.request.block, " up to ",
+                                     transfer.bytes, " bytes");
+               },
+               [](const Fetch& fetch) { return absl::StrCat("reads block ", fetch.block.id); }},
+      call);
+}
 
 }  // namespace
 
@@ -51,6 +67,17 @@ void Client::Begin() {
   if (auto* command = std::get_if<ns::Command>(&call_)) {
     command->call.client = absl::StrFormat("sim-client-%05d", number_);
     command->call.call = static_cast<int32_t>(calls_);
+  }
+  // After the faults, calls have to show that the cluster lives.
+  const bool needed = servers_ == nullptr || world_->frozen();
+  if (!needed && !world_->calls().Admit({static_cast<uint64_t>(number_), calls_})) {
+    // It counts, so that the phases of the run keep their lengths.
+    ++acknowledged_;
+    return End(nullptr);
+  }
+  if (!needed && cluster_->config().options.only_calls && world_->tracing()) {
+    world_->Trace("cli", absl::StrCat("client-", number_, ": ", DescribeCall(call_)),
+                  Timeline::Kind::kCall);
   }
   if (const auto* transfer = std::get_if<Transfer>(&call_)) {
     CallServer(*transfer);

@@ -20,7 +20,8 @@ namespace jfs::sim {
 // repeats it with the same call id. After some time it gives up.
 class Client {
  public:
-  // `servers` are the data servers. Null: this client never writes contents.
+  // `servers` are the data servers. Null: this client is a server or the operator. It never
+  // writes contents, and the shrinker leaves none of its calls out.
   Client(World* world, Probes* probes, Cluster* cluster, DataServers* servers, int number,
          std::unique_ptr<CallSource> source);
 

@@ -49,6 +49,17 @@ void ContentWriter::ChooseServers() {
   }
 }
 
+// Returns nothing if the file is to be treated like any other.
+std::optional<ns::Operation> ContentWriter::ReopenOwnFile() {
+  path_ = absl::StrCat("/own-", client_);
+  if (std::exchange(left_open_, false) || Percent(15)) return ns::RecoverLease{path_, holder_};
+  if (Percent(15)) return std::nullopt;
+  if (Percent(25)) return ns::Truncate{path_, Draw(1, 700), holder_};
+  blocks_left_ = 0;
+  begins_block_ = false;
+  return ns::Append{.path = path_, .client_name = holder_, .server = ns::ServerList(servers_)};
+}
+
 ns::Operation ContentWriter::Open() {
   // After trouble, a client often comes back to the same file. Then a server can still have an old
   // copy of its last block.
@@ -62,6 +73,7 @@ ns::Operation ContentWriter::Open() {
   stored_ = false;
   breaks_ = 0;
   blocks_left_ = Draw(0, 3);
+  if (auto operation = own_file_ ? ReopenOwnFile() : std::nullopt) return *std::move(operation);
   if (!again && Percent(8)) {
     return ns::Concat{path_, {absl::StrCat(path_.substr(0, path_.size() - 1), Draw(0, 3))}};
   }
@@ -102,7 +114,10 @@ ns::Operation ContentWriter::NextOperation() {
       next.generation_stamp = new_stamp_;
       return ns::UpdatePipeline{holder_, *last_, next, ns::ServerList(servers_)};
     }
+    case Step::kTellLength:
+      return ns::Fsync{path_, holder_, file_, last_->bytes};
     case Step::kComplete:
+      left_open_ = false;
       return ns::Complete{path_, holder_, file_, last_};
     case Step::kOpen:
     case Step::kLocate:
@@ -128,7 +143,7 @@ Transfer ContentWriter::NextTransfer() {
                        stage_ == blocks::WriteStage::kCloseRecovery;
   if (!goes_on) {
     sending_ = last_->bytes + Draw(0, 1500);
-    ends_ = Percent(90);
+    ends_ = Percent(own_file_ ? 70 : 90);
   }
   request.max_bytes = sending_;
   request.stored = last_->object;
@@ -212,6 +227,7 @@ void ContentWriter::OnAnswer(const ns::Reply& reply) {
       step_ = Step::kSend;
       if (stage_ == blocks::WriteStage::kCloseRecovery) AfterBlock();
       return;
+    case Step::kTellLength:
     case Step::kComplete:
     case Step::kSend:
     case Step::kJoin:
@@ -226,6 +242,7 @@ void ContentWriter::OnOpened(const ns::Reply& reply) {
     return AfterBlock();
   }
   const auto* const appended = std::get_if<ns::AppendPoint>(&reply.value);
+  left_open_ = appended != nullptr;
   // Files were joined, or the writer dies before it has sent anything.
   if (appended == nullptr || Percent(25)) return;
   const ns::AppendPoint& point = *appended;
@@ -246,7 +263,9 @@ void ContentWriter::OnSent(const ns::Reply* reply) {
     }
     last_->bytes = sending_;
     stored_ = ends_;
-    return AfterBlock();
+    if (ends_ || !own_file_) return AfterBlock();
+    step_ = Step::kTellLength;
+    return;
   }
   if (++breaks_ > 4 || Percent(20)) {
     step_ = Step::kOpen;

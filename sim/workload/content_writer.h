@@ -25,8 +25,10 @@ std::string ContentPath(absl::FunctionRef<uint64_t(uint64_t low, uint64_t high)>
 // it goes on with the other one and a new generation stamp, or it falls silent.
 class ContentWriter : public CallSource {
  public:
-  ContentWriter(const World* world, int client, std::vector<std::string> servers)
-      : world_(world), client_(client), all_servers_(std::move(servers)) {}
+  // With `own_file`, it always works on the same file: it cuts it, appends to it, and takes it back
+  // when it has lost it. Then data servers often have old copies of the last block.
+  ContentWriter(const World* world, int client, std::vector<std::string> servers, bool own_file)
+      : world_(world), client_(client), all_servers_(std::move(servers)), own_file_(own_file) {}
 
   Call Next() override;
   // Violates if the masters do not know a block whose end was acknowledged.
@@ -39,6 +41,7 @@ class ContentWriter : public CallSource {
     kAddBlock,
     kAbandon,  // a block that no data server has begun
     kSend,
+    kTellLength,  // of a block that stays open
     // After a break, in this order. The servers get the new stamp before the masters do.
     kNewStamp,
     kLocateAgain,
@@ -51,6 +54,7 @@ class ContentWriter : public CallSource {
   bool Percent(uint64_t percent) { return Draw(0, 99) < percent; }
   void ChooseServers();
   ns::Operation Open();
+  std::optional<ns::Operation> ReopenOwnFile();
   ns::Operation NextOperation();
   Transfer NextTransfer();
   void OnAnswer(const ns::Reply& reply);
@@ -62,6 +66,7 @@ class ContentWriter : public CallSource {
   const World* world_;
   int client_;
   std::vector<std::string> all_servers_;
+  bool own_file_;
   uint64_t calls_ = 0, draws_ = 0;
 
   Step step_ = Step::kOpen;
@@ -74,6 +79,7 @@ class ContentWriter : public CallSource {
   uint64_t new_stamp_ = 0;
   uint64_t stored_bytes_ = 0;  // of the last block, before this client wrote to it
   uint64_t sending_ = 0;       // bytes that the block gets
+  bool left_open_ = false;     // the own file
   bool ends_ = true;           // the last packet is sent, too
   bool stored_ = false;        // the end of the last block was acknowledged
   bool begins_block_ = false;  // the append leaves the last block as it is

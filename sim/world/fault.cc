@@ -2,6 +2,10 @@
 
 #include <array>
 
+#include "absl/strings/str_split.h"
+
+#include "core/base/concat.h"
+
 namespace jfs::sim {
 namespace {
 
@@ -53,6 +57,19 @@ std::string FaultSet::ToString() const {
     text += kNames[static_cast<size_t>(i)];
   }
   return text;
+}
+
+absl::StatusOr<FaultSet> ParseFaults(const std::string& text) {
+  FaultSet faults;
+  for (const auto name : absl::StrSplit(text, absl::ByAnyChar(" ,"), absl::SkipEmpty())) {
+    const std::optional<FaultKind> kind = FaultByName(ToStd(name));
+    if (!kind.has_value()) {
+      return absl::InvalidArgumentError(
+          Concat("there is no fault '", name, "'; the faults are: ", FaultSet::All().ToString()));
+    }
+    faults.Add(*kind);
+  }
+  return faults;
 }
 
 }  // namespace jfs::sim

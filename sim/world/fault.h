@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "absl/status/statusor.h"
+
 #include "core/base/hash.h"
 
 namespace jfs::sim {
@@ -47,7 +49,7 @@ enum class FaultKind : uint8_t {
   kTablestoreError,     // a request fails before or after it took effect
   kTablestoreLate,      // a request takes effect long after its caller gave up
   kTablestoreLost,      // a request takes effect, but its answer is lost
-  kTablestorePartial,   // some rows of a batch fail
+  kTablestorePartial,   // some rows of a batch fail, or a page ends early
   kDataServerCrash,     // a data server dies, or its machine, or it loses its disk
   kStoreOutage,         // the block store cannot be reached for a while
   kStoreLate,           // a request takes effect long after its caller gave up
@@ -92,6 +94,9 @@ class FaultSet {
  private:
   uint64_t bits_ = 0;
 };
+
+// Parses names of faults, separated by spaces or commas. InvalidArgument lists all names.
+absl::StatusOr<FaultSet> ParseFaults(const std::string& text);
 
 // A probability as two integers, because a run must not depend on floating point.
 struct Ratio {

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 namespace jfs::sim {
 
@@ -26,6 +27,7 @@ namespace jfs::sim {
   X(kLeadersWithoutState, "leaders without a state")                   \
   X(kCopiesPutBack, "old copies of disks put back")                    \
   X(kRescues, "clusters that began again with one disk")               \
+  X(kRestores, "clusters that began again with a backup")              \
   X(kRescuesWhole, "clusters that were whole again after that")        \
   X(kSnapshotsSent, "snapshots sent")                                  \
   X(kSnapshotInstalls, "snapshots installed")                          \
@@ -39,6 +41,7 @@ namespace jfs::sim {
   X(kClusterCrashes, "crashes of all nodes at once")                   \
   X(kCrashesMidWrite, "crashes with disk writes under way")            \
   X(kSendCrashes, "crashes right after sending")                       \
+  X(kSecondFaults, "faults right after a change of role")              \
   X(kPauses, "pauses")                                                 \
   X(kDrains, "drains")                                                 \
   X(kTransfers, "leader transfers asked for")                          \
@@ -86,9 +89,11 @@ namespace jfs::sim {
   X(kTablestoreOutages, "requests during an outage")                   \
   X(kTablestoreThrottled, "requests throttled")                        \
   X(kTablestoreLate, "requests that land late")                        \
+  X(kCollisions, "late requests that met another writer's")            \
+  X(kSealedAlive, "mirrors sealed under a living cluster")             \
   X(kTablestoreLost, "answers of Tablestore lost")                     \
   X(kTablestoreErrorAfter, "requests that failed after taking effect") \
-  X(kTablestorePartial, "batches that fail in part")                   \
+  X(kTablestorePartial, "batches and pages that fail in part")         \
   X(kMirrorSynced, "positions seen as synced")                         \
   X(kMirrorStale, "outboxes over their cap")                           \
   X(kBackfills, "back-fills begun")                                    \
@@ -165,7 +170,12 @@ inline constexpr std::array<std::string_view, kProbes> kProbeTexts = {
 
 class Probes {
  public:
-  void Hit(Probe probe, uint64_t times = 1) { counts_[static_cast<size_t>(probe)] += times; }
+  void Hit(Probe probe, uint64_t times = 1) {
+    if (times > 0 && count(probe) == 0) first_hits_.push_back(probe);
+    counts_[static_cast<size_t>(probe)] += times;
+  }
+  // Returns the probes that Hit has raised from zero, in that order.
+  const std::vector<Probe>& first_hits() const { return first_hits_; }
   uint64_t count(Probe probe) const { return counts_[static_cast<size_t>(probe)]; }
   void Add(const Probes& other) {
     for (size_t i = 0; i < counts_.size(); ++i) counts_[i] += other.counts_[i];
@@ -175,6 +185,7 @@ class Probes {
 
  private:
   std::array<uint64_t, kProbes> counts_{};
+  std::vector<Probe> first_hits_;
 };
 
 }  // namespace jfs::sim

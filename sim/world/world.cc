@@ -6,15 +6,19 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_format.h"
 
 #include "core/base/check.h"
+#include "core/base/concat.h"
 #include "core/base/random.h"
 
 namespace jfs::sim {
 
-World::World(uint64_t seed, FaultSet faults, std::ostream* trace)
-    : seed_(Mix64(seed)), faults_(faults), trace_(trace), fingerprint_(Mix64(seed)) {}
+World::World(uint64_t seed, FaultSet faults, std::ostream* trace, Timeline* timeline)
+    : seed_(Mix64(seed)),
+      faults_(faults),
+      trace_(trace),
+      timeline_(timeline),
+      fingerprint_(Mix64(seed)) {}
 
 void World::After(Duration delay, Event event) { At(now_ + delay, std::move(event)); }
 
@@ -32,6 +36,9 @@ bool World::RunNext() {
   queue_.pop_back();
   CHECK_GE(next.at, now_);
   now_ = next.at;
+  for (; !branches_.empty() && branches_.front().at <= now_.value; branches_.pop_front()) {
+    seed_ = HashCombine(seed_, branches_.front().salt);
+  }
   ++events_run_;
   Note(next.sequence);
   std::move(next.event)();
@@ -53,10 +60,14 @@ bool World::Chance(Stream stream, DecisionKey decision, Ratio probability) const
   return Between(stream, decision, 0, probability.denominator - 1) < probability.numerator;
 }
 
-bool World::Fault(FaultKind kind, DecisionKey decision, Ratio probability) const {
+bool World::Fault(FaultKind kind, DecisionKey decision, Ratio probability) {
   if (!Possible(kind)) return false;
   // Each fault kind is a stream of its own. Their numbers are below those of Stream.
-  return Chance(static_cast<Stream>(kind), decision, probability);
+  if (!Chance(static_cast<Stream>(kind), decision, probability)) return false;
+  if (!strikes_.Admit({kind, decision.hash()})) return false;
+  if (timeline_ != nullptr)
+    timeline_->Add({now_, Timeline::Kind::kFault, "", Concat("fault: ", FaultName(kind))});
+  return true;
 }
 
 void World::Note(uint64_t what) {
@@ -68,11 +79,14 @@ std::string MasterName(uint64_t generation, NodeId node) {
                          : absl::StrCat(generation + 1, "n", node.value);
 }
 
-void World::Trace(std::string_view who, std::string_view text) {
-  if (trace_ == nullptr) return;
-  *trace_ << absl::StrFormat("%11.6f %-3s %s\n",
-                             static_cast<double>(now_.value) / static_cast<double>(kSecond), who,
-                             text);
+void World::Trace(std::string_view who, std::string_view text, Timeline::Kind kind) {
+  if (trace_ != nullptr) *trace_ << FormatTraceLine(now_, who, text);
+  if (timeline_ == nullptr) return;
+  if (who.starts_with('!')) {
+    who.remove_prefix(1);
+    kind = Timeline::Kind::kFault;
+  }
+  timeline_->Add({now_, kind, std::string(who), std::string(text)});
 }
 
 }  // namespace jfs::sim

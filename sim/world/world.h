@@ -2,6 +2,7 @@
 #define SIM_WORLD_WORLD_H_
 
 #include <cstdint>
+#include <deque>
 #include <iosfwd>
 #include <string>
 #include <string_view>
@@ -11,7 +12,10 @@
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
+#include "sim/explain/timeline.h"
 #include "sim/world/fault.h"
+#include "sim/world/incidents.h"
+#include "sim/world/recipe.h"
 
 namespace jfs::sim {
 
@@ -45,8 +49,8 @@ class World {
   using Event = absl::AnyInvocable<void() &&>;
 
   // `faults` can occur in this run. `trace` can be null; otherwise it gets one line for each event
-  // of interest. Tracing changes nothing else.
-  World(uint64_t seed, FaultSet faults, std::ostream* trace);
+  // of interest. The same goes for `timeline`. Tracing changes nothing else.
+  World(uint64_t seed, FaultSet faults, std::ostream* trace, Timeline* timeline = nullptr);
   World(const World&) = delete;
   World& operator=(const World&) = delete;
 
@@ -62,6 +66,11 @@ class World {
   bool RunNext();
   uint64_t events_run() const { return events_run_; }
 
+  // From the time of the branch on, the seed is another one. REQUIRES: branches come in order.
+  void AddBranch(Branch branch) { branches_.push_back(branch); }
+  IncidentFilter<Strike>& strikes() { return strikes_; }
+  IncidentFilter<CallName>& calls() { return calls_; }
+
   // A pure function of (seed, stream, decision).
   uint64_t Draw(Stream stream, DecisionKey decision) const;
   // Returns a number from `low` to `high`, both included, with equal probability.
@@ -69,8 +78,8 @@ class World {
   bool Chance(Stream stream, DecisionKey decision, Ratio probability) const;
 
   // Returns true with `probability`. A pure function of (seed, kind, decision). Always false if
-  // `kind` is off in this run, and after FreezeFaults().
-  bool Fault(FaultKind kind, DecisionKey decision, Ratio probability) const;
+  // `kind` is off in this run, if this fault is left out, and after FreezeFaults().
+  bool Fault(FaultKind kind, DecisionKey decision, Ratio probability);
   // Returns true if `kind` is on in this run and faults still occur.
   bool Possible(FaultKind kind) const { return !frozen_ && faults_.Has(kind); }
   FaultSet faults() const { return faults_; }
@@ -82,9 +91,13 @@ class World {
   void Note(uint64_t what);
   uint64_t fingerprint() const { return fingerprint_; }
 
-  bool tracing() const { return trace_ != nullptr; }
-  // Writes one line: time, `who` (empty for the world itself), text.
-  void Trace(std::string_view who, std::string_view text);
+  bool tracing() const { return trace_ != nullptr || timeline_ != nullptr; }
+  // Writes one line: time, `who` (empty for the world itself), text. A "!" before `who` marks a
+  // fault.
+  void Trace(std::string_view who, std::string_view text,
+             Timeline::Kind kind = Timeline::Kind::kNote);
+  // For what is too much for the trace. Can be null.
+  Timeline* timeline() const { return timeline_; }
 
  private:
   struct Scheduled {
@@ -99,9 +112,13 @@ class World {
   };
 
   uint64_t seed_;
+  std::deque<Branch> branches_;  // that are still to come
+  IncidentFilter<Strike> strikes_;
+  IncidentFilter<CallName> calls_;
   FaultSet faults_;
   bool frozen_ = false;
   std::ostream* trace_;
+  Timeline* timeline_;
   Micros now_;
   uint64_t next_sequence_ = 0;
   uint64_t events_run_ = 0;

@@ -11,7 +11,7 @@ import unittest
 PAGE = "docs/simulator.md"
 # Heading on the page -> the sources that have its names, and how a name is written there.
 TABLES = {
-    "Oracles": ("sim/**/*.[ch]*", r'\bViolat(?:e\(|ion\{)\s*"([^"]+)"'),
+    "Oracles": ("sim/**/*.[ch]*", r'\b(?:Violate\(|Violation\{|Blame\()\s*"([^"]+)"'),
     "Faults": ("sim/world/fault.cc", r'"([a-z]+(?:-[a-z]+)*)"'),
     "Probes": ("sim/world/probes.h", r'\bX\(k\w+,\s*"([^"]+)"\)'),
     "Options": ("sim/nssim.cc", r'\badd_(?:option|flag)\(\s*"(--[a-z-]+)"'),

@@ -1,0 +1,57 @@
+#include "sim/campaign/scenario.h"
+
+#include <algorithm>
+
+#include "core/base/concat.h"
+#include "sim/campaign/mutant_list.h"
+#include "sim/run/run.h"
+#include "sim/run/shrink_run.h"
+
+namespace jfs::sim {
+
+std::optional<Violation> PlayScenario(const Scenario& scenario, Timeline* timeline) {
+  if (!scenario.script) return RunSeed(scenario.options, nullptr, {.timeline = timeline}).violation;
+  return raft_tier::Play(*scenario.script, SubjectOf(scenario.options), timeline).violation;
+}
+
+std::string CheckScenario(const Scenario& scenario) {
+  const std::optional<Violation> seen = PlayScenario(scenario, nullptr);
+  if (seen && seen->oracle != scenario.violates) return Concat(seen->oracle, ": ", seen->text);
+  if (!seen && !scenario.violates.empty()) return "it does not violate " + scenario.violates;
+  if (NameOf(scenario.options.bugs).empty()) return "";
+  Scenario mended = {scenario.options, scenario.script};
+  mended.options.bugs = {};
+  const std::string wrong = CheckScenario(mended);
+  return wrong.empty() ? "" : "without the planted bug: " + wrong;
+}
+
+Scenario ShrinkScenario(Scenario scenario, const OutOfTime& out_of_time) {
+  if (scenario.script) {
+    scenario.script = raft_tier::Shrink(*scenario.script, SubjectOf(scenario.options), out_of_time);
+  } else {
+    scenario.options = ShrinkRun(scenario.options, out_of_time);
+  }
+  return scenario;
+}
+
+std::string SummarizeScenario(const Scenario& scenario) {
+  const RunOptions& options = scenario.options;
+  std::string text;
+  if (const auto& script = scenario.script) {
+    const auto faults = std::count_if(script->actions.begin(), script->actions.end(),
+                                      [](const auto& action) { return IsFault(action.verb); });
+    text = Concat("Raft alone; masters: ", script->setup.masters,
+                  ", actions: ", script->actions.size(), ", faults among them: ", faults,
+                  ". Messages that no action names stay under way");
+  } else {
+    text = "A whole cluster; seed: " + FormatRecipe({options.seed, options.branches});
+    if (options.only_strikes) text += Concat(", faults: ", options.only_strikes->size());
+    if (options.only_calls) text += Concat(", calls of clients: ", options.only_calls->size());
+  }
+  if (const auto mutant = FindMutant(NameOf(options.bugs)); mutant.ok()) {
+    text += Concat(". Planted bug ", (*mutant)->name, ": ", (*mutant)->what);
+  }
+  return text + ".";
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,79 @@
+#ifndef SIM_RAFT_TIER_ORACLE_H_
+#define SIM_RAFT_TIER_ORACLE_H_
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "core/raft/io.h"
+#include "sim/raft_tier/peer.h"
+
+namespace jfs::sim::raft_tier {
+
+// Checks the safety of Raft from outside: by the outputs of the masters, and by their disks. Each
+// function can throw a Violation. A copy goes on by itself.
+class Oracle {
+ public:
+  // Returns an input that this oracle will follow.
+  raft::Proposed MakeProposal(uint64_t commands);
+  raft::ReadRequested MakeRead(raft::ReadRequested::Kind kind);
+
+  // Call it after each step of `peer`, before the output is carried out.
+  void SeeStep(const Peers& peers, const Peer& peer, const raft::Output& output);
+  // Call it when a message leaves.
+  void SeeMessage(const Peer& from, const raft::Message& message);
+  // Call it before the disk takes a write.
+  void SeeWrite(const Peer& peer, const Write& write) const;
+  // `now` is the time of the master's clock.
+  void CheckLease(const Peer& peer, Micros now) const;
+
+  // Returns the last index that some master has committed.
+  raft::LogIndex committed() const { return raft::LogIndex(committed_.size()); }
+  // REQUIRES: index <= committed().
+  raft::EntryId CommittedAt(raft::LogIndex index) const;
+  // Returns the index of the last proposal that was reported as committed.
+  raft::LogIndex acknowledged() const { return acknowledged_; }
+  uint64_t reads_served() const { return reads_served_; }
+  // Returns a hash of all that this oracle remembers.
+  uint64_t Digest() const;
+
+ private:
+  struct Committed {
+    raft::Entry entry;
+    raft::Term in;  // of the master that committed it first
+  };
+  // By master, where it is an array.
+  struct TermRecord {
+    NodeId leader;
+    uint64_t round = 0;                          // of the last heartbeat
+    std::array<uint8_t, kMostMasters> voters{};  // a bit for each master whose vote has left
+    std::array<raft::LogIndex, kMostMasters> acknowledged{};
+  };
+  // An entry that some master has ordered to its disk.
+  struct Written {
+    raft::Entry entry;
+    raft::Term previous;  // zero: unknown
+  };
+
+  TermRecord& RecordOf(raft::Term term);
+  void SeeLeader(const Peers& peers, const Peer& leader);
+  void SeeEntry(const Peer& peer, const raft::Entry& entry);
+  void SeeCommit(const Peers& peers, const Peer& peer, raft::LogIndex index);
+  void SeeFate(const raft::ProposalOutcome& outcome);
+  void SeeVote(const Peer& voter, raft::Term term, NodeId candidate);
+  void CheckNotDropped(const raft::Entry& committed) const;
+
+  std::vector<Committed> committed_;
+  std::vector<TermRecord> terms_;
+  raft::Term newest_led_;
+  std::vector<Written> written_;
+  std::vector<std::optional<raft::ProposalOutcome::Fate>> fates_;  // by proposal
+  std::vector<raft::LogIndex> read_floors_;  // by read: what was committed when it came
+  raft::LogIndex acknowledged_;
+  uint64_t reads_served_ = 0;
+};
+
+}  // namespace jfs::sim::raft_tier
+
+#endif  // SIM_RAFT_TIER_ORACLE_H_
