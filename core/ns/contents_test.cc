@@ -166,6 +166,19 @@ TEST_F(ContentsTest, ATruncationOnlyChangesTheLength) {
   EXPECT_EQ(Dead().size(), 1u);
 }
 
+TEST_F(ContentsTest, ATruncationRemovesEmptyBlocksAtTheNewEnd) {
+  const InodeId file = Open("/empty");
+  const Block empty = std::get<Block>(AddBlockAfter(file, std::nullopt).value);
+  world_.Run(StoreBlock{file, empty.id, empty.generation_stamp, {}});
+  ASSERT_EQ(Outcome(world_.Run(Complete{"/empty", "w", file, empty})), "true");
+  Write("/f", {100});
+  Write("/g", {50});
+  ASSERT_EQ(Outcome(world_.Run(Concat{"/empty", {"/g"}})), "done");
+  ASSERT_EQ(Outcome(world_.Run(Concat{"/f", {"/empty"}})), "done");
+  EXPECT_EQ(Outcome(world_.Run(Truncate{"/f", 100, "w"})), "true");
+  EXPECT_EQ(std::get<AppendPoint>(world_.Run(Append{"/f", "w"}).value).last_block->bytes, 100u);
+}
+
 TEST_F(ContentsTest, BytesBehindACutAreNotStored) {
   const InodeId file = Write("/f", {100});
   const auto append = [&] {

@@ -120,9 +120,11 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Tr
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), at.parent, change));
   }
   file.mtime = tx->wall();
-  for (;;) {
+  while (file.block_count > 0) {
     JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
     const uint64_t bytes = last->block.bytes;
+    // Empty blocks at the new end go, too, as in HDFS.
+    if (file.length == op.new_length && bytes > 0) break;
     const uint64_t start = file.length - bytes;
     if (start < op.new_length && at_once) {
       // A data server remembers how long the block was with its old stamp.
@@ -140,7 +142,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Tr
       break;
     }
     DropLastBlock(tx, &file, last->block, last->row_hash);
-    if (file.length == op.new_length) break;
   }
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   return Answer(Truth{!file.recovering});
