@@ -44,6 +44,7 @@ void Encoder::U32(uint32_t v) { AppendBigEndian(v, out_); }
 void Encoder::U64(uint64_t v) { AppendBigEndian(v, out_); }
 
 void Encoder::Varint(uint64_t v) {
+  if (v < 0x80) return U8(static_cast<uint8_t>(v));
   char bytes[10];
   size_t size = 0;
   while (v >= 0x80) {
@@ -91,6 +92,7 @@ uint64_t Decoder::U64() {
 
 uint64_t Decoder::Varint() {
   if (!ok_) return 0;
+  if (!in_.empty() && static_cast<uint8_t>(in_[0]) < 0x80) return U8();
   uint64_t v = 0;
   size_t size = 0;
   for (int shift = 0; shift < 70 && size < in_.size(); shift += 7) {

@@ -37,14 +37,18 @@ std::unique_ptr<Iterator> MemoryStore::Scan(std::string_view lower, std::string_
 }
 
 absl::Status MemoryStore::Write(const WriteBatch& batch) {
-  for (const auto& [key, value] : batch.changes()) {
-    if (value.has_value()) {
-      contents_.insert_or_assign(std::string(key), std::string(*value));
-    } else if (const auto at = contents_.find(key); at != contents_.end()) {
-      contents_.erase(at);
-    }
-  }
+  for (const WriteBatch::Change& change : batch.changes()) Exchange(change);
   return absl::OkStatus();
+}
+
+std::optional<std::string> MemoryStore::Exchange(const WriteBatch::Change& change) {
+  const auto at = contents_.lower_bound(change.key);
+  if (at == contents_.end() || at->first != change.key) {
+    if (change.value.has_value()) contents_.emplace_hint(at, change.key, *change.value);
+    return std::nullopt;
+  }
+  if (change.value.has_value()) return std::exchange(at->second, std::string(*change.value));
+  return std::move(contents_.extract(at).mapped());
 }
 
 }  // namespace jfs::kv

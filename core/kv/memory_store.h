@@ -3,10 +3,12 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "core/kv/state_store.h"
+#include "core/kv/write_batch.h"
 
 namespace jfs::kv {
 
@@ -22,6 +24,8 @@ class MemoryStore : public StateStore {
   absl::Status Get(std::string_view key, std::string* value, bool* found) const override;
   std::unique_ptr<Iterator> Scan(std::string_view lower, std::string_view upper) const override;
   absl::Status Write(const WriteBatch& batch) override;
+  // Makes one change. Returns the value that the key had, if it had one.
+  std::optional<std::string> Exchange(const WriteBatch::Change& change);
 
   const Map& contents() const { return contents_; }
 

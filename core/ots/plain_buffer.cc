@@ -13,6 +13,7 @@ namespace jfs::ots {
 namespace {
 
 constexpr uint32_t kHeader = 0x75;
+constexpr size_t kUsualCells = 4;  // of a row
 
 enum Tag : uint8_t {
   kRowKey = 0x01,
@@ -35,7 +36,9 @@ enum Tag : uint8_t {
 void PutByte(uint8_t byte, std::string* out) { out->push_back(static_cast<char>(byte)); }
 
 void PutLittleEndian(uint64_t number, int bytes, std::string* out) {
-  for (int i = 0; i < bytes; ++i) PutByte(static_cast<uint8_t>(number >> (8 * i)), out);
+  char all[8];
+  for (int i = 0; i < 8; ++i) all[i] = static_cast<char>(number >> (8 * i));
+  out->append(all, static_cast<size_t>(bytes));
 }
 
 void PutString(std::string_view bytes, std::string* out) {
@@ -304,6 +307,7 @@ Row TakeRow(Reader& in) {
     row.primary_key.push_back({std::move(cell.name), *std::move(cell.value)});
   }
   if (in.Accept(kRowData)) {
+    row.cells.reserve(kUsualCells);
     while (in.Accept(kCell)) {
       uint8_t checksum = 0;
       row.cells.push_back(TakeCell(in, &checksum));

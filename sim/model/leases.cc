@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <string_view>
 
 #include "absl/strings/str_cat.h"
 
@@ -9,6 +10,14 @@
 #include "sim/model/path.h"
 
 namespace jfs::sim::model {
+namespace {
+
+void CollectHolders(const Node& node, std::set<std::string_view>* holders) {
+  if (node.open) holders->insert(node.holder);
+  for (const auto& [name, child] : node.children) CollectHolders(*child, holders);
+}
+
+}  // namespace
 
 void ReferenceNamespace::Execution::Open(Node* file, const std::string& holder,
                                          const std::string& address) {
@@ -36,12 +45,8 @@ void ReferenceNamespace::Execution::Wait(Node* file, const std::string& holder,
 
 void ReferenceNamespace::Execution::EndLeases() {
   if (!changed_ || state_.leases.empty()) return;
-  std::set<std::string> busy;
-  for (const auto& [ns, tree] : state_.trees) {
-    for (const auto& [id, names] : OpenFilesOf(tree.root)) {
-      busy.insert(Find(tree.root, names)->holder);
-    }
-  }
+  std::set<std::string_view> busy;
+  for (const auto& [ns, tree] : state_.trees) CollectHolders(*tree.root, &busy);
   for (auto lease = state_.leases.begin(); lease != state_.leases.end();) {
     lease = busy.count(lease->first) != 0 ? std::next(lease) : state_.leases.erase(lease);
   }

@@ -21,7 +21,7 @@ int64_t Ahead(WallMillis wall, Micros now) {
 
 void ClockOracle::Shows(NodeId node, WallMillis wall, Micros now) {
   const int64_t ahead = Ahead(wall, now);
-  const auto [at, first] = most_ahead_.emplace(node, ahead);
+  const auto [at, first] = most_ahead_.try_emplace(node, ahead);
   if (!first) at->second = std::max(at->second, ahead);
 }
 

@@ -49,17 +49,12 @@ std::unique_ptr<kv::Iterator> RewindStore::Scan(std::string_view lower,
 }
 
 absl::Status RewindStore::Write(const kv::WriteBatch& batch) {
-  kv::WriteBatch undo;
-  for (const auto& [key, value] : batch.changes()) {
-    const auto before = store_.contents().find(key);
-    if (before == store_.contents().end()) {
-      undo.Delete(key);
-    } else {
-      undo.Put(key, before->second);
-    }
+  std::vector<RowBefore>& undo = undo_.emplace_back();
+  undo.reserve(batch.changes().size());
+  for (const kv::WriteBatch::Change& change : batch.changes()) {
+    undo.push_back({std::string(change.key), store_.Exchange(change)});
   }
-  undo_.push_back(std::move(undo));
-  return store_.Write(batch);
+  return absl::OkStatus();
 }
 
 void RewindStore::MarkFlushed(uint64_t batches) {
@@ -74,7 +69,7 @@ void RewindStore::Rewind(uint64_t batches) {
   CHECK_GE(batches, flushed_);
   CHECK_LE(batches, written());
   while (written() > batches) {
-    CHECK(store_.Write(undo_.back()).ok());
+    for (const auto& [key, value] : undo_.back()) store_.Exchange({key, value});
     undo_.pop_back();
   }
 }

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/kv/memory_store.h"
 #include "core/kv/state_store.h"
@@ -47,9 +48,14 @@ class RewindStore : public kv::StateStore {
   const kv::MemoryStore& intact() const { return store_; }
 
  private:
+  struct RowBefore {
+    std::string key;
+    std::optional<std::string> value;  // unset: there was none
+  };
+
   kv::MemoryStore store_;
   uint64_t flushed_ = 0;
-  std::deque<kv::WriteBatch> undo_;
+  std::deque<std::vector<RowBefore>> undo_;  // one for each batch
   std::optional<std::string> rotten_;
 };
 

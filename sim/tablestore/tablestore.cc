@@ -40,6 +40,12 @@ void CutPage(uint64_t draw, std::string* body) {
   *body = response.SerializeAsString();
 }
 
+// Most writes are batches for the data table.
+bool MayChangeFence(const ots::Request& request) {
+  if (request.operation != ots::Operation::kBatchWriteRow) return !ots::IsRead(request.operation);
+  return request.body.find(mirror::kJournalTable) != std::string::npos;
+}
+
 std::string NameOf(const ots::Request& request) {
   return std::string(ots::OperationName(request.operation));
 }
@@ -91,7 +97,7 @@ ots::Answer Tablestore::Execute(const ots::Request& request, uint64_t row_seed, 
   if (partial && request.operation == ots::Operation::kGetRange && !answer->error) {
     CutPage(row_seed, &answer->body);
   }
-  if (!watchers_.empty() && !ots::IsRead(request.operation)) {
+  if (!watchers_.empty() && MayChangeFence(request)) {
     const std::optional<mirror::Fence> fence = MirrorFence();
     if (fence.has_value() && std::exchange(watched_, fence) != fence) {
       for (FenceWatcher& watcher : watchers_) watcher(*fence);

@@ -24,7 +24,14 @@ void World::After(Duration delay, Event event) { At(now_ + delay, std::move(even
 
 void World::At(Micros at, Event event) {
   CHECK_GE(at, now_);
-  queue_.push_back(Scheduled{at, next_sequence_, std::move(event)});
+  if (free_slots_.empty()) {
+    free_slots_.push_back(events_.size());
+    events_.emplace_back();
+  }
+  const size_t slot = free_slots_.back();
+  free_slots_.pop_back();
+  events_[slot] = std::move(event);
+  queue_.push_back(Scheduled{at, next_sequence_, slot});
   ++next_sequence_;
   std::push_heap(queue_.begin(), queue_.end());
 }
@@ -32,8 +39,10 @@ void World::At(Micros at, Event event) {
 bool World::RunNext() {
   if (queue_.empty()) return false;
   std::pop_heap(queue_.begin(), queue_.end());
-  Scheduled next = std::move(queue_.back());
+  const Scheduled next = queue_.back();
   queue_.pop_back();
+  Event event = std::move(events_[next.slot]);
+  free_slots_.push_back(next.slot);
   CHECK_GE(next.at, now_);
   now_ = next.at;
   for (; !branches_.empty() && branches_.front().at <= now_.value; branches_.pop_front()) {
@@ -41,7 +50,7 @@ bool World::RunNext() {
   }
   ++events_run_;
   Note(next.sequence);
-  std::move(next.event)();
+  std::move(event)();
   return true;
 }
 

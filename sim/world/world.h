@@ -103,7 +103,7 @@ class World {
   struct Scheduled {
     Micros at;
     uint64_t sequence = 0;
-    Event event;
+    size_t slot = 0;  // in `events_`
     // For the heap functions of the standard library, whose top is the greatest element.
     friend bool operator<(const Scheduled& a, const Scheduled& b) {
       if (a.at != b.at) return a.at > b.at;
@@ -123,7 +123,10 @@ class World {
   uint64_t next_sequence_ = 0;
   uint64_t events_run_ = 0;
   uint64_t fingerprint_;
+  // The heap moves its elements all the time, so the functions lie beside it.
   std::vector<Scheduled> queue_;
+  std::vector<Event> events_;
+  std::vector<size_t> free_slots_;
 };
 
 }  // namespace jfs::sim
