@@ -31,3 +31,11 @@ local_repository(
     name = "rules_proto",
     path = "/usr/share/bazel/rules/proto",
 )
+
+load("//bazel:released_core.bzl", "released_core")
+
+# The last release, 0.2.0. The simulator runs its masters beside today's (docs/upgrades.md).
+released_core(
+    name = "released",
+    commit = "0ad8158202da5ec0c91f0327d1cb23eaf2efdb65",
+)

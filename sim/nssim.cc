@@ -17,6 +17,7 @@
 #include "sim/campaign/raft_campaign.h"
 #include "sim/raft_tier/exhaust.h"
 #include "sim/raft_tier/search.h"
+#include "sim/released/released.h"
 
 namespace jfs::sim {
 namespace {
@@ -50,7 +51,7 @@ bool IsInterrupted() { return interrupted != 0; }
 // All options of all commands.
 struct Arguments {
   std::string recipe = "1", seeds, backend = "raft", without, bug;
-  bool core_checks_off = false, destroy_unformed = false, blind = false;
+  bool core_checks_off = false, destroy_unformed = false, blind = false, mixed = false;
   CampaignOptions campaign = {.stopped = IsInterrupted};
   Explanation explanation = {.stopped = IsInterrupted};
   raft_tier::Bound bound;
@@ -98,6 +99,8 @@ void AddClusterOptions(CLI::App* app, Arguments* in) {
                   "names of faults that do not occur, separated by spaces");
   app->add_flag("--destroy-unformed", in->destroy_unformed,
                 "disks may also be lost before the cluster has committed anything");
+  app->add_flag("--mixed", in->mixed,
+                "upgrade masters of the last release, and go back; needs //sim:nssim_mixed");
   app->add_flag("--split", in->campaign.splits, "continue runs in several ways at rare probes");
 }
 
@@ -148,10 +151,16 @@ absl::StatusOr<RunOptions> MakeRunOptions(const Arguments& in) {
                     .allowed = FaultSet::All().Without(off),
                     .core_checks = !in.core_checks_off,
                     .destroy_unformed = in.destroy_unformed};
-  if (in.bug.empty()) return run;
-  JFS_ASSIGN_OR_RETURN(const Mutant* mutant, FindMutant(in.bug));
-  run.bugs = PlantedBugs(mutant->bug);
-  if (mutant->tier == Tier::kOts) run.backend = Backend::kOts;
+  if (!in.bug.empty()) {
+    JFS_ASSIGN_OR_RETURN(const Mutant* mutant, FindMutant(in.bug));
+    run.bugs = PlantedBugs(mutant->bug);
+    if (mutant->tier == Tier::kOts) run.backend = Backend::kOts;
+  }
+  if (!in.mixed) return run;
+  if (run.backend == Backend::kOts) {
+    return absl::InvalidArgumentError("--mixed: the last release does not have the backend ots");
+  }
+  JFS_ASSIGN_OR_RETURN(run.released, FindReleasedMaster());
   return run;
 }
 

@@ -61,6 +61,12 @@ Record DecodeRecord(const std::string& bytes) {
   return record;
 }
 
+bool MustReach(const RunOptions& run, Probe probe) {
+  if (run.released != nullptr) return probe >= kFirstMixedProbe;
+  if (run.backend == Backend::kRaft) return probe < kFirstJournalProbe;
+  return probe >= kFirstJournalProbe && probe < kFirstMixedProbe;
+}
+
 }  // namespace
 
 CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
@@ -138,7 +144,7 @@ int ReportCampaign(const CampaignOptions& options, const CampaignResult& result,
   for (int i = 0; i < kProbes; ++i) {
     const auto probe = static_cast<Probe>(i);
     const std::string_view text = kProbeTexts[static_cast<size_t>(i)];
-    const bool expected = (probe >= kFirstJournalProbe) == (options.run.backend == Backend::kOts);
+    const bool expected = MustReach(options.run, probe);
     if (!expected && result.probes.count(probe) == 0) continue;
     out << absl::StreamFormat("%14d  %s\n", result.probes.count(probe), text);
     if (result.probes.count(probe) == 0) never.push_back(text);

@@ -22,7 +22,8 @@ std::optional<Failure> DecodeFailure(Decoder* in) {
 }
 
 std::string FormatReplay(const char* program, const RunOptions& run, const Recipe& recipe) {
-  std::string command = Concat(program, " --seed ", FormatRecipe(recipe), " --trace");
+  std::string command = Concat(run.released != nullptr ? "nssim_mixed --mixed" : program,
+                               " --seed ", FormatRecipe(recipe), " --trace");
   if (run.backend == Backend::kOts) command += " --backend ots";
   const FaultSet off = FaultSet::All().Without(run.allowed);
   if (!off.empty()) command += Concat(" --without \"", off.ToString(), "\"");

@@ -8,6 +8,7 @@
 #include "core/base/status_macros.h"
 #include "sim/campaign/mutant_list.h"
 #include "sim/campaign/scenario.h"
+#include "sim/released/released.h"
 
 // Writes and reads the files of scenarios.
 namespace jfs::sim {
@@ -27,6 +28,7 @@ std::string FormatRun(const RunOptions& options) {
   std::string text = Concat("seed ", FormatRecipe({options.seed, options.branches}), "\n");
   const FaultSet off = FaultSet::All().Without(options.allowed);
   if (!off.empty()) text += Concat("without ", off.ToString(), "\n");
+  if (options.released != nullptr) text += "mixed\n";
   if (options.destroy_unformed) text += "destroy-unformed\n";
   if (options.only_strikes) {
     text += "only faults\n";
@@ -79,6 +81,8 @@ absl::Status ParseRunLine(const Line& line, RunOptions* options) {
   } else if (line.word == "without") {
     JFS_ASSIGN_OR_RETURN(const FaultSet off, ParseFaults(line.rest));
     options->allowed = options->allowed.Without(off);
+  } else if (line.whole == "mixed") {
+    JFS_ASSIGN_OR_RETURN(options->released, FindReleasedMaster());
   } else if (line.whole == "destroy-unformed") {
     options->destroy_unformed = true;
   } else if (line.whole == "only faults") {

@@ -77,6 +77,7 @@ Cluster::Cluster(World* world, Probes* probes, const RunConfig& config, uint64_t
       nodes_(NodesOf(config)),
       network_(world, probes, NetworkOf(config, generation), this, nodes_),
       painter_(world, generation),
+      standings_(nodes_.size()),
       history_(config.options.bugs, probes),
       clients_(&history_, probes),
       raft_oracle_(&history_, probes, config.node.raft.snapshot_pin_bytes >= (256 << 20)),
@@ -155,8 +156,8 @@ node::PeerHello Cluster::Hello(NodeId from, NodeId to, node::Lane lane) const {
   hello.from = from;
   hello.to = to;
   hello.lane = lane;
-  if (const node::Node* state = process(from).node(); state != nullptr) {
-    const node::NodeStatus status = state->status();
+  if (process(from).running()) {
+    const node::NodeStatus& status = process(from).status();
     hello.incarnation = status.incarnation;
     hello.cluster = status.raft.membership.cluster;
   }
@@ -174,11 +175,23 @@ void Cluster::SendToPeer(NodeId from, node::SendPayload payload) {
     Violate("send", absl::StrCat("node ", from.value, " sends to node ", payload.to.value));
   }
   painter_.SeeSent(payload.payload);
+  if (mixed()) CountAcrossVersions(from, payload);
   network_.Send(from, payload.to, payload.lane, std::move(payload.payload));
 }
 
-void Cluster::Stepped(NodeId node, const node::Node& state, const node::Output& output) {
-  const node::NodeStatus status = state.status();
+void Cluster::CountAcrossVersions(NodeId from, const node::SendPayload& payload) {
+  if (!process(payload.to).running()) return;
+  const Master& sender = process(from).master();
+  const bool to_old = process(payload.to).master().current() == nullptr;
+  if ((sender.current() == nullptr) == to_old) return;
+  if (payload.lane == node::Lane::kSnapshot) probes_->Hit(Probe::kSnapshotsAcross);
+  if (payload.lane == node::Lane::kAppend && sender.status().raft.role == raft::Role::kLeader) {
+    probes_->Hit(to_old ? Probe::kEntriesToOld : Probe::kEntriesToNew);
+  }
+}
+
+void Cluster::Stepped(NodeId node, const Master& master, const node::Output& output) {
+  const node::NodeStatus& status = master.status();
   world_->Note(HashCombine(status.raft.term.value, status.raft.last_index.value));
   world_->Note(HashCombine(status.raft.commit.value, status.state_hash));
   if (world_->tracing() && !output.replies.empty()) {
@@ -195,20 +208,20 @@ void Cluster::Stepped(NodeId node, const node::Node& state, const node::Output& 
   Process& stepped = process(node);
   painter_.SeeStep(node, stepped.run(), status.raft);
   const std::pair standing(status.raft.role, status.phase);
-  if (std::exchange(standings_[node], standing) != standing && on_turning_point_) {
+  if (std::exchange(standings_[node.value - 1], standing) != standing && on_turning_point_) {
     on_turning_point_(node);
   }
   if (journal_ != nullptr) {
     if (!output.fatal.ok()) return;
-    journal_->AfterStep(node, state, status, stepped.state().store().intact());
-    journal_->CheckLease(node, state, stepped.LocalNow());
+    journal_->AfterStep(node, stepped.node(), status, stepped.state().store().intact());
+    journal_->CheckLease(node, stepped.node(), stepped.LocalNow());
   } else {
-    raft_oracle_.AfterStep(world_->now(), stepped.LocalNow(), node, stepped.run(), state, status);
+    raft_oracle_.AfterStep(world_->now(), stepped.LocalNow(), node, stepped.run(), master);
     clocks_.Shows(node, stepped.clock().Wall(world_->now()), world_->now());
-    promises_.AfterStep(node, state, status);
+    promises_.AfterStep(node, master);
     SeeCommitted();
     CheckFlushed(node, status);
-    SeeMirror(node, state);
+    if (master.current() != nullptr) SeeMirror(node, *master.current());
   }
   for (const node::ClientReply& reply : output.replies) SeeAnswer(node, reply);
 }
@@ -239,15 +252,15 @@ void Cluster::SeeFence(const mirror::Fence& fence) {
   mirrored_ = history_.mutations();
   SeeCommitted();
   for (const auto& one : processes_) {
-    if (one->running()) journal_->CheckLease(one->id(), *one->node(), one->LocalNow());
+    if (one->running()) journal_->CheckLease(one->id(), one->node(), one->LocalNow());
   }
 }
 
 void Cluster::SeeCommitted() {
   for (; committed_seen_ < history_.last(); ++committed_seen_) {
     const CommittedHistory::Entry& entry = history_.at(committed_seen_ + 1);
-    // Masters without Raft do not hear each other's clocks.
-    if (!entry.commands.empty() && journal_ == nullptr) {
+    // Masters without Raft do not hear each other's clocks, and neither did the last release.
+    if (!entry.commands.empty() && journal_ == nullptr && !mixed()) {
       clocks_.Committed(committed_seen_ + 1, entry.wall, world_->now());
     }
     for (const CommittedHistory::Command& command : entry.commands) {
@@ -305,8 +318,8 @@ void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
     Violate("answered-once", absl::StrCat("node ", node.value, " answers call ", reply.call.value,
                                           ", which nobody waits for"));
   }
-  Pending pending = std::move(at->second);
-  pending_.erase(at);
+  const auto taken = pending_.extract(at);
+  Pending& pending = taken.mapped();
   if (journal_ != nullptr) reply.at = pending.place;
   const auto* write = std::get_if<ns::Command>(&pending.call);
   using Outcome = node::ClientReply::Outcome;
@@ -347,7 +360,8 @@ void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
       if (reply.outcome == Outcome::kBusy) probes_->Hit(Probe::kBusyRefused);
       if (reply.outcome == Outcome::kDiskLow) probes_->Hit(Probe::kDiskLowRefused);
       if (reply.outcome == Outcome::kDiskLow && write != nullptr &&
-          std::holds_alternative<ns::Delete>(write->operation)) {
+          std::holds_alternative<ns::Delete>(write->operation) &&
+          process(node).master().current() != nullptr) {
         Violate("disk-low", "a deletion was refused because disks are low");
       }
       break;
@@ -394,7 +408,9 @@ void Cluster::SeeMirror(NodeId node, const node::Node& state) {
     backfill_ = record.begins;
     probes_->Hit(Probe::kBackfills);
   }
-  const node::MirrorStatus status = state.mirror_status();
+  // Only a leader knows more than the record.
+  const bool leads = process(node).status().raft.role == raft::Role::kLeader;
+  const node::MirrorStatus status = leads ? state.mirror_status() : node::MirrorStatus();
   if (status.upload && !status.upload->complete && status.upload->tombstones_removed > 0) {
     Violate("mirror", absl::StrCat("node ", node.value,
                                    " removes tombstones during a back-fill, "
@@ -420,7 +436,7 @@ void Cluster::CheckAwaited(NodeId node, const Call& call, const node::ClientRepl
                            std::holds_alternative<ns::DisableMirror>(write->operation));
   if (about_mirror || std::holds_alternative<Renewal>(call)) return;
   // What a recovery has loaded is in the mirror.
-  const ns::Namespace* state = process(node).node()->state();
+  const ns::Namespace* state = process(node).node().state();
   if (state == nullptr || state->recovery().state != ns::RecoveryState::kNone) return;
   const uint64_t told = reply.reply.position.sequence();
   if (told > mirrored_) {

@@ -63,6 +63,8 @@ class Cluster : public NetworkHost, public ProcessHost {
   // The node's disk is new: it may know nothing.
   void ForgetDisk(NodeId node);
   const RunConfig& config() const { return config_; }
+  // Returns whether masters of the last release may belong to this cluster.
+  bool mixed() const { return config_.options.released != nullptr && generation_ == 0; }
   // Returns the oracle of a cluster whose log is in Tablestore, or null.
   const JournalOracle* journal() const { return journal_.get(); }
 
@@ -102,7 +104,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   void Deliver(NodeId from, NodeId to, SharedBytes payload) override;
   // ProcessHost
   void SendToPeer(NodeId from, node::SendPayload payload) override;
-  void Stepped(NodeId node, const node::Node& state, const node::Output& output) override;
+  void Stepped(NodeId node, const Master& master, const node::Output& output) override;
   void CallTablestore(NodeId node, uint64_t run, node::CallTablestore call) override;
   void Answered(NodeId node, uint64_t run, node::ClientReply reply) override;
   bool MayForget(NodeId node) const override { return promises_.OthersHold(node); }
@@ -129,6 +131,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   void OperatorMovesLogAway(NodeId node, const absl::Status& verdict);
   void OperatorEmptiesDisk(NodeId node, const absl::Status& verdict);
   void DropPending(NodeId node);
+  void CountAcrossVersions(NodeId from, const node::SendPayload& payload);
   void SeeAnswer(NodeId node, const node::ClientReply& reply);
   void SeeFence(const mirror::Fence& fence);
   void SeeMirror(NodeId node, const node::Node& state);
@@ -145,7 +148,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   Network network_;
   Painter painter_;
   std::function<void(NodeId)> on_turning_point_;
-  std::map<NodeId, std::pair<raft::Role, node::Phase>> standings_;
+  std::vector<std::pair<raft::Role, node::Phase>> standings_;
   CommittedHistory history_;
   ClientOracle clients_;
   RaftOracle raft_oracle_;

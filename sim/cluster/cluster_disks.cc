@@ -34,7 +34,7 @@ void Cluster::OperatorEmptiesDisk(NodeId node, const absl::Status& verdict) {
                                     verdict.ToString()));
   }
   const bool led = std::any_of(nodes_.begin(), nodes_.end(), [this](NodeId other) {
-    return process(other).running() && process(other).node()->serving();
+    return process(other).running() && process(other).status().serving;
   });
   if (!led) return;
   process(node).LoseDisks(DisksLost::kBoth);

@@ -4,7 +4,8 @@
 
 namespace jfs::sim {
 
-void DiskPromises::AfterStep(NodeId node, const node::Node& state, const node::NodeStatus& status) {
+void DiskPromises::AfterStep(NodeId node, const Master& master) {
+  const node::NodeStatus& status = master.status();
   if (status.phase == node::Phase::kRecovering || status.phase == node::Phase::kStopped) return;
   const raft::Status& raft = status.raft;
   Promised& promised = promised_[node];
@@ -12,7 +13,7 @@ void DiskPromises::AfterStep(NodeId node, const node::Node& state, const node::N
   promised.last = raft.durable;
   // If the entry is no longer in memory, its term is unknown. Then no other node counts as holding
   // it.
-  const raft::Entry* entry = state.entry(raft.durable);
+  const raft::Entry* entry = master.entry(raft.durable);
   promised.last_term = raft.durable == raft.last_index ? raft.last_term
                        : entry != nullptr              ? entry->term
                                                        : raft::Term();

@@ -5,8 +5,8 @@
 #include <map>
 
 #include "core/base/identity.h"
-#include "core/node/node.h"
 #include "core/raft/types.h"
+#include "sim/master/master.h"
 
 namespace jfs::sim {
 
@@ -21,7 +21,7 @@ class DiskPromises {
   // A node that has not made a step yet holds nothing.
   explicit DiskPromises(size_t nodes) : nodes_(nodes) {}
 
-  void AfterStep(NodeId node, const node::Node& state, const node::NodeStatus& status);
+  void AfterStep(NodeId node, const Master& master);
   void ForgetDisk(NodeId node) { promised_.erase(node); }
 
   // Returns true if the node's promises no longer matter. All other nodes must hold durably

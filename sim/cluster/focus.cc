@@ -52,6 +52,7 @@ void FocusOnBackfills(Random& random, RunConfig& config) {
   config.upload = config.node.mirror.upload = true;
   config.node.mirror.wait = false;
   config.backfill_after = random.Between(15, 40) * kSecond;
+  config.clients_begin_backfills = false;
   config.tablestore.late_bound = 2 * kSecond;
   mirror::UploadLimits& upload = config.node.mirror.upload_limits;
   upload.backfill_rows_per_second = 20;

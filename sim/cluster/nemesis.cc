@@ -353,7 +353,7 @@ void Nemesis::ProbeRecovery() {
   for (const NodeId node : cluster_->nodes()) {
     const Process& process = cluster_->process(node);
     if (!process.running()) continue;
-    const node::NodeStatus status = process.node()->status();
+    const node::NodeStatus& status = process.status();
     if (status.phase == node::Phase::kRecovering) continue;
     if (!status.damage.empty() && probed_runs_.emplace(node, process.run()).second) {
       probes_->Hit(Probe::kRotFound);
@@ -385,7 +385,7 @@ void Nemesis::CheckRepaired() {
 bool Nemesis::IsWhole(NodeId node, uint64_t committed) const {
   const Process& process = cluster_->process(node);
   if (!process.running()) return false;
-  const node::NodeStatus status = process.node()->status();
+  const node::NodeStatus& status = process.status();
   if (status.phase != node::Phase::kRunning || status.raft.recovering) return false;
   if (status.raft.applied.value < committed) return false;
   // The node's state must be on its disk, or a plain crash would make it a victim again.
@@ -395,7 +395,7 @@ bool Nemesis::IsWhole(NodeId node, uint64_t committed) const {
   for (const NodeId other : cluster_->nodes()) {
     const Process& peer = cluster_->process(other);
     if (!peer.running()) continue;
-    const node::NodeStatus seen = peer.node()->status();
+    const node::NodeStatus& seen = peer.status();
     if (seen.phase != node::Phase::kRunning || seen.raft.recovering) continue;
     if (!seen.raft.membership.formed() || !seen.raft.membership.Contains(member)) return false;
   }

@@ -71,19 +71,21 @@ void Process::Start() {
       1);
   const uint64_t seed =
       world_->Draw(Stream::kNodeSeed, DecisionKey::Of(id_.value, run_, 1, options_.generation));
-  if (world_->tracing())
-    world_->Trace(name(), absl::StrCat("start, run ", run_), Timeline::Kind::kFollows);
+  if (world_->tracing()) {
+    const char* const version = version_ == &MakeCurrentMaster ? "" : ", the last release";
+    world_->Trace(name(), absl::StrCat("start, run ", run_, version), Timeline::Kind::kFollows);
+  }
   node::Output out;
   const bool alive = Guarded([&] {
-    node_ = std::make_unique<node::Node>(std::move(config), state_.Open(), LocalNow(), seed);
-    out = node_->Start(LocalNow());
+    master_ = version_(std::move(config), state_.Open(), LocalNow(), seed);
+    out = master_->Start(LocalNow());
   });
   if (alive) Perform(std::move(out));
 }
 
 void Process::Kill() {
   if (!running()) return;
-  node_.reset();
+  master_.reset();
   inbox_.clear();
   ++tick_generation_;
   disk_.Crash(host_->MayForget(id_));
@@ -186,21 +188,21 @@ void Process::Turn() {
   turn_scheduled_ = false;
   if (paused()) return;  // AtEndOfPause goes on
   ++turns_;
-  const std::vector<node::Input> inputs = std::move(inbox_);
-  inbox_.clear();
+  turn_inputs_.clear();
+  turn_inputs_.swap(inbox_);
   // The clock is read after the inputs were collected: nothing may look younger than it is.
   const Micros now = LocalNow();
   const WallMillis wall = clock_.Wall(world_->now());
   node::Output out;
-  if (!Guarded([&] { out = node_->Step(now, wall, inputs); })) return;
+  if (!Guarded([&] { out = master_->Step(now, wall, turn_inputs_); })) return;
   Perform(std::move(out));
 }
 
-void Process::Perform(node::Output output) {
+void Process::Perform(node::Output&& output) {
   world_->Note(HashCombine(output.disk.size() << 32 | output.send.size() << 16 | output.jobs.size(),
                            output.next_deadline.value));
-  if (!Guarded([&] { host_->Stepped(id_, *node_, output); })) return;
-  if (disk_is_copy_) disk_is_copy_ = !node_->status().counts();
+  if (!Guarded([&] { host_->Stepped(id_, *master_, output); })) return;
+  if (disk_is_copy_) disk_is_copy_ = !master_->status().counts();
   sent_ = false;
   node::Perform(std::move(output), this);
 }
@@ -286,7 +288,7 @@ void Process::LeaveReply(node::ClientReply reply) {
     return;
   }
   if (reply.by_lease) {
-    if (node_->LeaseValid(LocalNow())) {
+    if (master_->LeaseValid(LocalNow())) {
       probes_->Hit(Probe::kLeaseReads);
     } else {
       probes_->Hit(Probe::kLeaseReadsRefused);

@@ -16,6 +16,7 @@
 #include "core/node/perform.h"
 #include "sim/cluster/node_clock.h"
 #include "sim/disk/virtual_disk.h"
+#include "sim/master/master.h"
 #include "sim/state/state_device.h"
 #include "sim/world/probes.h"
 #include "sim/world/world.h"
@@ -55,7 +56,7 @@ class ProcessHost {
   virtual ~ProcessHost() = default;
   virtual void SendToPeer(NodeId from, node::SendPayload payload) = 0;
   // After every turn, before anything of `output` has left.
-  virtual void Stepped(NodeId node, const node::Node& state, const node::Output& output) = 0;
+  virtual void Stepped(NodeId node, const Master& master, const node::Output& output) = 0;
   // One call of the mirror's. `alive`: its process has not ended.
   virtual void CallTablestore(NodeId node, uint64_t run, node::CallTablestore call) = 0;
   // An answer leaves the process, after the last look at the lease.
@@ -70,7 +71,7 @@ class ProcessHost {
 enum class DisksLost : uint8_t { kBoth, kLog, kState };
 
 // One machine: its disks and clocks, which outlive the process, and the process on it, a thin
-// driver around node::Node like the one in server/.
+// driver around a master like the one in server/.
 class Process {
  public:
   Process(World* world, Probes* probes, NodeId node, ProcessOptions options, NodeClock clock,
@@ -100,12 +101,16 @@ class Process {
   // Lost if the process is not running.
   void Take(node::Input input);
 
-  bool running() const { return node_ != nullptr; }
+  bool running() const { return master_ != nullptr; }
   bool paused() const { return world_->now() < paused_until_; }
   // Counts starts; a call handle means nothing to another run.
   uint64_t run() const { return run_; }
   NodeId id() const { return id_; }
-  const node::Node* node() const { return node_.get(); }
+  // REQUIRES: running.
+  const Master& master() const { return *master_; }
+  const node::NodeStatus& status() const { return master_->status(); }
+  // REQUIRES: it runs today's version.
+  const node::Node& node() const { return *master_->current(); }
   std::string name() const;  // in the trace
   Micros LocalNow() const { return clock_.Local(world_->now()); }
   NodeClock& clock() { return clock_; }
@@ -116,12 +121,13 @@ class Process {
   const node::Config& config() const { return options_.config; }
   // For the next start.
   void Configure(const node::MirrorConfig& mirror) { options_.config.mirror = mirror; }
+  void Install(MasterFactory version) { version_ = version; }
 
  private:
   void ScheduleTurn(Duration delay);
   void AtEndOfPause();
   void Turn();
-  void Perform(node::Output output);
+  void Perform(node::Output&& output);
   // What node::Perform calls.
   friend void node::Perform<Process>(node::Output output, Process* driver);
   void Report(const std::vector<Event>& events);
@@ -155,7 +161,8 @@ class Process {
   std::optional<Copy> copy_;
   bool disk_is_copy_ = false;  // and the others have not admitted it yet
 
-  std::unique_ptr<node::Node> node_;
+  MasterFactory version_ = &MakeCurrentMaster;
+  std::unique_ptr<Master> master_;
   uint64_t run_ = 0;
   uint64_t turns_ = 0;
   bool sent_ = false;  // something to a peer, in this turn
@@ -167,6 +174,7 @@ class Process {
   Micros tick_armed_for_ = kNever;  // real; kNever: none
   uint64_t tick_generation_ = 0;
   std::vector<node::Input> inbox_;
+  std::vector<node::Input> turn_inputs_;  // a member only to reuse its memory
 };
 
 }  // namespace jfs::sim

@@ -152,6 +152,18 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
   }
 }
 
+// Leaves out what an operator can use only when all masters are upgraded, and the faults that the
+// last release does not heal.
+void LimitToRelease(RunConfig& config) {
+  config.data_servers = 0;
+  config.node.mirror.wait = false;
+  config.backfill_after = 0;
+  config.clients_begin_backfills = false;
+  for (const FaultKind fault : {FaultKind::kStateRot, FaultKind::kOldCopy, FaultKind::kLastDisk}) {
+    config.faults.Remove(fault);
+  }
+}
+
 }  // namespace
 
 RunConfig WithJournal(RunConfig config) {
@@ -229,6 +241,7 @@ RunConfig DrawConfig(const RunOptions& options) {
   } else {
     DrawFocus(swarm.Between(311, 0, UINT64_MAX), &config);
   }
+  if (options.released != nullptr) LimitToRelease(config);
   return config;
 }
 
@@ -238,7 +251,8 @@ std::string RunConfig::ToString() const {
           ? absl::StrCat(journal_masters, " masters with the backend ots",
                          begins_with_raft ? ", after a cluster with raft" : "", "; for raft: ")
           : "",
-      nodes, " nodes, election timeout ", node.raft.election_timeout / kMillisecond,
+      options.released != nullptr ? "mixed versions, " : "", nodes, " nodes, election timeout ",
+      node.raft.election_timeout / kMillisecond,
       election_timeouts.empty() ? "" : " or another at each start", " ms, segments ",
       node.log.segment_bytes, " B in blocks of ", node.log.block_bytes, ", flush after ",
       node.flush_after_log_bytes, " B, cached ", node.raft.cached_bytes, " B, ", clients,

@@ -11,6 +11,7 @@
 #include "core/node/node.h"
 #include "sim/block_store/block_store.h"
 #include "sim/disk/virtual_disk.h"
+#include "sim/master/master.h"
 #include "sim/network/network.h"
 #include "sim/state/state_device.h"
 #include "sim/tablestore/tablestore.h"
@@ -28,6 +29,9 @@ struct RunOptions {
   uint64_t seed = 1;
   std::vector<Branch> branches;  // see Recipe
   Backend backend = Backend::kRaft;
+  // Set: the cluster begins with masters of the last release, and an operator changes their version
+  // again and again (upgrader.h). Only with Backend::kRaft.
+  MasterFactory released = nullptr;
   // Faults that may occur. The seed chooses among them.
   FaultSet allowed = FaultSet::All();
   PlantedBugs bugs;
@@ -92,8 +96,9 @@ struct RunConfig {
   bool loyal_reader = false;  // one more client: see LoyalReader
   int narrow_writers = 0;     // more clients: see NarrowWriter
   bool own_files = false;     // see ContentWriter
-  // An operator begins one back-fill at this time, and clients begin none. 0: they do.
+  // An operator begins one back-fill at this time. 0: never.
   Duration backfill_after = 0;
+  bool clients_begin_backfills = true;
   bool search_history = false;  // small histories are also checked by search
 
   // The safety phase lasts at least this long. It goes on until this many operations are

@@ -25,7 +25,8 @@ bool RaftOracle::OlderThanALeader(NodeId node) const {
 }
 
 void RaftOracle::AfterStep(Micros now, Micros local, NodeId node, uint64_t run,
-                           const node::Node& state, const node::NodeStatus& status) {
+                           const Master& master) {
+  const node::NodeStatus& status = master.status();
   if (status.phase == node::Phase::kRecovering || status.phase == node::Phase::kStopped) return;
   const raft::Status& raft = status.raft;
   Seen& seen = seen_[node];
@@ -51,13 +52,13 @@ void RaftOracle::AfterStep(Micros now, Micros local, NodeId node, uint64_t run,
     Violate("commit-falls", absl::StrCat("node ", node.value, " went from commit index ",
                                          seen.commit.value, " to ", raft.commit.value));
   }
-  if (raft.role == raft::Role::kLeader) CheckLeader(node, state, raft);
+  if (raft.role == raft::Role::kLeader) CheckLeader(node, master, raft);
   if (raft.role == raft::Role::kLeader && seen.role != raft::Role::kLeader) {
     probes_->Hit(Probe::kElections);
     if (history_->reference().safe_mode()) probes_->Hit(Probe::kSafeModeElections);
   }
   if (raft.last_index < seen.last_index) probes_->Hit(Probe::kLogTruncations);
-  CheckCommitted(node, state, raft, seen);
+  CheckCommitted(node, master, raft, seen);
   if (status.phase == node::Phase::kRunning && raft.applied != seen.applied) {
     history_->CheckState(node, raft.applied.value, status.state_hash);
   }
@@ -70,14 +71,14 @@ void RaftOracle::AfterStep(Micros now, Micros local, NodeId node, uint64_t run,
   probes_->Hit(Probe::kSnapshotInstalls, status.snapshots_installed - seen.snapshots_installed);
   probes_->Hit(Probe::kSnapshotsSent, status.snapshots_sent - seen.snapshots_sent);
   const bool still_leads = seen.role == raft::Role::kLeader && raft.role == raft::Role::kLeader;
-  if (keeps_log_ && still_leads && status.snapshots_installed == seen.snapshots_installed) {
+  // The last release was more wasteful with snapshots.
+  const bool current = master.current() != nullptr;
+  if (current && keeps_log_ && still_leads &&
+      status.snapshots_installed == seen.snapshots_installed) {
     CheckLogKept(local, node, raft, seen);
   }
   seen.first_index = raft.first_index;
-  seen.followers.clear();
-  for (const raft::FollowerStatus& follower : raft.followers) {
-    seen.followers[follower.node] = follower;
-  }
+  seen.followers = raft.followers;
   if (status.snapshots_installed > seen.snapshots_installed) seen.snapshots_begun.clear();
   seen.was_recovering = raft.recovering;
   seen.snapshots_installed = status.snapshots_installed;
@@ -95,7 +96,7 @@ void RaftOracle::AfterStep(Micros now, Micros local, NodeId node, uint64_t run,
     seen.later_at = now;
     seen.later_applied = seen.applied;
   }
-  CheckSnapshots(now, node, raft, &seen);
+  if (current) CheckSnapshots(now, node, raft, &seen);
 }
 
 void RaftOracle::CheckSnapshots(Micros now, NodeId leader, const raft::Status& status, Seen* seen) {
@@ -142,10 +143,11 @@ void RaftOracle::CheckLogKept(Micros local, NodeId leader, const raft::Status& s
   for (const raft::FollowerStatus& follower : status.followers) {
     // What the leader knew before this step. It may have heard more in it after it dropped entries:
     // for example, that the follower is back, or has lost its log.
-    const auto known = before.followers.find(follower.node);
-    if (known == before.followers.end() || follower.match < known->second.match) continue;
-    const bool answers = local < known->second.last_heard + raft::kLeasePromise;
-    const bool snapshotting = known->second.snapshotting || follower.snapshotting;
+    const auto known = std::find_if(before.followers.begin(), before.followers.end(),
+                                    [&](const auto& one) { return one.node == follower.node; });
+    if (known == before.followers.end() || follower.match < known->match) continue;
+    const bool answers = local < known->last_heard + raft::kLeasePromise;
+    const bool snapshotting = known->snapshotting || follower.snapshotting;
     if (!answers || snapshotting || follower.state_lost) continue;
     if (follower.match + 1 < status.first_index) {
       Violate("snapshot", absl::StrCat("node ", leader.value, " drops its log before ",
@@ -155,8 +157,8 @@ void RaftOracle::CheckLogKept(Micros local, NodeId leader, const raft::Status& s
   }
 }
 
-void RaftOracle::CheckLeader(NodeId node, const node::Node& state, const raft::Status& status) {
-  const auto [at, first] = leaders_.emplace(status.term, node);
+void RaftOracle::CheckLeader(NodeId node, const Master& master, const raft::Status& status) {
+  const auto [at, first] = leaders_.try_emplace(status.term, node);
   if (at->second != node) {
     Violate("election-safety", absl::StrCat("nodes ", at->second.value, " and ", node.value,
                                             " both lead term ", status.term.value));
@@ -175,7 +177,7 @@ void RaftOracle::CheckLeader(NodeId node, const node::Node& state, const raft::S
                      status.last_index.value, ", but ", last, " was committed before"));
   }
   for (uint64_t index = last; index > 0 && index + 16 > last; --index) {
-    const raft::Entry* entry = state.entry(raft::LogIndex(index));
+    const raft::Entry* entry = master.entry(raft::LogIndex(index));
     if (entry != nullptr && entry->term != history_->at(index).term) {
       Violate("leader-completeness",
               absl::StrCat("node ", node.value, " leads term ", status.term.value,
@@ -185,10 +187,10 @@ void RaftOracle::CheckLeader(NodeId node, const node::Node& state, const raft::S
   }
 }
 
-void RaftOracle::CheckCommitted(NodeId node, const node::Node& state, const raft::Status& status,
+void RaftOracle::CheckCommitted(NodeId node, const Master& master, const raft::Status& status,
                                 const Seen& before) {
   for (raft::LogIndex index = before.commit + 1; index <= status.commit; ++index) {
-    const raft::Entry* entry = state.entry(index);
+    const raft::Entry* entry = master.entry(index);
     if (entry == nullptr) {
       // A snapshot brought the state here, so the entries are not in the log. The hash of the state
       // covers them. Other nodes must have committed them before.

@@ -6,11 +6,13 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
 #include "core/node/io.h"
 #include "core/node/node.h"
+#include "sim/master/master.h"
 #include "sim/oracle/committed_history.h"
 #include "sim/world/probes.h"
 
@@ -29,8 +31,7 @@ class RaftOracle {
       : history_(history), probes_(probes), keeps_log_(keeps_log) {}
 
   // `run` counts the starts of the node's process. `local` is the node's own monotonic clock.
-  void AfterStep(Micros now, Micros local, NodeId node, uint64_t run, const node::Node& state,
-                 const node::NodeStatus& status);
+  void AfterStep(Micros now, Micros local, NodeId node, uint64_t run, const Master& master);
   // Returns true if another node has led a later term than the last one that `node` led.
   bool OlderThanALeader(NodeId node) const;
   // Forgets what `node` knew, because its disk is new.
@@ -55,20 +56,20 @@ class RaftOracle {
     Micros awake_since;             // it has done something every second since
     raft::LogIndex first_index;     // of its log
     std::set<NodeId> snapshot_for;  // as a leader
-    std::map<NodeId, raft::FollowerStatus> followers;
+    std::vector<raft::FollowerStatus> followers;
     // Of the snapshots for this node in a term, since it has installed one, when the latest ones
     // began.
     raft::Term snapshots_in;
     std::deque<Micros> snapshots_begun;
   };
 
-  void CheckLeader(NodeId node, const node::Node& state, const raft::Status& status);
+  void CheckLeader(NodeId node, const Master& master, const raft::Status& status);
   // A snapshot costs the whole state. Nobody gets one who is silent, or needs none. After a failure
   // the leader rests.
   void CheckSnapshots(Micros now, NodeId leader, const raft::Status& status, Seen* seen);
   // A leader does not drop what a follower needs that answers.
   void CheckLogKept(Micros local, NodeId leader, const raft::Status& status, const Seen& before);
-  void CheckCommitted(NodeId node, const node::Node& state, const raft::Status& status,
+  void CheckCommitted(NodeId node, const Master& master, const raft::Status& status,
                       const Seen& before);
 
   CommittedHistory* history_;

@@ -32,6 +32,11 @@ class Forward : public CallSource {
   CallSource* source_;
 };
 
+node::MirrorStatus MirrorStatusOf(const Process& process) {
+  const node::Node* const node = process.master().current();
+  return node == nullptr ? node::MirrorStatus() : node->mirror_status();
+}
+
 RunConfig With(RunConfig config, const node::MirrorConfig& mirror) {
   config.node.mirror = mirror;
   return config;
@@ -48,7 +53,8 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
       data_servers_(world, probes, store, number, config.data_servers, config.options.bugs,
                     config.whims),
       orphan_finder_(probes, store, number, config.options.bugs),
-      nemesis_(world, probes, &cluster_) {
+      nemesis_(world, probes, &cluster_),
+      upgrader_(world, probes, &cluster_) {
   const auto add = [&](int client, std::unique_ptr<CallSource> source) {
     clients_.push_back(std::make_unique<Client>(world, probes, &cluster_, &data_servers_, client,
                                                 std::move(source)));
@@ -56,7 +62,7 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
   int client = 0;
   for (; client < config_.clients; ++client) {
     add(client, std::make_unique<Generator>(world, client, config_.read_percent,
-                                            mirror.upload && config.backfill_after == 0));
+                                            mirror.upload && config.clients_begin_backfills));
   }
   if (history != nullptr) {
     for (; client < config_.clients + kSearchClients; ++client) {
@@ -94,6 +100,7 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
 }
 
 void Generation::Start() {
+  if (cluster_.mixed()) upgrader_.Start();
   cluster_.StartAll();
   nemesis_.Start();
 }
@@ -191,9 +198,9 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
   for (const NodeId node : healed) {
     const Process& process = cluster_.process(node);
     if (!process.running()) return false;
-    const node::NodeStatus status = process.node()->status();
+    const node::NodeStatus& status = process.status();
     if (status.phase != node::Phase::kRunning || status.raft.recovering) return false;
-    const ns::Namespace* state = process.node()->state();
+    const ns::Namespace* state = process.node().state();
     if (cluster_.journal() != nullptr) {
       if (status.position.sequence() != cluster_.history().mutations()) return false;
       if (state == nullptr) continue;
@@ -208,7 +215,7 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
     // A back-fill begins by itself, and ends.
     if (mirrored == ns::MirrorState::kStale || mirrored == ns::MirrorState::kFilling) return false;
     if (leads && mirrored == ns::MirrorState::kOn) {
-      const node::MirrorStatus mirror = process.node()->mirror_status();
+      const node::MirrorStatus mirror = process.node().mirror_status();
       // Everything must be folded as well, so that no more calls follow.
       if (!mirror.synced || mirror.upload->folded < mirror.upload->mirrored) return false;
     }
@@ -219,7 +226,7 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
 bool Generation::DeletesPending(const std::vector<NodeId>& healed) const {
   return std::any_of(healed.begin(), healed.end(), [&](NodeId node) {
     const Process& process = cluster_.process(node);
-    const ns::Namespace* state = process.running() ? process.node()->state() : nullptr;
+    const ns::Namespace* state = process.running() ? process.node().state() : nullptr;
     return state != nullptr && state->deletes_pending();
   });
 }
@@ -229,7 +236,7 @@ uint64_t Generation::ShortestLog(const std::vector<NodeId>& nodes) const {
   for (const NodeId node : nodes) {
     const Process& process = cluster_.process(node);
     if (!process.running()) return 0;
-    shortest = std::min(shortest, process.node()->status().raft.last_index.value);
+    shortest = std::min(shortest, process.status().raft.last_index.value);
   }
   return shortest;
 }
@@ -239,7 +246,7 @@ uint64_t Generation::MirrorProgress() const {
   for (const NodeId node : cluster_.nodes()) {
     const Process& process = cluster_.process(node);
     if (!process.running()) continue;
-    const node::MirrorStatus mirror = process.node()->mirror_status();
+    const node::MirrorStatus mirror = MirrorStatusOf(process);
     if (mirror.upload.has_value()) {
       // A long run is appended in parts and folded row by row. `mirrored` and `folded` change only
       // when all of it is done, so count the parts and rows too.
@@ -266,7 +273,7 @@ std::string Generation::StatusTable() const {
       absl::StrAppend(&table, "down;");
       continue;
     }
-    const node::NodeStatus status = process.node()->status();
+    const node::NodeStatus& status = process.status();
     static constexpr const char* kRoles[] = {"forming", "follower", "pre-candidate", "candidate",
                                              "leader"};
     static constexpr const char* kPhases[] = {"reading its log", "running", "installing",
@@ -283,7 +290,8 @@ std::string Generation::StatusTable() const {
                       follower.next.value, follower.counts ? "" : " recovering",
                       follower.snapshotting ? " snapshot" : "", ")");
     }
-    const node::MirrorStatus mirror = process.node()->mirror_status();
+    if (process.master().current() == nullptr) absl::StrAppend(&table, ", the last release");
+    const node::MirrorStatus mirror = MirrorStatusOf(process);
     if (!mirror.problem.empty()) absl::StrAppend(&table, " mirror: ", mirror.problem);
     if (mirror.upload.has_value()) {
       absl::StrAppend(&table, " mirrored ", mirror.upload->mirrored, " folded ",

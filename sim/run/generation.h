@@ -12,6 +12,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/nemesis.h"
 #include "sim/cluster/run_config.h"
+#include "sim/cluster/upgrader.h"
 #include "sim/oracle/search_checker.h"
 #include "sim/tablestore/tablestore.h"
 #include "sim/workload/client.h"
@@ -34,6 +35,7 @@ class Generation {
   Cluster& cluster() { return cluster_; }
   const Cluster& cluster() const { return cluster_; }
   Nemesis& nemesis() { return nemesis_; }
+  Upgrader& upgrader() { return upgrader_; }
   const std::vector<std::unique_ptr<Client>>& clients() const { return clients_; }
 
   void Start();
@@ -77,6 +79,7 @@ class Generation {
   DataServers data_servers_;
   OrphanFinder orphan_finder_;
   Nemesis nemesis_;
+  Upgrader upgrader_;
   std::vector<std::unique_ptr<Client>> clients_;
   // Through these, the data servers call the masters.
   std::vector<std::unique_ptr<Client>> server_clients_;

@@ -71,6 +71,10 @@ class Run {
     const std::vector<NodeId> healed = HealQuorum();
     MakeProgress(healed);
     if (current_->cluster().journal() != nullptr) LoseAllDisks(healed);
+    if (current_->cluster().mixed()) {
+      current_->upgrader().Finish();
+      MakeProgress(healed);
+    }
     ComeToRest(healed);
     CheckMirror();
     CheckSearchHistory();

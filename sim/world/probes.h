@@ -150,7 +150,12 @@ namespace jfs::sim {
   X(kRunsExpired, "old runs given up")                                 \
   X(kReplicasCompared, "states compared with the journal")             \
   X(kMovesToJournal, "clusters that went from raft to ots")            \
-  X(kMovesToRaft, "clusters that went from ots to raft")
+  X(kMovesToRaft, "clusters that went from ots to raft")               \
+  X(kUpgrades, "masters upgraded")                                     \
+  X(kDowngrades, "masters taken back to the last release")             \
+  X(kEntriesToOld, "appends from today's version to the last release") \
+  X(kEntriesToNew, "appends from the last release to today's version") \
+  X(kSnapshotsAcross, "snapshot messages between the versions")
 
 enum class Probe : uint8_t {
 #define JFS_SIM_PROBE_ENUM(name, text) name,
@@ -159,8 +164,9 @@ enum class Probe : uint8_t {
       kCount
 };
 inline constexpr int kProbes = static_cast<int>(Probe::kCount);
-// This probe and all after it are for campaigns with the backend ots, and the others for raft.
+// The list has three parts: for campaigns with the backend raft, with ots, and with mixed versions.
 inline constexpr Probe kFirstJournalProbe = Probe::kFencesTaken;
+inline constexpr Probe kFirstMixedProbe = Probe::kUpgrades;
 
 inline constexpr std::array<std::string_view, kProbes> kProbeTexts = {
 #define JFS_SIM_PROBE_TEXT(name, text) text,

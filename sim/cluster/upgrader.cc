@@ -1,0 +1,44 @@
+#include "sim/cluster/upgrader.h"
+
+namespace jfs::sim {
+
+void Upgrader::Start() {
+  for (const NodeId node : cluster_->nodes()) {
+    cluster_->process(node).Install(cluster_->config().options.released);
+  }
+  ScheduleNext();
+}
+
+void Upgrader::ScheduleNext() {
+  const Duration pause =
+      world_->Between(Stream::kNemesis, DecisionKey::Of(700, changes_), kSecond, 12 * kSecond);
+  world_->After(pause, [this] { ChangeNext(); });
+}
+
+void Upgrader::ChangeNext() {
+  if (world_->frozen()) return;
+  // An upgrade begins with a cluster that is set up.
+  if (cluster_->history().mutations() == 0) return ScheduleNext();
+  const uint64_t masters = cluster_->nodes().size();
+  const bool forward = changes_ / masters % 2 == 0;
+  Process& process = cluster_->process(cluster_->nodes()[changes_ % masters]);
+  ++changes_;
+  process.Install(forward ? &MakeCurrentMaster : cluster_->config().options.released);
+  probes_->Hit(forward ? Probe::kUpgrades : Probe::kDowngrades);
+  if (world_->tracing()) {
+    world_->Trace("!" + process.name(), forward ? "is upgraded" : "goes back to the last release");
+  }
+  // If the master does not hear this, the other version comes with its next start.
+  process.Take(node::Drain{});
+  ScheduleNext();
+}
+
+void Upgrader::Finish() {
+  for (const NodeId node : cluster_->nodes()) {
+    Process& process = cluster_->process(node);
+    process.Install(&MakeCurrentMaster);
+    if (process.running() && process.master().current() == nullptr) cluster_->Crash(node, kSecond);
+  }
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,40 @@
+#include "sim/master/master.h"
+
+#include <utility>
+
+namespace jfs::sim {
+namespace {
+
+class CurrentMaster : public Master {
+ public:
+  CurrentMaster(node::Config config, kv::StateStore* store, Micros now, uint64_t seed)
+      : node_(std::move(config), store, now, seed) {}
+
+  node::Output Start(Micros now) override {
+    node::Output output = node_.Start(now);
+    status_ = node_.status();
+    return output;
+  }
+  node::Output Step(Micros now, WallMillis wall, std::span<const node::Input> inputs) override {
+    node::Output output = node_.Step(now, wall, inputs);
+    status_ = node_.status();
+    return output;
+  }
+  bool LeaseValid(Micros now) const override { return node_.LeaseValid(now); }
+  const node::NodeStatus& status() const override { return status_; }
+  const raft::Entry* entry(raft::LogIndex index) const override { return node_.entry(index); }
+  const node::Node* current() const override { return &node_; }
+
+ private:
+  node::Node node_;
+  node::NodeStatus status_;
+};
+
+}  // namespace
+
+std::unique_ptr<Master> MakeCurrentMaster(node::Config config, kv::StateStore* store, Micros now,
+                                          uint64_t seed) {
+  return std::make_unique<CurrentMaster>(std::move(config), store, now, seed);
+}
+
+}  // namespace jfs::sim
