@@ -84,10 +84,14 @@ absl::Status Volume::Read(const std::string& name, uint64_t object_bytes, uint64
   return cache->Read(store, name, object_bytes, offset, length, to);
 }
 
-absl::StatusOr<Volume> Volumes::OpenVolume(const Store& store, Masters* masters) const {
+absl::StatusOr<Volume> Volumes::OpenVolume(Store& store, Masters* masters) const {
   // The marker is there before the masters know the volume. So a crash in between does no harm.
-  const std::string new_id = RandomId();
-  JFS_RETURN_IF_ERROR(WriteMarker(directory_, MarkerName(new_id), store.store.get()));
+  if (store.marked_id.empty()) {
+    const std::string id = RandomId();
+    JFS_RETURN_IF_ERROR(WriteMarker(directory_, MarkerName(id), store.store.get()));
+    store.marked_id = id;
+  }
+  const std::string new_id = store.marked_id;
   ::jfs::jindo::OpenVolumeRequestProto in;
   ::jfs::jindo::OpenVolumeResponseProto out;
   in.set_uri(store.uri);
@@ -95,6 +99,7 @@ absl::StatusOr<Volume> Volumes::OpenVolume(const Store& store, Masters* masters)
   JFS_RETURN_IF_ERROR(masters->Call("openVolume", in, &out));
   if (out.id() != new_id) {
     JFS_RETURN_IF_ERROR(store.store->Delete(MarkerName(new_id)));
+    store.marked_id.clear();
     const absl::Status known = store.store->SizeOf(MarkerName(out.id())).status();
     if (absl::IsNotFound(known)) {
       return absl::FailedPreconditionError(Concat(
@@ -110,7 +115,7 @@ absl::StatusOr<Volume> Volumes::OpenVolume(const Store& store, Masters* masters)
 }
 
 absl::Status Volumes::Open(const std::map<std::string, ns::NamespaceId>& ids, Masters* masters) {
-  for (const auto& [name, store] : stores_) {
+  for (auto& [name, store] : stores_) {
     const auto id = ids.find(name);
     if (id == ids.end()) {
       return absl::UnavailableError(

@@ -35,7 +35,7 @@ struct Volume {
                     uint64_t length, char* to) const;
 };
 
-// The block stores of the namespaces. Any thread may call any function. The volumes that it returns
+// The block stores of the namespaces. Any thread may look volumes up. The volumes that it returns
 // are valid as long as this object.
 class Volumes {
  public:
@@ -46,8 +46,9 @@ class Volumes {
       ObjectCache* cache = nullptr);
 
   // Asks the masters for the volume of each namespace. `ids` are the numbers of the namespaces.
-  // Must succeed once before clients are served. Unavailable if a later attempt may succeed.
-  // FailedPrecondition if a store is not the one that has the volume's objects.
+  // Must succeed once before clients are served. Only one thread may call it. Unavailable if a
+  // later attempt may succeed. FailedPrecondition if a store is not the one that has the volume's
+  // objects.
   absl::Status Open(const std::map<std::string, ns::NamespaceId>& ids, Masters* masters);
 
   // Returns where new blocks of a namespace go, or null if this server does not know it.
@@ -60,10 +61,13 @@ class Volumes {
   struct Store {
     std::string uri;
     std::shared_ptr<blocks::ObjectStore> store;
+    // The id for a new volume, once its marker is written. All attempts use the same one, or each
+    // would leave a marker behind.
+    std::string marked_id;
   };
 
   Volumes() = default;
-  absl::StatusOr<Volume> OpenVolume(const Store& store, Masters* masters) const;
+  absl::StatusOr<Volume> OpenVolume(Store& store, Masters* masters) const;
 
   std::string directory_;
   ObjectCache* cache_ = nullptr;

@@ -67,6 +67,19 @@ TEST_F(VolumesTest, TheMastersMayNotBeReadyYet) {
   EXPECT_EQ(volumes->Open({{"a", 1}}, &masters_), absl::OkStatus());
 }
 
+TEST_F(VolumesTest, RefusedAttemptsLeaveOneMarker) {
+  const auto volumes = Create({{"a", Uri("near")}});
+  fake_.Refuse("openVolume", "not now");
+  for (int i = 0; i < 3; ++i) EXPECT_NE(volumes->Open({{"a", 1}}, &masters_), absl::OkStatus());
+  fake_.Allow("openVolume");
+  ASSERT_EQ(volumes->Open({{"a", 1}}, &masters_), absl::OkStatus());
+  int markers = 0;
+  for (const auto& file : std::filesystem::recursive_directory_iterator(root_.path() + "/near")) {
+    markers += file.path().filename() == "volume";
+  }
+  EXPECT_EQ(markers, 1);
+}
+
 // Two servers have directories of their own with the same path. Each would miss what the other one
 // writes.
 TEST_F(VolumesTest, ServersWithDifferentStoresAreNoticed) {

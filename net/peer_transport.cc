@@ -245,8 +245,7 @@ class PeerTransport::Incoming : public Connection::Owner {
       LaneStats& stats = transport_->stats_[theirs_->from][static_cast<int>(theirs_->lane)];
       ++stats.payloads_received;
       stats.bytes_received += payload.size();
-      transport_->receiver_->OnPayload(theirs_->from, theirs_->lane,
-                                       SharedBytes(std::move(payload)));
+      transport_->receiver_->OnPayload(*theirs_, SharedBytes(std::move(payload)));
     }
   }
 

@@ -60,7 +60,8 @@ class PeerTransport {
   class Receiver {
    public:
     virtual ~Receiver() = default;
-    virtual void OnPayload(NodeId from, node::Lane lane, SharedBytes payload) = 0;
+    // `hello` is the one that the sender has begun this connection with.
+    virtual void OnPayload(const node::PeerHello& hello, SharedBytes payload) = 0;
   };
 
   struct LaneStats {

@@ -37,9 +37,11 @@ class LogLines : public spdlog::sinks::base_sink<std::mutex> {
 };
 
 struct Inbox : PeerTransport::Receiver {
-  void OnPayload(NodeId from, node::Lane lane, SharedBytes payload) override {
-    received.push_back(std::to_string(from.value) + "/" + std::to_string(static_cast<int>(lane)) +
-                       ":" + std::string(payload.view()));
+  void OnPayload(const node::PeerHello& hello, SharedBytes payload) override {
+    EXPECT_EQ(hello.feature_level, ns::kKnownFeatureLevel);
+    received.push_back(std::to_string(hello.from.value) + "/" +
+                       std::to_string(static_cast<int>(hello.lane)) + ":" +
+                       std::string(payload.view()));
   }
   std::vector<std::string> received;
 };

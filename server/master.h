@@ -56,7 +56,7 @@ class Master : public Daemon,
   absl::Status fatal() const override { return fatal_; }
 
   // net::PeerTransport::Receiver
-  void OnPayload(NodeId from, node::Lane lane, SharedBytes payload) override;
+  void OnPayload(const node::PeerHello& hello, SharedBytes payload) override;
   // net::ServiceHost
   void Submit(node::ClientCommand command) override;
   void Submit(node::ClientRead read) override;

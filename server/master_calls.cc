@@ -20,8 +20,8 @@ absl::Status NoState() {
 
 }  // namespace
 
-void Master::OnPayload(NodeId from, node::Lane, SharedBytes payload) {
-  inputs_.push_back(node::PeerPayload{from, std::move(payload)});
+void Master::OnPayload(const node::PeerHello& hello, SharedBytes payload) {
+  inputs_.push_back(node::PeerPayload{hello.from, std::move(payload), hello.feature_level});
 }
 
 void Master::Submit(node::ClientCommand command) {

@@ -126,7 +126,7 @@ void AddMutantOptions(CLI::App* app, Arguments* in) {
   auto* only =
       app->add_option("--only", in->only, "only these planted bugs: R03,N01")->delimiter(',');
   app->add_option("--tier", in->tier, "only those of this tier")
-      ->check(CLI::IsMember({"raft", "cluster", "ots"}))
+      ->check(CLI::IsMember({"raft", "cluster", "ots", "mixed"}))
       ->excludes(only);
   app->add_option("--jobs", mutants.jobs, "processes at a time")->check(CLI::Range(1, 256));
   app->add_option("--bases", mutants.bases, "searches for each bug, with different seeds")
@@ -154,13 +154,12 @@ absl::StatusOr<RunOptions> MakeRunOptions(const Arguments& in) {
   if (!in.bug.empty()) {
     JFS_ASSIGN_OR_RETURN(const Mutant* mutant, FindMutant(in.bug));
     run.bugs = PlantedBugs(mutant->bug);
-    if (mutant->tier == Tier::kOts) run.backend = Backend::kOts;
+    JFS_RETURN_IF_ERROR(SetTier(mutant->tier, &run));
   }
-  if (!in.mixed) return run;
-  if (run.backend == Backend::kOts) {
-    return absl::InvalidArgumentError("--mixed: the last release does not have the backend ots");
+  if (in.mixed) JFS_RETURN_IF_ERROR(SetTier(Tier::kMixed, &run));
+  if (run.released != nullptr && run.backend == Backend::kOts) {
+    return absl::InvalidArgumentError("the last release does not have the backend ots");
   }
-  JFS_ASSIGN_OR_RETURN(run.released, FindReleasedMaster());
   return run;
 }
 
@@ -209,6 +208,12 @@ absl::StatusOr<int> HuntMutants(const Arguments& in) {
   for (const Mutant& mutant : Mutants()) {
     const bool wanted = in.only.empty() && (in.tier.empty() || in.tier == NameOf(mutant.tier));
     if (wanted && mutant.bug != PlantedBug::kCanary) options.mutants.push_back(&mutant);
+  }
+  if (const absl::Status released = FindReleasedMaster().status(); !released.ok()) {
+    const size_t left_out =
+        std::erase_if(options.mutants, [](const Mutant* one) { return one->tier == Tier::kMixed; });
+    if (left_out > 0 && (!in.only.empty() || !in.tier.empty())) return released;
+    if (left_out > 0) std::cout << "without the tier mixed: " << released.message() << "\n\n";
   }
   return RunMutants(options, std::cout);
 }

@@ -25,7 +25,11 @@ trap 'rm -rf "$profile"' EXIT
 # Both builds use one directory, because the compiler finds a profile by the path of its object file.
 place=(--platform_suffix=-fast --symlink_prefix=/ --spawn_strategy=local)
 # The usual build checks for warnings. With a profile, g++ adds false ones.
-build() { "$bazel" build "${place[@]}" --copt=-w --linkopt=-w --copt=-fomit-frame-pointer "$@" //sim:nssim; }
+# This program reads nothing from strangers, so it can do without the defences of a server.
+build() {
+  "$bazel" build "${place[@]}" --copt=-w --linkopt=-w --copt=-fomit-frame-pointer --copt=-fno-stack-protector \
+    --copt=-fno-plt --copt=-fno-pic --linkopt=-no-pie "$@" //sim:nssim
+}
 
 echo "fast_nssim: 1 of 3, a build that counts"
 build --copt=-fprofile-generate="$profile" --linkopt=-fprofile-generate
@@ -33,7 +37,7 @@ built=$("$bazel" info "${place[@]}" bazel-bin)/sim/nssim
 echo "fast_nssim: 2 of 3, some runs"
 for backend in raft ots; do
   # A seed that fails is as good for this as one that passes.
-  seq 1 12 | xargs -n 1 -P "$(nproc)" "$built" --backend "$backend" --seed > /dev/null || true
+  seq 1 30 | xargs -n 1 -P "$(nproc)" "$built" --backend "$backend" --seed > /dev/null || true
 done
 echo "fast_nssim: 3 of 3, the optimized build"
 build --copt=-fprofile-use="$profile" --copt=-flto --linkopt=-flto="$(nproc)" --linkopt=-O2

@@ -5,7 +5,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 source tools/steps.sh
 
 # In this order; a new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
-STEPS=(unit determinism simulator hadoop lint)
+STEPS=(unit determinism simulator upgrade hadoop lint)
 
 # All tests of all folders, g++.
 step_unit() { bazel_test //...; }
@@ -36,6 +36,19 @@ step_simulator() {
   return "$status"
 }
 
+# Masters of the last release beside today's. Their sources are in the history of the repository.
+step_upgrade() {
+  local status=0 nssim=bazel-bin/sim/nssim_mixed
+  if [[ $(git rev-parse --is-shallow-repository 2> /dev/null) != false ]]; then
+    echo "test: SKIPPED, because this is no clone with the whole history"
+    return 0
+  fi
+  bazel_build //sim:nssim_mixed || return 1
+  counted "$nssim" --mixed --seeds 1..100 --jobs 2 || status=1
+  counted "$nssim" check sim/testdata/scenarios/mixed/*.txt || status=1
+  return "$status"
+}
+
 # A real NameNode as the judge of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Java, Maven and
 # Hadoop's jars are installed where they are missing. Campaigns: tests/hadoop/README.md.
 step_hadoop() {
@@ -55,6 +68,7 @@ declare -A ABOUT=(
   [unit]="builds everything and runs all tests"
   [determinism]="builds the simulator with clang too; equal seeds must give equal events"
   [simulator]="a hundred simulated clusters of each backend, a minute of Raft alone, and the kept scenarios"
+  [upgrade]="a hundred simulated clusters in which the last release runs beside this version"
   [hadoop]="a real NameNode as the judge; fetches Hadoop's jars the first time"
   [lint]="clang-format and clang-tidy"
 )
@@ -84,6 +98,6 @@ while (($# > 0)); do
   shift
 done
 if ((${#chosen[@]} == 0)); then chosen=("${STEPS[@]}"); fi
-echo "test: ${#chosen[@]} step(s). All five take 30 to 70 minutes the first time, 7 to 12 later"
+echo "test: ${#chosen[@]} step(s). All six take 30 to 70 minutes the first time, 7 to 12 later"
 about "${chosen[@]}"
 run_steps "${chosen[@]}"

@@ -141,6 +141,8 @@ enum class PlantedBug : uint8_t {
   kJ14LoadDropsDeletions,     // deletions are left out while a state is loaded
   kJ15ErrorEndsTablePart,     // a failed read counts as the end of the rows
   kJ16RivalFenceCountsAsOwn,  // another leader's fence counts as the own change
+  kU01NewCallsInUpgrade,      // a leader takes calls that an old master cannot apply
+  kU02BackfillInUpgrade,      // a leader begins a back-fill that an old master does not know
   kCanary,                    // fails on purpose, to show that failures are reported
   kCount,
 };

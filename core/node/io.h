@@ -14,6 +14,7 @@
 #include "core/base/time.h"
 #include "core/kv/state_store.h"
 #include "core/log/disk.h"
+#include "core/ns/feature_level.h"
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 #include "core/ots/exchange.h"
@@ -51,6 +52,7 @@ struct Tick {};
 struct PeerPayload {
   NodeId from;
   SharedBytes payload;
+  uint64_t feature_level = ns::kKnownFeatureLevel;  // from the hello of the connection
 };
 
 struct DiskDone {

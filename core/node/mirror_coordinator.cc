@@ -203,6 +203,13 @@ absl::Status MirrorCoordinator::KeepMirror(const Turn& turn, mirror::Writer writ
 // Tablestore answers, a back-fill can begin.
 absl::Status MirrorCoordinator::BeginBackfill(const Turn& turn, mirror::Writer writer, Calls* calls,
                                               Output* out) {
+  if (turn.too_old_for_backfill != NodeId{} && !bugs_.Has(PlantedBug::kU02BackfillInUpgrade)) {
+    EndUpload();
+    SetProblem(absl::StrCat("the mirror is stale, and master ", turn.too_old_for_backfill.value,
+                            " is too old for a back-fill. Upgrade it"),
+               out);
+    return absl::OkStatus();
+  }
   writer.backfill = mirror::BackfillPlan{turn.state->position().sequence() + 1, {}};
   writer.look_only = true;
   JFS_RETURN_IF_ERROR(Upload(turn, writer, {}, calls, out));

@@ -83,6 +83,7 @@ class MirrorCoordinator {
     ClusterId cluster;
     const ns::Namespace* state = nullptr;
     const kv::View* store = nullptr;
+    NodeId too_old_for_backfill;  // a master that does not know back-fills; NodeId{}: none
   };
   // As leader, when everything committed is applied. True if it is decided whether there is a
   // mirror, so that namespaces may be made. A status is a read error, terminal.

@@ -191,6 +191,13 @@ void Node::Impl::TakeClientCommand(ClientCommand call) {
   } else if (!raft.ready || phase_ != Phase::kRunning || call.command.ns == 0 ||
              !namespace_->has_namespaces()) {
     refusal.outcome = ClientReply::Outcome::kNotReady;
+  } else if (const NodeId old = FindTooOld(ns::FeatureLevelOf(call.command.operation));
+             old != NodeId{} && !config_.bugs.Has(PlantedBug::kU01NewCallsInUpgrade)) {
+    refusal.reply.code = ns::Code::kMasterTooOld;
+    refusal.reply.arguments = {absl::StrCat(old.value)};
+    refusal.reply.position = namespace_->position();
+    // This tells nothing of the tree, and the mirror may be stale until the upgrade is done.
+    if (config_.mirror.wait) mirror_wait_.Exempt(call.call);
   } else if (AboutMirror(call.command.operation) && !config_.mirror.whole()) {
     if (config_.mirror.wait) mirror_wait_.Exempt(call.call);
     calls_.Add(call, &out_);
@@ -206,7 +213,16 @@ void Node::Impl::TakeClientCommand(ClientCommand call) {
   out_.replies.push_back(std::move(refusal));
 }
 
+NodeId Node::Impl::FindTooOld(uint64_t feature_level) const {
+  if (feature_level <= std::max(namespace_->feature_level(), ns::kRecoveryFeatureLevel)) return {};
+  for (const auto& [peer, level] : peer_levels_) {
+    if (level.known < feature_level && now_ < level.heard_at + kOldMasterPatience) return peer;
+  }
+  return {};
+}
+
 void Node::Impl::TakePeerPayload(const PeerPayload& payload) {
+  peer_levels_[payload.from] = {payload.feature_level, now_};
   absl::StatusOr<PeerBody> body = DecodePeerPayload(payload.payload);
   if (!body.ok()) {
     Say(Event::Severity::kWarning, absl::StrCat("ignored a payload of master ", payload.from.value,

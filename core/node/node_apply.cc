@@ -60,7 +60,10 @@ void Node::Impl::ApplyCommitted() {
     applied_ = at;
   }
   applied_row_.at = applied_;
-  applied_row_.membership = raft_->membership();
+  if (!config_.bugs.Has(PlantedBug::kR37OldMembersInState) || !applied_row_.membership.formed() ||
+      applied_row_.membership.cluster == raft_->membership().cluster) {
+    applied_row_.membership = raft_->membership();
+  }
   apply_batch_.Put(kAppliedKey, EncodeAppliedRow(applied_row_));
   if (absl::Status status = store_->Write(apply_batch_); !status.ok()) {
     OnStateFailure(absl::Status(

@@ -38,6 +38,10 @@ inline constexpr Duration kStatePatience = 300 * kSecond;
 // A master that waits for others to form a cluster says so this often.
 inline constexpr Duration kMissingInterval = 30 * kSecond;
 
+// A master of an older version holds the others back until it has been silent for so long. That
+// covers its restart. If it is gone for good, the cluster must be able to heal without it.
+inline constexpr Duration kOldMasterPatience = 60 * kSecond;
+
 class Node::Impl {
  public:
   Impl(Config config, kv::StateStore* store, Micros now, uint64_t seed);
@@ -61,6 +65,9 @@ class Node::Impl {
   void Take(const Input& input);
   void TakeClientCommand(ClientCommand call);
   void TakePeerPayload(const PeerPayload& payload);
+  // Returns a master that could not apply a command of this feature level, or NodeId{}. If the
+  // state has that level already, such a master is lost anyway, and does not count.
+  NodeId FindTooOld(uint64_t feature_level) const;
   void FinishTurn();
   void Fail(absl::Status status);
   void Say(Event::Severity severity, std::string text);
@@ -176,6 +183,11 @@ class Node::Impl {
     raft::Term term_;
     Micros at_;
   };
+  // The feature level that another master has named last.
+  struct PeerLevel {
+    uint64_t known = 0;
+    Micros heard_at;
+  };
   struct HeldMessages {
     raft::PersistToken after;
     std::vector<raft::Message> messages;
@@ -190,6 +202,7 @@ class Node::Impl {
   WallMillis wall_;      // what the masters have agreed on; zero: nothing yet
   ClockAgreement clocks_;
   std::map<NodeId, Micros> clock_told_;
+  std::map<NodeId, PeerLevel> peer_levels_;
   Output out_;
 
   std::unique_ptr<log::Recovery> recovery_;

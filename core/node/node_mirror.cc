@@ -32,7 +32,8 @@ bool Node::Impl::StepMirror(const raft::RoleSummary& raft) {
                                      .term = raft.term,
                                      .cluster = raft_->membership().cluster,
                                      .state = namespace_.get(),
-                                     .store = store_};
+                                     .store = store_,
+                                     .too_old_for_backfill = FindTooOld(ns::kBackfillFeatureLevel)};
   absl::StatusOr<bool> decided = mirror_.Step(turn, &calls_, &out_);
   if (!decided.ok()) {
     OnStateFailure(absl::Status(

@@ -45,7 +45,7 @@ std::string EncodeHello(const PeerHello& hello) {
   Encoder encoder(&out);
   encoder.U32(kHelloMagic);
   encoder.U16(hello.version);
-  encoder.U64(hello.features);
+  encoder.U64(hello.feature_level);
   encoder.U64(hello.from.value);
   encoder.U64(hello.to.value);
   encoder.U64(hello.incarnation.value);
@@ -64,7 +64,7 @@ absl::StatusOr<PeerHello> DecodeHello(std::string_view payload) {
   }
   PeerHello hello;
   hello.version = decoder.U16();
-  hello.features = decoder.U64();
+  hello.feature_level = decoder.U64();
   hello.from = NodeId(decoder.U64());
   hello.to = NodeId(decoder.U64());
   hello.incarnation = Incarnation(decoder.U64());

@@ -10,6 +10,7 @@
 
 #include "core/base/identity.h"
 #include "core/node/io.h"
+#include "core/ns/feature_level.h"
 
 // The bytes between peers: frames with CRC, and the hello that opens every connection. Format:
 // docs/formats/peer.md.
@@ -24,7 +25,8 @@ inline constexpr uint16_t kPeerVersion = 1;
 // The first frame in each direction. A peer that refuses it logs why and closes the connection.
 struct PeerHello {
   uint16_t version = kPeerVersion;
-  uint64_t features = 0;
+  // The highest one that the sender knows. Release 0.2.0 sends 0.
+  uint64_t feature_level = ns::kKnownFeatureLevel;
   NodeId from, to;
   Incarnation incarnation;
   ClusterId cluster;  // ClusterId{}: not formed yet

@@ -13,7 +13,7 @@ namespace {
 
 PeerHello SomeHello() {
   PeerHello hello;
-  hello.features = 5;
+  hello.feature_level = 5;
   hello.from = NodeId(1);
   hello.to = NodeId(2);
   hello.incarnation = Incarnation(77);

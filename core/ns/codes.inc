@@ -246,4 +246,6 @@ JFS_NS_CODE(kUnfitVolume, 142, kIoException,
 // Administration.
 JFS_NS_CODE(kNamespaceNotRenamed, 150, kIoException,
             "Cannot rename namespace {0} to {1}: {2}")
+JFS_NS_CODE(kMasterTooOld, 151, kIoException,
+            "Master {0} runs an older version, which cannot do this. Upgrade it first.")
 // clang-format on

@@ -97,7 +97,7 @@ class Parser {
     uint32_t number = 0;
     Key(ParseVolumeKey(key_, &number));
     // An older version would lose the contents.
-    out_.feature_level = SchemaRecord::kContentsFeatureLevel;
+    out_.feature_level = kContentsFeatureLevel;
     VolumeRecord record;
     Value(&record);
   }
@@ -128,7 +128,7 @@ class Parser {
     NamespaceRecord record;
     if (!Value(&record)) return;
     Ids({record.root});
-    if (!record.former_names.empty()) out_.feature_level = SchemaRecord::kRenamesFeatureLevel;
+    if (!record.former_names.empty()) out_.feature_level = kRenamesFeatureLevel;
   }
 
   void ParseOpenFile() {

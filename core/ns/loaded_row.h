@@ -23,7 +23,7 @@ struct LoadedRow {
   std::string_view name;
   std::optional<InodeId> file;
   // The first feature level that can have this row.
-  uint64_t feature_level = SchemaRecord::kFirstFeatureLevel;
+  uint64_t feature_level = kFirstFeatureLevel;
 };
 
 // Parses a row from a mirror of this lineage. A row without a value is one that was removed. It is

@@ -92,7 +92,7 @@ Reply BeginBackfillNow(Transaction* tx, const Caller& caller, const BeginBackfil
   tx->MarkChanged();
   if (op.only_if_stale && state != MirrorState::kStale) return Reply{};
   // An older version would not know how to go on.
-  tx->RaiseFeatureLevel(SchemaRecord::kBackfillFeatureLevel);
+  tx->RaiseFeatureLevel(kBackfillFeatureLevel);
   outbox.BeginBackfill(tx->state().counters.sequence + 1, tx->NextInodeId(), op.outbox_bytes,
                        op.replaces);
   tx->RestartOutbox();
@@ -120,7 +120,7 @@ absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
           tx->state().outbox.Decide(op.on, op.outbox_bytes, empty, op.whole);
           if (tx->state().outbox.record().whole) {
             // An older version would not record everything.
-            tx->RaiseFeatureLevel(SchemaRecord::kWholeFeatureLevel);
+            tx->RaiseFeatureLevel(kWholeFeatureLevel);
           }
           tx->FollowOutbox();
           return Reply{};
@@ -305,6 +305,8 @@ bool Namespace::deletes_pending() const {
 Position Namespace::position() const { return impl_->state().position(); }
 
 uint64_t Namespace::state_hash() const { return impl_->state().state_hash; }
+
+uint64_t Namespace::feature_level() const { return impl_->state().schema.feature_level; }
 
 Namespace::Totals Namespace::totals(NamespaceId ns) const {
   const Directory* const root = impl_->state().Root(ns);

@@ -65,6 +65,7 @@ class Namespace {
   // their states differ. Apply keeps it up to date. It has a row of its own, so that Open need not
   // read all files. fsck computes it again.
   uint64_t state_hash() const;
+  uint64_t feature_level() const;  // see feature_level.h
 
   using Totals = TreeTotals;
   Totals totals(NamespaceId ns) const;

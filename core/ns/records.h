@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "core/ns/feature_level.h"
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 
@@ -135,16 +136,8 @@ struct PendingDeleteRecord {
 
 struct SchemaRecord {
   static constexpr uint8_t kVersion = 3;
-  // Which rows and commands can occur. Every new store begins with the first level. A command that
-  // creates something new raises the level. An older version then refuses to open the store.
-  static constexpr uint64_t kFirstFeatureLevel = 1;
-  static constexpr uint64_t kRecoveryFeatureLevel = 2;
-  static constexpr uint64_t kContentsFeatureLevel = 3;
-  static constexpr uint64_t kBackfillFeatureLevel = 4;
-  static constexpr uint64_t kRenamesFeatureLevel = 5;  // namespaces with former names
-  static constexpr uint64_t kWholeFeatureLevel = 6;    // MirrorRecord::whole
-  static constexpr uint64_t kKnownFeatureLevel = kWholeFeatureLevel;
   uint8_t version = kVersion;
+  // Which rows and commands can occur. A command that creates something new raises the level.
   uint64_t feature_level = kFirstFeatureLevel;
 };
 

@@ -228,7 +228,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginRecovery& op) {
   recovery.source = op;
   tx->WriteRecovery();
   // An older version would not notice that the tree is incomplete.
-  tx->RaiseFeatureLevel(SchemaRecord::kRecoveryFeatureLevel);
+  tx->RaiseFeatureLevel(kRecoveryFeatureLevel);
   return Reply{};
 }
 
@@ -304,7 +304,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   }
   StartLineage(op.lineage, 0, &counters);
   state.outbox.Continue(op.mirror_on, op.outbox_bytes, source.last, source.chain, op.whole);
-  if (state.outbox.record().whole) tx->RaiseFeatureLevel(SchemaRecord::kWholeFeatureLevel);
+  if (state.outbox.record().whole) tx->RaiseFeatureLevel(kWholeFeatureLevel);
   state.recovery = RecoveryRecord{};
   tx->WriteRecovery();
   tx->FollowOutbox();

@@ -97,14 +97,14 @@ TEST(BeginRecoveryTest, OlderVersionsMayNotOpenTheStore) {
     SchemaRecord schema;
     ASSERT_TRUE(DecodeRecord(world.store().contents().at(MetaKey(MetaRow::kSchema)), &schema));
     EXPECT_EQ(schema.version, SchemaRecord::kVersion);
-    EXPECT_EQ(schema.feature_level, SchemaRecord::kRecoveryFeatureLevel);
+    EXPECT_EQ(schema.feature_level, kRecoveryFeatureLevel);
     world.Reopen();
     EXPECT_EQ(world.Findings(), "");
   }
   TestWorld ordinary;
   SchemaRecord schema;
   ASSERT_TRUE(DecodeRecord(ordinary.store().contents().at(MetaKey(MetaRow::kSchema)), &schema));
-  EXPECT_EQ(schema.feature_level, SchemaRecord::kFirstFeatureLevel);
+  EXPECT_EQ(schema.feature_level, kFirstFeatureLevel);
 }
 
 // ---- Read-only ----

@@ -109,7 +109,7 @@ TEST(RenameNamespaceTest, TheMirrorHasItAndOlderVersionsRefuseTheState) {
   for (const TestWorld* one : {&world, &recovered}) {
     SchemaRecord schema;
     ASSERT_TRUE(DecodeRecord(one->store().contents().at(MetaKey(MetaRow::kSchema)), &schema));
-    EXPECT_EQ(schema.feature_level, SchemaRecord::kRenamesFeatureLevel);
+    EXPECT_EQ(schema.feature_level, kRenamesFeatureLevel);
   }
 }
 

@@ -158,13 +158,13 @@ TEST(OpenTest, UnknownFeatureLevel) {
   TestWorld world;
   std::string newer;
   newer.push_back(SchemaRecord::kVersion);
-  newer.push_back(SchemaRecord::kKnownFeatureLevel + 1);
+  newer.push_back(kKnownFeatureLevel + 1);
   kv::WriteBatch batch;
   batch.Put(MetaKey(MetaRow::kSchema), newer);
   ASSERT_TRUE(world.store().Write(batch).ok());
   const auto opened = Namespace::Open(world.store(), PlantedBugs());
   EXPECT_EQ(opened.status().code(), absl::StatusCode::kFailedPrecondition);
-  const std::string level = std::to_string(SchemaRecord::kKnownFeatureLevel + 1);
+  const std::string level = std::to_string(kKnownFeatureLevel + 1);
   EXPECT_NE(opened.status().message().find("feature level " + level), absl::string_view::npos)
       << opened.status();
 }

@@ -52,10 +52,10 @@ absl::Status LoadMetaRows(const kv::View& view, State* state) {
         "the state has schema version ", static_cast<int>(state->schema.version),
         ", this version of the software reads only ", static_cast<int>(SchemaRecord::kVersion)));
   }
-  if (state->schema.feature_level > SchemaRecord::kKnownFeatureLevel) {
+  if (state->schema.feature_level > kKnownFeatureLevel) {
     return absl::FailedPreconditionError(
         absl::StrCat("the state has feature level ", state->schema.feature_level,
-                     ", this version of the software knows only ", SchemaRecord::kKnownFeatureLevel,
+                     ", this version of the software knows only ", kKnownFeatureLevel,
                      "; start the newer version again"));
   }
   JFS_RETURN_IF_ERROR(

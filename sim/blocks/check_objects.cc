@@ -101,15 +101,24 @@ Contents ReadContents(const kv::MemoryStore::Map& rows) {
   return contents;
 }
 
+const std::string& FindVolume(const Contents& contents, uint32_t volume, ns::BlockId block) {
+  const auto found = contents.volumes.find(volume);
+  if (found == contents.volumes.end()) {
+    Violate("blocks", Concat("an object of block ", block, " is in volume ", volume,
+                             ", which is not one of ", contents.volumes.size()));
+  }
+  return found->second;
+}
+
 NamedObjects NamesOf(const Contents& contents) {
   NamedObjects objects;
   for (const auto& [block, file] : contents.stored) {
-    const std::string& volume = contents.volumes.at(block.object.volume);
+    const std::string& volume = FindVolume(contents, block.object.volume, block.id);
     objects.needed.emplace(blocks::ObjectName(volume, {block.id, block.object.stamp}), file);
   }
   for (const auto& [id, volume] : contents.dead) {
-    objects.dead.emplace(blocks::ObjectName(contents.volumes.at(volume), {id.block, id.stamp}),
-                         id.died);
+    objects.dead.emplace(
+        blocks::ObjectName(FindVolume(contents, volume, id.block), {id.block, id.stamp}), id.died);
   }
   return objects;
 }
@@ -122,14 +131,9 @@ NamedObjects CheckObjects(std::string_view whose, const kv::MemoryStore::Map& ro
                           const BlockStore& store) {
   const Contents contents = ReadContents(rows);
   for (const auto& [block, file] : contents.stored) {
-    const auto volume = contents.volumes.find(block.object.volume);
-    if (volume == contents.volumes.end()) {
-      Violate("blocks",
-              Concat("block ", block.id, " of ", whose, " is in volume ", block.object.volume,
-                     ", which is not one of ", contents.volumes.size()));
-    }
+    const std::string& volume = FindVolume(contents, block.object.volume, block.id);
     const bool writing = contents.written.contains(block.id) || !contents.files.contains(file);
-    CheckBlock(block, writing, whose, volume->second, store);
+    CheckBlock(block, writing, whose, volume, store);
   }
   return NamesOf(contents);
 }

@@ -1,6 +1,8 @@
 #include "sim/campaign/mutant_list.h"
 
 #include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "sim/released/released.h"
 
 namespace jfs::sim {
 namespace {
@@ -419,9 +421,26 @@ const std::vector<Mutant>& Mutants() {
        "another leader's fence counts as the own change",
        {},
        Tier::kOts},
+      {PlantedBug::kU01NewCallsInUpgrade,
+       "U01",
+       "a call that an old master cannot apply",
+       {},
+       Tier::kMixed},
+      {PlantedBug::kU02BackfillInUpgrade,
+       "U02",
+       "a back-fill begins beside an old master",
+       {FaultKind::kTablestoreOutage},
+       Tier::kMixed},
       {PlantedBug::kCanary, "canary", "fails on purpose", {}},
   };
   return mutants;
+}
+
+absl::Status SetTier(Tier tier, RunOptions* run) {
+  if (tier == Tier::kOts) run->backend = Backend::kOts;
+  if (tier != Tier::kMixed) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(run->released, FindReleasedMaster());
+  return absl::OkStatus();
 }
 
 absl::StatusOr<const Mutant*> FindMutant(std::string_view name) {

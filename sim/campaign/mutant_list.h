@@ -8,15 +8,19 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/planted_bug.h"
+#include "sim/cluster/run_config.h"
 #include "sim/world/fault.h"
 
 namespace jfs::sim {
 
-// A kind of run: Raft alone, or whole clusters with the backend raft or ots.
-enum class Tier : uint8_t { kRaft, kCluster, kOts };
+// A kind of run: Raft alone, whole clusters with the backend raft or ots, or with mixed versions.
+enum class Tier : uint8_t { kRaft, kCluster, kOts, kMixed };
 constexpr std::string_view NameOf(Tier tier) {
-  return tier == Tier::kRaft ? "raft" : tier == Tier::kCluster ? "cluster" : "ots";
+  constexpr std::string_view kNames[] = {"raft", "cluster", "ots", "mixed"};
+  return kNames[static_cast<size_t>(tier)];
 }
+// Sets what a run of whole clusters needs in this tier. Unimplemented: this program lacks it.
+absl::Status SetTier(Tier tier, RunOptions* run);
 
 // One planted bug: its switch, and the faults that expose it in a whole cluster. Without these
 // faults it should stay hidden. Sources: docs/mutants.md.

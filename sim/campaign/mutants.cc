@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 
+#include "core/base/check.h"
 #include "sim/campaign/failure.h"
 #include "sim/campaign/fork_pool.h"
 #include "sim/campaign/scenario.h"
@@ -75,9 +76,9 @@ Hunt HuntInClusters(RunOptions run, const MutantOptions& how) {
 
 Hunt HuntMutant(const Mutant& mutant, uint64_t base, const MutantOptions& how) {
   RunOptions run = {.seed = base * kBaseDistance + 1,
-                    .backend = mutant.tier == Tier::kOts ? Backend::kOts : Backend::kRaft,
                     .bugs = PlantedBugs(mutant.bug),
                     .core_checks = how.core_checks};
+  CHECK(SetTier(mutant.tier, &run).ok());
   if (how.unexposed) {
     for (const FaultKind fault : mutant.exposed_by) run.allowed.Remove(fault);
   }

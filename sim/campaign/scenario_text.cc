@@ -8,7 +8,6 @@
 #include "core/base/status_macros.h"
 #include "sim/campaign/mutant_list.h"
 #include "sim/campaign/scenario.h"
-#include "sim/released/released.h"
 
 // Writes and reads the files of scenarios.
 namespace jfs::sim {
@@ -28,7 +27,6 @@ std::string FormatRun(const RunOptions& options) {
   std::string text = Concat("seed ", FormatRecipe({options.seed, options.branches}), "\n");
   const FaultSet off = FaultSet::All().Without(options.allowed);
   if (!off.empty()) text += Concat("without ", off.ToString(), "\n");
-  if (options.released != nullptr) text += "mixed\n";
   if (options.destroy_unformed) text += "destroy-unformed\n";
   if (options.only_strikes) {
     text += "only faults\n";
@@ -81,8 +79,6 @@ absl::Status ParseRunLine(const Line& line, RunOptions* options) {
   } else if (line.word == "without") {
     JFS_ASSIGN_OR_RETURN(const FaultSet off, ParseFaults(line.rest));
     options->allowed = options->allowed.Without(off);
-  } else if (line.whole == "mixed") {
-    JFS_ASSIGN_OR_RETURN(options->released, FindReleasedMaster());
   } else if (line.whole == "destroy-unformed") {
     options->destroy_unformed = true;
   } else if (line.whole == "only faults") {
@@ -105,12 +101,13 @@ absl::Status ParseRunLine(const Line& line, RunOptions* options) {
 absl::Status ParseTier(const Line& line, Scenario* scenario) {
   if (line.whole == "tier raft") {
     scenario->script.emplace();
-  } else if (line.whole == "tier ots") {
-    scenario->options.backend = Backend::kOts;
-  } else if (line.whole != "tier cluster") {
-    return absl::InvalidArgumentError("begin with 'tier raft', 'tier cluster' or 'tier ots'");
+    return absl::OkStatus();
   }
-  return absl::OkStatus();
+  for (const Tier tier : {Tier::kCluster, Tier::kOts, Tier::kMixed}) {
+    if (line.whole == Concat("tier ", NameOf(tier))) return SetTier(tier, &scenario->options);
+  }
+  return absl::InvalidArgumentError(
+      "begin with 'tier raft', 'tier cluster', 'tier ots' or 'tier mixed'");
 }
 
 absl::Status ParseLine(const Line& line, Scenario* scenario) {
@@ -132,7 +129,8 @@ absl::Status ParseLine(const Line& line, Scenario* scenario) {
 
 std::string FormatScenario(const Scenario& scenario) {
   const RunOptions& options = scenario.options;
-  const Tier whole = options.backend == Backend::kOts ? Tier::kOts : Tier::kCluster;
+  Tier whole = options.backend == Backend::kOts ? Tier::kOts : Tier::kCluster;
+  if (options.released != nullptr) whole = Tier::kMixed;
   std::string text = Concat("tier ", NameOf(scenario.script ? Tier::kRaft : whole), "\n");
   if (!NameOf(options.bugs).empty()) text += Concat("plant ", NameOf(options.bugs), "\n");
   if (!scenario.violates.empty()) text += Concat("violates ", scenario.violates, "\n");

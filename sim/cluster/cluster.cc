@@ -49,9 +49,10 @@ const std::string* OpenedFor(const Call& call, const node::ClientReply& reply) {
   return nullptr;
 }
 
-// An answer that says nothing of the namespace: there is none yet, or none that may be written.
-bool RefusedInRecovery(const node::ClientReply& reply) {
-  return reply.reply.code == ns::Code::kRecoveryMode ||
+// An answer that says nothing of the namespace: there is none yet, or the call may not go to it.
+bool RefusedUnread(const node::ClientReply& reply) {
+  return reply.reply.code == ns::Code::kMasterTooOld ||
+         reply.reply.code == ns::Code::kRecoveryMode ||
          reply.reply.code == ns::Code::kRecoveryLoading ||
          reply.reply.code == ns::Code::kRecoveryFailed;
 }
@@ -160,14 +161,19 @@ node::PeerHello Cluster::Hello(NodeId from, NodeId to, node::Lane lane) const {
     const node::NodeStatus& status = process(from).status();
     hello.incarnation = status.incarnation;
     hello.cluster = status.raft.membership.cluster;
+    if (process(from).master().current() == nullptr) hello.feature_level = 0;
   }
   hello.configuration_hash = Hash64(absl::StrCat(nodes_.size(), " masters"));
   return hello;
 }
 
-void Cluster::Deliver(NodeId from, NodeId to, SharedBytes payload) {
-  painter_.SeeDelivered(from, to, payload);
-  process(to).Take(node::PeerPayload{from, std::move(payload)});
+void Cluster::Deliver(NodeId to, node::PeerPayload payload) {
+  painter_.SeeDelivered(payload.from, to, payload.payload);
+  if (mixed()) {
+    upgrades_.Delivered(world_->now(), to, process(to).run(), payload.from,
+                        payload.feature_level == 0);
+  }
+  process(to).Take(std::move(payload));
 }
 
 void Cluster::SendToPeer(NodeId from, node::SendPayload payload) {
@@ -219,6 +225,7 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
     raft_oracle_.AfterStep(world_->now(), stepped.LocalNow(), node, stepped.run(), master);
     clocks_.Shows(node, stepped.clock().Wall(world_->now()), world_->now());
     promises_.AfterStep(node, master);
+    if (mixed()) upgrades_.AfterStep(world_->now(), node, stepped.run(), master);
     SeeCommitted();
     CheckFlushed(node, status);
     if (master.current() != nullptr) SeeMirror(node, *master.current());
@@ -227,7 +234,7 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
 }
 
 void Cluster::SeeAnswer(NodeId node, const node::ClientReply& reply) {
-  if (reply.outcome != node::ClientReply::Outcome::kReply || RefusedInRecovery(reply)) return;
+  if (reply.outcome != node::ClientReply::Outcome::kReply || RefusedUnread(reply)) return;
   const auto found = pending_.find(PendingKey(node, process(node).run(), reply.call));
   if (found == pending_.end()) return;
   Pending& pending = found->second;
@@ -292,7 +299,10 @@ void Cluster::Submit(NodeId to, Call call, DecisionKey decision, Answer answer) 
 void Cluster::Arrive(NodeId to, Call call, DecisionKey decision, Answer answer) {
   if (world_->now() < clients_cut_[to.value - 1]) return;
   Process& target = process(to);
-  if (!target.running()) {
+  const auto* const command = std::get_if<ns::Command>(&call);
+  // The port of an old master does not know a new call, and the client goes on to the next one.
+  if (!target.running() || (target.master().current() == nullptr && command != nullptr &&
+                            IsNewerThanRelease(*command))) {
     world_->After(kClientDelay,
                   [answer = std::move(answer)]() mutable { std::move(answer)(nullptr); });
     return;
@@ -300,7 +310,7 @@ void Cluster::Arrive(NodeId to, Call call, DecisionKey decision, Answer answer) 
   ++last_handle_;
   const node::CallHandle handle(last_handle_);
   node::Input input;
-  if (const auto* command = std::get_if<ns::Command>(&call)) {
+  if (command != nullptr) {
     input = node::ClientCommand{handle, *command};
   } else if (const auto* renewal = std::get_if<Renewal>(&call)) {
     input = node::RenewLeases{handle, renewal->holders};
@@ -339,8 +349,12 @@ void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
     case Outcome::kReply:
       if (write != nullptr && reply.at == raft::EntryId{}) {
         // Refused before it was proposed.
-        if (!RefusedInRecovery(reply)) Violate("reply", "a write was answered without a place");
+        if (!RefusedUnread(reply)) Violate("reply", "a write was answered without a place");
         history_.MustNotHappen(write->caller.address);
+        if (reply.reply.code == ns::Code::kMasterTooOld) {
+          if (!mixed()) Violate("upgrade", "a master is called too old, but all have one version");
+          probes_->Hit(Probe::kTooOldRefused);
+        }
       } else if (write != nullptr) {
         ++acknowledged_;
         if (acknowledged_ % kDurabilityInterval == 0) CheckDurable(reply);
@@ -456,9 +470,7 @@ void Cluster::DropPending(NodeId node) {
   }
 }
 
-void Cluster::Died(NodeId node, Death death) {
-  network_.CloseAll(node);
-  DropPending(node);
+void Cluster::JudgeDeath(NodeId node, const Death& death) {
   // Such a master asks for an empty disk, and loses nothing by it.
   const bool rotten_replica = journal_ != nullptr && absl::IsDataLoss(death.status) &&
                               process(node).state().store().rotten();
@@ -472,18 +484,24 @@ void Cluster::Died(NodeId node, Death death) {
     Violate("stopped", absl::StrCat("node ", node.value, " stopped without a fault of its disk: ",
                                     death.status.ToString()));
   }
-  if (world_->tracing()) {
-    world_->Trace(MasterName(generation_, node),
-                  death.drained
-                      ? "drained"
-                      : absl::StrCat("ended: ", death.status.ToString(), death.check_failure));
-  }
   if (absl::StrContains(death.status.message(), "This master is alone")) {
     Violate("stopped", absl::StrCat("node ", node.value,
                                     " ends because of its state, but others could send it one"));
   }
   if (absl::IsDataLoss(death.status) && !rotten_replica) OperatorMovesLogAway(node, death.status);
   if (absl::IsFailedPrecondition(death.status)) OperatorEmptiesDisk(node, death.status);
+}
+
+void Cluster::Died(NodeId node, Death death) {
+  network_.CloseAll(node);
+  DropPending(node);
+  if (world_->tracing()) {
+    world_->Trace(MasterName(generation_, node),
+                  death.drained
+                      ? "drained"
+                      : absl::StrCat("ended: ", death.status.ToString(), death.check_failure));
+  }
+  if (!OperatorUpgrades(node, death.status)) JudgeDeath(node, death);
   // Some supervisors are quick.
   const DecisionKey decision = DecisionKey::Of(node.value, process(node).run(), 78);
   const uint64_t shift = world_->Between(Stream::kNemesis, DecisionKey(decision).Add(1), 0, 7);

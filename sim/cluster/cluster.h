@@ -27,6 +27,7 @@
 #include "sim/oracle/journal_oracle.h"
 #include "sim/oracle/lease_oracle.h"
 #include "sim/oracle/raft_oracle.h"
+#include "sim/oracle/upgrade_oracle.h"
 #include "sim/tablestore/tablestore.h"
 #include "sim/world/probes.h"
 #include "sim/world/world.h"
@@ -65,6 +66,8 @@ class Cluster : public NetworkHost, public ProcessHost {
   const RunConfig& config() const { return config_; }
   // Returns whether masters of the last release may belong to this cluster.
   bool mixed() const { return config_.options.released != nullptr && generation_ == 0; }
+  // Returns whether the cluster uses something that the last release does not know.
+  bool IsUpgradeFinal() { return upgrades_.IsFinal(); }
   // Returns the oracle of a cluster whose log is in Tablestore, or null.
   const JournalOracle* journal() const { return journal_.get(); }
 
@@ -101,7 +104,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   // NetworkHost
   bool Listening(NodeId node) const override;
   node::PeerHello Hello(NodeId from, NodeId to, node::Lane lane) const override;
-  void Deliver(NodeId from, NodeId to, SharedBytes payload) override;
+  void Deliver(NodeId to, node::PeerPayload payload) override;
   // ProcessHost
   void SendToPeer(NodeId from, node::SendPayload payload) override;
   void Stepped(NodeId node, const Master& master, const node::Output& output) override;
@@ -129,8 +132,12 @@ class Cluster : public NetworkHost, public ProcessHost {
   void SeeCommitted();
   // What the log asks for when it can make nothing of its files.
   void OperatorMovesLogAway(NodeId node, const absl::Status& verdict);
+  // Returns false if the master has not asked for a newer version, or had no reason to.
+  bool OperatorUpgrades(NodeId node, const absl::Status& verdict);
   void OperatorEmptiesDisk(NodeId node, const absl::Status& verdict);
   void DropPending(NodeId node);
+  // Violates unless a process had a good reason to end. Does what its last words ask for.
+  void JudgeDeath(NodeId node, const Death& death);
   void CountAcrossVersions(NodeId from, const node::SendPayload& payload);
   void SeeAnswer(NodeId node, const node::ClientReply& reply);
   void SeeFence(const mirror::Fence& fence);
@@ -155,6 +162,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   std::unique_ptr<JournalOracle> journal_;  // instead
   LeaseOracle file_leases_;
   ClockOracle clocks_;
+  UpgradeOracle upgrades_{&history_};
   uint64_t committed_seen_ = 0;  // of all entries, how many
   DiskPromises promises_;
   std::vector<std::unique_ptr<Process>> processes_;

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 
 #include "core/node/log_conversion.h"
@@ -43,6 +44,15 @@ void Cluster::OperatorEmptiesDisk(NodeId node, const absl::Status& verdict) {
     world_->Trace(absl::StrCat("!", MasterName(generation_, node)),
                   "the operator empties the disk");
   }
+}
+
+// A master that was away does not hold the others back. It may then be too old when it returns.
+bool Cluster::OperatorUpgrades(NodeId node, const absl::Status& verdict) {
+  const bool asks = absl::StrContains(verdict.message(), "upgrade this master") ||
+                    absl::StrContains(verdict.message(), "start the newer version again");
+  if (!asks || !mixed() || !IsUpgradeFinal()) return false;
+  process(node).Install(&MakeCurrentMaster);
+  return true;
 }
 
 log::RecoveredLog Cluster::LogOf(NodeId node) const {

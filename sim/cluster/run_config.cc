@@ -152,13 +152,13 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
   }
 }
 
-// Leaves out what an operator can use only when all masters are upgraded, and the faults that the
-// last release does not heal.
-void LimitToRelease(RunConfig& config) {
+// Leaves out what the last release does not have, and the faults that it does not heal.
+void LimitToRelease(const Swarm& swarm, RunConfig& config) {
   config.data_servers = 0;
   config.node.mirror.wait = false;
   config.backfill_after = 0;
-  config.clients_begin_backfills = false;
+  // The first back-fill ends the way back.
+  config.clients_begin_backfills = swarm.Between(320, 0, 3) == 0;
   for (const FaultKind fault : {FaultKind::kStateRot, FaultKind::kOldCopy, FaultKind::kLastDisk}) {
     config.faults.Remove(fault);
   }
@@ -241,7 +241,7 @@ RunConfig DrawConfig(const RunOptions& options) {
   } else {
     DrawFocus(swarm.Between(311, 0, UINT64_MAX), &config);
   }
-  if (options.released != nullptr) LimitToRelease(config);
+  if (options.released != nullptr) LimitToRelease(swarm, config);
   return config;
 }
 

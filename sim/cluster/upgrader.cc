@@ -20,7 +20,7 @@ void Upgrader::ChangeNext() {
   // An upgrade begins with a cluster that is set up.
   if (cluster_->history().mutations() == 0) return ScheduleNext();
   const uint64_t masters = cluster_->nodes().size();
-  const bool forward = changes_ / masters % 2 == 0;
+  const bool forward = changes_ / masters % 2 == 0 || cluster_->IsUpgradeFinal();
   Process& process = cluster_->process(cluster_->nodes()[changes_ % masters]);
   ++changes_;
   process.Install(forward ? &MakeCurrentMaster : cluster_->config().options.released);

@@ -11,6 +11,7 @@ namespace jfs::sim {
 
 // An operator who upgrades the masters one by one, takes them back one by one, and so on. Unlike a
 // careful one, he does not wait until the cluster is well, and does not leave the leader for last.
+// He goes back only while the cluster uses nothing that the last release lacks.
 class Upgrader {
  public:
   Upgrader(World* world, Probes* probes, Cluster* cluster)

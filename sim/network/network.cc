@@ -107,7 +107,7 @@ void Network::Break(const Key& key) {
   connection.state = Connection::State::kClosed;
   ++connection.epoch;
   connection.waiting.clear();
-  connection.greeted = false;
+  connection.greeted.reset();
   connection.decoder = node::FrameDecoder();
   connection.half_open_until = Micros();
   connection.retry_at = world_->now() + kRetryDelay;
@@ -246,9 +246,10 @@ void Network::Arrive(const Key& key, uint64_t epoch, const std::string& bytes) {
   }
 }
 
-bool Network::Consume(const Key& key, node::FrameDecoder& decoder, bool& greeted) {
+bool Network::Consume(const Key& key, node::FrameDecoder& decoder, Greeting& greeted) {
   const auto [from, to, lane] = key;
-  const uint64_t epoch = connections_[key].epoch;
+  const Connection& connection = connections_[key];
+  const uint64_t epoch = connection.epoch;
   while (true) {
     std::string payload;
     const absl::StatusOr<bool> complete = decoder.Next(&payload);
@@ -273,12 +274,12 @@ bool Network::Consume(const Key& key, node::FrameDecoder& decoder, bool& greeted
         }
         return false;
       }
-      greeted = true;
+      greeted = hello->feature_level;
       continue;
     }
-    host_->Deliver(from, to, SharedBytes(std::move(payload)));
+    host_->Deliver(to, {from, SharedBytes(std::move(payload)), *greeted});
     // The delivery may have ended the process, and this connection with it.
-    if (connections_[key].epoch != epoch) return true;
+    if (connection.epoch != epoch) return true;
   }
 }
 
@@ -292,7 +293,7 @@ void Network::ArriveAlone(const Key& key, const SharedBytes& payload, Duration d
     world_->Note(Hash64(bytes));
     node::FrameDecoder decoder;
     decoder.Feed(bytes);
-    bool greeted = false;
+    Greeting greeted;
     (void)Consume(key, decoder, greeted);
   });
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -41,7 +42,7 @@ class NetworkHost {
   // Returns true if a process listens on this node.
   virtual bool Listening(NodeId node) const = 0;
   virtual node::PeerHello Hello(NodeId from, NodeId to, node::Lane lane) const = 0;
-  virtual void Deliver(NodeId from, NodeId to, SharedBytes payload) = 0;
+  virtual void Deliver(NodeId to, node::PeerPayload payload) = 0;
 };
 
 // The network between the masters. Each direction of each pair has one connection per lane, opened
@@ -78,6 +79,8 @@ class Network {
 
  private:
   using Key = std::tuple<NodeId, NodeId, node::Lane>;
+  // The feature level in the hello, once the receiver has accepted it.
+  using Greeting = std::optional<uint64_t>;
   struct Connection {
     enum class State : uint8_t { kClosed, kConnecting, kOpen };
     State state = State::kClosed;
@@ -85,14 +88,14 @@ class Network {
     Micros last_arrival;
     Micros retry_at;  // no new attempt before
     Micros half_open_until;
-    bool greeted = false;        // the receiver has accepted the hello
+    Greeting greeted;
     node::FrameDecoder decoder;  // of the receiver
     std::deque<SharedBytes> waiting;
   };
 
   // The receiver's end of a connection whose sender has crashed. Bytes on the way still arrive.
   struct Orphan {
-    bool greeted = false;
+    Greeting greeted;
     bool receiver_gone = false;
     node::FrameDecoder decoder;
   };
@@ -104,7 +107,7 @@ class Network {
   // Delivers `payload` late, over a connection of its own.
   void ArriveAlone(const Key& key, const SharedBytes& payload, Duration delay);
   // Passes complete frames to the receiver. Returns false if the connection must be closed.
-  bool Consume(const Key& key, node::FrameDecoder& decoder, bool& greeted);
+  bool Consume(const Key& key, node::FrameDecoder& decoder, Greeting& greeted);
   void Break(const Key& key);
   void Orphaned(const Key& key);
   void ArriveFromTheDead(const Key& key, uint64_t epoch, const std::string& bytes);

@@ -22,7 +22,7 @@ class Host : public NetworkHost {
     hello.configuration_hash = from == stranger ? 2 : 1;
     return hello;
   }
-  void Deliver(NodeId, NodeId, SharedBytes payload) override { got.emplace_back(payload.view()); }
+  void Deliver(NodeId, node::PeerPayload in) override { got.emplace_back(in.payload.view()); }
 
   NodeId down, stranger;
   std::vector<std::string> got;

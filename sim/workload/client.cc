@@ -150,7 +150,8 @@ void Client::Answer(uint64_t attempt, const node::ClientReply* reply) {
         TryLater(target_, false);
         return;
       }
-      Finish(reply);
+      // An earlier attempt may have happened.
+      Finish(reply->reply.code == ns::Code::kMasterTooOld ? nullptr : reply);
       return;
     case Outcome::kNotLeader:
       // Stock clients try the next master. Ours follow the hint. Both kinds occur here.

@@ -155,6 +155,7 @@ namespace jfs::sim {
   X(kDowngrades, "masters taken back to the last release")             \
   X(kEntriesToOld, "appends from today's version to the last release") \
   X(kEntriesToNew, "appends from the last release to today's version") \
+  X(kTooOldRefused, "calls refused because a master is too old")       \
   X(kSnapshotsAcross, "snapshot messages between the versions")
 
 enum class Probe : uint8_t {

@@ -40,10 +40,12 @@ class LoneLeader {
                                        .term = raft::Term(1),
                                        .cluster = ClusterId{77},
                                        .state = namespace_.get(),
-                                       .store = &store_};
+                                       .store = &store_,
+                                       .too_old_for_backfill = too_old};
     Output out;
     const absl::StatusOr<bool> decided = duty_.Step(turn, &calls_, &out);
     EXPECT_TRUE(decided.ok()) << decided.status();
+    for (const Event& event : out.events) said.push_back(event.text);
     for (const CallTablestore& call : out.tablestore) {
       service_->Call(call.request, call.options, [this, token = call.token](ots::Outcome outcome) {
         duty_.OnAnswer({token, std::move(outcome)});
@@ -69,6 +71,8 @@ class LoneLeader {
 
   // Proposals are dropped, as during a transfer of leadership or with a full disk.
   bool drops_proposals = false;
+  NodeId too_old;
+  std::vector<std::string> said;
 
  private:
   void Apply(const SharedBytes& payload) {
@@ -124,6 +128,25 @@ TEST(MirrorCoordinator, ProgressThatWasDroppedIsReportedAgain) {
   leader.drops_proposals = false;
   leader.RunFor(10 * kSecond);
   EXPECT_EQ(leader.state().mirror().record.mirrored, 1u);
+}
+
+TEST(MirrorCoordinator, ABackfillWaitsForOldMasters) {
+  mirror::VirtualService service;
+  LoneLeader leader({.upload = true, .instance = "i", .endpoint = "http://e", .outbox_bytes = 1000},
+                    &service);
+  leader.too_old = NodeId(2);
+  leader.RunFor(5 * kSecond);
+  // The outbox overflows in one turn.
+  for (int i = 0; i < 100; ++i) leader.MakeNamespace("n" + std::to_string(i));
+  leader.RunFor(60 * kSecond);
+  EXPECT_EQ(leader.state().mirror().record.state, ns::MirrorState::kStale);
+  EXPECT_EQ(std::count(leader.said.begin(), leader.said.end(),
+                       "mirror: the mirror is stale, and master 2 is too old for a back-fill. "
+                       "Upgrade it"),
+            1);
+  leader.too_old = NodeId();
+  leader.RunFor(60 * kSecond);
+  EXPECT_NE(leader.state().mirror().record.begins, 0u);
 }
 
 TEST(MirrorCoordinator, AFailureThatWasDroppedIsReportedAgain) {

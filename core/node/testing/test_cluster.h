@@ -38,9 +38,10 @@ struct Machine {
   std::vector<SnapshotFile> staged_files;
   std::unique_ptr<Node> node;
   std::vector<Input> inbox;
-  absl::Status ended;               // by itself
-  bool cold_block_damaged = false;  // which only a checkpoint reads
-  uint64_t clock_ahead = 0;         // milliseconds
+  absl::Status ended;                               // by itself
+  bool cold_block_damaged = false;                  // which only a checkpoint reads
+  uint64_t clock_ahead = 0;                         // milliseconds
+  uint64_t feature_level = ns::kKnownFeatureLevel;  // that its hellos name
   Micros deadline;
   uint64_t steps = 0;
 };
@@ -264,7 +265,8 @@ class Cluster {
       const size_t to = send.to.value - 1;
       if (cut_[i] || cut_[to] || machines_[to].node == nullptr) continue;
       if (lose_clocks && IsClockReading(send.payload)) continue;
-      machines_[to].inbox.push_back(PeerPayload{NodeId(i + 1), std::move(send.payload)});
+      machines_[to].inbox.push_back(
+          PeerPayload{NodeId(i + 1), std::move(send.payload), machine.feature_level});
     }
     for (ClientReply& reply : out.replies) {
       EXPECT_TRUE(replies_.emplace(reply.call, reply).second) << "answered twice";

@@ -108,7 +108,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const OpenVolume& op) {
   tx->rows().Insert(VolumeKey(number), EncodeRecord(record));
   state.volumes.emplace(number, record);
   // An older version would lose the objects.
-  tx->RaiseFeatureLevel(SchemaRecord::kContentsFeatureLevel);
+  tx->RaiseFeatureLevel(kContentsFeatureLevel);
   tx->MarkChanged();
   return Answer(Volume{number, op.id, op.uri});
 }

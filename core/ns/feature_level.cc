@@ -1,0 +1,38 @@
+#include "core/ns/feature_level.h"
+
+#include <type_traits>
+#include <variant>
+
+namespace jfs::ns {
+namespace {
+
+static_assert(std::variant_size_v<Operation> == 51, "a new operation needs a new feature level");
+
+template <typename Op, typename... Ops>
+constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
+
+template <typename Op>
+uint64_t FindLevel(const Op& op) {
+  if constexpr (kIsOneOf<Op, OpenVolume, ReserveStamps, StoreBlock, EndBlockRecovery,
+                         ForgetObjects>) {
+    return kContentsFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, AddBlock, Append, UpdatePipeline>) {
+    return op.server.empty() ? kRecoveryFeatureLevel : kContentsFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, BeginLineage, BeginBackfill, FinishBackfill>) {
+    return kBackfillFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, RenameNamespace>) {
+    return kRenamesFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, SetMirror, ClaimRecovered>) {
+    return op.whole ? kWholeFeatureLevel : kRecoveryFeatureLevel;
+  } else {
+    return kRecoveryFeatureLevel;
+  }
+}
+
+}  // namespace
+
+uint64_t FeatureLevelOf(const Operation& operation) {
+  return std::visit([](const auto& op) { return FindLevel(op); }, operation);
+}
+
+}  // namespace jfs::ns

@@ -1,0 +1,27 @@
+#ifndef CORE_NS_FEATURE_LEVEL_H_
+#define CORE_NS_FEATURE_LEVEL_H_
+
+#include <cstdint>
+
+#include "core/ns/request.h"
+
+// A feature level says which version of the software is needed (docs/upgrades.md). A state has one,
+// which only rises. A master does not open a state of a level that it does not know, and it cannot
+// apply a command of such a level.
+namespace jfs::ns {
+
+inline constexpr uint64_t kFirstFeatureLevel = 1;
+inline constexpr uint64_t kRecoveryFeatureLevel = 2;  // all that release 0.2.0 knows
+inline constexpr uint64_t kContentsFeatureLevel = 3;
+inline constexpr uint64_t kBackfillFeatureLevel = 4;
+inline constexpr uint64_t kRenamesFeatureLevel = 5;  // namespaces with former names
+inline constexpr uint64_t kWholeFeatureLevel = 6;    // MirrorRecord::whole
+inline constexpr uint64_t kKnownFeatureLevel = kWholeFeatureLevel;
+
+// Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
+// because no older master was ever released.
+uint64_t FeatureLevelOf(const Operation& operation);
+
+}  // namespace jfs::ns
+
+#endif  // CORE_NS_FEATURE_LEVEL_H_
