@@ -228,6 +228,7 @@ node::Config Master::NodeConfig() const {
   for (const NamespaceConfig& ns : config_.namespaces) config.namespaces.push_back(ns.name);
   config.limits.retry_cache_bytes = config_.retry_cache_bytes;
   config.limits.min_block_size = config_.min_block_size;
+  config.limits.exact_rules = true;
   config.file_leases.hard = config_.lease_hard_limit;
   config.mirror.upload = config_.mirror.upload;
   config.mirror.recovery = config_.mirror.recovery;

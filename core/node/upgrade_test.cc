@@ -27,10 +27,13 @@ class UpgradeTest : public ::testing::Test {
 
 TEST_F(UpgradeTest, TheLeaderRefusesWhatAnOldMasterCannotApply) {
   RunFollowerWith(0);  // as release 0.2.0 does
-  const std::vector<ns::Operation> newer = {kVolume, ns::AddBlock{.path = "/f", .server = "data-1"},
-                                            ns::Append{.path = "/f", .server = "data-1"},
-                                            ns::BeginBackfill{},
-                                            ns::RenameNamespace{"test", "prod"}};
+  const std::vector<ns::Operation> newer = {
+      kVolume,
+      ns::AddBlock{.path = "/f", .server = "data-1"},
+      ns::Append{.path = "/f", .server = "data-1"},
+      ns::BeginBackfill{},
+      ns::SetQuota{.path = "/", .space = 1, .storage_type = 1},
+      ns::RenameNamespace{"test", "prod"}};
   const raft::LogIndex last = cluster_.node(leader_).status().raft.last_index;
   for (const ns::Operation& operation : newer) {
     const ns::Reply reply = Call(operation);

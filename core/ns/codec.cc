@@ -16,7 +16,7 @@ constexpr uint8_t kBatchVersion = 2;
 
 // The number of an operation is its place in Operation, counted from 1. Numbers are in the log, so
 // new alternatives must be added at the end. Each operation also has a version byte. It is 1, but 2
-// for calls that name a data server.
+// for calls that use a field which was added later.
 constexpr size_t kOperations = 51;
 static_assert(std::variant_size_v<Operation> == kOperations);
 static_assert(std::is_same_v<std::variant_alternative_t<0, Operation>, Mkdirs>);
@@ -47,6 +47,10 @@ uint8_t VersionOf(const Operation& operation) {
           if (!op.server.empty()) return kSecondVersion;
         } else if constexpr (kBeginsMirror<Op>) {
           if (op.whole) return kSecondVersion;
+        } else if constexpr (std::is_same_v<Op, SetQuota>) {
+          if (op.storage_type != 0) return kSecondVersion;
+        } else if constexpr (std::is_same_v<Op, SetLimits>) {
+          if (op.exact_rules) return kSecondVersion;
         }
         return kOperationVersion;
       },
@@ -57,7 +61,9 @@ uint8_t NewestVersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
-        return kNamesServer<Op> || kBeginsMirror<Op> ? kSecondVersion : kOperationVersion;
+        const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> ||
+                                std::is_same_v<Op, SetQuota> || std::is_same_v<Op, SetLimits>;
+        return has_second ? kSecondVersion : kOperationVersion;
       },
       operation);
 }
@@ -274,6 +280,10 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
     if (version >= kSecondVersion) a.Text(op.server);
   } else if constexpr (kBeginsMirror<std::remove_const_t<Op>>) {
     if (version >= kSecondVersion) a.Flag(op.whole);
+  } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetQuota>) {
+    if (version >= kSecondVersion) a.Choice(op.storage_type, kLastStorageType);
+  } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetLimits>) {
+    if (version >= kSecondVersion) a.Flag(op.exact_rules);
   }
 }
 

@@ -24,6 +24,10 @@ uint64_t FindLevel(const Op& op) {
     return kRenamesFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetMirror, ClaimRecovered>) {
     return op.whole ? kWholeFeatureLevel : kRecoveryFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, SetLimits>) {
+    return op.exact_rules ? kExactFeatureLevel : kRecoveryFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, SetQuota>) {
+    return op.storage_type != 0 ? kExactFeatureLevel : kRecoveryFeatureLevel;
   } else {
     return kRecoveryFeatureLevel;
   }

@@ -107,7 +107,9 @@ class Parser {
     Key(ParseInodeKey(key_, Prefix::kDirectory, &id));
     Ids({id});
     DirectoryRecord record;
-    if (Value(&record)) Ids({record.parent});
+    if (!Value(&record)) return;
+    Ids({record.parent});
+    if (!record.features.type_quotas.empty()) out_.feature_level = kExactFeatureLevel;
   }
 
   void ParseEntry() {

@@ -58,6 +58,7 @@ void SetLimitsNow(Transaction* tx, const SetLimits& limits) {
   State& state = tx->state();
   if (state.limits == limits) return;
   state.limits = limits;
+  if (limits.exact_rules) tx->RaiseFeatureLevel(kExactFeatureLevel);
   // Before the first Finish there is no row to replace. That Finish will write this value.
   if (state.limits_row_hash == 0) return;
   state.limits_row_hash =

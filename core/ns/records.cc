@@ -21,14 +21,16 @@ constexpr uint8_t kOpenFileEntry = 3;
 // Bits that say which optional attributes an inode has. Only those take room.
 constexpr uint64_t kHasAcl = 1;
 constexpr uint64_t kHasXAttrs = 2;
-constexpr uint64_t kHasNameQuota = 4;    // directories
-constexpr uint64_t kHasSpaceQuota = 8;   // directories
-constexpr uint64_t kHasOpenBlock = 16;   // files
-constexpr uint64_t kIsRecovering = 32;   // files
-constexpr uint64_t kHasTruncation = 64;  // files
-constexpr uint64_t kHasWriter = 128;     // files
-constexpr uint64_t kHasObjects = 256;    // files
-constexpr uint64_t kDirectoryFeatures = kHasAcl | kHasXAttrs | kHasNameQuota | kHasSpaceQuota;
+constexpr uint64_t kHasNameQuota = 4;     // directories
+constexpr uint64_t kHasSpaceQuota = 8;    // directories
+constexpr uint64_t kHasOpenBlock = 16;    // files
+constexpr uint64_t kIsRecovering = 32;    // files
+constexpr uint64_t kHasTruncation = 64;   // files
+constexpr uint64_t kHasWriter = 128;      // files
+constexpr uint64_t kHasObjects = 256;     // files
+constexpr uint64_t kHasTypeQuotas = 512;  // directories
+constexpr uint64_t kDirectoryFeatures =
+    kHasTypeQuotas | kHasAcl | kHasXAttrs | kHasNameQuota | kHasSpaceQuota;
 constexpr uint64_t kFileFeatures = kHasAcl | kHasXAttrs | kHasOpenBlock | kIsRecovering |
                                    kHasTruncation | kHasWriter | kHasObjects;
 
@@ -140,11 +142,30 @@ void PutFeatures(const DirectoryFeatures& features, Encoder& out) {
   bits |= Bit(features.xattr_count != 0, kHasXAttrs);
   bits |= Bit(features.name_quota >= 0, kHasNameQuota);
   bits |= Bit(features.space_quota >= 0, kHasSpaceQuota);
+  bits |= Bit(!features.type_quotas.empty(), kHasTypeQuotas);
   out.Varint(bits);
   if ((bits & kHasAcl) != 0) PutAcl(features.acl, out);
   if ((bits & kHasXAttrs) != 0) out.Varint(features.xattr_count);
   if ((bits & kHasNameQuota) != 0) out.Varint(static_cast<uint64_t>(features.name_quota));
   if ((bits & kHasSpaceQuota) != 0) out.Varint(static_cast<uint64_t>(features.space_quota));
+  if ((bits & kHasTypeQuotas) == 0) return;
+  out.Varint(features.type_quotas.size());
+  for (const auto& [type, quota] : features.type_quotas) {
+    out.U8(type);
+    out.Varint(static_cast<uint64_t>(quota));
+  }
+}
+
+void GetTypeQuotas(Decoder& in, TypeQuotas* quotas) {
+  const uint64_t count = in.VarintUpTo(kLastStorageType);
+  if (count == 0) in.Fail();
+  uint8_t before = 0;
+  for (uint64_t i = 0; i < count; ++i) {
+    const uint8_t type = in.U8();
+    if (type <= before || type > kLastStorageType) in.Fail();
+    (*quotas)[type] = static_cast<int64_t>(in.VarintUpTo(INT64_MAX));
+    before = type;
+  }
 }
 
 void GetFeatures(Decoder& in, DirectoryFeatures* features) {
@@ -158,6 +179,7 @@ void GetFeatures(Decoder& in, DirectoryFeatures* features) {
   if ((bits & kHasSpaceQuota) != 0) {
     features->space_quota = static_cast<int64_t>(in.VarintUpTo(INT64_MAX));
   }
+  if ((bits & kHasTypeQuotas) != 0) GetTypeQuotas(in, &features->type_quotas);
 }
 
 void PutFeatures(const FileRecord& file, Encoder& out) {
@@ -480,6 +502,7 @@ std::string EncodeRecord(const SetLimits& record) {
     out.Varint(record.min_replication);
     out.Varint(record.max_replication);
     out.Varint(record.access_time_precision_millis);
+    if (record.exact_rules) out.Bool(true);
   });
 }
 
@@ -496,6 +519,8 @@ bool DecodeRecord(std::string_view bytes, SetLimits* record) {
   record->min_replication = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
   record->max_replication = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
   record->access_time_precision_millis = in.Varint();
+  record->exact_rules = !in.rest().empty();
+  if (record->exact_rules && !in.Bool()) in.Fail();
   return in.Done();
 }
 

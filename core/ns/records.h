@@ -78,6 +78,7 @@ struct DirectoryFeatures {
   std::vector<AclEntry> acl;  // in order; without owner, mask and others of the access ACL
   int64_t name_quota = -1, space_quota = -1;  // -1: none
   uint32_t xattr_count = 0;                   // rows of its own
+  TypeQuotas type_quotas = {};
   bool none() const { return *this == DirectoryFeatures{}; }
   bool has_quota() const { return name_quota >= 0 || space_quota >= 0; }
   friend bool operator==(const DirectoryFeatures&, const DirectoryFeatures&) = default;

@@ -78,6 +78,7 @@ struct Listing {
 struct ContentSummary {
   uint64_t length = 0, files = 0, directories = 0, space_consumed = 0;
   int64_t name_quota = -1, space_quota = -1;  // -1: none
+  TypeQuotas type_quotas = {};                // not encoded: answers to reads are not remembered
   friend bool operator==(const ContentSummary&, const ContentSummary&) = default;
 };
 
@@ -85,6 +86,7 @@ struct QuotaUsage {
   uint64_t names = 0;  // files and directories, the directory itself included
   uint64_t space_consumed = 0;
   int64_t name_quota = -1, space_quota = -1;  // -1: none
+  TypeQuotas type_quotas = {};                // not encoded: answers to reads are not remembered
   friend bool operator==(const QuotaUsage&, const QuotaUsage&) = default;
 };
 

@@ -2,6 +2,7 @@
 #define CORE_NS_REQUEST_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -167,11 +168,17 @@ struct SetReplication {
   uint32_t replication = 1;
 };
 
+// Quotas of single storage types, in bytes. The key is the number of the type in Hadoop's protocol.
+// As in HDFS, only files with a storage policy count towards them. Here no file has one.
+using TypeQuotas = std::map<uint8_t, int64_t>;
+inline constexpr uint8_t kLastStorageType = 6;
+
 struct SetQuota {
   static constexpr int64_t kUnchanged = INT64_MAX, kReset = -1;
   std::string path;
   int64_t names = kUnchanged;  // files and directories, the directory itself included
   int64_t space = kUnchanged;  // bytes times replication
+  uint8_t storage_type = 0;    // not 0: `space` is the quota of this type, see TypeQuotas
 };
 
 struct ModifyAclEntries {
@@ -348,6 +355,10 @@ struct SetLimits {
   uint64_t min_block_size = 1 << 20;
   uint32_t min_replication = 1, max_replication = 512;
   uint64_t access_time_precision_millis = 3600000;
+  // Follow HDFS in two rules where release 0.2.0 does not: the time of a directory never goes back
+  // by itself, and Rename checks its source before the directory that takes it in. A cluster of
+  // that release keeps the old rules, because all its masters must apply a command alike.
+  bool exact_rules = false;
   friend bool operator==(const SetLimits&, const SetLimits&) = default;
 };
 

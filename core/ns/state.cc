@@ -344,7 +344,7 @@ void Transaction::Touch(Directory* directory) {
 }
 
 void Transaction::TouchEntries(Directory* directory) {
-  directory->mtime = wall();
+  directory->mtime = limits().exact_rules ? std::max(directory->mtime, wall()) : wall();
   Touch(directory);
 }
 

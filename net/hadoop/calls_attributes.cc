@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/ns/xattr_rules.h"
 #include "net/hadoop/calls.h"
 
 namespace jfs::net::hadoop {
@@ -58,12 +59,13 @@ void PlanSetQuota(const ServiceFacts&, const SetQuotaRequestProto& in, Plan* pla
   if (!ArePaths({in.path()}, plan)) return;
   const auto names = static_cast<int64_t>(in.namespacequota());
   const auto space = static_cast<int64_t>(in.storagespacequota());
-  plan->superuser_operation = in.has_storagetype() ? "setSpaceQuota" : QuotaCommand(names, space);
-  if (in.has_storagetype()) {
-    return Refuse(plan, UnsupportedError("Quotas of single storage types are not supported. "
-                                         "Set a space quota without a storage type."));
+  plan->superuser_operation = QuotaCommand(names, space);
+  if (in.has_storagetype() && names != ns::SetQuota::kUnchanged) {
+    return Refuse(plan, UnsupportedError("A storage type cannot have a quota of names."));
   }
-  Mutate(plan, ns::SetQuota{.path = in.path(), .names = names, .space = space},
+  const auto type = static_cast<uint8_t>(in.has_storagetype() ? in.storagetype() : 0);
+  Mutate(plan,
+         ns::SetQuota{.path = in.path(), .names = names, .space = space, .storage_type = type},
          EmptyAnswer<SetQuotaResponseProto>);
 }
 
@@ -132,9 +134,13 @@ ns::XAttrName NameOf(const XAttrProto& in) {
 void PlanSetXAttr(const ServiceFacts&, const SetXAttrRequestProto& in, Plan* plan) {
   if (!ArePaths({in.src()}, plan) || !AreNames({in.xattr().name()}, plan)) return;
   if (!in.has_xattr()) return Refuse(plan, IllegalArgumentError("setXAttr names no attribute."));
+  ns::XAttr xattr = {.name = NameOf(in.xattr()), .value = in.xattr().value()};
+  // This one is refused with any value, also an empty one. But to the namespace, that is none.
+  if (in.xattr().has_value() && xattr.value.empty() && xattr.name == ns::UnreadableBySuperuser())
+    xattr.value = " ";
   Mutate(plan,
          ns::SetXAttr{.path = in.src(),
-                      .xattr = {.name = NameOf(in.xattr()), .value = in.xattr().value()},
+                      .xattr = std::move(xattr),
                       .flags = in.flag() & (ns::SetXAttr::kCreate | ns::SetXAttr::kReplace)},
          EmptyAnswer<SetXAttrResponseProto>);
 }

@@ -167,6 +167,23 @@ namespace {
 
 // ---- Sums, blocks, rights ----
 
+// Like HDFS, this sends nothing unless some quota is above 0.
+template <typename Message>
+void FillTypeQuotas(const ns::TypeQuotas& quotas, Message* out) {
+  if (std::none_of(quotas.begin(), quotas.end(), [](const auto& one) { return one.second > 0; })) {
+    return;
+  }
+  for (const StorageTypeProto type : {SSD, DISK, ARCHIVE, PROVIDED, NVDIMM}) {
+    const auto quota = quotas.find(static_cast<uint8_t>(type));
+    // Hadoop 2 does not know the last two types, and cannot read an answer that has them.
+    if (type >= PROVIDED && quota == quotas.end()) continue;
+    StorageTypeQuotaInfoProto* const info = out->mutable_typequotainfos()->add_typequotainfo();
+    info->set_type(type);
+    info->set_quota(static_cast<uint64_t>(quota == quotas.end() ? -1 : quota->second));
+    info->set_consumed(0);
+  }
+}
+
 Answer ContentSummaryAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
   const auto& in = Get<ns::ContentSummary>(reply);
   GetContentSummaryResponseProto out;
@@ -177,6 +194,7 @@ Answer ContentSummaryAnswer(const ServiceFacts&, const Plan&, const ns::Reply& r
   summary->set_quota(static_cast<uint64_t>(in.name_quota));
   summary->set_spaceconsumed(in.space_consumed);
   summary->set_spacequota(static_cast<uint64_t>(in.space_quota));
+  FillTypeQuotas(in.type_quotas, summary);
   summary->set_snapshotlength(0);
   summary->set_snapshotfilecount(0);
   summary->set_snapshotdirectorycount(0);
@@ -199,6 +217,7 @@ Answer QuotaUsageAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply
   out.mutable_usage()->set_quota(static_cast<uint64_t>(in.name_quota));
   out.mutable_usage()->set_spaceconsumed(in.space_consumed);
   out.mutable_usage()->set_spacequota(static_cast<uint64_t>(in.space_quota));
+  FillTypeQuotas(in.type_quotas, out.mutable_usage());
   return Serialized(out);
 }
 

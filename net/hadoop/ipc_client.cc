@@ -71,9 +71,11 @@ absl::StatusOr<bool> ResponseDecoder::Next(Response* response) {
     return true;
   }
   response->fatal = header.status() == RpcResponseHeaderProto::FATAL;
-  response->error = IpcError{.exception_class = header.exceptionclassname(),
-                             .message = header.errormsg(),
-                             .detail = header.errordetail()};
+  response->error =
+      IpcError{.exception_class = header.exceptionclassname(),
+               // Without a stack trace.
+               .message = header.errormsg().substr(0, header.errormsg().find("\n\tat ")),
+               .detail = header.errordetail()};
   return true;
 }
 

@@ -96,7 +96,10 @@ void AppendError(const CallIdentity& call, std::optional<int64_t> state_id, cons
                         ? RpcResponseHeaderProto::FATAL
                         : RpcResponseHeaderProto::ERROR);
   header.set_exceptionclassname(error.exception_class);
-  header.set_errormsg(error.message);
+  // Java takes the message of these classes for a path, and writes its own words around it. After
+  // a NameNode's message comes a stack trace, which moves those words out of the first line.
+  const bool is_path = error.exception_class.starts_with("org.apache.hadoop.fs.PathIs");
+  header.set_errormsg(is_path ? error.message + "\n\tat namespaced\n" : error.message);
   header.set_errordetail(error.detail);
   const Frame frame(out);
   AppendDelimited(header, out);

@@ -31,7 +31,9 @@ TEST(TranslateAttributes, Quotas) {
   const Plan typed =
       plan("namespaceQuota: 9223372036854775807 storagespaceQuota: 5 storageType: DISK");
   EXPECT_EQ(typed.superuser_operation, "setSpaceQuota");
-  EXPECT_EQ(ErrorIn(typed).exception_class, "java.lang.UnsupportedOperationException");
+  EXPECT_EQ(OperationOf<ns::SetQuota>(typed).storage_type, DISK);
+  const Plan names = plan("namespaceQuota: 5 storagespaceQuota: 5 storageType: DISK");
+  EXPECT_EQ(ErrorIn(names).exception_class, "java.lang.UnsupportedOperationException");
 }
 
 TEST(TranslateAttributes, AccessControlLists) {

@@ -77,6 +77,7 @@ void DrawNode(const Swarm& swarm, RunConfig& config) {
   node.file_leases.hard = swarm.OneOf(129, {10, 20}) * kSecond;
   node.file_leases.soft = swarm.OneOf(130, {3, 8}) * kSecond;
   node.limits.max_directory_items = swarm.OneOf(127, {12, 1048576});
+  node.limits.exact_rules = true;
 }
 
 }  // namespace
@@ -154,6 +155,7 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
 
 // Leaves out what the last release does not have, and the faults that it does not heal.
 void LimitToRelease(const Swarm& swarm, RunConfig& config) {
+  config.node.limits.exact_rules = false;
   config.data_servers = 0;
   config.node.mirror.wait = false;
   config.backfill_after = 0;

@@ -105,7 +105,13 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::SetQuota& call) {
     throw PathNotDirectory(absl::StrCat("`", walk.path(), "': Is not a directory"));
   Node directory = *walk.last();
   if (call.names != SetQuota::kUnchanged) directory.name_quota = call.names;
-  if (call.space != SetQuota::kUnchanged) directory.space_quota = call.space;
+  if (call.storage_type != 0) {
+    const bool copies = call.space == SetQuota::kUnchanged;
+    directory.type_quotas[call.storage_type] = copies ? directory.space_quota : call.space;
+    std::erase_if(directory.type_quotas, [](const auto& one) { return one.second < 0; });
+  } else if (call.space != SetQuota::kUnchanged) {
+    directory.space_quota = call.space;
+  }
   // A root always has a name quota.
   if (walk.is_root() && call.names == SetQuota::kReset) directory.name_quota = INT64_MAX;
   Update(walk.names, directory);

@@ -93,7 +93,7 @@ void ReferenceNamespace::Execution::Put(const Names& names, const Tree& node) {
   root() = Replace(root(), names, node);
   changed_ = true;
   Node parent = *Find(root(), ParentOf(names));
-  parent.mtime = now_;
+  if (!state_.limits.exact_rules || parent.mtime < now_) parent.mtime = now_;
   Update(ParentOf(names), parent);
 }
 

@@ -145,7 +145,8 @@ ns::Value Summarize(const Walk& walk, const ns::Caller& caller) {
                             count.directories,
                             count.space,
                             walk.last()->name_quota,
-                            walk.last()->space_quota};
+                            walk.last()->space_quota,
+                            walk.last()->type_quotas};
 }
 
 ns::Value Usage(const Walk& walk, const ns::Caller& caller) {
@@ -156,7 +157,7 @@ ns::Value Usage(const Walk& walk, const ns::Caller& caller) {
   }
   const Count count = CountAll(walk.last());
   return ns::QuotaUsage{count.names(), count.space, walk.last()->name_quota,
-                        walk.last()->space_quota};
+                        walk.last()->space_quota, walk.last()->type_quotas};
 }
 
 // Returns the file at the end of the walk. `path` is its name in messages. Throws if there is none.

@@ -32,8 +32,9 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename& call) {
     inside.push_back(source.names.back());
     target = Walk(root(), inside);
   }
-  CheckTraverse(target, caller_, Purpose::kCreate);
+  if (!state_.limits.exact_rules) CheckTraverse(target, caller_, Purpose::kCreate);
   CheckRemoval(source, caller_);
+  CheckTraverse(target, caller_, Purpose::kCreate);
   CheckAncestor(target, caller_, kWrite);
   if (source.last() == nullptr || source.is_root()) return ns::Truth{false};
   if (source.names == target.names) return ns::Truth{true};

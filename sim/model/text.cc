@@ -114,7 +114,8 @@ struct OperationText {
   }
   std::string operator()(const ns::SetQuota& c) const {
     return absl::StrCat("quota ", Word(c.path), IfQuota("names", c.names),
-                        IfQuota("space", c.space));
+                        IfQuota("space", c.space),
+                        c.storage_type == 0 ? "" : absl::StrCat(" type=", c.storage_type));
   }
   std::string operator()(const ns::ModifyAclEntries& c) const {
     return absl::StrCat("acl-modify ", Word(c.path), Entries(c.entries));
@@ -238,13 +239,13 @@ struct OperationText {
     return text;
   }
   std::string operator()(const ns::SetLimits& c) const {
-    return absl::StrCat("limits retry_bytes=", c.retry_cache_bytes,
-                        " retry_millis=", c.retry_cache_millis, " name=", c.max_name_bytes,
-                        " path=", c.max_path_characters, " depth=", c.max_path_depth,
-                        " items=", c.max_directory_items, " blocks=", c.max_blocks_per_file,
-                        " block_size=", c.min_block_size, " least_replication=", c.min_replication,
-                        " most_replication=", c.max_replication,
-                        " access_precision=", c.access_time_precision_millis);
+    return absl::StrCat(
+        "limits retry_bytes=", c.retry_cache_bytes, " retry_millis=", c.retry_cache_millis,
+        " name=", c.max_name_bytes, " path=", c.max_path_characters, " depth=", c.max_path_depth,
+        " items=", c.max_directory_items, " blocks=", c.max_blocks_per_file,
+        " block_size=", c.min_block_size, " least_replication=", c.min_replication,
+        " most_replication=", c.max_replication,
+        " access_precision=", c.access_time_precision_millis, c.exact_rules ? " exact=1" : "");
   }
 };
 
@@ -332,7 +333,7 @@ struct ValueText {
   }
   std::string operator()(const ns::ContentSummary& v) const {
     return absl::StrCat(v.directories, " directories, ", v.files, " files, ", v.length, " bytes, ",
-                        v.space_consumed, " with copies", Quotas(v.name_quota, v.space_quota));
+                        v.space_consumed, " with copies", Quotas(v));
   }
   std::string operator()(const ns::BlockLocations& v) const {
     std::string text = absl::StrCat(v.file_length, " bytes in blocks of ", v.block_size,
@@ -363,8 +364,7 @@ struct ValueText {
                         v.locations.has_value() ? (*this)(*v.locations) : "");
   }
   std::string operator()(const ns::QuotaUsage& v) const {
-    return absl::StrCat(v.names, " names, ", v.space_consumed, " with copies",
-                        Quotas(v.name_quota, v.space_quota));
+    return absl::StrCat(v.names, " names, ", v.space_consumed, " with copies", Quotas(v));
   }
   std::string operator()(const ns::AclStatus& v) const {
     return absl::StrCat(v.owner, ":", v.group, " ", Octal(v.mode), " acl=", TextOf(v.entries));
@@ -405,9 +405,14 @@ struct ValueText {
     return absl::StrCat(v.objects.size(), " used objects", v.next.empty() ? "" : ", and more");
   }
 
-  static std::string Quotas(int64_t names, int64_t space) {
-    return absl::StrCat(names < 0 ? "" : absl::StrCat(", name quota ", names),
-                        space < 0 ? "" : absl::StrCat(", space quota ", space));
+  template <typename Sums>
+  static std::string Quotas(const Sums& v) {
+    std::string text = v.name_quota < 0 ? "" : absl::StrCat(", name quota ", v.name_quota);
+    if (v.space_quota >= 0) absl::StrAppend(&text, ", space quota ", v.space_quota);
+    for (const auto& [type, quota] : v.type_quotas) {
+      absl::StrAppend(&text, ", quota of type ", type, " ", quota);
+    }
+    return text;
   }
 };
 

@@ -39,6 +39,7 @@ struct Node {
   std::string server;
   // Directories only.
   int64_t name_quota = -1, space_quota = -1;  // -1: none
+  ns::TypeQuotas type_quotas;
   // Ordered by name, as unsigned bytes.
   std::map<std::string, std::shared_ptr<const Node>> children;
 

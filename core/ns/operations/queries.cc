@@ -30,6 +30,7 @@ ContentSummary SummaryOf(const Directory& directory) {
   summary.space_consumed = totals.space;
   summary.name_quota = ShownNameQuota(directory);
   summary.space_quota = ShownSpaceQuota(directory);
+  summary.type_quotas = directory.features().type_quotas;
   return summary;
 }
 
@@ -196,6 +197,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   if (at.is_directory()) {
     usage.name_quota = ShownNameQuota(*at.directory());
     usage.space_quota = ShownSpaceQuota(*at.directory());
+    usage.type_quotas = at.directory()->features().type_quotas;
   }
   return Answer(usage);
 }

@@ -82,6 +82,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   if (target.is_directory() && !source_is_root) {
     Path inside = target.path.Child(source.path.last());
     JFS_ASSIGN_OR_RETURN(target, Resolve(tx->view(), call.root, std::move(inside)));
+    if (tx->limits().exact_rules) JFS_RETURN_IF_REFUSED(CheckParentWrite(call.caller, source));
     JFS_RETURN_IF_REFUSED(CheckTraverse(call.caller, target, /*creating=*/true));
   }
   JFS_RETURN_IF_REFUSED(CheckParentWrite(call.caller, source));

@@ -40,7 +40,16 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
   Directory* const directory = at.directory();
   DirectoryFeatures features = directory->features();
   if (op.names != SetQuota::kUnchanged) features.name_quota = op.names;
-  if (op.space != SetQuota::kUnchanged) features.space_quota = op.space;
+  // Without a number, HDFS gives a storage type the quota of all space.
+  const int64_t space = op.space == SetQuota::kUnchanged ? features.space_quota : op.space;
+  if (op.storage_type == 0) {
+    features.space_quota = space;
+  } else if (space == SetQuota::kReset) {
+    features.type_quotas.erase(op.storage_type);
+  } else {
+    features.type_quotas[op.storage_type] = space;
+    tx->RaiseFeatureLevel(kExactFeatureLevel);
+  }
   if (features == directory->features()) return Reply{};
   tx->tree().SetFeatures(directory, std::move(features));
   tx->Touch(directory);

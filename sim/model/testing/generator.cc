@@ -54,6 +54,7 @@ ns::CommandBatch Generator::Formation() {
   if (random_.Chance(1, 3)) limits_.max_blocks_per_file = random_.Between(1, 4);
   if (random_.Chance(1, 3)) limits_.max_replication = random_.Between(1, 4);
   if (random_.Chance(1, 2)) limits_.access_time_precision_millis = random_.Below(3'000);
+  limits_.exact_rules = random_.Chance(3, 4);
   batch.commands.push_back({1, Superuser(), {}, limits_});
   // All users may work in the root. Otherwise most calls would fail at its permissions.
   if (random_.Chance(3, 4)) {

@@ -248,6 +248,7 @@ ns::Operation Generator::AnyQuota() {
   };
   if (random_.Chance(2, 3)) call.names = near(count.names(), 4);
   if (random_.Chance(2, 3)) call.space = near(count.space, limits_.min_block_size * 6 + 400);
+  if (random_.Chance(1, 5)) call.storage_type = static_cast<uint8_t>(random_.Between(1, 2));
   return call;
 }
 

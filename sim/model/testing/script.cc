@@ -272,6 +272,7 @@ ns::SetLimits ReadLimits(Words* words) {
   number("least_replication", &call.min_replication);
   number("most_replication", &call.max_replication);
   number("access_precision", &call.access_time_precision_millis);
+  number("exact", &call.exact_rules);
   return call;
 }
 
@@ -458,6 +459,7 @@ const std::map<std::string, OperationReader>& AttributeReaders() {
          ns::SetQuota call{Path(w)};
          call.names = w->Quota("names");
          call.space = w->Quota("space");
+         call.storage_type = static_cast<uint8_t>(w->Number("type", 0));
          return call;
        }},
       {"acl-modify",

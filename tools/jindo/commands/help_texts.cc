@@ -61,8 +61,8 @@ counts itself.
   -e          add the erasure coding policy; files are always Replicated
   -s          add four columns about snapshots, which are always 0
   -x          leave out snapshots; changes nothing, because there are none
-If there is no limit, its columns show none and inf. The masters refuse limits
-for storage types, so -t never shows one.)"},
+If there is no limit, its columns show none and inf. Only files with a storage
+policy use up the limit of a storage type, and no file has one.)"},
     {"cp", R"(Copies files and directories. If there are several sources, <dst> must be a
 directory.
   -f        replace files that exist

@@ -3,6 +3,7 @@ package jfs.hadoop;
 import java.util.EnumSet;
 import java.util.List;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.StorageType;
 import org.apache.hadoop.fs.XAttrSetFlag;
 import org.apache.hadoop.fs.permission.AclEntry;
 import org.apache.hadoop.fs.permission.FsAction;
@@ -73,6 +74,25 @@ final class AttributeOperations {
       long space = draw.oneIn(3) ? draw.of(HdfsConstants.QUOTA_RESET, 1L, 1L << 20, 0L) : HdfsConstants.QUOTA_DONT_SET;
       return new Operation(name, user, path + ", " + names + ", " + space, (side, fs) -> {
         fs.setQuota(new Path(path), names, space);
+        return null;
+      });
+    });
+    to.add("setQuotaByStorageType", 12, (name, draw) -> {
+      String user = draw.oneIn(5) ? draw.user() : Side.SUPERUSER;
+      String path = draw.oneIn(3) ? draw.oldPath() : draw.shallow();
+      StorageType type = draw.of(StorageType.DISK, StorageType.DISK, StorageType.SSD, StorageType.NVDIMM, StorageType.RAM_DISK);
+      long space = draw.of(HdfsConstants.QUOTA_RESET, HdfsConstants.QUOTA_DONT_SET, 1L, 1L << 20, 0L);
+      return new Operation(name, user, path + ", " + type + ", " + space, (side, fs) -> {
+        fs.setQuotaByStorageType(new Path(path), type, space);
+        return null;
+      });
+    });
+    to.add("setUnreadableBySuperuser", 4, (name, draw) -> {
+      String user = draw.user();
+      String path = draw.oldPath();
+      byte[] value = new byte[draw.below(2)];
+      return new Operation(name, user, path + ", " + value.length + " bytes", (side, fs) -> {
+        fs.setXAttr(new Path(path), "security.hdfs.unreadable.by.superuser", value);
         return null;
       });
     });

@@ -191,7 +191,7 @@ final class Draw {
           case 6 -> 0700;
           case 7 -> 0750;
           case 8, 9 -> 01777;
-          case 10 -> 0000;
+          case 10 -> coin() ? 0000 : 0222;
           case 11 -> 0070;
           case 12 -> 0007;
           case 13 -> 0770;
@@ -200,9 +200,9 @@ final class Draw {
     return new FsPermission((short) mode);
   }
 
-  /** A small time, so that it cannot be taken for the present. -1 leaves a time as it is. */
+  /** A time long ago or far ahead, so that it cannot be taken for the present. -1 leaves a time as it is. */
   long time() {
-    return oneIn(4) ? -1 : random.nextInt(1_000_000);
+    return oneIn(4) ? -1 : oneIn(3) ? Outcome.YEAR_2100 : random.nextInt(1_000_000);
   }
 
   String owner() {

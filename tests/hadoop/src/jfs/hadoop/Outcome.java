@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.apache.hadoop.fs.ContentSummary;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FsStatus;
-import org.apache.hadoop.fs.PathIOException;
 import org.apache.hadoop.fs.QuotaUsage;
+import org.apache.hadoop.fs.StorageType;
 import org.apache.hadoop.fs.permission.AclStatus;
 import org.apache.hadoop.ipc.RemoteException;
 
@@ -23,6 +23,9 @@ final class Outcome {
    * say which of the two it is, and a call that should have moved a time, or should not, is found.
    */
   private static final long FIRST_REAL_TIME = 1_000_000_000_000L;
+
+  /** The only time of the future that operations draw. */
+  static final long YEAR_2100 = 4_102_444_800_000L;
 
   private Outcome() {}
 
@@ -36,8 +39,7 @@ final class Outcome {
 
   /** The message up to the stack trace of the server, which travels as part of it. */
   static String message(Throwable e) {
-    // What the server says becomes the "path" of these, and the client builds a message around it, stack trace and all.
-    String message = e instanceof PathIOException ? String.valueOf(((PathIOException) e).getPath()) : String.valueOf(e.getMessage());
+    String message = String.valueOf(e.getMessage());
     int stack = message.indexOf("\n\tat ");
     return stack < 0 ? message : message.substring(0, stack);
   }
@@ -65,11 +67,11 @@ final class Outcome {
     if (value instanceof ContentSummary summary) {
       return "directories " + summary.getDirectoryCount() + " files " + summary.getFileCount() + " length "
           + summary.getLength() + " quota " + summary.getQuota() + " space " + summary.getSpaceConsumed() + " of "
-          + summary.getSpaceQuota() + " ec " + summary.getErasureCodingPolicy();
+          + summary.getSpaceQuota() + typeQuotas(summary) + " ec " + summary.getErasureCodingPolicy();
     }
     if (value instanceof QuotaUsage usage) {
       return "inodes " + usage.getFileAndDirectoryCount() + " quota " + usage.getQuota() + " space "
-          + usage.getSpaceConsumed() + " of " + usage.getSpaceQuota();
+          + usage.getSpaceConsumed() + " of " + usage.getSpaceQuota() + typeQuotas(usage);
     }
     if (value instanceof AclStatus acl) {
       return acl.getOwner() + ":" + acl.getGroup() + " " + acl.getPermission() + (acl.isStickyBit() ? " sticky" : "")
@@ -139,7 +141,21 @@ final class Outcome {
         + (status.isEncrypted() ? " encrypted" : "") + (status.isErasureCoded() ? " erasure-coded" : "");
   }
 
+  private static String typeQuotas(QuotaUsage usage) {
+    StringBuilder text = new StringBuilder();
+    for (StorageType type : StorageType.getTypesSupportingQuota()) {
+      if (usage.getTypeQuota(type) > 0) {
+        text.append(" " + type + " quota " + usage.getTypeQuota(type));
+      }
+      // The NameNode's other number grows with each append: findings/hdfs_append_leaks_disk_quota.sh.
+      if (usage instanceof ContentSummary && usage.getTypeConsumed(type) > 0) {
+        text.append(" " + type + " used " + usage.getTypeConsumed(type));
+      }
+    }
+    return text.toString();
+  }
+
   private static String time(long milliseconds) {
-    return milliseconds < FIRST_REAL_TIME ? Long.toString(milliseconds) : "now";
+    return milliseconds < FIRST_REAL_TIME || milliseconds == YEAR_2100 ? Long.toString(milliseconds) : "now";
   }
 }
