@@ -7,6 +7,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
+#include "data_server/masters.h"
 #include "data_server/testing/block_client.h"
 #include "data_server/testing/server_test.h"
 #include "net/data/operation.h"
@@ -227,6 +228,19 @@ TEST_F(AppendTest, CloseRecoveryOfAStoredBlock) {
     ASSERT_EQ(again.Begin(), absl::OkStatus());
     EXPECT_TRUE(again.connection().ReadToEnd().ok());
   }
+}
+
+// The block was cut, and its writer has appended as much again, at a server that is gone.
+TEST_F(AppendTest, CloseRecoveryDoesNotTakeOldBytesForNewOnes) {
+  ClientBlock block = Write("some bytes");
+  jindo::FindLastBlockResponseProto cut;
+  cut.set_block(block.id);
+  cut.set_bytes(4);
+  FillObject(block.object, cut.mutable_object());
+  server().masters().SetLastBlock(block.file_id, cut);
+  const absl::Status refused =
+      BlockWriting(port(), RequestWithNewStamp(&block, WriteStage::kCloseRecovery)).Begin();
+  EXPECT_TRUE(absl::IsFailedPrecondition(refused)) << refused;
 }
 
 // ---- What must not exist ----

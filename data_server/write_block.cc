@@ -42,16 +42,18 @@ absl::StatusOr<blocks::WriteStage> StageOf(net::data::WriteStage stage) {
       "data servers do not copy blocks to each other: each reads them from the block store");
 }
 
-// Returns the object that has the bytes of a closed block, if there is one.
-absl::StatusOr<ns::Object> FindObject(const Services& services, const blocks::BlockToken& token,
-                                      ns::BlockId block) {
+// Adds to `request` the object that has the bytes of its block, if there is one.
+absl::Status FindObject(const Services& services, const blocks::BlockToken& token,
+                        blocks::WriteRequest* request) {
   ::jfs::jindo::FindLastBlockRequestProto in;
   ::jfs::jindo::FindLastBlockResponseProto out;
   in.set_namespaceid(token.ns);
   in.set_fileid(token.file_id);
   JFS_RETURN_IF_ERROR(services.masters->Call("findLastBlock", in, &out));
-  if (out.block() != block || !out.has_object()) return ns::Object{};
-  return ObjectOf(out.object());
+  if (out.block() != request->block || !out.has_object()) return absl::OkStatus();
+  request->stored = ObjectOf(out.object());
+  request->known_bytes = out.bytes();
+  return absl::OkStatus();
 }
 
 // Begins a block with the first bytes of an object.
@@ -126,7 +128,7 @@ absl::StatusOr<blocks::WriteRequest> RequestOf(const Services& services,
   if (stage == blocks::WriteStage::kCreate) {
     out.stored = services.open_blocks->FindStored(out.block).value_or(token.object);
   } else if (stage != blocks::WriteStage::kStreamingRecovery && open == nullptr) {
-    JFS_ASSIGN_OR_RETURN(out.stored, FindObject(services, token, out.block));
+    JFS_RETURN_IF_ERROR(FindObject(services, token, &out));
   }
   return out;
 }

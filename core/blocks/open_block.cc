@@ -106,7 +106,8 @@ WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* open) {
     return {.kind = ends ? WritePlan::Kind::kConfirm : WritePlan::Kind::kStart,
             .generation_stamp = stamp};
   }
-  if (!request.stored.exists() || request.stored.bytes < request.min_bytes) {
+  const bool has_old_bytes = ends && request.known_bytes < request.min_bytes;
+  if (!request.stored.exists() || request.stored.bytes < request.min_bytes || has_old_bytes) {
     return Refuse(absl::StrCat(NameOf(request), " is neither open here nor stored with ",
                                request.min_bytes, " bytes"));
   }

@@ -74,6 +74,9 @@ struct WriteRequest {
   uint64_t min_bytes = 0;
   uint64_t max_bytes = 0;
   ns::Object stored;  // that has the block's bytes, if it was closed before
+  // How many bytes of the block the masters know. After a truncation the object has more, but those
+  // are old ones.
+  uint64_t known_bytes = UINT64_MAX;
 };
 
 struct WritePlan {

@@ -195,6 +195,8 @@ TEST_F(ContentsTest, BytesBehindACutAreNotStored) {
   // The writer says how long the block is, and dies. No data server has it any more.
   last = append();
   world_.Run(Fsync{"/f", "w", file, 70});
+  const Reply located = world_.Ask(GetBlockLocations{"/f"});
+  EXPECT_EQ(std::get<BlockLocations>(located.value).last_block->bytes, 30u);
   EXPECT_EQ(Outcome(world_.Run(RecoverLease{"/f", "x"})), "false");
   const Reply recoveries = world_.Ask(ListBlockRecoveries{.server = "s"});
   ASSERT_EQ(std::get<BlockRecoveries>(recoveries.value).blocks.size(), 1u);

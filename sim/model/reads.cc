@@ -56,7 +56,7 @@ ns::BlockLocations LocationsOf(const Node& file, uint64_t offset, uint64_t lengt
   locations.file_length = file.Length();
   if (!file.blocks.empty()) {
     locations.last_block = file.blocks.back();
-    if (file.recovering && !file.server.empty() && file.truncate_last_to.has_value()) {
+    if (!file.server.empty() && file.truncate_last_to.has_value()) {
       locations.last_block->bytes = std::min(locations.last_block->bytes, *file.truncate_last_to);
     }
     locations.last_block_complete = !file.last_block_open;

@@ -147,6 +147,7 @@ Transfer ContentWriter::NextTransfer() {
   }
   request.max_bytes = sending_;
   request.stored = last_->object;
+  request.known_bytes = known_bytes_;
   transfer.stored_bytes = stored_bytes_;
   transfer.bytes = step_ == Step::kJoin ? last_->bytes : sending_;
   transfer.packet_bytes = static_cast<uint32_t>(Draw(1, 3) * 256);
@@ -190,7 +191,8 @@ void ContentWriter::OnAnswer(const ns::Reply& reply) {
       step_ = Step::kOpen;
       if (located == nullptr || located->blocks.empty()) return;
       if (again) {
-        last_->object = located->blocks.back().object;
+        last_->object = located->last_block->object;
+        known_bytes_ = located->last_block->bytes;
         step_ = Step::kJoin;
         return;
       }

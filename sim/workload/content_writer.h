@@ -78,6 +78,7 @@ class ContentWriter : public CallSource {
   blocks::WriteStage stage_ = blocks::WriteStage::kCreate;
   uint64_t new_stamp_ = 0;
   uint64_t stored_bytes_ = 0;  // of the last block, before this client wrote to it
+  uint64_t known_bytes_ = 0;   // what a data server hears from the masters in a close recovery
   uint64_t sending_ = 0;       // bytes that the block gets
   bool left_open_ = false;     // the own file
   bool ends_ = true;           // the last packet is sent, too

@@ -64,7 +64,7 @@ absl::StatusOr<BlockLocations> LocationsOf(const kv::View& view, const FileRecor
     start += block.bytes;
     if (i + 1 == file.block_count) {
       locations.last_block = block;
-      locations.last_block->bytes = BytesBeforeRecovery(file, block);
+      locations.last_block->bytes = KnownBytes(file, block);
     }
   }
   locations.last_block_complete = locations.last_block.has_value() && !file.open_block_bytes;

@@ -130,8 +130,8 @@ uint64_t StoredBytes(const FileRecord& file, const Block& last) {
   return std::min(last.object.bytes, file.truncated_block_bytes.value_or(last.object.bytes));
 }
 
-uint64_t BytesBeforeRecovery(const FileRecord& file, const Block& last) {
-  const bool appended = file.recovering && !file.writer.empty();
+uint64_t KnownBytes(const FileRecord& file, const Block& last) {
+  const bool appended = !file.writer.empty();
   return appended ? std::min(last.bytes, file.truncated_block_bytes.value_or(last.bytes))
                   : last.bytes;
 }

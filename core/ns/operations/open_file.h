@@ -75,10 +75,9 @@ uint64_t StoredBytes(const FileRecord& file, const Block& last);
 // server that writes the block, only its name is kept.
 bool IsStored(const FileRecord& file, const Block& last, uint64_t bytes);
 
-// Returns how many bytes of the last block are known while the file waits for data servers. A data
-// server stores its copy if that has more. Bytes that only the lost writer has reported do not
-// count behind a truncation.
-uint64_t BytesBeforeRecovery(const FileRecord& file, const Block& last);
+// Returns how many bytes of the last block data servers may take for known. Behind a truncation,
+// the object has old bytes. So bytes that only the writer has reported do not count there.
+uint64_t KnownBytes(const FileRecord& file, const Block& last);
 
 // Finishes the last block, with this many bytes.
 void CommitLastBlock(Transaction* tx, FileRecord* file, const StoredBlock& last, uint64_t bytes);

@@ -225,7 +225,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
     }
     uint64_t unused_hash = 0;
     JFS_ASSIGN_OR_RETURN(Block block, ReadBlock(view, file, file.block_count - 1, &unused_hash));
-    block.bytes = BytesBeforeRecovery(file, block);
+    block.bytes = KnownBytes(file, block);
     recoveries.blocks.push_back({id, block});
   }
   return Answer(std::move(recoveries));
