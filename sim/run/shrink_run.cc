@@ -1,8 +1,10 @@
 #include "sim/run/shrink_run.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "core/base/check.h"
@@ -17,6 +19,7 @@ constexpr Duration kLaterFailure = 30 * kSecond;
 class RunShrinker {
  public:
   RunShrinker(const RunOptions& failing, const OutOfTime& out_of_time) : out_of_time_(out_of_time) {
+    trims_strikes_ = failing.only_strikes.has_value();
     Keep(failing, RunSeed(failing, nullptr));
   }
 
@@ -24,6 +27,12 @@ class RunShrinker {
     // While whole clients go on, a run has many chances to fail in another place. Single calls are
     // tied to their moment, and so to every fault that delays them.
     ExtendCalls();
+    // The same holds for whole kinds of faults. A single fault is tied to its request, which
+    // another run may not make.
+    while (!trims_strikes_ && RemoveKinds()) {
+    }
+    trims_strikes_ = true;
+    best_.only_strikes = result_.strikes;
     for (bool gained = true; gained;) {
       gained = RemoveGroups(&RunOptions::only_calls, &CallName::client);
       gained |= RemoveRanges(&RunOptions::only_strikes, 1);
@@ -58,6 +67,21 @@ class RunShrinker {
       for (uint64_t i = 0; i < kFactor; ++i)
         best_.only_calls->push_back({client, call * kFactor - i});
     }
+  }
+
+  // Tries to switch each kind of fault off, the most frequent first. The others strike anew.
+  bool RemoveKinds() {
+    std::map<FaultKind, int64_t> counts;
+    for (const Strike& strike : result_.strikes) ++counts[strike.kind];
+    std::set<std::pair<int64_t, FaultKind>> order;
+    for (const auto& [kind, count] : counts) order.emplace(-count, kind);
+    bool gained = false;
+    for (const auto& [rank, kind] : order) {
+      RunOptions candidate = best_;
+      candidate.allowed.Remove(kind);
+      gained |= Attempt(candidate);
+    }
+    return gained;
   }
 
   template <typename Incident>
@@ -100,12 +124,13 @@ class RunShrinker {
     CHECK(result.violation.has_value());
     result_ = result;
     best_ = options;
-    best_.only_strikes = result.strikes;
+    if (trims_strikes_) best_.only_strikes = result.strikes;
     if (trims_calls_) best_.only_calls = result.calls;
   }
 
   const OutOfTime& out_of_time_;
-  bool trims_calls_ = false;  // to those that the last run has made
+  bool trims_strikes_ = false;  // to those that struck in the last run
+  bool trims_calls_ = false;    // to those that the last run has made
   RunOptions best_;
   RunResult result_;  // of best_
 };

@@ -25,7 +25,7 @@ class LoneLeader {
   LoneLeader(const MirrorConfig& config, mirror::VirtualService* service)
       : config_(config),
         service_(service),
-        calls_(BatchLimits{}),
+        calls_(BatchLimits{}, {.user = "hdfs", .superuser = true}),
         duty_(config_, NodeId(1), {NodeId(1)}, &tokens_, PlantedBugs()) {
     auto opened = ns::Namespace::Open(store_, PlantedBugs());
     EXPECT_TRUE(opened.ok()) << opened.status();
