@@ -31,7 +31,11 @@ Micros FileLeases::RenewedAt(std::string_view holder) const {
 
 bool FileLeases::Renew(const std::string& holder, Micros now) {
   const auto known = holders_.find(holder);
-  if (known == holders_.end()) return true;
+  if (known == holders_.end()) {
+    // It may have a lease all the same, if its call took so long that it was forgotten.
+    all_known_at_ = now;
+    return true;
+  }
   const bool late = bugs_.Has(PlantedBug::kN12RenewAfterProposal);
   if (known->second.releasing != 0 && !late) {
     known->second.asked = known->second.takeover;
