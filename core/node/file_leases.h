@@ -85,7 +85,8 @@ class FileLeases {
   FileLeaseLimits limits_;
   PlantedBugs bugs_;
   // A holder that is not in holders_ counts as heard from at this time. It is the start of the
-  // leadership, and later the last call of Due, which has seen all leases of that time.
+  // leadership, and later the last call of Due, which has seen all leases of that time, or the last
+  // renewal by such a holder.
   Micros all_known_at_;
   std::map<std::string, Holder, std::less<>> holders_;
   std::deque<std::string> strangers_;  // had no lease when they called, oldest first

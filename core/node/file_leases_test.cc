@@ -44,6 +44,18 @@ TEST(FileLeasesTest, ANewLeaderTakesAllLeasesForRenewed) {
   EXPECT_EQ(leases.Due(present, true, At(2200)).size(), 1u);
 }
 
+TEST(FileLeasesTest, TheRenewalOfAForgottenHolderCounts) {
+  PromptLeases leases(kLimits);
+  leases.Begin(At(0));
+  leases.RenewOpener("w", At(1));
+  // Its call is still not applied.
+  EXPECT_TRUE(leases.Due({}, true, At(100)).empty());
+  EXPECT_TRUE(leases.Renew("w", At(101)));
+  const Leases present = {{"w", 7}};
+  EXPECT_TRUE(leases.Due(present, true, At(1300)).empty());
+  EXPECT_EQ(leases.Due(present, true, At(1301)).size(), 1u);
+}
+
 TEST(FileLeasesTest, RenewalPutsBothLimitsOff) {
   PromptLeases leases(kLimits);
   leases.Begin(At(0));
