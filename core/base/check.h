@@ -32,7 +32,8 @@ namespace check_internal {
 // Collects the streamed text; its destructor ends the process or throws.
 class Failure {
  public:
-  Failure(const char* file, int line, const char* condition);
+  // Cold: the compiler keeps all code for the message away from the code that runs.
+  [[gnu::cold]] Failure(const char* file, int line, const char* condition);
   ~Failure() noexcept(false);
   Failure(const Failure&) = delete;
   Failure& operator=(const Failure&) = delete;

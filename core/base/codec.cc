@@ -1,6 +1,5 @@
 #include "core/base/codec.h"
 
-#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -10,29 +9,12 @@
 namespace jfs {
 namespace {
 
-// C++20 has no byteswap of its own; g++ and clang have the same one.
-uint16_t Swapped(uint16_t v) { return __builtin_bswap16(v); }
-uint32_t Swapped(uint32_t v) { return __builtin_bswap32(v); }
-uint64_t Swapped(uint64_t v) { return __builtin_bswap64(v); }
-
-template <typename Number>
-Number BigEndian(Number v) {
-  return std::endian::native == std::endian::big ? v : Swapped(v);
-}
-
 template <typename Number>
 void AppendBigEndian(Number v, std::string* out) {
   const Number stored = BigEndian(v);
   char bytes[sizeof(stored)];
   std::memcpy(bytes, &stored, sizeof(stored));
   out->append(bytes, sizeof(bytes));
-}
-
-template <typename Number>
-Number LoadBigEndian(std::string_view bytes) {
-  Number stored = 0;
-  std::memcpy(&stored, bytes.data(), sizeof(stored));
-  return BigEndian(stored);
 }
 
 }  // namespace
@@ -44,15 +26,8 @@ void Encoder::U32(uint32_t v) { AppendBigEndian(v, out_); }
 void Encoder::U64(uint64_t v) { AppendBigEndian(v, out_); }
 
 void Encoder::Varint(uint64_t v) {
-  if (v < 0x80) return U8(static_cast<uint8_t>(v));
-  char bytes[10];
-  size_t size = 0;
-  while (v >= 0x80) {
-    bytes[size++] = static_cast<char>(v | 0x80);
-    v >>= 7;
-  }
-  bytes[size++] = static_cast<char>(v);
-  out_->append(bytes, size);
+  for (; v >= 0x80; v >>= 7) U8(static_cast<uint8_t>(v | 0x80));
+  U8(static_cast<uint8_t>(v));
 }
 
 void Encoder::Bytes(std::string_view v) {
@@ -60,39 +35,8 @@ void Encoder::Bytes(std::string_view v) {
   Raw(v);
 }
 
-bool Decoder::Take(uint64_t size, std::string_view* out) {
-  if (!ok_ || size > in_.size()) {
-    ok_ = false;
-    return false;
-  }
-  *out = in_.substr(0, size);
-  in_.remove_prefix(size);
-  return true;
-}
-
-uint8_t Decoder::U8() {
-  std::string_view b;
-  return Take(1, &b) ? static_cast<uint8_t>(b[0]) : 0;
-}
-
-uint16_t Decoder::U16() {
-  std::string_view bytes;
-  return Take(2, &bytes) ? LoadBigEndian<uint16_t>(bytes) : 0;
-}
-
-uint32_t Decoder::U32() {
-  std::string_view bytes;
-  return Take(4, &bytes) ? LoadBigEndian<uint32_t>(bytes) : 0;
-}
-
-uint64_t Decoder::U64() {
-  std::string_view bytes;
-  return Take(8, &bytes) ? LoadBigEndian<uint64_t>(bytes) : 0;
-}
-
-uint64_t Decoder::Varint() {
+uint64_t Decoder::LongVarint() {
   if (!ok_) return 0;
-  if (!in_.empty() && static_cast<uint8_t>(in_[0]) < 0x80) return U8();
   uint64_t v = 0;
   size_t size = 0;
   for (int shift = 0; shift < 70 && size < in_.size(); shift += 7) {
@@ -123,14 +67,6 @@ bool Decoder::Bool() {
   const uint8_t b = U8();
   if (b > 1) ok_ = false;
   return ok_ && b == 1;
-}
-
-std::string_view Decoder::Bytes() { return Raw(Varint()); }
-
-std::string_view Decoder::Raw(uint64_t size) {
-  std::string_view out;
-  Take(size, &out);
-  return out;
 }
 
 }  // namespace jfs

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/kv/key_order.h"
 #include "core/kv/state_store.h"
 #include "core/kv/write_batch.h"
 
@@ -16,7 +17,7 @@ namespace jfs::kv {
 // iterators, too.
 class MemoryStore : public StateStore {
  public:
-  using Map = std::map<std::string, std::string, std::less<>>;
+  using Map = std::map<std::string, std::string, KeyOrder>;
 
   MemoryStore() = default;
   explicit MemoryStore(Map contents) : contents_(std::move(contents)) {}

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/hash.h"
+#include "core/kv/key_order.h"
 
 namespace jfs::kv {
 namespace {
@@ -14,8 +15,12 @@ namespace {
 constexpr size_t kFirstBlockBytes = 1 << 10;
 constexpr size_t kLastBlockBytes = 64 << 10;
 constexpr size_t kNone = SIZE_MAX;
+// So many changes are searched faster one by one than with an index.
+constexpr size_t kFewChanges = 16;
 
-bool KeyLess(const WriteBatch::Change& a, const WriteBatch::Change& b) { return a.key < b.key; }
+bool KeyLess(const WriteBatch::Change& a, const WriteBatch::Change& b) {
+  return KeyOrder()(a.key, b.key);
+}
 
 }  // namespace
 
@@ -91,6 +96,11 @@ std::span<const WriteBatch::Change> WriteBatch::changes() const {
 }
 
 const WriteBatch::Change* WriteBatch::Find(std::string_view key) const {
+  if (changes_.size() <= kFewChanges) {
+    const auto last = std::find_if(changes_.rbegin(), changes_.rend(),
+                                   [key](const Change& change) { return change.key == key; });
+    return last == changes_.rend() ? nullptr : &*last;
+  }
   while (older_.size() < changes_.size()) {
     const size_t number = older_.size();
     const auto [at, added] = newest_.emplace(Hash64(changes_[number].key), number);

@@ -75,12 +75,12 @@ EncodedBatch EncodeBlocks(std::string_view record, const BatchPlace& place, uint
   CHECK_LE(parts, UINT32_MAX - place.first_block);
   EncodedBatch out;
   out.blocks.reserve(parts * block_bytes);
-  std::string block;
   for (uint32_t part = 0; part < parts; ++part) {
     const std::string_view piece = record.substr(0, BlockPayloadBytes(block_bytes));
     record.remove_prefix(piece.size());
-    block.clear();
-    Encoder header(&block);
+    const size_t begin = out.blocks.size();
+    Encoder header(&out.blocks);
+    header.U32(0);  // for the checksum
     header.U8(kBatchBlock);
     header.U8(kBlockVersion);
     header.U16(static_cast<uint16_t>(piece.size()));
@@ -92,10 +92,10 @@ EncodedBatch EncodeBlocks(std::string_view record, const BatchPlace& place, uint
     header.U64(place.sequence);
     header.U64(place.watermark);
     header.Raw(piece);
-    block.resize(block_bytes - 4, '\0');
-    const uint32_t crc = Crc32c(block);
-    Encoder(&out.blocks).U32(crc);
-    out.blocks.append(block);
+    out.blocks.resize(begin + block_bytes, '\0');
+    const uint32_t crc = Crc32c(std::string_view(out.blocks).substr(begin + sizeof(crc)));
+    const uint32_t stored = BigEndian(crc);
+    std::memcpy(&out.blocks[begin], &stored, sizeof(stored));
     out.crc = ExtendBatchCrc(out.crc, crc);
   }
   return out;

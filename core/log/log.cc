@@ -50,13 +50,14 @@ Log::Impl::Impl(LogStart start)
       damage_(start_.damage),
       index_(start_.index),
       built_next_index_(start_.next_index),
-      live_(start_.live),
       next_epoch_(start_.next_epoch),
       last_sequence_(start_.cut.sequence),
       last_crc_(start_.cut.crc),
       durable_sequence_(start_.cut.sequence),
       last_watermark_(start_.watermark),
-      last_that_matters_(start_.cut.sequence) {}
+      last_that_matters_(start_.cut.sequence) {
+  for (const LiveSegment& segment : start_.live) AddLive(segment);
+}
 
 LogOutput Log::Impl::TakeOutput() {
   out_.requests = requests_.Take();
@@ -170,7 +171,7 @@ void Log::Impl::TakeSegments() {
   live.blocks = segment->blocks;
   live.used = static_cast<uint32_t>(1 + first_batch_blocks_);
   live.reusable = segment->blocks == pool_.segment_blocks();
-  live_.push_back(std::move(live));
+  AddLive(std::move(live));
   open_ = true;
   durable_sequence_ = last_sequence_;
   durable_oldest_ = last_oldest_;
@@ -213,10 +214,9 @@ bool Log::Impl::watermark_behind() const {
   return queue_.empty() && in_flight_.empty() && last_that_matters_ > last_watermark_;
 }
 
-uint64_t Log::Impl::bytes_kept() const {
-  uint64_t bytes = 0;
-  for (const LiveSegment& segment : live_) bytes += uint64_t{segment.blocks} * segment.block_bytes;
-  return bytes;
+void Log::Impl::AddLive(LiveSegment segment) {
+  live_bytes_ += uint64_t{segment.blocks} * segment.block_bytes;
+  live_.push_back(std::move(segment));
 }
 
 }  // namespace jfs::log

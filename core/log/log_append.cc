@@ -183,7 +183,7 @@ bool Log::Impl::MakeRoom(uint64_t blocks) {
     live.block_bytes = start_.options.block_bytes;
     live.blocks = next_segment_->blocks;
     live.reusable = next_segment_->blocks == pool_.segment_blocks();
-    live_.push_back(std::move(live));
+    AddLive(std::move(live));
     next_segment_.reset();
   }
   return true;
@@ -234,10 +234,10 @@ void Log::Impl::PutBatch(size_t items, uint64_t operation_count) {
   Write write;
   bool matters = false;
   for (size_t i = 0; i < items; ++i) {
-    const Item& item = queue_.front();
+    Item& item = queue_.front();
     Absorb(item, &extent);
     if (operations.empty()) {
-      operations = item.operations;
+      operations = std::move(item.operations);
     } else {
       operations.append(item.operations);
     }
@@ -302,6 +302,7 @@ void Log::Impl::OnWritten(DiskToken token) {
 void Log::Impl::GiveBackSegments() {
   while (live_.size() > 1 && live_.front().epoch < durable_oldest_ && live_.front().reads == 0) {
     pool_.GiveBack(live_.front().file, live_.front().reusable);
+    live_bytes_ -= uint64_t{live_.front().blocks} * live_.front().block_bytes;
     live_.pop_front();
   }
 }

@@ -28,7 +28,7 @@ class Log::Impl {
   LogOutput ReadEntries(uint64_t token, uint64_t first, uint64_t end, uint64_t max_bytes);
   LogOutput Idle();
   bool watermark_behind() const;
-  uint64_t bytes_kept() const;
+  uint64_t bytes_kept() const { return live_bytes_; }
   uint64_t writes_outstanding() const { return in_flight_.size(); }
 
  private:
@@ -83,6 +83,7 @@ class Log::Impl {
   void PutBatch(size_t items, uint64_t operation_count);
   uint64_t OldestNeeded(uint64_t current_epoch) const;
   void OnWritten(DiskToken token);
+  void AddLive(LiveSegment segment);
   void GiveBackSegments();
 
   // log_read.cc
@@ -112,7 +113,8 @@ class Log::Impl {
   uint64_t built_next_index_;
 
   std::deque<LiveSegment> live_;
-  bool open_ = false;  // live_.back() takes batches
+  uint64_t live_bytes_ = 0;  // of these segments
+  bool open_ = false;        // live_.back() takes batches
   std::optional<SegmentPool::Segment> next_segment_;
   uint64_t next_epoch_;
 

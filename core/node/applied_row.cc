@@ -18,6 +18,7 @@ constexpr uint8_t kVersion = 1;
 
 std::string EncodeAppliedRow(const AppliedRow& row) {
   std::string out;
+  out.reserve(kUsualEncodedBytes);
   Encoder encoder(&out);
   encoder.U8(kVersion);
   encoder.Varint(row.at.index.value);

@@ -11,20 +11,14 @@ constexpr Duration kFresh = 4 * ClockAgreement::kInterval;
 constexpr uint64_t kToleranceMillis = 10'000;
 constexpr Duration kComplaintInterval = 600 * kSecond;
 
-// Returns the clock in the middle. `clocks` are in the order of time.
-WallMillis Middle(const std::vector<std::pair<WallMillis, NodeId>>& clocks) {
-  return clocks[(clocks.size() - 1) / 2].first;
-}
-
 }  // namespace
 
 void ClockAgreement::Hear(NodeId from, WallMillis wall, Micros now) {
   heard_[from] = Heard{wall, now};
 }
 
-std::vector<std::pair<WallMillis, NodeId>> ClockAgreement::Clocks(WallMillis own,
-                                                                  Micros now) const {
-  std::vector<std::pair<WallMillis, NodeId>> clocks = {{own, self_}};
+ClockAgreement::Readings ClockAgreement::Clocks(WallMillis own, Micros now) const {
+  Readings clocks = {{own, self_}};
   // After a long pause nothing is fresh. Then old news are still better than one clock alone.
   const bool any_fresh = std::any_of(heard_.begin(), heard_.end(), [now](const auto& heard) {
     return now <= heard.second.at + kFresh;

@@ -4,7 +4,8 @@
 #include <map>
 #include <string>
 #include <utility>
-#include <vector>
+
+#include "absl/container/inlined_vector.h"
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
@@ -41,8 +42,11 @@ class ClockAgreement {
     WallMillis wall;
     Micros at;
   };
+  using Readings = absl::InlinedVector<std::pair<WallMillis, NodeId>, 5>;
+
+  static WallMillis Middle(const Readings& clocks) { return clocks[(clocks.size() - 1) / 2].first; }
   // Returns what all known clocks show now, in the order of time.
-  std::vector<std::pair<WallMillis, NodeId>> Clocks(WallMillis own, Micros now) const;
+  Readings Clocks(WallMillis own, Micros now) const;
 
   const NodeId self_;
   std::map<NodeId, Heard> heard_;

@@ -57,6 +57,10 @@ bool Node::LeaseValid(Micros now) const {
 }
 bool Node::serving() const { return journal_ ? journal_->serving() : impl_->serving(); }
 NodeStatus Node::status() const { return journal_ ? journal_->status() : impl_->status(); }
+void Node::ReadStatus(NodeStatus* status) const {
+  if (impl_ != nullptr) return impl_->ReadStatus(status);
+  *status = journal_->status();
+}
 MirrorStatus Node::mirror_status() const {
   return journal_ ? journal_->mirror_status() : impl_->mirror_status();
 }
@@ -389,12 +393,19 @@ bool Node::Impl::serving() const {
 
 NodeStatus Node::Impl::status() const {
   NodeStatus status;
+  ReadStatus(&status);
+  return status;
+}
+
+void Node::Impl::ReadStatus(NodeStatus* out) const {
+  NodeStatus& status = *out;
+  if (raft_ == nullptr || namespace_ == nullptr) status = NodeStatus();
   status.phase = phase_;
   status.incarnation = incarnation_;
   status.damage = damage_;
   status.state_damage = state_damage_;
-  if (raft_ == nullptr) return status;
-  status.raft = raft_->status();
+  if (raft_ == nullptr) return;
+  raft_->ReadStatus(&status.raft);
   status.applied_term = applied_.term;
   status.state_durable = state_durable_;
   status.log_bytes = log_->bytes_kept();
@@ -410,7 +421,6 @@ NodeStatus Node::Impl::status() const {
     status.state_hash = namespace_->state_hash();
     status.serving = serving();
   }
-  return status;
 }
 
 }  // namespace jfs::node

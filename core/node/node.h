@@ -124,6 +124,8 @@ class Node {
   // Returns NodeStatus::serving. It is cheap, unlike status(): drivers ask for every call.
   bool serving() const;
   NodeStatus status() const;
+  // Does the same with the memory that `status` has already.
+  void ReadStatus(NodeStatus* status) const;
   // Returns an empty status while the node recovers or installs a snapshot.
   MirrorStatus mirror_status() const;
   // Returns a part of it, or nothing if this master does not upload. It is cheap.

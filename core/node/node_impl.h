@@ -51,6 +51,7 @@ class Node::Impl {
   bool LeaseValid(Micros now) const;
   bool serving() const;
   NodeStatus status() const;
+  void ReadStatus(NodeStatus* out) const;
   MirrorStatus mirror_status() const;
   std::optional<mirror::UploadStatus> upload_status() const { return mirror_.upload(); }
   void GiveUpMirror() { mirror_.GiveUp(); }

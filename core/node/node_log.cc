@@ -23,9 +23,9 @@ Lane LaneOf(const raft::Message& message) {
 // A step of Raft may cause the next one, for example if a batch is durable at once. Such inputs
 // wait in a queue, because Raft takes one input at a time.
 void Node::Impl::StepRaft(raft::Input input) {
-  raft_inputs_.push_back(std::move(input));
-  if (stepping_raft_) return;
+  if (stepping_raft_) return raft_inputs_.push_back(std::move(input));
   stepping_raft_ = true;
+  if (phase_ != Phase::kStopped) TakeRaftOutput(raft_->Step(now_, input));
   while (!raft_inputs_.empty() && phase_ != Phase::kStopped) {
     const raft::Input next = std::move(raft_inputs_.front());
     raft_inputs_.pop_front();

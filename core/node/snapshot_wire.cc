@@ -68,6 +68,7 @@ SnapshotResume DecodeResume(Decoder* decoder) {
 
 std::string EncodePeerPayload(const PeerBody& body) {
   std::string out;
+  out.reserve(kUsualEncodedBytes);
   Encoder encoder(&out);
   std::visit(
       Overload{

@@ -364,6 +364,7 @@ uint8_t OperationNumber(const Operation& operation) {
 
 std::string EncodeCommand(const Command& command) {
   std::string bytes;
+  bytes.reserve(kUsualEncodedBytes);
   Encoder out(&bytes);
   PutCommand(command, &out);
   return bytes;

@@ -39,6 +39,7 @@ constexpr uint64_t kRowSeed = 0x6a66732d726f77;
 template <typename Write>
 std::string Record(const Write& write) {
   std::string bytes;
+  bytes.reserve(kUsualEncodedBytes);
   Encoder out(&bytes);
   out.U8(kRecordVersion);
   write(out);

@@ -13,7 +13,8 @@ namespace jfs::ots {
 namespace {
 
 constexpr uint32_t kHeader = 0x75;
-constexpr size_t kUsualCells = 4;  // of a row
+constexpr size_t kUsualCells = 4;  // of a row, and of its key
+constexpr size_t kUsualRowBytes = 255;
 
 enum Tag : uint8_t {
   kRowKey = 0x01,
@@ -69,6 +70,12 @@ void PutValue(const Value& value, std::string* out) {
   }
 }
 
+// Returns how many bytes PutValue writes after the type.
+uint64_t PayloadBytes(const Value& value) {
+  const bool has_length = value.is(ValueType::kString) || value.is(ValueType::kBlob);
+  return value.counted_bytes() + (has_length ? 4 : 0);
+}
+
 // Returns the checksum of a cell. It covers name, value, timestamp and operation, in this order.
 // (On the wire the operation comes before the timestamp.)
 uint8_t CellChecksum(std::string_view name, std::string_view value,
@@ -86,12 +93,14 @@ uint8_t PutCell(std::string_view name, const Value* value, CellOperation operati
   PutByte(kCell, out);
   PutByte(kCellName, out);
   PutString(name, out);
-  std::string encoded;
   if (value != nullptr) {
-    PutValue(*value, &encoded);
     PutByte(kCellValue, out);
-    PutString(encoded, out);
+    PutLittleEndian(1 + PayloadBytes(*value), 4, out);
   }
+  const size_t value_at = out->size();
+  if (value != nullptr) PutValue(*value, out);
+  const uint8_t crc =
+      CellChecksum(name, std::string_view(*out).substr(value_at), timestamp, operation);
   if (operation != CellOperation::kPut) {
     PutByte(kCellOperation, out);
     PutByte(static_cast<uint8_t>(operation), out);
@@ -100,7 +109,6 @@ uint8_t PutCell(std::string_view name, const Value* value, CellOperation operati
     PutByte(kCellTimestamp, out);
     PutLittleEndian(static_cast<uint64_t>(*timestamp), 8, out);
   }
-  const uint8_t crc = CellChecksum(name, encoded, timestamp, operation);
   PutByte(kCellChecksum, out);
   PutByte(crc, out);
   return crc;
@@ -235,7 +243,7 @@ bool IsOperation(uint8_t byte) {
 Cell TakeCell(Reader& in, uint8_t* checksum) {
   Cell cell;
   in.Expect(kCellName, "the name of a cell");
-  cell.name = std::string(in.String("the name of a cell"));
+  cell.name = in.String("the name of a cell");
   std::string_view encoded;
   if (in.Accept(kCellValue)) {
     encoded = in.String("a value");
@@ -296,6 +304,7 @@ Row TakeRow(Reader& in) {
   Row row;
   uint8_t crc = 0;
   in.Expect(kRowKey, "the key of a row");
+  row.primary_key.reserve(kUsualCells);
   while (in.Accept(kCell)) {
     uint8_t checksum = 0;
     Cell cell = TakeCell(in, &checksum);
@@ -331,6 +340,7 @@ std::string EncodeRow(const Row& row) { return EncodeRows(std::span(&row, 1)); }
 
 std::string EncodeKey(const PrimaryKey& key) {
   std::string out;
+  out.reserve(kUsualRowBytes);
   PutLittleEndian(kHeader, 4, &out);
   PutRow(key, {}, false, std::nullopt, &out);
   return out;
@@ -339,6 +349,7 @@ std::string EncodeKey(const PrimaryKey& key) {
 std::string EncodeRows(std::span<const Row> rows) {
   std::string out;
   if (rows.empty()) return out;
+  out.reserve(rows.size() * kUsualRowBytes);
   PutLittleEndian(kHeader, 4, &out);
   for (const Row& row : rows) {
     PutRow(row.primary_key, row.cells, row.delete_marker, row.sequence, &out);

@@ -18,6 +18,7 @@ constexpr uint64_t kHasAfter = 2;
 std::string EncodeOutboxRow(const OutboxRow& row) {
   CHECK_LE(row.first, row.last);
   std::string bytes;
+  bytes.reserve((1 + row.changes.size()) * kUsualEncodedBytes);
   Encoder out(&bytes);
   out.U8(row.others.empty() ? kVersion : kWholeVersion);
   out.Varint(row.first);

@@ -363,6 +363,7 @@ std::optional<Entry> DecodeEntry(const SharedBytes& bytes) {
 
 std::string EncodeMessage(const Message& message) {
   std::string bytes;
+  bytes.reserve(kUsualEncodedBytes);
   Encoder out(&bytes);
   out.U8(kMessageVersion);
   Put(out, message.from);

@@ -30,7 +30,7 @@ class Raft::Impl {
   const Entry* entry(LogIndex index) const { return log_.at(index); }
   RoleSummary role_summary() const;
   const Membership& membership() const { return hard_.membership; }
-  Status status() const;
+  void ReadStatus(Status* out) const;
   uint64_t Digest() const;
 
  private:

@@ -32,7 +32,13 @@ bool Raft::LeaseValid(Micros now) const { return impl_->LeaseValid(now); }
 const Entry* Raft::entry(LogIndex index) const { return impl_->entry(index); }
 RoleSummary Raft::role_summary() const { return impl_->role_summary(); }
 const Membership& Raft::membership() const { return impl_->membership(); }
-Status Raft::status() const { return impl_->status(); }
+void Raft::ReadStatus(Status* status) const { impl_->ReadStatus(status); }
+
+Status Raft::status() const {
+  Status status;
+  ReadStatus(&status);
+  return status;
+}
 
 Raft::Impl::Impl(Config config, Recovered recovered, Micros now, uint64_t seed)
     : config_(std::move(config)),
@@ -419,9 +425,9 @@ RoleSummary Raft::Impl::role_summary() const {
           .disks_low = role_ == Role::kLeader && lead_->disks_low};
 }
 
-Status Raft::Impl::status() const {
+void Raft::Impl::ReadStatus(Status* out) const {
   const RoleSummary now = role_summary();
-  Status status;
+  Status& status = *out;
   status.role = now.role;
   status.term = now.term;
   status.voted_for = hard_.voted_for;
@@ -437,11 +443,14 @@ Status Raft::Impl::status() const {
   status.ready = now.ready;
   status.disk_low = disk_low_;
   status.transferring = lead_ && lead_->transfer_to != NodeId{};
+  status.rival = NodeId{};
+  status.missing.clear();
   if (role_ == Role::kForming) {
     status.rival = rival_;
     status.missing = formation_.Missing();
   }
   status.membership = hard_.membership;
+  status.followers.clear();
   if (lead_) {
     for (const auto& [node, progress] : lead_->followers) {
       status.followers.push_back({.node = node,
@@ -455,7 +464,6 @@ Status Raft::Impl::status() const {
   }
   status.uncommitted_bytes = log_.bytes(commit_, log_.last_index());
   status.cached_bytes = log_.cached_bytes();
-  return status;
 }
 
 }  // namespace jfs::raft

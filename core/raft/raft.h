@@ -175,6 +175,8 @@ class Raft {
   const Membership& membership() const;
   // Returns a copy of everything that status pages and oracles show or check.
   Status status() const;
+  // Does the same with the memory that `status` has already.
+  void ReadStatus(Status* status) const;
   // Returns a hash of all that this peer remembers, except times and random numbers. So two peers
   // with equal digests behave alike if their timers have run out. For the exhaustive search.
   // REQUIRES: the cluster is formed.

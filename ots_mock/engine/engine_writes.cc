@@ -118,12 +118,13 @@ Refusal Engine::Impl::Apply(const Table& table, PreparedWrite write, bool in_tra
   if (Refusal refusal = ChooseAutoIncrement(table, &write, batch)) return refusal;
   const std::string key = StoredKey(table, write.row.primary_key);
   const kv::Overlay view(store_, batch);
-  std::optional<ots::Row> before = Load(view, key);
+  const bool conditional =
+      write.condition.existence != ots::Existence::kIgnore || write.condition.columns.has_value();
+  std::optional<ots::Row> before;
+  if (conditional || write.kind != RowChange::Kind::kPut) before = Load(view, key);
   if (!store_status_.ok()) return std::nullopt;  // the caller reports it
   if (before.has_value() && !Exists(table, *before, now())) before.reset();
 
-  const bool conditional =
-      write.condition.existence != ots::Existence::kIgnore || write.condition.columns.has_value();
   const bool existence_holds =
       write.condition.existence == ots::Existence::kIgnore ||
       (write.condition.existence == ots::Existence::kExpectExist) == before.has_value();

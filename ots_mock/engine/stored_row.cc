@@ -184,7 +184,7 @@ Refusal CheckCells(const Table& table, const Row& row, RowChange::Kind kind, int
   if (row.cells.empty() && kind == RowChange::Kind::kUpdate) {
     return Invalid("Attribute column is missing.");
   }
-  std::set<std::string> columns;
+  std::set<std::string_view> columns;
   for (const Cell& cell : row.cells) {
     if (!IsName(cell.name)) return Invalid(Concat("Invalid column name: ", cell.name, "."));
     for (const ots::KeyColumnSchema& column : table.key) {
@@ -213,6 +213,7 @@ Refusal CheckCells(const Table& table, const Row& row, RowChange::Kind kind, int
 Row AfterPut(const Table& table, const Row& put, int64_t now_millis) {
   Row after;
   after.primary_key = put.primary_key;
+  after.cells.reserve(put.cells.size());
   for (Cell cell : put.cells) {
     if (!cell.timestamp.has_value()) cell.timestamp = now_millis;
     PutCell(std::move(cell), &after.cells);

@@ -147,7 +147,7 @@ log::DiskCompletion VirtualDisk::CarryOut(UnderWay& request) {
                    Misdirect(write, DecisionKey::Of(node_.value, crashes_, request.token.value));
                    return;
                  }
-                 WriteAll(write.file, write.offset, write.data.view());
+                 WriteBlocks(write.file, write.offset, write.data.view());
                  NoteBatch(write, request.started);
                },
                [&](const log::ReadFile& read) {
@@ -206,20 +206,15 @@ log::DiskCompletion VirtualDisk::CarryOut(UnderWay& request) {
   return completion;
 }
 
-void VirtualDisk::WriteBlock(const std::string& file, uint64_t offset, std::string_view block) {
+void VirtualDisk::WriteBlocks(const std::string& file, uint64_t offset, std::string_view blocks) {
   const auto at = files_.find(file);
   if (at == files_.end()) return;
   std::string& bytes = at->second;
-  if (bytes.size() < offset + block.size()) bytes.resize(offset + block.size(), '\0');
-  bytes.replace(offset, block.size(), block);
-  damage_.erase(BlockAt(file, offset));
-}
-
-void VirtualDisk::WriteAll(const std::string& file, uint64_t offset, std::string_view data) {
-  const uint64_t unit = options_.block_bytes;
-  for (uint64_t done = 0; done < data.size(); done += unit) {
-    WriteBlock(file, offset + done, data.substr(done, unit));
-  }
+  if (bytes.size() < offset + blocks.size()) bytes.resize(offset + blocks.size(), '\0');
+  bytes.replace(offset, blocks.size(), blocks);
+  if (damage_.empty()) return;
+  damage_.erase(damage_.lower_bound(BlockAt(file, offset)),
+                damage_.lower_bound(BlockAt(file, offset + blocks.size())));
 }
 
 void VirtualDisk::Misdirect(const log::WriteFile& write, DecisionKey decision) {
@@ -234,7 +229,7 @@ void VirtualDisk::Misdirect(const log::WriteFile& write, DecisionKey decision) {
   const uint64_t blocks = target->second.size() / unit;
   const uint64_t length = write.data.size() / unit;
   if (blocks < length + 1) {
-    WriteAll(write.file, write.offset, write.data.view());
+    WriteBlocks(write.file, write.offset, write.data.view());
     return;
   }
   uint64_t at = world_->Between(Stream::kNemesis, decision.Add(1), 0, blocks - length);
@@ -386,8 +381,8 @@ void VirtualDisk::CrashUnderWay(const UnderWay& request, DecisionKey decision) {
                           const bool keep =
                               torn ? world_->Chance(Stream::kCrashImage, draw, Ratio{1, 2}) : kept;
                           if (keep) {
-                            WriteBlock(write.file, write.offset + at,
-                                       write.data.view().substr(at, unit));
+                            WriteBlocks(write.file, write.offset + at,
+                                        write.data.view().substr(at, unit));
                           }
                         }
                       },

@@ -124,8 +124,7 @@ class VirtualDisk {
 
   void Complete(uint64_t number);
   log::DiskCompletion CarryOut(UnderWay& request);
-  void WriteBlock(const std::string& file, uint64_t offset, std::string_view block);
-  void WriteAll(const std::string& file, uint64_t offset, std::string_view data);
+  void WriteBlocks(const std::string& file, uint64_t offset, std::string_view blocks);
   void Misdirect(const log::WriteFile& write, DecisionKey decision);
   void BeforeChange();
   void CrashUnderWay(const UnderWay& request, DecisionKey decision);

@@ -12,12 +12,12 @@ class CurrentMaster : public Master {
 
   node::Output Start(Micros now) override {
     node::Output output = node_.Start(now);
-    status_ = node_.status();
+    node_.ReadStatus(&status_);
     return output;
   }
   node::Output Step(Micros now, WallMillis wall, std::span<const node::Input> inputs) override {
     node::Output output = node_.Step(now, wall, inputs);
-    status_ = node_.status();
+    node_.ReadStatus(&status_);
     return output;
   }
   bool LeaseValid(Micros now) const override { return node_.LeaseValid(now); }

@@ -30,6 +30,7 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
   ExpireRemembered();
   const uint64_t sequence_before = state_.sequence;
   std::vector<Outcome> outcomes;
+  outcomes.reserve(batch.commands.size());
   for (const ns::Command& command : batch.commands) {
     if (std::optional<Outcome> answer = AnswerUnderRecovery(command); answer.has_value()) {
       outcomes.push_back(*std::move(answer));

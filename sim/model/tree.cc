@@ -66,14 +66,14 @@ void DumpFrom(const std::string& path, const Node& node, std::string* out) {
 }  // namespace
 
 Tree Find(const Tree& root, const Names& names) {
-  Tree at = root;
+  const Tree* at = &root;
   for (const std::string& name : names) {
-    if (at == nullptr || !at->directory) return nullptr;
-    const auto child = at->children.find(name);
-    if (child == at->children.end()) return nullptr;
-    at = child->second;
+    if (*at == nullptr || !(*at)->directory) return nullptr;
+    const auto child = (*at)->children.find(name);
+    if (child == (*at)->children.end()) return nullptr;
+    at = &child->second;
   }
-  return at;
+  return *at;
 }
 
 Tree Replace(const Tree& root, const Names& names, Tree node) {

@@ -82,7 +82,7 @@ void Network::Orphaned(const Key& key) {
   if (!world_->Chance(Stream::kNetworkDelay, decision, Ratio{2, 3})) return;
   const std::pair<Key, uint64_t> number(key, connection.epoch);
   Orphan& orphan = orphans_[number];
-  orphan.greeted = connection.greeted;
+  orphan.feature_level = connection.feature_level;
   orphan.decoder = std::move(connection.decoder);
   world_->At(connection.last_arrival + 1, [this, number] { orphans_.erase(number); });
 }
@@ -95,7 +95,7 @@ void Network::ArriveFromTheDead(const Key& key, uint64_t epoch, const std::strin
   world_->Note(Hash64(bytes));
   probes_->Hit(Probe::kFromTheDead);
   orphan.decoder.Feed(bytes);
-  if (!Consume(key, orphan.decoder, orphan.greeted)) orphan.receiver_gone = true;
+  if (!Consume(key, orphan.decoder, orphan.feature_level)) orphan.receiver_gone = true;
 }
 
 void Network::Break(const Key& key) {
@@ -107,7 +107,7 @@ void Network::Break(const Key& key) {
   connection.state = Connection::State::kClosed;
   ++connection.epoch;
   connection.waiting.clear();
-  connection.greeted.reset();
+  connection.feature_level.reset();
   connection.decoder = node::FrameDecoder();
   connection.half_open_until = Micros();
   connection.retry_at = world_->now() + kRetryDelay;
@@ -240,13 +240,13 @@ void Network::Arrive(const Key& key, uint64_t epoch, const std::string& bytes) {
   }
   world_->Note(Hash64(bytes));
   connection.decoder.Feed(bytes);
-  if (!Consume(key, connection.decoder, connection.greeted)) {
+  if (!Consume(key, connection.decoder, connection.feature_level)) {
     probes_->Hit(Probe::kFramesCorrupt);
     Break(key);
   }
 }
 
-bool Network::Consume(const Key& key, node::FrameDecoder& decoder, Greeting& greeted) {
+bool Network::Consume(const Key& key, node::FrameDecoder& decoder, FeatureLevel& feature_level) {
   const auto [from, to, lane] = key;
   const Connection& connection = connections_[key];
   const uint64_t epoch = connection.epoch;
@@ -262,7 +262,7 @@ bool Network::Consume(const Key& key, node::FrameDecoder& decoder, Greeting& gre
       return false;
     }
     if (!*complete) return true;
-    if (!greeted) {
+    if (!feature_level) {
       const absl::StatusOr<node::PeerHello> hello = node::DecodeHello(payload);
       absl::Status accepted = hello.status();
       if (accepted.ok()) accepted = node::CheckHello(host_->Hello(to, from, lane), *hello);
@@ -274,10 +274,10 @@ bool Network::Consume(const Key& key, node::FrameDecoder& decoder, Greeting& gre
         }
         return false;
       }
-      greeted = hello->feature_level;
+      feature_level = hello->feature_level;
       continue;
     }
-    host_->Deliver(to, {from, SharedBytes(std::move(payload)), *greeted});
+    host_->Deliver(to, {from, SharedBytes(std::move(payload)), *feature_level});
     // The delivery may have ended the process, and this connection with it.
     if (connection.epoch != epoch) return true;
   }
@@ -293,8 +293,8 @@ void Network::ArriveAlone(const Key& key, const SharedBytes& payload, Duration d
     world_->Note(Hash64(bytes));
     node::FrameDecoder decoder;
     decoder.Feed(bytes);
-    Greeting greeted;
-    (void)Consume(key, decoder, greeted);
+    FeatureLevel feature_level;
+    (void)Consume(key, decoder, feature_level);
   });
 }
 

@@ -79,8 +79,8 @@ class Network {
 
  private:
   using Key = std::tuple<NodeId, NodeId, node::Lane>;
-  // The feature level in the hello, once the receiver has accepted it.
-  using Greeting = std::optional<uint64_t>;
+  // What the hello says, once the receiver has accepted it.
+  using FeatureLevel = std::optional<uint64_t>;
   struct Connection {
     enum class State : uint8_t { kClosed, kConnecting, kOpen };
     State state = State::kClosed;
@@ -88,14 +88,14 @@ class Network {
     Micros last_arrival;
     Micros retry_at;  // no new attempt before
     Micros half_open_until;
-    Greeting greeted;
+    FeatureLevel feature_level;
     node::FrameDecoder decoder;  // of the receiver
     std::deque<SharedBytes> waiting;
   };
 
   // The receiver's end of a connection whose sender has crashed. Bytes on the way still arrive.
   struct Orphan {
-    Greeting greeted;
+    FeatureLevel feature_level;
     bool receiver_gone = false;
     node::FrameDecoder decoder;
   };
@@ -107,7 +107,7 @@ class Network {
   // Delivers `payload` late, over a connection of its own.
   void ArriveAlone(const Key& key, const SharedBytes& payload, Duration delay);
   // Passes complete frames to the receiver. Returns false if the connection must be closed.
-  bool Consume(const Key& key, node::FrameDecoder& decoder, Greeting& greeted);
+  bool Consume(const Key& key, node::FrameDecoder& decoder, FeatureLevel& feature_level);
   void Break(const Key& key);
   void Orphaned(const Key& key);
   void ArriveFromTheDead(const Key& key, uint64_t epoch, const std::string& bytes);

@@ -50,7 +50,7 @@ bool ByLeader(const ns::Operation& operation) {
 kv::MemoryStore::Map MirroredOf(const kv::MemoryStore& store) {
   kv::MemoryStore::Map rows;
   for (const auto& [key, value] : store.contents()) {
-    if (ns::IsMirrored(key)) rows.emplace(key, value);
+    if (ns::IsMirrored(key)) rows.emplace_hint(rows.end(), key, value);
   }
   return rows;
 }
@@ -123,6 +123,7 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
     Violate("reply", absl::StrCat("index ", index, ": ", batch->commands.size(), " commands, ",
                                   replies.size(), " replies"));
   }
+  entry.commands.reserve(replies.size());
   for (size_t i = 0; i < replies.size(); ++i) {
     ns::Command& command = batch->commands[i];
     const model::Outcome& outcome = outcomes[i];

@@ -2,6 +2,7 @@
 #define SIM_ORACLE_COMMITTED_HISTORY_H_
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <set>
@@ -101,7 +102,7 @@ class CommittedHistory {
 
   PlantedBugs bugs_;
   Probes* probes_;
-  std::vector<Entry> entries_;
+  std::deque<Entry> entries_;
   kv::MemoryStore store_;
   std::unique_ptr<ns::Namespace> namespace_;
   model::ReferenceNamespace model_;

@@ -97,7 +97,9 @@ ots::Answer Tablestore::Execute(const ots::Request& request, uint64_t row_seed, 
   if (partial && request.operation == ots::Operation::kGetRange && !answer->error) {
     CutPage(row_seed, &answer->body);
   }
-  if (!watchers_.empty() && MayChangeFence(request)) {
+  if (!MayChangeFence(request)) return *std::move(answer);
+  fence_is_known_ = false;
+  if (!watchers_.empty()) {
     const std::optional<mirror::Fence> fence = MirrorFence();
     if (fence.has_value() && std::exchange(watched_, fence) != fence) {
       for (FenceWatcher& watcher : watchers_) watcher(*fence);
@@ -107,6 +109,11 @@ ots::Answer Tablestore::Execute(const ots::Request& request, uint64_t row_seed, 
 }
 
 std::optional<mirror::Fence> Tablestore::MirrorFence() {
+  if (!std::exchange(fence_is_known_, true)) fence_ = ReadFence();
+  return fence_;
+}
+
+std::optional<mirror::Fence> Tablestore::ReadFence() {
   const ots::Answer answer = Look(ots::GetRow(mirror::kJournalTable, mirror::FenceKey()));
   if (answer.error.has_value()) return std::nullopt;
   const absl::StatusOr<std::optional<ots::Row>> row = ots::ReadGetRow(answer.body);

@@ -93,6 +93,7 @@ class Tablestore {
   void Collide(const UnderWay& call, Late::Aim aim);
   // Returns whether an attempt that begins now meets an outage.
   bool MeetOutage();
+  std::optional<mirror::Fence> ReadFence();
   bool MirrorIsSealed();
   WallMillis ServiceTime() const;
 
@@ -101,6 +102,8 @@ class Tablestore {
   TablestoreOptions options_;
   kv::MemoryStore store_;
   std::unique_ptr<ots_mock::Engine> engine_;
+  std::optional<mirror::Fence> fence_;
+  bool fence_is_known_ = false;  // no request since then can have changed it
   std::vector<FenceWatcher> watchers_;
   std::optional<mirror::Fence> watched_;
   std::map<uint64_t, Late> late_;  // by number
