@@ -61,7 +61,8 @@ class ReplicaTest : public testing::Test {
   }
   std::string Findings() const {
     std::string all;
-    for (const std::string& finding : *Fsck(store_)) all += finding + "\n";
+    const std::vector<std::string> findings = Fsck(store_).value();
+    for (const std::string& finding : findings) all += finding + "\n";
     return all;
   }
 
