@@ -56,7 +56,11 @@ bool Node::LeaseValid(Micros now) const {
   return journal_ ? journal_->LeaseValid(now) : impl_->LeaseValid(now);
 }
 bool Node::serving() const { return journal_ ? journal_->serving() : impl_->serving(); }
-NodeStatus Node::status() const { return journal_ ? journal_->status() : impl_->status(); }
+NodeStatus Node::status() const {
+  NodeStatus status;
+  ReadStatus(&status);
+  return status;
+}
 void Node::ReadStatus(NodeStatus* status) const {
   if (impl_ != nullptr) return impl_->ReadStatus(status);
   *status = journal_->status();
@@ -389,12 +393,6 @@ const raft::Entry* Node::Impl::entry(raft::LogIndex index) const {
 bool Node::Impl::serving() const {
   // A node that runs has both a Raft peer and a namespace.
   return phase_ == Phase::kRunning && raft_->role_summary().ready && namespace_->has_namespaces();
-}
-
-NodeStatus Node::Impl::status() const {
-  NodeStatus status;
-  ReadStatus(&status);
-  return status;
 }
 
 void Node::Impl::ReadStatus(NodeStatus* out) const {

@@ -50,7 +50,6 @@ class Node::Impl {
   Output Step(Micros now, WallMillis wall, std::span<const Input> inputs);
   bool LeaseValid(Micros now) const;
   bool serving() const;
-  NodeStatus status() const;
   void ReadStatus(NodeStatus* out) const;
   MirrorStatus mirror_status() const;
   std::optional<mirror::UploadStatus> upload_status() const { return mirror_.upload(); }
@@ -293,7 +292,7 @@ class Node::Impl {
   bool draining_ = false;
   Micros drain_started_;
 
-  // Counters for status().
+  // Counters for ReadStatus.
   uint64_t snapshots_sent_ = 0, snapshots_installed_ = 0;
   uint64_t commands_applied_ = 0, leader_reads_ = 0;
   uint64_t entries_persisted_ = 0, log_batches_ = 0;
