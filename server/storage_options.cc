@@ -9,7 +9,6 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/node/applied_row.h"
-#include "core/ns/keys.h"
 #include "spdlog/spdlog.h"
 #include "storage/free_space.h"
 
@@ -36,7 +35,6 @@ storage::StateDirectoryOptions StateOptions(const Config& config) {
     return free - std::min(free, reserve);
   };
   options.state.applied_key = std::string(node::kAppliedKey);
-  options.state.insert_group = &ns::InsertGroupBytes;
   options.state.decode_applied = [](std::string_view bytes) -> absl::StatusOr<raft::EntryId> {
     absl::StatusOr<node::AppliedRow> row = node::DecodeAppliedRow(bytes);
     if (!row.ok()) return row.status();

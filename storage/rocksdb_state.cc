@@ -1,32 +1,41 @@
 #include "storage/rocksdb_state.h"
 
-#include <algorithm>
+#include <pthread.h>
+
+#include <chrono>
 #include <cstdarg>
 #include <cstdio>
+#include <cstring>
 #include <functional>
-#include <span>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "rocksdb/convenience.h"
 #include "rocksdb/filter_policy.h"
 #include "rocksdb/listener.h"
+#include "rocksdb/metadata.h"
 #include "rocksdb/rate_limiter.h"
-#include "rocksdb/slice_transform.h"
+#include "rocksdb/sst_file_writer.h"
 #include "rocksdb/table.h"
 #include "rocksdb/utilities/checkpoint.h"
-#include "rocksdb/write_batch.h"
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
 #include "storage/failed_store.h"
+#include "storage/posix.h"
 #include "storage/state_files.h"
 
 namespace jfs::storage {
 namespace {
 
-constexpr size_t kBatchHeaderBytes = 12;
-constexpr size_t kRecordBytes = 11;  // a tag and two lengths
+constexpr size_t kMostSealedBuffers = 3;
+// Each file of level 0 makes each read slower. With so many, RocksDB itself would stop its writers.
+constexpr uint64_t kMostFilesInLevel0 = 36;
+constexpr auto kCompactionLookInterval = std::chrono::milliseconds(20);
+// The table file that is being written. RocksDB leaves a file with this name alone.
+constexpr char kIncomingFile[] = "incoming";
 constexpr size_t kReadAheadBytes = size_t{2} << 20;
 
 rocksdb::Slice ToSlice(std::string_view bytes) { return {bytes.data(), bytes.size()}; }
@@ -43,6 +52,8 @@ class WarningsOnly : public rocksdb::Logger {
     if (!warn_) return;
     char line[1024];
     std::vsnprintf(line, sizeof(line), format, arguments);
+    // RocksDB 7.8 says this about the first file that it ingests, although it then notes the id.
+    if (std::strstr(line, "SST file opened without unique ID") != nullptr) return;
     warn_(line);
   }
 
@@ -65,22 +76,6 @@ class BackgroundErrors : public rocksdb::EventListener {
   const std::string path_;
 };
 
-// Makes inserts into a memtable faster. The search for the place of a new key begins at the last
-// key of the same group, and not at the head of the skip list.
-class InsertGroups : public rocksdb::SliceTransform {
- public:
-  explicit InsertGroups(std::function<size_t(std::string_view key)> group)
-      : group_(std::move(group)) {}
-  const char* Name() const override { return "jfs.InsertGroups"; }
-  rocksdb::Slice Transform(const rocksdb::Slice& key) const override {
-    return {key.data(), group_(ToView(key))};
-  }
-  bool InDomain(const rocksdb::Slice& /*key*/) const override { return true; }
-
- private:
-  const std::function<size_t(std::string_view key)> group_;
-};
-
 rocksdb::Options ToRocksdb(const StateOptions& options, bool create) {
   rocksdb::Options out;
   out.env = options.env;
@@ -88,10 +83,11 @@ rocksdb::Options ToRocksdb(const StateOptions& options, bool create) {
   out.max_background_jobs = 2;
   out.bytes_per_sync = 1 << 20;
   out.max_bgerror_resume_count = 0;
-  out.allow_concurrent_memtable_write = false;  // one writer
-  out.write_buffer_size = options.write_buffer_bytes;
-  out.max_write_buffer_number = 4;
   out.level_compaction_dynamic_level_bytes = true;
+  // A write buffer has keys of all kinds, so each compaction of level 0 rewrites the whole level
+  // below it. That one should be no larger than the few packed files that come down.
+  out.max_bytes_for_level_base = uint64_t{64} << 20;
+  out.target_file_size_base = uint64_t{32} << 20;
   out.compression = rocksdb::kLZ4Compression;
   out.skip_stats_update_on_db_open = true;
   out.stats_dump_period_sec = 0;
@@ -101,14 +97,8 @@ rocksdb::Options ToRocksdb(const StateOptions& options, bool create) {
     out.rate_limiter.reset(
         rocksdb::NewGenericRateLimiter(static_cast<int64_t>(options.background_bytes_per_second)));
   }
-  // Most lookups of a namespace are for names that do not exist (create, mkdirs). Filters in
-  // memtables and files answer them in a tenth of the time.
-  out.memtable_whole_key_filtering = true;
-  out.memtable_prefix_bloom_size_ratio = 0.02;
-  if (options.insert_group) {
-    out.memtable_insert_with_hint_prefix_extractor =
-        std::make_shared<InsertGroups>(options.insert_group);
-  }
+  // Most lookups of a namespace are for names that do not exist (create, mkdirs). Filters answer
+  // them in a tenth of the time.
   rocksdb::BlockBasedTableOptions table;
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
   table.whole_key_filtering = true;
@@ -167,6 +157,7 @@ absl::StatusOr<std::unique_ptr<RocksdbState>> RocksdbState::Open(const StateOpti
   const rocksdb::Status status = rocksdb::DB::Open(rocksdb_options, path, &db);
   if (!status.ok()) return FromRocksdb(status, "open", path);
   state->db_.reset(db);
+  state->writer_ = std::thread(&RocksdbState::RunWriter, state.get());
   return state;
 }
 
@@ -189,24 +180,25 @@ absl::StatusOr<raft::EntryId> RocksdbState::Verify(const StateOptions& options,
   read.readahead_size = kReadAheadBytes;
   const rocksdb::Status status = state->db_->VerifyChecksum(read);
   if (!status.ok()) return FromRocksdb(status, "verify", path);
-  return state->ReadApplied(rocksdb::ReadOptions());
+  return state->Persisted();
 }
 
 RocksdbState::~RocksdbState() {
-  if (db_ == nullptr) return;
+  if (!writer_.joinable()) return;
   // Ignore an error: the next start replays what is missing, as after a crash.
-  const std::lock_guard<std::mutex> lock(mutex_);
   WriteOut().IgnoreError();
+  StopWriter();
 }
 
 absl::Status RocksdbState::Get(std::string_view key, std::string* value, bool* found) const {
   {
     const std::lock_guard<std::mutex> lock(mutex_);
-    // After a failed write, RocksDB may lack the newest rows. Return the error instead of an old
-    // row.
     if (!failed_.ok()) return failed_;
-    const kv::WriteBatch::Change* const change = gathered_.empty() ? nullptr : gathered_.Find(key);
-    if (change != nullptr) {
+    std::optional<WriteBuffer::Change> change = open_->Find(key);
+    for (auto older = sealed_.rbegin(); !change && older != sealed_.rend(); ++older) {
+      change = (*older)->Find(key);
+    }
+    if (change) {
       *found = change->value.has_value();
       if (*found) value->assign(*change->value);
       return absl::OkStatus();
@@ -224,86 +216,147 @@ absl::Status RocksdbState::Get(std::string_view key, std::string* value, bool* f
 
 std::unique_ptr<kv::Iterator> RocksdbState::Scan(std::string_view lower,
                                                  std::string_view upper) const {
-  // Scans are rare and long, compared with lookups. So write everything out, and let RocksDB alone
-  // answer them.
-  const std::lock_guard<std::mutex> lock(mutex_);
-  if (absl::Status status = WriteOut(); !status.ok()) {
-    return std::make_unique<FailedIterator>(std::move(status));
+  std::vector<std::shared_ptr<const WriteBuffer>> buffers;
+  {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    if (!failed_.ok()) return std::make_unique<FailedIterator>(failed_);
+    buffers.assign(sealed_.begin(), sealed_.end());
+    buffers.push_back(open_);
   }
-  return std::make_unique<StateIterator>(db_.get(), path_, lower, upper);
+  // RocksDB comes second. It may have ingested some of these buffers by now, which does no harm.
+  std::unique_ptr<kv::Iterator> rows =
+      std::make_unique<StateIterator>(db_.get(), path_, lower, upper);
+  for (auto& buffer : buffers) rows = ScanThrough(std::move(buffer), std::move(rows), lower, upper);
+  return rows;
 }
 
 absl::Status RocksdbState::Write(const kv::WriteBatch& batch) {
-  const std::lock_guard<std::mutex> lock(mutex_);
+  std::unique_lock<std::mutex> lock(mutex_);
+  changed_.wait(lock, [this] { return sealed_.size() <= kMostSealedBuffers || !failed_.ok(); });
   if (!failed_.ok()) return failed_;
-  gathered_.Append(batch);
-  return gathered_.bytes() < options_.gather_bytes ? absl::OkStatus() : WriteOut();
+  open_->Add(batch);
+  if (open_->bytes() >= options_.write_buffer_bytes) Seal();
+  return absl::OkStatus();
 }
 
-absl::Status RocksdbState::WriteOut() const {
-  if (!failed_.ok() || gathered_.empty()) return failed_;
-  const std::span<const kv::WriteBatch::Change> changes = gathered_.changes();
-  // Allocate the full size now. Otherwise the batch would be copied several times while it grows.
-  rocksdb::WriteBatch out(kBatchHeaderBytes + kRecordBytes * changes.size() + gathered_.bytes());
-  rocksdb::Status status;
-  for (const auto& [key, value] : changes) {
-    status = value ? out.Put(ToSlice(key), ToSlice(*value)) : out.Delete(ToSlice(key));
-    if (!status.ok()) break;
-  }
-  rocksdb::WriteOptions write;
-  write.disableWAL = true;
-  if (status.ok()) status = db_->Write(write, &out);
-  gathered_.Clear();
-  failed_ = FromRocksdb(status, "write", path_);
+void RocksdbState::Seal() {
+  if (open_->empty()) return;
+  sealed_.push_back(std::exchange(open_, std::make_shared<WriteBuffer>()));
+  changed_.notify_all();
+}
+
+absl::Status RocksdbState::WriteOut() {
+  std::unique_lock<std::mutex> lock(mutex_);
+  if (!failed_.ok()) return failed_;
+  Seal();
+  const uint64_t wanted = ingested_ + sealed_.size();
+  changed_.wait(lock, [&] { return ingested_ >= wanted || !failed_.ok(); });
   return failed_;
 }
 
-absl::StatusOr<raft::EntryId> RocksdbState::Flush() {
+void RocksdbState::RunWriter() {
+  pthread_setname_np(pthread_self(), "state-writer");
+  while (true) {
+    // The last reference usually ends with this one. So no other thread has to free the memory.
+    std::shared_ptr<const WriteBuffer> buffer;
+    {
+      std::unique_lock<std::mutex> lock(mutex_);
+      changed_.wait(lock, [this] { return stop_ || !sealed_.empty(); });
+      if (stop_) return;
+      buffer = sealed_.front();
+    }
+    absl::Status status = WaitForCompactions();
+    if (absl::IsCancelled(status)) return;
+    if (status.ok()) status = Ingest(*buffer);
+    if (!status.ok() && options_.on_background_error) options_.on_background_error(status);
+    const std::lock_guard<std::mutex> lock(mutex_);
+    changed_.notify_all();
+    if (!status.ok()) {
+      failed_ = status;
+      return;
+    }
+    sealed_.pop_front();
+    ++ingested_;
+  }
+}
+
+// RocksDB slows writes down if compactions fall behind, but it ingests any number of files.
+absl::Status RocksdbState::WaitForCompactions() {
+  while (true) {
+    rocksdb::ColumnFamilyMetaData files;
+    db_->GetColumnFamilyMetaData(&files);
+    uint64_t errors = 0;
+    db_->GetIntProperty(rocksdb::DB::Properties::kBackgroundErrors, &errors);
+    // After an error, no compaction will come. The ingestion then returns that error.
+    if (files.levels[0].files.size() < kMostFilesInLevel0 || errors > 0) return absl::OkStatus();
+    std::unique_lock<std::mutex> lock(mutex_);
+    if (changed_.wait_for(lock, kCompactionLookInterval, [this] { return stop_; })) {
+      return absl::CancelledError("the state is being closed");
+    }
+  }
+}
+
+absl::Status RocksdbState::Ingest(const WriteBuffer& buffer) {
+  const std::string file = JoinPath(path_, kIncomingFile);
+  // After a crash, this may be a second name of a table file. To write over it would destroy that.
+  const StateFiles io(options_.env->GetFileSystem());
+  JFS_ASSIGN_OR_RETURN(const bool left_over, io.Exists(file));
+  if (left_over) JFS_RETURN_IF_ERROR(io.RemoveFile(file));
+
+  const rocksdb::Options options = db_->GetOptions();
+  rocksdb::SstFileWriter table(rocksdb::EnvOptions(options), options, db_->DefaultColumnFamily(),
+                               /*invalidate_page_cache=*/false, rocksdb::Env::IO_HIGH);
+  rocksdb::Status status = table.Open(file);
+  for (WriteBuffer::Cursor at(&buffer, ""); status.ok() && at.Valid(); at.Next()) {
+    const auto [key, value] = at.change();
+    status = value ? table.Put(ToSlice(key), ToSlice(*value)) : table.Delete(ToSlice(key));
+  }
+  if (status.ok()) status = table.Finish();
+  rocksdb::IngestExternalFileOptions ingest;
+  ingest.move_files = true;
+  ingest.write_global_seqno = false;  // the MANIFEST has it, and the file stays as it was synced
+  if (status.ok()) status = db_->IngestExternalFile({file}, ingest);
+  return FromRocksdb(status, "write", path_);
+}
+
+void RocksdbState::StopWriter() {
   {
     const std::lock_guard<std::mutex> lock(mutex_);
-    JFS_RETURN_IF_ERROR(WriteOut());
+    stop_ = true;
   }
-  rocksdb::FlushOptions flush;
-  flush.wait = true;
-  const rocksdb::Status status = db_->Flush(flush);
-  if (!status.ok()) return FromRocksdb(status, "flush", path_);
+  changed_.notify_all();
+  writer_.join();
+}
+
+absl::StatusOr<raft::EntryId> RocksdbState::Flush() {
+  JFS_RETURN_IF_ERROR(WriteOut());
   return Persisted();
 }
 
 absl::StatusOr<raft::EntryId> RocksdbState::Persisted() const {
-  rocksdb::ReadOptions read;
-  read.read_tier = rocksdb::kPersistedTier;
-  return ReadApplied(read);
-}
-
-absl::StatusOr<raft::EntryId> RocksdbState::ReadApplied(const rocksdb::ReadOptions& read) const {
   std::string row;
-  const rocksdb::Status status = db_->Get(read, options_.applied_key, &row);
+  const rocksdb::Status status = db_->Get(rocksdb::ReadOptions(), options_.applied_key, &row);
   if (status.IsNotFound()) return raft::EntryId{};
   if (!status.ok()) return FromRocksdb(status, "read the applied position of", path_);
   return options_.decode_applied(row);
 }
 
 absl::Status RocksdbState::Checkpoint(const std::string& path) {
-  {
-    const std::lock_guard<std::mutex> lock(mutex_);
-    JFS_RETURN_IF_ERROR(WriteOut());
-  }
+  JFS_RETURN_IF_ERROR(WriteOut());
   rocksdb::Checkpoint* raw = nullptr;
   rocksdb::Status status = rocksdb::Checkpoint::Create(db_.get(), &raw);
   const std::unique_ptr<rocksdb::Checkpoint> checkpoint(raw);
-  // 0 means: always flush first. There is no write-ahead log, so the memtable would be missing
-  // otherwise.
-  if (status.ok()) status = checkpoint->CreateCheckpoint(path, /*log_size_for_flush=*/0);
+  if (status.ok()) status = checkpoint->CreateCheckpoint(path);
   return FromRocksdb(status, absl::StrCat("make checkpoint ", path, " of"), path_);
 }
 
 void RocksdbState::Abandon() {
-  const rocksdb::Status status = db_->SetDBOptions({{"avoid_flush_during_shutdown", "true"}});
-  CHECK(status.ok()) << status.ToString();
+  StopWriter();
   rocksdb::CancelAllBackgroundWork(db_.get(), /*wait=*/true);
   const std::lock_guard<std::mutex> lock(mutex_);
-  gathered_.Clear();
+  open_.reset();
+  sealed_.clear();
+  failed_ = absl::FailedPreconditionError(absl::StrCat("the state in ", path_, " is closed"));
   db_.reset();
 }
 

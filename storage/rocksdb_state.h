@@ -1,13 +1,15 @@
 #ifndef STORAGE_ROCKSDB_STATE_H_
 #define STORAGE_ROCKSDB_STATE_H_
 
-#include <cstddef>
+#include <condition_variable>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <thread>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -18,6 +20,7 @@
 #include "core/kv/state_store.h"
 #include "core/kv/write_batch.h"
 #include "core/raft/types.h"
+#include "storage/write_buffer.h"
 
 namespace jfs::storage {
 
@@ -27,23 +30,17 @@ struct StateOptions {
   std::string applied_key;
   std::function<absl::StatusOr<raft::EntryId>(std::string_view row)> decode_applied;
 
-  // Returns the length of the prefix that `key` shares with keys that are close to it in key order
-  // and are written at about the same time. It only affects speed. Unset: there are no such groups.
-  std::function<size_t(std::string_view key)> insert_group;
-
-  // How many bytes of keys and values are gathered before RocksDB gets them. 0: none.
-  uint64_t gather_bytes = uint64_t{256} << 10;
-
   uint64_t block_cache_bytes = uint64_t{256} << 20;
-  // The size of a memtable. About as much must be replayed from the log after a crash.
+  // The memory of a write buffer. Up to four of them wait for the disk.
   uint64_t write_buffer_bytes = uint64_t{64} << 20;
   // The limit for flushes and compactions together. 0: no limit. They share the disk with the log,
   // and every write waits for the log's syncs.
   uint64_t background_bytes_per_second = uint64_t{128} << 20;
   rocksdb::Env* env = rocksdb::Env::Default();
 
-  // Called by RocksDB's threads when a flush or a compaction has failed. Writes fail from then on,
-  // but a master that is idle would not notice for a long time. Must not block. Unset: not called.
+  // Called by a background thread when a flush or a compaction has failed. Writes fail from then
+  // on, but a master that is idle would not notice for a long time. Must not block. Unset: not
+  // called.
   std::function<void(absl::Status status)> on_background_error;
 
   // Gets RocksDB's own warnings, one line in each call. Called by RocksDB's threads. Unset: the
@@ -53,15 +50,12 @@ struct StateOptions {
 
 // The state of one master in one RocksDB directory: one column family, no write-ahead log.
 //
-// Several batches are gathered in memory before RocksDB gets them. So rows that change with every
-// batch (a busy directory, counters, the applied row) are inserted only once, and neighbours
-// together. Readers see no difference. After a crash, the gathered batches are simply the last
-// ones, which were not durable before a Flush.
+// Batches go into a write buffer, and not into RocksDB's memtable. A thread of this object writes
+// each full buffer to a table file, and RocksDB ingests the file. Readers see no difference.
 //
-// After a crash, the state is always that after some whole batch. Gathered batches enter one
-// memtable together, because RocksDB changes memtables only between batches. Memtables become
-// durable in the order in which they were filled, each by one synced record of the MANIFEST. Any
-// error is terminal: RocksDB's own recovery from background errors is off.
+// After a crash, the state is always that after some whole batch. A buffer has whole batches.
+// Buffers become durable in the order in which they were filled, each by one synced record of the
+// MANIFEST. Any error is terminal: RocksDB's own recovery from background errors is off.
 //
 // Only one thread may call Get, Scan and Write. A second thread may call the other functions at the
 // same time.
@@ -85,15 +79,15 @@ class RocksdbState : public kv::StateStore {
 
   absl::Status Get(std::string_view key, std::string* value, bool* found) const override;
   std::unique_ptr<kv::Iterator> Scan(std::string_view lower, std::string_view upper) const override;
+  // Waits if the disk is so slow that all write buffers are full.
   absl::Status Write(const kv::WriteBatch& batch) override;
 
   // Makes all written batches durable. Returns Persisted().
   absl::StatusOr<raft::EntryId> Flush();
 
   // Returns the last applied entry that would survive a crash now, or EntryId{} if there is none.
-  // It reads the applied row from table files that a synced MANIFEST names, and not from memtables.
-  // kPersistedTier does that: RocksDB installs a flush in its current version only after the file
-  // and its MANIFEST record are synced.
+  // It asks RocksDB, which shows a table file only after the file and its MANIFEST record are
+  // synced.
   absl::StatusOr<raft::EntryId> Persisted() const;
 
   // Makes a copy of the state in `path`, which does not change later. It has the state of some
@@ -109,17 +103,30 @@ class RocksdbState : public kv::StateStore {
   RocksdbState(const StateOptions& options, std::string path)
       : options_(options), path_(std::move(path)) {}
 
-  absl::StatusOr<raft::EntryId> ReadApplied(const rocksdb::ReadOptions& read) const;
+  // Hands the open buffer to the writer, unless it is empty. REQUIRES: mutex_ is held.
+  void Seal();
+  // Returns when all batches so far are durable.
+  absl::Status WriteOut();
 
-  // Gives the gathered batches to RocksDB. REQUIRES: mutex_ is held.
-  absl::Status WriteOut() const;
+  // These run in the writer's thread.
+  void RunWriter();
+  absl::Status WaitForCompactions();
+  absl::Status Ingest(const WriteBuffer& buffer);
+  // Returns when the writer has ended. It leaves the buffers that it has not begun.
+  void StopWriter();
 
   const StateOptions options_;
   const std::string path_;
   std::unique_ptr<rocksdb::DB> db_;
+
   mutable std::mutex mutex_;
-  mutable kv::WriteBatch gathered_;  // newer than the content of db_
-  mutable absl::Status failed_;      // the first error of WriteOut; it ends all access
+  std::condition_variable changed_;
+  std::shared_ptr<WriteBuffer> open_ = std::make_shared<WriteBuffer>();
+  std::deque<std::shared_ptr<const WriteBuffer>> sealed_;  // the oldest first; newer than db_
+  uint64_t ingested_ = 0;                                  // buffers that have left sealed_
+  absl::Status failed_;                                    // the writer's error ends all access
+  bool stop_ = false;
+  std::thread writer_;  // none if the state is only read
 };
 
 // Converts an error, and adds `what` and `path` to its message.

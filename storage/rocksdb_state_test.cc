@@ -1,9 +1,12 @@
 #include "storage/rocksdb_state.h"
 
 #include <atomic>
+#include <chrono>
 #include <memory>
 #include <string>
+#include <thread>
 #include <utility>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "gtest/gtest.h"
@@ -19,7 +22,7 @@
 namespace jfs::storage {
 namespace {
 
-// Refuses to create files after it is told so. Then flushes fail.
+// Refuses to create files after it is told so. Then flushes fail. It can also make them wait.
 class FailingFileSystem : public rocksdb::FileSystemWrapper {
  public:
   explicit FailingFileSystem(const std::shared_ptr<rocksdb::FileSystem>& below)
@@ -28,10 +31,15 @@ class FailingFileSystem : public rocksdb::FileSystemWrapper {
   rocksdb::IOStatus NewWritableFile(const std::string& path, const rocksdb::FileOptions& options,
                                     std::unique_ptr<rocksdb::FSWritableFile>* file,
                                     rocksdb::IODebugContext* context) override {
+    stalled.wait(true);
     if (failing) return rocksdb::IOStatus::IOError("planted");
     return FileSystemWrapper::NewWritableFile(path, options, file, context);
   }
-  std::atomic<bool> failing = false;
+  void GoOn() {
+    stalled = false;
+    stalled.notify_all();
+  }
+  std::atomic<bool> failing = false, stalled = false;
 };
 
 class RocksdbStateTest : public testing::Test {
@@ -58,13 +66,21 @@ class RocksdbStateTest : public testing::Test {
     const absl::Status status = state_->Get(key, &value, &found);
     return !status.ok() ? "error" : found ? value : "nothing";
   }
+  std::vector<std::string> TableFiles() {
+    const std::vector<std::string> names = *StateFiles(files_).List("/state/db");
+    std::vector<std::string> tables;
+    for (const std::string& name : names) {
+      if (name.ends_with(".sst")) tables.push_back("/state/db/" + name);
+    }
+    return tables;
+  }
 
   std::shared_ptr<FailingFileSystem> files_;
   std::unique_ptr<rocksdb::Env> env_;
   std::unique_ptr<RocksdbState> state_;
 };
 
-TEST_F(RocksdbStateTest, WhatIsGatheredIsThereForReadersAndWalks) {
+TEST_F(RocksdbStateTest, WhatIsBufferedIsThereForReadersAndWalks) {
   ASSERT_TRUE(Put("a", "1").ok());
   ASSERT_TRUE(state_->Flush().ok());
   ASSERT_TRUE(Put("a", "2").ok());
@@ -86,15 +102,85 @@ TEST_F(RocksdbStateTest, AfterAFailedWriteNobodyReadsTheStateBeforeIt) {
   ASSERT_TRUE(state_->Flush().ok());
   files_->failing = true;
   ASSERT_TRUE(Put("a", "2").ok());
-  // The flush fails, and from then on RocksDB refuses what was gathered after it.
-  EXPECT_FALSE(state_->Flush().ok());
-  ASSERT_TRUE(Put("a", "3").ok());
-  EXPECT_EQ(Get("a"), "3");
   EXPECT_FALSE(state_->Flush().ok());
   EXPECT_EQ(Get("a"), "error");
   EXPECT_FALSE(Put("b", "4").ok());
   EXPECT_FALSE(state_->Scan("", "~")->status().ok());
   state_->Abandon();
+}
+
+TEST_F(RocksdbStateTest, TheNewestOfSeveralBuffersDecides) {
+  const std::string filler(StateModel::Options(nullptr).write_buffer_bytes, 'x');
+  ASSERT_TRUE(Put("a", "in a file").ok());
+  ASSERT_TRUE(Put("b", "in a file").ok());
+  ASSERT_TRUE(state_->Flush().ok());
+  files_->stalled = true;
+  for (const char* value : {"older", "newer"}) {
+    kv::WriteBatch batch;
+    batch.Put("a", value);
+    batch.Delete("b");
+    batch.Put("filler", filler);
+    EXPECT_TRUE(state_->Write(batch).ok());
+  }
+  EXPECT_EQ(Get("a"), "newer");
+  EXPECT_EQ(Get("b"), "nothing");
+  const std::unique_ptr<kv::Iterator> rows = state_->Scan("a", "c");
+  // The buffers go to RocksDB in the middle of the scan.
+  files_->GoOn();
+  ASSERT_TRUE(state_->Flush().ok());
+  ASSERT_TRUE(rows->Valid());
+  EXPECT_EQ(rows->value(), "newer");
+  rows->Next();
+  EXPECT_FALSE(rows->Valid());
+  EXPECT_EQ(Get("a"), "newer");
+}
+
+TEST_F(RocksdbStateTest, WritesWaitForAStalledDisk) {
+  const std::string filler(StateModel::Options(nullptr).write_buffer_bytes, 'x');
+  files_->stalled = true;
+  std::atomic<int> written = 0;
+  std::thread writer([&] {
+    for (; written < 100; ++written) EXPECT_TRUE(Put(std::to_string(written), filler).ok());
+  });
+  while (written < 4) std::this_thread::yield();
+  // Time for a store without a limit to go on. A slow machine makes the test weaker, not wrong.
+  std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  EXPECT_EQ(written, 4);
+  files_->GoOn();
+  writer.join();
+  for (int i = 0; i < 100; ++i) EXPECT_TRUE(Get(std::to_string(i)) == filler) << i;
+}
+
+// RocksDB gives the file a second name, and then removes the first one. A crash can come between.
+TEST_F(RocksdbStateTest, ALeftOverNameOfATableFileDoesNoHarm) {
+  ASSERT_TRUE(Put("a", "1").ok());
+  state_.reset();
+  const std::string table = TableFiles().at(0);
+  ASSERT_TRUE(files_->LinkFile(table, "/state/db/incoming", {}, nullptr).ok());
+  const absl::StatusOr<uint32_t> before = StateFiles(files_).Checksum(table);
+  state_ = *RocksdbState::Open(StateModel::Options(env_.get()), "/state/db", /*create=*/false);
+  ASSERT_TRUE(Put("b", "2").ok());
+  ASSERT_TRUE(state_->Flush().ok());
+  EXPECT_EQ(StateFiles(files_).Checksum(table), before);
+  EXPECT_EQ(Get("a"), "1");
+}
+
+TEST_F(RocksdbStateTest, TableFilesInEachOthersPlaceAreNoticed) {
+  for (const char* value : {"1", "2"}) {
+    ASSERT_TRUE(Put("a", value).ok());
+    ASSERT_TRUE(state_->Flush().ok());
+  }
+  state_.reset();
+  const std::vector<std::string> tables = TableFiles();
+  ASSERT_EQ(tables.size(), 2u);
+  const StateFiles io(files_);
+  ASSERT_EQ(io.Size(tables[0]), io.Size(tables[1]));
+  ASSERT_TRUE(io.Rename(tables[0], "/state/aside").ok());
+  ASSERT_TRUE(io.Rename(tables[1], tables[0]).ok());
+  ASSERT_TRUE(io.Rename("/state/aside", tables[1]).ok());
+  const absl::Status opened =
+      RocksdbState::Open(StateModel::Options(env_.get()), "/state/db", /*create=*/false).status();
+  EXPECT_TRUE(absl::IsDataLoss(opened)) << opened;
 }
 
 }  // namespace

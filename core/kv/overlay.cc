@@ -2,79 +2,26 @@
 
 #include <algorithm>
 #include <span>
-#include <utility>
+
+#include "core/kv/merged_iterator.h"
 
 namespace jfs::kv {
 namespace {
 
-// Merges two sorted sequences. If both have a key, the batch decides.
-class OverlayIterator : public Iterator {
+class BatchCursor {
  public:
-  OverlayIterator(std::unique_ptr<Iterator> below, const WriteBatch& batch, std::string_view lower,
-                  std::string_view upper)
-      : below_(std::move(below)), upper_(upper), changes_(batch.changes()) {
-    change_ = std::lower_bound(
-        changes_.begin(), changes_.end(), lower,
+  BatchCursor(const WriteBatch& batch, std::string_view lower) : rest_(batch.changes()) {
+    const auto first = std::lower_bound(
+        rest_.begin(), rest_.end(), lower,
         [](const WriteBatch::Change& change, std::string_view key) { return change.key < key; });
-    Settle();
+    rest_ = {first, rest_.end()};
   }
-
-  bool Valid() const override { return source_ != Source::kEnd; }
-
-  void Next() override {
-    if (source_ == Source::kBelow) {
-      below_->Next();
-    } else {
-      ++change_;
-    }
-    Settle();
-  }
-
-  std::string_view key() const override {
-    return source_ == Source::kBelow ? below_->key() : change_->key;
-  }
-  std::string_view value() const override {
-    return source_ == Source::kBelow ? below_->value() : *change_->value;
-  }
-  absl::Status status() const override { return below_->status(); }
+  bool Valid() const { return !rest_.empty(); }
+  void Next() { rest_ = rest_.subspan(1); }
+  const WriteBatch::Change& change() const { return rest_.front(); }
 
  private:
-  enum class Source { kBelow, kBatch, kEnd };
-
-  bool ChangeInRange() const {
-    return change_ != changes_.end() && (upper_.empty() || change_->key < upper_);
-  }
-
-  // Finds the smallest remaining key. Skips deletions, and the keys that they delete.
-  void Settle() {
-    for (;;) {
-      if (!below_->Valid() && !below_->status().ok()) {
-        source_ = Source::kEnd;
-        return;
-      }
-      const bool have_change = ChangeInRange();
-      if (!have_change || (below_->Valid() && below_->key() < change_->key)) {
-        source_ = below_->Valid() ? Source::kBelow : Source::kEnd;
-        return;
-      }
-      if (below_->Valid() && below_->key() == change_->key) below_->Next();
-      if (change_->value.has_value()) {
-        // Moving `below_` may have met an error. The next turn of the loop reports it.
-        if (below_->Valid() || below_->status().ok()) {
-          source_ = Source::kBatch;
-          return;
-        }
-        continue;
-      }
-      ++change_;
-    }
-  }
-
-  std::unique_ptr<Iterator> below_;
-  std::string upper_;
-  const std::span<const WriteBatch::Change> changes_;
-  std::span<const WriteBatch::Change>::iterator change_;
-  Source source_ = Source::kEnd;
+  std::span<const WriteBatch::Change> rest_;
 };
 
 }  // namespace
@@ -89,7 +36,8 @@ absl::Status Overlay::Get(std::string_view key, std::string* value, bool* found)
 }
 
 std::unique_ptr<Iterator> Overlay::Scan(std::string_view lower, std::string_view upper) const {
-  return std::make_unique<OverlayIterator>(below_->Scan(lower, upper), *batch_, lower, upper);
+  return std::make_unique<MergedIterator<BatchCursor>>(below_->Scan(lower, upper),
+                                                       BatchCursor(*batch_, lower), upper);
 }
 
 }  // namespace jfs::kv

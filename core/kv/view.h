@@ -34,7 +34,7 @@ class View {
   // Sets *found, and *value if found. Returns a status for a read error, never "not found".
   virtual absl::Status Get(std::string_view key, std::string* value, bool* found) const = 0;
   // Returns an iterator at the first key >= `lower`. It ends before `upper`. An empty `upper` means
-  // no upper end.
+  // no upper end. The iterator must not be used after a change of the state.
   virtual std::unique_ptr<Iterator> Scan(std::string_view lower, std::string_view upper) const = 0;
 };
 

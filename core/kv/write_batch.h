@@ -49,6 +49,9 @@ class WriteBatch {
   // Returns one change for each key. The span is valid until the next change, so do not change the
   // batch while walking it.
   std::span<const Change> changes() const;
+  // Returns the changes without sorting them. Of two changes of one key, the later one counts. The
+  // span is valid until the next change, or the next call of changes().
+  std::span<const Change> history() const { return changes_; }
   // Returns the last change of `key`, or null if there is none. The pointer is valid until the next
   // change, or the next call of changes().
   const Change* Find(std::string_view key) const;

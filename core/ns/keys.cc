@@ -89,15 +89,6 @@ std::string DeadObjectKey(const DeadObjectId& id) {
   return key;
 }
 
-size_t InsertGroupBytes(std::string_view key) {
-  // All of a number but its lowest 16 bits. So new rows are apart from old rows that change again,
-  // and there are few groups.
-  constexpr size_t kNumbered = sizeof(char) + sizeof(uint64_t) - 2;
-  constexpr size_t kDirectoryEntries = sizeof(char) + sizeof(InodeId);
-  const bool entry = !key.empty() && key[0] == static_cast<char>(Prefix::kEntry);
-  return std::min(key.size(), entry ? kDirectoryEntries : kNumbered);
-}
-
 std::string EndOf(std::string prefix) {
   while (!prefix.empty() && prefix.back() == '\xff') prefix.pop_back();
   CHECK(!prefix.empty());

@@ -52,11 +52,6 @@ std::string OutboxKey(uint64_t last_sequence);
 std::string VolumeKey(uint32_t number);
 std::string DeadObjectKey(const DeadObjectId& id);
 
-// Returns how many bytes at the beginning `key` shares with the keys that are probably written just
-// before and after it. Entries of one directory come one after the other, and so do rows with
-// rising numbers. A store can use this as a hint. Any key is allowed.
-size_t InsertGroupBytes(std::string_view key);
-
 // Returns the first key after all keys that start with `prefix`, for scans. REQUIRES: `prefix` has
 // a byte below 0xff.
 std::string EndOf(std::string prefix);
