@@ -26,8 +26,12 @@ void Encoder::U32(uint32_t v) { AppendBigEndian(v, out_); }
 void Encoder::U64(uint64_t v) { AppendBigEndian(v, out_); }
 
 void Encoder::Varint(uint64_t v) {
-  for (; v >= 0x80; v >>= 7) U8(static_cast<uint8_t>(v | 0x80));
-  U8(static_cast<uint8_t>(v));
+  if (v < 0x80) return U8(static_cast<uint8_t>(v));
+  char bytes[10];
+  size_t size = 0;
+  for (; v >= 0x80; v >>= 7) bytes[size++] = static_cast<char>(v | 0x80);
+  bytes[size++] = static_cast<char>(v);
+  out_->append(bytes, size);
 }
 
 void Encoder::Bytes(std::string_view v) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/lookup_map.h"
 
 namespace jfs::ns {
 
@@ -23,6 +24,14 @@ RecursiveTotals& RecursiveTotals::operator-=(const RecursiveTotals& other) {
   space -= other.space;
   restricted -= other.restricted;
   return *this;
+}
+
+Directory* Directory::FindChild(std::string_view child_name) const {
+  const kv::SoughtKey sought(child_name);
+  // Programs number their directories, so a new name is often the last one.
+  if (children.empty() || kv::HeadOrder()(*children.rbegin(), sought)) return nullptr;
+  const auto at = children.find(sought);
+  return at == children.end() ? nullptr : at->directory;
 }
 
 const DirectoryFeatures& Directory::features() const {
@@ -86,8 +95,9 @@ Directory* DirectoryTree::Add(InodeId id, const DirectoryRecord& record) {
     if (record.features.has_quota()) ++quotas_;
   }
   directory->totals.restricted = directory->restricted() ? 1 : 0;
-  const bool added = directories_.emplace(id, std::move(owned)).second;
-  CHECK(added) << "directory " << id << " exists already";
+  // Ids rise.
+  const auto at = directories_.try_emplace(directories_.end(), id, std::move(owned));
+  CHECK(at->second.get() == directory) << "directory " << id << " exists already";
   return directory;
 }
 
@@ -116,14 +126,15 @@ void DirectoryTree::Link(Directory* directory, Directory* parent, std::string_vi
   const RecursiveTotals below = directory->totals;
   AddToChain(parent, below);
   directory->parent = parent;
-  const bool added = parent->children.emplace(directory->name, directory).second;
-  CHECK(added) << "directory " << parent->id << " has a directory of that name already";
+  const auto at = parent->children.insert(parent->children.end(), Child(directory));
+  CHECK(at->directory == directory)
+      << "directory " << parent->id << " has a directory of that name already";
 }
 
 void DirectoryTree::Unlink(Directory* directory) {
   CHECK(directory->parent != nullptr);
   Directory* const parent = directory->parent;
-  const size_t erased = parent->children.erase(directory->name);
+  const size_t erased = parent->children.erase(Child(directory));
   CHECK_EQ(erased, 1u);
   directory->parent = nullptr;
   const RecursiveTotals below = directory->totals;
@@ -185,7 +196,7 @@ void DirectoryTree::LinkAll(const std::vector<InodeId>& ids, const std::set<Inod
     Directory* const parent = Find(directory->parent_id);
     if (parent == nullptr) continue;
     // If two rows have the same parent and name, the first one stays, and fsck reports the other.
-    if (!parent->children.emplace(directory->name, directory).second) continue;
+    if (!parent->children.insert(Child(directory)).second) continue;
     directory->parent = parent;
   }
   // Adds up the totals from the bottom. A directory is added to its parent after all its own

@@ -9,9 +9,10 @@
 #include <vector>
 
 #include "absl/container/btree_map.h"
+#include "absl/container/btree_set.h"
 
-#include "core/base/lookup_map.h"
 #include "core/base/time.h"
+#include "core/kv/key_head.h"
 #include "core/ns/records.h"
 #include "core/ns/request.h"
 
@@ -33,6 +34,17 @@ struct RecursiveTotals {
   friend bool operator==(const RecursiveTotals&, const RecursiveTotals&) = default;
 };
 
+struct Directory;
+
+// A directory among those of its parent. Its key is its name, which must not change meanwhile.
+struct Child {
+  explicit Child(Directory* child);
+  std::string_view key() const;
+
+  kv::KeyHead head;
+  Directory* directory;
+};
+
 // One directory in memory: the contents of its row, and what can be derived from all rows.
 struct Directory {
   InodeId id = 0;
@@ -51,7 +63,7 @@ struct Directory {
   // What else the row has; null for most directories. Set by DirectoryTree::SetFeatures.
   std::unique_ptr<const DirectoryFeatures> features_or_null;
   RecursiveTotals totals;
-  absl::btree_map<std::string_view, Directory*> children;  // keys are the children's own names
+  absl::btree_set<Child, kv::HeadOrder> children;
 
   // For the writer of rows: the hash of the row as it was last written, and whether it has changed
   // since.
@@ -59,6 +71,8 @@ struct Directory {
   bool dirty = false;
   uint64_t row_hash = 0;
 
+  // Returns null if no directory in this one has that name.
+  Directory* FindChild(std::string_view child_name) const;
   const DirectoryFeatures& features() const;
   // Returns whether some users may not list or enter the directory. With an access ACL that is
   // assumed.
@@ -66,6 +80,9 @@ struct Directory {
   bool empty() const { return counts.directories == 0 && counts.files == 0; }
   DirectoryRecord Record() const;
 };
+
+inline Child::Child(Directory* child) : head(child->name), directory(child) {}
+inline std::string_view Child::key() const { return directory->name; }
 
 // All directories of all namespaces, linked into trees. Each change updates the recursive totals of
 // all directories above. That takes time linear in the depth.
@@ -118,7 +135,8 @@ class DirectoryTree {
   void AddToChain(Directory* from, const RecursiveTotals& change);
   void SubtractFromChain(Directory* from, const RecursiveTotals& change);
 
-  LookupMap<InodeId, std::unique_ptr<Directory>> directories_;
+  // No hash map: when that grows, it moves all directories while clients wait.
+  absl::btree_map<InodeId, std::unique_ptr<Directory>> directories_;
   std::set<std::string> texts_;
   uint64_t quotas_ = 0;
 };

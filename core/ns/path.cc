@@ -1,24 +1,27 @@
 #include "core/ns/path.h"
 
+#include <algorithm>
+
 namespace jfs::ns {
 
 std::optional<Path> Path::Parse(std::string_view raw) {
   if (raw.empty() || raw[0] != '/') return std::nullopt;
-  Path path;
-  path.text_.clear();
-  size_t at = 0;
-  while (at < raw.size()) {
-    size_t end = raw.find('/', at);
-    if (end == std::string_view::npos) end = raw.size();
+  std::optional<Path> path(std::in_place);
+  std::string& text = path->text_;
+  // Most paths are clean already. In the others, the names move to the front.
+  text.assign(raw);
+  size_t kept = 0;
+  for (size_t at = 1; at < raw.size();) {
+    const size_t end = std::min(raw.find('/', at), raw.size());
     if (end > at) {
-      path.text_.push_back('/');
-      path.names_.emplace_back(static_cast<uint32_t>(path.text_.size()),
-                               static_cast<uint32_t>(end - at));
-      path.text_.append(raw.substr(at, end - at));
+      text[kept++] = '/';
+      if (kept != at) raw.copy(&text[kept], end - at, at);
+      path->names_.emplace_back(static_cast<uint32_t>(kept), static_cast<uint32_t>(end - at));
+      kept += end - at;
     }
     at = end + 1;
   }
-  if (path.names_.empty()) path.text_ = "/";
+  text.resize(std::max<size_t>(kept, 1));
   return path;
 }
 

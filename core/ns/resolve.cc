@@ -43,6 +43,32 @@ absl::StatusOr<std::optional<Reply>> CheckStickyEntries(const State& state, cons
   return std::nullopt;
 }
 
+// A Resolved is large. So this fills the one of the caller, and does not return one.
+absl::Status ResolveInto(const kv::View& view, Directory* root, Path path, Resolved* at) {
+  at->path = std::move(path);
+  at->directories.assign(1, root);
+  at->file.reset();
+  for (size_t i = 0; i < at->path.depth(); ++i) {
+    Directory* const here = at->directories.back();
+    const std::string_view name = at->path.name(i);
+    if (Directory* const child = here->FindChild(name)) {
+      at->directories.push_back(child);
+      continue;
+    }
+    // All directories are in memory, so the name can only be a file's. Many directories have no
+    // files.
+    if (here->counts.files == 0) break;
+    JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> entry, ReadEntry(view, here->id, name));
+    if (entry) {
+      // A directory that is not in memory is damage.
+      if (entry->record.type != FileType::kFile) return DamagedRow(EntryKey(here->id, name));
+      at->file = std::move(entry);
+    }
+    break;
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 Reply Refuse(Code code, std::vector<std::string> arguments) {
@@ -105,27 +131,7 @@ Attributes Resolved::attributes() const {
 
 absl::StatusOr<Resolved> Resolve(const kv::View& view, Directory* root, Path path) {
   Resolved at;
-  at.path = std::move(path);
-  at.directories.push_back(root);
-  for (size_t i = 0; i < at.path.depth(); ++i) {
-    Directory* const here = at.directories.back();
-    const std::string_view name = at.path.name(i);
-    const auto child = here->children.find(name);
-    if (child != here->children.end()) {
-      at.directories.push_back(child->second);
-      continue;
-    }
-    // All directories are in memory, so the name can only be a file's. Many directories have no
-    // files.
-    if (here->counts.files == 0) break;
-    JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> entry, ReadEntry(view, here->id, name));
-    if (entry) {
-      // A directory that is not in memory is damage.
-      if (entry->record.type != FileType::kFile) return DamagedRow(EntryKey(here->id, name));
-      at.file = std::move(entry);
-    }
-    break;
-  }
+  JFS_RETURN_IF_ERROR(ResolveInto(view, root, std::move(path), &at));
   return at;
 }
 
@@ -203,7 +209,7 @@ absl::StatusOr<std::optional<Reply>> CheckSubtree(const State& state, const kv::
       JFS_RETURN_IF_REFUSED(CheckStickyEntries(state, view, caller, *here));
     }
     // Visits the last one first, as HDFS does. The order decides which directory the refusal names.
-    for (const auto& [name, child] : here->children) waiting.push_back(child);
+    for (const Child& child : here->children) waiting.push_back(child.directory);
   }
   return std::nullopt;
 }
@@ -222,7 +228,7 @@ std::optional<Reply> CheckReadable(const State& state, const Caller& caller,
       return PermissionDenied(caller, Access::kReadExecute, state.tree.PathOf(here), inode);
     }
     for (auto child = here->children.rbegin(); child != here->children.rend(); ++child) {
-      waiting.push_back(child->second);
+      waiting.push_back(child->directory);
     }
   }
   return std::nullopt;
@@ -236,18 +242,18 @@ absl::StatusOr<std::optional<Reply>> Walk(const State& state, const kv::View& vi
   if (creating && !IsValidNewPath(raw)) {
     return Refuse(Code::kInvalidPath, {"Invalid file name: " + raw});
   }
-  const std::optional<Path> asked = Path::Parse(raw);
-  if (!asked) return Refuse(Code::kPathNotAbsolute, {raw});
-  Path path = *asked;
-  if (IsReserved(*asked)) {
+  std::optional<Path> path = Path::Parse(raw);
+  if (!path) return Refuse(Code::kPathNotAbsolute, {raw});
+  const bool asks_raw = IsRaw(*path);
+  if (IsReserved(*path)) {
     std::optional<Reply> refused;
-    JFS_ASSIGN_OR_RETURN(path, PathBehind(state.tree, view, root, *asked, &refused));
+    JFS_ASSIGN_OR_RETURN(path, PathBehind(state.tree, view, root, *path, &refused));
     if (refused) return refused;
   }
-  if (IsRaw(*asked) && purpose != Purpose::kRead && !caller.superuser) {
+  if (asks_raw && purpose != Purpose::kRead && !caller.superuser) {
     return Refuse(Code::kSuperuserRequired, {caller.user, operation});
   }
-  JFS_ASSIGN_OR_RETURN(*at, Resolve(view, root, std::move(path)));
+  JFS_RETURN_IF_ERROR(ResolveInto(view, root, *std::move(path), at));
   JFS_RETURN_IF_REFUSED(CheckTraverse(caller, *at, creating));
   if (purpose != Purpose::kRead && IsInSnapshots(at->path)) {
     return Refuse(Code::kSnapshotReadOnly, {});
@@ -268,6 +274,10 @@ absl::StatusOr<std::optional<Resolved>> Locate(const State& state, const kv::Vie
 std::optional<Reply> CheckPathLength(const std::string& raw, const char* call,
                                      const SetLimits& limits) {
   if (raw.empty()) return Refuse(Code::kEmptyPath, {});
+  // A character takes at least one byte, and a name at least two with its slash.
+  if (raw.size() <= limits.max_path_characters && raw.size() / 2 <= limits.max_path_depth) {
+    return std::nullopt;
+  }
   const std::optional<Path> path = Path::Parse(raw);
   if (Utf16Length(raw) <= limits.max_path_characters &&
       (!path.has_value() || path->depth() <= limits.max_path_depth)) {

@@ -8,26 +8,24 @@
 
 namespace jfs::ns {
 
-uint64_t RetryCache::HashOf(const CallId& call) {
-  return Hash64(call.client, static_cast<uint64_t>(static_cast<uint32_t>(call.call)));
+RetryCache::Entry RetryCache::EntryOf(uint64_t index, uint32_t ordinal, const RetryRecord& record) {
+  return {.index = index,
+          .log_time_millis = record.log_time_millis,
+          .client_hash = Hash64(record.call.client),
+          .ordinal = ordinal,
+          .call = record.call.call};
 }
 
 void RetryCache::Append(Entry entry) {
-  const uint64_t number = first_number_ + entries_.size();
-  const auto [at, added] = newest_.emplace(entry.call_hash, number);
-  entry.older = added ? kNone : at->second;
-  at->second = number;
+  Calls& calls = clients_[entry.client_hash];
+  calls.insert(calls.end(), {entry.call, first_number_ + entries_.size()});
   bytes_ += entry.bytes;
   entries_.push_back(entry);
 }
 
 void RetryCache::Restore(std::string_view key, std::string_view value, uint64_t index,
                          uint32_t ordinal, const RetryRecord& record) {
-  Entry entry;
-  entry.index = index;
-  entry.ordinal = ordinal;
-  entry.log_time_millis = record.log_time_millis;
-  entry.call_hash = HashOf(record.call);
+  Entry entry = EntryOf(index, ordinal, record);
   entry.row_hash = RowHash(key, value);
   entry.bytes = static_cast<uint32_t>(RetryRowBytes(key, value));
   Append(entry);
@@ -35,10 +33,13 @@ void RetryCache::Restore(std::string_view key, std::string_view value, uint64_t 
 
 absl::StatusOr<std::optional<RetryRecord>> RetryCache::Lookup(const kv::View& view,
                                                               const CallId& call) const {
-  const auto at = newest_.find(HashOf(call));
-  if (at == newest_.end()) return std::nullopt;
-  for (uint64_t number = at->second; number != kNone && number >= first_number_;) {
-    const Entry& entry = entries_[number - first_number_];
+  const auto client = clients_.find(Hash64(call.client));
+  if (client == clients_.end()) return std::nullopt;
+  const Calls& calls = client->second;
+  if (calls.rbegin()->first < call.call) return std::nullopt;
+  for (auto at = calls.lower_bound({call.call, 0}); at != calls.end() && at->first == call.call;
+       ++at) {
+    const Entry& entry = entries_[at->second - first_number_];
     const std::string key = RetryKey(entry.index, entry.ordinal);
     std::string value;
     bool found = false;
@@ -46,7 +47,6 @@ absl::StatusOr<std::optional<RetryRecord>> RetryCache::Lookup(const kv::View& vi
     RetryRecord record;
     if (!found || !DecodeRecord(value, &record)) return DamagedRow(key);
     if (record.call == call) return record;
-    number = entry.older;
   }
   return std::nullopt;
 }
@@ -60,11 +60,7 @@ void RetryCache::Insert(uint64_t index, uint32_t ordinal, const RetryRecord& rec
   }
   const std::string key = RetryKey(index, ordinal);
   const std::string value = EncodeRecord(record);
-  Entry entry;
-  entry.index = index;
-  entry.ordinal = ordinal;
-  entry.log_time_millis = record.log_time_millis;
-  entry.call_hash = HashOf(record.call);
+  Entry entry = EntryOf(index, ordinal, record);
   entry.bytes = static_cast<uint32_t>(RetryRowBytes(key, value));
   entry.row_hash = rows->Insert(key, value);
   Append(entry);
@@ -73,8 +69,11 @@ void RetryCache::Insert(uint64_t index, uint32_t ordinal, const RetryRecord& rec
 void RetryCache::RemoveOldest(RowWriter* rows) {
   const Entry& entry = entries_.front();
   rows->Remove(RetryKey(entry.index, entry.ordinal), entry.row_hash);
-  const auto at = newest_.find(entry.call_hash);
-  if (at != newest_.end() && at->second == first_number_) newest_.erase(at);
+  const auto client = clients_.find(entry.client_hash);
+  Calls& calls = client->second;
+  const Calls::value_type oldest(entry.call, first_number_);
+  calls.erase(*calls.begin() == oldest ? calls.begin() : calls.find(oldest));
+  if (calls.empty()) clients_.erase(client);
   bytes_ -= entry.bytes;
   entries_.pop_front();
   ++first_number_;

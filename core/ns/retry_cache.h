@@ -5,7 +5,9 @@
 #include <deque>
 #include <optional>
 #include <string_view>
+#include <utility>
 
+#include "absl/container/btree_set.h"
 #include "absl/status/statusor.h"
 
 #include "core/base/lookup_map.h"
@@ -19,7 +21,7 @@ namespace jfs::ns {
 
 // Remembers calls and their replies. The rows have the key (log index, number of the command in its
 // entry), so that they are written and removed in order. An index in memory leads from a call to
-// its row. Each hit is checked against the row, so that two calls with the same hash are never
+// its row. Each hit is checked against the row, so that two clients with the same hash are never
 // confused.
 class RetryCache {
  public:
@@ -48,24 +50,24 @@ class RetryCache {
   struct Entry {
     uint64_t index = 0;
     uint64_t log_time_millis = 0;
-    uint64_t call_hash = 0;
+    uint64_t client_hash = 0;
     uint64_t row_hash = 0;
-    // The number of the next older entry with the same call_hash. There is none if this is kNone,
-    // or the number of an entry that was removed.
-    uint64_t older = 0;
     uint32_t ordinal = 0;
     uint32_t bytes = 0;
+    int32_t call = 0;
   };
-  static constexpr uint64_t kNone = UINT64_MAX;
+  // The call ids of one client, each with the number of its entry. They usually rise, so a new call
+  // needs no search.
+  using Calls = absl::btree_set<std::pair<int32_t, uint64_t>>;
 
-  static uint64_t HashOf(const CallId& call);
+  static Entry EntryOf(uint64_t index, uint32_t ordinal, const RetryRecord& record);
   void Append(Entry entry);
   void RemoveOldest(RowWriter* rows);
 
   std::deque<Entry> entries_;
   // The number of entries_.front(). Entries are numbered from the start of the process.
   uint64_t first_number_ = 0;
-  LookupMap<uint64_t, uint64_t> newest_;  // call hash -> number
+  LookupMap<uint64_t, Calls> clients_;  // by the hash of their ids; none is empty
   uint64_t bytes_ = 0;
   uint64_t evicted_age_millis_ = 0;
 };

@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
 #include "core/ns/codec.h"
 #include "core/ns/keys.h"
@@ -87,6 +88,29 @@ TEST(RetryTest, ByteLimitPushesOutTheOldest) {
   world.Run(Mkdirs{"/d0"}, Superuser(), {"0123456789abcdef", 0});
   EXPECT_EQ(world.Ask(GetFileInfo{"/d99"}).value, Value(Absent{}));
   EXPECT_NE(world.Ask(GetFileInfo{"/d0"}).value, Value(Absent{}));
+}
+
+// The threads of one client overtake each other.
+TEST(RetryTest, CallIdsMayComeInAnyOrder) {
+  TestWorld world;
+  SetLimits limits;
+  limits.retry_cache_bytes = 1000;
+  world.Run(limits);
+  const auto call = [&](int i) {
+    return world.Run(Mkdirs{"/d" + std::to_string(i)}, Superuser(), {kCall.client, i * 37 % 100});
+  };
+  std::vector<Reply> first;
+  for (int i = 0; i < 100; ++i) {
+    first.push_back(call(i));
+    if (i == 50) world.Reopen();
+    // An answer that is not remembered would have the newest position.
+    for (int back = 0; back < static_cast<int>(world.ns().retry_cache().rows); ++back) {
+      ASSERT_EQ(call(i - back), first[i - back]) << i << " " << back;
+    }
+  }
+  EXPECT_GT(world.ns().retry_cache().rows, 2u);
+  EXPECT_NE(call(0), first[0]);
+  EXPECT_EQ(world.Findings(), "");
 }
 
 TEST(TimeTest, WallNeverGoesBack) {
