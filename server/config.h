@@ -57,6 +57,7 @@ struct Config {
   std::map<std::string, std::vector<std::string>> static_groups;
 
   uint64_t log_segment_bytes = 0;
+  uint64_t rpc_threads = 0;         // 0: the loop serves the connections of clients
   std::string log_writer;           // auto, io_uring, thread
   uint64_t disk_reserve_bytes = 0;  // with less free space, writes are refused
   uint64_t retry_cache_bytes = 0;

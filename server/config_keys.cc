@@ -20,6 +20,9 @@ constexpr KeyInfo kKeys[] = {
      "client addresses of the masters in the order of initial-conf: emr-header-1:8101,…"},
     {"namespace.bind-host", "", "address that all ports listen on; default: every address"},
     {"namespace.rpc.port", "8101", "client port of the first namespace"},
+    {"namespace.rpc.threads", "",
+     "threads that read the calls of clients and send the answers; 0: the main thread does that; "
+     "default: 2 with four processors or more, else 0"},
     {"namespace.http.port", "8104", "port of /status, /metrics and /health"},
     {"namespace.meta-dir", "", "local directory of the log and the state (required)"},
     {"jfs.namespaces", "test", "names of the namespaces, separated by commas"},

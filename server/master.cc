@@ -17,6 +17,7 @@
 #include "core/base/version.h"
 #include "core/node/applied_row.h"
 #include "core/ns/keys.h"
+#include "net/hadoop/ipc_threads.h"
 #include "net/socket.h"
 #include "server/status_page.h"
 #include "server/storage_options.h"
@@ -195,7 +196,14 @@ absl::Status Master::OpenPorts() {
     if (absl::Status status = peers_->Listen(where); !status.ok()) return status;
   }
   service_ = std::make_unique<net::ClientService>(Facts(config_), callers_.get(), this);
-  ipc_server_ = std::make_unique<net::hadoop::IpcServer>(loop_, service_.get(), ClientLimits());
+  if (config_.rpc_threads == 0) {
+    ipc_server_ = std::make_unique<net::hadoop::IpcServer>(loop_, service_.get(), ClientLimits());
+  } else {
+    JFS_ASSIGN_OR_RETURN(
+        ipc_server_,
+        net::hadoop::IpcThreads::Start(loop_, service_.get(), ClientLimits(), config_.rpc_threads));
+    spdlog::info(Concat(config_.rpc_threads, " threads serve the connections of clients"));
+  }
   service_->set_server(ipc_server_.get());
   for (size_t i = 0; i < config_.namespaces.size(); ++i) {
     const net::HostPort where{config_.bind_host, config_.namespaces[i].rpc_port};

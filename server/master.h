@@ -140,7 +140,7 @@ class Master : public Daemon,
   std::unique_ptr<UserGroups> callers_;
   std::unique_ptr<net::PeerTransport> peers_;  // null with one master
   std::unique_ptr<net::ClientService> service_;
-  std::unique_ptr<net::hadoop::IpcServer> ipc_server_;
+  std::unique_ptr<net::hadoop::IpcPorts> ipc_server_;
   std::unique_ptr<net::StatusServer> status_server_;
   std::vector<std::unique_ptr<QueueReader>> readers_;
   storage::FreeSpaceWatcher free_space_;

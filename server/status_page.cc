@@ -89,7 +89,7 @@ void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
 }
 
 void DescribeClients(const StatusSources& sources, StatusSnapshot* out) {
-  const net::hadoop::IpcServer::Stats& stats = sources.clients->stats();
+  const net::hadoop::IpcStats stats = sources.clients->stats();
   Gauge(out, "jfs_client_connections", "Open client connections.",
         static_cast<double>(stats.connections));
   Count(out, "jfs_client_calls", "Calls received.", static_cast<double>(stats.calls));

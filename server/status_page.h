@@ -22,7 +22,7 @@ struct StatusSources {
   const node::NodeStatus& node;
   const ns::Namespace* state = nullptr;       // null while starting or installing
   const net::PeerTransport* peers = nullptr;  // null with one master
-  const net::hadoop::IpcServer* clients = nullptr;
+  const net::hadoop::IpcPorts* clients = nullptr;
   const net::ClientService* service = nullptr;
   const MirrorFacts* mirror = nullptr;
   const TurnTimes* turns = nullptr;

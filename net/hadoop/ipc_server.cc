@@ -22,6 +22,22 @@ constexpr int kAcceptsPerTurn = 256;
 
 }  // namespace
 
+IpcStats& IpcStats::operator+=(const IpcStats& other) {
+  connections += other.connections;
+  accepted += other.accepted;
+  refused += other.refused;
+  calls += other.calls;
+  replies += other.replies;
+  protocol_errors += other.protocol_errors;
+  stalled += other.stalled;
+  idle_closed += other.idle_closed;
+  read_pauses += other.read_pauses;
+  hoarders_closed += other.hoarders_closed;
+  input_bytes += other.input_bytes;
+  output_bytes += other.output_bytes;
+  return *this;
+}
+
 class IpcServer::Listener : public Pollable {
  public:
   Listener(IpcServer* server, UniqueFd fd, uint32_t tag)
@@ -138,24 +154,27 @@ void IpcServer::Accept(Listener* listener) {
                             "; if too many files are open, raise their limit"));
       return listener->Rest(200 * kMillisecond);
     }
-    if (clients_.size() >= options_.max_connections) {
-      ++stats_.refused;
-      Warn("crowded", Concat("IPC connection from ", peer.ToString(), " refused: ", clients_.size(),
-                             " are open, which is the limit"));
-      TurnAway(std::move(fd), clients_.size());
-      continue;
-    }
-    ConfigureStream(fd.get(), options_.keepalive_idle_seconds, options_.user_timeout_millis);
-    const uint64_t id = next_client_++;
-    auto client = std::make_shared<Client>(this, id, listener->tag(), std::move(fd), peer);
-    if (absl::Status started = client->connection.Start(); !started.ok()) {
-      Warn("accept", Concat("cannot watch an IPC connection: ", started.ToString()));
-      continue;
-    }
-    clients_.emplace(id, std::move(client));
-    ++stats_.accepted;
-    stats_.connections = clients_.size();
+    take_({std::move(fd), peer, listener->tag()});
   }
+}
+
+void IpcServer::Adopt(Accepted accepted) {
+  auto& [fd, peer, tag] = accepted;
+  if (clients_.size() >= options_.max_connections) {
+    ++stats_.refused;
+    Warn("crowded", Concat("IPC connection from ", peer.ToString(), " refused: ", clients_.size(),
+                           " are open, which is the limit"));
+    return TurnAway(std::move(fd), clients_.size());
+  }
+  ConfigureStream(fd.get(), options_.keepalive_idle_seconds, options_.user_timeout_millis);
+  const uint64_t id = next_client_++;
+  auto client = std::make_shared<Client>(this, id, tag, std::move(fd), peer);
+  if (absl::Status started = client->connection.Start(); !started.ok()) {
+    return Warn("accept", Concat("cannot watch an IPC connection: ", started.ToString()));
+  }
+  clients_.emplace(id, std::move(client));
+  ++stats_.accepted;
+  stats_.connections = clients_.size();
 }
 
 void IpcServer::TurnAway(UniqueFd fd, size_t connections) {

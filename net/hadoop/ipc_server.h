@@ -2,11 +2,13 @@
 #define NET_HADOOP_IPC_SERVER_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -35,9 +37,44 @@ struct IncomingCall {
 class CallHandler {
  public:
   virtual ~CallHandler() = default;
-  // Handles one call. The handler must answer it exactly once with a Reply function of IpcServer,
+  // Handles one call. The handler must answer it exactly once with a Reply function of IpcPorts,
   // now or later, even if the client has gone. The references are valid only during this function.
   virtual void OnCall(const IncomingCall& call) = 0;
+};
+
+struct IpcStats {
+  size_t connections = 0;
+  uint64_t accepted = 0, refused = 0, calls = 0, replies = 0;
+  uint64_t protocol_errors = 0, stalled = 0, idle_closed = 0, read_pauses = 0;
+  uint64_t hoarders_closed = 0;  // closed because the total was too large
+  size_t input_bytes = 0, output_bytes = 0;
+
+  IpcStats& operator+=(const IpcStats& other);
+};
+
+// The ports for clients, as their handler sees them. IpcServer serves them in the handler's thread,
+// and IpcThreads in others.
+class IpcPorts {
+ public:
+  virtual ~IpcPorts() = default;
+
+  // Opens one more port. Its calls carry `tag`.
+  virtual absl::Status Listen(const HostPort& where, uint32_t tag) = 0;
+  // Returns the port for `tag`, also if Listen was called with port 0. REQUIRES: Listen(tag)
+  // succeeded.
+  virtual uint16_t port(uint32_t tag) const = 0;
+  // Accepts no new connections from now on.
+  virtual void StopListening() = 0;
+
+  // `state_id` is the log position that the answer reflects.
+  virtual void Reply(IpcHandle handle, std::optional<int64_t> state_id,
+                     std::string_view response) = 0;
+  virtual void ReplyError(IpcHandle handle, std::optional<int64_t> state_id,
+                          const IpcError& error) = 0;
+  // Closes the client's connection without an answer. For calls whose outcome is unknown.
+  virtual void Abandon(IpcHandle handle) = 0;
+
+  virtual IpcStats stats() const = 0;
 };
 
 // Server for Hadoop IPC clients. It does the protocol's set-up with each client and passes calls to
@@ -49,7 +86,7 @@ class CallHandler {
 // - A client with too many calls or unsent bytes is not read until it has caught up.
 // - A client that stalls is closed.
 // - If all clients together hold too much, the one that holds most is closed.
-class IpcServer {
+class IpcServer : public IpcPorts {
  public:
   struct Options {
     IpcLimits limits;
@@ -71,38 +108,37 @@ class IpcServer {
     int user_timeout_millis = 60'000;
   };
 
-  struct Stats {
-    size_t connections = 0;
-    uint64_t accepted = 0, refused = 0, calls = 0, replies = 0;
-    uint64_t protocol_errors = 0, stalled = 0, idle_closed = 0, read_pauses = 0;
-    uint64_t hoarders_closed = 0;  // closed because the total was too large
-    size_t input_bytes = 0, output_bytes = 0;
+  // A connection that nobody serves yet.
+  struct Accepted {
+    UniqueFd fd;
+    Endpoint peer;
+    uint32_t tag = 0;
   };
 
   // `loop` and `handler` must outlive the server. Also sends the messages of protobuf to our log,
   // for the whole process.
   IpcServer(EventLoop* loop, CallHandler* handler, Options options);
-  ~IpcServer();
+  ~IpcServer() override;
   IpcServer(const IpcServer&) = delete;
   IpcServer& operator=(const IpcServer&) = delete;
 
-  // Opens one more port. Its calls carry `tag`.
-  absl::Status Listen(const HostPort& where, uint32_t tag);
-  // Returns the port for `tag`, also if Listen was called with port 0. REQUIRES: Listen(tag)
-  // succeeded.
-  uint16_t port(uint32_t tag) const;
-  // Accepts no new connections from now on.
-  void StopListening();
+  // IpcPorts
+  absl::Status Listen(const HostPort& where, uint32_t tag) override;
+  uint16_t port(uint32_t tag) const override;
+  void StopListening() override;
+  void Reply(IpcHandle handle, std::optional<int64_t> state_id, std::string_view response) override;
+  void ReplyError(IpcHandle handle, std::optional<int64_t> state_id,
+                  const IpcError& error) override;
+  void Abandon(IpcHandle handle) override;
+  IpcStats stats() const override { return stats_; }
 
-  // `state_id` is the log position that the answer reflects.
   void Reply(IpcHandle handle, std::optional<int64_t> state_id,
              const google::protobuf::MessageLite& response);
-  void Reply(IpcHandle handle, std::optional<int64_t> state_id, std::string_view response);
-  void ReplyError(IpcHandle handle, std::optional<int64_t> state_id, const IpcError& error);
-  // Closes the client's connection without an answer. For calls whose outcome is unknown.
-  void Abandon(IpcHandle handle);
 
-  const Stats& stats() const { return stats_; }
+  // From now on, this server gives new connections to `take`, and does not serve them.
+  void PassConnectionsTo(std::function<void(Accepted)> take) { take_ = std::move(take); }
+  // Serves a connection that another server has accepted.
+  void Adopt(Accepted accepted);
 
  private:
   class Listener;
@@ -137,13 +173,14 @@ class IpcServer {
   CallHandler* const handler_;
   const Options options_;
   std::vector<std::unique_ptr<Listener>> listeners_;
+  std::function<void(Accepted)> take_ = [this](Accepted accepted) { Adopt(std::move(accepted)); };
   std::map<uint64_t, std::shared_ptr<Client>> clients_;
   uint64_t next_client_ = 1;
   std::vector<Slot> slots_;
   std::vector<uint32_t> free_slots_;
   EventLoop::TimerId sweep_timer_;
   LogLimit log_limit_{30 * kSecond};
-  Stats stats_;
+  IpcStats stats_;
   std::string scratch_;
   // Tasks that were posted to the loop run only while this is true.
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

@@ -16,11 +16,10 @@
 #include "net/hadoop/ipc_client.h"
 #include "net/hadoop/ipc_message.h"
 #include "net/hadoop/proto/client_namenode.pb.h"
+#include "net/hadoop/testing/raw_client.h"
 
 namespace jfs::net::hadoop {
 namespace {
-
-constexpr char kClientId[] = "0123456789abcdef";
 
 // Keeps calls until the test answers them.
 struct Handler : CallHandler {
@@ -38,57 +37,6 @@ struct Handler : CallHandler {
   std::vector<Kept> calls;
   std::function<void(const Kept&)> on_call;
 };
-
-// A client that writes and reads raw bytes.
-class RawClient {
- public:
-  explicit RawClient(uint16_t port) {
-    const absl::StatusOr<Endpoint> where = ResolveNumeric({.host = "127.0.0.1", .port = port});
-    fd_ = UniqueFd(socket(AF_INET, SOCK_STREAM, 0));
-    EXPECT_EQ(connect(fd_.get(), reinterpret_cast<const sockaddr*>(&where->address), where->size),
-              0);
-  }
-  // Sends as much as the socket takes now. Returns the number of bytes.
-  size_t Send(std::string_view bytes) {
-    const ssize_t sent = send(fd_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-    return sent < 0 ? 0 : static_cast<size_t>(sent);
-  }
-  void Receive() {
-    char buffer[65536];
-    while (true) {
-      const ssize_t got = recv(fd_.get(), buffer, sizeof buffer, MSG_DONTWAIT);
-      if (got == 0 || (got < 0 && errno != EAGAIN)) closed = true;
-      if (got <= 0) return;
-      decoder_.Feed(std::string_view(buffer, static_cast<size_t>(got)));
-      ResponseDecoder::Response response;
-      while (true) {
-        const absl::StatusOr<bool> more = decoder_.Next(&response);
-        ASSERT_TRUE(more.ok()) << more.status();
-        if (!*more) break;
-        responses.push_back(response);
-      }
-    }
-  }
-  void Close() { fd_.Reset(); }
-  bool closed = false;
-  std::vector<ResponseDecoder::Response> responses;
-
- private:
-  UniqueFd fd_;
-  ResponseDecoder decoder_;
-};
-
-std::string SetupBytes() {
-  std::string out = EncodeHello(kAuthNone);
-  AppendContext(kClientId, "alice", kClientProtocol, &out);
-  return out;
-}
-std::string CallBytes(int32_t id, std::string_view request = "") {
-  std::string out;
-  AppendCall({.call_id = id, .retry_count = 0, .client_id = kClientId}, kClientProtocol, 1,
-             "getFileInfo", request, &out);
-  return out;
-}
 
 class IpcServerTest : public testing::Test {
  protected:

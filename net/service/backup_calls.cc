@@ -32,7 +32,7 @@ void ClientService::ReadBackup(const Request& request, MethodStats* stats) {
         if (!data.ok()) return Refuse(handle, hadoop::IoError(MessageOf(data.status())), stats);
         ::jfs::jindo::ReadBackupResponseProto out;
         out.set_data(*std::move(data));
-        server_->Reply(handle, std::nullopt, out);
+        Succeed(handle, std::nullopt, out.SerializeAsString());
       });
 }
 

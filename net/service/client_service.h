@@ -112,7 +112,7 @@ class ClientService : public hadoop::CallHandler {
   // All pointers must outlive the service. Call set_server before the first call arrives.
   ClientService(hadoop::ServiceFacts facts, CallerResolver* callers, ServiceHost* host);
   ~ClientService() override;
-  void set_server(hadoop::IpcServer* server) { server_ = server; }
+  void set_server(hadoop::IpcPorts* server) { server_ = server; }
   hadoop::ServiceFacts& facts() { return facts_; }
   const hadoop::ServiceFacts& facts() const { return facts_; }
 
@@ -209,7 +209,7 @@ class ClientService : public hadoop::CallHandler {
   hadoop::ServiceFacts facts_;
   CallerResolver* const callers_;
   ServiceHost* const host_;
-  hadoop::IpcServer* server_ = nullptr;
+  hadoop::IpcPorts* server_ = nullptr;
   // The elements are large. To move all of them when the table grows would make a turn long.
   absl::node_hash_map<uint64_t, Pending> pending_;
   std::deque<Import> imports_;

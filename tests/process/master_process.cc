@@ -154,6 +154,8 @@ std::vector<std::string> GroupFlags::ToVector(size_t master) const {
           "--namespace.bind-host=127.0.0.1",
           // A busy machine must not cause an election.
           "--namespace.backend.raft.election-timeout-ms=3000",
+          // None, one and two, whatever the machine has.
+          absl::StrCat("--namespace.rpc.threads=", master),
           absl::StrCat("--namespace.http.port=", http_ports[master]),
           absl::StrCat("--namespace.meta-dir=", meta_dirs[master]),
           "--namespace.log.segment-bytes=4194304", "--namespace.disk.reserve-bytes=0"};
