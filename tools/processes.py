@@ -37,8 +37,11 @@ class Process:
 
     def running(self):
         fields = stat_fields(self.pid)
-        # Z is a zombie: it has ended, but its parent has not read its exit status yet.
-        return fields is not None and fields[0] != "Z" and int(fields[19]) == self.began
+        if fields is None or int(fields[19]) != self.began:
+            return False
+        # Z is a zombie: its first thread has ended. Other threads may still wait for the disk, and
+        # until they end, the process has its locks and ports.
+        return fields[0] != "Z" or int(fields[17]) > 1
 
     def send(self, number):
         """Sends a signal, unless the process has ended."""
@@ -122,10 +125,16 @@ class Daemon:
             raise Failure(f"{self.name} has ended; see {self.log_path}")
         return (int(fields[11]) + int(fields[12])) / TICKS
 
-    def memory_bytes(self):
-        """Returns the memory that the process uses now."""
+    def memory_bytes(self, peak=False):
+        """Returns the memory that the process uses now, or the most that it has used."""
+        field = "VmHWM" if peak else "VmRSS"
         with open(f"/proc/{self.pid}/status") as status:
-            return int(re.search(r"^VmRSS:\s+(\d+) kB", status.read(), re.MULTILINE).group(1)) * 1024
+            return int(re.search(rf"^{field}:\s+(\d+) kB", status.read(), re.MULTILINE).group(1)) * 1024
+
+    def thread_seconds(self):
+        """Returns the processor time that each thread has used, by its id."""
+        threads = {name: stat_fields(f"{self.pid}/task/{name}") for name in os.listdir(f"/proc/{self.pid}/task")}
+        return {name: (int(fields[11]) + int(fields[12])) / TICKS for name, fields in threads.items() if fields}
 
 
 def kill_all(daemons):
