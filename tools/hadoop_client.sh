@@ -29,6 +29,8 @@ hadoop_client() {
     hadoop_property dfs.ha.namenodes.test "$(IFS=, && echo "${members[*]}")"
     hadoop_property dfs.client.failover.proxy.provider.test \
       org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider
+    hadoop_property dfs.client.failover.sleep.base.millis 10
+    hadoop_property dfs.client.failover.max.attempts 22
     echo '</configuration>'
   } > "$directory/hdfs-site.xml"
   hadoop_configuration=$directory

@@ -27,4 +27,17 @@
     <value>org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider</value>
     <description>Tries one master after the other until it finds the leader.</description>
   </property>
+  <property>
+    <name>dfs.client.failover.sleep.base.millis</name>
+    <value>10</value>
+    <description>
+      Hadoop's default is made for two NameNodes. With it, each new client sleeps for about a second
+      before it tries the third master.
+    </description>
+  </property>
+  <property>
+    <name>dfs.client.failover.max.attempts</name>
+    <value>22</value>
+    <description>With the shorter pauses, a client still tries for about three minutes.</description>
+  </property>
 </configuration>
