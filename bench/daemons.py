@@ -70,11 +70,11 @@ class Group:
 
 
 class Masters(Group):
-    """Three masters on loopback, with 30 ports from `port_base`. `settings` are more lines of
+    """`count` masters on loopback, with 30 ports from `port_base`. `settings` are more lines of
     configuration. `backend` is as in LocalCluster.create."""
 
-    def __init__(self, namespaced, settings, directory, port_base, backend=None):
-        ports = master_ports(port_base, 3)
+    def __init__(self, namespaced, settings, directory, port_base, backend=None, count=3):
+        ports = master_ports(port_base, count)
         demand_free(port for master in ports for port in master)
         self.addresses = [f"127.0.0.1:{master.rpc}" for master in ports]
         self.http = {f"127.0.0.1:{master.rpc}": f"http://127.0.0.1:{master.http}" for master in ports}
@@ -125,12 +125,15 @@ class LoadedMasters(Masters):
         command = self.load_command(operation, clients, seconds, self.warm_up)
         before = self.counters()
         cpu = self.cpu_seconds()
+        threads = [daemon.thread_seconds() for daemon in self.daemons]
         done = subprocess.run(command, capture_output=True, text=True, timeout=seconds + 60)
         cpu = self.cpu_seconds() - cpu
         self.check()
         if done.returncode != 0:
             raise Failure(done.stderr.strip())
         load = json.loads(done.stdout)
+        leader = self.addresses.index(load["leader"])
+        used = [now - threads[leader].get(name, 0) for name, now in self.daemons[leader].thread_seconds().items()]
         after = self.counters()
         commands, batches = (after[load["leader"]][i] - before[load["leader"]][i] for i in range(2))
         # The 64 parents are created in the same time.
@@ -138,7 +141,7 @@ class LoadedMasters(Masters):
         return {"per_second": load["per_second"], "p50_us": load["p50_us"], "p99_us": load["p99_us"],
                 "cpu_us": cpu * 1e6 / operations, "generator_cpu_us": load["generator_cpu_us"],
                 "per_sync": commands / batches if operation == "mkdirs" and batches else None,
-                "operations": operations}
+                "busiest_thread": max(used) / sum(used) if sum(used) else None, "operations": operations}
 
 
 def with_retry(what, run):

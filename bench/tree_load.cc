@@ -14,16 +14,17 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 
+#include "core/base/random.h"
 #include "net/event_loop.h"
 #include "net/hadoop/ipc_client.h"
 #include "net/hadoop/ipc_message.h"
 #include "net/hadoop/proto/client_namenode.pb.h"
 #include "net/jindo/proto/jindo.pb.h"
 
-// The client of bench/namespace and tools/seed_scale.sh. It fills a namespace with a tree, waits
-// until a tree is served, and measures for how long writes stop. It speaks ClientProtocol, both to
-// our masters and to a NameNode. Only `import` works with our masters alone. Prints one line of
-// JSON. Exit codes: 0 for success, 1 if it failed, 2 for wrong options.
+// The client of bench/namespace, bench/scale and tools/seed_scale.sh. It fills a namespace with a
+// tree, waits until a tree is served, and measures for how long writes stop. It speaks
+// ClientProtocol, both to our masters and to a NameNode. Only `import` works with our masters
+// alone. Prints one line of JSON. Exit codes: 0 for success, 1 if it failed, 2 for wrong options.
 namespace jfs::bench {
 namespace {
 
@@ -35,12 +36,14 @@ constexpr char kUsage[] =
     "usage: tree_load fill --addresses HOST:PORT[,...] --root /PATH --directories N --files N\n"
     "       tree_load import --addresses HOST:PORT[,...] --root /PATH --directories N --files N\n"
     "                        [--lengths BYTES,...]\n"
+    "       tree_load look --addresses HOST:PORT[,...] --root /PATH --directories N --files N\n"
     "       tree_load await --addresses HOST:PORT[,...] --root /PATH [--seconds S]\n"
     "       tree_load gap --addresses HOST:PORT[,...] --root /PATH --seconds S\n"
     "\n"
     "  fill   creates the directories /PATH/d-00000, ... with empty files in them\n"
     "  import does the same much faster, with batches of the jindo protocol; the first files\n"
     "         get the given lengths\n"
+    "  look   counts such a tree and looks up random files; prints the median time of each\n"
     "  await  waits until /PATH exists, and prints how long that took\n"
     "  gap    creates directories under /PATH one after the other for S seconds, and prints the\n"
     "         longest time that one took\n";
@@ -108,7 +111,7 @@ bool ParseArguments(int argc, char** argv, Arguments* out) {
   if (optind + 1 != argc) return false;
   out->command = argv[optind];
   return !out->addresses.empty() && !out->root.empty() &&
-         ((out->command != "fill" && out->command != "import") || out->directories > 0);
+         (out->command == "await" || out->command == "gap" || out->directories > 0);
 }
 
 std::string User() {
@@ -280,6 +283,47 @@ int RunFill(const Arguments& arguments, IpcClient* client) {
   return 0;
 }
 
+double MedianOf(std::vector<double> values) {
+  std::sort(values.begin(), values.end());
+  return values[values.size() / 2];
+}
+
+int RunLook(const Arguments& arguments, IpcClient* client) {
+  constexpr int kLooks = 1001;
+  if (arguments.files == 0) return Failed("look needs --files");
+  std::vector<double> counts, lookups;
+  Random random(EventLoop::Now().value);
+  for (int i = 0; i < kLooks; ++i) {
+    hdfs::GetContentSummaryRequestProto count;
+    count.set_path(arguments.root);
+    Micros start = EventLoop::Now();
+    IpcClient::Result result =
+        client->Call(net::hadoop::kClientProtocol, "getContentSummary", count);
+    counts.push_back(Since(start));
+    if (!result.ok()) return Failed(Outcome(result));
+    hdfs::GetContentSummaryResponseProto counted;
+    if (!counted.ParseFromString(result.response) ||
+        counted.summary().filecount() != arguments.files) {
+      return Failed(
+          absl::StrFormat("%s has %d files", arguments.root, counted.summary().filecount()));
+    }
+
+    hdfs::GetFileInfoRequestProto lookup;
+    lookup.set_src(FileOf(arguments, random.Below(arguments.files)));
+    start = EventLoop::Now();
+    result = client->Call(net::hadoop::kClientProtocol, "getFileInfo", lookup);
+    lookups.push_back(Since(start));
+    if (!result.ok()) return Failed(Outcome(result));
+    hdfs::GetFileInfoResponseProto found;
+    if (!found.ParseFromString(result.response) || !found.has_fs()) {
+      return Failed(lookup.src() + " does not exist");
+    }
+  }
+  std::printf("{\"count_seconds\": %.6f, \"lookup_seconds\": %.6f}\n", MedianOf(counts),
+              MedianOf(lookups));
+  return 0;
+}
+
 int RunAwait(const Arguments& arguments, IpcClient* client) {
   const Micros start = EventLoop::Now();
   hdfs::GetFileInfoRequestProto request;
@@ -327,6 +371,7 @@ int Run(int argc, char** argv) {
   IpcClient client(options);
   if (arguments.command == "fill") return RunFill<Fill>(arguments, &client);
   if (arguments.command == "import") return RunFill<Import>(arguments, &client);
+  if (arguments.command == "look") return RunLook(arguments, &client);
   if (arguments.command == "await") return RunAwait(arguments, &client);
   if (arguments.command == "gap") return RunGap(arguments, &client);
   std::fputs(kUsage, stderr);
