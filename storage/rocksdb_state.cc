@@ -280,7 +280,8 @@ void RocksdbState::RunWriter() {
   }
 }
 
-// RocksDB slows writes down if compactions fall behind, but it ingests any number of files.
+// RocksDB slows writes down if compactions fall behind, but it ingests any number of files
+// (findings/rocksdb_ingest_passes_write_stop.sh).
 absl::Status RocksdbState::WaitForCompactions() {
   while (true) {
     rocksdb::ColumnFamilyMetaData files;

@@ -151,6 +151,26 @@ TEST_F(RocksdbStateTest, WritesWaitForAStalledDisk) {
   for (int i = 0; i < 100; ++i) EXPECT_TRUE(Get(std::to_string(i)) == filler) << i;
 }
 
+TEST_F(RocksdbStateTest, FlushesWaitForCompactions) {
+  // Takes every thread for compactions. The flag outlives the test, as the threads do.
+  static std::atomic<bool> busy;
+  busy = true;
+  for (int i = 0; i < env_->GetBackgroundThreads(rocksdb::Env::LOW); ++i) {
+    env_->Schedule([](void*) { busy.wait(true); }, nullptr, rocksdb::Env::LOW);
+  }
+  std::atomic<int> flushed = 0;
+  std::thread writer([&] {
+    for (; flushed < 60; ++flushed) EXPECT_TRUE(Put("a", "1").ok() && state_->Flush().ok());
+  });
+  // The first file goes to the last level.
+  while (flushed < 37) std::this_thread::yield();
+  std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  EXPECT_EQ(flushed, 37);
+  busy = false;
+  busy.notify_all();
+  writer.join();
+}
+
 // RocksDB gives the file a second name, and then removes the first one. A crash can come between.
 TEST_F(RocksdbStateTest, ALeftOverNameOfATableFileDoesNoHarm) {
   ASSERT_TRUE(Put("a", "1").ok());
