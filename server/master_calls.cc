@@ -70,6 +70,7 @@ net::hadoop::LocalState Master::Local(ns::NamespaceId ns) {
   } else {
     local.role = status.serving ? Role::kLeader : Role::kFollower;
   }
+  local.observes = status.observes;
   if (const std::optional<ns::Namespace::Totals> sums = TotalsOf(ns); sums.has_value()) {
     local.used = sums->bytes;
     local.capacity = sums->bytes;

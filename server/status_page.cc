@@ -62,6 +62,10 @@ void DescribeRaft(const node::NodeStatus& node, StatusSnapshot* out) {
   Count(out, "jfs_commands_applied", "Commands applied.",
         static_cast<double>(node.commands_applied));
   Count(out, "jfs_reads_served", "Reads served as leader.", static_cast<double>(node.leader_reads));
+  Count(out, "jfs_follower_reads_served", "Reads served as follower.",
+        static_cast<double>(node.follower_reads));
+  Count(out, "jfs_follower_reads_refused", "Reads that a follower sent on to another master.",
+        static_cast<double>(node.follower_reads_refused));
   Count(out, "jfs_snapshots_sent", "Snapshots sent.", static_cast<double>(node.snapshots_sent));
   Count(out, "jfs_snapshots_installed", "Snapshots installed.",
         static_cast<double>(node.snapshots_installed));

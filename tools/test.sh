@@ -58,6 +58,7 @@ step_hadoop() {
     tests/hadoop/setup.sh || return 1
   counted tests/hadoop/differential.sh --seeds 1..2 --operations 400 --bin "$work/bin" || status=1
   counted tests/hadoop/shell.sh --bin "$work/bin" || status=1
+  counted tests/hadoop/observers.sh --bin "$work/bin" || status=1
   return "$status"
 }
 

@@ -7,7 +7,7 @@ namespace jfs {
 
 // A planted bug is a known mistake that we switch on to test our tests. `nssim mutants` plants one
 // after the other, and counts the processor seconds until the simulator notices. docs/mutants.md
-// describes each bug under its number (R, N, A, D or J).
+// describes each bug under its number (R, N, A, D, J, F or U).
 //
 // The code that drives a state machine gives it its own PlantedBugs. They are never global, because
 // one process can run several simulations. `--config=release` (JFS_RELEASE) compiles all of them
@@ -141,6 +141,9 @@ enum class PlantedBug : uint8_t {
   kJ14LoadDropsDeletions,     // deletions are left out while a state is loaded
   kJ15ErrorEndsTablePart,     // a failed read counts as the end of the rows
   kJ16RivalFenceCountsAsOwn,  // another leader's fence counts as the own change
+  kF01FollowerDoesNotWait,    // a follower answers before it has what the client has seen
+  kF02FollowerWaitsForEver,   // a follower that stays behind never sends the client on
+  kF03FollowerIgnoresMirror,  // a follower answers although answers must wait for the mirror
   kU01NewCallsInUpgrade,      // a leader takes calls that an old master cannot apply
   kU02BackfillInUpgrade,      // a leader begins a back-fill that an old master does not know
   kCanary,                    // fails on purpose, to show that failures are reported

@@ -69,6 +69,9 @@ struct ClientCommand {
 struct ClientRead {
   CallHandle call;
   ns::ReadRequest request;
+  // Set: the client has seen this position, and takes any answer that is not older. So a follower
+  // may answer. Not set: the read is linearizable.
+  ns::Position seen = {};
 };
 
 // The holders of open files are alive. Answered like a read that asks for nothing; kNotReady while
@@ -238,6 +241,8 @@ struct ClientReply {
   // A read decided by the leader lease: check Node::LeaseValid with a fresh time when the answer
   // leaves, and answer kNotReady instead if it has lapsed.
   bool by_lease = false;
+  // A read that was answered without the leader. It is as new as ClientRead::seen, or newer.
+  bool by_follower = false;
 };
 
 struct Output {

@@ -88,6 +88,7 @@ Node::Impl::Impl(Config config, kv::StateStore* store, Micros now, uint64_t seed
       clocks_(config_.raft.self),
       calls_(BatchLimits{config_.batch_bytes, config_.batch_commands, config_.max_command_bytes},
              config_.self),
+      follower_reads_(config_.follower_reads, config_.bugs),
       leases_(config_.file_leases, config_.bugs),
       mirror_(config_.mirror, config_.raft.self, config_.raft.initial_members, &job_tokens_,
               config_.bugs),
@@ -151,9 +152,7 @@ void Node::Impl::Take(const Input& input) {
           [&](const PeerPayload& payload) { TakePeerPayload(payload); },
           [&](const DiskDone& done) { OnLog(log_->Complete(done.completion)); },
           [&](const ClientCommand& call) { TakeClientCommand(call); },
-          [&](const ClientRead& read) {
-            new_reads_.push_back(WaitingRead{.call = read.call, .request = read.request});
-          },
+          [&](const ClientRead& read) { TakeClientRead(read); },
           [&](const RenewLeases& renew) {
             new_reads_.push_back(WaitingRead{.call = renew.call, .renew = renew.holders});
           },
@@ -241,7 +240,7 @@ void Node::Impl::TakePeerPayload(const PeerPayload& payload) {
       Overload{
           [&](raft::Message& message) {
             if (message.from.node != payload.from || message.to != config_.raft.self) return;
-            StepRaft(raft::Received{std::move(message)});
+            TakeRaftMessage(std::move(message));
           },
           [&](const SnapshotOffer& offer) { OnSnapshotOffer(payload.from, offer); },
           [&](const SnapshotResume& resume) {
@@ -261,6 +260,8 @@ void Node::Impl::TakePeerPayload(const PeerPayload& payload) {
           [&](const StateWanted&) { OnStateWanted(payload.from); },
           [&](const StatePromised&) { OnStatePromised(); },
           [&](const ClockReading& reading) { HearClock(payload.from, reading.wall); },
+          [&](const CommitWanted&) { OnCommitWanted(); },
+          [&](const FileAccessed& access) { ProposeAccessTime(access); },
       },
       *body);
 }
@@ -292,6 +293,7 @@ void Node::Impl::FinishTurn() {
   MaybeInstall();
   NoteRaftChanges();
   HoldAnswers();
+  ServeFollowerReads();
   if (draining_) {
     const bool alone = config_.raft.initial_members.size() == 1;
     const bool late = now_ >= drain_started_ + 2 * config_.raft.election_timeout;
@@ -366,7 +368,7 @@ Micros Node::Impl::NextDeadline() const {
   if (phase_ == Phase::kStateLost) next = std::min({next, AskDue(), give_up_at_});
   if (phase_ == Phase::kRunning) {
     if (applied_.index + 1 < commit_end_ || ReadsReady()) return now_;
-    next = std::min(next, TellDue());
+    next = std::min({next, TellDue(), follower_reads_.NextDeadline(now_, namespace_->position())});
     // A leader that is not ready waits for others: their messages end the wait, not the clock.
     if (was_ready_) {
       next = std::min({next, mirror_.next_deadline(), mirror_wait_.next_deadline()});
@@ -411,6 +413,9 @@ void Node::Impl::ReadStatus(NodeStatus* out) const {
   status.snapshots_installed = snapshots_installed_;
   status.commands_applied = commands_applied_;
   status.leader_reads = leader_reads_;
+  status.follower_reads = follower_answers_;
+  status.follower_reads_refused = follower_refusals_;
+  status.observes = Observes();
   status.entries_persisted = entries_persisted_;
   status.log_batches = log_batches_;
   status.batches_not_durable = pending_persists_.size();

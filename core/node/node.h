@@ -14,6 +14,7 @@
 #include "core/log/log.h"
 #include "core/mirror/follower.h"
 #include "core/node/file_leases.h"
+#include "core/node/follower_reads.h"
 #include "core/node/io.h"
 #include "core/node/mirror_coordinator.h"
 #include "core/ns/namespace.h"
@@ -64,6 +65,7 @@ struct Config {
   Duration finish_deletes_interval = 5 * kMillisecond;
   uint32_t finish_deletes_rows = 1000;
   FileLeaseLimits file_leases;
+  FollowerReadLimits follower_reads;
   MirrorConfig mirror;
 
   PlantedBugs bugs;
@@ -85,10 +87,12 @@ struct NodeStatus {
   ns::Position position;        // of the applied state
   uint64_t state_hash = 0;      // at raft.applied
   bool serving = false;         // leader, ready, namespaces present
+  bool observes = false;        // as a follower, it answers reads whenever its state allows
   raft::EntryId state_durable;  // persisted state
   uint64_t log_bytes = 0;
   uint64_t snapshots_sent = 0, snapshots_installed = 0;
   uint64_t commands_applied = 0, leader_reads = 0;
+  uint64_t follower_reads = 0, follower_reads_refused = 0;
   uint64_t entries_persisted = 0, log_batches = 0;
   uint64_t batches_not_durable = 0;  // the log is still writing them
   std::string damage;                // what the log found damaged at start, or empty

@@ -81,9 +81,6 @@ void Node::Impl::ApplyCommitted() {
   StepRaft(raft::Applied{applied_.index});
 }
 
-namespace {
-
-// Returns how much of a step's read_rows_per_step an answer uses.
 uint64_t RowsOf(const ns::Reply& reply) {
   const auto blocks = [](const std::vector<ns::BlockLocations>& locations) {
     uint64_t rows = 0;
@@ -101,8 +98,6 @@ uint64_t RowsOf(const ns::Reply& reply) {
                     },
                     reply.value);
 }
-
-}  // namespace
 
 bool Node::Impl::ReadsReady() const {
   return !ready_reads_.empty() && ready_reads_.begin()->first <= applied_.index;

@@ -14,11 +14,13 @@
 #include "core/node/calls.h"
 #include "core/node/clock_agreement.h"
 #include "core/node/file_leases.h"
+#include "core/node/follower_reads.h"
 #include "core/node/mirror_coordinator.h"
 #include "core/node/mirror_wait.h"
 #include "core/node/node.h"
 #include "core/node/snapshot_receiver.h"
 #include "core/node/snapshot_sender.h"
+#include "core/node/snapshot_wire.h"
 
 // The implementation of Node. Each source file has one subject:
 //   node.cc           turns and inputs
@@ -26,6 +28,7 @@
 //   node_log.cc       what Raft tells the log, the peers and the callers
 //   node_apply.cc     applying, reads, flushing, the leader's own commands
 //   node_leases.cc    leases of writers, and access times
+//   node_follower_reads.cc  reads at a master that does not lead
 //   node_mirror.cc    the mirror
 //   node_snapshot.cc  sending and receiving snapshots
 //   node_state_loss.cc  what happens when the state cannot be used
@@ -41,6 +44,9 @@ inline constexpr Duration kMissingInterval = 30 * kSecond;
 // A master of an older version holds the others back until it has been silent for so long. That
 // covers its restart. If it is gone for good, the cluster must be able to heal without it.
 inline constexpr Duration kOldMasterPatience = 60 * kSecond;
+
+// Returns how much of a step's read_rows_per_step an answer uses.
+uint64_t RowsOf(const ns::Reply& reply);
 
 class Node::Impl {
  public:
@@ -118,6 +124,21 @@ class Node::Impl {
   bool JudgeLeaseAt(ns::NamespaceId ns, Op* op);
   void ReleaseDueLeases();
   void NoteAccess(const ns::ReadRequest& request, const ns::Reply& reply);
+  void ProposeAccessTime(const FileAccessed& access);
+
+  // node_follower_reads.cc
+  bool Observes() const;
+  // Returns why this master cannot answer any read as a follower now, or null.
+  const char* FindWhyNotReadable() const;
+  void TakeClientRead(const ClientRead& read);
+  // Refuses a read, so that its client goes to another master.
+  void SendOn(CallHandle call, const char* why);
+  // Steps Raft, and notes what a leader says to be committed.
+  void TakeRaftMessage(raft::Message message);
+  void ServeFollowerReads();
+  // Sends a payload that may get lost, if there is a leader that knows it.
+  void TellLeader(Lane lane, const PeerBody& body);
+  void OnCommitWanted();
 
   // node_mirror.cc
   bool InRecovery() const;
@@ -241,6 +262,8 @@ class Node::Impl {
   raft::ReadId last_read_id_;
   std::map<raft::ReadId, std::vector<WaitingRead>> asked_reads_;
   std::multimap<raft::LogIndex, WaitingRead> ready_reads_;
+  FollowerReads follower_reads_;
+  StateAge state_age_;
 
   // The leader's own commands.
   raft::Term stamped_term_;  // of the last batch stamped
@@ -295,6 +318,7 @@ class Node::Impl {
   // Counters for ReadStatus.
   uint64_t snapshots_sent_ = 0, snapshots_installed_ = 0;
   uint64_t commands_applied_ = 0, leader_reads_ = 0;
+  uint64_t follower_answers_ = 0, follower_refusals_ = 0;
   uint64_t entries_persisted_ = 0, log_batches_ = 0;
 };
 

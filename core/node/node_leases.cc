@@ -75,17 +75,25 @@ void Node::Impl::NoteAccess(const ns::ReadRequest& request, const ns::Reply& rep
   if (query == nullptr || found == nullptr) return;
   const uint64_t precision = namespace_->limits().access_time_precision_millis;
   if (precision == 0 || wall_.value <= found->atime.value + precision) return;
+  ProposeAccessTime({request.ns, found->file_id, query->path});
+}
+
+// A follower leaves that to the leader.
+void Node::Impl::ProposeAccessTime(const FileAccessed& access) {
+  if (phase_ != Phase::kRunning || namespace_->safe_mode()) return;
   const raft::RoleSummary raft = raft_->role_summary();
-  if (raft.role != raft::Role::kLeader || !raft.ready || namespace_->safe_mode()) return;
+  const bool leads = raft.role == raft::Role::kLeader;
+  if (leads && !raft.ready) return;
   // A path with very many slashes can be read, but does not fit into a command.
-  if (query->path.size() > config_.max_command_bytes / 2) return;
+  if (access.path.size() > config_.max_command_bytes / 2) return;
   // A file is proposed once, even if many clients read it at the same time.
   if (now_ >= accessed_since_ + kSecond) {
     accessed_.clear();
     accessed_since_ = now_;
   }
-  if (!accessed_.insert(found->file_id).second) return;
-  calls_.AddInternal(ns::SetAccessTime{query->path, found->file_id}, request.ns);
+  if (!accessed_.insert(access.file).second) return;
+  if (!leads) return TellLeader(Lane::kAppend, access);
+  calls_.AddInternal(ns::SetAccessTime{access.path, access.file}, access.ns);
 }
 
 }  // namespace jfs::node

@@ -141,6 +141,8 @@ class Transfer {
             [&](const StateWanted&) { FAIL(); },
             [&](const StatePromised&) { FAIL(); },
             [&](const ClockReading&) { FAIL(); },
+            [&](const CommitWanted&) { FAIL(); },
+            [&](const FileAccessed&) { FAIL(); },
             [&](const MirrorSetting&) { FAIL(); },
         },
         *body);

@@ -24,6 +24,8 @@ enum class Kind : uint8_t {
   kStateWanted = 8,
   kStatePromised = 9,
   kClockReading = 10,
+  kCommitWanted = 11,
+  kFileAccessed = 12,
 };
 
 // A checkpoint of the largest state has a few thousand files. A larger number is refused before
@@ -128,6 +130,13 @@ std::string EncodePeerPayload(const PeerBody& body) {
             encoder.U8(static_cast<uint8_t>(Kind::kClockReading));
             encoder.Varint(reading.wall.value);
           },
+          [&](const CommitWanted&) { encoder.U8(static_cast<uint8_t>(Kind::kCommitWanted)); },
+          [&](const FileAccessed& access) {
+            encoder.U8(static_cast<uint8_t>(Kind::kFileAccessed));
+            encoder.Varint(access.ns);
+            encoder.Varint(access.file);
+            encoder.Bytes(access.path);
+          },
       },
       body);
   return out;
@@ -201,6 +210,17 @@ absl::StatusOr<PeerBody> DecodePeerPayload(const SharedBytes& payload) {
     case Kind::kClockReading:
       body = ClockReading{WallMillis(decoder.VarintUpTo(kLatestWall))};
       break;
+    case Kind::kCommitWanted:
+      body = CommitWanted{};
+      break;
+    case Kind::kFileAccessed: {
+      FileAccessed access;
+      access.ns = static_cast<ns::NamespaceId>(decoder.VarintUpTo(UINT32_MAX));
+      access.file = decoder.Varint();
+      access.path = std::string(decoder.Bytes());
+      body = std::move(access);
+      break;
+    }
     default:
       return absl::InvalidArgumentError(absl::StrCat("unknown kind of peer payload: ", int{kind}));
   }

@@ -12,6 +12,7 @@
 #include "core/base/time.h"
 #include "core/node/io.h"
 #include "core/node/mirror_setting.h"
+#include "core/ns/request.h"
 #include "core/raft/message.h"
 
 // The payloads of frames between masters: Raft messages, the transfer of snapshots, and the mirror
@@ -66,9 +67,18 @@ struct ClockReading {
   WallMillis wall;
 };
 
-using PeerBody =
-    std::variant<raft::Message, SnapshotOffer, SnapshotResume, SnapshotChunk, SnapshotAck,
-                 SnapshotDone, MirrorSetting, StateWanted, StatePromised, ClockReading>;
+// Follower to leader: reads wait for entries that are committed. Asks for a heartbeat.
+struct CommitWanted {};
+// Follower to leader: a client has opened a file whose access time is old.
+struct FileAccessed {
+  ns::NamespaceId ns = 0;
+  ns::InodeId file = 0;
+  std::string path;
+};
+
+using PeerBody = std::variant<raft::Message, SnapshotOffer, SnapshotResume, SnapshotChunk,
+                              SnapshotAck, SnapshotDone, MirrorSetting, StateWanted, StatePromised,
+                              ClockReading, CommitWanted, FileAccessed>;
 
 std::string EncodePeerPayload(const PeerBody& body);
 // Adds a message for `to` to the output, on the lane for snapshots.

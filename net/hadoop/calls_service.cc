@@ -69,6 +69,8 @@ Answer BlockGroupStatsAnswer(const ServiceFacts&, const Plan&, const LocalState&
       return ::hadoop::common::ACTIVE;
     case LocalState::Role::kFollower:
       return ::hadoop::common::STANDBY;
+    case LocalState::Role::kObserver:
+      return ::hadoop::common::OBSERVER;
   }
   return ::hadoop::common::INITIALIZING;
 }
@@ -77,6 +79,11 @@ Answer HaStateAnswer(const ServiceFacts&, const Plan&, const LocalState& state) 
   HAServiceStateResponseProto out;
   out.set_state(HaState(state));
   return Serialized(out);
+}
+
+void PlanGetHaState(const ServiceFacts&, const HAServiceStateRequestProto&, Plan* plan) {
+  AnswerWith(plan, HaStateAnswer);
+  plan->looks_for_observer = true;
 }
 
 // Only the position of the reply matters, and every reply has one.
@@ -307,8 +314,7 @@ constexpr MethodEntry kServiceCalls[] = {
     {"getFsECBlockGroupStats", kFeatureOff, kRead, "",
      Planned<PlanLocal<GetFsECBlockGroupStatsRequestProto, BlockGroupStatsAnswer>>},
     {"msync", kServed, kRead, "", Planned<PlanMsync>},
-    {"getHAServiceState", kServed, kUnchecked, "",
-     Planned<PlanLocal<HAServiceStateRequestProto, HaStateAnswer>>},
+    {"getHAServiceState", kServed, kUnchecked, "", Planned<PlanGetHaState>},
     {"getCurrentEditLogTxid", kServed, kRead, "getCurrentEditLogTxid",
      Planned<PlanGetCurrentEditLogTxid>},
     {"getEditsFromTxid", kRefused, kRead, "getEditsFromTxid", Planned<PlanGetEditsFromTxid>},

@@ -102,6 +102,9 @@ struct Plan {
   // between Translate and AnswerTo.
   ns::NamespaceId ns = 0;
 
+  // The caller asks whether this master is an observer. Only such a call may see Role::kObserver.
+  bool looks_for_observer = false;
+
   // The fields below are only for the functions that make the answer.
   Answer (*answer)(const ServiceFacts&, const Plan&, const ns::Reply&) = nullptr;
   // A Read can have this too: a master that does not lead uses it to answer.
@@ -138,11 +141,12 @@ Answer AnswerToAll(const ServiceFacts& facts, const Plan& plan,
 
 // What a master knows at the moment of a Local call.
 struct LocalState {
-  enum class Role : uint8_t { kStarting, kLeader, kFollower };
+  enum class Role : uint8_t { kStarting, kLeader, kFollower, kObserver };
   Role role = Role::kStarting;
   // Totals of the caller's namespace, and the space that is available to it.
   uint64_t capacity = 0, used = 0, remaining = 0;
   bool safe_mode = false;
+  bool observes = false;  // as a follower, it answers reads of clients that ask for that
 };
 Answer AnswerLocally(const ServiceFacts& facts, const Plan& plan, const LocalState& state);
 // Return the answers to RenewLease, GroupsOf and RefreshGroups, once that is done.

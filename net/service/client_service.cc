@@ -178,14 +178,25 @@ void ClientService::Dispatch(Request request, ns::Caller caller, hadoop::Plan pl
     plan.user = caller.user;
     plan.superuser = caller.superuser;
   }
-  const auto read = [&](ns::Query query) {
+  // Some calls that would change something only read here. They are for the leader, too.
+  const ns::Position seen =
+      plan.category == Category::kRead ? observer_clients_.FindSeen(request.call) : ns::Position{};
+  const auto read = [&](ns::Query query, ns::Position at_least) {
     ns::ReadRequest out{.ns = ns, .caller = std::move(caller), .query = std::move(query)};
     const node::CallHandle call =
         Remember({.handle = handle, .plan = std::move(plan), .batch = nullptr, .stats = stats});
-    host_->Submit(node::ClientRead{.call = call, .request = std::move(out)});
+    host_->Submit(node::ClientRead{.call = call, .request = std::move(out), .seen = at_least});
   };
   const auto locally = [&] {
-    Respond(handle, std::nullopt, hadoop::AnswerLocally(facts_, plan, host_->Local(ns)), stats);
+    using Role = hadoop::LocalState::Role;
+    hadoop::LocalState state = host_->Local(ns);
+    // A follower says so even if it is behind at present. A stock client that finds no observer
+    // does not look again for ten minutes.
+    if (plan.looks_for_observer && state.role == Role::kFollower && state.observes &&
+        observer_clients_.Add(request.call)) {
+      state.role = Role::kObserver;
+    }
+    Respond(handle, std::nullopt, hadoop::AnswerLocally(facts_, plan, state), stats);
   };
   std::visit(
       Overload{
@@ -202,13 +213,15 @@ void ClientService::Dispatch(Request request, ns::Caller caller, hadoop::Plan pl
           },
           [&](hadoop::Read& wanted) {
             if (plan.answer_locally != nullptr && !host_->Serving()) return locally();
-            read(std::move(wanted.query));
+            read(std::move(wanted.query), seen);
           },
-          [&](const hadoop::Reads&) { ReadAll(handle, ns, caller, std::move(plan), stats); },
+          [&](const hadoop::Reads&) { ReadAll(handle, ns, caller, seen, std::move(plan), stats); },
           // Any read works here. It makes the leader confirm that it still leads.
-          [&](const hadoop::Confirm&) { read(ns::GetFileInfo{.path = "/"}); },
+          [&](const hadoop::Confirm&) { read(ns::GetFileInfo{.path = "/"}, {}); },
           [&](const hadoop::Local&) {
             if (plan.category != Category::kUnchecked && !host_->Serving()) {
+              // Any read works here. It waits until this master has what the client has seen.
+              if (seen != ns::Position{}) return read(ns::GetFileInfo{.path = "/"}, seen);
               return Refuse(handle, NotServing(plan.category), stats);
             }
             locally();
@@ -233,7 +246,7 @@ void ClientService::Dispatch(Request request, ns::Caller caller, hadoop::Plan pl
 }
 
 void ClientService::ReadAll(hadoop::IpcHandle handle, ns::NamespaceId ns, const ns::Caller& caller,
-                            hadoop::Plan plan, MethodStats* stats) {
+                            ns::Position seen, hadoop::Plan plan, MethodStats* stats) {
   std::vector<ns::Query> queries = std::move(std::get<hadoop::Reads>(plan.action).queries);
   auto batch = std::make_shared<Batch>();
   batch->handle = handle;
@@ -244,8 +257,10 @@ void ClientService::ReadAll(hadoop::IpcHandle handle, ns::NamespaceId ns, const 
   if (queries.empty()) return AnswerReads(*batch);
   for (size_t i = 0; i < queries.size(); ++i) {
     const node::CallHandle call = Remember({.plan = {}, .batch = batch, .place = i});
-    host_->Submit(node::ClientRead{
-        .call = call, .request = {.ns = ns, .caller = caller, .query = std::move(queries[i])}});
+    host_->Submit(
+        node::ClientRead{.call = call,
+                         .request = {.ns = ns, .caller = caller, .query = std::move(queries[i])},
+                         .seen = seen});
   }
 }
 
@@ -455,6 +470,14 @@ void ClientService::RefuseImports(const node::ClientReply& refusal) {
 }
 
 void ClientService::OnReply(const node::ClientReply& reply) {
+  if (!reply.by_follower || KnowsLocations(facts_.data_servers, reply.reply))
+    return TakeReply(reply);
+  node::ClientReply refusal{.call = reply.call, .outcome = Outcome::kNotLeader};
+  refusal.reply.arguments = {"This master does not hear the data servers that have the file."};
+  TakeReply(refusal);
+}
+
+void ClientService::TakeReply(const node::ClientReply& reply) {
   const auto it = pending_.find(reply.call.value);
   CHECK(it != pending_.end()) << "call " << reply.call << " is not open";
   const Pending pending = std::move(it->second);
@@ -477,8 +500,12 @@ void ClientService::AnswerNode(const Pending& pending, const node::ClientReply& 
   if (reply.outcome != Outcome::kReply) {
     return Refuse(pending.handle, *NodeError(reply, pending.plan.category), pending.stats);
   }
+  const hadoop::Plan& plan = pending.plan;
   Respond(pending.handle, StateId(reply.reply.position),
-          hadoop::AnswerTo(facts_, pending.plan, reply.reply), pending.stats);
+          std::holds_alternative<hadoop::Local>(plan.action)
+              ? hadoop::AnswerLocally(facts_, plan, host_->Local(plan.ns))
+              : hadoop::AnswerTo(facts_, plan, reply.reply),
+          pending.stats);
 }
 
 void ClientService::AnswerBatch(const Batch& batch) {

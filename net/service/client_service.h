@@ -22,6 +22,7 @@
 #include "net/hadoop/translate.h"
 #include "net/jindo/proto/jindo.pb.h"
 #include "net/jindo/translate.h"
+#include "net/service/observer_clients.h"
 
 // Connects the clients' calls with the node. It decides what a call is and finds the groups of its
 // caller. Then it passes commands and reads to the node, and turns the node's replies into answers.
@@ -173,7 +174,7 @@ class ClientService : public hadoop::CallHandler {
   void Handle(Request request, const CallerGroups& groups);
   void Dispatch(Request request, ns::Caller caller, hadoop::Plan plan, MethodStats* stats);
   void ReadAll(hadoop::IpcHandle handle, ns::NamespaceId ns, const ns::Caller& caller,
-               hadoop::Plan plan, MethodStats* stats);
+               ns::Position seen, hadoop::Plan plan, MethodStats* stats);
   void AnswerGroups(hadoop::IpcHandle handle, const std::string& user, MethodStats* stats);
   void HandleJindo(Request request, const ns::Caller& caller);
   void ReportDataServer(const Request& request, MethodStats* stats);
@@ -194,6 +195,7 @@ class ClientService : public hadoop::CallHandler {
   hadoop::IpcError NotServing(hadoop::Category category);
   void ImportBatch(const Request& request, const ns::Caller& caller, MethodStats* stats);
   void RefuseImports(const node::ClientReply& refusal);
+  void TakeReply(const node::ClientReply& reply);
   void AnswerNode(const Pending& pending, const node::ClientReply& reply);
   void AnswerBatch(const Batch& batch);
   void AnswerOperations(const Batch& batch);
@@ -213,6 +215,7 @@ class ClientService : public hadoop::CallHandler {
   // The elements are large. To move all of them when the table grows would make a turn long.
   absl::node_hash_map<uint64_t, Pending> pending_;
   std::deque<Import> imports_;
+  ObserverClients observer_clients_;
   uint64_t next_call_ = 1;
   std::map<std::string, MethodStats, std::less<>> stats_;
   size_t parked_calls_ = 0, parked_bytes_ = 0;

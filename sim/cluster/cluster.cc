@@ -81,6 +81,7 @@ Cluster::Cluster(World* world, Probes* probes, const RunConfig& config, uint64_t
       standings_(nodes_.size()),
       history_(config.options.bugs, probes),
       clients_(&history_, probes),
+      followers_(&history_, probes, config.node.follower_reads.patience),
       raft_oracle_(&history_, probes, config.node.raft.snapshot_pin_bytes >= (256 << 20)),
       file_leases_(config.node.file_leases.hard, {kMaxClockRatePpm, 1'000'000}),
       promises_(nodes_.size()),
@@ -213,6 +214,8 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
   }
   Process& stepped = process(node);
   painter_.SeeStep(node, stepped.run(), status.raft);
+  const bool follows = status.raft.role != raft::Role::kLeader &&
+                       standings_[node.value - 1].first != raft::Role::kLeader;
   const std::pair standing(status.raft.role, status.phase);
   if (std::exchange(standings_[node.value - 1], standing) != standing && on_turning_point_) {
     on_turning_point_(node);
@@ -231,6 +234,7 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
     if (master.current() != nullptr) SeeMirror(node, *master.current());
   }
   for (const node::ClientReply& reply : output.replies) SeeAnswer(node, reply);
+  followers_.AfterStep(node, stepped.run(), stepped.LocalNow(), follows, output);
 }
 
 void Cluster::SeeAnswer(NodeId node, const node::ClientReply& reply) {
@@ -279,7 +283,7 @@ void Cluster::SeeCommitted() {
   }
 }
 
-void Cluster::Submit(NodeId to, Call call, DecisionKey decision, Answer answer) {
+void Cluster::Submit(NodeId to, Call call, ns::Position seen, DecisionKey decision, Answer answer) {
   if (world_->Fault(FaultKind::kNetDrop, DecisionKey(decision).Add(1), config_.network.drop))
     return;
   Duration delay =
@@ -290,13 +294,13 @@ void Cluster::Submit(NodeId to, Call call, DecisionKey decision, Answer answer) 
     delay += world_->Between(Stream::kNetworkDelay, DecisionKey(decision).Add(4), 0,
                              config_.network.late);
   }
-  world_->After(delay,
-                [this, to, call = std::move(call), decision, answer = std::move(answer)]() mutable {
-                  Arrive(to, std::move(call), decision, std::move(answer));
-                });
+  world_->After(delay, [this, to, call = std::move(call), seen, decision,
+                        answer = std::move(answer)]() mutable {
+    Arrive(to, std::move(call), seen, decision, std::move(answer));
+  });
 }
 
-void Cluster::Arrive(NodeId to, Call call, DecisionKey decision, Answer answer) {
+void Cluster::Arrive(NodeId to, Call call, ns::Position seen, DecisionKey decision, Answer answer) {
   if (world_->now() < clients_cut_[to.value - 1]) return;
   Process& target = process(to);
   const auto* const command = std::get_if<ns::Command>(&call);
@@ -315,7 +319,9 @@ void Cluster::Arrive(NodeId to, Call call, DecisionKey decision, Answer answer) 
   } else if (const auto* renewal = std::get_if<Renewal>(&call)) {
     input = node::RenewLeases{handle, renewal->holders};
   } else {
-    input = node::ClientRead{handle, std::get<ns::ReadRequest>(call)};
+    const auto& request = std::get<ns::ReadRequest>(call);
+    input = node::ClientRead{handle, request, seen};
+    if (seen != ns::Position{}) followers_.Arrived(to, target.run(), handle, request, seen);
   }
   pending_.emplace(PendingKey(to, target.run(), handle),
                    Pending{std::move(call), decision, std::move(answer), world_->now()});
@@ -358,7 +364,7 @@ void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
       } else if (write != nullptr) {
         ++acknowledged_;
         if (acknowledged_ % kDurabilityInterval == 0) CheckDurable(reply);
-      } else if (!reply.by_lease) {
+      } else if (!reply.by_lease && !reply.by_follower) {
         probes_->Hit(Probe::kConfirmedReads);
       }
       break;

@@ -24,6 +24,7 @@
 #include "sim/oracle/client_oracle.h"
 #include "sim/oracle/clock_oracle.h"
 #include "sim/oracle/committed_history.h"
+#include "sim/oracle/follower_oracle.h"
 #include "sim/oracle/journal_oracle.h"
 #include "sim/oracle/lease_oracle.h"
 #include "sim/oracle/raft_oracle.h"
@@ -51,8 +52,8 @@ class Cluster : public NetworkHost, public ProcessHost {
   void WatchTurningPoints(std::function<void(NodeId)> watcher) {
     on_turning_point_ = std::move(watcher);
   }
-  // A client's call to `to`; `decision` names this attempt.
-  void Submit(NodeId to, Call call, DecisionKey decision, Answer answer);
+  // A client's call to `to`; `decision` names this attempt. `seen`: see node::ClientRead.
+  void Submit(NodeId to, Call call, ns::Position seen, DecisionKey decision, Answer answer);
 
   const std::vector<NodeId>& nodes() const { return nodes_; }
   Process& process(NodeId node) { return *processes_[node.value - 1]; }
@@ -123,7 +124,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   };
   using PendingKey = std::tuple<NodeId, uint64_t, node::CallHandle>;
 
-  void Arrive(NodeId to, Call call, DecisionKey decision, Answer answer);
+  void Arrive(NodeId to, Call call, ns::Position seen, DecisionKey decision, Answer answer);
   void CheckFlushed(NodeId node, const node::NodeStatus& status) const;
   void CheckDurable(const node::ClientReply& reply);
   // Returns what is left of a master's log after a crash now. Violates if it cannot be recovered.
@@ -158,6 +159,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   std::vector<std::pair<raft::Role, node::Phase>> standings_;
   CommittedHistory history_;
   ClientOracle clients_;
+  FollowerOracle followers_;
   RaftOracle raft_oracle_;
   std::unique_ptr<JournalOracle> journal_;  // instead
   LeaseOracle file_leases_;

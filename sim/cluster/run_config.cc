@@ -234,6 +234,9 @@ RunConfig DrawConfig(const RunOptions& options) {
   config.search_history = swarm.Between(244, 0, 49) == 0;
   config.safety_time = swarm.Between(245, 60, 75) * kSecond;
   config.loyal_reader = swarm.Between(246, 0, 3) == 0;
+  config.follower_reads = swarm.Between(330, 0, 2) == 0;
+  config.node.follower_reads.patience = swarm.OneOf(331, {20, 500}) * kMillisecond;
+  config.node.follower_reads.waiting = swarm.OneOf(332, {1, 10'000, 10'000});
   config.narrow_writers = static_cast<int>(swarm.OneOf(247, {0, 0, 0, 1}));
   config.pounces = swarm.Between(233, 0, 2) == 0;
   if (swarm.Coin(310)) config.whims = Whims(options.seed);
@@ -258,7 +261,8 @@ std::string RunConfig::ToString() const {
       election_timeouts.empty() ? "" : " or another at each start", " ms, segments ",
       node.log.segment_bytes, " B in blocks of ", node.log.block_bytes, ", flush after ",
       node.flush_after_log_bytes, " B, cached ", node.raft.cached_bytes, " B, ", clients,
-      " clients", search_history ? ", history searched" : "",
+      " clients", follower_reads ? ", reads from followers" : "",
+      search_history ? ", history searched" : "",
       data_servers > 0 ? absl::StrCat(", ", data_servers, " data servers") : "",
       upload ? absl::StrCat(", mirror", node.mirror.wait ? " that answers wait for" : "", ", ",
                             losses, " losses")

@@ -93,9 +93,10 @@ struct RunConfig {
   Duration client_timeout = 2 * kSecond;
   Duration client_patience = 20 * kSecond;
   uint32_t read_percent = 40;
-  bool loyal_reader = false;  // one more client: see LoyalReader
-  int narrow_writers = 0;     // more clients: see NarrowWriter
-  bool own_files = false;     // see ContentWriter
+  bool follower_reads = false;  // half of the clients read from any master
+  bool loyal_reader = false;    // one more client: see LoyalReader
+  int narrow_writers = 0;       // more clients: see NarrowWriter
+  bool own_files = false;       // see ContentWriter
   // An operator begins one back-fill at this time. 0: never.
   Duration backfill_after = 0;
   bool clients_begin_backfills = true;

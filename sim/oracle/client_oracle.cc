@@ -72,7 +72,8 @@ void ClientOracle::ReadAnswered(const ns::ReadRequest& request, const node::Clie
 
 void ClientOracle::ReadCompleted(uint64_t floor, const node::ClientReply& reply) {
   ++reads_;
-  Complete(floor, reply);
+  // A follower may tell something old (follower_oracle.h). Later calls must still come after it.
+  Complete(reply.by_follower ? 0 : floor, reply);
 }
 
 }  // namespace jfs::sim

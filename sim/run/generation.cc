@@ -63,6 +63,7 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
   for (; client < config_.clients; ++client) {
     add(client, std::make_unique<Generator>(world, client, config_.read_percent,
                                             mirror.upload && config.clients_begin_backfills));
+    if (config_.follower_reads && client % 2 == 1) clients_.back()->ReadFromFollowers();
   }
   if (history != nullptr) {
     for (; client < config_.clients + kSearchClients; ++client) {
@@ -97,6 +98,10 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
     add(client, std::make_unique<BackfillStarter>(world, world->now() + config.backfill_after));
   }
   cluster_.history().TellTo(data_servers_.synced());
+}
+
+void Generation::GoOnFrom(const Generation& before) {
+  for (int i = 0; i < config_.clients; ++i) clients_[i]->GoOnFrom(*before.clients_[i]);
 }
 
 void Generation::Start() {

@@ -38,6 +38,8 @@ class Generation {
   Upgrader& upgrader() { return upgrader_; }
   const std::vector<std::unique_ptr<Client>>& clients() const { return clients_; }
 
+  // Lets the clients remember what those of an earlier cluster have seen.
+  void GoOnFrom(const Generation& before);
   void Start();
   void StartClients();
   void StopClients();

@@ -101,6 +101,7 @@ class Run {
         &world_, &result_->probes, backend == Backend::kOts ? WithJournal(config_) : config_,
         generations_.size(), mirror, config_.upload ? &tablestore_ : nullptr, &store_,
         searched ? &search_history_ : nullptr));
+    if (current_ != nullptr) generations_.back()->GoOnFrom(*current_);
     return generations_.back().get();
   }
 

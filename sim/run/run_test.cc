@@ -117,6 +117,21 @@ TEST_F(RunTest, TheCanaryIsReported) {
   EXPECT_EQ(result.violation->oracle, "canary");
 }
 
+TEST_F(RunTest, TheOraclesOfFollowerReadsSeePlantedBugs) {
+  const std::pair<PlantedBug, const char*> cases[] = {
+      {PlantedBug::kF01FollowerDoesNotWait, "follower-read"},
+      {PlantedBug::kF02FollowerWaitsForEver, "follower-wait"}};
+  for (const auto& [bug, oracle] : cases) {
+    RunOptions options{.bugs = PlantedBugs(bug)};
+    bool seen = false;
+    for (; options.seed <= 50 && !seen; ++options.seed) {
+      if (!DrawConfig(options).follower_reads) continue;
+      seen = RunSeed(options, nullptr).violation.value_or(Violation()).oracle == oracle;
+    }
+    EXPECT_TRUE(seen) << oracle;
+  }
+}
+
 TEST_F(RunTest, TheOraclesOfTheBackendOtsSeePlantedBugs) {
   const std::pair<PlantedBug, const char*> cases[] = {
       {PlantedBug::kJ01AnswerBeforeAppend, "acknowledged-write"},

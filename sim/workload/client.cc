@@ -1,5 +1,6 @@
 #include "sim/workload/client.h"
 
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 
@@ -84,6 +85,11 @@ void Client::Begin() {
   } else if (const auto* fetch = std::get_if<Fetch>(&call_)) {
     CallServer(*fetch);
   } else {
+    // The other reads do what msync does.
+    if (reads_from_followers_ && std::holds_alternative<ns::ReadRequest>(call_) &&
+        Draw(4, 0, 7) != 0) {
+      leader_ = std::exchange(target_, NodeId(Draw(5, 1, cluster_->nodes().size())));
+    }
     Try();
   }
 }
@@ -111,7 +117,8 @@ void Client::Try() {
         absl::StrCat("client-", number_, "/call-", calls_, "/try-", attempts_);
   }
   const uint64_t attempt = attempts_;
-  cluster_->Submit(target_, call_, DecisionKey::Of(3000, number_, calls_, attempt),
+  cluster_->Submit(target_, call_, leader_.has_value() ? seen_ : ns::Position{},
+                   DecisionKey::Of(3000, number_, calls_, attempt),
                    [this, attempt](const node::ClientReply* reply) { Answer(attempt, reply); });
   world_->After(cluster_->config().client_timeout, [this, attempt] { TimeOut(attempt); });
 }
@@ -173,8 +180,10 @@ void Client::Answer(uint64_t attempt, const node::ClientReply* reply) {
 }
 
 void Client::Finish(const node::ClientReply* reply) {
+  if (leader_.has_value()) target_ = *std::exchange(leader_, std::nullopt);
   if (reply != nullptr) {
     ++acknowledged_;
+    seen_ = std::max(seen_, reply->reply.position);
     if (const auto* command = std::get_if<ns::Command>(&call_)) {
       ++writes_acknowledged_;
       cluster_->clients().WriteCompleted(floor_, command->call, *reply);

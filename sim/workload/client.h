@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "core/base/identity.h"
@@ -24,6 +25,11 @@ class Client {
   // writes contents, and the shrinker leaves none of its calls out.
   Client(World* world, Probes* probes, Cluster* cluster, DataServers* servers, int number,
          std::unique_ptr<CallSource> source);
+
+  // From now on it sends most reads to any master, with the position that it has seen.
+  void ReadFromFollowers() { reads_from_followers_ = true; }
+  // This client has worked with an earlier cluster, as `before`.
+  void GoOnFrom(const Client& before) { seen_ = before.seen_; }
 
   // Starts the client, also again after Stop.
   void Start();
@@ -64,6 +70,10 @@ class Client {
   uint64_t floor_ = 0;
   Micros began_;
   NodeId target_;
+  bool reads_from_followers_ = false;
+  ns::Position seen_;  // the greatest one in any answer
+  // Set while a read may go to a follower: where the other calls go.
+  std::optional<NodeId> leader_;
   uint64_t acknowledged_ = 0, writes_acknowledged_ = 0;
 };
 

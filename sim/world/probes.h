@@ -61,6 +61,12 @@ namespace jfs::sim {
   X(kLeaseReads, "reads answered by lease")                            \
   X(kLeaseReadsRefused, "lease reads refused at reply")                \
   X(kConfirmedReads, "reads answered after a round")                   \
+  X(kFollowerReads, "reads answered by a follower")                    \
+  X(kFollowerReadsWaited, "follower reads that had to wait")           \
+  X(kFollowerReadsOld, "follower reads that lack a committed change")  \
+  X(kFollowerReadsAcross, "follower reads after a change of lineage")  \
+  X(kFollowerReadsLate, "follower reads that waited in vain")          \
+  X(kFollowerReadsRefused, "follower reads refused for other reasons") \
   X(kReadsRefused, "reads refused")                                    \
   X(kWritesRefused, "writes refused")                                  \
   X(kWritesUnknown, "writes with unknown outcome")                     \

@@ -190,9 +190,9 @@ class Cluster {
     machines_[i].inbox.push_back(std::move(command));
     return last_call_;
   }
-  CallHandle Ask(size_t i, ns::Query query) {
+  CallHandle Ask(size_t i, ns::Query query, ns::Position seen = {}) {
     ++last_call_;
-    ClientRead read{.call = last_call_};
+    ClientRead read{.call = last_call_, .seen = seen};
     read.request.caller.superuser = true;
     read.request.query = std::move(query);
     machines_[i].inbox.push_back(std::move(read));
@@ -207,6 +207,7 @@ class Cluster {
     return Await(Send(i, std::move(operation)));
   }
   ClientReply Read(size_t i, ns::Query query) { return Await(Ask(i, std::move(query))); }
+  bool IsAnswered(CallHandle call) const { return replies_.contains(call); }
   ClientReply Await(CallHandle call) {
     for (int n = 0; n < 100 && !replies_.contains(call); ++n) Run(10 * kMillisecond);
     CHECK(replies_.contains(call)) << "no answer";

@@ -32,7 +32,8 @@ class Host : public ServiceHost, public CallerResolver {
     return {
         .role = serving ? hadoop::LocalState::Role::kLeader : hadoop::LocalState::Role::kFollower,
         .used = 77,
-        .safe_mode = true};
+        .safe_mode = true,
+        .observes = observes};
   }
   Micros Now() override { return now; }
   WallMillis WallTime() override { return WallMillis(1'700'000'000'000); }
@@ -116,7 +117,7 @@ class Host : public ServiceHost, public CallerResolver {
   std::vector<node::ClientCommand> commands;
   std::vector<node::ClientRead> reads;
   std::vector<std::pair<node::CallHandle, std::vector<std::string>>> renewals;
-  bool serving = true, slow_known = false, takes_renewals = false;
+  bool serving = true, observes = true, slow_known = false, takes_renewals = false;
   std::optional<ns::Reply> recovering;
   int refreshes = 0;
   Micros now{3600 * kSecond};
