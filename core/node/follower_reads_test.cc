@@ -68,25 +68,27 @@ class FollowerTest : public testing::Test {
     EXPECT_THAT(reply.reply.arguments, ElementsAre(HasSubstr(why)));
   }
 
-  Cluster cluster_{3};
+  Cluster cluster_{3, 256, /*spare_append_interval=*/50 * kMillisecond};
   const size_t leader_ = cluster_.AwaitLeader();
   const size_t follower_ = (leader_ + 1) % 3;
 };
 
-TEST_F(FollowerTest, AClientReadsItsOwnWriteWithoutWaitingForAHeartbeat) {
-  // These take 40 ms. At most one regular heartbeat falls into that time.
+TEST_F(FollowerTest, AClientReadsItsOwnWriteAtOnceAtTheQuickAndAtTheSpareFollower) {
+  // These take about 50 ms. At most one regular heartbeat falls into that time.
   int behind = 0;
-  for (const char* path : {"/a", "/b", "/c"}) {
+  for (size_t round = 0; round < 4; ++round) {
+    const size_t follower = (leader_ + 1 + round / 2) % 3;
+    const std::string path = "/" + std::to_string(round);
     const ns::Position seen = Write(path);
-    if (cluster_.node(follower_).status().position < seen) ++behind;
-    const CallHandle call = cluster_.Ask(follower_, ns::GetFileInfo{path}, seen);
+    if (cluster_.node(follower).status().position < seen) ++behind;
+    const CallHandle call = cluster_.Ask(follower, ns::GetFileInfo{path}, seen);
     cluster_.Run(3 * kMillisecond);
     ASSERT_TRUE(cluster_.IsAnswered(call));
     const ClientReply reply = cluster_.Await(call);
     EXPECT_TRUE(reply.by_follower);
     EXPECT_TRUE(std::holds_alternative<ns::FileStatus>(reply.reply.value));
   }
-  EXPECT_GE(behind, 2);
+  EXPECT_GE(behind, 3);
 }
 
 TEST_F(FollowerTest, OtherReadsStayWithTheLeader) {

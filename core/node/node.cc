@@ -260,7 +260,7 @@ void Node::Impl::TakePeerPayload(const PeerPayload& payload) {
           [&](const StateWanted&) { OnStateWanted(payload.from); },
           [&](const StatePromised&) { OnStatePromised(); },
           [&](const ClockReading& reading) { HearClock(payload.from, reading.wall); },
-          [&](const CommitWanted&) { OnCommitWanted(); },
+          [&](const CommitWanted&) { OnCommitWanted(payload.from); },
           [&](const FileAccessed& access) { ProposeAccessTime(access); },
       },
       *body);

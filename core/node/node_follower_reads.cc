@@ -108,10 +108,10 @@ void Node::Impl::TellLeader(Lane lane, const PeerBody& body) {
 
 // A read without the lease makes Raft send heartbeats. It has one such round under way at a time,
 // however often the followers ask.
-void Node::Impl::OnCommitWanted() {
+void Node::Impl::OnCommitWanted(NodeId from) {
   ++last_read_id_;
   asked_reads_.try_emplace(last_read_id_);
-  StepRaft(raft::ReadRequested{last_read_id_, raft::ReadRequested::Kind::kConfirm});
+  StepRaft(raft::ReadRequested{last_read_id_, raft::ReadRequested::Kind::kConfirm, from});
 }
 
 }  // namespace jfs::node

@@ -138,7 +138,7 @@ class Node::Impl {
   void ServeFollowerReads();
   // Sends a payload that may get lost, if there is a leader that knows it.
   void TellLeader(Lane lane, const PeerBody& body);
-  void OnCommitWanted();
+  void OnCommitWanted(NodeId from);
 
   // node_mirror.cc
   bool InRecovery() const;

@@ -60,6 +60,9 @@ struct ReadRequested {
   enum class Kind : uint8_t { kLease, kConfirm };
   ReadId id;
   Kind kind = Kind::kLease;
+  // Set: clients wait at this follower. It gets its entries now, even if it is a spare one (see
+  // Config::spare_append_interval).
+  NodeId for_follower = {};
 };
 
 // The durable state includes everything up to `through`. So the peer may drop these entries, except

@@ -35,6 +35,10 @@ void Raft::Impl::On(const ReadRequested& input) {
     out_.reads.push_back({.id = input.id});
     return;
   }
+  if (const auto asker = lead_->followers.find(input.for_follower);
+      asker != lead_->followers.end()) {
+    asker->second.last_append = Micros{};
+  }
   const bool early = config_.bugs.Has(PlantedBug::kR23ReadBeforeOwnTerm);
   const bool settled = OwnTermCommitted() || early;
   if (input.kind == ReadRequested::Kind::kLease && settled && now_ < LeaseEnd()) {

@@ -214,8 +214,11 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
   }
   Process& stepped = process(node);
   painter_.SeeStep(node, stepped.run(), status.raft);
-  const bool follows = status.raft.role != raft::Role::kLeader &&
-                       standings_[node.value - 1].first != raft::Role::kLeader;
+  // Without Raft, a candidate takes calls as a leader does.
+  const auto leads = [&](raft::Role role) {
+    return role == raft::Role::kLeader || (journal_ != nullptr && role == raft::Role::kCandidate);
+  };
+  const bool follows = !leads(status.raft.role) && !leads(standings_[node.value - 1].first);
   const std::pair standing(status.raft.role, status.phase);
   if (std::exchange(standings_[node.value - 1], standing) != standing && on_turning_point_) {
     on_turning_point_(node);

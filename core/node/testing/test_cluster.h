@@ -70,8 +70,11 @@ inline kv::MemoryStore::Map DecodeRows(std::string_view bytes) {
 // Some masters in one thread, with a clock of their own.
 class Cluster {
  public:
-  explicit Cluster(size_t masters, uint32_t apply_entries_per_step = 256)
-      : machines_(masters), apply_entries_per_step_(apply_entries_per_step) {
+  explicit Cluster(size_t masters, uint32_t apply_entries_per_step = 256,
+                   Duration spare_append_interval = 0)
+      : machines_(masters),
+        apply_entries_per_step_(apply_entries_per_step),
+        spare_append_interval_(spare_append_interval) {
     for (size_t i = 0; i < masters; ++i) Start(i);
   }
 
@@ -86,6 +89,7 @@ class Cluster {
     config.flush_after_log_bytes = 2 * kSegmentBytes;
     config.raft.snapshot_pin_bytes = kSegmentBytes;
     config.raft.trailing_bytes = kSegmentBytes / 2;
+    config.raft.spare_append_interval = spare_append_interval_;
     config.snapshot_chunk_bytes = 1000;
     config.apply_entries_per_step = apply_entries_per_step_;
     config.file_leases = {.soft = 60 * kSecond, .hard = 300 * kSecond};
@@ -323,6 +327,7 @@ class Cluster {
 
   std::vector<Machine> machines_;
   const uint32_t apply_entries_per_step_;
+  const Duration spare_append_interval_;
   std::map<size_t, bool> cut_;
   bool may_end_ = false;
   Micros now_{1};

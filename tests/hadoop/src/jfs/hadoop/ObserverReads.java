@@ -33,7 +33,6 @@ public final class ObserverReads {
   /** This one sends state ids, but does not look for an observer. */
   private static final String ROUTER = "RouterObserverReadConfiguredFailoverProxyProvider";
 
-  private static final String SERVED = "jfs_follower_reads_served";
   private static final int ROUNDS = 200;
   private static final long PATIENCE = 120_000;
 
@@ -129,10 +128,9 @@ public final class ObserverReads {
     // Only a round counts in which the leader has not opened the file.
     await("a follower that opens the file", () -> {
       fs.setTimes(path, -1, 1000);
-      long before = sumMetric("jfs_reads_served");
+      long before = countOpensAtTheLeader();
       require(Arrays.equals(readFile(fs, path), bytes), "wrong bytes");
-      // The one read is that of sumMetric.
-      return sumMetric("jfs_reads_served") == before + 1;
+      return countOpensAtTheLeader() == before;
     });
     await("a new access time", () -> {
       fs.msync();
@@ -225,11 +223,26 @@ public final class ObserverReads {
   }
 
   private long countFollowerReads() throws Exception {
-    return sumMetric(SERVED);
+    awaitNewMetrics();
+    long sum = 0;
+    for (int i = 0; i < addresses.length; i++) {
+      sum += readMetric(i, "jfs_follower_reads_served");
+    }
+    return sum;
+  }
+
+  private long countOpensAtTheLeader() throws Exception {
+    awaitNewMetrics();
+    long sum = 0;
+    for (int i = 0; i < addresses.length; i++) {
+      long opens = readMetric(i, "jfs_method_calls{method=\"getBlockLocations\"}");
+      sum += readMetric(i, "jfs_serving") * opens;
+    }
+    return sum;
   }
 
   /** Masters renew their metrics only now and then. A call that is counted shows when they have. */
-  private long sumMetric(String name) throws Exception {
+  private void awaitNewMetrics() throws Exception {
     String marker = "jfs_method_calls{method=\"setSafeMode\"}";
     long[] before = new long[addresses.length];
     for (int i = 0; i < addresses.length; i++) {
@@ -239,13 +252,10 @@ public final class ObserverReads {
         ((DistributedFileSystem) one).isInSafeMode();
       }
     }
-    long sum = 0;
     for (int i = 0; i < addresses.length; i++) {
       int master = i;
       await("new metrics", () -> readMetric(master, marker) > before[master]);
-      sum += readMetric(master, name);
     }
-    return sum;
   }
 
   /** Returns 0 if the master does not have the metric. */
