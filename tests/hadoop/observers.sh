@@ -31,6 +31,7 @@ done
 need_work
 need_masters "$bin_wanted"
 start_masters masters --data-servers 1
-http_ports=$(sed -n 's/^namespace\.http\.port=//p' "$work"/masters/conf/master-*.cfg | paste -s -d ,)
+http_ports=$(sed -n 's/^namespace\.http\.port=//p' "$work"/masters/conf/master-*.cfg |
+  paste -s -d ,)
 run_java -Djfs.data=yes jfs.hadoop.ObserverReads "$masters" "$http_ports" \
   "$repository/tools/cluster" "$work/masters" "$bin"
