@@ -81,10 +81,13 @@ uint64_t PayloadBytes(const Value& value) {
 uint8_t CellChecksum(std::string_view name, std::string_view value,
                      const std::optional<int64_t>& timestamp, CellOperation operation) {
   uint8_t crc = Crc8(Crc8(0, name), value);
-  std::string rest;
-  if (timestamp.has_value()) PutLittleEndian(static_cast<uint64_t>(*timestamp), 8, &rest);
-  if (operation != CellOperation::kPut) PutByte(static_cast<uint8_t>(operation), &rest);
-  return Crc8(crc, rest);
+  char rest[9];
+  size_t size = 0;
+  for (; timestamp.has_value() && size < 8; ++size) {
+    rest[size] = static_cast<char>(static_cast<uint64_t>(*timestamp) >> (8 * size));
+  }
+  if (operation != CellOperation::kPut) rest[size++] = static_cast<char>(operation);
+  return size == 0 ? crc : Crc8(crc, std::string_view(rest, size));
 }
 
 // Appends a cell and returns its checksum.
@@ -172,22 +175,24 @@ class Reader {
     return true;
   }
   void Expect(uint8_t tag, std::string_view what) {
-    if (!Accept(tag)) Fail(Concat("expected ", what));
+    if (!Accept(tag)) FailToFind(what);
   }
   std::string_view Take(uint64_t size, std::string_view what) {
     if (!ok()) return {};
     if (size > left()) {
-      Fail(Concat(what, " of ", size, " bytes, but only ", left(), " are left"));
+      FailToTake(size, what);
       return {};
     }
-    const std::string_view out = bytes_.substr(at_, size);
+    const std::string_view out(bytes_.data() + at_, size);
     at_ += size;
     return out;
   }
   uint64_t LittleEndian(int size, std::string_view what) {
     uint64_t number = 0;
     const std::string_view raw = Take(static_cast<uint64_t>(size), what);
-    for (size_t i = 0; i < raw.size(); ++i) {
+    if (raw.empty()) return 0;
+#pragma GCC unroll 8
+    for (size_t i = 0; i < static_cast<size_t>(size); ++i) {
       number |= static_cast<uint64_t>(static_cast<uint8_t>(raw[i])) << (8 * i);
     }
     return number;
@@ -201,6 +206,14 @@ class Reader {
   absl::Status status() const { return ok() ? absl::OkStatus() : absl::DataLossError(problem_); }
 
  private:
+  // With these inside, the functions above would be too long to be inlined.
+  [[gnu::cold, gnu::noinline]] void FailToFind(std::string_view what) {
+    Fail(Concat("expected ", what));
+  }
+  [[gnu::cold, gnu::noinline]] void FailToTake(uint64_t size, std::string_view what) {
+    Fail(Concat(what, " of ", size, " bytes, but only ", left(), " are left"));
+  }
+
   std::string_view bytes_;
   size_t at_ = 0;
   std::string problem_;
@@ -355,6 +368,10 @@ std::string EncodeRows(std::span<const Row> rows) {
     PutRow(row.primary_key, row.cells, row.delete_marker, row.sequence, &out);
   }
   return out;
+}
+
+void AppendEncodedRow(std::string_view row, std::string* rows) {
+  rows->append(rows->empty() ? row : row.substr(sizeof(kHeader)));
 }
 
 absl::StatusOr<std::vector<Row>> DecodeRows(std::string_view bytes) {

@@ -22,6 +22,8 @@ std::string EncodeKey(const PrimaryKey& key);
 // Encodes several rows, with one header. Returns an empty string if there are none, which the
 // official clients accept.
 std::string EncodeRows(std::span<const Row> rows);
+// Adds the result of EncodeRow to a result of EncodeRows.
+void AppendEncodedRow(std::string_view row, std::string* rows);
 
 // Decodes all rows of `bytes`, which may be anything. Empty bytes, or a header alone, have no rows.
 // Zero bytes after the last row are ignored, because one official client sends them. Returns

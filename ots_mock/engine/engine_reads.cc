@@ -196,7 +196,8 @@ Refusal Engine::Impl::GetRange(std::string_view body, std::string* answer) {
   }
   const kv::Overlay view(store_, writes);
 
-  std::vector<ots::Row> rows;
+  std::string encoded;
+  size_t rows = 0;
   std::optional<ots::PrimaryKey> next;
   uint64_t scanned_rows = 0;
   uint64_t scanned_bytes = 0;
@@ -207,15 +208,19 @@ Refusal Engine::Impl::GetRange(std::string_view body, std::string* answer) {
     if (Failed(row.status())) return false;
     // An expired row does not exist, so the next page cannot begin with it.
     if (!Exists(*table, *row, now())) return true;
-    if ((in.has_limit() && rows.size() >= static_cast<size_t>(in.limit())) ||
+    if ((in.has_limit() && rows >= static_cast<size_t>(in.limit())) ||
         scanned_rows >= options_.max_scanned_rows || scanned_bytes >= options_.max_scanned_bytes) {
       next = row->primary_key;
       return false;
     }
     ++scanned_rows;
     scanned_bytes += RowBytes(*row);
-    if (std::optional<ots::Row> selected = Select(*table, *row, selection, now())) {
-      rows.push_back(*std::move(selected));
+    if (SelectsAll(*table, *row, selection)) {
+      ots::AppendEncodedRow(value, &encoded);
+      ++rows;
+    } else if (const std::optional<ots::Row> selected = Select(*table, *row, selection, now())) {
+      ots::AppendEncodedRow(ots::EncodeRow(*selected), &encoded);
+      ++rows;
     }
     return true;
   };
@@ -242,7 +247,7 @@ Refusal Engine::Impl::GetRange(std::string_view body, std::string* answer) {
   }
   wire::GetRangeResponse out;
   SetCapacity(CapacityUnits(scanned_bytes), 0, out.mutable_consumed());
-  out.set_rows(ots::EncodeRows(rows));
+  out.set_rows(std::move(encoded));
   if (next.has_value()) out.set_next_start_primary_key(ots::EncodeKey(*next));
   *answer = out.SerializeAsString();
   return std::nullopt;

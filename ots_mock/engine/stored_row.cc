@@ -170,6 +170,7 @@ std::vector<Cell> VisibleCells(const Table& table, const Row& stored, int64_t no
 }
 
 bool Exists(const Table& table, const Row& stored, int64_t now_millis) {
+  if (table.time_to_live() < 0) return true;
   return stored.cells.empty() || !VisibleCells(table, stored, now_millis).empty();
 }
 
@@ -291,6 +292,17 @@ std::optional<Row> Select(const Table& table, const Row& stored, const Selection
     Paginate(*pagination, &row.cells);
   }
   return row;
+}
+
+bool SelectsAll(const Table& table, const Row& stored, const Selection& selection) {
+  if (table.time_to_live() >= 0 || !selection.columns.empty() || selection.filter.has_value()) {
+    return false;
+  }
+  const auto wanted = [&](const Cell& cell) { return Wanted(selection, cell); };
+  const auto same_column = [](const Cell& a, const Cell& b) { return a.name == b.name; };
+  const std::vector<Cell>& cells = stored.cells;
+  return std::all_of(cells.begin(), cells.end(), wanted) &&
+         std::adjacent_find(cells.begin(), cells.end(), same_column) == cells.end();
 }
 
 uint64_t KeyBytes(const ots::PrimaryKey& key) {

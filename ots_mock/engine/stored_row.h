@@ -49,6 +49,8 @@ struct Selection {
 // columns, or does not satisfy the filter.
 std::optional<ots::Row> Select(const Table& table, const ots::Row& stored,
                                const Selection& selection, int64_t now_millis);
+// Returns true only if Select would return the row as it is stored.
+bool SelectsAll(const Table& table, const ots::Row& stored, const Selection& selection);
 
 // These return the bytes that the service counts for limits and capacity.
 uint64_t KeyBytes(const ots::PrimaryKey& key);

@@ -2,8 +2,10 @@
 
 #include <utility>
 
+#include "rocksdb/filter_policy.h"
 #include "rocksdb/iterator.h"
 #include "rocksdb/options.h"
+#include "rocksdb/table.h"
 #include "rocksdb/write_batch.h"
 
 #include "core/base/concat.h"
@@ -48,6 +50,14 @@ absl::StatusOr<std::unique_ptr<RocksdbStore>> RocksdbStore::Open(const std::stri
   options.create_if_missing = true;
   options.max_background_jobs = 2;
   options.keep_log_file_num = 2;
+  options.compression = rocksdb::kLZ4Compression;
+  // A write with a condition looks its row up, and most rows are new.
+  options.memtable_whole_key_filtering = true;
+  options.memtable_prefix_bloom_size_ratio = 0.02;
+  rocksdb::BlockBasedTableOptions table;
+  table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
+  table.block_size = 16 << 10;
+  options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   rocksdb::DB* db = nullptr;
   if (rocksdb::Status status = rocksdb::DB::Open(options, directory, &db); !status.ok()) {
     return absl::UnavailableError(Concat("cannot open the data in ", directory, ": ",
