@@ -42,6 +42,7 @@ void Fail(Transaction* tx, std::string why) {
   RecoveryRecord& recovery = tx->state().recovery;
   recovery.state = RecoveryState::kFailed;
   recovery.failure = std::move(why);
+  tx->state().loaded_keys.reset();
   CutText(kMaxFailureBytes, &recovery.failure);
   tx->WriteRecovery();
 }
@@ -79,8 +80,13 @@ class Places {
   explicit Places(Transaction* tx) : tx_(*tx) {}
 
   absl::Status Put(InodeId file, InodeId directory, std::string_view name) {
-    JFS_RETURN_IF_ERROR(Read(file));
+    std::optional<LoadedKeys>& loaded = tx_.state().loaded_keys;
     const std::string value = EncodeRecord(FilePlaceRecord{directory, std::string(name)});
+    if (loaded.has_value() && loaded->AddFile(file)) {
+      tx_.rows().Insert(FilePlaceKey(file), value);
+      return absl::OkStatus();
+    }
+    JFS_RETURN_IF_ERROR(Read(file));
     if (!found_ || value != value_) tx_.rows().Replace(key_, hash(), value);
     return absl::OkStatus();
   }
@@ -109,7 +115,9 @@ class Places {
 absl::Status Load(Transaction* tx, const LoadRows::Row& row, const LoadedRow& parsed) {
   std::string old;
   bool found = false;
-  JFS_RETURN_IF_ERROR(tx->view().Get(row.key, &old, &found));
+  std::optional<LoadedKeys>& loaded = tx->state().loaded_keys;
+  const bool is_new = loaded.has_value() && loaded->AddKey(row.key);
+  if (!is_new) JFS_RETURN_IF_ERROR(tx->view().Get(row.key, &old, &found));
   if (parsed.is_entry) {
     std::optional<InodeId> file;
     if (found && !FileOfEntry(old, &file)) return DamagedRow(row.key);
@@ -226,6 +234,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginRecovery& op) {
   recovery = RecoveryRecord{};
   recovery.state = RecoveryState::kLoading;
   recovery.source = op;
+  state.loaded_keys.emplace(op.files);
   tx->WriteRecovery();
   // An older version would not notice that the tree is incomplete.
   tx->RaiseFeatureLevel(kRecoveryFeatureLevel);
@@ -285,6 +294,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const FinishRecovery& op) {
   }
   counters.next_namespace = recovery.source.next_namespace;
   recovery.state = RecoveryState::kFinished;
+  state.loaded_keys.reset();
   tx->WriteRecovery();
   return Reply{};
 }

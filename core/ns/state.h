@@ -20,6 +20,7 @@
 #include "core/kv/write_batch.h"
 #include "core/ns/directory_tree.h"
 #include "core/ns/entry_changes.h"
+#include "core/ns/loaded_keys.h"
 #include "core/ns/outbox.h"
 #include "core/ns/records.h"
 #include "core/ns/recovery_record.h"
@@ -87,6 +88,8 @@ struct State {
   // In the states kLoading and kFailed the tree is not in memory, even if it has rows.
   RecoveryRecord recovery;
   uint64_t recovery_row_hash = 0;
+  // Only in the state kLoading, and only if this object has seen the recovery begin.
+  std::optional<LoadedKeys> loaded_keys;
 
   DirectoryTree tree;
   OpenFiles open_files;
