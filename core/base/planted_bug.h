@@ -97,6 +97,7 @@ enum class PlantedBug : uint8_t {
   kA21FailedSealCounts,         // a seal that has failed counts as written
   kA22LeaseIdsBeginAgain,       // a recovery forgets the next id of a lease
   kA23ResumeSkipsJournal,       // a back-fill that goes on skips unfolded runs
+  kA24ShortPageEndsRange,       // a page that ends early counts as the whole range asked for
   kD01PurgeByApplied,           // objects are deleted that the mirror still needs
   kD02AckBeforeStored,          // the end of a block is acknowledged before the block is stored
   kD03CopyDroppedEarly,         // the second server drops its copy before the block is stored

@@ -2,28 +2,21 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/statusor.h"
 
+#include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/base/status_macros.h"
 #include "core/mirror/tables.h"
 
 namespace jfs::mirror {
 namespace {
 
-bool IsDataKey(const ots::PrimaryKey& key) {
-  return key.size() == 2 && key[0].value.is(ots::ValueType::kInteger) &&
-         key[1].value.is(ots::ValueType::kBlob);
-}
-
 // Formats a position as in the status of a master.
 std::string FormatPosition(uint64_t position) {
   return Concat(LineageOf(position), ":", SequenceOf(position));
-}
-
-ots::PrimaryKey FirstPage(const DataPlace& from) {
-  // All data tables have the same key.
-  return from.next.has_value() ? *from.next : WholeTable(kDataTable).inclusive_start;
 }
 
 }  // namespace
@@ -38,23 +31,18 @@ DataReader::DataReader(const LoadLimits& limits, const Fence& sealed, const Data
     : table_(DataTableOf(sealed.copy)),
       sealed_position_(PositionOf(sealed.lineage, sealed.last)),
       journal_(JournalStart(sealed)),
-      chunks_ahead_(limits.chunks_ahead),
-      bugs_(bugs),
-      next_(FirstPage(from)),
+      window_bytes_(limits.window_bytes),
+      skips_row_(bugs.Has(PlantedBug::kA11CursorRowSkipped) && from.next.has_value()),
+      slices_(limits, table_, HashOf(from), bugs),
+      window_begins_(HashOf(from)),
+      chunks_(ChunkOf(from)),
       builder_(limits, from) {
-  if (bugs_.Has(PlantedBug::kA11CursorRowSkipped) && from.next.has_value()) {
-    (*next_)[1].value = ots::Value::Blob((*next_)[1].value.bytes() + '\0');
-  }
+  CHECK_GT(window_bytes_, 0u);
 }
 
-std::optional<ots::RangeRequest> DataReader::NextPage() const {
-  if (!next_.has_value() || builder_.ready() >= chunks_ahead_) return std::nullopt;
-  ots::RangeRequest range = WholeTable(table_);
-  range.inclusive_start = *next_;
-  return range;
-}
-
-absl::Status DataReader::Add(const ots::RangePage& page) {
+absl::Status DataReader::Add(TableSlices::Id slice, const ots::RangePage& page) {
+  std::vector<LoadedRow> rows;
+  rows.reserve(page.rows.size());
   for (const ots::Row& row : page.rows) {
     absl::StatusOr<DataRow> data = DecodeDataRow(row);
     if (!data.ok()) {
@@ -68,20 +56,42 @@ absl::Status DataReader::Add(const ots::RangePage& page) {
                  FormatPosition(data->position), ", beyond the mirror's end ",
                  FormatPosition(sealed_position_), ": it belongs to another mirror"));
     }
-    LoadedRow loaded{.key = std::move(data->key), .value = std::move(data->value)};
-    if (!loaded.value.has_value()) continue;
-    if (builder_.Full(loaded)) builder_.Close(DataPlace{row.primary_key});
-    builder_.Add(std::move(loaded));
+    if (data->value.has_value()) rows.push_back({std::move(data->key), std::move(data->value)});
   }
-  if (page.next_start.has_value() && !IsDataKey(*page.next_start)) {
-    return absl::DataLossError(Concat("table ", table_, " goes on at ",
-                                      ots::FormatKey(*page.next_start),
-                                      ", which is no key of such a table"));
-  }
-  next_ = page.next_start;
-  if (page.rows.empty() && bugs_.Has(PlantedBug::kA19EmptyPageEndsLoad)) next_.reset();
-  if (!next_.has_value()) builder_.Close(journal_);
+  JFS_RETURN_IF_ERROR(slices_.Add(slice, page, std::move(rows)));
+  Collect();
   return absl::OkStatus();
+}
+
+void DataReader::Collect() {
+  while (collected_.bytes() < window_bytes_) {
+    std::optional<std::vector<LoadedRow>> rows = slices_.Take();
+    if (!rows.has_value()) return;
+    if (!rows->empty() && std::exchange(skips_row_, false)) rows->erase(rows->begin());
+    collected_.Add(*std::move(rows));
+  }
+}
+
+bool DataReader::OpenWindow() {
+  if (collected_.bytes() < window_bytes_ && !slices_.finished()) return false;
+  window_ = std::exchange(collected_, RowWindow());
+  window_ends_.reset();
+  if (!slices_.finished()) window_ends_ = slices_.next_hash();
+  Collect();
+  return true;
+}
+
+std::optional<Chunk> DataReader::Take() {
+  if (finished_ || (window_.empty() && !OpenWindow())) return std::nullopt;
+  while (!window_.empty() && !builder_.Full(window_.front())) builder_.Add(window_.Pop());
+  finished_ = window_.empty() && !window_ends_.has_value();
+  if (finished_) {
+    builder_.Close(journal_);
+  } else {
+    if (window_.empty()) window_begins_ = *window_ends_;
+    builder_.Close(PlaceBefore(window_begins_, ++chunks_));
+  }
+  return builder_.Take();
 }
 
 }  // namespace jfs::mirror

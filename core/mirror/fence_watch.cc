@@ -1,5 +1,7 @@
 #include "core/mirror/fence_watch.h"
 
+#include <utility>
+
 #include "core/base/check.h"
 
 namespace jfs::mirror {
@@ -8,7 +10,7 @@ bool FenceWatch::Saw(const Fence& fence, Micros begun, Micros ended) {
   CHECK(fence.state == FenceState::kOpen) << "the fence is already sealed";
   CHECK_LE(begun, ended);
   const bool unchanged = fence_.has_value() && *fence_ == fence;
-  if (!unchanged || ended - seen_last_ > longest_gap_) {
+  if (std::exchange(restarts_, false) || !unchanged || ended - seen_last_ > longest_gap_) {
     fence_ = fence;
     since_ = ended;
   }

@@ -20,6 +20,10 @@ class FenceWatch {
   // `longest_gap` apart, the wait starts again: while this master could not reach the
   // service, a living writer may not have reached it either.
   bool Saw(const Fence& fence, Micros begun, Micros ended);
+  // Lets the wait start again with the next read, because the writer has shown a sign of life.
+  void Restart() { restarts_ = true; }
+  // Returns when a read must begin to show that the quiet time is over.
+  Micros due() const { return since_ + quiet_time_; }
 
   // These return the last fence that was read, if any, and for how long it has not changed.
   const std::optional<Fence>& fence() const { return fence_; }
@@ -31,6 +35,7 @@ class FenceWatch {
   Micros since_;      // end of the first look at this fence
   Micros seen_last_;  // end of the last one
   Duration quiet_ = 0;
+  bool restarts_ = false;
 };
 
 }  // namespace jfs::mirror

@@ -39,6 +39,30 @@ uint32_t JournalPermille(const JournalPlace& place, const Fence& sealed) {
 
 }  // namespace
 
+DataPlace PlaceBefore(int64_t hash, uint64_t chunk) {
+  // No key of a row begins with a zero. So earlier versions, too, go on before the rows.
+  std::string mark;
+  Encoder out(&mark);
+  out.U8(0);
+  out.U64(chunk);
+  ots::PrimaryKey key = DataKey("");
+  key[0].value = ots::Value::Integer(hash);
+  key[1].value = ots::Value::Blob(std::move(mark));
+  return {std::move(key)};
+}
+
+int64_t HashOf(const DataPlace& place) {
+  return place.next.has_value() ? (*place.next)[0].value.integer() : INT64_MIN;
+}
+
+uint64_t ChunkOf(const DataPlace& place) {
+  if (!place.next.has_value()) return 0;
+  Decoder in((*place.next)[1].value.bytes());
+  const bool marked = in.U8() == 0;
+  const uint64_t chunk = in.U64();
+  return marked && in.Done() ? chunk : 0;
+}
+
 std::string EncodeCursor(const LoadPlace& place) {
   std::string bytes;
   Encoder out(&bytes);

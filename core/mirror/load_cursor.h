@@ -12,14 +12,22 @@
 
 // The cursor of a recovery says how far it has come (docs/formats/mirror.md). It is replicated, and
 // has everything that another leader needs to continue. That leader reads only the current run
-// again.
+// again, or the current window of the data table.
 namespace jfs::mirror {
 
-// In the data table: rows below this key are loaded. Unset: no row is loaded.
+// In the data table: rows below this key are loaded, and perhaps some others. Unset: no row is
+// loaded.
 struct DataPlace {
   std::optional<ots::PrimaryKey> next;
   friend bool operator==(const DataPlace&, const DataPlace&) = default;
 };
+
+// Returns the place before all rows with this hash or a greater one. `chunk` only makes it differ
+// from other places there, so that each chunk of a window moves the cursor.
+DataPlace PlaceBefore(int64_t hash, uint64_t chunk);
+// These return the arguments of PlaceBefore. Earlier versions wrote the keys of rows: chunk 0.
+int64_t HashOf(const DataPlace& place);
+uint64_t ChunkOf(const DataPlace& place);
 
 // In the journal, after the whole data table.
 struct JournalPlace {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
 #include <utility>
 
 #include "absl/status/statusor.h"
@@ -92,7 +93,7 @@ class Loader::Impl {
       if (sealed_.has_value() && !sealed_replicated) GiveSeal();
       if (data_.has_value() || journal_.has_value()) GiveChunks();
       CallFence();
-      CallPage();
+      CallPages();
       SetDeadline(sealed_replicated);
     }
     out_.failed = failed_;
@@ -141,12 +142,19 @@ class Loader::Impl {
       }
     } else if (page_lane_.Is(end.token)) {
       page_lane_.End();
-      OnPage(end.outcome);
+      if (const std::optional<ots::RangePage> page = ReadPage(end.outcome)) {
+        if (const absl::Status added = journal_->Add(*page); !added.ok()) Suspect(added);
+      }
+    } else if (const auto call = data_calls_.extract(end.token)) {
+      const std::optional<ots::RangePage> page = ReadPage(end.outcome);
+      if (!page.has_value()) return data_->Repeat(call.mapped());
+      if (const absl::Status added = data_->Add(call.mapped(), *page); !added.ok()) Suspect(added);
     }
   }
 
   void Trouble(Lane* lane, std::string problem) {
-    lane->DidNotHelp(now_);
+    // Calls that fail together make the pause longer only once.
+    if (lane != &page_lane_ || now_ >= lane->next()) lane->DidNotHelp(now_);
     if (problem_.empty()) {
       Say(Event::Severity::kWarning, Concat("the mirror cannot be read, trying again: ", problem));
     }
@@ -213,7 +221,10 @@ class Loader::Impl {
     if (may_seal_ && !ReadableCopy(fence).has_value()) return FailIncomplete(fence);
     if (may_seal_) {
       fence_lane_.Helped(now_);
-    } else if (new_writer) {
+    } else if (watch_.due() < fence_lane_.next()) {
+      fence_lane_.Helped(watch_.due());
+    }
+    if (!may_seal_ && new_writer) {
       Say(Event::Severity::kInfo,
           Concat("the mirror is open for ", WriterText(fence),
                  fence.cluster == cluster_ ? ", which is this one" : "",
@@ -257,6 +268,13 @@ class Loader::Impl {
     may_seal_ = false;
     if (ots::Is(outcome.error, ots::ErrorCode::kConditionCheckFail)) {
       fence_lane_.Helped(now_);
+    } else if (ots::Is(outcome.error, ots::ErrorCode::kRowOperationConflict)) {
+      // Somebody holds the fence. If that is a dead leader, the next one cannot change it either.
+      watch_.Restart();
+      fence_lane_.Helped(now_);
+      Say(Event::Severity::kInfo,
+          Concat("a writer has locked the fence of the mirror: waiting for another ",
+                 limits_.quiet_time / kSecond, " s"));
     } else if (bugs_.Has(PlantedBug::kA21FailedSealCounts)) {
       HoldSealed(seal_);
     } else {
@@ -272,21 +290,26 @@ class Loader::Impl {
     Say(Event::Severity::kInfo, Concat("the mirror is sealed: ", FormatFence(fence)));
   }
 
-  void OnPage(const ots::Outcome& outcome) {
+  // Returns the page that a call has brought. If there is none, notes why.
+  std::optional<ots::RangePage> ReadPage(const ots::Outcome& outcome) {
     if (outcome.kind != ots::Outcome::Kind::kDone) {
-      if (!ots::Is(outcome.error, ots::ErrorCode::kObjectNotExist)) {
-        return Trouble(&page_lane_, outcome.problem);
+      if (ots::Is(outcome.error, ots::ErrorCode::kObjectNotExist)) {
+        Suspect(Concat("table ",
+                       data_.has_value() ? DataTableOf(sealed_->copy) : std::string(kJournalTable),
+                       " does not exist"));
+      } else {
+        Trouble(&page_lane_, outcome.problem);
       }
-      return Suspect(Concat(
-          "table ", data_.has_value() ? DataTableOf(sealed_->copy) : std::string(kJournalTable),
-          " does not exist"));
+      return std::nullopt;
     }
     absl::StatusOr<ots::RangePage> page = ots::ReadGetRange(outcome.body);
-    if (!page.ok()) return Trouble(&page_lane_, std::string(ToStd(page.status().message())));
+    if (!page.ok()) {
+      Trouble(&page_lane_, std::string(ToStd(page.status().message())));
+      return std::nullopt;
+    }
     NoTrouble();
     page_lane_.Helped(now_);
-    const absl::Status added = data_.has_value() ? data_->Add(*page) : journal_->Add(*page);
-    if (!added.ok()) Suspect(added);
+    return *std::move(page);
   }
 
   // ---- Chunks ----
@@ -318,6 +341,7 @@ class Loader::Impl {
     journal_.reset();
     // Calls under way belong to earlier reads.
     page_lane_.End();
+    data_calls_.clear();
     fence_lane_.End();
     confirmed_ = false;
     end_given_ = false;
@@ -395,29 +419,40 @@ class Loader::Impl {
       ots::RowChange change = ChangeFence(seal_);
       if (bugs_.Has(PlantedBug::kA08SealUnconditional)) change.condition = {};
       seal_under_way_ = true;
-      return Start(&fence_lane_, ots::WriteRow(kJournalTable, change));
+      // Only one attempt: the pause would end after the deadline. A second one could hide a
+      // conflict, and seal right after a lock that has kept a living writer away.
+      ots::CallOptions once = MakeOptions();
+      once.first_pause = once.longest_pause = 2 * once.deadline;
+      return fence_lane_.Begin(Start(ots::WriteRow(kJournalTable, change), once), now_);
     }
-    Start(&fence_lane_, ots::GetRow(kJournalTable, FenceKey()));
+    fence_lane_.Begin(Start(ots::GetRow(kJournalTable, FenceKey()), MakeOptions()), now_);
   }
 
-  void CallPage() {
+  void CallPages() {
     if (page_lane_.under_way() || !suspicion_.empty() || now_ < page_lane_.next()) return;
-    std::optional<ots::RangeRequest> range;
-    if (data_.has_value()) range = data_->NextPage();
-    if (journal_.has_value()) range = journal_->NextPage();
-    if (range.has_value()) Start(&page_lane_, ots::GetRange(*range));
+    if (data_.has_value()) {
+      while (const std::optional<TableSlices::Request> page = data_->StartPage()) {
+        data_calls_.emplace(Start(ots::GetRange(page->range), MakeOptions()), page->slice);
+      }
+    } else if (journal_.has_value()) {
+      const std::optional<ots::RangeRequest> range = journal_->NextPage();
+      if (range.has_value()) page_lane_.Begin(Start(ots::GetRange(*range), MakeOptions()), now_);
+    }
   }
 
-  void Start(Lane* lane, ots::Request request) {
-    ++last_token_;
-    lane->Begin(last_token_, now_);
+  ots::CallOptions MakeOptions() const {
     // All calls may be repeated. They are reads, or the seal, which is a compare-and-set: an
     // attempt that arrives late changes nothing.
     ots::CallOptions options;
     options.repeatable = true;
     options.deadline = limits_.call_deadline;
     options.attempt_timeout = std::min(options.attempt_timeout, limits_.call_deadline);
-    out_.calls.push_back({last_token_, std::move(request), options});
+    return options;
+  }
+
+  CallToken Start(ots::Request request, const ots::CallOptions& options) {
+    out_.calls.push_back({++last_token_, std::move(request), options});
+    return last_token_;
   }
 
   void SetDeadline(bool sealed_replicated) {
@@ -440,7 +475,8 @@ class Loader::Impl {
 
   FenceWatch watch_;
   Lane fence_lane_;
-  Lane page_lane_;
+  Lane page_lane_;  // the call for the journal, and the pauses for both tables
+  std::map<CallToken, TableSlices::Id> data_calls_;
   CallToken last_token_;
   bool may_seal_ = false;  // the fence has not changed for long enough
   Fence seal_;             // being written

@@ -29,8 +29,14 @@ struct LoadLimits {
   uint64_t chunk_bytes = 256 << 10;  // of keys and values in one chunk
   uint32_t chunk_rows = 4096;
   // How many chunks may be given out before the replicated cursor shows that they are loaded. As
-  // many more are read ahead. One page of a table may add more than that.
-  uint32_t chunks_ahead = 4;
+  // many more are read ahead in the journal, where one page may add more than that.
+  uint32_t chunks_ahead = 8;
+  // Of the data table: how many pages may be under way or wait, and the rows in one of them.
+  uint32_t pages_at_once = 8;
+  uint32_t page_rows = 5000;
+  // The memory for rows that are sorted together (data_reader.h). A window ends with the page that
+  // exceeds it. There are two windows at a time.
+  uint64_t window_bytes = 32 << 20;
   // Proposals may be lost. Something that was given out to be replicated is given out again after
   // this time without progress.
   Duration give_again = 10 * kSecond;

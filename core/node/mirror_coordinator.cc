@@ -387,7 +387,7 @@ absl::Status MirrorCoordinator::Recover(const Turn& turn, Calls* calls, Output* 
     loaded_cursor_ = record.cursor;
     loaded_begun_ = begun;
     machine_deadline_ = loaded.next_deadline;
-    Propose(loaded, calls);
+    Propose(&loaded, calls);
     if (loaded.failed.has_value()) failure_proposed_ = turn.now;
     Forward(std::move(loaded.calls), loaded.events, out);
   }
@@ -404,17 +404,21 @@ absl::Status MirrorCoordinator::Recover(const Turn& turn, Calls* calls, Output* 
   return absl::OkStatus();
 }
 
-void MirrorCoordinator::Propose(const mirror::LoadOutput& loaded, Calls* calls) {
-  if (loaded.sealed.has_value()) calls->AddInternal(BeginFrom(*loaded.sealed));
-  for (const mirror::Chunk& chunk : loaded.chunks) {
+// Takes the rows out of `loaded`.
+void MirrorCoordinator::Propose(mirror::LoadOutput* loaded, Calls* calls) {
+  if (loaded->sealed.has_value()) calls->AddInternal(BeginFrom(*loaded->sealed));
+  for (mirror::Chunk& chunk : loaded->chunks) {
     ns::LoadRows load;
     load.from = chunk.from;
     load.to = chunk.to;
-    for (const mirror::LoadedRow& row : chunk.rows) load.rows.push_back({row.key, row.value});
+    load.rows.reserve(chunk.rows.size());
+    for (mirror::LoadedRow& row : chunk.rows) {
+      load.rows.push_back({std::move(row.key), std::move(row.value)});
+    }
     calls->AddInternal(std::move(load));
   }
-  if (loaded.failed.has_value()) {
-    calls->AddInternal(ns::FinishRecovery{.ok = false, .reason = *loaded.failed});
+  if (loaded->failed.has_value()) {
+    calls->AddInternal(ns::FinishRecovery{.ok = false, .reason = *loaded->failed});
   }
 }
 

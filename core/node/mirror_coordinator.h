@@ -115,7 +115,7 @@ class MirrorCoordinator {
   absl::StatusOr<bool> Decide(const Turn& turn, Calls* calls, Output* out);
   absl::Status Recover(const Turn& turn, Calls* calls, Output* out);
   absl::Status Verify(const Turn& turn, Calls* calls);
-  void Propose(const mirror::LoadOutput& loaded, Calls* calls);
+  void Propose(mirror::LoadOutput* loaded, Calls* calls);
   absl::Status KeepMirror(const Turn& turn, mirror::Writer writer, Calls* calls, Output* out);
   absl::Status BeginBackfill(const Turn& turn, mirror::Writer writer, Calls* calls, Output* out);
   absl::Status Upload(const Turn& turn, const mirror::Writer& writer, mirror::OutboxEnd end,

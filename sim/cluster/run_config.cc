@@ -124,6 +124,9 @@ void DrawMirror(const Swarm& swarm, RunConfig& config) {
   load.chunk_bytes = swarm.OneOf(277, {500, 4'000});
   load.chunk_rows = static_cast<uint32_t>(swarm.OneOf(278, {3, 30, 4096}));
   load.chunks_ahead = static_cast<uint32_t>(swarm.OneOf(279, {1, 4}));
+  load.pages_at_once = static_cast<uint32_t>(swarm.OneOf(284, {1, 3, 8}));
+  load.page_rows = static_cast<uint32_t>(swarm.OneOf(285, {4, 20, 5000}));
+  load.window_bytes = swarm.OneOf(286, {1, 3'000, 32 << 20});
   load.retry_first = 200 * kMillisecond;
   load.retry_longest = 3 * kSecond;
   load.call_deadline = upload.call_deadline;

@@ -1,16 +1,32 @@
 #include "sim/run/check_recovery.h"
 
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
+#include <variant>
 
 #include "absl/strings/str_cat.h"
 
+#include "core/mirror/load_cursor.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/oracle/same_rows.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
+namespace {
+
+// Returns whether the chunk leaves a window of the data table unfinished.
+bool StaysInWindow(const ns::LoadRows& chunk) {
+  const auto hash = [](const std::string& cursor) -> std::optional<int64_t> {
+    const mirror::LoadPlace place = mirror::DecodeCursor(cursor).value();
+    const auto* const data = std::get_if<mirror::DataPlace>(&place);
+    return data == nullptr ? std::nullopt : std::optional(mirror::HashOf(*data));
+  };
+  return hash(chunk.to).has_value() && hash(chunk.to) == hash(chunk.from);
+}
+
+}  // namespace
 
 void CheckRecovered(const Generation& racer, const Generation& lost, const BlockStore& store,
                     Probes* probes) {
@@ -32,12 +48,15 @@ void CheckRecovered(const Generation& racer, const Generation& lost, const Block
   probes->Hit(Probe::kRowsCompared, expected.size());
   probes->Hit(Probe::kPositionsLost, lost.cluster().history().mutations() - last);
   std::set<raft::Term> terms;
+  bool in_window = false;
   const CommittedHistory& history = racer.cluster().history();
   for (uint64_t index = 1; index <= history.last(); ++index) {
     for (const CommittedHistory::Command& command : history.at(index).commands) {
-      if (std::holds_alternative<ns::LoadRows>(command.command.operation)) {
-        terms.insert(history.at(index).term);
-      }
+      const auto* const chunk = std::get_if<ns::LoadRows>(&command.command.operation);
+      if (chunk == nullptr) continue;
+      const bool new_leader = terms.insert(history.at(index).term).second;
+      if (new_leader && in_window) probes->Hit(Probe::kWindowsRepeated);
+      in_window = StaysInWindow(*chunk);
     }
   }
   if (terms.size() > 1) probes->Hit(Probe::kRecoveriesResumed);

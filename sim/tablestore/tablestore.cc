@@ -40,6 +40,19 @@ void CutPage(uint64_t draw, std::string* body) {
   *body = response.SerializeAsString();
 }
 
+// Returns whether a request for a part of a data table has got only the beginning of that part.
+bool EndsBeforeSlice(const ots::Request& request, const ots::Answer& answer) {
+  if (request.operation != ots::Operation::kGetRange || answer.error.has_value()) return false;
+  ots::wire::GetRangeRequest range;
+  CHECK(range.ParseFromString(request.body));
+  if (!mirror::CopyOfTable(range.table_name()).has_value()) return false;
+  const ots::Value end = ots::DecodeRow(range.exclusive_end_primary_key())->primary_key[0].value;
+  if (!end.is(ots::ValueType::kInteger) || end.integer() == INT64_MAX) return false;
+  ots::wire::GetRangeResponse page;
+  CHECK(page.ParseFromString(answer.body));
+  return page.has_next_start_primary_key();
+}
+
 // Most writes are batches for the data table.
 bool MayChangeFence(const ots::Request& request) {
   if (request.operation != ots::Operation::kBatchWriteRow) return !ots::IsRead(request.operation);
@@ -97,6 +110,7 @@ ots::Answer Tablestore::Execute(const ots::Request& request, uint64_t row_seed, 
   if (partial && request.operation == ots::Operation::kGetRange && !answer->error) {
     CutPage(row_seed, &answer->body);
   }
+  if (EndsBeforeSlice(request, *answer)) probes_->Hit(Probe::kSlicesCut);
   if (!MayChangeFence(request)) return *std::move(answer);
   fence_is_known_ = false;
   if (!watchers_.empty()) {

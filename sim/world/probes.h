@@ -11,157 +11,159 @@ namespace jfs::sim {
 // Situations that a campaign has to reach. A fault that never met anything proves nothing. They are
 // counted per run and summed over the campaign. A large campaign fails if one of them stays at
 // zero.
-#define JFS_SIM_PROBES(X)                                              \
-  X(kElections, "elections")                                           \
-  X(kLogTruncations, "log truncations")                                \
-  X(kTornTails, "torn tails cut")                                      \
-  X(kRotFound, "rot found in the log")                                 \
-  X(kLyingSyncCrashes, "crashes that lost synced writes")              \
-  X(kLossesWithheld, "losses withheld: others had no copy")            \
-  X(kMisdirectedWrites, "misdirected writes")                          \
-  X(kLostRenames, "directory changes lost")                            \
-  X(kDisksLost, "disks lost")                                          \
-  X(kReadmissions, "disks re-admitted")                                \
-  X(kStatesRotten, "states that rotted")                               \
-  X(kStatesReplaced, "states replaced, the log was good")              \
-  X(kLeadersWithoutState, "leaders without a state")                   \
-  X(kCopiesPutBack, "old copies of disks put back")                    \
-  X(kRescues, "clusters that began again with one disk")               \
-  X(kRestores, "clusters that began again with a backup")              \
-  X(kRescuesWhole, "clusters that were whole again after that")        \
-  X(kSnapshotsSent, "snapshots sent")                                  \
-  X(kSnapshotInstalls, "snapshots installed")                          \
-  X(kInstallCrashes, "crashes inside an installation")                 \
-  X(kInstallsRefused, "installations refused by checksum")             \
-  X(kStagingResumed, "staged snapshots resumed")                       \
-  X(kStagingRefused, "snapshots refused for lack of room")             \
-  X(kStateRewinds, "state stores behind their log after a crash")      \
-  X(kStateAheadOfLog, "state stores ahead of their log at start")      \
-  X(kCrashes, "crashes")                                               \
-  X(kClusterCrashes, "crashes of all nodes at once")                   \
-  X(kCrashesMidWrite, "crashes with disk writes under way")            \
-  X(kSendCrashes, "crashes right after sending")                       \
-  X(kSecondFaults, "faults right after a change of role")              \
-  X(kPauses, "pauses")                                                 \
-  X(kDrains, "drains")                                                 \
-  X(kTransfers, "leader transfers asked for")                          \
-  X(kClockSteps, "wall clock steps")                                   \
-  X(kDiskErrors, "disk errors")                                        \
-  X(kDiskFull, "disks out of space")                                   \
-  X(kDiskHangs, "hung disks")                                          \
-  X(kPartitions, "partitions")                                         \
-  X(kBridges, "bridge partitions")                                     \
-  X(kOneWay, "one-way partitions")                                     \
-  X(kFromTheDead, "messages of processes that had died since")         \
-  X(kConnectionsReset, "connections reset")                            \
-  X(kFramesCorrupt, "corrupt frames refused")                          \
-  X(kHalfOpen, "half-open connections")                                \
-  X(kDuplicates, "messages duplicated")                                \
-  X(kReordered, "messages reordered")                                  \
-  X(kLeaseReads, "reads answered by lease")                            \
-  X(kLeaseReadsRefused, "lease reads refused at reply")                \
-  X(kConfirmedReads, "reads answered after a round")                   \
-  X(kFollowerReads, "reads answered by a follower")                    \
-  X(kFollowerReadsWaited, "follower reads that had to wait")           \
-  X(kFollowerReadsOld, "follower reads that lack a committed change")  \
-  X(kFollowerReadsAcross, "follower reads after a change of lineage")  \
-  X(kFollowerReadsLate, "follower reads that waited in vain")          \
-  X(kFollowerReadsRefused, "follower reads refused for other reasons") \
-  X(kReadsRefused, "reads refused")                                    \
-  X(kWritesRefused, "writes refused")                                  \
-  X(kWritesUnknown, "writes with unknown outcome")                     \
-  X(kDiskLowRefused, "writes refused for lack of disk space")          \
-  X(kNotMirroredRefused, "calls refused because the mirror is late")   \
-  X(kMirrorAwaited, "turns with answers waiting for the mirror")       \
-  X(kBusyRefused, "calls refused as busy")                             \
-  X(kClientTimeouts, "client timeouts")                                \
-  X(kRetriesAnswered, "retries answered from the cache")               \
-  X(kFailovers, "client fail-overs")                                   \
-  X(kOldReads, "reads below the newest index")                         \
-  X(kLeasesRenewed, "renewals of file leases")                         \
-  X(kLeasesReleased, "file leases run out")                            \
-  X(kQuotaRefused, "calls refused by a quota")                         \
-  X(kPermissionRefused, "calls refused for lack of a permission")      \
-  X(kRefusedHalfway, "calls refused when half was done")               \
-  X(kTruncations, "files truncated")                                   \
-  X(kConcats, "files joined")                                          \
-  X(kXAttrsFull, "attributes refused by an inode that is full")        \
-  X(kSafeModes, "safe mode asked for")                                 \
-  X(kSafeModeRefused, "calls refused in safe mode")                    \
-  X(kSafeModeElections, "elections in safe mode")                      \
-  X(kDurabilityChecks, "quorum durability verified on the disks")      \
-  X(kSearchChecks, "histories checked by search")                      \
-  X(kFsckRuns, "fsck runs")                                            \
-  X(kTablestoreOutages, "requests during an outage")                   \
-  X(kTablestoreThrottled, "requests throttled")                        \
-  X(kTablestoreLate, "requests that land late")                        \
-  X(kCollisions, "late requests that met another writer's")            \
-  X(kSealedAlive, "mirrors sealed under a living cluster")             \
-  X(kTablestoreLost, "answers of Tablestore lost")                     \
-  X(kTablestoreErrorAfter, "requests that failed after taking effect") \
-  X(kTablestorePartial, "batches and pages that fail in part")         \
-  X(kMirrorSynced, "positions seen as synced")                         \
-  X(kMirrorStale, "outboxes over their cap")                           \
-  X(kBackfills, "back-fills begun")                                    \
-  X(kBackfillsCompared, "mirrors compared that a back-fill has built") \
-  X(kRecoveredBefore, "recoveries during a back-fill")                 \
-  X(kStaleWriters, "uploads by a leader that was replaced")            \
-  X(kFullLosses, "clusters lost for good")                             \
-  X(kRecoveries, "recoveries finished")                                \
-  X(kRecoveriesResumed, "recoveries continued by another leader")      \
-  X(kSealsLost, "seals whose answer was lost")                         \
-  X(kSealsWaited, "seals that waited for a living writer")             \
-  X(kSleepersWoken, "sealed clusters that woke up")                    \
-  X(kClaimsLost, "claims lost to another cluster")                     \
-  X(kRowsCompared, "rows compared after a recovery")                   \
-  X(kPositionsLost, "mutations lost with a cluster")                   \
-  X(kDisagreements, "masters that disagreed about the mirror")         \
-  X(kStoreOutages, "requests to the block store during an outage")     \
-  X(kStoreLate, "requests to the block store that land late")          \
-  X(kStoreLost, "answers of the block store lost")                     \
-  X(kStoreRot, "damaged answers of the block store")                   \
-  X(kPutsRepeated, "objects written again")                            \
-  X(kPutsAfterDelete, "objects written after their deletion")          \
-  X(kDataServerCrashes, "crashes of data servers")                     \
-  X(kOnlyCopies, "crashes of data servers with blocks of their own")   \
-  X(kServerDisksLost, "disks of data servers lost")                    \
-  X(kChainsBroken, "connections between data servers broken")          \
-  X(kCopiesKept, "copies kept because the block was not stored")       \
-  X(kResumedInChunk, "writers that went on inside a chunk")            \
-  X(kEndsUnheard, "stored blocks whose writer did not hear of it")     \
-  X(kSumsRefused, "damaged bytes refused")                             \
-  X(kWritersReplaced, "writers replaced by another one")               \
-  X(kBlocksStored, "blocks stored")                                    \
-  X(kBlocksRecovered, "blocks of lost writers stored")                 \
-  X(kOldCopies, "old copies found by a recovery")                      \
-  X(kStoresRefused, "blocks of replaced writers refused")              \
-  X(kBlocksRead, "blocks read")                                        \
-  X(kOldLocations, "old locations whose objects are gone")             \
-  X(kDeathsWithheld, "dead objects that the mirror still needs")       \
-  X(kObjectsMoved, "objects that went to another file")                \
-  X(kObjectsRevived, "dead objects needed again after a recovery")     \
-  X(kOrphans, "objects that no block needs and nobody deletes")        \
-  X(kOrphansFound, "searches that found orphans")                      \
-  X(kOrphansDeleted, "orphans deleted")                                \
-  X(kSearchesGivenUp, "searches for orphans given up")                 \
-  X(kObjectsDeleted, "objects deleted")                                \
-  X(kObjectsChecked, "objects found as expected")                      \
-  X(kFencesTaken, "fences taken after a lease")                        \
-  X(kFencesHandedOver, "fences handed over")                           \
-  X(kEmptyLogsTaken, "fences taken before the first append")           \
-  X(kTwoLeaders, "steps of a leader that has lost the fence")          \
-  X(kEntriesDropped, "entries that never reached the journal")         \
-  X(kCutFromTablestore, "masters cut off from Tablestore")             \
-  X(kAllDisksLost, "disks of all masters lost")                        \
-  X(kRunsExpired, "old runs given up")                                 \
-  X(kReplicasCompared, "states compared with the journal")             \
-  X(kMovesToJournal, "clusters that went from raft to ots")            \
-  X(kMovesToRaft, "clusters that went from ots to raft")               \
-  X(kUpgrades, "masters upgraded")                                     \
-  X(kDowngrades, "masters taken back to the last release")             \
-  X(kEntriesToOld, "appends from today's version to the last release") \
-  X(kEntriesToNew, "appends from the last release to today's version") \
-  X(kTooOldRefused, "calls refused because a master is too old")       \
+#define JFS_SIM_PROBES(X)                                               \
+  X(kElections, "elections")                                            \
+  X(kLogTruncations, "log truncations")                                 \
+  X(kTornTails, "torn tails cut")                                       \
+  X(kRotFound, "rot found in the log")                                  \
+  X(kLyingSyncCrashes, "crashes that lost synced writes")               \
+  X(kLossesWithheld, "losses withheld: others had no copy")             \
+  X(kMisdirectedWrites, "misdirected writes")                           \
+  X(kLostRenames, "directory changes lost")                             \
+  X(kDisksLost, "disks lost")                                           \
+  X(kReadmissions, "disks re-admitted")                                 \
+  X(kStatesRotten, "states that rotted")                                \
+  X(kStatesReplaced, "states replaced, the log was good")               \
+  X(kLeadersWithoutState, "leaders without a state")                    \
+  X(kCopiesPutBack, "old copies of disks put back")                     \
+  X(kRescues, "clusters that began again with one disk")                \
+  X(kRestores, "clusters that began again with a backup")               \
+  X(kRescuesWhole, "clusters that were whole again after that")         \
+  X(kSnapshotsSent, "snapshots sent")                                   \
+  X(kSnapshotInstalls, "snapshots installed")                           \
+  X(kInstallCrashes, "crashes inside an installation")                  \
+  X(kInstallsRefused, "installations refused by checksum")              \
+  X(kStagingResumed, "staged snapshots resumed")                        \
+  X(kStagingRefused, "snapshots refused for lack of room")              \
+  X(kStateRewinds, "state stores behind their log after a crash")       \
+  X(kStateAheadOfLog, "state stores ahead of their log at start")       \
+  X(kCrashes, "crashes")                                                \
+  X(kClusterCrashes, "crashes of all nodes at once")                    \
+  X(kCrashesMidWrite, "crashes with disk writes under way")             \
+  X(kSendCrashes, "crashes right after sending")                        \
+  X(kSecondFaults, "faults right after a change of role")               \
+  X(kPauses, "pauses")                                                  \
+  X(kDrains, "drains")                                                  \
+  X(kTransfers, "leader transfers asked for")                           \
+  X(kClockSteps, "wall clock steps")                                    \
+  X(kDiskErrors, "disk errors")                                         \
+  X(kDiskFull, "disks out of space")                                    \
+  X(kDiskHangs, "hung disks")                                           \
+  X(kPartitions, "partitions")                                          \
+  X(kBridges, "bridge partitions")                                      \
+  X(kOneWay, "one-way partitions")                                      \
+  X(kFromTheDead, "messages of processes that had died since")          \
+  X(kConnectionsReset, "connections reset")                             \
+  X(kFramesCorrupt, "corrupt frames refused")                           \
+  X(kHalfOpen, "half-open connections")                                 \
+  X(kDuplicates, "messages duplicated")                                 \
+  X(kReordered, "messages reordered")                                   \
+  X(kLeaseReads, "reads answered by lease")                             \
+  X(kLeaseReadsRefused, "lease reads refused at reply")                 \
+  X(kConfirmedReads, "reads answered after a round")                    \
+  X(kFollowerReads, "reads answered by a follower")                     \
+  X(kFollowerReadsWaited, "follower reads that had to wait")            \
+  X(kFollowerReadsOld, "follower reads that lack a committed change")   \
+  X(kFollowerReadsAcross, "follower reads after a change of lineage")   \
+  X(kFollowerReadsLate, "follower reads that waited in vain")           \
+  X(kFollowerReadsRefused, "follower reads refused for other reasons")  \
+  X(kReadsRefused, "reads refused")                                     \
+  X(kWritesRefused, "writes refused")                                   \
+  X(kWritesUnknown, "writes with unknown outcome")                      \
+  X(kDiskLowRefused, "writes refused for lack of disk space")           \
+  X(kNotMirroredRefused, "calls refused because the mirror is late")    \
+  X(kMirrorAwaited, "turns with answers waiting for the mirror")        \
+  X(kBusyRefused, "calls refused as busy")                              \
+  X(kClientTimeouts, "client timeouts")                                 \
+  X(kRetriesAnswered, "retries answered from the cache")                \
+  X(kFailovers, "client fail-overs")                                    \
+  X(kOldReads, "reads below the newest index")                          \
+  X(kLeasesRenewed, "renewals of file leases")                          \
+  X(kLeasesReleased, "file leases run out")                             \
+  X(kQuotaRefused, "calls refused by a quota")                          \
+  X(kPermissionRefused, "calls refused for lack of a permission")       \
+  X(kRefusedHalfway, "calls refused when half was done")                \
+  X(kTruncations, "files truncated")                                    \
+  X(kConcats, "files joined")                                           \
+  X(kXAttrsFull, "attributes refused by an inode that is full")         \
+  X(kSafeModes, "safe mode asked for")                                  \
+  X(kSafeModeRefused, "calls refused in safe mode")                     \
+  X(kSafeModeElections, "elections in safe mode")                       \
+  X(kDurabilityChecks, "quorum durability verified on the disks")       \
+  X(kSearchChecks, "histories checked by search")                       \
+  X(kFsckRuns, "fsck runs")                                             \
+  X(kTablestoreOutages, "requests during an outage")                    \
+  X(kTablestoreThrottled, "requests throttled")                         \
+  X(kTablestoreLate, "requests that land late")                         \
+  X(kCollisions, "late requests that met another writer's")             \
+  X(kSealedAlive, "mirrors sealed under a living cluster")              \
+  X(kTablestoreLost, "answers of Tablestore lost")                      \
+  X(kTablestoreErrorAfter, "requests that failed after taking effect")  \
+  X(kTablestorePartial, "batches and pages that fail in part")          \
+  X(kMirrorSynced, "positions seen as synced")                          \
+  X(kMirrorStale, "outboxes over their cap")                            \
+  X(kBackfills, "back-fills begun")                                     \
+  X(kBackfillsCompared, "mirrors compared that a back-fill has built")  \
+  X(kRecoveredBefore, "recoveries during a back-fill")                  \
+  X(kStaleWriters, "uploads by a leader that was replaced")             \
+  X(kFullLosses, "clusters lost for good")                              \
+  X(kRecoveries, "recoveries finished")                                 \
+  X(kRecoveriesResumed, "recoveries continued by another leader")       \
+  X(kWindowsRepeated, "windows of rows that another leader began anew") \
+  X(kSlicesCut, "slices of a data table that took several pages")       \
+  X(kSealsLost, "seals whose answer was lost")                          \
+  X(kSealsWaited, "seals that waited for a living writer")              \
+  X(kSleepersWoken, "sealed clusters that woke up")                     \
+  X(kClaimsLost, "claims lost to another cluster")                      \
+  X(kRowsCompared, "rows compared after a recovery")                    \
+  X(kPositionsLost, "mutations lost with a cluster")                    \
+  X(kDisagreements, "masters that disagreed about the mirror")          \
+  X(kStoreOutages, "requests to the block store during an outage")      \
+  X(kStoreLate, "requests to the block store that land late")           \
+  X(kStoreLost, "answers of the block store lost")                      \
+  X(kStoreRot, "damaged answers of the block store")                    \
+  X(kPutsRepeated, "objects written again")                             \
+  X(kPutsAfterDelete, "objects written after their deletion")           \
+  X(kDataServerCrashes, "crashes of data servers")                      \
+  X(kOnlyCopies, "crashes of data servers with blocks of their own")    \
+  X(kServerDisksLost, "disks of data servers lost")                     \
+  X(kChainsBroken, "connections between data servers broken")           \
+  X(kCopiesKept, "copies kept because the block was not stored")        \
+  X(kResumedInChunk, "writers that went on inside a chunk")             \
+  X(kEndsUnheard, "stored blocks whose writer did not hear of it")      \
+  X(kSumsRefused, "damaged bytes refused")                              \
+  X(kWritersReplaced, "writers replaced by another one")                \
+  X(kBlocksStored, "blocks stored")                                     \
+  X(kBlocksRecovered, "blocks of lost writers stored")                  \
+  X(kOldCopies, "old copies found by a recovery")                       \
+  X(kStoresRefused, "blocks of replaced writers refused")               \
+  X(kBlocksRead, "blocks read")                                         \
+  X(kOldLocations, "old locations whose objects are gone")              \
+  X(kDeathsWithheld, "dead objects that the mirror still needs")        \
+  X(kObjectsMoved, "objects that went to another file")                 \
+  X(kObjectsRevived, "dead objects needed again after a recovery")      \
+  X(kOrphans, "objects that no block needs and nobody deletes")         \
+  X(kOrphansFound, "searches that found orphans")                       \
+  X(kOrphansDeleted, "orphans deleted")                                 \
+  X(kSearchesGivenUp, "searches for orphans given up")                  \
+  X(kObjectsDeleted, "objects deleted")                                 \
+  X(kObjectsChecked, "objects found as expected")                       \
+  X(kFencesTaken, "fences taken after a lease")                         \
+  X(kFencesHandedOver, "fences handed over")                            \
+  X(kEmptyLogsTaken, "fences taken before the first append")            \
+  X(kTwoLeaders, "steps of a leader that has lost the fence")           \
+  X(kEntriesDropped, "entries that never reached the journal")          \
+  X(kCutFromTablestore, "masters cut off from Tablestore")              \
+  X(kAllDisksLost, "disks of all masters lost")                         \
+  X(kRunsExpired, "old runs given up")                                  \
+  X(kReplicasCompared, "states compared with the journal")              \
+  X(kMovesToJournal, "clusters that went from raft to ots")             \
+  X(kMovesToRaft, "clusters that went from ots to raft")                \
+  X(kUpgrades, "masters upgraded")                                      \
+  X(kDowngrades, "masters taken back to the last release")              \
+  X(kEntriesToOld, "appends from today's version to the last release")  \
+  X(kEntriesToNew, "appends from the last release to today's version")  \
+  X(kTooOldRefused, "calls refused because a master is too old")        \
   X(kSnapshotsAcross, "snapshot messages between the versions")
 
 enum class Probe : uint8_t {

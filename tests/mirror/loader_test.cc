@@ -3,6 +3,7 @@
 #include "core/mirror/loader.h"
 
 #include <set>
+#include <utility>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -30,6 +31,9 @@ LoadLimits SmallLimits() {
   limits.chunk_bytes = 300;
   limits.chunk_rows = 7;
   limits.chunks_ahead = 3;
+  limits.pages_at_once = 3;
+  limits.page_rows = 6;
+  limits.window_bytes = 1500;
   return limits;
 }
 
@@ -356,6 +360,45 @@ TEST(LoaderTest, AnAppendBetweenLookAndSealIsNotLost) {
   EXPECT_EQ(cluster.sealed()->touches, 1u);
 }
 
+TEST(LoaderTest, TheSealComesAsSoonAsTheQuietTimeIsOver) {
+  History history(20);
+  VirtualService service;
+  WriteMirror(history, {}, &service);
+  const Micros begun = service.now();
+  RecoveringCluster cluster({}, &service);
+  cluster.Start();
+  cluster.RunFor(kLong);
+  EXPECT_GE(cluster.sealed_at() - begun, LoadLimits().quiet_time);
+  EXPECT_LE(cluster.sealed_at() - begun, LoadLimits().quiet_time + kSecond / 10);
+}
+
+// The lock of a dead leader keeps the next leader from the fence, too.
+TEST(LoaderTest, AConflictWithTheSealBeginsTheQuietTimeAgain) {
+  // A conflict that ends soon, and one that lasts longer than a call.
+  for (const Duration locked : {kSecond, 35 * kSecond}) {
+    History history(21);
+    history.GrowMany(20);
+    VirtualService service;
+    WriteMirror(history, {}, &service);
+    AddFault("fail-before:code=OTSRowOperationConflict,operation=writes", &service);
+    RecoveringCluster cluster({}, &service);
+    cluster.Start();
+    Micros last_conflict;
+    uint64_t conflicts = 0;
+    const Micros unlocked = service.now() + LoadLimits().quiet_time + locked;
+    while (service.RunOne(unlocked)) {
+      if (std::exchange(conflicts, service.faults().hits()) != service.faults().hits()) {
+        last_conflict = service.now();
+      }
+    }
+    ASSERT_GT(conflicts, 0u);
+    service.faults().Clear();
+    cluster.RunFor(kLong);
+    ExpectLoaded(cluster, history);
+    EXPECT_GE(cluster.sealed_at() - last_conflict, LoadLimits().quiet_time);
+  }
+}
+
 TEST(LoaderTest, WhatTheOldWriterSentLandsInVain) {
   History history(15);
   history.GrowMany(60);
@@ -467,6 +510,7 @@ const PlantedCase kPlanted[] = {
     {"DeletesNotLoaded", PlantedBug::kA09DeletesNotLoaded},
     {"JournalNotLoaded", PlantedBug::kA10JournalNotLoaded},
     {"CursorRowSkipped", PlantedBug::kA11CursorRowSkipped},
+    {"ShortPageEndsRange", PlantedBug::kA24ShortPageEndsRange},
 };
 struct LoaderPlanted : testing::TestWithParam<PlantedCase> {};
 TEST_P(LoaderPlanted, LoadsSomethingElse) {

@@ -65,7 +65,7 @@ void RecoveringCluster::Perform(LoadOutput output) {
   for (Event& event : output.events) notes_.push_back(std::move(event.text));
   for (mirror::Call& call : output.calls) {
     ++under_way_;
-    EXPECT_LE(under_way_, 2u) << "one read of the fence and one page at most";
+    EXPECT_LE(under_way_, 1 + options_.limits.pages_at_once) << "the fence, and the pages";
     service_->Call(call.request, call.options,
                    [this, term = term_, token = call.token](ots::Outcome outcome) {
                      if (term != term_) return;
