@@ -90,9 +90,14 @@ Micros FollowerReads::NextDeadline(Micros now, ns::Position position) const {
 }
 
 void StateAge::HearCommit(Micros now, raft::LogIndex commit) {
-  // A heartbeat names no more than the follower has, and a new leader may know less than the last.
-  latest_ = {std::max(latest_.commit, commit), now};
+  RaiseCommit(commit);
+  latest_.at = now;
   if (!goal_.has_value()) goal_ = latest_;
+}
+
+// A new leader may know less than the last one.
+void StateAge::RaiseCommit(raft::LogIndex commit) {
+  latest_.commit = std::max(latest_.commit, commit);
 }
 
 void StateAge::NoteApplied(raft::LogIndex applied) {

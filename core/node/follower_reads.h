@@ -75,6 +75,8 @@ class FollowerReads {
 class StateAge {
  public:
   void HearCommit(Micros now, raft::LogIndex commit);
+  // A heartbeat names no more than this master has. From now on, it counts as at least `commit`.
+  void RaiseCommit(raft::LogIndex commit);
   void NoteApplied(raft::LogIndex applied);
   bool IsYoungerThan(Duration limit, Micros now) const {
     return reached_.has_value() && now < *reached_ + limit;

@@ -115,6 +115,18 @@ TEST_F(FollowerTest, AFollowerThatIsCutOffSendsClientsOn) {
   EXPECT_TRUE(Succeeded(Read(ns::GetFileInfo{"/b"}, after)));
 }
 
+TEST_F(FollowerTest, AFollowerThatGetsOnlyHeartbeatsSendsClientsOn) {
+  const ns::Position before = Write("/a");
+  cluster_.Run(kSecond);
+  cluster_.starved = follower_;
+  Write("/b");
+  cluster_.Run(3 * kSecond);
+  ExpectSentOn(before, "far behind");
+  cluster_.starved.reset();
+  cluster_.Run(3 * kSecond);
+  EXPECT_TRUE(Succeeded(Read(ns::GetFileInfo{"/b"}, before)));
+}
+
 TEST_F(FollowerTest, ALaterLineageIsNotAwaited) {
   Write("/a");
   ExpectSentOn(ns::Position::Of(2, 1), "later generation");

@@ -262,6 +262,7 @@ void Node::Impl::TakePeerPayload(const PeerPayload& payload) {
           [&](const ClockReading& reading) { HearClock(payload.from, reading.wall); },
           [&](const CommitWanted&) { OnCommitWanted(payload.from); },
           [&](const FileAccessed& access) { ProposeAccessTime(access); },
+          [&](const CommitReached& reached) { state_age_.RaiseCommit(reached.commit); },
       },
       *body);
 }

@@ -99,11 +99,21 @@ void Node::Impl::ServeFollowerReads() {
   }
 }
 
-void Node::Impl::TellLeader(Lane lane, const PeerBody& body) {
-  const auto leader = peer_levels_.find(raft_->role_summary().leader);
+void Node::Impl::TellPeer(NodeId to, Lane lane, const PeerBody& body) {
+  const auto peer = peer_levels_.find(to);
   // Release 0.2.0 would write a warning for each of these payloads.
-  if (leader == peer_levels_.end() || leader->second.known <= ns::kRecoveryFeatureLevel) return;
-  out_.send.push_back(SendPayload{leader->first, lane, SharedBytes(EncodePeerPayload(body))});
+  if (peer == peer_levels_.end() || peer->second.known <= ns::kRecoveryFeatureLevel) return;
+  out_.send.push_back(SendPayload{to, lane, SharedBytes(EncodePeerPayload(body))});
+}
+
+void Node::Impl::TellLeader(Lane lane, const PeerBody& body) {
+  TellPeer(raft_->role_summary().leader, lane, body);
+}
+
+void Node::Impl::TellCommit(const raft::Message& before) {
+  const auto* beat = std::get_if<raft::Heartbeat>(&before.body);
+  if (beat == nullptr || beat->commit >= applied_.index) return;
+  TellPeer(before.to, Lane::kControl, CommitReached{applied_.index});
 }
 
 // A read without the lease makes Raft send heartbeats. It has one such round under way at a time,

@@ -136,8 +136,11 @@ class Node::Impl {
   // Steps Raft, and notes what a leader says to be committed.
   void TakeRaftMessage(raft::Message message);
   void ServeFollowerReads();
-  // Sends a payload that may get lost, if there is a leader that knows it.
+  // These send a payload of follower reads, unless that master is too old for it. It may get lost.
+  void TellPeer(NodeId to, Lane lane, const PeerBody& body);
   void TellLeader(Lane lane, const PeerBody& body);
+  // A follower that gets no entries, because it waits for a snapshot, must learn that it is behind.
+  void TellCommit(const raft::Message& before);
   void OnCommitWanted(NodeId from);
 
   // node_mirror.cc

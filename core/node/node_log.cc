@@ -166,6 +166,7 @@ void Node::Impl::HearClock(NodeId from, WallMillis wall) {
 
 void Node::Impl::SendRaft(const raft::Message& message) {
   TellClock(message);
+  TellCommit(message);
   out_.send.push_back(
       SendPayload{message.to, LaneOf(message), SharedBytes(EncodePeerPayload(message))});
 }

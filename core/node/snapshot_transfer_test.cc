@@ -143,6 +143,7 @@ class Transfer {
             [&](const ClockReading&) { FAIL(); },
             [&](const CommitWanted&) { FAIL(); },
             [&](const FileAccessed&) { FAIL(); },
+            [&](const CommitReached&) { FAIL(); },
             [&](const MirrorSetting&) { FAIL(); },
         },
         *body);

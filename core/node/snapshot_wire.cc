@@ -26,6 +26,7 @@ enum class Kind : uint8_t {
   kClockReading = 10,
   kCommitWanted = 11,
   kFileAccessed = 12,
+  kCommitReached = 13,
 };
 
 // A checkpoint of the largest state has a few thousand files. A larger number is refused before
@@ -137,6 +138,10 @@ std::string EncodePeerPayload(const PeerBody& body) {
             encoder.Varint(access.file);
             encoder.Bytes(access.path);
           },
+          [&](const CommitReached& reached) {
+            encoder.U8(static_cast<uint8_t>(Kind::kCommitReached));
+            encoder.Varint(reached.commit.value);
+          },
       },
       body);
   return out;
@@ -212,6 +217,9 @@ absl::StatusOr<PeerBody> DecodePeerPayload(const SharedBytes& payload) {
       break;
     case Kind::kCommitWanted:
       body = CommitWanted{};
+      break;
+    case Kind::kCommitReached:
+      body = CommitReached{raft::LogIndex(decoder.Varint())};
       break;
     case Kind::kFileAccessed: {
       FileAccessed access;

@@ -75,10 +75,14 @@ struct FileAccessed {
   ns::InodeId file = 0;
   std::string path;
 };
+// Leader to follower, before a heartbeat that names less: so much is committed.
+struct CommitReached {
+  raft::LogIndex commit;
+};
 
 using PeerBody = std::variant<raft::Message, SnapshotOffer, SnapshotResume, SnapshotChunk,
                               SnapshotAck, SnapshotDone, MirrorSetting, StateWanted, StatePromised,
-                              ClockReading, CommitWanted, FileAccessed>;
+                              ClockReading, CommitWanted, FileAccessed, CommitReached>;
 
 std::string EncodePeerPayload(const PeerBody& body);
 // Adds a message for `to` to the output, on the lane for snapshots.

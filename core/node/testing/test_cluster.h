@@ -222,6 +222,8 @@ class Cluster {
   std::vector<std::string> namespaces = {"test"};
   // From now on no master hears the clocks of the others.
   bool lose_clocks = false;
+  // From now on this master gets heartbeats, but no entries and no snapshot.
+  std::optional<size_t> starved;
 
   Machine& machine(size_t i) { return machines_[i]; }
   Node& node(size_t i) { return *machines_[i].node; }
@@ -269,6 +271,7 @@ class Cluster {
     for (SendPayload& send : out.send) {
       const size_t to = send.to.value - 1;
       if (cut_[i] || cut_[to] || machines_[to].node == nullptr) continue;
+      if (starved == to && send.lane != Lane::kControl) continue;
       if (lose_clocks && IsClockReading(send.payload)) continue;
       machines_[to].inbox.push_back(
           PeerPayload{NodeId(i + 1), std::move(send.payload), machine.feature_level});
