@@ -109,6 +109,15 @@ rocksdb::Options ToRocksdb(const StateOptions& options, bool create) {
   return out;
 }
 
+// Each start makes a write-ahead log, which stays empty. RocksDB 7.8 removes those only when it
+// flushes a memtable. Errors do not matter: the next start tries again.
+void RemoveEmptyLogs(const StateFiles& io, const std::string& path) {
+  for (const std::string& name : io.List(path).value_or(std::vector<std::string>())) {
+    const std::string file = JoinPath(path, name);
+    if (name.ends_with(".log") && io.Size(file).value_or(1) == 0) io.RemoveFile(file).IgnoreError();
+  }
+}
+
 class StateIterator : public kv::Iterator {
  public:
   StateIterator(rocksdb::DB* db, std::string path, std::string_view lower, std::string_view upper)
@@ -148,6 +157,7 @@ absl::StatusOr<std::unique_ptr<RocksdbState>> RocksdbState::Open(const StateOpti
                                                                  bool create) {
   CHECK(!options.applied_key.empty());
   std::unique_ptr<RocksdbState> state(new RocksdbState(options, path));
+  RemoveEmptyLogs(StateFiles(options.env->GetFileSystem()), path);
   rocksdb::Options rocksdb_options = ToRocksdb(options, create);
   if (options.on_background_error) {
     rocksdb_options.listeners.push_back(
@@ -286,10 +296,13 @@ absl::Status RocksdbState::WaitForCompactions() {
   while (true) {
     rocksdb::ColumnFamilyMetaData files;
     db_->GetColumnFamilyMetaData(&files);
+    if (files.levels[0].files.size() < kMostFilesInLevel0) return absl::OkStatus();
     uint64_t errors = 0;
     db_->GetIntProperty(rocksdb::DB::Properties::kBackgroundErrors, &errors);
-    // After an error, no compaction will come. The ingestion then returns that error.
-    if (files.levels[0].files.size() < kMostFilesInLevel0 || errors > 0) return absl::OkStatus();
+    if (errors > 0) {
+      return absl::UnavailableError(
+          absl::StrCat("cannot write state in ", path_, ": a compaction has failed"));
+    }
     std::unique_lock<std::mutex> lock(mutex_);
     if (changed_.wait_for(lock, kCompactionLookInterval, [this] { return stop_; })) {
       return absl::CancelledError("the state is being closed");

@@ -38,8 +38,8 @@ struct StateOptions {
   uint64_t background_bytes_per_second = uint64_t{128} << 20;
   rocksdb::Env* env = rocksdb::Env::Default();
 
-  // Called by a background thread when a flush or a compaction has failed. Writes fail from then
-  // on, but a master that is idle would not notice for a long time. Must not block. Unset: not
+  // Called by a background thread when a flush or a compaction has failed. Writes then fail sooner
+  // or later, but an idle master would not notice for a long time. Must not block. Unset: not
   // called.
   std::function<void(absl::Status status)> on_background_error;
 

@@ -185,6 +185,18 @@ TEST_F(RocksdbStateTest, ALeftOverNameOfATableFileDoesNoHarm) {
   EXPECT_EQ(Get("a"), "1");
 }
 
+TEST_F(RocksdbStateTest, StartsLeaveNoFilesBehind) {
+  const auto restart = [&] {
+    for (int i = 0; i < 5; ++i) {
+      state_.reset();
+      state_ = *RocksdbState::Open(StateModel::Options(env_.get()), "/state/db", /*create=*/false);
+    }
+    return StateFiles(files_).List("/state/db")->size();
+  };
+  const size_t files = restart();
+  EXPECT_EQ(restart(), files);
+}
+
 TEST_F(RocksdbStateTest, TableFilesInEachOthersPlaceAreNoticed) {
   for (const char* value : {"1", "2"}) {
     ASSERT_TRUE(Put("a", value).ok());
