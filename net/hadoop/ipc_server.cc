@@ -170,6 +170,7 @@ void IpcServer::Adopt(Accepted accepted) {
   const uint64_t id = next_client_++;
   auto client = std::make_shared<Client>(this, id, tag, std::move(fd), peer);
   if (absl::Status started = client->connection.Start(); !started.ok()) {
+    ++stats_.refused;
     return Warn("accept", Concat("cannot watch an IPC connection: ", started.ToString()));
   }
   clients_.emplace(id, std::move(client));

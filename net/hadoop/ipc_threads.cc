@@ -66,7 +66,14 @@ class IpcThreads::Worker : private CallHandler {
     });
   }
 
+  // Includes those that are on their way to the thread.
+  uint64_t CountConnections() const {
+    const IpcStats known = stats();
+    return known.connections + adopted_ - known.accepted - known.refused;
+  }
+
   void Adopt(IpcServer::Accepted accepted) {
+    ++adopted_;
     loop_->Post([this, accepted = std::make_shared<IpcServer::Accepted>(std::move(accepted))] {
       server_.Adopt(std::move(*accepted));
     });
@@ -143,13 +150,15 @@ class IpcThreads::Worker : private CallHandler {
 
   // Of the owner's thread.
   std::vector<Answer> answers_;
+  uint64_t adopted_ = 0;
   std::thread thread_;
 };
 
 IpcThreads::IpcThreads(EventLoop* loop, CallHandler* handler, const IpcServer::Options& options)
     : loop_(loop), handler_(handler), listener_(loop, handler, options) {
   listener_.PassConnectionsTo([this](IpcServer::Accepted accepted) {
-    workers_[next_worker_++ % workers_.size()]->Adopt(std::move(accepted));
+    const auto least_busy = std::ranges::min_element(workers_, {}, &Worker::CountConnections);
+    (*least_busy)->Adopt(std::move(accepted));
   });
 }
 

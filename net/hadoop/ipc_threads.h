@@ -22,7 +22,7 @@ namespace jfs::net::hadoop {
 // The object lives on the thread of `loop`, and so does the handler. It gets the calls of one
 // connection in their order. Calls and answers pass between the threads once in a turn.
 //
-// The threads get new connections in turns. Each has an equal share of the limits that
+// A new connection goes to the thread with the fewest. Each has an equal share of the limits that
 // IpcServer::Options has for all connections together.
 class IpcThreads : public IpcPorts, private Flushable {
  public:
@@ -71,7 +71,6 @@ class IpcThreads : public IpcPorts, private Flushable {
   CallHandler* const handler_;
   IpcServer listener_;  // only accepts
   std::vector<std::unique_ptr<Worker>> workers_;
-  size_t next_worker_ = 0;
   std::vector<Origin> origins_;
   std::vector<uint32_t> free_origins_;
   bool flush_scheduled_ = false;

@@ -111,6 +111,19 @@ TEST_F(IpcThreadsTest, TheThreadsShareTheLimitOfConnections) {
   EXPECT_EQ(ports_->stats().connections, 4u);
 }
 
+TEST_F(IpcThreadsTest, ShortConnectionsDoNotFillOneThreadWithTheLongOnes) {
+  Start(2, {.max_connections = 6});
+  std::vector<RawClient> staying;
+  for (uint64_t i = 1; i <= 5; ++i) {
+    staying.emplace_back(ports_->port(4));
+    RawClient(ports_->port(4)).Close();
+    ASSERT_TRUE(Until([&] {
+      const IpcStats stats = ports_->stats();
+      return stats.accepted == 2 * i && stats.connections == i;
+    }));
+  }
+}
+
 TEST_F(IpcThreadsTest, LastAnswersLeaveWhenItEnds) {
   Start(2);
   RawClient client(ports_->port(4));
