@@ -57,6 +57,7 @@ class HadoopTest(unittest.TestCase):
         # A property of another service or of another master would be ignored without a word.
         expected = {"dfs.nameservices", f"dfs.ha.namenodes.{service}", f"dfs.client.failover.proxy.provider.{service}"}
         expected |= {f"dfs.namenode.rpc-address.{service}.{name}" for name in names}
+        expected |= {"dfs.client.failover.sleep.base.millis", "dfs.client.failover.max.attempts"}
         self.assertEqual(set(hdfs), expected)
         self.assertEqual(hdfs[f"dfs.client.failover.proxy.provider.{service}"], FAILOVER)
 
