@@ -3,9 +3,31 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/check.h"
 #include "core/base/overload.h"
 
 namespace jfs::sim {
+
+bool Changes(const log::DiskAction& action) {
+  return !std::holds_alternative<log::ReadFile>(action) &&
+         !std::holds_alternative<log::ListFiles>(action);
+}
+
+log::DiskCompletion ReadFrom(const std::map<std::string, std::string>& files,
+                             const log::DiskRequest& request) {
+  CHECK(!Changes(request.action));
+  log::DiskCompletion done;
+  done.token = request.token;
+  const auto* const read = std::get_if<log::ReadFile>(&request.action);
+  if (read == nullptr) {
+    for (const auto& [name, bytes] : files) done.files.push_back(log::FileInfo{name, bytes.size()});
+  } else if (const auto at = files.find(read->file); at == files.end()) {
+    done.error = log::DiskError::kNotFound;
+  } else if (read->offset < at->second.size()) {
+    done.data = SharedBytes(at->second.substr(read->offset, read->bytes));
+  }
+  return done;
+}
 
 log::DiskCompletion CarryOut(const log::DiskRequest& request,
                              std::map<std::string, std::string>* disk) {
@@ -21,14 +43,6 @@ log::DiskCompletion CarryOut(const log::DiskRequest& request,
                    }
                    bytes.replace(a.offset, a.data.size(), a.data.view());
                  },
-                 [&](const log::ReadFile& a) {
-                   const auto at = files.find(a.file);
-                   if (at == files.end()) {
-                     done.error = log::DiskError::kNotFound;
-                   } else if (a.offset < at->second.size()) {
-                     done.data = SharedBytes(at->second.substr(a.offset, a.bytes));
-                   }
-                 },
                  [&](const log::RenameFile& a) {
                    const auto at = files.find(a.from);
                    if (at == files.end()) {
@@ -40,11 +54,8 @@ log::DiskCompletion CarryOut(const log::DiskRequest& request,
                    files[a.to] = std::move(bytes);
                  },
                  [&](const log::RemoveFile& a) { files.erase(a.file); },
-                 [&](const log::ListFiles&) {
-                   for (const auto& [name, bytes] : files) {
-                     done.files.push_back(log::FileInfo{name, bytes.size()});
-                   }
-                 },
+                 [&](const log::ReadFile&) { done = ReadFrom(files, request); },
+                 [&](const log::ListFiles&) { done = ReadFrom(files, request); },
              },
              request.action);
   return done;

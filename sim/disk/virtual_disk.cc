@@ -10,6 +10,7 @@
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/overload.h"
+#include "sim/disk/carry_out.h"
 
 namespace jfs::sim {
 namespace {
@@ -45,11 +46,6 @@ bool IsKnown(const std::string& file, uint64_t offset, std::string_view known) {
     if (from <= offset) return true;
   }
   return false;
-}
-
-bool Changes(const log::DiskAction& action) {
-  return !std::holds_alternative<log::ReadFile>(action) &&
-         !std::holds_alternative<log::ListFiles>(action);
 }
 
 }  // namespace
@@ -508,10 +504,6 @@ void VirtualDisk::Replace(Files files) {
   CHECK(!writing());
   Wipe();
   files_ = std::move(files);
-}
-
-VirtualDisk::Files VirtualDisk::DurableFiles() const {
-  return shadow_.has_value() ? *shadow_ : files_;
 }
 
 void VirtualDisk::Repair() {

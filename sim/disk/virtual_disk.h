@@ -58,7 +58,7 @@ class VirtualDisk {
 
   // Returns the least that a crash now would leave: nothing of unfinished requests, and nothing
   // that a lying sync has held back.
-  Files DurableFiles() const;
+  const Files& DurableFiles() const { return shadow_.has_value() ? *shadow_ : files_; }
   const Files& files() const { return files_; }
 
   // ---- Faults ----

@@ -92,9 +92,12 @@ void ReferenceNamespace::Execution::Update(const Names& names, const Node& node)
 void ReferenceNamespace::Execution::Put(const Names& names, const Tree& node) {
   root() = Replace(root(), names, node);
   changed_ = true;
-  Node parent = *Find(root(), ParentOf(names));
-  if (!state_.limits.exact_rules || parent.mtime < now_) parent.mtime = now_;
-  Update(ParentOf(names), parent);
+  const Names above = ParentOf(names);
+  const Tree parent = Find(root(), above);
+  if (parent->mtime == now_ || (state_.limits.exact_rules && parent->mtime > now_)) return;
+  auto touched = std::make_shared<Node>(*parent);
+  touched->mtime = now_;
+  root() = Replace(root(), above, std::move(touched));
 }
 
 void ReferenceNamespace::Execution::Add(const Names& names, Node node,

@@ -72,6 +72,7 @@ struct SubtreeCheck {
     if (!node.directory || (but_empty && node.children.empty())) return;
     if (!Allows(node, caller, access)) denied.push_back(Denied(caller, access, path, node));
     for (const auto& [name, child] : node.children) {
+      if (!sticky && !child->directory) continue;
       const std::string below = absl::StrCat(path == "/" ? "" : path, "/", name);
       // HDFS describes the topmost directory where it names the parent. Both texts are accepted.
       if (sticky && StickyDenies(node, *child, caller)) {

@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "absl/container/btree_map.h"
+
 #include "core/ns/request.h"
 
 // A file-system tree that is never changed in place. An edit copies the directories on the way to
@@ -41,7 +43,7 @@ struct Node {
   int64_t name_quota = -1, space_quota = -1;  // -1: none
   ns::TypeQuotas type_quotas;
   // Ordered by name, as unsigned bytes.
-  std::map<std::string, std::shared_ptr<const Node>> children;
+  absl::btree_map<std::string, std::shared_ptr<const Node>> children;
 
   uint64_t Length() const {
     uint64_t length = 0;

@@ -1,6 +1,7 @@
 #include "sim/oracle/durability.h"
 
 #include <deque>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,11 +11,12 @@
 
 namespace jfs::sim {
 
-absl::StatusOr<log::RecoveredLog> RecoverFiles(VirtualDisk::Files files,
+absl::StatusOr<log::RecoveredLog> RecoverFiles(const VirtualDisk::Files& files,
                                                const log::Options& options) {
   log::Recovery recovery(options);
   log::RecoveryOutput output = recovery.Start();
   std::deque<log::DiskRequest> requests;
+  std::optional<VirtualDisk::Files> changed;  // most recoveries only read, and need no copy
   while (true) {
     for (log::DiskRequest& request : output.requests) requests.push_back(std::move(request));
     if (output.finished) {
@@ -24,7 +26,8 @@ absl::StatusOr<log::RecoveredLog> RecoverFiles(VirtualDisk::Files files,
     if (requests.empty()) return absl::InternalError("log recovery waits for nothing");
     const log::DiskRequest request = std::move(requests.front());
     requests.pop_front();
-    output = recovery.Step(CarryOut(request, &files));
+    if (!changed.has_value() && Changes(request.action)) changed = files;
+    output = recovery.Step(changed ? CarryOut(request, &*changed) : ReadFrom(files, request));
   }
 }
 

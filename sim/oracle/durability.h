@@ -11,8 +11,8 @@
 
 namespace jfs::sim {
 
-// Returns what core/log would recover from `files`. Works on a copy, without virtual time.
-absl::StatusOr<log::RecoveredLog> RecoverFiles(VirtualDisk::Files files,
+// Returns what core/log would recover from `files`. It takes no virtual time.
+absl::StatusOr<log::RecoveredLog> RecoverFiles(const VirtualDisk::Files& files,
                                                const log::Options& options);
 
 // Returns true if a node with this disk, and with a state as of `state`, still has the entry.
