@@ -71,9 +71,9 @@ class Group:
 
 class Masters(Group):
     """`count` masters on loopback, with 30 ports from `port_base`. `settings` are more lines of
-    configuration. `backend` is as in LocalCluster.create."""
+    configuration. `backend` is as in LocalCluster.create. With `wait`, they have a leader that serves."""
 
-    def __init__(self, namespaced, settings, directory, port_base, backend=None, count=3):
+    def __init__(self, namespaced, settings, directory, port_base, backend=None, count=3, wait=True):
         ports = master_ports(port_base, count)
         demand_free(port for master in ports for port in master)
         self.addresses = [f"127.0.0.1:{master.rpc}" for master in ports]
@@ -84,7 +84,8 @@ class Masters(Group):
         self.daemons = cluster.masters(goes_on=False)
         for daemon in self.daemons:
             daemon.start()
-        self.wait_for_leader()
+        if wait:
+            self.wait_for_leader()
 
     def wait_for_leader(self, seconds=60):
         return wait_until("the masters have no leader", self.daemons, seconds, self.leader)

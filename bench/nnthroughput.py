@@ -27,7 +27,7 @@ BENCHMARK = "org.apache.hadoop.hdfs.server.namenode.NNThroughputBenchmark"
 OPERATIONS = ("mkdirs", "create", "open", "fileStatus", "rename", "delete")
 WRITES = ("mkdirs", "create", "rename", "delete")
 SYSTEMS = ("masters", "journals", "single")
-TITLES = {"masters": "three masters", "journals": "NameNode, 3 JournalNodes", "single": "NameNode"}
+TITLES = {"masters": "three masters", "old": "old build", "journals": "NameNode, 3 JournalNodes", "single": "NameNode"}
 
 
 class Target:
@@ -96,10 +96,11 @@ def parse(arguments):
                         help="directory for all data, on the disk to be measured (default: %(default)s)")
     parser.add_argument("--bin", default=os.path.join(REPOSITORY, "bazel-bin"),
                         help="directory with server/namespaced and bench/disk_sync, or with both programs (default: bazel-bin)")
+    parser.add_argument("--old", metavar="NAMESPACED", help="path of another build, which is measured in turns with this one")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE",
                         help="an additional line of configuration for the masters")
     parser.add_argument("--timeout", type=float, default=300, help="time limit for one run, in seconds (default: %(default)s)")
-    parser.add_argument("--port-base", type=int, default=18300, help="first of the 70 ports that are used (default: %(default)s)")
+    parser.add_argument("--port-base", type=int, default=18300, help="first of the 100 ports that are used (default: %(default)s)")
     parser.add_argument("--json", metavar="FILE", help="write all samples and medians to this file")
     parser.add_argument("--keep", action="store_true", help="keep data and logs")
     options = parser.parse_args(arguments)
@@ -108,6 +109,10 @@ def parse(arguments):
         if not chosen or any(word not in known for word in chosen):
             parser.error(f"--{name} accepts only {','.join(known)}")
         setattr(options, name, [word for word in known if word in chosen])
+    if options.old:
+        if not os.access(options.old, os.X_OK):
+            parser.error(f"--old {options.old} is not a program")
+        options.systems.append("old")
     if not 1 <= options.rounds <= 100 or not 1 <= options.threads <= 1024:
         parser.error("--rounds must be from 1 to 100, --threads from 1 to 1024")
     if options.count < options.threads or options.warm_up != 0 and options.warm_up < options.threads:
@@ -127,9 +132,12 @@ def start(options, directory, stack):
     targets = {}
     for name in options.systems:
         print(f"starting: {TITLES[name]}", file=sys.stderr, flush=True)
-        if name == "masters":
-            service = Masters(options.namespaced, ["dfs.namenode.fs-limits.min-block-size=0", *options.set], directory,
-                              options.port_base)
+        if name in ("masters", "old"):
+            small_blocks = "dfs.namenode.fs-limits.min-block-size=0"
+            if name == "old":
+                service = Masters(options.old, [small_blocks], os.path.join(directory, "old"), options.port_base + 70)
+            else:
+                service = Masters(options.namespaced, [small_blocks, *options.set], directory, options.port_base)
             # The leader may change between runs, but not during one. A stock client that knows only
             # one address does not follow.
             address = service.wait_for_leader

@@ -25,13 +25,14 @@ class OtsMock:
         self.port, self.instance, self.access_key = port, instance, access_key
         self.control = f"127.0.0.1:{port + 1}"
 
-    def settings(self, secret, backend):
-        """Returns the lines of configuration for masters that keep a mirror or their log here."""
+    def settings(self, secret, backend, recovery=False):
+        """Returns the lines of configuration for masters that keep a mirror or their log here, or
+        that recover from the mirror."""
         lines = [f"namespace.ots.instance={self.instance}", f"namespace.ots.endpoint=http://127.0.0.1:{self.port}",
                  f"namespace.ots.accessKey={self.access_key}", f"namespace.ots.accessSecret={secret}"]
         if backend != "ots":
-            lines += [f"namespace.backend.{backend}.async.ots.enabled=true",
-                      f"namespace.backend.{backend}.recovery.mode=false"]
+            lines += [f"namespace.backend.{backend}.async.ots.enabled={str(not recovery).lower()}",
+                      f"namespace.backend.{backend}.recovery.mode={str(recovery).lower()}"]
         return lines
 
     def command(self, program, data, secret_file):
