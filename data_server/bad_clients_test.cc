@@ -15,10 +15,10 @@
 #include "core/blocks/block_token.h"
 #include "data_server/testing/block_client.h"
 #include "data_server/testing/data_client.h"
-#include "data_server/testing/patience.h"
 #include "data_server/testing/server_test.h"
 #include "net/data/operation.h"
 #include "net/hadoop/proto/hdfs.pb.h"
+#include "net/testing/patience.h"
 
 // Whoever reaches the data port may send anything. The others must not notice.
 namespace jfs::data_server {

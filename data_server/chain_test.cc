@@ -6,10 +6,10 @@
 
 #include "core/base/concat.h"
 #include "data_server/testing/block_client.h"
-#include "data_server/testing/patience.h"
 #include "data_server/testing/staged_writes.h"
 #include "data_server/testing/test_server.h"
 #include "net/hadoop/proto/hdfs.pb.h"
+#include "net/testing/patience.h"
 
 // Blocks that two data servers write. What was acknowledged survives the loss of either.
 namespace jfs::data_server {

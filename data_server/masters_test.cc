@@ -12,7 +12,7 @@
 
 #include "core/base/concat.h"
 #include "data_server/testing/fake_masters.h"
-#include "data_server/testing/patience.h"
+#include "net/testing/patience.h"
 
 namespace jfs::data_server {
 namespace {

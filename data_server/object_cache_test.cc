@@ -12,8 +12,8 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
-#include "data_server/testing/patience.h"
 #include "data_server/testing/staged_writes.h"
+#include "net/testing/patience.h"
 #include "storage/testing/temporary_directory.h"
 
 namespace jfs::data_server {

@@ -15,8 +15,8 @@
 
 #include "core/base/concat.h"
 #include "data_server/block_reader.h"
-#include "data_server/testing/patience.h"
 #include "data_server/testing/staged_writes.h"
+#include "net/testing/patience.h"
 #include "storage/testing/temporary_directory.h"
 
 namespace jfs::data_server {

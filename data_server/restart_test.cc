@@ -8,9 +8,9 @@
 
 #include "core/base/concat.h"
 #include "data_server/testing/block_client.h"
-#include "data_server/testing/patience.h"
 #include "data_server/testing/staged_writes.h"
 #include "data_server/testing/test_server.h"
+#include "net/testing/patience.h"
 
 // Data servers that end, start again, or cannot start.
 namespace jfs::data_server {

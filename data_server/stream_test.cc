@@ -18,9 +18,9 @@
 #include "core/base/check.h"
 #include "data_server/memory_budget.h"
 #include "data_server/testing/data_client.h"
-#include "data_server/testing/patience.h"
 #include "data_server/testing/staged_writes.h"
 #include "net/socket.h"
+#include "net/testing/patience.h"
 #include "storage/posix.h"
 #include "storage/testing/temporary_directory.h"
 

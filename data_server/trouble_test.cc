@@ -7,8 +7,8 @@
 
 #include "core/base/concat.h"
 #include "data_server/testing/block_client.h"
-#include "data_server/testing/patience.h"
 #include "data_server/testing/server_test.h"
+#include "net/testing/patience.h"
 
 // Masters, stores and disks that fail in the middle of a write. The writer gets an error, and can
 // finish its block later: nothing that was acknowledged is lost.

@@ -11,9 +11,9 @@
 #include "core/base/concat.h"
 #include "data_server/testing/block_client.h"
 #include "data_server/testing/data_client.h"
-#include "data_server/testing/patience.h"
 #include "data_server/testing/staged_writes.h"
 #include "data_server/testing/test_server.h"
+#include "net/testing/patience.h"
 
 // What data servers do for the masters.
 namespace jfs::data_server {

@@ -11,19 +11,12 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
+#include "net/testing/patience.h"
 
 namespace jfs::net {
 namespace {
 
 constexpr int kUnknownName = 0, kHangs = -1;
-
-bool Eventually(const std::function<bool()>& done) {
-  for (int look = 0; look < 30'000; ++look) {
-    if (done()) return true;
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
-  }
-  return false;
-}
 
 // A name server that knows one address: 10.0.0.`last`.
 struct NameServer {

@@ -20,6 +20,7 @@
 #include "core/ns/keys.h"
 #include "net/hadoop/ipc_threads.h"
 #include "net/socket.h"
+#include "server/process/wall_clock.h"
 #include "server/status_overview.h"
 #include "server/status_page.h"
 #include "server/storage_options.h"

@@ -9,7 +9,7 @@
 #include "server/master.h"
 #include "server/master_status.h"
 #include "server/mirrored_rows.h"
-#include "server/storage_options.h"
+#include "server/process/wall_clock.h"
 
 namespace jfs::server {
 namespace {

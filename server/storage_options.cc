@@ -1,7 +1,6 @@
 #include "server/storage_options.h"
 
 #include <algorithm>
-#include <chrono>
 #include <random>
 #include <string>
 #include <string_view>
@@ -13,12 +12,6 @@
 #include "storage/free_space.h"
 
 namespace jfs::server {
-
-WallMillis WallNow() {
-  const auto since_epoch = std::chrono::system_clock::now().time_since_epoch();
-  return WallMillis(static_cast<uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(since_epoch).count()));
-}
 
 uint64_t TrueRandom() {
   std::random_device device;

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 
-#include "core/base/time.h"
 #include "server/config.h"
 #include "storage/log_disk.h"
 #include "storage/state_directory.h"
@@ -12,7 +11,6 @@
 // tasks that prepare its disk.
 namespace jfs::server {
 
-WallMillis WallNow();
 uint64_t TrueRandom();
 
 storage::StateDirectoryOptions StateOptions(const Config& config);

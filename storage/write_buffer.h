@@ -21,7 +21,7 @@ namespace jfs::storage {
 // changes again and again takes its room once. It takes the place of RocksDB's memtable
 // (docs/decisions/0015-write-buffer.md).
 //
-// Several threads may read it while nobody adds to it.
+// Several threads may read it while Add is not called.
 class WriteBuffer {
  private:
   struct Record;
@@ -37,7 +37,7 @@ class WriteBuffer {
  public:
   using Change = kv::WriteBatch::Change;
 
-  // Walks the changes in key order. REQUIRES: nobody adds to the buffer meanwhile.
+  // Walks the changes in key order. REQUIRES: Add is not called meanwhile.
   class Cursor {
    public:
     // Begins at the first key >= `lower`.
@@ -79,7 +79,7 @@ class WriteBuffer {
 };
 
 // Returns the rows of `below` as they are after the changes of `buffer`. `below` is a scan from
-// `lower` to `upper`. REQUIRES: nobody adds to the buffer while the result is used.
+// `lower` to `upper`. REQUIRES: Add is not called while the result is used.
 std::unique_ptr<kv::Iterator> ScanThrough(std::shared_ptr<const WriteBuffer> buffer,
                                           std::unique_ptr<kv::Iterator> below,
                                           std::string_view lower, std::string_view upper);

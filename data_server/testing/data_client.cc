@@ -5,8 +5,8 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
-#include "data_server/testing/patience.h"
 #include "net/data/client/block_reader.h"
+#include "net/testing/patience.h"
 
 namespace jfs::data_server {
 namespace {

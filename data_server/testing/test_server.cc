@@ -16,7 +16,7 @@
 #include "core/blocks/object_format.h"
 #include "core/blocks/packet.h"
 #include "data_server/testing/data_client.h"
-#include "data_server/testing/patience.h"
+#include "net/testing/patience.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::data_server {

@@ -15,11 +15,12 @@
 #include <thread>
 #include <utility>
 
-#include "absl/time/clock.h"
+#include "absl/time/time.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "server/audit/audit_line.h"
+#include "server/process/wall_clock.h"
 #include "spdlog/spdlog.h"
 #include "storage/posix.h"
 
@@ -156,8 +157,7 @@ class AuditFile::Writer {
     absl::Status status = file_.Write(&lines);
     if (status.ok() && dropped > told_dropped_) {
       std::string gap;
-      const WallMillis now(static_cast<uint64_t>(absl::ToUnixMillis(absl::Now())));
-      format_.AppendGap(now, dropped - told_dropped_, &gap);
+      format_.AppendGap(WallNow(), dropped - told_dropped_, &gap);
       std::string_view rest = gap;
       status = file_.Write(&rest);
       if (status.ok()) told_dropped_ = dropped;

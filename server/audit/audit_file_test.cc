@@ -13,6 +13,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
+#include "net/testing/patience.h"
 #include "storage/posix.h"
 #include "storage/testing/temporary_directory.h"
 
@@ -20,12 +21,6 @@ namespace jfs::server {
 namespace {
 
 using testing::HasSubstr;
-
-bool Eventually(const std::function<bool()>& holds) {
-  const absl::Time end = absl::Now() + absl::Seconds(50);
-  while (!holds() && absl::Now() < end) absl::SleepFor(absl::Milliseconds(1));
-  return holds();
-}
 
 class AuditFileTest : public testing::Test {
  protected:

@@ -2,9 +2,8 @@
 
 #include <variant>
 
-#include "absl/time/clock.h"
-
 #include "core/base/status_macros.h"
+#include "server/process/wall_clock.h"
 
 namespace jfs::server {
 
@@ -38,9 +37,8 @@ std::string AuditLog::NameOf(ns::NamespaceId ns) const {
 }
 
 void AuditLog::Record(const AuditEvent& event) {
-  const WallMillis now(static_cast<uint64_t>(absl::ToUnixMillis(absl::Now())));
   line_.clear();
-  format_.Append(now, event, NameOf(event.ns), &line_);
+  format_.Append(WallNow(), event, NameOf(event.ns), &line_);
   file_->Add(line_);
 }
 

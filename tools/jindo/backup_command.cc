@@ -18,6 +18,7 @@
 #include "net/hadoop/ipc_client.h"
 #include "net/hadoop/ipc_message.h"
 #include "net/jindo/proto/jindo.pb.h"
+#include "server/process/wall_clock.h"
 #include "storage/backup_manifest.h"
 #include "storage/free_space.h"
 #include "tools/jindo/ask_masters.h"
@@ -53,32 +54,24 @@ absl::StatusOr<HostPort> FindLeader(const ServiceFlags& flags, const Service& se
       "-metaStatus -detail");
 }
 
-WallMillis WallNow() {
-  const auto since_epoch = std::chrono::system_clock::now().time_since_epoch();
-  return WallMillis(static_cast<uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(since_epoch).count()));
-}
-
 // Shows how much has arrived, now and then.
 class DownloadProgress {
  public:
   explicit DownloadProgress(uint64_t total) : total_(total) {}
   void Add(uint64_t bytes) {
     done_ += bytes;
-    const Micros now = EventLoop::Now();
-    if (now < shown_ + (line_.terminal() ? 200 * kMillisecond : 10 * kSecond)) return;
-    shown_ = now;
-    const uint64_t speed = done_ * kSecond / std::max<uint64_t>(now - begun_, 1);
-    line_.Show(Concat(ShownSize(done_), " of ", ShownSize(total_), ", ", ShownSize(speed), "/s"),
-               done_, total_);
+    const auto describe = [this] {
+      const uint64_t speed = done_ * kSecond / std::max<uint64_t>(EventLoop::Now() - begun_, 1);
+      return Concat(ShownSize(done_), " of ", ShownSize(total_), ", ", ShownSize(speed), "/s");
+    };
+    line_.Show(describe, done_, total_);
   }
 
  private:
   const uint64_t total_;
   const Micros begun_ = EventLoop::Now();
   uint64_t done_ = 0;
-  Micros shown_ = begun_;
-  ProgressLine line_{kBackup};
+  PacedProgress line_{kBackup, {.first = kSecond, .on_terminal = 200 * kMillisecond}};
 };
 
 // One backup of one master. The master drops it if it hears nothing for a minute.
@@ -175,7 +168,7 @@ class RemoteBackup {
         .at = {raft::LogIndex(content.index()), raft::Term(content.term())},
         .cluster = Concat(absl::Hex(content.cluster(), absl::kZeroPad16)),
         .position = content.position(),
-        .taken = WallNow(),
+        .taken = server::WallNow(),
         .from = master_.ToString()};
     for (const auto& file : content.files()) {
       manifest.files.push_back(

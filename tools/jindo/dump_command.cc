@@ -43,15 +43,11 @@ absl::StatusOr<uint64_t> PrintTree(const kv::View& rows, const DumpOptions& opti
   const bool json = options.format == "json";
   if (!json) JFS_RETURN_IF_ERROR(PrintLine(FormatDelimitedHeader(options.delimiter)));
   const absl::TimeZone zone = absl::LocalTimeZone();
-  std::optional<ProgressLine> progress;
-  Micros next_progress = net::EventLoop::Now() + 10 * kSecond;
+  // The tree may go to the same terminal.
+  PacedProgress progress(kDump, {.first = 10 * kSecond, .on_terminal = 10 * kSecond});
   uint64_t count = 0;
   JFS_RETURN_IF_ERROR(VisitTree(rows, found.root, [&](const ExportedInode& inode) {
-    if (++count % 4096 == 0 && net::EventLoop::Now() >= next_progress) {
-      next_progress = net::EventLoop::Now() + 10 * kSecond;
-      if (!progress) progress.emplace(kDump);
-      progress->Show(Concat(count, " files and directories"), 0, 0);
-    }
+    if (++count % 4096 == 0) progress.Show([&] { return Concat(count, " files and directories"); });
     return PrintLine(json ? FormatJsonLine(inode)
                           : FormatDelimitedLine(inode, options.delimiter, zone));
   }));

@@ -17,9 +17,9 @@
 
 #include "core/base/concat.h"
 #include "core/blocks/block_token.h"
-#include "data_server/testing/patience.h"
 #include "data_server/testing/staged_writes.h"
 #include "data_server/testing/test_server.h"
+#include "net/testing/patience.h"
 #include "tools/jindo/content_copier.h"
 #include "tools/jindo/copy_check.h"
 #include "tools/jindo/file_system.h"
@@ -468,7 +468,7 @@ TEST_F(FileTransferTest, AFileCanBeReadWhileItIsWritten) {
     if (at % kBlockBytes != 90'000) return std::nullopt;
     const uint64_t finished = at / kBlockBytes * kBlockBytes;
     std::string seen;
-    EXPECT_TRUE(data_server::Eventually([&] {
+    EXPECT_TRUE(Eventually([&] {
       seen = Read(&fs);
       return seen.size() > finished && data.starts_with(seen);
     })) << at

@@ -7,6 +7,8 @@
 
 #include "absl/strings/str_format.h"
 
+#include "net/event_loop.h"
+
 namespace jfs::tools {
 
 ProgressLine::ProgressLine(std::string_view command)
@@ -30,6 +32,17 @@ void ProgressLine::Show(std::string_view text, uint64_t done, uint64_t total) {
                           std::string(kWidth - full, ' '), share * 100);
   }
   std::cerr << "\r\033[K" << bar << text << std::flush;
+}
+
+PacedProgress::PacedProgress(std::string_view command, Pauses pauses)
+    : command_(command), pauses_(pauses), due_(net::EventLoop::Now() + pauses.first) {}
+
+void PacedProgress::Show(absl::FunctionRef<std::string()> text, uint64_t done, uint64_t total) {
+  const Micros now = net::EventLoop::Now();
+  if (now < due_) return;
+  if (!line_.has_value()) line_.emplace(command_);
+  due_ = now + (line_->terminal() ? pauses_.on_terminal : pauses_.in_log);
+  line_->Show(text(), done, total);
 }
 
 }  // namespace jfs::tools

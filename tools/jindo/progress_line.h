@@ -2,8 +2,13 @@
 #define TOOLS_JINDO_PROGRESS_LINE_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "absl/functional/function_ref.h"
+
+#include "core/base/time.h"
 
 namespace jfs::tools {
 
@@ -25,6 +30,25 @@ class ProgressLine {
  private:
   const std::string command_;
   const bool terminal_;
+};
+
+// A progress line for work that may be over at once. It appears only after the first pause.
+class PacedProgress {
+ public:
+  struct Pauses {
+    Duration first, on_terminal;
+    Duration in_log = 10 * kSecond;
+  };
+  PacedProgress(std::string_view command, Pauses pauses);
+
+  // Shows `text()` if a pause is over, and otherwise does not call it.
+  void Show(absl::FunctionRef<std::string()> text, uint64_t done = 0, uint64_t total = 0);
+
+ private:
+  const std::string command_;
+  const Pauses pauses_;
+  Micros due_;
+  std::optional<ProgressLine> line_;
 };
 
 }  // namespace jfs::tools

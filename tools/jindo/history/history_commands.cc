@@ -28,22 +28,7 @@ namespace {
 
 using Kind = PathEvent::Kind;
 
-// Says what a command does, if it takes long.
-class SlowProgress {
- public:
-  explicit SlowProgress(std::string_view command) : command_(command) {}
-  void Show(absl::FunctionRef<std::string()> text) {
-    if (absl::Now() < next_) return;
-    if (!line_) line_.emplace(command_);
-    next_ = absl::Now() + absl::Seconds(line_->terminal() ? 1 : 10);
-    line_->Show(text(), 0, 0);
-  }
-
- private:
-  const std::string_view command_;
-  absl::Time next_ = absl::Now() + absl::Seconds(3);
-  std::optional<ProgressLine> line_;
-};
+constexpr PacedProgress::Pauses kPauses = {.first = 3 * kSecond, .on_terminal = kSecond};
 
 // What both commands need before they read the journal.
 struct Inquiry {
@@ -74,7 +59,7 @@ absl::StatusOr<Inquiry> Prepare(std::string_view command, const ServiceFlags& fl
 // Opens the journal for `read`. Begins again for --timeout seconds while that is disturbed.
 absl::Status WithJournal(const ServiceFlags& flags, const Inquiry& inquiry,
                          absl::FunctionRef<absl::Status(const KeptJournal&)> read) {
-  SlowProgress progress(inquiry.command);
+  PacedProgress progress(inquiry.command, kPauses);
   uint64_t bytes = 0;
   const auto ask = [&](const ots::Request& request) {
     auto body = AskTablestore(inquiry.tablestore.get(), request, flags.timeout_seconds * kSecond);
@@ -251,7 +236,7 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
     return Concat(done.directories, " directories and ", done.files, " files with ",
                   ShownSize(done.bytes));
   };
-  auto progress = std::make_optional<SlowProgress>(kCommand);
+  auto progress = std::make_optional<PacedProgress>(kCommand, kPauses);
   const Answer<Restored> restored =
       RestoreTree(&channel, UserName(flags), {history.ns, rows, deletion.entry_key}, to->path,
                   [&](const Restored& done) { progress->Show([&] { return describe(done); }); });

@@ -156,11 +156,9 @@ class Restorer {
     }
     ++done_.directories;
     if (old.features.has_quota()) {
-      hdfs::SetQuotaRequestProto request;
-      request.set_path(path);
-      request.set_namespacequota(static_cast<uint64_t>(old.features.name_quota));
-      request.set_storagespacequota(static_cast<uint64_t>(old.features.space_quota));
-      if (auto set = masters_->Call("setQuota", request); !set.ok()) return set.failure();
+      if (Outcome failed = fs_.SetQuota(path, old.features.name_quota, old.features.space_quota)) {
+        return failed;
+      }
     }
     return SetAttributes(
         path, {id, old.mode, old.owner, old.group, old.features.acl, old.mtime, old.atime});

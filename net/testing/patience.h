@@ -1,10 +1,10 @@
-#ifndef DATA_SERVER_TESTING_PATIENCE_H_
-#define DATA_SERVER_TESTING_PATIENCE_H_
+#ifndef NET_TESTING_PATIENCE_H_
+#define NET_TESTING_PATIENCE_H_
 
 #include <chrono>
 #include <thread>
 
-namespace jfs::data_server {
+namespace jfs {
 
 // How long a test waits for something that should happen at once. Machines can be slow.
 inline constexpr std::chrono::seconds kPatience{30};
@@ -20,6 +20,6 @@ bool Eventually(const Condition& condition) {
   return true;
 }
 
-}  // namespace jfs::data_server
+}  // namespace jfs
 
-#endif  // DATA_SERVER_TESTING_PATIENCE_H_
+#endif  // NET_TESTING_PATIENCE_H_
