@@ -45,6 +45,10 @@ absl::StatusOr<Startup> ConfigureMaster(const Settings& settings, std::string_vi
 }  // namespace
 }  // namespace jfs::server
 
+// Read by jemalloc. Without a thread of its own, it returns freed memory only while the program
+// allocates. So an idle master would keep the whole log that it has read at its start.
+const char* malloc_conf = "background_thread:true";
+
 int main(int argc, char** argv) {
   return jfs::server::RunProgram(jfs::server::kNamespaced, &jfs::server::ConfigureMaster, argc,
                                  argv);
