@@ -98,6 +98,7 @@ absl::Status Masters::Report(const ns::Operation& command) {
   in.set_block(end->block);
   if (end->object.exists()) FillObject(end->object, in.mutable_object());
   if (!end->server.empty()) in.set_server(end->server);
+  in.set_generationstamp(end->generation_stamp);
   return Call("endBlockRecovery", in, &out);
 }
 

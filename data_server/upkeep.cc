@@ -206,8 +206,8 @@ void Upkeep::RecoverBlock(
     JFS_ASSIGN_OR_RETURN(const std::optional<Expected> expected,
                          FindExpected(recovery.fileid(), recovery.block()));
     const auto leave_to_others = [&] {
-      return services_.masters->Report(
-          ns::EndBlockRecovery{recovery.fileid(), recovery.block(), {}, options_.self.id()});
+      return services_.masters->Report(ns::EndBlockRecovery{
+          recovery.fileid(), recovery.block(), {}, options_.self.id(), recovery.generationstamp()});
     };
     const bool alone = !expected.has_value() || expected->writers == 1;
     // Other servers may be able to read their copies. All other errors can pass.

@@ -41,6 +41,7 @@ class UpkeepTest : public testing::Test {
     const auto report = server_.masters().recovered(block.id);
     if (!report.has_value() || !report->has_object()) return std::nullopt;
     EXPECT_EQ(report->fileid(), block.file_id);
+    EXPECT_NE(report->generationstamp(), 0u) << "the masters could not refuse a late report";
     const auto stored = server_.ReadObject(block.id, report->object());
     return stored.ok() ? stored->data : stored.status().ToString();
   }

@@ -78,7 +78,8 @@ void BlockWriter::OnStamp(uint64_t stamp) {
 
 void BlockWriter::Report(const ns::Object& object) {
   if (ending_ == Ending::kByRecovery) {
-    step_ = ReportBlock{ns::EndBlockRecovery{block_.file_id, block_.id, object}};
+    step_ = ReportBlock{
+        ns::EndBlockRecovery{block_.file_id, block_.id, object, "", block_.generation_stamp}};
   } else {
     step_ = ReportBlock{ns::StoreBlock{block_.file_id, block_.id, block_.generation_stamp, object}};
   }

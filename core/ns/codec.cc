@@ -30,6 +30,7 @@ static_assert(std::is_same_v<std::variant_alternative_t<49, Operation>, FinishBa
 static_assert(std::is_same_v<std::variant_alternative_t<50, Operation>, RenameNamespace>);
 constexpr uint8_t kOperationVersion = 1;
 constexpr uint8_t kSecondVersion = 2;
+constexpr uint8_t kThirdVersion = 3;
 
 template <typename Op>
 constexpr bool kNamesServer =
@@ -43,6 +44,9 @@ uint8_t VersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
+        if constexpr (std::is_same_v<Op, EndBlockRecovery>) {
+          if (op.generation_stamp != 0) return kThirdVersion;
+        }
         if constexpr (kNamesServer<Op>) {
           if (!op.server.empty()) return kSecondVersion;
         } else if constexpr (kBeginsMirror<Op>) {
@@ -61,6 +65,7 @@ uint8_t NewestVersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
+        if (std::is_same_v<Op, EndBlockRecovery>) return kThirdVersion;
         const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> ||
                                 std::is_same_v<Op, SetQuota> || std::is_same_v<Op, SetLimits>;
         return has_second ? kSecondVersion : kOperationVersion;
@@ -284,6 +289,9 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
     if (version >= kSecondVersion) a.Choice(op.storage_type, kLastStorageType);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetLimits>) {
     if (version >= kSecondVersion) a.Flag(op.exact_rules);
+  }
+  if constexpr (std::is_same_v<std::remove_const_t<Op>, EndBlockRecovery>) {
+    if (version >= kThirdVersion) a.Number(op.generation_stamp);
   }
 }
 

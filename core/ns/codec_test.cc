@@ -52,6 +52,8 @@ CommandBatch BatchOfEverything() {
       StoreBlock{16386, 7, 8, {1, 9, 10, 11}},
       EndBlockRecovery{16386, 7, {1, 9, 10, 11}},
       EndBlockRecovery{16386, 7, {}, "server"},
+      EndBlockRecovery{16386, 7, {1, 9, 10, 11}, "", 8},
+      EndBlockRecovery{16386, 7, {}, "server", 8},
       ForgetObjects{{{1, 2, 3}, {4, 5, 6}}},
       SetLimits{},
   };

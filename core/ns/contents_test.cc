@@ -385,6 +385,46 @@ TEST_F(ContentsTest, CopiesFromBeforeARecoveryAreOld) {
   }
 }
 
+// Two servers can work on one recovery, and one of them can be very slow.
+TEST_F(ContentsTest, AnEarlierRecoveryCannotEndALaterOne) {
+  const InodeId file = Open("/f");
+  const Block first = std::get<Block>(AddBlockAfter(file, std::nullopt).value);
+  const auto end = [&](const Block& listed, const Object& object) {
+    return world_.Run(EndBlockRecovery{file, listed.id, object, "s", listed.generation_stamp});
+  };
+  const auto append = [&] {
+    return *std::get<AppendPoint>(world_.Run(Append{"/f", "w", false, 0, "s"}).value).last_block;
+  };
+  EXPECT_EQ(Outcome(world_.Run(RecoverLease{"/f", "r"})), "false");
+  EXPECT_EQ(Outcome(end(first, NewObject(100))), "true");
+  EXPECT_EQ(Outcome(world_.Run(Complete{"/f", "w", file, Store(file, append(), 150)})), "true");
+
+  const Block second = append();
+  EXPECT_EQ(Outcome(world_.Run(RecoverLease{"/f", "r"})), "false");
+  EXPECT_EQ(end(first, NewObject(100)).code, Code::kBlockNotWritten);
+  EXPECT_EQ(end(first, {}).code, Code::kBlockNotWritten);
+  EXPECT_EQ(Outcome(end(second, NewObject(170))), "true");
+  EXPECT_EQ(BlocksOf("/f")[0].bytes, 170u);
+}
+
+// The lost writer had tried a second server, with a new stamp that it never told the masters.
+TEST_F(ContentsTest, ALateReportForALostWriterDoesNotEndTheNextOne) {
+  const InodeId file = Open("/f");
+  const Block block = std::get<Block>(AddBlockAfter(file, std::nullopt).value);
+  const Block tried =
+      std::get<Block>(world_.Run(UpdateBlockForPipeline{.block = block, .client_name = "w"}).value);
+  Store(file, block, 100);
+  EXPECT_EQ(Outcome(world_.Run(RecoverLease{"/f", "r"})), "true");
+
+  EXPECT_EQ(Outcome(world_.Run(Append{"/f", "next", false, 0, "s"})), "done");
+  for (const uint64_t stamp : {block.generation_stamp, tried.generation_stamp}) {
+    EXPECT_EQ(world_.Run(StoreBlock{file, block.id, stamp, NewObject(100)}).code,
+              Code::kBlockNotWritten);
+  }
+  EXPECT_EQ(Outcome(world_.Run(RecoverLease{"/f", "r"})), "false")
+      << "the server can have durable bytes of the next writer";
+}
+
 TEST_F(ContentsTest, TheFirstWriterThatIsNotGoneRecoversABlock) {
   const InodeId file = Open("/f");
   AddBlock add{.path = "/f", .client_name = "w", .file_id = file, .live_data_servers = 3};

@@ -297,12 +297,16 @@ struct StoreBlock {
 
 // Ends the recovery of a file's last block, and closes the file. The object has what the data
 // server had of the block. Without one the server had nothing that is not stored already. Then it
-// is the turn of the block's other writers, if there are any, and the answer is false.
+// is the turn of the block's other writers, if there are any, and the answer is false. Refused if
+// the block has a newer generation stamp: then the call is about an earlier recovery.
 struct EndBlockRecovery {
   InodeId file_id = 0;
   BlockId block = 0;
   Object object;
   std::string server = {};  // that has no object; empty if it does not matter who it is
+  // Of the server's copy. Without an object: the one with which the block was listed. 0 is not
+  // checked; earlier builds wrote such commands.
+  uint64_t generation_stamp = 0;
 };
 
 // Identifies an object that no block needs any more.

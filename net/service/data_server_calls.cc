@@ -118,7 +118,8 @@ void PlanEndBlockRecovery(const ServiceFacts&, const EndBlockRecoveryRequestProt
                ns::EndBlockRecovery{.file_id = in.fileid(),
                                     .block = in.block(),
                                     .object = ObjectOf(in.object()),
-                                    .server = in.server()},
+                                    .server = in.server(),
+                                    .generation_stamp = in.generationstamp()},
                DoneAnswer<EndBlockRecoveryResponseProto>);
 }
 

@@ -80,9 +80,9 @@ TEST(PlanDataServerCall, Commands) {
       PlanOf<StoreBlockRequestProto>({}, "storeBlock", block + "generationStamp: 12");
   EXPECT_EQ(Logged(empty), Logged(ns::StoreBlock{10, 11, 12, {}}));
 
-  const auto end =
-      PlanOf<EndBlockRecoveryRequestProto>({}, "endBlockRecovery", block + kObjectText);
-  EXPECT_EQ(Logged(end), Logged(ns::EndBlockRecovery{10, 11, kObject}));
+  const auto end = PlanOf<EndBlockRecoveryRequestProto>(
+      {}, "endBlockRecovery", block + "generationStamp: 12 " + kObjectText);
+  EXPECT_EQ(Logged(end), Logged(ns::EndBlockRecovery{10, 11, kObject, "", 12}));
   const auto forget = PlanOf<ForgetObjectsRequestProto>(
       {}, "forgetObjects",
       "objects { died: 1 block: 2 stamp: 3 } objects { died: 4 block: 5 stamp: 6 volume: 7 }");

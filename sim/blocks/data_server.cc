@@ -369,7 +369,8 @@ void DataServer::Recover(const ns::BlockRecoveries& recoveries) {
     if (!open || !blocks::HasMore(*open, one.block, bugs_)) {
       if (open && open->bytes > 0) probes_->Hit(Probe::kOldCopies);
       given_up_.insert(one.block.id);
-      asks_.push_back({ns::Operation(ns::EndBlockRecovery{one.file_id, one.block.id, {}, name_})});
+      asks_.push_back({ns::Operation(
+          ns::EndBlockRecovery{one.file_id, one.block.id, {}, name_, one.block.generation_stamp})});
       continue;
     }
     probes_->Hit(Probe::kBlocksRecovered);

@@ -62,7 +62,12 @@ bool ReferenceNamespace::Execution::Release(const Names& names, const std::strin
     Update(names, file);
     return false;
   }
+  const bool was_open = file.last_block_open;
+  const size_t blocks = file.blocks.size();
   CloseAsKnown(&file);
+  if (was_open && file.blocks.size() == blocks && file.blocks.back().object.exists()) {
+    file.blocks.back().generation_stamp = state_.next.generation_stamp++;
+  }
   Update(names, file);
   return true;
 }

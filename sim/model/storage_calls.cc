@@ -66,6 +66,9 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::StoreBlock& call) 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::EndBlockRecovery& call) {
   const Names names = FindForServer(call.file_id, call.block, call.object, /*recovering=*/true);
   Node file = *Find(root(), names);
+  if (call.generation_stamp != 0 && call.generation_stamp < file.blocks.back().generation_stamp) {
+    throw WithAnyMessage(IOException("an earlier recovery"));
+  }
   if (call.object.exists()) {
     file.blocks.back().object = call.object;
     file.blocks.back().bytes = call.object.bytes;

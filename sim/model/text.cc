@@ -228,8 +228,8 @@ struct OperationText {
                         Stored(c.object));
   }
   std::string operator()(const ns::EndBlockRecovery& c) const {
-    return absl::StrCat("block-recovered id=", c.file_id, " block=", c.block, Stored(c.object),
-                        IfServer(c.server));
+    return absl::StrCat("block-recovered id=", c.file_id, " block=", c.block,
+                        " stamp=", c.generation_stamp, Stored(c.object), IfServer(c.server));
   }
   std::string operator()(const ns::ForgetObjects& c) const {
     std::string text = "objects-deleted";

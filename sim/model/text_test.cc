@@ -83,7 +83,7 @@ TEST(Text, HoldsEveryFieldOfACall) {
            "stamps count=4",
            "stored id=5 block=6 stamp=7 object=1_8:9",
            "stored id=5 block=6 stamp=7",
-           "block-recovered id=5 block=6 object=1_8:9",
+           "block-recovered id=5 block=6 stamp=7 object=1_8:9",
            "objects-deleted 1_2:3 4_5:6",
        }) {
     EXPECT_EQ(ReadAndWritten(line), line);

@@ -164,6 +164,19 @@ void Open(FileRecord* file, const std::string& client, const std::string& addres
   file->holder_address = address;
 }
 
+void UpdateLastBlock(Transaction* tx, FileRecord* file, StoredBlock* last) {
+  const uint64_t index = file->block_count - 1;
+  SetBlock(tx, file, index, last->block, last->row_hash);
+  // The same command may write it again.
+  last->row_hash =
+      RowHash(BlockKey(file->id, static_cast<uint32_t>(index)), EncodeRecord(last->block));
+}
+
+void RenewGenerationStamp(Transaction* tx, FileRecord* file, StoredBlock* last) {
+  last->block.generation_stamp = tx->NewGenerationStamp();
+  UpdateLastBlock(tx, file, last);
+}
+
 void CloseWithBytes(Transaction* tx, FileRecord* file, const StoredBlock& last, uint64_t bytes) {
   if (bytes == 0) {
     DropLastBlock(tx, file, last.block, last.row_hash);
@@ -206,8 +219,10 @@ absl::StatusOr<bool> ReleaseFromWriter(Transaction* tx, const FileAt& at,
     return false;
   }
   if (file.open_block_bytes) {
-    JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
-    CloseWithBytes(tx, &file, *last, BytesThatRemain(file, last->block));
+    JFS_ASSIGN_OR_RETURN(std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
+    const uint64_t bytes = BytesThatRemain(file, last->block);
+    if (bytes > 0 && last->block.object.exists()) RenewGenerationStamp(tx, &file, &*last);
+    CloseWithBytes(tx, &file, *last, bytes);
   } else {
     Close(&file, tx->wall());
   }

@@ -101,6 +101,13 @@ inline constexpr char kRecoveryHolder[] = "HDFS_NameNode";
 absl::StatusOr<bool> ReleaseFromWriter(Transaction* tx, const FileAt& at,
                                        const std::string& recovery_holder);
 
+// Writes the last block, which the caller has changed.
+void UpdateLastBlock(Transaction* tx, FileRecord* file, StoredBlock* last);
+
+// Gives the last block a new generation stamp, because its writer has lost it. Data servers can
+// still have copies, and their reports can be under way. All of these are old from now on.
+void RenewGenerationStamp(Transaction* tx, FileRecord* file, StoredBlock* last);
+
 // Closes a file, and keeps `bytes` of its last block, which was being written. Without any, that
 // block is removed. The caller must then write the record back.
 void CloseWithBytes(Transaction* tx, FileRecord* file, const StoredBlock& last, uint64_t bytes);

@@ -52,15 +52,6 @@ std::optional<Reply> CheckObject(Transaction* tx, const Object& object) {
   return std::nullopt;
 }
 
-// Writes the last block, which the caller has changed.
-void UpdateLastBlock(Transaction* tx, FileRecord* file, StoredBlock* last) {
-  const uint64_t index = file->block_count - 1;
-  SetBlock(tx, file, index, last->block, last->row_hash);
-  // The same command may write it again.
-  last->row_hash =
-      RowHash(BlockKey(file->id, static_cast<uint32_t>(index)), EncodeRecord(last->block));
-}
-
 // Gives the last block its object, and all bytes of it. The object that it had dies.
 void PutObject(Transaction* tx, FileRecord* file, const Object& object, StoredBlock* last) {
   const bool stays = tx->state().bugs.Has(PlantedBug::kD24ReplacedObjectStays);
@@ -144,6 +135,10 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& 
   StoredBlock last;
   JFS_RETURN_IF_REFUSED(FindLastBlock(tx, op.file_id, op.block, /*recovering=*/true, &at, &last));
   JFS_RETURN_IF_REFUSED(CheckObject(tx, op.object));
+  // Another server has ended that recovery, and the block was opened and lost again.
+  if (op.generation_stamp != 0 && op.generation_stamp < last.block.generation_stamp) {
+    return Refuse(Code::kBlockNotWritten, {absl::StrCat(op.block), absl::StrCat(op.file_id)});
+  }
   FileRecord file = at.file->record.file;
   if (op.object.exists()) {
     PutObject(tx, &file, op.object, &last);
@@ -158,11 +153,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& 
     return Answer(Truth{false});
   }
   const uint64_t bytes = BytesThatRemain(file, last.block);
-  if (bytes > 0) {
-    // Other servers can still have copies, also longer ones. They are old from now on.
-    last.block.generation_stamp = tx->NewGenerationStamp();
-    UpdateLastBlock(tx, &file, &last);
-  }
+  if (bytes > 0) RenewGenerationStamp(tx, &file, &last);
   CloseWithBytes(tx, &file, last, bytes);
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   return Answer(Truth{true});

@@ -116,7 +116,8 @@ ns::Operation Generator::AnyStorageCall() {
   const bool recovery = file.recovering != random_.Chance(1, 15);
   if (recovery) {
     static constexpr const char* kServers[] = {"", "server-1", "server-2", "c"};
-    return ns::EndBlockRecovery{file.id, last.id, object, kServers[random_.Below(4)]};
+    const uint64_t stamp = random_.Chance(1, 10) ? 0 : last.generation_stamp;
+    return ns::EndBlockRecovery{file.id, last.id, object, kServers[random_.Below(4)], stamp};
   }
   return ns::StoreBlock{file.id, last.id, last.generation_stamp, object};
 }

@@ -400,6 +400,7 @@ const std::map<std::string, OperationReader>& StorageReaders() {
          ns::EndBlockRecovery call;
          call.file_id = w->Number("id", 0);
          call.block = w->Number("block", 0);
+         call.generation_stamp = w->Number("stamp", 0);
          call.object = w->ObjectIn("object");
          call.server = Unescape(w->Get("server", ""));
          return call;
