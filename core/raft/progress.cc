@@ -74,7 +74,9 @@ bool Progress::Refused(LogIndex agree) {
 void Progress::Busy(LogIndex index) {
   if (state_ == State::kSnapshot) return;
   BecomeProbe(std::max(match_, std::min(index, next_ - 1)) + 1);
-  held_ = true;
+  // A follower can say this after each heartbeat. If that made the entries useless that are being
+  // read for it, a leader whose disk is slower than the network would never send any.
+  held_ = !reading;
 }
 
 void Progress::Resume() { held_ = false; }

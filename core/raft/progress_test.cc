@@ -73,6 +73,17 @@ TEST(ProgressTest, BusyHoldsUntilHeartbeat) {
   EXPECT_TRUE(progress.MaySend(8, 1000));
 }
 
+TEST(ProgressTest, BusyDoesNotSpoilAReadThatIsUnderWay) {
+  Progress progress = Replicating(9);
+  progress.reading = true;
+  progress.Busy(LogIndex(9));
+  progress.reading = false;
+  EXPECT_TRUE(progress.MaySend(8, 1000));
+  progress.Sent(LogIndex(12), 100);
+  progress.Busy(LogIndex(9));
+  EXPECT_FALSE(progress.MaySend(8, 1000));
+}
+
 TEST(ProgressTest, StalledOnlyIfNothingCameBack) {
   Progress progress = Replicating(9);
   EXPECT_FALSE(progress.Stalled()) << "nothing is in flight";
