@@ -72,6 +72,10 @@ void Node::Impl::BeginRunning() {
     Fail(std::move(status));
     return;
   }
+  if (absl::Status status = CheckPreparedLog(begin); !status.ok()) {
+    Fail(std::move(status));
+    return;
+  }
   // One master alone has promised nothing to others.
   begin.copied = config_.disk_is_copy && config_.raft.initial_members.size() > 1 &&
                  !config_.bugs.Has(PlantedBug::kR25OldCopyCounts);

@@ -27,6 +27,13 @@ void RestartLogAt(raft::EntryId at, Startup* startup) {
   startup->recovered.applied_term = at.term;
 }
 
+absl::Status RefusePrepared(const char* log_is) {
+  return absl::FailedPreconditionError(absl::StrCat(
+      "this disk was prepared for a new cluster, but its log is ", log_is,
+      ": if the other masters have a leader, empty namespace.meta-dir; else prepare it again "
+      "(docs/restore.md)"));
+}
+
 }  // namespace
 
 absl::Status CheckMembers(const raft::Membership& membership,
@@ -48,9 +55,16 @@ absl::Status CheckMembers(const raft::Membership& membership,
 
 absl::Status CheckPrepared(const log::RecoveredLog& log, const std::optional<AppliedRow>& state) {
   if (log.existed || !state.has_value() || state->membership.formed()) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      "this disk was prepared for a new cluster, but its log is gone: if the other masters have a "
-      "leader, empty namespace.meta-dir; else prepare it again (docs/restore.md)");
+  return RefusePrepared("gone");
+}
+
+absl::Status CheckPreparedLog(const raft::Recovered& recovered) {
+  const raft::HardState& hard = recovered.hard_state;
+  const bool prepared = !hard.membership.formed() && hard.membership.as_of != raft::LogIndex{};
+  if (!prepared || hard.locked.formed() || !(recovered.damaged || hard.recovering)) {
+    return absl::OkStatus();
+  }
+  return RefusePrepared("damaged");
 }
 
 absl::Status CheckNamespaceNames(const ns::Namespace& state,

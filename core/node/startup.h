@@ -35,6 +35,10 @@ absl::Status CheckMembers(const raft::Membership& membership,
 // with.
 absl::Status CheckPrepared(const log::RecoveredLog& log, const std::optional<AppliedRow>& state);
 
+// Returns FailedPrecondition if damage has put such a disk back to how it was prepared. It then
+// does not know whether it has formed a cluster since, and would take its own for a rival.
+absl::Status CheckPreparedLog(const raft::Recovered& recovered);
+
 // Checks whether namespaces that are configured and do not exist may be created. Returns
 // FailedPrecondition if the configuration leaves out one that exists. Then a name was probably
 // changed by mistake. To make a new namespace would hide the files behind an empty tree.

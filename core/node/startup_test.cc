@@ -9,6 +9,7 @@
 #include "core/kv/memory_store.h"
 #include "core/node/testing/recovered_disk.h"
 #include "core/raft/codec.h"
+#include "core/raft/formation.h"
 
 namespace jfs::node {
 namespace {
@@ -124,6 +125,19 @@ TEST(StartupTest, ADiskThatIsPreparedForANewClusterLeavesTheEarlierOne) {
   EXPECT_FALSE(CheckPrepared({}, state).ok());
   EXPECT_TRUE(CheckPrepared(LogWith(10, 4, {5}, prepared), state).ok());
   EXPECT_TRUE(CheckPrepared({}, StateAt(10, 4)).ok());
+}
+
+TEST(StartupTest, DamageCanHideThatAPreparedDiskHasFormedItsCluster) {
+  raft::Recovered disk;
+  disk.damaged = true;
+  EXPECT_TRUE(CheckPreparedLog(disk).ok()) << "a disk that brings nothing joins any cluster";
+  disk.hard_state.membership.as_of = raft::LogIndex(11);
+  EXPECT_TRUE(absl::IsFailedPrecondition(CheckPreparedLog(disk)));
+  disk.hard_state.locked = raft::MakeRecord({{NodeId(1), Incarnation(1)}}, {});
+  EXPECT_TRUE(CheckPreparedLog(disk).ok()) << "the lock names its cluster";
+  disk.hard_state.locked = {};
+  disk.damaged = false;
+  EXPECT_TRUE(CheckPreparedLog(disk).ok());
 }
 
 TEST(StartupTest, UnknownHardStateIsRefused) {
