@@ -1,5 +1,6 @@
 """Code that the benchmarks of this folder share: three masters and their metrics, the speed of the
 disk, and a description of the machine."""
+import argparse
 import contextlib
 import json
 import os
@@ -165,6 +166,20 @@ def demand_old(parser, path):
     """Checks the option --old."""
     if path and not os.access(path, os.X_OK):
         parser.error(f"--old {path} is not a program")
+
+
+def with_old_build(options):
+    """Returns the options for a run of the build that --old names."""
+    return argparse.Namespace(**{**vars(options), "namespaced": options.old, "set": [], "json": None})
+
+
+def print_beside_old(rows):
+    """Prints two builds side by side. A row is: what, this build, the old one, whether more is better."""
+    print("\n| what | this build | old build | times better |\n| --- | --- | --- | --- |")
+    for what, new, old, more_is_better in rows:
+        better, worse = (new, old) if more_is_better else (old, new)
+        digits = 0 if min(new, old) >= 100 else 2
+        print(f"| {what} | {new:,.{digits}f} | {old:,.{digits}f} | {f'{better / worse:.2f}' if worse else ''} |")
 
 
 def with_retry(what, run):

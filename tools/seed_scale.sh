@@ -14,7 +14,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 usage() {
   cat <<'TEXT'
-usage: tools/seed_scale.sh [--files N] [--with-contents N] [--bin DIR] [--keep]
+usage: tools/seed_scale.sh [--files N] [--with-contents N] [--bin DIR] [--old NAMESPACED] [--keep]
 
 Starts three masters and two data servers, with a mirror in a Tablestore of its own (ots_mock). Then it
 does this:
@@ -41,16 +41,19 @@ includes 30 s of waiting for a writer that might still be alive. A master must u
                      Java is not needed
   --bin DIR          take namespaced, storaged, jindo, ots_mock and tree_load from DIR instead of
                      building them
+  --old NAMESPACED   run all steps without contents, first with this build and then with another one.
+                     The limits count for both
   --keep             leave the cluster running
 TEXT
 }
 
-directories=1596 files=1482809 with_contents=3000 bin='' keep=false
+directories=1596 files=1482809 with_contents=3000 bin='' old='' keep=false
 while (($# > 0)); do
   case "$1" in
     --files) files=${2:?--files needs a number}; shift ;;
     --with-contents) with_contents=${2:?--with-contents needs a number}; shift ;;
     --bin) bin=${2:?--bin needs a directory}; shift ;;
+    --old) old=$(realpath -e "${2:?--old needs a program}"); shift ;;
     --keep) keep=true ;;
     -h | --help) usage; exit 0 ;;
     *) usage >&2; echo "seed_scale: unknown option '$1'" >&2; exit 1 ;;
@@ -111,7 +114,14 @@ else
     install "$($bazel info --config=release ${BUILD_FLAGS:-} bazel-bin 2> /dev/null)/bench/tree_load" "$work/bin/"
   )
 fi
-cluster start --masters 3 --data-servers 2 --mirror > "$work/start.out" || fail "$(cat "$work/start.out")"
+if [[ -n $old ]]; then
+  echo "==== this build"
+  tools/seed_scale.sh --files "$files" --with-contents 0 --bin "$work/bin"
+  install "$old" "$work/bin/namespaced"
+  echo "==== the old build"
+  with_contents=0
+fi
+cluster start --masters 3 --data-servers $((with_contents > 0 ? 2 : 0)) --mirror > "$work/start.out" || fail "$(cat "$work/start.out")"
 JINDO_MASTERS=$(cluster masters)
 export JINDO_MASTERS
 if ((with_contents > 0)); then
