@@ -43,6 +43,20 @@ absl::Status ReadMasters(const ConfigReader& reader, Config* out) {
   return absl::OkStatus();
 }
 
+absl::Status ReadDataProtections(const ConfigReader& reader, Config* out) {
+  constexpr char kProtection[] = "dfs.data.transfer.protection";
+  if (const std::string text = reader.Text(kProtection); !text.empty()) {
+    if (!out->kerberos) return server::RefuseWithoutKerberos(reader, kProtection);
+    const auto protections = net::security::ParseProtections(text);
+    if (!protections.ok()) return reader.Error(kProtection, MessageOf(protections.status()));
+    out->data_protections = *protections;
+  }
+  JFS_ASSIGN_OR_RETURN(const bool encrypts,
+                       server::ReadEncryptsData(reader, out->kerberos.has_value()));
+  if (encrypts) out->data_protections = net::security::kPrivacy;
+  return absl::OkStatus();
+}
+
 absl::Status ReadPorts(const ConfigReader& reader, Config* out) {
   JFS_RETURN_IF_ERROR(reader.Port(kDataPort, &out->data_port));
   JFS_RETURN_IF_ERROR(reader.Port(kIpcPort, &out->ipc_port));
@@ -118,7 +132,7 @@ absl::Status CheckDirectory(const ConfigReader& reader, const NamespaceStore& st
                                "file:///mnt/share/blocks"));
   }
   for (const char* const field :
-       {"oss.endpoint", "oss.region", "oss.access.key", "oss.access.secret"}) {
+       {"oss.endpoint", "oss.region", "oss.access.key", "oss.access.secret", "oss.ca-file"}) {
     const std::string key = NamespaceKeyOf(store.name, field);
     if (!reader.Text(key).empty()) {
       return reader.Error(key,
@@ -182,7 +196,8 @@ absl::Status ReadNamespaces(const ConfigReader& reader, Config* out) {
                          .endpoint = text("oss.endpoint"),
                          .region = text("oss.region"),
                          .access_key = text("oss.access.key"),
-                         .access_secret = text("oss.access.secret")};
+                         .access_secret = text("oss.access.secret"),
+                         .ca_file = text("oss.ca-file")};
     if (store.uri.starts_with("file://")) {
       JFS_RETURN_IF_ERROR(CheckDirectory(reader, store));
     } else if (store.uri.starts_with("s3://") || store.uri.starts_with("oss://")) {
@@ -211,6 +226,7 @@ absl::StatusOr<Config> Interpret(const server::Settings& settings, std::string_v
     JFS_ASSIGN_OR_RETURN(out.kerberos->own,
                          server::ReadKeytab(reader, "dfs.datanode.kerberos.principal", kKeytabKey));
   }
+  JFS_RETURN_IF_ERROR(ReadDataProtections(reader, &out));
   out.bind_host = reader.Text("storage.bind-host");
   JFS_RETURN_IF_ERROR(ReadPorts(reader, &out));
   JFS_RETURN_IF_ERROR(ReadAdvertised(reader, machine_name, &out));

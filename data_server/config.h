@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 
+#include "net/http/guard.h"
 #include "net/security/kerberos.h"
 #include "net/socket.h"
 #include "server/process/command_line.h"
@@ -30,6 +31,7 @@ struct NamespaceStore {
   std::string uri;
   std::string endpoint, region;           // as in s3::Address, which has been checked; may be empty
   std::string access_key, access_secret;  // never part of a message
+  std::string ca_file = {};               // empty: the authorities of the system
 };
 
 // A directory where parts of objects from buckets are kept, to read them again.
@@ -44,6 +46,8 @@ struct CacheDirectory {
 struct Config {
   std::vector<net::HostPort> masters;  // client addresses of all masters; at least one
   std::optional<net::security::KerberosClient> kerberos;  // how to log in there
+  net::security::Protections data_protections = 0;        // as for AccessGuard
+  net::HttpGuard http_guard;                              // Interpret leaves it empty
 
   std::string bind_host;  // address that all ports listen on; empty: every address
   // With port 0, the kernel chooses.

@@ -1,4 +1,5 @@
 #include "data_server/config.h"
+#include "server/process/http_settings.h"
 #include "server/process/kerberos_settings.h"
 
 namespace jfs::data_server {
@@ -13,10 +14,20 @@ constexpr server::KeyInfo kKeys[] = {
     {"dfs.datanode.kerberos.principal", "",
      "principal of this server; the masters' rules must make a superuser of it"},
     {kKeytabKey, "", "file with the keys of that principal"},
+    {"dfs.data.transfer.protection", "",
+     "with Kerberos, how blocks must travel: one or more of authentication, integrity and privacy; "
+     "default: as the client likes"},
+    server::kEncryptData,
     {"storage.bind-host", "", "address that all ports listen on; default: every address"},
     {"storage.rpc.port", "6101", "port on which clients read and write blocks"},
     {"storage.ipc.port", "6102", "port on which clients ask for the length of a block"},
     {"storage.http.port", "6104", "port of /status, /metrics and /health"},
+    {"storage.http.certificate-file", "", server::kHttpCertificateHelp},
+    {"storage.http.key-file", "", server::kHttpKeyHelp},
+    {"storage.http.client-ca-file", "", server::kHttpClientsHelp},
+    server::kHttpAuthentication,
+    server::kHttpPrincipal,
+    server::kHttpKeytab,
     {"storage.advertised-address", "",
      "numeric address that clients are told; default: the one that the masters see"},
     {"storage.advertised-hostname", "",
@@ -57,6 +68,8 @@ constexpr server::NamespaceField kFields[] = {
      "region of the bucket; default: us-east-1 for s3://, the one in ENDPOINT for oss://"},
     {"oss.access.key", "TEXT", "id of the access key; required with s3:// and oss://"},
     {"oss.access.secret", "TEXT", "secret of the access key; required with s3:// and oss://"},
+    {"oss.ca-file", "TEXT",
+     "authorities that sign the certificate of an https:// endpoint (PEM); default: the system's"},
     {"mode", "block", "the only mode: files are kept as blocks"},
 };
 

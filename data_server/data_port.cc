@@ -153,6 +153,10 @@ void DataPort::Serve(Stream* stream) {
   Duration patience = kFirstOperationPatience;
   absl::Status result;
   bool wait = true;
+  const AccessGuard* const guard = services_.guard;
+  const absl::StatusOr<bool> logged_in = guard == nullptr ? false : LogIn(*guard, stream);
+  result = logged_in.status();
+  if (!result.ok() && !absl::IsUnavailable(result)) ++services_.counters->denied_clients;
   while (result.ok() && !*services_.leaving) {
     net::data::Operation operation;
     result = ReceiveOperation(stream, patience, &operation);
@@ -166,6 +170,11 @@ void DataPort::Serve(Stream* stream) {
         wait = absl::IsUnimplemented(result);
         result = absl::OkStatus();
       }
+      break;
+    }
+    if (guard != nullptr) result = Admit(*guard, *logged_in, operation, stream);
+    if (!result.ok()) {
+      ++services_.counters->denied_clients;
       break;
     }
     const bool reads = std::holds_alternative<net::data::ReadBlock>(operation);

@@ -43,7 +43,7 @@ absl::StatusOr<std::string> ReadId(const std::string& directory) {
 
 absl::StatusOr<std::unique_ptr<DataServer>> DataServer::Create(const Config& config,
                                                                net::EventLoop* loop) {
-  std::unique_ptr<DataServer> server(new DataServer(loop));
+  std::unique_ptr<DataServer> server(new DataServer(config, loop));
   JFS_RETURN_IF_ERROR(server->Open(config));
   return server;
 }
@@ -68,14 +68,16 @@ absl::Status DataServer::Open(const Config& config) {
   JFS_ASSIGN_OR_RETURN(
       parts.volumes, Volumes::Create(config.namespaces, config.staging_dirs[0], parts.cache.get()));
   parts.masters = std::make_unique<Masters>(config.masters, user, kerberos);
+  if (config.kerberos) parts.guard = std::make_shared<AccessGuard>(config.data_protections);
   parts.services = {.masters = parts.masters.get(),
                     .volumes = parts.volumes.get(),
                     .open_blocks = parts.open_blocks.get(),
                     .memory = &parts.memory,
                     .counters = &parts.counters,
-                    .leaving = &parts.leaving};
+                    .leaving = &parts.leaving,
+                    .guard = parts.guard.get()};
   JFS_RETURN_IF_ERROR(status_.Start({config.bind_host, config.http_port}));
-  ipc_ = std::make_unique<IpcPort>(parts.services, loop_);
+  ipc_ = std::make_unique<IpcPort>(parts.services, loop_, config.kerberos);
   JFS_RETURN_IF_ERROR(ipc_->Start({config.bind_host, config.ipc_port}));
   parts.data = std::make_unique<DataPort>(parts.services, config.max_connections);
   JFS_RETURN_IF_ERROR(parts.data->Start({config.bind_host, config.data_port}));

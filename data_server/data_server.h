@@ -55,11 +55,13 @@ class DataServer : public server::Daemon {
     std::unique_ptr<ObjectCache> cache;
     std::unique_ptr<Volumes> volumes;
     std::unique_ptr<Masters> masters;
+    std::shared_ptr<AccessGuard> guard;
     Services services;
     std::unique_ptr<DataPort> data;
   };
 
-  explicit DataServer(net::EventLoop* loop) : loop_(loop), parts_(new Parts) {}
+  DataServer(const Config& config, net::EventLoop* loop)
+      : loop_(loop), parts_(new Parts), status_({.guard = config.http_guard}) {}
   absl::Status Open(const Config& config);
   void Publish();
 

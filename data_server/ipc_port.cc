@@ -6,7 +6,9 @@
 #include "core/base/version.h"
 #include "net/data/proto/client_datanode.pb.h"
 #include "net/data/protocol.h"
+#include "net/hadoop/block_access.h"
 #include "net/hadoop/translate.h"
+#include "net/security/principal.h"
 
 namespace jfs::data_server {
 namespace {
@@ -32,12 +34,33 @@ absl::StatusOr<std::optional<uint64_t>> VisibleLength(OpenBlocks* blocks, ns::Bl
   return std::nullopt;
 }
 
+net::hadoop::IpcServer::Options MakePortOptions(
+    const AccessGuard* guard, const std::optional<net::security::KerberosClient>& kerberos) {
+  net::hadoop::IpcServer::Options options;
+  if (!kerberos.has_value()) return options;
+  const net::security::Principal own = *net::security::ParsePrincipal(kerberos->own.principal);
+  options.kerberos = std::make_shared<net::hadoop::LoginService>(net::hadoop::LoginService{
+      .name = own.name,
+      .host = own.host,
+      .accept = [kerberos] { return AcceptKerberos(kerberos->own, kerberos->protections); },
+      // No answer of this port depends on a name.
+      .find_user = [](std::string_view) { return std::string("reader"); },
+      .find_password =
+          [guard = guard->shared_from_this()](const std::string& identifier) {
+            return guard->FindPassword(identifier, net::EventLoop::Now());
+          },
+      .find_owner = [](const std::string&) { return net::hadoop::TokenOwner{"reader"}; },
+      .token_protections = kerberos->protections});
+  return options;
+}
+
 }  // namespace
 
-IpcPort::IpcPort(const Services& services, net::EventLoop* loop)
+IpcPort::IpcPort(const Services& services, net::EventLoop* loop,
+                 const std::optional<net::security::KerberosClient>& kerberos)
     : services_(services),
       started_(net::EventLoop::Now()),
-      server_(loop, this, net::hadoop::IpcServer::Options()),
+      server_(loop, this, MakePortOptions(services.guard, kerberos)),
       threads_(loop, kThreads) {}
 
 absl::Status IpcPort::Start(const net::HostPort& where) { return server_.Listen(where, 0); }
@@ -48,7 +71,7 @@ void IpcPort::OnCall(const net::hadoop::IncomingCall& call) {
     return server_.ReplyError(call.handle, std::nullopt,
                               net::hadoop::NoSuchProtocolError(in.protocol));
   }
-  if (in.method == "getReplicaVisibleLength") return TellVisibleLength(call.handle, in.request);
+  if (in.method == "getReplicaVisibleLength") return TellVisibleLength(call);
   if (in.method == "getDatanodeInfo") {
     ::hadoop::hdfs::GetDatanodeInfoResponseProto out;
     out.mutable_localinfo()->set_softwareversion(Concat(kProject, " ", kVersion));
@@ -60,11 +83,19 @@ void IpcPort::OnCall(const net::hadoop::IncomingCall& call) {
                      net::hadoop::NoSuchMethodError(in.protocol, in.method));
 }
 
-void IpcPort::TellVisibleLength(net::hadoop::IpcHandle handle, const std::string& request) {
+void IpcPort::TellVisibleLength(const net::hadoop::IncomingCall& call) {
+  const net::hadoop::IpcHandle handle = call.handle;
   GetReplicaVisibleLengthRequestProto in;
-  if (!in.ParseFromString(request)) {
+  if (!in.ParseFromString(call.call.request)) {
     return server_.ReplyError(handle, std::nullopt,
                               net::hadoop::BadRequestError("getReplicaVisibleLength"));
+  }
+  if (services_.guard != nullptr) {
+    const auto access = net::hadoop::DecodeBlockAccess(call.login->facts().token);
+    if (!access.has_value() || access->block != in.block().blockid()) {
+      return server_.ReplyError(handle, std::nullopt,
+                                net::hadoop::AccessError("This needs a token for the block."));
+    }
   }
   threads_.Run([this, handle, blocks = services_.open_blocks, id = in.block().blockid(),
                 stamp = in.block().generationstamp(),

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -12,6 +13,7 @@
 #include "net/event_loop.h"
 #include "net/hadoop/ipc_server.h"
 #include "net/lookup_threads.h"
+#include "net/security/kerberos.h"
 #include "net/socket.h"
 
 namespace jfs::data_server {
@@ -20,8 +22,9 @@ namespace jfs::data_server {
 // reader may see (ClientDatanodeProtocol). Lives on the loop's thread.
 class IpcPort : public net::hadoop::CallHandler {
  public:
-  // Both must outlive the port.
-  IpcPort(const Services& services, net::EventLoop* loop);
+  // Both must outlive the port. With `kerberos`, clients must log in, mostly with a block token.
+  IpcPort(const Services& services, net::EventLoop* loop,
+          const std::optional<net::security::KerberosClient>& kerberos = std::nullopt);
 
   // Port 0 lets the kernel choose. The error names address and cause.
   absl::Status Start(const net::HostPort& where);
@@ -30,7 +33,7 @@ class IpcPort : public net::hadoop::CallHandler {
   void OnCall(const net::hadoop::IncomingCall& call) override;
 
  private:
-  void TellVisibleLength(net::hadoop::IpcHandle handle, const std::string& request);
+  void TellVisibleLength(const net::hadoop::IncomingCall& call);
 
   const Services services_;
   const Micros started_;

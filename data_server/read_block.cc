@@ -122,7 +122,8 @@ absl::Status Refuse(const absl::Status& why, Stream* stream) {
 
 absl::StatusOr<BlockReader> FindBlock(const Services& services, const net::data::Block& block,
                                       std::string_view token, uint64_t wanted_bytes) {
-  const std::optional<blocks::BlockToken> known = blocks::DecodeBlockToken(token);
+  const std::optional<blocks::BlockToken> known =
+      blocks::DecodeBlockToken(ReadLocation(std::string(token)));
   // A token with a file means that the block is being written. Then the store can have an older
   // version of it. Otherwise, files that are still here are left over.
   const bool closed = known && known->file_id == 0 && known->object.exists();

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <cstdint>
 
+#include "data_server/access_guard.h"
 #include "data_server/masters.h"
 #include "data_server/memory_budget.h"
 #include "data_server/open_blocks.h"
@@ -13,7 +14,7 @@ namespace jfs::data_server {
 
 // What happened since the start. Any thread may count.
 struct Counters {
-  std::atomic<uint64_t> connections = 0, refused_connections = 0;
+  std::atomic<uint64_t> connections = 0, refused_connections = 0, denied_clients = 0;
   std::atomic<uint64_t> reads = 0, writes = 0, failed_reads = 0, failed_writes = 0;
   std::atomic<uint64_t> bytes_read = 0, bytes_written = 0;
   std::atomic<uint64_t> blocks_stored = 0, blocks_recovered = 0, objects_deleted = 0;
@@ -29,6 +30,7 @@ struct Services {
   Counters* counters = nullptr;
   // The server ends. Writers are told that it will be back.
   const std::atomic<bool>* leaving = nullptr;
+  AccessGuard* guard = nullptr;  // null without Kerberos
 };
 
 }  // namespace jfs::data_server

@@ -30,6 +30,8 @@ void MeasureWork(const Counters& counters, StatusSnapshot* out) {
   count("jfs_data_connections_accepted", "Connections of clients.", counters.connections);
   count("jfs_data_connections_refused", "Connections above storage.max-connections.",
         counters.refused_connections);
+  count("jfs_data_clients_denied", "Connections without a valid token or login.",
+        counters.denied_clients);
   count("jfs_data_reads", "Reads that clients began.", counters.reads);
   count("jfs_data_reads_failed", "Reads that ended with an error.", counters.failed_reads);
   count("jfs_data_writes", "Writes that clients began.", counters.writes);

@@ -4,6 +4,7 @@
 #include "core/base/status_macros.h"
 #include "data_server/config.h"
 #include "data_server/data_server.h"
+#include "server/process/http_settings.h"
 #include "server/process/kerberos_settings.h"
 #include "server/process/program.h"
 
@@ -18,6 +19,8 @@ absl::StatusOr<server::Startup> Configure(const server::Settings& settings,
     JFS_RETURN_IF_ERROR(server::PrepareKeytab({settings, kStoraged.keys}, kKeytabKey,
                                               config.host_name, &config.kerberos->own));
   }
+  JFS_ASSIGN_OR_RETURN(config.http_guard, server::LoadHttpGuard({settings, kStoraged.keys},
+                                                                "storage.http.", config.host_name));
   return server::Startup{
       .log_level = config.log_level,
       .log_label = "",

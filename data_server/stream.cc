@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -12,6 +13,7 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/base/status_macros.h"
 #include "net/send_all.h"
 
 namespace jfs::data_server {
@@ -74,9 +76,22 @@ absl::Status Stream::Fill(size_t bytes, Duration patience) {
     return absl::ResourceExhaustedError("other clients send so large packets that memory is short");
   }
   while (end_ - begin_ < bytes) {
-    const ssize_t got = recv(socket_.get(), buffer_.get() + end_, capacity_ - end_, MSG_DONTWAIT);
+    char* const room = buffer_.get() + end_;
+    if (!opened_.empty()) {
+      const size_t copied = opened_.copy(room, capacity_ - end_);
+      opened_.erase(0, copied);
+      end_ += copied;
+      continue;
+    }
+    const size_t most =
+        guard_ == nullptr ? capacity_ - end_ : std::min(capacity_ - end_, kUsualBytes);
+    const ssize_t got = recv(socket_.get(), room, most, MSG_DONTWAIT);
     if (got > 0) {
-      end_ += static_cast<size_t>(got);
+      if (guard_ == nullptr) {
+        end_ += static_cast<size_t>(got);
+      } else {
+        JFS_RETURN_IF_ERROR(guard_->Open({room, static_cast<size_t>(got)}, &opened_));
+      }
       continue;
     }
     if (got < 0 && errno == EINTR) continue;
@@ -107,11 +122,31 @@ absl::Status Stream::Sent(int error) {
 }
 
 absl::Status Stream::Send(std::initializer_list<std::string_view> parts) {
-  return Sent(net::SendAll(socket_.get(), parts, [this] { return AwaitRoom(); }));
+  const auto wait = [this] { return AwaitRoom(); };
+  if (guard_ == nullptr) return Sent(net::SendAll(socket_.get(), parts, wait));
+  std::string sealed;
+  for (const std::string_view part : parts) JFS_RETURN_IF_ERROR(guard_->Seal(part, &sealed));
+  return Sent(net::SendAll(socket_.get(), {sealed}, wait));
+}
+
+absl::Status Stream::Guard(std::unique_ptr<net::data::GuardedBytes> guard) {
+  guard_ = std::move(guard);
+  if (guard_ == nullptr) return absl::OkStatus();
+  const std::string_view early = data();
+  Consume(early.size());
+  return guard_->Open(early, &opened_);
 }
 
 absl::Status Stream::SendFile(std::initializer_list<std::string_view> parts, int file,
                               uint64_t offset, uint64_t bytes) {
+  if (guard_ != nullptr) {
+    std::string all;
+    for (const std::string_view part : parts) all += part;
+    const size_t before = all.size();
+    all.resize(before + bytes);
+    const ssize_t got = pread(file, all.data() + before, bytes, static_cast<off_t>(offset));
+    return got == static_cast<ssize_t>(bytes) ? Send({all}) : Sent(got < 0 ? EIO : ENODATA);
+  }
   const auto wait = [this] { return AwaitRoom(); };
   const int error = net::SendAll(socket_.get(), parts, wait, /*more=*/true);
   return Sent(error != 0 ? error : net::SendFile(socket_.get(), file, offset, bytes, wait));

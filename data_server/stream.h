@@ -13,6 +13,7 @@
 
 #include "core/base/time.h"
 #include "data_server/memory_budget.h"
+#include "net/data/guarded_bytes.h"
 #include "net/socket.h"
 
 namespace jfs::data_server {
@@ -44,6 +45,10 @@ class Stream {
   absl::Status SendFile(std::initializer_list<std::string_view> parts, int file, uint64_t offset,
                         uint64_t bytes);
 
+  // From now on, all bytes pass through `guard`, also those that are not consumed yet. With null,
+  // nothing changes.
+  absl::Status Guard(std::unique_ptr<net::data::GuardedBytes> guard);
+
   // Ends the present Fill, and all later ones, as soon as the bytes that are there are consumed.
   // Any thread.
   void Interrupt();
@@ -72,6 +77,8 @@ class Stream {
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t begin_ = 0, end_ = 0;
+  std::unique_ptr<net::data::GuardedBytes> guard_;  // or null
+  std::string opened_;                              // by the guard, and not in the buffer yet
 };
 
 }  // namespace jfs::data_server

@@ -13,6 +13,7 @@
 #include "core/ns/server_list.h"
 #include "data_server/block_driver.h"
 #include "data_server/masters.h"
+#include "net/event_loop.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::data_server {
@@ -94,6 +95,11 @@ absl::Status Upkeep::ReportOnce(bool leaving, net::hadoop::IpcClient* client) {
   ::jfs::jindo::ReportDataServerResponseProto out;
   if (!out.ParseFromString(result.response)) {
     return absl::InternalError("the master's answer cannot be read");
+  }
+  for (const auto& key : out.blockkeys()) {
+    if (services_.guard == nullptr) break;
+    services_.guard->LearnKey(key.id(), key.secret(), key.millisleft() * kMillisecond,
+                              net::EventLoop::Now());
   }
   {
     const std::lock_guard lock(mutex_);

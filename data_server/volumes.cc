@@ -40,6 +40,7 @@ absl::StatusOr<std::shared_ptr<blocks::ObjectStore>> OpenStore(const NamespaceSt
   options.address.region = from.region;
   options.credentials.access_key_id = from.access_key;
   options.credentials.secret = from.access_secret;
+  options.http.ca_file = from.ca_file;
   JFS_ASSIGN_OR_RETURN(std::unique_ptr<net::S3Store> store, net::S3Store::Create(options));
   return store;
 }

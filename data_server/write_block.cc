@@ -147,7 +147,8 @@ absl::Status RefuseTarget(const net::data::WriteBlock& request, const absl::Stat
 absl::Status WriteBlock(const Services& services, const net::data::WriteBlock& request,
                         Stream* stream) {
   ++services.counters->writes;
-  const std::optional<blocks::BlockToken> token = blocks::DecodeBlockToken(request.token);
+  const std::optional<blocks::BlockToken> token =
+      blocks::DecodeBlockToken(ReadLocation(request.token));
   if (!token || token->file_id == 0) {
     return Refuse(absl::InvalidArgumentError(
                       "the request has no block token of a master, so it is not clear which file "

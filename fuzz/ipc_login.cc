@@ -17,13 +17,13 @@ namespace jfs::net::hadoop {
 namespace {
 
 void FeedServer(security::Protection protection, std::string_view stream) {
-  const KerberosService service = MakeFakeKerberos(protection);
+  const LoginService service = MakeFakeLogins(protection);
   IpcSession session({.max_frame_bytes = 64 << 10}, &service);
   session.Feed(stream);
   for (int steps = 0;; ++steps) {
     for (IpcCall call; session.Next(&call);) {
       CHECK_EQ(steps, 2) << "a call without a whole login";
-      CHECK(session.login() != nullptr && session.login()->proved);
+      CHECK(session.login() != nullptr && session.login()->proved());
       CHECK(!session.user().empty() && session.user().find_first_of("/@") == std::string::npos);
     }
     const IpcSession::Step step = session.TakeStep();

@@ -1,4 +1,5 @@
 #include "server/config.h"
+#include "server/process/http_settings.h"
 #include "server/process/kerberos_settings.h"
 
 namespace jfs::server {
@@ -29,6 +30,12 @@ constexpr KeyInfo kKeys[] = {
      "threads that read the calls of clients and send the answers; 0: the main thread does that; "
      "default: 2 with four processors or more, else 0"},
     {"namespace.http.port", "8104", "port of /status, /metrics, /health and WebHDFS"},
+    {"namespace.http.certificate-file", "", kHttpCertificateHelp},
+    {"namespace.http.key-file", "", kHttpKeyHelp},
+    {"namespace.http.client-ca-file", "", kHttpClientsHelp},
+    kHttpAuthentication,
+    kHttpPrincipal,
+    kHttpKeytab,
     {"dfs.webhdfs.enabled", "false",
      "serve WebHDFS and the page /browse on the HTTP port, to programs on this machine and to "
      "namespace.webhdfs.hosts"},
@@ -74,6 +81,13 @@ constexpr KeyInfo kKeys[] = {
     {"dfs.namenode.keytab.file", "", "file with the keys of that principal"},
     kRpcProtection,
     kAuthToLocal,
+    {"dfs.namenode.delegation.token.renew-interval", "86400000",
+     "milliseconds for which a delegation token holds, unless it is renewed"},
+    {"dfs.namenode.delegation.token.max-lifetime", "604800000",
+     "milliseconds after which no renewal keeps it"},
+    {"dfs.block.access.token.lifetime", "600",
+     "with Kerberos, minutes for which data servers accept a block token"},
+    kEncryptData,
     {"hadoop.proxyuser.NAME.users", "", "users that user NAME may act for, or *"},
     {"hadoop.proxyuser.NAME.groups", "", "groups whose members it may act for, or *"},
     {"hadoop.proxyuser.NAME.hosts", "",
@@ -112,6 +126,8 @@ constexpr KeyInfo kKeys[] = {
      "address of the instance: http://emr-jfs.cn-hangzhou.vpc.tablestore.aliyuncs.com"},
     {"namespace.ots.accessKey", "", "id of the access key for the instance"},
     {"namespace.ots.accessSecret", "", "secret of the access key for the instance"},
+    {"namespace.ots.ca-file", "",
+     "authorities that sign the certificate of an https:// endpoint (PEM); default: the system's"},
     {"namespace.ots.seal-after-ms", "30000",
      "a recovery seals the mirror after its writer was silent for this time; a living writer sends "
      "a sign of life every 10000"},
@@ -152,6 +168,7 @@ constexpr NamespaceField kNamespaceFields[] = {
     {"oss.uri", "TEXT", kForDataServers, false},
     {"oss.endpoint", "TEXT", kForDataServers, false},
     {"oss.region", "TEXT", kForDataServers, false},
+    {"oss.ca-file", "TEXT", kForDataServers, false},
     {"oss.access.key", "TEXT", kForDataServers, false},
     {"oss.access.secret", "TEXT", kForDataServers, false},
 };

@@ -5,7 +5,9 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "net/hadoop/delegation_token.h"
 #include "net/security/principal.h"
+#include "server/process/http_settings.h"
 #include "server/process/kerberos_settings.h"
 
 namespace jfs::server {
@@ -17,11 +19,22 @@ constexpr char kKeytabFile[] = "dfs.namenode.keytab.file";
 
 absl::StatusOr<std::optional<KerberosConfig>> ReadKerberosConfig(const ConfigReader& reader) {
   JFS_ASSIGN_OR_RETURN(const auto client, ReadKerberosClient(reader));
+  JFS_ASSIGN_OR_RETURN(const bool encrypts, ReadEncryptsData(reader, client.has_value()));
   if (!client.has_value()) return std::nullopt;
-  if (constexpr char kWebHdfs[] = "dfs.webhdfs.enabled"; reader.Text(kWebHdfs) == "true") {
-    return reader.Error(kWebHdfs, "cannot be used with Kerberos, because WebHDFS checks no names");
+  if (reader.Text("dfs.webhdfs.enabled") == "true" && reader.Text(kHttpPrincipal.name).empty()) {
+    return reader.Error(kHttpPrincipal.name, "is needed for WebHDFS with Kerberos");
   }
-  KerberosConfig out{.protections = client->protections};
+  KerberosConfig out{
+      .protections = client->protections, .masters = client->server, .encrypts_data = encrypts};
+  constexpr uint64_t kYearMillis = uint64_t{366} * 24 * 3600 * 1000;
+  JFS_RETURN_IF_ERROR(reader.Number("dfs.namenode.delegation.token.renew-interval", 1000,
+                                    100 * kYearMillis, &out.token_renew_millis));
+  JFS_RETURN_IF_ERROR(reader.Number("dfs.namenode.delegation.token.max-lifetime", 1000,
+                                    100 * kYearMillis, &out.token_max_millis));
+  uint64_t minutes = 0;
+  JFS_RETURN_IF_ERROR(
+      reader.Number("dfs.block.access.token.lifetime", 1, kYearMillis / 60'000, &minutes));
+  out.block_token_lifetime = minutes * 60 * kSecond;
   JFS_ASSIGN_OR_RETURN(out.keytab, ReadKeytab(reader, kMastersPrincipal.name, kKeytabFile));
   JFS_ASSIGN_OR_RETURN(out.rules, ReadPrincipalRules(reader));
   return out;
@@ -46,8 +59,18 @@ absl::Status PrepareKerberos(const ConfigReader& reader, const std::string& host
   const auto accept = [keytab = config->keytab, offered = config->protections] {
     return net::security::AcceptKerberos(keytab, offered);
   };
-  config->service = std::make_shared<net::hadoop::KerberosService>(
-      net::hadoop::KerberosService{own.name, own.host, accept, find_user});
+  config->service = {.name = own.name, .host = own.host, .accept = accept, .find_user = find_user};
+  config->service.token_protections = config->protections;
+  config->service.find_owner = [](const std::string& identifier) {
+    ns::TokenIdentifier token = net::hadoop::DecodeTokenIdentifier(identifier).value();
+    return net::hadoop::TokenOwner{std::move(token.owner), std::move(token.real_user)};
+  };
+  const bool any_host = config->masters != config->keytab.principal;
+  config->service.is_gateway = [own, any_host](std::string_view principal) {
+    const auto its = net::security::ParsePrincipal(principal);
+    return its.ok() && its->name == own.name && its->realm == own.realm &&
+           (any_host ? !its->host.empty() : its->host == own.host);
+  };
   return absl::OkStatus();
 }
 

@@ -8,6 +8,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
+#include "core/base/time.h"
 #include "net/hadoop/login.h"
 #include "net/security/kerberos.h"
 #include "net/security/principal_rules.h"
@@ -20,10 +21,14 @@ struct KerberosConfig {
   net::security::Keytab keytab;
   net::security::Protections protections = 0;
   net::security::PrincipalRules rules;
+  std::string masters = {};  // the principal of all masters, which may have the part _HOST
+  uint64_t token_renew_millis = 0, token_max_millis = 0;
+  Duration block_token_lifetime = 0;
+  bool encrypts_data = false;
 
   // PrepareKerberos sets these.
-  std::string user = {};  // what the rules make of the master's own principal
-  std::shared_ptr<const net::hadoop::KerberosService> service = nullptr;
+  std::string user = {};                   // what the rules make of the master's own principal
+  net::hadoop::LoginService service = {};  // without find_password
 };
 
 // Returns nothing for `simple`. Reads no file.

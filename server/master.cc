@@ -19,6 +19,7 @@
 #include "core/node/startup.h"
 #include "core/ns/keys.h"
 #include "net/hadoop/ipc_threads.h"
+#include "net/security/cipher.h"
 #include "net/socket.h"
 #include "server/process/wall_clock.h"
 #include "server/status_overview.h"
@@ -55,9 +56,16 @@ constexpr Duration kSafeSealAfter = 30 * kSecond;
 
 // Clients never take the last files: the state store and the log end this master if they cannot
 // open one.
-net::hadoop::IpcServer::Options ClientLimits(const Config& config) {
+net::hadoop::IpcServer::Options ClientLimits(const Config& config,
+                                             const std::shared_ptr<PasswordDesk>& passwords) {
   net::hadoop::IpcServer::Options options;
-  if (config.security.kerberos.has_value()) options.kerberos = config.security.kerberos->service;
+  if (config.security.kerberos.has_value()) {
+    auto logins = std::make_shared<net::hadoop::LoginService>(config.security.kerberos->service);
+    logins->find_password = [passwords](const std::string& identifier) {
+      return passwords->FindPassword(identifier);
+    };
+    options.kerberos = std::move(logins);
+  }
   const size_t files = net::RaiseOpenFileLimit();
   // A request of WebHDFS has three connections.
   const size_t least = config.web.webhdfs ? 640 : 256;
@@ -76,6 +84,14 @@ net::hadoop::ServiceFacts Facts(const Config& config) {
   facts.keep_dead_objects = config.keep_dead_objects;
   facts.software_version = kVersion;
   facts.host_name = config.masters[config.self.value - 1].host;
+  if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
+    facts.security = {
+        .token_renew_millis = kerberos->token_renew_millis,
+        .token_max_millis = kerberos->token_max_millis,
+        .encrypts_data = kerberos->encrypts_data,
+        .block_keys = {kerberos->block_token_lifetime, net::security::MakeRandomBytes},
+        .find_user = kerberos->service.find_user};
+  }
   return facts;
 }
 
@@ -102,6 +118,7 @@ Master::Master(const Config& config, net::EventLoop* loop)
       free_space_(config.disk_reserve_bytes, config.disk_reserve_bytes * 5 / 4) {}
 
 Master::~Master() {
+  if (passwords_ != nullptr) passwords_->Close();
   readers_.clear();
   loop_->Cancel(timer_);
   loop_->Cancel(delay_timer_);
@@ -216,13 +233,14 @@ absl::Status Master::OpenPorts() {
   service_ = std::make_unique<net::ClientService>(Facts(config_), callers_.get(), this,
                                                   config_.security.callers);
   service_->set_policy(config_.security.policy);
+  passwords_ = std::make_shared<PasswordDesk>(loop_, service_.get());
   if (config_.rpc_threads == 0) {
-    ipc_server_ =
-        std::make_unique<net::hadoop::IpcServer>(loop_, service_.get(), ClientLimits(config_));
+    ipc_server_ = std::make_unique<net::hadoop::IpcServer>(loop_, service_.get(),
+                                                           ClientLimits(config_, passwords_));
   } else {
-    JFS_ASSIGN_OR_RETURN(
-        ipc_server_, net::hadoop::IpcThreads::Start(loop_, service_.get(), ClientLimits(config_),
-                                                    config_.rpc_threads));
+    JFS_ASSIGN_OR_RETURN(ipc_server_, net::hadoop::IpcThreads::Start(
+                                          loop_, service_.get(), ClientLimits(config_, passwords_),
+                                          config_.rpc_threads));
     spdlog::info(Concat(config_.rpc_threads, " threads serve the connections of clients"));
   }
   service_->set_server(ipc_server_.get());
@@ -427,6 +445,7 @@ void Master::LookAtFreeSpace() {
 }
 
 void Master::WatchDataServers() {
+  if (auto& security = service_->facts().security) security->block_keys.Advance(Now(), WallNow());
   for (const net::hadoop::DataServer& silent : service_->facts().data_servers.Expire(Now())) {
     spdlog::warn(
         Concat("data server ", silent.id, " on ", silent.host_name, " does not report any more"));

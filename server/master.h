@@ -26,6 +26,7 @@
 #include "server/config.h"
 #include "server/last_hour.h"
 #include "server/mirror_status.h"
+#include "server/password_desk.h"
 #include "server/process/program.h"
 #include "server/processor_watch.h"
 #include "server/tablestore_calls.h"
@@ -153,6 +154,7 @@ class Master : public Daemon,
   std::unique_ptr<UserGroups> callers_;
   std::unique_ptr<net::PeerTransport> peers_;  // null with one master
   std::unique_ptr<net::ClientService> service_;
+  std::shared_ptr<PasswordDesk> passwords_;
   std::unique_ptr<net::hadoop::IpcPorts> ipc_server_;
   std::unique_ptr<net::StatusServer> status_server_;
   std::vector<std::unique_ptr<QueueReader>> readers_;

@@ -22,7 +22,7 @@ absl::Status NoState() {
 }
 
 std::string DescribeLogin(const net::hadoop::Login* login) {
-  return login == nullptr ? std::string() : login->Describe();
+  return login == nullptr ? std::string() : login->text();
 }
 
 }  // namespace
@@ -32,8 +32,7 @@ void Master::OnPayload(const node::PeerHello& hello, SharedBytes payload) {
 }
 
 void Master::Submit(node::ClientCommand command) {
-  if (audit_ != nullptr)
-    audit_->trail().OnCall(command, DescribeLogin(service_->FindLogin(command.call)));
+  if (audit_ != nullptr) audit_->trail().OnCall(command, DescribeLogin(service_->submitter()));
   const Micros before = delay_.deadline();
   const Micros now = Now();
   writes_.Begin(command.call, now);
@@ -45,8 +44,7 @@ void Master::Submit(node::ClientCommand command) {
 }
 
 void Master::Submit(node::ClientRead read) {
-  if (audit_ != nullptr)
-    audit_->trail().OnCall(read, DescribeLogin(service_->FindLogin(read.call)));
+  if (audit_ != nullptr) audit_->trail().OnCall(read, DescribeLogin(service_->submitter()));
   inputs_.push_back(std::move(read));
 }
 

@@ -105,6 +105,7 @@ absl::Status ReadDestination(const ConfigReader& reader, std::string_view wanted
       return reader.Error(key, Concat("is needed with ", wanted_by));
     }
   }
+  out->ca_file = reader.Text("namespace.ots.ca-file");
   JFS_RETURN_IF_ERROR(ReadEndpoint(reader, &out->endpoint));
   for (const auto& [key, value] : needed) {
     JFS_RETURN_IF_ERROR(CheckHeaderText(reader, key, *value));

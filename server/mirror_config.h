@@ -24,6 +24,7 @@ struct MirrorConfig {
   // contains the access key or its secret.
   std::string instance, endpoint;
   std::string access_key, access_secret;
+  std::string ca_file;  // empty: the authorities of the system
   // A recovery seals a mirror after its writer was silent for this time.
   Duration seal_after = 0;
   Duration history = 0;  // how long the journal keeps its runs

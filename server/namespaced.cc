@@ -9,6 +9,7 @@
 #include "server/new_cluster.h"
 #include "server/open_doors.h"
 #include "server/process/exposure.h"
+#include "server/process/http_settings.h"
 #include "server/process/program.h"
 #include "spdlog/spdlog.h"
 
@@ -28,11 +29,12 @@ absl::StatusOr<Startup> ConfigureMaster(const Settings& settings, std::string_vi
   JFS_ASSIGN_OR_RETURN(Config config, Interpret(settings, machine_name));
   const ConfigReader reader(settings, kNamespaced.keys);
   JFS_RETURN_IF_ERROR(CheckTlsFiles(reader, config.security));
+  const auto& addresses = config.rpc_addresses.empty() ? config.masters : config.rpc_addresses;
+  const std::string host = addresses[config.self.value - 1].host;
   if (config.security.kerberos.has_value()) {
-    const auto& addresses = config.rpc_addresses.empty() ? config.masters : config.rpc_addresses;
-    JFS_RETURN_IF_ERROR(
-        PrepareKerberos(reader, addresses[config.self.value - 1].host, &*config.security.kerberos));
+    JFS_RETURN_IF_ERROR(PrepareKerberos(reader, host, &*config.security.kerberos));
   }
+  JFS_ASSIGN_OR_RETURN(config.security.http, LoadHttpGuard(reader, "namespace.http.", host));
   config.security.exposure = DescribeExposure(settings, true);
   JFS_ASSIGN_OR_RETURN(const auto warnings, CheckUsableNames(settings, config));
   return Startup{

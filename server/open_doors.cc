@@ -16,9 +16,10 @@ void DescribeClientPort(const Config& config, std::vector<std::string>* out) {
           "Calls of clients may travel without encryption. To end that, set "
           "hadoop.rpc.protection=privacy.");
     }
-    out->emplace_back(
-        "Data servers check no names, also with Kerberos. Keep their ports inside a network that "
-        "you trust.");
+    if (!kerberos->encrypts_data) {
+      out->emplace_back(
+          "Blocks may travel without encryption. To end that, set dfs.encrypt.data.transfer=true.");
+    }
     return;
   }
   const net::CallerGate::Options& callers = config.security.callers;
@@ -76,11 +77,18 @@ std::vector<std::string> DescribeOpenPorts(const Config& config) {
     DescribePeerPort(config, &out);
   }
   if (!net::NamesLoopback(security.http_bind_host)) {
-    out.push_back(Concat("Whoever reaches port ", config.http_port,
-                         " can read the status and the metrics. To end that, set "
-                         "namespace.http.bind-host=127.0.0.1."));
+    if (!security.http.demands_login) {
+      out.push_back(Concat("Whoever reaches port ", config.http_port,
+                           " can read the status and the metrics. To end that, set "
+                           "namespace.http.bind-host=127.0.0.1."));
+    }
+    if (config.web.webhdfs && security.kerberos.has_value() && security.http.certificate.empty()) {
+      out.emplace_back(
+          "Tokens and files of WebHDFS travel without encryption. To end that, set "
+          "namespace.http.certificate-file.");
+    }
     const net::HostList& hosts = config.web.hosts;
-    if (config.web.webhdfs &&
+    if (config.web.webhdfs && !security.kerberos.has_value() &&
         (hosts.everybody || !hosts.networks.empty() || !hosts.names.empty())) {
       out.push_back(Concat("Whoever reaches port ", config.http_port,
                            hosts.everybody ? "" : " from an address in namespace.webhdfs.hosts",

@@ -35,7 +35,8 @@ void ExpectVerdicts(const std::vector<PolicyCase>& cases) {
   for (const PolicyCase& c : cases) {
     const absl::StatusOr<SecurityConfig> config = ReadSecurity(c.lines);
     ASSERT_TRUE(config.ok()) << config.status();
-    const net::hadoop::Login login{true, "bob", c.proxy_user, Concat(c.proxy_user, "@EMR")};
+    const net::hadoop::Login login(
+        {net::hadoop::Login::Method::kKerberos, "bob", c.proxy_user, Concat(c.proxy_user, "@EMR")});
     const auto refusal = net::AccessPolicy(config->policy)
                              .Judge({"bob", {"staff"}, &login, "10.0.0.7", c.protocol, c.method});
     EXPECT_THAT(refusal ? refusal->message : "passes", HasSubstr(c.verdict)) << c.lines;
@@ -123,7 +124,9 @@ TEST(Policy, SlipsThatWouldLeaveADoorOpenAreErrors) {
       {kerberos + "dfs.namenode.kerberos.principal=nn@EMR", "is no principal like"},
       {complete + "hadoop.rpc.protection=secret", "is none of"},
       {complete + "hadoop.security.auth_to_local=RULE", "no rule begins"},
-      {complete + "dfs.webhdfs.enabled=true", "WebHDFS checks no names"},
+      {complete + "dfs.webhdfs.enabled=true", "is needed for WebHDFS with Kerberos"},
+      {complete + "dfs.namenode.delegation.token.renew-interval=24", "renew-interval"},
+      {"dfs.encrypt.data.transfer=true", "hadoop.security.authentication"},
   };
   for (const auto& [lines, why] : cases) {
     EXPECT_THAT(MessageOf(ReadSecurity(lines).status()), HasSubstr(why));

@@ -8,6 +8,7 @@
 #include "absl/status/statusor.h"
 
 #include "net/host_list.h"
+#include "net/http/guard.h"
 #include "net/peer_tls.h"
 #include "net/peer_transport.h"
 #include "net/service/access_policy.h"
@@ -30,8 +31,9 @@ struct SecurityConfig {
   net::TlsMode peer_tls = net::TlsMode::kOff;
   net::TlsFiles peer_tls_files;
 
-  // What DescribeExposure says about this process. ReadSecurityConfig leaves it empty.
-  std::vector<std::string> exposure;
+  // ReadSecurityConfig leaves these empty.
+  net::HttpGuard http;
+  std::vector<std::string> exposure;  // what DescribeExposure says about this process
 };
 
 // `masters` has the hosts that the word "masters" in a list stands for. `has_peers` says whether

@@ -86,6 +86,8 @@ void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
     Gauge(out, "jfs_file_bytes", "Sum of file lengths.", static_cast<double>(totals.bytes), labels);
   }
   out->tables.push_back(std::move(table));
+  Gauge(out, "jfs_delegation_tokens", "Delegation tokens, with those that have just expired.",
+        static_cast<double>(state.tokens()));
   const ns::Namespace::RetryCacheStatus retry = state.retry_cache();
   Gauge(out, "jfs_retry_cache_rows", "Remembered calls.", static_cast<double>(retry.rows));
   Gauge(out, "jfs_retry_cache_bytes", "Their charged bytes.", static_cast<double>(retry.bytes));

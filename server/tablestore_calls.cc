@@ -15,6 +15,7 @@ absl::StatusOr<std::unique_ptr<TablestoreCalls>> TablestoreCalls::Create(
   net::ots::ClientOptions options;
   options.endpoint = config.endpoint;
   options.instance = config.instance;
+  options.ca_file = config.ca_file;
   options.credentials.access_key_id = config.access_key;
   options.credentials.secret = config.access_secret;
   JFS_ASSIGN_OR_RETURN(calls->client_, net::ots::Client::Create(std::move(options)));

@@ -40,6 +40,21 @@ std::shared_ptr<const net::webhdfs::Gateway> MakeGateway(const Config& config) {
   if (!config.web.webhdfs) return nullptr;
   net::webhdfs::Gateway::Options options{
       .admission = {.hosts = config.web.hosts, .names = config.web.names}};
+  if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
+    // Every client logs in, so its address need not be known.
+    const net::HostList& hosts = config.web.hosts;
+    if (hosts.networks.empty() && hosts.names.empty()) options.admission.hosts.everybody = true;
+    const auto start = [&](const std::string& server) {
+      return net::security::StartKerberos({server, kerberos->protections, kerberos->keytab});
+    };
+    // The address of loopback does not tell the name of this machine.
+    options.login.kerberos = [own_host = ListClientAddresses(config)[0].host,
+                              own = start(kerberos->keytab.principal),
+                              other = start(kerberos->masters)](const std::string& host) {
+      return (host == own_host ? own : other)(host);
+    };
+    options.login.find_user = kerberos->service.find_user;
+  }
   for (const NamespaceConfig& ns : config.namespaces) {
     std::vector<net::HostPort> masters = ListClientAddresses(config);
     if (!options.namespaces.empty()) {
@@ -78,11 +93,16 @@ net::StatusServer::Options MakeWebOptions(const Config& config) {
     if (auto page = AnswerLikeNameNode(request, snapshot)) return *std::move(page);
     return {};
   };
+  net::HttpGuard guard = config.security.http;
+  // A client of WebHDFS may have a token.
+  if (config.security.kerberos.has_value())
+    guard.checks_itself = Concat(net::webhdfs::kPrefix, "/");
   // A client of WebHDFS may begin many requests at once, and their paths can be long.
   return {.max_connections = 96,
           .max_connections_per_address = 64,
           .connection_memory_bytes = 64 << 10,
-          .route = route};
+          .route = route,
+          .guard = std::move(guard)};
 }
 
 }  // namespace jfs::server

@@ -16,12 +16,12 @@ BUILD_PACKAGES=(
   libabsl-dev libgtest-dev libgmock-dev libbenchmark-dev librocksdb-dev libprotobuf-dev protobuf-compiler
   libisal-dev liburing-dev libjemalloc-dev libspdlog-dev libfmt-dev nlohmann-json3-dev libcli11-dev prometheus-cpp-dev
   libmicrohttpd-dev libcpp-httplib-dev libcurl4-openssl-dev libzstd-dev libxxhash-dev zlib1g-dev libssl-dev
-  libpugixml-dev libkrb5-dev libre2-dev
+  libpugixml-dev libkrb5-dev libre2-dev libgnutls28-dev
 )
 # The second compiler, the fuzzer, the linters, a browser and a KDC: what tools/test.sh needs besides.
 CHECK_PACKAGES=(
   clang-14 libclang-rt-14-dev llvm-14 clang-format-14 clang-tidy-14 shellcheck chromium
-  krb5-kdc krb5-admin-server krb5-user
+  krb5-kdc krb5-admin-server krb5-user openssl
 )
 # What bench/commit_path compares itself with: etcd and the load generator that drives it.
 BENCH_PACKAGES=(etcd-server etcd-client nghttp2-client)

@@ -60,6 +60,7 @@ step_hadoop() {
   counted tests/hadoop/shell.sh --bin "$work/bin" || status=1
   counted tests/hadoop/observers.sh --bin "$work/bin" || status=1
   counted tests/hadoop/kerberos.sh --bin "$work/bin" || status=1
+  counted tests/hadoop/secure_web.sh --bin "$work/bin" || status=1
   return "$status"
 }
 

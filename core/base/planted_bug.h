@@ -7,7 +7,7 @@ namespace jfs {
 
 // A planted bug is a known mistake that we switch on to test our tests. `nssim mutants` plants one
 // after the other, and counts the processor seconds until the simulator notices. docs/mutants.md
-// describes each bug under its number (R, N, A, D, J, F or U).
+// describes each bug under its number (R, N, A, D, J, F, S or U).
 //
 // The code that drives a state machine gives it its own PlantedBugs. They are never global, because
 // one process can run several simulations. `--config=release` (JFS_RELEASE) compiles all of them
@@ -145,6 +145,11 @@ enum class PlantedBug : uint8_t {
   kF01FollowerDoesNotWait,    // a follower answers before it has what the client has seen
   kF02FollowerWaitsForEver,   // a follower that stays behind never sends the client on
   kF03FollowerIgnoresMirror,  // a follower answers although answers must wait for the mirror
+  kS01ExpiredTokenWorks,      // a delegation token is taken after its time
+  kS02TokenOutlivesLineage,   // a cluster that begins with an old state takes its tokens
+  kS03ProxyIgnoresGroups,     // a proxy user may act for users outside its groups
+  kS04RenewalPassesEnd,       // a renewal keeps a token beyond its last day
+  kS05CancelInMemory,         // a cancelled token comes back with the next start
   kU01NewCallsInUpgrade,      // a leader takes calls that an old master cannot apply
   kU02BackfillInUpgrade,      // a leader begins a back-fill that an old master does not know
   kCanary,                    // fails on purpose, to show that failures are reported

@@ -74,6 +74,10 @@ absl::StatusOr<std::string> Md5(std::string_view bytes) {
   return out.ToString();
 }
 
+absl::StatusOr<std::string> HmacMd5(std::string_view key, std::string_view message) {
+  return Hmac(EVP_md5(), "HMAC-MD5", key, message);
+}
+
 absl::StatusOr<std::string> HmacSha1(std::string_view key, std::string_view message) {
   return Hmac(EVP_sha1(), "HMAC-SHA1", key, message);
 }

@@ -35,6 +35,7 @@ class Sha256Stream {
 // The functions below return Internal if libcrypto refuses a digest. A machine that is set up for
 // FIPS does so with MD5.
 absl::StatusOr<std::string> Md5(std::string_view bytes);
+absl::StatusOr<std::string> HmacMd5(std::string_view key, std::string_view message);
 absl::StatusOr<std::string> HmacSha1(std::string_view key, std::string_view message);
 absl::StatusOr<std::string> HmacSha256(std::string_view key, std::string_view message);
 

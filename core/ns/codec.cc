@@ -17,7 +17,7 @@ constexpr uint8_t kBatchVersion = 2;
 // The number of an operation is its place in Operation, counted from 1. Numbers are in the log, so
 // new alternatives must be added at the end. Each operation also has a version byte. It is 1, but 2
 // for calls that use a field which was added later.
-constexpr size_t kOperations = 51;
+constexpr size_t kOperations = 54;
 static_assert(std::variant_size_v<Operation> == kOperations);
 static_assert(std::is_same_v<std::variant_alternative_t<0, Operation>, Mkdirs>);
 static_assert(std::is_same_v<std::variant_alternative_t<14, Operation>, SetLimits>);
@@ -28,6 +28,7 @@ static_assert(std::is_same_v<std::variant_alternative_t<46, Operation>, ForgetOb
 static_assert(std::is_same_v<std::variant_alternative_t<47, Operation>, BeginLineage>);
 static_assert(std::is_same_v<std::variant_alternative_t<49, Operation>, FinishBackfill>);
 static_assert(std::is_same_v<std::variant_alternative_t<50, Operation>, RenameNamespace>);
+static_assert(std::is_same_v<std::variant_alternative_t<53, Operation>, CancelToken>);
 constexpr uint8_t kOperationVersion = 1;
 constexpr uint8_t kSecondVersion = 2;
 constexpr uint8_t kThirdVersion = 3;
@@ -239,6 +240,18 @@ void Fields(Archive& a, Op& op) {
   } else if constexpr (std::is_same_v<T, RenameNamespace>) {
     a.Text(op.from);
     a.Text(op.to);
+  } else if constexpr (std::is_same_v<T, IssueToken>) {
+    a.Text(op.owner);
+    a.Text(op.renewer);
+    a.Text(op.real_user);
+    a.Text(op.password);
+    a.Number(op.renew_millis);
+    a.Number(op.max_millis);
+  } else if constexpr (std::is_same_v<T, RenewToken>) {
+    TokenFields(a, op.token);
+    a.Number(op.renew_millis);
+  } else if constexpr (std::is_same_v<T, CancelToken>) {
+    TokenIdentifierFields(a, op.identifier);
   } else if constexpr (std::is_same_v<T, ReleaseLease>) {
     a.Text(op.holder);
     a.Number(op.lease);

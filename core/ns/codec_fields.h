@@ -9,7 +9,7 @@
 #include "core/base/codec.h"
 #include "core/ns/request.h"
 
-// Lists of fields that commands and replies share. Only for codec.cc and codec_reply.cc.
+// Lists of fields that commands and replies share. Only for this folder.
 namespace jfs::ns {
 
 // One list of fields serves both directions: Out writes the fields, In reads them.
@@ -94,6 +94,22 @@ void DeadObjectIdFields(Archive& a, I& id) {
   a.Number(id.died);
   a.Number(id.block);
   a.Number(id.stamp);
+}
+
+template <typename Archive, typename I>
+void TokenIdentifierFields(Archive& a, I& identifier) {
+  a.Number(identifier.id);
+  a.Text(identifier.owner);
+  a.Text(identifier.renewer);
+  a.Text(identifier.real_user);
+  Wall(a, identifier.issued);
+  Wall(a, identifier.last);
+}
+
+template <typename Archive, typename T>
+void TokenFields(Archive& a, T& token) {
+  TokenIdentifierFields(a, token.identifier);
+  a.Text(token.password);
 }
 
 // Numbers that may be negative are written as their two's complement.

@@ -185,7 +185,9 @@ void EncodeReply(const Reply& reply, Encoder* out) {
                [&](const NewStamps& v) { NewStampsFields(archive, v); },
                [&](const DeadObjects& v) { DeadObjectsFields(archive, v); },
                [&](const BlockRecoveries& v) { BlockRecoveriesFields(archive, v); },
-               [&](const UsedObjects& v) { UsedObjectsFields(archive, v); }},
+               [&](const UsedObjects& v) { UsedObjectsFields(archive, v); },
+               [&](const Token& v) { TokenFields(archive, v); },
+               [&](const TokenExpiry& v) { Wall(archive, v.at); }},
       reply.value);
   if (reply.file_id == 0) return;
   out->Bytes(reply.server);
@@ -193,7 +195,7 @@ void EncodeReply(const Reply& reply, Encoder* out) {
 }
 
 Reply DecodeReply(Decoder* in) {
-  static_assert(std::variant_size_v<Value> == 20, "a new alternative needs a case here");
+  static_assert(std::variant_size_v<Value> == 22, "a new alternative needs a case here");
   Reply reply;
   const uint8_t version = in->U8();
   if (version != kReplyVersion && version != kReplyWithServerVersion) in->Fail();
@@ -278,6 +280,12 @@ Reply DecodeReply(Decoder* in) {
       break;
     case 19:
       UsedObjectsFields(archive, reply.value.emplace<UsedObjects>());
+      break;
+    case 20:
+      TokenFields(archive, reply.value.emplace<Token>());
+      break;
+    case 21:
+      Wall(archive, reply.value.emplace<TokenExpiry>().at);
       break;
     default:
       in->Fail();

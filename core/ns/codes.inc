@@ -248,4 +248,21 @@ JFS_NS_CODE(kNamespaceNotRenamed, 150, kIoException,
             "Cannot rename namespace {0} to {1}: {2}")
 JFS_NS_CODE(kMasterTooOld, 151, kIoException,
             "Master {0} runs an older version, which cannot do this. Upgrade it first.")
+// Delegation tokens.
+JFS_NS_CODE(kTokenUnknown, 160, kInvalidToken,
+            "Token for real user: {0}, can't be found in cache")
+JFS_NS_CODE(kTokenExpired, 161, kInvalidToken,
+            "Token {0} has expired")
+JFS_NS_CODE(kTokenOfOldLineage, 162, kInvalidToken,
+            "Token {0} is of lineage {1}. The cluster was recovered since then: fetch a new token")
+JFS_NS_CODE(kTokenWithoutRenewer, 163, kAccessControl,
+            "{0} tried to renew a token {1} without a renewer")
+JFS_NS_CODE(kTokenOfOtherRenewer, 164, kAccessControl,
+            "{0} tries to renew a token {1} with non-matching renewer {2}")
+JFS_NS_CODE(kTokenWithWrongPassword, 165, kAccessControl,
+            "{0} is trying to renew a token {1} with wrong password")
+JFS_NS_CODE(kTokenNotYours, 166, kAccessControl,
+            "{0} is not authorized to cancel the token {1}")
+JFS_NS_CODE(kTooManyTokens, 167, kIoException,
+            "User {0} has {1} delegation tokens, which is the limit. Cancel those of finished jobs")
 // clang-format on

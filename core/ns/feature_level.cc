@@ -6,7 +6,7 @@
 namespace jfs::ns {
 namespace {
 
-static_assert(std::variant_size_v<Operation> == 51, "a new operation needs a new feature level");
+static_assert(std::variant_size_v<Operation> == 54, "a new operation needs a new feature level");
 
 template <typename Op, typename... Ops>
 constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
@@ -26,6 +26,8 @@ uint64_t FindLevel(const Op& op) {
     return op.whole ? kWholeFeatureLevel : kRecoveryFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetLimits>) {
     return op.exact_rules ? kExactFeatureLevel : kRecoveryFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, IssueToken, RenewToken, CancelToken>) {
+    return kTokensFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetQuota>) {
     return op.storage_type != 0 ? kExactFeatureLevel : kRecoveryFeatureLevel;
   } else {

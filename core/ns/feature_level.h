@@ -17,7 +17,8 @@ inline constexpr uint64_t kBackfillFeatureLevel = 4;
 inline constexpr uint64_t kRenamesFeatureLevel = 5;  // namespaces with former names
 inline constexpr uint64_t kWholeFeatureLevel = 6;    // MirrorRecord::whole
 inline constexpr uint64_t kExactFeatureLevel = 7;    // SetLimits::exact_rules, storage types
-inline constexpr uint64_t kKnownFeatureLevel = kExactFeatureLevel;
+inline constexpr uint64_t kTokensFeatureLevel = 8;
+inline constexpr uint64_t kKnownFeatureLevel = kTokensFeatureLevel;
 
 // Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
 // because no older master was ever released.

@@ -7,6 +7,7 @@
 #include "core/base/codec.h"
 #include "core/base/status_macros.h"
 #include "core/ns/keys.h"
+#include "core/ns/token_table.h"
 #include "core/outbox/outbox_row.h"
 
 namespace jfs::ns::fsck {
@@ -55,6 +56,9 @@ class RowReader {
         break;
       case Prefix::kRetry:
         good = RetryRow(key, value);
+        break;
+      case Prefix::kToken:
+        good = DecodeTokenRow(key, value).has_value();
         break;
       case Prefix::kVolume:
         good = VolumeRow(key, value);

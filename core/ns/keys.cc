@@ -75,6 +75,8 @@ std::string RetryKey(uint64_t index, uint32_t ordinal) {
 
 std::string OutboxKey(uint64_t last_sequence) { return WithNumber(Prefix::kOutbox, last_sequence); }
 
+std::string TokenKey(uint64_t id) { return WithNumber(Prefix::kToken, id); }
+
 std::string VolumeKey(uint32_t number) {
   std::string key = Start(Prefix::kVolume, 5);
   Encoder(&key).U32(number);

@@ -24,6 +24,7 @@ enum class Prefix : char {
   kNamespace = 'n',      // namespace id              -> name, root
   kOpenFile = 'o',       // file id                   -> where its entry is, who writes it
   kRetry = 'r',          // log index, ordinal        -> a remembered call and its reply
+  kToken = 't',          // position of its issue     -> a delegation token
   kOutbox = 'u',         // last sequence in it       -> how a log entry changed the mirrored rows
   kVolume = 'v',         // number                    -> where objects are stored
   kXAttr = 'x',          // inode id, space, name     -> the value of an extended attribute
@@ -49,6 +50,7 @@ std::string PendingDeleteKey(InodeId id);
 std::string XAttrKey(InodeId inode, const XAttrName& name);
 std::string RetryKey(uint64_t index, uint32_t ordinal);
 std::string OutboxKey(uint64_t last_sequence);
+std::string TokenKey(uint64_t id);
 std::string VolumeKey(uint32_t number);
 std::string DeadObjectKey(const DeadObjectId& id);
 

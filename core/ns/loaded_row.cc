@@ -41,6 +41,7 @@ class Parser {
       case Prefix::kMeta:
       case Prefix::kOutbox:
       case Prefix::kRetry:
+      case Prefix::kToken:
         break;
     }
     Fail("is of a kind that is not mirrored");

@@ -32,6 +32,7 @@ bool BeginsWithInode(Prefix prefix) {
     case Prefix::kNamespace:
     case Prefix::kOutbox:
     case Prefix::kRetry:
+    case Prefix::kToken:
     case Prefix::kVolume:
       return false;
   }
@@ -100,6 +101,7 @@ bool IsMirrored(std::string_view key) {
     case Prefix::kMeta:
     case Prefix::kOutbox:
     case Prefix::kRetry:
+    case Prefix::kToken:
       return false;
   }
   return false;

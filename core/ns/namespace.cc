@@ -241,6 +241,10 @@ class Namespace::Impl {
     Transaction tx(state_.get(), &view, batch);
     state_->retry_cache.Expire(counters.log_time_millis, state_->limits.retry_cache_millis,
                                &tx.rows());
+    // An expired token stays for a while, so that its users hear what is wrong with it.
+    if (const uint64_t kept = state_->limits.retry_cache_millis; counters.log_time_millis >= kept) {
+      state_->tokens.RemoveExpired(counters.log_time_millis - kept, &tx.rows());
+    }
     uint32_t ordinal = 0;
     for (const Command& command : entry.commands) {
       JFS_ASSIGN_OR_RETURN(Reply reply, ApplyCommand(&tx, index, ordinal, command));
@@ -296,7 +300,11 @@ absl::Status Namespace::Read(const kv::View& view, const ReadRequest& request, R
   return impl_->Read(view, request, reply);
 }
 
-bool Namespace::anything_can_expire() const { return impl_->state().retry_cache.rows() > 0; }
+bool Namespace::anything_can_expire() const {
+  return impl_->state().retry_cache.rows() > 0 || !impl_->state().tokens.empty();
+}
+
+uint64_t Namespace::tokens() const { return impl_->state().tokens.size(); }
 
 bool Namespace::deletes_pending() const {
   const State& state = impl_->state();

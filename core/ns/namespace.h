@@ -54,9 +54,9 @@ class Namespace {
   // Apply.
   absl::Status Read(const kv::View& view, const ReadRequest& request, Reply* reply) const;
 
-  // Return whether a remembered call can still expire, and whether a deleted subtree waits for
-  // removal. The leader then proposes Advance every 5 s, or FinishDeletes. During a recovery no
-  // subtree waits.
+  // Return whether a remembered call or a token can still expire, and whether a deleted subtree
+  // waits for removal. The leader then proposes Advance every 5 s, or FinishDeletes. During a
+  // recovery no subtree waits.
   bool anything_can_expire() const;
   bool deletes_pending() const;
 
@@ -121,6 +121,8 @@ class Namespace {
   const RecoveryRecord& recovery() const;
 
   const SetLimits& limits() const;
+  // Returns the number of delegation tokens, with those that have just expired.
+  uint64_t tokens() const;
   struct RetryCacheStatus {
     uint64_t rows = 0, bytes = 0;
     // How old, in log time, the youngest row is that the byte limit pushed out. 0: none was.

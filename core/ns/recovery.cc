@@ -333,6 +333,8 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginLineage& op) {
   const uint64_t skip = state.bugs.Has(PlantedBug::kR38RestoreRepeatsIds) ? 0 : op.skip;
   StartLineage(static_cast<uint16_t>(counters.lineage + 1), std::min(skip, kMostSkipped),
                &counters);
+  // The earlier cluster may have cancelled them since.
+  if (!state.bugs.Has(PlantedBug::kS02TokenOutlivesLineage)) state.tokens.RemoveAll(&tx->rows());
   state.outbox.Leave();
   tx->FollowOutbox();
   return Reply{};

@@ -191,10 +191,10 @@ struct UsedObjects {
   friend bool operator==(const UsedObjects&, const UsedObjects&) = default;
 };
 
-using Value =
-    std::variant<std::monostate, Truth, Absent, FileStatus, Listing, ContentSummary, BlockLocations,
-                 Block, NewNamespace, AppendPoint, LocatedStatus, QuotaUsage, AclStatus, XAttrs,
-                 OpenFileList, Volume, NewStamps, DeadObjects, BlockRecoveries, UsedObjects>;
+using Value = std::variant<std::monostate, Truth, Absent, FileStatus, Listing, ContentSummary,
+                           BlockLocations, Block, NewNamespace, AppendPoint, LocatedStatus,
+                           QuotaUsage, AclStatus, XAttrs, OpenFileList, Volume, NewStamps,
+                           DeadObjects, BlockRecoveries, UsedObjects, Token, TokenExpiry>;
 
 struct Reply {
   Code code = Code::kOk;

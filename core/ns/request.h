@@ -10,6 +10,8 @@
 
 #include "core/base/time.h"
 #include "core/ns/acl_entry.h"
+#include "core/ns/query.h"
+#include "core/ns/token.h"
 #include "core/ns/xattr.h"
 #include "core/outbox/carried.h"
 
@@ -20,7 +22,6 @@ namespace jfs::ns {
 // The number of one of the cluster's namespaces. CreateNamespace gives out numbers in order, from
 // 1.
 using NamespaceId = uint32_t;
-using InodeId = uint64_t;
 using BlockId = uint64_t;
 // The id of a lease. It is never used again: a holder that closes its last file and opens another
 // one gets a new id. 0 means no lease.
@@ -470,14 +471,16 @@ struct BeginBackfill {
   bool only_if_stale = false;
 };
 
-using Operation = std::variant<
-    Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes, SetPermission, SetOwner,
-    ImportFile, CreateNamespace, Advance, FinishDeletes, SetLimits, Append, AbandonBlock, Fsync,
-    UpdateBlockForPipeline, UpdatePipeline, RecoverLease, Truncate, Concat, SetReplication,
-    SetQuota, ModifyAclEntries, RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr,
-    RemoveXAttr, SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
-    BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps, StoreBlock,
-    EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill, FinishBackfill, RenameNamespace>;
+using Operation =
+    std::variant<Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes,
+                 SetPermission, SetOwner, ImportFile, CreateNamespace, Advance, FinishDeletes,
+                 SetLimits, Append, AbandonBlock, Fsync, UpdateBlockForPipeline, UpdatePipeline,
+                 RecoverLease, Truncate, Concat, SetReplication, SetQuota, ModifyAclEntries,
+                 RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr, RemoveXAttr,
+                 SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
+                 BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps,
+                 StoreBlock, EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill,
+                 FinishBackfill, RenameNamespace, IssueToken, RenewToken, CancelToken>;
 
 // One mutating call, as it is replicated.
 struct Command {
@@ -497,101 +500,6 @@ struct CommandBatch {
   uint64_t elapsed_millis = 0;
   std::vector<Command> commands;
 };
-
-// ---- Reads ----
-
-struct GetFileInfo {
-  // If the path is missing, kAnything answers Absent. kFile and kInode refuse the call. The same
-  // holds for superusers if a name on the way is a file. kFile also refuses directories.
-  enum class Wanted : uint8_t { kAnything, kInode, kFile };
-  std::string path;
-  Wanted wanted = Wanted::kAnything;
-};
-struct GetListing {
-  std::string path;
-  std::string start_after;
-  uint32_t limit = 1000;
-  // Adds each file's blocks. A page then also ends when its blocks, times their replication, reach
-  // `limit`.
-  bool need_locations = false;
-};
-struct GetContentSummary {
-  std::string path;
-};
-struct GetBlockLocations {
-  std::string path;
-  uint64_t offset = 0;
-  uint64_t length = UINT64_MAX;
-};
-
-// The same as GetFileInfo, with the file's blocks.
-struct GetLocatedFileInfo {
-  std::string path;
-};
-struct GetQuotaUsage {
-  std::string path;
-};
-struct IsFileClosed {
-  std::string path;
-};
-// Asks whether the caller has these rights: 4 read, 2 write, 1 execute.
-struct CheckAccess {
-  std::string path;
-  uint8_t access = 0;
-};
-struct GetAclStatus {
-  std::string path;
-};
-struct GetXAttrs {
-  std::string path;
-  std::vector<XAttrName> names;  // empty: all that the caller may see
-};
-// Asks for all attributes that the caller may see. As in HDFS, the answer has their values too,
-// although clients show only the names.
-struct ListXAttrs {
-  std::string path;
-};
-// Lists the files that are being written, in the order of their ids. Superuser only.
-struct ListOpenFiles {
-  InodeId start_after = 0;
-  std::string below = "/";
-  uint32_t limit = 1000;
-};
-struct GetSafeMode {};
-
-// Lists objects that may be deleted from the store now, the oldest first. Superuser only.
-//
-// An object is listed once no recovery can need it any more: its death is in the mirror, and no
-// mirror was given up that still has the object alive. It must also have been dead for some log
-// time, because clients may still read with old locations.
-struct ListDeadObjects {
-  uint32_t limit = 1000;
-  uint64_t dead_for_millis = 10 * 60 * 1000;
-};
-// Lists the objects that files need, and those that wait to be deleted, page by page. Superuser
-// only.
-//
-// It serves to find objects that nothing needs. List the objects in the store first, and ask for
-// all pages after that. The tree may change meanwhile. An object that is in no page is useless,
-// unless blocks have moved from one file to another since the first page (UsedObjects::moved).
-struct ListUsedObjects {
-  std::string from;       // UsedObjects::next of the page before; empty: the first page
-  uint32_t limit = 1000;  // rows to look at, above 0
-};
-// Lists blocks whose recovery this data server has to end. It is the first of the block's writers
-// that is alive. If all of them are gone for good, any server ends it. Superuser only.
-struct ListBlockRecoveries {
-  std::string server;             // that asks, so it is alive
-  std::vector<std::string> live;  // others that are known to be alive
-  // Those that are alive or may come back. Empty: it is not known whether any server is gone.
-  std::vector<std::string> not_gone;
-  uint32_t limit = 1000;
-};
-
-using Query =
-    std::variant<GetFileInfo, GetListing, GetContentSummary, GetBlockLocations, GetLocatedFileInfo,
-                 GetQuotaUsage, IsFileClosed, CheckAccess, GetAclStatus, GetXAttrs, ListXAttrs,
-                 ListOpenFiles, GetSafeMode, ListDeadObjects, ListBlockRecoveries, ListUsedObjects>;
 
 struct ReadRequest {
   NamespaceId ns = 1;

@@ -178,6 +178,12 @@ absl::Status LoadRetryRows(const kv::View& view, State* state) {
   });
 }
 
+absl::Status LoadTokens(const kv::View& view, State* state) {
+  return ForEachRow(view, Prefix::kToken, [&](std::string_view key, std::string_view value) {
+    return state->tokens.Restore(key, value) ? absl::OkStatus() : DamagedRow(key);
+  });
+}
+
 }  // namespace
 
 const OpenFiles::File* OpenFiles::Find(InodeId id) const {
@@ -301,6 +307,7 @@ absl::StatusOr<std::unique_ptr<State>> LoadState(const kv::View& view, PlantedBu
   }
   JFS_RETURN_IF_ERROR(LoadOutbox(view, state.get()));
   JFS_RETURN_IF_ERROR(LoadRetryRows(view, state.get()));
+  JFS_RETURN_IF_ERROR(LoadTokens(view, state.get()));
   state->blocks_moved = state->position();
   return state;
 }

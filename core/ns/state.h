@@ -28,6 +28,7 @@
 #include "core/ns/request.h"
 #include "core/ns/retry_cache.h"
 #include "core/ns/rows.h"
+#include "core/ns/token_table.h"
 
 namespace jfs::ns {
 
@@ -94,6 +95,7 @@ struct State {
   DirectoryTree tree;
   OpenFiles open_files;
   RetryCache retry_cache;
+  TokenTable tokens;
   Outbox outbox;
   std::map<InodeId, PendingDelete> pending_deletes;
   std::map<NamespaceId, NamespaceRecord> namespaces;
@@ -113,7 +115,8 @@ struct State {
   TreeTotals Totals() const;
 };
 
-// Reads everything but the files: directories, open files, pending deletes, remembered calls.
+// Reads everything but the files: directories, open files, pending deletes, remembered calls,
+// tokens.
 absl::StatusOr<std::unique_ptr<State>> LoadState(const kv::View& view, PlantedBugs bugs);
 
 // Load and forget the part of the state that belongs to the tree. LoadTree REQUIRES: it is empty.

@@ -26,6 +26,7 @@ absl::StatusOr<net::data::Answer> AskForDigest(const LocatedBlock& block,
   JFS_ASSIGN_OR_RETURN(net::data::Answer answer, connection.Begin(net::data::BlockChecksum{
                                                      .block = BlockOf(block.b()),
                                                      .token = block.blocktoken().identifier(),
+                                                     .password = block.blocktoken().password(),
                                                      .length = block.b().numbytes(),
                                                      .digest = digest}));
   if (answer.status == net::data::TransferStatus::kSuccess) return answer;

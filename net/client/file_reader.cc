@@ -65,7 +65,8 @@ Outcome FileReader::FindLength() {
   absl::Status why;
   for (const DataServerInfo& server : last.locs()) {
     const absl::StatusOr<uint64_t> bytes = net::data::AskVisibleLength(
-        CallAddressOf(server), BlockOf(last.b()), last.b().numbytes(), kDataServerPatience);
+        CallAddressOf(server), BlockOf(last.b()), last.b().numbytes(), kDataServerPatience,
+        last.blocktoken().identifier(), last.blocktoken().password());
     if (bytes.ok()) {
       length_ += *bytes;
       return std::nullopt;
@@ -171,6 +172,7 @@ absl::Status FileReader::BeginAt(const LocatedBlock& block, const DataServerInfo
   const net::data::ReadBlock request = {.block = BlockOf(block.b()),
                                         .client_name = fs_->client_name(),
                                         .token = block.blocktoken().identifier(),
+                                        .password = block.blocktoken().password(),
                                         .offset = offset_ - block.offset(),
                                         .length = EndOf(block) - offset_,
                                         .send_checksums = verify_};

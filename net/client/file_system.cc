@@ -16,12 +16,23 @@ std::optional<Failure> FailureOf(const net::hadoop::IpcClient::Result& result) {
                  .message = message.substr(0, message.find('\n'))};
 }
 
-Answer<std::string> IpcChannel::Call(std::string_view method,
-                                     const google::protobuf::MessageLite& request) {
-  net::hadoop::IpcClient::Result result =
-      client_->Call(net::hadoop::kClientProtocol, method, request);
+namespace {
+
+Answer<std::string> TakeResponse(net::hadoop::IpcClient::Result result) {
   if (std::optional<Failure> failure = FailureOf(result)) return *std::move(failure);
   return std::move(result.response);
+}
+
+}  // namespace
+
+Answer<std::string> IpcChannel::Call(std::string_view method,
+                                     const google::protobuf::MessageLite& request) {
+  return TakeResponse(client_->Call(net::hadoop::kClientProtocol, method, request));
+}
+
+Answer<std::string> IpcChannel::CallJindo(std::string_view method,
+                                          const google::protobuf::MessageLite& request) {
+  return TakeResponse(client_->Call(net::hadoop::kJindoProtocol, method, request));
 }
 
 std::string IpcChannel::client_name() const {
@@ -224,6 +235,30 @@ Outcome FileSystem::RenewLease() {
   hdfs::RenewLeaseRequestProto request;
   request.set_clientname(channel_->client_name());
   return Do<hdfs::RenewLeaseResponseProto>("renewLease", request);
+}
+
+Answer<std::optional<Token>> FileSystem::GetDelegationToken(const std::string& renewer) {
+  ::hadoop::common::GetDelegationTokenRequestProto request;
+  request.set_renewer(renewer);
+  const auto response =
+      Call<::hadoop::common::GetDelegationTokenResponseProto>("getDelegationToken", request);
+  if (!response.ok()) return response.failure();
+  return response->has_token() ? std::optional(response->token()) : std::nullopt;
+}
+
+Answer<uint64_t> FileSystem::RenewDelegationToken(const Token& token) {
+  ::hadoop::common::RenewDelegationTokenRequestProto request;
+  *request.mutable_token() = token;
+  const auto response =
+      Call<::hadoop::common::RenewDelegationTokenResponseProto>("renewDelegationToken", request);
+  if (!response.ok()) return response.failure();
+  return response->newexpirytime();
+}
+
+Outcome FileSystem::CancelDelegationToken(const Token& token) {
+  ::hadoop::common::CancelDelegationTokenRequestProto request;
+  *request.mutable_token() = token;
+  return Do<::hadoop::common::CancelDelegationTokenResponseProto>("cancelDelegationToken", request);
 }
 
 Answer<bool> FileSystem::Rename(const std::string& source, const std::string& target) {

@@ -29,6 +29,7 @@ using ExtendedAttribute = ::hadoop::hdfs::XAttrProto;
 using BlockName = ::hadoop::hdfs::ExtendedBlockProto;
 using LocatedBlock = ::hadoop::hdfs::LocatedBlockProto;
 using LocatedBlocks = ::hadoop::hdfs::LocatedBlocksProto;
+using Token = ::hadoop::common::TokenProto;
 using DataServerInfo = ::hadoop::hdfs::DatanodeInfoProto;
 
 // Makes one call and returns its answer.
@@ -39,6 +40,11 @@ class CallChannel {
   // answer.
   virtual Answer<std::string> Call(std::string_view method,
                                    const google::protobuf::MessageLite& request) = 0;
+  // Does the same for a method of our own protocol.
+  virtual Answer<std::string> CallJindo(std::string_view /*method*/,
+                                        const google::protobuf::MessageLite& /*request*/) {
+    return Failure{.exception_class = "java.io.IOException", .message = "there is no such call"};
+  }
   // The holder of the leases of files that are created.
   virtual std::string client_name() const = 0;
 };
@@ -49,6 +55,8 @@ class IpcChannel : public CallChannel {
   explicit IpcChannel(net::hadoop::IpcClient* client) : client_(client) {}
   Answer<std::string> Call(std::string_view method,
                            const google::protobuf::MessageLite& request) override;
+  Answer<std::string> CallJindo(std::string_view method,
+                                const google::protobuf::MessageLite& request) override;
   std::string client_name() const override;
 
  private:
@@ -161,6 +169,12 @@ class FileSystem {
                        uint32_t flags = ::hadoop::hdfs::XATTR_CREATE |
                                         ::hadoop::hdfs::XATTR_REPLACE);
   Outcome RemoveAttribute(const std::string& path, const ExtendedAttribute& attribute);
+
+  // Returns no token if the service has no Kerberos.
+  Answer<std::optional<Token>> GetDelegationToken(const std::string& renewer);
+  // Returns when the token expires now, in milliseconds since 1970.
+  Answer<uint64_t> RenewDelegationToken(const Token& token);
+  Outcome CancelDelegationToken(const Token& token);
 
   // Creates a snapshot and returns its path. If `name` is empty, the server chooses one.
   Answer<std::string> CreateSnapshot(const std::string& root, const std::string& name);

@@ -156,6 +156,7 @@ absl::Status FileWriter::Connect(net::data::WriteStage stage) {
                        net::data::BlockWriter::Begin({.block = BlockOf(block_.b()),
                                                       .client_name = fs_->client_name(),
                                                       .token = block_.blocktoken().identifier(),
+                                                      .password = block_.blocktoken().password(),
                                                       .stage = stage,
                                                       .min_bytes = bytes,
                                                       .max_bytes = bytes,

@@ -17,11 +17,14 @@ namespace {
 using ::hadoop::hdfs::BaseHeaderProto;
 using ::hadoop::hdfs::OpWriteBlockProto;
 
-void ReadHeader(const BaseHeaderProto& message, Block* block, std::string* token) {
+template <typename Request>
+void ReadHeader(const BaseHeaderProto& message, Request* request) {
+  Block* const block = &request->block;
   block->pool = message.block().poolid();
   block->id = message.block().blockid();
   block->generation_stamp = message.block().generationstamp();
-  *token = message.token().identifier();
+  request->token = message.token().identifier();
+  request->password = message.token().password();
 }
 
 CachingHints HintsOf(const ::hadoop::hdfs::CachingStrategyProto& message) {
@@ -49,7 +52,7 @@ absl::StatusOr<bool> TakeWrite(std::string_view* in, Operation* operation) {
         Concat("a checksum for each ", chunk_bytes, " bytes; it must be 1 to ", kMaxPacketBytes));
   }
   WriteBlock& write = operation->emplace<WriteBlock>();
-  ReadHeader(message.header().baseheader(), &write.block, &write.token);
+  ReadHeader(message.header().baseheader(), &write);
   write.client_name = message.header().clientname();
   write.stage = static_cast<WriteStage>(message.stage());
   write.min_bytes = message.minbytesrcvd();
@@ -73,7 +76,7 @@ absl::StatusOr<bool> TakeRead(std::string_view* in, Operation* operation) {
   const absl::StatusOr<bool> taken = TakeMessage(in, kMaxRequestBytes, &message);
   if (!taken.ok() || !*taken) return taken;
   ReadBlock& read = operation->emplace<ReadBlock>();
-  ReadHeader(message.header().baseheader(), &read.block, &read.token);
+  ReadHeader(message.header().baseheader(), &read);
   read.client_name = message.header().clientname();
   read.offset = message.offset();
   read.length = message.len();
@@ -87,7 +90,7 @@ absl::StatusOr<bool> TakeChecksum(std::string_view* in, Operation* operation) {
   const absl::StatusOr<bool> taken = TakeMessage(in, kMaxRequestBytes, &message);
   if (!taken.ok() || !*taken) return taken;
   BlockChecksum& checksum = operation->emplace<BlockChecksum>();
-  ReadHeader(message.header(), &checksum.block, &checksum.token);
+  ReadHeader(message.header(), &checksum);
   checksum.length = message.header().block().numbytes();
   checksum.digest = static_cast<DigestType>(message.blockchecksumoptions().blockchecksumtype());
   return true;

@@ -51,11 +51,13 @@ struct Target {
 
 // In all operations, `token` is the identifier of the block token. A master gives it out with the
 // locations of the block, and clients pass it on unchanged. It is empty if there is none.
+// The token has a `password` only in a cluster with Kerberos.
 struct WriteBlock {
   Block block;
   // Do not compare it with the holder of the lease: some clients send another name.
   std::string client_name;
   std::string token;
+  std::string password = {};
   WriteStage stage = WriteStage::kCreate;
   uint64_t min_bytes = 0;  // of the block: acknowledged, as far as the client knows
   uint64_t max_bytes = 0;  // of the block: sent
@@ -74,6 +76,7 @@ struct ReadBlock {
   Block block;
   std::string client_name;
   std::string token;
+  std::string password = {};
   uint64_t offset = 0;
   uint64_t length = 0;  // the sum of both can exceed 64 bits
   bool send_checksums = true;
@@ -85,6 +88,7 @@ struct ReadBlock {
 struct BlockChecksum {
   Block block;
   std::string token;
+  std::string password = {};
   uint64_t length = 0;
   DigestType digest = DigestType::kMd5;
   friend bool operator==(const BlockChecksum&, const BlockChecksum&) = default;

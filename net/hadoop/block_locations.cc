@@ -97,6 +97,28 @@ void FillLocations(const ServiceFacts& facts, const Plan& plan, const ns::BlockL
   out->set_islastblockcomplete(complete);
 }
 
+void GrantAccess(const ServiceFacts& facts, uint64_t block, bool writes,
+                 ::hadoop::common::TokenProto* token) {
+  if (!facts.security.has_value()) return;
+  const BlockKey& key = facts.security->block_keys.signer();
+  token->set_identifier(
+      EncodeBlockAccess({key.id, block, writes, token->identifier()}, key.expires));
+  token->set_password(SignBlockAccess(key.secret, token->identifier()));
+  token->set_kind(kBlockTokenKind);
+}
+
+void GrantReads(const ServiceFacts& facts, LocatedBlocksProto* blocks) {
+  const auto grant = [&](LocatedBlockProto* block) {
+    GrantAccess(facts, block->b().blockid(), /*writes=*/false, block->mutable_blocktoken());
+  };
+  for (LocatedBlockProto& block : *blocks->mutable_blocks()) grant(&block);
+  if (blocks->has_lastblock()) grant(blocks->mutable_lastblock());
+}
+
+void GrantWrites(const ServiceFacts& facts, LocatedBlockProto* block) {
+  GrantAccess(facts, block->b().blockid(), /*writes=*/true, block->mutable_blocktoken());
+}
+
 void FillListing(const ServiceFacts& facts, const Plan& plan, const ns::Listing& in,
                  google::protobuf::RepeatedPtrField<HdfsFileStatusProto>* out) {
   for (size_t i = 0; i < in.entries.size(); ++i) {

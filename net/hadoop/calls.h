@@ -45,6 +45,7 @@ std::span<const MethodEntry> AttributeCalls();
 std::span<const MethodEntry> SnapshotCalls();
 std::span<const MethodEntry> StorageFeatureCalls();
 std::span<const MethodEntry> ServiceCalls();
+std::span<const MethodEntry> TokenCalls();
 std::span<const MethodEntry> DataServerCalls();
 std::span<const MethodEntry> HaServiceCalls();
 std::span<const MethodEntry> NamenodeCalls();
@@ -169,6 +170,10 @@ void FillLocations(const ServiceFacts& facts, const Plan& plan, const ns::BlockL
                    std::optional<std::string_view> writer, ::hadoop::hdfs::LocatedBlocksProto* out);
 void FillListing(const ServiceFacts& facts, const Plan& plan, const ns::Listing& in,
                  google::protobuf::RepeatedPtrField<::hadoop::hdfs::HdfsFileStatusProto>* out);
+
+// Lets the client read these blocks. REQUIRES: it has the permission.
+void GrantReads(const ServiceFacts& facts, ::hadoop::hdfs::LocatedBlocksProto* blocks);
+void GrantWrites(const ServiceFacts& facts, ::hadoop::hdfs::LocatedBlockProto* block);
 
 // Answers getBatchedListing. The `subjects` of its plan are the paths.
 Answer BatchedListingAnswer(const ServiceFacts& facts, const Plan& plan,

@@ -30,6 +30,7 @@ void PlanGetFileLinkInfo(const ServiceFacts&, const GetFileLinkInfoRequestProto&
   Ask(plan, ns::GetFileInfo{.path = in.src()}, StatusAnswer<GetFileLinkInfoResponseProto>);
 }
 
+template <bool kMayRead>
 Answer LocatedStatusAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
   GetLocatedFileInfoResponseProto out;
   if (!IsAbsent(reply)) {
@@ -38,15 +39,33 @@ Answer LocatedStatusAnswer(const ServiceFacts& facts, const Plan& plan, const ns
     if (in.locations.has_value()) {
       FillLocations(facts, plan, *in.locations, reply.server,
                     out.mutable_fs()->mutable_locations());
+      if (kMayRead) GrantReads(facts, out.mutable_fs()->mutable_locations());
     }
   }
   return Serialized(out);
 }
 
-void PlanGetLocatedFileInfo(const ServiceFacts&, const GetLocatedFileInfoRequestProto& in,
+// The second reply says whether the caller may read a file, and which one.
+Answer ReadableStatusAnswer(const ServiceFacts& facts, const Plan& plan,
+                            const std::vector<ns::Reply>& replies) {
+  if (replies[0].code != ns::Code::kOk) return Failed(ErrorOf(facts, replies[0]));
+  const auto* const found = std::get_if<ns::LocatedStatus>(&replies[0].value);
+  const auto* const readable = std::get_if<ns::BlockLocations>(&replies[1].value);
+  const bool may_read = found && readable && found->status.id == readable->file_id;
+  return (may_read ? LocatedStatusAnswer<true> : LocatedStatusAnswer<false>)(facts, plan,
+                                                                             replies[0]);
+}
+
+void PlanGetLocatedFileInfo(const ServiceFacts& facts, const GetLocatedFileInfoRequestProto& in,
                             Plan* plan) {
   if (!ArePaths({in.src()}, plan)) return;
-  Ask(plan, ns::GetLocatedFileInfo{.path = in.src()}, LocatedStatusAnswer);
+  const ns::GetLocatedFileInfo query{.path = in.src()};
+  if (!facts.security.has_value() || !in.needblocktoken()) {
+    return Ask(plan, query, LocatedStatusAnswer<false>);
+  }
+  // To see a file is not enough to read it.
+  plan->action = Reads{{query, ns::GetBlockLocations{.path = in.src(), .length = 0}}};
+  plan->answer_all = ReadableStatusAnswer;
 }
 
 uint32_t Remaining(const ns::Listing& listing) {
@@ -229,6 +248,7 @@ void PlanGetQuotaUsage(const ServiceFacts&, const GetQuotaUsageRequestProto& in,
 Answer BlockLocationsAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
   GetBlockLocationsResponseProto out;
   FillLocations(facts, plan, Get<ns::BlockLocations>(reply), reply.server, out.mutable_locations());
+  GrantReads(facts, out.mutable_locations());
   return Serialized(out);
 }
 

@@ -5,16 +5,11 @@
 
 #include "core/base/concat.h"
 #include "net/hadoop/calls.h"
-#include "net/utf8.h"
 
 namespace jfs::net::hadoop {
 namespace {
 
 using namespace ::hadoop::hdfs;  // NOLINT: many message names of one package
-using ::hadoop::common::CancelDelegationTokenRequestProto;
-using ::hadoop::common::GetDelegationTokenRequestProto;
-using ::hadoop::common::GetDelegationTokenResponseProto;
-using ::hadoop::common::RenewDelegationTokenRequestProto;
 
 // ---- Features and state ----
 
@@ -26,7 +21,7 @@ Answer ServerDefaultsAnswer(const ServiceFacts& facts, const Plan&, const LocalS
   defaults->set_writepacketsize(facts.write_packet_bytes);
   defaults->set_replication(facts.default_replication);
   defaults->set_filebuffersize(facts.file_buffer_bytes);
-  defaults->set_encryptdatatransfer(false);
+  defaults->set_encryptdatatransfer(facts.security && facts.security->encrypts_data);
   defaults->set_trashinterval(facts.trash_interval_minutes);
   defaults->set_checksumtype(CHECKSUM_CRC32C);
   // Set but empty: there are no encryption zones. So clients need not ask about them for each file.
@@ -109,28 +104,6 @@ void PlanGetCurrentEditLogTxid(const ServiceFacts&, const GetCurrentEditLogTxidR
 
 void PlanGetEditsFromTxid(const ServiceFacts&, const GetEditsFromTxidRequestProto&, Plan* plan) {
   Refuse(plan, UnsupportedError("Following the edit log (inotify) is not supported."));
-}
-
-// ---- Delegation tokens: without security there are none ----
-
-void PlanGetDelegationToken(const ServiceFacts&, const GetDelegationTokenRequestProto&,
-                            Plan* plan) {
-  AnswerWith(plan, EmptyLocally<GetDelegationTokenResponseProto>);
-}
-
-IpcError InvalidToken(std::string_view what, const ::hadoop::common::TokenProto& token) {
-  return {.exception_class = "org.apache.hadoop.security.token.SecretManager$InvalidToken",
-          .message = Concat(what, " (kind ", IsUtf8(token.kind()) ? token.kind() : "?",
-                            "): this service issues no tokens")};
-}
-
-void PlanRenewDelegationToken(const ServiceFacts&, const RenewDelegationTokenRequestProto& in,
-                              Plan* plan) {
-  Refuse(plan, InvalidToken("Renewal request for unknown token", in.token()));
-}
-void PlanCancelDelegationToken(const ServiceFacts&, const CancelDelegationTokenRequestProto& in,
-                               Plan* plan) {
-  Refuse(plan, InvalidToken("Token not found", in.token()));
 }
 
 // ---- Safe mode ----
@@ -320,10 +293,6 @@ constexpr MethodEntry kServiceCalls[] = {
     {"getCurrentEditLogTxid", kServed, kRead, "getCurrentEditLogTxid",
      Planned<PlanGetCurrentEditLogTxid>},
     {"getEditsFromTxid", kRefused, kRead, "getEditsFromTxid", Planned<PlanGetEditsFromTxid>},
-
-    {"getDelegationToken", kFeatureOff, kWrite, "", Planned<PlanGetDelegationToken>},
-    {"renewDelegationToken", kFeatureOff, kWrite, "", Planned<PlanRenewDelegationToken>},
-    {"cancelDelegationToken", kFeatureOff, kWrite, "", Planned<PlanCancelDelegationToken>},
 
     {"setSafeMode", kServed, kWrite, "", Planned<PlanSetSafeMode>},
     {"saveNamespace", kServed, kRead, "saveNamespace", Planned<PlanSaveNamespace>},

@@ -225,11 +225,6 @@ void PlanEmptyPage(const ServiceFacts&, const Request&, Plan* plan) {
   AnswerWith(plan, EmptyPage<Response>);
 }
 
-void PlanGetDataEncryptionKey(const ServiceFacts&, const GetDataEncryptionKeyRequestProto&,
-                              Plan* plan) {
-  AnswerWith(plan, EmptyLocally<GetDataEncryptionKeyResponseProto>);
-}
-
 // ---- Centralized cache management ----
 
 IpcError InvalidRequest(std::string message) {
@@ -313,7 +308,6 @@ constexpr MethodEntry kStorageFeatureCalls[] = {
     {"listReencryptionStatus", kFeatureOff, kRead, "listReencryptionStatus",
      Planned<
          PlanEmptyPage<ListReencryptionStatusRequestProto, ListReencryptionStatusResponseProto>>},
-    {"getDataEncryptionKey", kFeatureOff, kUnchecked, "", Planned<PlanGetDataEncryptionKey>},
 
     {"addCacheDirective", kFeatureOff, kWrite, "", Planned<PlanAddCacheDirective>},
     {"modifyCacheDirective", kFeatureOff, kWrite, "", Planned<PlanModifyCacheDirective>},

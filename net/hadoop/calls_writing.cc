@@ -132,6 +132,7 @@ Answer AppendAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply
   AppendResponseProto out;
   if (in.last_block.has_value()) {
     FillBlock(facts, plan, *in.last_block, in.offset, in.status.id, out.mutable_block());
+    GrantWrites(facts, out.mutable_block());
     // The client repeats this very call, and its answer is remembered.
     if (!AddWriters(facts, reply, out.mutable_block())) return Failed(RetriableError(kNoServerNow));
   }
@@ -183,6 +184,7 @@ Answer AddBlockAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Rep
   AddBlockResponseProto out;
   // The offset of the block in the file is not needed for writing. Clients count it themselves.
   FillBlock(facts, plan, Get<ns::Block>(reply), 0, reply.file_id, out.mutable_block());
+  GrantWrites(facts, out.mutable_block());
   if (!AddWriters(facts, reply, out.mutable_block())) return Failed(NoServerNowError());
   return Serialized(out);
 }
@@ -289,6 +291,7 @@ Answer UpdateBlockForPipelineAnswer(const ServiceFacts& facts, const Plan& plan,
   UpdateBlockForPipelineResponseProto out;
   // Return the client's block with its new stamp. HDFS leaves the offset at -1.
   FillBlock(facts, plan, Get<ns::Block>(reply), UINT64_MAX, reply.file_id, out.mutable_block());
+  GrantWrites(facts, out.mutable_block());
   out.mutable_block()->mutable_b()->set_numbytes(plan.block_bytes);
   return Serialized(out);
 }

@@ -58,8 +58,7 @@ IpcError IoError(std::string message) {
 }
 
 IpcError AccessError(std::string message) {
-  return {.exception_class = "org.apache.hadoop.security.AccessControlException",
-          .message = std::move(message)};
+  return {.exception_class = kAccessControlException, .message = std::move(message)};
 }
 
 IpcError SuperuserError(std::string_view user, std::string_view operation) {

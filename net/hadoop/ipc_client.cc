@@ -111,7 +111,8 @@ void IpcClient::BeginConnect(Micros now) {
   ConfigureStream(fd_.get(), 30, 30'000);
   state_ = State::kConnecting;
   connect_started_ = now;
-  link_.emplace(IpcLink::Options{options_.client_id, options_.user, options_.max_response_bytes},
+  link_.emplace(IpcLink::Options{options_.client_id, options_.user, options_.max_response_bytes,
+                                 options_.real_user},
                 options_.kerberos ? options_.kerberos(current().host) : nullptr);
 }
 

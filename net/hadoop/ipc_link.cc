@@ -11,13 +11,13 @@ namespace jfs::net::hadoop {
 
 using ::hadoop::common::RpcSaslProto;
 
-IpcLink::IpcLink(Options options, std::unique_ptr<security::SaslExchange> kerberos)
+IpcLink::IpcLink(Options options, std::unique_ptr<security::SaslExchange> exchange)
     : options_(std::move(options)),
-      kerberos_(std::move(kerberos)),
-      output_(EncodeHello(kerberos_ == nullptr ? kAuthNone : kAuthSasl)),
+      exchange_(std::move(exchange)),
+      output_(EncodeHello(exchange_ == nullptr ? kAuthNone : kAuthSasl)),
       decoder_(options_.max_response_bytes),
       unwrapped_(options_.max_response_bytes) {
-  if (kerberos_ == nullptr) {
+  if (exchange_ == nullptr) {
     CHECK(SendContext().ok());
     return;
   }
@@ -29,7 +29,7 @@ IpcLink::IpcLink(Options options, std::unique_ptr<security::SaslExchange> kerber
 absl::Status IpcLink::SendContext() {
   ready_ = true;
   std::string context;
-  AppendContext(options_.client_id, options_.user, kClientProtocol, &context);
+  AppendContext(options_.client_id, options_.user, kClientProtocol, &context, options_.real_user);
   return Send(context);
 }
 
@@ -41,7 +41,7 @@ absl::Status IpcLink::Send(std::string_view frames) {
   }
   RpcSaslProto message;
   message.set_state(RpcSaslProto::WRAP);
-  JFS_ASSIGN_OR_RETURN(*message.mutable_token(), kerberos_->Wrap(frames));
+  JFS_ASSIGN_OR_RETURN(*message.mutable_token(), exchange_->Wrap(frames));
   AppendSasl(message, &output_);
   return absl::OkStatus();
 }
@@ -64,7 +64,7 @@ absl::Status IpcLink::Unwrap(const ResponseDecoder::Response& response) {
       message.state() != RpcSaslProto::WRAP) {
     return absl::DataLossError("answer without the protection that was agreed");
   }
-  const absl::StatusOr<std::string> bytes = kerberos_->Unwrap(message.token());
+  const absl::StatusOr<std::string> bytes = exchange_->Unwrap(message.token());
   if (!bytes.ok()) return absl::DataLossError(bytes.status().message());
   unwrapped_.Feed(*bytes);
   return absl::OkStatus();
@@ -77,7 +77,7 @@ absl::Status IpcLink::ContinueLogin(const ResponseDecoder::Response& response) {
   }
   if (!std::exchange(initiated_, true)) {
     const auto offer =
-        std::ranges::find(in.auths(), kKerberosMethod, &RpcSaslProto::SaslAuth::method);
+        std::ranges::find(in.auths(), exchange_->mechanism(), &RpcSaslProto::SaslAuth::mechanism);
     if (offer == in.auths().end()) {
       return absl::UnauthenticatedError(
           "the server does not offer Kerberos, but hadoop.security.authentication is kerberos "
@@ -85,16 +85,21 @@ absl::Status IpcLink::ContinueLogin(const ResponseDecoder::Response& response) {
     }
     out.set_state(RpcSaslProto::INITIATE);
     *out.add_auths() = *offer;
-    in.clear_token();
-  } else if (in.state() == RpcSaslProto::SUCCESS && kerberos_->done()) {
-    wraps_ = kerberos_->protection() != security::kAuthentication;
+    out.mutable_auths(0)->clear_challenge();
+    in.set_token(offer->challenge());
+  } else if (in.state() == RpcSaslProto::SUCCESS && (exchange_->done() || in.has_token())) {
+    // With a token, the proof of the server comes last.
+    if (!exchange_->done()) JFS_RETURN_IF_ERROR(exchange_->Step(in.token()).status());
+    if (!exchange_->done())
+      return absl::UnauthenticatedError("the server ends the login too early");
+    wraps_ = exchange_->protection() != security::kAuthentication;
     return SendContext();
-  } else if (in.state() == RpcSaslProto::CHALLENGE && !kerberos_->done()) {
+  } else if (in.state() == RpcSaslProto::CHALLENGE && !exchange_->done()) {
     out.set_state(RpcSaslProto::RESPONSE);
   } else {
     return absl::UnauthenticatedError("the server has left the order of a login");
   }
-  JFS_ASSIGN_OR_RETURN(*out.mutable_token(), kerberos_->Step(in.token()));
+  JFS_ASSIGN_OR_RETURN(*out.mutable_token(), exchange_->Step(in.token()));
   AppendSasl(out, &output_);
   return absl::OkStatus();
 }

@@ -22,10 +22,11 @@ class IpcLink {
     std::string client_id;
     std::string user;  // with Kerberos: the one to act for; empty: that of the ticket
     uint32_t max_response_bytes = 128 << 20;
+    std::string real_user = {};  // for a gateway: see kCheckedAtGateway
   };
 
-  // With `kerberos`, the server must prove its name. Null: SIMPLE.
-  IpcLink(Options options, std::unique_ptr<security::SaslExchange> kerberos);
+  // With `exchange`, for Kerberos or a token, the server must prove itself, too. Null: SIMPLE.
+  IpcLink(Options options, std::unique_ptr<security::SaslExchange> exchange);
 
   // Returns whether calls may be sent.
   bool ready() const { return ready_; }
@@ -46,7 +47,7 @@ class IpcLink {
   absl::Status Unwrap(const ResponseDecoder::Response& response);
 
   const Options options_;
-  const std::unique_ptr<security::SaslExchange> kerberos_;
+  const std::unique_ptr<security::SaslExchange> exchange_;
   bool initiated_ = false, ready_ = false, wraps_ = false;
   std::string output_;
   ResponseDecoder decoder_, unwrapped_;

@@ -122,11 +122,12 @@ void AppendSasl(const ::hadoop::common::RpcSaslProto& message, std::string* out)
 }
 
 void AppendContext(std::string_view client_id, std::string_view user, std::string_view protocol,
-                   std::string* out) {
+                   std::string* out, std::string_view real_user) {
   RpcRequestHeaderProto header;
   FillRequestHeader({.call_id = kContextCallId, .client_id = std::string(client_id)}, &header);
   ::hadoop::common::IpcConnectionContextProto context;
   context.mutable_userinfo()->set_effectiveuser(std::string(user));
+  if (!real_user.empty()) context.mutable_userinfo()->set_realuser(std::string(real_user));
   context.set_protocol(std::string(protocol));
   const Frame frame(out);
   AppendDelimited(header, out);

@@ -44,6 +44,15 @@ inline constexpr char kJindoProtocol[] = "jfs.JindoProtocol";
 // and the address of that machine. Such a call never has the rights of a superuser.
 inline constexpr std::string_view kRelayedFor = "relayedFor:";
 
+// A gateway that has checked a ticket says so in the connection context. Its real user is this text
+// and the principal of that ticket.
+inline constexpr std::string_view kCheckedAtGateway = "checkedAtGateway:";
+
+inline constexpr char kAccessControlException[] =
+    "org.apache.hadoop.security.AccessControlException";
+inline constexpr char kInvalidTokenException[] =
+    "org.apache.hadoop.security.token.SecretManager$InvalidToken";
+
 // Says which call an answer belongs to.
 struct CallIdentity {
   int32_t call_id = kNoCallId;
@@ -74,7 +83,7 @@ void AppendError(const CallIdentity& call, std::optional<int64_t> state_id, cons
 std::string EncodeHello(uint8_t auth);
 void AppendSasl(const ::hadoop::common::RpcSaslProto& message, std::string* out);
 void AppendContext(std::string_view client_id, std::string_view user, std::string_view protocol,
-                   std::string* out);
+                   std::string* out, std::string_view real_user = {});
 void AppendCall(const CallIdentity& call, std::string_view protocol, uint64_t version,
                 std::string_view method, std::string_view request, std::string* out,
                 std::string_view relayed_for = {});

@@ -108,7 +108,7 @@ bool IpcSession::ReadHello() {
           RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
     return false;
   }
-  if (auth == kAuthNone && kerberos_ != nullptr) {
+  if (auth == kAuthNone && logins_ != nullptr) {
     RefuseSimple({});
     return false;
   }
@@ -144,7 +144,7 @@ bool IpcSession::TakeFrame(InputBuffer* from, uint32_t limit, std::string_view* 
 }
 
 bool IpcSession::TakePlainFrame(std::string_view* frame) {
-  if (!wraps_) return TakeFrame(&input_, MaxFrameBytes(), frame);
+  if (!unwraps_) return TakeFrame(&input_, MaxFrameBytes(), frame);
   // One wrapped frame may have several plain ones, or a part of one.
   while (!TakeFrame(&unwrapped_, MaxFrameBytes(), frame)) {
     if (!TakeFrame(&input_, limits_.max_frame_bytes + kWrappingBytes, frame)) return false;

@@ -45,8 +45,8 @@ struct IpcLimits {
 
 // The server side of one connection of Hadoop IPC version 9, as a state machine over bytes.
 //
-// With Kerberos, every client has to prove its name. Without it, a client that asks for SASL is
-// told to continue as SIMPLE. Clients that hold tokens do this.
+// With a LoginService, every client has to prove its name. Without one, a client that asks for SASL
+// is told to continue as SIMPLE. Clients that hold tokens do this.
 //
 // Set-up errors, malformed frames and exceeded limits get the answers of Hadoop's own server. After
 // that closing() is true and nothing more is read. The caller sends TakeOutput() and closes.
@@ -55,9 +55,9 @@ class IpcSession {
   // A step of a login. It may wait for files, and owns all that it uses.
   using Step = std::function<absl::StatusOr<std::string>()>;
 
-  // `kerberos` may be null. It must outlive the session.
-  explicit IpcSession(const IpcLimits& limits = {}, const KerberosService* kerberos = nullptr)
-      : limits_(limits), kerberos_(kerberos) {}
+  // `logins` may be null. It must outlive the session.
+  explicit IpcSession(const IpcLimits& limits = {}, const LoginService* logins = nullptr)
+      : limits_(limits), logins_(logins) {}
 
   // Adds bytes from the client. Keeps what is incomplete: at most one frame and the bytes of this
   // call.
@@ -129,23 +129,27 @@ class IpcSession {
   // In ipc_session_login.cc.
   void ReadSasl(const CallIdentity& identity, std::string_view body);
   void Negotiate();
+  std::unique_ptr<security::SaslExchange> AcceptToken() const;
+  void RefuseLogin(const absl::Status& why);
   void Initiate(::hadoop::common::RpcSaslProto message);
   void AwaitStep(std::string token);
   void SendSasl(const ::hadoop::common::RpcSaslProto& message);
   void RefuseSasl(std::string text);
   void RefuseSimple(const CallIdentity& identity);
   void ReadContext(const CallIdentity& identity, std::string_view body);
-  absl::Status Identify(const std::string& effective, const std::string& claimed_real);
+  absl::Status Identify(std::string effective, std::string real);
   absl::StatusOr<std::string> FindUser(const std::string& name) const;
   void Unwrap(std::string_view frame);
 
   const IpcLimits limits_;
-  const KerberosService* const kerberos_;
+  const LoginService* const logins_;
   State state_ = State::kHello;
   InputBuffer input_;
   std::shared_ptr<security::SaslExchange> exchange_;  // shared with a step that runs
   Step step_;
-  bool wraps_ = false;  // all frames travel inside messages of SASL
+  Login::Method method_ = Login::Method::kSimple;  // that the client has chosen
+  // Frames travel inside messages of SASL: to the client, and from it.
+  bool wraps_ = false, unwraps_ = false;
   InputBuffer unwrapped_;
   uint64_t frames_ = 0;
   std::string output_;

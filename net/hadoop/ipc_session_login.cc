@@ -8,6 +8,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "net/hadoop/ipc_session.h"
+#include "net/security/digest_md5.h"
 #include "net/utf8.h"
 
 namespace jfs::net::hadoop {
@@ -16,12 +17,19 @@ namespace {
 using ::hadoop::common::RpcResponseHeaderProto;
 using ::hadoop::common::RpcSaslProto;
 
-constexpr char kLoginDenied[] = "org.apache.hadoop.security.AccessControlException";
+constexpr char kTokenRealm[] = "default";
+
+std::string DecodeBase64(const std::string& text) {
+  std::string bytes;
+  return absl::Base64Unescape(text, &bytes) ? bytes : "";
+}
 
 }  // namespace
 
 void IpcSession::RefuseSimple(const CallIdentity& identity) {
-  Fatal(identity, kLoginDenied, "SIMPLE authentication is not enabled.  Available:[KERBEROS]",
+  Fatal(identity, kAccessControlException,
+        Concat("SIMPLE authentication is not enabled.  Available:[",
+               logins_->find_password ? "TOKEN, " : "", "KERBEROS]"),
         RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
 }
 
@@ -51,20 +59,39 @@ void IpcSession::ReadSasl(const CallIdentity& identity, std::string_view body) {
       Concat("Client sent unsupported state ", RpcSaslProto::SaslState_Name(message.state())));
 }
 
+std::unique_ptr<security::SaslExchange> IpcSession::AcceptToken() const {
+  const auto find =
+      [find = logins_->find_password](const std::string& user) -> absl::StatusOr<std::string> {
+    JFS_ASSIGN_OR_RETURN(const std::string password, find(DecodeBase64(user)));
+    return absl::Base64Escape(password);
+  };
+  return security::AcceptDigest({kTokenRealm, logins_->token_protections, find});
+}
+
 void IpcSession::Negotiate() {
   if (state_ != State::kNegotiating) return RefuseSasl("Client already attempted negotiation");
   RpcSaslProto answer;
-  if (kerberos_ == nullptr) {
+  if (logins_ == nullptr) {
     answer.set_state(RpcSaslProto::SUCCESS);
     state_ = State::kContext;
     return SendSasl(answer);
   }
   answer.set_state(RpcSaslProto::NEGOTIATE);
+  if (logins_->find_password) {
+    // The challenge comes with the offer, which saves the client a round trip.
+    exchange_ = AcceptToken();
+    RpcSaslProto::SaslAuth* const offer = answer.add_auths();
+    offer->set_method(kTokenMethod);
+    offer->set_mechanism(security::kDigestMechanism);
+    offer->set_protocol("");
+    offer->set_serverid(kTokenRealm);
+    offer->set_challenge(*exchange_->Step(""));
+  }
   RpcSaslProto::SaslAuth* const offer = answer.add_auths();
   offer->set_method(kKerberosMethod);
-  offer->set_mechanism(kKerberosMechanism);
-  offer->set_protocol(kerberos_->name);
-  offer->set_serverid(kerberos_->host);
+  offer->set_mechanism("GSSAPI");
+  offer->set_protocol(logins_->name);
+  offer->set_serverid(logins_->host);
   state_ = State::kOffered;
   SendSasl(answer);
 }
@@ -72,18 +99,23 @@ void IpcSession::Negotiate() {
 void IpcSession::Initiate(RpcSaslProto message) {
   const std::string method = message.auths_size() == 1 ? message.auths(0).method() : "no method";
   if (method == "SIMPLE") {
-    if (kerberos_ != nullptr) return RefuseSimple({.call_id = kSaslCallId});
+    if (logins_ != nullptr) return RefuseSimple({.call_id = kSaslCallId});
     // A client that chooses SIMPLE continues at once and expects no answer.
     state_ = State::kContext;
     return;
   }
-  if (kerberos_ == nullptr || method != kKerberosMethod) {
+  const bool by_token = logins_ != nullptr && logins_->find_password && method == kTokenMethod;
+  if (logins_ == nullptr || (method != kKerberosMethod && !by_token)) {
     return RefuseSasl(Concat("Client requested ", method, ", but only ",
-                             kerberos_ == nullptr ? "SIMPLE" : kKerberosMethod,
+                             logins_ == nullptr ? "SIMPLE" : kKerberosMethod,
                              " authentication is enabled"));
   }
-  if (exchange_ != nullptr) return RefuseSasl("Client already attempted authentication");
-  exchange_ = kerberos_->accept();
+  if (method_ != Login::Method::kSimple) {
+    return RefuseSasl("Client already attempted authentication");
+  }
+  method_ = by_token ? Login::Method::kToken : Login::Method::kKerberos;
+  if (!by_token) exchange_ = logins_->accept();
+  if (exchange_ == nullptr) exchange_ = AcceptToken();
   AwaitStep(std::move(*message.mutable_token()));
 }
 
@@ -92,28 +124,43 @@ void IpcSession::AwaitStep(std::string token) {
   step_ = [exchange = exchange_, token = std::move(token)] { return exchange->Step(token); };
 }
 
+void IpcSession::RefuseLogin(const absl::Status& why) {
+  const auto refuse = [&](const char* exception, RpcResponseHeaderProto::RpcErrorCodeProto detail) {
+    Fatal({.call_id = kSaslCallId}, exception, MessageOf(why), detail);
+  };
+  if (absl::IsUnavailable(why)) {
+    refuse("org.apache.hadoop.ipc.RetriableException", RpcResponseHeaderProto::FATAL_UNKNOWN);
+  } else if (method_ == Login::Method::kKerberos) {
+    // The reason may name files and keys of this machine.
+    RefuseSasl("GSS initiate failed. The log of this master says why.");
+    close_reason_ = Concat("its login failed: ", MessageOf(why));
+  } else if (absl::IsFailedPrecondition(why)) {
+    refuse("org.apache.hadoop.ipc.StandbyException", RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
+    close_reason_.clear();
+  } else {
+    refuse(absl::IsNotFound(why) ? kInvalidTokenException : "javax.security.sasl.SaslException",
+           RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
+    // A stranger may have chosen the names in it.
+    close_reason_ = Concat("its token is refused: ", absl::CHexEscape(why.message()));
+  }
+}
+
 void IpcSession::FinishStep(const absl::StatusOr<std::string>& result) {
   CHECK(state_ == State::kStepping && step_ == nullptr);
   state_ = State::kChallenged;
-  if (absl::IsUnavailable(result.status())) {
-    return Fatal({.call_id = kSaslCallId}, "org.apache.hadoop.ipc.RetriableException",
-                 MessageOf(result.status()), RpcResponseHeaderProto::FATAL_UNKNOWN);
-  }
-  if (!result.ok()) {
-    // The reason may name files and keys of this machine.
-    RefuseSasl("GSS initiate failed. The log of this master says why.");
-    close_reason_ = Concat("its login failed: ", MessageOf(result.status()));
-    return;
-  }
+  if (!result.ok()) return RefuseLogin(result.status());
   const bool done = exchange_->done();
   if (done) {
-    absl::StatusOr<std::string> user = FindUser(exchange_->peer());
+    // The names in a token come later.
+    const absl::StatusOr<std::string> user =
+        method_ == Login::Method::kKerberos ? FindUser(exchange_->peer()) : std::string();
     if (!user.ok()) {
-      return Fatal({.call_id = kSaslCallId}, kLoginDenied, MessageOf(user.status()),
+      return Fatal({.call_id = kSaslCallId}, kAccessControlException, MessageOf(user.status()),
                    RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
     }
     state_ = State::kContext;
     wraps_ = exchange_->protection() != security::kAuthentication;
+    unwraps_ = wraps_ && !exchange_->wraps_one_way();
   }
   RpcSaslProto answer;
   answer.set_state(done ? RpcSaslProto::SUCCESS : RpcSaslProto::CHALLENGE);
@@ -132,26 +179,40 @@ absl::StatusOr<std::string> IpcSession::FindUser(const std::string& name) const 
     return absl::InvalidArgumentError(
         Concat("The user name ", absl::CHexEscape(name), " is not UTF-8."));
   }
-  if (kerberos_ != nullptr) return kerberos_->find_user(name);
-  // Nobody has checked this name, so its host and realm mean nothing.
+  if (logins_ != nullptr) return logins_->find_user(name);
+  // This name is not checked, so its host and realm mean nothing.
   std::string user = name.substr(0, name.find_first_of("/@"));
   if (user.empty()) return absl::InvalidArgumentError("The connection context names no user.");
   return user;
 }
 
-absl::Status IpcSession::Identify(const std::string& effective, const std::string& claimed_real) {
-  const bool proved = kerberos_ != nullptr;
-  // The one who really calls. What a client with a ticket says about that does not count.
-  const std::string& real = proved                 ? exchange_->peer()
-                            : claimed_real.empty() ? effective
-                                                   : claimed_real;
-  JFS_ASSIGN_OR_RETURN(std::string real_user, FindUser(real));
-  JFS_ASSIGN_OR_RETURN(user_, FindUser(proved && effective.empty() ? real : effective));
-  if (user_ != real_user) {
-    login_ = std::make_shared<Login>(Login{proved, effective, std::move(real_user), real});
-  } else if (proved) {
-    login_ = std::make_shared<Login>(Login{proved, real});
+absl::Status IpcSession::Identify(std::string effective, std::string real) {
+  Login::Facts facts{.method = method_, .full_name = {}};
+  // Who really calls does not depend on what a client says, unless it is a gateway.
+  if (method_ == Login::Method::kToken) {
+    facts.token = DecodeBase64(exchange_->peer());
+    TokenOwner owner = logins_->find_owner(facts.token);
+    effective = std::move(owner.name);
+    real = std::move(owner.real_name);
+  } else if (method_ == Login::Method::kKerberos) {
+    facts.at_gateway = real.starts_with(kCheckedAtGateway) && logins_->is_gateway &&
+                       logins_->is_gateway(exchange_->peer());
+    real = facts.at_gateway ? real.substr(kCheckedAtGateway.size()) : exchange_->peer();
+    if (effective.empty()) effective = real;
   }
+  if (real.empty()) real = effective;
+  JFS_ASSIGN_OR_RETURN(std::string real_user, FindUser(real));
+  JFS_ASSIGN_OR_RETURN(user_, FindUser(effective));
+  if (user_ != real_user) {
+    facts.full_name = std::move(effective);
+    facts.proxy_user = std::move(real_user);
+    facts.proxy_full_name = std::move(real);
+  } else if (method_ == Login::Method::kSimple) {
+    return absl::OkStatus();
+  } else {
+    facts.full_name = std::move(real);
+  }
+  login_ = std::make_shared<Login>(std::move(facts));
   return absl::OkStatus();
 }
 
@@ -171,7 +232,7 @@ void IpcSession::ReadContext(const CallIdentity& identity, std::string_view body
   const absl::Status known =
       Identify(context.userinfo().effectiveuser(), context.userinfo().realuser());
   if (!known.ok()) {
-    return Fatal(of_connection, kLoginDenied, MessageOf(known),
+    return Fatal(of_connection, kAccessControlException, MessageOf(known),
                  RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
   }
   state_ = State::kOpen;

@@ -35,6 +35,16 @@ struct LoginPair {
     while (!link.output().empty()) Carry();
   }
 
+  // The server also takes tokens.
+  LoginPair(security::Protection protection, std::unique_ptr<security::SaslExchange> exchange,
+            const std::string& user, const std::string& real_user)
+      : service(MakeFakeLogins(protection)),
+        session({}, &service),
+        link({.client_id = kRawClientId, .user = user, .real_user = real_user},
+             std::move(exchange)) {
+    while (!link.output().empty()) Carry();
+  }
+
   void Carry() {
     for (const char byte : std::exchange(link.output(), {})) {
       session.Feed({&byte, 1});
@@ -49,6 +59,7 @@ struct LoginPair {
     const absl::StatusOr<bool> got = link.Next(&response);
     if (!got.ok()) outcome = MessageOf(got.status());
     if (got.value_or(false)) outcome = response.error ? response.error->message : response.body;
+    if (response.error) exception = response.error->exception_class;
   }
   void SendSasl(RpcSaslProto::SaslState state, const std::string& token) {
     RpcSaslProto message;
@@ -58,11 +69,12 @@ struct LoginPair {
     Carry();
   }
 
-  const KerberosService service;
+  const LoginService service;
   IpcSession session;
   IpcLink link;
   std::vector<IpcCall> calls;
   std::string outcome;  // the last answer or error that the client got
+  std::string exception;
 };
 
 TEST(Login, CallsAndAnswersPassWithEveryProtection) {
@@ -70,7 +82,7 @@ TEST(Login, CallsAndAnswersPassWithEveryProtection) {
     LoginPair pair(protection, "alice/host@EMR");
     ASSERT_TRUE(pair.session.established()) << pair.outcome;
     EXPECT_EQ(pair.session.user(), "alice");
-    EXPECT_EQ(pair.session.login()->Describe(), "alice/host@EMR (auth:KERBEROS)");
+    EXPECT_EQ(pair.session.login()->text(), "alice/host@EMR (auth:KERBEROS)");
     // A wrapped frame may end anywhere in a call.
     const std::string calls = CallBytes(0, "one") + CallBytes(1, "two") + CallBytes(2, "three");
     ASSERT_TRUE(pair.link.Send(calls.substr(0, calls.size() - 3)).ok());
@@ -89,11 +101,50 @@ TEST(Login, CallsAndAnswersPassWithEveryProtection) {
 TEST(Login, AnotherNameInTheContextMakesTheClientAProxyUser) {
   const LoginPair pair(security::kAuthentication, "hive/host@EMR", "bob");
   EXPECT_EQ(pair.session.user(), "bob");
-  EXPECT_EQ(pair.session.login()->proxy_user, "hive");
-  EXPECT_EQ(pair.session.login()->Describe(), "bob (auth:PROXY) via hive/host@EMR (auth:KERBEROS)");
-  EXPECT_EQ(
-      LoginPair(security::kAuthentication, "hive/host@EMR", "hive").session.login()->proxy_user,
-      "");
+  EXPECT_EQ(pair.session.login()->facts().proxy_user, "hive");
+  EXPECT_EQ(pair.session.login()->text(), "bob (auth:PROXY) via hive/host@EMR (auth:KERBEROS)");
+  EXPECT_EQ(LoginPair(security::kAuthentication, "hive/host@EMR", "hive")
+                .session.login()
+                ->facts()
+                .proxy_user,
+            "");
+}
+
+TEST(Login, ATokenNamesTheUserWhateverTheClientSays) {
+  for (const auto protection :
+       {security::kAuthentication, security::kIntegrity, security::kPrivacy}) {
+    LoginPair pair(protection, StartWithToken("bob via hive@EMR", "secret")(""), "hdfs", "hdfs");
+    ASSERT_TRUE(pair.link.Send(CallBytes(0, "one")).ok());
+    pair.Carry();
+    ASSERT_EQ(pair.calls.size(), 1u) << pair.outcome;
+    EXPECT_EQ(pair.session.user(), "bob");
+    EXPECT_EQ(pair.session.login()->text(), "bob (auth:PROXY) via hive@EMR (auth:TOKEN)");
+  }
+}
+
+TEST(Login, TheClassOfARefusalTellsTheClientWhatToDo) {
+  constexpr struct {
+    const char *identifier, *password, *exception;
+  } kCases[] = {{"alice@EMR", "a guess", "SaslException"},
+                {"expired", "secret", "InvalidToken"},
+                {"too new", "secret", "StandbyException"}};
+  for (const auto& [identifier, password, exception] : kCases) {
+    const LoginPair pair(security::kPrivacy, StartWithToken(identifier, password)(""), "", "");
+    EXPECT_THAT(pair.exception, testing::EndsWith(exception));
+    EXPECT_TRUE(pair.session.closing());
+  }
+}
+
+TEST(Login, OnlyAGatewayMaySayWhoHasLoggedInThere) {
+  const auto describe = [](const char* principal, const char* user) {
+    const LoginPair pair(security::kPrivacy,
+                         std::make_unique<FakeExchange>(security::kPrivacy, principal), user,
+                         Concat(kCheckedAtGateway, "hue@EMR"));
+    return pair.session.login()->text();
+  };
+  EXPECT_EQ(describe("nn/m1@EMR", "hue@EMR"), "hue@EMR (auth:KERBEROS)");
+  EXPECT_EQ(describe("nn/m1@EMR", "bob"), "bob (auth:PROXY) via hue@EMR (auth:KERBEROS)");
+  EXPECT_EQ(describe("eve@EMR", "bob"), "bob (auth:PROXY) via eve@EMR (auth:KERBEROS)");
 }
 
 TEST(Login, NamesOfOtherRealmsAreRefused) {
@@ -139,7 +190,7 @@ TEST(Login, NoStepCanBeLeftOutOrRepeated) {
       {sasl(RpcSaslProto::INITIATE, "TOKEN", ""), "only KERBEROS"},
       {sasl(RpcSaslProto::SUCCESS, "", ""), "unsupported state SUCCESS"},
   };
-  const KerberosService service = MakeFakeKerberos(security::kAuthentication);
+  const LoginService service = MakeFakeKerberos(security::kAuthentication);
   for (const auto& [frames, why] : cases) {
     IpcSession session({}, &service);
     session.Feed(EncodeHello(kAuthSasl) + frames + SetupBytes().substr(kIpcHelloBytes) +

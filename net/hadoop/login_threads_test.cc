@@ -31,7 +31,7 @@ class LoginEcho : public CallHandler {
       return ports_->ReplyError(call.handle, std::nullopt,
                                 {.exception_class = "org.apache.hadoop.ipc.StandbyException"});
     }
-    ports_->Reply(call.handle, std::nullopt, call.login->Describe());
+    ports_->Reply(call.handle, std::nullopt, call.login->text());
   }
   HostPort address() const { return {.host = "127.0.0.1", .port = ports_->port(0)}; }
 
@@ -44,7 +44,7 @@ class LoginEcho : public CallHandler {
 class LoginThreadsTest : public testing::Test {
  protected:
   static IpcServer::Options Secure() {
-    return {.kerberos = std::make_shared<KerberosService>(MakeFakeKerberos(security::kPrivacy))};
+    return {.kerberos = std::make_shared<LoginService>(MakeFakeKerberos(security::kPrivacy))};
   }
   // Returns the last of `count` answers.
   std::string Call(std::vector<HostPort> addresses, size_t count = 1) {

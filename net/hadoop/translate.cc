@@ -34,7 +34,7 @@ std::vector<Protocol> MakeProtocols() {
   };
   return {{kClientProtocol,
            sorted({TreeCalls(), ReadingCalls(), WritingCalls(), AttributeCalls(), SnapshotCalls(),
-                   StorageFeatureCalls(), ServiceCalls(), DataServerCalls()})},
+                   StorageFeatureCalls(), ServiceCalls(), TokenCalls(), DataServerCalls()})},
           {kHaServiceProtocol, sorted({HaServiceCalls()})},
           {kNamenodeProtocol, sorted({NamenodeCalls()})},
           {kGetUserMappingsProtocol, sorted({GetUserMappingsCalls()})},
@@ -123,7 +123,8 @@ Answer AnswerTo(const ServiceFacts& facts, const Plan& plan, const ns::Reply& re
 
 Answer AnswerToAll(const ServiceFacts& facts, const Plan& plan,
                    const std::vector<ns::Reply>& replies) {
-  return BatchedListingAnswer(facts, plan, replies);
+  return (plan.answer_all != nullptr ? plan.answer_all : BatchedListingAnswer)(facts, plan,
+                                                                               replies);
 }
 
 Answer AnswerLocally(const ServiceFacts& facts, const Plan& plan, const LocalState& state) {

@@ -2,16 +2,21 @@
 #define NET_HADOOP_TRANSLATE_H_
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
 
+#include "absl/status/statusor.h"
+
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
+#include "net/hadoop/block_access.h"
 #include "net/hadoop/data_servers.h"
 #include "net/hadoop/ipc_message.h"
+#include "net/hadoop/proto/security.pb.h"
 
 // Translates calls of Hadoop's clients to operations of the namespace, and its replies to answers
 // of Hadoop's protocols. Pure functions; the bytes may be anything. Field meanings: Hadoop's
@@ -33,6 +38,15 @@ enum class Support : uint8_t {
   kRefused,
 };
 
+// What only a service with Kerberos has.
+struct SecurityFacts {
+  uint64_t token_renew_millis = 0, token_max_millis = 0;  // as in ns::IssueToken
+  bool encrypts_data = false;                             // dfs.encrypt.data.transfer
+  BlockKeys block_keys;
+  // As in LoginService.
+  std::function<absl::StatusOr<std::string>(std::string_view principal)> find_user;
+};
+
 // Facts about the service that appear in answers.
 struct ServiceFacts {
   uint64_t default_block_size = 128 << 20;
@@ -51,6 +65,7 @@ struct ServiceFacts {
   std::string block_pool_id;  // "BP-…"; blocks of another pool are refused
   std::string software_version;
   std::string host_name;  // of this master; refusals in safe mode end with it
+  std::optional<SecurityFacts> security;
 };
 
 struct Answer {
@@ -115,6 +130,7 @@ struct Plan {
   Answer (*answer)(const ServiceFacts&, const Plan&, const ns::Reply&) = nullptr;
   // A Read can have this too: a master that does not lead uses it to answer.
   Answer (*answer_locally)(const ServiceFacts&, const Plan&, const LocalState&) = nullptr;
+  Answer (*answer_all)(const ServiceFacts&, const Plan&, const std::vector<ns::Reply>&) = nullptr;
   bool answers_refusals = false;  // `answer` also wants to see replies that are not kOk
   std::string subject;            // what the call is about, as the client wrote it: mostly a path
   // For Reads: everything that the call is about, and the index of the first subject that is read
@@ -167,6 +183,10 @@ struct MethodInfo {
   Support support = Support::kServed;
 };
 std::vector<MethodInfo> MethodsOf(std::string_view protocol);
+
+// Turns the token of a block into one that data servers accept, if the service has Kerberos.
+void GrantAccess(const ServiceFacts& facts, uint64_t block, bool writes,
+                 ::hadoop::common::TokenProto* token);
 
 // ---- Errors in Hadoop's words ----
 

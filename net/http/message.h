@@ -14,7 +14,7 @@ inline constexpr char kPlainText[] = "text/plain; charset=utf-8";
 inline constexpr char kHtmlText[] = "text/html; charset=utf-8";
 inline constexpr char kJsonText[] = "application/json";
 
-// All texts but `peer` come from the client, and may be any bytes.
+// All texts but `peer` and `principal` come from the client, and may be any bytes.
 struct HttpRequest {
   std::string method;
   std::string target;  // the path and the query, not decoded
@@ -22,8 +22,15 @@ struct HttpRequest {
   std::map<std::string, std::string, std::less<>> headers;
   std::string peer;    // the client's numeric address
   bool local = false;  // the connection comes from this machine
+  bool https = false;
+  bool has_certificate = false;  // that one of the server's authorities has signed
+  std::string principal = {};    // that the client has proved with SPNEGO
 
   std::string_view path() const { return std::string_view(target).substr(0, target.find('?')); }
+  // Returns what the client calls this server: "http://master-1:8104".
+  std::string origin() const {
+    return std::string(https ? "https://" : "http://").append(header("host"));
+  }
   // Returns the value, which is empty if there is no such header.
   std::string_view header(std::string_view name) const {
     const auto it = headers.find(name);

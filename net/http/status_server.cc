@@ -1,5 +1,6 @@
 #include "net/http/status_server.h"
 
+#include <gnutls/gnutls.h>
 #include <microhttpd.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -43,6 +44,7 @@ struct Visitor {
   Micros accepted;
   Micros deadline;
   std::string target;  // of its request, as it was sent
+  std::string proof;   // for the header WWW-Authenticate of the answer, or empty
   bool asked = false;  // its request is whole and is being answered
   // Its socket is shut down: the library will notice and close it.
   bool dismissed = false;
@@ -65,11 +67,28 @@ Visitor* VisitorOf(MHD_Connection* connection) {
   return static_cast<Visitor*>(context->socket_context);
 }
 
+// Returns null for plain HTTP.
+gnutls_session_t FindTlsSession(MHD_Connection* connection) {
+  const auto* const info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
+  return info == nullptr ? nullptr : static_cast<gnutls_session_t>(info->tls_session);
+}
+
+bool HasClientCertificate(gnutls_session_t session) {
+  char purpose[] = "1.3.6.1.5.5.7.3.2";  // of a TLS client
+  gnutls_typed_vdata_st wanted = {GNUTLS_DT_KEY_PURPOSE_OID,
+                                  reinterpret_cast<unsigned char*>(purpose), 0};
+  unsigned faults = 0;
+  return gnutls_certificate_verify_peers(session, &wanted, 1, &faults) == 0 && faults == 0;
+}
+
 HttpRequest ReadRequest(const Visitor& visitor, std::string_view method) {
   HttpRequest out{.method = std::string(method), .target = visitor.target, .peer = visitor.host};
   const absl::StatusOr<Endpoint> here = LocalEndpoint(visitor.fd);
   out.local = (here.ok() && here->Host() == out.peer) || out.peer.starts_with("127.") ||
               out.peer.starts_with("::ffff:127.");
+  const gnutls_session_t session = FindTlsSession(visitor.connection);
+  out.https = session != nullptr;
+  out.has_certificate = out.https && HasClientCertificate(session);
   const MHD_KeyValueIterator add = [](void* request, MHD_ValueKind, const char* name,
                                       const char* value) {
     std::string& all = static_cast<HttpRequest*>(request)->headers[absl::AsciiStrToLower(name)];
@@ -95,6 +114,9 @@ MHD_Result Queue(MHD_Connection* connection, HttpResponse head, MHD_Response* bo
         "img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"},
        {"Cross-Origin-Resource-Policy", "same-origin"},
        {"X-Content-Type-Options", "nosniff"}});
+  if (const std::string& proof = VisitorOf(connection)->proof; !proof.empty()) {
+    head.headers.emplace_back(MHD_HTTP_HEADER_WWW_AUTHENTICATE, proof);
+  }
   bool fine = true;
   for (const auto& [name, value] : head.headers) {
     fine = MHD_add_response_header(body, name.c_str(), value.c_str()) == MHD_YES && fine;
@@ -208,12 +230,16 @@ class StatusServer::Impl {
     const unsigned limit =
         static_cast<unsigned>(options_.max_connections * 2 + options_.max_work) + 16;
     const int fd = listener->Release();  // the library closes it, also when it cannot start
-    daemon_ = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, nullptr, nullptr,
-                               &Impl::OnRequest, this, MHD_OPTION_LISTEN_SOCKET, fd,
-                               MHD_OPTION_CONNECTION_LIMIT, limit,
+    std::vector<MHD_OptionItem> tls = ListTlsOptions();
+    const unsigned flags =
+        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (tls.empty() ? MHD_NO_FLAG : MHD_USE_TLS);
+    tls.push_back({MHD_OPTION_END, 0, nullptr});
+    daemon_ = MHD_start_daemon(flags, 0, nullptr, nullptr, &Impl::OnRequest, this,
+                               MHD_OPTION_LISTEN_SOCKET, fd, MHD_OPTION_CONNECTION_LIMIT, limit,
                                MHD_OPTION_CONNECTION_MEMORY_LIMIT, options_.connection_memory_bytes,
                                MHD_OPTION_NOTIFY_CONNECTION, &Impl::OnVisitor, this,
-                               MHD_OPTION_URI_LOG_CALLBACK, &Impl::OnTarget, this, MHD_OPTION_END);
+                               MHD_OPTION_URI_LOG_CALLBACK, &Impl::OnTarget, this, MHD_OPTION_ARRAY,
+                               tls.data(), MHD_OPTION_END);
     if (daemon_ == nullptr) {
       return absl::UnavailableError(Concat("cannot start to serve HTTP on ", here.host, ":",
                                            here.port, ": out of memory or of open files"));
@@ -243,6 +269,20 @@ class StatusServer::Impl {
   uint16_t port() const { return port_; }
 
  private:
+  std::vector<MHD_OptionItem> ListTlsOptions() const {
+    const HttpGuard& guard = options_.guard;
+    if (guard.certificate.empty()) return {};
+    std::vector<MHD_OptionItem> out;
+    for (const auto& [option, text] :
+         {std::pair(MHD_OPTION_HTTPS_MEM_CERT, guard.certificate.c_str()),
+          {MHD_OPTION_HTTPS_MEM_KEY, guard.key.c_str()},
+          {MHD_OPTION_HTTPS_MEM_TRUST, guard.client_authorities.c_str()},
+          {MHD_OPTION_HTTPS_PRIORITIES, "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2"}}) {
+      if (*text != '\0') out.push_back({option, 0, const_cast<char*>(text)});
+    }
+    return out;
+  }
+
   static void* OnTarget(void*, const char* target, MHD_Connection* connection) {
     VisitorOf(connection)->target = target == nullptr ? "" : target;
     return nullptr;
@@ -363,8 +403,13 @@ class StatusServer::Impl {
   }
 
   MHD_Result Route(Visitor* visitor, std::string_view path, std::string_view method) {
+    HttpRequest request = ReadRequest(*visitor, method);
+    visitor->proof = Negotiate(options_.guard, &request);
+    if (!MayPass(options_.guard, request)) {
+      return Queue(visitor->connection, DemandLogin(options_.guard.negotiate != nullptr));
+    }
     HttpRoute route;
-    if (options_.route) route = options_.route(ReadRequest(*visitor, method), Current().get());
+    if (options_.route) route = options_.route(request, Current().get());
     if (auto* const work = std::get_if<HttpWork>(&route)) return Begin(visitor, std::move(*work));
     if (auto* const page = std::get_if<HttpResponse>(&route)) {
       return Queue(visitor->connection, std::move(*page));

@@ -14,6 +14,7 @@
 
 #include "core/base/time.h"
 #include "net/http/exchange.h"
+#include "net/http/guard.h"
 #include "net/http/message.h"
 #include "net/http/plot.h"
 #include "net/socket.h"
@@ -124,6 +125,7 @@ class StatusServer {
     size_t max_work = 64;
     // A connection with work is closed if its client sends or takes nothing for so long.
     Duration work_patience = 300 * kSecond;
+    HttpGuard guard = {};
   };
 
   // `options` with all defaults if none are given.

@@ -27,7 +27,8 @@ std::string EncodeLayers(Protections protections) {
   return {static_cast<char>(protections), wraps ? '\1' : '\0', '\0', '\0'};
 }
 
-absl::Status Acquire(const Keytab& keytab, gss_cred_usage_t usage, gss::Credential* out) {
+absl::Status Acquire(const Keytab& keytab, gss_cred_usage_t usage, gss::Credential* out,
+                     bool with_spnego = false) {
   gss::Name name;
   const std::string file = Concat("FILE:", keytab.path),
                     cache = Concat("MEMORY:", keytab.principal);
@@ -38,16 +39,38 @@ absl::Status Acquire(const Keytab& keytab, gss_cred_usage_t usage, gss::Credenti
     if (usage == GSS_C_INITIATE) places.push_back({"ccache", cache.c_str()});
   }
   const gss_key_value_set_desc store = {static_cast<OM_uint32>(places.size()), places.data()};
-  gss_OID_set_desc only_kerberos = {1, gss_mech_krb5};
+  char spnego[] = "\x2b\x06\x01\x05\x05\x02";  // the object identifier 1.3.6.1.5.5.2
+  gss_OID_desc both[] = {*gss_mech_krb5, {sizeof spnego - 1, spnego}};
+  gss_OID_set_desc only_kerberos = {1, both}, mechanisms = {with_spnego ? 2u : 1u, both};
   OM_uint32 minor = 0;
-  const OM_uint32 major = gss_acquire_cred_from(
-      &minor, name.get(), GSS_C_INDEFINITE, &only_kerberos, usage,
-      places.empty() ? GSS_C_NO_CRED_STORE : &store, out->out(), nullptr, nullptr);
+  OM_uint32 major = gss_acquire_cred_from(&minor, name.get(), GSS_C_INDEFINITE, &mechanisms, usage,
+                                          places.empty() ? GSS_C_NO_CRED_STORE : &store, out->out(),
+                                          nullptr, nullptr);
+  // The machine may have plug-ins for other mechanisms.
+  if (major == GSS_S_COMPLETE && with_spnego) {
+    major = gss_set_neg_mechs(&minor, out->get(), &only_kerberos);
+  }
   if (major == GSS_S_COMPLETE) return absl::OkStatus();
   return gss::DescribeFailure(keytab.path.empty()
                                   ? "no Kerberos ticket; run kinit"
                                   : Concat("cannot be ", keytab.principal, " with ", keytab.path),
                               major, minor);
+}
+
+absl::StatusOr<AcceptedTicket> AcceptTicket(const gss::Credential& credential,
+                                            std::string_view token, gss::Context* context) {
+  OM_uint32 minor = 0, flags = 0;
+  gss_buffer_desc in = gss::LendBytes(token);
+  gss::Buffer out;
+  gss::Name client;
+  const OM_uint32 major = gss_accept_sec_context(&minor, context->out(), credential.get(), &in,
+                                                 GSS_C_NO_CHANNEL_BINDINGS, client.out(), nullptr,
+                                                 out.out(), &flags, nullptr, nullptr);
+  // Kerberos needs one step here.
+  if (major != GSS_S_COMPLETE) return gss::DescribeFailure("the ticket is refused", major, minor);
+  if ((flags & GSS_C_ANON_FLAG) != 0) return absl::UnauthenticatedError("the ticket is anonymous");
+  JFS_ASSIGN_OR_RETURN(std::string principal, gss::ExportPrincipal(client));
+  return AcceptedTicket{std::move(principal), gss::CopyBytes(out)};
 }
 
 // What both sides share.
@@ -116,38 +139,27 @@ class Acceptor : public GssExchange {
   absl::StatusOr<std::string> Step(std::string_view token) override {
     CHECK(!done());
     if (peer_.empty()) {
-      JFS_ASSIGN_OR_RETURN(std::string proof, AcceptTicket(token));
+      JFS_RETURN_IF_ERROR(Acquire(keytab_, GSS_C_ACCEPT, &credential_));
+      JFS_ASSIGN_OR_RETURN(AcceptedTicket ticket, AcceptTicket(credential_, token, &context_));
+      peer_ = std::move(ticket.principal);
       // A client that wants no proof of our name gets the offer at once.
-      if (!proof.empty()) return proof;
+      if (!ticket.proof.empty()) return std::move(ticket.proof);
     }
     if (!std::exchange(has_offered_, true)) return Wrap(EncodeLayers(offered_));
     JFS_ASSIGN_OR_RETURN(const Protections common, ReadLayers(token, offered_));
-    // A client should name one. hdfs-cli 2.3.0 names all, and then can only do the weakest.
-    protection_ = static_cast<Protections>(1u << std::countr_zero(common));
+    // A client should name one. hdfs-cli 2.3.0 names all. Then it expects answers with the
+    // strongest, but sends its calls as they are.
+    protection_ = std::bit_floor(common);
+    one_way_ = (common & kAuthentication) != 0;
     return std::string();
   }
 
- private:
-  absl::StatusOr<std::string> AcceptTicket(std::string_view token) {
-    JFS_RETURN_IF_ERROR(Acquire(keytab_, GSS_C_ACCEPT, &credential_));
-    OM_uint32 minor = 0, flags = 0;
-    gss_buffer_desc in = gss::LendBytes(token);
-    gss::Buffer out;
-    gss::Name client;
-    const OM_uint32 major = gss_accept_sec_context(&minor, context_.out(), credential_.get(), &in,
-                                                   GSS_C_NO_CHANNEL_BINDINGS, client.out(), nullptr,
-                                                   out.out(), &flags, nullptr, nullptr);
-    // Kerberos needs one step here.
-    if (major != GSS_S_COMPLETE) return gss::DescribeFailure("the ticket is refused", major, minor);
-    if ((flags & GSS_C_ANON_FLAG) != 0)
-      return absl::UnauthenticatedError("the ticket is anonymous");
-    JFS_ASSIGN_OR_RETURN(peer_, gss::ExportPrincipal(client));
-    return gss::CopyBytes(out);
-  }
+  bool wraps_one_way() const override { return one_way_; }
 
+ private:
   const Keytab keytab_;
   const Protections offered_;
-  bool has_offered_ = false;
+  bool has_offered_ = false, one_way_ = false;
 };
 
 class Initiator : public GssExchange {
@@ -209,6 +221,14 @@ absl::Status CheckKeytab(const Keytab& keytab) {
 std::unique_ptr<SaslExchange> AcceptKerberos(Keytab keytab, Protections offered) {
   CHECK(!keytab.path.empty()) << "the library would take any key of the machine";
   return std::make_unique<Acceptor>(std::move(keytab), offered);
+}
+
+absl::StatusOr<AcceptedTicket> AcceptSpnego(const Keytab& keytab, std::string_view token) {
+  CHECK(!keytab.path.empty());
+  gss::Credential credential;
+  JFS_RETURN_IF_ERROR(Acquire(keytab, GSS_C_ACCEPT, &credential, /*with_spnego=*/true));
+  gss::Context context;
+  return AcceptTicket(credential, token, &context);
 }
 
 SaslStarter StartKerberos(KerberosClient client) {

@@ -27,6 +27,13 @@ absl::Status CheckKeytab(const Keytab& keytab);
 // authenticator twice. Needs no KDC.
 std::unique_ptr<SaslExchange> AcceptKerberos(Keytab keytab, Protections offered);
 
+struct AcceptedTicket {
+  std::string principal;  // of the client
+  std::string proof;      // of the server's name, for the client; may be empty
+};
+// Checks the token of HTTP's scheme Negotiate (RFC 4559), with the same rules.
+absl::StatusOr<AcceptedTicket> AcceptSpnego(const Keytab& keytab, std::string_view token);
+
 struct KerberosClient {
   std::string server;                         // its principal, which may have the part _HOST
   Protections protections = kAuthentication;  // the strongest that the server offers is chosen

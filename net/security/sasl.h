@@ -30,10 +30,12 @@ class SaslExchange {
  public:
   virtual ~SaslExchange() = default;
 
-  // Takes a token of the other side, and returns the answer. A client begins with an empty token.
-  // May wait for files, and a client also for a KDC. After an error, the exchange is useless.
-  // Unavailable: a later attempt may succeed. Unauthenticated: all other errors.
-  // REQUIRES: !done().
+  virtual std::string_view mechanism() const { return "GSSAPI"; }
+
+  // Takes a token of the other side, and returns the answer. A client begins with the challenge
+  // that came with the server's offer. That is empty for Kerberos. May wait for files, and a client
+  // also for a KDC. After an error, the exchange is useless. Unavailable: a later attempt may
+  // succeed. Unauthenticated: all other errors. REQUIRES: !done().
   virtual absl::StatusOr<std::string> Step(std::string_view token) = 0;
   virtual bool done() const = 0;
 
@@ -42,6 +44,9 @@ class SaslExchange {
   // The name that the other side has proved.
   virtual const std::string& peer() const = 0;
   virtual Protection protection() const = 0;
+  // The client wraps nothing, whatever protection() says. The server would accept that as well.
+  virtual bool wraps_one_way() const { return false; }
+  virtual bool has_weak_cipher() const { return false; }
   virtual absl::StatusOr<std::string> Wrap(std::string_view bytes) = 0;
   // Refuses a token that was changed, or that is not the next one.
   virtual absl::StatusOr<std::string> Unwrap(std::string_view token) = 0;

@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/str_split.h"
-
 #include "core/base/concat.h"
+#include "net/comma_list.h"
 #include "net/hadoop/translate.h"
 #include "net/service/data_server_calls.h"
 
@@ -33,11 +31,8 @@ std::string_view FindService(std::string_view protocol, std::string_view method)
 }
 
 std::set<std::string> SplitNames(std::string_view text) {
-  std::set<std::string> out;
-  for (const absl::string_view name : absl::StrSplit(ToAbsl(text), ',', absl::SkipWhitespace())) {
-    out.emplace(absl::StripAsciiWhitespace(name));
-  }
-  return out;
+  const std::vector<std::string> names = SplitAtCommas(text);
+  return {names.begin(), names.end()};
 }
 
 hadoop::IpcError MakeUnauthorized(std::string message) {
@@ -51,11 +46,6 @@ hadoop::IpcError MakeHostsUnknown() {
 }
 
 }  // namespace
-
-bool UserList::Contains(const std::string& user, const std::vector<std::string>& its_groups) const {
-  return everybody || users.contains(user) ||
-         std::ranges::any_of(its_groups, [&](const auto& group) { return groups.contains(group); });
-}
 
 UserList MakeUserList(std::string_view users, std::string_view groups) {
   UserList out{.users = SplitNames(users), .groups = SplitNames(groups)};
@@ -102,14 +92,16 @@ AccessPolicy::AccessPolicy(const Options& options, const AccessPolicy* before) {
 }
 
 std::optional<hadoop::IpcError> AccessPolicy::Judge(const Call& call) const {
-  if (call.login != nullptr && !call.login->proxy_user.empty()) {
+  // The proxy user in a token was checked when it got the token. Tasks use that on any host.
+  if (call.login != nullptr && !call.login->facts().proxy_user.empty() &&
+      call.login->facts().method != hadoop::Login::Method::kToken) {
     if (auto refusal = JudgeProxy(call)) return refusal;
   }
   return services_.empty() ? std::nullopt : JudgeService(call);
 }
 
 std::optional<hadoop::IpcError> AccessPolicy::JudgeProxy(const Call& call) const {
-  const hadoop::Login& login = *call.login;
+  const hadoop::Login::Facts& login = call.login->facts();
   const auto found = proxies_.find(login.proxy_user);
   if (found == proxies_.end() || !found->second.acts_for.Contains(call.user, call.groups)) {
     return MakeUnauthorized(Concat("User: ", login.proxy_full_name,
@@ -127,14 +119,14 @@ std::optional<hadoop::IpcError> AccessPolicy::JudgeService(const Call& call) con
   if (found == services_.end()) return std::nullopt;
   const KnownService& service = found->second;
   const auto refuse = [&](const std::string& who, std::string_view why) {
-    // Nobody has checked the name of the protocol yet.
+    // The name of the protocol is not checked yet.
     return MakeUnauthorized(Concat(who, " is not authorized for protocol interface ",
                                    call.protocol.substr(0, 100), why));
   };
   if (!service.allowed.Contains(call.user, call.groups) ||
       service.blocked.Contains(call.user, call.groups)) {
-    const hadoop::Login simple{.full_name = call.user};
-    return refuse(Concat("User ", (call.login != nullptr ? *call.login : simple).Describe()),
+    const hadoop::Login simple({.full_name = call.user});
+    return refuse(Concat("User ", (call.login != nullptr ? *call.login : simple).text()),
                   ": denied by configured ACL");
   }
   if (!service.hosts->complete() || !service.blocked_hosts->complete()) return MakeHostsUnknown();

@@ -13,6 +13,7 @@
 
 #include "absl/status/statusor.h"
 
+#include "core/ns/user_list.h"
 #include "net/hadoop/ipc_message.h"
 #include "net/hadoop/login.h"
 #include "net/host_list.h"
@@ -20,13 +21,7 @@
 
 namespace jfs::net {
 
-// Users and groups, as Hadoop's lists have them.
-struct UserList {
-  bool everybody = false;
-  std::set<std::string> users = {}, groups = {};
-
-  bool Contains(const std::string& user, const std::vector<std::string>& its_groups) const;
-};
+using ns::UserList;
 
 // Takes two lists with commas. A "*" as one of them stands for everybody.
 UserList MakeUserList(std::string_view users, std::string_view groups);

@@ -11,7 +11,6 @@
 namespace jfs::net {
 namespace {
 
-constexpr char kAccessControlException[] = "org.apache.hadoop.security.AccessControlException";
 // With more, the minute ends early. That takes hundreds of addresses.
 constexpr size_t kMostRememberedLookups = 100'000;
 
@@ -58,15 +57,14 @@ const std::string& CallerGate::FindOrigin(const std::string& address,
                                           const std::optional<std::string>& relayed_for) const {
   // A zone may be any text, which would get into the audit log.
   const bool believed = relayed_for.has_value() && relayed_for->find('%') == std::string::npos &&
-                        ParseIpAddress(*relayed_for).has_value() &&
-                        superuser_hosts_.Contains(address);
+                        ParseIpAddress(*relayed_for).has_value() && BelievesGateway(address);
   return believed ? *relayed_for : address;
 }
 
 CallerGate::Verdict CallerGate::Demote(std::string hint) const {
   Verdict out{.hint = std::move(hint)};
   if (refuse_elsewhere_) {
-    out.refusal = {.exception_class = kAccessControlException,
+    out.refusal = {.exception_class = hadoop::kAccessControlException,
                    .message = Concat("Access denied. ", out.hint)};
   }
   return out;
@@ -95,7 +93,7 @@ bool CallerGate::AdmitLookup(const std::string& user, const std::string& address
 }
 
 void AddHint(const std::string& hint, hadoop::IpcError* error) {
-  if (hint.empty() || error->exception_class != kAccessControlException) return;
+  if (hint.empty() || error->exception_class != hadoop::kAccessControlException) return;
   // On the first line, because Hadoop's shell shows no other.
   error->message += Concat(error->message.ends_with('.') ? " " : ". ", hint);
 }

@@ -49,6 +49,10 @@ class CallerGate {
   // Judges such a call if a gateway makes it for another machine. That is never a superuser.
   Verdict JudgeRelayedSuperuser(const std::string& user) const;
 
+  bool superusers_anywhere() const { return superusers_anywhere_; }
+  bool BelievesGateway(const std::string& address) const {
+    return superuser_hosts_.Contains(address);
+  }
   // Returns the address that a call counts for. A gateway is believed only where a superuser is.
   const std::string& FindOrigin(const std::string& address,
                                 const std::optional<std::string>& relayed_for) const;

@@ -18,15 +18,23 @@ std::optional<ns::Caller> ClientService::Admit(const Request& request, const Cal
         {caller.user, caller.groups, request.login.get(), address, call.protocol, call.method});
   };
   std::optional<hadoop::IpcError> refusal = judge(request.address);
-  // Otherwise a host that is not allowed could say that it calls for one that is.
-  if (!refusal.has_value() && !request.gateway.empty()) refusal = judge(request.gateway);
+  const bool proved = request.login != nullptr && request.login->proved();
+  if (proved && request.login->facts().at_gateway) {
+    // Data servers may have the principal of the masters, too.
+    if (!gate_.BelievesGateway(request.gateway.empty() ? request.address : request.gateway)) {
+      refusal = hadoop::AccessError("A gateway must be in namespace.superuser.hosts.");
+    }
+  } else if (!refusal.has_value() && !request.gateway.empty()) {
+    // Otherwise a host that is not allowed could say that it calls for one that is.
+    refusal = judge(request.gateway);
+  }
   bool denied = refusal.has_value() &&
                 refusal->detail == ::hadoop::common::RpcResponseHeaderProto::FATAL_UNAUTHORIZED;
   if (!refusal.has_value() && caller.superuser) {
     const bool data_server_call =
         call.protocol == hadoop::kJindoProtocol && IsDataServerCall(call.method);
     CallerGate::Verdict verdict =
-        call.relayed_for.has_value()
+        call.relayed_for.has_value() && !(proved && gate_.superusers_anywhere())
             ? gate_.JudgeRelayedSuperuser(request.user)
             : gate_.JudgeSuperuser(request.user, request.address, data_server_call, host_->Now());
     refusal = std::move(verdict.refusal);
@@ -36,21 +44,12 @@ std::optional<ns::Caller> ClientService::Admit(const Request& request, const Cal
   }
   if (!refusal.has_value()) return caller;
   if (denied) {
-    // Nobody has checked the name of the method yet.
+    // The name of the method is not checked yet.
     host_->AuditAdministration(caller, request.login.get(), call.method.substr(0, 64), nullptr,
                                /*allowed=*/false);
   }
   Refuse(request.handle, *refusal, StatsOf("(unknown)"));
   return std::nullopt;
-}
-
-const hadoop::Login* ClientService::FindLogin(node::CallHandle call) const {
-  if (logins_.empty()) return nullptr;
-  const auto pending = pending_.find(call.value);
-  if (pending == pending_.end()) return nullptr;
-  const std::shared_ptr<Batch>& batch = pending->second.batch;
-  const auto found = logins_.find(batch != nullptr ? batch->handle : pending->second.handle);
-  return found == logins_.end() ? nullptr : found->second.get();
 }
 
 }  // namespace jfs::net

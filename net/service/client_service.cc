@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
+
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/overload.h"
@@ -85,9 +87,11 @@ ClientService::MethodStats* ClientService::StatsOf(std::string_view method) {
 }
 
 void ClientService::OnCall(const hadoop::IncomingCall& in) {
-  // A gateway checks no names, so a client with a ticket is none.
-  if (in.login != nullptr && in.login->proved) in.call.relayed_for.reset();
-  if (in.login != nullptr) logins_.emplace(in.handle, in.login);
+  // A client that has shown its own ticket is no gateway.
+  if (in.login != nullptr && in.login->facts().method == hadoop::Login::Method::kKerberos &&
+      !in.login->facts().at_gateway) {
+    in.call.relayed_for.reset();
+  }
   // A copy, because the call is moved.
   const std::string address = gate_.FindOrigin(in.address, in.call.relayed_for);
   Request request{.handle = in.handle,
@@ -142,7 +146,6 @@ void ClientService::Succeed(hadoop::IpcHandle handle, std::optional<int64_t> sta
 }
 
 std::string ClientService::Forget(hadoop::IpcHandle handle) {
-  if (!logins_.empty()) logins_.erase(handle);
   auto hint = hints_.extract(handle);
   return hint.empty() ? std::string() : std::move(hint.mapped());
 }
@@ -164,6 +167,9 @@ void ClientService::Handle(Request request, const CallerGroups& groups) {
   std::optional<ns::Caller> admitted = Admit(request, groups);
   if (!admitted.has_value()) return;
   ns::Caller& caller = *admitted;
+  const std::shared_ptr<const hadoop::Login> login = request.login;
+  submitter_ = login.get();
+  const absl::Cleanup forget_submitter = [this] { submitter_ = nullptr; };
   if (request.call.protocol == hadoop::kJindoProtocol) {
     return HandleJindo(std::move(request), caller);
   }
@@ -173,7 +179,14 @@ void ClientService::Handle(Request request, const CallerGroups& groups) {
                         request.call.method, request.call.request);
   MethodStats* stats = StatsOf(StatsName(request.call.method, plan));
   ++stats->calls;
-  const auto* const mutation = std::get_if<hadoop::Mutation>(&plan.action);
+  auto* const mutation = std::get_if<hadoop::Mutation>(&plan.action);
+  if (mutation != nullptr && facts_.security.has_value()) {
+    if (const auto refusal = CompleteTokenCommand(login.get(), &mutation->operation)) {
+      host_->AuditAdministration(caller, login.get(), request.call.method, &mutation->operation,
+                                 /*allowed=*/false);
+      return Refuse(request.handle, *refusal, stats);
+    }
+  }
   if (!plan.superuser_operation.empty() && caller.superuser && mutation == nullptr &&
       !std::holds_alternative<hadoop::Refusal>(plan.action) &&
       (plan.category == Category::kUnchecked || host_->Serving())) {
@@ -317,7 +330,7 @@ void ClientService::HandleJindo(Request request, const ns::Caller& caller) {
       "importBatch",      "metaStatus",         "stateHash",        "disableMirror",
       "mirroredRows",     "transferLeadership", "reportDataServer", "clusterReport",
       "countDeadObjects", "beginBackup",        "readBackup",       "endBackup",
-      "backfillMirror",   "renameNamespace"};
+      "backfillMirror",   "renameNamespace",    "grantOldBlock"};
   const bool known = plan.has_value() || std::find(std::begin(kMethods), std::end(kMethods),
                                                    method) != std::end(kMethods);
   MethodStats* stats = StatsOf(known ? std::string_view(method) : "(unknown)");
@@ -348,6 +361,7 @@ void ClientService::HandleJindo(Request request, const ns::Caller& caller) {
   if (method == "disableMirror") return DisableMirror(request, caller, stats);
   if (method == "backfillMirror") return BackfillMirror(request, caller, stats);
   if (method == "renameNamespace") return RenameNamespace(request, caller, stats);
+  if (method == "grantOldBlock") return GrantOldBlock(request, stats);
   if (method == "mirroredRows") return MirroredRows(request, stats);
   if (method == "beginBackup") return BeginBackup(request, stats);
   if (method == "readBackup") return ReadBackup(request, stats);
@@ -391,10 +405,12 @@ void ClientService::ImportBatch(const Request& request, const ns::Caller& caller
   imports_.push_back(
       {.batch = std::move(batch),
        .common = {.ns = ns, .caller = caller, .call = {.client = request.call.identity.client_id}},
-       .operations = *std::move(operations)});
+       .operations = *std::move(operations),
+       .login = request.login});
 }
 
 void ClientService::OnReply(const node::ClientReply& reply) {
+  if (!password_lookups_.empty() && EndPasswordLookup(reply)) return;
   if (!reply.by_follower || KnowsLocations(facts_.data_servers, reply.reply))
     return TakeReply(reply);
   node::ClientReply refusal{.call = reply.call, .outcome = Outcome::kNotLeader};

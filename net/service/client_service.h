@@ -135,8 +135,13 @@ class ClientService : public hadoop::CallHandler {
 
   void OnCall(const hadoop::IncomingCall& call) override;
 
-  // Returns the login behind a command or read that waits for its reply, or null.
-  const hadoop::Login* FindLogin(node::CallHandle call) const;
+  // Returns the login behind the command or read that the host is just being given, or null.
+  const hadoop::Login* submitter() const { return submitter_; }
+
+  // Looks up the password of a delegation token, and calls `done` once, now or later. The errors
+  // are those of LoginService::find_password.
+  using TakePassword = std::function<void(absl::StatusOr<std::string>)>;
+  void FindPassword(const std::string& identifier, TakePassword done);
 
   // Takes the reply to a command or read that was submitted. Reads depend on the leader lease. The
   // host has checked it, and has turned the reply into kNotReady if the lease has run out.
@@ -175,6 +180,7 @@ class ClientService : public hadoop::CallHandler {
     std::shared_ptr<Batch> batch;  // has a place for the reply to each submitted one
     ns::Command common;            // what all its commands share
     std::vector<jindo::BatchOperation> operations;
+    std::shared_ptr<const hadoop::Login> login;
   };
   struct Pending {
     hadoop::IpcHandle handle = 0;
@@ -202,6 +208,13 @@ class ClientService : public hadoop::CallHandler {
   // Returns who calls. Returns nothing if the call is not allowed, and has been answered.
   std::optional<ns::Caller> Admit(const Request& request, const CallerGroups& groups);
   void Handle(Request request, const CallerGroups& groups);
+  // Adds to a command about a token what only the service knows. Returns the refusal, if the caller
+  // may not make it.
+  static std::optional<hadoop::IpcError> CompleteTokenCommand(const hadoop::Login* login,
+                                                              ns::Operation* operation);
+  // Returns false if the reply is for something else.
+  bool EndPasswordLookup(const node::ClientReply& reply);
+  void GrantOldBlock(const Request& request, MethodStats* stats);
   void Dispatch(Request request, ns::Caller caller, hadoop::Plan plan, MethodStats* stats);
   void ReadAll(hadoop::IpcHandle handle, ns::NamespaceId ns, const ns::Caller& caller,
                ns::Position seen, hadoop::Plan plan, MethodStats* stats);
@@ -254,7 +267,8 @@ class ClientService : public hadoop::CallHandler {
   AccessPolicy policy_;
   // Of open calls.
   std::map<hadoop::IpcHandle, std::string> hints_;
-  absl::flat_hash_map<hadoop::IpcHandle, std::shared_ptr<const hadoop::Login>> logins_;
+  absl::flat_hash_map<uint64_t, TakePassword> password_lookups_;
+  const hadoop::Login* submitter_ = nullptr;
   ObserverClients observer_clients_;
   uint64_t next_call_ = 1;
   std::map<std::string, MethodStats, std::less<>> stats_;

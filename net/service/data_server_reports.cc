@@ -65,6 +65,16 @@ void ClientService::ReportDataServer(const Request& request, MethodStats* stats)
   }
   ::jfs::jindo::ReportDataServerResponseProto out;
   host_->ListNamespaces(&out);
+  if (facts_.security.has_value()) {
+    const Micros now = host_->Now();
+    for (const hadoop::BlockKey& key : facts_.security->block_keys.all()) {
+      if (key.until <= now) continue;
+      auto* const told = out.add_blockkeys();
+      told->set_id(key.id);
+      told->set_secret(key.secret);
+      told->set_millisleft((key.until - now) / kMillisecond);
+    }
+  }
   Succeed(request.handle, std::nullopt, out.SerializeAsString());
 }
 

@@ -32,8 +32,10 @@ bool ClientService::SubmitImports() {
         .command = first.common};
     next.command.call.call = first.operations[place].call_id;
     next.command.operation = std::move(first.operations[place].operation);
-    if (place + 1 == first.operations.size()) imports_.pop_front();
+    submitter_ = first.login.get();
     host_->Submit(std::move(next));
+    submitter_ = nullptr;
+    if (place + 1 == first.operations.size()) imports_.pop_front();
   }
   return imports_can_go_on();
 }

@@ -74,8 +74,7 @@ client::Outcome Admission::Check(const HttpRequest& request) const {
   }
   // Over plain HTTP, a browser names the site only in this header, and a page can leave that out.
   const std::string_view referer = request.header("referer");
-  const bool foreign =
-      !referer.empty() && !referer.starts_with(Concat("http://", request.header("host"), "/"));
+  const bool foreign = !referer.empty() && !referer.starts_with(request.origin() + "/");
   if (site.empty() ? foreign : site != "same-origin" && site != "none") {
     return Forbid("A web page from elsewhere may not read files here.");
   }

@@ -18,8 +18,8 @@ namespace {
 constexpr Duration kMastersPatience = 30 * kSecond;
 
 client::Answer<const Operation*> FindOperation(std::string_view method, const std::string& name) {
-  for (const auto& list :
-       {ListReadingOperations(), ListChangingOperations(), ListContentOperations()}) {
+  for (const auto& list : {ListReadingOperations(), ListChangingOperations(),
+                           ListContentOperations(), ListTokenOperations()}) {
     for (const Operation& operation : list) {
       if (operation.name != name) continue;
       if (operation.method == method) return &operation;
@@ -39,16 +39,19 @@ class Gateway::Masters {
   const std::string& name() const { return ns_.name; }
 
   // Makes the call with a connection of its own. `relayed_for` is as in IpcClient::Options.
-  void Serve(const Operation& operation, Call call, const std::string& relayed_for) {
+  void Serve(const Operation& operation, Call call, const Identity& identity,
+             const std::string& relayed_for) {
     std::vector<HostPort> addresses = ns_.masters;
     std::rotate(addresses.begin(), addresses.begin() + leader_.load(), addresses.end());
     hadoop::IpcClient ipc({.addresses = std::move(addresses),
-                           .user = call.request.user,
+                           .user = identity.effective_name,
                            // A leader that hangs must leave time to find the next one.
                            .answer_timeout = kMastersPatience / 3,
                            .backoff_max = 200 * kMillisecond,
                            .give_up_after = kMastersPatience,
-                           .relayed_for = relayed_for});
+                           .relayed_for = relayed_for,
+                           .kerberos = identity.login,
+                           .real_user = identity.real_name});
     client::IpcChannel channel(&ipc);
     client::FileSystem fs(&channel);
     call.fs = &fs;
@@ -66,7 +69,7 @@ class Gateway::Masters {
   std::atomic<ptrdiff_t> leader_ = 0;  // the place of the master that has answered last
 };
 
-Gateway::Gateway(const Options& options) : admission_(options.admission) {
+Gateway::Gateway(const Options& options) : admission_(options.admission), login_(options.login) {
   for (const Namespace& ns : options.namespaces)
     namespaces_.push_back(std::make_shared<Masters>(ns));
 }
@@ -75,13 +78,14 @@ HttpRoute Gateway::Route(const HttpRequest& http) const {
   if (const client::Outcome refused = admission_.Check(http)) return AnswerFailure(*refused);
   client::Answer<Request> request = ParseRequest(http.target);
   if (!request.ok()) return AnswerFailure(request.failure());
+  const client::Answer<std::optional<Identity>> identity = Identify(login_, http, *request);
+  if (!identity.ok()) return AnswerFailure(identity.failure());
+  if (!identity->has_value()) return DemandLogin(/*offers_spnego=*/true);
+  request->user = (*identity)->user;
+  // Hadoop's client logs in with such a request before it asks for a token.
+  if (http.method == "OPTIONS" && login_.kerberos != nullptr) return HttpResponse();
   const client::Answer<const Operation*> operation = FindOperation(http.method, request->op);
   if (!operation.ok()) return AnswerFailure(operation.failure());
-  if (const std::string other = request->text("doas"); !other.empty() && other != request->user) {
-    return AnswerFailure(
-        {.exception_class = "org.apache.hadoop.security.authorize.AuthorizationException",
-         .message = Concat("User: ", request->user, " is not allowed to impersonate ", other)});
-  }
   const std::string name = request->text("namespace");
   const auto masters = std::find_if(namespaces_.begin(), namespaces_.end(), [&](const auto& one) {
     return name.empty() || one->name() == name;
@@ -90,10 +94,10 @@ HttpRoute Gateway::Route(const HttpRequest& http) const {
     return AnswerFailure(RefuseParameter("namespace", Concat("there is no namespace ", name, ".")));
   }
   const auto run = [masters = *masters, operation = *operation, request = *std::move(request),
-                    origin = Concat("http://", http.header("host")),
+                    origin = http.origin(), identity = **identity,
                     relayed_for =
                         IsFromThisMachine(http) ? "" : http.peer](HttpExchange* exchange) {
-    masters->Serve(*operation, {request, origin, nullptr, exchange}, relayed_for);
+    masters->Serve(*operation, {request, origin, nullptr, exchange}, identity, relayed_for);
   };
   return HttpWork{
       .run = run,

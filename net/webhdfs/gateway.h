@@ -9,6 +9,7 @@
 #include "net/http/status_server.h"
 #include "net/socket.h"
 #include "net/webhdfs/admission.h"
+#include "net/webhdfs/identity.h"
 
 namespace jfs::net::webhdfs {
 
@@ -23,6 +24,7 @@ class Gateway {
   struct Options {
     std::vector<Namespace> namespaces;  // the first one is for requests that name none
     Admission::Options admission;
+    GatewayLogin login = {};
   };
   explicit Gateway(const Options& options);
 
@@ -32,6 +34,7 @@ class Gateway {
  private:
   class Masters;
   const Admission admission_;
+  const GatewayLogin login_;
   std::vector<std::shared_ptr<Masters>> namespaces_;
 };
 

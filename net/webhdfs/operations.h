@@ -32,6 +32,7 @@ struct Operation {
 std::span<const Operation> ListReadingOperations();
 std::span<const Operation> ListChangingOperations();
 std::span<const Operation> ListContentOperations();
+std::span<const Operation> ListTokenOperations();
 
 inline Result Succeed(HttpResponse response) { return std::optional(std::move(response)); }
 // Returns an answer without a body, or the failure.

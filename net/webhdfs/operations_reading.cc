@@ -119,9 +119,6 @@ Result GetTrashRoot(const Call& call) {
   return Succeed(AnswerJson("Path", "/user/" + call.request.user + "/.Trash"));
 }
 
-// Without Kerberos there are no tokens.
-Result GetDelegationToken(const Call&) { return Succeed(AnswerJson("Token", nullptr)); }
-
 Result GetStatus(const Call& call) {
   const auto stats = call.fs->GetStats();
   if (!stats.ok()) return stats.failure();
@@ -236,7 +233,6 @@ constexpr Operation kReadingOperations[] = {
     {"GET", "CHECKACCESS", CheckAccess},
     {"GET", "GETACLSTATUS", GetAclStatus},
     {"GET", "GETCONTENTSUMMARY", GetContentSummary},
-    {"GET", "GETDELEGATIONTOKEN", GetDelegationToken},
     {"GET", "GETFILEBLOCKLOCATIONS", GetFileBlockLocations},
     {"GET", "GETFILELINKSTATUS", GetFileStatus},  // there are no links
     {"GET", "GETFILESTATUS", GetFileStatus},

@@ -137,7 +137,8 @@ Outcome ReadTypedParameters(Request* out) {
   return std::nullopt;
 }
 
-// The rule of a NameNode. It keeps out "root/x" and "root@x", which the masters would shorten.
+}  // namespace
+
 bool IsUserName(std::string_view name) {
   if (name.ends_with('$')) name.remove_suffix(1);
   const auto begins = [](unsigned char c) { return absl::ascii_isalpha(c) || c == '_'; };
@@ -146,8 +147,6 @@ bool IsUserName(std::string_view name) {
   };
   return !name.empty() && begins(name[0]) && std::all_of(name.begin(), name.end(), goes_on);
 }
-
-}  // namespace
 
 bool IsWebHdfs(std::string_view path) {
   return path.starts_with(kPrefix) &&

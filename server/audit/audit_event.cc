@@ -36,6 +36,11 @@ AuditEvent Name(std::string_view command, const std::string& source = "",
   return event;
 }
 
+std::string NameToken(const ns::TokenIdentifier& token) {
+  return Concat("HDFS_DELEGATION_TOKEN token ", static_cast<int32_t>(token.id), " for ",
+                token.owner, " with renewer ", token.renewer);
+}
+
 AuditEvent WithOwnership(AuditEvent event, Ownership known = {}) {
   event.tells_ownership = true;
   event.ownership = std::move(known);
@@ -111,6 +116,14 @@ Described Describe(const ns::RenameNamespace& call) {
   return Name("renameNamespace", call.from, call.to);
 }
 
+Described Describe(const ns::IssueToken&) { return Name("getDelegationToken"); }
+Described Describe(const ns::RenewToken& call) {
+  return Name("renewDelegationToken", NameToken(call.token.identifier));
+}
+Described Describe(const ns::CancelToken& call) {
+  return Name("cancelDelegationToken", NameToken(call.identifier));
+}
+
 Described Describe(const ns::GetFileInfo& call) { return Name("getfileinfo", call.path); }
 Described Describe(const ns::GetLocatedFileInfo& call) { return Name("getfileinfo", call.path); }
 Described Describe(const ns::GetListing& call) { return Name("listStatus", call.path); }
@@ -144,7 +157,7 @@ concept LeaderCommand =
 
 template <typename Call>
 requires WriterStep<Call> || DataServerCall<Call> || LeaderCommand<Call> ||
-    std::same_as<Call, ns::GetSafeMode>
+    OneOf<Call, ns::GetSafeMode, ns::FindToken>
         Described Describe(const Call&) {
   return std::nullopt;
 }

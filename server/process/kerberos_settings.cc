@@ -13,7 +13,7 @@ namespace {
 
 absl::StatusOr<std::string> ReadNeeded(const ConfigReader& reader, std::string_view key) {
   if (!reader.Text(key).empty()) return reader.Text(key);
-  return reader.Error(key, Concat("is needed with ", kAuthentication.name, "=kerberos"));
+  return reader.Error(key, "is needed with Kerberos");
 }
 
 absl::StatusOr<std::string> ReadPrincipal(const ConfigReader& reader, std::string_view key,
@@ -27,6 +27,17 @@ absl::StatusOr<std::string> ReadPrincipal(const ConfigReader& reader, std::strin
 }
 
 }  // namespace
+
+absl::Status RefuseWithoutKerberos(const ConfigReader& reader, std::string_view key) {
+  return reader.Error(key, Concat("works only with ", kAuthentication.name, "=kerberos"));
+}
+
+absl::StatusOr<bool> ReadEncryptsData(const ConfigReader& reader, bool has_kerberos) {
+  bool encrypts = false;
+  JFS_RETURN_IF_ERROR(reader.Bool(kEncryptData.name, &encrypts));
+  if (encrypts && !has_kerberos) return RefuseWithoutKerberos(reader, kEncryptData.name);
+  return encrypts;
+}
 
 absl::StatusOr<std::optional<net::security::KerberosClient>> ReadKerberosClient(
     const ConfigReader& reader) {

@@ -30,6 +30,14 @@ inline constexpr KeyInfo kAuthToLocal = {
     "hadoop.security.auth_to_local", "DEFAULT",
     "rules that turn principals into users, with blanks between them"};
 
+inline constexpr KeyInfo kEncryptData = {
+    "dfs.encrypt.data.transfer", "false",
+    "with Kerberos, blocks travel only encrypted; the same on masters and data servers"};
+
+// Returns the error for a key that is set, but would guard nothing.
+absl::Status RefuseWithoutKerberos(const ConfigReader& reader, std::string_view key);
+absl::StatusOr<bool> ReadEncryptsData(const ConfigReader& reader, bool has_kerberos);
+
 // Returns how to log in at the masters, without a keytab. Returns nothing for `simple`. Reads no
 // file.
 absl::StatusOr<std::optional<net::security::KerberosClient>> ReadKerberosClient(

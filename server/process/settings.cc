@@ -40,7 +40,8 @@ absl::StatusOr<std::string_view> ParseSection(std::string_view source, std::stri
 // Returns true for keys that keep somebody out. A door would stay open if such a line were skipped.
 bool IsGuard(std::string_view key) {
   return key.starts_with("hadoop.security.auth") || key == "hadoop.rpc.protection" ||
-         key.starts_with("security.");
+         key == "hadoop.http.authentication.type" || key == "dfs.data.transfer.protection" ||
+         key == "dfs.encrypt.data.transfer" || key.starts_with("security.");
 }
 
 }  // namespace

@@ -161,6 +161,7 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
 void LimitToRelease(const Swarm& swarm, RunConfig& config) {
   config.node.limits.exact_rules = false;
   config.data_servers = 0;
+  config.tokens = false;
   config.node.mirror.wait = false;
   config.backfill_after = 0;
   // The first back-fill ends the way back.
@@ -242,6 +243,7 @@ RunConfig DrawConfig(const RunOptions& options) {
   config.node.follower_reads.patience = swarm.OneOf(331, {20, 500}) * kMillisecond;
   config.node.follower_reads.waiting = swarm.OneOf(332, {1, 10'000, 10'000});
   config.narrow_writers = static_cast<int>(swarm.OneOf(247, {0, 0, 0, 1}));
+  config.tokens = swarm.Between(248, 0, options.backend == Backend::kOts ? 19 : 4) == 0;
   config.pounces = swarm.Between(233, 0, 2) == 0;
   if (swarm.Coin(310)) config.whims = Whims(options.seed);
   raft.whims = config.node.log.whims = config.node.mirror.upload_limits.whims = config.whims;
@@ -266,7 +268,7 @@ std::string RunConfig::ToString() const {
       node.log.segment_bytes, " B in blocks of ", node.log.block_bytes, ", flush after ",
       node.flush_after_log_bytes, " B, cached ", node.raft.cached_bytes, " B, ", clients,
       " clients", follower_reads ? ", reads from followers" : "",
-      search_history ? ", history searched" : "",
+      search_history ? ", history searched" : "", tokens ? ", tokens" : "",
       data_servers > 0 ? absl::StrCat(", ", data_servers, " data servers") : "",
       upload ? absl::StrCat(", mirror", node.mirror.wait ? " that answers wait for" : "", ", ",
                             losses, " losses")

@@ -96,6 +96,7 @@ struct RunConfig {
   bool follower_reads = false;  // half of the clients read from any master
   bool loyal_reader = false;    // one more client: see LoyalReader
   int narrow_writers = 0;       // more clients: see NarrowWriter
+  bool tokens = false;          // two more clients: see TokenUser
   bool own_files = false;       // see ContentWriter
   // An operator begins one back-fill at this time. 0: never.
   Duration backfill_after = 0;

@@ -20,13 +20,14 @@ inline constexpr char kMaster[] = "HDFS_NameNode";
 // dropped, except those that it kept with Keep().
 class ReferenceNamespace::Execution {
  public:
-  Execution(const State& state, const ns::Command& command, uint64_t now)
+  Execution(const State& state, const ns::Command& command, uint64_t now, uint64_t log_millis)
       : state_(state),
         kept_(state),
         command_(command),
         caller_(command.caller),
         ns_(command.ns),
-        now_(now) {}
+        now_(now),
+        log_millis_(log_millis) {}
 
   // Executes the command: first what is checked before the rules of the call, then the call, then
   // the end of leases.
@@ -91,6 +92,11 @@ class ReferenceNamespace::Execution {
   ns::Value operator()(const ns::StoreBlock& call);
   ns::Value operator()(const ns::EndBlockRecovery& call);
   ns::Value operator()(const ns::ForgetObjects& call);
+
+  // token_calls.cc
+  ns::Value operator()(const ns::IssueToken& call);
+  ns::Value operator()(const ns::RenewToken& call);
+  ns::Value operator()(const ns::CancelToken& call);
 
   // The new state after an answer, and after a refusal.
   struct Result {
@@ -170,6 +176,7 @@ class ReferenceNamespace::Execution {
   const ns::Caller& caller_;
   ns::NamespaceId ns_;
   const uint64_t now_;
+  const uint64_t log_millis_;
   bool changed_ = false;
   bool kept_changed_ = false;
 };

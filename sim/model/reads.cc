@@ -317,6 +317,8 @@ ns::Value Answer(const Tree& root, bool safe_mode, const ns::Caller& caller,
           [](const ns::ListDeadObjects&) -> ns::Value { return std::monostate{}; },
           [](const ns::ListBlockRecoveries&) -> ns::Value { return std::monostate{}; },
           [](const ns::ListUsedObjects&) -> ns::Value { return std::monostate{}; },
+          // Tokens are no part of a tree.
+          [](const ns::FindToken&) -> ns::Value { return std::monostate{}; },
       },
       query);
 }

@@ -19,8 +19,8 @@ ReferenceNamespace::ReferenceNamespace(FirstIds first) {
 }
 
 ReferenceNamespace::Version ReferenceNamespace::Newest() const {
-  return {state_.trees,  state_.safe_mode,  state_.sequence, state_.recovery,
-          state_.leases, state_.next_lease, state_.volumes};
+  return {state_.trees,      state_.safe_mode, state_.sequence, state_.recovery, state_.leases,
+          state_.next_lease, state_.volumes,   state_.tokens,   state_.lineage};
 }
 
 std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
@@ -28,6 +28,9 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
   wall_ = std::max(wall_, batch.wall.value);
   log_millis_ += std::min(batch.elapsed_millis, kMostPerBatch);
   ExpireRemembered();
+  if (state_.tokens.Age(log_millis_, state_.limits.retry_cache_millis)) {
+    versions_[++version_] = Newest();
+  }
   const uint64_t sequence_before = state_.sequence;
   std::vector<Outcome> outcomes;
   outcomes.reserve(batch.commands.size());
@@ -68,7 +71,7 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
 Outcome ReferenceNamespace::Execute(const ns::Command& command) {
   Outcome outcome;
   wall_ = std::max(wall_, state_.least_wall);
-  Execution execution(state_, command, wall_);
+  Execution execution(state_, command, wall_, log_millis_);
   Execution::Result result;
   try {
     outcome.value = execution.Run();
@@ -82,7 +85,7 @@ Outcome ReferenceNamespace::Execute(const ns::Command& command) {
     result.changed = !std::holds_alternative<ns::MirrorProgress>(command.operation);
   }
   if (result.changed || result.state.safe_mode != state_.safe_mode ||
-      result.state.recovery != state_.recovery) {
+      result.state.recovery != state_.recovery || result.state.lineage != state_.lineage) {
     ++version_;
   }
   state_ = std::move(result.state);
@@ -128,6 +131,10 @@ Outcome ReferenceNamespace::Read(uint64_t version, const ns::ReadRequest& reques
   Outcome outcome;
   outcome.sequence = at->second.sequence;
   try {
+    if (const auto* const find = std::get_if<ns::FindToken>(&request.query)) {
+      outcome.value = at->second.tokens.FindValid(find->identifier, at->second.lineage).token;
+      return outcome;
+    }
     outcome.value = Answer(tree->second.root, at->second.safe_mode, request.caller, request.query);
   } catch (const Refusal& refusal) {
     outcome.refusal = refusal;

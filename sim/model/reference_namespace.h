@@ -13,6 +13,7 @@
 #include "core/ns/request.h"
 #include "sim/model/permission.h"
 #include "sim/model/refusal.h"
+#include "sim/model/tokens.h"
 #include "sim/model/tree.h"
 
 namespace jfs::sim::model {
@@ -62,8 +63,8 @@ class ReferenceNamespace {
 
   uint64_t sequence() const { return state_.sequence; }
   uint16_t lineage() const { return state_.lineage; }
-  // A number that rises with each change that a read can see: mutations, and also safe mode and
-  // recoveries, which are no mutations.
+  // A number that rises with each change that a read can see: mutations, and also safe mode,
+  // recoveries and the end of a token, which are no mutations.
   uint64_t version() const { return version_; }
   // Returns everything in all namespaces as text: one line for each inode, and a line of totals
   // before each tree.
@@ -95,6 +96,9 @@ class ReferenceNamespace {
     Leases leases = {};
     ns::LeaseId next_lease = 1;
     std::vector<ns::Volume> volumes = {};
+    // Reads need these, but a recovery does not bring them back.
+    Tokens tokens = {};
+    uint16_t lineage = 1;
   };
 
   // Everything that a command can change. Copying it costs little, because trees are shared.
@@ -112,6 +116,7 @@ class ReferenceNamespace {
     bool mirror_decided = false;
     bool journal_is_log = false;      // then each command has a position of its own
     std::vector<ns::Volume> volumes;  // by number, from 1
+    Tokens tokens;
     Recovery recovery = Recovery::kNone;
     ns::BeginRecovery source;  // what is being recovered; `cursor` says how far that is
     std::string cursor;

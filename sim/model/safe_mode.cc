@@ -47,6 +47,9 @@ std::string WhatCannot(const ns::Operation& operation) {
           [](const ns::SetOwner& c) { return StrCat("set owner for ", c.path); },
           [](const ns::SetAccessTime& c) { return StrCat("set times ", c.path); },
           [](const ns::RenameNamespace& c) { return StrCat("rename namespace ", c.from); },
+          [](const ns::IssueToken&) { return std::string("issue delegation token"); },
+          [](const ns::RenewToken&) { return std::string("renew delegation token"); },
+          [](const ns::CancelToken&) { return std::string("cancel delegation token"); },
           // Commands of the leader itself, and the one that ends safe mode.
           [](const auto&) { return std::string(); },
       },

@@ -217,6 +217,17 @@ struct OperationText {
   std::string operator()(const ns::SetAccessTime& c) const {
     return absl::StrCat("accessed ", Word(c.path), " id=", c.file_id);
   }
+  std::string operator()(const ns::IssueToken& c) const {
+    return absl::StrCat("issue-token owner=", Word(c.owner), " renewer=", Word(c.renewer),
+                        " real=", Word(c.real_user), " renew=", c.renew_millis,
+                        " max=", c.max_millis);
+  }
+  std::string operator()(const ns::RenewToken& c) const {
+    return absl::StrCat("renew-token id=", c.token.identifier.id, " renew=", c.renew_millis);
+  }
+  std::string operator()(const ns::CancelToken& c) const {
+    return absl::StrCat("cancel-token id=", c.identifier.id);
+  }
   std::string operator()(const ns::OpenVolume& c) const {
     return absl::StrCat("volume ", Word(c.uri), " id=", Word(c.id));
   }
@@ -296,6 +307,9 @@ struct QueryText {
   }
   std::string operator()(const ns::ListBlockRecoveries& q) const {
     return absl::StrCat("block-recoveries server=", Word(q.server), " limit=", q.limit);
+  }
+  std::string operator()(const ns::FindToken& q) const {
+    return absl::StrCat("find-token id=", q.identifier.id);
   }
   std::string operator()(const ns::ListUsedObjects& q) const {
     return absl::StrCat("used-objects limit=", q.limit);
@@ -387,6 +401,12 @@ struct ValueText {
 
   std::string operator()(const ns::Volume& v) const {
     return absl::StrCat("volume ", v.number, " at ", Printable(v.uri));
+  }
+  std::string operator()(const ns::Token& v) const {
+    return absl::StrCat("token ", v.identifier.id, " of ", Printable(v.identifier.owner));
+  }
+  std::string operator()(const ns::TokenExpiry& v) const {
+    return absl::StrCat("until ", v.at.value);
   }
   std::string operator()(const ns::NewStamps& v) const {
     return absl::StrCat("stamps from ", v.first, ", ", v.count, " of them");

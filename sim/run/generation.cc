@@ -14,6 +14,7 @@
 #include "sim/workload/narrow_writer.h"
 #include "sim/workload/safe_mode_ender.h"
 #include "sim/workload/search_source.h"
+#include "sim/workload/token_user.h"
 
 namespace jfs::sim {
 namespace {
@@ -95,12 +96,17 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
   for (int i = 0; i < config.narrow_writers; ++i)
     add(client++, std::make_unique<NarrowWriter>(world, i));
   if (mirror.upload && config.backfill_after > 0) {
-    add(client, std::make_unique<BackfillStarter>(world, world->now() + config.backfill_after));
+    add(client++, std::make_unique<BackfillStarter>(world, world->now() + config.backfill_after));
+  }
+  for (int i = 0; config.tokens && i < 2; ++i, ++client) {
+    add(client, std::make_unique<TokenUser>(world, probes, client, config.options.bugs, &tokens_));
+    if (i == 1) clients_.back()->ReadFromFollowers();
   }
   cluster_.history().TellTo(data_servers_.synced());
 }
 
 void Generation::GoOnFrom(const Generation& before) {
+  tokens_ = before.tokens_;
   for (int i = 0; i < config_.clients; ++i) clients_[i]->GoOnFrom(*before.clients_[i]);
 }
 

@@ -82,6 +82,7 @@ class Generation {
   OrphanFinder orphan_finder_;
   Nemesis nemesis_;
   Upgrader upgrader_;
+  std::vector<ns::Token> tokens_;  // see TokenUser
   std::vector<std::unique_ptr<Client>> clients_;
   // Through these, the data servers call the masters.
   std::vector<std::unique_ptr<Client>> server_clients_;

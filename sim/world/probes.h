@@ -89,6 +89,9 @@ namespace jfs::sim {
   X(kSafeModes, "safe mode asked for")                                  \
   X(kSafeModeRefused, "calls refused in safe mode")                     \
   X(kSafeModeElections, "elections in safe mode")                       \
+  X(kTokenLogins, "logins with a token")                                \
+  X(kTokensExpired, "tokens refused because they had expired")          \
+  X(kTokensOfOldLineage, "tokens refused after a recovery")             \
   X(kDurabilityChecks, "quorum durability verified on the disks")       \
   X(kSearchChecks, "histories checked by search")                       \
   X(kFsckRuns, "fsck runs")                                             \

@@ -17,15 +17,7 @@ followers have answered it, and no other client. The last line is 'N passed, N f
 TEXT
 }
 
-bin_wanted=''
-while (($# > 0)); do
-  case "$1" in
-    --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
-    -h | --help) usage; exit 0 ;;
-    *) usage >&2; die "unknown option '$1'" ;;
-  esac
-  shift
-done
+read_bin_option "$@"
 
 "$hadoop_tests/setup.sh"
 need_work

@@ -3,16 +3,19 @@
 set -euo pipefail
 # shellcheck source=tests/hadoop/environment.sh
 . "$(dirname "${BASH_SOURCE[0]}")/environment.sh"
+# shellcheck source=tests/hadoop/secure_environment.sh
+. "$hadoop_tests/secure_environment.sh"
 
 usage() {
   cat <<TEXT
-usage: tests/hadoop/spark.sh [--bin DIR] [--judge]
+usage: tests/hadoop/spark.sh [--bin DIR] [--judge | --token]
 
 Starts three masters and a data server. A first Spark job writes and commits tables on jfs://test/: Parquet, Parquet in
 partitions, and text. It also overwrites a table, and a single partition. The stock Hadoop client then reads some of it, and a
 second job reads everything. The last line is 'N passed, N failed', counting steps.
 
   --judge    use a NameNode with a DataNode. This shows that the jobs expect what HDFS does
+  --token    the cluster demands Kerberos, and encrypts calls and blocks. The jobs have only a delegation token
   --bin DIR  directory of namespaced, storaged and jindo (default: JFS_BIN; without it, they are built)
 
 Spark finds the masters through the files of examples/hadoop/: the first job through spark-defaults.conf, the second one through
@@ -21,11 +24,12 @@ $hadoop_cache.
 TEXT
 }
 
-bin_wanted='' judge=false
+bin_wanted='' judge=false token=false
 while (($# > 0)); do
   case "$1" in
     --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
     --judge) judge=true ;;
+    --token) token=true ;;
     -h | --help) usage; exit 0 ;;
     *) usage >&2; die "unknown option '$1'" ;;
   esac
@@ -39,12 +43,27 @@ export HADOOP_USER_NAME=$superuser
 if $judge; then
   start_judge judge --data-node
   addresses=("$judge_address" "$judge_address" "$judge_address")
+elif $token; then
+  unset HADOOP_USER_NAME
+  need_masters "$bin_wanted"
+  start_realm
+  data_settings+=(dfs.encrypt.data.transfer=true)
+  start_secure_masters 1 dfs.encrypt.data.transfer=true
+  IFS=, read -ra addresses <<< "$masters"
+  jindo_fs -mkdir /tables
+  jindo_fs -chown alice /tables
+  with_ticket alice fetch_token "$work/token"
+  export HADOOP_TOKEN_FILE_LOCATION=$work/token KRB5CCNAME=$work/nobody HADOOP_CONF_DIR=$work/conf
 else
   need_masters "$bin_wanted"
   start_masters masters --data-servers 1
   IFS=, read -ra addresses <<< "$masters"
 fi
 write_client_configuration "$work/conf" "${addresses[@]}"
+if $token; then
+  add_client_settings "$work/conf" "${for_all[@]}" hadoop.rpc.protection=privacy yarn.resourcemanager.principal=yarn@JFS.TEST \
+    dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding
+fi
 # Otherwise Spark takes another Python, or another Spark.
 export PYSPARK_PYTHON=$python/bin/python
 unset SPARK_HOME
@@ -87,6 +106,11 @@ fi
 options=()
 export HADOOP_CONF_DIR=$work/conf
 job read jfs://test/tables "$work/copy"
+
+if $token; then
+  list_logins() { grep -h /tables/ "$work"/masters/master-*/audit.log | cut -f 2 | sort -u | paste -s; }
+  expect "all changes" '<ugi=alice@JFS.TEST (auth:TOKEN)>' echo "<$(list_logins)>"
+fi
 
 if ((failed > 0)); then leave_work=false; fi
 echo "$passed passed, $failed failed"

@@ -10,6 +10,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "net/comma_list.h"
 #include "net/security/kerberos.h"
 #include "server/config.h"
 #include "server/process/exposure.h"
@@ -19,19 +20,6 @@
 
 namespace jfs::tools {
 namespace {
-
-std::vector<std::string> SplitAtCommas(std::string_view text) {
-  std::vector<std::string> out;
-  while (!text.empty()) {
-    const size_t comma = text.find(',');
-    std::string_view part = text.substr(0, comma);
-    text.remove_prefix(comma == std::string_view::npos ? text.size() : comma + 1);
-    while (part.starts_with(' ')) part.remove_prefix(1);
-    while (part.ends_with(' ')) part.remove_suffix(1);
-    if (!part.empty()) out.emplace_back(part);
-  }
-  return out;
-}
 
 absl::StatusOr<uint16_t> PortOf(const server::Setting& setting, std::string_view key) {
   uint32_t port = 0;
@@ -51,7 +39,7 @@ absl::StatusOr<Service> FromConfiguration(const std::string& file, std::string_v
     return it == settings.end() ? nullptr : &it->second;
   };
   if (const server::Setting* names = get("jfs.namespaces"))
-    out.namespaces = SplitAtCommas(names->value);
+    out.namespaces = net::SplitAtCommas(names->value);
   if (out.namespaces.empty()) out.namespaces = {"test"};
   for (const std::string& name : out.namespaces) {
     const std::string key = Concat("jfs.namespaces.", name, ".rpc.port");
@@ -152,7 +140,7 @@ absl::StatusOr<LoginSettings> ReadLoginSettings(const ServiceFlags& flags) {
 
 absl::StatusOr<std::vector<net::HostPort>> ParseAddresses(std::string_view text) {
   std::vector<net::HostPort> out;
-  for (const std::string& part : SplitAtCommas(text)) {
+  for (const std::string& part : net::SplitAtCommas(text)) {
     JFS_ASSIGN_OR_RETURN(net::HostPort address, net::ParseHostPort(part));
     out.push_back(std::move(address));
   }

@@ -33,6 +33,9 @@ absl::StatusOr<std::unique_ptr<net::ots::Client>> ConnectTablestore(const Servic
   out.credentials.access_key_id = get("namespace.ots.accessKey");
   out.credentials.secret = get("namespace.ots.accessSecret");
   if (!missing.empty()) return absl::InvalidArgumentError(missing);
+  if (const auto it = settings.find("namespace.ots.ca-file"); it != settings.end()) {
+    out.ca_file = it->second.value;
+  }
   return net::ots::Client::Create(std::move(out));
 }
 

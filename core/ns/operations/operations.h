@@ -55,6 +55,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const RemoveXAttr& op);
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const RenameNamespace& op);
 
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const IssueToken& op);
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const RenewToken& op);
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const CancelToken& op);
+
 // Execute one call of a data server. They work on all namespaces, also in safe mode, because they
 // report what has happened already. The caller has been checked.
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const OpenVolume& op);
@@ -94,6 +98,8 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
                              const ListBlockRecoveries& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const ListUsedObjects& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const FindToken& query);
 
 }  // namespace jfs::ns
 

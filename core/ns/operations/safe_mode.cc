@@ -44,6 +44,9 @@ std::string SafeModeText(const Operation& operation) {
           [](const RemoveXAttr& op) { return "remove XAttr entry on " + op.path; },
           [](const SetAccessTime& op) { return "set times " + op.path; },
           [](const RenameNamespace& op) { return "rename namespace " + op.from; },
+          [](const IssueToken&) { return std::string("issue delegation token"); },
+          [](const RenewToken&) { return std::string("renew delegation token"); },
+          [](const CancelToken&) { return std::string("cancel delegation token"); },
           // Commands of the cluster itself. Safe mode does not stop them.
           [](const CreateNamespace&) { return std::string(); },
           [](const Advance&) { return std::string(); },

@@ -6,9 +6,11 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <variant>
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "net/data/login.h"
 #include "net/send_all.h"
 
 namespace jfs::net::data {
@@ -44,14 +46,20 @@ absl::Status Connection::Await(int16_t events) const {
 }
 
 bool Connection::HasNews() const {
-  if (begin_ < end_) return true;
+  if (begin_ < end_ || !opened_.empty()) return true;
   pollfd one = {.fd = socket_.get(), .events = POLLIN, .revents = 0};
   return poll(&one, 1, 0) > 0;
 }
 
 absl::Status Connection::Send(std::initializer_list<std::string_view> parts) {
   absl::Status waited;
-  const int error = SendAll(socket_.get(), parts, [&] { return (waited = Await(POLLOUT)).ok(); });
+  const auto wait = [&] { return (waited = Await(POLLOUT)).ok(); };
+  std::string sealed;
+  for (const std::string_view part : parts) {
+    if (guard_ != nullptr) JFS_RETURN_IF_ERROR(guard_->Seal(part, &sealed));
+  }
+  const int error = guard_ == nullptr ? SendAll(socket_.get(), parts, wait)
+                                      : SendAll(socket_.get(), {sealed}, wait);
   if (error == 0 || !waited.ok()) return waited;
   return error == EPIPE ? absl::UnavailableError("the data server has closed") : Broken(error);
 }
@@ -71,12 +79,25 @@ absl::Status Connection::Receive(size_t bytes) {
     begin_ = 0;
   }
   end_ = begin_ + held;
-  while (true) {
-    const ssize_t got = recv(socket_.get(), buffer_.get() + end_, capacity_ - end_, MSG_DONTWAIT);
-    if (got > 0) {
-      end_ += static_cast<size_t>(got);
+  char* const room = buffer_.get() + end_;
+  while (opened_.empty()) {
+    JFS_ASSIGN_OR_RETURN(const size_t got, ReceiveFromSocket(room, capacity_ - end_));
+    if (guard_ == nullptr) {
+      end_ += got;
       return absl::OkStatus();
     }
+    JFS_RETURN_IF_ERROR(guard_->Open({room, got}, &opened_));
+  }
+  const size_t copied = opened_.copy(room, capacity_ - end_);
+  opened_.erase(0, copied);
+  end_ += copied;
+  return absl::OkStatus();
+}
+
+absl::StatusOr<size_t> Connection::ReceiveFromSocket(char* to, size_t most) {
+  while (true) {
+    const ssize_t got = recv(socket_.get(), to, most, MSG_DONTWAIT);
+    if (got > 0) return static_cast<size_t>(got);
     if (got == 0) return absl::UnavailableError("the data server has closed");
     if (errno == EINTR) continue;
     if (errno != EAGAIN && errno != EWOULDBLOCK) return Broken(errno);
@@ -99,7 +120,31 @@ absl::StatusOr<Message> Connection::ReadMessage(absl::StatusOr<bool> (*take)(std
   }
 }
 
+absl::Status Connection::LogIn(const std::string& token, const std::string& password) {
+  if (password.empty() || std::exchange(logged_in_, true)) return absl::OkStatus();
+  const std::unique_ptr<Login> login = StartLogin(token, password);
+  while (true) {
+    std::string_view rest = received();
+    std::string answer;
+    JFS_ASSIGN_OR_RETURN(const bool done, login->Advance(&rest, &answer));
+    Consume(received().size() - rest.size());
+    if (done) break;
+    JFS_RETURN_IF_ERROR(Send(answer));
+    JFS_RETURN_IF_ERROR(Receive(received().size() + 1));
+  }
+  // Such bytes would pass for guarded ones.
+  if (!received().empty()) return absl::InvalidArgumentError("the data server speaks too early");
+  guard_ = login->TakeGuard();
+  return absl::OkStatus();
+}
+
 absl::StatusOr<Answer> Connection::Begin(const Operation& operation) {
+  JFS_RETURN_IF_ERROR(std::visit(
+      [this](const auto& request) {
+        if constexpr (requires { request.password; }) return LogIn(request.token, request.password);
+        return absl::OkStatus();
+      },
+      operation));
   std::string bytes;
   AppendOperation(operation, &bytes);
   // A server that is full or restarts can close before it has read anything. Its answer says why.

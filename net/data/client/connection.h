@@ -13,6 +13,7 @@
 
 #include "core/base/time.h"
 #include "net/data/client/messages.h"
+#include "net/data/guarded_bytes.h"
 #include "net/socket.h"
 
 namespace jfs::net::data {
@@ -30,6 +31,7 @@ class Connection {
   absl::Status Send(std::initializer_list<std::string_view> parts);
   absl::Status Send(std::string_view bytes) { return Send({bytes}); }
   // Sends the beginning of an operation, and returns the server's answer. That can be a refusal.
+  // Logs in before the first one, if its token has a password. FailedPrecondition: that is refused.
   absl::StatusOr<Answer> Begin(const Operation& operation);
 
   absl::StatusOr<Ack> ReadAck();
@@ -54,6 +56,9 @@ class Connection {
   void Consume(size_t bytes) { begin_ += bytes; }
   // Waits until at least one more byte has come. Makes room for `bytes` bytes in all.
   absl::Status Receive(size_t bytes);
+  // Returns how many bytes have come, at least one.
+  absl::StatusOr<size_t> ReceiveFromSocket(char* to, size_t most);
+  absl::Status LogIn(const std::string& token, const std::string& password);
   absl::Status Await(int16_t events) const;
   template <typename Message>
   absl::StatusOr<Message> ReadMessage(absl::StatusOr<bool> (*take)(std::string_view*, Message*));
@@ -63,6 +68,9 @@ class Connection {
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t begin_ = 0, end_ = 0;  // what was received and not consumed
+  bool logged_in_ = false;
+  std::unique_ptr<GuardedBytes> guard_;  // or null
+  std::string opened_;                   // by the guard, and not in the buffer yet
 };
 
 }  // namespace jfs::net::data

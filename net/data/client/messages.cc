@@ -17,14 +17,15 @@ using ::hadoop::hdfs::BaseHeaderProto;
 using ::hadoop::hdfs::CachingStrategyProto;
 using ::hadoop::hdfs::ChecksumTypeProto;
 
-void FillHeader(const Block& block, const std::string& token, uint64_t bytes,
-                BaseHeaderProto* header) {
+template <typename Request>
+void FillHeader(const Request& request, uint64_t bytes, BaseHeaderProto* header) {
+  const Block& block = request.block;
   header->mutable_block()->set_poolid(block.pool);
   header->mutable_block()->set_blockid(block.id);
   header->mutable_block()->set_generationstamp(block.generation_stamp);
   header->mutable_block()->set_numbytes(bytes);
-  header->mutable_token()->set_identifier(token);
-  header->mutable_token()->set_password("");
+  header->mutable_token()->set_identifier(request.token);
+  header->mutable_token()->set_password(request.password);
   header->mutable_token()->set_kind("");
   header->mutable_token()->set_service("");
 }
@@ -38,8 +39,7 @@ void FillHints(const CachingHints& hints, CachingStrategyProto* message) {
 
 void AppendWrite(const WriteBlock& write, std::string* out) {
   ::hadoop::hdfs::OpWriteBlockProto message;
-  FillHeader(write.block, write.token, write.size_hint,
-             message.mutable_header()->mutable_baseheader());
+  FillHeader(write, write.size_hint, message.mutable_header()->mutable_baseheader());
   message.mutable_header()->set_clientname(write.client_name);
   for (const Target& target : write.targets) {
     CHECK(message.add_targets()->ParseFromString(target.info));
@@ -69,7 +69,7 @@ void AppendWrite(const WriteBlock& write, std::string* out) {
 
 void AppendRead(const ReadBlock& read, std::string* out) {
   ::hadoop::hdfs::OpReadBlockProto message;
-  FillHeader(read.block, read.token, 0, message.mutable_header()->mutable_baseheader());
+  FillHeader(read, 0, message.mutable_header()->mutable_baseheader());
   message.mutable_header()->set_clientname(read.client_name);
   message.set_offset(read.offset);
   message.set_len(read.length);
@@ -80,7 +80,7 @@ void AppendRead(const ReadBlock& read, std::string* out) {
 
 void AppendChecksum(const BlockChecksum& checksum, std::string* out) {
   ::hadoop::hdfs::OpBlockChecksumProto message;
-  FillHeader(checksum.block, checksum.token, checksum.length, message.mutable_header());
+  FillHeader(checksum, checksum.length, message.mutable_header());
   message.mutable_blockchecksumoptions()->set_blockchecksumtype(
       static_cast<::hadoop::hdfs::BlockChecksumTypeProto>(checksum.digest));
   AppendMessage(message, out);

@@ -6,12 +6,18 @@
 #include "net/data/proto/client_datanode.pb.h"
 #include "net/data/protocol.h"
 #include "net/hadoop/ipc_client.h"
+#include "net/hadoop/login.h"
 
 namespace jfs::net::data {
 
 absl::StatusOr<uint64_t> AskVisibleLength(const HostPort& ipc, const Block& block,
-                                          uint64_t known_bytes, Duration patience) {
-  hadoop::IpcClient client({.addresses = {ipc}, .user = "reader", .give_up_after = patience});
+                                          uint64_t known_bytes, Duration patience,
+                                          const std::string& token, const std::string& password) {
+  hadoop::IpcClient client(
+      {.addresses = {ipc},
+       .user = "reader",
+       .give_up_after = patience,
+       .kerberos = password.empty() ? nullptr : hadoop::StartWithToken(token, password)});
   ::hadoop::hdfs::GetReplicaVisibleLengthRequestProto request;
   request.mutable_block()->set_poolid(block.pool);
   request.mutable_block()->set_blockid(block.id);

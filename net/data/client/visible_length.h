@@ -2,6 +2,7 @@
 #define NET_DATA_CLIENT_VISIBLE_LENGTH_H_
 
 #include <cstdint>
+#include <string>
 
 #include "absl/status/statusor.h"
 
@@ -13,9 +14,11 @@ namespace jfs::net::data {
 
 // Asks the data server that writes a block how many of its bytes a reader can see now. `ipc` is the
 // server's port for calls. `known_bytes` is the length that the masters know. Returns 0 if the
-// writer has not come to the server yet.
+// writer has not come to the server yet. With a password, it logs in with that block token.
 absl::StatusOr<uint64_t> AskVisibleLength(const HostPort& ipc, const Block& block,
-                                          uint64_t known_bytes, Duration patience);
+                                          uint64_t known_bytes, Duration patience,
+                                          const std::string& token = "",
+                                          const std::string& password = "");
 
 }  // namespace jfs::net::data
 

@@ -10,6 +10,7 @@
 #include "core/ns/operations/open_file.h"
 #include "core/ns/records.h"
 #include "core/ns/rows.h"
+#include "net/jindo/proto/jindo.pb.h"
 #include "tools/jindo/file_system.h"
 #include "tools/jindo/target.h"
 
@@ -44,8 +45,9 @@ AclEntry ToProto(const ns::AclEntry& entry) {
 // Tells a FileReader where the blocks of a deleted file are, in place of the masters.
 class OldLocations : public CallChannel {
  public:
-  OldLocations(ns::NamespaceId ns, const std::vector<ns::Block>& blocks,
-               const hdfs::GetDatanodeReportResponseProto& servers) {
+  OldLocations(CallChannel* masters, ns::NamespaceId ns, const std::vector<ns::Block>& blocks,
+               const hdfs::GetDatanodeReportResponseProto& servers)
+      : masters_(masters) {
     LocatedBlocks* const all = response_.mutable_locations();
     uint64_t offset = 0;
     for (const ns::Block& block : blocks) {
@@ -73,11 +75,24 @@ class OldLocations : public CallChannel {
   }
 
   Answer<std::string> Call(std::string_view, const google::protobuf::MessageLite&) override {
-    return response_.SerializeAsString();
+    hdfs::GetBlockLocationsResponseProto granted = response_;
+    for (LocatedBlock& block : *granted.mutable_locations()->mutable_blocks()) {
+      ::jfs::jindo::GrantOldBlockRequestProto in;
+      in.set_block(block.b().blockid());
+      in.set_location(block.blocktoken().identifier());
+      const Answer<std::string> answer = masters_->CallJindo("grantOldBlock", in);
+      ::jfs::jindo::GrantOldBlockResponseProto out;
+      // Older masters lack the call. Their data servers need no signature.
+      if (!answer.ok() || !out.ParseFromString(*answer)) break;
+      block.mutable_blocktoken()->set_identifier(out.identifier());
+      block.mutable_blocktoken()->set_password(out.password());
+    }
+    return granted.SerializeAsString();
   }
   std::string client_name() const override { return "jindo-undelete"; }
 
  private:
+  CallChannel* const masters_;
   hdfs::GetBlockLocationsResponseProto response_;
 };
 
@@ -175,7 +190,7 @@ class Restorer {
       }
       if (block->bytes > 0) blocks.push_back(*block);
     }
-    OldLocations locations(tree_.ns, blocks, servers_);
+    OldLocations locations(masters_, tree_.ns, blocks, servers_);
     FileSystem past(&locations);
     Answer<std::unique_ptr<FileReader>> reader = FileReader::Open(&past, path, /*verify=*/true);
     if (!reader.ok()) return reader.failure();

@@ -1,0 +1,80 @@
+#include "data_server/access_guard.h"
+
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "net/hadoop/block_access.h"
+#include "net/security/cipher.h"
+
+namespace jfs::data_server {
+
+net::security::Protections AccessGuard::offered() const {
+  if (demands_login()) return demanded_;
+  return net::security::kAuthentication | net::security::kIntegrity | net::security::kPrivacy;
+}
+
+void AccessGuard::LearnKey(uint32_t id, std::string secret, Duration left, Micros now) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(keys_, [now](const auto& key) { return key.second.until <= now; });
+  keys_[id] = {std::move(secret), now + left};
+}
+
+absl::StatusOr<std::string> AccessGuard::FindSecret(uint32_t id, Micros now) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = keys_.find(id);
+  if (found != keys_.end() && now < found->second.until) return found->second.secret;
+  return absl::NotFoundError(
+      Concat("the key ", id, " has expired, or no master has told it to this data server"));
+}
+
+absl::StatusOr<std::string> AccessGuard::FindPassword(const std::string& identifier,
+                                                      Micros now) const {
+  const std::optional<net::hadoop::BlockAccess> access = net::hadoop::DecodeBlockAccess(identifier);
+  if (!access.has_value()) return absl::NotFoundError("no master has signed the block token");
+  JFS_ASSIGN_OR_RETURN(const std::string secret, FindSecret(access->key_id, now));
+  return net::hadoop::SignBlockAccess(secret, identifier);
+}
+
+absl::StatusOr<std::string> AccessGuard::FindLoginPassword(const std::string& user,
+                                                           Micros now) const {
+  // An encryption key is "ID POOL NONCE".
+  const std::vector<std::string> parts = absl::StrSplit(user, ' ');
+  std::string bytes;
+  uint32_t id = 0;
+  if (!absl::Base64Unescape(parts.back(), &bytes) ||
+      (parts.size() > 1 && !absl::SimpleAtoi(parts[0], &id))) {
+    return absl::PermissionDeniedError("the user of the login is neither a token nor a key");
+  }
+  if (parts.size() == 1) {
+    JFS_ASSIGN_OR_RETURN(const std::string password, FindPassword(bytes, now));
+    return absl::Base64Escape(password);
+  }
+  JFS_ASSIGN_OR_RETURN(const std::string secret, FindSecret(id, now));
+  return absl::Base64Escape(net::hadoop::DeriveEncryptionKey(secret, bytes));
+}
+
+absl::Status AccessGuard::Check(const std::string& identifier, const std::string& password,
+                                uint64_t block, bool writes, Micros now) const {
+  JFS_ASSIGN_OR_RETURN(const std::string right, FindPassword(identifier, now));
+  if (!net::security::AreSameSecrets(password, right)) {
+    return absl::PermissionDeniedError("the block token has a wrong password");
+  }
+  const net::hadoop::BlockAccess access = *net::hadoop::DecodeBlockAccess(identifier);
+  if (access.block == block && access.writes == writes) return absl::OkStatus();
+  return absl::PermissionDeniedError(
+      Concat("the token does not allow to ", writes ? "write" : "read", " block ", block));
+}
+
+std::string ReadLocation(const std::string& identifier) {
+  const std::optional<net::hadoop::BlockAccess> access = net::hadoop::DecodeBlockAccess(identifier);
+  return access.has_value() ? access->location : identifier;
+}
+
+}  // namespace jfs::data_server

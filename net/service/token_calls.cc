@@ -1,0 +1,80 @@
+// The part of ClientService that deals with tokens.
+
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "core/base/concat.h"
+#include "net/hadoop/delegation_token.h"
+#include "net/security/cipher.h"
+#include "net/service/client_service.h"
+
+namespace jfs::net {
+
+std::optional<hadoop::IpcError> ClientService::CompleteTokenCommand(const hadoop::Login* login,
+                                                                    ns::Operation* operation) {
+  auto* const issue = std::get_if<ns::IssueToken>(operation);
+  if (issue == nullptr && !std::holds_alternative<ns::RenewToken>(*operation)) return std::nullopt;
+  // Otherwise a stolen token would never end.
+  if (login == nullptr || login->facts().method != hadoop::Login::Method::kKerberos) {
+    return hadoop::IoError(Concat("Delegation Token can be ", issue ? "issued" : "renewed",
+                                  " only with kerberos or web authentication"));
+  }
+  if (issue == nullptr) return std::nullopt;
+  constexpr size_t kPasswordBytes = 20;  // as Hadoop's
+  issue->owner = login->facts().full_name;
+  issue->real_user = login->facts().proxy_full_name;
+  issue->password = security::MakeRandomBytes(kPasswordBytes);
+  return std::nullopt;
+}
+
+void ClientService::FindPassword(const std::string& identifier, TakePassword done) {
+  std::optional<ns::TokenIdentifier> token = hadoop::DecodeTokenIdentifier(identifier);
+  if (!token.has_value()) return done(absl::NotFoundError("This is no delegation token of HDFS."));
+  // A follower waits until it has the command that made the token.
+  const ns::Position issued{token->id};
+  const node::CallHandle call(next_call_++);
+  password_lookups_.emplace(call.value, std::move(done));
+  host_->Submit(node::ClientRead{.call = call,
+                                 .request = {.ns = host_->NamespaceOf(0),
+                                             .caller = {},
+                                             .query = ns::FindToken{*std::move(token)}},
+                                 .seen = issued});
+}
+
+bool ClientService::EndPasswordLookup(const node::ClientReply& reply) {
+  using Outcome = node::ClientReply::Outcome;
+  const auto lookup = password_lookups_.extract(reply.call.value);
+  if (lookup.empty()) return false;
+  const TakePassword& done = lookup.mapped();
+  const auto* const token = std::get_if<ns::Token>(&reply.reply.value);
+  if (reply.outcome == Outcome::kReply && token != nullptr) {
+    done(token->password);
+  } else if (reply.outcome == Outcome::kNotLeader || reply.by_follower) {
+    // A follower may lack the latest renewal. So only the leader refuses a token.
+    done(absl::FailedPreconditionError(hadoop::StandbyError(hadoop::Category::kRead).message));
+  } else if (reply.outcome != Outcome::kReply || reply.reply.code == ns::Code::kRecoveryLoading) {
+    done(absl::UnavailableError("This master cannot check tokens yet. Try again."));
+  } else {
+    done(absl::NotFoundError(hadoop::ErrorOf(reply.reply).message));
+  }
+  return true;
+}
+
+void ClientService::GrantOldBlock(const Request& request, MethodStats* stats) {
+  ::jfs::jindo::GrantOldBlockRequestProto in;
+  if (!in.ParseFromString(request.call.request)) {
+    return Refuse(request.handle, hadoop::BadRequestError(request.call.method), stats);
+  }
+  if (!host_->Serving()) return Refuse(request.handle, NotServing(hadoop::Category::kRead), stats);
+  ::hadoop::common::TokenProto token;
+  token.set_identifier(in.location());
+  hadoop::GrantAccess(facts_, in.block(), /*writes=*/false, &token);
+  ::jfs::jindo::GrantOldBlockResponseProto out;
+  out.set_identifier(token.identifier());
+  out.set_password(token.password());
+  AuditSuccess(request);
+  Succeed(request.handle, std::nullopt, out.SerializeAsString());
+}
+
+}  // namespace jfs::net
