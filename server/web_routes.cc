@@ -42,8 +42,7 @@ std::shared_ptr<const net::webhdfs::Gateway> MakeGateway(const Config& config) {
       .admission = {.hosts = config.web.hosts, .names = config.web.names}};
   if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
     // Every client logs in, so its address need not be known.
-    const net::HostList& hosts = config.web.hosts;
-    if (hosts.networks.empty() && hosts.names.empty()) options.admission.hosts.everybody = true;
+    if (config.web.hosts == net::HostList{}) options.admission.hosts.everybody = true;
     const auto start = [&](const std::string& server) {
       return net::security::StartKerberos({server, kerberos->protections, kerberos->keytab});
     };

@@ -27,6 +27,8 @@ const CipherOptionProto* FindAes(const LoginMessage& message) {
   return found == message.cipheroption().end() ? nullptr : &*found;
 }
 
+constexpr size_t kMostShownBytes = 200;  // of a text that a stranger has chosen
+
 // What both sides share.
 class SaslLogin : public Login {
  public:
@@ -37,7 +39,8 @@ class SaslLogin : public Login {
       if (!complete) return false;
       if (message.status() != LoginMessage::SUCCESS) {
         return absl::FailedPreconditionError(
-            Concat("the other side ends the login: ", absl::CHexEscape(message.message())));
+            Concat("the other side ends the login: ",
+                   absl::CHexEscape(message.message().substr(0, kMostShownBytes))));
       }
       JFS_RETURN_IF_ERROR(Take(message, out));
     }

@@ -296,15 +296,16 @@ void IpcServer::Pump(Client* client) {
 void IpcServer::StepLogin(Client* client) {
   IpcSession::Step step = client->session.TakeStep();
   if (step == nullptr) return;
-  if (login_steps_ >= options_.max_login_steps) {
+  LoginQueue* const queue = client->session.shows_token() ? &tokens_ : &tickets_;
+  if (queue->steps >= options_.max_login_steps) {
     return client->session.FinishStep(
         absl::UnavailableError("Too many clients log in at this master. Try again."));
   }
-  ++login_steps_;
-  if (!login_threads_.has_value()) login_threads_.emplace(loop_);
-  login_threads_->Run([this, id = client->id, step = std::move(step)] {
-    return [this, id, result = step()] {
-      --login_steps_;
+  ++queue->steps;
+  if (!queue->threads.has_value()) queue->threads.emplace(loop_, queue->most_threads);
+  queue->threads->Run([this, queue, id = client->id, step = std::move(step)] {
+    return [this, queue, id, result = step()] {
+      --queue->steps;
       const auto it = clients_.find(id);
       if (it == clients_.end()) return;
       const std::shared_ptr<Client> keep = it->second;

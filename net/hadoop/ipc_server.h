@@ -198,8 +198,13 @@ class IpcServer : public IpcPorts {
   LogLimit log_limit_{30 * kSecond};
   IpcStats stats_;
   std::string scratch_;
-  std::optional<LookupThreads> login_threads_;  // from the first login on
-  size_t login_steps_ = 0;
+  struct LoginQueue {
+    const size_t most_threads;
+    std::optional<LookupThreads> threads = {};  // from the first login on
+    size_t steps = 0;
+  };
+  // The check of a token waits for the namespace. Tickets must not wait behind it.
+  LoginQueue tickets_{1}, tokens_{4};
   // Tasks that were posted to the loop run only while this is true.
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

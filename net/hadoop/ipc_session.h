@@ -73,6 +73,7 @@ class IpcSession {
   // tells the client to try again.
   Step TakeStep() { return std::exchange(step_, nullptr); }
   void FinishStep(const absl::StatusOr<std::string>& result);
+  bool shows_token() const { return method_ == Login::Method::kToken; }
   bool stepping() const { return state_ == State::kStepping; }
 
   // Wraps one answer to a call, if the login has agreed on that. Answers must leave in the order in

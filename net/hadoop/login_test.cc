@@ -211,7 +211,7 @@ TEST(Login, AClientDoesNotBelieveAnEarlySuccess) {
   RpcSaslProto message;
   message.set_state(RpcSaslProto::SUCCESS);
   message.add_auths()->set_method(kKerberosMethod);
-  message.mutable_auths(0)->set_mechanism(kKerberosMechanism);
+  message.mutable_auths(0)->set_mechanism("GSSAPI");
   std::string frame;
   AppendSuccess({.call_id = kSaslCallId}, std::nullopt, message, &frame);
   link.Feed(frame + frame);

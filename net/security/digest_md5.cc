@@ -110,8 +110,9 @@ class DigestExchange : public SaslExchange {
   absl::StatusOr<Proofs> Agree(Directives& response, std::string_view password, bool is_server) {
     JFS_ASSIGN_OR_RETURN(const std::string secret,
                          Md5(Concat(response["username"], ":", response["realm"], ":", password)));
-    JFS_ASSIGN_OR_RETURN(const std::string key,
-                         Md5(Concat(secret, ":", response["nonce"], ":", response["cnonce"])));
+    const std::string acts_as = response.contains("authzid") ? ":" + response["authzid"] : "";
+    JFS_ASSIGN_OR_RETURN(const std::string key, Md5(Concat(secret, ":", response["nonce"], ":",
+                                                           response["cnonce"], acts_as)));
     JFS_ASSIGN_OR_RETURN(layer_, DigestLayer::Make(key, cipher_, is_server));
     Proofs out;
     const std::string tail = protection_ == kAuthentication ? "" : ":" + std::string(32, '0');
@@ -169,9 +170,12 @@ class DigestAcceptor : public DigestExchange {
 
   absl::Status ReadChoices(Directives& response) {
     if (response["nonce"] != server_.nonce || response["nc"] != kFirstUse ||
-        response["realm"] != server_.realm || response["cnonce"].empty() ||
-        response.contains("authzid")) {
+        response["realm"] != server_.realm || response["cnonce"].empty()) {
       return RefuseDigest("the response does not belong to the challenge");
+    }
+    // At a data server, Hadoop's client names its user twice.
+    if (response.contains("authzid") && response["authzid"] != response["username"]) {
+      return RefuseDigest("a user cannot act for another one");
     }
     const Protections chosen = ParseQops(response.try_emplace("qop", "auth").first->second);
     if (!std::has_single_bit(chosen) || (chosen & server_.offered) == 0) {

@@ -44,7 +44,7 @@ TEST(DigestMd5, RefusesWrongResponses) {
       {"chris", "eve", "no such user"},
       {"OA6MG9", "OA6MG0", "does not belong"},
       {"nc=00000001", "nc=00000002", "does not belong"},
-      {"qop=auth", "qop=auth,authzid=root", "does not belong"},
+      {"qop=auth", "qop=auth,authzid=root", "cannot act for another"},
       {"qop=auth", "qop=auth-int", "accepts only authentication,privacy"},
       {"qop=auth", "qop=\"auth,auth-conf\"", "accepts only"},
       {"qop=auth", "qop=auth-conf,cipher=rc4", "not offered"},

@@ -210,6 +210,7 @@ void ClientService::Dispatch(Request request, ns::Caller caller, hadoop::Plan pl
     plan.user = caller.user;
     plan.superuser = caller.superuser;
   }
+  if (request.login != nullptr && request.login->proved()) BindLeasesToUser(caller.user, &plan);
   // Some calls that would change something only read here. They are for the leader, too.
   const ns::Position seen =
       plan.category == Category::kRead ? observer_clients_.FindSeen(request.call) : ns::Position{};
@@ -349,6 +350,12 @@ void ClientService::HandleJindo(Request request, const ns::Caller& caller) {
   if (!caller.superuser) {
     host_->AuditAdministration(caller, request.login.get(), method, nullptr, /*allowed=*/false);
     return Refuse(handle, hadoop::SuperuserError(caller.user, method), stats);
+  }
+  // A backup has the passwords of all tokens, and a data server gets the keys of block tokens.
+  if (request.login != nullptr && request.login->facts().method == hadoop::Login::Method::kToken) {
+    host_->AuditAdministration(caller, request.login.get(), method, nullptr, /*allowed=*/false);
+    return Refuse(
+        handle, hadoop::IoError(Concat(method, " needs a ticket. A token is not enough.")), stats);
   }
   if (plan.has_value()) return Dispatch(std::move(request), caller, *std::move(plan), stats);
   if (method == "stateHash") {

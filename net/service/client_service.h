@@ -212,6 +212,9 @@ class ClientService : public hadoop::CallHandler {
   // may not make it.
   static std::optional<hadoop::IpcError> CompleteTokenCommand(const hadoop::Login* login,
                                                               ns::Operation* operation);
+  // Adds the user to the name of a lease holder. That name is all that a writer shows, and others
+  // can learn it. They must not get a block token by it.
+  static void BindLeasesToUser(const std::string& user, hadoop::Plan* plan);
   // Returns false if the reply is for something else.
   bool EndPasswordLookup(const node::ClientReply& reply);
   void GrantOldBlock(const Request& request, MethodStats* stats);

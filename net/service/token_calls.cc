@@ -4,6 +4,8 @@
 #include <utility>
 #include <variant>
 
+#include "absl/strings/str_cat.h"
+
 #include "core/base/concat.h"
 #include "net/hadoop/delegation_token.h"
 #include "net/security/cipher.h"
@@ -28,18 +30,33 @@ std::optional<hadoop::IpcError> ClientService::CompleteTokenCommand(const hadoop
   return std::nullopt;
 }
 
+void ClientService::BindLeasesToUser(const std::string& user, hadoop::Plan* plan) {
+  // No user has a slash in its name.
+  const auto bind = [&](std::string* holder) { absl::StrAppend(holder, "/", user); };
+  if (auto* const renewal = std::get_if<hadoop::RenewLease>(&plan->action)) {
+    for (std::string& holder : renewal->holders) bind(&holder);
+  } else if (auto* const mutation = std::get_if<hadoop::Mutation>(&plan->action)) {
+    std::visit(
+        [&](auto& operation) {
+          if constexpr (requires { operation.client_name; }) bind(&operation.client_name);
+        },
+        mutation->operation);
+  }
+}
+
 void ClientService::FindPassword(const std::string& identifier, TakePassword done) {
   std::optional<ns::TokenIdentifier> token = hadoop::DecodeTokenIdentifier(identifier);
   if (!token.has_value()) return done(absl::NotFoundError("This is no delegation token of HDFS."));
-  // A follower waits until it has the command that made the token.
-  const ns::Position issued{token->id};
+  // A follower answers with what it has. If it waited for the position in the identifier, a
+  // stranger could hold up all logins.
+  const ns::Position any = ns::Position::Of(1, 0);
   const node::CallHandle call(next_call_++);
   password_lookups_.emplace(call.value, std::move(done));
   host_->Submit(node::ClientRead{.call = call,
                                  .request = {.ns = host_->NamespaceOf(0),
                                              .caller = {},
                                              .query = ns::FindToken{*std::move(token)}},
-                                 .seen = issued});
+                                 .seen = any});
 }
 
 bool ClientService::EndPasswordLookup(const node::ClientReply& reply) {

@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -44,12 +45,13 @@ class TokenCallsTest : public ClientServiceTest {
   }
   // Returns the refusal, or "submitted".
   std::string Try(IpcClient::Options options, std::string_view method,
-                  const google::protobuf::MessageLite& request) {
+                  const google::protobuf::MessageLite& request,
+                  const char* protocol = hadoop::kClientProtocol) {
     options.addresses = {{"127.0.0.1", port_ ? port_->port(1) : server_.port(1)}};
     IpcClient client(options);
     host_.commands.clear();
     results_.clear();
-    client.Submit(hadoop::kClientProtocol, method, request);
+    client.Submit(protocol, method, request);
     EXPECT_TRUE(Until(&client, [&] { return !results_.empty() || !host_.commands.empty(); }));
     return results_.empty() ? "submitted" : results_[0].error.value().message;
   }
@@ -90,6 +92,28 @@ TEST_F(TokenCallsTest, ATokenGetsNoToken) {
   EXPECT_THAT(Fetch({.kerberos = token}), testing::HasSubstr("issued only with kerberos"));
 }
 
+TEST_F(TokenCallsTest, TheTokenOfASuperuserGetsNoSecrets) {
+  Secure();
+  const auto token = hadoop::StartWithToken("root", "secret");
+  for (const char* const method : {"beginBackup", "reportDataServer", "grantOldBlock"}) {
+    EXPECT_THAT(Try({.kerberos = token}, method, Mkdirs(), hadoop::kJindoProtocol),
+                testing::HasSubstr("needs a ticket"));
+  }
+}
+
+TEST_F(TokenCallsTest, TheNameOfAWriterIsNoUseToAnotherUser) {
+  Secure();
+  ::hadoop::hdfs::AddBlockRequestProto request;
+  request.set_src("/f");
+  for (const auto& [user, said, holder] :
+       {std::tuple("alice", "c1", "c1/alice"), {"eve", "c1/alice", "c1/alice/eve"}}) {
+    request.set_clientname(said);
+    ASSERT_EQ(Try({.kerberos = Ticket(std::string(user) + "@EMR")}, "addBlock", request),
+              "submitted");
+    EXPECT_EQ(std::get<ns::AddBlock>(host_.commands[0].command.operation).client_name, holder);
+  }
+}
+
 TEST_F(TokenCallsTest, AGatewayCountsOnlyAtATrustedAddress) {
   Secure("192.0.2.1");
   EXPECT_EQ(Fetch({.user = "alice@EMR",
@@ -122,7 +146,7 @@ TEST_F(TokenCallsTest, OnlyTheLeaderRefusesAToken) {
     absl::Status got = absl::UnknownError("no answer");
     service_.FindPassword(hadoop::EncodeTokenIdentifier(token.identifier),
                           [&](const absl::StatusOr<std::string>& found) { got = found.status(); });
-    EXPECT_EQ(host_.reads.back().seen, ns::Position::Of(1, 70));
+    EXPECT_EQ(host_.reads.back().seen, ns::Position::Of(1, 0));
     node::ClientReply reply{
         .call = host_.reads.back().call, .outcome = outcome, .by_follower = by_follower};
     reply.reply.code = code;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <variant>
 
 #include "absl/strings/str_cat.h"
 
@@ -65,7 +66,9 @@ void FollowerOracle::CheckAnswer(NodeId node, const Read& read,
   }
   uint64_t last = reply.at.index.value;
   while (last < history_->last() && history_->at(last + 1).sequence == position.sequence()) ++last;
-  if (last > reply.at.index.value && last <= history_->last()) {
+  // A token expires without a new position. A follower learns that a little later.
+  const bool ages = std::holds_alternative<ns::FindToken>(read.request.query);
+  if (!ages && last > reply.at.index.value && last <= history_->last()) {
     const std::string difference = DifferenceOf(reply.reply, history_->Read(last, read.request));
     if (!difference.empty()) {
       Violate("follower-read",

@@ -56,6 +56,8 @@ org.apache.hadoop.hdfs.protocol.ClientProtocol: denied by configured ACL" with_t
 done
 sed 's/^/       /' "$work/masters.tokens"
 expect "tokens, all steps" 'a task of a proxy user => alice' cat "$work/masters.tokens"
+# Here a NameNode names the principal, and we name its user.
+sed -i 's/@JFS.TEST is not authorized/ is not authorized/' "$work/NameNode.tokens"
 expect "tokens, as at the NameNode" '' diff "$work/NameNode.tokens" "$work/masters.tokens"
 expect "token, fetched" '' with_ticket alice fetch_token "$work/token"
 
