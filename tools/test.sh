@@ -53,8 +53,8 @@ step_upgrade() {
 # Hadoop's jars are installed where they are missing. Campaigns: tests/hadoop/README.md.
 step_hadoop() {
   local status=0
-  bazel_build //server:namespaced //data_server:storaged //tools/jindo:jindo &&
-    install -D -t "$work/bin" bazel-bin/server/namespaced bazel-bin/data_server/storaged bazel-bin/tools/jindo/jindo &&
+  bazel_build //server:namespaced //data_server:storaged //tools/jindo:jindo //ots_mock/server:ots_mock &&
+    install -D -t "$work/bin" bazel-bin/{server/namespaced,data_server/storaged,tools/jindo/jindo,ots_mock/server/ots_mock} &&
     tests/hadoop/setup.sh || return 1
   counted tests/hadoop/differential.sh --seeds 1..2 --operations 400 --bin "$work/bin" || status=1
   counted tests/hadoop/shell.sh --bin "$work/bin" || status=1

@@ -11,11 +11,12 @@ usage() {
 usage: tests/hadoop/secure_web.sh [--bin DIR]
 
 Starts a KDC, and three masters with a data server. curl and Hadoop's client use the pages and
-WebHDFS with tickets and tokens. Then the masters get certificates, and curl uses HTTPS. The last
-line is 'N passed, N failed'. It needs: tools/setup.sh --checks --shell
+WebHDFS with tickets and tokens. Then the masters get certificates, and curl uses HTTPS. At the end, a
+master reaches its mirror through TLS. The last line is 'N passed, N failed'.
+It needs: tools/setup.sh --checks --shell
 
-  --bin DIR  directory of namespaced, storaged and jindo (default: JFS_BIN; without it, they are
-             built)
+  --bin DIR  directory of namespaced, storaged, jindo and ots_mock (default: JFS_BIN; without it,
+             they are built)
 TEXT
 }
 
@@ -89,6 +90,25 @@ expect "HTTPS, a certificate for mail" 'status 401' show mail "https://$master/m
 expect "HTTPS, another authority" 'status 401' show stranger "https://$master/metrics"
 expect "HTTPS, a certificate names no user" 'status 401' show monitor "https://$master/webhdfs/v1/?op=LISTSTATUS"
 expect "HTTPS, WebHDFS" '' compare_with_file as alice --write-out '' "https://$master/webhdfs/v1/user/alice/file?op=OPEN"
+
+# One master whose Tablestore is behind TLS.
+mirrored() { "$repository/tools/cluster" "$@" --dir "$work/mirrored" --bin "$bin"; }
+masters_dirs+=("$work/mirrored")
+mirrored start --masters 1 --data-servers 0 --mirror > /dev/null 2>&1
+endpoint=$(mirrored setting namespace.ots.endpoint)
+coproc front { exec python3 "$hadoop_tests/tls_front.py" "$work/server.pem" "$work/server.key" "${endpoint##*:}"; }
+read -r port <&"${front[0]}"
+# trust AUTHORITY
+trust() {
+  mirrored change "namespace.ots.endpoint=https://localhost:$port" "namespace.ots.ca-file=$work/$1.pem"
+  mirrored kill 1
+  mirrored start
+}
+verify() { "$bin/jindo" jfs -metaVerify --conf "$work/mirrored/conf/master-1.cfg"; }
+trust theirs > /dev/null 2>&1
+expect "Tablestore, another authority" '' retry grep -q 'certificate' "$work/mirrored/log/master-1.log"
+trust ours > /dev/null 2>&1
+expect "Tablestore, TLS" 'different 0' verify
 
 echo "$passed passed, $failed failed"
 ((failed == 0))
