@@ -143,13 +143,14 @@ need_masters() {
   [[ -x $bin/namespaced && -x $bin/jindo ]] || die "there are no programs namespaced and jindo in $bin"
 }
 
-# start_masters NAME [--data-servers N] [KEY=VALUE]...: three masters in $work/NAME; their client addresses in `masters` (with
+# start_masters NAME [--data-servers N] [--mirror] [KEY=VALUE]...: three masters in $work/NAME; their client addresses in `masters` (with
 # commas). Without data servers, files have no contents. Data servers get the lines in `data_settings`.
 data_settings=()
 start_masters() {
   local directory=$work/$1 data_servers=0 setting settings=()
   shift
   if [[ ${1:-} == --data-servers ]]; then data_servers=$2; shift 2; fi
+  if [[ ${1:-} == --mirror ]]; then settings+=(--mirror); shift; fi
   for setting in "hadoop.user.group.static.mapping.overrides=$user_groups" "$@"; do settings+=(--set "$setting"); done
   for setting in "${data_settings[@]}"; do settings+=(--set-data "$setting"); done
   masters_dirs+=("$directory")

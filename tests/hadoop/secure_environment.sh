@@ -34,15 +34,15 @@ add_client_settings() {
   done
 }
 
-# start_secure_masters DATA_SERVERS [KEY=VALUE]...: also writes the files of a client to $work/client.
+# start_secure_masters DATA_SERVERS [--mirror] [KEY=VALUE]...: also writes the files of a client to $work/client.
 start_secure_masters() {
-  start_masters masters --data-servers "$1" "${for_servers[@]}" "${@:2}"
+  start_masters masters --data-servers "$@" "${for_servers[@]}"
   # shellcheck disable=SC2086
   write_client_configuration "$work/client" ${masters//,/ }
   add_client_settings "$work/client" "${for_all[@]}" hadoop.security.service.user.name.key=nn/_HOST@JFS.TEST
 }
 
-cluster() { "$repository/tools/cluster" "$@" --dir "$work/masters" --bin "$bin" > /dev/null; }
+cluster() { "$repository/tools/cluster" "$@" --dir "$work/masters" --bin "$bin"; }
 
 passed=0 failed=0
 # expect NAME TEXT COMMAND...: the output must have TEXT. Without one, the command must succeed.
