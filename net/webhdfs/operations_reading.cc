@@ -111,13 +111,16 @@ Result GetQuotaUsage(const Call& call) {
   return Succeed(AnswerJson("QuotaUsage", std::move(out)));
 }
 
-Result GetHomeDirectory(const Call& call) {
-  return Succeed(AnswerJson("Path", "/user/" + call.request.user));
+Result AnswerPathInHome(const Call& call, const char* below) {
+  // Only the masters know who may act for whom. Any call makes them check it.
+  if (!call.request.text("doas").empty()) {
+    if (const auto stats = call.fs->GetStats(); !stats.ok()) return stats.failure();
+  }
+  return Succeed(AnswerJson("Path", "/user/" + call.request.user + below));
 }
 
-Result GetTrashRoot(const Call& call) {
-  return Succeed(AnswerJson("Path", "/user/" + call.request.user + "/.Trash"));
-}
+Result GetHomeDirectory(const Call& call) { return AnswerPathInHome(call, ""); }
+Result GetTrashRoot(const Call& call) { return AnswerPathInHome(call, "/.Trash"); }
 
 Result GetStatus(const Call& call) {
   const auto stats = call.fs->GetStats();
