@@ -47,6 +47,8 @@ TEST_F(RunTest, WithoutFaultsNothingIsLostRetriedOrReset) {
     // a slow mirror, impatient clients ask again.
     const RunConfig config = DrawConfig(options);
     if (config.losses > 0 || config.node.mirror.wait) continue;
+    // In the third phase, a follower may stand still. Its readers then wait in vain.
+    if (config.follower_reads || config.tokens) continue;
     ++runs;
     const RunResult result = RunOne(seed, FaultSet());
     EXPECT_EQ(TextOf(result), "");

@@ -126,6 +126,9 @@ void Client::Try() {
 void Client::TimeOut(uint64_t attempt) {
   if (!busy_ || attempt != attempts_) return;
   probes_->Hit(Probe::kClientTimeouts);
+  if (world_->tracing()) {
+    world_->Trace("cli", absl::StrCat("client-", number_, ": no answer to ", DescribeCall(call_)));
+  }
   TryLater(Next(target_), true);
 }
 
