@@ -86,7 +86,7 @@ HttpRequest ReadRequest(const Visitor& visitor, std::string_view method) {
   const absl::StatusOr<Endpoint> here = LocalEndpoint(visitor.fd);
   out.local = (here.ok() && here->Host() == out.peer) || out.peer.starts_with("127.") ||
               out.peer.starts_with("::ffff:127.");
-  const gnutls_session_t session = FindTlsSession(visitor.connection);
+  gnutls_session_t session = FindTlsSession(visitor.connection);
   out.https = session != nullptr;
   out.has_certificate = out.https && HasClientCertificate(session);
   const MHD_KeyValueIterator add = [](void* request, MHD_ValueKind, const char* name,

@@ -46,7 +46,10 @@ void ClientService::BindLeasesToUser(const std::string& user, hadoop::Plan* plan
 
 void ClientService::FindPassword(const std::string& identifier, TakePassword done) {
   std::optional<ns::TokenIdentifier> token = hadoop::DecodeTokenIdentifier(identifier);
-  if (!token.has_value()) return done(absl::NotFoundError("This is no delegation token of HDFS."));
+  if (!token.has_value()) {
+    done(absl::NotFoundError("This is no delegation token of HDFS."));
+    return;
+  }
   // A follower answers with what it has. If it waited for the position in the identifier, a
   // stranger could hold up all logins.
   const ns::Position any = ns::Position::Of(1, 0);
