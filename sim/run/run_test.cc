@@ -47,11 +47,16 @@ TEST_F(RunTest, WithoutFaultsNothingIsLostRetriedOrReset) {
     // a slow mirror, impatient clients ask again.
     const RunConfig config = DrawConfig(options);
     if (config.losses > 0 || config.node.mirror.wait) continue;
-    // In the third phase, a follower may stand still. Its readers then wait in vain.
-    if (config.follower_reads || config.tokens) continue;
-    ++runs;
-    const RunResult result = RunOne(seed, FaultSet());
+    options.allowed = FaultSet();
+    std::ostringstream trace;
+    const RunResult result = RunSeed(options, &trace);
     EXPECT_EQ(TextOf(result), "");
+    // In the third phase, a minority may stay out also without faults.
+    const auto shows = [&](const char* text) {
+      return trace.view().find(text) != std::string::npos;
+    };
+    if (shows("stays down") || shows("stays cut off") || shows("stands still")) continue;
+    ++runs;
     EXPECT_EQ(result.probes.count(Probe::kCrashes), 0u);
     EXPECT_EQ(result.probes.count(Probe::kClientTimeouts), 0u);
     EXPECT_EQ(result.probes.count(Probe::kConnectionsReset), 0u);
