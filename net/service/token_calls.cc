@@ -44,6 +44,7 @@ void ClientService::BindLeasesToUser(const std::string& user, hadoop::Plan* plan
   }
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): `done` moves into the map
 void ClientService::FindPassword(const std::string& identifier, TakePassword done) {
   std::optional<ns::TokenIdentifier> token = hadoop::DecodeTokenIdentifier(identifier);
   if (!token.has_value()) {
