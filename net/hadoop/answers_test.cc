@@ -530,14 +530,32 @@ TEST(AnswerTo, LinksZonesPoliciesCodes) {
             "HOT");
 
   const auto unset = [](const ns::Reply& reply) {
-    return ErrorFor(AnswerFor<UnsetErasureCodingPolicyRequestProto>("unsetErasureCodingPolicy",
-                                                                    "src: '/p'", reply));
+    const Plan plan =
+        PlanOfText<UnsetErasureCodingPolicyRequestProto>("unsetErasureCodingPolicy", "src: '/p'");
+    return ErrorFor(AnswerToAll(Facts(), plan, {ns::Reply{}, reply}));
   };
   EXPECT_EQ(unset(kAbsent).message, "Path not found: /p");
   EXPECT_EQ(unset({.value = File()}).message, "Cannot unset an erasure coding policy on a file /p");
   EXPECT_EQ(unset({.value = Directory()}).exception_class,
             "org.apache.hadoop.hdfs.protocol.NoECPolicySetException");
   EXPECT_EQ(unset({.value = Directory()}).message, "No erasure coding policy explicitly set on /p");
+}
+
+// MapReduce makes this call whenever it submits a job.
+TEST(AnswerToAll, ReplicationPolicyCanBeSetOnAWritableDirectory) {
+  const Plan plan = PlanOfText<SetErasureCodingPolicyRequestProto>(
+      "setErasureCodingPolicy", "src: '/p' ecPolicyName: 'replication'");
+  ASSERT_TRUE(std::holds_alternative<Reads>(plan.action));
+  EXPECT_EQ(std::get<ns::CheckAccess>(std::get<Reads>(plan.action).queries[0]).access, 2);
+  const auto set = [&](ns::Code access, const ns::Reply& status) {
+    return AnswerToAll(Facts(), plan, {ns::Reply{.code = access}, status});
+  };
+  EXPECT_FALSE(set(ns::Code::kOk, {.value = Directory()}).error.has_value());
+  EXPECT_EQ(ErrorFor(set(ns::Code::kOk, {.value = File()})).message,
+            "Attempt to set an erasure coding policy for a file /p");
+  EXPECT_EQ(ErrorFor(set(ns::Code::kAccessTargetNotFound, kAbsent)).message, "Path not found: /p");
+  EXPECT_THAT(ErrorFor(set(ns::Code::kPermissionDenied, {.value = Directory()})).exception_class,
+              HasSubstr("AccessControlException"));
 }
 
 // The expected bytes came from a NameNode 3.5.0.

@@ -110,6 +110,8 @@ uint32_t ReplicationOf(uint32_t wire);
 ns::Block BlockOf(const ::hadoop::hdfs::ExtendedBlockProto& block);
 std::string BlockText(const ::hadoop::hdfs::ExtendedBlockProto& block);
 
+// Returns whether this is the coding policy that means "no erasure coding". HDFS always has it.
+bool IsReplicationPolicy(std::string_view policy);
 // Returns the error for a file that was to be erasure coded. No policy is ever enabled here.
 IpcError NoCodingPolicyError(std::string_view policy);
 

@@ -3,6 +3,10 @@
 // get the answers of an HDFS where that is switched off.
 
 #include <iterator>
+#include <optional>
+#include <vector>
+
+#include "absl/strings/match.h"
 
 #include "core/base/concat.h"
 #include "net/hadoop/calls.h"
@@ -21,6 +25,7 @@ Answer EmptyIfReadable(const ServiceFacts& facts, const Plan&, const ns::Reply& 
 }
 
 constexpr uint8_t kReadAccess = 4;
+constexpr uint8_t kWriteAccess = 2;
 
 // ---- Storage policies ----
 
@@ -112,28 +117,59 @@ void PlanGetStoragePolicies(const ServiceFacts&, const GetStoragePoliciesRequest
 
 // ---- Erasure coding ----
 
-void PlanSetErasureCodingPolicy(const ServiceFacts&, const SetErasureCodingPolicyRequestProto& in,
-                                Plan* plan) {
-  constexpr char kHdfsDefault[] = "RS-6-3-1024k";
-  Refuse(plan,
-         NoCodingPolicyError(in.ecpolicyname().empty() ? kHdfsDefault : in.ecpolicyname().c_str()));
+// Reads what HDFS checks before it changes the policy of a directory.
+void AskForWritableDirectory(const std::string& path, decltype(Plan::answer_all) answer,
+                             Plan* plan) {
+  plan->subject = path;
+  plan->action =
+      Reads{{ns::CheckAccess{.path = path, .access = kWriteAccess}, ns::GetFileInfo{.path = path}}};
+  plan->answer_all = answer;
 }
 
-Answer UnsetCodingAnswer(const ServiceFacts&, const Plan& plan, const ns::Reply& reply) {
-  if (IsAbsent(reply)) return Failed(NotFoundError(Concat("Path not found: ", plan.subject)));
-  if (Get<ns::FileStatus>(reply).type == ns::FileType::kFile) {
-    return Failed(
-        IoError(Concat("Cannot unset an erasure coding policy on a file ", plan.subject)));
+// Returns the error that the replies to these reads amount to, if any. `for_file` begins the
+// message if the path is a file.
+std::optional<IpcError> CheckWritableDirectory(const ServiceFacts& facts, const Plan& plan,
+                                               const std::vector<ns::Reply>& replies,
+                                               std::string_view for_file) {
+  for (const ns::Reply& reply : replies) {
+    if (reply.code == ns::Code::kAccessTargetNotFound || IsAbsent(reply)) {
+      return NotFoundError(Concat("Path not found: ", plan.subject));
+    }
+    if (reply.code != ns::Code::kOk) return ErrorOf(facts, reply);
   }
+  if (Get<ns::FileStatus>(replies[1]).type != ns::FileType::kFile) return std::nullopt;
+  return IoError(Concat(for_file, plan.subject));
+}
+
+Answer SetCodingAnswer(const ServiceFacts& facts, const Plan& plan,
+                       const std::vector<ns::Reply>& replies) {
+  const auto error = CheckWritableDirectory(facts, plan, replies,
+                                            "Attempt to set an erasure coding policy for a file ");
+  return error.has_value() ? Failed(*error) : Serialized(SetErasureCodingPolicyResponseProto());
+}
+
+// MapReduce sets "replication" on the staging directory of every job. All directories behave so
+// already, so there is nothing to store.
+void PlanSetErasureCodingPolicy(const ServiceFacts&, const SetErasureCodingPolicyRequestProto& in,
+                                Plan* plan) {
+  constexpr std::string_view kHdfsDefault = "RS-6-3-1024k";
+  const std::string_view policy = in.ecpolicyname().empty() ? kHdfsDefault : in.ecpolicyname();
+  if (!IsReplicationPolicy(policy)) return Refuse(plan, NoCodingPolicyError(policy));
+  if (ArePaths({in.src()}, plan)) AskForWritableDirectory(in.src(), SetCodingAnswer, plan);
+}
+
+Answer UnsetCodingAnswer(const ServiceFacts& facts, const Plan& plan,
+                         const std::vector<ns::Reply>& replies) {
+  const auto error = CheckWritableDirectory(facts, plan, replies,
+                                            "Cannot unset an erasure coding policy on a file ");
+  if (error.has_value()) return Failed(*error);
   return Failed({.exception_class = "org.apache.hadoop.hdfs.protocol.NoECPolicySetException",
                  .message = Concat("No erasure coding policy explicitly set on ", plan.subject)});
 }
 
 void PlanUnsetErasureCodingPolicy(const ServiceFacts&,
                                   const UnsetErasureCodingPolicyRequestProto& in, Plan* plan) {
-  if (!ArePaths({in.src()}, plan)) return;
-  plan->subject = in.src();
-  Ask(plan, ns::GetFileInfo{.path = in.src()}, UnsetCodingAnswer);
+  if (ArePaths({in.src()}, plan)) AskForWritableDirectory(in.src(), UnsetCodingAnswer, plan);
 }
 
 // A caller that may not read the path gets the error of checkAccess. For a missing path, the error
@@ -322,6 +358,10 @@ constexpr MethodEntry kStorageFeatureCalls[] = {
 };
 
 }  // namespace
+
+bool IsReplicationPolicy(std::string_view policy) {
+  return absl::EqualsIgnoreCase(ToAbsl(policy), "replication");
+}
 
 std::span<const MethodEntry> StorageFeatureCalls() { return kStorageFeatureCalls; }
 

@@ -35,7 +35,6 @@ bool HasLength(const ExtendedBlockProto& block, Plan* plan) {
 
 // ---- create, append ----
 
-constexpr std::string_view kReplicationPolicy = "REPLICATION";
 // The storage policies of HDFS. All files here have the first one.
 constexpr std::string_view kPolicyNames[] = {"HOT",     "COLD",     "WARM",       "ONE_SSD",
                                              "ALL_SSD", "PROVIDED", "ALL_NVDIMM", "LAZY_PERSIST"};
@@ -48,7 +47,7 @@ bool IsStorable(const CreateRequestProto& in, Plan* plan) {
                                       "parameters. Set both is not allowed!"));
     return false;
   }
-  if (!coding.empty() && coding != kReplicationPolicy) {
+  if (!coding.empty() && !IsReplicationPolicy(coding)) {
     Refuse(plan, NoCodingPolicyError(coding));
     return false;
   }

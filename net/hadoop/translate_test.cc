@@ -237,6 +237,7 @@ TEST(Translate, CreatePassesOnWhatIsNamedAndRefusesWhatCannotBeStored) {
   EXPECT_EQ(OperationOf<ns::Create>(plan("replication: 4294967295")).replication, UINT32_MAX);
   EXPECT_EQ(OperationOf<ns::Create>(plan("replication: 65535")).replication, UINT32_MAX);
   EXPECT_EQ(OperationOf<ns::Create>(plan("replication: 1 storagePolicy: 'hot'")).path, "/f");
+  EXPECT_EQ(OperationOf<ns::Create>(plan("replication: 1 ecPolicyName: 'replication'")).path, "/f");
   EXPECT_EQ(OperationOf<ns::Create>(plan("replication: 1 ecPolicyName: 'REPLICATION'")).path, "/f");
   const struct {
     const char* more;
