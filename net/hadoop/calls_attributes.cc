@@ -3,6 +3,7 @@
 
 #include <iterator>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "core/ns/xattr_rules.h"
@@ -166,9 +167,12 @@ Answer XAttrsAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
 void PlanGetXAttrs(const ServiceFacts&, const GetXAttrsRequestProto& in, Plan* plan) {
   if (!ArePaths({in.src()}, plan)) return;
   ns::GetXAttrs out{.path = in.src(), .names = {}};
+  // Without repetitions, the answer is no larger than the attributes of one inode. Clients put it
+  // into a map anyway.
+  std::set<ns::XAttrName> seen;
   for (const XAttrProto& wanted : in.xattrs()) {
     if (!AreNames({wanted.name()}, plan)) return;
-    out.names.push_back(NameOf(wanted));
+    if (seen.insert(NameOf(wanted)).second) out.names.push_back(NameOf(wanted));
   }
   Ask(plan, std::move(out), XAttrsAnswer<GetXAttrsResponseProto>);
 }

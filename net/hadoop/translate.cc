@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "net/hadoop/calls.h"
+#include "net/hadoop/request_fields.h"
 #include "net/owner_names.h"
 
 namespace jfs::net::hadoop {
@@ -92,6 +93,7 @@ Plan Translate(const ServiceFacts& facts, std::string_view protocol, uint64_t ve
   if (entry == nullptr) return refuse(NoSuchMethodError(protocol, method));
   plan.category = entry->category;
   plan.superuser_operation = entry->superuser_operation;
+  if (auto error = CheckFieldCount(request); error.has_value()) return refuse(*std::move(error));
   entry->plan(facts, method, request, &plan);
   if (const size_t bytes = ClientNameBytes(plan); bytes > kMaxClientNameBytes) {
     return refuse(

@@ -180,5 +180,16 @@ TEST(TranslateAttributes, UsersAndGroups) {
   EXPECT_EQ(refresh.superuser_operation, "refreshUserToGroupsMappings");
 }
 
+// Otherwise each repetition of a short name adds a whole value to the answer.
+TEST(TranslateAttributes, RepeatedNamesAreReadOnce) {
+  std::string request = "src: '/f'";
+  for (int i = 0; i < 100; ++i) {
+    request += " xAttrs { namespace: USER name: 'b' } xAttrs { namespace: USER name: 'a' }";
+  }
+  const auto query =
+      QueryOf<ns::GetXAttrs>(PlanOfText<GetXAttrsRequestProto>("getXAttrs", request));
+  EXPECT_THAT(query.names, ElementsAre(ns::XAttrName{.name = "b"}, ns::XAttrName{.name = "a"}));
+}
+
 }  // namespace
 }  // namespace jfs::net::hadoop

@@ -10,6 +10,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/overload.h"
+#include "net/hadoop/request_fields.h"
 #include "net/jindo/translate.h"
 #include "net/service/data_server_calls.h"
 
@@ -387,6 +388,9 @@ void ClientService::ImportBatch(const Request& request, const ns::Caller& caller
   constexpr size_t kMostWaiting = 256;
   if (imports_.size() >= kMostWaiting) {
     return Refuse(request.handle, *NodeError({.outcome = Outcome::kBusy}, Category::kWrite), stats);
+  }
+  if (const auto error = hadoop::CheckFieldCount(request.call.request); error.has_value()) {
+    return Refuse(request.handle, *error, stats);
   }
   ::jfs::jindo::ImportBatchRequestProto in;
   if (!in.ParseFromString(request.call.request)) {

@@ -240,7 +240,7 @@ TEST_F(ClientServiceTest, CallsThatWaitForGroupsAreBounded) {
   auto client = Client("slow");
   // A request that has not been parsed yet can have any size.
   auto large = Mkdirs();
-  large.set_src(std::string(7 << 20, 'x'));
+  large.set_src('/' + std::string(7 << 20, 'x'));
   for (int i = 0; i < 10; ++i) client->Submit(kClientProtocol, "mkdirs", large);
   ASSERT_TRUE(Until(client.get(), [&] {
     const auto stats = service_.stats().find("(unknown)");
