@@ -8,6 +8,7 @@
 #include "net/hadoop/calls.h"
 #include "net/hadoop/request_fields.h"
 #include "net/owner_names.h"
+#include "net/space_claims.h"
 
 namespace jfs::net::hadoop {
 namespace {
@@ -103,6 +104,9 @@ Plan Translate(const ServiceFacts& facts, std::string_view protocol, uint64_t ve
   if (const auto* mutation = std::get_if<Mutation>(&plan.action); mutation != nullptr) {
     std::optional<std::string> too_long = TooLongOwnerName(mutation->operation);
     if (too_long.has_value()) return refuse(IllegalArgumentError(*std::move(too_long)));
+    if (plan.superuser_operation.empty()) {
+      plan.superuser_operation = FindExcessiveClaim(mutation->operation);
+    }
   }
   return plan;
 }

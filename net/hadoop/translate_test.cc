@@ -483,5 +483,37 @@ TEST(Translate, BatchedListingReadsSomePathsAtATime) {
               HasSubstr("was given for other paths"));
 }
 
+TEST(Translate, LargeClaimsNeedASuperuser) {
+  const auto with_bytes = [](const std::string& bytes) {
+    const std::string file = "src: '/f' clientName: 'c' ";
+    const std::string block =
+        "{ poolId: 'BP-1' blockId: 1 generationStamp: 1 numBytes: " + bytes + " }";
+    return std::vector<Plan>{
+        PlanOfText<CreateRequestProto>("create",
+                                       file +
+                                           "masked { perm: 420 } createFlag: 1 "
+                                           "createParent: true replication: 1 blockSize: " +
+                                           bytes),
+        PlanOfText<AddBlockRequestProto>("addBlock", file + "previous " + block),
+        PlanOfText<CompleteRequestProto>("complete", file + "last " + block),
+        PlanOfText<FsyncRequestProto>("fsync", "src: '/f' client: 'c' lastBlockLength: " + bytes),
+        PlanOfText<UpdatePipelineRequestProto>(
+            "updatePipeline", "clientName: 'c' oldBlock " + block + " newBlock " + block)};
+  };
+  for (const Plan& plan : with_bytes("2147483648")) EXPECT_EQ(plan.superuser_operation, "");
+  for (const Plan& plan : with_bytes("2147483649")) {
+    EXPECT_EQ(plan.superuser_operation, "writing blocks above 2 GiB");
+  }
+  const auto with_copies = [](const std::string& copies) {
+    return PlanOfText<SetReplicationRequestProto>("setReplication",
+                                                  "src: '/f' replication: " + copies)
+        .superuser_operation;
+  };
+  EXPECT_EQ(with_copies("32"), "");
+  EXPECT_EQ(with_copies("33"), "setting a replication above 32");
+  EXPECT_EQ(with_copies("512"), "setting a replication above 32");
+  EXPECT_EQ(with_copies("513"), "") << "the namespace refuses it, as HDFS does";
+}
+
 }  // namespace
 }  // namespace jfs::net::hadoop

@@ -6,6 +6,7 @@
 
 #include "core/base/concat.h"
 #include "net/owner_names.h"
+#include "net/space_claims.h"
 
 namespace jfs::net::jindo {
 namespace {
@@ -60,7 +61,7 @@ absl::StatusOr<ns::Operation> OperationOf(const OperationProto& in) {
 }  // namespace
 
 absl::StatusOr<std::vector<BatchOperation>> OperationsOf(
-    const ::jfs::jindo::ImportBatchRequestProto& request) {
+    const ::jfs::jindo::ImportBatchRequestProto& request, bool superuser) {
   if (request.operations_size() > kMaxBatchOperations) {
     return absl::InvalidArgumentError(Concat("a batch of ", request.operations_size(),
                                              " operations; the limit is ", kMaxBatchOperations));
@@ -80,6 +81,10 @@ absl::StatusOr<std::vector<BatchOperation>> OperationsOf(
     }
     if (const auto too_long = TooLongOwnerName(*operation); too_long.has_value()) {
       return absl::InvalidArgumentError(Concat("operation ", i, " of the batch: ", *too_long));
+    }
+    if (const auto claim = FindExcessiveClaim(*operation); !superuser && !claim.empty()) {
+      return absl::InvalidArgumentError(
+          Concat("operation ", i, " of the batch: ", claim, " needs a superuser"));
     }
     out.push_back(
         {.call_id = static_cast<int32_t>(in.callid()), .operation = std::move(*operation)});

@@ -21,10 +21,11 @@ struct BatchOperation {
   ns::Operation operation;
 };
 
-// Returns the operations in order. InvalidArgument if there are too many, or if one is empty or has
-// a call id out of range. The error names the first such operation.
+// Returns the operations in order. InvalidArgument if there are too many, or if one is empty, has a
+// call id out of range, or claims more space than the caller may (net/space_claims.h). The error
+// names the first such operation.
 absl::StatusOr<std::vector<BatchOperation>> OperationsOf(
-    const ::jfs::jindo::ImportBatchRequestProto& request);
+    const ::jfs::jindo::ImportBatchRequestProto& request, bool superuser = false);
 
 }  // namespace jfs::net::jindo
 

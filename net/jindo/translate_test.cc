@@ -104,5 +104,23 @@ TEST(OperationsOf, NamesOfOwnersAreBounded) {
   }
 }
 
+TEST(OperationsOf, LargeClaimsNeedASuperuser) {
+  const auto accepts = [](uint64_t length, uint64_t block_size, uint32_t copies, bool superuser) {
+    ImportBatchRequestProto in;
+    OperationProto::ImportFile* file = in.add_operations()->mutable_importfile();
+    file->set_length(length);
+    file->set_blocksize(block_size);
+    file->set_replication(copies);
+    return OperationsOf(in, superuser).ok();
+  };
+  constexpr uint64_t kLength = 64 << 20, kBlock = uint64_t{2} << 30;
+  EXPECT_TRUE(accepts(kLength, kBlock, 32, false));
+  EXPECT_FALSE(accepts(kLength + 1, kBlock, 32, false));
+  EXPECT_FALSE(accepts(kLength, kBlock + 1, 32, false));
+  EXPECT_FALSE(accepts(kLength, kBlock, 33, false));
+  EXPECT_FALSE(accepts(kLength, kBlock, 65536 + 512, false));
+  EXPECT_TRUE(accepts(kLength + 1, kBlock + 1, 33, true));
+}
+
 }  // namespace
 }  // namespace jfs::net::jindo

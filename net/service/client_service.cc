@@ -396,7 +396,7 @@ void ClientService::ImportBatch(const Request& request, const ns::Caller& caller
   if (!in.ParseFromString(request.call.request)) {
     return Refuse(request.handle, hadoop::BadRequestError(request.call.method), stats);
   }
-  auto operations = jindo::OperationsOf(in);
+  auto operations = jindo::OperationsOf(in, caller.superuser);
   if (!operations.ok()) {
     return Refuse(request.handle,
                   {.exception_class = "java.lang.IllegalArgumentException",

@@ -41,7 +41,7 @@ final class FileOperations {
       String path = draw.newFile(user);
       boolean overwrite = draw.coin();
       FsPermission mode = draw.oneIn(3) ? draw.permission() : FsPermission.getFileDefault();
-      short replication = draw.oneIn(12) ? draw.of((short) 0, (short) -1, (short) 513, (short) 512) : (short) (1 + draw.below(3));
+      short replication = draw.oneIn(12) ? draw.of((short) 0, (short) -1, (short) 513, (short) 32) : (short) (1 + draw.below(3));
       long block = draw.oneIn(15) ? draw.of(512L, BLOCK - 512) : BLOCK * (1 + draw.below(3));
       // A number from 0 on: the file is left open under it.
       int number = draw.oneIn(3) ? draw.below(6) : -1;
