@@ -71,6 +71,20 @@ std::string_view StatsName(std::string_view method, const hadoop::Plan& plan) {
   return unknown ? std::string_view("(unknown)") : method;
 }
 
+// Returns whether the plan may rest on facts that only a serving master is sure to have: the block
+// pool and the data servers. The node cannot catch that: it never sees a refusal, and may have
+// begun to serve by the time it gets a command.
+bool RestsOnFacts(const hadoop::Plan& plan) {
+  if (plan.category == Category::kUnchecked) return false;
+  const auto* mutation = std::get_if<hadoop::Mutation>(&plan.action);
+  if (mutation == nullptr) return std::holds_alternative<hadoop::Refusal>(plan.action);
+  const ns::Operation& operation = mutation->operation;
+  return std::holds_alternative<ns::Append>(operation) ||
+         std::holds_alternative<ns::AddBlock>(operation) ||
+         std::holds_alternative<ns::AbandonBlock>(operation) ||
+         std::holds_alternative<ns::UpdatePipeline>(operation);
+}
+
 int64_t StateId(ns::Position position) { return static_cast<int64_t>(position.packed); }
 
 }  // namespace
@@ -205,6 +219,8 @@ void ClientService::Handle(Request request, const CallerGroups& groups) {
 void ClientService::Dispatch(Request request, ns::Caller caller, hadoop::Plan plan,
                              MethodStats* stats) {
   const hadoop::IpcHandle handle = request.handle;
+  if (RestsOnFacts(plan) && !host_->Serving())
+    return Refuse(handle, NotServing(plan.category), stats);
   if (plan.ns == 0) plan.ns = host_->NamespaceOf(request.listener);
   const ns::NamespaceId ns = plan.ns;
   if (plan.needs_caller) {

@@ -96,6 +96,46 @@ TEST_F(ClientServiceTest, LocalCallsAreTheLeadersUnlessUnchecked) {
   EXPECT_TRUE(results_[0].ok());
 }
 
+// A master that reads its log knows neither its block pool nor any data server.
+TEST_F(ClientServiceTest, AStartingMasterMakesWritersFailOver) {
+  ::hadoop::hdfs::ExtendedBlockProto block;
+  block.set_poolid("BP-1");
+  block.set_blockid(11);
+  block.set_generationstamp(12);
+  ::hadoop::hdfs::CompleteRequestProto complete;
+  complete.set_src("/f");
+  complete.set_clientname("c");
+  *complete.mutable_last() = block;
+  ::hadoop::hdfs::AbandonBlockRequestProto abandon;
+  abandon.set_src("/f");
+  abandon.set_holder("c");
+  *abandon.mutable_b() = block;
+  host_.serving = false;
+  auto closing = Client("alice"), abandoning = Client("alice");
+  closing->Submit(kClientProtocol, "complete", complete);
+  abandoning->Submit(kClientProtocol, "abandonBlock", abandon);
+  for (IpcClient* client : {closing.get(), abandoning.get()}) {
+    ASSERT_TRUE(Until(client, [&] {
+      return client->failovers() > 1 || !results_.empty() || !host_.commands.empty();
+    }));
+  }
+  ASSERT_TRUE(results_.empty());
+  ASSERT_TRUE(host_.commands.empty());
+
+  service_.facts().block_pool_id = "BP-1";
+  host_.serving = true;
+  ASSERT_TRUE(Until(abandoning.get(), [&] {
+    closing->Poll(0, &results_);
+    return host_.commands.size() == 2;
+  }));
+  for (const node::ClientCommand& call : host_.commands) {
+    if (const auto* op = std::get_if<ns::AbandonBlock>(&call.command.operation); op != nullptr) {
+      EXPECT_EQ(op->block.id, 11u);
+    }
+    service_.OnReply({.call = call.call, .reply = Done(1)});
+  }
+}
+
 TEST_F(ClientServiceTest, SuperuserCallsAreRefusedToOthers) {
   auto client = Client("alice");
   ::hadoop::hdfs::GetDatanodeReportRequestProto report;
