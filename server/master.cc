@@ -43,6 +43,8 @@ constexpr Duration kSpareAppendInterval = 10 * kMillisecond;
 // segment, this is enough for a minute of full load. Without those entries, it needs a copy of the
 // whole state.
 constexpr uint64_t kKeptSegments = 4;
+// Those entries may be spread over many more segments, above all after restarts. Then fewer stay.
+constexpr uint64_t kMaxSegments = 6;
 // While a copy of the state is on its way, the log has to be kept from its position on. If the log
 // exceeds this, the copy is useless when it arrives.
 constexpr uint64_t kSegmentsForSnapshots = 16;
@@ -270,6 +272,7 @@ node::Config Master::NodeConfig() const {
   config.log.segment_bytes = config_.log_segment_bytes;
   config.log.block_bytes = log_disk_->block_bytes();
   config.flush_after_log_bytes = config_.log_segment_bytes;
+  config.max_log_bytes = kMaxSegments * config_.log_segment_bytes;
   if (config_.backend == Backend::kOts) config.journal = kJournalLimits;
   config.namespaces.clear();
   for (const NamespaceConfig& ns : config_.namespaces) config.namespaces.push_back(ns.name);

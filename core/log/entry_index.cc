@@ -34,4 +34,10 @@ const EntryExtent* EntryIndex::Next(const EntryExtent* extent) const {
   return extent->last == extents_.back().last ? nullptr : Find(extent->last + 1);
 }
 
+uint64_t EntryIndex::LastBefore(uint64_t epoch) const {
+  const auto end = std::partition_point(extents_.begin(), extents_.end(),
+                                        [&](const EntryExtent& one) { return one.epoch < epoch; });
+  return end == extents_.begin() ? 0 : (end - 1)->last;
+}
+
 }  // namespace jfs::log

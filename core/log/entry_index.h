@@ -34,6 +34,9 @@ class EntryIndex {
   // from this index.
   const EntryExtent* Next(const EntryExtent* extent) const;
 
+  // Returns the last entry in a segment before `epoch`, or 0 if there is none.
+  uint64_t LastBefore(uint64_t epoch) const;
+
   bool empty() const { return extents_.empty(); }
   // REQUIRES: !empty().
   const EntryExtent& front() const { return extents_.front(); }

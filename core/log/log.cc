@@ -21,6 +21,7 @@ LogOutput Log::ReadEntries(uint64_t token, uint64_t first, uint64_t end, uint64_
 LogOutput Log::Idle() { return impl_->Idle(); }
 bool Log::watermark_behind() const { return impl_->watermark_behind(); }
 uint64_t Log::bytes_kept() const { return impl_->bytes_kept(); }
+uint64_t Log::LastIndexBeyond(uint64_t bytes) const { return impl_->LastIndexBeyond(bytes); }
 uint64_t Log::writes_outstanding() const { return impl_->writes_outstanding(); }
 
 std::unique_ptr<Log> Recovery::TakeLog() {
@@ -212,6 +213,14 @@ bool Log::Impl::watermark_behind() const {
   // A damaged log stays as it is until the caller appends to it.
   if (!started_ && !damage_.empty()) return false;
   return queue_.empty() && in_flight_.empty() && last_that_matters_ > last_watermark_;
+}
+
+uint64_t Log::Impl::LastIndexBeyond(uint64_t bytes) const {
+  size_t first = 0;
+  for (uint64_t left = live_bytes_; left > bytes && first + 1 < live_.size(); ++first) {
+    left -= uint64_t{live_[first].blocks} * live_[first].block_bytes;
+  }
+  return first == 0 ? 0 : index_.LastBefore(live_[first].epoch);
 }
 
 void Log::Impl::AddLive(LiveSegment segment) {

@@ -138,6 +138,9 @@ class Log {
   bool watermark_behind() const;
 
   uint64_t bytes_kept() const;  // in live segments
+  // Returns the index through which the log must be compacted, so that its live segments take at
+  // most `bytes` or only one is left. 0 if no entry is in the way.
+  uint64_t LastIndexBeyond(uint64_t bytes) const;
   uint64_t writes_outstanding() const;
 
  private:

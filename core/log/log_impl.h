@@ -29,6 +29,7 @@ class Log::Impl {
   LogOutput Idle();
   bool watermark_behind() const;
   uint64_t bytes_kept() const { return live_bytes_; }
+  uint64_t LastIndexBeyond(uint64_t bytes) const;
   uint64_t writes_outstanding() const { return in_flight_.size(); }
 
  private:

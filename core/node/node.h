@@ -42,6 +42,9 @@ struct Config {
   ns::Caller self = {"hdfs", {"supergroup"}, true, ""};
 
   uint64_t flush_after_log_bytes = uint64_t{64} << 20;
+  // Limit for the segments of the log. raft.trailing_bytes counts only entries, and a segment may
+  // hold very few: each start opens a new one.
+  uint64_t max_log_bytes = UINT64_MAX;
   uint64_t batch_bytes = 256 << 10;  // of commands in one log entry
   uint32_t batch_commands = 64;
   uint64_t max_command_bytes = 1 << 20;

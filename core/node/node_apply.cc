@@ -238,8 +238,10 @@ void Node::Impl::MaybeFlush() {
   // The log deletes segments some time after the flush that made them unnecessary.
   log_bytes_at_flush_ = std::min(log_bytes_at_flush_, log_->bytes_kept());
   if (phase_ != Phase::kRunning || flush_job_.has_value()) return;
+  const raft::LogIndex excess(log_->LastIndexBeyond(config_.max_log_bytes));
   const bool log_is_long =
-      log_->bytes_kept() >= log_bytes_at_flush_ + config_.flush_after_log_bytes;
+      log_->bytes_kept() >= log_bytes_at_flush_ + config_.flush_after_log_bytes ||
+      (excess_at_flush_ < excess && excess <= applied_.index);
   // If this master loses its log, its state says to which cluster it belongs. Were that an earlier
   // one, the other masters would refuse it for ever.
   const bool other_cluster = applied_row_.membership.cluster != durable_cluster_;
@@ -263,7 +265,9 @@ void Node::Impl::OnStateFlushed(const StateFlushed& flushed) {
   if (flushed.persisted.index > state_durable_.index) {
     state_durable_ = flushed.persisted;
     if (config_.bugs.Has(PlantedBug::kR32FlushCoversLaterWrites)) state_durable_ = applied_;
-    StepRaft(raft::StateDurable{state_durable_});
+    const raft::LogIndex excess(log_->LastIndexBeyond(config_.max_log_bytes));
+    excess_at_flush_ = std::min(excess, state_durable_.index);
+    StepRaft(raft::StateDurable{.through = state_durable_, .excess_through = excess});
   }
   log_bytes_at_flush_ = log_->bytes_kept();
 }

@@ -298,8 +298,9 @@ class Node::Impl {
   std::optional<JobToken> flush_job_;
   raft::EntryId state_durable_;
   uint64_t log_bytes_at_flush_ = 0;
-  ClusterId durable_cluster_;  // that the durable state names
-  ClusterId flushed_cluster_;  // the same, once the flush under way is done
+  raft::LogIndex excess_at_flush_;  // Raft was told to drop the entries up to here
+  ClusterId durable_cluster_;       // that the durable state names
+  ClusterId flushed_cluster_;       // the same, once the flush under way is done
 
   // Snapshots.
   JobTokens job_tokens_;

@@ -31,6 +31,35 @@ TEST(NodeTest, AloneItServesAndRemembersAcrossARestart) {
   EXPECT_GE(info.reply.position, made.reply.position);
 }
 
+// Restarts all masters again and again. Returns the most files that a log has in the end.
+size_t LogFilesAfterRestarts(size_t masters, uint64_t max_log_bytes) {
+  constexpr uint64_t kRestarts = 20;
+  Cluster cluster(masters);
+  cluster.max_log_bytes = max_log_bytes;
+  for (uint64_t i = 0; i < kRestarts; ++i) {
+    const ns::Mkdirs mkdirs{.path = "/d" + std::to_string(i)};
+    EXPECT_TRUE(Succeeded(cluster.Call(cluster.AwaitLeader(), mkdirs)));
+    cluster.Run(kSecond);
+    for (size_t m = 0; m < masters; ++m) cluster.Kill(m);
+    for (size_t m = 0; m < masters; ++m) cluster.Start(m);
+  }
+  cluster.AwaitLeader();
+  cluster.Run(kSecond);
+  size_t most = 0;
+  for (size_t m = 0; m < masters; ++m) {
+    EXPECT_EQ(cluster.node(m).state()->totals(1).directories, kRestarts + 1);
+    most = std::max(most, cluster.machine(m).disk.files().size());
+  }
+  return most;
+}
+
+TEST(NodeTest, RestartsDoNotPileUpSegments) {
+  EXPECT_GT(LogFilesAfterRestarts(1, UINT64_MAX), 20u) << "each start opens a segment";
+  // Three segments, one that waits for the next flush, and two spares.
+  EXPECT_LE(LogFilesAfterRestarts(1, 3 * kSegmentBytes), 6u);
+  EXPECT_LE(LogFilesAfterRestarts(3, 3 * kSegmentBytes), 6u);
+}
+
 TEST(NodeTest, CommandsOfOneTurnShareAnEntry) {
   Cluster cluster(3);
   const size_t leader = cluster.AwaitLeader();

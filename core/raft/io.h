@@ -69,6 +69,8 @@ struct ReadRequested {
 // those that it keeps for followers. REQUIRES: through.index <= last applied.
 struct StateDurable {
   EntryId through;
+  // The entries up to here take too much of the disk. Config::trailing_bytes does not keep them.
+  LogIndex excess_through = {};
 };
 
 // A transfer that SendSnapshot asked for has ended. If `ok`, the follower has installed the

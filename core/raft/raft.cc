@@ -209,7 +209,7 @@ void Raft::Impl::On(const StateDurable& input) {
   LogIndex base = log_.base().index;
   while (base < through) {
     const size_t kept = log_.bytes(base, log_.last_index());
-    if (kept <= config_.trailing_bytes) break;
+    if (kept <= config_.trailing_bytes && base >= input.excess_through) break;
     if (base >= needed && kept <= config_.snapshot_pin_bytes) break;
     ++base;
   }

@@ -94,6 +94,7 @@ class Cluster {
     config.apply_entries_per_step = apply_entries_per_step_;
     config.file_leases = {.soft = 60 * kSecond, .hard = 300 * kSecond};
     config.namespaces = namespaces;
+    config.max_log_bytes = max_log_bytes;
     machine.node = std::make_unique<Node>(config, machine.store.get(), now_, starts_);
     machine.inbox.clear();
     machine.ended = absl::OkStatus();
@@ -220,6 +221,7 @@ class Cluster {
 
   // The namespaces in the configuration of masters that are started from now on.
   std::vector<std::string> namespaces = {"test"};
+  uint64_t max_log_bytes = UINT64_MAX;  // likewise
   // From now on no master hears the clocks of the others.
   bool lose_clocks = false;
   // From now on this master gets heartbeats, but no entries and no snapshot.
