@@ -103,6 +103,21 @@ class PrometheusTest(unittest.TestCase):
         self.assertEqual(set(used), {job})
 
 
+class SystemdTest(unittest.TestCase):
+    def test_example_and_restore_page_use_the_names_of_the_package(self):
+        page = read("docs/restore.md")
+        (unit,) = set(re.findall(r"systemctl \w+ (\S+)", page))
+        self.assertIn(f"Package: {unit}\n", read("tools/packaging/debian/control"))
+        (user,) = set(re.findall(r"runuser -u (\S+)", page))
+        (conf,) = set(re.findall(r"--conf (\S+)", page))
+        packaged = read("tools/packaging/debian/template.service").replace("@FILE@", "namespace.cfg")
+        for service in (packaged, read(f"examples/systemd/{unit}.service")):
+            self.assertIn(f"User={user}\n", service)
+            self.assertIn(f"--conf {conf}\n", service)
+        (directory,) = set(re.findall(r"\$ mv (\S+)", page))
+        self.assertIn(f"namespace.meta-dir={directory}\n", read("tools/packaging/etc/namespace.cfg"))
+
+
 class GrafanaTest(unittest.TestCase):
     def test_panels_have_ids_and_places_of_their_own(self):
         panels = json.loads(read("examples/grafana/nameraft.json"))["panels"]

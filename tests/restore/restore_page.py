@@ -71,20 +71,20 @@ class Machines:
     def run(self, machine, command):
         """Runs a command of the page. There is no systemd, so this starts and stops masters itself."""
         say(f"{machine}$ {command}")
-        if command == "systemctl start namespaced":
+        if command == "systemctl start nameraft-master":
             return self.start(machine)
-        if command == "systemctl stop namespaced":
+        if command == "systemctl stop nameraft-master":
             return self.stop(machine)
         places = {
-            "/etc/namespace.cfg": f"{self.folder}/conf/{machine}.cfg",
-            "/mnt/disk1/namespace": self.disk(machine),
+            "/etc/jfs/namespace.cfg": f"{self.folder}/conf/{machine}.cfg",
+            "/var/lib/jfs/master": self.disk(machine),
             "/backup/namespace": f"{self.folder}/backup",
         }
         for place, here in places.items():
             command = command.replace(place, here)
-        # There is no user `namespace` either.
-        command = command.replace("sudo -u namespace ", "")
-        command = re.sub(r"^(install -d -o|chown -R) namespace ", rf"\1 {os.getuid()} ", command)
+        # There is no user `jfs` either.
+        command = command.replace("runuser -u jfs -- ", "")
+        command = re.sub(r"^(install -d -o|chown -R) jfs ", rf"\1 {os.getuid()} ", command)
         return subprocess.run(["bash", "-c", command], env=self.environment, check=True)
 
     def follow(self, page, section):
