@@ -49,8 +49,8 @@ step_upgrade() {
   return "$status"
 }
 
-# A real NameNode as the judge of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Java, Maven and
-# Hadoop's jars are installed where they are missing. Campaigns: tests/hadoop/README.md.
+# A real NameNode as the judge of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Hadoop's jars
+# are fetched if they are missing. Campaigns: tests/hadoop/README.md.
 step_hadoop() {
   local status=0
   bazel_build //server:namespaced //data_server:storaged //tools/jindo:jindo //ots_mock/server:ots_mock &&
@@ -83,7 +83,8 @@ usage: tools/test.sh [STEP...] [-- BAZEL_FLAG...]
 
 $(about "${STEPS[@]}")
 
-Runs the steps given, or all: ${STEPS[*]}. Goes on after failures. The last line is 'N passed, N failed';
+Installs the packages of Debian 12 that are missing, which needs root or sudo. Then runs the steps given, or all:
+${STEPS[*]}. Goes on after failures. The last line is 'N passed, N failed';
 the exit status is 0 only if nothing failed. BAZEL names another command than 'bazel'.
 TEXT
 }
@@ -103,4 +104,8 @@ done
 if ((${#chosen[@]} == 0)); then chosen=("${STEPS[@]}"); fi
 echo "test: ${#chosen[@]} step(s). All six take 30 to 70 minutes the first time, 7 to 12 later"
 about "${chosen[@]}"
+if ! tools/setup.sh --checks --shell --clients; then
+  echo "0 passed, 1 failed"
+  exit 1
+fi
 run_steps "${chosen[@]}"

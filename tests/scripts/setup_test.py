@@ -65,6 +65,24 @@ class SetupTest(unittest.TestCase):
         self.assertEqual(self.setup_sh().returncode, 0)
         self.assertEqual(self.apt_calls()[1].split()[-len(self.packages()):], self.packages())
 
+    def run_unit_step(self):
+        self.program("bazel", f"echo bazel >> {self.calls}; exit 4")
+        environment = {"PATH": f"{self.bin}:/usr/bin:/bin", "TMPDIR": self.bin}
+        return subprocess.run(["bash", "tools/test.sh", "unit"], env=environment, capture_output=True, text=True)
+
+    def test_the_test_command_installs_before_it_builds(self):
+        run = self.run_unit_step()
+        self.assertEqual(run.returncode, 0, run.stderr)
+        _, install, build = self.apt_calls()
+        self.assertLessEqual(set(self.packages("--checks", "--clients")), set(install.split()))
+        self.assertEqual(build, "bazel")
+
+    def test_the_test_command_counts_a_failed_installation(self):
+        self.program("apt-get", "exit 100")
+        run = self.run_unit_step()
+        self.assertEqual((run.returncode, run.stdout.splitlines()[-1]), (1, "0 passed, 1 failed"))
+        self.assertEqual(self.apt_calls(), [])
+
     def test_groups_add_to_each_other(self):
         self.assertIn("etcd-server", self.packages("--bench"))
         self.assertNotIn("hdfs-cli", self.packages("--bench"))
