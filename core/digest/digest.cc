@@ -49,17 +49,22 @@ std::string Sha256(std::string_view bytes) {
   return out.ToString();
 }
 
-Sha256Stream::Sha256Stream() : context_(EVP_MD_CTX_new()) {
-  CHECK_EQ(EVP_DigestInit_ex(context_, EVP_sha256(), nullptr), 1);
+DigestStream::DigestStream(Algorithm algorithm)
+    : context_(EVP_MD_CTX_new()),
+      refused_(EVP_DigestInit_ex(context_, algorithm == Algorithm::kMd5 ? EVP_md5() : EVP_sha256(),
+                                 nullptr) != 1) {
+  CHECK(!refused_ || algorithm == Algorithm::kMd5);
 }
 
-Sha256Stream::~Sha256Stream() { EVP_MD_CTX_free(context_); }
+DigestStream::~DigestStream() { EVP_MD_CTX_free(context_); }
 
-void Sha256Stream::Add(std::string_view bytes) {
+void DigestStream::Add(std::string_view bytes) {
+  if (refused_) return;
   CHECK_EQ(EVP_DigestUpdate(context_, bytes.data(), bytes.size()), 1);
 }
 
-std::string Sha256Stream::Finish() {
+absl::StatusOr<std::string> DigestStream::Finish() {
+  if (refused_) return Refused("MD5");
   Output out;
   CHECK_EQ(EVP_DigestFinal_ex(context_, out.bytes.data(), &out.size), 1);
   return out.ToString();

@@ -1,6 +1,7 @@
 #ifndef CORE_DIGEST_DIGEST_H_
 #define CORE_DIGEST_DIGEST_H_
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -16,20 +17,23 @@ namespace jfs {
 // libcrypto refuses it.
 std::string Sha256(std::string_view bytes);
 
-// The SHA-256 of bytes that come in pieces.
-class Sha256Stream {
+// The digest of bytes that come in pieces.
+class DigestStream {
  public:
-  Sha256Stream();
-  ~Sha256Stream();
-  Sha256Stream(const Sha256Stream&) = delete;
-  Sha256Stream& operator=(const Sha256Stream&) = delete;
+  enum class Algorithm : uint8_t { kMd5, kSha256 };
+
+  explicit DigestStream(Algorithm algorithm);
+  ~DigestStream();
+  DigestStream(const DigestStream&) = delete;
+  DigestStream& operator=(const DigestStream&) = delete;
 
   void Add(std::string_view bytes);
-  // Returns the digest. Call it once, at the end.
-  std::string Finish();
+  // Returns the digest, or Internal if libcrypto refuses MD5. Call it once, at the end.
+  absl::StatusOr<std::string> Finish();
 
  private:
   evp_md_ctx_st* const context_;
+  const bool refused_;
 };
 
 // The functions below return Internal if libcrypto refuses a digest. A machine that is set up for

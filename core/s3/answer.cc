@@ -57,6 +57,24 @@ absl::StatusOr<Page> ParsePage(std::string_view body) {
   return page;
 }
 
+absl::StatusOr<Deletions> ParseDeletions(std::string_view body) {
+  pugi::xml_document document;
+  const pugi::xml_node root = ParseRoot(body, "DeleteResult", &document);
+  if (!root) return Damaged("a list of deleted objects");
+  Deletions deletions;
+  for (const pugi::xml_node deleted : root.children("Deleted")) {
+    deletions[deleted.child_value("Key")] = std::nullopt;
+  }
+  for (const pugi::xml_node failed : root.children("Error")) {
+    // With this status, an unknown code counts as an error of the server.
+    deletions[failed.child_value("Key")] =
+        Error{.http_status = 500,
+              .code = Printable(failed.child_value("Code")),
+              .message = Printable(failed.child_value("Message"))};
+  }
+  return deletions;
+}
+
 absl::StatusOr<std::string> ParseUploadId(std::string_view body) {
   pugi::xml_document document;
   std::string id =

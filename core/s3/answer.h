@@ -2,6 +2,7 @@
 #define CORE_S3_ANSWER_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,6 +29,12 @@ struct Page {
 
 // Decodes the answer to ListObjects.
 absl::StatusOr<Page> ParsePage(std::string_view body);
+
+// By path in the bucket: why the object was not deleted, or nothing if it was.
+using Deletions = std::map<std::string, std::optional<Error>>;
+
+// Decodes the answer to DeleteObjects. Nothing is known about an object that it leaves out.
+absl::StatusOr<Deletions> ParseDeletions(std::string_view body);
 
 // Returns the upload's id from the answer to CreateUpload.
 absl::StatusOr<std::string> ParseUploadId(std::string_view body);

@@ -46,6 +46,19 @@ TEST(ParsePage, SomethingMissing) {
   }
 }
 
+TEST(ParseDeletions, OnlyFromAWholeDeleteResult) {
+  constexpr std::string_view kBody =
+      "<DeleteResult xmlns='x'><Deleted><Key>a&amp;b</Key></Deleted><Error><Key>c</Key>"
+      "<Code>AccessDenied</Code><Message>No</Message></Error><Deleted><Key>c</Key></Deleted>"
+      "</DeleteResult>";
+  EXPECT_EQ(*ParseDeletions(kBody),
+            (Deletions{{"a&b", std::nullopt}, {"c", Error{500, "AccessDenied", "No"}}}));
+  for (size_t bytes = 0; bytes + 1 < kBody.size(); ++bytes) {
+    EXPECT_FALSE(ParseDeletions(kBody.substr(0, bytes)).ok()) << bytes;
+  }
+  EXPECT_FALSE(ParseDeletions("<html>Log in</html>").ok());
+}
+
 TEST(ParseUploadId, OnlyFromTheRightAnswer) {
   EXPECT_EQ(*ParseUploadId("<InitiateMultipartUploadResult xmlns='x'><Bucket>b</Bucket>"
                            "<UploadId>VXBsb2Fk</UploadId></InitiateMultipartUploadResult>"),

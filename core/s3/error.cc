@@ -88,6 +88,16 @@ bool IsTemporary(const Error& error) {
          (error.http_status >= 500 && error.http_status != 501 && error.http_status != 507);
 }
 
+bool IsDigestMismatch(const Error& error) {
+  return error.code == "BadDigest" || error.code == "XAmzContentSHA256Mismatch";
+}
+
+bool MayBeUnsupported(const Error& error) {
+  const int status = error.http_status;
+  return Find(error) == nullptr &&
+         (status == 400 || status == 404 || status == 405 || status == 501);
+}
+
 absl::Status ToStatus(const Error& error, std::string_view what) {
   const Known* const known = Find(error);
   const std::string source = Concat(error.code.empty() ? "no code of S3" : error.code,

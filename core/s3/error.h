@@ -19,6 +19,12 @@ struct Error {
 // Returns whether a later attempt of the same request may succeed.
 bool IsTemporary(const Error& error);
 
+// Returns whether the store got another body than the request's digests describe.
+bool IsDigestMismatch(const Error& error);
+
+// Returns whether the store may not implement this kind of request. Stores say so in many ways.
+bool MayBeUnsupported(const Error& error);
+
 // Returns "cannot <what>: <cause>", and what to do, in the codes that blocks::ObjectStore promises.
 // Returns NotFound only if the store says that there is no such object: a missing bucket is
 // Unavailable, because then it is not known which objects there are.

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_split.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
@@ -64,6 +66,12 @@ absl::Status ParseEndpoint(const Address& address, std::string_view endpoint, Pl
                                  "'; it should be like https://HOST:PORT, without a path"));
 }
 
+std::vector<std::string> FoldersOf(const Place& place) {
+  std::vector<std::string> folders = absl::StrSplit(place.directory, '/', absl::SkipEmpty());
+  std::erase(folders, ".");
+  return folders;
+}
+
 }  // namespace
 
 absl::StatusOr<Place> FindPlace(const Address& address) {
@@ -98,6 +106,7 @@ absl::StatusOr<Place> FindPlace(const Address& address) {
   if (place.region.empty()) place.region = "us-east-1";
   if (endpoint.empty()) endpoint = Concat("https://s3.", place.region, ".amazonaws.com");
   if (bucket.empty()) return Invalid(address, "has no bucket");
+  place.bucket = bucket;
   JFS_RETURN_IF_ERROR(ParseEndpoint(address, endpoint, &place));
 
   Addressing addressing = oss ? Addressing::kHost : address.addressing;
@@ -111,6 +120,12 @@ absl::StatusOr<Place> FindPlace(const Address& address) {
     place.host = Concat(bucket, ".", place.host);
   }
   return place;
+}
+
+bool IsAt(const Place& place, std::string_view uri) {
+  const absl::StatusOr<Place> other =
+      FindPlace({.uri = std::string(uri), .endpoint = Concat(place.scheme, "://", place.host)});
+  return other.ok() && other->bucket == place.bucket && FoldersOf(*other) == FoldersOf(place);
 }
 
 }  // namespace jfs::s3

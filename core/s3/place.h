@@ -2,6 +2,7 @@
 #define CORE_S3_PLACE_H_
 
 #include <string>
+#include <string_view>
 
 #include "absl/status/statusor.h"
 
@@ -38,10 +39,15 @@ struct Place {
   std::string bucket_path;  // "/BUCKET", or empty if the bucket is in `host`
   std::string directory;    // empty, or ends with '/'
   std::string region;
+  std::string bucket;
 };
 
 // InvalidArgument says what is wrong with the address.
 absl::StatusOr<Place> FindPlace(const Address& address);
+
+// Returns whether `uri` has the bucket and the directory of `place`, at whatever endpoint. Extra
+// slashes and "." do not count, because some services and proxies remove them.
+bool IsAt(const Place& place, std::string_view uri);
 
 }  // namespace jfs::s3
 

@@ -8,6 +8,17 @@
 namespace jfs::s3 {
 namespace {
 
+TEST(IsAt, SameBucketAndDirectory) {
+  const Place place = *FindPlace({.uri = "s3://b/d/e", .endpoint = "http://10.0.0.1:9000"});
+  for (const char* const uri :
+       {"s3://b/d/e", "s3://b//d/./e//", "oss://b.host/d/e", "oss://b/d/e"}) {
+    EXPECT_TRUE(IsAt(place, uri)) << uri;
+  }
+  for (const char* const uri : {"s3://c/d/e", "s3://b/d", "s3://b/d/ef", "file:///b/d/e", ""}) {
+    EXPECT_FALSE(IsAt(place, uri)) << uri;
+  }
+}
+
 TEST(FindPlace, Addresses) {
   const struct {
     Address address;

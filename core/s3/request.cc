@@ -31,6 +31,10 @@ std::string Encode(std::string_view text, bool keep_slash) {
   return out;
 }
 
+std::string EscapeXml(const std::string& text) {
+  return absl::StrReplaceAll(text, {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}});
+}
+
 Request ForObject(const char* method, const Place& place, std::string_view name) {
   return {.method = method, .path = Concat(place.bucket_path, "/", place.directory, name)};
 }
@@ -71,6 +75,19 @@ Request DeleteObject(const Place& place, std::string_view name) {
   return ForObject("DELETE", place, name);
 }
 
+Request DeleteObjects(const Place& place, std::span<const std::string> names) {
+  CHECK(!names.empty() && names.size() <= kMaxDeletions) << names.size();
+  Request request{.method = "POST", .path = place.bucket_path + "/"};
+  request.query.push_back({"delete", ""});
+  // Without <Quiet>, so that the answer confirms each deletion.
+  request.body = "<Delete>";
+  for (const std::string& name : names) {
+    request.body += Concat("<Object><Key>", EscapeXml(place.directory + name), "</Key></Object>");
+  }
+  request.body += "</Delete>";
+  return request;
+}
+
 Request ListObjects(const Place& place, std::string_view prefix, std::string_view token) {
   Request request{.method = "GET", .path = place.bucket_path + "/"};
   request.query.push_back({"list-type", "2"});
@@ -101,9 +118,8 @@ Request CompleteUpload(const Place& place, std::string_view name, std::string_vi
   request.body = "<CompleteMultipartUpload>";
   uint64_t number = 0;
   for (const std::string& etag : etags) {
-    request.body +=
-        Concat("<Part><PartNumber>", ++number, "</PartNumber><ETag>",
-               absl::StrReplaceAll(etag, {{"&", "&amp;"}, {"<", "&lt;"}}), "</ETag></Part>");
+    request.body += Concat("<Part><PartNumber>", ++number, "</PartNumber><ETag>", EscapeXml(etag),
+                           "</ETag></Part>");
   }
   request.body += "</CompleteMultipartUpload>";
   request.late_errors = true;

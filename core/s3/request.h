@@ -1,6 +1,7 @@
 #ifndef CORE_S3_REQUEST_H_
 #define CORE_S3_REQUEST_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -39,6 +40,8 @@ std::string EncodeTarget(const Request& request);
 
 // Parts of an upload must have at least 5 MiB, except the last one. There may be 10,000.
 inline constexpr uint64_t kMaxParts = 10'000;
+// So many objects can be deleted with one request.
+inline constexpr size_t kMaxDeletions = 1'000;
 
 // These build the requests for one object, `name`, or for all objects of a store.
 Request PutObject(const Place& place, std::string_view name);
@@ -46,6 +49,8 @@ Request PutObject(const Place& place, std::string_view name);
 Request GetRange(const Place& place, std::string_view name, uint64_t offset, uint64_t length);
 Request HeadObject(const Place& place, std::string_view name);
 Request DeleteObject(const Place& place, std::string_view name);
+// REQUIRES: 1 <= names.size() <= kMaxDeletions.
+Request DeleteObjects(const Place& place, std::span<const std::string> names);
 // Asks for one page of the names that begin with `prefix`. `token` is Page::next_token of the page
 // before, or empty.
 Request ListObjects(const Place& place, std::string_view prefix, std::string_view token);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <memory>
 #include <optional>
 #include <random>
 #include <thread>
@@ -15,6 +14,7 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/base/random.h"
 #include "core/base/status_macros.h"
 #include "core/digest/digest.h"
@@ -31,21 +31,6 @@ int64_t SystemMillis() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(
              std::chrono::system_clock::now().time_since_epoch())
       .count();
-}
-
-// Returns s3::PayloadDigest of a part of a file.
-absl::StatusOr<std::string> DigestOf(const FilePart& file) {
-  constexpr uint64_t kBufferBytes = 256 << 10;
-  const auto buffer = std::make_unique<char[]>(kBufferBytes);
-  Sha256Stream digest;
-  for (uint64_t done = 0; done < file.bytes;) {
-    const ssize_t got = pread(file.fd, buffer.get(), std::min(kBufferBytes, file.bytes - done),
-                              static_cast<off_t>(file.offset + done));
-    if (got <= 0) return absl::DataLossError("the local file cannot be read, or is too short");
-    digest.Add(std::string_view(buffer.get(), static_cast<size_t>(got)));
-    done += static_cast<uint64_t>(got);
-  }
-  return absl::BytesToHexString(digest.Finish());
 }
 
 }  // namespace
@@ -79,28 +64,58 @@ S3Client::S3Client(S3Options options, s3::Place place)
 
 Micros S3Client::Deadline() const { return EventLoop::Now() + options_.call_deadline; }
 
+absl::Status S3Client::CorruptFile(std::string_view what) {
+  return absl::DataLossError(
+      Concat("cannot ", what, ": the local file is corrupt, because its checksum is wrong"));
+}
+
+absl::StatusOr<S3Client::Digests> S3Client::DigestsOf(const S3Call& call) const {
+  if (call.file.fd >= 0) return DigestsOfFile(call);
+  Digests digests{.payload = s3::PayloadDigest(call.request.body)};
+  if (call.request.method == "PUT" || !call.request.body.empty()) {
+    JFS_ASSIGN_OR_RETURN(digests.md5, Md5(call.request.body));
+  }
+  return digests;
+}
+
+// All digests come from the same read. So a store that accepts the MD5 has the bytes of the CRC.
+absl::StatusOr<S3Client::Digests> S3Client::DigestsOfFile(const S3Call& call) const {
+  constexpr uint64_t kPieceBytes = 256 << 10;
+  const FilePart& file = call.file;
+  std::string buffer(std::min(kPieceBytes, file.bytes), '\0');
+  // TLS keeps others from changing the body, so save the time for SHA-256.
+  const bool sign = place_.scheme != "https";
+  DigestStream sha256(DigestStream::Algorithm::kSha256);
+  DigestStream md5(DigestStream::Algorithm::kMd5);
+  Digests digests{.payload = std::string(s3::kUnsignedPayload)};
+  for (uint64_t done = 0; done < file.bytes;) {
+    const ssize_t got = pread(file.fd, buffer.data(), std::min(kPieceBytes, file.bytes - done),
+                              static_cast<off_t>(file.offset + done));
+    if (got <= 0) {
+      return absl::DataLossError(
+          Concat("cannot ", call.what, ": the local file cannot be read, or is too short"));
+    }
+    const std::string_view piece(buffer.data(), static_cast<size_t>(got));
+    digests.crc32c = Crc32c(piece, digests.crc32c);
+    md5.Add(piece);
+    if (sign) sha256.Add(piece);
+    done += piece.size();
+  }
+  if (call.crc32c.has_value() && *call.crc32c != digests.crc32c) return CorruptFile(call.what);
+  JFS_ASSIGN_OR_RETURN(digests.md5, md5.Finish());
+  if (sign) digests.payload = absl::BytesToHexString(*sha256.Finish());
+  return digests;
+}
+
 S3Answer S3Client::Call(const S3Call& call, const Patience& patience) {
   if (!http_.MayGoOn(patience, EventLoop::Now())) {
     return {.status = absl::DeadlineExceededError(Concat("cannot ", call.what, " in time"))};
   }
-  std::string digest;
-  if (call.file.fd < 0) {
-    digest = s3::PayloadDigest(call.request.body);
-  } else if (place_.scheme == "https") {
-    // TLS finds damage on the way, so save the time for a digest.
-    digest = s3::kUnsignedPayload;
-  } else {
-    absl::StatusOr<std::string> computed = DigestOf(call.file);
-    if (!computed.ok()) {
-      return {.status =
-                  absl::Status(computed.status().code(),
-                               Concat("cannot ", call.what, ": ", MessageOf(computed.status())))};
-    }
-    digest = *std::move(computed);
-  }
+  absl::StatusOr<Digests> digests = DigestsOf(call);
   S3Answer earlier;  // the last attempt that failed in time
   for (uint32_t attempts = 1;; ++attempts) {
-    S3Answer answer = Attempt(call, digest, patience);
+    if (!digests.ok()) return {.status = digests.status()};
+    S3Answer answer = Attempt(call, *digests, patience);
     const bool answered = answer.error.http_status != 0;
     const bool temporary =
         answered ? s3::IsTemporary(answer.error) : absl::IsUnavailable(answer.status);
@@ -109,20 +124,23 @@ S3Answer S3Client::Call(const S3Call& call, const Patience& patience) {
       const bool late = absl::IsDeadlineExceeded(answer.status) && !earlier.status.ok();
       return late ? earlier : answer;
     }
+    // The file may have changed since its digests were computed.
+    if (s3::IsDigestMismatch(answer.error)) digests = DigestsOf(call);
     earlier = std::move(answer);
   }
 }
 
-S3Answer S3Client::Attempt(const S3Call& call, std::string_view digest, const Patience& patience) {
-  absl::StatusOr<HttpAnswer> http = Send(call, digest, patience);
+S3Answer S3Client::Attempt(const S3Call& call, const Digests& digests, const Patience& patience) {
+  absl::StatusOr<HttpAnswer> http = Send(call, digests, patience);
   if (!http.ok()) {
     return {.status = absl::Status(http.status().code(),
                                    Concat("cannot ", call.what, " at ", place_.scheme, "://",
                                           place_.host, ": ", MessageOf(http.status())))};
   }
   if (http->too_long) {
-    return {.status = absl::DataLossError(Concat("cannot ", call.what, ": ", place_.host,
-                                                 " sent more bytes than it was asked for"))};
+    const std::string text =
+        Concat("cannot ", call.what, ": ", place_.host, " sent more bytes than it was asked for");
+    return {.status = call.to.empty() ? absl::UnavailableError(text) : absl::DataLossError(text)};
   }
   std::optional<s3::Error> error;
   if (http->status < 200 || http->status > 299) {
@@ -131,7 +149,7 @@ S3Answer S3Client::Attempt(const S3Call& call, std::string_view digest, const Pa
   } else if (call.request.late_errors) {
     error = s3::FindLateError(http->body);
   }
-  if (!error.has_value()) return {.http = *std::move(http)};
+  if (!error.has_value()) return {.http = *std::move(http), .crc32c = digests.crc32c};
   return {.status = s3::ToStatus(*error, call.what), .error = *std::move(error)};
 }
 
@@ -141,12 +159,12 @@ s3::Error S3Client::Explain(const S3Call& head, const s3::Error& error, const Pa
   S3Call get = head;
   get.request.method = "GET";
   get.request.headers.push_back({"Range", "bytes=0-0"});
-  const absl::StatusOr<HttpAnswer> http = Send(get, s3::PayloadDigest(""), patience);
+  const absl::StatusOr<HttpAnswer> http = Send(get, {.payload = s3::PayloadDigest("")}, patience);
   return http.ok() && http->status == error.http_status ? s3::ParseError(http->status, http->body)
                                                         : error;
 }
 
-absl::StatusOr<HttpAnswer> S3Client::Send(const S3Call& call, std::string_view digest,
+absl::StatusOr<HttpAnswer> S3Client::Send(const S3Call& call, const Digests& digests,
                                           const Patience& patience) {
   OutgoingRequest http{
       .method = call.request.method,
@@ -154,8 +172,12 @@ absl::StatusOr<HttpAnswer> S3Client::Send(const S3Call& call, std::string_view d
       .body = call.request.body,
       .file = call.file,
       .to = call.to};
-  JFS_ASSIGN_OR_RETURN(http.headers, s3::SignedHeaders(options_.credentials, place_, call.request,
-                                                       digest, options_.wall_clock()));
+  s3::Request request = call.request;
+  if (!digests.md5.empty()) {
+    request.headers.push_back({"Content-MD5", absl::Base64Escape(digests.md5)});
+  }
+  JFS_ASSIGN_OR_RETURN(http.headers, s3::SignedHeaders(options_.credentials, place_, request,
+                                                       digests.payload, options_.wall_clock()));
   return http_.Exchange(http, patience);
 }
 

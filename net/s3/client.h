@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -45,12 +46,15 @@ struct S3Call {
   std::string what;    // for messages: "write a/b"
   FilePart file;       // the body, if it has a descriptor
   std::span<char> to;  // where the answer's body goes, if this is not empty
+  // If `file` has another CRC-32C, the call sends nothing and returns DataLoss.
+  std::optional<uint32_t> crc32c;
 };
 
 struct S3Answer {
   absl::Status status;  // its message names the object and says what to do
   s3::Error error;      // the store's last error answer; its code is empty if there was none
   HttpAnswer http;      // the answer, if `status` is OK
+  uint32_t crc32c = 0;  // of the bytes of S3Call::file that the store took, if `status` is OK
 };
 
 // Signs requests, and repeats them if that can help. Use it only for requests that may be done
@@ -63,10 +67,13 @@ class S3Client {
   S3Client(S3Options options, s3::Place place);
 
   const s3::Place& place() const { return place_; }
+  // Returns the error for a local file whose bytes do not have the CRC-32C that they should.
+  static absl::Status CorruptFile(std::string_view what);
   // Returns when a call must end that begins now.
   Micros Deadline() const;
 
-  // Makes the call, and waits for its end.
+  // Makes the call, and waits for its end. A body goes with digests, which the store checks. Unless
+  // the call has `to`, DataLoss means that its file is bad.
   S3Answer Call(const S3Call& call, const Patience& patience);
   absl::StatusOr<uint64_t> SizeOf(const std::string& name, const Patience& patience);
 
@@ -74,8 +81,17 @@ class S3Client {
   void EndBy(Micros latest) { http_.EndBy(latest); }
 
  private:
-  S3Answer Attempt(const S3Call& call, std::string_view digest, const Patience& patience);
-  absl::StatusOr<HttpAnswer> Send(const S3Call& call, std::string_view digest,
+  // What one pass over the body of a request finds.
+  struct Digests {
+    std::string payload;  // for the signature
+    std::string md5;      // for Content-MD5; empty if the request has no body
+    uint32_t crc32c = 0;  // only of a file
+  };
+
+  absl::StatusOr<Digests> DigestsOf(const S3Call& call) const;
+  absl::StatusOr<Digests> DigestsOfFile(const S3Call& call) const;
+  S3Answer Attempt(const S3Call& call, const Digests& digests, const Patience& patience);
+  absl::StatusOr<HttpAnswer> Send(const S3Call& call, const Digests& digests,
                                   const Patience& patience);
   s3::Error Explain(const S3Call& head, const s3::Error& error, const Patience& patience);
   // Returns false if there is no time for a pause and another attempt.

@@ -107,8 +107,9 @@ void SetMethod(CURL* easy, const OutgoingRequest& request, Transfer* transfer) {
     curl_easy_setopt(easy, CURLOPT_READDATA, transfer);
     curl_easy_setopt(easy, CURLOPT_SEEKFUNCTION, &SeekFile);
     curl_easy_setopt(easy, CURLOPT_SEEKDATA, transfer);
-  } else if (request.method == "POST") {
+  } else if (request.method == "POST" || request.method == "PUT") {
     curl_easy_setopt(easy, CURLOPT_POST, 1L);
+    curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, request.method.c_str());
     curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE,
                      static_cast<curl_off_t>(request.body.size()));
     curl_easy_setopt(easy, CURLOPT_POSTFIELDS, request.body.empty() ? "" : request.body.data());

@@ -10,6 +10,7 @@
 #include "core/s3/answer.h"
 #include "core/s3/request.h"
 #include "net/event_loop.h"
+#include "net/s3/deletion.h"
 #include "net/s3/upload.h"
 
 namespace jfs::net {
@@ -44,6 +45,13 @@ std::unique_ptr<S3Store::Upload> S3Store::StartUpload(const std::string& name,
   return std::make_unique<S3Upload>(&client_, &threads_, name, file);
 }
 
+absl::Status S3Store::Put(const std::string& name, std::string_view bytes) {
+  CHECK(blocks::IsObjectName(name)) << name;
+  S3Call call{.request = s3::PutObject(client_.place(), name), .what = Concat("write ", name)};
+  call.request.body = bytes;
+  return client_.Call(call, {.until = client_.Deadline()}).status;
+}
+
 absl::Status S3Store::Read(const std::string& name, uint64_t offset, uint64_t length, char* to) {
   CHECK(blocks::IsObjectName(name)) << name;
   const std::string what = Concat("read ", length, " bytes at ", offset, " of ", name);
@@ -74,13 +82,17 @@ absl::StatusOr<uint64_t> S3Store::SizeOf(const std::string& name) {
   return client_.SizeOf(name, {.until = client_.Deadline()});
 }
 
-absl::Status S3Store::Delete(const std::string& name) {
+absl::Status S3Store::Probe(const std::string& name) {
   CHECK(blocks::IsObjectName(name)) << name;
-  const S3Answer answer = client_.Call(
-      {.request = s3::DeleteObject(client_.place(), name), .what = Concat("delete ", name)},
-      {.until = client_.Deadline()});
-  return absl::IsNotFound(answer.status) ? absl::OkStatus() : answer.status;
+  return client_.SizeOf(name, {.until = EventLoop::Now() + kProbeTimeout}).status();
 }
+
+std::vector<absl::Status> S3Store::Delete(std::span<const std::string> names) {
+  for (const std::string& name : names) CHECK(blocks::IsObjectName(name)) << name;
+  return DeleteFromBucket(&client_, names);
+}
+
+bool S3Store::IsAt(std::string_view uri) const { return s3::IsAt(client_.place(), uri); }
 
 absl::Status S3Store::List(const std::string& prefix,
                            absl::FunctionRef<void(const std::string& name, uint64_t bytes)> found) {

@@ -14,7 +14,9 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/base/random.h"
+#include "net/event_loop.h"
 #include "net/s3/testing/fake_s3.h"
 #include "net/s3/upload.h"
 
@@ -22,9 +24,11 @@ namespace jfs::net {
 namespace {
 
 using testing::AllOf;
+using testing::Each;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
+using testing::SizeIs;
 using Fault = FakeS3::Fault;
 
 constexpr uint64_t kPart = S3Upload::kPartBytes;
@@ -47,6 +51,7 @@ class StagedFile {
   void Append(const std::string& bytes) {
     ASSERT_EQ(write(fd_, bytes.data(), bytes.size()), static_cast<ssize_t>(bytes.size()));
   }
+  void Corrupt(off_t offset) const { ASSERT_EQ(pwrite(fd_, "rot", 3, offset), 3); }
   blocks::LocalFile file() const { return {.fd = fd_, .path = path_}; }
 
  private:
@@ -77,7 +82,17 @@ class S3StoreTest : public testing::Test {
   absl::Status Put(const std::string& name, const std::string& content) {
     StagedFile staged;
     staged.Append(content);
-    return store_->StartUpload(name, staged.file())->Complete(content.size());
+    return store_->StartUpload(name, staged.file())->Complete(content.size(), Crc32c(content));
+  }
+  absl::Status Delete(const std::string& name) { return store_->Delete({&name, 1}).at(0); }
+  // Puts objects into the service, and returns their names.
+  std::vector<std::string> Fill(int count) {
+    std::vector<std::string> names;
+    for (int i = 0; i < count; ++i) {
+      names.push_back(Concat("v/", i));
+      service_.Put("/bucket/dir/" + names.back(), "x");
+    }
+    return names;
   }
   std::string Get(const std::string& name, uint64_t offset, uint64_t length) {
     std::string out(length, '\0');
@@ -122,7 +137,7 @@ TEST_F(S3StoreTest, ALargeFileGoesInPartsWhileItGrows) {
   // Two parts may still be on their way, so the first one has arrived.
   EXPECT_GE(Count("PUT /bucket/dir/a?partNumber="), 1u);
   EXPECT_TRUE(service_.Objects().empty());
-  ASSERT_EQ(upload->Complete(content.size()), absl::OkStatus());
+  ASSERT_EQ(upload->Complete(content.size(), Crc32c(content)), absl::OkStatus());
   EXPECT_TRUE(service_.Objects()[kObject] == content);
   EXPECT_EQ(Count("PUT /bucket/dir/a?partNumber="), 4u);
 }
@@ -135,8 +150,8 @@ TEST_F(S3StoreTest, ALargeFileThatIsCompleteAtOnce) {
 
 TEST_F(S3StoreTest, FaultsAreWaitedOut) {
   const std::string content = RandomBytes(kPart + 1);
-  for (const Fault fault :
-       {Fault::kBusy, Fault::kLostRequest, Fault::kLostAnswer, Fault::kCutAnswer, Fault::kTwice}) {
+  for (const Fault fault : {Fault::kBusy, Fault::kLostRequest, Fault::kLostAnswer,
+                            Fault::kCutAnswer, Fault::kTwice, Fault::kCorruptBody}) {
     SCOPED_TRACE(static_cast<int>(fault));
     for (const char* const request :
          {"POST /bucket/dir/a?uploads", "PUT /bucket/dir/a?partNumber=2", "POST /bucket/dir/a?uplo",
@@ -150,9 +165,124 @@ TEST_F(S3StoreTest, FaultsAreWaitedOut) {
     size_t found = 0;
     EXPECT_EQ(store_->List("", [&](const std::string&, uint64_t) { ++found; }), absl::OkStatus());
     EXPECT_EQ(found, 2u);
-    EXPECT_EQ(store_->Delete("b"), absl::OkStatus());
-    EXPECT_EQ(store_->Delete("a"), absl::OkStatus());
+    EXPECT_EQ(Delete("b"), absl::OkStatus());
+    EXPECT_EQ(Delete("a"), absl::OkStatus());
     EXPECT_TRUE(service_.Objects().empty());
+  }
+}
+
+TEST_F(S3StoreTest, ACorruptOrShortFileMakesNoObject) {
+  for (const uint64_t bytes : {uint64_t{100}, kPart + 100}) {
+    const std::string content = RandomBytes(bytes);
+    StagedFile staged;
+    staged.Append(content);
+    staged.Corrupt(7);
+    for (const uint64_t end : {bytes, bytes + 1}) {
+      const absl::Status stored =
+          store_->StartUpload("a", staged.file())->Complete(end, Crc32c(content));
+      EXPECT_TRUE(absl::IsDataLoss(stored)) << stored;
+    }
+  }
+  store_.reset();
+  EXPECT_TRUE(service_.Objects().empty());
+  EXPECT_EQ(service_.OpenUploads(), 0u);
+}
+
+TEST_F(S3StoreTest, AFileIsCheckedAgainAfterADigestMismatch) {
+  for (const char* const code : {"BadDigest", "XAmzContentSHA256Mismatch"}) {
+    StagedFile staged;
+    staged.Append("content");
+    Connect([&](S3Options& options) {
+      options.call_deadline = 5 * kSecond;
+      // This runs between two attempts.
+      options.jitter = [&] {
+        staged.Corrupt(0);
+        return uint64_t{0};
+      };
+    });
+    service_.Refuse("PUT", 400, code);
+    const absl::Status stored =
+        store_->StartUpload("a", staged.file())->Complete(7, Crc32c("content"));
+    EXPECT_TRUE(absl::IsDataLoss(stored)) << stored;
+  }
+  EXPECT_TRUE(service_.Objects().empty());
+}
+
+TEST_F(S3StoreTest, OnlyABadFileIsDataLoss) {
+  const std::string content = RandomBytes(kPart + 1);
+  // Answers without an upload id, and without an ETag. Complete tries twice.
+  for (const char* const request :
+       {"POST /bucket/dir/a?uploads", "PUT /bucket/dir/a?partNumber=2"}) {
+    for (int i = 0; i < 2; ++i) service_.Refuse(request, 200, "Nonsense");
+    const absl::Status stored = Put("a", content);
+    EXPECT_TRUE(absl::IsUnavailable(stored)) << stored;
+  }
+  // As if the descriptor could not be duplicated.
+  EXPECT_TRUE(absl::IsUnavailable(store_->StartUpload("a", {})->Complete(1, 0)));
+  EXPECT_TRUE(service_.Objects().empty());
+}
+
+TEST_F(S3StoreTest, PutsFromMemory) {
+  service_.Inject(Fault::kCorruptBody, "PUT");
+  for (int i = 0; i < 2; ++i) ASSERT_EQ(store_->Put("a", "marker"), absl::OkStatus());
+  EXPECT_EQ(service_.Objects()[kObject], "marker");
+  ASSERT_EQ(store_->Put("empty", ""), absl::OkStatus());
+  EXPECT_EQ(*store_->SizeOf("empty"), 0u);
+}
+
+TEST_F(S3StoreTest, DeletesInBatches) {
+  std::vector<std::string> names = Fill(2'001);
+  names.emplace_back("absent");
+  EXPECT_THAT(store_->Delete(names), AllOf(SizeIs(names.size()), Each(absl::OkStatus())));
+  EXPECT_TRUE(service_.Objects().empty());
+  EXPECT_THAT(store_->Delete({}), SizeIs(0));
+  EXPECT_THAT(service_.Requests(), AllOf(SizeIs(3), Each("POST /bucket/?delete")));
+}
+
+TEST_F(S3StoreTest, EachObjectOfABatchHasItsOwnStatus) {
+  service_.RefuseInBatch("/bucket/dir/v/1", "AccessDenied");
+  service_.RefuseInBatch("/bucket/dir/v/2", "InternalError");
+  service_.RefuseInBatch("/bucket/dir/v/3", "");
+  std::vector<absl::Status> statuses = store_->Delete(Fill(4));
+  EXPECT_TRUE(absl::IsPermissionDenied(statuses.at(1))) << statuses[1];
+  statuses.erase(statuses.begin() + 1);
+  EXPECT_THAT(statuses, Each(absl::OkStatus()));
+  EXPECT_THAT(service_.Objects(), ElementsAre(testing::Key("/bucket/dir/v/1")));
+  EXPECT_EQ(Count("DELETE"), 2u);
+}
+
+TEST_F(S3StoreTest, DeletesOneByOneIfBatchesDoNotWork) {
+  for (const int http_status : {200, 400, 405, 501}) {
+    service_.Refuse("POST /bucket/?delete", http_status, "NotImplemented");
+    EXPECT_THAT(store_->Delete(Fill(3)), Each(absl::OkStatus()));
+    EXPECT_TRUE(service_.Objects().empty()) << http_status;
+  }
+  service_.Refuse("POST /bucket/?delete", 404, "NoSuchBucket");
+  EXPECT_THAT(store_->Delete(Fill(3)), Each(testing::Truly(absl::IsUnavailable)));
+}
+
+TEST_F(S3StoreTest, AProbeGivesUpSoon) {
+  EXPECT_TRUE(absl::IsNotFound(store_->Probe("a")));
+  service_.Put(kObject, "x");
+  EXPECT_EQ(store_->Probe("a"), absl::OkStatus());
+  service_.Inject(Fault::kBusy, "HEAD", 1'000'000);
+  const Micros start = EventLoop::Now();
+  const absl::Status busy = store_->Probe("a");
+  EXPECT_TRUE(absl::IsUnavailable(busy) || absl::IsDeadlineExceeded(busy)) << busy;
+  EXPECT_LT(EventLoop::Now() - start, 20 * kSecond);
+}
+
+TEST_F(S3StoreTest, AMissingBucketIsNoMissingObject) {
+  // The empty code is a proxy that does not know the store.
+  for (const char* const code : {"NoSuchBucket", ""}) {
+    for (const char* const method : {"GET", "HEAD", "GET", "HEAD", "GET"}) {
+      service_.Refuse(method, 404, code);
+    }
+    char byte;
+    for (const absl::Status& status :
+         {store_->Read("a", 0, 1, &byte), store_->SizeOf("a").status(), store_->Probe("a")}) {
+      EXPECT_TRUE(absl::IsUnavailable(status)) << status;
+    }
   }
 }
 
@@ -172,7 +302,7 @@ TEST_F(S3StoreTest, LostPartsAreSentAgain) {
   while (Count("PUT /bucket/dir/a?partNumber=1") == 0) std::this_thread::yield();
   // The rules of a bucket may do that to old uploads.
   service_.Refuse("POST /bucket/dir/a?uploadId", 404, "NoSuchUpload");
-  ASSERT_EQ(upload->Complete(content.size()), absl::OkStatus());
+  ASSERT_EQ(upload->Complete(content.size(), Crc32c(content)), absl::OkStatus());
   EXPECT_TRUE(service_.Objects()[kObject] == content);
   EXPECT_EQ(Count("PUT /bucket/dir/a?partNumber=1"), 2u);
 }
@@ -186,7 +316,7 @@ TEST_F(S3StoreTest, AnErrorOfAdvanceIsNotFinal) {
   absl::Status advanced;
   while (advanced.ok()) advanced = upload->Advance(kPart);
   EXPECT_TRUE(absl::IsPermissionDenied(advanced)) << advanced;
-  ASSERT_EQ(upload->Complete(content.size()), absl::OkStatus());
+  ASSERT_EQ(upload->Complete(content.size(), Crc32c(content)), absl::OkStatus());
   EXPECT_TRUE(service_.Objects()[kObject] == content);
 }
 
@@ -206,7 +336,8 @@ TEST_F(S3StoreTest, AnUploadThatMayBeCompleteIsNeverAborted) {
   staged.Append(RandomBytes(kPart + 1));
   auto upload = store_->StartUpload("a", staged.file());
   service_.Refuse("POST /bucket/dir/a?uploadId", 403, "AccessDenied");
-  EXPECT_TRUE(absl::IsPermissionDenied(upload->Complete(kPart + 1)));
+  EXPECT_TRUE(
+      absl::IsPermissionDenied(upload->Complete(kPart + 1, Crc32c(RandomBytes(kPart + 1)))));
   upload.reset();
   store_.reset();
   EXPECT_EQ(Count("DELETE"), 0u);
@@ -259,7 +390,7 @@ TEST_F(S3StoreTest, ErrorsSayWhatToDo) {
 
   Connect([](S3Options& options) { options.credentials.secret = "a wrong secret"; });
   for (const absl::Status& status :
-       {store_->CheckAccess(), Put("a", "x"), store_->SizeOf("a").status(), store_->Delete("a")}) {
+       {store_->CheckAccess(), Put("a", "x"), store_->SizeOf("a").status(), Delete("a")}) {
     EXPECT_TRUE(absl::IsPermissionDenied(status)) << status;
     EXPECT_THAT(status.ToString(), AllOf(HasSubstr("The secret does not belong to the access key"),
                                          Not(HasSubstr("wrong secret"))));

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
 #include "core/s3/answer.h"
 #include "core/s3/request.h"
@@ -31,6 +32,7 @@ struct Part {
   State state = State::kMissing;
   uint64_t bytes = 0;
   std::string etag;
+  uint32_t crc32c = 0;  // of what the store has
 };
 
 }  // namespace
@@ -86,25 +88,28 @@ S3Upload::~S3Upload() {
 absl::Status S3Upload::Advance(uint64_t bytes) {
   const uint64_t whole_parts = bytes - bytes % kPartBytes;
   if (whole_parts == 0) return absl::OkStatus();
+  JFS_RETURN_IF_ERROR(CheckOpen());
   return SendParts(whole_parts, kMaxBusyWhileWriting, {.until = client_->Deadline()});
 }
 
-absl::Status S3Upload::Complete(uint64_t bytes) {
+absl::Status S3Upload::Complete(uint64_t bytes, uint32_t crc32c) {
+  JFS_RETURN_IF_ERROR(CheckOpen());
   const Patience patience{.until = client_->Deadline()};
   if (upload_id_.empty() && bytes <= kPartBytes) {
     return client_
         ->Call({.request = s3::PutObject(client_->place(), name_),
                 .what = Concat("write ", name_),
-                .file = {.fd = state_->file.get(), .offset = 0, .bytes = bytes}},
+                .file = {.fd = state_->file.get(), .offset = 0, .bytes = bytes},
+                .crc32c = crc32c},
                patience)
         .status;
   }
   JFS_RETURN_IF_ERROR(FinishParts(bytes, patience));
-  const absl::Status joined = JoinParts(bytes, patience);
+  const absl::Status joined = JoinParts(bytes, crc32c, patience);
   if (joined.ok() || !upload_id_.empty()) return joined;
   // The store has lost the parts, perhaps by a rule of the bucket. So send all of them again.
   JFS_RETURN_IF_ERROR(FinishParts(bytes, patience));
-  return JoinParts(bytes, patience);
+  return JoinParts(bytes, crc32c, patience);
 }
 
 absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy, const Patience& patience) {
@@ -118,7 +123,10 @@ absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy, const Patience
                                           .what = Concat("begin to write ", name_)},
                                          patience);
     JFS_RETURN_IF_ERROR(begun.status);
-    JFS_ASSIGN_OR_RETURN(upload_id_, s3::ParseUploadId(begun.http.body));
+    const absl::StatusOr<std::string> id = s3::ParseUploadId(begun.http.body);
+    // Not DataLoss, which would blame the local file.
+    if (!id.ok()) return absl::UnavailableError(id.status().message());
+    upload_id_ = *id;
   }
   State& state = *state_;
   std::unique_lock<std::mutex> lock(state.mutex);
@@ -144,19 +152,26 @@ absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy, const Patience
                                  .file = file}] {
       S3Answer answer = client->Call(call, {.until = until, .cancelled = &state->cancelled});
       if (answer.status.ok() && answer.http.etag.empty()) {
-        answer.status = absl::DataLossError(
+        answer.status = absl::UnavailableError(
             Concat("cannot ", call.what, ": the answer has no ETag, so this is no store with S3"));
       }
       const std::lock_guard<std::mutex> lock(state->mutex);
       Part& part = state->parts[i];
       part.state = answer.status.ok() ? Part::State::kStored : Part::State::kMissing;
       part.etag = answer.http.etag;
+      part.crc32c = answer.crc32c;
       --state->busy;
       state->failure.Update(answer.status);
       state->changed.notify_all();
     });
   }
   return state.TakeFailure();
+}
+
+absl::Status S3Upload::CheckOpen() const {
+  if (state_->file.valid()) return absl::OkStatus();
+  return absl::UnavailableError(
+      Concat("cannot write ", name_, ": this server has too many open files"));
 }
 
 absl::Status S3Upload::TooSlow() const {
@@ -179,12 +194,17 @@ absl::Status S3Upload::FinishParts(uint64_t bytes, const Patience& patience) {
   return failure;
 }
 
-absl::Status S3Upload::JoinParts(uint64_t bytes, const Patience& patience) {
+absl::Status S3Upload::JoinParts(uint64_t bytes, uint32_t crc32c, const Patience& patience) {
   std::vector<std::string> etags;
+  uint32_t stored_crc32c = 0;
   {
     const std::lock_guard<std::mutex> lock(state_->mutex);
-    for (const Part& part : state_->parts) etags.push_back(part.etag);
+    for (const Part& part : state_->parts) {
+      etags.push_back(part.etag);
+      stored_crc32c = JoinCrc32c(stored_crc32c, part.crc32c, part.bytes);
+    }
   }
+  if (stored_crc32c != crc32c) return S3Client::CorruptFile(Concat("write ", name_));
   may_be_object_ = true;
   // Leave some time to look at the result.
   const Micros now = EventLoop::Now();

@@ -29,7 +29,7 @@ class S3Upload : public blocks::ObjectStore::Upload {
 
   // Waits while two parts are on their way.
   absl::Status Advance(uint64_t bytes) override;
-  absl::Status Complete(uint64_t bytes) override;
+  absl::Status Complete(uint64_t bytes, uint32_t crc32c) override;
 
  private:
   struct State;
@@ -39,8 +39,10 @@ class S3Upload : public blocks::ObjectStore::Upload {
   absl::Status SendParts(uint64_t bytes, size_t max_busy, const Patience& patience);
   // Sends what is missing, and waits until all parts are stored.
   absl::Status FinishParts(uint64_t bytes, const Patience& patience);
-  // Makes the object of the parts. Clears upload_id_ if the store does not know the parts any more.
-  absl::Status JoinParts(uint64_t bytes, const Patience& patience);
+  // Makes the object of the parts, if together they have this CRC-32C. Clears upload_id_ if the
+  // store does not know the parts any more.
+  absl::Status JoinParts(uint64_t bytes, uint32_t crc32c, const Patience& patience);
+  absl::Status CheckOpen() const;
   absl::Status TooSlow() const;
 
   S3Client* const client_;

@@ -6,11 +6,13 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <map>
 #include <string_view>
 #include <utility>
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/object_name.h"
 #include "storage/objects/file_upload.h"
@@ -66,6 +68,20 @@ class Walk {
   const Found found_;
 };
 
+absl::StatusOr<uint64_t> SizeOfObject(const StoreDirectory& directory, const std::string& name) {
+  CHECK(blocks::IsObjectName(name)) << name;
+  struct stat info;
+  if (fstatat(directory.fd(), name.c_str(), &info, 0) != 0) {
+    return directory.Error(errno, "look at", name);
+  }
+  if (S_ISDIR(info.st_mode)) return directory.Error(EISDIR, "look at", name);
+  return static_cast<uint64_t>(info.st_size);
+}
+
+absl::Status UnlessNotFound(const absl::Status& status) {
+  return absl::IsNotFound(status) ? absl::OkStatus() : status;
+}
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<FileStore>> FileStore::Create(const std::string& directory) {
@@ -78,6 +94,29 @@ std::unique_ptr<FileStore::Upload> FileStore::StartUpload(const std::string& nam
                                                           const blocks::LocalFile& file) {
   CHECK(blocks::IsObjectName(name)) << name;
   return std::make_unique<FileUpload>(directory_.get(), name, file);
+}
+
+absl::Status FileStore::Put(const std::string& name, std::string_view bytes) {
+  CHECK(blocks::IsObjectName(name)) << name;
+  absl::Status stored = TryPut(name, bytes);
+  if (!absl::IsNotFound(stored)) return stored;
+  // Somebody removed an empty folder.
+  directory_->ForgetFolders();
+  return TryPut(name, bytes);
+}
+
+absl::Status FileStore::TryPut(const std::string& name, std::string_view bytes) {
+  JFS_RETURN_IF_ERROR(directory_->MakeFoldersOf(name));
+  JFS_ASSIGN_OR_RETURN(const auto temporary, TemporaryFile::Create(directory_.get()));
+  int error = WriteAt(temporary->fd(), 0, bytes.data(), bytes.size());
+  if (error == 0 && fsync(temporary->fd()) != 0) error = errno;
+  if (error == 0) error = temporary->BecomeObject(name);
+  if (error == EEXIST) {
+    JFS_RETURN_IF_ERROR(directory_->CheckExisting(name, bytes.size(), Crc32c(bytes)));
+  } else if (error != 0) {
+    return directory_->Error(error, "write", name);
+  }
+  return directory_->SyncFolderOf(name);
 }
 
 absl::StatusOr<UniqueFd> FileStore::Open(const std::string& name) const {
@@ -101,20 +140,42 @@ absl::Status FileStore::Read(const std::string& name, uint64_t offset, uint64_t 
 }
 
 absl::StatusOr<uint64_t> FileStore::SizeOf(const std::string& name) {
-  CHECK(blocks::IsObjectName(name)) << name;
-  struct stat info;
-  if (fstatat(directory_->fd(), name.c_str(), &info, 0) != 0) {
-    return directory_->Error(errno, "look at", name);
-  }
-  if (S_ISDIR(info.st_mode)) return directory_->Error(EISDIR, "look at", name);
-  return static_cast<uint64_t>(info.st_size);
+  return SizeOfObject(*directory_, name);
 }
 
-absl::Status FileStore::Delete(const std::string& name) {
-  CHECK(blocks::IsObjectName(name)) << name;
-  if (unlinkat(directory_->fd(), name.c_str(), 0) == 0) return absl::OkStatus();
-  const absl::Status failed = directory_->Error(errno, "delete", name);
-  return absl::IsNotFound(failed) ? absl::OkStatus() : failed;
+absl::Status FileStore::Probe(const std::string& name) {
+  const auto probe = [directory = directory_, name] {
+    return SizeOfObject(*directory, name).status();
+  };
+  return probes_.Run(kProbeTimeout, probe)
+      .value_or(absl::DeadlineExceededError(Concat("cannot look at ", name,
+                                                   " in time: the disk or share of ",
+                                                   directory_->path(), " does not answer")));
+}
+
+std::vector<absl::Status> FileStore::Delete(std::span<const std::string> names) {
+  std::vector<absl::Status> statuses;
+  statuses.reserve(names.size());
+  for (const std::string& name : names) {
+    CHECK(blocks::IsObjectName(name)) << name;
+    const bool removed = unlinkat(directory_->fd(), name.c_str(), 0) == 0;
+    statuses.push_back(removed ? absl::OkStatus()
+                               : UnlessNotFound(directory_->Error(errno, "delete", name)));
+  }
+  // Also for objects that were missing: an earlier call may have removed them and failed to sync.
+  std::map<std::string, absl::Status> synced;
+  for (size_t i = 0; i < names.size(); ++i) {
+    if (!statuses[i].ok()) continue;
+    const auto [folder, is_new] = synced.try_emplace(FolderOf(names[i]));
+    if (is_new) folder->second = UnlessNotFound(directory_->SyncFolderOf(names[i]));
+    statuses[i] = folder->second;
+  }
+  return statuses;
+}
+
+bool FileStore::IsAt(std::string_view uri) const {
+  constexpr std::string_view kScheme = "file://";
+  return uri.starts_with("file:///") && directory_->IsAt(std::string(uri.substr(kScheme.size())));
 }
 
 absl::Status FileStore::List(const std::string& prefix, Found found) {
@@ -124,8 +185,7 @@ absl::Status FileStore::List(const std::string& prefix, Found found) {
   const std::string folder = slash == std::string::npos ? "" : prefix.substr(0, slash + 1);
   struct stat info;
   if (!folder.empty() && fstatat(directory_->fd(), folder.c_str(), &info, 0) != 0) {
-    const absl::Status failed = directory_->Error(errno, "look at", folder);
-    return absl::IsNotFound(failed) ? absl::OkStatus() : failed;
+    return UnlessNotFound(directory_->Error(errno, "look at", folder));
   }
   JFS_RETURN_IF_ERROR(Walk(*directory_, prefix, found).Enter(folder));
   // A removed directory looks empty.

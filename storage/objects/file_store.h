@@ -3,8 +3,11 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -12,6 +15,7 @@
 
 #include "core/blocks/object_store.h"
 #include "storage/objects/store_directory.h"
+#include "storage/objects/timed_call.h"
 #include "storage/posix.h"
 
 namespace jfs::storage {
@@ -29,14 +33,16 @@ class FileStore : public blocks::ObjectStore {
 
   std::unique_ptr<Upload> StartUpload(const std::string& name,
                                       const blocks::LocalFile& file) override;
+  absl::Status Put(const std::string& name, std::string_view bytes) override;
   absl::Status Read(const std::string& name, uint64_t offset, uint64_t length, char* to) override;
   absl::StatusOr<uint64_t> SizeOf(const std::string& name) override;
-  // The object may be back after a power cut.
-  absl::Status Delete(const std::string& name) override;
+  absl::Status Probe(const std::string& name) override;
+  std::vector<absl::Status> Delete(std::span<const std::string> names) override;
   // Leaves out files with names that no object can have.
   absl::Status List(
       const std::string& prefix,
       absl::FunctionRef<void(const std::string& name, uint64_t bytes)> found) override;
+  bool IsAt(std::string_view uri) const override;
 
   // Opens an object for reading. So a server can send its bytes without copying them.
   absl::StatusOr<UniqueFd> Open(const std::string& name) const;
@@ -45,7 +51,10 @@ class FileStore : public blocks::ObjectStore {
   explicit FileStore(std::unique_ptr<StoreDirectory> directory)
       : directory_(std::move(directory)) {}
 
-  const std::unique_ptr<StoreDirectory> directory_;
+  absl::Status TryPut(const std::string& name, std::string_view bytes);
+
+  const std::shared_ptr<StoreDirectory> directory_;  // a probe that hangs keeps it
+  TimedCall probes_;
 };
 
 }  // namespace jfs::storage

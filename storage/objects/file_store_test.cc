@@ -20,6 +20,7 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/base/random.h"
 #include "storage/objects/temporary_file.h"
 #include "storage/testing/temporary_directory.h"
@@ -53,6 +54,10 @@ class StagedFile {
     ASSERT_EQ(write(writing_.get(), bytes.data(), bytes.size()),
               static_cast<ssize_t>(bytes.size()));
   }
+  void Corrupt(size_t offset) const {
+    const UniqueFd fd(open(path_.c_str(), O_WRONLY | O_CLOEXEC));
+    ASSERT_EQ(WriteAt(fd.get(), offset, "rot", 3), 0);
+  }
   blocks::LocalFile file() const { return {.fd = reading_.get(), .path = path_}; }
 
  private:
@@ -83,8 +88,9 @@ class FileStoreTest : public testing::TestWithParam<bool> {
   absl::Status Put(const std::string& name, const std::string& content) {
     StagedFile staged(local_, Concat("staged", ++staged_));
     staged.Append(content);
-    return store_->StartUpload(name, staged.file())->Complete(content.size());
+    return store_->StartUpload(name, staged.file())->Complete(content.size(), Crc32c(content));
   }
+  absl::Status Delete(const std::string& name) { return store_->Delete({&name, 1}).at(0); }
   std::string Get(const std::string& name) {
     const auto bytes = store_->SizeOf(name);
     if (!bytes.ok()) return bytes.status().ToString();
@@ -141,7 +147,7 @@ TEST_P(FileStoreTest, AFileThatGrowsIsStoredInPieces) {
     ASSERT_EQ(upload->Advance(std::min(at + kStep, content.size())), absl::OkStatus());
     EXPECT_EQ(ListAll(), Objects{});
   }
-  ASSERT_EQ(upload->Complete(content.size()), absl::OkStatus());
+  ASSERT_EQ(upload->Complete(content.size(), Crc32c(content)), absl::OkStatus());
   EXPECT_TRUE(Get("a/b") == content);
   EXPECT_EQ(TemporaryFiles(), 0u);
 }
@@ -149,10 +155,79 @@ TEST_P(FileStoreTest, AFileThatGrowsIsStoredInPieces) {
 TEST_P(FileStoreTest, AnObjectEndsWhereTheCallerSays) {
   StagedFile staged(local_, "staged");
   staged.Append("kept, and not acknowledged");
-  ASSERT_EQ(store_->StartUpload("a", staged.file())->Complete(4), absl::OkStatus());
+  ASSERT_EQ(store_->StartUpload("a", staged.file())->Complete(4, Crc32c("kept")), absl::OkStatus());
   EXPECT_EQ(Get("a"), "kept");
-  const absl::Status longer = store_->StartUpload("b", staged.file())->Complete(100);
+  const absl::Status longer = store_->StartUpload("b", staged.file())->Complete(100, 0);
   EXPECT_TRUE(absl::IsDataLoss(longer)) << longer;
+}
+
+TEST_P(FileStoreTest, ACorruptFileMakesNoObject) {
+  for (const size_t bytes : {size_t{100}, (size_t{17} << 20) + 1}) {
+    const std::string content = RandomBytes(bytes, 1);
+    for (const size_t offset : {size_t{0}, bytes - 3}) {
+      StagedFile staged(local_, Concat("staged", ++staged_));
+      staged.Append(content);
+      staged.Corrupt(offset);
+      const auto upload = store_->StartUpload("a", staged.file());
+      ASSERT_EQ(upload->Advance(bytes), absl::OkStatus());
+      const absl::Status stored = upload->Complete(bytes, Crc32c(content));
+      EXPECT_TRUE(absl::IsDataLoss(stored)) << stored;
+      EXPECT_EQ(ListAll(), Objects{});
+    }
+  }
+  // Another replica can take the name.
+  EXPECT_EQ(Put("a", "good"), absl::OkStatus());
+}
+
+TEST_P(FileStoreTest, CorruptionAfterAdvanceNeverReachesTheObject) {
+  const std::string content = RandomBytes(size_t{9} << 20, 1);
+  StagedFile staged(local_, "staged");
+  staged.Append(content);
+  const auto upload = store_->StartUpload("a", staged.file());
+  ASSERT_EQ(upload->Advance(content.size()), absl::OkStatus());
+  staged.Corrupt(0);
+  const absl::Status stored = upload->Complete(content.size(), Crc32c(content));
+  // A copy has the good bytes already.
+  EXPECT_TRUE(GetParam() ? stored.ok() && Get("a") == content : absl::IsDataLoss(stored)) << stored;
+}
+
+TEST_P(FileStoreTest, AMissingLocalFileIsDataLoss) {
+  EXPECT_TRUE(
+      absl::IsDataLoss(store_->StartUpload("a", {.path = root_ + "/none"})->Complete(1, 0)));
+}
+
+TEST_P(FileStoreTest, PutsFromMemoryAndProbes) {
+  EXPECT_TRUE(absl::IsNotFound(store_->Probe("a/b")));
+  for (int i = 0; i < 2; ++i) ASSERT_EQ(store_->Put("a/b", "marker"), absl::OkStatus());
+  EXPECT_TRUE(absl::IsAlreadyExists(store_->Put("a/b", "MARKER")));
+  EXPECT_EQ(Get("a/b"), "marker");
+  EXPECT_EQ(store_->Probe("a/b"), absl::OkStatus());
+  std::filesystem::remove_all(root_ + "/a");
+  EXPECT_EQ(store_->Put("a/b", ""), absl::OkStatus());
+  EXPECT_EQ(TemporaryFiles(), 0u);
+}
+
+TEST_P(FileStoreTest, EachDeletionHasItsOwnStatus) {
+  for (const char* const name : {"a/b", "a/c", "d"}) ASSERT_EQ(Put(name, "x"), absl::OkStatus());
+  // "d" is no folder.
+  const std::vector<std::string> names = {"a/b", "d/e", "none/f", "a/c"};
+  const absl::Status ok;
+  EXPECT_THAT(store_->Delete(names), testing::ElementsAre(ok, testing::Ne(ok), ok, ok));
+  EXPECT_EQ(ListAll(), (Objects{{"d", 1}}));
+}
+
+TEST_P(FileStoreTest, KnowsOtherSpellingsOfItsPlace) {
+  const std::string link = local_.path() + "/link";
+  std::filesystem::create_directory_symlink(root_, link);
+  for (const std::string& path : {root_, Concat("/", root_, "/.//"), link}) {
+    EXPECT_TRUE(store_->IsAt("file://" + path)) << path;
+  }
+  for (const std::string& uri :
+       {"file://" + root_ + "2", "file://" + root_ + "/..", "s3:/" + root_}) {
+    EXPECT_FALSE(store_->IsAt(uri)) << uri;
+  }
+  std::filesystem::remove(root_);
+  EXPECT_TRUE(store_->IsAt(Concat("file://", root_, "/./")));
 }
 
 TEST_P(FileStoreTest, AnObjectOutlivesTheLocalFile) {
@@ -168,6 +243,7 @@ TEST_P(FileStoreTest, NothingIsOverwritten) {
   const absl::Status other = Put("a", "second");
   EXPECT_TRUE(absl::IsAlreadyExists(other)) << other;
   EXPECT_THAT(std::string(other.message()), HasSubstr("cannot store a with 6 bytes"));
+  EXPECT_TRUE(absl::IsAlreadyExists(Put("a", "other")));
   EXPECT_EQ(Get("a"), "first");
   EXPECT_EQ(TemporaryFiles(), 0u);
 }
@@ -185,16 +261,16 @@ TEST_P(FileStoreTest, AnAbandonedUploadLeavesNothing) {
 
 TEST_P(FileStoreTest, DeletesAndForgets) {
   ASSERT_EQ(Put("a/b", "x"), absl::OkStatus());
-  EXPECT_EQ(store_->Delete("a/b"), absl::OkStatus());
-  EXPECT_EQ(store_->Delete("a/b"), absl::OkStatus());
-  EXPECT_EQ(store_->Delete("never/there"), absl::OkStatus());
+  EXPECT_EQ(Delete("a/b"), absl::OkStatus());
+  EXPECT_EQ(Delete("a/b"), absl::OkStatus());
+  EXPECT_EQ(Delete("never/there"), absl::OkStatus());
   char byte;
   EXPECT_TRUE(absl::IsNotFound(store_->Read("a/b", 0, 1, &byte)));
   EXPECT_TRUE(absl::IsNotFound(store_->SizeOf("a/b").status()));
   // A folder is no object.
   EXPECT_TRUE(absl::IsNotFound(store_->SizeOf("a").status()));
   EXPECT_TRUE(absl::IsNotFound(store_->Open("a").status()));
-  EXPECT_EQ(store_->Delete("a"), absl::OkStatus());
+  EXPECT_EQ(Delete("a"), absl::OkStatus());
   EXPECT_EQ(Put("a/c", "y"), absl::OkStatus());
 }
 
@@ -228,11 +304,11 @@ TEST_P(FileStoreTest, ManyUploadsIntoOneNewFolder) {
   for (int i = 0; i < 16; ++i) {
     threads.emplace_back([&, i] {
       StagedFile staged(local_, Concat("thread", i));
-      staged.Append(Concat("content ", i));
+      staged.Append(Concat("content ", i / 2));
       FileStore& store = i % 2 == 0 ? *store_ : *other;
       // Two threads store each object.
       const auto upload = store.StartUpload(Concat("new/folder/", i / 2), staged.file());
-      EXPECT_EQ(upload->Complete(9), absl::OkStatus());
+      EXPECT_EQ(upload->Complete(9, Crc32c(Concat("content ", i / 2))), absl::OkStatus());
     });
   }
   for (std::thread& thread : threads) thread.join();
@@ -256,14 +332,14 @@ TEST_P(FileStoreTest, OnlyOldTemporaryFilesAreLeftOver) {
 TEST_P(FileStoreTest, AnUploadSurvivesWhatOthersRemove) {
   const std::string content = RandomBytes((size_t{9} << 20) + 1, 1);
   ASSERT_EQ(Put("folder/before", "x"), absl::OkStatus());
-  ASSERT_EQ(store_->Delete("folder/before"), absl::OkStatus());
+  ASSERT_EQ(Delete("folder/before"), absl::OkStatus());
   StagedFile staged(local_, "staged");
   staged.Append(content);
   const auto upload = store_->StartUpload("folder/a", staged.file());
   ASSERT_EQ(upload->Advance(uint64_t{9} << 20), absl::OkStatus());
   std::filesystem::remove_all(Concat(root_, "/", kTemporaryFolder));
   std::filesystem::remove(root_ + "/folder");
-  ASSERT_EQ(upload->Complete(content.size()), absl::OkStatus());
+  ASSERT_EQ(upload->Complete(content.size(), Crc32c(content)), absl::OkStatus());
   EXPECT_TRUE(Get("folder/a") == content);
 }
 
@@ -281,8 +357,9 @@ TEST_P(FileStoreTest, ARemovedDirectoryIsNoEmptyStore) {
   std::filesystem::create_directory(root_);
   char byte;
   for (const absl::Status& status :
-       {store_->Read("a/b", 0, 1, &byte), store_->SizeOf("a/b").status(), store_->Delete("a/b"),
-        Put("a/b", "x"), Put("c", "x"), store_->List("", [](const std::string&, uint64_t) {}),
+       {store_->Read("a/b", 0, 1, &byte), store_->SizeOf("a/b").status(), Delete("a/b"),
+        Put("a/b", "x"), Put("c", "x"), store_->Put("d", "x"), store_->Probe("a/b"),
+        store_->List("", [](const std::string&, uint64_t) {}),
         store_->List("a/", [](const std::string&, uint64_t) {})}) {
     EXPECT_TRUE(absl::IsUnavailable(status)) << status;
     EXPECT_THAT(std::string(status.message()), HasSubstr("was removed, or its share is gone"));
@@ -317,8 +394,8 @@ TEST_P(FileStoreTest, AReadOnlyDirectoryCanBeRead) {
     EXPECT_EQ(Get("a"), "x");
     EXPECT_EQ(ListAll(), (Objects{{"a", 1}}));
     for (const absl::Status& status :
-         {store_->StartUpload("b", staged.file())->Complete(1),
-          store_->StartUpload("b/c", staged.file())->Complete(1), store_->Delete("a")}) {
+         {store_->StartUpload("b", staged.file())->Complete(1, Crc32c("y")),
+          store_->StartUpload("b/c", staged.file())->Complete(1, Crc32c("y")), Delete("a")}) {
       EXPECT_TRUE(absl::IsPermissionDenied(status)) << status;
       EXPECT_THAT(std::string(status.message()), HasSubstr(root_));
     }

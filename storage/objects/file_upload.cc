@@ -9,14 +9,17 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
-#include "storage/objects/file_copy.h"
+#include "storage/objects/file_checksum.h"
 
 namespace jfs::storage {
 namespace {
 
 // Advance waits until there is so much to do.
 constexpr uint64_t kPieceBytes = uint64_t{8} << 20;
+// Reading so many bytes takes longer than starting a thread that syncs them meanwhile.
+constexpr uint64_t kOverlapBytes = uint64_t{1} << 20;
 
 }  // namespace
 
@@ -25,7 +28,14 @@ FileUpload::FileUpload(StoreDirectory* directory, std::string name, const blocks
       name_(std::move(name)),
       file_(file),
       local_(open(file.path.c_str(), O_RDONLY | O_CLOEXEC)) {
-  if (!local_.valid()) local_error_ = ErrnoStatus(errno, "open", file.path);
+  if (!local_.valid()) {
+    const int error = errno;
+    const bool file_is_fine = error == EMFILE || error == ENFILE || error == ENOMEM;
+    local_error_ = absl::Status(
+        file_is_fine ? absl::StatusCode::kUnavailable : absl::StatusCode::kDataLoss,
+        Concat("cannot store ", name_, ": cannot open ", file.path, ": ", ErrnoText(error)));
+    return;
+  }
   struct stat local;
   struct stat store;
   same_file_system_ = fstat(local_.get(), &local) == 0 && fstat(directory_->fd(), &store) == 0 &&
@@ -33,6 +43,7 @@ FileUpload::FileUpload(StoreDirectory* directory, std::string name, const blocks
 }
 
 absl::Status FileUpload::Advance(uint64_t bytes) {
+  JFS_RETURN_IF_ERROR(local_error_);
   if (bytes < begun_ + kPieceBytes) return absl::OkStatus();
   if (!same_file_system_ || temporary_ != nullptr) return CopyUntil(bytes);
   ahead_.Start(local_.get());
@@ -40,67 +51,70 @@ absl::Status FileUpload::Advance(uint64_t bytes) {
   return absl::OkStatus();
 }
 
-absl::Status FileUpload::Complete(uint64_t bytes) {
-  const absl::Status stored = Store(bytes);
-  if (!absl::IsNotFound(stored)) return stored;
-  // Another server took the temporary file for a left-over, or somebody removed an empty folder.
-  DropCopy();
-  directory_->ForgetFolders();
-  return Store(bytes);
-}
-
-absl::Status FileUpload::SyncLocalFile(uint64_t bytes) {
-  // The kernel reports lost writes only once. So a later attempt must not trust the file either.
-  JFS_RETURN_IF_ERROR(local_error_);
-  struct stat info;
-  int error = temporary_ == nullptr ? ahead_.Finish() : 0;
-  if (error == 0 && fdatasync(local_.get()) != 0) error = errno;
-  if (error == 0 && fstat(local_.get(), &info) != 0) error = errno;
-  if (error != 0) {
-    local_error_ = absl::DataLossError(Concat("cannot store ", name_, ": the disk of ", file_.path,
-                                              " failed: ", ErrnoText(error)));
-  } else if (static_cast<uint64_t>(info.st_size) < bytes) {
-    local_error_ = absl::DataLossError(Concat("cannot store ", name_, ": ", file_.path, " has ",
-                                              info.st_size, " bytes instead of ", bytes));
+absl::Status FileUpload::Complete(uint64_t bytes, uint32_t crc32c) {
+  absl::Status stored = Store(bytes, crc32c);
+  if (absl::IsNotFound(stored)) {
+    // Another server took the temporary file for a left-over, or somebody removed an empty folder.
+    DropCopy();
+    directory_->ForgetFolders();
+    stored = Store(bytes, crc32c);
   }
-  return local_error_;
+  if (absl::IsDataLoss(stored)) RemoveLink();
+  return stored;
 }
 
-absl::Status FileUpload::Store(uint64_t bytes) {
+absl::Status FileUpload::Store(uint64_t bytes, uint32_t crc32c) {
   JFS_RETURN_IF_ERROR(local_error_);
   JFS_RETURN_IF_ERROR(directory_->MakeFoldersOf(name_));
-  // The name comes before the bytes are durable. So the journal of the file system usually needs
-  // one commit for both. Until the caller hears that the object is there, nobody reads it.
-  int error = Link(bytes);
-  if (const absl::Status synced = SyncLocalFile(bytes); !synced.ok()) {
-    RemoveLink();
-    return synced;
+  int error = EXDEV;
+  if (MayLink(bytes)) {
+    JFS_ASSIGN_OR_RETURN(error, StoreAsLink(bytes, crc32c));
   }
   if (error != 0 && error != EEXIST) {
     // Without a link, a copy works, or shows the real problem.
-    JFS_RETURN_IF_ERROR(CopyUntil(bytes));
-    int lost = ahead_.Finish();
-    if (lost == 0 && fsync(temporary_->fd()) != 0) lost = errno;
-    if (lost != 0) {
-      const absl::Status failed = directory_->Error(lost, "sync", temporary_->name());
-      // The kernel may have dropped the bytes that it could not write.
-      DropCopy();
-      return failed;
-    }
-    error = temporary_->BecomeObject(name_);
+    JFS_ASSIGN_OR_RETURN(error, StoreAsCopy(bytes, crc32c));
     if (error != 0 && error != EEXIST) return directory_->Error(error, "create", name_);
     DropCopy();
   }
-  if (error == EEXIST) JFS_RETURN_IF_ERROR(CheckExisting(bytes));
+  if (error == EEXIST) JFS_RETURN_IF_ERROR(directory_->CheckExisting(name_, bytes, crc32c));
   return directory_->SyncFolderOf(name_);
 }
 
-int FileUpload::Link(uint64_t bytes) const {
+absl::StatusOr<int> FileUpload::StoreAsLink(uint64_t bytes, uint32_t crc32c) {
+  // Not ahead_, which may still be busy with a sync that began before the last bytes came.
+  SyncAhead tail;
+  if (bytes >= kOverlapBytes) tail.Start(local_.get());
+  const FileChecksum found = ChecksumFile(local_.get(), bytes);
+  JFS_RETURN_IF_ERROR(CheckLocalError(found.read_error));
+  JFS_RETURN_IF_ERROR(CheckChecksum(found.crc32c, crc32c));
+  // The name comes after the check, so that a crash leaves no corrupt object. It comes before the
+  // bytes are durable, so that the journal of the file system usually needs one commit for both.
+  // Until the caller hears that the object is there, nobody reads it.
+  const int error =
+      linkat(AT_FDCWD, file_.path.c_str(), directory_->fd(), name_.c_str(), 0) == 0 ? 0 : errno;
+  JFS_RETURN_IF_ERROR(CheckLocalError(tail.Finish()));
+  JFS_RETURN_IF_ERROR(SyncLocalFile());
+  return error;
+}
+
+absl::StatusOr<int> FileUpload::StoreAsCopy(uint64_t bytes, uint32_t crc32c) {
+  JFS_RETURN_IF_ERROR(SyncLocalFile());
+  JFS_RETURN_IF_ERROR(CopyUntil(bytes));
+  JFS_RETURN_IF_ERROR(CheckChecksum(copied_crc32c_, crc32c));
+  int lost = ahead_.Finish();
+  if (lost == 0 && fsync(temporary_->fd()) != 0) lost = errno;
+  if (lost == 0) return temporary_->BecomeObject(name_);
+  const absl::Status failed = directory_->Error(lost, "sync", temporary_->name());
+  // The kernel may have dropped the bytes that it could not write.
+  DropCopy();
+  return failed;
+}
+
+bool FileUpload::MayLink(uint64_t bytes) const {
   struct stat info;
-  if (fstat(local_.get(), &info) != 0) return errno;
   // The object must not have the bytes that follow.
-  if (static_cast<uint64_t>(info.st_size) != bytes) return EXDEV;
-  return linkat(AT_FDCWD, file_.path.c_str(), directory_->fd(), name_.c_str(), 0) == 0 ? 0 : errno;
+  return same_file_system_ && fstat(local_.get(), &info) == 0 &&
+         static_cast<uint64_t>(info.st_size) == bytes;
 }
 
 void FileUpload::RemoveLink() const {
@@ -116,35 +130,47 @@ absl::Status FileUpload::CopyUntil(uint64_t end) {
   if (temporary_ == nullptr) {
     JFS_ASSIGN_OR_RETURN(temporary_, TemporaryFile::Create(directory_));
     begun_ = 0;
+    copied_crc32c_ = 0;
   }
   CHECK_LE(begun_, end);
-  if (const int error = CopyRange(local_.get(), temporary_->fd(), begun_, end)) {
-    const absl::Status failed = directory_->Error(error, "write", temporary_->name());
+  const FileChecksum copied = CopyAndChecksum(local_.get(), temporary_->fd(), begun_, end);
+  JFS_RETURN_IF_ERROR(CheckLocalError(copied.read_error));
+  if (copied.write_error != 0) {
+    const absl::Status failed = directory_->Error(copied.write_error, "write", temporary_->name());
     DropCopy();
     return failed;
   }
   ahead_.Start(temporary_->fd());
+  copied_crc32c_ = JoinCrc32c(copied_crc32c_, copied.crc32c, end - begun_);
   begun_ = end;
   return absl::OkStatus();
 }
 
 void FileUpload::DropCopy() {
+  if (temporary_ == nullptr) return;  // ahead_ may hold an error of the local file
   (void)ahead_.Finish();
   temporary_.reset();
 }
 
-absl::Status FileUpload::CheckExisting(uint64_t bytes) const {
-  struct stat info;
-  if (fstatat(directory_->fd(), name_.c_str(), &info, 0) != 0) {
-    return directory_->Error(errno, "look at", name_);
-  }
-  // An earlier attempt stored it, and its answer was lost.
-  if (S_ISREG(info.st_mode) && static_cast<uint64_t>(info.st_size) == bytes) {
-    return absl::OkStatus();
-  }
-  return absl::AlreadyExistsError(Concat("cannot store ", name_, " with ", bytes,
-                                         " bytes: the store has another file with this name and ",
-                                         info.st_size, " bytes. It was not changed"));
+absl::Status FileUpload::SyncLocalFile() {
+  if (temporary_ == nullptr) JFS_RETURN_IF_ERROR(CheckLocalError(ahead_.Finish()));
+  return CheckLocalError(fdatasync(local_.get()) == 0 ? 0 : errno);
+}
+
+absl::Status FileUpload::CheckLocalError(int error_number) {
+  if (error_number == 0) return absl::OkStatus();
+  local_error_ = absl::DataLossError(
+      error_number == ENODATA ? Concat("cannot store ", name_, ": ", file_.path, " is too short")
+                              : Concat("cannot store ", name_, ": the disk of ", file_.path,
+                                       " failed: ", ErrnoText(error_number)));
+  return local_error_;
+}
+
+absl::Status FileUpload::CheckChecksum(uint32_t found, uint32_t expected) {
+  if (found == expected) return absl::OkStatus();
+  local_error_ = absl::DataLossError(Concat("cannot store ", name_, ": ", file_.path,
+                                            " is corrupt, because its checksum is wrong"));
+  return local_error_;
 }
 
 }  // namespace jfs::storage

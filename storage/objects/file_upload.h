@@ -24,17 +24,22 @@ class FileUpload : public blocks::ObjectStore::Upload {
 
   // Starts to write to disk what is new, so that Complete has less to wait for.
   absl::Status Advance(uint64_t bytes) override;
-  absl::Status Complete(uint64_t bytes) override;
+  absl::Status Complete(uint64_t bytes, uint32_t crc32c) override;
 
  private:
-  absl::Status SyncLocalFile(uint64_t bytes);
-  absl::Status Store(uint64_t bytes);
-  int Link(uint64_t bytes) const;
+  absl::Status Store(uint64_t bytes, uint32_t crc32c);
+  // These return 0 or the errno of giving the object its name, unless they fail before that.
+  absl::StatusOr<int> StoreAsLink(uint64_t bytes, uint32_t crc32c);
+  absl::StatusOr<int> StoreAsCopy(uint64_t bytes, uint32_t crc32c);
+  bool MayLink(uint64_t bytes) const;
   // Removes the object if it is the local file, whose bytes are lost.
   void RemoveLink() const;
   void DropCopy();
   absl::Status CopyUntil(uint64_t end);
-  absl::Status CheckExisting(uint64_t bytes) const;
+  absl::Status SyncLocalFile();
+  // These return DataLoss if the local file is bad, and remember that.
+  absl::Status CheckLocalError(int error_number);
+  absl::Status CheckChecksum(uint32_t found, uint32_t expected);
 
   StoreDirectory* const directory_;
   const std::string name_;
@@ -45,7 +50,9 @@ class FileUpload : public blocks::ObjectStore::Upload {
   bool same_file_system_ = false;  // a guess: only a link shows it for sure
   uint64_t begun_ = 0;             // so many bytes are copied, or on their way to the disk
   std::unique_ptr<TemporaryFile> temporary_;
+  uint32_t copied_crc32c_ = 0;  // of the bytes in temporary_
   SyncAhead ahead_;  // of the copy, or of the local file if there is none; ends before they close
+  // Final, because the kernel reports lost writes only once.
   absl::Status local_error_;
 };
 

@@ -6,20 +6,29 @@
 
 #include <cerrno>
 #include <utility>
+#include <vector>
+
+#include "absl/strings/str_split.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "storage/objects/file_checksum.h"
 
 namespace jfs::storage {
 namespace {
 
-// Returns the folder of `name`, or "." for the store's own directory.
+std::vector<std::string> ComponentsOf(const std::string& path) {
+  std::vector<std::string> components = absl::StrSplit(path, '/', absl::SkipEmpty());
+  std::erase(components, ".");
+  return components;
+}
+
+}  // namespace
+
 std::string FolderOf(const std::string& name) {
   const size_t slash = name.rfind('/');
   return slash == std::string::npos ? "." : name.substr(0, slash);
 }
-
-}  // namespace
 
 absl::StatusOr<std::unique_ptr<StoreDirectory>> StoreDirectory::Open(const std::string& path) {
   absl::StatusOr<UniqueFd> fd = OpenDirectory(path);
@@ -32,6 +41,14 @@ absl::StatusOr<std::unique_ptr<StoreDirectory>> StoreDirectory::Open(const std::
   }
   if (!fd.ok()) return fd.status();
   return std::unique_ptr<StoreDirectory>(new StoreDirectory(path, *std::move(fd)));
+}
+
+bool StoreDirectory::IsAt(const std::string& path) const {
+  if (ComponentsOf(path) == ComponentsOf(path_)) return true;
+  struct stat own;
+  struct stat other;
+  return fstat(fd(), &own) == 0 && stat(path.c_str(), &other) == 0 && own.st_dev == other.st_dev &&
+         own.st_ino == other.st_ino;
 }
 
 absl::Status StoreDirectory::MakeFoldersOf(const std::string& name) {
@@ -75,6 +92,24 @@ absl::Status StoreDirectory::SyncFolderOf(const std::string& name) const {
   return absl::OkStatus();
 }
 
+absl::Status StoreDirectory::CheckExisting(const std::string& name, uint64_t bytes,
+                                           uint32_t crc32c) const {
+  const UniqueFd file(openat(fd(), name.c_str(), O_RDONLY | O_CLOEXEC));
+  struct stat info;
+  if (!file.valid() || fstat(file.get(), &info) != 0) return Error(errno, "open", name);
+  if (S_ISREG(info.st_mode) && static_cast<uint64_t>(info.st_size) == bytes) {
+    // Usually an earlier attempt stored it. But the size is no proof: a link gets its name before
+    // its bytes are durable.
+    if (fdatasync(file.get()) != 0) return Error(errno, "sync", name);
+    const FileChecksum found = ChecksumFile(file.get(), bytes);
+    if (found.read_error != 0) return Error(found.read_error, "read", name);
+    if (found.crc32c == crc32c) return absl::OkStatus();
+  }
+  return absl::AlreadyExistsError(Concat("cannot store ", name, " with ", bytes,
+                                         " bytes: the store has another file with this name and ",
+                                         info.st_size, " bytes. It was not changed"));
+}
+
 absl::Status StoreDirectory::Error(int error_number, const std::string& what,
                                    const std::string& name) const {
   const auto error = [&](absl::StatusCode code, const char* advice) {
@@ -83,7 +118,6 @@ absl::Status StoreDirectory::Error(int error_number, const std::string& what,
   };
   switch (error_number) {
     case ENOENT:
-    case ESTALE:  // another client of the share removed it
     case EISDIR:
       JFS_RETURN_IF_ERROR(CheckExists());
       return error(absl::StatusCode::kNotFound, "");
@@ -97,7 +131,7 @@ absl::Status StoreDirectory::Error(int error_number, const std::string& what,
     case ENOSPC:
     case EDQUOT:
       return error(absl::StatusCode::kResourceExhausted, ". Make room there");
-    default:
+    default:  // also ESTALE, which may mean that the whole share is gone
       return error(absl::StatusCode::kUnavailable, "");
   }
 }

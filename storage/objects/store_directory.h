@@ -15,6 +15,9 @@
 
 namespace jfs::storage {
 
+// Returns the folder of `name`, or "." for the store's own directory.
+std::string FolderOf(const std::string& name);
+
 // The directory of a FileStore, with the folders below it. Any thread may call any function.
 //
 // The directory stays open, and everything is found from there. So a disk that is unmounted, or
@@ -26,6 +29,9 @@ class StoreDirectory {
 
   // For openat and the like.
   int fd() const { return fd_.get(); }
+  const std::string& path() const { return path_; }
+  // Returns whether `path` is another spelling of path(), or leads to the same inode.
+  bool IsAt(const std::string& path) const;
 
   // Creates the folders that `name` lies in, and makes them durable. Remembers them, so that this
   // costs nothing the next time.
@@ -37,6 +43,9 @@ class StoreDirectory {
   absl::Status CheckExists() const;
   // Makes `name` durable in its folder.
   absl::Status SyncFolderOf(const std::string& name) const;
+  // For a name that turned out to be taken: returns OK if its file has this size and CRC-32C, and
+  // makes the bytes durable. Returns AlreadyExists for another file.
+  absl::Status CheckExisting(const std::string& name, uint64_t bytes, uint32_t crc32c) const;
 
   // Returns "cannot <what> <path of name>: <cause>", and what to do, in the codes that
   // blocks::ObjectStore promises. Returns NotFound only if CheckExists succeeds.

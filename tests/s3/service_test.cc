@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <cstdlib>
+#include <iostream>
 #include <map>
 #include <string>
 #include <thread>
@@ -15,6 +16,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/base/random.h"
 #include "net/event_loop.h"
 #include "net/s3/s3_store.h"
@@ -48,16 +50,13 @@ class ServiceTest : public testing::Test {
     store_ = Open(options_);
     const absl::StatusOr<s3::Place> place = s3::FindPlace(options_.address);
     ASSERT_TRUE(place.ok()) << place.status();
-    const int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
     S3Client client(options_, *place);
     const absl::Status created =
         client
             .Call({.request = {.method = "PUT", .path = place->bucket_path + "/"},
-                   .what = "create a bucket",
-                   .file = {.fd = nothing}},
+                   .what = "create a bucket"},
                   {})
             .status;
-    close(nothing);
     ASSERT_EQ(created, absl::OkStatus());
   }
 
@@ -79,10 +78,12 @@ class ServiceTest : public testing::Test {
       EXPECT_EQ(write(fd, bytes.data(), bytes.size()), static_cast<ssize_t>(bytes.size()));
       status = upload->Advance(at + bytes.size());
     }
-    status.Update(upload->Complete(content.size()));
+    status.Update(upload->Complete(content.size(), Crc32c(content)));
     close(fd);
     return status;
   }
+
+  absl::Status Delete(const std::string& name) { return store_->Delete({&name, 1}).at(0); }
 
   S3Options options_;
   std::unique_ptr<S3Store> store_;
@@ -108,8 +109,8 @@ TEST_F(ServiceTest, DoesWhatItShould) {
     }
     // The answer to the first attempt may have been lost.
     ASSERT_EQ(Put(name, content.substr(0, bytes), 1'000'000), absl::OkStatus());
-    EXPECT_EQ(store_->Delete(name), absl::OkStatus());
-    EXPECT_EQ(store_->Delete(name), absl::OkStatus());
+    EXPECT_EQ(Delete(name), absl::OkStatus());
+    EXPECT_EQ(Delete(name), absl::OkStatus());
     EXPECT_TRUE(absl::IsNotFound(store_->SizeOf(name).status()));
     EXPECT_TRUE(absl::IsNotFound(store_->Read(name, 0, 1, beyond)));
   }
@@ -137,6 +138,50 @@ TEST_F(ServiceTest, ListsMoreThanOnePage) {
   EXPECT_EQ(found.size(), static_cast<size_t>(kNames));
 }
 
+TEST_F(ServiceTest, RefusesAWrongDigest) {
+  const s3::Place place = *s3::FindPlace(options_.address);
+  s3::Request request = s3::PutObject(place, "a");
+  request.headers.push_back({"Content-MD5", "kAFQmDzST7DWlj99KOF/cg=="});  // of "abc"
+  // As over https, where only the MD5 describes the body.
+  const auto headers = s3::SignedHeaders(options_.credentials, place, request, s3::kUnsignedPayload,
+                                         int64_t{time(nullptr)} * 1000);
+  const auto send = [&](std::string_view body) {
+    return HttpClient({})
+        .Exchange({.method = "PUT",
+                   .url = Concat(place.scheme, "://", place.host, s3::EncodeTarget(request)),
+                   .headers = *headers,
+                   .body = body},
+                  {})
+        .value_or(HttpAnswer{});
+  };
+  EXPECT_THAT(send("abd").body, HasSubstr("BadDigest"));
+  EXPECT_TRUE(absl::IsNotFound(store_->Probe("a")));
+  EXPECT_EQ(send("abc").status, 200);
+}
+
+TEST_F(ServiceTest, DeletesManyObjects) {
+  std::vector<std::string> names(5'000);
+  std::atomic<size_t> next = 0;
+  std::vector<std::thread> threads(32);
+  for (std::thread& thread : threads) {
+    thread = std::thread([&] {
+      for (size_t i = next++; i < names.size(); i = next++) {
+        names[i] = Concat(i % 256, "/", i);
+        EXPECT_EQ(store_->Put(names[i], "x"), absl::OkStatus());
+      }
+    });
+  }
+  for (std::thread& thread : threads) thread.join();
+  // The second time, they are absent.
+  for (int round = 0; round < 2; ++round) {
+    const Micros start = EventLoop::Now();
+    EXPECT_THAT(store_->Delete(names), testing::Each(absl::OkStatus()));
+    std::cout << names.size() * kSecond / (EventLoop::Now() - start) << " deletions a second\n";
+    EXPECT_EQ(store_->List("", [](const std::string& name, uint64_t) { ADD_FAILURE() << name; }),
+              absl::OkStatus());
+  }
+}
+
 TEST_F(ServiceTest, MistakesInTheSettings) {
   S3Options options = options_;
   options.credentials.secret = "wrong";
@@ -150,6 +195,10 @@ TEST_F(ServiceTest, MistakesInTheSettings) {
   EXPECT_THAT(no_bucket->CheckAccess().ToString(), HasSubstr("no such bucket"));
   // This must not look like a missing object.
   EXPECT_TRUE(absl::IsUnavailable(no_bucket->SizeOf("a").status()));
+  char byte;
+  EXPECT_TRUE(absl::IsUnavailable(no_bucket->Read("a", 0, 1, &byte)));
+  EXPECT_THAT(no_bucket->Delete(std::vector<std::string>{"a", "b"}),
+              testing::Each(testing::Truly(absl::IsUnavailable)));
 
   options = options_;
   constexpr int64_t kHour = 3'600'000;

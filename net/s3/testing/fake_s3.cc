@@ -8,9 +8,12 @@
 #include <cstdio>
 #include <utility>
 
+#include "absl/strings/escaping.h"
+
 #include "core/base/check.h"
 #include "core/base/civil_time.h"
 #include "core/base/concat.h"
+#include "core/digest/digest.h"
 #include "core/s3/request.h"
 #include "httplib.h"
 
@@ -63,11 +66,11 @@ std::string Describe(const httplib::Request& request) {
 bool HasGoodSignature(const httplib::Request& request) {
   s3::Request signed_request{.method = request.method, .path = request.path};
   for (const auto& [name, value] : request.params) signed_request.query.push_back({name, value});
-  if (request.has_header("Range")) {
-    signed_request.headers.push_back({"Range", request.get_header_value("Range")});
+  for (const char* const name : {"Range", "Content-MD5"}) {
+    if (!request.has_header(name)) continue;
+    signed_request.headers.push_back({name, request.get_header_value(name)});
   }
   const std::string digest = request.get_header_value("x-amz-content-sha256");
-  if (digest != s3::PayloadDigest(request.body)) return false;
   CivilTime time;
   if (std::sscanf(request.get_header_value("x-amz-date").c_str(), "%4ld%2ld%2ldT%2ld%2ld%2ldZ",
                   &time.year, &time.month, &time.day, &time.hour, &time.minute,
@@ -79,6 +82,17 @@ bool HasGoodSignature(const httplib::Request& request) {
                                          ToSeconds(time) * 1000);
   CHECK(headers.ok()) << headers.status();
   return headers->back().value == request.get_header_value("Authorization");
+}
+
+// Returns the code of the error, or nothing. Unlike real services, demands an MD5 with every PUT.
+std::string CheckDigests(const httplib::Request& request) {
+  if (request.method == "PUT" || request.has_param("delete")) {
+    if (!request.has_header("Content-MD5")) return "MissingContentMD5";
+    const std::string md5 = absl::Base64Escape(*Md5(request.body));
+    if (request.get_header_value("Content-MD5") != md5) return "BadDigest";
+  }
+  const std::string sha256 = request.get_header_value("x-amz-content-sha256");
+  return sha256 == s3::PayloadDigest(request.body) ? "" : "XAmzContentSHA256Mismatch";
 }
 
 }  // namespace
@@ -116,6 +130,11 @@ void FakeS3::Inject(Fault fault, const std::string& request, int count) {
 void FakeS3::Refuse(const std::string& request, int http_status, const std::string& code) {
   const std::lock_guard<std::mutex> lock(mutex_);
   rules_.push_back({.request = request, .count = 1, .http_status = http_status, .code = code});
+}
+
+void FakeS3::RefuseInBatch(const std::string& path, const std::string& code) {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  refused_in_batch_[path] = code;
 }
 
 std::vector<std::string> FakeS3::Requests() const {
@@ -185,6 +204,11 @@ void FakeS3::Serve(const httplib::Request& request, httplib::Response& response)
       response = {};
       return Answer(request, response);
     }
+    case Fault::kCorruptBody: {
+      httplib::Request corrupt = request;
+      if (!corrupt.body.empty()) corrupt.body.back() ^= 1;
+      return Answer(corrupt, response);
+    }
     case Fault::kSilence:
       std::this_thread::sleep_for(std::chrono::seconds(2));
       return CloseConnection(request.remote_port);
@@ -193,6 +217,9 @@ void FakeS3::Serve(const httplib::Request& request, httplib::Response& response)
 
 void FakeS3::Answer(const httplib::Request& request, httplib::Response& response) {
   if (!HasGoodSignature(request)) return SetError(request, response, 403, "SignatureDoesNotMatch");
+  if (const std::string code = CheckDigests(request); !code.empty()) {
+    return SetError(request, response, 400, code);
+  }
   const std::string& path = request.path;
   const std::lock_guard<std::mutex> lock(mutex_);
   if (request.has_param("uploads")) {
@@ -206,6 +233,7 @@ void FakeS3::Answer(const httplib::Request& request, httplib::Response& response
     return AnswerUpload(request, request.get_param_value("uploadId"), response);
   }
   if (request.has_param("list-type")) return AnswerList(request, response);
+  if (request.has_param("delete")) return AnswerDeletions(request, response);
   if (request.method == "PUT") {
     objects_[path] = request.body;
     return response.set_header("ETag", Etag(request.body));
@@ -249,6 +277,24 @@ void FakeS3::AnswerUpload(const httplib::Request& request, const std::string& id
     response.status = 204;
   }
   uploads_.erase(upload);
+}
+
+void FakeS3::AnswerDeletions(const httplib::Request& request, httplib::Response& response) {
+  constexpr std::string_view kKey = "<Key>";
+  const std::string& asked = request.body;
+  std::string body = "<DeleteResult>";
+  for (size_t at = asked.find(kKey); at != std::string::npos; at = asked.find(kKey, at)) {
+    at += kKey.size();
+    const std::string key = asked.substr(at, asked.find('<', at) - at);
+    const auto refused = refused_in_batch_.extract(request.path + key);
+    if (refused.empty()) {
+      objects_.erase(request.path + key);
+      body += Concat("<Deleted><Key>", key, "</Key></Deleted>");
+    } else if (!refused.mapped().empty()) {
+      body += Concat("<Error><Key>", key, "</Key><Code>", refused.mapped(), "</Code></Error>");
+    }
+  }
+  response.set_content(body + "</DeleteResult>", kXml);
 }
 
 void FakeS3::AnswerList(const httplib::Request& request, httplib::Response& response) {

@@ -21,7 +21,7 @@ struct Response;
 namespace jfs::net {
 
 // A small service with the S3 protocol, in memory and on the loopback interface. It checks
-// signatures, and goes wrong on request.
+// signatures and digests, and goes wrong on request.
 class FakeS3 {
  public:
   enum class Fault : uint8_t {
@@ -31,6 +31,7 @@ class FakeS3 {
     kCutAnswer,    // sends only the beginning of the answer
     kTwice,        // does it twice, as if a proxy had repeated the request
     kSilence,      // does nothing and does not answer for two seconds
+    kCorruptBody,  // receives the body with a flipped bit
   };
 
   FakeS3();
@@ -45,6 +46,9 @@ class FakeS3 {
   void Inject(Fault fault, const std::string& request, int count = 1);
   // Answers the next such request with this error.
   void Refuse(const std::string& request, int http_status, const std::string& code);
+  // Fails the object at `path` with this error in the next batch of deletions that has it. With an
+  // empty code, the answer leaves the object out.
+  void RefuseInBatch(const std::string& path, const std::string& code);
 
   // The requests so far, without the values of upload ids: "PUT /bucket/a?partNumber=1&uploadId".
   std::vector<std::string> Requests() const;
@@ -74,6 +78,7 @@ class FakeS3 {
   void AnswerUpload(const httplib::Request& request, const std::string& id,
                     httplib::Response& response);
   void AnswerList(const httplib::Request& request, httplib::Response& response);
+  void AnswerDeletions(const httplib::Request& request, httplib::Response& response);
   Rule TakeRule(const std::string& request);
 
   mutable std::mutex mutex_;
@@ -82,6 +87,7 @@ class FakeS3 {
   std::map<std::string, Upload> uploads_;
   uint64_t last_upload_ = 0;
   std::vector<Rule> rules_;
+  std::map<std::string, std::string> refused_in_batch_;
   std::vector<std::string> requests_;
 
   std::unique_ptr<httplib::Server> server_;
