@@ -13,6 +13,9 @@
 namespace jfs::net {
 namespace {
 
+// A store may work through a batch one object at a time. So several small ones are faster.
+constexpr size_t kBatchNames = s3::kMaxDeletions / 4;
+constexpr size_t kMaxParallelBatches = 8;
 // Enough for 1,000 single requests a second to a store that is 50 ms away.
 constexpr size_t kMaxDeletingThreads = 64;
 
@@ -49,10 +52,22 @@ void DeleteBatch(S3Client* client, std::span<const std::string> names, const Pat
   }
 }
 
+void DeleteBatches(S3Client* client, std::span<const std::string> names, const Patience& patience,
+                   std::span<Outcome> outcomes) {
+  const size_t batches = (names.size() + kBatchNames - 1) / kBatchNames;
+  // Not the threads of the uploads, because writers wait for those.
+  WorkerThreads threads(static_cast<int>(std::min(batches, kMaxParallelBatches)));
+  for (size_t at = 0; at < names.size(); at += kBatchNames) {
+    threads.Run([&, at] {
+      const size_t count = std::min(kBatchNames, names.size() - at);
+      DeleteBatch(client, names.subspan(at, count), patience, outcomes.subspan(at, count));
+    });
+  }
+}
+
 void DeleteRest(S3Client* client, std::span<const std::string> names, const Patience& patience,
                 std::span<Outcome> outcomes) {
   const auto open = static_cast<size_t>(std::count(outcomes.begin(), outcomes.end(), std::nullopt));
-  // Not the threads of the uploads, because writers wait for those.
   WorkerThreads threads(static_cast<int>(std::min(open, kMaxDeletingThreads)));
   for (size_t i = 0; i < names.size(); ++i) {
     if (outcomes[i].has_value()) continue;
@@ -68,17 +83,13 @@ void DeleteRest(S3Client* client, std::span<const std::string> names, const Pati
 
 std::vector<absl::Status> DeleteFromBucket(S3Client* client, std::span<const std::string> names) {
   const Patience patience{.until = client->Deadline()};
+  std::vector<Outcome> outcomes(names.size());
+  DeleteBatches(client, names, patience, outcomes);
+  DeleteRest(client, names, patience, outcomes);
   std::vector<absl::Status> statuses;
   statuses.reserve(names.size());
-  while (!names.empty()) {
-    const auto batch = names.first(std::min(names.size(), s3::kMaxDeletions));
-    names = names.subspan(batch.size());
-    std::vector<Outcome> outcomes(batch.size());
-    DeleteBatch(client, batch, patience, outcomes);
-    DeleteRest(client, batch, patience, outcomes);
-    for (const Outcome& outcome : outcomes) {
-      statuses.push_back(absl::IsNotFound(*outcome) ? absl::OkStatus() : *outcome);
-    }
+  for (const Outcome& outcome : outcomes) {
+    statuses.push_back(absl::IsNotFound(*outcome) ? absl::OkStatus() : *outcome);
   }
   return statuses;
 }

@@ -236,7 +236,7 @@ TEST_F(S3StoreTest, DeletesInBatches) {
   EXPECT_THAT(store_->Delete(names), AllOf(SizeIs(names.size()), Each(absl::OkStatus())));
   EXPECT_TRUE(service_.Objects().empty());
   EXPECT_THAT(store_->Delete({}), SizeIs(0));
-  EXPECT_THAT(service_.Requests(), AllOf(SizeIs(3), Each("POST /bucket/?delete")));
+  EXPECT_THAT(service_.Requests(), AllOf(SizeIs(9), Each("POST /bucket/?delete")));
 }
 
 TEST_F(S3StoreTest, EachObjectOfABatchHasItsOwnStatus) {
