@@ -61,6 +61,7 @@ step_hadoop() {
   counted tests/hadoop/observers.sh --bin "$work/bin" || status=1
   counted tests/hadoop/kerberos.sh --bin "$work/bin" || status=1
   counted tests/hadoop/secure_web.sh --bin "$work/bin" || status=1
+  counted tests/hadoop/data_faults.sh --seconds 120 --bin "$work/bin" || status=1
   return "$status"
 }
 
