@@ -2,7 +2,6 @@
 
 #include <memory>
 #include <string>
-#include <type_traits>
 #include <variant>
 
 #include "core/base/concat.h"
@@ -53,8 +52,9 @@ absl::Status Admit(const AccessGuard& guard, bool logged_in, const net::data::Op
   const absl::Status allowed = std::visit(
       [&]<typename Request>(const Request& request) {
         if constexpr (requires { request.token; }) {
-          return guard.Check(request.token, request.password, request.block.id,
-                             std::is_same_v<Request, net::data::WriteBlock>, net::EventLoop::Now());
+          const bool writes = requires { request.targets; };
+          return guard.Check(request.token, request.password, request.block.id, writes,
+                             net::EventLoop::Now());
         }
         return absl::OkStatus();
       },

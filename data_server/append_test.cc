@@ -1,13 +1,11 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
-#include "data_server/masters.h"
 #include "data_server/testing/block_client.h"
 #include "data_server/testing/server_test.h"
 #include "net/data/operation.h"
@@ -19,8 +17,6 @@ namespace {
 using net::data::WriteStage;
 using testing::HasSubstr;
 
-using AppendTest = ServerTest;
-
 // Returns a request that gives the block a new stamp, and changes *block as the masters do.
 net::data::WriteBlock RequestWithNewStamp(ClientBlock* block, WriteStage stage) {
   block->open = true;
@@ -29,9 +25,18 @@ net::data::WriteBlock RequestWithNewStamp(ClientBlock* block, WriteStage stage) 
   return request;
 }
 
+class AppendTest : public ServerTest {
+ protected:
+  // Opens the block again, and returns the request of a Java client.
+  static net::data::WriteBlock AppendRequest(ClientBlock* block) {
+    server().Reopen(block);
+    return RequestWithNewStamp(block, WriteStage::kAppend);
+  }
+};
+
 // ---- Append ----
 
-// Java gets a new stamp for each append. Go and Rust keep the old one.
+// Java gets one more stamp for each append. Go and Rust keep that of the masters.
 TEST_F(AppendTest, UnderBothStamps) {
   for (const bool new_stamp : {true, false}) {
     for (const size_t size : {1, 511, 512, 700}) {
@@ -39,6 +44,7 @@ TEST_F(AppendTest, UnderBothStamps) {
       const std::string data = RandomBytes(size + 1000, size);
       const ClientBlock before = Write(data.substr(0, size));
       ClientBlock block = before;
+      server().Reopen(&block);
       BlockWriting writing(port(), new_stamp ? RequestWithNewStamp(&block, WriteStage::kAppend)
                                              : WriteRequest(block, WriteStage::kAppend));
       ASSERT_EQ(writing.Begin(), absl::OkStatus());
@@ -64,7 +70,7 @@ TEST_F(AppendTest, AfterATruncation) {
     SCOPED_TRACE(size);
     ClientBlock block = Write(data);
     block.bytes = size;
-    BlockWriting writing(port(), RequestWithNewStamp(&block, WriteStage::kAppend));
+    BlockWriting writing(port(), AppendRequest(&block));
     ASSERT_EQ(writing.Begin(), absl::OkStatus());
     ASSERT_EQ(writing.Write("more"), absl::OkStatus());
     EXPECT_TRUE(Read(block, 0, size + 4) == data.substr(0, size) + "more");
@@ -77,7 +83,7 @@ TEST_F(AppendTest, OfNothing) {
   const std::string data = RandomBytes(1500, 1);
   ClientBlock block = Write(data);
   block.bytes = 700;
-  BlockWriting writing(port(), RequestWithNewStamp(&block, WriteStage::kAppend));
+  BlockWriting writing(port(), AppendRequest(&block));
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   ASSERT_EQ(writing.Finish(), absl::OkStatus());
   EXPECT_TRUE(Stored(block) == data.substr(0, 700));
@@ -85,7 +91,7 @@ TEST_F(AppendTest, OfNothing) {
 
 TEST_F(AppendTest, ToAnEmptyBlock) {
   ClientBlock block = Write("");
-  BlockWriting writing(port(), WriteRequest(block, WriteStage::kAppend));
+  BlockWriting writing(port(), AppendRequest(&block));
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   ASSERT_EQ(writing.Write("first"), absl::OkStatus());
   ASSERT_EQ(writing.Finish(), absl::OkStatus());
@@ -101,8 +107,8 @@ TEST_F(AppendTest, RightAfterTheLastAcknowledgement) {
     ASSERT_EQ(first.Write("old"), absl::OkStatus());
     ASSERT_EQ(first.Send({.offset = 3, .sequence = 1, .last = true}, ""), absl::OkStatus());
     ASSERT_EQ(first.AwaitAck(1), absl::OkStatus());
-    block.bytes = 3;
-    BlockWriting next(port(), WriteRequest(block, WriteStage::kAppend));
+    block = Refreshed(block);
+    BlockWriting next(port(), AppendRequest(&block));
     ASSERT_EQ(next.Begin(), absl::OkStatus()) << i;
     ASSERT_EQ(next.Write(" new"), absl::OkStatus());
     ASSERT_EQ(next.Finish(), absl::OkStatus());
@@ -113,7 +119,7 @@ TEST_F(AppendTest, RightAfterTheLastAcknowledgement) {
 // The connection broke before the client had the answer. Nothing was written yet.
 TEST_F(AppendTest, ASecondAttempt) {
   ClientBlock block = Write("old");
-  BlockWriting first(port(), RequestWithNewStamp(&block, WriteStage::kAppend));
+  BlockWriting first(port(), AppendRequest(&block));
   ASSERT_EQ(first.Begin(), absl::OkStatus());
   first.connection().Close();
   BlockWriting second(port(), RequestWithNewStamp(&block, WriteStage::kAppendRecovery));
@@ -126,7 +132,7 @@ TEST_F(AppendTest, ASecondAttempt) {
 TEST_F(AppendTest, RefusesBytesThatTheBlockDoesNotHave) {
   ClientBlock block = Write("old");
   block.bytes = 4;
-  BlockWriting writing(port(), RequestWithNewStamp(&block, WriteStage::kAppend));
+  BlockWriting writing(port(), AppendRequest(&block));
   const absl::Status refused = writing.Begin();
   EXPECT_TRUE(absl::IsFailedPrecondition(refused)) << refused;
   EXPECT_THAT(MessageOf(refused), HasSubstr("4 bytes"));
@@ -143,7 +149,7 @@ TEST_F(AppendTest, LeftOverFilesAreNotTheBlock) {
     server().masters().Allow("storeBlock");
     server().StoreElsewhere(data, &block);
     EXPECT_EQ(Read(block, 0, data.size()), data);
-    BlockWriting writing(port(), WriteRequest(block, WriteStage::kAppend));
+    BlockWriting writing(port(), AppendRequest(&block));
     ASSERT_EQ(writing.Begin(), absl::OkStatus());
     ASSERT_EQ(writing.Write(", new"), absl::OkStatus());
     ASSERT_EQ(writing.Finish(), absl::OkStatus());
@@ -233,11 +239,10 @@ TEST_F(AppendTest, CloseRecoveryOfAStoredBlock) {
 // The block was cut, and its writer has appended as much again, at a server that is gone.
 TEST_F(AppendTest, CloseRecoveryDoesNotTakeOldBytesForNewOnes) {
   ClientBlock block = Write("some bytes");
-  jindo::FindLastBlockResponseProto cut;
-  cut.set_block(block.id);
-  cut.set_bytes(4);
-  FillObject(block.object, cut.mutable_object());
-  server().masters().SetLastBlock(block.file_id, cut);
+  ClientBlock cut = block;
+  cut.bytes = 4;
+  server().Reopen(&cut);
+  block.generation_stamp = cut.generation_stamp;
   const absl::Status refused =
       BlockWriting(port(), RequestWithNewStamp(&block, WriteStage::kCloseRecovery)).Begin();
   EXPECT_TRUE(absl::IsFailedPrecondition(refused)) << refused;

@@ -17,7 +17,6 @@
 #include "data_server/testing/data_client.h"
 #include "data_server/testing/server_test.h"
 #include "net/data/operation.h"
-#include "net/hadoop/proto/hdfs.pb.h"
 #include "net/testing/patience.h"
 
 // Whoever reaches the data port may send anything. The others must not notice.
@@ -57,7 +56,7 @@ class BadClientsTest : public ServerTest {
 
 // ---- Not HDFS, or not like this ----
 
-TEST_F(BadClientsTest, StrangersGetNoAnswer) {
+TEST_F(BadClientsTest, OtherProtocolsGetNoAnswer) {
   for (const std::string& bytes :
        {std::string("GET / HTTP/1.1\r\nHost: x\r\n\r\n"),
         std::string("\x16\x03\x01\x02\x00\x01", 6), std::string("\xde\xad\xbe\xef", 4),
@@ -87,8 +86,8 @@ TEST_F(BadClientsTest, MalformedRequestsAreExplained) {
 }
 
 TEST_F(BadClientsTest, UnsupportedOperationsAreRefused) {
-  for (const Op op : {Op::kReplaceBlock, Op::kCopyBlock, Op::kTransferBlock,
-                      Op::kRequestDescriptors, Op::kBlockGroupChecksum}) {
+  for (const Op op :
+       {Op::kReplaceBlock, Op::kCopyBlock, Op::kRequestDescriptors, Op::kBlockGroupChecksum}) {
     EXPECT_THAT(Refusal(net::data::Unsupported{op}), Not(IsEmpty())) << static_cast<int>(op);
   }
 }
@@ -119,36 +118,35 @@ TEST_F(BadClientsTest, DamagedRequests) {
 
 TEST_F(BadClientsTest, TokensThatFitNothing) {
   const ClientBlock block = Write("some bytes");
-  const auto token = [&](ns::NamespaceId ns, ns::InodeId file, uint32_t volume) {
-    ns::Object object = block.object;
-    object.volume = volume;
-    return blocks::EncodeBlockToken({.ns = ns, .file_id = file, .object = object});
-  };
-  net::data::WriteBlock write = WriteRequest(NewBlock(), WriteStage::kCreate);
-  for (const std::string& bad : {std::string(), std::string("x"), std::string(1000, '\xff'),
-                                 token(FakeMasters::kNamespace, 0, 0)}) {
-    write.token = bad;
-    EXPECT_THAT(Refusal(write), HasSubstr("no block token of a master")) << bad.size();
-  }
-  write.token = token(12345, 1, 0);
-  EXPECT_THAT(Refusal(write), HasSubstr("namespace 12345"));
-
-  // No block is so large. The sum of offset and length would begin again at zero.
-  ns::Object endless = block.object;
-  endless.bytes = std::numeric_limits<uint64_t>::max();
-  net::data::ReadBlock far = ReadRequest(block, endless.bytes - (128 << 10) + 1, 1);
-  far.token = blocks::EncodeBlockToken({.ns = FakeMasters::kNamespace, .object = endless});
-  EXPECT_THAT(Refusal(far), HasSubstr("10 bytes"));
-
-  // A reader needs one only for what is not here.
   net::data::ReadBlock read = ReadRequest(block, 0, 10);
-  read.token = token(FakeMasters::kNamespace, 0, 99);
-  EXPECT_THAT(Refusal(read), HasSubstr("volume 99"));
-  read = ReadRequest(NewBlock(), 0, 10);
-  for (const std::string& bad : {std::string(), std::string("x")}) {
-    read.token = bad;
-    EXPECT_THAT(Refusal(read), HasSubstr("is not here"));
+  net::data::WriteBlock write = WriteRequest(NewBlock(), WriteStage::kCreate);
+  const blocks::BlockToken good = blocks::DecodeBlockToken(read.token).value();
+  const auto changed = [&](auto change) {
+    blocks::BlockToken token = good;
+    change(token);
+    return blocks::EncodeBlockToken(token);
+  };
+  // No block is so large. The sum of offset and length would begin again at zero.
+  const std::string endless =
+      changed([](auto& token) { token.bytes = token.object.bytes = UINT64_MAX; });
+  for (const std::string& bad :
+       {std::string(), std::string("x"), std::string(1000, '\xff'), endless}) {
+    read.token = write.token = bad;
+    EXPECT_THAT(Refusal(write), HasSubstr("no block token of a master")) << bad.size();
+    EXPECT_THAT(Refusal(read), HasSubstr("no block token of a master")) << bad.size();
   }
+  read.token = write.token = changed([](auto& token) { token.cluster = 5; });
+  EXPECT_THAT(Refusal(write), HasSubstr("of cluster CID-0000000000000005"));
+  EXPECT_THAT(Refusal(read), HasSubstr("of cluster CID-0000000000000005"));
+
+  write.token = blocks::EncodeBlockToken(good);
+  EXPECT_THAT(Refusal(write), HasSubstr("not one of a block that is being written"));
+  write.token = blocks::EncodeBlockToken({.cluster = good.cluster, .ns = 12345, .open = true});
+  EXPECT_THAT(Refusal(write), HasSubstr("namespace 12345"));
+  read.token = changed([](auto& token) { token.object.volume = 99; });
+  EXPECT_THAT(Refusal(read), HasSubstr("volume 99"));
+  read.token = changed([](auto& token) { ++token.volume; });
+  EXPECT_THAT(Refusal(read), HasSubstr("in another volume"));
 }
 
 // ---- Readers ----
@@ -197,34 +195,16 @@ TEST_F(BadClientsTest, ABlockThatTheStoreHasLost) {
 
 // ---- Writers ----
 
-TEST_F(BadClientsTest, WritersThatWantAChain) {
-  net::data::WriteBlock request = WriteRequest(NewBlock(), WriteStage::kCreate);
-  ::hadoop::hdfs::DatanodeInfoProto other;
-  other.mutable_id()->set_ipaddr("10.0.0.7");
-  other.mutable_id()->set_hostname("other");
-  other.mutable_id()->set_datanodeuuid("u");
-  other.mutable_id()->set_xferport(6101);
-  other.mutable_id()->set_infoport(0);
-  other.mutable_id()->set_ipcport(0);
-  request.targets = {{.address = "10.0.0.7:6101", .info = other.SerializeAsString()}};
-  DataClient client(port());
-  const auto answer = client.Begin(request);
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  EXPECT_EQ(answer->status, TransferStatus::kError);
-  EXPECT_EQ(answer->bad_target, "10.0.0.7:6101");
-}
-
-TEST_F(BadClientsTest, StagesOfDataServers) {
-  for (const WriteStage stage : {WriteStage::kTransferOpen, WriteStage::kTransferFinished}) {
-    EXPECT_THAT(Refusal(WriteRequest(NewBlock(), stage)), HasSubstr("do not copy blocks"));
-  }
+TEST_F(BadClientsTest, ATransferWithoutATarget) {
+  const net::data::WriteBlock write = WriteRequest(NewBlock(), WriteStage::kCreate);
+  EXPECT_THAT(Refusal(net::data::TransferBlock{.block = write.block, .token = write.token}),
+              HasSubstr("target"));
 }
 
 // Sends a good packet, and then these bytes. Afterwards the client goes on where it was.
 void SendAfterGoodPacket(uint16_t port, const std::string& what, std::string_view bytes,
                          TransferStatus expected, ClientBlock* block) {
   SCOPED_TRACE(what);
-  *block = NewBlock();
   BlockWriting writing(port, WriteRequest(*block, WriteStage::kCreate));
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   ASSERT_EQ(writing.Write("good"), absl::OkStatus());
@@ -277,7 +257,7 @@ TEST_F(BadClientsTest, BadPackets) {
            {"negative length", negative, TransferStatus::kSuccess},
            {"no packet", std::string(1000, 'x'), TransferStatus::kSuccess},
        }) {
-    ClientBlock block;
+    ClientBlock block = NewBlock();
     SendAfterGoodPacket(port(), one.what, one.bytes, one.expected, &block);
     EXPECT_EQ(Stored(block), "good, again") << one.what;
   }

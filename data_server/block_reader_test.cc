@@ -1,6 +1,4 @@
-#include "data_server/block_reader.h"
-
-#include <unistd.h>
+#include "core/blocks/block_reader.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -17,14 +15,17 @@
 #include "core/base/crc32c.h"
 #include "core/blocks/object_format.h"
 #include "core/blocks/packet.h"
-#include "data_server/open_blocks.h"
+#include "data_server/posix_disk.h"
 #include "data_server/testing/staged_writes.h"
+#include "data_server/thread_env.h"
 #include "storage/objects/file_store.h"
 #include "storage/testing/temporary_directory.h"
 
 namespace jfs::data_server {
 namespace {
 
+using blocks::BlockReader;
+using blocks::ReplicaFiles;
 using testing::HasSubstr;
 
 constexpr ns::BlockId kBlock = 1073741825;
@@ -33,11 +34,6 @@ constexpr uint64_t kStamp = 9;
 // Reads one block from both places.
 class BlockReaderTest : public testing::Test {
  protected:
-  BlockReaderTest() {
-    std::filesystem::create_directory(store_path_);
-    volume_.store = *storage::FileStore::Create(store_path_);
-  }
-
   // Makes an object as docs/formats/objects.md describes it. Returns what the masters know of it.
   ns::Object Store(const std::string& data, uint64_t stamp = kStamp) {
     const std::string sums = blocks::SumsOf({}, data);
@@ -45,30 +41,34 @@ class BlockReaderTest : public testing::Test {
     const std::string path = ObjectPath(stamp);
     std::filesystem::create_directories(std::filesystem::path(path).parent_path());
     std::ofstream(path, std::ios::binary) << data << sums << blocks::EncodeFooter(footer);
-    return {volume_.number, stamp, data.size(), footer.crc32c};
+    return {volume_.number(), stamp, data.size(), footer.crc32c};
   }
   std::string ObjectPath(uint64_t stamp = kStamp) const {
-    return store_path_ + "/" + blocks::ObjectName(volume_.id, {kBlock, stamp});
+    return store_.path() + "/" + blocks::ObjectName(volume_.id(), {kBlock, stamp});
   }
-  BlockReader ReaderOf(const ns::Object& object) const { return {&volume_, kBlock, object}; }
+  BlockReader ReaderOf(const ns::Object& object) { return {&volume_, kBlock, object}; }
 
   // Returns a reader of the same bytes in local files.
   BlockReader OpenReader(const std::string& data) {
     blocks::OpenBlock block = {.file_id = 1, .id = kBlock, .generation_stamp = 1001};
-    auto files = StagedFiles::Create(directory_.path(), block);
+    auto files = ReplicaFiles::Create(disk_.get(), kBlock, block, nullptr);
     CHECK(files.ok() && Append(data, &block, &*files).ok());
-    return BlockReader({block, std::make_shared<const StagedFiles>(*std::move(files))});
+    return BlockReader(
+        {.block = block, .files = std::make_shared<const ReplicaFiles>(*std::move(files))});
   }
 
-  const storage::TemporaryDirectory directory_;
-  const std::string store_path_ = directory_.path() + "/store";
-  Volume volume_ = {.number = 7, .id = "0123456789abcdef", .uri = "file://" + store_path_};
+  const storage::TemporaryDirectory directory_, store_;
+  ThreadEnv env_;
+  const std::unique_ptr<PosixDisk> disk_ = PosixDisk::Lock(directory_.path()).value();
+  blocks::Volume volume_{&env_,
+                         {.number = 7, .id = "0123456789abcdef"},
+                         {.store = storage::FileStore::Create(store_.path()).value()}};
 };
 
 // Reads every range, and checks data and checksums.
 void CheckAllRanges(const std::string& data, BlockReader* reader) {
   ASSERT_EQ(reader->bytes(), data.size());
-  EXPECT_EQ(reader->crc32c(), Crc32c(data));
+  EXPECT_EQ(reader->Crc32cOf(data.size()).value(), Crc32c(data));
   for (size_t begin = 0; begin < data.size(); begin += blocks::kChunkBytes) {
     for (size_t end = begin + 1; end <= data.size(); ++end) {
       const std::string_view expected = std::string_view(data).substr(begin, end - begin);
@@ -101,47 +101,18 @@ TEST_F(BlockReaderTest, EveryRangeOfASmallBlock) {
 TEST_F(BlockReaderTest, SeesTheBlockAsItWas) {
   const std::string data = RandomBytes(2000, 1);
   blocks::OpenBlock block = {.file_id = 1, .id = kBlock, .generation_stamp = 1001};
-  auto created = StagedFiles::Create(directory_.path(), block);
+  auto created = ReplicaFiles::Create(disk_.get(), kBlock, block, nullptr);
   ASSERT_TRUE(created.ok()) << created.status();
-  const auto files = std::make_shared<StagedFiles>(*std::move(created));
+  const auto files = std::make_shared<ReplicaFiles>(*std::move(created));
   ASSERT_EQ(Append(data.substr(0, 700), &block, files.get()), absl::OkStatus());
-  BlockReader reader({block, files});
+  BlockReader reader({.block = block, .files = files});
   ASSERT_EQ(Append(data.substr(700), &block, files.get()), absl::OkStatus());
   CheckAllRanges(data.substr(0, 700), &reader);
   ASSERT_EQ(files->AddFooter(blocks::FooterOf(block, kStamp)), absl::OkStatus());
   CheckAllRanges(data.substr(0, 700), &reader);
 }
 
-// Its bytes can be sent without reading them.
-TEST_F(BlockReaderTest, FindsTheFileOfAnObject) {
-  const std::string data = RandomBytes(1300, 7);
-  const ns::Object object = Store(data);
-  EXPECT_EQ(ReaderOf(object).OpenFile(), -1);
-  EXPECT_EQ(OpenReader(data).OpenFile(), -1);
-  volume_.files = static_cast<const storage::FileStore*>(volume_.store.get());
-  BlockReader reader = ReaderOf(object);
-  const int file = reader.OpenFile();
-  ASSERT_GE(file, 0);
-  EXPECT_EQ(reader.OpenFile(), file);
-  std::string bytes(data.size(), '\0');
-  ASSERT_EQ(pread(file, bytes.data(), bytes.size(), 0), static_cast<ssize_t>(bytes.size()));
-  EXPECT_TRUE(bytes == data);
-  std::string_view sums;
-  ASSERT_EQ(reader.ReadSumsOf(512, 1300, &sums), absl::OkStatus());
-  EXPECT_TRUE(sums == blocks::SumsOf({}, data.substr(512)));
-  std::filesystem::resize_file(ObjectPath(), 1305);
-  EXPECT_TRUE(absl::IsDataLoss(reader.ReadSumsOf(512, 1300, &sums)));
-}
-
 // ---- Damage ----
-
-// Overwrites one byte of the object.
-void Damage(const std::string& path, uint64_t at) {
-  std::fstream file(path, std::ios::in | std::ios::out | std::ios::binary);
-  file.seekg(static_cast<std::streamoff>(at));
-  const char old = static_cast<char>(file.get());
-  file.seekp(static_cast<std::streamoff>(at)).put(static_cast<char>(old ^ 0x10));
-}
 
 // A client must be able to notice every wrong byte: either the reader fails, or the checksums do
 // not fit. This is hard where a chunk is cut, because its checksum has to be computed.
@@ -149,7 +120,7 @@ TEST_F(BlockReaderTest, AWrongByteNeverGetsARightChecksum) {
   const std::string data = RandomBytes(1300, 5);
   for (const uint64_t at : {0, 100, 511, 512, 1023, 1024, 1299}) {
     const ns::Object object = Store(data);
-    Damage(ObjectPath(), at);
+    FlipByte(ObjectPath(), at);
     BlockReader reader = ReaderOf(object);
     for (size_t begin = 0; begin < data.size(); begin += blocks::kChunkBytes) {
       for (size_t end = begin + 1; end <= data.size(); end += 37) {
@@ -167,11 +138,11 @@ TEST_F(BlockReaderTest, AWrongByteNeverGetsARightChecksum) {
 TEST_F(BlockReaderTest, ErrorsNameTheObject) {
   const std::string data = RandomBytes(1300, 5);
   const ns::Object object = Store(data);
-  const std::string name = blocks::ObjectName(volume_.id, {kBlock, kStamp});
+  const std::string name = blocks::ObjectName(volume_.id(), {kBlock, kStamp});
   BlockReader::Piece piece;
   std::string sums;
 
-  Damage(ObjectPath(), 600);
+  FlipByte(ObjectPath(), 600);
   BlockReader damaged = ReaderOf(object);
   const absl::Status read = damaged.Read(512, 1024, &piece);
   const absl::Status verified = read.ok() ? damaged.Verify(512, piece) : read;

@@ -36,13 +36,12 @@ class BucketTest : public testing::Test {
   std::string Stored(ClientBlock* block) {
     const auto known = server_.masters().stored(block->id);
     if (!known.has_value()) return "the masters do not know that it is stored";
-    block->object = ObjectOf(known->object());
+    block->object = known->object;
     block->bytes = block->object.bytes;
     block->open = false;
     const auto objects = service_.Objects();
-    const auto at =
-        objects.find("/bucket/dir/" + server_.ObjectName(block->id, known->object().volume(),
-                                                         known->object().stamp()));
+    const auto at = objects.find(
+        "/bucket/dir/" + server_.ObjectName(block->id, known->object.volume, known->object.stamp));
     return at == objects.end() ? "there is no object" : at->second;
   }
   std::string Read(const ClientBlock& block, uint64_t offset, uint64_t length) const {
@@ -62,13 +61,14 @@ TEST_F(BucketTest, LargeBlocksAndFaults) {
     service_.Inject(fault, "PUT /bucket/dir");
     service_.Inject(fault, "POST /bucket/dir");
   }
-  ClientBlock block = NewBlock();
+  ClientBlock block = server_.NewBlock();
   ASSERT_EQ(WriteNew(server_.data_port(), block, data), absl::OkStatus());
   const std::string object = Stored(&block);
   ASSERT_EQ(object.size(), blocks::ObjectBytes(data.size()));
   EXPECT_TRUE(std::string_view(object).substr(0, data.size()) == data);
   EXPECT_TRUE(Read(block, (8 << 20) - 700, 1000) == data.substr((8 << 20) - 700, 1000));
 
+  server_.Reopen(&block);
   BlockWriting writing(server_.data_port(), WriteRequest(block, WriteStage::kAppend));
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   ASSERT_EQ(writing.Write("more"), absl::OkStatus());
@@ -80,7 +80,7 @@ TEST_F(BucketTest, LargeBlocksAndFaults) {
 TEST_F(BucketTest, WritersGoOnWithoutTheStore) {
   const std::string data = RandomBytes(12 << 20, 2);
   service_.Refuse("POST /bucket/dir", 403, "AccessDenied");
-  ClientBlock block = NewBlock();
+  ClientBlock block = server_.NewBlock();
   BlockWriting writing(server_.data_port(), WriteRequest(block, WriteStage::kCreate));
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   for (size_t at = 0; at < data.size(); at += 1 << 20) {
@@ -100,7 +100,7 @@ TEST_F(BucketTest, WritersGoOnWithoutTheStore) {
 
 // The key lost its rights for a moment.
 TEST_F(BucketTest, ARefusedUpload) {
-  ClientBlock block = NewBlock();
+  ClientBlock block = server_.NewBlock();
   service_.Refuse("PUT /bucket/dir", 403, "AccessDenied");
   EXPECT_TRUE(absl::IsAborted(WriteNew(server_.data_port(), block, "some bytes")));
   EXPECT_EQ(Read(block, 0, 10), "some bytes");

@@ -214,6 +214,28 @@ absl::Status ReadNamespaces(const ConfigReader& reader, Config* out) {
   return absl::OkStatus();
 }
 
+absl::Status ReadNodeOptions(const ConfigReader& reader, blocks::DataNodeOptions* out) {
+  constexpr uint64_t kAny = uint64_t{1} << 50;
+  const auto read_time = [&](const char* key, uint64_t least, Duration unit, Duration* time) {
+    uint64_t count = 0;
+    absl::Status status = reader.Number(key, least, 1'000'000, &count);
+    *time = count * unit;
+    return status;
+  };
+  JFS_RETURN_IF_ERROR(reader.Number("storage.disk.reserve-bytes", 0, kAny, &out->reserve_bytes));
+  JFS_RETURN_IF_ERROR(
+      read_time("storage.pipeline.timeout-seconds", 1, kSecond, &out->pipeline_timeout));
+  JFS_RETURN_IF_ERROR(read_time("storage.gc.interval-seconds", 1, kSecond, &out->gc_interval));
+  JFS_RETURN_IF_ERROR(
+      read_time("storage.replica-cleanup.seconds", 1, kSecond, &out->cleanup_interval));
+  JFS_RETURN_IF_ERROR(
+      reader.Number("storage.scrub.bytes-per-second", 0, kAny, &out->scrub_bytes_per_second));
+  JFS_RETURN_IF_ERROR(read_time("storage.scrub.pause-seconds", 1, kSecond, &out->scrub_pause));
+  JFS_RETURN_IF_ERROR(
+      read_time("storage.orphan-search.hours", 0, 3600 * kSecond, &out->orphan_interval));
+  return reader.Bool("storage.orphan-search.delete", &out->deletes_orphans);
+}
+
 }  // namespace
 
 absl::StatusOr<Config> Interpret(const server::Settings& settings, std::string_view machine_name) {
@@ -233,16 +255,10 @@ absl::StatusOr<Config> Interpret(const server::Settings& settings, std::string_v
   JFS_RETURN_IF_ERROR(ReadStagingDirs(reader, &out));
   JFS_RETURN_IF_ERROR(ReadCacheDirs(reader, &out));
   JFS_RETURN_IF_ERROR(ReadNamespaces(reader, &out));
-  constexpr uint64_t kAny = uint64_t{1} << 50;
-  JFS_RETURN_IF_ERROR(
-      reader.Number("storage.disk.reserve-bytes", 0, kAny, &out.disk_reserve_bytes));
+  JFS_RETURN_IF_ERROR(ReadNodeOptions(reader, &out.node));
   uint64_t connections = 0;
   JFS_RETURN_IF_ERROR(reader.Number("storage.max-connections", 1, 1'000'000, &connections));
   out.max_connections = static_cast<uint32_t>(connections);
-  uint64_t hours = 0;
-  JFS_RETURN_IF_ERROR(reader.Number("storage.orphan-search.hours", 0, 100'000, &hours));
-  out.orphan_search_hours = static_cast<uint32_t>(hours);
-  JFS_RETURN_IF_ERROR(reader.Bool("storage.orphan-search.delete", &out.deletes_orphans));
   JFS_RETURN_IF_ERROR(reader.LogLevel("storage.log.level", &out.log_level));
   return out;
 }

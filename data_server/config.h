@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 
+#include "core/blocks/context.h"
 #include "net/http/guard.h"
 #include "net/security/kerberos.h"
 #include "net/socket.h"
@@ -61,10 +62,8 @@ struct Config {
   std::vector<std::string> staging_dirs;   // for blocks that are being written; at least one
   std::vector<NamespaceStore> namespaces;  // at least one, each name once
   std::vector<CacheDirectory> cache_dirs;  // at least one
-  uint64_t disk_reserve_bytes = 0;         // with less free space, new blocks are refused
+  blocks::DataNodeOptions node;
   uint32_t max_connections = 0;
-  uint32_t orphan_search_hours = 0;  // 0: never
-  bool deletes_orphans = false;
   std::string log_level;  // trace, debug, info, warn, error
 };
 

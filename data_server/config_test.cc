@@ -62,7 +62,7 @@ TEST(Config, ShortestOne) {
   ASSERT_EQ(config->namespaces.size(), 1u);
   EXPECT_EQ(config->namespaces[0].name, "test");
   EXPECT_EQ(config->namespaces[0].uri, "file:///mnt/blocks");
-  EXPECT_EQ(config->disk_reserve_bytes, uint64_t{1} << 30);
+  EXPECT_EQ(config->node.reserve_bytes, uint64_t{1} << 30);
   EXPECT_EQ(config->max_connections, 4096u);
   EXPECT_EQ(config->log_level, "info");
 }
@@ -96,9 +96,29 @@ TEST(Config, EverythingSet) {
   EXPECT_EQ(config->namespaces[0].access_secret, "se/cret=1");
   EXPECT_EQ(config->namespaces[1].region, "eu-west-3");
   EXPECT_EQ(config->namespaces[2].endpoint, "http://10.0.0.9:9000");
-  EXPECT_EQ(config->disk_reserve_bytes, 0u);
+  EXPECT_EQ(config->node.reserve_bytes, 0u);
   EXPECT_EQ(config->max_connections, 10u);
   EXPECT_EQ(config->log_level, "debug");
+}
+
+TEST(Config, TimersOfTheDataPath) {
+  const auto timers = [](const blocks::DataNodeOptions& node) {
+    return std::vector<uint64_t>{node.pipeline_timeout / kSecond, node.gc_interval / kSecond,
+                                 node.cleanup_interval / kSecond, node.scrub_bytes_per_second,
+                                 node.scrub_pause / kSecond,      node.orphan_interval / kSecond};
+  };
+  EXPECT_EQ(timers(Read(kShortest).value().node), timers({}));
+  const absl::StatusOr<Config> config =
+      Read(kShortest +
+           "storage.pipeline.timeout-seconds=1\nstorage.gc.interval-seconds=2\n"
+           "storage.replica-cleanup.seconds=3\nstorage.scrub.bytes-per-second=0\n"
+           "storage.scrub.pause-seconds=5\nstorage.orphan-search.hours=2\n");
+  ASSERT_TRUE(config.ok()) << config.status();
+  EXPECT_THAT(timers(config->node), ElementsAre(1, 2, 3, 0, 5, 7200));
+  for (const std::string key : {"storage.pipeline.timeout-seconds", "storage.gc.interval-seconds",
+                                "storage.replica-cleanup.seconds", "storage.scrub.pause-seconds"}) {
+    EXPECT_THAT(std::string(Read(kShortest + key + "=0\n").status().message()), HasSubstr(key));
+  }
 }
 
 TEST(Config, KeysOfJindoFsAreAccepted) {

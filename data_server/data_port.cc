@@ -157,7 +157,7 @@ void DataPort::Serve(Stream* stream) {
   const absl::StatusOr<bool> logged_in = guard == nullptr ? false : LogIn(*guard, stream);
   result = logged_in.status();
   if (!result.ok() && !absl::IsUnavailable(result)) ++services_.counters->denied_clients;
-  while (result.ok() && !*services_.leaving) {
+  while (result.ok() && !services_.context().tasks->stopped()) {
     net::data::Operation operation;
     result = ReceiveOperation(stream, patience, &operation);
     if (!result.ok()) {
@@ -181,6 +181,9 @@ void DataPort::Serve(Stream* stream) {
     result = std::visit(
         Overload{[&](const net::data::ReadBlock& in) { return ReadBlock(services_, in, stream); },
                  [&](const net::data::WriteBlock& in) { return WriteBlock(services_, in, stream); },
+                 [&](const net::data::TransferBlock& in) {
+                   return TransferBlock(services_, in, stream);
+                 },
                  [&](const net::data::BlockChecksum& in) {
                    return ChecksumBlock(services_, in, stream);
                  },
@@ -191,11 +194,12 @@ void DataPort::Serve(Stream* stream) {
                  }},
         operation);
     // A reader that has enough closes in the middle.
-    if (reads && !result.ok() && !absl::IsUnavailable(result)) ++services_.counters->failed_reads;
-    if (!reads && !result.ok()) ++services_.counters->failed_writes;
+    const bool writes = std::holds_alternative<net::data::WriteBlock>(operation);
+    if (!writes && !result.ok() && !absl::IsUnavailable(result)) ++services_.counters->failed_reads;
+    if (writes && !result.ok()) ++services_.counters->failed_writes;
     if (!reads) {
       // Who has written a block to its end sends no more.
-      wait = !result.ok() || !std::holds_alternative<net::data::WriteBlock>(operation);
+      wait = !result.ok() || !writes;
       break;
     }
     patience = kNextOperationPatience;

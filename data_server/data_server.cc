@@ -3,41 +3,22 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/escaping.h"
-
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "data_server/random_id.h"
 #include "data_server/status_page.h"
+#include "data_server/stores.h"
 #include "net/socket.h"
 #include "server/process/system_names.h"
 #include "spdlog/spdlog.h"
-#include "storage/posix.h"
 
 namespace jfs::data_server {
 namespace {
 
 constexpr Duration kPublishEvery = kSecond;
 // A block that is being stored takes less than its client waits.
-constexpr Duration kDrainPatience = 60 * kSecond;
-constexpr char kIdFile[] = "server-id";
-constexpr size_t kIdBytes = 2 * kRandomIdBytes;  // in hexadecimal
-
-// Returns the id that this server always has, and creates it at the first start. It is beside the
-// blocks that only this server has, because the masters find them by it.
-absl::StatusOr<std::string> ReadId(const std::string& directory) {
-  const absl::StatusOr<std::string> known =
-      storage::ReadSmallFile(storage::JoinPath(directory, kIdFile), kIdBytes + 1);
-  if (known.ok() && known->size() == kIdBytes) return *known;
-  if (known.ok()) {
-    return absl::DataLossError(Concat(storage::JoinPath(directory, kIdFile),
-                                      " is damaged: it should have 32 hexadecimal digits"));
-  }
-  if (!absl::IsNotFound(known.status())) return known.status();
-  std::string id = absl::BytesToHexString(RandomId());
-  JFS_RETURN_IF_ERROR(storage::ReplaceFile(directory, kIdFile, id));
-  return id;
-}
+constexpr Duration kDrainTimeout = 60 * kSecond;
+// Background work can be cut off at any point.
+constexpr Duration kTaskTimeout = 5 * kSecond;
 
 }  // namespace
 
@@ -48,33 +29,38 @@ absl::StatusOr<std::unique_ptr<DataServer>> DataServer::Create(const Config& con
   return server;
 }
 
+absl::Status DataServer::OpenNode(const Config& config,
+                                  const net::hadoop::IpcClient::Options& masters) {
+  Parts& parts = *parts_;
+  std::vector<blocks::Disk*> disks;
+  for (const std::string& directory : config.staging_dirs) {
+    JFS_ASSIGN_OR_RETURN(parts.disks.emplace_back(), PosixDisk::Lock(directory));
+    disks.push_back(parts.disks.back().get());
+  }
+  if (std::any_of(config.namespaces.begin(), config.namespaces.end(), &IsBucket)) {
+    JFS_ASSIGN_OR_RETURN(parts.cache, ObjectCache::Create(config.cache_dirs));
+  }
+  JFS_ASSIGN_OR_RETURN(std::vector<blocks::StoreConfig> stores,
+                       OpenStores(config.namespaces, parts.cache.get()));
+  parts.masters = std::make_unique<MasterClient>(masters);
+  JFS_ASSIGN_OR_RETURN(parts.node, blocks::DataNode::Open(&parts.env, disks, parts.masters.get(),
+                                                          std::move(stores), config.node));
+  return absl::OkStatus();
+}
+
 absl::Status DataServer::Open(const Config& config) {
   Parts& parts = *parts_;
   // With Kerberos, the ticket names the user.
-  const std::string user = config.kerberos ? "" : server::ProcessUser();
-  const net::security::SaslStarter kerberos =
-      config.kerberos ? net::security::StartKerberos(*config.kerberos) : nullptr;
+  const net::hadoop::IpcClient::Options masters{
+      .addresses = config.masters,
+      .user = config.kerberos ? "" : server::ProcessUser(),
+      .kerberos = config.kerberos ? net::security::StartKerberos(*config.kerberos) : nullptr};
   net::RaiseOpenFileLimit();
-  JFS_ASSIGN_OR_RETURN(parts.open_blocks,
-                       OpenBlocks::Open({.directories = config.staging_dirs,
-                                         .reserve_bytes = config.disk_reserve_bytes}));
-  JFS_ASSIGN_OR_RETURN(id_, ReadId(config.staging_dirs[0]));
-  const bool has_buckets =
-      std::any_of(config.namespaces.begin(), config.namespaces.end(),
-                  [](const NamespaceStore& one) { return !one.uri.starts_with("file://"); });
-  if (has_buckets) {
-    JFS_ASSIGN_OR_RETURN(parts.cache, ObjectCache::Create(config.cache_dirs));
-  }
-  JFS_ASSIGN_OR_RETURN(
-      parts.volumes, Volumes::Create(config.namespaces, config.staging_dirs[0], parts.cache.get()));
-  parts.masters = std::make_unique<Masters>(config.masters, user, kerberos);
+  JFS_RETURN_IF_ERROR(OpenNode(config, masters));
   if (config.kerberos) parts.guard = std::make_shared<AccessGuard>(config.data_protections);
-  parts.services = {.masters = parts.masters.get(),
-                    .volumes = parts.volumes.get(),
-                    .open_blocks = parts.open_blocks.get(),
+  parts.services = {.node = parts.node.get(),
                     .memory = &parts.memory,
                     .counters = &parts.counters,
-                    .leaving = &parts.leaving,
                     .guard = parts.guard.get()};
   JFS_RETURN_IF_ERROR(status_.Start({config.bind_host, config.http_port}));
   ipc_ = std::make_unique<IpcPort>(parts.services, loop_, config.kerberos);
@@ -82,53 +68,52 @@ absl::Status DataServer::Open(const Config& config) {
   parts.data = std::make_unique<DataPort>(parts.services, config.max_connections);
   JFS_RETURN_IF_ERROR(parts.data->Start({config.bind_host, config.data_port}));
 
-  Upkeep::Options upkeep{.masters = config.masters, .user = user, .kerberos = kerberos};
-  upkeep.self.set_id(id_);
-  if (!config.advertised_address.empty()) upkeep.self.set_address(config.advertised_address);
-  upkeep.self.set_hostname(config.host_name);
-  upkeep.self.set_dataport(data_port());
-  upkeep.self.set_ipcport(ipc_port());
-  upkeep.self.set_httpport(http_port());
-  upkeep_ = std::make_unique<Upkeep>(parts.services, upkeep);
-  upkeep_->Start();
-  orphans_ = std::make_unique<OrphanCleaner>(
-      parts.services,
-      OrphanCleaner::Options{.every = config.orphan_search_hours * Duration{3600} * kSecond,
-                             .deletes = config.deletes_orphans});
-  orphans_->Start();
+  heartbeats_ = std::make_unique<Heartbeats>(
+      &parts.env, masters, parts.guard.get(),
+      [node = parts.node.get(), address = config.advertised_address, name = config.host_name,
+       data = data_port(), ipc = ipc_port(), http = http_port()] {
+        blocks::DataServerInfo self = node->Describe();
+        self.address = address;
+        self.host_name = name;
+        self.data_port = data;
+        self.ipc_port = ipc;
+        self.http_port = http;
+        return self;
+      });
+  JFS_RETURN_IF_ERROR(parts.node->Start());
+  JFS_RETURN_IF_ERROR(heartbeats_->Start());
   Publish();
-  spdlog::info(Concat("data server ", id_, " listens for clients on port ", data_port()));
+  spdlog::info(
+      Concat("data server ", parts.node->id(), " listens for clients on port ", data_port()));
   return absl::OkStatus();
 }
 
 DataServer::~DataServer() {
   loop_->Cancel(timer_);
   if (drain_.joinable()) drain_.join();
-  if (all_ended_) return;
-  // After a failed start there is nothing to wait for.
-  if (parts_->data == nullptr || parts_->data->Stop(0)) return;
-  // Some threads still wait for a disk or a store, and use all this. The process ends anyway.
-  orphans_.reset();
-  upkeep_.reset();
+  heartbeats_.reset();
   ipc_.reset();
+  if (parts_->node == nullptr) return;
+  const bool clients_ended = parts_->data == nullptr || parts_->data->Stop(0);
+  if (parts_->node->Stop(kTaskTimeout) && clients_ended) return;
+  // Some threads still wait for a disk, a store or a master, and use all this. The process ends.
   (void)parts_.release();
 }
 
 void DataServer::Drain() {
   if (drain_.joinable()) return loop_->Stop();
   spdlog::info("ending: blocks that are being stored are finished first");
-  parts_->leaving = true;
+  parts_->node->BeginStop();
   drain_ = std::thread([this] {
-    all_ended_ = parts_->data->Stop(kDrainPatience);
-    orphans_->Stop();
-    upkeep_->Stop();
+    (void)parts_->data->Stop(kDrainTimeout);
+    heartbeats_->Stop();
     loop_->Stop();
   });
 }
 
 void DataServer::Publish() {
-  status_.Publish(DescribeStatus(id_, parts_->services, parts_->data->connections(), upkeep_.get(),
-                                 orphans_.get(), parts_->cache.get()));
+  status_.Publish(DescribeStatus(parts_->services, parts_->env, parts_->data->connections(),
+                                 heartbeats_->masters(), parts_->cache.get()));
   timer_ = loop_->After(kPublishEvery, [this] { Publish(); });
 }
 

@@ -1,33 +1,32 @@
 #ifndef DATA_SERVER_DATA_SERVER_H_
 #define DATA_SERVER_DATA_SERVER_H_
 
-#include <atomic>
 #include <memory>
-#include <string>
 #include <thread>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
+#include "core/blocks/data_node.h"
 #include "data_server/config.h"
 #include "data_server/data_port.h"
+#include "data_server/heartbeats.h"
 #include "data_server/ipc_port.h"
-#include "data_server/masters.h"
+#include "data_server/master_client.h"
 #include "data_server/memory_budget.h"
 #include "data_server/object_cache.h"
-#include "data_server/open_blocks.h"
-#include "data_server/orphan_cleaner.h"
+#include "data_server/posix_disk.h"
 #include "data_server/services.h"
-#include "data_server/upkeep.h"
-#include "data_server/volumes.h"
+#include "data_server/thread_env.h"
 #include "net/event_loop.h"
 #include "net/http/status_server.h"
 #include "server/process/program.h"
 
 namespace jfs::data_server {
 
-// One data server as a process. Clients write and read blocks with threads of their own. All else
-// lives on the loop's thread.
+// One data server as a process: a blocks::DataNode with threads, files and ports. Each client of
+// the data port has a thread of its own. The other ports live on the loop's thread.
 class DataServer : public server::Daemon {
  public:
   // Opens directories, stores and ports. Errors name the setting, and the way out. The masters need
@@ -48,13 +47,13 @@ class DataServer : public server::Daemon {
  private:
   // What the threads of clients use. In the order in which the later ones need the earlier ones.
   struct Parts {
-    std::atomic<bool> leaving = false;
+    ThreadEnv env;
     Counters counters;
     MemoryBudget memory{256 << 20};
-    std::unique_ptr<OpenBlocks> open_blocks;
+    std::vector<std::unique_ptr<PosixDisk>> disks;
     std::unique_ptr<ObjectCache> cache;
-    std::unique_ptr<Volumes> volumes;
-    std::unique_ptr<Masters> masters;
+    std::unique_ptr<MasterClient> masters;
+    std::unique_ptr<blocks::DataNode> node;
     std::shared_ptr<AccessGuard> guard;
     Services services;
     std::unique_ptr<DataPort> data;
@@ -63,18 +62,16 @@ class DataServer : public server::Daemon {
   DataServer(const Config& config, net::EventLoop* loop)
       : loop_(loop), parts_(new Parts), status_({.guard = config.http_guard}) {}
   absl::Status Open(const Config& config);
+  absl::Status OpenNode(const Config& config, const net::hadoop::IpcClient::Options& masters);
   void Publish();
 
   net::EventLoop* const loop_;
-  std::string id_;
   std::unique_ptr<Parts> parts_;
   net::StatusServer status_;
   std::unique_ptr<IpcPort> ipc_;
-  std::unique_ptr<Upkeep> upkeep_;
-  std::unique_ptr<OrphanCleaner> orphans_;
+  std::unique_ptr<Heartbeats> heartbeats_;
   net::EventLoop::TimerId timer_;
   std::thread drain_;
-  bool all_ended_ = false;  // written by drain_, read after it has ended
 };
 
 }  // namespace jfs::data_server

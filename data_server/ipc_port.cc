@@ -4,6 +4,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/version.h"
+#include "core/blocks/block_reader.h"
 #include "net/data/proto/client_datanode.pb.h"
 #include "net/data/protocol.h"
 #include "net/hadoop/block_access.h"
@@ -17,22 +18,6 @@ constexpr size_t kThreads = 4;
 
 using ::hadoop::hdfs::GetReplicaVisibleLengthRequestProto;
 using ::hadoop::hdfs::GetReplicaVisibleLengthResponseProto;
-
-// Returns how many bytes of a block a reader may see.
-absl::StatusOr<std::optional<uint64_t>> VisibleLength(OpenBlocks* blocks, ns::BlockId id,
-                                                      uint64_t generation_stamp,
-                                                      uint64_t known_to_masters) {
-  const absl::StatusOr<std::optional<OpenBlocks::View>> open = blocks->Look(id);
-  if (!open.ok()) return open.status();
-  // A copy with an older stamp is left over from before a truncation.
-  if (*open && (*open)->block.generation_stamp >= generation_stamp) return (*open)->block.bytes;
-  // A block that was truncated since has a newer stamp.
-  const std::optional<ns::Object> stored = blocks->FindStored(id, generation_stamp);
-  if (stored) return stored->bytes;
-  // A writer that appends may not have come here yet.
-  if (known_to_masters > 0) return known_to_masters;
-  return std::nullopt;
-}
 
 net::hadoop::IpcServer::Options MakePortOptions(
     const AccessGuard* guard, const std::optional<net::security::KerberosClient>& kerberos) {
@@ -97,22 +82,22 @@ void IpcPort::TellVisibleLength(const net::hadoop::IncomingCall& call) {
                                 net::hadoop::AccessError("This needs a token for the block."));
     }
   }
-  threads_.Run([this, handle, blocks = services_.open_blocks, id = in.block().blockid(),
-                stamp = in.block().generationstamp(),
-                known = in.block().numbytes()]() -> net::LookupThreads::Then {
-    const absl::StatusOr<std::optional<uint64_t>> length = VisibleLength(blocks, id, stamp, known);
-    return [this, handle, id, length] {
-      if (!length.ok()) {
-        return server_.ReplyError(handle, std::nullopt,
-                                  net::hadoop::IoError(std::string(length.status().message())));
-      }
-      if (!length->has_value()) {
+  threads_.Run([this, handle, block = in.block()]() -> net::LookupThreads::Then {
+    const absl::StatusOr<uint64_t> length = blocks::VisibleLength(
+        services_.context(), block.blockid(), block.generationstamp(), block.numbytes());
+    return [this, handle, length] {
+      // If all servers lack the replica, Java clients take that as a length of 0.
+      if (absl::IsNotFound(length.status())) {
         return server_.ReplyError(handle, std::nullopt,
                                   {.exception_class = net::data::kReplicaNotFoundClass,
-                                   .message = Concat("Block ", id, " is not here")});
+                                   .message = MessageOf(length.status())});
+      }
+      if (!length.ok()) {
+        return server_.ReplyError(handle, std::nullopt,
+                                  net::hadoop::IoError(MessageOf(length.status())));
       }
       GetReplicaVisibleLengthResponseProto out;
-      out.set_length(**length);
+      out.set_length(*length);
       server_.Reply(handle, std::nullopt, out);
     };
   });

@@ -53,7 +53,10 @@ class OneObject : public blocks::ObjectStore {
     return nullptr;
   }
   absl::StatusOr<uint64_t> SizeOf(const std::string& /*name*/) override { return content_.size(); }
-  absl::Status Delete(const std::string& /*name*/) override { return absl::OkStatus(); }
+  absl::Status Put(const std::string& /*name*/, std::string_view /*bytes*/) override { return {}; }
+  absl::Status Probe(const std::string& /*name*/) override { return {}; }
+  std::vector<absl::Status> Delete(std::span<const std::string> /*names*/) override { return {}; }
+  bool IsAt(std::string_view /*uri*/) const override { return false; }
   absl::Status List(
       const std::string& /*prefix*/,
       absl::FunctionRef<void(const std::string& name, uint64_t bytes)> /*found*/) override {

@@ -1,13 +1,12 @@
 #ifndef DATA_SERVER_OPERATIONS_H_
 #define DATA_SERVER_OPERATIONS_H_
 
-#include <cstdint>
-#include <string_view>
+#include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-#include "data_server/block_reader.h"
+#include "core/blocks/block_token.h"
 #include "data_server/services.h"
 #include "data_server/stream.h"
 #include "net/data/operation.h"
@@ -30,18 +29,16 @@ absl::Status ReadBlock(const Services& services, const net::data::ReadBlock& req
 // The connection ends after each of these.
 absl::Status WriteBlock(const Services& services, const net::data::WriteBlock& request,
                         Stream* stream);
+absl::Status TransferBlock(const Services& services, const net::data::TransferBlock& request,
+                           Stream* stream);
 absl::Status ChecksumBlock(const Services& services, const net::data::BlockChecksum& request,
                            Stream* stream);
-
-// Waits until the client says that it has everything. Some close the connection instead.
-absl::Status AwaitStatus(Stream* stream);
 
 // Sends an error to the client, and returns it. Some clients show the message to their user.
 absl::Status Refuse(const absl::Status& why, Stream* stream);
 
-// Finds the bytes of a block that a client wants to read. NotFound if they are not here.
-absl::StatusOr<BlockReader> FindBlock(const Services& services, const net::data::Block& block,
-                                      std::string_view token, uint64_t wanted_bytes);
+// Returns what a master has put into the identifier of a block token.
+absl::StatusOr<blocks::BlockToken> ReadToken(const std::string& identifier);
 
 }  // namespace jfs::data_server
 

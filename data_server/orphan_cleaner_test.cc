@@ -1,15 +1,16 @@
-#include "data_server/orphan_cleaner.h"
+#include "core/blocks/orphan_cleaner.h"
 
+#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <string>
 
 #include "gtest/gtest.h"
 
-#include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/blocks/object_format.h"
 #include "data_server/testing/fake_masters.h"
+#include "data_server/testing/local_node.h"
 #include "storage/testing/temporary_directory.h"
 
 namespace jfs::data_server {
@@ -17,20 +18,17 @@ namespace {
 
 class OrphanCleanerTest : public testing::Test {
  protected:
-  std::unique_ptr<Volumes> OpenVolumes() {
-    const std::string store = root_.path() + "/store";
-    std::filesystem::create_directory(store);
-    auto volumes =
-        Volumes::Create({{FakeMasters::kNamespaceName, "file://" + store}}, root_.path());
-    CHECK(volumes.ok()) << volumes.status();
-    EXPECT_EQ((*volumes)->Open({{FakeMasters::kNamespaceName, FakeMasters::kNamespace}}, &masters_),
-              absl::OkStatus());
-    return *std::move(volumes);
+  // Starts a server. `deletes` and `most_percent` are as in DataNodeOptions.
+  blocks::OrphanCleaner Cleaner(bool deletes, uint32_t most_percent) {
+    const LocalNode& node = nodes_.emplace_back(
+        fake_, std::vector<NamespaceStore>{{FakeMasters::kNamespaceName, "file://" + root_.path()}},
+        blocks::DataNodeOptions{.deletes_orphans = deletes, .most_orphans_percent = most_percent});
+    EXPECT_EQ(node.volumes().Refresh(), absl::OkStatus());
+    return blocks::OrphanCleaner(node.context());
   }
 
   std::string PathOf(const blocks::ObjectId& id) const {
-    return Concat(root_.path(), "/store/",
-                  blocks::ObjectName(volumes_->Of(FakeMasters::kNamespace)->id, id));
+    return Concat(root_.path(), "/", nodes_.front().volumes().all().front()->NameOf(id));
   }
   void Store(const blocks::ObjectId& id) const {
     std::filesystem::create_directories(std::filesystem::path(PathOf(id)).parent_path());
@@ -40,19 +38,15 @@ class OrphanCleanerTest : public testing::Test {
 
   const storage::TemporaryDirectory root_;
   FakeMasters fake_;
-  Masters masters_{{fake_.address()}, "root"};
-  const std::unique_ptr<Volumes> volumes_ = OpenVolumes();
-  Counters counters_;
-  const Services services_ = {
-      .masters = &masters_, .volumes = volumes_.get(), .counters = &counters_};
+  std::deque<LocalNode> nodes_;
 };
 
 TEST_F(OrphanCleanerTest, DeletesWhatItFindsTwice) {
+  blocks::OrphanCleaner cleaner = Cleaner(/*deletes=*/true, 100);
   const blocks::ObjectId used{1, 10}, orphan{2, 11}, late{3, 12};
   Store(used);
   Store(orphan);
-  fake_.Use(used.block, used.stamp);
-  OrphanCleaner cleaner(services_, {.deletes = true, .most_percent = 100});
+  fake_.SetBlock({.block = {.id = used.block, .object = {FakeMasters::kFirstVolume, used.stamp}}});
   ASSERT_EQ(cleaner.Run(), absl::OkStatus());
   EXPECT_TRUE(Exists(orphan));
   EXPECT_EQ(cleaner.totals().orphans, 1u);
@@ -63,13 +57,12 @@ TEST_F(OrphanCleanerTest, DeletesWhatItFindsTwice) {
   EXPECT_FALSE(Exists(orphan));
   EXPECT_TRUE(Exists(late));
   EXPECT_TRUE(Exists(used));
-  EXPECT_EQ(counters_.objects_deleted, 1u);
 }
 
 TEST_F(OrphanCleanerTest, OnlyCountsUnlessItMayDelete) {
+  blocks::OrphanCleaner counting = Cleaner(/*deletes=*/false, 100);
+  blocks::OrphanCleaner careful = Cleaner(/*deletes=*/true, 1);
   Store({2, 11});
-  OrphanCleaner counting(services_, {.most_percent = 100});
-  OrphanCleaner careful(services_, {.deletes = true});
   for (int i = 0; i < 3; ++i) {
     ASSERT_EQ(counting.Run(), absl::OkStatus());
     ASSERT_EQ(careful.Run(), absl::OkStatus());
@@ -78,8 +71,8 @@ TEST_F(OrphanCleanerTest, OnlyCountsUnlessItMayDelete) {
 }
 
 TEST_F(OrphanCleanerTest, DeletesNothingWithoutTheMasters) {
+  blocks::OrphanCleaner cleaner = Cleaner(/*deletes=*/true, 100);
   Store({2, 11});
-  OrphanCleaner cleaner(services_, {.deletes = true, .most_percent = 100});
   ASSERT_EQ(cleaner.Run(), absl::OkStatus());
   fake_.Refuse("listUsedObjects", "not now");
   EXPECT_FALSE(cleaner.Run().ok());

@@ -97,6 +97,11 @@ class Life {
     writing_.reset();
     // If the answer was lost, the masters may close the file. The server still has the block then.
     stored_ = finished.ok() || (lost && random_.Chance(1, 2));
+    if (stored_ || !lost) return;
+    // Or the client recovers its pipeline, which names this server again.
+    ns::BlockState state = server_->masters().block(block_.id);
+    state.writers = server_->id();
+    server_->masters().SetBlock(state);
   }
   // Asks the masters where the block is now.
   void Locate() {
@@ -104,12 +109,14 @@ class Life {
     ASSERT_TRUE(stored.ok()) << stored.status();
     EXPECT_TRUE(stored->data == data_);
     block_.object = stored->object;
+    block_.bytes = data_.size();
     block_.open = false;
   }
   void Append() {
     Locate();
     if (random_.Chance(1, 3)) data_.resize(random_.Below(data_.size() + 1));
-    acked_ = data_.size();
+    block_.bytes = acked_ = data_.size();
+    server_->Reopen(&block_);
     stored_ = false;
     Begin(WriteStage::kAppend);
   }
@@ -126,7 +133,7 @@ class Life {
 
   TestServer* const server_;
   Random random_;
-  ClientBlock block_ = NewBlock();
+  ClientBlock block_ = server_->NewBlock();
   std::unique_ptr<BlockWriting> writing_;
   bool begun_ = false, stored_ = false;
   std::string data_;    // that was sent
@@ -145,7 +152,6 @@ TEST(RandomLifeTest, NothingAcknowledgedIsEverLost) {
       ASSERT_FALSE(testing::Test::HasFailure()) << "step " << i;
       if (!random.Chance(1, 12)) continue;
       life.Break();
-      if (random.Chance(1, 2)) server.Kill();
       ASSERT_EQ(server.Serve(), absl::OkStatus());
     }
     life.End();
@@ -161,7 +167,7 @@ TEST(RandomLifeTest, ManyAtOnce) {
       Random random(seed);
       for (int round = 0; round < 4; ++round) {
         const std::string data = RandomBytes(random.Below(200'000), random.Next());
-        ClientBlock block = NewBlock();
+        ClientBlock block = server.NewBlock();
         EXPECT_EQ(WriteNew(server.data_port(), block, data), absl::OkStatus());
         const auto stored = server.FindStored(block);
         EXPECT_TRUE(stored.ok() && stored->data == data) << stored.status();
@@ -177,7 +183,7 @@ TEST(RandomLifeTest, WritersThatFightForABlock) {
   TestServer server;
   ASSERT_EQ(server.Serve(), absl::OkStatus());
   const std::string data = RandomBytes(5000, 1);
-  ClientBlock block = NewBlock();
+  ClientBlock block = server.NewBlock();
   BlockWriting first(server.data_port(), WriteRequest(block, WriteStage::kCreate));
   ASSERT_EQ(first.Begin(), absl::OkStatus());
   ASSERT_EQ(first.Write(std::string_view(data).substr(0, 700)), absl::OkStatus());

@@ -4,18 +4,20 @@
 
 #include "core/base/codec.h"
 #include "core/base/concat.h"
-#include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
-#include "core/blocks/block_token.h"
+#include "core/blocks/block_reader.h"
 #include "core/digest/digest.h"
 #include "data_server/operations.h"
 #include "net/data/answer.h"
 #include "net/data/packet.h"
+#include "storage/objects/file_store.h"
+#include "storage/posix.h"
 
 // Operations that only read: the bytes of a block, and its checksum.
 namespace jfs::data_server {
 namespace {
 
+using blocks::BlockReader;
 using blocks::kChunkBytes;
 using blocks::SumFormat;
 using blocks::SumType;
@@ -23,7 +25,7 @@ using blocks::SumType;
 // The data of a packet to a reader. It is a multiple of kChunkBytes.
 constexpr uint64_t kReadPacketBytes = 256 << 10;
 // A client that has everything says so at once, or closes.
-constexpr Duration kStatusPatience = 60 * kSecond;
+constexpr Duration kStatusTimeout = 60 * kSecond;
 // The checksums of a block of 16 GiB.
 constexpr uint64_t kMostSumBytes = uint64_t{128} << 20;
 constexpr SumFormat kStoredFormat{SumType::kCrc32c, kChunkBytes};
@@ -32,86 +34,86 @@ std::string NameOf(const net::data::Block& block) {
   return Concat("block ", block.id, " with generation stamp ", block.generation_stamp);
 }
 
-absl::StatusOr<BlockReader> OpenObject(const Services& services, const net::data::Block& block,
-                                       const ns::Object& object) {
-  const Volume* const volume = services.volumes->Numbered(object.volume);
-  if (volume != nullptr) return BlockReader(volume, block.id, object);
-  return absl::FailedPreconditionError(
-      Concat(NameOf(block), " is in volume ", object.volume,
-             ", which this server does not know. Check jfs.namespaces.NAME.oss.uri: all data "
-             "servers need the address that the block was written with"));
-}
+// Sends the packets of one read.
+class BlockSender {
+ public:
+  BlockSender(const SumFormat& format, BlockReader* reader, Stream* stream)
+      : format_(format), reader_(reader), stream_(stream) {}
 
-// Sends one packet after the text `before`.
-absl::Status SendPacket(const SumFormat& format, net::data::PacketHeader header, uint64_t end,
-                        BlockReader* reader, Stream* stream, std::string* before) {
-  const bool with_sums = format.type != SumType::kNone;
-  header.data_bytes = static_cast<uint32_t>(end - header.offset);
-  header.checksum_bytes = static_cast<uint32_t>(format.SizeFor(header.data_bytes));
-  const bool whole_chunks = end % kChunkBytes == 0 || end == reader->bytes();
-  // The first bytes are read here: if that fails, the client can still be told why.
-  if (const int file = header.sequence > 0 && whole_chunks ? reader->OpenFile() : -1; file >= 0) {
-    std::string_view sums;
-    if (with_sums) JFS_RETURN_IF_ERROR(reader->ReadSumsOf(header.offset, end, &sums));
-    net::data::AppendPacketHeader(header, before);
-    return stream->SendFile({*before, sums}, file, header.offset, header.data_bytes);
+  // Accepts the read, and sends the bytes [begin, end).
+  absl::Status Send(uint64_t begin, uint64_t end, Counters* counters) {
+    header_.offset = begin;
+    net::data::AppendReadAccepted(format_, begin, &unsent_);
+    while (header_.offset < end) {
+      // The client goes on at another server, or here after the restart.
+      if (stream_->interrupted()) return absl::UnavailableError("this data server ends");
+      const uint64_t piece_end = std::min(end, header_.offset + kReadPacketBytes);
+      JFS_RETURN_IF_ERROR(SendPacket(piece_end));
+      counters->bytes_read += piece_end - header_.offset;
+      unsent_.clear();
+      header_ = {.offset = piece_end, .sequence = header_.sequence + 1};
+    }
+    header_.last = true;
+    net::data::AppendPacketHeader(header_, &unsent_);
+    return stream_->Send({unsent_});
   }
-  BlockReader::Piece piece;
-  if (const absl::Status read = reader->Read(header.offset, end, &piece); !read.ok()) {
-    return header.sequence == 0 ? Refuse(read, stream) : read;
-  }
-  if (!with_sums) piece.sums = {};
-  net::data::AppendPacketHeader(header, before);
-  return stream->Send({*before, piece.sums, piece.data});
-}
 
-// Accepts the read, and sends the bytes [begin, end) in packets.
-absl::Status SendPackets(const SumFormat& format, uint64_t begin, uint64_t end, BlockReader* reader,
-                         Stream* stream, Counters* counters) {
-  net::data::PacketHeader header{.offset = begin};
-  std::string bytes;
-  net::data::AppendReadAccepted(format, begin, &bytes);
-  while (header.offset < end) {
-    // The client goes on at another server, or here after the restart.
-    if (stream->interrupted()) return absl::UnavailableError("this data server ends");
-    const uint64_t piece_end = std::min(end, header.offset + kReadPacketBytes);
-    JFS_RETURN_IF_ERROR(SendPacket(format, header, piece_end, reader, stream, &bytes));
-    bytes.clear();
-    counters->bytes_read += piece_end - header.offset;
-    header.offset = piece_end;
-    ++header.sequence;
-  }
-  header.last = true;
-  net::data::AppendPacketHeader(header, &bytes);
-  return stream->Send({bytes});
-}
-
-absl::StatusOr<uint32_t> SumOfFirst(uint64_t bytes, BlockReader* reader) {
-  if (bytes == reader->bytes()) return reader->crc32c();
-  uint32_t crc = 0;
-  for (uint64_t at = 0; at < bytes; at += kReadPacketBytes) {
+ private:
+  absl::Status SendPacket(uint64_t end) {
+    header_.data_bytes = static_cast<uint32_t>(end - header_.offset);
+    header_.checksum_bytes = static_cast<uint32_t>(format_.SizeFor(header_.data_bytes));
+    net::data::AppendPacketHeader(header_, &unsent_);
+    // The reader gets the first bytes: it checks the footer, and an error can still be answered.
+    if (header_.sequence == 1) OpenFile();
+    if (file_.valid() && (end % kChunkBytes == 0 || end == object_bytes_) && ReadSumsFromFile()) {
+      return stream_->SendFile({unsent_, sums_}, file_.get(), header_.offset, header_.data_bytes);
+    }
     BlockReader::Piece piece;
-    JFS_RETURN_IF_ERROR(reader->Read(at, std::min(bytes, at + kReadPacketBytes), &piece));
-    JFS_RETURN_IF_ERROR(reader->Verify(at, piece));
-    crc = Crc32c(piece.data, crc);
+    if (const absl::Status read = reader_->Read(header_.offset, end, &piece); !read.ok()) {
+      return header_.sequence == 0 ? Refuse(read, stream_) : read;
+    }
+    // Java clients report wrong checksums to the masters. Others do not, so this makes a suspect.
+    (void)reader_->Verify(header_.offset, piece);
+    if (format_.type == SumType::kNone) piece.sums = {};
+    return stream_->Send({unsent_, piece.sums, piece.data});
   }
-  return crc;
+
+  // An object in a directory can be sent without a copy. If anything is wrong, the reader says
+  // what.
+  void OpenFile() {
+    if (reader_->volume() == nullptr) return;
+    const auto* const store = dynamic_cast<const storage::FileStore*>(&reader_->volume()->store());
+    if (store == nullptr) return;
+    absl::StatusOr<storage::UniqueFd> opened = store->Open(reader_->object_name());
+    if (opened.ok()) file_ = *std::move(opened);
+    object_bytes_ = reader_->object().bytes;
+  }
+
+  bool ReadSumsFromFile() {
+    sums_.resize(header_.checksum_bytes);
+    const uint64_t offset = object_bytes_ + header_.offset / kChunkBytes * blocks::kSumBytes;
+    uint64_t got = 0;
+    return storage::ReadAt(file_.get(), offset, sums_.data(), sums_.size(), &got) == 0 &&
+           got == sums_.size();
+  }
+
+  const SumFormat format_;
+  BlockReader* const reader_;
+  Stream* const stream_;
+  net::data::PacketHeader header_;
+  std::string unsent_, sums_;
+  storage::UniqueFd file_;
+  uint64_t object_bytes_ = 0;  // of the block in that file
+};
+
+absl::StatusOr<BlockReader> OpenBlock(const Services& services, const net::data::Block& block,
+                                      const std::string& identifier, uint64_t wanted_bytes) {
+  JFS_ASSIGN_OR_RETURN(const blocks::BlockToken token, ReadToken(identifier));
+  return BlockReader::Open(services.context(), token, block.id, block.generation_stamp,
+                           wanted_bytes);
 }
 
 }  // namespace
-
-absl::Status AwaitStatus(Stream* stream) {
-  while (true) {
-    std::string_view rest = stream->data();
-    net::data::TransferStatus status = net::data::TransferStatus::kSuccess;
-    JFS_ASSIGN_OR_RETURN(const bool complete, net::data::TakeReadStatus(&rest, &status));
-    if (complete) {
-      stream->Consume(stream->data().size() - rest.size());
-      return absl::OkStatus();
-    }
-    JFS_RETURN_IF_ERROR(stream->Fill(stream->data().size() + 1, kStatusPatience));
-  }
-}
 
 absl::Status Refuse(const absl::Status& why, Stream* stream) {
   std::string answer;
@@ -120,26 +122,13 @@ absl::Status Refuse(const absl::Status& why, Stream* stream) {
   return why;
 }
 
-absl::StatusOr<BlockReader> FindBlock(const Services& services, const net::data::Block& block,
-                                      std::string_view token, uint64_t wanted_bytes) {
-  const std::optional<blocks::BlockToken> known =
-      blocks::DecodeBlockToken(ReadLocation(std::string(token)));
-  // A token with a file means that the block is being written. Then the store can have an older
-  // version of it. Otherwise, files that are still here are left over.
-  const bool closed = known && known->file_id == 0 && known->object.exists();
-  if (closed) return OpenObject(services, block, known->object);
-  JFS_ASSIGN_OR_RETURN(std::optional<OpenBlocks::View> open, services.open_blocks->Look(block.id));
-  if (open && open->block.generation_stamp < block.generation_stamp) open.reset();
-  if (open && open->block.bytes >= wanted_bytes) return BlockReader(*std::move(open));
-  if (const std::optional<ns::Object> stored = services.open_blocks->FindStored(block.id)) {
-    return OpenObject(services, block, *stored);
-  }
-  // A writer that appends begins with a copy of the object, and may not have it yet.
-  if (known && known->object.exists() && known->object.bytes >= wanted_bytes) {
-    return OpenObject(services, block, known->object);
-  }
-  if (open) return BlockReader(*std::move(open));
-  return absl::NotFoundError(Concat(NameOf(block), " is not here. Ask a master where it is"));
+absl::StatusOr<blocks::BlockToken> ReadToken(const std::string& identifier) {
+  const std::optional<blocks::BlockToken> token =
+      blocks::DecodeBlockToken(ReadLocation(identifier));
+  if (token.has_value()) return *token;
+  return absl::InvalidArgumentError(
+      "the request has no block token of a master of this version. Ask a master for the block "
+      "again");
 }
 
 absl::Status ReadBlock(const Services& services, const net::data::ReadBlock& request,
@@ -147,7 +136,7 @@ absl::Status ReadBlock(const Services& services, const net::data::ReadBlock& req
   ++services.counters->reads;
   const uint64_t length = request.length;
   const uint64_t end = request.offset + length;
-  absl::StatusOr<BlockReader> reader = FindBlock(services, request.block, request.token, end);
+  absl::StatusOr<BlockReader> reader = OpenBlock(services, request.block, request.token, end);
   if (!reader.ok()) return Refuse(reader.status(), stream);
   if (end < length || end > reader->bytes()) {
     return Refuse(absl::OutOfRangeError(Concat(NameOf(request.block), " has ", reader->bytes(),
@@ -158,20 +147,20 @@ absl::Status ReadBlock(const Services& services, const net::data::ReadBlock& req
   const SumFormat format =
       request.send_checksums ? kStoredFormat : SumFormat{SumType::kNone, kChunkBytes};
   const uint64_t begin = length == 0 ? end : request.offset / kChunkBytes * kChunkBytes;
-  JFS_RETURN_IF_ERROR(SendPackets(format, begin, end, &*reader, stream, services.counters));
-  return AwaitStatus(stream);
+  JFS_RETURN_IF_ERROR(BlockSender(format, &*reader, stream).Send(begin, end, services.counters));
+  return stream->AwaitStatus(kStatusTimeout).status();
 }
 
 absl::Status ChecksumBlock(const Services& services, const net::data::BlockChecksum& request,
                            Stream* stream) {
   ++services.counters->reads;
   absl::StatusOr<BlockReader> reader =
-      FindBlock(services, request.block, request.token, request.length);
+      OpenBlock(services, request.block, request.token, request.length);
   if (!reader.ok()) return Refuse(reader.status(), stream);
   const uint64_t bytes = std::min(request.length, reader->bytes());
   std::string digest;
   if (request.digest == net::data::DigestType::kComposite) {
-    const absl::StatusOr<uint32_t> crc = SumOfFirst(bytes, &*reader);
+    const absl::StatusOr<uint32_t> crc = reader->Crc32cOf(bytes);
     if (!crc.ok()) return Refuse(crc.status(), stream);
     Encoder(&digest).U32(*crc);
   } else {

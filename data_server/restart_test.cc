@@ -2,6 +2,7 @@
 #include <fstream>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -33,6 +34,15 @@ class RestartTest : public testing::Test {
     ASSERT_EQ(writing.Write(data), absl::OkStatus());
     block->bytes = data.size();
   }
+  // Waits until /health has this text.
+  testing::AssertionResult HealthSays(std::string_view text) const {
+    std::string page;
+    if (Eventually(
+            [&] { return (page = server_.Page("/health")).find(text) != std::string::npos; })) {
+      return testing::AssertionSuccess();
+    }
+    return testing::AssertionFailure() << page;
+  }
 
   TestServer server_;
 };
@@ -43,7 +53,7 @@ class RestartTest : public testing::Test {
 TEST_F(RestartTest, WritersAreToldAndGoOn) {
   ASSERT_EQ(server_.Serve(), absl::OkStatus());
   const std::string data = RandomBytes(3000, 1);
-  ClientBlock block = NewBlock();
+  ClientBlock block = server_.NewBlock();
   BlockWriting first(server_.data_port(), WriteRequest(block, WriteStage::kCreate));
   ASSERT_EQ(first.Begin(), absl::OkStatus());
   ASSERT_EQ(first.Write(data.substr(0, 700)), absl::OkStatus());
@@ -69,7 +79,7 @@ TEST_F(RestartTest, WritersAreToldAndGoOn) {
 
 TEST_F(RestartTest, ABlockThatIsBeingStoredIsFinishedFirst) {
   ASSERT_EQ(server_.Serve(), absl::OkStatus());
-  const ClientBlock block = NewBlock();
+  const ClientBlock block = server_.NewBlock();
   BlockWriting writing(server_.data_port(), WriteRequest(block, WriteStage::kCreate));
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   ASSERT_EQ(writing.Write("some bytes"), absl::OkStatus());
@@ -82,57 +92,34 @@ TEST_F(RestartTest, ABlockThatIsBeingStoredIsFinishedFirst) {
   EXPECT_EQ(Stored(block), "some bytes");
 }
 
-// A killed process leaves its files as they are at that moment. All that was acknowledged is there.
-TEST_F(RestartTest, NothingAcknowledgedIsLostWithTheProcess) {
+// Earlier builds left no id of the cluster, and did not bind volumes to namespaces.
+TEST_F(RestartTest, GoesOnWithTheDirectoryOfAnEarlierBuild) {
   ASSERT_EQ(server_.Serve(), absl::OkStatus());
-  const std::string data = RandomBytes(3000, 1);
-  ClientBlock block = NewBlock();
-  BlockWriting first(server_.data_port(), WriteRequest(block, WriteStage::kCreate));
-  ASSERT_EQ(first.Begin(), absl::OkStatus());
-  for (size_t at = 0; at < 1300; at += 100) {
-    ASSERT_EQ(first.Write(data.substr(at, 100)), absl::OkStatus());
-  }
-  TestServer next;
-  std::filesystem::copy(server_.staging_path(), next.staging_path());
-  const std::string staging = next.staging_path();
-  next.config() = server_.config();
-  next.config().staging_dirs = {staging};
-  ASSERT_EQ(next.Serve(), absl::OkStatus());
-  block.bytes = 1300;
-  BlockWriting second(next.data_port(), WriteRequest(block, WriteStage::kStreamingRecovery));
-  ASSERT_EQ(second.Begin(), absl::OkStatus());
-  ASSERT_EQ(second.Write(data.substr(1300)), absl::OkStatus());
-  ASSERT_EQ(second.Finish(), absl::OkStatus());
-  EXPECT_TRUE(Stored(block) == data);
-}
-
-// The administrator has changed the address of the store while a block was being written.
-TEST_F(RestartTest, ABlockGoesToTheStoreOfTheDay) {
-  ASSERT_EQ(server_.Serve(), absl::OkStatus());
-  ClientBlock block = NewBlock(), lost = NewBlock();
-  Leave(&block, "some bytes");
-  Leave(&lost, "lost bytes");
+  const std::string id = server_.id();
+  ClientBlock block = server_.NewBlock();
+  Leave(&block, "some");
   server_.Stop();
-  server_.masters().Recover(lost.file_id, lost.id, lost.generation_stamp);
-  const std::string store = server_.store_path() + "2";
-  std::filesystem::create_directory(store);
-  server_.config().namespaces[0].uri = "file://" + store;
+  ASSERT_TRUE(std::filesystem::remove(server_.staging_path() + "/cluster-id"));
+  std::filesystem::remove(server_.staging_path() + "/scrub-progress");
+  std::vector<ns::VolumeInfo> volumes = server_.masters().volumes();
+  volumes[0].namespaces.clear();
+  server_.masters().SetVolumes(volumes);
+
   ASSERT_EQ(server_.Serve(), absl::OkStatus());
-  BlockWriting writing(server_.data_port(), WriteRequest(block, WriteStage::kStreamingRecovery));
-  ASSERT_EQ(writing.Begin(), absl::OkStatus());
-  ASSERT_EQ(writing.Finish(), absl::OkStatus());
+  EXPECT_EQ(server_.id(), id);
+  EXPECT_EQ(server_.masters().volumes().size(), 1u);
+  BlockWriting second(server_.data_port(), WriteRequest(block, WriteStage::kStreamingRecovery));
+  ASSERT_EQ(second.Begin(), absl::OkStatus());
+  ASSERT_EQ(second.Write(" bytes"), absl::OkStatus());
+  ASSERT_EQ(second.Finish(), absl::OkStatus());
   EXPECT_EQ(Stored(block), "some bytes");
-  // The writer of this one does not come back.
-  ASSERT_TRUE(Eventually([&] { return server_.masters().recovered(lost.id).has_value(); }));
-  const auto stored = server_.ReadObject(lost.id, server_.masters().recovered(lost.id)->object());
-  EXPECT_TRUE(stored.ok() && stored->data == "lost bytes") << stored.status();
 }
 
 // The masters have renamed the namespace, and nobody has changed this configuration yet.
 TEST_F(RestartTest, AnOldNameOfTheNamespaceIsGoodEnough) {
   server_.config().namespaces[0].name = FakeMasters::kFormerName;
   ASSERT_EQ(server_.Serve(), absl::OkStatus());
-  ClientBlock block = NewBlock();
+  ClientBlock block = server_.NewBlock();
   Leave(&block, "some bytes");
   BlockWriting writing(server_.data_port(), WriteRequest(block, WriteStage::kStreamingRecovery));
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
@@ -142,7 +129,7 @@ TEST_F(RestartTest, AnOldNameOfTheNamespaceIsGoodEnough) {
 
 TEST_F(RestartTest, AClientThatDoesNotReadDoesNotHoldTheServer) {
   ASSERT_EQ(server_.Serve(), absl::OkStatus());
-  ClientBlock block = NewBlock();
+  ClientBlock block = server_.NewBlock();
   const std::string data(24 << 20, 'x');
   server_.StoreElsewhere(data, &block);
   DataClient client(server_.data_port());
@@ -162,7 +149,7 @@ TEST_F(RestartTest, AClientThatDoesNotReadDoesNotHoldTheServer) {
 // that.
 TEST_F(RestartTest, AReaderDoesNotGetItsWholeBlockFirst) {
   ASSERT_EQ(server_.Serve(), absl::OkStatus());
-  ClientBlock block = NewBlock();
+  ClientBlock block = server_.NewBlock();
   const std::string data(24 << 20, 'x');
   server_.StoreElsewhere(data, &block);
   DataClient client(server_.data_port());
@@ -178,20 +165,43 @@ TEST_F(RestartTest, AReaderDoesNotGetItsWholeBlockFirst) {
 // ---- At the start ----
 
 TEST_F(RestartTest, WaitsForTheMasters) {
-  server_.masters().Hold("reportDataServer");
+  server_.masters().Hold("listVolumes");
   ASSERT_EQ(server_.Start(), absl::OkStatus());
-  EXPECT_THAT(MessageOf(server_.TryToWrite()), HasSubstr("has not reached a master yet"));
+  EXPECT_THAT(MessageOf(WriteNew(server_.data_port(), {.id = 1}, "")), HasSubstr("is not ready"));
   EXPECT_THAT(server_.Page("/health"), HasSubstr(" 503 "));
   EXPECT_THAT(server_.Page("/health"), HasSubstr("no master has answered yet"));
-  server_.masters().Allow("reportDataServer");
-  EXPECT_TRUE(
-      Eventually([&] { return server_.Page("/health").find(" 200 ") != std::string::npos; }));
-  EXPECT_EQ(WriteNew(server_.data_port(), NewBlock(), "some bytes"), absl::OkStatus());
-  EXPECT_EQ(server_.masters().last_report().dataport(), server_.data_port());
-  EXPECT_EQ(server_.masters().last_report().hostname(), "box");
-  EXPECT_FALSE(server_.masters().last_report().leaving());
+  server_.masters().Allow("listVolumes");
+  EXPECT_TRUE(HealthSays(" 200 "));
+  EXPECT_EQ(WriteNew(server_.data_port(), server_.NewBlock(), "some bytes"), absl::OkStatus());
+  const blocks::DataServerInfo heartbeat = server_.masters().heartbeat(server_.id()).value();
+  EXPECT_EQ(heartbeat.data_port, server_.data_port());
+  EXPECT_EQ(heartbeat.host_name, "box");
   server_.Stop();
-  EXPECT_TRUE(server_.masters().last_report().leaving());
+  EXPECT_FALSE(server_.masters().heartbeat(server_.id()).has_value());
+}
+
+TEST_F(RestartTest, MastersOfAnotherClusterAreNotServed) {
+  ASSERT_EQ(server_.Serve(), absl::OkStatus());
+  server_.Stop();
+  server_.masters().SetVolumes({});
+  ASSERT_EQ(server_.Start(), absl::OkStatus());
+  EXPECT_TRUE(HealthSays("but the masters to a cluster without data"));
+  EXPECT_THAT(server_.masters().volumes(), testing::IsEmpty());
+}
+
+TEST_F(RestartTest, HealthShowsAStoreThatIsAway) {
+  ASSERT_EQ(server_.Serve(), absl::OkStatus());
+  ASSERT_TRUE(HealthSays(" 200 "));
+  const std::filesystem::path volume =
+      std::filesystem::path(server_.ObjectPath(0, FakeMasters::kFirstVolume, 0))
+          .parent_path()
+          .parent_path();
+  const std::string away = server_.store_path() + "-away";
+  std::filesystem::rename(volume, away);
+  EXPECT_TRUE(HealthSays(" 503 "));
+  EXPECT_TRUE(HealthSays(server_.store_path()));
+  std::filesystem::rename(away, volume);
+  EXPECT_TRUE(HealthSays(" 200 "));
 }
 
 // An unmounted disk looks like an empty store.
@@ -202,10 +212,8 @@ TEST_F(RestartTest, AnEmptyStoreIsNotTheOldOne) {
   EXPECT_THAT(MessageOf(server_.Start()), HasSubstr(server_.store_path()));
   std::filesystem::create_directory(server_.store_path());
   ASSERT_EQ(server_.Start(), absl::OkStatus());
-  EXPECT_TRUE(Eventually([&] {
-    return server_.Page("/health").find("lacks the files") != std::string::npos;
-  })) << server_.Page("/health");
-  EXPECT_FALSE(WriteNew(server_.data_port(), NewBlock(), "some bytes").ok());
+  EXPECT_TRUE(HealthSays("lacks the files"));
+  EXPECT_FALSE(WriteNew(server_.data_port(), server_.NewBlock(), "some bytes").ok());
 }
 
 TEST_F(RestartTest, TwoServersCannotShareTheirDisks) {

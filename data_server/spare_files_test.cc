@@ -1,11 +1,13 @@
-#include "data_server/spare_files.h"
+#include "core/blocks/spare_files.h"
 
 #include <filesystem>
 
 #include "gtest/gtest.h"
 
-#include "data_server/open_blocks.h"
+#include "core/blocks/replica_map.h"
+#include "data_server/posix_disk.h"
 #include "data_server/testing/staged_writes.h"
+#include "data_server/thread_env.h"
 #include "storage/testing/temporary_directory.h"
 
 namespace jfs::data_server {
@@ -15,14 +17,14 @@ class SpareFilesTest : public testing::Test {
  protected:
   void Write(ns::BlockId id, size_t bytes) {
     blocks::OpenBlock block = {.file_id = 5, .id = id, .generation_stamp = 1001, .volume = 7};
-    OpenBlocks::Claim claim = Take(id);
-    ASSERT_EQ(claim.Create(block, bytes), absl::OkStatus());
+    blocks::ReplicaMap::Claim claim = Take(id);
+    ASSERT_EQ(claim.Create(block, bytes, /*hidden=*/false), absl::OkStatus());
     ASSERT_EQ(Append(RandomBytes(bytes, id), &block, &claim.files()), absl::OkStatus());
     claim.Publish(block);
     EXPECT_TRUE(claim.files().Check().value() == block);
   }
-  OpenBlocks::Claim Take(ns::BlockId id) { return blocks_->Take(id, nullptr).value(); }
-  void Store(ns::BlockId id) { Take(id).Remove({.volume = 7, .stamp = 9, .bytes = 10}); }
+  blocks::ReplicaMap::Claim Take(ns::BlockId id) { return blocks_->Take(id, nullptr).value(); }
+  void Store(ns::BlockId id) { Take(id).Remove(10); }
   size_t CountSpares() const {
     size_t count = 0;
     for (const auto& file : std::filesystem::directory_iterator(directory_.path())) {
@@ -32,8 +34,10 @@ class SpareFilesTest : public testing::Test {
   }
 
   const storage::TemporaryDirectory directory_;
-  const OpenBlocks::Options options_ = {.directories = {directory_.path()}};
-  std::unique_ptr<OpenBlocks> blocks_ = OpenBlocks::Open(options_).value();
+  ThreadEnv env_;
+  const std::unique_ptr<PosixDisk> disk_ = PosixDisk::Lock(directory_.path()).value();
+  std::unique_ptr<blocks::ReplicaMap> blocks_ =
+      blocks::ReplicaMap::Open(&env_, {disk_.get()}, 0).value();
 };
 
 TEST_F(SpareFilesTest, ABlockWithASpareFileSurvivesARestart) {
@@ -42,15 +46,15 @@ TEST_F(SpareFilesTest, ABlockWithASpareFileSurvivesARestart) {
   EXPECT_EQ(CountSpares(), 1u);
   Write(2, 700);
   EXPECT_EQ(CountSpares(), 0u);
-  blocks_.reset();
-  blocks_ = OpenBlocks::Open(options_).value();
+  blocks_->Close();
+  blocks_ = blocks::ReplicaMap::Open(&env_, {disk_.get()}, 0).value();
   EXPECT_EQ(blocks_->Look(2).value().value().block.bytes, 700u);
   EXPECT_FALSE(blocks_->Look(1).value().has_value());
 }
 
 TEST_F(SpareFilesTest, AReaderKeepsItsChecksums) {
   Write(1, 9000);
-  const OpenBlocks::View view = blocks_->Look(1).value().value();
+  const blocks::Replica view = blocks_->Look(1).value().value();
   Store(1);
   Write(2, 700);
   EXPECT_TRUE(view.files->Check().value() == view.block);
@@ -67,14 +71,14 @@ TEST_F(SpareFilesTest, FewAreKeptAndNoneAfterTheEnd) {
   for (ns::BlockId id = 1; id <= 50; ++id) Write(id, 1);
   for (ns::BlockId id = 1; id <= 50; ++id) Store(id);
   EXPECT_EQ(CountSpares(), 32u);
-  blocks_.reset();
+  blocks_->Close();
   EXPECT_EQ(CountSpares(), 0u);
 }
 
 TEST_F(SpareFilesTest, AStartRemovesThemAndNobodyMissesThem) {
   Write(1, 700);
   Store(1);
-  EXPECT_TRUE(StagedFiles::List(directory_.path()).value().empty());
+  EXPECT_TRUE(blocks::ReplicaFiles::List(disk_.get()).value().empty());
   EXPECT_EQ(CountSpares(), 0u);
   Write(2, 700);
 }

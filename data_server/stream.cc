@@ -14,6 +14,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "net/data/operation.h"
 #include "net/send_all.h"
 
 namespace jfs::data_server {
@@ -106,6 +107,19 @@ absl::Status Stream::Fill(size_t bytes, Duration patience) {
     }
   }
   return absl::OkStatus();
+}
+
+absl::StatusOr<net::data::TransferStatus> Stream::AwaitStatus(Duration timeout) {
+  while (true) {
+    std::string_view rest = data();
+    net::data::TransferStatus status = net::data::TransferStatus::kSuccess;
+    JFS_ASSIGN_OR_RETURN(const bool complete, net::data::TakeReadStatus(&rest, &status));
+    if (complete) {
+      Consume(data().size() - rest.size());
+      return status;
+    }
+    JFS_RETURN_IF_ERROR(Fill(data().size() + 1, timeout));
+  }
 }
 
 bool Stream::AwaitRoom() {

@@ -10,10 +10,12 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 
 #include "core/base/time.h"
 #include "data_server/memory_budget.h"
 #include "net/data/guarded_bytes.h"
+#include "net/data/protocol.h"
 #include "net/socket.h"
 
 namespace jfs::data_server {
@@ -36,6 +38,10 @@ class Stream {
   // Unavailable if the client has closed or the connection broke, Cancelled after Interrupt,
   // DeadlineExceeded if nothing came, ResourceExhausted if there is no memory for so many bytes.
   absl::Status Fill(size_t bytes, Duration patience);
+
+  // Waits for the status that a client sends after a read, and a server after a block. The errors
+  // are those of Fill.
+  absl::StatusOr<net::data::TransferStatus> AwaitStatus(Duration timeout);
 
   // Sends all parts, in order. Waits while the client does not take them, up to some minutes. After
   // Interrupt it waits only a moment.

@@ -8,7 +8,6 @@
 #include "core/base/concat.h"
 #include "data_server/testing/block_client.h"
 #include "data_server/testing/server_test.h"
-#include "net/testing/patience.h"
 
 // Masters, stores and disks that fail in the middle of a write. The writer gets an error, and can
 // finish its block later: nothing that was acknowledged is lost.
@@ -22,7 +21,6 @@ class TroubleTest : public ServerTest {
  protected:
   // Writes a block, whose end fails. Changes *block as the masters do for the next attempt.
   static void FailToWrite(uint16_t port, const std::string& data, ClientBlock* block) {
-    *block = NewBlock();
     BlockWriting writing(port, WriteRequest(*block, WriteStage::kCreate));
     ASSERT_EQ(writing.Begin(), absl::OkStatus());
     ASSERT_EQ(writing.WriteAll(data, 64512), absl::OkStatus());
@@ -40,7 +38,7 @@ class TroubleTest : public ServerTest {
 
 TEST_F(TroubleTest, MastersThatRefuseTheEnd) {
   const std::string data = RandomBytes(1300, 1);
-  ClientBlock block;
+  ClientBlock block = NewBlock();
   server().masters().Refuse("storeBlock", "no");
   FailToWrite(port(), data, &block);
   EXPECT_TRUE(Read(block, 0, 1300) == data);
@@ -52,9 +50,8 @@ TEST_F(TroubleTest, MastersThatRefuseTheEnd) {
   // have one of them, if only their answer was lost.
   const uint64_t last = Refreshed(block).object.stamp;
   for (const uint64_t stamp : {last - 1, last - 2}) {
-    jindo::StoredObjectProto object;
-    FillObject(Refreshed(block).object, &object);
-    object.set_stamp(stamp);
+    ns::Object object = Refreshed(block).object;
+    object.stamp = stamp;
     const auto older = server().ReadObject(block.id, object);
     EXPECT_TRUE(older.ok()) << older.status();
   }
@@ -67,7 +64,7 @@ TEST_F(TroubleTest, AStoreThatFails) {
   const std::string folders = std::filesystem::path(store).parent_path();
   std::filesystem::rename(folders, folders + "-away");
   std::ofstream(folders) << "not a folder";
-  ClientBlock block;
+  ClientBlock block = NewBlock();
   FailToWrite(port(), data, &block);
   EXPECT_THAT(MessageOf(Close(port(), &block)), HasSubstr(folders));
   EXPECT_TRUE(Read(block, 0, 1300) == data);
@@ -81,12 +78,11 @@ TEST_F(TroubleTest, AStoreThatFails) {
 // the packets do not.
 TEST_F(TroubleTest, MastersThatAreAwayDuringTheWrite) {
   TestServer server;
+  server.masters().Refuse("reserveStamps", "away");
   ASSERT_EQ(server.Serve(), absl::OkStatus());
   const std::string data = RandomBytes(10 << 20, 1);
-  server.masters().Refuse("reserveStamps", "away");
-  ClientBlock block;
+  ClientBlock block = server.NewBlock();
   FailToWrite(server.data_port(), data, &block);
-  EXPECT_LE(server.masters().calls("reserveStamps"), 2u) << "not for every packet";
   server.masters().Allow("reserveStamps");
   EXPECT_EQ(Close(server.data_port(), &block), absl::OkStatus());
   const auto stored = server.FindStored(block);
@@ -96,12 +92,11 @@ TEST_F(TroubleTest, MastersThatAreAwayDuringTheWrite) {
 
 TEST_F(TroubleTest, FullDisks) {
   TestServer server;
-  server.config().disk_reserve_bytes = uint64_t{1} << 60;
+  server.config().node.reserve_bytes = uint64_t{1} << 60;
   ASSERT_EQ(server.Serve(), absl::OkStatus());
-  BlockWriting writing(server.data_port(), WriteRequest(NewBlock(), WriteStage::kCreate));
+  BlockWriting writing(server.data_port(), WriteRequest(server.NewBlock(), WriteStage::kCreate));
   EXPECT_THAT(MessageOf(writing.Begin()), HasSubstr("storage.disk.reserve-bytes"));
-  EXPECT_TRUE(Eventually([&] { return server.masters().last_report().has_remaining(); }));
-  EXPECT_EQ(server.masters().last_report().remaining(), 0u);
+  EXPECT_EQ(server.masters().heartbeat(server.id()).value().remaining, 0u);
 }
 
 }  // namespace

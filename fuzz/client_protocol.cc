@@ -12,7 +12,6 @@
 #include "core/base/overload.h"
 #include "net/hadoop/translate.h"
 #include "net/jindo/translate.h"
-#include "net/service/data_server_calls.h"
 
 namespace {
 
@@ -47,7 +46,7 @@ ns::BlockLocations Locations() {
 ServiceFacts Facts() {
   ServiceFacts facts;
   facts.block_pool_id = "BP-1";
-  const absl::Status reported = facts.data_servers.Report(
+  const absl::Status reported = facts.block_manager.servers().Report(
       {.id = "s", .address = "127.0.0.1", .host_name = "localhost"}, jfs::Micros(1));
   CHECK(reported.ok()) << reported;
   return facts;
@@ -92,6 +91,9 @@ ns::Value ValueFor(const ns::Query& query) {
           [](const ns::ListOpenFiles&) -> ns::Value {
             return ns::OpenFileList{.files = {ns::OpenFileList::File{.id = 1}}};
           },
+          [](const ns::ListBlockFaults&) -> ns::Value {
+            return ns::BlockFaults{.blocks = {{.path = "/f", .fault = ns::BlockFault::kMissing}}};
+          },
           [](const auto&) -> ns::Value { return ns::Truth{true}; },
       },
       query);
@@ -110,6 +112,24 @@ void CheckAnswers(const ServiceFacts& facts, const Plan& plan, ns::Value value) 
       facts, plan, {.code = ns::Code::kFileNotFound, .arguments = {}, .value = {}}));
 }
 
+// Takes the bytes for a heartbeat, and for another call of a data server.
+void TryAsDataServer(jfs::blocks::BlockManager manager, std::string_view request) {
+  jfs::jindo::ReportDataServerRequestProto heartbeat;
+  if (heartbeat.ParseFromArray(request.data(), static_cast<int>(request.size()))) {
+    const auto server = jfs::net::jindo::DataServerOf(heartbeat);
+    if (server.ok()) manager.OnHeartbeat(*server, jfs::Micros(2)).IgnoreError();
+  }
+  jfs::net::jindo::MasterRequestOf("storeBlock", request).IgnoreError();
+  const auto call = jfs::blocks::DecodeMasterRequest(request);
+  if (!call.has_value()) return;
+  jfs::jindo::DataServerMessageProto message;
+  message.set_encoded(jfs::blocks::EncodeMasterRequest(*call));
+  const auto again = jfs::net::jindo::MasterRequestOf(jfs::blocks::MethodOf(call->call),
+                                                      message.SerializeAsString());
+  CHECK(again.ok()) << again.status();
+  manager.PlanCall(*again).IgnoreError();
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -124,11 +144,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       const auto operations = jfs::net::jindo::OperationsOf(in);
       if (operations.ok()) CHECK_EQ(operations->size(), static_cast<size_t>(in.operations_size()));
     }
-    for (const std::string_view method :
-         {"openVolume", "reserveStamps", "storeBlock", "listBlockRecoveries", "endBlockRecovery",
-          "findLastBlock", "listDeadObjects", "forgetObjects"}) {
-      CHECK(jfs::net::PlanDataServerCall(facts, method, request).has_value()) << method;
-    }
+    TryAsDataServer(facts.block_manager, request);
     return 0;
   }
   Plan plan = jfs::net::hadoop::Translate(facts, (*methods)[choice].protocol, 1,

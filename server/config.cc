@@ -25,6 +25,23 @@ constexpr char kMetaDir[] = "namespace.meta-dir";
 constexpr char kNamespaces[] = "jfs.namespaces";
 constexpr char kStaticGroups[] = "hadoop.user.group.static.mapping.overrides";
 
+absl::Status ReadBlockTimers(const ConfigReader& reader, blocks::BlockManager::Options* out) {
+  constexpr char kDelay[] = "namespace.gc.delay-seconds";
+  constexpr char kOldDelay[] = "namespace.deleted-contents-minutes";
+  constexpr uint64_t kWeekSeconds = uint64_t{7} * 24 * 3600;
+  uint64_t delay = 0, gone = 0;
+  JFS_RETURN_IF_ERROR(reader.Number(kDelay, 1, kWeekSeconds, &delay));
+  if (reader.Has(kOldDelay) && !reader.Has(kDelay)) {
+    JFS_RETURN_IF_ERROR(reader.Number(kOldDelay, 1, kWeekSeconds / 60, &delay));
+    delay *= 60;
+  }
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.data-server.gone-seconds", 1, kWeekSeconds, &gone));
+  out->gc_delay = delay * kSecond;
+  out->recovery.gone = gone * kSecond;
+  out->recovery.flushed = std::min(blocks::RecoveryTimeouts().flushed, out->recovery.gone);
+  return absl::OkStatus();
+}
+
 absl::Status ReadMasters(const ConfigReader& reader, Config* out) {
   const std::string text = reader.Text(kInitialConf);
   if (text.empty()) {
@@ -250,10 +267,7 @@ absl::Status ReadNumbers(const ConfigReader& reader, Config* out) {
   out->lease_hard_limit = lease * kSecond;
   JFS_RETURN_IF_ERROR(reader.Number("dfs.blocksize", 1, kAny, &out->default_block_size));
   JFS_RETURN_IF_ERROR(reader.Number("fs.trash.interval", 0, kAny, &out->trash_interval_minutes));
-  uint64_t dead = 0;
-  // Clients read with the locations that they have. Ten minutes are for them.
-  JFS_RETURN_IF_ERROR(reader.Number("namespace.deleted-contents-minutes", 10, 7 * 24 * 60, &dead));
-  out->keep_dead_objects = dead * 60 * kSecond;
+  JFS_RETURN_IF_ERROR(ReadBlockTimers(reader, &out->block_manager));
   uint64_t checkpoint = 0;
   JFS_RETURN_IF_ERROR(reader.Number("fs.trash.checkpoint.interval", 0, kAny, &checkpoint));
   // A NameNode, too, takes no longer interval.

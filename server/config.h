@@ -11,6 +11,7 @@
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
+#include "core/blocks/block_manager.h"
 #include "net/socket.h"
 #include "server/audit/audit_config.h"
 #include "server/mirror_config.h"
@@ -72,7 +73,7 @@ struct Config {
   uint32_t default_replication = 0;
   uint64_t trash_interval_minutes = 0;    // 0: the masters do not empty the trash
   uint64_t trash_checkpoint_minutes = 0;  // between two rounds; 0 only if the interval is
-  Duration keep_dead_objects = 0;
+  blocks::BlockManager::Options block_manager;
   Duration election_timeout = 0;  // microseconds
   Duration heartbeat_interval = 0;
   std::string log_level;  // trace, debug, info, warn, error

@@ -112,8 +112,12 @@ constexpr KeyInfo kKeys[] = {
      "trash"},
     {"fs.trash.checkpoint.interval", "0",
      "minutes between two looks of the leader at the trash; 0: fs.trash.interval"},
-    {"namespace.deleted-contents-minutes", "10",
+    {"namespace.gc.delay-seconds", "600",
      "how long the contents of deleted files stay in the block store at least"},
+    {"namespace.deleted-contents-minutes", "",
+     "the same in minutes; counts only without namespace.gc.delay-seconds"},
+    {"namespace.data-server.gone-seconds", "600",
+     "how long a block recovery waits for a silent data server that may have the only replica"},
     {"namespace.audit.level", "changes",
      "what the audit log records: changes, with administration and denied calls; all, with reads; "
      "or off"},

@@ -53,6 +53,17 @@ TEST(Config, ErrorsDoNotRepeatWhatMayBeASecret) {
   }
 }
 
+TEST(Config, TimersOfBlocks) {
+  const auto read = [](const std::string& more) { return Read(kOne + more).value().block_manager; };
+  EXPECT_EQ(read("").gc_delay, 600 * kSecond);
+  EXPECT_EQ(read("").recovery.gone, 600 * kSecond);
+  EXPECT_EQ(read("").recovery.flushed, 90 * kSecond);
+  EXPECT_EQ(read("namespace.data-server.gone-seconds=5\n").recovery.flushed, 5 * kSecond);
+  const std::string old_key = "namespace.deleted-contents-minutes=20\n";
+  EXPECT_EQ(read(old_key).gc_delay, 1200 * kSecond);
+  EXPECT_EQ(read(old_key + "namespace.gc.delay-seconds=2\n").gc_delay, 2 * kSecond);
+}
+
 TEST(Config, Mirror) {
   const std::string keys =
       "namespace.ots.instance=emr-jfs\n"

@@ -6,6 +6,7 @@
 
 #include "absl/status/status.h"
 
+#include "core/blocks/block_manager.h"
 #include "core/kv/view.h"
 #include "core/ns/namespace.h"
 #include "net/jindo/proto/jindo.pb.h"
@@ -17,9 +18,9 @@ inline constexpr uint64_t kDeadObjectsPerPage = 2000;
 
 // Counts the objects after `start_after` (empty: from the oldest one) that wait to be deleted from
 // the block store, and says why the oldest of all is still there. `rows` are those of `state`.
-// Objects wait for `keep` at least. An error is a read error of the store.
-absl::Status CountDeadObjectsIn(const ns::Namespace& state, const kv::View& rows, Duration keep,
-                                const std::string& start_after,
+// An error is a read error of the store.
+absl::Status CountDeadObjectsIn(const ns::Namespace& state, const kv::View& rows,
+                                const blocks::BlockManager& manager, const std::string& start_after,
                                 ::jfs::jindo::CountDeadObjectsResponseProto* out);
 
 }  // namespace jfs::server

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 
 #include "gtest/gtest.h"
@@ -37,12 +38,12 @@ class DeadObjects : public testing::Test {
   }
   Counted Count(const std::string& start_after = "") {
     Counted out;
-    EXPECT_TRUE(
-        CountDeadObjectsIn(world_.ns(), world_.store(), 600 * kSecond, start_after, &out).ok());
+    EXPECT_TRUE(CountDeadObjectsIn(world_.ns(), world_.store(), manager_, start_after, &out).ok());
     return out;
   }
 
   ns::TestWorld world_;
+  blocks::BlockManager manager_;
   uint32_t volume_ = 0;
 };
 
@@ -59,6 +60,28 @@ TEST_F(DeadObjects, WaitForTheMirrorAndThenForReaders) {
   world_.elapsed_millis = 10'000;  // an entry counts for at most as much
   for (int i = 0; i < 60; ++i) world_.Run(ns::Advance{});
   EXPECT_EQ(Count().oldest(), Counted::IS_DUE);
+}
+
+TEST_F(DeadObjects, WaitForSafeModeHoldsAndTheOwner) {
+  WriteAndDelete(5);
+  world_.Run(ns::HoldObjects{.id = 1, .millis = 3'600'000});
+  world_.Run(ns::MirrorProgress{world_.ns().position().sequence()});
+  world_.elapsed_millis = 10'000;
+  for (int i = 0; i < 60; ++i) world_.Run(ns::Advance{});
+  EXPECT_EQ(Count().oldest(), Counted::HELD);
+  world_.Run(ns::HoldObjects{.id = 1});
+  world_.Run(ns::SetSafeMode{true});
+  EXPECT_EQ(Count().oldest(), Counted::SAFE_MODE);
+  world_.Run(ns::SetSafeMode{false});
+  for (const auto& [role, reason] : {std::pair(blocks::StoreRole::kOwner, Counted::IS_DUE),
+                                     {blocks::StoreRole::kSuperseded, Counted::NOT_OWNER}}) {
+    const blocks::DataServerInfo server{.id = "s",
+                                        .address = "10.0.0.1",
+                                        .host_name = "box",
+                                        .volumes = {{.number = volume_, .role = role}}};
+    ASSERT_TRUE(manager_.servers().Report(server, Micros(1)).ok());
+    EXPECT_EQ(Count().oldest(), reason);
+  }
 }
 
 TEST_F(DeadObjects, AreCountedInPages) {

@@ -83,7 +83,7 @@ net::hadoop::ServiceFacts Facts(const Config& config) {
   facts.default_block_size = config.default_block_size;
   facts.default_replication = config.default_replication;
   facts.trash_interval_minutes = config.trash_interval_minutes;
-  facts.keep_dead_objects = config.keep_dead_objects;
+  facts.block_manager = blocks::BlockManager(config.block_manager);
   facts.software_version = kVersion;
   facts.host_name = config.masters[config.self.value - 1].host;
   if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
@@ -320,11 +320,18 @@ void Master::Perform(node::Output output) {
   node::Perform(std::move(output), this);
   if (!running()) return;
   UpdateIdentity();
+  UpdateVolumes();
+}
+
+void Master::UpdateVolumes() {
+  net::hadoop::ServiceFacts& facts = service_->facts();
+  const ns::Namespace* const state = node_->state();
+  if (state == nullptr || state->volume_count() == facts.block_manager.volume_count()) return;
+  facts.block_manager.SetVolumes(state->volumes());
+  if (state->volume_count() == 0) return;
+  facts.cluster_id = blocks::ClusterName(facts.block_manager.cluster());
   // A master that has just started must not tell writers that there are no data servers.
-  net::hadoop::DataServers& servers = service_->facts().data_servers;
-  if (!servers.exist() && node_->state() != nullptr && !node_->state()->volumes().empty()) {
-    servers.Expect(Now());
-  }
+  if (!facts.block_manager.servers().exist()) facts.block_manager.servers().Expect(Now());
 }
 
 void Master::Report(const std::vector<Event>& events) {
@@ -378,6 +385,7 @@ void Master::OnFlush() { log_disk_->Start(std::exchange(disk_requests_, {})); }
 // A read decided by the leader lease counts only if the lease still holds now that the answer
 // leaves: the process may have been paused since.
 void Master::Answer(std::vector<node::ClientReply> replies) {
+  UpdateVolumes();
   std::optional<bool> lease_valid;
   const Micros now = Now();
   for (node::ClientReply& reply : replies) {
@@ -393,8 +401,8 @@ void Master::Answer(std::vector<node::ClientReply> replies) {
       service_->OnReply(reply);
     }
   }
-  // Imports may have waited for these answers.
-  if (service_->imports_can_go_on()) loop_->Post([] {});
+  // Imports may have waited for these answers, and an answer can lead to another read.
+  if (service_->imports_can_go_on() || !inputs_.empty()) loop_->Post([] {});
 }
 
 void Master::WakeAt(Micros deadline) {
@@ -449,7 +457,8 @@ void Master::LookAtFreeSpace() {
 
 void Master::WatchDataServers() {
   if (auto& security = service_->facts().security) security->block_keys.Advance(Now(), WallNow());
-  for (const net::hadoop::DataServer& silent : service_->facts().data_servers.Expire(Now())) {
+  for (const blocks::DataServerInfo& silent :
+       service_->facts().block_manager.servers().Expire(Now())) {
     spdlog::warn(
         Concat("data server ", silent.id, " on ", silent.host_name, " does not report any more"));
   }
@@ -539,7 +548,10 @@ void Master::UpdateIdentity() {
   cluster_ = cluster;
   AcceptPlace(status);
   if (peers_ != nullptr) peers_->SetIdentity(status.incarnation, cluster);
-  service_->facts().cluster_id = absl::StrCat("CID-", absl::Hex(cluster.value, absl::kZeroPad16));
+  // The first volume gives the cluster an id that a restore keeps.
+  if (service_->facts().block_manager.volume_count() == 0) {
+    service_->facts().cluster_id = blocks::ClusterName(cluster.value);
+  }
   service_->facts().block_pool_id = absl::StrCat("BP-", absl::Hex(cluster.value, absl::kZeroPad16));
 }
 

@@ -77,7 +77,8 @@ class Master : public Daemon,
   net::hadoop::LocalState Local(ns::NamespaceId ns) override;
   Micros Now() override { return net::EventLoop::Now(); }
   WallMillis WallTime() override;
-  void ListNamespaces(::jfs::jindo::ReportDataServerResponseProto* out) override;
+  std::vector<std::string> NamespaceNames() override;
+  std::vector<ns::VolumeInfo> Volumes() override;
   void MetaStatus(::jfs::jindo::MetaStatusResponseProto* out) override;
   void StateHash(ns::NamespaceId ns, ::jfs::jindo::StateHashResponseProto* out) override;
   absl::Status TransferLeadership(const std::string& address) override;
@@ -137,6 +138,7 @@ class Master : public Daemon,
   bool InSafeMode(ns::NamespaceId ns) const;
   std::optional<ns::Namespace::Totals> TotalsOf(ns::NamespaceId ns) const;
   void UpdateIdentity();
+  void UpdateVolumes();
 
   const Config config_;
   net::EventLoop* const loop_;

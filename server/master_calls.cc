@@ -84,14 +84,17 @@ ns::NamespaceId Master::NamespaceOf(uint32_t listener) {
   return node_->state()->FindNamespace(config_.namespaces[listener].name).value_or(0);
 }
 
-void Master::ListNamespaces(::jfs::jindo::ReportDataServerResponseProto* out) {
-  if (node_->state() == nullptr) return;
+std::vector<std::string> Master::NamespaceNames() {
+  std::vector<std::string> names;
+  if (node_->state() == nullptr) return names;
   for (const ns::Namespace::NamespaceInfo& info : node_->state()->namespaces()) {
-    auto* name = out->add_namespaces();
-    name->set_id(info.id);
-    name->set_name(info.name);
-    for (const std::string& former : info.former_names) name->add_formernames(former);
+    names.push_back(info.name);
   }
+  return names;
+}
+
+std::vector<ns::VolumeInfo> Master::Volumes() {
+  return node_->state() == nullptr ? std::vector<ns::VolumeInfo>() : node_->state()->volumes();
 }
 
 WallMillis Master::WallTime() { return WallNow(); }
@@ -112,6 +115,10 @@ net::hadoop::LocalState Master::Local(ns::NamespaceId ns) {
     local.used = sums->bytes;
     local.capacity = sums->bytes;
     local.safe_mode = InSafeMode(ns);
+    const ns::Namespace::FaultCounts faults = node_->state()->block_faults();
+    local.missing_blocks = faults.missing;
+    local.corrupt_blocks = faults.corrupt;
+    local.incomplete_blocks = faults.incomplete;
   }
   return local;
 }
@@ -212,7 +219,7 @@ absl::Status Master::MirroredRows(const ::jfs::jindo::MirroredRowsRequestProto& 
 absl::Status Master::CountDeadObjects(const ::jfs::jindo::CountDeadObjectsRequestProto& in,
                                       ::jfs::jindo::CountDeadObjectsResponseProto* out) {
   if (node_->state() == nullptr) return NoState();
-  return CountDeadObjectsIn(*node_->state(), node_->rows(), config_.keep_dead_objects,
+  return CountDeadObjectsIn(*node_->state(), node_->rows(), service_->facts().block_manager,
                             in.startafter(), out);
 }
 

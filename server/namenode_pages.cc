@@ -33,23 +33,6 @@ constexpr std::pair<std::string_view, const char*> kMissingPages[] = {
     {"/topology", "There are no racks. Use 'hdfs dfsadmin -report' or /status."},
 };
 
-constexpr char kInsteadOfFsck[] =
-    "This service has no fsck. It keeps no replicas that could be missing: the blocks of closed "
-    "files are in the block store. Use these commands:\n"
-    "  jindo jfs -report             whether clients can read and write\n"
-    "  jindo jfs -stateHash          whether all masters have the same tree\n"
-    "  jindo jfs -metaVerify         whether the mirror has the same tree\n"
-    "  jindo fs -checksum PATH       whether the blocks of a file are there\n"
-    "  hdfs dfsadmin -listOpenFiles  which files are being written\n";
-
-// `hdfs fsck` prints the body only with status 200, and takes its exit status from the last line.
-// With -list-corruptfileblocks it takes each line for a corrupt file, so that gets an error.
-net::HttpResponse AnswerFsck(const net::HttpRequest& request) {
-  const bool lists = request.target.find("listcorruptfileblocks") != std::string::npos;
-  return {.status = lists ? 501u : 200u,
-          .body = Concat(kInsteadOfFsck, "Nothing was checked: fsck FAILED\n")};
-}
-
 uint64_t SumMetric(const net::StatusSnapshot& snapshot, std::string_view name) {
   double sum = 0;
   for (const net::Metric& metric : snapshot.metrics) {
@@ -81,7 +64,11 @@ net::HttpResponse AnswerJmx(const net::HttpRequest& request, const net::StatusSn
              field("CapacityUsed", "jfs_data_servers_used_bytes"),
              field("CapacityRemaining", "jfs_data_servers_remaining_bytes"),
              field("NumLiveDataNodes", "jfs_data_servers_live"),
-             field("NumDeadDataNodes", "jfs_data_servers_dead"));
+             field("NumDeadDataNodes", "jfs_data_servers_dead"),
+             field("CorruptBlocks", "jfs_corrupt_blocks"),
+             // As in HDFS, these are all blocks without a good replica.
+             ", \"MissingBlocks\": ",
+             SumMetric(snapshot, "jfs_missing_blocks") + SumMetric(snapshot, "jfs_corrupt_blocks"));
   const std::pair<const char*, std::string> beans[] = {
       {"NameNodeStatus", Concat(R"(, "NNRole": "NameNode", "State": ")", state, "\"")},
       {"FSNamesystem", Concat(R"(, "tag.HAState": ")", state, "\"", sizes)},
@@ -113,7 +100,6 @@ std::optional<net::HttpResponse> AnswerLikeNameNode(const net::HttpRequest& requ
     return net::HttpResponse{.status = 404,
                              .body = Concat("This service has no ", path, ". ", instead, "\n")};
   }
-  if (path == "/fsck") return AnswerFsck(request);
   if (path != "/jmx" && path != "/isActive") return std::nullopt;
   if (snapshot == nullptr) return net::HttpResponse{.status = 503, .body = "starting\n"};
   if (path == "/jmx") return AnswerJmx(request, *snapshot);

@@ -8,7 +8,7 @@
 
 namespace jfs::server {
 
-// Answers what people and Hadoop's tools ask at a NameNode's HTTP port: /jmx, /fsck and others.
+// Answers what people and Hadoop's tools ask at a NameNode's HTTP port: /jmx and others.
 // Where a master has no such thing, the answer says what to use. Returns nothing for other paths.
 // `snapshot` is null while the master starts.
 std::optional<net::HttpResponse> AnswerLikeNameNode(const net::HttpRequest& request,

@@ -117,10 +117,14 @@ void Conclude(const Config& config, const node::Founding& founding, const std::s
                       founding.last.index.value, " of term ", founding.last.term.value));
   if (config.masters.size() == 1) {
     spdlog::info("start this master now");
-    return;
+  } else {
+    spdlog::info(Concat("now empty namespace.meta-dir of the other ", config.masters.size() - 1,
+                        " masters, and start all masters"));
   }
-  spdlog::info(Concat("now empty namespace.meta-dir of the other ", config.masters.size() - 1,
-                      " masters, and start all masters"));
+  spdlog::info(
+      "the new cluster is a guest in the block store: it deletes only objects that it has written "
+      "itself. If it replaces the old cluster, run 'jindo jfs -claimStore' when it serves; in a "
+      "rehearsal, do not. Then check the files with 'jindo fs -fsck /'");
 }
 
 // The files that a task creates belong to its user. A master that runs as another user could not

@@ -6,6 +6,7 @@
 
 #include "core/base/concat.h"
 #include "net/http/html.h"
+#include "net/service/volume_health.h"
 
 namespace jfs::server {
 namespace {
@@ -96,11 +97,67 @@ void ShowTree(const ns::Namespace& state, StatusOverview* out) {
        "in " + CountThings(state.namespaces().size(), "namespace", "namespaces")});
 }
 
-void ShowDataServers(const net::hadoop::DataServers& servers, StatusOverview* out) {
+void ShowBlockFaults(const ns::Namespace::FaultCounts& faults, StatusOverview* out) {
+  const auto show = [&](uint64_t count, Mood mood, const char* what) {
+    if (count == 0) return;
+    Notice(out, mood,
+           Concat(CountThings(count, "block is ", "blocks are "), what,
+                  ". 'jindo fs -fsck /' names the files."));
+  };
+  show(faults.missing, Mood::kBad, "missing from the block store");
+  show(faults.corrupt, Mood::kBad, "corrupt");
+  show(faults.incomplete, Mood::kWarning, "possibly incomplete after a forced recovery");
+}
+
+void ShowVolume(const ns::VolumeInfo& volume, const net::VolumeHealth& health,
+                StatusOverview* out) {
+  if (health.servers == 0) return;
+  if (!health.readable) {
+    Notice(out, Mood::kBad, Concat("Data servers cannot read the block store ", volume.uri, "."));
+  } else if (!health.writable) {
+    Notice(out, Mood::kBad,
+           Concat("Data servers cannot write to the block store ", volume.uri, "."));
+  }
+  if (health.role == blocks::StoreRole::kGuest) {
+    Notice(out, Mood::kWarning,
+           Concat("This cluster is a guest in ", volume.uri,
+                  ": it deletes only objects that it has written. If the cluster that it was "
+                  "restored from is gone for good, run 'jindo jfs -claimStore'."));
+  } else if (health.role == blocks::StoreRole::kSuperseded) {
+    Notice(out, Mood::kBad,
+           Concat("Another cluster has claimed ", volume.uri,
+                  ", and may delete objects that this one needs. Stop one of the two."));
+  }
+}
+
+// Returns whether a live server has a problem.
+bool ShowServerProblems(const blocks::DataServerRegistry& servers, StatusOverview* out) {
+  uint64_t unready = 0, lost_and_found = 0;
+  bool unhealthy = false;
+  for (const blocks::DataServerInfo& server : servers.live()) {
+    if (!server.ready) ++unready;
+    lost_and_found += server.lost_and_found;
+    unhealthy = unhealthy || !server.healthy();
+  }
+  if (unready > 0) {
+    Notice(out, unready == servers.live().size() ? Mood::kBad : Mood::kWarning,
+           CountThings(unready, "data server is", "data servers are") +
+               " not ready. The table of data servers says why.");
+  }
+  if (lost_and_found > 0) {
+    Notice(out, Mood::kWarning,
+           CountThings(lost_and_found, "replica waits", "replicas wait") +
+               " for an operator in lost+found. The table of data servers says where.");
+  }
+  return unhealthy;
+}
+
+void ShowDataServers(const blocks::DataServerRegistry& servers, StatusOverview* out) {
   const size_t live = servers.live().size(), dead = servers.dead().size();
   net::StatusTile tile{.label = "Data servers",
                        .value = Concat(live, " alive"),
                        .note = servers.exist() ? Concat(dead, " dead") : "files have no contents"};
+  if (ShowServerProblems(servers, out)) tile.mood = Mood::kWarning;
   if (live == 0 && servers.exist()) {
     tile.mood = Mood::kBad;
     Notice(out, Mood::kBad, "No data server is alive. Nobody can read or write contents.");
@@ -110,6 +167,17 @@ void ShowDataServers(const net::hadoop::DataServers& servers, StatusOverview* ou
            CountThings(dead, "data server does", "data servers do") + " not report any more.");
   }
   out->figures.push_back(std::move(tile));
+}
+
+void ShowContents(const StatusSources& sources, StatusOverview* out) {
+  if (sources.state != nullptr) ShowBlockFaults(sources.state->block_faults(), out);
+  if (sources.service == nullptr) return;
+  const blocks::DataServerRegistry& servers = sources.service->facts().block_manager.servers();
+  ShowDataServers(servers, out);
+  if (sources.state == nullptr) return;
+  for (const ns::VolumeInfo& volume : sources.state->volumes()) {
+    ShowVolume(volume, net::HealthOfVolume(servers, volume.number), out);
+  }
 }
 
 void ShowMirror(const MirrorFacts& facts, StatusOverview* out) {
@@ -162,7 +230,7 @@ StatusOverview DescribeOverview(const StatusSources& sources, const net::StatusS
     if (table.name == "masters") ShowMasters(sources, table, &out);
   }
   if (sources.state != nullptr) ShowTree(*sources.state, &out);
-  if (sources.service != nullptr) ShowDataServers(sources.service->facts().data_servers, &out);
+  ShowContents(sources, &out);
   if (sources.mirror != nullptr) ShowMirror(*sources.mirror, &out);
   if (sources.node.serving) {
     if (out.notices.empty())
@@ -185,9 +253,10 @@ LastHour::Sample TakeSample(const StatusSources& sources) {
     out.mirror_lag = MirrorLag(*sources.mirror);
   }
   if (sources.state != nullptr) out.file_bytes = SumNamespaces(*sources.state).bytes;
-  if (sources.service != nullptr && sources.service->facts().data_servers.exist()) {
+  if (sources.service != nullptr && sources.service->facts().block_manager.servers().exist()) {
     out.free_on_data_servers = 0;
-    for (const net::hadoop::DataServer& server : sources.service->facts().data_servers.live()) {
+    for (const blocks::DataServerInfo& server :
+         sources.service->facts().block_manager.servers().live()) {
       *out.free_on_data_servers += static_cast<double>(server.remaining);
     }
   }

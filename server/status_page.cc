@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "net/service/volume_health.h"
 #include "server/master_status.h"
 #include "server/open_doors.h"
 #include "server/status_overview.h"
@@ -111,25 +112,33 @@ void DescribeClients(const StatusSources& sources, StatusSnapshot* out) {
   }
 }
 
-void DescribeDataServers(const net::hadoop::DataServers& servers, StatusSnapshot* out) {
-  uint64_t capacity = 0, used = 0, remaining = 0;
+void DescribeDataServers(const blocks::DataServerRegistry& servers, StatusSnapshot* out) {
+  uint64_t capacity = 0, used = 0, remaining = 0, lost_and_found = 0, unhealthy = 0;
   StatusTable table{.name = "data servers",
-                    .columns = {"host", "address", "id", "state", "used bytes", "free bytes"}};
-  const auto add = [&](const net::hadoop::DataServer& server, const char* state) {
+                    .columns = {"host", "address", "id", "state", "used bytes", "free bytes",
+                                "lost+found", "problem"}};
+  const auto add = [&](const blocks::DataServerInfo& server, const char* state) {
     table.rows.push_back({server.host_name,
                           net::HostPort{server.address, server.data_port}.ToString(), server.id,
-                          state, absl::StrCat(server.used), absl::StrCat(server.remaining)});
+                          state, absl::StrCat(server.used), absl::StrCat(server.remaining),
+                          absl::StrCat(server.lost_and_found), server.problem});
   };
-  for (const net::hadoop::DataServer& server : servers.live()) {
+  for (const blocks::DataServerInfo& server : servers.live()) {
     capacity += server.capacity;
     used += server.used;
     remaining += server.remaining;
-    add(server, "alive");
+    lost_and_found += server.lost_and_found;
+    if (!server.healthy()) ++unhealthy;
+    add(server, server.ready ? "alive" : "not ready");
   }
-  for (const net::hadoop::DataServer& server : servers.dead()) add(server, "dead");
+  for (const blocks::DataServerInfo& server : servers.dead()) add(server, "dead");
   if (!table.rows.empty()) out->tables.push_back(std::move(table));
   Gauge(out, "jfs_data_servers_live", "Data servers that report to this master.",
         static_cast<double>(servers.live().size()));
+  Gauge(out, "jfs_data_servers_unhealthy", "Those that are not ready, or whose store fails.",
+        static_cast<double>(unhealthy));
+  Gauge(out, "jfs_data_servers_lost_and_found", "Replicas on them that wait for an operator.",
+        static_cast<double>(lost_and_found));
   Gauge(out, "jfs_data_servers_known", "1 if this cluster has, or had, data servers.",
         servers.exist() ? 1 : 0);
   Gauge(out, "jfs_data_servers_dead", "Data servers that have stopped to report in the last hour.",
@@ -139,6 +148,40 @@ void DescribeDataServers(const net::hadoop::DataServers& servers, StatusSnapshot
   Gauge(out, "jfs_data_servers_used_bytes", "What is used of it.", static_cast<double>(used));
   Gauge(out, "jfs_data_servers_remaining_bytes", "What is free of it.",
         static_cast<double>(remaining));
+}
+
+void DescribeBlockFaults(const ns::Namespace::FaultCounts& faults, StatusSnapshot* out) {
+  Gauge(out, "jfs_missing_blocks", "Blocks whose object the store does not have.",
+        static_cast<double>(faults.missing));
+  Gauge(out, "jfs_corrupt_blocks", "Blocks whose object does not match its checksums.",
+        static_cast<double>(faults.corrupt));
+  Gauge(out, "jfs_incomplete_blocks", "Blocks that a forced recovery may have cut short.",
+        static_cast<double>(faults.incomplete));
+}
+
+void DescribeVolumes(const ns::Namespace& state, const blocks::DataServerRegistry& servers,
+                     StatusSnapshot* out) {
+  static constexpr const char* kRoleNames[] = {"unknown", "owner", "guest", "superseded"};
+  StatusTable table{.name = "volumes", .columns = {"number", "uri", "role", "store"}};
+  for (const ns::VolumeInfo& volume : state.volumes()) {
+    const net::VolumeHealth health = net::HealthOfVolume(servers, volume.number);
+    const auto role = static_cast<size_t>(health.role);
+    const char* const store = health.servers == 0 ? "no data server"
+                              : !health.readable  ? "away"
+                              : !health.writable  ? "not writable"
+                                                  : "ok";
+    table.rows.push_back({absl::StrCat(volume.number), volume.uri, kRoleNames[role], store});
+    const std::vector<std::pair<std::string, std::string>> labels = {
+        {"volume", absl::StrCat(volume.number)}};
+    Gauge(out, "jfs_store_role", "This cluster is 0: unknown, 1: owner, 2: guest, 3: superseded.",
+          static_cast<double>(role), labels);
+    if (health.servers == 0) continue;
+    Gauge(out, "jfs_store_readable", "1 if all live data servers can read the volume.",
+          health.readable ? 1 : 0, labels);
+    Gauge(out, "jfs_store_writable", "1 if all live data servers can write to the volume.",
+          health.writable ? 1 : 0, labels);
+  }
+  if (!table.rows.empty()) out->tables.push_back(std::move(table));
 }
 
 void DescribeMirrorTable(const MirrorFacts& mirror, StatusSnapshot* out) {
@@ -217,8 +260,11 @@ std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& source
   if (sources.state != nullptr) DescribeNamespaces(*sources.state, out.get());
   if (sources.clients != nullptr && sources.service != nullptr) DescribeClients(sources, out.get());
   if (sources.service != nullptr) {
-    DescribeDataServers(sources.service->facts().data_servers, out.get());
+    const blocks::DataServerRegistry& servers = sources.service->facts().block_manager.servers();
+    DescribeDataServers(servers, out.get());
+    if (sources.state != nullptr) DescribeVolumes(*sources.state, servers, out.get());
   }
+  if (sources.state != nullptr) DescribeBlockFaults(sources.state->block_faults(), out.get());
   if (sources.peers != nullptr) DescribePeers(sources, out.get());
   if (sources.mirror != nullptr) DescribeMirrorTable(*sources.mirror, out.get());
   if (sources.audit != nullptr) DescribeAudit(sources.audit->file().counts(), out.get());

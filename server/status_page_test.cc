@@ -3,6 +3,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
+#include "core/ns/testing/test_world.h"
 #include "server/status_overview.h"
 
 namespace jfs::server {
@@ -25,15 +26,15 @@ TEST(StatusPage, DataServers) {
   EXPECT_THAT(net::RenderMetrics(*page()), HasSubstr("jfs_data_servers_live 0"));
   EXPECT_THAT(net::RenderHtml(*page()), Not(HasSubstr("<h2>Data servers")));
 
-  net::hadoop::DataServers& servers = service.facts().data_servers;
+  blocks::DataServerRegistry& servers = service.facts().block_manager.servers();
   for (const char* id : {"a", "b", "c"}) {
-    const net::hadoop::DataServer server{.id = id,
-                                         .address = "10.0.0.1",
-                                         .host_name = "worker",
-                                         .data_port = static_cast<uint16_t>(8000 + id[0]),
-                                         .capacity = 30,
-                                         .used = 10,
-                                         .remaining = 20};
+    const blocks::DataServerInfo server{.id = id,
+                                        .address = "10.0.0.1",
+                                        .host_name = "worker",
+                                        .data_port = static_cast<uint16_t>(8000 + id[0]),
+                                        .capacity = 30,
+                                        .used = 10,
+                                        .remaining = 20};
     ASSERT_TRUE(servers.Report(server, Micros(1)).ok());
   }
   servers.Leave("b");
@@ -46,6 +47,39 @@ TEST(StatusPage, DataServers) {
                     HasSubstr("1 data server does not report any more."),
                     HasSubstr(R"(>a</td><td data-column="state">alive</td>)"),
                     HasSubstr(R"(>b</td><td data-column="state">dead</td>)")));
+}
+
+TEST(StatusPage, TheStoreAndItsOwner) {
+  const auto settings = ParseFile("test.cfg", "namespace.meta-dir=/d\n", kNamespaced.keys);
+  ASSERT_TRUE(settings.ok()) << settings.status();
+  const auto config = Interpret(*settings, "box");
+  ASSERT_TRUE(config.ok()) << config.status();
+  ns::TestWorld world;
+  world.Run(ns::OpenVolume{"s3://b", std::string(16, 'v')});
+  net::ClientService service({}, nullptr, nullptr);
+  const node::NodeStatus node;
+  const auto page = [&](const blocks::VolumeStatus& volume) {
+    const blocks::DataServerInfo server{.id = "a",
+                                        .address = "10.0.0.1",
+                                        .host_name = "worker",
+                                        .lost_and_found = 2,
+                                        .volumes = {volume}};
+    EXPECT_TRUE(service.facts().block_manager.servers().Report(server, Micros(1)).ok());
+    return DescribeStatus(
+        {.config = *config, .node = node, .state = &world.ns(), .service = &service});
+  };
+  const auto guest = page({.number = 1, .writable = false, .role = blocks::StoreRole::kGuest});
+  EXPECT_THAT(
+      net::RenderMetrics(*guest),
+      AllOf(HasSubstr("jfs_missing_blocks 0"), HasSubstr("jfs_data_servers_lost_and_found 2"),
+            HasSubstr("jfs_data_servers_unhealthy 1"), HasSubstr(R"(jfs_store_role{volume="1"} 2)"),
+            HasSubstr(R"(jfs_store_readable{volume="1"} 1)"),
+            HasSubstr(R"(jfs_store_writable{volume="1"} 0)")));
+  EXPECT_THAT(net::RenderHtml(*guest),
+              AllOf(HasSubstr("jindo jfs -claimStore"), HasSubstr("2 replicas wait"),
+                    HasSubstr("cannot write to the block store s3://b")));
+  EXPECT_THAT(net::RenderHtml(*page({.number = 1, .role = blocks::StoreRole::kSuperseded})),
+              AllOf(HasSubstr("Another cluster has claimed"), Not(HasSubstr("-claimStore"))));
 }
 
 TEST(StatusPage, TheLeaderSaysWhatIsWrong) {

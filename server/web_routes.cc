@@ -9,6 +9,7 @@
 
 #include "core/base/concat.h"
 #include "net/http/html.h"
+#include "net/webhdfs/fsck_page.h"
 #include "net/webhdfs/gateway.h"
 #include "net/webhdfs/request.h"
 #include "server/namenode_pages.h"
@@ -37,7 +38,6 @@ std::vector<net::HostPort> ListClientAddresses(const Config& config) {
 }
 
 std::shared_ptr<const net::webhdfs::Gateway> MakeGateway(const Config& config) {
-  if (!config.web.webhdfs) return nullptr;
   net::webhdfs::Gateway::Options options{
       .admission = {.hosts = config.web.hosts, .names = config.web.names}};
   if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
@@ -79,14 +79,20 @@ net::HttpResponse MakeBrowserPage(const Config& config) {
 }  // namespace
 
 net::StatusServer::Options MakeWebOptions(const Config& config) {
-  const auto route = [gateway = MakeGateway(config), browser = MakeBrowserPage(config)](
-                         const net::HttpRequest& request,
-                         const net::StatusSnapshot* snapshot) -> net::HttpRoute {
+  // A proxy on this machine can look like a local user. So fsck lists healthy files only where
+  // users log in, or where the operator has accepted that risk for WebHDFS.
+  const bool fsck_lists_files = config.web.webhdfs || config.security.kerberos.has_value();
+  const auto route = [gateway = MakeGateway(config), browser = MakeBrowserPage(config),
+                      webhdfs = config.web.webhdfs,
+                      fsck_lists_files](const net::HttpRequest& request,
+                                        const net::StatusSnapshot* snapshot) -> net::HttpRoute {
     if (net::webhdfs::IsWebHdfs(request.path())) {
-      if (gateway != nullptr) return gateway->Route(request);
+      if (webhdfs) return gateway->Route(request);
       return net::webhdfs::RefuseWebHdfs(
           "WebHDFS is off. An operator can set dfs.webhdfs.enabled=true.");
     }
+    if (request.path() == net::webhdfs::kFsckPath)
+      return gateway->RouteFsck(request, fsck_lists_files);
     if (request.method != "GET" && request.method != "HEAD") return {};
     if (request.path() == "/browse") return browser;
     if (auto page = AnswerLikeNameNode(request, snapshot)) return *std::move(page);

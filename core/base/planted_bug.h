@@ -126,6 +126,24 @@ enum class PlantedBug : uint8_t {
   kD26RecoveryKeepsOldLength,   // a recovery cuts a block to the masters' length
   kD27EmptyServerAskedAgain,    // a server without a copy stalls a recovery
   kD28FailureDropsCopy,         // a block that cannot be stored loses its copy
+  kD29ReplicaNotVerified,       // a replica is stored without a check of its checksums
+  kD30RestartedReplicaWins,     // a recovery takes a restarted replica without asking the others
+  kD31AppendKeepsStamp,         // an append keeps the generation stamp, so old replicas look new
+  kD32ClusterNotChecked,        // a data server works for masters of another cluster
+  kD33HoldIgnored,              // objects that a backup needs are deleted
+  kD34OnlyFirstLineageDeletes,  // a restored cluster never deletes anything
+  kD35RefusedObjectStays,       // the object of a refused block is never deleted
+  kD36LateReplicaRemoved,       // a replica that a forced recovery missed is removed
+  kD37GuestDeletesOlder,        // a restored cluster deletes objects that it does not own
+  kD38CopyVisibleEarly,         // readers see an append's replica before it has its bytes
+  kD39LengthWithoutReplica,     // a restarted server without a replica gives a length
+  kD40RestartedReplicaVisible,  // a replica that was found at a start gives its length
+  kD41NextServerBlamed,         // a pipeline always blames the second server
+  kD42RecoveryAwaitsDead,       // a recovery waits for a dead server although another suffices
+  kD43DeletesInSafeMode,        // objects are deleted in safe mode
+  kD44ReaderNotRedirected,      // a reader fails when an append has replaced its object
+  kD45FanOutStoresAll,          // each server of a fan-out writer stores an object
+  kD46RecoveryDoesNotFence,     // a writer can begin a block after its recovery has found nothing
   kJ01AnswerBeforeAppend,       // a write is answered before the journal has it
   kJ02ReadsIgnoreLease,         // a leader answers reads after its lease has ended
   kJ03FenceNotTaken,            // a master begins to lead without a new revision of the fence

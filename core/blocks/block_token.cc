@@ -8,7 +8,7 @@
 namespace jfs::blocks {
 namespace {
 
-constexpr uint8_t kTokenVersion = 1;
+constexpr uint8_t kTokenVersion = 2;
 
 }  // namespace
 
@@ -16,13 +16,17 @@ std::string EncodeBlockToken(const BlockToken& token) {
   std::string bytes;
   Encoder out(&bytes);
   out.U8(kTokenVersion);
+  out.U64(token.cluster);
   out.Varint(token.ns);
   out.Varint(token.file_id);
+  out.Bool(token.open);
   out.Varint(token.object.volume);
   if (!token.object.exists()) return bytes;
   out.Varint(token.object.stamp);
   out.Varint(token.object.bytes);
   out.U32(token.object.crc32c);
+  out.U64(token.volume);
+  out.Varint(token.bytes);
   return bytes;
 }
 
@@ -30,13 +34,17 @@ std::optional<BlockToken> DecodeBlockToken(std::string_view bytes) {
   Decoder in(bytes);
   if (in.U8() != kTokenVersion) return std::nullopt;
   BlockToken token;
+  token.cluster = in.U64();
   token.ns = static_cast<ns::NamespaceId>(in.VarintUpTo(UINT32_MAX));
   token.file_id = in.Varint();
+  token.open = in.Bool();
   token.object.volume = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
   if (token.object.exists()) {
     token.object.stamp = in.Varint();
     token.object.bytes = in.Varint();
     token.object.crc32c = in.U32();
+    token.volume = in.U64();
+    token.bytes = in.VarintUpTo(token.object.bytes);
   }
   if (!in.Done() || token.object.bytes > kMaxBlockBytes) return std::nullopt;
   return token;

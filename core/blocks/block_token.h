@@ -13,12 +13,15 @@ namespace jfs::blocks {
 // it to the client with the location of the block, as the identifier of HDFS's block token. The
 // client passes it on unchanged. docs/formats/objects.md describes the encoding.
 //
-// Nothing proves yet that a master made it. So whoever reaches a data server can use all its
-// blocks.
+// Without Kerberos, nothing proves that a master made it.
 struct BlockToken {
+  uint64_t cluster = 0;  // see ClusterOf
   ns::NamespaceId ns = 0;
-  ns::InodeId file_id = 0;  // 0 if nobody writes the block
-  ns::Object object;        // that stores the block, if there is one
+  ns::InodeId file_id = 0;
+  bool open = false;    // the block is being written
+  ns::Object object;    // that stores the block, if there is one
+  uint64_t volume = 0;  // TagOf the volume with the object
+  uint64_t bytes = 0;   // of the object that belong to the block
   friend bool operator==(const BlockToken&, const BlockToken&) = default;
 };
 

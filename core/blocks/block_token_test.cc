@@ -10,11 +10,13 @@ namespace {
 TEST(BlockTokenTest, ReadsWhatItWrites) {
   const BlockToken tokens[] = {
       {},
-      {.ns = 1, .file_id = 16386},
+      {.cluster = UINT64_MAX, .ns = 1, .file_id = 16386, .open = true},
       {.ns = 3, .object = {.volume = 2, .stamp = 1'000'001, .bytes = 1, .crc32c = 0xffffffff}},
       {.ns = UINT32_MAX,
        .file_id = UINT64_MAX,
-       .object = {UINT32_MAX, UINT64_MAX, kMaxBlockBytes, 0x80000000}},
+       .object = {UINT32_MAX, UINT64_MAX, kMaxBlockBytes, 0x80000000},
+       .volume = UINT64_MAX,
+       .bytes = 700},
   };
   for (const BlockToken& token : tokens) {
     EXPECT_EQ(DecodeBlockToken(EncodeBlockToken(token)), token);
@@ -26,7 +28,8 @@ TEST(BlockTokenTest, RefusesOtherBytes) {
       EncodeBlockToken({.ns = 1, .object = {.volume = 1, .stamp = 300, .bytes = 5}});
   EXPECT_FALSE(DecodeBlockToken(""));
   EXPECT_FALSE(DecodeBlockToken(bytes + "x"));
-  EXPECT_FALSE(DecodeBlockToken("\2" + bytes.substr(1)));
+  EXPECT_FALSE(DecodeBlockToken("\1" + bytes.substr(1)));
+  EXPECT_FALSE(DecodeBlockToken(EncodeBlockToken({.object = {1, 300, 5}, .bytes = 6})));
   EXPECT_FALSE(DecodeBlockToken(EncodeBlockToken(
       {.ns = 1, .object = {.volume = 1, .stamp = 300, .bytes = kMaxBlockBytes + 1}})));
   for (size_t size = 1; size < bytes.size(); ++size) {

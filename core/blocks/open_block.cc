@@ -19,7 +19,7 @@ std::string NameOf(const WriteRequest& request) {
 
 // Plans to go on with the block that the server has.
 WritePlan Continue(const WriteRequest& request, uint64_t stamp, const OpenBlock& open) {
-  if (open.generation_stamp < request.generation_stamp || open.generation_stamp > stamp) {
+  if (open.generation_stamp > stamp) {
     return Refuse(absl::StrCat(NameOf(request), " has generation stamp ", open.generation_stamp,
                                " here; another writer has taken over"));
   }
@@ -34,6 +34,26 @@ WritePlan Continue(const WriteRequest& request, uint64_t stamp, const OpenBlock&
   }
   const bool ends = request.stage == WriteStage::kCloseRecovery;
   return {.kind = ends ? WritePlan::Kind::kFinish : WritePlan::Kind::kContinue,
+          .generation_stamp = stamp};
+}
+
+// Plans to go on with a block of which the server has no replica.
+WritePlan ContinueStored(const WriteRequest& request, uint64_t stamp, const ns::BlockState* known) {
+  const bool ends = request.stage == WriteStage::kCloseRecovery;
+  if (request.stage == WriteStage::kStreamingRecovery || known == nullptr) {
+    return Refuse(absl::StrCat(NameOf(request), " is not being written here"));
+  }
+  if (known->stored_bytes() < request.min_bytes) {
+    return Refuse(absl::StrCat(NameOf(request), " is neither open here nor stored with ",
+                               request.min_bytes, " bytes"));
+  }
+  if (ends) return {.kind = WritePlan::Kind::kConfirm, .generation_stamp = stamp};
+  if (known->stored_bytes() > request.min_bytes) {
+    return Refuse(absl::StrCat(NameOf(request), " has ", known->stored_bytes(), " bytes, not ",
+                               request.min_bytes));
+  }
+  // An empty block has no object.
+  return {.kind = request.min_bytes == 0 ? WritePlan::Kind::kStart : WritePlan::Kind::kCopy,
           .generation_stamp = stamp};
 }
 
@@ -87,42 +107,36 @@ Footer FooterOf(const OpenBlock& block, uint64_t stamp) {
   return footer;
 }
 
-WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* open) {
+WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* replica,
+                    const ns::BlockState* known) {
   const uint64_t stamp = std::max(request.generation_stamp, request.new_generation_stamp);
-  if (request.stage == WriteStage::kCreate) {
-    if (open != nullptr) return Refuse(absl::StrCat(NameOf(request), " is being written already"));
-    if (request.stored.exists()) {
-      return Refuse(absl::StrCat(NameOf(request), " is complete already"));
-    }
-    return {.kind = WritePlan::Kind::kStart, .generation_stamp = stamp};
+  // Each append and each change of the pipeline raises the stamp.
+  const bool current = replica != nullptr && replica->generation_stamp >= request.generation_stamp;
+  const bool begins =
+      request.stage == WriteStage::kCreate || request.stage == WriteStage::kTransfer;
+  if (current && begins) return Refuse(absl::StrCat(NameOf(request), " is being written already"));
+  if (current) return Continue(request, stamp, *replica);
+  if (known != nullptr &&
+      (!known->open || known->recovering || known->block.generation_stamp > stamp)) {
+    return Refuse(absl::StrCat("the writer of ", NameOf(request), " has lost its lease"));
   }
-  if (open != nullptr) return Continue(request, stamp, *open);
-  if (request.stage == WriteStage::kStreamingRecovery) {
-    return Refuse(absl::StrCat(NameOf(request), " is not being written here"));
+  if (!begins) return ContinueStored(request, stamp, known);
+  if (request.stage == WriteStage::kCreate && known != nullptr && known->block.object.exists()) {
+    return Refuse(absl::StrCat(NameOf(request), " is complete already"));
   }
-  const bool ends = request.stage == WriteStage::kCloseRecovery;
-  // An empty block has no object.
-  if (request.min_bytes == 0) {
-    return {.kind = ends ? WritePlan::Kind::kConfirm : WritePlan::Kind::kStart,
-            .generation_stamp = stamp};
-  }
-  const bool has_old_bytes = ends && request.known_bytes < request.min_bytes;
-  if (!request.stored.exists() || request.stored.bytes < request.min_bytes || has_old_bytes) {
-    return Refuse(absl::StrCat(NameOf(request), " is neither open here nor stored with ",
-                               request.min_bytes, " bytes"));
-  }
-  return {.kind = ends ? WritePlan::Kind::kConfirm : WritePlan::Kind::kCopy,
-          .generation_stamp = stamp};
+  return {.kind = WritePlan::Kind::kStart, .generation_stamp = stamp};
 }
 
-const OpenBlock* BlockFor(WriteStage stage, const OpenBlock* copy, bool written) {
-  return stage == WriteStage::kAppend && !written ? nullptr : copy;
-}
-
-bool HasMore(const OpenBlock& copy, const ns::Block& known, PlantedBugs bugs) {
-  if (bugs.Has(PlantedBug::kD07RecoveryTakesOldCopy)) return copy.bytes > 0;
-  const uint64_t stored = known.object.exists() ? std::min(known.bytes, known.object.bytes) : 0;
-  return copy.generation_stamp >= known.generation_stamp && copy.bytes > stored;
+Disposal DecideDisposal(const OpenBlock& replica, const ns::BlockState& known, bool own,
+                        PlantedBugs bugs) {
+  // Also a stale one: it has the beginning of the block, and the others may yet be lost.
+  if (known.open && !known.writers.empty()) return Disposal::kKeep;
+  if (bugs.Has(PlantedBug::kD36LateReplicaRemoved)) return Disposal::kRemove;
+  const bool missed = replica.generation_stamp <= known.forced_stamp &&
+                      (replica.bytes > known.forced_bytes || replica.damaged);
+  const bool unknown = !own && (replica.bytes > known.stored_bytes() ||
+                                (replica.damaged && known.stored_bytes() == 0));
+  return missed || unknown ? Disposal::kQuarantine : Disposal::kRemove;
 }
 
 }  // namespace jfs::blocks

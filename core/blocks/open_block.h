@@ -8,6 +8,7 @@
 #include "core/base/planted_bug.h"
 #include "core/blocks/object_format.h"
 #include "core/blocks/packet.h"
+#include "core/ns/reply.h"
 #include "core/ns/request.h"
 
 // A block that is being written, as a data server has it. Its bytes are in a local file until they
@@ -62,21 +63,17 @@ enum class WriteStage : uint8_t {
   kAppend,             // for a block that is closed, or will be
   kStreamingRecovery,  // to go on after its connection broke
   kCloseRecovery,      // the same, when only the end of the block was not acknowledged
+  kTransfer,           // another server sends its replica, so that this one can join the pipeline
 };
 
 struct WriteRequest {
   WriteStage stage = WriteStage::kCreate;
-  ns::InodeId file_id = 0;
   ns::BlockId block = 0;
   uint64_t generation_stamp = 0;      // that the writer knows
   uint64_t new_generation_stamp = 0;  // that the block is to get; 0: the same
   // How many bytes the writer knows to be acknowledged, and how many it has sent.
   uint64_t min_bytes = 0;
   uint64_t max_bytes = 0;
-  ns::Object stored;  // that has the block's bytes, if it was closed before
-  // How many bytes of the block the masters know. After a truncation the object has more, but those
-  // are old ones.
-  uint64_t known_bytes = UINT64_MAX;
 };
 
 struct WritePlan {
@@ -93,22 +90,21 @@ struct WritePlan {
   std::string reason;             // for kRefuse
 };
 
-// Decides how a writer begins. `open` is the block that BlockFor has returned.
-WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* open);
+// Decides how a writer begins. `replica` is what this server has of the block, or null. `known` is
+// what the masters say of the block, or null if there was no reason to ask them.
+WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* replica,
+                    const ns::BlockState* known);
 
-// Returns the block that a writer can go on with, or null. `copy` is what this server has of it, or
-// null. `written`: somebody writes it here now.
-//
-// An append begins with a block that is stored. A copy here is left over from an earlier writer,
-// and other servers may have changed the block since. But if somebody writes it here now, the
-// request is the late one.
-const OpenBlock* BlockFor(WriteStage stage, const OpenBlock* copy, bool written);
-
-// Returns whether a copy has bytes of a block that are not stored yet. The block's writer has lost
-// the file, and `known` is what the masters know of the block.
-//
-// Perhaps the writer never came here. Then the copy is left over from an earlier one.
-bool HasMore(const OpenBlock& copy, const ns::Block& known, PlantedBugs bugs = {});
+// What becomes of a replica that no writer uses.
+enum class Disposal : uint8_t {
+  kKeep,        // its block is not stored yet
+  kRemove,      // the block has all its acknowledged bytes, or they were deleted
+  kQuarantine,  // it may have acknowledged bytes that no file has, and nobody has deleted
+};
+// `own`: this cluster has handed out the replica's generation stamp. If not, the cluster was
+// restored or recovered since, and may never have heard of these bytes.
+Disposal DecideDisposal(const OpenBlock& replica, const ns::BlockState& known, bool own,
+                        PlantedBugs bugs = {});
 
 }  // namespace jfs::blocks
 

@@ -107,6 +107,66 @@ TEST(OpenBlockTest, AWrongPacketChangesNothing) {
             PacketError::kTooLarge);
 }
 
+TEST(OpenBlockTest, HowAWriterBegins) {
+  using Kind = WritePlan::Kind;
+  const OpenBlock replica{.generation_stamp = 5, .bytes = 10}, stale{.generation_stamp = 4};
+  const OpenBlock newer{.generation_stamp = 7, .bytes = 10};
+  const ns::BlockState stored{.block = {1, 5, 10, {1, 2, 10}}, .open = true};
+  const ns::BlockState recovering{.open = true, .recovering = true};
+  struct Case {
+    WriteStage stage;
+    uint64_t min_bytes;
+    const OpenBlock* replica;
+    const ns::BlockState* known;
+    Kind expected;
+  };
+  const Case cases[] = {
+      {WriteStage::kCreate, 0, nullptr, nullptr, Kind::kStart},
+      {WriteStage::kCreate, 0, &replica, nullptr, Kind::kRefuse},
+      {WriteStage::kCreate, 0, nullptr, &stored, Kind::kRefuse},
+      {WriteStage::kCreate, 0, nullptr, &recovering, Kind::kRefuse},
+      {WriteStage::kTransfer, 10, &stale, &stored, Kind::kStart},
+      {WriteStage::kAppend, 10, &stale, &stored, Kind::kCopy},
+      {WriteStage::kAppend, 9, nullptr, &stored, Kind::kRefuse},
+      {WriteStage::kStreamingRecovery, 9, &replica, nullptr, Kind::kContinue},
+      {WriteStage::kStreamingRecovery, 11, &replica, nullptr, Kind::kRefuse},
+      {WriteStage::kStreamingRecovery, 10, &newer, nullptr, Kind::kRefuse},
+      {WriteStage::kStreamingRecovery, 0, &stale, nullptr, Kind::kRefuse},
+      {WriteStage::kCloseRecovery, 10, &replica, nullptr, Kind::kFinish},
+      {WriteStage::kCloseRecovery, 10, nullptr, &stored, Kind::kConfirm},
+      {WriteStage::kCloseRecovery, 11, nullptr, &stored, Kind::kRefuse},
+  };
+  for (const Case& one : cases) {
+    const WritePlan plan =
+        PlanWrite({one.stage, 1, 5, 6, one.min_bytes, 20}, one.replica, one.known);
+    EXPECT_EQ(plan.kind, one.expected) << "case " << &one - cases << ": " << plan.reason;
+  }
+}
+
+TEST(OpenBlockTest, NoReplicaWithBytesThatAFileLacksIsRemoved) {
+  const OpenBlock replica{.generation_stamp = 5, .bytes = 10};
+  struct Case {
+    ns::BlockState known;
+    bool own;
+    Disposal expected;
+  };
+  const Case cases[] = {
+      {{.open = true, .writers = "a"}, true, Disposal::kKeep},
+      {{}, true, Disposal::kRemove},
+      {{.forced_stamp = 5, .forced_bytes = 9}, true, Disposal::kQuarantine},
+      {{.forced_stamp = 5, .forced_bytes = 10}, true, Disposal::kRemove},
+      {{.forced_stamp = 4, .forced_bytes = 9}, true, Disposal::kRemove},
+      {{}, false, Disposal::kQuarantine},
+      {{.block = {1, 5, 9, {1, 2, 9}}}, false, Disposal::kQuarantine},
+      {{.block = {1, 5, 10, {1, 2, 10}}}, false, Disposal::kRemove},
+  };
+  for (const Case& one : cases) {
+    EXPECT_EQ(DecideDisposal(replica, one.known, one.own), one.expected) << "case " << &one - cases;
+  }
+  const OpenBlock damaged{.generation_stamp = 5, .damaged = true};
+  EXPECT_EQ(DecideDisposal(damaged, {.forced_stamp = 5}, true), Disposal::kQuarantine);
+}
+
 // ---- After a restart ----
 
 // Checks the local files as a data server does. `header` is that of the file with the checksums.

@@ -9,18 +9,12 @@
 #include "absl/strings/str_format.h"
 
 #include "core/base/check.h"
-#include "core/ns/records.h"
 
 namespace jfs::blocks {
 namespace {
 
 constexpr int kFolders = 256;
 constexpr int kMostAttempts = 20;
-
-// Returns the lineage of the cluster that gave out a stamp.
-uint16_t LineageOf(uint64_t stamp) {
-  return static_cast<uint16_t>((stamp >> ns::kLineageShift) + 1);
-}
 
 }  // namespace
 
@@ -67,18 +61,17 @@ void OrphanSearch::AskFromTheBeginning() {
   step_ = AskForUsed{};
 }
 
-void OrphanSearch::OnUsed(const ns::Reply& reply) {
+void OrphanSearch::OnUsed(const ns::UsedObjects& used, ns::Position position) {
   CHECK(std::holds_alternative<AskForUsed>(step_));
-  const auto& used = std::get<ns::UsedObjects>(reply.value);
-  if (first_.packed == 0) first_ = reply.position;
+  if (first_.packed == 0) first_ = position;
   if (bugs_.Has(PlantedBug::kD04StoreListedLast)) {
     known_before_.insert(known_before_.end(), used.objects.begin(), used.objects.end());
     if (used.next.empty()) return ListFolder();
     step_ = AskForUsed{{.from = used.next}};
     return;
   }
-  if (reply.position.lineage() != first_.lineage()) {
-    return OnFailed("the cluster was recovered from its mirror meanwhile");
+  if (position.lineage() != options_.self.lineage) {
+    return OnFailed("the cluster was restored or recovered meanwhile");
   }
   // What was marked stays marked: it was used at some time, and the masters look after its end.
   for (const ns::UsedObjects::One& one : used.objects) MarkUsed(one);
@@ -104,14 +97,11 @@ void OrphanSearch::MarkUsed(const ns::UsedObjects::One& one) {
 void OrphanSearch::TakeOrphans() {
   for (const Object& object : objects_) {
     if (object.used) continue;
-    const uint16_t lineage = LineageOf(object.id.stamp);
-    if (lineage > first_.lineage()) {
-      return OnFailed(absl::StrCat("object ", ObjectName(volume_id_, object.id),
-                                   " is from a newer cluster, which was recovered from the mirror "
-                                   "of this one. Stop this cluster"));
-    }
-    if (lineage < first_.lineage()) {
-      ++result_.older;
+    const uint64_t stamp = object.id.stamp;
+    const bool older = LineageOf(stamp) < options_.self.lineage;
+    const bool own = IsOwnStamp(options_.self, stamp) && stamp < options_.before_stamp;
+    if (!(older || own) || !MayDelete(options_.self, options_.role, stamp, bugs_)) {
+      ++result_.foreign;
       continue;
     }
     result_.orphans.push_back(object.id);

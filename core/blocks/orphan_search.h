@@ -10,6 +10,7 @@
 
 #include "core/base/planted_bug.h"
 #include "core/blocks/object_format.h"
+#include "core/blocks/ownership.h"
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 
@@ -51,6 +52,11 @@ class OrphanSearch {
     // So many objects are compared at a time, or those of one folder. Each takes 16 bytes. Each
     // time, the masters are asked for everything.
     size_t objects_at_once = 1'000'000;
+    // The cluster that searches, and a stamp that it has handed out before the search. Newer
+    // objects are left alone: they may be those of another branch.
+    Owner self;
+    StoreRole role = StoreRole::kOwner;
+    uint64_t before_stamp = UINT64_MAX;
   };
   // `volume_id` has 16 bytes.
   explicit OrphanSearch(std::string volume_id) : OrphanSearch(std::move(volume_id), Options()) {}
@@ -62,8 +68,8 @@ class OrphanSearch {
   // REQUIRES: the step is ListObjects. Ignores names that are not those of objects.
   void OnObject(std::string_view name, uint64_t bytes);
   void OnListed();
-  // REQUIRES: the step is AskForUsed, and the reply is no refusal.
-  void OnUsed(const ns::Reply& reply);
+  // REQUIRES: the step is AskForUsed.
+  void OnUsed(const ns::UsedObjects& used, ns::Position position);
   // The step has failed. Ends the search: half a list proves nothing.
   void OnFailed(std::string error);
 
@@ -71,9 +77,9 @@ class OrphanSearch {
     uint64_t objects = 0;  // in the volume
     std::vector<ObjectId> orphans;
     uint64_t bytes = 0;  // of the orphans, with checksums and footers
-    // Objects that nothing needs, from before a recovery. The lost cluster may still run, and may
-    // need them. They are not among the orphans.
-    uint64_t older = 0;
+    // Objects that this cluster does not need, but another one with the same volume may. They are
+    // not among the orphans.
+    uint64_t foreign = 0;
     // No other cluster has put anything into the volume before it was listed.
     bool alone = true;
   };

@@ -3,7 +3,6 @@
 #include <map>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "gmock/gmock.h"
@@ -25,15 +24,12 @@ class OrphanSearchTest : public testing::Test {
   void Store(ObjectId id) { store_[ObjectName(kVolume, id)] = 100; }
 
   // Answers one question. Each page has one object.
-  ns::Reply Page(const ns::ListUsedObjects& query) {
+  ns::UsedObjects Page(const ns::ListUsedObjects& query) {
     ns::UsedObjects page{.moved = moved_, .alone = alone_};
     const size_t at = query.from.empty() ? 0 : std::stoul(query.from);
     if (at < used_.size()) page.objects.push_back(used_[at]);
     if (at + 1 < used_.size()) page.next = std::to_string(at + 1);
-    ns::Reply reply;
-    reply.value = std::move(page);
-    reply.position = position_;
-    return reply;
+    return page;
   }
 
   // Does the next step. Returns false at the end.
@@ -41,7 +37,7 @@ class OrphanSearchTest : public testing::Test {
     if (std::holds_alternative<EndSearch>(search->Next())) return false;
     if (const auto* ask = std::get_if<AskForUsed>(&search->Next())) {
       ++pages_;
-      search->OnUsed(Page(ask->query));
+      search->OnUsed(Page(ask->query), position_);
       return true;
     }
     const std::string prefix = std::get<ListObjects>(search->Next()).prefix;
@@ -122,20 +118,24 @@ TEST_F(OrphanSearchTest, GivesUpIfBlocksMoveAllTheTime) {
   EXPECT_THAT(ErrorOf(Search()), HasSubstr("concat"));
 }
 
-TEST_F(OrphanSearchTest, OnlyCountsWhatIsOlderThanARecovery) {
+TEST_F(OrphanSearchTest, OnlyTheOwnerHasOrphansOfOlderLineages) {
   Store({1, 5});
   Store({2, kSecondLineage + 5});
   position_ = ns::Position::Of(2, 50);
   alone_ = ns::Position::Of(2, 51);
-  const OrphanSearch search = Search();
-  EXPECT_THAT(search.result().orphans, ElementsAre(ObjectId{2, kSecondLineage + 5}));
-  EXPECT_EQ(search.result().older, 1u);
+  const OrphanSearch guest = Search({.self = {.lineage = 2}, .role = StoreRole::kGuest});
+  EXPECT_THAT(guest.result().orphans, ElementsAre(ObjectId{2, kSecondLineage + 5}));
+  EXPECT_EQ(guest.result().foreign, 1u);
+  EXPECT_EQ(Search({.self = {.lineage = 2}}).result().orphans.size(), 2u);
+  EXPECT_THAT(ErrorOf(Search()), HasSubstr("restored or recovered meanwhile"));
 }
 
-TEST_F(OrphanSearchTest, ALostClusterFindsNothing) {
+TEST_F(OrphanSearchTest, NewerObjectsMayBeThoseOfAnotherCluster) {
   Store({1, 5});
-  Store({2, kSecondLineage + 5});
-  EXPECT_THAT(ErrorOf(Search()), HasSubstr("Stop this cluster"));
+  Store({2, 6});
+  Store({3, kSecondLineage + 5});
+  EXPECT_THAT(Search({.before_stamp = 6}).result().orphans, ElementsAre(ObjectId{1, 5}));
+  EXPECT_THAT(Search({.role = StoreRole::kSuperseded}).result().orphans, IsEmpty());
 }
 
 // Another cluster may have been recovered before the list was made.

@@ -24,6 +24,9 @@ struct SumFormat {
   friend bool operator==(const SumFormat&, const SumFormat&) = default;
 };
 
+// The sequence number of a packet that only keeps the connection alive.
+inline constexpr int64_t kHeartbeatSequence = -1;
+
 // One piece of a block, as a writer sends it.
 struct Packet {
   int64_t sequence = 0;

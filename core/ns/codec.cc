@@ -17,7 +17,7 @@ constexpr uint8_t kBatchVersion = 2;
 // The number of an operation is its place in Operation, counted from 1. Numbers are in the log, so
 // new alternatives must be added at the end. Each operation also has a version byte. It is 1, but 2
 // for calls that use a field which was added later.
-constexpr size_t kOperations = 54;
+constexpr size_t kOperations = 57;
 static_assert(std::variant_size_v<Operation> == kOperations);
 static_assert(std::is_same_v<std::variant_alternative_t<0, Operation>, Mkdirs>);
 static_assert(std::is_same_v<std::variant_alternative_t<14, Operation>, SetLimits>);
@@ -29,9 +29,11 @@ static_assert(std::is_same_v<std::variant_alternative_t<47, Operation>, BeginLin
 static_assert(std::is_same_v<std::variant_alternative_t<49, Operation>, FinishBackfill>);
 static_assert(std::is_same_v<std::variant_alternative_t<50, Operation>, RenameNamespace>);
 static_assert(std::is_same_v<std::variant_alternative_t<53, Operation>, CancelToken>);
+static_assert(std::is_same_v<std::variant_alternative_t<56, Operation>, HoldObjects>);
 constexpr uint8_t kOperationVersion = 1;
 constexpr uint8_t kSecondVersion = 2;
 constexpr uint8_t kThirdVersion = 3;
+constexpr uint8_t kFourthVersion = 4;
 
 template <typename Op>
 constexpr bool kNamesServer =
@@ -46,6 +48,7 @@ uint8_t VersionOf(const Operation& operation) {
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
         if constexpr (std::is_same_v<Op, EndBlockRecovery>) {
+          if (op.forced) return kFourthVersion;
           if (op.generation_stamp != 0) return kThirdVersion;
         }
         if constexpr (kNamesServer<Op>) {
@@ -56,6 +59,8 @@ uint8_t VersionOf(const Operation& operation) {
           if (op.storage_type != 0) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, SetLimits>) {
           if (op.exact_rules) return kSecondVersion;
+        } else if constexpr (std::is_same_v<Op, OpenVolume>) {
+          if (op.ns != 0) return kSecondVersion;
         }
         return kOperationVersion;
       },
@@ -66,9 +71,10 @@ uint8_t NewestVersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
-        if (std::is_same_v<Op, EndBlockRecovery>) return kThirdVersion;
+        if (std::is_same_v<Op, EndBlockRecovery>) return kFourthVersion;
         const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> ||
-                                std::is_same_v<Op, SetQuota> || std::is_same_v<Op, SetLimits>;
+                                std::is_same_v<Op, SetQuota> || std::is_same_v<Op, SetLimits> ||
+                                std::is_same_v<Op, OpenVolume>;
         return has_second ? kSecondVersion : kOperationVersion;
       },
       operation);
@@ -274,6 +280,18 @@ void Fields(Archive& a, Op& op) {
     ObjectFields(a, op.object);
   } else if constexpr (std::is_same_v<T, ForgetObjects>) {
     a.List(op.objects, [&a](auto& id) { DeadObjectIdFields(a, id); });
+  } else if constexpr (std::is_same_v<T, MarkBlock>) {
+    a.Number(op.file_id);
+    a.Number(op.block);
+    a.Number(op.stamp);
+    a.Choice(op.fault, BlockFault::kIncomplete);
+  } else if constexpr (std::is_same_v<T, MoveVolume>) {
+    a.Number(op.number);
+    a.Text(op.uri);
+  } else if constexpr (std::is_same_v<T, HoldObjects>) {
+    a.Number(op.id);
+    a.Number(op.since);
+    a.Number(op.millis);
   } else {
     static_assert(std::is_same_v<T, SetLimits>);
     a.Number(op.retry_cache_bytes);
@@ -302,9 +320,12 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
     if (version >= kSecondVersion) a.Choice(op.storage_type, kLastStorageType);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetLimits>) {
     if (version >= kSecondVersion) a.Flag(op.exact_rules);
+  } else if constexpr (std::is_same_v<std::remove_const_t<Op>, OpenVolume>) {
+    if (version >= kSecondVersion) a.Number(op.ns);
   }
   if constexpr (std::is_same_v<std::remove_const_t<Op>, EndBlockRecovery>) {
     if (version >= kThirdVersion) a.Number(op.generation_stamp);
+    if (version >= kFourthVersion) a.Flag(op.forced);
   }
 }
 

@@ -99,15 +99,57 @@ void DeadObjectsFields(Archive& a, D& dead) {
     DeadObjectIdFields(a, one.id);
     ObjectFields(a, one.object);
   });
+  DeadObjectIdFields(a, dead.last);
+  a.Flag(dead.more);
+  a.Flag(dead.waits);
+  a.Number(dead.held);
+  a.Number(dead.holds);
+}
+
+template <typename Archive, typename L>
+void VolumeListFields(Archive& a, L& list) {
+  a.List(list.volumes, [&a](auto& volume) {
+    VolumeFields(a, volume);
+    a.List(volume.namespaces, [&a](auto& id) { a.Number(id); });
+    a.Number(volume.branch);
+    a.Number(volume.origin);
+  });
+  a.List(list.names, [&a](auto& one) {
+    a.Text(one.name);
+    a.Number(one.ns);
+  });
+}
+
+template <typename Archive, typename S>
+void BlockStateFields(Archive& a, S& state) {
+  a.Number(state.file_id);
+  a.Number(state.ns);
+  BlockFields(a, state.block);
+  ObjectFields(a, state.block.object);
+  a.Flag(state.open);
+  a.Flag(state.recovering);
+  a.Text(state.writers);
+  a.Number(state.forced_stamp);
+  a.Number(state.forced_bytes);
 }
 
 template <typename Archive, typename R>
 void BlockRecoveriesFields(Archive& a, R& recoveries) {
-  a.List(recoveries.blocks, [&a](auto& one) {
+  a.List(recoveries.blocks, [&a](auto& one) { BlockStateFields(a, one); });
+  a.Number(recoveries.next);
+}
+
+template <typename Archive, typename F>
+void BlockFaultsFields(Archive& a, F& faults) {
+  a.List(faults.blocks, [&a](auto& one) {
+    a.Number(one.ns);
     a.Number(one.file_id);
+    a.Text(one.path);
     BlockFields(a, one.block);
     ObjectFields(a, one.block.object);
+    a.Choice(one.fault, BlockFault::kIncomplete);
   });
+  a.Number(faults.next);
 }
 
 template <typename Archive, typename U>
@@ -115,6 +157,8 @@ void UsedObjectsFields(Archive& a, U& used) {
   a.List(used.objects, [&a](auto& one) {
     a.Number(one.block);
     a.Number(one.stamp);
+    a.Number(one.file_id);
+    ObjectFields(a, one.object);
   });
   a.Text(used.next);
   a.Number(used.moved.packed);
@@ -187,7 +231,10 @@ void EncodeReply(const Reply& reply, Encoder* out) {
                [&](const BlockRecoveries& v) { BlockRecoveriesFields(archive, v); },
                [&](const UsedObjects& v) { UsedObjectsFields(archive, v); },
                [&](const Token& v) { TokenFields(archive, v); },
-               [&](const TokenExpiry& v) { Wall(archive, v.at); }},
+               [&](const TokenExpiry& v) { Wall(archive, v.at); },
+               [&](const VolumeList& v) { VolumeListFields(archive, v); },
+               [&](const BlockState& v) { BlockStateFields(archive, v); },
+               [&](const BlockFaults& v) { BlockFaultsFields(archive, v); }},
       reply.value);
   if (reply.file_id == 0) return;
   out->Bytes(reply.server);
@@ -195,7 +242,7 @@ void EncodeReply(const Reply& reply, Encoder* out) {
 }
 
 Reply DecodeReply(Decoder* in) {
-  static_assert(std::variant_size_v<Value> == 22, "a new alternative needs a case here");
+  static_assert(std::variant_size_v<Value> == 25, "a new alternative needs a case here");
   Reply reply;
   const uint8_t version = in->U8();
   if (version != kReplyVersion && version != kReplyWithServerVersion) in->Fail();
@@ -286,6 +333,15 @@ Reply DecodeReply(Decoder* in) {
       break;
     case 21:
       Wall(archive, reply.value.emplace<TokenExpiry>().at);
+      break;
+    case 22:
+      VolumeListFields(archive, reply.value.emplace<VolumeList>());
+      break;
+    case 23:
+      BlockStateFields(archive, reply.value.emplace<BlockState>());
+      break;
+    case 24:
+      BlockFaultsFields(archive, reply.value.emplace<BlockFaults>());
       break;
     default:
       in->Fail();

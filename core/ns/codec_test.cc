@@ -54,6 +54,11 @@ CommandBatch BatchOfEverything() {
       EndBlockRecovery{16386, 7, {}, "server"},
       EndBlockRecovery{16386, 7, {1, 9, 10, 11}, "", 8},
       EndBlockRecovery{16386, 7, {}, "server", 8},
+      EndBlockRecovery{16386, 7, {}, "", 8, true},
+      OpenVolume{"file:///store", "0123456789abcdef", 2},
+      MarkBlock{16386, 7, 9, BlockFault::kCorrupt},
+      MoveVolume{1, "s3://other"},
+      HoldObjects{1, 2, 3},
       ForgetObjects{{{1, 2, 3}, {4, 5, 6}}},
       SetLimits{},
   };
@@ -80,20 +85,26 @@ std::vector<Reply> RepliesOfEveryKind() {
   BlockLocations locations;
   locations.blocks = {{1, 2, 3}, {4, 5, 6}};
   locations.last_block = Block{4, 5, 6};
-  const std::vector<Value> values = {std::monostate(),
-                                     Truth{true},
-                                     Absent{},
-                                     status,
-                                     Listing{{status, status}, 3},
-                                     ContentSummary{1, 2, 3, 4},
-                                     locations,
-                                     Block{1, 2, 3},
-                                     NewNamespace{4},
-                                     Volume{1, "0123456789abcdef", "file:///store"},
-                                     NewStamps{1001, 5},
-                                     DeadObjects{{{{1, 2, 3}, {1, 3, 5, 0}}}},
-                                     UsedObjects{{{1, 2}, {3, 0}}, "f", Position{9}, Position{8}},
-                                     BlockRecoveries{{{16386, {1, 2, 3, {4, 5, 6, 7}}}}}};
+  const Block stored{1, 2, 3, {4, 5, 6, 7}};
+  const BlockState state{16386, 2, stored, true, true, "a,b", 8, 9};
+  const std::vector<Value> values = {
+      std::monostate(),
+      Truth{true},
+      Absent{},
+      status,
+      Listing{{status, status}, 3},
+      ContentSummary{1, 2, 3, 4},
+      locations,
+      Block{1, 2, 3},
+      NewNamespace{4},
+      Volume{1, "0123456789abcdef", "file:///store"},
+      NewStamps{1001, 5},
+      DeadObjects{{{{1, 2, 3}, {1, 3, 5, 0}}}, {4, 5, 6}, true, true, 7, 8},
+      UsedObjects{{{1, 5, 16386, stored.object}, {3, 0}}, "f", Position{9}, Position{8}},
+      BlockRecoveries{{state}, 16386},
+      VolumeList{{{1, "id", "uri", {1, 2}, 3, 4}}, {{"test", 1}}},
+      state,
+      BlockFaults{{{2, 16386, "/f", stored, BlockFault::kIncomplete}}, 1}};
   std::vector<Reply> replies;
   for (const Value& value : values) {
     Reply reply;

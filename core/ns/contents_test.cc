@@ -28,7 +28,8 @@ std::string Outcome(const Reply& reply) {
   return "done";
 }
 
-// A namespace with a volume, and a client that writes through the data server "s".
+// A namespace with a volume that is not bound, as earlier builds have left it, and a client that
+// writes through the data server "s". ownership_test.cc has the rules for bound volumes.
 class ContentsTest : public testing::Test {
  protected:
   ContentsTest() : ContentsTest(SetMirror{}) {}
@@ -77,6 +78,9 @@ class ContentsTest : public testing::Test {
   }
   std::vector<DeadObjects::One> Dead() {
     return std::get<DeadObjects>(world_.Ask(ListDeadObjects{}).value).objects;
+  }
+  std::vector<BlockState> Waiting() {
+    return std::get<BlockRecoveries>(world_.Ask(ListBlockRecoveries{}).value).blocks;
   }
   // Lets log time pass. An entry counts for at most 10 s.
   void Wait(uint64_t millis) {
@@ -198,7 +202,7 @@ TEST_F(ContentsTest, BytesBehindACutAreNotStored) {
   const Reply located = world_.Ask(GetBlockLocations{"/f"});
   EXPECT_EQ(std::get<BlockLocations>(located.value).last_block->bytes, 30u);
   EXPECT_EQ(Outcome(world_.Run(RecoverLease{"/f", "x"})), "false");
-  const Reply recoveries = world_.Ask(ListBlockRecoveries{.server = "s"});
+  const Reply recoveries = world_.Ask(ListBlockRecoveries{});
   ASSERT_EQ(std::get<BlockRecoveries>(recoveries.value).blocks.size(), 1u);
   EXPECT_EQ(std::get<BlockRecoveries>(recoveries.value).blocks[0].block.bytes, 30u);
   EXPECT_EQ(Outcome(world_.Run(EndBlockRecovery{file, last.id, {}, "s"})), "true");
@@ -338,6 +342,20 @@ TEST_F(ContentsTest, SaysWhenBlocksHaveMoved) {
   EXPECT_EQ(std::get<UsedObjects>(ask().value).moved, ask().position);
 }
 
+// The logs of earlier builds must give the same state.
+TEST_F(ContentsTest, TheRulesOfBoundVolumesDoNotApply) {
+  const InodeId file = Write("/f", {5});
+  const Block block = BlocksOf("/f")[0];
+  const Object object = NewObject(5);
+  const Position before = world_.ns().position();
+  EXPECT_EQ(world_.Run(StoreBlock{file, block.id, block.generation_stamp, object}).position,
+            before);
+  EXPECT_EQ(world_.Run(BeginLineage{7}).position.sequence(), before.sequence());
+  world_.Run(Append{"/f", "w", false, 0, "s"});
+  EXPECT_EQ(BlocksOf("/f")[0].generation_stamp, block.generation_stamp);
+  EXPECT_EQ(world_.ns().feature_level(), kContentsFeatureLevel);
+}
+
 TEST_F(ContentsTest, ObjectsWaitForReadersWithOldLocations) {
   Write("/f", {5});
   world_.Run(Delete{"/f", false});
@@ -351,19 +369,15 @@ TEST_F(ContentsTest, TheServerOfALostWriterStoresWhatItHas) {
   const InodeId file = Open("/f");
   const Block block = std::get<Block>(AddBlockAfter(file, std::nullopt).value);
   EXPECT_EQ(Outcome(world_.Run(RecoverLease{"/f", "r"})), "false");
-  const auto waiting = [&](const std::string& server) {
-    return std::get<BlockRecoveries>(world_.Ask(ListBlockRecoveries{server}).value).blocks;
-  };
-  ASSERT_EQ(waiting("s").size(), 1u);
-  EXPECT_EQ(waiting("s")[0].file_id, file);
-  EXPECT_TRUE(waiting("t").empty());
+  ASSERT_EQ(Waiting().size(), 1u);
+  EXPECT_EQ(Waiting()[0].file_id, file);
   world_.Reopen();
-  ASSERT_EQ(waiting("s").size(), 1u);
+  ASSERT_EQ(Waiting().size(), 1u);
   EXPECT_EQ(world_.Run(StoreBlock{file, block.id, block.generation_stamp, NewObject(5)}).code,
             Code::kBlockNotWritten)
       << "the writer has lost the file";
   EXPECT_EQ(Outcome(world_.Run(EndBlockRecovery{file, block.id, NewObject(5)})), "true");
-  EXPECT_TRUE(waiting("s").empty());
+  EXPECT_TRUE(Waiting().empty());
   EXPECT_EQ(Outcome(world_.Run(RecoverLease{"/f", "r"})), "true");
   EXPECT_EQ(BlocksOf("/f")[0].bytes, 5u);
 }
@@ -425,7 +439,7 @@ TEST_F(ContentsTest, ALateReportForALostWriterDoesNotEndTheNextOne) {
       << "the server can have durable bytes of the next writer";
 }
 
-TEST_F(ContentsTest, TheFirstWriterThatIsNotGoneRecoversABlock) {
+TEST_F(ContentsTest, ARecoveryNamesTheLastPipeline) {
   const InodeId file = Open("/f");
   AddBlock add{.path = "/f", .client_name = "w", .file_id = file, .live_data_servers = 3};
   add.server = "a,b,c";
@@ -436,22 +450,10 @@ TEST_F(ContentsTest, TheFirstWriterThatIsNotGoneRecoversABlock) {
   Block newer = std::get<Block>(world_.Run(UpdateBlockForPipeline{block, "w"}).value);
   EXPECT_EQ(Outcome(world_.Run(UpdatePipeline{"w", block, newer, "b,c"})), "done");
   world_.Run(RecoverLease{"/f", "r"});
-  using Names = std::vector<std::string>;
-  const auto waiting = [&](const std::string& server, const Names& live, const Names& not_gone) {
-    const ListBlockRecoveries query{server, live, not_gone};
-    return std::get<BlockRecoveries>(world_.Ask(query).value).blocks.size();
-  };
-  const Names all = {"a", "b", "c"};
-  EXPECT_EQ(waiting("a", all, all), 0u);
-  EXPECT_EQ(waiting("b", all, all), 1u);
-  EXPECT_EQ(waiting("c", all, all), 0u);
-  EXPECT_EQ(waiting("c", {"a", "c"}, all), 1u) << "it has the same bytes";
-  EXPECT_EQ(waiting("a", {"a"}, all), 0u) << "the others may come back";
-  EXPECT_EQ(waiting("a", {"a"}, {"a"}), 1u) << "nobody has its bytes any more";
-  EXPECT_EQ(waiting("a", {"a"}, {}), 0u) << "it is not known who is gone";
+  EXPECT_EQ(Waiting(), (std::vector<BlockState>{{file, 1, newer, true, true, "b,c"}}));
 }
 
-// The first writer can have lost the disk with the block, and live on.
+// Earlier builds have written such commands.
 TEST_F(ContentsTest, AWriterWithoutTheBytesLeavesTheRecoveryToTheOthers) {
   const InodeId file = Open("/f");
   world_.Run(SetReplication{"/f", 2});
@@ -459,14 +461,8 @@ TEST_F(ContentsTest, AWriterWithoutTheBytesLeavesTheRecoveryToTheOthers) {
   add.server = "a,b";
   const Block block = std::get<Block>(world_.Run(add).value);
   world_.Run(RecoverLease{"/f", "r"});
-  const auto waiting = [&](const std::string& server) {
-    const ListBlockRecoveries query{server, {"a", "b"}, {"a", "b"}};
-    return std::get<BlockRecoveries>(world_.Ask(query).value).blocks.size();
-  };
-  EXPECT_EQ(waiting("b"), 0u);
   EXPECT_EQ(Outcome(world_.Run(EndBlockRecovery{file, block.id, {}, "a"})), "false");
-  EXPECT_EQ(waiting("a"), 0u);
-  EXPECT_EQ(waiting("b"), 1u);
+  EXPECT_EQ(Waiting().at(0).writers, "b");
   EXPECT_EQ(Outcome(world_.Run(EndBlockRecovery{file, block.id, NewObject(5), "b"})), "true");
   EXPECT_EQ(BlocksOf("/f")[0].bytes, 5u);
 }
@@ -506,14 +502,6 @@ TEST_F(MirroredContentsTest, ObjectsWaitForTheMirror) {
   EXPECT_EQ(Dead().size(), 1u);
 }
 
-TEST_F(MirroredContentsTest, AMirrorThatIsGivenUpKeepsItsObjects) {
-  Write("/f", {5});
-  world_.Run(DisableMirror{});
-  world_.Run(Delete{"/f", false});
-  Wait(kTenMinutes);
-  EXPECT_TRUE(Dead().empty());
-}
-
 TEST_F(MirroredContentsTest, ARecoveredClusterGoesOnWithObjectsAndDeletes) {
   Write("/f", {5, 6});
   Write("/g", {7});
@@ -540,6 +528,7 @@ TEST(ContentsRecordTest, RowsWithoutContentsAreAsBefore) {
   EXPECT_EQ(EncodeRecord(Block{1, 2, 3}), std::string("\x02\x01\x02\x03"));
   const Block stored{1, 2, 3, {4, 5, 6, 7}};
   EXPECT_EQ(EncodeRecord(stored), std::string("\x03\x01\x02\x03\x04\x05\x06\0\0\0\x07", 11));
+  EXPECT_EQ(EncodeRecord(VolumeRecord{"i", "u"}), "\x02\x01i\x01u");
   Block decoded;
   EXPECT_TRUE(DecodeRecord(EncodeRecord(stored), &decoded));
   EXPECT_EQ(decoded, stored);

@@ -6,15 +6,20 @@
 namespace jfs::ns {
 namespace {
 
-static_assert(std::variant_size_v<Operation> == 54, "a new operation needs a new feature level");
+static_assert(std::variant_size_v<Operation> == 57, "a new operation needs a new feature level");
 
 template <typename Op, typename... Ops>
 constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
 
 template <typename Op>
 uint64_t FindLevel(const Op& op) {
-  if constexpr (kIsOneOf<Op, OpenVolume, ReserveStamps, StoreBlock, EndBlockRecovery,
-                         ForgetObjects>) {
+  if constexpr (kIsOneOf<Op, MarkBlock, MoveVolume, HoldObjects>) {
+    return kOwnershipFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, OpenVolume>) {
+    return op.ns != 0 ? kOwnershipFeatureLevel : kContentsFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, EndBlockRecovery>) {
+    return op.forced ? kOwnershipFeatureLevel : kContentsFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, ReserveStamps, StoreBlock, ForgetObjects>) {
     return kContentsFeatureLevel;
   } else if constexpr (kIsOneOf<Op, AddBlock, Append, UpdatePipeline>) {
     return op.server.empty() ? kRecoveryFeatureLevel : kContentsFeatureLevel;

@@ -18,7 +18,9 @@ inline constexpr uint64_t kRenamesFeatureLevel = 5;  // namespaces with former n
 inline constexpr uint64_t kWholeFeatureLevel = 6;    // MirrorRecord::whole
 inline constexpr uint64_t kExactFeatureLevel = 7;    // SetLimits::exact_rules, storage types
 inline constexpr uint64_t kTokensFeatureLevel = 8;
-inline constexpr uint64_t kKnownFeatureLevel = kTokensFeatureLevel;
+// Volumes that are bound to namespaces, holds, and block faults.
+inline constexpr uint64_t kOwnershipFeatureLevel = 9;
+inline constexpr uint64_t kKnownFeatureLevel = kOwnershipFeatureLevel;
 
 // Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
 // because no older master was ever released.

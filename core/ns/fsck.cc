@@ -7,6 +7,7 @@
 
 #include "core/base/status_macros.h"
 #include "core/ns/fsck_rows.h"
+#include "core/ns/hold_table.h"
 
 namespace jfs::ns::fsck {
 namespace {
@@ -26,6 +27,7 @@ class Checker {
     CheckPendingDeletes();
     CheckXAttrs();
     CheckBlocks();
+    CheckOwnership();
     CheckRetryRows();
     CheckOutbox();
     CheckRecovery();
@@ -261,6 +263,27 @@ class Checker {
     if (rows_.highest_stamp >= next_stamp) {
       findings_.Add("generation stamp ", rows_.highest_stamp, " is not below the next one ",
                     next_stamp);
+    }
+  }
+
+  void CheckOwnership() {
+    std::set<NamespaceId> bound;
+    std::set<uint64_t> branches;
+    for (const auto& [number, volume] : rows_.volumes) {
+      if (volume.bound()) branches.insert(volume.branch);
+      for (const NamespaceId id : volume.namespaces) {
+        if (!bound.insert(id).second) findings_.Add("namespace ", id, " has two volumes");
+        if (rows_.namespaces.count(id) == 0) {
+          findings_.Add("volume ", number, " is bound to namespace ", id, ", which has no row");
+        }
+      }
+    }
+    if (branches.size() > 1) findings_.Add("the volumes are of ", branches.size(), " branches");
+    if (rows_.holds > HoldTable::kMaxHolds) findings_.Add("there are ", rows_.holds, " holds");
+    const bool any = !bound.empty() || rows_.holds != 0 || rows_.faults != 0;
+    if (any && rows_.schema && rows_.schema->feature_level < kOwnershipFeatureLevel) {
+      findings_.Add("there are bound volumes, holds or faults at feature level ",
+                    rows_.schema->feature_level);
     }
   }
 

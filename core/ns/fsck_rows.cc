@@ -6,6 +6,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/status_macros.h"
+#include "core/ns/fault_table.h"
 #include "core/ns/keys.h"
 #include "core/ns/token_table.h"
 #include "core/outbox/outbox_row.h"
@@ -35,6 +36,12 @@ class RowReader {
         break;
       case Prefix::kEntry:
         good = EntryRow(key, value);
+        break;
+      case Prefix::kFault:
+        good = FaultRowOf(key, value);
+        break;
+      case Prefix::kHold:
+        good = HoldRow(key, value);
         break;
       case Prefix::kPendingDelete:
         good = PendingDeleteRow(key, value);
@@ -98,6 +105,30 @@ class RowReader {
     }
     rows_.object_volumes.insert(record.volume);
     return true;
+  }
+
+  bool FaultRowOf(std::string_view key, std::string_view value) {
+    const std::optional<FaultRow> row = DecodeFaultRow(key, value);
+    if (!row) return false;
+    ++rows_.faults;
+    const auto owner = rows_.block_owners.find(row->block);
+    const bool exists = owner != rows_.block_owners.end();
+    if (exists && owner->second != row->record.file_id) {
+      findings_.Add("the fault of block ", row->block, " names file ", row->record.file_id,
+                    ", but the block is in file ", owner->second);
+    }
+    const bool used = exists && rows_.object_stamps.count(row->stamp) != 0;
+    if (!used && row->record.fault != BlockFault::kIncomplete) {
+      findings_.Add("object ", row->stamp, " has a fault, but no block needs it");
+    }
+    return true;
+  }
+
+  bool HoldRow(std::string_view key, std::string_view value) {
+    uint64_t id = 0;
+    HoldRecord record;
+    ++rows_.holds;
+    return ParseHoldKey(key, &id) && DecodeRecord(value, &record);
   }
 
   bool VolumeRow(std::string_view key, std::string_view value) {

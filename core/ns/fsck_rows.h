@@ -85,6 +85,7 @@ struct Rows {
   std::set<uint64_t> object_stamps;   // of objects that blocks need
   std::set<uint32_t> object_volumes;  // of these, and of dead objects
   std::map<uint32_t, VolumeRecord> volumes;
+  uint64_t holds = 0, faults = 0;
   std::map<InodeId, uint64_t> xattr_rows;
   std::map<InodeId, DirectoryFacts> directories;
   std::map<InodeId, FileFacts> files;

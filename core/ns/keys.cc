@@ -91,6 +91,14 @@ std::string DeadObjectKey(const DeadObjectId& id) {
   return key;
 }
 
+std::string HoldKey(uint64_t id) { return WithNumber(Prefix::kHold, id); }
+
+std::string FaultKey(BlockId block, uint64_t stamp) {
+  std::string key = WithNumber(Prefix::kFault, block, 8);
+  Encoder(&key).U64(stamp);
+  return key;
+}
+
 std::string EndOf(std::string prefix) {
   while (!prefix.empty() && prefix.back() == '\xff') prefix.pop_back();
   CHECK(!prefix.empty());
@@ -147,6 +155,18 @@ bool ParseDeadObjectKey(std::string_view key, DeadObjectId* id) {
   id->died = in.U64();
   id->block = in.U64();
   id->stamp = in.U64();
+  return in.Done();
+}
+
+bool ParseHoldKey(std::string_view key, uint64_t* id) {
+  return ParseInodeKey(key, Prefix::kHold, id);
+}
+
+bool ParseFaultKey(std::string_view key, BlockId* block, uint64_t* stamp) {
+  Decoder in(key);
+  if (!TakePrefix(&in, Prefix::kFault)) return false;
+  *block = in.U64();
+  *stamp = in.U64();
   return in.Done();
 }
 

@@ -19,7 +19,9 @@ enum class Prefix : char {
   kEntry = 'e',          // directory id, name        -> a file's inode, or a directory's id
   kFilePlace = 'f',      // file id                   -> where its entry is
   kPendingDelete = 'g',  // inode id                  -> a deleted inode that still has rows
+  kHold = 'h',           // id of the hold            -> which dead objects it keeps, and how long
   kDeadObject = 'k',     // position, block, stamp    -> an object that no block needs any more
+  kFault = 'l',          // block, stamp              -> what is wrong with the block
   kMeta = 'm',           // one of MetaRow            -> allocators, times, limits, ...
   kNamespace = 'n',      // namespace id              -> name, root
   kOpenFile = 'o',       // file id                   -> where its entry is, who writes it
@@ -53,6 +55,8 @@ std::string OutboxKey(uint64_t last_sequence);
 std::string TokenKey(uint64_t id);
 std::string VolumeKey(uint32_t number);
 std::string DeadObjectKey(const DeadObjectId& id);
+std::string HoldKey(uint64_t id);
+std::string FaultKey(BlockId block, uint64_t stamp);
 
 // Returns the first key after all keys that start with `prefix`, for scans. REQUIRES: `prefix` has
 // a byte below 0xff.
@@ -74,6 +78,8 @@ bool ParseRetryKey(std::string_view key, uint64_t* index, uint32_t* ordinal);
 bool ParseOutboxKey(std::string_view key, uint64_t* last_sequence);
 bool ParseVolumeKey(std::string_view key, uint32_t* number);
 bool ParseDeadObjectKey(std::string_view key, DeadObjectId* id);
+bool ParseHoldKey(std::string_view key, uint64_t* id);
+bool ParseFaultKey(std::string_view key, BlockId* block, uint64_t* stamp);
 
 // Returns the key for messages: the prefix letter and the rest in hex. Names of entries are shown
 // as they are.

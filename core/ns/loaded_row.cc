@@ -27,6 +27,10 @@ class Parser {
         return ParseDirectory();
       case Prefix::kEntry:
         return ParseEntry();
+      case Prefix::kFault:
+        return ParseFault();
+      case Prefix::kHold:
+        return ParseHold();
       case Prefix::kNamespace:
         return ParseNamespace();
       case Prefix::kOpenFile:
@@ -100,7 +104,27 @@ class Parser {
     // An older version would lose the contents.
     out_.feature_level = kContentsFeatureLevel;
     VolumeRecord record;
-    Value(&record);
+    if (Value(&record) && record.bound()) out_.feature_level = kOwnershipFeatureLevel;
+  }
+
+  void ParseFault() {
+    BlockId block = 0;
+    uint64_t stamp = 0;
+    Key(ParseFaultKey(key_, &block, &stamp));
+    Ids({block, stamp});
+    FaultRecord record;
+    if (!Value(&record)) return;
+    Ids({record.file_id});
+    out_.feature_level = kOwnershipFeatureLevel;
+  }
+
+  void ParseHold() {
+    uint64_t id = 0;
+    Key(ParseHoldKey(key_, &id));
+    HoldRecord record;
+    if (!Value(&record)) return;
+    Ids({record.next_block, record.next_stamp});
+    out_.feature_level = kOwnershipFeatureLevel;
   }
 
   void ParseDirectory() {

@@ -15,6 +15,8 @@ constexpr uint8_t kMirrorVersion = 1;
 constexpr uint8_t kFilledVersion = 2;
 // The same for the journal of a whole cluster.
 constexpr uint8_t kWholeVersion = 3;
+// The same for the mirror of an earlier cluster.
+constexpr uint8_t kForeignVersion = 4;
 
 // Returns whether keys with this prefix go on with the id of an inode.
 bool BeginsWithInode(Prefix prefix) {
@@ -28,6 +30,8 @@ bool BeginsWithInode(Prefix prefix) {
     case Prefix::kXAttr:
       return true;
     case Prefix::kDeadObject:
+    case Prefix::kFault:
+    case Prefix::kHold:
     case Prefix::kMeta:
     case Prefix::kNamespace:
     case Prefix::kOutbox:
@@ -39,19 +43,25 @@ bool BeginsWithInode(Prefix prefix) {
   return false;
 }
 
+uint8_t VersionOfMirror(const MirrorRecord& record) {
+  if (record.whole) return kWholeVersion;
+  if (record.foreign) return kForeignVersion;
+  return record.begins != 0 ? kFilledVersion : kMirrorVersion;
+}
+
 }  // namespace
 
 std::string EncodeRecord(const MirrorRecord& record) {
   std::string bytes;
   Encoder out(&bytes);
-  const bool filled = record.begins != 0 || record.whole;
-  out.U8(record.whole ? kWholeVersion : filled ? kFilledVersion : kMirrorVersion);
+  const uint8_t version = VersionOfMirror(record);
+  out.U8(version);
   out.U8(static_cast<uint8_t>(record.state));
   out.Varint(record.cap_bytes);
   out.Varint(record.mirrored);
   out.Varint(record.last);
   out.U64(record.chain);
-  if (filled) {
+  if (version != kMirrorVersion) {
     out.Varint(record.begins);
     out.Varint(record.new_inodes);
     out.Varint(record.before);
@@ -64,7 +74,8 @@ bool DecodeRecord(std::string_view bytes, MirrorRecord* record) {
   Decoder in(bytes);
   const uint8_t version = in.U8();
   record->whole = version == kWholeVersion;
-  const bool filled = version == kFilledVersion || record->whole;
+  record->foreign = version == kForeignVersion;
+  const bool filled = version == kFilledVersion || record->whole || record->foreign;
   if (version != kMirrorVersion && !filled) in.Fail();
   const uint8_t state = in.U8();
   if (state > static_cast<uint8_t>(filled ? MirrorState::kFilling : MirrorState::kStale)) in.Fail();
@@ -78,8 +89,9 @@ bool DecodeRecord(std::string_view bytes, MirrorRecord* record) {
     record->new_inodes = in.Varint();
     record->before = in.Varint();
     record->replaces = in.Bytes();
-    if (record->begins == 0 && !record->whole) in.Fail();
+    if (record->begins == 0 && version == kFilledVersion) in.Fail();
   }
+  if (record->foreign && record->state != MirrorState::kStale) in.Fail();
   return in.Done();
 }
 
@@ -88,6 +100,8 @@ bool IsMirrored(std::string_view key) {
   switch (static_cast<Prefix>(key[0])) {
     case Prefix::kBlock:
     case Prefix::kDeadObject:
+    case Prefix::kFault:
+    case Prefix::kHold:
     case Prefix::kDirectory:
     case Prefix::kEntry:
     case Prefix::kNamespace:

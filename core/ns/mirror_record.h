@@ -47,6 +47,9 @@ struct MirrorRecord {
   // The journal of the mirror is the log of this cluster. It has every change of the state, and not
   // only those of the tree, so that another master can go on with it.
   bool whole = false;
+  // The mirror is stale because it belongs to the cluster before a restore or rescue. So no
+  // recovery can give a state of this cluster. Only set once a volume is bound.
+  bool foreign = false;
   // Returns whether the outbox records mutations.
   bool recording() const { return state == MirrorState::kOn || state == MirrorState::kFilling; }
   friend bool operator==(const MirrorRecord&, const MirrorRecord&) = default;

@@ -207,6 +207,8 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
   const bool reports = std::holds_alternative<MirrorProgress>(command.operation);
   if (state.outbox.record().whole && !reports) changed = true;
   if (changed) {
+    // These rows are mirrored, so they can only go as a part of a mutation.
+    state.faults.RemoveExpired(counters.wall, &tx->rows());
     ++counters.sequence;
     CHECK_EQ(counters.sequence >> 48, 0u);
   }
@@ -222,6 +224,15 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
   }
   state.retry_cache.EvictTo(state.limits.retry_cache_bytes, counters.log_time_millis, &tx->rows());
   return reply;
+}
+
+// Returns whether a query is about the whole cluster, whatever namespace its request names.
+bool IsClusterWide(const Query& query) {
+  return std::holds_alternative<ListVolumes>(query) || std::holds_alternative<FindBlock>(query) ||
+         std::holds_alternative<ListBlockRecoveries>(query) ||
+         std::holds_alternative<ListBlockFaults>(query) ||
+         std::holds_alternative<ListDeadObjects>(query) ||
+         std::holds_alternative<ListUsedObjects>(query);
 }
 
 }  // namespace
@@ -258,7 +269,7 @@ class Namespace::Impl {
     Directory* const root = state_->Root(request.ns);
     if (std::optional<Reply> refusal = RefuseReadUnderRecovery(state_->recovery)) {
       *reply = *std::move(refusal);
-    } else if (root == nullptr) {
+    } else if (root == nullptr && !IsClusterWide(request.query)) {
       *reply = Refuse(Code::kNoSuchNamespace, {std::to_string(request.ns)});
     } else if (std::holds_alternative<GetSafeMode>(request.query)) {
       *reply = jfs::ns::Answer(Truth{state_->counters.safe_mode});
@@ -301,7 +312,11 @@ absl::Status Namespace::Read(const kv::View& view, const ReadRequest& request, R
 }
 
 bool Namespace::anything_can_expire() const {
-  return impl_->state().retry_cache.rows() > 0 || !impl_->state().tokens.empty();
+  const State& state = impl_->state();
+  // The state's wall time, by which a hold expires, stands still without log entries.
+  const bool holds =
+      state.recovery.state == RecoveryState::kNone && state.holds.AnyActive(state.counters.wall);
+  return state.retry_cache.rows() > 0 || !state.tokens.empty() || holds;
 }
 
 uint64_t Namespace::tokens() const { return impl_->state().tokens.size(); }
@@ -331,12 +346,13 @@ std::vector<Namespace::NamespaceInfo> Namespace::namespaces() const {
   return infos;
 }
 
-std::vector<Volume> Namespace::volumes() const {
-  std::vector<Volume> volumes;
-  for (const auto& [number, record] : impl_->state().volumes) {
-    volumes.push_back({number, record.id, record.uri});
-  }
-  return volumes;
+std::vector<VolumeInfo> Namespace::volumes() const { return impl_->state().DescribeVolumes(); }
+
+size_t Namespace::volume_count() const { return impl_->state().volumes.size(); }
+
+Namespace::FaultCounts Namespace::block_faults() const {
+  const FaultTable& faults = impl_->state().faults;
+  return {faults.missing(), faults.corrupt(), faults.incomplete()};
 }
 
 bool Namespace::has_namespaces() const { return !impl_->state().namespaces.empty(); }

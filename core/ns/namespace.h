@@ -78,7 +78,13 @@ class Namespace {
   std::vector<NamespaceInfo> namespaces() const;
   bool has_namespaces() const;
   // Returns where the contents of files are stored, by number.
-  std::vector<Volume> volumes() const;
+  std::vector<VolumeInfo> volumes() const;
+  size_t volume_count() const;  // it never falls, and the ids of volumes never change
+  struct FaultCounts {
+    uint64_t missing = 0, corrupt = 0, incomplete = 0;
+  };
+  // Returns how many blocks have a BlockFault, in constant time.
+  FaultCounts block_faults() const;
   // Returns the namespace that has this name, or had it before it was renamed.
   std::optional<NamespaceId> FindNamespace(std::string_view name) const;
   // Returns the present name of the namespace that had this name. Returns nothing if a namespace

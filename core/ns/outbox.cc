@@ -48,6 +48,7 @@ void Outbox::BeginBackfill(uint64_t begins, InodeId new_inodes, uint64_t cap_byt
                            std::string replaces) {
   if (record_.state != MirrorState::kFilling) record_.before = record_.mirrored;
   record_.state = MirrorState::kFilling;
+  record_.foreign = false;
   record_.cap_bytes = cap_bytes;
   record_.mirrored = record_.last = begins - 1;
   record_.chain = 0;
@@ -75,6 +76,7 @@ void Outbox::Stop(MirrorState state) {
   // What the back-fill has copied so far cannot be read.
   if (record_.state == MirrorState::kFilling) record_.mirrored = record_.before;
   record_.state = state;
+  record_.foreign = false;
 }
 
 void Outbox::Advance(uint64_t sequence) {

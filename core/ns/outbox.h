@@ -51,6 +51,8 @@ class Outbox {
   void Disable();
   // Stops recording: the mirror belongs to an earlier cluster. If there is none, nothing changes.
   void Leave();
+  // Notes that the mirror, if it is stale, belongs to an earlier cluster.
+  void MarkForeign() { record_.foreign = record_.state == MirrorState::kStale; }
   // Notes that the mirror has everything up to `sequence`. The number never goes down, and never
   // passes what is in the outbox.
   void Advance(uint64_t sequence);

@@ -13,6 +13,7 @@
 namespace jfs::ns {
 
 using InodeId = uint64_t;
+using BlockId = uint64_t;
 
 struct GetFileInfo {
   // If the path is missing, kAnything answers Absent. kFile and kInode refuse the call. The same
@@ -73,14 +74,23 @@ struct ListOpenFiles {
 };
 struct GetSafeMode {};
 
-// Lists objects that may be deleted from the store now, the oldest first. Superuser only.
+// Identifies an object that no block needs any more.
+struct DeadObjectId {
+  uint64_t died = 0;  // the position of the mutation that took it from its block
+  BlockId block = 0;
+  uint64_t stamp = 0;
+  friend auto operator<=>(const DeadObjectId&, const DeadObjectId&) = default;
+};
+
+// Lists objects that this cluster no longer needs, the oldest first. Lists none in safe mode.
+// Superuser only.
 //
-// An object is listed once no recovery can need it any more: its death is in the mirror, and no
-// mirror was given up that still has the object alive. It must also have been dead for some log
-// time, because clients may still read with old locations.
+// An object is listed once no recovery from the mirror can need it, and no hold covers it. It must
+// also have been dead for some log time, because clients may still read with old locations.
 struct ListDeadObjects {
-  uint32_t limit = 1000;
+  uint32_t limit = 1000;  // rows to look at, above 0
   uint64_t dead_for_millis = 10 * 60 * 1000;
+  DeadObjectId after = {};  // DeadObjects::last of the page before
 };
 // Lists the objects that files need, and those that wait to be deleted, page by page. Superuser
 // only.
@@ -92,20 +102,29 @@ struct ListUsedObjects {
   std::string from;       // UsedObjects::next of the page before; empty: the first page
   uint32_t limit = 1000;  // rows to look at, above 0
 };
-// Lists blocks whose recovery this data server has to end. It is the first of the block's writers
-// that is alive. If all of them are gone for good, any server ends it. Superuser only.
+// Lists the blocks that wait for a recovery, in the order of their files' ids. Superuser only.
 struct ListBlockRecoveries {
-  std::string server;             // that asks, so it is alive
-  std::vector<std::string> live;  // others that are known to be alive
-  // Those that are alive or may come back. Empty: it is not known whether any server is gone.
-  std::vector<std::string> not_gone;
-  uint32_t limit = 1000;
+  InodeId after = 0;      // BlockRecoveries::next of the page before
+  uint32_t limit = 1000;  // files to look at, above 0
+};
+// Lists all volumes, and the names of all namespaces. Superuser only.
+struct ListVolumes {};
+// Finds a block of a file, in any namespace. Superuser only.
+struct FindBlock {
+  InodeId file_id = 0;
+  BlockId block = 0;
+};
+// Lists the blocks with a BlockFault, of all namespaces, in the order of their ids. Superuser only.
+struct ListBlockFaults {
+  BlockId after = 0;      // BlockFaults::next of the page before
+  uint32_t limit = 1000;  // blocks to look at, above 0
 };
 
-using Query = std::variant<GetFileInfo, GetListing, GetContentSummary, GetBlockLocations,
-                           GetLocatedFileInfo, GetQuotaUsage, IsFileClosed, CheckAccess,
-                           GetAclStatus, GetXAttrs, ListXAttrs, ListOpenFiles, GetSafeMode,
-                           ListDeadObjects, ListBlockRecoveries, ListUsedObjects, FindToken>;
+using Query =
+    std::variant<GetFileInfo, GetListing, GetContentSummary, GetBlockLocations, GetLocatedFileInfo,
+                 GetQuotaUsage, IsFileClosed, CheckAccess, GetAclStatus, GetXAttrs, ListXAttrs,
+                 ListOpenFiles, GetSafeMode, ListDeadObjects, ListBlockRecoveries, ListUsedObjects,
+                 FindToken, ListVolumes, FindBlock, ListBlockFaults>;
 
 }  // namespace jfs::ns
 

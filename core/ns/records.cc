@@ -9,10 +9,12 @@
 namespace jfs::ns {
 namespace {
 
-// The version of all records, except of blocks that have an object, and of renamed namespaces.
+// The version of all records, except of blocks that have an object, renamed namespaces, and bound
+// volumes.
 constexpr uint8_t kRecordVersion = 2;
 constexpr uint8_t kStoredBlockVersion = 3;
 constexpr uint8_t kRenamedNamespaceVersion = 3;
+constexpr uint8_t kBoundVolumeVersion = 3;
 // First byte after the version of an entry.
 constexpr uint8_t kDirectoryEntry = 1;
 constexpr uint8_t kFileEntry = 2;
@@ -401,17 +403,75 @@ bool DecodeRecord(std::string_view bytes, OpenFileRecord* record) {
 }
 
 std::string EncodeRecord(const VolumeRecord& record) {
-  return Record([&](Encoder& out) {
-    out.Bytes(record.id);
-    out.Bytes(record.uri);
-  });
+  std::string bytes;
+  Encoder out(&bytes);
+  out.U8(record.bound() ? kBoundVolumeVersion : kRecordVersion);
+  out.Bytes(record.id);
+  out.Bytes(record.uri);
+  if (!record.bound()) return bytes;
+  out.Varint(record.namespaces.size());
+  for (const NamespaceId id : record.namespaces) out.Varint(id);
+  out.Varint(record.branch);
+  out.Varint(record.origin);
+  return bytes;
 }
 
 bool DecodeRecord(std::string_view bytes, VolumeRecord* record) {
-  Decoder in = Start(bytes);
+  *record = VolumeRecord{};
+  Decoder in(bytes);
+  const uint8_t version = in.U8();
+  if (version != kRecordVersion && version != kBoundVolumeVersion) in.Fail();
   record->id = std::string(in.Bytes());
   record->uri = std::string(in.Bytes());
+  if (version != kBoundVolumeVersion) return in.Done();
+  const uint32_t count = GetCount(in);
+  for (uint32_t i = 0; i < count && in.ok(); ++i) {
+    record->namespaces.push_back(static_cast<NamespaceId>(in.VarintUpTo(UINT32_MAX)));
+  }
+  record->branch = in.VarintUpTo(kMaxBranch);
+  record->origin = in.VarintUpTo(kMaxBranch);
   return in.Done();
+}
+
+std::string EncodeRecord(const HoldRecord& record) {
+  return Record([&](Encoder& out) {
+    out.Varint(record.placed);
+    out.Varint(record.since);
+    out.Varint(record.next_block);
+    out.Varint(record.next_stamp);
+    out.Varint(record.expires.value);
+  });
+}
+
+bool DecodeRecord(std::string_view bytes, HoldRecord* record) {
+  Decoder in = Start(bytes);
+  record->placed = in.Varint();
+  record->since = in.Varint();
+  record->next_block = in.Varint();
+  record->next_stamp = in.Varint();
+  record->expires.value = in.Varint();
+  return in.Done();
+}
+
+std::string EncodeRecord(const FaultRecord& record) {
+  return Record([&](Encoder& out) {
+    out.Varint(static_cast<uint8_t>(record.fault));
+    out.Varint(record.file_id);
+    out.Varint(record.index);
+    out.Varint(record.bytes);
+    out.Varint(record.time.value);
+  });
+}
+
+bool DecodeRecord(std::string_view bytes, FaultRecord* record) {
+  Decoder in = Start(bytes);
+  record->fault =
+      static_cast<BlockFault>(in.VarintUpTo(static_cast<uint8_t>(BlockFault::kIncomplete)));
+  record->file_id = in.Varint();
+  record->index = in.Varint();
+  record->bytes = in.Varint();
+  record->time.value = in.Varint();
+  return in.Done() && record->fault != BlockFault::kNone;
 }
 
 std::string EncodeRecord(const DeadObjectRecord& record) {
@@ -472,6 +532,9 @@ std::string EncodeRecord(const CountersRecord& record) {
     out.Varint(record.wall.value);
     out.Varint(record.log_time_millis);
     out.Bool(record.safe_mode);
+    if (record.lineage_began_millis == 0 && record.highest_moved_block == 0) return;
+    out.Varint(record.lineage_began_millis);
+    out.Varint(record.highest_moved_block);
   });
 }
 
@@ -487,7 +550,11 @@ bool DecodeRecord(std::string_view bytes, CountersRecord* record) {
   record->wall.value = in.Varint();
   record->log_time_millis = in.Varint();
   record->safe_mode = in.Bool();
-  return in.Done();
+  record->lineage_began_millis = record->highest_moved_block = 0;
+  if (in.rest().empty()) return in.Done();
+  record->lineage_began_millis = in.Varint();
+  record->highest_moved_block = in.Varint();
+  return in.Done() && (record->lineage_began_millis != 0 || record->highest_moved_block != 0);
 }
 
 std::string EncodeRecord(const SetLimits& record) {

@@ -119,7 +119,41 @@ struct OpenFileRecord {
 struct VolumeRecord {
   std::string id;
   std::string uri;
+  // As in VolumeInfo. Without namespaces, the numbers are 0.
+  std::vector<NamespaceId> namespaces = {};
+  uint64_t branch = 0, origin = 0;
+
+  bool bound() const { return !namespaces.empty(); }
   friend bool operator==(const VolumeRecord&, const VolumeRecord&) = default;
+};
+// A branch is a BeginLineage::skip, plus the stamps that an earlier build has handed out since.
+inline constexpr uint64_t kMaxBranch = 2 * kMostSkipped;
+
+// What HoldObjects has placed. Its id is in the key.
+struct HoldRecord {
+  uint64_t placed = 0;  // the sequence of that mutation
+  uint64_t since = 0;
+  // The first block id and the first stamp that were not handed out then.
+  BlockId next_block = 0;
+  uint64_t next_stamp = 0;
+  WallMillis expires;
+
+  bool Covers(const DeadObjectId& id) const {
+    return id.died > since && id.block < next_block && id.stamp < next_stamp;
+  }
+  friend bool operator==(const HoldRecord&, const HoldRecord&) = default;
+};
+
+// What is wrong with a block. The key has its id and a stamp: that of the missing or corrupt
+// object, or the last generation stamp at the time of the forced recovery.
+struct FaultRecord {
+  BlockFault fault = BlockFault::kMissing;  // never kNone
+  InodeId file_id = 0;
+  uint64_t index = 0;  // of the block in the file
+  // Only for kIncomplete: the length that the block got, and when.
+  uint64_t bytes = 0;
+  WallMillis time = {};
+  friend bool operator==(const FaultRecord&, const FaultRecord&) = default;
 };
 
 // An object that no block needs any more. Its stamp is in the key.
@@ -154,6 +188,9 @@ struct CountersRecord {
   WallMillis wall;
   uint64_t log_time_millis = 0;
   bool safe_mode = false;
+  // These two stay 0 until a volume is bound.
+  uint64_t lineage_began_millis = 0;  // in log time
+  BlockId highest_moved_block = 0;    // that a concat has moved to another file
   friend bool operator==(const CountersRecord&, const CountersRecord&) = default;
 };
 
@@ -177,6 +214,8 @@ std::string EncodeRecord(const NamespaceRecord& record);
 std::string EncodeRecord(const FilePlaceRecord& record);
 std::string EncodeRecord(const OpenFileRecord& record);
 std::string EncodeRecord(const VolumeRecord& record);
+std::string EncodeRecord(const HoldRecord& record);
+std::string EncodeRecord(const FaultRecord& record);
 std::string EncodeRecord(const DeadObjectRecord& record);
 std::string EncodeRecord(const PendingDeleteRecord& record);
 std::string EncodeRecord(const SchemaRecord& record);
@@ -193,6 +232,8 @@ bool DecodeRecord(std::string_view bytes, NamespaceRecord* record);
 bool DecodeRecord(std::string_view bytes, FilePlaceRecord* record);
 bool DecodeRecord(std::string_view bytes, OpenFileRecord* record);
 bool DecodeRecord(std::string_view bytes, VolumeRecord* record);
+bool DecodeRecord(std::string_view bytes, HoldRecord* record);
+bool DecodeRecord(std::string_view bytes, FaultRecord* record);
 bool DecodeRecord(std::string_view bytes, DeadObjectRecord* record);
 bool DecodeRecord(std::string_view bytes, PendingDeleteRecord* record);
 // Accepts every schema version, so that the caller can tell an unknown version from damage.

@@ -30,12 +30,32 @@ constexpr size_t kMaxFailureBytes = 1000;
 Reply NotPossible(std::string why) { return Refuse(Code::kRecoveryNotPossible, {std::move(why)}); }
 
 // Ids contain the lineage, so the counters of a new one can start again.
-void StartLineage(uint16_t lineage, uint64_t skip, CountersRecord* counters) {
+void StartLineage(uint16_t lineage, uint64_t skip, State* state) {
   const CountersRecord first;
-  counters->lineage = lineage;
-  counters->next_inode = first.next_inode + skip;
-  counters->next_block = first.next_block + skip;
-  counters->next_stamp = first.next_stamp + skip;
+  CountersRecord& counters = state->counters;
+  counters.lineage = lineage;
+  counters.next_inode = first.next_inode + skip;
+  counters.next_block = first.next_block + skip;
+  counters.next_stamp = first.next_stamp + skip;
+  if (state->Bound()) counters.lineage_began_millis = counters.log_time_millis;
+}
+
+void BeginBranch(Transaction* tx, uint64_t branch) {
+  tx->state().outbox.MarkForeign();
+  for (auto [number, record] : tx->state().volumes) {
+    if (!record.bound()) continue;
+    record.branch = branch;
+    tx->PutVolume(number, std::move(record));
+  }
+}
+
+// A planted bug: the objects have the old ids in their names.
+void RenameVolumes(Transaction* tx) {
+  for (auto [number, record] : tx->state().volumes) {
+    for (char& byte : record.id) byte ^= 1;
+    tx->PutVolume(number, std::move(record));
+  }
+  tx->TakeChanged();
 }
 
 void Fail(Transaction* tx, std::string why) {
@@ -301,7 +321,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const FinishRecovery& op) {
 
 absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   State& state = tx->state();
-  CountersRecord& counters = state.counters;
+  const CountersRecord& counters = state.counters;
   const BeginRecovery source = state.recovery.source;
   if (state.recovery.state == RecoveryState::kNone && counters.lineage == op.lineage) {
     return Reply{};  // it was claimed already
@@ -312,7 +332,9 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   if (op.lineage != source.lineage + 1) {
     return NotPossible(absl::StrCat("lineage ", op.lineage, " does not follow ", source.lineage));
   }
-  StartLineage(op.lineage, 0, &counters);
+  // Another branch may come to a lineage with the same number.
+  StartLineage(op.lineage, state.Bound() ? state.Branch() : 0, &state);
+  if (state.bugs.Has(PlantedBug::kD14VolumeRenamed)) RenameVolumes(tx);
   state.outbox.Continue(op.mirror_on, op.outbox_bytes, source.last, source.chain, op.whole);
   if (state.outbox.record().whole) tx->RaiseFeatureLevel(kWholeFeatureLevel);
   state.recovery = RecoveryRecord{};
@@ -323,19 +345,20 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
 
 absl::StatusOr<Reply> Recover(Transaction* tx, const BeginLineage& op) {
   State& state = tx->state();
-  CountersRecord& counters = state.counters;
+  const CountersRecord& counters = state.counters;
   if (state.recovery.state != RecoveryState::kNone) {
     return NotPossible("this store is being recovered from a mirror");
   }
   if (counters.lineage >= kLastLineage) {
     return NotPossible(absl::StrCat("lineage ", counters.lineage, " has none after it"));
   }
-  const uint64_t skip = state.bugs.Has(PlantedBug::kR38RestoreRepeatsIds) ? 0 : op.skip;
-  StartLineage(static_cast<uint16_t>(counters.lineage + 1), std::min(skip, kMostSkipped),
-               &counters);
+  const uint64_t skip =
+      state.bugs.Has(PlantedBug::kR38RestoreRepeatsIds) ? 0 : std::min(op.skip, kMostSkipped);
+  StartLineage(static_cast<uint16_t>(counters.lineage + 1), skip, &state);
   // The earlier cluster may have cancelled them since.
   if (!state.bugs.Has(PlantedBug::kS02TokenOutlivesLineage)) state.tokens.RemoveAll(&tx->rows());
   state.outbox.Leave();
+  if (state.Bound()) BeginBranch(tx, skip);
   tx->FollowOutbox();
   return Reply{};
 }

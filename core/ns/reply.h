@@ -1,6 +1,7 @@
 #ifndef CORE_NS_REPLY_H_
 #define CORE_NS_REPLY_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -151,6 +152,29 @@ struct Volume {
   std::string uri;
   friend bool operator==(const Volume&, const Volume&) = default;
 };
+// A volume, with what data servers need to know about it.
+struct VolumeInfo {
+  uint32_t number = 0;
+  std::string id;
+  std::string uri;
+  // Whose new blocks it gets. Empty if only earlier builds have opened it.
+  std::vector<NamespaceId> namespaces = {};
+  // Tells apart the clusters that descend from one state. It is 0 in a new cluster. Each restore
+  // and rescue draws another one (BeginLineage::skip), and a recovery from the mirror keeps it.
+  uint64_t branch = 0;
+  uint64_t origin = 0;  // the branch that created the volume
+  friend bool operator==(const VolumeInfo&, const VolumeInfo&) = default;
+};
+struct VolumeList {
+  std::vector<VolumeInfo> volumes;  // by number
+  struct Name {
+    std::string name;  // present or former
+    NamespaceId ns = 0;
+    friend bool operator==(const Name&, const Name&) = default;
+  };
+  std::vector<Name> names;
+  friend bool operator==(const VolumeList&, const VolumeList&) = default;
+};
 struct NewStamps {
   uint64_t first = 0;
   uint32_t count = 0;
@@ -163,22 +187,58 @@ struct DeadObjects {
     friend bool operator==(const One&, const One&) = default;
   };
   std::vector<One> objects;
+  DeadObjectId last = {};  // the last row that was listed or held; the query's `after` if none
+  bool more = false;       // the page ended at its limit
+  bool waits = false;      // the next row needs more log time
+  uint32_t held = 0;       // rows that were left out because of a hold
+  uint64_t holds = 0;      // changes when a hold ends or covers less
   friend bool operator==(const DeadObjects&, const DeadObjects&) = default;
 };
+
+// A block as the masters know it.
+struct BlockState {
+  InodeId file_id = 0;
+  NamespaceId ns = 0;  // 0: there is no such file
+  // The id is 0 if the file does not have the block. `bytes` can exceed those of the object while
+  // the block is open, but never if the object has truncated bytes there.
+  Block block = {};
+  bool open = false;         // it is the last block of an open file, and may still grow
+  bool recovering = false;   // it is open, and its writer has lost it
+  std::string writers = {};  // the data servers that may have bytes which are not stored
+  // After a forced recovery: the last generation stamp at that time, and the length that the block
+  // got. Also set if the block or its file has been removed since. Otherwise both are 0.
+  uint64_t forced_stamp = 0, forced_bytes = 0;
+
+  // Returns how many bytes of the block are in its object.
+  uint64_t stored_bytes() const { return std::min(block.bytes, block.object.bytes); }
+  friend bool operator==(const BlockState&, const BlockState&) = default;
+};
 struct BlockRecoveries {
+  std::vector<BlockState> blocks;
+  InodeId next = 0;  // 0: this is the last page
+  friend bool operator==(const BlockRecoveries&, const BlockRecoveries&) = default;
+};
+struct BlockFaults {
   struct One {
+    NamespaceId ns = 0;
     InodeId file_id = 0;
-    Block block;
+    std::string path;
+    Block block;  // only the id if a forced recovery has removed it
+    BlockFault fault = BlockFault::kNone;
     friend bool operator==(const One&, const One&) = default;
   };
-  std::vector<One> blocks;
-  friend bool operator==(const BlockRecoveries&, const BlockRecoveries&) = default;
+  std::vector<One> blocks;  // without those of deleted files
+  BlockId next = 0;         // 0: this is the last page
+  friend bool operator==(const BlockFaults&, const BlockFaults&) = default;
 };
 
 struct UsedObjects {
   struct One {
     BlockId block = 0;
     uint64_t stamp = 0;  // 0: the block is being written, and may get any object
+    // Unset for garbage, and if the stamp is 0.
+    InodeId file_id = 0;
+    Object object = {};
     friend bool operator==(const One&, const One&) = default;
   };
   std::vector<One> objects;
@@ -191,10 +251,11 @@ struct UsedObjects {
   friend bool operator==(const UsedObjects&, const UsedObjects&) = default;
 };
 
-using Value = std::variant<std::monostate, Truth, Absent, FileStatus, Listing, ContentSummary,
-                           BlockLocations, Block, NewNamespace, AppendPoint, LocatedStatus,
-                           QuotaUsage, AclStatus, XAttrs, OpenFileList, Volume, NewStamps,
-                           DeadObjects, BlockRecoveries, UsedObjects, Token, TokenExpiry>;
+using Value =
+    std::variant<std::monostate, Truth, Absent, FileStatus, Listing, ContentSummary, BlockLocations,
+                 Block, NewNamespace, AppendPoint, LocatedStatus, QuotaUsage, AclStatus, XAttrs,
+                 OpenFileList, Volume, NewStamps, DeadObjects, BlockRecoveries, UsedObjects, Token,
+                 TokenExpiry, VolumeList, BlockState, BlockFaults>;
 
 struct Reply {
   Code code = Code::kOk;

@@ -22,7 +22,6 @@ namespace jfs::ns {
 // The number of one of the cluster's namespaces. CreateNamespace gives out numbers in order, from
 // 1.
 using NamespaceId = uint32_t;
-using BlockId = uint64_t;
 // The id of a lease. It is never used again: a holder that closes its last file and opens another
 // one gets a new id. 0 means no lease.
 using LeaseId = uint64_t;
@@ -275,10 +274,14 @@ struct CreateNamespace {
 
 // ---- Calls of data servers, only for superusers ----
 
-// Makes sure that there is a volume at this address.
+// Returns the volume of a namespace. If the namespace has none yet, it is bound to the volume with
+// this id, which is created at `uri` if it does not exist.
+//
+// Earlier builds wrote this command without `ns`. It then finds or creates a volume by its URI.
 struct OpenVolume {
   std::string uri;
-  std::string id;  // 16 random bytes, for a new volume
+  std::string id;  // 16 random bytes
+  NamespaceId ns = 0;
 };
 
 // Hands out stamps for new objects.
@@ -288,7 +291,7 @@ struct ReserveStamps {
 
 // Reports that all bytes of the block at the end of an open file are in the store. Without an
 // object the block is empty. Refused if the writer has lost the file, or if its block has a newer
-// generation stamp.
+// generation stamp. The object of a refused call becomes garbage.
 struct StoreBlock {
   InodeId file_id = 0;
   BlockId block = 0;
@@ -296,26 +299,38 @@ struct StoreBlock {
   Object object;
 };
 
-// Ends the recovery of a file's last block, and closes the file. The object has what the data
-// server had of the block. Without one the server had nothing that is not stored already. Then it
-// is the turn of the block's other writers, if there are any, and the answer is false. Refused if
-// the block has a newer generation stamp: then the call is about an earlier recovery.
+// Ends the recovery of a file's last block, and closes the file. The object has the replica that
+// the recovery chose. Without one, no replica has more than is stored already. Refused if the block
+// has a newer generation stamp: then the call is about an earlier recovery. The object of a refused
+// call becomes garbage.
 struct EndBlockRecovery {
   InodeId file_id = 0;
   BlockId block = 0;
   Object object;
-  std::string server = {};  // that has no object; empty if it does not matter who it is
-  // Of the server's copy. Without an object: the one with which the block was listed. 0 is not
-  // checked; earlier builds wrote such commands.
-  uint64_t generation_stamp = 0;
+  // Only in the logs of earlier builds: a server without an object. If the block has other writers,
+  // it stays in recovery, and the answer is false.
+  std::string server = {};
+  uint64_t generation_stamp = 0;  // with which the block was listed; 0 is not checked
+  // The replicas that may have more acknowledged bytes are unreachable or corrupt. The namespace
+  // records that as BlockFault::kIncomplete.
+  bool forced = false;
 };
 
-// Identifies an object that no block needs any more.
-struct DeadObjectId {
-  uint64_t died = 0;  // the position of the mutation that took it from its block
+// What is known to be wrong with a block. The numbers are stored.
+enum class BlockFault : uint8_t {
+  kNone = 0,
+  kMissing = 1,     // the store does not have its object
+  kCorrupt = 2,     // its object does not match its checksums
+  kIncomplete = 3,  // see EndBlockRecovery::forced
+};
+
+// Reports what a check has found of a block's object. kNone withdraws an earlier report. Does
+// nothing if the file no longer has this object. `fault` is not kIncomplete.
+struct MarkBlock {
+  InodeId file_id = 0;
   BlockId block = 0;
-  uint64_t stamp = 0;
-  friend auto operator<=>(const DeadObjectId&, const DeadObjectId&) = default;
+  uint64_t stamp = 0;  // of the object
+  BlockFault fault = BlockFault::kNone;
 };
 
 // Reports that these objects are deleted from the store.
@@ -471,16 +486,30 @@ struct BeginBackfill {
   bool only_if_stale = false;
 };
 
-using Operation =
-    std::variant<Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes,
-                 SetPermission, SetOwner, ImportFile, CreateNamespace, Advance, FinishDeletes,
-                 SetLimits, Append, AbandonBlock, Fsync, UpdateBlockForPipeline, UpdatePipeline,
-                 RecoverLease, Truncate, Concat, SetReplication, SetQuota, ModifyAclEntries,
-                 RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr, RemoveXAttr,
-                 SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
-                 BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps,
-                 StoreBlock, EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill,
-                 FinishBackfill, RenameNamespace, IssueToken, RenewToken, CancelToken>;
+// Reports that an operator has copied all objects of a volume to another place. Superuser only.
+struct MoveVolume {
+  uint32_t number = 0;
+  std::string uri;
+};
+
+// Keeps garbage collection from deleting objects that a backup or an undelete needs: those that
+// exist now, and that become garbage after the position `since`. Replaces the hold with this id.
+// Superuser only; also in safe mode.
+struct HoldObjects {
+  uint64_t id = 0;      // random
+  uint64_t since = 0;   // a packed Position; 0 also holds what is garbage already
+  uint64_t millis = 0;  // of wall time, from now on; 0 releases the hold
+};
+
+using Operation = std::variant<
+    Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes, SetPermission, SetOwner,
+    ImportFile, CreateNamespace, Advance, FinishDeletes, SetLimits, Append, AbandonBlock, Fsync,
+    UpdateBlockForPipeline, UpdatePipeline, RecoverLease, Truncate, Concat, SetReplication,
+    SetQuota, ModifyAclEntries, RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr,
+    RemoveXAttr, SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
+    BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps, StoreBlock,
+    EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill, FinishBackfill, RenameNamespace,
+    IssueToken, RenewToken, CancelToken, MarkBlock, MoveVolume, HoldObjects>;
 
 // One mutating call, as it is replicated.
 struct Command {

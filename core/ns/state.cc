@@ -17,6 +17,12 @@
 namespace jfs::ns {
 namespace {
 
+// Without a restore, the stamps of a lineage stay below this. A random skip is above it, except in
+// one of 2^14 cases.
+constexpr uint64_t kUnskippedStamps = uint64_t{1} << 32;
+
+bool IsLiveDirectory(const DirectoryTree& tree, InodeId id) { return tree.IsLive(tree.Find(id)); }
+
 uint64_t WithLineage(uint16_t lineage, uint64_t counter) {
   return uint64_t{lineage - 1u} << kLineageShift | counter;
 }
@@ -132,13 +138,43 @@ absl::Status LoadVolumes(const kv::View& view, State* state) {
   });
 }
 
-// Finds the open files that wait for the recovery of their last block.
-absl::Status LoadRecovering(const kv::View& view, State* state) {
+absl::Status LoadHolds(const kv::View& view, State* state) {
+  return ForEachRow(view, Prefix::kHold, [&](std::string_view key, std::string_view value) {
+    return state->holds.Restore(key, value) ? absl::OkStatus() : DamagedRow(key);
+  });
+}
+
+absl::Status LoadFaults(const kv::View& view, State* state) {
+  return ForEachRow(view, Prefix::kFault, [&](std::string_view key, std::string_view value) {
+    const std::optional<FaultRow> row = DecodeFaultRow(key, value);
+    if (!row) return DamagedRow(key);
+    state->faults.Restore(*row);
+    return absl::OkStatus();
+  });
+}
+
+// Returns the id of the block that is being written, or 0. If its row is missing, fsck reports it.
+absl::StatusOr<BlockId> ReadOpenBlockId(const kv::View& view, const FileRecord& file) {
+  if (!file.open_block_bytes || file.block_count == 0) return BlockId{0};
+  if (file.block_count <= kInlineBlocks) return file.inline_blocks.back().id;
+  const std::string key = BlockKey(file.id, static_cast<uint32_t>(file.block_count - 1));
+  std::string value;
+  bool found = false;
+  JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
+  Block block;
+  if (found && !DecodeRecord(value, &block)) return DamagedRow(key);
+  return block.id;
+}
+
+// Finds the blocks that open files write, and the files that wait for the recovery of theirs.
+absl::Status LoadOpenBlocks(const kv::View& view, State* state) {
   for (const auto& [id, file] : state->open_files.files()) {
     JFS_ASSIGN_OR_RETURN(const std::optional<EntryRow> entry,
                          ReadEntry(view, file.record.directory, file.record.name));
-    // If the entry is missing, fsck reports it.
-    if (entry) state->open_files.SetRecovering(id, entry->record.file.recovering);
+    if (!entry) continue;  // fsck reports it
+    state->open_files.SetRecovering(id, entry->record.file.recovering);
+    JFS_ASSIGN_OR_RETURN(const BlockId block, ReadOpenBlockId(view, entry->record.file));
+    if (block != 0) state->open_files.SetOpenBlock(id, block);
   }
   return absl::OkStatus();
 }
@@ -196,6 +232,8 @@ void OpenFiles::Forget(InodeId id) {
   CHECK(at != files_.end()) << "file " << id << " is not open";
   const auto holder = by_holder_.find(at->second.record.holder);
   holder->second.files.erase(id);
+  const auto directory = holder->second.directories.find(at->second.record.directory);
+  if (--directory->second == 0) holder->second.directories.erase(directory);
   if (holder->second.files.empty()) by_holder_.erase(holder);
   files_.erase(at);
 }
@@ -205,6 +243,7 @@ void OpenFiles::Restore(InodeId id, const OpenFileRecord& record, uint64_t row_h
   Lease& lease = by_holder_[record.holder];
   lease.id = std::max(lease.id, record.lease);
   lease.files.insert(id);
+  ++lease.directories[record.directory];
 }
 
 void OpenFiles::Put(InodeId id, const OpenFileRecord& record, RowWriter* rows) {
@@ -223,6 +262,7 @@ void OpenFiles::Remove(InodeId id, RowWriter* rows) {
   rows->Remove(OpenFileKey(id), file->row_hash);
   Forget(id);
   recovering_.erase(id);
+  ForgetOpenBlock(id);
 }
 
 void OpenFiles::SetRecovering(InodeId id, bool recovering) {
@@ -233,26 +273,66 @@ void OpenFiles::SetRecovering(InodeId id, bool recovering) {
   }
 }
 
-uint64_t OpenFiles::CountLive(const std::string& holder, const DirectoryTree& tree) const {
-  const auto at = by_holder_.find(holder);
-  if (at == by_holder_.end()) return 0;
-  const auto live = [&](InodeId id) { return IsLive(id, tree); };
-  return static_cast<uint64_t>(
-      std::count_if(at->second.files.begin(), at->second.files.end(), live));
+void OpenFiles::SetOpenBlock(InodeId id, BlockId block) {
+  ForgetOpenBlock(id);
+  open_blocks_[id] = block;
+  by_block_[block] = id;
+}
+
+void OpenFiles::ForgetOpenBlock(InodeId id) {
+  const auto at = open_blocks_.find(id);
+  if (at == open_blocks_.end()) return;
+  by_block_.erase(at->second);
+  open_blocks_.erase(at);
+}
+
+InodeId OpenFiles::FindByBlock(BlockId block) const {
+  const auto at = by_block_.find(block);
+  return at == by_block_.end() ? 0 : at->second;
 }
 
 bool OpenFiles::AnyLive(const std::string& holder, const DirectoryTree& tree) const {
   const auto at = by_holder_.find(holder);
   if (at == by_holder_.end()) return false;
-  const auto live = [&](InodeId id) { return IsLive(id, tree); };
-  // Looks at the newest file first. A client with thousands of open files has probably just opened
-  // one that is live. Files of deleted directories are old.
-  return std::any_of(at->second.files.rbegin(), at->second.files.rend(), live);
+  const Lease& lease = at->second;
+  // A client with thousands of open files has probably just opened one that is live.
+  if (IsLiveDirectory(tree, Find(*lease.files.rbegin())->record.directory)) return true;
+  return std::any_of(lease.directories.begin(), lease.directories.end(),
+                     [&](const auto& one) { return IsLiveDirectory(tree, one.first); });
 }
 
-bool OpenFiles::IsLive(InodeId id, const DirectoryTree& tree) const {
-  const Directory* const directory = tree.Find(Find(id)->record.directory);
-  return directory != nullptr && tree.IsLive(directory);
+uint64_t State::CountOpenFiles(const std::string& holder) const {
+  const auto at = open_files.leases().find(holder);
+  if (at == open_files.leases().end()) return 0;
+  if (pending_deletes.empty()) return at->second.files.size();
+  uint64_t count = 0;
+  for (const auto& [directory, files] : at->second.directories) {
+    if (IsLiveDirectory(tree, directory)) count += files;
+  }
+  return count;
+}
+
+bool State::Bound() const {
+  return std::any_of(volumes.begin(), volumes.end(),
+                     [](const auto& volume) { return volume.second.bound(); });
+}
+
+uint64_t State::Branch() const {
+  for (const auto& [number, record] : volumes) {
+    if (record.bound()) return record.branch;
+  }
+  if (counters.next_stamp < kUnskippedStamps) return 0;
+  return std::min(counters.next_stamp - CountersRecord().next_stamp, kMaxBranch);
+}
+
+std::vector<VolumeInfo> State::DescribeVolumes() const {
+  const uint64_t branch = Branch();
+  std::vector<VolumeInfo> infos;
+  infos.reserve(volumes.size());
+  for (const auto& [number, record] : volumes) {
+    infos.push_back({number, record.id, record.uri, record.namespaces, branch, record.origin});
+  }
+  return infos;
 }
 
 Directory* State::Root(NamespaceId ns) const {
@@ -285,13 +365,17 @@ absl::Status LoadTree(const kv::View& view, State* state) {
   CHECK_EQ(state->tree.size(), 0u);
   JFS_RETURN_IF_ERROR(LoadDirectories(view, state));
   JFS_RETURN_IF_ERROR(LoadVolumes(view, state));
+  JFS_RETURN_IF_ERROR(LoadHolds(view, state));
+  JFS_RETURN_IF_ERROR(LoadFaults(view, state));
   JFS_RETURN_IF_ERROR(LoadOpenFiles(view, state));
-  return LoadRecovering(view, state);
+  return LoadOpenBlocks(view, state);
 }
 
 void ForgetTree(State* state) {
   state->namespaces.clear();
   state->volumes.clear();
+  state->holds = HoldTable();
+  state->faults = FaultTable();
   state->pending_deletes.clear();
   state->open_files = OpenFiles();
   state->tree.Clear();
@@ -326,6 +410,10 @@ Block Transaction::NewBlock() {
   block.id = WithLineage(state_.counters.lineage, state_.counters.next_block++);
   block.generation_stamp = NewGenerationStamp();
   return block;
+}
+
+BlockId Transaction::NextBlockId() const {
+  return WithLineage(state_.counters.lineage, state_.counters.next_block);
 }
 
 uint64_t Transaction::NewGenerationStamp() {
@@ -364,6 +452,17 @@ Directory* Transaction::AddDirectory(InodeId id, const DirectoryRecord& record) 
 void Transaction::RemoveDirectory(Directory* directory) {
   if (directory->has_row) rows_.Remove(DirectoryKey(directory->id), directory->row_hash);
   tree().Remove(directory);
+}
+
+void Transaction::PutVolume(uint32_t number, VolumeRecord record) {
+  const std::string key = VolumeKey(number);
+  const auto old = state_.volumes.find(number);
+  const uint64_t hash = old == state_.volumes.end() ? 0 : RowHash(key, EncodeRecord(old->second));
+  rows_.Replace(key, hash, EncodeRecord(record));
+  // An older version would lose the objects, or delete those of another cluster.
+  RaiseFeatureLevel(record.bound() ? kOwnershipFeatureLevel : kContentsFeatureLevel);
+  state_.volumes[number] = std::move(record);
+  MarkChanged();
 }
 
 bool Transaction::TakeChanged() { return std::exchange(changed_, false); }
@@ -428,6 +527,7 @@ void Transaction::FillOutbox() {
 }
 
 absl::Status Transaction::Finish() {
+  JFS_RETURN_IF_ERROR(status_);
   for (const InodeId id : dirty_) {
     Directory* const directory = tree().Find(id);
     if (directory == nullptr) continue;  // this entry removed it

@@ -20,6 +20,8 @@
 #include "core/kv/write_batch.h"
 #include "core/ns/directory_tree.h"
 #include "core/ns/entry_changes.h"
+#include "core/ns/fault_table.h"
+#include "core/ns/hold_table.h"
 #include "core/ns/loaded_keys.h"
 #include "core/ns/outbox.h"
 #include "core/ns/records.h"
@@ -33,7 +35,7 @@
 namespace jfs::ns {
 
 // The files that are being written. Each has a row that leads from its id to its entry. They are
-// kept in memory, because there are few at a time.
+// kept in memory, with indexes, so that a call need not look at all of them.
 class OpenFiles {
  public:
   struct File {
@@ -49,27 +51,32 @@ class OpenFiles {
   // Notes whether the file waits for the recovery of its last block. It is not a part of the row.
   void SetRecovering(InodeId id, bool recovering);
   const std::set<InodeId>& recovering() const { return recovering_; }
+  // Notes that a block was opened at the end of the file. It is not a part of the row either.
+  void SetOpenBlock(InodeId id, BlockId block);
+  // Returns the file that has opened this block last, or 0. It may have closed the block since.
+  InodeId FindByBlock(BlockId block) const;
   struct Lease {
     // The lease of the holder's live files. Files in deleted directories, which are only waiting to
     // be removed, may have an older one.
     LeaseId id = 0;
     std::set<InodeId> files;
+    std::map<InodeId, uint64_t> directories;  // how many of the files each has
   };
   // The leases by holder.
   const std::map<std::string, Lease>& leases() const { return by_holder_; }
   const std::map<InodeId, File>& files() const { return files_; }
-  // Return how many files `holder` has open in directories that are not deleted, and whether there
-  // is one. The second usually needs to look at one file only.
-  uint64_t CountLive(const std::string& holder, const DirectoryTree& tree) const;
+  // Returns whether `holder` has a file open in a directory that is not deleted.
   bool AnyLive(const std::string& holder, const DirectoryTree& tree) const;
 
  private:
-  bool IsLive(InodeId id, const DirectoryTree& tree) const;
+  void ForgetOpenBlock(InodeId id);
   void Forget(InodeId id);
 
   std::map<InodeId, File> files_;
   std::map<std::string, Lease> by_holder_;
   std::set<InodeId> recovering_;
+  std::map<InodeId, BlockId> open_blocks_;
+  std::map<BlockId, InodeId> by_block_;
 };
 
 // Everything that the namespace keeps in memory between log entries. All of it can be rebuilt from
@@ -101,6 +108,8 @@ struct State {
   std::map<NamespaceId, NamespaceRecord> namespaces;
   // By number. If there is none, files have no contents, and no call waits for data servers.
   std::map<uint32_t, VolumeRecord> volumes;
+  HoldTable holds;
+  FaultTable faults;
   // Blocks may have moved from one file to another up to this position, and not since. After a
   // start, nothing is known of the time before.
   Position blocks_moved;
@@ -113,10 +122,19 @@ struct State {
   std::optional<NamespaceId> FindNamespace(std::string_view name) const;
   // Returns the totals of all namespaces together.
   TreeTotals Totals() const;
+  // Returns how many files `holder` has open in directories that are not deleted.
+  uint64_t CountOpenFiles(const std::string& holder) const;
+
+  // Returns whether a volume is bound to a namespace. Only from then on do the commands of earlier
+  // builds follow the rules of kOwnershipFeatureLevel, so that old logs give the same state.
+  bool Bound() const;
+  // Returns VolumeInfo::branch. If no volume is bound, it is the one that a binding would choose.
+  uint64_t Branch() const;
+  std::vector<VolumeInfo> DescribeVolumes() const;
 };
 
 // Reads everything but the files: directories, open files, pending deletes, remembered calls,
-// tokens.
+// tokens, holds, faults.
 absl::StatusOr<std::unique_ptr<State>> LoadState(const kv::View& view, PlantedBugs bugs);
 
 // Load and forget the part of the state that belongs to the tree. LoadTree REQUIRES: it is empty.
@@ -152,6 +170,8 @@ class Transaction {
   // Returns what NewInodeId will return next.
   InodeId NextInodeId() const;
   Block NewBlock();
+  // Returns the id that NewBlock will use next.
+  BlockId NextBlockId() const;
   uint64_t NewGenerationStamp();
   uint64_t LastGenerationStamp() const;
   // Returns the lease of `holder`: the one it has, or a new one. A lease ends with its last live
@@ -167,6 +187,12 @@ class Transaction {
   Directory* AddDirectory(InodeId id, const DirectoryRecord& record);
   // Forgets an unlinked directory, and removes its row.
   void RemoveDirectory(Directory* directory);
+
+  // Adds a volume, or replaces its record.
+  void PutVolume(uint32_t number, VolumeRecord record);
+
+  // Makes Finish fail with this read error, for callers that cannot return it.
+  void Fail(const absl::Status& error) { status_.Update(error); }
 
   // Says that a row of the tree changed. The command is then a mutation, and gets a position of its
   // own.
@@ -197,6 +223,7 @@ class Transaction {
   kv::WriteBatch* batch_;
   uint64_t first_sequence_;  // of the first mutation of this entry, if it has one
   std::vector<InodeId> dirty_;
+  absl::Status status_;
   bool changed_ = false;
   bool recording_;
 };

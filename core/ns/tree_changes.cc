@@ -318,6 +318,15 @@ void BuryObject(Transaction* tx, const Block& block) {
   const DeadObjectRecord record{block.object.volume, block.object.bytes, counters.log_time_millis};
   tx->rows().Insert(DeadObjectKey({died.packed, block.id, block.object.stamp}),
                     EncodeRecord(record));
+  FaultTable& faults = tx->state().faults;
+  if (faults.missing() + faults.corrupt() == 0) return;
+  const absl::StatusOr<std::vector<FaultRow>> found = faults.Find(tx->view(), block.id);
+  if (!found.ok()) return tx->Fail(found.status());
+  for (const FaultRow& row : *found) {
+    if (row.stamp == block.object.stamp && row.record.fault != BlockFault::kIncomplete) {
+      faults.Remove(row, &tx->rows());
+    }
+  }
 }
 
 void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_t row_hash) {

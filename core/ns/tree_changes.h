@@ -67,7 +67,8 @@ void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& bl
 void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_t row_hash);
 
 // Notes that a block does not need its object any more. Does nothing if it has none. The object is
-// deleted from the store when no recovery can need it (ListDeadObjects).
+// deleted from the store when no recovery can need it (ListDeadObjects). If it was missing or
+// corrupt, that is forgotten.
 void BuryObject(Transaction* tx, const Block& block);
 
 // Removes at most `max_rows` rows of deleted inodes, in the order of their ids.

@@ -1,7 +1,6 @@
 #include "data_server/testing/block_client.h"
 
 #include <algorithm>
-#include <atomic>
 #include <utility>
 
 #include "core/base/concat.h"
@@ -13,30 +12,20 @@ namespace jfs::data_server {
 
 using net::data::TransferStatus;
 
-namespace {
-
-// Returns the token that the masters give out with the block. `file` is 0 for readers of a closed
-// block.
-std::string TokenOf(const ClientBlock& block, ns::InodeId file) {
-  return blocks::EncodeBlockToken(
-      {.ns = FakeMasters::kNamespace, .file_id = file, .object = block.object});
-}
-std::string ReadersTokenOf(const ClientBlock& block) {
-  return TokenOf(block, block.open ? block.file_id : 0);
-}
-
-}  // namespace
-
-ClientBlock NewBlock() {
-  static std::atomic<uint64_t> count = 0;
-  const uint64_t number = ++count;
-  return {.file_id = 16385 + number, .id = 1073741824 + number * 3};
+std::string TokenOf(const ClientBlock& block, bool open) {
+  return blocks::EncodeBlockToken({.cluster = block.cluster,
+                                   .ns = FakeMasters::kNamespace,
+                                   .file_id = block.file_id,
+                                   .open = open,
+                                   .object = block.object,
+                                   .volume = block.cluster,
+                                   .bytes = std::min(block.bytes, block.object.bytes)});
 }
 
 net::data::WriteBlock WriteRequest(const ClientBlock& block, net::data::WriteStage stage) {
   return {.block = {.pool = "BP-1", .id = block.id, .generation_stamp = block.generation_stamp},
           .client_name = "DFSClient_NONMAPREDUCE_1_1",
-          .token = TokenOf(block, block.file_id),
+          .token = TokenOf(block, /*open=*/true),
           .stage = stage,
           .min_bytes = block.bytes,
           .max_bytes = block.bytes,
@@ -47,7 +36,7 @@ net::data::WriteBlock WriteRequest(const ClientBlock& block, net::data::WriteSta
 net::data::ReadBlock ReadRequest(const ClientBlock& block, uint64_t offset, uint64_t length) {
   return {.block = {.pool = "BP-1", .id = block.id, .generation_stamp = block.generation_stamp},
           .client_name = "DFSClient_NONMAPREDUCE_2_1",
-          .token = ReadersTokenOf(block),
+          .token = TokenOf(block, block.open),
           .offset = offset,
           .length = length};
 }
@@ -55,7 +44,7 @@ net::data::ReadBlock ReadRequest(const ClientBlock& block, uint64_t offset, uint
 net::data::BlockChecksum ChecksumRequest(const ClientBlock& block, uint64_t length,
                                          net::data::DigestType digest) {
   return {.block = {.pool = "BP-1", .id = block.id, .generation_stamp = block.generation_stamp},
-          .token = ReadersTokenOf(block),
+          .token = TokenOf(block, block.open),
           .length = length,
           .digest = digest};
 }
@@ -77,13 +66,15 @@ absl::Status BlockWriting::Send(net::data::PacketHeader header, std::string_view
 
 absl::Status BlockWriting::AwaitAck(int64_t sequence) {
   JFS_ASSIGN_OR_RETURN(const net::data::Ack ack, connection_.ReadAck());
-  if (ack.sequence != sequence || ack.replies.size() != 1) {
+  if (ack.sequence != sequence || ack.replies.size() != 1 + request_.targets.size()) {
     return absl::InternalError(
         Concat("packet ", ack.sequence, " was acknowledged in place of ", sequence));
   }
-  if (ack.replies[0] == TransferStatus::kSuccess) return absl::OkStatus();
-  return absl::AbortedError(
-      Concat("packet ", sequence, " got status ", static_cast<int>(ack.replies[0])));
+  for (const TransferStatus reply : ack.replies) {
+    if (reply == TransferStatus::kSuccess) continue;
+    return absl::AbortedError(Concat("packet ", sequence, " got status ", static_cast<int>(reply)));
+  }
+  return absl::OkStatus();
 }
 
 absl::Status BlockWriting::WriteAt(uint64_t offset, std::string_view data, bool sync) {

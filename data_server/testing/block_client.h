@@ -22,10 +22,11 @@ struct ClientBlock {
   uint64_t bytes = 0;
   ns::Object object;  // that stores it, if it was closed before
   bool open = true;   // it is being written
+  uint64_t cluster = 0;
 };
 
-// Returns a new block of a new file. No two blocks of this process are the same.
-ClientBlock NewBlock();
+// Returns the block token that the masters give out. The object is in the first volume.
+std::string TokenOf(const ClientBlock& block, bool open);
 // Return requests as clients send them.
 net::data::WriteBlock WriteRequest(const ClientBlock& block, net::data::WriteStage stage);
 net::data::ReadBlock ReadRequest(const ClientBlock& block, uint64_t offset, uint64_t length);

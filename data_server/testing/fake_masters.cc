@@ -1,18 +1,14 @@
 #include "data_server/testing/fake_masters.h"
 
-#include <algorithm>
 #include <utility>
+#include <variant>
 
 #include "core/base/check.h"
-#include "core/ns/reply.h"
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "net/jindo/translate.h"
 
 namespace jfs::data_server {
-
-namespace {
-
-constexpr uint32_t kFirstVolume = 7;
-
-}  // namespace
 
 FakeMasters::FakeMasters() : loop_(*net::EventLoop::Create()) {
   server_ = std::make_unique<net::hadoop::IpcServer>(loop_.get(), this,
@@ -65,64 +61,61 @@ size_t FakeMasters::calls(std::string_view method) {
   return it == calls_.end() ? 0 : it->second;
 }
 
-jindo::ReportDataServerRequestProto FakeMasters::last_report() {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  return last_report_;
-}
-
-std::optional<jindo::StoreBlockRequestProto> FakeMasters::stored(ns::BlockId block) {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  const auto it = stored_.find(block);
-  if (it == stored_.end()) return std::nullopt;
-  return it->second;
-}
-
-std::optional<jindo::EndBlockRecoveryRequestProto> FakeMasters::recovered(ns::BlockId block) {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  const auto it = recovered_.find(block);
-  if (it == recovered_.end()) return std::nullopt;
-  return it->second;
-}
-
-FakeMasters::Volume FakeMasters::volume(uint32_t number) {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  const auto it = volumes_.find(number);
-  return it == volumes_.end() ? Volume{} : it->second;
-}
-
-void FakeMasters::SetLastBlock(ns::InodeId file, const jindo::FindLastBlockResponseProto& block) {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  last_blocks_[file] = block;
-}
-
-void FakeMasters::Recover(ns::InodeId file, ns::BlockId block, uint64_t generation_stamp,
-                          const std::string& server) {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  auto& recovery = recoveries_[block];
-  recovery.set_fileid(file);
-  recovery.set_block(block);
-  recovery.set_generationstamp(generation_stamp);
-  jindo::FindLastBlockResponseProto& last = last_blocks_[file];
-  last.set_block(block);
-  last.set_generationstamp(generation_stamp);
-  last.set_beingwritten(true);
-  last.set_server(server.empty() ? last_report_.id() : server);
-}
-
-void FakeMasters::Kill(const jindo::DeadObjectProto& object) {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  dead_.push_back(object);
-}
-
-void FakeMasters::Use(ns::BlockId block, uint64_t stamp) {
+std::optional<blocks::DataServerInfo> FakeMasters::heartbeat(std::string_view server) {
   const std::lock_guard lock(mutex_);
-  used_.emplace_back().set_block(block);
-  used_.back().set_stamp(stamp);
+  const blocks::DataServerInfo* const live = manager_.servers().FindLive(server);
+  return live == nullptr ? std::nullopt : std::optional(*live);
 }
 
-size_t FakeMasters::dead_objects() {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  return dead_.size();
+std::optional<ns::StoreBlock> FakeMasters::stored(ns::BlockId block) {
+  const std::lock_guard lock(mutex_);
+  return stored_.contains(block) ? std::optional(stored_[block]) : std::nullopt;
+}
+
+std::optional<ns::EndBlockRecovery> FakeMasters::recovered(ns::BlockId block) {
+  const std::lock_guard lock(mutex_);
+  return recovered_.contains(block) ? std::optional(recovered_[block]) : std::nullopt;
+}
+
+uint64_t FakeMasters::cluster() {
+  const std::lock_guard lock(mutex_);
+  return manager_.cluster();
+}
+
+std::vector<ns::VolumeInfo> FakeMasters::volumes() {
+  const std::lock_guard lock(mutex_);
+  return volumes_;
+}
+
+void FakeMasters::SetVolumes(std::vector<ns::VolumeInfo> volumes) {
+  const std::lock_guard lock(mutex_);
+  volumes_ = std::move(volumes);
+  manager_.SetVolumes(volumes_);
+}
+
+uint64_t FakeMasters::NewStamp() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(next_stamp_, next_stamp_ + 101);
+}
+
+void FakeMasters::SetBlock(const ns::BlockState& state) {
+  const std::lock_guard lock(mutex_);
+  blocks_[state.block.id] = state;
+}
+
+ns::BlockState FakeMasters::block(ns::BlockId id) {
+  const std::lock_guard lock(mutex_);
+  return blocks_.at(id);
+}
+
+void FakeMasters::AddGarbage(ns::BlockId block, const ns::Object& object) {
+  const std::lock_guard lock(mutex_);
+  garbage_[{.died = ++next_stamp_, .block = block, .stamp = object.stamp}] = object;
+}
+
+size_t FakeMasters::garbage() {
+  const std::lock_guard lock(mutex_);
+  return garbage_.size();
 }
 
 void FakeMasters::OnCall(const net::hadoop::IncomingCall& call) {
@@ -136,133 +129,122 @@ void FakeMasters::OnCall(const net::hadoop::IncomingCall& call) {
   Answer(call.handle, method, call.call.request);
 }
 
-template <typename Request, typename Response>
-std::string FakeMasters::Done(const std::string& request) {
-  Request in;
-  CHECK(in.ParseFromString(request)) << in.GetTypeName();
-  Response out;
-  Do(in, &out);
+void FakeMasters::Answer(net::hadoop::IpcHandle handle, const std::string& method,
+                         const std::string& request) {
+  const auto refused = refused_.find(method);
+  Refusal refusal =
+      refused == refused_.end() ? Refusal{"java.io.IOException", "", true} : refused->second;
+  if (refusal.done) {
+    const absl::StatusOr<std::string> answer =
+        method == "reportDataServer" ? TakeHeartbeat(request) : Execute(method, request);
+    if (!answer.ok()) refusal.message = MessageOf(answer.status());
+    if (refusal.message.empty()) return server_->Reply(handle, std::nullopt, *answer);
+  }
+  server_->ReplyError(handle, std::nullopt,
+                      {.exception_class = refusal.java_class, .message = refusal.message});
+}
+
+absl::StatusOr<std::string> FakeMasters::TakeHeartbeat(const std::string& request) {
+  jindo::ReportDataServerRequestProto in;
+  CHECK(in.ParseFromString(request));
+  JFS_ASSIGN_OR_RETURN(blocks::DataServerInfo server, net::jindo::DataServerOf(in));
+  server.address = "127.0.0.1";
+  JFS_RETURN_IF_ERROR(manager_.OnHeartbeat(std::move(server), net::EventLoop::Now()));
+  if (in.leaving()) manager_.servers().Leave(in.id());
+  return std::string();
+}
+
+absl::StatusOr<std::string> FakeMasters::Execute(const std::string& method,
+                                                 const std::string& request) {
+  JFS_ASSIGN_OR_RETURN(const blocks::MasterRequest in,
+                       net::jindo::MasterRequestOf(method, request));
+  JFS_RETURN_IF_ERROR(manager_.PlanCall(in).status());
+  const ns::Reply reply{
+      .value = std::visit([this](const auto& call) { return this->Do(call); }, in.call),
+      .position = ns::Position::Of(1, 100)};
+  jindo::DataServerMessageProto out;
+  out.set_encoded(blocks::EncodeMasterResponse(manager_.Respond(in, reply, net::EventLoop::Now())));
   return out.SerializeAsString();
 }
 
-void FakeMasters::Answer(net::hadoop::IpcHandle handle, const std::string& method,
-                         const std::string& request) {
-  using Function = std::string (FakeMasters::*)(const std::string&);
-  static const std::map<std::string, Function> functions = {
-      {"reportDataServer", &FakeMasters::Done<jindo::ReportDataServerRequestProto,
-                                              jindo::ReportDataServerResponseProto>},
-      {"openVolume",
-       &FakeMasters::Done<jindo::OpenVolumeRequestProto, jindo::OpenVolumeResponseProto>},
-      {"reserveStamps",
-       &FakeMasters::Done<jindo::ReserveStampsRequestProto, jindo::ReserveStampsResponseProto>},
-      {"storeBlock",
-       &FakeMasters::Done<jindo::StoreBlockRequestProto, jindo::StoreBlockResponseProto>},
-      {"listBlockRecoveries", &FakeMasters::Done<jindo::ListBlockRecoveriesRequestProto,
-                                                 jindo::ListBlockRecoveriesResponseProto>},
-      {"endBlockRecovery", &FakeMasters::Done<jindo::EndBlockRecoveryRequestProto,
-                                              jindo::EndBlockRecoveryResponseProto>},
-      {"listDeadObjects",
-       &FakeMasters::Done<jindo::ListDeadObjectsRequestProto, jindo::ListDeadObjectsResponseProto>},
-      {"forgetObjects",
-       &FakeMasters::Done<jindo::ForgetObjectsRequestProto, jindo::ForgetObjectsResponseProto>},
-      {"findLastBlock",
-       &FakeMasters::Done<jindo::FindLastBlockRequestProto, jindo::FindLastBlockResponseProto>},
-      {"listUsedObjects",
-       &FakeMasters::Done<jindo::ListUsedObjectsRequestProto, jindo::ListUsedObjectsResponseProto>},
-  };
-  const auto function = functions.find(method);
-  CHECK(function != functions.end()) << "a data server called " << method;
-  const auto refusal = refused_.find(method);
-  std::string answer;
-  if (refusal == refused_.end() || refusal->second.done) {
-    answer = (this->*function->second)(request);
+ns::Value FakeMasters::Do(const ns::ListVolumes& /*call*/) {
+  return ns::VolumeList{
+      volumes_,
+      {{kNamespaceName, kNamespace}, {kFormerName, kNamespace}, {"a", 11}, {"b", 12}, {"c", 13}}};
+}
+
+ns::Value FakeMasters::Do(const ns::OpenVolume& call) {
+  size_t at = 0;
+  while (at < volumes_.size() && volumes_[at].uri != call.uri) ++at;
+  if (at == volumes_.size()) {
+    volumes_.push_back({kFirstVolume + static_cast<uint32_t>(at), call.id, call.uri});
+    manager_.SetVolumes(volumes_);
   }
-  if (refusal == refused_.end()) return server_->Reply(handle, std::nullopt, answer);
-  server_->ReplyError(
-      handle, std::nullopt,
-      {.exception_class = refusal->second.java_class, .message = refusal->second.message});
+  volumes_[at].namespaces.push_back(call.ns);
+  return ns::Volume{volumes_[at].number, volumes_[at].id, call.uri};
 }
 
-void FakeMasters::Do(const jindo::ReportDataServerRequestProto& in,
-                     jindo::ReportDataServerResponseProto* out) {
-  last_report_ = in;
-  auto* one = out->add_namespaces();
-  one->set_id(kNamespace);
-  one->set_name(kNamespaceName);
-  one->add_formernames(kFormerName);
+ns::Value FakeMasters::Do(const ns::ReserveStamps& call) {
+  return ns::NewStamps{std::exchange(next_stamp_, next_stamp_ + call.count), call.count};
 }
 
-void FakeMasters::Do(const jindo::OpenVolumeRequestProto& in, jindo::OpenVolumeResponseProto* out) {
-  uint32_t number = kFirstVolume;
-  while (volumes_.contains(number) && volumes_[number].uri != in.uri()) ++number;
-  volumes_.try_emplace(number, Volume{in.uri(), in.id()});
-  out->set_number(number);
-  out->set_id(volumes_[number].id);
+ns::Value FakeMasters::Do(const ns::StoreBlock& call) {
+  stored_[call.block] = call;
+  blocks_[call.block] = {
+      .file_id = call.file_id,
+      .ns = kNamespace,
+      .block = {call.block, call.generation_stamp, call.object.bytes, call.object},
+      .open = true};
+  return {};
 }
 
-void FakeMasters::Do(const jindo::ReserveStampsRequestProto& in,
-                     jindo::ReserveStampsResponseProto* out) {
-  out->set_first(next_stamp_);
-  out->set_count(in.count());
-  next_stamp_ += in.count();
+ns::Value FakeMasters::Do(const ns::FindBlock& call) {
+  const auto at = blocks_.find(call.block);
+  if (at != blocks_.end() && at->second.file_id == call.file_id) return at->second;
+  return ns::BlockState{.file_id = call.file_id};
 }
 
-void FakeMasters::Do(const jindo::StoreBlockRequestProto& in,
-                     jindo::StoreBlockResponseProto* /*out*/) {
-  stored_[in.block()] = in;
-  jindo::FindLastBlockResponseProto& last = last_blocks_[in.fileid()];
-  last.set_block(in.block());
-  last.set_generationstamp(in.generationstamp());
-  last.set_bytes(in.object().bytes());
-  last.clear_beingwritten();
-  last.clear_server();
-  last.clear_object();
-  if (in.has_object()) *last.mutable_object() = in.object();
-}
-
-void FakeMasters::Do(const jindo::ListBlockRecoveriesRequestProto& in,
-                     jindo::ListBlockRecoveriesResponseProto* out) {
-  for (const auto& [block, recovery] : recoveries_) {
-    if (static_cast<uint32_t>(out->recoveries_size()) < in.limit())
-      *out->add_recoveries() = recovery;
+ns::Value FakeMasters::Do(const blocks::Poll& /*call*/) {
+  ns::BlockRecoveries listed;
+  for (const auto& [id, state] : blocks_) {
+    if (state.recovering) listed.blocks.push_back(state);
   }
+  return listed;
 }
 
-void FakeMasters::Do(const jindo::EndBlockRecoveryRequestProto& in,
-                     jindo::EndBlockRecoveryResponseProto* /*out*/) {
-  recoveries_.erase(in.block());
-  recovered_[in.block()] = in;
+ns::Value FakeMasters::Do(const ns::EndBlockRecovery& call) {
+  ns::BlockState& state = blocks_.at(call.block);
+  if (!state.recovering) return {};
+  recovered_[call.block] = call;
+  state.open = state.recovering = false;
+  state.writers.clear();
+  if (!call.object.exists()) return {};
+  state.block.object = call.object;
+  state.block.bytes = call.object.bytes;
+  return {};
 }
 
-void FakeMasters::Do(const jindo::ListDeadObjectsRequestProto& in,
-                     jindo::ListDeadObjectsResponseProto* out) {
-  for (const jindo::DeadObjectProto& object : dead_) {
-    if (static_cast<uint32_t>(out->objects_size()) < in.limit()) *out->add_objects() = object;
+ns::Value FakeMasters::Do(const ns::ListDeadObjects& call) {
+  ns::DeadObjects page{.last = call.after};
+  for (auto at = garbage_.upper_bound(call.after); at != garbage_.end(); ++at) {
+    page.objects.push_back({at->first, at->second});
+    page.last = at->first;
   }
+  return page;
 }
 
-void FakeMasters::Do(const jindo::ForgetObjectsRequestProto& in,
-                     jindo::ForgetObjectsResponseProto* /*out*/) {
-  for (const jindo::DeadObjectProto& forgotten : in.objects()) {
-    std::erase_if(dead_, [&](const jindo::DeadObjectProto& object) {
-      return object.died() == forgotten.died() && object.block() == forgotten.block() &&
-             object.stamp() == forgotten.stamp();
-    });
+ns::Value FakeMasters::Do(const ns::ForgetObjects& call) {
+  for (const ns::DeadObjectId& id : call.objects) garbage_.erase(id);
+  return {};
+}
+
+ns::Value FakeMasters::Do(const ns::ListUsedObjects& /*call*/) {
+  ns::UsedObjects used{.alone = {UINT64_MAX}};
+  for (const auto& [id, state] : blocks_) {
+    const ns::Object& object = state.block.object;
+    if (object.exists()) used.objects.push_back({id, object.stamp, state.file_id, object});
   }
-}
-
-void FakeMasters::Do(const jindo::FindLastBlockRequestProto& in,
-                     jindo::FindLastBlockResponseProto* out) {
-  const auto it = last_blocks_.find(in.fileid());
-  if (it != last_blocks_.end()) *out = it->second;
-}
-
-void FakeMasters::Do(const jindo::ListUsedObjectsRequestProto& /*in*/,
-                     jindo::ListUsedObjectsResponseProto* out) {
-  for (const auto& object : used_) *out->add_objects() = object;
-  out->set_moved(0);
-  out->set_position(ns::Position::Of(1, 100).packed);
-  out->set_alone(~uint64_t{0});
+  return used;
 }
 
 }  // namespace jfs::data_server

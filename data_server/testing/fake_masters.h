@@ -13,21 +13,26 @@
 #include <utility>
 #include <vector>
 
+#include "absl/status/statusor.h"
+
+#include "core/blocks/block_manager.h"
+#include "core/ns/reply.h"
 #include "core/ns/request.h"
 #include "net/event_loop.h"
 #include "net/hadoop/ipc_server.h"
-#include "net/jindo/proto/jindo.pb.h"
 #include "net/socket.h"
 
 namespace jfs::data_server {
 
-// A master for data servers, in the process of a test. It answers their calls from a small table.
-// It has one namespace, and believes everything. Any thread may call any function.
+// A master for data servers, in the process of a test: a real BlockManager, and a table of blocks
+// in place of the namespace. It believes everything. Any thread may call any function.
 class FakeMasters : public net::hadoop::CallHandler {
  public:
+  // There are also the namespaces "a", "b" and "c", with the ids 11, 12 and 13.
   static constexpr ns::NamespaceId kNamespace = 3;
   static constexpr char kNamespaceName[] = "test";
   static constexpr char kFormerName[] = "old-test";
+  static constexpr uint32_t kFirstVolume = 7;
 
   FakeMasters();
   ~FakeMasters() override;
@@ -49,29 +54,25 @@ class FakeMasters : public net::hadoop::CallHandler {
 
   // The number of calls of a method so far, with or without an answer.
   size_t calls(std::string_view method);
-  jindo::ReportDataServerRequestProto last_report();
+  // The last heartbeat of a server that has not left.
+  std::optional<blocks::DataServerInfo> heartbeat(std::string_view server);
   // What was stored last for a block. An empty block has no object in it.
-  std::optional<jindo::StoreBlockRequestProto> stored(ns::BlockId block);
-  std::optional<jindo::EndBlockRecoveryRequestProto> recovered(ns::BlockId block);
+  std::optional<ns::StoreBlock> stored(ns::BlockId block);
+  std::optional<ns::EndBlockRecovery> recovered(ns::BlockId block);
 
   // ---- What they are told ----
 
-  struct Volume {
-    std::string uri, id;
-  };
-  // Returns the volume with this number. It is empty if no server has opened it.
-  Volume volume(uint32_t number);
-  // The file's last block, for findLastBlock. storeBlock changes it, too.
-  void SetLastBlock(ns::InodeId file, const jindo::FindLastBlockResponseProto& block);
-  // Asks for the recovery of a block, until it has ended. `server` is the one that wrote it. Empty:
-  // the one that has reported last.
-  void Recover(ns::InodeId file, ns::BlockId block, uint64_t generation_stamp,
-               const std::string& server = "");
+  uint64_t cluster();
+  std::vector<ns::VolumeInfo> volumes();
+  void SetVolumes(std::vector<ns::VolumeInfo> volumes);
+  // Returns a generation stamp. A test may use the next 100, too.
+  uint64_t NewStamp();
+  // Adds or replaces a block. storeBlock and endBlockRecovery change it, too.
+  void SetBlock(const ns::BlockState& state);
+  ns::BlockState block(ns::BlockId id);
   // Asks for the deletion of an object, until it is forgotten.
-  void Kill(const jindo::DeadObjectProto& object);
-  size_t dead_objects();
-  // Says that a block needs this object.
-  void Use(ns::BlockId block, uint64_t stamp);
+  void AddGarbage(ns::BlockId block, const ns::Object& object);
+  size_t garbage();
 
   void OnCall(const net::hadoop::IncomingCall& call) override;
 
@@ -85,19 +86,20 @@ class FakeMasters : public net::hadoop::CallHandler {
   // These are called with the mutex.
   void Release(const std::string& method);
   void Answer(net::hadoop::IpcHandle handle, const std::string& method, const std::string& request);
-  void Do(const jindo::ReportDataServerRequestProto& in, jindo::ReportDataServerResponseProto* out);
-  void Do(const jindo::OpenVolumeRequestProto& in, jindo::OpenVolumeResponseProto* out);
-  void Do(const jindo::ReserveStampsRequestProto& in, jindo::ReserveStampsResponseProto* out);
-  void Do(const jindo::StoreBlockRequestProto& in, jindo::StoreBlockResponseProto* out);
-  void Do(const jindo::ListBlockRecoveriesRequestProto& in,
-          jindo::ListBlockRecoveriesResponseProto* out);
-  void Do(const jindo::EndBlockRecoveryRequestProto& in, jindo::EndBlockRecoveryResponseProto* out);
-  void Do(const jindo::ListDeadObjectsRequestProto& in, jindo::ListDeadObjectsResponseProto* out);
-  void Do(const jindo::ForgetObjectsRequestProto& in, jindo::ForgetObjectsResponseProto* out);
-  void Do(const jindo::FindLastBlockRequestProto& in, jindo::FindLastBlockResponseProto* out);
-  void Do(const jindo::ListUsedObjectsRequestProto& in, jindo::ListUsedObjectsResponseProto* out);
-  template <typename Request, typename Response>
-  std::string Done(const std::string& request);
+  absl::StatusOr<std::string> TakeHeartbeat(const std::string& request);
+  absl::StatusOr<std::string> Execute(const std::string& method, const std::string& request);
+  ns::Value Do(const ns::ListVolumes& call);
+  ns::Value Do(const ns::OpenVolume& call);
+  ns::Value Do(const ns::ReserveStamps& call);
+  ns::Value Do(const ns::StoreBlock& call);
+  ns::Value Do(const ns::FindBlock& call);
+  ns::Value Do(const blocks::Poll& call);
+  ns::Value Do(const ns::EndBlockRecovery& call);
+  ns::Value Do(const ns::ListDeadObjects& call);
+  ns::Value Do(const ns::ForgetObjects& call);
+  ns::Value Do(const ns::ListUsedObjects& call);
+  static ns::Value Do(const ns::MarkBlock& /*call*/) { return {}; }
+  static ns::Value Do(const ns::ListBlockFaults& /*call*/) { return ns::BlockFaults{}; }
 
   std::unique_ptr<net::EventLoop> loop_;
   std::unique_ptr<net::hadoop::IpcServer> server_;
@@ -107,15 +109,13 @@ class FakeMasters : public net::hadoop::CallHandler {
   std::map<std::string, size_t, std::less<>> calls_;
   std::map<std::string, Refusal, std::less<>> refused_;
   std::map<std::string, Held, std::less<>> held_;
-  jindo::ReportDataServerRequestProto last_report_;
-  std::map<uint32_t, Volume> volumes_;
+  blocks::BlockManager manager_;
+  std::vector<ns::VolumeInfo> volumes_;
   uint64_t next_stamp_ = 5000;
-  std::map<ns::BlockId, jindo::StoreBlockRequestProto> stored_;
-  std::map<ns::BlockId, jindo::EndBlockRecoveryRequestProto> recovered_;
-  std::map<ns::InodeId, jindo::FindLastBlockResponseProto> last_blocks_;
-  std::map<ns::BlockId, jindo::ListBlockRecoveriesResponseProto::Recovery> recoveries_;
-  std::vector<jindo::DeadObjectProto> dead_;
-  std::vector<jindo::ListUsedObjectsResponseProto::Object> used_;
+  std::map<ns::BlockId, ns::BlockState> blocks_;
+  std::map<ns::BlockId, ns::StoreBlock> stored_;
+  std::map<ns::BlockId, ns::EndBlockRecovery> recovered_;
+  std::map<ns::DeadObjectId, ns::Object> garbage_;
 
   std::thread thread_;
 };

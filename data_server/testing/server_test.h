@@ -12,11 +12,12 @@
 
 namespace jfs::data_server {
 
-// For tests with ordinary clients. All of them use one server, because each start takes a second.
+// For tests with ordinary clients. All of them use one server.
 class ServerTest : public testing::Test {
  protected:
   static TestServer& server();
   static uint16_t port() { return server().data_port(); }
+  static ClientBlock NewBlock() { return server().NewBlock(); }
 
   // Returns the data of a block as the store has it, or an error.
   static std::string Stored(const ClientBlock& block);

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <fstream>
 #include <string>
 #include <string_view>
 
@@ -10,9 +11,8 @@
 
 #include "core/base/check.h"
 #include "core/base/random.h"
-#include "core/blocks/local_block.h"
 #include "core/blocks/open_block.h"
-#include "data_server/staged_files.h"
+#include "core/blocks/replica_files.h"
 
 // What a writer does with the local files of a block.
 namespace jfs::data_server {
@@ -25,7 +25,8 @@ inline std::string RandomBytes(size_t size, uint64_t seed) {
 }
 
 // Adds bytes to the block and its files.
-inline absl::Status Append(std::string_view data, blocks::OpenBlock* block, StagedFiles* files) {
+inline absl::Status Append(std::string_view data, blocks::OpenBlock* block,
+                           blocks::ReplicaFiles* files) {
   const uint64_t offset = block->bytes;
   blocks::Addition addition;
   CHECK(blocks::AddPacket({blocks::SumType::kNone}, {.offset = offset, .data = data}, block,
@@ -33,11 +34,12 @@ inline absl::Status Append(std::string_view data, blocks::OpenBlock* block, Stag
   return files->Write(offset, {&addition, 1});
 }
 
-inline absl::Status Sync(blocks::OpenBlock* block, StagedFiles* files) {
-  const absl::Status status =
-      files->Sync(blocks::SyncMarkOffset(*block), blocks::EncodeSyncMark(*block));
-  block->second_mark_next = !block->second_mark_next;
-  return status;
+// Changes one byte of a file, as a bad disk does.
+inline void FlipByte(const std::string& path, uint64_t at) {
+  std::fstream file(path, std::ios::in | std::ios::out | std::ios::binary);
+  const int old = file.seekg(static_cast<std::streamoff>(at)).get();
+  file.seekp(static_cast<std::streamoff>(at)).put(static_cast<char>(old ^ 0x10));
+  CHECK(file.good()) << path;
 }
 
 }  // namespace jfs::data_server

@@ -31,14 +31,15 @@ std::string ObjectWith(const std::string& data, ns::BlockId block, uint64_t stam
 
 }  // namespace
 
-TestServer::TestServer() {
+TestServer::TestServer(const TestServer* peer)
+    : cluster_(peer == nullptr ? std::make_shared<Cluster>() : peer->cluster_) {
   // As programs do. sendfile to a client that has closed would end the test.
   signal(SIGPIPE, SIG_IGN);
   // Creates the logger before other threads start, as programs do.
   spdlog::default_logger();
   std::filesystem::create_directory(staging_path());
   std::filesystem::create_directory(store_path());
-  config_.masters = {masters_.address()};
+  config_.masters = {masters().address()};
   config_.bind_host = "127.0.0.1";
   config_.host_name = "box";
   config_.staging_dirs = {staging_path()};
@@ -49,6 +50,8 @@ TestServer::TestServer() {
                          .is_ours = true}};
   config_.namespaces = {{.name = FakeMasters::kNamespaceName, .uri = "file://" + store_path()}};
   config_.max_connections = 64;
+  blocks::DataNodeOptions& node = config_.node;
+  node.poll_interval = node.refresh_interval = node.gc_interval = 100 * kMillisecond;
 }
 
 TestServer::~TestServer() { Stop(); }
@@ -77,18 +80,11 @@ absl::Status TestServer::Start() {
 
 absl::Status TestServer::Serve() {
   JFS_RETURN_IF_ERROR(Start());
-  absl::Status refused;
   const bool serves = Eventually([&] {
-    refused = TryToWrite();
-    return refused.message().find("namespace") == std::string::npos;
+    const std::optional<blocks::DataServerInfo> heartbeat = masters().heartbeat(id());
+    return heartbeat.has_value() && heartbeat->ready;
   });
-  return serves ? absl::OkStatus() : refused;
-}
-
-absl::Status TestServer::TryToWrite() const {
-  net::data::WriteBlock request =
-      WriteRequest(NewBlock(), net::data::WriteStage::kStreamingRecovery);
-  return BlockWriting(data_port(), request).Begin();
+  return serves ? absl::OkStatus() : absl::UnavailableError(Page("/health"));
 }
 
 void TestServer::BeginStop() {
@@ -101,15 +97,41 @@ void TestServer::Stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-void TestServer::Kill() {
-  // Objects can be the same files, as after a real crash.
-  const std::string copy = staging_path() + "-copy";
-  std::filesystem::copy(
-      staging_path(), copy,
-      std::filesystem::copy_options::create_hard_links | std::filesystem::copy_options::recursive);
-  Stop();
-  std::filesystem::remove_all(staging_path());
-  std::filesystem::rename(copy, staging_path());
+std::string TestServer::id() const {
+  std::string id;
+  std::ifstream(staging_path() + "/server-id") >> id;
+  return id;
+}
+
+std::string TestServer::ReplicaPath(const ClientBlock& block) const {
+  return Concat(staging_path(), "/", absl::Hex(block.id, absl::kZeroPad16), ".data");
+}
+
+ClientBlock TestServer::NewBlock() {
+  static std::atomic<uint64_t> count = 0;
+  const uint64_t number = ++count;
+  ClientBlock block{
+      .file_id = 16385 + number, .id = 1073741824 + number * 3, .cluster = masters().cluster()};
+  Reopen(&block);
+  return block;
+}
+
+void TestServer::Reopen(ClientBlock* block) {
+  block->generation_stamp = masters().NewStamp();
+  block->open = true;
+  masters().SetBlock({.file_id = block->file_id,
+                      .ns = FakeMasters::kNamespace,
+                      .block = {block->id, block->generation_stamp, block->bytes, block->object},
+                      .open = true,
+                      .writers = id()});
+}
+
+void TestServer::Recover(const ClientBlock& block, const std::string& writers) {
+  ns::BlockState state = masters().block(block.id);
+  state.file_id = block.file_id;
+  state.open = state.recovering = true;
+  state.writers = writers.empty() ? id() : writers;
+  masters().SetBlock(state);
 }
 
 std::string TestServer::Page(const std::string& path) const {
@@ -123,56 +145,53 @@ std::string TestServer::Page(const std::string& path) const {
 }
 
 absl::StatusOr<TestServer::StoredBlock> TestServer::FindStored(const ClientBlock& block) {
-  const std::optional<jindo::StoreBlockRequestProto> known = masters_.stored(block.id);
+  const std::optional<ns::StoreBlock> known = masters().stored(block.id);
   if (!known.has_value()) return absl::NotFoundError("the masters do not know that it is stored");
-  if (known->fileid() != block.file_id || known->generationstamp() != block.generation_stamp) {
-    return absl::InternalError(Concat("the masters know it as ", known->ShortDebugString()));
+  if (known->file_id != block.file_id || known->generation_stamp != block.generation_stamp) {
+    return absl::InternalError(Concat("the masters know it with stamp ", known->generation_stamp));
   }
-  if (!known->has_object()) return StoredBlock{};
-  return ReadObject(block.id, known->object());
+  if (!known->object.exists()) return StoredBlock{};
+  return ReadObject(block.id, known->object);
 }
 
-absl::StatusOr<TestServer::StoredBlock> TestServer::ReadObject(
-    ns::BlockId id, const jindo::StoredObjectProto& object) {
-  const std::string path = ObjectPath(id, object.volume(), object.stamp());
+absl::StatusOr<TestServer::StoredBlock> TestServer::ReadObject(ns::BlockId id,
+                                                               const ns::Object& object) {
+  const std::string path = ObjectPath(id, object.volume, object.stamp);
   std::ifstream file(path, std::ios::binary);
   if (!file) return absl::NotFoundError("there is no object " + path);
   const std::string bytes{std::istreambuf_iterator<char>(file), {}};
-  const std::string data = bytes.substr(0, object.bytes());
-  if (data.size() < object.bytes() || object.crc32c() != Crc32c(data) ||
-      bytes != ObjectWith(data, id, object.stamp())) {
+  const std::string data = bytes.substr(0, object.bytes);
+  if (data.size() < object.bytes || object.crc32c != Crc32c(data) ||
+      bytes != ObjectWith(data, id, object.stamp)) {
     return absl::DataLossError(
-        Concat(path, " has ", bytes.size(), " bytes, and is known as ", object.ShortDebugString()));
+        Concat(path, " has ", bytes.size(), " bytes, and should store ", object.bytes));
   }
-  return StoredBlock{{object.volume(), object.stamp(), object.bytes(), object.crc32c()}, data};
+  return StoredBlock{object, data};
 }
 
 std::string TestServer::ObjectName(ns::BlockId block, uint32_t volume, uint64_t stamp) {
-  return Concat(absl::BytesToHexString(masters_.volume(volume).id), "/",
-                absl::Hex(block & 0xff, absl::kZeroPad2), "/", absl::Hex(block), "_",
-                absl::Hex(stamp));
+  return Concat(
+      absl::BytesToHexString(masters().volumes().at(volume - FakeMasters::kFirstVolume).id), "/",
+      absl::Hex(block & 0xff, absl::kZeroPad2), "/", absl::Hex(block), "_", absl::Hex(stamp));
 }
 
 std::string TestServer::ObjectPath(ns::BlockId block, uint32_t volume, uint64_t stamp) {
-  const std::string uri = masters_.volume(volume).uri;
-  return Concat(std::string_view(uri).substr(std::string_view("file://").size()), "/",
-                ObjectName(block, volume, stamp));
+  return Concat(store_path(), "/", ObjectName(block, volume, stamp));
 }
 
 void TestServer::StoreElsewhere(const std::string& data, ClientBlock* block) {
-  static std::atomic<uint64_t> stamp = 1;
-  block->object = {.volume = 7, .stamp = ++stamp, .bytes = data.size(), .crc32c = Crc32c(data)};
+  block->object = {.volume = FakeMasters::kFirstVolume,
+                   .stamp = masters().NewStamp(),
+                   .bytes = data.size(),
+                   .crc32c = Crc32c(data)};
   block->bytes = data.size();
   block->open = false;
   const std::string path = ObjectPath(block->id, block->object.volume, block->object.stamp);
   std::filesystem::create_directories(std::filesystem::path(path).parent_path());
   std::ofstream(path, std::ios::binary) << ObjectWith(data, block->id, block->object.stamp);
-  jindo::FindLastBlockResponseProto last;
-  last.set_block(block->id);
-  last.set_generationstamp(block->generation_stamp);
-  last.set_bytes(data.size());
-  FillObject(block->object, last.mutable_object());
-  masters_.SetLastBlock(block->file_id, last);
+  masters().SetBlock({.file_id = block->file_id,
+                      .ns = FakeMasters::kNamespace,
+                      .block = {block->id, block->generation_stamp, block->bytes, block->object}});
 }
 
 }  // namespace jfs::data_server

@@ -16,7 +16,6 @@
 #include "data_server/testing/block_client.h"
 #include "data_server/testing/fake_masters.h"
 #include "net/event_loop.h"
-#include "net/jindo/proto/jindo.pb.h"
 #include "storage/testing/temporary_directory.h"
 
 namespace jfs::data_server {
@@ -25,7 +24,8 @@ namespace jfs::data_server {
 // and masters. The directories stay when the server ends, so that the next one can go on.
 class TestServer {
  public:
-  TestServer();
+  // With a `peer`, it shares the masters and the block store of that one.
+  explicit TestServer(const TestServer* peer = nullptr);
   ~TestServer();  // calls Stop
 
   // Starts the server. Returns why it did not start.
@@ -36,21 +36,30 @@ class TestServer {
   void Stop();
   // Begins to end it, and returns at once.
   void BeginStop();
-  // Ends it so that the local files stay as they are now. No client may write meanwhile.
-  void Kill();
 
   // For the next start.
   Config& config() { return config_; }
-  FakeMasters& masters() { return masters_; }
+  FakeMasters& masters() { return cluster_->masters; }
   std::string staging_path() const { return root_.path() + "/staging"; }
-  std::string store_path() const { return root_.path() + "/store"; }
+  std::string store_path() const { return cluster_->root.path() + "/store"; }
   uint16_t data_port() const { return server_->data_port(); }
   uint16_t ipc_port() const { return server_->ipc_port(); }
-  // Returns why the server refuses to go on with a block that is not there. Before it can serve
-  // clients, it says that it does not know the namespace yet.
-  absl::Status TryToWrite() const;
+  // Returns the id of the server. REQUIRES: it was started once.
+  std::string id() const;
+  // Returns the path of the file with the bytes of a replica.
+  std::string ReplicaPath(const ClientBlock& block) const;
   // Returns what the HTTP port answers to GET.
   std::string Page(const std::string& path) const;
+
+  // ---- What the masters do for clients ----
+
+  // Returns a new block of a new file, which this server is to write. No two blocks of this process
+  // are the same. REQUIRES: the server has served.
+  ClientBlock NewBlock();
+  // Opens a stored block for an append at this server. It keeps `block->bytes` bytes.
+  void Reopen(ClientBlock* block);
+  // Begins the recovery of a block. `writers` is its pipeline; empty: this server.
+  void Recover(const ClientBlock& block, const std::string& writers = "");
 
   // A block as masters and block store have it at this moment.
   struct StoredBlock {
@@ -61,7 +70,7 @@ class TestServer {
   // describes it. NotFound if nobody has told the masters of the block.
   absl::StatusOr<StoredBlock> FindStored(const ClientBlock& block);
   // Does the same for an object that the masters have heard of.
-  absl::StatusOr<StoredBlock> ReadObject(ns::BlockId id, const jindo::StoredObjectProto& object);
+  absl::StatusOr<StoredBlock> ReadObject(ns::BlockId id, const ns::Object& object);
   // Returns the name of an object in its store, and its path if that is a directory.
   std::string ObjectName(ns::BlockId block, uint32_t volume, uint64_t stamp);
   std::string ObjectPath(ns::BlockId block, uint32_t volume, uint64_t stamp);
@@ -70,10 +79,15 @@ class TestServer {
   void StoreElsewhere(const std::string& data, ClientBlock* block);
 
  private:
+  struct Cluster {
+    const storage::TemporaryDirectory root;
+    FakeMasters masters;
+  };
+
   void Run(std::promise<absl::Status> started);
 
   const storage::TemporaryDirectory root_;
-  FakeMasters masters_;
+  const std::shared_ptr<Cluster> cluster_;
   Config config_;
   std::unique_ptr<net::EventLoop> loop_;
   std::unique_ptr<DataServer> server_;

@@ -97,6 +97,58 @@ groups:
           severity: warning
         annotations:
           summary: The data servers have little room for blocks that are being written.
+      - alert: DataServerIsUnhealthy
+        expr: jfs_data_servers_unhealthy > 0 and jfs_serving == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Data servers that are not ready, or whose store fails: {{ $value }}."
+      - alert: BlocksAreMissingOrCorrupt
+        expr: jfs_missing_blocks + jfs_corrupt_blocks > 0 and jfs_serving == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "Blocks that cannot be read: {{ $value }}."
+      - alert: BlocksMayBeIncomplete
+        expr: jfs_incomplete_blocks > 0 and jfs_serving == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "Blocks that a forced recovery may have cut short: {{ $value }}."
+      - alert: ReplicasAreInLostAndFound
+        expr: jfs_data_servers_lost_and_found > 0 and jfs_serving == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replicas that wait for an operator in lost+found: {{ $value }}."
+      - alert: StoreIsAway
+        expr: jfs_store_readable == 0 and on (instance) jfs_serving == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Data servers cannot read volume {{ $labels.volume }} of the block store."
+      - alert: StoreIsNotWritable
+        expr: jfs_store_writable == 0 and jfs_store_readable == 1 and on (instance) jfs_serving == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Data servers cannot write to volume {{ $labels.volume }} of the block store."
+      - alert: ClusterIsGuestInStore
+        expr: jfs_store_role == 2 and on (instance) jfs_serving == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "This cluster does not own volume {{ $labels.volume }}, so old garbage stays."
+      - alert: StoreHasAnotherOwner
+        expr: jfs_store_role == 3 and on (instance) jfs_serving == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "Another cluster has claimed volume {{ $labels.volume }}, and may delete objects that this one needs."
       - alert: MirrorFallsBehind
         expr: jfs_mirror_lag_mutations > 0 and deriv(jfs_mirror_lag_mutations[10m]) > 0
         for: 10m

@@ -62,22 +62,28 @@ Outcome FileReader::FindLength() {
   length_ = blocks_.filelength();
   if (blocks_.islastblockcomplete() || !blocks_.has_lastblock()) return std::nullopt;
   const LocatedBlock& last = blocks_.lastblock();
+  const uint64_t known = last.b().numbytes();
+  // If it has bytes, its servers are away. Without them the file would seem to be shorter.
+  if (last.locs().empty() && known > 0) {
+    return Failure{.exception_class = "java.io.IOException",
+                   .message = "Could not obtain the last block locations."};
+  }
   absl::Status why;
   for (const DataServerInfo& server : last.locs()) {
     const absl::StatusOr<uint64_t> bytes = net::data::AskVisibleLength(
-        CallAddressOf(server), BlockOf(last.b()), last.b().numbytes(), kDataServerPatience,
+        CallAddressOf(server), BlockOf(last.b()), known, kDataServerPatience,
         last.blocktoken().identifier(), last.blocktoken().password());
-    if (bytes.ok()) {
-      length_ += *bytes;
+    if (!bytes.ok()) {
+      why = bytes.status();
+    } else if (*bytes > 0) {
+      length_ += std::max(*bytes, known);
       return std::nullopt;
     }
-    why = bytes.status();
   }
-  if (last.locs().empty()) {
-    // If it has bytes, its servers are away. Without them the file would seem to be shorter.
-    if (last.b().numbytes() == 0) return std::nullopt;
-    return Failure{.exception_class = "java.io.IOException",
-                   .message = "Could not obtain the last block locations."};
+  // A server without a replica proves nothing: the writer may have left it out of the pipeline.
+  if (why.ok()) {
+    length_ += known;
+    return std::nullopt;
   }
   return Failure{.exception_class = "java.io.IOException",
                  .message = Concat("Cannot obtain block length for ", ShownBlock(last.b()), ": ",
@@ -91,6 +97,7 @@ Answer<std::string_view> FileReader::Next() {
     }
     const absl::StatusOr<std::string_view> piece = reading_->Next();
     if (!piece.ok()) {
+      if (absl::IsDataLoss(piece.status())) ReportChecksumError();
       Leave(piece.status());
     } else if (piece->empty()) {
       reading_.reset();
@@ -111,6 +118,14 @@ bool FileReader::GoTo(uint64_t offset) {
   connection_.reset();
   offset_ = offset;
   return true;
+}
+
+void FileReader::ReportChecksumError() {
+  const LocatedBlock* const block = FindBlock();
+  if (block == nullptr || block->b().blockid() == reported_block_) return;
+  reported_block_ = block->b().blockid();
+  // The read goes on at another server, whatever the masters answer.
+  (void)fs_->ReportBadBlock(*block);
 }
 
 void FileReader::Leave(const absl::Status& why) {

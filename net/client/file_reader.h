@@ -44,6 +44,8 @@ class FileReader : public ByteSource {
   // Begins to read at offset_, from the first server that answers.
   Outcome Begin();
   absl::Status BeginAt(const LocatedBlock& block, const DataServerInfo& server);
+  // Tells the masters of the block at offset_, once.
+  void ReportChecksumError();
   // Forgets the server that has failed.
   void Leave(const absl::Status& why);
 
@@ -52,6 +54,7 @@ class FileReader : public ByteSource {
   const bool verify_;
   uint64_t length_ = 0, offset_ = 0;
   uint64_t first_block_ = 0;      // its id; 0: not known
+  uint64_t reported_block_ = 0;   // the last one that had wrong checksums
   LocatedBlocks blocks_;          // those around offset_
   std::set<std::string> failed_;  // ids of servers, since blocks_ were fetched last
   std::string last_error_;

@@ -67,9 +67,11 @@ Answer<std::optional<FileStatus>> FileSystem::GetFileInfo(const std::string& pat
   return std::optional<FileStatus>(std::move(*response->mutable_fs()));
 }
 
-Answer<std::optional<FileStatus>> FileSystem::GetLocatedFileInfo(const std::string& path) {
+Answer<std::optional<FileStatus>> FileSystem::GetLocatedFileInfo(const std::string& path,
+                                                                 bool to_read) {
   hdfs::GetLocatedFileInfoRequestProto request;
   request.set_src(path);
+  request.set_needblocktoken(to_read);
   auto response = Call<hdfs::GetLocatedFileInfoResponseProto>("getLocatedFileInfo", request);
   if (!response.ok()) return response.failure();
   if (!response->has_fs()) return std::optional<FileStatus>();
@@ -78,11 +80,12 @@ Answer<std::optional<FileStatus>> FileSystem::GetLocatedFileInfo(const std::stri
 
 Answer<std::optional<std::vector<FileStatus>>> FileSystem::ListPage(const std::string& path,
                                                                     const std::string& start_after,
-                                                                    uint32_t* remaining) {
+                                                                    uint32_t* remaining,
+                                                                    bool with_locations) {
   hdfs::GetListingRequestProto request;
   request.set_src(path);
   request.set_startafter(start_after);
-  request.set_needlocation(false);
+  request.set_needlocation(with_locations);
   auto response = Call<hdfs::GetListingResponseProto>("getListing", request);
   if (!response.ok()) return response.failure();
   *remaining = 0;
@@ -132,6 +135,22 @@ Answer<LocatedBlocks> FileSystem::GetBlockLocations(const std::string& path, uin
   auto response = Call<hdfs::GetBlockLocationsResponseProto>("getBlockLocations", request);
   if (!response.ok()) return response.failure();
   return std::move(*response->mutable_locations());
+}
+
+Outcome FileSystem::ReportBadBlock(const LocatedBlock& block) {
+  hdfs::ReportBadBlocksRequestProto request;
+  *request.add_blocks() = block;
+  return Do<hdfs::ReportBadBlocksResponseProto>("reportBadBlocks", request);
+}
+
+Answer<BlockFaults> FileSystem::ListBlockFaults(uint64_t after) {
+  ::jfs::jindo::ListBlockFaultsRequestProto request;
+  if (after != 0) request.set_after(after);
+  const Answer<std::string> bytes = channel_->CallJindo("listBlockFaults", request);
+  if (!bytes.ok()) return bytes.failure();
+  BlockFaults page;
+  if (page.ParseFromString(*bytes)) return page;
+  return Failure{.message = "the answer to listBlockFaults cannot be parsed"};
 }
 
 Outcome FileSystem::CheckAccess(const std::string& path, uint32_t action) {

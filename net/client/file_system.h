@@ -12,6 +12,7 @@
 #include "net/hadoop/proto/acl.pb.h"
 #include "net/hadoop/proto/client_namenode.pb.h"
 #include "net/hadoop/proto/xattr.pb.h"
+#include "net/jindo/proto/jindo.pb.h"
 
 // The calls of ClientProtocol that the command line and WebHDFS make.
 namespace jfs::net::client {
@@ -31,6 +32,8 @@ using LocatedBlock = ::hadoop::hdfs::LocatedBlockProto;
 using LocatedBlocks = ::hadoop::hdfs::LocatedBlocksProto;
 using Token = ::hadoop::common::TokenProto;
 using DataServerInfo = ::hadoop::hdfs::DatanodeInfoProto;
+using BlockFault = ::jfs::jindo::BlockFaultProto;
+using BlockFaults = ::jfs::jindo::ListBlockFaultsResponseProto;
 
 // Makes one call and returns its answer.
 class CallChannel {
@@ -72,14 +75,17 @@ class FileSystem {
 
   // Returns the status of a path, or an empty answer if nothing is there.
   Answer<std::optional<FileStatus>> GetFileInfo(const std::string& path);
-  // Does the same, and also returns where the contents of a file are.
-  Answer<std::optional<FileStatus>> GetLocatedFileInfo(const std::string& path);
+  // Does the same, and also returns where the contents of a file are. With `to_read`, a user who
+  // may read them also gets the tokens for that.
+  Answer<std::optional<FileStatus>> GetLocatedFileInfo(const std::string& path,
+                                                       bool to_read = false);
   // Returns one page of a directory, sorted by name, starting after `start_after`. *remaining is
   // the number of entries after this page. Returns an empty answer if the directory does not exist.
   // The listing of a file is the file itself, with an empty name.
   Answer<std::optional<std::vector<FileStatus>>> ListPage(const std::string& path,
                                                           const std::string& start_after,
-                                                          uint32_t* remaining);
+                                                          uint32_t* remaining,
+                                                          bool with_locations = false);
   Answer<Summary> GetContentSummary(const std::string& path);
   Answer<QuotaUsage> GetQuotaUsage(const std::string& path);
   // Returns capacity, used and remaining bytes, and counts of blocks.
@@ -89,6 +95,11 @@ class FileSystem {
   // them.
   Answer<LocatedBlocks> GetBlockLocations(const std::string& path, uint64_t offset,
                                           uint64_t length);
+  // Tells the masters that a block has failed a check. A data server then checks its object.
+  Outcome ReportBadBlock(const LocatedBlock& block);
+  // Returns one page of the faults that the masters know. `after` is `next` of the page before, or
+  // 0. Superusers only.
+  Answer<BlockFaults> ListBlockFaults(uint64_t after);
   // Asks whether the user has access. `action` has the bits read (4), write (2) and execute (1). If
   // not, the failure is an AccessControlException.
   Outcome CheckAccess(const std::string& path, uint32_t action);

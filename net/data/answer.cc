@@ -81,9 +81,6 @@ void AppendRefusal(Op op, std::string* out) {
       answer.set_error("This data server shares no memory. Read over TCP.");
       return AppendMessage(answer, out);
     }
-    case Op::kTransferBlock:
-      return AppendError(TransferStatus::kError,
-                         "This data server does not copy blocks to other ones.", out);
     default:
       return AppendError(TransferStatus::kErrorUnsupported,
                          "This data server does not have this operation.", out);

@@ -80,7 +80,6 @@ TEST(Answer, RefusalsHaveAStatusAndAText) {
   const RefusalCase cases[] = {
       {Op::kReplaceBlock, TransferStatus::kErrorUnsupported},
       {Op::kCopyBlock, TransferStatus::kErrorUnsupported},
-      {Op::kTransferBlock, TransferStatus::kError},
       {Op::kRequestDescriptors, TransferStatus::kError},
       {Op::kReleaseDescriptors, TransferStatus::kErrorInvalid, true},
       {Op::kRequestSharedMemory, TransferStatus::kErrorInvalid, true},

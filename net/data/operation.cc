@@ -36,6 +36,17 @@ CachingHints HintsOf(const ::hadoop::hdfs::CachingStrategyProto& message) {
   return hints;
 }
 
+template <typename Message>
+std::vector<Target> TargetsOf(const Message& message) {
+  std::vector<Target> targets;
+  for (const auto& target : message.targets()) {
+    // Clients compare this text with their own, which has no brackets around an IPv6 address.
+    targets.push_back({.address = Concat(target.id().ipaddr(), ":", target.id().xferport()),
+                       .info = target.SerializeAsString()});
+  }
+  return targets;
+}
+
 absl::StatusOr<bool> TakeWrite(std::string_view* in, Operation* operation) {
   OpWriteBlockProto message;
   const absl::StatusOr<bool> taken = TakeMessage(in, kMaxRequestBytes, &message);
@@ -62,12 +73,20 @@ absl::StatusOr<bool> TakeWrite(std::string_view* in, Operation* operation) {
   write.checksum = {.type = static_cast<blocks::SumType>(message.requestedchecksum().type()),
                     .chunk_bytes = chunk_bytes};
   write.forwarded = message.has_source();
-  for (const auto& target : message.targets()) {
-    // Clients compare this text with their own, which has no brackets around an IPv6 address.
-    write.targets.push_back({.address = Concat(target.id().ipaddr(), ":", target.id().xferport()),
-                             .info = target.SerializeAsString()});
-  }
+  write.targets = TargetsOf(message);
   write.caching = HintsOf(message.cachingstrategy());
+  return true;
+}
+
+absl::StatusOr<bool> TakeTransfer(std::string_view* in, Operation* operation) {
+  ::hadoop::hdfs::OpTransferBlockProto message;
+  const absl::StatusOr<bool> taken = TakeMessage(in, kMaxRequestBytes, &message);
+  if (!taken.ok() || !*taken) return taken;
+  TransferBlock& transfer = operation->emplace<TransferBlock>();
+  ReadHeader(message.header().baseheader(), &transfer);
+  transfer.client_name = message.header().clientname();
+  transfer.min_bytes = message.header().baseheader().block().numbytes();
+  transfer.targets = TargetsOf(message);
   return true;
 }
 
@@ -109,13 +128,14 @@ absl::StatusOr<bool> TakeRequest(Op op, std::string_view* in, Operation* operati
   switch (op) {
     case Op::kWriteBlock:
       return TakeWrite(in, operation);
+    case Op::kTransferBlock:
+      return TakeTransfer(in, operation);
     case Op::kReadBlock:
       return TakeRead(in, operation);
     case Op::kBlockChecksum:
       return TakeChecksum(in, operation);
     case Op::kReplaceBlock:
     case Op::kCopyBlock:
-    case Op::kTransferBlock:
     case Op::kRequestDescriptors:
     case Op::kReleaseDescriptors:
     case Op::kRequestSharedMemory:

@@ -72,6 +72,17 @@ struct WriteBlock {
   friend bool operator==(const WriteBlock&, const WriteBlock&) = default;
 };
 
+// Asks a server to copy its replica to the target, which is to join the pipeline.
+struct TransferBlock {
+  Block block;
+  std::string client_name;
+  std::string token;
+  std::string password = {};
+  uint64_t min_bytes = 0;  // of the block: acknowledged
+  std::vector<Target> targets;
+  friend bool operator==(const TransferBlock&, const TransferBlock&) = default;
+};
+
 struct ReadBlock {
   Block block;
   std::string client_name;
@@ -96,11 +107,11 @@ struct BlockChecksum {
 
 // An operation that data servers of HDFS have, and we do not. AppendRefusal has the answer.
 struct Unsupported {
-  Op op = Op::kTransferBlock;
+  Op op = Op::kCopyBlock;
   friend bool operator==(const Unsupported&, const Unsupported&) = default;
 };
 
-using Operation = std::variant<WriteBlock, ReadBlock, BlockChecksum, Unsupported>;
+using Operation = std::variant<WriteBlock, TransferBlock, ReadBlock, BlockChecksum, Unsupported>;
 
 // Limit for a request. A server keeps at most that much of an incomplete one. Clients send a few
 // hundred bytes, and as many again for each target.

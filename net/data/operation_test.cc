@@ -61,7 +61,7 @@ std::vector<Operation> Examples() {
       BlockChecksum{.block = block, .length = 512, .digest = DigestType::kComposite},
       Unsupported{Op::kReplaceBlock},
       Unsupported{Op::kCopyBlock},
-      Unsupported{Op::kTransferBlock},
+      TransferBlock{.block = {"pool", 7, 8}, .client_name = "c", .token = "t", .min_bytes = 9},
       Unsupported{Op::kRequestDescriptors},
       Unsupported{Op::kReleaseDescriptors},
       Unsupported{Op::kRequestSharedMemory},

@@ -13,7 +13,7 @@ namespace jfs::net::data {
 
 // The sequence number of a packet that only keeps the connection alive. It is acknowledged like the
 // others.
-inline constexpr int64_t kHeartbeat = -1;
+inline constexpr int64_t kHeartbeat = blocks::kHeartbeatSequence;
 
 // The beginning of a packet. Its checksums follow, and then its data. The chunks for the checksums
 // begin at the first byte of the packet, wherever that is in the block.

@@ -15,16 +15,39 @@ constexpr size_t kReaders = 3;
 
 void AddReaders(const ServiceFacts& facts, const ns::Block& block, LocatedBlockProto* out) {
   if (!block.object.exists() || block.bytes == 0) return;
-  for (const DataServer* server : facts.data_servers.RankFor(block.id, kReaders)) {
+  for (const blocks::DataServerInfo* server :
+       facts.block_manager.servers().RankFor(block.id, kReaders)) {
     AddLocation(*server, out);
   }
 }
 
+// Only its writers have all bytes of an open block.
+void AddReadyWriters(const ServiceFacts& facts, std::string_view writers, LocatedBlockProto* out) {
+  for (const std::string& id : ns::ServersIn(std::string(writers))) {
+    const blocks::DataServerInfo* server = facts.block_manager.servers().FindLive(id);
+    if (server != nullptr && server->ready) AddLocation(*server, out);
+  }
+}
+
+void FillBlock(const ServiceFacts& facts, const ns::Block& in, uint64_t offset,
+               const blocks::BlockToken& token, LocatedBlockProto* out) {
+  out->mutable_b()->set_poolid(facts.block_pool_id);
+  out->mutable_b()->set_blockid(in.id);
+  out->mutable_b()->set_generationstamp(in.generation_stamp);
+  out->mutable_b()->set_numbytes(in.bytes);
+  out->set_offset(offset);
+  out->set_corrupt(false);
+  out->mutable_blocktoken()->set_identifier(blocks::EncodeBlockToken(token));
+  out->mutable_blocktoken()->set_password("");
+  out->mutable_blocktoken()->set_kind("");
+  out->mutable_blocktoken()->set_service("");
+}
+
 }  // namespace
 
-std::string StorageIdOf(const DataServer& server) { return Concat("DS-", server.id); }
+std::string StorageIdOf(std::string_view server) { return Concat("DS-", server); }
 
-void FillServer(const DataServer& in, DatanodeInfoProto* out) {
+void FillServer(const blocks::DataServerInfo& in, DatanodeInfoProto* out) {
   DatanodeIDProto* id = out->mutable_id();
   id->set_ipaddr(in.address);
   id->set_hostname(in.host_name);
@@ -43,25 +66,17 @@ void FillServer(const DataServer& in, DatanodeInfoProto* out) {
   out->set_adminstate(DatanodeInfoProto::NORMAL);
 }
 
-void FillBlock(const ServiceFacts& facts, const Plan& plan, const ns::Block& in, uint64_t offset,
-               ns::InodeId writes, LocatedBlockProto* out) {
-  out->mutable_b()->set_poolid(facts.block_pool_id);
-  out->mutable_b()->set_blockid(in.id);
-  out->mutable_b()->set_generationstamp(in.generation_stamp);
-  out->mutable_b()->set_numbytes(in.bytes);
-  out->set_offset(offset);
-  out->set_corrupt(false);
-  out->mutable_blocktoken()->set_identifier(
-      blocks::EncodeBlockToken({.ns = plan.ns, .file_id = writes, .object = in.object}));
-  out->mutable_blocktoken()->set_password("");
-  out->mutable_blocktoken()->set_kind("");
-  out->mutable_blocktoken()->set_service("");
+void FillWritableBlock(const ServiceFacts& facts, const Plan& plan, const ns::Block& in,
+                       uint64_t offset, ns::InodeId file, LocatedBlockProto* out) {
+  FillBlock(facts, in, offset, facts.block_manager.MakeToken(plan.ns, file, in, /*open=*/true),
+            out);
+  GrantAccess(facts, in.id, /*writes=*/true, out->mutable_blocktoken());
 }
 
-void AddLocation(const DataServer& server, LocatedBlockProto* out) {
+void AddLocation(const blocks::DataServerInfo& server, LocatedBlockProto* out) {
   FillServer(server, out->add_locs());
   out->add_storagetypes(DISK);
-  out->add_storageids(StorageIdOf(server));
+  out->add_storageids(StorageIdOf(server.id));
 }
 
 void FillLocations(const ServiceFacts& facts, const Plan& plan, const ns::BlockLocations& in,
@@ -74,15 +89,14 @@ void FillLocations(const ServiceFacts& facts, const Plan& plan, const ns::BlockL
   const bool complete = in.last_block.has_value() && (!open || stored);
   const uint64_t length = in.file_length + (stored ? last.bytes : 0);
   const auto fill = [&](const ns::Block& block, uint64_t offset, LocatedBlockProto* located) {
-    const bool written = !complete && block.id == last.id;
-    // Otherwise the data server would read the object that the block had before.
-    FillBlock(facts, plan, block, offset, written ? in.file_id : 0, located);
+    const bool is_last = in.last_block.has_value() && block.id == last.id;
+    const bool written = is_last && !complete;
+    // In `in.blocks`, an open block need not have the length that the namespace has recorded.
+    FillBlock(facts, block, offset,
+              facts.block_manager.MakeToken(plan.ns, in.file_id, is_last ? last : block, written),
+              located);
     if (!written) return AddReaders(facts, block, located);
-    // Only its writers have all bytes of it.
-    for (const std::string& id : ns::ServersIn(std::string(writer.value_or("")))) {
-      const DataServer* server = facts.data_servers.FindLive(id);
-      if (server != nullptr) AddLocation(*server, located);
-    }
+    AddReadyWriters(facts, writer.value_or(""), located);
   };
   uint64_t offset = in.first_offset;
   for (const ns::Block& block : in.blocks) {
@@ -91,6 +105,11 @@ void FillLocations(const ServiceFacts& facts, const Plan& plan, const ns::BlockL
   }
   if (in.last_block.has_value()) {
     fill(last, complete ? length - last.bytes : length, out->mutable_lastblock());
+    // Java takes a block without locations and bytes for empty, and would read a shorter file.
+    if (open && !writer.value_or("").empty() && out->lastblock().locs().empty() &&
+        last.bytes == 0) {
+      out->mutable_lastblock()->mutable_b()->set_numbytes(1);
+    }
   }
   out->set_filelength(length);  // without a last block that is being written
   out->set_underconstruction(in.under_construction);
@@ -113,10 +132,6 @@ void GrantReads(const ServiceFacts& facts, LocatedBlocksProto* blocks) {
   };
   for (LocatedBlockProto& block : *blocks->mutable_blocks()) grant(&block);
   if (blocks->has_lastblock()) grant(blocks->mutable_lastblock());
-}
-
-void GrantWrites(const ServiceFacts& facts, LocatedBlockProto* block) {
-  GrantAccess(facts, block->b().blockid(), /*writes=*/true, block->mutable_blocktoken());
 }
 
 void FillListing(const ServiceFacts& facts, const Plan& plan, const ns::Listing& in,

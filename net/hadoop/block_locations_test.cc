@@ -8,6 +8,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
+#include "core/base/concat.h"
 #include "core/blocks/block_token.h"
 #include "net/hadoop/proto/client_namenode.pb.h"
 #include "net/hadoop/testing/translate_testing.h"
@@ -25,9 +26,10 @@ using testing::SizeIs;
 
 constexpr Micros kNow{3600 * kSecond};
 constexpr ns::NamespaceId kNamespace = 7;
+constexpr char kVolumeId[] = "0123456789abcdef";
 const ns::Object kStored{1, 2, 100, 4};
 
-DataServer ServerNamed(const std::string& id) {
+blocks::DataServerInfo ServerNamed(const std::string& id) {
   return {.id = id,
           .address = "10.0.0.1",
           .host_name = "host-" + id,
@@ -42,8 +44,9 @@ DataServer ServerNamed(const std::string& id) {
 
 ServiceFacts FactsWith(const std::vector<std::string>& servers) {
   ServiceFacts facts = Facts();
+  facts.block_manager.SetVolumes({{.number = 1, .id = kVolumeId, .uri = "s3://b"}});
   for (const std::string& id : servers) {
-    EXPECT_TRUE(facts.data_servers.Report(ServerNamed(id), kNow).ok());
+    EXPECT_TRUE(facts.block_manager.servers().Report(ServerNamed(id), kNow).ok());
   }
   return facts;
 }
@@ -72,6 +75,25 @@ blocks::BlockToken TokenOf(const LocatedBlockProto& block) {
   return blocks::DecodeBlockToken(block.blocktoken().identifier()).value_or(blocks::BlockToken());
 }
 
+blocks::BlockToken WriteToken(ns::InodeId file) {
+  return {.cluster = blocks::ClusterOf(kVolumeId), .ns = kNamespace, .file_id = file, .open = true};
+}
+
+blocks::BlockToken ReadToken(ns::InodeId file, bool open, uint64_t bytes) {
+  blocks::BlockToken token = WriteToken(file);
+  token.open = open;
+  token.object = kStored;
+  token.volume = blocks::TagOf(kVolumeId);
+  token.bytes = bytes;
+  return token;
+}
+
+// Returns a DatanodeIDProto in text form.
+std::string NodeText(const std::string& id) {
+  return "{ ipAddr: '' hostName: '' datanodeUuid: '" + id +
+         "' xferPort: 0 infoPort: 0 ipcPort: 0 }";
+}
+
 LocatedBlocksProto LocationsFor(const ServiceFacts& facts, const ns::BlockLocations& in,
                                 const std::string& writer) {
   const Plan plan = PlanWith<GetBlockLocationsRequestProto>(facts, "getBlockLocations",
@@ -83,12 +105,12 @@ LocatedBlocksProto LocationsFor(const ServiceFacts& facts, const ns::BlockLocati
 
 TEST(DataServersInAnswers, ABlockIsReadAtThree) {
   const ServiceFacts facts = FactsWith({"a", "b", "c", "d"});
-  ns::BlockLocations in{.file_length = 250};
+  ns::BlockLocations in{.file_length = 250, .file_id = 16390};
   in.blocks = {{.id = 1, .bytes = 100, .object = kStored}, {.id = 2, .bytes = 100}, {.id = 3}};
   in.last_block = in.blocks.back();
   const LocatedBlocksProto out = LocationsFor(facts, in, "");
   EXPECT_THAT(ServersAt(out.blocks(0)), SizeIs(3));
-  EXPECT_EQ(TokenOf(out.blocks(0)), (blocks::BlockToken{kNamespace, 0, kStored}));
+  EXPECT_EQ(TokenOf(out.blocks(0)), ReadToken(16390, false, 100));
   EXPECT_THAT(ServersAt(out.blocks(1)), IsEmpty()) << "it has only a name";
   EXPECT_THAT(ServersAt(out.blocks(2)), IsEmpty()) << "it is empty";
 }
@@ -128,10 +150,11 @@ TEST(DataServersInAnswers, TheLastBlockOfAnOpenFileIsAtItsWriter) {
   // All of it is stored, but the file is still open.
   EXPECT_THAT(last(""), SizeIs(3));
   // After an append, the data server must not take the old object for the block.
-  EXPECT_EQ(TokenOf(LocationsFor(facts, in, "b").lastblock()),
-            (blocks::BlockToken{kNamespace, 16390, kStored}));
-  EXPECT_EQ(TokenOf(LocationsFor(facts, in, "b").blocks(0)).file_id, 0u);
-  EXPECT_EQ(TokenOf(LocationsFor(facts, in, "").lastblock()).file_id, 0u);
+  EXPECT_EQ(TokenOf(LocationsFor(facts, in, "b").lastblock()), ReadToken(16390, true, 50));
+  in.blocks[1].bytes = 0;
+  EXPECT_EQ(TokenOf(LocationsFor(facts, in, "b").blocks(1)), ReadToken(16390, true, 50));
+  EXPECT_EQ(TokenOf(LocationsFor(facts, in, "b").blocks(0)), ReadToken(16390, false, 100));
+  EXPECT_EQ(TokenOf(LocationsFor(facts, in, "").lastblock()), ReadToken(16390, false, 50));
   const LocatedBlocksProto stored = LocationsFor(facts, in, "");
   EXPECT_TRUE(stored.islastblockcomplete());
   EXPECT_EQ(stored.filelength(), 150u);
@@ -146,6 +169,21 @@ TEST(DataServersInAnswers, TheLastBlockOfAnOpenFileIsAtItsWriter) {
   EXPECT_THAT(ServersAt(listed.blocks(1)), IsEmpty());
 }
 
+TEST(DataServersInAnswers, AnOpenBlockWithoutReachableWritersIsNotEmpty) {
+  ServiceFacts facts = FactsWith({"a", "b"});
+  blocks::DataServerInfo starting = ServerNamed("b");
+  starting.ready = false;
+  ASSERT_TRUE(facts.block_manager.servers().Report(starting, kNow).ok());
+  const ns::BlockLocations in{.under_construction = true, .last_block = ns::Block{.id = 2}};
+  const LocatedBlockProto unreachable = LocationsFor(facts, in, "b,dead").lastblock();
+  EXPECT_THAT(ServersAt(unreachable), IsEmpty());
+  EXPECT_EQ(unreachable.b().numbytes(), 1u);
+  EXPECT_EQ(LocationsFor(facts, in, "b,a").lastblock().b().numbytes(), 0u);
+  EXPECT_EQ(LocationsFor(facts, in, "").lastblock().b().numbytes(), 0u) << "it has no writers";
+  const Plan add = PlanWith<AddBlockRequestProto>(facts, "addBlock", "src: '/f' clientName: 'c'");
+  EXPECT_EQ(OperationOf<ns::AddBlock>(add).live_data_servers, 1u);
+}
+
 constexpr char kAddBlock[] = "src: '/f' clientName: 'c' fileId: 16390";
 
 TEST(DataServersInAnswers, AddBlockChoosesTheWriter) {
@@ -154,10 +192,7 @@ TEST(DataServersInAnswers, AddBlockChoosesTheWriter) {
     return PlanWith<AddBlockRequestProto>(facts, "addBlock", kAddBlock + more);
   };
   const auto excluding = [&](const std::string& id) {
-    return OperationOf<ns::AddBlock>(
-               plan(" excludeNodes { id { ipAddr: '' hostName: '' datanodeUuid: '" + id +
-                    "' xferPort: 0 infoPort: 0 ipcPort: 0 } }"))
-        .server;
+    return OperationOf<ns::AddBlock>(plan(" excludeNodes { id " + NodeText(id) + " }")).server;
   };
   EXPECT_EQ(OperationOf<ns::AddBlock>(plan("")).live_data_servers, 2u);
   EXPECT_THAT(OperationOf<ns::AddBlock>(plan("")).server, AnyOf("a,b", "b,a"));
@@ -169,9 +204,10 @@ TEST(DataServersInAnswers, AddBlockChoosesTheWriter) {
   EXPECT_THAT(ServersAt(added.block()), ElementsAre("b"));
   const ns::Reply two{.value = ns::Block{.id = 5}, .server = "b,unknown,a"};
   const auto chain = Parsed<AddBlockResponseProto>(AnswerTo(facts, plan(""), two));
-  EXPECT_THAT(ServersAt(chain.block()), ElementsAre("a", "b"));
+  EXPECT_THAT(ServersAt(chain.block()), ElementsAre("a", "b", "unknown"))
+      << "the pipeline must have all servers that a block recovery will ask";
   EXPECT_EQ(chain.block().locs(0).id().datanodeuuid(), "b") << "the first one stores the block";
-  EXPECT_EQ(TokenOf(added.block()), (blocks::BlockToken{kNamespace, 16390, {}}));
+  EXPECT_EQ(TokenOf(added.block()), WriteToken(16390));
 }
 
 TEST(DataServersInAnswers, WritersWaitForADataServerThatIsExpected) {
@@ -183,7 +219,7 @@ TEST(DataServersInAnswers, WritersWaitForADataServerThatIsExpected) {
   };
   EXPECT_THAT(answer(Facts(), refusal).message, HasSubstr("0 of the 1 minReplication nodes"));
   ServiceFacts facts = FactsWith({"a"});
-  facts.data_servers.Leave("a");
+  facts.block_manager.servers().Leave("a");
   EXPECT_EQ(answer(facts, refusal).exception_class, kRetried);
   EXPECT_THAT(answer(facts, refusal).message, HasSubstr("No data server is alive at present."));
   // The writer has gone. The client finds that out, and asks for another server.
@@ -191,7 +227,7 @@ TEST(DataServersInAnswers, WritersWaitForADataServerThatIsExpected) {
   EXPECT_EQ(answer(facts, added).exception_class, "");
   // Another master chose a server that this one has not heard of yet.
   EXPECT_EQ(answer(FactsWith({"b"}), added).exception_class, kRetried);
-  facts.data_servers.Expire(kNow + DataServers::kAwaited);
+  facts.block_manager.servers().Expire(kNow + blocks::DataServerRegistry::kAwaited);
   EXPECT_EQ(answer(facts, refusal).exception_class, "java.io.IOException");
 }
 
@@ -206,19 +242,21 @@ TEST(DataServersInAnswers, Append) {
   const auto out =
       Parsed<AppendResponseProto>(AnswerTo(facts, plan, {.value = point, .server = "a"}));
   EXPECT_THAT(ServersAt(out.block()), ElementsAre("a"));
-  EXPECT_EQ(TokenOf(out.block()), (blocks::BlockToken{kNamespace, 16390, {}}));
+  EXPECT_EQ(TokenOf(out.block()), WriteToken(16390));
   EXPECT_EQ(out.stat().block_replication(), 1u) << "otherwise Java asks for two more servers";
+  const Answer of_three = AnswerTo(FactsWith({"a", "b", "c"}), plan, {.value = point});
+  EXPECT_EQ(Parsed<AppendResponseProto>(of_three).stat().block_replication(), 3u);
   const auto new_block = Parsed<AppendResponseProto>(AnswerTo(facts, plan, {.value = point}));
   EXPECT_THAT(ServersAt(new_block.block()), IsEmpty());
   // Without a server, the file must not be opened.
-  facts.data_servers.Leave("a");
+  facts.block_manager.servers().Leave("a");
   const auto refused = [&] {
     const Plan without = PlanWith<AppendRequestProto>(facts, "append", kAppend);
     EXPECT_TRUE(std::holds_alternative<Local>(without.action));
     return AnswerLocally(facts, without, {}).error.value_or(IpcError()).exception_class;
   };
   EXPECT_EQ(refused(), "org.apache.hadoop.ipc.RetriableException");
-  facts.data_servers.Expire(kNow + DataServers::kAwaited);
+  facts.block_manager.servers().Expire(kNow + blocks::DataServerRegistry::kAwaited);
   EXPECT_EQ(refused(), "java.io.IOException");
 }
 
@@ -233,9 +271,102 @@ TEST(DataServersInAnswers, ANewStampComesWithATokenForTheFile) {
   EXPECT_EQ(TokenOf(out.block()).file_id, 16390u);
 }
 
+constexpr char kOpenBlock[] = "{ poolId: 'BP-1' blockId: 5 generationStamp: 6 numBytes: 70 }";
+
+TEST(DataServersInAnswers, APipelineGetsAReplacement) {
+  const ServiceFacts facts = FactsWith({"a", "b", "c"});
+  const auto plan = [&](const std::string& more) {
+    return PlanWith<GetAdditionalDatanodeRequestProto>(
+        facts, "getAdditionalDatanode",
+        Concat("src: '/f' clientName: 'c' numAdditionalNodes: 1 blk ", kOpenBlock,
+               " existings { id ", NodeText("unheard"), " } existings { id ", NodeText("a"),
+               " } existingStorageUuids: 'disk' excludes { id ", NodeText("b"), " }", more));
+  };
+  EXPECT_EQ(OperationOf<ns::UpdateBlockForPipeline>(plan("")).client_name, "c");
+  const auto answer = [&](const std::string& more) {
+    const ns::Reply reply{.value = ns::Block{.id = 5, .generation_stamp = 9}, .file_id = 16390};
+    return Parsed<GetAdditionalDatanodeResponseProto>(AnswerTo(facts, plan(more), reply)).block();
+  };
+  const LocatedBlockProto block = answer("");
+  EXPECT_THAT(ServersAt(block), ElementsAre("a", "c", "unheard"));
+  EXPECT_THAT(block.storageids(), ElementsAre("disk", "DS-a", "DS-c"));
+  EXPECT_EQ(block.b().generationstamp(), 6u);
+  EXPECT_EQ(block.b().numbytes(), 70u);
+  EXPECT_EQ(TokenOf(block), WriteToken(16390));
+  EXPECT_THAT(ServersAt(answer(" excludes { id " + NodeText("c") + " }")),
+              ElementsAre("a", "unheard"));
+  const ns::Reply refusal{.code = ns::Code::kBlockOfOtherHolder, .arguments = {"blk_5_6", "c"}};
+  EXPECT_TRUE(AnswerTo(facts, plan(""), refusal).error.has_value());
+}
+
+TEST(DataServersInAnswers, APipelineKeepsServersThatThisMasterHasNotHeardOf) {
+  const auto plan = [&](const std::vector<std::string>& ids) {
+    std::string text = Concat("clientName: 'c' oldBlock ", kOpenBlock, " newBlock ", kOpenBlock);
+    for (const std::string& id : ids) text += " newNodes " + NodeText(id);
+    return PlanWith<UpdatePipelineRequestProto>(FactsWith({"a"}), "updatePipeline", text);
+  };
+  EXPECT_EQ(OperationOf<ns::UpdatePipeline>(
+                plan({"a", "unheard", "a", "", "x,y", "x y", std::string(129, 'x')}))
+                .server,
+            "a,unheard");
+  EXPECT_THAT(ErrorIn(plan(std::vector<std::string>(17, "a"))).message, HasSubstr("limit is 16"));
+}
+
+TEST(DataServersInAnswers, BadBlocksBecomeSuspects) {
+  ReportBadBlocksRequestProto in;
+  const std::string token = blocks::EncodeBlockToken(WriteToken(16390));
+  const auto add = [&](const char* pool, uint64_t id, const std::string& identifier) {
+    const ns::BlockLocations file{.blocks = {{.id = id}}};
+    LocatedBlockProto* const block = in.add_blocks();
+    *block = LocationsFor(Facts(), file, "").blocks(0);
+    block->mutable_b()->set_poolid(pool);
+    block->mutable_blocktoken()->set_identifier(identifier);
+  };
+  add("BP-1", 1, token);
+  add("BP-2", 2, token);
+  add("BP-1", 3, EncodeBlockAccess({.block = 3, .location = token}, WallMillis(1)));
+  add("BP-1", 4, "");
+  const auto suspects = [&] {
+    return std::get<SuspectBlocks>(PlanOf("reportBadBlocks", in).action).suspects;
+  };
+  using blocks::Suspect;
+  EXPECT_THAT(suspects(), ElementsAre(Suspect{16390, 1}, Suspect{16390, 3}, Suspect{0, 4}));
+  for (uint64_t id = 5; id < 100; ++id) add("BP-1", id, token);
+  EXPECT_THAT(suspects(), SizeIs(16));
+}
+
+TEST(DataServersInAnswers, CorruptFilesBelowAPath) {
+  using ns::BlockFault;
+  const ServiceFacts facts = Facts();
+  const Plan plan = PlanWith<ListCorruptFileBlocksRequestProto>(facts, "listCorruptFileBlocks",
+                                                                "path: '/d/' cookie: '7'");
+  EXPECT_EQ(QueryOf<ns::ListBlockFaults>(plan).after, 7u);
+  const auto answer = [&](const ns::BlockFaults& page) {
+    return Parsed<ListCorruptFileBlocksResponseProto>(AnswerTo(facts, plan, {.value = page}))
+        .corrupt()
+        .ShortDebugString();
+  };
+  ns::BlockFaults page{.blocks = {{kNamespace, 1, "/dd", {.id = 8}, BlockFault::kMissing},
+                                  {kNamespace + 1, 2, "/d/f", {.id = 9}, BlockFault::kMissing},
+                                  {kNamespace, 3, "/d/g", {.id = 10}, BlockFault::kIncomplete}}};
+  EXPECT_EQ(answer(page), "cookie: \"7\"");
+  EXPECT_FALSE(plan.next_page(plan, {.value = page}).has_value());
+  page.next = 10;
+  EXPECT_TRUE(plan.next_page(plan, {.value = page}).has_value());
+  page.blocks.push_back({kNamespace, 4, "/d/h", {.id = 11}, BlockFault::kCorrupt});
+  EXPECT_FALSE(plan.next_page(plan, {.value = page}).has_value());
+  EXPECT_EQ(answer(page), "files: \"/d/h\" cookie: \"11\"");
+
+  const LocalState state{.missing_blocks = 1, .corrupt_blocks = 2, .incomplete_blocks = 4};
+  const auto stats = Parsed<GetFsStatsResponseProto>(
+      AnswerLocally(facts, PlanOf("getFsStats", GetFsStatusRequestProto()), state));
+  EXPECT_EQ(stats.missing_blocks(), 3u);
+  EXPECT_EQ(stats.corrupt_blocks(), 2u);
+}
+
 TEST(DataServersInAnswers, ReportsAndSums) {
   ServiceFacts facts = FactsWith({"a", "b", "c"});
-  facts.data_servers.Leave("b");
+  facts.block_manager.servers().Leave("b");
   const std::pair<const char*, std::vector<std::string>> reports[] = {
       {"ALL", {"a", "c", "b"}}, {"LIVE", {"a", "c"}}, {"DEAD", {"b"}}, {"DECOMMISSIONING", {}}};
   for (const auto& [type, want] : reports) {

@@ -158,16 +158,16 @@ Answer TruthAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
 }
 
 void FillStatus(const ns::FileStatus& in, ::hadoop::hdfs::HdfsFileStatusProto* out);
-void FillServer(const DataServer& in, ::hadoop::hdfs::DatanodeInfoProto* out);
+void FillServer(const blocks::DataServerInfo& in, ::hadoop::hdfs::DatanodeInfoProto* out);
 // HDFS has an id for each disk. Here a data server counts as one.
-std::string StorageIdOf(const DataServer& server);
+std::string StorageIdOf(std::string_view server);
 
-// Fills in a block without locations. `writes` is the file of a block that is being written, or 0.
-void FillBlock(const ServiceFacts& facts, const Plan& plan, const ns::Block& in, uint64_t offset,
-               ns::InodeId writes, ::hadoop::hdfs::LocatedBlockProto* out);
-void AddLocation(const DataServer& server, ::hadoop::hdfs::LocatedBlockProto* out);
-// Fills in blocks to read, with the data servers that have them. `writer` is the server that writes
-// the last block. It is empty if none does, and unset if that is not known.
+// Fills in a block of `file` with a token to write it, but without locations.
+void FillWritableBlock(const ServiceFacts& facts, const Plan& plan, const ns::Block& in,
+                       uint64_t offset, ns::InodeId file, ::hadoop::hdfs::LocatedBlockProto* out);
+void AddLocation(const blocks::DataServerInfo& server, ::hadoop::hdfs::LocatedBlockProto* out);
+// Fills in blocks to read, with the data servers that have them. `writer` lists the servers that
+// write the last block. It is empty if none does, and unset if that is not known.
 void FillLocations(const ServiceFacts& facts, const Plan& plan, const ns::BlockLocations& in,
                    std::optional<std::string_view> writer, ::hadoop::hdfs::LocatedBlocksProto* out);
 void FillListing(const ServiceFacts& facts, const Plan& plan, const ns::Listing& in,
@@ -175,7 +175,6 @@ void FillListing(const ServiceFacts& facts, const Plan& plan, const ns::Listing&
 
 // Lets the client read these blocks. REQUIRES: it has the permission.
 void GrantReads(const ServiceFacts& facts, ::hadoop::hdfs::LocatedBlocksProto* blocks);
-void GrantWrites(const ServiceFacts& facts, ::hadoop::hdfs::LocatedBlockProto* block);
 
 // Answers getBatchedListing. The `subjects` of its plan are the paths.
 Answer BatchedListingAnswer(const ServiceFacts& facts, const Plan& plan,

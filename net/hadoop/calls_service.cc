@@ -31,19 +31,6 @@ Answer ServerDefaultsAnswer(const ServiceFacts& facts, const Plan&, const LocalS
   return Serialized(out);
 }
 
-Answer ReplicatedStatsAnswer(const ServiceFacts&, const Plan&, const LocalState&) {
-  GetFsReplicatedBlockStatsResponseProto out;
-  out.set_low_redundancy(0);
-  out.set_corrupt_blocks(0);
-  out.set_missing_blocks(0);
-  out.set_missing_repl_one_blocks(0);
-  out.set_blocks_in_future(0);
-  out.set_pending_deletion_blocks(0);
-  out.set_highest_prio_low_redundancy_blocks(0);
-  out.set_badly_distributed_blocks(0);
-  return Serialized(out);
-}
-
 Answer BlockGroupStatsAnswer(const ServiceFacts&, const Plan&, const LocalState&) {
   GetFsECBlockGroupStatsResponseProto out;
   out.set_low_redundancy(0);
@@ -249,19 +236,6 @@ void PlanRollingUpgrade(const ServiceFacts&, const RollingUpgradeRequestProto& i
   AnswerWith(plan, EmptyLocally<RollingUpgradeResponseProto>);
 }
 
-Answer NoCorruptBlocksAnswer(const ServiceFacts&, const Plan& plan, const LocalState&) {
-  ListCorruptFileBlocksResponseProto out;
-  out.mutable_corrupt()->set_cookie(plan.subject);
-  return Serialized(out);
-}
-
-void PlanListCorruptFileBlocks(const ServiceFacts&, const ListCorruptFileBlocksRequestProto& in,
-                               Plan* plan) {
-  if (!ArePaths({in.path(), in.cookie()}, plan)) return;
-  plan->subject = in.cookie().empty() ? "0" : in.cookie();
-  AnswerWith(plan, NoCorruptBlocksAnswer);
-}
-
 void PlanMetaSave(const ServiceFacts&, const MetaSaveRequestProto&, Plan* plan) {
   Refuse(plan,
          UnsupportedError(
@@ -284,8 +258,6 @@ void PlanSetBalancerBandwidth(const ServiceFacts&, const SetBalancerBandwidthReq
 constexpr MethodEntry kServiceCalls[] = {
     {"getServerDefaults", kServed, kRead, "",
      Planned<PlanLocal<GetServerDefaultsRequestProto, ServerDefaultsAnswer>>},
-    {"getFsReplicatedBlockStats", kServed, kRead, "",
-     Planned<PlanLocal<GetFsReplicatedBlockStatsRequestProto, ReplicatedStatsAnswer>>},
     {"getFsECBlockGroupStats", kFeatureOff, kRead, "",
      Planned<PlanLocal<GetFsECBlockGroupStatsRequestProto, BlockGroupStatsAnswer>>},
     {"msync", kServed, kRead, "", Planned<PlanMsync>},
@@ -308,8 +280,6 @@ constexpr MethodEntry kServiceCalls[] = {
     {"upgradeStatus", kFeatureOff, kUnchecked, "",
      Planned<PlanLocal<UpgradeStatusRequestProto, UpgradeStatusAnswer>>},
     {"rollingUpgrade", kFeatureOff, kUnchecked, "rollingUpgrade", Planned<PlanRollingUpgrade>},
-    {"listCorruptFileBlocks", kFeatureOff, kRead, "listCorruptFileBlocks",
-     Planned<PlanListCorruptFileBlocks>},
     {"metaSave", kRefused, kRead, "metaSave", Planned<PlanMetaSave>},
     {"setBalancerBandwidth", kFeatureOff, kWrite, "setBalancerBandwidth",
      Planned<PlanSetBalancerBandwidth>},

@@ -1,5 +1,6 @@
 // Calls about files being written: creation, blocks, leases.
 
+#include <algorithm>
 #include <iterator>
 #include <set>
 #include <string>
@@ -8,6 +9,7 @@
 #include "absl/strings/ascii.h"
 
 #include "core/base/concat.h"
+#include "core/blocks/block_token.h"
 #include "core/ns/server_list.h"
 #include "net/hadoop/calls.h"
 
@@ -64,16 +66,15 @@ bool IsStorable(const CreateRequestProto& in, Plan* plan) {
   return false;
 }
 
-// Java's writers ask for additional data servers if a block has fewer than this replication. They
-// get all that there will be with the block.
-void FillWritersStatus(const ns::FileStatus& in, HdfsFileStatusProto* out) {
+void FillWritersStatus(const ServiceFacts& facts, const ns::FileStatus& in,
+                       HdfsFileStatusProto* out) {
   FillStatus(in, out);
-  out->set_block_replication(1);
+  out->set_block_replication(facts.block_manager.WritersReplication(in.replication));
 }
 
-Answer CreateAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
+Answer CreateAnswer(const ServiceFacts& facts, const Plan&, const ns::Reply& reply) {
   CreateResponseProto out;
-  FillWritersStatus(Get<ns::FileStatus>(reply), out.mutable_fs());
+  FillWritersStatus(facts, Get<ns::FileStatus>(reply), out.mutable_fs());
   return Serialized(out);
 }
 
@@ -95,32 +96,17 @@ void PlanCreate(const ServiceFacts&, const CreateRequestProto& in, Plan* plan) {
 }
 
 // Adds the data servers that write a block. Returns false if this master has not heard of any of
-// them yet. Dead ones are named too: the client finds out, and goes on without them.
+// them yet. Dead and unknown ones are named too: the client finds out, and goes on without them. If
+// one were left out, a block recovery would take its missing replica for an empty block.
 bool AddWriters(const ServiceFacts& facts, const ns::Reply& reply, LocatedBlockProto* block) {
-  if (reply.server.empty()) return true;
+  bool any_known = reply.server.empty();
   for (const std::string& id : ns::ServersIn(reply.server)) {
-    const DataServer* server = facts.data_servers.Find(id);
-    if (server != nullptr) AddLocation(*server, block);
+    const blocks::DataServerInfo nowhere{.id = id, .address = "0.0.0.0", .host_name = "0.0.0.0"};
+    const blocks::DataServerInfo* server = facts.block_manager.servers().Find(id);
+    AddLocation(server != nullptr ? *server : nowhere, block);
+    any_known = any_known || server != nullptr;
   }
-  return block->locs_size() > 0;
-}
-
-// As many data servers write a block as the file's replication says. The namespace leaves out those
-// that are too many. More than HDFS's usual three would only make the log larger.
-constexpr size_t kMostWriters = 3;
-
-// Returns the data servers for a block, as the namespace wants them. Empty if none is alive.
-std::string ChooseWriters(const ServiceFacts& facts, const std::set<std::string>& excluded) {
-  std::vector<std::string> chosen;
-  std::set<std::string> others = excluded;
-  while (chosen.size() < kMostWriters) {
-    const DataServer* server = facts.data_servers.ChooseWriter(others, facts.turn);
-    if (server == nullptr) break;
-    // An excluded server is better than none.
-    if (!others.insert(server->id).second && !chosen.empty()) break;
-    chosen.push_back(server->id);
-  }
-  return ns::ServerList(chosen);
+  return any_known;
 }
 
 constexpr char kNoServerNow[] =
@@ -130,25 +116,25 @@ Answer AppendAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply
   const auto& in = Get<ns::AppendPoint>(reply);
   AppendResponseProto out;
   if (in.last_block.has_value()) {
-    FillBlock(facts, plan, *in.last_block, in.offset, in.status.id, out.mutable_block());
-    GrantWrites(facts, out.mutable_block());
+    FillWritableBlock(facts, plan, *in.last_block, in.offset, in.status.id, out.mutable_block());
     // The client repeats this very call, and its answer is remembered.
     if (!AddWriters(facts, reply, out.mutable_block())) return Failed(RetriableError(kNoServerNow));
   }
-  FillWritersStatus(in.status, out.mutable_stat());
+  FillWritersStatus(facts, in.status, out.mutable_stat());
   return Serialized(out);
 }
 
 Answer NoAppendAnswer(const ServiceFacts& facts, const Plan&, const LocalState&) {
-  if (facts.data_servers.awaited()) return Failed(RetriableError(kNoServerNow));
+  if (facts.block_manager.servers().awaited()) return Failed(RetriableError(kNoServerNow));
   return Failed(IoError("No data server is alive that could append to the file."));
 }
 
 void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* plan) {
   if (!ArePaths({in.src()}, plan)) return;
-  const std::string writers = ChooseWriters(facts, {});
+  const std::string writers = facts.block_manager.ChoosePipeline({}, facts.turn);
   // Without a data server the client could not write, and the file would stay open.
-  if (writers.empty() && facts.data_servers.exist()) return AnswerWith(plan, NoAppendAnswer);
+  if (writers.empty() && facts.block_manager.servers().exist())
+    return AnswerWith(plan, NoAppendAnswer);
   // Ignore the other flags. HDFS appends with any of them.
   Mutate(plan,
          ns::Append{.path = in.src(),
@@ -167,7 +153,7 @@ IpcError NoServerNowError() {
 }
 
 Answer AddBlockAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
-  if (reply.code == ns::Code::kNoDataServers && facts.data_servers.awaited()) {
+  if (reply.code == ns::Code::kNoDataServers && facts.block_manager.servers().awaited()) {
     return Failed(NoServerNowError());
   }
   if (reply.code == ns::Code::kPreviousBlockMismatch) {
@@ -182,39 +168,28 @@ Answer AddBlockAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Rep
   if (reply.code != ns::Code::kOk) return Failed(ErrorOf(facts, reply));
   AddBlockResponseProto out;
   // The offset of the block in the file is not needed for writing. Clients count it themselves.
-  FillBlock(facts, plan, Get<ns::Block>(reply), 0, reply.file_id, out.mutable_block());
-  GrantWrites(facts, out.mutable_block());
+  FillWritableBlock(facts, plan, Get<ns::Block>(reply), 0, reply.file_id, out.mutable_block());
   if (!AddWriters(facts, reply, out.mutable_block())) return Failed(NoServerNowError());
   return Serialized(out);
-}
-
-uint32_t LiveServers(const ServiceFacts& facts) {
-  return static_cast<uint32_t>(facts.data_servers.live().size());
 }
 
 void PlanAddBlock(const ServiceFacts& facts, const AddBlockRequestProto& in, Plan* plan) {
   if (!ArePaths({in.src()}, plan)) return;
   std::set<std::string> excluded;
   for (const DatanodeInfoProto& node : in.excludenodes()) excluded.insert(node.id().datanodeuuid());
-  ns::AddBlock out{.path = in.src(),
-                   .client_name = in.clientname(),
-                   .file_id = in.fileid(),
-                   .previous = std::nullopt,
-                   .live_data_servers = LiveServers(facts),
-                   .server = ChooseWriters(facts, excluded)};
+  ns::AddBlock out{
+      .path = in.src(),
+      .client_name = in.clientname(),
+      .file_id = in.fileid(),
+      .previous = std::nullopt,
+      .live_data_servers = static_cast<uint32_t>(facts.block_manager.servers().CountReady()),
+      .server = facts.block_manager.ChoosePipeline(excluded, facts.turn)};
   if (in.has_previous()) {
     if (!IsOurPool(facts, in.previous(), plan) || !HasLength(in.previous(), plan)) return;
     out.previous = BlockOf(in.previous());
   }
   Mutate(plan, std::move(out), AddBlockAnswer);
   plan->answers_refusals = true;
-}
-
-void PlanGetAdditionalDatanode(const ServiceFacts& facts,
-                               const GetAdditionalDatanodeRequestProto& in, Plan* plan) {
-  if (!ArePaths({in.src()}, plan)) return;
-  Refuse(plan, IoError(Concat("No further data server can take ", BlockText(in.blk()), " of ",
-                              in.src(), ": ", LiveServers(facts), " are alive.")));
 }
 
 // The namespace names a block without its pool. Puts in the name with the pool that the client
@@ -289,8 +264,8 @@ Answer UpdateBlockForPipelineAnswer(const ServiceFacts& facts, const Plan& plan,
   if (reply.code != ns::Code::kOk) return RefusedBlock(facts, reply);
   UpdateBlockForPipelineResponseProto out;
   // Return the client's block with its new stamp. HDFS leaves the offset at -1.
-  FillBlock(facts, plan, Get<ns::Block>(reply), UINT64_MAX, reply.file_id, out.mutable_block());
-  GrantWrites(facts, out.mutable_block());
+  FillWritableBlock(facts, plan, Get<ns::Block>(reply), UINT64_MAX, reply.file_id,
+                    out.mutable_block());
   out.mutable_block()->mutable_b()->set_numbytes(plan.block_bytes);
   return Serialized(out);
 }
@@ -310,14 +285,33 @@ Answer UpdatePipelineAnswer(const ServiceFacts& facts, const Plan&, const ns::Re
   return Serialized(UpdatePipelineResponseProto());
 }
 
+// The writers of a block are kept with its file, so their number and their ids have limits.
+constexpr int kMaxWriters = 16;
+
+bool IsPipelineSize(int servers, Plan* plan) {
+  if (servers <= kMaxWriters) return true;
+  Refuse(plan, IllegalArgumentError(Concat("A pipeline of ", servers,
+                                           " data servers; the limit is ", kMaxWriters, ".")));
+  return false;
+}
+
+bool CanBeServerId(std::string_view id) {
+  constexpr size_t kMaxServerIdBytes = 128;
+  return !id.empty() && id.size() <= kMaxServerIdBytes &&
+         std::ranges::all_of(id, [](char c) { return c > ' ' && c <= '~' && c != ','; });
+}
+
 void PlanUpdatePipeline(const ServiceFacts& facts, const UpdatePipelineRequestProto& in,
                         Plan* plan) {
   if (!IsKnownBlock(facts, in.oldblock(), plan)) return;
   if (!IsKnownBlock(facts, in.newblock(), plan)) return;
+  if (!IsPipelineSize(in.newnodes_size(), plan)) return;
+  // A server that this master has not heard of yet can have the only replica that survives.
   std::vector<std::string> writers;
   for (const DatanodeIDProto& node : in.newnodes()) {
-    if (facts.data_servers.Find(node.datanodeuuid()) != nullptr) {
-      writers.push_back(node.datanodeuuid());
+    const std::string& id = node.datanodeuuid();
+    if (CanBeServerId(id) && std::ranges::find(writers, id) == writers.end()) {
+      writers.push_back(id);
     }
   }
   Mutate(plan,
@@ -329,9 +323,71 @@ void PlanUpdatePipeline(const ServiceFacts& facts, const UpdatePipelineRequestPr
   plan->answers_refusals = true;
 }
 
-// The data service checks replicas. What a client saw is only a hint.
-void PlanReportBadBlocks(const ServiceFacts&, const ReportBadBlocksRequestProto&, Plan* plan) {
-  AnswerWith(plan, EmptyLocally<ReportBadBlocksResponseProto>);
+// Adds the servers that a pipeline still has, and those that can replace its failed ones.
+void AddPipeline(const ServiceFacts& facts, const GetAdditionalDatanodeRequestProto& in,
+                 LocatedBlockProto* out) {
+  std::set<std::string> excluded;
+  for (const DatanodeInfoProto& node : in.excludes()) excluded.insert(node.id().datanodeuuid());
+  // The client looks for them in the answer, although this master may not have heard of them.
+  for (int i = 0; i < in.existings_size(); ++i) {
+    const std::string& id = in.existings(i).id().datanodeuuid();
+    excluded.insert(id);
+    *out->add_locs() = in.existings(i);
+    out->add_storagetypes(DISK);
+    out->add_storageids(i < in.existingstorageuuids_size() ? in.existingstorageuuids(i)
+                                                           : StorageIdOf(id));
+  }
+  for (uint32_t i = 0; i < in.numadditionalnodes() && out->locs_size() < kMaxWriters; ++i) {
+    const auto* const server = facts.block_manager.ChooseReplacement(excluded, facts.turn);
+    if (server == nullptr) break;
+    excluded.insert(server->id);
+    AddLocation(*server, out);
+  }
+}
+
+Answer AdditionalDatanodeAnswer(const ServiceFacts& facts, const Plan& plan,
+                                const ns::Reply& reply) {
+  if (reply.code != ns::Code::kOk) return RefusedBlock(facts, reply);
+  GetAdditionalDatanodeRequestProto in;
+  const bool parsed = in.ParseFromString(plan.request);
+  CHECK(parsed) << "the plan has lost its request";
+  GetAdditionalDatanodeResponseProto out;
+  FillWritableBlock(facts, plan, BlockOf(in.blk()), UINT64_MAX, reply.file_id, out.mutable_block());
+  AddPipeline(facts, in, out.mutable_block());
+  return Serialized(out);
+}
+
+// The answer has a token to write, so the caller must hold the lease. The command checks that, and
+// names the file. Its new generation stamp stays unused.
+void PlanGetAdditionalDatanode(const ServiceFacts& facts,
+                               const GetAdditionalDatanodeRequestProto& in, Plan* plan) {
+  if (!ArePaths({in.src()}, plan) || !IsKnownBlock(facts, in.blk(), plan)) return;
+  if (!IsPipelineSize(in.existings_size(), plan)) return;
+  plan->request = in.SerializeAsString();
+  Mutate(plan,
+         ns::UpdateBlockForPipeline{.block = BlockOf(in.blk()), .client_name = in.clientname()},
+         AdditionalDatanodeAnswer);
+  plan->answers_refusals = true;
+}
+
+// Returns the file that a block token names, or 0.
+ns::InodeId FileOfToken(const std::string& identifier) {
+  const std::optional<BlockAccess> access = DecodeBlockAccess(identifier);
+  const auto token = blocks::DecodeBlockToken(access.has_value() ? access->location : identifier);
+  return token.has_value() ? token->file_id : 0;
+}
+
+// What a client saw is only a hint. A data server checks the object.
+void PlanReportBadBlocks(const ServiceFacts& facts, const ReportBadBlocksRequestProto& in,
+                         Plan* plan) {
+  constexpr size_t kMaxReportedBlocks = 16;  // a reader reports one, or a few
+  SuspectBlocks out;
+  for (const LocatedBlockProto& block : in.blocks()) {
+    if (out.suspects.size() == kMaxReportedBlocks) break;
+    if (block.b().poolid() != facts.block_pool_id) continue;
+    out.suspects.push_back({FileOfToken(block.blocktoken().identifier()), block.b().blockid()});
+  }
+  plan->action = std::move(out);
 }
 
 // ---- Leases ----
@@ -356,7 +412,7 @@ constexpr MethodEntry kWritingCalls[] = {
     {"create", Support::kServed, Category::kWrite, "", Planned<PlanCreate>},
     {"append", Support::kServed, Category::kWrite, "", Planned<PlanAppend>},
     {"addBlock", Support::kServed, Category::kWrite, "", Planned<PlanAddBlock>},
-    {"getAdditionalDatanode", Support::kRefused, Category::kRead, "",
+    {"getAdditionalDatanode", Support::kServed, Category::kWrite, "",
      Planned<PlanGetAdditionalDatanode>},
     {"abandonBlock", Support::kServed, Category::kWrite, "", Planned<PlanAbandonBlock>},
     {"fsync", Support::kServed, Category::kWrite, "", Planned<PlanFsync>},
@@ -364,7 +420,7 @@ constexpr MethodEntry kWritingCalls[] = {
     {"updateBlockForPipeline", Support::kServed, Category::kWrite, "",
      Planned<PlanUpdateBlockForPipeline>},
     {"updatePipeline", Support::kServed, Category::kWrite, "", Planned<PlanUpdatePipeline>},
-    {"reportBadBlocks", Support::kFeatureOff, Category::kWrite, "", Planned<PlanReportBadBlocks>},
+    {"reportBadBlocks", Support::kServed, Category::kWrite, "", Planned<PlanReportBadBlocks>},
     {"renewLease", Support::kServed, Category::kWrite, "", Planned<PlanRenewLease>},
     {"recoverLease", Support::kServed, Category::kWrite, "", Planned<PlanRecoverLease>},
 };

@@ -11,10 +11,10 @@
 
 #include "absl/status/statusor.h"
 
+#include "core/blocks/block_manager.h"
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 #include "net/hadoop/block_access.h"
-#include "net/hadoop/data_servers.h"
 #include "net/hadoop/ipc_message.h"
 #include "net/hadoop/proto/security.pb.h"
 
@@ -56,10 +56,7 @@ struct ServiceFacts {
   uint32_t file_buffer_bytes = 4096;
   uint64_t trash_interval_minutes = 0;
   uint32_t listing_limit = 1000;
-  // An object can be deleted when it has been dead for so long. Until then, clients may still read
-  // it with the locations that they have.
-  Duration keep_dead_objects = 10 * 60 * kSecond;
-  DataServers data_servers;
+  blocks::BlockManager block_manager;
   uint64_t turn = 0;          // counts calls, so that writers get different data servers
   std::string cluster_id;     // as clients see it: "CID-…"
   std::string block_pool_id;  // "BP-…"; blocks of another pool are refused
@@ -103,6 +100,10 @@ struct GroupsOf {
 struct RefreshGroups {};
 // Reads the proxy users and the lists of services again.
 struct RefreshPolicy {};
+// A reader has found wrong checksums in these blocks. A file id is 0 if the reader has not told it.
+struct SuspectBlocks {
+  std::vector<blocks::Suspect> suspects;
+};
 struct Refusal {
   IpcError error;
 };
@@ -116,7 +117,7 @@ struct Plan {
   // text names the operation in the refusal.
   std::string_view superuser_operation;
   std::variant<Refusal, Mutation, Read, Reads, Confirm, Local, RenewLease, GroupsOf, RefreshGroups,
-               RefreshPolicy>
+               RefreshPolicy, SuspectBlocks>
       action;
 
   // The namespace that the call is about. If it is 0, set it to the one whose port was called,
@@ -131,6 +132,8 @@ struct Plan {
   // A Read can have this too: a master that does not lead uses it to answer.
   Answer (*answer_locally)(const ServiceFacts&, const Plan&, const LocalState&) = nullptr;
   Answer (*answer_all)(const ServiceFacts&, const Plan&, const std::vector<ns::Reply>&) = nullptr;
+  // For a Read of a superuser. If this returns a query, it is read too, and its reply counts.
+  std::optional<ns::Query> (*next_page)(const Plan&, const ns::Reply&) = nullptr;
   bool answers_refusals = false;  // `answer` also wants to see replies that are not kOk
   std::string subject;            // what the call is about, as the client wrote it: mostly a path
   // For Reads: everything that the call is about, and the index of the first subject that is read
@@ -139,6 +142,8 @@ struct Plan {
   size_t first_subject = 0;
   uint32_t subjects_checksum = 0;
   uint64_t block_bytes = 0;  // size of the block that the call is about
+  uint64_t cookie = 0;       // listCorruptFileBlocks: the block after which the client goes on
+  std::string request;       // serialized, if the answer repeats much of it
   bool names_types = false;  // listOpenFiles: the client said which types it wants
 
   // Who calls. If `needs_caller` is true, set this between Translate and AnswerTo.
@@ -167,6 +172,7 @@ struct LocalState {
   Role role = Role::kStarting;
   // Totals of the caller's namespace, and the space that is available to it.
   uint64_t capacity = 0, used = 0, remaining = 0;
+  uint64_t missing_blocks = 0, corrupt_blocks = 0, incomplete_blocks = 0;  // in all namespaces
   bool safe_mode = false;
   bool observes = false;  // as a follower, it answers reads of clients that ask for that
 };

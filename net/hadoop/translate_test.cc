@@ -309,9 +309,9 @@ TEST(Translate, BlocksOfAnotherPool) {
   EXPECT_EQ(ErrorIn(pipeline(kBlock, kForeign)).message, "BP-2:blk_11_12 does not exist.");
   EXPECT_EQ(ErrorIn(PlanOfText<GetAdditionalDatanodeRequestProto>(
                         "getAdditionalDatanode",
-                        With("blk", kBlock, "src: '/f' numAdditionalNodes: 1 clientName: 'c'")))
+                        With("blk", kForeign, "src: '/f' numAdditionalNodes: 1 clientName: 'c'")))
                 .message,
-            "No further data server can take BP-1:blk_11_12 of /f: 0 are alive.");
+            "BP-2:blk_11_12 does not exist.");
 }
 
 TEST(Translate, NegativeAndHugeNumbers) {

@@ -1,11 +1,16 @@
 #include "net/jindo/translate.h"
 
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
 #include <utility>
 
 #include "absl/status/status.h"
 
 #include "core/base/concat.h"
 #include "net/owner_names.h"
+#include "net/socket.h"
 #include "net/space_claims.h"
 
 namespace jfs::net::jindo {
@@ -58,6 +63,34 @@ absl::StatusOr<ns::Operation> OperationOf(const OperationProto& in) {
   return absl::InvalidArgumentError("it names no operation that this version knows");
 }
 
+constexpr char kUpgradeDataServer[] =
+    "This data server is too old for this master. Upgrade storaged.";
+
+bool IsPort(uint32_t port) { return port > 0 && port <= UINT16_MAX; }
+
+// Returns a text that is fit for logs, terminals and a string of protobuf.
+std::string BoundedProblem(std::string_view problem) {
+  std::string out(problem.substr(0, kMaxProblemBytes));
+  std::ranges::replace_if(
+      out, [](char c) { return c < ' ' || c > '~'; }, '?');
+  return out;
+}
+
+absl::Status CheckHeartbeat(const ::jfs::jindo::ReportDataServerRequestProto& in) {
+  if (!in.has_cluster()) return absl::InvalidArgumentError(kUpgradeDataServer);
+  if (!IsPort(in.dataport()) || !IsPort(in.ipcport()) || in.httpport() > UINT16_MAX) {
+    return absl::InvalidArgumentError("A data server has ports from 1 to 65535.");
+  }
+  if (!in.address().empty() && !ResolveNumeric({.host = in.address(), .port = 1}).ok()) {
+    return absl::InvalidArgumentError("The address of a data server is a number, not a name.");
+  }
+  if (in.volumes_size() > kMaxReportedVolumes) {
+    return absl::InvalidArgumentError(
+        Concat("A data server has at most ", kMaxReportedVolumes, " volumes."));
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<std::vector<BatchOperation>> OperationsOf(
@@ -90,6 +123,77 @@ absl::StatusOr<std::vector<BatchOperation>> OperationsOf(
         {.call_id = static_cast<int32_t>(in.callid()), .operation = std::move(*operation)});
   }
   return out;
+}
+
+void FillHeartbeat(const blocks::DataServerInfo& server,
+                   ::jfs::jindo::ReportDataServerRequestProto* out) {
+  out->set_id(server.id);
+  if (!server.address.empty()) out->set_address(server.address);
+  out->set_hostname(server.host_name);
+  out->set_dataport(server.data_port);
+  out->set_ipcport(server.ipc_port);
+  out->set_httpport(server.http_port);
+  out->set_cluster(server.cluster);
+  out->set_capacity(server.capacity);
+  out->set_used(server.used);
+  out->set_remaining(server.remaining);
+  out->set_openblocks(server.open_blocks);
+  out->set_writtenblocks(server.written_blocks);
+  out->set_lostandfound(server.lost_and_found);
+  out->set_ready(server.ready);
+  out->set_problem(BoundedProblem(server.problem));
+  out->clear_volumes();
+  for (const blocks::VolumeStatus& volume : server.volumes) {
+    ::jfs::jindo::VolumeStatusProto* const to = out->add_volumes();
+    to->set_number(volume.number);
+    to->set_readable(volume.readable);
+    to->set_writable(volume.writable);
+    to->set_role(static_cast<::jfs::jindo::StoreRoleProto>(volume.role));
+    to->set_claims(volume.claims);
+  }
+}
+
+absl::StatusOr<blocks::DataServerInfo> DataServerOf(
+    const ::jfs::jindo::ReportDataServerRequestProto& in) {
+  if (absl::Status checked = CheckHeartbeat(in); !checked.ok()) return checked;
+  blocks::DataServerInfo server;
+  server.id = in.id();
+  server.address = in.address();
+  server.host_name = in.hostname();
+  server.data_port = static_cast<uint16_t>(in.dataport());
+  server.ipc_port = static_cast<uint16_t>(in.ipcport());
+  server.http_port = static_cast<uint16_t>(in.httpport());
+  server.cluster = in.cluster();
+  server.capacity = in.capacity();
+  server.used = in.used();
+  server.remaining = in.remaining();
+  server.open_blocks = in.openblocks();
+  server.written_blocks = in.writtenblocks();
+  server.lost_and_found = in.lostandfound();
+  server.ready = in.ready();
+  server.problem = BoundedProblem(in.problem());
+  for (const ::jfs::jindo::VolumeStatusProto& volume : in.volumes()) {
+    server.volumes.push_back({.number = volume.number(),
+                              .readable = volume.readable(),
+                              .writable = volume.writable(),
+                              .role = static_cast<blocks::StoreRole>(volume.role()),
+                              .claims = volume.claims()});
+  }
+  return server;
+}
+
+absl::StatusOr<blocks::MasterRequest> MasterRequestOf(std::string_view method,
+                                                      std::string_view request) {
+  ::jfs::jindo::DataServerMessageProto in;
+  const bool parsed = in.ParsePartialFromArray(request.data(), static_cast<int>(request.size()));
+  if (parsed && !in.has_encoded()) return absl::InvalidArgumentError(kUpgradeDataServer);
+  std::optional<blocks::MasterRequest> call = blocks::DecodeMasterRequest(in.encoded());
+  if (!parsed || !call.has_value() || blocks::MethodOf(call->call) != method) {
+    return absl::InvalidArgumentError(
+        Concat("This master cannot decode the request of ", method,
+               ". Masters and data servers may be of different releases."));
+  }
+  return *std::move(call);
 }
 
 }  // namespace jfs::net::jindo

@@ -1,11 +1,15 @@
 #ifndef NET_JINDO_TRANSLATE_H_
 #define NET_JINDO_TRANSLATE_H_
 
+#include <cstddef>
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
 
+#include "core/blocks/data_server_registry.h"
+#include "core/blocks/master_protocol.h"
 #include "core/ns/request.h"
 #include "net/jindo/proto/jindo.pb.h"
 
@@ -26,6 +30,22 @@ struct BatchOperation {
 // names the first such operation.
 absl::StatusOr<std::vector<BatchOperation>> OperationsOf(
     const ::jfs::jindo::ImportBatchRequestProto& request, bool superuser = false);
+
+inline constexpr size_t kMaxProblemBytes = 1000;
+inline constexpr int kMaxReportedVolumes = 1024;
+
+// Describes a server in a heartbeat. A long problem is cut.
+void FillHeartbeat(const blocks::DataServerInfo& server,
+                   ::jfs::jindo::ReportDataServerRequestProto* out);
+// Returns the server that a heartbeat describes, without the times. InvalidArgument says what
+// cannot be right, or that the server must be upgraded.
+absl::StatusOr<blocks::DataServerInfo> DataServerOf(
+    const ::jfs::jindo::ReportDataServerRequestProto& in);
+
+// Returns the call in a serialized DataServerMessageProto that came with this method.
+// InvalidArgument says that it is malformed, or that the server must be upgraded.
+absl::StatusOr<blocks::MasterRequest> MasterRequestOf(std::string_view method,
+                                                      std::string_view request);
 
 }  // namespace jfs::net::jindo
 

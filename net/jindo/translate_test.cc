@@ -104,6 +104,33 @@ TEST(OperationsOf, NamesOfOwnersAreBounded) {
   }
 }
 
+TEST(Heartbeats, CarryAServerWithinLimits) {
+  const blocks::DataServerInfo server{
+      .id = "a",
+      .address = "10.0.0.1",
+      .host_name = "box",
+      .data_port = 1,
+      .ipc_port = 2,
+      .http_port = 3,
+      .cluster = 4,
+      .lost_and_found = 5,
+      .ready = false,
+      .problem = "it\nfails",
+      .volumes = {{6, false, true, blocks::StoreRole::kSuperseded, 7}}};
+  ::jfs::jindo::ReportDataServerRequestProto sent, again;
+  FillHeartbeat(server, &sent);
+  const auto got = DataServerOf(sent);
+  ASSERT_TRUE(got.ok()) << got.status();
+  EXPECT_EQ(got->problem, "it?fails");
+  EXPECT_EQ(got->volumes, server.volumes);
+  FillHeartbeat(*got, &again);
+  EXPECT_EQ(again.ShortDebugString(), sent.ShortDebugString());
+  sent.set_problem(std::string(kMaxProblemBytes + 1, 'x'));
+  EXPECT_EQ(DataServerOf(sent)->problem.size(), kMaxProblemBytes);
+  while (sent.volumes_size() <= kMaxReportedVolumes) sent.add_volumes();
+  EXPECT_FALSE(DataServerOf(sent).ok());
+}
+
 TEST(OperationsOf, LargeClaimsNeedASuperuser) {
   const auto accepts = [](uint64_t length, uint64_t block_size, uint32_t copies, bool superuser) {
     ImportBatchRequestProto in;

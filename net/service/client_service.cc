@@ -82,6 +82,7 @@ bool RestsOnFacts(const hadoop::Plan& plan) {
   return std::holds_alternative<ns::Append>(operation) ||
          std::holds_alternative<ns::AddBlock>(operation) ||
          std::holds_alternative<ns::AbandonBlock>(operation) ||
+         std::holds_alternative<ns::UpdateBlockForPipeline>(operation) ||
          std::holds_alternative<ns::UpdatePipeline>(operation);
 }
 
@@ -296,8 +297,19 @@ void ClientService::Dispatch(Request request, ns::Caller caller, hadoop::Plan pl
             if (!read.ok()) return Refuse(handle, hadoop::IoError(MessageOf(read)), stats);
             Succeed(handle, std::nullopt, "");
           },
+          [&](const hadoop::SuspectBlocks& reported) { Suspect(handle, reported, stats); },
       },
       plan.action);
+}
+
+void ClientService::Suspect(hadoop::IpcHandle handle, const hadoop::SuspectBlocks& reported,
+                            MethodStats* stats) {
+  if (!host_->Serving()) return Refuse(handle, NotServing(Category::kWrite), stats);
+  for (const auto& [told, block] : reported.suspects) {
+    const ns::InodeId file = told != 0 ? told : recent_blocks_.FileOf(block);
+    if (file != 0) facts_.block_manager.Suspect(file, block);
+  }
+  Succeed(handle, std::nullopt, "");
 }
 
 void ClientService::ReadAll(hadoop::IpcHandle handle, ns::NamespaceId ns, const ns::Caller& caller,
@@ -343,14 +355,13 @@ void ClientService::HandleJindo(Request request, const ns::Caller& caller) {
                                      jindo::kProtocolVersion),
         stats);
   }
-  std::optional<hadoop::Plan> plan = PlanDataServerCall(facts_, method, request.call.request);
   static constexpr std::string_view kMethods[] = {
-      "importBatch",      "metaStatus",         "stateHash",        "disableMirror",
-      "mirroredRows",     "transferLeadership", "reportDataServer", "clusterReport",
-      "countDeadObjects", "beginBackup",        "readBackup",       "endBackup",
-      "backfillMirror",   "renameNamespace",    "grantOldBlock"};
-  const bool known = plan.has_value() || std::find(std::begin(kMethods), std::end(kMethods),
-                                                   method) != std::end(kMethods);
+      "importBatch",        "metaStatus",     "stateHash",        "disableMirror", "mirroredRows",
+      "transferLeadership", "clusterReport",  "countDeadObjects", "beginBackup",   "readBackup",
+      "endBackup",          "backfillMirror", "renameNamespace",  "grantOldBlock", "holdObjects",
+      "claimStore",         "moveVolume",     "listBlockFaults"};
+  const bool known =
+      IsDataServerCall(method) || std::ranges::find(kMethods, method) != std::end(kMethods);
   MethodStats* stats = StatsOf(known ? std::string_view(method) : "(unknown)");
   ++stats->calls;
   if (method == "importBatch") return ImportBatch(request, caller, stats);
@@ -374,13 +385,23 @@ void ClientService::HandleJindo(Request request, const ns::Caller& caller) {
     return Refuse(
         handle, hadoop::IoError(Concat(method, " needs a ticket. A token is not enough.")), stats);
   }
-  if (plan.has_value()) return Dispatch(std::move(request), caller, *std::move(plan), stats);
+  HandleSuperuserCall(std::move(request), caller, stats);
+}
+
+void ClientService::HandleSuperuserCall(Request request, const ns::Caller& caller,
+                                        MethodStats* stats) {
+  const std::string& method = request.call.method;
   if (method == "stateHash") {
     ::jfs::jindo::StateHashResponseProto out;
     host_->StateHash(host_->NamespaceOf(request.listener), &out);
-    return Succeed(handle, std::nullopt, out.SerializeAsString());
+    return Succeed(request.handle, std::nullopt, out.SerializeAsString());
   }
   if (method == "reportDataServer") return ReportDataServer(request, stats);
+  if (IsDataServerCall(method)) return SubmitDataServerCall(request, caller, stats);
+  if (method == "holdObjects") return HoldObjects(request, caller, stats);
+  if (method == "claimStore") return ClaimStore(request, stats);
+  if (method == "moveVolume") return MoveVolume(request, caller, stats);
+  if (method == "listBlockFaults") return ListBlockFaults(std::move(request), caller, stats);
   if (method == "transferLeadership") return TransferLeadership(request, stats);
   if (method == "disableMirror") return DisableMirror(request, caller, stats);
   if (method == "backfillMirror") return BackfillMirror(request, caller, stats);
@@ -438,7 +459,7 @@ void ClientService::ImportBatch(const Request& request, const ns::Caller& caller
 
 void ClientService::OnReply(const node::ClientReply& reply) {
   if (!password_lookups_.empty() && EndPasswordLookup(reply)) return;
-  if (!reply.by_follower || KnowsLocations(facts_.data_servers, reply.reply))
+  if (!reply.by_follower || KnowsLocations(facts_.block_manager.servers(), reply.reply))
     return TakeReply(reply);
   node::ClientReply refusal{.call = reply.call, .outcome = Outcome::kNotLeader};
   refusal.reply.arguments = {"This master does not hear the data servers that have the file."};
@@ -470,12 +491,34 @@ void ClientService::AnswerNode(const Pending& pending, const node::ClientReply& 
   if (reply.outcome != Outcome::kReply) {
     return Refuse(pending.handle, *NodeError(reply, pending.plan.category), pending.stats);
   }
+  if (pending.of_data_server != nullptr) {
+    return Respond(pending.handle, StateId(reply.reply.position),
+                   AnswerDataServer(*pending.of_data_server, reply.reply), pending.stats);
+  }
+  if (ReadNextPage(pending, reply.reply)) return;
+  if (const auto* file = std::get_if<ns::BlockLocations>(&reply.reply.value); file != nullptr) {
+    recent_blocks_.Note(*file);
+  }
   const hadoop::Plan& plan = pending.plan;
   Respond(pending.handle, StateId(reply.reply.position),
           std::holds_alternative<hadoop::Local>(plan.action)
               ? hadoop::AnswerLocally(facts_, plan, host_->Local(plan.ns))
               : hadoop::AnswerTo(facts_, plan, reply.reply),
           pending.stats);
+}
+
+bool ClientService::ReadNextPage(const Pending& pending, const ns::Reply& reply) {
+  const hadoop::Plan& plan = pending.plan;
+  if (plan.next_page == nullptr || reply.code != ns::Code::kOk) return false;
+  CHECK(!plan.superuser_operation.empty()) << "the next page is read as a superuser";
+  std::optional<ns::Query> query = plan.next_page(plan, reply);
+  if (!query.has_value()) return false;
+  const node::CallHandle call =
+      Remember({.handle = pending.handle, .plan = plan, .batch = nullptr, .stats = pending.stats});
+  host_->Submit(node::ClientRead{
+      .call = call,
+      .request = {.ns = plan.ns, .caller = {.superuser = true}, .query = *std::move(query)}});
+  return true;
 }
 
 void ClientService::AnswerBatch(const Batch& batch) {

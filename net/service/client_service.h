@@ -26,6 +26,7 @@
 #include "net/service/access_policy.h"
 #include "net/service/caller_gate.h"
 #include "net/service/observer_clients.h"
+#include "net/service/recent_blocks.h"
 
 // Connects the clients' calls with the node. It decides what a call is and finds the groups of its
 // caller. Then it passes commands and reads to the node, and turns the node's replies into answers.
@@ -87,8 +88,9 @@ class ServiceHost {
 
   virtual Micros Now() = 0;
   virtual WallMillis WallTime() = 0;
-  // Fills in the ids and names of all namespaces that this master knows.
-  virtual void ListNamespaces(::jfs::jindo::ReportDataServerResponseProto* out) = 0;
+  // Return the namespaces and the volumes in the state of this master.
+  virtual std::vector<std::string> NamespaceNames() = 0;
+  virtual std::vector<ns::VolumeInfo> Volumes() = 0;
 
   virtual void MetaStatus(::jfs::jindo::MetaStatusResponseProto* out) = 0;
   virtual void StateHash(ns::NamespaceId ns, ::jfs::jindo::StateHashResponseProto* out) = 0;
@@ -189,6 +191,7 @@ class ClientService : public hadoop::CallHandler {
     size_t place = 0;              // in the batch
     uint64_t imported_blocks = 0;
     MethodStats* stats = nullptr;
+    std::unique_ptr<blocks::MasterRequest> of_data_server = nullptr;  // set for such a call
   };
   // A call and what is needed to handle it later, while the caller's groups are looked up.
   struct Request {
@@ -223,7 +226,17 @@ class ClientService : public hadoop::CallHandler {
                ns::Position seen, hadoop::Plan plan, MethodStats* stats);
   void AnswerGroups(const Request& request, const std::string& user, MethodStats* stats);
   void HandleJindo(Request request, const ns::Caller& caller);
+  // REQUIRES: the method is known, and the caller may call it.
+  void HandleSuperuserCall(Request request, const ns::Caller& caller, MethodStats* stats);
   void ReportDataServer(const Request& request, MethodStats* stats);
+  void SubmitDataServerCall(const Request& request, const ns::Caller& caller, MethodStats* stats);
+  hadoop::Answer AnswerDataServer(const blocks::MasterRequest& request, const ns::Reply& reply);
+  hadoop::IpcError DataServerError(const absl::Status& status);
+  void Suspect(hadoop::IpcHandle handle, const hadoop::SuspectBlocks& reported, MethodStats* stats);
+  void HoldObjects(const Request& request, const ns::Caller& caller, MethodStats* stats);
+  void ClaimStore(const Request& request, MethodStats* stats);
+  void MoveVolume(const Request& request, const ns::Caller& caller, MethodStats* stats);
+  void ListBlockFaults(Request request, const ns::Caller& caller, MethodStats* stats);
   void ClusterReport(const Request& request, MethodStats* stats);
   void CountDeadObjects(const Request& request, MethodStats* stats);
   void TransferLeadership(const Request& request, MethodStats* stats);
@@ -245,6 +258,8 @@ class ClientService : public hadoop::CallHandler {
   void RefuseImports(const node::ClientReply& refusal);
   void TakeReply(const node::ClientReply& reply);
   void AnswerNode(const Pending& pending, const node::ClientReply& reply);
+  // Returns true if the reply does not answer the call yet, and another read is submitted.
+  bool ReadNextPage(const Pending& pending, const ns::Reply& reply);
   void AnswerBatch(const Batch& batch);
   void AnswerOperations(const Batch& batch);
   void AnswerReads(const Batch& batch);
@@ -273,6 +288,7 @@ class ClientService : public hadoop::CallHandler {
   absl::flat_hash_map<uint64_t, TakePassword> password_lookups_;
   const hadoop::Login* submitter_ = nullptr;
   ObserverClients observer_clients_;
+  RecentBlocks recent_blocks_;
   uint64_t next_call_ = 1;
   std::map<std::string, MethodStats, std::less<>> stats_;
   size_t parked_calls_ = 0, parked_bytes_ = 0;

@@ -6,10 +6,9 @@
 #include <vector>
 
 #include "gmock/gmock.h"
-#include "google/protobuf/text_format.h"
 #include "gtest/gtest.h"
 
-#include "core/ns/codec.h"
+#include "core/blocks/block_token.h"
 #include "net/jindo/proto/jindo.pb.h"
 #include "net/service/testing/client_service_testing.h"
 
@@ -21,154 +20,12 @@ using hadoop::kJindoProtocol;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-hadoop::DataServer DataServerNamed(const std::string& id) {
-  return {.id = id, .address = "address-" + id, .host_name = "host-" + id, .data_port = 8105};
-}
+constexpr char kVolumeId[] = "0123456789abcdef";
 
-template <typename Request>
-hadoop::Plan PlanOf(const hadoop::ServiceFacts& facts, std::string_view method,
-                    const std::string& text) {
-  Request in;
-  EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(text, &in)) << text;
-  const auto plan = PlanDataServerCall(facts, method, in.SerializeAsString());
-  EXPECT_TRUE(plan.has_value());
-  return plan.value_or(hadoop::Plan());
-}
-
-template <typename Response>
-std::string AnswerText(const hadoop::Plan& plan, const ns::Reply& reply) {
-  const hadoop::Answer answer = hadoop::AnswerTo({}, plan, reply);
-  if (answer.error.has_value()) return answer.error->message;
-  Response out;
-  EXPECT_TRUE(out.ParseFromString(answer.response));
-  return out.ShortDebugString();
-}
-
-// Returns the command as it is in the log.
-std::string Logged(ns::Operation operation) {
-  ns::CommandBatch batch;
-  batch.commands.push_back({.operation = std::move(operation)});
-  return ns::EncodeCommandBatch(batch);
-}
-std::string Logged(const hadoop::Plan& plan) {
-  return Logged(std::get<hadoop::Mutation>(plan.action).operation);
-}
-
-constexpr char kObjectText[] = "object { volume: 1 stamp: 2 bytes: 3 crc32c: 4 }";
-const ns::Object kObject{1, 2, 3, 4};
-
-TEST(PlanDataServerCall, Commands) {
-  const auto volume = PlanOf<OpenVolumeRequestProto>({}, "openVolume", "uri: 's3://b' id: 'i'");
-  EXPECT_EQ(Logged(volume), Logged(ns::OpenVolume{"s3://b", "i"}));
-  EXPECT_EQ(AnswerText<OpenVolumeResponseProto>(volume, {.value = ns::Volume{7, "i", "s3://b"}}),
-            "number: 7 id: \"i\"");
-
-  const auto stamps = PlanOf<ReserveStampsRequestProto>({}, "reserveStamps", "count: 5");
-  EXPECT_EQ(Logged(stamps), Logged(ns::ReserveStamps{5}));
-  EXPECT_EQ(AnswerText<ReserveStampsResponseProto>(stamps, {.value = ns::NewStamps{1001, 5}}),
-            "first: 1001 count: 5");
-
-  const std::string block = "fileId: 10 block: 11 ";
-  const auto store = PlanOf<StoreBlockRequestProto>({}, "storeBlock",
-                                                    block + "generationStamp: 12 " + kObjectText);
-  EXPECT_EQ(Logged(store), Logged(ns::StoreBlock{10, 11, 12, kObject}));
-  EXPECT_EQ(AnswerText<StoreBlockResponseProto>(store, {}), "");
-  EXPECT_EQ(AnswerText<StoreBlockResponseProto>(
-                store, {.code = ns::Code::kBlockNotWritten, .arguments = {"11", "10"}}),
-            "Block 11 of file 10 is not being written any more, so nothing more is stored for it.");
-  const auto empty =
-      PlanOf<StoreBlockRequestProto>({}, "storeBlock", block + "generationStamp: 12");
-  EXPECT_EQ(Logged(empty), Logged(ns::StoreBlock{10, 11, 12, {}}));
-
-  const auto end = PlanOf<EndBlockRecoveryRequestProto>(
-      {}, "endBlockRecovery", block + "generationStamp: 12 " + kObjectText);
-  EXPECT_EQ(Logged(end), Logged(ns::EndBlockRecovery{10, 11, kObject, "", 12}));
-  const auto forget = PlanOf<ForgetObjectsRequestProto>(
-      {}, "forgetObjects",
-      "objects { died: 1 block: 2 stamp: 3 } objects { died: 4 block: 5 stamp: 6 volume: 7 }");
-  EXPECT_EQ(Logged(forget), Logged(ns::ForgetObjects{{{1, 2, 3}, {4, 5, 6}}}));
-}
-
-TEST(PlanDataServerCall, RecoveriesGoToOthersOnlyIfAServerIsGoneForGood) {
-  hadoop::ServiceFacts facts;
-  const Micros start{3600 * kSecond};
-  const auto query = [&] {
-    const auto plan = PlanOf<ListBlockRecoveriesRequestProto>(facts, "listBlockRecoveries",
-                                                              "server: 'a' limit: 4000000000");
-    EXPECT_EQ(AnswerText<ListBlockRecoveriesResponseProto>(
-                  plan, {.value = ns::BlockRecoveries{{{10, {.id = 11, .generation_stamp = 12}}}}}),
-              "recoveries { fileId: 10 block: 11 generationStamp: 12 }");
-    return std::get<ns::ListBlockRecoveries>(std::get<hadoop::Read>(plan.action).query);
-  };
-  EXPECT_TRUE(facts.data_servers.Report(DataServerNamed("a"), start).ok());
-  EXPECT_EQ(query().server, "a");
-  EXPECT_LE(query().limit, 10'000u);
-  EXPECT_THAT(query().live, ElementsAre("a"));
-  EXPECT_THAT(query().not_gone, ElementsAre()) << "this master does not know enough yet";
-  for (Micros now = start; now < start + hadoop::DataServers::kGone; now = now + kSecond) {
-    facts.data_servers.Expire(now + kSecond);
-  }
-  EXPECT_TRUE(
-      facts.data_servers.Report(DataServerNamed("a"), start + hadoop::DataServers::kGone).ok());
-  EXPECT_THAT(query().not_gone, ElementsAre("a"));
-}
-
-TEST(PlanDataServerCall, OneServerDeletesObjects) {
-  hadoop::ServiceFacts facts;
-  for (const char* id : {"b", "a"}) {
-    EXPECT_TRUE(facts.data_servers.Report(DataServerNamed(id), Micros(1)).ok());
-  }
-  const auto plan = [&](const std::string& id) {
-    return PlanOf<ListDeadObjectsRequestProto>(facts, "listDeadObjects",
-                                               "limit: 9 server: '" + id + "'");
-  };
-  const auto query = std::get<ns::ListDeadObjects>(std::get<hadoop::Read>(plan("a").action).query);
-  EXPECT_EQ(query.limit, 9u);
-  EXPECT_EQ(query.dead_for_millis, 600'000u);
-  EXPECT_EQ(AnswerText<ListDeadObjectsResponseProto>(
-                plan("a"), {.value = ns::DeadObjects{{{{1, 2, 3}, kObject}}}}),
-            "objects { died: 1 block: 2 stamp: 3 volume: 1 }");
-  for (const char* other : {"b", "unknown"}) {
-    EXPECT_TRUE(std::holds_alternative<hadoop::Local>(plan(other).action));
-    EXPECT_EQ(hadoop::AnswerLocally(facts, plan(other), {}).response, "");
-  }
-}
-
-TEST(PlanDataServerCall, TheLastBlockOfAFile) {
-  const auto plan =
-      PlanOf<FindLastBlockRequestProto>({}, "findLastBlock", "namespaceId: 2 fileId: 16390");
-  EXPECT_EQ(plan.ns, 2u);
-  EXPECT_EQ(std::get<ns::GetLocatedFileInfo>(std::get<hadoop::Read>(plan.action).query).path,
-            "/.reserved/.inodes/16390");
-  const ns::Block block{11, 12, 3, kObject};
-  ns::LocatedStatus file;
-  const auto answer = [&](const std::string& server) {
-    return AnswerText<FindLastBlockResponseProto>(plan, {.value = file, .server = server});
-  };
-  EXPECT_EQ(answer(""), "") << "a directory";
-  file.locations = ns::BlockLocations();
-  EXPECT_EQ(answer(""), "") << "an empty file";
-  file.locations->last_block = block;
-  file.locations->last_block_complete = true;
-  const std::string stored = "block: 11 generationStamp: 12 bytes: 3 " + std::string(kObjectText);
-  EXPECT_EQ(answer(""), stored + " beingWritten: false");
-  file.locations->last_block_complete = false;
-  EXPECT_EQ(answer("s"), stored + " beingWritten: true server: \"s\"");
-  file.locations->last_block->object = {};
-  EXPECT_EQ(answer("s"), "block: 11 generationStamp: 12 bytes: 3 beingWritten: true server: \"s\"");
-  const auto refused = [&](ns::Code code) {
-    return AnswerText<FindLastBlockResponseProto>(plan, {.code = code, .arguments = {"x"}});
-  };
-  EXPECT_EQ(refused(ns::Code::kInodePathNotFound), "");
-  EXPECT_EQ(refused(ns::Code::kNoSuchNamespace), "Namespace x does not exist on this cluster.");
-}
-
-TEST(PlanDataServerCall, BrokenRequestsAndOtherMethods) {
-  EXPECT_FALSE(PlanDataServerCall({}, "importBatch", "").has_value());
-  const auto plan = PlanDataServerCall({}, "storeBlock", "");
-  ASSERT_TRUE(plan.has_value());
-  EXPECT_THAT(std::get<hadoop::Refusal>(plan->action).error.exception_class,
-              HasSubstr("InvalidProtocolBufferException"));
+DataServerMessageProto Wrapped(const blocks::MasterRequest& request) {
+  DataServerMessageProto message;
+  message.set_encoded(blocks::EncodeMasterRequest(request));
+  return message;
 }
 
 class DataServerCallsTest : public ClientServiceTest {
@@ -183,6 +40,7 @@ class DataServerCallsTest : public ClientServiceTest {
     in.set_capacity(30);
     in.set_used(10);
     in.set_remaining(20);
+    in.set_cluster(0);
     return in;
   }
   template <typename Request>
@@ -192,6 +50,53 @@ class DataServerCallsTest : public ClientServiceTest {
     EXPECT_TRUE(Result(client.get()));
     return std::exchange(results_, {}).at(0);
   }
+  bool FailsOver(std::string_view method, const google::protobuf::MessageLite& request) {
+    auto client = Client("root");
+    client->Submit(kJindoProtocol, method, request);
+    Until(client.get(), [&] { return client->failovers() > 0 || !results_.empty(); });
+    return std::exchange(results_, {}).empty() && client->failovers() > 0;
+  }
+  // Returns the id of the cluster.
+  uint64_t AddVolume() {
+    host_.volumes = {{.number = 1, .id = kVolumeId, .uri = "s3://b/"}};
+    service_.facts().block_manager.SetVolumes(host_.volumes);
+    return service_.facts().block_manager.cluster();
+  }
+  void ReportVolume(const std::string& id, const blocks::VolumeStatus& volume) {
+    ReportDataServerRequestProto report;
+    jindo::FillHeartbeat({.id = id,
+                          .host_name = "host",
+                          .data_port = static_cast<uint16_t>(8000 + id[0]),
+                          .ipc_port = 1,
+                          .cluster = service_.facts().block_manager.cluster(),
+                          .volumes = {volume}},
+                         &report);
+    EXPECT_TRUE(Call("root", "reportDataServer", report).ok());
+  }
+  blocks::Tasks TasksOf(const std::string& server) {
+    blocks::BlockManager& manager = service_.facts().block_manager;
+    return std::get<blocks::Tasks>(manager
+                                       .Respond({manager.cluster(), blocks::Poll{.server = server}},
+                                                {.value = ns::BlockRecoveries{}}, host_.now)
+                                       .value);
+  }
+  // Gives the next command this reply, and returns it when the client has its result.
+  template <typename Operation>
+  Operation AwaitCommand(IpcClient* client, const ns::Reply& reply) {
+    EXPECT_TRUE(Until(client, [&] { return !host_.commands.empty(); }));
+    const node::ClientCommand command = std::exchange(host_.commands, {}).at(0);
+    service_.OnReply({.call = command.call, .reply = reply});
+    EXPECT_TRUE(Result(client));
+    return std::get<Operation>(command.command.operation);
+  }
+  // Answers the next read, and returns it.
+  template <typename Query>
+  Query AnswerRead(IpcClient* client, ns::Value value) {
+    EXPECT_TRUE(Until(client, [&] { return !host_.reads.empty(); }));
+    const node::ClientRead read = std::exchange(host_.reads, {}).at(0);
+    service_.OnReply({.call = read.call, .reply = {.value = std::move(value)}});
+    return std::get<Query>(read.request.query);
+  }
 };
 
 TEST_F(DataServerCallsTest, EveryMasterTakesReports) {
@@ -199,8 +104,7 @@ TEST_F(DataServerCallsTest, EveryMasterTakesReports) {
   const IpcClient::Result reported = Call("root", "reportDataServer", Report("a"));
   ReportDataServerResponseProto out;
   ASSERT_TRUE(reported.ok() && out.ParseFromString(reported.response));
-  EXPECT_EQ(out.ShortDebugString(), "namespaces { id: 11 name: \"test\" }");
-  const hadoop::DataServers& servers = service_.facts().data_servers;
+  const blocks::DataServerRegistry& servers = service_.facts().block_manager.servers();
   ASSERT_EQ(servers.live().size(), 1u);
   EXPECT_EQ(servers.live()[0].address, "127.0.0.1") << "it is where the call comes from";
   EXPECT_EQ(servers.live()[0].host_name, "host-a");
@@ -269,28 +173,184 @@ TEST_F(DataServerCallsTest, ReportsThatCannotBeRight) {
   EXPECT_THAT(fault(Report("a b")), HasSubstr("The id of a data server"));
   EXPECT_THAT(Call("alice", "reportDataServer", Report("a")).error->message,
               HasSubstr("Superuser privilege is required for operation reportDataServer"));
-  EXPECT_TRUE(service_.facts().data_servers.live().empty());
+  EXPECT_TRUE(service_.facts().block_manager.servers().live().empty());
 }
 
-TEST_F(DataServerCallsTest, TheOthersGoToTheNode) {
-  ReserveStampsRequestProto request;
-  request.set_count(5);
-  EXPECT_THAT(Call("alice", "reserveStamps", request).error->message,
-              HasSubstr("Superuser privilege is required for operation reserveStamps"));
+TEST_F(DataServerCallsTest, CallsGoToTheNode) {
+  const auto request = Wrapped({AddVolume(), ns::ReserveStamps{5}});
+  ExpectSuperusersOnly("reserveStamps", request);
   auto client = Client("root");
-  client->Submit(kJindoProtocol, "reserveStamps", request);
-  ASSERT_TRUE(Until(client.get(), [&] { return host_.commands.size() == 1; }));
-  EXPECT_EQ(std::get<ns::ReserveStamps>(host_.commands[0].command.operation).count, 5u);
-  service_.OnReply({.call = host_.commands[0].call, .reply = {.value = ns::NewStamps{1, 5}}});
+  const auto run = [&](const ns::Reply& reply) {
+    client->Submit(kJindoProtocol, "reserveStamps", request);
+    EXPECT_EQ(AwaitCommand<ns::ReserveStamps>(client.get(), reply).count, 5u);
+    return std::exchange(results_, {}).at(0);
+  };
+  const ns::Position position = ns::Position::Of(1, 9);
+  DataServerMessageProto out;
+  ASSERT_TRUE(
+      out.ParseFromString(run({.value = ns::NewStamps{1, 5}, .position = position}).response));
+  EXPECT_EQ(blocks::DecodeMasterResponse(out.encoded()),
+            (blocks::MasterResponse{position, ns::NewStamps{1, 5}}));
+  EXPECT_FALSE(run({.code = ns::Code::kBlockNotWritten, .arguments = {"11", "10"}}).ok());
+
+  const blocks::MasterRequest list{0, ns::ListVolumes{}};
+  client->Submit(kJindoProtocol, blocks::MethodOf(list.call), Wrapped(list));
+  AnswerRead<ns::ListVolumes>(client.get(), ns::VolumeList{});
   ASSERT_TRUE(Result(client.get()));
   EXPECT_TRUE(results_[0].ok());
-  FindLastBlockRequestProto find;
-  find.set_namespaceid(3);
-  find.set_fileid(16390);
-  client->Submit(kJindoProtocol, "findLastBlock", find);
-  ASSERT_TRUE(Until(client.get(), [&] { return host_.reads.size() == 1; }));
-  EXPECT_EQ(host_.reads[0].request.ns, 3u) << "not the one whose port was called";
-  service_.OnReply({.call = host_.reads[0].call, .reply = {.value = ns::Absent{}}});
+}
+
+TEST_F(DataServerCallsTest, OldServersAreToldToUpgrade) {
+  ReportDataServerRequestProto report = Report("a");
+  report.clear_cluster();
+  for (const char* method : {"reportDataServer", "openVolume", "reserveStamps", "storeBlock",
+                             "listBlockRecoveries", "endBlockRecovery", "findLastBlock",
+                             "listDeadObjects", "forgetObjects", "listUsedObjects"}) {
+    EXPECT_TRUE(IsDataServerCall(method));
+    EXPECT_THAT(Call("root", method, report).error->message, HasSubstr("Upgrade storaged"));
+  }
+  EXPECT_THAT(Call("root", "storeBlock", Wrapped({0, ns::ListVolumes{}})).error->message,
+              HasSubstr("cannot decode"));
+}
+
+TEST_F(DataServerCallsTest, OnlyAServingMasterSaysThatAServerIsForeign) {
+  const uint64_t other = AddVolume() + 1;
+  ReportDataServerRequestProto report = Report("a");
+  report.set_cluster(other);
+  const auto request = Wrapped({other, ns::ReserveStamps{5}});
+  EXPECT_EQ(Call("root", "reportDataServer", report).error->exception_class, "java.io.IOException");
+  EXPECT_EQ(Call("root", "reserveStamps", request).error->exception_class, "java.io.IOException");
+  host_.serving = false;
+  EXPECT_TRUE(FailsOver("reportDataServer", report));
+  EXPECT_TRUE(FailsOver("reserveStamps", request));
+  EXPECT_TRUE(host_.commands.empty());
+}
+
+TEST_F(DataServerCallsTest, TheReportHasVolumesAndFaults) {
+  AddVolume();
+  const auto report = [&] {
+    ClusterReportResponseProto out;
+    EXPECT_TRUE(
+        out.ParseFromString(Call("alice", "clusterReport", ClusterReportRequestProto()).response));
+    return out;
+  };
+  EXPECT_EQ(report().corruptblocks(), 2u);
+  EXPECT_FALSE(report().volumes(0).readable());
+  ReportVolume("a", {.number = 1, .role = blocks::StoreRole::kGuest});
+  ReportVolume("b",
+               {.number = 1, .writable = false, .role = blocks::StoreRole::kOwner, .claims = 1});
+  ReportVolume("c", {.number = 1, .claims = 2});
+  EXPECT_EQ(report().volumes(0).ShortDebugString(),
+            "number: 1 uri: \"s3://b/\" id: \"0123456789abcdef\" role: ROLE_OWNER readable: true "
+            "writable: false servers: 3");
+}
+
+TEST_F(DataServerCallsTest, AClaimReachesTheDataServers) {
+  AddVolume();
+  ExpectSuperusersOnly("claimStore", ClaimStoreRequestProto());
+  EXPECT_FALSE(Call("root", "claimStore", ClaimStoreRequestProto()).ok());
+  ReportVolume("a", {.number = 1, .role = blocks::StoreRole::kGuest, .claims = 2});
+  EXPECT_TRUE(Call("root", "claimStore", ClaimStoreRequestProto()).ok());
+  EXPECT_THAT(TasksOf("a").claims, ElementsAre(blocks::Tasks::Claim{1, 2}));
+}
+
+TEST_F(DataServerCallsTest, AVolumeMovesOnlyWhileNoServerHasIt) {
+  AddVolume();
+  MoveVolumeRequestProto request;
+  request.set_fromuri("s3://other");
+  request.set_touri("s3://new");
+  ExpectSuperusersOnly("moveVolume", request);
+  EXPECT_THAT(Call("root", "moveVolume", request).error->message, HasSubstr("No volume is at"));
+  request.set_fromuri("s3://b");
+  ReportVolume("a", {.number = 1});
+  EXPECT_THAT(Call("root", "moveVolume", request).error->message, HasSubstr("Stop them"));
+  service_.facts().block_manager.servers().Leave("a");
+  auto client = Client("root");
+  client->Submit(kJindoProtocol, "moveVolume", request);
+  const auto move = AwaitCommand<ns::MoveVolume>(client.get(), {});
+  EXPECT_EQ(move.number, 1u);
+  EXPECT_EQ(move.uri, "s3://new");
+  results_.clear();
+  host_.volumes[0].uri = "s3://new";
+  EXPECT_TRUE(Call("root", "moveVolume", request).ok()) << "the call is repeated";
+}
+
+TEST_F(DataServerCallsTest, HoldsAreCommands) {
+  HoldObjectsRequestProto request;
+  request.set_id(1);
+  request.set_since(2);
+  request.set_millis(3);
+  ExpectSuperusersOnly("holdObjects", request);
+  auto client = Client("root");
+  client->Submit(kJindoProtocol, "holdObjects", request);
+  const auto hold = AwaitCommand<ns::HoldObjects>(client.get(), {});
+  EXPECT_THAT((std::vector{hold.id, hold.since, hold.millis}), ElementsAre(1, 2, 3));
+}
+
+TEST_F(DataServerCallsTest, AnOldBlockGetsClusterAndVolume) {
+  const uint64_t cluster = AddVolume();
+  GrantOldBlockRequestProto request;
+  request.set_block(5);
+  request.set_location("nonsense");
+  EXPECT_FALSE(Call("root", "grantOldBlock", request).ok());
+  const ns::Object object{1, 2, 3, 4};
+  request.set_location(blocks::EncodeBlockToken({.ns = 11, .object = object}));
+  GrantOldBlockResponseProto out;
+  ASSERT_TRUE(out.ParseFromString(Call("root", "grantOldBlock", request).response));
+  EXPECT_EQ(blocks::DecodeBlockToken(out.identifier()),
+            (blocks::BlockToken{cluster, 11, 0, false, object, blocks::TagOf(kVolumeId), 3}));
+}
+
+TEST_F(DataServerCallsTest, FaultsAreThoseOfThePortsNamespace) {
+  const ns::BlockFaults::One ours{11, 1, "/f", {8, 9, 10}, ns::BlockFault::kCorrupt};
+  const ns::BlockFaults::One foreign{12, 2, "/g", {7, 9, 10}, ns::BlockFault::kMissing};
+  ExpectSuperusersOnly("listBlockFaults", ListBlockFaultsRequestProto());
+  auto client = Client("root");
+  client->Submit(kJindoProtocol, "listBlockFaults", ListBlockFaultsRequestProto());
+  AnswerRead<ns::ListBlockFaults>(client.get(), ns::BlockFaults{{foreign, ours}, 8});
+  ASSERT_TRUE(Result(client.get()));
+  ListBlockFaultsResponseProto page;
+  ASSERT_TRUE(page.ParseFromString(std::exchange(results_, {})[0].response));
+  EXPECT_EQ(page.ShortDebugString(),
+            "faults { path: \"/f\" fileId: 1 block: 8 generationStamp: 9 bytes: 10 fault: CORRUPT "
+            "} next: 8");
+
+  // Hadoop's clients would stop at an empty page.
+  ::hadoop::hdfs::ListCorruptFileBlocksRequestProto request;
+  request.set_path("/");
+  client->Submit(hadoop::kClientProtocol, "listCorruptFileBlocks", request);
+  AnswerRead<ns::ListBlockFaults>(client.get(), ns::BlockFaults{{foreign}, 7});
+  EXPECT_EQ(AnswerRead<ns::ListBlockFaults>(client.get(), ns::BlockFaults{{ours}}).after, 7u);
+  ASSERT_TRUE(Result(client.get()));
+  ::hadoop::hdfs::ListCorruptFileBlocksResponseProto out;
+  ASSERT_TRUE(out.ParseFromString(results_[0].response));
+  EXPECT_THAT(out.corrupt().files(), ElementsAre("/f"));
+}
+
+TEST_F(DataServerCallsTest, ABadBlockWithoutATokenIsFoundThroughItsLocations) {
+  AddVolume();
+  ReportVolume("a", {.number = 1, .role = blocks::StoreRole::kOwner});
+  auto client = Client("alice");
+  ::hadoop::hdfs::GetBlockLocationsRequestProto open;
+  open.set_src("/f");
+  open.set_offset(0);
+  open.set_length(1);
+  client->Submit(hadoop::kClientProtocol, "getBlockLocations", open);
+  AnswerRead<ns::GetBlockLocations>(client.get(),
+                                    ns::BlockLocations{.blocks = {{.id = 5}}, .file_id = 16390});
+  ASSERT_TRUE(Result(client.get()));
+  ::hadoop::hdfs::GetBlockLocationsResponseProto located;
+  ASSERT_TRUE(located.ParseFromString(std::exchange(results_, {})[0].response));
+  ::hadoop::hdfs::ReportBadBlocksRequestProto report;
+  for (const uint64_t id : {uint64_t{5}, 5 + uint64_t{RecentBlocks::kSlots}}) {
+    ::hadoop::hdfs::LocatedBlockProto* const block = report.add_blocks();
+    *block = located.locations().blocks(0);
+    block->mutable_b()->set_blockid(id);
+    block->mutable_blocktoken()->set_identifier("");
+  }
+  client->Submit(hadoop::kClientProtocol, "reportBadBlocks", report);
+  ASSERT_TRUE(Result(client.get()));
+  EXPECT_THAT(TasksOf("a").suspects, ElementsAre(blocks::Suspect{16390, 5}));
 }
 
 }  // namespace

@@ -33,7 +33,7 @@ void ObserverClients::Remember(const std::string& client) {
   recent_.insert(client);
 }
 
-bool KnowsLocations(const hadoop::DataServers& servers, const ns::Reply& reply) {
+bool KnowsLocations(const blocks::DataServerRegistry& servers, const ns::Reply& reply) {
   const auto has_blocks = [](const ns::BlockLocations& file) {
     return file.last_block.has_value();
   };
@@ -50,8 +50,8 @@ bool KnowsLocations(const hadoop::DataServers& servers, const ns::Reply& reply) 
       },
       reply.value);
   if (!names_blocks) return true;
-  if (servers.exist() && servers.live().empty()) return false;
-  // Without a writer to ask, a client would take the last block for empty.
+  if (servers.exist() && servers.CountReady() == 0) return false;
+  // The leader may hear a writer that this master does not.
   const std::vector<std::string> writers = ns::ServersIn(reply.server);
   return std::all_of(writers.begin(), writers.end(),
                      [&](const std::string& id) { return servers.FindLive(id) != nullptr; });

@@ -6,8 +6,8 @@
 
 #include "absl/container/flat_hash_set.h"
 
+#include "core/blocks/data_server_registry.h"
 #include "core/ns/reply.h"
-#include "net/hadoop/data_servers.h"
 #include "net/hadoop/ipc_session.h"
 
 namespace jfs::net {
@@ -35,7 +35,7 @@ class ObserverClients {
 
 // Returns whether this master can say where the blocks in `reply` are. Data servers report to all
 // masters, but a follower may not have heard those that the leader hears.
-bool KnowsLocations(const hadoop::DataServers& servers, const ns::Reply& reply);
+bool KnowsLocations(const blocks::DataServerRegistry& servers, const ns::Reply& reply);
 
 }  // namespace jfs::net
 

@@ -42,12 +42,12 @@ TEST(ObserverClientsTest, SilentClientsAreForgotten) {
 
 TEST(KnowsLocationsTest, NeedsSomeServerAndAllWriters) {
   ns::Reply reply{.value = ns::BlockLocations{.last_block = ns::Block{}}};
-  hadoop::DataServers servers;
+  blocks::DataServerRegistry servers;
   EXPECT_TRUE(KnowsLocations(servers, reply)) << "a cluster without data servers";
   servers.Expect(Micros(kSecond));
   EXPECT_FALSE(KnowsLocations(servers, reply));
   EXPECT_TRUE(KnowsLocations(servers, {.value = ns::BlockLocations{}})) << "an empty file";
-  const hadoop::DataServer one = {
+  const blocks::DataServerInfo one = {
       .id = "one", .address = "127.0.0.1", .host_name = "box", .data_port = 1, .ipc_port = 2};
   ASSERT_TRUE(servers.Report(one, Micros(kSecond)).ok());
   EXPECT_TRUE(KnowsLocations(servers, reply));
@@ -123,7 +123,7 @@ TEST_F(ObserverServiceTest, WhatAMasterKnowsItselfWaitsForThePositionToo) {
 
 TEST_F(ObserverServiceTest, AFollowerThatHearsNoDataServerSendsTheClientOn) {
   AskForRole();
-  service_.facts().data_servers.Expect(host_.now);
+  service_.facts().block_manager.servers().Expect(host_.now);
   GetBlockLocationsRequestProto request;
   request.set_src("/f");
   request.set_offset(0);

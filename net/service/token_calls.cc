@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/concat.h"
+#include "core/blocks/block_token.h"
 #include "net/hadoop/delegation_token.h"
 #include "net/security/cipher.h"
 #include "net/service/client_service.h"
@@ -88,8 +89,18 @@ void ClientService::GrantOldBlock(const Request& request, MethodStats* stats) {
     return Refuse(request.handle, hadoop::BadRequestError(request.call.method), stats);
   }
   if (!host_->Serving()) return Refuse(request.handle, NotServing(hadoop::Category::kRead), stats);
+  const std::optional<blocks::BlockToken> old = blocks::DecodeBlockToken(in.location());
+  if (!old.has_value()) {
+    return Refuse(request.handle,
+                  hadoop::IllegalArgumentError("The location is no block token of this release."),
+                  stats);
+  }
+  const ns::Block block{.id = in.block(),
+                        .bytes = old->bytes != 0 ? old->bytes : old->object.bytes,
+                        .object = old->object};
   ::hadoop::common::TokenProto token;
-  token.set_identifier(in.location());
+  token.set_identifier(blocks::EncodeBlockToken(
+      facts_.block_manager.MakeToken(old->ns, old->file_id, block, /*open=*/false)));
   hadoop::GrantAccess(facts_, in.block(), /*writes=*/false, &token);
   ::jfs::jindo::GrantOldBlockResponseProto out;
   out.set_identifier(token.identifier());

@@ -8,6 +8,7 @@
 #include "net/client/file_system.h"
 #include "net/hadoop/ipc_client.h"
 #include "net/webhdfs/answers.h"
+#include "net/webhdfs/fsck_page.h"
 #include "net/webhdfs/operations.h"
 #include "net/webhdfs/request.h"
 
@@ -76,35 +77,57 @@ Gateway::Gateway(const Options& options) : admission_(options.admission), login_
 
 HttpRoute Gateway::Route(const HttpRequest& http) const {
   if (const client::Outcome refused = admission_.Check(http)) return AnswerFailure(*refused);
-  client::Answer<Request> request = ParseRequest(http.target);
+  const client::Answer<Request> request = ParseRequest(http.target);
   if (!request.ok()) return AnswerFailure(request.failure());
-  const client::Answer<std::optional<Identity>> identity = Identify(login_, http, *request);
-  if (!identity.ok()) return AnswerFailure(identity.failure());
-  if (!identity->has_value()) return DemandLogin(/*offers_spnego=*/true);
-  request->user = (*identity)->user;
+  client::Answer<HttpRoute> route =
+      Dispatch(http, *request, FindOperation(http.method, request->op));
+  if (!route.ok()) return AnswerFailure(route.failure());
+  return *std::move(route);
+}
+
+HttpRoute Gateway::RouteFsck(const HttpRequest& http, bool lists_files) const {
+  if (client::Outcome refused = admission_.Check(http)) {
+    refused->message.insert(0, "fsck has the access rules of WebHDFS. ");
+    return RefuseFsck(http, *refused);
+  }
+  const client::Answer<Request> request = ParseFsckRequest(http.target);
+  if (!request.ok()) return RefuseFsck(http, request.failure());
+  client::Answer<const Operation*> operation = &FsckOperation(lists_files);
+  if (http.method != "GET") operation = client::Misuse("fsck needs the method GET.");
+  client::Answer<HttpRoute> route = Dispatch(http, *request, operation);
+  if (!route.ok()) return RefuseFsck(http, route.failure());
+  return *std::move(route);
+}
+
+client::Answer<HttpRoute> Gateway::Dispatch(
+    const HttpRequest& http, Request request,
+    const client::Answer<const Operation*>& operation) const {
+  const client::Answer<std::optional<Identity>> identity = Identify(login_, http, request);
+  if (!identity.ok()) return identity.failure();
+  if (!identity->has_value()) return HttpRoute(DemandLogin(/*offers_spnego=*/true));
+  request.user = (*identity)->user;
   // Hadoop's client logs in with such a request before it asks for a token.
-  if (http.method == "OPTIONS" && login_.kerberos != nullptr) return HttpResponse();
-  const client::Answer<const Operation*> operation = FindOperation(http.method, request->op);
-  if (!operation.ok()) return AnswerFailure(operation.failure());
-  const std::string name = request->text("namespace");
+  if (http.method == "OPTIONS" && login_.kerberos != nullptr) return HttpRoute(HttpResponse());
+  if (!operation.ok()) return operation.failure();
+  const std::string name = request.text("namespace");
   const auto masters = std::find_if(namespaces_.begin(), namespaces_.end(), [&](const auto& one) {
     return name.empty() || one->name() == name;
   });
   if (masters == namespaces_.end()) {
-    return AnswerFailure(RefuseParameter("namespace", Concat("there is no namespace ", name, ".")));
+    return RefuseParameter("namespace", Concat("there is no namespace ", name, "."));
   }
-  const auto run = [masters = *masters, operation = *operation, request = *std::move(request),
+  const auto run = [masters = *masters, operation = *operation, request = std::move(request),
                     origin = http.origin(), identity = **identity,
                     relayed_for =
                         IsFromThisMachine(http) ? "" : http.peer](HttpExchange* exchange) {
     masters->Serve(*operation, {request, origin, nullptr, exchange}, identity, relayed_for);
   };
-  return HttpWork{
+  return HttpRoute(HttpWork{
       .run = run,
       .if_busy = AnswerFailure(
           {.exception_class = "org.apache.hadoop.ipc.RetriableException",
            .message = "This master serves too many requests of WebHDFS. Try again, or ask another "
-                      "master."})};
+                      "master."})});
 }
 
 HttpResponse RefuseWebHdfs(std::string reason) {

@@ -10,6 +10,7 @@
 #include "net/socket.h"
 #include "net/webhdfs/admission.h"
 #include "net/webhdfs/identity.h"
+#include "net/webhdfs/operations.h"
 
 namespace jfs::net::webhdfs {
 
@@ -30,9 +31,15 @@ class Gateway {
 
   // Returns a refusal, or the work. Never blocks. REQUIRES: the path IsWebHdfs.
   HttpRoute Route(const HttpRequest& request) const;
+  // Does the same for `hdfs fsck`, with the same rules of access. See fsck_page.h.
+  HttpRoute RouteFsck(const HttpRequest& request, bool lists_files) const;
 
  private:
   class Masters;
+  // Finds the user and the namespace, and returns the work. `operation` may be a refusal.
+  client::Answer<HttpRoute> Dispatch(const HttpRequest& http, Request request,
+                                     const client::Answer<const Operation*>& operation) const;
+
   const Admission admission_;
   const GatewayLogin login_;
   std::vector<std::shared_ptr<Masters>> namespaces_;

@@ -115,6 +115,15 @@ Described Describe(const ns::BeginBackfill&) { return Name("backfillMirror"); }
 Described Describe(const ns::RenameNamespace& call) {
   return Name("renameNamespace", call.from, call.to);
 }
+Described Describe(const ns::HoldObjects& call) {
+  return Name(call.millis == 0 ? "releaseObjects" : "holdObjects");
+}
+Described Describe(const ns::MoveVolume& call) {
+  AuditEvent event = Name("moveVolume", Concat("volume ", call.number));
+  event.target = call.uri;  // no path: it keeps its slashes
+  ns::CutText(kMostPathBytes, &event.target);
+  return event;
+}
 
 Described Describe(const ns::IssueToken&) { return Name("getDelegationToken"); }
 Described Describe(const ns::RenewToken& call) {
@@ -147,7 +156,8 @@ concept WriterStep = OneOf<Call, ns::AddBlock, ns::Complete, ns::AbandonBlock, n
 template <typename Call>
 concept DataServerCall =
     OneOf<Call, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock, ns::EndBlockRecovery,
-          ns::ForgetObjects, ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects>;
+          ns::ForgetObjects, ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects,
+          ns::MarkBlock, ns::ListVolumes, ns::FindBlock, ns::ListBlockFaults>;
 template <typename Call>
 concept LeaderCommand =
     OneOf<Call, ns::CreateNamespace, ns::Advance, ns::FinishDeletes, ns::SetLimits,

@@ -22,14 +22,21 @@ void BlockStore::Put(DecisionKey who, std::string name, std::string bytes, Done 
       std::move(done));
 }
 
-void BlockStore::Delete(DecisionKey who, std::string name, Done done) {
+void BlockStore::Delete(DecisionKey who, std::vector<std::string> names, Done done) {
   Request(
       who,
-      [this, name = std::move(name)] {
-        objects_.erase(name);
-        deleted_.insert(name);
+      [this, names = std::move(names)] {
+        for (const std::string& name : names) objects_.erase(name);
+        deleted_.insert(names.begin(), names.end());
       },
       std::move(done));
+}
+
+const std::string* BlockStore::FindBySuffix(std::string_view suffix) const {
+  for (const auto& [name, bytes] : objects_) {
+    if (name.ends_with(suffix)) return &bytes;
+  }
+  return nullptr;
 }
 
 std::optional<std::string> BlockStore::Read(DecisionKey who, const std::string& name) const {

@@ -6,6 +6,9 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
 
 #include "absl/functional/any_invocable.h"
 
@@ -41,12 +44,19 @@ class BlockStore {
 
   // `who` identifies the request, uniquely in the whole run.
   void Put(DecisionKey who, std::string name, std::string bytes, Done done);
-  void Delete(DecisionKey who, std::string name, Done done);
+  void Delete(DecisionKey who, std::vector<std::string> names, Done done);
+  // A request without an effect.
+  void Reach(DecisionKey who, Done done) {
+    Request(
+        who, [] {}, std::move(done));
+  }
   // Returns an object at once, or nothing if there is none. One bit can be wrong.
   std::optional<std::string> Read(DecisionKey who, const std::string& name) const;
 
   // All objects, for oracles.
   const std::map<std::string, std::string>& objects() const { return objects_; }
+  // Returns the first object whose name ends so, or null.
+  const std::string* FindBySuffix(std::string_view suffix) const;
   bool WasDeleted(const std::string& name) const { return deleted_.contains(name); }
 
  private:

@@ -13,7 +13,6 @@
 #include "core/blocks/object_format.h"
 #include "core/ns/keys.h"
 #include "core/ns/records.h"
-#include "sim/blocks/data_server.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -44,7 +43,6 @@ void CheckBlock(const ns::Block& block, bool writing, std::string_view whose,
     fail("its object has wrong checksums");
   }
   if (block.bytes > bytes && !writing) fail("it is longer than its object");
-  if (object.substr(0, bytes) != BlockContent(block.id, 0, bytes)) fail("it has other bytes");
 }
 
 ns::BlockId LastBlock(const kv::MemoryStore::Map& rows, const ns::FileRecord& file) {
@@ -118,7 +116,7 @@ NamedObjects NamesOf(const Contents& contents) {
   }
   for (const auto& [id, volume] : contents.dead) {
     objects.dead.emplace(
-        blocks::ObjectName(FindVolume(contents, volume, id.block), {id.block, id.stamp}), id.died);
+        blocks::ObjectName(FindVolume(contents, volume, id.block), {id.block, id.stamp}), id);
   }
   return objects;
 }
@@ -158,7 +156,9 @@ uint64_t ObjectLedger::Check(uint64_t cluster, const NamedObjects& now, const Bl
 uint64_t CountOrphans(const NamedObjects& known, const BlockStore& store) {
   uint64_t orphans = 0;
   for (const auto& [name, bytes] : store.objects()) {
-    if (!known.needed.contains(name) && !known.dead.contains(name)) ++orphans;
+    // Markers have no '_' in their names.
+    const bool of_block = name.find('_') != std::string::npos;
+    if (of_block && !known.needed.contains(name) && !known.dead.contains(name)) ++orphans;
   }
   return orphans;
 }

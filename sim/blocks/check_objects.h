@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "core/kv/memory_store.h"
+#include "core/ns/query.h"
 #include "sim/block_store/block_store.h"
 
 namespace jfs::sim {
@@ -15,14 +16,14 @@ namespace jfs::sim {
 // The objects in some rows of a namespace, by their names.
 struct NamedObjects {
   std::map<std::string, uint64_t> needed;  // with the id of the file
-  std::map<std::string, uint64_t> dead;    // with the position where the block lost it
+  std::map<std::string, ns::DeadObjectId> dead;
 };
 
 // Returns the objects in these rows of a namespace.
 NamedObjects FindObjects(const kv::MemoryStore::Map& rows);
 
 // Checks that every stored block in these rows of a namespace can be read: its object exists, and
-// has the bytes that its writer wrote. Violates otherwise; `whose` says in the message which rows
+// has the checksums of its row. Violates otherwise; `whose` says in the message which rows
 // these are. Returns the same as FindObjects.
 NamedObjects CheckObjects(std::string_view whose, const kv::MemoryStore::Map& rows,
                           const BlockStore& store);

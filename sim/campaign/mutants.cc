@@ -53,11 +53,12 @@ Hunt HuntInRaft(const RunOptions& run, const MutantOptions& how) {
   return hunt;
 }
 
-Hunt HuntInClusters(RunOptions run, const MutantOptions& how) {
+Hunt HuntInClusters(RunOptions run, bool needs_contents, const MutantOptions& how) {
   const Stopwatch stopwatch;
   Splitter splitter;
   Hunt hunt;
   for (; hunt.seconds <= how.seconds; ++run.seed) {
+    if (needs_contents && DrawConfig(run).data_servers == 0) continue;
     const RunResult result = how.run(&run, how.splits ? &splitter : nullptr);
     ++hunt.runs;
     hunt.seconds = stopwatch.seconds();
@@ -82,7 +83,8 @@ Hunt HuntMutant(const Mutant& mutant, uint64_t base, const MutantOptions& how) {
   if (how.unexposed) {
     for (const FaultKind fault : mutant.exposed_by) run.allowed.Remove(fault);
   }
-  return TierOf(mutant, how) == Tier::kRaft ? HuntInRaft(run, how) : HuntInClusters(run, how);
+  if (TierOf(mutant, how) == Tier::kRaft) return HuntInRaft(run, how);
+  return HuntInClusters(run, /*needs_contents=*/mutant.name[0] == 'D', how);
 }
 
 std::string EncodeHunt(const Hunt& hunt) {

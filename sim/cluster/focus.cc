@@ -41,9 +41,9 @@ void FocusOnLeases(Random& random, RunConfig& config) {
 // Each writer comes back to its file again and again.
 void FocusOnContents(Random& random, RunConfig& config) {
   DoWithoutMirror(config);
-  config.data_servers = static_cast<int>(random.Between(2, 3));
+  config.data_servers = static_cast<int>(random.Between(2, 4));
   config.own_files = true;
-  SwitchOn({FaultKind::kNetReset}, config);
+  SwitchOn({FaultKind::kNetReset, FaultKind::kDataServerCrash}, config);
   config.blocks.latency_high = std::min(config.blocks.latency_high, 50 * kMillisecond);
 }
 

@@ -225,7 +225,7 @@ RunConfig DrawConfig(const RunOptions& options) {
   raft.cached_bytes = std::max<uint64_t>(raft.cached_bytes, std::min(waiting, kUsuallyWaiting));
   DrawMirror(swarm, config);
 
-  if (swarm.Coin(290)) config.data_servers = static_cast<int>(swarm.Between(291, 1, 3));
+  if (swarm.Coin(290)) config.data_servers = static_cast<int>(swarm.Between(291, 1, 4));
   BlockStoreOptions& blocks = config.blocks;
   blocks.latency_high = swarm.OneOf(292, {2, 50, 500}) * kMillisecond;
   blocks.late = Ratio{1, static_cast<uint32_t>(swarm.OneOf(293, {8, 40, 200}))};

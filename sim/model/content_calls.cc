@@ -115,6 +115,9 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Concat& call) {
   for (const std::string& path : call.sources) {
     const Tree source = Find(root(), Split(path));
     joined.blocks.insert(joined.blocks.end(), source->blocks.begin(), source->blocks.end());
+    for (const ns::Block& block : source->blocks) {
+      if (Branch().has_value()) state_.highest_moved = std::max(state_.highest_moved, block.id);
+    }
     more.names -= 1;
     more.space += static_cast<int64_t>(source->Length()) *
                   (int64_t{joined.replication} - int64_t{source->replication});

@@ -92,6 +92,9 @@ class ReferenceNamespace::Execution {
   ns::Value operator()(const ns::StoreBlock& call);
   ns::Value operator()(const ns::EndBlockRecovery& call);
   ns::Value operator()(const ns::ForgetObjects& call);
+  ns::Value operator()(const ns::MarkBlock& call);
+  ns::Value operator()(const ns::MoveVolume& call);
+  ns::Value operator()(const ns::HoldObjects& call);
 
   // token_calls.cc
   ns::Value operator()(const ns::IssueToken& call);
@@ -158,6 +161,12 @@ class ReferenceNamespace::Execution {
   // Finds the last block of an open file, for a data server. `ns_` is then the namespace of the
   // file. Throws.
   Names FindForServer(ns::InodeId id, ns::BlockId block, const ns::Object& object, bool recovering);
+  // Returns the file with this id in any namespace, or null.
+  Tree FindAnywhere(ns::InodeId id) const;
+  // Throws the refusal of an object that comes too late. It may become garbage, which is a change.
+  [[noreturn]] void RefuseLate(ns::InodeId id, ns::BlockId block, const ns::Object& object);
+  // Returns the branch of the volumes that are bound to namespaces, or nothing if there are none.
+  std::optional<uint64_t> Branch() const;
 
   // A file that is being written.
   struct OpenFile {
@@ -191,6 +200,7 @@ void CheckExists(const Walk& walk);
 std::optional<Refusal> RefusalInSafeMode(const ns::Operation& operation);
 
 inline constexpr uint16_t kModeBits = 01777;
+inline constexpr int kLineageShift = 48;  // in ids and stamps
 
 inline Names ParentOf(Names names) {
   names.pop_back();

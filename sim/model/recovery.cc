@@ -10,7 +10,6 @@ namespace jfs::sim::model {
 namespace {
 
 constexpr char kLoaded[] = "end";  // the cursor after the last row
-constexpr int kLineageShift = 48;
 constexpr int kLineages = 32768;
 
 }  // namespace
@@ -97,6 +96,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::FinishRecovery& ca
   state_.leases = lost.leases;
   state_.next_lease = lost.next_lease;
   state_.volumes = lost.volumes;
+  state_.faults = lost.faults;
   state_.least_wall = source.wall.value;
   state_.sequence = source.last;
   state_.lineage = source.lineage;
@@ -118,6 +118,11 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::BeginLineage& call
     throw WithAnyMessage(IOException(""));
   }
   StartLineage(static_cast<uint16_t>(state_.lineage + 1), call.skip);
+  for (ns::VolumeInfo& volume : state_.volumes) {
+    if (volume.namespaces.empty()) continue;
+    volume.branch = call.skip;
+    changed_ = true;
+  }
   state_.journal_is_log = false;
   return std::monostate{};
 }
@@ -129,7 +134,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::ClaimRecovered& ca
   if (state_.recovery != Recovery::kFinished || call.lineage != state_.lineage + 1) {
     throw WithAnyMessage(IOException(""));
   }
-  StartLineage(call.lineage, 0);
+  StartLineage(call.lineage, Branch().value_or(0));
   state_.recovery = Recovery::kNone;
   state_.source = {};
   state_.cursor.clear();

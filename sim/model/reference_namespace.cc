@@ -20,7 +20,7 @@ ReferenceNamespace::ReferenceNamespace(FirstIds first) {
 
 ReferenceNamespace::Version ReferenceNamespace::Newest() const {
   return {state_.trees,      state_.safe_mode, state_.sequence, state_.recovery, state_.leases,
-          state_.next_lease, state_.volumes,   state_.tokens,   state_.lineage};
+          state_.next_lease, state_.volumes,   state_.faults,   state_.tokens,   state_.lineage};
 }
 
 std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {

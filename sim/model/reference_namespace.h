@@ -85,6 +85,9 @@ class ReferenceNamespace {
   using Trees = std::map<ns::NamespaceId, NamedTree>;
   using Leases = std::map<std::string, ns::LeaseId>;
 
+  // What data servers have found, by the stamp of the object.
+  using Faults = std::map<uint64_t, ns::BlockFault>;
+
   enum class Recovery { kNone, kLoading, kFinished, kFailed };
 
   struct Version {
@@ -95,7 +98,8 @@ class ReferenceNamespace {
     // Reads do not need these, but a recovery brings them back.
     Leases leases = {};
     ns::LeaseId next_lease = 1;
-    std::vector<ns::Volume> volumes = {};
+    std::vector<ns::VolumeInfo> volumes = {};
+    Faults faults = {};
     // Reads need these, but a recovery does not bring them back.
     Tokens tokens = {};
     uint16_t lineage = 1;
@@ -114,8 +118,10 @@ class ReferenceNamespace {
     uint64_t sequence = 0;
     uint16_t lineage = 1;
     bool mirror_decided = false;
-    bool journal_is_log = false;      // then each command has a position of its own
-    std::vector<ns::Volume> volumes;  // by number, from 1
+    bool journal_is_log = false;          // then each command has a position of its own
+    std::vector<ns::VolumeInfo> volumes;  // by number, from 1; only bound ones have a branch
+    Faults faults;
+    ns::BlockId highest_moved = 0;  // by a concat, while a volume was bound
     Tokens tokens;
     Recovery recovery = Recovery::kNone;
     ns::BeginRecovery source;  // what is being recovered; `cursor` says how far that is

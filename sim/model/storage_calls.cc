@@ -1,5 +1,7 @@
 // Calls of data servers, which keep the contents of files.
 
+#include <algorithm>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,16 +13,89 @@
 #include "sim/model/path.h"
 
 namespace jfs::sim::model {
+namespace {
+
+ns::Volume VolumeOf(const ns::VolumeInfo& info) { return {info.number, info.id, info.uri}; }
+
+bool HasObject(const Tree& file, ns::BlockId id, uint64_t stamp) {
+  if (file == nullptr) return false;
+  return std::any_of(file->blocks.begin(), file->blocks.end(), [&](const ns::Block& block) {
+    return block.id == id && block.object.exists() && block.object.stamp == stamp;
+  });
+}
+
+// Returns the branch of a cluster whose volumes an earlier build has opened.
+uint64_t FirstBranch(uint64_t next_stamp) {
+  const uint64_t counter = next_stamp % (uint64_t{1} << kLineageShift);
+  return counter >> 32 == 0 ? 0 : counter - ReferenceNamespace::FirstIds{}.generation_stamp;
+}
+
+}  // namespace
+
+std::optional<uint64_t> ReferenceNamespace::Execution::Branch() const {
+  for (const ns::VolumeInfo& volume : state_.volumes) {
+    if (!volume.namespaces.empty()) return volume.branch;
+  }
+  return std::nullopt;
+}
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::OpenVolume& call) {
   CheckSuperuser(caller_, "storage");
-  for (const ns::Volume& volume : state_.volumes) {
-    if (volume.uri == call.uri) return volume;
+  if (call.ns != 0 && !state_.trees.contains(call.ns)) {
+    throw WithAnyMessage(IOException("no such namespace"));
   }
-  const auto number = static_cast<uint32_t>(state_.volumes.size() + 1);
-  state_.volumes.push_back({number, call.id, call.uri});
+  std::vector<ns::VolumeInfo>& volumes = state_.volumes;
+  for (const ns::VolumeInfo& volume : volumes) {
+    const bool bound = std::count(volume.namespaces.begin(), volume.namespaces.end(), call.ns) != 0;
+    if (call.ns == 0 ? volume.uri == call.uri : bound) return VolumeOf(volume);
+  }
   changed_ = true;
-  return state_.volumes.back();
+  ns::VolumeInfo fresh{static_cast<uint32_t>(volumes.size() + 1), call.id, call.uri};
+  if (call.ns == 0) return VolumeOf(volumes.emplace_back(fresh));
+  fresh.origin = Branch().value_or(FirstBranch(state_.next.generation_stamp));
+  const auto known = std::find_if(volumes.begin(), volumes.end(),
+                                  [&](const ns::VolumeInfo& one) { return one.id == call.id; });
+  ns::VolumeInfo& volume = known != volumes.end() ? *known : volumes.emplace_back(fresh);
+  volume.branch = fresh.origin;
+  volume.namespaces.push_back(call.ns);
+  return VolumeOf(volume);
+}
+
+ns::Value ReferenceNamespace::Execution::operator()(const ns::MoveVolume& call) {
+  CheckSuperuser(caller_, "storage");
+  if (call.number == 0 || call.number > state_.volumes.size() || call.uri.empty()) {
+    throw WithAnyMessage(IOException("no such volume"));
+  }
+  ns::VolumeInfo& volume = state_.volumes[call.number - 1];
+  changed_ = volume.uri != call.uri;
+  volume.uri = call.uri;
+  return VolumeOf(volume);
+}
+
+Tree ReferenceNamespace::Execution::FindAnywhere(ns::InodeId id) const {
+  for (const auto& [ns, tree] : state_.trees) {
+    Names names;
+    if (!FindById(tree.root, id, &names)) continue;
+    const Tree node = Find(tree.root, names);
+    return node->directory ? nullptr : node;
+  }
+  return nullptr;
+}
+
+void ReferenceNamespace::Execution::RefuseLate(ns::InodeId id, ns::BlockId block,
+                                               const ns::Object& object) {
+  const std::optional<uint64_t> branch = Branch();
+  const bool ours = branch.has_value() && object.exists() &&
+                    object.volume <= state_.volumes.size() &&
+                    object.stamp >= (uint64_t{state_.lineage - 1u} << kLineageShift) + *branch &&
+                    object.stamp < state_.next.generation_stamp;
+  const Tree file = FindAnywhere(id);
+  const bool may_have_moved = file == nullptr && block <= state_.highest_moved;
+  if (ours && !may_have_moved && !HasObject(file, block, object.stamp)) {
+    changed_ = true;
+    Keep();
+  }
+  throw WithAnyMessage(IOException("the block is not being written"));
 }
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::ReserveStamps& call) {
@@ -45,7 +120,7 @@ Names ReferenceNamespace::Execution::FindForServer(ns::InodeId id, ns::BlockId b
     ns_ = ns;
     return names;
   }
-  throw WithAnyMessage(IOException("the block is not being written"));
+  RefuseLate(id, block, object);
 }
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::StoreBlock& call) {
@@ -53,7 +128,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::StoreBlock& call) 
   Node file = *Find(root(), names);
   ns::Block& last = file.blocks.back();
   if (call.generation_stamp < last.generation_stamp) {
-    throw WithAnyMessage(IOException("an older writer"));
+    RefuseLate(call.file_id, call.block, call.object);
   }
   last.object = call.object;
   last.bytes = call.object.bytes;
@@ -67,7 +142,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::EndBlockRecovery& 
   const Names names = FindForServer(call.file_id, call.block, call.object, /*recovering=*/true);
   Node file = *Find(root(), names);
   if (call.generation_stamp != 0 && call.generation_stamp < file.blocks.back().generation_stamp) {
-    throw WithAnyMessage(IOException("an earlier recovery"));
+    RefuseLate(call.file_id, call.block, call.object);
   }
   if (call.object.exists()) {
     file.blocks.back().object = call.object;
@@ -94,6 +169,23 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::EndBlockRecovery& 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::ForgetObjects& call) {
   CheckSuperuser(caller_, "storage");
   if (!call.objects.empty()) changed_ = true;
+  return std::monostate{};
+}
+
+ns::Value ReferenceNamespace::Execution::operator()(const ns::MarkBlock& call) {
+  CheckSuperuser(caller_, "storage");
+  const bool used = HasObject(FindAnywhere(call.file_id), call.block, call.stamp);
+  if (!used || call.fault == ns::BlockFault::kIncomplete) return std::monostate{};
+  changed_ = state_.faults[call.stamp] != call.fault;
+  state_.faults[call.stamp] = call.fault;
+  if (call.fault == ns::BlockFault::kNone) state_.faults.erase(call.stamp);
+  return std::monostate{};
+}
+
+// Holds only show in the list of dead objects, which the model does not have.
+ns::Value ReferenceNamespace::Execution::operator()(const ns::HoldObjects&) {
+  CheckSuperuser(caller_, "storage");
+  changed_ = true;
   return std::monostate{};
 }
 

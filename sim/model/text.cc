@@ -229,7 +229,18 @@ struct OperationText {
     return absl::StrCat("cancel-token id=", c.identifier.id);
   }
   std::string operator()(const ns::OpenVolume& c) const {
-    return absl::StrCat("volume ", Word(c.uri), " id=", Word(c.id));
+    return absl::StrCat("volume ", Word(c.uri), " id=", Word(c.id),
+                        c.ns == 0 ? "" : absl::StrCat(" for=", c.ns));
+  }
+  std::string operator()(const ns::MoveVolume& c) const {
+    return absl::StrCat("move-volume ", Word(c.uri), " number=", c.number);
+  }
+  std::string operator()(const ns::MarkBlock& c) const {
+    return absl::StrCat("mark-block id=", c.file_id, " block=", c.block, " stamp=", c.stamp,
+                        " fault=", static_cast<int>(c.fault));
+  }
+  std::string operator()(const ns::HoldObjects& c) const {
+    return absl::StrCat("hold id=", c.id, " since=", c.since, " millis=", c.millis);
   }
   std::string operator()(const ns::ReserveStamps& c) const {
     return absl::StrCat("stamps count=", c.count);
@@ -240,7 +251,8 @@ struct OperationText {
   }
   std::string operator()(const ns::EndBlockRecovery& c) const {
     return absl::StrCat("block-recovered id=", c.file_id, " block=", c.block,
-                        " stamp=", c.generation_stamp, Stored(c.object), IfServer(c.server));
+                        " stamp=", c.generation_stamp, Stored(c.object), IfServer(c.server),
+                        c.forced ? " forced=1" : "");
   }
   std::string operator()(const ns::ForgetObjects& c) const {
     std::string text = "objects-deleted";
@@ -306,7 +318,14 @@ struct QueryText {
     return absl::StrCat("dead-objects limit=", q.limit);
   }
   std::string operator()(const ns::ListBlockRecoveries& q) const {
-    return absl::StrCat("block-recoveries server=", Word(q.server), " limit=", q.limit);
+    return absl::StrCat("block-recoveries after=", q.after, " limit=", q.limit);
+  }
+  std::string operator()(const ns::ListVolumes&) const { return "volumes"; }
+  std::string operator()(const ns::FindBlock& q) const {
+    return absl::StrCat("find-block id=", q.file_id, " block=", q.block);
+  }
+  std::string operator()(const ns::ListBlockFaults& q) const {
+    return absl::StrCat("block-faults after=", q.after, " limit=", q.limit);
   }
   std::string operator()(const ns::FindToken& q) const {
     return absl::StrCat("find-token id=", q.identifier.id);
@@ -420,6 +439,16 @@ struct ValueText {
       absl::StrAppend(&text, one.file_id, " ", TextOf(one.block), "\n");
     }
     return absl::StrCat(text, v.blocks.size(), " blocks");
+  }
+  std::string operator()(const ns::VolumeList& v) const {
+    return absl::StrCat(v.volumes.size(), " volumes");
+  }
+  std::string operator()(const ns::BlockState& v) const {
+    return absl::StrCat(v.file_id, " ", TextOf(v.block), v.open ? ", open" : "",
+                        v.recovering ? ", recovering" : "");
+  }
+  std::string operator()(const ns::BlockFaults& v) const {
+    return absl::StrCat(v.blocks.size(), " faults", v.next == 0 ? "" : ", and more");
   }
   std::string operator()(const ns::UsedObjects& v) const {
     return absl::StrCat(v.objects.size(), " used objects", v.next.empty() ? "" : ", and more");

@@ -60,6 +60,9 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Append& call) {
     const ns::Block& last = file.blocks.back();
     const int64_t rest = static_cast<int64_t>(file.block_size) - static_cast<int64_t>(last.bytes);
     CheckQuota(root(), ParentOf(walk.names), {0, rest * file.replication});
+    if (!call.new_block && rest != 0 && Branch().has_value()) {
+      file.blocks.back().generation_stamp = state_.next.generation_stamp++;
+    }
     // A writer that starts a new block gets the last one too, to name it as `previous`. A full
     // block is not continued.
     if (call.new_block || rest != 0) {

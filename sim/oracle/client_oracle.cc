@@ -10,6 +10,14 @@
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
+namespace {
+
+template <typename... Kinds>
+bool IsAnyOf(const ns::Query& query) {
+  return (std::holds_alternative<Kinds>(query) || ...);
+}
+
+}  // namespace
 
 void ClientOracle::Complete(uint64_t floor, const node::ClientReply& reply) {
   const uint64_t index = reply.at.index.value;
@@ -57,10 +65,16 @@ void ClientOracle::ReadAnswered(const ns::ReadRequest& request, const node::Clie
                                   ", which no node has committed"));
   }
   if (index < history_->last()) probes_->Hit(Probe::kOldReads);
+  const auto* const garbage = std::get_if<ns::DeadObjects>(&reply.reply.value);
+  if (garbage != nullptr && !garbage->objects.empty()) {
+    const ns::Reply safe{.value = ns::Truth{true}, .position = reply.reply.position};
+    if (DifferenceOf(safe, history_->Read(index, {1, request.caller, ns::GetSafeMode{}})).empty()) {
+      Violate("garbage", "objects are listed for deletion in safe mode");
+    }
+  }
   // The model cannot answer what data servers ask. Oracles of the contents check what they do.
-  if (std::holds_alternative<ns::ListDeadObjects>(request.query) ||
-      std::holds_alternative<ns::ListBlockRecoveries>(request.query) ||
-      std::holds_alternative<ns::ListUsedObjects>(request.query)) {
+  if (IsAnyOf<ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects, ns::ListVolumes,
+              ns::FindBlock, ns::ListBlockFaults>(request.query)) {
     return;
   }
   const std::string difference = DifferenceOf(reply.reply, history_->Read(index, request));

@@ -149,7 +149,7 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
       probes_->Hit(Probe::kRetriesAnswered);
     } else {
       CountSituations(command, replies[i], outcome, outcome.changed);
-      if (synced_ != nullptr) synced_->OnCommand(command.operation, replies[i]);
+      if (watcher_) watcher_(command.operation, replies[i]);
     }
     entry.commands.push_back(
         Command{std::move(command), std::move(replies[i]), outcome.repeated, outcome.changed});
@@ -243,6 +243,12 @@ void CommittedHistory::CheckState(NodeId node, uint64_t index, uint64_t state_ha
 
 model::Outcome CommittedHistory::Read(uint64_t index, const ns::ReadRequest& request) const {
   return model_.Read(index == 0 ? 0 : at(index).version, request);
+}
+
+ns::Reply CommittedHistory::Query(ns::Query query) const {
+  ns::Reply reply;
+  CHECK(namespace_->Read(store_, {1, Superuser(), std::move(query)}, &reply).ok());
+  return reply;
 }
 
 void CommittedHistory::MustNotHappen(const Attempt& attempt) {

@@ -3,10 +3,12 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/bytes.h"
@@ -16,7 +18,6 @@
 #include "core/ns/namespace.h"
 #include "core/raft/types.h"
 #include "sim/model/reference_namespace.h"
-#include "sim/oracle/synced_bytes.h"
 #include "sim/world/probes.h"
 
 namespace jfs::sim {
@@ -68,8 +69,12 @@ class CommittedHistory {
   // Records that `attempt` was answered with "did not happen". It must never be committed.
   void MustNotHappen(const Attempt& attempt);
 
-  // From now on, `synced` hears of every command. It must outlive this object.
-  void TellTo(SyncedBytes* synced) { synced_ = synced; }
+  // Returns what the newest state answers to a superuser.
+  ns::Reply Query(ns::Query query) const;
+
+  // From now on, `watcher` hears of every command that is no retry.
+  using Watcher = std::function<void(const ns::Operation&, const ns::Reply&)>;
+  void Watch(Watcher watcher) { watcher_ = std::move(watcher); }
 
   // This cluster recovers from the mirror of another one. `lost` is the history of that one and
   // must outlive this object.
@@ -107,7 +112,7 @@ class CommittedHistory {
   std::unique_ptr<ns::Namespace> namespace_;
   model::ReferenceNamespace model_;
   const CommittedHistory* lost_ = nullptr;
-  SyncedBytes* synced_ = nullptr;
+  Watcher watcher_;
   std::map<ns::CallId, uint64_t> executed_;  // the index at which each call took effect
   std::set<Attempt> committed_attempts_;
   std::set<Attempt> refused_attempts_;

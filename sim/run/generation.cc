@@ -7,8 +7,6 @@
 
 #include "core/ns/namespace.h"
 #include "sim/workload/backfill_starter.h"
-#include "sim/workload/content_reader.h"
-#include "sim/workload/content_writer.h"
 #include "sim/workload/generator.h"
 #include "sim/workload/loyal_reader.h"
 #include "sim/workload/narrow_writer.h"
@@ -20,18 +18,6 @@ namespace jfs::sim {
 namespace {
 
 constexpr int kSearchClients = 3;
-constexpr int kContentWriters = 3;
-
-// Lets a client make the calls of a source that it does not own.
-class Forward : public CallSource {
- public:
-  explicit Forward(CallSource* source) : source_(source) {}
-  Call Next() override { return source_->Next(); }
-  void Answered(const ns::Reply* reply) override { source_->Answered(reply); }
-
- private:
-  CallSource* source_;
-};
 
 node::MirrorStatus MirrorStatusOf(const Process& process) {
   const node::Node* const node = process.master().current();
@@ -51,13 +37,11 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
     : config_(With(config, mirror)),
       number_(number),
       cluster_(world, probes, config_, number, tablestore),
-      data_servers_(world, probes, store, number, config.data_servers, config.options.bugs,
-                    config.whims),
-      orphan_finder_(probes, store, number, config.options.bugs),
+      data_path_(world, probes, store, &cluster_, number),
       nemesis_(world, probes, &cluster_),
       upgrader_(world, probes, &cluster_) {
   const auto add = [&](int client, std::unique_ptr<CallSource> source) {
-    clients_.push_back(std::make_unique<Client>(world, probes, &cluster_, &data_servers_, client,
+    clients_.push_back(std::make_unique<Client>(world, probes, &cluster_, /*needed=*/false, client,
                                                 std::move(source)));
   };
   int client = 0;
@@ -72,26 +56,9 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
       search_clients_.push_back(clients_.back().get());
     }
   }
-  operator_ = std::make_unique<Client>(world, probes, &cluster_, nullptr, client++,
+  operator_ = std::make_unique<Client>(world, probes, &cluster_, /*needed=*/true, client++,
                                        std::make_unique<SafeModeEnder>());
   operator_->Stop();
-  std::vector<std::string> names;
-  for (const auto& server : data_servers_.servers()) {
-    names.push_back(server->name());
-    server_clients_.push_back(std::make_unique<Client>(world, probes, &cluster_, nullptr, client++,
-                                                       std::make_unique<Forward>(server.get())));
-  }
-  if (!names.empty()) {
-    server_clients_.push_back(std::make_unique<Client>(world, probes, &cluster_, nullptr, client++,
-                                                       std::make_unique<Forward>(&orphan_finder_)));
-  }
-  for (int i = 0; !names.empty() && i < kContentWriters; ++i, ++client) {
-    add(client, std::make_unique<ContentWriter>(world, client, names, config.own_files));
-  }
-  if (!names.empty()) {
-    add(client, std::make_unique<ContentReader>(world, client, names));
-    ++client;
-  }
   if (config.loyal_reader) add(client++, std::make_unique<LoyalReader>());
   for (int i = 0; i < config.narrow_writers; ++i)
     add(client++, std::make_unique<NarrowWriter>(world, i));
@@ -102,7 +69,6 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
     add(client, std::make_unique<TokenUser>(world, probes, client, config.options.bugs, &tokens_));
     if (i == 1) clients_.back()->ReadFromFollowers();
   }
-  cluster_.history().TellTo(data_servers_.synced());
 }
 
 void Generation::GoOnFrom(const Generation& before) {
@@ -118,17 +84,12 @@ void Generation::Start() {
 
 void Generation::StartClients() {
   for (auto& client : clients_) client->Start();
-  for (auto& client : server_clients_) client->Start();
-  data_servers_.Start();
+  data_path_.Start();
 }
 
 void Generation::StopClients() {
   for (auto& client : clients_) client->Stop();
-}
-
-void Generation::StopDataServers() {
-  data_servers_.Stop();
-  for (auto& client : server_clients_) client->Stop();
+  data_path_.StopClients();
 }
 
 void Generation::StopSearching() {
@@ -138,7 +99,7 @@ void Generation::StopSearching() {
 void Generation::Destroy() {
   nemesis_.Stop();
   StopClients();
-  StopDataServers();
+  data_path_.Halt();
   operator_->Stop();
   for (const NodeId node : cluster_.nodes()) {
     cluster_.LeaveDown(node);
@@ -149,7 +110,7 @@ void Generation::Destroy() {
 void Generation::FallAsleep() {
   nemesis_.Stop();
   StopClients();
-  StopDataServers();
+  data_path_.Halt();
   operator_->Stop();
   // Nodes that are down must not start by themselves: a majority of them would be a living cluster.
   cluster_.HoldStarts(true);
@@ -200,10 +161,9 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
     if (!client->idle()) return false;
   }
   if (cluster_.history().reference().safe_mode() || !operator_->idle()) return false;
-  if (!data_servers_.idle()) return false;
   // Without data servers, files that wait for them stay open. Their lease belongs to the master.
   for (const auto& [holder, lease] : cluster_.history().reference().leases()) {
-    if (holder != "HDFS_NameNode" || !server_clients_.empty()) return false;
+    if (holder != "HDFS_NameNode" || config_.data_servers > 0) return false;
   }
   const uint64_t last = cluster_.history().last();
   for (const NodeId node : healed) {
@@ -231,7 +191,7 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
       if (!mirror.synced || mirror.upload->folded < mirror.upload->mirrored) return false;
     }
   }
-  return true;
+  return data_path_.FindUnrest().empty();
 }
 
 bool Generation::DeletesPending(const std::vector<NodeId>& healed) const {

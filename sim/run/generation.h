@@ -7,8 +7,7 @@
 #include <vector>
 
 #include "sim/block_store/block_store.h"
-#include "sim/blocks/data_servers.h"
-#include "sim/blocks/orphan_finder.h"
+#include "sim/blocks/data_path.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/nemesis.h"
 #include "sim/cluster/run_config.h"
@@ -34,6 +33,7 @@ class Generation {
   uint64_t number() const { return number_; }
   Cluster& cluster() { return cluster_; }
   const Cluster& cluster() const { return cluster_; }
+  DataPath& data_path() { return data_path_; }
   Nemesis& nemesis() { return nemesis_; }
   Upgrader& upgrader() { return upgrader_; }
   const std::vector<std::unique_ptr<Client>>& clients() const { return clients_; }
@@ -43,7 +43,6 @@ class Generation {
   void Start();
   void StartClients();
   void StopClients();
-  void StopDataServers();
   void StopSearching();
 
   // Destroys all machines for good.
@@ -57,8 +56,6 @@ class Generation {
 
   uint64_t acknowledged() const;
   uint64_t writes_acknowledged() const;
-  // Stops deleting objects, so that the cluster can come to rest.
-  void StopPurging() { data_servers_.StopPurging(); }
   // Lets the operator end safe mode, if the client that asked for it has been stopped.
   void EndSafeMode();
   // Returns true if the cluster has nothing left to do. All healed nodes have applied everything.
@@ -78,14 +75,11 @@ class Generation {
   const RunConfig config_;
   const uint64_t number_;
   Cluster cluster_;
-  DataServers data_servers_;
-  OrphanFinder orphan_finder_;
+  DataPath data_path_;
   Nemesis nemesis_;
   Upgrader upgrader_;
   std::vector<ns::Token> tokens_;  // see TokenUser
   std::vector<std::unique_ptr<Client>> clients_;
-  // Through these, the data servers call the masters.
-  std::vector<std::unique_ptr<Client>> server_clients_;
   std::vector<Client*> search_clients_;
   std::unique_ptr<Client> operator_;
 };

@@ -450,13 +450,14 @@ class Run {
 
   void ComeToRest(const std::vector<NodeId>& healed) {
     current_->StopClients();
-    current_->StopPurging();
     // Files whose writers have gone are closed when their leases run out.
     Micros limit = world_.now() + config_.rest_bound + config_.client_patience +
                    2 * config_.node.file_leases.hard;
     // The transaction of a dead writer locks its partition for a minute. There can be two, one
     // after the other.
     if (config_.upload) limit = limit + 2 * kTransactionLock;
+    // Absent data servers, recoveries that wait for them, and garbage each take up to a minute.
+    if (config_.data_servers > 0) limit = limit + 5 * config_.rest_bound;
     const Micros last_limit = world_.now() + 10 * config_.rest_bound;
     uint64_t committed = current_->cluster().history().last();
     uint64_t mirrored = current_->MirrorProgress();
@@ -475,12 +476,14 @@ class Run {
         limit = limit + config_.rest_bound;
       }
       if (world_.now() > limit) {
-        Violate("liveness", absl::StrCat("without clients, the healed nodes did not come to rest. ",
-                                         current_->StatusTable()));
+        Violate("liveness",
+                absl::StrCat("without clients, the healed nodes did not come to rest. ",
+                             current_->StatusTable(), " ", current_->data_path().FindUnrest()));
       }
     }
     current_->cluster().history().CheckTree();
     CheckContents();
+    current_->data_path().CheckAtRest();
     CountUseless();
     for (const NodeId node : healed) {
       if (const JournalOracle* journal = current_->cluster().journal()) {

@@ -1,7 +1,6 @@
 #include "sim/workload/client.h"
 
 #include <algorithm>
-#include <type_traits>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -20,23 +19,18 @@ std::string DescribeCall(const Call& call) {
   return std::visit(
       Overload{[](const ns::Command& command) { return model::TextOf(command.operation); },
                [](const ns::ReadRequest& read) { return model::TextOf(read.query); },
-               [](const Renewal& renewal) { return "renews the lease of " + renewal.holders[0]; },
-               [](const Transfer& transfer) {
-                 return absl::StrCat("fills block ", transfer.request.block, " up to ",
-                                     transfer.bytes, " bytes");
-               },
-               [](const Fetch& fetch) { return absl::StrCat("reads block ", fetch.block.id); }},
+               [](const Renewal& renewal) { return "renews the lease of " + renewal.holders[0]; }},
       call);
 }
 
 }  // namespace
 
-Client::Client(World* world, Probes* probes, Cluster* cluster, DataServers* servers, int number,
+Client::Client(World* world, Probes* probes, Cluster* cluster, bool needed, int number,
                std::unique_ptr<CallSource> source)
     : world_(world),
       probes_(probes),
       cluster_(cluster),
-      servers_(servers),
+      needed_(needed),
       number_(number),
       source_(std::move(source)),
       target_(cluster->nodes().front()) {}
@@ -70,7 +64,7 @@ void Client::Begin() {
     command->call.call = static_cast<int32_t>(calls_);
   }
   // After the faults, calls have to show that the cluster lives.
-  const bool needed = servers_ == nullptr || world_->frozen();
+  const bool needed = needed_ || world_->frozen();
   if (!needed && !world_->calls().Admit({static_cast<uint64_t>(number_), calls_})) {
     // It counts, so that the phases of the run keep their lengths.
     ++acknowledged_;
@@ -80,34 +74,12 @@ void Client::Begin() {
     world_->Trace("cli", absl::StrCat("client-", number_, ": ", DescribeCall(call_)),
                   Timeline::Kind::kCall);
   }
-  if (const auto* transfer = std::get_if<Transfer>(&call_)) {
-    CallServer(*transfer);
-  } else if (const auto* fetch = std::get_if<Fetch>(&call_)) {
-    CallServer(*fetch);
-  } else {
-    // The other reads do what msync does.
-    if (reads_from_followers_ && std::holds_alternative<ns::ReadRequest>(call_) &&
-        Draw(4, 0, 7) != 0) {
-      leader_ = std::exchange(target_, NodeId(Draw(5, 1, cluster_->nodes().size())));
-    }
-    Try();
+  // The other reads do what msync does.
+  if (reads_from_followers_ && std::holds_alternative<ns::ReadRequest>(call_) &&
+      Draw(4, 0, 7) != 0) {
+    leader_ = std::exchange(target_, NodeId(Draw(5, 1, cluster_->nodes().size())));
   }
-}
-
-// A client does not repeat such a call by itself. Its source decides how to go on.
-template <typename DataCall>
-void Client::CallServer(const DataCall& call) {
-  const uint64_t attempt = ++attempts_;
-  const auto end = [this, attempt](const ns::Reply* reply) {
-    if (busy_ && attempt == attempts_) End(reply);
-  };
-  const DecisionKey who = DecisionKey::Of(3100, number_, calls_);
-  if constexpr (std::is_same_v<DataCall, Transfer>) {
-    servers_->Write(who, call, end);
-  } else {
-    servers_->Read(who, call, end);
-  }
-  world_->After(cluster_->config().client_patience, [end] { end(nullptr); });
+  Try();
 }
 
 void Client::Try() {

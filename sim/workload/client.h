@@ -8,7 +8,6 @@
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
-#include "sim/blocks/data_servers.h"
 #include "sim/cluster/call_source.h"
 #include "sim/cluster/cluster.h"
 #include "sim/world/probes.h"
@@ -21,9 +20,8 @@ namespace jfs::sim {
 // repeats it with the same call id. After some time it gives up.
 class Client {
  public:
-  // `servers` are the data servers. Null: this client is a server or the operator. It never
-  // writes contents, and the shrinker leaves none of its calls out.
-  Client(World* world, Probes* probes, Cluster* cluster, DataServers* servers, int number,
+  // If the client is `needed`, as the operator is, the shrinker leaves none of its calls out.
+  Client(World* world, Probes* probes, Cluster* cluster, bool needed, int number,
          std::unique_ptr<CallSource> source);
 
   // From now on it sends most reads to any master, with the position that it has seen.
@@ -48,9 +46,6 @@ class Client {
   void TimeOut(uint64_t attempt);
   void TryLater(NodeId where, bool fail_over);
   void Finish(const node::ClientReply* reply);
-  // Calls a data server.
-  template <typename DataCall>
-  void CallServer(const DataCall& call);
   void End(const ns::Reply* reply);
   NodeId Next(NodeId after) const;
   Duration Draw(uint64_t what, Duration low, Duration high) const;
@@ -58,7 +53,7 @@ class Client {
   World* world_;
   Probes* probes_;
   Cluster* cluster_;
-  DataServers* servers_;
+  bool needed_;
   int number_;
   std::unique_ptr<CallSource> source_;
 

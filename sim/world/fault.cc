@@ -20,7 +20,8 @@ constexpr std::array<std::string_view, kFaultKinds> kNames = {
     "ots-outage",    "ots-throttle",   "ots-error",     "ots-late",
     "ots-lost",      "ots-partial",    "data-crash",    "store-outage",
     "store-late",    "store-lost",     "store-rot",     "state-rot",
-    "old-copy",      "last-disk"};
+    "old-copy",      "last-disk",      "data-silent",   "data-absent",
+    "data-disk",     "data-rot",       "empty-masters", "second-cluster"};
 
 }  // namespace
 

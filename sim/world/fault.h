@@ -58,6 +58,12 @@ enum class FaultKind : uint8_t {
   kStateRot,            // destroying: rows of the state store cannot be read any more
   kOldCopy,             // destroying: an operator puts back an old copy of a disk
   kLastDisk,            // destroying: all disks but one are lost, and an operator goes on with it
+  kDataServerSilent,    // a data server stands still, and its connections stay open
+  kDataServerAbsent,    // a data server is down for longer than a block recovery waits
+  kDataDiskError,       // a staging disk fails a request, or is full
+  kDataDiskRot,         // bits of a replica flip
+  kEmptyMasters,        // a data server meets masters that have started on empty disks
+  kSecondCluster,       // an old backup is restored as a second cluster on the same block store
   kCount,
 };
 

@@ -128,17 +128,29 @@ namespace jfs::sim {
   X(kPutsRepeated, "objects written again")                             \
   X(kPutsAfterDelete, "objects written after their deletion")           \
   X(kDataServerCrashes, "crashes of data servers")                      \
-  X(kOnlyCopies, "crashes of data servers with blocks of their own")    \
   X(kServerDisksLost, "disks of data servers lost")                     \
-  X(kChainsBroken, "connections between data servers broken")           \
-  X(kCopiesKept, "copies kept because the block was not stored")        \
-  X(kResumedInChunk, "writers that went on inside a chunk")             \
-  X(kEndsUnheard, "stored blocks whose writer did not hear of it")      \
+  X(kChainsBroken, "connections of pipelines broken")                   \
+  X(kServersSilent, "silent data servers")                              \
+  X(kEmptyMasters, "data servers that met empty masters")               \
+  X(kStagingErrors, "errors of staging disks")                          \
+  X(kStagingFull, "writes to full staging disks")                       \
+  X(kStagingRot, "bits flipped in replicas")                            \
+  X(kPipelinesRecovered, "pipeline recoveries")                         \
+  X(kReplicasTransferred, "replicas copied to a replacement")           \
+  X(kReplicasCorrupt, "corrupt replicas found")                         \
+  X(kUploadsDelegated, "blocks stored by the next server")              \
+  X(kFanOutBlocks, "blocks of fan-out writers")                         \
+  X(kRecoveriesForced, "forced block recoveries")                       \
+  X(kReplicasQuarantined, "replicas put into lost+found")               \
+  X(kOpenBlocksRead, "lengths of open blocks told")                     \
+  X(kReadersRedirected, "readers sent to a newer object")               \
+  X(kObjectsScrubbed, "objects scrubbed")                               \
+  X(kRehearsals, "backups restored beside their cluster")               \
+  X(kDrills, "block recoveries timed without faults")                   \
   X(kSumsRefused, "damaged bytes refused")                              \
   X(kWritersReplaced, "writers replaced by another one")                \
   X(kBlocksStored, "blocks stored")                                     \
-  X(kBlocksRecovered, "blocks of lost writers stored")                  \
-  X(kOldCopies, "old copies found by a recovery")                       \
+  X(kBlocksRecovered, "block recoveries ended")                         \
   X(kStoresRefused, "blocks of replaced writers refused")               \
   X(kBlocksRead, "blocks read")                                         \
   X(kOldLocations, "old locations whose objects are gone")              \
@@ -146,9 +158,6 @@ namespace jfs::sim {
   X(kObjectsMoved, "objects that went to another file")                 \
   X(kObjectsRevived, "dead objects needed again after a recovery")      \
   X(kOrphans, "objects that no block needs and nobody deletes")         \
-  X(kOrphansFound, "searches that found orphans")                       \
-  X(kOrphansDeleted, "orphans deleted")                                 \
-  X(kSearchesGivenUp, "searches for orphans given up")                  \
   X(kObjectsDeleted, "objects deleted")                                 \
   X(kObjectsChecked, "objects found as expected")                       \
   X(kFencesTaken, "fences taken after a lease")                         \

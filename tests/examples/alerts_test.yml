@@ -25,6 +25,14 @@ tests:
       - {series: 'jfs_data_servers_dead', values: 0x30}
       - {series: 'jfs_data_servers_capacity_bytes', values: 100x30}
       - {series: 'jfs_data_servers_remaining_bytes', values: 50x30}
+      - {series: 'jfs_data_servers_unhealthy', values: 0x30}
+      - {series: 'jfs_data_servers_lost_and_found', values: 0x30}
+      - {series: 'jfs_missing_blocks', values: 0x30}
+      - {series: 'jfs_corrupt_blocks', values: 0x30}
+      - {series: 'jfs_incomplete_blocks', values: 0x30}
+      - {series: 'jfs_store_readable{volume="1"}', values: 1x30}
+      - {series: 'jfs_store_writable{volume="1"}', values: 1x30}
+      - {series: 'jfs_store_role{volume="1"}', values: 1x30}
       - {series: 'jfs_mirror_lag_mutations', values: 5x30}
       - {series: 'jfs_mirror_appends', values: 0+9x30}
       - {series: 'jfs_mirror_stale', values: 0x30}
@@ -56,6 +64,17 @@ tests:
       - {series: 'jfs_data_servers_dead', values: 1x30}
       - {series: 'jfs_data_servers_capacity_bytes', values: 100x30}
       - {series: 'jfs_data_servers_remaining_bytes', values: 5x30}
+      - {series: 'jfs_data_servers_unhealthy', values: 1x30}
+      - {series: 'jfs_data_servers_lost_and_found', values: 1x30}
+      - {series: 'jfs_missing_blocks', values: 0x30}
+      - {series: 'jfs_corrupt_blocks', values: 1x30}
+      - {series: 'jfs_incomplete_blocks', values: 1x30}
+      - {series: 'jfs_store_readable{volume="1"}', values: 0x30}
+      - {series: 'jfs_store_writable{volume="1"}', values: 0x30}
+      - {series: 'jfs_store_role{volume="1"}', values: 2x30}
+      - {series: 'jfs_store_readable{volume="2"}', values: 1x30}
+      - {series: 'jfs_store_writable{volume="2"}', values: 0x30}
+      - {series: 'jfs_store_role{volume="2"}', values: 3x30}
       - {series: 'jfs_mirror_lag_mutations', values: 5+5x30}
       - {series: 'jfs_mirror_appends', values: 7x30}
       - {series: 'jfs_mirror_stale', values: 1x30}
@@ -64,7 +83,7 @@ tests:
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{value: 18}]
+        exp_samples: [{value: 26}]
   - name: no leader
     interval: 1m
     input_series:

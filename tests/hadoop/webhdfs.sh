@@ -99,7 +99,7 @@ if [[ $side == masters ]]; then
   for master in ${masters//,/ }; do
     client org.apache.hadoop.hdfs.tools.DFSck -fs "hdfs://$master" -D "dfs.namenode.http-address=$address" / || true
   done > "$work/fsck" 2>&1
-  prints 'jindo jfs -report' cat "$work/fsck"
+  prints 'is HEALTHY' cat "$work/fsck"
 fi
 
 echo "$passed passed, $failed failed"

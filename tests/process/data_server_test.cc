@@ -6,12 +6,13 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "gmock/gmock.h"
 #include "google/protobuf/text_format.h"
 #include "gtest/gtest.h"
 
 #include "core/blocks/block_token.h"
+#include "core/blocks/master_protocol.h"
+#include "core/blocks/ownership.h"
 #include "net/hadoop/proto/client_namenode.pb.h"
 #include "net/jindo/proto/jindo.pb.h"
 #include "storage/testing/temporary_directory.h"
@@ -49,11 +50,22 @@ class DataServerTest : public testing::Test {
     EXPECT_TRUE(!result.ok() || out.ParseFromString(result.response));
     return out;
   }
-  ReportDataServerResponseProto Report() {
-    return Call<ReportDataServerRequestProto, ReportDataServerResponseProto>(
+  template <typename Value>
+  Value Ask(blocks::MasterRequest::Call call) {
+    DataServerMessageProto message;
+    message.set_encoded(blocks::EncodeMasterRequest({cluster_, call}));
+    const std::string answer = Call<DataServerMessageProto, DataServerMessageProto>(
+                                   kJindoProtocol, blocks::MethodOf(call), message.DebugString())
+                                   .encoded();
+    EXPECT_EQ(refusal_.message, "");
+    return std::get<Value>(blocks::DecodeMasterResponse(answer).value().value);
+  }
+  void Report() {
+    Call<ReportDataServerRequestProto, ReportDataServerResponseProto>(
         kJindoProtocol, "reportDataServer",
         "id: 'server-1' hostName: 'worker' dataPort: 1 ipcPort: 2 httpPort: 3 capacity: 9 used: 1 "
-        "remaining: 8");
+        "remaining: 8 cluster: " +
+            std::to_string(cluster_));
   }
   LocatedBlockProto AddBlock(const std::string& path) {
     return Call<AddBlockRequestProto, AddBlockResponseProto>(
@@ -66,6 +78,7 @@ class DataServerTest : public testing::Test {
   std::optional<MasterProcess> master_;
   std::optional<TestClient> client_;
   net::hadoop::IpcError refusal_;
+  uint64_t cluster_ = 0;
 };
 
 TEST_F(DataServerTest, AFileIsWrittenAndFoundAgain) {
@@ -73,12 +86,13 @@ TEST_F(DataServerTest, AFileIsWrittenAndFoundAgain) {
   AddBlock("/f");
   EXPECT_THAT(refusal_.message, HasSubstr("There are 0 datanode(s) running"));
 
-  const ReportDataServerResponseProto known = Report();
-  ASSERT_EQ(known.namespaces_size(), 1);
-  const auto volume = Call<OpenVolumeRequestProto, OpenVolumeResponseProto>(
-      kJindoProtocol, "openVolume", "uri: 'file:///store' id: '0123456789abcdef'");
-  const auto stamps = Call<ReserveStampsRequestProto, ReserveStampsResponseProto>(
-      kJindoProtocol, "reserveStamps", "count: 10");
+  const auto known = Ask<ns::VolumeList>(ns::ListVolumes{});
+  ASSERT_EQ(known.names.size(), 1u);
+  const auto volume =
+      Ask<ns::Volume>(ns::OpenVolume{"file:///store", "0123456789abcdef", known.names[0].ns});
+  cluster_ = blocks::ClusterOf(volume.id);
+  Report();
+  const auto stamps = Ask<ns::NewStamps>(ns::ReserveStamps{10});
   const LocatedBlockProto added = AddBlock("/f");
   ASSERT_EQ(added.locs_size(), 1) << refusal_.message;
   EXPECT_EQ(added.locs(0).id().datanodeuuid(), "server-1");
@@ -86,7 +100,8 @@ TEST_F(DataServerTest, AFileIsWrittenAndFoundAgain) {
   EXPECT_NE(added.b().poolid(), "") << "clients do not take an empty name";
   const auto token = blocks::DecodeBlockToken(added.blocktoken().identifier());
   ASSERT_TRUE(token.has_value());
-  EXPECT_EQ(token->ns, known.namespaces(0).id());
+  EXPECT_EQ(token->ns, known.names[0].ns);
+  EXPECT_EQ(token->cluster, cluster_);
 
   ExtendedBlockProto last = added.b();
   last.set_numbytes(5);
@@ -97,23 +112,14 @@ TEST_F(DataServerTest, AFileIsWrittenAndFoundAgain) {
         .result();
   };
   EXPECT_FALSE(complete()) << "nothing of it is stored";
-  Call<StoreBlockRequestProto, StoreBlockResponseProto>(
-      kJindoProtocol, "storeBlock",
-      absl::StrCat("fileId: ", token->file_id, " block: ", last.blockid(),
-                   " generationStamp: ", last.generationstamp(), " object { bytes: 5 crc32c: 6 ",
-                   "volume: ", volume.number(), " stamp: ", stamps.first(), " }"));
-  EXPECT_EQ(refusal_.message, "");
+  const ns::Object object{volume.number, stamps.first, 5, 6};
+  Ask<std::monostate>(
+      ns::StoreBlock{token->file_id, last.blockid(), last.generationstamp(), object});
   EXPECT_TRUE(complete());
 
-  const auto found = Call<FindLastBlockRequestProto, FindLastBlockResponseProto>(
-      kJindoProtocol, "findLastBlock",
-      absl::StrCat("namespaceId: ", token->ns, " fileId: ", token->file_id));
-  EXPECT_EQ(found.block(), last.blockid());
-  EXPECT_EQ(found.object().stamp(), stamps.first());
-  const auto nothing = Call<FindLastBlockRequestProto, FindLastBlockResponseProto>(
-      kJindoProtocol, "findLastBlock", absl::StrCat("namespaceId: ", token->ns, " fileId: 99999"));
-  EXPECT_EQ(refusal_.message, "");
-  EXPECT_FALSE(nothing.has_block());
+  EXPECT_EQ(Ask<ns::BlockState>(ns::FindBlock{token->file_id, last.blockid()}).block.object,
+            object);
+  EXPECT_EQ(Ask<ns::BlockState>(ns::FindBlock{99999, last.blockid()}).block.id, 0u);
 
   // A master that has just started waits for data servers, because there are contents.
   master_->Kill();

@@ -15,6 +15,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/hash.h"
+#include "core/blocks/master_protocol.h"
 #include "core/node/peer_wire.h"
 #include "net/connect_from.h"
 #include "net/hadoop/proto/client_namenode.pb.h"
@@ -140,8 +141,8 @@ TEST_F(StrangersTest, TheNameOfASuperuserIsNotEnough) {
   // It is still the owner of its own files.
   EXPECT_EQ(Call(kStranger, kClientProtocol, "delete", EncodeDelete("/own")), kDone);
 
-  ::jfs::jindo::ReserveStampsRequestProto stamps;
-  stamps.set_count(1);
+  ::jfs::jindo::DataServerMessageProto stamps;
+  stamps.set_encoded(blocks::EncodeMasterRequest({.call = ns::ReserveStamps{}}));
   const std::string of_data_server = stamps.SerializeAsString();
   EXPECT_THAT(Call(kStranger, kJindoProtocol, "reportDataServer"),
               HasSubstr("namespace.data-server.hosts"));

@@ -70,7 +70,9 @@ std::string AckAgain(std::string_view recorded) {
 
 // We refuse these, with texts of our own.
 bool IsForeign(const Operation& operation) {
-  return std::holds_alternative<Unsupported>(operation);
+  const auto* const transfer = std::get_if<TransferBlock>(&operation);
+  return std::holds_alternative<Unsupported>(operation) ||
+         (transfer != nullptr && transfer->targets.empty());
 }
 
 class DataRecorded : public testing::TestWithParam<const char*> {};

@@ -172,13 +172,13 @@ class Replay {
   Replay(const Scenario& scenario, Tally* tally) : scenario_(scenario), tally_(tally) {
     facts_.default_replication = 1;
     const absl::Status reported =
-        facts_.data_servers.Report({.id = "734f2393-ac19-458e-b9ad-0013b52da226",
-                                    .address = "127.0.0.1",
-                                    .host_name = "localhost",
-                                    .data_port = 20066,
-                                    .ipc_port = 20067,
-                                    .http_port = 20064},
-                                   Micros(1));
+        facts_.block_manager.servers().Report({.id = "734f2393-ac19-458e-b9ad-0013b52da226",
+                                               .address = "127.0.0.1",
+                                               .host_name = "localhost",
+                                               .data_port = 20066,
+                                               .ipc_port = 20067,
+                                               .http_port = 20064},
+                                              Micros(1));
     CHECK(reported.ok()) << reported;
     // Use the name of the recorded pool. Clients of another pool would be refused.
     facts_.block_pool_id = "BP-90063411-127.0.0.1-1795389031930";

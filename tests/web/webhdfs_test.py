@@ -112,6 +112,17 @@ class GatewayTest(unittest.TestCase):
         self.cluster.run("kill-leader")
         self.assertEqual(call(self.origin, "PUT", "/before", "RENAME", destination="/after"), {"boolean": True})
 
+    def test_fsck_ends_as_hdfs_fsck_expects(self):
+        def fsck(query, **more):
+            return ask("GET", f"{self.origin}/fsck?ugi={SUPERUSER}&{query}", **more).body.decode()
+
+        call(self.origin, "PUT", "/checked/below", "MKDIRS")
+        self.assertRegex(fsck("files=1&path=%2Fchecked"), r"(?s)/checked/below <dir>.*'/checked' is HEALTHY\n$")
+        self.assertRegex(fsck("listcorruptfileblocks=1&path=%2Fchecked"), r"has no CORRUPT files\n$")
+        self.assertRegex(fsck("path=%2Fnowhere"), r"does not exist\n$")
+        self.assertRegex(fsck("delete=1&path=%2F"), r"(?s)-delete is not supported.*FAILED\n$")
+        self.assertRegex(fsck("path=%2F", headers=PROXY), r"(?s)namespace.webhdfs.hosts.*FAILED\n$")
+
     def test_tools_of_hadoop_get_an_answer_or_a_sentence(self):
         def read_states():
             query = "/jmx?qry=Hadoop%3Aservice%3DNameNode%2Cname%3DNameNodeStatus"
@@ -120,8 +131,6 @@ class GatewayTest(unittest.TestCase):
 
         wait_for("one master is active", lambda: read_states() == ["active", "standby", "standby"])
         self.assertEqual(len(json.loads(ask("GET", self.origin + "/jmx").body)["beans"]), 3)
-        self.assertRegex(ask("GET", self.origin + "/fsck?path=%2F").body.decode(), r"(?s)jindo jfs -report.*FAILED\n$")
-        self.assertEqual(ask("GET", self.origin + "/fsck?path=%2F&listcorruptfileblocks=1").status, 501)
         self.assertIn(b"-backup", ask("GET", self.origin + "/imagetransfer?getimage=1").body)
         self.assertEqual(ask("GET", self.origin + "/explorer.html").headers["Location"], "/browse")
 
@@ -140,6 +149,12 @@ class SettingsTest(unittest.TestCase):
         cluster.run("change", "dfs.webhdfs.enabled=false")
         cluster.run("restart")
         self.assertIn(b"dfs.webhdfs.enabled", ask("GET", f"{origin}/webhdfs/v1/?op=LISTSTATUS").body)
+
+        def fsck():
+            return ask("GET", f"{origin}/fsck?ugi={SUPERUSER}&files=1&path=%2F&namespace=other").body
+
+        wait_for("fsck works without WebHDFS", lambda: fsck().endswith(b"is HEALTHY\n"))
+        self.assertNotIn(b"/there", fsck())
 
 
 if __name__ == "__main__":

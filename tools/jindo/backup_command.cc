@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <iostream>
 #include <memory>
@@ -10,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/time/clock.h"
 
 #include "core/base/codec.h"
 #include "core/base/concat.h"
@@ -23,11 +25,13 @@
 #include "storage/free_space.h"
 #include "tools/jindo/ask_masters.h"
 #include "tools/jindo/backup_directory.h"
+#include "tools/jindo/cluster_report.h"
 #include "tools/jindo/cluster_view.h"
 #include "tools/jindo/complain.h"
 #include "tools/jindo/file_system.h"
 #include "tools/jindo/interrupt_handler.h"
 #include "tools/jindo/jfs_commands.h"
+#include "tools/jindo/object_hold.h"
 #include "tools/jindo/position_text.h"
 #include "tools/jindo/progress_line.h"
 #include "tools/jindo/shown_size.h"
@@ -82,6 +86,8 @@ class RemoteBackup {
     const std::string random = net::hadoop::RandomClientId();
     number_ = Decoder(random).U64();
   }
+
+  const HostPort& master() const { return master_; }
 
   // Lets the master take a checkpoint, and returns what it has.
   absl::StatusOr<storage::BackupManifest> Begin() {
@@ -184,6 +190,81 @@ class RemoteBackup {
   IpcClient client_;
 };
 
+// Returns the client addresses of `master` and its peers. The configuration may be that of another
+// cluster, if the user has named the master with -from.
+std::vector<HostPort> FindClusterOf(const ServiceFlags& flags, const HostPort& master) {
+  Service service = FindService(flags).value_or(Service());
+  if (std::count(service.masters.begin(), service.masters.end(), master) == 0) {
+    service = {.masters = {master}};
+  }
+  std::vector<HostPort> out = {master};
+  for (const StatusAnswer& answer : AskStatus(flags, service)) {
+    const absl::StatusOr<HostPort> address = net::ParseHostPort(answer.client_address);
+    if (address.ok() && *address != master) out.push_back(*address);
+  }
+  return out;
+}
+
+// Keeps garbage collection from deleting the objects that a backup names.
+class BackupHold {
+ public:
+  BackupHold(const ServiceFlags& flags, uint32_t days) : flags_(flags), duration_(24 * days) {}
+
+  // A failure is no reason to give up the backup: it may be the last one of a broken cluster.
+  void Place(const HostPort& source, uint64_t position) {
+    if (duration_.count() == 0) return;
+    masters_ = FindClusterOf(flags_, source);
+    IpcClient client(MakeOptions());
+    const Answer<ClusterReport> report = GetClusterReport(&client);
+    // Masters of earlier builds report no volumes and no counts of faults.
+    if (report.ok() && report->has_missingblocks() && report->volumes().empty()) return;
+    if (!report.ok()) {
+      failure_ = report.failure();
+      return;
+    }
+    IpcChannel channel(&client);
+    until_ = absl::Now() + absl::FromChrono(duration_);
+    requested_ = true;
+    failure_ = HoldObjects(&channel, id_, position, duration_);
+  }
+
+  // Another thread may call this.
+  void Release() const {
+    if (!requested_) return;
+    IpcClient client(MakeOptions());
+    IpcChannel channel(&client);
+    (void)HoldObjects(&channel, id_, 0, {});
+  }
+
+  void PrintOutcome() const {
+    if (failure_.has_value()) {
+      Complain(kBackup,
+               Concat("WARNING: the contents of its files are NOT held: ", failure_->message,
+                      ". Files that are deleted from now on cannot be read after a restore"));
+    } else if (requested_) {
+      std::cout << "The contents of its files are held in the block store until "
+                << absl::FormatTime("%Y-%m-%d %H:%M %Z", until_, absl::LocalTimeZone()) << ".\n";
+    }
+  }
+
+ private:
+  IpcClient::Options MakeOptions() const {
+    IpcClient::Options options = ClientOptions(flags_, masters_);
+    // Both calls must end before the master drops its checkpoint, which is after a minute.
+    options.give_up_after = std::min(options.give_up_after, 10 * kSecond);
+    options.answer_timeout = 5 * kSecond;
+    return options;
+  }
+
+  const ServiceFlags& flags_;
+  const std::chrono::hours duration_;
+  const uint64_t id_ = DrawHoldId();
+  std::vector<HostPort> masters_;  // does not change once requested_ is set
+  std::atomic<bool> requested_ = false;
+  absl::Time until_;
+  Outcome failure_;
+};
+
 absl::Status CheckRoom(const std::string& directory, uint64_t bytes) {
   JFS_ASSIGN_OR_RETURN(const uint64_t free, storage::FreeBytes(directory));
   if (bytes <= free) return absl::OkStatus();
@@ -192,18 +273,20 @@ absl::Status CheckRoom(const std::string& directory, uint64_t bytes) {
 }
 
 absl::StatusOr<storage::BackupManifest> Take(RemoteBackup* remote, BackupDirectory* target,
-                                             const std::string& directory) {
+                                             const std::string& directory, BackupHold* hold) {
+  // The first hold is in the backup. Otherwise a cluster that is restored from it, and claims the
+  // store, would delete what the backup needs.
+  hold->Place(remote->master(), /*position=*/0);
   JFS_ASSIGN_OR_RETURN(storage::BackupManifest manifest, remote->Begin());
+  hold->Place(remote->master(), manifest.position);
   JFS_RETURN_IF_ERROR(CheckRoom(directory, RemoteBackup::BytesOf(manifest)));
   JFS_RETURN_IF_ERROR(remote->Download(manifest, target));
   JFS_RETURN_IF_ERROR(target->Finish(manifest));
   return manifest;
 }
 
-}  // namespace
-
-int DownloadBackup(const ServiceFlags& flags, const std::string& directory, const std::string& from,
-                   storage::BackupManifest* out) {
+int DownloadAndHold(const ServiceFlags& flags, const std::string& directory,
+                    const std::string& from, BackupHold* hold, storage::BackupManifest* out) {
   const auto fail = [](const absl::Status& status) {
     // After an interruption, the handler ends the process.
     if (!absl::IsCancelled(status)) Complain(kBackup, MessageOf(status));
@@ -234,22 +317,40 @@ int DownloadBackup(const ServiceFlags& flags, const std::string& directory, cons
   const InterruptHandler on_interrupt([&] {
     (*target)->Remove();
     remote.End();
+    hold->Release();
   });
-  const absl::StatusOr<storage::BackupManifest> manifest = Take(&remote, target->get(), directory);
+  const absl::StatusOr<storage::BackupManifest> manifest =
+      Take(&remote, target->get(), directory, hold);
   remote.End();
-  if (!manifest.ok()) return fail(manifest.status());
+  if (!manifest.ok()) {
+    hold->Release();
+    return fail(manifest.status());
+  }
   *out = *manifest;
   return 0;
 }
 
-int Backup(const ServiceFlags& flags, const std::string& directory, const std::string& from) {
+}  // namespace
+
+int DownloadBackup(const ServiceFlags& flags, const std::string& directory, const std::string& from,
+                   storage::BackupManifest* out) {
+  BackupHold none(flags, /*days=*/0);
+  return DownloadAndHold(flags, directory, from, &none, out);
+}
+
+int Backup(const ServiceFlags& flags, const BackupOptions& options) {
+  const std::string& directory = options.directory;
+  BackupHold hold(flags, options.hold_days);
   storage::BackupManifest manifest;
-  if (const int code = DownloadBackup(flags, directory, from, &manifest)) return code;
+  if (const int code = DownloadAndHold(flags, directory, options.from, &hold, &manifest))
+    return code;
   std::cout << "The backup is in " << directory << ": "
             << ShownSize(RemoteBackup::BytesOf(manifest)) << " in " << manifest.files.size()
             << " files, from " << manifest.from << ".\nIt has the tree at "
             << FormatPosition(manifest.position) << " (log entry " << manifest.at.index.value
-            << ").\nTo start new masters with it: namespaced --restore " << directory << "\n";
+            << ").\nTo start new masters with it: namespaced --conf FILE --restore " << directory
+            << "\n";
+  hold.PrintOutcome();
   return 0;
 }
 

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/concat.h"
+#include "net/client/java_text.h"
 #include "net/hadoop/ipc_message.h"
 #include "tools/jindo/file_system.h"
 #include "tools/jindo/shown_size.h"
@@ -13,13 +14,14 @@
 namespace jfs::tools {
 namespace {
 
+using net::client::WithoutUnprintable;
 using Dead = ::jfs::jindo::CountDeadObjectsResponseProto;
 
 // Sums over the data servers that are alive.
 struct DataTotals {
   uint64_t live = 0, dead = 0, ready = 0;  // servers
   uint64_t capacity = 0, used = 0, remaining = 0;
-  uint64_t open_blocks = 0, written_blocks = 0;
+  uint64_t open_blocks = 0, written_blocks = 0, lost_and_found = 0;
 };
 
 DataTotals AddUp(const ClusterReport& report) {
@@ -36,6 +38,7 @@ DataTotals AddUp(const ClusterReport& report) {
     out.remaining += server.remaining();
     out.open_blocks += server.openblocks();
     out.written_blocks += server.writtenblocks();
+    out.lost_and_found += server.lostandfound();
   }
   return out;
 }
@@ -54,10 +57,16 @@ std::string WhyTheyWait(const ReportFacts& facts) {
     case Dead::NOTHING_WAITS:
       return "";
     case Dead::CLIENTS_MAY_READ_IT:
-      return "they are kept for namespace.deleted-contents-minutes";
+      return "they are kept for namespace.gc.delay-seconds";
     case Dead::IS_DUE:
       return AddUp(*facts.cluster).live > 0 ? "a data server deletes them now"
                                             : "no data server is alive to delete them";
+    case Dead::SAFE_MODE:
+      return "nothing is deleted in safe mode";
+    case Dead::HELD:
+      return "a backup or a running undelete holds them";
+    case Dead::NOT_OWNER:
+      return "this cluster does not own the block store";
     case Dead::RECOVERY_MAY_NEED_IT:
       break;
   }
@@ -69,12 +78,94 @@ std::string WhyTheyWait(const ReportFacts& facts) {
 }
 
 std::string ShownServer(const ClusterReport::DataServer& server) {
-  const std::string name =
-      Concat("  ", server.hostname(), " ", server.address(), ":", server.dataport());
-  if (!server.alive()) return Concat(name, " dead\n");
-  return Concat(name, server.ready() ? " live" : " starting", ", ", ShownSize(server.remaining()),
+  std::string out = Concat("  ", server.hostname(), " ", server.address(), ":", server.dataport());
+  if (!server.alive()) return Concat(out, " dead\n");
+  out += Concat(server.ready() ? " live" : " not ready", ", ", ShownSize(server.remaining()),
                 " free of ", ShownSize(server.capacity()), ", ", ShownSize(server.used()), " in ",
                 server.openblocks(), " blocks not stored yet\n");
+  if (!server.problem().empty()) out += Concat("    ", WithoutUnprintable(server.problem()), "\n");
+  if (server.lostandfound() > 0) {
+    out += Concat("    ", server.lostandfound(), " replicas in lost+found\n");
+  }
+  return out;
+}
+
+std::string_view NameOfRole(::jfs::jindo::StoreRoleProto role) {
+  switch (role) {
+    case ::jfs::jindo::ROLE_OWNER:
+      return "owner";
+    case ::jfs::jindo::ROLE_GUEST:
+      return "guest";
+    case ::jfs::jindo::ROLE_SUPERSEDED:
+      return "superseded";
+    case ::jfs::jindo::ROLE_UNKNOWN:
+      break;
+  }
+  return "unknown";
+}
+
+// Returns an empty text if the store of the volume works.
+std::string_view FindVolumeProblem(const ClusterReport::Volume& volume) {
+  if (volume.servers() == 0) return "is not used by any live data server";
+  if (!volume.readable()) return "cannot be read";
+  return volume.writable() ? "" : "cannot be written";
+}
+
+std::string ShownVolume(const ClusterReport::Volume& volume) {
+  const std::string_view problem = FindVolumeProblem(volume);
+  std::string out = Concat("  ", volume.uri(), " ", NameOfRole(volume.role()),
+                           problem.empty() ? "" : ", ", problem, "\n");
+  if (volume.role() == ::jfs::jindo::ROLE_GUEST) {
+    out +=
+        "    this cluster deletes only objects that it has written. If it has replaced the old one "
+        "for good, run jindo jfs -claimStore\n";
+  } else if (volume.role() == ::jfs::jindo::ROLE_SUPERSEDED) {
+    out +=
+        "    another cluster has claimed the store, and may delete objects that this one needs. If "
+        "that was a mistake, stop it, and run jindo jfs -claimStore here\n";
+  }
+  return out;
+}
+
+// Only counts above 0 get a line, so that a monitor can search the report for these words.
+std::string ShownFaults(const ClusterReport& cluster) {
+  std::string out;
+  const auto add = [&out](std::string_view name, uint64_t count) {
+    if (count > 0) out += Concat(name, ": ", count, "\n");
+  };
+  add("Missing Blocks", cluster.missingblocks());
+  add("Corrupt Blocks", cluster.corruptblocks());
+  add("Blocks Closed By A Forced Recovery", cluster.incompleteblocks());
+  return out.empty() ? out : Concat(out, "  jindo fs -fsck / names the files\n");
+}
+
+// Returns why no data server can read and write the block store, or an empty text.
+std::string FindStoreProblem(const ClusterReport& cluster) {
+  std::string reason;
+  for (const auto& server : cluster.dataservers()) {
+    if (!server.alive() || !server.ready()) continue;
+    if (server.problem().empty()) return "";
+    reason = WithoutUnprintable(server.problem());
+  }
+  for (const auto& volume : cluster.volumes()) {
+    const std::string_view problem = FindVolumeProblem(volume);
+    // A volume that no server has belongs to a namespace that is not configured any more.
+    if (volume.servers() == 0 || problem.empty()) continue;
+    return Concat("the block store ", volume.uri(), " ", problem, ": ", reason);
+  }
+  return "";
+}
+
+nlohmann::ordered_json VolumesAsJson(const ClusterReport& cluster) {
+  auto out = nlohmann::ordered_json::array();
+  for (const auto& volume : cluster.volumes()) {
+    out.push_back({{"number", volume.number()},
+                   {"uri", volume.uri()},
+                   {"role", NameOfRole(volume.role())},
+                   {"readable", volume.readable()},
+                   {"writable", volume.writable()}});
+  }
+  return out;
 }
 
 }  // namespace
@@ -113,7 +204,7 @@ std::string WhyNotReady(const ReportFacts& facts) {
   if (!facts.unreachable.empty()) {
     return Concat("no data server can be reached from here: ", facts.unreachable);
   }
-  return "";
+  return FindStoreProblem(*facts.cluster);
 }
 
 std::string FormatReport(const ReportFacts& facts) {
@@ -143,6 +234,9 @@ std::string FormatReport(const ReportFacts& facts) {
     const DataTotals totals = AddUp(*facts.cluster);
     line("Data Servers: ", totals.live, " live, ", totals.dead, " dead");
     for (const auto& server : facts.cluster->dataservers()) out += ShownServer(server);
+    if (!facts.cluster->volumes().empty()) line("Volumes:");
+    for (const auto& volume : facts.cluster->volumes()) out += ShownVolume(volume);
+    out += ShownFaults(*facts.cluster);
     line("Blocks Being Written: ", totals.written_blocks);
     line("Bytes At Risk: ", ShownSize(totals.used), " in ", totals.open_blocks,
          " blocks, which are on data servers only");
@@ -179,6 +273,11 @@ std::string FormatReportJson(const ReportFacts& facts) {
     out["bytes_at_risk"] = totals.used;
     out["open_blocks"] = totals.open_blocks;
     out["written_blocks"] = totals.written_blocks;
+    out["missing_blocks"] = cluster.missingblocks();
+    out["corrupt_blocks"] = cluster.corruptblocks();
+    out["incomplete_blocks"] = cluster.incompleteblocks();
+    out["lost_and_found"] = totals.lost_and_found;
+    out["volumes"] = VolumesAsJson(cluster);
     out["data_servers"] = Json::array();
     for (const auto& server : cluster.dataservers()) {
       out["data_servers"].push_back({{"id", server.id()},
@@ -191,7 +290,9 @@ std::string FormatReportJson(const ReportFacts& facts) {
                                      {"free_bytes", server.remaining()},
                                      {"bytes_at_risk", server.used()},
                                      {"open_blocks", server.openblocks()},
-                                     {"written_blocks", server.writtenblocks()}});
+                                     {"written_blocks", server.writtenblocks()},
+                                     {"lost_and_found", server.lostandfound()},
+                                     {"problem", server.problem()}});
     }
   }
   if (facts.dead_objects.has_value()) {

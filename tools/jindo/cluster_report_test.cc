@@ -7,7 +7,9 @@ namespace jfs::tools {
 namespace {
 
 using testing::AllOf;
+using testing::ContainsRegex;
 using testing::HasSubstr;
+using testing::Not;
 using Dead = ::jfs::jindo::CountDeadObjectsResponseProto;
 
 // A cluster with one master and one data server, which is fine.
@@ -59,7 +61,7 @@ Data Servers: 1 live, 0 dead
 Blocks Being Written: 2
 Bytes At Risk: 1.50MB in 3 blocks, which are on data servers only
 Waiting To Be Deleted: 4 objects, 2.00KB
-  they are kept for namespace.deleted-contents-minutes
+  they are kept for namespace.gc.delay-seconds
 Ready: yes
 )");
   EXPECT_THAT(FormatReportJson(facts),
@@ -79,6 +81,48 @@ TEST(ClusterReport, SaysWhyObjectsWait) {
   EXPECT_THAT(FormatReport(facts), HasSubstr("a data server deletes them now"));
   facts.cluster->mutable_dataservers(0)->set_alive(false);
   EXPECT_THAT(FormatReport(facts), HasSubstr("no data server is alive to delete them"));
+}
+
+ClusterReport::Volume* AddVolume(ReportFacts* facts) {
+  ClusterReport::Volume* const volume = facts->cluster->add_volumes();
+  volume->set_uri("s3://bucket/blocks");
+  volume->set_role(::jfs::jindo::ROLE_OWNER);
+  volume->set_readable(true);
+  volume->set_writable(true);
+  volume->set_servers(1);
+  return volume;
+}
+
+TEST(ClusterReport, NamesFaultsOnlyIfThereAreAny) {
+  ReportFacts facts = FineCluster();
+  AddVolume(&facts);
+  EXPECT_THAT(FormatReport(facts), Not(ContainsRegex("[Mm]issing|[Cc]orrupt|[Ll]ost|fsck|claim")));
+  facts.cluster->set_missingblocks(2);
+  facts.cluster->mutable_dataservers(0)->set_lostandfound(3);
+  EXPECT_THAT(FormatReport(facts),
+              AllOf(HasSubstr("Missing Blocks: 2\n  jindo fs -fsck /"), Not(HasSubstr("Corrupt")),
+                    HasSubstr("3 replicas in lost+found"), HasSubstr("Ready: yes")));
+  EXPECT_THAT(FormatReportJson(facts), HasSubstr("\"missing_blocks\": 2"));
+}
+
+TEST(ClusterReport, RemindsAGuestToClaimTheStore) {
+  ReportFacts facts = FineCluster();
+  AddVolume(&facts)->set_role(::jfs::jindo::ROLE_GUEST);
+  facts.dead_objects = {.objects = 1, .oldest = Dead::NOT_OWNER};
+  EXPECT_THAT(FormatReport(facts),
+              AllOf(HasSubstr("s3://bucket/blocks guest"), HasSubstr("jindo jfs -claimStore"),
+                    HasSubstr("does not own the block store"), HasSubstr("Ready: yes")));
+}
+
+TEST(ClusterReport, IsReadyWhileOneDataServerCanUseTheStore) {
+  ReportFacts facts = FineCluster();
+  AddVolume(&facts)->set_writable(false);
+  const ClusterReport::DataServer healthy = facts.cluster->dataservers(0);
+  facts.cluster->mutable_dataservers(0)->set_problem("AccessDenied");
+  EXPECT_EQ(WhyNotReady(facts),
+            "the block store s3://bucket/blocks cannot be written: AccessDenied");
+  *facts.cluster->add_dataservers() = healthy;
+  EXPECT_EQ(WhyNotReady(facts), "");
 }
 
 TEST(ClusterReport, IsReadyIfClientsCanReadAndWrite) {

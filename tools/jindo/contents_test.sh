@@ -107,10 +107,37 @@ wants 0 "1 files" past -undelete /in/d/e/small -to /small
 wants 0 "SOMETHING" jindo fs -cat /small
 wants 1 "there is no such deletion" past -undelete /in/many
 
+# ---- Backups hold objects ----
+wants 0 "held in the block store until" jindo jfs -backup "$work/backup" -holdDays 1
+wants 0 "The backup is in" jindo jfs -backup "$work/backup-without" -holdDays 0
+if grep -q held "$work/out"; then fail "-holdDays 0 holds objects"; fi
+wants 0 "owns its block store already" jindo jfs -claimStore
+
+# ---- fsck ----
+wants 0 "path '/in' is HEALTHY" jindo fs -fsck -verify /in /put
+wants 0 "/in/d/e/small 10 bytes, 1 block(s):  OK" jindo fs -fsck -files /in/d
+wants 2 "does not exist" jindo fs -fsck /nowhere
+jindo fs -import --names-only "$tree" /bad > /dev/null
+wants 0 "is HEALTHY" jindo fs -fsck /bad
+for name in missing corrupt; do
+  echo "the object is $name" | jindo fs -put - "/bad/$name"
+done
+rm "$(grep -rl 'the object is missing' "$work/cluster/blocks")"
+object=$(grep -rl 'the object is corrupt' "$work/cluster/blocks")
+printf X | dd of="$object" bs=1 seek="$(grep -abo 'corrupt' "$object" | cut -d : -f 1)" conv=notrunc status=none
+wants 1 "/bad/missing: MISSING block" jindo fs -fsck /bad
+wants 1 "/bad/corrupt: CORRUPT block" jindo fs -fsck -verify /bad
+wants 1 "has 2 CORRUPT blocks" jindo fs -fsck -verify -list-corruptfileblocks /bad
+deadline=$((SECONDS + 120))
+until jindo jfs -report > "$work/out" && grep -qF "Missing Blocks: 1" "$work/out"; do
+  ((SECONDS < deadline)) || fail "the report lacks the missing block: $(cat "$work/out")"
+  sleep 0.2
+done
+
 # ---- The report ----
 wants 0 "Ready: yes" jindo jfs -report
 wants 0 "Live Nodes: 1" jindo jfs -report
-wants 0 "kept for namespace.deleted-contents-minutes" jindo jfs -report
+wants 0 "kept for namespace.gc.delay-seconds" jindo jfs -report
 wants 0 '"ready": true' jindo jfs -report --json
 cluster kill-data 1 > /dev/null
 wants 1 "Ready: no, no data server" jindo jfs -report
@@ -120,6 +147,7 @@ until grep -qF "Live Nodes: 0" "$work/out"; do
   jindo jfs -report > "$work/out" || true
 done
 wants 1 "Ready: no, no data server is alive" jindo jfs -report
+wants 2 "could not be checked" jindo fs -fsck /in/d
 wants 1 "give --names-only" jindo fs -import "$tree" /never
 
 # A mirror that is behind has only an earlier deletion.

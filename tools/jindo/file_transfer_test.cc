@@ -16,7 +16,6 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
-#include "core/blocks/block_token.h"
 #include "data_server/testing/staged_writes.h"
 #include "data_server/testing/test_server.h"
 #include "net/testing/patience.h"
@@ -30,7 +29,6 @@ namespace jfs::tools {
 namespace {
 
 namespace hdfs = ::hadoop::hdfs;
-using data_server::FakeMasters;
 using data_server::RandomBytes;
 using data_server::TestServer;
 using testing::ElementsAre;
@@ -115,6 +113,7 @@ class OneFile : public CallChannel {
   struct Block {
     LocatedBlock located;
     Server server;
+    data_server::ClientBlock known;
   };
 
   static DataServerInfo InfoOf(const TestServer* server) {
@@ -128,17 +127,11 @@ class OneFile : public CallChannel {
     return info;
   }
 
-  void SetToken(bool writes, Block* block) const {
-    blocks::BlockToken token{.ns = FakeMasters::kNamespace, .file_id = writes ? kFile : 0};
-    const auto stored = block->server.server->masters().stored(block->located.b().blockid());
-    if (stored.has_value() && stored->has_object()) {
-      token.object = {.volume = stored->object().volume(),
-                      .stamp = stored->object().stamp(),
-                      .bytes = stored->object().bytes(),
-                      .crc32c = stored->object().crc32c()};
-    }
+  static void SetToken(bool open, Block* block) {
+    block->known.object = block->server.server->masters().block(block->known.id).block.object;
+    block->known.bytes = block->known.object.bytes;
     auto* out = block->located.mutable_blocktoken();
-    out->set_identifier(blocks::EncodeBlockToken(token));
+    out->set_identifier(TokenOf(block->known, open));
     out->set_password("");
     out->set_kind("");
     out->set_service("");
@@ -172,7 +165,10 @@ class OneFile : public CallChannel {
     *out.mutable_stat() = Status();
     closed_ = false;
     if (!blocks_.empty() && blocks_.back().located.b().numbytes() < kBlockBytes) {
-      SetToken(/*writes=*/true, &blocks_.back());
+      Block& last = blocks_.back();
+      SetToken(/*open=*/true, &last);
+      last.server.server->Reopen(&last.known);
+      last.located.mutable_b()->set_generationstamp(last.known.generation_stamp);
       *out.mutable_block() = blocks_.back().located;
     }
     return out.SerializeAsString();
@@ -188,14 +184,14 @@ class OneFile : public CallChannel {
     };
     const auto server = std::find_if_not(servers_.begin(), servers_.end(), excluded);
     if (server == servers_.end()) return Failure{.message = "no data server is left"};
-    Block block{.located = {}, .server = *server};
+    Block block{.located = {}, .server = *server, .known = server->server->NewBlock()};
     block.located.mutable_b()->set_poolid("BP-1");
-    block.located.mutable_b()->set_blockid(next_block_++);
-    block.located.mutable_b()->set_generationstamp(1001);
+    block.located.mutable_b()->set_blockid(block.known.id);
+    block.located.mutable_b()->set_generationstamp(block.known.generation_stamp);
     block.located.set_offset(0);
     block.located.set_corrupt(false);
     *block.located.add_locs() = server->info;
-    SetToken(/*writes=*/true, &block);
+    SetToken(/*open=*/true, &block);
     blocks_.push_back(block);
     hdfs::AddBlockResponseProto out;
     *out.mutable_block() = block.located;
@@ -214,7 +210,7 @@ class OneFile : public CallChannel {
     auto* const all = out.mutable_locations();
     uint64_t offset = 0;
     for (Block& block : blocks_) {
-      SetToken(/*writes=*/!closed_, &block);
+      SetToken(/*open=*/!closed_, &block);
       LocatedBlock& located = *all->mutable_lastblock();
       located = block.located;
       located.clear_locs();
@@ -239,7 +235,6 @@ class OneFile : public CallChannel {
   }
 
   static constexpr uint64_t kFile = 16400;
-  static inline uint64_t next_block_ = 1073800000;
   std::vector<Server> servers_;
   DataServerInfo wrong_;
   std::vector<Block> blocks_;
@@ -461,6 +456,8 @@ TEST_F(FileTransferTest, WhatIsWrittenCanBeRead) {
 
 TEST_F(FileTransferTest, AFileCanBeReadWhileItIsWritten) {
   OneFile masters({servers_[0].get()});
+  // That this server has no replica must not make the open block seem empty.
+  masters.set_wrong_server(servers_[1].get());
   FileSystem fs(&masters);
   const std::string data = RandomBytes(2 * kBlockBytes, 6);
   SlowSource source(data, [&](uint64_t at) -> Outcome {

@@ -15,6 +15,7 @@
 #include "net/socket.h"
 #include "server/namespace_names.h"
 #include "tools/jindo/ask_masters.h"
+#include "tools/jindo/cluster_report.h"
 #include "tools/jindo/cluster_view.h"
 #include "tools/jindo/complain.h"
 #include "tools/jindo/file_system.h"
@@ -25,6 +26,69 @@ namespace {
 using net::EventLoop;
 using net::HostPort;
 using net::hadoop::IpcClient;
+
+// Prints the warning, and returns whether the user wants to go on.
+bool Confirm(std::string_view command, std::string_view warning) {
+  std::cout << warning << " Type yes to continue: " << std::flush;
+  std::string answer;
+  std::getline(std::cin, answer);
+  if (answer != "yes") Complain(command, "nothing was done");
+  return answer == "yes";
+}
+
+// Returns the URIs of the volumes that this cluster does not own, with a blank before each. Volumes
+// that no data server uses cannot be claimed, so they count only if there are no others.
+std::string ListUnownedVolumes(const ClusterReport& report) {
+  const auto is_used = [](const ClusterReport::Volume& volume) { return volume.servers() > 0; };
+  const bool any_used = std::any_of(report.volumes().begin(), report.volumes().end(), is_used);
+  std::string out;
+  for (const ClusterReport::Volume& volume : report.volumes()) {
+    if (volume.role() != ::jfs::jindo::ROLE_OWNER && (is_used(volume) || !any_used)) {
+      out += Concat(" ", volume.uri());
+    }
+  }
+  return out;
+}
+
+// A data server reads the owner markers every 5 s, and reports every 2 s. So just after a restore
+// or another cluster's claim, the masters still show the old role. Returns the first report with a
+// volume that is not owned, or one that is recent enough.
+Answer<ClusterReport> GetSettledReport(IpcClient* client) {
+  const Micros settled = EventLoop::Now() + 10 * kSecond;
+  for (bool first = true;; first = false) {
+    Answer<ClusterReport> report = GetClusterReport(client);
+    if (!report.ok() || report->volumes().empty() || !ListUnownedVolumes(*report).empty() ||
+        EventLoop::Now() >= settled) {
+      return report;
+    }
+    if (first)
+      std::cout << "Waiting 10 s for the data servers to read the owner again." << std::endl;
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+  }
+}
+
+// Repeats the claim until the data servers have carried it out. A new leader does not know of it,
+// and just after a start no data server may have read the markers.
+Outcome ClaimAndWait(IpcClient* client, Duration timeout) {
+  const Micros deadline = EventLoop::Now() + timeout;
+  while (true) {
+    const Outcome refused = FailureOf(client->Call(net::hadoop::kJindoProtocol, "claimStore",
+                                                   ::jfs::jindo::ClaimStoreRequestProto()));
+    if (refused.has_value() && refused->exception_class != "java.io.IOException") return refused;
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+    const Answer<ClusterReport> report = GetClusterReport(client);
+    if (!report.ok()) return report.failure();
+    const std::string unowned = ListUnownedVolumes(*report);
+    if (unowned.empty()) return std::nullopt;
+    if (EventLoop::Now() < deadline) continue;
+    return refused.value_or(Failure{
+        .message = Concat(
+            "no data server has claimed", unowned,
+            " yet. The claim stays pending, and the next data server that asks will carry it "
+            "out; see jindo jfs -report. To withdraw it, stop the data servers, and restart the "
+            "masters")});
+  }
+}
 
 }  // namespace
 
@@ -132,19 +196,11 @@ int MetaDisable(const ServiceFlags& flags, bool force) {
     case MirrorStanding::kNotKnown:
       break;
   }
-  if (!force) {
-    std::cout
-        << "This gives up the mirror in Tablestore. Its contents stay there, but nothing more "
-           "is written to it.\nLater, 'jindo jfs -metaBackfill' can build a new one. Type yes "
-           "to continue: "
-        << std::flush;
-    std::string answer;
-    std::getline(std::cin, answer);
-    if (answer != "yes") {
-      Complain(kCommand, "nothing was done");
-      return 1;
-    }
-  }
+  constexpr std::string_view kWarning =
+      "This gives up the mirror in Tablestore. Its contents stay there, but nothing more is "
+      "written to it.\nThe contents of deleted files are no longer kept for it, so a recovery from "
+      "it may find them missing.\nLater, 'jindo jfs -metaBackfill' can build a new one.";
+  if (!force && !Confirm(kCommand, kWarning)) return 1;
   IpcClient client(ClientOptions(flags, service->masters));
   const IpcClient::Result result = client.Call(net::hadoop::kJindoProtocol, "disableMirror",
                                                ::jfs::jindo::DisableMirrorRequestProto());
@@ -155,6 +211,61 @@ int MetaDisable(const ServiceFlags& flags, bool force) {
   std::cout << "The mirror is given up. Set ...async.ots.enabled to false in the configuration of "
                "all masters.\nUntil then, each master logs at its start that the setting has no "
                "effect.\n";
+  return 0;
+}
+
+int ClaimStore(const ServiceFlags& flags, bool force) {
+  constexpr std::string_view kCommand = "claimStore";
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) {
+    Complain(kCommand, ToStd(service.status().message()));
+    return kUsageError;
+  }
+  IpcClient client(ClientOptions(flags, service->masters));
+  const Answer<ClusterReport> report = GetSettledReport(&client);
+  if (!report.ok()) {
+    Complain(kCommand, report.failure().message);
+    return 1;
+  }
+  const std::string unowned = ListUnownedVolumes(*report);
+  if (unowned.empty()) {
+    std::cout << (report->volumes().empty() ? "This cluster has no block store yet.\n"
+                                            : "This cluster owns its block store already.\n");
+    return 0;
+  }
+  const std::string warning = Concat(
+      "This makes this cluster the owner of", unowned,
+      ".\nIt will delete the objects that it no longer needs, even if another cluster still needs "
+      "them.\nDo this only if the cluster that it was restored from is gone for good, and never in "
+      "a rehearsal.");
+  if (!force && !Confirm(kCommand, warning)) return 1;
+  if (const Outcome failed = ClaimAndWait(&client, flags.timeout_seconds * kSecond)) {
+    Complain(kCommand, failed->message);
+    return 1;
+  }
+  std::cout << "This cluster owns its block store now. Next, check the files: jindo fs -fsck /\n";
+  return 0;
+}
+
+int MoveVolume(const ServiceFlags& flags, const std::string& from, const std::string& to) {
+  constexpr std::string_view kCommand = "moveVolume";
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) {
+    Complain(kCommand, ToStd(service.status().message()));
+    return kUsageError;
+  }
+  ::jfs::jindo::MoveVolumeRequestProto request;
+  request.set_fromuri(from);
+  request.set_touri(to);
+  IpcClient client(ClientOptions(flags, service->masters));
+  if (const Outcome failed =
+          FailureOf(client.Call(net::hadoop::kJindoProtocol, "moveVolume", request))) {
+    Complain(kCommand, failed->message);
+    return 1;
+  }
+  std::cout << "The volume is at " << to
+            << " now.\nNext, write this URI into the configuration of all data servers, and start "
+               "them.\nKeep the old objects until 'jindo fs -fsck /' says HEALTHY.\n";
   return 0;
 }
 

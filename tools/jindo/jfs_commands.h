@@ -44,11 +44,21 @@ int RenameNamespace(const ServiceFlags& flags, const std::string& from, const st
 // cluster has no mirror, 2 if they could not be compared.
 int MetaVerify(const ServiceFlags& flags, uint64_t show);
 
-// Downloads a copy of a master's state into `directory`, which must be empty or missing. Takes it
-// from the leader, or from the master at the client address `from`, if that is not empty. Nothing
-// is left there after a failure.
-int Backup(const ServiceFlags& flags, const std::string& directory, const std::string& from);
-// Does the same without a report. Sets *out if it returns 0.
+// Makes this cluster the owner of its block store, and waits until it is. Asks for a confirmation
+// on the terminal, except with `force`.
+int ClaimStore(const ServiceFlags& flags, bool force);
+
+// Tells the masters that the objects of a volume have been copied to another place.
+int MoveVolume(const ServiceFlags& flags, const std::string& from, const std::string& to);
+
+struct BackupOptions {
+  std::string directory;   // must be empty or missing
+  std::string from;        // the client address of a master; empty: the leader
+  uint32_t hold_days = 7;  // for so long, the objects that the backup names are not deleted
+};
+// Downloads a copy of a master's state. Nothing is left in the directory after a failure.
+int Backup(const ServiceFlags& flags, const BackupOptions& options);
+// Does the same without a report and without a hold. Sets *out if it returns 0.
 int DownloadBackup(const ServiceFlags& flags, const std::string& directory, const std::string& from,
                    storage::BackupManifest* out);
 

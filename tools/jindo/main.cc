@@ -16,6 +16,7 @@
 #include "core/base/version.h"
 #include "tools/jindo/complain.h"
 #include "tools/jindo/fs_command.h"
+#include "tools/jindo/fsck_command.h"
 #include "tools/jindo/history/history_commands.h"
 #include "tools/jindo/import_command.h"
 #include "tools/jindo/jfs_commands.h"
@@ -50,6 +51,29 @@ std::shared_ptr<HistoryOptions> DeclareHistory(CLI::App* app) {
       ->check(CLI::Range(1, 1 << 20))
       ->capture_default_str();
   return options;
+}
+
+Run DeclareFsck(CLI::App* app, ServiceFlags* flags) {
+  using net::client::FsckOptions;
+  auto paths = Keep<Paths>();
+  auto verify = Keep<bool>();
+  auto options = Keep<FsckOptions>();
+  options->parallel = 16;
+  app->add_option("PATH", *paths, "/path, or jfs://namespace/path")->required();
+  app->add_flag("--files", options->files, "Print a line for each file and directory");
+  app->add_flag("--blocks", options->blocks, "With --files: print a line for each block");
+  app->add_flag("--locations", options->locations, "With --blocks: print its data servers");
+  app->add_flag("--openforwrite", options->open_files, "Print the files that are being written");
+  app->add_flag("--list-corruptfileblocks", options->list_corrupt,
+                "Print only the missing and corrupt blocks, with their files");
+  app->add_flag("--verify", *verify, "Read all bytes, and compare them with their checksums");
+  app->add_option("--parallel", options->parallel, "Blocks that are checked at once")
+      ->check(CLI::Range(1, 256))
+      ->capture_default_str();
+  return [=] {
+    options->depth = *verify ? FsckOptions::Depth::kBytes : FsckOptions::Depth::kObjects;
+    return Fsck(*flags, *paths, *options);
+  };
 }
 
 // Commands about files and directories that Hadoop's shell does not have.
@@ -125,6 +149,13 @@ std::vector<Command> FsCommands() {
              "behind it");
          return [=] { return Verify(*flags, *logs, *options); };
        }},
+      {"fsck",
+       "Names the files whose contents are missing or corrupt in the block store.\n"
+       "It reports what the masters know, and has a data server look at every object. It changes "
+       "no file.\n"
+       "Exit code 0: healthy. 1: an object is missing or corrupt. 2: something could not be "
+       "checked.",
+       DeclareFsck},
   };
 }
 
@@ -173,6 +204,27 @@ std::vector<Command> JfsCommands() {
          app->add_flag("--force", *force, "Do not ask");
          return [=] { return MetaDisable(*flags, *force); };
        }},
+      {"claimStore",
+       "Makes a restored or rescued cluster the owner of its block store. Superusers only.\n"
+       "Only the owner deletes objects from before the restore, so never do this in a rehearsal. "
+       "Asks before it does so.\n"
+       "Exit code 0: this cluster is the owner. 1: it is not, and why.",
+       [](CLI::App* app, ServiceFlags* flags) -> Run {
+         auto force = Keep<bool>();
+         app->add_flag("--force", *force, "Do not ask");
+         return [=] { return ClaimStore(*flags, *force); };
+       }},
+      {"moveVolume",
+       "Records that the block store has moved to another bucket or directory. Superusers only.\n"
+       "It copies nothing: first stop all data servers, and copy all objects. Exit code 0: it is "
+       "recorded. 1: it was\nrefused, and why.",
+       [](CLI::App* app, ServiceFlags* flags) -> Run {
+         auto from = Keep<std::string>();
+         auto to = Keep<std::string>();
+         app->add_option("FROM_URI", *from, "Where it was, as -report prints it")->required();
+         app->add_option("TO_URI", *to, "Where the copy is")->required();
+         return [=] { return MoveVolume(*flags, *from, *to); };
+       }},
       {"metaBackfill",
        "Builds the mirror in Tablestore anew, from the running cluster. Superusers only.\n"
        "Clients can go on writing. A recovery gets the mirror from before until the new one is "
@@ -217,14 +269,19 @@ std::vector<Command> JfsCommands() {
        "it is complete, and all\n"
        "checksums are right. 1: it failed, and nothing is left in DIR.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
-         auto directory = Keep<std::string>();
-         auto from = Keep<std::string>();
-         app->add_option("DIR", *directory, "Where the backup goes: an empty or a new directory")
+         auto options = Keep<BackupOptions>();
+         app->add_option("DIR", options->directory,
+                         "Where the backup goes: an empty or a new directory")
              ->required();
-         app->add_option("--from", *from,
+         app->add_option("--holdDays", options->hold_days,
+                         "For so many days, the block store keeps the contents of its files, even "
+                         "if they are deleted; 0: it does not")
+             ->check(CLI::Range(0, 3650))
+             ->capture_default_str();
+         app->add_option("--from", options->from,
                          "The master to copy, by its address for clients: host:port; default: the "
                          "leader. A follower is\nless busy, and may be a little behind");
-         return [=] { return Backup(*flags, *directory, *from); };
+         return [=] { return Backup(*flags, *options); };
        }},
       {"dumpMetadata",
        "Prints every file and directory as it was at one moment. Superusers only.\n"
@@ -259,7 +316,8 @@ std::vector<Command> JfsCommands() {
       {"undelete",
        "Brings a deleted file or directory back, from the mirror's journal. Superusers only.\n"
        "It needs the configuration file of a master (--conf). Hurry: by default, the contents of "
-       "deleted files\nare kept for ten minutes. Exit code 0: everything is back.",
+       "deleted files\nare kept for ten minutes. Nothing is deleted while it runs. Exit code 0: "
+       "everything is back.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto options = DeclareHistory(app);
          app->add_option("--at", options->at,
@@ -344,6 +402,14 @@ int RunCommand(std::string_view group, const Command& command, std::vector<std::
   return run();
 }
 
+// As with `hadoop fs`, the options of all commands may come before the command.
+size_t FindCommandWord(const std::vector<std::string>& arguments) {
+  constexpr std::string_view kCommon[] = {"--masters", "--conf", "--user", "--timeout"};
+  size_t at = 1;
+  while (at < arguments.size() && std::ranges::count(kCommon, arguments[at]) > 0) at += 2;
+  return at;
+}
+
 int Main(std::vector<std::string> arguments) {
   const std::map<std::string, std::vector<Command>> groups = {{"fs", FsCommands()},
                                                               {"jfs", JfsCommands()}};
@@ -380,11 +446,12 @@ int Main(std::vector<std::string> arguments) {
     PrintUsage(arguments.size() < 2 ? std::cerr : std::cout, group->first, group->second);
     return arguments.size() < 2 ? kUsageError : 0;
   }
+  const size_t at = FindCommandWord(arguments);
   for (const Command& command : group->second) {
-    if (arguments.size() < 2) break;
-    if (arguments[1] == Concat("-", command.name) || arguments[1] == Concat("--", command.name)) {
-      return RunCommand(group->first, command,
-                        std::vector<std::string>(arguments.begin() + 2, arguments.end()));
+    if (at >= arguments.size()) break;
+    if (arguments[at] == Concat("-", command.name) || arguments[at] == Concat("--", command.name)) {
+      arguments.erase(arguments.begin() + static_cast<ptrdiff_t>(at));
+      return RunCommand(group->first, command, {arguments.begin() + 1, arguments.end()});
     }
   }
   if (fs) {

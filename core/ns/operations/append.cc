@@ -58,7 +58,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
       TakeFromWriter(tx, call.caller, "APPEND_FILE", op.client_name, op.expired_lease, &at));
 
   FileRecord file = at.file->record.file;
-  JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
+  JFS_ASSIGN_OR_RETURN(std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
   AppendPoint point;
   const bool into_last = last && last->block.bytes != file.block_size;
   if (into_last && last->block.bytes < file.block_size) {
@@ -68,6 +68,11 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), at.parent, change));
   }
   if (into_last && !op.new_block) {
+    // Replicas of earlier writers become stale, also if this client never asks for a new stamp.
+    if (tx->state().Bound() && !tx->state().bugs.Has(PlantedBug::kD31AppendKeepsStamp)) {
+      RenewGenerationStamp(tx, &file, &*last);
+    }
+    tx->state().open_files.SetOpenBlock(file.id, last->block.id);
     file.open_block_bytes = last->block.bytes;
     file.writer = FirstServers(op.server, file.replication);
     // The object can still have bytes that a truncation has removed. They must not count as bytes
@@ -136,6 +141,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Tr
     if (start < op.new_length) {
       // Only data servers can cut a block. The file stays open until they have done it.
       Open(&file, op.client_name, call.caller.address);
+      tx->state().open_files.SetOpenBlock(file.id, last->block.id);
       file.open_block_bytes = bytes;
       file.recovering = true;
       file.truncated_block_bytes = op.new_length - start;

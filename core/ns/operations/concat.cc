@@ -74,6 +74,22 @@ absl::StatusOr<std::optional<Reply>> FindSource(Transaction* tx, const CallConte
   return std::nullopt;
 }
 
+// Notes that a block of another file has become the last one of `to`.
+absl::Status NoteMove(Transaction* tx, BlockId block, const FileRecord& to) {
+  State& state = tx->state();
+  if (state.Bound()) {
+    state.counters.highest_moved_block = std::max(state.counters.highest_moved_block, block);
+  }
+  JFS_ASSIGN_OR_RETURN(std::vector<FaultRow> faults, state.faults.Find(tx->view(), block));
+  for (FaultRow& row : faults) {
+    state.faults.Remove(row, &tx->rows());
+    row.record.file_id = to.id;
+    row.record.index = to.block_count - 1;
+    state.faults.Insert(row, &tx->rows());
+  }
+  return absl::OkStatus();
+}
+
 // Appends the blocks of `from` to `to`, and removes their rows from `from`: a block must never
 // belong to two files.
 absl::Status MoveBlocks(Transaction* tx, const FileRecord& from, FileRecord* to) {
@@ -86,6 +102,7 @@ absl::Status MoveBlocks(Transaction* tx, const FileRecord& from, FileRecord* to)
     ++to->block_count;
     to->length += block.bytes;
     SetBlock(tx, to, to->block_count - 1, block, 0);
+    JFS_RETURN_IF_ERROR(NoteMove(tx, block.id, *to));
   }
   return absl::OkStatus();
 }

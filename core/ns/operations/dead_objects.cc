@@ -1,9 +1,12 @@
 #include "core/ns/operations/dead_objects.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "core/base/random.h"
 #include "core/base/status_macros.h"
 #include "core/ns/keys.h"
 #include "core/ns/operations/operations.h"
@@ -11,24 +14,56 @@
 #include "core/ns/rows.h"
 
 namespace jfs::ns {
+namespace {
+
+// The holds that have not expired.
+class ActiveHolds {
+ public:
+  explicit ActiveHolds(const State& state) {
+    if (state.bugs.Has(PlantedBug::kD33HoldIgnored)) return;
+    for (const auto& [id, hold] : state.holds.holds()) {
+      if (hold.expires <= state.counters.wall) continue;
+      holds_.push_back(hold);
+      // Of all that a renewal changes, only `since` can make a hold cover less.
+      digest_ += Mix64(Mix64(id) + hold.since) | 1;
+    }
+  }
+
+  bool Cover(const DeadObjectId& id) const {
+    return std::any_of(holds_.begin(), holds_.end(),
+                       [&](const HoldRecord& hold) { return hold.Covers(id); });
+  }
+  uint64_t digest() const { return digest_; }
+
+ private:
+  std::vector<HoldRecord> holds_;
+  uint64_t digest_ = 0;
+};
+
+// Returns for how much log time an object has been dead at least.
+uint64_t MillisDead(const State& state, const DeadObjectId& id, const DeadObjectRecord& record) {
+  const CountersRecord& counters = state.counters;
+  // The log time of an earlier lineage may be that of another log.
+  const bool same = Position{id.died}.lineage() == counters.lineage;
+  const uint64_t since = same ? record.log_time_millis : counters.lineage_began_millis;
+  return counters.log_time_millis - std::min(since, counters.log_time_millis);
+}
+
+}  // namespace
 
 Position LastSafeDeath(const State& state) {
+  if (state.counters.safe_mode && !state.bugs.Has(PlantedBug::kD43DeletesInSafeMode)) return {};
   const MirrorRecord& mirror = state.outbox.record();
   const uint16_t lineage = state.counters.lineage;
-  switch (mirror.state) {
-    case MirrorState::kOn:
-      if (state.bugs.Has(PlantedBug::kD01PurgeByApplied)) return state.position();
-      return Position::Of(lineage, mirror.mirrored);
-    case MirrorState::kOff:
-      if (mirror.last == 0 && lineage == 1) return state.position();
-      break;
-    // A recovery gets the mirror from before the back-fill.
-    case MirrorState::kFilling:
-    case MirrorState::kUndecided:
-    case MirrorState::kStale:
-      break;
+  if (mirror.state == MirrorState::kOn) {
+    if (state.bugs.Has(PlantedBug::kD01PurgeByApplied)) return state.position();
+    return Position::Of(lineage, mirror.mirrored);
   }
-  return Position{};
+  // After an overflow, and during a back-fill, a recovery gets the mirror from before.
+  if (mirror.state != MirrorState::kOff && !mirror.foreign) return {};
+  const bool first = mirror.last == 0 && lineage == 1;
+  if (!first && state.bugs.Has(PlantedBug::kD34OnlyFirstLineageDeletes)) return {};
+  return state.position();
 }
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
@@ -37,11 +72,12 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
     return Refuse(Code::kSuperuserRequired, {call.caller.user, "listDeadObjects"});
   }
   const Position last = LastSafeDeath(state);
-  const uint64_t now = state.counters.log_time_millis;
-  DeadObjects dead;
-  const std::string lower = PrefixOf(Prefix::kDeadObject);
-  const auto at = view.Scan(lower, EndOf(lower));
-  for (; at->Valid() && dead.objects.size() < query.limit; at->Next()) {
+  const ActiveHolds holds(state);
+  const uint64_t delay = state.bugs.Has(PlantedBug::kD12DeletedAtOnce) ? 0 : query.dead_for_millis;
+  DeadObjects dead{.objects = {}, .last = query.after, .holds = holds.digest()};
+  const auto at =
+      view.Scan(DeadObjectKey(query.after) + '\0', EndOf(PrefixOf(Prefix::kDeadObject)));
+  for (uint32_t left = std::max(query.limit, 1u); at->Valid(); at->Next(), --left) {
     DeadObjectId id;
     DeadObjectRecord record;
     if (!ParseDeadObjectKey(at->key(), &id) || !DecodeRecord(at->value(), &record)) {
@@ -49,14 +85,35 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
     }
     // Rows are in the order of their deaths.
     if (id.died > last.packed) break;
-    // Log time begins again with each lineage.
-    const bool same = Position{id.died}.lineage() == state.counters.lineage;
-    const bool waits = now < query.dead_for_millis + (same ? record.log_time_millis : 0);
-    if (waits && !state.bugs.Has(PlantedBug::kD12DeletedAtOnce)) break;
-    dead.objects.push_back({id, {record.volume, id.stamp, record.bytes, 0}});
+    dead.more = left == 0;
+    if (dead.more) break;
+    if (holds.Cover(id)) {
+      ++dead.held;
+    } else {
+      dead.waits = MillisDead(state, id, record) < delay;
+      if (dead.waits) break;
+      dead.objects.push_back({id, {record.volume, id.stamp, record.bytes, 0}});
+    }
+    dead.last = id;
   }
   JFS_RETURN_IF_ERROR(at->status());
   return Answer(std::move(dead));
+}
+
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const HoldObjects& op) {
+  State& state = tx->state();
+  const WallMillis now = tx->wall();
+  const uint64_t millis = std::min(op.millis, UINT64_MAX - now.value);
+  const HoldRecord hold{.placed = state.counters.sequence + 1,
+                        .since = op.since,
+                        .next_block = tx->NextBlockId(),
+                        .next_stamp = tx->LastGenerationStamp() + 1,
+                        .expires = WallMillis(now.value + millis)};
+  state.holds.Put(op.id, hold, now, &tx->rows());
+  // An older version would delete the objects.
+  if (op.millis != 0) tx->RaiseFeatureLevel(kOwnershipFeatureLevel);
+  tx->MarkChanged();
+  return Reply{};
 }
 
 }  // namespace jfs::ns

@@ -5,13 +5,13 @@
 
 namespace jfs::ns {
 
-// Returns the last position whose dead objects no recovery can bring back to life. Absence of a
-// proof is 0.
+// Returns the last position whose dead objects may be deleted, as far as the mirror and safe mode
+// are concerned. 0: none may.
 //
 // A recovery yields the state at the position where the mirror ends, and that position never goes
-// back. An object that was dead by then is dead in the recovered state too. If a mirror was given
-// up, or if the store was recovered from one and goes on without it, that mirror still has the old
-// state.
+// back. An object that was dead by then is dead in the recovered state too. A mirror that was given
+// up, or that belongs to an earlier cluster, keeps nothing from being deleted. Data servers protect
+// the objects of other clusters (core/blocks/ownership.h).
 Position LastSafeDeath(const State& state);
 
 }  // namespace jfs::ns

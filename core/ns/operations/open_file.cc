@@ -101,9 +101,8 @@ std::optional<Reply> CheckLease(Transaction* tx, const FileAt& at, InodeId given
     code = Code::kLeaseNotOwner;
   }
   if (code == Code::kOk) return std::nullopt;
-  Reply reply =
-      Refuse(code, {at.path, std::to_string(given_id), client,
-                    std::to_string(tx->state().open_files.CountLive(client, tx->state().tree))});
+  Reply reply = Refuse(code, {at.path, std::to_string(given_id), client,
+                              std::to_string(tx->state().CountOpenFiles(client))});
   if (code == Code::kLeaseNotOwner) reply.arguments.push_back(at.file->record.file.holder);
   return reply;
 }
@@ -155,6 +154,7 @@ void AddOpenBlock(Transaction* tx, FileRecord* file, const Block& block) {
   ++file->block_count;
   file->length += block.bytes;
   file->open_block_bytes = block.bytes;
+  tx->state().open_files.SetOpenBlock(file->id, block.id);
   SetBlock(tx, file, file->block_count - 1, block, 0);
 }
 

@@ -13,7 +13,7 @@ namespace jfs::ns {
 // Who makes a call, and the root of the namespace in which the call works.
 struct CallContext {
   const Caller& caller;
-  Directory* root;
+  Directory* root;  // may be null for a query about the whole cluster
 };
 
 // Execute one mutating call. Results, order of checks and refusals are those of HDFS
@@ -66,6 +66,10 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ReserveStamps& op)
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ForgetObjects& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MarkBlock& op);
+// The same holds for these calls of operators.
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MoveVolume& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const HoldObjects& op);
 
 // Answer one query. `view` must show the same state as `state`.
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
@@ -100,6 +104,12 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
                              const ListUsedObjects& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const FindToken& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListVolumes& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const FindBlock& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListBlockFaults& query);
 
 }  // namespace jfs::ns
 

@@ -69,6 +69,9 @@ std::string SafeModeText(const Operation& operation) {
           [](const StoreBlock&) { return std::string(); },
           [](const EndBlockRecovery&) { return std::string(); },
           [](const ForgetObjects&) { return std::string(); },
+          [](const MarkBlock&) { return std::string(); },
+          [](const MoveVolume&) { return std::string(); },
+          [](const HoldObjects&) { return std::string(); },
       },
       operation);
 }

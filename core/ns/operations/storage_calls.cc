@@ -3,11 +3,13 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
 #include "core/ns/keys.h"
+#include "core/ns/operations/find_block.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/refusal.h"
@@ -16,28 +18,24 @@
 #include "core/ns/server_list.h"
 #include "core/ns/tree_changes.h"
 
-// Calls of data servers: where contents are stored, which blocks are stored, and which objects may
-// be deleted.
+// Calls of data servers: which blocks are stored, which objects are damaged, and which are deleted.
 namespace jfs::ns {
 namespace {
 
-constexpr size_t kVolumeIdBytes = 16;
-constexpr size_t kMaxUriBytes = 4096;
 constexpr uint32_t kMaxStamps = 1 << 20;
 
-// Finds an open file and its last block, which must be `block` and must be being written.
-absl::StatusOr<std::optional<Reply>> FindLastBlock(Transaction* tx, InodeId file, BlockId block,
-                                                   bool recovering, FileAt* at, StoredBlock* last) {
-  const Reply refusal = Refuse(Code::kBlockNotWritten, {absl::StrCat(block), absl::StrCat(file)});
+// Finds an open file and its last block. Returns false unless that is `block` and is being written.
+absl::StatusOr<bool> FindLastBlock(Transaction* tx, InodeId file, BlockId block, bool recovering,
+                                   FileAt* at, StoredBlock* last) {
   JFS_ASSIGN_OR_RETURN(std::optional<FileAt> found, FindOpenFile(tx, file));
-  if (!found) return refusal;
+  if (!found) return false;
   const FileRecord& record = found->file->record.file;
-  if (!record.open_block_bytes || record.recovering != recovering) return refusal;
+  if (!record.open_block_bytes || record.recovering != recovering) return false;
   JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> end, BlockFromEnd(tx, record, 1));
-  if (end->block.id != block) return refusal;
+  if (end->block.id != block) return false;
   *at = *std::move(found);
   *last = *end;
-  return std::nullopt;
+  return true;
 }
 
 // Refuses an object that cannot be: its volume is not known, or its stamp was never handed out.
@@ -62,15 +60,53 @@ void PutObject(Transaction* tx, FileRecord* file, const Object& object, StoredBl
   UpdateLastBlock(tx, file, last);
 }
 
-// A planted bug: the objects of this volume have the old id in their names.
-Reply RenameVolume(Transaction* tx, uint32_t number, const std::string& id) {
-  VolumeRecord& record = tx->state().volumes[number];
-  const std::string key = VolumeKey(number);
-  const uint64_t old_hash = RowHash(key, EncodeRecord(record));
-  record.id = id;
-  tx->rows().Replace(key, old_hash, EncodeRecord(record));
-  tx->MarkChanged();
-  return Answer(Volume{number, id, record.uri});
+// Returns whether this cluster has handed out the object's stamp. Any other object may be in use in
+// the cluster that this one descends from, or in another branch.
+bool IsOwnObject(Transaction* tx, const Object& object) {
+  const State& state = tx->state();
+  const uint64_t first = (uint64_t{state.counters.lineage - 1u} << kLineageShift) + state.Branch();
+  return object.exists() && !CheckObject(tx, object) && object.stamp >= first;
+}
+
+// Makes garbage of an object, unless an earlier attempt of the call may have given it to the block.
+absl::Status BuryRefused(Transaction* tx, InodeId file_id, BlockId block, const Object& object) {
+  JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(tx->state(), tx->view(), file_id));
+  // A file also ends with a concat, and then its blocks live on in another one.
+  if (file.ns == 0 && block <= tx->state().counters.highest_moved_block) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(const std::optional<BlockAt> at,
+                       FindBlockOf(tx->view(), file.record, block));
+  const bool has_it = at && at->block.object.exists() && at->block.object.stamp == object.stamp;
+  if (!has_it) BuryObject(tx, Block{.id = block, .object = object});
+  // FinishDeletes buries the objects of a deleted file. Its progress must not show in positions.
+  if (!has_it || file.ns == 0) tx->MarkChanged();
+  return absl::OkStatus();
+}
+
+// Refuses a StoreBlock or EndBlockRecovery that comes too late.
+template <typename Op>
+absl::StatusOr<Reply> RefuseLate(Transaction* tx, const Op& op) {
+  const State& state = tx->state();
+  if (state.Bound() && IsOwnObject(tx, op.object) &&
+      !state.bugs.Has(PlantedBug::kD35RefusedObjectStays)) {
+    JFS_RETURN_IF_ERROR(BuryRefused(tx, op.file_id, op.block, op.object));
+  }
+  return Refuse(Code::kBlockNotWritten, {absl::StrCat(op.block), absl::StrCat(op.file_id)});
+}
+
+// Records a forced recovery. One row stands for all of a block: it has the least length.
+absl::Status RecordForced(Transaction* tx, InodeId file, const BlockAt& at, uint64_t bytes) {
+  FaultTable& faults = tx->state().faults;
+  JFS_ASSIGN_OR_RETURN(const std::vector<FaultRow> earlier, faults.Find(tx->view(), at.block.id));
+  const uint64_t stamp = tx->LastGenerationStamp();
+  for (const FaultRow& row : earlier) {
+    if (row.record.fault != BlockFault::kIncomplete) continue;
+    bytes = std::min(bytes, row.record.bytes);
+    faults.Remove(row, &tx->rows());
+  }
+  faults.Insert({at.block.id, stamp, {BlockFault::kIncomplete, file, at.index, bytes, tx->wall()}},
+                &tx->rows());
+  tx->RaiseFeatureLevel(kOwnershipFeatureLevel);
+  return absl::OkStatus();
 }
 
 // Returns the writers of a block without this one.
@@ -82,28 +118,6 @@ std::string WithoutServer(const std::string& writers, const std::string& server)
 
 }  // namespace
 
-absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const OpenVolume& op) {
-  State& state = tx->state();
-  if (op.uri.empty() || op.uri.size() > kMaxUriBytes || op.id.size() != kVolumeIdBytes) {
-    return Refuse(Code::kUnfitVolume, {op.uri});
-  }
-  for (const auto& [number, record] : state.volumes) {
-    if (record.uri != op.uri) continue;
-    if (state.counters.lineage > 1 && state.bugs.Has(PlantedBug::kD14VolumeRenamed)) {
-      return RenameVolume(tx, number, op.id);
-    }
-    return Answer(Volume{number, record.id, record.uri});
-  }
-  const uint32_t number = state.volumes.empty() ? 1 : state.volumes.rbegin()->first + 1;
-  const VolumeRecord record{op.id, op.uri};
-  tx->rows().Insert(VolumeKey(number), EncodeRecord(record));
-  state.volumes.emplace(number, record);
-  // An older version would lose the objects.
-  tx->RaiseFeatureLevel(kContentsFeatureLevel);
-  tx->MarkChanged();
-  return Answer(Volume{number, op.id, op.uri});
-}
-
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ReserveStamps& op) {
   const uint32_t count = std::clamp<uint32_t>(op.count, 1, kMaxStamps);
   const uint64_t first = tx->NewGenerationStamp();
@@ -114,12 +128,14 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ReserveStamps& op)
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op) {
   FileAt at;
   StoredBlock last;
-  JFS_RETURN_IF_REFUSED(FindLastBlock(tx, op.file_id, op.block, /*recovering=*/false, &at, &last));
+  JFS_ASSIGN_OR_RETURN(const bool found,
+                       FindLastBlock(tx, op.file_id, op.block, /*recovering=*/false, &at, &last));
+  if (!found) return RefuseLate(tx, op);
   JFS_RETURN_IF_REFUSED(CheckObject(tx, op.object));
   // The writer went on with another data server, or lost the file to another writer.
   const bool late = op.generation_stamp < last.block.generation_stamp;
   if (late && !tx->state().bugs.Has(PlantedBug::kD10LateStoreWins)) {
-    return Refuse(Code::kBlockNotWritten, {absl::StrCat(op.block), absl::StrCat(op.file_id)});
+    return RefuseLate(tx, op);
   }
   FileRecord file = at.file->record.file;
   PutObject(tx, &file, op.object, &last);
@@ -133,11 +149,13 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op) {
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& op) {
   FileAt at;
   StoredBlock last;
-  JFS_RETURN_IF_REFUSED(FindLastBlock(tx, op.file_id, op.block, /*recovering=*/true, &at, &last));
+  JFS_ASSIGN_OR_RETURN(const bool found,
+                       FindLastBlock(tx, op.file_id, op.block, /*recovering=*/true, &at, &last));
+  if (!found) return RefuseLate(tx, op);
   JFS_RETURN_IF_REFUSED(CheckObject(tx, op.object));
   // Another server has ended that recovery, and the block was opened and lost again.
   if (op.generation_stamp != 0 && op.generation_stamp < last.block.generation_stamp) {
-    return Refuse(Code::kBlockNotWritten, {absl::StrCat(op.block), absl::StrCat(op.file_id)});
+    return RefuseLate(tx, op);
   }
   FileRecord file = at.file->record.file;
   if (op.object.exists()) {
@@ -148,14 +166,16 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& 
     }
   } else if (const std::string others = WithoutServer(file.writer, op.server);
              !others.empty() && others != file.writer) {
-    if (!tx->state().bugs.Has(PlantedBug::kD27EmptyServerAskedAgain)) file.writer = others;
+    file.writer = others;
     UpdateFile(tx, at.parent, at.name, *at.file, file);
     return Answer(Truth{false});
   }
   const uint64_t bytes = BytesThatRemain(file, last.block);
   if (bytes > 0) RenewGenerationStamp(tx, &file, &last);
+  const BlockAt recovered{file.block_count - 1, last.block};
   CloseWithBytes(tx, &file, last, bytes);
   UpdateFile(tx, at.parent, at.name, *at.file, file);
+  if (op.forced) JFS_RETURN_IF_ERROR(RecordForced(tx, file.id, recovered, bytes));
   return Answer(Truth{true});
 }
 
@@ -174,52 +194,26 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ForgetObjects& op)
   return Reply{};
 }
 
-namespace {
-
-bool Contains(const std::vector<std::string>& names, const std::string& name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
-
-// Returns whether the server that asks must end the recovery of a block with these writers.
-bool MustRecover(const std::string& writers, const ListBlockRecoveries& query, PlantedBugs bugs) {
-  for (const std::string& writer : ServersIn(writers)) {
-    if (writer == query.server) return true;
-    if (Contains(query.live, writer)) return false;
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MarkBlock& op) {
+  if (op.fault == BlockFault::kIncomplete) return Reply{};
+  JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(tx->state(), tx->view(), op.file_id));
+  if (file.ns == 0) return Reply{};
+  JFS_ASSIGN_OR_RETURN(const std::optional<BlockAt> at,
+                       FindBlockOf(tx->view(), file.record, op.block));
+  if (!at || !at->block.object.exists() || at->block.object.stamp != op.stamp) return Reply{};
+  FaultTable& faults = tx->state().faults;
+  JFS_ASSIGN_OR_RETURN(const std::vector<FaultRow> earlier, faults.Find(tx->view(), op.block));
+  for (const FaultRow& row : earlier) {
+    if (row.stamp != op.stamp) continue;
+    if (row.record.fault == op.fault) return Reply{};
+    faults.Remove(row, &tx->rows());
+    tx->MarkChanged();
   }
-  if (bugs.Has(PlantedBug::kD17AbsentNotAwaited)) return true;
-  for (const std::string& writer : ServersIn(writers)) {
-    if (query.not_gone.empty() || Contains(query.not_gone, writer)) return false;
-  }
-  return true;
-}
-
-}  // namespace
-
-absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
-                             const ListBlockRecoveries& query) {
-  if (!call.caller.superuser) {
-    return Refuse(Code::kSuperuserRequired, {call.caller.user, "listBlockRecoveries"});
-  }
-  BlockRecoveries recoveries;
-  for (const InodeId id : state.open_files.recovering()) {
-    if (recoveries.blocks.size() >= query.limit) break;
-    const OpenFileRecord& record = state.open_files.Find(id)->record;
-    const Directory* const parent = state.tree.Find(record.directory);
-    // A deleted file keeps its lease until FinishDeletes removes it.
-    if (parent == nullptr || !state.tree.IsLive(parent)) continue;
-    JFS_ASSIGN_OR_RETURN(const std::optional<EntryRow> row,
-                         ReadEntry(view, parent->id, record.name));
-    if (!row) return DamagedRow(EntryKey(parent->id, record.name));
-    const FileRecord& file = row->record.file;
-    if (file.block_count == 0 || !MustRecover(file.writer, query, state.bugs)) {
-      continue;
-    }
-    uint64_t unused_hash = 0;
-    JFS_ASSIGN_OR_RETURN(Block block, ReadBlock(view, file, file.block_count - 1, &unused_hash));
-    block.bytes = KnownBytes(file, block);
-    recoveries.blocks.push_back({id, block});
-  }
-  return Answer(std::move(recoveries));
+  if (op.fault == BlockFault::kNone) return Reply{};
+  faults.Insert({op.block, op.stamp, {op.fault, op.file_id, at->index}}, &tx->rows());
+  tx->RaiseFeatureLevel(kOwnershipFeatureLevel);
+  tx->MarkChanged();
+  return Reply{};
 }
 
 }  // namespace jfs::ns

@@ -14,8 +14,9 @@
 namespace jfs::ns {
 namespace {
 
-void Add(const Block& block, UsedObjects* used) {
-  if (block.object.exists()) used->objects.push_back({block.id, block.object.stamp});
+void Add(InodeId file, const Block& block, UsedObjects* used) {
+  if (!block.object.exists()) return;
+  used->objects.push_back({block.id, block.object.stamp, file, block.object});
 }
 
 // Adds the blocks that are in a file's entry. The others have rows.
@@ -28,7 +29,7 @@ absl::Status AddFile(const kv::View& view, std::string_view key, std::string_vie
                        ReadEntry(view, place.directory, place.name));
   if (!row) return DamagedRow(EntryKey(place.directory, place.name));
   const FileRecord& file = row->record.file;
-  for (const Block& block : file.inline_blocks) Add(block, used);
+  for (const Block& block : file.inline_blocks) Add(file.id, block, used);
   if (!file.open || file.block_count == 0 || bugs.Has(PlantedBug::kD20OpenNotUsed)) {
     return absl::OkStatus();
   }
@@ -42,9 +43,11 @@ absl::Status AddRow(const kv::View& view, Prefix prefix, std::string_view key,
                     std::string_view value, PlantedBugs bugs, UsedObjects* used) {
   if (prefix == Prefix::kFilePlace) return AddFile(view, key, value, bugs, used);
   if (prefix == Prefix::kBlock) {
+    InodeId file = 0;
+    uint32_t index = 0;
     Block block;
-    if (!DecodeRecord(value, &block)) return DamagedRow(key);
-    Add(block, used);
+    if (!ParseBlockKey(key, &file, &index) || !DecodeRecord(value, &block)) return DamagedRow(key);
+    Add(file, block, used);
     return absl::OkStatus();
   }
   DeadObjectId id;

@@ -159,22 +159,21 @@ namespace {
 absl::StatusOr<std::optional<Reply>> FindByBlock(Transaction* tx, const CallContext& call,
                                                  const std::string& client, const Block& wanted,
                                                  FileAt* at, StoredBlock* block) {
-  for (const auto& [id, open] : tx->state().open_files.files()) {
-    JFS_ASSIGN_OR_RETURN(std::optional<FileAt> file, FindOpenFile(tx, id));
-    if (!file || !tx->tree().IsAtOrUnder(file->parent, call.root)) continue;
-    const FileRecord& record = file->file->record.file;
-    if (!record.open_block_bytes) continue;
-    JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, record, 1));
-    if (last->block.id != wanted.id) continue;
-    if (record.recovering) return Refuse(Code::kBlockNotWritable, {BlockText(wanted)});
-    if (record.holder != client) {
-      return Refuse(Code::kBlockOfOtherHolder, {BlockText(wanted), client});
-    }
-    *at = *std::move(file);
-    *block = *last;
-    return std::nullopt;
+  const auto not_found = [&] { return Refuse(Code::kBlockNotFound, {BlockText(wanted)}); };
+  JFS_ASSIGN_OR_RETURN(std::optional<FileAt> file,
+                       FindOpenFile(tx, tx->state().open_files.FindByBlock(wanted.id)));
+  if (!file || !tx->tree().IsAtOrUnder(file->parent, call.root)) return not_found();
+  const FileRecord& record = file->file->record.file;
+  if (!record.open_block_bytes) return not_found();
+  JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, record, 1));
+  if (!last || last->block.id != wanted.id) return not_found();
+  if (record.recovering) return Refuse(Code::kBlockNotWritable, {BlockText(wanted)});
+  if (record.holder != client) {
+    return Refuse(Code::kBlockOfOtherHolder, {BlockText(wanted), client});
   }
-  return Refuse(Code::kBlockNotFound, {BlockText(wanted)});
+  *at = *std::move(file);
+  *block = *last;
+  return std::nullopt;
 }
 
 }  // namespace

@@ -45,6 +45,8 @@ absl::Status Connection::Await(int16_t events) const {
       Concat("the data server has done nothing for ", patience_ / kSecond, " s"));
 }
 
+void Connection::Shutdown() const { shutdown(socket_.get(), SHUT_RDWR); }
+
 bool Connection::HasNews() const {
   if (begin_ < end_ || !opened_.empty()) return true;
   pollfd one = {.fd = socket_.get(), .events = POLLIN, .revents = 0};

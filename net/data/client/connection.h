@@ -47,6 +47,8 @@ class Connection {
   // wait.
   bool HasNews() const;
 
+  // Ends the present wait and all later ones with an error. Any thread may call it.
+  void Shutdown() const;
   void Close() { socket_.Reset(); }
 
  private:

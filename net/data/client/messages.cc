@@ -67,6 +67,16 @@ void AppendWrite(const WriteBlock& write, std::string* out) {
   AppendMessage(message, out);
 }
 
+void AppendTransfer(const TransferBlock& transfer, std::string* out) {
+  ::hadoop::hdfs::OpTransferBlockProto message;
+  FillHeader(transfer, transfer.min_bytes, message.mutable_header()->mutable_baseheader());
+  message.mutable_header()->set_clientname(transfer.client_name);
+  for (const Target& target : transfer.targets) {
+    CHECK(message.add_targets()->ParseFromString(target.info));
+  }
+  AppendMessage(message, out);
+}
+
 void AppendRead(const ReadBlock& read, std::string* out) {
   ::hadoop::hdfs::OpReadBlockProto message;
   FillHeader(read, 0, message.mutable_header()->mutable_baseheader());
@@ -97,6 +107,10 @@ void AppendOperation(const Operation& operation, std::string* out) {
   std::visit(Overload{[&](const WriteBlock& write) {
                         begin(Op::kWriteBlock);
                         AppendWrite(write, out);
+                      },
+                      [&](const TransferBlock& transfer) {
+                        begin(Op::kTransferBlock);
+                        AppendTransfer(transfer, out);
                       },
                       [&](const ReadBlock& read) {
                         begin(Op::kReadBlock);

@@ -32,16 +32,16 @@ class Host : public ServiceHost, public CallerResolver {
     return {
         .role = serving ? hadoop::LocalState::Role::kLeader : hadoop::LocalState::Role::kFollower,
         .used = 77,
+        .missing_blocks = 1,
+        .corrupt_blocks = 2,
+        .incomplete_blocks = 3,
         .safe_mode = true,
         .observes = observes};
   }
   Micros Now() override { return now; }
   WallMillis WallTime() override { return WallMillis(1'700'000'000'000); }
-  void ListNamespaces(::jfs::jindo::ReportDataServerResponseProto* out) override {
-    auto* first = out->add_namespaces();
-    first->set_id(11);
-    first->set_name("test");
-  }
+  std::vector<std::string> NamespaceNames() override { return {"test"}; }
+  std::vector<ns::VolumeInfo> Volumes() override { return volumes; }
   void MetaStatus(::jfs::jindo::MetaStatusResponseProto* out) override {
     out->set_answeredby(2);
     auto* master = out->add_masters();
@@ -119,6 +119,7 @@ class Host : public ServiceHost, public CallerResolver {
   std::vector<std::pair<node::CallHandle, std::vector<std::string>>> renewals;
   bool serving = true, observes = true, slow_known = false, takes_renewals = false;
   std::optional<ns::Reply> recovering;
+  std::vector<ns::VolumeInfo> volumes;
   int refreshes = 0;
   Micros now{3600 * kSecond};
   bool keeps_mirror = true;

@@ -36,11 +36,15 @@ class Run {
     const uint64_t loss = mirrored ? random_.Below(entries) : entries;
     if (mirrored) difference = ApplyOne(ns::SetMirror{.on = true});
     if (difference.empty()) difference = Apply(generator_.Formation());
+    // Most rules about contents need a bound volume, and the generator seldom binds one early.
+    if (difference.empty() && random_.Chance(1, 3)) {
+      difference = ApplyOne(ns::OpenVolume{"file:///0", std::string(16, 'v'), 1});
+    }
     for (uint64_t i = 0; i < entries && difference.empty(); ++i) {
       if (random_.Chance(1, 25)) reopened_.Reopen();
       if (i == loss) difference = Recover();
       if (!mirrored && difference.empty() && random_.Chance(1, 100)) {
-        difference = ApplyOne(ns::BeginLineage{random_.Below(1'000'000)});
+        difference = ApplyOne(ns::BeginLineage{random_.Below(ns::kMostSkipped)});
       }
       if (difference.empty()) difference = Apply(generator_.Next(model_));
       if (difference.empty()) difference = CompareRead(generator_.Read(model_));

@@ -70,6 +70,8 @@ class Generator {
   ns::Operation AnyContentCall();
   ns::Operation AnyConcat();
   ns::Operation AnyStorageCall();
+  ns::Operation AnyVolumeCall();
+  ns::Operation AnyMark();
   // Returns the data server that the leader chooses. Empty if there is none.
   std::string Server();
   ns::Operation AnyLeaseCall();

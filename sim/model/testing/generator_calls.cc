@@ -95,11 +95,26 @@ std::string Generator::Server() {
   return kServers[random_.Below(4)];
 }
 
+ns::Operation Generator::AnyVolumeCall() {
+  const std::string uri = absl::StrCat("file:///", random_.Below(2));
+  if (random_.Chance(1, 4)) return ns::MoveVolume{static_cast<uint32_t>(random_.Below(3)), uri};
+  const std::string id(16, random_.Chance(1, 2) ? 'v' : 'w');
+  return ns::OpenVolume{uri, id, static_cast<ns::NamespaceId>(random_.Below(3))};
+}
+
+ns::Operation Generator::AnyMark() {
+  const Node& file = *ExistingFile(/*open=*/random_.Chance(1, 2)).node;
+  const ns::Block block =
+      file.blocks.empty() ? ns::Block{} : file.blocks[random_.Below(file.blocks.size())];
+  return ns::MarkBlock{file.id, block.id, block.object.stamp + (random_.Chance(1, 10) ? 1 : 0),
+                       static_cast<ns::BlockFault>(random_.Below(4))};
+}
+
 ns::Operation Generator::AnyStorageCall() {
-  const uint64_t kind = random_.Below(12);
-  if (kind == 0) {
-    return ns::OpenVolume{absl::StrCat("file:///", random_.Below(2)), std::string(16, 'v')};
-  }
+  const uint64_t kind = random_.Below(17);
+  if (kind == 0 || kind == 3) return AnyVolumeCall();
+  if (kind == 4) return ns::HoldObjects{random_.Below(3), 0, random_.Below(3) * 1000};
+  if (kind == 5 || kind == 6) return AnyMark();
   if (kind == 1) return ns::ReserveStamps{static_cast<uint32_t>(random_.Between(1, 3))};
   if (kind == 2) return ns::ForgetObjects{{{random_.Below(9), 1, 1}}};
   const Place& place = ExistingFile(/*open=*/!random_.Chance(1, 10));
@@ -111,13 +126,18 @@ ns::Operation Generator::AnyStorageCall() {
     object = {volume, ++objects_, random_.Between(1, file.block_size + 1), 7};
   }
   ns::Block last = file.blocks.empty() ? ns::Block{5, 5, 5} : file.blocks.back();
-  if (random_.Chance(1, 20)) ++last.id;
+  if (random_.Chance(1, 20)) {
+    ++last.id;
+  } else if (random_.Chance(1, 6)) {
+    object = last.object;  // a data server repeats its call
+  }
   if (random_.Chance(1, 10)) last.generation_stamp += random_.Below(3) - 1;
   const bool recovery = file.recovering != random_.Chance(1, 15);
   if (recovery) {
     static constexpr const char* kServers[] = {"", "server-1", "server-2", "c"};
     const uint64_t stamp = random_.Chance(1, 10) ? 0 : last.generation_stamp;
-    return ns::EndBlockRecovery{file.id, last.id, object, kServers[random_.Below(4)], stamp};
+    return ns::EndBlockRecovery{
+        file.id, last.id, object, kServers[random_.Below(4)], stamp, random_.Chance(1, 3)};
   }
   return ns::StoreBlock{file.id, last.id, last.generation_stamp, object};
 }

@@ -380,7 +380,23 @@ const std::map<std::string, OperationReader>& StorageReaders() {
        [](Words* w) -> ns::Operation {
          ns::OpenVolume call{Path(w)};
          call.id = Unescape(w->Get("id", std::string(16, 'v')));
+         call.ns = static_cast<ns::NamespaceId>(w->Number("for", 0));
          return call;
+       }},
+      {"move-volume",
+       [](Words* w) -> ns::Operation {
+         ns::MoveVolume call{.uri = Path(w)};
+         call.number = static_cast<uint32_t>(w->Number("number", 1));
+         return call;
+       }},
+      {"mark-block",
+       [](Words* w) -> ns::Operation {
+         return ns::MarkBlock{w->Number("id", 0), w->Number("block", 0), w->Number("stamp", 0),
+                              static_cast<ns::BlockFault>(w->Number("fault", 0))};
+       }},
+      {"hold",
+       [](Words* w) -> ns::Operation {
+         return ns::HoldObjects{w->Number("id", 0), w->Number("since", 0), w->Number("millis", 0)};
        }},
       {"stamps",
        [](Words* w) -> ns::Operation {
@@ -403,6 +419,7 @@ const std::map<std::string, OperationReader>& StorageReaders() {
          call.generation_stamp = w->Number("stamp", 0);
          call.object = w->ObjectIn("object");
          call.server = Unescape(w->Get("server", ""));
+         call.forced = w->Number("forced", 0) != 0;
          return call;
        }},
       {"objects-deleted",

@@ -1,6 +1,7 @@
 #include "tools/jindo/history/history_commands.h"
 
 #include <algorithm>
+#include <chrono>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -18,6 +19,7 @@
 #include "tools/jindo/history/deleted_rows.h"
 #include "tools/jindo/history/path_history.h"
 #include "tools/jindo/history/tree_restorer.h"
+#include "tools/jindo/object_hold.h"
 #include "tools/jindo/position_text.h"
 #include "tools/jindo/progress_line.h"
 #include "tools/jindo/shown_size.h"
@@ -29,6 +31,7 @@ namespace {
 using Kind = PathEvent::Kind;
 
 constexpr PacedProgress::Pauses kPauses = {.first = 3 * kSecond, .on_terminal = kSecond};
+constexpr std::chrono::minutes kUndeleteHold(5);
 
 // What both commands need before they read the journal.
 struct Inquiry {
@@ -127,30 +130,37 @@ std::string FormatEvent(const PathEvent& event) {
 
 // Who the masters are, and how far they are.
 struct Present {
-  std::string cluster;  // "CID-", and the id
+  // The id of the masters' group, which mirrors name. Unlike that of -report, a restore changes it.
+  std::string cluster;
   uint64_t position = 0;
 };
 
 absl::StatusOr<Present> AskPresent(net::hadoop::IpcClient* masters) {
   ::hadoop::hdfs::GetFileInfoRequestProto root;
   root.set_src("/");
+  // The first call finds the leader.
   const net::hadoop::IpcClient::Result results[] = {
-      masters->Call(net::hadoop::kJindoProtocol, "clusterReport",
-                    ::jfs::jindo::ClusterReportRequestProto()),
-      masters->Call(net::hadoop::kClientProtocol, "getFileInfo", root)};
+      masters->Call(net::hadoop::kClientProtocol, "getFileInfo", root),
+      masters->Call(net::hadoop::kJindoProtocol, "metaStatus",
+                    ::jfs::jindo::MetaStatusRequestProto())};
   for (const net::hadoop::IpcClient::Result& result : results) {
     if (const auto failure = FailureOf(result)) return absl::UnavailableError(failure->message);
   }
-  ::jfs::jindo::ClusterReportResponseProto report;
-  if (!report.ParseFromString(results[0].response) || !results[1].state_id) {
-    return absl::UnavailableError("the masters' answer cannot be read");
+  ::jfs::jindo::MetaStatusResponseProto status;
+  if (status.ParseFromString(results[1].response) && results[0].state_id) {
+    for (const auto& master : status.masters()) {
+      for (const auto& field : master.fields()) {
+        if (field.name() != "cluster") continue;
+        return Present{field.value(), static_cast<uint64_t>(*results[0].state_id)};
+      }
+    }
   }
-  return Present{report.cluster(), static_cast<uint64_t>(*results[1].state_id)};
+  return absl::UnavailableError("the masters' answer cannot be read");
 }
 
 // A journal that is behind may end with an earlier deletion of the path.
 absl::Status CheckCurrent(const mirror::Fence& fence, const Present& present) {
-  if (present.cluster != Concat("CID-", fence.cluster)) {
+  if (present.cluster != fence.cluster) {
     return absl::FailedPreconditionError(
         Concat("the mirror belongs to cluster ", fence.cluster, ", and not to ", present.cluster));
   }
@@ -214,6 +224,13 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
   const absl::StatusOr<std::vector<net::HostPort>> masters = MastersOf(inquiry->service, *to);
   if (!masters.ok()) return Fail(kCommand, masters.status(), kUsageError);
 
+  // The hold comes first, because reading the journal can take long.
+  net::hadoop::IpcClient hold_client(ClientOptions(flags, *masters));
+  IpcChannel hold_channel(&hold_client);
+  const RenewedHold hold(&hold_channel, kUndeleteHold);
+  if (const Outcome failed = hold.Check())
+    return Fail(kCommand, absl::UnknownError(failed->message));
+
   net::hadoop::IpcClient client(ClientOptions(flags, *masters));
   const absl::StatusOr<Present> present = AskPresent(&client);
   if (!present.ok()) return Fail(kCommand, present.status());
@@ -239,7 +256,10 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
   auto progress = std::make_optional<PacedProgress>(kCommand, kPauses);
   const Answer<Restored> restored =
       RestoreTree(&channel, UserName(flags), {history.ns, rows, deletion.entry_key}, to->path,
-                  [&](const Restored& done) { progress->Show([&] { return describe(done); }); });
+                  [&](const Restored& done) {
+                    progress->Show([&] { return describe(done); });
+                    return hold.Check();
+                  });
   progress.reset();
   if (!restored.ok()) return Fail(kCommand, absl::UnknownError(restored.failure().message));
   std::cout << to->path << " is back as it was before " << FormatMoment(deletion.moment) << ": "

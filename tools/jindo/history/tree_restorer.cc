@@ -1,5 +1,6 @@
 #include "tools/jindo/history/tree_restorer.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -45,7 +46,8 @@ AclEntry ToProto(const ns::AclEntry& entry) {
 // Tells a FileReader where the blocks of a deleted file are, in place of the masters.
 class OldLocations : public CallChannel {
  public:
-  OldLocations(CallChannel* masters, ns::NamespaceId ns, const std::vector<ns::Block>& blocks,
+  OldLocations(CallChannel* masters, ns::NamespaceId ns, ns::InodeId file,
+               const std::vector<ns::Block>& blocks,
                const hdfs::GetDatanodeReportResponseProto& servers)
       : masters_(masters) {
     LocatedBlocks* const all = response_.mutable_locations();
@@ -59,7 +61,12 @@ class OldLocations : public CallChannel {
       located->set_offset(offset);
       located->set_corrupt(false);
       auto* const token = located->mutable_blocktoken();
-      token->set_identifier(blocks::EncodeBlockToken({.ns = ns, .object = block.object}));
+      // The masters add the cluster and the volume's tag.
+      token->set_identifier(
+          blocks::EncodeBlockToken({.ns = ns,
+                                    .file_id = file,
+                                    .object = block.object,
+                                    .bytes = std::min(block.bytes, block.object.bytes)}));
       token->set_password("");
       token->set_kind("");
       token->set_service("");
@@ -74,7 +81,8 @@ class OldLocations : public CallChannel {
     all->set_islastblockcomplete(true);
   }
 
-  Answer<std::string> Call(std::string_view, const google::protobuf::MessageLite&) override {
+  Answer<std::string> Call(std::string_view method, const google::protobuf::MessageLite&) override {
+    if (method != "getBlockLocations") return Fail("the file is deleted");
     hdfs::GetBlockLocationsResponseProto granted = response_;
     for (LocatedBlock& block : *granted.mutable_locations()->mutable_blocks()) {
       ::jfs::jindo::GrantOldBlockRequestProto in;
@@ -82,8 +90,8 @@ class OldLocations : public CallChannel {
       in.set_location(block.blocktoken().identifier());
       const Answer<std::string> answer = masters_->CallJindo("grantOldBlock", in);
       ::jfs::jindo::GrantOldBlockResponseProto out;
-      // Older masters lack the call. Their data servers need no signature.
-      if (!answer.ok() || !out.ParseFromString(*answer)) break;
+      if (!answer.ok()) return answer.failure();
+      if (!out.ParseFromString(*answer)) return Fail("the masters' answer cannot be read");
       block.mutable_blocktoken()->set_identifier(out.identifier());
       block.mutable_blocktoken()->set_password(out.password());
     }
@@ -108,7 +116,7 @@ struct OldAttributes {
 class Restorer {
  public:
   Restorer(CallChannel* masters, const std::string& user, const DeletedTree& tree,
-           const std::function<void(const Restored&)>& progress)
+           const std::function<Outcome(const Restored&)>& progress)
       : masters_(masters), fs_(masters), user_(user), tree_(tree), progress_(progress) {}
 
   Answer<Restored> Run(const std::string& target) {
@@ -118,7 +126,7 @@ class Restorer {
     Outcome failed = Restore(tree_.entry_key, unfinished, /*is_top=*/true);
     if (!failed) failed = fs_.RenameStrictly(unfinished, target, /*to_trash=*/false);
     if (!failed) return done_;
-    failed->message += Concat(". What was brought back so far is in ", unfinished);
+    failed->message += Concat(". If anything was brought back so far, it is in ", unfinished);
     return *failed;
   }
 
@@ -190,7 +198,7 @@ class Restorer {
       }
       if (block->bytes > 0) blocks.push_back(*block);
     }
-    OldLocations locations(masters_, tree_.ns, blocks, servers_);
+    OldLocations locations(masters_, tree_.ns, old.id, blocks, servers_);
     FileSystem past(&locations);
     Answer<std::unique_ptr<FileReader>> reader = FileReader::Open(&past, path, /*verify=*/true);
     if (!reader.ok()) return reader.failure();
@@ -205,15 +213,17 @@ class Restorer {
       // A part of a file must not look like all of it.
       (void)fs_.Delete(path, /*recursive=*/false);
       return Fail(Concat("cannot copy the contents of ", path, ": ", failed->message,
-                         ". They are kept only for namespace.deleted-contents-minutes"));
+                         ". They are kept only for namespace.gc.delay-seconds"));
     }
     ++done_.files;
     done_.bytes += (*reader)->length();
     done_.open_files += old.open ? 1 : 0;
-    progress_(done_);
     if (Outcome failed = is_top ? DropInheritedAcl(path) : std::nullopt) return failed;
-    return SetAttributes(path,
-                         {old.id, old.mode, old.owner, old.group, old.acl, old.mtime, old.atime});
+    if (Outcome failed = SetAttributes(
+            path, {old.id, old.mode, old.owner, old.group, old.acl, old.mtime, old.atime})) {
+      return failed;
+    }
+    return progress_(done_);
   }
 
   // Below the top there is nothing to inherit, because directories get their lists last. RemoveAcl
@@ -276,7 +286,7 @@ class Restorer {
   FileSystem fs_;
   const std::string& user_;
   const DeletedTree& tree_;
-  const std::function<void(const Restored&)>& progress_;
+  const std::function<Outcome(const Restored&)>& progress_;
   hdfs::GetDatanodeReportResponseProto servers_;
   Restored done_;
 };
@@ -285,7 +295,7 @@ class Restorer {
 
 Answer<Restored> RestoreTree(CallChannel* masters, const std::string& user, const DeletedTree& tree,
                              const std::string& target,
-                             const std::function<void(const Restored&)>& progress) {
+                             const std::function<Outcome(const Restored&)>& progress) {
   return Restorer(masters, user, tree, progress).Run(target);
 }
 

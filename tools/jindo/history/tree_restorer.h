@@ -27,13 +27,12 @@ struct DeletedTree {
 // Makes the tree again at `target`, which must be missing. The channel calls as `user`, a
 // superuser.
 //
-// It reads the contents from their old objects, and writes new files. So it needs nothing from the
-// masters that a client does not, and the deletion of the old objects can go on. The tree has
-// another name until it is complete. After a failure it keeps that name, and the message says so.
-// Calls `progress` after each file.
+// It reads the contents from their old objects, and writes new files. The caller must hold those
+// objects. The tree has another name until it is complete. After a failure it keeps that name, and
+// the message says so. Calls `progress` after each file, and stops if that fails.
 Answer<Restored> RestoreTree(CallChannel* masters, const std::string& user, const DeletedTree& tree,
                              const std::string& target,
-                             const std::function<void(const Restored&)>& progress);
+                             const std::function<Outcome(const Restored&)>& progress);
 
 }  // namespace jfs::tools
 

@@ -1,0 +1,250 @@
+#include "core/blocks/block_manager.h"
+
+#include <algorithm>
+#include <type_traits>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/blocks/ownership.h"
+#include "core/ns/server_list.h"
+
+namespace jfs::blocks {
+namespace {
+
+// Limit for the rows behind one response. The server asks again for the rest.
+constexpr uint32_t kMaxListedRows = 10'000;
+constexpr uint32_t kRecoveriesPerPage = 1'000;
+constexpr size_t kMaxSuspects = 1'000, kSuspectsPerPoll = 16;
+// Servers repeat their reports every second. An older one may be from a process that has ended.
+constexpr Duration kReportLifetime = 5 * kSecond;
+// How long the servers of a cluster may take to come back, one after the other.
+constexpr Duration kRejoinTime = 30 * kSecond;
+// Longer than a failover, so that only recoveries that have ended are dropped.
+constexpr Duration kRecoveryLifetime = 120 * kSecond;
+
+absl::Status ForeignCluster(uint64_t theirs, uint64_t ours) {
+  return absl::FailedPreconditionError(
+      Concat("This data server belongs to cluster ", ClusterName(theirs), ", but this master to ",
+             ours == 0 ? "a cluster without data" : ClusterName(ours), "."));
+}
+
+}  // namespace
+
+void BlockManager::SetVolumes(const std::vector<ns::VolumeInfo>& volumes) {
+  cluster_ = volumes.empty() ? 0 : ClusterOf(volumes.front().id);
+  volume_tags_.clear();
+  for (const ns::VolumeInfo& volume : volumes) volume_tags_[volume.number] = TagOf(volume.id);
+}
+
+// ---- Calls of data servers ----
+
+bool BlockManager::IsForeign(uint64_t cluster) const {
+  return cluster != cluster_ && !options_.bugs.Has(PlantedBug::kD32ClusterNotChecked);
+}
+
+absl::Status BlockManager::OnHeartbeat(DataServerInfo server, Micros now) {
+  if (server.cluster != 0 && IsForeign(server.cluster)) {
+    return ForeignCluster(server.cluster, cluster_);
+  }
+  return servers_.Report(std::move(server), now);
+}
+
+absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& request) const {
+  const bool joins = std::holds_alternative<ns::OpenVolume>(request.call) && request.cluster == 0;
+  if (!joins && !std::holds_alternative<ns::ListVolumes>(request.call) &&
+      IsForeign(request.cluster)) {
+    return ForeignCluster(request.cluster, cluster_);
+  }
+  return std::visit(
+      [this]<typename Call>(Call call) {
+        if constexpr (requires { call.limit; }) {
+          call.limit = std::clamp<uint32_t>(call.limit, 1, kMaxListedRows);
+        }
+        if constexpr (std::is_same_v<Call, ns::ListDeadObjects>) {
+          call.dead_for_millis = options_.gc_delay / kMillisecond;
+        }
+        if constexpr (std::is_same_v<Call, Poll>) {
+          return Plan(ns::Query(ns::ListBlockRecoveries{call.after, kRecoveriesPerPage}));
+        } else if constexpr (std::is_constructible_v<ns::Query, Call>) {
+          return Plan(ns::Query(std::move(call)));
+        } else {
+          return Plan(ns::Operation(std::move(call)));
+        }
+      },
+      request.call);
+}
+
+MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Reply& reply,
+                                     Micros now) {
+  MasterResponse response{.position = reply.position};
+  std::visit(
+      [&]<typename Value>(const Value& value) {
+        if constexpr (std::is_same_v<Value, ns::BlockRecoveries>) {
+          response.value = Assign(std::get<Poll>(request.call), value, now);
+        } else if constexpr (std::is_constructible_v<MasterResponse::Value, Value>) {
+          response.value = value;
+        }
+      },
+      reply.value);
+  return response;
+}
+
+Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, Micros now) {
+  if (now > swept_ + kRecoveryLifetime) {
+    swept_ = now;
+    std::erase_if(recoveries_,
+                  [now](const auto& one) { return now > one.second.polled + kRecoveryLifetime; });
+  }
+  std::map<ns::BlockId, const ReplicaReport*> reported;
+  for (const ReplicaReport& replica : poll.replicas) reported[replica.block] = &replica;
+
+  Tasks tasks{.next = listed.next, .maintained = MaintainedBy(poll.server)};
+  for (const ns::BlockState& state : listed.blocks) {
+    Recovery& recovery = recoveries_[state.block.id];
+    if (recovery.generation_stamp != state.block.generation_stamp) {
+      recovery = {.generation_stamp = state.block.generation_stamp, .began = now};
+    }
+    recovery.polled = now;
+    const auto report = reported.find(state.block.id);
+    if (report != reported.end() && report->second->generation_stamp == recovery.generation_stamp) {
+      recovery.reports[poll.server] = {*report->second, now};
+    } else {
+      recovery.reports.erase(poll.server);
+    }
+    std::optional<RecoveryTask> task = TaskFor(poll.server, state, recovery, now);
+    if (task.has_value()) tasks.recoveries.push_back(*std::move(task));
+  }
+  for (const Tasks::Claim& claim : claims_) {
+    if (std::count(tasks.maintained.begin(), tasks.maintained.end(), claim.volume) > 0) {
+      tasks.claims.push_back(claim);
+    }
+  }
+  while (!tasks.maintained.empty() && !suspects_.empty() &&
+         tasks.suspects.size() < kSuspectsPerPoll) {
+    tasks.suspects.push_back(suspects_.extract(suspects_.begin()).value());
+  }
+  return tasks;
+}
+
+std::optional<RecoveryTask> BlockManager::TaskFor(const std::string& server,
+                                                  const ns::BlockState& state,
+                                                  const Recovery& recovery, Micros now) const {
+  const std::vector<std::string> writers = ns::ServersIn(state.writers);
+  std::vector<Participant> pipeline;
+  for (const std::string& writer : writers) {
+    Participant& one = pipeline.emplace_back();
+    one.alive = servers_.FindLive(writer) != nullptr;
+    Micros asked_since = recovery.began;
+    if (const auto report = recovery.reports.find(writer); report != recovery.reports.end()) {
+      asked_since = report->second.at + kReportLifetime;
+      const bool empty = report->second.replica.bytes == 0;
+      if (empty && options_.bugs.Has(PlantedBug::kD27EmptyServerAskedAgain)) continue;
+      if (now <= asked_since) one.report = report->second.replica;
+    }
+    // A server can send heartbeats, and still be unable to read its disk.
+    if (one.report.has_value()) continue;
+    one.silence = std::max(servers_.SilenceOf(writer), now - asked_since);
+    // After a long outage of all servers, the first one that is back must not end all recoveries.
+    if (one.silence != DataServerRegistry::kForever && now - recovery.began < kRejoinTime) {
+      one.silence = now - asked_since;
+    }
+  }
+  const auto place =
+      static_cast<size_t>(std::find(writers.begin(), writers.end(), server) - writers.begin());
+  const bool writes = place < writers.size();
+  const std::optional<RecoveryDecision> decision =
+      DecideRecovery(pipeline, state.stored_bytes(), options_.recovery, options_.bugs);
+  if (decision.has_value() && decision->store == place) {
+    return RecoveryTask{state, RecoveryTask::Action::kStore, pipeline[place].report->bytes,
+                        decision->forced};
+  }
+  if (decision.has_value() && !decision->store.has_value()) {
+    return RecoveryTask{state, RecoveryTask::Action::kClose, 0, decision->forced};
+  }
+  if (writes) return RecoveryTask{state};
+  return std::nullopt;
+}
+
+// One server for each volume is enough. Several would get in each other's way.
+std::vector<uint32_t> BlockManager::MaintainedBy(const std::string& server) const {
+  std::map<uint32_t, const DataServerInfo*> first;
+  for (const DataServerInfo& one : servers_.live()) {
+    for (const VolumeStatus& volume : one.volumes) {
+      if (one.ready && volume.readable) first.try_emplace(volume.number, &one);
+    }
+    if (one.id >= server) break;
+  }
+  std::vector<uint32_t> volumes;
+  for (const auto& [number, one] : first) {
+    if (one->id == server) volumes.push_back(number);
+  }
+  return volumes;
+}
+
+// ---- Calls of clients ----
+
+std::string BlockManager::ChoosePipeline(const std::set<std::string>& excluded,
+                                         uint64_t turn) const {
+  std::vector<std::string> chosen;
+  std::set<std::string> others = excluded;
+  while (chosen.size() < kMaxPipeline) {
+    const DataServerInfo* const server = servers_.ChooseWriter(others, turn);
+    if (server == nullptr) break;
+    // An excluded server is better than none.
+    if (!others.insert(server->id).second && !chosen.empty()) break;
+    chosen.push_back(server->id);
+  }
+  return ns::ServerList(chosen);
+}
+
+const DataServerInfo* BlockManager::ChooseReplacement(const std::set<std::string>& excluded,
+                                                      uint64_t turn) const {
+  const DataServerInfo* const server = servers_.ChooseWriter(excluded, turn);
+  return server == nullptr || excluded.contains(server->id) ? nullptr : server;
+}
+
+uint32_t BlockManager::WritersReplication(uint32_t replication) const {
+  size_t servers = servers_.live().size();
+  for (const DataServerInfo& dead : servers_.dead()) {
+    if (servers >= kMaxPipeline) break;
+    if (servers_.SilenceOf(dead.id) < options_.recovery.gone) ++servers;
+  }
+  return servers < kMaxPipeline ? 1 : std::min<uint32_t>(replication, kMaxPipeline);
+}
+
+BlockToken BlockManager::MakeToken(ns::NamespaceId ns, ns::InodeId file, const ns::Block& block,
+                                   bool open) const {
+  BlockToken token{.cluster = cluster_, .ns = ns, .file_id = file, .open = open};
+  if (!block.object.exists()) return token;
+  token.object = block.object;
+  token.bytes = std::min(block.bytes, block.object.bytes);
+  const auto tag = volume_tags_.find(block.object.volume);
+  if (tag != volume_tags_.end()) token.volume = tag->second;
+  return token;
+}
+
+void BlockManager::Suspect(ns::InodeId file, ns::BlockId block) {
+  if (suspects_.size() < kMaxSuspects) suspects_.insert({file, block});
+}
+
+absl::Status BlockManager::ClaimVolumes() {
+  std::map<uint32_t, VolumeStatus> newest;
+  for (const DataServerInfo& server : servers_.live()) {
+    for (const VolumeStatus& volume : server.volumes) {
+      if (!server.ready || volume.role == StoreRole::kUnknown) continue;
+      VolumeStatus& known = newest.try_emplace(volume.number, volume).first->second;
+      if (volume.claims > known.claims) known = volume;
+    }
+  }
+  if (newest.empty()) {
+    return absl::FailedPreconditionError(
+        "No data server has opened the block store. Start one, and try again.");
+  }
+  claims_.clear();
+  for (const auto& [number, volume] : newest) {
+    if (volume.role != StoreRole::kOwner) claims_.push_back({number, volume.claims});
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace jfs::blocks

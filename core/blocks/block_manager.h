@@ -1,0 +1,115 @@
+#ifndef CORE_BLOCKS_BLOCK_MANAGER_H_
+#define CORE_BLOCKS_BLOCK_MANAGER_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/base/planted_bug.h"
+#include "core/base/time.h"
+#include "core/blocks/block_recovery.h"
+#include "core/blocks/block_token.h"
+#include "core/blocks/data_server_registry.h"
+#include "core/blocks/master_protocol.h"
+#include "core/ns/reply.h"
+#include "core/ns/request.h"
+
+namespace jfs::blocks {
+
+// A master's side of the data path: it knows the data servers, places replicas, locates blocks, and
+// coordinates block recoveries. Its state is not replicated. After a failover, heartbeats and polls
+// build it again. The time comes in with the calls. One caller at a time.
+class BlockManager {
+ public:
+  // A pipeline has as many servers as the file's replication says, but no more than this.
+  static constexpr size_t kMaxPipeline = 3;
+
+  struct Options {
+    RecoveryTimeouts recovery;
+    // Garbage is kept for so long, because clients may still read it with old locations.
+    Duration gc_delay = 600 * kSecond;
+    PlantedBugs bugs;
+  };
+  BlockManager() = default;
+  explicit BlockManager(const Options& options) : options_(options) {}
+
+  const Options& options() const { return options_; }
+  DataServerRegistry& servers() { return servers_; }
+  const DataServerRegistry& servers() const { return servers_; }
+
+  // Call it when the applied state has another number of volumes, before the next reply leaves.
+  void SetVolumes(const std::vector<ns::VolumeInfo>& volumes);
+  size_t volume_count() const { return volume_tags_.size(); }
+  uint64_t cluster() const { return cluster_; }  // 0: there is no volume yet
+
+  // ---- Calls of data servers ----
+
+  // FailedPrecondition if the server belongs to another cluster. Other errors are those of
+  // DataServerRegistry::Report.
+  absl::Status OnHeartbeat(DataServerInfo server, Micros now);
+
+  // Returns what the namespace has to do for a call. FailedPrecondition if the caller belongs to
+  // another cluster. REQUIRES: this master serves, or the error is turned into a failover.
+  using Plan = std::variant<ns::Operation, ns::Query>;
+  absl::StatusOr<Plan> PlanCall(const MasterRequest& request) const;
+  // Returns the response. REQUIRES: `reply` answers the plan of `request`, and is no refusal.
+  MasterResponse Respond(const MasterRequest& request, const ns::Reply& reply, Micros now);
+
+  // ---- Calls of clients ----
+
+  // Returns the servers for a new pipeline, as ns::AddBlock wants them. Empty if none is ready.
+  std::string ChoosePipeline(const std::set<std::string>& excluded, uint64_t turn) const;
+  // Returns a server that can replace a failed one in a pipeline, or null. It is not in `excluded`.
+  const DataServerInfo* ChooseReplacement(const std::set<std::string>& excluded,
+                                          uint64_t turn) const;
+  // Returns the replication that a writer is told. Java clients replace failed servers from 3 on,
+  // and fail if they cannot. So it is 1 in a cluster with fewer than three servers.
+  uint32_t WritersReplication(uint32_t replication) const;
+
+  // Returns the token with which a client reads a block, or writes it. `open`: it may still grow.
+  BlockToken MakeToken(ns::NamespaceId ns, ns::InodeId file, const ns::Block& block,
+                       bool open) const;
+
+  // A client has found wrong checksums. A data server will check the object.
+  void Suspect(ns::InodeId file, ns::BlockId block);
+  // An operator wants this cluster to own its volumes. FailedPrecondition if no live data server
+  // has read their owner markers. The heartbeats show when it is done.
+  absl::Status ClaimVolumes();
+
+ private:
+  struct Recovery {
+    struct Report {
+      ReplicaReport replica;
+      Micros at;
+    };
+    uint64_t generation_stamp = 0;
+    Micros began, polled;
+    std::map<std::string, Report> reports;  // by server
+  };
+
+  bool IsForeign(uint64_t cluster) const;
+  Tasks Assign(const Poll& poll, const ns::BlockRecoveries& listed, Micros now);
+  std::optional<RecoveryTask> TaskFor(const std::string& server, const ns::BlockState& state,
+                                      const Recovery& recovery, Micros now) const;
+  std::vector<uint32_t> MaintainedBy(const std::string& server) const;
+
+  Options options_;
+  DataServerRegistry servers_;
+  uint64_t cluster_ = 0;
+  std::map<uint32_t, uint64_t> volume_tags_;  // by number
+  std::map<ns::BlockId, Recovery> recoveries_;
+  Micros swept_;  // when recoveries that nobody polls were last dropped
+  std::vector<Tasks::Claim> claims_;
+  std::set<blocks::Suspect> suspects_;
+};
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_BLOCK_MANAGER_H_

@@ -1,0 +1,123 @@
+#include "core/blocks/block_manager.h"
+
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+namespace jfs::blocks {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+using Action = RecoveryTask::Action;
+
+class BlockManagerTest : public testing::Test {
+ protected:
+  BlockManagerTest() {
+    manager_.SetVolumes({{1, std::string(16, 'v')}, {2, std::string(16, 'w')}});
+  }
+
+  void Heartbeat(const std::string& id, VolumeStatus volume = {.number = 1}) {
+    EXPECT_TRUE(manager_
+                    .OnHeartbeat({.id = id,
+                                  .address = id,
+                                  .host_name = id,
+                                  .cluster = manager_.cluster(),
+                                  .volumes = {volume}},
+                                 now_)
+                    .ok());
+  }
+  // Polls while the servers a and b have a block in recovery.
+  Tasks PollAs(const std::string& server, const std::vector<ReplicaReport>& replicas = {}) {
+    const ns::BlockState state{.file_id = 1, .block = {2, 3}, .recovering = true, .writers = "a,b"};
+    const MasterRequest request{manager_.cluster(), Poll{server, 0, replicas}};
+    return std::get<Tasks>(
+        manager_.Respond(request, {.value = ns::BlockRecoveries{{state}}}, now_).value);
+  }
+  Action ActionAfter(const std::string& server, uint64_t bytes, uint64_t stamp = 3) {
+    return PollAs(server, {{2, stamp, ReplicaReport::State::kComplete, bytes}})
+        .recoveries.at(0)
+        .action;
+  }
+
+  BlockManager manager_;
+  Micros now_{kSecond};
+};
+
+TEST_F(BlockManagerTest, ServersOfAnotherClusterAreRefused) {
+  EXPECT_TRUE(absl::IsFailedPrecondition(manager_.OnHeartbeat({.cluster = 5}, now_)));
+  for (const uint64_t cluster : {uint64_t{0}, uint64_t{5}, manager_.cluster()}) {
+    EXPECT_TRUE(manager_.PlanCall({cluster, ns::ListVolumes{}}).ok());
+    EXPECT_EQ(manager_.PlanCall({cluster, ns::OpenVolume{}}).ok(), cluster != 5);
+    EXPECT_EQ(manager_.PlanCall({cluster, ns::StoreBlock{}}).ok(), cluster == manager_.cluster());
+  }
+}
+
+TEST_F(BlockManagerTest, AServerCannotChooseItsLimits) {
+  const auto plan = manager_.PlanCall({manager_.cluster(), ns::ListDeadObjects{UINT32_MAX, 0}});
+  const auto& list = std::get<ns::ListDeadObjects>(std::get<ns::Query>(plan.value()));
+  EXPECT_EQ(list.limit, 10'000u);
+  EXPECT_EQ(list.dead_for_millis, 600'000u);
+}
+
+TEST_F(BlockManagerTest, ARecoveryAsksAllReplicas) {
+  for (const char* id : {"a", "b", "c"}) Heartbeat(id);
+  EXPECT_THAT(PollAs("c").recoveries, IsEmpty());
+  EXPECT_EQ(ActionAfter("a", 5), Action::kReport);
+  EXPECT_EQ(ActionAfter("b", 9, /*stamp=*/2), Action::kReport) << "that is of an older recovery";
+  EXPECT_EQ(ActionAfter("b", 9), Action::kStore);
+  EXPECT_EQ(ActionAfter("a", 5), Action::kReport);
+  // The chosen server dies.
+  manager_.servers().Leave("b");
+  now_ = now_ + 6 * kSecond;
+  EXPECT_EQ(ActionAfter("a", 5), Action::kStore);
+}
+
+TEST_F(BlockManagerTest, OneServerThatReachesAVolumeMaintainsIt) {
+  Heartbeat("a", {.number = 1, .readable = false});
+  Heartbeat("b");
+  Heartbeat("c");
+  manager_.Suspect(7, 8);
+  EXPECT_THAT(PollAs("a").maintained, IsEmpty());
+  EXPECT_THAT(PollAs("c").maintained, IsEmpty());
+  const Tasks tasks = PollAs("b");
+  EXPECT_THAT(tasks.maintained, ElementsAre(1u));
+  EXPECT_THAT(tasks.suspects, ElementsAre(Suspect{7, 8}));
+}
+
+TEST_F(BlockManagerTest, AClaimNamesTheMarkersThatWereSeen) {
+  Heartbeat("a");
+  EXPECT_TRUE(absl::IsFailedPrecondition(manager_.ClaimVolumes()));
+  Heartbeat("b", {.number = 1, .role = StoreRole::kGuest, .claims = 2});
+  ASSERT_TRUE(manager_.ClaimVolumes().ok());
+  EXPECT_THAT(PollAs("a").claims, ElementsAre(Tasks::Claim{1, 2}));
+  EXPECT_THAT(PollAs("b").claims, IsEmpty());
+}
+
+TEST_F(BlockManagerTest, PipelinesAndReplacements) {
+  EXPECT_EQ(manager_.ChoosePipeline({}, 0), "");
+  Heartbeat("a");
+  Heartbeat("b");
+  EXPECT_EQ(manager_.ChoosePipeline({}, 0), "a,b");
+  EXPECT_EQ(manager_.ChoosePipeline({"a", "b"}, 0), "a");
+  EXPECT_EQ(manager_.ChooseReplacement({"a", "b"}, 0), nullptr);
+  EXPECT_EQ(manager_.WritersReplication(3), 1u);
+  Heartbeat("c");
+  Heartbeat("d");
+  EXPECT_EQ(manager_.ChoosePipeline({}, 0), "a,b,c");
+  EXPECT_EQ(manager_.ChoosePipeline({"b"}, 0), "a,c,d");
+  EXPECT_EQ(manager_.ChooseReplacement({"a", "b", "c"}, 0)->id, "d");
+  EXPECT_EQ(manager_.WritersReplication(10), 3u);
+}
+
+TEST_F(BlockManagerTest, ATokenNamesClusterAndVolume) {
+  const ns::Object object{2, 3, 100, 4};
+  const BlockToken expected{ClusterOf("vvvvvvvv"), 5, 6, true, object, TagOf("wwwwwwww"), 70};
+  EXPECT_EQ(manager_.MakeToken(5, 6, {.bytes = 70, .object = object}, /*open=*/true), expected);
+}
+
+}  // namespace
+}  // namespace jfs::blocks

@@ -1,0 +1,91 @@
+#ifndef CORE_BLOCKS_BLOCK_READER_H_
+#define CORE_BLOCKS_BLOCK_READER_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/blocks/block_token.h"
+#include "core/blocks/context.h"
+
+namespace jfs::blocks {
+
+// Returns how many bytes of an open block a reader may see: at least all that were acknowledged
+// when it got `generation_stamp` and `known_bytes` from the masters. NotFound if there are none.
+// Unavailable if this server cannot know, because it has restarted.
+absl::StatusOr<uint64_t> VisibleLength(const Context& context, ns::BlockId block,
+                                       uint64_t generation_stamp, uint64_t known_bytes);
+
+// Reads a block with its checksums, from the block store or from a replica. For one thread. The
+// context must outlive it.
+//
+// An append replaces the object of a block, and garbage collection deletes the old one. A reader
+// that misses its object asks the masters, and goes on with the new one. If they know no other, its
+// error says that the object "is missing from" its store. Missing objects, and those that are
+// "corrupt", become suspects.
+class BlockReader {
+ public:
+  // Finds at least `wanted_bytes` of a block for a client, if this server can. NotFound if there
+  // are none.
+  static absl::StatusOr<BlockReader> Open(const Context& context, const BlockToken& token,
+                                          ns::BlockId block, uint64_t generation_stamp,
+                                          uint64_t wanted_bytes);
+  // Reads what is stored of a block. REQUIRES: it has an object.
+  static absl::StatusOr<BlockReader> OfStored(const Context& context, const ns::BlockState& known);
+  // Reads a whole object, past the cache, and without suspecting it. NotFound if it is missing.
+  BlockReader(Volume* volume, ns::BlockId block, const ns::Object& object);
+  explicit BlockReader(Replica replica);
+
+  // Returns how many bytes may be read. The object can have more, which a truncation has removed.
+  uint64_t bytes() const { return bytes_; }
+  // Returns the checksum of the first `bytes` bytes. REQUIRES: bytes <= bytes().
+  absl::StatusOr<uint32_t> Crc32cOf(uint64_t bytes);
+
+  // Bytes of a block, and one checksum for each chunk that has begun. Both are valid until the next
+  // call.
+  struct Piece {
+    std::string_view data, sums;
+  };
+  // Reads the bytes [begin, end). `begin` must be the beginning of a chunk. If `end` is inside a
+  // chunk, its checksum covers only the bytes before `end`. The checksums of whole chunks are those
+  // of the writer, and are not compared with the data. DataLoss if the block is corrupt, as far as
+  // that was noticed. REQUIRES: begin < end <= bytes().
+  absl::Status Read(uint64_t begin, uint64_t end, Piece* piece);
+  // Reads only the checksums of the first `bytes` bytes. REQUIRES: bytes <= bytes().
+  absl::Status ReadSums(uint64_t bytes, std::string* sums);
+  // Compares the data of a piece with its checksums.
+  absl::Status Verify(uint64_t begin, const Piece& piece) const;
+
+  // The object that is being read: a server can send one in a local file without copying it. The
+  // volume is null for a replica.
+  const Volume* volume() const { return volume_; }
+  std::string object_name() const { return volume_->NameOf({id_, object_.stamp}); }
+  const ns::Object& object() const { return object_; }
+
+ private:
+  // Calls `read`, and again if the block has another object by now, with `wanted_bytes` at least.
+  template <typename Reading>
+  absl::Status Follow(uint64_t wanted_bytes, const Reading& read);
+  absl::Status ReadChunks(uint64_t begin, uint64_t end);
+  absl::Status ReadObject(uint64_t offset, uint64_t bytes, char* to) const;
+  absl::Status CheckFooter(std::string_view bytes) const;
+  absl::Status VerifyObject() const;
+  absl::Status Corrupt(std::string_view how) const;
+
+  const Context* context_ = nullptr;  // only for the stored blocks of clients
+  ns::InodeId file_id_ = 0;
+  ns::BlockId id_ = 0;
+  Volume* volume_ = nullptr;
+  ns::Object object_;  // of a replica: only its bytes and their checksum
+  std::optional<Replica> replica_;
+  uint64_t bytes_ = 0;
+  std::string data_, sums_;
+};
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_BLOCK_READER_H_

@@ -1,0 +1,282 @@
+#include "core/blocks/block_receiver.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/ns/server_list.h"
+
+namespace jfs::blocks {
+namespace {
+
+// Of the Ack that answers Verdict::kStoreIt.
+constexpr int64_t kVerdictSequence = -3;
+// How often a server of a fan-out writer asks whether another one has stored the block.
+constexpr Duration kFirstFanOutPause = 5 * kMillisecond, kLongestFanOutPause = 500 * kMillisecond;
+
+bool AllOk(const Ack& ack) {
+  return std::all_of(ack.replies.begin(), ack.replies.end(),
+                     [](AckStatus status) { return status == AckStatus::kOk; });
+}
+
+AckStatus AckStatusOf(const absl::Status& status) {
+  return status.ok() ? AckStatus::kOk : AckStatus::kError;
+}
+
+}  // namespace
+
+BlockReceiver::BlockReceiver(const Context& context, const std::string& server,
+                             const WriteOperation& operation, ReplicaMap::Claim* claim,
+                             const OpenBlock& block, Volume* volume, Upstream* upstream,
+                             std::unique_ptr<Downstream> downstream)
+    : context_(context),
+      server_(server),
+      operation_(operation),
+      claim_(claim),
+      upstream_(upstream),
+      downstream_(std::move(downstream)),
+      uploader_(context, claim, volume),
+      block_(block),
+      written_(block.bytes) {}
+
+// ---- Packets ----
+
+absl::Status BlockReceiver::Receive() {
+  while (true) {
+    Packet packet;
+    JFS_RETURN_IF_ERROR(AwaitPacket(&packet));
+    Forward(packet);
+    if (packet.sequence != kHeartbeatSequence) JFS_RETURN_IF_ERROR(AddToReplica(packet));
+    if (packet.last) return EndBlock(packet.sequence);
+    pending_.push_back({packet.sequence, block_.bytes});
+    if (packet.sync) JFS_RETURN_IF_ERROR(Flush());
+  }
+}
+
+absl::Status BlockReceiver::AwaitPacket(Packet* packet) {
+  absl::Status status;
+  while (status.ok()) {
+    const absl::StatusOr<bool> taken = upstream_->TakePacket(packet);
+    if (taken.value_or(false)) return status;
+    // The writer may wait for us, too. And what came before an error is kept.
+    JFS_RETURN_IF_ERROR(Flush());
+    status = taken.ok() ? upstream_->AwaitMore(context_.options.packet_timeout) : taken.status();
+  }
+  if (!absl::IsCancelled(status)) return status;
+  if (!context_.tasks->stopped()) return absl::AbortedError("another writer has taken over");
+  upstream_->AnnounceRestart();
+  return absl::AbortedError("this data server ends");
+}
+
+absl::Status BlockReceiver::AddToReplica(Packet packet) {
+  const PlantedBugs bugs = context_.options.bugs;
+  std::string computed;
+  if (packet.sums.empty()) packet.sums = computed = SumsOf(operation_.sums, packet.data);
+  Addition addition;
+  switch (AddPacket(operation_.sums, packet, &block_, &addition, bugs)) {
+    case PacketError::kNone:
+      break;
+    case PacketError::kWrongSums:
+      context_.env->Count(Event::kChecksumError, 1);
+      return Fail(
+          packet.sequence, AckStatus::kChecksumError,
+          absl::DataLossError(Concat("packet ", packet.sequence, " arrived with wrong checksums")));
+    case PacketError::kGap:
+      return Fail(packet.sequence, AckStatus::kError,
+                  absl::InvalidArgumentError(Concat("packet ", packet.sequence, " begins at ",
+                                                    packet.offset, ", but the block has only ",
+                                                    block_.bytes, " bytes")));
+    case PacketError::kTooLarge:
+      return Fail(
+          packet.sequence, AckStatus::kError,
+          absl::InvalidArgumentError(Concat("the block has more than ", kMaxBlockBytes, " bytes")));
+  }
+  if (!addition.data.empty()) additions_.push_back(std::move(addition));
+  const bool sync =
+      packet.sync || context_.options.whims.Draw(Whim::kNeedlessSync, block_.id + block_.bytes);
+  if (!sync || bugs.Has(PlantedBug::kD09AckBeforeSync)) return absl::OkStatus();
+  absl::Status synced = WriteHeldBack();
+  if (synced.ok()) synced = claim_->files().Sync(&block_);
+  if (!synced.ok()) return Fail(packet.sequence, AckStatus::kError, std::move(synced));
+  claim_->Publish(block_);
+  return synced;
+}
+
+absl::Status BlockReceiver::WriteHeldBack() {
+  if (block_.bytes == written_) return absl::OkStatus();
+  // An earlier attempt has failed.
+  if (additions_.empty()) return absl::UnavailableError("the disk has lost a write");
+  JFS_RETURN_IF_ERROR(claim_->files().Write(written_, std::exchange(additions_, {})));
+  context_.env->Count(Event::kBytesWritten, block_.bytes - written_);
+  written_ = block_.bytes;
+  claim_->Publish(block_);
+  return absl::OkStatus();
+}
+
+absl::Status BlockReceiver::Flush() {
+  absl::Status written = WriteHeldBack();
+  if (pending_.empty()) return written;
+  const std::vector<Pending> pending = std::exchange(pending_, {});
+  if (!written.ok()) {
+    const Ack ack{pending.front().sequence, {AckStatus::kError}};
+    (void)upstream_->SendAcks({&ack, 1});
+    return written;
+  }
+  std::vector<Ack> acks;
+  acks.reserve(pending.size());
+  uint64_t visible = 0;
+  for (const Pending& packet : pending) {
+    acks.push_back(Gather(packet.sequence, AckStatus::kOk));
+    if (AllOk(acks.back())) visible = packet.bytes;
+  }
+  claim_->MakeVisible(visible);
+  JFS_RETURN_IF_ERROR(upstream_->SendAcks(acks));
+  if (!operation_.forwarded && written_ >= context_.options.early_upload_bytes && FindRank() == 0) {
+    uploader_.Advance(block_);
+  }
+  return absl::OkStatus();
+}
+
+absl::Status BlockReceiver::Fail(int64_t sequence, AckStatus status, absl::Status why) {
+  if (!pending_.empty() && !Flush().ok()) return why;
+  // Servers downstream have the same packet. Their replies would only shift the blame.
+  const Ack ack{sequence, {status}};
+  (void)upstream_->SendAcks({&ack, 1});
+  return why;
+}
+
+void BlockReceiver::Forward(const Packet& packet) {
+  if (downstream_ == nullptr || downstream_lost_) return;
+  // If the server has closed, its last acks may say that another one is at fault.
+  if (absl::IsDeadlineExceeded(downstream_->Send(packet))) downstream_lost_ = true;
+}
+
+Ack BlockReceiver::Gather(int64_t sequence, AckStatus own) {
+  Ack ack{sequence, {own}};
+  if (downstream_ == nullptr || context_.options.bugs.Has(PlantedBug::kD15OneAckIsEnough)) {
+    return ack;
+  }
+  absl::StatusOr<Ack> next =
+      downstream_lost_ ? absl::UnavailableError("") : downstream_->AwaitAck();
+  if (!next.ok() || next->sequence != sequence || next->replies.empty()) {
+    downstream_lost_ = true;
+    next = Ack{sequence, {AckStatus::kError}};
+  }
+  if (!AllOk(*next) && context_.options.bugs.Has(PlantedBug::kD41NextServerBlamed)) {
+    next->replies = {AckStatus::kError};
+  }
+  ack.replies.insert(ack.replies.end(), next->replies.begin(), next->replies.end());
+  return ack;
+}
+
+// ---- The end of the block ----
+
+absl::Status BlockReceiver::EndBlock(int64_t sequence) {
+  if (const absl::Status flushed = Flush(); !flushed.ok()) {
+    return Fail(sequence, AckStatus::kError, flushed);
+  }
+  const PlantedBugs bugs = context_.options.bugs;
+  const bool transfer = operation_.request.stage == WriteStage::kTransfer;
+  const bool stores = !operation_.forwarded && !bugs.Has(PlantedBug::kD02AckBeforeStored);
+  absl::Status ended;
+  if (transfer) ended = claim_->Reveal(&block_, operation_.request.min_bytes);
+  if (stores && !transfer) ended = AwaitOrStore();
+  Ack ack = Gather(sequence, AckStatus::kOk);
+  if (AllOk(ack) || ack.replies[1] == AckStatus::kOk) ended = Delegate(std::move(ended));
+  ack.replies.front() = AckStatusOf(ended);
+  const absl::Status sent = upstream_->SendAcks({&ack, 1});
+  if (transfer) return ended.ok() ? sent : ended;
+  if (operation_.forwarded) return sent.ok() ? FollowVerdict() : sent;
+  if (!stores) ended = Store();
+  if (ended.ok() || bugs.Has(PlantedBug::kD28FailureDropsCopy)) DropReplicas();
+  return ended.ok() ? sent : ended;
+}
+
+absl::Status BlockReceiver::Close() {
+  if (operation_.forwarded) {
+    JFS_RETURN_IF_ERROR(upstream_->Accept());
+    return FollowVerdict();
+  }
+  absl::Status stored = Delegate(Store());
+  if (!stored.ok()) {
+    upstream_->Refuse(stored);
+    return stored;
+  }
+  DropReplicas();
+  return upstream_->Accept();
+}
+
+absl::Status BlockReceiver::FollowVerdict() {
+  if (context_.options.bugs.Has(PlantedBug::kD03CopyDroppedEarly)) {
+    DropReplicas();
+    return absl::OkStatus();
+  }
+  JFS_ASSIGN_OR_RETURN(const Verdict verdict,
+                       upstream_->AwaitVerdict(context_.options.packet_timeout));
+  absl::Status stored;
+  if (verdict == Verdict::kStoreIt) {
+    stored = Delegate(Store());
+    const Ack ack{kVerdictSequence, {AckStatusOf(stored)}};
+    (void)upstream_->SendAcks({&ack, 1});
+  }
+  if (stored.ok()) DropReplicas();
+  return stored;
+}
+
+size_t BlockReceiver::FindRank() {
+  if (!operation_.may_fan_out() || context_.options.bugs.Has(PlantedBug::kD45FanOutStoresAll))
+    return 0;
+  if (!rank_.has_value()) {
+    const absl::StatusOr<ns::BlockState> known =
+        context_.masters->FindBlock(block_.file_id, block_.id);
+    const std::vector<std::string> writers = ns::ServersIn(known.ok() ? known->writers : "");
+    const auto place = std::find(writers.begin(), writers.end(), server_);
+    // Without writers, the block is stored already, or the masters are away.
+    rank_ = writers.empty() ? 1 : static_cast<size_t>(place - writers.begin());
+  }
+  return *rank_;
+}
+
+absl::Status BlockReceiver::AwaitOrStore() {
+  const Duration delay = FindRank() * context_.options.fan_out_step;
+  const Micros end = context_.env->Now() + delay;
+  for (Duration pause = kFirstFanOutPause; delay > 0;
+       pause = std::min(2 * pause, kLongestFanOutPause)) {
+    JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
+                         context_.masters->FindBlock(block_.file_id, block_.id));
+    const bool ended = known.block.id != 0 && known.writers.empty();
+    if (ended && known.stored_bytes() >= block_.bytes) return absl::OkStatus();
+    if (!known.open || known.recovering) {
+      return absl::FailedPreconditionError("the writer has lost its lease");
+    }
+    if (context_.env->Now() >= end || !context_.tasks->Sleep(pause)) break;
+  }
+  return Store();
+}
+
+absl::Status BlockReceiver::Store() {
+  JFS_ASSIGN_OR_RETURN(const ns::Object object, uploader_.Finish(block_));
+  return context_.masters->Tell(
+      ns::StoreBlock{block_.file_id, block_.id, block_.generation_stamp, object});
+}
+
+absl::Status BlockReceiver::Delegate(absl::Status failure) {
+  if (!absl::IsDataLoss(failure) || downstream_ == nullptr || downstream_lost_) return failure;
+  context_.env->Count(Event::kStoreDelegated, 1);
+  if (!downstream_->SendVerdict(Verdict::kStoreIt).ok()) return failure;
+  const absl::StatusOr<Ack> ack = downstream_->AwaitAck();
+  // It needs no other verdict.
+  downstream_lost_ = true;
+  const bool stored =
+      ack.ok() && ack->sequence == kVerdictSequence && !ack->replies.empty() && AllOk(*ack);
+  return stored ? absl::OkStatus() : failure;
+}
+
+void BlockReceiver::DropReplicas() {
+  uploader_.Abandon();
+  claim_->Remove(block_.bytes);
+  if (downstream_ != nullptr && !downstream_lost_) (void)downstream_->SendVerdict(Verdict::kStored);
+}
+
+}  // namespace jfs::blocks

@@ -1,0 +1,76 @@
+#ifndef CORE_BLOCKS_DATA_NODE_H_
+#define CORE_BLOCKS_DATA_NODE_H_
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/blocks/context.h"
+#include "core/blocks/data_server_registry.h"
+#include "core/blocks/garbage_collector.h"
+#include "core/blocks/orphan_cleaner.h"
+#include "core/blocks/replica_recovery.h"
+#include "core/blocks/scrubber.h"
+
+namespace jfs::blocks {
+
+// One data server, without its ports. Connections call the functions of write_setup.h and
+// block_reader.h with context(). Everything else runs in the background, each duty on a thread of
+// its own, so that none waits for another. Any thread may call any function.
+class DataNode {
+ public:
+  // Finds the replicas on the disks, of which there is one at least. The first one also has the ids
+  // of server and cluster. The masters need not run yet. All pointers must outlive the node.
+  static absl::StatusOr<std::unique_ptr<DataNode>> Open(Env* env, const std::vector<Disk*>& disks,
+                                                        Masters* masters,
+                                                        std::vector<StoreConfig> stores,
+                                                        const DataNodeOptions& options);
+
+  // ResourceExhausted if there are too many threads.
+  absl::Status Start();
+  // Ends the background work soon. Writers that are interrupted from now on hear of a restart.
+  void BeginStop() { tasks_.Stop(); }
+  // Returns true when the background work has ended, and false if it still waits for something
+  // after `timeout`. A node that was started must not be destroyed before it has returned true.
+  bool Stop(Duration timeout);
+
+  // Stays the same as long as the first disk does.
+  const std::string& id() const { return id_; }
+  const Context& context() const { return context_; }
+  // Returns the heartbeat, without addresses and times.
+  DataServerInfo Describe();
+  OrphanCleaner::Totals orphans() { return orphans_.totals(); }
+
+ private:
+  DataNode(Env* env, Masters* masters, const DataNodeOptions& options);
+  absl::Status Refresh();
+  absl::Status PollMasters();
+  absl::Status TakeOver();
+  std::vector<uint32_t> maintained();
+
+  std::string id_;
+  TaskGroup tasks_;
+  MasterLink masters_;
+  WorkQueue<Suspect> suspects_;
+  std::unique_ptr<ReplicaMap> replicas_;
+  std::unique_ptr<Volumes> volumes_;
+  Context context_;
+  ReplicaRecovery recovery_;
+  GarbageCollector collector_;
+  OrphanCleaner orphans_;
+  std::unique_ptr<Scrubber> scrubber_;
+  std::optional<Owner> begun_for_;          // see ReplicaMap::BeginAt; only for Refresh
+  const std::unique_ptr<Monitor> monitor_;  // guards all below
+  bool announced_ = false;                  // it has tried all that comes before the first client
+  std::vector<uint32_t> maintained_;
+  std::vector<Tasks::Claim> claims_;
+};
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_DATA_NODE_H_

@@ -1,0 +1,114 @@
+#ifndef CORE_BLOCKS_DATA_SERVER_REGISTRY_H_
+#define CORE_BLOCKS_DATA_SERVER_REGISTRY_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/status.h"
+
+#include "core/base/time.h"
+#include "core/blocks/ownership.h"
+
+namespace jfs::blocks {
+
+// A volume as one data server sees it.
+struct VolumeStatus {
+  uint32_t number = 0;
+  bool readable = true;  // the store answers, and has the volume's marker
+  bool writable = true;  // the last attempt to store something has succeeded
+  StoreRole role = StoreRole::kUnknown;
+  uint32_t claims = 0;  // owner markers in the store
+  friend bool operator==(const VolumeStatus&, const VolumeStatus&) = default;
+};
+
+// A data server as it describes itself in a heartbeat.
+struct DataServerInfo {
+  std::string id;       // stays the same when the server restarts
+  std::string address;  // numeric
+  std::string host_name;
+  uint16_t data_port = 0, ipc_port = 0, http_port = 0;
+  uint64_t cluster = 0;  // that it belongs to (ClusterOf); 0: none yet
+  // Bytes for blocks that are being written: on all disks, in use, and free.
+  uint64_t capacity = 0, used = 0, remaining = 0;
+  // Replicas that are not in the block store yet, and those of them that have a writer now.
+  uint32_t open_blocks = 0, written_blocks = 0;
+  uint32_t lost_and_found = 0;  // replicas that wait for an operator
+  bool ready = true;            // it serves clients
+  std::string problem;          // why it is not ready, or what is wrong with a store; or empty
+  std::vector<VolumeStatus> volumes;
+  WallMillis reported;  // time of its last heartbeat, for people
+  Micros heard;         // the same moment; the registry sets it
+
+  // Returns whether it is ready, and all its stores work.
+  bool healthy() const;
+};
+
+// The data servers that one master knows. Every server sends heartbeats to every master, so a new
+// leader can serve at once. Nothing of it is replicated or stored.
+//
+// The time comes in with the calls. Call Expire about every second. Pointers and references are
+// valid until the next call of a function that is not const.
+class DataServerRegistry {
+ public:
+  // A server without a heartbeat for so long is dead.
+  static constexpr Duration kSilence = 20 * kSecond;
+  // While no server is alive, one is expected back for so long.
+  static constexpr Duration kAwaited = 5 * 60 * kSecond;
+  // Dead servers are shown for so long.
+  static constexpr Duration kRemembered = 60 * 60 * kSecond;
+  static constexpr size_t kMaxServers = 10'000;  // alive and dead ones
+
+  // Takes a heartbeat. InvalidArgument names a field that cannot be right. ResourceExhausted: there
+  // are too many servers.
+  absl::Status Report(DataServerInfo server, Micros now);
+  // A server says that it ends now.
+  void Leave(std::string_view id);
+  // Returns the servers that have died of silence since the last call.
+  std::vector<DataServerInfo> Expire(Micros now);
+  // The cluster has stored contents, so it must have data servers, although none may have reported
+  // to this master yet. They are awaited as if one had just left.
+  void Expect(Micros now);
+
+  // Return the servers that are alive, or dead but still shown, in the order of their ids.
+  const std::vector<DataServerInfo>& live() const { return live_; }
+  const std::vector<DataServerInfo>& dead() const { return dead_; }
+  // Returns the server, alive or dead, or null.
+  const DataServerInfo* Find(std::string_view id) const;
+  const DataServerInfo* FindLive(std::string_view id) const;
+
+  // Returns whether this cluster has, or had, data servers.
+  bool exist() const { return last_heard_ != Micros(); }
+  // Returns whether no server is ready, but one is expected soon.
+  bool awaited() const { return CountReady() == 0 && exist() && now_ < last_heard_ + kAwaited; }
+  size_t CountReady() const;
+
+  // Returns for how long a server has certainly sent no heartbeat. Time in which this master did
+  // not listen does not count. kForever if another server has taken its address: its disk is gone.
+  static constexpr Duration kForever = ~Duration{0};
+  Duration SilenceOf(std::string_view id) const;
+
+  // Chooses a ready server for a new replica, or null if there is none. It is one of `excluded`
+  // only if there is no other, and likewise one whose store fails. Servers with more free space are
+  // chosen more often. Successive values of `turn` give different servers.
+  const DataServerInfo* ChooseWriter(const std::set<std::string>& excluded, uint64_t turn) const;
+  // Returns up to `count` ready servers at which a stored block is read, the best first. They are
+  // always the same for one block, so that only these have it in their caches.
+  std::vector<const DataServerInfo*> RankFor(uint64_t block, size_t count) const;
+
+ private:
+  void Advance(Micros now);
+
+  std::vector<DataServerInfo> live_, dead_;      // by id
+  std::set<std::string, std::less<>> replaced_;  // ids of dead servers
+  Micros now_;                                   // the latest time that came in
+  Micros listening_since_;                       // without a break
+  Micros last_heard_;                            // of any server that is ready or new
+};
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_DATA_SERVER_REGISTRY_H_

@@ -1,0 +1,77 @@
+#ifndef CORE_BLOCKS_ENV_H_
+#define CORE_BLOCKS_ENV_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "core/base/time.h"
+
+// A data server is sequential code that gets everything from outside through five interfaces: Env,
+// Disk, ObjectStore, Masters and Upstream. `storaged` implements them with threads, files and
+// sockets, and the simulator with fibers in virtual time. See
+// docs/decisions/0022-one-data-server.md.
+namespace jfs::blocks {
+
+// A mutex with one condition variable.
+class Monitor {
+ public:
+  virtual ~Monitor() = default;
+  virtual void Lock() = 0;
+  virtual void Unlock() = 0;
+  // Releases the lock until NotifyAll, or until the deadline, which may be kNever. May also return
+  // for no reason. Returns false if the deadline has passed. REQUIRES: the lock is held.
+  virtual bool WaitUntil(Micros deadline) = 0;
+  virtual void NotifyAll() = 0;
+};
+
+class MonitorLock {
+ public:
+  explicit MonitorLock(Monitor& monitor) : monitor_(monitor) { monitor_.Lock(); }
+  ~MonitorLock() { monitor_.Unlock(); }
+  MonitorLock(const MonitorLock&) = delete;
+  MonitorLock& operator=(const MonitorLock&) = delete;
+
+ private:
+  Monitor& monitor_;
+};
+
+// What a data server counts: metrics of `storaged`, and probes of the simulator.
+enum class Event : uint8_t {
+  kBytesWritten,
+  kBlockStored,
+  kBlockRecovered,
+  kChecksumError,   // in a packet of a writer
+  kWriterReplaced,  // by another one, or by a recovery
+  kReplicaCorrupt,  // found on the way to the store
+  kStoreDelegated,  // to the next server of the pipeline
+  kReplicaTransferred,
+  kReplicaQuarantined,
+  kReaderRedirected,  // to the object that has replaced the one in its token
+  kObjectDeleted,
+  kObjectChecked,
+  kObjectLost,  // found missing or corrupt
+  kCount,
+};
+
+// Time, threads and the log. Any thread may call any function.
+class Env {
+ public:
+  enum class Severity : uint8_t { kInfo, kWarning, kError };
+
+  virtual ~Env() = default;
+  virtual Micros Now() = 0;  // monotonic
+  virtual std::unique_ptr<Monitor> NewMonitor() = 0;
+  // Runs `task` on a thread of its own. Returns false if there are too many threads.
+  virtual bool Spawn(std::function<void()> task) = 0;
+  // Returns 16 bytes that nothing else has as its id.
+  virtual std::string RandomId() = 0;
+  virtual void Log(Severity severity, std::string_view text) = 0;
+  virtual void Count(Event event, uint64_t amount) = 0;
+};
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_ENV_H_

@@ -1,0 +1,44 @@
+#include "core/blocks/master_link.h"
+
+#include "core/base/status_macros.h"
+
+namespace jfs::blocks {
+namespace {
+
+constexpr uint32_t kStampsAtOnce = 256;
+
+}  // namespace
+
+uint64_t MasterLink::cluster() {
+  const MonitorLock lock(*monitor_);
+  return cluster_;
+}
+
+void MasterLink::set_cluster(uint64_t cluster) {
+  const MonitorLock lock(*monitor_);
+  cluster_ = cluster;
+}
+
+absl::StatusOr<uint64_t> MasterLink::TakeStamp(bool fresh) {
+  const auto count_attempts = [this](uint64_t more) {
+    const MonitorLock lock(*monitor_);
+    return attempts_ += more;
+  };
+  const uint64_t attempts = count_attempts(0);
+  const MonitorLock lock(*reserving_);
+  if (fresh) next_stamp_ = stamps_end_;
+  if (next_stamp_ == stamps_end_) {
+    // Who has waited for an attempt that failed does not wait for another one.
+    if (count_attempts(0) != attempts) JFS_RETURN_IF_ERROR(last_attempt_);
+    const absl::StatusOr<ns::NewStamps> stamps =
+        Ask<ns::NewStamps>(ns::ReserveStamps{kStampsAtOnce});
+    last_attempt_ = stamps.status();
+    count_attempts(1);
+    JFS_RETURN_IF_ERROR(last_attempt_);
+    next_stamp_ = stamps->first;
+    stamps_end_ = stamps->first + stamps->count;
+  }
+  return next_stamp_++;
+}
+
+}  // namespace jfs::blocks

@@ -1,0 +1,234 @@
+#include "core/blocks/master_protocol.h"
+
+#include <algorithm>
+#include <array>
+#include <type_traits>
+#include <utility>
+
+#include "core/base/codec.h"
+#include "core/ns/codec_fields.h"
+
+namespace jfs::blocks {
+namespace {
+
+constexpr uint8_t kMessageVersion = 1;
+// Room for a full page of replica reports or deleted objects.
+constexpr size_t kMaxRequestBytes = 512 << 10;
+
+constexpr std::array<std::string_view, std::variant_size_v<MasterRequest::Call>> kMethods = {
+    "listVolumes",   "openVolume",      "reserveStamps",    "storeBlock",
+    "findBlock",     "pollTasks",       "endBlockRecovery", "listDeadObjects",
+    "forgetObjects", "listUsedObjects", "markBlock",        "listFaultyBlocks"};
+
+template <typename T, typename Wanted>
+constexpr bool kIs = std::is_same_v<std::remove_const_t<T>, Wanted>;
+
+// One list of fields serves both directions, as in core/ns/codec_fields.h.
+template <typename Archive, typename B>
+void StoredBlockFields(Archive& a, B& block) {
+  ns::BlockFields(a, block);
+  ns::ObjectFields(a, block.object);
+}
+
+template <typename Archive, typename S>
+void BlockStateFields(Archive& a, S& state) {
+  a.Number(state.file_id);
+  a.Number(state.ns);
+  StoredBlockFields(a, state.block);
+  a.Flag(state.open);
+  a.Flag(state.recovering);
+  a.Text(state.writers);
+  a.Number(state.forced_stamp);
+  a.Number(state.forced_bytes);
+}
+
+template <typename Archive, typename T>
+void CallFields(Archive& a, T& call) {
+  if constexpr (requires { call.file_id; }) {
+    a.Number(call.file_id);
+    a.Number(call.block);
+  }
+  if constexpr (requires { call.object; }) {
+    a.Number(call.generation_stamp);
+    ns::ObjectFields(a, call.object);
+  }
+  if constexpr (requires { call.limit; }) a.Number(call.limit);
+
+  if constexpr (kIs<T, ns::OpenVolume>) {
+    a.Text(call.uri);
+    a.Text(call.id);
+    a.Number(call.ns);
+  } else if constexpr (kIs<T, ns::ReserveStamps>) {
+    a.Number(call.count);
+  } else if constexpr (kIs<T, Poll>) {
+    a.Text(call.server);
+    a.Number(call.after);
+    a.List(call.replicas, [&a](auto& replica) {
+      a.Number(replica.block);
+      a.Number(replica.generation_stamp);
+      a.Choice(replica.state, ReplicaReport::State::kUnknown);
+      a.Number(replica.bytes);
+      a.Number(replica.failures);
+    });
+  } else if constexpr (kIs<T, ns::EndBlockRecovery>) {
+    a.Flag(call.forced);
+  } else if constexpr (kIs<T, ns::ListDeadObjects>) {
+    ns::DeadObjectIdFields(a, call.after);
+  } else if constexpr (kIs<T, ns::ForgetObjects>) {
+    a.List(call.objects, [&a](auto& id) { ns::DeadObjectIdFields(a, id); });
+  } else if constexpr (kIs<T, ns::ListUsedObjects>) {
+    a.Text(call.from);
+  } else if constexpr (kIs<T, ns::MarkBlock>) {
+    a.Number(call.stamp);
+    a.Choice(call.fault, ns::BlockFault::kCorrupt);
+  } else if constexpr (kIs<T, ns::ListBlockFaults>) {
+    a.Number(call.after);
+  }
+}
+
+template <typename Archive, typename T>
+void TasksFields(Archive& a, T& tasks) {
+  a.List(tasks.recoveries, [&a](auto& task) {
+    BlockStateFields(a, task.state);
+    a.Choice(task.action, RecoveryTask::Action::kClose);
+    a.Number(task.bytes);
+    a.Flag(task.forced);
+  });
+  a.Number(tasks.next);
+  a.List(tasks.maintained, [&a](auto& volume) { a.Number(volume); });
+  a.List(tasks.claims, [&a](auto& claim) {
+    a.Number(claim.volume);
+    a.Number(claim.markers);
+  });
+  a.List(tasks.suspects, [&a](auto& suspect) {
+    a.Number(suspect.file_id);
+    a.Number(suspect.block);
+  });
+}
+
+template <typename Archive, typename V>
+void VolumeFields(Archive& a, V& volume) {
+  a.Number(volume.number);
+  a.Text(volume.id);
+  a.Text(volume.uri);
+}
+
+template <typename Archive, typename T>
+void ValueFields(Archive& a, T& value) {
+  if constexpr (kIs<T, ns::VolumeList>) {
+    a.List(value.volumes, [&a](auto& volume) {
+      VolumeFields(a, volume);
+      a.List(volume.namespaces, [&a](auto& id) { a.Number(id); });
+      a.Number(volume.branch);
+      a.Number(volume.origin);
+    });
+    a.List(value.names, [&a](auto& name) {
+      a.Text(name.name);
+      a.Number(name.ns);
+    });
+  } else if constexpr (kIs<T, ns::Volume>) {
+    VolumeFields(a, value);
+  } else if constexpr (kIs<T, ns::NewStamps>) {
+    a.Number(value.first);
+    a.Number(value.count);
+  } else if constexpr (kIs<T, ns::BlockState>) {
+    BlockStateFields(a, value);
+  } else if constexpr (kIs<T, Tasks>) {
+    TasksFields(a, value);
+  } else if constexpr (kIs<T, ns::DeadObjects>) {
+    a.List(value.objects, [&a](auto& one) {
+      ns::DeadObjectIdFields(a, one.id);
+      ns::ObjectFields(a, one.object);
+    });
+    ns::DeadObjectIdFields(a, value.last);
+    a.Flag(value.more);
+    a.Flag(value.waits);
+    a.Number(value.held);
+    a.Number(value.holds);
+  } else if constexpr (kIs<T, ns::UsedObjects>) {
+    a.List(value.objects, [&a](auto& one) {
+      a.Number(one.block);
+      a.Number(one.stamp);
+      a.Number(one.file_id);
+      ns::ObjectFields(a, one.object);
+    });
+    a.Text(value.next);
+    a.Number(value.moved.packed);
+    a.Number(value.alone.packed);
+  } else if constexpr (kIs<T, ns::BlockFaults>) {
+    a.List(value.blocks, [&a](auto& one) {
+      a.Number(one.ns);
+      a.Number(one.file_id);
+      a.Text(one.path);
+      StoredBlockFields(a, one.block);
+      a.Choice(one.fault, ns::BlockFault::kIncomplete);
+    });
+    a.Number(value.next);
+  }
+}
+
+template <typename Variant, size_t... kIndex>
+bool EmplaceNumber(size_t number, Variant* variant, std::index_sequence<kIndex...>) {
+  return ((number == kIndex && (variant->template emplace<kIndex>(), true)) || ...);
+}
+
+template <typename Variant, typename Fields>
+std::string EncodeMessage(uint64_t header, const Variant& body, const Fields& fields) {
+  std::string bytes;
+  Encoder out(&bytes);
+  out.U8(kMessageVersion);
+  out.U64(header);
+  out.U8(static_cast<uint8_t>(body.index()));
+  ns::Out archive(&out);
+  std::visit([&](const auto& one) { fields(archive, one); }, body);
+  return bytes;
+}
+
+template <typename Variant, typename Fields>
+bool DecodeMessage(std::string_view bytes, uint64_t* header, Variant* body, const Fields& fields) {
+  Decoder in(bytes);
+  if (in.U8() != kMessageVersion) return false;
+  *header = in.U64();
+  if (!EmplaceNumber(in.U8(), body, std::make_index_sequence<std::variant_size_v<Variant>>())) {
+    return false;
+  }
+  ns::In archive(&in);
+  std::visit([&](auto& one) { fields(archive, one); }, *body);
+  return in.Done();
+}
+
+constexpr auto kCallFields = [](auto& archive, auto& call) { CallFields(archive, call); };
+constexpr auto kValueFields = [](auto& archive, auto& value) { ValueFields(archive, value); };
+
+}  // namespace
+
+std::string_view MethodOf(const MasterRequest::Call& call) { return kMethods[call.index()]; }
+
+bool IsMasterMethod(std::string_view method) {
+  return std::find(kMethods.begin(), kMethods.end(), method) != kMethods.end();
+}
+
+std::string EncodeMasterRequest(const MasterRequest& request) {
+  return EncodeMessage(request.cluster, request.call, kCallFields);
+}
+
+std::string EncodeMasterResponse(const MasterResponse& response) {
+  return EncodeMessage(response.position.packed, response.value, kValueFields);
+}
+
+std::optional<MasterRequest> DecodeMasterRequest(std::string_view bytes) {
+  MasterRequest request;
+  if (bytes.size() > kMaxRequestBytes) return std::nullopt;
+  if (!DecodeMessage(bytes, &request.cluster, &request.call, kCallFields)) return std::nullopt;
+  return request;
+}
+
+std::optional<MasterResponse> DecodeMasterResponse(std::string_view bytes) {
+  MasterResponse response;
+  if (!DecodeMessage(bytes, &response.position.packed, &response.value, kValueFields)) {
+    return std::nullopt;
+  }
+  return response;
+}
+
+}  // namespace jfs::blocks

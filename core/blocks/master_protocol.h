@@ -1,0 +1,114 @@
+#ifndef CORE_BLOCKS_MASTER_PROTOCOL_H_
+#define CORE_BLOCKS_MASTER_PROTOCOL_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "core/ns/reply.h"
+#include "core/ns/request.h"
+
+// The calls of a data server to the leader of the masters, except heartbeats, which go to all
+// masters. docs/formats/jindo-protocol.md describes the encoding.
+namespace jfs::blocks {
+
+// What a data server has of a block that is being recovered. When it reports, it has stopped the
+// block's writer, and lets none begin again.
+struct ReplicaReport {
+  enum class State : uint8_t {
+    // The server has not restarted since the writer last used it. So it has all acknowledged bytes;
+    // without a replica, there are none.
+    kComplete = 0,
+    kRestarted = 1,  // the replica has all synced bytes, but may lack flushed ones
+    kCorrupt = 2,    // only the first `bytes` bytes are intact
+    kUnknown = 3,    // the server has restarted, and has no replica
+  };
+  ns::BlockId block = 0;
+  uint64_t generation_stamp = 0;  // with which the block was listed
+  State state = State::kUnknown;
+  uint64_t bytes = 0;
+  uint32_t failures = 0;  // attempts of this server to store the replica
+  friend bool operator==(const ReplicaReport&, const ReplicaReport&) = default;
+};
+
+// Asks for work. A server polls about every second, and repeats its reports each time, because the
+// leader keeps them only in memory.
+struct Poll {
+  std::string server;
+  ns::InodeId after = 0;  // Tasks::next of the page before
+  std::vector<ReplicaReport> replicas = {};
+};
+
+struct RecoveryTask {
+  enum class Action : uint8_t {
+    kReport = 0,  // stop the writer, and report the replica
+    kStore = 1,   // store the replica, which has `bytes` bytes, and close the file
+    kClose = 2,   // close the file with what is stored
+  };
+  ns::BlockState state;
+  Action action = Action::kReport;
+  uint64_t bytes = 0;
+  bool forced = false;  // see ns::EndBlockRecovery
+  friend bool operator==(const RecoveryTask&, const RecoveryTask&) = default;
+};
+
+// An object that a reader could not read.
+struct Suspect {
+  ns::InodeId file_id = 0;
+  ns::BlockId block = 0;
+  friend auto operator<=>(const Suspect&, const Suspect&) = default;
+};
+
+struct Tasks {
+  std::vector<RecoveryTask> recoveries;
+  ns::InodeId next = 0;  // 0: this is the last page
+  // The volumes in which this server collects garbage and scrubs.
+  std::vector<uint32_t> maintained = {};
+  // An operator wants this cluster to own a volume that had so many owner markers then.
+  struct Claim {
+    uint32_t volume = 0, markers = 0;
+    friend bool operator==(const Claim&, const Claim&) = default;
+  };
+  std::vector<Claim> claims = {};
+  std::vector<Suspect> suspects = {};  // to check now
+  friend bool operator==(const Tasks&, const Tasks&) = default;
+};
+
+struct MasterRequest {
+  // The place of a call is its number on the wire.
+  using Call =
+      std::variant<ns::ListVolumes, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock,
+                   ns::FindBlock, Poll, ns::EndBlockRecovery, ns::ListDeadObjects,
+                   ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock, ns::ListBlockFaults>;
+  // The cluster that the server belongs to. Masters of another one refuse all calls but
+  // ListVolumes. 0 is only good for ListVolumes and OpenVolume.
+  uint64_t cluster = 0;
+  Call call;
+};
+
+struct MasterResponse {
+  using Value =
+      std::variant<std::monostate, ns::VolumeList, ns::Volume, ns::NewStamps, ns::BlockState, Tasks,
+                   ns::DeadObjects, ns::UsedObjects, ns::BlockFaults>;
+  ns::Position position;  // of the state that has answered
+  Value value;
+  friend bool operator==(const MasterResponse&, const MasterResponse&) = default;
+};
+
+// Returns the name of the RPC method that carries a call, as in "storeBlock".
+std::string_view MethodOf(const MasterRequest::Call& call);
+// Returns whether some call has this method.
+bool IsMasterMethod(std::string_view method);
+
+std::string EncodeMasterRequest(const MasterRequest& request);
+std::string EncodeMasterResponse(const MasterResponse& response);
+// Return nothing if the bytes are not such a message of this version.
+std::optional<MasterRequest> DecodeMasterRequest(std::string_view bytes);
+std::optional<MasterResponse> DecodeMasterResponse(std::string_view bytes);
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_MASTER_PROTOCOL_H_

@@ -1,0 +1,93 @@
+#include "core/blocks/orphan_cleaner.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/blocks/garbage_collector.h"
+
+namespace jfs::blocks {
+namespace {
+
+// The masters look at so many rows at a time, and wait this long for the next ones. So they keep
+// most of their time for clients.
+constexpr uint32_t kSearchRows = 200;
+constexpr Duration kBetweenPages = 5 * kMillisecond;
+
+}  // namespace
+
+OrphanCleaner::Totals OrphanCleaner::totals() {
+  const MonitorLock lock(*monitor_);
+  Totals totals;
+  for (const auto& [volume, result] : last_) {
+    totals.orphans += result.orphans.size();
+    totals.bytes += result.bytes;
+    totals.foreign += result.foreign;
+  }
+  return totals;
+}
+
+absl::Status OrphanCleaner::Run() {
+  JFS_RETURN_IF_ERROR(context_.volumes->ready());
+  absl::Status problem;
+  for (Volume* const volume : context_.volumes->all()) problem.Update(Clean(volume));
+  return problem;
+}
+
+absl::StatusOr<OrphanSearch::Result> OrphanCleaner::Search(const Volume& volume,
+                                                           const OrphanSearch::Options& options) {
+  OrphanSearch search(volume.id(), options, context_.options.bugs);
+  while (!context_.tasks->stopped()) {
+    if (const auto* list = std::get_if<ListObjects>(&search.Next())) {
+      JFS_RETURN_IF_ERROR(volume.store().List(
+          list->prefix,
+          [&](const std::string& name, uint64_t bytes) { search.OnObject(name, bytes); }));
+      search.OnListed();
+    } else if (const auto* ask = std::get_if<AskForUsed>(&search.Next())) {
+      const uint32_t rows = std::min(kSearchRows, context_.options.page_rows);
+      ns::Position position;
+      JFS_ASSIGN_OR_RETURN(const ns::UsedObjects used,
+                           context_.masters->Ask<ns::UsedObjects>(
+                               ns::ListUsedObjects{ask->query.from, rows}, &position));
+      search.OnUsed(used, position);
+      context_.tasks->Sleep(kBetweenPages);
+    } else {
+      const std::string& error = std::get<EndSearch>(search.Next()).error;
+      if (error.empty()) return search.result();
+      return absl::FailedPreconditionError(Concat(volume.config().uri, ": ", error));
+    }
+  }
+  return absl::CancelledError("this data server ends");
+}
+
+absl::Status OrphanCleaner::Clean(Volume* volume) {
+  const DataNodeOptions& options = context_.options;
+  OrphanSearch::Options search{.self = context_.volumes->self(), .role = volume->status().role};
+  JFS_ASSIGN_OR_RETURN(search.before_stamp, context_.masters->TakeStamp(/*fresh=*/true));
+  JFS_ASSIGN_OR_RETURN(const OrphanSearch::Result now, Search(*volume, search));
+  OrphanSearch::Result before;
+  {
+    const MonitorLock lock(*monitor_);
+    before = std::exchange(last_[volume->number()], now);
+  }
+  context_.env->Log(Env::Severity::kInfo,
+                    Concat(volume->config().uri, " has ", now.objects, " objects. ",
+                           now.orphans.size(), " of them are orphans, with ", now.bytes, " bytes. ",
+                           now.foreign, " more may belong to another cluster, and are kept"));
+  const std::vector<ObjectId> useless =
+      OrphansToDelete(before, now, options.most_orphans_percent, options.bugs);
+  if (!options.deletes_orphans || useless.empty()) return absl::OkStatus();
+  JFS_RETURN_IF_ERROR(context_.volumes->Refresh());
+  if (context_.volumes->self() != search.self || volume->status().role != search.role) {
+    return absl::AbortedError("the volume has got another owner meanwhile");
+  }
+  for (const absl::Status& deleted : DeleteObjects(context_, volume, useless)) {
+    JFS_RETURN_IF_ERROR(deleted);
+  }
+  context_.env->Log(Env::Severity::kInfo, Concat("deleted ", useless.size(), " orphans"));
+  return absl::OkStatus();
+}
+
+}  // namespace jfs::blocks

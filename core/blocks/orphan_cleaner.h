@@ -1,0 +1,44 @@
+#ifndef CORE_BLOCKS_ORPHAN_CLEANER_H_
+#define CORE_BLOCKS_ORPHAN_CLEANER_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/blocks/context.h"
+#include "core/blocks/orphan_search.h"
+
+namespace jfs::blocks {
+
+// Looks for orphans (orphan_search.h), says how many there are, and deletes them if that is wanted.
+class OrphanCleaner {
+ public:
+  explicit OrphanCleaner(const Context& context)
+      : context_(context), monitor_(context.env->NewMonitor()) {}
+
+  // Searches all volumes once, and deletes what the search before found, too. For one caller at a
+  // time.
+  absl::Status Run();
+
+  // What the last complete searches have found, in all volumes together. Any thread may ask.
+  struct Totals {
+    uint64_t orphans = 0, bytes = 0, foreign = 0;
+  };
+  Totals totals();
+
+ private:
+  absl::StatusOr<OrphanSearch::Result> Search(const Volume& volume,
+                                              const OrphanSearch::Options& options);
+  absl::Status Clean(Volume* volume);
+
+  const Context& context_;
+  const std::unique_ptr<Monitor> monitor_;         // guards the next one
+  std::map<uint32_t, OrphanSearch::Result> last_;  // by volume
+};
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_ORPHAN_CLEANER_H_

@@ -1,0 +1,58 @@
+#ifndef CORE_BLOCKS_OWNERSHIP_H_
+#define CORE_BLOCKS_OWNERSHIP_H_
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "core/base/planted_bug.h"
+
+// Which cluster may delete the objects of a volume. After a restore, several clusters can use one
+// volume, and each needs objects that the others have given up. The store itself names the owner,
+// in a sequence of markers of which the last one counts (docs/formats/objects.md).
+namespace jfs::blocks {
+
+// Returns the id of the cluster whose first volume has this id. It is never 0, and a restored,
+// rescued or recovered cluster keeps it.
+uint64_t ClusterOf(std::string_view first_volume_id);
+// Returns the part of a volume's id that block tokens carry.
+inline uint64_t TagOf(std::string_view volume_id) { return ClusterOf(volume_id); }
+// Returns the id as clients and operators see it: "CID-" and 16 hexadecimal digits.
+std::string ClusterName(uint64_t cluster);
+
+// One of the clusters that have the same id.
+struct Owner {
+  uint64_t branch = 0;  // see ns::VolumeInfo
+  uint16_t lineage = 1;
+  friend bool operator==(const Owner&, const Owner&) = default;
+};
+
+// Returns the lineage of the cluster that has handed out a stamp.
+uint16_t LineageOf(uint64_t stamp);
+// Returns whether `self` has handed out this generation stamp or object stamp.
+bool IsOwnStamp(const Owner& self, uint64_t stamp);
+
+inline constexpr size_t kOwnerMarkerBytes = 64;
+std::string EncodeOwnerMarker(const Owner& owner);
+std::optional<Owner> DecodeOwnerMarker(std::string_view bytes);
+
+// What a cluster is to a volume. The numbers are in heartbeats.
+enum class StoreRole : uint8_t {
+  kUnknown = 0,     // the markers could not be read yet: it deletes nothing
+  kOwner = 1,       // it deletes all its garbage
+  kGuest = 2,       // it deletes only objects that it has written itself
+  kSuperseded = 3,  // it was the owner, and another cluster has taken over: it deletes nothing
+};
+
+// `owners` are the creator of the volume, and then those in its markers. A cluster that was
+// recovered from the owner's mirror is the owner too. REQUIRES: `owners` is not empty.
+StoreRole RoleOf(const Owner& self, std::span<const Owner> owners);
+
+// Returns whether a cluster may delete an object that it does not need any more.
+bool MayDelete(const Owner& self, StoreRole role, uint64_t stamp, PlantedBugs bugs = {});
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_OWNERSHIP_H_

@@ -1,0 +1,44 @@
+#ifndef CORE_BLOCKS_REPLICA_UPLOADER_H_
+#define CORE_BLOCKS_REPLICA_UPLOADER_H_
+
+#include <cstdint>
+#include <memory>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/blocks/context.h"
+
+namespace jfs::blocks {
+
+// Turns a replica into an object. For one thread. All arguments must outlive it, and the claim must
+// keep its files as long.
+class ReplicaUploader {
+ public:
+  ReplicaUploader(const Context& context, ReplicaMap::Claim* claim, Volume* volume)
+      : context_(context), claim_(claim), volume_(volume) {}
+
+  // Uploads what it can of a block that still grows. Errors do not matter: Finish tries again.
+  void Advance(const OpenBlock& block);
+  // Returns the object when the store has all of `block`; none if that is empty. The bytes are
+  // compared with the writer's checksums on their way. DataLoss: this replica is corrupt or cannot
+  // be read, and another one has to be stored.
+  absl::StatusOr<ns::Object> Finish(const OpenBlock& block);
+  // Gives up what Advance has begun.
+  void Abandon() { upload_.reset(); }
+
+ private:
+  absl::Status Start(const OpenBlock& block);
+  absl::Status Complete(const Footer& footer);
+
+  const Context& context_;
+  ReplicaMap::Claim* const claim_;
+  Volume* const volume_;
+  uint64_t stamp_ = 0;
+  std::unique_ptr<ObjectStore::Upload> upload_;
+  Micros paused_until_;  // since Advance has failed
+};
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_REPLICA_UPLOADER_H_

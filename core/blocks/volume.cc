@@ -1,0 +1,136 @@
+#include "core/blocks/volume.h"
+
+#include <optional>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+
+namespace jfs::blocks {
+namespace {
+
+std::string NameInVolume(const std::string& volume_id, const std::string& name) {
+  return Concat(absl::BytesToHexString(volume_id), "/", name);
+}
+
+}  // namespace
+
+std::string VolumeMarkerName(const std::string& volume_id) {
+  return NameInVolume(volume_id, "volume");
+}
+
+Volume::Volume(Env* env, const ns::VolumeInfo& info, StoreConfig config)
+    : env_(env),
+      number_(info.number),
+      id_(info.id),
+      config_(std::move(config)),
+      probe_name_(NameInVolume(id_, "probe" + absl::BytesToHexString(env->RandomId()))),
+      owners_({{.branch = info.origin}}),
+      monitor_(env->NewMonitor()) {}
+
+VolumeStatus Volume::status() const {
+  const MonitorLock lock(*monitor_);
+  return {number_, read_error_.ok(), write_error_.ok(), role_, claims_};
+}
+
+std::string Volume::problem() const {
+  const MonitorLock lock(*monitor_);
+  if (!read_error_.ok()) return Concat(config_.uri, " cannot be read: ", read_error_.message());
+  if (!write_error_.ok()) return Concat(config_.uri, " takes no writes: ", write_error_.message());
+  return "";
+}
+
+void Volume::NoteUpload(const absl::Status& result) {
+  const MonitorLock lock(*monitor_);
+  write_error_ = result;
+}
+
+// Without an underscore, which only the names of blocks have.
+std::string Volume::OwnerMarkerName(size_t number) const {
+  return NameInVolume(id_, Concat("owner", number));
+}
+
+absl::Status Volume::ReadOwners() {
+  JFS_RETURN_IF_ERROR(store().Probe(VolumeMarkerName(id_)));
+  // Of two clusters that claim at once, the later one overwrites the last marker.
+  std::vector<Owner> owners = owners_;
+  if (owners.size() > 1) owners.pop_back();
+  while (true) {
+    const std::string name = OwnerMarkerName(owners.size());
+    const absl::Status found = store().Probe(name);
+    if (absl::IsNotFound(found)) break;
+    JFS_RETURN_IF_ERROR(found);
+    std::string bytes(kOwnerMarkerBytes, '\0');
+    JFS_RETURN_IF_ERROR(store().Read(name, 0, bytes.size(), bytes.data()));
+    const std::optional<Owner> owner = DecodeOwnerMarker(bytes);
+    if (!owner.has_value()) return absl::DataLossError(Concat("the marker ", name, " is corrupt"));
+    owners.push_back(*owner);
+  }
+  owners_ = std::move(owners);
+  return absl::OkStatus();
+}
+
+absl::Status Volume::AddOwner(const Owner& self) {
+  absl::Status written = store().Put(OwnerMarkerName(owners_.size()), EncodeOwnerMarker(self));
+  NoteUpload(written);
+  return written;
+}
+
+// A store that was full or away gets no blocks while others work, so only this notices its return.
+void Volume::ProbeWrites() {
+  if (status().writable) return;
+  NoteUpload(store().Put(probe_name_, "probe"));
+  if (status().writable) (void)store().Delete({&probe_name_, 1});
+}
+
+void Volume::Refresh(const Owner& self) {
+  const absl::Status read = ReadOwners();
+  const StoreRole role = read.ok() ? RoleOf(self, owners_) : StoreRole::kUnknown;
+  StoreRole before = StoreRole::kUnknown;
+  {
+    const MonitorLock lock(*monitor_);
+    if (read.ok() != read_error_.ok()) {
+      env_->Log(read.ok() ? Env::Severity::kInfo : Env::Severity::kError,
+                Concat(config_.uri, read.ok() ? " is back" : " cannot be read: ", read.message()));
+    }
+    read_error_ = read;
+    before = std::exchange(role_, role);
+    claims_ = static_cast<uint32_t>(owners_.size() - 1);
+  }
+  if (!read.ok()) return;
+  if (role != before && role == StoreRole::kSuperseded) {
+    env_->Log(
+        Env::Severity::kError,
+        Concat("another cluster has claimed ", config_.uri,
+               ", and may delete objects of this one. This cluster deletes nothing any more"));
+  }
+  ProbeWrites();
+  // The cluster from whose mirror this one was recovered may still run. This tells it to stop
+  // deleting. If the store is full, deletions must go on nevertheless.
+  if (role == StoreRole::kOwner && owners_.back() != self && status().writable) {
+    (void)AddOwner(self);
+  }
+}
+
+absl::Status Volume::Claim(const Owner& self, uint32_t markers) {
+  JFS_RETURN_IF_ERROR(ReadOwners());
+  if (owners_.size() != markers + size_t{1}) return absl::OkStatus();
+  JFS_RETURN_IF_ERROR(AddOwner(self));
+  env_->Log(Env::Severity::kInfo, Concat("this cluster has claimed ", config_.uri));
+  Refresh(self);
+  return absl::OkStatus();
+}
+
+bool Volume::IsVerified(uint64_t stamp) const {
+  const MonitorLock lock(*monitor_);
+  return verified_[stamp % verified_.size()] == stamp;
+}
+
+void Volume::NoteVerified(uint64_t stamp) {
+  const MonitorLock lock(*monitor_);
+  verified_[stamp % verified_.size()] = stamp;
+}
+
+}  // namespace jfs::blocks

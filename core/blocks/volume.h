@@ -1,0 +1,85 @@
+#ifndef CORE_BLOCKS_VOLUME_H_
+#define CORE_BLOCKS_VOLUME_H_
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+
+#include "core/blocks/data_server_registry.h"
+#include "core/blocks/env.h"
+#include "core/blocks/object_format.h"
+#include "core/blocks/object_store.h"
+#include "core/blocks/ownership.h"
+#include "core/ns/reply.h"
+
+namespace jfs::blocks {
+
+// The block store of a namespace, as a data server is configured.
+struct StoreConfig {
+  std::string namespace_name;
+  std::string uri;
+  std::shared_ptr<ObjectStore> store;
+  // Reads through a cache; unset if there is none. `object_bytes` is the size of the whole object.
+  // The rest is as in ObjectStore::Read.
+  std::function<absl::Status(const std::string& name, uint64_t object_bytes, uint64_t offset,
+                             uint64_t length, char* to)>
+      cached_read = nullptr;
+};
+
+// Each volume has this object from the beginning. A store without it is another one than that of
+// the volume, or has lost everything.
+std::string VolumeMarkerName(const std::string& volume_id);
+
+// A volume in its store: its health, and who owns it. Any thread may call any function.
+class Volume {
+ public:
+  Volume(Env* env, const ns::VolumeInfo& info, StoreConfig config);
+
+  uint32_t number() const { return number_; }
+  const std::string& id() const { return id_; }
+  const StoreConfig& config() const { return config_; }
+  ObjectStore& store() const { return *config_.store; }
+  std::string NameOf(const ObjectId& object) const { return ObjectName(id_, object); }
+
+  VolumeStatus status() const;
+  // Returns what is wrong with the store, or an empty text.
+  std::string problem() const;
+  // Takes the result of an upload that has reached the store.
+  void NoteUpload(const absl::Status& result);
+
+  // Checks that the store works, and reads the owner markers. One thread at a time may call these.
+  void Refresh(const Owner& self);
+  // Makes `self` the owner, unless another marker has been added after the first `markers`.
+  absl::Status Claim(const Owner& self, uint32_t markers);
+
+  // Remember recent objects whose footers were right, so that not every read needs a request more.
+  bool IsVerified(uint64_t stamp) const;
+  void NoteVerified(uint64_t stamp);
+
+ private:
+  absl::Status ReadOwners();
+  absl::Status AddOwner(const Owner& self);
+  void ProbeWrites();
+  std::string OwnerMarkerName(size_t number) const;
+
+  Env* const env_;
+  const uint32_t number_;
+  const std::string id_;
+  const StoreConfig config_;
+  const std::string probe_name_;
+  std::vector<Owner> owners_;               // see RoleOf; only for Refresh and Claim
+  const std::unique_ptr<Monitor> monitor_;  // guards all below
+  absl::Status read_error_, write_error_;
+  StoreRole role_ = StoreRole::kUnknown;
+  uint32_t claims_ = 0;
+  std::array<uint64_t, 1024> verified_ = {};  // stamps, by their remainders
+};
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_VOLUME_H_

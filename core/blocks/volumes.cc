@@ -1,0 +1,254 @@
+#include "core/blocks/volumes.h"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+
+namespace jfs::blocks {
+namespace {
+
+constexpr char kClusterFile[] = "cluster-id";
+constexpr char kMarkerText[] =
+    "This folder has the contents of files of a NameRaft cluster. Do not change anything in it.\n";
+
+const ns::VolumeInfo* FindBound(const ns::VolumeList& list, ns::NamespaceId ns) {
+  for (const ns::VolumeInfo& volume : list.volumes) {
+    if (std::count(volume.namespaces.begin(), volume.namespaces.end(), ns) > 0) return &volume;
+  }
+  return nullptr;
+}
+
+const ns::VolumeInfo* FindAnyBound(const ns::VolumeList& list) {
+  for (const ns::VolumeInfo& volume : list.volumes) {
+    if (!volume.namespaces.empty()) return &volume;
+  }
+  return nullptr;
+}
+
+absl::StatusOr<bool> HasMarker(const StoreConfig& config, const ns::VolumeInfo& volume) {
+  const absl::Status found = config.store->Probe(VolumeMarkerName(volume.id));
+  if (absl::IsNotFound(found)) return false;
+  JFS_RETURN_IF_ERROR(found);
+  return true;
+}
+
+absl::Status MarkerMissing(const StoreConfig& config, const ns::VolumeInfo& volume) {
+  return absl::FailedPreconditionError(
+      Concat(config.uri, " lacks the files of this cluster: ", VolumeMarkerName(volume.id),
+             " is missing. The masters know the volume at ", volume.uri,
+             ". Check oss.uri, and that the disk or share is mounted"));
+}
+
+// A copy has the marker, too. If some servers wrote to it and others to the original, neither would
+// have all objects.
+absl::Status NotMoved(const StoreConfig& config, const ns::VolumeInfo& volume) {
+  return absl::FailedPreconditionError(
+      Concat(config.uri, " has a copy of the volume at ", volume.uri,
+             ". If it is to replace that one, stop all data servers, complete the copy, and run: "
+             "jindo jfs -moveVolume ",
+             volume.uri, " ", config.uri));
+}
+
+}  // namespace
+
+Volumes::Volumes(Env* env, Disk* disk, MasterLink* masters, std::vector<StoreConfig> stores,
+                 PlantedBugs bugs)
+    : env_(env),
+      disk_(disk),
+      masters_(masters),
+      stores_(std::move(stores)),
+      bugs_(bugs),
+      refreshing_(env->NewMonitor()),
+      monitor_(env->NewMonitor()),
+      ready_(absl::UnavailableError("no master has answered yet")) {}
+
+absl::StatusOr<std::unique_ptr<Volumes>> Volumes::Open(Env* env, Disk* disk, MasterLink* masters,
+                                                       std::vector<StoreConfig> stores,
+                                                       PlantedBugs bugs) {
+  const absl::StatusOr<std::string> name = ReadSmallFile(disk, kClusterFile);
+  if (!absl::IsNotFound(name.status())) {
+    JFS_RETURN_IF_ERROR(name.status());
+    const std::string digits = name->substr(name->find('-') + 1);
+    uint64_t cluster = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), cluster, 16);
+    if (*name != ClusterName(cluster) + "\n") {
+      return absl::DataLossError(Concat(disk->path(), "/", kClusterFile,
+                                        " is corrupt: it should have the id of the cluster, as "
+                                        "`jindo jfs -report` shows it"));
+    }
+    masters->set_cluster(cluster);
+  }
+  return std::unique_ptr<Volumes>(new Volumes(env, disk, masters, std::move(stores), bugs));
+}
+
+absl::Status Volumes::CheckCluster(const ns::VolumeList& list) {
+  const uint64_t ours = masters_->cluster();
+  const uint64_t theirs = list.volumes.empty() ? 0 : ClusterOf(list.volumes.front().id);
+  if (ours == 0 || ours == theirs || bugs_.Has(PlantedBug::kD32ClusterNotChecked)) {
+    return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(
+      Concat("this data server belongs to cluster ", ClusterName(ours), ", but the masters to ",
+             theirs == 0 ? "a cluster without data" : ClusterName(theirs),
+             ". If they have lost their disks, restore or recover them. To join the other cluster "
+             "instead, stop this server and empty ",
+             disk_->path()));
+}
+
+absl::Status Volumes::Add(const StoreConfig& config, const ns::VolumeInfo& info) {
+  const bool in_place = config.store->IsAt(info.uri);
+  {
+    const MonitorLock lock(*monitor_);
+    const auto open = volumes_.find(info.number);
+    if (open != volumes_.end() && in_place) {
+      if (open->second->id() == info.id || bugs_.Has(PlantedBug::kD32ClusterNotChecked)) {
+        return absl::OkStatus();
+      }
+      return absl::FailedPreconditionError(Concat("volume ", info.number,
+                                                  " is another one since the cluster was restored. "
+                                                  "Restart this data server"));
+    }
+  }
+  JFS_ASSIGN_OR_RETURN(const bool marked, HasMarker(config, info));
+  if (!marked) return MarkerMissing(config, info);
+  if (!in_place) return NotMoved(config, info);
+  auto volume = std::make_unique<Volume>(env_, info, config);
+  const MonitorLock lock(*monitor_);
+  volumes_.emplace(info.number, std::move(volume));
+  return absl::OkStatus();
+}
+
+absl::Status Volumes::Bind(const StoreConfig& config, ns::NamespaceId ns,
+                           const ns::VolumeList& list) {
+  for (const ns::VolumeInfo& volume : list.volumes) {
+    JFS_ASSIGN_OR_RETURN(const bool marked, HasMarker(config, volume));
+    if (!marked && !config.store->IsAt(volume.uri)) continue;
+    JFS_RETURN_IF_ERROR(Add(config, volume));
+    return masters_->Ask<ns::Volume>(ns::OpenVolume{volume.uri, volume.id, ns}).status();
+  }
+  // Earlier builds did not bind namespaces. This is then a wrong URI rather than a new namespace.
+  if (!list.volumes.empty() && FindAnyBound(list) == nullptr) {
+    return MarkerMissing(config, list.volumes.front());
+  }
+  // The marker is there before the masters know the volume. So a crash in between does no harm.
+  const std::string id = new_ids_.try_emplace(config.uri, env_->RandomId()).first->second;
+  const std::string marker = VolumeMarkerName(id);
+  JFS_RETURN_IF_ERROR(config.store->Put(marker, kMarkerText));
+  JFS_ASSIGN_OR_RETURN(const ns::Volume volume,
+                       masters_->Ask<ns::Volume>(ns::OpenVolume{config.uri, id, ns}));
+  new_ids_.erase(config.uri);
+  // Another server was faster.
+  if (volume.id != id) (void)config.store->Delete({&marker, 1});
+  return absl::OkStatus();
+}
+
+absl::StatusOr<bool> Volumes::OpenStore(const StoreConfig& config, const ns::VolumeList& list) {
+  const auto name = std::find_if(list.names.begin(), list.names.end(), [&](const auto& one) {
+    return one.name == config.namespace_name;
+  });
+  if (name == list.names.end()) {
+    return absl::UnavailableError(Concat("the masters have no namespace ", config.namespace_name,
+                                         " yet: check jfs.namespaces"));
+  }
+  const ns::VolumeInfo* const bound = FindBound(list, name->ns);
+  if (bound == nullptr) {
+    JFS_RETURN_IF_ERROR(Bind(config, name->ns, list));
+    return true;
+  }
+  JFS_RETURN_IF_ERROR(Add(config, *bound));
+  // Earlier builds opened one volume for each spelling of a URI.
+  for (const ns::VolumeInfo& other : list.volumes) {
+    if (other.namespaces.empty() && config.store->IsAt(other.uri)) (void)Add(config, other);
+  }
+  const MonitorLock lock(*monitor_);
+  numbers_[name->ns] = bound->number;
+  return false;
+}
+
+// Returns OK if the server can serve the cluster that has these volumes.
+absl::Status Volumes::Join(const ns::VolumeList& list) {
+  JFS_RETURN_IF_ERROR(CheckCluster(list));
+  absl::Status opened;
+  for (const StoreConfig& config : stores_) {
+    const absl::StatusOr<bool> changed = OpenStore(config, list);
+    if (changed.ok() && *changed) return absl::AbortedError("the volumes have changed");
+    opened.Update(changed.status());
+  }
+  JFS_RETURN_IF_ERROR(opened);
+  const uint64_t cluster = ClusterOf(list.volumes.front().id);
+  if (masters_->cluster() == 0) {
+    JFS_RETURN_IF_ERROR(ReplaceFile(disk_, kClusterFile, ClusterName(cluster) + "\n"));
+    masters_->set_cluster(cluster);
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Volumes::Refresh() {
+  const MonitorLock refreshing(*refreshing_);
+  absl::Status joined = absl::AbortedError("");
+  Owner owner = self();
+  for (size_t attempt = 0; absl::IsAborted(joined) && attempt <= stores_.size(); ++attempt) {
+    ns::Position position;
+    const absl::StatusOr<ns::VolumeList> list =
+        masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &position);
+    if (!list.ok()) return list.status();
+    joined = Join(*list);
+    if (joined.ok()) owner = {FindAnyBound(*list)->branch, position.lineage()};
+  }
+  for (Volume* const volume : all()) {
+    if (joined.ok()) volume->Refresh(owner);
+  }
+  const MonitorLock lock(*monitor_);
+  if (!joined.ok() && joined != ready_) {
+    env_->Log(Env::Severity::kError, Concat("not ready: ", joined.message()));
+  }
+  ready_ = joined;
+  self_ = owner;
+  return joined;
+}
+
+absl::Status Volumes::Claim(const Tasks::Claim& claim) {
+  const MonitorLock refreshing(*refreshing_);
+  JFS_ASSIGN_OR_RETURN(Volume* const volume, Numbered(claim.volume));
+  return volume->Claim(self(), claim.markers);
+}
+
+absl::Status Volumes::ready() const {
+  const MonitorLock lock(*monitor_);
+  return ready_;
+}
+
+Owner Volumes::self() const {
+  const MonitorLock lock(*monitor_);
+  return self_;
+}
+
+absl::StatusOr<Volume*> Volumes::Of(ns::NamespaceId ns) const {
+  const MonitorLock lock(*monitor_);
+  const auto number = numbers_.find(ns);
+  if (number != numbers_.end()) return volumes_.at(number->second).get();
+  return absl::FailedPreconditionError(
+      Concat("namespace ", ns, " is not in jfs.namespaces of this data server"));
+}
+
+absl::StatusOr<Volume*> Volumes::Numbered(uint32_t number) const {
+  const MonitorLock lock(*monitor_);
+  const auto at = volumes_.find(number);
+  if (at != volumes_.end()) return at->second.get();
+  return absl::FailedPreconditionError(
+      Concat("this data server does not have volume ", number,
+             ": its namespace is not in jfs.namespaces. `jindo jfs -report` lists the volumes"));
+}
+
+std::vector<Volume*> Volumes::all() const {
+  const MonitorLock lock(*monitor_);
+  std::vector<Volume*> all;
+  all.reserve(volumes_.size());
+  for (const auto& [number, volume] : volumes_) all.push_back(volume.get());
+  return all;
+}
+
+}  // namespace jfs::blocks

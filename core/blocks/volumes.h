@@ -1,0 +1,77 @@
+#ifndef CORE_BLOCKS_VOLUMES_H_
+#define CORE_BLOCKS_VOLUMES_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/base/planted_bug.h"
+#include "core/blocks/disk.h"
+#include "core/blocks/env.h"
+#include "core/blocks/master_link.h"
+#include "core/blocks/ownership.h"
+#include "core/blocks/volume.h"
+
+namespace jfs::blocks {
+
+// The cluster that a data server belongs to, and the volumes of its namespaces. Any thread may call
+// any function. The volumes that it returns are valid as long as this object.
+class Volumes {
+ public:
+  // `disk` has the id of the cluster, once the server has joined one. All must outlive this object.
+  static absl::StatusOr<std::unique_ptr<Volumes>> Open(Env* env, Disk* disk, MasterLink* masters,
+                                                       std::vector<StoreConfig> stores,
+                                                       PlantedBugs bugs = {});
+
+  // Asks the masters for their volumes, opens those that are not open yet, and checks all stores.
+  // Needs no write to a store whose volume exists. A store that fails shows in its Volume.
+  absl::Status Refresh();
+  // Makes this cluster the owner of a volume, as an operator has asked.
+  absl::Status Claim(const Tasks::Claim& claim);
+
+  // OK if clients can be served: all volumes are open, and the masters were those of this server's
+  // cluster when they last answered. A store that fails later does not change that.
+  absl::Status ready() const;
+  // The cluster as of the last Refresh.
+  Owner self() const;
+
+  // Return where new blocks of a namespace go, or the volume with this number. FailedPrecondition
+  // says why this server cannot use it.
+  absl::StatusOr<Volume*> Of(ns::NamespaceId ns) const;
+  absl::StatusOr<Volume*> Numbered(uint32_t number) const;
+  std::vector<Volume*> all() const;
+
+ private:
+  Volumes(Env* env, Disk* disk, MasterLink* masters, std::vector<StoreConfig> stores,
+          PlantedBugs bugs);
+  absl::Status Join(const ns::VolumeList& list);
+  absl::Status CheckCluster(const ns::VolumeList& list);
+  // Returns true if it has changed the masters' volumes.
+  absl::StatusOr<bool> OpenStore(const StoreConfig& config, const ns::VolumeList& list);
+  absl::Status Bind(const StoreConfig& config, ns::NamespaceId ns, const ns::VolumeList& list);
+  absl::Status Add(const StoreConfig& config, const ns::VolumeInfo& info);
+
+  Env* const env_;
+  Disk* const disk_;
+  MasterLink* const masters_;
+  const std::vector<StoreConfig> stores_;
+  const PlantedBugs bugs_;
+  const std::unique_ptr<Monitor> refreshing_;  // held during Refresh and Claim; guards the next one
+  // By URI: the ids for new volumes whose markers are written. All attempts use the same one, or
+  // each would leave a marker behind.
+  std::map<std::string, std::string> new_ids_;
+  const std::unique_ptr<Monitor> monitor_;  // guards all below. Volumes are only added.
+  absl::Status ready_;
+  Owner self_;
+  std::map<uint32_t, std::unique_ptr<Volume>> volumes_;
+  std::map<ns::NamespaceId, uint32_t> numbers_;
+};
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_VOLUMES_H_

@@ -1,0 +1,227 @@
+#include "core/blocks/write_setup.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "core/base/check.h"
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/blocks/block_reader.h"
+#include "core/blocks/block_receiver.h"
+#include "core/blocks/replica_cleaner.h"
+
+namespace jfs::blocks {
+namespace {
+
+using PlanKind = WritePlan::Kind;
+
+// Blocks can be much larger than what their writers fill.
+constexpr uint64_t kMostReserved = uint64_t{1} << 30;
+constexpr uint64_t kCopyPieceBytes = uint64_t{1} << 20;
+constexpr uint64_t kTransferPacketBytes = uint64_t{64} << 10;
+constexpr int64_t kTransferWindow = 64;  // packets without an acknowledgement
+
+Duration DownstreamTimeout(const Context& context, const WriteOperation& operation) {
+  return context.options.pipeline_timeout + operation.targets * context.options.pipeline_step;
+}
+
+absl::Status CheckWriter(const Context& context, const WriteOperation& operation) {
+  JFS_RETURN_IF_ERROR(context.CheckToken(operation.token));
+  if (operation.token.open) return absl::OkStatus();
+  return absl::InvalidArgumentError("the block token is not one of a block that is being written");
+}
+
+// The steps from the operation to a replica and a pipeline that are ready for packets.
+class WriteSetup {
+ public:
+  WriteSetup(const Context& context, const WriteOperation& operation, Upstream* upstream)
+      : context_(context),
+        operation_(operation),
+        request_(operation.request),
+        upstream_(upstream) {}
+
+  absl::Status Run(const std::string& server) {
+    if (absl::Status prepared = Prepare(); !prepared.ok()) {
+      upstream_->Refuse(prepared);
+      return prepared;
+    }
+    if (plan_.kind == PlanKind::kConfirm) return upstream_->Accept();
+    BlockReceiver receiver(context_, server, operation_, &*claim_, block_, volume_, upstream_,
+                           std::move(downstream_));
+    if (plan_.kind == PlanKind::kFinish) return receiver.Close();
+    JFS_RETURN_IF_ERROR(upstream_->Accept());
+    return receiver.Receive();
+  }
+
+ private:
+  absl::Status Prepare() {
+    JFS_RETURN_IF_ERROR(CheckWriter(context_, operation_));
+    JFS_ASSIGN_OR_RETURN(volume_, context_.volumes->Of(operation_.token.ns));
+    // A request that is refused must not disturb the present writer.
+    JFS_ASSIGN_OR_RETURN(const std::optional<Replica> seen,
+                         context_.replicas->Look(request_.block));
+    if (IsCurrent(seen)) JFS_RETURN_IF_ERROR(Decide(seen));
+    Upstream* const upstream = upstream_;
+    JFS_ASSIGN_OR_RETURN(
+        ReplicaMap::Claim claim,
+        context_.replicas->Take(request_.block, [upstream] { upstream->Interrupt(); }));
+    claim_.emplace(std::move(claim));
+    // The older writer may have gone on, or ended the block.
+    JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, claim_->Look());
+    JFS_RETURN_IF_ERROR(Decide(replica));
+    if (plan_.kind == PlanKind::kConfirm) return absl::OkStatus();
+    const bool is_new = plan_.kind == PlanKind::kStart || plan_.kind == PlanKind::kCopy;
+    JFS_RETURN_IF_ERROR(is_new ? CreateReplica() : ContinueReplica(*replica));
+    if (operation_.targets == 0) return absl::OkStatus();
+    absl::StatusOr<std::unique_ptr<Downstream>> downstream =
+        upstream_->Connect(request_, DownstreamTimeout(context_, operation_));
+    // The client begins a new block elsewhere. It only goes on with what it has written before.
+    if (!downstream.ok() && is_new) claim_->Remove(std::nullopt);
+    JFS_ASSIGN_OR_RETURN(downstream_, std::move(downstream));
+    return absl::OkStatus();
+  }
+
+  bool IsCurrent(const std::optional<Replica>& replica) const {
+    return replica.has_value() && replica->block.generation_stamp >= request_.generation_stamp;
+  }
+
+  absl::Status Decide(const std::optional<Replica>& replica) {
+    // Most blocks begin without a call to the masters.
+    const bool fresh = request_.stage == WriteStage::kCreate && !replica.has_value() &&
+                       !context_.replicas->MayHaveEnded(request_.block, request_.generation_stamp);
+    if (!fresh && !IsCurrent(replica) && request_.stage != WriteStage::kStreamingRecovery) {
+      JFS_ASSIGN_OR_RETURN(known_,
+                           context_.masters->FindBlock(operation_.token.file_id, request_.block));
+    }
+    plan_ = PlanWrite(request_, replica ? &replica->block : nullptr, known_ ? &*known_ : nullptr);
+    if (plan_.kind == PlanKind::kRefuse) return absl::FailedPreconditionError(plan_.reason);
+    return absl::OkStatus();
+  }
+
+  absl::Status ContinueReplica(const Replica& replica) {
+    block_ = replica.block;
+    block_.file_id = operation_.token.file_id;
+    block_.generation_stamp = plan_.generation_stamp;
+    block_.volume = volume_->number();
+    // The writer has the bytes that are missing here, and sends them again.
+    block_.damaged = false;
+    JFS_RETURN_IF_ERROR(claim_->Continue(block_));
+    claim_->Confirm(request_.min_bytes);
+    return absl::OkStatus();
+  }
+
+  absl::Status CreateReplica() {
+    if (known_.has_value()) {
+      // The stale replica makes room, although its block is open.
+      ns::BlockState ended = *known_;
+      ended.open = false;
+      JFS_RETURN_IF_ERROR(DisposeOfReplica(context_, ended, &*claim_));
+    }
+    block_ = {.file_id = operation_.token.file_id,
+              .id = request_.block,
+              .generation_stamp = plan_.generation_stamp,
+              .volume = volume_->number()};
+    const bool copies = plan_.kind == PlanKind::kCopy;
+    JFS_RETURN_IF_ERROR(claim_->Create(block_, std::min(operation_.size_hint, kMostReserved),
+                                       copies || request_.stage == WriteStage::kTransfer));
+    return copies ? CopyObject() : absl::OkStatus();
+  }
+
+  // Begins the replica with the bytes that the block had before the append.
+  absl::Status CopyObject() {
+    const uint64_t bytes = request_.min_bytes;
+    JFS_ASSIGN_OR_RETURN(BlockReader reader, BlockReader::OfStored(context_, *known_));
+    for (uint64_t at = 0; at < bytes; at += kCopyPieceBytes) {
+      BlockReader::Piece piece;
+      JFS_RETURN_IF_ERROR(reader.Read(at, std::min(bytes, at + kCopyPieceBytes), &piece));
+      // The copy gets new checksums. They must not hide corruption.
+      if (!context_.options.bugs.Has(PlantedBug::kD18SumsNotChecked)) {
+        JFS_RETURN_IF_ERROR(reader.Verify(at, piece));
+      }
+      Addition addition;
+      CHECK(AddPacket({SumType::kNone}, {.offset = at, .data = piece.data}, &block_, &addition) ==
+            PacketError::kNone);
+      JFS_RETURN_IF_ERROR(claim_->files().Write(at, {&addition, 1}));
+    }
+    return claim_->Reveal(&block_, bytes);
+  }
+
+  const Context& context_;
+  const WriteOperation& operation_;
+  const WriteRequest& request_;
+  Upstream* const upstream_;
+  Volume* volume_ = nullptr;
+  std::optional<ns::BlockState> known_;
+  WritePlan plan_;
+  std::optional<ReplicaMap::Claim> claim_;
+  OpenBlock block_;
+  std::unique_ptr<Downstream> downstream_;
+};
+
+// Sends all bytes of a replica, and returns when the target has them durably.
+absl::Status SendReplica(BlockReader* reader, Downstream* target) {
+  int64_t sent = 0, acknowledged = 0;
+  for (Packet packet; !packet.last; packet.offset += packet.data.size()) {
+    BlockReader::Piece piece;
+    const uint64_t end = std::min(reader->bytes(), packet.offset + kTransferPacketBytes);
+    if (packet.offset < end) {
+      JFS_RETURN_IF_ERROR(reader->Read(packet.offset, end, &piece));
+      JFS_RETURN_IF_ERROR(reader->Verify(packet.offset, piece));
+    }
+    packet = {sent++, packet.offset, piece.data, piece.sums, false, piece.data.empty()};
+    JFS_RETURN_IF_ERROR(target->Send(packet));
+    while (sent - acknowledged > (packet.last ? 0 : kTransferWindow)) {
+      JFS_ASSIGN_OR_RETURN(const Ack ack, target->AwaitAck());
+      if (ack.sequence != acknowledged++ || ack.replies != std::vector{AckStatus::kOk}) {
+        return absl::UnavailableError("the target has refused a packet. Its log says more");
+      }
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Transfer(const Context& context, const WriteOperation& operation, Upstream* upstream) {
+  JFS_RETURN_IF_ERROR(CheckWriter(context, operation));
+  if (operation.targets != 1) return absl::InvalidArgumentError("a transfer needs one target");
+  WriteRequest request = operation.request;
+  JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, context.replicas->Look(request.block));
+  if (!replica.has_value() || replica->block.generation_stamp < request.generation_stamp) {
+    // The append has not begun, or the block has ended. The target needs only the store then.
+    JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
+                         context.masters->FindBlock(operation.token.file_id, request.block));
+    if (known.open && known.stored_bytes() >= request.min_bytes) return absl::OkStatus();
+    return absl::NotFoundError(Concat("block ", request.block, " is not being written here"));
+  }
+  if (replica->block.bytes < request.min_bytes) {
+    return absl::DataLossError(Concat("block ", request.block, " has only ", replica->block.bytes,
+                                      " bytes here, not ", request.min_bytes));
+  }
+  request.stage = WriteStage::kTransfer;
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<Downstream> target,
+                       upstream->Connect(request, DownstreamTimeout(context, operation)));
+  BlockReader reader(*replica);
+  JFS_RETURN_IF_ERROR(SendReplica(&reader, target.get()));
+  context.env->Count(Event::kReplicaTransferred, 1);
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status WriteBlock(const Context& context, const std::string& server,
+                        const WriteOperation& operation, Upstream* upstream) {
+  absl::Status written = WriteSetup(context, operation, upstream).Run(server);
+  if (written.ok()) return written;
+  return absl::AbortedError(Concat("block ", operation.request.block, ": ", written.message()));
+}
+
+absl::Status TransferBlock(const Context& context, const WriteOperation& operation,
+                           Upstream* upstream) {
+  absl::Status sent = Transfer(context, operation, upstream);
+  if (sent.ok()) return upstream->Accept();
+  upstream->Refuse(sent);
+  return sent;
+}
+
+}  // namespace jfs::blocks

@@ -1,0 +1,175 @@
+#include "core/ns/operations/find_block.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "core/base/status_macros.h"
+#include "core/ns/keys.h"
+#include "core/ns/operations/open_file.h"
+#include "core/ns/operations/operations.h"
+#include "core/ns/resolve.h"
+#include "core/ns/rows.h"
+
+namespace jfs::ns {
+namespace {
+
+// Returns 0 for a deleted directory.
+NamespaceId NamespaceAbove(const DirectoryTree& tree, const Directory* directory) {
+  if (!tree.IsLive(directory)) return 0;
+  while (directory->root_of == 0) directory = directory->parent;
+  return directory->root_of;
+}
+
+absl::StatusOr<std::optional<BlockAt>> SearchBlockRows(const kv::View& view, InodeId file,
+                                                       BlockId id) {
+  const std::string lower = BlocksOf(file);
+  const auto at = view.Scan(lower, EndOf(lower));
+  for (; at->Valid(); at->Next()) {
+    uint32_t index = 0;
+    Block block;
+    if (!ParseBlockKey(at->key(), &file, &index) || !DecodeRecord(at->value(), &block)) {
+      return DamagedRow(at->key());
+    }
+    if (block.id == id) return BlockAt{index, block};
+  }
+  JFS_RETURN_IF_ERROR(at->status());
+  return std::nullopt;
+}
+
+absl::StatusOr<Block> BlockAtIndex(const kv::View& view, const FileRecord& file, uint64_t index) {
+  uint64_t unused_hash = 0;
+  return ReadBlock(view, file, index, &unused_hash);
+}
+
+// `at` is the block with this id, if the file has it.
+absl::StatusOr<BlockState> DescribeBlock(const State& state, const kv::View& view,
+                                         const FileById& file, BlockId id,
+                                         const std::optional<BlockAt>& at) {
+  const FileRecord& record = file.record;
+  BlockState found{.file_id = record.id, .ns = file.ns};
+  if (at) {
+    found.block = at->block;
+    found.open = record.open_block_bytes && at->index + 1 == record.block_count;
+  }
+  if (found.open) {
+    found.block.bytes = KnownBytes(record, found.block);
+    found.recovering = record.recovering;
+    found.writers = record.writer;
+  }
+  if (state.faults.incomplete() == 0) return found;
+  JFS_ASSIGN_OR_RETURN(const std::vector<FaultRow> faults, state.faults.Find(view, id));
+  for (const FaultRow& row : faults) {
+    if (row.record.fault != BlockFault::kIncomplete) continue;
+    found.forced_stamp = row.stamp;
+    found.forced_bytes = row.record.bytes;
+  }
+  return found;
+}
+
+// Adds the fault, unless its file is deleted.
+absl::Status ListFault(const State& state, const kv::View& view, const FaultRow& row,
+                       BlockFaults* faults) {
+  JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(state, view, row.record.file_id));
+  if (file.ns == 0) return absl::OkStatus();
+  Block block;
+  if (row.record.index < file.record.block_count) {
+    JFS_ASSIGN_OR_RETURN(block, BlockAtIndex(view, file.record, row.record.index));
+  }
+  if (block.id != row.block) block = Block{.id = row.block};
+  const std::string directory = file.parent->root_of != 0 ? "" : state.tree.PathOf(file.parent);
+  faults->blocks.push_back(
+      {file.ns, file.record.id, directory + "/" + file.name, block, row.record.fault});
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::StatusOr<FileById> FindFileById(const State& state, const kv::View& view, InodeId id) {
+  FileById file;
+  file.record.id = id;
+  JFS_ASSIGN_OR_RETURN(std::optional<FilePlaceRecord> place, ReadFilePlace(view, id));
+  if (!place) return file;
+  JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> row, ReadEntry(view, place->directory, place->name));
+  if (!row || row->record.file.id != id) return DamagedRow(EntryKey(place->directory, place->name));
+  file.parent = state.tree.Find(place->directory);
+  file.ns = NamespaceAbove(state.tree, file.parent);
+  file.name = std::move(place->name);
+  file.record = std::move(row->record.file);
+  return file;
+}
+
+absl::StatusOr<std::optional<BlockAt>> FindBlockOf(const kv::View& view, const FileRecord& file,
+                                                   BlockId id) {
+  for (uint64_t i = 0; i < file.inline_blocks.size(); ++i) {
+    if (file.inline_blocks[i].id == id) return BlockAt{i, file.inline_blocks[i]};
+  }
+  if (file.block_count > kInlineBlocks) {
+    // Most calls are about the last block.
+    JFS_ASSIGN_OR_RETURN(const Block last, BlockAtIndex(view, file, file.block_count - 1));
+    if (last.id == id) return BlockAt{file.block_count - 1, last};
+  }
+  return SearchBlockRows(view, file.id, id);
+}
+
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const FindBlock& query) {
+  if (!call.caller.superuser) {
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, "findBlock"});
+  }
+  JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(state, view, query.file_id));
+  std::optional<BlockAt> at;
+  if (file.ns != 0) {
+    JFS_ASSIGN_OR_RETURN(at, FindBlockOf(view, file.record, query.block));
+  }
+  JFS_ASSIGN_OR_RETURN(BlockState found, DescribeBlock(state, view, file, query.block, at));
+  return Answer(std::move(found));
+}
+
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListBlockRecoveries& query) {
+  if (!call.caller.superuser) {
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, "listBlockRecoveries"});
+  }
+  BlockRecoveries recoveries;
+  const auto& files = state.open_files.recovering();
+  auto id = files.upper_bound(query.after);
+  for (uint32_t left = std::max(query.limit, 1u); left > 0 && id != files.end(); --left, ++id) {
+    recoveries.next = *id;
+    JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(state, view, *id));
+    // A deleted file keeps its lease until FinishDeletes removes it.
+    if (file.ns == 0 || file.record.block_count == 0) continue;
+    const uint64_t index = file.record.block_count - 1;
+    JFS_ASSIGN_OR_RETURN(const Block last, BlockAtIndex(view, file.record, index));
+    JFS_ASSIGN_OR_RETURN(BlockState found,
+                         DescribeBlock(state, view, file, last.id, BlockAt{index, last}));
+    recoveries.blocks.push_back(std::move(found));
+  }
+  if (id == files.end()) recoveries.next = 0;
+  return Answer(std::move(recoveries));
+}
+
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListBlockFaults& query) {
+  if (!call.caller.superuser) {
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, "listBlockFaults"});
+  }
+  BlockFaults faults;
+  BlockId last = query.after;
+  uint32_t left = std::max(query.limit, 1u);
+  const auto at = view.Scan(FaultKey(last, UINT64_MAX), EndOf(PrefixOf(Prefix::kFault)));
+  for (; at->Valid(); at->Next()) {
+    const std::optional<FaultRow> row = DecodeFaultRow(at->key(), at->value());
+    if (!row) return DamagedRow(at->key());
+    if (row->block != last && left-- == 0) {
+      faults.next = last;
+      break;
+    }
+    last = row->block;
+    JFS_RETURN_IF_ERROR(ListFault(state, view, *row, &faults));
+  }
+  JFS_RETURN_IF_ERROR(at->status());
+  return Answer(std::move(faults));
+}
+
+}  // namespace jfs::ns

@@ -1,0 +1,35 @@
+// What data servers and masters send each other, block tokens, and owner markers.
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/base/check.h"
+#include "core/blocks/block_token.h"
+#include "core/blocks/master_protocol.h"
+#include "core/blocks/ownership.h"
+
+namespace {
+
+// Whatever is accepted stays the same when it is passed on.
+template <typename Decode, typename Encode>
+void CheckRoundTrip(std::string_view bytes, const Decode& decode, const Encode& encode) {
+  const auto first = decode(bytes);
+  if (!first.has_value()) return;
+  const std::string encoded = encode(*first);
+  const auto second = decode(encoded);
+  CHECK(second.has_value() && encode(*second) == encoded);
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  namespace blocks = jfs::blocks;
+  const std::string_view bytes(reinterpret_cast<const char*>(data), size);
+  CheckRoundTrip(bytes, blocks::DecodeMasterRequest, blocks::EncodeMasterRequest);
+  CheckRoundTrip(bytes, blocks::DecodeMasterResponse, blocks::EncodeMasterResponse);
+  CheckRoundTrip(bytes, blocks::DecodeBlockToken, blocks::EncodeBlockToken);
+  CheckRoundTrip(bytes, blocks::DecodeOwnerMarker, blocks::EncodeOwnerMarker);
+  return 0;
+}

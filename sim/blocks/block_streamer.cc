@@ -1,0 +1,200 @@
+#include "sim/blocks/block_streamer.h"
+
+#include <algorithm>
+#include <deque>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/ns/server_list.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+using blocks::WriteStage;
+
+constexpr int kMostRecoveries = 5;
+
+}  // namespace
+
+BlockStreamer::BlockStreamer(Site* site, Dice* dice, Job job, std::set<std::string>* excluded)
+    : site_(site),
+      dice_(dice),
+      job_(std::move(job)),
+      excluded_(excluded),
+      base_(job_.block.bytes),
+      sent_(base_) {}
+
+absl::Status BlockStreamer::Run() {
+  site_->oracle->OnSending(job_.block.id, job_.holder, job_.bytes);
+  if (job_.appends) {
+    JFS_RETURN_IF_ERROR(Recover(WriteStage::kAppend));
+  } else if (!Connect(WriteStage::kCreate, 0)) {
+    excluded_->insert(bad_);
+    return absl::AbortedError("the pipeline cannot be set up");
+  }
+  for (int recoveries = 0; !Stream(); ++recoveries) {
+    if (job_.fan_out || recoveries == kMostRecoveries || dice_->Percent(15)) {
+      return absl::UnavailableError("the writer gives up");
+    }
+    site_->probes->Hit(Probe::kPipelinesRecovered);
+    JFS_RETURN_IF_ERROR(
+        Recover(closing_ ? WriteStage::kCloseRecovery : WriteStage::kStreamingRecovery));
+    if (closing_) break;
+  }
+  return absl::OkStatus();
+}
+
+// ---- The pipeline ----
+
+Duration BlockStreamer::timeout() const {
+  return site_->options.pipeline_timeout + job_.servers.size() * site_->options.pipeline_step;
+}
+
+blocks::WriteOperation BlockStreamer::OperationOf(WriteStage stage, uint64_t new_stamp) const {
+  return {.request = {stage, job_.block.id, job_.block.generation_stamp, new_stamp,
+                      job_.block.bytes, sent_},
+          .token = job_.token,
+          .size_hint = job_.bytes};
+}
+
+bool BlockStreamer::Connect(WriteStage stage, uint64_t new_stamp) {
+  pipes_.clear();
+  connected_ = site_->world->now();
+  since_ = site_->oracle->Now();
+  const std::vector<std::string>& servers = job_.servers;
+  for (size_t i = 0; i < (job_.fan_out ? servers.size() : 1); ++i) {
+    const auto targets = job_.fan_out ? servers.end() : servers.begin() + 1;
+    pipes_.push_back(site_->servers.at(servers[i])
+                         ->Connect(OperationOf(stage, new_stamp), {targets, servers.end()},
+                                   /*transfer=*/false, timeout(), nullptr));
+    const Pipe::Answer answer = pipes_.back()->AwaitAnswer();
+    if (answer.status.ok()) continue;
+    bad_ = answer.bad_target.empty() ? servers[i] : answer.bad_target;
+    return false;
+  }
+  bad_.clear();
+  return true;
+}
+
+absl::Status BlockStreamer::Recover(WriteStage stage) {
+  uint64_t stamp = 0;
+  do {
+    pipes_.clear();
+    if (!bad_.empty()) {
+      std::erase(job_.servers, bad_);
+      std::erase(joined_, bad_);
+      excluded_->insert(bad_);
+      if (job_.servers.empty()) return absl::UnavailableError("all data servers are bad");
+      if (stage != WriteStage::kCloseRecovery && dice_->Percent(70)) JFS_RETURN_IF_ERROR(Replace());
+    }
+    JFS_ASSIGN_OR_RETURN(
+        const ns::Block renewed,
+        site_->masters->Do<ns::Block>(ns::UpdateBlockForPipeline{job_.block, job_.holder}));
+    stamp = renewed.generation_stamp;
+  } while (!Connect(stage, stamp));
+  const ns::Block before = job_.block;
+  job_.block.generation_stamp = stamp;
+  JFS_RETURN_IF_ERROR(
+      site_->masters
+          ->Do(ns::UpdatePipeline{job_.holder, before, job_.block, ns::ServerList(job_.servers)})
+          .status());
+  for (const std::string& server : std::exchange(joined_, {})) {
+    site_->oracle->OnJoined(job_.block.id, job_.holder, server);
+  }
+  return absl::OkStatus();
+}
+
+// Goes on with fewer servers if there is no replacement, as with the client's best-effort setting.
+absl::Status BlockStreamer::Replace() {
+  JFS_ASSIGN_OR_RETURN(const MasterGroup::Answer answer, site_->masters->Ask([&](auto&) {
+    return MasterGroup::Plan(ns::UpdateBlockForPipeline{job_.block, job_.holder});
+  }));
+  std::set<std::string> others = *excluded_;
+  others.insert(job_.servers.begin(), job_.servers.end());
+  const auto* const chosen = answer.manager->ChooseReplacement(others, dice_->Between(0, 999));
+  if (answer.reply.code != ns::Code::kOk || chosen == nullptr) return absl::OkStatus();
+  const std::string target = chosen->id;
+  DataServer* const source =
+      site_->servers.at(job_.servers[dice_->Between(0, job_.servers.size() - 1)]);
+  const std::unique_ptr<Pipe> pipe =
+      source->Connect(OperationOf(WriteStage::kTransfer, 0), {target},
+                      /*transfer=*/true, 2 * timeout(), nullptr);
+  if (!pipe->AwaitAnswer().status.ok()) return absl::OkStatus();
+  job_.servers.push_back(target);
+  joined_.push_back(target);
+  return absl::OkStatus();
+}
+
+// ---- Packets ----
+
+// The views of the packet are in *bytes.
+blocks::Packet BlockStreamer::NextPacket(uint64_t* offset, std::string* bytes) {
+  // After a flush, Java sends the beginning of the last chunk again.
+  const uint64_t chunk = *offset / blocks::kChunkBytes * blocks::kChunkBytes;
+  const uint64_t begin = chunk >= base_ && dice_->Percent(50) ? chunk : *offset;
+  *offset = std::min(job_.bytes, *offset + dice_->Between(1, 700));
+  sent_ = std::max(sent_, *offset);
+  *bytes = BlockContent(job_.block.id, job_.holder, begin, *offset - begin);
+  *bytes += blocks::SumsOf({}, *bytes);
+  const std::string_view view = *bytes;
+  return {++sequence_, begin, view.substr(0, *offset - begin), view.substr(*offset - begin),
+          dice_->Percent(25)};
+}
+
+bool BlockStreamer::Stream() {
+  while (job_.block.bytes < job_.bytes) {
+    std::deque<std::string> buffers;
+    std::vector<blocks::Packet> packets;
+    uint64_t offset = job_.block.bytes;
+    for (uint64_t left = dice_->Between(1, 3); left > 0 && offset < job_.bytes; --left) {
+      packets.push_back(NextPacket(&offset, &buffers.emplace_back()));
+    }
+    if (!Exchange(packets)) return false;
+    Sleep(dice_->Between(0, dice_->Percent(15) ? kSecond : 20 * kMillisecond));
+  }
+  closing_ = job_.ends;
+  // Then the server may store the block when its writer has gone on without it.
+  if (closing_ && dice_->Fault(FaultKind::kDataServerSilent, {1, 15})) {
+    site_->servers.at(job_.servers.front())->Pause(timeout() + dice_->Between(0, 2 * kSecond));
+  }
+  return !job_.ends || Exchange({{.sequence = ++sequence_, .offset = job_.bytes, .last = true}});
+}
+
+bool BlockStreamer::Exchange(const std::vector<blocks::Packet>& packets) {
+  for (const blocks::Packet& packet : packets) {
+    for (const auto& pipe : pipes_) (void)pipe->Send(packet);
+  }
+  for (const blocks::Packet& packet : packets) {
+    for (const auto& pipe : pipes_) {
+      if (!CheckAck(pipe->AwaitAck(), packet.sequence)) return false;
+    }
+    job_.block.bytes = packet.offset + packet.data.size();
+    site_->oracle->OnAcknowledged(job_.block.id, job_.holder, job_.block.bytes, packet.sync,
+                                  job_.servers, since_);
+  }
+  return true;
+}
+
+bool BlockStreamer::CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t sequence) {
+  bad_ = job_.servers.front();
+  if (!ack.ok()) return false;
+  // Java blames the last server with an error.
+  for (size_t i = ack->replies.size(); i-- > 0;) {
+    if (ack->replies[i] == blocks::AckStatus::kOk) continue;
+    bad_ = job_.servers.at(i);
+    if (i == 0 || site_->servers.at(bad_)->TroubledSince(connected_) ||
+        site_->last_takeover >= connected_) {
+      return false;
+    }
+    Violate("pipeline", Concat("the pipeline of block ", job_.block.id, " blames server ", i + 1,
+                               ", ", bad_, ", which works"));
+  }
+  if (ack->sequence != sequence) {
+    Violate("pipeline", Concat("packet ", sequence, " is answered as ", ack->sequence));
+  }
+  return true;
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,118 @@
+#include "sim/blocks/cluster_masters.h"
+
+#include <utility>
+
+#include "absl/strings/str_format.h"
+
+#include "core/base/concat.h"
+
+namespace jfs::sim {
+namespace {
+
+using Outcome = node::ClientReply::Outcome;
+
+bool IsAnswered(const node::ClientReply& reply) {
+  return reply.outcome == Outcome::kReply && reply.reply.code != ns::Code::kRecoveryMode &&
+         reply.reply.code != ns::Code::kRecoveryLoading;
+}
+
+}  // namespace
+
+ClusterMasters::ClusterMasters(World* world, Cluster* cluster, uint64_t generation,
+                               const blocks::BlockManager::Options& options)
+    : world_(world),
+      cluster_(cluster),
+      generation_(generation),
+      options_(options),
+      dice_(world, DecisionKey::Of(5100, generation)),
+      timer_(world) {}
+
+void ClusterMasters::Start() {
+  timer_.Kill();
+  timer_.Spawn([this] {
+    while (true) {
+      for (const NodeId node : cluster_->nodes()) {
+        if (const auto manager = ManagerOf(node)) manager->servers().Expire(world_->now());
+      }
+      Sleep(kSecond);
+    }
+  });
+}
+
+std::shared_ptr<blocks::BlockManager> ClusterMasters::ManagerOf(NodeId node) {
+  const Process& process = cluster_->process(node);
+  if (!process.running() || process.paused()) return nullptr;
+  Manager& known = managers_[node];
+  if (known.manager == nullptr || known.run != process.run()) {
+    known = {process.run(), std::make_shared<blocks::BlockManager>(options_)};
+  }
+  const ns::Namespace* const state = process.node().state();
+  if (state != nullptr && state->volume_count() != known.manager->volume_count()) {
+    known.manager->SetVolumes(state->volumes());
+  }
+  return known.manager;
+}
+
+void ClusterMasters::Heartbeat(const blocks::DataServerInfo& server) {
+  for (const NodeId node : cluster_->nodes()) {
+    const auto manager = ManagerOf(node);
+    if (manager == nullptr || dice_.Fault(FaultKind::kNetDrop, cluster_->config().network.drop)) {
+      continue;
+    }
+    (void)manager->OnHeartbeat(server, world_->now());
+  }
+}
+
+std::optional<node::ClientReply> ClusterMasters::Try(NodeId node, const Plan& plan,
+                                                     const ns::CallId& id, uint64_t attempt) {
+  ns::Caller caller = Superuser();
+  caller.address = Concat("contents/call-", id.call, "/try-", attempt);
+  Call call;
+  if (const auto* const operation = std::get_if<ns::Operation>(&plan)) {
+    call = ns::Command{.caller = caller, .call = id, .operation = *operation};
+  } else {
+    call = ns::ReadRequest{.caller = caller, .query = std::get<ns::Query>(plan)};
+  }
+  struct Slot {
+    bool ended = false;
+    std::optional<node::ClientReply> reply;
+    Signal signal;
+  };
+  const auto slot = std::make_shared<Slot>();
+  cluster_->Submit(node, std::move(call), {}, dice_.Next(), [slot](const node::ClientReply* reply) {
+    slot->ended = true;
+    if (reply != nullptr) slot->reply = *reply;
+    slot->signal.Notify();
+  });
+  slot->signal.Await(world_->now() + cluster_->config().client_timeout,
+                     [&] { return slot->ended; });
+  return std::move(slot->reply);
+}
+
+absl::StatusOr<MasterGroup::Answer> ClusterMasters::Ask(Planner plan) {
+  const ns::CallId id{absl::StrFormat("sim-contents-%03d", generation_), ++calls_};
+  const uint64_t floor = cluster_->clients().Invoked();
+  const Micros deadline = world_->now() + cluster_->config().client_patience;
+  NodeId node = leader_;
+  for (uint64_t attempt = 1; world_->now() < deadline; ++attempt) {
+    const std::shared_ptr<blocks::BlockManager> manager = ManagerOf(node);
+    const absl::StatusOr<Plan> call = manager ? plan(*manager) : absl::UnavailableError("");
+    if (manager && !call.ok() && cluster_->process(node).status().serving) return call.status();
+    auto reply = call.ok() ? Try(node, *call, id, attempt) : std::nullopt;
+    if (reply.has_value() && IsAnswered(*reply) && ManagerOf(node) == manager) {
+      if (std::holds_alternative<ns::Operation>(*call)) {
+        cluster_->clients().WriteCompleted(floor, id, *reply);
+      } else {
+        cluster_->clients().ReadCompleted(floor, *reply);
+      }
+      leader_ = node;
+      return Answer{std::move(reply->reply), manager};
+    }
+    const bool hinted = reply.has_value() && reply->leader != NodeId();
+    node = hinted ? reply->leader : NodeId(node.value % cluster_->nodes().size() + 1);
+    Sleep(dice_.Between(10 * kMillisecond, 300 * kMillisecond));
+  }
+  return absl::UnavailableError("no master has answered");
+}
+
+}  // namespace jfs::sim

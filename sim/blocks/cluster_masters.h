@@ -1,0 +1,52 @@
+#ifndef SIM_BLOCKS_CLUSTER_MASTERS_H_
+#define SIM_BLOCKS_CLUSTER_MASTERS_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "sim/blocks/master_group.h"
+#include "sim/cluster/cluster.h"
+#include "sim/world/dice.h"
+#include "sim/world/threads.h"
+
+namespace jfs::sim {
+
+// The masters of a simulated Cluster, with all its faults and oracles. Calls fail over, and are
+// repeated with the same call id.
+class ClusterMasters final : public MasterGroup {
+ public:
+  ClusterMasters(World* world, Cluster* cluster, uint64_t generation,
+                 const blocks::BlockManager::Options& options);
+
+  // Begins to let the masters notice silent data servers.
+  void Start();
+  absl::StatusOr<Answer> Ask(Planner plan) override;
+  void Heartbeat(const blocks::DataServerInfo& server) override;
+
+ private:
+  struct Manager {
+    uint64_t run = 0;  // of the master's process
+    std::shared_ptr<blocks::BlockManager> manager;
+  };
+
+  // Returns null if the master does not run now.
+  std::shared_ptr<blocks::BlockManager> ManagerOf(NodeId node);
+  std::optional<node::ClientReply> Try(NodeId node, const Plan& plan, const ns::CallId& id,
+                                       uint64_t attempt);
+
+  World* const world_;
+  Cluster* const cluster_;
+  const uint64_t generation_;
+  const blocks::BlockManager::Options options_;
+  Dice dice_;
+  std::map<NodeId, Manager> managers_;
+  NodeId leader_{1};  // that has answered last
+  int32_t calls_ = 0;
+  Threads timer_;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_BLOCKS_CLUSTER_MASTERS_H_

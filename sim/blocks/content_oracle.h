@@ -1,0 +1,118 @@
+#ifndef SIM_BLOCKS_CONTENT_ORACLE_H_
+#define SIM_BLOCKS_CONTENT_ORACLE_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/blocks/block_recovery.h"
+#include "core/blocks/object_format.h"
+#include "core/ns/reply.h"
+#include "core/ns/request.h"
+#include "sim/block_store/block_store.h"
+#include "sim/world/probes.h"
+#include "sim/world/world.h"
+
+namespace jfs::sim {
+
+// Returns the bytes that the holder of a lease writes into a block. Those of two holders differ, so
+// that bytes from before a truncation do not pass for those of a later append.
+std::string BlockContent(ns::BlockId block, const std::string& holder, uint64_t offset,
+                         uint64_t bytes);
+
+// Checks HDFS's guarantees for the contents of one cluster, from what its clients have sent and
+// heard, what its masters have committed, and what has happened to its servers:
+//   - A stored block has the bytes of its writers.
+//   - It has all flushed bytes if one server of the pipeline has not restarted, and all synced
+//   bytes
+//     if one disk is left. If a recovery has waited in vain for those, they end up in lost+found.
+//   - A reader gets the bytes of a version that is not older than its start, and all that were
+//     visible then.
+// Servers are known by their ids. All functions may throw a Violation.
+class ContentOracle {
+ public:
+  ContentOracle(World* world, Probes* probes, const BlockStore* store,
+                const blocks::RecoveryTimeouts& timeouts)
+      : world_(world), probes_(probes), store_(store), timeouts_(timeouts) {}
+
+  // Orders everything that the oracle hears, also within a microsecond.
+  using Tick = uint64_t;
+  Tick Now() { return ++tick_; }
+
+  void OnCommand(const ns::Operation& operation, const ns::Reply& reply);
+  void OnRestart(const std::string& server) { restarts_[server] = Now(); }
+  // The disk has lost or changed bytes of this block, or with 0 of all.
+  void OnDamage(const std::string& server, ns::BlockId block) { damaged_.emplace(server, block); }
+
+  // ---- Writers ----
+
+  // The holder is about to fill the block up to `bytes` bytes.
+  void OnSending(ns::BlockId block, const std::string& holder, uint64_t bytes);
+  // `servers` have acknowledged `bytes` bytes in a pipeline that was begun at `since`.
+  void OnAcknowledged(ns::BlockId block, const std::string& holder, uint64_t bytes, bool synced,
+                      const std::vector<std::string>& servers, Tick since);
+  // A server has got a replica, and the masters know that.
+  void OnJoined(ns::BlockId block, const std::string& holder, const std::string& server);
+
+  // ---- Readers that have started at `start` ----
+
+  void CheckLength(ns::BlockId block, uint64_t bytes, Tick start) const;
+  void CheckBytes(ns::BlockId block, std::string_view bytes, Tick start) const;
+  // Returns whether some file was truncated or joined since then.
+  bool WasReshaped(Tick start) const { return reshaped_ > start; }
+
+  // ---- At rest ----
+
+  // `files` are those of the server's staging disk, by their names.
+  void CheckLostAndFound(const std::string& server,
+                         const std::map<std::string, std::string>& files) const;
+  // Returns the objects that the masters have refused, and must have noted as garbage.
+  const std::vector<blocks::ObjectId>& refused() const { return refused_; }
+
+ private:
+  // The time in which one holder writes a block.
+  struct Epoch {
+    std::string holder;
+    Tick opened = 0;
+    uint64_t base = 0;     // bytes that the block had before
+    uint64_t unknown = 0;  // bytes that an earlier cluster has written
+    std::string content = {};
+    std::map<Tick, uint64_t> flushed = {};  // bytes, by the time of their acknowledgement
+    Micros last_ack = {};
+    std::map<std::string, Tick> flushed_on = {};  // with the beginning of their pipeline
+    uint64_t synced = 0;
+    std::set<std::string> synced_on = {};
+    std::optional<uint64_t> ended = {};  // bytes that the block has kept
+    bool forced = false;
+  };
+
+  void Open(const ns::Block& block, const std::string& holder);
+  void End(ns::BlockId block, const ns::Object& object, bool forced);
+  void KeepOnly(ns::BlockId block, const std::vector<std::string>& servers);
+  Epoch* Find(ns::BlockId block, const std::string& holder);
+  // Returns how many acknowledged bytes a server must still have.
+  uint64_t OwedBy(const std::string& server, ns::BlockId block, const Epoch& epoch) const;
+  // Returns whether the block lacks bytes that a server has. Violates unless it was forced to.
+  bool CheckKept(ns::BlockId block, const Epoch& epoch) const;
+  static bool Matches(const Epoch& epoch, std::string_view bytes);
+
+  World* const world_;
+  Probes* const probes_;
+  const BlockStore* const store_;
+  const blocks::RecoveryTimeouts timeouts_;
+  Tick tick_ = 0, reshaped_ = 0;
+  std::map<ns::BlockId, std::vector<Epoch>> epochs_;
+  std::map<std::string, Tick> restarts_;
+  std::set<std::pair<std::string, ns::BlockId>> damaged_;
+  std::vector<blocks::ObjectId> refused_;
+  ns::BlockId moved_through_ = 0;  // a concat may have moved the blocks up to this one
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_BLOCKS_CONTENT_ORACLE_H_

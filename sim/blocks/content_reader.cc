@@ -1,0 +1,106 @@
+#include "sim/blocks/content_reader.h"
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/blocks/block_reader.h"
+#include "core/ns/server_list.h"
+#include "sim/blocks/content_writer.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+constexpr Duration kReadTimeout = 5 * kSecond;
+
+}  // namespace
+
+void ContentReader::ReadSomething(bool own_files) {
+  start_ = site_->oracle->Now();
+  started_ = site_->world->now();
+  const ns::Query locate = ns::GetBlockLocations{ContentPath(&dice_, own_files)};
+  const auto answer = site_->masters->Ask([&](auto&) { return MasterGroup::Plan(locate); });
+  const auto located = MasterGroup::ValueOf<ns::BlockLocations>(answer);
+  if (!located.ok() || !located->last_block.has_value()) return;
+  const bool open =
+      located->under_construction && !located->last_block_complete && !answer->reply.server.empty();
+  block_ = open || located->blocks.empty()
+               ? *located->last_block
+               : located->blocks[dice_.Between(0, located->blocks.size() - 1)];
+  token_ = answer->manager->MakeToken(1, located->file_id, block_, open);
+  const blocks::DataServerRegistry& registry = answer->manager->servers();
+  std::vector<std::string> servers;
+  for (const std::string& id : ns::ServersIn(open ? answer->reply.server : "")) {
+    if (registry.FindLive(id) != nullptr && registry.FindLive(id)->ready) servers.push_back(id);
+  }
+  for (const auto* server : registry.RankFor(block_.id, open ? 0 : 3))
+    servers.push_back(server->id);
+  if (servers.empty()) return;
+  // Clients prefer a server near to them.
+  std::swap(servers.front(), servers[dice_.Between(0, servers.size() - 1)]);
+  Sleep(dice_.Between(0, dice_.Percent(20) ? kSecond : 5 * kMillisecond));
+  const uint64_t bytes = open ? AskLength(servers).value_or(0) : token_.bytes;
+  if (bytes == 0) return;
+  Sleep(dice_.Between(0, dice_.Percent(open ? 5 : 30) ? 8 * kSecond : 100 * kMillisecond));
+  Read(servers.front(), dice_.Percent(50) ? bytes : dice_.Between(1, bytes));
+}
+
+std::optional<uint64_t> ContentReader::AskLength(const std::vector<std::string>& servers) {
+  std::optional<uint64_t> length = 0;  // if no server has a replica
+  for (const std::string& server : servers) {
+    const auto told = site_->servers.at(server)->Serve(
+        [block = block_](const blocks::Context& context) -> absl::StatusOr<std::string> {
+          JFS_ASSIGN_OR_RETURN(
+              const uint64_t bytes,
+              blocks::VisibleLength(context, block.id, block.generation_stamp, block.bytes));
+          return std::to_string(bytes);
+        },
+        kReadTimeout);
+    if (told.ok()) {
+      length = std::stoull(*told);
+      break;
+    }
+    if (!absl::IsNotFound(told.status())) length.reset();
+  }
+  if (!length.has_value()) return length;
+  site_->probes->Hit(Probe::kOpenBlocksRead);
+  // The replicas of a file that was deleted meanwhile are removed.
+  if (FindBlock().block.id != 0) site_->oracle->CheckLength(block_.id, *length, start_);
+  return length;
+}
+
+void ContentReader::Read(const std::string& server, uint64_t bytes) {
+  const auto data = site_->servers.at(server)->Serve(
+      [block = block_, token = token_,
+       bytes](const blocks::Context& context) -> absl::StatusOr<std::string> {
+        JFS_ASSIGN_OR_RETURN(
+            blocks::BlockReader reader,
+            blocks::BlockReader::Open(context, token, block.id, block.generation_stamp, bytes));
+        if (reader.bytes() < bytes) return absl::OutOfRangeError("the block is shorter");
+        blocks::BlockReader::Piece piece;
+        JFS_RETURN_IF_ERROR(reader.Read(0, bytes, &piece));
+        JFS_RETURN_IF_ERROR(reader.Verify(0, piece));
+        return std::string(piece.data);
+      },
+      kReadTimeout);
+  if (data.ok()) {
+    site_->probes->Hit(Probe::kBlocksRead);
+    return site_->oracle->CheckBytes(block_.id, *data, start_);
+  }
+  if (absl::IsNotFound(data.status()) && !token_.open) CheckGone(data.status(), bytes);
+  const FaultSet faults = site_->world->faults();
+  if (absl::IsDataLoss(data.status()) && !token_.open && !faults.Has(FaultKind::kStoreRot)) {
+    Violate("reader", MessageOf(data.status()));
+  }
+}
+
+ns::BlockState ContentReader::FindBlock() const {
+  return std::get<ns::BlockState>(history_->Query(ns::FindBlock{token_.file_id, block_.id}).value);
+}
+
+void ContentReader::CheckGone(const absl::Status& error, uint64_t bytes) const {
+  const bool exists = FindBlock().stored_bytes() >= bytes && !site_->oracle->WasReshaped(start_);
+  if (exists || site_->world->now() - started_ < grace_) Violate("reader", MessageOf(error));
+  site_->probes->Hit(Probe::kOldLocations);
+}
+
+}  // namespace jfs::sim

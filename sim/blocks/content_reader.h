@@ -1,0 +1,50 @@
+#ifndef SIM_BLOCKS_CONTENT_READER_H_
+#define SIM_BLOCKS_CONTENT_READER_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/blocks/data_server.h"
+#include "sim/oracle/committed_history.h"
+#include "sim/world/dice.h"
+
+namespace jfs::sim {
+
+// A client that reads blocks, also open ones, as Hadoop's DFSInputStream does, on the calling
+// thread. Meanwhile their files can be changed or deleted. Violates if it gets too few or wrong
+// bytes, or misses bytes that the file still has.
+class ContentReader {
+ public:
+  // `number` is unique in the run. `history` is that of the site's masters. For `grace` after it
+  // has located a block, the block must be readable even if it was deleted.
+  ContentReader(Site* site, uint64_t number, const CommittedHistory* history, Duration grace)
+      : site_(site),
+        history_(history),
+        grace_(grace),
+        dice_(site->world, DecisionKey::Of(5500, number)) {}
+
+  void ReadSomething(bool own_files);
+
+ private:
+  // Returns nothing if the client fails with an error.
+  std::optional<uint64_t> AskLength(const std::vector<std::string>& servers);
+  void Read(const std::string& server, uint64_t bytes);
+  // Returns the block as the newest committed state has it.
+  ns::BlockState FindBlock() const;
+  void CheckGone(const absl::Status& error, uint64_t bytes) const;
+
+  Site* const site_;
+  const CommittedHistory* const history_;
+  const Duration grace_;
+  Dice dice_;
+  ContentOracle::Tick start_ = 0;
+  Micros started_;  // the same moment
+  ns::Block block_;
+  blocks::BlockToken token_;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_BLOCKS_CONTENT_READER_H_

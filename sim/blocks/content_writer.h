@@ -1,0 +1,69 @@
+#ifndef SIM_BLOCKS_CONTENT_WRITER_H_
+#define SIM_BLOCKS_CONTENT_WRITER_H_
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+
+#include "sim/blocks/block_streamer.h"
+#include "sim/blocks/data_server.h"
+#include "sim/world/dice.h"
+
+namespace jfs::sim {
+
+inline constexpr int kContentWriters = 5;
+
+// Returns the path of a file that may have contents. All clients use the same names, so that files
+// are moved, joined, read and deleted. With `own_files`, it is mostly that of one of the writers.
+std::string ContentPath(Dice* dice, bool own_files);
+
+// A client that writes files with contents, on the calling thread. It never renews a lease, and
+// often falls silent in the middle of a file.
+class ContentWriter {
+ public:
+  // `number` is unique in the run.
+  ContentWriter(Site* site, uint64_t number)
+      : site_(site), number_(number), dice_(site->world, DecisionKey::Of(5400, number)) {}
+
+  // Creates, appends to, truncates, joins or recovers one file. With `own_file` it comes back to
+  // the same one again and again. Then data servers often have old replicas of its last block.
+  void DoSomething(bool own_file);
+
+  // ---- The steps of a writer. After an error, the file is left as it is. ----
+
+  absl::Status Create(const std::string& path, uint32_t replication);
+  absl::Status AddBlock();
+  // Fills the last block up to `bytes`. Aborted: the block has been abandoned.
+  absl::Status Fill(uint64_t bytes, bool ends, bool fan_out);
+  // Violates if the masters do not know a block whose end was acknowledged.
+  absl::Status Complete();
+  const BlockStreamer::Job& job() const { return job_; }
+
+ private:
+  absl::Status Append(const std::string& path, bool new_block);
+  absl::Status WriteFile(const std::string& path, bool appends, bool own_file);
+  absl::Status FillSomehow(bool own_file);
+  void StrikePipeline();
+  void Begin(const std::string& path);
+  void Adopt(const MasterGroup::Answer& answer, const ns::Block& block);
+  void CheckStored(const absl::StatusOr<MasterGroup::Answer>& answer) const;
+
+  Site* const site_;
+  const uint64_t number_;
+  Dice dice_;
+  uint64_t files_ = 0;
+  bool left_open_ = false;
+  std::string path_;
+  BlockStreamer::Job job_;
+  std::optional<ns::Block> before_, last_;  // the file's last two blocks, as far as they are known
+  bool stored_ = false;                     // the end of the last block was acknowledged
+  std::set<std::string> excluded_;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_BLOCKS_CONTENT_WRITER_H_

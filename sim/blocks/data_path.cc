@@ -1,0 +1,218 @@
+#include "sim/blocks/data_path.h"
+
+#include <algorithm>
+
+#include "core/base/concat.h"
+#include "sim/blocks/check_objects.h"
+#include "sim/blocks/content_reader.h"
+#include "sim/blocks/content_writer.h"
+#include "sim/blocks/drill.h"
+#include "sim/blocks/rehearsal.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+constexpr Duration kNemesisRound = 500 * kMillisecond;
+constexpr blocks::RecoveryTimeouts kTimeouts = {3 * kSecond, 12 * kSecond, 40 * kSecond};
+constexpr Duration kShortGcDelay = kSecond, kLongGcDelay = 25 * kSecond;
+// Much less than the delay, because a command can take long to be committed.
+constexpr Duration kReadersGrace = 2 * kSecond;
+constexpr uint64_t kContentReaders = 2;
+// Servers, writers and readers have the numbers below these.
+constexpr uint64_t kRehearsalNumber = 50, kDrillNumber = 51, kNumbersPerCluster = 300;
+
+// Production's timers, but short enough to fire many times in a run.
+blocks::DataNodeOptions DrawNodeOptions(const RunConfig& config, Dice* dice) {
+  blocks::DataNodeOptions options{.reserve_bytes = 1,
+                                  .pipeline_timeout = 3 * kSecond,
+                                  .pipeline_step = kSecond,
+                                  .packet_timeout = 45 * kSecond,
+                                  .gc_interval = 2 * kSecond,
+                                  .cleanup_interval = 3 * kSecond,
+                                  .page_rows = 28,
+                                  .scrub_pause = 30 * kSecond,
+                                  .deletes_orphans = true,
+                                  .most_orphans_percent = 100,
+                                  .bugs = config.options.bugs,
+                                  .whims = config.whims};
+  if (dice->Percent(50)) options.early_upload_bytes = 600;
+  if (dice->Percent(50)) options.cleanup_interval = 20 * kSecond;
+  if (dice->Percent(50)) options.orphan_interval = 3 * kSecond;
+  return options;
+}
+
+}  // namespace
+
+DataPath::DataPath(World* world, Probes* probes, BlockStore* store, Cluster* cluster,
+                   uint64_t generation)
+    : cluster_(cluster),
+      first_number_(generation * kNumbersPerCluster),
+      dice_(world, DecisionKey::Of(5700, generation)),
+      options_{kTimeouts, dice_.Percent(60) ? kShortGcDelay : kLongGcDelay,
+               cluster->config().options.bugs},
+      oracle_(world, probes, store, kTimeouts),
+      masters_(world, cluster, generation, options_),
+      site_{world,
+            probes,
+            store,
+            &masters_,
+            &oracle_,
+            cluster->config().node.namespaces.front(),
+            DrawNodeOptions(cluster->config(), &dice_)},
+      clients_(world),
+      operator_(world),
+      nemesis_(world) {
+  for (int i = 1; i <= cluster->config().data_servers; ++i) {
+    servers_.push_back(std::make_unique<DataServer>(&site_, first_number_ + i));
+  }
+  if (servers_.empty()) return;
+  cluster->history().Watch(
+      [this](const auto& command, const auto& reply) { oracle_.OnCommand(command, reply); });
+}
+
+void DataPath::Start() {
+  if (servers_.empty()) return;
+  masters_.Start();
+  for (const auto& server : servers_) server->Start();
+  const bool own_files = cluster_->config().own_files;
+  for (uint64_t i = 0; i < kContentWriters; ++i) {
+    clients_.Spawn([this, i, own_files] {
+      ContentWriter writer(&site_, first_number_ + i);
+      RunClient(i, [&] { writer.DoSomething(own_files); });
+    });
+  }
+  for (uint64_t i = kContentWriters; i < kContentWriters + kContentReaders; ++i) {
+    clients_.Spawn([this, i, own_files] {
+      ContentReader reader(&site_, first_number_ + i, &cluster_->history(),
+                           options_.gc_delay == kLongGcDelay ? kReadersGrace : 0);
+      RunClient(i, [&] { reader.ReadSomething(own_files); });
+    });
+  }
+  nemesis_.Spawn([this] { RunNemesis(); });
+  operator_.Spawn([this] { RunOperator(); });
+}
+
+void DataPath::Halt() {
+  for (Threads* const threads : {&nemesis_, &operator_, &clients_}) threads->Kill();
+  for (const auto& server : servers_) server->Halt();
+}
+
+void DataPath::RunClient(uint64_t client, const std::function<void()>& step) {
+  // Other clients have smaller numbers.
+  const uint64_t number = 1000 + first_number_ + client;
+  Dice dice(site_.world, DecisionKey::Of(5800, number));
+  for (uint64_t call = 1; !stopping_; ++call) {
+    if (site_.world->frozen() || site_.world->calls().Admit({number, call})) step();
+    Sleep(dice.Between(kMillisecond, cluster_->config().think_high));
+  }
+}
+
+// ---- Faults ----
+
+void DataPath::RunNemesis() {
+  for (uint64_t round = 1; !site_.world->frozen(); ++round) {
+    Sleep(kNemesisRound);
+    for (size_t i = 0; i < servers_.size(); ++i) {
+      Dice dice(site_.world, DecisionKey::Of(5900, first_number_, round, i));
+      Strike(servers_[i].get(), &dice);
+    }
+    Dice dice(site_.world, DecisionKey::Of(5901, first_number_, round));
+    if (!dice.Fault(FaultKind::kDataServerCrash, {1, 60})) continue;
+    for (const auto& server : servers_) {
+      server->Crash(DataServer::Loss::kUnsynced, dice.Between(kMillisecond, 2 * kSecond));
+    }
+  }
+}
+
+void DataPath::Strike(DataServer* server, Dice* dice) {
+  using Loss = DataServer::Loss;
+  const Loss loss = dice->Percent(10)   ? Loss::kDisk
+                    : dice->Percent(60) ? Loss::kUnsynced
+                                        : Loss::kNothing;
+  const Duration time = dice->Between(kMillisecond, dice->Percent(50) ? kSecond : 10 * kSecond);
+  if (dice->Fault(FaultKind::kDataServerCrash, {1, 50})) server->Crash(loss, time);
+  if (dice->Fault(FaultKind::kDataServerSilent, {1, 70})) server->Pause(time);
+  if (dice->Fault(FaultKind::kDataServerAbsent, {1, 250})) {
+    server->Crash(loss, kTimeouts.gone + 2 * time);
+  }
+  if (dice->Fault(FaultKind::kDataDiskError, {1, 150})) {
+    server->disk().FillUntil(site_.world->now() + time);
+  }
+  if (dice->Fault(FaultKind::kDataDiskRot, {1, 10})) server->disk().Rot();
+  // A server that has never joined a cluster would join that one.
+  const auto self = server->DescribeIfCalm();
+  if (self.has_value() && self->cluster != 0 && dice->Fault(FaultKind::kEmptyMasters, {1, 100})) {
+    empty_masters_.push_back(
+        std::make_unique<SoloMaster>(site_.world, kv::MemoryStore::Map(), options_, nullptr));
+    empty_masters_.back()->Apply(ns::CreateNamespace{site_.namespace_name});
+    server->Misdirect(empty_masters_.back().get(), time);
+  }
+}
+
+// ---- The operator ----
+
+bool DataPath::AllServersCalm() {
+  return std::all_of(servers_.begin(), servers_.end(), [](const auto& server) {
+    return server->DescribeIfCalm().value_or(blocks::DataServerInfo{.ready = false}).healthy();
+  });
+}
+
+// After a rescue or restore of this cluster, it is a guest in its own store.
+void DataPath::ClaimStore() {
+  const auto answer = masters_.Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
+  if (answer.ok()) (void)answer->manager->ClaimVolumes();
+}
+
+void DataPath::RunOperator() {
+  Sleep(dice_.Between(10 * kSecond, 30 * kSecond));
+  if (dice_.Fault(FaultKind::kSecondCluster, {1, 2})) {
+    RehearseRestore(site_, cluster_->history(), options_, first_number_ + kRehearsalNumber);
+  }
+  while (!stopping_ || !site_.world->frozen() || !clients_.empty() || !AllServersCalm() ||
+         cluster_->history().state().safe_mode()) {
+    Sleep(kSecond);
+  }
+  // The masters hear of all servers.
+  Sleep(2 * kSecond);
+  if (cluster_->config().own_files) RunDrill(&site_, first_number_ + kDrillNumber, kTimeouts.gone);
+  nemesis_.Spawn([this] {
+    for (; true; Sleep(5 * kSecond)) ClaimStore();
+  });
+}
+
+// ---- At rest ----
+
+std::string DataPath::FindUnrest() {
+  if (servers_.empty()) return "";
+  if (!clients_.empty() || !operator_.empty()) return "a client with contents is at work";
+  for (const auto& server : servers_) {
+    const auto self = server->DescribeIfCalm();
+    if (!self.has_value()) return Concat("data server ", server->id(), " is away");
+    if (self->open_blocks > 0) return Concat("data server ", server->id(), " keeps a replica");
+  }
+  const ns::Reply dead = cluster_->history().Query(ns::ListDeadObjects{.dead_for_millis = 0});
+  return std::get<ns::DeadObjects>(dead.value).objects.empty() ? "" : "garbage is not deleted";
+}
+
+void DataPath::CheckAtRest() {
+  if (servers_.empty()) return;
+  for (const auto& server : servers_) {
+    oracle_.CheckLostAndFound(server->id(), server->disk().Files());
+  }
+  if (cluster_->history().state().block_faults().missing > 0) {
+    Violate("blocks", "an object is reported as missing, but none is");
+  }
+  const NamedObjects known = FindObjects(cluster_->history().rows());
+  const std::string volume = cluster_->history().state().volumes().front().id;
+  for (const blocks::ObjectId& refused : oracle_.refused()) {
+    const std::string name = blocks::ObjectName(volume, refused);
+    if (known.needed.contains(name) || known.dead.contains(name) || site_.store->WasDeleted(name)) {
+      continue;
+    }
+    Violate("garbage",
+            Concat("nobody will delete object ", name, ", which the masters have refused"));
+  }
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,58 @@
+#ifndef SIM_BLOCKS_MASTER_GROUP_H_
+#define SIM_BLOCKS_MASTER_GROUP_H_
+
+#include <memory>
+#include <utility>
+#include <variant>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
+
+#include "core/blocks/block_manager.h"
+#include "core/ns/namespace.h"
+
+namespace jfs::sim {
+
+// The masters of a cluster, each with its blocks::BlockManager, as threads call them. Every caller
+// is a superuser.
+class MasterGroup {
+ public:
+  using Plan = blocks::BlockManager::Plan;
+  // Makes the call for one attempt, with the manager of the master that gets it.
+  using Planner = absl::FunctionRef<absl::StatusOr<Plan>(blocks::BlockManager&)>;
+  struct Answer {
+    ns::Reply reply;
+    std::shared_ptr<blocks::BlockManager> manager;  // of the master that has answered
+  };
+
+  virtual ~MasterGroup() = default;
+  // Returns the leader's answer, which may be a refusal, or the error of `plan`. Unavailable if
+  // nobody knows whether the call was executed.
+  virtual absl::StatusOr<Answer> Ask(Planner plan) = 0;
+  virtual void Heartbeat(const blocks::DataServerInfo& server) = 0;
+
+  // Return the value of a reply. FailedPrecondition if it is a refusal, or has another value.
+  template <typename Value = std::monostate>
+  absl::StatusOr<Value> Do(ns::Operation operation) {
+    return ValueOf<Value>(Ask([&](auto&) { return Plan(operation); }));
+  }
+  template <typename Value>
+  absl::StatusOr<Value> Read(ns::Query query) {
+    return ValueOf<Value>(Ask([&](auto&) { return Plan(query); }));
+  }
+  template <typename Value>
+  static absl::StatusOr<Value> ValueOf(const absl::StatusOr<Answer>& answer) {
+    if (!answer.ok()) return answer.status();
+    const auto* const value = std::get_if<Value>(&answer->reply.value);
+    if (answer->reply.code == ns::Code::kOk && value != nullptr) return *value;
+    return absl::FailedPreconditionError("the masters refuse");
+  }
+
+  static ns::Caller Superuser() {
+    return {.user = "hdfs", .groups = {"supergroup"}, .superuser = true};
+  }
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_BLOCKS_MASTER_GROUP_H_

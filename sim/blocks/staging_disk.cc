@@ -1,0 +1,206 @@
+#include "sim/blocks/staging_disk.h"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "sim/world/threads.h"
+
+namespace jfs::sim {
+namespace {
+
+constexpr uint64_t kSectorBytes = 512;
+constexpr uint64_t kDiskBytes = uint64_t{1} << 40;
+constexpr Ratio kReadFails{1, 400}, kWriteFails{1, 200}, kSyncFails{1, 40};
+// The kernel writes older changes back by itself.
+constexpr size_t kMostVersions = 16;
+
+// Destructors run when a process is killed, but a dead process changes nothing.
+absl::Status CheckAlive() {
+  return Unwinding() ? absl::UnavailableError("the process is dead") : absl::OkStatus();
+}
+
+}  // namespace
+
+class StagingDisk::Handle final : public blocks::File {
+ public:
+  Handle(StagingDisk* disk, std::shared_ptr<Inode> inode)
+      : disk_(disk), inode_(std::move(inode)), descriptor_(++disk->last_descriptor_) {
+    disk_->descriptors_[descriptor_] = inode_;
+  }
+  ~Handle() override { disk_->descriptors_.erase(descriptor_); }
+
+  absl::StatusOr<uint64_t> Read(uint64_t offset, uint64_t bytes, char* to) const override {
+    JFS_RETURN_IF_ERROR(disk_->Work(kReadFails, inode_->block));
+    return offset >= inode_->bytes.size() ? 0 : inode_->bytes.copy(to, bytes, offset);
+  }
+
+  absl::Status Write(uint64_t offset, std::span<const std::string_view> parts) override {
+    std::string all;
+    for (const std::string_view part : parts) all += part;
+    absl::Status status = disk_->Work(kWriteFails, 0);
+    if (offset + all.size() > inode_->bytes.size() && disk_->world_->now() < disk_->full_until_) {
+      disk_->probes_->Hit(Probe::kStagingFull);
+      disk_->on_fault_(0);
+      status = absl::ResourceExhaustedError("the disk is full");
+    }
+    // Only whole sectors are written before an error.
+    if (!status.ok()) {
+      const uint64_t end = disk_->dice_.Between(offset, offset + all.size());
+      all.resize(std::max(offset, end / kSectorBytes * kSectorBytes) - offset);
+    }
+    if (all.empty() || Unwinding()) return status;
+    inode_->bytes.resize(std::max<uint64_t>(inode_->bytes.size(), offset + all.size()));
+    inode_->bytes.replace(offset, all.size(), all);
+    for (uint64_t at = offset / kSectorBytes; at * kSectorBytes < offset + all.size(); ++at) {
+      inode_->dirty.insert(at);
+    }
+    return status;
+  }
+
+  absl::Status Sync() override {
+    absl::Status status = disk_->Work(kSyncFails, 0);
+    const std::set<uint64_t> dirty = std::exchange(inode_->dirty, {});
+    if (!status.ok()) return status;
+    inode_->durable.resize(inode_->bytes.size());
+    for (const uint64_t sector : dirty) WriteBack(inode_.get(), sector);
+    return status;
+  }
+
+  absl::Status Truncate(uint64_t bytes) override {
+    JFS_RETURN_IF_ERROR(CheckAlive());
+    inode_->bytes.resize(bytes);
+    return absl::OkStatus();
+  }
+  void Preallocate(uint64_t, uint64_t) override {}
+  absl::StatusOr<bool> IsShared() const override { return false; }
+  int descriptor() const override { return descriptor_; }
+
+ private:
+  StagingDisk* const disk_;
+  const std::shared_ptr<Inode> inode_;
+  const int descriptor_;
+};
+
+StagingDisk::StagingDisk(World* world, Probes* probes, DecisionKey who,
+                         std::function<void(ns::BlockId)> on_fault)
+    : world_(world),
+      probes_(probes),
+      dice_(world, who),
+      on_fault_(std::move(on_fault)),
+      versions_(1) {}
+
+absl::Status StagingDisk::Work(Ratio failure, ns::BlockId lost) {
+  JFS_RETURN_IF_ERROR(CheckAlive());
+  Sleep(dice_.Between(20, dice_.Percent(5) ? 50 * kMillisecond : 2 * kMillisecond));
+  if (!dice_.Fault(FaultKind::kDataDiskError, failure)) return absl::OkStatus();
+  probes_->Hit(Probe::kStagingErrors);
+  on_fault_(lost);
+  return absl::UnavailableError("input/output error");
+}
+
+void StagingDisk::WriteBack(Inode* inode, uint64_t sector) {
+  const uint64_t begin = sector * kSectorBytes;
+  const uint64_t end = std::min({begin + kSectorBytes, inode->bytes.size(), inode->durable.size()});
+  if (begin < end) inode->durable.replace(begin, end - begin, inode->bytes, begin, end - begin);
+}
+
+void StagingDisk::Link(const std::string& name, std::shared_ptr<Inode> inode) {
+  std::from_chars(name.data(), name.data() + name.size(), inode->block, 16);
+  names_[name] = std::move(inode);
+  versions_.push_back(names_);
+  if (versions_.size() > kMostVersions) versions_.erase(versions_.begin());
+}
+
+absl::StatusOr<std::unique_ptr<blocks::File>> StagingDisk::Open(const std::string& name,
+                                                                Mode mode) {
+  JFS_RETURN_IF_ERROR(CheckAlive());
+  const bool exists = names_.contains(name);
+  if (exists && mode == Mode::kNew) return absl::AlreadyExistsError(name);
+  if (!exists && mode == Mode::kExisting) return absl::NotFoundError(name);
+  if (!exists) Link(name, std::make_shared<Inode>());
+  return std::make_unique<Handle>(this, names_.at(name));
+}
+
+absl::StatusOr<std::vector<std::string>> StagingDisk::List(const std::string& folder) {
+  const std::string prefix = folder.empty() ? "" : folder + "/";
+  std::vector<std::string> names;
+  for (const auto& [name, inode] : names_) {
+    if (name.starts_with(prefix) && name.find('/', prefix.size()) == std::string::npos) {
+      names.push_back(name.substr(prefix.size()));
+    }
+  }
+  return names;
+}
+
+absl::Status StagingDisk::Rename(const std::string& from, const std::string& to, Mode mode) {
+  JFS_RETURN_IF_ERROR(CheckAlive());
+  if (!names_.contains(from)) return absl::NotFoundError(from);
+  if (mode == Mode::kNew && names_.contains(to)) return absl::AlreadyExistsError(to);
+  Link(to, std::move(names_.extract(from).mapped()));
+  return absl::OkStatus();
+}
+
+absl::Status StagingDisk::Remove(const std::string& name) {
+  JFS_RETURN_IF_ERROR(CheckAlive());
+  if (names_.erase(name) > 0) versions_.push_back(names_);
+  return absl::OkStatus();
+}
+
+absl::Status StagingDisk::SyncNames(const std::string&) {
+  JFS_RETURN_IF_ERROR(Work(kWriteFails, 0));
+  versions_ = {names_};
+  return absl::OkStatus();
+}
+
+absl::StatusOr<blocks::Disk::Space> StagingDisk::GetSpace() {
+  return Space{kDiskBytes, world_->now() < full_until_ ? 0 : kDiskBytes};
+}
+
+const std::string& StagingDisk::BytesOf(int descriptor) const {
+  return descriptors_.at(descriptor).lock()->bytes;
+}
+
+std::map<std::string, std::string> StagingDisk::Files() const {
+  std::map<std::string, std::string> files;
+  for (const auto& [name, inode] : names_) files[name] = inode->bytes;
+  return files;
+}
+
+void StagingDisk::CutPower() {
+  names_ = versions_[dice_.Between(0, versions_.size() - 1)];
+  versions_ = {names_};
+  for (const auto& [name, inode] : names_) {
+    const auto [least, most] = std::minmax({inode->durable.size(), inode->bytes.size()});
+    inode->durable.resize(dice_.Percent(40) ? inode->bytes.size() : dice_.Between(least, most));
+    for (const uint64_t sector : std::exchange(inode->dirty, {})) {
+      if (dice_.Percent(60)) WriteBack(inode.get(), sector);
+    }
+    inode->bytes = inode->durable;
+  }
+}
+
+void StagingDisk::Empty() {
+  names_.clear();
+  versions_ = {names_};
+}
+
+void StagingDisk::Rot() {
+  std::vector<Inode*> files;
+  for (const auto& [name, inode] : names_) {
+    const bool of_replica = name.ends_with(".data") || name.ends_with(".sums");
+    if (of_replica && !inode->bytes.empty()) files.push_back(inode.get());
+  }
+  if (files.empty()) return;
+  Inode* const inode = files[dice_.Between(0, files.size() - 1)];
+  const uint64_t bit = dice_.Between(0, inode->bytes.size() * 8 - 1);
+  for (std::string* const bytes : {&inode->bytes, &inode->durable}) {
+    if (bit / 8 < bytes->size()) (*bytes)[bit / 8] ^= static_cast<char>(1 << bit % 8);
+  }
+  probes_->Hit(Probe::kStagingRot);
+  on_fault_(inode->block);
+}
+
+}  // namespace jfs::sim

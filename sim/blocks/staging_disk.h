@@ -1,0 +1,81 @@
+#ifndef SIM_BLOCKS_STAGING_DISK_H_
+#define SIM_BLOCKS_STAGING_DISK_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/blocks/disk.h"
+#include "core/ns/request.h"
+#include "sim/world/dice.h"
+#include "sim/world/probes.h"
+
+namespace jfs::sim {
+
+// The staging directory of a data server. Reads, writes and syncs take time, and can fail.
+//
+// A power cut keeps any subset of the sectors that were not synced, and the first few changes of
+// names that were not. As in Linux, a failed sync drops the dirty sectors: reads still show them,
+// later syncs succeed, and they never reach the disk.
+class StagingDisk final : public blocks::Disk {
+ public:
+  // `on_fault` hears of each error and flipped bit, with the block whose bytes it has made
+  // unreadable, or 0.
+  StagingDisk(World* world, Probes* probes, DecisionKey who,
+              std::function<void(ns::BlockId)> on_fault);
+
+  const std::string& path() const override { return path_; }
+  absl::StatusOr<std::unique_ptr<blocks::File>> Open(const std::string& name, Mode mode) override;
+  absl::StatusOr<std::vector<std::string>> List(const std::string& folder) override;
+  absl::Status Rename(const std::string& from, const std::string& to, Mode mode) override;
+  absl::Status Remove(const std::string& name) override;
+  absl::Status MakeFolder(const std::string&) override { return absl::OkStatus(); }
+  absl::Status SyncNames(const std::string& folder) override;
+  absl::StatusOr<Space> GetSpace() override;
+
+  // Returns the bytes of an open file.
+  const std::string& BytesOf(int descriptor) const;
+  // Returns all files by their names, for oracles.
+  std::map<std::string, std::string> Files() const;
+
+  // ---- Faults ----
+
+  void CutPower();
+  void Empty();
+  void FillUntil(Micros until) { full_until_ = until; }
+  // Flips a bit in the files of a replica, if there is one.
+  void Rot();
+
+ private:
+  struct Inode {
+    std::string bytes, durable;
+    std::set<uint64_t> dirty;  // sectors
+    ns::BlockId block = 0;     // by its last name
+  };
+  using Names = std::map<std::string, std::shared_ptr<Inode>>;
+  class Handle;
+
+  // Takes the time of a request. Returns the error if it fails.
+  absl::Status Work(Ratio failure, ns::BlockId lost);
+  void Link(const std::string& name, std::shared_ptr<Inode> inode);
+  static void WriteBack(Inode* inode, uint64_t sector);
+
+  World* const world_;
+  Probes* const probes_;
+  Dice dice_;
+  const std::function<void(ns::BlockId)> on_fault_;
+  const std::string path_ = "/staging";
+  Names names_;
+  std::vector<Names> versions_;  // of the names, from the durable one on
+  std::map<int, std::weak_ptr<Inode>> descriptors_;
+  int last_descriptor_ = 0;
+  Micros full_until_;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_BLOCKS_STAGING_DISK_H_

@@ -1,0 +1,106 @@
+#include "sim/blocks/store_client.h"
+
+#include <optional>
+#include <utility>
+
+#include "core/base/crc32c.h"
+#include "core/base/status_macros.h"
+#include "sim/world/threads.h"
+
+namespace jfs::sim {
+namespace {
+
+constexpr int kStoreAttempts = 2;
+
+}  // namespace
+
+class StoreClient::FileUpload final : public Upload {
+ public:
+  FileUpload(StoreClient* client, std::string name, int descriptor)
+      : client_(client), name_(std::move(name)), descriptor_(descriptor) {}
+
+  absl::Status Advance(uint64_t) override { return client_->Reach(); }
+  absl::Status Complete(uint64_t bytes, uint32_t crc32c) override {
+    const std::string object = client_->disk_->BytesOf(descriptor_).substr(0, bytes);
+    if (Crc32c(object) != crc32c) return absl::DataLossError("the file has another checksum");
+    return client_->Put(name_, object);
+  }
+
+ private:
+  StoreClient* const client_;
+  const std::string name_;
+  const int descriptor_;
+};
+
+absl::Status StoreClient::Call(const std::function<void(BlockStore::Done)>& request) {
+  struct Outcome {
+    std::optional<bool> ok;
+    Signal came;
+  };
+  for (int attempt = 0; attempt < kStoreAttempts; ++attempt) {
+    const auto outcome = std::make_shared<Outcome>();
+    request([outcome](bool ok) {
+      outcome->ok = ok;
+      outcome->came.Notify();
+    });
+    outcome->came.Await(kNever, [&] { return outcome->ok.has_value(); });
+    if (outcome->ok == true) return absl::OkStatus();
+  }
+  return absl::UnavailableError("the block store does not answer");
+}
+
+absl::Status StoreClient::Reach() {
+  return Call([&](BlockStore::Done done) { store_->Reach(dice_.Next(), std::move(done)); });
+}
+
+std::unique_ptr<blocks::ObjectStore::Upload> StoreClient::StartUpload(
+    const std::string& name, const blocks::LocalFile& file) {
+  return std::make_unique<FileUpload>(this, name, file.fd);
+}
+
+absl::Status StoreClient::Put(const std::string& name, std::string_view bytes) {
+  return Call([&](BlockStore::Done done) {
+    store_->Put(dice_.Next(), name, std::string(bytes), std::move(done));
+  });
+}
+
+absl::Status StoreClient::Read(const std::string& name, uint64_t offset, uint64_t length,
+                               char* to) {
+  JFS_RETURN_IF_ERROR(Reach());
+  const std::optional<std::string> object = store_->Read(dice_.Next(), name);
+  if (!object.has_value()) return absl::NotFoundError(name);
+  if (offset + length > object->size()) return absl::OutOfRangeError(name);
+  object->copy(to, length, offset);
+  return absl::OkStatus();
+}
+
+absl::StatusOr<uint64_t> StoreClient::SizeOf(const std::string& name) {
+  JFS_RETURN_IF_ERROR(Reach());
+  const auto found = store_->objects().find(name);
+  if (found == store_->objects().end()) return absl::NotFoundError(name);
+  return found->second.size();
+}
+
+std::vector<absl::Status> StoreClient::Delete(std::span<const std::string> names) {
+  const absl::Status deleted = Call([&](BlockStore::Done done) {
+    store_->Delete(dice_.Next(), {names.begin(), names.end()}, std::move(done));
+  });
+  return {names.size(), deleted};
+}
+
+absl::Status StoreClient::List(const std::string& prefix,
+                               absl::FunctionRef<void(const std::string&, uint64_t)> found) {
+  // A volume has 256 folders, so only a few of them take time.
+  if (dice_.Percent(1)) Sleep(dice_.Between(0, kSecond));
+  const auto& objects = store_->objects();
+  const auto is_listed = [&](auto at) {
+    return at != objects.end() && at->first.starts_with(prefix);
+  };
+  if (is_listed(objects.lower_bound(prefix)) && dice_.Percent(5)) JFS_RETURN_IF_ERROR(Reach());
+  for (auto at = objects.lower_bound(prefix); is_listed(at); ++at) {
+    found(at->first, at->second.size());
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace jfs::sim
