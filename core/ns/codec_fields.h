@@ -9,7 +9,7 @@
 #include "core/base/codec.h"
 #include "core/ns/request.h"
 
-// Lists of fields that commands and replies share. Only for this folder.
+// Lists of fields that commands and replies share, also with core/blocks/master_protocol.cc.
 namespace jfs::ns {
 
 // One list of fields serves both directions: Out writes the fields, In reads them.
