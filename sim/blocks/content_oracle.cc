@@ -28,8 +28,9 @@ void ContentOracle::OnCommand(const ns::Operation& operation, const ns::Reply& r
     if (reply.code == ns::Code::kOk) End(op.block, op.object, forced);
     if (reply.code != ns::Code::kBlockNotWritten || !op.object.exists()) return;
     probes_->Hit(Probe::kStoresRefused);
-    // After a restore, the masters cannot know whether the cluster before needs it.
-    const bool own = blocks::LineageOf(op.object.stamp) == reply.position.lineage();
+    // A block of an earlier lineage may be needed there, or was moved by a concat unseen here.
+    const bool own = blocks::LineageOf(op.block) == reply.position.lineage() &&
+                     blocks::LineageOf(op.object.stamp) == reply.position.lineage();
     if (own && op.block > moved_through_) refused_.push_back({op.block, op.object.stamp});
   };
   if (const auto* store = std::get_if<ns::StoreBlock>(&operation)) end(*store, false);
