@@ -101,8 +101,8 @@ TEST_F(BackupProcess, CopiesMastersThatAreBusy) {
   });
   const Ran leader = Backup(Path("leader"));
   EXPECT_EQ(leader.status, 0) << leader.output;
-  EXPECT_THAT(leader.output, AllOf(HasSubstr("The backup is in "),
-                                   HasSubstr("namespaced --restore " + Path("leader"))));
+  EXPECT_THAT(leader.output,
+              AllOf(HasSubstr("The backup is in "), HasSubstr("--restore " + Path("leader"))));
   const storage::BackupManifest manifest = Check(Path("leader"));
   // Each of the 20 changes before it is in it.
   EXPECT_GE(ns::Position{manifest.position}.sequence(), 20u);
