@@ -24,24 +24,6 @@ template <typename T, typename Wanted>
 constexpr bool kIs = std::is_same_v<std::remove_const_t<T>, Wanted>;
 
 // One list of fields serves both directions, as in core/ns/codec_fields.h.
-template <typename Archive, typename B>
-void StoredBlockFields(Archive& a, B& block) {
-  ns::BlockFields(a, block);
-  ns::ObjectFields(a, block.object);
-}
-
-template <typename Archive, typename S>
-void BlockStateFields(Archive& a, S& state) {
-  a.Number(state.file_id);
-  a.Number(state.ns);
-  StoredBlockFields(a, state.block);
-  a.Flag(state.open);
-  a.Flag(state.recovering);
-  a.Text(state.writers);
-  a.Number(state.forced_stamp);
-  a.Number(state.forced_bytes);
-}
-
 template <typename Archive, typename T>
 void CallFields(Archive& a, T& call) {
   if constexpr (requires { call.file_id; }) {
@@ -89,7 +71,7 @@ void CallFields(Archive& a, T& call) {
 template <typename Archive, typename T>
 void TasksFields(Archive& a, T& tasks) {
   a.List(tasks.recoveries, [&a](auto& task) {
-    BlockStateFields(a, task.state);
+    ns::BlockStateFields(a, task.state);
     a.Choice(task.action, RecoveryTask::Action::kClose);
     a.Number(task.bytes);
     a.Flag(task.forced);
@@ -106,64 +88,24 @@ void TasksFields(Archive& a, T& tasks) {
   });
 }
 
-template <typename Archive, typename V>
-void VolumeFields(Archive& a, V& volume) {
-  a.Number(volume.number);
-  a.Text(volume.id);
-  a.Text(volume.uri);
-}
-
 template <typename Archive, typename T>
 void ValueFields(Archive& a, T& value) {
   if constexpr (kIs<T, ns::VolumeList>) {
-    a.List(value.volumes, [&a](auto& volume) {
-      VolumeFields(a, volume);
-      a.List(volume.namespaces, [&a](auto& id) { a.Number(id); });
-      a.Number(volume.branch);
-      a.Number(volume.origin);
-    });
-    a.List(value.names, [&a](auto& name) {
-      a.Text(name.name);
-      a.Number(name.ns);
-    });
+    ns::VolumeListFields(a, value);
   } else if constexpr (kIs<T, ns::Volume>) {
-    VolumeFields(a, value);
+    ns::VolumeFields(a, value);
   } else if constexpr (kIs<T, ns::NewStamps>) {
-    a.Number(value.first);
-    a.Number(value.count);
+    ns::NewStampsFields(a, value);
   } else if constexpr (kIs<T, ns::BlockState>) {
-    BlockStateFields(a, value);
+    ns::BlockStateFields(a, value);
   } else if constexpr (kIs<T, Tasks>) {
     TasksFields(a, value);
   } else if constexpr (kIs<T, ns::DeadObjects>) {
-    a.List(value.objects, [&a](auto& one) {
-      ns::DeadObjectIdFields(a, one.id);
-      ns::ObjectFields(a, one.object);
-    });
-    ns::DeadObjectIdFields(a, value.last);
-    a.Flag(value.more);
-    a.Flag(value.waits);
-    a.Number(value.held);
-    a.Number(value.holds);
+    ns::DeadObjectsFields(a, value);
   } else if constexpr (kIs<T, ns::UsedObjects>) {
-    a.List(value.objects, [&a](auto& one) {
-      a.Number(one.block);
-      a.Number(one.stamp);
-      a.Number(one.file_id);
-      ns::ObjectFields(a, one.object);
-    });
-    a.Text(value.next);
-    a.Number(value.moved.packed);
-    a.Number(value.alone.packed);
+    ns::UsedObjectsFields(a, value);
   } else if constexpr (kIs<T, ns::BlockFaults>) {
-    a.List(value.blocks, [&a](auto& one) {
-      a.Number(one.ns);
-      a.Number(one.file_id);
-      a.Text(one.path);
-      StoredBlockFields(a, one.block);
-      a.Choice(one.fault, ns::BlockFault::kIncomplete);
-    });
-    a.Number(value.next);
+    ns::BlockFaultsFields(a, value);
   }
 }
 

@@ -140,6 +140,87 @@ void XAttrFields(Archive& a, X& xattr) {
   a.Text(xattr.value);
 }
 
+// ---- Values that masters also send to data servers ----
+
+template <typename Archive, typename V>
+void VolumeFields(Archive& a, V& volume) {
+  a.Number(volume.number);
+  a.Text(volume.id);
+  a.Text(volume.uri);
+}
+
+template <typename Archive, typename L>
+void VolumeListFields(Archive& a, L& list) {
+  a.List(list.volumes, [&a](auto& volume) {
+    VolumeFields(a, volume);
+    a.List(volume.namespaces, [&a](auto& id) { a.Number(id); });
+    a.Number(volume.branch);
+    a.Number(volume.origin);
+  });
+  a.List(list.names, [&a](auto& one) {
+    a.Text(one.name);
+    a.Number(one.ns);
+  });
+}
+
+template <typename Archive, typename S>
+void NewStampsFields(Archive& a, S& stamps) {
+  a.Number(stamps.first);
+  a.Number(stamps.count);
+}
+
+template <typename Archive, typename S>
+void BlockStateFields(Archive& a, S& state) {
+  a.Number(state.file_id);
+  a.Number(state.ns);
+  BlockFields(a, state.block);
+  ObjectFields(a, state.block.object);
+  a.Flag(state.open);
+  a.Flag(state.recovering);
+  a.Text(state.writers);
+  a.Number(state.forced_stamp);
+  a.Number(state.forced_bytes);
+}
+
+template <typename Archive, typename F>
+void BlockFaultsFields(Archive& a, F& faults) {
+  a.List(faults.blocks, [&a](auto& one) {
+    a.Number(one.ns);
+    a.Number(one.file_id);
+    a.Text(one.path);
+    BlockFields(a, one.block);
+    ObjectFields(a, one.block.object);
+    a.Choice(one.fault, BlockFault::kIncomplete);
+  });
+  a.Number(faults.next);
+}
+
+template <typename Archive, typename D>
+void DeadObjectsFields(Archive& a, D& dead) {
+  a.List(dead.objects, [&a](auto& one) {
+    DeadObjectIdFields(a, one.id);
+    ObjectFields(a, one.object);
+  });
+  DeadObjectIdFields(a, dead.last);
+  a.Flag(dead.more);
+  a.Flag(dead.waits);
+  a.Number(dead.held);
+  a.Number(dead.holds);
+}
+
+template <typename Archive, typename U>
+void UsedObjectsFields(Archive& a, U& used) {
+  a.List(used.objects, [&a](auto& one) {
+    a.Number(one.block);
+    a.Number(one.stamp);
+    a.Number(one.file_id);
+    ObjectFields(a, one.object);
+  });
+  a.Text(used.next);
+  a.Number(used.moved.packed);
+  a.Number(used.alone.packed);
+}
+
 }  // namespace jfs::ns
 
 #endif  // CORE_NS_CODEC_FIELDS_H_
