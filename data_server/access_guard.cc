@@ -72,9 +72,4 @@ absl::Status AccessGuard::Check(const std::string& identifier, const std::string
       Concat("the token does not allow to ", writes ? "write" : "read", " block ", block));
 }
 
-std::string ReadLocation(const std::string& identifier) {
-  const std::optional<net::hadoop::BlockAccess> access = net::hadoop::DecodeBlockAccess(identifier);
-  return access.has_value() ? access->location : identifier;
-}
-
 }  // namespace jfs::data_server

@@ -54,9 +54,6 @@ class AccessGuard : public std::enable_shared_from_this<AccessGuard> {
   std::map<uint32_t, Key> keys_;  // guarded by mutex_
 };
 
-// Returns the encoded blocks::BlockToken in the identifier of a token, which is signed or not.
-std::string ReadLocation(const std::string& identifier);
-
 }  // namespace jfs::data_server
 
 #endif  // DATA_SERVER_ACCESS_GUARD_H_

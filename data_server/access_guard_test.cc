@@ -47,7 +47,7 @@ TEST(AccessGuard, ATokenAllowsOneThingWithOneBlockWhileItsKeyLives) {
         << &c - cases;
   }
   EXPECT_FALSE(guard.Check(Identify(given), "", 5, false, Micros(0)).ok());
-  EXPECT_EQ(ReadLocation(Identify(given)), "here");
+  EXPECT_EQ(net::hadoop::ReadLocation(Identify(given)), "here");
 }
 
 TEST(AccessGuard, AnEncryptionKeyIsNoPasswordOfAToken) {

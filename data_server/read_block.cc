@@ -10,6 +10,7 @@
 #include "data_server/operations.h"
 #include "net/data/answer.h"
 #include "net/data/packet.h"
+#include "net/hadoop/block_access.h"
 #include "storage/objects/file_store.h"
 #include "storage/posix.h"
 
@@ -73,7 +74,8 @@ class BlockSender {
       return header_.sequence == 0 ? Refuse(read, stream_) : read;
     }
     // Java clients report wrong checksums to the masters. Others do not, so this makes a suspect.
-    (void)reader_->Verify(header_.offset, piece);
+    // Only an object can be one.
+    if (reader_->volume() != nullptr) (void)reader_->Verify(header_.offset, piece);
     if (format_.type == SumType::kNone) piece.sums = {};
     return stream_->Send({unsent_, piece.sums, piece.data});
   }
@@ -124,7 +126,7 @@ absl::Status Refuse(const absl::Status& why, Stream* stream) {
 
 absl::StatusOr<blocks::BlockToken> ReadToken(const std::string& identifier) {
   const std::optional<blocks::BlockToken> token =
-      blocks::DecodeBlockToken(ReadLocation(identifier));
+      blocks::DecodeBlockToken(net::hadoop::ReadLocation(identifier));
   if (token.has_value()) return *token;
   return absl::InvalidArgumentError(
       "the request has no block token of a master of this version. Ask a master for the block "

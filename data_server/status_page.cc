@@ -50,12 +50,11 @@ void MeasureBlocks(const blocks::DataServerInfo& self, StatusSnapshot* out) {
 }
 
 void DescribeVolumes(const blocks::Volumes& volumes, StatusSnapshot* out) {
-  constexpr const char* kRoles[] = {"unknown", "owner", "guest", "superseded"};
   StatusTable table{.name = "volumes", .columns = {"number", "store", "role", "state"}, .rows = {}};
   for (const blocks::Volume* const volume : volumes.all()) {
     const blocks::VolumeStatus status = volume->status();
     const std::string number = std::to_string(status.number), problem = volume->problem();
-    table.rows.push_back({number, volume->config().uri, kRoles[static_cast<size_t>(status.role)],
+    table.rows.push_back({number, volume->config().uri, blocks::RoleName(status.role),
                           problem.empty() ? "works" : problem});
     Gauge(out, "jfs_data_store_readable", "1 if the block store answers, and has the volume.",
           status.readable ? 1 : 0, {{"volume", number}});

@@ -1,7 +1,5 @@
 #include "data_server/thread_env.h"
 
-#include <sys/random.h>
-
 #include <chrono>
 #include <condition_variable>
 #include <mutex>
@@ -9,8 +7,8 @@
 #include <thread>
 #include <utility>
 
-#include "core/base/check.h"
 #include "net/event_loop.h"
+#include "net/security/cipher.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::data_server {
@@ -57,11 +55,7 @@ bool ThreadEnv::Spawn(std::function<void()> task) {
   return true;
 }
 
-std::string ThreadEnv::RandomId() {
-  std::string id(16, '\0');
-  CHECK(getrandom(id.data(), id.size(), 0) == static_cast<ssize_t>(id.size()));
-  return id;
-}
+std::string ThreadEnv::RandomId() { return net::security::MakeRandomBytes(16); }
 
 void ThreadEnv::Log(Severity severity, std::string_view text) {
   constexpr spdlog::level::level_enum kLevels[] = {spdlog::level::info, spdlog::level::warn,

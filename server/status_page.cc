@@ -161,20 +161,19 @@ void DescribeBlockFaults(const ns::Namespace::FaultCounts& faults, StatusSnapsho
 
 void DescribeVolumes(const ns::Namespace& state, const blocks::DataServerRegistry& servers,
                      StatusSnapshot* out) {
-  static constexpr const char* kRoleNames[] = {"unknown", "owner", "guest", "superseded"};
   StatusTable table{.name = "volumes", .columns = {"number", "uri", "role", "store"}};
   for (const ns::VolumeInfo& volume : state.volumes()) {
     const net::VolumeHealth health = net::HealthOfVolume(servers, volume.number);
-    const auto role = static_cast<size_t>(health.role);
     const char* const store = health.servers == 0 ? "no data server"
                               : !health.readable  ? "away"
                               : !health.writable  ? "not writable"
                                                   : "ok";
-    table.rows.push_back({absl::StrCat(volume.number), volume.uri, kRoleNames[role], store});
+    table.rows.push_back(
+        {absl::StrCat(volume.number), volume.uri, blocks::RoleName(health.role), store});
     const std::vector<std::pair<std::string, std::string>> labels = {
         {"volume", absl::StrCat(volume.number)}};
     Gauge(out, "jfs_store_role", "This cluster is 0: unknown, 1: owner, 2: guest, 3: superseded.",
-          static_cast<double>(role), labels);
+          static_cast<double>(health.role), labels);
     if (health.servers == 0) continue;
     Gauge(out, "jfs_store_readable", "1 if all live data servers can read the volume.",
           health.readable ? 1 : 0, labels);

@@ -127,7 +127,7 @@ absl::Status BlockReceiver::Flush() {
   acks.reserve(pending.size());
   uint64_t visible = 0;
   for (const Pending& packet : pending) {
-    acks.push_back(Gather(packet.sequence, AckStatus::kOk));
+    acks.push_back(Gather(packet.sequence));
     if (AllOk(acks.back())) visible = packet.bytes;
   }
   claim_->MakeVisible(visible);
@@ -152,8 +152,8 @@ void BlockReceiver::Forward(const Packet& packet) {
   if (absl::IsDeadlineExceeded(downstream_->Send(packet))) downstream_lost_ = true;
 }
 
-Ack BlockReceiver::Gather(int64_t sequence, AckStatus own) {
-  Ack ack{sequence, {own}};
+Ack BlockReceiver::Gather(int64_t sequence) {
+  Ack ack{sequence, {AckStatus::kOk}};
   if (downstream_ == nullptr || context_.options.bugs.Has(PlantedBug::kD15OneAckIsEnough)) {
     return ack;
   }
@@ -182,7 +182,7 @@ absl::Status BlockReceiver::EndBlock(int64_t sequence) {
   absl::Status ended;
   if (transfer) ended = claim_->Reveal(&block_, operation_.request.min_bytes);
   if (stores && !transfer) ended = AwaitOrStore();
-  Ack ack = Gather(sequence, AckStatus::kOk);
+  Ack ack = Gather(sequence);
   if (AllOk(ack) || ack.replies[1] == AckStatus::kOk) ended = Delegate(std::move(ended));
   ack.replies.front() = AckStatusOf(ended);
   const absl::Status sent = upstream_->SendAcks({&ack, 1});

@@ -52,8 +52,8 @@ class BlockReceiver {
   absl::Status Flush();
   absl::Status Fail(int64_t sequence, AckStatus status, absl::Status why);
   void Forward(const Packet& packet);
-  // Waits for the servers downstream, and puts their replies behind this one's.
-  Ack Gather(int64_t sequence, AckStatus own);
+  // Waits for the servers downstream, and puts their replies behind this one's, which is kOk.
+  Ack Gather(int64_t sequence);
 
   absl::Status EndBlock(int64_t sequence);
   absl::Status FollowVerdict();

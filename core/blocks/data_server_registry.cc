@@ -43,6 +43,11 @@ const DataServerInfo* PointerTo(const std::vector<DataServerInfo>& servers, std:
 
 }  // namespace
 
+// Lists of servers are separated by commas.
+bool IsServerId(std::string_view id) {
+  return IsWord(id, kMaxIdBytes) && id.find(',') == std::string_view::npos;
+}
+
 bool DataServerInfo::healthy() const {
   return ready && std::all_of(volumes.begin(), volumes.end(), [](const VolumeStatus& volume) {
            return volume.readable && volume.writable;
@@ -57,7 +62,7 @@ absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
     return absl::InvalidArgumentError(Concat("The ", name, " of a data server has 1 to ", limit,
                                              " visible characters of ASCII."));
   }
-  if (server.id.find(',') != std::string::npos) {
+  if (!IsServerId(server.id)) {
     return absl::InvalidArgumentError("The id of a data server has no ','.");
   }
   Advance(now);
@@ -128,6 +133,16 @@ const DataServerInfo* DataServerRegistry::Find(std::string_view id) const {
 
 const DataServerInfo* DataServerRegistry::FindLive(std::string_view id) const {
   return PointerTo(live_, id);
+}
+
+std::vector<const DataServerInfo*> DataServerRegistry::FindReady(
+    const std::vector<std::string>& ids) const {
+  std::vector<const DataServerInfo*> ready;
+  for (const std::string& id : ids) {
+    const DataServerInfo* const server = FindLive(id);
+    if (server != nullptr && server->ready) ready.push_back(server);
+  }
+  return ready;
 }
 
 const DataServerInfo* DataServerRegistry::ChooseWriter(const std::set<std::string>& excluded,

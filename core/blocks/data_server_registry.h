@@ -15,6 +15,9 @@
 
 namespace jfs::blocks {
 
+// Returns whether a data server can have this id.
+bool IsServerId(std::string_view id);
+
 // A volume as one data server sees it.
 struct VolumeStatus {
   uint32_t number = 0;
@@ -79,6 +82,8 @@ class DataServerRegistry {
   // Returns the server, alive or dead, or null.
   const DataServerInfo* Find(std::string_view id) const;
   const DataServerInfo* FindLive(std::string_view id) const;
+  // Returns those of the servers with these ids that serve clients now, in the same order.
+  std::vector<const DataServerInfo*> FindReady(const std::vector<std::string>& ids) const;
 
   // Returns whether this cluster has, or had, data servers.
   bool exist() const { return last_heard_ != Micros(); }

@@ -55,6 +55,11 @@ std::optional<Owner> DecodeOwnerMarker(std::string_view bytes) {
   return owner;
 }
 
+const char* RoleName(StoreRole role) {
+  constexpr const char* kRoleNames[] = {"unknown", "owner", "guest", "superseded"};
+  return kRoleNames[static_cast<size_t>(role)];
+}
+
 StoreRole RoleOf(const Owner& self, std::span<const Owner> owners) {
   if (owners.back().branch == self.branch) {
     return owners.back().lineage <= self.lineage ? StoreRole::kOwner : StoreRole::kSuperseded;

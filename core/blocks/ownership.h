@@ -46,6 +46,9 @@ enum class StoreRole : uint8_t {
   kSuperseded = 3,  // it was the owner, and another cluster has taken over: it deletes nothing
 };
 
+// Returns the word that pages and reports show: "unknown", "owner", "guest" or "superseded".
+const char* RoleName(StoreRole role);
+
 // `owners` are the creator of the volume, and then those in its markers. A cluster that was
 // recovered from the owner's mirror is the owner too. REQUIRES: `owners` is not empty.
 StoreRole RoleOf(const Owner& self, std::span<const Owner> owners);

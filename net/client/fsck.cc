@@ -27,11 +27,8 @@ constexpr size_t kFsckBatch = 1000;
 
 // Returns the object of a block, or nothing if its token is of an unknown version.
 std::optional<ns::Object> FindObjectOf(const LocatedBlock& block) {
-  std::string location = block.blocktoken().identifier();
-  if (!block.blocktoken().password().empty()) {
-    location = hadoop::DecodeBlockAccess(location).value_or(hadoop::BlockAccess()).location;
-  }
-  const std::optional<blocks::BlockToken> token = blocks::DecodeBlockToken(location);
+  const std::optional<blocks::BlockToken> token =
+      blocks::DecodeBlockToken(hadoop::ReadLocation(block.blocktoken().identifier()));
   return token.has_value() ? std::optional(token->object) : std::nullopt;
 }
 

@@ -65,6 +65,11 @@ std::optional<BlockAccess> DecodeBlockAccess(std::string_view identifier) {
   return out;
 }
 
+std::string ReadLocation(const std::string& identifier) {
+  const std::optional<BlockAccess> access = DecodeBlockAccess(identifier);
+  return access.has_value() ? access->location : identifier;
+}
+
 std::string SignBlockAccess(std::string_view secret, std::string_view identifier) {
   return SignFor("token:", secret, identifier);
 }

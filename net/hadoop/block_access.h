@@ -63,6 +63,8 @@ struct BlockAccess {
 std::string EncodeBlockAccess(const BlockAccess& access, WallMillis expires);
 // Does not show that a master has made it.
 std::optional<BlockAccess> DecodeBlockAccess(std::string_view identifier);
+// Returns the encoded blocks::BlockToken in the identifier of a token, which is signed or not.
+std::string ReadLocation(const std::string& identifier);
 
 // Returns the password of a block token.
 std::string SignBlockAccess(std::string_view secret, std::string_view identifier);

@@ -23,9 +23,9 @@ void AddReaders(const ServiceFacts& facts, const ns::Block& block, LocatedBlockP
 
 // Only its writers have all bytes of an open block.
 void AddReadyWriters(const ServiceFacts& facts, std::string_view writers, LocatedBlockProto* out) {
-  for (const std::string& id : ns::ServersIn(std::string(writers))) {
-    const blocks::DataServerInfo* server = facts.block_manager.servers().FindLive(id);
-    if (server != nullptr && server->ready) AddLocation(*server, out);
+  for (const blocks::DataServerInfo* server :
+       facts.block_manager.servers().FindReady(ns::ServersIn(std::string(writers)))) {
+    AddLocation(*server, out);
   }
 }
 

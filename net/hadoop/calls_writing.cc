@@ -295,12 +295,6 @@ bool IsPipelineSize(int servers, Plan* plan) {
   return false;
 }
 
-bool CanBeServerId(std::string_view id) {
-  constexpr size_t kMaxServerIdBytes = 128;
-  return !id.empty() && id.size() <= kMaxServerIdBytes &&
-         std::ranges::all_of(id, [](char c) { return c > ' ' && c <= '~' && c != ','; });
-}
-
 void PlanUpdatePipeline(const ServiceFacts& facts, const UpdatePipelineRequestProto& in,
                         Plan* plan) {
   if (!IsKnownBlock(facts, in.oldblock(), plan)) return;
@@ -310,7 +304,7 @@ void PlanUpdatePipeline(const ServiceFacts& facts, const UpdatePipelineRequestPr
   std::vector<std::string> writers;
   for (const DatanodeIDProto& node : in.newnodes()) {
     const std::string& id = node.datanodeuuid();
-    if (CanBeServerId(id) && std::ranges::find(writers, id) == writers.end()) {
+    if (blocks::IsServerId(id) && std::ranges::find(writers, id) == writers.end()) {
       writers.push_back(id);
     }
   }
@@ -372,8 +366,7 @@ void PlanGetAdditionalDatanode(const ServiceFacts& facts,
 
 // Returns the file that a block token names, or 0.
 ns::InodeId FileOfToken(const std::string& identifier) {
-  const std::optional<BlockAccess> access = DecodeBlockAccess(identifier);
-  const auto token = blocks::DecodeBlockToken(access.has_value() ? access->location : identifier);
+  const auto token = blocks::DecodeBlockToken(ReadLocation(identifier));
   return token.has_value() ? token->file_id : 0;
 }
 

@@ -29,11 +29,10 @@ void ContentReader::ReadSomething(bool own_files) {
   token_ = answer->manager->MakeToken(1, located->file_id, block_, open);
   const blocks::DataServerRegistry& registry = answer->manager->servers();
   std::vector<std::string> servers;
-  for (const std::string& id : ns::ServersIn(open ? answer->reply.server : "")) {
-    if (registry.FindLive(id) != nullptr && registry.FindLive(id)->ready) servers.push_back(id);
-  }
-  for (const auto* server : registry.RankFor(block_.id, open ? 0 : 3))
+  for (const auto* server : open ? registry.FindReady(ns::ServersIn(answer->reply.server))
+                                 : registry.RankFor(block_.id, 3)) {
     servers.push_back(server->id);
+  }
   if (servers.empty()) return;
   // Clients prefer a server near to them.
   std::swap(servers.front(), servers[dice_.Between(0, servers.size() - 1)]);

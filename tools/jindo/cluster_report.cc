@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/concat.h"
+#include "core/blocks/ownership.h"
 #include "net/client/java_text.h"
 #include "net/hadoop/ipc_message.h"
 #include "tools/jindo/file_system.h"
@@ -91,17 +92,7 @@ std::string ShownServer(const ClusterReport::DataServer& server) {
 }
 
 std::string_view NameOfRole(::jfs::jindo::StoreRoleProto role) {
-  switch (role) {
-    case ::jfs::jindo::ROLE_OWNER:
-      return "owner";
-    case ::jfs::jindo::ROLE_GUEST:
-      return "guest";
-    case ::jfs::jindo::ROLE_SUPERSEDED:
-      return "superseded";
-    case ::jfs::jindo::ROLE_UNKNOWN:
-      break;
-  }
-  return "unknown";
+  return blocks::RoleName(static_cast<blocks::StoreRole>(role));
 }
 
 // Returns an empty text if the store of the volume works.
