@@ -421,6 +421,8 @@ class Run {
       limit = limit + 2 * kTransactionLock;
     }
     const Micros last_limit = limit + 10 * config_.progress_bound;
+    // Clients with contents can take most of a slow mirror, and their calls are not counted.
+    const Micros end = last_limit + (config_.data_servers > 0 ? 10 * config_.progress_bound : 0);
     uint64_t caught_up = current_->ShortestLog(healed);
     const uint64_t goal = current_->writes_acknowledged() + kProgressWrites;
     const auto acknowledged = [&] {
@@ -442,11 +444,7 @@ class Run {
                              kProgressWrites, " writes in ", config_.progress_bound / kSecond,
                              " s. ", current_->StatusTable()));
       }
-      if (world_.now() > last_limit) {
-        // Clients with contents can take most of a slow mirror, and their calls are not counted.
-        if (config_.data_servers > 0) return;
-        Violate("liveness", "progress, but far too slow");
-      }
+      if (world_.now() > end) Violate("liveness", "progress, but far too slow");
     }
   }
 
