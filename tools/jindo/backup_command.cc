@@ -213,19 +213,13 @@ class BackupHold {
   // A failure is no reason to give up the backup: it may be the last one of a broken cluster.
   void Place(const HostPort& source, uint64_t position) {
     if (duration_.count() == 0) return;
-    masters_ = FindClusterOf(flags_, source);
+    if (!requested_ && !FindMastersWithVolumes(source)) return;
     IpcClient client(MakeOptions());
-    const Answer<ClusterReport> report = GetClusterReport(&client);
-    // Masters of earlier builds report no volumes and no counts of faults.
-    if (report.ok() && report->has_missingblocks() && report->volumes().empty()) return;
-    if (!report.ok()) {
-      failure_ = report.failure();
-      return;
-    }
     IpcChannel channel(&client);
     until_ = absl::Now() + absl::FromChrono(duration_);
     requested_ = true;
     failure_ = HoldObjects(&channel, id_, position, duration_);
+    if (position == 0) in_backup_ = !failure_.has_value();
   }
 
   // Another thread may call this.
@@ -237,6 +231,11 @@ class BackupHold {
   }
 
   void PrintOutcome() const {
+    if (!failure_.has_value() && requested_ && !in_backup_) {
+      Complain(kBackup,
+               "WARNING: the backup does not contain its own hold. A cluster that is restored from "
+               "it, and claims the store, deletes objects that the backup needs. Take another one");
+    }
     if (failure_.has_value()) {
       Complain(kBackup,
                Concat("WARNING: the contents of its files are NOT held: ", failure_->message,
@@ -248,6 +247,19 @@ class BackupHold {
   }
 
  private:
+  // Returns false if the cluster has nothing to hold, or does not answer.
+  bool FindMastersWithVolumes(const HostPort& source) {
+    masters_ = FindClusterOf(flags_, source);
+    IpcClient client(MakeOptions());
+    const Answer<ClusterReport> report = GetClusterReport(&client);
+    if (!report.ok()) {
+      failure_ = report.failure();
+      return false;
+    }
+    // Masters of earlier builds report no volumes and no counts of faults.
+    return !report->has_missingblocks() || !report->volumes().empty();
+  }
+
   IpcClient::Options MakeOptions() const {
     IpcClient::Options options = ClientOptions(flags_, masters_);
     // Both calls must end before the master drops its checkpoint, which is after a minute.
@@ -261,6 +273,7 @@ class BackupHold {
   const uint64_t id_ = DrawHoldId();
   std::vector<HostPort> masters_;  // does not change once requested_ is set
   std::atomic<bool> requested_ = false;
+  bool in_backup_ = false;  // the hold was placed before the checkpoint
   absl::Time until_;
   Outcome failure_;
 };
