@@ -47,6 +47,12 @@ TEST(BlockRecoveryTest, IsForcedWithoutAReplicaThatHasEverything) {
   EXPECT_EQ(Decide({Has(State::kCorrupt, 5), Has(State::kComplete, 9)}), "store 1");
 }
 
+// If the disk is mounted again, its replica goes to lost+found only after a forced recovery.
+TEST(BlockRecoveryTest, IsForcedIfNoServerKnowsTheBlock) {
+  EXPECT_EQ(Decide({Has(State::kUnknown, 0)}), "close forced");
+  EXPECT_EQ(Decide({Has(State::kUnknown, 0), Has(State::kComplete, 0)}), "close");
+}
+
 TEST(BlockRecoveryTest, ServersWithEnoughBytesTakeTurnsAfterFailures) {
   EXPECT_EQ(Decide({Has(State::kComplete, 9, 1), Has(State::kComplete, 7)}), "store 1");
   EXPECT_EQ(Decide({Has(State::kComplete, 9, 5), Has(State::kRestarted, 7)}), "store 0");

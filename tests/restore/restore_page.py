@@ -85,6 +85,9 @@ class Machines:
         # There is no user `jfs` either.
         command = command.replace("runuser -u jfs -- ", "")
         command = re.sub(r"^(install -d -o|chown -R) jfs ", rf"\1 {os.getuid()} ", command)
+        # The data server keeps running, so its last heartbeat may name the role of the earlier cluster.
+        if "-claimStore" in command:
+            command += " | grep 'owns its block store now'"
         return subprocess.run(["bash", "-c", command], env=self.environment, check=True)
 
     def follow(self, page, section):
@@ -126,6 +129,17 @@ def compare(machines, tree):
     say(f"all is there: {files} files with their contents")
 
 
+def check_hold(machines):
+    """The restored cluster owns the store now, and must not delete what its backup names."""
+    if machines.jindo("fs", "-rm", "-r", "-skipTrash", "/tree").returncode != 0:
+        raise SystemExit("the tree cannot be deleted")
+    end = time.monotonic() + PATIENCE
+    while b"a backup or a running undelete holds" not in (report := machines.jindo("jfs", "-report").stdout):
+        if time.monotonic() > end:
+            raise SystemExit(f"the backup does not hold its objects:\n{report.decode()}")
+        time.sleep(0.2)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--tree", default=f"{REPOSITORY}/core")
@@ -146,7 +160,7 @@ def main():
         # Links cannot be imported.
         subprocess.run(["cp", "-r", "--no-preserve=ownership", options.tree, tree], check=True)
         subprocess.run(["find", tree, "!", "-type", "d", "!", "-type", "f", "-delete"], check=True)
-        machines.cluster("start", "--data-servers", "1")
+        machines.cluster("start", "--data-servers", "1", "--set", "namespace.gc.delay-seconds=1")
         machines.environment["JINDO_MASTERS"] = machines.cluster("masters").strip()
         # From now on the masters are ours.
         for number in (1, 2, 3):
@@ -172,6 +186,7 @@ def main():
         machines.wait_until_whole()
         machines.follow(page, "Check the cluster")
         compare(machines, tree)
+        check_hold(machines)
     finally:
         for machine in list(machines.masters):
             machines.stop(machine, signal.SIGKILL)
