@@ -20,7 +20,7 @@ class ByteSource {
   virtual bool Await(Duration /*patience*/) { return true; }
   // Goes on at this place, counted from the beginning. Returns false if that is impossible, as for
   // a pipe.
-  virtual bool GoTo(uint64_t offset) = 0;
+  virtual bool GoTo(uint64_t /*offset*/) { return false; }
 };
 
 }  // namespace jfs::net::client

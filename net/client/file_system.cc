@@ -239,6 +239,41 @@ Outcome FileSystem::AbandonBlock(const OpenFile& file, const BlockName& block) {
   return Do<hdfs::AbandonBlockResponseProto>("abandonBlock", request);
 }
 
+Answer<LocatedBlock> FileSystem::UpdateBlockForPipeline(const BlockName& block) {
+  hdfs::UpdateBlockForPipelineRequestProto request;
+  *request.mutable_block() = block;
+  request.set_clientname(channel_->client_name());
+  auto response =
+      Call<hdfs::UpdateBlockForPipelineResponseProto>("updateBlockForPipeline", request);
+  if (!response.ok()) return response.failure();
+  return std::move(*response->mutable_block());
+}
+
+Outcome FileSystem::UpdatePipeline(const LocatedBlock& pipeline, const BlockName& renewed) {
+  hdfs::UpdatePipelineRequestProto request;
+  request.set_clientname(channel_->client_name());
+  *request.mutable_oldblock() = pipeline.b();
+  *request.mutable_newblock() = renewed;
+  for (const DataServerInfo& server : pipeline.locs()) *request.add_newnodes() = server.id();
+  return Do<hdfs::UpdatePipelineResponseProto>("updatePipeline", request);
+}
+
+Answer<LocatedBlock> FileSystem::GetAdditionalDatanode(
+    const OpenFile& file, const LocatedBlock& pipeline,
+    const std::vector<DataServerInfo>& excluded) {
+  hdfs::GetAdditionalDatanodeRequestProto request;
+  request.set_src(file.path);
+  request.set_fileid(file.id);
+  request.set_clientname(channel_->client_name());
+  *request.mutable_blk() = pipeline.b();
+  *request.mutable_existings() = pipeline.locs();
+  for (const DataServerInfo& server : excluded) *request.add_excludes() = server;
+  request.set_numadditionalnodes(1);
+  auto response = Call<hdfs::GetAdditionalDatanodeResponseProto>("getAdditionalDatanode", request);
+  if (!response.ok()) return response.failure();
+  return std::move(*response->mutable_block());
+}
+
 Answer<bool> FileSystem::Complete(const OpenFile& file, const BlockName* last) {
   hdfs::CompleteRequestProto request;
   request.set_src(file.path);

@@ -137,6 +137,13 @@ class FileSystem {
                                 const std::vector<DataServerInfo>& excluded);
   // Removes a block that was not finished.
   Outcome AbandonBlock(const OpenFile& file, const BlockName& block);
+  // The three calls of a pipeline recovery. The first returns a new generation stamp and token.
+  Answer<LocatedBlock> UpdateBlockForPipeline(const BlockName& block);
+  // Records that the locations of `pipeline` go on with its block, which is `renewed` from now on.
+  Outcome UpdatePipeline(const LocatedBlock& pipeline, const BlockName& renewed);
+  // Returns `pipeline` with one more location, if there is a server that is not `excluded`.
+  Answer<LocatedBlock> GetAdditionalDatanode(const OpenFile& file, const LocatedBlock& pipeline,
+                                             const std::vector<DataServerInfo>& excluded);
   // Closes the file. `last` is null if it has no blocks. Returns false if it has to be tried again.
   Answer<bool> Complete(const OpenFile& file, const BlockName* last);
   // Tells the masters that the client still writes its files.

@@ -2,19 +2,14 @@
 
 #include <chrono>
 #include <iterator>
-#include <string_view>
 #include <thread>
 
 #include "core/base/concat.h"
-#include "core/base/status_macros.h"
-#include "net/client/data_servers.h"
 
 namespace jfs::net::client {
 namespace {
 
 constexpr Duration kRenewEvery = 30 * kSecond;  // leases can be taken away after 60 s
-// The pauses before another data server gets a block. A single one restarts in a few seconds.
-constexpr Duration kPausesOfWriter[] = {0, kSecond, 2 * kSecond, 4 * kSecond, 8 * kSecond};
 // Java's clients ask the masters as often, if those want to wait for a data server.
 constexpr int kMostQuestions = 6;
 constexpr Duration kFirstQuestionPause = 400 * kMillisecond;
@@ -47,60 +42,41 @@ Answer<std::unique_ptr<FileWriter>> FileWriter::Append(FileSystem* fs, const std
 }
 
 Outcome FileWriter::WriteAll(ByteSource* source) {
-  uint64_t taken = 0;        // from the source
-  uint64_t block_began = 0;  // in the source
-  std::string_view rest;
-  Outcome source_failed;
-  bool ended = false;
-  // The data server ends the old last block too, even if nothing comes after it.
-  while (!ended || writing_.has_value() || partly_.has_value()) {
-    absl::Status status;
-    if (rest.empty() && !ended) {
-      status = Await(source);
-      if (status.ok()) {
-        const Answer<std::string_view> next = source->Next();
-        if (next.ok()) rest = *next;
-        if (!next.ok()) source_failed = next.failure();
-        ended = rest.empty();
-      }
-    }
-    const bool needs_block = !writing_.has_value() && (!ended || partly_.has_value());
-    if (status.ok() && needs_block) {
-      if (Outcome failed = BeginBlock()) return failed;
-      block_began = taken;
-    }
-    if (status.ok() && ended && writing_.has_value()) {
-      status = FinishBlock();
-    } else if (status.ok() && !ended) {
-      const std::string_view part = rest.substr(0, file_.block_size - writing_->bytes());
-      rest.remove_prefix(part.size());
-      taken += part.size();
-      status = writing_->Write(part);
-      if (status.ok() && writing_->bytes() >= file_.block_size) status = FinishBlock();
-    }
-    if (status.ok()) continue;
-    if (!is_new_ || !source->GoTo(block_began)) {
-      return Failure{.exception_class = "java.io.IOException",
-                     .message = Concat("The data server ", DataAddressOf(block_.locs(0)).ToString(),
-                                       " has failed: ", ToStd(status.message()))};
-    }
-    if (Outcome failed = AbandonBlock(status)) return failed;
-    taken = block_began;
-    rest = {};
-    ended = false;
-    source_failed.reset();
+  // The data servers end the old last block too, even if nothing comes after it.
+  if (partly_.has_value()) {
+    pipeline_.emplace(fs_, &file_, *std::exchange(partly_, std::nullopt), &excluded_);
+    if (Outcome failed = pipeline_->Append()) return failed;
   }
-  if (Outcome failed = Close()) return failed;
-  return source_failed;
+  while (true) {
+    if (Outcome failed = Await(source)) return failed;
+    const Answer<std::string_view> next = source->Next();
+    if (!next.ok() || next->empty()) {
+      if (Outcome failed = Close()) return failed;
+      return next.ok() ? Outcome() : next.failure();
+    }
+    if (Outcome failed = Write(*next)) return failed;
+  }
 }
 
-absl::Status FileWriter::Await(ByteSource* source) {
+Outcome FileWriter::Write(std::string_view data) {
+  while (!data.empty()) {
+    if (Outcome failed = pipeline_.has_value() ? Outcome() : BeginBlock()) return failed;
+    const uint64_t room = file_.block_size - pipeline_->name().numbytes();
+    const std::string_view part = data.substr(0, room);
+    data.remove_prefix(part.size());
+    if (Outcome failed = pipeline_->Write(part)) return failed;
+    if (Outcome failed = part.size() < room ? Outcome() : FinishBlock()) return failed;
+  }
+  return std::nullopt;
+}
+
+Outcome FileWriter::Await(ByteSource* source) {
   RenewLease();
   while (!source->Await(net::data::BlockWriter::kHeartbeatEvery)) {
     RenewLease();
-    if (writing_.has_value()) JFS_RETURN_IF_ERROR(writing_->KeepAlive());
+    if (Outcome failed = pipeline_.has_value() ? pipeline_->KeepAlive() : Outcome()) return failed;
   }
-  return absl::OkStatus();
+  return std::nullopt;
 }
 
 void FileWriter::RenewLease() {
@@ -114,24 +90,19 @@ void FileWriter::RenewLease() {
 }
 
 Outcome FileWriter::BeginBlock() {
-  if (partly_.has_value()) {
-    block_ = *std::exchange(partly_, std::nullopt);
-    is_new_ = false;
-    const absl::Status begun = Connect(net::data::WriteStage::kAppend);
-    if (begun.ok()) return std::nullopt;
-    return Failure{.exception_class = "java.io.IOException",
-                   .message = Concat("The data server ", DataAddressOf(block_.locs(0)).ToString(),
-                                     " cannot go on with the file: ", ToStd(begun.message()))};
-  }
-  is_new_ = true;
-  while (true) {
+  for (size_t attempt = 0;; ++attempt) {
     Answer<LocatedBlock> block = AskForBlock();
     if (!block.ok()) return block.failure();
     if (block->locs().empty()) return Failure{.message = "the masters gave no data server"};
-    block_ = *std::move(block);
-    const absl::Status begun = Connect(net::data::WriteStage::kCreate);
-    if (begun.ok()) return std::nullopt;
-    if (Outcome failed = AbandonBlock(begun)) return failed;
+    pipeline_.emplace(fs_, &file_, *std::move(block), &excluded_);
+    Outcome refused = pipeline_->Create();
+    if (!refused.has_value()) return std::nullopt;
+    if (Outcome failed = fs_->AbandonBlock(file_, pipeline_->name())) return failed;
+    if (attempt == std::size(kWriterBackoff)) {
+      refused->message.insert(0, "Unable to create new block. ");
+      return refused;
+    }
+    SleepFor(kWriterBackoff[attempt]);
   }
 }
 
@@ -139,7 +110,7 @@ Answer<LocatedBlock> FileWriter::AskForBlock() {
   Duration pause = kFirstQuestionPause;
   for (int question = 1;; ++question, pause *= 2) {
     Answer<LocatedBlock> block =
-        fs_->AddBlock(file_, previous_.has_value() ? &*previous_ : nullptr, failed_);
+        fs_->AddBlock(file_, previous_.has_value() ? &*previous_ : nullptr, excluded_);
     const bool again = !block.ok() && question < kMostQuestions &&
                        block.failure().exception_class.ends_with("NotReplicatedYetException");
     if (!again) return block;
@@ -147,48 +118,15 @@ Answer<LocatedBlock> FileWriter::AskForBlock() {
   }
 }
 
-absl::Status FileWriter::Connect(net::data::WriteStage stage) {
-  const uint64_t bytes = block_.b().numbytes();
-  JFS_ASSIGN_OR_RETURN(
-      net::data::Connection connection,
-      net::data::Connection::Open(DataAddressOf(block_.locs(0)), kDataServerPatience));
-  JFS_ASSIGN_OR_RETURN(writing_,
-                       net::data::BlockWriter::Begin({.block = BlockOf(block_.b()),
-                                                      .client_name = fs_->client_name(),
-                                                      .token = block_.blocktoken().identifier(),
-                                                      .password = block_.blocktoken().password(),
-                                                      .stage = stage,
-                                                      .min_bytes = bytes,
-                                                      .max_bytes = bytes,
-                                                      .size_hint = file_.block_size},
-                                                     std::move(connection)));
-  return absl::OkStatus();
-}
-
-absl::Status FileWriter::FinishBlock() {
-  JFS_RETURN_IF_ERROR(writing_->Finish());
-  block_.mutable_b()->set_numbytes(writing_->bytes());
-  previous_ = block_.b();
-  writing_.reset();
-  failures_ = 0;
-  return absl::OkStatus();
-}
-
-Outcome FileWriter::AbandonBlock(const absl::Status& why) {
-  writing_.reset();
-  if (Outcome failed = fs_->AbandonBlock(file_, block_.b())) return failed;
-  if (failures_ == std::size(kPausesOfWriter)) {
-    return Failure{
-        .exception_class = "java.io.IOException",
-        .message = Concat("Unable to create new block. The data server ",
-                          DataAddressOf(block_.locs(0)).ToString(), ": ", ToStd(why.message()))};
-  }
-  failed_.push_back(block_.locs(0));
-  SleepFor(kPausesOfWriter[failures_++]);
+Outcome FileWriter::FinishBlock() {
+  if (Outcome failed = pipeline_->Finish()) return failed;
+  previous_ = pipeline_->name();
+  pipeline_.reset();
   return std::nullopt;
 }
 
 Outcome FileWriter::Close() {
+  if (Outcome failed = pipeline_.has_value() ? FinishBlock() : Outcome()) return failed;
   Duration pause = kFirstQuestionPause;
   for (int question = 1; question < kMostQuestions; ++question, pause *= 2) {
     const Answer<bool> done = fs_->Complete(file_, previous_.has_value() ? &*previous_ : nullptr);

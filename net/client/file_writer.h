@@ -1,26 +1,25 @@
 #ifndef NET_CLIENT_FILE_WRITER_H_
 #define NET_CLIENT_FILE_WRITER_H_
 
-#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "net/client/answer.h"
 #include "net/client/byte_source.h"
 #include "net/client/file_system.h"
-#include "net/data/client/block_writer.h"
+#include "net/client/write_pipeline.h"
 
 namespace jfs::net::client {
 
 // Writes a file of the cluster, one block after the other.
 //
-// If a data server refuses a new block, another one gets it. If it fails later, the block is
-// written again from its beginning. That needs a source that can go back. While the source has
-// nothing, the data server and the masters hear that the writer is still there.
+// A new block whose pipeline cannot be set up is abandoned, and the masters choose other servers.
+// While the source is idle, the writer sends heartbeats to the pipeline and renews its lease.
 class FileWriter {
  public:
   // `fs` must outlive the writer. The file is open until WriteAll returns.
@@ -37,15 +36,12 @@ class FileWriter {
 
  private:
   FileWriter(FileSystem* fs, FileSystem::OpenFile file) : fs_(fs), file_(std::move(file)) {}
-  // Finds a data server for the next bytes.
+  Outcome Write(std::string_view data);
   Outcome BeginBlock();
   Answer<LocatedBlock> AskForBlock();
-  absl::Status Connect(net::data::WriteStage stage);
-  absl::Status FinishBlock();
-  // Forgets the block after an error. Fails if that has happened too often.
-  Outcome AbandonBlock(const absl::Status& why);
-  // Waits for the source. An error is that of the data server.
-  absl::Status Await(ByteSource* source);
+  Outcome FinishBlock();
+  // Waits for the source. A failure is that of the pipeline.
+  Outcome Await(ByteSource* source);
   void RenewLease();
   Outcome Close();
 
@@ -54,12 +50,8 @@ class FileWriter {
   std::optional<BlockName> previous_;   // the last block that is finished
   std::optional<LocatedBlock> partly_;  // the file's last block, which has room for more
   uint64_t renewed_micros_ = 0;
-
-  LocatedBlock block_;  // the one that writing_ writes
-  bool is_new_ = false;
-  std::optional<net::data::BlockWriter> writing_;
-  std::vector<DataServerInfo> failed_;
-  size_t failures_ = 0;  // since a block was finished
+  std::vector<DataServerInfo> excluded_;  // servers that have failed
+  std::optional<WritePipeline> pipeline_;
 };
 
 }  // namespace jfs::net::client

@@ -39,7 +39,6 @@ class RequestBody : public client::ByteSource {
     return Failure{.exception_class = "java.io.EOFException", .message = "The client has left."};
   }
   bool Await(Duration patience) override { return exchange_->AwaitBody(patience); }
-  bool GoTo(uint64_t) override { return false; }
 
  private:
   HttpExchange* const exchange_;

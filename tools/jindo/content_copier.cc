@@ -41,7 +41,6 @@ class InterruptibleSource : public ByteSource {
     if (piece.ok() && options_.copied_bytes != nullptr) *options_.copied_bytes += piece->size();
     return piece;
   }
-  bool GoTo(uint64_t offset) override { return source_->GoTo(offset); }
 
  private:
   ByteSource* const source_;

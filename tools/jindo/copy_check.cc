@@ -26,19 +26,9 @@ bool IsAccessDenied(const Failure& failure) {
 Answer<std::string_view> CheckedSource::Next() {
   Answer<std::string_view> piece = source_->Next();
   if (!piece.ok()) return piece;
-  const uint64_t known = bytes_ - at_;
-  at_ += piece->size();
-  if (at_ <= bytes_) return piece;
-  const std::string_view fresh = piece->substr(static_cast<size_t>(known));
-  crc32c_ = Crc32c(fresh, crc32c_);
-  bytes_ = at_;
+  crc32c_ = Crc32c(*piece, crc32c_);
+  bytes_ += piece->size();
   return piece;
-}
-
-bool CheckedSource::GoTo(uint64_t offset) {
-  if (offset > bytes_ || !source_->GoTo(offset)) return false;
-  at_ = offset;
-  return true;
 }
 
 Outcome CheckCopy(FileSystem* fs, const std::string& path, const CheckedSource& written) {

@@ -10,21 +10,18 @@
 
 namespace jfs::tools {
 
-// Hands on the bytes of another source, and computes their checksum. The writer of a file can go
-// back, and read some bytes again: they count once.
+// Hands on the bytes of another source, and computes their checksum.
 class CheckedSource : public ByteSource {
  public:
   explicit CheckedSource(ByteSource* source) : source_(source) {}
   Answer<std::string_view> Next() override;
   bool Await(Duration patience) override { return source_->Await(patience); }
-  bool GoTo(uint64_t offset) override;
 
   uint64_t bytes() const { return bytes_; }
   uint32_t crc32c() const { return crc32c_; }
 
  private:
   ByteSource* const source_;
-  uint64_t at_ = 0;     // in the source
   uint64_t bytes_ = 0;  // that are in the checksum
   uint32_t crc32c_ = 0;
 };

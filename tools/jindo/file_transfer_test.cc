@@ -39,8 +39,8 @@ constexpr uint64_t kBlockBytes = 100'000;
 // Masters with one file. They know which data server has which block.
 class OneFile : public CallChannel {
  public:
-  // Each block goes to the first of the servers that the writer does not exclude.
-  explicit OneFile(const std::vector<TestServer*>& servers) {
+  // Each block goes to the first `width` servers that the writer does not exclude.
+  explicit OneFile(const std::vector<TestServer*>& servers, int width = 1) : width_(width) {
     for (TestServer* server : servers) servers_.push_back({server, InfoOf(server)});
   }
 
@@ -74,6 +74,21 @@ class OneFile : public CallChannel {
     if (method == "addBlock") {
       return Added(dynamic_cast<const hdfs::AddBlockRequestProto&>(request));
     }
+    if (method == "updateBlockForPipeline") {
+      hdfs::UpdateBlockForPipelineResponseProto out;
+      *out.mutable_block() = blocks_.back().located;
+      *out.mutable_block()->mutable_b() =
+          dynamic_cast<const hdfs::UpdateBlockForPipelineRequestProto&>(request).block();
+      out.mutable_block()->mutable_b()->set_generationstamp(
+          blocks_.back().server.server->masters().NewStamp());
+      return out.SerializeAsString();
+    }
+    if (method == "updatePipeline") {
+      return Updated(dynamic_cast<const hdfs::UpdatePipelineRequestProto&>(request));
+    }
+    if (method == "getAdditionalDatanode") {
+      return Extended(dynamic_cast<const hdfs::GetAdditionalDatanodeRequestProto&>(request));
+    }
     if (method == "abandonBlock") {
       blocks_.pop_back();
       return std::string();
@@ -100,6 +115,7 @@ class OneFile : public CallChannel {
   }
 
   std::vector<std::string> calls;
+  std::function<void()> on_update;  // called once, after a pipeline recovery
   // So many answers do not say where the last block is, because its server is away.
   int answers_without_server = 0;
   std::vector<std::string> changes;  // of names: "rename /a /b"
@@ -176,12 +192,7 @@ class OneFile : public CallChannel {
 
   Answer<std::string> Added(const hdfs::AddBlockRequestProto& in) {
     if (in.has_previous()) Keep(in.previous());
-    const auto excluded = [&](const Server& server) {
-      return std::any_of(in.excludenodes().begin(), in.excludenodes().end(),
-                         [&](const DataServerInfo& info) {
-                           return info.id().datanodeuuid() == server.info.id().datanodeuuid();
-                         });
-    };
+    const auto excluded = [&](const Server& server) { return IsIn(in.excludenodes(), server); };
     const auto server = std::find_if_not(servers_.begin(), servers_.end(), excluded);
     if (server == servers_.end()) return Failure{.message = "no data server is left"};
     Block block{.located = {}, .server = *server, .known = server->server->NewBlock()};
@@ -190,11 +201,44 @@ class OneFile : public CallChannel {
     block.located.mutable_b()->set_generationstamp(block.known.generation_stamp);
     block.located.set_offset(0);
     block.located.set_corrupt(false);
-    *block.located.add_locs() = server->info;
+    for (const Server& one : servers_) {
+      if (!excluded(one) && block.located.locs_size() < width_)
+        *block.located.add_locs() = one.info;
+    }
     SetToken(/*open=*/true, &block);
     blocks_.push_back(block);
     hdfs::AddBlockResponseProto out;
     *out.mutable_block() = block.located;
+    return out.SerializeAsString();
+  }
+
+  static bool IsIn(const google::protobuf::RepeatedPtrField<DataServerInfo>& list,
+                   const Server& server) {
+    return std::ranges::any_of(list, [&](const DataServerInfo& info) {
+      return info.id().datanodeuuid() == server.info.id().datanodeuuid();
+    });
+  }
+
+  std::string Updated(const hdfs::UpdatePipelineRequestProto& in) {
+    Block& last = blocks_.back();
+    EXPECT_EQ(in.oldblock().generationstamp(), last.known.generation_stamp);
+    *last.located.mutable_b() = in.newblock();
+    last.known.generation_stamp = in.newblock().generationstamp();
+    last.server =
+        *std::ranges::find(servers_, in.newnodes(0).datanodeuuid(),
+                           [](const Server& one) { return one.info.id().datanodeuuid(); });
+    if (on_update) std::exchange(on_update, nullptr)();
+    return {};
+  }
+
+  std::string Extended(const hdfs::GetAdditionalDatanodeRequestProto& in) {
+    hdfs::GetAdditionalDatanodeResponseProto out;
+    *out.mutable_block() = blocks_.back().located;
+    *out.mutable_block()->mutable_locs() = in.existings();
+    const auto spare = std::ranges::find_if(servers_, [&](const Server& one) {
+      return !IsIn(in.existings(), one) && !IsIn(in.excludes(), one);
+    });
+    if (spare != servers_.end()) *out.mutable_block()->add_locs() = spare->info;
     return out.SerializeAsString();
   }
 
@@ -235,6 +279,7 @@ class OneFile : public CallChannel {
   }
 
   static constexpr uint64_t kFile = 16400;
+  const int width_;
   std::vector<Server> servers_;
   DataServerInfo wrong_;
   std::vector<Block> blocks_;
@@ -253,11 +298,6 @@ class SlowSource : public ByteSource {
     at_ += out.size();
     return out;
   }
-  bool GoTo(uint64_t offset) override {
-    at_ = offset;
-    return can_go_back;
-  }
-  bool can_go_back = true;
 
  private:
   const std::string text_;
@@ -424,11 +464,6 @@ TEST_F(FileTransferTest, ACopyIsComparedWithWhatIsStored) {
   CheckedSource written(&source);
   ASSERT_FALSE(Write(&fs, &written).has_value());
   EXPECT_FALSE(CheckCopy(&fs, "/f", written).has_value());
-  // Bytes that are read again count once.
-  ASSERT_TRUE(written.GoTo(kBlockBytes + 5));
-  while (!written.Next()->empty()) {
-  }
-  EXPECT_FALSE(CheckCopy(&fs, "/f", written).has_value());
   TextSource other(data.substr(1));
   CheckedSource different(&other);
   (void)different.Next();
@@ -507,27 +542,63 @@ TEST_F(FileTransferTest, AnotherServerGetsABlockThatOneRefuses) {
   EXPECT_EQ(masters.count("abandonBlock"), 1u);
 }
 
-TEST_F(FileTransferTest, ABlockIsWrittenAgainIfItsServerFails) {
-  for (const bool can_go_back : {true, false}) {
-    TestServer stopped;
-    ASSERT_EQ(stopped.Serve(), absl::OkStatus());
-    OneFile masters({&stopped, servers_[0].get()});
-    FileSystem fs(&masters);
-    const std::string data = RandomBytes(2 * kBlockBytes, 4);
-    bool stops = true;
-    SlowSource source(data, [&](uint64_t at) -> Outcome {
-      if (at >= kBlockBytes / 2 && std::exchange(stops, false)) stopped.Stop();
+// Three data servers of one cluster.
+class PipelineRecoveryTest : public FileTransferTest {
+ protected:
+  void SetUp() override {
+    for (TestServer* server : all_) ASSERT_EQ(server->Serve(), absl::OkStatus());
+  }
+  // Writes a file of less than a block. `fault` is called before each piece, and before the end.
+  void ExpectToSurvive(OneFile* masters, const std::function<void(uint64_t at)>& fault) {
+    FileSystem fs(masters);
+    SlowSource source(data_, [&](uint64_t at) {
+      fault(at);
       return std::nullopt;
     });
-    source.can_go_back = can_go_back;
     const Outcome failed = Write(&fs, &source);
-    ASSERT_EQ(failed.has_value(), !can_go_back);
-    if (failed.has_value()) {
-      EXPECT_THAT(failed->message, HasSubstr("has failed"));
-    } else {
-      EXPECT_TRUE(Read(&fs) == data);
+    ASSERT_FALSE(failed.has_value()) << failed->message;
+    EXPECT_TRUE(Read(&fs) == data_);
+  }
+
+  const std::string data_ = RandomBytes(90'000, 4);
+  TestServer first_, second_{&first_}, third_{&first_};
+  const std::vector<TestServer*> all_ = {&first_, &second_, &third_};
+};
+
+TEST_F(PipelineRecoveryTest, AWriteSurvivesAnyOneServer) {
+  for (TestServer* victim : all_) {
+    // Before the first packet, after it, and before the last one.
+    for (const uint64_t when : {10'000, 70'000, 90'000}) {
+      SCOPED_TRACE(when);
+      OneFile masters(all_, /*width=*/3);
+      ExpectToSurvive(&masters, [&](uint64_t at) {
+        if (at == when) victim->Stop();
+      });
+      EXPECT_EQ(masters.count("updateBlockForPipeline"), 1u) << "the right server was dropped";
+      ASSERT_EQ(victim->Serve(), absl::OkStatus());
     }
   }
+}
+
+TEST_F(PipelineRecoveryTest, TheLastServerGetsAReplacement) {
+  OneFile masters(all_, /*width=*/2);
+  masters.on_update = [&] { second_.Stop(); };
+  ExpectToSurvive(&masters, [&](uint64_t at) {
+    if (at == 70'000) first_.Stop();
+  });
+  EXPECT_GE(masters.count("getAdditionalDatanode"), 1u);
+}
+
+TEST_F(PipelineRecoveryTest, AnAppendBeginsWithoutAServerThatIsDown) {
+  OneFile masters(all_, /*width=*/3);
+  ExpectToSurvive(&masters, [](uint64_t) {});
+  second_.Stop();
+  FileSystem fs(&masters);
+  TextSource source("more");
+  const auto writer = FileWriter::Append(&fs, "/f", /*new_block=*/false);
+  ASSERT_TRUE(writer.ok());
+  ASSERT_FALSE((*writer)->WriteAll(&source).has_value());
+  EXPECT_TRUE(Read(&fs) == data_ + "more");
 }
 
 TEST_F(FileTransferTest, TheFileEndsWhereTheSourceFails) {

@@ -2,7 +2,6 @@
 #define TOOLS_JINDO_SOURCE_CHAIN_H_
 
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -22,10 +21,6 @@ class TextSource : public ByteSource {
   Answer<std::string_view> Next() override {
     return std::string_view(text_).substr(std::exchange(at_, text_.size()));
   }
-  bool GoTo(uint64_t offset) override {
-    at_ = static_cast<size_t>(offset);
-    return true;
-  }
 
  private:
   const std::string text_;
@@ -36,21 +31,14 @@ class TextSource : public ByteSource {
 class SourceChain : public ByteSource {
  public:
   using Open = std::function<Answer<std::unique_ptr<ByteSource>>()>;
-  void Add(Open open) { parts_.push_back({.open = std::move(open)}); }
+  void Add(Open open) { parts_.push_back(std::move(open)); }
 
   Answer<std::string_view> Next() override;
   bool Await(Duration patience) override;
-  // Can open a source again.
-  bool GoTo(uint64_t offset) override;
 
  private:
-  struct Part {
-    Open open;
-    uint64_t begin = 0;  // known when it is opened
-  };
-  std::vector<Part> parts_;
+  std::vector<Open> parts_;
   size_t next_ = 0;  // the part to open next
-  uint64_t taken_ = 0;
   std::unique_ptr<ByteSource> source_;
 };
 

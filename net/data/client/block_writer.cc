@@ -1,6 +1,5 @@
 #include "net/data/client/block_writer.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "core/base/concat.h"
@@ -10,100 +9,100 @@
 namespace jfs::net::data {
 namespace {
 
-// As many chunks as Java's clients send.
-constexpr uint32_t kChunksInPacket = 126;
-// Java's clients have as many packets on their way, which is 5 MB.
-constexpr size_t kMostUnacknowledged = 80;
+constexpr blocks::SumFormat kSums;  // that of WriteBlock by default
+// As in Java's client: 126 chunks in a packet, and 80 packets in flight, which is 5 MB.
+constexpr size_t kPacketBytes = size_t{126} * kSums.chunk_bytes;
+constexpr size_t kMostInFlight = 80;
 
 }  // namespace
 
-absl::StatusOr<BlockWriter> BlockWriter::Begin(const WriteBlock& request, Connection connection) {
-  JFS_ASSIGN_OR_RETURN(const Answer answer, connection.Begin(request));
-  if (answer.status != TransferStatus::kSuccess) {
-    return absl::FailedPreconditionError(answer.message);
+absl::Status BlockWriter::Connect(const HostPort& server, Duration timeout, WriteBlock request) {
+  connection_.reset();
+  failed_server_ = in_flight_ = 0;
+  request.min_bytes = acknowledged_;
+  request.max_bytes = queued_;
+  JFS_ASSIGN_OR_RETURN(connection_, Connection::Open(server, timeout));
+  JFS_ASSIGN_OR_RETURN(const Answer answer, connection_->Begin(request));
+  if (answer.status == TransferStatus::kSuccess) return absl::OkStatus();
+  for (size_t i = 0; i < request.targets.size(); ++i) {
+    if (request.targets[i].address == answer.bad_target) failed_server_ = i + 1;
   }
-  return BlockWriter(request, std::move(connection));
+  return absl::FailedPreconditionError(answer.message);
 }
 
-size_t BlockWriter::PacketBytes() const {
-  // A packet that begins inside of a chunk must end with it.
-  const size_t inside = sent_ % format_.chunk_bytes;
-  return inside > 0 ? format_.chunk_bytes - inside : size_t{format_.chunk_bytes} * kChunksInPacket;
-}
-
-absl::Status BlockWriter::Write(std::string_view data) {
+void BlockWriter::Add(std::string_view data) {
   while (!data.empty()) {
-    const size_t full = PacketBytes();
-    if (collected_.empty() && data.size() >= full) {
-      JFS_RETURN_IF_ERROR(SendPacket({}, data.substr(0, full)));
-      data.remove_prefix(full);
+    // A packet that begins inside of a chunk must end with it.
+    const size_t inside = queued_ % kSums.chunk_bytes;
+    const size_t full = inside > 0 ? kSums.chunk_bytes - inside : kPacketBytes;
+    const std::string_view part = data.substr(0, full - partial_.size());
+    data.remove_prefix(part.size());
+    if (part.size() == full) {
+      Queue({}, part);
       continue;
     }
-    const std::string_view part = data.substr(0, full - collected_.size());
-    collected_ += part;
-    data.remove_prefix(part.size());
-    if (collected_.size() == full) JFS_RETURN_IF_ERROR(SendCollected());
+    partial_ += part;
+    if (partial_.size() == full) Queue({}, std::exchange(partial_, {}));
+  }
+}
+
+void BlockWriter::Queue(PacketHeader header, std::string_view data) {
+  if (header.sequence != kHeartbeat) {
+    header.sequence = sequence_++;
+    header.offset = queued_;
+  }
+  queued_ += data.size();
+  packets_.push_back({.sequence = header.sequence, .end = queued_});
+  AppendPacket(header, kSums, data, &packets_.back().encoded);
+}
+
+absl::Status BlockWriter::Send() {
+  while (in_flight_ < packets_.size()) {
+    if (const absl::Status sent = connection_->Send(packets_[in_flight_++].encoded); !sent.ok()) {
+      // Before it closed, the server may have named another one as the cause.
+      if (absl::IsDeadlineExceeded(sent)) return sent;
+      const absl::Status why = AwaitAcks(0);
+      return why.ok() ? sent : why;
+    }
+    JFS_RETURN_IF_ERROR(AwaitAcks(kMostInFlight));
   }
   return absl::OkStatus();
 }
 
-absl::Status BlockWriter::SendCollected() {
-  if (collected_.empty()) return absl::OkStatus();
-  const std::string data = std::exchange(collected_, "");
-  return SendPacket({}, data);
+absl::Status BlockWriter::Flush() {
+  if (!partial_.empty()) Queue({}, std::exchange(partial_, {}));
+  JFS_RETURN_IF_ERROR(Send());
+  return AwaitAcks(0);
 }
 
 absl::Status BlockWriter::KeepAlive() {
-  JFS_RETURN_IF_ERROR(SendCollected());
-  JFS_RETURN_IF_ERROR(SendPacket({.sequence = kHeartbeat}, ""));
-  return AwaitAcks(0);
+  Queue({.sequence = kHeartbeat}, "");
+  return Flush();
 }
 
-absl::Status BlockWriter::Finish() {
-  JFS_RETURN_IF_ERROR(SendCollected());
-  JFS_RETURN_IF_ERROR(SendPacket({.last = true}, ""));
-  return AwaitAcks(0);
-}
-
-absl::Status BlockWriter::SendPacket(PacketHeader header, std::string_view data) {
-  if (header.sequence != kHeartbeat) {
-    header.sequence = sequence_++;
-    header.offset = sent_;
-  }
-  const std::string sums = blocks::SumsOf(format_, data);
-  header.checksum_bytes = static_cast<uint32_t>(sums.size());
-  header.data_bytes = static_cast<uint32_t>(data.size());
-  std::string beginning;
-  AppendPacketHeader(header, &beginning);
-  beginning += sums;
-  unacknowledged_.push_back(header.sequence);
-  if (const absl::Status sent = connection_.Send({beginning, data}); !sent.ok()) {
-    // The server may have said why before it closed.
-    const absl::Status why = AwaitAcks(0);
-    return why.ok() ? sent : why;
-  }
-  sent_ += data.size();
-  return AwaitAcks(kMostUnacknowledged);
+absl::Status BlockWriter::End() {
+  Queue({.last = true}, "");
+  return Flush();
 }
 
 absl::Status BlockWriter::AwaitAcks(size_t most) {
-  while (!unacknowledged_.empty() && (unacknowledged_.size() > most || connection_.HasNews())) {
-    JFS_ASSIGN_OR_RETURN(const Ack ack, connection_.ReadAck());
-    for (const TransferStatus reply : ack.replies) {
-      if (reply == TransferStatus::kRestart) {
-        return absl::UnavailableError("the data server restarts");
-      }
-      if (reply != TransferStatus::kSuccess) {
-        return absl::ResourceExhaustedError(Concat("the data server refused packet ", ack.sequence,
-                                                   " with status ", static_cast<int>(reply),
-                                                   ". Its log says more"));
-      }
+  while (in_flight_ > most || (in_flight_ > 0 && connection_->HasNews())) {
+    JFS_ASSIGN_OR_RETURN(const Ack ack, connection_->ReadAck());
+    for (size_t i = 0; i < ack.replies.size(); ++i) {
+      if (ack.replies[i] == TransferStatus::kSuccess) continue;
+      failed_server_ = i;
+      if (ack.replies[i] == TransferStatus::kRestart) return absl::UnavailableError("it restarts");
+      return absl::ResourceExhaustedError(Concat("packet ", ack.sequence, " got status ",
+                                                 static_cast<int>(ack.replies[i]),
+                                                 ". The server's log says more"));
     }
-    if (ack.sequence != unacknowledged_.front()) {
+    if (ack.sequence != packets_.front().sequence) {
       return absl::InternalError(Concat("packet ", ack.sequence, " was acknowledged in place of ",
-                                        unacknowledged_.front()));
+                                        packets_.front().sequence));
     }
-    unacknowledged_.pop_front();
+    acknowledged_ = packets_.front().end;
+    packets_.pop_front();
+    --in_flight_;
   }
   return absl::OkStatus();
 }

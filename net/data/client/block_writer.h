@@ -4,57 +4,72 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 
 #include "net/data/client/connection.h"
 #include "net/data/operation.h"
 
 namespace jfs::net::data {
 
-// Writes one block, or the next bytes of one, to a data server. Many packets are on their way at
-// the same time. After an error, some of the bytes may be in the block. Errors are those of
-// Connection, and
-//   FailedPrecondition  the server's refusal, with its words
-//   ResourceExhausted   the server could not store a packet
+// Sends the bytes of one block through a write pipeline, with many packets in flight. It keeps each
+// packet until all servers have acknowledged it, so after an error the caller can Connect to
+// another pipeline and repeat the call. Errors are those of Connection, and
+//   FailedPrecondition  a server's refusal, with its message
+//   ResourceExhausted   a server could not store a packet
 class BlockWriter {
  public:
-  // How often a writer without data has to call KeepAlive. HDFS's clients send heartbeats as often.
+  // How often an idle writer has to call KeepAlive. HDFS's clients send heartbeats as often.
   static constexpr Duration kHeartbeatEvery = 30 * kSecond;
 
-  // Begins to write after the first request.min_bytes bytes.
-  static absl::StatusOr<BlockWriter> Begin(const WriteBlock& request, Connection connection);
+  // The block has `bytes` bytes already.
+  explicit BlockWriter(uint64_t bytes) : acknowledged_(bytes), queued_(bytes) {}
 
-  // Adds bytes. Waits only if too many packets are not acknowledged yet.
-  absl::Status Write(std::string_view data);
-  // Sends what is collected, and tells the server that the client is still there.
+  // Sets up the pipeline of `server` and request.targets. Fills in the byte counts of the request.
+  absl::Status Connect(const HostPort& server, Duration timeout, WriteBlock request);
+
+  // Queues bytes, without any I/O.
+  void Add(std::string_view data);
+
+  // The next four require a successful Connect since the last error.
+
+  // Sends the full packets. Waits only while too many are unacknowledged.
+  absl::Status Send();
+  // Sends everything, and waits for its acknowledgement.
+  absl::Status Flush();
+  // Flushes, and sends a heartbeat.
   absl::Status KeepAlive();
-  // Ends the block. OK means that the server has stored it.
-  absl::Status Finish();
+  // Ends the block. OK means that it is in the block store. REQUIRES: a successful Flush.
+  absl::Status End();
 
-  // The length of the block, with the bytes that are not sent yet.
-  uint64_t bytes() const { return sent_ + collected_.size(); }
+  // The length of the block: with all queued bytes, and as far as the pipeline has acknowledged it.
+  uint64_t bytes() const { return queued_ + partial_.size(); }
+  uint64_t acknowledged() const { return acknowledged_; }
+  // The position in the pipeline of the server that caused the last error.
+  size_t failed_server() const { return failed_server_; }
 
  private:
-  BlockWriter(const WriteBlock& request, Connection connection)
-      : connection_(std::move(connection)), format_(request.checksum), sent_(request.min_bytes) {}
-  absl::Status SendPacket(PacketHeader header, std::string_view data);
-  absl::Status SendCollected();
-  // Reads acknowledgements until at most `most` packets are without one. Reads more if they are
-  // there.
-  absl::Status AwaitAcks(size_t most);
-  // The size of a full packet at this place.
-  size_t PacketBytes() const;
+  struct Packet {
+    int64_t sequence = 0;
+    uint64_t end = 0;  // the length of the block with this packet
+    std::string encoded;
+  };
 
-  Connection connection_;
-  blocks::SumFormat format_;
-  uint64_t sent_;          // the block has so many bytes, and collected_ comes next
-  std::string collected_;  // less than a packet
+  void Queue(PacketHeader header, std::string_view data);
+  // Reads acknowledgements until at most `most` packets are in flight, and those that have arrived.
+  absl::Status AwaitAcks(size_t most);
+
+  std::optional<Connection> connection_;
+  size_t failed_server_ = 0;
+  uint64_t acknowledged_;
+  uint64_t queued_;      // the length of the block with all of packets_
+  std::string partial_;  // less than a packet
   int64_t sequence_ = 0;
-  std::deque<int64_t> unacknowledged_;
+  std::deque<Packet> packets_;  // unacknowledged
+  size_t in_flight_ = 0;        // the first ones of packets_, sent on this connection
 };
 
 }  // namespace jfs::net::data

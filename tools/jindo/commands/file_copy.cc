@@ -24,7 +24,6 @@ class CountedSource : public ByteSource {
     return piece;
   }
   bool Await(Duration patience) override { return source_->Await(patience); }
-  bool GoTo(uint64_t offset) override { return source_->GoTo(offset); }
 
  private:
   ByteSource* const source_;

@@ -21,7 +21,6 @@ class InflatedSource : public ByteSource {
   InflatedSource& operator=(const InflatedSource&) = delete;
 
   Answer<std::string_view> Next() override;
-  bool GoTo(uint64_t /*offset*/) override { return false; }
 
  private:
   const std::unique_ptr<ByteSource> compressed_;

@@ -1,0 +1,149 @@
+#include "net/client/write_pipeline.h"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <thread>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "net/client/data_servers.h"
+
+namespace jfs::net::client {
+namespace {
+
+using net::data::BlockWriter;
+
+// A server times out on its successor before the client does on it, and so names the right one.
+Duration TimeoutOf(const LocatedBlock& block) {
+  return kDataServerPatience + block.locs_size() * (5 * kSecond);
+}
+
+// Returns all servers but the first.
+std::vector<net::data::Target> TargetsOf(const LocatedBlock& block) {
+  std::vector<net::data::Target> targets;
+  for (int i = 1; i < block.locs_size(); ++i) {
+    const auto& id = block.locs(i).id();
+    targets.push_back({Concat(id.ipaddr(), ":", id.xferport()), block.locs(i).SerializeAsString()});
+  }
+  return targets;
+}
+
+}  // namespace
+
+WritePipeline::WritePipeline(FileSystem* fs, const FileSystem::OpenFile* file, LocatedBlock block,
+                             std::vector<DataServerInfo>* excluded)
+    : fs_(fs),
+      file_(file),
+      excluded_(excluded),
+      block_(std::move(block)),
+      writer_(block_.b().numbytes()) {}
+
+Outcome WritePipeline::Create() {
+  const absl::Status connected = Connect(Stage::kCreate, /*new_stamp=*/0);
+  return connected.ok() ? Outcome() : Blame(connected);
+}
+
+Outcome WritePipeline::Append() { return Recover(Stage::kAppend, absl::OkStatus()); }
+
+Outcome WritePipeline::Write(std::string_view data) {
+  writer_.Add(data);
+  return Persist(&BlockWriter::Send);
+}
+
+Outcome WritePipeline::KeepAlive() { return Persist(&BlockWriter::KeepAlive); }
+
+Outcome WritePipeline::Finish() {
+  // A server that has ended the block takes no packet again, so none may be unacknowledged then.
+  if (Outcome failed = Persist(&BlockWriter::Flush)) return failed;
+  absl::Status ended = writer_.End();
+  return ended.ok() ? Outcome() : Recover(Stage::kCloseRecovery, std::move(ended));
+}
+
+BlockName WritePipeline::name() const {
+  BlockName name = block_.b();
+  name.set_numbytes(writer_.bytes());
+  return name;
+}
+
+Outcome WritePipeline::Persist(absl::Status (BlockWriter::*step)()) {
+  while (true) {
+    absl::Status status = (writer_.*step)();
+    if (status.ok()) return std::nullopt;
+    if (Outcome failed = Recover(Stage::kStreamingRecovery, std::move(status))) return failed;
+  }
+}
+
+Outcome WritePipeline::Recover(Stage stage, absl::Status failure) {
+  if (std::exchange(retried_at_, writer_.acknowledged()) != writer_.acknowledged()) retries_ = 0;
+  block_.mutable_b()->set_numbytes(writer_.acknowledged());
+  BlockName renewed;
+  do {
+    if (!failure.ok()) {
+      Failure blamed = Blame(failure);
+      if (block_.locs_size() > 1) {
+        block_.mutable_locs()->DeleteSubrange(static_cast<int>(FailedServer()), 1);
+        if (block_.locs_size() == 1 && stage != Stage::kCloseRecovery) AddReplacement();
+      } else if (retries_ < std::size(kWriterBackoff)) {
+        std::this_thread::sleep_for(std::chrono::microseconds(kWriterBackoff[retries_++]));
+      } else {
+        return blamed;
+      }
+      if (stage == Stage::kAppend) stage = Stage::kAppendRecovery;
+    }
+    const Answer<LocatedBlock> stamped = fs_->UpdateBlockForPipeline(block_.b());
+    if (!stamped.ok()) return stamped.failure();
+    renewed = stamped->b();
+    *block_.mutable_blocktoken() = stamped->blocktoken();
+    failure = Connect(stage, renewed.generationstamp());
+  } while (!failure.ok());
+  if (Outcome failed = fs_->UpdatePipeline(block_, renewed)) return failed;
+  *block_.mutable_b() = renewed;
+  return std::nullopt;
+}
+
+absl::Status WritePipeline::Connect(Stage stage, uint64_t new_stamp) {
+  return writer_.Connect(DataAddressOf(block_.locs(0)), TimeoutOf(block_),
+                         {.block = BlockOf(block_.b()),
+                          .client_name = fs_->client_name(),
+                          .token = block_.blocktoken().identifier(),
+                          .password = block_.blocktoken().password(),
+                          .stage = stage,
+                          .latest_generation_stamp = new_stamp,
+                          .size_hint = file_->block_size,
+                          .targets = TargetsOf(block_)});
+}
+
+size_t WritePipeline::FailedServer() const {
+  return std::min<size_t>(writer_.failed_server(), block_.locs_size() - 1);
+}
+
+Failure WritePipeline::Blame(const absl::Status& failure) {
+  const DataServerInfo& server = block_.locs(static_cast<int>(FailedServer()));
+  const auto same = [&](const DataServerInfo& other) {
+    return other.id().datanodeuuid() == server.id().datanodeuuid();
+  };
+  if (std::ranges::none_of(*excluded_, same)) excluded_->push_back(server);
+  return {.exception_class = "java.io.IOException",
+          .message = Concat("The data server ", DataAddressOf(server).ToString(),
+                            " has failed: ", MessageOf(failure))};
+}
+
+void WritePipeline::AddReplacement() {
+  Answer<LocatedBlock> longer = fs_->GetAdditionalDatanode(*file_, block_, *excluded_);
+  if (!longer.ok() || longer->locs_size() != 2) return;
+  auto source = net::data::Connection::Open(DataAddressOf(block_.locs(0)), TimeoutOf(*longer));
+  if (!source.ok()) return;
+  const absl::StatusOr<net::data::Answer> copied =
+      source->Begin(net::data::TransferBlock{.block = BlockOf(block_.b()),
+                                             .client_name = fs_->client_name(),
+                                             .token = longer->blocktoken().identifier(),
+                                             .password = longer->blocktoken().password(),
+                                             .min_bytes = writer_.acknowledged(),
+                                             .targets = TargetsOf(*longer)});
+  if (copied.ok() && copied->status == net::data::TransferStatus::kSuccess) {
+    *block_.add_locs() = longer->locs(1);
+  }
+}
+
+}  // namespace jfs::net::client

@@ -1,0 +1,69 @@
+#ifndef NET_CLIENT_WRITE_PIPELINE_H_
+#define NET_CLIENT_WRITE_PIPELINE_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/status.h"
+
+#include "core/base/time.h"
+#include "net/client/answer.h"
+#include "net/client/file_system.h"
+#include "net/data/client/block_writer.h"
+
+namespace jfs::net::client {
+
+// The pauses between attempts at the last data server that is left. One restarts in a few seconds.
+inline constexpr Duration kWriterBackoff[] = {0, kSecond, 2 * kSecond, 4 * kSecond, 8 * kSecond};
+
+// Writes one block to all its data servers, with the pipeline recovery of HDFS's client: if a
+// server fails, the others continue under a new generation stamp. If only one is left, the masters
+// are asked for a replacement, but the write also continues without one.
+//
+// After a failure, the block stays open until the lease is recovered. For one thread.
+class WritePipeline {
+ public:
+  // `block` has at least one location. Servers that fail are added to `*excluded`. The pointers
+  // must outlive this object.
+  WritePipeline(FileSystem* fs, const FileSystem::OpenFile* file, LocatedBlock block,
+                std::vector<DataServerInfo>* excluded);
+
+  // Call one of these first. Create makes one attempt, because a new block can be abandoned.
+  Outcome Create();
+  Outcome Append();
+
+  Outcome Write(std::string_view data);
+  // See BlockWriter::kHeartbeatEvery.
+  Outcome KeepAlive();
+  // Success means that the block is in the block store.
+  Outcome Finish();
+
+  // The block with its present generation stamp and length.
+  BlockName name() const;
+
+ private:
+  using Stage = net::data::WriteStage;
+
+  // Repeats `step` on a recovered pipeline until it succeeds.
+  Outcome Persist(absl::Status (net::data::BlockWriter::*step)());
+  // Sets up a pipeline under a new generation stamp. `failure` is that of the last one, or OK.
+  Outcome Recover(Stage stage, absl::Status failure);
+  absl::Status Connect(Stage stage, uint64_t new_stamp);
+  Failure Blame(const absl::Status& failure);
+  void AddReplacement();
+  size_t FailedServer() const;
+
+  FileSystem* const fs_;
+  const FileSystem::OpenFile* const file_;
+  std::vector<DataServerInfo>* const excluded_;
+  LocatedBlock block_;  // as the masters know it. Its locations are the pipeline
+  net::data::BlockWriter writer_;
+  size_t retries_ = 0;       // at the last server, since the write made progress
+  uint64_t retried_at_ = 0;  // the acknowledged length then
+};
+
+}  // namespace jfs::net::client
+
+#endif  // NET_CLIENT_WRITE_PIPELINE_H_
