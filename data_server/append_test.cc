@@ -21,7 +21,7 @@ using testing::HasSubstr;
 net::data::WriteBlock RequestWithNewStamp(ClientBlock* block, WriteStage stage) {
   block->open = true;
   net::data::WriteBlock request = WriteRequest(*block, stage);
-  request.latest_generation_stamp = ++block->generation_stamp;
+  RaiseStamp(block, &request);
   return request;
 }
 

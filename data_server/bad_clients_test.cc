@@ -141,7 +141,16 @@ TEST_F(BadClientsTest, TokensThatFitNothing) {
 
   write.token = blocks::EncodeBlockToken(good);
   EXPECT_THAT(Refusal(write), HasSubstr("not one of a block that is being written"));
-  write.token = blocks::EncodeBlockToken({.cluster = good.cluster, .ns = 12345, .open = true});
+  const ClientBlock open = NewBlock();
+  for (const uint64_t stamp : {open.generation_stamp + 1, uint64_t{1} << 62}) {
+    net::data::WriteBlock forged = WriteRequest(open, WriteStage::kCreate);
+    forged.latest_generation_stamp = stamp;
+    EXPECT_THAT(Refusal(forged), HasSubstr("the block token is for generation stamp"));
+  }
+  write.token = blocks::EncodeBlockToken({.cluster = good.cluster,
+                                          .ns = 12345,
+                                          .open = true,
+                                          .generation_stamp = write.block.generation_stamp});
   EXPECT_THAT(Refusal(write), HasSubstr("namespace 12345"));
   read.token = changed([](auto& token) { token.object.volume = 99; });
   EXPECT_THAT(Refusal(read), HasSubstr("volume 99"));

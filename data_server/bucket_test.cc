@@ -76,6 +76,27 @@ TEST_F(BucketTest, LargeBlocksAndFaults) {
   EXPECT_TRUE(std::string_view(Stored(&block)).substr(0, data.size() + 4) == data + "more");
 }
 
+TEST_F(BucketTest, TheCacheHidesNeitherCorruptionNorItsRepair) {
+  const std::string data = RandomBytes(10'000, 3);
+  ClientBlock block = server_.NewBlock();
+  ASSERT_EQ(WriteNew(server_.data_port(), block, data), absl::OkStatus());
+  const std::string good = Stored(&block);
+  const std::string path =
+      "/bucket/dir/" + server_.ObjectName(block.id, block.object.volume, block.object.stamp);
+  std::string flipped = good;
+  flipped[5] ^= 1;
+  for (const std::string& bad : {flipped, good.substr(0, 5000)}) {
+    ASSERT_TRUE(Read(block, 0, data.size()) == data);
+    service_.Put(path, bad);
+    net::data::ReadBlock check = ReadRequest(block, 0, data.size());
+    check.client_name = net::data::kFsckClient;
+    DataClient client(server_.data_port());
+    EXPECT_FALSE(ReadRange(check, &client).ok());
+    service_.Put(path, good);
+  }
+  EXPECT_TRUE(Read(block, 0, data.size()) == data);
+}
+
 // Attempts can take nearly a minute, and the writer waits for them.
 TEST_F(BucketTest, WritersGoOnWithoutTheStore) {
   const std::string data = RandomBytes(12 << 20, 2);

@@ -103,11 +103,11 @@ void ObjectCache::Use(const Object& object, uint64_t more_bytes) {
   }
 }
 
-void ObjectCache::Forget(const Object& object) {
+void ObjectCache::Evict(const std::string& name) {
   const std::lock_guard lock(mutex_);
-  const auto known = objects_.find(object.name);
-  if (known == objects_.end() || known->second.get() != &object) return;
-  object.directory->index.Remove(object.name);
+  const auto known = objects_.find(name);
+  if (known == objects_.end()) return;
+  known->second->directory->index.Remove(name);
   objects_.erase(known);
 }
 
@@ -210,7 +210,7 @@ absl::Status ObjectCache::Read(const std::shared_ptr<blocks::ObjectStore>& store
     if (read.ok()) read = ReadPage(*object, page, at, part, to + (at - offset));
     if (!read.ok()) {
       // Whatever is wrong here, the store can have the bytes. If not, its error is the right one.
-      Forget(*object);
+      Evict(name);
       return store->Read(name, offset, length, to);
     }
     at += part;

@@ -27,8 +27,9 @@ namespace jfs::data_server {
 // it asks for. So the cache fetches pages of 1 MiB, and fetches the next ones ahead of a reader
 // that goes on and on.
 //
-// It begins empty, and never has anything that is not in the bucket. Objects do not change, so it
-// is always right. Any thread may call any function.
+// It begins empty, and never has anything that is not in the bucket. Objects change only by
+// corruption and its repair, and whoever suspects that evicts them. Any thread may call any
+// function.
 class ObjectCache {
  public:
   // The error names a directory that cannot be used. REQUIRES: there is one.
@@ -43,6 +44,9 @@ class ObjectCache {
   // REQUIRES: length > 0.
   absl::Status Read(const std::shared_ptr<blocks::ObjectStore>& store, const std::string& name,
                     uint64_t object_bytes, uint64_t offset, uint64_t length, char* to);
+
+  // The next read of this object goes to the store.
+  void Evict(const std::string& name);
 
   uint64_t bytes();  // in all directories
 
@@ -83,7 +87,6 @@ class ObjectCache {
   // Reads within one page. DataLoss if the file has other bytes than were written.
   static absl::Status ReadPage(const Object& object, uint64_t page, uint64_t offset,
                                uint64_t length, char* to);
-  void Forget(const Object& object);
   // Notes a use, and that the cache has `more_bytes` more of the object. Drops what must go.
   // REQUIRES: the mutex is held, and the object is in `objects_`.
   void Use(const Object& object, uint64_t more_bytes);

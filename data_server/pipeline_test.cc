@@ -198,7 +198,8 @@ TEST_F(PipelineTest, AReplacementGetsTheReplicaAndJoins) {
   block.bytes = 150'100;
   net::data::WriteBlock request = Request(block, WriteStage::kStreamingRecovery);
   request.max_bytes = data.size();
-  request.latest_generation_stamp = block.generation_stamp + 1;
+  ClientBlock renewed = block;
+  RaiseStamp(&renewed, &request);
   block.bytes = 0;
   BlockWriting alone(first_.data_port(), WriteRequest(block, WriteStage::kCreate));
   ASSERT_EQ(alone.Begin(), absl::OkStatus());

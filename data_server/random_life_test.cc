@@ -65,7 +65,7 @@ class Life {
     request.min_bytes = acked_;
     request.max_bytes = data_.size();
     if (stage != WriteStage::kCreate && random_.Chance(1, 2)) {
-      request.latest_generation_stamp = ++block_.generation_stamp;
+      RaiseStamp(&block_, &request);
     }
     writing_ = std::make_unique<BlockWriting>(server_->data_port(), request);
     ASSERT_EQ(writing_->Begin(), absl::OkStatus()) << acked_ << " to " << data_.size();

@@ -146,6 +146,9 @@ absl::Status ReadBlock(const Services& services, const net::data::ReadBlock& req
                                                request.offset, " on")),
                   stream);
   }
+  if (request.client_name == net::data::kFsckClient) {
+    if (const absl::Status intact = reader->Recheck(); !intact.ok()) return Refuse(intact, stream);
+  }
   const SumFormat format =
       request.send_checksums ? kStoredFormat : SumFormat{SumType::kNone, kChunkBytes};
   const uint64_t begin = length == 0 ? end : request.offset / kChunkBytes * kChunkBytes;
@@ -174,9 +177,9 @@ absl::Status ChecksumBlock(const Services& services, const net::data::BlockCheck
           stream);
     }
     std::string sums;
-    if (const absl::Status read = reader->ReadSums(bytes, &sums); !read.ok()) {
-      return Refuse(read, stream);
-    }
+    absl::Status read = reader->Recheck();  // fsck asks for this digest
+    if (read.ok()) read = reader->ReadSums(bytes, &sums);
+    if (!read.ok()) return Refuse(read, stream);
     absl::StatusOr<std::string> md5 = Md5(sums);
     if (!md5.ok()) return Refuse(md5.status(), stream);
     digest = *std::move(md5);

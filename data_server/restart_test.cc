@@ -69,7 +69,7 @@ TEST_F(RestartTest, WritersAreToldAndGoOn) {
   ASSERT_EQ(server_.Serve(), absl::OkStatus());
   block.bytes = 700;
   net::data::WriteBlock request = WriteRequest(block, WriteStage::kStreamingRecovery);
-  request.latest_generation_stamp = ++block.generation_stamp;
+  RaiseStamp(&block, &request);
   BlockWriting second(server_.data_port(), request);
   ASSERT_EQ(second.Begin(), absl::OkStatus());
   ASSERT_EQ(second.Write(data.substr(700)), absl::OkStatus());

@@ -47,6 +47,7 @@ absl::StatusOr<std::vector<blocks::StoreConfig>> OpenStores(
     stores.back().cached_read = [cache, store = *store](auto&&... arguments) {
       return cache->Read(store, arguments...);
     };
+    stores.back().evict = [cache](const std::string& name) { cache->Evict(name); };
   }
   return stores;
 }

@@ -31,7 +31,7 @@ class TroubleTest : public ServerTest {
   // Ends a block whose bytes are all there.
   static absl::Status Close(uint16_t port, ClientBlock* block) {
     net::data::WriteBlock request = WriteRequest(*block, WriteStage::kCloseRecovery);
-    request.latest_generation_stamp = ++block->generation_stamp;
+    RaiseStamp(block, &request);
     return BlockWriting(port, request).Begin();
   }
 };

@@ -106,7 +106,7 @@ constexpr KeyInfo kKeys[] = {
      "seconds after which the files of a silent writer are closed; another client may take a file "
      "over after 60"},
     {"dfs.blocksize", "134217728", "default block size told to clients"},
-    {"dfs.replication", "1", "default replication told to clients"},
+    {"dfs.replication", "3", "default replication told to clients"},
     {"fs.trash.interval", "0",
      "minutes that deleted files stay in the trash at least; then the leader deletes them; 0: no "
      "trash"},

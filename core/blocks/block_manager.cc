@@ -215,6 +215,7 @@ uint32_t BlockManager::WritersReplication(uint32_t replication) const {
 BlockToken BlockManager::MakeToken(ns::NamespaceId ns, ns::InodeId file, const ns::Block& block,
                                    bool open) const {
   BlockToken token{.cluster = cluster_, .ns = ns, .file_id = file, .open = open};
+  if (open) token.generation_stamp = block.generation_stamp;
   if (!block.object.exists()) return token;
   token.object = block.object;
   token.bytes = std::min(block.bytes, block.object.bytes);

@@ -103,6 +103,8 @@ absl::StatusOr<BlockReader> BlockReader::Open(const Context& context, const Bloc
 
 absl::Status BlockReader::Corrupt(std::string_view how) const {
   if (context_ != nullptr) context_->suspects->Add({file_id_, id_});
+  // An operator may put the object back.
+  if (volume_ != nullptr) volume_->config().evict(object_name());
   const std::string what = volume_ == nullptr
                                ? Concat("the replica of block ", id_)
                                : Concat("object ", object_name(), " in ", volume_->config().uri);
@@ -204,6 +206,16 @@ absl::Status BlockReader::Read(uint64_t begin, uint64_t end, Piece* piece) {
   return absl::OkStatus();
 }
 
+absl::Status BlockReader::Recheck() {
+  if (replica_.has_value()) return absl::OkStatus();
+  return Follow(bytes_, [&]() -> absl::Status {
+    volume_->config().evict(object_name());
+    JFS_ASSIGN_OR_RETURN(const uint64_t size, volume_->store().SizeOf(object_name()));
+    if (size == ObjectBytes(object_.bytes)) return VerifyObject();
+    return Corrupt(Concat("it has ", size, " bytes instead of ", ObjectBytes(object_.bytes)));
+  });
+}
+
 absl::Status BlockReader::ReadSums(uint64_t bytes, std::string* sums) {
   CHECK(bytes <= bytes_);
   JFS_RETURN_IF_ERROR(Follow(bytes_, [&]() -> absl::Status {
@@ -211,9 +223,7 @@ absl::Status BlockReader::ReadSums(uint64_t bytes, std::string* sums) {
     const uint64_t whole = all ? ChunksOf(bytes) : bytes / kChunkBytes;
     sums->resize(whole * kSumBytes);
     if (replica_.has_value()) return replica_->files->ReadSums(0, whole, sums->data());
-    // fsck relies on this: it has to reach the store, whatever the cache has.
-    JFS_RETURN_IF_ERROR(volume_->store().SizeOf(object_name()).status());
-    JFS_RETURN_IF_ERROR(VerifyObject());
+    if (!volume_->IsVerified(object_.stamp)) JFS_RETURN_IF_ERROR(VerifyObject());
     return whole == 0 ? absl::OkStatus() : ReadObject(object_.bytes, sums->size(), sums->data());
   }));
   if (sums->size() == ChunksOf(bytes) * kSumBytes) return absl::OkStatus();

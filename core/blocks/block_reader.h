@@ -57,6 +57,9 @@ class BlockReader {
   absl::Status Read(uint64_t begin, uint64_t end, Piece* piece);
   // Reads only the checksums of the first `bytes` bytes. REQUIRES: bytes <= bytes().
   absl::Status ReadSums(uint64_t bytes, std::string* sums);
+  // Checks size and footer of the object in the store, and drops what the cache has of it. Later
+  // reads then show the present state of the store, which fsck relies on.
+  absl::Status Recheck();
   // Compares the data of a piece with its checksums.
   absl::Status Verify(uint64_t begin, const Piece& piece) const;
 

@@ -20,6 +20,7 @@ std::string EncodeBlockToken(const BlockToken& token) {
   out.Varint(token.ns);
   out.Varint(token.file_id);
   out.Bool(token.open);
+  if (token.open) out.Varint(token.generation_stamp);
   out.Varint(token.object.volume);
   if (!token.object.exists()) return bytes;
   out.Varint(token.object.stamp);
@@ -38,6 +39,7 @@ std::optional<BlockToken> DecodeBlockToken(std::string_view bytes) {
   token.ns = static_cast<ns::NamespaceId>(in.VarintUpTo(UINT32_MAX));
   token.file_id = in.Varint();
   token.open = in.Bool();
+  if (token.open) token.generation_stamp = in.Varint();
   token.object.volume = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
   if (token.object.exists()) {
     token.object.stamp = in.Varint();

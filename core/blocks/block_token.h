@@ -18,10 +18,11 @@ struct BlockToken {
   uint64_t cluster = 0;  // see ClusterOf
   ns::NamespaceId ns = 0;
   ns::InodeId file_id = 0;
-  bool open = false;    // the block is being written
-  ns::Object object;    // that stores the block, if there is one
-  uint64_t volume = 0;  // TagOf the volume with the object
-  uint64_t bytes = 0;   // of the object that belong to the block
+  bool open = false;              // the block is being written
+  ns::Object object;              // that stores the block, if there is one
+  uint64_t volume = 0;            // TagOf the volume with the object
+  uint64_t bytes = 0;             // of the object that belong to the block
+  uint64_t generation_stamp = 0;  // if `open`: the one under which its holder may write
   friend bool operator==(const BlockToken&, const BlockToken&) = default;
 };
 

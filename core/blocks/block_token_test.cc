@@ -10,7 +10,11 @@ namespace {
 TEST(BlockTokenTest, ReadsWhatItWrites) {
   const BlockToken tokens[] = {
       {},
-      {.cluster = UINT64_MAX, .ns = 1, .file_id = 16386, .open = true},
+      {.cluster = UINT64_MAX,
+       .ns = 1,
+       .file_id = 16386,
+       .open = true,
+       .generation_stamp = UINT64_MAX},
       {.ns = 3, .object = {.volume = 2, .stamp = 1'000'001, .bytes = 1, .crc32c = 0xffffffff}},
       {.ns = UINT32_MAX,
        .file_id = UINT64_MAX,

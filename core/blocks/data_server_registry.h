@@ -59,6 +59,8 @@ class DataServerRegistry {
  public:
   // A server without a heartbeat for so long is dead.
   static constexpr Duration kSilence = 20 * kSecond;
+  // A master hears from every live server within this time: three heartbeats.
+  static constexpr Duration kSettling = 6 * kSecond;
   // While no server is alive, one is expected back for so long.
   static constexpr Duration kAwaited = 5 * 60 * kSecond;
   // Dead servers are shown for so long.
@@ -89,6 +91,8 @@ class DataServerRegistry {
   bool exist() const { return last_heard_ != Micros(); }
   // Returns whether no server is ready, but one is expected soon.
   bool awaited() const { return CountReady() == 0 && exist() && now_ < last_heard_ + kAwaited; }
+  // Returns whether this master has listened long enough to have heard from every live server.
+  bool settled() const { return now_ >= listening_since_ + kSettling; }
   size_t CountReady() const;
 
   // Returns for how long a server has certainly sent no heartbeat. Time in which this master did

@@ -29,6 +29,8 @@ struct StoreConfig {
   std::function<absl::Status(const std::string& name, uint64_t object_bytes, uint64_t offset,
                              uint64_t length, char* to)>
       cached_read = nullptr;
+  // Drops an object from that cache.
+  std::function<void(const std::string& name)> evict = [](const std::string&) {};
 };
 
 // Each volume has this object from the beginning. A store without it is another one than that of

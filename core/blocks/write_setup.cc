@@ -29,8 +29,20 @@ Duration DownstreamTimeout(const Context& context, const WriteOperation& operati
 
 absl::Status CheckWriter(const Context& context, const WriteOperation& operation) {
   JFS_RETURN_IF_ERROR(context.CheckToken(operation.token));
-  if (operation.token.open) return absl::OkStatus();
-  return absl::InvalidArgumentError("the block token is not one of a block that is being written");
+  if (!operation.token.open) {
+    return absl::InvalidArgumentError(
+        "the block token is not one of a block that is being written");
+  }
+  // With a higher stamp, an earlier writer could displace the present one. With one of another
+  // lineage, anybody could fill lost+found. A transfer comes with the token of a later stamp.
+  const WriteRequest& request = operation.request;
+  const uint64_t stamp = std::max(request.generation_stamp, request.new_generation_stamp);
+  const uint64_t granted = operation.token.generation_stamp;
+  if (stamp == granted || (stamp < granted && IsOwnStamp(context.volumes->self(), stamp))) {
+    return absl::OkStatus();
+  }
+  return absl::PermissionDeniedError(
+      Concat("the block token is for generation stamp ", granted, ", not ", stamp));
 }
 
 // The steps from the operation to a replica and a pipeline that are ready for packets.

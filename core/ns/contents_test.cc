@@ -232,6 +232,18 @@ TEST_F(ContentsTest, ALateObjectDoesNotHideTheNextWriter) {
   EXPECT_EQ(Outcome(world_.Run(RecoverLease{"/f", "y"})), "false") << "server t can have more";
 }
 
+TEST_F(ContentsTest, AnAppendCannotShortenTheObject) {
+  const InodeId file = Write("/f", {100});
+  const Object before = BlocksOf("/f")[0].object;
+  const Block last =
+      *std::get<AppendPoint>(world_.Run(Append{"/f", "w", false, 0, "s"}).value).last_block;
+  for (const Object& object : {Object{}, NewObject(99)}) {
+    EXPECT_EQ(world_.Run(StoreBlock{file, last.id, last.generation_stamp, object}).code,
+              Code::kBlockNotWritten);
+  }
+  EXPECT_EQ(BlocksOf("/f")[0].object, before);
+}
+
 TEST_F(ContentsTest, AnAppendReplacesTheObject) {
   const InodeId file = Write("/f", {100});
   const Object before = BlocksOf("/f")[0].object;

@@ -19,7 +19,13 @@ std::string TokenOf(const ClientBlock& block, bool open) {
                                    .open = open,
                                    .object = block.object,
                                    .volume = block.cluster,
-                                   .bytes = std::min(block.bytes, block.object.bytes)});
+                                   .bytes = std::min(block.bytes, block.object.bytes),
+                                   .generation_stamp = open ? block.generation_stamp : 0});
+}
+
+void RaiseStamp(ClientBlock* block, net::data::WriteBlock* request) {
+  request->latest_generation_stamp = ++block->generation_stamp;
+  request->token = TokenOf(*block, /*open=*/true);
 }
 
 net::data::WriteBlock WriteRequest(const ClientBlock& block, net::data::WriteStage stage) {

@@ -27,6 +27,8 @@ struct ClientBlock {
 
 // Returns the block token that the masters give out. The object is in the first volume.
 std::string TokenOf(const ClientBlock& block, bool open);
+// Gives a request the next generation stamp and its token, as a pipeline recovery does.
+void RaiseStamp(ClientBlock* block, net::data::WriteBlock* request);
 // Return requests as clients send them.
 net::data::WriteBlock WriteRequest(const ClientBlock& block, net::data::WriteStage stage);
 net::data::ReadBlock ReadRequest(const ClientBlock& block, uint64_t offset, uint64_t length);

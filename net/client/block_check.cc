@@ -26,7 +26,7 @@ absl::Status ReadChecksums(const LocatedBlock& block, data::Connection* connecti
 absl::Status ReadBytes(const LocatedBlock& block, data::Connection* connection, uint64_t* offset) {
   JFS_ASSIGN_OR_RETURN(data::BlockReader reader,
                        data::BlockReader::Begin({.block = BlockOf(block.b()),
-                                                 .client_name = "fsck",
+                                                 .client_name = std::string(data::kFsckClient),
                                                  .token = block.blocktoken().identifier(),
                                                  .password = block.blocktoken().password(),
                                                  .offset = *offset,

@@ -181,6 +181,7 @@ Outcome FileSystem::CreateEmpty(const std::string& path, const NewFile& file) {
 }
 
 Answer<FileSystem::OpenFile> FileSystem::Create(const std::string& path, const NewFile& file) {
+  lease_renewed_ = std::chrono::steady_clock::now();
   hdfs::CreateRequestProto request;
   request.set_src(path);
   request.mutable_masked()->set_perm(file.mode);
@@ -206,6 +207,7 @@ Answer<FileSystem::OpenFile> FileSystem::Create(const std::string& path, const N
 
 Answer<FileSystem::OpenFile> FileSystem::Append(const std::string& path, bool new_block,
                                                 LocatedBlock* last) {
+  lease_renewed_ = std::chrono::steady_clock::now();
   hdfs::AppendRequestProto request;
   request.set_src(path);
   request.set_clientname(channel_->client_name());
@@ -285,10 +287,14 @@ Answer<bool> FileSystem::Complete(const OpenFile& file, const BlockName* last) {
   return response->result();
 }
 
-Outcome FileSystem::RenewLease() {
+void FileSystem::KeepLease() {
+  // Another client may take a file over 60 s after the last renewal.
+  const auto now = std::chrono::steady_clock::now();
+  if (now - lease_renewed_ < std::chrono::seconds(20)) return;
+  lease_renewed_ = now;
   hdfs::RenewLeaseRequestProto request;
   request.set_clientname(channel_->client_name());
-  return Do<hdfs::RenewLeaseResponseProto>("renewLease", request);
+  (void)Do<hdfs::RenewLeaseResponseProto>("renewLease", request);
 }
 
 Answer<std::optional<Token>> FileSystem::GetDelegationToken(const std::string& renewer) {

@@ -1,6 +1,7 @@
 #ifndef NET_CLIENT_FILE_SYSTEM_H_
 #define NET_CLIENT_FILE_SYSTEM_H_
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -146,8 +147,9 @@ class FileSystem {
                                              const std::vector<DataServerInfo>& excluded);
   // Closes the file. `last` is null if it has no blocks. Returns false if it has to be tried again.
   Answer<bool> Complete(const OpenFile& file, const BlockName* last);
-  // Tells the masters that the client still writes its files.
-  Outcome RenewLease();
+  // Renews the lease of the open files if that is due. Call it at least every 30 s while one is
+  // open. If the lease is lost, the next call for the file says so.
+  void KeepLease();
   std::string client_name() const { return channel_->client_name(); }
 
   Answer<bool> Rename(const std::string& source, const std::string& target);
@@ -206,6 +208,7 @@ class FileSystem {
   template <typename Response>
   Outcome Do(std::string_view method, const google::protobuf::MessageLite& request);
   CallChannel* channel_;
+  std::chrono::steady_clock::time_point lease_renewed_;
 };
 
 // Returns the failure of a call, or nothing if it succeeded.

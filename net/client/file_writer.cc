@@ -9,7 +9,6 @@
 namespace jfs::net::client {
 namespace {
 
-constexpr Duration kRenewEvery = 30 * kSecond;  // leases can be taken away after 60 s
 // Java's clients ask the masters as often, if those want to wait for a data server.
 constexpr int kMostQuestions = 6;
 constexpr Duration kFirstQuestionPause = 400 * kMillisecond;
@@ -71,22 +70,12 @@ Outcome FileWriter::Write(std::string_view data) {
 }
 
 Outcome FileWriter::Await(ByteSource* source) {
-  RenewLease();
+  fs_->KeepLease();
   while (!source->Await(net::data::BlockWriter::kHeartbeatEvery)) {
-    RenewLease();
+    fs_->KeepLease();
     if (Outcome failed = pipeline_.has_value() ? pipeline_->KeepAlive() : Outcome()) return failed;
   }
   return std::nullopt;
-}
-
-void FileWriter::RenewLease() {
-  const auto now = std::chrono::steady_clock::now().time_since_epoch();
-  const uint64_t micros = std::chrono::duration_cast<std::chrono::microseconds>(now).count();
-  if (renewed_micros_ == 0) renewed_micros_ = micros;  // the file was just opened
-  if (micros - renewed_micros_ < kRenewEvery) return;
-  renewed_micros_ = micros;
-  // If the file is lost, the next call for it says so.
-  (void)fs_->RenewLease();
 }
 
 Outcome FileWriter::BeginBlock() {
@@ -110,7 +99,7 @@ Answer<LocatedBlock> FileWriter::AskForBlock() {
   Duration pause = kFirstQuestionPause;
   for (int question = 1;; ++question, pause *= 2) {
     Answer<LocatedBlock> block =
-        fs_->AddBlock(file_, previous_.has_value() ? &*previous_ : nullptr, excluded_);
+        fs_->AddBlock(file_, previous_.has_value() ? &*previous_ : nullptr, excluded_.List());
     const bool again = !block.ok() && question < kMostQuestions &&
                        block.failure().exception_class.ends_with("NotReplicatedYetException");
     if (!again) return block;

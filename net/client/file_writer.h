@@ -1,13 +1,11 @@
 #ifndef NET_CLIENT_FILE_WRITER_H_
 #define NET_CLIENT_FILE_WRITER_H_
 
-#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "net/client/answer.h"
 #include "net/client/byte_source.h"
@@ -42,15 +40,13 @@ class FileWriter {
   Outcome FinishBlock();
   // Waits for the source. A failure is that of the pipeline.
   Outcome Await(ByteSource* source);
-  void RenewLease();
   Outcome Close();
 
   FileSystem* const fs_;
   const FileSystem::OpenFile file_;
   std::optional<BlockName> previous_;   // the last block that is finished
   std::optional<LocatedBlock> partly_;  // the file's last block, which has room for more
-  uint64_t renewed_micros_ = 0;
-  std::vector<DataServerInfo> excluded_;  // servers that have failed
+  ExcludedServers excluded_;
   std::optional<WritePipeline> pipeline_;
 };
 

@@ -32,6 +32,14 @@ std::optional<ns::Object> FindObjectOf(const LocatedBlock& block) {
   return token.has_value() ? std::optional(token->object) : std::nullopt;
 }
 
+// Names the object that an operator has to put back. Only data servers know the volume's folder.
+std::string DescribeObject(const LocatedBlock& block) {
+  const std::optional<ns::Object> object = FindObjectOf(block);
+  if (!object.has_value() || !object->exists()) return "marked by a data server";
+  return Concat("a data server has marked its object ", absl::Hex(block.b().blockid()), "_",
+                absl::Hex(object->stamp));
+}
+
 bool IsBeingWritten(const LocatedBlocks& file, const LocatedBlock& block) {
   return !file.islastblockcomplete() && file.lastblock().b().blockid() == block.b().blockid();
 }
@@ -276,8 +284,8 @@ class FsckRun {
     damage.bytes += block.b().numbytes();
     if (!options_.list_corrupt) {
       Print(path, missing ? ": MISSING" : ": CORRUPT", " block ", name, " of ",
-            block.b().numbytes(), " B at offset ", block.offset(), health.why.empty() ? "" : ": ",
-            health.why);
+            block.b().numbytes(), " B at offset ", block.offset(), ": ",
+            health.why.empty() ? DescribeObject(block) : health.why);
     } else if (!options_.print(Concat(name, "\t", WithoutUnprintable(path)))) {
       cancelled_ = true;
     }

@@ -14,6 +14,9 @@ namespace {
 
 using net::data::BlockWriter;
 
+// Exclusions expire, so servers that keep failing could otherwise take turns for ever.
+constexpr size_t kMaxReplacements = 5;
+
 // A server times out on its successor before the client does on it, and so names the right one.
 Duration TimeoutOf(const LocatedBlock& block) {
   return kDataServerPatience + block.locs_size() * (5 * kSecond);
@@ -31,13 +34,28 @@ std::vector<net::data::Target> TargetsOf(const LocatedBlock& block) {
 
 }  // namespace
 
+void ExcludedServers::Add(const DataServerInfo& server, const absl::Status& failure) {
+  // Another timeout would cost a minute, so that server stays out as long as with Java's client.
+  // Trying any other again is cheap, and a rolling restart must not use up the servers.
+  const std::chrono::seconds duration(absl::IsDeadlineExceeded(failure) ? 600 : 10);
+  entries_[server.id().datanodeuuid()] = {server, std::chrono::steady_clock::now() + duration};
+}
+
+std::vector<DataServerInfo> ExcludedServers::List() const {
+  std::vector<DataServerInfo> servers;
+  for (const auto& [id, entry] : entries_) {
+    if (entry.until > std::chrono::steady_clock::now()) servers.push_back(entry.server);
+  }
+  return servers;
+}
+
 WritePipeline::WritePipeline(FileSystem* fs, const FileSystem::OpenFile* file, LocatedBlock block,
-                             std::vector<DataServerInfo>* excluded)
+                             ExcludedServers* excluded)
     : fs_(fs),
       file_(file),
       excluded_(excluded),
       block_(std::move(block)),
-      writer_(block_.b().numbytes()) {}
+      writer_(block_.b().numbytes(), [fs] { fs->KeepLease(); }) {}
 
 Outcome WritePipeline::Create() {
   const absl::Status connected = Connect(Stage::kCreate, /*new_stamp=*/0);
@@ -75,7 +93,8 @@ Outcome WritePipeline::Persist(absl::Status (BlockWriter::*step)()) {
 }
 
 Outcome WritePipeline::Recover(Stage stage, absl::Status failure) {
-  if (std::exchange(retried_at_, writer_.acknowledged()) != writer_.acknowledged()) retries_ = 0;
+  if (std::exchange(retried_at_, writer_.acknowledged()) != writer_.acknowledged())
+    retries_ = replacements_ = 0;
   block_.mutable_b()->set_numbytes(writer_.acknowledged());
   BlockName renewed;
   do {
@@ -83,7 +102,9 @@ Outcome WritePipeline::Recover(Stage stage, absl::Status failure) {
       Failure blamed = Blame(failure);
       if (block_.locs_size() > 1) {
         block_.mutable_locs()->DeleteSubrange(static_cast<int>(FailedServer()), 1);
-        if (block_.locs_size() == 1 && stage != Stage::kCloseRecovery) AddReplacement();
+        if (block_.locs_size() == 1 && stage != Stage::kCloseRecovery &&
+            replacements_++ < kMaxReplacements)
+          AddReplacement();
       } else if (retries_ < std::size(kWriterBackoff)) {
         std::this_thread::sleep_for(std::chrono::microseconds(kWriterBackoff[retries_++]));
       } else {
@@ -120,19 +141,17 @@ size_t WritePipeline::FailedServer() const {
 
 Failure WritePipeline::Blame(const absl::Status& failure) {
   const DataServerInfo& server = block_.locs(static_cast<int>(FailedServer()));
-  const auto same = [&](const DataServerInfo& other) {
-    return other.id().datanodeuuid() == server.id().datanodeuuid();
-  };
-  if (std::ranges::none_of(*excluded_, same)) excluded_->push_back(server);
+  excluded_->Add(server, failure);
   return {.exception_class = "java.io.IOException",
           .message = Concat("The data server ", DataAddressOf(server).ToString(),
                             " has failed: ", MessageOf(failure))};
 }
 
 void WritePipeline::AddReplacement() {
-  Answer<LocatedBlock> longer = fs_->GetAdditionalDatanode(*file_, block_, *excluded_);
+  Answer<LocatedBlock> longer = fs_->GetAdditionalDatanode(*file_, block_, excluded_->List());
   if (!longer.ok() || longer->locs_size() != 2) return;
-  auto source = net::data::Connection::Open(DataAddressOf(block_.locs(0)), TimeoutOf(*longer));
+  auto source = net::data::Connection::Open(DataAddressOf(block_.locs(0)), TimeoutOf(*longer),
+                                            [this] { fs_->KeepLease(); });
   if (!source.ok()) return;
   const absl::StatusOr<net::data::Answer> copied =
       source->Begin(net::data::TransferBlock{.block = BlockOf(block_.b()),

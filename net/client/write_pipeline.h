@@ -1,8 +1,11 @@
 #ifndef NET_CLIENT_WRITE_PIPELINE_H_
 #define NET_CLIENT_WRITE_PIPELINE_H_
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -18,6 +21,20 @@ namespace jfs::net::client {
 // The pauses between attempts at the last data server that is left. One restarts in a few seconds.
 inline constexpr Duration kWriterBackoff[] = {0, kSecond, 2 * kSecond, 4 * kSecond, 8 * kSecond};
 
+// The data servers that have failed a writer lately, and that it asks the masters to avoid.
+class ExcludedServers {
+ public:
+  void Add(const DataServerInfo& server, const absl::Status& failure);
+  std::vector<DataServerInfo> List() const;
+
+ private:
+  struct Entry {
+    DataServerInfo server;
+    std::chrono::steady_clock::time_point until;
+  };
+  std::map<std::string, Entry> entries_;  // by the id of the server
+};
+
 // Writes one block to all its data servers, with the pipeline recovery of HDFS's client: if a
 // server fails, the others continue under a new generation stamp. If only one is left, the masters
 // are asked for a replacement, but the write also continues without one.
@@ -28,7 +45,7 @@ class WritePipeline {
   // `block` has at least one location. Servers that fail are added to `*excluded`. The pointers
   // must outlive this object.
   WritePipeline(FileSystem* fs, const FileSystem::OpenFile* file, LocatedBlock block,
-                std::vector<DataServerInfo>* excluded);
+                ExcludedServers* excluded);
 
   // Call one of these first. Create makes one attempt, because a new block can be abandoned.
   Outcome Create();
@@ -57,11 +74,12 @@ class WritePipeline {
 
   FileSystem* const fs_;
   const FileSystem::OpenFile* const file_;
-  std::vector<DataServerInfo>* const excluded_;
+  ExcludedServers* const excluded_;
   LocatedBlock block_;  // as the masters know it. Its locations are the pipeline
   net::data::BlockWriter writer_;
-  size_t retries_ = 0;       // at the last server, since the write made progress
-  uint64_t retried_at_ = 0;  // the acknowledged length then
+  // Since the acknowledged length was `retried_at_`: attempts at the last server, and replacements.
+  size_t retries_ = 0, replacements_ = 0;
+  uint64_t retried_at_ = 0;
 };
 
 }  // namespace jfs::net::client

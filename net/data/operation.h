@@ -83,6 +83,9 @@ struct TransferBlock {
   friend bool operator==(const TransferBlock&, const TransferBlock&) = default;
 };
 
+// The client name with which fsck reads: data servers then bypass what they have cached.
+inline constexpr std::string_view kFsckClient = "fsck";
+
 struct ReadBlock {
   Block block;
   std::string client_name;

@@ -71,8 +71,11 @@ std::vector<std::string> ServersAt(const LocatedBlockProto& block) {
   return ids;
 }
 
+// Without the generation stamp.
 blocks::BlockToken TokenOf(const LocatedBlockProto& block) {
-  return blocks::DecodeBlockToken(block.blocktoken().identifier()).value_or(blocks::BlockToken());
+  blocks::BlockToken token = blocks::DecodeBlockToken(block.blocktoken().identifier()).value();
+  token.generation_stamp = 0;
+  return token;
 }
 
 blocks::BlockToken WriteToken(ns::InodeId file) {
@@ -274,7 +277,7 @@ TEST(DataServersInAnswers, ANewStampComesWithATokenForTheFile) {
 constexpr char kOpenBlock[] = "{ poolId: 'BP-1' blockId: 5 generationStamp: 6 numBytes: 70 }";
 
 TEST(DataServersInAnswers, APipelineGetsAReplacement) {
-  const ServiceFacts facts = FactsWith({"a", "b", "c"});
+  ServiceFacts facts = FactsWith({"a", "b", "c"});
   const auto plan = [&](const std::string& more) {
     return PlanWith<GetAdditionalDatanodeRequestProto>(
         facts, "getAdditionalDatanode",
@@ -283,8 +286,8 @@ TEST(DataServersInAnswers, APipelineGetsAReplacement) {
                " } existingStorageUuids: 'disk' excludes { id ", NodeText("b"), " }", more));
   };
   EXPECT_EQ(OperationOf<ns::UpdateBlockForPipeline>(plan("")).client_name, "c");
+  const ns::Reply reply{.value = ns::Block{.id = 5, .generation_stamp = 9}, .file_id = 16390};
   const auto answer = [&](const std::string& more) {
-    const ns::Reply reply{.value = ns::Block{.id = 5, .generation_stamp = 9}, .file_id = 16390};
     return Parsed<GetAdditionalDatanodeResponseProto>(AnswerTo(facts, plan(more), reply)).block();
   };
   const LocatedBlockProto block = answer("");
@@ -293,8 +296,13 @@ TEST(DataServersInAnswers, APipelineGetsAReplacement) {
   EXPECT_EQ(block.b().generationstamp(), 6u);
   EXPECT_EQ(block.b().numbytes(), 70u);
   EXPECT_EQ(TokenOf(block), WriteToken(16390));
-  EXPECT_THAT(ServersAt(answer(" excludes { id " + NodeText("c") + " }")),
-              ElementsAre("a", "unheard"));
+  EXPECT_EQ(blocks::DecodeBlockToken(block.blocktoken().identifier())->generation_stamp, 9u);
+  const std::string without_c = " excludes { id " + NodeText("c") + " }";
+  EXPECT_THAT(AnswerTo(facts, plan(without_c), reply).error.value().exception_class,
+              HasSubstr("RetriableException"))
+      << "a master that has just started may know too few";
+  facts.block_manager.servers().Expire(kNow + blocks::DataServerRegistry::kSettling);
+  EXPECT_THAT(ServersAt(answer(without_c)), ElementsAre("a", "unheard"));
   const ns::Reply refusal{.code = ns::Code::kBlockOfOtherHolder, .arguments = {"blk_5_6", "c"}};
   EXPECT_TRUE(AnswerTo(facts, plan(""), refusal).error.has_value());
 }

@@ -346,8 +346,16 @@ Answer AdditionalDatanodeAnswer(const ServiceFacts& facts, const Plan& plan,
   const bool parsed = in.ParseFromString(plan.request);
   CHECK(parsed) << "the plan has lost its request";
   GetAdditionalDatanodeResponseProto out;
-  FillWritableBlock(facts, plan, BlockOf(in.blk()), UINT64_MAX, reply.file_id, out.mutable_block());
+  // The token is for the stamp that the masters have issued, and never for the one a client names.
+  FillWritableBlock(facts, plan, Get<ns::Block>(reply), UINT64_MAX, reply.file_id,
+                    out.mutable_block());
+  *out.mutable_block()->mutable_b() = in.blk();
   AddPipeline(facts, in, out.mutable_block());
+  // Without a replacement, Java's client fails the write.
+  const bool none = in.numadditionalnodes() > 0 && out.block().locs_size() == in.existings_size();
+  if (none && !facts.block_manager.servers().settled()) {
+    return Failed(RetriableError("This master has not heard from all data servers yet."));
+  }
   return Serialized(out);
 }
 

@@ -92,7 +92,7 @@ absl::Status BlockStreamer::Recover(WriteStage stage) {
     JFS_ASSIGN_OR_RETURN(
         const ns::Block renewed,
         site_->masters->Do<ns::Block>(ns::UpdateBlockForPipeline{job_.block, job_.holder}));
-    stamp = renewed.generation_stamp;
+    stamp = job_.token.generation_stamp = renewed.generation_stamp;
   } while (!Connect(stage, stamp));
   const ns::Block before = job_.block;
   job_.block.generation_stamp = stamp;

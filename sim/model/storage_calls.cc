@@ -127,7 +127,8 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::StoreBlock& call) 
   const Names names = FindForServer(call.file_id, call.block, call.object, /*recovering=*/false);
   Node file = *Find(root(), names);
   ns::Block& last = file.blocks.back();
-  if (call.generation_stamp < last.generation_stamp) {
+  const bool shortens = call.object.bytes < last.bytes && call.object.bytes < last.object.bytes;
+  if (call.generation_stamp < last.generation_stamp || shortens) {
     RefuseLate(call.file_id, call.block, call.object);
   }
   last.object = call.object;

@@ -12,10 +12,11 @@
 namespace jfs::tools {
 namespace {
 
-// The pauses before the data servers are asked again. One restarts in a few seconds.
-constexpr std::chrono::milliseconds kPausesOfCheck[] = {std::chrono::milliseconds(500),
-                                                        std::chrono::milliseconds(2000),
-                                                        std::chrono::milliseconds(5000)};
+// The pauses before the data servers are asked again. One restarts in a few seconds, and after 20 s
+// the masters name others in place of dead ones.
+constexpr std::chrono::seconds kPausesOfCheck[] = {std::chrono::seconds(1), std::chrono::seconds(2),
+                                                   std::chrono::seconds(5),
+                                                   std::chrono::seconds(15)};
 
 bool IsAccessDenied(const Failure& failure) {
   return failure.exception_class.ends_with("AccessControlException");
@@ -33,7 +34,7 @@ Answer<std::string_view> CheckedSource::Next() {
 
 Outcome CheckCopy(FileSystem* fs, const std::string& path, const CheckedSource& written) {
   Answer<ContentsChecksum> found = GetContentsChecksum(fs, path);
-  for (const std::chrono::milliseconds pause : kPausesOfCheck) {
+  for (const std::chrono::seconds pause : kPausesOfCheck) {
     if (found.ok() || IsAccessDenied(found.failure())) break;
     std::this_thread::sleep_for(pause);
     found = GetContentsChecksum(fs, path);

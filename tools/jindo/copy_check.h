@@ -27,7 +27,7 @@ class CheckedSource : public ByteSource {
 };
 
 // Compares a closed file of the cluster with the bytes that were written into it. The data servers
-// know the checksums of stored blocks. If they do not answer, this tries again for some seconds. If
+// know the checksums of stored blocks. If they do not answer, this tries again for 23 seconds. If
 // the user may not read the file, there is nothing to compare, and that is no failure.
 Outcome CheckCopy(FileSystem* fs, const std::string& path, const CheckedSource& written);
 

@@ -53,7 +53,7 @@ wants 0 "INFO fs.TrashPolicyDefault: Moved: 'jfs://test/own/sub' to trash" jindo
 wants 0 ".Trash/Current/own/sub/g" jindo fs -ls -R -C .Trash
 wants 1 "4 refused" jindo fs -import --names-only "$work/tree/d" /stranger --user stranger --no-owner --log "$work/stranger.ack"
 wants 0 '{"path":"/own/f","type":"FILE",' jindo jfs -dumpMetadata -work-dir "$work"
-wants 0 "/in/d/file with blanks|1|" jindo jfs -dumpMetadata -format delimited -delimiter '|' -work-dir "$work"
+wants 0 "/in/d/file with blanks|3|" jindo jfs -dumpMetadata -format delimited -delimiter '|' -work-dir "$work"
 wants 1 "name one of these namespaces: test" jindo jfs -dumpMetadata -namespace other -work-dir "$work"
 jindo jfs -dumpMetadata -work-dir "$work" 2> /dev/null | head -n 1 > /dev/null || true
 [[ -z $(find "$work" -maxdepth 1 -name 'jindo-dump-*') ]] || fail "-dumpMetadata leaves its download behind"

@@ -76,11 +76,8 @@ class OneFile : public CallChannel {
     }
     if (method == "updateBlockForPipeline") {
       hdfs::UpdateBlockForPipelineResponseProto out;
-      *out.mutable_block() = blocks_.back().located;
-      *out.mutable_block()->mutable_b() =
-          dynamic_cast<const hdfs::UpdateBlockForPipelineRequestProto&>(request).block();
-      out.mutable_block()->mutable_b()->set_generationstamp(
-          blocks_.back().server.server->masters().NewStamp());
+      *out.mutable_block() =
+          Restamped(dynamic_cast<const hdfs::UpdateBlockForPipelineRequestProto&>(request).block());
       return out.SerializeAsString();
     }
     if (method == "updatePipeline") {
@@ -182,7 +179,7 @@ class OneFile : public CallChannel {
     closed_ = false;
     if (!blocks_.empty() && blocks_.back().located.b().numbytes() < kBlockBytes) {
       Block& last = blocks_.back();
-      SetToken(/*open=*/true, &last);
+      SetToken(/*open=*/true, &last);  // learns the object
       last.server.server->Reopen(&last.known);
       last.located.mutable_b()->set_generationstamp(last.known.generation_stamp);
       *out.mutable_block() = blocks_.back().located;
@@ -219,6 +216,15 @@ class OneFile : public CallChannel {
     });
   }
 
+  LocatedBlock Restamped(const BlockName& name) {
+    Block block = blocks_.back();
+    block.known.generation_stamp = block.server.server->masters().NewStamp();
+    *block.located.mutable_b() = name;
+    block.located.mutable_b()->set_generationstamp(block.known.generation_stamp);
+    SetToken(/*open=*/true, &block);
+    return block.located;
+  }
+
   std::string Updated(const hdfs::UpdatePipelineRequestProto& in) {
     Block& last = blocks_.back();
     EXPECT_EQ(in.oldblock().generationstamp(), last.known.generation_stamp);
@@ -233,7 +239,7 @@ class OneFile : public CallChannel {
 
   std::string Extended(const hdfs::GetAdditionalDatanodeRequestProto& in) {
     hdfs::GetAdditionalDatanodeResponseProto out;
-    *out.mutable_block() = blocks_.back().located;
+    *out.mutable_block() = Restamped(in.blk());
     *out.mutable_block()->mutable_locs() = in.existings();
     const auto spare = std::ranges::find_if(servers_, [&](const Server& one) {
       return !IsIn(in.existings(), one) && !IsIn(in.excludes(), one);

@@ -19,7 +19,7 @@ struct ImportCommandOptions {
   uint32_t parallel = 0;
   uint32_t batch = 256;    // operations per call
   uint32_t in_flight = 4;  // calls in flight per connection
-  uint32_t replication = 1;
+  uint32_t replication = 3;
   uint64_t block_size = 128 << 20;
   bool keep_owner = true;
   bool one_file_system = false;

@@ -137,6 +137,10 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op) {
   if (late && !tx->state().bugs.Has(PlantedBug::kD10LateStoreWins)) {
     return RefuseLate(tx, op);
   }
+  // Data servers begin a block without asking, so an appender could have it begun again.
+  if (op.object.bytes < std::min(last.block.bytes, last.block.object.bytes)) {
+    return RefuseLate(tx, op);
+  }
   FileRecord file = at.file->record.file;
   PutObject(tx, &file, op.object, &last);
   file.open_block_bytes = last.block.bytes;

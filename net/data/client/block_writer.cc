@@ -21,7 +21,7 @@ absl::Status BlockWriter::Connect(const HostPort& server, Duration timeout, Writ
   failed_server_ = in_flight_ = 0;
   request.min_bytes = acknowledged_;
   request.max_bytes = queued_;
-  JFS_ASSIGN_OR_RETURN(connection_, Connection::Open(server, timeout));
+  JFS_ASSIGN_OR_RETURN(connection_, Connection::Open(server, timeout, while_waiting_));
   JFS_ASSIGN_OR_RETURN(const Answer answer, connection_->Begin(request));
   if (answer.status == TransferStatus::kSuccess) return absl::OkStatus();
   for (size_t i = 0; i < request.targets.size(); ++i) {

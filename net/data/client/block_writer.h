@@ -4,9 +4,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "absl/status/status.h"
 
@@ -25,8 +27,9 @@ class BlockWriter {
   // How often an idle writer has to call KeepAlive. HDFS's clients send heartbeats as often.
   static constexpr Duration kHeartbeatEvery = 30 * kSecond;
 
-  // The block has `bytes` bytes already.
-  explicit BlockWriter(uint64_t bytes) : acknowledged_(bytes), queued_(bytes) {}
+  // The block has `bytes` bytes already. For `while_waiting`, see Connection::Open.
+  BlockWriter(uint64_t bytes, std::function<void()> while_waiting)
+      : while_waiting_(std::move(while_waiting)), acknowledged_(bytes), queued_(bytes) {}
 
   // Sets up the pipeline of `server` and request.targets. Fills in the byte counts of the request.
   absl::Status Connect(const HostPort& server, Duration timeout, WriteBlock request);
@@ -62,6 +65,7 @@ class BlockWriter {
   // Reads acknowledgements until at most `most` packets are in flight, and those that have arrived.
   absl::Status AwaitAcks(size_t most);
 
+  const std::function<void()> while_waiting_;
   std::optional<Connection> connection_;
   size_t failed_server_ = 0;
   uint64_t acknowledged_;

@@ -19,6 +19,7 @@ namespace {
 // Room for a packet of our data servers.
 constexpr size_t kUsualBytes = 320 << 10;
 constexpr int kIdleSeconds = 20;
+constexpr Duration kLongestWait = 15 * kSecond;  // without a call of while_waiting_
 
 absl::Status Broken(int error) {
   return absl::AbortedError(Concat("the connection broke: ", std::strerror(error)));
@@ -26,21 +27,29 @@ absl::Status Broken(int error) {
 
 }  // namespace
 
-absl::StatusOr<Connection> Connection::Open(const HostPort& server, Duration patience) {
-  JFS_ASSIGN_OR_RETURN(UniqueFd socket, Connect(server, patience));
+absl::StatusOr<Connection> Connection::Open(const HostPort& server, Duration patience,
+                                            std::function<void()> while_waiting) {
+  if (while_waiting) while_waiting();
+  JFS_ASSIGN_OR_RETURN(
+      UniqueFd socket,
+      Connect(server, while_waiting ? std::min(patience, kLongestWait) : patience));
   // Linux also ends a connection whose other side answers, but takes no bytes for so long. A data
   // server does that while it waits for its store. So this must come after `patience`.
   ConfigureStream(socket.get(), kIdleSeconds, static_cast<int>(2 * patience / kMillisecond));
-  return Connection(std::move(socket), patience);
+  Connection connection(std::move(socket), patience);
+  connection.while_waiting_ = std::move(while_waiting);
+  return connection;
 }
 
 absl::Status Connection::Await(int16_t events) const {
   pollfd one = {.fd = socket_.get(), .events = events, .revents = 0};
-  int ready = -1;
-  do {
-    ready = poll(&one, 1, static_cast<int>(patience_ / kMillisecond));
-  } while (ready < 0 && errno == EINTR);
-  if (ready > 0) return absl::OkStatus();
+  for (Duration left = patience_; left > 0;) {
+    if (while_waiting_) while_waiting_();
+    const Duration wait = std::min(left, kLongestWait);
+    const int ready = poll(&one, 1, static_cast<int>(wait / kMillisecond));
+    if (ready > 0) return absl::OkStatus();
+    if (ready == 0 || errno != EINTR) left -= wait;
+  }
   return absl::DeadlineExceededError(
       Concat("the data server has done nothing for ", patience_ / kSecond, " s"));
 }

@@ -2,6 +2,7 @@
 #define NET_DATA_CLIENT_CONNECTION_H_
 
 #include <cstddef>
+#include <functional>
 #include <initializer_list>
 #include <memory>
 #include <string>
@@ -26,7 +27,9 @@ namespace jfs::net::data {
 // After an error, only a new connection helps.
 class Connection {
  public:
-  static absl::StatusOr<Connection> Open(const HostPort& server, Duration patience);
+  // `while_waiting`, if set, is called at least every 15 s while a function waits.
+  static absl::StatusOr<Connection> Open(const HostPort& server, Duration patience,
+                                         std::function<void()> while_waiting = nullptr);
 
   absl::Status Send(std::initializer_list<std::string_view> parts);
   absl::Status Send(std::string_view bytes) { return Send({bytes}); }
@@ -67,6 +70,7 @@ class Connection {
 
   UniqueFd socket_;
   Duration patience_;
+  std::function<void()> while_waiting_;
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t begin_ = 0, end_ = 0;  // what was received and not consumed
