@@ -62,7 +62,7 @@ def _units(name, srcs, suffix):
     })
 
 def jfs_cc_library(name, srcs = [], copts = [], features = [], **kwargs):
-    """A library; usually one a folder. Not visibility but tests/layers says which folders may depend on which."""
+    """A library; usually one a folder. Not visibility but tests/rules/layers says which folders may depend on which."""
     native.cc_library(
         name = name,
         visibility = ["//visibility:public"],

@@ -14,9 +14,9 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "net/event_loop.h"
-#include "net/hadoop/ipc_client.h"
-#include "net/hadoop/ipc_message.h"
-#include "net/hadoop/proto/client_namenode.pb.h"
+#include "net/hdfs/proto/client_namenode.pb.h"
+#include "net/hdfs/rpc/ipc_client.h"
+#include "net/hdfs/rpc/ipc_message.h"
 
 namespace jfs::bench {
 namespace {
@@ -76,12 +76,12 @@ double CpuSeconds() {
 }
 
 struct Client {
-  net::UniqueFd fd;
+  os::UniqueFd fd;
   CallTemplate call;
   int32_t call_id = CallTemplate::kFirstCallId;
   Micros sent;
-  std::string received;                        // a part of one answer
-  std::unique_ptr<net::hadoop::IpcLink> link;  // only with Kerberos: without, it costs too much
+  std::string received;                // a part of one answer
+  std::unique_ptr<rpc::IpcLink> link;  // only with Kerberos: without, it costs too much
 };
 
 class Load {
@@ -89,12 +89,12 @@ class Load {
   explicit Load(const LoadOptions& options) : options_(options) {}
 
   absl::Status Connect() {
-    epoll_ = net::UniqueFd(epoll_create1(EPOLL_CLOEXEC));
+    epoll_ = os::UniqueFd(epoll_create1(EPOLL_CLOEXEC));
     if (!epoll_.valid()) return absl::ErrnoToStatus(errno, "epoll_create1");
     JFS_ASSIGN_OR_RETURN(const std::vector<net::Endpoint> endpoints, net::Resolve(options_.server));
     clients_.reserve(options_.clients);
     for (uint32_t i = 0; i < options_.clients; ++i) {
-      JFS_ASSIGN_OR_RETURN(net::UniqueFd fd, net::StartConnect(endpoints.front()));
+      JFS_ASSIGN_OR_RETURN(os::UniqueFd fd, net::StartConnect(endpoints.front()));
       pollfd writable = {.fd = fd.get(), .events = POLLOUT, .revents = 0};
       int error = 0;
       socklen_t size = sizeof error;
@@ -104,7 +104,7 @@ class Load {
             Concat("cannot connect to ", options_.server.ToString(), ", client ", i));
       }
       net::ConfigureStream(fd.get(), 30, 30'000);
-      const std::string id = net::hadoop::RandomClientId();
+      const std::string id = rpc::RandomClientId();
       clients_.push_back(
           Client{.fd = std::move(fd), .call = CallTemplate(options_.operation, options_.root, id)});
       JFS_RETURN_IF_ERROR(LogIn(clients_.back(), id));
@@ -148,8 +148,8 @@ class Load {
 
  private:
   absl::Status LogIn(Client& client, const std::string& id) {
-    auto link = std::make_unique<net::hadoop::IpcLink>(
-        net::hadoop::IpcLink::Options{.client_id = id, .user = options_.user},
+    auto link = std::make_unique<rpc::IpcLink>(
+        rpc::IpcLink::Options{.client_id = id, .user = options_.user},
         options_.kerberos ? options_.kerberos(options_.server.host) : nullptr);
     while (true) {
       JFS_RETURN_IF_ERROR(Send(client, std::exchange(link->output(), {})));
@@ -166,9 +166,9 @@ class Load {
   }
 
   // Returns whether a success has come.
-  static absl::StatusOr<bool> TakeAnswer(net::hadoop::IpcLink* link, std::string_view bytes) {
+  static absl::StatusOr<bool> TakeAnswer(rpc::IpcLink* link, std::string_view bytes) {
     link->Feed(bytes);
-    net::hadoop::ResponseDecoder::Response response;
+    rpc::ResponseDecoder::Response response;
     JFS_ASSIGN_OR_RETURN(const bool whole, link->Next(&response));
     if (whole && response.error.has_value()) return absl::AbortedError(response.error->message);
     return whole;
@@ -231,9 +231,9 @@ class Load {
   }
 
   static absl::Status Refusal(std::string_view bytes) {
-    net::hadoop::ResponseDecoder decoder;
+    rpc::ResponseDecoder decoder;
     decoder.Feed(bytes);
-    net::hadoop::ResponseDecoder::Response response;
+    rpc::ResponseDecoder::Response response;
     JFS_ASSIGN_OR_RETURN(const bool whole, decoder.Next(&response));
     if (!whole || !response.error.has_value()) {
       return absl::DataLossError("an answer to an unknown call");
@@ -244,7 +244,7 @@ class Load {
   }
 
   const LoadOptions& options_;
-  net::UniqueFd epoll_;
+  os::UniqueFd epoll_;
   std::vector<Client> clients_;
   uint64_t next_number_ = 0;
   uint64_t under_way_ = 0;
@@ -273,8 +273,8 @@ CallTemplate::CallTemplate(Operation operation, const std::string& root,
     request = info.SerializeAsString();
     method = "getFileInfo";
   }
-  net::hadoop::AppendCall({.call_id = kCallIdMark, .retry_count = 0, .client_id = client_id},
-                          net::hadoop::kClientProtocol, 1, method, request, &frame_);
+  rpc::AppendCall({.call_id = kCallIdMark, .retry_count = 0, .client_id = client_id},
+                  rpc::kClientProtocol, 1, method, request, &frame_);
   char mark[4];
   WriteCallId(kCallIdMark, mark);
   call_id_at_ = OnlyPlaceOf(std::string_view(mark, sizeof mark), frame_);

@@ -49,7 +49,7 @@ class CallTemplate {
 struct LoadOptions {
   net::HostPort server;  // the leader
   std::string user;
-  net::security::SaslStarter kerberos = nullptr;  // as in IpcClient::Options
+  security::SaslStarter kerberos = nullptr;  // as in IpcClient::Options
   Operation operation = Operation::kMkdirs;
   std::string root;
   uint32_t parents = 64;

@@ -27,7 +27,7 @@
 #include "core/ns/keys.h"
 #include "core/ns/mirror_record.h"
 #include "core/ns/namespace.h"
-#include "net/ots/client.h"
+#include "storage/tablestore/client.h"
 
 // Writes the sealed mirror of a large tree into an empty instance of Tablestore, for
 // bench/recovery. Masters would need hours for a hundred million files. This program takes the rows
@@ -40,7 +40,7 @@ constexpr WallMillis kTime(1'700'000'000'000);
 constexpr ots::CallOptions kPatientCall = {.deadline = 300 * kSecond};
 
 struct Arguments {
-  net::ots::ClientOptions tablestore;
+  tablestore::ClientOptions tablestore;
   std::string secret_file, scratch;
   uint64_t directories = 0, files = 0;
 };
@@ -168,7 +168,7 @@ class TreeMaker {
   bool makes_files_ = false;
 };
 
-absl::Status Ask(net::ots::Client* tablestore, ots::Request request) {
+absl::Status Ask(tablestore::Client* tablestore, ots::Request request) {
   const ots::Outcome outcome = tablestore->CallAndWait(std::move(request), kPatientCall);
   if (outcome.kind == ots::Outcome::Kind::kDone) return absl::OkStatus();
   return absl::UnavailableError(Concat("Tablestore: ", ots::FormatOutcome(outcome)));
@@ -182,7 +182,7 @@ bool AreAllWritten(const ots::Outcome& outcome) {
                       [](const ots::RowResult& row) { return row.has_value(); });
 }
 
-absl::Status SendRows(net::ots::Client* tablestore, std::span<const RowSorter::Row> rows,
+absl::Status SendRows(tablestore::Client* tablestore, std::span<const RowSorter::Row> rows,
                       uint64_t position) {
   constexpr int kCallsAtOnce = 4;
   // The last callback may still use these when the function returns.
@@ -208,7 +208,7 @@ absl::Status SendRows(net::ots::Client* tablestore, std::span<const RowSorter::R
 
 absl::Status FillMirror(Arguments in) {
   std::ifstream(in.secret_file) >> in.tablestore.credentials.secret;
-  JFS_ASSIGN_OR_RETURN(const auto tablestore, net::ots::Client::Create(in.tablestore));
+  JFS_ASSIGN_OR_RETURN(const auto tablestore, tablestore::Client::Create(in.tablestore));
   // This fails if the instance has a mirror already.
   for (const ots::TableDefinition& table : mirror::TableDefinitions()) {
     JFS_RETURN_IF_ERROR(Ask(tablestore.get(), ots::CreateTable(table)));

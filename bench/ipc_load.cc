@@ -14,9 +14,9 @@
 #include "absl/strings/str_split.h"
 
 #include "bench/closed_loop.h"
-#include "net/hadoop/ipc_client.h"
-#include "net/hadoop/ipc_message.h"
-#include "net/hadoop/proto/client_namenode.pb.h"
+#include "net/hdfs/proto/client_namenode.pb.h"
+#include "net/hdfs/rpc/ipc_client.h"
+#include "net/hdfs/rpc/ipc_message.h"
 #include "net/security/kerberos.h"
 
 // Sends calls to a group of masters from closed-loop clients, and prints one line of JSON. Exit
@@ -57,7 +57,7 @@ bool ParseArguments(int argc, char** argv, Arguments* out) {
                                         {"privacy", no_argument, nullptr, 'e'},
                                         {"help", no_argument, nullptr, 'h'},
                                         {}};
-  net::security::KerberosClient kerberos;
+  security::KerberosClient kerberos;
   for (int chosen = 0; (chosen = getopt_long(argc, argv, "", kOptions, nullptr)) != -1;) {
     bool good = true;
     switch (chosen) {
@@ -99,7 +99,7 @@ bool ParseArguments(int argc, char** argv, Arguments* out) {
         kerberos.server = optarg;
         break;
       case 'e':
-        kerberos.protections = net::security::kPrivacy;
+        kerberos.protections = security::kPrivacy;
         break;
       case 'h':
         std::fputs(kUsage, stdout);
@@ -113,7 +113,7 @@ bool ParseArguments(int argc, char** argv, Arguments* out) {
     }
   }
   if (!kerberos.server.empty()) {
-    out->load.kerberos = net::security::StartKerberos(kerberos);
+    out->load.kerberos = security::StartKerberos(kerberos);
     out->load.user.clear();
   }
   if (out->addresses.empty()) std::fprintf(stderr, "ipc_load: --addresses is missing\n");
@@ -127,17 +127,16 @@ std::string User() {
 
 // Creates the parents, and returns the address of the master that leads.
 absl::StatusOr<net::HostPort> Prepare(const Arguments& arguments) {
-  net::hadoop::IpcClient client({.addresses = arguments.addresses,
-                                 .user = arguments.load.user,
-                                 .give_up_after = 20 * kSecond,
-                                 .kerberos = arguments.load.kerberos});
+  rpc::IpcClient client({.addresses = arguments.addresses,
+                         .user = arguments.load.user,
+                         .give_up_after = 20 * kSecond,
+                         .kerberos = arguments.load.kerberos});
   for (uint32_t i = 0; i < arguments.load.parents; ++i) {
     ::hadoop::hdfs::MkdirsRequestProto mkdirs;
     mkdirs.set_src(absl::StrFormat("%s/%03d", arguments.load.root, i));
     mkdirs.mutable_masked()->set_perm(0755);
     mkdirs.set_createparent(true);
-    const net::hadoop::IpcClient::Result result =
-        client.Call(net::hadoop::kClientProtocol, "mkdirs", mkdirs);
+    const rpc::IpcClient::Result result = client.Call(rpc::kClientProtocol, "mkdirs", mkdirs);
     if (!result.status.ok()) return result.status;
     if (result.error.has_value()) return absl::FailedPreconditionError(result.error->message);
   }

@@ -26,9 +26,9 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/log/disk.h"
-#include "storage/log_disk.h"
-#include "storage/posix.h"
-#include "storage/testing/temporary_directory.h"
+#include "os/posix.h"
+#include "os/testing/temporary_directory.h"
+#include "storage/log/log_disk.h"
 
 namespace jfs {
 namespace {
@@ -70,9 +70,9 @@ class Latencies {
 };
 
 void PlainSync(benchmark::State& state) {
-  storage::TemporaryDirectory directory(parent_directory);
+  os::TemporaryDirectory directory(parent_directory);
   const std::string path = directory.path() + "/plain";
-  const storage::UniqueFd fd(open(path.c_str(), O_RDWR | O_CREAT | O_DIRECT | O_CLOEXEC, 0600));
+  const os::UniqueFd fd(open(path.c_str(), O_RDWR | O_CREAT | O_DIRECT | O_CLOEXEC, 0600));
   if (!fd.valid()) {
     state.SkipWithError("no O_DIRECT here");
     return;
@@ -80,7 +80,7 @@ void PlainSync(benchmark::State& state) {
   std::unique_ptr<void, decltype(&std::free)> memory(std::aligned_alloc(4096, 1 << 20), &std::free);
   std::memset(memory.get(), 0, 1 << 20);
   for (uint64_t offset = 0; offset < kFileBytes; offset += 1 << 20) {
-    CHECK_EQ(storage::WriteAt(fd.get(), offset, static_cast<char*>(memory.get()), 1 << 20), 0);
+    CHECK_EQ(os::WriteAt(fd.get(), offset, static_cast<char*>(memory.get()), 1 << 20), 0);
   }
   CHECK_EQ(fsync(fd.get()), 0);
   std::memset(memory.get(), 'x', kBlockBytes);
@@ -98,7 +98,7 @@ void PlainSync(benchmark::State& state) {
 }
 
 void LogDiskWrites(benchmark::State& state, storage::LogDisk::Writer writer, uint64_t depth) {
-  storage::TemporaryDirectory directory(parent_directory);
+  os::TemporaryDirectory directory(parent_directory);
   absl::StatusOr<std::unique_ptr<storage::LogDisk>> opened = storage::LogDisk::Open(
       {.directory = directory.path(), .writer = writer, .block_bytes = kBlockBytes});
   if (!opened.ok()) {

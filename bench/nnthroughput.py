@@ -81,7 +81,7 @@ class Target:
 def parse(arguments):
     parser = argparse.ArgumentParser(
         prog="bench/nnthroughput.sh", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="Build what it runs first:  bazel build --config=release //server:namespaced //bench:disk_sync\n"
+        epilog="Build what it runs first:  bazel build --config=release //server/master:namespaced //bench:disk_sync\n"
                "Hadoop's jars are fetched by tests/hadoop/setup.sh when it is called for the first time.")
     parser.add_argument("--class-path", default="", help=argparse.SUPPRESS)
     parser.add_argument("--rounds", type=int, default=3, help="number of rounds (default: %(default)s)")
@@ -95,7 +95,7 @@ def parse(arguments):
     parser.add_argument("--dir", default="/var/tmp",
                         help="directory for all data, on the disk to be measured (default: %(default)s)")
     parser.add_argument("--bin", default=os.path.join(REPOSITORY, "bazel-bin"),
-                        help="directory with server/namespaced and bench/disk_sync, or with both programs (default: bazel-bin)")
+                        help="directory with server/master/namespaced and bench/disk_sync, or with both programs (default: bazel-bin)")
     parser.add_argument("--old", metavar="NAMESPACED", help="path of another build, which is measured in turns with this one")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE",
                         help="an additional line of configuration for the masters")
@@ -120,7 +120,7 @@ def parse(arguments):
         folder = "server" if name == "namespaced" else "bench"
         built = os.path.join(options.bin, folder, name)
         setattr(options, name, built if os.path.exists(built) else os.path.join(options.bin, name))
-    demand_programs((options.namespaced, options.disk_sync), "//server:namespaced //bench:disk_sync")
+    demand_programs((options.namespaced, options.disk_sync), "//server/master:namespaced //bench:disk_sync")
     demand_disk(options.dir)
     return options
 

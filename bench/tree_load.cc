@@ -16,9 +16,9 @@
 
 #include "core/base/random.h"
 #include "net/event_loop.h"
-#include "net/hadoop/ipc_client.h"
-#include "net/hadoop/ipc_message.h"
-#include "net/hadoop/proto/client_namenode.pb.h"
+#include "net/hdfs/proto/client_namenode.pb.h"
+#include "net/hdfs/rpc/ipc_client.h"
+#include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/proto/jindo.pb.h"
 
 // The client of bench/namespace, bench/scale and tools/seed_scale.sh. It fills a namespace with a
@@ -30,7 +30,7 @@ namespace {
 
 namespace hdfs = ::hadoop::hdfs;
 using net::EventLoop;
-using net::hadoop::IpcClient;
+using rpc::IpcClient;
 
 constexpr char kUsage[] =
     "usage: tree_load fill --addresses HOST:PORT[,...] --root /PATH --directories N --files N\n"
@@ -175,8 +175,8 @@ class Fill {
 
   void Begin(uint64_t number) {
     if (number < arguments_.directories) {
-      client_->Submit(net::hadoop::kClientProtocol, "mkdirs",
-                      MkdirsOf(DirectoryOf(arguments_, number)), kNoFile);
+      client_->Submit(rpc::kClientProtocol, "mkdirs", MkdirsOf(DirectoryOf(arguments_, number)),
+                      kNoFile);
       return;
     }
     const uint64_t file = number - arguments_.directories;
@@ -188,14 +188,14 @@ class Fill {
     create.set_createparent(true);
     create.set_replication(3);
     create.set_blocksize(128 << 20);
-    client_->Submit(net::hadoop::kClientProtocol, "create", create, file);
+    client_->Submit(rpc::kClientProtocol, "create", create, file);
   }
 
   void Complete(uint64_t file) {
     hdfs::CompleteRequestProto complete;
     complete.set_src(FileOf(arguments_, file));
     complete.set_clientname(kHolder);
-    client_->Submit(net::hadoop::kClientProtocol, "complete", complete, kNoFile);
+    client_->Submit(rpc::kClientProtocol, "complete", complete, kNoFile);
   }
 
   const Arguments& arguments_;
@@ -225,7 +225,7 @@ class Import {
           operation->set_callid(static_cast<uint32_t>(call_id++));
           Fill(planned, operation);
         }
-        client_->Submit(net::hadoop::kJindoProtocol, "importBatch", batch, 0);
+        client_->Submit(rpc::kJindoProtocol, "importBatch", batch, 0);
       }
       results.clear();
       client_->Poll(kSecond, &results);
@@ -297,8 +297,7 @@ int RunLook(const Arguments& arguments, IpcClient* client) {
     hdfs::GetContentSummaryRequestProto count;
     count.set_path(arguments.root);
     Micros start = EventLoop::Now();
-    IpcClient::Result result =
-        client->Call(net::hadoop::kClientProtocol, "getContentSummary", count);
+    IpcClient::Result result = client->Call(rpc::kClientProtocol, "getContentSummary", count);
     counts.push_back(Since(start));
     if (!result.ok()) return Failed(Outcome(result));
     hdfs::GetContentSummaryResponseProto counted;
@@ -311,7 +310,7 @@ int RunLook(const Arguments& arguments, IpcClient* client) {
     hdfs::GetFileInfoRequestProto lookup;
     lookup.set_src(FileOf(arguments, random.Below(arguments.files)));
     start = EventLoop::Now();
-    result = client->Call(net::hadoop::kClientProtocol, "getFileInfo", lookup);
+    result = client->Call(rpc::kClientProtocol, "getFileInfo", lookup);
     lookups.push_back(Since(start));
     if (!result.ok()) return Failed(Outcome(result));
     hdfs::GetFileInfoResponseProto found;
@@ -328,8 +327,7 @@ int RunAwait(const Arguments& arguments, IpcClient* client) {
   const Micros start = EventLoop::Now();
   hdfs::GetFileInfoRequestProto request;
   request.set_src(arguments.root);
-  const IpcClient::Result result =
-      client->Call(net::hadoop::kClientProtocol, "getFileInfo", request);
+  const IpcClient::Result result = client->Call(rpc::kClientProtocol, "getFileInfo", request);
   if (!result.ok()) return Failed(Outcome(result));
   hdfs::GetFileInfoResponseProto response;
   if (!response.ParseFromString(result.response) || !response.has_fs()) {
@@ -347,7 +345,7 @@ int RunGap(const Arguments& arguments, IpcClient* client) {
   while (Since(start) < arguments.seconds) {
     const Micros before = EventLoop::Now();
     const std::string error =
-        Outcome(client->Call(net::hadoop::kClientProtocol, "mkdirs",
+        Outcome(client->Call(rpc::kClientProtocol, "mkdirs",
                              MkdirsOf(absl::StrFormat("%s/%d", arguments.root, made++))));
     if (!error.empty()) return Failed(error);
     longest = std::max(longest, Since(before));

@@ -10,28 +10,29 @@
 
 #include "core/base/check.h"
 #include "core/base/overload.h"
-#include "net/hadoop/translate.h"
 #include "net/jindo/translate.h"
+#include "server/master/protocol/translate.h"
 
 namespace {
 
 namespace ns = jfs::ns;
-using jfs::net::hadoop::Answer;
-using jfs::net::hadoop::Plan;
-using jfs::net::hadoop::ServiceFacts;
+using jfs::protocol::Answer;
+using jfs::protocol::Plan;
+using jfs::protocol::ServiceFacts;
 
 struct Method {
   std::string_view protocol, name;
 };
 
 std::vector<Method> AllMethods() {
-  using namespace jfs::net::hadoop;  // NOLINT: five names of protocols
+  using namespace jfs::rpc;  // NOLINT: five names of protocols
   std::vector<Method> out;
   for (const std::string_view protocol :
        {std::string_view(kClientProtocol), std::string_view(kHaServiceProtocol),
         std::string_view(kNamenodeProtocol), std::string_view(kGetUserMappingsProtocol),
         std::string_view(kRefreshUserMappingsProtocol), std::string_view(kRefreshPolicyProtocol)}) {
-    for (const MethodInfo& method : MethodsOf(protocol)) out.push_back({protocol, method.name});
+    for (const auto& method : jfs::protocol::MethodsOf(protocol))
+      out.push_back({protocol, method.name});
   }
   out.push_back({kClientProtocol, "noSuchMethod"});
   CHECK_LT(out.size(), size_t{255}) << "one byte must be enough to choose a method";
@@ -107,8 +108,8 @@ void CheckAnswer(const Answer& answer) {
 }
 
 void CheckAnswers(const ServiceFacts& facts, const Plan& plan, ns::Value value) {
-  CheckAnswer(jfs::net::hadoop::AnswerTo(facts, plan, {.value = std::move(value)}));
-  CheckAnswer(jfs::net::hadoop::AnswerTo(
+  CheckAnswer(jfs::protocol::AnswerTo(facts, plan, {.value = std::move(value)}));
+  CheckAnswer(jfs::protocol::AnswerTo(
       facts, plan, {.code = ns::Code::kFileNotFound, .arguments = {}, .value = {}}));
 }
 
@@ -147,31 +148,29 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     TryAsDataServer(facts.block_manager, request);
     return 0;
   }
-  Plan plan = jfs::net::hadoop::Translate(facts, (*methods)[choice].protocol, 1,
-                                          (*methods)[choice].name, request);
+  Plan plan = jfs::protocol::Translate(facts, (*methods)[choice].protocol, 1,
+                                       (*methods)[choice].name, request);
   plan.user = "alice";
   std::visit(
       jfs::Overload{
-          [&](const jfs::net::hadoop::Refusal& refusal) {
+          [&](const jfs::protocol::Refusal& refusal) {
             CHECK(!refusal.error.exception_class.empty());
             CHECK(!refusal.error.message.empty());
           },
-          [&](const jfs::net::hadoop::Mutation& mutation) {
+          [&](const jfs::protocol::Mutation& mutation) {
             CheckAnswers(facts, plan, ValueFor(mutation.operation));
           },
-          [&](const jfs::net::hadoop::Read& read) {
-            CheckAnswers(facts, plan, ValueFor(read.query));
-          },
-          [&](const jfs::net::hadoop::Reads& reads) {
+          [&](const jfs::protocol::Read& read) { CheckAnswers(facts, plan, ValueFor(read.query)); },
+          [&](const jfs::protocol::Reads& reads) {
             std::vector<ns::Reply> replies;
             for (const ns::Query& query : reads.queries) {
               replies.push_back({.value = ValueFor(query)});
             }
-            CheckAnswer(jfs::net::hadoop::AnswerToAll(facts, plan, replies));
+            CheckAnswer(jfs::protocol::AnswerToAll(facts, plan, replies));
           },
-          [&](const jfs::net::hadoop::Confirm&) { CheckAnswers(facts, plan, ns::FileStatus{}); },
-          [&](const jfs::net::hadoop::Local&) {
-            CHECK(!jfs::net::hadoop::AnswerLocally(facts, plan, {}).error.has_value());
+          [&](const jfs::protocol::Confirm&) { CheckAnswers(facts, plan, ns::FileStatus{}); },
+          [&](const jfs::protocol::Local&) {
+            CHECK(!jfs::protocol::AnswerLocally(facts, plan, {}).error.has_value());
           },
           [](const auto&) {},
       },

@@ -10,16 +10,17 @@
 #include "absl/strings/escaping.h"
 
 #include "core/base/check.h"
-#include "net/data/login.h"
+#include "net/hdfs/transfer/login.h"
 
-namespace jfs::net::data {
+namespace jfs::net {
 namespace {
 
-std::unique_ptr<Login> Accept(security::Protections offered) {
-  return AcceptLogin(offered, [](const std::string&) { return absl::Base64Escape("secret"); });
+std::unique_ptr<transfer::Login> Accept(security::Protections offered) {
+  return transfer::AcceptLogin(offered,
+                               [](const std::string&) { return absl::Base64Escape("secret"); });
 }
 
-std::string Feed(Login* login, std::string_view bytes, bool may_end) {
+std::string Feed(transfer::Login* login, std::string_view bytes, bool may_end) {
   std::string answer;
   const bool ends = login->Advance(&bytes, &answer).value_or(false);
   CHECK(may_end || !ends) << "a login without the password";
@@ -28,9 +29,10 @@ std::string Feed(Login* login, std::string_view bytes, bool may_end) {
 
 void FeedAll(std::string_view bytes) {
   Feed(Accept(7).get(), bytes, false);
-  Feed(StartLogin("token", "secret").get(), bytes, false);
-  const auto server = Accept(security::kIntegrity), client = StartLogin("token", "secret");
-  std::string sent = Feed(client.get(), "", false).substr(kLoginMark.size());
+  Feed(transfer::StartLogin("token", "secret").get(), bytes, false);
+  const auto server = Accept(security::kIntegrity),
+             client = transfer::StartLogin("token", "secret");
+  std::string sent = Feed(client.get(), "", false).substr(transfer::kLoginMark.size());
   while (!sent.empty()) sent = Feed(client.get(), Feed(server.get(), sent, true), true);
   std::string opened;
   server->TakeGuard()->Open(bytes, &opened).IgnoreError();
@@ -38,9 +40,9 @@ void FeedAll(std::string_view bytes) {
 }
 
 }  // namespace
-}  // namespace jfs::net::data
+}  // namespace jfs::net
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  jfs::net::data::FeedAll({reinterpret_cast<const char*>(data), size});
+  jfs::net::FeedAll({reinterpret_cast<const char*>(data), size});
   return 0;
 }

@@ -8,27 +8,27 @@
 #include <variant>
 
 #include "core/base/check.h"
-#include "net/data/client/messages.h"
-#include "net/data/operation.h"
-#include "net/data/packet.h"
-#include "net/data/testing/client_stream.h"
+#include "net/hdfs/transfer/messages.h"
+#include "net/hdfs/transfer/operation.h"
+#include "net/hdfs/transfer/packet.h"
+#include "net/hdfs/transfer/testing/client_stream.h"
 
 namespace {
 
 using jfs::blocks::SumFormat;
-using jfs::net::data::ClientStream;
-using jfs::net::data::Operation;
-using jfs::net::data::PacketHeader;
-using jfs::net::data::WriteBlock;
+using jfs::transfer::ClientStream;
+using jfs::transfer::Operation;
+using jfs::transfer::PacketHeader;
+using jfs::transfer::WriteBlock;
 
 void CheckOperation(const Operation& operation) {
   std::string bytes;
-  jfs::net::data::AppendOperation(operation, &bytes);
+  jfs::transfer::AppendOperation(operation, &bytes);
   // It can be longer than the original, which may leave out the token.
-  if (bytes.size() > jfs::net::data::kMaxRequestBytes) return;
+  if (bytes.size() > jfs::transfer::kMaxRequestBytes) return;
   std::string_view in = bytes;
   Operation again;
-  CHECK(jfs::net::data::TakeOperation(&in, &again).value());
+  CHECK(jfs::transfer::TakeOperation(&in, &again).value());
   CHECK(again == operation) << "an operation changes when it is sent again";
 }
 
@@ -37,10 +37,10 @@ void CheckPacket(const ClientStream::Packet& packet, const SumFormat& checksum) 
   CHECK_EQ(packet.data.size(), packet.header.data_bytes);
   CHECK(packet.data.empty() || !packet.header.last);
   std::string bytes;
-  jfs::net::data::AppendPacketHeader(packet.header, &bytes);
+  jfs::transfer::AppendPacketHeader(packet.header, &bytes);
   std::string_view in = bytes;
   PacketHeader again;
-  CHECK(jfs::net::data::TakePacketHeader(&in, checksum, &again).value());
+  CHECK(jfs::transfer::TakePacketHeader(&in, checksum, &again).value());
   CHECK(again == packet.header) << "a packet changes when it is sent again";
 }
 

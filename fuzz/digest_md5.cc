@@ -8,8 +8,8 @@
 #include <string>
 
 #include "core/base/check.h"
-#include "net/hadoop/block_access.h"
-#include "net/hadoop/delegation_token.h"
+#include "net/hdfs/rpc/block_access.h"
+#include "net/hdfs/rpc/delegation_token.h"
 #include "net/security/digest_layer.h"
 
 namespace jfs::net {
@@ -38,9 +38,9 @@ void FeedLayers(const std::string& message) {
 }
 
 void FeedTokens(const std::string& message) {
-  hadoop::DecodeTokenIdentifier(message);
-  hadoop::DecodeTokenOfUrl(message);
-  hadoop::DecodeBlockAccess(message);
+  rpc::DecodeTokenIdentifier(message);
+  rpc::DecodeTokenOfUrl(message);
+  rpc::DecodeBlockAccess(message);
 }
 
 }  // namespace

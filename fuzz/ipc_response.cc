@@ -5,12 +5,12 @@
 #include <string_view>
 
 #include "core/base/check.h"
-#include "net/hadoop/ipc_client.h"
+#include "net/hdfs/rpc/ipc_client.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  jfs::net::hadoop::ResponseDecoder decoder(64 << 10);
+  jfs::rpc::ResponseDecoder decoder(64 << 10);
   decoder.Feed(std::string_view(reinterpret_cast<const char*>(data), size));
-  jfs::net::hadoop::ResponseDecoder::Response response;
+  jfs::rpc::ResponseDecoder::Response response;
   while (true) {
     const absl::StatusOr<bool> more = decoder.Next(&response);
     if (!more.ok() || !*more) return 0;

@@ -1,6 +1,6 @@
 // Bytes on the client port. The first byte says where to cut the stream in two.
 
-#include "net/hadoop/ipc_session.h"
+#include "net/hdfs/rpc/ipc_session.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -12,10 +12,10 @@
 
 namespace {
 
-using jfs::net::hadoop::IpcCall;
-using jfs::net::hadoop::IpcSession;
+using jfs::rpc::IpcCall;
+using jfs::rpc::IpcSession;
 
-constexpr jfs::net::hadoop::IpcLimits kLimits = {.max_frame_bytes = 64 << 10};
+constexpr jfs::rpc::IpcLimits kLimits = {.max_frame_bytes = 64 << 10};
 
 struct Seen {
   std::vector<std::string> calls;

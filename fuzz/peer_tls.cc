@@ -1,6 +1,6 @@
 // The file with shared keys, and the first bytes of TLS on the port of the masters.
 
-#include "net/peer_tls.h"
+#include "net/peer/peer_tls.h"
 
 #include <cstddef>
 #include <cstdint>

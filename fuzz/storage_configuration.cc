@@ -8,13 +8,13 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
-#include "data_server/config.h"
-#include "server/process/settings.h"
+#include "server/daemon/settings.h"
+#include "server/data/config/config.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  const absl::StatusOr<jfs::server::Settings> settings =
-      jfs::server::ParseFile("f", text, jfs::data_server::kStoraged.keys);
+  const absl::StatusOr<jfs::daemon::Settings> settings =
+      jfs::daemon::ParseFile("f", text, jfs::data_server::kStoraged.keys);
   if (!settings.ok()) {
     CHECK(jfs::MessageOf(settings.status()).starts_with("f:")) << settings.status().ToString();
     return 0;

@@ -7,22 +7,22 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
-#include "net/client/acl_spec.h"
-#include "net/client/attribute_value.h"
+#include "net/hdfs/client/acl_spec.h"
+#include "net/hdfs/client/attribute_value.h"
 #include "net/utf8.h"
-#include "net/webhdfs/admission.h"
-#include "net/webhdfs/answers.h"
-#include "net/webhdfs/request.h"
+#include "server/master/webhdfs/admission.h"
+#include "server/master/webhdfs/answers.h"
+#include "server/master/webhdfs/request.h"
 
-namespace client = jfs::net::client;
-namespace webhdfs = jfs::net::webhdfs;
+namespace client = jfs::client;
+namespace webhdfs = jfs::webhdfs;
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   const std::string host(text.substr(0, text.find('\n')));
   static const webhdfs::Admission admission({.names = {"master"}});
   // Redirections repeat the host.
-  if (!admission.Check({.method = "GET", .headers = {{"host", host}}, .local = true})) {
+  if (admission.Check({.method = "GET", .headers = {{"host", host}}, .local = true}).ok()) {
     CHECK_EQ(host.find_first_of("/@?# \r"), std::string::npos);
   }
 

@@ -26,7 +26,7 @@ constexpr size_t kReadPerTurn = 1 << 20;
 
 }  // namespace
 
-Connection::Connection(EventLoop* loop, UniqueFd fd, bool connecting, std::string peer,
+Connection::Connection(EventLoop* loop, os::UniqueFd fd, bool connecting, std::string peer,
                        Owner* owner)
     : loop_(loop),
       fd_(std::move(fd)),

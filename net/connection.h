@@ -13,6 +13,7 @@
 #include "core/base/time.h"
 #include "net/event_loop.h"
 #include "net/socket.h"
+#include "os/unique_fd.h"
 
 namespace jfs::net {
 
@@ -41,7 +42,7 @@ class Connection : public Pollable, public Flushable {
 
   // Takes an accepted socket (`connecting` is false) or one from StartConnect (true). `owner` must
   // outlive the connection, or call Close() first.
-  Connection(EventLoop* loop, UniqueFd fd, bool connecting, std::string peer, Owner* owner);
+  Connection(EventLoop* loop, os::UniqueFd fd, bool connecting, std::string peer, Owner* owner);
   ~Connection() override;
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -96,7 +97,7 @@ class Connection : public Pollable, public Flushable {
   void Fail(const absl::Status& why);
 
   EventLoop* const loop_;
-  UniqueFd fd_;
+  os::UniqueFd fd_;
   bool connecting_;
   const std::string peer_;
   Owner* const owner_;

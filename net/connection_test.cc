@@ -34,9 +34,9 @@ class ConnectionTest : public testing::Test {
     loop_ = std::move(*EventLoop::Create());
     int fds[2];
     EXPECT_EQ(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds), 0);
-    other_ = UniqueFd(fds[1]);
+    other_ = os::UniqueFd(fds[1]);
     connection_ =
-        std::make_unique<Connection>(loop_.get(), UniqueFd(fds[0]), false, "peer", &owner_);
+        std::make_unique<Connection>(loop_.get(), os::UniqueFd(fds[0]), false, "peer", &owner_);
     EXPECT_TRUE(connection_->Start().ok());
   }
   std::string ReadOther(size_t limit = 1 << 30) {
@@ -52,7 +52,7 @@ class ConnectionTest : public testing::Test {
 
   std::unique_ptr<EventLoop> loop_;
   Recorder owner_;
-  UniqueFd other_;
+  os::UniqueFd other_;
   std::unique_ptr<Connection> connection_;
 };
 
@@ -124,7 +124,7 @@ TEST_F(ConnectionTest, CloseInsideACallbackEndsTheCalls) {
   } closer;
   int fds[2];
   ASSERT_EQ(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds), 0);
-  Connection connection(loop_.get(), UniqueFd(fds[0]), false, "peer", &closer);
+  Connection connection(loop_.get(), os::UniqueFd(fds[0]), false, "peer", &closer);
   ASSERT_TRUE(connection.Start().ok());
   const std::string much(1 << 20, 'x');
   ASSERT_GT(write(fds[1], much.data(), much.size()), 0);
@@ -168,12 +168,12 @@ TEST_F(ConnectionTest, ResetWhilePausedIsNoticedWithoutSpinning) {
 }
 
 TEST_F(ConnectionTest, RefusedConnectIsReported) {
-  absl::StatusOr<UniqueFd> listener = Listen({.host = "127.0.0.1", .port = 0}, 1);
+  absl::StatusOr<os::UniqueFd> listener = Listen({.host = "127.0.0.1", .port = 0}, 1);
   ASSERT_TRUE(listener.ok());
   const absl::StatusOr<Endpoint> where = LocalEndpoint(listener->get());
   ASSERT_TRUE(where.ok());
   listener->Reset();
-  absl::StatusOr<UniqueFd> fd = StartConnect(*where);
+  absl::StatusOr<os::UniqueFd> fd = StartConnect(*where);
   ASSERT_TRUE(fd.ok());
   Recorder owner;
   Connection connection(loop_.get(), std::move(*fd), true, "nobody", &owner);

@@ -9,7 +9,7 @@ namespace jfs::net {
 namespace {
 
 int Dial(const Endpoint& there) {
-  const UniqueFd fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const os::UniqueFd fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const auto* address = reinterpret_cast<const sockaddr*>(&there.address);
   return connect(fd.get(), address, there.size) == 0 ? 0 : errno;
 }
@@ -18,7 +18,7 @@ int Dial(const Endpoint& there) {
 TEST(HeldPort, IsTakenForWhoDoesNotNameItAsAListener) {
   const HeldPort held;
   const Endpoint there = *ResolveNumeric(held.where());
-  const UniqueFd fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const os::UniqueFd fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   EXPECT_NE(bind(fd.get(), reinterpret_cast<const sockaddr*>(&there.address), there.size), 0);
   EXPECT_EQ(errno, EADDRINUSE);
 }
@@ -27,7 +27,7 @@ TEST(HeldPort, RefusesConnectionsUntilSomebodyListens) {
   const HeldPort held;
   const Endpoint there = *ResolveNumeric(held.where());
   EXPECT_EQ(Dial(there), ECONNREFUSED);
-  absl::StatusOr<UniqueFd> listener = Listen(held.where(), 1);
+  absl::StatusOr<os::UniqueFd> listener = Listen(held.where(), 1);
   ASSERT_TRUE(listener.ok()) << listener.status();
   EXPECT_EQ(Dial(there), 0);
   // A second listener at the same port fails, as at any port.

@@ -5,8 +5,8 @@
 #include <functional>
 #include <memory>
 
-#include "core/base/time.h"
 #include "net/event_loop.h"
+#include "os/thread_pool.h"
 
 namespace jfs::net {
 
@@ -33,12 +33,9 @@ class LookupThreads {
 
  private:
   struct Shared;
-  static void Work(const std::shared_ptr<Shared>& shared);
 
-  static constexpr Duration kPatience = kSecond;
   const std::shared_ptr<Shared> shared_;
-  // Posted tasks run only while this is true. Used on the loop's thread only.
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  os::ThreadPool pool_;
 };
 
 }  // namespace jfs::net

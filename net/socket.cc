@@ -17,11 +17,6 @@
 
 namespace jfs::net {
 
-void UniqueFd::Reset() {
-  if (fd_ >= 0) close(fd_);
-  fd_ = -1;
-}
-
 std::string HostPort::ToString() const {
   if (host.find(':') != std::string::npos) return Concat("[", host, "]:", port);
   return Concat(host, ":", port);
@@ -123,11 +118,12 @@ absl::StatusOr<Endpoint> ResolveNumeric(const HostPort& where) {
   return found->front();
 }
 
-absl::StatusOr<UniqueFd> Listen(const HostPort& where, int backlog) {
+absl::StatusOr<os::UniqueFd> Listen(const HostPort& where, int backlog) {
   JFS_ASSIGN_OR_RETURN(const std::vector<Endpoint> endpoints, Lookup(where, AI_PASSIVE));
   absl::Status last;
   for (const Endpoint& endpoint : endpoints) {
-    UniqueFd fd(socket(endpoint.address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    os::UniqueFd fd(
+        socket(endpoint.address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     if (!fd.valid()) {
       last = absl::ErrnoToStatus(errno, "socket");
       continue;
@@ -153,8 +149,8 @@ absl::StatusOr<Endpoint> LocalEndpoint(int fd) {
   return out;
 }
 
-absl::StatusOr<UniqueFd> StartConnect(const Endpoint& to) {
-  UniqueFd fd(socket(to.address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+absl::StatusOr<os::UniqueFd> StartConnect(const Endpoint& to) {
+  os::UniqueFd fd(socket(to.address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!fd.valid()) return absl::ErrnoToStatus(errno, "socket");
   if (connect(fd.get(), reinterpret_cast<const sockaddr*>(&to.address), to.size) != 0 &&
       errno != EINPROGRESS) {
@@ -170,11 +166,11 @@ absl::Status ConnectOutcome(int fd) {
   return error == 0 ? absl::OkStatus() : absl::ErrnoToStatus(error, "cannot connect");
 }
 
-absl::StatusOr<UniqueFd> Connect(const HostPort& to, Duration patience) {
+absl::StatusOr<os::UniqueFd> Connect(const HostPort& to, Duration patience) {
   JFS_ASSIGN_OR_RETURN(const std::vector<Endpoint> endpoints, Resolve(to));
   absl::Status last;
   for (const Endpoint& endpoint : endpoints) {
-    absl::StatusOr<UniqueFd> fd = StartConnect(endpoint);
+    absl::StatusOr<os::UniqueFd> fd = StartConnect(endpoint);
     if (!fd.ok()) {
       last = fd.status();
       continue;

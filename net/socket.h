@@ -13,29 +13,10 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
+#include "os/unique_fd.h"
 
 // TCP sockets, non-blocking and closed on exec. All of net uses them.
 namespace jfs::net {
-
-// Owns a descriptor.
-class UniqueFd {
- public:
-  UniqueFd() = default;
-  explicit UniqueFd(int fd) : fd_(fd) {}
-  UniqueFd(UniqueFd&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-  UniqueFd& operator=(UniqueFd&& other) noexcept {
-    std::swap(fd_, other.fd_);
-    return *this;
-  }
-  ~UniqueFd() { Reset(); }
-  int get() const { return fd_; }
-  bool valid() const { return fd_ >= 0; }
-  int Release() { return std::exchange(fd_, -1); }
-  void Reset();
-
- private:
-  int fd_ = -1;
-};
 
 // "emr-header-1:8103"; an IPv6 address stands in brackets, as in "[::1]:8103".
 struct HostPort {
@@ -67,15 +48,15 @@ absl::StatusOr<Endpoint> ResolveNumeric(const HostPort& where);
 
 // Binds and listens. An empty host means all addresses. With port 0 the kernel chooses a port. The
 // error names the address and the cause, for example that the port is in use.
-absl::StatusOr<UniqueFd> Listen(const HostPort& where, int backlog);
+absl::StatusOr<os::UniqueFd> Listen(const HostPort& where, int backlog);
 absl::StatusOr<Endpoint> LocalEndpoint(int fd);
 
 // Starts to connect. When the socket becomes writable, ConnectOutcome returns the result.
-absl::StatusOr<UniqueFd> StartConnect(const Endpoint& to);
+absl::StatusOr<os::UniqueFd> StartConnect(const Endpoint& to);
 absl::Status ConnectOutcome(int fd);
 // Connects to the first address of `to` that accepts within `patience`. Blocks, so it is not for a
 // loop's thread.
-absl::StatusOr<UniqueFd> Connect(const HostPort& to, Duration patience);
+absl::StatusOr<os::UniqueFd> Connect(const HostPort& to, Duration patience);
 
 // Sends small writes at once, and lets the kernel find dead peers. It probes idle connections, and
 // ends one whose data is not acknowledged for `user_timeout_millis`.

@@ -51,13 +51,13 @@ TEST(ParseHostPort, Table) {
 }
 
 TEST(Socket, ListenSaysWhichAddressIsTaken) {
-  absl::StatusOr<UniqueFd> first = Listen({.host = "127.0.0.1", .port = 0}, 1);
+  absl::StatusOr<os::UniqueFd> first = Listen({.host = "127.0.0.1", .port = 0}, 1);
   ASSERT_TRUE(first.ok()) << first.status();
   const absl::StatusOr<Endpoint> where = LocalEndpoint(first->get());
   ASSERT_TRUE(where.ok());
   const absl::StatusOr<HostPort> taken = ParseHostPort(where->ToString());
   ASSERT_TRUE(taken.ok());
-  const absl::StatusOr<UniqueFd> second = Listen(*taken, 1);
+  const absl::StatusOr<os::UniqueFd> second = Listen(*taken, 1);
   ASSERT_FALSE(second.ok());
   EXPECT_NE(second.status().ToString().find(where->ToString()), std::string::npos)
       << second.status();

@@ -11,7 +11,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
-#include "net/testing/patience.h"
+#include "os/testing/eventually.h"
 
 namespace jfs::net {
 namespace {

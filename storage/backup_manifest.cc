@@ -15,7 +15,7 @@
 #include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
 #include "core/ns/reply.h"
-#include "storage/posix.h"
+#include "os/posix.h"
 
 namespace jfs::storage {
 namespace {
@@ -163,7 +163,8 @@ absl::Status CheckBackupManifest(const BackupManifest& manifest) {
   std::set<std::string_view> names;
   uint64_t sum = 0;
   for (const node::SnapshotFile& file : manifest.files) {
-    if (!IsPlainName(file.name) || !NeedsNoEscape(file.name)) return bad("such a name of a file");
+    if (!os::IsPlainName(file.name) || !NeedsNoEscape(file.name))
+      return bad("such a name of a file");
     if (!names.insert(file.name).second) return bad(Concat("the file ", file.name, " twice"));
     if (file.bytes > INT64_MAX - sum) return bad("files of such a size");
     sum += file.bytes;

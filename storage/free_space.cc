@@ -5,14 +5,14 @@
 #include <cerrno>
 
 #include "core/base/check.h"
-#include "storage/posix.h"
+#include "os/posix.h"
 
 namespace jfs::storage {
 
 absl::StatusOr<uint64_t> FreeBytes(const std::string& path) {
   struct statvfs info;
   if (statvfs(path.c_str(), &info) != 0) {
-    return ErrnoStatus(errno, "read the free space of", path);
+    return os::ErrnoStatus(errno, "read the free space of", path);
   }
   return static_cast<uint64_t>(info.f_bavail) * info.f_frsize;
 }

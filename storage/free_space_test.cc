@@ -2,7 +2,7 @@
 
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 
 namespace jfs::storage {
 namespace {
@@ -21,7 +21,7 @@ TEST(FreeSpaceWatcher, ReportsCrossingsOnceAndDoesNotFlap) {
 }
 
 TEST(FreeBytes, OfARealDirectory) {
-  TemporaryDirectory directory;
+  os::TemporaryDirectory directory;
   const absl::StatusOr<uint64_t> free = FreeBytes(directory.path());
   ASSERT_TRUE(free.ok()) << free.status();
   EXPECT_GT(*free, 0u);

@@ -58,7 +58,7 @@ bool ParseLine(absl::string_view line, absl::string_view prefix, uint64_t* value
 }
 
 absl::Status CheckIdentity(const std::string& path, const std::string& content, NodeId node) {
-  const std::string file = JoinPath(path, kIdentityFile);
+  const std::string file = os::JoinPath(path, kIdentityFile);
   const std::vector<absl::string_view> lines = absl::StrSplit(content, '\n');
   if (lines[0] != kMagicLine) {
     return absl::FailedPreconditionError(
@@ -100,14 +100,14 @@ uint64_t HolderOf(int fd) {
   char text[32] = {};
   uint64_t got = 0;
   uint64_t holder = 0;
-  if (ReadAt(fd, 0, text, sizeof(text) - 1, &got) != 0) return 0;
+  if (os::ReadAt(fd, 0, text, sizeof(text) - 1, &got) != 0) return 0;
   const absl::string_view line(text, got);
   return absl::SimpleAtoi(absl::StripSuffix(line, "\n"), &holder) ? holder : 0;
 }
 
-absl::StatusOr<UniqueFd> Lock(const std::string& path) {
-  const std::string file = JoinPath(path, kLockFile);
-  UniqueFd fd(open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640));
+absl::StatusOr<os::UniqueFd> Lock(const std::string& path) {
+  const std::string file = os::JoinPath(path, kLockFile);
+  os::UniqueFd fd(open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640));
   if (!fd.valid()) {
     if (errno == EROFS) {
       return absl::FailedPreconditionError(absl::StrCat(
@@ -117,22 +117,22 @@ absl::StatusOr<UniqueFd> Lock(const std::string& path) {
     }
     if (errno == EACCES || errno == EPERM) {
       return absl::PermissionDeniedError(absl::StrCat(path, " cannot be written by user ",
-                                                      geteuid(), " (", ErrnoText(errno),
+                                                      geteuid(), " (", os::ErrnoText(errno),
                                                       "): change its owner, or run as its owner."));
     }
-    return ErrnoStatus(errno, "create", file);
+    return os::ErrnoStatus(errno, "create", file);
   }
   if (flock(fd.get(), LOCK_EX | LOCK_NB) != 0) {
-    if (errno != EWOULDBLOCK) return ErrnoStatus(errno, "lock", file);
+    if (errno != EWOULDBLOCK) return os::ErrnoStatus(errno, "lock", file);
     const uint64_t holder = HolderOf(fd.get());
     const std::string who = holder == 0 ? "another process" : absl::StrCat("process ", holder);
     return absl::UnavailableError(absl::StrCat(
         path, " is locked by ", who, ": a master already runs on this directory. Stop it first."));
   }
   const std::string content = absl::StrCat(getpid(), "\n");
-  if (ftruncate(fd.get(), 0) != 0) return ErrnoStatus(errno, "truncate", file);
-  if (int error = WriteAt(fd.get(), 0, content.data(), content.size())) {
-    return ErrnoStatus(error, "write", file);
+  if (ftruncate(fd.get(), 0) != 0) return os::ErrnoStatus(errno, "truncate", file);
+  if (int error = os::WriteAt(fd.get(), 0, content.data(), content.size())) {
+    return os::ErrnoStatus(error, "write", file);
   }
   return fd;
 }
@@ -150,39 +150,39 @@ absl::StatusOr<std::string> Foreign(const std::string& path) {
       return name;
     }
   }
-  if (error) return ErrnoStatus(error.value(), "list", path);
+  if (error) return os::ErrnoStatus(error.value(), "list", path);
   return std::string();
 }
 
 }  // namespace
 
 absl::Status MetaDirectory::AcceptPlace() {
-  const std::string file = JoinPath(path_, kPlaceFile);
+  const std::string file = os::JoinPath(path_, kPlaceFile);
   const std::string unfinished = absl::StrCat(file, ".new");
   if (unlink(unfinished.c_str()) != 0 && errno != ENOENT) {
-    return ErrnoStatus(errno, "remove", unfinished);
+    return os::ErrnoStatus(errno, "remove", unfinished);
   }
-  const UniqueFd fd(open(unfinished.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640));
-  if (!fd.valid()) return ErrnoStatus(errno, "create", unfinished);
+  const os::UniqueFd fd(open(unfinished.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640));
+  if (!fd.valid()) return os::ErrnoStatus(errno, "create", unfinished);
   const std::string content = EncodePlace(BirthOf(fd.get()));
-  if (int error = WriteAt(fd.get(), 0, content.data(), content.size())) {
-    return ErrnoStatus(error, "write", unfinished);
+  if (int error = os::WriteAt(fd.get(), 0, content.data(), content.size())) {
+    return os::ErrnoStatus(error, "write", unfinished);
   }
-  if (fsync(fd.get()) != 0) return ErrnoStatus(errno, "sync", unfinished);
+  if (fsync(fd.get()) != 0) return os::ErrnoStatus(errno, "sync", unfinished);
   if (rename(unfinished.c_str(), file.c_str()) != 0)
-    return ErrnoStatus(errno, "rename", unfinished);
-  JFS_ASSIGN_OR_RETURN(const UniqueFd directory, OpenDirectory(path_));
-  JFS_RETURN_IF_ERROR(SyncDirectory(directory.get(), path_));
+    return os::ErrnoStatus(errno, "rename", unfinished);
+  JFS_ASSIGN_OR_RETURN(const os::UniqueFd directory, os::OpenDirectory(path_));
+  JFS_RETURN_IF_ERROR(os::SyncDirectory(directory.get(), path_));
   copied_ = false;
   return absl::OkStatus();
 }
 
 // A directory of an earlier version has no such file, and one with a damaged file tells nothing.
 absl::Status MetaDirectory::LookAtPlace() {
-  const std::string file = JoinPath(path_, kPlaceFile);
-  const absl::StatusOr<std::string> content = ReadSmallFile(file, kMaxIdentityBytes);
+  const std::string file = os::JoinPath(path_, kPlaceFile);
+  const absl::StatusOr<std::string> content = os::ReadSmallFile(file, kMaxIdentityBytes);
   if (!content.ok() && !absl::IsNotFound(content.status())) return content.status();
-  const UniqueFd fd(open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  const os::UniqueFd fd(open(file.c_str(), O_RDONLY | O_CLOEXEC));
   const std::string birth = fd.valid() ? BirthOf(fd.get()) : "";
   const size_t last_line = content.ok() ? content->find('\n') + 1 : 0;
   const bool whole = content.ok() && last_line > 0 &&
@@ -198,16 +198,16 @@ absl::Status MetaDirectory::LookAtPlace() {
 }
 
 absl::Status MetaDirectory::BeginRestore() {
-  JFS_RETURN_IF_ERROR(ReplaceFile(path_, kRestoringFile, "see namespaced --restore\n"));
+  JFS_RETURN_IF_ERROR(os::ReplaceFile(path_, kRestoringFile, "see namespaced --restore\n"));
   restoring_ = true;
   return absl::OkStatus();
 }
 
 absl::Status MetaDirectory::EndRestore() {
-  const std::string file = JoinPath(path_, kRestoringFile);
-  if (unlink(file.c_str()) != 0 && errno != ENOENT) return ErrnoStatus(errno, "remove", file);
-  JFS_ASSIGN_OR_RETURN(const UniqueFd directory, OpenDirectory(path_));
-  JFS_RETURN_IF_ERROR(SyncDirectory(directory.get(), path_));
+  const std::string file = os::JoinPath(path_, kRestoringFile);
+  if (unlink(file.c_str()) != 0 && errno != ENOENT) return os::ErrnoStatus(errno, "remove", file);
+  JFS_ASSIGN_OR_RETURN(const os::UniqueFd directory, os::OpenDirectory(path_));
+  JFS_RETURN_IF_ERROR(os::SyncDirectory(directory.get(), path_));
   restoring_ = false;
   return absl::OkStatus();
 }
@@ -216,7 +216,7 @@ absl::StatusOr<std::unique_ptr<MetaDirectory>> MetaDirectory::Open(const std::st
                                                                    NodeId node, Use use) {
   struct stat info;
   if (stat(path.c_str(), &info) != 0) {
-    if (errno != ENOENT) return ErrnoStatus(errno, "look at", path);
+    if (errno != ENOENT) return os::ErrnoStatus(errno, "look at", path);
     return absl::NotFoundError(absl::StrCat(
         "namespace.meta-dir ", path, " does not exist: create it, or mount the disk it lies on."));
   }
@@ -224,10 +224,10 @@ absl::StatusOr<std::unique_ptr<MetaDirectory>> MetaDirectory::Open(const std::st
     return absl::FailedPreconditionError(
         absl::StrCat("namespace.meta-dir ", path, " is not a directory."));
   }
-  JFS_ASSIGN_OR_RETURN(UniqueFd lock, Lock(path));
+  JFS_ASSIGN_OR_RETURN(os::UniqueFd lock, Lock(path));
 
   absl::StatusOr<std::string> identity =
-      ReadSmallFile(JoinPath(path, kIdentityFile), kMaxIdentityBytes);
+      os::ReadSmallFile(os::JoinPath(path, kIdentityFile), kMaxIdentityBytes);
   if (identity.ok()) {
     JFS_RETURN_IF_ERROR(CheckIdentity(path, *identity, node));
   } else if (absl::IsNotFound(identity.status())) {
@@ -237,20 +237,20 @@ absl::StatusOr<std::unique_ptr<MetaDirectory>> MetaDirectory::Open(const std::st
           path, " has no ", kIdentityFile, " but holds \"", foreign,
           "\": it is not a meta directory. Point namespace.meta-dir at an empty directory."));
     }
-    JFS_RETURN_IF_ERROR(ReplaceFile(path, kIdentityFile, EncodeIdentity(node)));
+    JFS_RETURN_IF_ERROR(os::ReplaceFile(path, kIdentityFile, EncodeIdentity(node)));
   } else {
     return identity.status();
   }
 
   std::unique_ptr<MetaDirectory> directory(new MetaDirectory(path, std::move(lock)));
-  directory->restoring_ = access(JoinPath(path, kRestoringFile).c_str(), F_OK) == 0;
+  directory->restoring_ = access(os::JoinPath(path, kRestoringFile).c_str(), F_OK) == 0;
   if (directory->restoring_ && use == Use::kRun) {
     return absl::FailedPreconditionError(
         absl::StrCat("a restore into ", path,
                      " has not finished: run namespaced --restore again, or empty the directory."));
   }
   for (const std::string& part : {directory->log_path(), directory->state_path()}) {
-    JFS_RETURN_IF_ERROR(MakeDirectory(part));
+    JFS_RETURN_IF_ERROR(os::MakeDirectory(part));
   }
   JFS_RETURN_IF_ERROR(directory->LookAtPlace());
   return directory;

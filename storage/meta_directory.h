@@ -8,7 +8,8 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/identity.h"
-#include "storage/posix.h"
+#include "os/posix.h"
+#include "os/unique_fd.h"
 
 namespace jfs::storage {
 
@@ -48,16 +49,17 @@ class MetaDirectory {
   absl::Status AcceptPlace();
 
   // The paths of the parts. These directories exist.
-  std::string log_path() const { return JoinPath(path_, "log"); }      // core/log over LogDisk
-  std::string state_path() const { return JoinPath(path_, "state"); }  // StateDirectory
+  std::string log_path() const { return os::JoinPath(path_, "log"); }      // core/log over LogDisk
+  std::string state_path() const { return os::JoinPath(path_, "state"); }  // StateDirectory
   const std::string& path() const { return path_; }
 
  private:
-  MetaDirectory(std::string path, UniqueFd lock) : path_(std::move(path)), lock_(std::move(lock)) {}
+  MetaDirectory(std::string path, os::UniqueFd lock)
+      : path_(std::move(path)), lock_(std::move(lock)) {}
   absl::Status LookAtPlace();
 
   std::string path_;
-  UniqueFd lock_;  // flock: released when this object, or the process, ends
+  os::UniqueFd lock_;  // flock: released when this object, or the process, ends
   bool restoring_ = false;
   bool copied_ = false;
 };

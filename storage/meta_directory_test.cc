@@ -13,7 +13,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 
 namespace jfs::storage {
 namespace {
@@ -21,13 +21,13 @@ namespace {
 using testing::HasSubstr;
 
 struct MetaDirectoryTest : testing::Test {
-  TemporaryDirectory directory;
-  std::string identity = JoinPath(directory.path(), "IDENTITY");
+  os::TemporaryDirectory directory;
+  std::string identity = os::JoinPath(directory.path(), "IDENTITY");
 
   absl::Status Open(uint64_t node) {
     return MetaDirectory::Open(directory.path(), NodeId(node)).status();
   }
-  std::string ReadIdentity() { return ReadSmallFile(identity, 4096).value(); }
+  std::string ReadIdentity() { return os::ReadSmallFile(identity, 4096).value(); }
   void WriteIdentity(const std::string& content) { std::ofstream(identity) << content; }
 };
 
@@ -35,8 +35,8 @@ TEST_F(MetaDirectoryTest, EmptyDirectoryBecomesTheNodes) {
   EXPECT_EQ(Open(2), absl::OkStatus());
   EXPECT_THAT(ReadIdentity(),
               testing::StartsWith("jindofs-namespace-meta-dir\nversion 1\nnode 2\ncrc32c "));
-  EXPECT_TRUE(std::filesystem::is_directory(JoinPath(directory.path(), "log")));
-  EXPECT_TRUE(std::filesystem::is_directory(JoinPath(directory.path(), "state")));
+  EXPECT_TRUE(std::filesystem::is_directory(os::JoinPath(directory.path(), "log")));
+  EXPECT_TRUE(std::filesystem::is_directory(os::JoinPath(directory.path(), "state")));
   EXPECT_EQ(Open(2), absl::OkStatus());
 }
 
@@ -57,15 +57,15 @@ TEST_F(MetaDirectoryTest, UnknownVersionIsRefusedByName) {
 }
 
 TEST_F(MetaDirectoryTest, ACopyIsNoticedUntilItsPlaceIsAccepted) {
-  const std::string original = JoinPath(directory.path(), "original");
-  const std::string copy = JoinPath(directory.path(), "copy");
+  const std::string original = os::JoinPath(directory.path(), "original");
+  const std::string copy = os::JoinPath(directory.path(), "copy");
   std::filesystem::create_directory(original);
   const auto copied = [](const std::string& path) {
     return MetaDirectory::Open(path, NodeId(1)).value()->copied();
   };
   EXPECT_FALSE(copied(original));
   EXPECT_FALSE(copied(original));
-  const std::string moved = JoinPath(directory.path(), "moved");
+  const std::string moved = os::JoinPath(directory.path(), "moved");
   // Files that are created within a few milliseconds can have the same time.
   for (int attempt = 0; attempt < 1000; ++attempt) {
     std::filesystem::remove_all(copy);
@@ -78,15 +78,15 @@ TEST_F(MetaDirectoryTest, ACopyIsNoticedUntilItsPlaceIsAccepted) {
   EXPECT_EQ(MetaDirectory::Open(copy, NodeId(1)).value()->AcceptPlace(), absl::OkStatus());
   EXPECT_FALSE(copied(copy));
   // An old copy is put back into the same files.
-  const std::string old = ReadSmallFile(JoinPath(copy, "PLACE"), 4096).value();
+  const std::string old = os::ReadSmallFile(os::JoinPath(copy, "PLACE"), 4096).value();
   for (int start = 0; start < 1000; ++start) {
     EXPECT_FALSE(copied(copy));
-    if (ReadSmallFile(JoinPath(copy, "PLACE"), 4096).value() != old) break;
+    if (os::ReadSmallFile(os::JoinPath(copy, "PLACE"), 4096).value() != old) break;
   }
-  std::ofstream(JoinPath(copy, "PLACE")) << old;
+  std::ofstream(os::JoinPath(copy, "PLACE")) << old;
   EXPECT_TRUE(copied(copy));
   // A directory of an earlier version does not have the file.
-  std::filesystem::remove(JoinPath(copy, "PLACE"));
+  std::filesystem::remove(os::JoinPath(copy, "PLACE"));
   EXPECT_FALSE(copied(copy));
 }
 
@@ -126,27 +126,27 @@ TEST_F(MetaDirectoryTest, EveryFlippedByteIsFound) {
 }
 
 TEST_F(MetaDirectoryTest, SomeOtherDirectoryIsLeftAlone) {
-  std::ofstream(JoinPath(directory.path(), "holiday.jpg")) << "x";
+  std::ofstream(os::JoinPath(directory.path(), "holiday.jpg")) << "x";
   const absl::Status status = Open(1);
   EXPECT_TRUE(absl::IsFailedPrecondition(status));
   EXPECT_THAT(std::string(status.message()), HasSubstr("holds \"holiday.jpg\""));
 }
 
 TEST_F(MetaDirectoryTest, CrashDuringTheFirstStartIsNoObstacle) {
-  std::ofstream(JoinPath(directory.path(), "LOCK")) << "1\n";
-  std::ofstream(JoinPath(directory.path(), "IDENTITY.new")) << "jindo";
+  std::ofstream(os::JoinPath(directory.path(), "LOCK")) << "1\n";
+  std::ofstream(os::JoinPath(directory.path(), "IDENTITY.new")) << "jindo";
   EXPECT_EQ(Open(1), absl::OkStatus());
 }
 
 TEST_F(MetaDirectoryTest, Missing) {
   const absl::Status status =
-      MetaDirectory::Open(JoinPath(directory.path(), "none"), NodeId(1)).status();
+      MetaDirectory::Open(os::JoinPath(directory.path(), "none"), NodeId(1)).status();
   EXPECT_TRUE(absl::IsNotFound(status));
   EXPECT_THAT(std::string(status.message()), HasSubstr("does not exist: create it, or mount"));
 }
 
 TEST_F(MetaDirectoryTest, NotADirectory) {
-  const std::string file = JoinPath(directory.path(), "file");
+  const std::string file = os::JoinPath(directory.path(), "file");
   std::ofstream(file) << "x";
   const absl::Status status = MetaDirectory::Open(file, NodeId(1)).status();
   EXPECT_TRUE(absl::IsFailedPrecondition(status));

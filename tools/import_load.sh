@@ -42,11 +42,11 @@ numbers_of() {
 build_programs() {
   local bazel=${BAZEL:-bazel}
   # shellcheck disable=SC2086  # BAZEL may hold flags
-  $bazel build --config=release --noshow_progress ${BUILD_FLAGS:-} //server:namespaced //data_server:storaged \
-    //tools/jindo:jindo //ots_mock/server:ots_mock
+  $bazel build --config=release --noshow_progress ${BUILD_FLAGS:-} //server/master:namespaced //server/data:storaged \
+    //cli:jindo //ots_mock/server:ots_mock
   mkdir -p "$1"
   local bin
   # shellcheck disable=SC2086
   bin=$($bazel info --config=release ${BUILD_FLAGS:-} bazel-bin 2> /dev/null)
-  install "$bin/server/namespaced" "$bin/data_server/storaged" "$bin/tools/jindo/jindo" "$bin/ots_mock/server/ots_mock" "$1/"
+  install "$bin/server/master/namespaced" "$bin/server/data/storaged" "$bin/cli/jindo" "$bin/ots_mock/server/ots_mock" "$1/"
 }

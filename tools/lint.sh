@@ -150,8 +150,8 @@ if $tidy; then
   fi
   sources=()
   for file in "${files[@]}"; do
-    # Files planted for tests/purity are wrong on purpose.
-    if [[ $file != *.cc || $file == tests/purity/planted/* ]]; then continue; fi
+    # Files planted for tests/rules/purity are wrong on purpose.
+    if [[ $file != *.cc || $file == tests/rules/purity/planted/* ]]; then continue; fi
     # These include headers of the last release, which only Bazel has.
     if [[ $file == sim/released/adapter/* ]]; then continue; fi
     if $tests || [[ $file != *_test.cc ]]; then sources+=("$file"); fi

@@ -47,8 +47,8 @@ done
 if [[ -n $bin ]]; then
   programs=("$bin"/{namespaced,storaged,jindo})
 else
-  (cd "$root" && ${BAZEL:-bazel} build --config=release //server:namespaced //data_server:storaged //tools/jindo:jindo)
-  programs=("$root"/bazel-bin/{server/namespaced,data_server/storaged,tools/jindo/jindo})
+  (cd "$root" && ${BAZEL:-bazel} build --config=release //server/master:namespaced //server/data:storaged //cli:jindo)
+  programs=("$root"/bazel-bin/{server/master/namespaced,server/data/storaged,cli/jindo})
 fi
 
 umask 022

@@ -135,7 +135,7 @@ mkdir -p "$work/bin"
 if [[ -n $bin ]]; then
   install "$bin/namespaced" "$bin/storaged" "$bin/jindo" "$bin/ots_mock" "$work/bin/"
 elif $quick; then
-  install bazel-bin/server/namespaced bazel-bin/data_server/storaged bazel-bin/tools/jindo/jindo \
+  install bazel-bin/server/master/namespaced bazel-bin/server/data/storaged bazel-bin/cli/jindo \
     bazel-bin/ots_mock/server/ots_mock "$work/bin/"
 else
   build_programs "$work/bin"

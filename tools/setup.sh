@@ -16,7 +16,7 @@ BUILD_PACKAGES=(
   libabsl-dev libgtest-dev libgmock-dev libbenchmark-dev librocksdb-dev libprotobuf-dev protobuf-compiler
   libisal-dev liburing-dev libjemalloc-dev libspdlog-dev libfmt-dev nlohmann-json3-dev libcli11-dev prometheus-cpp-dev
   libmicrohttpd-dev libcpp-httplib-dev libcurl4-openssl-dev libzstd-dev libxxhash-dev zlib1g-dev libssl-dev
-  libpugixml-dev libkrb5-dev libre2-dev libgnutls28-dev
+  libpugixml-dev libkrb5-dev libre2-dev libutfcpp-dev libgnutls28-dev
 )
 # The second compiler, the fuzzer, the linters, a browser and a KDC: what tools/test.sh needs besides.
 CHECK_PACKAGES=(

@@ -53,8 +53,8 @@ step_upgrade() {
 # are fetched if they are missing. Campaigns: tests/hadoop/README.md.
 step_hadoop() {
   local status=0
-  bazel_build //server:namespaced //data_server:storaged //tools/jindo:jindo //ots_mock/server:ots_mock &&
-    install -D -t "$work/bin" bazel-bin/{server/namespaced,data_server/storaged,tools/jindo/jindo,ots_mock/server/ots_mock} &&
+  bazel_build //server/master:namespaced //server/data:storaged //cli:jindo //ots_mock/server:ots_mock &&
+    install -D -t "$work/bin" bazel-bin/{server/master/namespaced,server/data/storaged,cli/jindo,ots_mock/server/ots_mock} &&
     tests/hadoop/setup.sh || return 1
   counted tests/hadoop/differential.sh --seeds 1..2 --operations 400 --bin "$work/bin" || status=1
   counted tests/hadoop/shell.sh --bin "$work/bin" || status=1

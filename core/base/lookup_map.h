@@ -8,7 +8,8 @@ namespace jfs {
 // A hash map without iteration: keys can be looked up and changed, but nothing walks the map. The
 // order of Abseil's map differs between processes, because its hash uses an address. Code that
 // depended on the order would behave differently for equal seeds, and on different nodes. With this
-// class such code does not compile. //tests/layers lets no other file of core include a hash map.
+// class such code does not compile. //tests/rules/layers lets no other file of core include a hash
+// map.
 //
 // Names and meanings are those of absl::flat_hash_map: inserting invalidates iterators and
 // references. Use an iterator only to read or erase the element that it was found for.

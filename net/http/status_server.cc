@@ -13,6 +13,7 @@
 #include <chrono>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string_view>
 #include <thread>
 #include <utility>
@@ -22,7 +23,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "net/http/html.h"
-#include "net/http/workers.h"
+#include "os/thread_pool.h"
 
 namespace jfs::net {
 namespace {
@@ -196,7 +197,7 @@ MHD_Result Relay(Visitor* visitor, const char* piece, size_t* size) {
   return exchange.answered() ? QueueWorkersAnswer(visitor) : Suspend(visitor);
 }
 
-void Signal(const UniqueFd& event) {
+void Signal(const os::UniqueFd& event) {
   const uint64_t one = 1;
   CHECK_EQ(write(event.get(), &one, sizeof one), static_cast<ssize_t>(sizeof one));
 }
@@ -205,13 +206,18 @@ void Signal(const UniqueFd& event) {
 
 class StatusServer::Impl {
  public:
-  explicit Impl(const Options& options) : options_(options), workers_(options.max_work) {}
+  explicit Impl(const Options& options) : options_(options) {
+    workers_.emplace(os::ThreadPool::Options{.name = "http-worker",
+                                             .max_threads = options.max_work,
+                                             .drain = true,
+                                             .stop_timeout = kWorkAtStop});
+  }
   ~Impl() { Stop(); }
 
   absl::Status Start(const HostPort& where) {
     CHECK(daemon_ == nullptr);
     const HostPort here{where.host.empty() ? "0.0.0.0" : where.host, where.port};
-    absl::StatusOr<UniqueFd> listener = Listen(here, kBacklog);
+    absl::StatusOr<os::UniqueFd> listener = Listen(here, kBacklog);
     if (!listener.ok()) {
       return absl::UnavailableError(
           Concat("cannot listen on ", here.host, ":", here.port,
@@ -222,8 +228,8 @@ class StatusServer::Impl {
     if (!local.ok()) return local.status();
     const absl::StatusOr<HostPort> parsed = ParseHostPort(local->ToString());
     CHECK(parsed.ok());
-    wake_ = UniqueFd(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
-    news_ = std::make_shared<UniqueFd>(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
+    wake_ = os::UniqueFd(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
+    news_ = std::make_shared<os::UniqueFd>(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
     if (!wake_.valid() || !news_->valid()) return absl::ErrnoToStatus(errno, "eventfd for HTTP");
     // The library takes several connections in a row before it calls us; its own limit leaves room
     // for them, so that a newcomer is always let in and we choose who goes.
@@ -258,7 +264,7 @@ class StatusServer::Impl {
       if (visitor->suspended) Resume(visitor.get());
     }
     MHD_stop_daemon(std::exchange(daemon_, nullptr));
-    workers_.AwaitAll(kWorkAtStop);
+    workers_.reset();
   }
 
   void Publish(std::shared_ptr<const StatusSnapshot> snapshot) {
@@ -427,7 +433,8 @@ class StatusServer::Impl {
       run(exchange.get());
       exchange->Finish();
     };
-    if (static_cast<size_t>(at_work) >= options_.max_work || !workers_.Start(task)) {
+    // No request waits in a queue: its client could give up, and would not expect a later change.
+    if (static_cast<size_t>(at_work) >= options_.max_work || !workers_->TryRun(task)) {
       return Queue(visitor->connection, std::move(work.if_busy));
     }
     visitor->exchange = std::move(exchange);
@@ -494,9 +501,9 @@ class StatusServer::Impl {
 
   const Options options_;
   MHD_Daemon* daemon_ = nullptr;
-  UniqueFd wake_;                         // readable: the thread is to end
-  std::shared_ptr<const UniqueFd> news_;  // readable: a worker has done something
-  HttpWorkers workers_;
+  os::UniqueFd wake_;                         // readable: the thread is to end
+  std::shared_ptr<const os::UniqueFd> news_;  // readable: a worker has done something
+  std::optional<os::ThreadPool> workers_;     // until Stop
   uint16_t port_ = 0;
   std::map<Visitor*, std::unique_ptr<Visitor>> visitors_;  // belongs to the thread
   std::thread thread_;

@@ -49,7 +49,7 @@ class Visitor {
  public:
   explicit Visitor(uint16_t port) {
     const absl::StatusOr<Endpoint> where = ResolveNumeric({.host = "127.0.0.1", .port = port});
-    fd_ = UniqueFd(socket(AF_INET, SOCK_STREAM, 0));
+    fd_ = os::UniqueFd(socket(AF_INET, SOCK_STREAM, 0));
     EXPECT_EQ(connect(fd_.get(), reinterpret_cast<const sockaddr*>(&where->address), where->size),
               0);
   }
@@ -81,7 +81,7 @@ class Visitor {
   }
 
  private:
-  UniqueFd fd_;
+  os::UniqueFd fd_;
   size_t sent_ = 0;
 };
 

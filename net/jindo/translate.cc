@@ -9,9 +9,9 @@
 #include "absl/status/status.h"
 
 #include "core/base/concat.h"
-#include "net/owner_names.h"
+#include "net/hdfs/owner_names.h"
+#include "net/hdfs/space_claims.h"
 #include "net/socket.h"
-#include "net/space_claims.h"
 
 namespace jfs::net::jindo {
 namespace {

@@ -26,8 +26,8 @@ struct BatchOperation {
 };
 
 // Returns the operations in order. InvalidArgument if there are too many, or if one is empty, has a
-// call id out of range, or claims more space than the caller may (net/space_claims.h). The error
-// names the first such operation.
+// call id out of range, or claims more space than the caller may (net/hdfs/space_claims.h). The
+// error names the first such operation.
 absl::StatusOr<std::vector<BatchOperation>> OperationsOf(
     const ::jfs::jindo::ImportBatchRequestProto& request, bool superuser = false);
 

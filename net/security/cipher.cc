@@ -9,7 +9,7 @@
 
 #include "core/base/check.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 namespace {
 
 const unsigned char* LendUnsigned(std::string_view bytes) {
@@ -93,4 +93,4 @@ std::unique_ptr<Cipher> MakeRc4(std::string_view key) {
   return EvpCipher::Make(rc4, key, "", /*encrypts=*/true);
 }
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security

@@ -7,7 +7,7 @@
 #include <string_view>
 
 // What Hadoop's protocols need of libcrypto, besides digests.
-namespace jfs::net::security {
+namespace jfs::security {
 
 // Returns bytes that nobody can guess. Any thread may call it.
 std::string MakeRandomBytes(size_t count);
@@ -31,6 +31,6 @@ std::unique_ptr<Cipher> MakeAesCtr(std::string_view key, std::string_view counte
 std::unique_ptr<Cipher> MakeTripleDes(std::string_view key, bool encrypts);
 std::unique_ptr<Cipher> MakeRc4(std::string_view key);
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security
 
 #endif  // NET_SECURITY_CIPHER_H_

@@ -7,7 +7,7 @@
 #include "core/base/status_macros.h"
 #include "core/digest/digest.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 namespace {
 
 constexpr size_t kMacBytes = 10, kTailBytes = 6, kDesBlockBytes = 8;
@@ -86,4 +86,4 @@ absl::StatusOr<std::string> DigestLayer::Unwrap(std::string_view token) {
   return bytes;
 }
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security

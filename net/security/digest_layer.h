@@ -10,7 +10,7 @@
 
 #include "net/security/cipher.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 
 // Signs and encrypts the messages after a login with DIGEST-MD5 (RFC 2831, sections 2.3 and 2.4).
 class DigestLayer {
@@ -34,6 +34,6 @@ class DigestLayer {
   bool pads_ = false;
 };
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security
 
 #endif  // NET_SECURITY_DIGEST_LAYER_H_

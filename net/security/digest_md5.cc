@@ -19,7 +19,7 @@
 #include "net/security/cipher.h"
 #include "net/security/digest_layer.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 namespace {
 
 constexpr size_t kMostDigestBytes = 8192;
@@ -240,4 +240,4 @@ std::unique_ptr<SaslExchange> StartDigest(DigestClient client) {
   return std::make_unique<DigestInitiator>(std::move(client));
 }
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security

@@ -12,7 +12,7 @@
 
 // The SASL mechanism DIGEST-MD5 (RFC 2831). With it, a client proves that it knows a password. The
 // passwords must be random: an eavesdropper could find one that a person has chosen.
-namespace jfs::net::security {
+namespace jfs::security {
 
 inline constexpr char kDigestMechanism[] = "DIGEST-MD5";
 
@@ -40,6 +40,6 @@ struct DigestClient {
 // that is offered, and fails if the server does not know the password.
 std::unique_ptr<SaslExchange> StartDigest(DigestClient client);
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security
 
 #endif  // NET_SECURITY_DIGEST_MD5_H_

@@ -7,7 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 namespace {
 
 // The example in section 4 of RFC 2831.
@@ -111,4 +111,4 @@ TEST(DigestMd5, TheClientRefusesAServerWithoutThePassword) {
 }
 
 }  // namespace
-}  // namespace jfs::net::security
+}  // namespace jfs::security

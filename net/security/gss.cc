@@ -5,7 +5,7 @@
 
 #include "core/base/concat.h"
 
-namespace jfs::net::security::gss {
+namespace jfs::security::gss {
 
 OM_uint32 DeleteContext(OM_uint32* minor, gss_ctx_id_t* context) {
   return gss_delete_sec_context(minor, context, GSS_C_NO_BUFFER);
@@ -50,4 +50,4 @@ absl::StatusOr<std::string> ExportPrincipal(const Name& name) {
   return CopyBytes(text);
 }
 
-}  // namespace jfs::net::security::gss
+}  // namespace jfs::security::gss

@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 
 // Owners for the handles of MIT's GSSAPI library, and its errors. Only kerberos.cc needs this.
-namespace jfs::net::security::gss {
+namespace jfs::security::gss {
 
 template <typename T, OM_uint32 (*kRelease)(OM_uint32*, T*)>
 class Handle {
@@ -49,6 +49,6 @@ absl::Status DescribeFailure(std::string_view what, OM_uint32 major, OM_uint32 m
 absl::Status ImportPrincipal(const std::string& principal, Name* out);
 absl::StatusOr<std::string> ExportPrincipal(const Name& name);
 
-}  // namespace jfs::net::security::gss
+}  // namespace jfs::security::gss
 
 #endif  // NET_SECURITY_GSS_H_

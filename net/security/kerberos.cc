@@ -15,7 +15,7 @@
 #include "net/security/gss.h"
 #include "net/security/principal.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 namespace {
 
 constexpr size_t kLayerBytes = 4;
@@ -260,4 +260,4 @@ std::string FindDefaultRealm() {
   return out;
 }
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security

@@ -11,7 +11,7 @@
 
 // The SASL mechanism GSSAPI (RFC 4752) with MIT's Kerberos library. That library reads
 // /etc/krb5.conf, or the file in KRB5_CONFIG. Any thread may call these functions.
-namespace jfs::net::security {
+namespace jfs::security {
 
 // A principal, and the file with its keys. Each login reads the file anew, so keys can change while
 // a program runs.
@@ -50,6 +50,6 @@ absl::StatusOr<std::string> FindOwnPrincipal();
 // Returns the default realm of krb5.conf, or an empty string.
 std::string FindDefaultRealm();
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security
 
 #endif  // NET_SECURITY_KERBEROS_H_

@@ -17,7 +17,7 @@
 #include <sanitizer/lsan_interface.h>
 #endif
 
-namespace jfs::net::security {
+namespace jfs::security {
 namespace {
 
 using testing::HasSubstr;
@@ -36,7 +36,7 @@ class KerberosTest : public testing::Test {
     setenv("KRB5_CONFIG", (Home() + "/krb5.conf").c_str(), 1);
     setenv("KRB5RCACHEDIR", Home().c_str(), 1);
     setenv("KRB5CCNAME", (Home() + "/no-tickets").c_str(), 1);
-    const uint16_t port = HeldPort().where().port;
+    const uint16_t port = net::HeldPort().where().port;
     RunKdc("start", Concat(port, " nn/m1 other/m1 alice bob"));
   }
   static void TearDownTestSuite() { RunKdc("stop"); }
@@ -146,4 +146,4 @@ TEST_F(KerberosTest, ErrorsSayWhatIsMissing) {
 }
 
 }  // namespace
-}  // namespace jfs::net::security
+}  // namespace jfs::security

@@ -9,7 +9,7 @@
 #include "core/base/concat.h"
 #include "re2/re2.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 namespace {
 
 std::string FindFullHostName(const std::string& host) {
@@ -42,4 +42,4 @@ std::string FillInHost(const std::string& pattern, const std::string& host) {
                 parts->realm.empty() ? "" : "@", parts->realm);
 }
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security

@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 
 // A name of Kerberos as Hadoop takes it: alice, alice@REALM, or hdfs/master-1@REALM.
 struct Principal {
@@ -24,6 +24,6 @@ absl::StatusOr<Principal> ParsePrincipal(std::string_view text);
 // name server.
 std::string FillInHost(const std::string& pattern, const std::string& host);
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security
 
 #endif  // NET_SECURITY_PRINCIPAL_H_

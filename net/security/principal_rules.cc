@@ -11,7 +11,7 @@
 #include "net/security/principal.h"
 #include "re2/re2.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 namespace {
 
 // Turns Java's text with $1 into that of RE2, with \1. `groups` is the greatest number allowed.
@@ -144,4 +144,4 @@ absl::StatusOr<std::string> PrincipalRules::FindUser(std::string_view principal,
   return absl::NotFoundError(Concat("No rules applied to ", principal));
 }
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security

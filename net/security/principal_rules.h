@@ -8,7 +8,7 @@
 
 #include "absl/status/statusor.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 
 // The rules of hadoop.security.auth_to_local, which turn principals into names of users. Pure. Any
 // thread may use an object.
@@ -33,6 +33,6 @@ class PrincipalRules {
   std::vector<std::shared_ptr<const Rule>> rules_;
 };
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security
 
 #endif  // NET_SECURITY_PRINCIPAL_RULES_H_

@@ -9,7 +9,7 @@
 #include "net/security/principal.h"
 #include "net/security/sasl.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 namespace {
 
 using testing::HasSubstr;
@@ -92,4 +92,4 @@ TEST(Protections, AreReadAsHadoopReadsThem) {
 }
 
 }  // namespace
-}  // namespace jfs::net::security
+}  // namespace jfs::security

@@ -9,7 +9,7 @@
 
 #include "core/base/concat.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 namespace {
 
 struct ProtectionName {
@@ -43,4 +43,4 @@ std::string FormatProtections(Protections protections) {
   return out.empty() ? "none" : out;
 }
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security

@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 
 // What a protocol needs of a SASL mechanism (RFC 4422). Nothing here knows Hadoop's frames.
-namespace jfs::net::security {
+namespace jfs::security {
 
 // What guards the bytes after the login. The values are the bits of RFC 4752, section 3.3.
 enum Protection : uint8_t {
@@ -55,6 +55,6 @@ class SaslExchange {
 // Makes a client's exchange with the server on `host`. Any thread may call it.
 using SaslStarter = std::function<std::unique_ptr<SaslExchange>(const std::string& host)>;
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security
 
 #endif  // NET_SECURITY_SASL_H_

@@ -2,6 +2,7 @@
 #define NET_TESTING_HELD_PORT_H_
 
 #include "net/socket.h"
+#include "os/unique_fd.h"
 
 namespace jfs::net {
 
@@ -17,7 +18,7 @@ class HeldPort {
   const HostPort& where() const { return where_; }
 
  private:
-  UniqueFd socket_;
+  os::UniqueFd socket_;
   HostPort where_ = {.host = "127.0.0.1", .port = 0};
 };
 

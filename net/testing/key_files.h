@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "net/peer_tls.h"
+#include "net/peer/peer_tls.h"
 
 namespace jfs::net {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "core/base/crc32c.h"
-#include "storage/posix.h"
+#include "os/posix.h"
 
 namespace jfs::storage {
 namespace {
@@ -25,12 +25,12 @@ FileChecksum Scan(int fd, uint64_t begin, uint64_t end, int copy) {
   while (begin < end) {
     const uint64_t bytes = std::min(kChecksumBufferBytes, end - begin);
     uint64_t got = 0;
-    if (const int error = ReadAt(fd, begin, buffer.data(), bytes, &got)) {
+    if (const int error = os::ReadAt(fd, begin, buffer.data(), bytes, &got)) {
       return {.read_error = error};
     }
     if (got < bytes) return {.read_error = ENODATA};
     crc32c = Crc32c(std::string_view(buffer.data(), bytes), crc32c);
-    if (const int error = copy < 0 ? 0 : WriteAt(copy, begin, buffer.data(), bytes)) {
+    if (const int error = copy < 0 ? 0 : os::WriteAt(copy, begin, buffer.data(), bytes)) {
       return {.write_error = error};
     }
     begin += bytes;

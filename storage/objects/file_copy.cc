@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <memory>
 
-#include "storage/posix.h"
+#include "os/posix.h"
 
 namespace jfs::storage {
 namespace {
@@ -36,9 +36,9 @@ int CopyRange(int from, int to, uint64_t begin, uint64_t end) {
   while (begin < end) {
     const uint64_t bytes = std::min(kBufferBytes, end - begin);
     uint64_t got = 0;
-    if (const int error = ReadAt(from, begin, buffer.get(), bytes, &got)) return error;
+    if (const int error = os::ReadAt(from, begin, buffer.get(), bytes, &got)) return error;
     if (got < bytes) return ENODATA;
-    if (const int error = WriteAt(to, begin, buffer.get(), bytes)) return error;
+    if (const int error = os::WriteAt(to, begin, buffer.get(), bytes)) return error;
     begin += bytes;
   }
   return 0;

@@ -108,7 +108,7 @@ absl::Status FileStore::Put(const std::string& name, std::string_view bytes) {
 absl::Status FileStore::TryPut(const std::string& name, std::string_view bytes) {
   JFS_RETURN_IF_ERROR(directory_->MakeFoldersOf(name));
   JFS_ASSIGN_OR_RETURN(const auto temporary, TemporaryFile::Create(directory_.get()));
-  int error = WriteAt(temporary->fd(), 0, bytes.data(), bytes.size());
+  int error = os::WriteAt(temporary->fd(), 0, bytes.data(), bytes.size());
   if (error == 0 && fsync(temporary->fd()) != 0) error = errno;
   if (error == 0) error = temporary->BecomeObject(name);
   if (error == EEXIST) {
@@ -119,9 +119,9 @@ absl::Status FileStore::TryPut(const std::string& name, std::string_view bytes) 
   return directory_->SyncFolderOf(name);
 }
 
-absl::StatusOr<UniqueFd> FileStore::Open(const std::string& name) const {
+absl::StatusOr<os::UniqueFd> FileStore::Open(const std::string& name) const {
   CHECK(blocks::IsObjectName(name)) << name;
-  UniqueFd fd(openat(directory_->fd(), name.c_str(), O_RDONLY | O_CLOEXEC));
+  os::UniqueFd fd(openat(directory_->fd(), name.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat info;
   if (!fd.valid() || fstat(fd.get(), &info) != 0) return directory_->Error(errno, "open", name);
   if (S_ISDIR(info.st_mode)) return directory_->Error(EISDIR, "open", name);
@@ -129,9 +129,9 @@ absl::StatusOr<UniqueFd> FileStore::Open(const std::string& name) const {
 }
 
 absl::Status FileStore::Read(const std::string& name, uint64_t offset, uint64_t length, char* to) {
-  JFS_ASSIGN_OR_RETURN(const UniqueFd fd, Open(name));
+  JFS_ASSIGN_OR_RETURN(const os::UniqueFd fd, Open(name));
   uint64_t got = 0;
-  if (const int error = ReadAt(fd.get(), offset, to, length, &got)) {
+  if (const int error = os::ReadAt(fd.get(), offset, to, length, &got)) {
     return directory_->Error(error, "read", name);
   }
   if (got == length) return absl::OkStatus();

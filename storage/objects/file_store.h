@@ -14,9 +14,10 @@
 #include "absl/status/statusor.h"
 
 #include "core/blocks/object_store.h"
+#include "os/posix.h"
+#include "os/unique_fd.h"
 #include "storage/objects/store_directory.h"
 #include "storage/objects/timed_call.h"
-#include "storage/posix.h"
 
 namespace jfs::storage {
 
@@ -45,7 +46,7 @@ class FileStore : public blocks::ObjectStore {
   bool IsAt(std::string_view uri) const override;
 
   // Opens an object for reading. So a server can send its bytes without copying them.
-  absl::StatusOr<UniqueFd> Open(const std::string& name) const;
+  absl::StatusOr<os::UniqueFd> Open(const std::string& name) const;
 
  private:
   explicit FileStore(std::unique_ptr<StoreDirectory> directory)

@@ -22,8 +22,8 @@
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "core/base/random.h"
+#include "os/testing/temporary_directory.h"
 #include "storage/objects/temporary_file.h"
-#include "storage/testing/temporary_directory.h"
 
 namespace jfs::storage {
 namespace {
@@ -46,7 +46,7 @@ dev_t DeviceOf(const std::string& path) {
 // A local file that an upload reads.
 class StagedFile {
  public:
-  StagedFile(const TemporaryDirectory& directory, const std::string& name)
+  StagedFile(const os::TemporaryDirectory& directory, const std::string& name)
       : path_(directory.path() + "/" + name),
         writing_(open(path_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640)),
         reading_(open(path_.c_str(), O_RDONLY | O_CLOEXEC)) {}
@@ -55,14 +55,14 @@ class StagedFile {
               static_cast<ssize_t>(bytes.size()));
   }
   void Corrupt(size_t offset) const {
-    const UniqueFd fd(open(path_.c_str(), O_WRONLY | O_CLOEXEC));
-    ASSERT_EQ(WriteAt(fd.get(), offset, "rot", 3), 0);
+    const os::UniqueFd fd(open(path_.c_str(), O_WRONLY | O_CLOEXEC));
+    ASSERT_EQ(os::WriteAt(fd.get(), offset, "rot", 3), 0);
   }
   blocks::LocalFile file() const { return {.fd = reading_.get(), .path = path_}; }
 
  private:
   const std::string path_;
-  const UniqueFd writing_, reading_;
+  const os::UniqueFd writing_, reading_;
 };
 
 // With a store and local files on one file system, and on two.
@@ -113,8 +113,8 @@ class FileStoreTest : public testing::TestWithParam<bool> {
                                              std::filesystem::directory_iterator()));
   }
 
-  TemporaryDirectory local_;
-  std::optional<TemporaryDirectory> other_;
+  os::TemporaryDirectory local_;
+  std::optional<os::TemporaryDirectory> other_;
   std::string root_;
   std::unique_ptr<FileStore> store_;
   int staged_ = 0;

@@ -33,7 +33,7 @@ FileUpload::FileUpload(StoreDirectory* directory, std::string name, const blocks
     const bool file_is_fine = error == EMFILE || error == ENFILE || error == ENOMEM;
     local_error_ = absl::Status(
         file_is_fine ? absl::StatusCode::kUnavailable : absl::StatusCode::kDataLoss,
-        Concat("cannot store ", name_, ": cannot open ", file.path, ": ", ErrnoText(error)));
+        Concat("cannot store ", name_, ": cannot open ", file.path, ": ", os::ErrnoText(error)));
     return;
   }
   struct stat local;
@@ -162,7 +162,7 @@ absl::Status FileUpload::CheckLocalError(int error_number) {
   local_error_ = absl::DataLossError(
       error_number == ENODATA ? Concat("cannot store ", name_, ": ", file_.path, " is too short")
                               : Concat("cannot store ", name_, ": the disk of ", file_.path,
-                                       " failed: ", ErrnoText(error_number)));
+                                       " failed: ", os::ErrnoText(error_number)));
   return local_error_;
 }
 

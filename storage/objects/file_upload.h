@@ -8,10 +8,11 @@
 #include "absl/status/status.h"
 
 #include "core/blocks/object_store.h"
+#include "os/posix.h"
+#include "os/unique_fd.h"
 #include "storage/objects/store_directory.h"
 #include "storage/objects/sync_ahead.h"
 #include "storage/objects/temporary_file.h"
-#include "storage/posix.h"
 
 namespace jfs::storage {
 
@@ -46,7 +47,7 @@ class FileUpload : public blocks::ObjectStore::Upload {
   const blocks::LocalFile file_;
   // The kernel tells each open file once about lost bytes. The owner of the local file must hear of
   // them, too. So this is another one.
-  const UniqueFd local_;
+  const os::UniqueFd local_;
   bool same_file_system_ = false;  // a guess: only a link shows it for sure
   uint64_t begun_ = 0;             // so many bytes are copied, or on their way to the disk
   std::unique_ptr<TemporaryFile> temporary_;

@@ -31,7 +31,7 @@ std::string FolderOf(const std::string& name) {
 }
 
 absl::StatusOr<std::unique_ptr<StoreDirectory>> StoreDirectory::Open(const std::string& path) {
-  absl::StatusOr<UniqueFd> fd = OpenDirectory(path);
+  absl::StatusOr<os::UniqueFd> fd = os::OpenDirectory(path);
   if (absl::IsNotFound(fd.status())) {
     return absl::NotFoundError(
         Concat("the directory of the block store, ", path,
@@ -86,7 +86,7 @@ absl::Status StoreDirectory::CheckExists() const {
 
 absl::Status StoreDirectory::SyncFolderOf(const std::string& name) const {
   const std::string folder = FolderOf(name);
-  const UniqueFd open_folder(openat(fd(), folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const os::UniqueFd open_folder(openat(fd(), folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!open_folder.valid()) return Error(errno, "open", folder);
   if (fsync(open_folder.get()) != 0) return Error(errno, "sync", folder);
   return absl::OkStatus();
@@ -94,7 +94,7 @@ absl::Status StoreDirectory::SyncFolderOf(const std::string& name) const {
 
 absl::Status StoreDirectory::CheckExisting(const std::string& name, uint64_t bytes,
                                            uint32_t crc32c) const {
-  const UniqueFd file(openat(fd(), name.c_str(), O_RDONLY | O_CLOEXEC));
+  const os::UniqueFd file(openat(fd(), name.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat info;
   if (!file.valid() || fstat(file.get(), &info) != 0) return Error(errno, "open", name);
   if (S_ISREG(info.st_mode) && static_cast<uint64_t>(info.st_size) == bytes) {
@@ -113,8 +113,8 @@ absl::Status StoreDirectory::CheckExisting(const std::string& name, uint64_t byt
 absl::Status StoreDirectory::Error(int error_number, const std::string& what,
                                    const std::string& name) const {
   const auto error = [&](absl::StatusCode code, const char* advice) {
-    return absl::Status(code, Concat("cannot ", what, " ", JoinPath(path_, name), ": ",
-                                     ErrnoText(error_number), advice));
+    return absl::Status(code, Concat("cannot ", what, " ", os::JoinPath(path_, name), ": ",
+                                     os::ErrnoText(error_number), advice));
   };
   switch (error_number) {
     case ENOENT:

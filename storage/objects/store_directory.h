@@ -11,7 +11,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-#include "storage/posix.h"
+#include "os/posix.h"
+#include "os/unique_fd.h"
 
 namespace jfs::storage {
 
@@ -52,10 +53,10 @@ class StoreDirectory {
   absl::Status Error(int error_number, const std::string& what, const std::string& name) const;
 
  private:
-  StoreDirectory(std::string path, UniqueFd fd) : path_(std::move(path)), fd_(std::move(fd)) {}
+  StoreDirectory(std::string path, os::UniqueFd fd) : path_(std::move(path)), fd_(std::move(fd)) {}
 
   const std::string path_;
-  const UniqueFd fd_;
+  const os::UniqueFd fd_;
   std::mutex mutex_;
   std::set<std::string> durable_folders_;  // guarded by mutex_
 };

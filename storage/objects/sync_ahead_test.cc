@@ -5,16 +5,16 @@
 
 #include "gtest/gtest.h"
 
-#include "storage/posix.h"
-#include "storage/testing/temporary_directory.h"
+#include "os/posix.h"
+#include "os/testing/temporary_directory.h"
 
 namespace jfs::storage {
 namespace {
 
 TEST(SyncAheadTest, AnErrorIsReportedOnce) {
-  const TemporaryDirectory directory;
+  const os::TemporaryDirectory directory;
   std::ofstream(directory.path() + "/file") << "bytes";
-  const auto opened = OpenDirectory(directory.path());
+  const auto opened = os::OpenDirectory(directory.path());
   ASSERT_TRUE(opened.ok()) << opened.status();
   SyncAhead ahead;
   EXPECT_EQ(ahead.Finish(), 0);

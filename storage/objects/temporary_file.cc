@@ -21,7 +21,7 @@ namespace {
 std::string NewName() {
   uint64_t random[2];
   CHECK_EQ(getentropy(random, sizeof random), 0);
-  return JoinPath(kTemporaryFolder, absl::StrFormat("%016x%016x", random[0], random[1]));
+  return os::JoinPath(kTemporaryFolder, absl::StrFormat("%016x%016x", random[0], random[1]));
 }
 
 }  // namespace
@@ -32,7 +32,8 @@ absl::StatusOr<std::unique_ptr<TemporaryFile>> TemporaryFile::Create(
     return directory->Error(errno, "create", kTemporaryFolder);
   }
   std::string name = NewName();
-  UniqueFd fd(openat(directory->fd(), name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640));
+  os::UniqueFd fd(
+      openat(directory->fd(), name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640));
   if (!fd.valid()) return directory->Error(errno, "create", name);
   return std::unique_ptr<TemporaryFile>(
       new TemporaryFile(directory, std::move(name), std::move(fd)));

@@ -8,8 +8,9 @@
 
 #include "absl/status/statusor.h"
 
+#include "os/posix.h"
+#include "os/unique_fd.h"
 #include "storage/objects/store_directory.h"
-#include "storage/posix.h"
 
 namespace jfs::storage {
 
@@ -36,12 +37,12 @@ class TemporaryFile {
   int BecomeObject(const std::string& object) const;
 
  private:
-  TemporaryFile(const StoreDirectory* directory, std::string name, UniqueFd fd)
+  TemporaryFile(const StoreDirectory* directory, std::string name, os::UniqueFd fd)
       : directory_(directory), name_(std::move(name)), fd_(std::move(fd)) {}
 
   const StoreDirectory* const directory_;
   const std::string name_;
-  UniqueFd fd_;
+  os::UniqueFd fd_;
 };
 
 // Removes the temporary files that are older than kLeftOverSeconds. Other servers may use the

@@ -11,7 +11,7 @@ import unittest
 import urllib.request
 
 ROOT = os.path.dirname(os.path.realpath("WORKSPACE"))
-PROGRAMS = ["server/namespaced", "data_server/storaged", "tools/jindo/jindo", "ots_mock/server/ots_mock"]
+PROGRAMS = ["server/master/namespaced", "server/data/storaged", "cli/jindo", "ots_mock/server/ots_mock"]
 # What Prometheus adds by itself.
 OWN_METRICS = {"up"}
 OWN_LABELS = {"instance", "job"}

@@ -1,6 +1,6 @@
 // Our client and our service talk over a real socket, with all kinds of faults in between.
 
-#include "net/ots/client.h"
+#include "storage/tablestore/client.h"
 
 #include <atomic>
 #include <chrono>
@@ -21,10 +21,10 @@
 namespace jfs {
 namespace {
 
-using net::ots::Client;
-using net::ots::ClientOptions;
 using ots::CallOptions;
 using ots::Outcome;
+using tablestore::Client;
+using tablestore::ClientOptions;
 using Kind = ots::Outcome::Kind;
 
 constexpr char kSecret[] = "a secret that nobody may see";

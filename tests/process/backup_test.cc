@@ -15,11 +15,11 @@
 #include "core/base/crc32c.h"
 #include "core/node/applied_row.h"
 #include "core/ns/reply.h"
-#include "net/hadoop/ipc_message.h"
+#include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/proto/jindo.pb.h"
+#include "os/testing/temporary_directory.h"
 #include "storage/backup_manifest.h"
-#include "storage/rocksdb_state.h"
-#include "storage/testing/temporary_directory.h"
+#include "storage/state/rocksdb_state.h"
 #include "tests/process/jindo_process.h"
 #include "tests/process/master_process.h"
 
@@ -88,7 +88,7 @@ class BackupProcess : public testing::Test {
     return *manifest;
   }
 
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
   const GroupFlags flags_{{Master("1"), Master("2"), Master("3")}};
   std::vector<std::unique_ptr<MasterProcess>> masters_;
 };
@@ -140,7 +140,7 @@ TEST_F(BackupProcess, SaysWhyItRefuses) {
   TestClient other({flags_.rpc_ports[0]});
   ::jfs::jindo::BeginBackupRequestProto begin;
   begin.set_backup(1);
-  ASSERT_TRUE(other.ipc().Call(net::hadoop::kJindoProtocol, "beginBackup", begin).ok());
+  ASSERT_TRUE(other.ipc().Call(rpc::kJindoProtocol, "beginBackup", begin).ok());
   const std::string from_first =
       absl::StrCat(Path("new"), " -from 127.0.0.1:", flags_.rpc_ports[0]);
   const Ran second = Backup(from_first);
@@ -149,7 +149,7 @@ TEST_F(BackupProcess, SaysWhyItRefuses) {
   EXPECT_FALSE(fs::exists(Path("new")));
   ::jfs::jindo::EndBackupRequestProto end;
   end.set_backup(1);
-  ASSERT_TRUE(other.ipc().Call(net::hadoop::kJindoProtocol, "endBackup", end).ok());
+  ASSERT_TRUE(other.ipc().Call(rpc::kJindoProtocol, "endBackup", end).ok());
   const Ran last = Backup(from_first);
   EXPECT_EQ(last.status, 0) << last.output;
   Check(Path("new"));

@@ -14,7 +14,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/check.h"
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/master_process.h"
 
 namespace jfs {
@@ -60,7 +60,7 @@ class ClockStep : public testing::Test {
   }
   std::string Path(const std::string& name) { return absl::StrCat(directory_.path(), "/", name); }
 
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
 };
 
 TEST_F(ClockStep, TimesNeverGoBackAndLeasesDoNotExpire) {

@@ -9,7 +9,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/master_process.h"
 
 namespace jfs {
@@ -48,7 +48,7 @@ class DamagedState : public testing::Test {
     return absl::StrCat(directory_.path(), "/", name, ".log");
   }
 
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
 };
 
 // One state is damaged, and another master has an empty disk. Only the third one is whole.

@@ -13,9 +13,9 @@
 #include "core/blocks/block_token.h"
 #include "core/blocks/master_protocol.h"
 #include "core/blocks/ownership.h"
-#include "net/hadoop/proto/client_namenode.pb.h"
+#include "net/hdfs/proto/client_namenode.pb.h"
 #include "net/jindo/proto/jindo.pb.h"
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/master_process.h"
 
 namespace jfs {
@@ -23,8 +23,8 @@ namespace {
 
 using namespace ::hadoop::hdfs;  // NOLINT: message names
 using namespace ::jfs::jindo;    // NOLINT: message names
-using net::hadoop::kClientProtocol;
-using net::hadoop::kJindoProtocol;
+using rpc::kClientProtocol;
+using rpc::kJindoProtocol;
 using testing::HasSubstr;
 
 class DataServerTest : public testing::Test {
@@ -45,7 +45,7 @@ class DataServerTest : public testing::Test {
     EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(text, &in)) << text;
     const auto result = client_->ipc().Call(protocol, method, in);
     EXPECT_TRUE(result.status.ok()) << result.status;
-    refusal_ = result.error.value_or(net::hadoop::IpcError());
+    refusal_ = result.error.value_or(rpc::IpcError());
     Response out;
     EXPECT_TRUE(!result.ok() || out.ParseFromString(result.response));
     return out;
@@ -73,11 +73,11 @@ class DataServerTest : public testing::Test {
         .block();
   }
 
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
   MasterFlags flags_;
   std::optional<MasterProcess> master_;
   std::optional<TestClient> client_;
-  net::hadoop::IpcError refusal_;
+  rpc::IpcError refusal_;
   uint64_t cluster_ = 0;
 };
 

@@ -10,10 +10,10 @@
 #include "gtest/gtest.h"
 
 #include "core/base/random.h"
-#include "net/hadoop/ipc_message.h"
-#include "net/hadoop/proto/client_namenode.pb.h"
-#include "net/hadoop/proto/xattr.pb.h"
-#include "storage/testing/temporary_directory.h"
+#include "net/hdfs/proto/client_namenode.pb.h"
+#include "net/hdfs/proto/xattr.pb.h"
+#include "net/hdfs/rpc/ipc_message.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/master_process.h"
 #include "tests/process/small_disk.h"
 
@@ -44,7 +44,7 @@ class FullDisk : public testing::Test {
     return absl::StrCat(directory_.path(), "/", name, ".log");
   }
 
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
 
  private:
   static const absl::Status* allowed_;
@@ -120,7 +120,7 @@ TEST_F(FullDisk, FastWritersMeetTheReserveFirst) {
   Random random(7);
   std::string value(16000, '\0');
   for (char& byte : value) byte = static_cast<char>(random.Next());
-  std::vector<net::hadoop::IpcClient::Result> results;
+  std::vector<rpc::IpcClient::Result> results;
   uint64_t sent = 0, done = 0, refused = 0, other = 0, least_free = disk->FreeBytes();
   std::string unexpected;
   // Enough to fill the disk three times.
@@ -133,7 +133,7 @@ TEST_F(FullDisk, FastWritersMeetTheReserveFirst) {
         mkdirs.set_src(absl::StrCat("/full/", sent / kAttributes));
         mkdirs.mutable_masked()->set_perm(0755);
         mkdirs.set_createparent(true);
-        client.ipc().Submit(net::hadoop::kClientProtocol, "mkdirs", mkdirs);
+        client.ipc().Submit(rpc::kClientProtocol, "mkdirs", mkdirs);
       }
       ::hadoop::hdfs::SetXAttrRequestProto request;
       request.set_src(absl::StrCat("/full/", sent / kAttributes));
@@ -143,7 +143,7 @@ TEST_F(FullDisk, FastWritersMeetTheReserveFirst) {
       value.replace(0, 8, absl::StrCat(10'000'000 + sent));
       request.mutable_xattr()->set_value(value);
       request.set_flag(::hadoop::hdfs::XATTR_CREATE);
-      client.ipc().Submit(net::hadoop::kClientProtocol, "setXAttr", request);
+      client.ipc().Submit(rpc::kClientProtocol, "setXAttr", request);
       ++sent;
     }
     results.clear();

@@ -10,7 +10,7 @@
 namespace jfs {
 namespace {
 
-constexpr char kJindo[] = "tools/jindo/jindo";
+constexpr char kJindo[] = "cli/jindo";
 
 }  // namespace
 

@@ -16,17 +16,17 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/check.h"
-#include "net/hadoop/ipc_message.h"
-#include "net/hadoop/proto/client_namenode.pb.h"
+#include "net/hdfs/proto/client_namenode.pb.h"
+#include "net/hdfs/rpc/ipc_message.h"
 #include "net/socket.h"
 
 namespace jfs {
 namespace {
 
 namespace hdfs = ::hadoop::hdfs;
-using net::hadoop::IpcClient;
+using rpc::IpcClient;
 
-constexpr char kNamespaced[] = "server/namespaced";
+constexpr char kNamespaced[] = "server/master/namespaced";
 
 std::string User() {
   const passwd* entry = getpwuid(geteuid());
@@ -173,14 +173,14 @@ std::string TestClient::Mkdirs(const std::string& path) {
   request.set_src(path);
   request.mutable_masked()->set_perm(0755);
   request.set_createparent(true);
-  return Outcome(ipc_.Call(net::hadoop::kClientProtocol, "mkdirs", request));
+  return Outcome(ipc_.Call(rpc::kClientProtocol, "mkdirs", request));
 }
 
 std::string TestClient::Delete(const std::string& path) {
   hdfs::DeleteRequestProto request;
   request.set_src(path);
   request.set_recursive(true);
-  return Outcome(ipc_.Call(net::hadoop::kClientProtocol, "delete", request));
+  return Outcome(ipc_.Call(rpc::kClientProtocol, "delete", request));
 }
 
 std::string TestClient::Create(const std::string& path, const std::string& holder) {
@@ -192,13 +192,13 @@ std::string TestClient::Create(const std::string& path, const std::string& holde
   request.set_createparent(true);
   request.set_replication(1);
   request.set_blocksize(128 << 20);
-  return Outcome(ipc_.Call(net::hadoop::kClientProtocol, "create", request));
+  return Outcome(ipc_.Call(rpc::kClientProtocol, "create", request));
 }
 
 uint64_t TestClient::ModificationTime(const std::string& path) {
   hdfs::GetFileInfoRequestProto request;
   request.set_src(path);
-  const IpcClient::Result result = ipc_.Call(net::hadoop::kClientProtocol, "getFileInfo", request);
+  const IpcClient::Result result = ipc_.Call(rpc::kClientProtocol, "getFileInfo", request);
   CHECK(result.ok()) << path << ": " << Outcome(result);
   hdfs::GetFileInfoResponseProto response;
   CHECK(response.ParseFromString(result.response));
@@ -209,7 +209,7 @@ uint64_t TestClient::ModificationTime(const std::string& path) {
 bool TestClient::Exists(const std::string& path) {
   hdfs::GetFileInfoRequestProto request;
   request.set_src(path);
-  const IpcClient::Result result = ipc_.Call(net::hadoop::kClientProtocol, "getFileInfo", request);
+  const IpcClient::Result result = ipc_.Call(rpc::kClientProtocol, "getFileInfo", request);
   CHECK(result.ok()) << path << ": " << Outcome(result);
   hdfs::GetFileInfoResponseProto response;
   CHECK(response.ParseFromString(result.response));

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/base/time.h"
-#include "net/hadoop/ipc_client.h"
+#include "net/hdfs/rpc/ipc_client.h"
 
 // Runs masters as processes: the installed program, started with flags.
 namespace jfs {
@@ -81,10 +81,10 @@ class TestClient {
   uint64_t ModificationTime(const std::string& path);
   bool Exists(const std::string& path);
 
-  net::hadoop::IpcClient& ipc() { return ipc_; }
+  rpc::IpcClient& ipc() { return ipc_; }
 
  private:
-  net::hadoop::IpcClient ipc_;
+  rpc::IpcClient ipc_;
 };
 
 // Calls `done` every 50 ms until it returns true, for 60 s at most. Returns whether it did.

@@ -7,7 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/mirrored_group.h"
 
 namespace jfs {
@@ -24,7 +24,7 @@ size_t MastersOf(const std::string& backend) { return backend == "raft" ? 3 : 1;
 class MirrorBackend : public testing::TestWithParam<Backends> {
  protected:
   std::string Path(const std::string& name) { return absl::StrCat(directory_.path(), "/", name); }
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
 };
 
 TEST_P(MirrorBackend, LoseEverythingAndComeBack) {

@@ -8,7 +8,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/mirrored_group.h"
 
 namespace jfs {
@@ -42,7 +42,7 @@ class MirrorBackfill : public testing::Test {
     for (const std::string& path : paths) EXPECT_TRUE(client.Exists(path)) << path;
   }
 
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
   MockTablestore tablestore_{Path("tablestore")};
   int recovered_ = 0;
 };

@@ -7,7 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/mirrored_group.h"
 
 namespace jfs {
@@ -35,7 +35,7 @@ class MirrorDisable : public testing::Test {
     EXPECT_FALSE(group->LeaderSays("_synced")) << group->Status();
   }
 
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
   MockTablestore tablestore_{Path("tablestore")};
 };
 

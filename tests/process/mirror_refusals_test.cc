@@ -8,7 +8,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/mirrored_group.h"
 
 namespace jfs {
@@ -21,7 +21,7 @@ using testing::Not;
 class MirrorRefusals : public testing::Test {
  protected:
   std::string Path(const std::string& name) { return absl::StrCat(directory_.path(), "/", name); }
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
 };
 
 TEST_F(MirrorRefusals, WrongConfigurationsAreRefused) {

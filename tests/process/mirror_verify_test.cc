@@ -13,8 +13,8 @@
 #include "core/mirror/fence.h"
 #include "core/mirror/tables.h"
 #include "core/ots/requests.h"
-#include "net/ots/client.h"
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
+#include "storage/tablestore/client.h"
 #include "tests/process/jindo_process.h"
 #include "tests/process/mirrored_group.h"
 
@@ -27,7 +27,7 @@ using testing::HasSubstr;
 class Hand {
  public:
   explicit Hand(const MockTablestore& tablestore) {
-    net::ots::ClientOptions options;
+    tablestore::ClientOptions options;
     for (const std::string& flag : tablestore.Flags()) {
       const auto take = [&](std::string_view name, std::string* value) {
         std::string_view rest = flag;
@@ -39,7 +39,7 @@ class Hand {
       take("accessKey", &options.credentials.access_key_id);
       take("accessSecret", &options.credentials.secret);
     }
-    auto client = net::ots::Client::Create(options);
+    auto client = tablestore::Client::Create(options);
     EXPECT_TRUE(client.ok()) << client.status();
     client_ = *std::move(client);
   }
@@ -77,12 +77,12 @@ class Hand {
   }
 
  private:
-  std::unique_ptr<net::ots::Client> client_;
+  std::unique_ptr<tablestore::Client> client_;
 };
 
 // Writes a configuration file with the masters and with `flags`. Returns its path.
-std::string WriteConfiguration(const storage::TemporaryDirectory& directory,
-                               const MirroredGroup& group, const std::vector<std::string>& flags) {
+std::string WriteConfiguration(const os::TemporaryDirectory& directory, const MirroredGroup& group,
+                               const std::vector<std::string>& flags) {
   const std::string path = absl::StrCat(directory.path(), "/namespace.cfg");
   std::ofstream file(path);
   file << "namespace.backend.type=raft\n";
@@ -100,7 +100,7 @@ constexpr char kNothingToCompare[] =
     "given it up";
 
 TEST(MirrorVerify, NamesARowThatWasDeletedByHand) {
-  storage::TemporaryDirectory directory;
+  os::TemporaryDirectory directory;
   MockTablestore tablestore(absl::StrCat(directory.path(), "/tablestore"));
   MirroredGroup group(1, absl::StrCat(directory.path(), "/group"));
   group.Start(tablestore, {kUpload});
@@ -135,7 +135,7 @@ TEST(MirrorVerify, NamesARowThatWasDeletedByHand) {
 
 // The remaining mirror in Tablestore is not read.
 TEST(MirrorVerify, SaysThatAMirrorWasGivenUp) {
-  storage::TemporaryDirectory directory;
+  os::TemporaryDirectory directory;
   MockTablestore tablestore(absl::StrCat(directory.path(), "/tablestore"));
   MirroredGroup group(1, absl::StrCat(directory.path(), "/group"));
   group.Start(tablestore, {kUpload});
@@ -152,7 +152,7 @@ TEST(MirrorVerify, SaysThatAMirrorWasGivenUp) {
 
 // The configuration does not name a Tablestore instance.
 TEST(MirrorVerify, SaysThatThereNeverWasAMirror) {
-  storage::TemporaryDirectory directory;
+  os::TemporaryDirectory directory;
   const MockTablestore tablestore(absl::StrCat(directory.path(), "/tablestore"));
   MirroredGroup group(1, absl::StrCat(directory.path(), "/group"));
   group.Start(tablestore, {});

@@ -12,7 +12,7 @@
 
 #include "core/base/check.h"
 #include "httplib.h"
-#include "net/hadoop/ipc_message.h"
+#include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/proto/jindo.pb.h"
 #include "net/socket.h"
 
@@ -33,8 +33,8 @@ std::string StatusOf(uint16_t port) {
   std::string out;
   TestClient client({port}, 2 * kSecond);
   ::jfs::jindo::MetaStatusResponseProto status;
-  const auto result = client.ipc().Call(net::hadoop::kJindoProtocol, "metaStatus",
-                                        ::jfs::jindo::MetaStatusRequestProto());
+  const auto result =
+      client.ipc().Call(rpc::kJindoProtocol, "metaStatus", ::jfs::jindo::MetaStatusRequestProto());
   if (!result.ok() || !status.ParseFromString(result.response)) return out;
   for (const auto& master : status.masters()) {
     if (master.node() != status.answeredby()) continue;

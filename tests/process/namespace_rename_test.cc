@@ -6,7 +6,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/mirrored_group.h"
 
 namespace jfs {
@@ -16,7 +16,7 @@ using testing::AllOf;
 using testing::HasSubstr;
 
 TEST(NamespaceRename, MastersAreRestartedOneByOneWithTheNewName) {
-  const storage::TemporaryDirectory directory;
+  const os::TemporaryDirectory directory;
   const MockTablestore tablestore(absl::StrCat(directory.path(), "/tablestore"));
   MirroredGroup group(3, absl::StrCat(directory.path(), "/group"));
   group.Start(tablestore, {kUpload});

@@ -8,7 +8,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/jindo_process.h"
 #include "tests/process/master_process.h"
 
@@ -84,7 +84,7 @@ class NewCluster : public testing::Test {
     return followers;
   }
 
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
   const GroupFlags flags_;
   std::vector<std::unique_ptr<MasterProcess>> masters_;
   int logs_ = 0;

@@ -8,9 +8,9 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "net/hadoop/ipc_message.h"
-#include "net/hadoop/proto/client_namenode.pb.h"
-#include "storage/testing/temporary_directory.h"
+#include "net/hdfs/proto/client_namenode.pb.h"
+#include "net/hdfs/rpc/ipc_message.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/mirrored_group.h"
 
 namespace jfs {
@@ -27,7 +27,7 @@ const std::vector<std::string> kSealSoon = {"--namespace.ots.seal-after-ms=2000"
 std::string SafeMode(TestClient* client, ::hadoop::hdfs::SafeModeActionProto action) {
   ::hadoop::hdfs::SetSafeModeRequestProto request;
   request.set_action(action);
-  const auto result = client->ipc().Call(net::hadoop::kClientProtocol, "setSafeMode", request);
+  const auto result = client->ipc().Call(rpc::kClientProtocol, "setSafeMode", request);
   if (!result.status.ok()) return result.status.ToString();
   return result.error.has_value() ? result.error->message : "";
 }
@@ -77,7 +77,7 @@ class RecoveryLoading : public testing::Test {
         << group->Jfs("-stateHash").output;
   }
 
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
   MockTablestore tablestore_{Path("tablestore")};
   std::string count_;
 };

@@ -8,7 +8,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/master_process.h"
 
 namespace jfs {
@@ -20,7 +20,7 @@ using testing::Not;
 // The others keep enough of their log for a master that is away for some seconds. Otherwise each
 // restart would cost a copy of the whole state.
 TEST(Restart, NeedsNoCopyOfTheState) {
-  const storage::TemporaryDirectory directory;
+  const os::TemporaryDirectory directory;
   std::vector<std::string> directories;
   for (int i = 1; i <= 3; ++i) {
     directories.push_back(absl::StrCat(directory.path(), "/", i));

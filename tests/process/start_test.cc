@@ -12,7 +12,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/master_process.h"
 #include "tests/process/small_disk.h"
 
@@ -39,7 +39,7 @@ class Start : public testing::Test {
   }
 
   static const absl::Status* allowed_;
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
   int refusals_ = 0;
 };
 const absl::Status* Start::allowed_ = nullptr;

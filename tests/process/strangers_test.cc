@@ -17,11 +17,11 @@
 #include "core/base/hash.h"
 #include "core/blocks/master_protocol.h"
 #include "core/node/peer_wire.h"
-#include "net/connect_from.h"
-#include "net/hadoop/proto/client_namenode.pb.h"
-#include "net/hadoop/testing/raw_client.h"
+#include "net/hdfs/proto/client_namenode.pb.h"
+#include "net/hdfs/rpc/testing/raw_client.h"
 #include "net/jindo/proto/jindo.pb.h"
-#include "storage/testing/temporary_directory.h"
+#include "net/peer/connect_from.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/guarded_cluster.h"
 #include "tests/process/master_process.h"
 
@@ -29,8 +29,8 @@ namespace jfs {
 namespace {
 
 namespace hdfs = ::hadoop::hdfs;
-using net::hadoop::kClientProtocol;
-using net::hadoop::kJindoProtocol;
+using rpc::kClientProtocol;
+using rpc::kJindoProtocol;
 using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
@@ -46,24 +46,22 @@ class StrangersTest : public testing::Test {
   std::string Call(const std::string& from, const char* protocol, const char* method,
                    const std::string& request = "") {
     const passwd* const user = getpwuid(geteuid());
-    std::string bytes = net::hadoop::EncodeHello(net::hadoop::kAuthNone);
-    net::hadoop::AppendContext(net::hadoop::kRawClientId,
-                               user != nullptr ? user->pw_name : Concat(geteuid()), protocol,
-                               &bytes);
-    net::hadoop::AppendCall(
-        {.call_id = ++calls_, .retry_count = 0, .client_id = net::hadoop::kRawClientId}, protocol,
-        1, method, request, &bytes);
+    std::string bytes = rpc::EncodeHello(rpc::kAuthNone);
+    rpc::AppendContext(rpc::kRawClientId, user != nullptr ? user->pw_name : Concat(geteuid()),
+                       protocol, &bytes);
+    rpc::AppendCall({.call_id = ++calls_, .retry_count = 0, .client_id = rpc::kRawClientId},
+                    protocol, 1, method, request, &bytes);
     std::string outcome = "no leader";
     size_t attempt = 0;
     Eventually([&] {
-      net::hadoop::RawClient client(cluster_.flags().rpc_ports[attempt++ % 3], from);
+      rpc::RawClient client(cluster_.flags().rpc_ports[attempt++ % 3], from);
       client.Send(bytes);
       Eventually([&] {
         client.Receive();
         return client.closed || !client.responses.empty();
       });
       if (client.responses.empty()) return false;
-      const std::optional<net::hadoop::IpcError>& error = client.responses[0].error;
+      const std::optional<rpc::IpcError>& error = client.responses[0].error;
       outcome = error.has_value() ? error->message : kDone;
       return !error.has_value() || !error->exception_class.starts_with("org.apache.hadoop.ipc.");
     });
@@ -84,7 +82,7 @@ class StrangersTest : public testing::Test {
 
   // Sends `hello` to the first master. Returns whether it has answered with a single byte or more.
   bool IsAnswered(const std::string& from, const node::PeerHello& hello) const {
-    const absl::StatusOr<net::UniqueFd> fd = net::StartConnectFrom(
+    const absl::StatusOr<os::UniqueFd> fd = net::StartConnectFrom(
         from, *net::ResolveNumeric({GuardedCluster::HostOf(0), cluster_.flags().peer_ports[0]}));
     pollfd waits = {.fd = fd->get(), .events = POLLOUT};
     EXPECT_EQ(poll(&waits, 1, kPatienceMillis), 1);
@@ -109,7 +107,7 @@ class StrangersTest : public testing::Test {
     return request.SerializeAsString();
   }
 
-  const storage::TemporaryDirectory directory_;
+  const os::TemporaryDirectory directory_;
   GuardedCluster cluster_{directory_.path()};
   int32_t calls_ = 0;
 };

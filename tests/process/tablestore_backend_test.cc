@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "gtest/gtest.h"
 
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/mirrored_group.h"
 
 namespace jfs {
@@ -15,7 +15,7 @@ namespace {
 class TablestoreBackend : public testing::Test {
  protected:
   std::string Path(const std::string& name) { return absl::StrCat(directory_.path(), "/", name); }
-  storage::TemporaryDirectory directory_;
+  os::TemporaryDirectory directory_;
 };
 
 TEST_F(TablestoreBackend, AnotherMasterGoesOnAndNothingIsLost) {

@@ -7,7 +7,7 @@
 
 #include "core/base/concat.h"
 #include "net/testing/key_files.h"
-#include "storage/testing/temporary_directory.h"
+#include "os/testing/temporary_directory.h"
 #include "tests/process/guarded_cluster.h"
 #include "tests/process/master_process.h"
 
@@ -46,7 +46,7 @@ class TlsTest : public testing::Test {
     EXPECT_THAT(cluster_.master(0).log(), Not(HasSubstr("another disk")));
   }
 
-  const storage::TemporaryDirectory directory_;
+  const os::TemporaryDirectory directory_;
   net::KeyFiles files_;
   GuardedCluster cluster_{directory_.path()};
   TestClient client_{cluster_.flags().rpc_ports};

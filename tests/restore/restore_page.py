@@ -150,7 +150,7 @@ def main():
     if programs is None:
         programs = f"{folder}/bin"
         os.mkdir(programs)
-        for program in ("server/namespaced", "data_server/storaged", "tools/jindo/jindo"):
+        for program in ("server/master/namespaced", "server/data/storaged", "cli/jindo"):
             os.symlink(os.path.realpath(f"{REPOSITORY}/bazel-bin/{program}"), f"{programs}/{os.path.basename(program)}")
     with open(f"{REPOSITORY}/{PAGE}", encoding="utf-8") as file:
         page = file.read()

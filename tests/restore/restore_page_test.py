@@ -12,7 +12,7 @@ class RestorePageTest(unittest.TestCase):
     def test_word_for_word(self):
         folder = tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR"))
         self.addCleanup(folder.cleanup)
-        for program in ["server/namespaced", "data_server/storaged", "tools/jindo/jindo"]:
+        for program in ["server/master/namespaced", "server/data/storaged", "cli/jindo"]:
             os.symlink(os.path.realpath(program), os.path.join(folder.name, os.path.basename(program)))
         run = subprocess.run(
             [f"{ROOT}/tests/restore/restore_page.py", "--tree", f"{ROOT}/examples", "--bin", folder.name],

@@ -53,7 +53,7 @@ die() {
 }
 cluster() { tools/cluster "$@" --dir "$work/cluster" ${bin:+--bin "$bin"}; }
 # A command that waits for ever must not stop the test.
-jindo() { timeout 900 "${bin:-bazel-bin/tools/jindo}/jindo" "$@"; }
+jindo() { timeout 900 "${bin:-bazel-bin/cli}/jindo" "$@"; }
 
 # ---- the proxy and the bucket ----
 
@@ -195,7 +195,7 @@ make_file more 1000
 lose_writer() {
   local writer bytes=0 deadline=$((SECONDS + 300))
   mkfifo "$work/pipe"
-  "${bin:-bazel-bin/tools/jindo}/jindo" fs -appendToFile - /open < "$work/pipe" &
+  "${bin:-bazel-bin/cli}/jindo" fs -appendToFile - /open < "$work/pipe" &
   writer=$!
   exec {pipe}> "$work/pipe"
   cat "$work/open" >&"$pipe"

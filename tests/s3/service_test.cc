@@ -19,7 +19,7 @@
 #include "core/base/crc32c.h"
 #include "core/base/random.h"
 #include "net/event_loop.h"
-#include "net/s3/s3_store.h"
+#include "storage/s3/s3_store.h"
 
 namespace jfs::net {
 namespace {
@@ -50,7 +50,7 @@ class ServiceTest : public testing::Test {
     store_ = Open(options_);
     const absl::StatusOr<s3::Place> place = s3::FindPlace(options_.address);
     ASSERT_TRUE(place.ok()) << place.status();
-    S3Client client(options_, *place);
+    storage::S3Client client(options_, *place);
     const absl::Status created =
         client
             .Call({.request = {.method = "PUT", .path = place->bucket_path + "/"},
@@ -60,8 +60,8 @@ class ServiceTest : public testing::Test {
     ASSERT_EQ(created, absl::OkStatus());
   }
 
-  static std::unique_ptr<S3Store> Open(const S3Options& options) {
-    auto store = S3Store::Create(options);
+  static std::unique_ptr<storage::S3Store> Open(const storage::S3Options& options) {
+    auto store = storage::S3Store::Create(options);
     EXPECT_TRUE(store.ok()) << store.status();
     return *std::move(store);
   }
@@ -85,8 +85,8 @@ class ServiceTest : public testing::Test {
 
   absl::Status Delete(const std::string& name) { return store_->Delete({&name, 1}).at(0); }
 
-  S3Options options_;
-  std::unique_ptr<S3Store> store_;
+  storage::S3Options options_;
+  std::unique_ptr<storage::S3Store> store_;
 };
 
 TEST_F(ServiceTest, DoesWhatItShould) {
@@ -146,13 +146,13 @@ TEST_F(ServiceTest, RefusesAWrongDigest) {
   const auto headers = s3::SignedHeaders(options_.credentials, place, request, s3::kUnsignedPayload,
                                          int64_t{time(nullptr)} * 1000);
   const auto send = [&](std::string_view body) {
-    return HttpClient({})
+    return storage::HttpClient({})
         .Exchange({.method = "PUT",
                    .url = Concat(place.scheme, "://", place.host, s3::EncodeTarget(request)),
                    .headers = *headers,
                    .body = body},
                   {})
-        .value_or(HttpAnswer{});
+        .value_or(storage::HttpAnswer{});
   };
   EXPECT_THAT(send("abd").body, HasSubstr("BadDigest"));
   EXPECT_TRUE(absl::IsNotFound(store_->Probe("a")));
@@ -183,7 +183,7 @@ TEST_F(ServiceTest, DeletesManyObjects) {
 }
 
 TEST_F(ServiceTest, MistakesInTheSettings) {
-  S3Options options = options_;
+  storage::S3Options options = options_;
   options.credentials.secret = "wrong";
   const absl::Status secret = Open(options)->CheckAccess();
   EXPECT_TRUE(absl::IsPermissionDenied(secret)) << secret;

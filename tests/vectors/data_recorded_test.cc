@@ -11,67 +11,67 @@
 #include "gtest/gtest.h"
 
 #include "core/base/check.h"
-#include "net/data/answer.h"
-#include "net/data/client/messages.h"
-#include "net/data/packet.h"
-#include "net/data/testing/client_stream.h"
+#include "net/hdfs/transfer/answer.h"
+#include "net/hdfs/transfer/messages.h"
+#include "net/hdfs/transfer/packet.h"
+#include "net/hdfs/transfer/testing/client_stream.h"
 #include "nlohmann/json.hpp"
 
-namespace jfs::net::data {
+namespace jfs::net {
 namespace {
 
 struct DataConnection {
-  ClientStream client;
+  transfer::ClientStream client;
   blocks::SumFormat checksum;  // of the packets to the client
   size_t from_client = 0;      // messages
 };
 
 // Makes the answer to an operation again from what it says.
-std::string AnswerAgain(const Operation& operation, std::string_view recorded,
+std::string AnswerAgain(const transfer::Operation& operation, std::string_view recorded,
                         DataConnection* connection) {
-  Answer answer;
-  CHECK(TakeAnswer(&recorded, &answer).value());
+  transfer::Answer answer;
+  CHECK(transfer::TakeAnswer(&recorded, &answer).value());
   CHECK(recorded.empty());
   std::string again;
-  if (answer.status != TransferStatus::kSuccess) {
-    AppendError(answer.status, answer.message, &again);
-  } else if (std::holds_alternative<WriteBlock>(operation)) {
-    AppendWriteAccepted(&again);
-  } else if (std::holds_alternative<ReadBlock>(operation)) {
+  if (answer.status != transfer::TransferStatus::kSuccess) {
+    transfer::AppendError(answer.status, answer.message, &again);
+  } else if (std::holds_alternative<transfer::WriteBlock>(operation)) {
+    transfer::AppendWriteAccepted(&again);
+  } else if (std::holds_alternative<transfer::ReadBlock>(operation)) {
     connection->checksum = answer.checksum;
-    AppendReadAccepted(answer.checksum, answer.first_byte, &again);
+    transfer::AppendReadAccepted(answer.checksum, answer.first_byte, &again);
   } else {
-    AppendDigest({.type = answer.digest_type,
-                  .bytes = answer.digest,
-                  .checksum = answer.checksum,
-                  .chunks = answer.chunks},
-                 &again);
+    transfer::AppendDigest({.type = answer.digest_type,
+                            .bytes = answer.digest,
+                            .checksum = answer.checksum,
+                            .chunks = answer.chunks},
+                           &again);
   }
   return again;
 }
 
 // Makes a packet again, with checksums of our own.
 std::string PacketAgain(std::string_view recorded, const blocks::SumFormat& checksum) {
-  PacketHeader header;
-  CHECK(TakePacketHeader(&recorded, checksum, &header).value());
+  transfer::PacketHeader header;
+  CHECK(transfer::TakePacketHeader(&recorded, checksum, &header).value());
   CHECK_EQ(recorded.size(), size_t{header.checksum_bytes} + header.data_bytes);
   std::string again;
-  AppendPacket(header, checksum, recorded.substr(header.checksum_bytes), &again);
+  transfer::AppendPacket(header, checksum, recorded.substr(header.checksum_bytes), &again);
   return again;
 }
 
 std::string AckAgain(std::string_view recorded) {
-  Ack ack;
-  CHECK(TakeAck(&recorded, &ack).value());
+  transfer::Ack ack;
+  CHECK(transfer::TakeAck(&recorded, &ack).value());
   std::string again;
-  AppendAck(ack.sequence, ack.replies, &again);
+  transfer::AppendAck(ack.sequence, ack.replies, &again);
   return again;
 }
 
 // We refuse these, with texts of our own.
-bool IsForeign(const Operation& operation) {
-  const auto* const transfer = std::get_if<TransferBlock>(&operation);
-  return std::holds_alternative<Unsupported>(operation) ||
+bool IsForeign(const transfer::Operation& operation) {
+  const auto* const transfer = std::get_if<transfer::TransferBlock>(&operation);
+  return std::holds_alternative<transfer::Unsupported>(operation) ||
          (transfer != nullptr && transfer->targets.empty());
 }
 
@@ -97,7 +97,7 @@ TEST_P(DataRecorded, IsUnderstoodAndAnsweredAlike) {
         continue;
       }
       ASSERT_FALSE(connection.client.operations().empty());
-      const Operation& operation = connection.client.operations().back();
+      const transfer::Operation& operation = connection.client.operations().back();
       if (IsForeign(operation)) continue;
       ++answers;
       if (kind == "dtp.BlockOpResponseProto") {
@@ -112,7 +112,7 @@ TEST_P(DataRecorded, IsUnderstoodAndAnsweredAlike) {
     }
     for (const auto& [id, connection] : connections) {
       SCOPED_TRACE(name + ", " + id);
-      const ClientStream& client = connection.client;
+      const transfer::ClientStream& client = connection.client;
       operations += client.operations().size();
       if (client.end().has_value() && !client.end()->ok()) {
         // Only these requests were made wrong on purpose.
@@ -143,4 +143,4 @@ INSTANTIATE_TEST_SUITE_P(Files, DataRecorded,
                          });
 
 }  // namespace
-}  // namespace jfs::net::data
+}  // namespace jfs::net

@@ -21,10 +21,10 @@
 #include "core/kv/write_batch.h"
 #include "core/ns/codec.h"
 #include "core/ns/namespace.h"
-#include "net/hadoop/ipc_message.h"
-#include "net/hadoop/proto/client_namenode.pb.h"
-#include "net/hadoop/proto/rpc_header.pb.h"
-#include "net/hadoop/translate.h"
+#include "net/hdfs/proto/client_namenode.pb.h"
+#include "net/hdfs/proto/rpc_header.pb.h"
+#include "net/hdfs/rpc/ipc_message.h"
+#include "server/master/protocol/translate.h"
 #include "tests/vectors/recording.h"
 #include "tests/vectors/same_answer.h"
 
@@ -68,9 +68,9 @@ Call ParseCall(const Message& message) {
   RpcRequestHeaderProto header;
   RequestHeaderProto request_header;
   std::string_view request;
-  CHECK(net::hadoop::TakeMessage(&rest, &header)) << message.kind;
-  CHECK(net::hadoop::TakeMessage(&rest, &request_header)) << message.kind;
-  CHECK(net::hadoop::TakeDelimited(&rest, &request)) << message.kind;
+  CHECK(rpc::TakeMessage(&rest, &header)) << message.kind;
+  CHECK(rpc::TakeMessage(&rest, &request_header)) << message.kind;
+  CHECK(rpc::TakeDelimited(&rest, &request)) << message.kind;
   CHECK(rest.empty()) << message.kind;
   return {header.callid(),
           header.clientid(),
@@ -88,10 +88,10 @@ struct Recorded {
 Recorded ParseAnswer(const Message& message) {
   Recorded recorded;
   std::string_view rest = Body(message);
-  CHECK(net::hadoop::TakeMessage(&rest, &recorded.header)) << message.kind;
+  CHECK(rpc::TakeMessage(&rest, &recorded.header)) << message.kind;
   if (recorded.header.status() != RpcResponseHeaderProto::SUCCESS) return recorded;
   std::string_view response;
-  CHECK(net::hadoop::TakeDelimited(&rest, &response)) << message.kind;
+  CHECK(rpc::TakeDelimited(&rest, &response)) << message.kind;
   CHECK(rest.empty()) << message.kind;
   recorded.response = std::string(response);
   return recorded;
@@ -252,8 +252,8 @@ class Replay {
     std::string_view rest = Body(message);
     RpcRequestHeaderProto header;
     IpcConnectionContextProto context;
-    CHECK(net::hadoop::TakeMessage(&rest, &header));
-    CHECK(net::hadoop::TakeMessage(&rest, &context));
+    CHECK(rpc::TakeMessage(&rest, &header));
+    CHECK(rpc::TakeMessage(&rest, &context));
     const std::string& user = context.userinfo().effectiveuser();
     callers_[message.connection] = {user, {user}, user == "root", "127.0.0.1"};
   }
@@ -277,10 +277,10 @@ class Replay {
       Translate(ids_, request.get());
       call.request = request->SerializeAsString();
     }
-    const net::hadoop::Plan plan =
-        net::hadoop::Translate(facts_, call.protocol, call.version, call.method, call.request);
+    const protocol::Plan plan =
+        protocol::Translate(facts_, call.protocol, call.version, call.method, call.request);
     if (recorded.header.exceptionclassname() == "org.apache.hadoop.ipc.StandbyException") {
-      return CompareError(call.method, recorded, net::hadoop::StandbyError(plan.category));
+      return CompareError(call.method, recorded, protocol::StandbyError(plan.category));
     }
     const std::string path = PathOf(call);
     if (lost_.count(path) != 0) {
@@ -293,7 +293,7 @@ class Replay {
       if (changes) lost_.insert(path);
       return Skip(call.method, "the recording does not begin with the file it is about");
     }
-    const net::hadoop::Answer ours = Execute(message.connection, call, plan);
+    const protocol::Answer ours = Execute(message.connection, call, plan);
     if (recorded.header.status() != RpcResponseHeaderProto::SUCCESS) {
       ASSERT_TRUE(ours.error.has_value()) << "recorded " << recorded.header.errormsg();
       return CompareError(call.method, recorded, *ours.error);
@@ -303,10 +303,10 @@ class Replay {
     CompareResponse(call, path, recorded, ours.response);
   }
 
-  net::hadoop::Answer Execute(const std::string& connection, const Call& call,
-                              const net::hadoop::Plan& plan) {
+  protocol::Answer Execute(const std::string& connection, const Call& call,
+                           const protocol::Plan& plan) {
     const ns::Caller& caller = callers_.at(connection);
-    if (const auto* mutation = std::get_if<net::hadoop::Mutation>(&plan.action)) {
+    if (const auto* mutation = std::get_if<protocol::Mutation>(&plan.action)) {
       const ns::CallId id = {call.client_id, call.call_id};
       if (const auto* add = std::get_if<ns::AddBlock>(&mutation->operation); add && add->previous) {
         server_.Store(add->file_id, *add->previous);
@@ -314,25 +314,24 @@ class Replay {
       if (const auto* end = std::get_if<ns::Complete>(&mutation->operation); end && end->last) {
         server_.Store(end->file_id, *end->last);
       }
-      return net::hadoop::AnswerTo(facts_, plan,
-                                   server_.Apply({1, caller, id, mutation->operation}));
+      return protocol::AnswerTo(facts_, plan, server_.Apply({1, caller, id, mutation->operation}));
     }
-    if (const auto* read = std::get_if<net::hadoop::Read>(&plan.action)) {
-      return net::hadoop::AnswerTo(facts_, plan, server_.Read({1, caller, read->query}));
+    if (const auto* read = std::get_if<protocol::Read>(&plan.action)) {
+      return protocol::AnswerTo(facts_, plan, server_.Read({1, caller, read->query}));
     }
-    if (const auto* refusal = std::get_if<net::hadoop::Refusal>(&plan.action)) {
-      net::hadoop::Answer refused;
+    if (const auto* refusal = std::get_if<protocol::Refusal>(&plan.action)) {
+      protocol::Answer refused;
       refused.error = refusal->error;
       return refused;
     }
-    CHECK(std::holds_alternative<net::hadoop::Local>(plan.action)) << call.method;
-    net::hadoop::LocalState state;
-    state.role = net::hadoop::LocalState::Role::kLeader;
-    return net::hadoop::AnswerLocally(facts_, plan, state);
+    CHECK(std::holds_alternative<protocol::Local>(plan.action)) << call.method;
+    protocol::LocalState state;
+    state.role = protocol::LocalState::Role::kLeader;
+    return protocol::AnswerLocally(facts_, plan, state);
   }
 
   void CompareError(const std::string& method, const Recorded& recorded,
-                    const net::hadoop::IpcError& ours) {
+                    const rpc::IpcError& ours) {
     ++tally_->compared[method];
     EXPECT_EQ(ours.exception_class, recorded.header.exceptionclassname());
     EXPECT_EQ(FirstLine(ours.message), FirstLine(recorded.header.errormsg()));
@@ -357,7 +356,7 @@ class Replay {
 
   const Scenario& scenario_;
   Tally* tally_;
-  net::hadoop::ServiceFacts facts_;
+  protocol::ServiceFacts facts_;
   Server server_;
   Ids ids_;
   std::map<std::string, ns::Caller> callers_;
@@ -396,7 +395,7 @@ class Reencoding {
     SCOPED_TRACE(absl::StrCat(message.connection, " ", message.kind));
     if (message.kind == "ipc.hello") {
       const auto auth = static_cast<uint8_t>(message.bytes.back());
-      EXPECT_EQ(message.bytes, net::hadoop::EncodeHello(auth));
+      EXPECT_EQ(message.bytes, rpc::EncodeHello(auth));
       ++checked_;
       return;
     }
@@ -432,7 +431,7 @@ class Reencoding {
   }
   void Part(std::unique_ptr<google::protobuf::Message> message) {
     std::string_view part;
-    ASSERT_TRUE(net::hadoop::TakeDelimited(&rest_, &part));
+    ASSERT_TRUE(rpc::TakeDelimited(&rest_, &part));
     if (message == nullptr) {
       // We have no messages for this method.
       ++without_definition_;

@@ -10,12 +10,12 @@
 #include "absl/strings/escaping.h"
 #include "gtest/gtest.h"
 
-#include "net/hadoop/ipc_client.h"
-#include "net/hadoop/ipc_session.h"
-#include "net/hadoop/translate.h"
+#include "net/hdfs/rpc/ipc_client.h"
+#include "net/hdfs/rpc/ipc_session.h"
 #include "nlohmann/json.hpp"
+#include "server/master/protocol/translate.h"
 
-namespace jfs::net::hadoop {
+namespace jfs::net {
 namespace {
 
 struct Stream {
@@ -48,15 +48,15 @@ TEST_P(Recorded, IsUnderstoodOnBothSides) {
     }
     for (const auto& [name, stream] : streams) {
       SCOPED_TRACE(scenario["name"].get<std::string>() + ", " + name);
-      IpcSession session;
-      IpcCall call;
+      rpc::IpcSession session;
+      rpc::IpcCall call;
       session.Feed(stream.to_server);
       size_t seen = 0;
       while (session.Next(&call)) {
         ++seen;
-        const Plan plan =
-            Translate({}, call.protocol, call.protocol_version, call.method, call.request);
-        if (const auto* refusal = std::get_if<Refusal>(&plan.action)) {
+        const protocol::Plan plan = protocol::Translate({}, call.protocol, call.protocol_version,
+                                                        call.method, call.request);
+        if (const auto* refusal = std::get_if<protocol::Refusal>(&plan.action)) {
           // Methods may be missing here, and the pool id of that recording may be refused. But
           // every request must be parsed.
           EXPECT_NE(refusal->error.detail,
@@ -71,9 +71,9 @@ TEST_P(Recorded, IsUnderstoodOnBothSides) {
       EXPECT_EQ(seen, stream.calls);
       calls += seen;
 
-      ResponseDecoder decoder;
+      rpc::ResponseDecoder decoder;
       decoder.Feed(stream.to_client);
-      ResponseDecoder::Response response;
+      rpc::ResponseDecoder::Response response;
       size_t got = 0;
       while (true) {
         const absl::StatusOr<bool> more = decoder.Next(&response);
@@ -102,4 +102,4 @@ INSTANTIATE_TEST_SUITE_P(Files, Recorded,
                          });
 
 }  // namespace
-}  // namespace jfs::net::hadoop
+}  // namespace jfs::net

@@ -5,8 +5,8 @@
 
 #include "google/protobuf/descriptor.h"
 
-#include "net/hadoop/proto/client_namenode.pb.h"
-#include "net/hadoop/proto/hdfs.pb.h"
+#include "net/hdfs/proto/client_namenode.pb.h"
+#include "net/hdfs/proto/hdfs.pb.h"
 
 namespace jfs::vectors {
 namespace {

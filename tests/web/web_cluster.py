@@ -11,7 +11,7 @@ import tempfile
 import time
 import urllib.parse
 
-PROGRAMS = ["server/namespaced", "data_server/storaged", "tools/jindo/jindo", "ots_mock/server/ots_mock"]
+PROGRAMS = ["server/master/namespaced", "server/data/storaged", "cli/jindo", "ots_mock/server/ots_mock"]
 SUPERUSER = getpass.getuser()
 # As in tests/hadoop/environment.sh.
 GROUPS = f"{SUPERUSER}=wheel;alice=staff,shared;bob=shared;carol=other"

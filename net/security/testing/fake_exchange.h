@@ -9,7 +9,7 @@
 
 #include "net/security/sasl.h"
 
-namespace jfs::net::security {
+namespace jfs::security {
 
 // A mechanism without keys, for tests of the frames around it. The client says "I am NAME", the
 // server asks "sure?", and the client says "yes". A wrapped token has a '<' in front.
@@ -51,6 +51,6 @@ class FakeExchange : public SaslExchange {
   int steps_ = 0;
 };
 
-}  // namespace jfs::net::security
+}  // namespace jfs::security
 
 #endif  // NET_SECURITY_TESTING_FAKE_EXCHANGE_H_

@@ -1,0 +1,34 @@
+#include "cli/admin/ask_masters.h"
+
+#include <algorithm>
+
+#include "cli/admin/other_masters.h"
+#include "core/base/check.h"
+
+namespace jfs::cli {
+
+absl::Status ProbeMaster(const net::HostPort& master, Duration patience) {
+  return net::Connect(master, patience).status();
+}
+
+std::vector<StatusAnswer> AskStatus(const ServiceFlags& flags, const Service& service) {
+  std::vector<StatusAnswer> answers =
+      AskWholeCluster(service.masters, [&](const std::vector<net::HostPort>& masters) {
+        return AskAll<::jfs::jindo::MetaStatusResponseProto>(
+            flags, masters, "metaStatus", ::jfs::jindo::MetaStatusRequestProto(), kAskPatience);
+      });
+  NumberMasters(&answers);
+  return answers;
+}
+
+net::HostPort ClientAddressOf(const std::vector<StatusAnswer>& answers, uint32_t node) {
+  const auto answer = std::find_if(answers.begin(), answers.end(), [&](const StatusAnswer& one) {
+    return one.response.has_value() && one.response->answeredby() == node;
+  });
+  CHECK(answer != answers.end());
+  const absl::StatusOr<net::HostPort> address = net::ParseHostPort(answer->client_address);
+  CHECK(address.ok()) << answer->client_address;
+  return *address;
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,299 @@
+#include "cli/admin/cluster_report.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include <nlohmann/json.hpp>
+
+#include "cli/common/shown_size.h"
+#include "core/base/concat.h"
+#include "core/blocks/ownership.h"
+#include "net/hdfs/client/file_system.h"
+#include "net/hdfs/client/java_text.h"
+#include "net/hdfs/rpc/ipc_message.h"
+
+namespace jfs::cli {
+namespace {
+
+using client::WithoutUnprintable;
+using Dead = ::jfs::jindo::CountDeadObjectsResponseProto;
+
+// Sums over the data servers that are alive.
+struct DataTotals {
+  uint64_t live = 0, dead = 0, ready = 0;  // servers
+  uint64_t capacity = 0, used = 0, remaining = 0;
+  uint64_t open_blocks = 0, written_blocks = 0, lost_and_found = 0;
+};
+
+DataTotals AddUp(const ClusterReport& report) {
+  DataTotals out;
+  for (const auto& server : report.dataservers()) {
+    if (!server.alive()) {
+      ++out.dead;
+      continue;
+    }
+    ++out.live;
+    out.ready += server.ready() ? 1 : 0;
+    out.capacity += server.capacity();
+    out.used += server.used();
+    out.remaining += server.remaining();
+    out.open_blocks += server.openblocks();
+    out.written_blocks += server.writtenblocks();
+    out.lost_and_found += server.lostandfound();
+  }
+  return out;
+}
+
+std::string_view FieldOfLeader(const ReportFacts& facts, std::string_view name) {
+  const MasterLine* const leader = LeaderOf(facts.masters);
+  if (leader == nullptr) return "";
+  for (const auto& [field, value] : leader->fields) {
+    if (field == name) return value;
+  }
+  return "";
+}
+
+std::string WhyTheyWait(const ReportFacts& facts) {
+  switch (facts.dead_objects->oldest) {
+    case Dead::NOTHING_WAITS:
+      return "";
+    case Dead::CLIENTS_MAY_READ_IT:
+      return "they are kept for namespace.gc.delay-seconds";
+    case Dead::IS_DUE:
+      return AddUp(*facts.cluster).live > 0 ? "a data server deletes them now"
+                                            : "no data server is alive to delete them";
+    case Dead::SAFE_MODE:
+      return "nothing is deleted in safe mode";
+    case Dead::HELD:
+      return "a backup or a running undelete holds them";
+    case Dead::NOT_OWNER:
+      return "this cluster does not own the block store";
+    case Dead::RECOVERY_MAY_NEED_IT:
+      break;
+  }
+  if (FieldOfLeader(facts, "mirror") == "on") {
+    return Concat("a recovery from the mirror could still need them: ",
+                  ExplainMirror(facts.masters));
+  }
+  return "they are kept for a recovery from a mirror that this cluster no longer writes";
+}
+
+std::string ShownServer(const ClusterReport::DataServer& server) {
+  std::string out = Concat("  ", server.hostname(), " ", server.address(), ":", server.dataport());
+  if (!server.alive()) return Concat(out, " dead\n");
+  out += Concat(server.ready() ? " live" : " not ready", ", ", ShownSize(server.remaining()),
+                " free of ", ShownSize(server.capacity()), ", ", ShownSize(server.used()), " in ",
+                server.openblocks(), " blocks not stored yet\n");
+  if (!server.problem().empty()) out += Concat("    ", WithoutUnprintable(server.problem()), "\n");
+  if (server.lostandfound() > 0) {
+    out += Concat("    ", server.lostandfound(), " replicas in lost+found\n");
+  }
+  return out;
+}
+
+std::string_view NameOfRole(::jfs::jindo::StoreRoleProto role) {
+  return blocks::RoleName(static_cast<blocks::StoreRole>(role));
+}
+
+// Returns an empty text if the store of the volume works.
+std::string_view FindVolumeProblem(const ClusterReport::Volume& volume) {
+  if (volume.servers() == 0) return "is not used by any live data server";
+  if (!volume.readable()) return "cannot be read";
+  return volume.writable() ? "" : "cannot be written";
+}
+
+std::string ShownVolume(const ClusterReport::Volume& volume) {
+  const std::string_view problem = FindVolumeProblem(volume);
+  std::string out = Concat("  ", volume.uri(), " ", NameOfRole(volume.role()),
+                           problem.empty() ? "" : ", ", problem, "\n");
+  if (volume.role() == ::jfs::jindo::ROLE_GUEST) {
+    out +=
+        "    this cluster deletes only objects that it has written. If it has replaced the old one "
+        "for good, run jindo jfs -claimStore\n";
+  } else if (volume.role() == ::jfs::jindo::ROLE_SUPERSEDED) {
+    out +=
+        "    another cluster has claimed the store, and may delete objects that this one needs. If "
+        "that was a mistake, stop it, and run jindo jfs -claimStore here\n";
+  }
+  return out;
+}
+
+// Only counts above 0 get a line, so that a monitor can search the report for these words.
+std::string ShownFaults(const ClusterReport& cluster) {
+  std::string out;
+  const auto add = [&out](std::string_view name, uint64_t count) {
+    if (count > 0) out += Concat(name, ": ", count, "\n");
+  };
+  add("Missing Blocks", cluster.missingblocks());
+  add("Corrupt Blocks", cluster.corruptblocks());
+  add("Blocks Closed By A Forced Recovery", cluster.incompleteblocks());
+  return out.empty() ? out : Concat(out, "  jindo fs -fsck / names the files\n");
+}
+
+// Returns why no data server can read and write the block store, or an empty text.
+std::string FindStoreProblem(const ClusterReport& cluster) {
+  std::string reason;
+  for (const auto& server : cluster.dataservers()) {
+    if (!server.alive() || !server.ready()) continue;
+    if (server.problem().empty()) return "";
+    reason = WithoutUnprintable(server.problem());
+  }
+  for (const auto& volume : cluster.volumes()) {
+    const std::string_view problem = FindVolumeProblem(volume);
+    // A volume that no server has belongs to a namespace that is not configured any more.
+    if (volume.servers() == 0 || problem.empty()) continue;
+    return Concat("the block store ", volume.uri(), " ", problem, ": ", reason);
+  }
+  return "";
+}
+
+nlohmann::ordered_json VolumesAsJson(const ClusterReport& cluster) {
+  auto out = nlohmann::ordered_json::array();
+  for (const auto& volume : cluster.volumes()) {
+    out.push_back({{"number", volume.number()},
+                   {"uri", volume.uri()},
+                   {"role", NameOfRole(volume.role())},
+                   {"readable", volume.readable()},
+                   {"writable", volume.writable()}});
+  }
+  return out;
+}
+
+}  // namespace
+
+Result<ClusterReport> GetClusterReport(rpc::IpcClient* client) {
+  const rpc::IpcClient::Result result =
+      client->Call(rpc::kJindoProtocol, "clusterReport", ::jfs::jindo::ClusterReportRequestProto());
+  JFS_RETURN_IF_FAILED(client::CheckResponse(result));
+  ClusterReport out;
+  if (out.ParseFromString(result.response)) return out;
+  return Failure{.message = "the answer to clusterReport cannot be parsed"};
+}
+
+size_t CountLive(const ClusterReport& report) { return AddUp(report).live; }
+
+std::string WhyNotReady(const ReportFacts& facts) {
+  if (MirrorStandingOf(facts.masters) == MirrorStanding::kRecovering) {
+    return ExplainMirror(facts.masters);
+  }
+  if (LeaderOf(facts.masters) == nullptr) {
+    return "no master serves clients. jindo jfs -metaStatus -detail says more";
+  }
+  if (!facts.cluster.has_value()) return Concat("the leader does not answer: ", facts.trouble);
+  if (facts.cluster->safemode()) {
+    return "the masters are in safe mode and refuse changes. hdfs dfsadmin -safemode leave ends it";
+  }
+  if (FieldOfLeader(facts, "disk_low") == "1") {
+    return "the leader refuses changes, because its disk is nearly full";
+  }
+  const DataTotals totals = AddUp(*facts.cluster);
+  if (totals.live == 0) return "no data server is alive. Start one (storaged)";
+  if (totals.ready == 0) {
+    return "no data server serves clients yet. Their status pages and logs say why";
+  }
+  if (totals.remaining == 0) return "the disks of all data servers are full";
+  if (!facts.unreachable.empty()) {
+    return Concat("no data server can be reached from here: ", facts.unreachable);
+  }
+  return FindStoreProblem(*facts.cluster);
+}
+
+std::string FormatReport(const ReportFacts& facts) {
+  std::string out;
+  const auto line = [&out](const auto&... parts) { out += Concat(parts..., "\n"); };
+  if (!facts.leader_address.empty()) {
+    line("Namespace Address: ", facts.leader_address);
+    line("Rpc Port: ", facts.leader_address.substr(facts.leader_address.rfind(':') + 1));
+  }
+  if (facts.cluster.has_value()) {
+    const ClusterReport& cluster = *facts.cluster;
+    const DataTotals totals = AddUp(cluster);
+    line("Version: ", cluster.version());
+    line("Live Nodes: ", totals.live);
+    line("Decommission Nodes: 0");
+    line("Mode: BLOCK");
+    line("Total Capacity: ", ShownSize(totals.capacity));
+    line("Used Capacity: ", ShownSize(totals.used));
+    std::string names;
+    for (const std::string& name : cluster.namespaces()) names += Concat(" ", name);
+    line("Cluster: ", cluster.cluster());
+    line("Namespaces:", names);
+  }
+  line("Masters:");
+  for (const MasterLine& master : facts.masters) line("  ", master.address, " ", master.role);
+  if (facts.cluster.has_value()) {
+    const DataTotals totals = AddUp(*facts.cluster);
+    line("Data Servers: ", totals.live, " live, ", totals.dead, " dead");
+    for (const auto& server : facts.cluster->dataservers()) out += ShownServer(server);
+    if (!facts.cluster->volumes().empty()) line("Volumes:");
+    for (const auto& volume : facts.cluster->volumes()) out += ShownVolume(volume);
+    out += ShownFaults(*facts.cluster);
+    line("Blocks Being Written: ", totals.written_blocks);
+    line("Bytes At Risk: ", ShownSize(totals.used), " in ", totals.open_blocks,
+         " blocks, which are on data servers only");
+  }
+  if (facts.dead_objects.has_value()) {
+    const DeadObjects& dead = *facts.dead_objects;
+    const std::string why = WhyTheyWait(facts);
+    line("Waiting To Be Deleted: ", dead.all ? "" : "more than ", dead.objects, " objects, ",
+         ShownSize(dead.bytes));
+    if (!why.empty()) line("  ", why);
+  }
+  const std::string trouble = WhyNotReady(facts);
+  line("Ready: ", trouble.empty() ? "yes" : "no, ", trouble);
+  return out;
+}
+
+std::string FormatReportJson(const ReportFacts& facts) {
+  using Json = nlohmann::ordered_json;
+  const std::string trouble = WhyNotReady(facts);
+  Json out = {{"ready", trouble.empty()}, {"reason", trouble}, {"leader", facts.leader_address}};
+  out["masters"] = Json::array();
+  for (const MasterLine& master : facts.masters) {
+    out["masters"].push_back({{"address", master.address}, {"role", master.role}});
+  }
+  if (facts.cluster.has_value()) {
+    const ClusterReport& cluster = *facts.cluster;
+    const DataTotals totals = AddUp(cluster);
+    out["version"] = cluster.version();
+    out["cluster"] = cluster.cluster();
+    out["namespaces"] = Json::array();
+    for (const std::string& name : cluster.namespaces()) out["namespaces"].push_back(name);
+    out["capacity_bytes"] = totals.capacity;
+    out["free_bytes"] = totals.remaining;
+    out["bytes_at_risk"] = totals.used;
+    out["open_blocks"] = totals.open_blocks;
+    out["written_blocks"] = totals.written_blocks;
+    out["missing_blocks"] = cluster.missingblocks();
+    out["corrupt_blocks"] = cluster.corruptblocks();
+    out["incomplete_blocks"] = cluster.incompleteblocks();
+    out["lost_and_found"] = totals.lost_and_found;
+    out["volumes"] = VolumesAsJson(cluster);
+    out["data_servers"] = Json::array();
+    for (const auto& server : cluster.dataservers()) {
+      out["data_servers"].push_back({{"id", server.id()},
+                                     {"host", server.hostname()},
+                                     {"address", Concat(server.address(), ":", server.dataport())},
+                                     {"alive", server.alive()},
+                                     {"ready", server.alive() && server.ready()},
+                                     {"reported_millis", server.reported()},
+                                     {"capacity_bytes", server.capacity()},
+                                     {"free_bytes", server.remaining()},
+                                     {"bytes_at_risk", server.used()},
+                                     {"open_blocks", server.openblocks()},
+                                     {"written_blocks", server.writtenblocks()},
+                                     {"lost_and_found", server.lostandfound()},
+                                     {"problem", server.problem()}});
+    }
+  }
+  if (facts.dead_objects.has_value()) {
+    const DeadObjects& dead = *facts.dead_objects;
+    out["waiting_to_be_deleted"] = {{"objects", dead.objects},
+                                    {"bytes", dead.bytes},
+                                    {"all_counted", dead.all},
+                                    {"reason", WhyTheyWait(facts)}};
+  }
+  return out.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+}  // namespace jfs::cli

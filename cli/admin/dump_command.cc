@@ -1,0 +1,104 @@
+#include <signal.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/escaping.h"
+
+#include "cli/admin/jfs_commands.h"
+#include "cli/admin/tree_export.h"
+#include "cli/common/complain.h"
+#include "cli/common/interrupt_handler.h"
+#include "cli/common/position_text.h"
+#include "cli/common/progress_line.h"
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "net/event_loop.h"
+#include "net/hdfs/rpc/ipc_client.h"
+#include "server/master/admin/new_cluster.h"
+#include "server/master/config/storage_options.h"
+#include "storage/state/rocksdb_state.h"
+
+namespace jfs::cli {
+namespace {
+
+constexpr std::string_view kDump = "dumpMetadata";
+
+absl::Status FailToPrint() { return os::ErrnoStatus(errno, "write", "the standard output"); }
+
+absl::Status PrintLine(const std::string& line) {
+  const bool printed = std::fwrite(line.data(), 1, line.size(), stdout) == line.size() &&
+                       std::fputc('\n', stdout) != EOF;
+  return printed ? absl::OkStatus() : FailToPrint();
+}
+
+// Returns the number of files and directories.
+absl::StatusOr<uint64_t> PrintTree(const kv::View& rows, const DumpOptions& options) {
+  JFS_ASSIGN_OR_RETURN(const FoundNamespace found, FindNamespace(rows, options.name));
+  const bool json = options.format == "json";
+  if (!json) JFS_RETURN_IF_ERROR(PrintLine(FormatDelimitedHeader(options.delimiter)));
+  const absl::TimeZone zone = absl::LocalTimeZone();
+  // The tree may go to the same terminal.
+  PacedProgress progress(kDump, {.first = 10 * kSecond, .on_terminal = 10 * kSecond});
+  uint64_t count = 0;
+  JFS_RETURN_IF_ERROR(VisitTree(rows, found.root, [&](const ExportedInode& inode) {
+    if (++count % 4096 == 0) progress.Show([&] { return Concat(count, " files and directories"); });
+    return PrintLine(json ? FormatJsonLine(inode)
+                          : FormatDelimitedLine(inode, options.delimiter, zone));
+  }));
+  if (std::fflush(stdout) != 0) return FailToPrint();
+  return count;
+}
+
+absl::Status PrintBackup(const std::string& directory, const DumpOptions& options) {
+  JFS_ASSIGN_OR_RETURN(const storage::BackupManifest manifest, master::ReadManifest(directory));
+  storage::StateOptions state = master::StateOptions({}).state;
+  state.warn = nullptr;  // it would write to the standard output
+  JFS_ASSIGN_OR_RETURN(
+      const std::unique_ptr<storage::RocksdbState> rows,
+      storage::RocksdbState::OpenReadOnly(state, os::JoinPath(directory, storage::kBackupFiles)));
+  JFS_ASSIGN_OR_RETURN(const uint64_t count, PrintTree(*rows, options));
+  Complain(kDump,
+           Concat(count, " files and directories at position ", FormatPosition(manifest.position)));
+  return absl::OkStatus();
+}
+
+int ToExitCode(const absl::Status& status) {
+  if (!status.ok()) Complain(kDump, MessageOf(status));
+  return status.ok() ? 0 : 1;
+}
+
+std::string NameDownload(std::string parent) {
+  const char* const temporary = std::getenv("TMPDIR");
+  if (parent.empty()) parent = temporary != nullptr ? temporary : "/tmp";
+  return Concat(parent, "/jindo-dump-", absl::BytesToHexString(rpc::RandomClientId()));
+}
+
+}  // namespace
+
+int DumpMetadata(const ServiceFlags& flags, const DumpOptions& options) {
+  if (options.delimiter.empty()) {
+    Complain(kDump, "-delimiter must not be empty");
+    return kUsageError;
+  }
+  if (!options.backup.empty()) return ToExitCode(PrintBackup(options.backup, options));
+  const std::string directory = NameDownload(options.work_directory);
+  storage::BackupManifest manifest;
+  if (const int code = DownloadBackup(flags, directory, options.from, &manifest)) return code;
+  const auto remove = [&] {
+    std::error_code ignored;
+    std::filesystem::remove_all(directory, ignored);
+  };
+  const absl::Cleanup at_end = remove;
+  const InterruptHandler on_interrupt(remove);
+  // The download must also go if the reader ends early, as `head` does.
+  signal(SIGPIPE, SIG_IGN);
+  return ToExitCode(PrintBackup(directory, options));
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,352 @@
+#include "cli/admin/jfs_commands.h"
+
+#include <algorithm>
+#include <chrono>
+#include <iostream>
+#include <optional>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "cli/admin/ask_masters.h"
+#include "cli/admin/cluster_report.h"
+#include "cli/admin/cluster_view.h"
+#include "cli/common/complain.h"
+#include "core/base/concat.h"
+#include "net/event_loop.h"
+#include "net/hdfs/client/file_system.h"
+#include "net/hdfs/result.h"
+#include "net/hdfs/rpc/ipc_client.h"
+#include "net/hdfs/rpc/ipc_message.h"
+#include "net/socket.h"
+#include "server/master/config/namespace_names.h"
+
+namespace jfs::cli {
+namespace {
+
+using net::EventLoop;
+using net::HostPort;
+using rpc::IpcClient;
+
+// Prints the warning, and returns whether the user wants to go on.
+bool Confirm(std::string_view command, std::string_view warning) {
+  std::cout << warning << " Type yes to continue: " << std::flush;
+  std::string answer;
+  std::getline(std::cin, answer);
+  if (answer != "yes") Complain(command, "nothing was done");
+  return answer == "yes";
+}
+
+// Returns the URIs of the volumes that this cluster does not own, with a blank before each. Volumes
+// that no data server uses cannot be claimed, so they count only if there are no others.
+std::string ListUnownedVolumes(const ClusterReport& report) {
+  const auto is_used = [](const ClusterReport::Volume& volume) { return volume.servers() > 0; };
+  const bool any_used = std::any_of(report.volumes().begin(), report.volumes().end(), is_used);
+  std::string out;
+  for (const ClusterReport::Volume& volume : report.volumes()) {
+    if (volume.role() != ::jfs::jindo::ROLE_OWNER && (is_used(volume) || !any_used)) {
+      out += Concat(" ", volume.uri());
+    }
+  }
+  return out;
+}
+
+// A data server reads the owner markers every 5 s, and reports every 2 s. So just after a restore
+// or another cluster's claim, the masters still show the old role. Returns the first report with a
+// volume that is not owned, or one that is recent enough.
+Result<ClusterReport> GetSettledReport(IpcClient* client) {
+  const Micros settled = EventLoop::Now() + 10 * kSecond;
+  for (bool first = true;; first = false) {
+    Result<ClusterReport> report = GetClusterReport(client);
+    if (!report.ok() || report->volumes().empty() || !ListUnownedVolumes(*report).empty() ||
+        EventLoop::Now() >= settled) {
+      return report;
+    }
+    if (first)
+      std::cout << "Waiting 10 s for the data servers to read the owner again." << std::endl;
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+  }
+}
+
+// Repeats the claim until the data servers have carried it out. A new leader does not know of it,
+// and just after a start no data server may have read the markers.
+Result<void> ClaimAndWait(IpcClient* client, Duration timeout) {
+  const Micros deadline = EventLoop::Now() + timeout;
+  while (true) {
+    const Result<void> result = client::CheckResponse(
+        client->Call(rpc::kJindoProtocol, "claimStore", ::jfs::jindo::ClaimStoreRequestProto()));
+    if (!result.ok() && result.failure().exception_class != "java.io.IOException") return result;
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+    const Result<ClusterReport> report = GetClusterReport(client);
+    if (!report.ok()) return report.failure();
+    const std::string unowned = ListUnownedVolumes(*report);
+    if (unowned.empty()) return {};
+    if (EventLoop::Now() < deadline) continue;
+    JFS_RETURN_IF_FAILED(result);
+    return Failure{
+        .message = Concat(
+            "no data server has claimed", unowned,
+            " yet. The claim stays pending, and the next data server that asks will carry it "
+            "out; see jindo jfs -report. To withdraw it, stop the data servers, and restart the "
+            "masters")};
+  }
+}
+
+}  // namespace
+
+int MetaStatus(const ServiceFlags& flags, const MetaStatusOptions& options) {
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) {
+    Complain("metaStatus", ToStd(service.status().message()));
+    return kUsageError;
+  }
+  const std::vector<StatusAnswer> answers = AskStatus(flags, *service);
+  const std::vector<MasterLine> lines = ViewOf(answers);
+  if (options.json) {
+    std::cout << FormatMastersJson(lines) << '\n';
+  } else {
+    for (const MasterLine& line : lines)
+      std::cout << FormatMasterLine(line, options.detail) << '\n';
+  }
+  if (options.explain && !options.json) std::cout << ExplainMirror(lines) << '\n';
+  if (options.detail) {
+    for (const StatusAnswer& answer : answers) {
+      if (!answer.response.has_value()) {
+        Complain("metaStatus", Concat(answer.client_address, " does not answer: ", answer.trouble));
+      }
+    }
+  }
+  return HealthOf(lines);
+}
+
+int TransferLeadership(const ServiceFlags& flags, const std::string& address) {
+  constexpr std::string_view kCommand = "transferLeadership";
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) {
+    Complain(kCommand, ToStd(service.status().message()));
+    return kUsageError;
+  }
+  const std::vector<StatusAnswer> answers = AskStatus(flags, *service);
+  const std::vector<MasterLine> lines = ViewOf(answers);
+  const MasterLine* const leader = LeaderOf(lines);
+  if (leader == nullptr) {
+    Complain(kCommand, "no leader serves now; see jindo jfs -metaStatus -detail");
+    return 1;
+  }
+  if (!address.empty() && leader->address == address) {
+    std::cout << address << " is the leader already\n";
+    return 0;
+  }
+  if (!address.empty() && std::none_of(lines.begin(), lines.end(), [&](const MasterLine& line) {
+        return line.address == address;
+      })) {
+    std::string known;
+    for (const MasterLine& line : lines) known += " " + line.address;
+    Complain(kCommand, Concat("there is no master ", address, "; the masters are", known));
+    return 1;
+  }
+  const HostPort ask = ClientAddressOf(answers, leader->node);
+  ::jfs::jindo::TransferLeadershipRequestProto request;
+  if (!address.empty()) request.set_address(address);
+  const auto begun = AskOne<::jfs::jindo::TransferLeadershipResponseProto>(
+      flags, ask, "transferLeadership", request, kAskPatience);
+  if (!begun.response.has_value()) {
+    Complain(kCommand, begun.trouble);
+    return 1;
+  }
+  const Micros deadline = EventLoop::Now() + 15 * kSecond;
+  while (EventLoop::Now() < deadline) {
+    const std::vector<MasterLine> now = ViewOf(AskStatus(flags, *service));
+    const MasterLine* const leads = LeaderOf(now);
+    if (leads != nullptr && leads->node != leader->node &&
+        (address.empty() || leads->address == address)) {
+      std::cout << leads->address << " leads now\n";
+      return 0;
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  }
+  Complain(kCommand,
+           "leadership has not moved as asked within 15 s; see jindo jfs "
+           "-metaStatus -detail");
+  return 1;
+}
+
+int MetaDisable(const ServiceFlags& flags, bool force) {
+  constexpr std::string_view kCommand = "metaDisable";
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) {
+    Complain(kCommand, ToStd(service.status().message()));
+    return kUsageError;
+  }
+  switch (MirrorStandingOf(ViewOf(AskStatus(flags, *service)))) {
+    case MirrorStanding::kNone:
+      std::cout << "This cluster has no mirror.\n";
+      return 0;
+    case MirrorStanding::kUndecided:
+      Complain(
+          kCommand,
+          "it is not decided yet whether this cluster gets a mirror, so there is none to give up. "
+          "Set ...async.ots.enabled to false on all masters and restart them");
+      return 1;
+    case MirrorStanding::kRecovering:
+      Complain(kCommand,
+               "this cluster is in recovery mode and has no mirror yet. When -metaStatus says "
+               "state=FINISH, set ...recovery.mode to false, leave ...async.ots.enabled false on "
+               "all masters, and restart them");
+      return 1;
+    case MirrorStanding::kKept:
+    case MirrorStanding::kNotKnown:
+      break;
+  }
+  constexpr std::string_view kWarning =
+      "This gives up the mirror in Tablestore. Its contents stay there, but nothing more is "
+      "written to it.\nThe contents of deleted files are no longer kept for it, so a recovery from "
+      "it may find them missing.\nLater, 'jindo jfs -metaBackfill' can build a new one.";
+  if (!force && !Confirm(kCommand, kWarning)) return 1;
+  IpcClient client(ClientOptions(flags, service->masters));
+  const IpcClient::Result result =
+      client.Call(rpc::kJindoProtocol, "disableMirror", ::jfs::jindo::DisableMirrorRequestProto());
+  if (const Result<void> call = client::CheckResponse(result); !call.ok()) {
+    Complain(kCommand, call.failure().message);
+    return 1;
+  }
+  std::cout << "The mirror is given up. Set ...async.ots.enabled to false in the configuration of "
+               "all masters.\nUntil then, each master logs at its start that the setting has no "
+               "effect.\n";
+  return 0;
+}
+
+int ClaimStore(const ServiceFlags& flags, bool force) {
+  constexpr std::string_view kCommand = "claimStore";
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) {
+    Complain(kCommand, ToStd(service.status().message()));
+    return kUsageError;
+  }
+  IpcClient client(ClientOptions(flags, service->masters));
+  const Result<ClusterReport> report = GetSettledReport(&client);
+  if (!report.ok()) {
+    Complain(kCommand, report.failure().message);
+    return 1;
+  }
+  const std::string unowned = ListUnownedVolumes(*report);
+  if (unowned.empty()) {
+    std::cout << (report->volumes().empty() ? "This cluster has no block store yet.\n"
+                                            : "This cluster owns its block store already.\n");
+    return 0;
+  }
+  const std::string warning = Concat(
+      "This makes this cluster the owner of", unowned,
+      ".\nIt will delete the objects that it no longer needs, even if another cluster still needs "
+      "them.\nDo this only if the cluster that it was restored from is gone for good, and never in "
+      "a rehearsal.");
+  if (!force && !Confirm(kCommand, warning)) return 1;
+  if (const Result<void> result = ClaimAndWait(&client, flags.timeout_seconds * kSecond);
+      !result.ok()) {
+    Complain(kCommand, result.failure().message);
+    return 1;
+  }
+  std::cout << "This cluster owns its block store now. Next, check the files: jindo fs -fsck /\n";
+  return 0;
+}
+
+int MoveVolume(const ServiceFlags& flags, const std::string& from, const std::string& to) {
+  constexpr std::string_view kCommand = "moveVolume";
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) {
+    Complain(kCommand, ToStd(service.status().message()));
+    return kUsageError;
+  }
+  ::jfs::jindo::MoveVolumeRequestProto request;
+  request.set_fromuri(from);
+  request.set_touri(to);
+  IpcClient client(ClientOptions(flags, service->masters));
+  if (const Result<void> result =
+          client::CheckResponse(client.Call(rpc::kJindoProtocol, "moveVolume", request));
+      !result.ok()) {
+    Complain(kCommand, result.failure().message);
+    return 1;
+  }
+  std::cout << "The volume is at " << to
+            << " now.\nNext, write this URI into the configuration of all data servers, and start "
+               "them.\nKeep the old objects until 'jindo fs -fsck /' says HEALTHY.\n";
+  return 0;
+}
+
+int RenameNamespace(const ServiceFlags& flags, const std::string& from, const std::string& to) {
+  constexpr std::string_view kCommand = "renameNamespace";
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) {
+    Complain(kCommand, ToStd(service.status().message()));
+    return kUsageError;
+  }
+  if (const std::string why = master::ExplainUnusableName(to); !why.empty()) {
+    Complain(kCommand, Concat(why, ": choose another name"));
+    return 1;
+  }
+  ::jfs::jindo::RenameNamespaceRequestProto request;
+  request.set_from(from);
+  request.set_to(to);
+  IpcClient client(ClientOptions(flags, service->masters));
+  const IpcClient::Result result = client.Call(rpc::kJindoProtocol, "renameNamespace", request);
+  if (const Result<void> call = client::CheckResponse(result); !call.ok()) {
+    Complain(kCommand, call.failure().message);
+    return 1;
+  }
+  ::jfs::jindo::RenameNamespaceResponseProto response;
+  if (!response.ParseFromString(result.response)) {
+    Complain(kCommand, "the answer of the master cannot be read");
+    return 1;
+  }
+  std::cout << "Namespace " << from << " is called " << to
+            << (response.changed() ? " now. Clients go on.\n" : " already. Nothing was changed.\n");
+  if (from == to) return 0;
+  std::cout
+      << "Next, write the new name into jfs.namespaces on all masters, and into all keys "
+         "jfs.namespaces."
+      << from
+      << ".*\nThen restart the masters one after the other, and the data servers. Until then, "
+         "the old name leads to the same files.\n";
+  return 0;
+}
+
+int StateHash(const ServiceFlags& flags, uint64_t wait_seconds) {
+  constexpr std::string_view kCommand = "stateHash";
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) {
+    Complain(kCommand, ToStd(service.status().message()));
+    return kUsageError;
+  }
+  // The hash covers all rows, so a large state takes some time.
+  const Duration patience = 60 * kSecond;
+  const Micros deadline = EventLoop::Now() + wait_seconds * kSecond;
+  while (true) {
+    const auto answers = AskAll<::jfs::jindo::StateHashResponseProto>(
+        flags, service->masters, "stateHash", ::jfs::jindo::StateHashRequestProto(),
+        std::min(patience, wait_seconds == 0 ? kAskPatience : wait_seconds * kSecond));
+    const HashVerdict verdict = Compare(answers);
+    if (verdict == HashVerdict::kNotComparable && EventLoop::Now() < deadline) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(100));
+      continue;
+    }
+    for (const HashAnswer& answer : answers) std::cout << FormatHashAnswer(answer) << '\n';
+    switch (verdict) {
+      case HashVerdict::kEqual:
+        std::cout << "EQUAL\n";
+        break;
+      case HashVerdict::kNotComparable:
+        Complain(
+            kCommand,
+            "not all masters have answered for the same entry; --wait SECONDS waits until they do");
+        break;
+      case HashVerdict::kDiverged:
+        Complain(kCommand,
+                 "DIVERGED: the states of two masters differ at the same entry. Stop all writers, "
+                 "keep the meta directories of all masters, and report this");
+        break;
+    }
+    return static_cast<int>(verdict);
+  }
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,132 @@
+#include <chrono>
+#include <iostream>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+#include <utility>
+
+#include "absl/status/statusor.h"
+#include "absl/strings/str_format.h"
+
+#include "cli/admin/ask_masters.h"
+#include "cli/admin/cluster_view.h"
+#include "cli/admin/jfs_commands.h"
+#include "cli/admin/mirror_comparison.h"
+#include "cli/admin/tablestore_access.h"
+#include "cli/common/complain.h"
+#include "cli/common/position_text.h"
+#include "core/base/concat.h"
+#include "core/ns/keys.h"
+#include "net/event_loop.h"
+#include "net/hdfs/client/file_system.h"
+#include "net/hdfs/result.h"
+#include "net/hdfs/rpc/ipc_client.h"
+#include "net/hdfs/rpc/ipc_message.h"
+#include "storage/tablestore/client.h"
+
+namespace jfs::cli {
+namespace {
+
+constexpr std::string_view kMetaVerify = "metaVerify";
+enum ExitCode : int { kEqual = 0, kDiffer = 1, kNoMirror = 1, kNotCompared = 2 };
+
+class RealSources : public MirrorSources {
+ public:
+  RealSources(tablestore::Client* tablestore, rpc::IpcClient* masters, Duration patience)
+      : tablestore_(*tablestore),
+        masters_(*masters),
+        patience_(patience),
+        begun_(net::EventLoop::Now()) {}
+
+  absl::StatusOr<std::string> Ask(const ots::Request& request) override {
+    return AskTablestore(&tablestore_, request, patience_);
+  }
+
+  absl::StatusOr<Page> Rows(const std::string& start_after) override {
+    ::jfs::jindo::MirroredRowsRequestProto request;
+    if (!start_after.empty()) request.set_startafter(start_after);
+    const rpc::IpcClient::Result result =
+        masters_.Call(rpc::kJindoProtocol, "mirroredRows", request);
+    if (const Result<void> call = client::CheckResponse(result); !call.ok()) {
+      return absl::UnavailableError(Concat("the masters: ", call.failure().message));
+    }
+    Page page;
+    if (!page.ParseFromString(result.response)) {
+      return absl::UnavailableError("the masters: the answer cannot be parsed");
+    }
+    return page;
+  }
+
+  Duration Pause(Duration pause) override {
+    if (pause > 0) std::this_thread::sleep_for(std::chrono::microseconds(pause));
+    return net::EventLoop::Now() - begun_;
+  }
+
+ private:
+  tablestore::Client& tablestore_;
+  rpc::IpcClient& masters_;
+  const Duration patience_;  // per call
+  const Micros begun_;
+};
+
+std::string_view Text(MirrorDifference::Kind kind) {
+  switch (kind) {
+    case MirrorDifference::Kind::kMissing:
+      return "missing in the mirror";
+    case MirrorDifference::Kind::kExtra:
+      return "only in the mirror";
+    case MirrorDifference::Kind::kDifferent:
+      return "different";
+  }
+  return "";
+}
+
+}  // namespace
+
+int MetaVerify(const ServiceFlags& flags, uint64_t show) {
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) {
+    Complain(kMetaVerify, ToStd(service.status().message()));
+    return kUsageError;
+  }
+  // Without this check, the command would wait for a mirror that has stopped. The configuration
+  // does not even say where it is.
+  if (MirrorStandingOf(ViewOf(AskStatus(flags, *service))) == MirrorStanding::kNone) {
+    Complain(
+        kMetaVerify,
+        "this cluster has no mirror to compare with: it was set up without one, or has given it "
+        "up");
+    return kNoMirror;
+  }
+  const absl::StatusOr<std::unique_ptr<tablestore::Client>> tablestore = ConnectTablestore(flags);
+  if (!tablestore.ok()) {
+    Complain(kMetaVerify, ToStd(tablestore.status().message()));
+    return kUsageError;
+  }
+  rpc::IpcClient masters(ClientOptions(flags, service->masters));
+  RealSources sources(tablestore->get(), &masters, flags.timeout_seconds * kSecond);
+  uint64_t shown = 0;
+  const absl::StatusOr<MirrorComparison> result =
+      CompareMirror({}, &sources, [&](const MirrorDifference& difference) {
+        if (shown++ >= show) return;
+        std::cout << Text(difference.kind) << ": " << ns::KeyText(difference.key) << " (at "
+                  << FormatPosition(difference.position) << ")\n";
+      });
+  if (shown > show)
+    Complain(kMetaVerify, Concat("and ", shown - show, " more; --show N prints more"));
+  if (!result.ok()) {
+    Complain(kMetaVerify, Concat("not compared: ", ToStd(result.status().message())));
+    return kNotCompared;
+  }
+  std::string positions = FormatPosition(result->first_position);
+  if (result->last_position != result->first_position) {
+    positions += Concat(" to ", FormatPosition(result->last_position));
+  }
+  std::cout << absl::StrFormat(
+      "compared %u rows at %s: missing in the mirror %u, only in the mirror %u, different %u\n",
+      result->rows, positions, result->missing, result->extra, result->different);
+  return result->equal() ? kEqual : kDiffer;
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,51 @@
+#include "cli/admin/tablestore_access.h"
+
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "server/daemon/settings.h"
+#include "server/master/config/config.h"
+
+namespace jfs::cli {
+
+absl::StatusOr<std::unique_ptr<tablestore::Client>> ConnectTablestore(const ServiceFlags& flags) {
+  const std::string& file = flags.conf.empty() ? flags.home_conf : flags.conf;
+  const absl::StatusOr<std::string> content = daemon::ReadConfigFile(file);
+  if (!content.ok()) {
+    return absl::NotFoundError(Concat(
+        "this command reads namespace.ots.* from the configuration file of a master: give --conf "
+        "FILE (",
+        ToStd(content.status().message()), ")"));
+  }
+  JFS_ASSIGN_OR_RETURN(const daemon::Settings settings,
+                       daemon::ParseFile(file, *content, master::kNamespaced.keys));
+  std::string missing;
+  const auto get = [&](std::string_view key) -> std::string {
+    const auto it = settings.find(key);
+    if (it != settings.end() && !it->second.value.empty()) return it->second.value;
+    missing = Concat(file, ": ", key, " is missing; it is needed to find the mirror");
+    return "";
+  };
+  tablestore::ClientOptions out;
+  out.instance = get("namespace.ots.instance");
+  out.endpoint = get("namespace.ots.endpoint");
+  out.credentials.access_key_id = get("namespace.ots.accessKey");
+  out.credentials.secret = get("namespace.ots.accessSecret");
+  if (!missing.empty()) return absl::InvalidArgumentError(missing);
+  if (const auto it = settings.find("namespace.ots.ca-file"); it != settings.end()) {
+    out.ca_file = it->second.value;
+  }
+  return tablestore::Client::Create(std::move(out));
+}
+
+absl::StatusOr<std::string> AskTablestore(tablestore::Client* tablestore,
+                                          const ots::Request& request, Duration patience) {
+  ots::Outcome outcome = tablestore->CallAndWait(request, {.deadline = patience});
+  if (outcome.kind == ots::Outcome::Kind::kDone) return std::move(outcome.body);
+  const std::string text = Concat("Tablestore: ", ots::FormatOutcome(outcome));
+  if (outcome.error.code == "OTSObjectNotExist") return absl::NotFoundError(text);
+  return absl::UnavailableError(text);
+}
+
+}  // namespace jfs::cli

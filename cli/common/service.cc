@@ -1,0 +1,214 @@
+#include "cli/common/service.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_join.h"
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "net/comma_list.h"
+#include "net/security/kerberos.h"
+#include "os/system_names.h"
+#include "server/daemon/exposure.h"
+#include "server/daemon/kerberos_settings.h"
+#include "server/daemon/settings.h"
+#include "server/master/config/config.h"
+
+namespace jfs::cli {
+namespace {
+
+absl::StatusOr<uint16_t> PortOf(const daemon::Setting& setting, std::string_view key) {
+  uint32_t port = 0;
+  if (!absl::SimpleAtoi(setting.value, &port) || port == 0 || port > 65535) {
+    return absl::InvalidArgumentError(
+        Concat(setting.source, ": ", key, ": '", setting.value, "' is not a port"));
+  }
+  return static_cast<uint16_t>(port);
+}
+
+absl::StatusOr<Service> FromConfiguration(const std::string& file, std::string_view content) {
+  JFS_ASSIGN_OR_RETURN(const daemon::Settings settings,
+                       daemon::ParseFile(file, content, master::kNamespaced.keys));
+  Service out{.source = file};
+  const auto get = [&](std::string_view key) -> const daemon::Setting* {
+    const auto it = settings.find(key);
+    return it == settings.end() ? nullptr : &it->second;
+  };
+  if (const daemon::Setting* names = get("jfs.namespaces"))
+    out.namespaces = net::SplitAtCommas(names->value);
+  if (out.namespaces.empty()) out.namespaces = {"test"};
+  for (const std::string& name : out.namespaces) {
+    const std::string key = Concat("jfs.namespaces.", name, ".rpc.port");
+    if (const daemon::Setting* setting = get(key)) {
+      JFS_ASSIGN_OR_RETURN(const uint16_t port, PortOf(*setting, key));
+      out.namespace_port[name] = port;
+    }
+  }
+  // JindoFS has the addresses in a section for clients. A file without sections is no such file.
+  constexpr daemon::KeyInfo kClientKeys[] = {{"client.namespace.rpc.address", "", ""}};
+  const absl::StatusOr<daemon::Settings> client = daemon::ParseFile(
+      file, content, {.keys = kClientKeys, .namespace_fields = {}, .section = "bigboot-client"});
+  std::string_view address_key = "jfs.namespace.server.rpc-address";
+  const daemon::Setting* addresses = get(address_key);
+  if (addresses == nullptr && client.ok() && !client->empty()) {
+    address_key = kClientKeys[0].name;
+    addresses = &client->begin()->second;
+  }
+  if (addresses != nullptr) {
+    auto masters = ParseAddresses(addresses->value);
+    if (!masters.ok()) {
+      return absl::InvalidArgumentError(
+          Concat(addresses->source, ": ", address_key, ": ", ToStd(masters.status().message())));
+    }
+    out.masters = *std::move(masters);
+    return out;
+  }
+  const daemon::Setting* type = get("namespace.backend.type");
+  if (type != nullptr && type->value == "raft") {
+    return absl::InvalidArgumentError(
+        Concat(file,
+               ": jfs.namespace.server.rpc-address is missing. It "
+               "has the addresses of the masters for clients. Set it, or "
+               "give --masters host:port,…"));
+  }
+  // If there is only one master, the file describes the one on this machine.
+  net::HostPort own{.host = "127.0.0.1", .port = 8101};
+  for (const char* key : {"namespace.bind-host", "namespace.rpc.bind-host"}) {
+    if (const daemon::Setting* host = get(key); host != nullptr && !host->value.empty()) {
+      own.host = host->value;
+    }
+  }
+  if (const daemon::Setting* setting = get("namespace.rpc.port")) {
+    JFS_ASSIGN_OR_RETURN(own.port, PortOf(*setting, "namespace.rpc.port"));
+  }
+  out.masters = {own};
+  return out;
+}
+
+struct ConfigFile {
+  std::string name, content;  // both empty: there is none
+};
+
+// If the user names the masters, the working directory does not count.
+absl::StatusOr<ConfigFile> FindConfigFile(const ServiceFlags& flags) {
+  if (!flags.conf.empty()) {
+    const absl::StatusOr<std::string> content = daemon::ReadConfigFile(flags.conf);
+    if (content.ok()) return ConfigFile{flags.conf, *content};
+    return absl::NotFoundError(
+        Concat("--conf ", flags.conf, ": the file cannot be read: ", MessageOf(content.status())));
+  }
+  if (const auto content = daemon::ReadConfigFile(flags.client_conf); content.ok()) {
+    const auto settings = daemon::ParseFile(flags.client_conf, *content, master::kNamespaced.keys);
+    // The package brings a file with only comments.
+    if (!settings.ok() || !settings->empty()) return ConfigFile{flags.client_conf, *content};
+  }
+  if (!flags.masters.empty() || !flags.environment.empty()) return ConfigFile{};
+  JFS_RETURN_IF_ERROR(daemon::CheckOwnerOfFoundFile(flags.home_conf));
+  const absl::StatusOr<std::string> at_home = daemon::ReadConfigFile(flags.home_conf);
+  if (at_home.ok()) return ConfigFile{flags.home_conf, *at_home};
+  if (absl::IsNotFound(at_home.status())) return ConfigFile{};
+  return at_home.status();
+}
+
+struct LoginSettings {
+  std::optional<security::KerberosClient> kerberos;
+  security::PrincipalRules rules = {};
+  std::string user = {};  // as in IpcClient::Options
+};
+
+absl::StatusOr<LoginSettings> ReadLoginSettings(const ServiceFlags& flags) {
+  JFS_ASSIGN_OR_RETURN(const ConfigFile file, FindConfigFile(flags));
+  JFS_ASSIGN_OR_RETURN(const daemon::Settings settings,
+                       daemon::ParseFile(file.name, file.content, master::kNamespaced.keys));
+  const daemon::ConfigReader reader(settings, master::kNamespaced.keys);
+  LoginSettings out;
+  JFS_ASSIGN_OR_RETURN(out.kerberos, daemon::ReadKerberosClient(reader));
+  if (out.kerberos.has_value()) {
+    JFS_ASSIGN_OR_RETURN(out.rules, daemon::ReadPrincipalRules(reader));
+  }
+  const char* const chosen = std::getenv(out.kerberos ? "HADOOP_PROXY_USER" : "HADOOP_USER_NAME");
+  out.user = flags.user.empty() && chosen != nullptr ? chosen : flags.user;
+  if (out.user.empty() && !out.kerberos) out.user = os::ProcessUser();
+  return out;
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<net::HostPort>> ParseAddresses(std::string_view text) {
+  std::vector<net::HostPort> out;
+  for (const std::string& part : net::SplitAtCommas(text)) {
+    JFS_ASSIGN_OR_RETURN(net::HostPort address, net::ParseHostPort(part));
+    out.push_back(std::move(address));
+  }
+  if (out.empty()) return absl::InvalidArgumentError("no address; give host:port,host:port,…");
+  return out;
+}
+
+absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
+  const auto from_addresses = [](std::string_view text,
+                                 std::string_view source) -> absl::StatusOr<Service> {
+    auto masters = ParseAddresses(text);
+    if (!masters.ok()) {
+      return absl::InvalidArgumentError(Concat(source, ": ", ToStd(masters.status().message())));
+    }
+    return Service{.masters = *std::move(masters), .source = std::string(source)};
+  };
+  if (!flags.masters.empty()) return from_addresses(flags.masters, "--masters");
+  if (flags.conf.empty() && !flags.environment.empty()) {
+    return from_addresses(flags.environment, "JINDO_MASTERS");
+  }
+  JFS_ASSIGN_OR_RETURN(const ConfigFile file, FindConfigFile(flags));
+  if (!file.name.empty()) return FromConfiguration(file.name, file.content);
+  return absl::InvalidArgumentError(
+      Concat("no masters are known: give --masters host:port,host:port,… or --conf FILE, set "
+             "JINDO_MASTERS, or run where ",
+             flags.home_conf, " is"));
+}
+
+absl::StatusOr<std::vector<net::HostPort>> MastersOf(const Service& service, const Target& target) {
+  if (target.master.has_value()) return std::vector<net::HostPort>{*target.master};
+  const std::string& name = target.namespace_name;
+  if (name.empty() || service.namespaces.empty()) return service.masters;
+  if (std::find(service.namespaces.begin(), service.namespaces.end(), name) ==
+      service.namespaces.end()) {
+    return absl::NotFoundError(
+        Concat("there is no namespace '", name, "': ", service.source,
+               " has jfs.namespaces=", absl::StrJoin(service.namespaces, ",")));
+  }
+  std::vector<net::HostPort> out = service.masters;
+  if (const auto port = service.namespace_port.find(name);
+      port != service.namespace_port.end() && name != service.namespaces.front()) {
+    for (net::HostPort& master : out) master.port = port->second;
+  }
+  return out;
+}
+
+std::string UserName(const ServiceFlags& flags) {
+  // Errors are told when a client calls.
+  const absl::StatusOr<LoginSettings> login = ReadLoginSettings(flags);
+  if (!login.ok()) return os::ProcessUser();
+  if (!login->user.empty()) return login->user;
+  const std::string principal = security::FindOwnPrincipal().value_or("");
+  return login->rules.FindUser(principal, security::FindDefaultRealm()).value_or(os::ProcessUser());
+}
+
+rpc::IpcClient::Options ClientOptions(const ServiceFlags& flags,
+                                      std::vector<net::HostPort> masters) {
+  rpc::IpcClient::Options out{.addresses = std::move(masters),
+                              // An election takes about a second. With longer pauses, a
+                              // client would notice the new leader late.
+                              .backoff_max = 200 * kMillisecond,
+                              .give_up_after = flags.timeout_seconds * kSecond};
+  const absl::StatusOr<LoginSettings> login = ReadLoginSettings(flags);
+  out.usable = login.status();
+  if (!login.ok()) return out;
+  out.user = login->user;
+  if (login->kerberos.has_value()) out.kerberos = security::StartKerberos(*login->kerberos);
+  return out;
+}
+
+}  // namespace jfs::cli

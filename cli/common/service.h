@@ -1,0 +1,58 @@
+#ifndef CLI_COMMON_SERVICE_H_
+#define CLI_COMMON_SERVICE_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+
+#include "cli/common/target.h"
+#include "net/hdfs/rpc/ipc_client.h"
+#include "net/socket.h"
+
+// Finds the masters that a command talks to, and the user.
+namespace jfs::cli {
+
+// What the user has chosen by flags and environment.
+struct ServiceFlags {
+  std::string masters;                           // --masters: host:port,host:port,…
+  std::string conf;                              // --conf
+  std::string environment;                       // JINDO_MASTERS
+  std::string user;                              // --user
+  std::string home_conf = "conf/namespace.cfg";  // read if nothing else is given and it exists
+  uint64_t timeout_seconds = 60;                 // a call without an answer fails after this time
+  // Comes before `home_conf`, if it has a setting. It has no secrets, so all users can read it.
+  std::string client_conf = "/etc/jfs/client.cfg";
+};
+
+struct Service {
+  std::vector<net::HostPort> masters;   // client addresses
+  std::vector<std::string> namespaces;  // empty: unknown, because no configuration was read
+  std::map<std::string, uint16_t> namespace_port;  // of all namespaces but the first
+  std::string source;                              // the source of the addresses, for messages
+};
+
+// Takes the addresses from --masters, else --conf, else JINDO_MASTERS, else conf/namespace.cfg.
+// Errors say what was tried and what to do.
+absl::StatusOr<Service> FindService(const ServiceFlags& flags);
+
+// Returns the client addresses for a target: its own host:port, or those of its namespace. NotFound
+// if the configuration has no namespace with that name.
+absl::StatusOr<std::vector<net::HostPort>> MastersOf(const Service& service, const Target& target);
+
+// Parses "host:port,host:port".
+absl::StatusOr<std::vector<net::HostPort>> ParseAddresses(std::string_view text);
+
+// Returns --user, else HADOOP_USER_NAME, else the login name of this process. With Kerberos, it is
+// --user, else HADOOP_PROXY_USER, else the user of the ticket.
+std::string UserName(const ServiceFlags& flags);
+
+// Reads in the configuration whether to use Kerberos, also if the flags name the masters.
+rpc::IpcClient::Options ClientOptions(const ServiceFlags& flags,
+                                      std::vector<net::HostPort> masters);
+
+}  // namespace jfs::cli
+
+#endif  // CLI_COMMON_SERVICE_H_

@@ -1,0 +1,24 @@
+#include "cli/common/source_chain.h"
+
+namespace jfs::cli {
+
+Result<std::string_view> SourceChain::Next() {
+  while (true) {
+    if (source_ == nullptr) {
+      if (next_ == parts_.size()) return std::string_view();
+      Result<std::unique_ptr<client::ByteSource>> opened = parts_[next_]();
+      if (!opened.ok()) return opened.failure();
+      source_ = *std::move(opened);
+      ++next_;
+    }
+    Result<std::string_view> piece = source_->Next();
+    if (!piece.ok() || !piece->empty()) return piece;
+    source_.reset();
+  }
+}
+
+bool SourceChain::Await(Duration patience) {
+  return source_ == nullptr || source_->Await(patience);
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,136 @@
+#include "cli/fs/creating.h"
+
+#include <cmath>
+#include <optional>
+
+#include "cli/fs/timestamp.h"
+#include "core/base/concat.h"
+#include "net/hdfs/client/file_system.h"
+#include "net/hdfs/result.h"
+
+namespace jfs::cli {
+namespace {
+
+class MakeDirectoryCommand : public Command {
+ public:
+  using Command::Command;
+
+ protected:
+  Result<void> ParseOptions(Arguments* arguments) override {
+    ArgumentFormat format(1, ArgumentFormat::kAny, {"p"});
+    JFS_RETURN_IF_FAILED(format.Parse(arguments));
+    parents_ = format.Has("p");
+    return {};
+  }
+  Result<void> ProcessItem(Item* item) override {
+    if (!item->is_directory()) return IsNotDirectory(item->shown);
+    if (!parents_) return FileExists(item->shown);
+    return {};
+  }
+  Result<void> ProcessMissing(Item* item) override {
+    if (!parents_) {
+      const HadoopPath parent = item->path.Parent().value_or(item->path);
+      const Result<bool> exists = Exists(*item, parent);
+      if (!exists.ok()) return exists.failure();
+      if (!*exists) return NotFound(parent.ToString());
+    }
+    const Result<bool> made = MakeDirectory(*session_, *item);
+    if (!made.ok()) return made.failure();
+    if (!*made) return InputOutputError(item->shown);
+    return {};
+  }
+
+ private:
+  bool parents_ = false;
+};
+
+Result<void> CreateEmpty(const Session& session, const Item& item) {
+  const Result<client::FileSystem::NewFile> file = session.NewFile();
+  if (!file.ok()) return file.failure();
+  return item.fs->CreateEmpty(item.where(), *file);
+}
+
+Result<void> CheckParent(const Item& item) {
+  const Result<bool> parent = ParentExists(item);
+  if (!parent.ok()) return parent.failure();
+  if (!*parent) return NotFound(item.shown, item.path.ToString());
+  return {};
+}
+
+class TouchEmptyCommand : public Command {
+ public:
+  using Command::Command;
+
+ protected:
+  Result<void> ParseOptions(Arguments* arguments) override {
+    return ArgumentFormat(1, ArgumentFormat::kAny, {}).Parse(arguments);
+  }
+  Result<void> ProcessItem(Item* item) override {
+    if (item->is_directory()) return IsDirectory(item->shown);
+    if (item->status->length() != 0) return PathFailure(item->shown, "Not a zero-length file");
+    return CreateEmpty(*session_, *item);
+  }
+  Result<void> ProcessMissing(Item* item) override {
+    JFS_RETURN_IF_FAILED(CheckParent(*item));
+    return CreateEmpty(*session_, *item);
+  }
+};
+
+class TouchCommand : public Command {
+ public:
+  using Command::Command;
+
+ protected:
+  Result<void> ParseOptions(Arguments* arguments) override {
+    const Result<std::optional<std::string>> time = TakeSwitchWithValue("-t", arguments);
+    if (!time.ok()) return time.failure();
+    time_ = *time;
+    ArgumentFormat format(1, ArgumentFormat::kAny, {"t", "a", "m", "c"});
+    JFS_RETURN_IF_FAILED(format.Parse(arguments));
+    modification_ = format.Has("m");
+    access_ = format.Has("a");
+    existing_only_ = format.Has("c");
+    return {};
+  }
+  Result<void> ProcessItem(Item* item) override { return SetTimes(*item); }
+  Result<void> ProcessMissing(Item* item) override {
+    JFS_RETURN_IF_FAILED(CheckParent(*item));
+    if (existing_only_) return {};
+    JFS_RETURN_IF_FAILED(CreateEmpty(*session_, *item));
+    if (!time_.has_value()) return {};
+    return SetTimes(*item);
+  }
+
+ private:
+  Result<void> SetTimes(const Item& item) {
+    uint64_t time = session_->now_millis();
+    if (time_.has_value()) {
+      const std::optional<int64_t> parsed = ParseTouchTime(*time_);
+      if (!parsed.has_value()) {
+        return Misuse(Concat("Unable to parse the specified timestamp ", *time_,
+                             ". The expected format is yyyyMMdd:HHmmss"));
+      }
+      time = static_cast<uint64_t>(*parsed);
+    }
+    const bool both = modification_ == access_;
+    return item.fs->SetTimes(item.where(),
+                             both || modification_ ? time : client::FileSystem::kUnchanged,
+                             both || access_ ? time : client::FileSystem::kUnchanged);
+  }
+  std::optional<std::string> time_;  // as the user typed it
+  bool modification_ = false, access_ = false, existing_only_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> MakeMakeDirectory(std::string name, Session* session) {
+  return std::make_unique<MakeDirectoryCommand>(std::move(name), session);
+}
+std::unique_ptr<Command> MakeTouch(std::string name, Session* session) {
+  return std::make_unique<TouchCommand>(std::move(name), session);
+}
+std::unique_ptr<Command> MakeTouchEmpty(std::string name, Session* session) {
+  return std::make_unique<TouchEmptyCommand>(std::move(name), session);
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,235 @@
+#include "cli/fs/displaying.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/escaping.h"
+
+#include "cli/fs/file_copy.h"
+#include "cli/fs/inflated_source.h"
+#include "core/base/concat.h"
+#include "net/hdfs/client/byte_source.h"
+#include "net/hdfs/client/file_checksum.h"
+#include "net/hdfs/result.h"
+
+namespace jfs::cli {
+namespace {
+
+constexpr uint64_t kShownBytes = 1024;  // of -head and -tail
+constexpr uint64_t kAllBytes = ~uint64_t{0};
+
+// What the shell says about a file with a format that it cannot print.
+Failure CannotPrint(const Item& item, std::string_view format) {
+  return PathFailure(item.shown, Concat("is ", format, ", which jindo fs cannot print as text"));
+}
+
+class CatCommand : public Command {
+ public:
+  using Command::Command;
+
+ protected:
+  Result<void> ParseOptions(Arguments* arguments) override {
+    ArgumentFormat format(1, ArgumentFormat::kAny, {"ignoreCrc"});
+    JFS_RETURN_IF_FAILED(format.Parse(arguments));
+    verify_ = !format.Has("ignoreCrc");
+    return {};
+  }
+
+  Result<void> ProcessItem(Item* item) override {
+    if (item->is_directory()) return IsDirectory(item->shown);
+    Result<std::unique_ptr<client::ByteSource>> source = Open(*item);
+    if (!source.ok()) return source.failure();
+    return Print(source->get(), kAllBytes).result;
+  }
+
+  virtual Result<std::unique_ptr<client::ByteSource>> Open(const Item& item) {
+    return OpenItem(item, verify_);
+  }
+
+  struct Printed {
+    uint64_t bytes = 0;
+    Result<void> result;
+  };
+  // Prints at most `most` bytes.
+  Printed Print(client::ByteSource* source, uint64_t most) {
+    Printed out;
+    while (out.bytes < most) {
+      const Result<std::string_view> piece = source->Next();
+      if (!piece.ok()) out.result = piece.failure();
+      if (!piece.ok() || piece->empty()) break;
+      const std::string_view part = piece->substr(0, most - out.bytes);
+      this->out().write(part.data(), static_cast<std::streamsize>(part.size()));
+      out.bytes += part.size();
+      if (!this->out().good()) {
+        out.result = Failure{.exception_class = "java.io.IOException",
+                             .message = "Unable to write to output stream."};
+        break;
+      }
+    }
+    this->out().flush();
+    return out;
+  }
+
+  bool verify_ = true;
+};
+
+class TextCommand : public CatCommand {
+ public:
+  using CatCommand::CatCommand;
+
+ protected:
+  Result<std::unique_ptr<client::ByteSource>> Open(const Item& item) override {
+    Result<std::unique_ptr<client::ByteSource>> source = CatCommand::Open(item);
+    if (!source.ok()) return source;
+    const Result<std::string_view> piece = (*source)->Next();
+    if (!piece.ok()) return piece.failure();
+    const std::string beginning(piece->substr(0, 3));
+    const bool gzip = beginning.starts_with("\x1f\x8b");
+    const std::string_view name = item.path.Name();
+    if (beginning == "SEQ") return CannotPrint(item, "a SequenceFile");
+    if (beginning == "Obj") return CannotPrint(item, "an Avro file");
+    if (beginning.size() > 1 && !gzip) {
+      for (const std::string_view ending : {".bz2", ".snappy", ".lz4", ".zst"}) {
+        if (name.ends_with(ending)) return CannotPrint(item, Concat("compressed as ", ending));
+      }
+    }
+    if (!(*source)->GoTo(0)) return InputOutputError(item.shown);
+    if (!gzip && (beginning.size() < 2 || !name.ends_with(".deflate"))) return source;
+    return std::unique_ptr<client::ByteSource>(new InflatedSource(*std::move(source)));
+  }
+};
+
+// Takes one path, in which wildcards have no meaning.
+class OnePathCommand : public CatCommand {
+ public:
+  using CatCommand::CatCommand;
+
+ protected:
+  Result<std::vector<Item>> Expand(const std::string& argument) override {
+    Result<Item> item = LookUp(*session_, argument);
+    if (!item.ok()) return item.failure();
+    return std::vector<Item>{*std::move(item)};
+  }
+};
+
+class HeadCommand : public OnePathCommand {
+ public:
+  using OnePathCommand::OnePathCommand;
+
+ protected:
+  Result<void> ParseOptions(Arguments* arguments) override {
+    return ArgumentFormat(1, 1, {}).Parse(arguments);
+  }
+  Result<void> ProcessItem(Item* item) override {
+    if (item->is_directory()) return IsDirectory(item->shown);
+    const Result<std::unique_ptr<client::ByteSource>> source = Open(*item);
+    if (!source.ok()) return source.failure();
+    return Print(source->get(), kShownBytes).result;
+  }
+};
+
+class TailCommand : public OnePathCommand {
+ public:
+  using OnePathCommand::OnePathCommand;
+
+ protected:
+  Result<void> ParseOptions(Arguments* arguments) override {
+    ArgumentFormat format(1, 1, {"f"});
+    format.WithValue("s");
+    JFS_RETURN_IF_FAILED(format.Parse(arguments));
+    follows_ = format.Has("f");
+    const std::string pause = format.ValueOf("s").value_or("");
+    if (!follows_ || pause.empty()) return {};
+    const Result<int64_t> millis = ParseJavaLong(pause);
+    if (!millis.ok()) return millis.failure();
+    if (*millis > 0) pause_millis_ = static_cast<uint64_t>(*millis);
+    return {};
+  }
+
+  Result<void> ProcessItem(Item* item) override {
+    if (item->is_directory()) return IsDirectory(item->shown);
+    JFS_RETURN_IF_FAILED(Refresh(item));
+    uint64_t offset = item->status->length() - std::min(item->status->length(), kShownBytes);
+    JFS_RETURN_IF_FAILED(PrintFrom(*item, &offset));
+    while (follows_) {
+      session_->sleep(pause_millis_);
+      JFS_RETURN_IF_FAILED(Refresh(item));
+      if (offset > item->status->length()) {
+        offset = item->status->length();  // the file became shorter
+      } else if (const Result<void> result = PrintFrom(*item, &offset); !result.ok()) {
+        return result;
+      }
+    }
+    return {};
+  }
+
+ private:
+  // Prints everything from *offset on, and moves it to the end.
+  Result<void> PrintFrom(const Item& item, uint64_t* offset) {
+    const Result<std::unique_ptr<client::ByteSource>> source = Open(item);
+    if (!source.ok()) return source.failure();
+    if (!(*source)->GoTo(*offset)) return InputOutputError(item.shown);
+    const Printed printed = Print(source->get(), kAllBytes);
+    *offset += printed.bytes;
+    return printed.result;
+  }
+
+  bool follows_ = false;
+  uint64_t pause_millis_ = 5000;
+};
+
+class ChecksumCommand : public Command {
+ public:
+  using Command::Command;
+
+ protected:
+  Result<void> ParseOptions(Arguments* arguments) override {
+    ArgumentFormat format(1, ArgumentFormat::kAny, {"v"});
+    JFS_RETURN_IF_FAILED(format.Parse(arguments));
+    shows_block_size_ = format.Has("v");
+    return {};
+  }
+  Result<void> ProcessItem(Item* item) override {
+    if (item->is_directory()) return IsDirectory(item->shown);
+    std::string text = "NONE";
+    if (!item->is_local()) {
+      const auto mode = session_->settings.find("dfs.checksum.combine.mode");
+      const bool composite = mode != session_->settings.end() && mode->second == "COMPOSITE_CRC";
+      const Result<client::FileChecksum> checksum =
+          client::GetFileChecksum(item->fs, item->where(), composite);
+      if (!checksum.ok()) return checksum.failure();
+      text = Concat(checksum->algorithm, "\t", absl::BytesToHexString(checksum->bytes));
+    }
+    out() << item->shown << '\t' << text;
+    if (shows_block_size_) out() << "\tBlockSize=" << item->status->blocksize();
+    out() << '\n';
+    return {};
+  }
+
+ private:
+  bool shows_block_size_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> MakeCat(std::string name, Session* session) {
+  return std::make_unique<CatCommand>(std::move(name), session);
+}
+std::unique_ptr<Command> MakeText(std::string name, Session* session) {
+  return std::make_unique<TextCommand>(std::move(name), session);
+}
+std::unique_ptr<Command> MakeHead(std::string name, Session* session) {
+  return std::make_unique<HeadCommand>(std::move(name), session);
+}
+std::unique_ptr<Command> MakeTail(std::string name, Session* session) {
+  return std::make_unique<TailCommand>(std::move(name), session);
+}
+
+std::unique_ptr<Command> MakeChecksum(std::string name, Session* session) {
+  return std::make_unique<ChecksumCommand>(std::move(name), session);
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,59 @@
+#include "cli/fs/session.h"
+
+#include <time.h>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_format.h"
+
+#include "cli/fs/command_arguments.h"
+#include "cli/fs/permission_mode.h"
+#include "core/base/concat.h"
+
+namespace jfs::cli {
+
+double Session::Number(const std::string& key, double otherwise) const {
+  const auto it = settings.find(key);
+  double value = 0;
+  if (it == settings.end() || !absl::SimpleAtod(it->second, &value)) return otherwise;
+  return value;
+}
+
+Result<uint32_t> Session::Umask() const {
+  const auto it = settings.find("fs.permissions.umask-mode");
+  if (it == settings.end()) return 022U;
+  const std::string& text = it->second;
+  const std::optional<uint32_t> umask = PermissionChange::ParseUmask(text);
+  if (!umask.has_value()) {
+    return Misuse(Concat("Unable to parse configuration fs.permissions.umask-mode with value ",
+                         text, " as octal or symbolic umask."));
+  }
+  return *umask;
+}
+
+Result<client::FileSystem::NewFile> Session::NewFile() const {
+  const Result<uint32_t> umask = Umask();
+  if (!umask.ok()) return umask.failure();
+  client::FileSystem::NewFile file;
+  file.mode = file.unmasked & ~*umask;
+  constexpr double kMissing = -1;
+  const double replication = Number("dfs.replication", kMissing);
+  const double block_size = Number("dfs.blocksize", kMissing);
+  if (replication >= 0) file.replication = static_cast<uint32_t>(replication);
+  if (block_size >= 0) file.block_size = static_cast<uint64_t>(block_size);
+  return file;
+}
+
+void Log(const Session& session, std::string_view level, std::string_view source,
+         std::string_view text) {
+  const uint64_t now = session.now_millis();
+  const time_t seconds = static_cast<time_t>(now / 1000);
+  tm parts = {};
+  localtime_r(&seconds, &parts);
+  char date[32];
+  const size_t size = strftime(date, sizeof date, "%Y-%m-%d %H:%M:%S", &parts);
+  session.out->flush();
+  *session.err << std::string_view(date, size) << absl::StrFormat(",%03d ", now % 1000) << level
+               << ' ' << source << ": " << text << '\n';
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,299 @@
+#include "cli/history/tree_restorer.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "cli/common/target.h"
+#include "core/base/concat.h"
+#include "core/blocks/block_token.h"
+#include "core/ns/keys.h"
+#include "core/ns/operations/open_file.h"
+#include "core/ns/records.h"
+#include "core/ns/rows.h"
+#include "net/hdfs/client/file_reader.h"
+#include "net/hdfs/client/file_writer.h"
+#include "net/jindo/proto/jindo.pb.h"
+
+namespace jfs::cli {
+namespace {
+
+namespace hdfs = ::hadoop::hdfs;
+
+constexpr char kUnfinished[] = "._UNDELETING_";
+
+Failure Fail(std::string message) {
+  return {.exception_class = "java.io.IOException", .message = std::move(message)};
+}
+
+template <typename Record>
+Result<void> ReadRecord(const kv::View& rows, const std::string& key, Record* record) {
+  std::string value;
+  bool found = false;
+  if (rows.Get(key, &value, &found).ok() && found && ns::DecodeRecord(value, record)) return {};
+  return Fail(Concat("the journal lacks the row ", ns::KeyText(key)));
+}
+
+client::AclEntry ToProto(const ns::AclEntry& entry) {
+  client::AclEntry out;
+  out.set_scope(static_cast<client::AclEntry::AclEntryScopeProto>(entry.scope));
+  out.set_type(static_cast<client::AclEntry::AclEntryTypeProto>(entry.type));
+  out.set_permissions(static_cast<client::AclEntry::FsActionProto>(entry.permission));
+  if (!entry.name.empty()) out.set_name(entry.name);
+  return out;
+}
+
+// Tells a FileReader where the blocks of a deleted file are, in place of the masters.
+class OldLocations : public client::CallChannel {
+ public:
+  OldLocations(client::CallChannel* masters, ns::NamespaceId ns, ns::InodeId file,
+               const std::vector<ns::Block>& blocks,
+               const hdfs::GetDatanodeReportResponseProto& servers)
+      : masters_(masters) {
+    client::LocatedBlocks* const all = response_.mutable_locations();
+    uint64_t offset = 0;
+    for (const ns::Block& block : blocks) {
+      client::LocatedBlock* const located = all->add_blocks();
+      located->mutable_b()->set_poolid("");
+      located->mutable_b()->set_blockid(block.id);
+      located->mutable_b()->set_generationstamp(block.generation_stamp);
+      located->mutable_b()->set_numbytes(block.bytes);
+      located->set_offset(offset);
+      located->set_corrupt(false);
+      auto* const token = located->mutable_blocktoken();
+      // The masters add the cluster and the volume's tag.
+      token->set_identifier(
+          blocks::EncodeBlockToken({.ns = ns,
+                                    .file_id = file,
+                                    .object = block.object,
+                                    .bytes = std::min(block.bytes, block.object.bytes)}));
+      token->set_password("");
+      token->set_kind("");
+      token->set_service("");
+      // Every data server can read every object.
+      for (int i = 0; i < std::min(servers.di_size(), 3); ++i) {
+        *located->add_locs() = servers.di(static_cast<int>((block.id + i) % servers.di_size()));
+      }
+      offset += block.bytes;
+    }
+    all->set_filelength(offset);
+    all->set_underconstruction(false);
+    all->set_islastblockcomplete(true);
+  }
+
+  Result<std::string> Call(std::string_view method, const google::protobuf::MessageLite&) override {
+    if (method != "getBlockLocations") return Fail("the file is deleted");
+    hdfs::GetBlockLocationsResponseProto granted = response_;
+    for (client::LocatedBlock& block : *granted.mutable_locations()->mutable_blocks()) {
+      ::jfs::jindo::GrantOldBlockRequestProto in;
+      in.set_block(block.b().blockid());
+      in.set_location(block.blocktoken().identifier());
+      const Result<std::string> answer = masters_->CallJindo("grantOldBlock", in);
+      ::jfs::jindo::GrantOldBlockResponseProto out;
+      if (!answer.ok()) return answer.failure();
+      if (!out.ParseFromString(*answer)) return Fail("the masters' answer cannot be read");
+      block.mutable_blocktoken()->set_identifier(out.identifier());
+      block.mutable_blocktoken()->set_password(out.password());
+    }
+    return granted.SerializeAsString();
+  }
+  std::string client_name() const override { return "jindo-undelete"; }
+
+ private:
+  client::CallChannel* const masters_;
+  hdfs::GetBlockLocationsResponseProto response_;
+};
+
+// What files and directories have in common.
+struct OldAttributes {
+  ns::InodeId id = 0;
+  uint16_t mode = 0;
+  const std::string &owner, &group;
+  const std::vector<ns::AclEntry>& acl;
+  WallMillis mtime, atime;
+};
+
+class Restorer {
+ public:
+  Restorer(client::CallChannel* masters, const std::string& user, const DeletedTree& tree,
+           const std::function<Result<void>(const Restored&)>& progress)
+      : masters_(masters), fs_(masters), user_(user), tree_(tree), progress_(progress) {}
+
+  Result<Restored> Run(const std::string& target) {
+    const std::string unfinished = target + kUnfinished;
+    JFS_RETURN_IF_FAILED(FindDataServers());
+    JFS_RETURN_IF_FAILED(CheckPlace(target, unfinished));
+    Result<void> result = Restore(tree_.entry_key, unfinished, /*is_top=*/true);
+    if (result.ok()) result = fs_.RenameStrictly(unfinished, target, /*to_trash=*/false);
+    if (result.ok()) return done_;
+    Failure failure = result.failure();
+    failure.message += Concat(". If anything was brought back so far, it is in ", unfinished);
+    return failure;
+  }
+
+ private:
+  // Only superusers may make this call. So others fail before they have made anything.
+  Result<void> FindDataServers() {
+    hdfs::GetDatanodeReportRequestProto request;
+    request.set_type(hdfs::LIVE);
+    const Result<std::string> response = masters_->Call("getDatanodeReport", request);
+    if (!response.ok()) return response.failure();
+    if (!servers_.ParseFromString(*response)) return Fail("the masters' answer cannot be read");
+    return {};
+  }
+
+  Result<void> CheckPlace(const std::string& target, const std::string& unfinished) {
+    const std::pair<std::string, std::string> unwanted[] = {
+        {target, " exists. Choose another place with -to"},
+        {unfinished, " is left of an earlier attempt. Remove it first"}};
+    for (const auto& [path, why] : unwanted) {
+      const Result<std::optional<client::FileStatus>> found = fs_.GetFileInfo(path);
+      if (!found.ok()) return found.failure();
+      if (*found) return Fail(path + why);
+    }
+    const Result<std::optional<client::FileStatus>> parent = fs_.GetFileInfo(ParentOf(target));
+    if (!parent.ok()) return parent.failure();
+    if (*parent) return {};
+    return Fail(Concat(ParentOf(target),
+                       " is missing. Undelete or make it first, or choose another place with -to"));
+  }
+
+  Result<void> Restore(const std::string& entry_key, const std::string& path, bool is_top) {
+    ns::EntryRecord entry;
+    JFS_RETURN_IF_FAILED(ReadRecord(tree_.rows, entry_key, &entry));
+    return entry.type == ns::FileType::kFile ? RestoreFile(entry.file, path, is_top)
+                                             : RestoreDirectory(entry.directory, path, is_top);
+  }
+
+  Result<void> RestoreDirectory(ns::InodeId id, const std::string& path, bool is_top) {
+    ns::DirectoryRecord old;
+    JFS_RETURN_IF_FAILED(ReadRecord(tree_.rows, ns::DirectoryKey(id), &old));
+    // Nobody else gets in until everything below has its old permissions.
+    if (const Result<bool> made = fs_.Mkdirs(path, 0700, 0700); !made.ok()) return made.failure();
+    if (is_top) JFS_RETURN_IF_FAILED(TakePossession(path));
+    const std::string prefix = ns::EntriesOf(id);
+    for (auto it = tree_.rows.Scan(prefix, ns::EndOf(prefix)); it->Valid(); it->Next()) {
+      const std::string key(it->key());
+      JFS_RETURN_IF_FAILED(Restore(key, ChildOf(path, key.substr(prefix.size())), false));
+    }
+    ++done_.directories;
+    if (old.features.has_quota()) {
+      JFS_RETURN_IF_FAILED(fs_.SetQuota(path, old.features.name_quota, old.features.space_quota));
+    }
+    return SetAttributes(
+        path, {id, old.mode, old.owner, old.group, old.features.acl, old.mtime, old.atime});
+  }
+
+  Result<void> RestoreFile(const ns::FileRecord& old, const std::string& path, bool is_top) {
+    std::vector<ns::Block> blocks;
+    for (uint64_t index = 0; index < old.block_count; ++index) {
+      uint64_t unused_hash = 0;
+      absl::StatusOr<ns::Block> block = ns::ReadBlock(tree_.rows, old, index, &unused_hash);
+      if (!block.ok()) return Fail(MessageOf(block.status()));
+      if (old.open_block_bytes && index + 1 == old.block_count) {
+        block->bytes = ns::StoredBytes(old, *block);
+      }
+      if (block->bytes > 0) blocks.push_back(*block);
+    }
+    OldLocations locations(masters_, tree_.ns, old.id, blocks, servers_);
+    client::FileSystem past(&locations);
+    Result<std::unique_ptr<client::FileReader>> reader =
+        client::FileReader::Open(&past, path, /*verify=*/true);
+    if (!reader.ok()) return reader.failure();
+    Result<std::unique_ptr<client::FileWriter>> writer =
+        client::FileWriter::Create(&fs_, path,
+                                   {.mode = 0600,
+                                    .unmasked = 0600,
+                                    .replication = old.replication,
+                                    .block_size = old.block_size,
+                                    .overwrite = false});
+    if (!writer.ok()) return writer.failure();
+    if (const Result<void> result = (*writer)->WriteAll(reader->get()); !result.ok()) {
+      // A part of a file must not look like all of it.
+      (void)fs_.Delete(path, /*recursive=*/false);
+      return Fail(Concat("cannot copy the contents of ", path, ": ", result.failure().message,
+                         ". They are kept only for namespace.gc.delay-seconds"));
+    }
+    ++done_.files;
+    done_.bytes += (*reader)->length();
+    done_.open_files += old.open ? 1 : 0;
+    if (is_top) JFS_RETURN_IF_FAILED(DropInheritedAcl(path));
+    JFS_RETURN_IF_FAILED(SetAttributes(
+        path, {old.id, old.mode, old.owner, old.group, old.acl, old.mtime, old.atime}));
+    return progress_(done_);
+  }
+
+  // Below the top there is nothing to inherit, because directories get their lists last. RemoveAcl
+  // would give the group its inherited rights for a moment.
+  Result<void> DropInheritedAcl(const std::string& path) {
+    using ns::AclType;
+    return fs_.SetAcl(path, {ToProto({.type = AclType::kUser, .name = "", .permission = 7}),
+                             ToProto({.type = AclType::kGroup, .name = ""}),
+                             ToProto({.type = AclType::kOther, .name = ""})});
+  }
+
+  // Mkdirs also succeeds if somebody else has made the directory just now.
+  Result<void> TakePossession(const std::string& path) {
+    const Result<std::optional<client::FileStatus>> found = fs_.GetFileInfo(path);
+    if (!found.ok()) return found.failure();
+    if (!*found || (*found)->owner() != user_ || (*found)->childrennum() != 0) {
+      return Fail(Concat("somebody else uses ", path));
+    }
+    JFS_RETURN_IF_FAILED(DropInheritedAcl(path));
+    return fs_.RemoveDefaultAcl(path);
+  }
+
+  Result<void> SetExtendedAttributes(const std::string& path, ns::InodeId id) {
+    const std::string prefix = ns::XAttrsOf(id);
+    for (auto it = tree_.rows.Scan(prefix, ns::EndOf(prefix)); it->Valid(); it->Next()) {
+      ns::XAttrName name;
+      client::ExtendedAttribute attribute;
+      if (!ns::ParseXAttrKey(it->key(), &id, &name) ||
+          !ns::DecodeXAttrValue(it->value(), attribute.mutable_value())) {
+        return Fail(MessageOf(ns::DamagedRow(it->key())));
+      }
+      attribute.set_namespace_(
+          static_cast<client::ExtendedAttribute::XAttrNamespaceProto>(name.space));
+      attribute.set_name(name.name);
+      const bool raw = name.space == ns::XAttrNamespace::kRaw;
+      JFS_RETURN_IF_FAILED(fs_.SetAttribute(raw ? "/.reserved/raw" + path : path, attribute));
+    }
+    return {};
+  }
+
+  Result<void> SetAttributes(const std::string& path, const OldAttributes& old) {
+    JFS_RETURN_IF_FAILED(SetExtendedAttributes(path, old.id));
+    JFS_RETURN_IF_FAILED(fs_.SetOwner(path, old.owner, old.group));
+    std::vector<client::AclEntry> acl;
+    for (const ns::AclEntry& entry : old.acl) acl.push_back(ToProto(entry));
+    // The mode has the mask. Without it, the masters would compute a wider one.
+    if (!old.acl.empty() && old.acl.front().scope == ns::AclScope::kAccess) {
+      const auto mask = static_cast<uint8_t>(old.mode >> 3 & 7);
+      acl.push_back(ToProto({.type = ns::AclType::kMask, .name = "", .permission = mask}));
+    }
+    if (!acl.empty()) {
+      JFS_RETURN_IF_FAILED(fs_.ModifyAclEntries(path, acl));
+    }
+    JFS_RETURN_IF_FAILED(fs_.SetPermission(path, old.mode));
+    return fs_.SetTimes(path, old.mtime.value, old.atime.value);
+  }
+
+  client::CallChannel* const masters_;
+  client::FileSystem fs_;
+  const std::string& user_;
+  const DeletedTree& tree_;
+  const std::function<Result<void>(const Restored&)>& progress_;
+  hdfs::GetDatanodeReportResponseProto servers_;
+  Restored done_;
+};
+
+}  // namespace
+
+Result<Restored> RestoreTree(client::CallChannel* masters, const std::string& user,
+                             const DeletedTree& tree, const std::string& target,
+                             const std::function<Result<void>(const Restored&)>& progress) {
+  return Restorer(masters, user, tree, progress).Run(target);
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,212 @@
+#include "net/hdfs/client/file_reader.h"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <thread>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "net/hdfs/client/data_servers.h"
+#include "net/hdfs/transfer/visible_length.h"
+
+namespace jfs::client {
+namespace {
+
+// Java's clients ask for as much at once: ten blocks of the usual size.
+constexpr uint64_t kAskedBytes = uint64_t{10} * (128 << 20);
+// The pauses before the servers of a block are tried again. A data server restarts in a few
+// seconds.
+constexpr std::chrono::milliseconds kPauses[] = {std::chrono::milliseconds(500),
+                                                 std::chrono::milliseconds(2000),
+                                                 std::chrono::milliseconds(5000)};
+
+}  // namespace
+
+Result<std::unique_ptr<FileReader>> FileReader::Open(FileSystem* fs, const std::string& path,
+                                                     bool verify) {
+  std::unique_ptr<FileReader> reader(new FileReader(fs, path, verify));
+  JFS_RETURN_IF_FAILED(reader->FindBlocks());
+  Result<void> result = reader->FindLength();
+  for (const auto& pause : kPauses) {
+    if (result.ok()) break;
+    std::this_thread::sleep_for(pause);
+    JFS_RETURN_IF_FAILED(reader->FindBlocks());
+    result = reader->FindLength();
+  }
+  if (!result.ok()) return result.failure();
+  return reader;
+}
+
+Result<void> FileReader::FindBlocks() {
+  Result<LocatedBlocks> blocks = fs_->GetBlockLocations(path_, offset_, kAskedBytes);
+  if (!blocks.ok()) return blocks.failure();
+  if (first_block_ != 0) {
+    // Another file may have the path by now. Its bytes must not follow those of the first one.
+    const Result<LocatedBlocks> start = offset_ == 0 ? blocks : fs_->GetBlockLocations(path_, 0, 1);
+    if (!start.ok()) return start.failure();
+    if (start->blocks().empty() || start->blocks(0).b().blockid() != first_block_) {
+      return Failure{.exception_class = "java.io.IOException",
+                     .message = Concat(path_, " was replaced while it was read")};
+    }
+  } else if (offset_ == 0 && !blocks->blocks().empty() && blocks->blocks(0).b().numbytes() > 0) {
+    first_block_ = blocks->blocks(0).b().blockid();
+  }
+  blocks_ = *std::move(blocks);
+  failed_.clear();
+  return {};
+}
+
+Result<void> FileReader::FindLength() {
+  length_ = blocks_.filelength();
+  if (blocks_.islastblockcomplete() || !blocks_.has_lastblock()) return {};
+  const LocatedBlock& last = blocks_.lastblock();
+  const uint64_t known = last.b().numbytes();
+  // If it has bytes, its servers are away. Without them the file would seem to be shorter.
+  if (last.locs().empty() && known > 0) {
+    return Failure{.exception_class = "java.io.IOException",
+                   .message = "Could not obtain the last block locations."};
+  }
+  absl::Status why;
+  for (const DataServerInfo& server : last.locs()) {
+    const absl::StatusOr<uint64_t> bytes = transfer::AskVisibleLength(
+        CallAddressOf(server), BlockOf(last.b()), known, kDataServerPatience,
+        last.blocktoken().identifier(), last.blocktoken().password());
+    if (!bytes.ok()) {
+      why = bytes.status();
+    } else if (*bytes > 0) {
+      length_ += std::max(*bytes, known);
+      return {};
+    }
+  }
+  // A server without a replica proves nothing: the writer may have left it out of the pipeline.
+  if (why.ok()) {
+    length_ += known;
+    return {};
+  }
+  return Failure{.exception_class = "java.io.IOException",
+                 .message = Concat("Cannot obtain block length for ", ShownBlock(last.b()), ": ",
+                                   ToStd(why.message()))};
+}
+
+Result<std::string_view> FileReader::Next() {
+  while (offset_ < length_) {
+    if (!reading_.has_value()) {
+      JFS_RETURN_IF_FAILED(Begin());
+    }
+    const absl::StatusOr<std::string_view> piece = reading_->Next();
+    if (!piece.ok()) {
+      if (absl::IsDataLoss(piece.status())) ReportChecksumError();
+      Leave(piece.status());
+    } else if (piece->empty()) {
+      reading_.reset();
+    } else {
+      offset_ += piece->size();
+      rounds_ = 0;
+      return *piece;
+    }
+  }
+  // The server waits until it hears that all bytes have come.
+  if (reading_.has_value()) (void)reading_->Next();
+  reading_.reset();
+  return std::string_view();
+}
+
+bool FileReader::GoTo(uint64_t offset) {
+  reading_.reset();
+  connection_.reset();
+  offset_ = offset;
+  return true;
+}
+
+void FileReader::ReportChecksumError() {
+  const LocatedBlock* const block = FindBlock();
+  if (block == nullptr || block->b().blockid() == reported_block_) return;
+  reported_block_ = block->b().blockid();
+  // The read goes on at another server, whatever the masters answer.
+  (void)fs_->ReportBadBlock(*block);
+}
+
+void FileReader::Leave(const absl::Status& why) {
+  failed_.insert(server_);
+  last_error_ = Concat("data server ", server_address_, ": ", ToStd(why.message()));
+  reading_.reset();
+  connection_.reset();
+}
+
+uint64_t FileReader::EndOf(const LocatedBlock& block) const {
+  // The masters do not know how long the last block of an open file is.
+  const bool open = !blocks_.islastblockcomplete() && blocks_.has_lastblock() &&
+                    blocks_.lastblock().b().blockid() == block.b().blockid();
+  return open ? length_ : std::min(length_, block.offset() + block.b().numbytes());
+}
+
+const LocatedBlock* FileReader::FindBlock() const {
+  for (const LocatedBlock& block : blocks_.blocks()) {
+    if (block.offset() <= offset_ && offset_ < EndOf(block)) return &block;
+  }
+  // The list lacks an open block if the masters do not know yet that there is something in it.
+  const LocatedBlock& last = blocks_.lastblock();
+  const bool is_there = blocks_.has_lastblock() && last.offset() <= offset_;
+  return is_there && offset_ < EndOf(last) ? &last : nullptr;
+}
+
+Result<void> FileReader::Begin() {
+  while (true) {
+    const LocatedBlock* block = FindBlock();
+    if (block == nullptr) {
+      JFS_RETURN_IF_FAILED(FindBlocks());
+      block = FindBlock();
+    }
+    if (block == nullptr) {
+      return Failure{.exception_class = "java.io.IOException",
+                     .message = Concat("The file became shorter while it was read: ", path_)};
+    }
+    for (const DataServerInfo& server : block->locs()) {
+      if (failed_.contains(server.id().datanodeuuid())) continue;
+      const absl::Status begun = BeginAt(*block, server);
+      if (begun.ok()) return {};
+      Leave(begun);
+    }
+    if (static_cast<size_t>(rounds_) == std::size(kPauses)) {
+      return Failure{
+          .exception_class = "org.apache.hadoop.hdfs.BlockMissingException",
+          .message = Concat("Could not obtain block: ", ShownBlock(block->b()), " file=", path_,
+                            ": ", block->locs().empty() ? "no data server has it" : last_error_)};
+    }
+    std::this_thread::sleep_for(kPauses[rounds_++]);
+    JFS_RETURN_IF_FAILED(FindBlocks());
+  }
+}
+
+absl::Status FileReader::BeginAt(const LocatedBlock& block, const DataServerInfo& server) {
+  if (server.id().datanodeuuid() != server_) connection_.reset();
+  server_ = server.id().datanodeuuid();
+  server_address_ = DataAddressOf(server).ToString();
+  const transfer::ReadBlock request = {.block = BlockOf(block.b()),
+                                       .client_name = fs_->client_name(),
+                                       .token = block.blocktoken().identifier(),
+                                       .password = block.blocktoken().password(),
+                                       .offset = offset_ - block.offset(),
+                                       .length = EndOf(block) - offset_,
+                                       .send_checksums = verify_};
+  while (true) {
+    const bool kept = connection_.has_value();
+    if (!kept) {
+      JFS_ASSIGN_OR_RETURN(connection_,
+                           transfer::Connection::Open(DataAddressOf(server), kDataServerPatience));
+    }
+    absl::StatusOr<transfer::BlockReader> reading =
+        transfer::BlockReader::Begin(request, &*connection_);
+    if (reading.ok()) {
+      reading_ = *std::move(reading);
+      return absl::OkStatus();
+    }
+    connection_.reset();
+    // The server closes a connection that was not used for some seconds.
+    if (!kept || absl::IsFailedPrecondition(reading.status())) return reading.status();
+  }
+}
+
+}  // namespace jfs::client

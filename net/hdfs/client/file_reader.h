@@ -1,0 +1,70 @@
+#ifndef NET_HDFS_CLIENT_FILE_READER_H_
+#define NET_HDFS_CLIENT_FILE_READER_H_
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "net/hdfs/client/byte_source.h"
+#include "net/hdfs/client/file_system.h"
+#include "net/hdfs/result.h"
+#include "net/hdfs/transfer/block_reader.h"
+#include "net/hdfs/transfer/connection.h"
+
+namespace jfs::client {
+
+// Reads a file of the cluster. If a data server fails, it goes on at the next one. If all have
+// failed, it waits some seconds, asks the masters again where the block is, and tries all again.
+class FileReader : public ByteSource {
+ public:
+  // Asks where the blocks are, and how long the file is. `fs` must outlive the reader. Without
+  // `verify`, wrong checksums are ignored.
+  static Result<std::unique_ptr<FileReader>> Open(FileSystem* fs, const std::string& path,
+                                                  bool verify);
+
+  Result<std::string_view> Next() override;
+  bool GoTo(uint64_t offset) override;
+
+  // The length at the time of Open. For an open file, that is what its writer has flushed.
+  uint64_t length() const { return length_; }
+  uint64_t offset() const { return offset_; }
+
+ private:
+  FileReader(FileSystem* fs, std::string path, bool verify)
+      : fs_(fs), path_(std::move(path)), verify_(verify) {}
+  Result<void> FindBlocks();
+  Result<void> FindLength();
+  // Returns where a block ends in the file.
+  uint64_t EndOf(const LocatedBlock& block) const;
+  // Returns the block with the byte at offset_, or null if blocks_ lacks it.
+  const LocatedBlock* FindBlock() const;
+  // Begins to read at offset_, from the first server that answers.
+  Result<void> Begin();
+  absl::Status BeginAt(const LocatedBlock& block, const DataServerInfo& server);
+  // Tells the masters of the block at offset_, once.
+  void ReportChecksumError();
+  // Forgets the server that has failed.
+  void Leave(const absl::Status& why);
+
+  FileSystem* const fs_;
+  const std::string path_;
+  const bool verify_;
+  uint64_t length_ = 0, offset_ = 0;
+  uint64_t first_block_ = 0;      // its id; 0: not known
+  uint64_t reported_block_ = 0;   // the last one that had wrong checksums
+  LocatedBlocks blocks_;          // those around offset_
+  std::set<std::string> failed_;  // ids of servers, since blocks_ were fetched last
+  std::string last_error_;
+  int rounds_ = 0;  // in which all servers have failed, since the last byte
+
+  std::string server_, server_address_;  // the one that was asked last
+  std::optional<transfer::Connection> connection_;
+  std::optional<transfer::BlockReader> reading_;
+};
+
+}  // namespace jfs::client
+
+#endif  // NET_HDFS_CLIENT_FILE_READER_H_

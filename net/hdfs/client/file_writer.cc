@@ -1,0 +1,132 @@
+#include "net/hdfs/client/file_writer.h"
+
+#include <chrono>
+#include <iterator>
+#include <thread>
+
+#include "core/base/concat.h"
+
+namespace jfs::client {
+namespace {
+
+// Java's clients ask the masters as often, if those want to wait for a data server.
+constexpr int kMostQuestions = 6;
+constexpr Duration kFirstQuestionPause = 400 * kMillisecond;
+
+void SleepFor(Duration duration) {
+  std::this_thread::sleep_for(std::chrono::microseconds(duration));
+}
+
+}  // namespace
+
+Result<std::unique_ptr<FileWriter>> FileWriter::Create(FileSystem* fs, const std::string& path,
+                                                       const FileSystem::NewFile& file) {
+  Result<FileSystem::OpenFile> open = fs->Create(path, file);
+  if (!open.ok()) return open.failure();
+  return std::unique_ptr<FileWriter>(new FileWriter(fs, *std::move(open)));
+}
+
+Result<std::unique_ptr<FileWriter>> FileWriter::Append(FileSystem* fs, const std::string& path,
+                                                       bool new_block) {
+  LocatedBlock last;
+  Result<FileSystem::OpenFile> open = fs->Append(path, new_block, &last);
+  if (!open.ok()) return open.failure();
+  std::unique_ptr<FileWriter> writer(new FileWriter(fs, *std::move(open)));
+  if (!last.locs().empty()) {
+    writer->partly_ = std::move(last);
+  } else if (last.has_b()) {
+    writer->previous_ = last.b();
+  }
+  return writer;
+}
+
+Result<void> FileWriter::WriteAll(ByteSource* source) {
+  // The data servers end the old last block too, even if nothing comes after it.
+  if (partly_.has_value()) {
+    pipeline_.emplace(fs_, &file_, *std::exchange(partly_, std::nullopt), &excluded_);
+    JFS_RETURN_IF_FAILED(pipeline_->Append());
+  }
+  while (true) {
+    JFS_RETURN_IF_FAILED(Await(source));
+    const Result<std::string_view> next = source->Next();
+    if (!next.ok() || next->empty()) {
+      JFS_RETURN_IF_FAILED(Close());
+      return next.ok() ? Result<void>() : next.failure();
+    }
+    JFS_RETURN_IF_FAILED(Write(*next));
+  }
+}
+
+Result<void> FileWriter::Write(std::string_view data) {
+  while (!data.empty()) {
+    JFS_RETURN_IF_FAILED(pipeline_.has_value() ? Result<void>() : BeginBlock());
+    const uint64_t room = file_.block_size - pipeline_->name().numbytes();
+    const std::string_view part = data.substr(0, room);
+    data.remove_prefix(part.size());
+    JFS_RETURN_IF_FAILED(pipeline_->Write(part));
+    JFS_RETURN_IF_FAILED(part.size() < room ? Result<void>() : FinishBlock());
+  }
+  return {};
+}
+
+Result<void> FileWriter::Await(ByteSource* source) {
+  fs_->KeepLease();
+  while (!source->Await(transfer::BlockWriter::kHeartbeatEvery)) {
+    fs_->KeepLease();
+    JFS_RETURN_IF_FAILED(pipeline_.has_value() ? pipeline_->KeepAlive() : Result<void>());
+  }
+  return {};
+}
+
+Result<void> FileWriter::BeginBlock() {
+  for (size_t attempt = 0;; ++attempt) {
+    Result<LocatedBlock> block = AskForBlock();
+    if (!block.ok()) return block.failure();
+    if (block->locs().empty()) return Failure{.message = "the masters gave no data server"};
+    pipeline_.emplace(fs_, &file_, *std::move(block), &excluded_);
+    const Result<void> result = pipeline_->Create();
+    if (result.ok()) return {};
+    JFS_RETURN_IF_FAILED(fs_->AbandonBlock(file_, pipeline_->name()));
+    if (attempt == std::size(kWriterBackoff)) {
+      Failure failure = result.failure();
+      failure.message.insert(0, "Unable to create new block. ");
+      return failure;
+    }
+    SleepFor(kWriterBackoff[attempt]);
+  }
+}
+
+Result<LocatedBlock> FileWriter::AskForBlock() {
+  Duration pause = kFirstQuestionPause;
+  for (int question = 1;; ++question, pause *= 2) {
+    Result<LocatedBlock> block =
+        fs_->AddBlock(file_, previous_.has_value() ? &*previous_ : nullptr, excluded_.List());
+    const bool again = !block.ok() && question < kMostQuestions &&
+                       block.failure().exception_class.ends_with("NotReplicatedYetException");
+    if (!again) return block;
+    SleepFor(pause);
+  }
+}
+
+Result<void> FileWriter::FinishBlock() {
+  JFS_RETURN_IF_FAILED(pipeline_->Finish());
+  previous_ = pipeline_->name();
+  pipeline_.reset();
+  return {};
+}
+
+Result<void> FileWriter::Close() {
+  JFS_RETURN_IF_FAILED(pipeline_.has_value() ? FinishBlock() : Result<void>());
+  Duration pause = kFirstQuestionPause;
+  for (int question = 1; question < kMostQuestions; ++question, pause *= 2) {
+    const Result<bool> done = fs_->Complete(file_, previous_.has_value() ? &*previous_ : nullptr);
+    if (!done.ok()) return done.failure();
+    if (*done) return {};
+    SleepFor(pause);
+  }
+  return Failure{.exception_class = "java.io.IOException",
+                 .message = Concat("Unable to close file ", file_.path,
+                                   ": the masters do not know yet that its last block is stored")};
+}
+
+}  // namespace jfs::client

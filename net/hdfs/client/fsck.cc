@@ -1,0 +1,364 @@
+#include "net/hdfs/client/fsck.h"
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <future>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "core/base/concat.h"
+#include "core/blocks/block_token.h"
+#include "net/hdfs/client/data_servers.h"
+#include "net/hdfs/client/java_text.h"
+#include "net/hdfs/rpc/block_access.h"
+
+namespace jfs::client {
+namespace {
+
+using Health = BlockHealth::State;
+
+constexpr size_t kMaxKnownFaults = 1'000'000;
+// So many files and blocks are collected, then checked in parallel, and then reported in order.
+constexpr size_t kFsckBatch = 1000;
+
+// Returns the object of a block, or nothing if its token is of an unknown version.
+std::optional<ns::Object> FindObjectOf(const LocatedBlock& block) {
+  const std::optional<blocks::BlockToken> token =
+      blocks::DecodeBlockToken(rpc::ReadLocation(block.blocktoken().identifier()));
+  return token.has_value() ? std::optional(token->object) : std::nullopt;
+}
+
+// Names the object that an operator has to put back. Only data servers know the volume's folder.
+std::string DescribeObject(const LocatedBlock& block) {
+  const std::optional<ns::Object> object = FindObjectOf(block);
+  if (!object.has_value() || !object->exists()) return "marked by a data server";
+  return Concat("a data server has marked its object ", absl::Hex(block.b().blockid()), "_",
+                absl::Hex(object->stamp));
+}
+
+bool IsBeingWritten(const LocatedBlocks& file, const LocatedBlock& block) {
+  return !file.islastblockcomplete() && file.lastblock().b().blockid() == block.b().blockid();
+}
+
+bool IsBad(Health health) { return health == Health::kMissing || health == Health::kCorrupt; }
+
+class FsckRun {
+ public:
+  FsckRun(FileSystem* fs, const FsckOptions& options)
+      : fs_(fs),
+        options_(options),
+        active_(options.depth != FsckOptions::Depth::kKnown),
+        lists_files_(options.files && !options.list_corrupt) {}
+
+  FsckResult Run(const std::string& path) {
+    const Result<std::optional<FileStatus>> top = fs_->GetLocatedFileInfo(path);
+    if (top.ok() && !top->has_value()) {
+      Print("Path '", path, "' does not exist");
+      return FsckResult::kFailed;
+    }
+    if (const Result<void> result = top.ok() ? LoadKnownFaults() : top.failure(); !result.ok()) {
+      ReportUnchecked(path, result.failure().message);
+    } else if (!options_.list_corrupt || active_ || !known_.empty()) {
+      Visit(path, **top);
+      Flush();
+    }
+    return Conclude(path);
+  }
+
+ private:
+  struct Entry {
+    std::string path;
+    FileStatus status;
+    std::vector<BlockHealth> health = {};  // of each block
+    std::string failure = {};              // why it could not be listed or located
+  };
+  struct Job {
+    const LocatedBlock* block;
+    BlockHealth* health;
+  };
+  struct Damage {
+    uint64_t blocks = 0, bytes = 0;
+  };
+
+  // File names come from other users. They must not forge lines or control the terminal.
+  template <typename... Parts>
+  void Print(const Parts&... parts) {
+    if (!options_.print(WithoutUnprintable(Concat(parts...)))) cancelled_ = true;
+  }
+
+  void ShowProgress() {
+    const auto describe = [this] {
+      return Concat(files_, " files so far",
+                    active_ ? Concat(", ", checked_.load(), " blocks") : "");
+    };
+    if (options_.progress && !options_.progress(describe)) cancelled_ = true;
+  }
+
+  Result<void> LoadKnownFaults() {
+    for (uint64_t after = 0; !cancelled_; ShowProgress()) {
+      const Result<BlockFaults> page = fs_->ListBlockFaults(after);
+      if (!page.ok()) {
+        if (!page.failure().exception_class.ends_with(".AccessControlException")) {
+          return page.failure();
+        }
+        active_ = true;
+        knows_faults_ = false;
+        break;
+      }
+      for (const BlockFault& fault : page->faults()) Remember(fault);
+      if (!page->has_next()) break;
+      if (known_.size() + incomplete_.size() >= kMaxKnownFaults) {
+        ReportUnchecked("/", "the masters know more bad blocks than one run can report");
+        break;
+      }
+      after = page->next();
+    }
+    return {};
+  }
+
+  void Remember(const BlockFault& fault) {
+    if (fault.fault() == BlockFault::INCOMPLETE) {
+      incomplete_.insert(fault.fileid());
+    } else {
+      known_[fault.block()] =
+          fault.fault() == BlockFault::MISSING ? Health::kMissing : Health::kCorrupt;
+    }
+  }
+
+  void Visit(const std::string& path, const FileStatus& status) {
+    if (status.filetype() == FileStatus::IS_DIR) {
+      Add({.path = path, .status = status});
+      return VisitChildren(path);
+    }
+    if (!active_) return Add({.path = path, .status = status});
+    // A listing has no tokens with which the blocks can be read.
+    Result<std::optional<FileStatus>> located = fs_->GetLocatedFileInfo(path, /*to_read=*/true);
+    if (!located.ok()) return Add({.path = path, .failure = located.failure().message});
+    if (located->has_value()) Add({.path = path, .status = **std::move(located)});
+  }
+
+  void VisitChildren(const std::string& path) {
+    std::string after;
+    for (uint32_t remaining = 1; remaining > 0 && !cancelled_;) {
+      const auto page = fs_->ListPage(path, after, &remaining, /*with_locations=*/!active_);
+      if (!page.ok()) return Add({.path = path, .failure = page.failure().message});
+      if (!page->has_value()) return;
+      for (const FileStatus& child : **page) {
+        // An entry without a name is a file that has replaced the directory.
+        if (cancelled_ || child.path().empty()) return;
+        Visit(Concat(path, path == "/" ? "" : "/", child.path()), child);
+        after = child.path();
+      }
+    }
+  }
+
+  void Add(Entry entry) {
+    batch_size_ += 1 + entry.status.locations().blocks_size();
+    batch_.push_back(std::move(entry));
+    ShowProgress();
+    if (batch_size_ >= kFsckBatch) Flush();
+  }
+
+  void Flush() {
+    std::vector<Job> jobs;
+    for (Entry& entry : batch_) PlanChecks(&entry, &jobs);
+    RunChecks(jobs);
+    for (Entry& entry : batch_) {
+      if (!cancelled_) Report(&entry);
+    }
+    batch_.clear();
+    batch_size_ = 0;
+  }
+
+  void PlanChecks(Entry* entry, std::vector<Job>* jobs) {
+    const LocatedBlocks& file = entry->status.locations();
+    entry->health.resize(file.blocks_size());
+    for (int i = 0; i < file.blocks_size(); ++i) {
+      const LocatedBlock& block = file.blocks(i);
+      const std::optional<ns::Object> object = FindObjectOf(block);
+      if (const auto known = known_.find(block.b().blockid()); known != known_.end()) {
+        entry->health[i] = {.state = known->second};
+      } else if (IsBeingWritten(file, block) || block.b().numbytes() == 0) {
+        continue;
+      } else if (object.has_value() && !object->exists()) {
+        ++without_object_;
+      } else if (active_) {
+        jobs->push_back({&block, &entry->health[i]});
+      }
+    }
+  }
+
+  void RunChecks(const std::vector<Job>& jobs) {
+    std::atomic<size_t> next = 0;
+    const auto work = [&] {
+      BlockChecker checker(options_.depth == FsckOptions::Depth::kBytes);
+      for (size_t i = next++; i < jobs.size() && !cancelled_; i = next++) {
+        const LocatedBlock& block = *jobs[i].block;
+        *jobs[i].health = options_.check_block ? options_.check_block(block) : checker.Check(block);
+        ++checked_;
+      }
+    };
+    std::vector<std::future<void>> workers(std::min(options_.parallel, jobs.size()));
+    for (std::future<void>& worker : workers) worker = std::async(std::launch::async, work);
+    for (const std::future<void>& worker : workers) {
+      while (worker.wait_for(std::chrono::milliseconds(200)) != std::future_status::ready) {
+        ShowProgress();
+      }
+    }
+  }
+
+  // The objects of a file that was deleted or rewritten during the check may be gone by right.
+  // Wrong checksums are reported, because the data server may not have noticed them.
+  void ConfirmFindings(Entry* entry) {
+    const auto is_finding = [](const BlockHealth& one) { return !one.why.empty(); };
+    if (std::none_of(entry->health.begin(), entry->health.end(), is_finding)) return;
+    const Result<std::optional<FileStatus>> now = fs_->GetLocatedFileInfo(entry->path);
+    if (!now.ok()) return;
+    const LocatedBlocks current = now->value_or(FileStatus()).locations();
+    for (int i = 0; i < entry->status.locations().blocks_size(); ++i) {
+      const LocatedBlock& block = entry->status.locations().blocks(i);
+      if (!is_finding(entry->health[i])) continue;
+      if (i >= current.blocks_size() || FindObjectOf(current.blocks(i)) != FindObjectOf(block)) {
+        entry->health[i] = {};
+      } else if (entry->health[i].state == Health::kCorrupt) {
+        (void)fs_->ReportBadBlock(block);
+      }
+    }
+  }
+
+  void Report(Entry* entry) {
+    if (!entry->failure.empty()) return ReportUnchecked(entry->path, entry->failure);
+    if (entry->status.filetype() == FileStatus::IS_DIR) {
+      ++directories_;
+      if (lists_files_) Print(entry->path, " <dir>");
+      return;
+    }
+    ConfirmFindings(entry);
+    const LocatedBlocks& file = entry->status.locations();
+    const auto any = [entry](auto matches) {
+      return std::any_of(entry->health.begin(), entry->health.end(),
+                         [&](const BlockHealth& one) { return matches(one.state); });
+    };
+    ++files_;
+    bytes_ += entry->status.length();
+    blocks_ += file.blocks_size();
+    open_files_ += file.underconstruction() ? 1 : 0;
+    corrupt_files_ += any(IsBad) ? 1 : 0;
+    if (lists_files_ ||
+        (options_.open_files && file.underconstruction() && !options_.list_corrupt)) {
+      const bool healthy = !any([](Health state) { return state != Health::kHealthy; });
+      Print(entry->path, " ", entry->status.length(), " bytes, ", file.blocks_size(), " block(s)",
+            file.underconstruction() ? ", OPENFORWRITE" : "", ":", healthy ? "  OK" : "");
+    }
+    for (int i = 0; i < file.blocks_size(); ++i) {
+      if (lists_files_ && options_.blocks) PrintBlock(i, file.blocks(i));
+      ReportBlock(entry->path, file.blocks(i), entry->health[i]);
+    }
+    if (incomplete_.contains(entry->status.fileid()) && !options_.list_corrupt) {
+      ++incomplete_files_;
+      Print(entry->path, ": WARNING closed by a forced recovery; flushed bytes may be absent");
+    }
+  }
+
+  void PrintBlock(int index, const LocatedBlock& block) {
+    std::string servers;
+    for (const DataServerInfo& server : block.locs()) {
+      servers += Concat(servers.empty() ? "" : ", ", DataAddressOf(server).ToString());
+    }
+    Print(index, ". ", ShownBlock(block.b()), " len=", block.b().numbytes(),
+          options_.locations ? Concat(" [", servers, "]") : "");
+  }
+
+  void ReportBlock(const std::string& path, const LocatedBlock& block, const BlockHealth& health) {
+    if (health.state == Health::kHealthy) return;
+    const std::string name = Concat("blk_", block.b().blockid());
+    if (health.state == Health::kUnchecked)
+      return ReportUnchecked(path, Concat(name, ": ", health.why));
+    const bool missing = health.state == Health::kMissing;
+    Damage& damage = missing ? missing_ : corrupt_;
+    ++damage.blocks;
+    damage.bytes += block.b().numbytes();
+    if (!options_.list_corrupt) {
+      Print(path, missing ? ": MISSING" : ": CORRUPT", " block ", name, " of ",
+            block.b().numbytes(), " B at offset ", block.offset(), ": ",
+            health.why.empty() ? DescribeObject(block) : health.why);
+    } else if (!options_.print(Concat(name, "\t", WithoutUnprintable(path)))) {
+      cancelled_ = true;
+    }
+  }
+
+  void ReportUnchecked(const std::string& path, const std::string& why) {
+    ++unchecked_;
+    Print(path, ": could not be checked: ", why);
+  }
+
+  void PrintSummary(std::string_view status) {
+    const auto row = [this](std::string_view name, uint64_t count, std::string_view unit = "") {
+      Print(" ", PadRight(Concat(name, ":"), 28), count, unit);
+    };
+    Print("");
+    Print("Status: ", status);
+    row("Total size", bytes_, " B");
+    row("Total dirs", directories_);
+    row("Total files", files_);
+    row("Files being written", open_files_);
+    row("Total blocks", blocks_);
+    row("Blocks without an object", without_object_);
+    if (active_) row("Blocks checked now", checked_);
+    row("Missing blocks", missing_.blocks);
+    row("Corrupt blocks", corrupt_.blocks);
+    if (corrupt_files_ > 0) {
+      row("CORRUPT FILES", corrupt_files_);
+      row("MISSING SIZE", missing_.bytes, " B");
+      row("CORRUPT SIZE", corrupt_.bytes, " B");
+    }
+    if (incomplete_files_ > 0) row("Forced recoveries", incomplete_files_, " files");
+    if (unchecked_ > 0) row("Could not be checked", unchecked_);
+    if (!knows_faults_) Print(" Only superusers also see what the scrub has found.");
+    Print("");
+  }
+
+  // `hdfs fsck` takes its exit code from the end of the last line.
+  FsckResult Conclude(const std::string& path) {
+    const uint64_t bad = missing_.blocks + corrupt_.blocks;
+    const bool failed = bad == 0 && (unchecked_ > 0 || cancelled_);
+    const std::string_view status = bad > 0 ? "CORRUPT" : failed ? "FAILED" : "HEALTHY";
+    if (!options_.list_corrupt) PrintSummary(status);
+    if (failed) {
+      Print("Fsck on path '", path, "' FAILED");
+      return FsckResult::kFailed;
+    }
+    Print("The filesystem under path '", path, "' ",
+          options_.list_corrupt ? Concat("has ", bad, " CORRUPT blocks") : Concat("is ", status));
+    return bad > 0 ? FsckResult::kCorrupt : FsckResult::kHealthy;
+  }
+
+  FileSystem* const fs_;
+  const FsckOptions& options_;
+  bool active_;  // data servers are asked
+  const bool lists_files_;
+  bool knows_faults_ = true;
+  std::atomic<bool> cancelled_ = false;
+
+  std::map<uint64_t, Health> known_;  // by block
+  std::set<uint64_t> incomplete_;     // ids of files
+  std::vector<Entry> batch_;
+  size_t batch_size_ = 0;  // its entries and their blocks
+
+  uint64_t directories_ = 0, files_ = 0, open_files_ = 0, bytes_ = 0, blocks_ = 0;
+  uint64_t without_object_ = 0, corrupt_files_ = 0, incomplete_files_ = 0, unchecked_ = 0;
+  Damage missing_, corrupt_;
+  std::atomic<uint64_t> checked_ = 0;
+};
+
+}  // namespace
+
+FsckResult RunFsck(FileSystem* fs, const std::string& path, const FsckOptions& options) {
+  return FsckRun(fs, options).Run(path);
+}
+
+}  // namespace jfs::client

@@ -1,0 +1,27 @@
+#ifndef NET_HDFS_DELIMITED_H_
+#define NET_HDFS_DELIMITED_H_
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+#include "google/protobuf/message.h"
+
+// Messages with their length in front, as a varint.
+namespace jfs::net {
+
+// Takes the bytes of one message off the front of *in. Returns false if they are incomplete, and
+// InvalidArgument if there are more than `max_bytes`. Then *in is as before.
+absl::StatusOr<bool> TakeDelimited(std::string_view* in, size_t max_bytes, std::string_view* bytes);
+
+// Does the same, and parses the message. InvalidArgument also if it is malformed, or if it lacks a
+// required field.
+absl::StatusOr<bool> TakeMessage(std::string_view* in, size_t max_bytes,
+                                 google::protobuf::Message* message);
+
+void AppendMessage(const google::protobuf::Message& message, std::string* out);
+
+}  // namespace jfs::net
+
+#endif  // NET_HDFS_DELIMITED_H_

@@ -1,0 +1,509 @@
+#include "net/hdfs/rpc/ipc_server.h"
+
+#include <errno.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "google/protobuf/stubs/logging.h"
+
+#include "core/base/check.h"
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "spdlog/spdlog.h"
+
+namespace jfs::rpc {
+namespace {
+
+constexpr int kBacklog = 1024;
+constexpr int kAcceptsPerTurn = 256;
+
+}  // namespace
+
+IpcStats& IpcStats::operator+=(const IpcStats& other) {
+  connections += other.connections;
+  accepted += other.accepted;
+  refused += other.refused;
+  calls += other.calls;
+  replies += other.replies;
+  protocol_errors += other.protocol_errors;
+  stalled += other.stalled;
+  idle_closed += other.idle_closed;
+  read_pauses += other.read_pauses;
+  hoarders_closed += other.hoarders_closed;
+  input_bytes += other.input_bytes;
+  output_bytes += other.output_bytes;
+  return *this;
+}
+
+class IpcServer::Listener : public net::Pollable {
+ public:
+  Listener(IpcServer* server, os::UniqueFd fd, uint32_t tag)
+      : server_(server), fd_(std::move(fd)), tag_(tag) {}
+  ~Listener() override {
+    server_->loop_->Cancel(retry_);
+    if (watched_) server_->loop_->Remove(fd_.get());
+  }
+  absl::Status Watch() {
+    const absl::Status added = server_->loop_->Add(fd_.get(), EPOLLIN, this);
+    watched_ = added.ok();
+    return added;
+  }
+  // Stops accepting for a while, because there are no descriptors left. epoll would report the
+  // waiting connection again and again.
+  void Rest(Duration time) {
+    server_->loop_->Modify(fd_.get(), 0);
+    retry_ = server_->loop_->After(time, [this] { server_->loop_->Modify(fd_.get(), EPOLLIN); });
+  }
+  void OnReady(uint32_t) override { server_->Accept(this); }
+  int fd() const { return fd_.get(); }
+  uint32_t tag() const { return tag_; }
+
+ private:
+  IpcServer* const server_;
+  const os::UniqueFd fd_;
+  const uint32_t tag_;
+  bool watched_ = false;
+  net::EventLoop::TimerId retry_;
+};
+
+class IpcServer::Client : public net::Connection::Owner,
+                          public std::enable_shared_from_this<Client> {
+ public:
+  Client(IpcServer* server, uint64_t id, uint32_t tag, os::UniqueFd fd, const net::Endpoint& peer)
+      : server(server),
+        id(id),
+        tag(tag),
+        address(peer.Host()),
+        session(server->options_.limits, server->options_.kerberos.get()),
+        connection(server->loop_, std::move(fd), false, peer.ToString(), this),
+        accepted(net::EventLoop::Now()) {}
+
+  void OnBytes(net::Connection&, std::string_view bytes) override {
+    session.Feed(bytes);
+    server->Pump(this);
+  }
+  void OnDrained(net::Connection&) override { server->Resume(this); }
+  void OnClosed(net::Connection&, const absl::Status&) override { server->Remove(this); }
+
+  IpcServer* const server;
+  const uint64_t id;
+  const uint32_t tag;
+  const std::string address;
+  IpcSession session;
+  net::Connection connection;
+  const Micros accepted;
+  AddressShares::Share* share = nullptr;  // valid until `removed`
+
+  size_t calls = 0;           // delivered, but not answered yet
+  size_t counted_input = 0;   // the part of stats_.input_bytes that belongs to this client
+  size_t counted_output = 0;  // the part of stats_.output_bytes that belongs to this client
+  Micros frame_began;         // when the first byte of the unfinished frame came
+  uint64_t frame = 0;         // the number of that frame
+  bool resume_posted = false;
+  bool removed = false;
+};
+
+IpcServer::IpcServer(net::EventLoop* loop, CallHandler* handler, Options options)
+    : loop_(loop), handler_(handler), options_(std::move(options)) {
+  // Without this handler, protobuf writes complaints about the clients' bytes to standard error.
+  google::protobuf::SetLogHandler(
+      [](google::protobuf::LogLevel, const char*, int, const std::string& message) {
+        spdlog::debug(Concat("protobuf: ", message));
+      });
+  sweep_timer_ = loop_->After(options_.sweep_interval, [this] { Sweep(); });
+}
+
+IpcServer::~IpcServer() {
+  *alive_ = false;
+  loop_->Cancel(sweep_timer_);
+  for (auto& [id, client] : clients_) client->connection.Close();
+}
+
+absl::Status IpcServer::Listen(const net::HostPort& where, uint32_t tag) {
+  JFS_ASSIGN_OR_RETURN(os::UniqueFd fd, net::Listen(where, kBacklog));
+  auto listener = std::make_unique<Listener>(this, std::move(fd), tag);
+  JFS_RETURN_IF_ERROR(listener->Watch());
+  listeners_.push_back(std::move(listener));
+  return absl::OkStatus();
+}
+
+uint16_t IpcServer::port(uint32_t tag) const {
+  for (const auto& listener : listeners_) {
+    if (listener->tag() != tag) continue;
+    const absl::StatusOr<net::Endpoint> local = net::LocalEndpoint(listener->fd());
+    CHECK(local.ok());
+    return local->Port();
+  }
+  CHECK(false) << "no listener with tag " << tag;
+  return 0;
+}
+
+void IpcServer::StopListening() { listeners_.clear(); }
+
+void IpcServer::Accept(Listener* listener) {
+  for (int i = 0; i < kAcceptsPerTurn; ++i) {
+    net::Endpoint peer;
+    peer.size = sizeof peer.address;
+    os::UniqueFd fd(accept4(listener->fd(), reinterpret_cast<sockaddr*>(&peer.address), &peer.size,
+                            SOCK_NONBLOCK | SOCK_CLOEXEC));
+    if (!fd.valid()) {
+      if (errno == EAGAIN || errno == EWOULDBLOCK) return;
+      if (errno == EINTR || errno == ECONNABORTED) continue;
+      Warn("accept", Concat("cannot accept IPC connections: ",
+                            absl::ErrnoToStatus(errno, "accept").ToString(),
+                            "; if too many files are open, raise their limit"));
+      return listener->Rest(200 * kMillisecond);
+    }
+    take_({std::move(fd), peer, listener->tag()});
+  }
+}
+
+void IpcServer::Adopt(Accepted accepted) {
+  auto& [fd, peer, tag] = accepted;
+  if (clients_.size() >= options_.max_connections && !MakeRoomFor(peer.Host())) {
+    ++stats_.refused;
+    Warn("crowded", Concat("IPC connection from ", peer.ToString(), " refused: ", clients_.size(),
+                           " are open, which is the limit"));
+    return TurnAway(std::move(fd), clients_.size());
+  }
+  net::ConfigureStream(fd.get(), options_.keepalive_idle_seconds, options_.user_timeout_millis);
+  const uint64_t id = next_client_++;
+  auto client = std::make_shared<Client>(this, id, tag, std::move(fd), peer);
+  if (absl::Status started = client->connection.Start(); !started.ok()) {
+    ++stats_.refused;
+    return Warn("accept", Concat("cannot watch an IPC connection: ", started.ToString()));
+  }
+  client->share = shares_.AddConnection(client->address, id);
+  clients_.emplace(id, std::move(client));
+  ++stats_.accepted;
+  stats_.connections = clients_.size();
+}
+
+bool IpcServer::MakeRoomFor(const std::string& address) {
+  const AddressShares::Share* const donor = shares_.FindDonor(address);
+  if (donor == nullptr) return false;
+  // One of the oldest that waits for nothing. A client that loses an answer repeats its call.
+  constexpr size_t kMostLookedAt = 64;
+  Client* victim = clients_.at(*donor->connections.begin()).get();
+  size_t looked_at = 0;
+  for (const uint64_t id : donor->connections) {
+    Client* const client = clients_.at(id).get();
+    const bool idle = client->calls == 0 && client->connection.output_bytes() == 0;
+    if (idle) victim = client;
+    if (idle || ++looked_at == kMostLookedAt) break;
+  }
+  Warn("share", Concat("IPC connection from ", victim->connection.peer(), " closed for one from ",
+                       address, ": its address holds ", donor->connections.size(), " of ",
+                       clients_.size(), " connections, and there is no room for more"));
+  ++stats_.hoarders_closed;
+  Remove(victim);
+  return true;
+}
+
+void IpcServer::TurnAway(os::UniqueFd fd, size_t connections) {
+  std::string out;
+  AppendError({.call_id = kNoCallId, .client_id = {}}, std::nullopt,
+              {.exception_class = "org.apache.hadoop.ipc.RetriableException",
+               .message = Concat("This master has ", connections,
+                                 " client connections open, which is its limit. Try again."),
+               .detail = ::hadoop::common::RpcResponseHeaderProto::FATAL_UNKNOWN},
+              &out);
+  // The socket is new, so it takes the answer at once. Read first what the client has sent: closing
+  // a socket with unread bytes would destroy the answer.
+  char unread[4096];
+  const ssize_t drained = recv(fd.get(), unread, sizeof unread, MSG_DONTWAIT);
+  const ssize_t sent = send(fd.get(), out.data(), out.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+  // Errors do not matter. A client that does not get the answer sees the end of the connection.
+  (void)drained;
+  (void)sent;
+}
+
+void IpcServer::Pump(Client* client) {
+  IpcCall call;
+  net::Connection& connection = client->connection;
+  while (connection.open()) {
+    // A connection without a call is never paused for its address: no answer would resume it.
+    if (client->calls >= options_.max_calls_per_connection ||
+        (client->calls > 0 && client->share->calls >= options_.max_calls_per_address) ||
+        connection.output_bytes() >= options_.max_output_bytes) {
+      if (!connection.reading_paused()) {
+        ++stats_.read_pauses;
+        connection.PauseReading();
+      }
+      break;
+    }
+    if (!client->session.Next(&call)) {
+      StepLogin(client);
+      if (client->session.stepping()) {
+        connection.PauseReading();
+      } else if (connection.reading_paused()) {
+        connection.ResumeReading();
+        // The client could not finish its frame while we did not read.
+        client->frame_began = net::EventLoop::Now();
+      }
+      break;
+    }
+    uint32_t index;
+    if (free_slots_.empty()) {
+      index = static_cast<uint32_t>(slots_.size());
+      slots_.emplace_back();
+    } else {
+      index = free_slots_.back();
+      free_slots_.pop_back();
+    }
+    Slot& slot = slots_[index];
+    slot.used = true;
+    slot.client = client->weak_from_this();
+    slot.share = client->share;
+    AddressShares::AddCall(slot.share);
+    slot.identity = call.identity;
+    const IpcHandle handle = uint64_t{slot.generation} << 32 | index;
+    ++client->calls;
+    ++stats_.calls;
+    handler_->OnCall({.handle = handle,
+                      .listener = client->tag,
+                      .call = call,
+                      .user = client->session.user(),
+                      .address = client->address,
+                      .login = client->session.login()});
+  }
+  if (!connection.open()) return;
+  if (const std::string output = client->session.TakeOutput(); !output.empty())
+    Send(client, output);
+  // The client may have had too many unsent bytes, and Send has removed it.
+  if (client->removed) return;
+  if (client->session.closing()) {
+    ++stats_.protocol_errors;
+    if (!client->session.close_reason().empty()) {
+      Warn(Concat("protocol ", client->address),
+           Concat("IPC connection from ", connection.peer(),
+                  " closed: ", client->session.close_reason()));
+    }
+    connection.CloseAfterFlush();
+  }
+  const size_t buffered = client->session.buffered_bytes();
+  if (buffered > 0 && (client->counted_input == 0 || client->frame != client->session.frames())) {
+    client->frame_began = net::EventLoop::Now();
+    client->frame = client->session.frames();
+  }
+  stats_.input_bytes += buffered - client->counted_input;
+  client->counted_input = buffered;
+  if (stats_.input_bytes > options_.max_total_input_bytes) BoundInput();
+}
+
+void IpcServer::StepLogin(Client* client) {
+  IpcSession::Step step = client->session.TakeStep();
+  if (step == nullptr) return;
+  LoginQueue* const queue = client->session.shows_token() ? &tokens_ : &tickets_;
+  if (queue->steps >= options_.max_login_steps) {
+    return client->session.FinishStep(
+        absl::UnavailableError("Too many clients log in at this master. Try again."));
+  }
+  ++queue->steps;
+  if (!queue->threads.has_value()) queue->threads.emplace(loop_, queue->most_threads);
+  queue->threads->Run([this, queue, id = client->id, step = std::move(step)] {
+    return [this, queue, id, result = step()] {
+      --queue->steps;
+      const auto it = clients_.find(id);
+      if (it == clients_.end()) return;
+      const std::shared_ptr<Client> keep = it->second;
+      keep->session.FinishStep(result);
+      Pump(keep.get());
+    };
+  });
+}
+
+void IpcServer::BoundInput() {
+  while (stats_.input_bytes > options_.max_total_input_bytes) {
+    const auto most =
+        std::max_element(clients_.begin(), clients_.end(), [](const auto& a, const auto& b) {
+          return a.second->counted_input < b.second->counted_input;
+        });
+    Client* const client = most->second.get();
+    Warn("input", Concat("IPC connection from ", client->connection.peer(), " closed: it holds ",
+                         client->counted_input,
+                         " bytes of an unfinished request. All clients hold ", stats_.input_bytes,
+                         " bytes of them, and the limit is ", options_.max_total_input_bytes));
+    ++stats_.hoarders_closed;
+    Remove(client);
+  }
+}
+
+void IpcServer::BoundOutput() {
+  for (const auto& [id, client] : clients_) CountOutput(client.get());
+  while (stats_.output_bytes > options_.max_total_output_bytes) {
+    const auto most =
+        std::max_element(clients_.begin(), clients_.end(), [](const auto& a, const auto& b) {
+          return a.second->counted_output < b.second->counted_output;
+        });
+    Client* const client = most->second.get();
+    Warn("output",
+         Concat("IPC connection from ", client->connection.peer(), " closed: it does not read ",
+                client->counted_output, " bytes of answers. All clients have ", stats_.output_bytes,
+                " such bytes, and the limit is ", options_.max_total_output_bytes));
+    ++stats_.hoarders_closed;
+    Remove(client);
+  }
+}
+
+void IpcServer::CountOutput(Client* client) {
+  stats_.output_bytes += client->connection.output_bytes() - client->counted_output;
+  client->counted_output = client->connection.output_bytes();
+}
+
+void IpcServer::Resume(Client* client) {
+  CountOutput(client);
+  if (!client->connection.reading_paused() || client->resume_posted) return;
+  // Not from here: calls that wait in the session must reach the handler before the end-of-turn
+  // hooks run.
+  client->resume_posted = true;
+  loop_->Post([this, alive = alive_, id = client->id] {
+    if (!*alive) return;
+    const auto it = clients_.find(id);
+    if (it == clients_.end()) return;
+    const std::shared_ptr<Client> keep = it->second;
+    keep->resume_posted = false;
+    Pump(keep.get());
+  });
+}
+
+void IpcServer::Remove(Client* client) {
+  if (std::exchange(client->removed, true)) return;
+  client->connection.Close();
+  shares_.RemoveConnection(std::exchange(client->share, nullptr), client->id);
+  stats_.input_bytes -= std::exchange(client->counted_input, 0);
+  stats_.output_bytes -= std::exchange(client->counted_output, 0);
+  const auto it = clients_.find(client->id);
+  CHECK(it != clients_.end());
+  loop_->Dispose(std::move(it->second));
+  clients_.erase(it);
+  stats_.connections = clients_.size();
+}
+
+void IpcServer::Send(Client* client, std::string_view bytes) {
+  client->connection.Send(bytes);
+  CountOutput(client);
+  if (stats_.output_bytes > options_.max_total_output_bytes) BoundOutput();
+}
+
+void IpcServer::SendAnswer(Client* client) {
+  // A handler may answer at once, while the session still has the end of the set-up.
+  if (const std::string before = client->session.TakeOutput(); !before.empty()) {
+    client->connection.Send(before);
+  }
+  client->session.Protect(&scratch_);
+  Send(client, scratch_);
+  if (client->session.closing()) client->connection.CloseAfterFlush();
+  Answered(client);
+}
+
+std::shared_ptr<IpcServer::Client> IpcServer::TakeSlot(IpcHandle handle, CallIdentity* identity) {
+  const uint32_t index = static_cast<uint32_t>(handle);
+  CHECK_LT(index, slots_.size());
+  Slot& slot = slots_[index];
+  CHECK(slot.used && slot.generation == handle >> 32) << "call " << handle << " is answered twice";
+  slot.used = false;
+  ++slot.generation;
+  shares_.RemoveCall(slot.share);
+  *identity = std::move(slot.identity);
+  free_slots_.push_back(index);
+  std::shared_ptr<Client> client = std::exchange(slot.client, {}).lock();
+  if (client == nullptr || client->removed) return nullptr;
+  ++stats_.replies;
+  return client;
+}
+
+void IpcServer::Answered(Client* client) {
+  CHECK(client->calls > 0);
+  --client->calls;
+  if (!client->removed && client->connection.reading_paused() &&
+      client->connection.output_bytes() < options_.max_output_bytes) {
+    Resume(client);
+  }
+}
+
+void IpcServer::Reply(IpcHandle handle, std::optional<int64_t> state_id,
+                      const google::protobuf::MessageLite& response) {
+  CallIdentity identity;
+  const std::shared_ptr<Client> client = TakeSlot(handle, &identity);
+  if (client == nullptr) return;
+  scratch_.clear();
+  AppendSuccess(identity, state_id, response, &scratch_);
+  SendAnswer(client.get());
+}
+
+void IpcServer::Reply(IpcHandle handle, std::optional<int64_t> state_id,
+                      std::string_view response) {
+  CallIdentity identity;
+  const std::shared_ptr<Client> client = TakeSlot(handle, &identity);
+  if (client == nullptr) return;
+  scratch_.clear();
+  AppendSuccess(identity, state_id, response, &scratch_);
+  SendAnswer(client.get());
+}
+
+void IpcServer::ReplyError(IpcHandle handle, std::optional<int64_t> state_id,
+                           const IpcError& error) {
+  CallIdentity identity;
+  const std::shared_ptr<Client> client = TakeSlot(handle, &identity);
+  if (client == nullptr) return;
+  scratch_.clear();
+  AppendError(identity, state_id, error, &scratch_);
+  SendAnswer(client.get());
+  // When the client reads this, it fails all its calls. So its other calls get no answer.
+  if (error.detail >= ::hadoop::common::RpcResponseHeaderProto::FATAL_UNKNOWN) {
+    client->connection.CloseAfterFlush();
+  }
+}
+
+void IpcServer::Abandon(IpcHandle handle) {
+  CallIdentity identity;
+  const std::shared_ptr<Client> client = TakeSlot(handle, &identity);
+  if (client != nullptr) Remove(client.get());
+}
+
+void IpcServer::Sweep() {
+  const Micros now = net::EventLoop::Now();
+  const Duration idle_timeout = clients_.size() > options_.max_connections / 2
+                                    ? options_.crowded_idle_timeout
+                                    : options_.idle_timeout;
+  std::vector<std::pair<std::shared_ptr<Client>, std::string>> gone;
+  for (const auto& [id, client] : clients_) {
+    const net::Connection& connection = client->connection;
+    const auto older = [&](Micros when, Duration limit) { return now - when > limit; };
+    if (!client->session.established() && older(client->accepted, options_.setup_timeout)) {
+      ++stats_.stalled;
+      gone.emplace_back(client, "it did not finish the connection's set-up in time");
+    } else if (connection.output_bytes() > 0 &&
+               older(connection.last_sent(), options_.stall_timeout)) {
+      ++stats_.stalled;
+      gone.emplace_back(client, "it does not take its answers");
+    } else if (client->session.buffered_bytes() > 0 && !connection.reading_paused() &&
+               older(client->frame_began, options_.frame_timeout)) {
+      ++stats_.stalled;
+      gone.emplace_back(client, "it did not finish a request in time");
+    } else if (client->calls == 0 && connection.output_bytes() == 0 &&
+               older(connection.last_received(), idle_timeout)) {
+      ++stats_.idle_closed;
+      gone.emplace_back(client, "");
+    }
+  }
+  for (const auto& [client, why] : gone) {
+    if (!why.empty()) {
+      Warn(Concat("stalled ", client->address),
+           Concat("IPC connection from ", client->connection.peer(), " closed: ", why));
+    }
+    Remove(client.get());
+  }
+  sweep_timer_ = loop_->After(options_.sweep_interval, [this] { Sweep(); });
+}
+
+void IpcServer::Warn(std::string_view key, std::string_view text) {
+  if (const auto more = log_limit_.Admit(key, net::EventLoop::Now()))
+    spdlog::warn(Concat(text, *more));
+}
+
+}  // namespace jfs::rpc

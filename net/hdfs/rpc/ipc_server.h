@@ -1,0 +1,215 @@
+#ifndef NET_HDFS_RPC_IPC_SERVER_H_
+#define NET_HDFS_RPC_IPC_SERVER_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "google/protobuf/message_lite.h"
+
+#include "net/connection.h"
+#include "net/event_loop.h"
+#include "net/hdfs/rpc/address_shares.h"
+#include "net/hdfs/rpc/ipc_message.h"
+#include "net/hdfs/rpc/ipc_session.h"
+#include "net/log_limit.h"
+#include "net/lookup_threads.h"
+#include "net/socket.h"
+#include "os/unique_fd.h"
+
+namespace jfs::rpc {
+
+// Identifies one call that waits for its answer. Unique within one run of the server.
+using IpcHandle = uint64_t;
+
+struct IncomingCall {
+  IpcHandle handle = 0;
+  uint32_t listener = 0;                         // the tag given to Listen
+  IpcCall& call;                                 // the handler may move out of it
+  const std::string& user;                       // whose rights count
+  const std::string& address;                    // of the client, numeric, without port
+  std::shared_ptr<const Login> login = nullptr;  // as in IpcSession
+};
+
+class CallHandler {
+ public:
+  virtual ~CallHandler() = default;
+  // Handles one call. The handler must answer it exactly once with a Reply function of IpcPorts,
+  // now or later, even if the client has gone. The references are valid only during this function.
+  virtual void OnCall(const IncomingCall& call) = 0;
+};
+
+struct IpcStats {
+  size_t connections = 0;
+  uint64_t accepted = 0, refused = 0, calls = 0, replies = 0;
+  uint64_t protocol_errors = 0, stalled = 0, idle_closed = 0, read_pauses = 0;
+  uint64_t hoarders_closed = 0;  // closed because the total was too large
+  size_t input_bytes = 0, output_bytes = 0;
+
+  IpcStats& operator+=(const IpcStats& other);
+};
+
+// The ports for clients, as their handler sees them. IpcServer serves them in the handler's thread,
+// and IpcThreads in others.
+class IpcPorts {
+ public:
+  virtual ~IpcPorts() = default;
+
+  // Opens one more port. Its calls carry `tag`.
+  virtual absl::Status Listen(const net::HostPort& where, uint32_t tag) = 0;
+  // Returns the port for `tag`, also if Listen was called with port 0. REQUIRES: Listen(tag)
+  // succeeded.
+  virtual uint16_t port(uint32_t tag) const = 0;
+  // Accepts no new connections from now on.
+  virtual void StopListening() = 0;
+
+  // `state_id` is the log position that the answer reflects.
+  virtual void Reply(IpcHandle handle, std::optional<int64_t> state_id,
+                     std::string_view response) = 0;
+  virtual void ReplyError(IpcHandle handle, std::optional<int64_t> state_id,
+                          const IpcError& error) = 0;
+  // Closes the client's connection without an answer. For calls whose outcome is unknown.
+  virtual void Abandon(IpcHandle handle) = 0;
+
+  virtual IpcStats stats() const = 0;
+};
+
+// Server for Hadoop IPC clients. It does the protocol's set-up with each client and passes calls to
+// one handler. Answers may come in any order. Lives on the loop's thread.
+//
+// `Options` limits connections, and calls and unsent bytes per connection. It also limits the total
+// of unsent bytes and of unfinished frames.
+// - A connection above the limit replaces one of the address that has most. If its own address has
+//   about as many, it gets a RetriableException, so Hadoop's clients try again.
+// - A client with too many calls or unsent bytes is not read until it has caught up.
+// - A client that stalls is closed.
+// - If all clients together hold too much, the one that holds most is closed.
+class IpcServer : public IpcPorts {
+ public:
+  struct Options {
+    IpcLimits limits;
+    std::shared_ptr<const LoginService> kerberos = nullptr;  // null: clients say who they are
+    size_t max_login_steps = 1024;  // that wait for their thread; further clients must try again
+    size_t max_connections = 20'000;
+    size_t max_calls_per_connection = 512;  // delivered and not yet answered
+    // Above this, each connection of an address gets one call at a time.
+    size_t max_calls_per_address = 2048;
+    size_t max_output_bytes = 4 << 20;  // per connection, before reading pauses
+    // For all connections together. Above this, the connection that holds most is closed, not the
+    // newest.
+    size_t max_total_output_bytes = 512 << 20;
+    size_t max_total_input_bytes = 256 << 20;  // the same for unfinished frames
+    Duration setup_timeout = 20 * kSecond;     // from accept to the connection context
+    Duration frame_timeout = 60 * kSecond;     // for a whole frame, from its first byte
+    Duration stall_timeout = 60 * kSecond;     // without taking any of its answers
+    Duration idle_timeout = 3600 * kSecond;    // nothing at all
+    // Replaces idle_timeout while more than half of max_connections are open.
+    Duration crowded_idle_timeout = 20 * kSecond;
+    Duration sweep_interval = 5 * kSecond;  // how often the timeouts above are checked
+    int keepalive_idle_seconds = 60;
+    int user_timeout_millis = 60'000;
+  };
+
+  // A connection that nobody serves yet.
+  struct Accepted {
+    os::UniqueFd fd;
+    net::Endpoint peer;
+    uint32_t tag = 0;
+  };
+
+  // `loop` and `handler` must outlive the server. Also sends the messages of protobuf to our log,
+  // for the whole process.
+  IpcServer(net::EventLoop* loop, CallHandler* handler, Options options);
+  ~IpcServer() override;
+  IpcServer(const IpcServer&) = delete;
+  IpcServer& operator=(const IpcServer&) = delete;
+
+  // IpcPorts
+  absl::Status Listen(const net::HostPort& where, uint32_t tag) override;
+  uint16_t port(uint32_t tag) const override;
+  void StopListening() override;
+  void Reply(IpcHandle handle, std::optional<int64_t> state_id, std::string_view response) override;
+  void ReplyError(IpcHandle handle, std::optional<int64_t> state_id,
+                  const IpcError& error) override;
+  void Abandon(IpcHandle handle) override;
+  IpcStats stats() const override { return stats_; }
+
+  void Reply(IpcHandle handle, std::optional<int64_t> state_id,
+             const google::protobuf::MessageLite& response);
+
+  // From now on, this server gives new connections to `take`, and does not serve them.
+  void PassConnectionsTo(std::function<void(Accepted)> take) { take_ = std::move(take); }
+  // Serves a connection that another server has accepted.
+  void Adopt(Accepted accepted);
+
+ private:
+  class Listener;
+  class Client;
+  friend class Client;
+  struct Slot {
+    uint32_t generation = 0;
+    bool used = false;
+    std::weak_ptr<Client> client;
+    AddressShares::Share* share = nullptr;
+    CallIdentity identity;
+  };
+
+  void Accept(Listener* listener);
+  // Closes a connection for one from `address`, if that is fair. Returns whether it did.
+  bool MakeRoomFor(const std::string& address);
+  // Tells a new client that there is no room for it, and closes.
+  static void TurnAway(os::UniqueFd fd, size_t connections);
+  void Pump(Client* client);
+  void Resume(Client* client);
+  // Runs the step that the login of a client needs, if there is one.
+  void StepLogin(Client* client);
+  void Remove(Client* client);
+  void Send(Client* client, std::string_view bytes);
+  // Sends the answer in scratch_.
+  void SendAnswer(Client* client);
+  // Frees the slot. Returns null if the client has gone. CHECKs that the handle is open: every call
+  // is answered once.
+  std::shared_ptr<Client> TakeSlot(IpcHandle handle, CallIdentity* identity);
+  void Answered(Client* client);
+  // Close the clients that hold most, until the total is within its limit.
+  void BoundInput();
+  void BoundOutput();
+  void CountOutput(Client* client);
+  void Sweep();
+  void Warn(std::string_view key, std::string_view text);
+
+  net::EventLoop* const loop_;
+  CallHandler* const handler_;
+  const Options options_;
+  std::vector<std::unique_ptr<Listener>> listeners_;
+  std::function<void(Accepted)> take_ = [this](Accepted accepted) { Adopt(std::move(accepted)); };
+  std::map<uint64_t, std::shared_ptr<Client>> clients_;
+  uint64_t next_client_ = 1;
+  AddressShares shares_;
+  std::vector<Slot> slots_;
+  std::vector<uint32_t> free_slots_;
+  net::EventLoop::TimerId sweep_timer_;
+  net::LogLimit log_limit_{30 * kSecond};
+  IpcStats stats_;
+  std::string scratch_;
+  struct LoginQueue {
+    const size_t most_threads;
+    std::optional<net::LookupThreads> threads = {};  // from the first login on
+    size_t steps = 0;
+  };
+  // The check of a token waits for the namespace. Tickets must not wait behind it.
+  LoginQueue tickets_{1}, tokens_{4};
+  // Tasks that were posted to the loop run only while this is true.
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace jfs::rpc
+
+#endif  // NET_HDFS_RPC_IPC_SERVER_H_

@@ -1,0 +1,51 @@
+#ifndef NET_HDFS_TRANSFER_LOGIN_H_
+#define NET_HDFS_TRANSFER_LOGIN_H_
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "absl/status/statusor.h"
+
+#include "net/hdfs/transfer/guarded_bytes.h"
+#include "net/security/sasl.h"
+
+// The login that may come before the first operation of a connection. The client proves with
+// DIGEST-MD5 that it has a block token or an encryption key. With privacy, the server then sends
+// keys for AES, if the client asks for that.
+namespace jfs::transfer {
+
+// A client begins its login with these bytes.
+inline constexpr std::string_view kLoginMark = "\xde\xad\xbe\xef";
+
+// One side of a login, as a state machine over bytes.
+class Login {
+ public:
+  virtual ~Login() = default;
+
+  // Takes complete messages off the front of *in, and appends answers to *out. Returns whether the
+  // login is done. Send *out also after an error: it tells the other side why.
+  virtual absl::StatusOr<bool> Advance(std::string_view* in, std::string* out) = 0;
+
+  // Returns what guards the rest of the connection, or null for nothing. Call it once, at the end.
+  std::unique_ptr<GuardedBytes> TakeGuard() { return std::move(guard_); }
+
+ protected:
+  std::unique_ptr<GuardedBytes> guard_;
+};
+
+// Returns the server's side, for the bytes after kLoginMark. `find_password` gets the user of SASL.
+// Its error NotFound tells the client to fetch another token or key.
+std::unique_ptr<Login> AcceptLogin(
+    security::Protections offered,
+    std::function<absl::StatusOr<std::string>(const std::string& user)> find_password);
+
+// Returns the client's side, for a block token. It sends kLoginMark, too. FailedPrecondition means
+// that the server refuses.
+std::unique_ptr<Login> StartLogin(const std::string& identifier, const std::string& password);
+
+}  // namespace jfs::transfer
+
+#endif  // NET_HDFS_TRANSFER_LOGIN_H_

@@ -1,0 +1,27 @@
+#include "os/system_names.h"
+
+#include <string>
+#include <vector>
+
+#include "gtest/gtest.h"
+
+namespace jfs::os {
+namespace {
+
+TEST(SystemGroups, RootIsInRootAndStrangersAreInNothing) {
+  const absl::StatusOr<std::vector<std::string>> root = SystemGroups("root");
+  ASSERT_TRUE(root.ok()) << root.status();
+  ASSERT_FALSE(root->empty());
+  EXPECT_EQ(root->front(), "root");
+  const absl::StatusOr<std::vector<std::string>> stranger = SystemGroups("no such user here");
+  ASSERT_TRUE(stranger.ok()) << stranger.status();
+  EXPECT_TRUE(stranger->empty());
+}
+
+TEST(SystemNames, ThisProcessHasAUserOnAMachine) {
+  EXPECT_FALSE(ProcessUser().empty());
+  EXPECT_FALSE(MachineName().empty());
+}
+
+}  // namespace
+}  // namespace jfs::os

@@ -1,0 +1,148 @@
+#include "server/daemon/command_line.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/base/version.h"
+
+namespace jfs::daemon {
+namespace {
+
+// Returns the lines of --help about keys that contain the name of a namespace.
+std::string DescribeFields(std::span<const NamespaceField> fields) {
+  std::vector<std::pair<std::string, std::string_view>> lines;
+  size_t width = 0;
+  for (const NamespaceField& field : fields) {
+    lines.emplace_back(Concat("  --", NamespaceKeyOf("NAME", field.name), " ", field.value, " "),
+                       field.help);
+    width = std::max(width, lines.back().first.size());
+  }
+  std::string out;
+  for (auto& [flag, help] : lines) {
+    flag.resize(width, ' ');
+    out += Concat(flag, help, "\n");
+  }
+  return out;
+}
+
+}  // namespace
+
+absl::StatusOr<CommandLine> ParseCommandLine(const ProgramInfo& program, int argc,
+                                             const char* const* argv) {
+  CommandLine out;
+  out.config_file = program.config_file;
+  CLI::App app{std::string(program.description)};
+  CLI::Option* const conf =
+      app.add_option("--conf", out.config_file, "Configuration file of key=value lines")
+          ->capture_default_str();
+  app.set_version_flag("--version", Concat(program.name, " of ", kProject, " ", kVersion));
+  bool check = false;
+  app.add_flag("--check-config", check, "Only check the configuration");
+  std::string task_value;
+  std::vector<CLI::Option*> tasks;
+  for (const TaskInfo& task : program.tasks) {
+    const std::string flag = Concat("--", task.name);
+    const std::string help(task.help);
+    tasks.push_back(
+        task.value.empty()
+            ? app.add_flag(flag, help)
+            : app.add_option(flag, task_value, help)->type_name(std::string(task.value)));
+  }
+  // Keys that contain the name of a namespace or a user cannot be listed here. They are found among
+  // the remaining arguments.
+  app.allow_extras();
+  std::map<std::string, std::string> values;
+  std::vector<std::pair<std::string, CLI::Option*>> options;
+  for (const KeyInfo& info : program.keys.keys) {
+    const std::string key(info.name);
+    std::string help(info.help);
+    if (!info.default_value.empty()) help += Concat(" [", info.default_value, "]");
+    options.emplace_back(key,
+                         app.add_option("--" + key, values[key], help)->group("Keys of the file"));
+  }
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::CallForHelp&) {
+    out.action = CommandLine::Action::kPrint;
+    out.text = app.help() + DescribeFields(program.keys.namespace_fields);
+    return out;
+  } catch (const CLI::CallForVersion& version) {
+    out.action = CommandLine::Action::kPrint;
+    out.text = Concat(version.what(), "\n");
+    return out;
+  } catch (const CLI::ParseError& error) {
+    return absl::InvalidArgumentError(Concat("command line: ", error.what()));
+  }
+  out.config_file_given = conf->count() > 0;
+  if (check) out.action = CommandLine::Action::kCheck;
+  for (size_t i = 0; i < tasks.size(); ++i) {
+    if (tasks[i]->count() == 0) continue;
+    if (out.action != CommandLine::Action::kRun) {
+      return absl::InvalidArgumentError(Concat("command line: --", program.tasks[i].name,
+                                               " cannot be combined with ",
+                                               check ? "--check-config" : Concat("--", out.task)));
+    }
+    out.action = CommandLine::Action::kTask;
+    out.task = program.tasks[i].name;
+    out.task_value = task_value;
+  }
+  constexpr char kSource[] = "command line";
+  for (const auto& [key, option] : options) {
+    if (option->count() > 0) out.settings.emplace(key, Setting{values[key], kSource});
+  }
+  const std::vector<std::string> extras = app.remaining();
+  for (size_t i = 0; i < extras.size(); ++i) {
+    std::string_view flag = extras[i];
+    const auto unknown = [&](std::string_view key) {
+      const std::string nearest = program.keys.Nearest(key);
+      return absl::InvalidArgumentError(Concat(
+          "command line: --", ShownKey(key), ": there is no such flag",
+          nearest.empty() ? "; --help lists them all" : Concat("; did you mean --", nearest, "?")));
+    };
+    if (!flag.starts_with("--")) {
+      // Do not repeat it: it may be the value of a flag, and a secret.
+      return absl::InvalidArgumentError(
+          "command line: there is an argument without a flag; --help lists all flags");
+    }
+    flag.remove_prefix(2);
+    const size_t equals = flag.find('=');
+    const std::string key(flag.substr(0, equals));
+    if (!program.keys.Knows(key)) return unknown(key);
+    std::string value;
+    if (equals != std::string_view::npos) {
+      value = std::string(flag.substr(equals + 1));
+    } else if (i + 1 < extras.size()) {
+      value = extras[++i];
+    } else {
+      return absl::InvalidArgumentError(Concat("command line: --", key, ": its value is missing"));
+    }
+    out.settings.insert_or_assign(key, Setting{std::move(value), kSource});
+  }
+  return out;
+}
+
+absl::StatusOr<Settings> LoadSettings(const CommandLine& command_line, const KeyTable& keys,
+                                      Settings* left_out) {
+  Settings out;
+  const absl::StatusOr<std::string> content = ReadConfigFile(command_line.config_file);
+  if (content.ok()) {
+    JFS_ASSIGN_OR_RETURN(out, ParseFile(command_line.config_file, *content, keys, left_out));
+  } else if (!absl::IsNotFound(content.status())) {
+    return content.status();
+  } else if (command_line.config_file_given || command_line.settings.empty()) {
+    return absl::NotFoundError(Concat("cannot open the configuration file ",
+                                      command_line.config_file,
+                                      ": name it with --conf FILE, or give its keys as flags"));
+  }
+  for (const auto& [key, setting] : command_line.settings) out.insert_or_assign(key, setting);
+  return out;
+}
+
+}  // namespace jfs::daemon

@@ -1,0 +1,59 @@
+#ifndef SERVER_DAEMON_KERBEROS_SETTINGS_H_
+#define SERVER_DAEMON_KERBEROS_SETTINGS_H_
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+
+#include "net/security/kerberos.h"
+#include "net/security/principal_rules.h"
+#include "server/daemon/config_reader.h"
+#include "server/daemon/key_table.h"
+
+// The keys about Kerberos that masters, data servers and jindo share. docs/kerberos.md explains
+// them.
+namespace jfs::daemon {
+
+inline constexpr KeyInfo kAuthentication = {
+    "hadoop.security.authentication", "simple",
+    "simple: the masters believe the name that a client says; kerberos: clients prove it"};
+inline constexpr KeyInfo kMastersPrincipal = {
+    "dfs.namenode.kerberos.principal", "",
+    "principal of the masters, such as hdfs/_HOST@EXAMPLE.COM"};
+inline constexpr KeyInfo kRpcProtection = {
+    "hadoop.rpc.protection", "authentication",
+    "with Kerberos, how calls to masters may travel: one or more of authentication, integrity "
+    "(signed) and privacy (encrypted)"};
+inline constexpr KeyInfo kAuthToLocal = {
+    "hadoop.security.auth_to_local", "DEFAULT",
+    "rules that turn principals into users, with blanks between them"};
+
+inline constexpr KeyInfo kEncryptData = {
+    "dfs.encrypt.data.transfer", "false",
+    "with Kerberos, blocks travel only encrypted; the same on masters and data servers"};
+
+// Returns the error for a key that is set, but would guard nothing.
+absl::Status RefuseWithoutKerberos(const ConfigReader& reader, std::string_view key);
+absl::StatusOr<bool> ReadEncryptsData(const ConfigReader& reader, bool has_kerberos);
+
+// Returns how to log in at the masters, without a keytab. Returns nothing for `simple`. Reads no
+// file.
+absl::StatusOr<std::optional<security::KerberosClient>> ReadKerberosClient(
+    const ConfigReader& reader);
+
+// Reads two keys that are both needed. The principal may have the part _HOST. Reads no file.
+absl::StatusOr<security::Keytab> ReadKeytab(const ConfigReader& reader,
+                                            std::string_view principal_key,
+                                            std::string_view path_key);
+
+// Fills `host` into the principal, and checks that the file has its key.
+absl::Status PrepareKeytab(const ConfigReader& reader, std::string_view path_key,
+                           const std::string& host, security::Keytab* keytab);
+
+absl::StatusOr<security::PrincipalRules> ReadPrincipalRules(const ConfigReader& reader);
+
+}  // namespace jfs::daemon
+
+#endif  // SERVER_DAEMON_KERBEROS_SETTINGS_H_

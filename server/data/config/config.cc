@@ -1,0 +1,266 @@
+#include "server/data/config/config.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/s3/place.h"
+#include "server/daemon/config_reader.h"
+#include "server/daemon/kerberos_settings.h"
+
+namespace jfs::data_server {
+namespace {
+
+using daemon::ConfigReader;
+using daemon::NamespaceKeyOf;
+
+constexpr char kMasters[] = "storage.namespace.rpc.address";
+constexpr char kDataPort[] = "storage.rpc.port";
+constexpr char kIpcPort[] = "storage.ipc.port";
+constexpr char kHttpPort[] = "storage.http.port";
+constexpr char kAdvertisedAddress[] = "storage.advertised-address";
+constexpr char kAdvertisedHostname[] = "storage.advertised-hostname";
+constexpr char kStagingDirs[] = "storage.temp-data-dirs";
+
+absl::Status ReadMasters(const ConfigReader& reader, Config* out) {
+  if (reader.Text(kMasters).empty()) {
+    return reader.Error(kMasters,
+                        "is needed: list the client addresses of all masters, e.g. "
+                        "emr-header-1:8101,emr-header-2:8101,emr-header-3:8101");
+  }
+  for (const std::string& entry : daemon::Split(reader.Text(kMasters), ',')) {
+    absl::StatusOr<net::HostPort> master = net::ParseHostPort(entry);
+    if (!master.ok()) return reader.Error(kMasters, MessageOf(master.status()));
+    if (master->port == 0) return reader.Error(kMasters, Concat("'", entry, "' has port 0"));
+    if (std::find(out->masters.begin(), out->masters.end(), *master) != out->masters.end()) {
+      return reader.Error(kMasters, Concat(master->ToString(), " is in it twice"));
+    }
+    out->masters.push_back(*std::move(master));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ReadDataProtections(const ConfigReader& reader, Config* out) {
+  constexpr char kProtection[] = "dfs.data.transfer.protection";
+  if (const std::string text = reader.Text(kProtection); !text.empty()) {
+    if (!out->kerberos) return daemon::RefuseWithoutKerberos(reader, kProtection);
+    const auto protections = security::ParseProtections(text);
+    if (!protections.ok()) return reader.Error(kProtection, MessageOf(protections.status()));
+    out->data_protections = *protections;
+  }
+  JFS_ASSIGN_OR_RETURN(const bool encrypts,
+                       daemon::ReadEncryptsData(reader, out->kerberos.has_value()));
+  if (encrypts) out->data_protections = security::kPrivacy;
+  return absl::OkStatus();
+}
+
+absl::Status ReadPorts(const ConfigReader& reader, Config* out) {
+  JFS_RETURN_IF_ERROR(reader.Port(kDataPort, &out->data_port));
+  JFS_RETURN_IF_ERROR(reader.Port(kIpcPort, &out->ipc_port));
+  JFS_RETURN_IF_ERROR(reader.Port(kHttpPort, &out->http_port));
+  return reader.CheckPortsDiffer(
+      {{kDataPort, out->data_port}, {kIpcPort, out->ipc_port}, {kHttpPort, out->http_port}});
+}
+
+// Reads what clients are told about this server.
+absl::Status ReadAdvertised(const ConfigReader& reader, std::string_view machine_name,
+                            Config* out) {
+  out->advertised_address = reader.Text(kAdvertisedAddress);
+  if (!out->advertised_address.empty()) {
+    const auto endpoint = net::ResolveNumeric({.host = out->advertised_address, .port = 1});
+    if (!endpoint.ok()) {
+      return reader.Error(kAdvertisedAddress,
+                          Concat("'", out->advertised_address,
+                                 "' is not a numeric address such as 10.0.0.5: give one, or put a "
+                                 "name into ",
+                                 kAdvertisedHostname));
+    }
+    out->advertised_address = endpoint->Host();
+    if (out->advertised_address == "0.0.0.0" || out->advertised_address == "::") {
+      return reader.Error(kAdvertisedAddress,
+                          Concat("clients cannot connect to ", out->advertised_address,
+                                 ": give the address of this machine, or remove this line"));
+    }
+  }
+  out->host_name = reader.Text(kAdvertisedHostname);
+  if (out->host_name.empty()) out->host_name = machine_name;
+  // Clients put the name and a port together.
+  if (!net::ParseHostPort(Concat(out->host_name, ":1")).ok()) {
+    return reader.Error(kAdvertisedHostname,
+                        Concat("'", out->host_name, "' is not the name of a host: give one"));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ReadStagingDirs(const ConfigReader& reader, Config* out) {
+  // The files of JindoFS often name only these. The cache can share them: its files have no names.
+  const char* const key = reader.Has(kStagingDirs) ? kStagingDirs : "storage.data-dirs";
+  const std::string text = reader.Text(key);
+  if (text.empty()) {
+    return reader.Error(kStagingDirs,
+                        "is needed: list local directories for blocks that are being written, e.g. "
+                        "/mnt/disk1/staging,/mnt/disk2/staging");
+  }
+  std::set<std::filesystem::path> seen;
+  for (std::string& directory : daemon::Split(text, ',')) {
+    if (directory.empty()) {
+      return reader.Error(key, Concat("'", text, "' has an empty entry: remove a comma"));
+    }
+    // The same directory may be written as "a", "./a" and "a/".
+    if (!seen.insert((std::filesystem::path(directory) / "").lexically_normal()).second) {
+      return reader.Error(key, Concat(directory, " is in it twice"));
+    }
+    out->staging_dirs.push_back(std::move(directory));
+  }
+  return absl::OkStatus();
+}
+
+// Whether `text` can be part of an HTTP header.
+bool FitsIntoHeader(std::string_view text) {
+  return std::all_of(text.begin(), text.end(), [](char c) { return c > 0x20 && c < 0x7f; });
+}
+
+absl::Status CheckDirectory(const ConfigReader& reader, const NamespaceStore& store) {
+  const std::string_view path = std::string_view(store.uri).substr(sizeof "file://" - 1);
+  if (!path.starts_with('/') || path.find_first_not_of('/') == std::string_view::npos) {
+    return reader.Error(NamespaceKeyOf(store.name, "oss.uri"),
+                        Concat("'", store.uri,
+                               "' does not name a directory from the root on, as in "
+                               "file:///mnt/share/blocks"));
+  }
+  for (const char* const field :
+       {"oss.endpoint", "oss.region", "oss.access.key", "oss.access.secret", "oss.ca-file"}) {
+    const std::string key = NamespaceKeyOf(store.name, field);
+    if (!reader.Text(key).empty()) {
+      return reader.Error(key,
+                          "is only for s3:// and oss://, but the blocks of this namespace are in a "
+                          "directory: remove this line");
+    }
+  }
+  return absl::OkStatus();
+}
+
+// Errors never repeat the access key or its secret.
+absl::Status CheckBucket(const ConfigReader& reader, const NamespaceStore& store) {
+  const std::string uri_key = NamespaceKeyOf(store.name, "oss.uri");
+  const std::string endpoint_key = NamespaceKeyOf(store.name, "oss.endpoint");
+  const std::string id_key = NamespaceKeyOf(store.name, "oss.access.key");
+  const std::string secret_key = NamespaceKeyOf(store.name, "oss.access.secret");
+  // Some programs take oss://ID:SECRET@BUCKET, and a secret may contain a '/'.
+  for (const auto& [key, value] : {std::pair(uri_key, store.uri), {endpoint_key, store.endpoint}}) {
+    if (value.find('@') != std::string::npos) {
+      return reader.Error(key, Concat("cannot have an '@' in it: put the access key into ", id_key,
+                                      " and ", secret_key));
+    }
+  }
+  for (const auto& [key, value] :
+       {std::pair(id_key, store.access_key), {secret_key, store.access_secret}}) {
+    if (value.empty()) {
+      return reader.Error(key,
+                          "is needed, because the blocks of this namespace are in a bucket: set it "
+                          "to that of an access key for the bucket");
+    }
+  }
+  const std::string bucket = store.uri.substr(0, store.uri.find('/', store.uri.find("://") + 3));
+  for (const auto& [key, value] : {std::pair(uri_key, bucket),
+                                   {endpoint_key, store.endpoint},
+                                   {NamespaceKeyOf(store.name, "oss.region"), store.region},
+                                   {id_key, store.access_key}}) {
+    if (!FitsIntoHeader(value)) {
+      return reader.Error(
+          key, "has a blank or another character in it that it cannot have: copy it again");
+    }
+  }
+  const auto find = [&](const std::string& endpoint) {
+    return s3::FindPlace({.uri = store.uri, .endpoint = endpoint, .region = store.region}).status();
+  };
+  const absl::Status found = find(store.endpoint);
+  if (found.ok()) return found;
+  const bool wrong_endpoint = !store.endpoint.empty() && find("https://localhost").ok();
+  return reader.Error(wrong_endpoint ? endpoint_key : uri_key, MessageOf(found));
+}
+
+absl::Status ReadNamespaces(const ConfigReader& reader, Config* out) {
+  std::vector<std::string> names;
+  JFS_RETURN_IF_ERROR(reader.NamespaceNames(&names));
+  JFS_RETURN_IF_ERROR(reader.CheckNamespaceKeys(names));
+  for (const std::string& name : names) {
+    const auto text = [&](std::string_view field) {
+      return reader.Text(NamespaceKeyOf(name, field));
+    };
+    NamespaceStore store{.name = name,
+                         .uri = text("oss.uri"),
+                         .endpoint = text("oss.endpoint"),
+                         .region = text("oss.region"),
+                         .access_key = text("oss.access.key"),
+                         .access_secret = text("oss.access.secret"),
+                         .ca_file = text("oss.ca-file")};
+    if (store.uri.starts_with("file://")) {
+      JFS_RETURN_IF_ERROR(CheckDirectory(reader, store));
+    } else if (store.uri.starts_with("s3://") || store.uri.starts_with("oss://")) {
+      JFS_RETURN_IF_ERROR(CheckBucket(reader, store));
+    } else {
+      // The text may contain a user and a password.
+      return reader.Error(NamespaceKeyOf(name, "oss.uri"),
+                          Concat(store.uri.empty() ? "is needed" : "is no place for blocks",
+                                 ": give s3://BUCKET/DIRECTORY, oss://BUCKET.ENDPOINT/DIRECTORY or "
+                                 "file:///DIRECTORY"));
+    }
+    out->namespaces.push_back(std::move(store));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ReadNodeOptions(const ConfigReader& reader, blocks::DataNodeOptions* out) {
+  constexpr uint64_t kAny = uint64_t{1} << 50;
+  const auto read_time = [&](const char* key, uint64_t least, Duration unit, Duration* time) {
+    uint64_t count = 0;
+    absl::Status status = reader.Number(key, least, 1'000'000, &count);
+    *time = count * unit;
+    return status;
+  };
+  JFS_RETURN_IF_ERROR(reader.Number("storage.disk.reserve-bytes", 0, kAny, &out->reserve_bytes));
+  JFS_RETURN_IF_ERROR(
+      read_time("storage.pipeline.timeout-seconds", 1, kSecond, &out->pipeline_timeout));
+  JFS_RETURN_IF_ERROR(read_time("storage.gc.interval-seconds", 1, kSecond, &out->gc_interval));
+  JFS_RETURN_IF_ERROR(
+      read_time("storage.replica-cleanup.seconds", 1, kSecond, &out->cleanup_interval));
+  JFS_RETURN_IF_ERROR(
+      reader.Number("storage.scrub.bytes-per-second", 0, kAny, &out->scrub_bytes_per_second));
+  JFS_RETURN_IF_ERROR(read_time("storage.scrub.pause-seconds", 1, kSecond, &out->scrub_pause));
+  JFS_RETURN_IF_ERROR(
+      read_time("storage.orphan-search.hours", 0, 3600 * kSecond, &out->orphan_interval));
+  return reader.Bool("storage.orphan-search.delete", &out->deletes_orphans);
+}
+
+}  // namespace
+
+absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_view machine_name) {
+  const ConfigReader reader(settings, kStoraged.keys);
+  JFS_RETURN_IF_ERROR(reader.CheckKeys());
+  Config out;
+  JFS_RETURN_IF_ERROR(ReadMasters(reader, &out));
+  JFS_ASSIGN_OR_RETURN(out.kerberos, daemon::ReadKerberosClient(reader));
+  if (out.kerberos.has_value()) {
+    JFS_ASSIGN_OR_RETURN(out.kerberos->own,
+                         daemon::ReadKeytab(reader, "dfs.datanode.kerberos.principal", kKeytabKey));
+  }
+  JFS_RETURN_IF_ERROR(ReadDataProtections(reader, &out));
+  out.bind_host = reader.Text("storage.bind-host");
+  JFS_RETURN_IF_ERROR(ReadPorts(reader, &out));
+  JFS_RETURN_IF_ERROR(ReadAdvertised(reader, machine_name, &out));
+  JFS_RETURN_IF_ERROR(ReadStagingDirs(reader, &out));
+  JFS_RETURN_IF_ERROR(ReadCacheDirs(reader, &out));
+  JFS_RETURN_IF_ERROR(ReadNamespaces(reader, &out));
+  JFS_RETURN_IF_ERROR(ReadNodeOptions(reader, &out.node));
+  uint64_t connections = 0;
+  JFS_RETURN_IF_ERROR(reader.Number("storage.max-connections", 1, 1'000'000, &connections));
+  out.max_connections = static_cast<uint32_t>(connections);
+  JFS_RETURN_IF_ERROR(reader.LogLevel("storage.log.level", &out.log_level));
+  return out;
+}
+
+}  // namespace jfs::data_server

@@ -1,0 +1,119 @@
+#include "server/data/data_server.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "net/socket.h"
+#include "os/system_names.h"
+#include "server/data/status_page.h"
+#include "server/data/stores.h"
+#include "spdlog/spdlog.h"
+
+namespace jfs::data_server {
+namespace {
+
+constexpr Duration kPublishEvery = kSecond;
+// A block that is being stored takes less than its client waits.
+constexpr Duration kDrainTimeout = 60 * kSecond;
+// Background work can be cut off at any point.
+constexpr Duration kTaskTimeout = 5 * kSecond;
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<DataServer>> DataServer::Create(const Config& config,
+                                                               net::EventLoop* loop) {
+  std::unique_ptr<DataServer> server(new DataServer(config, loop));
+  JFS_RETURN_IF_ERROR(server->Open(config));
+  return server;
+}
+
+absl::Status DataServer::OpenNode(const Config& config, const rpc::IpcClient::Options& masters) {
+  Parts& parts = *parts_;
+  std::vector<blocks::Disk*> disks;
+  for (const std::string& directory : config.staging_dirs) {
+    JFS_ASSIGN_OR_RETURN(parts.disks.emplace_back(), PosixDisk::Lock(directory));
+    disks.push_back(parts.disks.back().get());
+  }
+  if (std::any_of(config.namespaces.begin(), config.namespaces.end(), &IsBucket)) {
+    JFS_ASSIGN_OR_RETURN(parts.cache, ObjectCache::Create(config.cache_dirs));
+  }
+  JFS_ASSIGN_OR_RETURN(std::vector<blocks::StoreConfig> stores,
+                       OpenStores(config.namespaces, parts.cache.get()));
+  parts.masters = std::make_unique<MasterClient>(masters);
+  JFS_ASSIGN_OR_RETURN(parts.node, blocks::DataNode::Open(&parts.env, disks, parts.masters.get(),
+                                                          std::move(stores), config.node));
+  return absl::OkStatus();
+}
+
+absl::Status DataServer::Open(const Config& config) {
+  Parts& parts = *parts_;
+  // With Kerberos, the ticket names the user.
+  const rpc::IpcClient::Options masters{
+      .addresses = config.masters,
+      .user = config.kerberos ? "" : os::ProcessUser(),
+      .kerberos = config.kerberos ? security::StartKerberos(*config.kerberos) : nullptr};
+  net::RaiseOpenFileLimit();
+  JFS_RETURN_IF_ERROR(OpenNode(config, masters));
+  if (config.kerberos) parts.guard = std::make_shared<AccessGuard>(config.data_protections);
+  parts.services = {.node = parts.node.get(),
+                    .memory = &parts.memory,
+                    .counters = &parts.counters,
+                    .guard = parts.guard.get()};
+  JFS_RETURN_IF_ERROR(status_.Start({config.bind_host, config.http_port}));
+  ipc_ = std::make_unique<IpcPort>(parts.services, loop_, config.kerberos);
+  JFS_RETURN_IF_ERROR(ipc_->Start({config.bind_host, config.ipc_port}));
+  parts.data = std::make_unique<DataPort>(parts.services, config.max_connections);
+  JFS_RETURN_IF_ERROR(parts.data->Start({config.bind_host, config.data_port}));
+
+  heartbeats_ = std::make_unique<Heartbeats>(
+      &parts.env, masters, parts.guard.get(),
+      [node = parts.node.get(), address = config.advertised_address, name = config.host_name,
+       data = data_port(), ipc = ipc_port(), http = http_port()] {
+        blocks::DataServerInfo self = node->Describe();
+        self.address = address;
+        self.host_name = name;
+        self.data_port = data;
+        self.ipc_port = ipc;
+        self.http_port = http;
+        return self;
+      });
+  JFS_RETURN_IF_ERROR(parts.node->Start());
+  JFS_RETURN_IF_ERROR(heartbeats_->Start());
+  Publish();
+  spdlog::info(
+      Concat("data server ", parts.node->id(), " listens for clients on port ", data_port()));
+  return absl::OkStatus();
+}
+
+DataServer::~DataServer() {
+  loop_->Cancel(timer_);
+  if (drain_.joinable()) drain_.join();
+  heartbeats_.reset();
+  ipc_.reset();
+  if (parts_->node == nullptr) return;
+  const bool clients_ended = parts_->data == nullptr || parts_->data->Stop(0);
+  if (parts_->node->Stop(kTaskTimeout) && clients_ended) return;
+  // Some threads still wait for a disk, a store or a master, and use all this. The process ends.
+  (void)parts_.release();
+}
+
+void DataServer::Drain() {
+  if (drain_.joinable()) return loop_->Stop();
+  spdlog::info("ending: blocks that are being stored are finished first");
+  parts_->node->BeginStop();
+  drain_ = std::thread([this] {
+    (void)parts_->data->Stop(kDrainTimeout);
+    heartbeats_->Stop();
+    loop_->Stop();
+  });
+}
+
+void DataServer::Publish() {
+  status_.Publish(DescribeStatus(parts_->services, parts_->env, parts_->data->connections(),
+                                 heartbeats_->masters(), parts_->cache.get()));
+  timer_ = loop_->After(kPublishEvery, [this] { Publish(); });
+}
+
+}  // namespace jfs::data_server

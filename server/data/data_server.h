@@ -1,0 +1,79 @@
+#ifndef SERVER_DATA_DATA_SERVER_H_
+#define SERVER_DATA_DATA_SERVER_H_
+
+#include <memory>
+#include <thread>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/blocks/data_node.h"
+#include "net/event_loop.h"
+#include "net/http/status_server.h"
+#include "server/daemon/program.h"
+#include "server/data/config/config.h"
+#include "server/data/heartbeats.h"
+#include "server/data/ipc_port.h"
+#include "server/data/master_client.h"
+#include "server/data/object_cache.h"
+#include "server/data/posix_disk.h"
+#include "server/data/thread_env.h"
+#include "server/data/transfer/data_port.h"
+#include "server/data/transfer/memory_budget.h"
+#include "server/data/transfer/services.h"
+
+namespace jfs::data_server {
+
+// One data server as a process: a blocks::DataNode with threads, files and ports. Each client of
+// the data port has a thread of its own. The other ports live on the loop's thread.
+class DataServer : public daemon::Daemon {
+ public:
+  // Opens directories, stores and ports. Errors name the setting, and the way out. The masters need
+  // not run yet. `loop` must outlive the server.
+  static absl::StatusOr<std::unique_ptr<DataServer>> Create(const Config& config,
+                                                            net::EventLoop* loop);
+  ~DataServer() override;
+
+  // Tells writers that the server will be back, waits for blocks that are being stored, and stops
+  // the loop.
+  void Drain() override;
+  absl::Status fatal() const override { return absl::OkStatus(); }
+
+  uint16_t data_port() const { return parts_->data->port(); }
+  uint16_t ipc_port() const { return ipc_->port(); }
+  uint16_t http_port() const { return status_.port(); }
+
+ private:
+  // What the threads of clients use. In the order in which the later ones need the earlier ones.
+  struct Parts {
+    ThreadEnv env;
+    Counters counters;
+    MemoryBudget memory{256 << 20};
+    std::vector<std::unique_ptr<PosixDisk>> disks;
+    std::unique_ptr<ObjectCache> cache;
+    std::unique_ptr<MasterClient> masters;
+    std::unique_ptr<blocks::DataNode> node;
+    std::shared_ptr<AccessGuard> guard;
+    Services services;
+    std::unique_ptr<DataPort> data;
+  };
+
+  DataServer(const Config& config, net::EventLoop* loop)
+      : loop_(loop), parts_(new Parts), status_({.guard = config.http_guard}) {}
+  absl::Status Open(const Config& config);
+  absl::Status OpenNode(const Config& config, const rpc::IpcClient::Options& masters);
+  void Publish();
+
+  net::EventLoop* const loop_;
+  std::unique_ptr<Parts> parts_;
+  net::StatusServer status_;
+  std::unique_ptr<IpcPort> ipc_;
+  std::unique_ptr<Heartbeats> heartbeats_;
+  net::EventLoop::TimerId timer_;
+  std::thread drain_;
+};
+
+}  // namespace jfs::data_server
+
+#endif  // SERVER_DATA_DATA_SERVER_H_

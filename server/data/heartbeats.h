@@ -1,0 +1,52 @@
+#ifndef SERVER_DATA_HEARTBEATS_H_
+#define SERVER_DATA_HEARTBEATS_H_
+
+#include <functional>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+
+#include "core/blocks/data_server_registry.h"
+#include "core/blocks/task_group.h"
+#include "net/hdfs/rpc/ipc_client.h"
+#include "server/data/transfer/access_guard.h"
+
+namespace jfs::data_server {
+
+// Sends heartbeats to each master, with a thread for each. Any thread may call any function.
+class Heartbeats {
+ public:
+  // `masters` is as for MasterClient. `guard` learns their block keys, and may be null. It and
+  // `env` must outlive this object.
+  Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters, AccessGuard* guard,
+             std::function<blocks::DataServerInfo()> describe);
+  ~Heartbeats() { Stop(); }
+
+  // ResourceExhausted if there are too many threads.
+  absl::Status Start();
+  // Tells the masters that this server leaves.
+  void Stop();
+
+  struct Master {
+    std::string address;
+    absl::Status status;  // of the last heartbeat
+  };
+  std::vector<Master> masters();
+
+ private:
+  void Run(size_t master);
+  absl::Status Send(const blocks::DataServerInfo& server, bool leaving, rpc::IpcClient* client);
+
+  const rpc::IpcClient::Options options_;
+  AccessGuard* const guard_;
+  const std::function<blocks::DataServerInfo()> describe_;
+  blocks::TaskGroup threads_;
+  std::mutex mutex_;  // guards the next one
+  std::vector<Master> masters_;
+};
+
+}  // namespace jfs::data_server
+
+#endif  // SERVER_DATA_HEARTBEATS_H_

@@ -1,0 +1,47 @@
+#ifndef SERVER_DATA_IPC_PORT_H_
+#define SERVER_DATA_IPC_PORT_H_
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "absl/status/status.h"
+
+#include "core/base/time.h"
+#include "net/event_loop.h"
+#include "net/hdfs/rpc/ipc_server.h"
+#include "net/lookup_threads.h"
+#include "net/security/kerberos.h"
+#include "net/socket.h"
+#include "server/data/transfer/services.h"
+
+namespace jfs::data_server {
+
+// The port for questions about blocks that are being written. Java clients ask it how many bytes a
+// reader may see (ClientDatanodeProtocol). Lives on the loop's thread.
+class IpcPort : public rpc::CallHandler {
+ public:
+  // Both must outlive the port. With `kerberos`, clients must log in, mostly with a block token.
+  IpcPort(const Services& services, net::EventLoop* loop,
+          const std::optional<security::KerberosClient>& kerberos = std::nullopt);
+
+  // Port 0 lets the kernel choose. The error names address and cause.
+  absl::Status Start(const net::HostPort& where);
+  uint16_t port() const { return server_.port(0); }
+
+  void OnCall(const rpc::IncomingCall& call) override;
+
+ private:
+  void TellVisibleLength(const rpc::IncomingCall& call);
+
+  const Services services_;
+  const Micros started_;
+  rpc::IpcServer server_;
+  // A block that was found after a restart is read before its length is known.
+  net::LookupThreads threads_;
+};
+
+}  // namespace jfs::data_server
+
+#endif  // SERVER_DATA_IPC_PORT_H_

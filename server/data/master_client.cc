@@ -1,0 +1,54 @@
+#include "server/data/master_client.h"
+
+#include <optional>
+
+#include "core/base/concat.h"
+#include "net/hdfs/rpc/ipc_message.h"
+#include "net/jindo/proto/jindo.pb.h"
+
+namespace jfs::data_server {
+namespace {
+
+// HDFS clients wait 65 s for the end of a block, and storing it takes a part of that.
+constexpr Duration kCallTimeout = 30 * kSecond;
+constexpr size_t kMostIdleClients = 32;
+
+}  // namespace
+
+MasterClient::MasterClient(rpc::IpcClient::Options options) : options_(std::move(options)) {
+  options_.give_up_after = kCallTimeout;
+}
+
+std::unique_ptr<rpc::IpcClient> MasterClient::TakeClient() {
+  const std::lock_guard lock(mutex_);
+  if (idle_.empty()) return std::make_unique<rpc::IpcClient>(options_);
+  std::unique_ptr<rpc::IpcClient> client = std::move(idle_.back());
+  idle_.pop_back();
+  return client;
+}
+
+absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRequest& request) {
+  const std::string_view method = blocks::MethodOf(request.call);
+  ::jfs::jindo::DataServerMessageProto message;
+  message.set_encoded(blocks::EncodeMasterRequest(request));
+  std::unique_ptr<rpc::IpcClient> client = TakeClient();
+  const rpc::IpcClient::Result result = client->Call(rpc::kJindoProtocol, method, message);
+  {
+    const std::lock_guard lock(mutex_);
+    if (idle_.size() < kMostIdleClients) idle_.push_back(std::move(client));
+  }
+  if (!result.status.ok()) {
+    return absl::UnavailableError(
+        Concat("no master has answered ", method, ": ", result.status.message()));
+  }
+  if (result.error.has_value()) return absl::FailedPreconditionError(result.error->message);
+  std::optional<blocks::MasterResponse> response;
+  if (message.ParseFromString(result.response)) {
+    response = blocks::DecodeMasterResponse(message.encoded());
+  }
+  if (response.has_value()) return *std::move(response);
+  return absl::UnavailableError(
+      Concat("a master has answered ", method, " in another format. Upgrade the masters first"));
+}
+
+}  // namespace jfs::data_server

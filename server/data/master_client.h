@@ -1,0 +1,32 @@
+#ifndef SERVER_DATA_MASTER_CLIENT_H_
+#define SERVER_DATA_MASTER_CLIENT_H_
+
+#include <memory>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "core/blocks/master_link.h"
+#include "net/hdfs/rpc/ipc_client.h"
+
+namespace jfs::data_server {
+
+// Calls the leader of the masters over Hadoop RPC (docs/formats/jindo-protocol.md).
+class MasterClient final : public blocks::Masters {
+ public:
+  // `options` has all masters, and a user that is a superuser for them. Its timeout is ignored.
+  explicit MasterClient(rpc::IpcClient::Options options);
+
+  absl::StatusOr<blocks::MasterResponse> Call(const blocks::MasterRequest& request) override;
+
+ private:
+  std::unique_ptr<rpc::IpcClient> TakeClient();
+
+  rpc::IpcClient::Options options_;
+  std::mutex mutex_;  // guards the next one
+  std::vector<std::unique_ptr<rpc::IpcClient>> idle_;
+};
+
+}  // namespace jfs::data_server
+
+#endif  // SERVER_DATA_MASTER_CLIENT_H_

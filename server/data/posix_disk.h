@@ -1,0 +1,43 @@
+#ifndef SERVER_DATA_POSIX_DISK_H_
+#define SERVER_DATA_POSIX_DISK_H_
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+
+#include "core/blocks/disk.h"
+#include "os/posix.h"
+#include "os/unique_fd.h"
+
+namespace jfs::data_server {
+
+// A staging directory in the local file system. It is locked as long as this object exists.
+class PosixDisk final : public blocks::Disk {
+ public:
+  // FailedPrecondition if another server has the directory.
+  static absl::StatusOr<std::unique_ptr<PosixDisk>> Lock(const std::string& path);
+
+  const std::string& path() const override { return path_; }
+  absl::StatusOr<std::unique_ptr<blocks::File>> Open(const std::string& name, Mode mode) override;
+  absl::StatusOr<std::vector<std::string>> List(const std::string& folder) override;
+  absl::Status Rename(const std::string& from, const std::string& to, Mode mode) override;
+  absl::Status Remove(const std::string& name) override;
+  absl::Status MakeFolder(const std::string& folder) override;
+  absl::Status SyncNames(const std::string& folder) override;
+  absl::StatusOr<Space> GetSpace() override;
+
+ private:
+  PosixDisk(std::string path, os::UniqueFd directory)
+      : path_(std::move(path)), directory_(std::move(directory)) {}
+  std::string PathOf(const std::string& name) const { return os::JoinPath(path_, name); }
+
+  const std::string path_;
+  const os::UniqueFd directory_;
+};
+
+}  // namespace jfs::data_server
+
+#endif  // SERVER_DATA_POSIX_DISK_H_

@@ -1,0 +1,124 @@
+#include "server/data/status_page.h"
+
+#include <utility>
+
+#include "core/base/concat.h"
+
+namespace jfs::data_server {
+namespace {
+
+using net::Count;
+using net::Gauge;
+using net::StatusSnapshot;
+using net::StatusTable;
+
+using blocks::Event;
+
+struct EventMetric {
+  Event event;
+  const char *name, *help;
+};
+constexpr EventMetric kEventMetrics[] = {
+    {Event::kBytesWritten, "jfs_data_written_bytes", "Bytes taken from writers."},
+    {Event::kBlockStored, "jfs_data_blocks_stored", "Blocks put into the block store."},
+    {Event::kBlockRecovered, "jfs_data_blocks_recovered", "Block recoveries ended by this server."},
+    {Event::kChecksumError, "jfs_data_checksum_errors", "Packets that came with wrong checksums."},
+    {Event::kWriterReplaced, "jfs_data_writers_replaced",
+     "Writers stopped by a pipeline recovery or a block recovery."},
+    {Event::kReplicaCorrupt, "jfs_data_replicas_corrupt", "Replicas found corrupt on this disk."},
+    {Event::kStoreDelegated, "jfs_data_uploads_delegated",
+     "Blocks that the next server was asked to store, because the replica here was corrupt."},
+    {Event::kReplicaTransferred, "jfs_data_replicas_transferred",
+     "Replicas copied to a server that joined a pipeline."},
+    {Event::kReplicaQuarantined, "jfs_data_replicas_quarantined", "Replicas put into lost+found."},
+    {Event::kReaderRedirected, "jfs_data_readers_redirected",
+     "Reads that went on with the object that had replaced theirs."},
+    {Event::kObjectDeleted, "jfs_data_objects_deleted", "Objects deleted from the block store."},
+    {Event::kObjectChecked, "jfs_data_objects_checked", "Objects verified in the block store."},
+    {Event::kObjectLost, "jfs_data_objects_lost", "Objects found missing or corrupt."},
+};
+static_assert(std::size(kEventMetrics) == static_cast<size_t>(Event::kCount));
+
+void MeasureBlocks(const blocks::DataServerInfo& self, StatusSnapshot* out) {
+  Gauge(out, "jfs_data_open_blocks", "Replicas of blocks that are not stored yet.",
+        self.open_blocks);
+  Gauge(out, "jfs_data_written_blocks", "Replicas that have a writer now.", self.written_blocks);
+  Gauge(out, "jfs_data_unstored_bytes", "Bytes of the replicas.", static_cast<double>(self.used));
+  Gauge(out, "jfs_data_free_bytes", "Free space for blocks that are being written.",
+        static_cast<double>(self.remaining));
+  Gauge(out, "jfs_data_lost_and_found", "Replicas in lost+found.", self.lost_and_found);
+}
+
+void DescribeVolumes(const blocks::Volumes& volumes, StatusSnapshot* out) {
+  StatusTable table{.name = "volumes", .columns = {"number", "store", "role", "state"}, .rows = {}};
+  for (const blocks::Volume* const volume : volumes.all()) {
+    const blocks::VolumeStatus status = volume->status();
+    const std::string number = std::to_string(status.number), problem = volume->problem();
+    table.rows.push_back({number, volume->config().uri, blocks::RoleName(status.role),
+                          problem.empty() ? "works" : problem});
+    Gauge(out, "jfs_data_store_readable", "1 if the block store answers, and has the volume.",
+          status.readable ? 1 : 0, {{"volume", number}});
+    Gauge(out, "jfs_data_store_writable", "1 if the last write to the block store has succeeded.",
+          status.writable ? 1 : 0, {{"volume", number}});
+  }
+  out->tables.push_back(std::move(table));
+}
+
+void MeasureWork(const Counters& counters, const ThreadEnv& env, StatusSnapshot* out) {
+  const auto count = [out](const char* name, const char* help, uint64_t value) {
+    Count(out, name, help, static_cast<double>(value));
+  };
+  count("jfs_data_connections_accepted", "Connections of clients.", counters.connections);
+  count("jfs_data_connections_refused", "Connections above storage.max-connections.",
+        counters.refused_connections);
+  count("jfs_data_clients_denied", "Connections without a valid token or login.",
+        counters.denied_clients);
+  count("jfs_data_reads", "Reads that clients began.", counters.reads);
+  count("jfs_data_reads_failed", "Reads that ended with an error.", counters.failed_reads);
+  count("jfs_data_writes", "Writes that clients began.", counters.writes);
+  count("jfs_data_writes_failed", "Writes that ended with an error.", counters.failed_writes);
+  count("jfs_data_read_bytes", "Bytes sent to readers.", counters.bytes_read);
+  for (const EventMetric& one : kEventMetrics) count(one.name, one.help, env.count(one.event));
+}
+
+}  // namespace
+
+std::shared_ptr<const net::StatusSnapshot> DescribeStatus(
+    const Services& services, const ThreadEnv& env, uint32_t connections,
+    const std::vector<Heartbeats::Master>& masters, ObjectCache* cache) {
+  auto out = std::make_shared<StatusSnapshot>();
+  const blocks::DataServerInfo self = services.node->Describe();
+  out->title = Concat("data server ", self.id);
+  out->healthy = self.healthy();
+  out->health = out->healthy ? "serves clients" : self.problem;
+  out->tables.push_back(
+      {.name = "server",
+       .columns = {"state", "connections", "open blocks", "bytes not stored yet", "free bytes",
+                   "in lost+found"},
+       .rows = {{out->health, std::to_string(connections), std::to_string(self.open_blocks),
+                 std::to_string(self.used), std::to_string(self.remaining),
+                 std::to_string(self.lost_and_found)}}});
+  StatusTable reached{.name = "masters", .columns = {"address", "state"}, .rows = {}};
+  for (const Heartbeats::Master& master : masters) {
+    reached.rows.push_back(
+        {master.address, master.status.ok() ? "reached" : std::string(master.status.message())});
+    Gauge(out.get(), "jfs_data_master_reached", "1 if the master has answered the last heartbeat.",
+          master.status.ok() ? 1 : 0, {{"master", master.address}});
+  }
+  out->tables.push_back(std::move(reached));
+  DescribeVolumes(*services.context().volumes, out.get());
+  Gauge(out.get(), "jfs_data_connections", "Connections that are open.", connections);
+  MeasureBlocks(self, out.get());
+  MeasureWork(*services.counters, env, out.get());
+  if (cache != nullptr) {
+    Gauge(out.get(), "jfs_data_cache_bytes", "Bytes of the cache for buckets.",
+          static_cast<double>(cache->bytes()));
+  }
+  const blocks::OrphanCleaner::Totals found = services.node->orphans();
+  Gauge(out.get(), "jfs_data_orphans", "Objects that no file ever got, as of the last search.",
+        static_cast<double>(found.orphans));
+  Gauge(out.get(), "jfs_data_orphan_bytes", "Their bytes.", static_cast<double>(found.bytes));
+  return out;
+}
+
+}  // namespace jfs::data_server

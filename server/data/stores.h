@@ -1,0 +1,23 @@
+#ifndef SERVER_DATA_STORES_H_
+#define SERVER_DATA_STORES_H_
+
+#include <vector>
+
+#include "absl/status/statusor.h"
+
+#include "core/blocks/volume.h"
+#include "server/data/config/config.h"
+#include "server/data/object_cache.h"
+
+namespace jfs::data_server {
+
+bool IsBucket(const NamespaceStore& store);
+
+// Makes the clients of the block stores; buckets are not contacted yet. The error names the
+// setting. Buckets are read through `cache`, which must outlive the result.
+absl::StatusOr<std::vector<blocks::StoreConfig>> OpenStores(
+    const std::vector<NamespaceStore>& namespaces, ObjectCache* cache);
+
+}  // namespace jfs::data_server
+
+#endif  // SERVER_DATA_STORES_H_

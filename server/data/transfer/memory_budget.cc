@@ -1,0 +1,23 @@
+#include "server/data/transfer/memory_budget.h"
+
+#include <chrono>
+
+namespace jfs::data_server {
+
+bool MemoryBudget::Take(size_t bytes, Duration patience) {
+  std::unique_lock lock(mutex_);
+  const bool enough =
+      returned_.wait_for(lock, std::chrono::microseconds(patience), [&] { return free_ >= bytes; });
+  if (enough) free_ -= bytes;
+  return enough;
+}
+
+void MemoryBudget::Return(size_t bytes) {
+  {
+    const std::lock_guard lock(mutex_);
+    free_ += bytes;
+  }
+  returned_.notify_all();
+}
+
+}  // namespace jfs::data_server

@@ -1,0 +1,196 @@
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "core/base/codec.h"
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/blocks/block_reader.h"
+#include "core/digest/digest.h"
+#include "net/hdfs/rpc/block_access.h"
+#include "net/hdfs/transfer/answer.h"
+#include "net/hdfs/transfer/packet.h"
+#include "os/posix.h"
+#include "server/data/transfer/operations.h"
+#include "storage/objects/file_store.h"
+
+// Operations that only read: the bytes of a block, and its checksum.
+namespace jfs::data_server {
+namespace {
+
+using blocks::BlockReader;
+using blocks::kChunkBytes;
+using blocks::SumFormat;
+using blocks::SumType;
+
+// The data of a packet to a reader. It is a multiple of kChunkBytes.
+constexpr uint64_t kReadPacketBytes = 256 << 10;
+// A client that has everything says so at once, or closes.
+constexpr Duration kStatusTimeout = 60 * kSecond;
+// The checksums of a block of 16 GiB.
+constexpr uint64_t kMostSumBytes = uint64_t{128} << 20;
+constexpr SumFormat kStoredFormat{SumType::kCrc32c, kChunkBytes};
+
+std::string NameOf(const transfer::Block& block) {
+  return Concat("block ", block.id, " with generation stamp ", block.generation_stamp);
+}
+
+// Sends the packets of one read.
+class BlockSender {
+ public:
+  BlockSender(const SumFormat& format, BlockReader* reader, Stream* stream)
+      : format_(format), reader_(reader), stream_(stream) {}
+
+  // Accepts the read, and sends the bytes [begin, end).
+  absl::Status Send(uint64_t begin, uint64_t end, Counters* counters) {
+    header_.offset = begin;
+    transfer::AppendReadAccepted(format_, begin, &unsent_);
+    while (header_.offset < end) {
+      // The client goes on at another server, or here after the restart.
+      if (stream_->interrupted()) return absl::UnavailableError("this data server ends");
+      const uint64_t piece_end = std::min(end, header_.offset + kReadPacketBytes);
+      JFS_RETURN_IF_ERROR(SendPacket(piece_end));
+      counters->bytes_read += piece_end - header_.offset;
+      unsent_.clear();
+      header_ = {.offset = piece_end, .sequence = header_.sequence + 1};
+    }
+    header_.last = true;
+    transfer::AppendPacketHeader(header_, &unsent_);
+    return stream_->Send({unsent_});
+  }
+
+ private:
+  absl::Status SendPacket(uint64_t end) {
+    header_.data_bytes = static_cast<uint32_t>(end - header_.offset);
+    header_.checksum_bytes = static_cast<uint32_t>(format_.SizeFor(header_.data_bytes));
+    transfer::AppendPacketHeader(header_, &unsent_);
+    // The reader gets the first bytes: it checks the footer, and an error can still be answered.
+    if (header_.sequence == 1) OpenFile();
+    if (file_.valid() && (end % kChunkBytes == 0 || end == object_bytes_) && ReadSumsFromFile()) {
+      return stream_->SendFile({unsent_, sums_}, file_.get(), header_.offset, header_.data_bytes);
+    }
+    BlockReader::Piece piece;
+    if (const absl::Status read = reader_->Read(header_.offset, end, &piece); !read.ok()) {
+      return header_.sequence == 0 ? Refuse(read, stream_) : read;
+    }
+    // Java clients report wrong checksums to the masters. Others do not, so this makes a suspect.
+    // Only an object can be one.
+    if (reader_->volume() != nullptr) (void)reader_->Verify(header_.offset, piece);
+    if (format_.type == SumType::kNone) piece.sums = {};
+    return stream_->Send({unsent_, piece.sums, piece.data});
+  }
+
+  // An object in a directory can be sent without a copy. If anything is wrong, the reader says
+  // what.
+  void OpenFile() {
+    if (reader_->volume() == nullptr) return;
+    const auto* const store = dynamic_cast<const storage::FileStore*>(&reader_->volume()->store());
+    if (store == nullptr) return;
+    absl::StatusOr<os::UniqueFd> opened = store->Open(reader_->object_name());
+    if (opened.ok()) file_ = *std::move(opened);
+    object_bytes_ = reader_->object().bytes;
+  }
+
+  bool ReadSumsFromFile() {
+    sums_.resize(header_.checksum_bytes);
+    const uint64_t offset = object_bytes_ + header_.offset / kChunkBytes * blocks::kSumBytes;
+    uint64_t got = 0;
+    return os::ReadAt(file_.get(), offset, sums_.data(), sums_.size(), &got) == 0 &&
+           got == sums_.size();
+  }
+
+  const SumFormat format_;
+  BlockReader* const reader_;
+  Stream* const stream_;
+  transfer::PacketHeader header_;
+  std::string unsent_, sums_;
+  os::UniqueFd file_;
+  uint64_t object_bytes_ = 0;  // of the block in that file
+};
+
+absl::StatusOr<BlockReader> OpenBlock(const Services& services, const transfer::Block& block,
+                                      const std::string& identifier, uint64_t wanted_bytes) {
+  JFS_ASSIGN_OR_RETURN(const blocks::BlockToken token, ReadToken(identifier));
+  return BlockReader::Open(services.context(), token, block.id, block.generation_stamp,
+                           wanted_bytes);
+}
+
+}  // namespace
+
+absl::Status Refuse(const absl::Status& why, Stream* stream) {
+  std::string answer;
+  transfer::AppendError(transfer::TransferStatus::kError, ToStd(why.message()), &answer);
+  (void)stream->Send({answer});
+  return why;
+}
+
+absl::StatusOr<blocks::BlockToken> ReadToken(const std::string& identifier) {
+  const std::optional<blocks::BlockToken> token =
+      blocks::DecodeBlockToken(rpc::ReadLocation(identifier));
+  if (token.has_value()) return *token;
+  return absl::InvalidArgumentError(
+      "the request has no block token of a master of this version. Ask a master for the block "
+      "again");
+}
+
+absl::Status ReadBlock(const Services& services, const transfer::ReadBlock& request,
+                       Stream* stream) {
+  ++services.counters->reads;
+  const uint64_t length = request.length;
+  const uint64_t end = request.offset + length;
+  absl::StatusOr<BlockReader> reader = OpenBlock(services, request.block, request.token, end);
+  if (!reader.ok()) return Refuse(reader.status(), stream);
+  if (end < length || end > reader->bytes()) {
+    return Refuse(absl::OutOfRangeError(Concat(NameOf(request.block), " has ", reader->bytes(),
+                                               " bytes. There are no ", length, " from ",
+                                               request.offset, " on")),
+                  stream);
+  }
+  if (request.client_name == transfer::kFsckClient) {
+    if (const absl::Status intact = reader->Recheck(); !intact.ok()) return Refuse(intact, stream);
+  }
+  const SumFormat format =
+      request.send_checksums ? kStoredFormat : SumFormat{SumType::kNone, kChunkBytes};
+  const uint64_t begin = length == 0 ? end : request.offset / kChunkBytes * kChunkBytes;
+  JFS_RETURN_IF_ERROR(BlockSender(format, &*reader, stream).Send(begin, end, services.counters));
+  return stream->AwaitStatus(kStatusTimeout).status();
+}
+
+absl::Status ChecksumBlock(const Services& services, const transfer::BlockChecksum& request,
+                           Stream* stream) {
+  ++services.counters->reads;
+  absl::StatusOr<BlockReader> reader =
+      OpenBlock(services, request.block, request.token, request.length);
+  if (!reader.ok()) return Refuse(reader.status(), stream);
+  const uint64_t bytes = std::min(request.length, reader->bytes());
+  std::string digest;
+  if (request.digest == transfer::DigestType::kComposite) {
+    const absl::StatusOr<uint32_t> crc = reader->Crc32cOf(bytes);
+    if (!crc.ok()) return Refuse(crc.status(), stream);
+    Encoder(&digest).U32(*crc);
+  } else {
+    if (blocks::ChunksOf(bytes) * blocks::kSumBytes > kMostSumBytes) {
+      return Refuse(
+          absl::InvalidArgumentError(Concat(NameOf(request.block),
+                                            " is too large for an MD5 of its checksums. "
+                                            "Use dfs.checksum.combine.mode=COMPOSITE_CRC")),
+          stream);
+    }
+    std::string sums;
+    absl::Status read = reader->Recheck();  // fsck asks for this digest
+    if (read.ok()) read = reader->ReadSums(bytes, &sums);
+    if (!read.ok()) return Refuse(read, stream);
+    absl::StatusOr<std::string> md5 = Md5(sums);
+    if (!md5.ok()) return Refuse(md5.status(), stream);
+    digest = *std::move(md5);
+  }
+  std::string answer;
+  transfer::AppendDigest({.type = request.digest,
+                          .bytes = digest,
+                          .checksum = kStoredFormat,
+                          .chunks = blocks::ChunksOf(bytes)},
+                         &answer);
+  return stream->Send({answer});
+}
+
+}  // namespace jfs::data_server

@@ -1,0 +1,172 @@
+#include "server/data/transfer/socket_upstream.h"
+
+#include <vector>
+
+#include "absl/strings/numbers.h"
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "net/hdfs/transfer/answer.h"
+#include "net/hdfs/transfer/messages.h"
+#include "net/hdfs/transfer/packet.h"
+
+namespace jfs::data_server {
+namespace {
+
+using transfer::Connection;
+using transfer::TransferStatus;
+
+class SocketDownstream final : public blocks::Downstream {
+ public:
+  explicit SocketDownstream(std::shared_ptr<Connection> connection)
+      : connection_(std::move(connection)) {}
+
+  absl::Status Send(const blocks::Packet& packet) override {
+    std::string header;
+    transfer::AppendPacketHeader({.offset = packet.offset,
+                                  .sequence = packet.sequence,
+                                  .last = packet.last,
+                                  .sync = packet.sync,
+                                  .checksum_bytes = static_cast<uint32_t>(packet.sums.size()),
+                                  .data_bytes = static_cast<uint32_t>(packet.data.size())},
+                                 &header);
+    return connection_->Send({header, packet.sums, packet.data});
+  }
+
+  absl::StatusOr<blocks::Ack> AwaitAck() override {
+    JFS_ASSIGN_OR_RETURN(const transfer::Ack ack, connection_->ReadAck());
+    blocks::Ack out{.sequence = ack.sequence};
+    for (const TransferStatus reply : ack.replies) {
+      const bool known = reply <= TransferStatus::kErrorChecksum;
+      out.replies.push_back(known ? static_cast<blocks::AckStatus>(reply)
+                                  : blocks::AckStatus::kError);
+    }
+    return out;
+  }
+
+  absl::Status SendVerdict(blocks::Verdict verdict) override {
+    std::string bytes;
+    const bool stored = verdict == blocks::Verdict::kStored;
+    transfer::AppendReadStatus(stored ? TransferStatus::kSuccess : TransferStatus::kErrorChecksum,
+                               &bytes);
+    return connection_->Send(bytes);
+  }
+
+ private:
+  const std::shared_ptr<Connection> connection_;
+};
+
+absl::StatusOr<net::HostPort> AddressOf(const transfer::Target& target) {
+  // An IPv6 address has no brackets there.
+  const size_t colon = target.address.rfind(':');
+  uint32_t port = 0;
+  if (!absl::SimpleAtoi(target.address.substr(colon + 1), &port) || port > UINT16_MAX) {
+    return absl::InvalidArgumentError(
+        Concat("'", target.address, "' is not the address of a server"));
+  }
+  return net::HostPort{target.address.substr(0, colon), static_cast<uint16_t>(port)};
+}
+
+}  // namespace
+
+absl::Status SocketUpstream::Accept() {
+  std::string answer;
+  transfer::AppendWriteAccepted(&answer);
+  return stream_->Send({answer});
+}
+
+void SocketUpstream::Refuse(const absl::Status& why) {
+  std::string answer;
+  if (bad_target_.empty()) {
+    transfer::AppendError(TransferStatus::kError, MessageOf(why), &answer);
+  } else {
+    transfer::AppendBadTarget(bad_target_, MessageOf(why), &answer);
+  }
+  (void)stream_->Send({answer});
+}
+
+absl::StatusOr<std::unique_ptr<blocks::Downstream>> SocketUpstream::Connect(
+    const blocks::WriteRequest& request, Duration timeout) {
+  const transfer::Target& target = operation_.targets.front();
+  bad_target_ = target.address;
+  JFS_ASSIGN_OR_RETURN(const net::HostPort address, AddressOf(target));
+  JFS_ASSIGN_OR_RETURN(Connection opened, Connection::Open(address, timeout));
+  auto connection = std::make_shared<Connection>(std::move(opened));
+  {
+    const std::lock_guard lock(mutex_);
+    if (stream_->interrupted()) connection->Shutdown();
+    downstream_ = connection;
+  }
+  transfer::WriteBlock next = operation_;
+  next.targets.erase(next.targets.begin());
+  next.forwarded = true;
+  if (request.stage == blocks::WriteStage::kTransfer) {
+    next.stage = transfer::WriteStage::kTransferOpen;
+  }
+  const absl::StatusOr<transfer::Answer> answer = connection->Begin(next);
+  // The target is not at fault if this server ends.
+  if (stream_->interrupted()) bad_target_.clear();
+  JFS_RETURN_IF_ERROR(answer.status());
+  if (answer->status != TransferStatus::kSuccess) {
+    if (!answer->bad_target.empty()) bad_target_ = answer->bad_target;
+    return absl::FailedPreconditionError(
+        Concat("data server ", target.address, " refuses the block: ", answer->message));
+  }
+  bad_target_.clear();
+  return std::make_unique<SocketDownstream>(std::move(connection));
+}
+
+absl::StatusOr<bool> SocketUpstream::TakePacket(blocks::Packet* packet) {
+  if (stream_->interrupted()) return absl::CancelledError("the connection was interrupted here");
+  const size_t held = stream_->data().size();
+  std::string_view rest = stream_->data();
+  transfer::PacketHeader header;
+  JFS_ASSIGN_OR_RETURN(const bool has_header,
+                       transfer::TakePacketHeader(&rest, operation_.checksum, &header));
+  wanted_ = has_header ? held - rest.size() + header.checksum_bytes + header.data_bytes : held + 1;
+  if (held < wanted_) return false;
+  *packet = {.sequence = header.sequence,
+             .offset = header.offset,
+             .data = rest.substr(header.checksum_bytes, header.data_bytes),
+             .sums = rest.substr(0, header.checksum_bytes),
+             .sync = header.sync,
+             .last = header.last};
+  stream_->Consume(wanted_);
+  return true;
+}
+
+absl::Status SocketUpstream::AwaitMore(Duration timeout) { return stream_->Fill(wanted_, timeout); }
+
+absl::Status SocketUpstream::SendAcks(std::span<const blocks::Ack> acks) {
+  std::string bytes;
+  std::vector<TransferStatus> replies;
+  for (const blocks::Ack& ack : acks) {
+    replies.clear();
+    for (const blocks::AckStatus reply : ack.replies) {
+      replies.push_back(static_cast<TransferStatus>(reply));
+    }
+    transfer::AppendAck(ack.sequence, replies, &bytes);
+  }
+  return stream_->Send({bytes});
+}
+
+absl::StatusOr<blocks::Verdict> SocketUpstream::AwaitVerdict(Duration timeout) {
+  JFS_ASSIGN_OR_RETURN(const TransferStatus status, stream_->AwaitStatus(timeout));
+  if (status == TransferStatus::kSuccess) return blocks::Verdict::kStored;
+  if (status == TransferStatus::kErrorChecksum) return blocks::Verdict::kStoreIt;
+  return absl::InvalidArgumentError("the server upstream has sent no verdict");
+}
+
+void SocketUpstream::AnnounceRestart() {
+  std::string notice;
+  transfer::AppendRestartNotice(&notice);
+  (void)stream_->Send({notice});
+}
+
+void SocketUpstream::Interrupt() {
+  const std::lock_guard lock(mutex_);
+  stream_->Interrupt();
+  if (const auto connection = downstream_.lock()) connection->Shutdown();
+}
+
+}  // namespace jfs::data_server

@@ -1,0 +1,193 @@
+#include "server/data/transfer/stream.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+#include "core/base/check.h"
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "net/hdfs/transfer/operation.h"
+#include "net/send_all.h"
+
+namespace jfs::data_server {
+namespace {
+
+// Room for some packets of the usual 64 KiB.
+constexpr size_t kUsualBytes = 256 << 10;
+// HDFS's data servers wait as long for a client that does not read.
+constexpr Duration kSendPatience = 480 * kSecond;
+// Nobody waits longer for a client at the end.
+constexpr Duration kLastPatience = kSecond;
+constexpr Duration kMemoryPatience = 30 * kSecond;
+
+}  // namespace
+
+Stream::Stream(os::UniqueFd socket, std::string peer, MemoryBudget* budget)
+    : socket_(std::move(socket)),
+      interrupt_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
+      peer_(std::move(peer)),
+      budget_(budget) {
+  // sendfile has no flag for this.
+  CHECK(fcntl(socket_.get(), F_SETFL, O_NONBLOCK) == 0);
+}
+
+Stream::~Stream() { FreeBuffer(); }
+
+void Stream::FreeBuffer() {
+  buffer_.reset();
+  if (capacity_ > kUsualBytes) budget_->Return(capacity_);
+  capacity_ = 0;
+}
+
+bool Stream::MakeRoom(size_t bytes) {
+  const size_t held = end_ - begin_;
+  if (begin_ + bytes <= capacity_) return true;
+  const size_t capacity = std::max(bytes, kUsualBytes);
+  // A large buffer goes as soon as its packet is done.
+  if (capacity > capacity_ || (capacity < capacity_ && held <= capacity)) {
+    const std::string kept(data());
+    FreeBuffer();
+    if (capacity > kUsualBytes && !budget_->Take(capacity, kMemoryPatience)) {
+      begin_ = end_ = 0;
+      return false;
+    }
+    // make_unique would write to all of it.
+    buffer_.reset(new char[capacity]);
+    capacity_ = capacity;
+    std::copy(kept.begin(), kept.end(), buffer_.get());
+  } else if (held > 0) {
+    std::memmove(buffer_.get(), buffer_.get() + begin_, held);
+  }
+  begin_ = 0;
+  end_ = held;
+  return true;
+}
+
+absl::Status Stream::Fill(size_t bytes, Duration patience) {
+  if (end_ - begin_ >= bytes) return absl::OkStatus();
+  if (!MakeRoom(bytes)) {
+    return absl::ResourceExhaustedError("other clients send so large packets that memory is short");
+  }
+  while (end_ - begin_ < bytes) {
+    char* const room = buffer_.get() + end_;
+    if (!opened_.empty()) {
+      const size_t copied = opened_.copy(room, capacity_ - end_);
+      opened_.erase(0, copied);
+      end_ += copied;
+      continue;
+    }
+    const size_t most =
+        guard_ == nullptr ? capacity_ - end_ : std::min(capacity_ - end_, kUsualBytes);
+    const ssize_t got = recv(socket_.get(), room, most, MSG_DONTWAIT);
+    if (got > 0) {
+      if (guard_ == nullptr) {
+        end_ += static_cast<size_t>(got);
+      } else {
+        JFS_RETURN_IF_ERROR(guard_->Open({room, static_cast<size_t>(got)}, &opened_));
+      }
+      continue;
+    }
+    if (got < 0 && errno == EINTR) continue;
+    if (got == 0) return absl::UnavailableError("the client has closed the connection");
+    if (errno != EAGAIN && errno != EWOULDBLOCK) {
+      return absl::UnavailableError(Concat("the connection broke: ", std::strerror(errno)));
+    }
+    if (interrupted_) return absl::CancelledError("the connection was interrupted here");
+    if (!Await(POLLIN, patience, /*until_interrupt=*/true)) {
+      return absl::DeadlineExceededError(
+          Concat("the client has sent nothing for ", patience / kSecond, " s"));
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<transfer::TransferStatus> Stream::AwaitStatus(Duration timeout) {
+  while (true) {
+    std::string_view rest = data();
+    transfer::TransferStatus status = transfer::TransferStatus::kSuccess;
+    JFS_ASSIGN_OR_RETURN(const bool complete, transfer::TakeReadStatus(&rest, &status));
+    if (complete) {
+      Consume(data().size() - rest.size());
+      return status;
+    }
+    JFS_RETURN_IF_ERROR(Fill(data().size() + 1, timeout));
+  }
+}
+
+bool Stream::AwaitRoom() {
+  const bool last = interrupted_;
+  return Await(POLLOUT, last ? kLastPatience : kSendPatience, !last);
+}
+
+absl::Status Stream::Sent(int error) {
+  if (error == 0) return absl::OkStatus();
+  if (error == EAGAIN) return absl::UnavailableError("the client takes nothing");
+  if (error == ENODATA) return absl::DataLossError("the file ends too early");
+  if (error == EIO) return absl::DataLossError("the disk cannot read the file");
+  return absl::UnavailableError(Concat("the connection broke: ", std::strerror(error)));
+}
+
+absl::Status Stream::Send(std::initializer_list<std::string_view> parts) {
+  const auto wait = [this] { return AwaitRoom(); };
+  if (guard_ == nullptr) return Sent(net::SendAll(socket_.get(), parts, wait));
+  std::string sealed;
+  for (const std::string_view part : parts) JFS_RETURN_IF_ERROR(guard_->Seal(part, &sealed));
+  return Sent(net::SendAll(socket_.get(), {sealed}, wait));
+}
+
+absl::Status Stream::Guard(std::unique_ptr<transfer::GuardedBytes> guard) {
+  guard_ = std::move(guard);
+  if (guard_ == nullptr) return absl::OkStatus();
+  const std::string_view early = data();
+  Consume(early.size());
+  return guard_->Open(early, &opened_);
+}
+
+absl::Status Stream::SendFile(std::initializer_list<std::string_view> parts, int file,
+                              uint64_t offset, uint64_t bytes) {
+  if (guard_ != nullptr) {
+    std::string all;
+    for (const std::string_view part : parts) all += part;
+    const size_t before = all.size();
+    all.resize(before + bytes);
+    const ssize_t got = pread(file, all.data() + before, bytes, static_cast<off_t>(offset));
+    return got == static_cast<ssize_t>(bytes) ? Send({all}) : Sent(got < 0 ? EIO : ENODATA);
+  }
+  const auto wait = [this] { return AwaitRoom(); };
+  const int error = net::SendAll(socket_.get(), parts, wait, /*more=*/true);
+  return Sent(error != 0 ? error : net::SendFile(socket_.get(), file, offset, bytes, wait));
+}
+
+bool Stream::Await(int16_t events, Duration patience, bool until_interrupt) {
+  pollfd ready[] = {{.fd = socket_.get(), .events = events, .revents = 0},
+                    {.fd = interrupt_.get(), .events = POLLIN, .revents = 0}};
+  return poll(ready, until_interrupt ? 2 : 1, static_cast<int>(patience / kMillisecond)) != 0;
+}
+
+void Stream::Interrupt() {
+  interrupted_ = true;
+  // Without it, because there are too many files open, the client may lose the last answer.
+  if (eventfd_write(interrupt_.get(), 1) != 0) shutdown(socket_.get(), SHUT_RD);
+}
+
+void Stream::Finish() {
+  shutdown(socket_.get(), SHUT_WR);
+  // The client closes when it has read the end. Do not read for ever what it may send until then.
+  constexpr int kMostReads = 10'000;
+  char unread[16 << 10];
+  for (int i = 0; i < kMostReads; ++i) {
+    const ssize_t got = recv(socket_.get(), unread, sizeof(unread), MSG_DONTWAIT);
+    if (got == 0) break;
+    if (got < 0 && (errno != EAGAIN || !Await(POLLIN, kLastPatience, false))) break;
+  }
+}
+
+}  // namespace jfs::data_server

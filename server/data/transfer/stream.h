@@ -1,0 +1,93 @@
+#ifndef SERVER_DATA_TRANSFER_STREAM_H_
+#define SERVER_DATA_TRANSFER_STREAM_H_
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <initializer_list>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/base/time.h"
+#include "net/hdfs/transfer/guarded_bytes.h"
+#include "net/hdfs/transfer/protocol.h"
+#include "net/socket.h"
+#include "os/unique_fd.h"
+#include "server/data/transfer/memory_budget.h"
+
+namespace jfs::data_server {
+
+// One connection of a client, for a thread of its own that waits for it. Other threads may only
+// call Interrupt.
+class Stream {
+ public:
+  // `budget` is for large packets, and must outlive the stream.
+  Stream(os::UniqueFd socket, std::string peer, MemoryBudget* budget);
+  ~Stream();
+  Stream(const Stream&) = delete;
+  Stream& operator=(const Stream&) = delete;
+
+  // The bytes that were received and not consumed. Valid until the next Fill.
+  std::string_view data() const { return {buffer_.get() + begin_, end_ - begin_}; }
+  void Consume(size_t bytes) { begin_ += bytes; }
+
+  // Waits until data() has at least `bytes` bytes. `patience` is the longest time without any byte.
+  // Unavailable if the client has closed or the connection broke, Cancelled after Interrupt,
+  // DeadlineExceeded if nothing came, ResourceExhausted if there is no memory for so many bytes.
+  absl::Status Fill(size_t bytes, Duration patience);
+
+  // Waits for the status that a client sends after a read, and a server after a block. The errors
+  // are those of Fill.
+  absl::StatusOr<transfer::TransferStatus> AwaitStatus(Duration timeout);
+
+  // Sends all parts, in order. Waits while the client does not take them, up to some minutes. After
+  // Interrupt it waits only a moment.
+  absl::Status Send(std::initializer_list<std::string_view> parts);
+  // Sends the parts, and then the bytes [offset, offset + bytes) of a file. DataLoss if the file
+  // ends too early, or cannot be read.
+  absl::Status SendFile(std::initializer_list<std::string_view> parts, int file, uint64_t offset,
+                        uint64_t bytes);
+
+  // From now on, all bytes pass through `guard`, also those that are not consumed yet. With null,
+  // nothing changes.
+  absl::Status Guard(std::unique_ptr<transfer::GuardedBytes> guard);
+
+  // Ends the present Fill, and all later ones, as soon as the bytes that are there are consumed.
+  // Any thread.
+  void Interrupt();
+  bool interrupted() const { return interrupted_.load(); }
+
+  // Ends the connection so that the client gets everything that was sent. If bytes of the client
+  // were not read, a plain close would destroy what is still on its way to it.
+  void Finish();
+
+  const std::string& peer() const { return peer_; }
+
+ private:
+  bool MakeRoom(size_t bytes);
+  void FreeBuffer();
+  bool AwaitRoom();
+  static absl::Status Sent(int error);
+  // Waits until the socket is ready for `events` of poll, and also until Interrupt if that is
+  // wanted. Returns false if nothing happens.
+  bool Await(int16_t events, Duration patience, bool until_interrupt);
+
+  const os::UniqueFd socket_;
+  const os::UniqueFd interrupt_;  // becomes readable with Interrupt
+  const std::string peer_;
+  MemoryBudget* const budget_;
+  std::atomic<bool> interrupted_ = false;
+  std::unique_ptr<char[]> buffer_;
+  size_t capacity_ = 0;
+  size_t begin_ = 0, end_ = 0;
+  std::unique_ptr<transfer::GuardedBytes> guard_;  // or null
+  std::string opened_;                             // by the guard, and not in the buffer yet
+};
+
+}  // namespace jfs::data_server
+
+#endif  // SERVER_DATA_TRANSFER_STREAM_H_

@@ -1,0 +1,297 @@
+#include "server/master/admin/new_cluster.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <iterator>
+#include <memory>
+#include <optional>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "absl/time/time.h"
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/node/applied_row.h"
+#include "core/node/founding.h"
+#include "core/ns/namespace.h"
+#include "os/posix.h"
+#include "server/master/config/storage_options.h"
+#include "spdlog/spdlog.h"
+#include "storage/backup_manifest.h"
+#include "storage/log/log_disk.h"
+#include "storage/meta_directory.h"
+#include "storage/state/state_directory.h"
+
+namespace jfs::master {
+namespace {
+
+using os::JoinPath;
+using storage::MetaDirectory;
+
+constexpr uint64_t kCopyBytes = uint64_t{4} << 20;
+constexpr uint64_t kCheckpoint = 1;
+// The progress is logged in so many steps, if there is that much to copy.
+constexpr uint64_t kSteps = 10;
+constexpr uint64_t kShownBytes = uint64_t{256} << 20;
+
+std::string TimeText(WallMillis time) {
+  return absl::FormatTime("%Y-%m-%d %H:%M:%S UTC",
+                          absl::FromUnixMillis(static_cast<int64_t>(time.value)),
+                          absl::UTCTimeZone());
+}
+
+absl::StatusOr<std::unique_ptr<storage::StateDirectory>> OpenState(const Config& config,
+                                                                   const MetaDirectory& meta) {
+  storage::StateDirectoryOptions options = StateOptions(config);
+  // RocksDB warns of things that are normal here. What matters is in the results of the calls.
+  options.state.warn = nullptr;
+  return storage::StateDirectory::Open(std::move(options), meta.state_path());
+}
+
+// Writes the first entry of the new cluster to the log. Waits for the disk.
+absl::StatusOr<node::Founding> Found(const Config& config, const MetaDirectory& meta,
+                                     std::optional<node::AppliedRow> state) {
+  JFS_ASSIGN_OR_RETURN(
+      const std::unique_ptr<storage::LogDisk> disk,
+      storage::LogDisk::Open({.directory = meta.log_path(), .writer = LogWriter(config)}));
+  log::Options options;
+  options.identity = {config.self, Incarnation(TrueRandom() | 1)};
+  options.segment_bytes = config.log_segment_bytes;
+  options.block_bytes = disk->block_bytes();
+  node::Founder founder(
+      options, std::move(state),
+      {.caller = {FindOwnUser(config.security), {config.superuser_group}, true, ""},
+       .skip = TrueRandom() % ns::kMostSkipped});
+  node::Founder::Output out = founder.Start();
+  while (!out.finished) {
+    disk->Start(std::move(out.disk));
+    out.disk.clear();
+    pollfd ready = {.fd = disk->event_fd(), .events = POLLIN, .revents = 0};
+    if (poll(&ready, 1, -1) < 0 && errno != EINTR) {
+      return os::ErrnoStatus(errno, "wait for", meta.log_path());
+    }
+    for (const log::DiskCompletion& completion : disk->Take()) {
+      if (out.finished) break;
+      node::Founder::Output next = founder.Step(completion);
+      std::move(next.disk.begin(), next.disk.end(), std::back_inserter(out.disk));
+      out.finished = next.finished;
+      out.status = std::move(next.status);
+    }
+  }
+  if (!out.status.ok()) return out.status;
+  return founder.founding();
+}
+
+// Says what the state has.
+absl::Status Describe(const storage::RocksdbState& store) {
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<ns::Namespace> state, ns::Namespace::Open(store, {}));
+  if (state->recovery().state != ns::RecoveryState::kNone) {
+    spdlog::warn(
+        "this state was being recovered from a mirror. If the new cluster does not accept writes, "
+        "recover from the mirror again, with empty meta directories");
+  }
+  for (const ns::Namespace::NamespaceInfo& info : state->namespaces()) {
+    const ns::Namespace::Totals totals = state->totals(info.id);
+    spdlog::info(Concat("the state has namespace ", info.name, " with ", totals.files, " files in ",
+                        totals.directories, " directories"));
+  }
+  return absl::OkStatus();
+}
+
+// `missing` says what the new cluster lacks; empty: nothing.
+void Conclude(const Config& config, const node::Founding& founding, const std::string& missing) {
+  if (founding.replayed > 0) {
+    spdlog::info(Concat("the log has ", founding.replayed, " entries more"));
+  }
+  if (!founding.lost.empty()) spdlog::warn(founding.lost);
+  if (!missing.empty()) spdlog::warn(missing);
+  spdlog::info(Concat("this disk is prepared: the new cluster begins with everything up to entry ",
+                      founding.last.index.value, " of term ", founding.last.term.value));
+  if (config.masters.size() == 1) {
+    spdlog::info("start this master now");
+  } else {
+    spdlog::info(Concat("now empty namespace.meta-dir of the other ", config.masters.size() - 1,
+                        " masters, and start all masters"));
+  }
+  spdlog::info(
+      "the new cluster is a guest in the block store: it deletes only objects that it has written "
+      "itself. If it replaces the old cluster, run 'jindo jfs -claimStore' when it serves; in a "
+      "rehearsal, do not. Then check the files with 'jindo fs -fsck /'");
+}
+
+// The files that a task creates belong to its user. A master that runs as another user could not
+// open them.
+absl::Status CheckUser(const Config& config) {
+  struct stat info;
+  // A missing directory has an error of its own.
+  if (stat(config.meta_dir.c_str(), &info) != 0 || info.st_uid == geteuid()) {
+    return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(
+      Concat(config.meta_dir, " belongs to user ", info.st_uid,
+             ". Run this as the user that runs the master, and give the directory to that user"));
+}
+
+// With the log in Tablestore, no disk has anything that could be missing there.
+absl::Status CheckBackend(const Config& config) {
+  if (config.backend != Backend::kOts) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "with namespace.backend.type=ots, a master loads the state from Tablestore. Just start it; "
+      "its namespace.meta-dir may be empty");
+}
+
+// Returns whether a master has ever used the meta directory.
+absl::StatusOr<bool> IsUsed(const MetaDirectory& meta) {
+  for (const std::string& part : {meta.log_path(), meta.state_path()}) {
+    std::error_code error;
+    const bool empty = std::filesystem::is_empty(part, error);
+    if (error) return os::ErrnoStatus(error.value(), "list", part);
+    if (!empty) return true;
+  }
+  return false;
+}
+
+// Copies one file of the backup to the staged files. `copied` counts the bytes of all files.
+absl::Status CopyFile(const std::string& from, const node::SnapshotFile& file, uint64_t all_bytes,
+                      uint64_t* copied, storage::StateDirectory* to) {
+  const os::UniqueFd fd(open(from.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!fd.valid()) return os::ErrnoStatus(errno, "open", from);
+  std::string buffer(kCopyBytes, '\0');
+  for (uint64_t offset = 0; offset < file.bytes;) {
+    uint64_t got = 0;
+    const uint64_t wanted = std::min(kCopyBytes, file.bytes - offset);
+    if (const int error = os::ReadAt(fd.get(), offset, buffer.data(), wanted, &got)) {
+      return os::ErrnoStatus(error, "read", from);
+    }
+    if (got < wanted) {
+      return absl::DataLossError(
+          Concat(from, " has ", offset + got, " bytes instead of ", file.bytes));
+    }
+    JFS_RETURN_IF_ERROR(
+        to->WriteStaged(file.name, offset, std::string_view(buffer).substr(0, got)));
+    offset += got;
+    const uint64_t before = *copied * kSteps / all_bytes;
+    *copied += got;
+    const uint64_t now = *copied * kSteps / all_bytes;
+    if (now != before && now < kSteps && all_bytes >= kShownBytes) {
+      spdlog::info(Concat("copied ", now * 100 / kSteps, " %, ", *copied >> 20, " of ",
+                          all_bytes >> 20, " MiB"));
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CopyFiles(const storage::BackupManifest& manifest, const std::string& backup,
+                       storage::StateDirectory* state) {
+  JFS_ASSIGN_OR_RETURN(const std::vector<uint64_t> have,
+                       state->PrepareStaging(manifest.at, manifest.files));
+  uint64_t all_bytes = 1;  // so that it is never 0
+  for (const node::SnapshotFile& file : manifest.files) all_bytes += file.bytes;
+  uint64_t copied = 0;
+  for (const node::SnapshotFile& file : manifest.files) {
+    const std::string from = JoinPath(JoinPath(backup, storage::kBackupFiles), file.name);
+    JFS_RETURN_IF_ERROR(CopyFile(from, file, all_bytes, &copied, state));
+  }
+  return state->Install().status();
+}
+
+}  // namespace
+
+absl::StatusOr<storage::BackupManifest> ReadManifest(const std::string& backup) {
+  const std::string file = JoinPath(backup, storage::kBackupManifestName);
+  const absl::StatusOr<std::string> text =
+      os::ReadSmallFile(file, storage::kMaxBackupManifestBytes);
+  if (absl::IsNotFound(text.status())) {
+    return absl::NotFoundError(
+        Concat("there is no ", file, ": this is no backup, or one that was interrupted"));
+  }
+  if (!text.ok()) return text.status();
+  absl::StatusOr<storage::BackupManifest> manifest = storage::DecodeBackupManifest(*text);
+  if (!manifest.ok()) {
+    return absl::Status(manifest.status().code(), Concat(file, ": ", MessageOf(manifest.status())));
+  }
+  return manifest;
+}
+
+absl::Status Rescue(const Config& config) {
+  JFS_RETURN_IF_ERROR(CheckBackend(config));
+  JFS_RETURN_IF_ERROR(CheckUser(config));
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<MetaDirectory> meta,
+                       MetaDirectory::Open(config.meta_dir, config.self));
+  JFS_ASSIGN_OR_RETURN(const bool used, IsUsed(*meta));
+  if (!used) {
+    return absl::FailedPreconditionError(Concat(config.meta_dir, " is empty"));
+  }
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<storage::StateDirectory> state,
+                       OpenState(config, *meta));
+  constexpr char kElsewhere[] =
+      ". Use the disk of another master, a backup (--restore), or the mirror";
+  if (!state->damage().ok()) {
+    return absl::DataLossError(Concat(MessageOf(state->damage()), kElsewhere));
+  }
+  spdlog::info(Concat("reads all of the state in ", meta->state_path()));
+  const absl::StatusOr<storage::StateDirectory::Checkpoint> whole =
+      state->TakeCheckpoint(kCheckpoint);
+  if (!whole.ok()) {
+    return absl::Status(whole.status().code(), Concat(MessageOf(whole.status()), kElsewhere));
+  }
+  JFS_RETURN_IF_ERROR(state->DropCheckpoint(kCheckpoint));
+  JFS_RETURN_IF_ERROR(Describe(*state->store()));
+  JFS_ASSIGN_OR_RETURN(const std::optional<node::AppliedRow> row,
+                       node::ReadAppliedRow(*state->store()));
+  JFS_ASSIGN_OR_RETURN(const node::Founding founding, Found(config, *meta, row));
+  // The disk is prepared already. At worst, the other masters admit it again after its next start.
+  const absl::Status accepted = meta->AcceptPlace();
+  if (!accepted.ok()) spdlog::warn(MessageOf(accepted));
+  // One master alone has had everything.
+  Conclude(config, founding,
+           config.masters.size() == 1
+               ? ""
+               : "the last changes may be missing: those that the other masters had, and this one "
+                 "not yet");
+  return absl::OkStatus();
+}
+
+absl::Status AcceptMove(const Config& config) {
+  JFS_RETURN_IF_ERROR(CheckUser(config));
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<MetaDirectory> meta,
+                       MetaDirectory::Open(config.meta_dir, config.self));
+  return meta->AcceptPlace();
+}
+
+absl::Status Restore(const Config& config, const std::string& backup) {
+  JFS_RETURN_IF_ERROR(CheckBackend(config));
+  JFS_RETURN_IF_ERROR(CheckUser(config));
+  JFS_ASSIGN_OR_RETURN(const storage::BackupManifest manifest, ReadManifest(backup));
+  JFS_ASSIGN_OR_RETURN(
+      const std::unique_ptr<MetaDirectory> meta,
+      MetaDirectory::Open(config.meta_dir, config.self, MetaDirectory::Use::kRestore));
+  JFS_ASSIGN_OR_RETURN(const bool used, IsUsed(*meta));
+  if (used && !meta->restoring()) {
+    return absl::FailedPreconditionError(
+        Concat(config.meta_dir, " is not empty. Move its content away, or use another directory"));
+  }
+  JFS_RETURN_IF_ERROR(meta->BeginRestore());
+  spdlog::info(
+      Concat("restores the backup of ", TimeText(manifest.taken), " from ", manifest.from));
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<storage::StateDirectory> state,
+                       OpenState(config, *meta));
+  JFS_RETURN_IF_ERROR(CopyFiles(manifest, backup, state.get()));
+  JFS_RETURN_IF_ERROR(Describe(*state->store()));
+  JFS_ASSIGN_OR_RETURN(const std::optional<node::AppliedRow> row,
+                       node::ReadAppliedRow(*state->store()));
+  JFS_ASSIGN_OR_RETURN(const node::Founding founding, Found(config, *meta, row));
+  JFS_RETURN_IF_ERROR(meta->EndRestore());
+  Conclude(config, founding, Concat("changes after ", TimeText(manifest.taken), " are missing"));
+  return absl::OkStatus();
+}
+
+}  // namespace jfs::master

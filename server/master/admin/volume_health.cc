@@ -1,0 +1,24 @@
+#include "server/master/admin/volume_health.h"
+
+namespace jfs::master {
+
+VolumeHealth HealthOfVolume(const blocks::DataServerRegistry& servers, uint32_t number) {
+  constexpr blocks::StoreRole kUnknown = blocks::StoreRole::kUnknown;
+  VolumeHealth out{.readable = true, .writable = true};
+  uint32_t claims = 0;
+  for (const blocks::DataServerInfo& server : servers.live()) {
+    for (const blocks::VolumeStatus& volume : server.volumes) {
+      if (volume.number != number) continue;
+      ++out.servers;
+      out.readable = out.readable && volume.readable;
+      out.writable = out.writable && volume.writable;
+      if (volume.role != kUnknown && (out.role == kUnknown || volume.claims > claims)) {
+        out.role = volume.role;
+        claims = volume.claims;
+      }
+    }
+  }
+  return out.servers > 0 ? out : VolumeHealth();
+}
+
+}  // namespace jfs::master

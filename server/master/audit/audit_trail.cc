@@ -1,0 +1,105 @@
+#include "server/master/audit/audit_trail.h"
+
+#include <utility>
+#include <variant>
+
+#include "core/ns/error_text.h"
+
+namespace jfs::master {
+namespace {
+
+bool IsDenial(const ns::Reply& reply) {
+  return ns::TextOf(reply.code, {}).java_class.ends_with("AccessControlException");
+}
+
+void Deny(AuditEvent* event) {
+  // Anybody can be denied. With long paths, he could push all other lines out in a few seconds.
+  constexpr size_t kMostDeniedBytes = 500;
+  ns::CutText(kMostDeniedBytes, &event->source);
+  ns::CutText(kMostDeniedBytes, &event->target);
+  event->allowed = false;
+  event->ownership = {};
+}
+
+}  // namespace
+
+void AuditTrail::Remember(node::CallHandle call, const ns::Caller& caller, ns::NamespaceId ns,
+                          Waiting waiting) {
+  waiting.event.user = caller.user;
+  waiting.event.address = caller.address;
+  waiting.event.ns = ns;
+  waiting_.emplace(call.value, std::move(waiting));
+}
+
+void AuditTrail::OnCall(const node::ClientCommand& call, std::string login) {
+  const ns::Operation& operation = call.command.operation;
+  std::optional<AuditEvent> event = DescribeCall(operation);
+  if (!event) return;
+  event->login = std::move(login);
+  const bool false_is_failure = std::holds_alternative<ns::Delete>(operation) ||
+                                std::holds_alternative<ns::Rename>(operation) ||
+                                std::holds_alternative<ns::SetReplication>(operation);
+  Remember(call.call, call.command.caller, call.command.ns,
+           {.event = *std::move(event), .changes = true, .false_is_failure = false_is_failure});
+}
+
+void AuditTrail::OnCall(const node::ClientRead& call, std::string login) {
+  std::optional<AuditEvent> event = DescribeCall(call.request.query);
+  if (!event) return;
+  event->login = std::move(login);
+  Remember(call.call, call.request.caller, call.request.ns, {.event = *std::move(event)});
+}
+
+void AuditTrail::OnReply(const node::ClientReply& reply) {
+  using Outcome = node::ClientReply::Outcome;
+  const auto found = waiting_.extract(reply.call.value);
+  if (found.empty()) return;
+  Waiting& waiting = found.mapped();
+  AuditEvent& event = waiting.event;
+  if (reply.outcome == Outcome::kUnknown || reply.outcome == Outcome::kNotMirrored) {
+    if (!waiting.changes) return;
+    event.outcome_known = false;
+  } else if (reply.outcome != Outcome::kReply) {
+    return;
+  } else if (reply.reply.code != ns::Code::kOk) {
+    if (!IsDenial(reply.reply)) return;
+    Deny(&event);
+  } else {
+    if (!waiting.changes && level_ != AuditConfig::Level::kAll) return;
+    if (waiting.false_is_failure && reply.reply.value == ns::Value(ns::Truth{false})) return;
+    if (event.tells_ownership) AddOwnership(reply.reply, &event);
+  }
+  host_->Record(event);
+}
+
+void AuditTrail::AddOwnership(const ns::Reply& reply, AuditEvent* event) {
+  const auto* const told = std::get_if<ns::FileStatus>(&reply.value);
+  const std::string& path = event->target.empty() ? event->source : event->target;
+  std::optional<ns::FileStatus> file = told ? *told : host_->FindFile(event->ns, path);
+  if (!file) return;
+  Ownership& ownership = event->ownership;
+  if (!ownership.user) ownership.user = std::move(file->owner);
+  if (!ownership.group) ownership.group = std::move(file->group);
+  if (!ownership.mode) ownership.mode = file->mode;
+}
+
+void AuditTrail::OnAdministration(const ns::Caller& caller, std::string_view method,
+                                  const ns::Operation* operation, bool allowed, std::string login) {
+  AuditEvent event;
+  event.command = method;
+  if (operation != nullptr) event = DescribeCall(*operation).value_or(event);
+  event.user = caller.user;
+  event.login = std::move(login);
+  event.address = caller.address;
+  if (!allowed) Deny(&event);
+  host_->Record(event);
+}
+
+void AuditTrail::GiveUp() {
+  for (auto& [call, waiting] : std::exchange(waiting_, {})) {
+    waiting.event.outcome_known = false;
+    if (waiting.changes) host_->Record(waiting.event);
+  }
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,367 @@
+#include "server/master/config/config.h"
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/hash.h"
+#include "core/base/status_macros.h"
+#include "core/raft/raft.h"
+#include "server/daemon/config_reader.h"
+#include "server/master/config/host_names.h"
+#include "server/master/config/mirror_config.h"
+
+namespace jfs::master {
+namespace {
+
+constexpr char kType[] = "namespace.backend.type";
+constexpr char kInitialConf[] = "namespace.backend.raft.initial-conf";
+constexpr char kHostname[] = "namespace.backend.raft.hostname";
+constexpr char kRpcAddress[] = "jfs.namespace.server.rpc-address";
+constexpr char kRpcPort[] = "namespace.rpc.port";
+constexpr char kHttpPort[] = "namespace.http.port";
+constexpr char kMetaDir[] = "namespace.meta-dir";
+constexpr char kNamespaces[] = "jfs.namespaces";
+constexpr char kStaticGroups[] = "hadoop.user.group.static.mapping.overrides";
+
+absl::Status ReadBlockTimers(const daemon::ConfigReader& reader,
+                             blocks::BlockManager::Options* out) {
+  constexpr char kDelay[] = "namespace.gc.delay-seconds";
+  constexpr char kOldDelay[] = "namespace.deleted-contents-minutes";
+  constexpr uint64_t kWeekSeconds = uint64_t{7} * 24 * 3600;
+  uint64_t delay = 0, gone = 0;
+  JFS_RETURN_IF_ERROR(reader.Number(kDelay, 1, kWeekSeconds, &delay));
+  if (reader.Has(kOldDelay) && !reader.Has(kDelay)) {
+    JFS_RETURN_IF_ERROR(reader.Number(kOldDelay, 1, kWeekSeconds / 60, &delay));
+    delay *= 60;
+  }
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.data-server.gone-seconds", 1, kWeekSeconds, &gone));
+  out->gc_delay = delay * kSecond;
+  out->recovery.gone = gone * kSecond;
+  out->recovery.flushed = std::min(blocks::RecoveryTimeouts().flushed, out->recovery.gone);
+  return absl::OkStatus();
+}
+
+absl::Status ReadMasters(const daemon::ConfigReader& reader, Config* out) {
+  const std::string text = reader.Text(kInitialConf);
+  if (text.empty()) {
+    return reader.Error(kInitialConf,
+                        "is needed with namespace.backend.type=raft: list all masters, e.g. "
+                        "emr-header-1:8103:0,emr-header-2:8103:0,emr-header-3:8103:0");
+  }
+  for (std::string_view entry : daemon::Split(text, ',')) {
+    const std::string_view whole = entry;
+    // In configurations of the original service, the third part is a replica number. It is always
+    // 0.
+    const std::string_view after_host =
+        entry.starts_with('[') ? entry.substr(entry.rfind(']') + 1) : entry;
+    if (std::count(after_host.begin(), after_host.end(), ':') >= 2) {
+      if (!entry.ends_with(":0")) {
+        return reader.Error(kInitialConf, Concat("'", whole, "' must be host:port or host:port:0"));
+      }
+      entry.remove_suffix(2);
+    }
+    absl::StatusOr<net::HostPort> parsed = net::ParseHostPort(entry);
+    if (!parsed.ok()) return reader.Error(kInitialConf, ToStd(parsed.status().message()));
+    if (parsed->port == 0) return reader.Error(kInitialConf, Concat("'", whole, "' has port 0"));
+    if (std::find(out->masters.begin(), out->masters.end(), *parsed) != out->masters.end()) {
+      return reader.Error(kInitialConf, Concat(parsed->ToString(), " is in it twice"));
+    }
+    out->masters.push_back(std::move(*parsed));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status FindSelf(const daemon::ConfigReader& reader, std::string_view machine_name,
+                      Config* out) {
+  const bool given = reader.Has(kHostname);
+  const std::string wanted = given ? reader.Text(kHostname) : std::string(machine_name);
+  std::vector<size_t> matches;
+  for (size_t i = 0; i < out->masters.size(); ++i) {
+    if (wanted == out->masters[i].host || wanted == out->masters[i].ToString())
+      matches.push_back(i);
+  }
+  if (!given) matches = FindHost(out->masters, machine_name);
+  if (matches.size() == 1) {
+    out->self = NodeId(matches[0] + 1);
+    return absl::OkStatus();
+  }
+  std::string entries;
+  for (const net::HostPort& master : out->masters) {
+    entries += (entries.empty() ? "" : ", ") + master.ToString();
+  }
+  if (!given) {
+    return reader.Error(kHostname,
+                        Concat("is not set, and this machine's name '", wanted, "' is in ",
+                               matches.empty() ? "no" : "more than one", " entry of ", kInitialConf,
+                               " (", entries, "): set it to this master's entry"));
+  }
+  if (matches.empty()) {
+    return reader.Error(kHostname, Concat("'", wanted, "' is not an entry of ", kInitialConf,
+                                          ", which has ", entries));
+  }
+  return reader.Error(kHostname, Concat("'", wanted, "' fits more than one entry of ", kInitialConf,
+                                        " (", entries, "): give host:port"));
+}
+
+absl::Status ReadRpcAddresses(const daemon::ConfigReader& reader, Config* out) {
+  if (reader.Text(kRpcAddress).empty()) return absl::OkStatus();
+  for (const std::string_view entry : daemon::Split(reader.Text(kRpcAddress), ',')) {
+    absl::StatusOr<net::HostPort> parsed = net::ParseHostPort(entry);
+    if (!parsed.ok()) return reader.Error(kRpcAddress, ToStd(parsed.status().message()));
+    out->rpc_addresses.push_back(std::move(*parsed));
+  }
+  out->all_rpc_addresses = out->rpc_addresses;
+  if (out->backend == Backend::kRaft) {
+    if (out->rpc_addresses.size() != out->masters.size()) {
+      return reader.Error(kRpcAddress, Concat("has ", out->rpc_addresses.size(), " entries, ",
+                                              kInitialConf, " has ", out->masters.size(),
+                                              ": give one client address for each master"));
+    }
+    for (size_t i = 0; i < out->masters.size(); ++i) {
+      if (!IsSameHost(out->rpc_addresses[i].host, out->masters[i].host)) {
+        return reader.Error(
+            kRpcAddress, Concat("entry ", i + 1, " is for ", out->rpc_addresses[i].host, ", entry ",
+                                i + 1, " of ", kInitialConf, " for ", out->masters[i].host,
+                                ": give both in the same order"));
+      }
+    }
+  } else if (out->backend == Backend::kOts) {
+    // Clients need all masters. Here only this one matters.
+    const std::vector<size_t> own = FindHost(out->all_rpc_addresses, out->masters[0].host);
+    out->rpc_addresses.clear();
+    if (own.size() == 1) out->rpc_addresses = {out->all_rpc_addresses[own[0]]};
+  } else if (out->rpc_addresses.size() != 1) {
+    return reader.Error(
+        kRpcAddress,
+        Concat("has ", out->rpc_addresses.size(),
+               " entries, but with namespace.backend.type=rocksdb there is one master"));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ReadPorts(const daemon::ConfigReader& reader, Config* out) {
+  JFS_RETURN_IF_ERROR(reader.Port(kRpcPort, &out->rpc_port));
+  JFS_RETURN_IF_ERROR(reader.Port(kHttpPort, &out->http_port));
+  if (!out->rpc_addresses.empty()) {
+    const net::HostPort& own = out->rpc_addresses[out->self.value - 1];
+    if (reader.Has(kRpcPort) && out->rpc_port != own.port) {
+      return reader.Error(kRpcPort,
+                          Concat(out->rpc_port, " contradicts this master's entry ", own.ToString(),
+                                 " in ", kRpcAddress, ": leave one out or make them equal"));
+    }
+    out->rpc_port = own.port;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ReadNamespaces(const daemon::ConfigReader& reader, Config* out) {
+  std::vector<std::string> names;
+  JFS_RETURN_IF_ERROR(reader.NamespaceNames(&names));
+  for (const std::string& name : names) {
+    NamespaceConfig ns{.name = name};
+    ns.oss_uri = reader.Text(daemon::NamespaceKeyOf(name, "oss.uri"));
+    if (const std::string key = daemon::NamespaceKeyOf(name, "permission.method");
+        reader.Has(key) && reader.Text(key) != "unix") {
+      return reader.Error(key,
+                          "must be unix. Masters do not ask Ranger, so its rules would not hold: "
+                          "protect the files with modes and ACLs, and remove this line");
+    }
+    const std::string port_key = daemon::NamespaceKeyOf(name, "rpc.port");
+    const bool first = out->namespaces.empty();
+    if (reader.Has(port_key)) {
+      JFS_RETURN_IF_ERROR(reader.Port(port_key, &ns.rpc_port));
+      if (first && ns.rpc_port != out->rpc_port) {
+        return reader.Error(port_key,
+                            Concat(ns.rpc_port, " contradicts ", kRpcPort, " ", out->rpc_port,
+                                   ", on which the first namespace is served: leave it out"));
+      }
+    } else if (first) {
+      ns.rpc_port = out->rpc_port;
+    } else {
+      return reader.Error(kNamespaces,
+                          Concat("namespace '", name, "' has no client port: set ", port_key,
+                                 ", because stock clients do not send a namespace's name"));
+    }
+    out->namespaces.push_back(std::move(ns));
+  }
+  return reader.CheckNamespaceKeys(names);
+}
+
+absl::Status CheckPorts(const daemon::ConfigReader& reader, const Config& config) {
+  std::vector<std::pair<std::string, uint16_t>> ports;
+  if (config.backend == Backend::kRaft) ports.emplace_back(kInitialConf, config.peer_port());
+  for (size_t i = 0; i < config.namespaces.size(); ++i) {
+    const NamespaceConfig& ns = config.namespaces[i];
+    ports.emplace_back(i == 0 ? kRpcPort : daemon::NamespaceKeyOf(ns.name, "rpc.port"),
+                       ns.rpc_port);
+  }
+  ports.emplace_back(kHttpPort, config.http_port);
+  return reader.CheckPortsDiffer(ports);
+}
+
+absl::Status ReadStaticGroups(const daemon::ConfigReader& reader, Config* out) {
+  const std::string text = reader.Text(kStaticGroups);
+  if (text.empty()) return absl::OkStatus();
+  for (const std::string_view entry : daemon::Split(text, ';')) {
+    if (entry.empty()) continue;
+    const size_t equals = entry.find('=');
+    const std::string_view user = daemon::Trim(entry.substr(0, equals));
+    if (equals == std::string_view::npos || user.empty()) {
+      return reader.Error(kStaticGroups,
+                          Concat("'", entry, "' is not user=group,group: separate users by ';'"));
+    }
+    std::vector<std::string> groups;
+    for (const std::string_view group : daemon::Split(entry.substr(equals + 1), ',')) {
+      if (!group.empty()) groups.emplace_back(group);
+    }
+    if (!out->static_groups.emplace(user, std::move(groups)).second) {
+      return reader.Error(kStaticGroups, Concat("user '", user, "' is in it twice"));
+    }
+  }
+  return absl::OkStatus();
+}
+
+std::vector<std::string> ListMasterHosts(const daemon::ConfigReader& reader, const Config& config) {
+  std::vector<std::string> out;
+  if (config.backend == Backend::kRaft) {
+    for (const net::HostPort& master : config.masters) out.push_back(master.host);
+    return out;
+  }
+  for (const std::string& entry : daemon::Split(reader.Text(kRpcAddress), ',')) {
+    if (const auto parsed = net::ParseHostPort(entry); parsed.ok()) out.push_back(parsed->host);
+  }
+  return out;
+}
+
+absl::Status ReadNumbers(const daemon::ConfigReader& reader, Config* out) {
+  constexpr uint64_t kAny = uint64_t{1} << 50;
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.log.segment-bytes", 1 << 20, uint64_t{4} << 30,
+                                    &out->log_segment_bytes));
+  if (out->log_segment_bytes % 4096 != 0) {
+    return reader.Error("namespace.log.segment-bytes",
+                        Concat(out->log_segment_bytes, " is not a multiple of 4096"));
+  }
+  JFS_RETURN_IF_ERROR(
+      reader.Number("namespace.disk.reserve-bytes", 0, kAny, &out->disk_reserve_bytes));
+  // The log uses the disk in whole segments, and the state is written at the same time.
+  if (out->disk_reserve_bytes != 0 && out->disk_reserve_bytes < 2 * out->log_segment_bytes) {
+    return reader.Error(
+        "namespace.disk.reserve-bytes",
+        Concat(out->disk_reserve_bytes, " does not cover two segments of the log (",
+               out->log_segment_bytes,
+               " bytes each, namespace.log.segment-bytes): raise it, or set it to 0 to do without "
+               "a reserve"));
+  }
+  JFS_RETURN_IF_ERROR(
+      reader.Number("namespace.retry-cache.bytes", 1 << 20, kAny, &out->retry_cache_bytes));
+  JFS_RETURN_IF_ERROR(
+      reader.Number("dfs.namenode.fs-limits.min-block-size", 0, kAny, &out->min_block_size));
+  // On a small machine, more threads only take the processors from each other.
+  out->rpc_threads = std::thread::hardware_concurrency() >= 4 ? 2 : 0;
+  if (reader.Has("namespace.rpc.threads")) {
+    JFS_RETURN_IF_ERROR(reader.Number("namespace.rpc.threads", 0, 16, &out->rpc_threads));
+  }
+  uint64_t lease = 0;
+  constexpr uint64_t kSoftLimitSeconds = 60, kYearSeconds = 366 * 24 * 3600;
+  JFS_RETURN_IF_ERROR(
+      reader.Number("dfs.namenode.lease-hard-limit-sec", kSoftLimitSeconds, kYearSeconds, &lease));
+  out->lease_hard_limit = lease * kSecond;
+  JFS_RETURN_IF_ERROR(reader.Number("dfs.blocksize", 1, kAny, &out->default_block_size));
+  JFS_RETURN_IF_ERROR(reader.Number("fs.trash.interval", 0, kAny, &out->trash_interval_minutes));
+  JFS_RETURN_IF_ERROR(ReadBlockTimers(reader, &out->block_manager));
+  uint64_t checkpoint = 0;
+  JFS_RETURN_IF_ERROR(reader.Number("fs.trash.checkpoint.interval", 0, kAny, &checkpoint));
+  // A NameNode, too, takes no longer interval.
+  out->trash_checkpoint_minutes =
+      std::min(checkpoint == 0 ? kAny : checkpoint, out->trash_interval_minutes);
+  uint64_t replication = 0, election = 0, heartbeat = 0;
+  JFS_RETURN_IF_ERROR(reader.Number("dfs.replication", 1, 512, &replication));
+  out->default_replication = static_cast<uint32_t>(replication);
+  constexpr char kElection[] = "namespace.backend.raft.election-timeout-ms";
+  constexpr char kHeartbeat[] = "namespace.backend.raft.heartbeat-ms";
+  // The leader's lease is only safe if followers wait for at least this time.
+  constexpr uint64_t kLeastElection = raft::kLeasePromise / kMillisecond;
+  JFS_RETURN_IF_ERROR(reader.Number(kElection, kLeastElection, 600'000, &election));
+  JFS_RETURN_IF_ERROR(reader.Number(kHeartbeat, 1, 60'000, &heartbeat));
+  if (heartbeat * 3 > election) {
+    return reader.Error(
+        reader.Has(kHeartbeat) ? kHeartbeat : kElection,
+        Concat("the election timeout (", election, " ms) must be at least three heartbeats (",
+               heartbeat, " ms each); otherwise one late heartbeat ends the leadership"));
+  }
+  out->election_timeout = election * kMillisecond;
+  out->heartbeat_interval = heartbeat * kMillisecond;
+  if (out->default_block_size < out->min_block_size) {
+    return reader.Error("dfs.blocksize",
+                        Concat(out->default_block_size, " is less than ",
+                               "dfs.namenode.fs-limits.min-block-size ", out->min_block_size));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+uint64_t Config::configuration_hash() const {
+  std::vector<std::string> sorted;
+  for (const net::HostPort& master : masters) sorted.push_back(master.ToString());
+  std::sort(sorted.begin(), sorted.end());
+  std::string text;
+  for (const std::string& master : sorted) text += master + ",";
+  return Hash64(text);
+}
+
+net::HostPort Config::shown_address(NodeId master) const {
+  const net::HostPort& entry = masters[master.value - 1];
+  return backend == Backend::kRaft ? entry : net::HostPort{.host = entry.host, .port = rpc_port};
+}
+
+absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_view machine_name) {
+  const daemon::ConfigReader reader(settings, kNamespaced.keys);
+  JFS_RETURN_IF_ERROR(reader.CheckKeys());
+  Config out;
+  std::string type;
+  JFS_RETURN_IF_ERROR(reader.Choice(kType, {"rocksdb", "raft", "ots"}, &type));
+  out.backend = type == "raft" ? Backend::kRaft : type == "ots" ? Backend::kOts : Backend::kRocksDb;
+  if (out.backend == Backend::kRaft) {
+    JFS_RETURN_IF_ERROR(ReadMasters(reader, &out));
+    JFS_RETURN_IF_ERROR(FindSelf(reader, machine_name, &out));
+  } else {
+    for (const char* key : {kInitialConf, kHostname}) {
+      if (reader.Has(key)) {
+        return reader.Error(key, Concat("contradicts namespace.backend.type=", type,
+                                        ", which has no list of masters: ",
+                                        "set namespace.backend.type=raft or remove this key"));
+      }
+    }
+    out.masters = {
+        {.host = std::string(machine_name.empty() ? "localhost" : machine_name), .port = 0}};
+  }
+  JFS_RETURN_IF_ERROR(ReadRpcAddresses(reader, &out));
+  if (out.backend == Backend::kRocksDb && !out.rpc_addresses.empty()) {
+    out.masters[0].host = out.rpc_addresses[0].host;
+  }
+  JFS_RETURN_IF_ERROR(ReadPorts(reader, &out));
+  JFS_ASSIGN_OR_RETURN(out.web, ReadWebConfig(reader, out.masters, machine_name));
+  JFS_RETURN_IF_ERROR(ReadNamespaces(reader, &out));
+  JFS_RETURN_IF_ERROR(CheckPorts(reader, out));
+  out.bind_host = reader.Text("namespace.bind-host");
+  out.meta_dir = reader.Text(kMetaDir);
+  if (out.meta_dir.empty()) {
+    return reader.Error(kMetaDir, "is needed: name a local directory for the log and the state");
+  }
+  JFS_RETURN_IF_ERROR(ReadNumbers(reader, &out));
+  JFS_ASSIGN_OR_RETURN(out.mirror, ReadMirrorConfig(reader, type));
+  JFS_ASSIGN_OR_RETURN(out.audit, ReadAuditConfig(reader, out.meta_dir));
+  JFS_RETURN_IF_ERROR(ReadStaticGroups(reader, &out));
+  JFS_ASSIGN_OR_RETURN(out.security, ReadSecurityConfig(reader, ListMasterHosts(reader, out),
+                                                        out.masters.size() > 1));
+  out.superuser_group = reader.Text("dfs.permissions.superusergroup");
+  JFS_RETURN_IF_ERROR(
+      reader.Choice("namespace.log.writer", {"auto", "io_uring", "thread"}, &out.log_writer));
+  JFS_RETURN_IF_ERROR(reader.LogLevel("namespace.log.level", &out.log_level));
+  return out;
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,107 @@
+#ifndef SERVER_MASTER_CONFIG_CONFIG_H_
+#define SERVER_MASTER_CONFIG_CONFIG_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+
+#include "core/base/identity.h"
+#include "core/base/time.h"
+#include "core/blocks/block_manager.h"
+#include "net/socket.h"
+#include "server/daemon/command_line.h"
+#include "server/daemon/settings.h"
+#include "server/master/audit/audit_config.h"
+#include "server/master/config/mirror_config.h"
+#include "server/master/config/security_config.h"
+#include "server/master/config/web_config.h"
+
+// The configuration of a master, from its file and command line. docs/operations.md explains the
+// keys.
+//
+// Every error names the place of the setting (file and line, or the command line), its key, what is
+// wrong, and what to do.
+namespace jfs::master {
+
+enum class Backend : uint8_t {
+  kRocksDb,  // one master alone
+  kRaft,     // the masters of initial-conf
+  kOts,      // any number of masters, whose log is in Tablestore
+};
+
+struct NamespaceConfig {
+  std::string name;
+  std::string oss_uri;  // where blocks are kept; empty: nowhere yet
+  uint16_t rpc_port = 0;
+};
+
+struct Config {
+  Backend backend = Backend::kRocksDb;
+
+  // Masters in the order of initial-conf; NodeId is the place in it, from 1. Without kRaft, only
+  // this one.
+  std::vector<net::HostPort> masters;
+  NodeId self = NodeId(1);
+  // Client addresses of the masters in the same order; empty if not configured. With kOts, only
+  // that of this master, if the list has its name once.
+  std::vector<net::HostPort> rpc_addresses;
+  std::vector<net::HostPort> all_rpc_addresses;  // the whole list, also with kOts
+
+  std::string bind_host;  // for ports without one in `security`; empty: every address
+  uint16_t rpc_port = 0;
+  uint16_t http_port = 0;
+  WebConfig web;
+  std::string meta_dir;
+  std::vector<NamespaceConfig> namespaces;  // at least one; the first is served on rpc_port
+
+  std::string superuser_group;
+  // The groups of users that are not asked from the system. The first group is the primary one.
+  std::map<std::string, std::vector<std::string>> static_groups;
+
+  uint64_t log_segment_bytes = 0;
+  uint64_t rpc_threads = 0;         // 0: the loop serves the connections of clients
+  std::string log_writer;           // auto, io_uring, thread
+  uint64_t disk_reserve_bytes = 0;  // with less free space, writes are refused
+  uint64_t retry_cache_bytes = 0;
+  uint64_t min_block_size = 0;
+  Duration lease_hard_limit = 0;  // microseconds
+  uint64_t default_block_size = 0;
+  uint32_t default_replication = 0;
+  uint64_t trash_interval_minutes = 0;    // 0: the masters do not empty the trash
+  uint64_t trash_checkpoint_minutes = 0;  // between two rounds; 0 only if the interval is
+  blocks::BlockManager::Options block_manager;
+  Duration election_timeout = 0;  // microseconds
+  Duration heartbeat_interval = 0;
+  std::string log_level;  // trace, debug, info, warn, error
+
+  MirrorConfig mirror;
+  AuditConfig audit;
+  SecurityConfig security;
+
+  uint16_t peer_port() const { return masters[self.value - 1].port; }
+  // Returns the address under which people know a master: its entry in initial-conf. For a single
+  // master, returns its client address.
+  net::HostPort shown_address(NodeId master) const;
+  // Returns a hash of the masters in any order. Masters may talk to each other only if it is equal.
+  uint64_t configuration_hash() const;
+};
+
+// The tasks of the program: see new_cluster.h.
+inline constexpr std::string_view kRestore = "restore";
+inline constexpr std::string_view kRescue = "rescue";
+inline constexpr std::string_view kMoved = "moved";
+
+// The program, with its keys and tasks.
+extern const daemon::ProgramInfo kNamespaced;
+
+// Checks all settings and adds defaults. `machine_name` is this machine's host name. It identifies
+// this master's entry in initial-conf if raft.hostname is not set.
+absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_view machine_name);
+
+}  // namespace jfs::master
+
+#endif  // SERVER_MASTER_CONFIG_CONFIG_H_

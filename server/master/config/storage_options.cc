@@ -1,0 +1,46 @@
+#include "server/master/config/storage_options.h"
+
+#include <algorithm>
+#include <random>
+#include <string>
+#include <string_view>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/node/applied_row.h"
+#include "spdlog/spdlog.h"
+#include "storage/free_space.h"
+
+namespace jfs::master {
+
+uint64_t TrueRandom() {
+  std::random_device device;
+  const uint64_t high = device();
+  const uint64_t low = device();
+  return high << 32 | low;
+}
+
+storage::StateDirectoryOptions StateOptions(const Config& config) {
+  storage::StateDirectoryOptions options;
+  options.room = [directory = config.meta_dir,
+                  reserve = config.disk_reserve_bytes]() -> absl::StatusOr<uint64_t> {
+    JFS_ASSIGN_OR_RETURN(const uint64_t free, storage::FreeBytes(directory));
+    return free - std::min(free, reserve);
+  };
+  options.state.applied_key = std::string(node::kAppliedKey);
+  options.state.decode_applied = [](std::string_view bytes) -> absl::StatusOr<raft::EntryId> {
+    absl::StatusOr<node::AppliedRow> row = node::DecodeAppliedRow(bytes);
+    if (!row.ok()) return row.status();
+    return row->at;
+  };
+  options.state.warn = [](std::string_view line) { spdlog::warn(Concat("RocksDB: ", line)); };
+  return options;
+}
+
+storage::LogDisk::Writer LogWriter(const Config& config) {
+  if (config.log_writer == "io_uring") return storage::LogDisk::Writer::kIoUring;
+  if (config.log_writer == "thread") return storage::LogDisk::Writer::kThread;
+  return storage::LogDisk::Writer::kAuto;
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,43 @@
+#include "server/master/config/web_config.h"
+
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "net/comma_list.h"
+
+namespace jfs::master {
+namespace {
+
+constexpr char kWebHdfsHosts[] = "namespace.webhdfs.hosts";
+constexpr char kWebHdfsNames[] = "namespace.webhdfs.names";
+
+}  // namespace
+
+absl::StatusOr<WebConfig> ReadWebConfig(const daemon::ConfigReader& reader,
+                                        const std::vector<net::HostPort>& masters,
+                                        std::string_view machine_name) {
+  WebConfig out;
+  JFS_RETURN_IF_ERROR(reader.Bool("dfs.webhdfs.enabled", &out.webhdfs));
+  for (const std::string& entry :
+       net::SplitAtCommas(reader.Text("jfs.namespace.server.rpc-address"))) {
+    JFS_ASSIGN_OR_RETURN(net::HostPort address, net::ParseHostPort(entry));
+    out.names.push_back(address.host);
+    out.rpc_addresses.push_back(std::move(address));
+  }
+  for (const net::HostPort& master : masters) out.names.push_back(master.host);
+  if (!reader.Text(kWebHdfsHosts).empty()) {
+    JFS_RETURN_IF_ERROR(reader.Hosts(kWebHdfsHosts, out.names, &out.hosts));
+  }
+  out.names.emplace_back(machine_name);
+  for (const std::string& name : net::SplitAtCommas(reader.Text(kWebHdfsNames))) {
+    if (name.find_first_of(":/* ") != std::string::npos) {
+      return reader.Error(kWebHdfsNames,
+                          Concat("'", name, "' is not a host name: give it without port and *"));
+    }
+    out.names.push_back(name);
+  }
+  return out;
+}
+
+}  // namespace jfs::master

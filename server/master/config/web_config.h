@@ -1,0 +1,32 @@
+#ifndef SERVER_MASTER_CONFIG_WEB_CONFIG_H_
+#define SERVER_MASTER_CONFIG_WEB_CONFIG_H_
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+
+#include "net/host_list.h"
+#include "net/socket.h"
+#include "server/daemon/config_reader.h"
+
+namespace jfs::master {
+
+// The settings of WebHDFS. docs/webhdfs.md explains them.
+struct WebConfig {
+  bool webhdfs = false;
+  net::HostList hosts;             // who may use it, besides this machine
+  std::vector<std::string> names;  // what clients may call this master
+  // All of jfs.namespace.server.rpc-address. Config has only its own entry with the backend ots.
+  std::vector<net::HostPort> rpc_addresses;
+};
+
+// `masters` are those of Config.
+absl::StatusOr<WebConfig> ReadWebConfig(const daemon::ConfigReader& reader,
+                                        const std::vector<net::HostPort>& masters,
+                                        std::string_view machine_name);
+
+}  // namespace jfs::master
+
+#endif  // SERVER_MASTER_CONFIG_WEB_CONFIG_H_

@@ -1,0 +1,13 @@
+#include "server/master/processor_watch.h"
+
+#include <fstream>
+
+namespace jfs::master {
+
+bool ProcessorWatch::Look() {
+  uint64_t ran = 0, waited = 0;
+  if (!(std::ifstream(path_) >> ran >> waited)) return false;
+  return 2 * (waited - std::exchange(waited_, waited)) > ran - std::exchange(ran_, ran);
+}
+
+}  // namespace jfs::master

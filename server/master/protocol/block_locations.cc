@@ -1,0 +1,149 @@
+// Blocks in answers: who has them, and what data servers must know about them.
+
+#include "core/base/concat.h"
+#include "core/blocks/block_token.h"
+#include "core/ns/server_list.h"
+#include "server/master/protocol/calls.h"
+
+namespace jfs::protocol {
+namespace {
+
+using namespace ::hadoop::hdfs;  // NOLINT: many message names of one package
+
+// At so many data servers a stored block can be read. Clients go on to the next one if one fails.
+constexpr size_t kReaders = 3;
+
+void AddReaders(const ServiceFacts& facts, const ns::Block& block, LocatedBlockProto* out) {
+  if (!block.object.exists() || block.bytes == 0) return;
+  for (const blocks::DataServerInfo* server :
+       facts.block_manager.servers().RankFor(block.id, kReaders)) {
+    AddLocation(*server, out);
+  }
+}
+
+// Only its writers have all bytes of an open block.
+void AddReadyWriters(const ServiceFacts& facts, std::string_view writers, LocatedBlockProto* out) {
+  for (const blocks::DataServerInfo* server :
+       facts.block_manager.servers().FindReady(ns::ServersIn(std::string(writers)))) {
+    AddLocation(*server, out);
+  }
+}
+
+void FillBlock(const ServiceFacts& facts, const ns::Block& in, uint64_t offset,
+               const blocks::BlockToken& token, LocatedBlockProto* out) {
+  out->mutable_b()->set_poolid(facts.block_pool_id);
+  out->mutable_b()->set_blockid(in.id);
+  out->mutable_b()->set_generationstamp(in.generation_stamp);
+  out->mutable_b()->set_numbytes(in.bytes);
+  out->set_offset(offset);
+  out->set_corrupt(false);
+  out->mutable_blocktoken()->set_identifier(blocks::EncodeBlockToken(token));
+  out->mutable_blocktoken()->set_password("");
+  out->mutable_blocktoken()->set_kind("");
+  out->mutable_blocktoken()->set_service("");
+}
+
+}  // namespace
+
+std::string StorageIdOf(std::string_view server) { return Concat("DS-", server); }
+
+void FillServer(const blocks::DataServerInfo& in, DatanodeInfoProto* out) {
+  DatanodeIDProto* id = out->mutable_id();
+  id->set_ipaddr(in.address);
+  id->set_hostname(in.host_name);
+  id->set_datanodeuuid(in.id);
+  id->set_xferport(in.data_port);
+  id->set_infoport(in.http_port);
+  id->set_ipcport(in.ipc_port);
+  id->set_infosecureport(0);
+  out->set_capacity(in.capacity);
+  out->set_dfsused(in.used);
+  out->set_remaining(in.remaining);
+  out->set_blockpoolused(in.used);
+  out->set_lastupdate(in.reported.value);
+  // Java refuses a location without a rack.
+  out->set_location("/default-rack");
+  out->set_adminstate(DatanodeInfoProto::NORMAL);
+}
+
+void FillWritableBlock(const ServiceFacts& facts, const Plan& plan, const ns::Block& in,
+                       uint64_t offset, ns::InodeId file, LocatedBlockProto* out) {
+  FillBlock(facts, in, offset, facts.block_manager.MakeToken(plan.ns, file, in, /*open=*/true),
+            out);
+  GrantAccess(facts, in.id, /*writes=*/true, out->mutable_blocktoken());
+}
+
+void AddLocation(const blocks::DataServerInfo& server, LocatedBlockProto* out) {
+  FillServer(server, out->add_locs());
+  out->add_storagetypes(DISK);
+  out->add_storageids(StorageIdOf(server.id));
+}
+
+void FillLocations(const ServiceFacts& facts, const Plan& plan, const ns::BlockLocations& in,
+                   std::optional<std::string_view> writer, LocatedBlocksProto* out) {
+  const ns::Block last = in.last_block.value_or(ns::Block());
+  const bool open = in.under_construction && !in.last_block_complete;
+  // All of the last block is stored, and its writer has not gone on yet. Readers need not ask a
+  // data server for its length.
+  const bool stored = open && writer == "" && last.object.exists();
+  const bool complete = in.last_block.has_value() && (!open || stored);
+  const uint64_t length = in.file_length + (stored ? last.bytes : 0);
+  const auto fill = [&](const ns::Block& block, uint64_t offset, LocatedBlockProto* located) {
+    const bool is_last = in.last_block.has_value() && block.id == last.id;
+    const bool written = is_last && !complete;
+    // In `in.blocks`, an open block need not have the length that the namespace has recorded.
+    FillBlock(facts, block, offset,
+              facts.block_manager.MakeToken(plan.ns, in.file_id, is_last ? last : block, written),
+              located);
+    if (!written) return AddReaders(facts, block, located);
+    AddReadyWriters(facts, writer.value_or(""), located);
+  };
+  uint64_t offset = in.first_offset;
+  for (const ns::Block& block : in.blocks) {
+    fill(block, offset, out->add_blocks());
+    offset += block.bytes;
+  }
+  if (in.last_block.has_value()) {
+    fill(last, complete ? length - last.bytes : length, out->mutable_lastblock());
+    // Java takes a block without locations and bytes for empty, and would read a shorter file.
+    if (open && !writer.value_or("").empty() && out->lastblock().locs().empty() &&
+        last.bytes == 0) {
+      out->mutable_lastblock()->mutable_b()->set_numbytes(1);
+    }
+  }
+  out->set_filelength(length);  // without a last block that is being written
+  out->set_underconstruction(in.under_construction);
+  out->set_islastblockcomplete(complete);
+}
+
+void GrantAccess(const ServiceFacts& facts, uint64_t block, bool writes,
+                 ::hadoop::common::TokenProto* token) {
+  if (!facts.security.has_value()) return;
+  const rpc::BlockKey& key = facts.security->block_keys.signer();
+  token->set_identifier(
+      rpc::EncodeBlockAccess({key.id, block, writes, token->identifier()}, key.expires));
+  token->set_password(rpc::SignBlockAccess(key.secret, token->identifier()));
+  token->set_kind(rpc::kBlockTokenKind);
+}
+
+void GrantReads(const ServiceFacts& facts, LocatedBlocksProto* blocks) {
+  const auto grant = [&](LocatedBlockProto* block) {
+    GrantAccess(facts, block->b().blockid(), /*writes=*/false, block->mutable_blocktoken());
+  };
+  for (LocatedBlockProto& block : *blocks->mutable_blocks()) grant(&block);
+  if (blocks->has_lastblock()) grant(blocks->mutable_lastblock());
+}
+
+void FillListing(const ServiceFacts& facts, const Plan& plan, const ns::Listing& in,
+                 google::protobuf::RepeatedPtrField<HdfsFileStatusProto>* out) {
+  for (size_t i = 0; i < in.entries.size(); ++i) {
+    HdfsFileStatusProto* status = out->Add();
+    FillStatus(in.entries[i], status);
+    if (i < in.locations.size() && in.entries[i].type == ns::FileType::kFile) {
+      // A listing does not say who writes a file. Clients ask again before they read it.
+      FillLocations(facts, plan, in.locations[i], std::nullopt, status->mutable_locations());
+    }
+  }
+}
+
+}  // namespace jfs::protocol

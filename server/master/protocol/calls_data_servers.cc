@@ -1,0 +1,165 @@
+// Calls about the data servers, the space that they have, and blocks that cannot be read.
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/numbers.h"
+
+#include "core/base/concat.h"
+#include "server/master/protocol/calls.h"
+
+namespace jfs::protocol {
+namespace {
+
+using namespace ::hadoop::hdfs;  // NOLINT: many message names of one package
+
+// HDFS calls a block missing if it has no good replica. So a corrupt object counts twice.
+template <typename Stats>
+void FillBlockCounts(const LocalState& state, Stats* out) {
+  out->set_corrupt_blocks(state.corrupt_blocks);
+  out->set_missing_blocks(state.missing_blocks + state.corrupt_blocks);
+  out->set_missing_repl_one_blocks(0);
+  out->set_blocks_in_future(0);
+  out->set_pending_deletion_blocks(0);
+}
+
+Answer FsStatsAnswer(const ServiceFacts& facts, const Plan&, const LocalState& state) {
+  uint64_t capacity = 0, used = 0, remaining = 0;
+  for (const blocks::DataServerInfo& server : facts.block_manager.servers().live()) {
+    capacity += server.capacity;
+    used += server.used;
+    remaining += server.remaining;
+  }
+  const bool any = facts.block_manager.servers().exist();
+  GetFsStatsResponseProto out;
+  out.set_capacity(any ? capacity : state.capacity);
+  out.set_used(any ? used : state.used);
+  out.set_remaining(any ? remaining : state.remaining);
+  out.set_under_replicated(0);
+  FillBlockCounts(state, &out);
+  return Serialized(out);
+}
+
+Answer ReplicatedStatsAnswer(const ServiceFacts&, const Plan&, const LocalState& state) {
+  GetFsReplicatedBlockStatsResponseProto out;
+  out.set_low_redundancy(0);
+  FillBlockCounts(state, &out);
+  out.set_highest_prio_low_redundancy_blocks(0);
+  out.set_badly_distributed_blocks(0);
+  return Serialized(out);
+}
+
+// The subject of the plan is a path without a slash at its end. An incomplete block can be read.
+bool IsListedAsCorrupt(const Plan& plan, const ns::BlockFaults::One& one) {
+  return one.ns == plan.ns && one.fault != ns::BlockFault::kIncomplete &&
+         one.path.starts_with(plan.subject) &&
+         (one.path.size() == plan.subject.size() || one.path[plan.subject.size()] == '/');
+}
+
+// Clients stop at the first answer without files.
+std::optional<ns::Query> NextPageOfFaults(const Plan& plan, const ns::Reply& reply) {
+  const auto& page = Get<ns::BlockFaults>(reply);
+  const auto listed = [&](const ns::BlockFaults::One& one) { return IsListedAsCorrupt(plan, one); };
+  if (page.next == 0 || std::ranges::any_of(page.blocks, listed)) return std::nullopt;
+  return ns::ListBlockFaults{.after = page.next};
+}
+
+Answer CorruptFileBlocksAnswer(const ServiceFacts&, const Plan& plan, const ns::Reply& reply) {
+  ListCorruptFileBlocksResponseProto out;
+  uint64_t cookie = plan.cookie;
+  for (const ns::BlockFaults::One& one : Get<ns::BlockFaults>(reply).blocks) {
+    if (!IsListedAsCorrupt(plan, one)) continue;
+    out.mutable_corrupt()->add_files(one.path);
+    cookie = one.block.id;
+  }
+  out.mutable_corrupt()->set_cookie(Concat(cookie));
+  return Serialized(out);
+}
+
+void PlanListCorruptFileBlocks(const ServiceFacts&, const ListCorruptFileBlocksRequestProto& in,
+                               Plan* plan) {
+  if (!ArePaths({in.path(), in.cookie()}, plan)) return;
+  plan->subject = in.path().substr(0, in.path().find_last_not_of('/') + 1);
+  // HDFS, too, begins anew if the cookie is no number.
+  if (!absl::SimpleAtoi(in.cookie(), &plan->cookie)) plan->cookie = 0;
+  Ask(plan, ns::ListBlockFaults{.after = plan->cookie}, CorruptFileBlocksAnswer);
+  plan->next_page = NextPageOfFaults;
+}
+
+template <bool kLive, bool kDead>
+std::vector<const blocks::DataServerInfo*> ServersOf(const ServiceFacts& facts) {
+  std::vector<const blocks::DataServerInfo*> out;
+  if (kLive) {
+    for (const blocks::DataServerInfo& server : facts.block_manager.servers().live())
+      out.push_back(&server);
+  }
+  if (kDead) {
+    for (const blocks::DataServerInfo& server : facts.block_manager.servers().dead())
+      out.push_back(&server);
+  }
+  return out;
+}
+
+template <bool kLive, bool kDead>
+Answer DatanodeReportAnswer(const ServiceFacts& facts, const Plan&, const LocalState&) {
+  GetDatanodeReportResponseProto out;
+  for (const blocks::DataServerInfo* server : ServersOf<kLive, kDead>(facts))
+    FillServer(*server, out.add_di());
+  return Serialized(out);
+}
+
+template <bool kLive, bool kDead>
+Answer StorageReportAnswer(const ServiceFacts& facts, const Plan&, const LocalState&) {
+  GetDatanodeStorageReportResponseProto out;
+  for (const blocks::DataServerInfo* server : ServersOf<kLive, kDead>(facts)) {
+    DatanodeStorageReportProto* report = out.add_datanodestoragereports();
+    FillServer(*server, report->mutable_datanodeinfo());
+    StorageReportProto* storage = report->add_storagereports();
+    storage->set_storageuuid(StorageIdOf(server->id));
+    storage->set_capacity(server->capacity);
+    storage->set_dfsused(server->used);
+    storage->set_remaining(server->remaining);
+    storage->set_blockpoolused(server->used);
+    storage->mutable_storage()->set_storageuuid(StorageIdOf(server->id));
+  }
+  return Serialized(out);
+}
+
+// No data server is ever taken out of service in steps. So reports of the other types are empty.
+void PlanGetDatanodeReport(const ServiceFacts&, const GetDatanodeReportRequestProto& in,
+                           Plan* plan) {
+  AnswerWith(plan, in.type() == ALL    ? DatanodeReportAnswer<true, true>
+                   : in.type() == LIVE ? DatanodeReportAnswer<true, false>
+                   : in.type() == DEAD ? DatanodeReportAnswer<false, true>
+                                       : DatanodeReportAnswer<false, false>);
+}
+
+void PlanGetDatanodeStorageReport(const ServiceFacts&,
+                                  const GetDatanodeStorageReportRequestProto& in, Plan* plan) {
+  AnswerWith(plan, in.type() == ALL    ? StorageReportAnswer<true, true>
+                   : in.type() == LIVE ? StorageReportAnswer<true, false>
+                   : in.type() == DEAD ? StorageReportAnswer<false, true>
+                                       : StorageReportAnswer<false, false>);
+}
+
+constexpr MethodEntry kDataServerCalls[] = {
+    {"getFsStats", kServed, kRead, "", Planned<PlanLocal<GetFsStatusRequestProto, FsStatsAnswer>>},
+    {"getFsReplicatedBlockStats", kServed, kRead, "",
+     Planned<PlanLocal<GetFsReplicatedBlockStatsRequestProto, ReplicatedStatsAnswer>>},
+    {"listCorruptFileBlocks", kServed, kRead, "listCorruptFileBlocks",
+     Planned<PlanListCorruptFileBlocks>},
+    {"getDatanodeReport", kServed, kUnchecked, "datanodeReport", Planned<PlanGetDatanodeReport>},
+    {"getDatanodeStorageReport", kServed, kUnchecked, "getDatanodeStorageReport",
+     Planned<PlanGetDatanodeStorageReport>},
+    {"getSlowDatanodeReport", kFeatureOff, kUnchecked, "",
+     Planned<PlanLocal<GetSlowDatanodeReportRequestProto,
+                       EmptyLocally<GetSlowDatanodeReportResponseProto>>>},
+};
+
+}  // namespace
+
+std::span<const MethodEntry> DataServerCalls() { return kDataServerCalls; }
+
+}  // namespace jfs::protocol

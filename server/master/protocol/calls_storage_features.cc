@@ -1,0 +1,369 @@
+// Calls about the storage of blocks: storage policies, erasure coding, encryption zones, caching.
+// Here every file is replicated, HOT, not encrypted and not cached. Calls that want something else
+// get the answers of an HDFS where that is switched off.
+
+#include <iterator>
+#include <optional>
+#include <vector>
+
+#include "absl/strings/match.h"
+
+#include "core/base/concat.h"
+#include "server/master/protocol/calls.h"
+
+namespace jfs::protocol {
+namespace {
+
+using namespace ::hadoop::hdfs;  // NOLINT: many message names of one package
+
+// Answers with an empty `Response` if the caller may read the path, or if it does not exist.
+template <typename Response>
+Answer EmptyIfReadable(const ServiceFacts& facts, const Plan&, const ns::Reply& reply) {
+  const bool missing = reply.code == ns::Code::kAccessTargetNotFound;
+  if (reply.code != ns::Code::kOk && !missing) return Failed(ErrorOf(facts, reply));
+  return Serialized(Response());
+}
+
+constexpr uint8_t kReadAccess = 4;
+constexpr uint8_t kWriteAccess = 2;
+
+// ---- Storage policies ----
+
+// The built-in policies of HDFS. It also lists them if setting a policy is switched off.
+struct StoragePolicy {
+  uint32_t id;
+  const char* name;
+  std::initializer_list<StorageTypeProto> creation, creation_fallbacks, replication_fallbacks;
+};
+const StoragePolicy kStoragePolicies[] = {
+    {1, "PROVIDED", {PROVIDED, DISK}, {PROVIDED, DISK}, {PROVIDED, DISK}},
+    {2, "COLD", {ARCHIVE}, {}, {}},
+    {5, "WARM", {DISK, ARCHIVE}, {DISK, ARCHIVE}, {DISK, ARCHIVE}},
+    {7, "HOT", {DISK}, {}, {ARCHIVE}},
+    {10, "ONE_SSD", {SSD, DISK}, {SSD, DISK}, {SSD, DISK}},
+    {12, "ALL_SSD", {SSD}, {DISK}, {DISK}},
+    {14, "ALL_NVDIMM", {NVDIMM}, {DISK}, {DISK}},
+    {15, "LAZY_PERSIST", {RAM_DISK, DISK}, {DISK}, {DISK}},
+};
+constexpr std::string_view kOnlyPolicy = "HOT";
+
+void FillPolicy(const StoragePolicy& in, BlockStoragePolicyProto* out) {
+  out->set_policyid(in.id);
+  out->set_name(in.name);
+  const auto fill = [](const std::initializer_list<StorageTypeProto>& types,
+                       StorageTypesProto* to) {
+    for (const StorageTypeProto type : types) to->add_storagetypes(type);
+  };
+  fill(in.creation, out->mutable_creationpolicy());
+  if (in.creation_fallbacks.size() > 0) {
+    fill(in.creation_fallbacks, out->mutable_creationfallbackpolicy());
+  }
+  if (in.replication_fallbacks.size() > 0) {
+    fill(in.replication_fallbacks, out->mutable_replicationfallbackpolicy());
+  }
+}
+
+rpc::IpcError PoliciesOff(std::string_view what) {
+  return rpc::IoError(Concat("Failed to ", what,
+                             " storage policy since dfs.storage.policy.enabled is set to false."));
+}
+
+void PlanSetStoragePolicy(const ServiceFacts&, const SetStoragePolicyRequestProto&, Plan* plan) {
+  Refuse(plan, PoliciesOff("set"));
+}
+void PlanUnsetStoragePolicy(const ServiceFacts&, const UnsetStoragePolicyRequestProto&,
+                            Plan* plan) {
+  Refuse(plan, PoliciesOff("unset"));
+}
+void PlanSatisfyStoragePolicy(const ServiceFacts&, const SatisfyStoragePolicyRequestProto&,
+                              Plan* plan) {
+  Refuse(plan, PoliciesOff("satisfy"));
+}
+
+// Returns what the refusal names, in most cases a path.
+std::string FirstArgument(const ns::Reply& reply) {
+  return reply.arguments.empty() ? std::string() : reply.arguments.front();
+}
+
+Answer StoragePolicyAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
+  if (reply.code == ns::Code::kFileNotFound) {
+    return Failed(
+        rpc::NotFoundError(Concat("File/Directory does not exist: ", FirstArgument(reply))));
+  }
+  if (reply.code != ns::Code::kOk) return Failed(ErrorOf(reply));
+  GetStoragePolicyResponseProto out;
+  for (const StoragePolicy& policy : kStoragePolicies) {
+    if (policy.name == kOnlyPolicy) FillPolicy(policy, out.mutable_storagepolicy());
+  }
+  return Serialized(out);
+}
+
+void PlanGetStoragePolicy(const ServiceFacts&, const GetStoragePolicyRequestProto& in, Plan* plan) {
+  if (!ArePaths({in.path()}, plan)) return;
+  Ask(plan, ns::GetFileInfo{.path = in.path(), .wanted = ns::GetFileInfo::Wanted::kInode},
+      StoragePolicyAnswer);
+  plan->answers_refusals = true;
+}
+
+Answer StoragePoliciesAnswer(const ServiceFacts&, const Plan&, const LocalState&) {
+  GetStoragePoliciesResponseProto out;
+  for (const StoragePolicy& policy : kStoragePolicies) FillPolicy(policy, out.add_policies());
+  return Serialized(out);
+}
+
+void PlanGetStoragePolicies(const ServiceFacts&, const GetStoragePoliciesRequestProto&,
+                            Plan* plan) {
+  AnswerWith(plan, StoragePoliciesAnswer);
+}
+
+// ---- Erasure coding ----
+
+// Reads what HDFS checks before it changes the policy of a directory.
+void AskForWritableDirectory(const std::string& path, decltype(Plan::answer_all) answer,
+                             Plan* plan) {
+  plan->subject = path;
+  plan->action =
+      Reads{{ns::CheckAccess{.path = path, .access = kWriteAccess}, ns::GetFileInfo{.path = path}}};
+  plan->answer_all = answer;
+}
+
+// Returns the error that the replies to these reads amount to, if any. `for_file` begins the
+// message if the path is a file.
+std::optional<rpc::IpcError> CheckWritableDirectory(const ServiceFacts& facts, const Plan& plan,
+                                                    const std::vector<ns::Reply>& replies,
+                                                    std::string_view for_file) {
+  for (const ns::Reply& reply : replies) {
+    if (reply.code == ns::Code::kAccessTargetNotFound || IsAbsent(reply)) {
+      return rpc::NotFoundError(Concat("Path not found: ", plan.subject));
+    }
+    if (reply.code != ns::Code::kOk) return ErrorOf(facts, reply);
+  }
+  if (Get<ns::FileStatus>(replies[1]).type != ns::FileType::kFile) return std::nullopt;
+  return rpc::IoError(Concat(for_file, plan.subject));
+}
+
+Answer SetCodingAnswer(const ServiceFacts& facts, const Plan& plan,
+                       const std::vector<ns::Reply>& replies) {
+  const auto error = CheckWritableDirectory(facts, plan, replies,
+                                            "Attempt to set an erasure coding policy for a file ");
+  return error.has_value() ? Failed(*error) : Serialized(SetErasureCodingPolicyResponseProto());
+}
+
+// MapReduce sets "replication" on the staging directory of every job. All directories behave so
+// already, so there is nothing to store.
+void PlanSetErasureCodingPolicy(const ServiceFacts&, const SetErasureCodingPolicyRequestProto& in,
+                                Plan* plan) {
+  constexpr std::string_view kHdfsDefault = "RS-6-3-1024k";
+  const std::string_view policy = in.ecpolicyname().empty() ? kHdfsDefault : in.ecpolicyname();
+  if (!IsReplicationPolicy(policy)) return Refuse(plan, NoCodingPolicyError(policy));
+  if (ArePaths({in.src()}, plan)) AskForWritableDirectory(in.src(), SetCodingAnswer, plan);
+}
+
+Answer UnsetCodingAnswer(const ServiceFacts& facts, const Plan& plan,
+                         const std::vector<ns::Reply>& replies) {
+  const auto error = CheckWritableDirectory(facts, plan, replies,
+                                            "Cannot unset an erasure coding policy on a file ");
+  if (error.has_value()) return Failed(*error);
+  return Failed({.exception_class = "org.apache.hadoop.hdfs.protocol.NoECPolicySetException",
+                 .message = Concat("No erasure coding policy explicitly set on ", plan.subject)});
+}
+
+void PlanUnsetErasureCodingPolicy(const ServiceFacts&,
+                                  const UnsetErasureCodingPolicyRequestProto& in, Plan* plan) {
+  if (ArePaths({in.src()}, plan)) AskForWritableDirectory(in.src(), UnsetCodingAnswer, plan);
+}
+
+// A caller that may not read the path gets the error of checkAccess. For a missing path, the error
+// has the path as it was sent. HDFS treats "/.reserved" and names ".snapshot" as existing.
+Answer CodingPolicyAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
+  if (reply.code == ns::Code::kAccessTargetNotFound) {
+    if (plan.subject == "/.reserved" || FirstArgument(reply).ends_with("/.snapshot")) {
+      return Serialized(GetErasureCodingPolicyResponseProto());
+    }
+    return Failed(rpc::NotFoundError(Concat("Path not found: ", plan.subject)));
+  }
+  if (reply.code != ns::Code::kOk) return Failed(ErrorOf(facts, reply));
+  return Serialized(GetErasureCodingPolicyResponseProto());
+}
+
+void PlanGetErasureCodingPolicy(const ServiceFacts&, const GetErasureCodingPolicyRequestProto& in,
+                                Plan* plan) {
+  if (!ArePaths({in.src()}, plan)) return;
+  plan->subject = in.src();
+  Ask(plan, ns::CheckAccess{.path = in.src(), .access = kReadAccess}, CodingPolicyAnswer);
+  plan->answers_refusals = true;
+}
+
+void PlanGetErasureCodingPolicies(const ServiceFacts&, const GetErasureCodingPoliciesRequestProto&,
+                                  Plan* plan) {
+  AnswerWith(plan, EmptyLocally<GetErasureCodingPoliciesResponseProto>);
+}
+void PlanGetErasureCodingCodecs(const ServiceFacts&, const GetErasureCodingCodecsRequestProto&,
+                                Plan* plan) {
+  AnswerWith(plan, EmptyLocally<GetErasureCodingCodecsResponseProto>);
+}
+
+// Plans the calls that enable, disable or remove a policy.
+template <typename Request>
+void PlanNamedPolicy(const ServiceFacts&, const Request& in, Plan* plan) {
+  if (!AreNames({in.ecpolicyname()}, plan)) return;
+  Refuse(plan, rpc::IllegalArgumentError(
+                   Concat("The policy name ", in.ecpolicyname(), " does not exist")));
+}
+
+void PlanAddErasureCodingPolicies(const ServiceFacts&, const AddErasureCodingPoliciesRequestProto&,
+                                  Plan* plan) {
+  Refuse(plan, rpc::UnsupportedError("Erasure coding is not supported: no policy can be added."));
+}
+
+Answer CodingTopologyAnswer(const ServiceFacts&, const Plan&, const LocalState&) {
+  GetECTopologyResultForPoliciesResponseProto out;
+  out.mutable_response()->set_issupported(true);
+  out.mutable_response()->set_resultmessage("No erasure coding policy is given.");
+  return Serialized(out);
+}
+
+void PlanGetCodingTopology(const ServiceFacts&,
+                           const GetECTopologyResultForPoliciesRequestProto& in, Plan* plan) {
+  if (in.policies_size() > 0) return Refuse(plan, NoCodingPolicyError(in.policies(0)));
+  AnswerWith(plan, CodingTopologyAnswer);
+}
+
+// ---- Encryption zones ----
+
+void PlanGetEzForPath(const ServiceFacts&, const GetEZForPathRequestProto& in, Plan* plan) {
+  if (!ArePaths({in.src()}, plan)) return;
+  Ask(plan, ns::CheckAccess{.path = in.src(), .access = kReadAccess},
+      EmptyIfReadable<GetEZForPathResponseProto>);
+  plan->answers_refusals = true;
+}
+
+void PlanCreateEncryptionZone(const ServiceFacts&, const CreateEncryptionZoneRequestProto& in,
+                              Plan* plan) {
+  if (!ArePaths({in.src()}, plan)) return;
+  Refuse(plan, rpc::IoError(Concat("Can't create an encryption zone for ", in.src(),
+                                   " since no key provider is available.")));
+}
+
+void PlanReencryptEncryptionZone(const ServiceFacts&, const ReencryptEncryptionZoneRequestProto&,
+                                 Plan* plan) {
+  Refuse(plan, rpc::IoError("No key provider configured, re-encryption operation is rejected"));
+}
+
+// Answers the calls that list something in pages: there is nothing.
+template <typename Response>
+Answer EmptyPage(const ServiceFacts&, const Plan&, const LocalState&) {
+  Response out;
+  out.set_hasmore(false);
+  return Serialized(out);
+}
+template <typename Request, typename Response>
+void PlanEmptyPage(const ServiceFacts&, const Request&, Plan* plan) {
+  AnswerWith(plan, EmptyPage<Response>);
+}
+
+// ---- Centralized cache management ----
+
+rpc::IpcError InvalidRequest(std::string message) {
+  return {.exception_class = "org.apache.hadoop.fs.InvalidRequestException",
+          .message = std::move(message)};
+}
+
+void PlanAddCacheDirective(const ServiceFacts&, const AddCacheDirectiveRequestProto& in,
+                           Plan* plan) {
+  if (!AreNames({in.info().pool()}, plan)) return;
+  Refuse(plan,
+         InvalidRequest(in.info().pool().empty() ? std::string("No pool specified.")
+                                                 : Concat("Unknown pool ", in.info().pool())));
+}
+
+rpc::IpcError NoDirective(int64_t id) {
+  return InvalidRequest(id <= 0 ? std::string("Invalid negative ID.")
+                                : Concat("No directive with ID ", id, " found."));
+}
+
+void PlanModifyCacheDirective(const ServiceFacts&, const ModifyCacheDirectiveRequestProto& in,
+                              Plan* plan) {
+  if (!in.info().has_id()) return Refuse(plan, InvalidRequest("Must supply an ID."));
+  Refuse(plan, NoDirective(in.info().id()));
+}
+void PlanRemoveCacheDirective(const ServiceFacts&, const RemoveCacheDirectiveRequestProto& in,
+                              Plan* plan) {
+  Refuse(plan, NoDirective(in.id()));
+}
+
+void PlanAddCachePool(const ServiceFacts&, const AddCachePoolRequestProto&, Plan* plan) {
+  Refuse(plan, rpc::UnsupportedError("Caching is not supported: no cache pool can be made."));
+}
+
+constexpr char kNoPoolName[] = "invalid empty cache pool name";
+
+void PlanModifyCachePool(const ServiceFacts&, const ModifyCachePoolRequestProto& in, Plan* plan) {
+  const std::string& name = in.info().poolname();
+  if (!AreNames({name}, plan)) return;
+  Refuse(plan, name.empty() ? rpc::IoError(kNoPoolName)
+                            : InvalidRequest(Concat("Cache pool ", name, " does not exist.")));
+}
+void PlanRemoveCachePool(const ServiceFacts&, const RemoveCachePoolRequestProto& in, Plan* plan) {
+  if (!AreNames({in.poolname()}, plan)) return;
+  Refuse(plan,
+         in.poolname().empty()
+             ? rpc::IoError(kNoPoolName)
+             : InvalidRequest(Concat("Cannot remove non-existent cache pool ", in.poolname())));
+}
+
+constexpr MethodEntry kStorageFeatureCalls[] = {
+    {"setStoragePolicy", kFeatureOff, kWrite, "", Planned<PlanSetStoragePolicy>},
+    {"unsetStoragePolicy", kFeatureOff, kWrite, "", Planned<PlanUnsetStoragePolicy>},
+    {"satisfyStoragePolicy", kFeatureOff, kWrite, "", Planned<PlanSatisfyStoragePolicy>},
+    {"getStoragePolicy", kFeatureOff, kRead, "", Planned<PlanGetStoragePolicy>},
+    {"getStoragePolicies", kFeatureOff, kRead, "", Planned<PlanGetStoragePolicies>},
+
+    {"setErasureCodingPolicy", kFeatureOff, kWrite, "", Planned<PlanSetErasureCodingPolicy>},
+    {"unsetErasureCodingPolicy", kFeatureOff, kWrite, "", Planned<PlanUnsetErasureCodingPolicy>},
+    {"getErasureCodingPolicy", kFeatureOff, kRead, "", Planned<PlanGetErasureCodingPolicy>},
+    {"getErasureCodingPolicies", kFeatureOff, kRead, "", Planned<PlanGetErasureCodingPolicies>},
+    {"getErasureCodingCodecs", kFeatureOff, kRead, "", Planned<PlanGetErasureCodingCodecs>},
+    {"addErasureCodingPolicies", kRefused, kWrite, "addErasureCodingPolicies",
+     Planned<PlanAddErasureCodingPolicies>},
+    {"removeErasureCodingPolicy", kFeatureOff, kWrite, "removeErasureCodingPolicy",
+     Planned<PlanNamedPolicy<RemoveErasureCodingPolicyRequestProto>>},
+    {"enableErasureCodingPolicy", kFeatureOff, kWrite, "enableErasureCodingPolicy",
+     Planned<PlanNamedPolicy<EnableErasureCodingPolicyRequestProto>>},
+    {"disableErasureCodingPolicy", kFeatureOff, kWrite, "disableErasureCodingPolicy",
+     Planned<PlanNamedPolicy<DisableErasureCodingPolicyRequestProto>>},
+    {"getECTopologyResultForPolicies", kFeatureOff, kUnchecked, "getECTopologyResultForPolicies",
+     Planned<PlanGetCodingTopology>},
+
+    {"getEZForPath", kFeatureOff, kRead, "", Planned<PlanGetEzForPath>},
+    {"createEncryptionZone", kFeatureOff, kWrite, "createEncryptionZone",
+     Planned<PlanCreateEncryptionZone>},
+    {"reencryptEncryptionZone", kFeatureOff, kWrite, "reencryptEncryptionZone",
+     Planned<PlanReencryptEncryptionZone>},
+    {"listEncryptionZones", kFeatureOff, kRead, "listEncryptionZones",
+     Planned<PlanEmptyPage<ListEncryptionZonesRequestProto, ListEncryptionZonesResponseProto>>},
+    {"listReencryptionStatus", kFeatureOff, kRead, "listReencryptionStatus",
+     Planned<
+         PlanEmptyPage<ListReencryptionStatusRequestProto, ListReencryptionStatusResponseProto>>},
+
+    {"addCacheDirective", kFeatureOff, kWrite, "", Planned<PlanAddCacheDirective>},
+    {"modifyCacheDirective", kFeatureOff, kWrite, "", Planned<PlanModifyCacheDirective>},
+    {"removeCacheDirective", kFeatureOff, kWrite, "", Planned<PlanRemoveCacheDirective>},
+    {"listCacheDirectives", kFeatureOff, kRead, "",
+     Planned<PlanEmptyPage<ListCacheDirectivesRequestProto, ListCacheDirectivesResponseProto>>},
+    {"addCachePool", kRefused, kWrite, "addCachePool", Planned<PlanAddCachePool>},
+    {"modifyCachePool", kFeatureOff, kWrite, "modifyCachePool", Planned<PlanModifyCachePool>},
+    {"removeCachePool", kFeatureOff, kWrite, "removeCachePool", Planned<PlanRemoveCachePool>},
+    {"listCachePools", kFeatureOff, kRead, "",
+     Planned<PlanEmptyPage<ListCachePoolsRequestProto, ListCachePoolsResponseProto>>},
+};
+
+}  // namespace
+
+bool IsReplicationPolicy(std::string_view policy) {
+  return absl::EqualsIgnoreCase(ToAbsl(policy), "replication");
+}
+
+std::span<const MethodEntry> StorageFeatureCalls() { return kStorageFeatureCalls; }
+
+}  // namespace jfs::protocol

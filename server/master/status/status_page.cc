@@ -1,0 +1,277 @@
+#include "server/master/status/status_page.h"
+
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+#include "server/master/admin/volume_health.h"
+#include "server/master/config/open_doors.h"
+#include "server/master/status/master_status.h"
+#include "server/master/status/status_overview.h"
+
+namespace jfs::master {
+namespace {
+
+using net::StatusSnapshot;
+using net::StatusTable;
+
+void DescribeMastersTable(const StatusSources& sources, StatusSnapshot* out) {
+  ::jfs::jindo::MetaStatusResponseProto masters;
+  DescribeMasters(sources.config, sources.node, sources.peers,
+                  sources.mirror != nullptr ? *sources.mirror : MirrorFacts(), &masters);
+  StatusTable table{.name = "masters", .columns = {"address", "role", "details"}};
+  for (const auto& master : masters.masters()) {
+    std::string details;
+    for (const auto& field : master.fields()) {
+      absl::StrAppend(&details, details.empty() ? "" : " ", field.name(), "=", field.value());
+    }
+    table.rows.push_back({master.address(), master.role(), details});
+  }
+  out->tables.push_back(std::move(table));
+}
+
+void DescribeRaft(const node::NodeStatus& node, StatusSnapshot* out) {
+  Gauge(out, "jfs_raft_term", "Current term.", static_cast<double>(node.raft.term.value));
+  Gauge(out, "jfs_raft_leader", "1 on the leader.", node.raft.role == raft::Role::kLeader ? 1 : 0);
+  Gauge(out, "jfs_serving", "1 where clients are served.", node.serving ? 1 : 0);
+  Gauge(out, "jfs_raft_recovering", "1 while this disk does not count.",
+        node.raft.recovering ? 1 : 0);
+  Gauge(out, "jfs_state_damaged", "1 while the state cannot be used and another one is awaited.",
+        node.state_damage.empty() ? 0 : 1);
+  Gauge(out, "jfs_raft_commit_index", "Highest index known to be committed.",
+        static_cast<double>(node.raft.commit.value));
+  Gauge(out, "jfs_raft_applied_index", "Highest index applied to the state.",
+        static_cast<double>(node.raft.applied.value));
+  Gauge(out, "jfs_raft_durable_index", "Highest index on the own disk.",
+        static_cast<double>(node.raft.durable.value));
+  Gauge(out, "jfs_raft_uncommitted_bytes", "Entries waiting for a majority.",
+        static_cast<double>(node.raft.uncommitted_bytes));
+  Gauge(out, "jfs_raft_cached_bytes", "Entries kept in memory.",
+        static_cast<double>(node.raft.cached_bytes));
+  Gauge(out, "jfs_disk_low", "1 while free space is below the reserve.",
+        node.raft.disk_low ? 1 : 0);
+  for (const raft::FollowerStatus& follower : node.raft.followers) {
+    Gauge(out, "jfs_raft_follower_behind", "Entries a follower has not acknowledged.",
+          static_cast<double>(node.raft.last_index.value - follower.match.value),
+          {{"node", absl::StrCat(follower.node.value)}});
+  }
+  Gauge(out, "jfs_log_bytes", "Bytes in live log segments.", static_cast<double>(node.log_bytes));
+  Gauge(out, "jfs_state_durable_index", "Index up to which the state survives a crash.",
+        static_cast<double>(node.state_durable.index.value));
+  Count(out, "jfs_log_batches", "Batches given to the log.", static_cast<double>(node.log_batches));
+  Count(out, "jfs_log_entries", "Entries given to the log.",
+        static_cast<double>(node.entries_persisted));
+  Count(out, "jfs_commands_applied", "Commands applied.",
+        static_cast<double>(node.commands_applied));
+  Count(out, "jfs_reads_served", "Reads served as leader.", static_cast<double>(node.leader_reads));
+  Count(out, "jfs_follower_reads_served", "Reads served as follower.",
+        static_cast<double>(node.follower_reads));
+  Count(out, "jfs_follower_reads_refused", "Reads that a follower sent on to another master.",
+        static_cast<double>(node.follower_reads_refused));
+  Count(out, "jfs_snapshots_sent", "Snapshots sent.", static_cast<double>(node.snapshots_sent));
+  Count(out, "jfs_snapshots_installed", "Snapshots installed.",
+        static_cast<double>(node.snapshots_installed));
+}
+
+void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
+  StatusTable table{.name = "namespaces", .columns = {"name", "directories", "files", "bytes"}};
+  for (const ns::Namespace::NamespaceInfo& info : state.namespaces()) {
+    const ns::Namespace::Totals totals = state.totals(info.id);
+    table.rows.push_back({info.name, absl::StrCat(totals.directories), absl::StrCat(totals.files),
+                          absl::StrCat(totals.bytes)});
+    const std::vector<std::pair<std::string, std::string>> labels = {{"namespace", info.name}};
+    Gauge(out, "jfs_directories", "Directories, the root included.",
+          static_cast<double>(totals.directories), labels);
+    Gauge(out, "jfs_files", "Files.", static_cast<double>(totals.files), labels);
+    Gauge(out, "jfs_file_bytes", "Sum of file lengths.", static_cast<double>(totals.bytes), labels);
+  }
+  out->tables.push_back(std::move(table));
+  Gauge(out, "jfs_delegation_tokens", "Delegation tokens, with those that have just expired.",
+        static_cast<double>(state.tokens()));
+  const ns::Namespace::RetryCacheStatus retry = state.retry_cache();
+  Gauge(out, "jfs_retry_cache_rows", "Remembered calls.", static_cast<double>(retry.rows));
+  Gauge(out, "jfs_retry_cache_bytes", "Their charged bytes.", static_cast<double>(retry.bytes));
+  Gauge(out, "jfs_retry_cache_evicted_age_milliseconds",
+        "Age of the youngest remembered call that the byte limit pushed out; 0: none.",
+        static_cast<double>(retry.evicted_age_millis));
+}
+
+void DescribeClients(const StatusSources& sources, StatusSnapshot* out) {
+  const rpc::IpcStats stats = sources.clients->stats();
+  Gauge(out, "jfs_client_connections", "Open client connections.",
+        static_cast<double>(stats.connections));
+  Count(out, "jfs_client_calls", "Calls received.", static_cast<double>(stats.calls));
+  Count(out, "jfs_client_protocol_errors", "Connections closed for what they sent.",
+        static_cast<double>(stats.protocol_errors));
+  for (const auto& [method, calls] : sources.service->stats()) {
+    Count(out, "jfs_method_calls", "Calls by method.", static_cast<double>(calls.calls),
+          {{"method", method}});
+    Count(out, "jfs_method_errors", "Calls answered with an exception, by method.",
+          static_cast<double>(calls.errors), {{"method", method}});
+  }
+}
+
+void DescribeDataServers(const blocks::DataServerRegistry& servers, StatusSnapshot* out) {
+  uint64_t capacity = 0, used = 0, remaining = 0, lost_and_found = 0, unhealthy = 0;
+  StatusTable table{.name = "data servers",
+                    .columns = {"host", "address", "id", "state", "used bytes", "free bytes",
+                                "lost+found", "problem"}};
+  const auto add = [&](const blocks::DataServerInfo& server, const char* state) {
+    table.rows.push_back({server.host_name,
+                          net::HostPort{server.address, server.data_port}.ToString(), server.id,
+                          state, absl::StrCat(server.used), absl::StrCat(server.remaining),
+                          absl::StrCat(server.lost_and_found), server.problem});
+  };
+  for (const blocks::DataServerInfo& server : servers.live()) {
+    capacity += server.capacity;
+    used += server.used;
+    remaining += server.remaining;
+    lost_and_found += server.lost_and_found;
+    if (!server.healthy()) ++unhealthy;
+    add(server, server.ready ? "alive" : "not ready");
+  }
+  for (const blocks::DataServerInfo& server : servers.dead()) add(server, "dead");
+  if (!table.rows.empty()) out->tables.push_back(std::move(table));
+  Gauge(out, "jfs_data_servers_live", "Data servers that report to this master.",
+        static_cast<double>(servers.live().size()));
+  Gauge(out, "jfs_data_servers_unhealthy", "Those that are not ready, or whose store fails.",
+        static_cast<double>(unhealthy));
+  Gauge(out, "jfs_data_servers_lost_and_found", "Replicas on them that wait for an operator.",
+        static_cast<double>(lost_and_found));
+  Gauge(out, "jfs_data_servers_known", "1 if this cluster has, or had, data servers.",
+        servers.exist() ? 1 : 0);
+  Gauge(out, "jfs_data_servers_dead", "Data servers that have stopped to report in the last hour.",
+        static_cast<double>(servers.dead().size()));
+  Gauge(out, "jfs_data_servers_capacity_bytes", "Their space for blocks that are being written.",
+        static_cast<double>(capacity));
+  Gauge(out, "jfs_data_servers_used_bytes", "What is used of it.", static_cast<double>(used));
+  Gauge(out, "jfs_data_servers_remaining_bytes", "What is free of it.",
+        static_cast<double>(remaining));
+}
+
+void DescribeBlockFaults(const ns::Namespace::FaultCounts& faults, StatusSnapshot* out) {
+  Gauge(out, "jfs_missing_blocks", "Blocks whose object the store does not have.",
+        static_cast<double>(faults.missing));
+  Gauge(out, "jfs_corrupt_blocks", "Blocks whose object does not match its checksums.",
+        static_cast<double>(faults.corrupt));
+  Gauge(out, "jfs_incomplete_blocks", "Blocks that a forced recovery may have cut short.",
+        static_cast<double>(faults.incomplete));
+}
+
+void DescribeVolumes(const ns::Namespace& state, const blocks::DataServerRegistry& servers,
+                     StatusSnapshot* out) {
+  StatusTable table{.name = "volumes", .columns = {"number", "uri", "role", "store"}};
+  for (const ns::VolumeInfo& volume : state.volumes()) {
+    const VolumeHealth health = HealthOfVolume(servers, volume.number);
+    const char* const store = health.servers == 0 ? "no data server"
+                              : !health.readable  ? "away"
+                              : !health.writable  ? "not writable"
+                                                  : "ok";
+    table.rows.push_back(
+        {absl::StrCat(volume.number), volume.uri, blocks::RoleName(health.role), store});
+    const std::vector<std::pair<std::string, std::string>> labels = {
+        {"volume", absl::StrCat(volume.number)}};
+    Gauge(out, "jfs_store_role", "This cluster is 0: unknown, 1: owner, 2: guest, 3: superseded.",
+          static_cast<double>(health.role), labels);
+    if (health.servers == 0) continue;
+    Gauge(out, "jfs_store_readable", "1 if all live data servers can read the volume.",
+          health.readable ? 1 : 0, labels);
+    Gauge(out, "jfs_store_writable", "1 if all live data servers can write to the volume.",
+          health.writable ? 1 : 0, labels);
+  }
+  if (!table.rows.empty()) out->tables.push_back(std::move(table));
+}
+
+void DescribeMirrorTable(const MirrorFacts& mirror, StatusSnapshot* out) {
+  MeasureMirror(mirror, out);
+  const MirrorFields fields = DescribeMirror(mirror);
+  if (fields.empty()) return;
+  StatusTable table{.name = "mirror"};
+  table.rows.emplace_back();
+  for (const auto& [name, value] : fields) {
+    table.columns.push_back(name);
+    table.rows[0].push_back(value);
+  }
+  table.columns.emplace_back("explain");
+  table.rows[0].push_back(ExplainMirror(mirror));
+  out->tables.push_back(std::move(table));
+}
+
+void DescribeAudit(const AuditFile::Counts& counts, StatusSnapshot* out) {
+  Count(out, "jfs_audit_lines", "Lines written to the audit log.",
+        static_cast<double>(counts.written));
+  Count(out, "jfs_audit_dropped_lines", "Lines that the audit log lacks.",
+        static_cast<double>(counts.dropped));
+}
+
+void DescribePeers(const StatusSources& sources, StatusSnapshot* out) {
+  static constexpr const char* kLaneNames[] = {"control", "append", "snapshot"};
+  for (size_t i = 0; i < sources.config.masters.size(); ++i) {
+    const NodeId node(i + 1);
+    if (node == sources.config.self) continue;
+    for (int lane = 0; lane < node::kLanes; ++lane) {
+      const net::PeerTransport::LaneStats stats =
+          sources.peers->stats(node, static_cast<node::Lane>(lane));
+      const std::vector<std::pair<std::string, std::string>> labels = {
+          {"node", absl::StrCat(node.value)}, {"lane", kLaneNames[lane]}};
+      Gauge(out, "jfs_peer_connected", "1 while connected.", stats.connected ? 1 : 0, labels);
+      Count(out, "jfs_peer_sent_bytes", "Bytes sent.", static_cast<double>(stats.bytes_sent),
+            labels);
+      Count(out, "jfs_peer_dropped_payloads", "Payloads dropped for lack of a connection or room.",
+            static_cast<double>(stats.payloads_dropped), labels);
+    }
+  }
+}
+
+void DescribeSecurity(const StatusSources& sources, StatusSnapshot* out) {
+  StatusTable table{.name = "security", .columns = {"warning"}};
+  for (std::string& sentence : DescribeOpenDoors(sources.config, sources.peers)) {
+    table.rows.push_back({std::move(sentence)});
+  }
+  if (!table.rows.empty()) out->tables.push_back(std::move(table));
+}
+
+}  // namespace
+
+std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& sources) {
+  auto out = std::make_shared<StatusSnapshot>();
+  const net::HostPort self = sources.config.shown_address(sources.config.self);
+  const bool leads = sources.node.raft.role == raft::Role::kLeader;
+  out->title = absl::StrCat(self.ToString(), leads ? ", leader" : "");
+  if (sources.node.phase == node::Phase::kRecovering) {
+    out->health = "reading the log";
+  } else if (sources.config.backend == Backend::kOts && sources.node.raft.recovering) {
+    out->health = "this master loads the state from Tablestore";
+  } else if (sources.node.raft.recovering) {
+    out->health = "this disk does not count until the other masters admit it again";
+  } else if (!sources.node.state_damage.empty()) {
+    out->health = absl::StrCat("this master has no state until another one has sent it: ",
+                               sources.node.state_damage);
+  } else if (sources.node.raft.leader == NodeId{}) {
+    out->health = "no leader is known";
+  } else {
+    out->healthy = true;
+    out->health = "ok";
+  }
+  DescribeMastersTable(sources, out.get());
+  DescribeRaft(sources.node, out.get());
+  if (sources.state != nullptr) DescribeNamespaces(*sources.state, out.get());
+  if (sources.clients != nullptr && sources.service != nullptr) DescribeClients(sources, out.get());
+  if (sources.service != nullptr) {
+    const blocks::DataServerRegistry& servers = sources.service->facts().block_manager.servers();
+    DescribeDataServers(servers, out.get());
+    if (sources.state != nullptr) DescribeVolumes(*sources.state, servers, out.get());
+  }
+  if (sources.state != nullptr) DescribeBlockFaults(sources.state->block_faults(), out.get());
+  if (sources.peers != nullptr) DescribePeers(sources, out.get());
+  if (sources.mirror != nullptr) DescribeMirrorTable(*sources.mirror, out.get());
+  if (sources.audit != nullptr) DescribeAudit(sources.audit->file().counts(), out.get());
+  DescribeSecurity(sources, out.get());
+  if (sources.turns != nullptr) out->metrics.push_back(sources.turns->Describe());
+  if (sources.writes != nullptr) out->metrics.push_back(sources.writes->Describe());
+  out->overview = DescribeOverview(sources, *out);
+  return out;
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,59 @@
+#include "server/master/status/write_times.h"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <utility>
+
+namespace jfs::master {
+namespace {
+
+constexpr double kShortestWriteMicros = 125;
+constexpr double kBucketsToDouble = 4;
+
+}  // namespace
+
+double WriteTimes::BoundOf(size_t bucket) {
+  return kShortestWriteMicros * std::exp2(static_cast<double>(bucket) / kBucketsToDouble) / kSecond;
+}
+
+void WriteTimes::End(const node::ClientReply& reply, Micros now) {
+  const auto it = begun_.find(reply.call.value);
+  if (it == begun_.end()) return;
+  const Duration time = now - it->second;
+  begun_.erase(it);
+  if (reply.outcome != node::ClientReply::Outcome::kReply) return;
+  const double times = std::max(1.0, static_cast<double>(time) / kShortestWriteMicros);
+  const auto bucket = static_cast<size_t>(std::ceil(std::log2(times) * kBucketsToDouble));
+  ++counts_[std::min(bucket, kBuckets - 1)];
+  sum_ += time;
+}
+
+std::optional<double> WriteTimes::TakeP99() {
+  const std::array<uint64_t, kBuckets> before = std::exchange(taken_, counts_);
+  uint64_t all = 0;
+  for (size_t i = 0; i < kBuckets; ++i) all += counts_[i] - before[i];
+  uint64_t slower = 0;
+  for (size_t i = kBuckets; i-- > 0;) {
+    slower += counts_[i] - before[i];
+    if (slower * 100 > all) return BoundOf(i);
+  }
+  return std::nullopt;
+}
+
+net::Metric WriteTimes::Describe() const {
+  constexpr size_t kEvery = 8;  // Prometheus stores a series for each bucket
+  net::Metric metric{.name = "jfs_write_seconds",
+                     .help = "Time from a change's arrival at the leader to its answer.",
+                     .type = net::Metric::Type::kHistogram,
+                     .value = static_cast<double>(sum_) / kSecond};
+  uint64_t up_to = 0;
+  for (size_t i = 0; i < kBuckets; ++i) {
+    up_to += counts_[i];
+    if (i % kEvery == 0) metric.buckets.push_back({BoundOf(i), up_to});
+  }
+  metric.buckets.push_back({std::numeric_limits<double>::infinity(), up_to});
+  return metric;
+}
+
+}  // namespace jfs::master

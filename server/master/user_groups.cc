@@ -1,0 +1,138 @@
+#include "server/master/user_groups.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "spdlog/spdlog.h"
+
+namespace jfs::master {
+
+UserGroups::UserGroups(net::EventLoop* loop, Options options, Lookup lookup)
+    : loop_(loop),
+      options_(std::move(options)),
+      lookup_(std::move(lookup)),
+      threads_(loop, options_.threads) {
+  for (const auto& [user, groups] : options_.static_groups) {
+    users_[user] = {.groups = Of(user, groups), .permanent = true};
+  }
+}
+
+UserGroups::~UserGroups() {
+  *alive_ = false;
+  loop_->Cancel(timer_);
+}
+
+CallerGroups UserGroups::Of(const std::string& user, std::vector<std::string> groups) const {
+  const bool superuser =
+      user == options_.process_user ||
+      std::find(groups.begin(), groups.end(), options_.superuser_group) != groups.end();
+  return {.groups = std::move(groups), .superuser = superuser};
+}
+
+const CallerGroups* UserGroups::Find(const std::string& user) {
+  const auto it = users_.find(user);
+  if (it == users_.end()) return nullptr;
+  User& known = it->second;
+  if (known.permanent) return &known.groups;
+  const Duration age = net::EventLoop::Now() - known.at;
+  if (age > options_.stale) return nullptr;
+  ages_.splice(ages_.end(), ages_, known.age);
+  if (age > options_.fresh && !waiting_.contains(user) && MayAsk(user)) Ask(user, nullptr);
+  return &known.groups;
+}
+
+void UserGroups::Resolve(const std::string& user, std::function<void()> done) {
+  const auto it = waiting_.find(user);
+  if (it == waiting_.end() && MayAsk(user)) return Ask(user, std::move(done));
+  if (it != waiting_.end() && net::EventLoop::Now() - it->second.since <= options_.patience) {
+    it->second.done.push_back(std::move(done));
+    return;
+  }
+  loop_->Post([alive = alive_, done = std::move(done)] {
+    if (*alive) done();
+  });
+}
+
+void UserGroups::Refresh() {
+  // A lookup that is under way now is not enough: its user is looked up again with the next call.
+  for (const std::string& user : ages_) users_.erase(user);
+  ages_.clear();
+}
+
+bool UserGroups::MayAsk(const std::string& user) {
+  const auto failed = failed_.find(user);
+  if (failed != failed_.end()) {
+    if (net::EventLoop::Now() - failed->second <= options_.retry) return false;
+    failed_.erase(failed);
+  }
+  return waiting_.size() < options_.max_waiting;
+}
+
+void UserGroups::Ask(const std::string& user, std::function<void()> done) {
+  Waiting& waiting = waiting_[user];
+  waiting.since = net::EventLoop::Now();
+  if (done != nullptr) waiting.done.push_back(std::move(done));
+  if (waiting_.size() == 1) {
+    loop_->Cancel(timer_);
+    timer_ = loop_->After(options_.patience / 4, [this] { LosePatience(); });
+  }
+  threads_.Run([this, user, lookup = lookup_] {
+    // The thread must not use this object. Only the function that it returns does, and that runs on
+    // the loop's thread.
+    return [this, user, groups = lookup(user)] { Answered(user, groups); };
+  });
+}
+
+void UserGroups::LosePatience() {
+  const Micros now = net::EventLoop::Now();
+  std::vector<std::function<void()>> tired;
+  for (auto& [user, waiting] : waiting_) {
+    if (now - waiting.since <= options_.patience) continue;
+    for (std::function<void()>& done : std::exchange(waiting.done, {})) {
+      tired.push_back(std::move(done));
+    }
+  }
+  if (!waiting_.empty()) {
+    timer_ = loop_->After(options_.patience / 4, [this] { LosePatience(); });
+  }
+  for (const std::function<void()>& done : tired) done();
+}
+
+void UserGroups::Answered(const std::string& user,
+                          absl::StatusOr<std::vector<std::string>> groups) {
+  if (groups.ok()) {
+    Learn(user, *std::move(groups));
+  } else {
+    const Micros now = net::EventLoop::Now();
+    if (const auto more = log_limit_.Admit("lookup", now)) {
+      spdlog::warn(Concat("cannot look up the groups of user ", user, ": ",
+                          groups.status().ToString(), "; known groups are used for ",
+                          options_.stale / kSecond, " s", *more));
+    }
+    // Only recent failures matter.
+    if (failed_.size() >= options_.max_waiting) failed_.clear();
+    failed_[user] = now;
+  }
+  auto waiting = waiting_.extract(user);
+  if (waiting.empty()) return;
+  for (const std::function<void()>& done : waiting.mapped().done) done();
+}
+
+void UserGroups::Learn(const std::string& user, std::vector<std::string> groups) {
+  auto [it, added] = users_.try_emplace(user);
+  if (added) {
+    it->second.age = ages_.insert(ages_.end(), user);
+  } else {
+    ages_.splice(ages_.end(), ages_, it->second.age);
+  }
+  it->second.groups = Of(user, std::move(groups));
+  it->second.at = net::EventLoop::Now();
+  while (ages_.size() > options_.max_users) {
+    users_.erase(ages_.front());
+    ages_.pop_front();
+  }
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,101 @@
+#ifndef SERVER_MASTER_USER_GROUPS_H_
+#define SERVER_MASTER_USER_GROUPS_H_
+
+#include <cstddef>
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+
+#include "core/base/time.h"
+#include "net/event_loop.h"
+#include "net/log_limit.h"
+#include "net/lookup_threads.h"
+#include "os/system_names.h"
+#include "server/master/rpc/client_service.h"
+
+namespace jfs::master {
+
+// Knows the groups of callers, and which callers are superusers. The groups come from the
+// configuration or from the system. Threads ask the system, and the answers are remembered for a
+// while. If the name service fails, known groups stay valid until they are stale. Only the loop's
+// thread may call the functions of CallerResolver.
+class UserGroups : public CallerResolver {
+ public:
+  struct Options {
+    std::string process_user;  // always a superuser
+    std::string superuser_group;
+    std::map<std::string, std::vector<std::string>> static_groups;
+    size_t max_users = 10'000;  // remembered; the least recently used one is forgotten first
+    // After this time, an answer is still used, but the system is asked again. So callers do not
+    // wait.
+    Duration fresh = 300 * kSecond;
+    // After this time, an answer is no longer used.
+    Duration stale = 3600 * kSecond;
+    size_t threads = 4;
+    // How many users may be looked up at once. Callers beyond this number must try again.
+    size_t max_waiting = 1000;
+    // A caller that has waited for this time must try again.
+    Duration patience = 5 * kSecond;
+    // After an error, the same user is looked up again only after this time.
+    Duration retry = kSecond;
+  };
+  // Returns the groups of a user, or an error if they must be asked for later. It may run longer
+  // than the UserGroups object lives, so it must own everything that it uses.
+  using Lookup = std::function<absl::StatusOr<std::vector<std::string>>(const std::string& user)>;
+
+  // `loop` must outlive this object. Several threads call `lookup` at the same time.
+  UserGroups(net::EventLoop* loop, Options options, Lookup lookup = os::SystemGroups);
+  ~UserGroups() override;
+  UserGroups(const UserGroups&) = delete;
+  UserGroups& operator=(const UserGroups&) = delete;
+
+  const CallerGroups* Find(const std::string& user) override;
+  void Resolve(const std::string& user, std::function<void()> done) override;
+  void Refresh() override;
+
+  size_t remembered() const { return users_.size(); }
+
+ private:
+  struct User {
+    CallerGroups groups;
+    Micros at;
+    bool permanent = false;
+    std::list<std::string>::iterator age;  // in ages_; unused for permanent users
+  };
+
+  struct Waiting {
+    Micros since;
+    std::vector<std::function<void()>> done;
+  };
+
+  CallerGroups Of(const std::string& user, std::vector<std::string> groups) const;
+  // Returns whether the user may be looked up now.
+  bool MayAsk(const std::string& user);
+  void Ask(const std::string& user, std::function<void()> done);
+  void Answered(const std::string& user, absl::StatusOr<std::vector<std::string>> groups);
+  void Learn(const std::string& user, std::vector<std::string> groups);
+  // Ends the wait of callers that have waited for too long, without an answer.
+  void LosePatience();
+
+  net::EventLoop* const loop_;
+  const Options options_;
+  const Lookup lookup_;
+  std::map<std::string, User> users_;
+  std::list<std::string> ages_;             // names by last use, oldest first
+  std::map<std::string, Waiting> waiting_;  // users that are being looked up
+  std::map<std::string, Micros> failed_;    // time of the last failed lookup
+  net::EventLoop::TimerId timer_;           // runs while callers wait
+  net::LogLimit log_limit_{30 * kSecond};
+  // False after the destructor. Tasks that were posted to the loop check it.
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  net::LookupThreads threads_;
+};
+
+}  // namespace jfs::master
+
+#endif  // SERVER_MASTER_USER_GROUPS_H_

@@ -1,0 +1,111 @@
+#include "server/master/web_routes.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_replace.h"
+
+#include "core/base/concat.h"
+#include "net/http/html.h"
+#include "server/master/status/namenode_pages.h"
+#include "server/master/webhdfs/fsck_page.h"
+#include "server/master/webhdfs/gateway.h"
+#include "server/master/webhdfs/request.h"
+
+namespace jfs::master {
+namespace {
+
+// Returns the client addresses of all masters for the first namespace, this master's first.
+std::vector<net::HostPort> ListClientAddresses(const Config& config) {
+  std::string own = config.security.rpc_bind_host;
+  if (own.empty() || own == "0.0.0.0") own = "127.0.0.1";
+  if (own == "::") own = "::1";
+  std::vector<net::HostPort> out = {{own, config.rpc_port}};
+  if (config.backend == Backend::kOts) {
+    out.insert(out.end(), config.web.rpc_addresses.begin(), config.web.rpc_addresses.end());
+    return out;
+  }
+  for (size_t i = 0; i < config.masters.size(); ++i) {
+    if (NodeId(i + 1) == config.self) continue;
+    // Without a list of their ports, all masters have the same one.
+    out.push_back(config.rpc_addresses.empty()
+                      ? net::HostPort{config.masters[i].host, config.rpc_port}
+                      : config.rpc_addresses[i]);
+  }
+  return out;
+}
+
+std::shared_ptr<const webhdfs::Gateway> MakeGateway(const Config& config) {
+  webhdfs::Gateway::Options options{
+      .admission = {.hosts = config.web.hosts, .names = config.web.names}};
+  if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
+    // Every client logs in, so its address need not be known.
+    if (config.web.hosts == net::HostList{}) options.admission.hosts.everybody = true;
+    const auto start = [&](const std::string& server) {
+      return security::StartKerberos({server, kerberos->protections, kerberos->keytab});
+    };
+    // The address of loopback does not tell the name of this machine.
+    options.login.kerberos = [own_host = ListClientAddresses(config)[0].host,
+                              own = start(kerberos->keytab.principal),
+                              other = start(kerberos->masters)](const std::string& host) {
+      return (host == own_host ? own : other)(host);
+    };
+    options.login.find_user = kerberos->service.find_user;
+  }
+  for (const NamespaceConfig& ns : config.namespaces) {
+    std::vector<net::HostPort> masters = ListClientAddresses(config);
+    if (!options.namespaces.empty()) {
+      for (net::HostPort& master : masters) master.port = ns.rpc_port;
+    }
+    options.namespaces.push_back({ns.name, std::move(masters)});
+  }
+  return std::make_shared<webhdfs::Gateway>(options);
+}
+
+net::HttpResponse MakeBrowserPage(const Config& config) {
+  std::string choices;
+  for (const NamespaceConfig& ns : config.namespaces) {
+    choices += Concat("<option>", net::EscapeHtml(ns.name), "</option>");
+  }
+  const std::string main =
+      absl::StrReplaceAll(ToAbsl(net::FindAsset("browse.html").value()), {{"NAMESPACES", choices}});
+  return {
+      .type = net::kHtmlText,
+      .body = net::FramePage({.title = "Files", .script = "browse.js", .has_files = true}, main)};
+}
+
+}  // namespace
+
+net::StatusServer::Options MakeWebOptions(const Config& config) {
+  // A proxy on this machine can look like a local user. So fsck lists healthy files only where
+  // users log in, or where the operator has accepted that risk for WebHDFS.
+  const bool fsck_lists_files = config.web.webhdfs || config.security.kerberos.has_value();
+  const auto route = [gateway = MakeGateway(config), browser = MakeBrowserPage(config),
+                      webhdfs = config.web.webhdfs,
+                      fsck_lists_files](const net::HttpRequest& request,
+                                        const net::StatusSnapshot* snapshot) -> net::HttpRoute {
+    if (webhdfs::IsWebHdfs(request.path())) {
+      if (webhdfs) return gateway->Route(request);
+      return webhdfs::RefuseWebHdfs(
+          "WebHDFS is off. An operator can set dfs.webhdfs.enabled=true.");
+    }
+    if (request.path() == webhdfs::kFsckPath) return gateway->RouteFsck(request, fsck_lists_files);
+    if (request.method != "GET" && request.method != "HEAD") return {};
+    if (request.path() == "/browse") return browser;
+    if (auto page = AnswerLikeNameNode(request, snapshot)) return *std::move(page);
+    return {};
+  };
+  net::HttpGuard guard = config.security.http;
+  // A client of WebHDFS may have a token.
+  if (config.security.kerberos.has_value()) guard.checks_itself = Concat(webhdfs::kPrefix, "/");
+  // A client of WebHDFS may begin many requests at once, and their paths can be long.
+  return {.max_connections = 96,
+          .max_connections_per_address = 64,
+          .connection_memory_bytes = 64 << 10,
+          .route = route,
+          .guard = std::move(guard)};
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,53 @@
+#ifndef SERVER_MASTER_WEBHDFS_GATEWAY_H_
+#define SERVER_MASTER_WEBHDFS_GATEWAY_H_
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "net/http/message.h"
+#include "net/http/status_server.h"
+#include "net/socket.h"
+#include "server/master/webhdfs/admission.h"
+#include "server/master/webhdfs/identity.h"
+#include "server/master/webhdfs/operations.h"
+
+namespace jfs::webhdfs {
+
+// Serves WebHDFS as an ordinary client of the masters and of the data servers. So it does not
+// matter which master leads, and the masters check the user's permissions.
+class Gateway {
+ public:
+  struct Namespace {
+    std::string name;
+    std::vector<net::HostPort> masters;  // client addresses; at least one
+  };
+  struct Options {
+    std::vector<Namespace> namespaces;  // the first one is for requests that name none
+    Admission::Options admission;
+    GatewayLogin login = {};
+  };
+  explicit Gateway(const Options& options);
+
+  // Returns a refusal, or the work. Never blocks. REQUIRES: the path IsWebHdfs.
+  net::HttpRoute Route(const net::HttpRequest& request) const;
+  // Does the same for `hdfs fsck`, with the same rules of access. See fsck_page.h.
+  net::HttpRoute RouteFsck(const net::HttpRequest& request, bool lists_files) const;
+
+ private:
+  class Masters;
+  // Finds the user and the namespace, and returns the work. `operation` may be a refusal.
+  Result<net::HttpRoute> Dispatch(const net::HttpRequest& http, Request request,
+                                  const Result<const Operation*>& operation) const;
+
+  const Admission admission_;
+  const GatewayLogin login_;
+  std::vector<std::shared_ptr<Masters>> namespaces_;
+};
+
+// Returns the answer of a server that does not serve WebHDFS, with the reason.
+net::HttpResponse RefuseWebHdfs(std::string reason);
+
+}  // namespace jfs::webhdfs
+
+#endif  // SERVER_MASTER_WEBHDFS_GATEWAY_H_

@@ -1,0 +1,40 @@
+#include "server/master/webhdfs/identity.h"
+
+#include <utility>
+
+#include "core/base/concat.h"
+#include "net/hdfs/rpc/delegation_token.h"
+#include "net/hdfs/rpc/ipc_message.h"
+#include "net/hdfs/rpc/login.h"
+
+namespace jfs::webhdfs {
+
+Result<std::optional<Identity>> Identify(const GatewayLogin& gateway, const net::HttpRequest& http,
+                                         const Request& request) {
+  const std::string other = request.text("doas");
+  if (!other.empty() && !IsUserName(other)) return RefuseParameter("doas", "it is no user's name.");
+  if (gateway.kerberos == nullptr) {
+    const std::string& user = other.empty() ? request.user : other;
+    return std::optional(Identity{user, user, request.user});
+  }
+  Identity out;
+  if (const std::string text = request.text("delegation"); !text.empty()) {
+    const auto token = rpc::DecodeTokenOfUrl(text);
+    const auto identifier = token ? rpc::DecodeTokenIdentifier(token->identifier()) : std::nullopt;
+    if (!identifier.has_value()) return RefuseParameter("delegation", "it is no token of HDFS.");
+    out.effective_name = identifier->owner;
+    out.login = rpc::StartWithToken(token->identifier(), token->password());
+  } else if (http.principal.empty()) {
+    return std::optional<Identity>();
+  } else {
+    out.effective_name = other.empty() ? http.principal : other;
+    out.real_name = Concat(rpc::kCheckedAtGateway, http.principal);
+    out.login = gateway.kerberos;
+  }
+  absl::StatusOr<std::string> user = gateway.find_user(out.effective_name);
+  if (!user.ok()) return Failure{rpc::kAccessControlException, MessageOf(user.status())};
+  out.user = *std::move(user);
+  return std::optional(std::move(out));
+}
+
+}  // namespace jfs::webhdfs

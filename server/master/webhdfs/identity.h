@@ -1,0 +1,38 @@
+#ifndef SERVER_MASTER_WEBHDFS_IDENTITY_H_
+#define SERVER_MASTER_WEBHDFS_IDENTITY_H_
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+
+#include "net/hdfs/result.h"
+#include "net/http/message.h"
+#include "net/security/sasl.h"
+#include "server/master/webhdfs/request.h"
+
+namespace jfs::webhdfs {
+
+// What a gateway needs in a cluster with Kerberos. Without it, both are null.
+struct GatewayLogin {
+  security::SaslStarter kerberos = nullptr;  // logs in with the principal of this master
+  std::function<absl::StatusOr<std::string>(std::string_view principal)> find_user = nullptr;
+};
+
+// As whom the gateway calls the masters for a request. They check it.
+struct Identity {
+  std::string user;  // whose rights count
+  // The rest is as in IpcClient::Options.
+  std::string effective_name, real_name;
+  security::SaslStarter login = nullptr;
+};
+
+// Returns nothing if the client has to log in first.
+Result<std::optional<Identity>> Identify(const GatewayLogin& gateway, const net::HttpRequest& http,
+                                         const Request& request);
+
+}  // namespace jfs::webhdfs
+
+#endif  // SERVER_MASTER_WEBHDFS_IDENTITY_H_

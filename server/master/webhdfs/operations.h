@@ -1,0 +1,48 @@
+#ifndef SERVER_MASTER_WEBHDFS_OPERATIONS_H_
+#define SERVER_MASTER_WEBHDFS_OPERATIONS_H_
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "net/hdfs/client/file_system.h"
+#include "net/hdfs/result.h"
+#include "net/http/exchange.h"
+#include "server/master/webhdfs/request.h"
+
+// The operations of WebHDFS. They run on a worker's thread, and wait for masters and data servers.
+namespace jfs::webhdfs {
+
+struct Call {
+  const Request& request;
+  std::string origin;      // of this server, as the client calls it: "http://master-1:8104"
+  client::FileSystem* fs;  // calls as the user of the request
+  net::HttpExchange* exchange;
+};
+
+// The whole answer, or nothing if the operation has sent it through the exchange.
+using OperationResult = Result<std::optional<net::HttpResponse>>;
+
+struct Operation {
+  std::string_view method, name;
+  OperationResult (*run)(const Call& call);
+};
+
+std::span<const Operation> ListReadingOperations();
+std::span<const Operation> ListChangingOperations();
+std::span<const Operation> ListContentOperations();
+std::span<const Operation> ListTokenOperations();
+
+inline OperationResult Succeed(net::HttpResponse response) {
+  return std::optional(std::move(response));
+}
+// Returns an answer without a body, or the failure.
+inline OperationResult Conclude(const Result<void>& result) {
+  JFS_RETURN_IF_FAILED(result);
+  return Succeed({.type = "application/octet-stream"});
+}
+
+}  // namespace jfs::webhdfs
+
+#endif  // SERVER_MASTER_WEBHDFS_OPERATIONS_H_

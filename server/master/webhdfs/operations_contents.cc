@@ -1,0 +1,144 @@
+// Operations on the contents of files. Clients make two requests for them, because a NameNode sends
+// them on to a DataNode. Here the second request comes to the same master, with data=true.
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_split.h"
+
+#include "core/base/concat.h"
+#include "net/hdfs/client/byte_source.h"
+#include "net/hdfs/client/file_checksum.h"
+#include "net/hdfs/client/file_reader.h"
+#include "net/hdfs/client/file_writer.h"
+#include "nlohmann/json.hpp"
+#include "server/master/webhdfs/answers.h"
+#include "server/master/webhdfs/operations.h"
+
+namespace jfs::webhdfs {
+namespace {
+
+using client::FileWriter;
+
+constexpr char kBytesType[] = "application/octet-stream";
+
+class RequestBody : public client::ByteSource {
+ public:
+  explicit RequestBody(net::HttpExchange* exchange) : exchange_(exchange) {}
+  Result<std::string_view> Next() override {
+    const std::optional<std::string_view> bytes = exchange_->ReadBody();
+    if (bytes.has_value()) return *bytes;
+    return Failure{.exception_class = "java.io.EOFException", .message = "The client has left."};
+  }
+  bool Await(Duration patience) override { return exchange_->AwaitBody(patience); }
+
+ private:
+  net::HttpExchange* const exchange_;
+};
+
+// Runs the second step, or tells the client where to ask for it. As with a NameNode, the first step
+// of most operations fails if there is no such file.
+template <OperationResult (*kSecondStep)(const Call&), bool kMustExist>
+OperationResult TakeStep(const Call& call) {
+  if (call.request.data.value_or(false)) return kSecondStep(call);
+  if (kMustExist) {
+    const auto status = call.fs->GetFileInfo(call.request.path);
+    if (!status.ok()) return status.failure();
+    if (!status->has_value()) return MakeNotFound("File " + call.request.path + " not found.");
+  }
+  Request next = call.request;
+  next.parameters.erase("noredirect");
+  next.parameters["data"] = {"true"};
+  const std::string location = call.origin + FormatTarget(next);
+  if (call.request.no_redirect.value_or(false)) return Succeed(AnswerJson("Location", location));
+  return Succeed({.status = 307, .type = kBytesType, .headers = {{"Location", location}}});
+}
+
+OperationResult Open(const Call& call) {
+  const auto opened = client::FileReader::Open(call.fs, call.request.path, /*verify=*/true);
+  if (!opened.ok()) return opened.failure();
+  client::FileReader& reader = **opened;
+  const uint64_t offset = call.request.offset.value_or(0);
+  if (offset > 0 && offset >= reader.length()) {
+    return Failure{.exception_class = "java.io.IOException",
+                   .message = Concat("Offset=", offset, " out of the range [0, ", reader.length(),
+                                     "); OPEN, path=", call.request.path)};
+  }
+  uint64_t left = reader.length() - offset;
+  if (call.request.length.has_value()) left = std::min<uint64_t>(left, *call.request.length);
+  if (left == 0) return Conclude({});
+  reader.GoTo(offset);
+  // Until the answer has begun, a failure can still be explained.
+  Result<std::string_view> piece = reader.Next();
+  if (!piece.ok()) return piece.failure();
+  call.exchange->BeginAnswer({.type = kBytesType}, left);
+  while (piece.ok() && !piece->empty() && call.exchange->Send(piece->substr(0, left))) {
+    left -= std::min<uint64_t>(left, piece->size());
+    if (left == 0) {
+      call.exchange->EndAnswer();
+      break;
+    }
+    piece = reader.Next();
+  }
+  return std::optional<net::HttpResponse>();
+}
+
+Result<void> WriteBody(const Call& call, const Result<std::unique_ptr<FileWriter>>& writer) {
+  if (!writer.ok()) return writer.failure();
+  RequestBody body(call.exchange);
+  return (*writer)->WriteAll(&body);
+}
+
+OperationResult Create(const Call& call) {
+  const Request& request = call.request;
+  client::FileSystem::NewFile file;
+  file.mode = request.permission.value_or(file.mode);
+  file.unmasked = request.unmasked_permission.value_or(file.mode);
+  file.replication = request.replication;
+  file.block_size = request.block_size;
+  file.overwrite = request.overwrite.value_or(false);
+  file.create_parent = request.create_parent.value_or(true);
+  const std::string flags = absl::AsciiStrToUpper(request.text("createflag"));
+  for (const absl::string_view flag : absl::StrSplit(flags, ',', absl::SkipEmpty())) {
+    if (flag == "APPEND") return RefuseParameter("createflag", "use op=APPEND to append.");
+    // The others are hints for DataNodes.
+    file.overwrite = file.overwrite || flag == "OVERWRITE";
+  }
+  JFS_RETURN_IF_FAILED(WriteBody(call, FileWriter::Create(call.fs, request.path, file)));
+  const std::string location = call.origin + FormatTarget({.path = request.path});
+  return Succeed({.status = 201, .type = kBytesType, .headers = {{"Location", location}}});
+}
+
+OperationResult Append(const Call& call) {
+  return Conclude(
+      WriteBody(call, FileWriter::Append(call.fs, call.request.path, /*new_block=*/false)));
+}
+
+OperationResult GetChecksum(const Call& call) {
+  const auto sum = client::GetFileChecksum(call.fs, call.request.path, /*composite=*/false);
+  if (!sum.ok()) return sum.failure();
+  // A NameNode prints its whole buffer, of which `length` bytes count.
+  std::string padded = sum->bytes;
+  padded.resize(32);
+  return Succeed(AnswerJson("FileChecksum", {{"algorithm", sum->algorithm},
+                                             {"bytes", absl::BytesToHexString(padded)},
+                                             {"length", sum->bytes.size()}}));
+}
+
+constexpr Operation kContentOperations[] = {
+    {"POST", "APPEND", TakeStep<Append, true>},
+    {"PUT", "CREATE", TakeStep<Create, false>},
+    {"GET", "GETFILECHECKSUM", TakeStep<GetChecksum, true>},
+    {"GET", "OPEN", TakeStep<Open, true>},
+};
+
+}  // namespace
+
+std::span<const Operation> ListContentOperations() { return kContentOperations; }
+
+}  // namespace jfs::webhdfs

@@ -1,0 +1,218 @@
+#include "storage/s3/http.h"
+
+#include <curl/curl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <utility>
+
+#include "absl/status/status.h"
+
+#include "core/base/check.h"
+#include "core/base/concat.h"
+#include "net/event_loop.h"
+#include "net/http/curl.h"
+
+namespace jfs::storage {
+namespace {
+
+constexpr long kBufferBytes = 256 << 10;
+// A page of a list has some 300 KB.
+constexpr size_t kMaxBodyBytes = size_t{16} << 20;
+
+// One exchange, as libcurl's callbacks see it.
+struct Transfer {
+  const OutgoingRequest& request;
+  const Patience& patience;
+  const HttpClient& client;
+  CURL* easy;
+  HttpAnswer answer;
+  uint64_t sent = 0;   // bytes of the file
+  int file_error = 0;  // errno
+};
+
+size_t ReadFile(char* out, size_t size, size_t count, void* user) {
+  auto* const self = static_cast<Transfer*>(user);
+  const FilePart& file = self->request.file;
+  const uint64_t wanted = std::min<uint64_t>(size * count, file.bytes - self->sent);
+  if (wanted == 0) return 0;
+  const ssize_t got = pread(file.fd, out, wanted, static_cast<off_t>(file.offset + self->sent));
+  if (got <= 0) {
+    self->file_error = got < 0 ? errno : ENODATA;
+    return CURL_READFUNC_ABORT;
+  }
+  self->sent += static_cast<uint64_t>(got);
+  return static_cast<size_t>(got);
+}
+
+// Lets libcurl begin again if a kept connection turns out to be closed. To do a request twice does
+// no harm here.
+int SeekFile(void* user, curl_off_t offset, int origin) {
+  if (origin != SEEK_SET) return CURL_SEEKFUNC_CANTSEEK;
+  static_cast<Transfer*>(user)->sent = static_cast<uint64_t>(offset);
+  return CURL_SEEKFUNC_OK;
+}
+
+size_t TakeBody(char* data, size_t size, size_t count, void* user) {
+  auto* const self = static_cast<Transfer*>(user);
+  HttpAnswer& answer = self->answer;
+  const size_t bytes = size * count;
+  long status = 0;
+  curl_easy_getinfo(self->easy, CURLINFO_RESPONSE_CODE, &status);
+  const std::span<char> to = self->request.to;
+  const bool success = status >= 200 && status < 300;
+  const size_t room =
+      success && !to.empty() ? to.size() - answer.received : kMaxBodyBytes - answer.body.size();
+  if (bytes > room) {
+    answer.too_long = true;
+    return 0;  // ends the exchange
+  }
+  if (success && !to.empty()) {
+    std::memcpy(to.data() + answer.received, data, bytes);
+    answer.received += bytes;
+  } else {
+    answer.body.append(data, bytes);
+  }
+  return bytes;
+}
+
+// libcurl calls this at least once a second. Another result than 0 ends the exchange.
+int Watch(void* user, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+  const auto* const self = static_cast<const Transfer*>(user);
+  return self->client.MayGoOn(self->patience, net::EventLoop::Now()) ? 0 : 1;
+}
+
+std::string HeaderOf(CURL* easy, const char* name) {
+  curl_header* header = nullptr;
+  if (curl_easy_header(easy, name, 0, CURLH_HEADER, -1, &header) != CURLHE_OK) return "";
+  return header->value;
+}
+
+void SetMethod(CURL* easy, const OutgoingRequest& request, Transfer* transfer) {
+  if (request.file.fd >= 0) {
+    CHECK(request.method == "PUT") << request.method;
+    curl_easy_setopt(easy, CURLOPT_UPLOAD, 1L);
+    curl_easy_setopt(easy, CURLOPT_INFILESIZE_LARGE, static_cast<curl_off_t>(request.file.bytes));
+    curl_easy_setopt(easy, CURLOPT_READFUNCTION, &ReadFile);
+    curl_easy_setopt(easy, CURLOPT_READDATA, transfer);
+    curl_easy_setopt(easy, CURLOPT_SEEKFUNCTION, &SeekFile);
+    curl_easy_setopt(easy, CURLOPT_SEEKDATA, transfer);
+  } else if (request.method == "POST" || request.method == "PUT") {
+    curl_easy_setopt(easy, CURLOPT_POST, 1L);
+    curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, request.method.c_str());
+    curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE,
+                     static_cast<curl_off_t>(request.body.size()));
+    curl_easy_setopt(easy, CURLOPT_POSTFIELDS, request.body.empty() ? "" : request.body.data());
+  } else if (request.method == "HEAD") {
+    curl_easy_setopt(easy, CURLOPT_NOBODY, 1L);
+  } else {
+    curl_easy_setopt(easy, CURLOPT_HTTPGET, 1L);
+    curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, request.method.c_str());
+  }
+}
+
+void SetConnection(CURL* easy, const HttpClient::Options& options) {
+  net::ConfigureCurl(easy, options.connect_timeout, options.ca_file);
+  curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, kBufferBytes);
+  curl_easy_setopt(easy, CURLOPT_UPLOAD_BUFFERSIZE, kBufferBytes);
+  curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
+  curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME,
+                   static_cast<long>(options.stall_timeout / kSecond));
+}
+
+}  // namespace
+
+// A handle of libcurl, taken from the idle ones and given back.
+class HttpClient::Handle {
+ public:
+  explicit Handle(HttpClient* client) : client_(client) {
+    {
+      const std::lock_guard<std::mutex> lock(client_->mutex_);
+      if (!client_->idle_.empty()) {
+        easy_ = client_->idle_.back();
+        client_->idle_.pop_back();
+      }
+    }
+    if (easy_ == nullptr) easy_ = curl_easy_init();
+    CHECK(easy_ != nullptr);
+  }
+  ~Handle() {
+    // Forgets the options, which point to this exchange, and keeps the connection.
+    curl_easy_reset(easy_);
+    const std::lock_guard<std::mutex> lock(client_->mutex_);
+    client_->idle_.push_back(easy_);
+  }
+  Handle(const Handle&) = delete;
+  Handle& operator=(const Handle&) = delete;
+  CURL* get() const { return easy_; }
+
+ private:
+  HttpClient* const client_;
+  CURL* easy_ = nullptr;
+};
+
+HttpClient::HttpClient(Options options) : options_(std::move(options)) { net::InitializeCurl(); }
+
+HttpClient::~HttpClient() {
+  for (CURL* const easy : idle_) curl_easy_cleanup(easy);
+}
+
+bool HttpClient::MayGoOn(const Patience& patience, Micros when) const {
+  const bool cancelled = patience.cancelled != nullptr && *patience.cancelled;
+  return !cancelled && when < std::min(patience.until, Micros(latest_));
+}
+
+absl::StatusOr<HttpAnswer> HttpClient::Exchange(const OutgoingRequest& request,
+                                                const Patience& patience) {
+  const Micros now = net::EventLoop::Now();
+  if (!MayGoOn(patience, now)) return absl::DeadlineExceededError("there was no time left");
+
+  const Handle handle(this);
+  CURL* const easy = handle.get();
+  Transfer transfer{request, patience, *this, easy, {}};
+  char problem[CURL_ERROR_SIZE] = {};
+  curl_slist* const headers = net::MakeCurlHeaders(request.headers);
+  SetConnection(easy, options_);
+  SetMethod(easy, request, &transfer);
+  curl_easy_setopt(easy, CURLOPT_URL, request.url.c_str());
+  curl_easy_setopt(easy, CURLOPT_PATH_AS_IS, 1L);  // the signature covers it as it is
+  curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers);
+  curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, &TakeBody);
+  curl_easy_setopt(easy, CURLOPT_WRITEDATA, &transfer);
+  curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
+  curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, &Watch);
+  curl_easy_setopt(easy, CURLOPT_XFERINFODATA, &transfer);
+  curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, problem);
+  if (patience.until != kNever) {
+    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS,
+                     static_cast<long>((patience.until - now + 999) / 1000));
+  }
+
+  const CURLcode code = curl_easy_perform(easy);
+  curl_slist_free_all(headers);
+  HttpAnswer& answer = transfer.answer;
+  if (transfer.file_error != 0) {
+    return absl::DataLossError(
+        Concat("the local file cannot be read: ", std::strerror(transfer.file_error)));
+  }
+  if (code != CURLE_OK && !answer.too_long) {
+    const std::string text =
+        Concat("no answer: ", problem[0] != '\0' ? problem : curl_easy_strerror(code));
+    return MayGoOn(patience, net::EventLoop::Now()) ? absl::UnavailableError(text)
+                                                    : absl::DeadlineExceededError(text);
+  }
+  long status = 0;
+  curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+  answer.status = static_cast<int>(status);
+  curl_off_t length = 0;
+  curl_easy_getinfo(easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+  answer.content_length = static_cast<uint64_t>(std::max<curl_off_t>(length, 0));
+  answer.etag = HeaderOf(easy, "ETag");
+  answer.content_range = HeaderOf(easy, "Content-Range");
+  return std::move(answer);
+}
+
+}  // namespace jfs::storage

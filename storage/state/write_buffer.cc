@@ -1,0 +1,119 @@
+#include "storage/state/write_buffer.h"
+
+#include <algorithm>
+#include <new>
+#include <string>
+#include <utility>
+
+#include "core/base/check.h"
+#include "core/kv/merged_iterator.h"
+
+namespace jfs::storage {
+namespace {
+
+constexpr uint32_t kDeleted = UINT32_MAX;
+// What a row takes in its tree, whose nodes are not full.
+constexpr size_t kTreeBytes = 32;
+
+size_t TreeOf(std::string_view key) { return key.empty() ? 0 : 1 + static_cast<uint8_t>(key[0]); }
+std::string_view RestOf(std::string_view key) { return key.substr(key.empty() ? 0 : 1); }
+
+}  // namespace
+
+// The key follows it in memory, and then the room for the value.
+struct WriteBuffer::Record {
+  char* bytes() { return reinterpret_cast<char*>(this + 1); }
+  std::string_view key() { return {bytes(), key_size}; }
+  Change change() {
+    if (value_size == kDeleted) return {key(), std::nullopt};
+    return {key(), std::string_view(bytes() + key_size, value_size)};
+  }
+  void Set(std::optional<std::string_view> value) {
+    value_size = value ? static_cast<uint32_t>(value->size()) : kDeleted;
+    if (value) std::copy(value->begin(), value->end(), bytes() + key_size);
+  }
+
+  uint32_t key_size, value_room, value_size;
+};
+
+std::string_view WriteBuffer::Row::key() const { return RestOf(record->key()); }
+
+WriteBuffer::Record* WriteBuffer::Keep(const Change& change, size_t value_room) {
+  const size_t size = sizeof(Record) + change.key.size() + value_room;
+  CHECK_LT(size, size_t{kDeleted});
+  bytes_ += size;
+  auto* const record = new (memory_.allocate(size, alignof(Record)))
+      Record{static_cast<uint32_t>(change.key.size()), static_cast<uint32_t>(value_room), 0};
+  std::copy(change.key.begin(), change.key.end(), record->bytes());
+  record->Set(change.value);
+  return record;
+}
+
+void WriteBuffer::Add(const kv::WriteBatch& batch) {
+  ++additions_;
+  for (const Change& change : batch.history()) Add(change);
+}
+
+void WriteBuffer::Add(const Change& change) {
+  Tree& tree = trees_[TreeOf(change.key)];
+  const kv::SoughtKey sought(RestOf(change.key));
+  const size_t size = change.value ? change.value->size() : 0;
+  const kv::HeadOrder less;
+  const bool last = tree.empty() || less(*tree.rbegin(), sought);
+  const auto at = last ? tree.end() : tree.lower_bound(sought);
+  if (last || less(sought, *at)) {
+    tree.insert(at, Row{sought.head, Keep(change, size)});
+    bytes_ += kTreeBytes;
+  } else if (size <= at->record->value_room) {
+    at->record->Set(change.value);
+  } else {
+    // A value that has grown once will probably grow again.
+    at->record = Keep(change, size + size / 4);
+  }
+}
+
+std::optional<WriteBuffer::Change> WriteBuffer::Find(std::string_view key) const {
+  const Tree& tree = trees_[TreeOf(key)];
+  const auto at = tree.find(kv::SoughtKey(RestOf(key)));
+  if (at == tree.end()) return std::nullopt;
+  return at->record->change();
+}
+
+WriteBuffer::Cursor::Cursor(const WriteBuffer* buffer, std::string_view lower)
+    : buffer_(buffer),
+      additions_(buffer->additions_),
+      tree_(TreeOf(lower)),
+      row_(buffer->trees_[tree_].lower_bound(kv::SoughtKey(RestOf(lower)))) {
+  LeaveEndOfTree();
+}
+
+void WriteBuffer::Cursor::Next() {
+  CHECK_EQ(additions_, buffer_->additions_) << "the state was written during a scan";
+  ++row_;
+  LeaveEndOfTree();
+}
+
+WriteBuffer::Change WriteBuffer::Cursor::change() const {
+  CHECK_EQ(additions_, buffer_->additions_) << "the state was written during a scan";
+  return row_->record->change();
+}
+
+void WriteBuffer::Cursor::LeaveEndOfTree() {
+  while (row_ == buffer_->trees_[tree_].end() && ++tree_ < kTrees) {
+    row_ = buffer_->trees_[tree_].begin();
+  }
+}
+
+std::unique_ptr<kv::Iterator> ScanThrough(std::shared_ptr<const WriteBuffer> buffer,
+                                          std::unique_ptr<kv::Iterator> below,
+                                          std::string_view lower, std::string_view upper) {
+  struct OwningCursor : WriteBuffer::Cursor {
+    std::shared_ptr<const WriteBuffer> buffer;
+  };
+  const WriteBuffer::Cursor cursor(buffer.get(), lower);
+  if (!cursor.Valid() || (!upper.empty() && cursor.change().key >= upper)) return below;
+  return std::make_unique<kv::MergedIterator<OwningCursor>>(
+      std::move(below), OwningCursor{cursor, std::move(buffer)}, upper);
+}
+
+}  // namespace jfs::storage

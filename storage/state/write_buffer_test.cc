@@ -1,0 +1,108 @@
+#include "storage/state/write_buffer.h"
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "gtest/gtest.h"
+
+#include "core/base/random.h"
+#include "core/kv/memory_store.h"
+#include "core/kv/write_batch.h"
+
+namespace jfs::storage {
+namespace {
+
+using Rows = std::vector<std::pair<std::string, std::string>>;
+
+Rows Collect(const std::unique_ptr<kv::Iterator>& at) {
+  Rows rows;
+  for (; at->Valid(); at->Next()) rows.emplace_back(at->key(), at->value());
+  return rows;
+}
+
+// Keys that the first 16 bytes do not tell apart, and keys that differ only in zeros at their end.
+std::string DrawKey(Random& random) {
+  constexpr char kBytes[] = {'\0', 'a', '\xff'};
+  std::string key;
+  for (uint64_t i = random.Below(3); i > 0; --i) key.push_back(kBytes[random.Below(3)]);
+  if (random.Chance(1, 2)) key.append(14, '\0');
+  for (uint64_t i = random.Below(4); i > 0; --i) key.push_back(kBytes[random.Below(3)]);
+  return key;
+}
+
+kv::WriteBatch DrawBatch(Random& random) {
+  kv::WriteBatch batch;
+  for (uint64_t i = random.Below(12); i > 0; --i) {
+    const std::string key = DrawKey(random);
+    const char fill = static_cast<char>('a' + random.Below(26));
+    if (random.Chance(1, 4)) {
+      batch.Delete(key);
+    } else {
+      batch.Put(key, std::string(random.Below(40), fill));
+    }
+  }
+  return batch;
+}
+
+TEST(WriteBufferTest, ShowsWhatAMapWouldShow) {
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    Random random(seed);
+    kv::MemoryStore below, expected;
+    const auto buffer = std::make_shared<WriteBuffer>();
+    for (int step = 0; step < 200; ++step) {
+      const kv::WriteBatch batch = DrawBatch(random);
+      if (step < 40) {
+        ASSERT_TRUE(below.Write(batch).ok());
+      } else {
+        buffer->Add(batch);
+      }
+      ASSERT_TRUE(expected.Write(batch).ok());
+
+      const std::string lower = DrawKey(random), upper = DrawKey(random);
+      ASSERT_EQ(Collect(ScanThrough(buffer, below.Scan(lower, upper), lower, upper)),
+                Collect(expected.Scan(lower, upper)))
+          << "seed " << seed << ", step " << step;
+
+      std::string wanted, got;
+      bool exists = false, found = false;
+      ASSERT_TRUE(expected.Get(lower, &wanted, &exists).ok());
+      if (const auto change = buffer->Find(lower)) {
+        found = change->value.has_value();
+        got = change->value.value_or("");
+      } else {
+        ASSERT_TRUE(below.Get(lower, &got, &found).ok());
+      }
+      ASSERT_EQ(std::pair(found, got), std::pair(exists, wanted));
+    }
+  }
+}
+
+TEST(WriteBufferTest, ARowThatChangesAgainTakesNoMoreRoom) {
+  WriteBuffer buffer;
+  EXPECT_TRUE(buffer.empty());
+  kv::WriteBatch batch;
+  batch.Put("counter", "1000");
+  buffer.Add(batch);
+  const uint64_t once = buffer.bytes();
+  batch.Delete("counter");
+  batch.Put("counter", "999");
+  buffer.Add(batch);
+  EXPECT_EQ(buffer.bytes(), once);
+  EXPECT_EQ(buffer.Find("counter")->value, "999");
+}
+
+TEST(WriteBufferDeathTest, AScanMustNotOutliveAWrite) {
+  WriteBuffer buffer;
+  kv::WriteBatch batch;
+  batch.Put("a", "1");
+  buffer.Add(batch);
+  WriteBuffer::Cursor cursor(&buffer, "");
+  buffer.Add(batch);
+  EXPECT_DEATH(cursor.Next(), "written during a scan");
+}
+
+}  // namespace
+}  // namespace jfs::storage
