@@ -1,6 +1,6 @@
 # Everything that is not ours comes from Debian 12 (tools/setup.sh installs it): nothing is downloaded during a
 # build. Debian's Bazel 4.2.3 names four repositories by itself and would fetch them from the network; here each
-# gets a local stand-in. docs/building.md says more.
+# gets a local stand-in. docs/internals/building.md says more.
 workspace(name = "jfs")
 
 # Headers and libraries of Debian's development packages: @debian//:absl, @debian//:rocksdb, ...
@@ -34,7 +34,7 @@ local_repository(
 
 load("//bazel:released_core.bzl", "released_core")
 
-# The last release, 0.2.0. The simulator runs its masters beside today's (docs/upgrades.md).
+# The last release, 0.2.0. The simulator runs its masters beside today's (docs/operating/upgrades.md).
 released_core(
     name = "released",
     commit = "0ad8158202da5ec0c91f0327d1cb23eaf2efdb65",

@@ -23,7 +23,7 @@
 #include "core/base/version.h"
 
 // The command line: `jindo fs -ls /` is `hadoop fs -ls /`, `jindo jfs -metaStatus` is about the
-// masters. See docs/operations.md and docs/jindo-fs.md. Exit codes are Hadoop's: 0, 1 failed, 255
+// masters. See docs/reference/commands.md. Exit codes are Hadoop's: 0, 1 failed, 255
 // wrongly called; those of some commands say more (--help).
 namespace jfs::cli {
 namespace {
@@ -117,7 +117,7 @@ std::vector<Command> FsCommands() {
              ->capture_default_str();
          app->add_option("--log", options->log,
                          "With --names-only: writes a line for each operation that was answered "
-                         "(docs/formats/ack-log.md)");
+                         "(docs/internals/formats/ack-log.md)");
          app->add_option("--skipped", options->skipped,
                          "Writes a line for each entry that was not imported, with the reason");
          app->add_flag("--no-owner", *no_owner,

@@ -1,4 +1,4 @@
-// nssim: the simulator on the command line. See --help and docs/simulator.md.
+// nssim: the simulator on the command line. See --help and docs/internals/simulator/README.md.
 #include <csignal>
 #include <cstdint>
 #include <iostream>
@@ -67,8 +67,9 @@ void AddChecksOption(CLI::App* app, Arguments* in) {
 }
 
 void AddSubjectOptions(CLI::App* app, Arguments* in) {
-  app->add_option("--plant", in->bug,
-                  "switch on this planted bug, for example R03 (docs/mutants.md)");
+  app->add_option(
+      "--plant", in->bug,
+      "switch on this planted bug, for example R03 (docs/internals/simulator/planted-bugs.md)");
   AddChecksOption(app, in);
 }
 

@@ -16,7 +16,7 @@
 namespace jfs::storage {
 
 // A backup is a directory with these two names. The manifest is written last, so a backup without
-// it is not complete. See docs/formats/backup.md.
+// it is not complete. See docs/internals/formats/backup.md.
 inline constexpr char kBackupManifestName[] = "backup.json";
 inline constexpr char kBackupFiles[] = "state";
 

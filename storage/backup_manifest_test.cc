@@ -23,7 +23,7 @@ BackupManifest Example() {
                     {.name = "CURRENT", .bytes = 16, .crc32c = 0x5e}}};
 }
 
-// Also in docs/formats/backup.md.
+// Also in docs/internals/formats/backup.md.
 constexpr std::string_view kText = R"({
   "format": "jindofs-backup",
   "version": 1,

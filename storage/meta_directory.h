@@ -14,7 +14,7 @@
 namespace jfs::storage {
 
 // The directory `namespace.meta-dir`, which has everything that one master keeps on its disk. Only
-// one process can hold it. Layout: docs/formats/meta-dir.md.
+// one process can hold it. Layout: docs/internals/formats/meta-dir.md.
 class MetaDirectory {
  public:
   // The layout this program writes, and the only one it reads.

@@ -7,7 +7,7 @@ usage() {
 usage: tools/package.sh [--bin DIR] [--out DIR] [--version VERSION] [--lint]
 
 Builds the packages nameraft-master, nameraft-data and nameraft-cli for Debian 12. It needs no root
-rights, but the tools of `tools/setup.sh --packages`. docs/install.md says how to use the packages.
+rights, but the tools of `tools/setup.sh --packages`. docs/start/install.md says how to use the packages.
 
   --bin DIR          take namespaced, storaged and jindo from DIR; default: build them
   --out DIR          where the packages go; default: dist/ in the repository

@@ -93,7 +93,7 @@ if $list; then
 fi
 
 if ! { command -v dpkg-query && command -v apt-get; } > /dev/null; then
-  die "this is not a Debian system (no dpkg-query or apt-get). The build is made for Debian 12; see docs/building.md."
+  die "this is not a Debian system (no dpkg-query or apt-get). The build is made for Debian 12; see docs/internals/building.md."
 fi
 release=$(. /etc/os-release 2> /dev/null && echo "${ID:-unknown} ${VERSION_ID:-unknown}") || release=unknown
 if [[ $release != "debian 12" ]]; then

@@ -28,7 +28,7 @@ step_simulator() {
   counted "$nssim" --backend ots --seeds 1..100 --jobs 2 || status=1
   counted "$nssim" check "$scenarios"/*.txt || status=1
   counted tests/browser/run_page.py "$nssim" "$scenarios"/{R03,N13}.txt || status=1
-  # docs/raft-tier.md states these bounds.
+  # docs/internals/simulator/raft-tier.md states these bounds.
   counted "$nssim" exhaust --ticks 2 --commands 1 || status=1
   counted "$nssim" exhaust --ticks 2 --commands 1 --crashes 1 --instant-disks || status=1
   counted_once "$nssim" raft --seeds 1..400000 --jobs 2 || status=1

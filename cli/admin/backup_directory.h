@@ -17,9 +17,9 @@
 
 namespace jfs::cli {
 
-// The directory that a backup is written to (docs/formats/backup.md). Its files come one after the
-// other, and the manifest last. Everything is removed again if the backup does not get that far.
-// All errors name the path.
+// The directory that a backup is written to (docs/internals/formats/backup.md). Its files come one
+// after the other, and the manifest last. Everything is removed again if the backup does not get
+// that far. All errors name the path.
 class BackupDirectory {
  public:
   // Uses `path`, which must be empty or missing. Its parent must exist. FailedPrecondition if

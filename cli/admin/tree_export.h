@@ -15,7 +15,8 @@
 #include "core/kv/view.h"
 #include "core/ns/records.h"
 
-// Turns the rows of a master's state into lines of text. docs/audit.md describes both formats.
+// Turns the rows of a master's state into lines of text. docs/operating/audit.md describes both
+// formats.
 namespace jfs::cli {
 
 // A file or a directory. Exactly one of the two pointers is set.

@@ -6,8 +6,8 @@
 
 #include "cli/common/service.h"
 
-// `jindo jfs -history` and `-undelete` (docs/history.md). The configuration file names the mirror.
-// Both return the exit code.
+// `jindo jfs -history` and `-undelete` (docs/operating/history.md). The configuration file names
+// the mirror. Both return the exit code.
 namespace jfs::cli {
 
 struct HistoryOptions {

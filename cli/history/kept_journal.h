@@ -28,7 +28,7 @@ struct Moment {
   uint64_t sequence() const { return mirror::SequenceOf(position); }
 };
 
-// Reads the past of a living mirror (docs/formats/mirror.md), up to the moment of Open.
+// Reads the past of a living mirror (docs/internals/formats/mirror.md), up to the moment of Open.
 //
 // The leader goes on meanwhile. It deletes old runs, and changes the data table. A function returns
 // Aborted if that has disturbed it. Then open the journal again.

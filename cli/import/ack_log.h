@@ -17,7 +17,7 @@
 #include "os/unique_fd.h"
 
 // The acknowledgement log: the answer to each operation of an import. Format:
-// docs/formats/ack-log.md.
+// docs/internals/formats/ack-log.md.
 namespace jfs::cli {
 
 struct AckRecord {

@@ -6,8 +6,9 @@
 namespace jfs {
 
 // A planted bug is a known mistake that we switch on to test our tests. `nssim mutants` plants one
-// after the other, and counts the processor seconds until the simulator notices. docs/mutants.md
-// describes each bug under its number (R, N, A, D, J, F, S or U).
+// after the other, and counts the processor seconds until the simulator notices.
+// docs/internals/simulator/planted-bugs.md describes each bug under its number (R, N, A, D, J, F, S
+// or U).
 //
 // The code that drives a state machine gives it its own PlantedBugs. They are never global, because
 // one process can run several simulations. `--config=release` (JFS_RELEASE) compiles all of them

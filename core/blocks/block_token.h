@@ -11,7 +11,7 @@ namespace jfs::blocks {
 
 // What a data server must know about a block that a client wants to write or read. A master gives
 // it to the client with the location of the block, as the identifier of HDFS's block token. The
-// client passes it on unchanged. docs/formats/objects.md describes the encoding.
+// client passes it on unchanged. docs/internals/formats/objects.md describes the encoding.
 //
 // Without Kerberos, nothing proves that a master made it.
 struct BlockToken {

@@ -12,7 +12,7 @@
 // A data server is sequential code that gets everything from outside through five interfaces: Env,
 // Disk, ObjectStore, Masters and Upstream. `storaged` implements them with threads, files and
 // sockets, and the simulator with fibers in virtual time. See
-// docs/decisions/0022-one-data-server.md.
+// docs/internals/decisions/0022-one-data-server.md.
 namespace jfs::blocks {
 
 // A mutex with one condition variable.

@@ -11,7 +11,8 @@
 #include "core/blocks/open_block.h"
 
 // The two local files of an open block. One has its bytes. The other one says which block it is,
-// what was synced, and then has the checksum of each chunk. docs/formats/objects.md describes them.
+// what was synced, and then has the checksum of each chunk. docs/internals/formats/objects.md
+// describes them.
 namespace jfs::blocks {
 
 // The part of the header that says which block it is, and the whole header.

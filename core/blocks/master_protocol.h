@@ -12,7 +12,7 @@
 #include "core/ns/request.h"
 
 // The calls of a data server to the leader of the masters, except heartbeats, which go to all
-// masters. docs/formats/jindo-protocol.md describes the encoding.
+// masters. docs/internals/formats/jindo-protocol.md describes the encoding.
 namespace jfs::blocks {
 
 // What a data server has of a block that is being recovered. When it reports, it has stopped the

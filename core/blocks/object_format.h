@@ -10,7 +10,7 @@
 
 // An object of a block store: the bytes of one block, from the first byte on, so that any tool can
 // read them. After them come the CRC-32C of each chunk of the block, and a footer. The format is
-// described in docs/formats/objects.md.
+// described in docs/internals/formats/objects.md.
 namespace jfs::blocks {
 
 // The bytes that one checksum covers. Only the last chunk of a block may be shorter.

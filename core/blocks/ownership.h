@@ -11,7 +11,7 @@
 
 // Which cluster may delete the objects of a volume. After a restore, several clusters can use one
 // volume, and each needs objects that the others have given up. The store itself names the owner,
-// in a sequence of markers of which the last one counts (docs/formats/objects.md).
+// in a sequence of markers of which the last one counts (docs/internals/formats/objects.md).
 namespace jfs::blocks {
 
 // Returns the id of the cluster whose first volume has this id. It is never 0, and a restored,

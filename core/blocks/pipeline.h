@@ -16,7 +16,8 @@
 #include "core/blocks/open_block.h"
 #include "core/blocks/packet.h"
 
-// The connections of a write pipeline, as messages. net/data has their encoding, which is HDFS's.
+// The connections of a write pipeline, as messages. net/hdfs/transfer has their encoding, which is
+// HDFS's.
 namespace jfs::blocks {
 
 // What a client or another server asks for when it connects.

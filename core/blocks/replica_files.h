@@ -22,8 +22,8 @@ namespace jfs::blocks {
 // The subdirectory for replicas that may have acknowledged bytes which no file has.
 inline constexpr char kLostAndFound[] = "lost+found";
 
-// The two local files of a replica, as docs/formats/objects.md describes them. One thread writes.
-// Meanwhile others may read what was written before. The disk must outlive the files.
+// The two local files of a replica, as docs/internals/formats/objects.md describes them. One thread
+// writes. Meanwhile others may read what was written before. The disk must outlive the files.
 class ReplicaFiles {
  public:
   // Creates the files of block `id`, and replaces older ones. The header names `header`: the block,

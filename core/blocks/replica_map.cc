@@ -75,7 +75,8 @@ void ReplicaMap::ReportQuarantine(ns::BlockId id, const std::string& path) {
   env_->Count(Event::kReplicaQuarantined, 1);
   env_->Log(Env::Severity::kError,
             Concat("the replica of block ", id, " may have acknowledged bytes that its file ",
-                   "lacks. It is kept as ", path, "; see 'lost+found' in docs/data-servers.md"));
+                   "lacks. It is kept as ", path,
+                   "; see 'lost+found' in docs/operating/data-servers.md"));
 }
 
 // REQUIRES: the monitor is held. It is released while the files are read.

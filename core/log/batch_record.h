@@ -13,7 +13,7 @@
 
 // The contents of one batch, spread over the payloads of its blocks. Every batch has the hard
 // state, the base and the oldest segment. So the last complete batch tells a reader everything
-// except the entries. Byte for byte: docs/formats/log.md.
+// except the entries. Byte for byte: docs/internals/formats/log.md.
 namespace jfs::log {
 
 // Every entry from `from` on is void.

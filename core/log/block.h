@@ -10,7 +10,8 @@
 
 // A block is what the device writes as a whole or not at all. So a crash can tear a batch only
 // between blocks. Every block says where it belongs and has its own checksum. This is how recovery
-// tells a block that was never written from one that went bad. Byte for byte: docs/formats/log.md.
+// tells a block that was never written from one that went bad. Byte for byte:
+// docs/internals/formats/log.md.
 namespace jfs::log {
 
 inline constexpr uint32_t kSmallBlockBytes = 512;

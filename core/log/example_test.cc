@@ -11,7 +11,8 @@
 #include "core/log/log.h"
 #include "core/log/testing/memory_disk.h"
 
-// Checks the example of docs/formats/log.md byte for byte. A change of the format shows here first.
+// Checks the example of docs/internals/formats/log.md byte for byte. A change of the format shows
+// here first.
 namespace jfs::log {
 namespace {
 

@@ -17,7 +17,8 @@
 
 // The segmented log of one master, as two pure state machines. Recovery reads the disk and finds
 // out what was durable. Log appends batches, reuses segments and reads entries back. Both use the
-// disk only through requests and completions, which are data. Format: docs/formats/log.md.
+// disk only through requests and completions, which are data. Format:
+// docs/internals/formats/log.md.
 namespace jfs::log {
 
 struct Options {

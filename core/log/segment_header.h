@@ -10,7 +10,8 @@
 
 #include "core/log/record.h"
 
-// Block 0 of every file of the log, and the names of the files. Byte for byte: docs/formats/log.md.
+// Block 0 of every file of the log, and the names of the files. Byte for byte:
+// docs/internals/formats/log.md.
 namespace jfs::log {
 
 // The header with its checksum. The rest of block 0 is zero. The header fits the smallest block, so

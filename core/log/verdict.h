@@ -11,7 +11,7 @@
 
 // Decides which batches of a scanned log count, and why no more follow. The next batch may be torn:
 // a crash interrupted it, and it was never durable. Or it has rotted: it was durable, and has
-// changed or disappeared. docs/formats/log.md explains the rule. Pure.
+// changed or disappeared. docs/internals/formats/log.md explains the rule. Pure.
 namespace jfs::log {
 
 // One segment that is not void, in the order of epochs.

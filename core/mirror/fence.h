@@ -13,8 +13,8 @@
 #include "core/ots/row.h"
 
 // The fence is the row that names the cluster that may write the mirror, and says how far the
-// mirror goes (docs/formats/mirror.md). Each change is a compare-and-set of `revision`. So a
-// request that arrives late, or comes from a writer that was replaced, changes nothing.
+// mirror goes (docs/internals/formats/mirror.md). Each change is a compare-and-set of `revision`.
+// So a request that arrives late, or comes from a writer that was replaced, changes nothing.
 namespace jfs::mirror {
 
 enum class FenceState : uint8_t { kOpen = 1, kSealed = 2 };

@@ -16,7 +16,7 @@
 #include "core/ots/row.h"
 
 // Reads the tables of a mirror in order to compare them with a state. It follows
-// docs/formats/mirror.md. On purpose it does not use the code of the recovery (loader.h).
+// docs/internals/formats/mirror.md. On purpose it does not use the code of the recovery (loader.h).
 namespace jfs::mirror {
 
 // The mirrored rows at every sequence from a checkpoint on. The mirror may be written while it is

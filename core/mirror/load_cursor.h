@@ -10,9 +10,9 @@
 #include "core/mirror/fence.h"
 #include "core/ots/row.h"
 
-// The cursor of a recovery says how far it has come (docs/formats/mirror.md). It is replicated, and
-// has everything that another leader needs to continue. That leader reads only the current run
-// again, or the current window of the data table.
+// The cursor of a recovery says how far it has come (docs/internals/formats/mirror.md). It is
+// replicated, and has everything that another leader needs to continue. That leader reads only the
+// current run again, or the current window of the data table.
 namespace jfs::mirror {
 
 // In the data table: rows below this key are loaded, and perhaps some others. Unset: no row is

@@ -16,9 +16,9 @@
 #include "core/mirror/journal.h"
 
 // The leader's part in a recovery. The loader seals a mirror, and reads it in chunks up to the
-// position where it was sealed (docs/formats/mirror.md). First come the rows of the data table,
-// then the changes in the journal after the checkpoint. So a key may come several times; the last
-// value counts. load_cursor.h tells how far a cursor is.
+// position where it was sealed (docs/internals/formats/mirror.md). First come the rows of the data
+// table, then the changes in the journal after the checkpoint. So a key may come several times; the
+// last value counts. load_cursor.h tells how far a cursor is.
 namespace jfs::mirror {
 
 struct LoadLimits {

@@ -12,7 +12,7 @@
 #include "core/ots/requests.h"
 #include "core/ots/row.h"
 
-// The tables of a mirror and the keys and cells of their rows (docs/formats/mirror.md).
+// The tables of a mirror and the keys and cells of their rows (docs/internals/formats/mirror.md).
 namespace jfs::mirror {
 
 // The fence and the journals. They have one partition key, so that they can change atomically.

@@ -18,8 +18,8 @@
 #include "core/mirror/io.h"
 
 // The leader's part in keeping a mirror. The uploader takes the fence, appends the outbox to the
-// journal, and folds the journal into the data table (docs/formats/mirror.md; design in
-// docs/architecture.md).
+// journal, and folds the journal into the data table (docs/internals/formats/mirror.md; design in
+// docs/internals/architecture.md).
 namespace jfs::mirror {
 
 struct UploadLimits {

@@ -16,7 +16,7 @@
 #include "core/ns/request.h"
 #include "core/raft/types.h"
 
-// What a follower needs to answer reads (docs/decisions/0014-follower-reads.md).
+// What a follower needs to answer reads (docs/internals/decisions/0014-follower-reads.md).
 namespace jfs::node {
 
 struct FollowerReadLimits {

@@ -59,7 +59,7 @@ absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& c
   if (state.mirror().record.whole) {
     return absl::FailedPreconditionError(
         "namespace.meta-dir has the state of a master with namespace.backend.type=ots. Give this "
-        "master an empty directory. docs/operations.md says how to change the backend of a "
+        "master an empty directory. docs/operating/mirror.md says how to change the backend of a "
         "cluster");
   }
   const bool empty = state.position().sequence() == 0;

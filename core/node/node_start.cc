@@ -83,7 +83,7 @@ void Node::Impl::BeginRunning() {
     Say(Event::Severity::kWarning,
         "namespace.meta-dir was copied here, so it may be older than what this master has promised "
         "to the others. They must admit it again. If most masters have copies, nobody can: "
-        "docs/restore.md says what to do");
+        "docs/operating/restore.md says what to do");
   }
   if (begin.state_lost && state_damage_.empty()) state_damage_ = startup->note;
   begin.state_lost = !state_damage_.empty();

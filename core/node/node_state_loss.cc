@@ -39,7 +39,7 @@ void Node::Impl::FailWithoutState(absl::Status status) {
   Fail(absl::DataLossError(
       absl::StrCat(status.message(),
                    ". This master is alone, so no other one can replace its state: restore a "
-                   "backup, or recover from the mirror (docs/restore.md)")));
+                   "backup, or recover from the mirror (docs/operating/restore.md)")));
 }
 
 void Node::Impl::OnStateFailure(absl::Status status) {

@@ -13,7 +13,7 @@
 #include "core/ns/feature_level.h"
 
 // The bytes between peers: frames with CRC, and the hello that opens every connection. Format:
-// docs/formats/peer.md.
+// docs/internals/formats/peer.md.
 namespace jfs::node {
 
 // Larger frames are refused before anything is allocated for them.

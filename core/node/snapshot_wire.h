@@ -16,7 +16,7 @@
 #include "core/raft/message.h"
 
 // The payloads of frames between masters: Raft messages, the transfer of snapshots, and the mirror
-// settings of a master. Format: docs/formats/peer.md.
+// settings of a master. Format: docs/internals/formats/peer.md.
 namespace jfs::node {
 
 // Leader to follower: offers a snapshot. It is repeated until the follower answers.

@@ -31,7 +31,7 @@ absl::Status RefusePrepared(const char* log_is) {
   return absl::FailedPreconditionError(absl::StrCat(
       "this disk was prepared for a new cluster, but its log is ", log_is,
       ": if the other masters have a leader, empty namespace.meta-dir; else prepare it again "
-      "(docs/restore.md)"));
+      "(docs/operating/restore.md)"));
 }
 
 }  // namespace

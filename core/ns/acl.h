@@ -11,9 +11,9 @@
 #include "core/ns/acl_entry.h"
 #include "core/ns/reply.h"
 
-// HDFS's rules for access control lists (docs/hdfs-semantics.md, "Access control lists"). They say
-// how a call changes an inode's list, and what a new inode inherits. The functions here work on
-// values only.
+// HDFS's rules for access control lists (docs/reference/hdfs-semantics.md, "Access control lists").
+// They say how a call changes an inode's list, and what a new inode inherits. The functions here
+// work on values only.
 //
 // An inode keeps only some entries of its access ACL: the named ones and the owning group's. The
 // mode has the entries of the owner and of others. It also has the mask, in place of the group's

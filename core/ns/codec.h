@@ -13,11 +13,12 @@
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 
-// Encodes what is replicated and remembered (docs/formats/state.md). Every value has one encoding.
-// The decoders accept no other one, and no bytes after it.
+// Encodes what is replicated and remembered (docs/internals/formats/state.md). Every value has one
+// encoding. The decoders accept no other one, and no bytes after it.
 namespace jfs::ns {
 
-// Returns the number of an operation in log entries and remembered calls (docs/formats/state.md).
+// Returns the number of an operation in log entries and remembered calls
+// (docs/internals/formats/state.md).
 uint8_t OperationNumber(const Operation& operation);
 
 // Returns the payload of a log entry.

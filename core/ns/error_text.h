@@ -11,7 +11,7 @@
 namespace jfs::ns {
 
 // What a Hadoop client sees of a refusal: the Java class that its stub creates, and the message
-// (docs/hdfs-semantics.md, "Exceptions and their texts").
+// (docs/reference/hdfs-semantics.md, "Exceptions and their texts").
 struct ErrorText {
   std::string java_class;
   std::string message;

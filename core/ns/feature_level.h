@@ -5,9 +5,9 @@
 
 #include "core/ns/request.h"
 
-// A feature level says which version of the software is needed (docs/upgrades.md). A state has one,
-// which only rises. A master does not open a state of a level that it does not know, and it cannot
-// apply a command of such a level.
+// A feature level says which version of the software is needed (docs/operating/upgrades.md). A
+// state has one, which only rises. A master does not open a state of a level that it does not know,
+// and it cannot apply a command of such a level.
 namespace jfs::ns {
 
 inline constexpr uint64_t kFirstFeatureLevel = 1;

@@ -111,8 +111,8 @@ struct Rows {
 // Reads all rows of `view`, and adds what is wrong with single rows. A status is a read error.
 absl::StatusOr<Rows> ReadRows(const kv::View& view, Findings* findings);
 
-// Checks the access control list that an inode keeps (docs/formats/state.md). `what` is "file" or
-// "directory".
+// Checks the access control list that an inode keeps (docs/internals/formats/state.md). `what` is
+// "file" or "directory".
 void CheckAcl(const std::string& what, InodeId id, const std::vector<AclEntry>& acl,
               Findings* findings);
 

@@ -9,8 +9,8 @@
 #include "core/ns/request.h"
 
 // The keys of the namespace's rows: one prefix byte, then big-endian numbers
-// (docs/formats/state.md). All prefixes from 'a' to 'z' belong to the namespace. Other users of the
-// same column family have prefixes outside that range.
+// (docs/internals/formats/state.md). All prefixes from 'a' to 'z' belong to the namespace. Other
+// users of the same column family have prefixes outside that range.
 namespace jfs::ns {
 
 enum class Prefix : char {

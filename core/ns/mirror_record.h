@@ -11,7 +11,7 @@
 #include "core/kv/view.h"
 #include "core/ns/request.h"
 
-// What this store knows about its mirror (docs/formats/state.md).
+// What this store knows about its mirror (docs/internals/formats/state.md).
 namespace jfs::ns {
 
 // Whether this store has a mirror. This is decided while the store is empty, or later by a

@@ -13,7 +13,7 @@
 namespace jfs::ns {
 
 // An absolute path, split into names. Repeated slashes and slashes at the end are dropped. "." and
-// ".." are names like any other (docs/hdfs-semantics.md, "Paths and names").
+// ".." are names like any other (docs/reference/hdfs-semantics.md, "Paths and names").
 class Path {
  public:
   // Returns nothing unless `raw` starts with a slash.

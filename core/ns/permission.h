@@ -11,9 +11,9 @@
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 
-// Decides what a caller may do to one inode, and makes the refusals (docs/hdfs-semantics.md,
-// "Permissions and the superuser"). The functions here do not treat superusers differently. Their
-// callers let superusers pass.
+// Decides what a caller may do to one inode, and makes the refusals
+// (docs/reference/hdfs-semantics.md, "Permissions and the superuser"). The functions here do not
+// treat superusers differently. Their callers let superusers pass.
 namespace jfs::ns {
 
 // The bits of one class of a mode.

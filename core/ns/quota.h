@@ -10,7 +10,7 @@
 #include "core/ns/state.h"
 
 // Quotas limit how many names a directory and everything below it may have, and how much space they
-// may take (docs/hdfs-semantics.md, "Quotas").
+// may take (docs/reference/hdfs-semantics.md, "Quotas").
 namespace jfs::ns {
 
 // What a change adds to a directory and to all directories above it. Only an addition can exceed a

@@ -13,8 +13,8 @@
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 
-// The values of the namespace's rows (docs/formats/state.md). Each starts with a version byte. A
-// record has exactly one encoding. Decode returns false for all other bytes.
+// The values of the namespace's rows (docs/internals/formats/state.md). Each starts with a version
+// byte. A record has exactly one encoding. Decode returns false for all other bytes.
 namespace jfs::ns {
 
 // The upper 16 bits of an id are the lineage that gave it out, counted from 0. So the ids of the

@@ -7,8 +7,9 @@
 
 #include "core/ns/request.h"
 
-// What this store knows about its recovery from a mirror (docs/formats/state.md, "Recovery"). An
-// ordinary store has no such record. Neither has one whose recovered tree was claimed.
+// What this store knows about its recovery from a mirror (docs/internals/formats/state.md,
+// "Recovery"). An ordinary store has no such record. Neither has one whose recovered tree was
+// claimed.
 namespace jfs::ns {
 
 // The numbers are stored.

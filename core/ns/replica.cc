@@ -44,7 +44,7 @@ absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
     return absl::FailedPreconditionError(
         "namespace.meta-dir has the state of a master with another namespace.backend.type. Give "
         "this "
-        "master an empty directory. docs/operations.md says how to change the backend of a "
+        "master an empty directory. docs/operating/mirror.md says how to change the backend of a "
         "cluster");
   }
   Replica replica(decoded, bugs);

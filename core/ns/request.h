@@ -401,7 +401,8 @@ struct FinishBackfill {
   uint64_t begins = 0;
 };
 
-// ---- Recovery from a mirror, proposed by the leader (docs/formats/state.md, "Recovery") ----
+// ---- Recovery from a mirror, proposed by the leader (docs/internals/formats/state.md, "Recovery")
+// ----
 
 // Starts to load the state of a sealed mirror into this store. Nothing may have happened in the
 // store yet. The same command again changes nothing. The tree is read-only from here until

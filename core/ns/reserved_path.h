@@ -14,7 +14,7 @@
 #include "core/ns/request.h"
 
 // No entry can have a path below /.reserved. Such a path is another way to write a path of the tree
-// (docs/hdfs-semantics.md, "Resolution and reserved paths").
+// (docs/reference/hdfs-semantics.md, "Resolution and reserved paths").
 namespace jfs::ns {
 
 inline constexpr std::string_view kReservedName = ".reserved";

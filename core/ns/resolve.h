@@ -20,7 +20,7 @@
 #include "core/ns/state.h"
 
 // Finds what a path leads to, and makes the checks that every call needs on the way
-// (docs/hdfs-semantics.md, "Resolution and reserved paths").
+// (docs/reference/hdfs-semantics.md, "Resolution and reserved paths").
 namespace jfs::ns {
 
 // How far a path leads. The pointers are valid until the next change of the tree.

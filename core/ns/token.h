@@ -7,7 +7,7 @@
 #include "core/base/time.h"
 
 // Delegation tokens. A token lets a task log in without a ticket of Kerberos. It holds for all
-// namespaces of the cluster. docs/decisions/0021-tokens.md has the reasons.
+// namespaces of the cluster. docs/internals/decisions/0021-tokens.md has the reasons.
 namespace jfs::ns {
 
 // The public part of a token. A client shows all of it.

@@ -12,7 +12,7 @@
 #include "core/ns/xattr.h"
 
 // HDFS's rules for extended attributes, as far as they depend only on names and values
-// (docs/hdfs-semantics.md, "Extended attributes").
+// (docs/reference/hdfs-semantics.md, "Extended attributes").
 namespace jfs::ns {
 
 // How many attributes of the namespaces user and trusted an inode may have.

@@ -8,7 +8,7 @@
 #include "core/ots/exchange.h"
 
 // The error codes of Tablestore and what the official clients do about them
-// (docs/formats/tablestore.md).
+// (docs/internals/formats/tablestore.md).
 namespace jfs::ots {
 
 enum class ErrorCode : uint8_t {

@@ -7,7 +7,7 @@
 #include <string_view>
 
 // Requests to Tablestore and their answers, as data. Pure code returns Requests, and its driver
-// carries them out: net/ots over HTTP in production, ots_mock/engine in the simulator.
+// carries them out: storage/tablestore over HTTP in production, ots_mock/engine in the simulator.
 namespace jfs::ots {
 
 // The operations known here. The path of a request is '/' and the operation's name.

@@ -12,7 +12,8 @@
 #include "core/ots/value.h"
 
 // PlainBuffer is the encoding of rows and keys in Tablestore's messages
-// (docs/formats/tablestore.md). Every cell and every row has a CRC-8, which decoding checks.
+// (docs/internals/formats/tablestore.md). Every cell and every row has a CRC-8, which decoding
+// checks.
 namespace jfs::ots {
 
 // Encode one row, with a header. A key is a row without cells. Cells are written in the given

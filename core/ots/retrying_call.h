@@ -10,8 +10,8 @@
 #include "core/ots/exchange.h"
 
 // One call to Tablestore: its attempts, the pauses between them, and its outcome. Pure: a driver
-// makes the attempts, and provides time and random numbers. net/ots and the simulator use the
-// same code.
+// makes the attempts, and provides time and random numbers. storage/tablestore and the simulator
+// use the same code.
 namespace jfs::ots {
 
 struct CallOptions {

@@ -9,10 +9,11 @@
 
 #include "core/outbox/carried.h"
 
-// The outbox holds changes that still have to be copied to the mirror (docs/formats/state.md). It
-// has one row for each log entry that changed the tree, with every change of a mirrored row. The
-// bytes are the same on every node, so the next leader can go on where the last one stopped. The
-// namespace writes these rows and the mirror reads them. Neither depends on the other.
+// The outbox holds changes that still have to be copied to the mirror
+// (docs/internals/formats/state.md). It has one row for each log entry that changed the tree, with
+// every change of a mirrored row. The bytes are the same on every node, so the next leader can go
+// on where the last one stopped. The namespace writes these rows and the mirror reads them. Neither
+// depends on the other.
 namespace jfs::outbox {
 
 // A mirrored row before and after the entry. Unset: there was, or is, no such row.

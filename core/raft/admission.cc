@@ -6,7 +6,7 @@
 #include "core/raft/impl.h"
 
 // Decides whose disks count, and how a disk that has lost its promises counts again.
-// docs/decisions/0006-admission.md explains why this is safe.
+// docs/internals/decisions/0006-admission.md explains why this is safe.
 namespace jfs::raft {
 
 bool Raft::Impl::CountsNow(const Member& member) const {

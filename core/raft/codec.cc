@@ -19,7 +19,7 @@ constexpr uint8_t kMessageVersion = 1;
 
 constexpr uint64_t kMaxMembers = 64;
 // Largest term and index. No cluster can count further, so anything larger is an error, and adding
-// to a valid number never overflows. The log has the same bound (docs/formats/log.md).
+// to a valid number never overflows. The log has the same bound (docs/internals/formats/log.md).
 constexpr uint64_t kLargestNumber = uint64_t{1} << 62;
 
 LogIndex GetIndex(Decoder& in) { return LogIndex(in.VarintUpTo(kLargestNumber)); }

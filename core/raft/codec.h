@@ -9,9 +9,10 @@
 #include "core/raft/message.h"
 #include "core/raft/types.h"
 
-// Binary forms of the messages between peers, and of what their logs keep (docs/formats/raft.md).
-// Every form starts with a version byte. Decoders take any bytes. They refuse everything but one
-// well-formed value of a known version, and use memory in proportion to the input.
+// Binary forms of the messages between peers, and of what their logs keep
+// (docs/internals/formats/raft.md). Every form starts with a version byte. Decoders take any bytes.
+// They refuse everything but one well-formed value of a known version, and use memory in proportion
+// to the input.
 namespace jfs::raft {
 
 std::string EncodeHardState(const HardState& state);

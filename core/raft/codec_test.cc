@@ -80,7 +80,7 @@ TEST(CodecTest, MessagesComeBackAsTheyWere) {
   }
 }
 
-// docs/formats/raft.md prints this.
+// docs/internals/formats/raft.md prints this.
 TEST(CodecTest, TheExampleOfTheFormatsPage) {
   AppendRequest append;
   append.previous_index = LogIndex(1);

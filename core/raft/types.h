@@ -75,7 +75,7 @@ struct Membership {
 // Payload of a kAdmit entry. Once the entry is committed, votes and acknowledgements of `member`
 // count. `session` is the number that the node sent when it asked for admission. By it the node
 // knows that the entry was proposed after it asked: an older one does not admit it
-// again (docs/decisions/0006-admission.md).
+// again (docs/internals/decisions/0006-admission.md).
 struct Admission {
   Member member;
   uint64_t session = 0;

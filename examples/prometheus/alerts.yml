@@ -1,4 +1,4 @@
-# Alerts for the masters of prometheus.yml. docs/alerts.md says what to do about each.
+# Alerts for the masters of prometheus.yml. docs/operating/alerts.md says what to do about each.
 groups:
   - name: nameraft
     rules:

@@ -14,7 +14,7 @@
 #include "net/jindo/proto/jindo.pb.h"
 
 // Translates messages of the jindo protocol to operations of the namespace. Format:
-// docs/formats/jindo-protocol.md.
+// docs/internals/formats/jindo-protocol.md.
 namespace jfs::net::jindo {
 
 inline constexpr uint64_t kProtocolVersion = 1;

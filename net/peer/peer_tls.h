@@ -12,7 +12,7 @@
 struct ssl_st;
 
 // TLS 1.3 between masters, over bytes in memory. Both sides prove who they are: with a key that all
-// masters share, or with certificates. Format: docs/formats/peer.md.
+// masters share, or with certificates. Format: docs/internals/formats/peer.md.
 namespace jfs::net {
 
 // The first byte of TLS. A plain connection begins with another one.

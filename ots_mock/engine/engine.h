@@ -16,8 +16,8 @@
 #include "core/ots/exchange.h"
 
 // Behaves like Tablestore: tables, rows, conditions, filters, ranges, batches, local transactions,
-// limits and error codes (docs/formats/tablestore.md). Pure: the caller gives the time and the
-// store for the rows. The mock server and the simulator use the same engine.
+// limits and error codes (docs/internals/formats/tablestore.md). Pure: the caller gives the time
+// and the store for the rows. The mock server and the simulator use the same engine.
 namespace jfs::ots_mock {
 
 struct EngineOptions {

@@ -15,7 +15,7 @@
 #include "ots_mock/engine/faults.h"
 #include "ots_mock/server/authentication.h"
 
-// The server around the engine: HTTP, signatures, faults. Manual: docs/ots-mock.md.
+// The server around the engine: HTTP, signatures, faults. Manual: docs/reference/ots-mock.md.
 namespace jfs::ots_mock {
 
 struct ServerOptions {

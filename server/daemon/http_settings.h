@@ -10,7 +10,8 @@
 #include "server/daemon/config_reader.h"
 #include "server/daemon/key_table.h"
 
-// The keys that guard the HTTP ports of masters and data servers. docs/https.md explains them.
+// The keys that guard the HTTP ports of masters and data servers. docs/operating/https.md explains
+// them.
 namespace jfs::daemon {
 
 inline constexpr std::string_view kHttpCertificateHelp =

@@ -12,8 +12,8 @@
 #include "server/daemon/config_reader.h"
 #include "server/daemon/key_table.h"
 
-// The keys about Kerberos that masters, data servers and jindo share. docs/kerberos.md explains
-// them.
+// The keys about Kerberos that masters, data servers and jindo share. docs/operating/kerberos.md
+// explains them.
 namespace jfs::daemon {
 
 inline constexpr KeyInfo kAuthentication = {

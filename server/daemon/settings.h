@@ -31,9 +31,9 @@ absl::StatusOr<std::string> ReadConfigFile(const std::string& path);
 // unknown key (the message names the nearest known one). Errors do not repeat the text of a wrong
 // line: it may be a secret, and errors are written to logs.
 //
-// From its first line like `[bigboot]` on, a file has the rules of JindoFS (docs/jindofs-files.md).
-// Then unknown keys are left out, unless they look mistyped. `left_out` gets those of the program's
-// own sections, without their values.
+// From its first line like `[bigboot]` on, a file has the rules of JindoFS
+// (docs/start/jindofs-files.md). Then unknown keys are left out, unless they look mistyped.
+// `left_out` gets those of the program's own sections, without their values.
 absl::StatusOr<Settings> ParseFile(std::string_view file_name, std::string_view content,
                                    const KeyTable& keys, Settings* left_out = nullptr);
 

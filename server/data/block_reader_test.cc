@@ -34,7 +34,8 @@ constexpr uint64_t kStamp = 9;
 // Reads one block from both places.
 class BlockReaderTest : public testing::Test {
  protected:
-  // Makes an object as docs/formats/objects.md describes it. Returns what the masters know of it.
+  // Makes an object as docs/internals/formats/objects.md describes it. Returns what the masters
+  // know of it.
   ns::Object Store(const std::string& data, uint64_t stamp = kStamp) {
     const std::string sums = blocks::SumsOf({}, data);
     const blocks::Footer footer = {{kBlock, stamp}, data.size(), Crc32c(data), Crc32c(sums)};

@@ -11,7 +11,7 @@
 
 namespace jfs::data_server {
 
-// Calls the leader of the masters over Hadoop RPC (docs/formats/jindo-protocol.md).
+// Calls the leader of the masters over Hadoop RPC (docs/internals/formats/jindo-protocol.md).
 class MasterClient final : public blocks::Masters {
  public:
   // `options` has all masters, and a user that is a superuser for them. Its timeout is ignored.

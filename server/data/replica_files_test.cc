@@ -37,7 +37,7 @@ std::string ReadFile(const std::string& path) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
-// Returns the object that stores these bytes, as docs/formats/objects.md has it.
+// Returns the object that stores these bytes, as docs/internals/formats/objects.md has it.
 std::string ObjectOf(const std::string& data, const blocks::OpenBlock& block) {
   return data + blocks::SumsOf({}, data) + blocks::EncodeFooter(blocks::FooterOf(block, kStamp));
 }

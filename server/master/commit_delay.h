@@ -11,7 +11,7 @@ namespace jfs::master {
 
 // Lets the calls of clients that write small files wait for each other, so that they share a log
 // entry. It does so only while processors are short and many files are being written. Other calls
-// never wait. docs/decisions/0013-commit-delay.md says why.
+// never wait. docs/internals/decisions/0013-commit-delay.md says why.
 class CommitDelay {
  public:
   static constexpr Duration kLongest = 5 * kMillisecond;

@@ -516,8 +516,8 @@ absl::StatusOr<const Mutant*> FindMutant(std::string_view name) {
   for (const Mutant& mutant : Mutants()) {
     if (mutant.name == name) return &mutant;
   }
-  return absl::NotFoundError(
-      Concat("there is no planted bug '", name, "'; docs/mutants.md lists them"));
+  return absl::NotFoundError(Concat("there is no planted bug '", name,
+                                    "'; docs/internals/simulator/planted-bugs.md lists them"));
 }
 
 std::string_view NameOf(PlantedBugs bugs) {

@@ -23,10 +23,10 @@ constexpr std::string_view NameOf(Tier tier) {
 absl::Status SetTier(Tier tier, RunOptions* run);
 
 // One planted bug: its switch, and the faults that expose it in a whole cluster. Without these
-// faults it should stay hidden. Sources: docs/mutants.md.
+// faults it should stay hidden. Sources: docs/internals/simulator/planted-bugs.md.
 struct Mutant {
   PlantedBug bug;
-  std::string_view name;  // number in docs/mutants.md, e.g. "R03"
+  std::string_view name;  // number in docs/internals/simulator/planted-bugs.md, e.g. "R03"
   std::string_view what;
   std::vector<FaultKind> exposed_by;  // empty: needs no fault at all
   Tier tier = Tier::kCluster;         // that looks for it

@@ -94,8 +94,9 @@ absl::StatusOr<Scenario> ReadScenario(const std::string& file) {
   text << stream.rdbuf();
   absl::StatusOr<Scenario> scenario = ParseScenario(text.str());
   if (scenario.ok()) return scenario;
-  return absl::InvalidArgumentError(Concat(file, ": ", scenario.status().message(),
-                                           " (docs/failing-runs.md describes scenarios)"));
+  return absl::InvalidArgumentError(
+      Concat(file, ": ", scenario.status().message(),
+             " (docs/internals/simulator/failing-runs.md describes scenarios)"));
 }
 
 absl::StatusOr<int> CheckScenarioFiles(const std::vector<std::string>& files, std::ostream& out) {

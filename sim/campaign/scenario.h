@@ -15,7 +15,8 @@
 
 namespace jfs::sim {
 
-// One run of any tier, as a file keeps it. docs/failing-runs.md describes the text.
+// One run of any tier, as a file keeps it. docs/internals/simulator/failing-runs.md describes the
+// text.
 struct Scenario {
   // With a script, the run is one of the Raft tier, and only `bugs` and `core_checks` count here.
   RunOptions options;

@@ -9,9 +9,9 @@
 #include "core/ns/request.h"
 #include "sim/model/tree.h"
 
-// Access control lists (docs/hdfs-semantics.md, "Access control lists"; recorded answers of HDFS).
-// Here a list is complete, as users think of it: owner, group, others, and a mask if an entry has a
-// name. A node keeps the part that its mode cannot express.
+// Access control lists (docs/reference/hdfs-semantics.md, "Access control lists"; recorded answers
+// of HDFS). Here a list is complete, as users think of it: owner, group, others, and a mask if an
+// entry has a name. A node keeps the part that its mode cannot express.
 namespace jfs::sim::model {
 
 using Acl = std::vector<ns::AclEntry>;

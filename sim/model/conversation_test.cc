@@ -1,5 +1,6 @@
-// Plays the conversations with a namespace in testdata/*.txt. They follow docs/hdfs-semantics.md.
-// The model must answer as written, and core/ns must answer like the model.
+// Plays the conversations with a namespace in testdata/*.txt. They follow
+// docs/reference/hdfs-semantics.md. The model must answer as written, and core/ns must answer like
+// the model.
 //
 // A new conversation needs no C++. `--rewrite DIR` writes the model's answers into the files of
 // that folder. Read them before you keep them.

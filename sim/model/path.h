@@ -6,8 +6,8 @@
 #include "core/ns/request.h"
 #include "sim/model/tree.h"
 
-// Paths as clients send them (docs/hdfs-semantics.md, "Paths and names" and "Resolution and
-// reserved paths").
+// Paths as clients send them (docs/reference/hdfs-semantics.md, "Paths and names" and "Resolution
+// and reserved paths").
 namespace jfs::sim::model {
 
 // Returns the names of a path. Repeated slashes, and slashes at the end, are ignored. Throws

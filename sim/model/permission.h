@@ -7,7 +7,7 @@
 #include "core/ns/request.h"
 #include "sim/model/tree.h"
 
-// Checks of permissions (docs/hdfs-semantics.md, "Permissions and the superuser").
+// Checks of permissions (docs/reference/hdfs-semantics.md, "Permissions and the superuser").
 namespace jfs::sim::model {
 
 constexpr int kExecute = 1, kWrite = 2, kRead = 4;

@@ -7,7 +7,8 @@
 
 #include "sim/model/tree.h"
 
-// Quotas: limits on the names and the space below a directory (docs/hdfs-semantics.md, "Quotas").
+// Quotas: limits on the names and the space below a directory (docs/reference/hdfs-semantics.md,
+// "Quotas").
 namespace jfs::sim::model {
 
 struct Charge {

@@ -30,9 +30,9 @@ struct Outcome {
 };
 
 // A second implementation of the namespace. Tests compare the answers of core/ns with it. It
-// follows docs/hdfs-semantics.md, and is written for clarity: plain recursion over a tree of maps.
-// Totals are counted again each time. It uses only the data types of core/ns. Old versions can be
-// read by their number until they are forgotten.
+// follows docs/reference/hdfs-semantics.md, and is written for clarity: plain recursion over a tree
+// of maps. Totals are counted again each time. It uses only the data types of core/ns. Old versions
+// can be read by their number until they are forgotten.
 class ReferenceNamespace {
  public:
   // The first ids that are given out. The rules only say that ids rise.

@@ -13,10 +13,11 @@ namespace jfs::sim::model {
 struct Refusal {
   std::string exception;
   std::string message;
-  // Other messages of the same class that are right too. docs/hdfs-semantics.md leaves some choices
-  // open, for example which of several unreadable directories is named.
+  // Other messages of the same class that are right too. docs/reference/hdfs-semantics.md leaves
+  // some choices open, for example which of several unreadable directories is named.
   std::vector<std::string> also = {};
-  // Any message of this class is right, because docs/hdfs-semantics.md does not fix the text.
+  // Any message of this class is right, because docs/reference/hdfs-semantics.md does not fix the
+  // text.
   bool any_message = false;
 
   friend bool operator==(const Refusal&, const Refusal&) = default;

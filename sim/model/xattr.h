@@ -7,7 +7,8 @@
 #include "core/ns/request.h"
 #include "sim/model/permission.h"
 
-// Extended attributes: who may use which names (docs/hdfs-semantics.md, "Extended attributes").
+// Extended attributes: who may use which names (docs/reference/hdfs-semantics.md, "Extended
+// attributes").
 namespace jfs::sim::model {
 
 inline constexpr ptrdiff_t kMostXAttrs = 32;      // in the name spaces user and trusted together

@@ -14,7 +14,8 @@ namespace jfs::sim {
 // A broken promise that an oracle has seen. It is thrown, so the run ends at the step that broke
 // the promise.
 struct Violation {
-  std::string oracle;  // a fixed name, for example "election-safety" (docs/simulator.md)
+  std::string
+      oracle;  // a fixed name, for example "election-safety" (docs/internals/simulator/README.md)
   std::string text;
 };
 

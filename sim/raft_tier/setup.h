@@ -10,7 +10,7 @@
 #include "core/raft/raft.h"
 
 // The Raft tier runs only core/raft. It has no queue of times: an explorer picks each next event.
-// docs/raft-tier.md describes it.
+// docs/internals/simulator/raft-tier.md describes it.
 namespace jfs::sim::raft_tier {
 
 inline constexpr uint64_t kMostMasters = 5;

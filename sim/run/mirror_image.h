@@ -13,8 +13,8 @@ struct MirrorImage {
   kv::MemoryStore::Map rows;
 };
 
-// Reads the mirror as docs/formats/mirror.md says, without faults. Uses other code than a recovery
-// does. Violates if the mirror contradicts itself.
+// Reads the mirror as docs/internals/formats/mirror.md says, without faults. Uses other code than a
+// recovery does. Violates if the mirror contradicts itself.
 MirrorImage ReadMirror(Tablestore* tablestore);
 
 // Violates if the fence says that a back-fill has copied up to a row that is not there.

@@ -49,7 +49,7 @@ struct StateDirectoryOptions {
 
 // The directory with everything of one master except its log. It has the state, checkpoints that
 // are being read, and a snapshot that is being received. Each *generation* of the state is a
-// RocksDB; the file CURRENT names the valid one. Layout: docs/formats/meta-dir.md.
+// RocksDB; the file CURRENT names the valid one. Layout: docs/internals/formats/meta-dir.md.
 //
 // All functions except store() block, and only one thread may call them (JobRunner's). store() is
 // for the loop thread.

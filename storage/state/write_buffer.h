@@ -19,7 +19,7 @@ namespace jfs::storage {
 
 // The newest changes of a state, sorted by key. It has one change for each key, so a row that
 // changes again and again takes its room once. It takes the place of RocksDB's memtable
-// (docs/decisions/0015-write-buffer.md).
+// (docs/internals/decisions/0015-write-buffer.md).
 //
 // Several threads may read it while Add is not called.
 class WriteBuffer {

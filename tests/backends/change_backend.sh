@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Takes real files through all backends, as docs/operations.md says. See --help.
+# Takes real files through all backends, as docs/operating/mirror.md says. See --help.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=tools/import_load.sh

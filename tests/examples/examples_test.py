@@ -93,7 +93,7 @@ class PrometheusTest(unittest.TestCase):
 
     def test_each_alert_has_a_paragraph(self):
         alerts = re.findall(r"- alert: (\w+)", read("examples/prometheus/alerts.yml"))
-        self.assertEqual(re.findall(r"^## (\w+)\n\n\S", read("docs/alerts.md"), re.MULTILINE), alerts)
+        self.assertEqual(re.findall(r"^## (\w+)\n\n\S", read("docs/operating/alerts.md"), re.MULTILINE), alerts)
 
     def test_grafana_has_the_job_of_prometheus(self):
         job = re.search(r"job_name: (\S+)", read("examples/prometheus/prometheus.yml")).group(1)
@@ -104,16 +104,15 @@ class PrometheusTest(unittest.TestCase):
 
 
 class SystemdTest(unittest.TestCase):
-    def test_example_and_restore_page_use_the_names_of_the_package(self):
-        page = read("docs/restore.md")
+    def test_restore_page_uses_the_names_of_the_package(self):
+        page = read("docs/operating/restore.md")
         (unit,) = set(re.findall(r"systemctl \w+ (\S+)", page))
         self.assertIn(f"Package: {unit}\n", read("tools/packaging/debian/control"))
         (user,) = set(re.findall(r"runuser -u (\S+)", page))
         (conf,) = set(re.findall(r"--conf (\S+)", page))
         packaged = read("tools/packaging/debian/template.service").replace("@FILE@", "namespace.cfg")
-        for service in (packaged, read(f"examples/systemd/{unit}.service")):
-            self.assertIn(f"User={user}\n", service)
-            self.assertIn(f"--conf {conf}\n", service)
+        self.assertIn(f"User={user}\n", packaged)
+        self.assertIn(f"--conf {conf}\n", packaged)
         (directory,) = set(re.findall(r"\$ mv (\S+)", page))
         self.assertIn(f"namespace.meta-dir={directory}\n", read("tools/packaging/etc/namespace.cfg"))
 

@@ -1,4 +1,5 @@
-"""Real masters print every metric that examples/grafana and examples/prometheus use, with the labels that they use."""
+"""Real masters print every metric that examples/grafana and examples/prometheus use, with the labels that they use.
+The reference lists every metric that they print."""
 
 import glob
 import json
@@ -57,6 +58,7 @@ class MetricsTest(unittest.TestCase):
         for program in PROGRAMS:
             os.symlink(os.path.realpath(program), os.path.join(self.folder, "bin", os.path.basename(program)))
         self.printed = {}  # metric -> labels
+        self.types = {}  # metric -> type
 
     def run_program(self, *command):
         run = subprocess.run(
@@ -82,7 +84,9 @@ class MetricsTest(unittest.TestCase):
             except OSError:
                 continue
             for line in lines:
-                if not line.startswith("#"):
+                if line.startswith("# TYPE jfs_"):
+                    self.types.update([line.split()[2:]])
+                elif not line.startswith("#"):
                     name = re.match(r"\w+", line).group()
                     self.printed.setdefault(name, set()).update(re.findall(r'(\w+)="', line))
 
@@ -112,6 +116,9 @@ class MetricsTest(unittest.TestCase):
         self.cluster("start")
         self.wait_for(of_recovery)
 
+        with open(os.path.join(ROOT, "docs/reference/metrics.md"), encoding="utf-8") as file:
+            documented = set(re.findall(r"^\| `(\w+)` \| (\w+) \|", file.read(), re.MULTILINE))
+        self.assertEqual(set(self.types.items()) - documented, set())
         for where, expression, text in expressions():
             with self.subTest(where):
                 known = set().union(OWN_LABELS, *(self.printed.get(name, set()) for name in metrics_in(expression)))

@@ -54,7 +54,7 @@ fetch_jars() {
       mvn -q -B -f "$pom" "${@:3}" dependency:copy-dependencies -DoutputDirectory="$directory.new" && break
       ((try < 3)) ||
         die "Maven could not fetch the jars, its message is above. Check the network, and whether Java trusts the" \
-          "certificate that the network shows (docs/building.md, 'Try it on a bare Debian 12')"
+          "certificate that the network shows (docs/internals/building.md, 'Try it on a bare Debian 12')"
       sleep 10
     done
     mv "$directory.new" "$directory"

@@ -232,7 +232,8 @@ std::string UploadWorld::Check() {
   return violation_;
 }
 
-// Reads the mirror as docs/formats/mirror.md describes it, and compares it with the history.
+// Reads the mirror as docs/internals/formats/mirror.md describes it, and compares it with the
+// history.
 std::string UploadWorld::CheckRows(const Fence& fence) {
   if (fence.last > history_.last()) return "the mirror is ahead of the history";
   const size_t place = history_.PlaceOf(fence.last);

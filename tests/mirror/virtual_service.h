@@ -36,7 +36,7 @@ class VirtualService {
   bool RunOne(Micros until);
   void RunUntil(Micros until);
 
-  // Makes a call with retries, like net/ots.
+  // Makes a call with retries, like storage/tablestore.
   void Call(const ots::Request& request, const ots::CallOptions& options,
             std::function<void(ots::Outcome)> done);
 

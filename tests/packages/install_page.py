@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Follows docs/install.md on machines with a bare Debian 12, and prints a transcript.
+"""Follows docs/start/install.md on machines with a bare Debian 12, and prints a transcript.
 
 It installs three masters and a data server, writes files, loses a machine, replaces it, upgrades,
 removes everything, and finds the files again. It needs root rights, a mirror of Debian and the
@@ -28,7 +28,7 @@ NOISE = re.compile(r"(Reading |Building |Get:|Selecting |\(Reading |Preparing |P
 
 def read_commands(heading):
     """Returns the first block of commands below a heading of the page."""
-    with open(os.path.join(ROOT, "docs/install.md")) as page:
+    with open(os.path.join(ROOT, "docs/start/install.md")) as page:
         section = page.read().split(f"\n## {heading}\n")[1].split("\n## ")[0]
     return section.split("```\n")[1]
 
@@ -249,7 +249,7 @@ def main():
             follow_page(options, work)
         except Failure as failure:
             sys.exit(f"FAILED: {failure}")
-    print("\nAll is as docs/install.md says.")
+    print("\nAll is as docs/start/install.md says.")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-// Makes the attempts of docs/security.md against our own masters.
+// Makes the attempts of docs/operating/security.md against our own masters.
 #include <poll.h>
 #include <pwd.h>
 #include <sys/socket.h>

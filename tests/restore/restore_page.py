@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Loses the disks of a cluster, and brings it back with the commands of docs/restore.md, word for word.
+"""Loses the disks of a cluster, and brings it back with the commands of docs/operating/restore.md, word for word.
 
     tests/restore/restore_page.py [--tree DIR] [--bin DIR]
 
@@ -21,7 +21,7 @@ import tempfile
 import time
 
 REPOSITORY = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-PAGE = "docs/restore.md"
+PAGE = "docs/operating/restore.md"
 PATIENCE = 300  # seconds, for a condition that holds within a few on an idle machine
 
 

@@ -68,7 +68,7 @@ def render_server(program, date, summary, package, file, page):
         ".TP", f"/var/lib/jfs/{package}", "Its data. It stays when the package is removed.",
         ".TP", f"/var/log/jfs/{package}", "Its logs.",
         ".SH SEE ALSO",
-        ".BR jindo (1),", escape(f"{MANUAL}/install.md,"), escape(f"{MANUAL}/{page}"),
+        ".BR jindo (1),", escape(f"{MANUAL}/start/install.md,"), escape(f"{MANUAL}/{page}"),
     ]
 
 
@@ -96,7 +96,7 @@ def render_jindo(program, date):
         ".SH OPTIONS OF THE OTHER COMMANDS", *render_help(shared, None),
         ".SH FILES", ".TP", "/etc/jfs/client.cfg",
         "Names the masters, if neither a flag nor JINDO_MASTERS does.",
-        ".SH SEE ALSO", ".BR namespaced (8),", ".BR storaged (8),", escape(f"{MANUAL}/jindo-fs.md"),
+        ".SH SEE ALSO", ".BR namespaced (8),", ".BR storaged (8),", escape(f"{MANUAL}/reference/jindo-fs.md"),
     ]
 
 
@@ -104,8 +104,8 @@ def main(directory, out, date):
     master, data = Program(directory, "namespaced", 8), Program(directory, "storaged", 8)
     jindo = Program(directory, "jindo", 1)
     for program, lines in (
-        (master, render_server(master, date, "master of a NameRaft cluster", "master", "namespace.cfg", "operations.md")),
-        (data, render_server(data, date, "data server of a NameRaft cluster", "data", "storage.cfg", "data-servers.md")),
+        (master, render_server(master, date, "master of a NameRaft cluster", "master", "namespace.cfg", "operating/masters.md")),
+        (data, render_server(data, date, "data server of a NameRaft cluster", "data", "storage.cfg", "operating/data-servers.md")),
         (jindo, render_jindo(jindo, date)),
     ):
         with open(os.path.join(out, f"{program.name}.{program.section}"), "w", encoding="ascii") as file:

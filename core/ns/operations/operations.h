@@ -17,7 +17,7 @@ struct CallContext {
 };
 
 // Execute one mutating call. Results, order of checks and refusals are those of HDFS
-// (docs/hdfs-semantics.md). A status is a read error, and is terminal.
+// (docs/reference/hdfs-semantics.md). A status is a read error, and is terminal.
 //
 // A refused call has changed nothing, with two exceptions, which HDFS has too. Directories that
 // were made before a limit was reached stay. So does the closing of a file whose writer was gone.

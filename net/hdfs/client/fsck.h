@@ -11,7 +11,7 @@
 #include "net/hdfs/client/file_system.h"
 
 // Finds the files whose contents are missing or corrupt, for `jindo fs -fsck` and `hdfs fsck`. The
-// report has HDFS's format as far as that applies (docs/jindo-fs.md).
+// report has HDFS's format as far as that applies (docs/reference/jindo-fs.md).
 namespace jfs::client {
 
 struct FsckOptions {

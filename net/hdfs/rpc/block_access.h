@@ -12,7 +12,7 @@
 #include "core/base/time.h"
 
 // How a client of a cluster with Kerberos shows a data server that a master has let it in.
-// docs/decisions/0021-tokens.md has the reasons.
+// docs/internals/decisions/0021-tokens.md has the reasons.
 namespace jfs::rpc {
 
 inline constexpr char kBlockTokenKind[] = "HDFS_BLOCK_TOKEN";

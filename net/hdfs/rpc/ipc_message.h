@@ -37,7 +37,7 @@ inline constexpr char kRefreshUserMappingsProtocol[] =
 inline constexpr char kRefreshPolicyProtocol[] =
     "org.apache.hadoop.security.authorize.RefreshAuthorizationPolicyProtocol";
 // Our own protocol on the same port: status, administration and import
-// (docs/formats/jindo-protocol.md).
+// (docs/internals/formats/jindo-protocol.md).
 inline constexpr char kJindoProtocol[] = "jfs.JindoProtocol";
 
 // A gateway that calls for another machine says so in the caller context of each call: this text,

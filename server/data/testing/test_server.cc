@@ -22,7 +22,7 @@
 namespace jfs::data_server {
 namespace {
 
-// Returns the object with these bytes, as docs/formats/objects.md has it.
+// Returns the object with these bytes, as docs/internals/formats/objects.md has it.
 std::string ObjectWith(const std::string& data, ns::BlockId block, uint64_t stamp) {
   const std::string sums = blocks::SumsOf({}, data);
   return data + sums +

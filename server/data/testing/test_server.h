@@ -66,8 +66,9 @@ class TestServer {
     ns::Object object;
     std::string data;
   };
-  // Checks that the masters know the object, and that the object is as docs/formats/objects.md
-  // describes it. NotFound if nobody has told the masters of the block.
+  // Checks that the masters know the object, and that the object is as
+  // docs/internals/formats/objects.md describes it. NotFound if nobody has told the masters of the
+  // block.
   absl::StatusOr<StoredBlock> FindStored(const ClientBlock& block);
   // Does the same for an object that the masters have heard of.
   absl::StatusOr<StoredBlock> ReadObject(ns::BlockId id, const ns::Object& object);

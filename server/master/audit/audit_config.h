@@ -10,7 +10,7 @@
 
 namespace jfs::master {
 
-// The settings namespace.audit.*. docs/audit.md explains them.
+// The settings namespace.audit.*. docs/operating/audit.md explains them.
 struct AuditConfig {
   enum class Level : uint8_t {
     kOff,

@@ -12,8 +12,8 @@
 
 namespace jfs::master {
 
-// Makes lines of the audit log, in the format of a NameNode (docs/audit.md). A line has only
-// printable ASCII, and tabs between its fields. So no name can forge a field or a line.
+// Makes lines of the audit log, in the format of a NameNode (docs/operating/audit.md). A line has
+// only printable ASCII, and tabs between its fields. So no name can forge a field or a line.
 class AuditLineFormat {
  public:
   explicit AuditLineFormat(absl::TimeZone zone) : zone_(zone) {}

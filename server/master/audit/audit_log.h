@@ -15,8 +15,8 @@
 
 namespace jfs::master {
 
-// The audit log of one master (docs/audit.md). It joins the trail with the state of the node, the
-// clock and the file. Lives on the loop's thread.
+// The audit log of one master (docs/operating/audit.md). It joins the trail with the state of the
+// node, the clock and the file. Lives on the loop's thread.
 class AuditLog : private AuditTrail::Host {
  public:
   // `node` must outlive the log. `names_namespaces`: each line tells the name of its namespace.

@@ -6,7 +6,7 @@
 namespace jfs::master {
 
 // Returns true for the methods of the jindo protocol that data servers call, in this release or in
-// an earlier one (docs/formats/jindo-protocol.md).
+// an earlier one (docs/internals/formats/jindo-protocol.md).
 bool IsDataServerCall(std::string_view method);
 
 }  // namespace jfs::master

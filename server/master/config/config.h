@@ -20,8 +20,8 @@
 #include "server/master/config/security_config.h"
 #include "server/master/config/web_config.h"
 
-// The configuration of a master, from its file and command line. docs/operations.md explains the
-// keys.
+// The configuration of a master, from its file and command line. docs/reference/configuration.md
+// explains the keys.
 //
 // Every error names the place of the setting (file and line, or the command line), its key, what is
 // wrong, and what to do.

@@ -16,7 +16,7 @@
 
 namespace jfs::master {
 
-// How a master checks the names of its clients. docs/kerberos.md explains the keys.
+// How a master checks the names of its clients. docs/operating/kerberos.md explains the keys.
 struct KerberosConfig {
   security::Keytab keytab;
   security::Protections protections = 0;

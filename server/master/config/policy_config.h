@@ -12,7 +12,7 @@
 namespace jfs::master {
 
 // Reads the keys hadoop.proxyuser.*, hadoop.security.authorization and security.*.
-// docs/kerberos.md explains them. `masters` is as for ReadSecurityConfig.
+// docs/operating/kerberos.md explains them. `masters` is as for ReadSecurityConfig.
 absl::StatusOr<AccessPolicy::Options> ReadPolicyConfig(const daemon::ConfigReader& reader,
                                                        const std::vector<std::string>& masters);
 

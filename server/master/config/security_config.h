@@ -18,7 +18,7 @@
 
 namespace jfs::master {
 
-// Where a master listens, and whom it lets in. docs/security.md explains the keys.
+// Where a master listens, and whom it lets in. docs/operating/security.md explains the keys.
 struct SecurityConfig {
   // namespace.bind-host, unless the port has a key of its own. Empty: every address.
   std::string rpc_bind_host, peer_bind_host, http_bind_host;

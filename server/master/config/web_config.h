@@ -13,7 +13,7 @@
 
 namespace jfs::master {
 
-// The settings of WebHDFS. docs/webhdfs.md explains them.
+// The settings of WebHDFS. docs/reference/webhdfs.md explains them.
 struct WebConfig {
   bool webhdfs = false;
   net::HostList hosts;             // who may use it, besides this machine

@@ -1,4 +1,5 @@
-// Compares docs/client-protocol.md with the service definition and with the code's answers.
+// Compares docs/reference/client-protocol.md with the service definition and with the code's
+// answers.
 
 #include <fstream>
 #include <map>
@@ -41,8 +42,8 @@ std::string Trimmed(absl::string_view text) {
 }
 
 Table ReadTable() {
-  std::ifstream in("docs/client-protocol.md");
-  EXPECT_TRUE(in.good()) << "docs/client-protocol.md is missing";
+  std::ifstream in("docs/reference/client-protocol.md");
+  EXPECT_TRUE(in.good()) << "docs/reference/client-protocol.md is missing";
   Table table;
   std::string line, protocol;
   while (std::getline(in, line)) {

@@ -21,8 +21,8 @@
 
 // Translates calls of Hadoop's clients to operations of the namespace, and its replies to answers
 // of Hadoop's protocols. Pure functions; the bytes may be anything. Field meanings: Hadoop's
-// ClientNamenodeProtocol.proto and hdfs.proto. docs/client-protocol.md lists what each method of
-// ClientProtocol answers.
+// ClientNamenodeProtocol.proto and hdfs.proto. docs/reference/client-protocol.md lists what each
+// method of ClientProtocol answers.
 namespace jfs::protocol {
 
 // What a master that does not lead refuses, as in "Operation category READ is not supported in

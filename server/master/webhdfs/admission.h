@@ -12,7 +12,7 @@
 namespace jfs::webhdfs {
 
 // Decides who may use WebHDFS at all. Permissions of files come later. The reasons are in
-// docs/decisions/0018-webhdfs.md.
+// docs/internals/decisions/0018-webhdfs.md.
 class Admission {
  public:
   struct Options {

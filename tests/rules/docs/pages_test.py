@@ -120,7 +120,7 @@ class PagesTest(unittest.TestCase):
 
     def test_all_pages_are_read(self):
         self.assertIn("README.md", self.pages)
-        self.assertIn("docs/architecture.md", self.pages)
+        self.assertIn("docs/internals/architecture.md", self.pages)
 
     def test_links_lead_somewhere(self):
         self.assert_nothing([one for path, text in self.pages.items() for one in dead_links(path, text, self.files)])

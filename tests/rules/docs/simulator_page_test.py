@@ -1,4 +1,4 @@
-"""The tables of docs/simulator.md name every oracle, fault, probe and option of the simulator, and no others.
+"""The tables of docs/internals/simulator/README.md name every oracle, fault, probe and option of the simulator, and no others.
 
 From the repository's root: python3 tests/rules/docs/simulator_page_test.py
 """
@@ -8,7 +8,7 @@ import os
 import re
 import unittest
 
-PAGE = "docs/simulator.md"
+PAGE = "docs/internals/simulator/README.md"
 # Heading on the page -> the sources that have its names, and how a name is written there.
 TABLES = {
     "Oracles": ("sim/**/*.[ch]*", r'\b(?:Violate\(|Violation\{|Blame\()\s*"([^"]+)"'),

@@ -1,4 +1,4 @@
-"""Every file that docs/tour.md names exists and defines the functions that the page names beside it.
+"""Every file that docs/internals/tour.md names exists and defines the functions that the page names beside it.
 
 From the repository's root: python3 tests/rules/docs/tour_test.py
 """
@@ -7,7 +7,7 @@ import os
 import re
 import unittest
 
-PAGE = "docs/tour.md"
+PAGE = "docs/internals/tour.md"
 HEADER = "| step | file | function |"
 
 
@@ -30,7 +30,7 @@ def steps(page):
             below = False
         elif below and not line.startswith("| ---"):
             _, file, functions = [cell.strip() for cell in line.strip("|").split("|")]
-            yield number, re.fullmatch(r"\[(.+)\]\(\.\./(.+)\)", file), re.findall(r"`([^`]+)`", functions)
+            yield number, re.fullmatch(r"\[(.+)\]\(\.\./\.\./(.+)\)", file), re.findall(r"`([^`]+)`", functions)
 
 
 def after_parentheses(text, at):
@@ -59,7 +59,7 @@ def problems(page):
     for number, file, functions in steps(page):
         where = f"{PAGE}:{number}"
         if file is None or not functions:
-            found.append(f"{where}: a row is | step | [path](../path) | `Function` |")
+            found.append(f"{where}: a row is | step | [path](../../path) | `Function` |")
         elif file.group(1) != file.group(2):
             found.append(f"{where}: the text of the link is {file.group(1)}, but it leads to {file.group(2)}")
         elif not os.path.isfile(os.path.join(root(), file.group(1))):
@@ -83,19 +83,19 @@ class PlantedTest(unittest.TestCase):
         return problems(f"{HEADER}\n| --- | --- | --- |\n{row}\n")
 
     def test_right_rows_pass(self):
-        self.assertEqual(self.check("| a | [server/master/master.cc](../server/master/master.cc) | `Master::EndTurn`, `ClientLimits` |"), [])
+        self.assertEqual(self.check("| a | [server/master/master.cc](../../server/master/master.cc) | `Master::Start`, `ClientLimits` |"), [])
 
     def test_a_missing_file_is_reported(self):
-        found = self.check("| a | [server/nothing.cc](../server/nothing.cc) | `Master::EndTurn` |")
-        self.assertEqual(found, ["docs/tour.md:3: there is no file server/nothing.cc"])
+        found = self.check("| a | [server/nothing.cc](../../server/nothing.cc) | `Master::Start` |")
+        self.assertEqual(found, ["docs/internals/tour.md:3: there is no file server/nothing.cc"])
 
     def test_a_missing_function_is_reported(self):
-        found = self.check("| a | [server/master/master.cc](../server/master/master.cc) | `Master::EndTurn`, `Master::Nothing` |")
-        self.assertEqual(found, ["docs/tour.md:3: server/master/master.cc does not define Master::Nothing"])
+        found = self.check("| a | [server/master/master.cc](../../server/master/master.cc) | `Master::Start`, `Master::Nothing` |")
+        self.assertEqual(found, ["docs/internals/tour.md:3: server/master/master.cc does not define Master::Nothing"])
 
     def test_a_function_that_is_only_called_is_reported(self):
-        found = self.check("| a | [server/master/master.cc](../server/master/master.cc) | `DescribeStatus` |")
-        self.assertEqual(found, ["docs/tour.md:3: server/master/master.cc does not define DescribeStatus"])
+        found = self.check("| a | [server/master/master.cc](../../server/master/master.cc) | `DescribeStatus` |")
+        self.assertEqual(found, ["docs/internals/tour.md:3: server/master/master.cc does not define DescribeStatus"])
 
     def test_a_row_without_a_link_is_reported(self):
         self.assertEqual(len(self.check("| a | server/master/master.cc | `Master::EndTurn` |")), 1)

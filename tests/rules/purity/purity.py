@@ -1,7 +1,7 @@
 """Finds out what an object file uses of the outside world: symbols, instructions and state that it
 may not have.
 
-Code under core/ is a function of its inputs (docs/architecture.md). A list of forbidden calls would
+Code under core/ is a function of its inputs (docs/internals/architecture.md). A list of forbidden calls would
 always be incomplete. So there is a list of allowed ones. A symbol without an entry is a violation,
 even if it looks harmless.
 """

@@ -82,7 +82,7 @@ final class FaultyCluster {
     }
   }
 
-  /** What the marks of a replica say is durable (docs/formats/objects.md). */
+  /** What the marks of a replica say is durable (docs/internals/formats/objects.md). */
   private static long syncedLength(Path replica) throws IOException {
     Path sums = Path.of(replica.toString().replaceFirst("\\.data$", ".sums"));
     byte[] header = Files.exists(sums) ? Files.readAllBytes(sums) : new byte[0];
