@@ -18,7 +18,7 @@ namespace jfs::mirror {
 //
 // The state changes meanwhile, so the copied rows are of different moments. That does no harm. Each
 // row has the position at which it was read, and every change since the beginning of the back-fill
-// is in the journal. Whatever is folded over a row is newer, and older changes are refused. So the
+// is in the journal. Whatever is applied to a row is newer, and older changes are refused. So the
 // copy is consistent as soon as the journal has reached the position of the last row that was read.
 class Backfill {
  public:

@@ -48,7 +48,7 @@ absl::Status DataReader::Add(TableSlices::Id slice, const ots::RangePage& page) 
     if (!data.ok()) {
       return absl::DataLossError(Concat("table ", table_, ": ", ToStd(data.status().message())));
     }
-    // Only changes in the journal are folded, and no journal goes beyond its seal. So this row is
+    // Only changes in the journal are applied, and no journal goes beyond its seal. So this row is
     // of another mirror, and may have replaced a row of this one.
     if (data->position > sealed_position_) {
       return absl::DataLossError(

@@ -79,7 +79,7 @@ TEST(Image, IsKnownAsOfEveryPosition) {
       {writer.Row(1, {{"a", "a2", "a3"}}), writer.Row(3, {{"b", "b2", {}}, {"c", {}, "c6"}})});
   const auto three = writer.Run({writer.Row(1, {{"a", "a3", {}}})});
 
-  // The table was read while later mutations were being folded into it.
+  // The table was read while later mutations were being applied to it.
   for (const ots::Row& row : {Writer::Data("a", "a3", 3), Writer::Data("b", "b2", 2),
                               Writer::Data("c", "c6", 6), Writer::Data("gone", {}, 1)}) {
     ASSERT_TRUE(image.AddData(row).ok());

@@ -184,7 +184,7 @@ ots::RowChange FoldRow(const DataRow& row) {
     change.row.cells.push_back(MakeCell("value", ots::Value::Blob(*row.value)));
   }
   if (IsLong(row.key)) change.row.cells.push_back(MakeCell(kWholeKey, ots::Value::Blob(row.key)));
-  // A tombstone replaces itself, which makes it new by the service's clock. The writer that folds
+  // A tombstone replaces itself, which makes it new by the service's clock. The writer that applies
   // it has just put older rows of its key again, and these requests may arrive late.
   const ots::Comparator passes =
       row.value.has_value() ? ots::Comparator::kLess : ots::Comparator::kLessEqual;

@@ -17,7 +17,7 @@ namespace jfs::mirror {
 //
 // A request to put a row may arrive after the row was deleted. The tombstone prevents it from
 // bringing the row back. Only a writer that has the fence, or had it a moment ago, sends such
-// requests. A later leader may fold the same changes again. But then it also puts the tombstone
+// requests. A later leader may apply the same changes again. But then it also puts the tombstone
 // again, which makes it new. So once a tombstone is older than the longest time that a request can
 // be on its way, no such request is left.
 //
@@ -29,7 +29,7 @@ class TombstoneSweep {
   explicit TombstoneSweep(Duration late_landing_bound);
 
   // Begins a page of a data table. REQUIRES: `checkpoint` is the fence's. Later tombstones stay,
-  // because a new leader may fold the journal after the checkpoint again, from its beginning.
+  // because a new leader may apply the journal after the checkpoint again, from its beginning.
   ots::Request Start(std::string table, uint64_t checkpoint);
   // Returns the next call, or nothing if the page is done.
   std::optional<ots::Request> Ended(const ots::Outcome& outcome);

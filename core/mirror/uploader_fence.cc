@@ -246,7 +246,7 @@ Uploader::Impl::Change Uploader::Impl::BeginChange() const {
   Change change;
   change.after = fence_;
   ++change.after.revision;
-  const RunEnd folded = fold_->folded();
+  const RunEnd folded = fold_->applied();
   CHECK_GE(folded.last, fence_.checkpoint);
   DescribeBackfill(&change.after);
   change.after.checkpoint = folded.last;
@@ -280,7 +280,7 @@ std::optional<Uploader::Impl::Change> Uploader::Impl::NextChange() {
     change.after.vacant = true;
     return change;
   }
-  if (fold_->folded().last > fence_.checkpoint || BackfillHasNews()) {
+  if (fold_->applied().last > fence_.checkpoint || BackfillHasNews()) {
     const Micros due = changed_at_ + kCheckpointPause;
     if (now_ >= due) return BeginChange();
     WakeAt(due);

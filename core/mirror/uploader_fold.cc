@@ -42,7 +42,7 @@ void Uploader::Impl::AdvanceFold() {
   if (!Confirmed()) return;
   if (!fold_backoff_.Ready(now_)) return WakeAt(fold_backoff_.until());
   while (fold_calls_ < fold_window_) {
-    std::optional<FoldBuffer::Batch> batch =
+    std::optional<ApplyBuffer::Batch> batch =
         fold_->Take(full ? kNever : now_, limits_.fold_rows, limits_.fold_bytes);
     if (!batch.has_value()) break;
     SendRows(Purpose::kFold, batch->number, std::move(batch->changes));

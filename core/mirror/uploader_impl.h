@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
+#include "core/mirror/apply_buffer.h"
 #include "core/mirror/backfill.h"
 #include "core/mirror/backoff.h"
-#include "core/mirror/fold_buffer.h"
 #include "core/mirror/guarded_write.h"
 #include "core/mirror/journal_trim.h"
 #include "core/mirror/old_copies.h"
@@ -190,7 +190,7 @@ class Uploader::Impl {
   Micros run_begun_;        // the latest one
   bool more_waits_ = true;  // the latest run was at least half full, or there was none
 
-  std::optional<FoldBuffer> fold_;
+  std::optional<ApplyBuffer> fold_;
   uint32_t fold_calls_ = 0;
   uint32_t fold_window_;
   Backoff fold_backoff_;

@@ -1,5 +1,5 @@
-#ifndef CORE_MIRROR_FOLD_BUFFER_H_
-#define CORE_MIRROR_FOLD_BUFFER_H_
+#ifndef CORE_MIRROR_APPLY_BUFFER_H_
+#define CORE_MIRROR_APPLY_BUFFER_H_
 
 #include <cstdint>
 #include <deque>
@@ -30,11 +30,11 @@ struct RunEnd {
 // A key is never in two batches at once. Otherwise the older row could arrive last. The condition
 // of FoldRow prevents that too. But a row that is deleted before it was ever sent gets no
 // tombstone, and that is safe only if no request for the same key is under way.
-class FoldBuffer {
+class ApplyBuffer {
  public:
   // `begin`: the data table has everything up to there. `inherited`: the fence's last sequence when
   // this writer took it. An earlier writer may have written rows of the data table up to there.
-  FoldBuffer(RunEnd begin, uint64_t inherited, PlantedBugs bugs);
+  ApplyBuffer(RunEnd begin, uint64_t inherited, PlantedBugs bugs);
 
   // Sets `inherited` anew: a back-fill has written rows up to there, too.
   void Inherit(uint64_t sequence) { inherited_ = sequence; }
@@ -57,9 +57,9 @@ class FoldBuffer {
   void Ended(uint64_t batch, const std::vector<bool>& done);
 
   // Returns the last run up to which the table has every row.
-  RunEnd folded() const { return folded_; }
+  RunEnd applied() const { return applied_; }
   // Returns the run that was added last.
-  RunEnd added() const { return ends_.empty() ? folded_ : ends_.back(); }
+  RunEnd added() const { return ends_.empty() ? applied_ : ends_.back(); }
   // Returns when the next row that is not under way is due, or kNever if there is none.
   Micros due() const;
   // Returns how much memory and traffic the held keys and values take, roughly.
@@ -98,8 +98,8 @@ class FoldBuffer {
   std::map<uint64_t, Waiting::iterator> order_;
   std::set<std::string, std::less<>> under_way_;
   std::map<uint64_t, Flight> flights_;
-  std::deque<RunEnd> ends_;  // of runs after `folded_`
-  RunEnd folded_;
+  std::deque<RunEnd> ends_;  // of runs after `applied_`
+  RunEnd applied_;
   uint64_t next_ticket_ = 1;
   uint64_t next_batch_ = 1;
   uint64_t bytes_ = 0;
@@ -107,4 +107,4 @@ class FoldBuffer {
 
 }  // namespace jfs::mirror
 
-#endif  // CORE_MIRROR_FOLD_BUFFER_H_
+#endif  // CORE_MIRROR_APPLY_BUFFER_H_

@@ -1,4 +1,4 @@
-#include "core/mirror/fold_buffer.h"
+#include "core/mirror/apply_buffer.h"
 
 #include <algorithm>
 #include <utility>
@@ -14,20 +14,20 @@ constexpr uint64_t kRowOverhead = 160;
 
 }  // namespace
 
-FoldBuffer::FoldBuffer(RunEnd begin, uint64_t inherited, PlantedBugs bugs)
-    : inherited_(inherited), bugs_(bugs), folded_(begin) {}
+ApplyBuffer::ApplyBuffer(RunEnd begin, uint64_t inherited, PlantedBugs bugs)
+    : inherited_(inherited), bugs_(bugs), applied_(begin) {}
 
-uint64_t FoldBuffer::BytesOf(const std::string& key, const Change& change) {
+uint64_t ApplyBuffer::BytesOf(const std::string& key, const Change& change) {
   return key.size() + (change.value.has_value() ? change.value->size() : 0) + kRowOverhead;
 }
 
-void FoldBuffer::Erase(Waiting::iterator at) {
+void ApplyBuffer::Erase(Waiting::iterator at) {
   bytes_ -= BytesOf(at->first, at->second);
   order_.erase(at->second.ticket);
   waiting_.erase(at);
 }
 
-void FoldBuffer::Put(const std::string& key, Change change) {
+void ApplyBuffer::Put(const std::string& key, Change change) {
   const auto [at, inserted] = waiting_.try_emplace(key);
   if (!inserted) {
     bytes_ -= BytesOf(key, at->second);
@@ -48,12 +48,12 @@ void FoldBuffer::Put(const std::string& key, Change change) {
   if (at->second.fresh && !at->second.value.has_value()) Erase(at);
 }
 
-Micros FoldBuffer::due() const {
+Micros ApplyBuffer::due() const {
   return order_.empty() ? kNever : order_.begin()->second->second.due;
 }
 
-void FoldBuffer::Add(uint64_t lineage, const std::vector<outbox::OutboxRow>& rows, RunEnd end,
-                     Micros due) {
+void ApplyBuffer::Add(uint64_t lineage, const std::vector<outbox::OutboxRow>& rows, RunEnd end,
+                      Micros due) {
   CHECK(!rows.empty());
   CHECK_EQ(rows.front().first, added().last + 1);
   CHECK_EQ(rows.back().last, end.last);
@@ -71,8 +71,8 @@ void FoldBuffer::Add(uint64_t lineage, const std::vector<outbox::OutboxRow>& row
   Advance();
 }
 
-std::optional<FoldBuffer::Batch> FoldBuffer::Take(Micros now, uint32_t max_rows,
-                                                  uint64_t max_bytes) {
+std::optional<ApplyBuffer::Batch> ApplyBuffer::Take(Micros now, uint32_t max_rows,
+                                                    uint64_t max_bytes) {
   Batch batch;
   Flight flight;
   uint64_t size = 0;
@@ -107,7 +107,7 @@ std::optional<FoldBuffer::Batch> FoldBuffer::Take(Micros now, uint32_t max_rows,
 
 // Puts a row that was not written back into its old place. If its key has changed since, only the
 // newer value is kept.
-void FoldBuffer::PutBack(std::string key, Change change) {
+void ApplyBuffer::PutBack(std::string key, Change change) {
   change.again = true;
   // An attempt may have arrived, or may still arrive.
   change.fresh = false;
@@ -127,7 +127,7 @@ void FoldBuffer::PutBack(std::string key, Change change) {
   order_.emplace(ticket, place);
 }
 
-void FoldBuffer::Ended(uint64_t batch, const std::vector<bool>& done) {
+void ApplyBuffer::Ended(uint64_t batch, const std::vector<bool>& done) {
   const auto found = flights_.find(batch);
   CHECK(found != flights_.end());
   Flight flight = std::move(found->second);
@@ -149,13 +149,13 @@ void FoldBuffer::Ended(uint64_t batch, const std::vector<bool>& done) {
   Advance();
 }
 
-void FoldBuffer::Advance() {
+void ApplyBuffer::Advance() {
   uint64_t oldest = order_.empty() ? UINT64_MAX : order_.begin()->second->second.oldest;
   for (const auto& [number, flight] : flights_) oldest = std::min(oldest, flight.oldest);
   // With this bug, rows that were sent count as written.
   if (bugs_.Has(PlantedBug::kA01CheckpointBeforeFold)) oldest = UINT64_MAX;
   while (!ends_.empty() && ends_.front().last < oldest) {
-    folded_ = ends_.front();
+    applied_ = ends_.front();
     ends_.pop_front();
   }
 }
