@@ -36,7 +36,7 @@ class ApplyBuffer {
   // this writer took it. An earlier writer may have written rows of the data table up to there.
   ApplyBuffer(RunEnd begin, uint64_t inherited, PlantedBugs bugs);
 
-  // Sets `inherited` anew: a back-fill has written rows up to there, too.
+  // Sets `inherited` anew: a backfill has written rows up to there, too.
   void Inherit(uint64_t sequence) { inherited_ = sequence; }
 
   // Adds the rows of the run after the one added last. They may be written from `due` on.

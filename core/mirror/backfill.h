@@ -14,10 +14,10 @@
 
 namespace jfs::mirror {
 
-// Keeps track of the rows that a back-fill copies from the running state into the data table.
+// Keeps track of the rows that a backfill copies from the running state into the data table.
 //
 // The state changes meanwhile, so the copied rows are of different moments. That does no harm. Each
-// row has the position at which it was read, and every change since the beginning of the back-fill
+// row has the position at which it was read, and every change since the beginning of the backfill
 // is in the journal. Whatever is applied to a row is newer, and older changes are refused. So the
 // copy is consistent as soon as the journal has reached the position of the last row that was read.
 class Backfill {

@@ -8,16 +8,46 @@
 
 namespace jfs::mirror {
 
-ots::Request OldCopies::Start(std::set<uint64_t> keep, uint64_t newest) {
-  keep_ = std::move(keep);
-  newest_ = newest;
+OldCopies::OldCopies(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io)
+    : interval_(limits.tombstone_interval),
+      bugs_(bugs),
+      io_(io),
+      backoff_(limits.retry_first, limits.retry_longest) {}
+
+void OldCopies::OnBackfilled() {
+  backoff_.Succeeded();
+  check_again_ = io_->InFlight(CallPurpose::kOldCopies) > 0;
+}
+
+void OldCopies::Advance(const Fence& fence) {
+  if (io_->InFlight(CallPurpose::kOldCopies) > 0 || !io_->Due(backoff_.until())) return;
+  keep_ = {fence.copy};
+  if (fence.filling.has_value() && fence.filling->before.has_value() &&
+      !bugs_.Has(PlantedBug::kA18OldCopyGoesFirst)) {
+    keep_.insert(fence.filling->before->copy);
+  }
+  newest_ = fence.revision;
   stage_ = Stage::kList;
   copies_.clear();
   problem_.clear();
-  return ots::ListTable();
+  io_->Send(CallPurpose::kOldCopies, ots::ListTable());
 }
 
-std::optional<ots::Request> OldCopies::Ended(const ots::Outcome& outcome) {
+void OldCopies::OnResponse(const ots::Outcome& outcome) {
+  if (std::optional<ots::Request> next = Continue(outcome)) {
+    return io_->Send(CallPurpose::kOldCopies, *std::move(next));
+  }
+  if (!problem_.empty()) {
+    backoff_.Failed(io_->now());
+    return io_->Failed("cannot delete a copy that the mirror had before", problem_);
+  }
+  io_->Succeeded();
+  backoff_.Succeeded();
+  // A table may be created late, by a leader that has lost the fence meanwhile.
+  if (!std::exchange(check_again_, false)) backoff_.Rest(io_->now(), interval_);
+}
+
+std::optional<ots::Request> OldCopies::Continue(const ots::Outcome& outcome) {
   const bool done = outcome.kind == ots::Outcome::Kind::kDone;
   switch (stage_) {
     case Stage::kList: {
@@ -46,7 +76,6 @@ std::optional<ots::Request> OldCopies::Ended(const ots::Outcome& outcome) {
       // An earlier attempt may have deleted it.
       if (!done && !ots::Is(outcome.error, ots::ErrorCode::kObjectNotExist)) break;
       copies_.pop_back();
-      ++deleted_;
       return Next();
   }
   problem_ = outcome.problem;

@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
+#include "core/mirror/backoff.h"
 #include "core/mirror/journal_trim.h"
-#include "core/ots/requests.h"
-#include "core/ots/retrying_call.h"
+#include "core/mirror/upload_io.h"
 
 namespace jfs::mirror {
 
-// Deletes what back-fills have left behind: the journal rows and the data tables of copies that no
+// Deletes what backfills have left behind: the journal rows and the data tables of copies that no
 // recovery reads. One call at a time.
 //
 // A deletion that arrives late does no harm, because the number of a copy is never used again. A
@@ -21,28 +21,34 @@ namespace jfs::mirror {
 // fence without knowing it does not take a newer copy for an old one.
 class OldCopies {
  public:
-  // Begins. `keep`: the copies that are needed; later ones than `newest` stay, too. REQUIRES: they
-  // are the copies in the fence, and its revision.
-  ots::Request Start(std::set<uint64_t> keep, uint64_t newest);
-  // Returns the next call, or nothing if everything is deleted or a call has failed.
-  std::optional<ots::Request> Ended(const ots::Outcome& outcome);
+  OldCopies(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io);
 
-  // Returns why a call has failed, or an empty text.
-  const std::string& problem() const { return problem_; }
-  uint64_t deleted() const { return deleted_; }
+  // These make a check due: the fence was just acquired, or a backfill has replaced a copy.
+  void Start() { backoff_.Succeeded(); }
+  void OnBackfilled();
+  // Begins a check if one is due. `fence` is the one that this writer last wrote. REQUIRES:
+  // JournalWriter::Confirmed.
+  void Advance(const Fence& fence);
+  void OnResponse(const ots::Outcome& outcome);
 
  private:
   enum class Stage : uint8_t { kList, kTrim, kDeleteTable };
 
+  // These return the next call, or nothing if everything is deleted or a call has failed.
+  std::optional<ots::Request> Continue(const ots::Outcome& outcome);
   std::optional<ots::Request> Next();
 
-  std::set<uint64_t> keep_;
-  uint64_t newest_ = 0;
+  const Duration interval_;
+  const PlantedBugs bugs_;
+  UploadIo* const io_;
+  Backoff backoff_;
+  bool check_again_ = false;  // a backfill was completed during the check
+  std::set<uint64_t> keep_;   // the copies in the fence
+  uint64_t newest_ = 0;       // later copies stay, too
   Stage stage_ = Stage::kList;
   std::vector<uint64_t> copies_;  // to be deleted
   JournalTrim trim_;
-  uint64_t deleted_ = 0;
-  std::string problem_;
+  std::string problem_;  // why a call of this check failed
 };
 
 }  // namespace jfs::mirror

@@ -15,21 +15,45 @@ namespace {
 constexpr char kRevision[] = "revision";
 constexpr char kPosition[] = "position";
 constexpr char kValue[] = "value";
+// The pause between the pages of a round, which is not urgent.
+constexpr Duration kSweepPagePause = kSecond;
 
 }  // namespace
 
-TombstoneSweep::TombstoneSweep(Duration late_landing_bound)
-    : bound_millis_(static_cast<int64_t>(late_landing_bound / kMillisecond)) {}
+TombstoneSweep::TombstoneSweep(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io)
+    : bound_millis_(static_cast<int64_t>(limits.late_landing_bound / kMillisecond)),
+      interval_(limits.tombstone_interval),
+      bugs_(bugs),
+      io_(io),
+      backoff_(limits.retry_first, limits.retry_longest) {}
 
-ots::Request TombstoneSweep::Start(std::string table, uint64_t checkpoint) {
-  table_ = std::move(table);
+void TombstoneSweep::Advance(const Fence& fence) {
+  // A row that a backfill has copied may be sent again at any time. Only a tombstone stops it.
+  if (fence.filling.has_value() && !bugs_.Has(PlantedBug::kA17SweepInBackfill)) return;
+  if (io_->InFlight(CallPurpose::kTombstones) > 0 || !io_->Due(backoff_.until())) return;
+  table_ = DataTableOf(fence.copy);
   stage_ = Stage::kReadFence;
-  checkpoint_ = checkpoint;
+  checkpoint_ = fence.checkpoint;
   removals_.clear();
   removed_ = 0;
   problem_.clear();
   const std::string revision = kRevision;
-  return ots::GetRow(kJournalTable, FenceKey(), std::span(&revision, 1));
+  io_->Send(CallPurpose::kTombstones,
+            ots::GetRow(kJournalTable, FenceKey(), std::span(&revision, 1)));
+}
+
+void TombstoneSweep::OnResponse(const ots::Outcome& outcome) {
+  if (std::optional<ots::Request> next = Continue(outcome)) {
+    return io_->Send(CallPurpose::kTombstones, *std::move(next));
+  }
+  io_->status().tombstones_removed += removed_;
+  if (!problem_.empty()) {
+    backoff_.Failed(io_->now());
+    return io_->Failed("cannot delete old tombstones of the mirror", problem_);
+  }
+  io_->Succeeded();
+  backoff_.Succeeded();
+  backoff_.Rest(io_->now(), cursor_.has_value() ? kSweepPagePause : interval_);
 }
 
 std::optional<ots::Request> TombstoneSweep::Fail(std::string problem) {
@@ -37,7 +61,7 @@ std::optional<ots::Request> TombstoneSweep::Fail(std::string problem) {
   return std::nullopt;
 }
 
-std::optional<ots::Request> TombstoneSweep::Ended(const ots::Outcome& outcome) {
+std::optional<ots::Request> TombstoneSweep::Continue(const ots::Outcome& outcome) {
   // If a removal has not happened, a later round finds the tombstone again.
   if (outcome.kind != ots::Outcome::Kind::kDone) return Fail(outcome.problem);
   switch (stage_) {

@@ -6,9 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/base/time.h"
-#include "core/ots/requests.h"
-#include "core/ots/retrying_call.h"
+#include "core/mirror/backoff.h"
+#include "core/mirror/upload_io.h"
 
 namespace jfs::mirror {
 
@@ -26,38 +25,39 @@ namespace jfs::mirror {
 // the row only if it still is the same tombstone with the same position.
 class TombstoneSweep {
  public:
-  explicit TombstoneSweep(Duration late_landing_bound);
+  TombstoneSweep(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io);
 
-  // Begins a page of a data table. REQUIRES: `checkpoint` is the fence's. Later tombstones stay,
-  // because a new leader may apply the journal after the checkpoint again, from its beginning.
-  ots::Request Start(std::string table, uint64_t checkpoint);
-  // Returns the next call, or nothing if the page is done.
-  std::optional<ots::Request> Ended(const ots::Outcome& outcome);
-
-  // These describe the last page: why a call failed, or an empty text; and how many tombstones were
-  // removed.
-  const std::string& problem() const { return problem_; }
-  uint64_t removed() const { return removed_; }
-  // Returns whether the last page has ended a round.
-  bool round_done() const { return !cursor_.has_value(); }
+  // Schedules the first page after the fence was acquired.
+  void Start() { backoff_.Rest(io_->now(), interval_); }
+  // Begins a page if one is due. `fence` is the one that this writer last wrote. REQUIRES:
+  // JournalWriter::Confirmed.
+  void Advance(const Fence& fence);
+  void OnResponse(const ots::Outcome& outcome);
 
  private:
   enum class Stage : uint8_t { kReadFence, kScan, kRemove };
 
+  // These return the next call, or nothing if the page is done.
+  std::optional<ots::Request> Continue(const ots::Outcome& outcome);
   std::optional<ots::Request> Scan(const std::string& body);
   std::optional<ots::Request> Scanned(const std::string& body);
   std::optional<ots::Request> RemoveNext();
   std::optional<ots::Request> Fail(std::string problem);
 
   const int64_t bound_millis_;
+  const Duration interval_;
+  const PlantedBugs bugs_;
+  UploadIo* const io_;
+  Backoff backoff_;
   Stage stage_ = Stage::kReadFence;
   std::string table_;
+  // Later tombstones stay, because a new leader may apply the journal again from here.
   uint64_t checkpoint_ = 0;
   int64_t fence_millis_ = 0;
-  std::optional<ots::PrimaryKey> cursor_;
+  std::optional<ots::PrimaryKey> cursor_;  // unset between rounds
   std::vector<ots::RowChange> removals_;
   uint64_t removed_ = 0;
-  std::string problem_;
+  std::string problem_;  // why a call of this page failed
 };
 
 }  // namespace jfs::mirror

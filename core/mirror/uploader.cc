@@ -5,29 +5,56 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
-#include "core/mirror/uploader_impl.h"
+#include "core/mirror/backfiller.h"
+#include "core/mirror/fence_acquirer.h"
+#include "core/mirror/journal_trimmer.h"
+#include "core/mirror/journal_writer.h"
+#include "core/mirror/old_copies.h"
+#include "core/mirror/table_writer.h"
+#include "core/mirror/take_over.h"
+#include "core/mirror/tombstones.h"
+#include "core/mirror/upload_io.h"
 
 namespace jfs::mirror {
-namespace {
 
-// While the service is away, the log gets one warning in this time, not one for each call.
-constexpr Duration kWarningPause = 60 * kSecond;
+// Routes responses to the parts, and the results of one part to the others.
+class Uploader::Impl {
+ public:
+  Impl(const UploadLimits& limits, Writer writer, PlantedBugs bugs);
+  UploadOutput Step(Micros now, OutboxEnd end, StateReader* state,
+                    std::span<const CallEnded> ended);
+  UploadStatus status() const;
+  void GiveUp() { journal_.GiveUp(); }
 
-}  // namespace
+ private:
+  void Advance();
+  void Route(const PendingCall& call, const ots::Outcome& outcome);
+  void RouteFenceRead(const ots::Outcome& outcome, Micros sent_at);
+  // These do nothing without a value.
+  void OnAcquired(std::optional<AcquiredFence> acquired);
+  void OnCommitted(const std::optional<JournalWriter::Commit>& commit);
+
+  UploadIo io_;
+  Backoff fence_backoff_;
+  JournalWriter journal_;
+  TableWriter table_;
+  JournalTrimmer trimmer_;
+  TombstoneSweep tombstones_;
+  Backfiller backfiller_;
+  OldCopies old_copies_;
+  FenceAcquirer acquirer_;
+};
 
 Uploader::Impl::Impl(const UploadLimits& limits, Writer writer, PlantedBugs bugs)
-    : limits_(limits),
-      writer_(std::move(writer)),
-      bugs_(bugs),
+    : io_(limits.call_deadline),
       fence_backoff_(limits.retry_first, std::min(limits.retry_longest, limits.touch_interval)),
-      fold_window_(limits.fold_calls),
-      fold_backoff_(limits.retry_first, limits.retry_longest),
-      read_backoff_(limits.retry_first, limits.retry_longest),
-      trim_backoff_(limits.retry_first, limits.retry_longest),
-      tombstones_(limits.late_landing_bound),
-      sweep_backoff_(limits.retry_first, limits.retry_longest),
-      backfill_backoff_(limits.retry_first, limits.retry_longest),
-      old_copies_backoff_(limits.retry_first, limits.retry_longest) {
+      journal_(limits, writer, bugs, &fence_backoff_, &io_),
+      table_(limits, bugs, &io_),
+      trimmer_(limits, writer.lease.has_value(), bugs, &io_),
+      tombstones_(limits, bugs, &io_),
+      backfiller_(limits, writer.lineage, bugs, &io_),
+      old_copies_(limits, bugs, &io_),
+      acquirer_(limits, std::move(writer), bugs, &fence_backoff_, &io_) {
   CHECK_GE(limits.fold_rows, 1u);
   CHECK_LE(limits.fold_rows, ots::kMaxBatchWriteRows);
   CHECK_LE(limits.part_bytes, ots::kMaxAttributeBytes);
@@ -38,184 +65,119 @@ Uploader::Impl::Impl(const UploadLimits& limits, Writer writer, PlantedBugs bugs
 
 UploadOutput Uploader::Impl::Step(Micros now, OutboxEnd end, StateReader* state,
                                   std::span<const CallEnded> ended) {
-  now_ = now;
-  end_ = end;
-  state_ = state;
-  out_ = UploadOutput();
-  for (const CallEnded& call : ended) Ended(call);
-  if (!stopped() && out_.fatal.ok()) Advance();
-  return std::move(out_);
+  io_.BeginStep(now, end, state);
+  for (const CallEnded& response : ended) {
+    const std::optional<PendingCall> call = io_.TakeCall(response.token);
+    // Only the end of a call about the fence stops the uploader, so no transaction is left open.
+    if (call.has_value() && !io_.stopped()) Route(*call, response.outcome);
+  }
+  if (!io_.stopped() && io_.state_ok()) Advance();
+  return io_.EndStep();
 }
 
 UploadStatus Uploader::Impl::status() const {
-  UploadStatus status = status_;
-  status.phase = phase_;
-  status.mirrored = fence_.last;
-  status.folded = fence_.checkpoint;
-  status.complete = !fence_.filling.has_value();
-  if (phase_ == UploadPhase::kRunning) {
-    status.renewed_at = bugs_.Has(PlantedBug::kJ06LookRenewsLease) ? confirmed_at_ : renewed_at_;
-  }
-  if (fence_.filling.has_value()) {
-    status.backfilled_rows = fence_.filling->rows;
-    // A directory has a row and an entry, a file only an entry. Other rows are rare.
-    status.backfill_total =
-        std::max(fence_.filling->rows, 2 * fence_.carried.directories + fence_.carried.files);
-  }
+  UploadStatus status = io_.status();
+  if (io_.stopped()) return status;
+  status.phase = journal_.holds_fence() ? UploadPhase::kRunning : acquirer_.phase();
+  if (journal_.holds_fence()) status.renewed_at = journal_.renewed_at();
   return status;
 }
 
-void Uploader::Impl::Ended(const CallEnded& ended) {
-  // Calls from before the fence was taken again are ignored.
-  const auto found = under_way_.find(ended.token.value);
-  if (found == under_way_.end()) return;
-  const UnderWay call = found->second;
-  under_way_.erase(found);
-  // A writer that was refused still finishes a write of the fence, because it may hold a lock.
-  if (stopped() && call.purpose != Purpose::kWriteFence) return;
-  switch (call.purpose) {
-    case Purpose::kPrepare:
-      return PreparationEnded(ended.outcome);
-    case Purpose::kReadFence:
-      return FenceRead(ended.outcome, call.since);
-    case Purpose::kTakeFence:
-      return TakeFenceEnded(ended.outcome, call.since);
-    case Purpose::kWriteFence:
-      return WriteEnded(ended.outcome, call.since);
-    case Purpose::kFold:
-      return FoldEnded(call, ended.outcome);
-    case Purpose::kReadJournal:
-      return JournalRead(ended.outcome);
-    case Purpose::kTrim:
-      return TrimEnded(ended.outcome);
-    case Purpose::kTombstones:
-      return TombstonesEnded(ended.outcome);
-    case Purpose::kBackfill:
-      return BackfillEnded(call, ended.outcome);
-    case Purpose::kOldCopies:
-      return OldCopiesEnded(ended.outcome);
-  }
-}
-
 void Uploader::Impl::Advance() {
-  switch (phase_) {
-    case UploadPhase::kPreparing:
-      if (preparation_.has_value()) break;
-      [[fallthrough]];
-    case UploadPhase::kTakingOver:
-      TakeOverFence();
-      break;
-    case UploadPhase::kRunning:
-      AdvanceFence();
-      // Go on only if this writer still has the fence.
-      if (phase_ != UploadPhase::kRunning) break;
-      AdvanceReading();
-      AdvanceFold();
-      AdvanceTrim();
-      AdvanceTombstones();
-      AdvanceBackfill();
-      AdvanceOldCopies();
-      ReportProgress();
-      break;
-    case UploadPhase::kRefused:
-    case UploadPhase::kDone:
-      break;
+  if (!journal_.holds_fence()) return acquirer_.Advance();
+  const Fence& fence = journal_.fence();
+  if (!trimmer_.blocks_appends()) {
+    journal_.Advance({.applied = table_.applied(),
+                      .filling = backfiller_.NextFilling(fence),
+                      .expired = trimmer_.expired(),
+                      .verify_fence = table_.suspects_corruption()});
+  }
+  // If not, the next heartbeat will show whether this writer still holds the fence.
+  const bool confirmed = journal_.Confirmed();
+  table_.Advance(fence, confirmed);
+  trimmer_.Advance(fence);
+  if (confirmed) {
+    tombstones_.Advance(fence);
+    backfiller_.Advance(fence);
+    old_copies_.Advance(fence);
+  }
+  journal_.ReportProgress();
+}
+
+void Uploader::Impl::Route(const PendingCall& call, const ots::Outcome& outcome) {
+  switch (call.purpose) {
+    case CallPurpose::kPrepare:
+      return acquirer_.OnPreparationStep(outcome);
+    case CallPurpose::kReadFence:
+      return RouteFenceRead(outcome, call.sent_at);
+    case CallPurpose::kTakeFence:
+      return OnAcquired(acquirer_.OnWritten(outcome, call.sent_at));
+    case CallPurpose::kWriteFence:
+      return OnCommitted(journal_.OnWritten(outcome, call.sent_at));
+    case CallPurpose::kApply:
+      return table_.OnWritten(call, outcome);
+    case CallPurpose::kReadJournal:
+      return table_.OnJournalRead(journal_.fence(), outcome);
+    case CallPurpose::kTrim:
+      return trimmer_.OnResponse(outcome, acquirer_.atomic_writes());
+    case CallPurpose::kTombstones:
+      return tombstones_.OnResponse(outcome);
+    case CallPurpose::kBackfill:
+      return backfiller_.OnWritten(call, outcome);
+    case CallPurpose::kOldCopies:
+      return old_copies_.OnResponse(outcome);
   }
 }
 
-void Uploader::Impl::ReportProgress() {
-  if (fence_.last <= progress_) return;
-  const Micros due = progress_at_ + limits_.progress_interval;
-  if (now_ < due) return WakeAt(due);
-  progress_ = fence_.last;
-  progress_at_ = now_;
-  out_.progress = progress_;
-}
-
-// ---- Preparation ----
-
-void Uploader::Impl::Prepare(uint64_t copy, bool may_create) {
-  phase_ = UploadPhase::kPreparing;
-  prepared_copy_ = copy;
-  unfit_.reset();
-  preparation_.emplace(copy, may_create, Concat("trial of ", writer_.cluster),
-                       writer_.term << 16 | (++preparations_ & 0xffff));
-  ots::Request first = preparation_->Start();
-  Send(Purpose::kPrepare, std::move(first), preparation_->repeatable());
-}
-
-void Uploader::Impl::PreparationEnded(const ots::Outcome& outcome) {
-  if (std::optional<ots::Request> next = preparation_->Ended(outcome)) {
-    return Send(Purpose::kPrepare, *std::move(next), preparation_->repeatable());
+void Uploader::Impl::RouteFenceRead(const ots::Outcome& outcome, Micros sent_at) {
+  const absl::StatusOr<std::optional<ots::Row>> row = FenceRowOf(outcome);
+  if (!row.ok()) {
+    fence_backoff_.Failed(io_.now());
+    return io_.Failed("cannot read the mirror's fence", ToStd(row.status().message()));
   }
-  const Preparation::Result result = *preparation_->result();
-  const std::string problem = preparation_->problem();
-  how_ = preparation_->how();
-  preparation_.reset();
-  switch (result) {
-    case Preparation::Result::kReady:
-      Succeeded();
-      fence_backoff_.Succeeded();
-      phase_ = UploadPhase::kTakingOver;
-      return;
-    case Preparation::Result::kFailed:
-      prepared_copy_ = 0;
-      fence_backoff_.Failed(now_);
-      return Failed("cannot check the Tablestore instance", problem);
-    case Preparation::Result::kRefused:
-      // Perhaps a newer leader has begun another copy, and has deleted this one.
-      unfit_ = problem;
-      phase_ = UploadPhase::kTakingOver;
-      return;
+  std::optional<Fence> fence;
+  if (row->has_value()) {
+    absl::StatusOr<Fence> decoded = DecodeFence(**row);
+    if (!decoded.ok()) {
+      return io_.Refuse(
+          Concat("It is not known which cluster has the mirror: ",
+                 ToStd(decoded.status().message()), ". ", WaysOut(acquirer_.StillClaims())),
+          Event::Severity::kError);
+    }
+    fence = *std::move(decoded);
   }
+  io_.Succeeded();
+  if (journal_.holds_fence()) OnCommitted(journal_.OnRead(fence, sent_at));
+  // The read that shows the loss of the fence also serves to acquire it again.
+  if (!journal_.holds_fence()) OnAcquired(acquirer_.OnRead(fence, sent_at));
 }
 
-// ---- Small things ----
-
-void Uploader::Impl::Send(Purpose purpose, ots::Request request, bool repeatable) {
-  ots::CallOptions options;
-  options.repeatable = repeatable;
-  options.deadline = limits_.call_deadline;
-  Send(purpose, std::move(request), options);
+void Uploader::Impl::OnAcquired(std::optional<AcquiredFence> acquired) {
+  if (!acquired.has_value()) return;
+  // Requests from an earlier time with the fence may still arrive. They do no harm: their changes
+  // are in the journal, and the data table does not replace a row by an older one.
+  io_.AbandonCalls();
+  journal_.Start(*std::move(acquired), acquirer_.atomic_writes());
+  table_.Start(journal_.fence());
+  trimmer_.Start();
+  tombstones_.Start();
+  backfiller_.Start(journal_.fence());
+  old_copies_.Start();
 }
 
-Uploader::Impl::UnderWay& Uploader::Impl::Send(Purpose purpose, ots::Request request,
-                                               const ots::CallOptions& options) {
-  const uint64_t token = next_token_++;
-  out_.calls.push_back(
-      {.token = CallToken(token), .request = std::move(request), .options = options});
-  UnderWay& call = under_way_[token];
-  call.purpose = purpose;
-  call.since = now_;
-  return call;
+void Uploader::Impl::OnCommitted(const std::optional<JournalWriter::Commit>& commit) {
+  if (!commit.has_value()) return;
+  const Fence& fence = journal_.fence();
+  if (const std::optional<uint64_t> sequence = backfiller_.OnFenceChanged(fence)) {
+    table_.OnBackfilled(*sequence);
+    old_copies_.OnBackfilled();
+  }
+  if (commit->run.has_value()) {
+    table_.OnAppended(fence, *commit->run);
+    trimmer_.OnAppendedAfter(commit->run->first - 1);
+  }
+  table_.OnFenceConfirmed(commit->confirmed_at);
 }
-
-void Uploader::Impl::WakeAt(Micros at) { out_.next_deadline = std::min(out_.next_deadline, at); }
-
-void Uploader::Impl::Succeeded() {
-  status_.problem.clear();
-  status_.last_success = now_;
-}
-
-void Uploader::Impl::Failed(std::string_view doing, std::string_view problem) {
-  ++status_.failures;
-  status_.problem = Concat(doing, ": ", problem);
-  if (last_warning_.has_value() && now_ < *last_warning_ + kWarningPause) return;
-  last_warning_ = now_;
-  AddNote(Event::Severity::kWarning, Concat(status_.problem, "; trying again"));
-}
-
-void Uploader::Impl::Refuse(const std::string& problem, Event::Severity severity) {
-  phase_ = UploadPhase::kRefused;
-  status_.problem = problem;
-  AddNote(severity, problem);
-}
-
-void Uploader::Impl::AddNote(Event::Severity severity, std::string text) {
-  out_.events.push_back({.severity = severity, .text = std::move(text)});
-}
-
-// ---- The public class ----
 
 Uploader::Uploader(UploadLimits limits, Writer writer, PlantedBugs bugs)
     : impl_(std::make_unique<Impl>(limits, std::move(writer), bugs)) {}

@@ -1,0 +1,177 @@
+#include "core/mirror/fence_acquirer.h"
+
+#include <utility>
+#include <vector>
+
+#include "core/base/concat.h"
+#include "core/mirror/tables.h"
+#include "core/ots/error.h"
+#include "core/outbox/outbox_row.h"
+
+namespace jfs::mirror {
+
+FenceAcquirer::FenceAcquirer(const UploadLimits& limits, Writer writer, PlantedBugs bugs,
+                             Backoff* backoff, UploadIo* io)
+    : call_deadline_(limits.call_deadline),
+      writer_(std::move(writer)),
+      bugs_(bugs),
+      backoff_(backoff),
+      io_(io) {}
+
+void FenceAcquirer::Advance() {
+  if (preparation_.has_value() || io_->FenceBusy() || !io_->Due(backoff_->until())) return;
+  io_->Send(CallPurpose::kReadFence, ots::GetRow(kJournalTable, FenceKey()));
+}
+
+std::optional<AcquiredFence> FenceAcquirer::OnRead(const std::optional<Fence>& fence,
+                                                   Micros sent_at) {
+  if (taking_.has_value() && fence == *taking_) return Acquired(sent_at);
+  const std::optional<TakeOver> take = Decide(fence);
+  if (!take.has_value()) return std::nullopt;
+  if (taking_ != take->after) taking_since_ = io_->now();
+  taking_ = take->after;
+  if (bugs_.Has(PlantedBug::kJ03FenceNotTaken) && fence.has_value() && IsLog(*fence)) {
+    --taking_->revision;
+    return Acquired(io_->now());
+  }
+  const ots::RowChange change =
+      take->kind == TakeOver::Kind::kCreate ? CreateFence(take->after) : ChangeFence(take->after);
+  io_->Send(CallPurpose::kTakeFence, ots::WriteRow(kJournalTable, change));
+  return std::nullopt;
+}
+
+std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence) {
+  const auto refuse = [this](const std::string& problem, Event::Severity severity) {
+    io_->Refuse(problem, severity);
+    return std::nullopt;
+  };
+  if (IsLeased(fence)) {
+    return refuse(Concat("another master has the fence: ", FormatFence(*fence)),
+                  Event::Severity::kInfo);
+  }
+  std::optional<uint64_t> own_chain;
+  if (fence.has_value() && !writer_.claim_only) {
+    // A recovery continues the copy from before a backfill.
+    const Fence read = StillClaims() ? ReadableCopy(*fence).value_or(*fence) : *fence;
+    own_chain = OwnChain(read.last);
+  }
+  if (!io_->state_ok()) return std::nullopt;
+  TakeOver take = JudgeFence(writer_, fence, io_->outbox_end(), own_chain, StillClaims());
+  if (take.kind == TakeOver::Kind::kRefused) return refuse(take.problem, Event::Severity::kError);
+  if (take.kind == TakeOver::Kind::kSuperseded) return refuse(take.problem, Event::Severity::kInfo);
+  if (take.kind == TakeOver::Kind::kClaimed) io_->ReportFence(*fence);
+  if (take.kind == TakeOver::Kind::kClaimed || writer_.look_only) {
+    io_->ReportAdmitted();
+    io_->Finish();
+    return std::nullopt;
+  }
+  if (writer_.backfill.has_value() && take.begins_copy) {
+    const bool whole = OwnChain(writer_.backfill->begins - 1).has_value();
+    if (!io_->state_ok()) return std::nullopt;
+    if (!whole) {
+      return refuse(
+          Concat("The back-fill that began at sequence ", writer_.backfill->begins,
+                 " is gone from Tablestore, and cannot go on. Begin another one with 'jindo jfs "
+                 "-metaBackfill'."),
+          Event::Severity::kError);
+    }
+  }
+  // Claiming a mirror changes only the fence, so the instance needs no preparation.
+  if (!writer_.claim_only && prepared_copy_ != take.after.copy) {
+    Prepare(take.after.copy, take.begins_copy);
+    return std::nullopt;
+  }
+  if (unfit_.has_value()) return refuse(*unfit_, Event::Severity::kError);
+  return take;
+}
+
+bool FenceAcquirer::IsLeased(const std::optional<Fence>& fence) const {
+  if (!writer_.lease.has_value() || !fence.has_value()) return false;
+  if (admitted_) return true;
+  if (writer_.claim.has_value()) return fence->state == FenceState::kOpen;
+  return fence->revision != writer_.lease->revision &&
+         !bugs_.Has(PlantedBug::kJ05RenewedFenceTaken);
+}
+
+std::optional<uint64_t> FenceAcquirer::OwnChain(uint64_t sequence) {
+  const OutboxEnd end = io_->outbox_end();
+  if (sequence > end.last) return std::nullopt;
+  if (sequence == end.last) return end.chain;
+  std::vector<std::string> rows;
+  outbox::OutboxRow row;
+  if (!io_->CheckState(io_->state().ReadOutbox(sequence + 1, 1, &rows)) || rows.empty() ||
+      !outbox::DecodeOutboxRow(rows.front(), &row) || row.first != sequence + 1) {
+    return std::nullopt;
+  }
+  return row.previous_chain;
+}
+
+std::optional<AcquiredFence> FenceAcquirer::OnWritten(const ots::Outcome& outcome, Micros sent_at) {
+  if (outcome.kind == ots::Outcome::Kind::kDone) {
+    io_->Succeeded();
+    return Acquired(sent_at);
+  }
+  // The next read of the fence shows what has happened.
+  if (!ots::Is(outcome.error, ots::ErrorCode::kConditionCheckFail)) {
+    backoff_->Failed(io_->now());
+    io_->Failed("cannot take the mirror's fence", outcome.problem);
+  }
+  return std::nullopt;
+}
+
+std::optional<AcquiredFence> FenceAcquirer::Acquired(Micros confirmed_at) {
+  Fence fence = *std::exchange(taking_, std::nullopt);
+  phase_ = UploadPhase::kTakingOver;  // should the fence be lost
+  backoff_->Succeeded();
+  if (!std::exchange(admitted_, true)) io_->ReportAdmitted();
+  io_->ReportFence(fence);
+  io_->Log(Event::Severity::kInfo,
+           Concat("this leader has taken the mirror: ", FormatFence(fence)));
+  if (writer_.claim_only) {
+    io_->Finish();
+    return std::nullopt;
+  }
+  return AcquiredFence{
+      .fence = std::move(fence), .confirmed_at = confirmed_at, .renewed_at = taking_since_};
+}
+
+void FenceAcquirer::Prepare(uint64_t copy, bool may_create) {
+  phase_ = UploadPhase::kPreparing;
+  prepared_copy_ = copy;
+  unfit_.reset();
+  preparation_.emplace(copy, may_create, Concat("trial of ", writer_.cluster),
+                       writer_.term << 16 | (++preparations_ & 0xffff));
+  SendPreparationStep(preparation_->Start());
+}
+
+void FenceAcquirer::SendPreparationStep(ots::Request request) {
+  io_->Send(CallPurpose::kPrepare, std::move(request),
+            {.repeatable = preparation_->repeatable(), .deadline = call_deadline_});
+}
+
+void FenceAcquirer::OnPreparationStep(const ots::Outcome& outcome) {
+  if (std::optional<ots::Request> next = preparation_->Ended(outcome)) {
+    return SendPreparationStep(*std::move(next));
+  }
+  atomic_writes_ = preparation_->how();
+  switch (*preparation_->result()) {
+    case Preparation::Result::kReady:
+      io_->Succeeded();
+      backoff_->Succeeded();
+      phase_ = UploadPhase::kTakingOver;
+      break;
+    case Preparation::Result::kFailed:
+      prepared_copy_ = 0;
+      backoff_->Failed(io_->now());
+      io_->Failed("cannot check the Tablestore instance", preparation_->problem());
+      break;
+    case Preparation::Result::kRefused:
+      // Perhaps a newer leader has begun another copy, and has deleted this one.
+      unfit_ = preparation_->problem();
+      phase_ = UploadPhase::kTakingOver;
+      break;
+  }
+  preparation_.reset();
+}
+
+}  // namespace jfs::mirror
