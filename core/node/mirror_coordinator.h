@@ -30,7 +30,7 @@ struct MirrorConfig {
   // ...ots.wait, only with `upload`: clients are told only what the mirror has, too
   // (mirror_wait.h).
   bool wait = false;
-  // Set: the journal of the mirror is the log of the cluster (journal_master.h). Only with `wait`.
+  // Set: the journal of the mirror is the log of the cluster (journal_node.h). Only with `wait`.
   // With `recovery`, the mirror is claimed as soon as it is loaded.
   std::optional<mirror::LeaseBid> lease;
   // For the agreement of all masters and for messages; who is called is the driver's business.

@@ -2,7 +2,7 @@
 #define CORE_NODE_NODE_H_
 
 #include <cstdint>
-#include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -33,7 +33,7 @@ struct Config {
   // The disk has a copy, which may be older than what this master has promised to the others. Then
   // it counts only after they have admitted it again.
   bool disk_is_copy = false;
-  // Set: the log of the cluster is in Tablestore, and there is no Raft (journal_master.h).
+  // Set: the log of the cluster is in Tablestore, and there is no Raft (journal_node.h).
   std::optional<mirror::FollowLimits> journal;
   std::vector<std::string> namespaces = {"test"};  // created by the first leader
   ns::SetLimits limits;                            // replicated by the first leader
@@ -107,52 +107,42 @@ struct NodeStatus {
   }
 };
 
-class JournalMaster;
-
+// MakeNode (factory.h) returns the implementation that a Config asks for. One caller at a time.
 class Node {
  public:
-  // `store` is the open state store. If it could not be opened, all its functions return the error.
-  // It must outlive the node, and so must a store that StagedInstalled brings. `seed` is the only
-  // source of randomness.
-  Node(Config config, kv::StateStore* store, Micros now, uint64_t seed);
-  ~Node();
+  Node() = default;
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
+  virtual ~Node() = default;
 
   // Starts to recover the log. REQUIRES: this is the first call.
-  [[nodiscard]] Output Start(Micros now);
+  [[nodiscard]] virtual Output Start(Micros now) = 0;
 
-  // Performs one turn and returns all effects. It takes the inputs in order, proposes the commands
+  // Performs one step and returns all effects. It takes the inputs in order, proposes the commands
   // among them as one batch, and applies committed entries up to a limit. `wall` is the wall clock;
   // a leader stamps commands with it.
-  [[nodiscard]] Output Step(Micros now, WallMillis wall, std::span<const Input> inputs);
+  [[nodiscard]] virtual Output Step(Micros now, WallMillis wall, std::span<const Input> inputs) = 0;
 
-  bool LeaseValid(Micros now) const;
+  virtual bool LeaseValid(Micros now) const = 0;
   // Returns NodeStatus::serving. It is cheap, unlike status(): drivers ask for every call.
-  bool serving() const;
-  NodeStatus status() const;
+  virtual bool serving() const = 0;
+  NodeStatus status() const {
+    NodeStatus result;
+    ReadStatus(&result);
+    return result;
+  }
   // Does the same with the memory that `status` has already.
-  void ReadStatus(NodeStatus* status) const;
+  virtual void ReadStatus(NodeStatus* status) const = 0;
   // Returns an empty status while the node recovers or installs a snapshot.
-  MirrorStatus mirror_status() const;
-  // Returns a part of it, or nothing if this master does not upload. It is cheap.
-  std::optional<mirror::UploadStatus> upload_status() const;
-  // Gives up the place as writer of the mirror (mirror::Uploader::GiveUp). Takes effect with the
-  // next step.
-  void GiveUpMirror();
+  virtual MirrorStatus mirror_status() const = 0;
 
   // Returns null while the node recovers or installs a snapshot. For status pages and oracles. Do
   // not keep the pointer across steps.
-  const ns::Namespace* state() const;
+  virtual const ns::Namespace* state() const = 0;
   // Returns an entry of this node's log, or null if it is not in memory. For oracles.
-  const raft::Entry* entry(raft::LogIndex index) const;
+  virtual const raft::Entry* entry(raft::LogIndex index) const = 0;
   // Returns the rows of state(). The store itself can have less.
-  const kv::View& rows() const;
-
- private:
-  class Impl;
-  std::unique_ptr<Impl> impl_;
-  std::unique_ptr<JournalMaster> journal_;  // instead, with Config::journal
+  virtual const kv::View& rows() const = 0;
 };
 
 }  // namespace jfs::node

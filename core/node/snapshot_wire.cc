@@ -147,8 +147,8 @@ std::string EncodePeerPayload(const PeerBody& body) {
   return out;
 }
 
-void SendToPeer(NodeId to, const PeerBody& body, Output* out) {
-  out->send.push_back(SendPayload{to, Lane::kSnapshot, SharedBytes(EncodePeerPayload(body))});
+void SendToPeer(NodeId to, const PeerBody& body, Output* out, Lane lane) {
+  out->send.push_back(SendPayload{to, lane, SharedBytes(EncodePeerPayload(body))});
 }
 
 absl::StatusOr<PeerBody> DecodePeerPayload(const SharedBytes& payload) {

@@ -85,8 +85,8 @@ using PeerBody = std::variant<raft::Message, SnapshotOffer, SnapshotResume, Snap
                               ClockReading, CommitWanted, FileAccessed, CommitReached>;
 
 std::string EncodePeerPayload(const PeerBody& body);
-// Adds a message for `to` to the output, on the lane for snapshots.
-void SendToPeer(NodeId to, const PeerBody& body, Output* out);
+// Adds a message for `to` to the output.
+void SendToPeer(NodeId to, const PeerBody& body, Output* out, Lane lane = Lane::kSnapshot);
 // Decodes a payload. Entries and chunks of the result share its bytes.
 absl::StatusOr<PeerBody> DecodePeerPayload(const SharedBytes& payload);
 

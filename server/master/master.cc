@@ -16,6 +16,7 @@
 #include "core/base/status_macros.h"
 #include "core/base/version.h"
 #include "core/node/applied_row.h"
+#include "core/node/factory.h"
 #include "core/node/startup.h"
 #include "core/ns/keys.h"
 #include "net/hdfs/rpc/ipc_threads.h"
@@ -177,7 +178,7 @@ absl::Status Master::Open() {
   kv::StateStore* const store = state_->store() != nullptr
                                     ? static_cast<kv::StateStore*>(state_->store())
                                     : failed_state_.get();
-  node_ = std::make_unique<node::Node>(NodeConfig(), store, now, TrueRandom());
+  node_ = node::MakeNode(NodeConfig(), store, now, TrueRandom());
   if (config_.audit.level != AuditConfig::Level::kOff) {
     JFS_ASSIGN_OR_RETURN(audit_,
                          AuditLog::Open(config_.audit, node_.get(), config_.namespaces.size() > 1));

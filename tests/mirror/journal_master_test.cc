@@ -1,5 +1,4 @@
 // Tests masters whose log is in Tablestore, with the mock's engine, in virtual time.
-#include "core/node/journal_master.h"
 
 #include <algorithm>
 #include <map>
@@ -15,6 +14,7 @@
 #include "core/base/random.h"
 #include "core/kv/memory_store.h"
 #include "core/node/applied_row.h"
+#include "core/node/factory.h"
 #include "tests/mirror/virtual_service.h"
 
 namespace jfs::node {
@@ -35,8 +35,7 @@ class JournalCluster {
     config.raft.self = NodeId(i + 1);
     config.namespaces = {"test"};
     config.journal = mirror::FollowLimits{};
-    master.node =
-        std::make_unique<Node>(config, master.store.get(), service_.now(), random_.Next());
+    master.node = MakeNode(config, master.store.get(), service_.now(), random_.Next());
     Perform(i, master.node->Start(service_.now()));
   }
   void StartIfDown(size_t i) {

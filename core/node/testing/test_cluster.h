@@ -18,6 +18,7 @@
 #include "core/kv/memory_store.h"
 #include "core/log/testing/memory_disk.h"
 #include "core/node/applied_row.h"
+#include "core/node/factory.h"
 #include "core/node/founding.h"
 #include "core/node/node.h"
 #include "core/node/snapshot_wire.h"
@@ -95,7 +96,7 @@ class Cluster {
     config.file_leases = {.soft = 60 * kSecond, .hard = 300 * kSecond};
     config.namespaces = namespaces;
     config.max_log_bytes = max_log_bytes;
-    machine.node = std::make_unique<Node>(config, machine.store.get(), now_, starts_);
+    machine.node = MakeNode(config, machine.store.get(), now_, starts_);
     machine.inbox.clear();
     machine.ended = absl::OkStatus();
     Perform(i, machine.node->Start(now_));

@@ -1,5 +1,5 @@
-#ifndef CORE_NODE_JOURNAL_MASTER_H_
-#define CORE_NODE_JOURNAL_MASTER_H_
+#ifndef CORE_NODE_JOURNAL_NODE_H_
+#define CORE_NODE_JOURNAL_NODE_H_
 
 #include <cstdint>
 #include <map>
@@ -19,6 +19,7 @@
 #include "core/mirror/table_reader.h"
 #include "core/node/io.h"
 #include "core/node/node.h"
+#include "core/node/raft_node.h"
 #include "core/node/snapshot_sender.h"
 #include "core/ns/replica.h"
 
@@ -45,35 +46,33 @@ struct StateLoading {
 // the time of the lease, another master takes the fence. From then on, nothing that the earlier
 // leader writes counts.
 //
-// The leader is a Node of a cluster of one master. Its answers wait until the journal has what they
+// The leader is the RaftNode of a cluster of one. Its replies wait until the journal has what they
 // tell, and so do the changes of its state (HeldStore). So no disk ever has more than the journal,
 // and a leader that loses its place goes on as a follower.
 //
 // With MirrorConfig::recovery, the masters also go on with the mirror of another backend. Each one
-// recovers from it as such a Node does. The first that claims the mirror makes its journal a log.
-class JournalMaster {
+// recovers from it as a RaftNode does. The first that claims the mirror makes its journal a log.
+class JournalNode final : public Node {
  public:
-  // `config.raft` does not matter, and nothing is logged. The rest is as for Node. REQUIRES:
-  // config.journal is set.
-  JournalMaster(Config config, kv::StateStore* store, Micros now, uint64_t seed);
-  ~JournalMaster();
-  JournalMaster(const JournalMaster&) = delete;
-  JournalMaster& operator=(const JournalMaster&) = delete;
+  // See MakeNode. `config.raft` does not matter, and nothing is logged. REQUIRES: config.journal is
+  // set.
+  JournalNode(Config config, kv::StateStore* store, Micros now, uint64_t seed);
 
-  // These work as in Node.
-  [[nodiscard]] Output Start(Micros now);
-  [[nodiscard]] Output Step(Micros now, WallMillis wall, std::span<const Input> inputs);
-  bool LeaseValid(Micros now) const;
-  bool serving() const;
+  Output Start(Micros now) override;
+  Output Step(Micros now, WallMillis wall, std::span<const Input> inputs) override;
+  bool LeaseValid(Micros now) const override;
+  bool serving() const override;
   // Returns null while this master follows.
-  const ns::Namespace* state() const { return leader_ == nullptr ? nullptr : leader_->state(); }
-  const raft::Entry* entry(raft::LogIndex index) const {
+  const ns::Namespace* state() const override {
+    return leader_ == nullptr ? nullptr : leader_->state();
+  }
+  const raft::Entry* entry(raft::LogIndex index) const override {
     return leader_ == nullptr ? nullptr : leader_->entry(index);
   }
-  const kv::View& rows() const;
+  const kv::View& rows() const override;
   // While this master follows, these have only its position, and what is wrong.
-  NodeStatus status() const;
-  MirrorStatus mirror_status() const;
+  void ReadStatus(NodeStatus* out) const override;
+  MirrorStatus mirror_status() const override;
 
  private:
   // This row marks a state that is being loaded or recovered, and cannot be used.
@@ -97,7 +96,7 @@ class JournalMaster {
   void Refuse(CallHandle call, ClientReply::Outcome outcome);
   void MaybeFlush();
 
-  // journal_master_follow.cc
+  // Following and loading.
   absl::Status BeginFollowing();
   absl::Status Follow(const std::vector<Input>& inputs);
   absl::Status ApplyRuns(const std::vector<mirror::JournalRun>& runs);
@@ -111,11 +110,11 @@ class JournalMaster {
   absl::StatusOr<bool> ClearState();
   absl::Status Load(std::span<const mirror::CallEnded> ended);
 
-  // journal_master_lead.cc
+  // Leading.
   absl::Status BeginLeading();
   Config MakeLeaderConfig(const mirror::LeaseBid& bid) const;
   // Returns when a leader stops waiting for Tablestore.
-  Micros PatienceEnds() const;
+  Micros StepDownDeadline() const;
   // Carries out what the leader wants.
   absl::Status Lead(Output output);
   // Notes for which sequence of the journal the latest changes of the state wait.
@@ -158,7 +157,7 @@ class JournalMaster {
 
   // As leader.
   std::unique_ptr<kv::HeldStore> held_;
-  std::unique_ptr<Node> leader_;
+  std::unique_ptr<RaftNode> leader_;
   std::map<CallHandle, CallKind> calls_;  // without an answer
   uint64_t holder_ = 0;                   // see mirror::Fence
   bool recovers_ = false;                 // and has not claimed the mirror yet
@@ -173,4 +172,4 @@ class JournalMaster {
 
 }  // namespace jfs::node
 
-#endif  // CORE_NODE_JOURNAL_MASTER_H_
+#endif  // CORE_NODE_JOURNAL_NODE_H_

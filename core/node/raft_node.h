@@ -1,0 +1,135 @@
+#ifndef CORE_NODE_RAFT_NODE_H_
+#define CORE_NODE_RAFT_NODE_H_
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/node/applier.h"
+#include "core/node/calls.h"
+#include "core/node/leader_tasks.h"
+#include "core/node/mirror_coordinator.h"
+#include "core/node/mirror_wait.h"
+#include "core/node/node.h"
+#include "core/node/peers.h"
+#include "core/node/raft_storage.h"
+#include "core/node/read_queue.h"
+#include "core/node/role_reporter.h"
+#include "core/node/snapshot_manager.h"
+#include "core/node/startup.h"
+#include "core/node/state_flusher.h"
+#include "core/node/state_request.h"
+
+namespace jfs::node {
+
+// A master whose log is replicated with Raft. It owns the phase and the order of a step, and routes
+// inputs between Raft and its parts. The parts neither step Raft nor change the phase: they return
+// what Raft must hear, and their errors.
+class RaftNode final : public Node {
+ public:
+  // See MakeNode.
+  RaftNode(Config config, kv::StateStore* store, Micros now, uint64_t seed);
+
+  Output Start(Micros now) override;
+  Output Step(Micros now, WallMillis wall, std::span<const Input> inputs) override;
+  bool LeaseValid(Micros now) const override;
+  bool serving() const override;
+  void ReadStatus(NodeStatus* status) const override;
+  MirrorStatus mirror_status() const override;
+  const ns::Namespace* state() const override { return applier_.state(); }
+  const raft::Entry* entry(raft::LogIndex index) const override;
+  const kv::View& rows() const override { return applier_.rows(); }
+
+  // Returns a part of mirror_status(), or nothing if this master does not upload. It is cheap.
+  std::optional<mirror::UploadStatus> upload_status() const { return mirror_.upload(); }
+  // Resigns as writer of the mirror (mirror::Uploader::GiveUp) with the next step.
+  void GiveUpMirror() { mirror_.GiveUp(); }
+
+ private:
+  bool running() const { return phase_ == Phase::kRunning; }
+  StepContext context() { return {now_, peers_.wall(), phase_, raft_->role_summary(), &out_}; }
+  void Report(Event::Severity severity, std::string text);
+  // Stops the node, unless `status` is OK.
+  void StopOnError(absl::Status status);
+
+  // Startup.
+  void OnRecovery(log::RecoveryOutput output);
+  absl::StatusOr<Startup> PlanStartup(const std::optional<AppliedRow>& row);
+  absl::Status StartRaft();
+
+  // Inputs.
+  void HandleWhileRecovering(const Input& input);
+  void Handle(const Input& input);
+  void OnClientCommand(ClientCommand call);
+  void OnPeerPayload(const PeerPayload& payload);
+  void OnRaftMessage(raft::Message message);
+  void OnStateFlushed(const StateFlushed& flushed);
+
+  // Raft and its log.
+  void StepRaft(raft::Input input);
+  void OnRaftOutput(raft::Output output);
+  void OnStorage(RaftStorage::Completions done);
+  void SendRaft(const std::vector<raft::Message>& messages);
+
+  // The end of a step.
+  void FinishStep();
+  void ProposeWaiting();
+  void ApplyCommitted();
+  void ServeLeaderReads();
+  void ServeFollowerReads();
+  void ReportRole();
+  void HoldReplies();
+  Micros MirrorSettingDue() const;
+  Micros NextDeadline() const;
+
+  // Snapshots, and the loss of the state.
+  SnapshotManager::LocalState local_state() const;
+  void StepSnapshots();
+  void OnStagedInstalled(const StagedInstalled& installed);
+  // Unless `status` is OK, continues without a state if others can replace it, or else stops.
+  void CheckState(absl::Status status);
+  bool OthersCanReplace(const absl::Status& status) const;
+  // Adds advice to the error of a master that nobody can send a state.
+  absl::Status WithoutReplacement(absl::Status status) const;
+  void RequestState();
+  // Returns whether another master serves, or could serve in the place of this leader.
+  bool HasSuccessor() const;
+
+  Config config_;
+  const uint64_t seed_;
+  Phase phase_ = Phase::kRecovering;
+  Micros now_;
+  Output out_;
+  JobTokens job_tokens_;
+  std::optional<Micros> draining_since_;
+
+  std::unique_ptr<log::Recovery> recovery_;
+  bool disk_low_at_start_ = false;  // reported before `raft_` existed
+  // These three exist once the log is recovered.
+  std::optional<RaftStorage> storage_;
+  std::optional<RoleReporter> role_;
+  std::unique_ptr<raft::Raft> raft_;
+  Micros raft_deadline_ = kNever;
+  // Raft takes one input at a time, so inputs that its own output causes wait here.
+  std::deque<raft::Input> raft_inputs_;
+  bool stepping_raft_ = false;
+
+  Peers peers_;
+  Applier applier_;
+  StateFlusher flusher_;
+  Calls calls_;
+  ReadQueue reads_;
+  MirrorCoordinator mirror_;
+  MirrorWait mirror_wait_;
+  LeaderTasks leader_tasks_;
+  SnapshotManager snapshots_;
+  std::optional<StateRequest> state_request_;  // until a snapshot has replaced a lost state
+};
+
+}  // namespace jfs::node
+
+#endif  // CORE_NODE_RAFT_NODE_H_
