@@ -25,7 +25,7 @@ void UploadIo::BeginStep(Micros now, OutboxEnd end, StateReader* state) {
 UploadOutput UploadIo::EndStep() { return std::exchange(out_, UploadOutput()); }
 
 bool UploadIo::CheckState(absl::Status status) {
-  out_.fatal = std::move(status);
+  out_.fatal.Update(std::move(status));
   return state_ok();
 }
 

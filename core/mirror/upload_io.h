@@ -45,7 +45,7 @@ class UploadIo {
   Micros now() const { return now_; }
   OutboxEnd outbox_end() const { return end_; }
   StateReader& state() const { return *state_; }
-  // Records the result of reading the state as UploadOutput::fatal, and returns state_ok().
+  // Records the first failed read of the state as UploadOutput::fatal, and returns state_ok().
   bool CheckState(absl::Status status);
   bool state_ok() const { return out_.fatal.ok(); }
 

@@ -19,6 +19,12 @@ TEST_F(UploadIoTest, WakesAtTheEarliestTimeThatIsNotDue) {
   EXPECT_EQ(out_.next_deadline, kNever);
 }
 
+TEST_F(UploadIoTest, ALaterReadDoesNotHideAFatalError) {
+  EXPECT_FALSE(io_.CheckState(absl::DataLossError("the outbox")));
+  EXPECT_FALSE(io_.CheckState(absl::OkStatus()));
+  EXPECT_EQ(io_.EndStep().fatal, absl::DataLossError("the outbox"));
+}
+
 TEST_F(UploadIoTest, AnAbandonedCallHasNoReceiver) {
   io_.Send(CallPurpose::kReadFence, ots::ListTable());
   EXPECT_TRUE(io_.FenceBusy());
