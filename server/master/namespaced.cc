@@ -9,7 +9,7 @@
 #include "server/master/admin/new_cluster.h"
 #include "server/master/config/config.h"
 #include "server/master/config/namespace_names.h"
-#include "server/master/config/open_doors.h"
+#include "server/master/config/security_warnings.h"
 #include "server/master/master.h"
 #include "spdlog/spdlog.h"
 

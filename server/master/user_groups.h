@@ -16,7 +16,7 @@
 #include "net/log_limit.h"
 #include "net/lookup_threads.h"
 #include "os/system_names.h"
-#include "server/master/rpc/client_service.h"
+#include "server/master/rpc/group_waiter.h"
 
 namespace jfs::master {
 

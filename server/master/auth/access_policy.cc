@@ -91,16 +91,16 @@ AccessPolicy::AccessPolicy(const Options& options, const AccessPolicy* before) {
   }
 }
 
-std::optional<rpc::IpcError> AccessPolicy::Judge(const Call& call) const {
+std::optional<rpc::IpcError> AccessPolicy::Check(const Call& call) const {
   // The proxy user in a token was checked when it got the token. Tasks use that on any host.
   if (call.login != nullptr && !call.login->facts().proxy_user.empty() &&
       call.login->facts().method != rpc::Login::Method::kToken) {
-    if (auto refusal = JudgeProxy(call)) return refusal;
+    if (auto refusal = CheckProxy(call)) return refusal;
   }
-  return services_.empty() ? std::nullopt : JudgeService(call);
+  return services_.empty() ? std::nullopt : CheckService(call);
 }
 
-std::optional<rpc::IpcError> AccessPolicy::JudgeProxy(const Call& call) const {
+std::optional<rpc::IpcError> AccessPolicy::CheckProxy(const Call& call) const {
   const rpc::Login::Facts& login = call.login->facts();
   const auto found = proxies_.find(login.proxy_user);
   if (found == proxies_.end() || !found->second.acts_for.Contains(call.user, call.groups)) {
@@ -114,7 +114,7 @@ std::optional<rpc::IpcError> AccessPolicy::JudgeProxy(const Call& call) const {
                                  " from IP /", call.address));
 }
 
-std::optional<rpc::IpcError> AccessPolicy::JudgeService(const Call& call) const {
+std::optional<rpc::IpcError> AccessPolicy::CheckService(const Call& call) const {
   const auto found = services_.find(FindService(call.protocol, call.method));
   if (found == services_.end()) return std::nullopt;
   const KnownService& service = found->second;

@@ -63,7 +63,7 @@ class AccessPolicy {
 
   // Returns the answer to a call that is not allowed. It ends the connection, unless it says that
   // the client should try again.
-  std::optional<rpc::IpcError> Judge(const Call& call) const;
+  std::optional<rpc::IpcError> Check(const Call& call) const;
 
  private:
   struct KnownProxy {
@@ -77,8 +77,8 @@ class AccessPolicy {
 
   std::shared_ptr<const net::TrustedHosts> ShareHosts(const net::HostList& list,
                                                       const AccessPolicy* before);
-  std::optional<rpc::IpcError> JudgeProxy(const Call& call) const;
-  std::optional<rpc::IpcError> JudgeService(const Call& call) const;
+  std::optional<rpc::IpcError> CheckProxy(const Call& call) const;
+  std::optional<rpc::IpcError> CheckService(const Call& call) const;
 
   std::vector<std::pair<net::HostList, std::shared_ptr<const net::TrustedHosts>>>
       hosts_;  // each list once

@@ -31,7 +31,7 @@ struct PolicyCase {
   const char* method = "mkdirs";
 };
 
-// Judges a call for bob, of the group staff, from 10.0.0.7.
+// Checks a call for bob, of the group staff, from 10.0.0.7.
 void ExpectVerdicts(const std::vector<PolicyCase>& cases) {
   for (const PolicyCase& c : cases) {
     const absl::StatusOr<SecurityConfig> config = ReadSecurity(c.lines);
@@ -39,7 +39,7 @@ void ExpectVerdicts(const std::vector<PolicyCase>& cases) {
     const rpc::Login login(
         {rpc::Login::Method::kKerberos, "bob", c.proxy_user, Concat(c.proxy_user, "@EMR")});
     const auto refusal = AccessPolicy(config->policy)
-                             .Judge({"bob", {"staff"}, &login, "10.0.0.7", c.protocol, c.method});
+                             .Check({"bob", {"staff"}, &login, "10.0.0.7", c.protocol, c.method});
     EXPECT_THAT(refusal ? refusal->message : "passes", HasSubstr(c.verdict)) << c.lines;
   }
 }
@@ -92,17 +92,19 @@ TEST(Policy, EachServiceHasItsLists) {
 }
 
 TEST(Policy, ATicketDoesNotLiftTheLimitsOfAddresses) {
-  CallerGate gate(ReadSecurity("hadoop.security.authentication=kerberos\n"
-                               "dfs.namenode.kerberos.principal=nn/_HOST@EMR\n"
-                               "dfs.namenode.keytab.file=/k\n"
-                               "namespace.data-server.hosts=10.0.1.0/24")
-                      ->callers);
+  HostPolicy host_policy(ReadSecurity("hadoop.security.authentication=kerberos\n"
+                                      "dfs.namenode.kerberos.principal=nn/_HOST@EMR\n"
+                                      "dfs.namenode.keytab.file=/k\n"
+                                      "namespace.data-server.hosts=10.0.1.0/24")
+                             ->callers);
   const std::string elsewhere = "192.0.2.7";
-  EXPECT_TRUE(gate.JudgeSuperuser("hdfs", elsewhere, /*data_server_call=*/false, {}).superuser);
-  EXPECT_FALSE(gate.JudgeSuperuser("hdfs", elsewhere, /*data_server_call=*/true, {}).superuser);
-  for (size_t i = 0; i < CallerGate::kLookupsPerMinute; ++i)
-    gate.AdmitLookup(Concat(i), elsewhere, {});
-  EXPECT_FALSE(gate.AdmitLookup("one more", elsewhere, {}));
+  EXPECT_TRUE(
+      host_policy.CheckSuperuser("hdfs", elsewhere, /*data_server_call=*/false, {}).superuser);
+  EXPECT_FALSE(
+      host_policy.CheckSuperuser("hdfs", elsewhere, /*data_server_call=*/true, {}).superuser);
+  for (size_t i = 0; i < HostPolicy::kLookupsPerMinute; ++i)
+    host_policy.AdmitLookup(Concat(i), elsewhere, {});
+  EXPECT_FALSE(host_policy.AdmitLookup("one more", elsewhere, {}));
 }
 
 TEST(Policy, SlipsThatWouldLeaveADoorOpenAreErrors) {

@@ -13,7 +13,7 @@
 #include "net/peer/peer_transport.h"
 #include "server/daemon/config_reader.h"
 #include "server/master/auth/access_policy.h"
-#include "server/master/auth/caller_gate.h"
+#include "server/master/auth/host_policy.h"
 #include "server/master/config/kerberos_config.h"
 
 namespace jfs::master {
@@ -25,7 +25,7 @@ struct SecurityConfig {
 
   std::optional<KerberosConfig> kerberos;
   AccessPolicy::Options policy;
-  CallerGate::Options callers;
+  HostPolicy::Options callers;
   std::vector<std::string> masters;  // what that word stands for in lists of hosts
   net::HostList peer_hosts;
   net::TlsMode peer_tls = net::TlsMode::kOff;

@@ -629,7 +629,6 @@ TEST(AnswerLocally, VersionRequestNamesTheCluster) {
 }
 
 TEST(Answers, OfTheServicesOwnDeeds) {
-  EXPECT_EQ(LeasesRenewedAnswer().response, "");
   EXPECT_EQ(GroupsRefreshedAnswer().response, "");
   const auto groups =
       Parsed<::hadoop::common::GetGroupsForUserResponseProto>(GroupsAnswer({"staff", "wheel"}));

@@ -122,8 +122,6 @@ std::span<const MethodEntry> GetUserMappingsCalls() { return kGetUserMappingsCal
 std::span<const MethodEntry> RefreshUserMappingsCalls() { return kRefreshUserMappingsCalls; }
 std::span<const MethodEntry> RefreshPolicyCalls() { return kRefreshPolicyCalls; }
 
-Answer LeasesRenewedAnswer() { return Serialized(::hadoop::hdfs::RenewLeaseResponseProto()); }
-
 Answer GroupsAnswer(const std::vector<std::string>& groups) {
   GetGroupsForUserResponseProto out;
   for (const std::string& group : groups) out.add_groups(group);

@@ -132,7 +132,7 @@ Answer NoAppendAnswer(const ServiceFacts& facts, const Plan&, const LocalState&)
 
 void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* plan) {
   if (!ArePaths({in.src()}, plan)) return;
-  const std::string writers = facts.block_manager.ChoosePipeline({}, facts.turn);
+  const std::string writers = facts.block_manager.ChoosePipeline({}, facts.rotation);
   // Without a data server the client could not write, and the file would stay open.
   if (writers.empty() && facts.block_manager.servers().exist())
     return AnswerWith(plan, NoAppendAnswer);
@@ -184,7 +184,7 @@ void PlanAddBlock(const ServiceFacts& facts, const AddBlockRequestProto& in, Pla
       .file_id = in.fileid(),
       .previous = std::nullopt,
       .live_data_servers = static_cast<uint32_t>(facts.block_manager.servers().CountReady()),
-      .server = facts.block_manager.ChoosePipeline(excluded, facts.turn)};
+      .server = facts.block_manager.ChoosePipeline(excluded, facts.rotation)};
   if (in.has_previous()) {
     if (!IsOurPool(facts, in.previous(), plan) || !HasLength(in.previous(), plan)) return;
     out.previous = BlockOf(in.previous());
@@ -333,7 +333,7 @@ void AddPipeline(const ServiceFacts& facts, const GetAdditionalDatanodeRequestPr
                                                            : StorageIdOf(id));
   }
   for (uint32_t i = 0; i < in.numadditionalnodes() && out->locs_size() < kMaxWriters; ++i) {
-    const auto* const server = facts.block_manager.ChooseReplacement(excluded, facts.turn);
+    const auto* const server = facts.block_manager.ChooseReplacement(excluded, facts.rotation);
     if (server == nullptr) break;
     excluded.insert(server->id);
     AddLocation(*server, out);

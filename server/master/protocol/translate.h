@@ -58,7 +58,7 @@ struct ServiceFacts {
   uint64_t trash_interval_minutes = 0;
   uint32_t listing_limit = 1000;
   blocks::BlockManager block_manager;
-  uint64_t turn = 0;          // counts calls, so that writers get different data servers
+  uint64_t rotation = 0;      // counts calls, so that writers get different data servers
   std::string cluster_id;     // as clients see it: "CID-…"
   std::string block_pool_id;  // "BP-…"; blocks of another pool are refused
   std::string software_version;
@@ -178,8 +178,7 @@ struct LocalState {
   bool observes = false;  // as a follower, it answers reads of clients that ask for that
 };
 Answer AnswerLocally(const ServiceFacts& facts, const Plan& plan, const LocalState& state);
-// Return the answers to RenewLease, GroupsOf and RefreshGroups, once that is done.
-Answer LeasesRenewedAnswer();
+// Return the answers to GroupsOf and RefreshGroups, once that is done.
 Answer GroupsAnswer(const std::vector<std::string>& groups);
 Answer GroupsRefreshedAnswer();
 

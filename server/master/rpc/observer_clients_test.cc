@@ -8,7 +8,7 @@
 #include "gtest/gtest.h"
 
 #include "net/hdfs/proto/client_namenode.pb.h"
-#include "server/master/rpc/testing/client_service_testing.h"
+#include "server/master/rpc/testing/rpc_testing.h"
 
 namespace jfs::master {
 namespace {
@@ -56,18 +56,18 @@ TEST(KnowsLocationsTest, NeedsSomeServerAndAllWriters) {
 }
 
 // The service of a follower. Our own client sends no state id, so this adds one to its calls.
-class ObserverServiceTest : public ClientServiceTest, public rpc::CallHandler {
+class ObserverServiceTest : public RpcTest, public rpc::CallHandler {
  protected:
   ObserverServiceTest() : front_(loop_.get(), this, {}) {
-    host_.serving = false;
-    service_.set_server(&front_);
+    node_.leads = false;
+    services_.router.set_server(&front_);
     EXPECT_TRUE(front_.Listen({.host = "127.0.0.1", .port = 0}, 1).ok());
     client_ = std::make_unique<IpcClient>(IpcClient::Options{
         .addresses = {{.host = "127.0.0.1", .port = front_.port(1)}}, .user = "alice"});
   }
   void OnCall(const rpc::IncomingCall& in) override {
     in.call.state_id = state_id_;
-    service_.OnCall(in);
+    services_.router.OnCall(in);
   }
 
   ::hadoop::common::HAServiceStateProto AskForRole() {
@@ -80,10 +80,10 @@ class ObserverServiceTest : public ClientServiceTest, public rpc::CallHandler {
   }
   // Makes a call, and returns the read that the node gets for it.
   node::ClientRead Call(const char* method, const google::protobuf::MessageLite& request) {
-    host_.reads.clear();
+    node_.reads.clear();
     client_->Submit(rpc::kClientProtocol, method, request);
-    EXPECT_TRUE(Until(client_.get(), [&] { return !host_.reads.empty(); }));
-    return host_.reads.at(0);
+    EXPECT_TRUE(Until(client_.get(), [&] { return !node_.reads.empty(); }));
+    return node_.reads.at(0);
   }
   node::ClientRead Stat() {
     GetFileInfoRequestProto request;
@@ -104,9 +104,9 @@ TEST_F(ObserverServiceTest, AStateIdAloneAsksForNothing) {
 }
 
 TEST_F(ObserverServiceTest, OthersSeeAStandby) {
-  host_.observes = false;
+  node_.observes = false;
   EXPECT_EQ(AskForRole(), ::hadoop::common::STANDBY);
-  host_.observes = true;
+  node_.observes = true;
   state_id_.reset();
   EXPECT_EQ(AskForRole(), ::hadoop::common::STANDBY);
 }
@@ -115,7 +115,7 @@ TEST_F(ObserverServiceTest, WhatAMasterKnowsItselfWaitsForThePositionToo) {
   AskForRole();
   const node::ClientRead read = Call("getServerDefaults", GetServerDefaultsRequestProto());
   EXPECT_EQ(read.seen, kSeen);
-  service_.OnReply({.call = read.call, .reply = Done(8), .by_follower = true});
+  node_.Reply({.call = read.call, .reply = Done(8), .by_follower = true});
   ASSERT_TRUE(Result(client_.get()));
   EXPECT_TRUE(GetServerDefaultsResponseProto().ParseFromString(results_[0].response));
   EXPECT_EQ(results_[0].state_id, static_cast<int64_t>(ns::Position::Of(1, 8).packed));
@@ -123,14 +123,14 @@ TEST_F(ObserverServiceTest, WhatAMasterKnowsItselfWaitsForThePositionToo) {
 
 TEST_F(ObserverServiceTest, AFollowerThatHearsNoDataServerSendsTheClientOn) {
   AskForRole();
-  service_.facts().block_manager.servers().Expect(host_.now);
+  services_.facts.block_manager.servers().Expect(net::EventLoop::Now());
   GetBlockLocationsRequestProto request;
   request.set_src("/f");
   request.set_offset(0);
   request.set_length(1);
-  service_.OnReply({.call = Call("getBlockLocations", request).call,
-                    .reply = {.value = ns::BlockLocations{.last_block = ns::Block{}}},
-                    .by_follower = true});
+  node_.Reply({.call = Call("getBlockLocations", request).call,
+               .reply = {.value = ns::BlockLocations{.last_block = ns::Block{}}},
+               .by_follower = true});
   EXPECT_TRUE(Until(client_.get(), [&] { return client_->failovers() > 0; }));
   EXPECT_TRUE(results_.empty());
 }

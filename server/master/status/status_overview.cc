@@ -170,8 +170,8 @@ void ShowDataServers(const blocks::DataServerRegistry& servers, StatusOverview* 
 
 void ShowContents(const StatusSources& sources, StatusOverview* out) {
   if (sources.state != nullptr) ShowBlockFaults(sources.state->block_faults(), out);
-  if (sources.service == nullptr) return;
-  const blocks::DataServerRegistry& servers = sources.service->facts().block_manager.servers();
+  if (sources.data_servers == nullptr) return;
+  const blocks::DataServerRegistry& servers = *sources.data_servers;
   ShowDataServers(servers, out);
   if (sources.state == nullptr) return;
   for (const ns::VolumeInfo& volume : sources.state->volumes()) {
@@ -252,10 +252,9 @@ LastHour::Sample TakeSample(const StatusSources& sources) {
     out.mirror_lag = MirrorLag(*sources.mirror);
   }
   if (sources.state != nullptr) out.file_bytes = SumNamespaces(*sources.state).bytes;
-  if (sources.service != nullptr && sources.service->facts().block_manager.servers().exist()) {
+  if (sources.data_servers != nullptr && sources.data_servers->exist()) {
     out.free_on_data_servers = 0;
-    for (const blocks::DataServerInfo& server :
-         sources.service->facts().block_manager.servers().live()) {
+    for (const blocks::DataServerInfo& server : sources.data_servers->live()) {
       *out.free_on_data_servers += static_cast<double>(server.remaining);
     }
   }

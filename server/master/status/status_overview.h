@@ -3,7 +3,7 @@
 
 #include "net/http/status_server.h"
 #include "server/master/status/last_hour.h"
-#include "server/master/status/status_page.h"
+#include "server/master/status/status_sources.h"
 
 namespace jfs::master {
 

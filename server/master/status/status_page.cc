@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "server/master/admin/volume_health.h"
-#include "server/master/config/open_doors.h"
+#include "server/master/config/security_warnings.h"
 #include "server/master/status/master_status.h"
 #include "server/master/status/status_overview.h"
 
@@ -104,7 +104,7 @@ void DescribeClients(const StatusSources& sources, StatusSnapshot* out) {
   Count(out, "jfs_client_calls", "Calls received.", static_cast<double>(stats.calls));
   Count(out, "jfs_client_protocol_errors", "Connections closed for what they sent.",
         static_cast<double>(stats.protocol_errors));
-  for (const auto& [method, calls] : sources.service->stats()) {
+  for (const auto& [method, calls] : *sources.methods) {
     Count(out, "jfs_method_calls", "Calls by method.", static_cast<double>(calls.calls),
           {{"method", method}});
     Count(out, "jfs_method_errors", "Calls answered with an exception, by method.",
@@ -226,7 +226,7 @@ void DescribePeers(const StatusSources& sources, StatusSnapshot* out) {
 
 void DescribeSecurity(const StatusSources& sources, StatusSnapshot* out) {
   StatusTable table{.name = "security", .columns = {"warning"}};
-  for (std::string& sentence : DescribeOpenDoors(sources.config, sources.peers)) {
+  for (std::string& sentence : ListSecurityWarnings(sources.config, sources.peers)) {
     table.rows.push_back({std::move(sentence)});
   }
   if (!table.rows.empty()) out->tables.push_back(std::move(table));
@@ -257,9 +257,9 @@ std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& source
   DescribeMastersTable(sources, out.get());
   DescribeRaft(sources.node, out.get());
   if (sources.state != nullptr) DescribeNamespaces(*sources.state, out.get());
-  if (sources.clients != nullptr && sources.service != nullptr) DescribeClients(sources, out.get());
-  if (sources.service != nullptr) {
-    const blocks::DataServerRegistry& servers = sources.service->facts().block_manager.servers();
+  if (sources.clients != nullptr && sources.methods != nullptr) DescribeClients(sources, out.get());
+  if (sources.data_servers != nullptr) {
+    const blocks::DataServerRegistry& servers = *sources.data_servers;
     DescribeDataServers(servers, out.get());
     if (sources.state != nullptr) DescribeVolumes(*sources.state, servers, out.get());
   }
@@ -268,7 +268,7 @@ std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& source
   if (sources.mirror != nullptr) DescribeMirrorTable(*sources.mirror, out.get());
   if (sources.audit != nullptr) DescribeAudit(sources.audit->file().counts(), out.get());
   DescribeSecurity(sources, out.get());
-  if (sources.turns != nullptr) out->metrics.push_back(sources.turns->Describe());
+  if (sources.steps != nullptr) out->metrics.push_back(sources.steps->Describe());
   if (sources.writes != nullptr) out->metrics.push_back(sources.writes->Describe());
   out->overview = DescribeOverview(sources, *out);
   return out;

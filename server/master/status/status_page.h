@@ -2,38 +2,11 @@
 #define SERVER_MASTER_STATUS_STATUS_PAGE_H_
 
 #include <memory>
-#include <string>
-#include <vector>
 
-#include "core/node/node.h"
-#include "core/ns/namespace.h"
-#include "net/hdfs/rpc/ipc_server.h"
 #include "net/http/status_server.h"
-#include "net/peer/peer_transport.h"
-#include "server/master/audit/audit_log.h"
-#include "server/master/config/config.h"
-#include "server/master/rpc/client_service.h"
-#include "server/master/status/mirror_status.h"
-#include "server/master/status/turn_times.h"
-#include "server/master/status/write_times.h"
+#include "server/master/status/status_sources.h"
 
 namespace jfs::master {
-
-// Everything the HTTP port shows of a master at one moment.
-struct StatusSources {
-  const Config& config;
-  const node::NodeStatus& node;
-  const ns::Namespace* state = nullptr;       // null while starting or installing
-  const net::PeerTransport* peers = nullptr;  // null with one master
-  const rpc::IpcPorts* clients = nullptr;
-  const WriteTimes* writes = nullptr;
-  std::shared_ptr<const std::vector<net::Plot>> plots;
-  std::vector<std::string> in_safe_mode;  // names of namespaces
-  const ClientService* service = nullptr;
-  const MirrorFacts* mirror = nullptr;
-  const TurnTimes* turns = nullptr;
-  const AuditLog* audit = nullptr;  // null if it is off
-};
 
 // Healthy: the master runs, its disk counts, and it leads or knows who does.
 std::shared_ptr<const net::StatusSnapshot> DescribeStatus(const StatusSources& sources);

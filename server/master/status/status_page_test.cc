@@ -18,15 +18,14 @@ TEST(StatusPage, DataServers) {
   ASSERT_TRUE(settings.ok()) << settings.status();
   const auto config = Interpret(*settings, "box");
   ASSERT_TRUE(config.ok()) << config.status();
-  ClientService service({}, nullptr, nullptr);
+  blocks::DataServerRegistry servers;
   const node::NodeStatus node;
   const auto page = [&] {
-    return DescribeStatus({.config = *config, .node = node, .service = &service});
+    return DescribeStatus({.config = *config, .node = node, .data_servers = &servers});
   };
   EXPECT_THAT(net::RenderMetrics(*page()), HasSubstr("jfs_data_servers_live 0"));
   EXPECT_THAT(net::RenderHtml(*page()), Not(HasSubstr("<h2>Data servers")));
 
-  blocks::DataServerRegistry& servers = service.facts().block_manager.servers();
   for (const char* id : {"a", "b", "c"}) {
     const blocks::DataServerInfo server{.id = id,
                                         .address = "10.0.0.1",
@@ -56,7 +55,7 @@ TEST(StatusPage, TheStoreAndItsOwner) {
   ASSERT_TRUE(config.ok()) << config.status();
   ns::TestWorld world;
   world.Run(ns::OpenVolume{"s3://b", std::string(16, 'v')});
-  ClientService service({}, nullptr, nullptr);
+  blocks::DataServerRegistry servers;
   const node::NodeStatus node;
   const auto page = [&](const blocks::VolumeStatus& volume) {
     const blocks::DataServerInfo server{.id = "a",
@@ -64,9 +63,9 @@ TEST(StatusPage, TheStoreAndItsOwner) {
                                         .host_name = "worker",
                                         .lost_and_found = 2,
                                         .volumes = {volume}};
-    EXPECT_TRUE(service.facts().block_manager.servers().Report(server, Micros(1)).ok());
+    EXPECT_TRUE(servers.Report(server, Micros(1)).ok());
     return DescribeStatus(
-        {.config = *config, .node = node, .state = &world.ns(), .service = &service});
+        {.config = *config, .node = node, .state = &world.ns(), .data_servers = &servers});
   };
   const auto guest = page({.number = 1, .writable = false, .role = blocks::StoreRole::kGuest});
   EXPECT_THAT(

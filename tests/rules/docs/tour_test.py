@@ -98,7 +98,7 @@ class PlantedTest(unittest.TestCase):
         self.assertEqual(found, ["docs/internals/tour.md:3: server/master/master.cc does not define DescribeStatus"])
 
     def test_a_row_without_a_link_is_reported(self):
-        self.assertEqual(len(self.check("| a | server/master/master.cc | `Master::EndTurn` |")), 1)
+        self.assertEqual(len(self.check("| a | server/master/master.cc | `Master::Start` |")), 1)
 
     def test_definitions(self):
         text = "void A::B(const C& c) const {\n  if (Called(c)) {\n    x.D(c);\n  }\n}\nint E();\nint A::F(G) override {}\n"

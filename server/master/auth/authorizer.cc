@@ -1,0 +1,47 @@
+#include "server/master/auth/authorizer.h"
+
+#include <utility>
+
+#include "net/event_loop.h"
+#include "net/hdfs/rpc/ipc_errors.h"
+#include "server/master/auth/data_server_calls.h"
+
+namespace jfs::master {
+
+Authorizer::Decision Authorizer::Authorize(const rpc::IpcCall& call, const ns::Caller& caller,
+                                           const rpc::Login* login, const std::string& gateway) {
+  const auto check = [&](const std::string& address) {
+    return policy_.Check({caller.user, caller.groups, login, address, call.protocol, call.method});
+  };
+  std::optional<rpc::IpcError> refusal = check(caller.address);
+  const bool authenticated = login != nullptr && login->proved();
+  if (authenticated && login->facts().at_gateway) {
+    // Data servers may have the principal of the masters, too.
+    if (!hosts_.BelievesGateway(gateway.empty() ? caller.address : gateway)) {
+      refusal = rpc::AccessError("A gateway must be in namespace.superuser.hosts.");
+    }
+  } else if (!refusal.has_value() && !gateway.empty()) {
+    // Otherwise a host that is not allowed could say that it calls for one that is.
+    refusal = check(gateway);
+  }
+  if (refusal.has_value()) {
+    const bool denied =
+        refusal->detail == ::hadoop::common::RpcResponseHeaderProto::FATAL_UNAUTHORIZED;
+    return {.refusal = std::move(refusal), .denied = denied};
+  }
+  if (!caller.superuser) return {};
+
+  const bool data_server_call =
+      call.protocol == rpc::kJindoProtocol && IsDataServerCall(call.method);
+  HostPolicy::Verdict verdict =
+      call.relayed_for.has_value() && !(authenticated && hosts_.superusers_anywhere())
+          ? hosts_.CheckRelayedSuperuser(caller.user)
+          : hosts_.CheckSuperuser(caller.user, caller.address, data_server_call,
+                                  net::EventLoop::Now());
+  if (verdict.refusal.has_value()) {
+    return {.refusal = std::move(verdict.refusal), .denied = !verdict.hint.empty()};
+  }
+  return {.superuser = verdict.superuser, .hint = std::move(verdict.hint)};
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,46 @@
+#ifndef SERVER_MASTER_AUTH_AUTHORIZER_H_
+#define SERVER_MASTER_AUTH_AUTHORIZER_H_
+
+#include <optional>
+#include <string>
+
+#include "core/ns/request.h"
+#include "net/hdfs/rpc/ipc_message.h"
+#include "net/hdfs/rpc/ipc_session.h"
+#include "net/hdfs/rpc/login.h"
+#include "server/master/auth/access_policy.h"
+#include "server/master/auth/host_policy.h"
+
+namespace jfs::master {
+
+// Decides whether a call is allowed, and whether its caller keeps the rights of a superuser. It
+// combines service ACLs, proxy users, superuser hosts and gateways. Lives on the loop's thread.
+class Authorizer {
+ public:
+  struct Decision {
+    std::optional<rpc::IpcError> refusal = {};  // unset: the call is allowed
+    bool denied = false;                        // the refusal belongs in the audit log
+    bool superuser = false;
+    std::string hint = {};  // as in HostPolicy::Verdict, for a call that is allowed
+  };
+
+  explicit Authorizer(const HostPolicy::Options& hosts) : hosts_(hosts) {}
+
+  void set_policy(const AccessPolicy::Options& options) {
+    policy_ = AccessPolicy(options, &policy_);
+  }
+  HostPolicy& hosts() { return hosts_; }
+
+  // `caller.address` is the result of HostPolicy::FindOrigin, and `gateway` is the address of the
+  // connection if that differs, or else empty. `login` may be null.
+  Decision Authorize(const rpc::IpcCall& call, const ns::Caller& caller, const rpc::Login* login,
+                     const std::string& gateway);
+
+ private:
+  HostPolicy hosts_;
+  AccessPolicy policy_;
+};
+
+}  // namespace jfs::master
+
+#endif  // SERVER_MASTER_AUTH_AUTHORIZER_H_

@@ -1,0 +1,113 @@
+#include "server/master/node_devices.h"
+
+#include <sys/epoll.h>
+
+#include <utility>
+#include <variant>
+
+#include "core/base/check.h"
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "server/master/config/storage_options.h"
+#include "spdlog/spdlog.h"
+
+namespace jfs::master {
+namespace {
+
+void LogMirrorSettings(const MirrorConfig& mirror) {
+  // A writer of a mirror that has nothing to write shows itself three times in this.
+  constexpr Duration kSafeSealAfter = 30 * kSecond;
+  if (mirror.on()) {
+    spdlog::info(Concat("Tablestore instance ", mirror.instance, " at ", mirror.endpoint, ": ",
+                        mirror.upload ? "the mirror is kept there" : "to be recovered from"));
+  }
+  if (mirror.recovery && mirror.seal_after < kSafeSealAfter) {
+    spdlog::warn(Concat("namespace.ots.seal-after-ms is ", mirror.seal_after / kMillisecond,
+                        ": a cluster that lives and has nothing to write could be cut off from its "
+                        "mirror by this recovery"));
+  }
+}
+
+}  // namespace
+
+// Calls `take` when the descriptor of a device's queue becomes readable.
+class NodeDevices::QueueReader : public net::Pollable {
+ public:
+  QueueReader(net::EventLoop* loop, int fd, std::function<void()> take)
+      : loop_(loop), fd_(fd), take_(std::move(take)) {}
+  ~QueueReader() override { loop_->Remove(fd_); }
+  absl::Status Watch() { return loop_->Add(fd_, EPOLLIN, this); }
+  void OnReady(uint32_t) override { take_(); }
+
+ private:
+  net::EventLoop* const loop_;
+  const int fd_;
+  const std::function<void()> take_;
+};
+
+NodeDevices::NodeDevices(net::EventLoop* loop) : loop_(loop) {}
+
+NodeDevices::~NodeDevices() { loop_->CancelFlush(this); }
+
+absl::StatusOr<std::unique_ptr<NodeDevices>> NodeDevices::Open(const Config& config,
+                                                               const storage::MetaDirectory& meta,
+                                                               net::EventLoop* loop,
+                                                               std::vector<node::Input>* inputs) {
+  std::unique_ptr<NodeDevices> self(new NodeDevices(loop));
+  JFS_ASSIGN_OR_RETURN(self->log_disk_, storage::LogDisk::Open({.directory = meta.log_path(),
+                                                                .writer = LogWriter(config)}));
+  spdlog::info(Concat("log in ", meta.log_path(), ": ", self->log_disk_->description()));
+
+  storage::StateDirectoryOptions options = StateOptions(config);
+  options.state.on_background_error = [errors = &self->state_errors_](absl::Status status) {
+    errors->Push(node::StoreFailed{std::move(status)});
+  };
+  JFS_ASSIGN_OR_RETURN(self->state_,
+                       storage::StateDirectory::Open(std::move(options), meta.state_path()));
+  self->failed_state_ = std::make_unique<storage::FailedStore>(self->state_->damage());
+  self->jobs_ =
+      std::make_unique<storage::JobRunner>(self->state_.get(), storage::JobRunner::Options());
+  JFS_ASSIGN_OR_RETURN(self->tablestore_, TablestoreCalls::Create(config.mirror));
+  LogMirrorSettings(config.mirror);
+  JFS_RETURN_IF_ERROR(self->WatchQueues(inputs));
+  return self;
+}
+
+absl::Status NodeDevices::WatchQueues(std::vector<node::Input>* inputs) {
+  const auto watch = [this](int fd, std::function<void()> take) {
+    return readers_.emplace_back(std::make_unique<QueueReader>(loop_, fd, std::move(take)))
+        ->Watch();
+  };
+  const auto forward = [&](auto* queue) {
+    return watch(queue->event_fd(), [queue, inputs] {
+      for (auto& result : queue->Take()) inputs->push_back(std::move(result));
+    });
+  };
+  JFS_RETURN_IF_ERROR(watch(log_disk_->event_fd(), [this, inputs] {
+    for (log::DiskCompletion& completion : log_disk_->Take()) {
+      inputs->push_back(node::DiskDone{std::move(completion)});
+    }
+  }));
+  JFS_RETURN_IF_ERROR(forward(jobs_.get()));
+  JFS_RETURN_IF_ERROR(forward(&state_errors_));
+  return forward(tablestore_.get());
+}
+
+kv::StateStore* NodeDevices::store() {
+  if (state_->store() == nullptr) return failed_state_.get();
+  return state_->store();
+}
+
+void NodeDevices::StartWrites(std::vector<log::DiskRequest> requests) {
+  CHECK(disk_requests_.empty()) << "a turn carries out one output";
+  for (const log::DiskRequest& request : requests) {
+    const auto* write = std::get_if<log::WriteFile>(&request.action);
+    if (write != nullptr) logged_bytes_ += write->data.size();
+  }
+  disk_requests_ = std::move(requests);
+  loop_->FlushThisTurn(this);
+}
+
+void NodeDevices::OnFlush() { log_disk_->Start(std::exchange(disk_requests_, {})); }
+
+}  // namespace jfs::master

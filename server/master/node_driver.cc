@@ -1,0 +1,288 @@
+#include "server/master/node_driver.h"
+
+#include "absl/strings/str_cat.h"
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/node/factory.h"
+#include "os/wall_clock.h"
+#include "server/master/config/storage_options.h"
+#include "server/master/log_events.h"
+#include "spdlog/spdlog.h"
+
+namespace jfs::master {
+namespace {
+
+// Many clients make about ten writes in this time.
+constexpr Duration kSpareAppendInterval = 10 * kMillisecond;
+// A master that is restarted gets the missing entries from the logs of the others. With 64 MiB in a
+// segment, this is enough for a minute of full load. Without those entries, it needs a copy of the
+// whole state.
+constexpr uint64_t kKeptSegments = 4;
+// Those entries may be spread over many more segments, above all after restarts. Then fewer stay.
+constexpr uint64_t kMaxSegments = 6;
+// While a copy of the state is on its way, the log has to be kept from its position on. If the log
+// exceeds this, the copy is useless when it arrives.
+constexpr uint64_t kSegmentsForSnapshots = 16;
+// With the backend ots, the next leader must serve five seconds after a crash. After a busy time it
+// needs two of them to open its state. This is no setting, because all masters need the same lease.
+constexpr mirror::FollowLimits kJournalLimits = {.lease = 2 * kSecond,
+                                                 .look_interval = 200 * kMillisecond};
+
+node::Config MakeNodeConfig(const Config& from, bool disk_is_copy, uint64_t block_bytes) {
+  node::Config config;
+  config.raft.self = from.self;
+  for (size_t i = 1; i <= from.masters.size(); ++i) {
+    config.raft.initial_members.push_back(NodeId(i));
+  }
+  config.raft.election_timeout = from.election_timeout;
+  config.raft.heartbeat_interval = from.heartbeat_interval;
+  config.raft.spare_append_interval = kSpareAppendInterval;
+  config.raft.trailing_bytes = kKeptSegments * from.log_segment_bytes;
+  config.raft.snapshot_pin_bytes = kSegmentsForSnapshots * from.log_segment_bytes;
+  // Zero means "none" in an incarnation.
+  config.log.identity = {from.self, Incarnation(TrueRandom() | 1)};
+  config.disk_is_copy = disk_is_copy;
+  config.log.segment_bytes = from.log_segment_bytes;
+  config.log.block_bytes = block_bytes;
+  config.flush_after_log_bytes = from.log_segment_bytes;
+  config.max_log_bytes = kMaxSegments * from.log_segment_bytes;
+  if (from.backend == Backend::kOts) config.journal = kJournalLimits;
+  config.namespaces.clear();
+  for (const NamespaceConfig& ns : from.namespaces) config.namespaces.push_back(ns.name);
+  config.limits.retry_cache_bytes = from.retry_cache_bytes;
+  config.limits.min_block_size = from.min_block_size;
+  config.limits.exact_rules = true;
+  config.file_leases.hard = from.lease_hard_limit;
+  config.mirror.upload = from.mirror.upload;
+  config.mirror.recovery = from.mirror.recovery;
+  config.mirror.wait = from.mirror.wait;
+  config.mirror.instance = from.mirror.instance;
+  config.mirror.endpoint = from.mirror.endpoint;
+  config.mirror.outbox_bytes = from.mirror.outbox_bytes;
+  config.mirror.upload_limits.backfill_rows_per_second = from.mirror.backfill_rows_per_second;
+  config.mirror.upload_limits.keep_runs = from.mirror.history;
+  config.mirror.load_limits.quiet_time = from.mirror.seal_after;
+  // Ten looks in the quiet time; four in it are the least that shows that it was quiet.
+  config.mirror.load_limits.look_interval = from.mirror.seal_after / 10;
+  // As a NameNode's: the superuser is who runs it.
+  config.self = {FindOwnUser(from.security), {from.superuser_group}, true, ""};
+  return config;
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<NodeDriver>> NodeDriver::Open(const Config* config,
+                                                             storage::MetaDirectory* meta,
+                                                             net::EventLoop* loop) {
+  std::unique_ptr<NodeDriver> self(new NodeDriver(config, meta, loop));
+  JFS_ASSIGN_OR_RETURN(self->devices_, NodeDevices::Open(*config, *meta, loop, &self->inputs_));
+  self->node_ = node::MakeNode(
+      MakeNodeConfig(*config, meta->copied(), self->devices_->log_disk().block_bytes()),
+      self->devices_->store(), net::EventLoop::Now(), TrueRandom());
+  if (config->audit.level != AuditConfig::Level::kOff) {
+    JFS_ASSIGN_OR_RETURN(self->audit_, AuditLog::Open(config->audit, self->node_.get(),
+                                                      config->namespaces.size() > 1));
+    self->calls_ = OpenCalls(&self->audit_->trail());
+    spdlog::info(Concat("the audit log is ", config->audit.path));
+  }
+  self->resolver_ = std::make_unique<net::Resolver>(loop);
+  if (config->masters.size() > 1) JFS_RETURN_IF_ERROR(self->ListenForPeers());
+  return self;
+}
+
+NodeDriver::~NodeDriver() {
+  loop_->Cancel(timer_);
+  loop_->Cancel(delay_timer_);
+}
+
+absl::Status NodeDriver::ListenForPeers() {
+  net::PeerTransport::Options options;
+  options.self = config_.self;
+  options.configuration_hash = config_.configuration_hash();
+  options.seed = TrueRandom();
+  options.hosts = config_.security.peer_hosts;
+  options.tls = config_.security.peer_tls;
+  options.tls_files = config_.security.peer_tls_files;
+  options.dial_from_own_address = !config_.security.peer_bind_host.empty();
+  for (size_t i = 0; i < config_.masters.size(); ++i) {
+    if (NodeId(i + 1) == config_.self) continue;
+    options.peers.push_back({NodeId(i + 1), config_.masters[i]});
+  }
+  Receiver* const receiver = this;
+  peers_ = std::make_unique<net::PeerTransport>(loop_, resolver_.get(), receiver, options);
+  return peers_->Listen({config_.security.peer_bind_host, config_.peer_port()});
+}
+
+// ---- Inputs ----
+
+void NodeDriver::OnPayload(const node::PeerHello& hello, SharedBytes payload) {
+  inputs_.push_back(node::PeerPayload{hello.from, std::move(payload), hello.feature_level});
+}
+
+void NodeDriver::Submit(ns::Command command, CallContext context, Done done) {
+  const Micros now = net::EventLoop::Now();
+  node::ClientCommand input = calls_.Add(now, std::move(command), context, std::move(done));
+  if (context.internal) return inputs_.push_back(std::move(input));
+  const Micros before = delay_.deadline();
+  delay_.Submit(now, std::move(input), &inputs_);
+  if (delay_.deadline() == before) return;
+  loop_->Cancel(delay_timer_);
+  if (delay_.deadline() == kNever) return;
+  delay_timer_ = loop_->At(delay_.deadline(), [this] { delay_.GiveUp(&inputs_); });
+}
+
+void NodeDriver::Submit(ns::ReadRequest read, ns::Position seen, CallContext context, Done done) {
+  inputs_.push_back(calls_.Add(std::move(read), seen, context, std::move(done)));
+}
+
+void NodeDriver::RenewLeases(std::vector<std::string> holders, Done done) {
+  inputs_.push_back(node::RenewLeases{calls_.Add(std::move(done)), std::move(holders)});
+}
+
+void NodeDriver::Drain() {
+  draining_ = true;
+  delay_.GiveUp(&inputs_);
+  inputs_.push_back(node::Drain{});
+}
+
+// ---- A step and its effects ----
+
+void NodeDriver::Step() {
+  if (!running()) return;
+  const Micros now = net::EventLoop::Now();
+  if (!std::exchange(started_, true)) return Perform(node_->Start(now));
+  if (inputs_.empty() && now < deadline_) return;
+  const std::vector<node::Input> inputs = std::exchange(inputs_, {});
+  Perform(node_->Step(now, os::WallNow(), inputs));
+  step_times_.Add(net::EventLoop::Now() - now);
+}
+
+void NodeDriver::Perform(node::Output output) {
+  const storage::JobRunner& jobs = devices_->jobs();
+  if (output.fatal.ok() && !jobs.failed().ok()) output.fatal = jobs.failed();
+  node::Perform(std::move(output), this);
+  if (running()) UpdateIdentity();
+}
+
+void NodeDriver::Report(const std::vector<Event>& events) { LogEvents(events); }
+
+void NodeDriver::Fail(absl::Status fatal) {
+  fatal_ = std::move(fatal);
+  loop_->Stop();
+}
+
+void NodeDriver::Send(node::SendPayload send) {
+  if (peers_ != nullptr) peers_->Send(send.to, send.lane, std::move(send.payload));
+}
+
+void NodeDriver::Answer(std::vector<node::ClientReply> replies) {
+  hooks_.before_replies();
+  calls_.Answer(net::EventLoop::Now(), std::move(replies),
+                [this] { return node_->LeaseValid(net::EventLoop::Now()); });
+  // A callback may have submitted again. The empty task starts the next loop iteration at once.
+  if (!inputs_.empty()) loop_->Post([] {});
+}
+
+void NodeDriver::EndDrained() {
+  if (!draining_) return;
+  spdlog::info("leadership is handed over, ending");
+  loop_->Stop();
+}
+
+void NodeDriver::WakeAt(Micros deadline) {
+  deadline_ = deadline;
+  loop_->Cancel(timer_);
+  timer_ = {};
+  if (deadline == kNever) return;
+  // The timer only causes a loop iteration, which ends with Step. One that is due already lets
+  // sockets be read first.
+  timer_ = loop_->At(deadline, [] {});
+}
+
+void NodeDriver::UpdateIdentity() {
+  // Neither changes once the cluster is formed. Without Raft, masters that begin together each try
+  // a cluster id of their own, and only that of a serving leader is certain.
+  if (identity_final_) return;
+  const node::NodeStatus status = node_->status();
+  if (status.phase == node::Phase::kRecovering || status.phase == node::Phase::kStopped) return;
+  const ClusterId cluster = status.raft.membership.cluster;
+  identity_final_ = config_.backend == Backend::kOts ? status.serving : cluster != ClusterId{};
+  if (cluster_ == cluster) return;
+  cluster_ = cluster;
+  AcceptPlace();
+  if (peers_ != nullptr) peers_->SetIdentity(status.incarnation, cluster);
+  hooks_.on_cluster(cluster);
+}
+
+void NodeDriver::AcceptPlace() {
+  if (!meta_->copied() || !node_->status().counts()) return;
+  const absl::Status accepted = meta_->AcceptPlace();
+  if (!accepted.ok()) spdlog::warn(MessageOf(accepted));
+}
+
+// ---- What the node knows ----
+
+ns::NamespaceId NodeDriver::NamespaceOf(uint32_t listener) const {
+  if (node_->state() == nullptr) return 0;
+  return node_->state()->FindNamespace(config_.namespaces[listener].name).value_or(0);
+}
+
+protocol::LocalState NodeDriver::Local(ns::NamespaceId ns) const {
+  const node::NodeStatus status = node_->status();
+  protocol::LocalState local;
+  using Role = protocol::LocalState::Role;
+  if (status.phase == node::Phase::kRecovering) {
+    local.role = Role::kStarting;
+  } else {
+    local.role = status.serving ? Role::kLeader : Role::kFollower;
+  }
+  local.observes = status.observes;
+  if (const std::optional<ns::Namespace::Totals> sums = TotalsOf(state(), ns)) {
+    local.used = sums->bytes;
+    local.capacity = sums->bytes;
+    local.safe_mode = InSafeMode(*state(), ns);
+    const ns::Namespace::FaultCounts faults = node_->state()->block_faults();
+    local.missing_blocks = faults.missing;
+    local.corrupt_blocks = faults.corrupt;
+    local.incomplete_blocks = faults.incomplete;
+  }
+  return local;
+}
+
+std::optional<ns::Reply> NodeDriver::Recovering() const {
+  const node::NodeStatus status = node_->status();
+  const ns::RecoveryRecord recovery = node_->mirror_status().recovery;
+  const bool to_begin = config_.mirror.recovery && recovery.state == ns::RecoveryState::kNone &&
+                        status.position.sequence() == 0;
+  if (status.raft.role != raft::Role::kLeader) return std::nullopt;
+  ns::Reply refusal;
+  refusal.position = status.position;
+  if (to_begin || recovery.state == ns::RecoveryState::kLoading) {
+    refusal.code = ns::Code::kRecoveryLoading;
+    refusal.arguments = {absl::StrCat(ns::RecoveryPercent(recovery))};
+    return refusal;
+  }
+  if (recovery.state == ns::RecoveryState::kFailed) {
+    refusal.code = ns::Code::kRecoveryFailed;
+    refusal.arguments = {recovery.failure};
+    return refusal;
+  }
+  return std::nullopt;
+}
+
+MirrorFacts NodeDriver::Mirror() const {
+  MirrorFacts facts;
+  facts.upload = config_.mirror.upload;
+  facts.recovery = config_.mirror.recovery;
+  facts.mirror = node_->mirror_status();
+  const node::NodeStatus status = node_->status();
+  facts.position = status.position;
+  const bool leads = status.raft.role == raft::Role::kLeader;
+  facts.leads = leads && node_->LeaseValid(net::EventLoop::Now());
+  facts.mirror.synced = facts.mirror.synced && facts.leads;
+  facts.tablestore = devices_->tablestore().stats();
+  return facts;
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,137 @@
+#ifndef SERVER_MASTER_NODE_DRIVER_H_
+#define SERVER_MASTER_NODE_DRIVER_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/node/node.h"
+#include "core/node/perform.h"
+#include "net/event_loop.h"
+#include "net/peer/peer_transport.h"
+#include "net/resolver.h"
+#include "server/master/audit/audit_log.h"
+#include "server/master/commit_delay.h"
+#include "server/master/config/config.h"
+#include "server/master/node_devices.h"
+#include "server/master/open_calls.h"
+#include "server/master/processor_watch.h"
+#include "server/master/rpc/node_client.h"
+#include "server/master/status/mirror_status.h"
+#include "server/master/status/step_times.h"
+#include "storage/meta_directory.h"
+
+namespace jfs::master {
+
+// Runs the pure node between real disks and peers. It collects the inputs of a loop iteration,
+// steps the node once with all of them, and performs the output. Lives on the loop's thread.
+class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver {
+ public:
+  struct Hooks {
+    // The node has stepped, and its replies are about to be answered.
+    std::function<void()> before_replies = [] {};
+    // The id of the cluster is known, or has changed. It is zero until the cluster is formed.
+    std::function<void(ClusterId)> on_cluster = [](ClusterId) {};
+  };
+
+  // Opens log, state, audit log and the port for peers. All pointers must outlive the driver.
+  static absl::StatusOr<std::unique_ptr<NodeDriver>> Open(const Config* config,
+                                                          storage::MetaDirectory* meta,
+                                                          net::EventLoop* loop);
+  ~NodeDriver() override;
+  void set_hooks(Hooks hooks) { hooks_ = std::move(hooks); }
+
+  // Call it at the end of every loop iteration. The first call starts the node. It stops the loop
+  // after a fatal error, and when a drain has ended.
+  void Step();
+  // Gives the node an input with its next step.
+  void Deliver(node::Input input) { inputs_.push_back(std::move(input)); }
+  // Hands leadership over.
+  void Drain();
+  // Call it once in CommitDelay::kPeriod.
+  void SampleCpu() { delay_.BeginPeriod(processors_.Look()); }
+  // If the meta directory is a copy and the master votes again, records that the master's promises
+  // are in this place from now on. Call it now and then.
+  void AcceptPlace();
+
+  // NodeClient
+  void Submit(ns::Command command, CallContext context, Done done) override;
+  void Submit(ns::ReadRequest read, ns::Position seen, CallContext context, Done done) override;
+  void RenewLeases(std::vector<std::string> holders, Done done) override;
+  void TransferLeadership(NodeId to) override { Deliver(node::TransferLeadership{to}); }
+  ns::NamespaceId NamespaceOf(uint32_t listener) const override;
+  protocol::LocalState Local(ns::NamespaceId ns) const override;
+  std::optional<ns::Reply> Recovering() const override;
+  bool serving() const override { return node_->serving(); }
+  node::NodeStatus status() const override { return node_->status(); }
+  const ns::Namespace* state() const override { return node_->state(); }
+  const kv::View& rows() const override { return node_->rows(); }
+
+  // Leaves `time_left` unset.
+  MirrorFacts Mirror() const;
+  const absl::Status& fatal() const { return fatal_; }
+  bool draining() const { return draining_; }
+  ClusterId cluster() const { return cluster_.value_or(ClusterId{}); }
+  NodeDevices& devices() { return *devices_; }
+  AuditLog* audit() { return audit_.get(); }                        // null if it is off
+  const net::PeerTransport* peers() const { return peers_.get(); }  // null with one master
+  const StepTimes& step_times() const { return step_times_; }
+  WriteTimes& write_times() { return calls_.write_times(); }
+
+ private:
+  NodeDriver(const Config* config, storage::MetaDirectory* meta, net::EventLoop* loop)
+      : config_(*config), meta_(meta), loop_(loop) {}
+  absl::Status ListenForPeers();
+  void OnPayload(const node::PeerHello& hello, SharedBytes payload) override;
+  void Perform(node::Output output);
+  void UpdateIdentity();
+
+  // What node::Perform calls.
+  friend void node::Perform<NodeDriver>(node::Output output, NodeDriver* driver);
+  static void Report(const std::vector<Event>& events);
+  void Fail(absl::Status fatal);
+  void Send(node::SendPayload send);
+  void StartWrites(std::vector<log::DiskRequest> requests) {
+    devices_->StartWrites(std::move(requests));
+  }
+  void StartJobs(std::vector<node::Job> jobs) { devices_->jobs().Start(std::move(jobs)); }
+  void Call(node::CallTablestore call) { devices_->tablestore().Start(std::move(call)); }
+  bool running() const { return fatal_.ok(); }
+  void Answer(std::vector<node::ClientReply> replies);
+  void EndDrained();
+  void WakeAt(Micros deadline);
+
+  const Config& config_;
+  storage::MetaDirectory* const meta_;
+  net::EventLoop* const loop_;
+  Hooks hooks_;
+  std::vector<node::Input> inputs_;  // for the next step
+  std::unique_ptr<NodeDevices> devices_;
+  std::unique_ptr<node::Node> node_;
+  std::unique_ptr<AuditLog> audit_;
+  std::unique_ptr<net::Resolver> resolver_;
+  std::unique_ptr<net::PeerTransport> peers_;
+  OpenCalls calls_;
+  ProcessorWatch processors_;
+  CommitDelay delay_;
+  net::EventLoop::TimerId delay_timer_;
+  Micros deadline_;  // of the next step without inputs
+  net::EventLoop::TimerId timer_;
+  std::optional<ClusterId> cluster_;  // unset while the node reads its log
+  bool identity_final_ = false;
+  bool started_ = false;
+  bool draining_ = false;
+  absl::Status fatal_;
+  StepTimes step_times_;
+};
+
+}  // namespace jfs::master
+
+#endif  // SERVER_MASTER_NODE_DRIVER_H_

@@ -1,0 +1,58 @@
+#include "server/master/open_calls.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "core/base/check.h"
+
+namespace jfs::master {
+namespace {
+
+std::string DescribeLogin(const rpc::Login* login) {
+  return login == nullptr ? std::string() : login->text();
+}
+
+}  // namespace
+
+node::CallHandle OpenCalls::Add(NodeClient::Done done) {
+  calls_.emplace(next_call_, std::move(done));
+  return node::CallHandle(next_call_++);
+}
+
+node::ClientCommand OpenCalls::Add(Micros now, ns::Command command, CallContext context,
+                                   NodeClient::Done done) {
+  node::ClientCommand input{Add(std::move(done)), std::move(command)};
+  if (!context.internal) {
+    if (audit_ != nullptr) audit_->OnCall(input, DescribeLogin(context.login));
+    write_times_.Begin(input.call, now);
+  }
+  return input;
+}
+
+node::ClientRead OpenCalls::Add(ns::ReadRequest request, ns::Position seen, CallContext context,
+                                NodeClient::Done done) {
+  node::ClientRead input{Add(std::move(done)), std::move(request), seen};
+  if (!context.internal && audit_ != nullptr) audit_->OnCall(input, DescribeLogin(context.login));
+  return input;
+}
+
+void OpenCalls::Answer(Micros now, std::vector<node::ClientReply> replies,
+                       const std::function<bool()>& lease_valid) {
+  std::optional<bool> valid;
+  for (node::ClientReply& reply : replies) {
+    write_times_.End(reply, now);
+    if (reply.by_lease) {
+      if (!valid.has_value()) valid = lease_valid();
+      if (!*valid) reply.outcome = node::ClientReply::Outcome::kNotReady;
+    }
+    if (audit_ != nullptr) audit_->OnReply(reply);
+    const auto it = calls_.find(reply.call.value);
+    CHECK(it != calls_.end()) << "call " << reply.call << " is not open";
+    NodeClient::Done done = std::move(it->second);
+    calls_.erase(it);
+    done(reply);
+  }
+}
+
+}  // namespace jfs::master

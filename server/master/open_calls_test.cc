@@ -1,0 +1,61 @@
+#include "server/master/open_calls.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+namespace jfs::master {
+namespace {
+
+using Outcome = node::ClientReply::Outcome;
+using testing::ElementsAre;
+
+TEST(OpenCalls, ReadsByAnExpiredLeaseAreNotReady) {
+  OpenCalls calls;
+  std::vector<Outcome> outcomes;
+  const auto note = [&](const node::ClientReply& reply) {
+    outcomes.push_back(reply.outcome);
+    calls.Add([](const node::ClientReply&) {});
+  };
+  int asked = 0;
+  calls.Answer(Micros(1),
+               {{.call = calls.Add(note), .by_lease = true},
+                {.call = calls.Add(note)},
+                {.call = calls.Add(note), .by_lease = true}},
+               [&] { return ++asked > 1; });
+  EXPECT_THAT(outcomes, ElementsAre(Outcome::kNotReady, Outcome::kReply, Outcome::kNotReady));
+  EXPECT_EQ(calls.size(), 3u) << "those of the callbacks";
+}
+
+class LoginRecorder : public AuditTrail::Host {
+ public:
+  std::optional<ns::FileStatus> FindFile(ns::NamespaceId, const std::string&) override {
+    return std::nullopt;
+  }
+  void Record(const AuditEvent& event) override { logins.push_back(event.login); }
+
+  std::vector<std::string> logins;
+};
+
+TEST(OpenCalls, InternalCallsAreNeitherAuditedNorTimed) {
+  LoginRecorder recorder;
+  AuditTrail trail(AuditConfig::Level::kAll, &recorder);
+  OpenCalls calls(&trail);
+  const auto run = [&](CallContext context) {
+    const node::ClientCommand input = calls.Add(Micros(1), {.operation = ns::Delete{"/f", false}},
+                                                context, [](const node::ClientReply&) {});
+    calls.Answer(Micros(2), {{.call = input.call, .reply = {.value = ns::Truth{true}}}}, nullptr);
+  };
+  run({.internal = true});
+  EXPECT_FALSE(calls.write_times().TakeP99().has_value());
+  const rpc::Login login({.method = rpc::Login::Method::kKerberos, .full_name = "alice@EMR"});
+  run({.login = &login});
+  EXPECT_TRUE(calls.write_times().TakeP99().has_value());
+  EXPECT_THAT(recorder.logins, ElementsAre(login.text()));
+}
+
+}  // namespace
+}  // namespace jfs::master

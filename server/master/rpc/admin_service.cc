@@ -1,0 +1,334 @@
+#include "server/master/rpc/admin_service.h"
+
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "absl/status/statusor.h"
+
+#include "core/base/concat.h"
+#include "core/blocks/block_token.h"
+#include "server/master/admin/garbage.h"
+#include "server/master/admin/mirrored_rows.h"
+#include "server/master/admin/volume_health.h"
+
+namespace jfs::master {
+namespace {
+
+using ClusterReportProto = ::jfs::jindo::ClusterReportResponseProto;
+
+void ReportServer(const blocks::DataServerInfo& server, bool alive, ClusterReportProto* out) {
+  auto* const to = out->add_dataservers();
+  to->set_id(server.id);
+  to->set_hostname(server.host_name);
+  to->set_address(server.address);
+  to->set_dataport(server.data_port);
+  to->set_httpport(server.http_port);
+  to->set_alive(alive);
+  to->set_reported(server.reported.value);
+  to->set_capacity(server.capacity);
+  to->set_used(server.used);
+  to->set_remaining(server.remaining);
+  to->set_openblocks(server.open_blocks);
+  to->set_writtenblocks(server.written_blocks);
+  to->set_ready(server.ready);
+  to->set_problem(server.problem);
+  to->set_lostandfound(server.lost_and_found);
+}
+
+void ReportVolume(const ns::VolumeInfo& volume, const VolumeHealth& health,
+                  ClusterReportProto* out) {
+  auto* const to = out->add_volumes();
+  to->set_number(volume.number);
+  to->set_uri(volume.uri);
+  to->set_id(volume.id);
+  to->set_role(static_cast<::jfs::jindo::StoreRoleProto>(health.role));
+  to->set_readable(health.readable);
+  to->set_writable(health.writable);
+  to->set_servers(health.servers);
+}
+
+// Makes the response of a call whose response message has no fields.
+protocol::Answer AnswerNothing(const protocol::ServiceFacts& /*facts*/,
+                               const protocol::Plan& /*plan*/, const ns::Reply& /*reply*/) {
+  return {.response = "", .error = {}};
+}
+
+protocol::Answer AnswerBlockFaults(const protocol::ServiceFacts& /*facts*/,
+                                   const protocol::Plan& plan, const ns::Reply& reply) {
+  const auto& page = std::get<ns::BlockFaults>(reply.value);
+  ::jfs::jindo::ListBlockFaultsResponseProto out;
+  for (const ns::BlockFaults::One& one : page.blocks) {
+    if (one.ns != plan.ns) continue;
+    ::jfs::jindo::BlockFaultProto* const to = out.add_faults();
+    to->set_path(one.path);
+    to->set_fileid(one.file_id);
+    to->set_block(one.block.id);
+    to->set_generationstamp(one.block.generation_stamp);
+    to->set_bytes(one.block.bytes);
+    to->set_fault(static_cast<::jfs::jindo::BlockFaultProto::Fault>(one.fault));
+  }
+  if (page.next != 0) out.set_next(page.next);
+  return {.response = out.SerializeAsString(), .error = {}};
+}
+
+// Returns the volume at `uri`, or null. Earlier builds made a volume for each spelling of a URI, so
+// the exact one comes first.
+const ns::VolumeInfo* FindVolumeAt(const std::vector<ns::VolumeInfo>& volumes,
+                                   std::string_view uri) {
+  const auto trim = [](std::string_view text) {
+    return text.substr(0, text.find_last_not_of('/') + 1);
+  };
+  const ns::VolumeInfo* found = nullptr;
+  for (const ns::VolumeInfo& volume : volumes) {
+    if (volume.uri == uri) return &volume;
+    if (trim(volume.uri) == trim(uri)) found = &volume;
+  }
+  return found;
+}
+
+// `state` may be null.
+std::vector<ns::VolumeInfo> VolumesOf(const ns::Namespace* state) {
+  return state == nullptr ? std::vector<ns::VolumeInfo>() : state->volumes();
+}
+
+// Returns the master at `address`, or NodeId{} for the best one if it is empty.
+absl::StatusOr<NodeId> FindSuccessor(const Config& config, const std::string& address) {
+  if (address.empty()) return NodeId{};
+  if (config.backend == Backend::kOts) {
+    return absl::InvalidArgumentError(
+        "with namespace.backend.type=ots, nobody can choose the next leader: leave out the "
+        "address");
+  }
+  for (size_t i = 1; i <= config.masters.size(); ++i) {
+    if (config.shown_address(NodeId(i)).ToString() == address) return NodeId(i);
+  }
+  return absl::InvalidArgumentError(
+      Concat("'", address, "' is not in namespace.backend.raft.initial-conf"));
+}
+
+}  // namespace
+
+AdminService::Handler AdminService::FindHandler(std::string_view method) {
+  static constexpr std::pair<std::string_view, Handler> kHandlers[] = {
+      {"metaStatus", &AdminService::MetaStatus},
+      {"clusterReport", &AdminService::ClusterReport},
+      {"countDeadObjects", &AdminService::CountDeadObjects},
+      {"stateHash", &AdminService::StateHash},
+      {"transferLeadership", &AdminService::TransferLeadership},
+      {"renameNamespace", &AdminService::RenameNamespace},
+      {"disableMirror", &AdminService::DisableMirror},
+      {"backfillMirror", &AdminService::BackfillMirror},
+      {"mirroredRows", &AdminService::MirroredRows},
+      {"holdObjects", &AdminService::HoldObjects},
+      {"claimStore", &AdminService::ClaimStore},
+      {"moveVolume", &AdminService::MoveVolume},
+      {"listBlockFaults", &AdminService::ListBlockFaults},
+      {"grantOldBlock", &AdminService::GrantOldBlock},
+  };
+  for (const auto& [name, handler] : kHandlers) {
+    if (name == method) return handler;
+  }
+  return nullptr;
+}
+
+void AdminService::Replicate(RpcCall& call, ns::Operation operation,
+                             decltype(protocol::Plan::answer) answer) {
+  ns::Command command = call.TakeCommand(node_->NamespaceOf(call.listener), std::move(operation));
+  node_->Submit(std::move(command), call.context(),
+                [this, answer,
+                 responder = std::move(call.responder)](const node::ClientReply& reply) mutable {
+                  protocol::Plan plan;
+                  plan.category = protocol::Category::kWrite;
+                  plan.answer = answer;
+                  if (responder.RefuseIfFailed(reply, plan.category)) return;
+                  responder.Respond(protocol::AnswerTo(*facts_, plan, reply.reply),
+                                    reply.reply.position);
+                });
+}
+
+bool AdminService::RequireState(RpcCall& call) const {
+  if (!call.RequireServing(*node_, protocol::Category::kRead)) return false;
+  if (node_->state() != nullptr) return true;
+  call.responder.Refuse(rpc::IoError("this master only follows the leader: ask that one"));
+  return false;
+}
+
+void AdminService::MetaStatus(RpcCall& call) {
+  ::jfs::jindo::MetaStatusResponseProto out;
+  describe_masters_(&out);
+  call.responder.Succeed(out.SerializeAsString());
+}
+
+void AdminService::ClusterReport(RpcCall& call) {
+  if (!call.RequireServing(*node_, protocol::Category::kRead)) return;
+  ClusterReportProto out;
+  out.set_version(facts_->software_version);
+  out.set_cluster(facts_->cluster_id);
+  const protocol::LocalState local = node_->Local(node_->NamespaceOf(call.listener));
+  out.set_safemode(local.safe_mode);
+  out.set_missingblocks(local.missing_blocks);
+  out.set_corruptblocks(local.corrupt_blocks);
+  out.set_incompleteblocks(local.incomplete_blocks);
+  if (const ns::Namespace* state = node_->state(); state != nullptr) {
+    for (const auto& info : state->namespaces()) out.add_namespaces(info.name);
+  }
+  const blocks::DataServerRegistry& servers = facts_->block_manager.servers();
+  for (const blocks::DataServerInfo& server : servers.live()) ReportServer(server, true, &out);
+  for (const blocks::DataServerInfo& server : servers.dead()) ReportServer(server, false, &out);
+  for (const ns::VolumeInfo& volume : VolumesOf(node_->state())) {
+    ReportVolume(volume, HealthOfVolume(servers, volume.number), &out);
+  }
+  call.responder.Succeed(out.SerializeAsString());
+}
+
+void AdminService::CountDeadObjects(RpcCall& call) {
+  ::jfs::jindo::CountDeadObjectsRequestProto in;
+  if (!call.Parse(&in) || !RequireState(call)) return;
+  ::jfs::jindo::CountDeadObjectsResponseProto out;
+  const absl::Status counted =
+      CountGarbage(*node_->state(), node_->rows(), facts_->block_manager, in.startafter(), &out);
+  if (!counted.ok()) return call.responder.Refuse(counted);
+  call.responder.Succeed(out.SerializeAsString());
+}
+
+void AdminService::StateHash(RpcCall& call) {
+  const node::NodeStatus status = node_->status();
+  const ns::Namespace::Totals sums =
+      TotalsOf(node_->state(), node_->NamespaceOf(call.listener)).value_or(ns::Namespace::Totals());
+  ::jfs::jindo::StateHashResponseProto out;
+  out.set_appliedindex(status.raft.applied.value);
+  out.set_appliedterm(status.applied_term.value);
+  out.set_statehash(status.state_hash);
+  out.set_position(status.position.packed);
+  out.set_directories(sums.directories);
+  out.set_files(sums.files);
+  out.set_bytes(sums.bytes);
+  call.responder.Succeed(out.SerializeAsString());
+}
+
+void AdminService::TransferLeadership(RpcCall& call) {
+  ::jfs::jindo::TransferLeadershipRequestProto in;
+  if (!call.Parse(&in)) return;
+  if (!node_->serving()) {
+    return call.responder.Refuse(rpc::IoError("this master does not lead: ask the leader"));
+  }
+  const absl::StatusOr<NodeId> successor = FindSuccessor(*config_, in.address());
+  if (!successor.ok()) return call.responder.Refuse(successor.status());
+  node_->TransferLeadership(*successor);
+  call.Audit(/*allowed=*/true);
+  call.responder.Succeed();
+}
+
+void AdminService::RenameNamespace(RpcCall& call) {
+  ::jfs::jindo::RenameNamespaceRequestProto in;
+  if (!call.Parse(&in)) return;
+  const auto answer = [](const protocol::ServiceFacts&, const protocol::Plan&,
+                         const ns::Reply& reply) {
+    ::jfs::jindo::RenameNamespaceResponseProto out;
+    out.set_changed(std::get<ns::Truth>(reply.value).value);
+    return protocol::Answer{.response = out.SerializeAsString(), .error = {}};
+  };
+  Replicate(call, ns::RenameNamespace{in.from(), in.to()}, answer);
+}
+
+void AdminService::DisableMirror(RpcCall& call) {
+  Replicate(call, ns::DisableMirror{}, AnswerNothing);
+}
+
+void AdminService::BackfillMirror(RpcCall& call) {
+  ::jfs::jindo::BackfillMirrorRequestProto in;
+  if (!call.Parse(&in)) return;
+  if (!config_->mirror.upload) {
+    return call.responder.Refuse(rpc::IoError(
+        "this master does not know where the mirror should be: set ...async.ots.enabled to true, "
+        "and namespace.ots.*, in the configuration of all masters, and restart them one by one"));
+  }
+  Replicate(
+      call,
+      ns::BeginBackfill{.outbox_bytes = config_->mirror.outbox_bytes, .replaces = in.replaces()},
+      AnswerNothing);
+}
+
+void AdminService::MirroredRows(RpcCall& call) {
+  ::jfs::jindo::MirroredRowsRequestProto in;
+  if (!call.Parse(&in) || !RequireState(call)) return;
+  const ns::Position position = node_->state()->position();
+  ::jfs::jindo::MirroredRowsResponseProto out;
+  out.set_position(position.packed);
+  const absl::Status read = ReadMirroredRows(node_->rows(), in.startafter(), in.limit(), &out);
+  if (!read.ok()) return call.responder.Refuse(read);
+  if (in.startafter().empty()) call.Audit(/*allowed=*/true);
+  call.responder.Succeed(out.SerializeAsString(), position);
+}
+
+void AdminService::HoldObjects(RpcCall& call) {
+  ::jfs::jindo::HoldObjectsRequestProto in;
+  if (!call.Parse(&in)) return;
+  Replicate(call, ns::HoldObjects{.id = in.id(), .since = in.since(), .millis = in.millis()},
+            AnswerNothing);
+}
+
+void AdminService::ClaimStore(RpcCall& call) {
+  if (!call.RequireServing(*node_, protocol::Category::kWrite)) return;
+  const absl::Status claimed = facts_->block_manager.ClaimVolumes();
+  if (!claimed.ok()) return call.responder.Refuse(claimed);
+  call.Audit(/*allowed=*/true);
+  call.responder.Succeed();
+}
+
+void AdminService::MoveVolume(RpcCall& call) {
+  ::jfs::jindo::MoveVolumeRequestProto in;
+  if (!call.Parse(&in) || !call.RequireServing(*node_, protocol::Category::kWrite)) return;
+  const auto refuse = [&](std::string why) { call.responder.Refuse(rpc::IoError(std::move(why))); };
+  const std::vector<ns::VolumeInfo> volumes = VolumesOf(node_->state());
+  const ns::VolumeInfo* const volume = FindVolumeAt(volumes, in.fromuri());
+  if (volume == nullptr) {
+    // The client may repeat a call whose answer was lost.
+    if (FindVolumeAt(volumes, in.touri()) != nullptr) return call.responder.Succeed();
+    return refuse(
+        Concat("No volume is at ", in.fromuri(), ". 'jindo jfs -report' lists the volumes."));
+  }
+  if (HealthOfVolume(facts_->block_manager.servers(), volume->number).servers > 0) {
+    return refuse(Concat("Data servers still use the volume at ", volume->uri,
+                         ", and could write objects that the copy lacks. Stop them, complete the "
+                         "copy, run this command again, and start them with the new URI."));
+  }
+  Replicate(call, ns::MoveVolume{.number = volume->number, .uri = in.touri()}, AnswerNothing);
+}
+
+void AdminService::ListBlockFaults(RpcCall& call) {
+  ::jfs::jindo::ListBlockFaultsRequestProto in;
+  if (!call.Parse(&in)) return;
+  if (in.after() == 0 && node_->serving()) call.Audit(/*allowed=*/true);
+  protocol::Plan plan;
+  plan.category = protocol::Category::kRead;
+  plan.action = protocol::Read{ns::ListBlockFaults{.after = in.after()}};
+  plan.answer = AnswerBlockFaults;
+  namenode_->Execute(call, std::move(plan));
+}
+
+void AdminService::GrantOldBlock(RpcCall& call) {
+  ::jfs::jindo::GrantOldBlockRequestProto in;
+  if (!call.Parse(&in) || !call.RequireServing(*node_, protocol::Category::kRead)) return;
+  const std::optional<blocks::BlockToken> old = blocks::DecodeBlockToken(in.location());
+  if (!old.has_value()) {
+    return call.responder.Refuse(
+        rpc::IllegalArgumentError("The location is no block token of this release."));
+  }
+  const ns::Block block{.id = in.block(),
+                        .bytes = old->bytes != 0 ? old->bytes : old->object.bytes,
+                        .object = old->object};
+  ::hadoop::common::TokenProto token;
+  token.set_identifier(blocks::EncodeBlockToken(
+      facts_->block_manager.MakeToken(old->ns, old->file_id, block, /*open=*/false)));
+  protocol::GrantAccess(*facts_, in.block(), /*writes=*/false, &token);
+  ::jfs::jindo::GrantOldBlockResponseProto out;
+  out.set_identifier(token.identifier());
+  out.set_password(token.password());
+  call.Audit(/*allowed=*/true);
+  call.responder.Succeed(out.SerializeAsString());
+}
+
+}  // namespace jfs::master

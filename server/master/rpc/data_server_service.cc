@@ -1,0 +1,121 @@
+#include "server/master/rpc/data_server_service.h"
+
+#include <utility>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
+
+#include "core/base/concat.h"
+#include "net/event_loop.h"
+#include "net/jindo/proto/jindo.pb.h"
+#include "net/jindo/translate.h"
+#include "os/wall_clock.h"
+#include "spdlog/spdlog.h"
+
+namespace jfs::master {
+namespace {
+
+void AddBlockKeys(const rpc::BlockKeys& keys, Micros now,
+                  ::jfs::jindo::ReportDataServerResponseProto* out) {
+  for (const rpc::BlockKey& key : keys.all()) {
+    if (key.until <= now) continue;
+    auto* const told = out->add_blockkeys();
+    told->set_id(key.id);
+    told->set_secret(key.secret);
+    told->set_millisleft((key.until - now) / kMillisecond);
+  }
+}
+
+}  // namespace
+
+rpc::IpcError DataServerService::ErrorOf(const absl::Status& status) const {
+  if (!absl::IsFailedPrecondition(status)) return rpc::IllegalArgumentError(MessageOf(status));
+  // A master that starts or lags may not know its cluster yet, and the server would stop for good.
+  if (!node_->serving()) return protocol::StandbyError(protocol::Category::kWrite);
+  return rpc::IoError(MessageOf(status));
+}
+
+void DataServerService::Handle(RpcCall& call) {
+  if (call.ipc.method == "reportDataServer") return Heartbeat(call);
+  absl::StatusOr<blocks::MasterRequest> decoded =
+      net::jindo::MasterRequestOf(call.ipc.method, call.ipc.request);
+  if (!decoded.ok()) return call.responder.Refuse(ErrorOf(decoded.status()));
+  absl::StatusOr<blocks::BlockManager::Plan> plan = facts_->block_manager.PlanCall(*decoded);
+  if (!plan.ok()) return call.responder.Refuse(ErrorOf(plan.status()));
+  auto* const operation = std::get_if<ns::Operation>(&*plan);
+  const protocol::Category category =
+      operation != nullptr ? protocol::Category::kWrite : protocol::Category::kRead;
+  NodeClient::Done done = [this, category, responder = std::move(call.responder),
+                           request = *std::move(decoded)](const node::ClientReply& reply) mutable {
+    if (responder.RefuseIfFailed(reply, category)) return;
+    if (reply.reply.code != ns::Code::kOk) {
+      return responder.Refuse(protocol::ErrorOf(*facts_, reply.reply), reply.reply.position);
+    }
+    ::jfs::jindo::DataServerMessageProto out;
+    out.set_encoded(blocks::EncodeMasterResponse(
+        facts_->block_manager.Respond(request, reply.reply, net::EventLoop::Now())));
+    responder.Succeed(out.SerializeAsString(), reply.reply.position);
+  };
+  const ns::NamespaceId ns = node_->NamespaceOf(call.listener);
+  if (operation != nullptr) {
+    node_->Submit(call.TakeCommand(ns, std::move(*operation)), call.context(), std::move(done));
+  } else {
+    node_->Submit({ns, std::move(call.caller), std::get<ns::Query>(*std::move(plan))}, {},
+                  call.context(), std::move(done));
+  }
+}
+
+void DataServerService::Heartbeat(RpcCall& call) {
+  ::jfs::jindo::ReportDataServerRequestProto in;
+  if (!call.Parse(&in)) return;
+  absl::StatusOr<blocks::DataServerInfo> server = net::jindo::DataServerOf(in);
+  if (!server.ok()) return call.responder.Refuse(ErrorOf(server.status()));
+  const Micros now = net::EventLoop::Now();
+  blocks::BlockManager& manager = facts_->block_manager;
+  const bool was_alive = manager.servers().FindLive(in.id()) != nullptr;
+  if (in.leaving()) {
+    manager.servers().Leave(in.id());
+    if (was_alive) spdlog::info(Concat("data server ", in.id(), " ends"));
+  } else {
+    if (server->address.empty()) server->address = call.caller.address;
+    server->reported = os::WallNow();
+    const absl::Status noted = manager.OnHeartbeat(*std::move(server), now);
+    if (!noted.ok()) return call.responder.Refuse(ErrorOf(noted));
+    if (!was_alive) {
+      spdlog::info(Concat("data server ", in.id(), " on ", in.hostname(), " is here"));
+    }
+  }
+  ::jfs::jindo::ReportDataServerResponseProto out;
+  if (facts_->security.has_value()) AddBlockKeys(facts_->security->block_keys, now, &out);
+  call.responder.Succeed(out.SerializeAsString());
+}
+
+void DataServerService::Tick() {
+  const Micros now = net::EventLoop::Now();
+  if (facts_->security.has_value()) facts_->security->block_keys.Advance(now, os::WallNow());
+  for (const blocks::DataServerInfo& silent : facts_->block_manager.servers().Expire(now)) {
+    spdlog::warn(
+        Concat("data server ", silent.id, " on ", silent.host_name, " does not report any more"));
+  }
+}
+
+void DataServerService::UpdateVolumes() {
+  blocks::BlockManager& manager = facts_->block_manager;
+  const ns::Namespace* const state = node_->state();
+  if (state == nullptr || state->volume_count() == manager.volume_count()) return;
+  manager.SetVolumes(state->volumes());
+  if (state->volume_count() == 0) return;
+  facts_->cluster_id = blocks::ClusterName(manager.cluster());
+  // A master that has just started must not tell writers that there are no data servers.
+  if (!manager.servers().exist()) manager.servers().Expect(net::EventLoop::Now());
+}
+
+void DataServerService::SetCluster(ClusterId cluster) {
+  // The first volume gives the cluster an id that a restore keeps.
+  if (facts_->block_manager.volume_count() == 0) {
+    facts_->cluster_id = blocks::ClusterName(cluster.value);
+  }
+  facts_->block_pool_id = absl::StrCat("BP-", absl::Hex(cluster.value, absl::kZeroPad16));
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,60 @@
+#include "server/master/rpc/group_waiter.h"
+
+#include <string>
+#include <utility>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+#include "server/master/rpc/testing/rpc_testing.h"
+
+namespace jfs::master {
+namespace {
+
+using rpc::kClientProtocol;
+using testing::ElementsAre;
+
+using GroupWaiterTest = RpcTest;
+
+TEST_F(GroupWaiterTest, CallsWaitForTheGroupsOfTheirCaller) {
+  auto client = Client("slow");
+  client->Submit(kClientProtocol, "mkdirs", Mkdirs());
+  ASSERT_TRUE(Until(client.get(), [&] { return resolver_.waiting.size() == 1; }));
+  EXPECT_TRUE(node_.commands.empty());
+  resolver_.slow_known = true;
+  resolver_.waiting[0]();
+  ASSERT_EQ(node_.commands.size(), 1u);
+  EXPECT_THAT(node_.commands[0].command.caller.groups, ElementsAre("slow-group"));
+  node_.Reply({.call = node_.commands[0].call, .reply = Done(1)});
+}
+
+TEST_F(GroupWaiterTest, CallsThatWaitForGroupsAreBounded) {
+  auto client = Client("slow");
+  // A request that has not been parsed yet can have any size.
+  auto large = Mkdirs();
+  large.set_src('/' + std::string(7 << 20, 'x'));
+  for (int i = 0; i < 10; ++i) client->Submit(kClientProtocol, "mkdirs", large);
+  ASSERT_TRUE(Until(client.get(), [&] {
+    const auto stats = services_.router.counts().find("(unknown)");
+    return stats != services_.router.counts().end() && stats->second.errors > 0;
+  }));
+  EXPECT_LE(resolver_.waiting.size(), GroupWaiter::kMaxBytes / (7 << 20));
+  // The clients try again, and there is room for them when the groups are known.
+  resolver_.slow_known = true;
+  for (const auto& done : std::exchange(resolver_.waiting, {})) done();
+  EXPECT_TRUE(Until(client.get(), [&] { return node_.commands.size() == 10; }));
+}
+
+TEST_F(GroupWaiterTest, GroupsThatDoNotBecomeKnownAreAskedForAgain) {
+  auto client = Client("slow");
+  client->Submit(kClientProtocol, "mkdirs", Mkdirs());
+  ASSERT_TRUE(Until(client.get(), [&] { return resolver_.waiting.size() == 1; }));
+  for (const auto& done : std::exchange(resolver_.waiting, {})) done();
+  ASSERT_TRUE(Until(client.get(), [&] { return resolver_.waiting.size() == 1; }))
+      << "it came again";
+  EXPECT_TRUE(results_.empty());
+  EXPECT_EQ(services_.router.counts().find("(unknown)")->second.errors, 1u);
+}
+
+}  // namespace
+}  // namespace jfs::master

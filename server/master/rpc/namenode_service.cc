@@ -1,0 +1,271 @@
+#include "server/master/rpc/namenode_service.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <variant>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+
+#include "core/base/check.h"
+#include "core/base/concat.h"
+#include "core/base/overload.h"
+#include "net/security/cipher.h"
+
+namespace jfs::master {
+namespace {
+
+// Returns the name under which a call is counted. Unknown names are not kept.
+std::string_view StatsName(std::string_view method, const protocol::Plan& plan) {
+  using Header = ::hadoop::common::RpcResponseHeaderProto;
+  const auto* refusal = std::get_if<protocol::Refusal>(&plan.action);
+  const bool unknown =
+      refusal != nullptr && (refusal->error.detail == Header::ERROR_NO_SUCH_METHOD ||
+                             refusal->error.detail == Header::ERROR_NO_SUCH_PROTOCOL ||
+                             refusal->error.detail == Header::ERROR_RPC_VERSION_MISMATCH);
+  return unknown ? kUnknownMethod : method;
+}
+
+// Returns whether the plan may rest on facts that only a serving master is sure to have: the block
+// pool and the data servers. The node cannot catch that: it never sees a refusal, and may have
+// begun to serve by the time it gets a command.
+bool RestsOnFacts(const protocol::Plan& plan) {
+  if (plan.category == protocol::Category::kUnchecked) return false;
+  const auto* mutation = std::get_if<protocol::Mutation>(&plan.action);
+  if (mutation == nullptr) return std::holds_alternative<protocol::Refusal>(plan.action);
+  const ns::Operation& operation = mutation->operation;
+  return std::holds_alternative<ns::Append>(operation) ||
+         std::holds_alternative<ns::AddBlock>(operation) ||
+         std::holds_alternative<ns::AbandonBlock>(operation) ||
+         std::holds_alternative<ns::UpdateBlockForPipeline>(operation) ||
+         std::holds_alternative<ns::UpdatePipeline>(operation);
+}
+
+// Adds to a command about a token what only the service knows. Returns the refusal if the caller
+// may not make it.
+std::optional<rpc::IpcError> CompleteTokenCommand(const rpc::Login* login,
+                                                  ns::Operation* operation) {
+  auto* const issue = std::get_if<ns::IssueToken>(operation);
+  if (issue == nullptr && !std::holds_alternative<ns::RenewToken>(*operation)) return std::nullopt;
+  // Otherwise a stolen token would never end.
+  if (login == nullptr || login->facts().method != rpc::Login::Method::kKerberos) {
+    return rpc::IoError(Concat("Delegation Token can be ", issue ? "issued" : "renewed",
+                               " only with kerberos or web authentication"));
+  }
+  if (issue == nullptr) return std::nullopt;
+  constexpr size_t kPasswordBytes = 20;  // as Hadoop's
+  issue->owner = login->facts().full_name;
+  issue->real_user = login->facts().proxy_full_name;
+  issue->password = security::MakeRandomBytes(kPasswordBytes);
+  return std::nullopt;
+}
+
+// Adds the user to the name of a lease holder. That name is all that a writer shows, and others who
+// learn it must not get a block token by it.
+void BindLeasesToUser(const std::string& user, protocol::Plan* plan) {
+  // No user has a slash in its name.
+  const auto bind = [&](std::string* holder) { absl::StrAppend(holder, "/", user); };
+  if (auto* const renewal = std::get_if<protocol::RenewLease>(&plan->action)) {
+    for (std::string& holder : renewal->holders) bind(&holder);
+  } else if (auto* const mutation = std::get_if<protocol::Mutation>(&plan->action)) {
+    std::visit(
+        [&](auto& operation) {
+          if constexpr (requires { operation.client_name; }) bind(&operation.client_name);
+        },
+        mutation->operation);
+  }
+}
+
+}  // namespace
+
+void NameNodeService::Handle(RpcCall& call) {
+  ++facts_->rotation;
+  protocol::Plan plan = protocol::Translate(*facts_, call.ipc.protocol, call.ipc.protocol_version,
+                                            call.ipc.method, call.ipc.request);
+  call.responder.CountAs(StatsName(call.ipc.method, plan));
+  auto* const mutation = std::get_if<protocol::Mutation>(&plan.action);
+  ns::Operation* const operation = mutation != nullptr ? &mutation->operation : nullptr;
+  if (operation != nullptr && facts_->security.has_value()) {
+    if (auto refusal = CompleteTokenCommand(call.login.get(), operation)) {
+      call.Audit(/*allowed=*/false, operation);
+      return call.responder.Refuse(*std::move(refusal));
+    }
+  }
+  if (!plan.superuser_operation.empty()) {
+    if (!call.caller.superuser) {
+      call.Audit(/*allowed=*/false, operation);
+      return call.responder.Refuse(rpc::SuperuserError(call.caller.user, plan.superuser_operation));
+    }
+    if (operation == nullptr && !std::holds_alternative<protocol::Refusal>(plan.action) &&
+        (plan.category == protocol::Category::kUnchecked || node_->serving())) {
+      call.Audit(/*allowed=*/true);
+    }
+  }
+  Execute(call, std::move(plan));
+}
+
+void NameNodeService::Execute(RpcCall& call, protocol::Plan plan) {
+  if (RestsOnFacts(plan) && !call.RequireServing(*node_, plan.category)) return;
+  if (plan.ns == 0) plan.ns = node_->NamespaceOf(call.listener);
+  if (plan.needs_caller) {
+    plan.user = call.caller.user;
+    plan.superuser = call.caller.superuser;
+  }
+  if (call.login != nullptr && call.login->proved()) BindLeasesToUser(call.caller.user, &plan);
+  // Some calls that would change something only read here. They are for the leader, too.
+  const ns::Position seen = plan.category == protocol::Category::kRead
+                                ? observer_clients_.FindSeen(call.ipc)
+                                : ns::Position{};
+  Responder& responder = call.responder;
+  // This moves the plan, so take from its action first.
+  const auto later = [&] { return AnswerLater(std::move(responder), std::move(plan)); };
+  const auto read = [&](ns::Query query, ns::Position at_least) {
+    ns::ReadRequest request{plan.ns, std::move(call.caller), std::move(query)};
+    node_->Submit(std::move(request), at_least, call.context(), later());
+  };
+  std::visit(Overload{
+                 [&](const protocol::Refusal& refusal) { responder.Refuse(refusal.error); },
+                 [&](protocol::Mutation& mutation) {
+                   ns::Command command = call.TakeCommand(plan.ns, std::move(mutation.operation));
+                   node_->Submit(std::move(command), call.context(), later());
+                 },
+                 [&](protocol::Read& wanted) {
+                   if (plan.answer_locally != nullptr && !node_->serving()) {
+                     return AnswerLocally(call, plan);
+                   }
+                   read(std::move(wanted.query), seen);
+                 },
+                 [&](const protocol::Reads&) { ReadAll(call, std::move(plan), seen); },
+                 // Any read works here. It makes the leader confirm that it still leads.
+                 [&](const protocol::Confirm&) { read(ns::GetFileInfo{.path = "/"}, {}); },
+                 [&](const protocol::Local&) {
+                   if (plan.category == protocol::Category::kUnchecked || node_->serving()) {
+                     return AnswerLocally(call, plan);
+                   }
+                   // Any read works here. It waits until this master has what the client has seen.
+                   if (seen != ns::Position{}) return read(ns::GetFileInfo{.path = "/"}, seen);
+                   responder.Refuse(NotServingError(*node_, plan.category));
+                 },
+                 [&](protocol::RenewLease& renewal) {
+                   // Client names are globally unique, so the namespace does not matter.
+                   std::vector<std::string> holders = std::move(renewal.holders);
+                   node_->RenewLeases(std::move(holders), later());
+                 },
+                 [&](const protocol::GroupsOf& wanted) { AnswerGroups(call, wanted.user); },
+                 [&](const protocol::RefreshGroups&) {
+                   groups_->resolver().Refresh();
+                   responder.Respond(protocol::GroupsRefreshedAnswer());
+                 },
+                 [&](const protocol::RefreshPolicy&) {
+                   const absl::Status reloaded = reload_policy_();
+                   if (!reloaded.ok()) return responder.Refuse(reloaded);
+                   responder.Succeed();
+                 },
+                 [&](const protocol::SuspectBlocks& reported) { Suspect(call, reported); },
+             },
+             plan.action);
+}
+
+NodeClient::Done NameNodeService::AnswerLater(Responder responder, protocol::Plan&& plan) {
+  return [this, responder = std::move(responder),
+          plan = std::move(plan)](const node::ClientReply& reply) mutable {
+    OnReply(responder, plan, CheckLocations(reply));
+  };
+}
+
+const node::ClientReply& NameNodeService::CheckLocations(const node::ClientReply& reply) const {
+  if (!reply.by_follower || KnowsLocations(facts_->block_manager.servers(), reply.reply)) {
+    return reply;
+  }
+  static const node::ClientReply refusal{
+      .outcome = node::ClientReply::Outcome::kNotLeader,
+      .reply = {.arguments = {"This master does not hear the data servers that have the file."}}};
+  return refusal;
+}
+
+void NameNodeService::OnReply(Responder& responder, protocol::Plan& plan,
+                              const node::ClientReply& reply) {
+  if (responder.RefuseIfFailed(reply, plan.category)) return;
+  if (plan.next_page != nullptr && reply.reply.code == ns::Code::kOk) {
+    CHECK(!plan.superuser_operation.empty()) << "the next page is read as a superuser";
+    if (std::optional<ns::Query> query = plan.next_page(plan, reply.reply)) {
+      ns::ReadRequest next{plan.ns, {.superuser = true}, *std::move(query)};
+      return node_->Submit(std::move(next), {}, {},
+                           AnswerLater(std::move(responder), std::move(plan)));
+    }
+  }
+  if (const auto* file = std::get_if<ns::BlockLocations>(&reply.reply.value); file != nullptr) {
+    recent_blocks_.Note(*file);
+  }
+  responder.Respond(std::holds_alternative<protocol::Local>(plan.action)
+                        ? protocol::AnswerLocally(*facts_, plan, node_->Local(plan.ns))
+                        : protocol::AnswerTo(*facts_, plan, reply.reply),
+                    reply.reply.position);
+}
+
+void NameNodeService::ReadAll(RpcCall& call, protocol::Plan plan, ns::Position seen) {
+  struct Batch {
+    Responder responder;
+    protocol::Plan plan;
+    std::vector<node::ClientReply> replies;
+    size_t missing;
+
+    void Answer(const protocol::ServiceFacts& facts) {
+      if (responder.RefuseIfAnyNeedsRetry(replies, plan.category)) return;
+      std::vector<ns::Reply> results;
+      ns::Position last;
+      for (node::ClientReply& reply : replies) {
+        CHECK(reply.outcome == node::ClientReply::Outcome::kReply)
+            << "a read is answered, or is to be asked again";
+        last = std::max(last, reply.reply.position);
+        results.push_back(std::move(reply.reply));
+      }
+      responder.Respond(protocol::AnswerToAll(facts, plan, results), last);
+    }
+  };
+  std::vector<ns::Query> queries = std::move(std::get<protocol::Reads>(plan.action).queries);
+  const auto batch = std::make_shared<Batch>(Batch{std::move(call.responder), std::move(plan),
+                                                   std::vector<node::ClientReply>(queries.size()),
+                                                   queries.size()});
+  if (queries.empty()) return batch->Answer(*facts_);
+  for (size_t i = 0; i < queries.size(); ++i) {
+    node_->Submit({batch->plan.ns, call.caller, std::move(queries[i])}, seen, call.context(),
+                  [this, batch, i](const node::ClientReply& reply) {
+                    batch->replies[i] = CheckLocations(reply);
+                    if (--batch->missing == 0) batch->Answer(*facts_);
+                  });
+  }
+}
+
+void NameNodeService::AnswerLocally(RpcCall& call, const protocol::Plan& plan) {
+  using Role = protocol::LocalState::Role;
+  protocol::LocalState state = node_->Local(plan.ns);
+  // A follower says so even if it is behind at present, because a stock client that finds no
+  // observer does not look again for ten minutes.
+  if (plan.looks_for_observer && state.role == Role::kFollower && state.observes &&
+      observer_clients_.Add(call.ipc)) {
+    state.role = Role::kObserver;
+  }
+  call.responder.Respond(protocol::AnswerLocally(*facts_, plan, state));
+}
+
+void NameNodeService::AnswerGroups(RpcCall& call, const std::string& user) {
+  auto answer = [responder = std::move(call.responder), user](const CallerGroups* known) mutable {
+    if (known == nullptr) return responder.Refuse(GroupsUnknownError(user));
+    responder.Respond(protocol::GroupsAnswer(known->groups));
+  };
+  if (const CallerGroups* known = groups_->resolver().Find(user)) return answer(known);
+  groups_->Wait(user, call.caller.address, user.size(), std::move(answer));
+}
+
+void NameNodeService::Suspect(RpcCall& call, const protocol::SuspectBlocks& reported) {
+  if (!call.RequireServing(*node_, protocol::Category::kWrite)) return;
+  for (const auto& [told, block] : reported.suspects) {
+    const ns::InodeId file = told != 0 ? told : recent_blocks_.FileOf(block);
+    if (file != 0) facts_->block_manager.Suspect(file, block);
+  }
+  call.responder.Succeed();
+}
+
+}  // namespace jfs::master

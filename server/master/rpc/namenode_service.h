@@ -1,0 +1,54 @@
+#ifndef SERVER_MASTER_RPC_NAMENODE_SERVICE_H_
+#define SERVER_MASTER_RPC_NAMENODE_SERVICE_H_
+
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+
+#include "server/master/protocol/translate.h"
+#include "server/master/rpc/group_waiter.h"
+#include "server/master/rpc/node_client.h"
+#include "server/master/rpc/observer_clients.h"
+#include "server/master/rpc/recent_blocks.h"
+#include "server/master/rpc/rpc_call.h"
+
+namespace jfs::master {
+
+// Serves Hadoop's protocols. protocol::Translate makes a plan of each call, and this class carries
+// it out. Lives on the loop's thread.
+class NameNodeService {
+ public:
+  // All pointers must outlive the service. `reload_policy` reads the proxy users and service ACLs
+  // again, and the caller is shown its error.
+  NameNodeService(NodeClient* node, protocol::ServiceFacts* facts, GroupWaiter* groups,
+                  std::function<absl::Status()> reload_policy)
+      : node_(node), facts_(facts), groups_(groups), reload_policy_(std::move(reload_policy)) {}
+
+  void Handle(RpcCall& call);
+  // REQUIRES: the call is counted, and the caller may do what is planned.
+  void Execute(RpcCall& call, protocol::Plan plan);
+
+ private:
+  // Returns a callback that answers the call from the node's reply.
+  NodeClient::Done AnswerLater(Responder responder, protocol::Plan&& plan);
+  void OnReply(Responder& responder, protocol::Plan& plan, const node::ClientReply& reply);
+  void ReadAll(RpcCall& call, protocol::Plan plan, ns::Position seen);
+  void AnswerLocally(RpcCall& call, const protocol::Plan& plan);
+  void AnswerGroups(RpcCall& call, const std::string& user);
+  void Suspect(RpcCall& call, const protocol::SuspectBlocks& reported);
+  // Returns `reply`, or a refusal if this follower cannot locate the blocks in it.
+  const node::ClientReply& CheckLocations(const node::ClientReply& reply) const;
+
+  NodeClient* const node_;
+  protocol::ServiceFacts* const facts_;
+  GroupWaiter* const groups_;
+  const std::function<absl::Status()> reload_policy_;
+  ObserverClients observer_clients_;
+  RecentBlocks recent_blocks_;
+};
+
+}  // namespace jfs::master
+
+#endif  // SERVER_MASTER_RPC_NAMENODE_SERVICE_H_

@@ -1,0 +1,98 @@
+#include "server/master/rpc/rpc_router.h"
+
+#include <utility>
+
+#include "core/base/check.h"
+#include "core/base/concat.h"
+#include "net/jindo/translate.h"
+#include "server/master/auth/data_server_calls.h"
+
+namespace jfs::master {
+namespace {
+
+// Refuses the call if it returns false.
+bool RequireSuperuser(RpcCall& call) {
+  // A backup has the passwords of all tokens, and a data server gets the keys of block tokens.
+  const bool by_token =
+      call.login != nullptr && call.login->facts().method == rpc::Login::Method::kToken;
+  if (call.caller.superuser && !by_token) return true;
+  call.Audit(/*allowed=*/false);
+  call.responder.Refuse(
+      call.caller.superuser
+          ? rpc::IoError(Concat(call.ipc.method, " needs a ticket. A token is not enough."))
+          : rpc::SuperuserError(call.caller.user, call.ipc.method));
+  return false;
+}
+
+}  // namespace
+
+void RpcRouter::OnCall(const rpc::IncomingCall& in) {
+  // A client that has shown its own ticket is no gateway.
+  if (in.login != nullptr && in.login->facts().method == rpc::Login::Method::kKerberos &&
+      !in.login->facts().at_gateway) {
+    in.call.relayed_for.reset();
+  }
+  std::string origin = authorizer_->hosts().FindOrigin(in.address, in.call.relayed_for);
+  std::string gateway = origin == in.address ? "" : in.address;
+  RpcCall call{.ipc = std::move(in.call),
+               .listener = in.listener,
+               .caller = {.user = in.user, .address = std::move(origin)},
+               .login = in.login,
+               .audit = audit_,
+               .responder = Responder(server_, in.handle, &counts_)};
+  if (const CallerGroups* groups = groups_->resolver().Find(in.user); groups != nullptr) {
+    return Route(call, *groups, gateway);
+  }
+  // A failed lookup counts here, and the metric is to show zero until then.
+  counts_.try_emplace(std::string(kUnknownMethod));
+  const size_t bytes =
+      call.ipc.request.size() + call.ipc.method.size() + call.ipc.protocol.size() + in.user.size();
+  const std::string address = call.caller.address;  // a copy, because the call moves
+  groups_->Wait(in.user, address, bytes,
+                [this, call = std::move(call),
+                 gateway = std::move(gateway)](const CallerGroups* groups) mutable {
+                  if (groups != nullptr) return Route(call, *groups, gateway);
+                  call.responder.Refuse(GroupsUnknownError(call.caller.user));
+                });
+}
+
+void RpcRouter::Route(RpcCall& call, const CallerGroups& groups, const std::string& gateway) {
+  call.caller.groups = groups.groups;
+  call.caller.superuser = groups.superuser;
+  Authorizer::Decision decision =
+      authorizer_->Authorize(call.ipc, call.caller, call.login.get(), gateway);
+  if (decision.refusal.has_value()) {
+    if (decision.denied) call.Audit(/*allowed=*/false);
+    return call.responder.Refuse(*std::move(decision.refusal));
+  }
+  call.caller.superuser = decision.superuser;
+  call.responder.set_hint(std::move(decision.hint));
+  if (call.ipc.protocol == rpc::kJindoProtocol) {
+    RouteJindo(call);
+  } else {
+    services_.namenode->Handle(call);
+  }
+  CHECK(!call.responder.open()) << "nobody answers " << call.ipc.method;
+}
+
+void RpcRouter::RouteJindo(RpcCall& call) {
+  const std::string& method = call.ipc.method;
+  if (call.ipc.protocol_version != net::jindo::kProtocolVersion) {
+    call.responder.CountAs(kUnknownMethod);
+    return call.responder.Refuse(rpc::ProtocolVersionError(
+        rpc::kJindoProtocol, call.ipc.protocol_version, net::jindo::kProtocolVersion));
+  }
+  const auto pass_to = [&](auto* service, bool superusers_only) {
+    call.responder.CountAs(method);
+    if (!superusers_only || RequireSuperuser(call)) service->Handle(call);
+  };
+  if (method == "importBatch") return pass_to(services_.imports, false);
+  if (IsDataServerCall(method)) return pass_to(services_.data_servers, true);
+  if (BackupService::Serves(method)) return pass_to(services_.backups, true);
+  if (AdminService::Serves(method))
+    return pass_to(services_.admin, !AdminService::IsPublic(method));
+  call.responder.CountAs(kUnknownMethod);
+  call.responder.Refuse(rpc::NoSuchMethodError(rpc::kJindoProtocol, method));
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,55 @@
+#ifndef SERVER_MASTER_RPC_RPC_ROUTER_H_
+#define SERVER_MASTER_RPC_RPC_ROUTER_H_
+
+#include <string>
+
+#include "net/hdfs/rpc/ipc_server.h"
+#include "server/master/audit/audit_trail.h"
+#include "server/master/auth/authorizer.h"
+#include "server/master/rpc/admin_service.h"
+#include "server/master/rpc/backup_service.h"
+#include "server/master/rpc/data_server_service.h"
+#include "server/master/rpc/group_waiter.h"
+#include "server/master/rpc/import_queue.h"
+#include "server/master/rpc/namenode_service.h"
+#include "server/master/rpc/rpc_call.h"
+
+namespace jfs::master {
+
+// Takes every call from the client ports. It finds the groups of the caller, has the call
+// authorized, and passes it to the service for its protocol and method. Lives on the loop's thread.
+class RpcRouter : public rpc::CallHandler {
+ public:
+  struct Services {
+    NameNodeService* namenode;
+    AdminService* admin;
+    BackupService* backups;
+    DataServerService* data_servers;
+    ImportQueue* imports;
+  };
+
+  // All pointers must outlive the router. `audit` is null if the audit log is off.
+  RpcRouter(Services services, GroupWaiter* groups, Authorizer* authorizer, AuditTrail* audit)
+      : services_(services), groups_(groups), authorizer_(authorizer), audit_(audit) {}
+  // Call this before the first call arrives.
+  void set_server(rpc::IpcPorts* server) { server_ = server; }
+
+  void OnCall(const rpc::IncomingCall& in) override;
+
+  const MethodCounts& counts() const { return counts_; }
+
+ private:
+  void Route(RpcCall& call, const CallerGroups& groups, const std::string& gateway);
+  void RouteJindo(RpcCall& call);
+
+  const Services services_;
+  GroupWaiter* const groups_;
+  Authorizer* const authorizer_;
+  AuditTrail* const audit_;
+  rpc::IpcPorts* server_ = nullptr;
+  MethodCounts counts_;
+};
+
+}  // namespace jfs::master
+
+#endif  // SERVER_MASTER_RPC_RPC_ROUTER_H_
