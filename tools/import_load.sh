@@ -38,12 +38,39 @@ numbers_of() {
     tail -n 1
 }
 
+# Condenses Bazel's progress messages to one line every 20 s, and passes all other output on. It keeps
+# its own time, because Bazel is silent during a long compilation.
+report_progress() {
+  local began=$SECONDS shown=$SECONDS state='analyzing targets' line='' part
+  while true; do
+    if IFS= read -r -t 1 part; then
+      line+=$part
+      if [[ $line =~ ^\[([0-9,]+)\ /\ ([0-9,]+)\] ]]; then
+        state="${BASH_REMATCH[1]} of ${BASH_REMATCH[2]} actions done"
+      elif [[ ! $line =~ ^(Loading:|Analyzing:|\ +currently\ loading:|$) ]]; then
+        printf '%s\n' "$line"
+      fi
+      line=''
+    elif (($? > 128)); then
+      line+=$part # A timeout can split a line.
+    else
+      printf %s "$line$part"
+      return
+    fi
+    if ((SECONDS - shown >= 20)); then
+      shown=$SECONDS
+      printf '   build: %s, %d min %02d s\n' "$state" $(((shown - began) / 60)) $(((shown - began) % 60))
+    fi
+  done
+}
+
 # build_programs DIRECTORY: builds the programs as they are shipped, and copies them to DIRECTORY.
 build_programs() {
   local bazel=${BAZEL:-bazel}
   # shellcheck disable=SC2086  # BAZEL may hold flags
-  $bazel build --config=release --noshow_progress ${BUILD_FLAGS:-} //server/master:namespaced //server/data:storaged \
-    //cli:jindo //ots_mock/server:ots_mock
+  $bazel build --config=release --curses=no --color=no ${BUILD_FLAGS:-} //server/master:namespaced //server/data:storaged \
+    //cli:jindo //ots_mock/server:ots_mock 2>&1 | report_progress >&2
+  ((PIPESTATUS[0] == 0)) || return
   mkdir -p "$1"
   local bin
   # shellcheck disable=SC2086

@@ -15,34 +15,34 @@ patience=900
 
 usage() {
   cat <<'TEXT'
-usage: tools/quickstart.sh [DIR] [--backend ots] [--keep] [--quick] [--no-hadoop] [--bin DIR]
+usage: tools/quickstart.sh [--full] [DIR] [--backend ots] [--keep] [--quick] [--no-hadoop] [--bin DIR]
 
-Shows on this machine what the masters survive:
-  1. installs what is missing, and builds
-  2. starts a Tablestore (ots_mock) and three masters that keep a mirror in it
-  3. imports the names of a tree, and counts them with `jindo`, `hadoop fs` and Debian's `hdfs`
-  4. kills the leader with SIGKILL during a second import, and checks every operation that was acknowledged
-  5. kills all masters and data servers, deletes their disks, and recovers everything: names from the mirror,
-     contents from the block store
-  6. does the same in the middle of an import, and checks what was acknowledged up to the recovered position
+Installs what is missing, builds, and demonstrates failover and disaster recovery on this machine:
+  1. starts three masters, a data server, and a Tablestore mock (ots_mock) for the mirror
+  2. writes and reads files with the stock Hadoop client
+  3. kills the leader under load, prints the failover time, and verifies every acknowledged operation
+  4. kills all servers and deletes their disks
+  5. recovers the metadata from the mirror and the data from the block store, and compares both
 
-The first step that does not hold ends it with exit status 1. The first run takes 15 to 40 minutes, most of them for
-the build; later runs take about 5.
+The first build takes 10 to 35 minutes, and the demonstration less than two. The first failed check ends it with exit
+status 1.
 
-  DIR          the tree to import (default: /usr). Its names, sizes, owners and times are copied first, without
-               contents, because a tree in use may change meanwhile
-  --backend ots  the log of the masters is in Tablestore (namespace.backend.type=ots), so steps 5 and 6 need no recovery,
-               and nothing at all is lost
+  --full       also import a real tree and compare its counts with `find` and Debian's `hdfs`, restart all masters, and
+               lose them a second time in the middle of an import. Takes about 5 minutes
+  DIR          the tree to import (default: /usr); implies --full. Only its metadata is used
+  --backend ots  keep the log of the masters in Tablestore (namespace.backend.type=ots), so that step 5 needs no
+               recovery mode
   --keep       leave the cluster running, and say how to use it
-  --quick      take the packages and the last build as they are; the tree is /usr/share unless DIR is given
-  --no-hadoop  without Hadoop's own command line, for which Java and the jars of Hadoop 3.5.0 are fetched
+  --quick      take the packages and the last build as they are; the default of DIR becomes /usr/share
+  --no-hadoop  use `jindo fs` instead of `hadoop fs`, which needs Java and the jars of Hadoop 3.5.0
   --bin DIR    take namespaced, storaged, jindo and ots_mock from DIR instead of building
 TEXT
 }
 
-tree='' keep=false quick=false hadoop=true bin='' backend=raft
+tree='' full=false keep=false quick=false hadoop=true bin='' backend=raft
 while (($# > 0)); do
   case "$1" in
+    --full) full=true ;;
     --keep) keep=true ;;
     --quick) quick=true ;;
     --no-hadoop) hadoop=false ;;
@@ -54,7 +54,7 @@ while (($# > 0)); do
       ;;
     -h | --help) usage; exit 0 ;;
     -*) usage >&2; echo "quickstart: unknown option '$1'" >&2; exit 1 ;;
-    *) tree=$1 ;;
+    *) tree=$1 full=true ;;
   esac
   shift
 done
@@ -112,23 +112,64 @@ all_are_equal() {
   jindo jfs -stateHash --wait "$patience" || fail "the masters are not equal"
 }
 
-# Reads the files with contents through the stock client.
+client() { if $hadoop; then hadoop fs "$@"; else jindo fs "$@"; fi; }
 contents_are_right() {
-  local name
-  for name in program text; do
-    hadoop fs -cat "/contents/$name" | cmp - "$work/$name" || fail "/contents/$name is not what was written"
-  done
-  holds "hadoop fs -cat gives back every byte of $(stat -c %s "$work/program") and $(stat -c %s "$work/text")"
+  client -cat /contents/program /contents/text | cmp - <(cat "$work/program" "$work/text") ||
+    fail "the files in /contents are not what was written"
+  holds "-cat returns all $(cat "$work/program" "$work/text" | wc -c) bytes that were written"
 }
+
+# The line of hadoop fs -count, as users know it; jindo prints the same.
+count_line() {
+  local by_jindo by_hadoop
+  by_jindo=$(jindo fs -count "$1") || fail "jindo fs -count does not work"
+  if $hadoop; then
+    by_hadoop=$(hadoop fs -count "$1")
+    [[ $by_hadoop == "$by_jindo" ]] || fail "hadoop fs -count says '$by_hadoop', jindo fs -count '$by_jindo'"
+  fi
+  echo "$by_jindo"
+}
+
+# Prints the directories, files and bytes of the local tree, without the names that HDFS cannot hold.
+count_with_find() {
+  find "$tree" -name '*:*' -prune -o -type d -printf 'd\n' -o -type f -printf 'f %s\n' |
+    awk '$1 == "d" { d++ } $1 == "f" { f++; b += $2 } END { printf "%.0f %.0f %.0f\n", d, f, b }'
+}
+
+leader_port() {
+  local address
+  address=$(jindo jfs -metaStatus | sed -n 's/^LEADER \([^ ]*\).*/\1/p' | head -n 1) || true
+  if [[ $backend == ots ]]; then
+    echo "${address##*:}"
+    return
+  fi
+  grep -lx "namespace.backend.raft.hostname=$address" "$work"/conf/master-*.cfg | head -n 1 |
+    xargs sed -n 's/^namespace.rpc.port=//p'
+}
+
+# start_import NAME OPTION...: imports the tree to /NAME in the background.
+start_import() {
+  "$work/bin/jindo" fs -import --names-only "$tree" "jfs://test/$1" --log "$work/$1.ack" "${@:2}" > "$work/$1.out" 2>&1 &
+  import_pid=$!
+}
+finish_import() {
+  local pid=$import_pid
+  import_pid=
+  wait "$pid"
+}
+# The acknowledgement logs of the imports that must have survived.
+logs=()
+nothing_is_lost() { jindo fs -verify "${logs[@]}" || fail "see above"; }
 
 [[ -d $tree ]] || fail "$tree is not a directory"
 
-begin "Set-up: packages of Debian 12"
+begin "Set-up"
 if $quick || [[ -n $bin ]]; then
-  echo "   left out"
+  echo "   takes the packages as they are"
 else
-  if $hadoop; then tools/setup.sh --clients --shell; else tools/setup.sh --clients; fi
+  if $full; then tools/setup.sh --clients; else tools/setup.sh; fi
 fi
+if $hadoop; then tests/hadoop/setup.sh || fail "cannot get Java and Hadoop's jars; --no-hadoop does without"; fi
 
 begin "Build"
 mkdir -p "$work/bin"
@@ -140,7 +181,8 @@ elif $quick; then
 else
   build_programs "$work/bin"
 fi
-holds "namespaced, storaged, jindo and ots_mock are in $work/bin"
+echo "   namespaced, storaged, jindo and ots_mock are in $work/bin"
+built=$SECONDS
 
 if [[ $backend == ots ]]; then
   begin "Tablestore (ots_mock), three masters with their log in it, and a data server, in $work"
@@ -153,132 +195,110 @@ JINDO_MASTERS=$(cluster masters)
 export JINDO_MASTERS
 all_take_part
 
-if $hadoop; then
-  begin "The stock Hadoop client"
-  hadoop_client "$work/hadoop" "$JINDO_MASTERS" || fail "Hadoop's jars are not to be had; --no-hadoop does without"
-  hadoop fs -ls jfs://test/ || fail "hadoop fs does not find jfs://test/"
-  holds "hadoop fs works on jfs://test/"
+begin "Write and read with $($hadoop && echo 'the stock Hadoop client' || echo 'jindo fs')"
+if $hadoop; then hadoop_client "$work/hadoop" "$JINDO_MASTERS"; fi
+# An executable of some megabytes, and a text that grows.
+cp "$work/bin/jindo" "$work/program"
+echo "the first line" > "$work/text"
+client -mkdir /contents || fail "-mkdir does not work"
+client -put "$work/program" "$work/text" /contents || fail "-put does not work"
+echo "another line" | tee -a "$work/text" | client -appendToFile - /contents/text || fail "-appendToFile does not work"
+contents_are_right
 
-  begin "Files with contents"
-  # An executable of some megabytes, and a text that grows.
-  cp "$work/bin/jindo" "$work/program"
-  echo "the first line" > "$work/text"
-  hadoop fs -mkdir /contents || fail "-mkdir does not work"
-  hadoop fs -put "$work/program" "$work/text" /contents || fail "-put does not work"
-  echo "another line" | tee -a "$work/text" | hadoop fs -appendToFile - /contents/text || fail "-appendToFile does not work"
-  contents_are_right
-fi
+if $full; then
+  begin "Copy of the names in $tree, which may change while it is imported"
+  original=$tree
+  tree=$work/tree
+  tools/still_tree.py "$original" "$tree" || fail "it cannot be copied"
 
-# The line of hadoop fs -count, as users know it; jindo prints the same.
-count_line() {
-  local by_jindo by_hadoop
-  by_jindo=$(jindo fs -count "$1")
-  if $hadoop; then
-    by_hadoop=$(hadoop fs -count "$1")
-    [[ $by_hadoop == "$by_jindo" ]] || fail "hadoop fs -count says '$by_hadoop', jindo fs -count '$by_jindo'"
+  begin "Import of $original"
+  jindo fs -import --names-only "$tree" jfs://test/first --log "$work/first.ack" --skipped "$work/first.skipped" ||
+    fail "the import did not go through"
+
+  begin "Count, compared with find"
+  counted=$(count_line jfs://test/first)
+  echo "$counted"
+  read -r directories files bytes _ <<< "$counted"
+  if grep -qE '^(name that is not UTF-8|directory too deep)' "$work/first.skipped"; then
+    echo "   left out: find cannot tell which of these names HDFS cannot hold"
+  else
+    found=$(count_with_find)
+    [[ "$directories $files $bytes" == "$found" ]] || fail "find counts these directories, files and bytes: $found"
+    holds "find counts the same"
   fi
-  echo "$by_jindo"
-}
 
-begin "Copy of the names in $tree, which may change while it is imported"
-original=$tree
-tree=$work/tree
-tools/still_tree.py "$original" "$tree" || fail "it cannot be copied"
-
-begin "Import of $original"
-jindo fs -import --names-only "$tree" jfs://test/first --log "$work/first.ack" --skipped "$work/first.skipped" ||
-  fail "the import did not go through"
-
-begin "Count, compared with find"
-counted=$(count_line jfs://test/first)
-echo "$counted"
-read -r directories files bytes _ <<< "$counted"
-if grep -qE '^(name that is not UTF-8|directory too deep)' "$work/first.skipped"; then
-  echo "   left out: find cannot tell which of these names HDFS cannot hold"
-else
-  read -r found_directories found_files found_bytes < <(
-    find "$tree" -name '*:*' -prune -o -type d -printf 'd\n' -o -type f -printf 'f %s\n' |
-      awk '$1 == "d" { d++ } $1 == "f" { f++; b += $2 } END { printf "%.0f %.0f %.0f\n", d, f, b }'
-  )
-  [[ "$directories $files $bytes" == "$found_directories $found_files $found_bytes" ]] ||
-    fail "find counts $found_directories directories, $found_files files, $found_bytes bytes"
-  holds "find counts the same"
-fi
-
-begin "Debian's own HDFS client lists the tree"
-leader_port() {
-  local address
-  address=$(jindo jfs -metaStatus | sed -n 's/^LEADER \([^ ]*\).*/\1/p' | head -n 1) || true
-  if [[ $backend == ots ]]; then
-    echo "${address##*:}"
-    return
+  begin "Debian's own HDFS client lists the tree"
+  if command -v hdfs > /dev/null; then
+    HADOOP_NAMENODE=127.0.0.1:$(leader_port)
+    export HADOOP_NAMENODE
+    hdfs ls -l /first > "$work/hdfs.ls"
+    head -n 10 "$work/hdfs.ls"
+    echo "   … $(wc -l < "$work/hdfs.ls") lines"
+    listed=$(hdfs ls -a /first | grep -vcx '\.\.\?')
+    ours=$(jindo fs -ls -C jfs://test/first | wc -l)
+    [[ $listed == "$ours" ]] || fail "hdfs ls prints $listed entries, jindo fs -ls $ours"
+    hdfs du -s /first
+    du_bytes=$(hdfs du -s /first | awk '{ print $1 }')
+    [[ $du_bytes == "$bytes" ]] || fail "hdfs du -s says $du_bytes bytes, jindo fs -count $bytes"
+    holds "$listed entries in both listings, $bytes bytes in both"
+  else
+    echo "   left out: hdfs is not installed (tools/setup.sh --clients does that)"
   fi
-  grep -lx "namespace.backend.raft.hostname=$address" "$work"/conf/master-*.cfg | head -n 1 |
-    xargs sed -n 's/^namespace.rpc.port=//p'
-}
-if command -v hdfs > /dev/null; then
-  HADOOP_NAMENODE=127.0.0.1:$(leader_port)
-  export HADOOP_NAMENODE
-  hdfs ls -l /first > "$work/hdfs.ls"
-  head -n 10 "$work/hdfs.ls"
-  echo "   … $(wc -l < "$work/hdfs.ls") lines"
-  listed=$(hdfs ls -a /first | grep -vcx '\.\.\?')
-  ours=$(jindo fs -ls -C jfs://test/first | wc -l)
-  [[ $listed == "$ours" ]] || fail "hdfs ls prints $listed entries, jindo fs -ls $ours"
-  hdfs du -s /first
-  du_bytes=$(hdfs du -s /first | awk '{ print $1 }')
-  [[ $du_bytes == "$bytes" ]] || fail "hdfs du -s says $du_bytes bytes, jindo fs -count $bytes"
-  holds "$listed entries in both listings, $bytes bytes in both"
+
+  begin "An import by a stranger is refused as a whole"
+  mkdir -p "$work/strange/inside"
+  echo something > "$work/strange/inside/file"
+  if jindo fs -import --names-only "$work/strange" jfs://test/refused --user stranger --quiet --log "$work/refused.ack"; then
+    fail "it went through"
+  fi
+  refused=$(grep -c '^R ' "$work/refused.ack" || true)
+  ((refused > 0)) || fail "nothing in it was refused"
+  holds "$refused operations refused"
+  logs=("$work/first.ack" "$work/refused.ack")
+  pace=()
 else
-  echo "   left out: hdfs is not installed (tools/setup.sh --clients does that)"
+  tree=$work/tree
+  mkdir -p "$tree"/directory-{1..10}
+  printf '%s\0' "$tree"/directory-{1..10}/file-{1..1000} | xargs -0 touch
+  read -r directories files bytes < <(count_with_find)
+  # In batches, so small an import would be over before the kill.
+  pace=(--batch 1 --in-flight 1)
 fi
 
-begin "An import by a stranger is refused as a whole"
-mkdir -p "$work/strange/inside"
-echo something > "$work/strange/inside/file"
-if jindo fs -import --names-only "$work/strange" jfs://test/refused --user stranger --quiet --log "$work/refused.ack"; then
-  fail "it went through"
-fi
-refused=$(grep -c '^R ' "$work/refused.ack" || true)
-((refused > 0)) || fail "nothing in it was refused"
-holds "$refused operations refused"
-
-begin "SIGKILL to the leader during a second import"
-expected=$(acknowledged "$work/first.ack")
-"$work/bin/jindo" fs -import --names-only "$tree" jfs://test/second --log "$work/second.ack" > "$work/second.out" 2>&1 &
-import_pid=$!
-wait_for_acknowledged "$work/second.ack" $((expected / 4)) "$import_pid" ||
-  fail "the import ended before a quarter was acknowledged: $(cat "$work/second.out")"
+begin "SIGKILL to the leader during an import of $files files"
+start_import second "${pace[@]}"
+wait_for_acknowledged "$work/second.ack" $(((directories + files) / 10)) "$import_pid" ||
+  fail "the import ended before a tenth was acknowledged: $(cat "$work/second.out")"
 killed=$(cluster kill-leader)
 echo "   $killed, after $(acknowledged "$work/second.ack") acknowledged operations"
-status=0
-wait "$import_pid" || status=$?
-import_pid=
+finish_import || fail "the import did not go through: $(cat "$work/second.out")"
 cat "$work/second.out"
-((status == 0)) || fail "the import did not go through"
 next=$(next_acknowledgement "$work/second.ack" "${killed##* }")
 [[ -n $next ]] || fail "nothing was acknowledged after the kill: the import was over; take a larger tree"
-holds "time from the kill to the next acknowledged write: $next ms"
+holds "failover: $next ms from the kill to the next acknowledged write"
 
-begin "The checker: all that was acknowledged is there, and nothing that was refused"
-jindo fs -verify "$work/first.ack" "$work/second.ack" "$work/refused.ack" || fail "see above"
+begin "Every acknowledged operation took effect"
+logs+=("$work/second.ack")
+nothing_is_lost
 second=$(jindo fs -count jfs://test/second)
 read -r d f b _ <<< "$second"
-[[ "$d $f $b" == "$directories $files $bytes" ]] || fail "the second import counts $d directories, $f files, $b bytes"
-holds "both imports count the same"
+[[ "$d $f $b" == "$directories $files $bytes" ]] || fail "the import counts $d directories, $f files, $b bytes"
+holds "nothing is lost, and the import has $d directories and $f files like its source"
 
 begin "The killed master comes back"
 cluster start
 all_are_equal
 
-begin "Restart of all masters"
-cluster restart
-all_take_part
-all_are_equal
-[[ $(jindo fs -count jfs://test/first) == "$counted" && $(jindo fs -count jfs://test/second) == "$second" ]] ||
-  fail "the counts are not what they were"
-jindo fs -verify "$work/first.ack" "$work/second.ack" "$work/refused.ack" || fail "see above"
-holds "the masters have what they had"
+if $full; then
+  begin "Restart of all masters"
+  cluster restart
+  all_take_part
+  all_are_equal
+  [[ $(jindo fs -count jfs://test/first) == "$counted" && $(jindo fs -count jfs://test/second) == "$second" ]] ||
+    fail "the counts are not what they were"
+  nothing_is_lost
+  holds "the masters have what they had"
+fi
 
 begin "The mirror has everything"
 wait_for_synced "$patience" || fail "it does not catch up"
@@ -287,7 +307,7 @@ whole=$(count_line jfs://test/)
 echo "$whole"
 jindo fs -ls jfs://test/ | tee "$work/root.ls"
 # Names, kinds, owners, sizes and times of everything.
-jindo fs -ls -R jfs://test/first > "$work/first.ls"
+jindo fs -ls -R jfs://test/ > "$work/all.ls"
 jindo jfs -metaVerify --conf "$work/conf/master-1.cfg" || fail "mirror and state differ"
 holds "_synced=1, and mirror and state have the same rows"
 
@@ -305,10 +325,7 @@ else
   begin_recovery
   wait_for_recovered "$patience" || fail "the recovery does not finish"
   all_take_part -explain
-  refused_for_recovery "$work/refused.out" jindo fs -mkdir jfs://test/new || fail "a change was not refused with error 25021"
-  if $hadoop; then
-    refused_for_recovery "$work/refused.out" hadoop fs -mkdir jfs://test/new || fail "hadoop fs was not refused with error 25021"
-  fi
+  refused_for_recovery "$work/refused.out" client -mkdir jfs://test/new || fail "a change was not refused with error 25021"
   holds "state=FINISH at position $(recovered_position), read-only"
 fi
 
@@ -316,12 +333,9 @@ begin "What came back is what was there"
 recovered=$(count_line jfs://test/)
 echo "$recovered"
 [[ $recovered == "$whole" ]] || fail "before it was '$whole'"
-jindo fs -ls jfs://test/ | diff "$work/root.ls" - || fail "the listing of jfs://test/ is not what it was"
-jindo fs -ls -R jfs://test/first | cmp "$work/first.ls" - || fail "the listing of jfs://test/first is not what it was"
-if $hadoop; then
-  hadoop fs -ls jfs://test/ | diff "$work/root.ls" - || fail "hadoop fs -ls does not list what was there"
-fi
-jindo fs -verify "$work/first.ack" "$work/second.ack" "$work/refused.ack" || fail "see above"
+jindo fs -ls -R jfs://test/ | cmp "$work/all.ls" - || fail "the recursive listing is not what it was"
+client -ls jfs://test/ | diff "$work/root.ls" - || fail "-ls does not list what was there"
+nothing_is_lost
 holds "the same count and the same listings as before"
 
 if [[ $backend == ots ]]; then
@@ -331,11 +345,8 @@ else
   end_recovery
 fi
 wait_for_synced "$patience" || fail "the mirror is not kept"
-jindo fs -mkdir jfs://test/after || fail "a change is not taken"
-if $hadoop; then
-  contents_are_right
-  hadoop fs -mkdir jfs://test/after/hadoop || fail "hadoop fs cannot make a directory"
-fi
+contents_are_right
+client -mkdir jfs://test/after || fail "a change is not taken"
 wait_for_synced "$patience" || fail "the change is not mirrored"
 position=$(field_of "$(leader_line)" position)
 jindo jfs -metaVerify --conf "$work/conf/master-1.cfg" || fail "mirror and state differ"
@@ -344,62 +355,58 @@ if [[ $backend != ots ]]; then
 fi
 holds "changes are taken and mirrored, at position $position"
 
-begin "All again in the middle of an import: SIGKILL to all masters"
-# With the log in Tablestore, each answer waits for it.
-delay=$([[ $backend == ots ]] && echo 10 || echo 300)
-curl -fsS "$(cluster control)/faults" --data "delay:ms=$delay" > /dev/null || fail "ots_mock does not take a delay"
-before=$(count_line jfs://test/first)
-"$work/bin/jindo" fs -import --names-only "$tree" jfs://test/third --log "$work/third.ack" --timeout 4 > "$work/third.out" 2>&1 &
-import_pid=$!
-wait_for_acknowledged "$work/third.ack" $((expected / 2)) "$import_pid" ||
-  fail "the import ended before a half was acknowledged: $(cat "$work/third.out")"
-lose_everything
-status=0
-wait "$import_pid" || status=$?
-import_pid=
-((status != 0)) || fail "the import went through without masters"
-if [[ $backend == ots ]]; then
-  cluster start
-  jindo fs -verify "$work/third.ack" || fail "see above"
-  found="everything acknowledged is there"
-else
-  begin_recovery
-  wait_for_recovered "$patience" || fail "the recovery does not finish"
-  position=$(recovered_position)
-  jindo fs -verify "$work/third.ack" --recovered "$position" || fail "see above"
-  found="everything acknowledged up to $position is there, and nothing behind it"
-fi
-jindo fs -verify "$work/first.ack" "$work/second.ack" "$work/refused.ack" || fail "see above"
-[[ $(count_line jfs://test/first) == "$before" ]] || fail "jfs://test/first counted '$before'"
-holds "$found"
+if $full; then
+  begin "All again in the middle of an import: SIGKILL to all masters"
+  # With the log in Tablestore, each answer waits for it.
+  delay=$([[ $backend == ots ]] && echo 10 || echo 300)
+  curl -fsS "$(cluster control)/faults" --data "delay:ms=$delay" > /dev/null || fail "ots_mock does not take a delay"
+  before=$(count_line jfs://test/first)
+  start_import third --timeout 4
+  wait_for_acknowledged "$work/third.ack" $(((directories + files) / 2)) "$import_pid" ||
+    fail "the import ended before a half was acknowledged: $(cat "$work/third.out")"
+  lose_everything
+  if finish_import; then fail "the import went through without masters"; fi
+  if [[ $backend == ots ]]; then
+    cluster start
+    jindo fs -verify "$work/third.ack" || fail "see above"
+    found="everything acknowledged is there"
+  else
+    begin_recovery
+    wait_for_recovered "$patience" || fail "the recovery does not finish"
+    position=$(recovered_position)
+    jindo fs -verify "$work/third.ack" --recovered "$position" || fail "see above"
+    found="everything acknowledged up to $position is there, and nothing behind it"
+  fi
+  nothing_is_lost
+  [[ $(count_line jfs://test/first) == "$before" ]] || fail "jfs://test/first counted '$before'"
+  holds "$found"
 
-if [[ $backend == ots ]]; then
-  begin "And changes again"
-else
-  begin "And out of recovery mode"
-  end_recovery
+  if [[ $backend == ots ]]; then
+    begin "And changes again"
+  else
+    begin "And out of recovery mode"
+    end_recovery
+  fi
+  wait_for_synced "$patience" || fail "the mirror is not kept"
+  contents_are_right
+  jindo fs -mkdir jfs://test/again || fail "a change is not taken"
+  wait_for_synced "$patience" || fail "the change is not mirrored"
+  all_take_part
+  all_are_equal
+  holds "all masters take part"
 fi
-wait_for_synced "$patience" || fail "the mirror is not kept"
-if $hadoop; then contents_are_right; fi
-jindo fs -mkdir jfs://test/again || fail "a change is not taken"
-wait_for_synced "$patience" || fail "the change is not mirrored"
-all_take_part
-all_are_equal
-holds "all masters take part"
 
-echo
+printf '\nquickstart: all steps held, in %d s after the build\n' $((SECONDS - built))
 if $keep; then
   cat <<TEXT
-quickstart: all steps held. The cluster is left running in $work:
+The cluster is left running in $work:
   export JINDO_MASTERS=$JINDO_MASTERS
   $work/bin/jindo fs -ls jfs://test/
   $work/bin/jindo jfs -metaStatus -detail
   $work/bin/jindo jfs -metaVerify --conf $work/conf/master-1.cfg
-  HADOOP_NAMENODE=127.0.0.1:$(leader_port) hdfs ls /first
+  HADOOP_NAMENODE=127.0.0.1:$(leader_port) hdfs ls /     # after tools/setup.sh --clients
   tools/cluster status --dir $work
   tools/cluster kill-leader --dir $work     # and then: start
   tools/cluster stop --dir $work
 TEXT
-else
-  echo "quickstart: all steps held"
 fi
