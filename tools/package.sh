@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# Builds the Debian packages. `tools/package.sh --help` lists the options.
+# Builds the Debian packages, or the archive. `tools/package.sh --help` lists the options.
 set -euo pipefail
 
 usage() {
   cat <<'TEXT'
-usage: tools/package.sh [--bin DIR] [--out DIR] [--version VERSION] [--lint]
+usage: tools/package.sh [--bin DIR] [--out DIR] [--version VERSION] [--lint | --archive]
 
 Builds the packages nameraft-master, nameraft-data and nameraft-cli for Debian 12. It needs no root
 rights, but the tools of `tools/setup.sh --packages`. docs/start/install.md says how to use the packages.
 
+  --archive          build a relocatable tar archive instead, which brings its libraries along and
+                     runs on other distributions; this needs only the tools of `tools/setup.sh`
   --bin DIR          take namespaced, storaged and jindo from DIR; default: build them
   --out DIR          where the packages go; default: dist/ in the repository
   --version VERSION  default: the version of the programs, with the time and the id of the commit
@@ -24,7 +26,7 @@ die() {
 }
 
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
-bin='' out=$root/dist version='' lint=false
+bin='' out=$root/dist version='' lint=false archive=false
 while (($# > 0)); do
   case "$1" in
     --bin | --out | --version)
@@ -33,12 +35,14 @@ while (($# > 0)); do
       shift
       ;;
     --lint) lint=true ;;
+    --archive) archive=true ;;
     -h | --help) usage; exit 0 ;;
     *) usage >&2; echo "package: unknown option '$1'" >&2; exit 2 ;;
   esac
   shift
 done
-tools=(dpkg-buildpackage dh)
+if $lint && $archive; then echo "package: --lint checks only Debian packages" >&2; exit 2; fi
+if $archive; then tools=(strip); else tools=(dpkg-buildpackage dh); fi
 if $lint; then tools+=(lintian); fi
 for tool in "${tools[@]}"; do
   command -v "$tool" > /dev/null || die "there is no $tool: run tools/setup.sh --packages"
@@ -70,6 +74,20 @@ if [[ -z $version ]]; then
   if commit=$(git -C "$root" rev-parse --short HEAD 2> /dev/null); then version+=.g$commit; fi
 fi
 [[ $version =~ ^[0-9][A-Za-z0-9.+~]*$ ]] || die "'$version' is no version: begin with a digit, then use letters, digits and . + ~"
+mkdir -p "$out"
+
+if $archive; then
+  name=nameraft-$version-linux-$(uname -m)
+  # shellcheck source=tools/package_archive.sh
+  . "$root/tools/package_archive.sh"
+  fill_archive "$root" "$tree/bin" "$work/$name"
+  tar --create --gzip --file "$work/archive" --directory "$work" --sort=name --mtime="@$seconds" \
+    --owner=0 --group=0 --numeric-owner --mode=u+w,go=u-w "$name"
+  mv "$work/archive" "$out/$name.tar.gz"
+  echo "$out/$name.tar.gz"
+  exit 0
+fi
+
 maintainer="${DEBFULLNAME:-NameRaft maintainers} <${DEBEMAIL:-maintainers@nameraft.example}>"
 cat > "$tree/debian/changelog" <<TEXT
 nameraft ($version) bookworm; urgency=medium
@@ -87,7 +105,6 @@ if ! (cd "$tree" && dpkg-buildpackage --build=binary --no-sign) > "$work/log" 2>
   die "dpkg-buildpackage failed, its output is above"
 fi
 if $lint; then lintian --fail-on error,warning "$work"/*.changes || die "lintian has found something"; fi
-mkdir -p "$out"
 for package in "$work"/*.deb; do
   mv "$package" "$out/"
   echo "$out/$(basename "$package")"

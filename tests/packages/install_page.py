@@ -11,13 +11,9 @@ import glob
 import os
 import re
 import shutil
-import signal
-import sys
-import tempfile
 
-from machines import Failure, Network, find_mirror, make_debian, run, wait_for
+from machines import ROOT, Failure, Network, expect, find_mirror, make_debian, run, wait_for, workspace
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 MASTERS = ["emr-header-1", "emr-header-2", "emr-header-3"]
 WORKER = "emr-worker-1"
 # What apt and dpkg say about other packages and about their progress.
@@ -44,11 +40,6 @@ def do(machine, script, status=0):
         print(machine.call("journalctl -n 20 -u 'nameraft-*'; tail -n 20 /var/log/jfs/*/*.log")[1])
         raise Failure(f"the exit code is {ended}, not {status}")
     return output
-
-
-def expect(text, part):
-    if part not in text:
-        raise Failure(f"the output lacks '{part}'")
 
 
 def wait_until(machine, script, status=0):
@@ -236,19 +227,8 @@ def main():
     parser.add_argument("--old", metavar="DIR", help="packages to begin with; default: the same, with a lower version")
     parser.add_argument("--mirror", metavar="URL", help="mirror of Debian; default: the one that apt uses")
     options = parser.parse_args()
-    if os.geteuid() != 0:
-        parser.error("this needs root rights")
-    for tool in ("mmdebstrap", "systemd-nspawn", "ip"):
-        if not shutil.which(tool):
-            parser.error(f"there is no {tool}: run tools/setup.sh --packages")
-    sys.stdout.reconfigure(line_buffering=True)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    with tempfile.TemporaryDirectory(dir="/var/tmp", prefix="nameraft-install-") as work:
-        os.chmod(work, 0o755)
-        try:
-            follow_page(options, work)
-        except Failure as failure:
-            sys.exit(f"FAILED: {failure}")
+    with workspace("mmdebstrap", "systemd-nspawn", "ip") as work:
+        follow_page(options, work)
     print("\nAll is as docs/start/install.md says.")
 
 

@@ -1,14 +1,19 @@
-"""Machines with a bare Debian 12 and their own systemd, on a network that reaches nothing else."""
+"""Bare Debian systems: plain root directories, and machines with their own systemd on a network
+that reaches nothing else."""
 
+import contextlib
 import ctypes
 import os
 import shutil
 import signal
 import subprocess
+import sys
+import tempfile
 import time
 import uuid
 
-CLONE_NEWNS, CLONE_NEWNET = 0x20000, 0x40000000
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+CLONE_NEWNS, CLONE_NEWUTS, CLONE_NEWNET = 0x20000, 0x4000000, 0x40000000
 PATIENCE = 300  # seconds
 ENVIRONMENT = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LANG=C.UTF-8", "DEBIAN_FRONTEND=noninteractive"]
 
@@ -22,6 +27,36 @@ def run(*command):
     if done.returncode != 0:
         raise Failure(f"{' '.join(command)} ended with {done.returncode}:\n{done.stdout}")
     return done.stdout
+
+
+def expect(text, part):
+    if part not in text:
+        raise Failure(f"the output lacks '{part}'")
+
+
+@contextlib.contextmanager
+def workspace(*tools):
+    """Frames a test: checks what it needs, yields a temporary directory, and exits on a Failure."""
+    if os.geteuid() != 0:
+        sys.exit("this needs root rights")
+    for tool in tools:
+        if not shutil.which(tool):
+            sys.exit(f"there is no {tool}: run tools/setup.sh --checks --packages")
+    sys.stdout.reconfigure(line_buffering=True)
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    with tempfile.TemporaryDirectory(dir="/var/tmp", prefix="nameraft-install-") as work:
+        os.chmod(work, 0o755)
+        try:
+            yield work
+        except Failure as failure:
+            sys.exit(f"FAILED: {failure}")
+
+
+def unshare(namespaces=0):
+    """Makes the mounts of this process private, and gives it these namespaces of its own."""
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS | namespaces) != 0:
+        raise Failure(f"cannot get namespaces of its own: {os.strerror(ctypes.get_errno())}")
+    run("mount", "--make-rprivate", "/")
 
 
 def wait_for(what, condition):
@@ -40,12 +75,49 @@ def find_mirror():
     return listed[0]
 
 
-def make_debian(root, mirror, packages):
-    """Makes a bare Debian. What `packages` need is only downloaded, for apt on the machines."""
+def bootstrap(root, mirror, release, *options):
     proxies = [f"--aptopt={line}" for line in run("apt-config", "dump").splitlines()
                if line.startswith(("Acquire::http::Proxy", "Acquire::https::Proxy", "Acquire::Check-"))]
-    run("mmdebstrap", "--variant=minbase", "--include=systemd,systemd-sysv", "--skip=cleanup/apt", *proxies,
-        "bookworm", root, f"deb {mirror} bookworm main")
+    run("mmdebstrap", "--variant=minbase", *options, *proxies, release, root, f"deb {mirror} {release} main")
+
+
+class Chroot:
+    """A root directory without an init system. Enter it after unshare()."""
+
+    def __init__(self, root):
+        self.root = root
+
+    def __enter__(self):
+        run("mount", "-t", "proc", "proc", f"{self.root}/proc")
+        return self
+
+    def __exit__(self, *_):
+        # Daemons, such as servers and Bazel, must not outlive the test.
+        for pid in filter(str.isdigit, os.listdir("/proc")):
+            with contextlib.suppress(OSError):
+                if os.path.samefile(f"/proc/{pid}/root", self.root):
+                    os.kill(int(pid), signal.SIGKILL)
+        run("umount", "--lazy", f"{self.root}/proc")
+
+    def do(self, script, user="0:0", home="/root", status=0):
+        """Runs a script with sh, shows it with its output, checks its exit code, and returns the output."""
+        print(("# " if user == "0:0" else "$ ") + script.strip().replace("\n", "\n> "))
+        command = ["chroot", f"--userspec={user}", self.root, "env", "-i", "-C", home, *ENVIRONMENT, f"HOME={home}",
+                   "sh", "-ec", script]
+        output = ""
+        with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              text=True) as process:
+            for line in process.stdout:
+                print("    " + line.rstrip())
+                output += line
+        if process.returncode != status:
+            raise Failure(f"the exit code is {process.returncode}, not {status}")
+        return output
+
+
+def make_debian(root, mirror, packages):
+    """Makes a bare Debian 12. What `packages` need is only downloaded, for apt on the machines."""
+    bootstrap(root, mirror, "bookworm", "--include=systemd,systemd-sysv", "--skip=cleanup/apt")
     os.mkdir(f"{root}/download")
     copies = [shutil.copy(package, f"{root}/download").removeprefix(root) for package in packages]
     run("chroot", root, "apt-get", "install", "--yes", "--download-only", *copies)
@@ -69,9 +141,7 @@ class Network:
         self.work, self.debian, self.domain = work, debian, domain
         self.addresses = {name: f"10.77.0.{10 + place}" for place, name in enumerate(names)}
         self.machines = []
-        if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS | CLONE_NEWNET) != 0:
-            raise Failure(f"cannot get a network of its own: {os.strerror(ctypes.get_errno())}")
-        run("mount", "--make-rprivate", "/")
+        unshare(CLONE_NEWNET)
         run("mount", "-t", "tmpfs", "none", "/run")  # for ip netns and systemd-nspawn
         run("ip", "link", "add", "name", "switch", "up", "type", "bridge")
 
