@@ -28,7 +28,7 @@ _WARNINGS = [
 # clang's check that every included header belongs to a direct dependency; g++ has no such feature and ignores it.
 _FEATURES = ["layering_check"]
 
-# More files a unit cost less in total, and more memory and patience for one changed file.
+# More files a unit cost less in total, and more memory and time for one changed file.
 _FILES_A_UNIT = 24
 
 def _units(name, srcs, suffix):

@@ -1,4 +1,4 @@
-"""How long a back-fill of the mirror takes, and how much it slows clients down (bench/mirror)."""
+"""How long a backfill of the mirror takes, and how much it slows clients down (bench/mirror)."""
 import statistics
 import subprocess
 import sys
@@ -16,7 +16,7 @@ def under_way(mirrored):
 
 def measure_backfill(mirrored, files):
     """Imports the files. Then builds the mirror again under mkdirs. Returns samples without and
-    with the back-fill, by number of clients, and the seconds that it took."""
+    with the backfill, by number of clients, and the seconds that it took."""
     options = mirrored.options
     addresses = ",".join(mirrored.masters.addresses)
     imported = subprocess.run([options.tree_load, "import", "--addresses", addresses, "--root", "/bench/tree",
@@ -42,19 +42,19 @@ def measure_backfill(mirrored, files):
     try:
         while not under_way(mirrored):
             if backfill.poll() is not None:
-                raise Failure(f"the back-fill did not begin: {backfill.stdout.read().strip()}")
+                raise Failure(f"the backfill did not begin: {backfill.stdout.read().strip()}")
             time.sleep(0.05)
         turn = 0
         while backfill.poll() is None:
             clients = options.clients[turn % len(options.clients)]
             turn += 1
             sample = load(clients)
-            # Only a load that the back-fill has outlived counts.
+            # Only a load that the backfill has outlived counts.
             if under_way(mirrored):
                 samples[clients]["with"].append(sample)
         took = time.monotonic() - began
         if backfill.returncode != 0:
-            raise Failure(f"the back-fill failed: {backfill.stdout.read().strip()}")
+            raise Failure(f"the backfill failed: {backfill.stdout.read().strip()}")
     finally:
         backfill.kill()
         backfill.wait()
@@ -71,12 +71,12 @@ def report_backfill(samples, took, files):
         base = statistics.median(sample["p50_us"] for sample in both["without"])
         for name, loads in both.items():
             if not loads:
-                raise Failure(f"the back-fill was over before a load with {clients} clients: import more files")
+                raise Failure(f"the backfill was over before a load with {clients} clients: import more files")
             p50 = statistics.median(sample["p50_us"] for sample in loads)
             worst = max(worst, p50 / base)
-            print(f"| {name} a back-fill | {clients} | {len(loads)} | "
+            print(f"| {name} a backfill | {clients} | {len(loads)} | "
                   f"{statistics.median(sample['per_second'] for sample in loads):,.0f} | {p50:,.0f} | {p50 / base:.2f} | "
                   f"{statistics.median(sample['p99_us'] for sample in loads):,.0f} |")
-    print(f"\nback-fill of {files:,} files under load: {took:.0f} s", flush=True)
+    print(f"\nbackfill of {files:,} files under load: {took:.0f} s", flush=True)
     sys.stdout.flush()
     return worst

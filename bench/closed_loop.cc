@@ -107,7 +107,7 @@ class Load {
       const std::string id = rpc::RandomClientId();
       clients_.push_back(
           Client{.fd = std::move(fd), .call = CallTemplate(options_.operation, options_.root, id)});
-      JFS_RETURN_IF_ERROR(LogIn(clients_.back(), id));
+      JFS_RETURN_IF_ERROR(Authenticate(clients_.back(), id));
       epoll_event event = {.events = EPOLLIN, .data = {.u64 = i}};
       if (epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, clients_.back().fd.get(), &event) != 0) {
         return absl::ErrnoToStatus(errno, "epoll_ctl");
@@ -147,7 +147,7 @@ class Load {
   }
 
  private:
-  absl::Status LogIn(Client& client, const std::string& id) {
+  absl::Status Authenticate(Client& client, const std::string& id) {
     auto link = std::make_unique<rpc::IpcLink>(
         rpc::IpcLink::Options{.client_id = id, .user = options_.user},
         options_.kerberos ? options_.kerberos(options_.server.host) : nullptr);
@@ -158,7 +158,7 @@ class Load {
       char buffer[4096];
       poll(&readable, 1, static_cast<int>(kLongestSilence / kMillisecond));
       const ssize_t got = recv(client.fd.get(), buffer, sizeof buffer, 0);
-      if (got <= 0) return absl::UnavailableError("the master does not answer a login");
+      if (got <= 0) return absl::UnavailableError("the master does not answer the SASL handshake");
       JFS_RETURN_IF_ERROR(TakeAnswer(link.get(), {buffer, static_cast<size_t>(got)}).status());
     }
     if (options_.kerberos) client.link = std::move(link);

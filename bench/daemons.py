@@ -209,13 +209,13 @@ def median_of(samples):
 
 
 def machine():
-    model = "unknown processor"
+    model = "unknown CPU"
     with open("/proc/cpuinfo") as lines:
         for line in lines:
             if line.startswith("model name"):
                 model = line.partition(":")[2].strip()
                 break
-    return {"processor": model, "cores": os.cpu_count(), "kernel": os.uname().release}
+    return {"CPU": model, "cores": os.cpu_count(), "kernel": os.uname().release}
 
 
 def demand_disk(directory):

@@ -10,7 +10,7 @@ usage: bench/data.sh [--rounds N] [--only TEXT] [--durable] [--bin DIR] [--old D
 
 Writes and reads files with Hadoop's own client 3.5.0. It uses a NameNode with a DataNode, and three masters with a data
 server, in turns. All of them are on this machine, and store on the same disk. Prints a line for each load: MiB or files a second
-on both sides, the ratio, and the processor seconds of the servers.
+on both sides, the ratio, and the CPU seconds of the servers.
 
   --rounds N   how often each load runs on each side (default: 3). The median counts
   --only TEXT  run only the loads whose line begins with TEXT, for example 'write, 1 file'
@@ -36,7 +36,7 @@ done
 
 "$hadoop_tests/setup.sh"
 need_work
-start_judge judge --data-node "${hdfs_settings[@]}"
+start_reference reference --data-node "${hdfs_settings[@]}"
 sides=(hdfs)
 declare -A masters_of
 for side in ${old:+old} new; do
@@ -45,11 +45,11 @@ for side in ${old:+old} new; do
   sides+=("$side") masters_of[$side]=$masters
 done
 
-# The processor seconds that the servers of a side have used so far.
+# The CPU seconds that the servers of a side have used so far.
 used() {
   local pids file
   if [[ $1 == hdfs ]]; then
-    pids=$(cat "$work/judge/pid")
+    pids=$(cat "$work/reference/pid")
   else
     pids=$(for file in "$work/$1"/run/*.pid; do cut -d ' ' -f 1 "$file"; done)
   fi
@@ -61,9 +61,9 @@ settle() {
   sync
   python3 -c 'b"x" * (2 << 30)'
 }
-# load SIDE write|read DIRECTORY FILES BYTES THREADS: prints the seconds, and the processor seconds of the servers.
+# load SIDE write|read DIRECTORY FILES BYTES THREADS: prints the seconds, and the CPU seconds of the servers.
 load() {
-  local side=$1 before took where=("hdfs" "one" "$judge_address")
+  local side=$1 before took where=("hdfs" "one" "$reference_address")
   shift
   if [[ $side != hdfs ]]; then where=("jfs" "test" "${masters_of[$side]}"); fi
   settle

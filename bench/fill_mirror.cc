@@ -37,7 +37,7 @@ namespace jfs::bench {
 namespace {
 
 constexpr WallMillis kTime(1'700'000'000'000);
-constexpr ots::CallOptions kPatientCall = {.deadline = 300 * kSecond};
+constexpr ots::CallOptions kLongCall = {.deadline = 300 * kSecond};
 
 struct Arguments {
   tablestore::ClientOptions tablestore;
@@ -169,7 +169,7 @@ class TreeMaker {
 };
 
 absl::Status Ask(tablestore::Client* tablestore, ots::Request request) {
-  const ots::Outcome outcome = tablestore->CallAndWait(std::move(request), kPatientCall);
+  const ots::Outcome outcome = tablestore->CallAndWait(std::move(request), kLongCall);
   if (outcome.kind == ots::Outcome::Kind::kDone) return absl::OkStatus();
   return absl::UnavailableError(Concat("Tablestore: ", ots::FormatOutcome(outcome)));
 }
@@ -192,11 +192,11 @@ absl::Status SendRows(tablestore::Client* tablestore, std::span<const RowSorter:
     ots::TableChanges batch{.table = std::string(mirror::kDataTable)};
     for (; !rows.empty() && batch.rows.size() < ots::kMaxBatchWriteRows; rows = rows.subspan(1)) {
       batch.rows.push_back(
-          mirror::FoldRow({std::string(rows[0].key), std::string(rows[0].value), position}));
+          mirror::TableChange({std::string(rows[0].key), std::string(rows[0].value), position}));
       batch.rows.back().condition = {};  // the table is new
     }
     free->acquire();
-    tablestore->Call(ots::BatchWriteRow(std::span(&batch, 1)), kPatientCall,
+    tablestore->Call(ots::BatchWriteRow(std::span(&batch, 1)), kLongCall,
                      [free, failed](const ots::Outcome& outcome) {
                        if (!AreAllWritten(outcome)) *failed = true;
                        free->release();

@@ -23,7 +23,7 @@ def sequence_of(position):
 
 class Sampler(threading.Thread):
     """Asks the leader with `jindo jfs -metaStatus`, which answers as of that moment. On a machine
-    with few processors, this mostly happens while the masters wait for the disk. So it also reads
+    with few CPUs, this mostly happens while the masters wait for the disk. So it also reads
     /metrics, which every master updates once a second by itself. Ends with its `with` block."""
 
     def __init__(self, jindo, masters):
@@ -31,7 +31,7 @@ class Sampler(threading.Thread):
         self.jindo, self.masters = jindo, masters
         self.environment = dict(os.environ, JINDO_MASTERS=",".join(masters.addresses))
         self.samples = []
-        self.published = []  # when it was first seen, rows folded so far, lag in mutations
+        self.published = []  # when it was first seen, rows applied so far, lag in mutations
         self.problem = None
         self.ending = threading.Event()
 

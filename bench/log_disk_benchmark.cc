@@ -4,7 +4,7 @@
 //
 //   log_disk_benchmark [--benchmark_...] [DIRECTORY [WRITES]]
 //
-// p50 and p99 are microseconds from a request to its completion. cpu_us is the processor time of
+// p50 and p99 are microseconds from a request to its completion. cpu_us is the CPU time of
 // the whole process per write.
 #include <fcntl.h>
 #include <poll.h>

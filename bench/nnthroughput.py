@@ -39,7 +39,7 @@ class Target:
 
     def run(self, operation, count, threads, seconds):
         """Runs the benchmark once. Returns the rate and the mean time that it prints, and the
-        processor time that the servers used during the measurement."""
+        CPU time that the servers used during the measurement."""
         address = self.address()
         write_configuration(self.configuration, {
             "fs.defaultFS": f"hdfs://{address}", "hadoop.tmp.dir": os.path.join(self.configuration, "tmp"),
@@ -173,7 +173,7 @@ def measure(options, directory, stack):
                 sample = with_retry(operation, lambda: target.run(operation, options.count, options.threads, options.timeout))
                 samples.setdefault(f"{operation}/{name}", []).append(sample)
                 print(f"round {number} of {options.rounds}: {operation}, {TITLES[name]}: {sample['per_second']:,.0f}/s, "
-                      f"{sample['cpu_us']:.0f} us of the servers' processors each", file=sys.stderr, flush=True)
+                      f"{sample['cpu_us']:.0f} us of the servers' CPUs each", file=sys.stderr, flush=True)
     return samples
 
 
@@ -204,7 +204,7 @@ def report(options, samples, load_before, began):
                     behind.append(operation)
         print("| " + " | ".join(row + times + cpu) + " |")
     about, load_after = machine(), os.getloadavg()[0]
-    print(f"\n{datetime.date.today()}, {about['processor']}, {about['cores']} cores, Linux {about['kernel']}; load average "
+    print(f"\n{datetime.date.today()}, {about['CPU']}, {about['cores']} cores, Linux {about['kernel']}; load average "
           f"{load_before:.1f} before, {load_after:.1f} after; {options.threads} threads, medians of {options.rounds} rounds of "
           f"{options.count:,} operations; the disk alone: {disk:,.0f} durable writes a second, {disk_us:.0f} us each; "
           f"all of it {time.monotonic() - began:.0f} s")

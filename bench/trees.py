@@ -1,4 +1,4 @@
-"""Code that the benchmarks of large trees share: their client, restarts and fail-overs."""
+"""Code that the benchmarks of large trees share: their client, restarts and failovers."""
 import contextlib
 import json
 import os
@@ -70,7 +70,7 @@ def start_masters(masters, client, root, clean):
 
 def fail_over(masters, client, root, number):
     """Kills the leader. Returns the longest time for which the writes of a client stood still."""
-    writer = client.start("gap", f"/fail-over-{number}", seconds=8)
+    writer = client.start("gap", f"/failover-{number}", seconds=8)
     try:
         time.sleep(2)
         leader = masters.addresses.index(masters.wait_for_leader())
@@ -81,7 +81,7 @@ def fail_over(masters, client, root, number):
             writer.kill()
             writer.wait()
     if writer.returncode != 0:
-        raise Failure(f"the writer of a fail-over failed: {error.strip()}")
+        raise Failure(f"the writer of a failover failed: {error.strip()}")
     masters.daemons[leader].start()
     client("await", root, seconds=60)
     # The killed master has to catch up first. The next kill must leave a majority.

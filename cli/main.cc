@@ -47,7 +47,7 @@ using Paths = std::vector<std::string>;
 std::shared_ptr<HistoryOptions> DeclareHistory(CLI::App* app) {
   auto options = Keep<HistoryOptions>();
   app->add_option("PATH", options->path, "/path, or jfs://namespace/path")->required();
-  app->add_option("--memory", options->memory_mib, "MiB for what is kept of the journal")
+  app->add_option("--memory", options->memory_mib, "Memory limit for the journal, in MiB")
       ->check(CLI::Range(1, 1 << 20))
       ->capture_default_str();
   return options;
@@ -66,8 +66,8 @@ Run DeclareFsck(CLI::App* app, ServiceFlags* flags) {
   app->add_flag("--openforwrite", options->open_files, "Print the files that are being written");
   app->add_flag("--list-corruptfileblocks", options->list_corrupt,
                 "Print only the missing and corrupt blocks, with their files");
-  app->add_flag("--verify", *verify, "Read all bytes, and compare them with their checksums");
-  app->add_option("--parallel", options->parallel, "Blocks that are checked at once")
+  app->add_flag("--verify", *verify, "Read all data and verify its checksums");
+  app->add_option("--parallel", options->parallel, "Blocks checked in parallel")
       ->check(CLI::Range(1, 256))
       ->capture_default_str();
   return [=] {
@@ -80,33 +80,29 @@ Run DeclareFsck(CLI::App* app, ServiceFlags* flags) {
 std::vector<Command> FsCommands() {
   return {
       {"import",
-       "Imports a local tree: directories and files with contents, modes, owners and times.\n"
-       "Leaves alone what is there already and complete. So the same command goes on after an "
-       "interruption.\n"
-       "What HDFS cannot hold (links, devices, names with ':' or not UTF-8) is skipped and "
-       "counted.\n"
-       "Exit code 0: all the rest is there. 1: something was refused or unreadable, or the counts "
-       "at the end differ.",
+       "Imports a local tree with its data, modes, owners and times.\n"
+       "Skips files that are already complete, so the same command resumes an interrupted import.\n"
+       "Skips and counts what HDFS cannot hold: links, devices, names with ':' or invalid UTF-8.\n"
+       "Exit code 0: everything else was imported. 1: an entry was rejected or unreadable, or the\n"
+       "final counts differ.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto options = Keep<ImportCommandOptions>();
          auto no_owner = Keep<bool>();
          app->add_option("source", options->source, "Local directory")->required();
-         app->add_option("destination", options->destination,
-                         "Where its tree goes: jfs://namespace/path")
+         app->add_option("destination", options->destination, "Destination: jfs://namespace/path")
              ->required();
          app->add_flag("--names-only", options->names_only,
-                       "Import everything but the contents of files. They have their length, and "
-                       "cannot be read");
+                       "Import only metadata. Files have their length, but cannot be read");
          app->add_flag("--overwrite", options->overwrite,
-                       "Replace files that are there with another length or modification time");
-         app->add_option("--parallel", options->parallel,
-                         "Files that are copied at once; default: 8. With --names-only: "
-                         "connections; default: 4")
+                       "Replace existing files whose length or modification time differs");
+         app->add_option(
+                "--parallel", options->parallel,
+                "Files copied in parallel; default: 8. With --names-only: connections; default: 4")
              ->check(CLI::Range(1, 256));
-         app->add_option("--batch", options->batch, "Operations in a call")
+         app->add_option("--batch", options->batch, "Operations per RPC")
              ->check(CLI::Range(1, 4096))
              ->capture_default_str();
-         app->add_option("--in-flight", options->in_flight, "Calls under way on a connection")
+         app->add_option("--in-flight", options->in_flight, "Outstanding RPCs per connection")
              ->check(CLI::Range(1, 64))
              ->capture_default_str();
          app->add_option("--replication", options->replication, "Replication of files")
@@ -116,13 +112,13 @@ std::vector<Command> FsCommands() {
              ->check(CLI::Range(uint64_t{1} << 20, uint64_t{1} << 40))
              ->capture_default_str();
          app->add_option("--log", options->log,
-                         "With --names-only: writes a line for each operation that was answered "
+                         "With --names-only: log the result of each operation to this file "
                          "(docs/internals/formats/ack-log.md)");
          app->add_option("--skipped", options->skipped,
-                         "Writes a line for each entry that was not imported, with the reason");
+                         "Log each skipped entry to this file, with the reason");
          app->add_flag("--no-owner", *no_owner,
-                       "Do not keep owners and groups; otherwise only a superuser can import what "
-                       "is not his");
+                       "Do not preserve owners and groups, which requires a superuser for other "
+                       "users' files");
          app->add_flag("-x,--one-file-system", options->one_file_system,
                        "Skip other file systems mounted below");
          app->add_flag("--quiet", options->quiet, "No progress");
@@ -132,29 +128,24 @@ std::vector<Command> FsCommands() {
          };
        }},
       {"verify",
-       "Checks that what acknowledgement logs of imports say is so: all that was acknowledged is "
-       "there as it was\n"
-       "acknowledged, and nothing that was refused. Exit code 0: it is so. 1: it is not, or cannot "
-       "be found out.",
+       "Verifies the namespace against the acknowledgement logs of imports.\n"
+       "Every acknowledged operation must have taken effect, and no rejected one.\n"
+       "Exit code 0: verified. 1: there is a difference, or the check failed.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto logs = Keep<Paths>();
          auto options = Keep<VerifyOptions>();
          app->add_option("log", *logs, "Files written by jindo fs -import --log")->required();
          app->add_option("--show", options->show, "How many differences to print")
              ->capture_default_str();
-         app->add_option(
-             "--recovered", options->recovered,
-             "The tree was lost and has come back as of this position, as 1:96412: what "
-             "was acknowledged up to there\nmust be there, and nothing that was made "
-             "behind it");
+         app->add_option("--recovered", options->recovered,
+                         "The cluster was recovered to this position, such as 1:96412: operations "
+                         "up to it must be present, and later ones absent");
          return [=] { return Verify(*flags, *logs, *options); };
        }},
       {"fsck",
-       "Names the files whose contents are missing or corrupt in the block store.\n"
-       "It reports what the masters know, and has a data server look at every object. It changes "
-       "no file.\n"
-       "Exit code 0: healthy. 1: an object is missing or corrupt. 2: something could not be "
-       "checked.",
+       "Lists the files whose data is missing or corrupt in the block store.\n"
+       "Reports what the masters know, and has a data server check every object. Changes no file.\n"
+       "Exit code 0: healthy. 1: an object is missing or corrupt. 2: the check is incomplete.",
        DeclareFsck},
   };
 }
@@ -162,86 +153,83 @@ std::vector<Command> FsCommands() {
 std::vector<Command> JfsCommands() {
   return {
       {"metaStatus",
-       "Prints one line a master: role and address, with -detail all that is known.\n"
-       "Exit code 0: a leader serves and every master follows it. 1: a leader serves, but a master "
-       "does not answer or does\n"
-       "not take part. 2: no leader serves; one that still loads the namespace from its mirror "
-       "does "
-       "not.",
+       "Prints the role and address of each master.\n"
+       "Exit code 0: a leader is serving and every master follows it. 1: a leader is serving, but "
+       "a\n"
+       "master is unreachable or not participating. 2: no leader is serving, as during a recovery.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto options = Keep<MetaStatusOptions>();
-         app->add_flag("--detail", options->detail, "All fields, and why masters do not answer");
-         app->add_flag(
-             "--explain", options->explain,
-             "And a sentence: why the mirror is not synced, or the recovery not finished, "
-             "and when it will be");
+         app->add_flag("--detail", options->detail,
+                       "Print all fields, and why a master is unreachable");
+         app->add_flag("--explain", options->explain,
+                       "Also explain why the mirror is not synced or the recovery is not finished, "
+                       "with an ETA");
          app->add_flag("--json", options->json, "As JSON, with all fields");
          return [=] { return MetaStatus(*flags, *options); };
        }},
       {"report",
-       "Says whether clients can read and write, and which bytes are where: masters, data servers, "
-       "blocks that are not stored yet,\n"
-       "and objects that wait to be deleted. Exit code 0: clients can read and write. 1: they "
-       "cannot, and why.",
+       "Reports whether clients can read and write.\n"
+       "Lists masters, data servers, blocks that are not stored yet, and pending garbage.\n"
+       "Exit code 0: ready. 1: not ready, with the reason.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto json = Keep<bool>();
          app->add_flag("--json", *json, "As JSON, with sizes in bytes");
          return [=] { return Report(*flags, *json); };
        }},
-      {"transferLeadership", "Hands leadership over and waits until that is done. Superusers only.",
+      {"transferLeadership", "Transfers leadership and waits for the new leader. Superusers only.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto address = Keep<std::string>();
-         app->add_option(
-             "address", *address,
-             "The master to lead, as in initial-conf: host:port; default: whoever is best");
+         app->add_option("address", *address,
+                         "The new leader, as in initial-conf: host:port; default: the most "
+                         "up-to-date follower");
          return [=] { return TransferLeadership(*flags, *address); };
        }},
       {"metaDisable",
-       "Gives up the mirror in Tablestore. Superusers only.\n"
-       "Asks before it does so. Exit code 0: it is given up. 1: it is not.",
+       "Disables the mirror in Tablestore. Superusers only.\n"
+       "Asks for confirmation. Exit code 0: disabled. 1: not disabled.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto force = Keep<bool>();
-         app->add_flag("--force", *force, "Do not ask");
+         app->add_flag("--force", *force, "Do not ask for confirmation");
          return [=] { return MetaDisable(*flags, *force); };
        }},
       {"claimStore",
        "Makes a restored or rescued cluster the owner of its block store. Superusers only.\n"
-       "Only the owner deletes objects from before the restore, so never do this in a rehearsal. "
-       "Asks before it does so.\n"
-       "Exit code 0: this cluster is the owner. 1: it is not, and why.",
+       "Only the owner deletes objects from before the restore, so never do this in a rehearsal.\n"
+       "Asks for confirmation. Exit code 0: this cluster is the owner. 1: it is not, with the "
+       "reason.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto force = Keep<bool>();
-         app->add_flag("--force", *force, "Do not ask");
+         app->add_flag("--force", *force, "Do not ask for confirmation");
          return [=] { return ClaimStore(*flags, *force); };
        }},
       {"moveVolume",
        "Records that the block store has moved to another bucket or directory. Superusers only.\n"
-       "It copies nothing: first stop all data servers, and copy all objects. Exit code 0: it is "
-       "recorded. 1: it was\nrefused, and why.",
+       "Copies nothing: first stop all data servers and copy all objects.\n"
+       "Exit code 0: recorded. 1: rejected, with the reason.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto from = Keep<std::string>();
          auto to = Keep<std::string>();
-         app->add_option("FROM_URI", *from, "Where it was, as -report prints it")->required();
-         app->add_option("TO_URI", *to, "Where the copy is")->required();
+         app->add_option("FROM_URI", *from, "The old URI, as -report prints it")->required();
+         app->add_option("TO_URI", *to, "The new URI")->required();
          return [=] { return MoveVolume(*flags, *from, *to); };
        }},
       {"metaBackfill",
-       "Builds the mirror in Tablestore anew, from the running cluster. Superusers only.\n"
-       "Clients can go on writing. A recovery gets the mirror from before until the new one is "
-       "complete. Exit code 0: it is\n"
-       "complete. 1: it is not, and why.",
+       "Rebuilds the mirror in Tablestore from the running cluster. Superusers only.\n"
+       "Clients can keep writing. A recovery uses the previous mirror until the new one is "
+       "complete.\n"
+       "Exit code 0: complete. 1: not complete, with the reason.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto options = Keep<MetaBackfillOptions>();
-         app->add_option("--replace", options->replace,
-                         "The id of another cluster whose mirror is in this Tablestore instance, "
-                         "and that nobody needs any more");
+         app->add_option(
+             "--replace", options->replace,
+             "The id of another cluster whose obsolete mirror in this instance is to be replaced");
          app->add_flag("!--no-wait", options->wait, "Do not wait until it is complete");
          return [=] { return MetaBackfill(*flags, *options); };
        }},
       {"renameNamespace",
-       "Gives a namespace another name, while clients go on. Superusers only.\n"
-       "Then prints what to change in the configurations. Exit code 0: it has the new name. 1: it "
-       "was refused, and why.",
+       "Renames a namespace online. Superusers only.\n"
+       "Prints the configuration changes that follow. Exit code 0: renamed. 1: rejected, with the "
+       "reason.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto from = Keep<std::string>();
          auto to = Keep<std::string>();
@@ -250,13 +238,9 @@ std::vector<Command> JfsCommands() {
          return [=] { return RenameNamespace(*flags, *from, *to); };
        }},
       {"metaVerify",
-       "Compares the mirror in Tablestore with what the masters have, row by row, while both go "
-       "on. "
-       "Superusers only.\n"
-       "Needs --conf FILE, a master's configuration, for namespace.ots.*. Exit code 0: equal. 1: "
-       "they "
-       "differ, and how,\n"
-       "or this cluster has no mirror. 2: they could not be compared.",
+       "Compares the mirror with the masters' state online, row by row. Superusers only.\n"
+       "Needs a master's configuration (--conf) for namespace.ots.*.\n"
+       "Exit code 0: equal. 1: they differ, or there is no mirror. 2: they could not be compared.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto show = Keep<uint64_t>();
          *show = 20;
@@ -264,77 +248,73 @@ std::vector<Command> JfsCommands() {
          return [=] { return MetaVerify(*flags, *show); };
        }},
       {"backup",
-       "Downloads a copy of a master's state, while the cluster goes on. Superusers only.\n"
-       "It has the names and attributes of all files, and where their contents are. Exit code 0: "
-       "it is complete, and all\n"
-       "checksums are right. 1: it failed, and nothing is left in DIR.",
+       "Downloads an online backup of the metadata. Superusers only.\n"
+       "The backup has the location of each file's data, but not the data.\n"
+       "Exit code 0: complete, and all checksums match. 1: failed, and nothing is left in DIR.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto options = Keep<BackupOptions>();
-         app->add_option("DIR", options->directory,
-                         "Where the backup goes: an empty or a new directory")
+         app->add_option("DIR", options->directory, "An empty or new directory for the backup")
              ->required();
-         app->add_option("--holdDays", options->hold_days,
-                         "For so many days, the block store keeps the contents of its files, even "
-                         "if they are deleted; 0: it does not")
+         app->add_option(
+                "--holdDays", options->hold_days,
+                "Days for which the block store retains the data of the backup's files; 0: no hold")
              ->check(CLI::Range(0, 3650))
              ->capture_default_str();
          app->add_option("--from", options->from,
-                         "The master to copy, by its address for clients: host:port; default: the "
-                         "leader. A follower is\nless busy, and may be a little behind");
+                         "The source master's client address; default: the leader. A follower is "
+                         "less loaded, but may lag");
          return [=] { return Backup(*flags, *options); };
        }},
       {"dumpMetadata",
-       "Prints every file and directory as it was at one moment. Superusers only.\n"
-       "It downloads a backup, reads it and removes it. The cluster goes on meanwhile. Exit code "
-       "0: "
-       "the list is complete.",
+       "Prints a consistent snapshot of all files and directories. Superusers only.\n"
+       "Downloads a temporary backup and reads it. Exit code 0: the list is complete.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto options = Keep<DumpOptions>();
          app->add_option("--format", options->format,
                          "json: one object a line. delimited: the table of hdfs oiv -p Delimited")
              ->check(CLI::IsMember({"json", "delimited"}))
              ->capture_default_str();
-         app->add_option("--delimiter", options->delimiter, "Between the columns; default: a tab");
-         app->add_option("--namespace", options->name, "Needed if the cluster has several");
-         CLI::Option* const backup = app->add_option(
-             "--backup", options->backup, "Read the backup in this directory, and ask no master");
+         app->add_option("--delimiter", options->delimiter, "Column delimiter; default: a tab");
+         app->add_option("--namespace", options->name,
+                         "The namespace; required if the cluster has several");
+         CLI::Option* const backup =
+             app->add_option("--backup", options->backup,
+                             "Read the backup in this directory instead of contacting a master");
          app->add_option("--from", options->from,
-                         "The master to copy, by its address for clients; default: the leader")
+                         "The source master's client address; default: the leader")
              ->excludes(backup);
          app->add_option("--work-dir", options->work_directory,
-                         "Where the download stays meanwhile; default: TMPDIR, else /tmp")
+                         "Directory for the temporary backup; default: TMPDIR, else /tmp")
              ->excludes(backup);
          return [=] { return DumpMetadata(*flags, *options); };
        }},
       {"history",
-       "Prints what has happened at a path, as far back as the mirror's journal goes.\n"
-       "It reads Tablestore, so it needs the configuration file of a master (--conf).",
+       "Prints the changes of a path that the mirror's journal retains.\n"
+       "Reads Tablestore, so it needs a master's configuration (--conf).",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto options = DeclareHistory(app);
          return [=] { return History(*flags, *options); };
        }},
       {"undelete",
-       "Brings a deleted file or directory back, from the mirror's journal. Superusers only.\n"
-       "It needs the configuration file of a master (--conf). Hurry: by default, the contents of "
-       "deleted files\nare kept for ten minutes. Nothing is deleted while it runs. Exit code 0: "
-       "everything is back.",
+       "Restores a deleted file or directory from the mirror's journal. Superusers only.\n"
+       "Needs a master's configuration (--conf). By default, deleted data is retained for only "
+       "ten\n"
+       "minutes; garbage collection pauses while this runs. Exit code 0: everything was restored.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto options = DeclareHistory(app);
          app->add_option("--at", options->at,
                          "The position of the deletion, as -history prints it; default: the last");
-         app->add_option("--to", options->to, "Where it goes; default: where it was");
+         app->add_option("--to", options->to, "Destination; default: the original path");
          return [=] { return Undelete(*flags, *options); };
        }},
       {"stateHash",
-       "Prints each master's last applied entry, the hash of its state and its counts.\n"
-       "Superusers only.\n"
-       "Exit code 0: all masters at the same entry, with the same hash and counts. 1: at different "
-       "entries, or a master does\n"
-       "not answer. 2: two masters differ at the same entry.",
+       "Compares the masters' applied index, state hash and counts. Superusers only.\n"
+       "Exit code 0: all are equal. 1: they are at different indexes, or one is unreachable.\n"
+       "2: two masters differ at the same index.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto wait = Keep<uint64_t>();
          app->add_option("--wait", *wait,
-                         "Seconds to wait until all masters stand at the same entry");
+                         "Seconds to wait for all masters to reach the same index");
          return [=] { return StateHash(*flags, *wait); };
        }},
   };
@@ -379,11 +359,10 @@ int RunCommand(std::string_view group, const Command& command, std::vector<std::
                  "/etc/jfs/client.cfg, else conf/namespace.cfg")
       ->group(kGroup);
   app.add_option("--user", flags.user,
-                 "Act as this user; default: HADOOP_USER_NAME, else who runs this. With Kerberos: "
-                 "act for this user; default: HADOOP_PROXY_USER, else who has the ticket")
+                 "The user; default: HADOOP_USER_NAME, else the system's. With Kerberos: the user "
+                 "to impersonate; default: HADOOP_PROXY_USER, else none")
       ->group(kGroup);
-  app.add_option("--timeout", flags.timeout_seconds,
-                 "Seconds after which a call without an answer fails")
+  app.add_option("--timeout", flags.timeout_seconds, "RPC timeout in seconds, including retries")
       ->check(CLI::Range(1, 86400))
       ->capture_default_str()
       ->group(kGroup);
@@ -414,11 +393,10 @@ int Main(std::vector<std::string> arguments) {
   const std::map<std::string, std::vector<Command>> groups = {{"fs", FsCommands()},
                                                               {"jfs", JfsCommands()}};
   const auto usage = [&](std::ostream& out) {
-    out << "usage: jindo fs|jfs -COMMAND [flags] [arguments]      (--help after a command says "
-           "more)\n"
-           "       jindo --version\n\n";
-    out << "  jindo fs -COMMAND           All of `hadoop fs` that is about names and attributes; "
-           "jindo fs -help says more\n";
+    out << "usage: jindo fs|jfs -COMMAND [flags] [arguments]      (each command has --help)\n"
+           "       jindo --version\n"
+           "\n";
+    out << "  jindo fs -COMMAND             The commands of `hadoop fs`; see jindo fs -help\n";
     for (const auto& [group, commands] : groups) PrintUsage(out, group, commands);
   };
   const auto is_help = [](const std::string& word) {

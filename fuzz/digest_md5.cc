@@ -15,7 +15,7 @@
 namespace jfs::net {
 namespace {
 
-void FeedLogin(const std::string& message) {
+void FeedAuth(const std::string& message) {
   const auto server = security::AcceptDigest(
       {"r", 7, [](const std::string&) { return std::string("secret"); }, true, "n"});
   const std::string challenge = *server->Step("");
@@ -48,7 +48,7 @@ void FeedTokens(const std::string& message) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string message(reinterpret_cast<const char*>(data), size);
-  jfs::net::FeedLogin(message);
+  jfs::net::FeedAuth(message);
   jfs::net::FeedLayers(message);
   jfs::net::FeedTokens(message);
   return 0;

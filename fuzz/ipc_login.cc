@@ -1,5 +1,5 @@
-// Bytes from the other side of a login with SASL, for the server and for the client. The mechanism
-// is a fake, so that the fuzzer gets past it. The first byte chooses the protection.
+// Bytes from the other side of an authentication with SASL, for the server and for the client. The
+// mechanism is a fake, so that the fuzzer gets past it. The first byte chooses the protection.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,13 +17,13 @@ namespace jfs::net {
 namespace {
 
 void FeedServer(security::Protection protection, std::string_view stream) {
-  const rpc::LoginService service = rpc::MakeFakeLogins(protection);
+  const rpc::AuthService service = rpc::MakeFakeAuthService(protection);
   rpc::IpcSession session({.max_frame_bytes = 64 << 10}, &service);
   session.Feed(stream);
   for (int steps = 0;; ++steps) {
     for (rpc::IpcCall call; session.Next(&call);) {
-      CHECK_EQ(steps, 2) << "a call without a whole login";
-      CHECK(session.login() != nullptr && session.login()->proved());
+      CHECK_EQ(steps, 2) << "a call without a whole authentication";
+      CHECK(session.auth() != nullptr && session.auth()->proved());
       CHECK(!session.user().empty() && session.user().find_first_of("/@") == std::string::npos);
     }
     const rpc::IpcSession::Step step = session.TakeStep();

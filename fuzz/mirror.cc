@@ -102,7 +102,7 @@ void AnyJournalRow(const ots::Row& row) {
 void AnyDataRow(const ots::Row& row) {
   const absl::StatusOr<DataRow> decoded = DecodeDataRow(row);
   if (!decoded.ok()) return;
-  const absl::StatusOr<DataRow> again = DecodeDataRow(FoldRow(*decoded).row);
+  const absl::StatusOr<DataRow> again = DecodeDataRow(TableChange(*decoded).row);
   CHECK(again.ok()) << again.status();
   CHECK(*again == *decoded);
 }

@@ -20,8 +20,8 @@ constexpr size_t kGatherBytes = 64 << 10;
 // Up to this size, copying is cheaper than another iovec.
 constexpr size_t kCopyBytes = 4 << 10;
 constexpr int kVectors = 64;
-// Limits what one connection reads per turn, so that the others get their turn. Level-triggered
-// epoll reports the rest again.
+// Limits what one connection reads per iteration, so that the others get their turn.
+// Level-triggered epoll reports the rest again.
 constexpr size_t kReadPerTurn = 1 << 20;
 
 }  // namespace
@@ -73,7 +73,7 @@ void Connection::Queued(size_t bytes) {
 void Connection::ScheduleFlush() {
   if (flush_scheduled_ || blocked_ || connecting_) return;
   flush_scheduled_ = true;
-  loop_->FlushThisTurn(this);
+  loop_->FlushThisIteration(this);
 }
 
 void Connection::PauseReading() {

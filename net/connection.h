@@ -36,7 +36,7 @@ class Connection : public Pollable, public Flushable {
     virtual void OnDrained(Connection&) {}
     // Called once when the other side closed or the stream failed, but not after Close(). OK means
     // an orderly end. The owner then drops the connection. EventLoop::Dispose keeps it alive until
-    // the turn ends.
+    // the iteration ends.
     virtual void OnClosed(Connection& connection, const absl::Status& why) = 0;
   };
 

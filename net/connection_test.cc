@@ -162,9 +162,9 @@ TEST_F(ConnectionTest, ResetWhilePausedIsNoticedWithoutSpinning) {
   other_.Reset();
   loop_->RunOnce(kSecond);
   EXPECT_EQ(owner_.closed, 1);
-  const uint64_t turns = loop_->turns();
+  const uint64_t iterations = loop_->iterations();
   loop_->RunOnce(5 * kMillisecond);
-  EXPECT_EQ(loop_->turns(), turns + 1);
+  EXPECT_EQ(loop_->iterations(), iterations + 1);
 }
 
 TEST_F(ConnectionTest, RefusedConnectIsReported) {

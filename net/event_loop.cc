@@ -122,8 +122,8 @@ void EventLoop::Remove(int fd) {
   CHECK(static_cast<size_t>(fd) < registrations_.size() && registrations_[fd].pollable != nullptr);
   CHECK_EQ(epoll_ctl(epoll_fd_, EPOLL_CTL_DEL, fd, nullptr), 0) << "errno " << errno;
   registrations_[fd].pollable = nullptr;
-  // The present turn may still have an event for this descriptor. Its generation shows that it is
-  // old.
+  // The present iteration may still have an event for this descriptor. Its generation shows that it
+  // is old.
   ++registrations_[fd].generation;
 }
 
@@ -150,9 +150,9 @@ void EventLoop::Stop() {
   wake_up_->Ring();
 }
 
-void EventLoop::AtTurnEnd(std::function<void()> hook) { hooks_.push_back(std::move(hook)); }
+void EventLoop::AtIterationEnd(std::function<void()> hook) { hooks_.push_back(std::move(hook)); }
 
-void EventLoop::FlushThisTurn(Flushable* flushable) { flush_.push_back(flushable); }
+void EventLoop::FlushThisIteration(Flushable* flushable) { flush_.push_back(flushable); }
 
 void EventLoop::CancelFlush(Flushable* flushable) {
   std::replace(flush_.begin(), flush_.end(), flushable, static_cast<Flushable*>(nullptr));
@@ -217,7 +217,7 @@ void EventLoop::RunPosted() {
 void EventLoop::RunTimers() {
   if (timers_.empty()) return;
   // Run only the timers that exist now. A timer that sets itself again for the past would otherwise
-  // never let the turn end.
+  // never let the iteration end.
   const Micros now = Now();
   const uint64_t first_new = next_timer_;
   auto it = timers_.begin();
@@ -232,7 +232,7 @@ void EventLoop::RunTimers() {
   }
 }
 
-void EventLoop::EndTurn() {
+void EventLoop::EndIteration() {
   for (size_t i = 0; i < hooks_.size(); ++i) hooks_[i]();
   for (size_t i = 0; i < flush_.size(); ++i) {
     if (flush_[i] != nullptr) flush_[i]->OnFlush();
@@ -240,14 +240,14 @@ void EventLoop::EndTurn() {
   flush_.clear();
   // A destructor may dispose of more objects.
   while (!disposed_.empty()) std::exchange(disposed_, {}).clear();
-  ++turns_;
+  ++iterations_;
 }
 
 void EventLoop::RunOnce(Duration max_wait) {
   Wait(max_wait);
   RunPosted();
   RunTimers();
-  EndTurn();
+  EndIteration();
 }
 
 void EventLoop::Run() {

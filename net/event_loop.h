@@ -15,12 +15,13 @@
 
 // One thread that waits for sockets, timers, signals and other threads with epoll.
 //
-// The loop works in turns. A turn does this:
+// The loop works in iterations. An iteration does this:
 //   1. wait until something is ready
 //   2. call what is ready: sockets, then tasks from other threads, then due timers
-//   3. call the end-of-turn hooks
+//   3. call the end-of-iteration hooks
 //   4. flush every connection that has output
-// So calls that arrive together are handled together, and each socket is written once per turn.
+// So calls that arrive together are handled together, and each socket is written once per
+// iteration.
 namespace jfs::net {
 
 // Gets a call from the loop when its descriptor is ready.
@@ -31,7 +32,7 @@ class Pollable {
   virtual void OnReady(uint32_t events) = 0;
 };
 
-// Something that has bytes to write at the end of a turn.
+// Something that has bytes to write at the end of an iteration.
 class Flushable {
  public:
   virtual ~Flushable() = default;
@@ -60,10 +61,10 @@ class EventLoop {
   // once.
   absl::Status Add(int fd, uint32_t events, Pollable* pollable);
   void Modify(int fd, uint32_t events);
-  // Stops watching `fd`. No call for it follows, not even one that was due in this turn.
+  // Stops watching `fd`. No call for it follows, not even one that was due in this iteration.
   void Remove(int fd);
 
-  // Calls `task` once, at `at` or later. If `at` has passed, the task runs in the next turn.
+  // Calls `task` once, at `at` or later. If `at` has passed, the task runs in the next iteration.
   TimerId At(Micros at, std::function<void()> task);
   TimerId After(Duration delay, std::function<void()> task) {
     return At(Now() + delay, std::move(task));
@@ -71,16 +72,17 @@ class EventLoop {
   // Cancels a timer. Does nothing for one that has run, or for TimerId{}.
   void Cancel(TimerId timer);
 
-  // Runs `task` on the loop's thread, in this turn or the next. Any thread may call this. Tasks
-  // from one thread run in order. Tasks that have not run when the loop is destroyed never run.
+  // Runs `task` on the loop's thread, in this iteration or the next. Any thread may call this.
+  // Tasks from one thread run in order. Tasks that have not run when the loop is destroyed never
+  // run.
   void Post(std::function<void()> task);
 
-  // Calls `hook` at the end of every turn. Hooks run in the order of their registration.
-  void AtTurnEnd(std::function<void()> hook);
-  // Calls flushable->OnFlush() once after the hooks of this turn.
-  void FlushThisTurn(Flushable* flushable);
+  // Calls `hook` at the end of every iteration. Hooks run in the order of their registration.
+  void AtIterationEnd(std::function<void()> hook);
+  // Calls flushable->OnFlush() once after the hooks of this iteration.
+  void FlushThisIteration(Flushable* flushable);
   void CancelFlush(Flushable* flushable);
-  // Keeps `object` alive until the end of this turn, because its functions may still be on the
+  // Keeps `object` alive until the end of this iteration, because its functions may still be on the
   // stack.
   void Dispose(std::shared_ptr<void> object);
 
@@ -88,18 +90,19 @@ class EventLoop {
   // other threads start: they inherit the blocked signals.
   absl::Status HandleSignals(const std::vector<int>& signals, std::function<void(int)> task);
 
-  // Runs turns until Stop().
+  // Runs iterations until Stop().
   void Run();
-  // Runs one turn. Waits at most `max_wait`; kNever.value means no limit.
+  // Runs one iteration. Waits at most `max_wait`; kNever.value means no limit.
   void RunOnce(Duration max_wait);
-  // Makes Run return after the present turn. Any thread may call this, also from inside the loop.
+  // Makes Run return after the present iteration. Any thread may call this, also from inside the
+  // loop.
   void Stop();
 
   // A buffer for reading from sockets. All connections share it, so an idle connection needs none.
   char* read_buffer() { return read_buffer_.get(); }
   static constexpr size_t kReadBufferBytes = 256 << 10;
 
-  uint64_t turns() const { return turns_; }
+  uint64_t iterations() const { return iterations_; }
 
  private:
   struct Registration {
@@ -113,7 +116,7 @@ class EventLoop {
   void Wait(Duration max_wait);
   void RunPosted();
   void RunTimers();
-  void EndTurn();
+  void EndIteration();
 
   const int epoll_fd_;
   std::vector<Registration> registrations_;  // by descriptor
@@ -123,7 +126,7 @@ class EventLoop {
   std::vector<Flushable*> flush_;
   std::vector<std::shared_ptr<void>> disposed_;
   std::unique_ptr<char[]> read_buffer_;
-  uint64_t turns_ = 0;
+  uint64_t iterations_ = 0;
 
   std::unique_ptr<WakeUp> wake_up_;
   std::unique_ptr<Signals> signals_;

@@ -107,9 +107,9 @@ TEST(EventLoop, HooksRunAfterEverythingElseOfTheTurnAndBeforeTheFlush) {
     void OnFlush() override { order->push_back(4); }
     std::vector<int>* order;
   } flush(&order);
-  loop->AtTurnEnd([&] {
+  loop->AtIterationEnd([&] {
     order.push_back(3);
-    loop->FlushThisTurn(&flush);
+    loop->FlushThisIteration(&flush);
   });
   loop->Post([&] { order.push_back(1); });
   loop->At(Micros(0), [&] { order.push_back(2); });
@@ -121,7 +121,7 @@ TEST(EventLoop, PostInAHookRunsInTheNextTurnWithoutWaiting) {
   auto loop = NewLoop();
   int turn = 0;
   bool ran = false;
-  loop->AtTurnEnd([&] {
+  loop->AtIterationEnd([&] {
     if (++turn == 1) loop->Post([&] { ran = true; });
   });
   loop->RunOnce(0);
@@ -159,7 +159,7 @@ TEST(EventLoop, NoEventOfTheOldOwnerForAReusedDescriptorNumber) {
   Call on_b([&](uint32_t) { ++old_calls; });
   Call on_a([&](uint32_t) {
     ++old_calls;
-    // An event of this turn for b must not reach the new owner of the same number.
+    // An event of this iteration for b must not reach the new owner of the same number.
     loop->Remove(b.fd[0]);
     ASSERT_TRUE(loop->Add(b.fd[0], 0, &fresh).ok());
     loop->Remove(a.fd[0]);
@@ -180,7 +180,7 @@ TEST(EventLoop, DoesNotSpinWhenIdle) {
   });
   loop->Run();
   thread.join();
-  EXPECT_LE(loop->turns(), 3u);
+  EXPECT_LE(loop->iterations(), 3u);
 }
 
 TEST(EventLoop, SignalsArriveOnTheLoop) {
@@ -203,7 +203,7 @@ TEST(EventLoop, DisposedObjectsLiveUntilTheTurnEnds) {
   auto object = std::make_shared<int>(7);
   const std::weak_ptr<int> watch = object;
   bool alive_in_hook = false;
-  loop->AtTurnEnd([&] { alive_in_hook = !watch.expired(); });
+  loop->AtIterationEnd([&] { alive_in_hook = !watch.expired(); });
   loop->Post([&] { loop->Dispose(std::exchange(object, nullptr)); });
   loop->RunOnce(kSecond);
   EXPECT_TRUE(alive_in_hook);

@@ -166,7 +166,7 @@ absl::Status ConnectOutcome(int fd) {
   return error == 0 ? absl::OkStatus() : absl::ErrnoToStatus(error, "cannot connect");
 }
 
-absl::StatusOr<os::UniqueFd> Connect(const HostPort& to, Duration patience) {
+absl::StatusOr<os::UniqueFd> Connect(const HostPort& to, Duration timeout) {
   JFS_ASSIGN_OR_RETURN(const std::vector<Endpoint> endpoints, Resolve(to));
   absl::Status last;
   for (const Endpoint& endpoint : endpoints) {
@@ -176,7 +176,7 @@ absl::StatusOr<os::UniqueFd> Connect(const HostPort& to, Duration patience) {
       continue;
     }
     pollfd waits = {.fd = fd->get(), .events = POLLOUT, .revents = 0};
-    const int ready = poll(&waits, 1, static_cast<int>(patience / kMillisecond));
+    const int ready = poll(&waits, 1, static_cast<int>(timeout / kMillisecond));
     last = ready > 0 ? ConnectOutcome(fd->get())
                      : absl::DeadlineExceededError("no connection in time");
     if (last.ok()) return fd;

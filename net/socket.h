@@ -54,9 +54,9 @@ absl::StatusOr<Endpoint> LocalEndpoint(int fd);
 // Starts to connect. When the socket becomes writable, ConnectOutcome returns the result.
 absl::StatusOr<os::UniqueFd> StartConnect(const Endpoint& to);
 absl::Status ConnectOutcome(int fd);
-// Connects to the first address of `to` that accepts within `patience`. Blocks, so it is not for a
+// Connects to the first address of `to` that accepts within `timeout`. Blocks, so it is not for a
 // loop's thread.
-absl::StatusOr<os::UniqueFd> Connect(const HostPort& to, Duration patience);
+absl::StatusOr<os::UniqueFd> Connect(const HostPort& to, Duration timeout);
 
 // Sends small writes at once, and lets the kernel find dead peers. It probes idle connections, and
 // ends one whose data is not acknowledged for `user_timeout_millis`.

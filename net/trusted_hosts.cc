@@ -22,7 +22,8 @@
 namespace jfs::net {
 namespace {
 
-// Strangers cause look-ups. With this pause for each name, they cause five in a second at most.
+// Untrusted clients cause look-ups. With this pause for each name, they cause five in a second at
+// most.
 constexpr int kNamesPerLeastPause = 5;
 
 void AddAddress(const Endpoint& endpoint, std::vector<IpAddress>* out) {

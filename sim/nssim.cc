@@ -77,7 +77,7 @@ std::vector<CLI::Option*> AddExplanationOptions(CLI::App* app, Explanation* how)
   return {app->add_flag("--trace", how->trace, "print what happens"),
           app->add_option("--shrink", how->shrunk_file,
                           "make a failing run short, and write it to this file"),
-          app->add_option("--shrink-seconds", how->shrink_seconds, "processor time for that"),
+          app->add_option("--shrink-seconds", how->shrink_seconds, "CPU time for that"),
           app->add_option("--page", how->page_file, "draw the run in this HTML file")};
 }
 
@@ -132,7 +132,7 @@ void AddMutantOptions(CLI::App* app, Arguments* in) {
   app->add_option("--jobs", mutants.jobs, "processes at a time")->check(CLI::Range(1, 256));
   app->add_option("--bases", mutants.bases, "searches for each bug, with different seeds")
       ->check(CLI::Range(1, 1000));
-  app->add_option("--seconds", mutants.seconds, "processor time until a search gives up");
+  app->add_option("--seconds", mutants.seconds, "CPU time until a search gives up");
   app->add_flag("--blind", in->blind, "do not split runs");
   app->add_flag("--unexposed", mutants.unexposed,
                 "whole clusters without the faults that expose the bug: it should survive");

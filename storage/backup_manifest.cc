@@ -121,7 +121,7 @@ std::optional<BackupManifest> ReadFields(const Json& json) {
 
 absl::Status BadManifest(std::string_view why) {
   return absl::DataLossError(Concat(kBackupManifestName, " ", why,
-                                    ": it is damaged, or no manifest of a backup. Use another "
+                                    ": it is corrupt, or no manifest of a backup. Use another "
                                     "backup, or another copy of this one."));
 }
 

@@ -68,7 +68,7 @@ absl::Status CheckIdentity(const std::string& path, const std::string& content, 
   // Check the version before the checksum: a later version may use another checksum.
   uint64_t version = 0;
   if (lines.size() < 2 || !ParseLine(lines[1], "version ", &version)) {
-    return absl::DataLossError(absl::StrCat(file, " names no version: it is damaged"));
+    return absl::DataLossError(absl::StrCat(file, " names no version: it is corrupt"));
   }
   if (version != MetaDirectory::kFormatVersion) {
     return absl::FailedPreconditionError(absl::StrCat(
@@ -80,7 +80,7 @@ absl::Status CheckIdentity(const std::string& path, const std::string& content, 
       content != EncodeIdentity(NodeId(found))) {
     return absl::DataLossError(
         absl::StrCat(file,
-                     " is damaged: it does not match its own checksum. If this is the disk of "
+                     " is corrupt: it does not match its own checksum. If this is the disk of "
                      "node ",
                      node.value,
                      ", restore the file from another copy; else empty the directory to join with "
@@ -177,7 +177,7 @@ absl::Status MetaDirectory::AcceptPlace() {
   return absl::OkStatus();
 }
 
-// A directory of an earlier version has no such file, and one with a damaged file tells nothing.
+// A directory of an earlier version has no such file, and one with a corrupt file tells nothing.
 absl::Status MetaDirectory::LookAtPlace() {
   const std::string file = os::JoinPath(path_, kPlaceFile);
   const absl::StatusOr<std::string> content = os::ReadSmallFile(file, kMaxIdentityBytes);

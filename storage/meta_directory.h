@@ -28,7 +28,7 @@ class MetaDirectory {
   //   FailedPrecondition  it is not a directory, on a read-only file system, of another node, of an
   //                       unknown version, or has other files
   //   Unavailable         another process holds it (its process id is in the message)
-  //   DataLoss            the identity file is damaged
+  //   DataLoss            the identity file is corrupt
   // With Use::kRun, it also returns FailedPrecondition if a restore into the directory has not
   // finished.
   enum class Use : uint8_t { kRun, kRestore };

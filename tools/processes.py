@@ -132,7 +132,7 @@ class Daemon:
             return int(re.search(rf"^{field}:\s+(\d+) kB", status.read(), re.MULTILINE).group(1)) * 1024
 
     def thread_seconds(self):
-        """Returns the processor time that each thread has used, by its id."""
+        """Returns the CPU time that each thread has used, by its id."""
         threads = {name: stat_fields(f"{self.pid}/task/{name}") for name in os.listdir(f"/proc/{self.pid}/task")}
         return {name: (int(fields[11]) + int(fields[12])) / TICKS for name, fields in threads.items() if fields}
 

@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # Every wait below is for a condition, and ends as soon as it holds. Only what takes longer than this has failed: a busy
 # machine may be ten times slower than an idle one.
-patience=900
+timeout=900
 # shellcheck source=tools/import_load.sh
 . tools/import_load.sh
 # shellcheck source=tools/lost_cluster.sh
@@ -96,11 +96,11 @@ jindo() { "$work/bin/jindo" "$@"; }
 
 # Waits until all masters take part, and shows them. An election may be under way when a step begins.
 all_take_part() {
-  local deadline=$((SECONDS + patience))
+  local deadline=$((SECONDS + timeout))
   until jindo jfs -metaStatus > /dev/null 2>&1; do
     if ((SECONDS >= deadline)); then
       jindo jfs -metaStatus -detail -explain || true
-      fail "not all masters take part after $patience s"
+      fail "not all masters take part after $timeout s"
     fi
     sleep 0.2
   done
@@ -109,7 +109,7 @@ all_take_part() {
 all_are_equal() {
   # Masters that follow a journal do not count its entries.
   if [[ $backend == ots ]]; then return; fi
-  jindo jfs -stateHash --wait "$patience" || fail "the masters are not equal"
+  jindo jfs -stateHash --wait "$timeout" || fail "the masters are not equal"
 }
 
 client() { if $hadoop; then hadoop fs "$@"; else jindo fs "$@"; fi; }
@@ -301,7 +301,7 @@ if $full; then
 fi
 
 begin "The mirror has everything"
-wait_for_synced "$patience" || fail "it does not catch up"
+wait_for_synced "$timeout" || fail "it does not catch up"
 jindo jfs -metaStatus -detail -explain
 whole=$(count_line jfs://test/)
 echo "$whole"
@@ -323,7 +323,7 @@ if [[ $backend == ots ]]; then
 else
   begin "A new cluster in recovery mode"
   begin_recovery
-  wait_for_recovered "$patience" || fail "the recovery does not finish"
+  wait_for_recovered "$timeout" || fail "the recovery does not finish"
   all_take_part -explain
   refused_for_recovery "$work/refused.out" client -mkdir jfs://test/new || fail "a change was not refused with error 25021"
   holds "state=FINISH at position $(recovered_position), read-only"
@@ -344,10 +344,10 @@ else
   begin "Out of recovery mode, the mirror on again"
   end_recovery
 fi
-wait_for_synced "$patience" || fail "the mirror is not kept"
+wait_for_synced "$timeout" || fail "the mirror is not kept"
 contents_are_right
 client -mkdir jfs://test/after || fail "a change is not taken"
-wait_for_synced "$patience" || fail "the change is not mirrored"
+wait_for_synced "$timeout" || fail "the change is not mirrored"
 position=$(field_of "$(leader_line)" position)
 jindo jfs -metaVerify --conf "$work/conf/master-1.cfg" || fail "mirror and state differ"
 if [[ $backend != ots ]]; then
@@ -372,7 +372,7 @@ if $full; then
     found="everything acknowledged is there"
   else
     begin_recovery
-    wait_for_recovered "$patience" || fail "the recovery does not finish"
+    wait_for_recovered "$timeout" || fail "the recovery does not finish"
     position=$(recovered_position)
     jindo fs -verify "$work/third.ack" --recovered "$position" || fail "see above"
     found="everything acknowledged up to $position is there, and nothing behind it"
@@ -387,10 +387,10 @@ if $full; then
     begin "And out of recovery mode"
     end_recovery
   fi
-  wait_for_synced "$patience" || fail "the mirror is not kept"
+  wait_for_synced "$timeout" || fail "the mirror is not kept"
   contents_are_right
   jindo fs -mkdir jfs://test/again || fail "a change is not taken"
-  wait_for_synced "$patience" || fail "the change is not mirrored"
+  wait_for_synced "$timeout" || fail "the change is not mirrored"
   all_take_part
   all_are_equal
   holds "all masters take part"

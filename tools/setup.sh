@@ -133,7 +133,7 @@ apt() {
 
 apt update || die "'apt-get update' failed: check the network and /etc/apt/sources.list, then run this again"
 apt install -y --no-install-recommends "${missing[@]}" ||
-  die "'apt-get install' failed, its message is above. Nothing else was changed; run this again once it is mended."
+  die "'apt-get install' failed, its message is above. Nothing else was changed; run this again once it is fixed."
 # The postinst of ca-certificates-java and of the JDK want /proc; without it they leave a java that cannot start.
 java -version > /dev/null 2>&1 ||
   die "the packages are installed but 'java -version' fails, and Bazel needs it: is /proc mounted?"

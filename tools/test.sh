@@ -49,7 +49,7 @@ step_upgrade() {
   return "$status"
 }
 
-# A real NameNode as the judge of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Hadoop's jars
+# A real NameNode as the reference of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Hadoop's jars
 # are fetched if they are missing. Campaigns: tests/hadoop/README.md.
 step_hadoop() {
   local status=0
@@ -73,7 +73,7 @@ declare -A ABOUT=(
   [determinism]="builds the simulator with clang too; equal seeds must give equal events"
   [simulator]="a hundred simulated clusters of each backend, a minute of Raft alone, and the kept scenarios"
   [upgrade]="a hundred simulated clusters in which the last release runs beside this version"
-  [hadoop]="a real NameNode as the judge; fetches Hadoop's jars the first time"
+  [hadoop]="a real NameNode as the reference; fetches Hadoop's jars the first time"
   [lint]="clang-format and clang-tidy"
 )
 about() { for name in "$@"; do printf '  %-12s %s\n' "$name" "${ABOUT[$name]}"; done; }

@@ -7,15 +7,15 @@
 
 namespace jfs::cli {
 
-absl::Status ProbeMaster(const net::HostPort& master, Duration patience) {
-  return net::Connect(master, patience).status();
+absl::Status ProbeMaster(const net::HostPort& master, Duration timeout) {
+  return net::Connect(master, timeout).status();
 }
 
 std::vector<StatusAnswer> AskStatus(const ServiceFlags& flags, const Service& service) {
   std::vector<StatusAnswer> answers =
       AskWholeCluster(service.masters, [&](const std::vector<net::HostPort>& masters) {
         return AskAll<::jfs::jindo::MetaStatusResponseProto>(
-            flags, masters, "metaStatus", ::jfs::jindo::MetaStatusRequestProto(), kAskPatience);
+            flags, masters, "metaStatus", ::jfs::jindo::MetaStatusRequestProto(), kAskTimeout);
       });
   NumberMasters(&answers);
   return answers;

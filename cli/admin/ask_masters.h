@@ -22,25 +22,25 @@
 // Asks each master by itself, no matter which one leads.
 namespace jfs::cli {
 
-inline constexpr Duration kAskPatience = 3 * kSecond;  // for a master that does not answer
+inline constexpr Duration kAskTimeout = 3 * kSecond;  // for a master that does not answer
 
-// Checks within `patience` that a process listens there. A client would keep trying for longer.
-absl::Status ProbeMaster(const net::HostPort& master, Duration patience);
+// Checks within `timeout` that a process listens there. A client would keep trying for longer.
+absl::Status ProbeMaster(const net::HostPort& master, Duration timeout);
 
 // Asks only this master.
 template <typename Response>
 MasterAnswer<Response> AskOne(const ServiceFlags& flags, const net::HostPort& master,
                               std::string_view method, const google::protobuf::MessageLite& request,
-                              Duration patience) {
+                              Duration timeout) {
   MasterAnswer<Response> out{.client_address = master.ToString()};
-  if (const absl::Status reached = ProbeMaster(master, patience); !reached.ok()) {
+  if (const absl::Status reached = ProbeMaster(master, timeout); !reached.ok()) {
     out.trouble = std::string(reached.message());
     return out;
   }
   rpc::IpcClient::Options options = ClientOptions(flags, {master});
-  options.connect_timeout = patience;
-  options.answer_timeout = patience;
-  options.give_up_after = patience;
+  options.connect_timeout = timeout;
+  options.answer_timeout = timeout;
+  options.give_up_after = timeout;
   rpc::IpcClient client(std::move(options));
   const rpc::IpcClient::Result result = client.Call(rpc::kJindoProtocol, method, request);
   if (const Result<void> call = client::CheckResponse(result); !call.ok()) {
@@ -61,12 +61,12 @@ template <typename Response, typename Request>
 std::vector<MasterAnswer<Response>> AskAll(const ServiceFlags& flags,
                                            const std::vector<net::HostPort>& masters,
                                            std::string_view method, const Request& request,
-                                           Duration patience) {
+                                           Duration timeout) {
   std::vector<MasterAnswer<Response>> out(masters.size());
   std::vector<std::thread> threads;
   for (size_t i = 0; i < masters.size(); ++i) {
     threads.emplace_back(
-        [&, i] { out[i] = AskOne<Response>(flags, masters[i], method, request, patience); });
+        [&, i] { out[i] = AskOne<Response>(flags, masters[i], method, request, timeout); });
   }
   for (std::thread& thread : threads) thread.join();
   return out;

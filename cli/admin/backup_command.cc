@@ -140,7 +140,7 @@ class RemoteBackup {
     ::jfs::jindo::EndBackupRequestProto request;
     request.set_backup(number_);
     AskOne<::jfs::jindo::EndBackupResponseProto>(flags_, master_, "endBackup", request,
-                                                 kAskPatience);
+                                                 kAskTimeout);
   }
 
   static uint64_t BytesOf(const storage::BackupManifest& manifest) {
@@ -323,7 +323,7 @@ int DownloadAndHold(const ServiceFlags& flags, const std::string& directory,
     master = FindLeader(flags, *service);
     if (!master.ok()) return fail(master.status());
   }
-  if (const absl::Status reached = ProbeMaster(*master, kAskPatience); !reached.ok()) {
+  if (const absl::Status reached = ProbeMaster(*master, kAskTimeout); !reached.ok()) {
     return fail(reached);
   }
   absl::StatusOr<std::unique_ptr<BackupDirectory>> target = BackupDirectory::Create(directory);

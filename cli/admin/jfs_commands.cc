@@ -149,7 +149,7 @@ int TransferLeadership(const ServiceFlags& flags, const std::string& address) {
   ::jfs::jindo::TransferLeadershipRequestProto request;
   if (!address.empty()) request.set_address(address);
   const auto begun = AskOne<::jfs::jindo::TransferLeadershipResponseProto>(
-      flags, ask, "transferLeadership", request, kAskPatience);
+      flags, ask, "transferLeadership", request, kAskTimeout);
   if (!begun.response.has_value()) {
     Complain(kCommand, begun.trouble);
     return 1;
@@ -318,12 +318,12 @@ int StateHash(const ServiceFlags& flags, uint64_t wait_seconds) {
     return kUsageError;
   }
   // The hash covers all rows, so a large state takes some time.
-  const Duration patience = 60 * kSecond;
+  const Duration timeout = 60 * kSecond;
   const Micros deadline = EventLoop::Now() + wait_seconds * kSecond;
   while (true) {
     const auto answers = AskAll<::jfs::jindo::StateHashResponseProto>(
         flags, service->masters, "stateHash", ::jfs::jindo::StateHashRequestProto(),
-        std::min(patience, wait_seconds == 0 ? kAskPatience : wait_seconds * kSecond));
+        std::min(timeout, wait_seconds == 0 ? kAskTimeout : wait_seconds * kSecond));
     const HashVerdict verdict = Compare(answers);
     if (verdict == HashVerdict::kNotComparable && EventLoop::Now() < deadline) {
       std::this_thread::sleep_for(std::chrono::milliseconds(100));

@@ -28,11 +28,11 @@ std::string TextOf(const MasterLine& line, std::string_view name) {
   return text == nullptr ? std::string() : *text;
 }
 
-// Returns why a back-fill cannot begin, as far as the masters' status shows it.
+// Returns why a backfill cannot begin, as far as the masters' status shows it.
 std::string Objection(const std::vector<MasterLine>& lines) {
   switch (MirrorStandingOf(lines)) {
     case MirrorStanding::kUndecided:
-      return "this cluster is being set up, and gets its mirror without a back-fill. See jindo jfs "
+      return "this cluster is being set up, and gets its mirror without a backfill. See jindo jfs "
              "-metaStatus -explain";
     case MirrorStanding::kRecovering:
       return "this cluster is in recovery mode. Leave it first: see jindo jfs -metaStatus -explain";
@@ -50,7 +50,7 @@ std::string Objection(const std::vector<MasterLine>& lines) {
   return "";
 }
 
-// Prints the progress until the back-fill has ended. Other leaders go on with it.
+// Prints the progress until the backfill has ended. Other leaders go on with it.
 int Follow(const ServiceFlags& flags, const Service& service) {
   Micros report_at = net::EventLoop::Now();
   while (true) {
@@ -62,7 +62,7 @@ int Follow(const ServiceFlags& flags, const Service& service) {
       return 0;
     }
     if (mirror == "off" || mirror == "stale") {
-      Complain(kMetaBackfill, Concat("the back-fill has ended: the mirror is ", mirror,
+      Complain(kMetaBackfill, Concat("the backfill has ended: the mirror is ", mirror,
                                      ". See jindo jfs -metaStatus -explain"));
       return 1;
     }
@@ -73,7 +73,7 @@ int Follow(const ServiceFlags& flags, const Service& service) {
     if (net::EventLoop::Now() >= report_at) {
       report_at = net::EventLoop::Now() + kReportEvery;
       if (leader == nullptr) {
-        std::cout << "no leader serves now; the next one goes on with the back-fill" << std::endl;
+        std::cout << "no leader serves now; the next one goes on with the backfill" << std::endl;
       } else {
         const std::string eta = TextOf(*leader, "eta");
         const std::string problem = TextOf(*leader, "mirror_problem");
@@ -104,7 +104,7 @@ int MetaBackfill(const ServiceFlags& flags, const MetaBackfillOptions& options) 
   const bool under_way = leader != nullptr && TextOf(*leader, "mirror") == "backfill" &&
                          FieldOf(*leader, "mirror_stopped") == nullptr;
   if (under_way && options.replace.empty()) {
-    std::cout << "A back-fill is under way already.\n";
+    std::cout << "A backfill is under way already.\n";
   } else {
     ::jfs::jindo::BackfillMirrorRequestProto request;
     if (!options.replace.empty()) request.set_replaces(options.replace);
@@ -115,7 +115,7 @@ int MetaBackfill(const ServiceFlags& flags, const MetaBackfillOptions& options) 
       Complain(kMetaBackfill, call.failure().message);
       return 1;
     }
-    std::cout << "The back-fill has begun. It goes on if you end this command. Until it is "
+    std::cout << "The backfill has begun. It goes on if you end this command. Until it is "
                  "complete, a recovery gets the mirror from before, if there was one.\n";
   }
   return options.wait ? Follow(flags, *service) : 0;

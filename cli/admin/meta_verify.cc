@@ -33,14 +33,14 @@ enum ExitCode : int { kEqual = 0, kDiffer = 1, kNoMirror = 1, kNotCompared = 2 }
 
 class RealSources : public MirrorSources {
  public:
-  RealSources(tablestore::Client* tablestore, rpc::IpcClient* masters, Duration patience)
+  RealSources(tablestore::Client* tablestore, rpc::IpcClient* masters, Duration timeout)
       : tablestore_(*tablestore),
         masters_(*masters),
-        patience_(patience),
+        timeout_(timeout),
         begun_(net::EventLoop::Now()) {}
 
   absl::StatusOr<std::string> Ask(const ots::Request& request) override {
-    return AskTablestore(&tablestore_, request, patience_);
+    return AskTablestore(&tablestore_, request, timeout_);
   }
 
   absl::StatusOr<Page> Rows(const std::string& start_after) override {
@@ -66,7 +66,7 @@ class RealSources : public MirrorSources {
  private:
   tablestore::Client& tablestore_;
   rpc::IpcClient& masters_;
-  const Duration patience_;  // per call
+  const Duration timeout_;  // per call
   const Micros begun_;
 };
 

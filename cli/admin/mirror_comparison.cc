@@ -69,7 +69,7 @@ class Comparison {
     JFS_ASSIGN_OR_RETURN(Fence fence, mirror::DecodeFence(*row));
     if (fence.filling.has_value()) {
       return absl::UnavailableError(
-          "a back-fill builds the mirror just now: compare when jindo jfs -metaStatus -detail says "
+          "a backfill builds the mirror just now: compare when jindo jfs -metaStatus -detail says "
           "mirror=on");
     }
     return fence;
@@ -117,7 +117,7 @@ class Comparison {
     }
     if (read.ok()) read = image_->Check(fence);
     if (!absl::IsDataLoss(read)) return read;
-    // Rows that were folded meanwhile may be deleted.
+    // Rows that were applied meanwhile may be deleted.
     JFS_ASSIGN_OR_RETURN(const Fence now, ReadFence());
     if (now.checkpoint >= image_->next()) {
       return absl::AbortedError("the journal was deleted faster than it could be read");
@@ -146,7 +146,7 @@ class Comparison {
         const Duration now =
             sources_.Pause(more && pending.size() < limits_.pages_ahead ? 0 : kPause);
         if (image_->end() > end) progressed = now;
-        if (now > progressed + limits_.patience) {
+        if (now > progressed + limits_.timeout) {
           return absl::UnavailableError(absl::StrCat(
               "the mirror stays at ", lineage_, ":", image_->end(), " while the masters are at ",
               FormatPosition(pending.front().page.position()),
@@ -173,7 +173,7 @@ class Comparison {
     const uint64_t sequence = SequenceOf(pending);
     if (position >> kSequenceBits != lineage_ || sequence < image_->begin()) {
       return absl::FailedPreconditionError(absl::StrCat(
-          "the masters are at ", FormatPosition(position), " and the mirror was folded up to ",
+          "the masters are at ", FormatPosition(position), " and the mirror was applied up to ",
           lineage_, ":", image_->begin(),
           ": this is not the mirror of these masters. The configuration may name another instance, "
           "or another cluster may have taken the mirror over"));

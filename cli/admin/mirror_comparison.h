@@ -51,7 +51,7 @@ struct MirrorComparison {
 
 struct ComparisonLimits {
   // How long the mirror may stay behind.
-  Duration patience = 60 * kSecond;
+  Duration timeout = 60 * kSecond;
   size_t pages_ahead = 64;
   // How often the comparison starts again, because the journal was deleted faster than it was read.
   int attempts = 3;

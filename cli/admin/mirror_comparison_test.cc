@@ -79,14 +79,14 @@ class Masters : public MirrorSources {
     outbox_.clear();
     WriteFence();
   }
-  void Fold() {
+  void Apply() {
     for (; fence.checkpoint < fence.last; ++fence.checkpoint) {
       for (const auto& [key, after] : changes_[fence.checkpoint]) {
         Do(ots::WriteRow(
             mirror::kDataTable,
-            mirror::FoldRow({.key = key,
-                             .value = after,
-                             .position = mirror::PositionOf(kLineage, fence.checkpoint + 1)})));
+            mirror::TableChange({.key = key,
+                                 .value = after,
+                                 .position = mirror::PositionOf(kLineage, fence.checkpoint + 1)})));
       }
     }
     fence.checkpoint_chain = fence.chain;
@@ -108,7 +108,7 @@ class Masters : public MirrorSources {
     Do(ots::WriteRow(mirror::kDataTable, change));
   }
   void PutByHand(const std::string& key, const std::string& value) {
-    ots::Row row = mirror::FoldRow({.key = key, .value = value, .position = 1}).row;
+    ots::Row row = mirror::TableChange({.key = key, .value = value, .position = 1}).row;
     Put(mirror::kDataTable, row);
   }
 
@@ -178,7 +178,7 @@ class MirrorComparisonTest : public testing::Test {
     masters_.MakeTables();
     for (const char* key : {"a", "b", "c", "d", "e"}) masters_.Mutate({{key, "1"}});
     masters_.Append();
-    masters_.Fold();
+    masters_.Apply();
   }
   // Fills differences_ with texts like "missing a at 6".
   absl::StatusOr<MirrorComparison> Compare() {
@@ -194,7 +194,7 @@ class MirrorComparisonTest : public testing::Test {
   std::vector<std::string> differences_;
 };
 
-TEST_F(MirrorComparisonTest, EqualWhereEverythingIsFolded) {
+TEST_F(MirrorComparisonTest, EqualWhereEverythingIsApplied) {
   const auto result = Compare();
   ASSERT_TRUE(result.ok()) << result.status();
   EXPECT_TRUE(result->equal());
@@ -238,7 +238,7 @@ TEST_F(MirrorComparisonTest, BothMayGoOnMeanwhile) {
   };
   masters_.during_pause = [&] {
     masters_.Append();
-    masters_.Fold();
+    masters_.Apply();
   };
   const auto result = Compare();
   ASSERT_TRUE(result.ok()) << result.status();
@@ -254,7 +254,7 @@ TEST_F(MirrorComparisonTest, TheJournalMayBeClearedMeanwhile) {
     if (request.operation != ots::Operation::kGetRange || ++asked != 1) return;
     masters_.Mutate({{"a", "2"}});
     masters_.Append();
-    masters_.Fold();
+    masters_.Apply();
     masters_.ClearJournal();
   };
   const auto result = Compare();
@@ -263,7 +263,7 @@ TEST_F(MirrorComparisonTest, TheJournalMayBeClearedMeanwhile) {
   EXPECT_THAT(differences_, IsEmpty());
 }
 
-TEST_F(MirrorComparisonTest, AHoleInTheJournalIsDamage) {
+TEST_F(MirrorComparisonTest, AHoleInTheJournalIsCorruption) {
   masters_.Mutate({{"a", "2"}});
   masters_.Append();
   masters_.ClearJournal();

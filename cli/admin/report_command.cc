@@ -26,7 +26,7 @@ std::optional<DeadObjects> CountDeadObjects(const ServiceFlags& flags,
   ::jfs::jindo::CountDeadObjectsRequestProto request;
   while (true) {
     const auto page = AskOne<::jfs::jindo::CountDeadObjectsResponseProto>(
-        flags, leader, "countDeadObjects", request, kAskPatience);
+        flags, leader, "countDeadObjects", request, kAskTimeout);
     if (!page.response.has_value()) return std::nullopt;
     out.objects += page.response->objects();
     out.bytes += page.response->bytes();
@@ -39,7 +39,7 @@ std::optional<DeadObjects> CountDeadObjects(const ServiceFlags& flags,
 
 // Returns why no data server can be reached from here, as in ReportFacts.
 std::string TryDataServers(const ClusterReport& cluster) {
-  const Micros deadline = net::EventLoop::Now() + kAskPatience;
+  const Micros deadline = net::EventLoop::Now() + kAskTimeout;
   std::string trouble;
   for (const auto& server : cluster.dataservers()) {
     if (!server.alive() || !server.ready()) continue;
@@ -68,7 +68,7 @@ int Report(const ServiceFlags& flags, bool json) {
     const net::HostPort address = ClientAddressOf(answers, leader->node);
     facts.leader_address = address.ToString();
     auto cluster = AskOne<ClusterReport>(flags, address, "clusterReport",
-                                         ::jfs::jindo::ClusterReportRequestProto(), kAskPatience);
+                                         ::jfs::jindo::ClusterReportRequestProto(), kAskTimeout);
     facts.cluster = std::move(cluster.response);
     facts.trouble = std::move(cluster.trouble);
     if (facts.cluster.has_value()) {

@@ -40,8 +40,8 @@ absl::StatusOr<std::unique_ptr<tablestore::Client>> ConnectTablestore(const Serv
 }
 
 absl::StatusOr<std::string> AskTablestore(tablestore::Client* tablestore,
-                                          const ots::Request& request, Duration patience) {
-  ots::Outcome outcome = tablestore->CallAndWait(request, {.deadline = patience});
+                                          const ots::Request& request, Duration timeout) {
+  ots::Outcome outcome = tablestore->CallAndWait(request, {.deadline = timeout});
   if (outcome.kind == ots::Outcome::Kind::kDone) return std::move(outcome.body);
   const std::string text = Concat("Tablestore: ", ots::FormatOutcome(outcome));
   if (outcome.error.code == "OTSObjectNotExist") return absl::NotFoundError(text);

@@ -19,7 +19,7 @@ absl::StatusOr<std::unique_ptr<tablestore::Client>> ConnectTablestore(const Serv
 // Returns the body of the answer. NotFound if the table does not exist; Unavailable for all other
 // errors.
 absl::StatusOr<std::string> AskTablestore(tablestore::Client* tablestore,
-                                          const ots::Request& request, Duration patience);
+                                          const ots::Request& request, Duration timeout);
 
 }  // namespace jfs::cli
 

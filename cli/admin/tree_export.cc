@@ -36,7 +36,7 @@ absl::StatusOr<ns::DirectoryRecord> ReadDirectory(const kv::View& rows, ns::Inod
   ns::DirectoryRecord record;
   // With the right parent, a walk cannot go in a circle.
   if (!found || !ns::DecodeRecord(value, &record) || record.parent != parent) {
-    return ns::DamagedRow(key);
+    return ns::CorruptRow(key);
   }
   return record;
 }
@@ -75,7 +75,7 @@ absl::StatusOr<FoundNamespace> FindNamespace(const kv::View& rows, std::string_v
   for (; it->Valid(); it->Next()) {
     ns::NamespaceRecord record;
     if (!ns::ParseNamespaceKey(it->key(), &found.id) || !ns::DecodeRecord(it->value(), &record)) {
-      return ns::DamagedRow(it->key());
+      return ns::CorruptRow(it->key());
     }
     found.root = record.root;
     if (record.name == name || absl::c_linear_search(record.former_names, name)) return found;
@@ -108,7 +108,7 @@ absl::Status VisitTree(const kv::View& rows, ns::InodeId root, VisitInode visit)
     std::string_view name;
     ns::EntryRecord entry;
     if (!ns::ParseEntryKey(it->key(), &parent, &name) || !ns::DecodeRecord(it->value(), &entry)) {
-      return ns::DamagedRow(it->key());
+      return ns::CorruptRow(it->key());
     }
     path.resize(open.back().path_bytes);
     path.append("/").append(name);

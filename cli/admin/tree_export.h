@@ -37,7 +37,7 @@ absl::StatusOr<FoundNamespace> FindNamespace(const kv::View& rows, std::string_v
 
 // Visits the root and everything below it: a directory first, then its entries in the order of
 // their names. Memory grows only with the depth of the tree. Stops at the first error, also at one
-// of `visit`. Returns DataLoss if the rows are damaged.
+// of `visit`. Returns DataLoss if the rows are corrupt.
 absl::Status VisitTree(const kv::View& rows, ns::InodeId root,
                        absl::FunctionRef<absl::Status(const ExportedInode&)> visit);
 

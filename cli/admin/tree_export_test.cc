@@ -64,11 +64,11 @@ TEST_F(TreeExportTest, NoNameBeginsALineOrAColumn) {
   EXPECT_THAT(json_["/a\n\"b\""], testing::StartsWith(R"({"path":"/a\n\"b\"",)"));
 }
 
-TEST_F(TreeExportTest, ReportsDamage) {
+TEST_F(TreeExportTest, ReportsCorruption) {
   world_.Make("/d/");
-  kv::WriteBatch damage;
-  damage.Put(ns::DirectoryKey(IdOf(world_, "/d")), "?");
-  ASSERT_TRUE(world_.store().Write(damage).ok());
+  kv::WriteBatch corruption;
+  corruption.Put(ns::DirectoryKey(IdOf(world_, "/d")), "?");
+  ASSERT_TRUE(world_.store().Write(corruption).ok());
   EXPECT_TRUE(absl::IsDataLoss(Export()));
 }
 

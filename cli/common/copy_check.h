@@ -16,7 +16,7 @@ class CheckedSource : public client::ByteSource {
  public:
   explicit CheckedSource(client::ByteSource* source) : source_(source) {}
   Result<std::string_view> Next() override;
-  bool Await(Duration patience) override { return source_->Await(patience); }
+  bool Await(Duration timeout) override { return source_->Await(timeout); }
 
   uint64_t bytes() const { return bytes_; }
   uint32_t crc32c() const { return crc32c_; }

@@ -233,9 +233,9 @@ class DescriptorSource : public client::ByteSource {
     if (got < 0) return DiskFailure(Concat(name_, ": ", std::strerror(errno)));
     return std::string_view(buffer_).substr(0, static_cast<size_t>(got));
   }
-  bool Await(Duration patience) override {
+  bool Await(Duration timeout) override {
     pollfd one = {.fd = fd_, .events = POLLIN, .revents = 0};
-    return poll(&one, 1, static_cast<int>(patience / kMillisecond)) != 0;
+    return poll(&one, 1, static_cast<int>(timeout / kMillisecond)) != 0;
   }
   bool GoTo(uint64_t offset) override {
     return lseek(fd_, static_cast<off_t>(offset), SEEK_SET) >= 0;

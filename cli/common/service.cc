@@ -114,18 +114,18 @@ absl::StatusOr<ConfigFile> FindConfigFile(const ServiceFlags& flags) {
   return at_home.status();
 }
 
-struct LoginSettings {
+struct AuthSettings {
   std::optional<security::KerberosClient> kerberos;
   security::PrincipalRules rules = {};
   std::string user = {};  // as in IpcClient::Options
 };
 
-absl::StatusOr<LoginSettings> ReadLoginSettings(const ServiceFlags& flags) {
+absl::StatusOr<AuthSettings> ReadAuthSettings(const ServiceFlags& flags) {
   JFS_ASSIGN_OR_RETURN(const ConfigFile file, FindConfigFile(flags));
   JFS_ASSIGN_OR_RETURN(const daemon::Settings settings,
                        daemon::ParseFile(file.name, file.content, master::kNamespaced.keys));
   const daemon::ConfigReader reader(settings, master::kNamespaced.keys);
-  LoginSettings out;
+  AuthSettings out;
   JFS_ASSIGN_OR_RETURN(out.kerberos, daemon::ReadKerberosClient(reader));
   if (out.kerberos.has_value()) {
     JFS_ASSIGN_OR_RETURN(out.rules, daemon::ReadPrincipalRules(reader));
@@ -189,11 +189,11 @@ absl::StatusOr<std::vector<net::HostPort>> MastersOf(const Service& service, con
 
 std::string UserName(const ServiceFlags& flags) {
   // Errors are told when a client calls.
-  const absl::StatusOr<LoginSettings> login = ReadLoginSettings(flags);
-  if (!login.ok()) return os::ProcessUser();
-  if (!login->user.empty()) return login->user;
+  const absl::StatusOr<AuthSettings> auth = ReadAuthSettings(flags);
+  if (!auth.ok()) return os::ProcessUser();
+  if (!auth->user.empty()) return auth->user;
   const std::string principal = security::FindOwnPrincipal().value_or("");
-  return login->rules.FindUser(principal, security::FindDefaultRealm()).value_or(os::ProcessUser());
+  return auth->rules.FindUser(principal, security::FindDefaultRealm()).value_or(os::ProcessUser());
 }
 
 rpc::IpcClient::Options ClientOptions(const ServiceFlags& flags,
@@ -203,11 +203,11 @@ rpc::IpcClient::Options ClientOptions(const ServiceFlags& flags,
                               // client would notice the new leader late.
                               .backoff_max = 200 * kMillisecond,
                               .give_up_after = flags.timeout_seconds * kSecond};
-  const absl::StatusOr<LoginSettings> login = ReadLoginSettings(flags);
-  out.usable = login.status();
-  if (!login.ok()) return out;
-  out.user = login->user;
-  if (login->kerberos.has_value()) out.kerberos = security::StartKerberos(*login->kerberos);
+  const absl::StatusOr<AuthSettings> auth = ReadAuthSettings(flags);
+  out.usable = auth.status();
+  if (!auth.ok()) return out;
+  out.user = auth->user;
+  if (auth->kerberos.has_value()) out.kerberos = security::StartKerberos(*auth->kerberos);
   return out;
 }
 

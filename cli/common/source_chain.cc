@@ -17,8 +17,6 @@ Result<std::string_view> SourceChain::Next() {
   }
 }
 
-bool SourceChain::Await(Duration patience) {
-  return source_ == nullptr || source_->Await(patience);
-}
+bool SourceChain::Await(Duration timeout) { return source_ == nullptr || source_->Await(timeout); }
 
 }  // namespace jfs::cli

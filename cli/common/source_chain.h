@@ -34,7 +34,7 @@ class SourceChain : public client::ByteSource {
   void Add(Open open) { parts_.push_back(std::move(open)); }
 
   Result<std::string_view> Next() override;
-  bool Await(Duration patience) override;
+  bool Await(Duration timeout) override;
 
  private:
   std::vector<Open> parts_;

@@ -25,7 +25,7 @@ class CountedSource : public client::ByteSource {
     if (piece.ok()) progress_->AddBytes(piece->size());
     return piece;
   }
-  bool Await(Duration patience) override { return source_->Await(patience); }
+  bool Await(Duration timeout) override { return source_->Await(timeout); }
 
  private:
   client::ByteSource* const source_;

@@ -43,7 +43,7 @@ Result<std::string_view> InflatedSource::Next() {
     } else if (result != Z_OK && result != Z_BUF_ERROR) {
       return Failure{
           .exception_class = "java.util.zip.ZipException",
-          .message = stream_.msg == nullptr ? "the compressed data is damaged" : stream_.msg};
+          .message = stream_.msg == nullptr ? "the compressed data is corrupt" : stream_.msg};
     }
     const size_t bytes = buffer_.size() - stream_.avail_out;
     if (bytes > 0) return std::string_view(buffer_).substr(0, bytes);

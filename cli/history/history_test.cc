@@ -53,13 +53,13 @@ class MirroredWorld {
     Put(mirror::CreateFence(fence_).row);
   }
 
-  void Fold() {
+  void Apply() {
     Append();
     for (const outbox::OutboxRow& row : journal_) {
       if (row.last <= fence_.checkpoint) continue;
       for (const outbox::RowChange& change : row.changes) {
         const mirror::DataRow data{change.key, change.after, mirror::PositionOf(1, row.last)};
-        Execute(ots::WriteRow(mirror::kDataTable, mirror::FoldRow(data)));
+        Execute(ots::WriteRow(mirror::kDataTable, mirror::TableChange(data)));
       }
     }
     fence_.checkpoint = fence_.last;
@@ -67,7 +67,7 @@ class MirroredWorld {
 
   // Deletes the whole journal.
   void Forget() {
-    Fold();
+    Apply();
     for (const outbox::OutboxRow& row : std::exchange(journal_, {})) DeleteRun(row.first);
   }
 
@@ -157,7 +157,7 @@ TEST(PathHistoryTest, FollowsThePathAndNotTheFile) {
   world.Run(ns::SetPermission{"/a/b/f", 0600});
   world.Run(ns::SetPermission{"/other/f", 0600});
   world.Run(ns::Rename2{"/a/b", "/other/b"});
-  mirrored.Fold();
+  mirrored.Apply();
   world.Run(ns::Rename2{"/other/b", "/a/b"});
   world.Run(ns::Rename2{"/new", "/a/b/f", /*overwrite=*/true});
   world.Run(ns::Rename2{"/other", "/today"});
@@ -183,7 +183,7 @@ TEST(PathHistoryTest, NoticesThatTheLeaderWentOn) {
   mirrored.Forget();
   const KeptJournal journal = mirrored.Open();
   mirrored.world.Run(ns::Delete{"/a/f"});
-  mirrored.Fold();
+  mirrored.Apply();
   EXPECT_TRUE(absl::IsAborted(ReadPathHistory(journal, "", "/a/f", kMemory).status()));
 
   const PathEvent deletion = mirrored.Events("/a/f").back();
@@ -197,7 +197,7 @@ TEST(PathHistoryTest, BeginsBehindAGap) {
   mirrored.world.Make("/a/");
   const uint64_t lost = mirrored.world.Run(ns::Mkdirs{"/a/b"}).position.sequence();
   mirrored.world.Run(ns::Delete{"/a/b"});
-  mirrored.Fold();
+  mirrored.Apply();
   mirrored.DeleteRun(lost);
   const KeptJournal first = mirrored.Open();
   EXPECT_TRUE(absl::IsAborted(ReadPathHistory(first, "", "/a/b", kMemory).status()));
@@ -285,7 +285,7 @@ TEST(PathHistoryTest, AgreesWithAnObserver) {
         if (after != 0) expected.emplace_back(position, after);
         deleted[position] = std::move(rows);
       }
-      if (random.Chance(1, 20)) mirrored.Fold();
+      if (random.Chance(1, 20)) mirrored.Apply();
       if (step == 30) {
         mirrored.Forget();
         expected.clear();

@@ -23,7 +23,7 @@ absl::StatusOr<KeptJournal> KeptJournal::Open(Ask ask, uint64_t gap) {
   JFS_ASSIGN_OR_RETURN(mirror::Fence fence, mirror::DecodeFence(*row));
   if (fence.filling) {
     return absl::FailedPreconditionError(
-        "a back-fill builds the mirror just now. The history begins anew with it");
+        "a backfill builds the mirror just now. The history begins anew with it");
   }
   return KeptJournal(std::move(ask), std::move(fence), gap);
 }
@@ -73,7 +73,7 @@ absl::Status KeptJournal::Scan(uint64_t run, Visit visit) const {
   return absl::OkStatus();
 }
 
-absl::StatusOr<mirror::DataRow> KeptJournal::ReadFolded(const std::string& key) const {
+absl::StatusOr<mirror::DataRow> KeptJournal::ReadApplied(const std::string& key) const {
   JFS_ASSIGN_OR_RETURN(const std::string body,
                        ask_(ots::GetRow(mirror::DataTableOf(fence_.copy), mirror::DataKey(key))));
   JFS_ASSIGN_OR_RETURN(const std::optional<ots::Row> row, ots::ReadGetRow(body));
@@ -83,7 +83,7 @@ absl::StatusOr<mirror::DataRow> KeptJournal::ReadFolded(const std::string& key) 
 
 absl::StatusOr<std::optional<std::string>> KeptJournal::ReadUnchanged(
     const std::string& key) const {
-  JFS_ASSIGN_OR_RETURN(mirror::DataRow row, ReadFolded(key));
+  JFS_ASSIGN_OR_RETURN(mirror::DataRow row, ReadApplied(key));
   if (mirror::SequenceOf(row.position) > fence_.last) {
     return absl::AbortedError("the path has changed while the journal was read");
   }

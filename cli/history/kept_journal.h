@@ -38,7 +38,7 @@ class KeptJournal {
   using Ask = std::function<absl::StatusOr<std::string>(const ots::Request&)>;
   using Visit = absl::FunctionRef<absl::Status(const Moment&, const outbox::OutboxRow&)>;
 
-  // Returns NotFound if there is no mirror, and FailedPrecondition during a back-fill. Runs
+  // Returns NotFound if there is no mirror, and FailedPrecondition during a backfill. Runs
   // that begin up to the sequence `gap` are left out.
   static absl::StatusOr<KeptJournal> Open(Ask ask, uint64_t gap = 0);
 
@@ -53,7 +53,7 @@ class KeptJournal {
   absl::Status Scan(uint64_t run, Visit visit) const;
 
   // Returns a row of the data table. It is as new as the fence's checkpoint, or newer.
-  absl::StatusOr<mirror::DataRow> ReadFolded(const std::string& key) const;
+  absl::StatusOr<mirror::DataRow> ReadApplied(const std::string& key) const;
   // Returns the value of a row, if it has one. REQUIRES: no entry that Scan visits changes the row.
   absl::StatusOr<std::optional<std::string>> ReadUnchanged(const std::string& key) const;
 

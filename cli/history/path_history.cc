@@ -54,7 +54,7 @@ class PastRows {
   void Add(const Moment& moment, const outbox::OutboxRow& row) {
     for (const outbox::RowChange& change : row.changes) {
       if (row.last > journal_.fence().checkpoint && IsOf(ns::Prefix::kDirectory, change.key)) {
-        unfolded_[change.key] = change.after;
+        unapplied_[change.key] = change.after;
       }
       if (!Matters(change)) continue;
       Change kept{.sequence = row.last, .after = change.after, .went_to = {}, .came_from = {}};
@@ -103,17 +103,17 @@ class PastRows {
   absl::StatusOr<std::string> FindPresentPath(const std::string& entry_key, ns::InodeId root) {
     ns::InodeId id = 0;
     std::string_view name;
-    if (!ns::ParseEntryKey(entry_key, &id, &name)) return ns::DamagedRow(entry_key);
+    if (!ns::ParseEntryKey(entry_key, &id, &name)) return ns::CorruptRow(entry_key);
     std::string path = Concat("/", name);
     // The rows are of different moments, so they could lead in a circle.
     for (uint32_t depth = 0; id != root; ++depth) {
       const std::string key = ns::DirectoryKey(id);
-      if (!unfolded_.contains(key)) {
-        JFS_ASSIGN_OR_RETURN(mirror::DataRow row, journal_.ReadFolded(key));
-        unfolded_[key] = std::move(row.value);
+      if (!unapplied_.contains(key)) {
+        JFS_ASSIGN_OR_RETURN(mirror::DataRow row, journal_.ReadApplied(key));
+        unapplied_[key] = std::move(row.value);
       }
       ns::DirectoryRecord directory;
-      if (!unfolded_[key] || !ns::DecodeRecord(*unfolded_[key], &directory) ||
+      if (!unapplied_[key] || !ns::DecodeRecord(*unapplied_[key], &directory) ||
           depth > ns::SetLimits().max_path_depth) {
         return "";
       }
@@ -152,7 +152,7 @@ class PastRows {
   std::map<std::string, Row> rows_;
   std::vector<Moment> moments_;
   uint64_t bytes_ = 0;
-  std::map<std::string, Value> unfolded_;  // directories of today, which the data table may lack
+  std::map<std::string, Value> unapplied_;  // directories of today, which the data table may lack
 };
 
 // What a path leads through at one moment.
@@ -180,7 +180,7 @@ absl::StatusOr<Walked> Walk(const ns::Path& path, ns::InodeId root, uint64_t seq
     Walked::Level next{.key = ns::EntryKey(parent.directory, path.name(i)), .entry = {}};
     JFS_ASSIGN_OR_RETURN(const Value value, rows->Get(next.key, sequence));
     if (!value) return walked;
-    if (!ns::DecodeRecord(*value, &next.entry)) return ns::DamagedRow(next.key);
+    if (!ns::DecodeRecord(*value, &next.entry)) return ns::CorruptRow(next.key);
     walked.levels.push_back(std::move(next));
   }
   if (const ns::EntryRecord& last = walked.levels.back().entry;
@@ -188,7 +188,7 @@ absl::StatusOr<Walked> Walk(const ns::Path& path, ns::InodeId root, uint64_t seq
     const std::string key = ns::DirectoryKey(last.directory);
     JFS_ASSIGN_OR_RETURN(const Value value, rows->Get(key, sequence));
     if (!value) return walked;  // the root, before its namespace was made
-    if (!ns::DecodeRecord(*value, &walked.directory)) return ns::DamagedRow(key);
+    if (!ns::DecodeRecord(*value, &walked.directory)) return ns::CorruptRow(key);
   }
   walked.exists = true;
   return walked;

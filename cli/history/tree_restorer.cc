@@ -251,7 +251,7 @@ class Restorer {
       client::ExtendedAttribute attribute;
       if (!ns::ParseXAttrKey(it->key(), &id, &name) ||
           !ns::DecodeXAttrValue(it->value(), attribute.mutable_value())) {
-        return Fail(MessageOf(ns::DamagedRow(it->key())));
+        return Fail(MessageOf(ns::CorruptRow(it->key())));
       }
       attribute.set_namespace_(
           static_cast<client::ExtendedAttribute::XAttrNamespaceProto>(name.space));

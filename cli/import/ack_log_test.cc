@@ -52,7 +52,7 @@ TEST(AckLog, KeepsWhatWasSaid) {
 
 // A line that is cut off is refused. The exception is a line whose last number only got shorter. So
 // a line without its end never counts (see below).
-TEST(AckLog, RefusesDamagedLines) {
+TEST(AckLog, RefusesCorruptLines) {
   for (const std::string_view bad :
        {"", "A", "X 1 000102030405060708090a0b0c0d0e0f 7 1 1 1 mkdirs /a mode=755",
         "A 1 0001 7 1 1 1 mkdirs /a mode=755",
@@ -110,7 +110,7 @@ TEST_F(AckLogFile, TruncatedLastLineDoesNotCount) {
   }
 }
 
-TEST_F(AckLogFile, DamageIsNamedByLine) {
+TEST_F(AckLogFile, CorruptionIsNamedByLine) {
   std::ofstream(file_) << "# jindo acknowledgement log, version 1\n" << kLines[0] << "\nrubbish\n";
   EXPECT_NE(ReadAckLog(file_, [](const AckRecord&) {}).status().message().find(":3: "),
             std::string::npos);

@@ -35,7 +35,7 @@ class BatchChannel {
   virtual uint64_t failovers() const = 0;
 };
 
-// Sends batches over Hadoop IPC. After a fail-over it repeats them with the same client id and call
+// Sends batches over Hadoop IPC. After a failover it repeats them with the same client id and call
 // ids.
 class IpcBatchChannel : public BatchChannel {
  public:

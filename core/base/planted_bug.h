@@ -6,7 +6,7 @@
 namespace jfs {
 
 // A planted bug is a known mistake that we switch on to test our tests. `nssim mutants` plants one
-// after the other, and counts the processor seconds until the simulator notices.
+// after the other, and counts the CPU seconds until the simulator notices.
 // docs/internals/simulator/planted-bugs.md describes each bug under its number (R, N, A, D, J, F, S
 // or U).
 //
@@ -41,7 +41,7 @@ enum class PlantedBug : uint8_t {
   kR32FlushCoversLaterWrites,   // entries applied during a flush count as flushed
   kR33SnapshotFailureUntold,    // Raft does not hear that a snapshot has failed
   kR34MemoryOutlivesSnapshot,   // the tree in memory is kept after a snapshot
-  kR35DamagedLogVotes,          // a master votes although its log has lost entries
+  kR35CorruptLogVotes,          // a master votes although its log has lost entries
   kR36LogStaysBehindState,      // a log that is behind the state is not restarted
   kR37OldMembersInState,        // a rescued state still names the old members
   kR38RestoreRepeatsIds,        // two restores give out the same ids
@@ -73,31 +73,31 @@ enum class PlantedBug : uint8_t {
   kN26AppendNotRemembered,      // a retried append is executed again
   kN27LeaseByOwnTimeout,        // the leader's lease lasts as long as its own election timeout
   kN28DeletionsRefused,         // while disks are low, deletions are refused, too
-  kN29DamageEndsMaster,         // a master whose state is damaged ends, also if others could help
+  kN29CorruptionEndsMaster,     // a master whose state is corrupt ends, also if others could help
   kN30OwnClockDecides,          // files get the time of the leader's clock, however wrong it is
-  kA01CheckpointBeforeFold,     // the checkpoint moves when rows are sent, not when they arrive
+  kA01CheckpointBeforeApply,    // the checkpoint moves when rows are sent, not when they arrive
   kA02UnknownAppendCounts,      // an append with an unknown result counts as done
   kA03RetryFindsNothing,        // rows that failed are forgotten instead of sent again
   kA04PartialBatchIgnored,      // only the answer to a whole batch is checked, not its rows
-  kA05FoldsReordered,           // a failed row is sent again after a newer row with the same key
-  kA06LateFoldWins,             // rows are written even if the existing row is newer
+  kA05AppliesReordered,         // a failed row is sent again after a newer row with the same key
+  kA06LateApplyWins,            // rows are written even if the existing row is newer
   kA07SealsLivingWriter,        // a recovery seals an open mirror at once
   kA08SealUnconditional,        // a seal overwrites what was appended after the fence was read
   kA09DeletesNotLoaded,         // rows that the journal deletes are loaded all the same
   kA10JournalNotLoaded,         // only the data table is loaded, not the journal
   kA11CursorRowSkipped,         // a load that continues skips the row at which it should begin
-  kA12BackfillEndsEarly,        // a back-fill is complete before the journal has what it copied
+  kA12BackfillEndsEarly,        // a backfill is complete before the journal has what it copied
   kA13NoTombstoneInBackfill,    // a row that was copied, and is deleted then, stays in the mirror
   kA14LateAnswersLeave,         // answers that wait for the mirror leave when it is late
   kA15ReadsDoNotWait,           // reads by lease do not wait for the mirror
   kA16TrimOneTooMany,           // the run after the checkpoint is deleted, too
-  kA17SweepInBackfill,          // tombstones are removed during a back-fill
+  kA17SweepInBackfill,          // tombstones are removed during a backfill
   kA18OldCopyGoesFirst,         // the old copy goes before the new one is complete
   kA19EmptyPageEndsLoad,        // an empty page counts as the end of the table
-  kA20BackfillCursorAhead,      // a back-fill notes what it has read, not written
+  kA20BackfillCursorAhead,      // a backfill notes what it has read, not written
   kA21FailedSealCounts,         // a seal that has failed counts as written
   kA22LeaseIdsBeginAgain,       // a recovery forgets the next id of a lease
-  kA23ResumeSkipsJournal,       // a back-fill that goes on skips unfolded runs
+  kA23ResumeSkipsJournal,       // a backfill that goes on skips unfolded runs
   kA24ShortPageEndsRange,       // a page that ends early counts as the whole range asked for
   kD01PurgeByApplied,           // objects are deleted that the mirror still needs
   kD02AckBeforeStored,          // the end of a block is acknowledged before the block is stored
@@ -153,7 +153,7 @@ enum class PlantedBug : uint8_t {
   kJ06LookRenewsLease,          // to read the fence counts as a renewal of the lease
   kJ07PlaceNotDerived,          // a loaded state lacks the place of a file that was changed lately
   kJ08DiskAheadOfJournal,       // a leader writes changes to its disk before the journal has them
-  kJ09LogBeforeFold,          // a recovered mirror becomes a log before its data table is complete
+  kJ09LogBeforeApply,         // a recovered mirror becomes a log before its data table is complete
   kJ10HalfLoadedStateUsed,    // a state that is half loaded is used after a start
   kJ11LoadOverOldState,       // a state is loaded on top of the old one
   kJ12GapNeverBridged,        // a follower that is too far behind never loads
@@ -170,7 +170,7 @@ enum class PlantedBug : uint8_t {
   kS04RenewalPassesEnd,       // a renewal keeps a token beyond its last day
   kS05CancelInMemory,         // a cancelled token comes back with the next start
   kU01NewCallsInUpgrade,      // a leader takes calls that an old master cannot apply
-  kU02BackfillInUpgrade,      // a leader begins a back-fill that an old master does not know
+  kU02BackfillInUpgrade,      // a leader begins a backfill that an old master does not know
   kCanary,                    // fails on purpose, to show that failures are reported
   kCount,
 };

@@ -93,8 +93,8 @@ absl::Status BlockReceiver::AddToReplica(Packet packet) {
           absl::InvalidArgumentError(Concat("the block has more than ", kMaxBlockBytes, " bytes")));
   }
   if (!addition.data.empty()) additions_.push_back(std::move(addition));
-  const bool sync =
-      packet.sync || context_.options.whims.Draw(Whim::kNeedlessSync, block_.id + block_.bytes);
+  const bool sync = packet.sync || context_.options.buggify.Draw(BuggifyPoint::kNeedlessSync,
+                                                                 block_.id + block_.bytes);
   if (!sync || bugs.Has(PlantedBug::kD09AckBeforeSync)) return absl::OkStatus();
   absl::Status synced = WriteHeldBack();
   if (synced.ok()) synced = claim_->files().Sync(&block_);

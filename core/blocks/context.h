@@ -5,9 +5,9 @@
 
 #include "absl/status/status.h"
 
+#include "core/base/buggify.h"
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
-#include "core/base/whims.h"
 #include "core/blocks/block_token.h"
 #include "core/blocks/env.h"
 #include "core/blocks/master_link.h"
@@ -46,7 +46,7 @@ struct DataNodeOptions {
   uint32_t most_orphans_percent = 1;  // of all objects; with more orphans, none is deleted
 
   PlantedBugs bugs;
-  Whims whims;
+  Buggify buggify;
 };
 
 // What the parts of a data server share. Any thread may use all of it.

@@ -97,7 +97,7 @@ bool LocalBlockCheck::Add(std::string_view chunk, uint32_t sum) {
 
 OpenBlock LocalBlockCheck::block() const {
   OpenBlock block = block_;
-  block.damaged = block.bytes < std::max(marks_[0].bytes, marks_[1].bytes);
+  block.corrupt = block.bytes < std::max(marks_[0].bytes, marks_[1].bytes);
   return block;
 }
 

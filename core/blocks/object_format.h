@@ -45,7 +45,7 @@ struct Footer {
 
 // Returns the kFooterBytes bytes of a footer.
 std::string EncodeFooter(const Footer& footer);
-// Returns nothing if the bytes are not a footer of this format, or are damaged.
+// Returns nothing if the bytes are not a footer of this format, or are corrupt.
 std::optional<Footer> DecodeFooter(std::string_view bytes);
 
 // Returns the name of an object. `volume_id` has 16 bytes. Objects are spread over 256 folders, by

@@ -36,12 +36,12 @@ TEST(ObjectFormatTest, FooterKeepsItsPlaces) {
   EXPECT_EQ(EncodeFooter(kFooter).substr(0, 60), expected);
 }
 
-TEST(ObjectFormatTest, RefusesEveryDamagedFooter) {
+TEST(ObjectFormatTest, RefusesEveryCorruptFooter) {
   const std::string bytes = EncodeFooter(kFooter);
   for (size_t i = 0; i < bytes.size(); ++i) {
-    std::string damaged = bytes;
-    damaged[i] = static_cast<char>(damaged[i] ^ 1);
-    EXPECT_EQ(DecodeFooter(damaged), std::nullopt) << "byte " << i;
+    std::string corrupt = bytes;
+    corrupt[i] = static_cast<char>(corrupt[i] ^ 1);
+    EXPECT_EQ(DecodeFooter(corrupt), std::nullopt) << "byte " << i;
   }
   EXPECT_EQ(DecodeFooter(bytes.substr(1)), std::nullopt);
   EXPECT_EQ(DecodeFooter(bytes + '\0'), std::nullopt);

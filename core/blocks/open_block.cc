@@ -133,9 +133,9 @@ Disposal DecideDisposal(const OpenBlock& replica, const ns::BlockState& known, b
   if (known.open && !known.writers.empty()) return Disposal::kKeep;
   if (bugs.Has(PlantedBug::kD36LateReplicaRemoved)) return Disposal::kRemove;
   const bool missed = replica.generation_stamp <= known.forced_stamp &&
-                      (replica.bytes > known.forced_bytes || replica.damaged);
+                      (replica.bytes > known.forced_bytes || replica.corrupt);
   const bool unknown = !own && (replica.bytes > known.stored_bytes() ||
-                                (replica.damaged && known.stored_bytes() == 0));
+                                (replica.corrupt && known.stored_bytes() == 0));
   return missed || unknown ? Disposal::kQuarantine : Disposal::kRemove;
 }
 

@@ -29,7 +29,7 @@ struct OpenBlock {
   // Where the next sync leaves its mark (local_block.h).
   bool second_mark_next = false;
   // Bytes that were synced are missing or changed. Another server may have all of them.
-  bool damaged = false;
+  bool corrupt = false;
   friend bool operator==(const OpenBlock&, const OpenBlock&) = default;
 };
 

@@ -62,9 +62,9 @@ TEST(PacketTest, ACutChunkGetsANewSum) {
     EXPECT_EQ(data, whole.substr(0, bytes));
     EXPECT_EQ(cut, SumsOf({}, data)) << bytes;
   }
-  std::string damaged = whole, cut = sums;
-  damaged[1023] ^= 1;
-  EXPECT_FALSE(CutData(600, &damaged, &cut)) << "a new checksum would hide the damage";
+  std::string corrupt = whole, cut = sums;
+  corrupt[1023] ^= 1;
+  EXPECT_FALSE(CutData(600, &corrupt, &cut)) << "a new checksum would hide the corruption";
 }
 
 // What is stored depends only on the bytes, not on the packets that brought them.
@@ -163,8 +163,8 @@ TEST(OpenBlockTest, NoReplicaWithBytesThatAFileLacksIsRemoved) {
   for (const Case& one : cases) {
     EXPECT_EQ(DecideDisposal(replica, one.known, one.own), one.expected) << "case " << &one - cases;
   }
-  const OpenBlock damaged{.generation_stamp = 5, .damaged = true};
-  EXPECT_EQ(DecideDisposal(damaged, {.forced_stamp = 5}, true), Disposal::kQuarantine);
+  const OpenBlock corrupt{.generation_stamp = 5, .corrupt = true};
+  EXPECT_EQ(DecideDisposal(corrupt, {.forced_stamp = 5}, true), Disposal::kQuarantine);
 }
 
 // ---- After a restart ----
@@ -190,9 +190,9 @@ TEST(LocalBlockTest, ReadsBackAHeader) {
   ASSERT_TRUE(LocalBlockCheck::Begin(header).has_value());
   EXPECT_EQ(LocalBlockCheck::Begin(header)->block(), block);
   for (size_t i = 0; i < kLocalIdBytes; ++i) {
-    std::string damaged = header;
-    damaged[i] = static_cast<char>(damaged[i] ^ 0x80);
-    EXPECT_FALSE(LocalBlockCheck::Begin(damaged).has_value()) << "byte " << i;
+    std::string corrupt = header;
+    corrupt[i] = static_cast<char>(corrupt[i] ^ 0x80);
+    EXPECT_FALSE(LocalBlockCheck::Begin(corrupt).has_value()) << "byte " << i;
   }
   EXPECT_FALSE(LocalBlockCheck::Begin(header.substr(1)).has_value());
 }

@@ -47,7 +47,7 @@ bool HasRightSums(const SumFormat& format, const Packet& packet);
 
 // Cuts data of a block, which begins with a whole chunk, down to its first `bytes` bytes. If the
 // end is then inside a chunk, that chunk gets a new checksum. Returns false if the chunk is
-// damaged: its new checksum would hide that. REQUIRES: 0 < bytes <= data->size().
+// corrupt: its new checksum would hide that. REQUIRES: 0 < bytes <= data->size().
 bool CutData(uint64_t bytes, std::string* data, std::string* sums, PlantedBugs bugs = {});
 
 }  // namespace jfs::blocks

@@ -17,7 +17,7 @@ absl::Status DisposeOfReplica(const Context& context, const ns::BlockState& know
     // Only then does its length matter, which takes a while to find.
     const absl::StatusOr<std::optional<Replica>> replica = claim->Look();
     if (replica.ok() && replica->has_value()) block = (*replica)->block;
-    if (!replica.ok()) block->damaged = true;
+    if (!replica.ok()) block->corrupt = true;
   }
   if (decide() == Disposal::kQuarantine) return claim->Quarantine(known.stored_bytes());
   claim->Remove(known.stored_bytes());

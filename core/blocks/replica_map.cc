@@ -321,7 +321,7 @@ void ReplicaMap::Claim::Recheck() {
   intact.id = known.id;
   intact.generation_stamp = known.generation_stamp;
   intact.volume = known.volume;
-  intact.damaged = true;
+  intact.corrupt = true;
   entry_->block = intact;
 }
 

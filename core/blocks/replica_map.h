@@ -148,7 +148,7 @@ class ReplicaMap::Claim {
   void Publish(const OpenBlock& block);
   void MakeVisible(uint64_t bytes);
   // Compares the files with their checksums. If bytes are lost, the replica becomes shorter, and is
-  // marked as damaged.
+  // marked as corrupt.
   void Recheck();
 
   // Removes the replica. With `final_bytes`, the block has ended with so many.

@@ -145,7 +145,7 @@ absl::StatusOr<ReplicaReport> ReplicaRecovery::Inspect(const ns::BlockState& sta
   report.state = ReportState::kCorrupt;
   if (!replica.ok()) return report;
   report.bytes = (*replica)->block.bytes;
-  if ((*replica)->block.damaged) return report;
+  if ((*replica)->block.corrupt) return report;
   report.state = (*replica)->restarted ? ReportState::kRestarted : ReportState::kComplete;
   return report;
 }
@@ -155,7 +155,7 @@ absl::Status ReplicaRecovery::Store(const RecoveryTask& task, ReplicaMap::Claim*
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context_.volumes->Of(state.ns));
   OpenBlock block = *claim->header();
   // The bytes behind the corruption were acknowledged, too.
-  if (block.damaged && task.forced) JFS_RETURN_IF_ERROR(claim->QuarantineCopy());
+  if (block.corrupt && task.forced) JFS_RETURN_IF_ERROR(claim->QuarantineCopy());
   block.file_id = state.file_id;
   block.volume = volume->number();
   JFS_RETURN_IF_ERROR(claim->Continue(block));

@@ -118,7 +118,7 @@ class WriteSetup {
     block_.generation_stamp = plan_.generation_stamp;
     block_.volume = volume_->number();
     // The writer has the bytes that are missing here, and sends them again.
-    block_.damaged = false;
+    block_.corrupt = false;
     JFS_RETURN_IF_ERROR(claim_->Continue(block_));
     claim_->Confirm(request_.min_bytes);
     return absl::OkStatus();

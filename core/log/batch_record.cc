@@ -91,14 +91,14 @@ void EncodeOperation(const Operation& operation, std::string* bytes) {
 
 std::string AssembleRecord(const BatchRecord& head, uint64_t count, std::string_view operations) {
   std::string bytes;
-  bytes.reserve(operations.size() + head.hard_state.size() + head.damage.size() + 64);
+  bytes.reserve(operations.size() + head.hard_state.size() + head.corruption.size() + 64);
   Encoder out(&bytes);
   out.U32(head.previous_crc);
   out.Varint(head.oldest_epoch);
   out.Varint(head.base.index);
   out.Varint(head.base.term);
   out.Bytes(head.hard_state);
-  out.Bytes(head.damage);
+  out.Bytes(head.corruption);
   out.Varint(count);
   out.Raw(operations);
   return bytes;
@@ -117,7 +117,7 @@ absl::Status DecodeRecord(const SharedBytes& bytes, BatchRecord* record) {
   record->base.index = Number(in);
   record->base.term = Number(in);
   record->hard_state = std::string(in.Bytes());
-  record->damage = std::string(in.Bytes());
+  record->corruption = std::string(in.Bytes());
   const uint64_t count = in.Varint();
   for (uint64_t i = 0; i < count && in.ok(); ++i)
     record->operations.push_back(DecodeOperation(in, bytes));

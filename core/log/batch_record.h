@@ -39,7 +39,7 @@ struct BatchRecord {
   uint64_t oldest_epoch = 0;
   EntryId base;            // after the operations of this batch
   std::string hard_state;  // the log does not read it
-  std::string damage;      // not empty: damage found earlier and not yet repaired
+  std::string corruption;  // not empty: corruption found earlier and not yet repaired
   std::vector<Operation> operations;
   friend bool operator==(const BatchRecord&, const BatchRecord&) = default;
 };

@@ -27,7 +27,7 @@ BatchRecord Example() {
   record.oldest_epoch = 5;
   record.base = {300, 4};
   record.hard_state = "vote";
-  record.damage = "segment-1 at offset 2";
+  record.corruption = "segment-1 at offset 2";
   record.operations = {
       ResetOperation{{300, 4}}, AppendOperation{{Entry(301, 4, "a"), Entry(302, 5, "")}},
       TruncateOperation{302}, AppendOperation{{Entry(302, 6, std::string(300, 'b'))}}};

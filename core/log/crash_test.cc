@@ -9,15 +9,15 @@
 #include "core/log/testing/log_world.h"
 
 // Power failures. A crash may leave any part of the requests under way. Recovery must then find
-// everything acknowledged and nothing that was never written, and must report no damage.
+// everything acknowledged and nothing that was never written, and must report no corruption.
 namespace jfs::log {
 namespace {
 
 using Remains = MemoryDisk::Remains;
 
-std::string RecoverUndamaged(LogWorld& world) {
+std::string RecoverIntact(LogWorld& world) {
   std::string wrong = world.Recover();
-  if (wrong.empty() && world.recovered().damaged) wrong = world.recovered().damage;
+  if (wrong.empty() && world.recovered().corrupt) wrong = world.recovered().corruption;
   return wrong;
 }
 
@@ -28,7 +28,7 @@ std::string GoOn(LogWorld& world) {
   world.AppendEntries(1, 30);
   world.CompleteAll();
   world.Kill();
-  return RecoverUndamaged(world);
+  return RecoverIntact(world);
 }
 
 // ---- Writes that overlap ----
@@ -83,7 +83,7 @@ TEST_P(OverlapTest, EverySubsetOfBlocks) {
       remains.push_back(one);
     }
     world.disk().Crash(remains);
-    ASSERT_EQ(RecoverUndamaged(world), "") << "subset " << subset;
+    ASSERT_EQ(RecoverIntact(world), "") << "subset " << subset;
     torn += world.recovered().torn_tail;
     whole += !world.recovered().torn_tail;
     ASSERT_EQ(GoOn(world), "") << "subset " << subset;
@@ -109,7 +109,7 @@ TEST_P(OverlapTest, EveryOrderOfCompletion) {
         if ((done >> i & 1) != 0) world.Complete(i);
       }
       world.disk().Crash(remains);
-      ASSERT_EQ(RecoverUndamaged(world), "") << "done " << done << " landed " << landed;
+      ASSERT_EQ(RecoverIntact(world), "") << "done " << done << " landed " << landed;
       ASSERT_EQ(GoOn(world), "");
     }
   }
@@ -181,7 +181,7 @@ TEST(CrashTest, AtEachPointOfALife) {
       ASSERT_EQ(world.Recover(), "");
       over = Live(world, points);
       CrashLike(world, shape);
-      ASSERT_EQ(RecoverUndamaged(world), "") << "point " << points << " shape " << shape;
+      ASSERT_EQ(RecoverIntact(world), "") << "point " << points << " shape " << shape;
       ASSERT_EQ(GoOn(world), "") << "point " << points << " shape " << shape;
       ASSERT_TRUE(world.read_errors().empty());
     }
@@ -204,7 +204,7 @@ TEST(CrashTest, AtEachPointOfTheRecoveryAfterwards) {
         ASSERT_EQ(wrong, "");
         if (over) world.Kill();
         CrashLike(world, shape);
-        ASSERT_EQ(RecoverUndamaged(world), "")
+        ASSERT_EQ(RecoverIntact(world), "")
             << "points " << points << " steps " << steps << " shape " << shape;
         ASSERT_EQ(GoOn(world), "")
             << "points " << points << " steps " << steps << " shape " << shape;
@@ -226,12 +226,12 @@ TEST(CrashTest, AtEachPointOfGoingOn) {
         ASSERT_EQ(world.Recover(), "");
         Live(world, points);
         CrashLike(world, 200 + points);
-        ASSERT_EQ(RecoverUndamaged(world), "");
+        ASSERT_EQ(RecoverIntact(world), "");
         world.AppendEntries(1, 100);
         world.AppendEntries(1, 900);
         for (uint64_t i = 0; i < steps && !world.disk().under_way().empty(); ++i) world.Complete();
         CrashLike(world, shape);
-        ASSERT_EQ(RecoverUndamaged(world), "")
+        ASSERT_EQ(RecoverIntact(world), "")
             << "points " << points << " steps " << steps << " shape " << shape;
         ASSERT_EQ(GoOn(world), "")
             << "points " << points << " steps " << steps << " shape " << shape;
@@ -254,7 +254,7 @@ TEST(CrashTest, RecoveredMeansDurable) {
     const std::map<std::string, std::string> durable = world.disk().files();
     CrashLike(world, 1);  // everything is readable...
     const std::map<std::string, std::string> cached = world.disk().files();
-    ASSERT_EQ(RecoverUndamaged(world), "");
+    ASSERT_EQ(RecoverIntact(world), "");
     const RecoveredLog told = world.recovered();
     // ...and what recovery did not write itself is lost, file by file and block by block.
     for (const auto& [name, bytes] : cached) {
@@ -268,7 +268,7 @@ TEST(CrashTest, RecoveredMeansDurable) {
       }
     }
     world.Kill();
-    ASSERT_EQ(RecoverUndamaged(world), "") << "seed " << seed;
+    ASSERT_EQ(RecoverIntact(world), "") << "seed " << seed;
     ASSERT_EQ(world.recovered().entries, told.entries) << "seed " << seed;
     ASSERT_EQ(world.recovered().hard_state, told.hard_state) << "seed " << seed;
   }
@@ -302,8 +302,8 @@ TEST(CrashTest, RandomLives) {
       } else {
         ASSERT_EQ(world.Recover(), "") << "crash " << crash;
       }
-      ASSERT_FALSE(world.recovered().damaged)
-          << "crash " << crash << ": " << world.recovered().damage;
+      ASSERT_FALSE(world.recovered().corrupt)
+          << "crash " << crash << ": " << world.recovered().corruption;
       torn += world.recovered().torn_tail;
       const uint64_t steps = random.Below(120);
       for (uint64_t i = 0; i < steps; ++i) world.RandomStep(random);

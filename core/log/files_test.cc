@@ -48,9 +48,9 @@ TEST(FilesTest, EachSegmentLost) {
     const RecoveredLog recovered = world.Peek(&status);
     ASSERT_TRUE(status.ok()) << status;
     EXPECT_TRUE(recovered.existed);
-    EXPECT_TRUE(recovered.damaged) << name;
-    EXPECT_TRUE(absl::StrContains(recovered.damage, name)) << recovered.damage;
-    EXPECT_EQ(world.oracle().Judge(recovered), "");
+    EXPECT_TRUE(recovered.corrupt) << name;
+    EXPECT_TRUE(absl::StrContains(recovered.corruption, name)) << recovered.corruption;
+    EXPECT_EQ(world.oracle().Check(recovered), "");
   }
 }
 
@@ -64,7 +64,7 @@ TEST(FilesTest, EverySegmentLostButSparesTell) {
   const RecoveredLog recovered = world.Peek(&status);
   ASSERT_TRUE(status.ok()) << status;
   EXPECT_TRUE(recovered.existed);
-  EXPECT_TRUE(recovered.damaged);
+  EXPECT_TRUE(recovered.corrupt);
   EXPECT_EQ(recovered.identity.incarnation, Incarnation(11));
 }
 
@@ -77,7 +77,7 @@ TEST(FilesTest, EverythingLostIsAnEmptyDisk) {
   const RecoveredLog recovered = world.Peek(&status);
   ASSERT_TRUE(status.ok()) << status;
   EXPECT_FALSE(recovered.existed);
-  EXPECT_FALSE(recovered.damaged);
+  EXPECT_FALSE(recovered.corrupt);
   EXPECT_EQ(recovered.identity.incarnation, Incarnation(12));
 }
 
@@ -94,14 +94,14 @@ TEST(FilesTest, EachRenameLost) {
       LogWorld copy = Begin();
       copy.disk().files() = world.disk().files();
       ASSERT_EQ(copy.Recover(), "") << name;
-      EXPECT_FALSE(copy.recovered().damaged) << copy.recovered().damage;
+      EXPECT_FALSE(copy.recovered().corrupt) << copy.recovered().corruption;
       copy.AppendEntries(2, 900);
       copy.CompleteAll();
       copy.Compact(copy.oracle().next_index() - 1);
       copy.AppendEntries(2, 900);
       copy.CompleteAll();
       ASSERT_EQ(copy.Recover(), "") << name;
-      EXPECT_FALSE(copy.recovered().damaged) << copy.recovered().damage;
+      EXPECT_FALSE(copy.recovered().corrupt) << copy.recovered().corruption;
     }
   }
 }
@@ -132,7 +132,7 @@ TEST(FilesTest, ASpareWithABatchOfALostSegment) {
   ASSERT_GT(spares, 1u);
   for (int i = 0; i < 3; ++i) {
     ASSERT_EQ(world.Recover(), "");
-    EXPECT_FALSE(world.recovered().damaged) << world.recovered().damage;
+    EXPECT_FALSE(world.recovered().corrupt) << world.recovered().corruption;
     world.AppendEntries(1, 100);
     world.CompleteAll();
     world.Kill();
@@ -147,11 +147,11 @@ TEST(FilesTest, HeaderOfTheSegmentMadeAhead) {
     bytes[20] = static_cast<char>(bytes[20] ^ 1);
   }
   ASSERT_EQ(world.Recover(), "");
-  EXPECT_FALSE(world.recovered().damaged) << world.recovered().damage;
+  EXPECT_FALSE(world.recovered().corrupt) << world.recovered().corruption;
   world.AppendEntries(2, 900);
   world.CompleteAll();
   ASSERT_EQ(world.Recover(), "");
-  EXPECT_FALSE(world.recovered().damaged) << world.recovered().damage;
+  EXPECT_FALSE(world.recovered().corrupt) << world.recovered().corruption;
 }
 
 TEST(FilesTest, AnotherNodesDirectoryIsRefused) {
@@ -185,7 +185,7 @@ TEST(FilesTest, OtherSizesAfterAChangeOfConfiguration) {
       world.options().segment_bytes = segment_bytes;
       for (int i = 0; i < 3; ++i) {
         ASSERT_EQ(world.Recover(), "");
-        ASSERT_FALSE(world.recovered().damaged) << world.recovered().damage;
+        ASSERT_FALSE(world.recovered().corrupt) << world.recovered().corruption;
         world.ReadAll();
         world.AppendEntries(3, 3000);
         world.CompleteAll();
@@ -196,7 +196,7 @@ TEST(FilesTest, OtherSizesAfterAChangeOfConfiguration) {
       world.AppendEntries(3, 3000);
       world.CompleteAll();
       ASSERT_EQ(world.Recover(), "");
-      ASSERT_FALSE(world.recovered().damaged) << world.recovered().damage;
+      ASSERT_FALSE(world.recovered().corrupt) << world.recovered().corruption;
     }
   }
 }
@@ -256,7 +256,7 @@ TEST(FilesTest, AFullDiskEndsTheLogOnlyWhenItNeedsAFile) {
   EXPECT_GE(spares(), before);
   world.Kill();
   EXPECT_EQ(world.Recover(), "");
-  EXPECT_FALSE(world.recovered().damaged);
+  EXPECT_FALSE(world.recovered().corrupt);
 }
 
 }  // namespace

@@ -48,7 +48,7 @@ Log::Impl::Impl(LogStart start)
       queued_base_(start_.base),
       base_(start_.base),
       hard_state_(start_.hard_state),
-      damage_(start_.damage),
+      corruption_(start_.corruption),
       index_(start_.index),
       built_next_index_(start_.next_index),
       next_epoch_(start_.next_epoch),
@@ -82,9 +82,9 @@ LogOutput Log::Impl::Append(Batch batch) {
     Die(std::move(bounds));
     return TakeOutput();
   }
-  // The first segment of this run must not repeat damage that the batch after it repairs: a crash
-  // between the two would leave the text, but nothing to repair.
-  if (!started_ && batch.reset_to && batch.damage_repaired) damage_.clear();
+  // The first segment of this run must not repeat corruption that the batch after it repairs: a
+  // crash between the two would leave the text, but nothing to repair.
+  if (!started_ && batch.reset_to && batch.corruption_repaired) corruption_.clear();
   Start();
   CheckAndQueue(std::move(batch));
   Pump();
@@ -117,8 +117,8 @@ LogOutput Log::Impl::Complete(const DiskCompletion& completion) {
   return TakeOutput();
 }
 
-// Opens the first segment of this run. Its first batch repeats hard state, base and damage. So once
-// its header is durable, nothing before the cut is needed except the entries.
+// Opens the first segment of this run. Its first batch repeats hard state, base and corruption. So
+// once its header is durable, nothing before the cut is needed except the entries.
 void Log::Impl::Start() {
   if (started_) return;
   started_ = true;
@@ -128,7 +128,7 @@ void Log::Impl::Start() {
   record.oldest_epoch = OldestNeeded(epoch);
   record.base = base_;
   record.hard_state = hard_state_;
-  record.damage = damage_;
+  record.corruption = corruption_;
   BatchPlace place;
   place.epoch = epoch;
   place.incarnation = start_.options.identity.incarnation;
@@ -210,8 +210,8 @@ LogOutput Log::Impl::Idle() {
 
 bool Log::Impl::watermark_behind() const {
   if (!error_.ok()) return false;
-  // A damaged log stays as it is until the caller appends to it.
-  if (!started_ && !damage_.empty()) return false;
+  // A corrupt log stays as it is until the caller appends to it.
+  if (!started_ && !corruption_.empty()) return false;
   return queue_.empty() && in_flight_.empty() && last_that_matters_ > last_watermark_;
 }
 

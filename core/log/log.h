@@ -9,9 +9,9 @@
 
 #include "absl/status/status.h"
 
+#include "core/base/buggify.h"
 #include "core/base/identity.h"
 #include "core/base/planted_bug.h"
-#include "core/base/whims.h"
 #include "core/log/disk.h"
 #include "core/log/record.h"
 
@@ -32,7 +32,7 @@ struct Options {
   // with them, and ends only when it needs another file.
   uint32_t spare_segments = 2;
   uint32_t writes_in_flight = 4;
-  Whims whims;
+  Buggify buggify;
   PlantedBugs bugs;
 };
 
@@ -45,10 +45,10 @@ struct RecoveredLog {
   EntryId base;                   // last entry before the log, as last set by Compact or a reset
   std::vector<LogEntry> entries;  // contiguous from base.index + 1
   bool torn_tail = false;         // something not durable was cut off: normal after a crash
-  bool damaged = false;           // rot: something that had been durable is gone or changed
-  std::string damage;             // names segment, offset and index, for people
-  // If damaged: the index of the last entry that the log had, if it is known. `entries` may end
-  // before it. A state that goes so far has everything that the damage has destroyed.
+  bool corrupt = false;           // rot: something that had been durable is gone or changed
+  std::string corruption;         // names segment, offset and index, for people
+  // If corrupt: the index of the last entry that the log had, if it is known. `entries` may end
+  // before it. A state that goes so far has everything that the corruption has destroyed.
   std::optional<uint64_t> last_index;
 };
 
@@ -100,9 +100,9 @@ struct Batch {
   // state can turn out to be older than the log's base.
   std::optional<EntryId> reset_to;
   std::vector<LogEntry> entries;
-  // The damage that recoveries report has been repaired. Recoveries after this batch no longer
+  // The corruption that recoveries report has been repaired. Recoveries after this batch no longer
   // report it. Until then every recovery does, even if much was appended in between.
-  bool damage_repaired = false;
+  bool corruption_repaired = false;
 };
 
 struct LogOutput {

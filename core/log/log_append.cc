@@ -18,7 +18,7 @@ constexpr uint64_t kMergeBytes = uint64_t{1} << 20;
 }  // namespace
 
 // Checks that the log may go on. The numbers of batches, segments and files continue those on the
-// disk, and recovery takes a number beyond kLargestNumber for damage. So the log must not
+// disk, and recovery takes a number beyond kLargestNumber for corruption. So the log must not
 // write one.
 absl::Status Log::Impl::CheckNumbersLeft() const {
   constexpr uint64_t kEnd = kLargestNumber - kNumbersInReserve;
@@ -55,7 +55,7 @@ void Log::Impl::CheckAndQueue(Batch batch) {
   item.token = batch.token;
   item.truncate_from = batch.truncate_from;
   item.reset_to = batch.reset_to;
-  item.damage_repaired = batch.damage_repaired;
+  item.corruption_repaired = batch.corruption_repaired;
   if (batch.hard_state) CHECK_LE(batch.hard_state->size(), kMaxHardStateBytes);
   item.hard_state = std::move(batch.hard_state);
   if (batch.reset_to) {
@@ -132,7 +132,7 @@ uint64_t Log::Impl::RecordBytes(uint64_t operation_bytes) const {
   head.previous_crc = last_crc_;
   head.oldest_epoch = UINT64_MAX;
   head.base = {UINT64_MAX, UINT64_MAX};
-  head.damage = damage_;
+  head.corruption = corruption_;
   // The batch will have one of these hard states. Reserve room for the longest.
   head.hard_state = hard_state_;
   for (const Item& item : queue_) {
@@ -164,7 +164,7 @@ bool Log::Impl::MakeRoom(uint64_t blocks) {
   const auto fits = [&] {
     const LiveSegment& open = live_.back();
     if (open.used > open.blocks / 4 + 1 &&
-        start_.options.whims.Draw(Whim::kEarlyRoll, open.epoch)) {
+        start_.options.buggify.Draw(BuggifyPoint::kEarlyRoll, open.epoch)) {
       return false;
     }
     return open.blocks - open.used >= blocks;
@@ -201,7 +201,7 @@ bool Log::Impl::WriteNext() {
 // Adds `item` to the built view. `extent` has the entries of the batch that is being built.
 void Log::Impl::Absorb(const Item& item, std::optional<EntryExtent>* extent) {
   if (item.hard_state) hard_state_ = *item.hard_state;
-  if (item.damage_repaired) damage_.clear();
+  if (item.corruption_repaired) corruption_.clear();
   if (item.reset_to) {
     index_.Clear();
     extent->reset();
@@ -257,7 +257,7 @@ void Log::Impl::PutBatch(size_t items, uint64_t operation_count) {
   head.previous_crc = last_crc_;
   head.base = base_;
   head.hard_state = hard_state_;
-  head.damage = damage_;
+  head.corruption = corruption_;
   head.oldest_epoch = OldestNeeded(segment.epoch);
   EncodedBatch batch =
       EncodeBlocks(AssembleRecord(head, operation_count, operations), place, segment.block_bytes);

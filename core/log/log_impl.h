@@ -17,7 +17,8 @@ namespace jfs::log {
 
 // This class keeps two views of the end of the log. The *queued* view (next_index_, queued_base_)
 // includes every call so far. It is used to check the next one. The *built* view (index_, base_,
-// hard_state_, damage_) includes only what was put into a batch. The next batch is made from it.
+// hard_state_, corruption_) includes only what was put into a batch. The next batch is made from
+// it.
 class Log::Impl {
  public:
   explicit Impl(LogStart start);
@@ -44,7 +45,7 @@ class Log::Impl {
     std::optional<uint64_t> truncate_from;
     uint64_t first = 0;  // entries [first, first + count)
     uint64_t count = 0;
-    bool damage_repaired = false;
+    bool corruption_repaired = false;
     bool matters = true;  // false for an empty batch, which only brings a watermark
   };
   struct Write {
@@ -109,7 +110,7 @@ class Log::Impl {
 
   EntryId base_;
   std::string hard_state_;
-  std::string damage_;
+  std::string corruption_;
   EntryIndex index_;
   uint64_t built_next_index_;
 

@@ -38,7 +38,7 @@ struct LogStart {
   uint64_t watermark = 0;
   EntryId base;
   std::string hard_state;
-  std::string damage;
+  std::string corruption;
   EntryIndex index;
   uint64_t next_index = 1;
   std::deque<LiveSegment> live;

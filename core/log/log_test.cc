@@ -94,7 +94,7 @@ TEST_F(LogTest, EmptyDiskThenAppendThenRecover) {
   Recover();
   ASSERT_TRUE(status_.ok()) << status_;
   EXPECT_FALSE(recovered_.existed);
-  EXPECT_FALSE(recovered_.damaged);
+  EXPECT_FALSE(recovered_.corrupt);
   EXPECT_EQ(recovered_.identity, options_.identity);
 
   Batch batch;
@@ -111,7 +111,7 @@ TEST_F(LogTest, EmptyDiskThenAppendThenRecover) {
   Recover();
   ASSERT_TRUE(status_.ok()) << status_;
   EXPECT_TRUE(recovered_.existed);
-  EXPECT_FALSE(recovered_.damaged) << recovered_.damage;
+  EXPECT_FALSE(recovered_.corrupt) << recovered_.corruption;
   EXPECT_FALSE(recovered_.torn_tail);
   EXPECT_EQ(recovered_.identity.incarnation, Incarnation(77));
   EXPECT_EQ(recovered_.hard_state, "term 1");
@@ -171,7 +171,7 @@ TEST_F(LogTest, RollsRecyclesAndReadsBack) {
 
   Recover();
   ASSERT_TRUE(status_.ok()) << status_;
-  EXPECT_FALSE(recovered_.damaged) << recovered_.damage;
+  EXPECT_FALSE(recovered_.corrupt) << recovered_.corruption;
   EXPECT_FALSE(recovered_.torn_tail);
   ASSERT_FALSE(recovered_.entries.empty());
   EXPECT_EQ(recovered_.entries.back().index, 100u);
@@ -201,7 +201,7 @@ TEST_F(LogTest, TruncateAndReset) {
   Append(4, 52, 2, 4);
   Run();
   Recover();
-  EXPECT_FALSE(recovered_.damaged) << recovered_.damage;
+  EXPECT_FALSE(recovered_.corrupt) << recovered_.corruption;
   EXPECT_EQ(recovered_.base, (EntryId{50, 4}));
   EXPECT_THAT(Indices(recovered_.entries), ElementsAre(51, 52, 53));
 }
@@ -233,7 +233,7 @@ TEST_F(LogTest, TheFirstBatchOfARunMayGoBackBehindTheBase) {
     disk_.Crash({});
     Recover();
     ASSERT_TRUE(status_.ok()) << status_;
-    EXPECT_FALSE(recovered_.damaged) << recovered_.damage;
+    EXPECT_FALSE(recovered_.corrupt) << recovered_.corruption;
     EXPECT_EQ(recovered_.base, durable ? (EntryId{7, 2}) : (EntryId{50, 3}));
     EXPECT_EQ(recovered_.entries.size(), durable ? 0u : 11u);
     if (durable) {
@@ -246,7 +246,7 @@ TEST_F(LogTest, TheFirstBatchOfARunMayGoBackBehindTheBase) {
   Append(5, 10, 1, 4);
   Run();
   Recover();
-  EXPECT_FALSE(recovered_.damaged) << recovered_.damage;
+  EXPECT_FALSE(recovered_.corrupt) << recovered_.corruption;
   EXPECT_EQ(recovered_.base, (EntryId{8, 4}));
   EXPECT_THAT(Indices(recovered_.entries), ElementsAre(9, 10));
 }
@@ -276,7 +276,7 @@ TEST_F(LogTest, BatchLargerThanASegment) {
   ASSERT_EQ(reads_.size(), 1u);
   EXPECT_THAT(Indices(reads_[0].entries), ElementsAre(1, 2, 3, 4, 5));
   Recover();
-  EXPECT_FALSE(recovered_.damaged) << recovered_.damage;
+  EXPECT_FALSE(recovered_.corrupt) << recovered_.corruption;
   EXPECT_THAT(Indices(recovered_.entries), ElementsAre(1, 2, 3, 4, 5));
   EXPECT_EQ(recovered_.entries[1].payload.size(), 20'000u);
   Append(4, 6, 1, 1);
@@ -317,9 +317,9 @@ TEST_F(LogTest, IdleCoversTheLastBatch) {
   // it was durable.
   disk_.files()["segment-0000000000000001"].replace(1024, 512, 512, '\0');
   Recover();
-  EXPECT_TRUE(recovered_.damaged);
-  EXPECT_THAT(recovered_.damage, HasSubstr("segment-0000000000000001 at offset 1024"));
-  EXPECT_THAT(recovered_.damage, HasSubstr("index 1 "));
+  EXPECT_TRUE(recovered_.corrupt);
+  EXPECT_THAT(recovered_.corruption, HasSubstr("segment-0000000000000001 at offset 1024"));
+  EXPECT_THAT(recovered_.corruption, HasSubstr("index 1 "));
 }
 
 }  // namespace

@@ -14,8 +14,8 @@
 #include "core/log/testing/log_world.h"
 
 // Blocks with correct checksums, but with numbers so large that counting on would overflow. No log
-// can count that far, so they are damage. A log with the largest allowed numbers can be read, but
-// does not go on.
+// can count that far, so they are corruption. A log with the largest allowed numbers can be read,
+// but does not go on.
 namespace jfs::log {
 namespace {
 
@@ -50,23 +50,24 @@ std::vector<std::string> Segments(LogWorld& world) {
   return names;
 }
 
-// Expects that recovery reports damage at `place`, that the log can go on, and that the damage is
-// reported until it is repaired.
-void ExpectDamage(LogWorld& world, const std::string& place) {
+// Expects that recovery reports corruption at `place`, that the log can go on, and that the
+// corruption is reported until it is repaired.
+void ExpectCorruption(LogWorld& world, const std::string& place) {
   ASSERT_EQ(world.Recover(), "");
   EXPECT_TRUE(world.recovered().existed);
-  ASSERT_TRUE(world.recovered().damaged) << place;
-  EXPECT_TRUE(absl::StrContains(world.recovered().damage, place)) << world.recovered().damage;
+  ASSERT_TRUE(world.recovered().corrupt) << place;
+  EXPECT_TRUE(absl::StrContains(world.recovered().corruption, place))
+      << world.recovered().corruption;
   world.AppendEntries(2, 300);
   world.CompleteAll();
   ASSERT_EQ(world.Recover(), "");
-  EXPECT_TRUE(world.recovered().damaged) << place;
+  EXPECT_TRUE(world.recovered().corrupt) << place;
   Batch repaired;
-  repaired.damage_repaired = true;
+  repaired.corruption_repaired = true;
   world.Append(repaired);
   world.CompleteAll();
   ASSERT_EQ(world.Recover(), "");
-  EXPECT_FALSE(world.recovered().damaged) << world.recovered().damage;
+  EXPECT_FALSE(world.recovered().corrupt) << world.recovered().corruption;
 }
 
 TEST(NumberBoundsTest, EpochOfEachHeader) {
@@ -80,7 +81,7 @@ TEST(NumberBoundsTest, EpochOfEachHeader) {
       LogWorld world = Begin();
       const std::string name = Segments(world)[i];
       Forge(&world.disk().files()[name], 0, kEpochOfHeader, epoch);
-      ExpectDamage(world, name);
+      ExpectCorruption(world, name);
     }
   }
 }
@@ -99,7 +100,7 @@ TEST(NumberBoundsTest, EpochOfTheOnlyHeader) {
     if (empty) bytes.replace(kBlock, std::string::npos, bytes.size() - kBlock, '\0');
     Forge(&bytes, 0, kEpochOfHeader, UINT64_MAX);
     forged.disk().files()[first] = bytes;
-    ExpectDamage(forged, first);
+    ExpectCorruption(forged, first);
   }
 }
 
@@ -122,9 +123,9 @@ TEST(NumberBoundsTest, NumbersOfEachBlock) {
           const RecoveredLog recovered = world.Peek(&status);
           bytes = before;
           ASSERT_TRUE(status.ok()) << status;
-          ASSERT_TRUE(recovered.damaged) << name << " at " << at << " field " << field;
-          ASSERT_TRUE(absl::StrContains(recovered.damage, name)) << recovered.damage;
-          ASSERT_EQ(world.oracle().Judge(recovered), "");
+          ASSERT_TRUE(recovered.corrupt) << name << " at " << at << " field " << field;
+          ASSERT_TRUE(absl::StrContains(recovered.corruption, name)) << recovered.corruption;
+          ASSERT_EQ(world.oracle().Check(recovered), "");
         }
       }
     }
@@ -157,7 +158,7 @@ TEST(NumberBoundsTest, OldestEpochBeyondTheBatchsOwn) {
     place.sequence = block.sequence;
     place.watermark = block.watermark;
     bytes.replace(at, kBlock, EncodeBlocks(EncodeRecord(record), place, kBlock).blocks);
-    ExpectDamage(world, SegmentFileName(1));
+    ExpectCorruption(world, SegmentFileName(1));
   }
 }
 
@@ -174,7 +175,7 @@ TEST(NumberBoundsTest, NamesOfFiles) {
           }
           if (alone) world = LogWorld(LogWorld::TinyOptions());
           world.disk().files()[name] = bytes;
-          ExpectDamage(world, name);
+          ExpectCorruption(world, name);
           EXPECT_EQ(world.disk().files().count(name), 0u) << name;
         }
       }
@@ -255,7 +256,7 @@ TEST(NumberBoundsTest, AtTheEndTheLogIsReadAndNotContinued) {
     for (int i = 0; i < 2; ++i) {
       Opened opened = Open(disk);
       ASSERT_TRUE(opened.status.ok()) << c.what << ": " << opened.status;
-      EXPECT_FALSE(opened.recovered.damaged) << c.what << ": " << opened.recovered.damage;
+      EXPECT_FALSE(opened.recovered.corrupt) << c.what << ": " << opened.recovered.corruption;
       EXPECT_EQ(opened.recovered.base.index, c.index);
       EXPECT_EQ(opened.recovered.hard_state, "vote");
       const auto before = disk.files();

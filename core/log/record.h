@@ -9,8 +9,8 @@
 namespace jfs::log {
 
 // The largest epoch, batch sequence, watermark, index, term or number in a file's name. No log can
-// count that far. So a larger number is damage, even if its checksum is right. And adding one to an
-// accepted number never overflows.
+// count that far. So a larger number is corruption, even if its checksum is right. And adding one
+// to an accepted number never overflows.
 inline constexpr uint64_t kLargestNumber = uint64_t{1} << 62;
 // The log accepts new batches only while this many numbers of each kind are left. One run's queue
 // cannot use up so many. A log closer to the end can be read, but not continued.

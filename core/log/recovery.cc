@@ -149,7 +149,7 @@ void Recovery::Impl::ReadNextChunk() {
     }
     segment.scan->Finish();
   }
-  Judge();
+  Check();
   phase_ = Phase::kRewriteWrite;
   current_ = 0;
   RewriteNext();

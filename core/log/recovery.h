@@ -72,14 +72,14 @@ class Recovery::Impl {
   bool Reusable(const File& file) const;
 
   // recovery_result.cc: what counts.
-  void Judge();
+  void Check();
   void ForgetUnfinishedStart();
   void ReplayStanding(const Verdict& verdict);
   void TakePositions(const Verdict& verdict);
   void CheckContiguous();
   void SortSegments(const Verdict& verdict);
   void PlanRewrites(const Verdict& verdict);
-  void SetDamage(std::string text);
+  void SetCorruption(std::string text);
   const ScannedBatch& At(const StandingBatch& where) const;
 
   void Finish(absl::Status status);

@@ -196,7 +196,7 @@ void Recovery::Impl::DropVoid() {
   chain_ = std::move(kept);
 }
 
-// Adds segments that a later one names and that are not there. JudgeChain finds out whether they
+// Adds segments that a later one names and that are not there. CheckChain finds out whether they
 // are still needed.
 void Recovery::Impl::AddMissing() {
   std::vector<ChainSegment> missing;

@@ -14,40 +14,40 @@ const ScannedBatch& Recovery::Impl::At(const StandingBatch& where) const {
   return chain_[where.segment].scan->batches()[where.batch];
 }
 
-void Recovery::Impl::SetDamage(std::string text) {
-  if (!recovered_.damaged) recovered_.damage = std::move(text);
-  recovered_.damaged = true;
+void Recovery::Impl::SetCorruption(std::string text) {
+  if (!recovered_.corrupt) recovered_.corruption = std::move(text);
+  recovered_.corrupt = true;
 }
 
-void Recovery::Impl::Judge() {
+void Recovery::Impl::Check() {
   start_.options = options_;
   start_.options.identity.incarnation = incarnation_;
-  const Verdict verdict = JudgeChain(chain_);
+  const Verdict verdict = CheckChain(chain_);
   ReplayStanding(verdict);
   TakePositions(verdict);
   CheckContiguous();
   const uint64_t last =
       recovered_.entries.empty() ? recovered_.base.index : recovered_.entries.back().index;
   if (verdict.rot) {
-    // Other damage, or older damage that is not repaired yet, may have destroyed more.
-    if (!recovered_.damaged && beyond_.empty()) recovered_.last_index = verdict.last_index;
-    SetDamage(absl::StrCat(verdict.file, " at offset ", verdict.offset, ": ", verdict.what,
-                           "; entries from index ", last + 1, " on may be lost"));
+    // Other corruption, or older corruption that is not repaired yet, may have destroyed more.
+    if (!recovered_.corrupt && beyond_.empty()) recovered_.last_index = verdict.last_index;
+    SetCorruption(absl::StrCat(verdict.file, " at offset ", verdict.offset, ": ", verdict.what,
+                               "; entries from index ", last + 1, " on may be lost"));
   } else if (!beyond_.empty()) {
-    SetDamage(absl::StrCat(beyond_, "; entries from index ", last + 1, " on may be lost"));
+    SetCorruption(absl::StrCat(beyond_, "; entries from index ", last + 1, " on may be lost"));
   } else if (chain_.empty() && had_log_) {
-    SetDamage(
+    SetCorruption(
         "no segment is left in the log directory, but spare files show that there was a log; "
         "entries from index 1 "
         "on may be lost");
   }
-  recovered_.torn_tail = verdict.torn && !recovered_.damaged;
+  recovered_.torn_tail = verdict.torn && !recovered_.corrupt;
   recovered_.existed = !chain_.empty() || had_log_;
   recovered_.identity = start_.options.identity;
   start_.next_index = last + 1;
   start_.base = recovered_.base;
   start_.hard_state = recovered_.hard_state;
-  start_.damage = recovered_.damage;
+  start_.corruption = recovered_.corruption;
   start_.watermark = std::min(verdict.watermark, start_.cut.sequence);
   PlanRewrites(verdict);
   SortSegments(verdict);
@@ -73,8 +73,8 @@ void Recovery::Impl::ReplayStanding(const Verdict& verdict) {
   for (const StandingBatch& where : verdict.standing) {
     const ScannedBatch& batch = At(where);
     if (!replay.Apply(batch.record.operations)) {
-      SetDamage(absl::StrCat(chain_[where.segment].file, ": batch ", batch.sequence,
-                             " does not follow from the ones before it"));
+      SetCorruption(absl::StrCat(chain_[where.segment].file, ": batch ", batch.sequence,
+                                 " does not follow from the ones before it"));
       replay = Replay();
       start_.index.Clear();
       break;
@@ -98,15 +98,15 @@ void Recovery::Impl::TakePositions(const Verdict& verdict) {
     const BatchRecord& last = At(verdict.standing.back()).record;
     recovered_.hard_state = last.hard_state;
     recovered_.base = last.base;
-    if (!last.damage.empty()) SetDamage(last.damage);
+    if (!last.corruption.empty()) SetCorruption(last.corruption);
   }
   if (verdict.newest) {
-    // Entries after the damage are lost. But the newest hard state has the node's promises, and the
-    // newest base is still true of the state.
+    // Entries after the corruption are lost. But the newest hard state has the node's promises, and
+    // the newest base is still true of the state.
     const BatchRecord& newest = At(*verdict.newest).record;
     recovered_.hard_state = newest.hard_state;
     if (newest.base.index > recovered_.base.index) recovered_.base = newest.base;
-    if (!newest.damage.empty()) SetDamage(newest.damage);
+    if (!newest.corruption.empty()) SetCorruption(newest.corruption);
   }
 }
 
@@ -118,8 +118,8 @@ void Recovery::Impl::CheckContiguous() {
   entries.erase(entries.begin(), keep);
   start_.index.DropThrough(base);
   if (entries.empty() || entries.front().index == base + 1) return;
-  SetDamage(absl::StrCat("the log begins with entry ", entries.front().index,
-                         ", but the state below it ends with ", base));
+  SetCorruption(absl::StrCat("the log begins with entry ", entries.front().index,
+                             ", but the state below it ends with ", base));
   entries.clear();
   start_.index.Clear();
 }
@@ -153,7 +153,7 @@ void Recovery::Impl::SortSegments(const Verdict& verdict) {
   for (size_t i = 0; i < chain_.size(); ++i) {
     const ChainSegment& segment = chain_[i];
     if (segment.missing) continue;
-    const bool whole = segment.scan && !segment.scan->damaged_blocks() &&
+    const bool whole = segment.scan && !segment.scan->corrupt_blocks() &&
                        chain_file_bytes_[i] == segment.header->segment_bytes;
     const bool reusable = whole && segment.header->segment_bytes == options_.segment_bytes &&
                           segment.header->block_bytes == options_.block_bytes;
@@ -168,7 +168,7 @@ void Recovery::Impl::SortSegments(const Verdict& verdict) {
       live.reusable = reusable;
       start_.live.push_back(std::move(live));
     } else {
-      start_.unused.push_back({segment.file, reusable && !recovered_.damaged});
+      start_.unused.push_back({segment.file, reusable && !recovered_.corrupt});
     }
   }
 }

@@ -12,7 +12,7 @@
 #include "core/log/testing/log_world.h"
 
 // Disks that lose or change durable data. Either everything acknowledged is still there, or
-// recovery reports the damage with its place.
+// recovery reports the corruption with its place.
 namespace jfs::log {
 namespace {
 
@@ -71,9 +71,9 @@ uint64_t LastSequence(const std::vector<UsedBlock>& used) {
 
 struct Outcome {
   std::string wrong;
-  bool damaged = false;
+  bool corrupt = false;
   bool complete = false;
-  std::string damage;
+  std::string corruption;
   bool end_known = false;
 };
 
@@ -86,9 +86,9 @@ Outcome Look(const LogWorld& world) {
     return out;
   }
   LogOracle& oracle = const_cast<LogWorld&>(world).oracle();
-  out.wrong = oracle.Judge(recovered);
-  out.damaged = recovered.damaged;
-  out.damage = recovered.damage;
+  out.wrong = oracle.Check(recovered);
+  out.corrupt = recovered.corrupt;
+  out.corruption = recovered.corruption;
   out.complete = oracle.HoldsAcknowledged(recovered);
   out.end_known = recovered.last_index.has_value();
   if (out.end_known && *recovered.last_index + 1 != oracle.next_index()) {
@@ -122,16 +122,17 @@ TEST(RotTest, EveryByte) {
         ++harmless;
         continue;
       }
-      ASSERT_TRUE(outcome.damaged) << name << " at " << at;
+      ASSERT_TRUE(outcome.corrupt) << name << " at " << at;
       const std::string place = absl::StrCat(name, " at offset ", at / kBlock * kBlock, ":");
-      ASSERT_TRUE(absl::StrContains(outcome.damage, place)) << place << " in " << outcome.damage;
+      ASSERT_TRUE(absl::StrContains(outcome.corruption, place))
+          << place << " in " << outcome.corruption;
       ++found;
       if (outcome.end_known) ++end_known;
     }
   }
-  EXPECT_EQ(Look(world).damaged, false);
+  EXPECT_EQ(Look(world).corrupt, false);
   EXPECT_GT(found, 8000u);
-  EXPECT_GT(end_known, found / 2) << "most damage is not near the end";
+  EXPECT_GT(end_known, found / 2) << "most corruption is not near the end";
   EXPECT_GT(harmless, 2000u);
 }
 
@@ -160,11 +161,11 @@ TEST(RotTest, EveryBlockZeroOrOld) {
         ASSERT_TRUE(status.ok());
         if (block.sequence < last) {
           ASSERT_EQ(outcome.wrong, "");
-          ASSERT_TRUE(outcome.damaged) << block.file << " at " << block.offset;
+          ASSERT_TRUE(outcome.corrupt) << block.file << " at " << block.offset;
         } else {
           // This looks like a batch that was never finished. If it is the empty one, nothing
           // is lost.
-          ASSERT_FALSE(outcome.damaged) << outcome.damage;
+          ASSERT_FALSE(outcome.corrupt) << outcome.corruption;
           ASSERT_EQ(outcome.complete, idle);
         }
       }
@@ -186,7 +187,7 @@ TEST(RotTest, EveryCut) {
         matters |= block.file == name && block.offset + kBlock > length;
       const Outcome outcome = Look(world);
       ASSERT_EQ(outcome.wrong, "") << name << " cut to " << length;
-      ASSERT_TRUE(matters ? outcome.damaged : outcome.complete) << name << " cut to " << length;
+      ASSERT_TRUE(matters ? outcome.corrupt : outcome.complete) << name << " cut to " << length;
     }
     bytes = whole;
   }
@@ -210,7 +211,7 @@ TEST(RotTest, EveryMisplacedBlock) {
       // A block of an earlier segment over the last, empty batch looks like an earlier use of the
       // file. Nothing is lost.
       const bool found =
-          outcome.damaged || (to.sequence == last && from.epoch < to.epoch && outcome.complete);
+          outcome.corrupt || (to.sequence == last && from.epoch < to.epoch && outcome.complete);
       ASSERT_TRUE(found) << from.file << "@" << from.offset << " over " << to.file << "@"
                          << to.offset;
     }
@@ -245,20 +246,20 @@ void LiveWithFault(LogWorld& world, uint64_t at, const std::function<DiskComplet
 }
 
 TEST(RotTest, EachWriteLostByALyingDisk) {
-  uint64_t damaged = 0;
+  uint64_t corrupt = 0;
   for (uint64_t at = 0; at < 45; ++at) {
     LogWorld world(LogWorld::TinyOptions());
     ASSERT_EQ(world.Recover(), "");
     LiveWithFault(world, at, [&] { return world.disk().LieAboutOne(0); });
     const Outcome outcome = Look(world);
     ASSERT_EQ(outcome.wrong, "") << "write " << at;
-    damaged += outcome.damaged;
+    corrupt += outcome.corrupt;
   }
-  EXPECT_GT(damaged, 4u);
+  EXPECT_GT(corrupt, 4u);
 }
 
 TEST(RotTest, EachWriteMisdirected) {
-  uint64_t damaged = 0;
+  uint64_t corrupt = 0;
   for (uint64_t at = 0; at < 45; ++at) {
     for (const uint64_t distance : {1, 2, 4}) {
       LogWorld world(LogWorld::TinyOptions());
@@ -266,10 +267,10 @@ TEST(RotTest, EachWriteMisdirected) {
       LiveWithFault(world, at, [&] { return world.disk().MisdirectOne(0, distance * kBlock); });
       const Outcome outcome = Look(world);
       ASSERT_EQ(outcome.wrong, "") << "write " << at << " distance " << distance;
-      damaged += outcome.damaged;
+      corrupt += outcome.corrupt;
     }
   }
-  EXPECT_GT(damaged, 10u);
+  EXPECT_GT(corrupt, 10u);
 }
 
 // No watermark covers the last write. Even so, recovery notices it at a wrong place in the segment.
@@ -283,36 +284,36 @@ TEST(RotTest, LastWriteMisdirected) {
   world.Kill();
   const Outcome outcome = Look(world);
   EXPECT_EQ(outcome.wrong, "");
-  EXPECT_TRUE(outcome.damaged);
+  EXPECT_TRUE(outcome.corrupt);
 }
 
-TEST(RotTest, DamageIsRememberedUntilRepaired) {
+TEST(RotTest, CorruptionIsRememberedUntilRepaired) {
   const std::vector<UsedBlock> used = UsedBlocks(Begin(true));
   for (size_t i = 0; i < used.size(); ++i) {
     for (uint64_t crash_after = 0; crash_after < 14; ++crash_after) {
       LogWorld world = Begin(true);
       world.disk().files()[used[i].file][used[i].offset + 100] ^= 1;
       ASSERT_EQ(world.Recover(), "");
-      ASSERT_TRUE(world.recovered().damaged);
-      const std::string first_damage = world.recovered().damage;
-      // The log goes on after the damage, and crashes at some point.
+      ASSERT_TRUE(world.recovered().corrupt);
+      const std::string first_corruption = world.recovered().corruption;
+      // The log goes on after the corruption, and crashes at some point.
       world.AppendEntries(1, 30);
       for (uint64_t step = 0; step < crash_after && !world.disk().under_way().empty(); ++step)
         world.Complete();
       Random random(i * 100 + crash_after);
       world.disk().CrashAtRandom(random);
       ASSERT_EQ(world.Recover(), "") << "block " << i << " crash after " << crash_after;
-      ASSERT_TRUE(world.recovered().damaged) << "block " << i << " crash after " << crash_after;
+      ASSERT_TRUE(world.recovered().corrupt) << "block " << i << " crash after " << crash_after;
       world.AppendEntries(1, 30);
       world.CompleteAll();
       Batch repaired;
-      repaired.damage_repaired = true;
+      repaired.corruption_repaired = true;
       world.Append(repaired);
       world.CompleteAll();
       world.AppendEntries(1, 30);
       world.CompleteAll();
       ASSERT_EQ(world.Recover(), "");
-      ASSERT_FALSE(world.recovered().damaged) << world.recovered().damage;
+      ASSERT_FALSE(world.recovered().corrupt) << world.recovered().corruption;
     }
   }
 }
@@ -335,7 +336,7 @@ TEST(RotTest, ReadingBackMeetsRot) {
 
 // One destructive fault in a random life. No loss goes unnoticed, and the log goes on.
 TEST(RotTest, RandomLives) {
-  uint64_t damaged = 0;
+  uint64_t corrupt = 0;
   for (uint64_t seed = 1; seed <= 1500; ++seed) {
     SCOPED_TRACE(absl::StrCat("seed ", seed));
     Random random(seed);
@@ -359,17 +360,17 @@ TEST(RotTest, RandomLives) {
     const uint64_t bit = random.Below(8);
     bytes[at] = static_cast<char>(bytes[at] ^ (1 << bit));
     ASSERT_EQ(world.Recover(), "");
-    damaged += world.recovered().damaged;
-    const bool was_damaged = world.recovered().damaged;
+    corrupt += world.recovered().corrupt;
+    const bool was_corrupt = world.recovered().corrupt;
     const uint64_t steps = random.Below(60);
     for (uint64_t i = 0; i < steps; ++i) world.RandomStep(random);
     world.disk().CrashAtRandom(random);
     ASSERT_EQ(world.Recover(), "");
-    // Damage stays reported. It can also be noticed only now, if the changed bit was in a block
+    // Corruption stays reported. It can also be noticed only now, if the changed bit was in a block
     // that was not yet in use.
-    ASSERT_TRUE(world.recovered().damaged || !was_damaged);
+    ASSERT_TRUE(world.recovered().corrupt || !was_corrupt);
   }
-  EXPECT_GT(damaged, 300u);
+  EXPECT_GT(corrupt, 300u);
 }
 
 }  // namespace

@@ -37,7 +37,7 @@ class SegmentPool {
   void AddSpare(std::string file) { spares_.push_back(std::move(file)); }
 
   // Takes a file that is no longer needed. It becomes a spare if one is wanted and it is
-  // `reusable`: right size and block size, no damaged block. Otherwise it is removed.
+  // `reusable`: right size and block size, no corrupt block. Otherwise it is removed.
   void GiveBack(std::string file, bool reusable);
 
   // Starts making a segment with at least `blocks` blocks. `first_batch`, if not empty, is written

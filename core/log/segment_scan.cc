@@ -56,7 +56,7 @@ void SegmentScan::SetKind(BlockKind kind) {
   kinds_.push_back(kind);
   ++next_;
   if (kind == BlockKind::kBad || kind == BlockKind::kStray || kind == BlockKind::kAbsent)
-    damaged_blocks_ = true;
+    corrupt_blocks_ = true;
 }
 
 void SegmentScan::OneBlock(std::string_view bytes) {
@@ -109,7 +109,7 @@ void SegmentScan::FinishBatch() {
   for (uint32_t i = 0; i < batch_.blocks; ++i) {
     kinds_[batch_.first_block - first_block_ + i] = BlockKind::kBad;
   }
-  damaged_blocks_ = true;
+  corrupt_blocks_ = true;
   loose_.insert(loose_.end(), parts_.begin(), parts_.end());
 }
 

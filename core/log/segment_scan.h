@@ -32,7 +32,7 @@ struct LooseBlock {
 };
 
 // Reads consecutive blocks of one segment, in pieces of any size. Collects complete batches, loose
-// blocks, and the kind of each block, but does not judge them. Besides its result it holds only the
+// blocks, and the kind of each block, but does not check them. Besides its result it holds only the
 // batch that is being assembled.
 class SegmentScan {
  public:
@@ -53,7 +53,7 @@ class SegmentScan {
   // REQUIRES: number in [first_block, end_block), Finish() was called.
   BlockKind kind(uint32_t number) const;
   // Returns true if some block is bad, stray or absent. Then the file must not be used again.
-  bool damaged_blocks() const { return damaged_blocks_; }
+  bool corrupt_blocks() const { return corrupt_blocks_; }
 
  private:
   void OneBlock(std::string_view bytes);
@@ -73,7 +73,7 @@ class SegmentScan {
   std::vector<BlockKind> kinds_;
   std::vector<ScannedBatch> batches_;
   std::vector<LooseBlock> loose_;
-  bool damaged_blocks_ = false;
+  bool corrupt_blocks_ = false;
 
   // The batch that is being assembled. Its blocks so far are also in parts_.
   bool assembling_ = false;

@@ -16,7 +16,7 @@ struct Place {
   uint32_t block = 1;
 };
 
-// Consecutive batches without a gap. `first` and `last` are indices into Judge::batches_.
+// Consecutive batches without a gap. `first` and `last` are indices into ChainChecker::batches_.
 struct Run {
   size_t first = 0;
   size_t last = 0;
@@ -30,9 +30,9 @@ struct Finding {
   std::string what;
 };
 
-class Judge {
+class ChainChecker {
  public:
-  explicit Judge(const std::vector<ChainSegment>& chain) : chain_(chain) {}
+  explicit ChainChecker(const std::vector<ChainSegment>& chain) : chain_(chain) {}
 
   Verdict Run() {
     CollectBatches();
@@ -94,14 +94,14 @@ class Judge {
     return epoch < oldest || (epoch == oldest && At(run.first).first_block == 1);
   }
 
-  // Goes from the newest run to the oldest, and judges the gap after each one. The first run that
+  // Goes from the newest run to the oldest, and checks the gap after each one. The first run that
   // reaches back is the log.
   void Decide() {
     std::vector<Finding> findings;
     size_t next = runs_.size();
     for (;;) {
       const struct Run* run = next > 0 ? &runs_[next - 1] : nullptr;
-      findings.push_back(JudgeBreak(run));
+      findings.push_back(CheckBreak(run));
       if (run == nullptr) break;
       if (ReachesBack(*run)) {
         AddStanding(*run);
@@ -132,9 +132,9 @@ class Judge {
     }
   }
 
-  // Returns whether the last run surely ends with the newest batch of the log. Two kinds of damage
-  // would hide that. Without the header of a segment that a recovery has opened, void batches count
-  // again. And a newer batch may have been written to a wrong place.
+  // Returns whether the last run surely ends with the newest batch of the log. Two kinds of
+  // corruption would hide that. Without the header of a segment that a recovery has opened, void
+  // batches count again. And a newer batch may have been written to a wrong place.
   bool NewestIsLast() const {
     if (runs_.empty() || !verdict_.newest) return false;
     const StandingBatch& last = batches_[runs_.back().last];
@@ -186,18 +186,18 @@ class Judge {
 
   // Finds out whether the batch after `run` was torn or has rotted. If `run` is nullptr, looks at
   // the beginning of the log.
-  Finding JudgeBreak(const struct Run* run) const {
+  Finding CheckBreak(const struct Run* run) const {
     if (chain_.empty()) return Finding();
     const Place place = run != nullptr ? EndOf(run->last) : Beginning();
-    if (const Finding gone = JudgeHeaders(place); gone.rot) return gone;
+    if (const Finding gone = CheckHeaders(place); gone.rot) return gone;
     const std::optional<uint64_t> expected =
         run != nullptr ? At(run->last).sequence + 1 : FirstSequence(place);
     // A bad block is the best place to report. So it comes before what only later blocks prove.
     for (const Place& start : PossibleStarts(place)) {
-      const Finding bad = JudgeExtent(start, expected.value_or(LooseSequenceAt(start)));
+      const Finding bad = CheckExtent(start, expected.value_or(LooseSequenceAt(start)));
       if (bad.rot) return bad;
     }
-    if (const Finding stray = JudgeStrays(place); stray.rot) return stray;
+    if (const Finding stray = CheckStrays(place); stray.rot) return stray;
     // The segment before this one was given up. That happens only after a batch in this one
     // was durable.
     if (!expected) return Rot(place, "the first batch of the oldest segment is gone");
@@ -239,7 +239,7 @@ class Judge {
 
   // Looks for a live segment that has lost its header, at the gap or after it. It held what
   // is missing.
-  Finding JudgeHeaders(const Place& place) const {
+  Finding CheckHeaders(const Place& place) const {
     for (size_t segment = place.segment; segment < chain_.size(); ++segment) {
       if (!chain_[segment].header) return Rot(Place{segment, 0}, chain_[segment].reason);
     }
@@ -285,7 +285,7 @@ class Judge {
     return std::min(start.block + 1, scan.end_block());
   }
 
-  Finding JudgeExtent(const Place& start, uint64_t expected) const {
+  Finding CheckExtent(const Place& start, uint64_t expected) const {
     const SegmentScan& scan = *chain_[start.segment].scan;
     const uint32_t end = EndOfExtent(start, expected);
     for (uint32_t block = start.block; block < end; ++block) {
@@ -300,7 +300,7 @@ class Judge {
   }
 
   // Looks for a valid block at a wrong place. It proves a misdirected write.
-  Finding JudgeStrays(const Place& place) const {
+  Finding CheckStrays(const Place& place) const {
     for (size_t segment = place.segment; segment < chain_.size(); ++segment) {
       const SegmentScan& scan = *chain_[segment].scan;
       const uint32_t from = segment == place.segment ? place.block : scan.first_block();
@@ -359,6 +359,6 @@ class Judge {
 
 }  // namespace
 
-Verdict JudgeChain(const std::vector<ChainSegment>& chain) { return Judge(chain).Run(); }
+Verdict CheckChain(const std::vector<ChainSegment>& chain) { return ChainChecker(chain).Run(); }
 
 }  // namespace jfs::log

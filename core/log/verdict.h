@@ -51,7 +51,7 @@ struct Verdict {
   uint64_t watermark = 0;
 };
 
-Verdict JudgeChain(const std::vector<ChainSegment>& chain);
+Verdict CheckChain(const std::vector<ChainSegment>& chain);
 
 }  // namespace jfs::log
 

@@ -80,15 +80,15 @@ std::optional<ApplyBuffer::Batch> ApplyBuffer::Take(Micros now, uint32_t max_row
     const Waiting::iterator at = (it++)->second;
     if (at->second.due > now) break;
     const bool busy = under_way_.count(at->first) > 0;
-    if (busy && !bugs_.Has(PlantedBug::kA05FoldsReordered)) continue;
+    if (busy && !bugs_.Has(PlantedBug::kA05AppliesReordered)) continue;
     const uint64_t row_bytes = BytesOf(at->first, at->second);
     if (!flight.rows.empty() && size + row_bytes > max_bytes) break;
     size += row_bytes;
     DataRow row{.key = at->first, .value = at->second.value, .position = at->second.position};
-    ots::RowChange change = FoldRow(row);
+    ots::RowChange change = TableChange(row);
     // A05 relies on the order of requests instead of the condition, and does not keep that order.
-    if (bugs_.Has(PlantedBug::kA06LateFoldWins) ||
-        (bugs_.Has(PlantedBug::kA05FoldsReordered) && at->second.again)) {
+    if (bugs_.Has(PlantedBug::kA06LateApplyWins) ||
+        (bugs_.Has(PlantedBug::kA05AppliesReordered) && at->second.again)) {
       change.condition.columns.reset();
     }
     batch.changes.push_back(std::move(change));
@@ -153,7 +153,7 @@ void ApplyBuffer::Advance() {
   uint64_t oldest = order_.empty() ? UINT64_MAX : order_.begin()->second->second.oldest;
   for (const auto& [number, flight] : flights_) oldest = std::min(oldest, flight.oldest);
   // With this bug, rows that were sent count as written.
-  if (bugs_.Has(PlantedBug::kA01CheckpointBeforeFold)) oldest = UINT64_MAX;
+  if (bugs_.Has(PlantedBug::kA01CheckpointBeforeApply)) oldest = UINT64_MAX;
   while (!ends_.empty() && ends_.front().last < oldest) {
     applied_ = ends_.front();
     ends_.pop_front();

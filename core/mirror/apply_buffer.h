@@ -28,7 +28,7 @@ struct RunEnd {
 // are written.
 //
 // A key is never in two batches at once. Otherwise the older row could arrive last. The condition
-// of FoldRow prevents that too. But a row that is deleted before it was ever sent gets no
+// of TableChange prevents that too. But a row that is deleted before it was ever sent gets no
 // tombstone, and that is safe only if no request for the same key is under way.
 class ApplyBuffer {
  public:
@@ -45,7 +45,7 @@ class ApplyBuffer {
   struct Batch {
     uint64_t number = 0;
     std::vector<DataRow> rows;
-    // The requests for these rows (FoldRow).
+    // The requests for these rows (TableChange).
     std::vector<ots::RowChange> changes;
   };
   // Returns the oldest rows that are due and have no request under way, or nothing if there are

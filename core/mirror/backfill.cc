@@ -34,7 +34,7 @@ std::optional<Backfill::Batch> Backfill::Take() {
   piece->under_way = true;
   Batch batch{.number = piece->number, .changes = {}};
   batch.changes.reserve(piece->rows.size());
-  for (const DataRow& row : piece->rows) batch.changes.push_back(FoldRow(row));
+  for (const DataRow& row : piece->rows) batch.changes.push_back(TableChange(row));
   return batch;
 }
 

@@ -44,8 +44,8 @@ void Backfiller::ReadState() {
   if (!io_->Due(next_read_)) return;
   std::vector<StateRow> rows;
   bool end = false;
-  if (!io_->CheckState(io_->state().ReadRows(backfill_->read_through(), limits_.fold_rows,
-                                             limits_.fold_bytes, &rows, &end))) {
+  if (!io_->CheckState(io_->state().ReadRows(backfill_->read_through(), limits_.apply_rows,
+                                             limits_.apply_bytes, &rows, &end))) {
     return;
   }
   const uint64_t sequence = io_->outbox_end().last;
@@ -84,7 +84,7 @@ std::optional<Filling> Backfiller::NextFilling(const Fence& fence) const {
 
 std::optional<uint64_t> Backfiller::OnFenceChanged(const Fence& fence) {
   if (!backfill_.has_value() || fence.filling.has_value()) return std::nullopt;
-  io_->Log(Event::Severity::kInfo, Concat("the back-fill is complete, with ", backfill_->rows(),
+  io_->Log(Event::Severity::kInfo, Concat("the backfill is complete, with ", backfill_->rows(),
                                           " rows: ", FormatFence(fence)));
   const uint64_t sequence = backfill_->sequence();
   backfill_.reset();

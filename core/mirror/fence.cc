@@ -15,7 +15,7 @@ namespace jfs::mirror {
 namespace {
 
 constexpr uint64_t kVersion = 1;
-// Only fences of a mirror with a back-fill have this version. So older software can read others.
+// Only fences of a mirror with a backfill have this version. So older software can read others.
 constexpr uint64_t kFilledVersion = 2;
 // Begins the names of the cells for Filling::before.
 constexpr std::string_view kBefore = "before_";
@@ -136,7 +136,7 @@ std::optional<Fence> ReadableCopy(const Fence& fence) {
   if (!fence.filling->before.has_value()) return std::nullopt;
   Fence out = fence;
   static_cast<CopyEnd&>(out) = *fence.filling->before;
-  // The cluster that made the back-fill may have used ids of its own lineage. Whoever continues the
+  // The cluster that made the backfill may have used ids of its own lineage. Whoever continues the
   // old copy must begin after it.
   out.lineage = std::max(fence.lineage, out.lineage);
   out.begins = 0;
@@ -224,12 +224,11 @@ ots::RowChange ChangeFence(const Fence& after) {
 }
 
 std::string FormatFence(const Fence& fence) {
-  return Concat(fence.state == FenceState::kOpen ? kOpenText : kSealedText, ", lineage ",
-                fence.lineage, ", cluster ", fence.cluster, ", term ", fence.term, ", sequence ",
-                fence.last, ", folded to ", fence.checkpoint,
-                fence.copy == 1 ? "" : Concat(", copy ", fence.copy),
-                fence.vacant ? ", given up" : "",
-                fence.filling.has_value() ? ", back-fill not complete" : "");
+  return Concat(
+      fence.state == FenceState::kOpen ? kOpenText : kSealedText, ", lineage ", fence.lineage,
+      ", cluster ", fence.cluster, ", term ", fence.term, ", sequence ", fence.last,
+      ", applied up to ", fence.checkpoint, fence.copy == 1 ? "" : Concat(", copy ", fence.copy),
+      fence.vacant ? ", given up" : "", fence.filling.has_value() ? ", backfill not complete" : "");
 }
 
 }  // namespace jfs::mirror

@@ -19,7 +19,7 @@ namespace jfs::mirror {
 
 enum class FenceState : uint8_t { kOpen = 1, kSealed = 2 };
 
-// How far one copy of the state goes. A mirror has one, and a second one during a back-fill.
+// How far one copy of the state goes. A mirror has one, and a second one during a backfill.
 struct CopyEnd {
   // The number of the copy: 1 for the first, and then the revision of the fence with which it
   // began. So no number is used twice. It says which rows and which table the copy has (tables.h).
@@ -37,7 +37,7 @@ struct CopyEnd {
   friend bool operator==(const CopyEnd&, const CopyEnd&) = default;
 };
 
-// A copy that a back-fill has not completed yet.
+// A copy that a backfill has not completed yet.
 struct Filling {
   // The data table has the rows of the state with keys up to this one, so many.
   std::string through;
@@ -55,13 +55,13 @@ struct Fence : CopyEnd {
   std::string cluster;
   // The Raft term of that cluster's leader.
   uint64_t term = 0;
-  // The first mutation in the journal, if the copy began with a back-fill. Otherwise 0.
+  // The first mutation in the journal, if the copy began with a backfill. Otherwise 0.
   uint64_t begins = 0;
   std::optional<Filling> filling;
   // How many parts of the run after `last` are in the journal. The run counts only when all are
   // there.
   uint64_t parts = 0;
-  // Counts signs of life of a writer that has nothing to write.
+  // Counts heartbeat of a writer that has nothing to write.
   uint64_t touches = 0;
   // The writer has given its place up. Another master may take it at once.
   bool vacant = false;
@@ -77,7 +77,7 @@ struct Fence : CopyEnd {
 // Returns whether the journal is the log of a cluster, so that a master can follow it and go on.
 bool IsLog(const Fence& fence);
 
-// Returns the fence as a recovery must read it: without a back-fill that is not complete. Returns
+// Returns the fence as a recovery must read it: without a backfill that is not complete. Returns
 // nothing if there is no complete copy.
 std::optional<Fence> ReadableCopy(const Fence& fence);
 
@@ -92,8 +92,8 @@ absl::StatusOr<Fence> DecodeFence(const ots::Row& row);
 ots::RowChange CreateFence(const Fence& fence);
 // Returns the change that replaces the fence, if it still has revision `after.revision - 1`.
 ots::RowChange ChangeFence(const Fence& after);
-// Returns a text for messages: "open, lineage 2, cluster 00c0ffee, term 7, sequence 120, folded to
-// 100".
+// Returns a text for messages: "open, lineage 2, cluster 00c0ffee, term 7, sequence 120, applied up
+// to 100".
 std::string FormatFence(const Fence& fence);
 
 }  // namespace jfs::mirror

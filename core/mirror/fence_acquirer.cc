@@ -56,7 +56,7 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     own_chain = OwnChain(read.last);
   }
   if (!io_->state_ok()) return std::nullopt;
-  TakeOver take = JudgeFence(writer_, fence, io_->outbox_end(), own_chain, StillClaims());
+  TakeOver take = CheckFence(writer_, fence, io_->outbox_end(), own_chain, StillClaims());
   if (take.kind == TakeOver::Kind::kRefused) return refuse(take.problem, Event::Severity::kError);
   if (take.kind == TakeOver::Kind::kSuperseded) return refuse(take.problem, Event::Severity::kInfo);
   if (take.kind == TakeOver::Kind::kClaimed) io_->ReportFence(*fence);
@@ -70,7 +70,7 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     if (!io_->state_ok()) return std::nullopt;
     if (!whole) {
       return refuse(
-          Concat("The back-fill that began at sequence ", writer_.backfill->begins,
+          Concat("The backfill that began at sequence ", writer_.backfill->begins,
                  " is gone from Tablestore, and cannot go on. Begin another one with 'jindo jfs "
                  "-metaBackfill'."),
           Event::Severity::kError);

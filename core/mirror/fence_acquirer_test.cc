@@ -64,7 +64,7 @@ TEST_F(FenceAcquirerTest, AClaimWhoseResponseIsLostIsFoundByTheNextRead) {
   ASSERT_EQ(NextStep(), "PutRow");
   acquirer.OnWritten(Timeout(), EndCall().sent_at);
   EXPECT_TRUE(acquirer.StillClaims());
-  acquirer.OnRead(JudgeFence(writer, sealed, end_, std::nullopt, true).after, now_);
+  acquirer.OnRead(CheckFence(writer, sealed, end_, std::nullopt, true).after, now_);
   EXPECT_EQ(NextStep(), "");
   EXPECT_TRUE(out_.admitted);
   EXPECT_FALSE(acquirer.StillClaims());

@@ -86,7 +86,7 @@ TEST(Fence, OfABackfillIsReadAsItWasWritten) {
   EXPECT_FALSE(readable.filling.has_value());
 }
 
-// Software from before back-fills can read a mirror that never had one.
+// Software from before backfills can read a mirror that never had one.
 TEST(Fence, HasTheFirstVersionWithoutABackfill) {
   ots::Row row = ChangeFence(Example()).row;
   EXPECT_EQ(*Cell(&row, "version")->value, Value::Integer(1));
@@ -113,7 +113,7 @@ TEST(Fence, ChangesOnlyFromTheRevisionBefore) {
   EXPECT_FALSE(creation.condition.columns.has_value());
 }
 
-TEST(Fence, DamageIsNamed) {
+TEST(Fence, CorruptionIsNamed) {
   const ots::Row good = ChangeFence(Example()).row;
   for (size_t i = 0; i < good.cells.size(); ++i) {
     ots::Row row = good;
@@ -150,7 +150,7 @@ TEST(Fence, OfANewerProgramIsNotRead) {
 
 TEST(Fence, AsText) {
   EXPECT_EQ(FormatFence(Example()),
-            "open, lineage 2, cluster 00c0ffee, term 7, sequence 120, folded to 100");
+            "open, lineage 2, cluster 00c0ffee, term 7, sequence 120, applied up to 100");
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ class FenceWatch {
   // `longest_gap` apart, the wait starts again: while this master could not reach the
   // service, a living writer may not have reached it either.
   bool Saw(const Fence& fence, Micros begun, Micros ended);
-  // Lets the wait start again with the next read, because the writer has shown a sign of life.
+  // Lets the wait start again with the next read, because the writer has shown a heartbeat.
   void Restart() { restarts_ = true; }
   // Returns when a read must begin to show that the quiet time is over.
   Micros due() const { return since_ + quiet_time_; }

@@ -20,8 +20,8 @@ struct BatchResult {
   bool torn = false;
 };
 
-// Judges the answer to a batch of `rows` rows. `together`: the service had to write all or none.
-BatchResult JudgeBatch(const std::string& body, size_t rows, bool together) {
+// Checks the answer to a batch of `rows` rows. `together`: the service had to write all or none.
+BatchResult CheckBatch(const std::string& body, size_t rows, bool together) {
   using Result = GuardedWrite::Result;
   const absl::StatusOr<std::vector<std::vector<ots::RowResult>>> tables =
       ots::ReadBatchWriteRow(body);
@@ -122,7 +122,7 @@ std::optional<ots::Request> GuardedWrite::Ended(const ots::Outcome& outcome) {
     case Stage::kWrite: {
       BatchResult batch;
       if (outcome.kind == Kind::kDone) {
-        batch = JudgeBatch(outcome.body, rows_.size(), how_ == AtomicWrites::kBatch);
+        batch = CheckBatch(outcome.body, rows_.size(), how_ == AtomicWrites::kBatch);
       } else {
         batch.result = outcome.kind == Kind::kUnknown ? Result::kUnknown : Result::kFailed;
         batch.problem = outcome.problem;

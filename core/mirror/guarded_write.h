@@ -37,7 +37,7 @@ class GuardedWrite {
   std::optional<Result> result() const { return result_; }
   const std::string& problem() const { return problem_; }
   // Returns whether the service wrote only some of the rows, although it had to write all or none.
-  // Then the result is kUnknown, and the journal may be damaged.
+  // Then the result is kUnknown, and the journal may be corrupt.
   bool torn() const { return torn_; }
   // Returns the options of the call that was returned last.
   ots::CallOptions options() const;

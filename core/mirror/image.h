@@ -36,7 +36,7 @@ class Image {
   // `begun`: the fence as of step 1. Without `keep`, values are kept as they are.
   explicit Image(const Fence& begun, Keep keep = nullptr);
 
-  // Adds a row of the data table (step 2). Returns DataLoss if it is damaged.
+  // Adds a row of the data table (step 2). Returns DataLoss if it is corrupt.
   absl::Status AddData(const ots::Row& row);
   // Adds a row of the journal (step 3). Add them in the order of their keys, from
   // JournalKey(next(), 0) on. Returns DataLoss if they are not whole runs that follow each other.

@@ -52,7 +52,7 @@ class Writer {
   }
   static ots::Row Data(const std::string& key, std::optional<std::string> value,
                        uint64_t sequence) {
-    return FoldRow({.key = key, .value = std::move(value), .position = PositionOf(1, sequence)})
+    return TableChange({.key = key, .value = std::move(value), .position = PositionOf(1, sequence)})
         .row;
   }
 

@@ -47,7 +47,7 @@ class StateReader {
   // `first`, until their sizes exceed `max_bytes`, at least one if there is one.
   virtual absl::Status ReadOutbox(uint64_t first, uint64_t max_bytes,
                                   std::vector<std::string>* rows) = 0;
-  // Appends the rows that a back-fill copies, in the order of their keys, from the first one after
+  // Appends the rows that a backfill copies, in the order of their keys, from the first one after
   // `after` on. Ends after `max_rows`, or once their sizes exceed `max_bytes`. Sets `*end` if these
   // are the last ones. Leaves out what the outbox has anyway, if that is easy to know.
   virtual absl::Status ReadRows(const std::string& after, uint32_t max_rows, uint64_t max_bytes,

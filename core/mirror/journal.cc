@@ -46,30 +46,30 @@ std::string PackRun(std::span<const std::string> rows) {
 }
 
 absl::StatusOr<std::vector<std::string>> UnpackRun(std::string_view packed, uint64_t max_bytes) {
-  const auto damaged = [&](std::string_view problem) {
+  const auto corrupt = [&](std::string_view problem) {
     return absl::DataLossError(
-        Concat("a journal run of ", packed.size(), " bytes is damaged: ", problem));
+        Concat("a journal run of ", packed.size(), " bytes is corrupt: ", problem));
   };
   const unsigned long long announced = ZSTD_getFrameContentSize(packed.data(), packed.size());
   if (announced == ZSTD_CONTENTSIZE_ERROR || announced == ZSTD_CONTENTSIZE_UNKNOWN) {
-    return damaged("it does not begin as a zstd frame that says how long it is unpacked");
+    return corrupt("it does not begin as a zstd frame that says how long it is unpacked");
   }
   if (announced > max_bytes) {
-    return damaged(Concat(announced, " bytes unpacked, and at most ", max_bytes, " are allowed"));
+    return corrupt(Concat(announced, " bytes unpacked, and at most ", max_bytes, " are allowed"));
   }
   const size_t frame = ZSTD_findFrameCompressedSize(packed.data(), packed.size());
-  if (ZSTD_isError(frame) != 0) return damaged(ZSTD_getErrorName(frame));
-  if (frame != packed.size()) return damaged("there are more bytes after its zstd frame");
+  if (ZSTD_isError(frame) != 0) return corrupt(ZSTD_getErrorName(frame));
+  if (frame != packed.size()) return corrupt("there are more bytes after its zstd frame");
   std::string plain(announced, '\0');
   const size_t size = ZSTD_decompress(plain.data(), plain.size(), packed.data(), packed.size());
-  if (ZSTD_isError(size) != 0) return damaged(ZSTD_getErrorName(size));
-  if (size != plain.size()) return damaged("it is not as long unpacked as it says");
+  if (ZSTD_isError(size) != 0) return corrupt(ZSTD_getErrorName(size));
+  if (size != plain.size()) return corrupt("it is not as long unpacked as it says");
 
   Decoder in(plain);
   std::vector<std::string> rows;
   const uint64_t count = in.VarintUpTo(plain.size());
   for (uint64_t i = 0; i < count && in.ok(); ++i) rows.emplace_back(in.Bytes());
-  if (!in.Done()) return damaged("what it holds is no list of rows");
+  if (!in.Done()) return corrupt("what it holds is no list of rows");
   return rows;
 }
 

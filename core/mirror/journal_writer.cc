@@ -119,11 +119,11 @@ bool JournalWriter::LoadRun() {
     io_->WakeAt(io_->now() + limits_.retry_first);
     return false;
   }
-  if (limits_.whims.Draw(Whim::kShortRun, fence_.revision)) rows.resize(1);
+  if (limits_.buggify.Draw(BuggifyPoint::kShortRun, fence_.revision)) rows.resize(1);
   const absl::Status status = DecodeRun(rows, run.first, &run.chain, &run.rows);
   if (!status.ok()) {
     return io_->CheckState(absl::DataLossError(
-        Concat("the outbox of this store is damaged: ", ToStd(status.message()))));
+        Concat("the outbox of this store is corrupt: ", ToStd(status.message()))));
   }
   run.last = run.rows.back().last;
   uint64_t bytes = 0;
@@ -167,11 +167,11 @@ void JournalWriter::WriteChange() {
     return io_->Send(CallPurpose::kWriteFence,
                      ots::WriteRow(kJournalTable, ChangeFence(change_->after)));
   }
-  guarded_.emplace(atomic_writes_,
-                   std::vector<ots::RowChange>{ChangeFence(change_->after), *change_->journal},
-                   limits_.call_deadline);
-  ots::Request first = *guarded_->Start();
-  io_->Send(CallPurpose::kWriteFence, std::move(first), guarded_->options());
+  sasl_.emplace(atomic_writes_,
+                std::vector<ots::RowChange>{ChangeFence(change_->after), *change_->journal},
+                limits_.call_deadline);
+  ots::Request first = *sasl_->Start();
+  io_->Send(CallPurpose::kWriteFence, std::move(first), sasl_->options());
 }
 
 std::optional<JournalWriter::Commit> JournalWriter::OnWritten(const ots::Outcome& outcome,
@@ -179,19 +179,19 @@ std::optional<JournalWriter::Commit> JournalWriter::OnWritten(const ots::Outcome
   using Result = GuardedWrite::Result;
   Result result = Result::kFailed;
   std::string problem = outcome.problem;
-  if (guarded_.has_value()) {
-    if (std::optional<ots::Request> next = guarded_->Ended(outcome)) {
-      io_->Send(CallPurpose::kWriteFence, *std::move(next), guarded_->options());
+  if (sasl_.has_value()) {
+    if (std::optional<ots::Request> next = sasl_->Ended(outcome)) {
+      io_->Send(CallPurpose::kWriteFence, *std::move(next), sasl_->options());
       return std::nullopt;
     }
-    result = *guarded_->result();
-    problem = guarded_->problem();
-    const bool torn = guarded_->torn();
-    guarded_.reset();
+    result = *sasl_->result();
+    problem = sasl_->problem();
+    const bool torn = sasl_->torn();
+    sasl_.reset();
     if (torn) {
       io_->Refuse(
           Concat("Tablestore has written only some rows of an atomic batch. So this instance "
-                 "cannot hold a mirror, and the mirror in it may be damaged: ",
+                 "cannot hold a mirror, and the mirror in it may be corrupt: ",
                  problem, ". Use another instance."),
           Event::Severity::kError);
       return std::nullopt;

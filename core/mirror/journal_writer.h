@@ -102,7 +102,7 @@ class JournalWriter {
   Micros confirmed_at_;
   Micros renewed_at_;
   std::optional<Change> change_;
-  std::optional<GuardedWrite> guarded_;
+  std::optional<GuardedWrite> sasl_;
   std::optional<PackedRun> appending_;
   Micros next_run_at_;     // see UploadLimits::append_interval
   uint64_t reported_ = 0;  // the last progress

@@ -21,7 +21,7 @@
 namespace jfs::mirror {
 namespace {
 
-constexpr std::string_view kAfterDamage =
+constexpr std::string_view kAfterCorruption =
     ". Restore the tables jfs_journal and jfs_data from a backup of the Tablestore instance. Then "
     "start the recovery again, with an empty namespace.meta-dir on every master";
 
@@ -174,7 +174,7 @@ class Loader::Impl {
     given_.clear();
   }
 
-  // Remembers that something inconsistent was read. This is damage only if the mirror is still
+  // Remembers that something inconsistent was read. This is corruption only if the mirror is still
   // sealed. Otherwise another cluster has claimed it and may be writing.
   void Suspect(std::string why) {
     if (suspicion_.empty()) suspicion_ = std::move(why);
@@ -192,7 +192,7 @@ class Loader::Impl {
           sealed_.has_value()
               ? Concat("the mirror is gone: table ", kJournalTable,
                        " has no fence any more. The fence was: ", FormatFence(*sealed_),
-                       kAfterDamage)
+                       kAfterCorruption)
               : Concat(
                     "there is no mirror in this instance: table ", kJournalTable,
                     outcome.kind == ots::Outcome::Kind::kDone ? " has no fence" : " does not exist",
@@ -205,7 +205,7 @@ class Loader::Impl {
                       ? Concat(ToStd(fence.status().message()),
                                ". Recover with the version of this software that wrote it")
                       : Concat("table ", kJournalTable, ": ", ToStd(fence.status().message()),
-                               kAfterDamage));
+                               kAfterCorruption));
     }
     if (sealed_.has_value()) return OnConfirmed(*fence);
     if (fence->state == FenceState::kSealed) return HoldSealed(*fence);
@@ -252,7 +252,7 @@ class Loader::Impl {
                          "on every master"));
     }
     if (!suspicion_.empty())
-      return Fail(Concat("the mirror is damaged: ", suspicion_, kAfterDamage));
+      return Fail(Concat("the mirror is corrupt: ", suspicion_, kAfterCorruption));
     confirmed_ = AllRead();
     // This is not replicated.
     sealed_->copy = fence.copy;

@@ -66,7 +66,7 @@ struct LoadOutput {
   // The fence of the sealed mirror. Replicate it before anything is loaded.
   std::optional<Fence> sealed;
   std::vector<Chunk> chunks;  // to be proposed in this order
-  // Why the recovery has failed for good: there is no mirror, the mirror is damaged, or another
+  // Why the recovery has failed for good: there is no mirror, the mirror is corrupt, or another
   // cluster has claimed it meanwhile. Set in every output from then on. An instance that cannot be
   // reached is not a failure.
   std::optional<std::string> failed;

@@ -7,7 +7,7 @@ namespace jfs::mirror {
 void RowReader::Fail(std::string_view problem) {
   if (!status_.ok()) return;
   status_ = absl::DataLossError(
-      Concat(what_, " in the mirror ", FormatKey(row_.primary_key), " is damaged: ", problem));
+      Concat(what_, " in the mirror ", FormatKey(row_.primary_key), " is corrupt: ", problem));
 }
 
 const ots::Value* RowReader::NextKey(std::string_view name, ots::ValueType type) {

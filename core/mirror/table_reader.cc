@@ -41,7 +41,7 @@ TableOutput TableReader::Step(Micros now, std::span<const CallEnded> ended) {
   now_ = now;
   out_ = TableOutput();
   for (const CallEnded& call : ended) Ended(call);
-  if (damaged_) return std::move(out_);
+  if (corrupt_) return std::move(out_);
   if (!backoff_.Ready(now_)) {
     out_.next_deadline = backoff_.until();
     return std::move(out_);
@@ -64,7 +64,7 @@ void TableReader::Ended(const CallEnded& ended) {
   const auto part = std::find_if(parts_.begin(), parts_.end(), [&](const Part& candidate) {
     return candidate.token == ended.token.value;
   });
-  if (part == parts_.end() || damaged_) return;
+  if (part == parts_.end() || corrupt_) return;
   part->token = 0;
   const auto failed = [&](std::string_view why) {
     problem_ = Concat("cannot read table ", table_, ": ", why);
@@ -78,7 +78,7 @@ void TableReader::Ended(const CallEnded& ended) {
     absl::StatusOr<DataRow> data = DecodeDataRow(row);
     if (!data.ok()) {
       problem_ = Concat("table ", table_, ": ", ToStd(data.status().message()));
-      damaged_ = true;
+      corrupt_ = true;
       return;
     }
     if (data->value.has_value()) out_.rows.push_back(*std::move(data));

@@ -33,7 +33,7 @@ class TableReader {
 
   // Returns whether all rows were given out.
   bool finished() const;
-  // Returns the error of the last call, or an empty text. If a row is damaged, the reader stops.
+  // Returns the error of the last call, or an empty text. If a row is corrupt, the reader stops.
   const std::string& problem() const { return problem_; }
 
  private:
@@ -51,7 +51,7 @@ class TableReader {
   std::vector<Part> parts_;
   uint64_t last_token_ = 0;
   Backoff backoff_;
-  bool damaged_ = false;
+  bool corrupt_ = false;
   std::string problem_;
   Micros now_;
   TableOutput out_;

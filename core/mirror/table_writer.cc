@@ -21,7 +21,7 @@ TableWriter::TableWriter(const UploadLimits& limits, PlantedBugs bugs, UploadIo*
     : limits_(limits),
       bugs_(bugs),
       io_(io),
-      window_(limits.fold_calls),
+      window_(limits.apply_calls),
       write_backoff_(limits.retry_first, limits.retry_longest),
       read_backoff_(limits.retry_first, limits.retry_longest) {}
 
@@ -41,9 +41,9 @@ void TableWriter::Start(const Fence& fence) {
 void TableWriter::OnAppended(const Fence& fence, const JournalRun& run) {
   // If memory is full, the run is read back from the journal later.
   if (buffer_->added().last + 1 == run.first && buffer_->bytes() < limits_.memory_bytes &&
-      !limits_.whims.Draw(Whim::kReadBack, fence.revision)) {
+      !limits_.buggify.Draw(BuggifyPoint::kReadBack, fence.revision)) {
     buffer_->Add(run.lineage, run.rows, {.last = run.last, .chain = run.chain},
-                 io_->now() + limits_.fold_delay);
+                 io_->now() + limits_.apply_delay);
   }
 }
 
@@ -56,7 +56,7 @@ void TableWriter::Advance(const Fence& fence, bool confirmed) {
   if (!confirmed || !io_->Due(write_backoff_.until())) return;
   while (io_->InFlight(CallPurpose::kApply) < window_) {
     std::optional<ApplyBuffer::Batch> batch =
-        buffer_->Take(full ? kNever : io_->now(), limits_.fold_rows, limits_.fold_bytes);
+        buffer_->Take(full ? kNever : io_->now(), limits_.apply_rows, limits_.apply_bytes);
     if (!batch.has_value()) break;
     io_->SendRows(CallPurpose::kApply, fence.copy, batch->number, std::move(batch->changes));
   }
@@ -67,12 +67,12 @@ void TableWriter::OnWritten(const PendingCall& call, const ots::Outcome& outcome
   std::string problem;
   const std::vector<bool> done = RowsWritten(outcome, call.rows, bugs_, &problem);
   const auto written = static_cast<uint64_t>(std::count(done.begin(), done.end(), true));
-  const bool again = limits_.whims.Draw(Whim::kFoldTwice, call.batch).has_value();
+  const bool again = limits_.buggify.Draw(BuggifyPoint::kApplyTwice, call.batch).has_value();
   buffer_->Ended(call.batch, again ? std::vector<bool>(call.rows, false) : done);
-  ++io_->status().fold_calls;
-  io_->status().folded_rows += written;
+  ++io_->status().apply_calls;
+  io_->status().applied_rows += written;
   if (written == call.rows) {
-    window_ = std::min(window_ + 1, limits_.fold_calls);
+    window_ = std::min(window_ + 1, limits_.apply_calls);
     write_backoff_.Succeeded();
     return io_->Succeeded();
   }
@@ -123,7 +123,7 @@ void TableWriter::OnJournalRead(const Fence& fence, const ots::Outcome& outcome)
 
 void TableWriter::SuspectCorruption(const Fence& fence, std::string_view problem) {
   corruption_ =
-      Concat("The mirror's journal is damaged, so the mirror cannot be completed: ", problem,
+      Concat("The mirror's journal is corrupt, so the mirror cannot be completed: ", problem,
              ". The fence: ", FormatFence(fence), ". ", WaysOut(/*still_claims=*/false));
   suspected_at_ = io_->now();
 }

@@ -23,7 +23,7 @@ class TableWriterTest : public UploadFixture {
   }
 
   Fence fence_;
-  TableWriter writer_{{.fold_rows = 1, .fold_calls = 2}, {}, &io_};
+  TableWriter writer_{{.apply_rows = 1, .apply_calls = 2}, {}, &io_};
 };
 
 TEST_F(TableWriterTest, WritesAfterTheDelayAndOnlyWithAConfirmedFence) {

@@ -175,7 +175,7 @@ absl::StatusOr<DataRow> DecodeDataRow(const ots::Row& row) {
   return out;
 }
 
-ots::RowChange FoldRow(const DataRow& row) {
+ots::RowChange TableChange(const DataRow& row) {
   ots::RowChange change;
   change.kind = ots::RowChange::Kind::kPut;
   change.row.primary_key = DataKey(row.key);

@@ -79,7 +79,7 @@ ots::PrimaryKey DataKey(std::string_view key);
 absl::StatusOr<DataRow> DecodeDataRow(const ots::Row& row);
 // Returns the change that puts the row, unless the table has the same or a later position of it. A
 // tombstone also replaces itself.
-ots::RowChange FoldRow(const DataRow& row);
+ots::RowChange TableChange(const DataRow& row);
 
 }  // namespace jfs::mirror
 

@@ -44,9 +44,9 @@ TEST(JournalRow, IsReadAsItWasWritten) {
   EXPECT_EQ(*read, row);
 }
 
-struct DamageCase {
+struct CorruptionCase {
   std::string_view name;
-  void (*damage)(ots::Row* row);
+  void (*corruption)(ots::Row* row);
   std::string_view says;
 };
 
@@ -57,7 +57,7 @@ ots::Cell* Cell(ots::Row* row, std::string_view name) {
   return nullptr;
 }
 
-constexpr DamageCase kJournalDamage[] = {
+constexpr CorruptionCase kJournalCorruption[] = {
     {"NoRun", [](ots::Row* row) { Cell(row, "run")->name = "walk"; }, "no column run"},
     {"RunIsText", [](ots::Row* row) { Cell(row, "run")->value = Value::String(""); },
      "column run should be of type BLOB"},
@@ -75,16 +75,16 @@ constexpr DamageCase kJournalDamage[] = {
     {"ShortKey", [](ots::Row* row) { row->primary_key.pop_back(); }, "key column 4"},
 };
 
-struct JournalDamageTest : testing::TestWithParam<DamageCase> {};
-TEST_P(JournalDamageTest, IsNamed) {
+struct JournalCorruptionTest : testing::TestWithParam<CorruptionCase> {};
+TEST_P(JournalCorruptionTest, IsNamed) {
   ots::Row row = EncodeJournalRow(
       {.first = 11, .last = 20, .part = 1, .parts = 3, .lineage = 2, .bytes = "run"});
-  GetParam().damage(&row);
+  GetParam().corruption(&row);
   const absl::Status status = DecodeJournalRow(row).status();
   EXPECT_EQ(status.code(), absl::StatusCode::kDataLoss);
   EXPECT_NE(std::string(status.message()).find(GetParam().says), std::string::npos) << status;
 }
-INSTANTIATE_TEST_SUITE_P(All, JournalDamageTest, testing::ValuesIn(kJournalDamage),
+INSTANTIATE_TEST_SUITE_P(All, JournalCorruptionTest, testing::ValuesIn(kJournalCorruption),
                          [](const auto& info) { return std::string(info.param.name); });
 
 TEST(DataRow, IsReadAsItWasWritten) {
@@ -92,7 +92,7 @@ TEST(DataRow, IsReadAsItWasWritten) {
     for (const bool tombstone : {false, true}) {
       DataRow row{.key = std::string(key_bytes, 'k'), .position = PositionOf(3, 17)};
       if (!tombstone) row.value = "value";
-      const ots::RowChange change = FoldRow(row);
+      const ots::RowChange change = TableChange(row);
       for (const ots::KeyColumn& column : change.row.primary_key) {
         EXPECT_LE(column.value.counted_bytes(), ots::kMaxKeyColumnBytes);
       }
@@ -114,29 +114,29 @@ TEST(DataRow, LongKeysDifferInTheirDigest) {
 }
 
 TEST(DataRow, IsPutUnlessItIsThereAsNewOrNewer) {
-  const ots::RowChange change = FoldRow({.key = "k", .value = "v", .position = 100});
+  const ots::RowChange change = TableChange({.key = "k", .value = "v", .position = 100});
   EXPECT_EQ(change.condition.existence, ots::Existence::kIgnore);
   EXPECT_EQ(change.condition.columns,
             ots::CompareColumn("position", ots::Comparator::kLess, Value::Integer(100), true));
-  EXPECT_EQ(FoldRow({.key = "k", .value = std::nullopt, .position = 100}).condition.columns,
+  EXPECT_EQ(TableChange({.key = "k", .value = std::nullopt, .position = 100}).condition.columns,
             ots::CompareColumn("position", ots::Comparator::kLessEqual, Value::Integer(100), true))
       << "a tombstone is new again";
 }
 
-TEST(DataRow, DamageIsNamed) {
-  ots::Row row = Stored(FoldRow({.key = "k", .value = "v", .position = 100}));
+TEST(DataRow, CorruptionIsNamed) {
+  ots::Row row = Stored(TableChange({.key = "k", .value = "v", .position = 100}));
   row.primary_key[0].value = Value::Integer(1);
   EXPECT_EQ(DecodeDataRow(row).status().code(), absl::StatusCode::kDataLoss);
 
-  row = Stored(FoldRow({.key = "k", .value = "v", .position = 100}));
+  row = Stored(TableChange({.key = "k", .value = "v", .position = 100}));
   Cell(&row, "position")->value = Value::Integer(-100);
   EXPECT_EQ(DecodeDataRow(row).status().code(), absl::StatusCode::kDataLoss);
 
-  row = Stored(FoldRow({.key = "k", .value = "v", .position = 100}));
+  row = Stored(TableChange({.key = "k", .value = "v", .position = 100}));
   Cell(&row, "value")->value = Value::Integer(1);
   EXPECT_EQ(DecodeDataRow(row).status().code(), absl::StatusCode::kDataLoss);
 
-  row = Stored(FoldRow({.key = std::string(2000, 'k'), .value = "v", .position = 100}));
+  row = Stored(TableChange({.key = std::string(2000, 'k'), .value = "v", .position = 100}));
   Cell(&row, "whole_key")->value = Value::Blob(std::string(2000, 'l'));
   EXPECT_EQ(DecodeDataRow(row).status().code(), absl::StatusCode::kDataLoss);
 }

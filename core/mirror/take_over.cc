@@ -65,7 +65,7 @@ std::optional<TakeOver> CheckPrefix(const Fence& fence, OutboxEnd end,
 TakeOver BeginCopy(const Writer& writer, TakeOver::Kind kind, const Fence& fence) {
   TakeOver out{.kind = kind, .after = fence, .begins_copy = true};
   Fence& after = out.after;
-  // The journal begins with the first mutation of the back-fill.
+  // The journal begins with the first mutation of the backfill.
   static_cast<CopyEnd&>(after) = CopyEnd();
   after.last = after.checkpoint = writer.backfill->begins - 1;
   after.begins = writer.backfill->begins;
@@ -77,8 +77,8 @@ TakeOver BeginCopy(const Writer& writer, TakeOver::Kind kind, const Fence& fence
   return out;
 }
 
-// Decides about a fence that does not have this writer's back-fill yet.
-TakeOver JudgeBackfill(const Writer& writer, const Fence& fence) {
+// Decides about a fence that does not have this writer's backfill yet.
+TakeOver CheckBackfill(const Writer& writer, const Fence& fence) {
   const bool own = fence.cluster == writer.cluster;
   if (own && fence.state == FenceState::kOpen) {
     if (fence.term <= writer.term) return BeginCopy(writer, TakeOver::Kind::kChange, fence);
@@ -88,14 +88,14 @@ TakeOver JudgeBackfill(const Writer& writer, const Fence& fence) {
     return BeginCopy(writer, TakeOver::Kind::kChange, fence);
   }
   return Refuse(Concat(
-      "The back-fill cannot begin: this Tablestore instance has the mirror of ",
+      "The backfill cannot begin: this Tablestore instance has the mirror of ",
       own ? "this cluster, but it was sealed for a recovery " : "another cluster ", Named(fence),
       ". Name another instance in the configuration of all masters. Or, if nobody needs that "
       "mirror any more, replace it with 'jindo jfs -metaBackfill --replace ",
       fence.cluster, "'."));
 }
 
-// Returns whether the fence has this writer's back-fill, complete or not.
+// Returns whether the fence has this writer's backfill, complete or not.
 bool HasBegun(const Writer& writer, const Fence& fence) {
   return fence.cluster == writer.cluster && fence.lineage == writer.lineage &&
          fence.begins == writer.backfill->begins;
@@ -124,7 +124,7 @@ TakeOver Create(const Writer& writer, OutboxEnd end, bool still_claims) {
   return out;
 }
 
-TakeOver JudgeSealed(const Writer& writer, const Fence& fence, OutboxEnd end,
+TakeOver CheckSealed(const Writer& writer, const Fence& fence, OutboxEnd end,
                      std::optional<uint64_t> own_chain) {
   if (!writer.claim.has_value()) {
     const bool own = fence.cluster == writer.cluster;
@@ -144,10 +144,10 @@ TakeOver JudgeSealed(const Writer& writer, const Fence& fence, OutboxEnd end,
   return Take(writer, fence);
 }
 
-TakeOver Judge(const Writer& writer, const Fence& fence, OutboxEnd end,
+TakeOver Check(const Writer& writer, const Fence& fence, OutboxEnd end,
                std::optional<uint64_t> own_chain) {
   if (fence.state == FenceState::kSealed) {
-    return JudgeSealed(writer, ReadableCopy(fence).value_or(fence), end, own_chain);
+    return CheckSealed(writer, ReadableCopy(fence).value_or(fence), end, own_chain);
   }
   if (fence.cluster != writer.cluster) {
     if (writer.claim.has_value() && fence.lineage > writer.claim->lineage) {
@@ -187,14 +187,14 @@ std::string WaysOut(bool still_claims) {
          "that with 'jindo jfs -metaDisable'.";
 }
 
-TakeOver JudgeFence(const Writer& writer, const std::optional<Fence>& fence, OutboxEnd end,
+TakeOver CheckFence(const Writer& writer, const std::optional<Fence>& fence, OutboxEnd end,
                     std::optional<uint64_t> own_chain, bool still_claims) {
   if (writer.claim.has_value()) CHECK_EQ(writer.lineage, writer.claim->lineage + 1);
   if (!fence.has_value()) return Create(writer, end, still_claims);
   if (writer.backfill.has_value() && !HasBegun(writer, *fence)) {
-    return JudgeBackfill(writer, *fence);
+    return CheckBackfill(writer, *fence);
   }
-  TakeOver take = Judge(writer, *fence, end, own_chain);
+  TakeOver take = Check(writer, *fence, end, own_chain);
   if (take.kind == TakeOver::Kind::kRefused) take.problem += Concat(" ", WaysOut(still_claims));
   return take;
 }

@@ -163,20 +163,20 @@ TEST(TakeOver, OnlyWhatIsOnesOwn) {
   for (const Case& c : Cases()) {
     SCOPED_TRACE(c.name);
     const bool claims = c.writer.claim.has_value();
-    const TakeOver take = JudgeFence(c.writer, c.fence, c.end, c.own_chain, claims);
+    const TakeOver take = CheckFence(c.writer, c.fence, c.end, c.own_chain, claims);
     EXPECT_EQ(static_cast<int>(take.kind), static_cast<int>(c.kind)) << take.problem;
     EXPECT_NE(take.problem.find(c.says), std::string::npos) << take.problem;
     // Every refusal also says what to do. A cluster in recovery is refused -metaDisable; one that
     // has claimed its mirror is not.
     const bool refused = c.kind == Kind::kRefused;
-    const auto says = [](const TakeOver& judged, const char* text) {
-      return judged.problem.find(text) != std::string::npos;
+    const auto says = [](const TakeOver& checked, const char* text) {
+      return checked.problem.find(text) != std::string::npos;
     };
     EXPECT_EQ(says(take, "-metaDisable"), refused && !claims) << take.problem;
     EXPECT_EQ(says(take, "stays readable"), refused && claims) << take.problem;
     EXPECT_EQ(says(take, "a new, empty"), refused && !says(take, "give the mirror up with"))
         << take.problem;
-    const TakeOver later = JudgeFence(c.writer, c.fence, c.end, c.own_chain, false);
+    const TakeOver later = CheckFence(c.writer, c.fence, c.end, c.own_chain, false);
     EXPECT_EQ(static_cast<int>(later.kind), static_cast<int>(c.kind)) << later.problem;
     EXPECT_EQ(says(later, "-metaDisable"), refused) << later.problem;
     EXPECT_FALSE(says(later, "stays readable")) << later.problem;
@@ -197,10 +197,10 @@ TEST(TakeOver, ANewMirrorIsEmpty) {
   want.cluster = "ours";
   want.term = 6;
   const Writer writer{.cluster = "ours", .lineage = 1, .term = 6};
-  EXPECT_EQ(JudgeFence(writer, std::nullopt, {}, std::nullopt, false).after, want);
+  EXPECT_EQ(CheckFence(writer, std::nullopt, {}, std::nullopt, false).after, want);
 }
 
-// ---- Back-fill ----
+// ---- Backfill ----
 
 Writer Filling(std::string replaces = "") {
   Writer writer = Plain();
@@ -210,7 +210,7 @@ Writer Filling(std::string replaces = "") {
 
 TEST(TakeOver, ABackfillBeginsACopyBesideTheOldOne) {
   const Fence before = Open();
-  const TakeOver take = JudgeFence(Filling(), before, {.last = 125}, std::nullopt, false);
+  const TakeOver take = CheckFence(Filling(), before, {.last = 125}, std::nullopt, false);
   ASSERT_EQ(take.kind, Kind::kChange) << take.problem;
   EXPECT_TRUE(take.begins_copy);
   EXPECT_EQ(take.after.revision, before.revision + 1);
@@ -224,15 +224,15 @@ TEST(TakeOver, ABackfillBeginsACopyBesideTheOldOne) {
   ASSERT_TRUE(readable.has_value());
   EXPECT_EQ(static_cast<const CopyEnd&>(*readable), static_cast<const CopyEnd&>(before));
 
-  // Another leader goes on with it. Another back-fill begins again, and keeps the complete copy.
+  // Another leader goes on with it. Another backfill begins again, and keeps the complete copy.
   Writer next = Filling();
   ++next.term;
-  const TakeOver on = JudgeFence(next, take.after, {.last = 125}, 0, false);
+  const TakeOver on = CheckFence(next, take.after, {.last = 125}, 0, false);
   EXPECT_EQ(on.kind, Kind::kChange);
   EXPECT_FALSE(on.begins_copy);
   EXPECT_EQ(on.after.copy, take.after.copy);
   next.backfill->begins = 200;
-  const TakeOver again = JudgeFence(next, take.after, {.last = 205}, std::nullopt, false);
+  const TakeOver again = CheckFence(next, take.after, {.last = 205}, std::nullopt, false);
   EXPECT_TRUE(again.begins_copy);
   EXPECT_EQ(again.after.copy, take.after.revision + 1);
   EXPECT_EQ(again.after.filling->before, take.after.filling->before);
@@ -256,7 +256,7 @@ TEST(TakeOver, ABackfillReplacesOnlyWhatItMay) {
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.name);
-    const TakeOver take = JudgeFence(Filling(c.replaces), c.fence, {.last = 125}, 0, false);
+    const TakeOver take = CheckFence(Filling(c.replaces), c.fence, {.last = 125}, 0, false);
     EXPECT_EQ(static_cast<int>(take.kind), static_cast<int>(c.kind)) << take.problem;
     EXPECT_NE(take.problem.find(c.says), std::string::npos) << take.problem;
     const bool taken = c.kind == Kind::kChange || c.kind == Kind::kCreate;

@@ -93,7 +93,7 @@ void UploadIo::Log(Event::Severity severity, std::string text) {
 
 void UploadIo::ReportFence(const Fence& fence) {
   status_.mirrored = fence.last;
-  status_.folded = fence.checkpoint;
+  status_.applied = fence.checkpoint;
   status_.complete = !fence.filling.has_value();
   status_.backfilled_rows = status_.backfill_total = 0;
   if (!fence.filling.has_value()) return;

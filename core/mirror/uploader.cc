@@ -55,10 +55,10 @@ Uploader::Impl::Impl(const UploadLimits& limits, Writer writer, PlantedBugs bugs
       backfiller_(limits, writer.lineage, bugs, &io_),
       old_copies_(limits, bugs, &io_),
       acquirer_(limits, std::move(writer), bugs, &fence_backoff_, &io_) {
-  CHECK_GE(limits.fold_rows, 1u);
-  CHECK_LE(limits.fold_rows, ots::kMaxBatchWriteRows);
+  CHECK_GE(limits.apply_rows, 1u);
+  CHECK_LE(limits.apply_rows, ots::kMaxBatchWriteRows);
   CHECK_LE(limits.part_bytes, ots::kMaxAttributeBytes);
-  CHECK_GE(limits.fold_calls, 1u);
+  CHECK_GE(limits.apply_calls, 1u);
   CHECK_GE(limits.backfill_calls, 1u);
   CHECK_GE(limits.backfill_rows_per_second, 1u);
 }

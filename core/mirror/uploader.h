@@ -10,15 +10,15 @@
 
 #include "absl/status/status.h"
 
+#include "core/base/buggify.h"
 #include "core/base/event.h"
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
-#include "core/base/whims.h"
 #include "core/mirror/fence.h"
 #include "core/mirror/io.h"
 
 // The leader's part in keeping a mirror. The uploader takes the fence, appends the outbox to the
-// journal, and folds the journal into the data table (docs/internals/formats/mirror.md; design in
+// journal, and applies the journal into the data table (docs/internals/formats/mirror.md; design in
 // docs/internals/architecture.md).
 namespace jfs::mirror {
 
@@ -30,12 +30,12 @@ struct UploadLimits {
   Duration append_interval = 10 * kMillisecond;
   // The shortest time between two reports of progress. Each report becomes a log entry.
   Duration progress_interval = 100 * kMillisecond;
-  // How long changes wait before they are folded. If a row changes often, only its last value is
+  // How long changes wait before they are applied. If a row changes often, only its last value is
   // sent. If it is created and deleted, nothing is sent.
-  Duration fold_delay = kSecond;
-  uint32_t fold_rows = 200;          // of one BatchWriteRow
-  uint64_t fold_bytes = 1 << 20;     // of one BatchWriteRow
-  uint32_t fold_calls = 8;           // under way at once
+  Duration apply_delay = kSecond;
+  uint32_t apply_rows = 200;         // of one BatchWriteRow
+  uint64_t apply_bytes = 1 << 20;    // of one BatchWriteRow
+  uint32_t apply_calls = 8;          // under way at once
   uint64_t memory_bytes = 32 << 20;  // of changes to fold; the rest is read back from the journal
   // A fence that has not changed for this time is touched. So a recovery sees that the writer
   // lives.
@@ -51,12 +51,12 @@ struct UploadLimits {
   Duration late_landing_bound = 24 * 3600 * kSecond;
   // The pause between rounds over the data table that look for old tombstones.
   Duration tombstone_interval = 3600 * kSecond;
-  // A back-fill copies at most so many rows of the state in a second, and a quarter of them while
+  // A backfill copies at most so many rows of the state in a second, and a quarter of them while
   // clients write. It makes so many calls at once. Each has as many rows and bytes as one that
-  // folds.
+  // applies.
   uint64_t backfill_rows_per_second = 20'000;
   uint32_t backfill_calls = 4;
-  Whims whims;
+  Buggify buggify;
 };
 
 // The sealed mirror that a recovered store was loaded from. The store must still claim it.
@@ -66,9 +66,9 @@ struct Recovered {
   uint64_t chain = 0;
 };
 
-// A back-fill that is to be made, or was made.
+// A backfill that is to be made, or was made.
 struct BackfillPlan {
-  // The first mutation in the outbox. It identifies the back-fill.
+  // The first mutation in the outbox. It identifies the backfill.
   uint64_t begins = 0;
   // The cluster whose mirror may be replaced, besides this one. Empty: none.
   std::string replaces;
@@ -91,9 +91,9 @@ struct Writer {
   std::optional<Recovered> claim;  // set: `lineage` is claim->lineage + 1
   // Claim the mirror and then stop, because the cluster does not keep a mirror.
   bool claim_only = false;
-  // Set: the mirror is to have everything since this back-fill.
+  // Set: the mirror is to have everything since this backfill.
   std::optional<BackfillPlan> backfill;
-  // Only find out whether a back-fill could begin now, and then stop. Nothing is written.
+  // Only find out whether a backfill could begin now, and then stop. Nothing is written.
   bool look_only = false;
   // Set: the journal is the log of the cluster. Such a writer takes the fence at most once.
   std::optional<LeaseBid> lease;
@@ -101,7 +101,7 @@ struct Writer {
 
 // The end of the outbox at the time of a step.
 struct OutboxEnd {
-  uint64_t last = 0;   // last sequence in the outbox, folded or not
+  uint64_t last = 0;   // last sequence in the outbox, applied or not
   uint64_t chain = 0;  // after it
 };
 
@@ -116,11 +116,11 @@ enum class UploadPhase : uint8_t {
 struct UploadStatus {
   UploadPhase phase = UploadPhase::kPreparing;
   uint64_t mirrored = 0;  // the journal has everything up to this sequence
-  uint64_t folded = 0;    // the data table has everything up to this sequence
+  uint64_t applied = 0;   // the data table has everything up to this sequence
   std::string problem;    // of the last call that failed, empty once one has succeeded
   uint64_t appends = 0, appended_bytes = 0, appended_rows = 0;  // whole runs
   uint64_t appended_parts = 0;                                  // of runs, also of unfinished ones
-  uint64_t folded_rows = 0, fold_calls = 0;
+  uint64_t applied_rows = 0, apply_calls = 0;
   uint64_t failures = 0;  // calls that have failed
   uint64_t tombstones_removed = 0;
   // Writer::backfill: the mirror has the whole state. Until then, `mirrored` is what it will have,

@@ -55,7 +55,7 @@ absl::StatusOr<std::optional<AppliedRow>> ReadAppliedRow(const kv::View& view) {
     const std::unique_ptr<kv::Iterator> rows = view.Scan("", "");
     if (rows->Valid()) {
       return absl::DataLossError(
-          "the state does not say up to which log entry it goes: it is damaged, or another program "
+          "the state does not say up to which log entry it goes: it is corrupt, or another program "
           "wrote it; move it away, then this master gets the state from the other masters");
     }
     if (!rows->status().ok()) return rows->status();

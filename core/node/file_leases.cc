@@ -19,7 +19,7 @@ constexpr Duration kProposeAgain = 5 * kSecond;
 void FileLeases::Begin(Micros now) {
   if (!bugs_.Has(PlantedBug::kN13LeasesNotBegun)) all_known_at_ = now;
   holders_.clear();
-  strangers_.clear();
+  unauthenticated_.clear();
   next_soft_ = now + limits_.soft;
   next_look_ = now;
 }
@@ -49,17 +49,17 @@ bool FileLeases::RenewOpener(const std::string& holder, Micros now) {
   if (holder.size() > kMaxNameBytes) return true;
   const auto [at, added] = holders_.try_emplace(holder, Holder{.renewed = now});
   if (!added) return Renew(holder, now);
-  strangers_.push_back(holder);
-  if (strangers_.size() > kStrangers) {
-    const auto oldest = holders_.find(strangers_.front());
+  unauthenticated_.push_back(holder);
+  if (unauthenticated_.size() > kStrangers) {
+    const auto oldest = holders_.find(unauthenticated_.front());
     // Its call was decided long ago.
     if (oldest != holders_.end() && !oldest->second.has_lease) holders_.erase(oldest);
-    strangers_.pop_front();
+    unauthenticated_.pop_front();
   }
   return true;
 }
 
-ns::LeaseId FileLeases::Judge(const ns::Namespace::LeaseInfo& lease, uint64_t call, Micros now) {
+ns::LeaseId FileLeases::Check(const ns::Namespace::LeaseInfo& lease, uint64_t call, Micros now) {
   if (now < RenewedAt(lease.holder) + limits_.soft) return 0;
   Holder& holder =
       holders_.try_emplace(lease.holder, Holder{.renewed = all_known_at_}).first->second;
@@ -118,8 +118,8 @@ std::vector<ns::ReleaseLease> FileLeases::Due(const std::vector<ns::Namespace::L
     const bool old = holder.releasing != 0 || now >= holder.renewed + limits_.soft;
     at = !holder.has_lease && old ? holders_.erase(at) : std::next(at);
   }
-  while (!strangers_.empty() && holders_.find(strangers_.front()) == holders_.end()) {
-    strangers_.pop_front();
+  while (!unauthenticated_.empty() && holders_.find(unauthenticated_.front()) == holders_.end()) {
+    unauthenticated_.pop_front();
   }
   // A holder that appears from now on got its lease after this moment, even if its call arrived
   // long ago and its name was forgotten.

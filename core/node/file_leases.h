@@ -47,7 +47,7 @@ class FileLeases {
   // Returns the lease's id if it is past its soft limit, 0 otherwise. The caller puts the id into
   // the command with number `call` (Calls::next_number). Until that command is decided, Renew
   // fails. A holder that tries to renew meanwhile is alive, and from then on the result is 0.
-  ns::LeaseId Judge(const ns::Namespace::LeaseInfo& lease, uint64_t call, Micros now);
+  ns::LeaseId Check(const ns::Namespace::LeaseInfo& lease, uint64_t call, Micros now);
   // Returns false if no lease at all can be past its soft limit. Cheap.
   bool AnyPastSoftLimit(Micros now) const { return now >= next_soft_; }
 
@@ -89,8 +89,8 @@ class FileLeases {
   // renewal by such a holder.
   Micros all_known_at_;
   std::map<std::string, Holder, std::less<>> holders_;
-  std::deque<std::string> strangers_;  // had no lease when they called, oldest first
-  Micros next_soft_ = kNever;          // no lease is past its soft limit before this time
+  std::deque<std::string> unauthenticated_;  // had no lease when they called, oldest first
+  Micros next_soft_ = kNever;                // no lease is past its soft limit before this time
   Micros next_look_;
 };
 

@@ -17,8 +17,8 @@ Micros At(uint64_t seconds) { return Micros(0) + seconds * kSecond; }
 class PromptLeases : public FileLeases {
  public:
   using FileLeases::FileLeases;
-  ns::LeaseId Judge(const ns::Namespace::LeaseInfo& lease, Micros now) {
-    return FileLeases::Judge(lease, next_call_++, now);
+  ns::LeaseId Check(const ns::Namespace::LeaseInfo& lease, Micros now) {
+    return FileLeases::Check(lease, next_call_++, now);
   }
   std::vector<ns::ReleaseLease> Due(const Leases& leases, bool may_release, Micros now) {
     std::vector<ns::ReleaseLease> due =
@@ -37,9 +37,9 @@ TEST(FileLeasesTest, ANewLeaderTakesAllLeasesForRenewed) {
   const Leases present = {{"w", 7}};
   EXPECT_TRUE(leases.Due(present, true, At(1001)).empty());
   EXPECT_FALSE(leases.AnyPastSoftLimit(At(1059)));
-  EXPECT_EQ(leases.Judge(present[0], At(1059)), 0u);
+  EXPECT_EQ(leases.Check(present[0], At(1059)), 0u);
   EXPECT_TRUE(leases.AnyPastSoftLimit(At(1060)));
-  EXPECT_EQ(leases.Judge(present[0], At(1060)), 7u);
+  EXPECT_EQ(leases.Check(present[0], At(1060)), 7u);
   EXPECT_TRUE(leases.Due(present, true, At(2199)).empty());
   EXPECT_EQ(leases.Due(present, true, At(2200)).size(), 1u);
 }
@@ -63,8 +63,8 @@ TEST(FileLeasesTest, RenewalPutsBothLimitsOff) {
   EXPECT_TRUE(leases.Due(present, true, At(1)).empty());
   EXPECT_TRUE(leases.Renew("w", At(50)));
   EXPECT_TRUE(leases.Due(present, true, At(51)).empty());
-  EXPECT_EQ(leases.Judge(present[0], At(109)), 0u);
-  EXPECT_EQ(leases.Judge(present[0], At(110)), 7u);
+  EXPECT_EQ(leases.Check(present[0], At(109)), 0u);
+  EXPECT_EQ(leases.Check(present[0], At(110)), 7u);
   EXPECT_TRUE(leases.Due(present, true, At(1249)).empty());
   EXPECT_EQ(leases.Due(present, true, At(1250)).size(), 1u);
 }
@@ -90,8 +90,8 @@ TEST(FileLeasesTest, HoldersWithoutFilesAreForgotten) {
   EXPECT_TRUE(leases.Due({}, true, At(1201)).empty());
   EXPECT_TRUE(leases.RenewOpener("w", At(1202)));
   EXPECT_TRUE(leases.Due({{"w", 8}}, true, At(1203)).empty()) << "renewed before it was seen";
-  EXPECT_EQ(leases.Judge({"w", 8}, At(1261)), 0u);
-  EXPECT_EQ(leases.Judge({"w", 8}, At(1262)), 8u);
+  EXPECT_EQ(leases.Check({"w", 8}, At(1261)), 0u);
+  EXPECT_EQ(leases.Check({"w", 8}, At(1262)), 8u);
 }
 
 TEST(FileLeasesTest, AFileThatTookLongToOpenIsNotAsOldAsTheLeadership) {
@@ -101,9 +101,9 @@ TEST(FileLeasesTest, AFileThatTookLongToOpenIsNotAsOldAsTheLeadership) {
   EXPECT_TRUE(leases.RenewOpener("w", At(1130)));
   // The master was stopped in between; its first look comes before the file is applied.
   EXPECT_TRUE(leases.Due({}, true, At(1200)).empty());
-  EXPECT_EQ(leases.Judge({"w", 7}, At(1201)), 0u);
+  EXPECT_EQ(leases.Check({"w", 7}, At(1201)), 0u);
   EXPECT_TRUE(leases.Due({{"w", 7}}, true, At(1202)).empty()) << "told that it has until 2330";
-  EXPECT_EQ(leases.Judge({"w", 7}, At(1262)), 7u);
+  EXPECT_EQ(leases.Check({"w", 7}, At(1262)), 7u);
   EXPECT_EQ(leases.Due({{"w", 7}}, true, At(2400)).size(), 1u);
 }
 
@@ -129,18 +129,18 @@ TEST(FileLeasesTest, OfManyOpenersTheOldestAreForgottenButNobodyWithALease) {
   for (size_t i = 0; i < FileLeases::kStrangers; ++i) {
     leases.RenewOpener("client " + std::to_string(i), At(12));
   }
-  EXPECT_EQ(leases.Judge({"writer", 7}, At(69)), 0u);
-  EXPECT_EQ(leases.Judge({"gone", 8}, At(70)), 0u) << "taken for renewed at the last look";
-  EXPECT_EQ(leases.Judge({"gone", 8}, At(71)), 8u);
+  EXPECT_EQ(leases.Check({"writer", 7}, At(69)), 0u);
+  EXPECT_EQ(leases.Check({"gone", 8}, At(70)), 0u) << "taken for renewed at the last look";
+  EXPECT_EQ(leases.Check({"gone", 8}, At(71)), 8u);
 }
 
-TEST(FileLeasesTest, ALeaseBegunBehindAReleaseIsNotJudgedByTheOldOne) {
+TEST(FileLeasesTest, ALeaseBegunBehindAReleaseIsNotCheckedByTheOldOne) {
   PromptLeases leases(kLimits);
   leases.Begin(At(0));
   ASSERT_EQ(leases.Due({{"w", 7}}, true, At(1200)).size(), 1u);
   EXPECT_FALSE(leases.RenewOpener("w", At(1200)));
-  EXPECT_EQ(leases.Judge({"w", 8}, At(1200)), 0u);
-  EXPECT_EQ(leases.Judge({"w", 7}, At(1200)), 7u);
+  EXPECT_EQ(leases.Check({"w", 8}, At(1200)), 0u);
+  EXPECT_EQ(leases.Check({"w", 7}, At(1200)), 7u);
 }
 
 TEST(FileLeasesTest, NoRenewalWhileATakeoverMayStillBeApplied) {
@@ -148,7 +148,7 @@ TEST(FileLeasesTest, NoRenewalWhileATakeoverMayStillBeApplied) {
   leases.Begin(At(0));
   const Leases present = {{"w", 7}};
   ASSERT_TRUE(leases.Due(present, true, 4, 5, At(1)).empty());
-  EXPECT_EQ(leases.Judge(present[0], 5, At(60)), 7u);
+  EXPECT_EQ(leases.Check(present[0], 5, At(60)), 7u);
   EXPECT_FALSE(leases.Renew("w", At(60)));
   // This stays so, however long the disks of the other masters take.
   EXPECT_TRUE(leases.Due(present, true, 4, 6, At(70)).empty());
@@ -158,15 +158,15 @@ TEST(FileLeasesTest, NoRenewalWhileATakeoverMayStillBeApplied) {
   // It was refused, or took one file of several.
   EXPECT_TRUE(leases.Due(present, true, 5, 6, At(1301)).empty());
   EXPECT_TRUE(leases.Renew("w", At(1301)));
-  EXPECT_EQ(leases.Judge(present[0], 6, At(1302)), 0u);
+  EXPECT_EQ(leases.Check(present[0], 6, At(1302)), 0u);
 }
 
 TEST(FileLeasesTest, TheLastOfSeveralTakeoversCounts) {
   FileLeases leases(kLimits);
   leases.Begin(At(0));
   const Leases present = {{"w", 7}};
-  EXPECT_EQ(leases.Judge(present[0], 5, At(60)), 7u);
-  EXPECT_EQ(leases.Judge(present[0], 9, At(61)), 7u);
+  EXPECT_EQ(leases.Check(present[0], 5, At(60)), 7u);
+  EXPECT_EQ(leases.Check(present[0], 9, At(61)), 7u);
   EXPECT_TRUE(leases.Due(present, true, 8, 10, At(62)).empty());
   EXPECT_FALSE(leases.Renew("w", At(62)));
   EXPECT_TRUE(leases.Due(present, true, 9, 10, At(63)).empty());
@@ -178,22 +178,22 @@ TEST(FileLeasesTest, RefusedTakeoversDoNotSilenceAHolder) {
   PromptLeases leases(kLimits);
   leases.Begin(At(0));
   const Leases present = {{"w", 7}};
-  ASSERT_EQ(leases.Judge(present[0], At(60)), 7u);
+  ASSERT_EQ(leases.Check(present[0], At(60)), 7u);
   bool renewed = false;
   for (uint64_t t = 61; t <= 69 && !renewed; t += 4) {
     renewed = leases.Renew("w", At(t));
-    EXPECT_EQ(leases.Judge(present[0], At(t)), 0u) << "it is alive, at " << t;
+    EXPECT_EQ(leases.Check(present[0], At(t)), 0u) << "it is alive, at " << t;
     EXPECT_TRUE(leases.Due(present, true, At(t)).empty());
   }
   EXPECT_TRUE(renewed);
 }
 
-TEST(FileLeasesTest, ASilentHolderIsJudgedAgainAndAgain) {
+TEST(FileLeasesTest, ASilentHolderIsCheckedAgainAndAgain) {
   PromptLeases leases(kLimits);
   leases.Begin(At(0));
   const Leases present = {{"w", 7}};
   for (uint64_t t = 60; t < 1200; t += 4) {
-    ASSERT_EQ(leases.Judge(present[0], At(t)), 7u) << t;
+    ASSERT_EQ(leases.Check(present[0], At(t)), 7u) << t;
     ASSERT_TRUE(leases.Due(present, true, At(t)).empty()) << t;
   }
   EXPECT_EQ(leases.Due(present, true, At(1200)).size(), 1u);

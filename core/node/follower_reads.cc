@@ -33,7 +33,7 @@ bool FollowerMayAnswer(const ns::Query& query) {
 bool FollowerReads::Add(Micros now, const ClientRead& read) {
   if (by_number_.size() >= limits_.waiting) return false;
   ++last_number_;
-  by_number_.emplace(last_number_, Waiting{read, now + limits_.patience});
+  by_number_.emplace(last_number_, Waiting{read, now + limits_.timeout});
   by_position_.emplace(read.seen, last_number_);
   return true;
 }

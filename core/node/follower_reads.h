@@ -20,8 +20,8 @@
 namespace jfs::node {
 
 struct FollowerReadLimits {
-  Duration patience = 500 * kMillisecond;  // how long a read may wait
-  size_t waiting = 10'000;                 // how many may wait
+  Duration timeout = 500 * kMillisecond;  // how long a read may wait
+  size_t waiting = 10'000;                // how many may wait
 };
 
 // Returns whether a follower may answer this kind of read.

@@ -17,7 +17,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 TEST(FollowerReadsTest, ReadsLeaveByPositionOrByAgeAndTheirNumberIsLimited) {
-  FollowerReads reads({.patience = 100, .waiting = 2}, {});
+  FollowerReads reads({.timeout = 100, .waiting = 2}, {});
   EXPECT_TRUE(reads.Add(Micros(10), {.call = CallHandle(1), .seen = ns::Position::Of(1, 9)}));
   EXPECT_TRUE(reads.Add(Micros(20), {.call = CallHandle(2), .seen = ns::Position::Of(1, 5)}));
   EXPECT_FALSE(reads.Add(Micros(20), {.call = CallHandle(3), .seen = ns::Position::Of(1, 1)}));

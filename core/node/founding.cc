@@ -26,13 +26,14 @@ SharedBytes FirstCommand(const FoundingOptions& options) {
 }
 
 std::string LostEntries(const log::RecoveredLog& log, raft::LogIndex last) {
-  if (!log.damaged) return "";
+  if (!log.corrupt) return "";
   if (!log.last_index.has_value()) {
-    return absl::StrCat("entries after index ", last.value, " may be lost, because ", log.damage);
+    return absl::StrCat("entries after index ", last.value, " may be lost, because ",
+                        log.corruption);
   }
   if (*log.last_index <= last.value) return "";
   return absl::StrCat("entries ", last.value + 1, " to ", *log.last_index, " are lost, because ",
-                      log.damage);
+                      log.corruption);
 }
 
 }  // namespace
@@ -85,7 +86,7 @@ absl::StatusOr<Founding> PlanFounding(const log::RecoveredLog& log,
   founding.batch.token = kToken;
   founding.batch.hard_state = raft::EncodeHardState(hard_state);
   founding.batch.entries.push_back(ToLog(first));
-  founding.batch.damage_repaired = log.damaged;
+  founding.batch.corruption_repaired = log.corrupt;
   return founding;
 }
 

@@ -31,8 +31,8 @@ struct Case {
 
 TEST(PlanFoundingTest, Table) {
   log::RecoveredLog cut_short = LogWith(0, 0, {1, 1}, TermAndVote(7, 2));
-  cut_short.damaged = true;
-  cut_short.damage = "block 3 is damaged";
+  cut_short.corrupt = true;
+  cut_short.corruption = "block 3 is corrupt";
   log::RecoveredLog known = cut_short;
   known.last_index = 4;
   const std::vector<Case> cases = {
@@ -46,11 +46,11 @@ TEST(PlanFoundingTest, Table) {
       {"log begins after the state", LogWith(9, 3, {3}, TermAndVote(7, 2)), StateAt(7, 3), At(7, 3),
        0, log::EntryId{7, 3},
        "everything after index 7 is lost, because the log begins after index 9"},
-      {"damaged end", cut_short, StateAt(1, 1), At(2, 1), 1, std::nullopt,
-       "entries after index 2 may be lost, because block 3 is damaged"},
-      {"damaged, and the last index is known", known, StateAt(1, 1), At(2, 1), 1, std::nullopt,
-       "entries 3 to 4 are lost, because block 3 is damaged"},
-      {"damaged, and the state has it all", known, StateAt(4, 1), At(4, 1), 0, log::EntryId{4, 1},
+      {"corrupt end", cut_short, StateAt(1, 1), At(2, 1), 1, std::nullopt,
+       "entries after index 2 may be lost, because block 3 is corrupt"},
+      {"corrupt, and the last index is known", known, StateAt(1, 1), At(2, 1), 1, std::nullopt,
+       "entries 3 to 4 are lost, because block 3 is corrupt"},
+      {"corrupt, and the state has it all", known, StateAt(4, 1), At(4, 1), 0, log::EntryId{4, 1},
        ""},
   };
   for (const Case& c : cases) {
@@ -61,7 +61,7 @@ TEST(PlanFoundingTest, Table) {
     EXPECT_EQ(got->replayed, c.replayed);
     EXPECT_EQ(got->lost, c.lost);
     EXPECT_EQ(got->batch.reset_to, c.reset);
-    EXPECT_EQ(got->batch.damage_repaired, c.log.damaged);
+    EXPECT_EQ(got->batch.corruption_repaired, c.log.corrupt);
     ASSERT_EQ(got->batch.entries.size(), 1u);
     EXPECT_EQ(got->batch.entries[0].index, c.last.index.value + 1);
     const std::optional<raft::HardState> hard_state =

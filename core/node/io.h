@@ -89,7 +89,7 @@ struct StateFlushed {
 };
 
 // Answer to TakeCheckpoint. `at` is read from inside the checkpoint. DataLoss: the state is
-// damaged.
+// corrupt.
 struct CheckpointTaken {
   JobToken token;
   absl::Status status;
@@ -133,7 +133,7 @@ struct TablestoreAnswered {
 };
 
 // The state store has failed in the background, although no call has failed yet. DataLoss: what it
-// had stored is damaged.
+// had stored is corrupt.
 struct StoreFailed {
   absl::Status status;
 };

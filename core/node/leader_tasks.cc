@@ -142,7 +142,7 @@ absl::StatusOr<bool> LeaderTasks::CheckLeaseAt(const StepContext& step, ns::Name
       state().LeaseAt(applier_->rows(), ns, op->path);
   if (!lease.ok()) return Annotate("cannot read the state", lease.status());
   if (lease->has_value() && (*lease)->holder != op->client_name) {
-    op->expired_lease = leases.Judge(**lease, calls_->next_number(), step.now);
+    op->expired_lease = leases.Check(**lease, calls_->next_number(), step.now);
   }
   return true;
 }

@@ -18,7 +18,7 @@ std::string ClusterText(ClusterId cluster) {
 // What is proposed and does not come about is proposed again.
 constexpr Duration kReportAgain = 5 * kSecond;
 
-// The shortest time between two back-fills that a leader begins by itself. If changes come faster
+// The shortest time between two backfills that a leader begins by itself. If changes come faster
 // than Tablestore takes them, the mirror becomes stale again and again.
 constexpr Duration kBackfillPause = 30 * kSecond;
 
@@ -164,7 +164,7 @@ absl::StatusOr<bool> MirrorCoordinator::Step(const Turn& turn, Calls* calls, Out
     return true;
   }
   if (!config_.upload) {
-    // It was false when this master started, and then a back-fill began.
+    // It was false when this master started, and then a backfill began.
     SetProblem(
         "nothing goes to the mirror while this master leads: set ...async.ots.enabled to true in "
         "its configuration, as on the other masters, and restart it",
@@ -200,13 +200,13 @@ absl::Status MirrorCoordinator::KeepMirror(const Turn& turn, mirror::Writer writ
 }
 
 // The outbox went over its limit while Tablestore was away, and is no longer kept. As soon as
-// Tablestore answers, a back-fill can begin.
+// Tablestore answers, a backfill can begin.
 absl::Status MirrorCoordinator::BeginBackfill(const Turn& turn, mirror::Writer writer, Calls* calls,
                                               Output* out) {
   if (turn.too_old_for_backfill != NodeId{} && !bugs_.Has(PlantedBug::kU02BackfillInUpgrade)) {
     EndUpload();
     SetProblem(absl::StrCat("the mirror is stale, and master ", turn.too_old_for_backfill.value,
-                            " is too old for a back-fill. Upgrade it"),
+                            " is too old for a backfill. Upgrade it"),
                out);
     return absl::OkStatus();
   }
@@ -223,7 +223,7 @@ absl::Status MirrorCoordinator::BeginBackfill(const Turn& turn, mirror::Writer w
   backfill_proposed_ = turn.now;
   out->events.push_back(
       Event{Event::Severity::kInfo,
-            "mirror: Tablestore answers again. A back-fill begins, because the changes of the "
+            "mirror: Tablestore answers again. A backfill begins, because the changes of the "
             "meantime are no longer kept. A recovery gets the old mirror until it is complete"});
   calls->AddInternal(ns::BeginBackfill{
       .outbox_bytes = config_.outbox_bytes, .replaces = {}, .only_if_stale = true});
@@ -240,7 +240,7 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Turn& turn, Calls* calls, O
     return false;
   }
   agreement_->Hear(self_, config_.setting(), turn.now);
-  const MirrorAgreement::Verdict verdict = agreement_->Judge(turn.now, fresh);
+  const MirrorAgreement::Verdict verdict = agreement_->Check(turn.now, fresh);
   if (!verdict.agreed) {
     SetProblem(verdict.problem, out);
     deadline_ = turn.now + kSecond;
@@ -362,9 +362,9 @@ bool MirrorCoordinator::MayReport(const ns::Namespace& state, uint64_t mirrored)
 // them first.
 bool MirrorCoordinator::MayClaim() const {
   if (!admitted_) return false;
-  if (!config_.whole() || bugs_.Has(PlantedBug::kJ09LogBeforeFold)) return true;
+  if (!config_.whole() || bugs_.Has(PlantedBug::kJ09LogBeforeApply)) return true;
   const mirror::UploadStatus status = uploader_->status();
-  return status.folded == status.mirrored;
+  return status.applied == status.mirrored;
 }
 
 absl::Status MirrorCoordinator::Recover(const Turn& turn, Calls* calls, Output* out) {
@@ -422,7 +422,7 @@ void MirrorCoordinator::Propose(mirror::LoadOutput* loaded, Calls* calls) {
   }
 }
 
-// Counts everything again before the recovery may be called finished, a slice with each turn.
+// Counts everything again before the recovery may be called finished, a slice with each step.
 absl::Status MirrorCoordinator::Verify(const Turn& turn, Calls* calls) {
   if (recount_ == nullptr) recount_ = std::make_unique<ns::Recount>();
   if (!recounted_) {
@@ -482,7 +482,7 @@ std::string MirrorCoordinator::WhyBehind(const ns::Namespace& state) const {
       return "this cluster has no mirror: build one with 'jindo jfs -metaBackfill'. To serve "
              "clients meanwhile, set ...ots.wait to false";
     case ns::MirrorState::kFilling:
-      return "a back-fill builds the mirror. To serve clients meanwhile, set ...ots.wait to false";
+      return "a backfill builds the mirror. To serve clients meanwhile, set ...ots.wait to false";
     case ns::MirrorState::kUndecided:
     case ns::MirrorState::kStale:
     case ns::MirrorState::kOn:

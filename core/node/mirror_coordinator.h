@@ -83,7 +83,7 @@ class MirrorCoordinator {
     ClusterId cluster;
     const ns::Namespace* state = nullptr;
     const kv::View* store = nullptr;
-    NodeId too_old_for_backfill;  // a master that does not know back-fills; NodeId{}: none
+    NodeId too_old_for_backfill;  // a master that does not know backfills; NodeId{}: none
   };
   // As leader, when everything committed is applied. True if it is decided whether there is a
   // mirror, so that namespaces may be made. A status is a read error, terminal.
@@ -102,7 +102,7 @@ class MirrorCoordinator {
   // What the uploader is for. It begins anew when this changes.
   struct UploadTask {
     bool look_only = false;
-    uint64_t begins = 0;  // of the last back-fill
+    uint64_t begins = 0;  // of the last backfill
     friend bool operator==(const UploadTask&, const UploadTask&) = default;
   };
 

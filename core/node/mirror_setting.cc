@@ -25,7 +25,7 @@ void MirrorAgreement::Hear(NodeId from, const MirrorSetting& setting, Micros now
   heard_[from] = Heard{setting, now};
 }
 
-MirrorAgreement::Verdict MirrorAgreement::Judge(Micros now, bool may_miss_one) const {
+MirrorAgreement::Verdict MirrorAgreement::Check(Micros now, bool may_miss_one) const {
   Verdict verdict;
   std::vector<std::string> silent;
   std::vector<std::string> said;
@@ -53,7 +53,7 @@ MirrorAgreement::Verdict MirrorAgreement::Judge(Micros now, bool may_miss_one) c
   }
   const bool nothing_to_do = first != nullptr && *first == MirrorSetting{};
   const bool enough =
-      may_miss_one && nothing_to_do && 2 * heard > members_.size() && now >= begun_ + kPatience;
+      may_miss_one && nothing_to_do && 2 * heard > members_.size() && now >= begun_ + kTimeout;
   if (!silent.empty() && !enough) {
     verdict.problem =
         absl::StrCat("no writes while the cluster waits for the mirror settings of master ",

@@ -34,7 +34,7 @@ class MirrorAgreement {
   static constexpr Duration kFresh = 10 * kSecond;
   // This long after the start of the term, a new cluster may decide without its silent masters that
   // it has no mirror. A cluster that was recovered from a mirror needs the settings of all masters.
-  static constexpr Duration kPatience = 10 * kSecond;
+  static constexpr Duration kTimeout = 10 * kSecond;
 
   MirrorAgreement(std::vector<NodeId> members, Micros now)
       : members_(std::move(members)), begun_(now) {}
@@ -48,8 +48,8 @@ class MirrorAgreement {
     std::string problem;  // if not agreed: which masters differ or are silent
   };
   // Returns whether the masters agree. `may_miss_one`: a majority without a mirror is enough after
-  // kPatience.
-  Verdict Judge(Micros now, bool may_miss_one) const;
+  // kTimeout.
+  Verdict Check(Micros now, bool may_miss_one) const;
 
  private:
   struct Heard {

@@ -13,7 +13,7 @@ void MirrorWait::EndTurn(Micros now, const Progress& progress, Output* out) {
     mark_ = progress.last;
     marked_at_ = now;
   }
-  late_ = behind_ && now >= marked_at_ + kPatience;
+  late_ = behind_ && now >= marked_at_ + kTimeout;
   problem_ = progress.problem;
 
   std::vector<ClientReply> replies = std::exchange(out->replies, {});
@@ -48,7 +48,7 @@ ClientReply MirrorWait::Refusal(CallHandle call) const {
 }
 
 Micros MirrorWait::next_deadline() const {
-  return behind_ && !late_ && !held_.empty() ? marked_at_ + kPatience : kNever;
+  return behind_ && !late_ && !held_.empty() ? marked_at_ + kTimeout : kNever;
 }
 
 }  // namespace jfs::node

@@ -24,7 +24,7 @@ class MirrorWait {
   explicit MirrorWait(PlantedBugs bugs) : bugs_(bugs) {}
 
   // The mirror is late if it has not reached the state of so long ago.
-  static constexpr Duration kPatience = 5 * kSecond;
+  static constexpr Duration kTimeout = 5 * kSecond;
 
   // The answer to this call does not wait: it is about the mirror itself.
   void Exempt(CallHandle call) { exempt_.insert(call); }
@@ -38,7 +38,7 @@ class MirrorWait {
     // writer that this master has heard of it, which counts only if this master still leads.
     bool is_log = false;
   };
-  // Ends a turn: keeps back the answers in `out` that are newer than the mirror, and adds those
+  // Ends a step: keeps back the answers in `out` that are newer than the mirror, and adds those
   // that may leave now.
   void EndTurn(Micros now, const Progress& progress, Output* out);
 

@@ -19,7 +19,7 @@ ClientReply At(uint64_t call, uint64_t sequence) {
 
 class MirrorWaitTest : public testing::Test {
  protected:
-  // Ends a turn with these answers. Returns what leaves: "call" or "call refused".
+  // Ends a step with these answers. Returns what leaves: "call" or "call refused".
   std::vector<std::string> Turn(Duration now, MirrorWait::Progress progress,
                                 std::vector<ClientReply> replies = {}) {
     Output out;
@@ -42,7 +42,7 @@ TEST_F(MirrorWaitTest, AnswersLeaveWhenTheMirrorHasThem) {
   EXPECT_EQ(Turn(0, {.leads = true, .last = 12, .mirrored = 10}, {At(1, 10), At(2, 12), At(3, 11)}),
             Left{"1"});
   EXPECT_EQ(wait_.waiting(), 2u);
-  EXPECT_EQ(wait_.next_deadline(), Micros(MirrorWait::kPatience));
+  EXPECT_EQ(wait_.next_deadline(), Micros(MirrorWait::kTimeout));
   EXPECT_EQ(Turn(1, {.leads = true, .last = 12, .mirrored = 11}), Left{"3"});
   EXPECT_EQ(Turn(2, {.leads = true, .last = 12, .mirrored = 12}), Left{"2"});
   EXPECT_EQ(wait_.next_deadline(), kNever);
@@ -57,7 +57,7 @@ TEST_F(MirrorWaitTest, RefusalsAndExemptCallsDoNotWait) {
 }
 
 TEST_F(MirrorWaitTest, ALateMirrorRefusesUntilItHasCaughtUp) {
-  const Duration late = MirrorWait::kPatience;
+  const Duration late = MirrorWait::kTimeout;
   EXPECT_EQ(Turn(0, {.leads = true, .last = 12, .mirrored = 10}, {At(1, 12)}), Left{});
   EXPECT_EQ(Turn(late - 1, {.leads = true, .last = 13, .mirrored = 11}, {At(2, 13)}), Left{});
   EXPECT_FALSE(wait_.late());

@@ -50,7 +50,7 @@ struct Config {
   uint64_t max_command_bytes = 1 << 20;
   // Limits for applying entries in one step. The entry that exceeds a limit is still applied.
   //
-  // They are small: on a machine that gives the masters a tenth of a processor, a step of 10 ms
+  // They are small: on a machine that gives the masters a tenth of a CPU, a step of 10 ms
   // takes 100 ms and more, and the others wait for an answer.
   uint32_t apply_entries_per_step = 256;
   uint32_t apply_commands_per_step = 64;
@@ -98,8 +98,8 @@ struct NodeStatus {
   uint64_t follower_reads = 0, follower_reads_refused = 0;
   uint64_t entries_persisted = 0, log_batches = 0;
   uint64_t batches_not_durable = 0;  // the log is still writing them
-  std::string damage;                // what the log found damaged at start, or empty
-  std::string state_damage;          // why the state cannot be used; empty: it can
+  std::string corruption;            // what the log found corrupt at start, or empty
+  std::string state_corruption;      // why the state cannot be used; empty: it can
 
   // Returns whether the others rely on what is on this master's disk.
   bool counts() const {

@@ -279,7 +279,7 @@ TEST(NodeTest, WhatMakesRoomIsNotRefused) {
   ASSERT_TRUE(Succeeded(cluster.Call(leader, ns::Mkdirs{.path = "/a/b"})));
   for (size_t i = 0; i < 3; ++i) cluster.machine(i).inbox.push_back(DiskSpace{true});
   cluster.Run(300 * kMillisecond);
-  // They come in one turn, so they would share an entry.
+  // They come in one step, so they would share an entry.
   const CallHandle refused = cluster.Send(leader, ns::Mkdirs{.path = "/c"});
   const CallHandle deleted = cluster.Send(leader, ns::Delete{.path = "/a", .recursive = true});
   EXPECT_EQ(cluster.Await(refused).outcome, ClientReply::Outcome::kDiskLow);
@@ -296,7 +296,7 @@ TEST(NodeTest, WhatMakesRoomIsNotRefusedWhileDisksBecomeLow) {
   cluster.machine(full).inbox.push_back(DiskSpace{true});
   cluster.Run(300 * kMillisecond);
   cluster.Cut(cut, true);
-  // At some moment the silent follower no longer counts as one with room. A late turn keeps the
+  // At some moment the silent follower no longer counts as one with room. A late step keeps the
   // heartbeats away from that moment, so a deletion is the first input after it.
   cluster.StepOnce(leader, 150 * kMillisecond);
   for (int i = 0; i < 500; ++i) {

@@ -152,7 +152,7 @@ absl::Status RaftNode::StartRaft() {
                       begin.base.index.value + begin.entries.size(), ", state at ",
                       applied.at.index.value, ", term ", begin.hard_state.term.value));
 
-  if (config_.bugs.Has(PlantedBug::kR35DamagedLogVotes)) begin.damaged = false;
+  if (config_.bugs.Has(PlantedBug::kR35CorruptLogVotes)) begin.corrupt = false;
   role_.emplace(now_);
   raft_ = std::make_unique<raft::Raft>(config_.raft, std::move(begin), now_,
                                        Mix64(seed_ ^ config_.raft.incarnation.value));
@@ -554,14 +554,14 @@ void RaftNode::CheckState(absl::Status status) {
   if (status.ok() || !running()) return;
   if (!OthersCanReplace(status)) return StopOnError(WithoutReplacement(std::move(status)));
   Report(Event::Severity::kError,
-         absl::StrCat("the state of this master is damaged: it goes on without a state, and asks "
+         absl::StrCat("the state of this master is corrupt: it goes on without a state, and asks "
                       "the leader for one: ",
                       status.message()));
   phase_ = Phase::kStateLost;
   state_request_.emplace(config_.raft.self, std::string(status.message()), now_);
   applier_.Close();
   flusher_.Cancel();
-  snapshots_.AbortSending("the state of this master is damaged");
+  snapshots_.AbortSending("the state of this master is corrupt");
   const StepContext step = context();
   calls_.RefuseWaiting(step.refusal(), step.raft.leader, &out_);
   reads_.RejectIndexed(step);
@@ -570,7 +570,7 @@ void RaftNode::CheckState(absl::Status status) {
 
 bool RaftNode::OthersCanReplace(const absl::Status& status) const {
   return absl::IsDataLoss(status) && config_.raft.initial_members.size() > 1 &&
-         !config_.bugs.Has(PlantedBug::kN29DamageEndsMaster);
+         !config_.bugs.Has(PlantedBug::kN29CorruptionEndsMaster);
 }
 
 absl::Status RaftNode::WithoutReplacement(absl::Status status) const {
@@ -614,7 +614,7 @@ const raft::Entry* RaftNode::entry(raft::LogIndex index) const {
 void RaftNode::ReadStatus(NodeStatus* status) const {
   if (raft_ == nullptr || state() == nullptr) *status = NodeStatus();
   status->phase = phase_;
-  status->state_damage = state_request_.has_value() ? state_request_->reason() : "";
+  status->state_corruption = state_request_.has_value() ? state_request_->reason() : "";
   if (storage_.has_value()) storage_->ReadStatus(status);
   if (raft_ == nullptr) return;
   raft_->ReadStatus(&status->raft);

@@ -12,10 +12,10 @@ RaftStorage::RaftStorage(const Config& config, log::Recovery* recovery,
                          const raft::Recovered& begin)
     : config_(config),
       incarnation_(recovery->recovered().identity.incarnation),
-      corruption_(recovery->recovered().damage),
-      reset_repairs_(recovery->recovered().damaged && !begin.damaged &&
+      corruption_(recovery->recovered().corruption),
+      reset_repairs_(recovery->recovered().corrupt && !begin.corrupt &&
                      !begin.hard_state.recovering && !begin.state_lost),
-      awaits_repair_(recovery->recovered().damaged && !reset_repairs_),
+      awaits_repair_(recovery->recovered().corrupt && !reset_repairs_),
       initial_hard_state_(raft::EncodeHardState(begin.hard_state)),
       log_(recovery->TakeLog()) {}
 
@@ -25,8 +25,8 @@ RaftStorage::Completions RaftStorage::Persist(Micros now, const raft::Persist& o
     batch.hard_state = raft::EncodeHardState(*order.hard_state);
     // Raft clears `recovering` only after everything that this disk had acknowledged is on it
     // again.
-    batch.damage_repaired = awaits_repair_ && !order.hard_state->recovering;
-    if (batch.damage_repaired) awaits_repair_ = false;
+    batch.corruption_repaired = awaits_repair_ && !order.hard_state->recovering;
+    if (batch.corruption_repaired) awaits_repair_ = false;
   }
   if (order.reset_to.has_value()) {
     batch.reset_to = log::EntryId{order.reset_to->index.value, order.reset_to->term.value};
@@ -49,7 +49,7 @@ RaftStorage::Completions RaftStorage::Persist(Micros now, const raft::Persist& o
 RaftStorage::Completions RaftStorage::Reset(raft::EntryId base, Output* out) {
   return Append({.hard_state = initial_hard_state_,
                  .reset_to = log::EntryId{base.index.value, base.term.value},
-                 .damage_repaired = reset_repairs_},
+                 .corruption_repaired = reset_repairs_},
                 std::nullopt, out);
 }
 
@@ -128,7 +128,7 @@ LogUsage RaftStorage::usage() const {
 
 void RaftStorage::ReadStatus(NodeStatus* status) const {
   status->incarnation = incarnation_;
-  status->damage = corruption_;
+  status->corruption = corruption_;
   status->log_bytes = log_->bytes_kept();
   status->entries_persisted = entries_persisted_;
   status->log_batches = batches_;

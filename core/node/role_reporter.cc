@@ -47,9 +47,10 @@ bool RoleReporter::Update(const StepContext& step) {
   }
   if (raft.recovering != last_.recovering) {
     report(raft.recovering ? Event::Severity::kWarning : Event::Severity::kInfo,
-           raft.recovering ? "this disk was empty or damaged: votes and acknowledgements of this "
-                             "master do not count until the other masters admit the disk"
-                           : "the other masters have admitted this disk: this master counts again");
+           raft.recovering
+               ? "this disk was empty or corrupt: votes and acknowledgements of this "
+                 "master do not count until the other masters admit the disk"
+               : "the other masters have admitted this disk: this master is voting again");
   }
   last_ = raft;
   return lost;

@@ -61,10 +61,10 @@ absl::Status CheckPrepared(const log::RecoveredLog& log, const std::optional<App
 absl::Status CheckPreparedLog(const raft::Recovered& recovered) {
   const raft::HardState& hard = recovered.hard_state;
   const bool prepared = !hard.membership.formed() && hard.membership.as_of != raft::LogIndex{};
-  if (!prepared || hard.locked.formed() || !(recovered.damaged || hard.recovering)) {
+  if (!prepared || hard.locked.formed() || !(recovered.corrupt || hard.recovering)) {
     return absl::OkStatus();
   }
-  return RefusePrepared("damaged");
+  return RefusePrepared("corrupt");
 }
 
 absl::Status CheckNamespaceNames(const ns::Namespace& state,
@@ -102,7 +102,7 @@ absl::StatusOr<Startup> DecideStartup(const log::RecoveredLog& log,
   raft::Recovered& recovered = startup.recovered;
   if (!log.existed) {
     if (!state.has_value()) return startup;
-    recovered.damaged = true;
+    recovered.corrupt = true;
     recovered.hard_state.term = state->at.term;
     recovered.hard_state.membership = state->membership;
     recovered.hard_state.recovering = true;
@@ -136,11 +136,11 @@ absl::StatusOr<Startup> DecideStartup(const log::RecoveredLog& log,
     recovered.hard_state.membership = state->membership;
     recovered.hard_state_changed = true;
   }
-  recovered.damaged = log.damaged;
+  recovered.corrupt = log.corrupt;
   recovered.base = raft::EntryId{raft::LogIndex(log.base.index), raft::Term(log.base.term)};
   recovered.entries.reserve(log.entries.size());
   for (const log::LogEntry& entry : log.entries) recovered.entries.push_back(FromLog(entry));
-  if (log.damaged) startup.note = absl::StrCat("the log is damaged: ", log.damage);
+  if (log.corrupt) startup.note = absl::StrCat("the log is corrupt: ", log.corruption);
 
   const raft::LogIndex last = recovered.base.index + recovered.entries.size();
   const raft::Term last_term = TermAt(recovered, last);
@@ -150,7 +150,7 @@ absl::StatusOr<Startup> DecideStartup(const log::RecoveredLog& log,
     // it has called durable.
     recovered.hard_state.term = last_term;
     recovered.hard_state.voted_for = NodeId{};
-    recovered.damaged = true;
+    recovered.corrupt = true;
     startup.note = absl::StrCat(
         startup.note, startup.note.empty() ? "" : "; ",
         "the votes of this master are older than its log: the disk has lost some of them");
@@ -175,11 +175,11 @@ absl::StatusOr<Startup> DecideStartup(const log::RecoveredLog& log,
   if (log.last_index.has_value() && at.index.value >= *log.last_index &&
       !recovered.hard_state.recovering && !promises_lost) {
     // The entries are in the state, and the newest hard state has the votes.
-    recovered.damaged = false;
+    recovered.corrupt = false;
     absl::StrAppend(&startup.note, ". Nothing is lost: the state has everything up to index ",
                     at.index.value);
   }
-  const bool replaced = log.damaged && !recovered.damaged;
+  const bool replaced = log.corrupt && !recovered.corrupt;
   if (replaced || at.index > last || TermAt(recovered, at.index) != at.term) {
     // Applied entries are committed, so other entries in the log never were. If the state's term is
     // above the log's, this node did not vote in it: the vote would be in the log.

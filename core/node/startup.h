@@ -35,7 +35,7 @@ absl::Status CheckMembers(const raft::Membership& membership,
 // with.
 absl::Status CheckPrepared(const log::RecoveredLog& log, const std::optional<AppliedRow>& state);
 
-// Returns FailedPrecondition if damage has put such a disk back to how it was prepared. It then
+// Returns FailedPrecondition if corruption has put such a disk back to how it was prepared. It then
 // does not know whether it has formed a cluster since, and would take its own for a rival.
 absl::Status CheckPreparedLog(const raft::Recovered& recovered);
 
@@ -55,7 +55,7 @@ std::string FormerNameIn(const ns::Namespace& state, const std::vector<std::stri
 //   the log is ahead     Normal. The missing entries are applied again.
 //   the state is ahead   Two followers committed entries before this disk had them. The log
 //                        restarts after the state, and keeps term and vote.
-//   a damaged log, and a state that goes to its end
+//   a corrupt log, and a state that goes to its end
 //                        Nothing is lost. The log restarts after the state.
 //   a state, but no log  The votes are lost, so the disk counts as empty.
 //   no state, or one that ends before the log begins

@@ -20,14 +20,14 @@ struct Case {
   std::optional<AppliedRow> state;
   // Expectations.
   uint64_t base, entries, applied, term, vote;
-  bool damaged, reset;
+  bool corrupt, reset;
   bool state_lost = false;
 };
 
 TEST(StartupTest, Table) {
   log::RecoveredLog rotten = LogWith(0, 0, {1, 1}, TermAndVote(2, 1));
-  rotten.damaged = true;
-  rotten.damage = "segment 1, block 3";
+  rotten.corrupt = true;
+  rotten.corruption = "segment 1, block 3";
   log::RecoveredLog rotten_before = rotten;
   rotten_before.last_index = 4;
   const std::vector<Case> cases = {
@@ -67,7 +67,7 @@ TEST(StartupTest, Table) {
     EXPECT_EQ(got->recovered.applied, raft::LogIndex(c.applied));
     EXPECT_EQ(got->recovered.hard_state.term, raft::Term(c.term));
     EXPECT_EQ(got->recovered.hard_state.voted_for, NodeId(c.vote));
-    EXPECT_EQ(got->recovered.damaged, c.damaged);
+    EXPECT_EQ(got->recovered.corrupt, c.corrupt);
     EXPECT_EQ(got->recovered.state_lost, c.state_lost);
     EXPECT_EQ(got->reset_log_to.has_value(), c.reset);
     if (c.reset) {
@@ -118,7 +118,7 @@ TEST(StartupTest, ADiskThatIsPreparedForANewClusterLeavesTheEarlierOne) {
     const absl::StatusOr<Startup> got = DecideStartup(LogWith(10, 4, {5}, prepared), state);
     ASSERT_TRUE(got.ok()) << got.status();
     EXPECT_EQ(got->recovered.hard_state.membership, prepared.membership) << admission;
-    EXPECT_FALSE(got->recovered.damaged);
+    EXPECT_FALSE(got->recovered.corrupt);
   }
   // Without its log, nobody knows any more what the new cluster begins with.
   state.membership = prepared.membership;
@@ -127,16 +127,16 @@ TEST(StartupTest, ADiskThatIsPreparedForANewClusterLeavesTheEarlierOne) {
   EXPECT_TRUE(CheckPrepared({}, StateAt(10, 4)).ok());
 }
 
-TEST(StartupTest, DamageCanHideThatAPreparedDiskHasFormedItsCluster) {
+TEST(StartupTest, CorruptionCanHideThatAPreparedDiskHasFormedItsCluster) {
   raft::Recovered disk;
-  disk.damaged = true;
+  disk.corrupt = true;
   EXPECT_TRUE(CheckPreparedLog(disk).ok()) << "a disk that brings nothing joins any cluster";
   disk.hard_state.membership.as_of = raft::LogIndex(11);
   EXPECT_TRUE(absl::IsFailedPrecondition(CheckPreparedLog(disk)));
   disk.hard_state.locked = raft::MakeRecord({{NodeId(1), Incarnation(1)}}, {});
   EXPECT_TRUE(CheckPreparedLog(disk).ok()) << "the lock names its cluster";
   disk.hard_state.locked = {};
-  disk.damaged = false;
+  disk.corrupt = false;
   EXPECT_TRUE(CheckPreparedLog(disk).ok());
 }
 

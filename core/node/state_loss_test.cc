@@ -55,7 +55,7 @@ void LoseStateBehindACompactedLog(bool older_copy) {
   EXPECT_TRUE(Succeeded(cluster.Call(leader, ns::Mkdirs{.path = "/of-two"})));
   cluster.Run(10 * kSecond);
   EXPECT_EQ(cluster.node(victim).status().phase, Phase::kRunning);
-  EXPECT_EQ(cluster.node(victim).status().state_damage, "");
+  EXPECT_EQ(cluster.node(victim).status().state_corruption, "");
   EXPECT_GE(cluster.node(victim).status().snapshots_installed, 1u);
   EXPECT_EQ(cluster.node(victim).status().state_hash, cluster.node(leader).status().state_hash);
   // The state is still the same after a restart.
@@ -67,11 +67,11 @@ void LoseStateBehindACompactedLog(bool older_copy) {
 }
 
 // A call fails, or the store reports an error by itself.
-TEST(StateLossTest, ALeaderWithADamagedStateHandsOverAndGetsANewOne) {
+TEST(StateLossTest, ALeaderWithACorruptStateHandsOverAndGetsANewOne) {
   Cluster cluster(3);
   const size_t first = cluster.AwaitLeader();
   ASSERT_TRUE(Succeeded(cluster.Call(first, ns::Mkdirs{.path = "/kept"})));
-  cluster.machine(first).inbox.push_back(StoreFailed{absl::DataLossError("block 7 is damaged")});
+  cluster.machine(first).inbox.push_back(StoreFailed{absl::DataLossError("block 7 is corrupt")});
   const CallHandle late = cluster.Ask(first, ns::GetFileInfo{"/kept"});
   cluster.Run(300 * kMillisecond);
   const std::optional<size_t> second = cluster.Leader();
@@ -86,8 +86,8 @@ TEST(StateLossTest, ALeaderWithADamagedStateHandsOverAndGetsANewOne) {
   EXPECT_EQ(healed.state_hash, cluster.node(*second).status().state_hash);
 }
 
-// The leader is the only one that can serve. A block that nobody reads is damaged in its state.
-TEST(StateLossTest, ALeaderKeepsADamagedStateUntilAnotherOneCanServe) {
+// The leader is the only one that can serve. A block that nobody reads is corrupt in its state.
+TEST(StateLossTest, ALeaderKeepsACorruptStateUntilAnotherOneCanServe) {
   Cluster cluster(3);
   const size_t leader = cluster.AwaitLeader();
   const size_t lost = (leader + 1) % 3;
@@ -95,8 +95,8 @@ TEST(StateLossTest, ALeaderKeepsADamagedStateUntilAnotherOneCanServe) {
   ASSERT_TRUE(Succeeded(cluster.Call(leader, ns::Mkdirs{.path = "/kept"})));
   cluster.Kill(third);
   cluster.Run(kSecond);
-  cluster.machine(leader).cold_block_damaged = true;
-  cluster.machine(lost).inbox.push_back(StoreFailed{absl::DataLossError("block 7 is damaged")});
+  cluster.machine(leader).cold_block_corrupt = true;
+  cluster.machine(lost).inbox.push_back(StoreFailed{absl::DataLossError("block 7 is corrupt")});
   for (int i = 0; i < 40; ++i) {
     cluster.Run(kSecond);
     ASSERT_TRUE(Succeeded(cluster.Call(leader, ns::Mkdirs{.path = "/" + std::to_string(i)}))) << i;
@@ -106,9 +106,9 @@ TEST(StateLossTest, ALeaderKeepsADamagedStateUntilAnotherOneCanServe) {
   cluster.Run(60 * kSecond);
   const size_t next = cluster.AwaitLeader();
   for (size_t i = 0; i < 3; ++i) {
-    EXPECT_EQ(cluster.node(i).status().state_damage, "") << i;
+    EXPECT_EQ(cluster.node(i).status().state_corruption, "") << i;
     EXPECT_EQ(cluster.node(i).status().state_hash, cluster.node(next).status().state_hash) << i;
-    EXPECT_FALSE(cluster.machine(i).cold_block_damaged) << i;
+    EXPECT_FALSE(cluster.machine(i).cold_block_corrupt) << i;
   }
 }
 
@@ -131,14 +131,14 @@ TEST(StateLossTest, IfNoMasterHasAStateAllOfThemTryTheirOwnAgain) {
   EXPECT_TRUE(Succeeded(cluster.Read(cluster.AwaitLeader(), ns::GetFileInfo{"/kept"})));
 }
 
-TEST(StateLossTest, AloneWithADamagedStateItSaysWhatHelps) {
+TEST(StateLossTest, AloneWithACorruptStateItSaysWhatHelps) {
   Cluster cluster(1);
   ASSERT_TRUE(Succeeded(cluster.Call(cluster.AwaitLeader(), ns::Mkdirs{.path = "/a"})));
   cluster.LetEnd();
-  cluster.machine(0).inbox.push_back(StoreFailed{absl::DataLossError("block 7 is damaged")});
+  cluster.machine(0).inbox.push_back(StoreFailed{absl::DataLossError("block 7 is corrupt")});
   cluster.Run(kSecond);
   const std::string why(cluster.machine(0).ended.message());
-  EXPECT_EQ(why.find("block 7 is damaged"), 0u) << why;
+  EXPECT_EQ(why.find("block 7 is corrupt"), 0u) << why;
   EXPECT_NE(why.find("restore a backup"), std::string::npos) << why;
 }
 

@@ -379,7 +379,7 @@ absl::Status DecodeCommand(Decoder* in, Command* command) {
   In archive(in);
   archive.Number(command->ns);
   archive.Text(command->caller.user);
-  // Every group takes at least one byte, which limits how much memory a damaged count can make us
+  // Every group takes at least one byte, which limits how much memory a corrupt count can make us
   // allocate.
   const uint64_t groups = in->VarintUpTo(in->rest().size());
   for (uint64_t i = 0; i < groups && in->ok(); ++i) {

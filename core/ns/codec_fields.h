@@ -46,7 +46,7 @@ class In {
     v = static_cast<T>(decoder_->VarintUpTo(static_cast<uint64_t>(last)));
   }
   // A list. `one` reads an element. Each element takes at least one byte, which limits how much
-  // memory a damaged count can make us allocate.
+  // memory a corrupt count can make us allocate.
   template <typename T, typename One>
   void List(std::vector<T>& list, const One& one) {
     const uint64_t count = decoder_->VarintUpTo(decoder_->rest().size());

@@ -156,7 +156,7 @@ TEST(CommandCodecTest, WhatOnlyANewerVersionKnowsIsUnimplemented) {
   }
 }
 
-TEST(CommandCodecTest, DamagedBytesAreRefusedOrMeanThemselves) {
+TEST(CommandCodecTest, CorruptBytesAreRefusedOrMeanThemselves) {
   const std::string good = EncodeCommandBatch(BatchOfEverything());
   Random random(5);
   int accepted = 0;

@@ -30,7 +30,7 @@ absl::StatusOr<std::vector<FaultRow>> FaultTable::Find(const kv::View& view, Blo
   const auto at = view.Scan(lower, EndOf(lower));
   for (; at->Valid(); at->Next()) {
     const std::optional<FaultRow> row = DecodeFaultRow(at->key(), at->value());
-    if (!row) return DamagedRow(at->key());
+    if (!row) return CorruptRow(at->key());
     found.push_back(*row);
   }
   JFS_RETURN_IF_ERROR(at->status());

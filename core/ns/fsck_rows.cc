@@ -298,7 +298,7 @@ class RowReader {
       }
     }
     rows_.outbox_bytes += key.size() + value.size();
-    // These are from before a back-fill, and are removed little by little.
+    // These are from before a backfill, and are removed little by little.
     if (last < rows_.mirror.begins) return true;
     if (rows_.outbox_end &&
         (row.previous_chain != rows_.outbox_chain || row.first != *rows_.outbox_end + 1)) {

@@ -18,7 +18,7 @@ namespace {
 
 XAttrName UserName(std::string name) { return {XAttrNamespace::kUser, std::move(name)}; }
 
-// Damages the ACL of /d.
+// Corrupts the ACL of /d.
 std::function<void(TestWorld&, kv::WriteBatch*)> ChangeAcl(
     const std::function<void(std::vector<AclEntry>*)>& change) {
   return [change](TestWorld& w, kv::WriteBatch* b) {
@@ -39,7 +39,7 @@ Record Load(TestWorld& world, const std::string& key) {
 
 struct Corruption {
   std::string name;
-  std::function<void(TestWorld&, kv::WriteBatch*)> damage;
+  std::function<void(TestWorld&, kv::WriteBatch*)> corruption;
   std::string finding;  // part of one line
 };
 
@@ -54,7 +54,7 @@ TEST_P(FsckTest, NamesIt) {
   world.Run(Delete{"/gone", true});
   ASSERT_EQ(world.Findings(), "");
   kv::WriteBatch batch;
-  GetParam().damage(world, &batch);
+  GetParam().corruption(world, &batch);
   ASSERT_FALSE(batch.empty());
   ASSERT_TRUE(world.store().Write(batch).ok());
   EXPECT_NE(world.Findings().find(GetParam().finding), std::string::npos) << world.Findings();
@@ -249,7 +249,7 @@ INSTANTIATE_TEST_SUITE_P(All, FsckTest, testing::ValuesIn(Corruptions()),
 struct RecoveredCase {
   std::string name;
   RecoveryState state = RecoveryState::kFinished;
-  std::function<void(TestWorld&, kv::WriteBatch*)> damage;
+  std::function<void(TestWorld&, kv::WriteBatch*)> corruption;
   std::string finding;  // part of one line; empty: there is none
 };
 
@@ -272,7 +272,7 @@ TEST_P(FsckRecoveredTest, NamesIt) {
   ASSERT_EQ(world.Findings(), "");
   // The stored hash is corrected, or it would be the only finding.
   kv::WriteBatch batch;
-  GetParam().damage(world, &batch);
+  GetParam().corruption(world, &batch);
   uint64_t hash = world.ns().state_hash();
   for (const kv::WriteBatch::Change& change : batch.changes()) {
     const auto old = world.store().contents().find(change.key);

@@ -11,7 +11,7 @@ namespace jfs::ns {
 namespace {
 
 constexpr uint8_t kMirrorVersion = 1;
-// Only the mirror of a back-fill has this version, so that older software can open other stores.
+// Only the mirror of a backfill has this version, so that older software can open other stores.
 constexpr uint8_t kFilledVersion = 2;
 // The same for the journal of a whole cluster.
 constexpr uint8_t kWholeVersion = 3;

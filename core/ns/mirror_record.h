@@ -15,7 +15,7 @@
 namespace jfs::ns {
 
 // Whether this store has a mirror. This is decided while the store is empty, or later by a
-// back-fill. The numbers are stored.
+// backfill. The numbers are stored.
 enum class MirrorState : uint8_t {
   kUndecided = 0,
   kOff = 1,
@@ -23,7 +23,7 @@ enum class MirrorState : uint8_t {
   // The outbox became larger than its limit, or the mirror belongs to the cluster before this one.
   // The mirror stays as it was at its last position.
   kStale = 3,
-  // A back-fill builds the mirror from the state of the running cluster. Until it is complete, a
+  // A backfill builds the mirror from the state of the running cluster. Until it is complete, a
   // recovery gets the mirror from before, if there was one.
   kFilling = 4,
 };
@@ -34,15 +34,15 @@ struct MirrorRecord {
   uint64_t mirrored = 0;   // the mirror is known to have everything up to this sequence
   uint64_t last = 0;       // the last sequence that is in the outbox
   uint64_t chain = 0;      // over all outbox rows since the mirror began
-  // After a back-fill: the sequence at which it began. The outbox has nothing from before. 0: the
+  // After a backfill: the sequence at which it began. The outbox has nothing from before. 0: the
   // mirror has been kept since the store was empty.
   uint64_t begins = 0;
   // The first id of an inode that was made since then. Such inodes are in the outbox.
   InodeId new_inodes = 0;
-  // While a back-fill is under way: a recovery gets the mirror from before, with everything up to
+  // While a backfill is under way: a recovery gets the mirror from before, with everything up to
   // this sequence.
   uint64_t before = 0;
-  // The cluster whose mirror the back-fill may replace, besides its own. Empty: none.
+  // The cluster whose mirror the backfill may replace, besides its own. Empty: none.
   std::string replaces;
   // The journal of the mirror is the log of this cluster. It has every change of the state, and not
   // only those of the tree, so that another master can go on with it.

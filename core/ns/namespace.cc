@@ -86,7 +86,7 @@ Reply BeginBackfillNow(Transaction* tx, const Caller& caller, const BeginBackfil
   Outbox& outbox = tx->state().outbox;
   if (outbox.record().whole) return RefuseWithoutJournal("-metaBackfill");
   const MirrorState state = outbox.record().state;
-  // A new cluster gets its mirror without a back-fill, as soon as that is decided.
+  // A new cluster gets its mirror without a backfill, as soon as that is decided.
   if (state == MirrorState::kUndecided) return Reply{};
   // So the outbox begins with a row that has the totals of the whole tree. Whether there is
   // something to do must not change the position: only this store knows that.

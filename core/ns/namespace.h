@@ -44,7 +44,7 @@ class Namespace {
   // it.
   //
   // A status that is not OK is terminal for this node, and the batch must not be written. It is a
-  // read error of the view, damage (DataLoss), or a command that this version does not know
+  // read error of the view, corruption (DataLoss), or a command that this version does not know
   // (Unimplemented). REQUIRES: indexes rise.
   absl::Status Apply(const kv::View& view, uint64_t index, std::string_view payload,
                      kv::WriteBatch* batch, std::vector<Reply>* replies);

@@ -73,7 +73,7 @@ void Outbox::Leave() {
 }
 
 void Outbox::Stop(MirrorState state) {
-  // What the back-fill has copied so far cannot be read.
+  // What the backfill has copied so far cannot be read.
   if (record_.state == MirrorState::kFilling) record_.mirrored = record_.before;
   record_.state = state;
   record_.foreign = false;

@@ -40,11 +40,11 @@ class Outbox {
   // Continues after a recovery: the mirror has everything up to `last`, with that chain. REQUIRES:
   // nothing is decided yet.
   void Continue(bool on, uint64_t cap_bytes, uint64_t last, uint64_t chain, bool whole);
-  // Begins a back-fill with the mutation `begins`: from there on, everything is recorded. Rows from
+  // Begins a backfill with the mutation `begins`: from there on, everything is recorded. Rows from
   // before are no longer needed.
   // `new_inodes`: the next id of an inode.
   void BeginBackfill(uint64_t begins, InodeId new_inodes, uint64_t cap_bytes, std::string replaces);
-  // Notes that the mirror has the whole state. Nothing changes unless the back-fill that began with
+  // Notes that the mirror has the whole state. Nothing changes unless the backfill that began with
   // this mutation is under way.
   void FinishBackfill(uint64_t begins);
   // Ends the use of the mirror, at the wish of an operator.

@@ -182,7 +182,7 @@ TEST(OutboxTest, OnlyTheSuperuserGivesItUp) {
   EXPECT_EQ(world.Findings(), "");
 }
 
-// ---- Back-fill ----
+// ---- Backfill ----
 
 std::vector<outbox::OutboxRow> RowsFrom(TestWorld* world, uint64_t first) {
   std::vector<outbox::OutboxRow> rows;
@@ -287,7 +287,7 @@ TEST(OutboxTest, ALeaderBeginsABackfillByItselfOnlyForAStaleMirror) {
   EXPECT_EQ(world.Findings(), "");
 }
 
-// Until a back-fill is complete, a recovery gets the mirror from before.
+// Until a backfill is complete, a recovery gets the mirror from before.
 TEST(OutboxTest, ABackfillThatEndsEarlyLeavesTheOldMirror) {
   TestWorld world(SetMirror{.on = true, .outbox_bytes = 1 << 20});
   world.Make("/a/ /b/ /c/");

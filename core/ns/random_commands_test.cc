@@ -198,7 +198,7 @@ bool Killed(PlantedBug bug, uint64_t seed) {
     const CommandBatch batch = RandomBatch(&random, &known, 1'000'000, 1);
     const std::vector<Reply> replies = world.Run(batch);
     Note(batch.commands[0].operation, replies[0], &known);
-    // A later delete can remove the damage.
+    // A later delete can remove the corruption.
     if (step % 50 == 0 && !world.Findings().empty()) return true;
   }
   return !world.Findings().empty();

@@ -236,7 +236,7 @@ bool DecodeRecord(std::string_view bytes, HoldRecord* record);
 bool DecodeRecord(std::string_view bytes, FaultRecord* record);
 bool DecodeRecord(std::string_view bytes, DeadObjectRecord* record);
 bool DecodeRecord(std::string_view bytes, PendingDeleteRecord* record);
-// Accepts every schema version, so that the caller can tell an unknown version from damage.
+// Accepts every schema version, so that the caller can tell an unknown version from corruption.
 bool DecodeRecord(std::string_view bytes, SchemaRecord* record);
 bool DecodeRecord(std::string_view bytes, CountersRecord* record);
 bool DecodeRecord(std::string_view bytes, SetLimits* record);

@@ -13,7 +13,7 @@
 namespace jfs::ns {
 namespace {
 
-absl::Status Damaged(std::string_view key) {
+absl::Status Corrupt(std::string_view key) {
   return absl::DataLossError(absl::StrCat("state row ", KeyText(key), " cannot be decoded"));
 }
 
@@ -95,7 +95,7 @@ absl::Status Recount::Row(std::string_view key, std::string_view value) {
 
 absl::Status Recount::OnNamespace(std::string_view key, std::string_view value) {
   NamespaceRecord record;
-  if (!DecodeRecord(value, &record)) return Damaged(key);
+  if (!DecodeRecord(value, &record)) return Corrupt(key);
   if (!roots_.insert(record.root).second) {
     Problem(absl::StrCat("directory ", record.root, " is the root of two namespaces"));
   }
@@ -106,7 +106,7 @@ absl::Status Recount::OnPendingDelete(std::string_view key, std::string_view val
   InodeId id = 0;
   PendingDeleteRecord record;
   if (!ParseInodeKey(key, Prefix::kPendingDelete, &id) || !DecodeRecord(value, &record)) {
-    return Damaged(key);
+    return Corrupt(key);
   }
   if (record.directory) unlinked_.push_back(id);
   return absl::OkStatus();
@@ -116,7 +116,7 @@ absl::Status Recount::OnDirectory(std::string_view key, std::string_view value) 
   Directory directory;
   DirectoryRecord record;
   if (!ParseInodeKey(key, Prefix::kDirectory, &directory.id) || !DecodeRecord(value, &record)) {
-    return Damaged(key);
+    return Corrupt(key);
   }
   directory.parent = record.parent;
   directory.name_hash = Hash64(record.name);
@@ -174,7 +174,7 @@ absl::Status Recount::OnEntry(std::string_view key, std::string_view value) {
   InodeId parent = 0;
   std::string_view name;
   EntryRecord entry;
-  if (!ParseEntryKey(key, &parent, &name) || !DecodeRecord(value, &entry)) return Damaged(key);
+  if (!ParseEntryKey(key, &parent, &name) || !DecodeRecord(value, &entry)) return Corrupt(key);
   const bool file = entry.type == FileType::kFile;
   if (file) ++files_anywhere_;
   // Entries are ordered by the directories that contain them.

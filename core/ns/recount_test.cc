@@ -89,15 +89,15 @@ TEST(RecountTest, RandomTrees) {
   EXPECT_GT(files, 500u);
 }
 
-struct Damage {
+struct Corruption {
   std::string name;
   std::function<void(TestWorld&, kv::WriteBatch*)> change;
   std::string problem;  // part of it
 };
 
-class RecountDamageTest : public testing::TestWithParam<Damage> {};
+class RecountCorruptionTest : public testing::TestWithParam<Corruption> {};
 
-TEST_P(RecountDamageTest, IsNamed) {
+TEST_P(RecountCorruptionTest, IsNamed) {
   TestWorld world;
   world.Make("/d/ /d/e/ /d/f=0644,alice,users,5000 /z/");
   kv::WriteBatch batch;
@@ -125,7 +125,7 @@ void ChangeDirectory(TestWorld& world, const std::string& path, kv::WriteBatch* 
   batch->Put(key, EncodeRecord(record));
 }
 
-std::vector<Damage> Damages() {
+std::vector<Corruption> Corruptions() {
   return {
       {"FileLost", [](TestWorld& w, kv::WriteBatch* b) { b->Delete(EntryKey(IdOf(w, "/d"), "f")); },
        "says it has 1 directories, 1 files"},
@@ -211,7 +211,7 @@ std::vector<Damage> Damages() {
   };
 }
 
-INSTANTIATE_TEST_SUITE_P(All, RecountDamageTest, testing::ValuesIn(Damages()),
+INSTANTIATE_TEST_SUITE_P(All, RecountCorruptionTest, testing::ValuesIn(Corruptions()),
                          [](const auto& info) { return info.param.name; });
 
 TEST(RecountTest, ARowThatCannotBeDecodedIsDataLoss) {

@@ -140,7 +140,7 @@ absl::Status Load(Transaction* tx, const LoadRows::Row& row, const LoadedRow& pa
   if (!is_new) JFS_RETURN_IF_ERROR(tx->view().Get(row.key, &old, &found));
   if (parsed.is_entry) {
     std::optional<InodeId> file;
-    if (found && !FileOfEntry(old, &file)) return DamagedRow(row.key);
+    if (found && !FileOfEntry(old, &file)) return CorruptRow(row.key);
     Places places(tx);
     if (file && file != parsed.file) {
       JFS_RETURN_IF_ERROR(places.RemoveIfAt(*file, parsed.directory, parsed.name));
@@ -165,7 +165,7 @@ absl::Status CheckRoots(const kv::View& view, std::string* fault) {
   const auto at = view.Scan(lower, EndOf(lower));
   for (; at->Valid() && fault->empty(); at->Next()) {
     NamespaceRecord record;
-    if (!DecodeRecord(at->value(), &record)) return DamagedRow(at->key());
+    if (!DecodeRecord(at->value(), &record)) return CorruptRow(at->key());
     std::string value;
     bool found = false;
     JFS_RETURN_IF_ERROR(view.Get(DirectoryKey(record.root), &value, &found));

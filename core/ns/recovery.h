@@ -12,7 +12,7 @@
 
 // Loads the state of a sealed mirror into an empty store (docs/internals/formats/state.md,
 // "Recovery"). If something is wrong with the mirror's rows, the recovery fails on all nodes alike.
-// A status is a read error or damage of this node's own rows, and is terminal.
+// A status is a read error or corruption of this node's own rows, and is terminal.
 namespace jfs::ns {
 
 // Returns what a store under recovery answers to a command. This comes before all other checks.

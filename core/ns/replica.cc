@@ -39,7 +39,7 @@ absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
     return Replica(MirrorRecord{.state = MirrorState::kOn, .whole = true}, bugs);
   }
   MirrorRecord decoded;
-  if (record.has_value() && !DecodeRecord(*record, &decoded)) return DamagedRow(record_key);
+  if (record.has_value() && !DecodeRecord(*record, &decoded)) return CorruptRow(record_key);
   if (!decoded.whole) {
     return absl::FailedPreconditionError(
         "namespace.meta-dir has the state of a master with another namespace.backend.type. Give "
@@ -51,7 +51,7 @@ absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
   replica.record_hash_ = RowHash(record_key, *record);
   Decoder in(*hash);
   replica.state_hash_ = in.U64();
-  if (!in.Done()) return DamagedRow(hash_key);
+  if (!in.Done()) return CorruptRow(hash_key);
   const std::string outbox = PrefixOf(Prefix::kOutbox);
   const auto at = view.Scan(outbox, EndOf(outbox));
   for (; at->Valid(); at->Next()) {
@@ -102,7 +102,7 @@ absl::Status Replica::DerivePlace(const kv::View& present, const std::string& ke
   std::string_view name;
   if (!ParseEntryKey(key, &directory, &name)) return absl::OkStatus();
   std::optional<InodeId> file;
-  if (!FileOfEntry(value, &file)) return DamagedRow(key);
+  if (!FileOfEntry(value, &file)) return CorruptRow(key);
   if (!file.has_value()) return absl::OkStatus();
   const std::string place = FilePlaceKey(*file);
   if (changed_.contains(Hash64(place, 0))) return absl::OkStatus();

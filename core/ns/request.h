@@ -396,7 +396,7 @@ struct MirrorProgress {
   uint64_t sequence = 0;
 };
 
-// Reports that the back-fill that began with this mutation is complete: the mirror has everything.
+// Reports that the backfill that began with this mutation is complete: the mirror has everything.
 struct FinishBackfill {
   uint64_t begins = 0;
 };

@@ -28,11 +28,11 @@ absl::StatusOr<std::optional<Reply>> CheckStickyEntries(const State& state, cons
     InodeId parent = 0;
     std::string_view name;
     if (!ParseEntryKey(at->key(), &parent, &name) || !DecodeRecord(at->value(), &entry)) {
-      return DamagedRow(at->key());
+      return CorruptRow(at->key());
     }
     const Directory* const child =
         entry.type == FileType::kDirectory ? state.tree.Find(entry.directory) : nullptr;
-    if (entry.type == FileType::kDirectory && child == nullptr) return DamagedRow(at->key());
+    if (entry.type == FileType::kDirectory && child == nullptr) return CorruptRow(at->key());
     const Attributes inode = child != nullptr ? AttributesOf(*child) : AttributesOf(entry.file);
     if (inode.owner == caller.user) continue;
     const std::string above = state.tree.PathOf(&here);
@@ -60,8 +60,8 @@ absl::Status ResolveInto(const kv::View& view, Directory* root, Path path, Resol
     if (here->counts.files == 0) break;
     JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> entry, ReadEntry(view, here->id, name));
     if (entry) {
-      // A directory that is not in memory is damage.
-      if (entry->record.type != FileType::kFile) return DamagedRow(EntryKey(here->id, name));
+      // A directory that is not in memory is corruption.
+      if (entry->record.type != FileType::kFile) return CorruptRow(EntryKey(here->id, name));
       at->file = std::move(entry);
     }
     break;

@@ -45,7 +45,7 @@ absl::StatusOr<std::optional<RetryRecord>> RetryCache::Lookup(const kv::View& vi
     bool found = false;
     JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
     RetryRecord record;
-    if (!found || !DecodeRecord(value, &record)) return DamagedRow(key);
+    if (!found || !DecodeRecord(value, &record)) return CorruptRow(key);
     if (record.call == call) return record;
   }
   return std::nullopt;

@@ -193,18 +193,18 @@ TEST(OpenTest, UnknownFeatureLevel) {
       << opened.status();
 }
 
-TEST(OpenTest, UnknownSchemaAndDamage) {
+TEST(OpenTest, UnknownSchemaAndCorruption) {
   TestWorld world;
   kv::WriteBatch newer;
   newer.Put(std::string("m\0", 2), "\x04");
   ASSERT_TRUE(world.store().Write(newer).ok());
   EXPECT_EQ(Namespace::Open(world.store(), PlantedBugs()).status().code(),
             absl::StatusCode::kFailedPrecondition);
-  TestWorld damaged;
-  kv::WriteBatch damage;
-  damage.Put(std::string("m\1", 2), "\x02xy");
-  ASSERT_TRUE(damaged.store().Write(damage).ok());
-  EXPECT_EQ(Namespace::Open(damaged.store(), PlantedBugs()).status().code(),
+  TestWorld corrupt;
+  kv::WriteBatch corruption;
+  corruption.Put(std::string("m\1", 2), "\x02xy");
+  ASSERT_TRUE(corrupt.store().Write(corruption).ok());
+  EXPECT_EQ(Namespace::Open(corrupt.store(), PlantedBugs()).status().code(),
             absl::StatusCode::kDataLoss);
 }
 

@@ -7,7 +7,7 @@
 
 namespace jfs::ns {
 
-absl::Status DamagedRow(std::string_view key) {
+absl::Status CorruptRow(std::string_view key) {
   return absl::DataLossError(absl::StrCat("state row ", KeyText(key),
                                           " cannot be decoded; recover this master's state from a "
                                           "snapshot of another"));
@@ -21,7 +21,7 @@ absl::StatusOr<std::optional<EntryRow>> ReadEntry(const kv::View& view, InodeId 
   JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
   if (!found) return std::nullopt;
   EntryRow row;
-  if (!DecodeRecord(value, &row.record)) return DamagedRow(key);
+  if (!DecodeRecord(value, &row.record)) return CorruptRow(key);
   row.hash = RowHash(key, value);
   return row;
 }
@@ -33,7 +33,7 @@ absl::StatusOr<std::optional<FilePlaceRecord>> ReadFilePlace(const kv::View& vie
   JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
   if (!found) return std::nullopt;
   FilePlaceRecord place;
-  if (!DecodeRecord(value, &place)) return DamagedRow(key);
+  if (!DecodeRecord(value, &place)) return CorruptRow(key);
   return place;
 }
 
@@ -47,7 +47,7 @@ absl::StatusOr<Block> ReadBlock(const kv::View& view, const FileRecord& file, ui
   bool found = false;
   JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
   Block block;
-  if (!found || !DecodeRecord(value, &block)) return DamagedRow(key);
+  if (!found || !DecodeRecord(value, &block)) return CorruptRow(key);
   *row_hash = RowHash(key, value);
   return block;
 }

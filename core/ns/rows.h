@@ -16,9 +16,9 @@
 
 namespace jfs::ns {
 
-// Returns the error for a row that cannot be decoded. Either the disk is damaged, or a newer
+// Returns the error for a row that cannot be decoded. Either the disk is corrupt, or a newer
 // version wrote the row. The node must not go on with it.
-absl::Status DamagedRow(std::string_view key);
+absl::Status CorruptRow(std::string_view key);
 
 // An entry, with the hash of its row.
 struct EntryRow {
@@ -26,7 +26,7 @@ struct EntryRow {
   uint64_t hash = 0;
 };
 
-// Returns nothing if there is no such entry. A status is a read error or a damaged row, and is
+// Returns nothing if there is no such entry. A status is a read error or a corrupt row, and is
 // terminal.
 absl::StatusOr<std::optional<EntryRow>> ReadEntry(const kv::View& view, InodeId directory,
                                                   std::string_view name);

@@ -46,7 +46,7 @@ absl::Status LoadMeta(const kv::View& view, MetaRow meta, Record* record, uint64
   bool found = false;
   JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
   if (!found) return absl::OkStatus();
-  if (!DecodeRecord(value, record)) return DamagedRow(key);
+  if (!DecodeRecord(value, record)) return CorruptRow(key);
   *row_hash = RowHash(key, value);
   return absl::OkStatus();
 }
@@ -77,7 +77,7 @@ absl::Status LoadMetaRows(const kv::View& view, State* state) {
   if (found) {
     Decoder in(value);
     state->state_hash = in.U64();
-    if (!in.Done()) return DamagedRow(key);
+    if (!in.Done()) return CorruptRow(key);
   }
   return absl::OkStatus();
 }
@@ -88,7 +88,7 @@ absl::Status LoadDirectories(const kv::View& view, State* state) {
     InodeId id = 0;
     DirectoryRecord record;
     if (!ParseInodeKey(key, Prefix::kDirectory, &id) || !DecodeRecord(value, &record)) {
-      return DamagedRow(key);
+      return CorruptRow(key);
     }
     Directory* const directory = state->tree.Add(id, record);
     directory->has_row = true;
@@ -103,7 +103,7 @@ absl::Status LoadDirectories(const kv::View& view, State* state) {
     InodeId id = 0;
     State::PendingDelete pending;
     if (!ParseInodeKey(key, Prefix::kPendingDelete, &id) || !DecodeRecord(value, &pending.record)) {
-      return DamagedRow(key);
+      return CorruptRow(key);
     }
     pending.row_hash = RowHash(key, value);
     state->pending_deletes.emplace(id, std::move(pending));
@@ -116,7 +116,7 @@ absl::Status LoadDirectories(const kv::View& view, State* state) {
   return ForEachRow(view, Prefix::kNamespace, [&](std::string_view key, std::string_view value) {
     NamespaceId id = 0;
     NamespaceRecord record;
-    if (!ParseNamespaceKey(key, &id) || !DecodeRecord(value, &record)) return DamagedRow(key);
+    if (!ParseNamespaceKey(key, &id) || !DecodeRecord(value, &record)) return CorruptRow(key);
     Directory* const root = state->tree.Find(record.root);
     if (root == nullptr) {
       return absl::DataLossError(absl::StrCat("namespace ", record.name, " has root directory ",
@@ -132,7 +132,7 @@ absl::Status LoadVolumes(const kv::View& view, State* state) {
   return ForEachRow(view, Prefix::kVolume, [&](std::string_view key, std::string_view value) {
     uint32_t number = 0;
     VolumeRecord record;
-    if (!ParseVolumeKey(key, &number) || !DecodeRecord(value, &record)) return DamagedRow(key);
+    if (!ParseVolumeKey(key, &number) || !DecodeRecord(value, &record)) return CorruptRow(key);
     state->volumes.emplace(number, std::move(record));
     return absl::OkStatus();
   });
@@ -140,14 +140,14 @@ absl::Status LoadVolumes(const kv::View& view, State* state) {
 
 absl::Status LoadHolds(const kv::View& view, State* state) {
   return ForEachRow(view, Prefix::kHold, [&](std::string_view key, std::string_view value) {
-    return state->holds.Restore(key, value) ? absl::OkStatus() : DamagedRow(key);
+    return state->holds.Restore(key, value) ? absl::OkStatus() : CorruptRow(key);
   });
 }
 
 absl::Status LoadFaults(const kv::View& view, State* state) {
   return ForEachRow(view, Prefix::kFault, [&](std::string_view key, std::string_view value) {
     const std::optional<FaultRow> row = DecodeFaultRow(key, value);
-    if (!row) return DamagedRow(key);
+    if (!row) return CorruptRow(key);
     state->faults.Restore(*row);
     return absl::OkStatus();
   });
@@ -162,7 +162,7 @@ absl::StatusOr<BlockId> ReadOpenBlockId(const kv::View& view, const FileRecord& 
   bool found = false;
   JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
   Block block;
-  if (found && !DecodeRecord(value, &block)) return DamagedRow(key);
+  if (found && !DecodeRecord(value, &block)) return CorruptRow(key);
   return block.id;
 }
 
@@ -184,7 +184,7 @@ absl::Status LoadOpenFiles(const kv::View& view, State* state) {
     InodeId id = 0;
     OpenFileRecord record;
     if (!ParseInodeKey(key, Prefix::kOpenFile, &id) || !DecodeRecord(value, &record)) {
-      return DamagedRow(key);
+      return CorruptRow(key);
     }
     state->open_files.Restore(id, record, RowHash(key, value));
     return absl::OkStatus();
@@ -197,7 +197,7 @@ absl::Status LoadOutbox(const kv::View& view, State* state) {
   JFS_RETURN_IF_ERROR(LoadMeta(view, MetaRow::kMirror, &record, &row_hash));
   state->outbox.RestoreRecord(record, row_hash);
   return ForEachRow(view, Prefix::kOutbox, [&](std::string_view key, std::string_view value) {
-    return state->outbox.RestoreRow(key, value) ? absl::OkStatus() : DamagedRow(key);
+    return state->outbox.RestoreRow(key, value) ? absl::OkStatus() : CorruptRow(key);
   });
 }
 
@@ -207,7 +207,7 @@ absl::Status LoadRetryRows(const kv::View& view, State* state) {
     uint32_t ordinal = 0;
     RetryRecord record;
     if (!ParseRetryKey(key, &index, &ordinal) || !DecodeRecord(value, &record)) {
-      return DamagedRow(key);
+      return CorruptRow(key);
     }
     state->retry_cache.Restore(key, value, index, ordinal, record);
     return absl::OkStatus();
@@ -216,7 +216,7 @@ absl::Status LoadRetryRows(const kv::View& view, State* state) {
 
 absl::Status LoadTokens(const kv::View& view, State* state) {
   return ForEachRow(view, Prefix::kToken, [&](std::string_view key, std::string_view value) {
-    return state->tokens.Restore(key, value) ? absl::OkStatus() : DamagedRow(key);
+    return state->tokens.Restore(key, value) ? absl::OkStatus() : CorruptRow(key);
   });
 }
 

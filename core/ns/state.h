@@ -202,7 +202,7 @@ class Transaction {
   // Starts to record changes if the outbox was just switched on. Call it after each command that
   // can do that. REQUIRES: this entry has not changed any row that is recorded.
   void FollowOutbox();
-  // Lets the outbox begin with the next mutation. Call it when a back-fill has begun.
+  // Lets the outbox begin with the next mutation. Call it when a backfill has begun.
   void RestartOutbox();
   // Writes the row of state().recovery, or removes it if there is no recovery.
   void WriteRecovery();

@@ -107,7 +107,7 @@ absl::Status RemoveBlockRows(Transaction* tx, InodeId file, uint64_t* left) {
   JFS_RETURN_IF_ERROR(TakeRows(tx->view(), prefix, EndOf(prefix), *left, &rows));
   for (const Row& row : rows) {
     Block block;
-    if (!DecodeRecord(row.value, &block)) return DamagedRow(row.key);
+    if (!DecodeRecord(row.value, &block)) return CorruptRow(row.key);
     BuryObject(tx, block);
     tx->rows().Remove(row.key, RowHash(row.key, row.value));
   }
@@ -140,7 +140,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, uint64_t* left
     InodeId parent = 0;
     std::string_view name;
     if (!ParseEntryKey(row.key, &parent, &name) || !DecodeRecord(row.value, &entry)) {
-      return DamagedRow(row.key);
+      return CorruptRow(row.key);
     }
     tx->rows().Remove(row.key, RowHash(row.key, row.value));
     progress.cursor = std::string(name);
@@ -151,7 +151,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, uint64_t* left
       continue;
     }
     Directory* const child = tx->tree().Find(entry.directory);
-    if (child == nullptr || child->parent != directory) return DamagedRow(row.key);
+    if (child == nullptr || child->parent != directory) return CorruptRow(row.key);
     tx->tree().Unlink(child);
     PutPendingDelete(tx, child->id, {.directory = true});
   }

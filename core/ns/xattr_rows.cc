@@ -36,7 +36,7 @@ absl::StatusOr<std::optional<XAttrRow>> ReadXAttr(const kv::View& view, InodeId 
   JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
   if (!found) return std::nullopt;
   XAttrRow row;
-  if (!DecodeXAttrValue(value, &row.value)) return DamagedRow(key);
+  if (!DecodeXAttrValue(value, &row.value)) return CorruptRow(key);
   row.hash = RowHash(key, value);
   return row;
 }
@@ -50,7 +50,7 @@ absl::StatusOr<std::vector<XAttr>> ReadXAttrs(const kv::View& view, InodeId inod
     InodeId owner = 0;
     if (!ParseXAttrKey(at->key(), &owner, &xattr.name) ||
         !DecodeXAttrValue(at->value(), &xattr.value)) {
-      return DamagedRow(at->key());
+      return CorruptRow(at->key());
     }
   }
   JFS_RETURN_IF_ERROR(at->status());

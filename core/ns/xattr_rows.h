@@ -23,7 +23,7 @@ struct XAttrRow {
   uint64_t hash = 0;  // of the row
 };
 
-// Returns nothing if the inode has no such attribute. A status is a read error or a damaged row,
+// Returns nothing if the inode has no such attribute. A status is a read error or a corrupt row,
 // and is terminal.
 absl::StatusOr<std::optional<XAttrRow>> ReadXAttr(const kv::View& view, InodeId inode,
                                                   const XAttrName& name);

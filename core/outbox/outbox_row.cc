@@ -61,7 +61,7 @@ bool DecodeOutboxRow(std::string_view bytes, OutboxRow* row) {
   row->files = in.Varint();
   row->bytes = in.Varint();
   row->changes.clear();
-  // A change takes at least three bytes. This limits what a damaged count can make us allocate.
+  // A change takes at least three bytes. This limits what a corrupt count can make us allocate.
   const uint64_t count = in.VarintUpTo(in.rest().size() / 3);
   for (uint64_t i = 0; i < count && in.ok(); ++i) {
     RowChange change;

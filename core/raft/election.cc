@@ -233,8 +233,9 @@ void Raft::Impl::BecomeLeader() {
   for (const Member& member : hard_.membership.members) {
     if (member.node == config_.self) continue;
     LogIndex next = log_.last_index() + 1;
-    if (auto whim = config_.whims.Draw(Whim::kLowStart, now_.value + member.node.value)) {
-      next = next - std::min(whim->Between(1, 8), next - log_.first_index());
+    if (auto point =
+            config_.buggify.Draw(BuggifyPoint::kLowStart, now_.value + member.node.value)) {
+      next = next - std::min(point->Between(1, 8), next - log_.first_index());
     }
     Progress progress(member, next);
     progress.last_heard = now_;

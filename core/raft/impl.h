@@ -126,7 +126,7 @@ class Raft::Impl {
   void OrderSnapshot(Progress& progress);
   void SendAppend(Progress& progress, std::vector<Entry> entries);
   void SendEntries(NodeId to, LogIndex previous, std::vector<Entry> entries);
-  void SendOutOfTurn(NodeId to, Random whim);
+  void SendOutOfTurn(NodeId to, Random point);
   void MaybeCommit();
   void CompleteRounds();
   bool NeedsLowDisk() const;

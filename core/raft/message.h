@@ -62,7 +62,7 @@ struct AppendReply {
   bool busy = false;
   // The sender's disk is almost full. The leader refuses proposals while a majority says so.
   bool disk_low = false;
-  // Not zero: the sender has an empty or damaged disk, and asks to be admitted under this number.
+  // Not zero: the sender has an empty or corrupt disk, and asks to be admitted under this number.
   // This reply must then not count towards any majority.
   uint64_t admission_session = 0;
 };

@@ -34,7 +34,7 @@ class Progress {
   // follower's answers do not count.
   uint64_t session() const { return session_; }
   // Forgets everything about the follower, because another disk of the node, or another run of a
-  // damaged node, answers now.
+  // corrupt node, answers now.
   void Replace(Member member, uint64_t session, LogIndex next);
   // Sets whether the same disk and run still asks to be admitted. `session` is 0 once it has
   // learned of its admission. A late answer can set it back.

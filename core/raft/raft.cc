@@ -82,7 +82,7 @@ Raft::Impl::Impl(Config config, Recovered recovered, Micros now, uint64_t seed)
     hard_dirty_ = true;
   }
   hard_dirty_ = hard_dirty_ || recovered.hard_state_changed;
-  if (recovered.damaged && !hard_.recovering) {
+  if (recovered.corrupt && !hard_.recovering) {
     hard_.recovering = true;
     hard_dirty_ = true;
   }

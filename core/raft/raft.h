@@ -6,10 +6,10 @@
 #include <memory>
 #include <vector>
 
+#include "core/base/buggify.h"
 #include "core/base/identity.h"
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
-#include "core/base/whims.h"
 #include "core/raft/io.h"
 #include "core/raft/types.h"
 
@@ -35,7 +35,7 @@ struct Config {
   Duration election_timeout = 1'000 * kMillisecond;
   Duration heartbeat_interval = 100 * kMillisecond;
   // A leader gives up if no majority has answered for an election timeout, and so many heartbeats
-  // were sent since the last answers. With little processor time it sends few of them, and the
+  // were sent since the last answers. With little CPU time it sends few of them, and the
   // others may have as little.
   uint32_t unanswered_heartbeats = 5;
   // The rates of any two clocks may differ by this much, in parts per million. It shortens the
@@ -63,7 +63,7 @@ struct Config {
   // only slightly behind needs no snapshot. Simulations that want snapshots use a small value.
   size_t trailing_bytes = size_t{1} << 20;
 
-  Whims whims;
+  Buggify buggify;
   PlantedBugs bugs;
   // False only in campaigns that measure which planted bugs the simulator's oracles find
   // by themselves.
@@ -85,7 +85,7 @@ struct Recovered {
   LogIndex applied;
   Term applied_term;  // zero if unknown: then it is not compared
   // The log found rot, or its disk is new to a formed cluster: see HardState::recovering.
-  bool damaged = false;
+  bool corrupt = false;
   // The disk may have lost promises, because it has a copy. This node is then recovering, but its
   // disk does not say so: the caller sets this again until the node is formed and counts.
   bool copied = false;

@@ -42,8 +42,8 @@ void Raft::Impl::LeaderTimers() {
   ++lead_->unanswered;
   for (auto& [node, progress] : lead_->followers) {
     progress.Resume();
-    if (auto whim = config_.whims.Draw(Whim::kOldAppend, now_.value + node.value)) {
-      SendOutOfTurn(node, *whim);
+    if (auto point = config_.buggify.Draw(BuggifyPoint::kOldAppend, now_.value + node.value)) {
+      SendOutOfTurn(node, *point);
     }
     if (progress.state() == Progress::State::kReplicate && progress.Stalled()) {
       // Appends in flight may be lost. An empty append after them makes the follower say so. If the
@@ -128,8 +128,8 @@ void Raft::Impl::SendAppends(Progress& progress) {
       if (!entries.empty() && bytes > config_.append_bytes) break;
       entries.push_back(*entry);
     }
-    if (auto whim = config_.whims.Draw(Whim::kShortAppend, now_.value + next.value)) {
-      entries.resize(whim->Between(probing ? 0 : 1, entries.size()));
+    if (auto point = config_.buggify.Draw(BuggifyPoint::kShortAppend, now_.value + next.value)) {
+      entries.resize(point->Between(probing ? 0 : 1, entries.size()));
     }
     SendAppend(progress, std::move(entries));
   }
@@ -160,10 +160,10 @@ void Raft::Impl::SendEntries(NodeId to, LogIndex previous, std::vector<Entry> en
                          .entries = std::move(entries)});
 }
 
-void Raft::Impl::SendOutOfTurn(NodeId to, Random whim) {
+void Raft::Impl::SendOutOfTurn(NodeId to, Random point) {
   const LogIndex end = log_.last_index() + 1;
-  const LogIndex first = end - std::min(whim.Below(8), end - log_.cached_first());
-  std::vector<Entry> entries(whim.Between(0, end - first));
+  const LogIndex first = end - std::min(point.Below(8), end - log_.cached_first());
+  std::vector<Entry> entries(point.Between(0, end - first));
   for (size_t i = 0; i < entries.size(); ++i) entries[i] = *log_.at(first + i);
   SendEntries(to, first - 1, std::move(entries));
 }

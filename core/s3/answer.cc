@@ -22,7 +22,7 @@ pugi::xml_node ParseRoot(std::string_view body, const char* name, pugi::xml_docu
   return document->child(name);
 }
 
-absl::Status Damaged(const char* what) {
+absl::Status Corrupt(const char* what) {
   return absl::DataLossError(Concat("the store's answer is not ", what,
                                     ". Is this really the address of a store with S3?"));
 }
@@ -40,19 +40,19 @@ absl::StatusOr<Page> ParsePage(std::string_view body) {
   pugi::xml_document document;
   const pugi::xml_node root = ParseRoot(body, "ListBucketResult", &document);
   const std::string_view truncated = root.child_value("IsTruncated");
-  if (truncated != "true" && truncated != "false") return Damaged("a list of objects");
+  if (truncated != "true" && truncated != "false") return Corrupt("a list of objects");
   Page page;
   for (const pugi::xml_node object : root.children("Contents")) {
     Listed listed{.path = object.child_value("Key")};
     if (listed.path.empty() || !absl::SimpleAtoi(object.child_value("Size"), &listed.bytes)) {
-      return Damaged("a list of objects with names and sizes");
+      return Corrupt("a list of objects with names and sizes");
     }
     page.objects.push_back(std::move(listed));
   }
   if (truncated == "false") return page;
   page.next_token = root.child_value("NextContinuationToken");
   if (page.next_token.empty()) {
-    return Damaged("a list that says where it goes on");
+    return Corrupt("a list that says where it goes on");
   }
   return page;
 }
@@ -60,7 +60,7 @@ absl::StatusOr<Page> ParsePage(std::string_view body) {
 absl::StatusOr<Deletions> ParseDeletions(std::string_view body) {
   pugi::xml_document document;
   const pugi::xml_node root = ParseRoot(body, "DeleteResult", &document);
-  if (!root) return Damaged("a list of deleted objects");
+  if (!root) return Corrupt("a list of deleted objects");
   Deletions deletions;
   for (const pugi::xml_node deleted : root.children("Deleted")) {
     deletions[deleted.child_value("Key")] = std::nullopt;
@@ -79,7 +79,7 @@ absl::StatusOr<std::string> ParseUploadId(std::string_view body) {
   pugi::xml_document document;
   std::string id =
       ParseRoot(body, "InitiateMultipartUploadResult", &document).child_value("UploadId");
-  if (id.empty()) return Damaged("the beginning of an upload");
+  if (id.empty()) return Corrupt("the beginning of an upload");
   return id;
 }
 

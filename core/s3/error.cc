@@ -49,10 +49,10 @@ constexpr Known kKnown[] = {
     // Space.
     {"QuotaExceeded", Code::kResourceExhausted, false, "The store is full. Make room there"},
     {"XMinioStorageFull", Code::kResourceExhausted, false, "The store is full. Make room there"},
-    // Damage on the way, and trouble of the store. Most of these have a status below 500.
-    {"BadDigest", Code::kUnavailable, true, "The data was damaged on its way to the store"},
+    // Corruption on the way, and trouble of the store. Most of these have a status below 500.
+    {"BadDigest", Code::kUnavailable, true, "The data was corrupted on its way to the store"},
     {"XAmzContentSHA256Mismatch", Code::kUnavailable, true,
-     "The data was damaged on its way to the store"},
+     "The data was corrupted on its way to the store"},
     {"IncompleteBody", Code::kUnavailable, true, "The data did not arrive completely"},
     {"RequestTimeout", Code::kUnavailable, true, "The data did not arrive in time"},
     {"OperationAborted", Code::kUnavailable, true, "The store is busy with the same object"},

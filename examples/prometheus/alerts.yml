@@ -16,14 +16,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} does not answer."
-      - alert: MasterDoesNotCount
+      - alert: MasterIsNonVoting
         expr: jfs_raft_recovering == 1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "The disk of {{ $labels.instance }} was empty or damaged, and is not repaired yet."
-      - alert: StateIsDamaged
+          summary: "The disk of {{ $labels.instance }} was empty or corrupt, and is not repaired yet."
+      - alert: StateIsCorrupt
         expr: jfs_state_damaged == 1
         for: 2m
         labels:
@@ -50,7 +50,7 @@ groups:
           severity: warning
         annotations:
           summary: The masters elect a new leader again and again.
-      - alert: TurnsAreLong
+      - alert: EventLoopIsSlow
         expr: increase(jfs_turn_seconds_count[10m]) - ignoring (le) increase(jfs_turn_seconds_bucket{le="0.3"}[10m]) > 5
         labels:
           severity: warning

@@ -15,10 +15,10 @@ void HttpExchange::AskForBody() {
   if (!std::exchange(wants_body_, true)) Announce();
 }
 
-bool HttpExchange::AwaitBody(Duration patience) {
+bool HttpExchange::AwaitBody(Duration timeout) {
   std::unique_lock<std::mutex> lock(mutex_);
   AskForBody();
-  return changed_.wait_for(lock, std::chrono::microseconds(patience), [this] { return CanRead(); });
+  return changed_.wait_for(lock, std::chrono::microseconds(timeout), [this] { return CanRead(); });
 }
 
 std::optional<std::string_view> HttpExchange::ReadBody() {

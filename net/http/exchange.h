@@ -28,8 +28,8 @@ class HttpExchange {
 
   // ---- For the worker ----
 
-  // Waits until ReadBody has something to return. Returns false if `patience` ends first.
-  bool AwaitBody(Duration patience);
+  // Waits until ReadBody has something to return. Returns false if `timeout` ends first.
+  bool AwaitBody(Duration timeout);
   // Returns the next bytes of the request's body. They are valid until the next call, and empty at
   // the end. Returns nothing if the client has left before the end.
   std::optional<std::string_view> ReadBody();

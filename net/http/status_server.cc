@@ -52,7 +52,7 @@ struct Visitor {
 
   // Only for a request that has become work:
   std::shared_ptr<HttpExchange> exchange;
-  Duration patience = 0;
+  Duration timeout = 0;
   bool in_body = false;    // the library has gone on behind the headers
   bool suspended = false;  // it waits for its worker
 };
@@ -103,8 +103,8 @@ HttpRequest ReadRequest(const Visitor& visitor, std::string_view method) {
 // Takes `body` over, which is null if memory has run out. Then the connection is closed.
 MHD_Result Queue(MHD_Connection* connection, HttpResponse head, MHD_Response* body) {
   if (body == nullptr) return MHD_NO;
-  // Pages show names that strangers have chosen. Even if one got through as HTML, it could run no
-  // script. Other sites can neither frame nor embed an answer.
+  // Pages show names that untrusted clients have chosen. Even if one got through as HTML, it could
+  // run no script. Other sites can neither frame nor embed an answer.
   head.headers.insert(
       head.headers.end(),
       {{MHD_HTTP_HEADER_CONTENT_TYPE, head.type},
@@ -141,7 +141,7 @@ MHD_Result Suspend(Visitor* visitor) {
 
 void Resume(Visitor* visitor) {
   visitor->suspended = false;
-  visitor->deadline = Now() + visitor->patience;
+  visitor->deadline = Now() + visitor->timeout;
   MHD_resume_connection(visitor->connection);
 }
 
@@ -150,7 +150,7 @@ ssize_t TakeFromWorker(void* context, uint64_t, char* to, size_t size) {
   const HttpExchange::Flow flow = visitor->exchange->Take(to, &size);
   if (flow == HttpExchange::Flow::kEnded) return MHD_CONTENT_READER_END_OF_STREAM;
   if (flow == HttpExchange::Flow::kBroken) return MHD_CONTENT_READER_END_WITH_ERROR;
-  visitor->deadline = Now() + visitor->patience;
+  visitor->deadline = Now() + visitor->timeout;
   if (size == 0) Suspend(visitor);
   return static_cast<ssize_t>(size);
 }
@@ -175,7 +175,7 @@ void RepeatHangUp(int fd) {
 // suspension it repeats the call.
 MHD_Result Relay(Visitor* visitor, const char* piece, size_t* size) {
   HttpExchange& exchange = *visitor->exchange;
-  visitor->deadline = Now() + visitor->patience;
+  visitor->deadline = Now() + visitor->timeout;
   if (!visitor->in_body) {
     const bool answered = exchange.answered();
     if (!answered && !exchange.wants_body()) return Suspend(visitor);
@@ -276,13 +276,13 @@ class StatusServer::Impl {
 
  private:
   std::vector<MHD_OptionItem> ListTlsOptions() const {
-    const HttpGuard& guard = options_.guard;
-    if (guard.certificate.empty()) return {};
+    const HttpAuth& auth = options_.auth;
+    if (auth.certificate.empty()) return {};
     std::vector<MHD_OptionItem> out;
     for (const auto& [option, text] :
-         {std::pair(MHD_OPTION_HTTPS_MEM_CERT, guard.certificate.c_str()),
-          {MHD_OPTION_HTTPS_MEM_KEY, guard.key.c_str()},
-          {MHD_OPTION_HTTPS_MEM_TRUST, guard.client_authorities.c_str()},
+         {std::pair(MHD_OPTION_HTTPS_MEM_CERT, auth.certificate.c_str()),
+          {MHD_OPTION_HTTPS_MEM_KEY, auth.key.c_str()},
+          {MHD_OPTION_HTTPS_MEM_TRUST, auth.client_authorities.c_str()},
           {MHD_OPTION_HTTPS_PRIORITIES, "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2"}}) {
       if (*text != '\0') out.push_back({option, 0, const_cast<char*>(text)});
     }
@@ -410,9 +410,9 @@ class StatusServer::Impl {
 
   MHD_Result Route(Visitor* visitor, std::string_view path, std::string_view method) {
     HttpRequest request = ReadRequest(*visitor, method);
-    visitor->proof = Negotiate(options_.guard, &request);
-    if (!MayPass(options_.guard, request)) {
-      return Queue(visitor->connection, DemandLogin(options_.guard.negotiate != nullptr));
+    visitor->proof = Negotiate(options_.auth, &request);
+    if (!MayPass(options_.auth, request)) {
+      return Queue(visitor->connection, RequireAuthentication(options_.auth.negotiate != nullptr));
     }
     HttpRoute route;
     if (options_.route) route = options_.route(request, Current().get());
@@ -438,7 +438,7 @@ class StatusServer::Impl {
       return Queue(visitor->connection, std::move(work.if_busy));
     }
     visitor->exchange = std::move(exchange);
-    visitor->patience = options_.work_patience;
+    visitor->timeout = options_.work_timeout;
     return Suspend(visitor);
   }
 

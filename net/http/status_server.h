@@ -13,8 +13,8 @@
 #include "absl/status/status.h"
 
 #include "core/base/time.h"
+#include "net/http/auth.h"
 #include "net/http/exchange.h"
-#include "net/http/guard.h"
 #include "net/http/message.h"
 #include "net/http/plot.h"
 #include "net/socket.h"
@@ -124,8 +124,8 @@ class StatusServer {
     std::function<HttpRoute(const HttpRequest&, const StatusSnapshot*)> route;
     size_t max_work = 64;
     // A connection with work is closed if its client sends or takes nothing for so long.
-    Duration work_patience = 300 * kSecond;
-    HttpGuard guard = {};
+    Duration work_timeout = 300 * kSecond;
+    HttpAuth auth = {};
   };
 
   // `options` with all defaults if none are given.

@@ -283,7 +283,7 @@ TEST_F(StatusServerUnderAttack, WorkerIsHeldBackUntilItsSilentClientIsClosed) {
     while (bytes < kBuffered && exchange->Send(piece)) bytes += piece.size();
     sent->set_value(bytes);
   });
-  options.work_patience = 100 * kMillisecond;
+  options.work_timeout = 100 * kMillisecond;
   Start(options);
   Visitor silent(port());
   silent.Send("GET /work HTTP/1.1\r\nHost: m\r\n\r\n");

@@ -336,7 +336,7 @@ class PeerTransport::Incoming : public Connection::Owner {
     }
     transport_->watch_.NoteHello(theirs, connection_.peer(), EventLoop::Now());
     theirs_ = theirs;
-    greeted_in_turn_ = transport_->loop_->turns();
+    greeted_in_iteration_ = transport_->loop_->iterations();
     channel_.AllowLargeFrames();
     transport_->loop_->Cancel(timer_);
     return channel_.SendFrame(connection_, node::EncodeHello(ours));
@@ -351,7 +351,7 @@ class PeerTransport::Incoming : public Connection::Owner {
     if (it == transport_->incoming_.end()) return true;
     Incoming* const old = it->second.get();
     // After this process was paused, it finds hellos that the peer has long given up, all at once.
-    const bool has_lived = transport_->loop_->turns() > old->greeted_in_turn_ + 1;
+    const bool has_lived = transport_->loop_->iterations() > old->greeted_in_iteration_ + 1;
     if (has_lived && !transport_->watch_.AdmitReplacement(
                          theirs, connection_.peer(), old->connection_.peer(), EventLoop::Now())) {
       return false;
@@ -381,7 +381,7 @@ class PeerTransport::Incoming : public Connection::Owner {
   Connection connection_;
   PeerChannel channel_;
   std::optional<node::PeerHello> theirs_;
-  uint64_t greeted_in_turn_ = 0;
+  uint64_t greeted_in_iteration_ = 0;
   bool received_any_ = false;
   EventLoop::TimerId timer_;
 };
@@ -505,7 +505,7 @@ absl::StatusOr<os::UniqueFd> PeerTransport::BeginConnection(const Endpoint& to) 
 }
 
 std::shared_ptr<const TlsKeys> PeerTransport::ReloadKeys() {
-  // One byte of a stranger leads here, and a long list of authorities takes milliseconds.
+  // One byte of an untrusted client leads here, and a long list of authorities takes milliseconds.
   if (EventLoop::Now() < next_reload_) return keys_;
   absl::StatusOr<std::shared_ptr<const TlsKeys>> keys = LoadTlsKeys(options_.tls_files);
   next_reload_ = EventLoop::Now() + kSecond;
@@ -541,7 +541,7 @@ void PeerTransport::Accept() {
     }
     const bool hosts_known = hosts_.complete();
     if (const std::string host = peer.Host(); !hosts_.Contains(host)) {
-      // All strangers share one key, because they may have many addresses.
+      // All untrusted clients share one key, because they may have many addresses.
       if (hosts_known) {
         Warn("stranger", Concat("peer connection from ", host,
                                 " refused. If that is a master, "

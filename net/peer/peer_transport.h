@@ -40,7 +40,7 @@ enum class TlsMode : uint8_t {
 // Carries payloads between masters. The sender dials one connection for every peer and lane, so a
 // pair of masters has up to six. A connection carries payloads only from the side that dialled.
 // Both sides begin with a hello (core/node/peer_wire.h). Each closes if the other's hello is wrong.
-// The side that accepts sends its hello only after a right one, so strangers learn nothing.
+// The side that accepts sends its hello only after a right one, so untrusted clients learn nothing.
 //
 // Delivery is at most once, and in order within a connection. A payload is dropped if there is no
 // connection, or if the lane's budget is used up. Raft repeats what matters. Nothing here blocks.

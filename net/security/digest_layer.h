@@ -12,7 +12,8 @@
 
 namespace jfs::security {
 
-// Signs and encrypts the messages after a login with DIGEST-MD5 (RFC 2831, sections 2.3 and 2.4).
+// Signs and encrypts the messages after authentication with DIGEST-MD5 (RFC 2831, sections 2.3
+// and 2.4).
 class DigestLayer {
  public:
   // `session_key` is H(A1). `cipher` is "3des", "rc4", or empty for no encryption.

@@ -65,7 +65,7 @@ struct DigestPair {
   std::unique_ptr<SaslExchange> server, client;
 };
 
-DigestPair LogIn(Protections offered) {
+DigestPair Authenticate(Protections offered) {
   std::string challenge;
   DigestPair out{Challenge(offered, &challenge), StartDigest({R"(a"b\c)", "secret", "/x"})};
   EXPECT_TRUE(out.client->Step(*out.server->Step(*out.client->Step(challenge))).ok());
@@ -75,7 +75,7 @@ DigestPair LogIn(Protections offered) {
 
 TEST(DigestMd5, WrapsMessagesOfEverySizeInBothDirections) {
   for (const Protection protection : {kIntegrity, kPrivacy}) {
-    const auto [server, client] = LogIn(protection | kPrivacy);
+    const auto [server, client] = Authenticate(protection | kPrivacy);
     EXPECT_EQ(server->protection(), protection);
     for (std::string text; text.size() < 40; text += 'x') {
       const std::string token = *client->Wrap(text);
@@ -90,12 +90,12 @@ TEST(DigestMd5, WrapsMessagesOfEverySizeInBothDirections) {
 TEST(DigestMd5, RefusesChangedRepeatedAndReflectedMessages) {
   for (const Protection protection : {kIntegrity, kPrivacy}) {
     for (size_t at = 0; at < 21; ++at) {
-      const auto [server, client] = LogIn(protection);
+      const auto [server, client] = Authenticate(protection);
       std::string token = *client->Wrap("hello");
       token[at] ^= 1;
       EXPECT_FALSE(server->Unwrap(token).ok()) << at;
     }
-    const auto [server, client] = LogIn(protection);
+    const auto [server, client] = Authenticate(protection);
     const std::string token = *client->Wrap("hello");
     EXPECT_FALSE(client->Unwrap(token).ok());
     EXPECT_TRUE(server->Unwrap(token).ok());

@@ -42,7 +42,7 @@ struct KerberosClient {
   Keytab own = {};
 };
 
-// Returns what makes the client's side. The server has to prove its name, too.
+// Returns what makes the client's side. The server has to authenticate, too.
 SaslStarter StartKerberos(KerberosClient client);
 
 // Returns the principal of the ticket cache.

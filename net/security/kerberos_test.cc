@@ -49,7 +49,7 @@ class KerberosTest : public testing::Test {
     client_ = StartKerberos({server + "@JFS.TEST", wanted, KeytabOf(user)})("m1");
     server_ = AcceptKerberos(KeytabOf("nn/m1"), offered);
   }
-  absl::Status LogIn() {
+  absl::Status Authenticate() {
     std::string token;
     while (!server_->done()) {
       JFS_ASSIGN_OR_RETURN(token, client_->Step(token));
@@ -64,7 +64,7 @@ class KerberosTest : public testing::Test {
 TEST_F(KerberosTest, BothSidesProveTheirNamesAndTakeTheStrongestProtection) {
   for (const Protection wanted : {kAuthentication, kIntegrity, kPrivacy}) {
     Begin(wanted | kAuthentication, kAll);
-    ASSERT_EQ(LogIn(), absl::OkStatus());
+    ASSERT_EQ(Authenticate(), absl::OkStatus());
     EXPECT_TRUE(client_->done());
     EXPECT_EQ(server_->peer(), "alice@JFS.TEST");
     EXPECT_EQ(server_->protection(), wanted);
@@ -73,14 +73,14 @@ TEST_F(KerberosTest, BothSidesProveTheirNamesAndTakeTheStrongestProtection) {
   EXPECT_EQ(FindDefaultRealm(), "JFS.TEST");
 }
 
-TEST_F(KerberosTest, NoCommonProtectionIsNoLogin) {
+TEST_F(KerberosTest, NoCommonProtectionIsNoAuth) {
   Begin(kAuthentication, kPrivacy);
-  EXPECT_THAT(MessageOf(LogIn()), HasSubstr("authentication here, and privacy there"));
+  EXPECT_THAT(MessageOf(Authenticate()), HasSubstr("authentication here, and privacy there"));
 }
 
 TEST_F(KerberosTest, PrivacyHidesTheBytes) {
   Begin(kPrivacy, kAll);
-  ASSERT_EQ(LogIn(), absl::OkStatus());
+  ASSERT_EQ(Authenticate(), absl::OkStatus());
   const std::string token = *client_->Wrap("/secret/path");
   EXPECT_THAT(token, Not(HasSubstr("secret")));
   EXPECT_EQ(*server_->Unwrap(token), "/secret/path");
@@ -90,7 +90,7 @@ TEST_F(KerberosTest, PrivacyHidesTheBytes) {
 TEST_F(KerberosTest, ChangedRepeatedMissingAndReflectedTokensAreRefused) {
   for (const Protection protection : {kIntegrity, kPrivacy}) {
     Begin(protection, kAll);
-    ASSERT_EQ(LogIn(), absl::OkStatus());
+    ASSERT_EQ(Authenticate(), absl::OkStatus());
     const std::string first = *client_->Wrap("first");
     std::string changed = first;
     changed[changed.size() / 2] ^= 1;
@@ -103,7 +103,7 @@ TEST_F(KerberosTest, ChangedRepeatedMissingAndReflectedTokensAreRefused) {
   }
 }
 
-TEST_F(KerberosTest, ALoginCannotBePlayedAgain) {
+TEST_F(KerberosTest, AAuthCannotBePlayedAgain) {
   Begin(kAll, kAll);
   const std::string ticket = *client_->Step("");
   EXPECT_TRUE(server_->Step(ticket).ok());
@@ -113,7 +113,7 @@ TEST_F(KerberosTest, ALoginCannotBePlayedAgain) {
 
 TEST_F(KerberosTest, TicketsForOthersAndRubbishAreRefused) {
   Begin(kAll, kAll, "alice", "other/m1");
-  EXPECT_THAT(MessageOf(LogIn()), HasSubstr("the ticket is refused"));
+  EXPECT_THAT(MessageOf(Authenticate()), HasSubstr("the ticket is refused"));
   for (const char* const rubbish : {"", "no ticket"}) {
     EXPECT_FALSE(AcceptKerberos(KeytabOf("nn/m1"), kAll)->Step(rubbish).ok());
   }
@@ -121,12 +121,12 @@ TEST_F(KerberosTest, TicketsForOthersAndRubbishAreRefused) {
 
 TEST_F(KerberosTest, ANewKeyNeedsNoRestart) {
   Begin(kAll, kAll);
-  ASSERT_EQ(LogIn(), absl::OkStatus());
+  ASSERT_EQ(Authenticate(), absl::OkStatus());
   RunKdc("rekey", "nn/m1");
   // Alice has a ticket for the old key. Bob gets one for the new key.
   for (const char* const user : {"alice", "bob"}) {
     Begin(kAll, kAll, user);
-    EXPECT_EQ(LogIn(), absl::OkStatus()) << user;
+    EXPECT_EQ(Authenticate(), absl::OkStatus()) << user;
   }
 }
 
@@ -142,7 +142,7 @@ TEST_F(KerberosTest, ErrorsSayWhatIsMissing) {
   }
   EXPECT_THAT(MessageOf(FindOwnPrincipal().status()), HasSubstr("run kinit"));
   Begin(kAll, kAll, "alice", "nobody/m1");
-  EXPECT_THAT(MessageOf(LogIn()), HasSubstr("not found in Kerberos database"));
+  EXPECT_THAT(MessageOf(Authenticate()), HasSubstr("not found in Kerberos database"));
 }
 
 }  // namespace

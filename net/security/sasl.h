@@ -12,7 +12,7 @@
 // What a protocol needs of a SASL mechanism (RFC 4422). Nothing here knows Hadoop's frames.
 namespace jfs::security {
 
-// What guards the bytes after the login. The values are the bits of RFC 4752, section 3.3.
+// What guards the bytes after the authentication. The values are the bits of RFC 4752, section 3.3.
 enum Protection : uint8_t {
   kAuthentication = 1,  // nothing
   kIntegrity = 2,       // nobody can change them
@@ -25,7 +25,7 @@ absl::StatusOr<Protections> ParseProtections(std::string_view text);
 // Returns such a value, or "none".
 std::string FormatProtections(Protections protections);
 
-// One side of the login on one connection. Any thread may use it, but only one at a time.
+// One side of the authentication on one connection. Any thread may use it, but only one at a time.
 class SaslExchange {
  public:
   virtual ~SaslExchange() = default;

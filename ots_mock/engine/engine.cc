@@ -38,7 +38,7 @@ absl::Status Engine::Impl::Load() {
   if (found) {
     Decoder in(next);
     next_table_id_ = in.U32();
-    if (!in.Done()) return absl::DataLossError("the stored number of the next table is damaged");
+    if (!in.Done()) return absl::DataLossError("the stored number of the next table is corrupt");
   }
   const std::unique_ptr<kv::Iterator> it = store_->Scan(kTablePrefix, kTablePrefixEnd);
   for (; it->Valid(); it->Next()) {

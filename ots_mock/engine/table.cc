@@ -93,7 +93,7 @@ absl::StatusOr<Table> DecodeTable(std::string_view bytes) {
   table.created_millis = static_cast<int64_t>(in.U64());
   const std::string_view definition = in.Bytes();
   if (!in.Done() || version != 1 || !ots::ParseMessage(definition, &table.definition)) {
-    return absl::DataLossError("a stored table is damaged, or of a newer version of this program");
+    return absl::DataLossError("a stored table is corrupt, or of a newer version of this program");
   }
   Complete(&table);
   return table;

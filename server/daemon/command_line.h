@@ -23,7 +23,7 @@ struct TaskInfo {
 // A key that RunProgram reads itself. The name is that of JindoFS.
 inline constexpr KeyInfo kLogDirectory = {
     "logger.dir", "",
-    "directory of the log file, which SIGHUP opens again; default: the log goes to standard error"};
+    "directory of the log file, which SIGHUP reopens; default: log to standard error"};
 
 // What the command line of a program needs to know about it.
 struct ProgramInfo {

@@ -14,7 +14,7 @@ namespace jfs::daemon {
 namespace {
 
 absl::Status LoadCertificates(const ConfigReader& reader, std::string_view prefix,
-                              net::HttpGuard* out) {
+                              net::HttpAuth* out) {
   const std::string certificate = Concat(prefix, "certificate-file"),
                     key = Concat(prefix, "key-file"), clients = Concat(prefix, "client-ca-file");
   if ((reader.Text(certificate) + reader.Text(key) + reader.Text(clients)).empty()) {
@@ -37,13 +37,13 @@ absl::Status LoadCertificates(const ConfigReader& reader, std::string_view prefi
 
 }  // namespace
 
-absl::StatusOr<net::HttpGuard> LoadHttpGuard(const ConfigReader& reader, std::string_view prefix,
-                                             const std::string& host) {
-  net::HttpGuard out;
+absl::StatusOr<net::HttpAuth> LoadHttpAuth(const ConfigReader& reader, std::string_view prefix,
+                                           const std::string& host) {
+  net::HttpAuth out;
   JFS_RETURN_IF_ERROR(LoadCertificates(reader, prefix, &out));
   std::string type;
   JFS_RETURN_IF_ERROR(reader.Choice(kHttpAuthentication.name, {"simple", "kerberos"}, &type));
-  out.demands_login = type == "kerberos" || !out.client_authorities.empty();
+  out.requires_auth = type == "kerberos" || !out.client_authorities.empty();
   if (type != "kerberos" && reader.Text(kHttpPrincipal.name).empty()) return out;
   JFS_ASSIGN_OR_RETURN(security::Keytab keytab,
                        ReadKeytab(reader, kHttpPrincipal.name, kHttpKeytab.name));
@@ -54,7 +54,7 @@ absl::StatusOr<net::HttpGuard> LoadHttpGuard(const ConfigReader& reader, std::st
     auto ticket = security::AcceptSpnego(keytab, token);
     if (ticket.ok()) return ticket;
     if (const auto more = limit->Admit("SPNEGO", net::EventLoop::Now())) {
-      spdlog::warn(Concat("a login with SPNEGO failed: ", MessageOf(ticket.status()), *more));
+      spdlog::warn(Concat("SPNEGO authentication failed: ", MessageOf(ticket.status()), *more));
     }
     return ticket;
   };

@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 
-#include "net/http/guard.h"
+#include "net/http/auth.h"
 #include "server/daemon/config_reader.h"
 #include "server/daemon/key_table.h"
 
@@ -18,19 +18,19 @@ inline constexpr std::string_view kHttpCertificateHelp =
     "certificate of the HTTP port, with its chain (PEM); with it, the port speaks only HTTPS";
 inline constexpr std::string_view kHttpKeyHelp = "private key of that certificate (PEM)";
 inline constexpr std::string_view kHttpClientsHelp =
-    "authorities of client certificates (PEM); with it, the pages need a login";
+    "CA certificates for verifying clients (PEM); with it, HTTP clients must authenticate";
 inline constexpr KeyInfo kHttpAuthentication = {
     "hadoop.http.authentication.type", "simple",
-    "kerberos: the pages need a login, and take one with SPNEGO"};
+    "kerberos: HTTP clients must authenticate, which they can do with SPNEGO"};
 inline constexpr KeyInfo kHttpPrincipal = {"dfs.web.authentication.kerberos.principal", "",
                                            "principal for SPNEGO, such as HTTP/_HOST@EXAMPLE.COM"};
 inline constexpr KeyInfo kHttpKeytab = {"dfs.web.authentication.kerberos.keytab", "",
-                                        "file with the keys of that principal"};
+                                        "keytab of the SPNEGO principal"};
 
 // Reads the keys, and the files that they name. `prefix` begins the program's own keys, as in
 // "namespace.http.". `host` stands for _HOST.
-absl::StatusOr<net::HttpGuard> LoadHttpGuard(const ConfigReader& reader, std::string_view prefix,
-                                             const std::string& host);
+absl::StatusOr<net::HttpAuth> LoadHttpAuth(const ConfigReader& reader, std::string_view prefix,
+                                           const std::string& host);
 
 }  // namespace jfs::daemon
 

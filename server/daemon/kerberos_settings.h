@@ -18,28 +18,27 @@ namespace jfs::daemon {
 
 inline constexpr KeyInfo kAuthentication = {
     "hadoop.security.authentication", "simple",
-    "simple: the masters believe the name that a client says; kerberos: clients prove it"};
+    "simple: the masters trust the user name that a client sends; kerberos: clients authenticate"};
 inline constexpr KeyInfo kMastersPrincipal = {
     "dfs.namenode.kerberos.principal", "",
     "principal of the masters, such as hdfs/_HOST@EXAMPLE.COM"};
 inline constexpr KeyInfo kRpcProtection = {
     "hadoop.rpc.protection", "authentication",
-    "with Kerberos, how calls to masters may travel: one or more of authentication, integrity "
+    "with Kerberos, the accepted protection of RPCs: one or more of authentication, integrity "
     "(signed) and privacy (encrypted)"};
-inline constexpr KeyInfo kAuthToLocal = {
-    "hadoop.security.auth_to_local", "DEFAULT",
-    "rules that turn principals into users, with blanks between them"};
+inline constexpr KeyInfo kAuthToLocal = {"hadoop.security.auth_to_local", "DEFAULT",
+                                         "rules that map principals to users, separated by spaces"};
 
 inline constexpr KeyInfo kEncryptData = {
     "dfs.encrypt.data.transfer", "false",
-    "with Kerberos, blocks travel only encrypted; the same on masters and data servers"};
+    "with Kerberos, require encrypted block transfers; identical on masters and data servers"};
 
 // Returns the error for a key that is set, but would guard nothing.
 absl::Status RefuseWithoutKerberos(const ConfigReader& reader, std::string_view key);
 absl::StatusOr<bool> ReadEncryptsData(const ConfigReader& reader, bool has_kerberos);
 
-// Returns how to log in at the masters, without a keytab. Returns nothing for `simple`. Reads no
-// file.
+// Returns how to authenticate at the masters, without a keytab. Returns nothing for `simple`. Reads
+// no file.
 absl::StatusOr<std::optional<security::KerberosClient>> ReadKerberosClient(
     const ConfigReader& reader);
 

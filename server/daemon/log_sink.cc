@@ -111,7 +111,7 @@ LogSink::~LogSink() {
   shared_->stop = true;
   shared_->wake.notify_all();
   // If the thread is stuck in a write, do not wait for it longer.
-  shared_->ended_changed.wait_for(lock, std::chrono::microseconds(options_.patience),
+  shared_->ended_changed.wait_for(lock, std::chrono::microseconds(options_.timeout),
                                   [this] { return shared_->ended; });
 }
 
@@ -133,7 +133,7 @@ void LogSink::log(const spdlog::details::log_msg& message) {
 
 void LogSink::flush() {
   std::unique_lock<std::mutex> lock(shared_->mutex);
-  shared_->written.wait_for(lock, std::chrono::microseconds(options_.patience),
+  shared_->written.wait_for(lock, std::chrono::microseconds(options_.timeout),
                             [this] { return shared_->lines.empty() && !shared_->writing; });
 }
 

@@ -26,19 +26,19 @@ class LogSink : public spdlog::sinks::sink {
   struct Options {
     size_t max_lines = 8192;       // that wait to be written
     size_t max_text_bytes = 1000;  // of one line, before characters are escaped
-    Duration patience = kSecond;   // how long flush() and the destructor wait
+    Duration timeout = kSecond;    // how long flush() and the destructor wait
   };
 
   // The caller keeps `fd` and must close it.
   explicit LogSink(int fd);
   LogSink(int fd, const Options& options);
-  // Waits until all lines are written, but not longer than `patience`.
+  // Waits until all lines are written, but not longer than `timeout`.
   ~LogSink() override;
   LogSink(const LogSink&) = delete;
   LogSink& operator=(const LogSink&) = delete;
 
   void log(const spdlog::details::log_msg& message) override;
-  // Waits until all lines are written, but not longer than `patience`.
+  // Waits until all lines are written, but not longer than `timeout`.
   void flush() override;
   void set_pattern(const std::string& pattern) override;
   void set_formatter(std::unique_ptr<spdlog::formatter> formatter) override;

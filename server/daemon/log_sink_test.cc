@@ -89,7 +89,7 @@ TEST_F(LogSinkTest, ForeignTextMakesNoLinesOfItsOwn) {
 }
 
 TEST_F(LogSinkTest, PipeThatNobodyReadsHoldsNobodyUp) {
-  auto logger = Logger({.max_lines = 10, .patience = 10 * kMillisecond});
+  auto logger = Logger({.max_lines = 10, .timeout = 10 * kMillisecond});
   const std::string text(900, 'x');
   // The pipe takes 64 KiB; this is 900 KB, and comes back.
   for (int i = 0; i < 1000; ++i) logger->info("{} {}", i, text);

@@ -93,7 +93,7 @@ TEST_F(BadClientsTest, UnsupportedOperationsAreRefused) {
 }
 
 // Random changes of real requests. The oracle is that others are served afterwards.
-TEST_F(BadClientsTest, DamagedRequests) {
+TEST_F(BadClientsTest, CorruptRequests) {
   const ClientBlock block = Write("some bytes");
   std::vector<std::string> requests(4);
   transfer::AppendOperation(ReadRequest(block, 0, 10), &requests[0]);

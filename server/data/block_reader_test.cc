@@ -113,7 +113,7 @@ TEST_F(BlockReaderTest, SeesTheBlockAsItWas) {
   CheckAllRanges(data.substr(0, 700), &reader);
 }
 
-// ---- Damage ----
+// ---- Corruption ----
 
 // A client must be able to notice every wrong byte: either the reader fails, or the checksums do
 // not fit. This is hard where a chunk is cut, because its checksum has to be computed.
@@ -144,9 +144,9 @@ TEST_F(BlockReaderTest, ErrorsNameTheObject) {
   std::string sums;
 
   FlipByte(ObjectPath(), 600);
-  BlockReader damaged = ReaderOf(object);
-  const absl::Status read = damaged.Read(512, 1024, &piece);
-  const absl::Status verified = read.ok() ? damaged.Verify(512, piece) : read;
+  BlockReader corrupt = ReaderOf(object);
+  const absl::Status read = corrupt.Read(512, 1024, &piece);
+  const absl::Status verified = read.ok() ? corrupt.Verify(512, piece) : read;
   EXPECT_TRUE(absl::IsDataLoss(verified)) << verified;
   EXPECT_THAT(MessageOf(verified), HasSubstr(name));
 

@@ -56,11 +56,12 @@ absl::Status DataServer::Open(const Config& config) {
       .kerberos = config.kerberos ? security::StartKerberos(*config.kerberos) : nullptr};
   net::RaiseOpenFileLimit();
   JFS_RETURN_IF_ERROR(OpenNode(config, masters));
-  if (config.kerberos) parts.guard = std::make_shared<AccessGuard>(config.data_protections);
+  if (config.kerberos)
+    parts.verifier = std::make_shared<BlockTokenVerifier>(config.data_protections);
   parts.services = {.node = parts.node.get(),
                     .memory = &parts.memory,
                     .counters = &parts.counters,
-                    .guard = parts.guard.get()};
+                    .verifier = parts.verifier.get()};
   JFS_RETURN_IF_ERROR(status_.Start({config.bind_host, config.http_port}));
   ipc_ = std::make_unique<IpcPort>(parts.services, loop_, config.kerberos);
   JFS_RETURN_IF_ERROR(ipc_->Start({config.bind_host, config.ipc_port}));
@@ -68,7 +69,7 @@ absl::Status DataServer::Open(const Config& config) {
   JFS_RETURN_IF_ERROR(parts.data->Start({config.bind_host, config.data_port}));
 
   heartbeats_ = std::make_unique<Heartbeats>(
-      &parts.env, masters, parts.guard.get(),
+      &parts.env, masters, parts.verifier.get(),
       [node = parts.node.get(), address = config.advertised_address, name = config.host_name,
        data = data_port(), ipc = ipc_port(), http = http_port()] {
         blocks::DataServerInfo self = node->Describe();

@@ -54,13 +54,13 @@ class DataServer : public daemon::Daemon {
     std::unique_ptr<ObjectCache> cache;
     std::unique_ptr<MasterClient> masters;
     std::unique_ptr<blocks::DataNode> node;
-    std::shared_ptr<AccessGuard> guard;
+    std::shared_ptr<BlockTokenVerifier> verifier;
     Services services;
     std::unique_ptr<DataPort> data;
   };
 
   DataServer(const Config& config, net::EventLoop* loop)
-      : loop_(loop), parts_(new Parts), status_({.guard = config.http_guard}) {}
+      : loop_(loop), parts_(new Parts), status_({.auth = config.http_auth}) {}
   absl::Status Open(const Config& config);
   absl::Status OpenNode(const Config& config, const rpc::IpcClient::Options& masters);
   void Publish();

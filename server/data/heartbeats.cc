@@ -21,9 +21,10 @@ constexpr Duration kHeartbeatTimeout = 5 * kSecond;
 
 }  // namespace
 
-Heartbeats::Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters, AccessGuard* guard,
+Heartbeats::Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters,
+                       BlockTokenVerifier* verifier,
                        std::function<blocks::DataServerInfo()> describe)
-    : options_(masters), guard_(guard), describe_(std::move(describe)), threads_(env) {
+    : options_(masters), verifier_(verifier), describe_(std::move(describe)), threads_(env) {
   for (const net::HostPort& master : options_.addresses) {
     masters_.push_back({master.ToString(), absl::UnavailableError("not asked yet")});
   }
@@ -81,10 +82,10 @@ absl::Status Heartbeats::Send(const blocks::DataServerInfo& server, bool leaving
   if (!out.ParseFromString(result.response)) {
     return absl::InternalError("the master's answer cannot be read");
   }
-  if (guard_ == nullptr) return absl::OkStatus();
+  if (verifier_ == nullptr) return absl::OkStatus();
   for (const auto& key : out.blockkeys()) {
-    guard_->LearnKey(key.id(), key.secret(), key.millisleft() * kMillisecond,
-                     net::EventLoop::Now());
+    verifier_->LearnKey(key.id(), key.secret(), key.millisleft() * kMillisecond,
+                        net::EventLoop::Now());
   }
   return absl::OkStatus();
 }

@@ -11,16 +11,16 @@
 #include "core/blocks/data_server_registry.h"
 #include "core/blocks/task_group.h"
 #include "net/hdfs/rpc/ipc_client.h"
-#include "server/data/transfer/access_guard.h"
+#include "server/data/transfer/block_token_verifier.h"
 
 namespace jfs::data_server {
 
 // Sends heartbeats to each master, with a thread for each. Any thread may call any function.
 class Heartbeats {
  public:
-  // `masters` is as for MasterClient. `guard` learns their block keys, and may be null. It and
+  // `masters` is as for MasterClient. `verifier` learns their block keys, and may be null. It and
   // `env` must outlive this object.
-  Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters, AccessGuard* guard,
+  Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters, BlockTokenVerifier* verifier,
              std::function<blocks::DataServerInfo()> describe);
   ~Heartbeats() { Stop(); }
 
@@ -40,7 +40,7 @@ class Heartbeats {
   absl::Status Send(const blocks::DataServerInfo& server, bool leaving, rpc::IpcClient* client);
 
   const rpc::IpcClient::Options options_;
-  AccessGuard* const guard_;
+  BlockTokenVerifier* const verifier_;
   const std::function<blocks::DataServerInfo()> describe_;
   blocks::TaskGroup threads_;
   std::mutex mutex_;  // guards the next one

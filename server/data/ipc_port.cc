@@ -19,20 +19,20 @@ constexpr size_t kThreads = 4;
 using ::hadoop::hdfs::GetReplicaVisibleLengthRequestProto;
 using ::hadoop::hdfs::GetReplicaVisibleLengthResponseProto;
 
-rpc::IpcServer::Options MakePortOptions(const AccessGuard* guard,
+rpc::IpcServer::Options MakePortOptions(const BlockTokenVerifier* verifier,
                                         const std::optional<security::KerberosClient>& kerberos) {
   rpc::IpcServer::Options options;
   if (!kerberos.has_value()) return options;
   const security::Principal own = *security::ParsePrincipal(kerberos->own.principal);
-  options.kerberos = std::make_shared<rpc::LoginService>(rpc::LoginService{
+  options.kerberos = std::make_shared<rpc::AuthService>(rpc::AuthService{
       .name = own.name,
       .host = own.host,
       .accept = [kerberos] { return AcceptKerberos(kerberos->own, kerberos->protections); },
       // No answer of this port depends on a name.
       .find_user = [](std::string_view) { return std::string("reader"); },
       .find_password =
-          [guard = guard->shared_from_this()](const std::string& identifier) {
-            return guard->FindPassword(identifier, net::EventLoop::Now());
+          [verifier = verifier->shared_from_this()](const std::string& identifier) {
+            return verifier->FindPassword(identifier, net::EventLoop::Now());
           },
       .find_owner = [](const std::string&) { return rpc::TokenOwner{"reader"}; },
       .token_protections = kerberos->protections});
@@ -45,7 +45,7 @@ IpcPort::IpcPort(const Services& services, net::EventLoop* loop,
                  const std::optional<security::KerberosClient>& kerberos)
     : services_(services),
       started_(net::EventLoop::Now()),
-      server_(loop, this, MakePortOptions(services.guard, kerberos)),
+      server_(loop, this, MakePortOptions(services.verifier, kerberos)),
       threads_(loop, kThreads) {}
 
 absl::Status IpcPort::Start(const net::HostPort& where) { return server_.Listen(where, 0); }
@@ -73,8 +73,8 @@ void IpcPort::TellVisibleLength(const rpc::IncomingCall& call) {
     return server_.ReplyError(handle, std::nullopt,
                               rpc::BadRequestError("getReplicaVisibleLength"));
   }
-  if (services_.guard != nullptr) {
-    const auto access = rpc::DecodeBlockAccess(call.login->facts().token);
+  if (services_.verifier != nullptr) {
+    const auto access = rpc::DecodeBlockAccess(call.auth->facts().token);
     if (!access.has_value() || access->block != in.block().blockid()) {
       return server_.ReplyError(handle, std::nullopt,
                                 rpc::AccessError("This needs a token for the block."));

@@ -22,7 +22,8 @@ namespace jfs::data_server {
 // reader may see (ClientDatanodeProtocol). Lives on the loop's thread.
 class IpcPort : public rpc::CallHandler {
  public:
-  // Both must outlive the port. With `kerberos`, clients must log in, mostly with a block token.
+  // Both must outlive the port. With `kerberos`, clients must authenticate, mostly with a block
+  // token.
   IpcPort(const Services& services, net::EventLoop* loop,
           const std::optional<security::KerberosClient>& kerberos = std::nullopt);
 

@@ -256,7 +256,7 @@ TEST_F(ReplicaFilesTest, FindsAllThatIsWholeInCutFiles) {
   }
 }
 
-TEST_F(ReplicaFilesTest, ADamagedChunkEndsTheBlock) {
+TEST_F(ReplicaFilesTest, ACorruptChunkEndsTheBlock) {
   blocks::OpenBlock block = NewBlock();
   ReplicaFiles files = Create(block);
   std::string data = RandomBytes(2000, 4);
@@ -274,9 +274,9 @@ TEST_F(ReplicaFilesTest, FilesThatDoNotSayWhoseTheyAreAreNotUsed) {
   const std::string whole = ReadFile(sums);
   for (const size_t at : {0, 10, 20, 30, 39}) {
     SCOPED_TRACE(at);
-    std::string damaged = whole;
-    damaged[at] = static_cast<char>(damaged[at] ^ 1);
-    std::ofstream(sums, std::ios::binary) << damaged;
+    std::string corrupt = whole;
+    corrupt[at] = static_cast<char>(corrupt[at] ^ 1);
+    std::ofstream(sums, std::ios::binary) << corrupt;
     EXPECT_TRUE(absl::IsDataLoss(Find().status())) << Find().status();
   }
   // A header that was never complete has promised nothing.

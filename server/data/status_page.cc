@@ -19,20 +19,23 @@ struct EventMetric {
   const char *name, *help;
 };
 constexpr EventMetric kEventMetrics[] = {
-    {Event::kBytesWritten, "jfs_data_written_bytes", "Bytes taken from writers."},
-    {Event::kBlockStored, "jfs_data_blocks_stored", "Blocks put into the block store."},
-    {Event::kBlockRecovered, "jfs_data_blocks_recovered", "Block recoveries ended by this server."},
-    {Event::kChecksumError, "jfs_data_checksum_errors", "Packets that came with wrong checksums."},
+    {Event::kBytesWritten, "jfs_data_written_bytes", "Bytes received from writers."},
+    {Event::kBlockStored, "jfs_data_blocks_stored", "Blocks uploaded to the block store."},
+    {Event::kBlockRecovered, "jfs_data_blocks_recovered",
+     "Block recoveries completed by this server."},
+    {Event::kChecksumError, "jfs_data_checksum_errors",
+     "Packets received with a checksum mismatch."},
     {Event::kWriterReplaced, "jfs_data_writers_replaced",
      "Writers stopped by a pipeline recovery or a block recovery."},
-    {Event::kReplicaCorrupt, "jfs_data_replicas_corrupt", "Replicas found corrupt on this disk."},
+    {Event::kReplicaCorrupt, "jfs_data_replicas_corrupt",
+     "Replicas found corrupt during upload. Check the disks if it rises."},
     {Event::kStoreDelegated, "jfs_data_uploads_delegated",
-     "Blocks that the next server was asked to store, because the replica here was corrupt."},
+     "Uploads delegated downstream because of a corrupt replica."},
     {Event::kReplicaTransferred, "jfs_data_replicas_transferred",
      "Replicas copied to a server that joined a pipeline."},
-    {Event::kReplicaQuarantined, "jfs_data_replicas_quarantined", "Replicas put into lost+found."},
+    {Event::kReplicaQuarantined, "jfs_data_replicas_quarantined", "Replicas moved to lost+found."},
     {Event::kReaderRedirected, "jfs_data_readers_redirected",
-     "Reads that went on with the object that had replaced theirs."},
+     "Reads that switched to the object that replaced theirs."},
     {Event::kObjectDeleted, "jfs_data_objects_deleted", "Objects deleted from the block store."},
     {Event::kObjectChecked, "jfs_data_objects_checked", "Objects verified in the block store."},
     {Event::kObjectLost, "jfs_data_objects_lost", "Objects found missing or corrupt."},
@@ -42,9 +45,11 @@ static_assert(std::size(kEventMetrics) == static_cast<size_t>(Event::kCount));
 void MeasureBlocks(const blocks::DataServerInfo& self, StatusSnapshot* out) {
   Gauge(out, "jfs_data_open_blocks", "Replicas of blocks that are not stored yet.",
         self.open_blocks);
-  Gauge(out, "jfs_data_written_blocks", "Replicas that have a writer now.", self.written_blocks);
-  Gauge(out, "jfs_data_unstored_bytes", "Bytes of the replicas.", static_cast<double>(self.used));
-  Gauge(out, "jfs_data_free_bytes", "Free space for blocks that are being written.",
+  Gauge(out, "jfs_data_written_blocks", "Replicas with an active writer.", self.written_blocks);
+  Gauge(out, "jfs_data_unstored_bytes",
+        "Bytes in replicas. After startup, a replica counts once it has been read.",
+        static_cast<double>(self.used));
+  Gauge(out, "jfs_data_free_bytes", "Free space for replicas.",
         static_cast<double>(self.remaining));
   Gauge(out, "jfs_data_lost_and_found", "Replicas in lost+found.", self.lost_and_found);
 }
@@ -56,8 +61,9 @@ void DescribeVolumes(const blocks::Volumes& volumes, StatusSnapshot* out) {
     const std::string number = std::to_string(status.number), problem = volume->problem();
     table.rows.push_back({number, volume->config().uri, blocks::RoleName(status.role),
                           problem.empty() ? "works" : problem});
-    Gauge(out, "jfs_data_store_readable", "1 if the block store answers, and has the volume.",
-          status.readable ? 1 : 0, {{"volume", number}});
+    Gauge(out, "jfs_data_store_readable",
+          "1 if the block store responds and has the volume's marker.", status.readable ? 1 : 0,
+          {{"volume", number}});
     Gauge(out, "jfs_data_store_writable", "1 if the last write to the block store has succeeded.",
           status.writable ? 1 : 0, {{"volume", number}});
   }
@@ -68,15 +74,17 @@ void MeasureWork(const Counters& counters, const ThreadEnv& env, StatusSnapshot*
   const auto count = [out](const char* name, const char* help, uint64_t value) {
     Count(out, name, help, static_cast<double>(value));
   };
-  count("jfs_data_connections_accepted", "Connections of clients.", counters.connections);
-  count("jfs_data_connections_refused", "Connections above storage.max-connections.",
+  count("jfs_data_connections_accepted", "Client connections accepted.", counters.connections);
+  count("jfs_data_connections_refused",
+        "Client connections refused because of storage.max-connections.",
         counters.refused_connections);
-  count("jfs_data_clients_denied", "Connections without a valid token or login.",
+  count("jfs_data_clients_denied",
+        "Authentication failures, and operations without a valid block token.",
         counters.denied_clients);
-  count("jfs_data_reads", "Reads that clients began.", counters.reads);
-  count("jfs_data_reads_failed", "Reads that ended with an error.", counters.failed_reads);
-  count("jfs_data_writes", "Writes that clients began.", counters.writes);
-  count("jfs_data_writes_failed", "Writes that ended with an error.", counters.failed_writes);
+  count("jfs_data_reads", "Reads started by clients.", counters.reads);
+  count("jfs_data_reads_failed", "Reads that failed.", counters.failed_reads);
+  count("jfs_data_writes", "Writes started by clients.", counters.writes);
+  count("jfs_data_writes_failed", "Writes that failed.", counters.failed_writes);
   count("jfs_data_read_bytes", "Bytes sent to readers.", counters.bytes_read);
   for (const EventMetric& one : kEventMetrics) count(one.name, one.help, env.count(one.event));
 }
@@ -102,22 +110,23 @@ std::shared_ptr<const net::StatusSnapshot> DescribeStatus(
   for (const Heartbeats::Master& master : masters) {
     reached.rows.push_back(
         {master.address, master.status.ok() ? "reached" : std::string(master.status.message())});
-    Gauge(out.get(), "jfs_data_master_reached", "1 if the master has answered the last heartbeat.",
+    Gauge(out.get(), "jfs_data_master_reached", "1 if the master accepted the last heartbeat.",
           master.status.ok() ? 1 : 0, {{"master", master.address}});
   }
   out->tables.push_back(std::move(reached));
   DescribeVolumes(*services.context().volumes, out.get());
-  Gauge(out.get(), "jfs_data_connections", "Connections that are open.", connections);
+  Gauge(out.get(), "jfs_data_connections", "Open client connections.", connections);
   MeasureBlocks(self, out.get());
   MeasureWork(*services.counters, env, out.get());
   if (cache != nullptr) {
-    Gauge(out.get(), "jfs_data_cache_bytes", "Bytes of the cache for buckets.",
+    Gauge(out.get(), "jfs_data_cache_bytes", "Size of the read cache.",
           static_cast<double>(cache->bytes()));
   }
   const blocks::OrphanCleaner::Totals found = services.node->orphans();
-  Gauge(out.get(), "jfs_data_orphans", "Objects that no file ever got, as of the last search.",
+  Gauge(out.get(), "jfs_data_orphans", "Objects that belong to no file, as of the last search.",
         static_cast<double>(found.orphans));
-  Gauge(out.get(), "jfs_data_orphan_bytes", "Their bytes.", static_cast<double>(found.bytes));
+  Gauge(out.get(), "jfs_data_orphan_bytes", "Size of the objects that belong to no file.",
+        static_cast<double>(found.bytes));
   return out;
 }
 

@@ -19,8 +19,8 @@ absl::StatusOr<daemon::Startup> Configure(const daemon::Settings& settings,
     JFS_RETURN_IF_ERROR(daemon::PrepareKeytab({settings, kStoraged.keys}, kKeytabKey,
                                               config.host_name, &config.kerberos->own));
   }
-  JFS_ASSIGN_OR_RETURN(config.http_guard, daemon::LoadHttpGuard({settings, kStoraged.keys},
-                                                                "storage.http.", config.host_name));
+  JFS_ASSIGN_OR_RETURN(config.http_auth, daemon::LoadHttpAuth({settings, kStoraged.keys},
+                                                              "storage.http.", config.host_name));
   return daemon::Startup{
       .log_level = config.log_level,
       .log_label = "",

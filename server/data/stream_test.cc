@@ -98,7 +98,7 @@ TEST_F(StreamTest, AClientThatSendsNothingIsNoticed) {
   ASSERT_EQ(client_->Send("abc"), absl::OkStatus());
   EXPECT_EQ(stream_->Fill(3, kLong), absl::OkStatus());
   EXPECT_TRUE(absl::IsDeadlineExceeded(stream_->Fill(4, 50 * kMillisecond)));
-  // The patience is that of the call.
+  // The timeout is that of the call.
   std::thread sender([&] { EXPECT_EQ(client_->Send("d"), absl::OkStatus()); });
   EXPECT_EQ(stream_->Fill(4, kLong), absl::OkStatus());
   sender.join();

@@ -12,8 +12,8 @@ constexpr int kMostLonelyCalls = 3;
 
 }  // namespace
 
-void CommitDelay::BeginPeriod(bool processors_short) {
-  processors_short_ = processors_short;
+void CommitDelay::BeginPeriod(bool cpus_busy) {
+  cpus_busy_ = cpus_busy;
   lonely_calls_ = 0;
   older_files_ = std::exchange(files_, {});
 }
@@ -35,9 +35,9 @@ bool CommitDelay::Track(const ns::Operation& operation) {
 
 void CommitDelay::Submit(Micros now, node::ClientCommand call, std::vector<node::Input>* inputs) {
   const bool may_wait =
-      Track(call.command.operation) && processors_short_ && lonely_calls_ < kMostLonelyCalls;
+      Track(call.command.operation) && cpus_busy_ && lonely_calls_ < kMostLonelyCalls;
   if (!waiting_.empty()) lonely_calls_ = 0;
-  // At least half of the writers go on working, so the processors stay busy.
+  // At least half of the writers go on working, so the CPUs stay busy.
   if (may_wait && waiting_.size() + 1 < (files_.size() + older_files_.size()) / 2) {
     waiting_.push_back(std::move(call));
     deadline_ = std::min(deadline_, now + kLongest);

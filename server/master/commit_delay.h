@@ -10,7 +10,7 @@
 namespace jfs::master {
 
 // Lets the calls of clients that write small files wait for each other, so that they share a log
-// entry. It does so only while processors are short and many files are being written. Other calls
+// entry. It does so only while CPUs are short and many files are being written. Other calls
 // never wait. docs/internals/decisions/0013-commit-delay.md says why.
 class CommitDelay {
  public:
@@ -18,7 +18,7 @@ class CommitDelay {
   static constexpr Duration kPeriod = 500 * kMillisecond;
 
   // Call it once in kPeriod.
-  void BeginPeriod(bool processors_short);
+  void BeginPeriod(bool cpus_busy);
 
   // Adds `call` to `inputs`, now or in a later call. Calls keep their order.
   void Submit(Micros now, node::ClientCommand call, std::vector<node::Input>* inputs);
@@ -32,7 +32,7 @@ class CommitDelay {
   bool Track(const ns::Operation& operation);
   void Release(std::vector<node::Input>* inputs);
 
-  bool processors_short_ = false;
+  bool cpus_busy_ = false;
   // Open files that got a block in this period, and in the one before. Their writers will soon
   // call.
   std::set<ns::InodeId> files_, older_files_;

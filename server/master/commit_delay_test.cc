@@ -15,9 +15,9 @@ class CommitDelayTest : public testing::Test {
     delay_.Submit(Micros(calls_), std::move(call), &inputs_);
     return inputs_.size();
   }
-  void Begin(uint64_t files, bool processors_short = true) {
+  void Begin(uint64_t files, bool cpus_busy = true) {
     for (uint64_t file = 1; file <= files; ++file) Submit(ns::AddBlock{.file_id = file});
-    delay_.BeginPeriod(processors_short);
+    delay_.BeginPeriod(cpus_busy);
   }
 
   CommitDelay delay_;
@@ -49,7 +49,7 @@ TEST_F(CommitDelayTest, AnotherCallTakesAllWithIt) {
 }
 
 TEST_F(CommitDelayTest, NothingWaitsWhileProcessorsAreFree) {
-  Begin(100, /*processors_short=*/false);
+  Begin(100, /*cpus_busy=*/false);
   EXPECT_EQ(Submit(ns::Create{}), 1u);
 }
 

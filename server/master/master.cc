@@ -24,11 +24,11 @@ rpc::IpcServer::Options ClientLimits(const Config& config,
                                      const std::shared_ptr<TokenLookup>& tokens) {
   rpc::IpcServer::Options options;
   if (config.security.kerberos.has_value()) {
-    auto logins = std::make_shared<rpc::LoginService>(config.security.kerberos->service);
-    logins->find_password = [tokens](const std::string& identifier) {
+    auto auth_service = std::make_shared<rpc::AuthService>(config.security.kerberos->service);
+    auth_service->find_password = [tokens](const std::string& identifier) {
       return tokens->FindPassword(identifier);
     };
-    options.kerberos = std::move(logins);
+    options.kerberos = std::move(auth_service);
   }
   const size_t files = net::RaiseOpenFileLimit();
   // A request of WebHDFS has three connections.
@@ -158,7 +158,7 @@ void Master::Start() {
     PublishStatus();
   });
   // An empty task starts the next loop iteration at once.
-  loop_->AtTurnEnd([this] {
+  loop_->AtIterationEnd([this] {
     imports_->SubmitNext();
     disk_.OnLogged(driver_->devices().logged_bytes());
     driver_->Step();

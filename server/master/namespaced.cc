@@ -36,8 +36,7 @@ absl::StatusOr<daemon::Startup> ConfigureMaster(const daemon::Settings& settings
   if (config.security.kerberos.has_value()) {
     JFS_RETURN_IF_ERROR(PrepareKerberos(reader, host, &*config.security.kerberos));
   }
-  JFS_ASSIGN_OR_RETURN(config.security.http,
-                       daemon::LoadHttpGuard(reader, "namespace.http.", host));
+  JFS_ASSIGN_OR_RETURN(config.security.http, daemon::LoadHttpAuth(reader, "namespace.http.", host));
   config.security.exposure = daemon::DescribeExposure(settings, true);
   JFS_ASSIGN_OR_RETURN(const auto warnings, CheckUsableNames(settings, config));
   return daemon::Startup{

@@ -64,7 +64,7 @@ absl::StatusOr<std::unique_ptr<NodeDevices>> NodeDevices::Open(const Config& con
   };
   JFS_ASSIGN_OR_RETURN(self->state_,
                        storage::StateDirectory::Open(std::move(options), meta.state_path()));
-  self->failed_state_ = std::make_unique<storage::FailedStore>(self->state_->damage());
+  self->failed_state_ = std::make_unique<storage::FailedStore>(self->state_->corruption());
   self->jobs_ =
       std::make_unique<storage::JobRunner>(self->state_.get(), storage::JobRunner::Options());
   JFS_ASSIGN_OR_RETURN(self->tablestore_, TablestoreCalls::Create(config.mirror));
@@ -105,7 +105,7 @@ void NodeDevices::StartWrites(std::vector<log::DiskRequest> requests) {
     if (write != nullptr) logged_bytes_ += write->data.size();
   }
   disk_requests_ = std::move(requests);
-  loop_->FlushThisTurn(this);
+  loop_->FlushThisIteration(this);
 }
 
 void NodeDevices::OnFlush() { log_disk_->Start(std::exchange(disk_requests_, {})); }

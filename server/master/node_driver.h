@@ -20,9 +20,9 @@
 #include "server/master/audit/audit_log.h"
 #include "server/master/commit_delay.h"
 #include "server/master/config/config.h"
+#include "server/master/cpu_watch.h"
 #include "server/master/node_devices.h"
 #include "server/master/open_calls.h"
-#include "server/master/processor_watch.h"
 #include "server/master/rpc/node_client.h"
 #include "server/master/status/mirror_status.h"
 #include "server/master/status/step_times.h"
@@ -56,7 +56,7 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   // Hands leadership over.
   void Drain();
   // Call it once in CommitDelay::kPeriod.
-  void SampleCpu() { delay_.BeginPeriod(processors_.Look()); }
+  void SampleCpu() { delay_.BeginPeriod(cpus_.Look()); }
   // If the meta directory is a copy and the master votes again, records that the master's promises
   // are in this place from now on. Call it now and then.
   void AcceptPlace();
@@ -119,7 +119,7 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   std::unique_ptr<net::Resolver> resolver_;
   std::unique_ptr<net::PeerTransport> peers_;
   OpenCalls calls_;
-  ProcessorWatch processors_;
+  CpuWatch cpus_;
   CommitDelay delay_;
   net::EventLoop::TimerId delay_timer_;
   Micros deadline_;  // of the next step without inputs

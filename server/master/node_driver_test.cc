@@ -27,7 +27,7 @@ class NodeDriverTest : public testing::Test {
     auto meta = storage::MetaDirectory::Open(config_.meta_dir, config_.self);
     ASSERT_TRUE(meta.ok()) << meta.status();
     meta_ = *std::move(meta);
-    loop_->AtTurnEnd([this] { driver_->Step(); });
+    loop_->AtIterationEnd([this] { driver_->Step(); });
   }
   void Restart() {
     driver_.reset();

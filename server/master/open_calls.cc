@@ -9,8 +9,8 @@
 namespace jfs::master {
 namespace {
 
-std::string DescribeLogin(const rpc::Login* login) {
-  return login == nullptr ? std::string() : login->text();
+std::string DescribeAuth(const rpc::AuthContext* auth) {
+  return auth == nullptr ? std::string() : auth->text();
 }
 
 }  // namespace
@@ -24,7 +24,7 @@ node::ClientCommand OpenCalls::Add(Micros now, ns::Command command, CallContext 
                                    NodeClient::Done done) {
   node::ClientCommand input{Add(std::move(done)), std::move(command)};
   if (!context.internal) {
-    if (audit_ != nullptr) audit_->OnCall(input, DescribeLogin(context.login));
+    if (audit_ != nullptr) audit_->OnCall(input, DescribeAuth(context.auth));
     write_times_.Begin(input.call, now);
   }
   return input;
@@ -33,7 +33,7 @@ node::ClientCommand OpenCalls::Add(Micros now, ns::Command command, CallContext 
 node::ClientRead OpenCalls::Add(ns::ReadRequest request, ns::Position seen, CallContext context,
                                 NodeClient::Done done) {
   node::ClientRead input{Add(std::move(done)), std::move(request), seen};
-  if (!context.internal && audit_ != nullptr) audit_->OnCall(input, DescribeLogin(context.login));
+  if (!context.internal && audit_ != nullptr) audit_->OnCall(input, DescribeAuth(context.auth));
   return input;
 }
 

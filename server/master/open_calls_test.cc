@@ -30,18 +30,18 @@ TEST(OpenCalls, ReadsByAnExpiredLeaseAreNotReady) {
   EXPECT_EQ(calls.size(), 3u) << "those of the callbacks";
 }
 
-class LoginRecorder : public AuditTrail::Host {
+class AuthRecorder : public AuditTrail::Host {
  public:
   std::optional<ns::FileStatus> FindFile(ns::NamespaceId, const std::string&) override {
     return std::nullopt;
   }
-  void Record(const AuditEvent& event) override { logins.push_back(event.login); }
+  void Record(const AuditEvent& event) override { auth_service.push_back(event.auth); }
 
-  std::vector<std::string> logins;
+  std::vector<std::string> auth_service;
 };
 
 TEST(OpenCalls, InternalCallsAreNeitherAuditedNorTimed) {
-  LoginRecorder recorder;
+  AuthRecorder recorder;
   AuditTrail trail(AuditConfig::Level::kAll, &recorder);
   OpenCalls calls(&trail);
   const auto run = [&](CallContext context) {
@@ -51,10 +51,11 @@ TEST(OpenCalls, InternalCallsAreNeitherAuditedNorTimed) {
   };
   run({.internal = true});
   EXPECT_FALSE(calls.write_times().TakeP99().has_value());
-  const rpc::Login login({.method = rpc::Login::Method::kKerberos, .full_name = "alice@EMR"});
-  run({.login = &login});
+  const rpc::AuthContext auth(
+      {.method = rpc::AuthContext::Method::kKerberos, .full_name = "alice@EMR"});
+  run({.auth = &auth});
   EXPECT_TRUE(calls.write_times().TakeP99().has_value());
-  EXPECT_THAT(recorder.logins, ElementsAre(login.text()));
+  EXPECT_THAT(recorder.auth_service, ElementsAre(auth.text()));
 }
 
 }  // namespace

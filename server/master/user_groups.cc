@@ -46,7 +46,7 @@ const CallerGroups* UserGroups::Find(const std::string& user) {
 void UserGroups::Resolve(const std::string& user, std::function<void()> done) {
   const auto it = waiting_.find(user);
   if (it == waiting_.end() && MayAsk(user)) return Ask(user, std::move(done));
-  if (it != waiting_.end() && net::EventLoop::Now() - it->second.since <= options_.patience) {
+  if (it != waiting_.end() && net::EventLoop::Now() - it->second.since <= options_.timeout) {
     it->second.done.push_back(std::move(done));
     return;
   }
@@ -76,7 +76,7 @@ void UserGroups::Ask(const std::string& user, std::function<void()> done) {
   if (done != nullptr) waiting.done.push_back(std::move(done));
   if (waiting_.size() == 1) {
     loop_->Cancel(timer_);
-    timer_ = loop_->After(options_.patience / 4, [this] { LosePatience(); });
+    timer_ = loop_->After(options_.timeout / 4, [this] { TimeOut(); });
   }
   threads_.Run([this, user, lookup = lookup_] {
     // The thread must not use this object. Only the function that it returns does, and that runs on
@@ -85,17 +85,17 @@ void UserGroups::Ask(const std::string& user, std::function<void()> done) {
   });
 }
 
-void UserGroups::LosePatience() {
+void UserGroups::TimeOut() {
   const Micros now = net::EventLoop::Now();
   std::vector<std::function<void()>> tired;
   for (auto& [user, waiting] : waiting_) {
-    if (now - waiting.since <= options_.patience) continue;
+    if (now - waiting.since <= options_.timeout) continue;
     for (std::function<void()>& done : std::exchange(waiting.done, {})) {
       tired.push_back(std::move(done));
     }
   }
   if (!waiting_.empty()) {
-    timer_ = loop_->After(options_.patience / 4, [this] { LosePatience(); });
+    timer_ = loop_->After(options_.timeout / 4, [this] { TimeOut(); });
   }
   for (const std::function<void()>& done : tired) done();
 }

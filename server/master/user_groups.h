@@ -40,7 +40,7 @@ class UserGroups : public CallerResolver {
     // How many users may be looked up at once. Callers beyond this number must try again.
     size_t max_waiting = 1000;
     // A caller that has waited for this time must try again.
-    Duration patience = 5 * kSecond;
+    Duration timeout = 5 * kSecond;
     // After an error, the same user is looked up again only after this time.
     Duration retry = kSecond;
   };
@@ -80,7 +80,7 @@ class UserGroups : public CallerResolver {
   void Answered(const std::string& user, absl::StatusOr<std::vector<std::string>> groups);
   void Learn(const std::string& user, std::vector<std::string> groups);
   // Ends the wait of callers that have waited for too long, without an answer.
-  void LosePatience();
+  void TimeOut();
 
   net::EventLoop* const loop_;
   const Options options_;

@@ -190,7 +190,7 @@ TEST_F(UserGroupsTest, AfterAnErrorTheSameUserIsNotAskedForAtOnce) {
 
 TEST_F(UserGroupsTest, SlowLookupHoldsUpNeitherOthersNorItsUserForever) {
   UserGroups::Options options;
-  options.patience = kSecond;
+  options.timeout = kSecond;
   auto groups = New(options);
   Learn(groups.get(), "slow");  // comes back without an answer
   EXPECT_EQ(groups->Find("slow"), nullptr);
@@ -209,7 +209,7 @@ TEST_F(UserGroupsTest, SlowLookupHoldsUpNeitherOthersNorItsUserForever) {
 TEST_F(UserGroupsTest, UsersThatWaitAreBounded) {
   UserGroups::Options options;
   options.max_waiting = 1;
-  options.patience = 3600 * kSecond;
+  options.timeout = 3600 * kSecond;
   auto groups = New(options);
   bool slow_done = false;
   groups->Resolve("slow", [&] { slow_done = true; });

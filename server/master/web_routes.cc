@@ -41,18 +41,18 @@ std::shared_ptr<const webhdfs::Gateway> MakeGateway(const Config& config) {
   webhdfs::Gateway::Options options{
       .admission = {.hosts = config.web.hosts, .names = config.web.names}};
   if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
-    // Every client logs in, so its address need not be known.
+    // Every client authenticates, so its address need not be known.
     if (config.web.hosts == net::HostList{}) options.admission.hosts.everybody = true;
     const auto start = [&](const std::string& server) {
       return security::StartKerberos({server, kerberos->protections, kerberos->keytab});
     };
     // The address of loopback does not tell the name of this machine.
-    options.login.kerberos = [own_host = ListClientAddresses(config)[0].host,
-                              own = start(kerberos->keytab.principal),
-                              other = start(kerberos->masters)](const std::string& host) {
+    options.auth.kerberos = [own_host = ListClientAddresses(config)[0].host,
+                             own = start(kerberos->keytab.principal),
+                             other = start(kerberos->masters)](const std::string& host) {
       return (host == own_host ? own : other)(host);
     };
-    options.login.find_user = kerberos->service.find_user;
+    options.auth.find_user = kerberos->service.find_user;
   }
   for (const NamespaceConfig& ns : config.namespaces) {
     std::vector<net::HostPort> masters = ListClientAddresses(config);
@@ -80,7 +80,7 @@ net::HttpResponse MakeBrowserPage(const Config& config) {
 
 net::StatusServer::Options MakeWebOptions(const Config& config) {
   // A proxy on this machine can look like a local user. So fsck lists healthy files only where
-  // users log in, or where the operator has accepted that risk for WebHDFS.
+  // users authenticate, or where the operator has accepted that risk for WebHDFS.
   const bool fsck_lists_files = config.web.webhdfs || config.security.kerberos.has_value();
   const auto route = [gateway = MakeGateway(config), browser = MakeBrowserPage(config),
                       webhdfs = config.web.webhdfs,
@@ -97,15 +97,15 @@ net::StatusServer::Options MakeWebOptions(const Config& config) {
     if (auto page = AnswerLikeNameNode(request, snapshot)) return *std::move(page);
     return {};
   };
-  net::HttpGuard guard = config.security.http;
+  net::HttpAuth auth = config.security.http;
   // A client of WebHDFS may have a token.
-  if (config.security.kerberos.has_value()) guard.checks_itself = Concat(webhdfs::kPrefix, "/");
+  if (config.security.kerberos.has_value()) auth.checks_itself = Concat(webhdfs::kPrefix, "/");
   // A client of WebHDFS may begin many requests at once, and their paths can be long.
   return {.max_connections = 96,
           .max_connections_per_address = 64,
           .connection_memory_bytes = 64 << 10,
           .route = route,
-          .guard = std::move(guard)};
+          .auth = std::move(auth)};
 }
 
 }  // namespace jfs::master

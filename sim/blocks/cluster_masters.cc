@@ -92,7 +92,7 @@ std::optional<node::ClientReply> ClusterMasters::Try(NodeId node, const Plan& pl
 absl::StatusOr<MasterGroup::Answer> ClusterMasters::Ask(Planner plan) {
   const ns::CallId id{absl::StrFormat("sim-contents-%03d", generation_), ++calls_};
   const uint64_t floor = cluster_->clients().Invoked();
-  const Micros deadline = world_->now() + cluster_->config().client_patience;
+  const Micros deadline = world_->now() + cluster_->config().client_give_up_after;
   NodeId node = leader_;
   for (uint64_t attempt = 1; world_->now() < deadline; ++attempt) {
     const std::shared_ptr<blocks::BlockManager> manager = ManagerOf(node);

@@ -142,7 +142,7 @@ void ContentOracle::OnJoined(ns::BlockId block, const std::string& holder,
 
 uint64_t ContentOracle::OwedBy(const std::string& server, ns::BlockId block,
                                const Epoch& epoch) const {
-  if (damaged_.contains({server, 0}) || damaged_.contains({server, block})) return 0;
+  if (corrupt_.contains({server, 0}) || corrupt_.contains({server, block})) return 0;
   const auto flushed = epoch.flushed_on.find(server);
   const auto restart = restarts_.find(server);
   if (flushed != epoch.flushed_on.end() &&

@@ -47,7 +47,9 @@ class ContentOracle {
   void OnCommand(const ns::Operation& operation, const ns::Reply& reply);
   void OnRestart(const std::string& server) { restarts_[server] = Now(); }
   // The disk has lost or changed bytes of this block, or with 0 of all.
-  void OnDamage(const std::string& server, ns::BlockId block) { damaged_.emplace(server, block); }
+  void OnCorruption(const std::string& server, ns::BlockId block) {
+    corrupt_.emplace(server, block);
+  }
 
   // ---- Writers ----
 
@@ -108,7 +110,7 @@ class ContentOracle {
   Tick tick_ = 0, reshaped_ = 0;
   std::map<ns::BlockId, std::vector<Epoch>> epochs_;
   std::map<std::string, Tick> restarts_;
-  std::set<std::pair<std::string, ns::BlockId>> damaged_;
+  std::set<std::pair<std::string, ns::BlockId>> corrupt_;
   std::vector<blocks::ObjectId> refused_;
   ns::BlockId moved_through_ = 0;  // a concat may have moved the blocks up to this one
 };

@@ -35,7 +35,7 @@ blocks::DataNodeOptions DrawNodeOptions(const RunConfig& config, Dice* dice) {
                                   .deletes_orphans = true,
                                   .most_orphans_percent = 100,
                                   .bugs = config.options.bugs,
-                                  .whims = config.whims};
+                                  .buggify = config.buggify};
   if (dice->Percent(50)) options.early_upload_bytes = 600;
   if (dice->Percent(50)) options.cleanup_interval = 20 * kSecond;
   if (dice->Percent(50)) options.orphan_interval = 3 * kSecond;

@@ -142,8 +142,8 @@ DataServer::DataServer(Site* site, uint64_t number)
       disk_(site->world, site->probes, DecisionKey::Of(5300, number),
             [this](ns::BlockId block) {
               Trouble(0);
-              Trace(block == 0 ? "its disk fails" : Concat("its disk damages block ", block));
-              if (block != 0) site_->oracle->OnDamage(id_, block);
+              Trace(block == 0 ? "its disk fails" : Concat("its disk corrupts block ", block));
+              if (block != 0) site_->oracle->OnCorruption(id_, block);
             }),
       threads_(site->world) {}
 
@@ -247,7 +247,7 @@ void DataServer::Crash(Loss loss, Duration down) {
   if (loss == Loss::kUnsynced) disk_.CutPower();
   if (loss == Loss::kDisk) {
     site_->probes->Hit(Probe::kServerDisksLost);
-    site_->oracle->OnDamage(id_, 0);
+    site_->oracle->OnCorruption(id_, 0);
     disk_.Empty();
     // With an empty disk, it would rightly join the other cluster.
     misdirected_until_ = {};

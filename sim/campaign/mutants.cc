@@ -142,7 +142,7 @@ bool PrintSummary(const std::vector<Hunts>& all, uint64_t bases, std::ostream& o
   }
   std::sort(seconds.begin(), seconds.end());
   if (!seconds.empty()) {
-    out << absl::StreamFormat("processor seconds to kill: median %.1f, most %.1f\n",
+    out << absl::StreamFormat("CPU seconds to kill: median %.1f, most %.1f\n",
                               seconds[seconds.size() / 2], seconds.back());
   }
   out << killed << " of " << all.size() << " planted bugs killed in every base" << std::endl;
@@ -152,7 +152,7 @@ bool PrintSummary(const std::vector<Hunts>& all, uint64_t bases, std::ostream& o
 }  // namespace
 
 int RunMutants(const MutantOptions& options, std::ostream& out) {
-  out << "| bug | tier | processor seconds to kill | runs | seen by | a recipe |\n"
+  out << "| bug | tier | CPU seconds to kill | runs | seen by | a recipe |\n"
       << "| --- | --- | --- | --- | --- | --- |" << std::endl;
   const uint64_t bases = options.bases;
   std::vector<Hunts> all(options.mutants.size());

@@ -15,7 +15,7 @@ struct MutantOptions {
   std::vector<const Mutant*> mutants;
   int jobs = 1;
   uint64_t bases = 5;
-  double seconds = 300;  // of processor time, for each bug and base
+  double seconds = 300;  // of CPU time, for each bug and base
   bool splits = true;
   // Controls.
   bool core_checks = true;
@@ -28,7 +28,7 @@ struct MutantOptions {
   };
 };
 
-// Looks for each planted bug in its tier, and prints a Markdown table: processor seconds and runs
+// Looks for each planted bug in its tier, and prints a Markdown table: CPU seconds and runs
 // until an oracle saw it, in each base, and the oracles. A run that also fails without the planted
 // bug is no kill, and is listed at the end. Returns 0 if every bug was killed in every base,
 // else 1.

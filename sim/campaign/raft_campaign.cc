@@ -89,7 +89,7 @@ int RunRaftCampaign(const CampaignOptions& options, std::ostream& out) {
   pool.Run((options.last_seed - options.first_seed) / kRunsOfSearch + 1);
   const bool lacking = !ReportActions(total, out) && total.runs >= kRunsOfSearch;
   if (lacking) out << "a campaign of this size must do everything\n";
-  out << absl::StreamFormat("\n%.0f runs in a processor second\n%d passed, %d failed\n",
+  out << absl::StreamFormat("\n%.0f runs in a CPU second\n%d passed, %d failed\n",
                             static_cast<double>(total.runs) / stopwatch.seconds(),
                             total.runs - failed, failed);
   return failed == 0 && !lacking ? 0 : 1;

@@ -19,9 +19,9 @@ std::string CheckScenario(const Scenario& scenario) {
   if (seen && seen->oracle != scenario.violates) return Concat(seen->oracle, ": ", seen->text);
   if (!seen && !scenario.violates.empty()) return "it does not violate " + scenario.violates;
   if (NameOf(scenario.options.bugs).empty()) return "";
-  Scenario mended = {scenario.options, scenario.script};
-  mended.options.bugs = {};
-  const std::string wrong = CheckScenario(mended);
+  Scenario fixed = {scenario.options, scenario.script};
+  fixed.options.bugs = {};
+  const std::string wrong = CheckScenario(fixed);
   return wrong.empty() ? "" : "without the planted bug: " + wrong;
 }
 

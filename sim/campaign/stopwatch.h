@@ -7,7 +7,7 @@
 
 namespace jfs::sim {
 
-// Measures the processor time of this process, and of the children that it has waited for. Unlike
+// Measures the CPU time of this process, and of the children that it has waited for. Unlike
 // the time on the clock, it hardly depends on what else the machine does.
 class Stopwatch {
  public:

@@ -81,7 +81,7 @@ Cluster::Cluster(World* world, Probes* probes, const RunConfig& config, uint64_t
       standings_(nodes_.size()),
       history_(config.options.bugs, probes),
       clients_(&history_, probes),
-      followers_(&history_, probes, config.node.follower_reads.patience),
+      followers_(&history_, probes, config.node.follower_reads.timeout),
       raft_oracle_(&history_, probes, config.node.raft.snapshot_pin_bytes >= (256 << 20)),
       file_leases_(config.node.file_leases.hard, {kMaxClockRatePpm, 1'000'000}),
       promises_(nodes_.size()),
@@ -436,7 +436,7 @@ void Cluster::SeeMirror(NodeId node, const node::Node& state) {
   const node::MirrorStatus status = leads ? state.mirror_status() : node::MirrorStatus();
   if (status.upload && !status.upload->complete && status.upload->tombstones_removed > 0) {
     Violate("mirror", absl::StrCat("node ", node.value,
-                                   " removes tombstones during a back-fill, "
+                                   " removes tombstones during a backfill, "
                                    "which may still send the deleted rows"));
   }
   // Until it is complete, a recovery gets the mirror from before.
@@ -479,7 +479,7 @@ void Cluster::DropPending(NodeId node) {
   }
 }
 
-void Cluster::JudgeDeath(NodeId node, const Death& death) {
+void Cluster::CheckDeath(NodeId node, const Death& death) {
   // Such a master asks for an empty disk, and loses nothing by it.
   const bool rotten_replica = journal_ != nullptr && absl::IsDataLoss(death.status) &&
                               process(node).state().store().rotten();
@@ -510,7 +510,7 @@ void Cluster::Died(NodeId node, Death death) {
                       ? "drained"
                       : absl::StrCat("ended: ", death.status.ToString(), death.check_failure));
   }
-  if (!OperatorUpgrades(node, death.status)) JudgeDeath(node, death);
+  if (!OperatorUpgrades(node, death.status)) CheckDeath(node, death);
   // Some supervisors are quick.
   const DecisionKey decision = DecisionKey::Of(node.value, process(node).run(), 78);
   const uint64_t shift = world_->Between(Stream::kNemesis, DecisionKey(decision).Add(1), 0, 7);

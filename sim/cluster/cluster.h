@@ -138,7 +138,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   void OperatorEmptiesDisk(NodeId node, const absl::Status& verdict);
   void DropPending(NodeId node);
   // Violates unless a process had a good reason to end. Does what its last words ask for.
-  void JudgeDeath(NodeId node, const Death& death);
+  void CheckDeath(NodeId node, const Death& death);
   void CountAcrossVersions(NodeId from, const node::SendPayload& payload);
   void SeeAnswer(NodeId node, const node::ClientReply& reply);
   void SeeFence(const mirror::Fence& fence);

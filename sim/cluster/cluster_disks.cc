@@ -110,9 +110,9 @@ void Cluster::CheckDurable(const node::ClientReply& reply) {
   size_t holding = 0;
   for (const NodeId node : nodes_) {
     const log::RecoveredLog log = LogOf(node);
-    if (log.damaged) {
+    if (log.corrupt) {
       Violate("recovery", absl::StrCat("log of node ", node.value,
-                                       " is called damaged, but nothing was: ", log.damage));
+                                       " is called corrupt, but nothing was: ", log.corruption));
     }
     if (Holds(log, process(node).state().DurablePosition(), reply.at)) ++holding;
   }

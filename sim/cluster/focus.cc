@@ -47,7 +47,7 @@ void FocusOnContents(Random& random, RunConfig& config) {
   config.blocks.latency_high = std::min(config.blocks.latency_high, 50 * kMillisecond);
 }
 
-// A back-fill outlasts leaders and tombstones.
+// A backfill outlasts leaders and tombstones.
 void FocusOnBackfills(Random& random, RunConfig& config) {
   config.upload = config.node.mirror.upload = true;
   config.node.mirror.wait = false;

@@ -301,7 +301,7 @@ void Nemesis::Destroy(NodeId node) {
   Duration unnoticed = 0;
   if (Strikes(FaultKind::kStateRot, who, seldom) &&
       process.state().Rot(DecisionKey::Of(round_, who, 13))) {
-    // Give the node time to meet the damage. Sometimes a start meets it first.
+    // Give the node time to meet the corruption. Sometimes a start meets it first.
     unnoticed = Length(FaultKind::kStateRot, who, kSecond, 20 * kSecond);
     if (world_->Chance(Stream::kNemesis, DecisionKey::Of(round_, who, 14), Ratio{1, 3})) {
       crash_after = std::max(crash_after, unnoticed / 2);
@@ -320,7 +320,7 @@ void Nemesis::Destroy(NodeId node) {
       probes_->Hit(Probe::kCopiesPutBack);
       destroyed = true;
     } else if (!process.disk().untrustworthy()) {
-      // Damage in a copy would come back with it, and nobody would know of it.
+      // Corruption in a copy would come back with it, and nobody would know of it.
       Trace(node, "the disks are copied");
       process.CopyDisks();
     }
@@ -355,12 +355,12 @@ void Nemesis::ProbeRecovery() {
     if (!process.running()) continue;
     const node::NodeStatus& status = process.status();
     if (status.phase == node::Phase::kRecovering) continue;
-    if (!status.damage.empty() && probed_runs_.emplace(node, process.run()).second) {
+    if (!status.corruption.empty() && probed_runs_.emplace(node, process.run()).second) {
       probes_->Hit(Probe::kRotFound);
       if (cluster_->victim() == node) {
-        cluster_->process(node).disk().FoundDamage(absl::StrCat(status.damage, " "));
+        cluster_->process(node).disk().FoundCorruption(absl::StrCat(status.corruption, " "));
       }
-      Trace(node, absl::StrCat("damage found: ", status.damage));
+      Trace(node, absl::StrCat("corruption found: ", status.corruption));
     }
   }
 }
@@ -373,10 +373,10 @@ void Nemesis::CheckRepaired() {
   if (!IsWhole(node, victim_committed_)) return;
   Process& process = cluster_->process(node);
   Trace(node, "repaired");
-  // Damage that the log has found and handled stays. Other damage is undone, so that it cannot show
-  // up while another node is the victim.
+  // Corruption that the log has found and handled stays. Other corruption is undone, so that it
+  // cannot show up while another node is the victim.
   process.disk().Repair();
-  process.disk().RestoreDamage();
+  process.disk().RestoreCorruption();
   process.state().Restore();
   cluster_->ExcuseOver(node);
   cluster_->Repaired();

@@ -31,13 +31,13 @@ struct ProcessOptions {
   std::vector<Duration> election_timeouts;
   DiskOptions disk;
   StateOptions state;
-  // From the first input to the turn that takes it together with what came since.
+  // From the first input to the step that takes it together with what came since.
   Duration turn_low = 10;
   Duration turn_high = 200;
-  // From the turn that makes an answer to the moment it leaves.
+  // From the step that makes an answer to the moment it leaves.
   Duration reply_low = 5;
   Duration reply_high = 100;
-  Ratio send_crash{1, 1000};  // of the turns that send something while the disk writes
+  Ratio send_crash{1, 1000};  // of the steps that send something while the disk writes
   // A failed CHECK kills only this process, as it does in production; otherwise it ends the run.
   bool checks_are_crashes = false;
 };
@@ -55,7 +55,7 @@ class ProcessHost {
  public:
   virtual ~ProcessHost() = default;
   virtual void SendToPeer(NodeId from, node::SendPayload payload) = 0;
-  // After every turn, before anything of `output` has left.
+  // After every step, before anything of `output` has left.
   virtual void Stepped(NodeId node, const Master& master, const node::Output& output) = 0;
   // One call of the mirror's. `alive`: its process has not ended.
   virtual void CallTablestore(NodeId node, uint64_t run, node::CallTablestore call) = 0;
@@ -165,7 +165,7 @@ class Process {
   std::unique_ptr<Master> master_;
   uint64_t run_ = 0;
   uint64_t turns_ = 0;
-  bool sent_ = false;  // something to a peer, in this turn
+  bool sent_ = false;  // something to a peer, in this step
   bool turn_scheduled_ = false;
   Micros paused_until_;
   uint64_t pauses_ = 0;  // a wait for the end of one is void after another has begun or ended

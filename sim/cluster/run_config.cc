@@ -106,8 +106,8 @@ void DrawMirror(const Swarm& swarm, RunConfig& config) {
   mirror::UploadLimits& upload = mirror.upload_limits;
   upload.run_bytes = swarm.OneOf(271, {500, 10'000, 1'000'000});
   upload.part_bytes = swarm.OneOf(272, {200, 2'000, 1'900'000});
-  upload.fold_rows = static_cast<uint32_t>(swarm.OneOf(273, {2, 20, 200}));
-  upload.fold_calls = static_cast<uint32_t>(swarm.OneOf(274, {1, 3, 8}));
+  upload.apply_rows = static_cast<uint32_t>(swarm.OneOf(273, {2, 20, 200}));
+  upload.apply_calls = static_cast<uint32_t>(swarm.OneOf(274, {1, 3, 8}));
   upload.memory_bytes = swarm.OneOf(275, {1'000, 20'000, 32 << 20});
   upload.keep_runs = swarm.OneOf(287, {0, 0, 3}) * kSecond;
   upload.touch_interval = kSecond;
@@ -147,8 +147,8 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
   // These runs are about changes of the leader, and each write costs a request to Tablestore.
   config.think_high = swarm.OneOf(305, {200, 1000, 2000, 3000}) * kMillisecond;
   config.operations = 100;
-  // Each answer waits for several requests to Tablestore. If those are slow, clients need patience,
-  // and a request must carry more than a few rows.
+  // Each answer waits for several requests to Tablestore. If those are slow, clients need a long
+  // timeout, and a request must carry more than a few rows.
   config.client_timeout = std::max(config.client_timeout, 25 * config.tablestore.latency_high);
   if (config.tablestore.latency_high >= 100 * kMillisecond) {
     mirror::UploadLimits& upload = config.node.mirror.upload_limits;
@@ -164,7 +164,7 @@ void LimitToRelease(const Swarm& swarm, RunConfig& config) {
   config.tokens = false;
   config.node.mirror.wait = false;
   config.backfill_after = 0;
-  // The first back-fill ends the way back.
+  // The first backfill ends the way back.
   config.clients_begin_backfills = swarm.Between(320, 0, 3) == 0;
   for (const FaultKind fault : {FaultKind::kStateRot, FaultKind::kOldCopy, FaultKind::kLastDisk}) {
     config.faults.Remove(fault);
@@ -240,13 +240,14 @@ RunConfig DrawConfig(const RunOptions& options) {
   config.safety_time = swarm.Between(245, 60, 75) * kSecond;
   config.loyal_reader = swarm.Between(246, 0, 3) == 0;
   config.follower_reads = swarm.Between(330, 0, 2) == 0;
-  config.node.follower_reads.patience = swarm.OneOf(331, {20, 500}) * kMillisecond;
+  config.node.follower_reads.timeout = swarm.OneOf(331, {20, 500}) * kMillisecond;
   config.node.follower_reads.waiting = swarm.OneOf(332, {1, 10'000, 10'000});
   config.narrow_writers = static_cast<int>(swarm.OneOf(247, {0, 0, 0, 1}));
   config.tokens = swarm.Between(248, 0, options.backend == Backend::kOts ? 19 : 4) == 0;
   config.pounces = swarm.Between(233, 0, 2) == 0;
-  if (swarm.Coin(310)) config.whims = Whims(options.seed);
-  raft.whims = config.node.log.whims = config.node.mirror.upload_limits.whims = config.whims;
+  if (swarm.Coin(310)) config.buggify = Buggify(options.seed);
+  raft.buggify = config.node.log.buggify = config.node.mirror.upload_limits.buggify =
+      config.buggify;
   if (options.backend == Backend::kOts) {
     DrawJournal(swarm, config);
   } else {

@@ -66,7 +66,7 @@ struct RunConfig {
   Ratio nemesis_rate{1, 40};
   Ratio send_crash{1, 1000};
   bool pounces = false;  // see Nemesis::Pounce
-  Whims whims;           // of the data servers; `node` has the same ones
+  Buggify buggify;       // of the data servers; `node` has the same ones
 
   // What the cluster is told about the mirror. If `upload` is false, this run has no Tablestore.
   bool upload = false;
@@ -91,14 +91,14 @@ struct RunConfig {
   int clients = 4;
   Duration think_high = 300 * kMillisecond;
   Duration client_timeout = 2 * kSecond;
-  Duration client_patience = 20 * kSecond;
+  Duration client_give_up_after = 20 * kSecond;
   uint32_t read_percent = 40;
   bool follower_reads = false;  // half of the clients read from any master
   bool loyal_reader = false;    // one more client: see LoyalReader
   int narrow_writers = 0;       // more clients: see NarrowWriter
   bool tokens = false;          // two more clients: see TokenUser
   bool own_files = false;       // see ContentWriter
-  // An operator begins one back-fill at this time. 0: never.
+  // An operator begins one backfill at this time. 0: never.
   Duration backfill_after = 0;
   bool clients_begin_backfills = true;
   bool search_history = false;  // small histories are also checked by search

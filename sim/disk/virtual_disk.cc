@@ -42,7 +42,7 @@ bool IsKnown(const std::string& file, uint64_t offset, std::string_view known) {
     const std::string_view digits = rest.substr(0, rest.find_first_not_of("0123456789"));
     uint64_t from = 0;
     CHECK(absl::SimpleAtoi(absl::string_view(digits.data(), digits.size()), &from))
-        << "the log describes damage in other words than expected: " << known;
+        << "the log describes corruption in other words than expected: " << known;
     if (from <= offset) return true;
   }
   return false;
@@ -99,7 +99,7 @@ void VirtualDisk::BeforeChange() {
   if (world_->now() < lie_until_) {
     if (!shadow_.has_value()) {
       shadow_ = files_;
-      shadow_damage_ = damage_;
+      shadow_corruption_ = corruption_;
     }
   } else if (shadow_.has_value()) {
     // An honest flush makes the whole cache of the device durable.
@@ -126,7 +126,7 @@ log::DiskCompletion VirtualDisk::CarryOut(UnderWay& request) {
                    probes_->Hit(Probe::kDiskFull);
                    return;
                  }
-                 ForgetDamage(create.file);
+                 ForgetCorruption(create.file);
                  files_[create.file] = std::string(create.bytes, '\0');
                },
                [&](const log::WriteFile& write) {
@@ -174,7 +174,7 @@ log::DiskCompletion VirtualDisk::CarryOut(UnderWay& request) {
                    if (to != files_.end()) undone.replaced = to->second;
                    undone_.push_back(std::move(undone));
                  }
-                 MoveDamage(rename.from, rename.to);
+                 MoveCorruption(rename.from, rename.to);
                  files_[rename.to] = std::move(bytes);
                },
                [&](const log::RemoveFile& remove) {
@@ -184,7 +184,7 @@ log::DiskCompletion VirtualDisk::CarryOut(UnderWay& request) {
                    lose_next_rename_ = false;
                    undone_.push_back(UndoneRename{remove.file, "", std::nullopt, at->second});
                  }
-                 ForgetDamage(remove.file);
+                 ForgetCorruption(remove.file);
                  files_.erase(at);
                },
                [&](const log::ListFiles&) {
@@ -208,9 +208,9 @@ void VirtualDisk::WriteBlocks(const std::string& file, uint64_t offset, std::str
   std::string& bytes = at->second;
   if (bytes.size() < offset + blocks.size()) bytes.resize(offset + blocks.size(), '\0');
   bytes.replace(offset, blocks.size(), blocks);
-  if (damage_.empty()) return;
-  damage_.erase(damage_.lower_bound(BlockAt(file, offset)),
-                damage_.lower_bound(BlockAt(file, offset + blocks.size())));
+  if (corruption_.empty()) return;
+  corruption_.erase(corruption_.lower_bound(BlockAt(file, offset)),
+                    corruption_.lower_bound(BlockAt(file, offset + blocks.size())));
 }
 
 void VirtualDisk::Misdirect(const log::WriteFile& write, DecisionKey decision) {
@@ -243,14 +243,15 @@ void VirtualDisk::Misdirect(const log::WriteFile& write, DecisionKey decision) {
   }
   for (uint64_t i = 0; i < length; ++i) {
     const BlockAt wrong(target->first, (at + i) * unit);
-    const auto known = damage_.find(wrong);
-    const std::string before =
-        known != damage_.end() ? known->second.intended : target->second.substr(wrong.second, unit);
+    const auto known = corruption_.find(wrong);
+    const std::string before = known != corruption_.end()
+                                   ? known->second.intended
+                                   : target->second.substr(wrong.second, unit);
     intended.emplace(wrong, before);
     target->second.replace(wrong.second, unit, write.data.view().substr(i * unit, unit));
   }
   for (auto& [block, bytes] : intended) {
-    damage_[block] = Damage{std::move(bytes), BatchAt(block.first, block.second)};
+    corruption_[block] = Corruption{std::move(bytes), BatchAt(block.first, block.second)};
   }
 }
 
@@ -271,27 +272,26 @@ uint64_t VirtualDisk::BatchAt(const std::string& file, uint64_t offset) const {
   return 0;
 }
 
-bool VirtualDisk::GivenAway(const Damage& damage) const {
-  return std::any_of(recent_batches_.begin(), recent_batches_.end(),
-                     [&](const BatchWritten& later) {
-                       if (later.started < damage.batch || later.number <= damage.batch)
-                         return false;
-                       const auto first = damage_.lower_bound(BlockAt(later.file, later.offset));
-                       return first == damage_.end() || first->first.first != later.file ||
-                              first->first.second >= later.offset + later.bytes;
-                     });
+bool VirtualDisk::GivenAway(const Corruption& corruption) const {
+  return std::any_of(
+      recent_batches_.begin(), recent_batches_.end(), [&](const BatchWritten& later) {
+        if (later.started < corruption.batch || later.number <= corruption.batch) return false;
+        const auto first = corruption_.lower_bound(BlockAt(later.file, later.offset));
+        return first == corruption_.end() || first->first.first != later.file ||
+               first->first.second >= later.offset + later.bytes;
+      });
 }
 
-void VirtualDisk::TakeBackSilentDamage() {
-  // Undoing one damage can reveal another one, which may then stay. So go through them in the order
-  // of their places.
-  for (auto at = damage_.begin(); at != damage_.end();) {
+void VirtualDisk::TakeBackSilentCorruption() {
+  // Undoing one corruption can reveal another one, which may then stay. So go through them in the
+  // order of their places.
+  for (auto at = corruption_.begin(); at != corruption_.end();) {
     if (GivenAway(at->second)) {
       ++at;
       continue;
     }
     PutBack(at->first, at->second.intended);
-    at = damage_.erase(at);
+    at = corruption_.erase(at);
   }
 }
 
@@ -320,8 +320,8 @@ bool VirtualDisk::Rot(DecisionKey decision) {
         world_->Between(Stream::kNemesis, draw.Add(1), 0, bytes.size() / unit - 1) * unit;
     const std::string_view block = std::string_view(bytes).substr(offset, unit);
     if (block.find_first_not_of('\0') == std::string_view::npos) continue;
-    damage_.emplace(BlockAt(file->first, offset),
-                    Damage{std::string(block), BatchAt(file->first, offset)});
+    corruption_.emplace(BlockAt(file->first, offset),
+                        Corruption{std::string(block), BatchAt(file->first, offset)});
     const uint64_t flips = world_->Between(Stream::kNemesis, draw.Add(2), 1, 4);
     for (uint64_t i = 0; i < flips; ++i) {
       const uint64_t bit = world_->Between(Stream::kNemesis, draw.Add(3 + i), 0, unit * 8 - 1);
@@ -337,20 +337,20 @@ bool VirtualDisk::Rot(DecisionKey decision) {
   return false;
 }
 
-void VirtualDisk::ForgetDamage(const std::string& file) {
-  auto at = damage_.lower_bound(BlockAt(file, 0));
-  while (at != damage_.end() && at->first.first == file) at = damage_.erase(at);
+void VirtualDisk::ForgetCorruption(const std::string& file) {
+  auto at = corruption_.lower_bound(BlockAt(file, 0));
+  while (at != corruption_.end() && at->first.first == file) at = corruption_.erase(at);
 }
 
-void VirtualDisk::MoveDamage(const std::string& from, const std::string& to) {
-  ForgetDamage(to);
+void VirtualDisk::MoveCorruption(const std::string& from, const std::string& to) {
+  ForgetCorruption(to);
   for (BatchWritten& batch : recent_batches_) {
     if (batch.file == from) batch.file = to;
   }
-  auto at = damage_.lower_bound(BlockAt(from, 0));
-  while (at != damage_.end() && at->first.first == from) {
-    damage_[BlockAt(to, at->first.second)] = std::move(at->second);
-    at = damage_.erase(at);
+  auto at = corruption_.lower_bound(BlockAt(from, 0));
+  while (at != corruption_.end() && at->first.first == from) {
+    corruption_[BlockAt(to, at->first.second)] = std::move(at->second);
+    at = corruption_.erase(at);
   }
 }
 
@@ -365,7 +365,7 @@ void VirtualDisk::CrashUnderWay(const UnderWay& request, DecisionKey decision) {
                           DecisionKey draw = decision;
                           blocks = world_->Between(Stream::kCrashImage, draw.Add(1), 0, blocks);
                         }
-                        ForgetDamage(create.file);
+                        ForgetCorruption(create.file);
                         files_[create.file] = std::string(blocks * options_.block_bytes, '\0');
                       },
                       [&](const log::WriteFile& write) {
@@ -387,12 +387,12 @@ void VirtualDisk::CrashUnderWay(const UnderWay& request, DecisionKey decision) {
                         if (!kept || from == files_.end()) return;
                         std::string bytes = std::move(from->second);
                         files_.erase(from);
-                        MoveDamage(rename.from, rename.to);
+                        MoveCorruption(rename.from, rename.to);
                         files_[rename.to] = std::move(bytes);
                       },
                       [&](const log::RemoveFile& remove) {
                         if (!kept) return;
-                        ForgetDamage(remove.file);
+                        ForgetCorruption(remove.file);
                         files_.erase(remove.file);
                       },
                       [&](const log::ReadFile&) {}, [&](const log::ListFiles&) {}},
@@ -407,15 +407,17 @@ void VirtualDisk::CrashShadow() {
   shadow_.reset();
   files_.clear();
   recent_batches_.clear();
-  // Damage goes with the blocks that stay. A file that was renamed can be there twice.
-  const std::map<BlockAt, Damage> lied_damage = std::exchange(damage_, {});
-  const auto take_damage = [this](const std::map<BlockAt, Damage>& from, const BlockAt& block) {
-    if (const auto at = from.find(block); at != from.end()) damage_.insert(*at);
+  // Corruption goes with the blocks that stay. A file that was renamed can be there twice.
+  const std::map<BlockAt, Corruption> lied_corruption = std::exchange(corruption_, {});
+  const auto take_corruption = [this](const std::map<BlockAt, Corruption>& from,
+                                      const BlockAt& block) {
+    if (const auto at = from.find(block); at != from.end()) corruption_.insert(*at);
   };
-  const auto take_file = [this](const std::map<BlockAt, Damage>& from, const std::string& file) {
+  const auto take_file = [this](const std::map<BlockAt, Corruption>& from,
+                                const std::string& file) {
     for (auto at = from.lower_bound(BlockAt(file, 0)); at != from.end() && at->first.first == file;
          ++at) {
-      damage_.insert(*at);
+      corruption_.insert(*at);
     }
   };
   bool lost = false;
@@ -431,7 +433,7 @@ void VirtualDisk::CrashShadow() {
     if (now == lied.end()) {
       if (keep(name, UINT64_MAX)) continue;
       files_[name] = before;
-      take_file(shadow_damage_, name);
+      take_file(shadow_corruption_, name);
       continue;
     }
     std::string mixed = before.size() >= now->second.size() ? before : now->second;
@@ -441,14 +443,14 @@ void VirtualDisk::CrashShadow() {
       const std::string_view new_block = std::string_view(after).substr(at, unit);
       const bool kept = old_block == new_block || keep(name, at);
       mixed.replace(at, unit, kept ? new_block : old_block);
-      take_damage(kept ? lied_damage : shadow_damage_, BlockAt(name, at));
+      take_corruption(kept ? lied_corruption : shadow_corruption_, BlockAt(name, at));
     }
     files_[name] = std::move(mixed);
   }
   for (const auto& [name, after] : lied) {
     if (durable.contains(name) || !keep(name, UINT64_MAX)) continue;
     files_[name] = after;
-    take_file(lied_damage, name);
+    take_file(lied_corruption, name);
   }
   if (lost) probes_->Hit(Probe::kLyingSyncCrashes);
 }
@@ -458,7 +460,7 @@ void VirtualDisk::Crash(bool may_forget) {
     probes_->Hit(Probe::kLossesWithheld);
     shadow_.reset();
     undone_.clear();
-    TakeBackSilentDamage();
+    TakeBackSilentCorruption();
   }
   if (!under_way_.empty()) probes_->Hit(Probe::kCrashesMidWrite);
   // Overlapping requests reach the disk in any order, so go through them from either end.
@@ -478,7 +480,7 @@ void VirtualDisk::Crash(bool may_forget) {
     probes_->Hit(Probe::kLostRenames);
     const auto to = files_.find(undone->to);
     if (!undone->to.empty() && to != files_.end()) {
-      MoveDamage(undone->to, undone->from);
+      MoveCorruption(undone->to, undone->from);
       files_[undone->from] = std::move(to->second);
       files_.erase(undone->to);
     } else if (undone->moved.has_value()) {
@@ -495,8 +497,8 @@ void VirtualDisk::Crash(bool may_forget) {
 void VirtualDisk::Wipe() {
   Crash(/*may_forget=*/true);
   files_.clear();
-  damage_.clear();
-  known_damage_.clear();
+  corruption_.clear();
+  known_corruption_.clear();
   recent_batches_.clear();
 }
 
@@ -518,13 +520,13 @@ void VirtualDisk::Repair() {
   undone_.clear();
 }
 
-void VirtualDisk::RestoreDamage() {
-  for (const auto& [block, damage] : damage_) {
-    if (IsKnown(block.first, block.second, known_damage_)) continue;
-    PutBack(block, damage.intended);
+void VirtualDisk::RestoreCorruption() {
+  for (const auto& [block, corruption] : corruption_) {
+    if (IsKnown(block.first, block.second, known_corruption_)) continue;
+    PutBack(block, corruption.intended);
   }
-  damage_.clear();
-  known_damage_.clear();
+  corruption_.clear();
+  known_corruption_.clear();
 }
 
 }  // namespace jfs::sim

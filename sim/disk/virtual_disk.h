@@ -48,7 +48,7 @@ class VirtualDisk {
   // what a power failure would leave.
   //
   // `may_forget` says whether the faults below may lose promised data without leaving a trace. If
-  // false, syncs that lied turn out to have been honest, and directory changes stay. Damage is
+  // false, syncs that lied turn out to have been honest, and directory changes stay. Corruption is
   // undone, except where a later write reveals it.
   void Crash(bool may_forget);
   // Replaces the disk by a new, empty one.
@@ -82,17 +82,19 @@ class VirtualDisk {
   bool Rot(DecisionKey decision);
   // Returns true if there are unfinished requests.
   bool writing() const { return !under_way_.empty(); }
-  // Returns true if promised data is damaged, or could be lost in a crash now.
-  bool untrustworthy() const { return shadow_.has_value() || !undone_.empty() || !damage_.empty(); }
-  // Ends all faults above. Damage stays.
+  // Returns true if promised data is corrupt, or could be lost in a crash now.
+  bool untrustworthy() const {
+    return shadow_.has_value() || !undone_.empty() || !corruption_.empty();
+  }
+  // Ends all faults above. Corruption stays.
   void Repair();
-  // Tells the disk that the log has found damage on it. `words` is the text of the log, which names
-  // a file and an offset.
-  void FoundDamage(std::string_view words) { known_damage_ += words; }
-  // Gives damaged blocks their intended contents back, if they were not overwritten since. Does not
-  // touch what the log knows: a file that FoundDamage() named, from the named offset on. The log
-  // has dealt with that part, so it must not come back.
-  void RestoreDamage();
+  // Tells the disk that the log has found corruption on it. `words` is the text of the log, which
+  // names a file and an offset.
+  void FoundCorruption(std::string_view words) { known_corruption_ += words; }
+  // Gives corrupt blocks their intended contents back, if they were not overwritten since. Does not
+  // touch what the log knows: a file that FoundCorruption() named, from the named offset on. The
+  // log has dealt with that part, so it must not come back.
+  void RestoreCorruption();
 
  private:
   struct UnderWay {
@@ -111,7 +113,7 @@ class VirtualDisk {
     uint64_t started = 0;  // number of batches that had completed when it was made
     uint64_t number = 0;   // from 1
   };
-  struct Damage {
+  struct Corruption {
     std::string intended;
     uint64_t batch = 0;  // the batch that the block belongs to; 0: an old one
   };
@@ -131,11 +133,11 @@ class VirtualDisk {
   void CrashShadow();
   void NoteBatch(const log::WriteFile& write, uint64_t started);
   uint64_t BatchAt(const std::string& file, uint64_t offset) const;
-  bool GivenAway(const Damage& damage) const;
-  void TakeBackSilentDamage();
+  bool GivenAway(const Corruption& corruption) const;
+  void TakeBackSilentCorruption();
   void PutBack(const BlockAt& block, const std::string& intended);
-  void ForgetDamage(const std::string& file);
-  void MoveDamage(const std::string& from, const std::string& to);
+  void ForgetCorruption(const std::string& file);
+  void MoveCorruption(const std::string& from, const std::string& to);
 
   World* world_;
   Probes* probes_;
@@ -156,8 +158,8 @@ class VirtualDisk {
   std::optional<Files> shadow_;
   std::vector<UndoneRename> undone_;
   // Blocks with wrong contents: in files_, and in shadow_.
-  std::map<BlockAt, Damage> damage_, shadow_damage_;
-  std::string known_damage_;  // in the log's own words
+  std::map<BlockAt, Corruption> corruption_, shadow_corruption_;
+  std::string known_corruption_;  // in the log's own words
   uint64_t batches_written_ = 0;
   std::deque<BatchWritten> recent_batches_;
 };

@@ -124,7 +124,7 @@ TEST_F(VirtualDiskTest, MisdirectedWriteIsMissingHereAndThereWhereItDoesNotBelon
   EXPECT_EQ(after.substr(2 * kBlock, kBlock), std::string(kBlock, 'x'));
   EXPECT_NE(after.find('y'), std::string::npos);
   // After this, both blocks have their intended contents.
-  disk_.RestoreDamage();
+  disk_.RestoreCorruption();
   std::string intended(8 * kBlock, 'x');
   intended.replace(2 * kBlock, kBlock, std::string(kBlock, 'y'));
   EXPECT_EQ(disk_.files().at("a"), intended);
@@ -142,7 +142,7 @@ TEST_F(VirtualDiskTest, RotChangesOneBlockInUse) {
     changed += disk_.files().at("a").substr(block * kBlock, kBlock) != std::string(kBlock, 'x');
   }
   EXPECT_EQ(changed, 1u);
-  disk_.RestoreDamage();
+  disk_.RestoreCorruption();
   EXPECT_EQ(disk_.files().at("a"), std::string(8 * kBlock, 'x'));
 }
 
@@ -154,15 +154,15 @@ TEST_F(VirtualDiskTest, WhatTheLogHasFoundIsNotRestoredWhatLiesBeforeIs) {
   const std::string rotten = disk_.files().at("a");
   size_t block = 0;
   while (rotten.compare(block * kBlock, kBlock, good, 0, kBlock) == 0) ++block;
-  disk_.FoundDamage("a at offset " + std::to_string(block * kBlock) + ": a block is bad");
-  disk_.RestoreDamage();
+  disk_.FoundCorruption("a at offset " + std::to_string(block * kBlock) + ": a block is bad");
+  disk_.RestoreCorruption();
   EXPECT_EQ(disk_.files().at("a"), rotten);
 
   Do(log::WriteFile{"a", 0, Blocks(8, 'x')});
   ASSERT_TRUE(disk_.Rot(DecisionKey::Of(2)));
-  disk_.FoundDamage("a at offset " + std::to_string((block + 1) * kBlock) +
-                    ": bad; b at offset 0: bad");
-  disk_.RestoreDamage();
+  disk_.FoundCorruption("a at offset " + std::to_string((block + 1) * kBlock) +
+                        ": bad; b at offset 0: bad");
+  disk_.RestoreCorruption();
   EXPECT_EQ(disk_.files().at("a"), good);
 }
 
@@ -170,12 +170,12 @@ TEST_F(VirtualDiskTest, WhatWasFoundOnALostDiskIsNotKnownOfTheNewOne) {
   Do(log::CreateFile{"a", 8 * kBlock});
   Do(log::WriteFile{"a", 0, Blocks(8, 'x')});
   ASSERT_TRUE(disk_.Rot(DecisionKey::Of(2)));
-  disk_.FoundDamage("a at offset 0: a block is bad");
+  disk_.FoundCorruption("a at offset 0: a block is bad");
   disk_.Wipe();
   Do(log::CreateFile{"a", 8 * kBlock});
   Do(log::WriteFile{"a", 0, Blocks(8, 'x')});
   ASSERT_TRUE(disk_.Rot(DecisionKey::Of(2)));
-  disk_.RestoreDamage();
+  disk_.RestoreCorruption();
   EXPECT_EQ(disk_.files().at("a"), std::string(8 * kBlock, 'x'));
 }
 
@@ -205,7 +205,7 @@ TEST_F(VirtualDiskTest, WithholdsALossThatNothingWouldTell) {
   EXPECT_EQ(probes_.count(Probe::kLossesWithheld), 2u);
 }
 
-TEST_F(VirtualDiskTest, DamageStaysWhereALaterBatchGivesItAway) {
+TEST_F(VirtualDiskTest, CorruptionStaysWhereALaterBatchGivesItAway) {
   Do(log::CreateFile{"segment-1", 64 * kBlock});
   disk_.MisdirectNext();
   Do(log::WriteFile{"segment-1", kBlock, Blocks(1, 'x')});
@@ -216,7 +216,7 @@ TEST_F(VirtualDiskTest, DamageStaysWhereALaterBatchGivesItAway) {
   EXPECT_EQ(disk_.files().at("segment-1"), before);
 }
 
-TEST_F(VirtualDiskTest, DamageIsTakenBackWhereNoLaterBatchGivesItAway) {
+TEST_F(VirtualDiskTest, CorruptionIsTakenBackWhereNoLaterBatchGivesItAway) {
   Do(log::CreateFile{"segment-1", 64 * kBlock});
   Do(log::WriteFile{"segment-1", kBlock, Blocks(1, 'w')});
   disk_.MisdirectNext();

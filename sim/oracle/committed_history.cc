@@ -28,7 +28,7 @@ ns::Caller Superuser() {
 
 // Returns true for operations that the leader proposes itself. Clients neither send nor retry them.
 bool ByLeader(const ns::Operation& operation) {
-  // Operators begin back-fills, too.
+  // Operators begin backfills, too.
   const auto* const backfill = std::get_if<ns::BeginBackfill>(&operation);
   if (backfill != nullptr) return backfill->only_if_stale;
   return std::holds_alternative<ns::CreateNamespace>(operation) ||

@@ -43,11 +43,11 @@ void FollowerOracle::AfterStep(NodeId node, uint64_t run, Micros now, bool follo
     open.erase(found);
   }
   for (auto& [call, read] : open) {
-    if (!read.taken && follows) read.due = now + patience_;
+    if (!read.taken && follows) read.due = now + timeout_;
     read.taken = true;
     if (read.due == kNever || std::max(now, output.next_deadline) <= read.due) continue;
     Violate("follower-wait", absl::StrCat("node ", node.value, " lets a read wait for more than ",
-                                          patience_ / kMillisecond, " ms"));
+                                          timeout_ / kMillisecond, " ms"));
   }
 }
 

@@ -21,11 +21,11 @@ namespace jfs::sim {
 // - The position of the answer is not before the one that the client has seen.
 // - A later state with the same position gives the same answer. So the position covers everything
 //   that the client can have seen.
-// - No read waits at a follower for longer than its patience.
+// - No read waits at a follower for longer than its timeout.
 class FollowerOracle {
  public:
-  FollowerOracle(const CommittedHistory* history, Probes* probes, Duration patience)
-      : history_(history), probes_(probes), patience_(patience) {}
+  FollowerOracle(const CommittedHistory* history, Probes* probes, Duration timeout)
+      : history_(history), probes_(probes), timeout_(timeout) {}
 
   // A read with a position has reached a run of `node`. The next step takes it.
   void Arrived(NodeId node, uint64_t run, node::CallHandle call, const ns::ReadRequest& request,
@@ -50,7 +50,7 @@ class FollowerOracle {
 
   const CommittedHistory* history_;
   Probes* probes_;
-  Duration patience_;
+  Duration timeout_;
   std::map<NodeId, Reads> reads_;
 };
 

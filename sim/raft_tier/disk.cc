@@ -48,7 +48,7 @@ void Disk::Take(const Write& write) {
   if (hard_state.membership != persist.hard_state->membership)
     earlier_members = hard_state.membership;
   hard_state = *persist.hard_state;
-  damaged = damaged && !hard_state.recovering;
+  corrupt = corrupt && !hard_state.recovering;
 }
 
 void Disk::Rot(uint64_t count) {
@@ -57,14 +57,14 @@ void Disk::Rot(uint64_t count) {
   hard_state.voted_for = NodeId{};
   if (earlier_members.formed() && hard_state.membership.as_of > last().index)
     hard_state.membership = earlier_members;
-  damaged = true;
+  corrupt = true;
 }
 
 raft::Recovered Disk::Recover() {
   log::RecoveredLog log = {.existed = true,
                            .hard_state = raft::EncodeHardState(hard_state),
                            .base = {base.index.value, base.term.value},
-                           .damaged = damaged};
+                           .corrupt = corrupt};
   for (const raft::Entry& entry : entries) log.entries.push_back(node::ToLog(entry));
   absl::StatusOr<node::Startup> startup =
       node::DecideStartup(log, state.at.index.value == 0 ? std::nullopt : std::optional(state));

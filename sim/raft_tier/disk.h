@@ -24,7 +24,7 @@ struct Disk {
   std::vector<raft::Entry> entries;  // from base.index + 1
   node::AppliedRow state;            // the durable one; at index 0: none
   raft::Membership earlier_members;  // before the last admission
-  bool damaged = false;              // until a hard state says so
+  bool corrupt = false;              // until a hard state says so
 
   raft::EntryId last() const;
   // Returns null if the log has no entry at `index`.

@@ -18,7 +18,7 @@ constexpr Setting kSettings[] = {
     {"codec", &Setup::codec, 0, 1},
     {"timeless", &Setup::timeless, 0, 1},
     {"link-messages", &Setup::link_messages, 1, 1000},
-    {"whims", &Setup::whims, 0, UINT64_MAX},
+    {"buggify", &Setup::buggify, 0, UINT64_MAX},
     {"spare-millis", &Setup::spare_millis, 0, 1000},
     {"append-entries", &Setup::append_entries, 1, 1000},
     {"cached-entries", &Setup::cached_entries, 0, 1000},
@@ -42,7 +42,7 @@ Setup DrawSetup(uint64_t seed) {
   setup.instant_disks = random.Chance(1, 3);
   setup.uneven_clocks = random.Chance(1, 3);
   setup.codec = random.Chance(1, 64);
-  setup.whims = random.Chance(1, 2) ? random.Between(1, 9999) : 0;
+  setup.buggify = random.Chance(1, 2) ? random.Between(1, 9999) : 0;
   setup.spare_millis = one_of({0, 0, 30});
   setup.append_entries = one_of({1, 2, 100});
   setup.cached_entries = one_of({0, 100});
@@ -71,7 +71,7 @@ raft::Config MakeConfig(const Setup& setup, const Subject& subject, raft::Member
   config.uncommitted_bytes = config.unapplied_bytes = config.unstable_bytes =
       setup.waiting_entries * kEntryBytes;
   config.in_flight_messages = setup.in_flight_messages;
-  config.whims = Whims(setup.whims);
+  config.buggify = Buggify(setup.buggify);
   config.bugs = subject.bugs;
   config.check_invariants = subject.core_checks;
   return config;

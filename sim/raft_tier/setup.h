@@ -33,7 +33,7 @@ struct Setup {
   // no time that a master remembers decides anything.
   uint64_t timeless = 0;
   uint64_t link_messages = 8;  // under way from one master to another; more push the oldest out
-  uint64_t whims = 0;          // the seed of jfs::Whims
+  uint64_t buggify = 0;        // the seed of jfs::Buggify
   uint64_t spare_millis = 0;   // see raft::Config::spare_append_interval
   // Limits of raft::Config, counted in entries.
   uint64_t append_entries = 100;

@@ -183,12 +183,12 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
     if (state == nullptr || state->deletes_pending()) return false;
     const bool leads = status.raft.role == raft::Role::kLeader;
     const ns::MirrorState mirrored = state->mirror().record.state;
-    // A back-fill begins by itself, and ends.
+    // A backfill begins by itself, and ends.
     if (mirrored == ns::MirrorState::kStale || mirrored == ns::MirrorState::kFilling) return false;
     if (leads && mirrored == ns::MirrorState::kOn) {
       const node::MirrorStatus mirror = process.node().mirror_status();
-      // Everything must be folded as well, so that no more calls follow.
-      if (!mirror.synced || mirror.upload->folded < mirror.upload->mirrored) return false;
+      // Everything must be applied as well, so that no more calls follow.
+      if (!mirror.synced || mirror.upload->applied < mirror.upload->mirrored) return false;
     }
   }
   return data_path_.FindUnrest().empty();
@@ -219,11 +219,11 @@ uint64_t Generation::MirrorProgress() const {
     if (!process.running()) continue;
     const node::MirrorStatus mirror = MirrorStatusOf(process);
     if (mirror.upload.has_value()) {
-      // A long run is appended in parts and folded row by row. `mirrored` and `folded` change only
-      // when all of it is done, so count the parts and rows too.
+      // A long run is appended in parts and applied row by row. `mirrored` and `applied` change
+      // only when all of it is done, so count the parts and rows too.
       const mirror::UploadStatus& upload = *mirror.upload;
-      progress = std::max(progress, upload.mirrored + upload.appended_parts + upload.folded +
-                                        upload.folded_rows + upload.backfilled_rows);
+      progress = std::max(progress, upload.mirrored + upload.appended_parts + upload.applied +
+                                        upload.applied_rows + upload.backfilled_rows);
     }
   }
   return progress;
@@ -265,8 +265,8 @@ std::string Generation::StatusTable() const {
     const node::MirrorStatus mirror = MirrorStatusOf(process);
     if (!mirror.problem.empty()) absl::StrAppend(&table, " mirror: ", mirror.problem);
     if (mirror.upload.has_value()) {
-      absl::StrAppend(&table, " mirrored ", mirror.upload->mirrored, " folded ",
-                      mirror.upload->folded);
+      absl::StrAppend(&table, " mirrored ", mirror.upload->mirrored, " applied ",
+                      mirror.upload->applied);
     }
     absl::StrAppend(&table, ";");
   }

@@ -85,7 +85,7 @@ void CheckBackfill(Tablestore* tablestore, const mirror::Fence& fence) {
   const ots::PrimaryKey key = mirror::DataKey(fence.filling->through);
   const ots::Answer answer = tablestore->Look(ots::GetRow(mirror::DataTableOf(fence.copy), key));
   if (!answer.error && ots::ReadGetRow(answer.body).value().has_value()) return;
-  Violate("mirror", absl::StrCat("the next leader would continue the back-fill after row ",
+  Violate("mirror", absl::StrCat("the next leader would continue the backfill after row ",
                                  ots::FormatKey(key), ", which has not been copied"));
 }
 

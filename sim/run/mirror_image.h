@@ -17,7 +17,7 @@ struct MirrorImage {
 // recovery does. Violates if the mirror contradicts itself.
 MirrorImage ReadMirror(Tablestore* tablestore);
 
-// Violates if the fence says that a back-fill has copied up to a row that is not there.
+// Violates if the fence says that a backfill has copied up to a row that is not there.
 void CheckBackfill(Tablestore* tablestore, const mirror::Fence& fence);
 
 }  // namespace jfs::sim

@@ -451,7 +451,7 @@ class Run {
   void ComeToRest(const std::vector<NodeId>& healed) {
     current_->StopClients();
     // Files whose writers have gone are closed when their leases run out.
-    Micros limit = world_.now() + config_.rest_bound + config_.client_patience +
+    Micros limit = world_.now() + config_.rest_bound + config_.client_give_up_after +
                    2 * config_.node.file_leases.hard;
     // The transaction of a dead writer locks its partition for a minute. There can be two, one
     // after the other.

@@ -44,7 +44,7 @@ TEST_F(RunTest, WithoutFaultsNothingIsLostRetriedOrReset) {
     RunOptions options;
     options.seed = seed;
     // The loss of a cluster is not a fault, but it breaks connections too. And if answers wait for
-    // a slow mirror, impatient clients ask again.
+    // a slow mirror, clients that time out ask again.
     const RunConfig config = DrawConfig(options);
     if (config.losses > 0 || config.node.mirror.wait) continue;
     options.allowed = FaultSet();

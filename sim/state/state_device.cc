@@ -87,7 +87,7 @@ void StateDevice::Take(const node::TakeCheckpoint& job, Done done) {
     Later(FlushTime(2), [token = job.token, done = std::move(done)]() mutable {
       std::move(done)(node::CheckpointTaken{
           token,
-          absl::DataLossError("a checkpoint of the simulated state has a damaged block"),
+          absl::DataLossError("a checkpoint of the simulated state has a corrupt block"),
           {},
           {}});
     });

@@ -7,7 +7,7 @@
 
 namespace jfs::sim {
 
-// An operator who watches the cluster, and begins one back-fill at a given time.
+// An operator who watches the cluster, and begins one backfill at a given time.
 class BackfillStarter : public CallSource {
  public:
   BackfillStarter(const World* world, Micros at) : world_(world), at_(at) {}

@@ -109,7 +109,7 @@ void Client::TryLater(NodeId where, bool fail_over) {
   ++attempts_;
   if (fail_over) probes_->Hit(Probe::kFailovers);
   target_ = where;
-  if (world_->now() - began_ > cluster_->config().client_patience) {
+  if (world_->now() - began_ > cluster_->config().client_give_up_after) {
     Finish(nullptr);
     return;
   }

@@ -21,10 +21,10 @@ namespace jfs::sim {
 // - files are written, reopened, truncated and joined; writers fall silent, and others take their
 //   files over or not
 // - inodes get attributes up to the limit
-// - there are listings, counts, a little safe mode, and some back-fills of the mirror
+// - there are listings, counts, a little safe mode, and some backfills of the mirror
 class Generator : public CallSource {
  public:
-  // `mirrored`: the cluster keeps a mirror. Then some calls begin a back-fill.
+  // `mirrored`: the cluster keeps a mirror. Then some calls begin a backfill.
   Generator(const World* world, int client, uint32_t read_percent, bool mirrored);
 
   Call Next() override;

@@ -124,7 +124,7 @@ namespace jfs::sim {
   X(kStoreOutages, "requests to the block store during an outage")      \
   X(kStoreLate, "requests to the block store that land late")           \
   X(kStoreLost, "answers of the block store lost")                      \
-  X(kStoreRot, "damaged answers of the block store")                    \
+  X(kStoreRot, "corrupt answers of the block store")                    \
   X(kPutsRepeated, "objects written again")                             \
   X(kPutsAfterDelete, "objects written after their deletion")           \
   X(kDataServerCrashes, "crashes of data servers")                      \
@@ -147,7 +147,7 @@ namespace jfs::sim {
   X(kObjectsScrubbed, "objects scrubbed")                               \
   X(kRehearsals, "backups restored beside their cluster")               \
   X(kDrills, "block recoveries timed without faults")                   \
-  X(kSumsRefused, "damaged bytes refused")                              \
+  X(kSumsRefused, "corrupt bytes refused")                              \
   X(kWritersReplaced, "writers replaced by another one")                \
   X(kBlocksStored, "blocks stored")                                     \
   X(kBlocksRecovered, "block recoveries ended")                         \

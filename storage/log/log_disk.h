@@ -32,7 +32,7 @@ class LogDisk {
   enum class Writer : uint8_t {
     // io_uring if the kernel allows it, else the thread. io_uring is faster for several writes at
     // once. The thread is faster for a single write on an overloaded machine, because io_uring's
-    // workers in the kernel then wait for a processor. bench/log_disk_benchmark.cc measures both.
+    // workers in the kernel then wait for a CPU. bench/log_disk_benchmark.cc measures both.
     kAuto,
     kIoUring,  // submitted by the loop thread
     kThread,   // one thread, one write after the other

@@ -165,7 +165,7 @@ TEST_P(LogOnDiskTest, NothingDurableIsLostByKills) {
     LogOnDisk log(directory.path(), LogDisk::Writer::kAuto);
     const log::RecoveredLog& recovered = log.recovered();
     EXPECT_TRUE(recovered.existed);
-    EXPECT_FALSE(recovered.damaged) << recovered.damage;
+    EXPECT_FALSE(recovered.corrupt) << recovered.corruption;
     EXPECT_EQ(recovered.identity.incarnation, Incarnation(77));
     ASSERT_FALSE(recovered.entries.empty());
     EXPECT_GE(recovered.entries.back().index, durable);

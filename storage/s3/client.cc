@@ -62,7 +62,7 @@ S3Client::S3Client(S3Options options, s3::Place place)
   if (!options_.jitter) options_.jitter = [] { return uint64_t{std::random_device()()}; };
 }
 
-Micros S3Client::Deadline() const { return net::EventLoop::Now() + options_.call_deadline; }
+Micros S3Client::CallExpiry() const { return net::EventLoop::Now() + options_.call_deadline; }
 
 absl::Status S3Client::CorruptFile(std::string_view what) {
   return absl::DataLossError(
@@ -107,19 +107,19 @@ absl::StatusOr<S3Client::Digests> S3Client::DigestsOfFile(const S3Call& call) co
   return digests;
 }
 
-S3Answer S3Client::Call(const S3Call& call, const Patience& patience) {
-  if (!http_.MayGoOn(patience, net::EventLoop::Now())) {
+S3Answer S3Client::Call(const S3Call& call, const Deadline& deadline) {
+  if (!http_.MayGoOn(deadline, net::EventLoop::Now())) {
     return {.status = absl::DeadlineExceededError(Concat("cannot ", call.what, " in time"))};
   }
   absl::StatusOr<Digests> digests = DigestsOf(call);
   S3Answer earlier;  // the last attempt that failed in time
   for (uint32_t attempts = 1;; ++attempts) {
     if (!digests.ok()) return {.status = digests.status()};
-    S3Answer answer = Attempt(call, *digests, patience);
+    S3Answer answer = Attempt(call, *digests, deadline);
     const bool answered = answer.error.http_status != 0;
     const bool temporary =
         answered ? s3::IsTemporary(answer.error) : absl::IsUnavailable(answer.status);
-    if (answer.status.ok() || !temporary || !PauseAfter(attempts, patience)) {
+    if (answer.status.ok() || !temporary || !PauseAfter(attempts, deadline)) {
       // If there was no time left for an answer, the attempt before says more.
       const bool late = absl::IsDeadlineExceeded(answer.status) && !earlier.status.ok();
       return late ? earlier : answer;
@@ -130,8 +130,8 @@ S3Answer S3Client::Call(const S3Call& call, const Patience& patience) {
   }
 }
 
-S3Answer S3Client::Attempt(const S3Call& call, const Digests& digests, const Patience& patience) {
-  absl::StatusOr<HttpAnswer> http = Send(call, digests, patience);
+S3Answer S3Client::Attempt(const S3Call& call, const Digests& digests, const Deadline& deadline) {
+  absl::StatusOr<HttpAnswer> http = Send(call, digests, deadline);
   if (!http.ok()) {
     return {.status = absl::Status(http.status().code(),
                                    Concat("cannot ", call.what, " at ", place_.scheme, "://",
@@ -145,7 +145,7 @@ S3Answer S3Client::Attempt(const S3Call& call, const Digests& digests, const Pat
   std::optional<s3::Error> error;
   if (http->status < 200 || http->status > 299) {
     error = s3::ParseError(http->status, http->body);
-    if (call.request.method == "HEAD") error = Explain(call, *error, patience);
+    if (call.request.method == "HEAD") error = Explain(call, *error, deadline);
   } else if (call.request.late_errors) {
     error = s3::FindLateError(http->body);
   }
@@ -155,17 +155,17 @@ S3Answer S3Client::Attempt(const S3Call& call, const Digests& digests, const Pat
 
 // Answers to HEAD have no body, so they do not say whether the object or the bucket is missing. The
 // same question with GET gets a full answer.
-s3::Error S3Client::Explain(const S3Call& head, const s3::Error& error, const Patience& patience) {
+s3::Error S3Client::Explain(const S3Call& head, const s3::Error& error, const Deadline& deadline) {
   S3Call get = head;
   get.request.method = "GET";
   get.request.headers.push_back({"Range", "bytes=0-0"});
-  const absl::StatusOr<HttpAnswer> http = Send(get, {.payload = s3::PayloadDigest("")}, patience);
+  const absl::StatusOr<HttpAnswer> http = Send(get, {.payload = s3::PayloadDigest("")}, deadline);
   return http.ok() && http->status == error.http_status ? s3::ParseError(http->status, http->body)
                                                         : error;
 }
 
 absl::StatusOr<HttpAnswer> S3Client::Send(const S3Call& call, const Digests& digests,
-                                          const Patience& patience) {
+                                          const Deadline& deadline) {
   OutgoingRequest http{
       .method = call.request.method,
       .url = Concat(place_.scheme, "://", place_.host, s3::EncodeTarget(call.request)),
@@ -178,16 +178,16 @@ absl::StatusOr<HttpAnswer> S3Client::Send(const S3Call& call, const Digests& dig
   }
   JFS_ASSIGN_OR_RETURN(http.headers, s3::SignedHeaders(options_.credentials, place_, request,
                                                        digests.payload, options_.wall_clock()));
-  return http_.Exchange(http, patience);
+  return http_.Exchange(http, deadline);
 }
 
-bool S3Client::PauseAfter(uint32_t attempts, const Patience& patience) const {
+bool S3Client::PauseAfter(uint32_t attempts, const Deadline& deadline) const {
   Duration pause = options_.first_pause;
   for (uint32_t i = 1; i < attempts && pause < options_.longest_pause; ++i) pause *= 2;
   pause = std::min(pause, options_.longest_pause);
   pause -= Random(options_.jitter()).Below(pause / 2 + 1);
   const Micros end = net::EventLoop::Now() + pause;
-  while (http_.MayGoOn(patience, end)) {
+  while (http_.MayGoOn(deadline, end)) {
     const Micros now = net::EventLoop::Now();
     if (now >= end) return true;
     std::this_thread::sleep_for(std::chrono::microseconds(std::min(kNap, end - now)));
@@ -195,9 +195,9 @@ bool S3Client::PauseAfter(uint32_t attempts, const Patience& patience) const {
   return false;
 }
 
-absl::StatusOr<uint64_t> S3Client::SizeOf(const std::string& name, const Patience& patience) {
+absl::StatusOr<uint64_t> S3Client::SizeOf(const std::string& name, const Deadline& deadline) {
   const S3Answer answer =
-      Call({.request = s3::HeadObject(place_, name), .what = Concat("find ", name)}, patience);
+      Call({.request = s3::HeadObject(place_, name), .what = Concat("find ", name)}, deadline);
   if (!answer.status.ok()) return answer.status;
   return answer.http.content_length;
 }

@@ -70,12 +70,12 @@ class S3Client {
   // Returns the error for a local file whose bytes do not have the CRC-32C that they should.
   static absl::Status CorruptFile(std::string_view what);
   // Returns when a call must end that begins now.
-  Micros Deadline() const;
+  Micros CallExpiry() const;
 
   // Makes the call, and waits for its end. A body goes with digests, which the store checks. Unless
   // the call has `to`, DataLoss means that its file is bad.
-  S3Answer Call(const S3Call& call, const Patience& patience);
-  absl::StatusOr<uint64_t> SizeOf(const std::string& name, const Patience& patience);
+  S3Answer Call(const S3Call& call, const Deadline& deadline);
+  absl::StatusOr<uint64_t> SizeOf(const std::string& name, const Deadline& deadline);
 
   // From now on, no call takes longer than until `latest`.
   void EndBy(Micros latest) { http_.EndBy(latest); }
@@ -90,12 +90,12 @@ class S3Client {
 
   absl::StatusOr<Digests> DigestsOf(const S3Call& call) const;
   absl::StatusOr<Digests> DigestsOfFile(const S3Call& call) const;
-  S3Answer Attempt(const S3Call& call, const Digests& digests, const Patience& patience);
+  S3Answer Attempt(const S3Call& call, const Digests& digests, const Deadline& deadline);
   absl::StatusOr<HttpAnswer> Send(const S3Call& call, const Digests& digests,
-                                  const Patience& patience);
-  s3::Error Explain(const S3Call& head, const s3::Error& error, const Patience& patience);
+                                  const Deadline& deadline);
+  s3::Error Explain(const S3Call& head, const s3::Error& error, const Deadline& deadline);
   // Returns false if there is no time for a pause and another attempt.
-  bool PauseAfter(uint32_t attempts, const Patience& patience) const;
+  bool PauseAfter(uint32_t attempts, const Deadline& deadline) const;
 
   S3Options options_;
   const s3::Place place_;

@@ -32,13 +32,13 @@ Outcome FindOutcome(const s3::Deletions& deletions, const s3::Place& place,
   return s3::ToStatus(*error, Concat("delete ", name));
 }
 
-void DeleteBatch(S3Client* client, std::span<const std::string> names, const Patience& patience,
+void DeleteBatch(S3Client* client, std::span<const std::string> names, const Deadline& deadline,
                  std::span<Outcome> outcomes) {
   if (names.size() == 1) return;  // a single request is simpler for the store
   const S3Answer answer =
       client->Call({.request = s3::DeleteObjects(client->place(), names),
                     .what = Concat("delete ", names[0], " and ", names.size() - 1, " more")},
-                   patience);
+                   deadline);
   if (!answer.status.ok()) {
     // NotFound for a whole batch says nothing about its objects.
     if (s3::MayBeUnsupported(answer.error) || absl::IsNotFound(answer.status)) return;
@@ -52,7 +52,7 @@ void DeleteBatch(S3Client* client, std::span<const std::string> names, const Pat
   }
 }
 
-void DeleteBatches(S3Client* client, std::span<const std::string> names, const Patience& patience,
+void DeleteBatches(S3Client* client, std::span<const std::string> names, const Deadline& deadline,
                    std::span<Outcome> outcomes) {
   const size_t batches = (names.size() + kBatchNames - 1) / kBatchNames;
   // Not the threads of the uploads, because writers wait for those.
@@ -61,12 +61,12 @@ void DeleteBatches(S3Client* client, std::span<const std::string> names, const P
   for (size_t at = 0; at < names.size(); at += kBatchNames) {
     threads.Run([&, at] {
       const size_t count = std::min(kBatchNames, names.size() - at);
-      DeleteBatch(client, names.subspan(at, count), patience, outcomes.subspan(at, count));
+      DeleteBatch(client, names.subspan(at, count), deadline, outcomes.subspan(at, count));
     });
   }
 }
 
-void DeleteRest(S3Client* client, std::span<const std::string> names, const Patience& patience,
+void DeleteRest(S3Client* client, std::span<const std::string> names, const Deadline& deadline,
                 std::span<Outcome> outcomes) {
   const auto open = static_cast<size_t>(std::count(outcomes.begin(), outcomes.end(), std::nullopt));
   os::ThreadPool threads(
@@ -76,7 +76,7 @@ void DeleteRest(S3Client* client, std::span<const std::string> names, const Pati
     threads.Run([&, i] {
       const S3Call call{.request = s3::DeleteObject(client->place(), names[i]),
                         .what = Concat("delete ", names[i])};
-      outcomes[i] = client->Call(call, patience).status;
+      outcomes[i] = client->Call(call, deadline).status;
     });
   }
 }
@@ -84,10 +84,10 @@ void DeleteRest(S3Client* client, std::span<const std::string> names, const Pati
 }  // namespace
 
 std::vector<absl::Status> DeleteFromBucket(S3Client* client, std::span<const std::string> names) {
-  const Patience patience{.until = client->Deadline()};
+  const Deadline deadline{.until = client->CallExpiry()};
   std::vector<Outcome> outcomes(names.size());
-  DeleteBatches(client, names, patience, outcomes);
-  DeleteRest(client, names, patience, outcomes);
+  DeleteBatches(client, names, deadline, outcomes);
+  DeleteRest(client, names, deadline, outcomes);
   std::vector<absl::Status> statuses;
   statuses.reserve(names.size());
   for (const Outcome& outcome : outcomes) {

@@ -26,7 +26,7 @@ constexpr size_t kMaxBodyBytes = size_t{16} << 20;
 // One exchange, as libcurl's callbacks see it.
 struct Transfer {
   const OutgoingRequest& request;
-  const Patience& patience;
+  const Deadline& deadline;
   const HttpClient& client;
   CURL* easy;
   HttpAnswer answer;
@@ -82,7 +82,7 @@ size_t TakeBody(char* data, size_t size, size_t count, void* user) {
 // libcurl calls this at least once a second. Another result than 0 ends the exchange.
 int Watch(void* user, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
   const auto* const self = static_cast<const Transfer*>(user);
-  return self->client.MayGoOn(self->patience, net::EventLoop::Now()) ? 0 : 1;
+  return self->client.MayGoOn(self->deadline, net::EventLoop::Now()) ? 0 : 1;
 }
 
 std::string HeaderOf(CURL* easy, const char* name) {
@@ -160,19 +160,19 @@ HttpClient::~HttpClient() {
   for (CURL* const easy : idle_) curl_easy_cleanup(easy);
 }
 
-bool HttpClient::MayGoOn(const Patience& patience, Micros when) const {
-  const bool cancelled = patience.cancelled != nullptr && *patience.cancelled;
-  return !cancelled && when < std::min(patience.until, Micros(latest_));
+bool HttpClient::MayGoOn(const Deadline& deadline, Micros when) const {
+  const bool cancelled = deadline.cancelled != nullptr && *deadline.cancelled;
+  return !cancelled && when < std::min(deadline.until, Micros(latest_));
 }
 
 absl::StatusOr<HttpAnswer> HttpClient::Exchange(const OutgoingRequest& request,
-                                                const Patience& patience) {
+                                                const Deadline& deadline) {
   const Micros now = net::EventLoop::Now();
-  if (!MayGoOn(patience, now)) return absl::DeadlineExceededError("there was no time left");
+  if (!MayGoOn(deadline, now)) return absl::DeadlineExceededError("there was no time left");
 
   const Handle handle(this);
   CURL* const easy = handle.get();
-  Transfer transfer{request, patience, *this, easy, {}};
+  Transfer transfer{request, deadline, *this, easy, {}};
   char problem[CURL_ERROR_SIZE] = {};
   curl_slist* const headers = net::MakeCurlHeaders(request.headers);
   SetConnection(easy, options_);
@@ -186,9 +186,9 @@ absl::StatusOr<HttpAnswer> HttpClient::Exchange(const OutgoingRequest& request,
   curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, &Watch);
   curl_easy_setopt(easy, CURLOPT_XFERINFODATA, &transfer);
   curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, problem);
-  if (patience.until != kNever) {
+  if (deadline.until != kNever) {
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS,
-                     static_cast<long>((patience.until - now + 999) / 1000));
+                     static_cast<long>((deadline.until - now + 999) / 1000));
   }
 
   const CURLcode code = curl_easy_perform(easy);
@@ -201,7 +201,7 @@ absl::StatusOr<HttpAnswer> HttpClient::Exchange(const OutgoingRequest& request,
   if (code != CURLE_OK && !answer.too_long) {
     const std::string text =
         Concat("no answer: ", problem[0] != '\0' ? problem : curl_easy_strerror(code));
-    return MayGoOn(patience, net::EventLoop::Now()) ? absl::UnavailableError(text)
+    return MayGoOn(deadline, net::EventLoop::Now()) ? absl::UnavailableError(text)
                                                     : absl::DeadlineExceededError(text);
   }
   long status = 0;

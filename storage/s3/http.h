@@ -44,7 +44,7 @@ struct HttpAnswer {
 };
 
 // When to give up.
-struct Patience {
+struct Deadline {
   Micros until = kNever;
   // The request ends within a second after this becomes true.
   const std::atomic<bool>* cancelled = nullptr;
@@ -69,10 +69,10 @@ class HttpClient {
   // Sends the request and waits for the answer. Returns DeadlineExceeded or Unavailable if no
   // complete answer came. Then the request may still have had its effect. Returns DataLoss if the
   // file could not be read.
-  absl::StatusOr<HttpAnswer> Exchange(const OutgoingRequest& request, const Patience& patience);
+  absl::StatusOr<HttpAnswer> Exchange(const OutgoingRequest& request, const Deadline& deadline);
 
   // Returns whether a request may still begin or go on at `when`.
-  bool MayGoOn(const Patience& patience, Micros when) const;
+  bool MayGoOn(const Deadline& deadline, Micros when) const;
 
   // From now on, no request takes longer than until `latest`.
   void EndBy(Micros latest) { latest_ = latest.value; }

@@ -23,7 +23,7 @@ TEST(Https, TheCertificateMustHaveTheRightNameAndAuthority) {
   net::KeyFiles files;
   const net::TlsFiles own = files.Certify("DNS:localhost");
   net::StatusServer server(
-      {.guard = {.certificate = ReadPem(own.certificate), .key = ReadPem(own.key)}});
+      {.auth = {.certificate = ReadPem(own.certificate), .key = ReadPem(own.key)}});
   ASSERT_TRUE(server.Start({"127.0.0.1", 0}).ok());
   const auto reaches = [&](const char* host, const std::string& authority) {
     OutgoingRequest request;

@@ -37,7 +37,7 @@ S3Store::~S3Store() { client_.EndBy(net::EventLoop::Now() + kFarewell); }
 absl::Status S3Store::CheckAccess() {
   const S3Answer answer = client_.Call({.request = s3::ListObjects(client_.place(), "", ""),
                                         .what = Concat("use the store at ", client_.place().host)},
-                                       {.until = client_.Deadline()});
+                                       {.until = client_.CallExpiry()});
   JFS_RETURN_IF_ERROR(answer.status);
   return s3::ParsePage(answer.http.body).status();
 }
@@ -52,7 +52,7 @@ absl::Status S3Store::Put(const std::string& name, std::string_view bytes) {
   CHECK(blocks::IsObjectName(name)) << name;
   S3Call call{.request = s3::PutObject(client_.place(), name), .what = Concat("write ", name)};
   call.request.body = bytes;
-  return client_.Call(call, {.until = client_.Deadline()}).status;
+  return client_.Call(call, {.until = client_.CallExpiry()}).status;
 }
 
 absl::Status S3Store::Read(const std::string& name, uint64_t offset, uint64_t length, char* to) {
@@ -62,7 +62,7 @@ absl::Status S3Store::Read(const std::string& name, uint64_t offset, uint64_t le
       client_.Call({.request = s3::GetRange(client_.place(), name, offset, length),
                     .what = what,
                     .to = {to, length}},
-                   {.until = client_.Deadline()});
+                   {.until = client_.CallExpiry()});
   JFS_RETURN_IF_ERROR(answer.status);
   const HttpAnswer& http = answer.http;
   // A store that ignores ranges sends the whole object with status 200.
@@ -82,7 +82,7 @@ absl::Status S3Store::Read(const std::string& name, uint64_t offset, uint64_t le
 
 absl::StatusOr<uint64_t> S3Store::SizeOf(const std::string& name) {
   CHECK(blocks::IsObjectName(name)) << name;
-  return client_.SizeOf(name, {.until = client_.Deadline()});
+  return client_.SizeOf(name, {.until = client_.CallExpiry()});
 }
 
 absl::Status S3Store::Probe(const std::string& name) {
@@ -106,7 +106,7 @@ absl::Status S3Store::List(const std::string& prefix,
     const S3Answer answer =
         client_.Call({.request = s3::ListObjects(client_.place(), prefix, token),
                       .what = Concat("list the names that begin with '", prefix, "'")},
-                     {.until = client_.Deadline()});
+                     {.until = client_.CallExpiry()});
     JFS_RETURN_IF_ERROR(answer.status);
     JFS_ASSIGN_OR_RETURN(s3::Page page, s3::ParsePage(answer.http.body));
     for (const s3::Listed& listed : page.objects) {

@@ -89,30 +89,30 @@ absl::Status S3Upload::Advance(uint64_t bytes) {
   const uint64_t whole_parts = bytes - bytes % kPartBytes;
   if (whole_parts == 0) return absl::OkStatus();
   JFS_RETURN_IF_ERROR(CheckOpen());
-  return SendParts(whole_parts, kMaxBusyWhileWriting, {.until = client_->Deadline()});
+  return SendParts(whole_parts, kMaxBusyWhileWriting, {.until = client_->CallExpiry()});
 }
 
 absl::Status S3Upload::Complete(uint64_t bytes, uint32_t crc32c) {
   JFS_RETURN_IF_ERROR(CheckOpen());
-  const Patience patience{.until = client_->Deadline()};
+  const Deadline deadline{.until = client_->CallExpiry()};
   if (upload_id_.empty() && bytes <= kPartBytes) {
     return client_
         ->Call({.request = s3::PutObject(client_->place(), name_),
                 .what = Concat("write ", name_),
                 .file = {.fd = state_->file.get(), .offset = 0, .bytes = bytes},
                 .crc32c = crc32c},
-               patience)
+               deadline)
         .status;
   }
-  JFS_RETURN_IF_ERROR(FinishParts(bytes, patience));
-  const absl::Status joined = JoinParts(bytes, crc32c, patience);
+  JFS_RETURN_IF_ERROR(FinishParts(bytes, deadline));
+  const absl::Status joined = JoinParts(bytes, crc32c, deadline);
   if (joined.ok() || !upload_id_.empty()) return joined;
   // The store has lost the parts, perhaps by a rule of the bucket. So send all of them again.
-  JFS_RETURN_IF_ERROR(FinishParts(bytes, patience));
-  return JoinParts(bytes, crc32c, patience);
+  JFS_RETURN_IF_ERROR(FinishParts(bytes, deadline));
+  return JoinParts(bytes, crc32c, deadline);
 }
 
-absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy, const Patience& patience) {
+absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy, const Deadline& deadline) {
   if (bytes > s3::kMaxParts * kPartBytes) {
     return absl::ResourceExhaustedError(
         Concat("cannot write ", name_, ": a store with S3 takes at most ", s3::kMaxParts,
@@ -121,7 +121,7 @@ absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy, const Patience
   if (upload_id_.empty()) {
     const S3Answer begun = client_->Call({.request = s3::CreateUpload(client_->place(), name_),
                                           .what = Concat("begin to write ", name_)},
-                                         patience);
+                                         deadline);
     JFS_RETURN_IF_ERROR(begun.status);
     const absl::StatusOr<std::string> id = s3::ParseUploadId(begun.http.body);
     // Not DataLoss, which would blame the local file.
@@ -137,7 +137,7 @@ absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy, const Patience
     if (i == state.parts.size()) state.parts.emplace_back();
     const Part& part = state.parts[i];
     if (part.state != Part::State::kMissing && part.bytes == file.bytes) continue;
-    if (!state.WaitUntil(patience.until, lock, [&] {
+    if (!state.WaitUntil(deadline.until, lock, [&] {
           return state.busy < max_busy && part.state != Part::State::kBusy;
         })) {
       return TooSlow();
@@ -146,7 +146,7 @@ absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy, const Patience
     JFS_RETURN_IF_ERROR(state.TakeFailure());
     state.parts[i] = {.state = Part::State::kBusy, .bytes = file.bytes};
     ++state.busy;
-    threads_->Run([client = client_, state = state_, i, until = patience.until,
+    threads_->Run([client = client_, state = state_, i, until = deadline.until,
                    call = S3Call{.request = s3::PutPart(client_->place(), name_, upload_id_, i + 1),
                                  .what = Concat("write part ", i + 1, " of ", name_),
                                  .file = file}] {
@@ -179,13 +179,13 @@ absl::Status S3Upload::TooSlow() const {
       Concat("cannot write ", name_, ": the store at ", client_->place().host, " is too slow"));
 }
 
-absl::Status S3Upload::FinishParts(uint64_t bytes, const Patience& patience) {
+absl::Status S3Upload::FinishParts(uint64_t bytes, const Deadline& deadline) {
   absl::Status failure;
   // Try twice, because a part that Advance began may just have run out of time.
   for (int attempt = 0; attempt < 2; ++attempt) {
-    failure = SendParts(bytes, kMaxBusyAtEnd, patience);
+    failure = SendParts(bytes, kMaxBusyAtEnd, deadline);
     std::unique_lock<std::mutex> lock(state_->mutex);
-    if (!state_->WaitUntil(patience.until, lock, [&] { return state_->busy == 0; })) {
+    if (!state_->WaitUntil(deadline.until, lock, [&] { return state_->busy == 0; })) {
       return TooSlow();
     }
     failure.Update(state_->TakeFailure());
@@ -194,7 +194,7 @@ absl::Status S3Upload::FinishParts(uint64_t bytes, const Patience& patience) {
   return failure;
 }
 
-absl::Status S3Upload::JoinParts(uint64_t bytes, uint32_t crc32c, const Patience& patience) {
+absl::Status S3Upload::JoinParts(uint64_t bytes, uint32_t crc32c, const Deadline& deadline) {
   std::vector<std::string> etags;
   uint32_t stored_crc32c = 0;
   {
@@ -208,7 +208,7 @@ absl::Status S3Upload::JoinParts(uint64_t bytes, uint32_t crc32c, const Patience
   may_be_object_ = true;
   // Leave some time to look at the result.
   const Micros now = net::EventLoop::Now();
-  const Duration left = patience.until > now ? patience.until - now : 0;
+  const Duration left = deadline.until > now ? deadline.until - now : 0;
   const S3Answer joined =
       client_->Call({.request = s3::CompleteUpload(client_->place(), name_, upload_id_, etags),
                      .what = Concat("finish writing ", name_)},
@@ -216,7 +216,7 @@ absl::Status S3Upload::JoinParts(uint64_t bytes, uint32_t crc32c, const Patience
   if (joined.status.ok()) return absl::OkStatus();
   // An earlier attempt, whose answer was lost, may have made the object. Stores then say that they
   // do not know the upload. So look after every error.
-  const absl::StatusOr<uint64_t> size = client_->SizeOf(name_, patience);
+  const absl::StatusOr<uint64_t> size = client_->SizeOf(name_, deadline);
   if (size.ok() && *size == bytes) return absl::OkStatus();
   if (joined.error.code == "NoSuchUpload" || joined.error.code == "InvalidPart") {
     const std::lock_guard<std::mutex> lock(state_->mutex);

@@ -36,12 +36,12 @@ class S3Upload : public blocks::ObjectStore::Upload {
 
   // Begins to send those of the first `bytes` bytes that are not stored yet. Waits while `max_busy`
   // parts are on their way.
-  absl::Status SendParts(uint64_t bytes, size_t max_busy, const Patience& patience);
+  absl::Status SendParts(uint64_t bytes, size_t max_busy, const Deadline& deadline);
   // Sends what is missing, and waits until all parts are stored.
-  absl::Status FinishParts(uint64_t bytes, const Patience& patience);
+  absl::Status FinishParts(uint64_t bytes, const Deadline& deadline);
   // Makes the object of the parts, if together they have this CRC-32C. Clears upload_id_ if the
   // store does not know the parts any more.
-  absl::Status JoinParts(uint64_t bytes, uint32_t crc32c, const Patience& patience);
+  absl::Status JoinParts(uint64_t bytes, uint32_t crc32c, const Deadline& deadline);
   absl::Status CheckOpen() const;
   absl::Status TooSlow() const;
 

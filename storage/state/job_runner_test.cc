@@ -240,7 +240,7 @@ TEST_F(JobRunnerTest, AnotherSnapshotStartsFromNothing) {
   EXPECT_EQ(Found(leader_model, follower), 120u);
 }
 
-TEST_F(JobRunnerTest, DamagedFileIsNamedAndFetchedAgain) {
+TEST_F(JobRunnerTest, CorruptFileIsNamedAndFetchedAgain) {
   Master leader(leader_path);
   leader.Write(leader_model, random, 120);
   Transfer transfer = Transfer::Take(leader);
@@ -294,7 +294,7 @@ TEST_F(JobRunnerTest, SnapshotAtAnotherPositionIsRefused) {
 }
 
 // Flips a bit in the middle of the largest table of the state in `path`.
-void DamageATable(const std::string& path) {
+void CorruptATable(const std::string& path) {
   std::filesystem::path largest;
   for (const auto& entry : std::filesystem::directory_iterator(path)) {
     if (entry.path().extension() != ".sst") continue;
@@ -311,18 +311,18 @@ void DamageATable(const std::string& path) {
   file.put(static_cast<char>(byte ^ 1));
 }
 
-TEST_F(JobRunnerTest, ADamagedBlockDoesNotTravel) {
+TEST_F(JobRunnerTest, ACorruptBlockDoesNotTravel) {
   Master leader(leader_path);
-  // So few tables start no compaction, which could replace the damaged one by a sound one.
+  // So few tables start no compaction, which could replace the corrupt one by a sound one.
   leader.Write(leader_model, random, 10);
   ASSERT_TRUE(leader.directory->Flush().ok());
-  DamageATable(os::JoinPath(leader_path, "generation-000001"));
+  CorruptATable(os::JoinPath(leader_path, "generation-000001"));
   const Transfer transfer = Transfer::Take(leader);
   EXPECT_TRUE(absl::IsDataLoss(transfer.taken.status)) << transfer.taken.status;
   EXPECT_FALSE(std::filesystem::exists(os::JoinPath(leader_path, "checkpoint-1")));
 }
 
-TEST_F(JobRunnerTest, ASnapshotReplacesADamagedState) {
+TEST_F(JobRunnerTest, ASnapshotReplacesACorruptState) {
   Master leader(leader_path);
   leader.Write(leader_model, random, 120);
   Transfer transfer = Transfer::Take(leader);
@@ -332,20 +332,20 @@ TEST_F(JobRunnerTest, ASnapshotReplacesADamagedState) {
   std::ofstream(pointer) << good.substr(0, good.size() - 2);
   {
     Master follower(follower_path);
-    ASSERT_TRUE(absl::IsDataLoss(follower.directory->damage()));
+    ASSERT_TRUE(absl::IsDataLoss(follower.directory->corruption()));
     ASSERT_EQ(follower.directory->store(), nullptr);
     ASSERT_EQ(transfer.Send(leader, follower), absl::OkStatus());
     const auto installed =
         follower.Run<node::StagedInstalled>(node::InstallStaged{.token = follower.Token()});
     ASSERT_EQ(installed.status, absl::OkStatus());
-    EXPECT_EQ(follower.directory->damage(), absl::OkStatus());
+    EXPECT_EQ(follower.directory->corruption(), absl::OkStatus());
     EXPECT_EQ(Found(leader_model, follower), 120u);
   }
   Master again(follower_path);
   EXPECT_EQ(Found(leader_model, again), 120u);
 }
 
-TEST_F(JobRunnerTest, AMissingFileIsDamage) {
+TEST_F(JobRunnerTest, AMissingFileIsCorruption) {
   for (const std::string& kind : {std::string(".sst"), std::string("MANIFEST")}) {
     SCOPED_TRACE(kind);
     os::TemporaryDirectory directory;
@@ -364,7 +364,7 @@ TEST_F(JobRunnerTest, AMissingFileIsDamage) {
     }
     ASSERT_GT(removed, 0);
     const Master master(path);
-    EXPECT_TRUE(absl::IsDataLoss(master.directory->damage())) << master.directory->damage();
+    EXPECT_TRUE(absl::IsDataLoss(master.directory->corruption())) << master.directory->corruption();
   }
 }
 
@@ -547,7 +547,7 @@ TEST_F(JobRunnerTest, PointerWithoutMeaningIsRefusedByName) {
   const auto open = [&] {
     const absl::StatusOr<std::unique_ptr<StateDirectory>> opened =
         StateDirectory::Open({.state = StateModel::Options(rocksdb::Env::Default())}, leader_path);
-    return opened.ok() ? (*opened)->damage() : opened.status();
+    return opened.ok() ? (*opened)->corruption() : opened.status();
   };
   const std::string good = os::ReadSmallFile(pointer, 4096).value();
   for (size_t i = 0; i < good.size(); ++i) {

@@ -66,7 +66,7 @@ class RocksdbState : public kv::StateStore {
   static absl::StatusOr<std::unique_ptr<RocksdbState>> Open(const StateOptions& options,
                                                             const std::string& path, bool create);
   // Reads the whole database at `path`, without changing a file, and returns its last applied
-  // entry. Returns EntryId{} if there is no applied row, and DataLoss if a block is damaged.
+  // entry. Returns EntryId{} if there is no applied row, and DataLoss if a block is corrupt.
   // REQUIRES: the database is not open.
   static absl::StatusOr<raft::EntryId> Verify(const StateOptions& options, const std::string& path);
   // Opens a database that nobody changes, without changing a file. REQUIRES: only Get and Scan are

@@ -17,7 +17,7 @@ namespace jfs::storage {
 
 // A snapshot that is being received. It is a directory with a manifest (last entry and list of
 // files) and with the bytes that have arrived. It survives restarts, so that a transfer can
-// continue. Checksums find damage from a power cut.
+// continue. Checksums find corruption from a power cut.
 class Staging {
  public:
   // `directory` need not exist yet; its parent must.

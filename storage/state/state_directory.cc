@@ -44,7 +44,7 @@ absl::StatusOr<Pointer> DecodePointer(const std::string& file, const std::string
   absl::string_view version = lines.size() > 1 ? lines[1] : "";
   absl::string_view generation = lines.size() > 2 ? lines[2] : "";
   if (lines[0] != kStateMagicLine || !absl::ConsumePrefix(&version, "version ")) {
-    return absl::DataLossError(absl::StrCat(file, " is damaged: it begins with wrong text"));
+    return absl::DataLossError(absl::StrCat(file, " is corrupt: it begins with wrong text"));
   }
   if (version != absl::StrCat(kFormatVersion)) {
     return absl::FailedPreconditionError(
@@ -56,7 +56,7 @@ absl::StatusOr<Pointer> DecodePointer(const std::string& file, const std::string
   if (!absl::ConsumePrefix(&generation, "generation ") ||
       !absl::SimpleAtoi(generation, &pointer.generation) || content != EncodePointer(pointer)) {
     return absl::DataLossError(
-        absl::StrCat(file, " is damaged: it does not match its own checksum"));
+        absl::StrCat(file, " is corrupt: it does not match its own checksum"));
   }
   return pointer;
 }
@@ -120,7 +120,7 @@ absl::Status StateDirectory::Begin() {
   generation_ = *last;
   absl::Status opened = OpenCurrent();
   if (!absl::IsDataLoss(opened)) return opened;
-  damage_ = std::move(opened);
+  corruption_ = std::move(opened);
   return absl::OkStatus();
 }
 
@@ -212,7 +212,7 @@ absl::StatusOr<StateDirectory::Checkpoint> StateDirectory::TakeCheckpoint(uint64
   if (checkpoints_.contains(checkpoint)) {
     return absl::AlreadyExistsError(absl::StrCat("checkpoint ", checkpoint, " exists already"));
   }
-  if (store_ == nullptr) return damage_;
+  if (store_ == nullptr) return corruption_;
   const std::string path = CheckpointPath(checkpoint);
   const auto take = [&]() -> absl::StatusOr<Checkpoint> {
     JFS_RETURN_IF_ERROR(store_->Checkpoint(path));
@@ -239,7 +239,7 @@ absl::StatusOr<StateDirectory::Checkpoint> StateDirectory::DescribeCheckpoint(
     result.files.push_back({.name = name, .bytes = bytes, .crc32c = crc});
   }
   // These checksums are of the bytes that the disk gives. Only RocksDB knows whether they are still
-  // those that were written: a damaged block must not get to another master with a right checksum.
+  // those that were written: a corrupt block must not get to another master with a right checksum.
   JFS_ASSIGN_OR_RETURN(result.at, RocksdbState::Verify(options_.state, path));
   return result;
 }
@@ -357,7 +357,7 @@ absl::StatusOr<RocksdbState*> StateDirectory::Install() {
     replaced_.push_back(std::move(store_));
   }
   store_ = *std::move(next);
-  damage_ = absl::OkStatus();
+  corruption_ = absl::OkStatus();
   generation_ = next_generation;
   // Ignore errors: the new state is valid even if the old one cannot be removed. The next start
   // tries again.

@@ -60,15 +60,15 @@ class StateDirectory {
   // Returns FailedPrecondition for an unknown version, and for generations without a CURRENT that
   // names one.
   //
-  // If CURRENT, or the state it names, is damaged or missing, the directory opens without a store.
-  // Then damage() says what is wrong. The files stay as they are until Install replaces them,
+  // If CURRENT, or the state it names, is corrupt or missing, the directory opens without a store.
+  // Then corruption() says what is wrong. The files stay as they are until Install replaces them,
   // because the disk may be able to read them later.
   static absl::StatusOr<std::unique_ptr<StateDirectory>> Open(StateDirectoryOptions options,
                                                               const std::string& path);
 
-  const absl::Status& damage() const { return damage_; }
+  const absl::Status& corruption() const { return corruption_; }
 
-  // Returns the current state, or null if it is damaged. A replaced store is closed, but the object
+  // Returns the current state, or null if it is corrupt. A replaced store is closed, but the object
   // exists as long as this one.
   RocksdbState* store() { return store_.get(); }
 
@@ -78,7 +78,7 @@ class StateDirectory {
     raft::EntryId at;  // read from the checkpoint itself
     std::vector<node::SnapshotFile> files;
   };
-  // Reads all of the checkpoint back. Returns DataLoss if a part of the state is damaged. The
+  // Reads all of the checkpoint back. Returns DataLoss if a part of the state is corrupt. The
   // checkpoint stays as it is when Install replaces the state.
   absl::StatusOr<Checkpoint> TakeCheckpoint(uint64_t checkpoint);
   // Opens a checkpoint to read single rows. Close it before DropCheckpoint. REQUIRES: the
@@ -125,7 +125,7 @@ class StateDirectory {
   Staging staging_;
   uint64_t generation_ = 0;
   std::unique_ptr<RocksdbState> store_;
-  absl::Status damage_;
+  absl::Status corruption_;
   std::vector<std::unique_ptr<RocksdbState>> replaced_;
   std::map<uint64_t, std::vector<node::SnapshotFile>> checkpoints_;
   absl::Status failed_;

@@ -13,7 +13,7 @@
 namespace jfs::storage {
 
 // Returns the code for an error of RocksDB or of its file system. DataLoss means that something
-// which was stored is damaged, or that the disk reports an input/output error for it.
+// which was stored is corrupt, or that the disk reports an input/output error for it.
 absl::StatusCode CodeOf(const rocksdb::Status& status);
 
 // File operations through RocksDB's file system interface. So tests can simulate power cuts for

@@ -51,7 +51,7 @@ struct Machine {
     absl::StatusOr<std::unique_ptr<StateDirectory>> opened = StateDirectory::Open(
         {.state = StateModel::Options(env.get()), .at_install_point = at_install_point}, kPath);
     ASSERT_TRUE(opened.ok()) << opened.status();
-    ASSERT_EQ((*opened)->damage(), absl::OkStatus());
+    ASSERT_EQ((*opened)->corruption(), absl::OkStatus());
     directory = *std::move(opened);
   }
 };
@@ -159,7 +159,7 @@ TEST(StateStore, ALyingDiskIsSeen) {
     Machine after(machine.disk->PowerCut(seed));
     absl::StatusOr<std::unique_ptr<StateDirectory>> opened =
         StateDirectory::Open({.state = StateModel::Options(after.env.get())}, kPath);
-    if (!opened.ok() || !(*opened)->damage().ok()) {
+    if (!opened.ok() || !(*opened)->corruption().ok()) {
       ++seen;
       continue;
     }
@@ -210,7 +210,7 @@ absl::Status Transfer(StateDirectory& to, const Snapshot& snapshot) {
   return absl::OkStatus();
 }
 
-// Receives and installs a snapshot. Files that a power cut has damaged are sent again.
+// Receives and installs a snapshot. Files that a power cut has corrupted are sent again.
 absl::Status TransferAndInstall(StateDirectory& to, const Snapshot& snapshot) {
   absl::Status status;
   for (int attempt = 0; attempt < 3; ++attempt) {
@@ -395,7 +395,7 @@ TEST(Rot, ReadErrorsAreNotAbsence) {
       Machine after(disk);
       absl::StatusOr<std::unique_ptr<StateDirectory>> opened =
           StateDirectory::Open({.state = StateModel::Options(after.env.get())}, kPath);
-      if (!opened.ok() || !(*opened)->damage().ok()) {
+      if (!opened.ok() || !(*opened)->corruption().ok()) {
         ++errors;
         continue;
       }

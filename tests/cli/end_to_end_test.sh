@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the tools with three real masters. Imports a tree, and kills and restarts the leader. The
-# checker must find nothing wrong. After some damage, it must find exactly that.
+# checker must find nothing wrong. After some corruption, it must find exactly that.
 set -euo pipefail
 # shellcheck source=tests/cli/test_cluster.sh
 . tests/cli/test_cluster.sh
@@ -71,7 +71,7 @@ wants 0 "EQUAL" jindo jfs -stateHash --wait 30
 wants 0 "missing 0, wrong 0, refused-but-present 0" jindo fs -verify "$work/in.ack" "$work/again.ack" "$work/stranger.ack"
 wants 0 "leads now" jindo jfs -transferLeadership
 
-# The checker must find all damage. Each change also changes the time of its directory.
+# The checker must find all corruption. Each change also changes the time of its directory.
 jindo fs -rm /in/full/7
 wants 1 "missing 1, wrong 1, refused-but-present 0" jindo fs -verify "$work/in.ack"
 wants 1 "/in/full/7: acknowledged, but it does not exist" jindo fs -verify "$work/in.ack"

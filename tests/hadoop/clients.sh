@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Other clients than Hadoop's, with a fail-over in the middle. `tests/hadoop/clients.sh --help` says which.
+# Other clients than Hadoop's, with a failover in the middle. `tests/hadoop/clients.sh --help` says which.
 set -euo pipefail
 # shellcheck source=tests/hadoop/environment.sh
 . "$(dirname "${BASH_SOURCE[0]}")/environment.sh"
@@ -8,7 +8,7 @@ ALL=(hdfs-cli go python java-2.8.5 java-3.3.6)
 
 usage() {
   cat <<TEXT
-usage: tests/hadoop/clients.sh [--bin DIR] [--judge] [CLIENT]...
+usage: tests/hadoop/clients.sh [--bin DIR] [--reference] [CLIENT]...
 
 Runs a session of each given client, or of all clients, against three masters and two data servers. In the middle of the session,
 the leader is killed (SIGKILL). The client goes on at once, and repeats its first call until it gets an answer. Later, a data
@@ -21,7 +21,7 @@ The last line is 'N passed, N failed', counting steps.
   java-2.8.5, java-3.3.6
              Hadoop's own client in older versions. It also has files open when servers are killed, and goes on writing
 
-  --judge    use a NameNode with a DataNode, and kill nothing. This shows that the sessions expect what HDFS does.
+  --reference    use a NameNode with a DataNode, and kill nothing. This shows that the sessions expect what HDFS does.
   --bin DIR  directory of namespaced, storaged and jindo (default: JFS_BIN; without it, they are built)
 
 The script installs what the clients need: packages with tools/setup.sh --hadoop, modules with go and pip, and
@@ -30,11 +30,11 @@ If a client cannot be installed, it counts as failed.
 TEXT
 }
 
-bin_wanted='' judge=false clients=()
+bin_wanted='' reference=false clients=()
 while (($# > 0)); do
   case "$1" in
     --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
-    --judge) judge=true ;;
+    --reference) reference=true ;;
     -h | --help) usage; exit 0 ;;
     *)
       [[ " ${ALL[*]} " == *" $1 "* ]] || { usage >&2; die "there is no client '$1'"; }
@@ -70,9 +70,9 @@ for command in hdfs go python3 javac mvn; do
 done
 export HADOOP_USER_NAME=$superuser
 need_work
-if $judge; then
-  start_judge judge --data-node dfs.blocksize=1048576
-  addresses=$judge_address
+if $reference; then
+  start_reference reference --data-node dfs.blocksize=1048576
+  addresses=$reference_address
 else
   need_masters "$bin_wanted"
   start_masters masters --data-servers 2 dfs.replication=3 dfs.blocksize=1048576
@@ -101,7 +101,7 @@ for client in "${clients[@]}"; do
     case "$line" in
       'ok '*) passed=$((passed + 1)) steps=$((steps + 1)) ;;
       'fail over now' | 'restart a data server now')
-        if $judge; then
+        if $reference; then
           echo "$client: goes on without that: $line"
         elif [[ $line == 'fail over now' ]]; then
           echo "$client: $(cluster kill-leader)"
@@ -125,10 +125,10 @@ for client in "${clients[@]}"; do
   if ((status != 0)); then
     tail -n 20 "$work/session.log"
     # Some clients give up if the leader changes once more, for example on a machine that is too busy.
-    if ! $judge; then grep -H 'became leader' "$work"/masters/log/master-*.log | tail -n 5; fi
+    if ! $reference; then grep -H 'became leader' "$work"/masters/log/master-*.log | tail -n 5; fi
     failed=$((failed + 1))
   fi
-  if ! $judge; then start_again; fi
+  if ! $reference; then start_again; fi
 done
 if ((failed > 0)); then leave_work=false; fi
 echo "$passed passed, $failed failed"

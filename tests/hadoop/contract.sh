@@ -6,7 +6,7 @@ set -euo pipefail
 
 usage() {
   cat <<'TEXT'
-usage: tests/hadoop/contract.sh [--bin DIR] [--judge-against-judge] [--explain] [SUITE]...
+usage: tests/hadoop/contract.sh [--bin DIR] [--reference-against-reference] [--explain] [SUITE]...
 
 Runs the AbstractContract… suites of hadoop-common's test jar, and the older suites for FileSystem and FileContext. They run
 on a NameNode with a DataNode, and then on three of our masters with a data server. Every method that passes on the NameNode
@@ -16,15 +16,15 @@ is 'N passed, N failed', counting the methods that pass on the NameNode.
   SUITE                  run only these suites: classes of src/jfs/hadoop/ContractSuites.java, such as Mkdir Rename
   --bin DIR              directory of namespaced, jindo and storaged (default: JFS_BIN; without it, they are built)
   --explain              also print why methods fail, or are skipped, on the NameNode
-  --judge-against-judge  use a second NameNode instead of the masters
+  --reference-against-reference  use a second NameNode instead of the masters
 TEXT
 }
 
-bin_wanted='' against_judge=false suites=() java_options=(-Djfs.data=yes)
+bin_wanted='' against_reference=false suites=() java_options=(-Djfs.data=yes)
 while (($# > 0)); do
   case "$1" in
     --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
-    --judge-against-judge) against_judge=true ;;
+    --reference-against-reference) against_reference=true ;;
     --explain) java_options+=(-Djfs.explain=yes) ;;
     -h | --help) usage; exit 0 ;;
     -*) usage >&2; die "unknown option '$1'" ;;
@@ -38,11 +38,11 @@ done
 
 "$hadoop_tests/setup.sh"
 need_work
-start_judge judge --data-node dfs.namenode.fs-limits.min-block-size=0
-first=$judge_address
-if $against_judge; then
-  start_judge second --data-node dfs.namenode.fs-limits.min-block-size=0
-  second=(hdfs second "$judge_address")
+start_reference reference --data-node dfs.namenode.fs-limits.min-block-size=0
+first=$reference_address
+if $against_reference; then
+  start_reference second --data-node dfs.namenode.fs-limits.min-block-size=0
+  second=(hdfs second "$reference_address")
 else
   need_masters "$bin_wanted"
   start_masters masters --data-servers 1 dfs.replication=3 dfs.namenode.fs-limits.min-block-size=0

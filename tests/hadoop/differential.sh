@@ -8,11 +8,11 @@ usage() {
   cat <<'TEXT'
 usage: tests/hadoop/differential.sh [--data] [--seeds A..B] [--operations N] [--only NAMES | --except NAMES]
                                     [--compare-every N] [--show N] [--transcript FILE] [--bin DIR]
-                                    [--judge-against-judge [--plant KIND]] [--list]
-       tests/hadoop/differential.sh --paths [--bin DIR] [--judge-against-judge]
+                                    [--reference-against-reference [--plant KIND]] [--list]
+       tests/hadoop/differential.sh --paths [--bin DIR] [--reference-against-reference]
        tests/hadoop/differential.sh --kill [--seeds A..B] [--operations N] [--bin DIR]
 
-Makes the same random calls on a NameNode 3.5.0 (the judge) and on three of our masters, as four users, through the stock
+Makes the same random calls on a NameNode 3.5.0 (the reference) and on three of our masters, as four users, through the stock
 Java client. Compares the answer of each call, with the class and the message of exceptions. At intervals, it also compares
 everything that clients can see of the trees. Differences on purpose are in tests/hadoop/differences.txt.
 
@@ -23,7 +23,7 @@ the calls and their results. Its last line is 'N passed, N failed', counting see
                          of all files. Differences on purpose are in tests/hadoop/data_differences.txt
   --paths                make every call of the protocol with every kind of path that has rules of its own, not random
                          calls. The last line counts pairs of call and path.
-  --kill                 no judge and no random calls: four writers write files to our masters, while every few seconds the
+  --kill                 no reference and no random calls: four writers write files to our masters, while every few seconds the
                          leader or the data server is killed (SIGKILL) and started again. When a stream breaks, its writer
                          goes on where the file ends. No byte may be missing that was synced, or whose file was closed. The
                          last line counts files
@@ -34,13 +34,13 @@ the calls and their results. Its last line is 'N passed, N failed', counting see
   --show N               print so many differences for each seed (default: 5)
   --transcript FILE      write all calls, with the answers of the NameNode, into this file
   --bin DIR              directory of namespaced, jindo and (for --data) storaged (default: JFS_BIN; without it, they are built)
-  --judge-against-judge  use a second NameNode instead of the masters; there must be no difference
-  --plant KIND           damage the second side: mode, time, message, result, (with --data) content, or all of them in turn.
-                         Passes if every seed reports the damage.
+  --reference-against-reference  use a second NameNode instead of the masters; there must be no difference
+  --plant KIND           corrupt the second side: mode, time, message, result, (with --data) content, or all of them in turn.
+                         Passes if every seed reports the corruption.
 TEXT
 }
 
-seeds='' operations='' bin_wanted='' against_judge=false plant=none list=false paths=false kill=false pass=()
+seeds='' operations='' bin_wanted='' against_reference=false plant=none list=false paths=false kill=false pass=()
 allowed=differences data_node=() data_servers=0 java_options=()
 while (($# > 0)); do
   case "$1" in
@@ -49,7 +49,7 @@ while (($# > 0)); do
     --only | --except | --compare-every | --show | --transcript) pass+=("$1" "${2:?$1 needs a value}"); shift ;;
     --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
     --data) allowed=data_differences data_node=(--data-node) data_servers=1 java_options=(-Djfs.data=yes) ;;
-    --judge-against-judge) against_judge=true ;;
+    --reference-against-reference) against_reference=true ;;
     --plant) plant=${2:?--plant needs a kind}; shift ;;
     --list) list=true ;;
     --paths) paths=true ;;
@@ -68,7 +68,7 @@ fi
 [[ $plant =~ ^(none|mode|time|message|result|content|all)$ ]] ||
   die "--plant is mode, time, message, result, content or all, not '$plant'"
 [[ $plant != content ]] || ((data_servers > 0)) || die "--plant content wants --data"
-[[ $plant == none ]] || $against_judge || die "--plant wants --judge-against-judge: what it damages must be equal otherwise"
+[[ $plant == none ]] || $against_reference || die "--plant wants --reference-against-reference: what it corrupts must be equal otherwise"
 ! $paths || [[ $plant == none ]] || die "--paths plants nothing"
 
 "$hadoop_tests/setup.sh"
@@ -114,12 +114,12 @@ if $kill; then
   exit
 fi
 
-start_judge judge "${data_node[@]}"
-first=$judge_address
-if $against_judge; then
-  start_judge second "${data_node[@]}"
-  second=(--second "$judge_address" --second-scheme hdfs --second-name second)
-  second_side=(hdfs second "$judge_address")
+start_reference reference "${data_node[@]}"
+first=$reference_address
+if $against_reference; then
+  start_reference second "${data_node[@]}"
+  second=(--second "$reference_address" --second-scheme hdfs --second-name second)
+  second_side=(hdfs second "$reference_address")
 else
   need_masters "$bin_wanted"
   start_masters masters --data-servers "$data_servers" dfs.replication=3
@@ -135,7 +135,7 @@ fi
 
 # compare PLANT: one run over all seeds.
 compare() {
-  run_java "${java_options[@]}" jfs.hadoop.Differential --judge "$first" "${second[@]}" --seeds "$seeds" --operations "$operations" \
+  run_java "${java_options[@]}" jfs.hadoop.Differential --reference "$first" "${second[@]}" --seeds "$seeds" --operations "$operations" \
     --allowed "$hadoop_tests/$allowed.txt" --plant "$1" "${pass[@]}" | tee "$work/compared"
 }
 

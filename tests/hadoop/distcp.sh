@@ -25,11 +25,11 @@ fetch_jars "$hadoop_tests/distcp.xml" "$jars"
 need_work
 need_masters "$bin_wanted"
 export HADOOP_USER_NAME=$superuser
-start_judge judge --data-node dfs.blocksize=1048576
+start_reference reference --data-node dfs.blocksize=1048576
 start_masters masters --data-servers 1
 IFS=, read -ra addresses <<< "$masters"
 write_client_configuration "$work/conf" "${addresses[@]}"
-there=hdfs://$judge_address here=jfs://test
+there=hdfs://$reference_address here=jfs://test
 
 # distcp says at the end how many files it has copied.
 {

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-# Sourced by the scripts of this folder: where Hadoop's jars and our classes are, the judge, three masters, and their end.
+# Sourced by the scripts of this folder: where Hadoop's jars and our classes are, the reference, three masters, and their end.
 #
 # A script that sources this and calls `need_work` gets a directory $work of its own and, on exit, whatever it started
 # through the functions below ends. The directory stays if the script failed, unless it said `leave_work=false`.
@@ -81,7 +81,7 @@ run_java() {
 }
 
 # Started by this script, and ended with it.
-judges=()
+references=()
 masters_dirs=()
 realms=()
 leave_work=true
@@ -94,7 +94,7 @@ need_work() {
 at_end() {
   local status=$? directory
   trap - EXIT INT TERM
-  for directory in "${judges[@]}"; do "$hadoop_tests/namenode.sh" stop "$directory" > /dev/null || true; done
+  for directory in "${references[@]}"; do "$hadoop_tests/namenode.sh" stop "$directory" > /dev/null || true; done
   for directory in "${masters_dirs[@]}"; do
     "$repository/tools/cluster" stop --dir "$directory" --bin "$bin" > /dev/null || true
   done
@@ -107,16 +107,16 @@ at_end() {
   exit "$status"
 }
 
-# start_judge NAME [--data-node] [KEY=VALUE]...: a NameNode in $work/NAME; its address in `judge_address`.
-start_judge() {
+# start_reference NAME [--data-node] [KEY=VALUE]...: a NameNode in $work/NAME; its address in `reference_address`.
+start_reference() {
   local directory=$work/$1
   shift
-  judges+=("$directory")
-  "$hadoop_tests/namenode.sh" start "$directory" "$@" > "$work/judge.out" || {
-    cat "$work/judge.out" >&2
-    die "the judge did not start"
+  references+=("$directory")
+  "$hadoop_tests/namenode.sh" start "$directory" "$@" > "$work/reference.out" || {
+    cat "$work/reference.out" >&2
+    die "the reference did not start"
   }
-  judge_address=$(cat "$directory/address")
+  reference_address=$(cat "$directory/address")
 }
 
 # start_kdc DIRECTORY PRINCIPAL...: a realm of Kerberos, which all programs use from now on.

@@ -6,22 +6,22 @@ set -euo pipefail
 
 usage() {
   cat <<'TEXT'
-usage: tests/hadoop/examples.sh [--bin DIR] [--judge]
+usage: tests/hadoop/examples.sh [--bin DIR] [--reference]
 
 Starts three masters and a data server, puts the masters' addresses into a copy of examples/hadoop/, changes nothing else in it,
 and runs `hadoop fs`, a Java program with FileContext, and commands on viewfs:/// with it. They also write and read contents.
 The last line is 'N passed, N failed', counting commands.
 
-  --judge    against a NameNode with a DataNode: shows that what the commands should print is what HDFS prints
+  --reference    against a NameNode with a DataNode: shows that what the commands should print is what HDFS prints
   --bin DIR  namespaced, storaged and jindo are there (default: JFS_BIN, else they are built)
 TEXT
 }
 
-bin_wanted='' judge=false
+bin_wanted='' reference=false
 while (($# > 0)); do
   case "$1" in
     --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
-    --judge) judge=true ;;
+    --reference) reference=true ;;
     -h | --help) usage; exit 0 ;;
     *) usage >&2; die "unknown option '$1'" ;;
   esac
@@ -31,10 +31,10 @@ done
 "$hadoop_tests/setup.sh"
 need_work
 export HADOOP_USER_NAME=$superuser
-if $judge; then
-  start_judge judge --data-node
+if $reference; then
+  start_reference reference --data-node
   # The files name three servers. One that is named three times is found as well.
-  addresses=("$judge_address" "$judge_address" "$judge_address")
+  addresses=("$reference_address" "$reference_address" "$reference_address")
 else
   need_masters "$bin_wanted"
   start_masters masters --data-servers 1

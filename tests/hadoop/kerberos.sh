@@ -26,11 +26,11 @@ read_bin_option "$@"
 need_work
 need_masters "$bin_wanted"
 start_realm
-start_judge judge "${for_servers[@]}" dfs.block.access.token.enable=true
+start_reference reference "${for_servers[@]}" dfs.block.access.token.enable=true
 start_secure_masters 2
 
 # Both sides must do the same.
-for side in "hdfs://$judge_address" hdfs://test; do
+for side in "hdfs://$reference_address" hdfs://test; do
   who=masters no_rule='No rules applied to stray/localhost@JFS.TEST'
   # A NameNode only closes the connection.
   if [[ $side != hdfs://test ]]; then who=NameNode no_rule=EOFException; fi
@@ -117,7 +117,7 @@ cluster restart
 with_token "$work/token" run_scenario SecureContents none none+aes > "$work/contents" 2> "$work/contents.log" ||
   tail -n 20 "$work/contents.log"
 expect "encrypted, by a token from before the start" 'none+aes => the same bytes' cat "$work/contents"
-expect "encrypted, without a login" 'its own token => ERROR this data server demands a login' cat "$work/contents"
+expect "encrypted, without a login" 'its own token => ERROR this data server demands authentication' cat "$work/contents"
 expect "encrypted, hdfs-cli writes" '' with_ticket alice run_go put "$work/file" /user/alice/by-go
 expect "encrypted, jindo reads" '' compare_with_file jindo_fs -cat /user/alice/by-go
 expect "encrypted, jindo writes" '' jindo_fs -put "$work/file" /user/alice/by-jindo

@@ -6,7 +6,7 @@ set -euo pipefail
 
 usage() {
   cat <<'TEXT'
-usage: tests/hadoop/leases.sh [--bin DIR] [--soft-only] [--judge-against-judge]
+usage: tests/hadoop/leases.sh [--bin DIR] [--soft-only] [--reference-against-reference]
 
 Opens files on a NameNode and on three of our masters. Then their writers stop renewing the leases. Compares what other
 writers get before the soft limit (60 s), after it, and after the hard limit (set to 90 s). This takes two minutes. Prints
@@ -14,16 +14,16 @@ every step. The last line is 'N passed, N failed', counting steps.
 
   --bin DIR              directory of namespaced and jindo (default: JFS_BIN; without it, they are built)
   --soft-only            skip the hard limit; takes one minute
-  --judge-against-judge  use a second NameNode instead of the masters; there must be no difference
+  --reference-against-reference  use a second NameNode instead of the masters; there must be no difference
 TEXT
 }
 
-bin_wanted='' against_judge=false hard_limit=90
+bin_wanted='' against_reference=false hard_limit=90
 while (($# > 0)); do
   case "$1" in
     --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
     --soft-only) hard_limit=0 ;;
-    --judge-against-judge) against_judge=true ;;
+    --reference-against-reference) against_reference=true ;;
     -h | --help) usage; exit 0 ;;
     *) usage >&2; die "unknown option '$1'" ;;
   esac
@@ -34,11 +34,11 @@ done
 need_work
 settings=()
 if ((hard_limit > 0)); then settings=("dfs.namenode.lease-hard-limit-sec=$hard_limit"); fi
-start_judge judge "${settings[@]}"
-first=$judge_address
-if $against_judge; then
-  start_judge second "${settings[@]}"
-  second=(hdfs second "$judge_address")
+start_reference reference "${settings[@]}"
+first=$reference_address
+if $against_reference; then
+  start_reference second "${settings[@]}"
+  second=(hdfs second "$reference_address")
 else
   need_masters "$bin_wanted"
   start_masters masters dfs.replication=3 "${settings[@]}"

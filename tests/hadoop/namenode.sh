@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Starts and stops the judge. `tests/hadoop/namenode.sh --help` lists the commands.
+# Starts and stops the reference. `tests/hadoop/namenode.sh --help` lists the commands.
 set -euo pipefail
 # shellcheck source=tests/hadoop/environment.sh
 . "$(dirname "${BASH_SOURCE[0]}")/environment.sh"
@@ -32,10 +32,10 @@ start() {
   shift
   "$hadoop_tests/setup.sh"
   mkdir -p "$directory"
-  [[ -z $(ls -A "$directory") ]] || die "$directory is not empty; the judge begins with a fresh file system"
+  [[ -z $(ls -A "$directory") ]] || die "$directory is not empty; the reference begins with a fresh file system"
   mkdir "$directory/conf"
   setsid nohup java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$directory/conf:$(hadoop_class_path)" \
-    jfs.hadoop.JudgeNameNode "$directory" "$user_groups" "$@" < /dev/null > "$directory/log" 2>&1 &
+    jfs.hadoop.ReferenceNameNode "$directory" "$user_groups" "$@" < /dev/null > "$directory/log" 2>&1 &
   pid=$!
   echo "$pid" > "$directory/pid"
   local deadline=$((SECONDS + 120))
@@ -58,7 +58,7 @@ stop() {
   [[ -s $directory/pid ]] || return 0
   pid=$(cat "$directory/pid")
   # The number may have gone to another process since.
-  if [[ $(tr '\0' ' ' < "/proc/$pid/cmdline" 2> /dev/null) == *jfs.hadoop.JudgeNameNode* ]]; then
+  if [[ $(tr '\0' ' ' < "/proc/$pid/cmdline" 2> /dev/null) == *jfs.hadoop.ReferenceNameNode* ]]; then
     kill -TERM "$pid" 2> /dev/null || true
     while alive "$pid"; do
       # Nothing of it is wanted any more: there is no reason to be patient.

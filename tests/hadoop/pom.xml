@@ -3,7 +3,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>jfs</groupId>
-  <artifactId>hadoop-judge</artifactId>
+  <artifactId>hadoop-reference</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
 
@@ -15,7 +15,7 @@
   </properties>
 
   <dependencies>
-    <!-- The judge: a NameNode, and the stock client with its shell. -->
+    <!-- The reference: a NameNode, and the stock client with its shell. -->
     <dependency>
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-common</artifactId>

@@ -40,23 +40,23 @@ need_work
 need_masters "$bin_wanted"
 export TZ=UTC
 trash=fs.trash.interval=20000000
-JAVA_TOOL_OPTIONS=-Djfs.audit=INFO start_judge judge "$trash"
+JAVA_TOOL_OPTIONS=-Djfs.audit=INFO start_reference reference "$trash"
 start_masters masters dfs.replication=3 "$trash"
-run_java jfs.hadoop.ShellLines "$judge_address" jfs test "$masters" "$hadoop_tests/shell_lines.txt" \
+run_java jfs.hadoop.ShellLines "$reference_address" jfs test "$masters" "$hadoop_tests/shell_lines.txt" \
   "$hadoop_tests/shell_differences.txt" "$work/local" /dev/null < /dev/null > "$work/compared" ||
   die "the two sides did not do the same; tests/hadoop/shell.sh says more"
 
 records=$work/records
 mkdir "$records"
 JINDO_MASTERS=$masters "$bin/jindo" jfs -dumpMetadata -format delimited > "$records/tree.ours"
-grep -a 'audit: ' "$work/judge/log" > "$records/audit.judge"
+grep -a 'audit: ' "$work/reference/log" > "$records/audit.reference"
 for step in '-safemode enter' -saveNamespace; do
   # shellcheck disable=SC2086
-  run_java org.apache.hadoop.hdfs.tools.DFSAdmin -fs "hdfs://$judge_address" $step > /dev/null
+  run_java org.apache.hadoop.hdfs.tools.DFSAdmin -fs "hdfs://$reference_address" $step > /dev/null
 done
-image=$(find "$work/judge/name/current" -name 'fsimage_*' ! -name '*.md5' | sort | tail -n 1)
+image=$(find "$work/reference/name/current" -name 'fsimage_*' ! -name '*.md5' | sort | tail -n 1)
 run_java org.apache.hadoop.hdfs.tools.offlineImageViewer.OfflineImageViewerPB -p Delimited -i "$image" \
-  -o "$records/tree.judge"
+  -o "$records/tree.reference"
 # Masters write their last lines when they end.
 "$repository/tools/cluster" stop --dir "$work/masters" --bin "$bin" > /dev/null
 find "$work/masters" -name audit.log -exec sort -m {} + > "$records/audit.ours"
@@ -74,9 +74,9 @@ list_tree() { hide_times < "$records/tree.$1" | LC_ALL=C sort; }
 
 passed=0 failed=0
 for record in audit tree; do
-  "list_$record" judge > "$work/expected"
+  "list_$record" reference > "$work/expected"
   "list_$record" ours > "$work/found"
-  diff --old-line-format='judge | %L' --new-line-format='jfs   | %L' --unchanged-line-format='same %L' \
+  diff --old-line-format='reference | %L' --new-line-format='jfs   | %L' --unchanged-line-format='same %L' \
     "$work/expected" "$work/found" > "$work/difference" || true
   same=$(grep -c '^same ' "$work/difference" || true)
   grep -v '^same ' "$work/difference" || true

@@ -36,7 +36,7 @@ as() { with_ticket "$1" ask --negotiate --user : "${@:2}"; }
 for port in "$master" "$data"; do
   expect "a page without a ticket" 'status 401' ask "http://$port/metrics"
   expect "a page with a ticket" 'status 200' as bob "http://$port/metrics"
-  expect "a sign of life" 'status 200' ask "http://$port/livez"
+  expect "liveness" 'status 200' ask "http://$port/livez"
 done
 expect "no ticket, but some bytes" 'status 401' ask --header 'Authorization: Negotiate AAAA' "http://$master/status"
 expect "a page with the prefix of WebHDFS" 'status 401' ask --path-as-is "http://$master/webhdfs/v1/../../status"

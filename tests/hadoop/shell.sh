@@ -6,7 +6,7 @@ set -euo pipefail
 
 usage() {
   cat <<'TEXT'
-usage: tests/hadoop/shell.sh [--data] [--lines FILE] [--transcript FILE] [--bin DIR] [--judge-against-judge]
+usage: tests/hadoop/shell.sh [--data] [--lines FILE] [--transcript FILE] [--bin DIR] [--reference-against-reference]
 
 Runs the lines of tests/hadoop/shell_lines.txt through Hadoop's own shell (FsShell 3.5.0), on a NameNode and on three of our
 masters. Standard output, standard error, the exit code and the changes of local files must be equal. Scheme, authority and the
@@ -18,18 +18,18 @@ counting lines.
   --lines FILE           run the lines of this file instead
   --transcript FILE      write the answers of the NameNode into this file
   --bin DIR              directory of namespaced, jindo and (for --data) storaged (default: JFS_BIN; without it, they are built)
-  --judge-against-judge  use a second NameNode instead of the masters; there must be no difference
+  --reference-against-reference  use a second NameNode instead of the masters; there must be no difference
 TEXT
 }
 
-lines='' list=shell data_node=() data_servers=0 java_options=() bin_wanted='' transcript=/dev/null against_judge=false
+lines='' list=shell data_node=() data_servers=0 java_options=() bin_wanted='' transcript=/dev/null against_reference=false
 while (($# > 0)); do
   case "$1" in
     --data) list=shell_data data_node=(--data-node) data_servers=1 java_options=(-Djfs.data=yes) ;;
     --lines) lines=${2:?--lines needs a file}; shift ;;
     --transcript) transcript=${2:?--transcript needs a file}; shift ;;
     --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
-    --judge-against-judge) against_judge=true ;;
+    --reference-against-reference) against_reference=true ;;
     -h | --help) usage; exit 0 ;;
     *) usage >&2; die "unknown option '$1'" ;;
   esac
@@ -42,11 +42,11 @@ lines=${lines:-$hadoop_tests/${list}_lines.txt}
 need_work
 # In minutes. A NameNode renames the trash of all users at each multiple of this interval since 1970. That must not be now.
 trash=fs.trash.interval=20000000
-start_judge judge "${data_node[@]}" "$trash"
-first=$judge_address
-if $against_judge; then
-  start_judge second "${data_node[@]}" "$trash"
-  second=(hdfs two "$judge_address")
+start_reference reference "${data_node[@]}" "$trash"
+first=$reference_address
+if $against_reference; then
+  start_reference second "${data_node[@]}" "$trash"
+  second=(hdfs two "$reference_address")
 else
   need_masters "$bin_wanted"
   start_masters masters --data-servers "$data_servers" dfs.replication=3 "$trash"

@@ -8,13 +8,13 @@ set -euo pipefail
 
 usage() {
   cat <<TEXT
-usage: tests/hadoop/spark.sh [--bin DIR] [--judge | --token]
+usage: tests/hadoop/spark.sh [--bin DIR] [--reference | --token]
 
 Starts three masters and a data server. A first Spark job writes and commits tables on jfs://test/: Parquet, Parquet in
 partitions, and text. It also overwrites a table, and a single partition. The stock Hadoop client then reads some of it, and a
 second job reads everything. The last line is 'N passed, N failed', counting steps.
 
-  --judge    use a NameNode with a DataNode. This shows that the jobs expect what HDFS does
+  --reference    use a NameNode with a DataNode. This shows that the jobs expect what HDFS does
   --token    the cluster demands Kerberos, and encrypts calls and blocks. The jobs have only a delegation token
   --bin DIR  directory of namespaced, storaged and jindo (default: JFS_BIN; without it, they are built)
 
@@ -24,11 +24,11 @@ $hadoop_cache.
 TEXT
 }
 
-bin_wanted='' judge=false token=false
+bin_wanted='' reference=false token=false
 while (($# > 0)); do
   case "$1" in
     --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
-    --judge) judge=true ;;
+    --reference) reference=true ;;
     --token) token=true ;;
     -h | --help) usage; exit 0 ;;
     *) usage >&2; die "unknown option '$1'" ;;
@@ -40,9 +40,9 @@ done
 make_python "$hadoop_tests/spark/requirements.txt"
 need_work
 export HADOOP_USER_NAME=$superuser
-if $judge; then
-  start_judge judge --data-node
-  addresses=("$judge_address" "$judge_address" "$judge_address")
+if $reference; then
+  start_reference reference --data-node
+  addresses=("$reference_address" "$reference_address" "$reference_address")
 elif $token; then
   unset HADOOP_USER_NAME
   need_masters "$bin_wanted"

@@ -6,12 +6,12 @@ set -euo pipefail
 
 usage() {
   cat <<'TEXT'
-usage: tests/hadoop/webhdfs.sh [--bin DIR] [--judge | --record]
+usage: tests/hadoop/webhdfs.sh [--bin DIR] [--reference | --record]
 
 Starts three masters and a data server. Then curl, PyPI's hdfs and `hadoop fs` write and read files through WebHDFS.
 The last line is 'N passed, N failed', counting commands.
 
-  --judge    against a NameNode with a DataNode: shows that what the commands should print is what HDFS prints
+  --reference    against a NameNode with a DataNode: shows that what the commands should print is what HDFS prints
   --record   only writes a NameNode's answers to tests/web/requests.txt into tests/web/namenode_answers.txt
   --bin DIR  namespaced, storaged and jindo are there (default: JFS_BIN, else they are built)
 TEXT
@@ -21,7 +21,7 @@ bin_wanted='' side=masters
 while (($# > 0)); do
   case "$1" in
     --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
-    --judge | --record) side=${1#--} ;;
+    --reference | --record) side=${1#--} ;;
     -h | --help) usage; exit 0 ;;
     *) usage >&2; die "unknown option '$1'" ;;
   esac
@@ -37,7 +37,7 @@ if [[ $side == masters ]]; then
   address=127.0.0.1:$("$repository/tools/cluster" setting namespace.http.port --dir "$work/masters" --bin "$bin")
 else
   address=127.0.0.1:$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
-  start_judge judge --data-node "dfs.namenode.http-address=$address" dfs.datanode.hostname=127.0.0.1 \
+  start_reference reference --data-node "dfs.namenode.http-address=$address" dfs.datanode.hostname=127.0.0.1 \
     dfs.client.block.write.replace-datanode-on-failure.enable=false
 fi
 if [[ $side == record ]]; then

@@ -30,7 +30,7 @@ class DataReaderTest : public testing::Test {
     service_.Do(ots::CreateTable(TableDefinitions()[1]));
     for (size_t i = 0; i < kTableRows; ++i) {
       const DataRow row{.key = Concat("e", i), .value = "v", .position = PositionOf(1, 1)};
-      service_.Do(ots::WriteRow(kDataTable, FoldRow(row)));
+      service_.Do(ots::WriteRow(kDataTable, TableChange(row)));
     }
   }
 
@@ -126,7 +126,7 @@ TEST_F(DataReaderTest, GoesOnAtTheCursorOfAnEarlierVersion) {
   EXPECT_EQ(rows, 700u);
 }
 
-TEST_F(DataReaderTest, APageThatLeadsBackIsDamage) {
+TEST_F(DataReaderTest, APageThatLeadsBackIsCorruption) {
   DataReader reader(limits_, sealed_, PlaceBefore(0, 1), {});
   const ots::RangePage page{.rows = {}, .next_start = PlaceBefore(-1, 1).next};
   EXPECT_TRUE(absl::IsDataLoss(reader.Add(reader.StartPage()->slice, page)));

@@ -65,14 +65,14 @@ struct ShapeCase {
 constexpr size_t kAllRuns = 1000;
 const ShapeCase kShapes[] = {
     {"Empty", 0, {}},
-    {"JournalOnly", 60, {.folded_runs = 0}},
-    {"DataOnly", 60, {.folded_runs = kAllRuns}},
-    {"DataAndUntrimmedJournal", 60, {.folded_runs = kAllRuns, .keep_folded_runs = true}},
-    {"Both", 120, {.folded_runs = 12}},
-    {"BothUntrimmed", 120, {.folded_runs = 12, .keep_folded_runs = true}},
-    {"RunsOfOneEntry", 40, {.run_entries = 1, .folded_runs = 5}},
-    {"OneLongRun", 80, {.run_entries = 1000, .folded_runs = 0}},
-    {"PartsOfAFewBytes", 60, {.folded_runs = 2, .part_bytes = 9}},
+    {"JournalOnly", 60, {.applied_runs = 0}},
+    {"DataOnly", 60, {.applied_runs = kAllRuns}},
+    {"DataAndUntrimmedJournal", 60, {.applied_runs = kAllRuns, .keep_applied_runs = true}},
+    {"Both", 120, {.applied_runs = 12}},
+    {"BothUntrimmed", 120, {.applied_runs = 12, .keep_applied_runs = true}},
+    {"RunsOfOneEntry", 40, {.run_entries = 1, .applied_runs = 5}},
+    {"OneLongRun", 80, {.run_entries = 1000, .applied_runs = 0}},
+    {"PartsOfAFewBytes", 60, {.applied_runs = 2, .part_bytes = 9}},
 };
 
 struct LoaderShapes : testing::TestWithParam<ShapeCase> {};
@@ -108,7 +108,7 @@ TEST(LoaderTest, LargeLimitsAndOnePage) {
   History history(5, 500);
   history.GrowMany(300);
   VirtualService service;
-  WriteMirror(history, {.run_entries = 40, .folded_runs = 3}, &service);
+  WriteMirror(history, {.run_entries = 40, .applied_runs = 3}, &service);
   RecoveringCluster cluster({}, &service);
   cluster.Start();
   cluster.RunFor(kLong);
@@ -123,7 +123,7 @@ TEST(LoaderTest, AnOutboxRowLargerThanAChunkIsCut) {
   history.Grow(2);
   history.Grow(300);
   VirtualService service(SmallPages());
-  WriteMirror(history, {.run_entries = 10, .folded_runs = 0, .part_bytes = 500}, &service);
+  WriteMirror(history, {.run_entries = 10, .applied_runs = 0, .part_bytes = 500}, &service);
   RecoveringCluster cluster({.limits = SmallLimits()}, &service);
   cluster.Start();
   cluster.RunFor(kLong);
@@ -166,7 +166,7 @@ TEST_P(LoaderFaults, DoNotMatter) {
     History history(seed);
     history.GrowMany(80);
     VirtualService service(SmallPages(), seed);
-    WriteMirror(history, {.seed = seed, .folded_runs = 9}, &service);
+    WriteMirror(history, {.seed = seed, .applied_runs = 9}, &service);
     AddFault(GetParam(), &service);
     RecoveringCluster cluster({.limits = SmallLimits(), .seed = seed, .lost_proposals_percent = 10},
                               &service);
@@ -182,7 +182,7 @@ INSTANTIATE_TEST_SUITE_P(All, LoaderFaults, testing::ValuesIn(kFaults));
 TEST(LoaderTest, AnotherLeaderGoesOnAfterAnyStep) {
   History history(11);
   history.GrowMany(60);
-  const MirrorShape shape{.seed = 2, .folded_runs = 8};
+  const MirrorShape shape{.seed = 2, .applied_runs = 8};
   uint64_t steps = 0;
   for (uint64_t step = 0; step <= steps; ++step) {
     SCOPED_TRACE(Concat("the leader goes after step ", step));
@@ -209,7 +209,7 @@ TEST(LoaderTest, LeadersThatNeverLastLong) {
     history.Grow(100);
     VirtualService service(SmallPages(), seed);
     Fence fence =
-        WriteMirror(history, {.seed = seed, .folded_runs = 8, .part_bytes = 60}, &service);
+        WriteMirror(history, {.seed = seed, .applied_runs = 8, .part_bytes = 60}, &service);
     fence.state = FenceState::kSealed;
     ForceFence(fence, &service);
     AddFault("drop-reply:percent=5", &service);
@@ -403,7 +403,7 @@ TEST(LoaderTest, WhatTheOldWriterSentLandsInVain) {
   History history(15);
   history.GrowMany(60);
   VirtualService service(SmallPages());
-  const Fence before = WriteMirror(history, {.folded_runs = 3}, &service);
+  const Fence before = WriteMirror(history, {.applied_runs = 3}, &service);
   RecoveringCluster cluster({.limits = SmallLimits()}, &service);
   uint64_t landed = 0;
   cluster.OnStep([&](uint64_t) {
@@ -422,14 +422,14 @@ TEST(LoaderTest, WhatTheOldWriterSentLandsInVain) {
         .rows = {ChangeFence(append),
                  {.kind = ots::RowChange::Kind::kPut, .row = EncodeJournalRow(row)}}};
     service.Do(ots::BatchWriteRow({{batch}}, /*atomic=*/true));
-    // Also send folds of changes that were in the journal.
+    // Also send applies of changes that were in the journal.
     const auto& entries = history.entries();
     const History::Entry& entry = entries[landed++ % entries.size()];
     for (const outbox::RowChange& change : entry.row.changes) {
-      service.Try(ots::WriteRow(kDataTable,
-                                FoldRow({.key = change.key,
-                                         .value = change.after,
-                                         .position = PositionOf(before.lineage, entry.row.last)})));
+      service.Try(ots::WriteRow(
+          kDataTable, TableChange({.key = change.key,
+                                   .value = change.after,
+                                   .position = PositionOf(before.lineage, entry.row.last)})));
     }
   });
   cluster.Start();
@@ -448,7 +448,7 @@ TEST(LoaderTest, AMirrorThatIsClaimedMeanwhileIsNotLoaded) {
   for (uint64_t after = 1;; after += 3) {
     SCOPED_TRACE(Concat("claimed after ", after, " chunks"));
     VirtualService service(SmallPages(), after);
-    WriteMirror(history, {.folded_runs = 9}, &service);
+    WriteMirror(history, {.applied_runs = 9}, &service);
     RecoveringCluster cluster({.limits = SmallLimits(), .seed = after}, &service);
     bool claimed = false;
     cluster.OnStep([&](uint64_t) {
@@ -464,7 +464,7 @@ TEST(LoaderTest, AMirrorThatIsClaimedMeanwhileIsNotLoaded) {
       // The new writer begins at once, and deletes everything.
       for (const auto& [key, value] : history.state()) {
         const DataRow row{.key = key, .position = PositionOf(fence.lineage, fence.last + 1)};
-        service.Do(ots::WriteRow(kDataTable, FoldRow(row)));
+        service.Do(ots::WriteRow(kDataTable, TableChange(row)));
       }
     });
     cluster.Start();
@@ -517,7 +517,7 @@ TEST_P(LoaderPlanted, LoadsSomethingElse) {
   History history(18);
   history.GrowMany(80);
   VirtualService service(SmallPages());
-  WriteMirror(history, {.folded_runs = 9}, &service);
+  WriteMirror(history, {.applied_runs = 9}, &service);
   RecoveringCluster cluster({.limits = SmallLimits(), .bugs = PlantedBugs(GetParam().bug)},
                             &service);
   cluster.OnStep([&](uint64_t n) {

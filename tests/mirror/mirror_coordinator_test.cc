@@ -141,7 +141,7 @@ TEST(MirrorCoordinator, ABackfillWaitsForOldMasters) {
   leader.RunFor(60 * kSecond);
   EXPECT_EQ(leader.state().mirror().record.state, ns::MirrorState::kStale);
   EXPECT_EQ(std::count(leader.said.begin(), leader.said.end(),
-                       "mirror: the mirror is stale, and master 2 is too old for a back-fill. "
+                       "mirror: the mirror is stale, and master 2 is too old for a backfill. "
                        "Upgrade it"),
             1);
   leader.too_old = NodeId();
@@ -153,7 +153,7 @@ TEST(MirrorCoordinator, AFailureThatWasDroppedIsReportedAgain) {
   mirror::VirtualService service;
   mirror::History history(3, 2000);
   history.Grow(800);
-  mirror::WriteMirror(history, {.folded_runs = 0, .part_bytes = 1'000'000}, &service);
+  mirror::WriteMirror(history, {.applied_runs = 0, .part_bytes = 1'000'000}, &service);
   MirrorConfig config{.recovery = true, .instance = "i", .endpoint = "http://e"};
   config.load_limits.quiet_time = kSecond;
   config.load_limits.look_interval = kSecond / 10;

@@ -80,7 +80,7 @@ TEST_F(UploadSwarm, TheMirrorIsAPrefix) {
   }
 }
 
-// The mirror must be a prefix at every moment of a back-fill, too: first the copy from before, then
+// The mirror must be a prefix at every moment of a backfill, too: first the copy from before, then
 // the new one.
 TEST_F(UploadSwarm, TheMirrorIsAPrefixDuringBackfills) {
   UploadWorld::Counts counts;
@@ -113,12 +113,12 @@ TEST_P(PlantedInUpload, IsFound) {
 }
 
 INSTANTIATE_TEST_SUITE_P(All, PlantedInUpload,
-                         testing::Values(Planted{"A01", PlantedBug::kA01CheckpointBeforeFold},
+                         testing::Values(Planted{"A01", PlantedBug::kA01CheckpointBeforeApply},
                                          Planted{"A02", PlantedBug::kA02UnknownAppendCounts},
                                          Planted{"A03", PlantedBug::kA03RetryFindsNothing},
                                          Planted{"A04", PlantedBug::kA04PartialBatchIgnored},
-                                         Planted{"A05", PlantedBug::kA05FoldsReordered},
-                                         Planted{"A06", PlantedBug::kA06LateFoldWins},
+                                         Planted{"A05", PlantedBug::kA05AppliesReordered},
+                                         Planted{"A06", PlantedBug::kA06LateApplyWins},
                                          Planted{"A12", PlantedBug::kA12BackfillEndsEarly, true},
                                          Planted{"A13", PlantedBug::kA13NoTombstoneInBackfill,
                                                  true}),

@@ -38,10 +38,10 @@ UploadWorldOptions UploadWorldOptions::Swarm(uint64_t seed, PlantedBugs bugs) {
   UploadLimits& limits = options.limits;
   limits.run_bytes = random.Between(200, 4000);
   limits.part_bytes = random.Chance(1, 2) ? 90 : 1'900'000;
-  limits.fold_delay = random.Chance(1, 2) ? 0 : random.Between(1, 2000) * kMillisecond;
-  limits.fold_rows = static_cast<uint32_t>(random.Between(1, 20));
-  limits.fold_bytes = random.Between(500, 10'000);
-  limits.fold_calls = static_cast<uint32_t>(random.Between(1, 8));
+  limits.apply_delay = random.Chance(1, 2) ? 0 : random.Between(1, 2000) * kMillisecond;
+  limits.apply_rows = static_cast<uint32_t>(random.Between(1, 20));
+  limits.apply_bytes = random.Between(500, 10'000);
+  limits.apply_calls = static_cast<uint32_t>(random.Between(1, 8));
   limits.memory_bytes = random.Chance(1, 2) ? random.Between(0, 3000) : 1 << 20;
   limits.call_deadline = random.Chance(1, 3) ? random.Between(50, 1000) * kMillisecond
                                              : random.Between(2, 30) * kSecond;
@@ -215,7 +215,7 @@ std::string UploadWorld::Check() {
   if (!violation_.empty()) return violation_;
   std::optional<Fence> now = fence();
   if (!now.has_value()) return seen_.has_value() ? "the fence is gone" : "";
-  // A recovery could read the mirror now. During a back-fill, it would get the copy from before.
+  // A recovery could read the mirror now. During a backfill, it would get the copy from before.
   now = ReadableCopy(*now);
   if (!now.has_value()) return seen_.has_value() ? "there is no complete copy any more" : "";
   if (seen_.has_value()) {
@@ -290,13 +290,13 @@ std::string UploadWorld::CheckRows(const Fence& fence) {
   if (at_chain != fence.chain) return Concat("the journal's chain: ", FormatFence(fence));
   const Rows want = place == 0 ? Rows() : history_.entries()[place - 1].state;
   if (rows != want) {
-    return Concat("at ", fence.last, " (folded to ", fence.checkpoint, ") the mirror has",
+    return Concat("at ", fence.last, " (applied up to ", fence.checkpoint, ") the mirror has",
                   Show(rows), " and should have", Show(want));
   }
   return "";
 }
 
-// Checks the end of a time without faults: everything is folded, and no unnecessary rows are left.
+// Checks the end of a time without faults: everything is applied, and no unnecessary rows are left.
 std::string UploadWorld::CheckComplete(Leader* leader) {
   const std::optional<Fence> now = fence();
   if (!now.has_value()) return "no fence at the end";
@@ -305,11 +305,11 @@ std::string UploadWorld::CheckComplete(Leader* leader) {
     return Concat("not complete at the end: ", FormatFence(*now), ", history ", history_.last(),
                   ", phase ", static_cast<int>(status.phase), ": ", status.problem);
   }
-  if (status.mirrored != now->last || status.folded != now->last || !status.problem.empty()) {
-    return Concat("status at the end: ", status.mirrored, " ", status.folded, " ", status.problem);
+  if (status.mirrored != now->last || status.applied != now->last || !status.problem.empty()) {
+    return Concat("status at the end: ", status.mirrored, " ", status.applied, " ", status.problem);
   }
   if (replicated_ != now->last) return Concat("progress at the end: ", replicated_);
-  if (now->filling.has_value()) return "the back-fill is not complete at the end";
+  if (now->filling.has_value()) return "the backfill is not complete at the end";
   for (const std::string& table : service_.Tables()) {
     if (table != kJournalTable && table != DataTableOf(now->copy)) {
       return Concat("left of an earlier copy: ", table);

@@ -71,7 +71,7 @@ class UploadWorld {
   Leader* Elect(Writer writer);
   // Adds a leader of cluster "c1", lineage 1, with the next term.
   Leader* Elect() { return Elect({.cluster = "c1", .lineage = 1, .term = ++term_}); }
-  // Begins a back-fill. The present leader goes on with a new uploader, in the same term. Calls of
+  // Begins a backfill. The present leader goes on with a new uploader, in the same term. Calls of
   // the old one may still arrive.
   Leader* BeginBackfill();
   // Replaces the leader: its state no longer changes.

@@ -87,7 +87,7 @@ TEST_F(UploaderTest, MirrorsAndCleansUp) {
     const UploadStatus status = leader->status();
     EXPECT_EQ(static_cast<int>(status.phase), static_cast<int>(UploadPhase::kRunning));
     EXPECT_EQ(status.mirrored, world.history().last());
-    EXPECT_EQ(status.folded, world.history().last());
+    EXPECT_EQ(status.applied, world.history().last());
     EXPECT_EQ(status.problem, "");
     EXPECT_EQ(status.failures, 0u);
     EXPECT_EQ(world.counts().transactions > 0, !atomic);
@@ -249,30 +249,30 @@ TEST_F(UploaderTest, RefusesAMirrorWithAnotherPast) {
   ExpectRefused(leader, "have diverged");
 }
 
-TEST_F(UploaderTest, RefusesAJournalThatIsDamaged) {
-  struct Damage {
+TEST_F(UploaderTest, RefusesAJournalThatIsCorrupt) {
+  struct Corruption {
     std::string_view says;
     void (*make)(UploadWorld* world, const ots::Row& row);
   };
-  const Damage damages[] = {
+  const Corruption corruptions[] = {
       {"has none that follows",
        [](UploadWorld* world, const ots::Row& row) {
          world->service().Do(ots::WriteRow(
              kJournalTable,
              {.kind = ots::RowChange::Kind::kDelete, .row = {.primary_key = row.primary_key}}));
        }},
-      {"is damaged",
+      {"is corrupt",
        [](UploadWorld* world, const ots::Row& row) {
          JournalRow changed = *DecodeJournalRow(row);
          changed.bytes[changed.bytes.size() / 2] ^= 1;
          world->service().Do(ots::WriteRow(kJournalTable, {.row = EncodeJournalRow(changed)}));
        }},
   };
-  for (const Damage& damage : damages) {
+  for (const Corruption& corruption : corruptions) {
     UploadWorld world({});
     Leader* const first = world.Elect(First());
     world.RunFor(kSecond);
-    // Append changes, and stop before they are folded.
+    // Append changes, and stop before they are applied.
     world.history().Grow(3);
     world.Grow(3);
     while (world.fence()->last == 0) world.RunFor(kMillisecond);
@@ -280,11 +280,11 @@ TEST_F(UploaderTest, RefusesAJournalThatIsDamaged) {
     ASSERT_LT(world.fence()->checkpoint, world.fence()->last);
     for (const ots::Row& row : world.service().ReadAll(kJournalTable, JournalKey(1, 0, 0))) {
       if (row.primary_key == FenceKey() || row.primary_key.front() != JournalPartition()) continue;
-      damage.make(&world, row);
+      corruption.make(&world, row);
     }
     const Leader* const leader = world.Elect(First(2));
     world.RunFor(kMinute);
-    ExpectRefused(leader, damage.says);
+    ExpectRefused(leader, corruption.says);
   }
 }
 
@@ -401,7 +401,7 @@ TEST_F(UploaderTest, GoesOnAfterALongOutage) {
   EXPECT_GT(world.fence()->revision, revision) << "who is silent for 30 s is taken for dead";
   world.RunFor(kMinute);
   EXPECT_EQ(world.Check(), "");
-  EXPECT_EQ(leader->status().folded, world.history().last());
+  EXPECT_EQ(leader->status().applied, world.history().last());
   EXPECT_EQ(leader->status().problem, "");
 }
 
@@ -463,7 +463,7 @@ TEST_F(UploaderTest, KeepsRunsForTheHistory) {
 TEST_F(UploaderTest, TombstonesStayUntilNothingCanFloatAnyMore) {
   UploadWorld world(ShortLivedTombstones());
   const Leader* const leader = Upload(&world);
-  // Add one entry at a time, so that rows are folded before they are deleted.
+  // Add one entry at a time, so that rows are applied before they are deleted.
   for (int i = 0; i < 10; ++i) {
     world.Grow(3);
     world.RunFor(5 * kSecond);
@@ -480,10 +480,10 @@ TEST_F(UploaderTest, TombstonesStayUntilNothingCanFloatAnyMore) {
 
 // Seed 9122 of the simulator: a second leader sent an older row again. It arrived after the
 // tombstone of the first leader was removed because of its age.
-TEST_F(UploaderTest, ATombstoneThatIsFoldedAgainIsNewAgain) {
+TEST_F(UploaderTest, ATombstoneThatIsAppliedAgainIsNewAgain) {
   UploadWorld world(ShortLivedTombstones());
   Leader* const first = Upload(&world);
-  // The first leader dies after it has folded a row and its tombstone, but before the checkpoint
+  // The first leader dies after it has applied a row and its tombstone, but before the checkpoint
   // shows it.
   const auto before = Tombstones(&world);
   for (int i = 0; i < 50 && Tombstones(&world) <= before; ++i) {
@@ -497,7 +497,7 @@ TEST_F(UploaderTest, ATombstoneThatIsFoldedAgainIsNewAgain) {
   world.RunFor(3000 * kSecond);
   const Leader* const second = world.Elect(First(2));
   world.RunFor(1500 * kSecond);
-  EXPECT_GE(Tombstones(&world), 1) << "folded again 1500 s ago";
+  EXPECT_GE(Tombstones(&world), 1) << "applied again 1500 s ago";
   EXPECT_LE(Tombstones(&world), kept);
   world.RunFor(2500 * kSecond);
   EXPECT_EQ(Tombstones(&world), 0);

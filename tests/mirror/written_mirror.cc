@@ -94,8 +94,8 @@ Fence WriteMirror(const History& history, const MirrorShape& shape, VirtualServi
     at = std::min<size_t>(entries.size(), at + random.Between(1, shape.run_entries));
     ends.push_back(at);
   }
-  const size_t folded_runs = std::min(shape.folded_runs, ends.size());
-  const size_t folded = folded_runs == 0 ? 0 : ends[folded_runs - 1];
+  const size_t applied_runs = std::min(shape.applied_runs, ends.size());
+  const size_t applied = applied_runs == 0 ? 0 : ends[applied_runs - 1];
 
   Fence fence;
   fence.revision = 20 + 3 * ends.size();
@@ -105,15 +105,15 @@ Fence WriteMirror(const History& history, const MirrorShape& shape, VirtualServi
   fence.last = history.last();
   fence.chain = history.chain();
   fence.carried = history.carried();
-  if (folded > 0) {
-    fence.checkpoint = entries[folded - 1].row.last;
-    fence.checkpoint_chain = entries[folded - 1].chain;
+  if (applied > 0) {
+    fence.checkpoint = entries[applied - 1].row.last;
+    fence.checkpoint_chain = entries[applied - 1].chain;
   }
   service->Do(ots::WriteRow(kJournalTable, CreateFence(fence)));
 
   size_t begin = 0;
   for (size_t run = 0; run < ends.size(); begin = ends[run], ++run) {
-    if (run < folded_runs && !shape.keep_folded_runs) continue;
+    if (run < applied_runs && !shape.keep_applied_runs) continue;
     std::vector<std::string> rows;
     for (size_t i = begin; i < ends[run]; ++i) rows.push_back(entries[i].bytes);
     const std::string packed = PackRun(rows);
@@ -151,11 +151,11 @@ Fence WriteMirror(const History& history, const MirrorShape& shape, VirtualServi
 
   for (size_t i = 0; i < entries.size(); ++i) {
     for (const outbox::RowChange& change : entries[i].row.changes) {
-      if (i >= folded && !random.Chance(1, 4)) continue;
+      if (i >= applied && !random.Chance(1, 4)) continue;
       const DataRow data{.key = change.key,
                          .value = change.after,
                          .position = PositionOf(shape.lineage, entries[i].row.last)};
-      service->Do(ots::WriteRow(kDataTable, FoldRow(data)));
+      service->Do(ots::WriteRow(kDataTable, TableChange(data)));
     }
   }
   return fence;

@@ -32,7 +32,7 @@ class History {
     for (int i = 0; i < entries; ++i) Grow(random_.Between(1, 6));
   }
 
-  // Begins a back-fill: adds an entry that changes nothing, and begins the chain anew. Returns its
+  // Begins a backfill: adds an entry that changes nothing, and begins the chain anew. Returns its
   // first sequence.
   uint64_t BeginBackfill();
 
@@ -65,13 +65,13 @@ struct MirrorShape {
   uint64_t lineage = 3;
   uint64_t term = 7;
   std::string cluster = "00c0ffee00c0ffee";
-  // The largest number of entries in a run. The first `folded_runs` runs are folded. Some rows of
-  // later entries are folded too, as if the writer had ended before it moved the checkpoint.
+  // The largest number of entries in a run. The first `applied_runs` runs are applied. Some rows of
+  // later entries are applied too, as if the writer had ended before it moved the checkpoint.
   uint64_t run_entries = 5;
-  size_t folded_runs = 3;
+  size_t applied_runs = 3;
   // The size of the parts of a packed run. Some runs also have parts of an earlier attempt.
   uint64_t part_bytes = 200;
-  bool keep_folded_runs = false;  // not trimmed yet
+  bool keep_applied_runs = false;  // not trimmed yet
 };
 
 // Creates the tables, and writes an open mirror of `history` into them. Returns its fence.

@@ -14,7 +14,7 @@ import uuid
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 CLONE_NEWNS, CLONE_NEWUTS, CLONE_NEWNET = 0x20000, 0x4000000, 0x40000000
-PATIENCE = 300  # seconds
+TIMEOUT = 300  # seconds
 ENVIRONMENT = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LANG=C.UTF-8", "DEBIAN_FRONTEND=noninteractive"]
 
 
@@ -60,10 +60,10 @@ def unshare(namespaces=0):
 
 
 def wait_for(what, condition):
-    deadline = time.monotonic() + PATIENCE
+    deadline = time.monotonic() + TIMEOUT
     while not condition():
         if time.monotonic() > deadline:
-            raise Failure(f"waited {PATIENCE} s in vain for {what}")
+            raise Failure(f"waited {TIMEOUT} s in vain for {what}")
         time.sleep(0.5)
 
 
@@ -209,7 +209,7 @@ class Machine:
         done = subprocess.run(
             ["nsenter", "--target", str(self.init), "--mount", "--uts", "--ipc", "--net", "--pid",
              "env", "-i", "-C", "/root", *ENVIRONMENT, "bash", "-e", "-o", "pipefail", "-c", script],
-            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=3 * PATIENCE)
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=3 * TIMEOUT)
         return done.returncode, done.stdout
 
     def cut_power(self):

@@ -98,7 +98,7 @@ TEST_F(ClockStep, TimesNeverGoBackAndLeasesDoNotExpire) {
   EXPECT_TRUE(master.running());
 }
 
-// The leader's clock jumps years ahead. The clocks of the others count, also after a fail-over.
+// The leader's clock jumps years ahead. The clocks of the others count, also after a failover.
 TEST_F(ClockStep, OneWrongClockIsOutvoted) {
   std::vector<std::string> directories;
   std::vector<std::unique_ptr<Clock>> clocks;

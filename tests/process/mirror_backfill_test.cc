@@ -64,7 +64,7 @@ TEST_F(MirrorBackfill, GivesAClusterItsFirstMirrorWhileClientsWrite) {
   Complete(group);
   writer.join();
   ASSERT_TRUE(Eventually([&] { return group.LeaderSays("_synced=1"); })) << group.Status();
-  // A master that starts now must know the rows that only back-fills have.
+  // A master that starts now must know the rows that only backfills have.
   group.Kill();
   group.Start(tablestore_, {kUpload});
   Make(group, "/after", 1);

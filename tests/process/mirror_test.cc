@@ -17,7 +17,7 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-// This is shorter than the pause between a writer's signs of life. That is safe here, because these
+// This is shorter than the pause between a writer's heartbeat. That is safe here, because these
 // tests end the writer first.
 const std::vector<std::string> kSealSoon = {"--namespace.ots.seal-after-ms=2000"};
 
@@ -106,8 +106,8 @@ TEST_F(MirrorProcess, WhoWaitsForTheMirrorIsToldWhy) {
   TestClient client = group.Client();
   ASSERT_EQ(client.Mkdirs("/before"), "");
   tablestore.Stop();
-  TestClient impatient(group.rpc_ports(), 8 * kSecond);
-  EXPECT_THAT(impatient.Mkdirs("/during"), HasSubstr("until Tablestore has the latest changes"));
+  TestClient times_out(group.rpc_ports(), 8 * kSecond);
+  EXPECT_THAT(times_out.Mkdirs("/during"), HasSubstr("until Tablestore has the latest changes"));
   tablestore.Start();
   EXPECT_TRUE(Eventually([&] { return client.Mkdirs("/during").empty(); })) << group.Status();
   EXPECT_TRUE(client.Exists("/before"));

@@ -50,7 +50,7 @@ class Hand {
     return outcome.body;
   }
   // Returns whether the data table has everything that is in the journal.
-  bool Folded() {
+  bool Applied() {
     const auto row = ots::ReadGetRow(Do(ots::GetRow(mirror::kJournalTable, mirror::FenceKey())));
     if (!row.ok() || !row->has_value()) return false;
     const auto fence = mirror::DecodeFence(**row);
@@ -107,7 +107,7 @@ TEST(MirrorVerify, NamesARowThatWasDeletedByHand) {
   TestClient client = group.Client();
   for (int i = 0; i < 20; ++i) ASSERT_EQ(client.Mkdirs(absl::StrCat("/a/", i)), "");
   Hand hand(tablestore);
-  ASSERT_TRUE(Eventually([&] { return group.LeaderSays("_synced=1") && hand.Folded(); }))
+  ASSERT_TRUE(Eventually([&] { return group.LeaderSays("_synced=1") && hand.Applied(); }))
       << group.Status();
 
   const std::string configuration = WriteConfiguration(directory, group, tablestore.Flags());

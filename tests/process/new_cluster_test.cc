@@ -128,7 +128,7 @@ TEST_F(NewCluster, AnOldCopyOfADiskDoesNotCount) {
   ASSERT_TRUE(Eventually([&] { return Status().find("CANDIDATE") != std::string::npos; }));
   masters_[0] = std::make_unique<MasterProcess>(flags_.ToVector(0), Log());
   EXPECT_TRUE(TestClient(flags_.rpc_ports).Exists("/acknowledged"));
-  EXPECT_TRUE(masters_[1]->WaitForLog("this master counts again")) << masters_[1]->log();
+  EXPECT_TRUE(masters_[1]->WaitForLog("this master is voting again")) << masters_[1]->log();
   ExpectWhole();
 }
 

@@ -22,8 +22,8 @@
 #include "net/jindo/proto/jindo.pb.h"
 #include "net/peer/connect_from.h"
 #include "os/testing/temporary_directory.h"
-#include "tests/process/guarded_cluster.h"
 #include "tests/process/master_process.h"
+#include "tests/process/secured_cluster.h"
 
 namespace jfs {
 namespace {
@@ -35,9 +35,9 @@ using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
 
-constexpr int kPatienceMillis = 30'000;
+constexpr int kTimeoutMillis = 30'000;
 constexpr char kDone[] = "done";
-constexpr const char* kStranger = GuardedCluster::kStranger;
+constexpr const char* kStranger = SecuredCluster::kStranger;
 
 class StrangersTest : public testing::Test {
  protected:
@@ -72,7 +72,7 @@ class StrangersTest : public testing::Test {
   node::PeerHello MakeHello() const {
     std::string masters;
     for (size_t i = 0; i < 3; ++i) {
-      masters += Concat(GuardedCluster::HostOf(i), ":", cluster_.flags().peer_ports[i], ",");
+      masters += Concat(SecuredCluster::HostOf(i), ":", cluster_.flags().peer_ports[i], ",");
     }
     return {.from = NodeId(3),
             .to = NodeId(1),
@@ -83,13 +83,13 @@ class StrangersTest : public testing::Test {
   // Sends `hello` to the first master. Returns whether it has answered with a single byte or more.
   bool IsAnswered(const std::string& from, const node::PeerHello& hello) const {
     const absl::StatusOr<os::UniqueFd> fd = net::StartConnectFrom(
-        from, *net::ResolveNumeric({GuardedCluster::HostOf(0), cluster_.flags().peer_ports[0]}));
+        from, *net::ResolveNumeric({SecuredCluster::HostOf(0), cluster_.flags().peer_ports[0]}));
     pollfd waits = {.fd = fd->get(), .events = POLLOUT};
-    EXPECT_EQ(poll(&waits, 1, kPatienceMillis), 1);
+    EXPECT_EQ(poll(&waits, 1, kTimeoutMillis), 1);
     const std::string bytes = node::EncodeFrame(node::EncodeHello(hello));
     send(fd->get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
     waits.events = POLLIN;
-    EXPECT_EQ(poll(&waits, 1, kPatienceMillis), 1);
+    EXPECT_EQ(poll(&waits, 1, kTimeoutMillis), 1);
     char first = 0;
     return recv(fd->get(), &first, 1, 0) > 0;
   }
@@ -108,7 +108,7 @@ class StrangersTest : public testing::Test {
   }
 
   const os::TemporaryDirectory directory_;
-  GuardedCluster cluster_{directory_.path()};
+  SecuredCluster cluster_{directory_.path()};
   int32_t calls_ = 0;
 };
 
@@ -118,7 +118,7 @@ TEST_F(StrangersTest, TheNameOfASuperuserIsNotEnough) {
   TestClient administrator(cluster_.flags().rpc_ports);
   ASSERT_EQ(administrator.Mkdirs("/alice/work"), "");
   ASSERT_EQ(administrator.Mkdirs("/own"), "");
-  ASSERT_EQ(Call(GuardedCluster::kAdministrator, kClientProtocol, "setOwner",
+  ASSERT_EQ(Call(SecuredCluster::kAdministrator, kClientProtocol, "setOwner",
                  EncodeSetOwner("/alice", "alice")),
             kDone);
 
@@ -146,9 +146,9 @@ TEST_F(StrangersTest, TheNameOfASuperuserIsNotEnough) {
               HasSubstr("namespace.data-server.hosts"));
   EXPECT_THAT(Call(kStranger, kJindoProtocol, "reserveStamps", of_data_server),
               HasSubstr("namespace.data-server.hosts"));
-  EXPECT_EQ(Call(GuardedCluster::kDataServer, kJindoProtocol, "reserveStamps", of_data_server),
+  EXPECT_EQ(Call(SecuredCluster::kDataServer, kJindoProtocol, "reserveStamps", of_data_server),
             kDone);
-  EXPECT_THAT(Call(GuardedCluster::kDataServer, kJindoProtocol, "stateHash"),
+  EXPECT_THAT(Call(SecuredCluster::kDataServer, kJindoProtocol, "stateHash"),
               HasSubstr("namespace.superuser.hosts"));
 }
 
@@ -170,13 +170,13 @@ TEST_F(StrangersTest, ThePortOfTheMastersTellsNothing) {
       "from 127.0.0.66 refused. If that is a master, add the address to namespace.peer.hosts"));
   node::PeerHello wrong = MakeHello();
   ++wrong.configuration_hash;
-  EXPECT_FALSE(IsAnswered(GuardedCluster::HostOf(2), wrong));
+  EXPECT_FALSE(IsAnswered(SecuredCluster::HostOf(2), wrong));
   // So it was the address that kept the stranger out.
-  EXPECT_TRUE(IsAnswered(GuardedCluster::HostOf(2), MakeHello()));
+  EXPECT_TRUE(IsAnswered(SecuredCluster::HostOf(2), MakeHello()));
   // Each port listens on its own address only.
   EXPECT_FALSE(net::Connect({"127.0.0.1", cluster_.flags().peer_ports[0]}, 30 * kSecond).ok());
   EXPECT_FALSE(
-      net::Connect({GuardedCluster::HostOf(0), cluster_.flags().rpc_ports[0]}, 30 * kSecond).ok());
+      net::Connect({SecuredCluster::HostOf(0), cluster_.flags().rpc_ports[0]}, 30 * kSecond).ok());
 }
 
 TEST_F(StrangersTest, AnotherDiskAndASecondProcessAreSeen) {

@@ -8,8 +8,8 @@
 #include "core/base/concat.h"
 #include "net/testing/key_files.h"
 #include "os/testing/temporary_directory.h"
-#include "tests/process/guarded_cluster.h"
 #include "tests/process/master_process.h"
+#include "tests/process/secured_cluster.h"
 
 namespace jfs {
 namespace {
@@ -24,7 +24,7 @@ class TlsTest : public testing::Test {
            files_.Write(std::string(1, letter), std::string(64, letter));
   }
   std::vector<std::string> Certify(size_t master) {
-    const net::TlsFiles files = files_.Certify("IP:" + GuardedCluster::HostOf(master));
+    const net::TlsFiles files = files_.Certify("IP:" + SecuredCluster::HostOf(master));
     return {"--namespace.peer.certificate-file=" + files.certificate,
             "--namespace.peer.key-file=" + files.key,
             "--namespace.peer.ca-file=" + files.authority};
@@ -48,7 +48,7 @@ class TlsTest : public testing::Test {
 
   const os::TemporaryDirectory directory_;
   net::KeyFiles files_;
-  GuardedCluster cluster_{directory_.path()};
+  SecuredCluster cluster_{directory_.path()};
   TestClient client_{cluster_.flags().rpc_ports};
 };
 

@@ -22,7 +22,7 @@ import time
 
 REPOSITORY = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 PAGE = "docs/operating/restore.md"
-PATIENCE = 300  # seconds, for a condition that holds within a few on an idle machine
+TIMEOUT = 300  # seconds, for a condition that holds within a few on an idle machine
 
 
 def say(text):
@@ -99,16 +99,16 @@ class Machines:
 
     def wait_until_whole(self):
         """Waits until a leader serves and all masters follow it."""
-        end = time.monotonic() + PATIENCE
+        end = time.monotonic() + TIMEOUT
         while self.jindo("jfs", "-metaStatus").returncode != 0 or self.jindo("jfs", "-report").returncode != 0:
             if time.monotonic() > end:
-                raise SystemExit(f"the cluster is not whole after {PATIENCE} s; logs: {self.folder}/log")
+                raise SystemExit(f"the cluster is not whole after {TIMEOUT} s; logs: {self.folder}/log")
             time.sleep(0.2)
 
 
 def lose_all_but_one(machines):
     # One of the masters may lack what came last.
-    if machines.jindo("jfs", "-stateHash", "--wait", str(PATIENCE)).returncode != 0:
+    if machines.jindo("jfs", "-stateHash", "--wait", str(TIMEOUT)).returncode != 0:
         raise SystemExit("the masters differ")
     for machine in ("master-1", "master-2", "master-3"):
         machines.stop(machine, signal.SIGKILL)
@@ -133,7 +133,7 @@ def check_hold(machines):
     """The restored cluster owns the store now, and must not delete what its backup names."""
     if machines.jindo("fs", "-rm", "-r", "-skipTrash", "/tree").returncode != 0:
         raise SystemExit("the tree cannot be deleted")
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + TIMEOUT
     while b"a backup or a running undelete holds" not in (report := machines.jindo("jfs", "-report").stdout):
         if time.monotonic() > end:
             raise SystemExit(f"the backup does not hold its objects:\n{report.decode()}")

@@ -15,7 +15,7 @@ PROGRAMS = ["server/master/namespaced", "server/data/storaged", "cli/jindo", "ot
 SUPERUSER = getpass.getuser()
 # As in tests/hadoop/environment.sh.
 GROUPS = f"{SUPERUSER}=wheel;alice=staff,shared;bob=shared;carol=other"
-PATIENCE = 120
+TIMEOUT = 120
 
 Answer = collections.namedtuple("Answer", "status headers body")
 
@@ -23,7 +23,7 @@ Answer = collections.namedtuple("Answer", "status headers body")
 def ask(method, url, body=None, headers=None, source=None):
     """Makes one request. `source` is the address that it comes from."""
     parts = urllib.parse.urlsplit(url)
-    connection = http.client.HTTPConnection(parts.netloc, timeout=PATIENCE, source_address=source and (source, 0))
+    connection = http.client.HTTPConnection(parts.netloc, timeout=TIMEOUT, source_address=source and (source, 0))
     try:
         connection.request(method, url.split(parts.netloc, 1)[1], body, headers or {})
         answer = connection.getresponse()
@@ -42,7 +42,7 @@ def follow(method, url, body=None):
 
 def wait_for(what, condition):
     """Returns the first true value of `condition`."""
-    deadline = time.monotonic() + PATIENCE
+    deadline = time.monotonic() + TIMEOUT
     while not (value := condition()):
         if time.monotonic() > deadline:
             raise AssertionError(f"waited in vain until {what}")

@@ -23,7 +23,7 @@ Options LogWorld::TinyOptions() {
 std::string LogWorld::Finish(const RecoveryOutput& out) {
   if (!out.status.ok()) return absl::StrCat("recovery failed: ", std::string(out.status.message()));
   recovered_ = recovery_->recovered();
-  std::string wrong = oracle_.Judge(recovered_);
+  std::string wrong = oracle_.Check(recovered_);
   if (!wrong.empty()) return wrong;
   oracle_.Accept(recovered_);
   log_ = recovery_->TakeLog();

@@ -63,7 +63,7 @@ class LogWorld {
   Options& options() { return options_; }
   Log* log() { return log_.get(); }
   const RecoveredLog& recovered() const { return recovered_; }
-  // Returns a text for each read that gave wrong entries or met damage.
+  // Returns a text for each read that gave wrong entries or met corruption.
   const std::vector<std::string>& read_errors() const { return read_errors_; }
 
  private:

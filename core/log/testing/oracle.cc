@@ -76,13 +76,13 @@ bool LogOracle::HoldsAcknowledged(const RecoveredLog& recovered) const {
   return Find(recovered, acknowledged_, false) != nullptr;
 }
 
-std::string LogOracle::Judge(const RecoveredLog& recovered) const {
-  const std::map<uint64_t, uint64_t>& named = recovered.damaged ? ever_compacted_ : compacted_;
+std::string LogOracle::Check(const RecoveredLog& recovered) const {
+  const std::map<uint64_t, uint64_t>& named = recovered.corrupt ? ever_compacted_ : compacted_;
   const auto base = named.find(recovered.base.index);
   if (base == named.end() || base->second != recovered.base.term) {
     return absl::StrCat("base ", recovered.base.index, " was never named");
   }
-  if (!recovered.damaged) {
+  if (!recovered.corrupt) {
     if (HoldsAcknowledged(recovered)) return "";
     const State& want = states_[acknowledged_];
     return absl::StrCat("recovered ", recovered.entries.size(), " entries after ",
@@ -90,20 +90,20 @@ std::string LogOracle::Judge(const RecoveredLog& recovered) const {
                         "'; acknowledged were batches up to ", want.token, " with next index ",
                         want.next_index, ", hard state '", want.hard_state, "'");
   }
-  if (recovered.damage.empty()) return "damage without a text";
+  if (recovered.corruption.empty()) return "corruption without a text";
   if (Find(recovered, 0, true) == nullptr)
-    return "damaged, and the entries left never stood together";
+    return "corrupt, and the entries left never stood together";
   for (const std::vector<State>* states : {&history_, &states_}) {
     for (const State& state : *states) {
       if (state.hard_state == recovered.hard_state) return "";
     }
   }
-  return absl::StrCat("damaged, and hard state '", recovered.hard_state, "' was never submitted");
+  return absl::StrCat("corrupt, and hard state '", recovered.hard_state, "' was never submitted");
 }
 
 void LogOracle::Accept(const RecoveredLog& recovered) {
   State state;
-  if (recovered.damaged) {
+  if (recovered.corrupt) {
     state = *Find(recovered, 0, true);
     state.hard_state = recovered.hard_state;
     state.next_index = recovered.base.index + 1 + recovered.entries.size();

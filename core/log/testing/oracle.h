@@ -21,11 +21,11 @@ class LogOracle {
 
   // Returns what is wrong with the result of a recovery, or an empty string.
   //
-  // Without damage, it must have exactly the contents after some batch: the last acknowledged one
-  // or a later one. With damage, it must have the contents after some batch, or a beginning of
-  // them, and a hard state that was once submitted.
-  std::string Judge(const RecoveredLog& recovered) const;
-  // Continues from this result. REQUIRES: Judge found nothing wrong with it. Batches that it does
+  // Without corruption, it must have exactly the contents after some batch: the last acknowledged
+  // one or a later one. With corruption, it must have the contents after some batch, or a beginning
+  // of them, and a hard state that was once submitted.
+  std::string Check(const RecoveredLog& recovered) const;
+  // Continues from this result. REQUIRES: Check found nothing wrong with it. Batches that it does
   // not include never happened.
   void Accept(const RecoveredLog& recovered);
 

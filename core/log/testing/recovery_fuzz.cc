@@ -28,7 +28,7 @@ void MakeChecksumsRight(std::string* file) {
 }
 
 void CheckWellFormed(const RecoveredLog& recovered) {
-  CHECK_EQ(recovered.damaged, !recovered.damage.empty());
+  CHECK_EQ(recovered.corrupt, !recovered.corruption.empty());
   uint64_t next = recovered.base.index + 1;
   for (const LogEntry& entry : recovered.entries) CHECK_EQ(entry.index, next++);
 }
@@ -109,8 +109,8 @@ void FuzzRecovery(std::string_view bytes) {
   RecoveredLog again;
   CHECK(Recover(options, disk, &again, &log));
   // Rot in a spare file shows only once the file is in use.
-  if (spare && again.damaged && !recovered.damaged) return;
-  CHECK_EQ(again.damaged, recovered.damaged) << again.damage;
+  if (spare && again.corrupt && !recovered.corrupt) return;
+  CHECK_EQ(again.corrupt, recovered.corrupt) << again.corruption;
   CHECK_EQ(again.base.index, recovered.base.index);
   CHECK_EQ(again.entries.size(), recovered.entries.size() + (went_on ? 1 : 0));
   CHECK(again.hard_state == recovered.hard_state);

@@ -40,7 +40,7 @@ struct Machine {
   std::unique_ptr<Node> node;
   std::vector<Input> inbox;
   absl::Status ended;                               // by itself
-  bool cold_block_damaged = false;                  // which only a checkpoint reads
+  bool cold_block_corrupt = false;                  // which only a checkpoint reads
   uint64_t clock_ahead = 0;                         // milliseconds
   uint64_t feature_level = ns::kKnownFeatureLevel;  // that its hellos name
   Micros deadline;
@@ -135,13 +135,13 @@ class Cluster {
   // From now on a master may end by itself.
   void LetEnd() { may_end_ = true; }
 
-  // Lets `time` pass, then performs one turn of one master.
+  // Lets `time` pass, then performs one step of one master.
   void StepOnce(size_t i, Duration time) {
     now_ = now_ + time;
     Turn(i);
   }
 
-  // Performs turns of all masters for `time`. The clock advances when no master has anything to do.
+  // Performs steps of all masters for `time`. The clock advances when no master has anything to do.
   void Run(Duration time) {
     const Micros end = now_ + time;
     for (;;) {
@@ -294,7 +294,7 @@ class Cluster {
               m.inbox.push_back(StateFlushed{j.token, {}, (*ReadAppliedRow(*m.store))->at});
             },
             [&](const TakeCheckpoint& j) {
-              if (m.cold_block_damaged) {
+              if (m.cold_block_corrupt) {
                 m.inbox.push_back(
                     CheckpointTaken{j.token, absl::DataLossError("a cold block"), {}, {}});
                 return;
@@ -324,7 +324,7 @@ class Cluster {
             [&](const InstallStaged& j) {
               EXPECT_EQ(Crc32c(m.staged["rows"]), m.staged_files[0].crc32c);
               m.store = std::make_unique<kv::MemoryStore>(DecodeRows(m.staged["rows"]));
-              m.cold_block_damaged = false;
+              m.cold_block_corrupt = false;
               m.inbox.push_back(StagedInstalled{j.token, {}, m.store.get()});
             },
         },

@@ -59,7 +59,7 @@ Position LastSafeDeath(const State& state) {
     if (state.bugs.Has(PlantedBug::kD01PurgeByApplied)) return state.position();
     return Position::Of(lineage, mirror.mirrored);
   }
-  // After an overflow, and during a back-fill, a recovery gets the mirror from before.
+  // After an overflow, and during a backfill, a recovery gets the mirror from before.
   if (mirror.state != MirrorState::kOff && !mirror.foreign) return {};
   const bool first = mirror.last == 0 && lineage == 1;
   if (!first && state.bugs.Has(PlantedBug::kD34OnlyFirstLineageDeletes)) return {};
@@ -81,7 +81,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
     DeadObjectId id;
     DeadObjectRecord record;
     if (!ParseDeadObjectKey(at->key(), &id) || !DecodeRecord(at->value(), &record)) {
-      return DamagedRow(at->key());
+      return CorruptRow(at->key());
     }
     // Rows are in the order of their deaths.
     if (id.died > last.packed) break;

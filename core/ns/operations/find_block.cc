@@ -29,7 +29,7 @@ absl::StatusOr<std::optional<BlockAt>> SearchBlockRows(const kv::View& view, Ino
     uint32_t index = 0;
     Block block;
     if (!ParseBlockKey(at->key(), &file, &index) || !DecodeRecord(at->value(), &block)) {
-      return DamagedRow(at->key());
+      return CorruptRow(at->key());
     }
     if (block.id == id) return BlockAt{index, block};
   }
@@ -91,7 +91,7 @@ absl::StatusOr<FileById> FindFileById(const State& state, const kv::View& view, 
   JFS_ASSIGN_OR_RETURN(std::optional<FilePlaceRecord> place, ReadFilePlace(view, id));
   if (!place) return file;
   JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> row, ReadEntry(view, place->directory, place->name));
-  if (!row || row->record.file.id != id) return DamagedRow(EntryKey(place->directory, place->name));
+  if (!row || row->record.file.id != id) return CorruptRow(EntryKey(place->directory, place->name));
   file.parent = state.tree.Find(place->directory);
   file.ns = NamespaceAbove(state.tree, file.parent);
   file.name = std::move(place->name);
@@ -160,7 +160,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   const auto at = view.Scan(FaultKey(last, UINT64_MAX), EndOf(PrefixOf(Prefix::kFault)));
   for (; at->Valid(); at->Next()) {
     const std::optional<FaultRow> row = DecodeFaultRow(at->key(), at->value());
-    if (!row) return DamagedRow(at->key());
+    if (!row) return CorruptRow(at->key());
     if (row->block != last && left-- == 0) {
       faults.next = last;
       break;

@@ -23,7 +23,7 @@ absl::StatusOr<std::optional<FileAt>> FindOpenFile(Transaction* tx, InodeId id) 
   JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> row,
                        ReadEntry(tx->view(), parent->id, open->record.name));
   if (!row || row->record.file.id != id) {
-    return DamagedRow(EntryKey(parent->id, open->record.name));
+    return CorruptRow(EntryKey(parent->id, open->record.name));
   }
   FileAt at;
   at.path = parent->root_of != 0 ? "/" : tx->tree().PathOf(parent) + "/";

@@ -60,11 +60,11 @@ absl::StatusOr<Listing> ListDirectory(const State& state, const kv::View& view,
     InodeId parent = 0;
     std::string_view name;
     if (!ParseEntryKey(at->key(), &parent, &name) || !DecodeRecord(at->value(), &entry)) {
-      return DamagedRow(at->key());
+      return CorruptRow(at->key());
     }
     if (entry.type == FileType::kDirectory) {
       const Directory* const child = state.tree.Find(entry.directory);
-      if (child == nullptr) return DamagedRow(at->key());
+      if (child == nullptr) return CorruptRow(at->key());
       listing.entries.push_back(StatusOf(*child));
       if (query.need_locations) listing.locations.emplace_back();
     } else {
@@ -227,7 +227,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
     }
     JFS_ASSIGN_OR_RETURN(const std::optional<EntryRow> row,
                          ReadEntry(view, parent->id, record.name));
-    if (!row) return DamagedRow(EntryKey(parent->id, record.name));
+    if (!row) return CorruptRow(EntryKey(parent->id, record.name));
     list.files.push_back({at->first, path.text(), record.holder, row->record.file.holder_address});
   }
   return Answer(std::move(list));

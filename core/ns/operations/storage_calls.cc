@@ -18,7 +18,7 @@
 #include "core/ns/server_list.h"
 #include "core/ns/tree_changes.h"
 
-// Calls of data servers: which blocks are stored, which objects are damaged, and which are deleted.
+// Calls of data servers: which blocks are stored, which objects are corrupt, and which are deleted.
 namespace jfs::ns {
 namespace {
 

@@ -23,11 +23,11 @@ void Add(InodeId file, const Block& block, UsedObjects* used) {
 absl::Status AddFile(const kv::View& view, std::string_view key, std::string_view value,
                      PlantedBugs bugs, UsedObjects* used) {
   FilePlaceRecord place;
-  if (!DecodeRecord(value, &place)) return DamagedRow(key);
+  if (!DecodeRecord(value, &place)) return CorruptRow(key);
   // The entry is there even if the directory above it was deleted, until its rows are removed.
   JFS_ASSIGN_OR_RETURN(const std::optional<EntryRow> row,
                        ReadEntry(view, place.directory, place.name));
-  if (!row) return DamagedRow(EntryKey(place.directory, place.name));
+  if (!row) return CorruptRow(EntryKey(place.directory, place.name));
   const FileRecord& file = row->record.file;
   for (const Block& block : file.inline_blocks) Add(file.id, block, used);
   if (!file.open || file.block_count == 0 || bugs.Has(PlantedBug::kD20OpenNotUsed)) {
@@ -46,12 +46,12 @@ absl::Status AddRow(const kv::View& view, Prefix prefix, std::string_view key,
     InodeId file = 0;
     uint32_t index = 0;
     Block block;
-    if (!ParseBlockKey(key, &file, &index) || !DecodeRecord(value, &block)) return DamagedRow(key);
+    if (!ParseBlockKey(key, &file, &index) || !DecodeRecord(value, &block)) return CorruptRow(key);
     Add(file, block, used);
     return absl::OkStatus();
   }
   DeadObjectId id;
-  if (!ParseDeadObjectKey(key, &id)) return DamagedRow(key);
+  if (!ParseDeadObjectKey(key, &id)) return CorruptRow(key);
   used->objects.push_back({id.block, id.stamp});
   return absl::OkStatus();
 }

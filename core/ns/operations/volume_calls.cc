@@ -48,7 +48,7 @@ uint32_t OpenByUri(Transaction* tx, const OpenVolume& op) {
 void AdoptLineage(State* state) {
   if (state->counters.lineage == 1) return;
   state->counters.lineage_began_millis = state->counters.log_time_millis;
-  // After a restore or rescue, only a back-fill can have given the cluster a mirror of its own.
+  // After a restore or rescue, only a backfill can have given the cluster a mirror of its own.
   if (state->Branch() != 0 && state->outbox.record().begins == 0) state->outbox.MarkForeign();
 }
 

@@ -110,7 +110,7 @@ void ScenarioHarness::Start(Peer& peer, std::string_view disk) {
   config.incarnation = peer.member.incarnation;
   if (peer.election_timeout != 0) config.election_timeout = peer.election_timeout;
   Recovered recovered = peer.disk;
-  recovered.damaged = disk == "damaged";
+  recovered.corrupt = disk == "corrupt";
   recovered.copied = disk == "copied";
   recovered.applied = std::max(recovered.applied, recovered.base.index);
   recovered.state_lost = peer.state_lost;

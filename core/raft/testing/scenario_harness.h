@@ -38,7 +38,7 @@
 //   transfer N M                  asks N to hand leadership to M
 //   disk-space N low|ok           reports the free space on N's disk
 //   crash N                       stops N; what is not durable is lost
-//   restart N [damaged|copied]    starts N; "damaged" means that its log reports rot, and "copied"
+//   restart N [corrupt|copied]    starts N; "corrupt" means that its log reports rot, and "copied"
 //                                 that its disk is known to have a copy
 //   copy N                        remembers what is on N's disk
 //   put-back N                    stops N, and gives it what copy has remembered

@@ -76,7 +76,7 @@ absl::Status BlockChecker::CheckAt(const LocatedBlock& block, const DataServerIn
     const bool reused = connection != connections_.end();
     if (!reused) {
       JFS_ASSIGN_OR_RETURN(transfer::Connection opened,
-                           transfer::Connection::Open(address, kDataServerPatience));
+                           transfer::Connection::Open(address, kDataServerTimeout));
       connection = connections_.emplace(address.ToString(), std::move(opened)).first;
     }
     const uint64_t before = offset;

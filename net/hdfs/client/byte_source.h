@@ -15,9 +15,9 @@ class ByteSource {
   virtual ~ByteSource() = default;
   // Returns the next bytes. They are valid until the next call, and empty at the end.
   virtual Result<std::string_view> Next() = 0;
-  // Waits until there is something for Next, or for `patience`. Returns false if there is still
+  // Waits until there is something for Next, or for `timeout`. Returns false if there is still
   // nothing.
-  virtual bool Await(Duration /*patience*/) { return true; }
+  virtual bool Await(Duration /*timeout*/) { return true; }
   // Goes on at this place, counted from the beginning. Returns false if that is impossible, as for
   // a pipe.
   virtual bool GoTo(uint64_t /*offset*/) { return false; }

@@ -13,7 +13,7 @@
 namespace jfs::client {
 
 // A data server that does nothing for so long has failed. HDFS's clients wait as long.
-inline constexpr Duration kDataServerPatience = 60 * kSecond;
+inline constexpr Duration kDataServerTimeout = 60 * kSecond;
 
 inline net::HostPort DataAddressOf(const DataServerInfo& server) {
   return {.host = server.id().ipaddr(), .port = static_cast<uint16_t>(server.id().xferport())};

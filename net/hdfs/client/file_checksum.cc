@@ -22,7 +22,7 @@ absl::StatusOr<transfer::Answer> AskForDigest(const LocatedBlock& block,
                                               const DataServerInfo& server,
                                               transfer::DigestType digest) {
   JFS_ASSIGN_OR_RETURN(transfer::Connection connection,
-                       transfer::Connection::Open(DataAddressOf(server), kDataServerPatience));
+                       transfer::Connection::Open(DataAddressOf(server), kDataServerTimeout));
   JFS_ASSIGN_OR_RETURN(transfer::Answer answer, connection.Begin(transfer::BlockChecksum{
                                                     .block = BlockOf(block.b()),
                                                     .token = block.blocktoken().identifier(),

@@ -71,7 +71,7 @@ Result<void> FileReader::FindLength() {
   absl::Status why;
   for (const DataServerInfo& server : last.locs()) {
     const absl::StatusOr<uint64_t> bytes = transfer::AskVisibleLength(
-        CallAddressOf(server), BlockOf(last.b()), known, kDataServerPatience,
+        CallAddressOf(server), BlockOf(last.b()), known, kDataServerTimeout,
         last.blocktoken().identifier(), last.blocktoken().password());
     if (!bytes.ok()) {
       why = bytes.status();
@@ -195,7 +195,7 @@ absl::Status FileReader::BeginAt(const LocatedBlock& block, const DataServerInfo
     const bool kept = connection_.has_value();
     if (!kept) {
       JFS_ASSIGN_OR_RETURN(connection_,
-                           transfer::Connection::Open(DataAddressOf(server), kDataServerPatience));
+                           transfer::Connection::Open(DataAddressOf(server), kDataServerTimeout));
     }
     absl::StatusOr<transfer::BlockReader> reading =
         transfer::BlockReader::Begin(request, &*connection_);

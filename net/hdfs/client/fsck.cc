@@ -80,7 +80,7 @@ class FsckRun {
     const LocatedBlock* block;
     BlockHealth* health;
   };
-  struct Damage {
+  struct Corruption {
     uint64_t blocks = 0, bytes = 0;
   };
 
@@ -279,9 +279,9 @@ class FsckRun {
     if (health.state == Health::kUnchecked)
       return ReportUnchecked(path, Concat(name, ": ", health.why));
     const bool missing = health.state == Health::kMissing;
-    Damage& damage = missing ? missing_ : corrupt_;
-    ++damage.blocks;
-    damage.bytes += block.b().numbytes();
+    Corruption& corruption = missing ? missing_ : corrupt_;
+    ++corruption.blocks;
+    corruption.bytes += block.b().numbytes();
     if (!options_.list_corrupt) {
       Print(path, missing ? ": MISSING" : ": CORRUPT", " block ", name, " of ",
             block.b().numbytes(), " B at offset ", block.offset(), ": ",
@@ -351,7 +351,7 @@ class FsckRun {
 
   uint64_t directories_ = 0, files_ = 0, open_files_ = 0, bytes_ = 0, blocks_ = 0;
   uint64_t without_object_ = 0, corrupt_files_ = 0, incomplete_files_ = 0, unchecked_ = 0;
-  Damage missing_, corrupt_;
+  Corruption missing_, corrupt_;
   std::atomic<uint64_t> checked_ = 0;
 };
 

@@ -19,7 +19,7 @@ constexpr size_t kMaxReplacements = 5;
 
 // A server times out on its successor before the client does on it, and so names the right one.
 Duration TimeoutOf(const LocatedBlock& block) {
-  return kDataServerPatience + block.locs_size() * (5 * kSecond);
+  return kDataServerTimeout + block.locs_size() * (5 * kSecond);
 }
 
 // Returns all servers but the first.

@@ -170,12 +170,12 @@ TEST(IdleConnections, TenThousand) {
 #endif
 
   // There is no room for another client, and it is told so.
-  IpcClient::Options patience;
-  patience.addresses = {{.host = "127.0.0.1", .port = server.port(1)}};
-  patience.user = "bob";
-  patience.backoff_base = kMillisecond;
-  patience.backoff_max = 20 * kMillisecond;
-  IpcClient other(patience);
+  IpcClient::Options timeout;
+  timeout.addresses = {{.host = "127.0.0.1", .port = server.port(1)}};
+  timeout.user = "bob";
+  timeout.backoff_base = kMillisecond;
+  timeout.backoff_max = 20 * kMillisecond;
+  IpcClient other(timeout);
   std::vector<IpcClient::Result> results;
   other.Submit(kClientProtocol, "getFileInfo", std::string("\x0a\x01/"));
   const auto turn = [&] {

@@ -200,25 +200,25 @@ void IpcClient::Finish(std::map<int32_t, Pending>::iterator it, Result result,
 }
 
 void IpcClient::OnRefusal(const IpcError& error, std::vector<Result>* results) {
-  // Each master has keys of its own, so the next one may take the login.
-  if (!link_->ready() && ++failed_logins_ < options_.addresses.size()) {
+  // Each master has keys of its own, so the next one may take the authentication.
+  if (!link_->ready() && ++auth_failures_ < options_.addresses.size()) {
     return FailOver(absl::UnauthenticatedError(error.message));
   }
   // This client is refused as a whole, so this is the answer to every call.
   while (!calls_.empty()) {
-    // A call that was sent before this login may have been executed.
+    // A call that was sent before this authentication may have been executed.
     const bool unknown = !link_->ready() && calls_.begin()->second.attempts > 0;
     Finish(calls_.begin(),
            unknown ? Result{.status = absl::UnauthenticatedError(error.message)}
                    : Result{.error = error},
            results);
   }
-  failed_logins_ = 0;
+  auth_failures_ = 0;
   Disconnect();
 }
 
 void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Result>* results) {
-  if (link_->ready()) failed_logins_ = 0;
+  if (link_->ready()) auth_failures_ = 0;
   const bool standby =
       response.error.has_value() && (response.error->exception_class == kStandbyClass ||
                                      response.error->exception_class == kObserverRetryClass);

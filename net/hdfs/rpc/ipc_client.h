@@ -24,13 +24,13 @@
 namespace jfs::rpc {
 
 // Client for a group of masters over Hadoop IPC. It finds the leader, and keeps any number
-// of calls in flight. After a fail-over it repeats them with the same client id and call id, so
+// of calls in flight. After a failover it repeats them with the same client id and call id, so
 // each is executed once. Only Poll and Call block. Not thread-safe.
 //
 // Errors are handled as in Hadoop's own HA client. After a StandbyException or a lost connection it
 // tries the next address. After a RetriableException it asks the same master again. Both pauses
-// grow. A failed login is the answer when it has failed as often in a row as there are addresses.
-// Every other error is the answer at once.
+// grow. A failed authentication is the answer when it has failed as often in a row as there are
+// addresses. Every other error is the answer at once.
 class IpcClient {
  public:
   struct Options {
@@ -40,7 +40,7 @@ class IpcClient {
     Duration connect_timeout = 3 * kSecond;
     // A server that owes an answer and sends nothing for this long counts as dead.
     Duration answer_timeout = 30 * kSecond;
-    // The first fail-over has no pause. Then the pause is base · 2^n, up to max, times a random
+    // The first failover has no pause. Then the pause is base · 2^n, up to max, times a random
     // factor from 0.5 to 1.5. Hadoop's own values are 500 ms and 15 s.
     Duration backoff_base = 50 * kMillisecond;
     Duration backoff_max = 2 * kSecond;
@@ -128,7 +128,7 @@ class IpcClient {
   State state_ = State::kIdle;
   os::UniqueFd fd_;
   std::optional<IpcLink> link_;  // unless the state is kIdle
-  size_t failed_logins_ = 0;     // in a row
+  size_t auth_failures_ = 0;     // in a row
   size_t address_ = 0;
   size_t endpoint_ = 0;    // for a name with several addresses
   uint32_t failures_ = 0;  // in a row, without an answer in between

@@ -5,7 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
-#include "net/hdfs/rpc/login.h"
+#include "net/hdfs/rpc/auth_context.h"
 
 namespace jfs::rpc {
 
@@ -54,7 +54,7 @@ absl::StatusOr<bool> IpcLink::Next(ResponseDecoder::Response* response) {
     }
     JFS_ASSIGN_OR_RETURN(const bool more, decoder_.Next(response));
     if (!more || (ready_ ? !wraps_ : response->fatal)) return more;
-    JFS_RETURN_IF_ERROR(ready_ ? Unwrap(*response) : ContinueLogin(*response));
+    JFS_RETURN_IF_ERROR(ready_ ? Unwrap(*response) : ContinueAuth(*response));
   }
 }
 
@@ -70,10 +70,10 @@ absl::Status IpcLink::Unwrap(const ResponseDecoder::Response& response) {
   return absl::OkStatus();
 }
 
-absl::Status IpcLink::ContinueLogin(const ResponseDecoder::Response& response) {
+absl::Status IpcLink::ContinueAuth(const ResponseDecoder::Response& response) {
   RpcSaslProto in, out;
   if (response.call_id != kSaslCallId || !in.ParseFromString(response.body)) {
-    return absl::DataLossError("answer that is no part of a login");
+    return absl::DataLossError("response that is no part of the SASL handshake");
   }
   if (!std::exchange(initiated_, true)) {
     const auto offer =
@@ -91,13 +91,13 @@ absl::Status IpcLink::ContinueLogin(const ResponseDecoder::Response& response) {
     // With a token, the proof of the server comes last.
     if (!exchange_->done()) JFS_RETURN_IF_ERROR(exchange_->Step(in.token()).status());
     if (!exchange_->done())
-      return absl::UnauthenticatedError("the server ends the login too early");
+      return absl::UnauthenticatedError("the server ends the authentication too early");
     wraps_ = exchange_->protection() != security::kAuthentication;
     return SendContext();
   } else if (in.state() == RpcSaslProto::CHALLENGE && !exchange_->done()) {
     out.set_state(RpcSaslProto::RESPONSE);
   } else {
-    return absl::UnauthenticatedError("the server has left the order of a login");
+    return absl::UnauthenticatedError("the server has left the order of the SASL handshake");
   }
   JFS_ASSIGN_OR_RETURN(*out.mutable_token(), exchange_->Step(in.token()));
   AppendSasl(out, &output_);

@@ -14,8 +14,8 @@
 
 namespace jfs::rpc {
 
-// The client's side of one connection, as a state machine over bytes. It logs in, and wraps and
-// unwraps frames if that was agreed. It has no socket, but its exchange may wait for a KDC.
+// The client's side of one connection, as a state machine over bytes. It authenticates, and wraps
+// and unwraps frames if that was agreed. It has no socket, but its exchange may wait for a KDC.
 class IpcLink {
  public:
   struct Options {
@@ -36,13 +36,13 @@ class IpcLink {
   std::string& output() { return output_; }
 
   void Feed(std::string_view bytes) { decoder_.Feed(bytes); }
-  // Takes the next response, and goes on with the login. Returns false if more bytes are needed.
-  // Before ready(), only fatal responses come. After an error, give the connection up.
-  // Unauthenticated: the login has failed. Other errors may pass.
+  // Takes the next response, and goes on with the authentication. Returns false if more bytes are
+  // needed. Before ready(), only fatal responses come. After an error, give the connection up.
+  // Unauthenticated: the authentication has failed. Other errors may pass.
   absl::StatusOr<bool> Next(ResponseDecoder::Response* response);
 
  private:
-  absl::Status ContinueLogin(const ResponseDecoder::Response& response);
+  absl::Status ContinueAuth(const ResponseDecoder::Response& response);
   absl::Status SendContext();
   absl::Status Unwrap(const ResponseDecoder::Response& response);
 

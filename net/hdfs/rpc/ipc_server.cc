@@ -236,7 +236,7 @@ void IpcServer::Pump(Client* client) {
       break;
     }
     if (!client->session.Next(&call)) {
-      StepLogin(client);
+      StepAuth(client);
       if (client->session.stepping()) {
         connection.PauseReading();
       } else if (connection.reading_paused()) {
@@ -268,7 +268,7 @@ void IpcServer::Pump(Client* client) {
                       .call = call,
                       .user = client->session.user(),
                       .address = client->address,
-                      .login = client->session.login()});
+                      .auth = client->session.auth()});
   }
   if (!connection.open()) return;
   if (const std::string output = client->session.TakeOutput(); !output.empty())
@@ -294,13 +294,13 @@ void IpcServer::Pump(Client* client) {
   if (stats_.input_bytes > options_.max_total_input_bytes) BoundInput();
 }
 
-void IpcServer::StepLogin(Client* client) {
+void IpcServer::StepAuth(Client* client) {
   IpcSession::Step step = client->session.TakeStep();
   if (step == nullptr) return;
-  LoginQueue* const queue = client->session.shows_token() ? &tokens_ : &tickets_;
-  if (queue->steps >= options_.max_login_steps) {
+  AuthQueue* const queue = client->session.shows_token() ? &tokens_ : &tickets_;
+  if (queue->steps >= options_.max_sasl_steps) {
     return client->session.FinishStep(
-        absl::UnavailableError("Too many clients log in at this master. Try again."));
+        absl::UnavailableError("Too many clients are authenticating at this master. Try again."));
   }
   ++queue->steps;
   if (!queue->threads.has_value()) queue->threads.emplace(loop_, queue->most_threads);
@@ -357,8 +357,8 @@ void IpcServer::CountOutput(Client* client) {
 void IpcServer::Resume(Client* client) {
   CountOutput(client);
   if (!client->connection.reading_paused() || client->resume_posted) return;
-  // Not from here: calls that wait in the session must reach the handler before the end-of-turn
-  // hooks run.
+  // Not from here: calls that wait in the session must reach the handler before the
+  // end-of-iteration hooks run.
   client->resume_posted = true;
   loop_->Post([this, alive = alive_, id = client->id] {
     if (!*alive) return;

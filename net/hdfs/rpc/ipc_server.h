@@ -31,11 +31,11 @@ using IpcHandle = uint64_t;
 
 struct IncomingCall {
   IpcHandle handle = 0;
-  uint32_t listener = 0;                         // the tag given to Listen
-  IpcCall& call;                                 // the handler may move out of it
-  const std::string& user;                       // whose rights count
-  const std::string& address;                    // of the client, numeric, without port
-  std::shared_ptr<const Login> login = nullptr;  // as in IpcSession
+  uint32_t listener = 0;                              // the tag given to Listen
+  IpcCall& call;                                      // the handler may move out of it
+  const std::string& user;                            // whose rights count
+  const std::string& address;                         // of the client, numeric, without port
+  std::shared_ptr<const AuthContext> auth = nullptr;  // as in IpcSession
 };
 
 class CallHandler {
@@ -95,8 +95,8 @@ class IpcServer : public IpcPorts {
  public:
   struct Options {
     IpcLimits limits;
-    std::shared_ptr<const LoginService> kerberos = nullptr;  // null: clients say who they are
-    size_t max_login_steps = 1024;  // that wait for their thread; further clients must try again
+    std::shared_ptr<const AuthService> kerberos = nullptr;  // null: clients say who they are
+    size_t max_sasl_steps = 1024;  // that wait for their thread; further clients must try again
     size_t max_connections = 20'000;
     size_t max_calls_per_connection = 512;  // delivered and not yet answered
     // Above this, each connection of an address gets one call at a time.
@@ -168,8 +168,8 @@ class IpcServer : public IpcPorts {
   static void TurnAway(os::UniqueFd fd, size_t connections);
   void Pump(Client* client);
   void Resume(Client* client);
-  // Runs the step that the login of a client needs, if there is one.
-  void StepLogin(Client* client);
+  // Runs the step that the authentication of a client needs, if there is one.
+  void StepAuth(Client* client);
   void Remove(Client* client);
   void Send(Client* client, std::string_view bytes);
   // Sends the answer in scratch_.
@@ -199,13 +199,13 @@ class IpcServer : public IpcPorts {
   net::LogLimit log_limit_{30 * kSecond};
   IpcStats stats_;
   std::string scratch_;
-  struct LoginQueue {
+  struct AuthQueue {
     const size_t most_threads;
-    std::optional<net::LookupThreads> threads = {};  // from the first login on
+    std::optional<net::LookupThreads> threads = {};  // from the first authentication on
     size_t steps = 0;
   };
   // The check of a token waits for the namespace. Tickets must not wait behind it.
-  LoginQueue tickets_{1}, tokens_{4};
+  AuthQueue tickets_{1}, tokens_{4};
   // Tasks that were posted to the loop run only while this is true.
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -184,7 +184,7 @@ TEST_F(IpcServerTest, WaitingCallsAreDeliveredInFrontOfAHook) {
   client.Send(SetupBytes() + CallBytes(0) + CallBytes(1));
   ASSERT_TRUE(Until([&] { return handler_.calls.size() == 1; }));
   size_t seen_by_hook = 0;
-  loop_->AtTurnEnd([&] { seen_by_hook = handler_.calls.size(); });
+  loop_->AtIterationEnd([&] { seen_by_hook = handler_.calls.size(); });
   server_->Reply(handler_.calls[0].handle, std::nullopt, "");
   ASSERT_TRUE(Until([&] { return handler_.calls.size() == 2; }));
   EXPECT_EQ(seen_by_hook, 2u);

@@ -108,7 +108,7 @@ bool IpcSession::ReadHello() {
           RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
     return false;
   }
-  if (auth == kAuthNone && logins_ != nullptr) {
+  if (auth == kAuthNone && auth_service_ != nullptr) {
     RefuseSimple({});
     return false;
   }

@@ -14,9 +14,9 @@
 #include "absl/status/statusor.h"
 #include "google/protobuf/message_lite.h"
 
+#include "net/hdfs/rpc/auth_context.h"
 #include "net/hdfs/rpc/input_buffer.h"
 #include "net/hdfs/rpc/ipc_message.h"
-#include "net/hdfs/rpc/login.h"
 
 namespace jfs::rpc {
 
@@ -45,19 +45,19 @@ struct IpcLimits {
 
 // The server side of one connection of Hadoop IPC version 9, as a state machine over bytes.
 //
-// With a LoginService, every client has to prove its name. Without one, a client that asks for SASL
+// With a AuthService, every client has to authenticate. Without one, a client that asks for SASL
 // is told to continue as SIMPLE. Clients that hold tokens do this.
 //
 // Set-up errors, malformed frames and exceeded limits get the answers of Hadoop's own server. After
 // that closing() is true and nothing more is read. The caller sends TakeOutput() and closes.
 class IpcSession {
  public:
-  // A step of a login. It may wait for files, and owns all that it uses.
+  // A step of an authentication. It may wait for files, and owns all that it uses.
   using Step = std::function<absl::StatusOr<std::string>()>;
 
-  // `logins` may be null. It must outlive the session.
-  explicit IpcSession(const IpcLimits& limits = {}, const LoginService* logins = nullptr)
-      : limits_(limits), logins_(logins) {}
+  // `auth_service` may be null. It must outlive the session.
+  explicit IpcSession(const IpcLimits& limits = {}, const AuthService* auth_service = nullptr)
+      : limits_(limits), auth_service_(auth_service) {}
 
   // Adds bytes from the client. Keeps what is incomplete: at most one frame and the bytes of this
   // call.
@@ -68,16 +68,16 @@ class IpcSession {
   // wait inside.
   bool Next(IpcCall* call);
 
-  // Returns the step that the login needs now, or null. Run it on any thread, and give its result
-  // to FinishStep. Until then, stepping() is true and Next returns false. The result Unavailable
-  // tells the client to try again.
+  // Returns the step that the authentication needs now, or null. Run it on any thread, and give its
+  // result to FinishStep. Until then, stepping() is true and Next returns false. The result
+  // Unavailable tells the client to try again.
   Step TakeStep() { return std::exchange(step_, nullptr); }
   void FinishStep(const absl::StatusOr<std::string>& result);
-  bool shows_token() const { return method_ == Login::Method::kToken; }
+  bool shows_token() const { return method_ == AuthContext::Method::kToken; }
   bool stepping() const { return state_ == State::kStepping; }
 
-  // Wraps one answer to a call, if the login has agreed on that. Answers must leave in the order in
-  // which they were wrapped. Send TakeOutput() first.
+  // Wraps one answer to a call, if the authentication has agreed on that. Answers must leave in the
+  // order in which they were wrapped. Send TakeOutput() first.
   void Protect(std::string* frame);
 
   // Returns the bytes to send for what was read (set-up answers, fatal errors), and forgets them.
@@ -91,7 +91,7 @@ class IpcSession {
   // The user whose rights count. Known when the first call has come.
   const std::string& user() const { return user_; }
   // Null if the client has only said who it is. Check its proxy user before you serve a call.
-  const std::shared_ptr<const Login>& login() const { return login_; }
+  const std::shared_ptr<const AuthContext>& auth() const { return auth_; }
   bool established() const { return state_ == State::kOpen; }
   size_t buffered_bytes() const { return input_.unread().size() + unwrapped_.unread().size(); }
   // The number of frames read so far. If it does not grow while bytes are buffered, they belong to
@@ -127,11 +127,11 @@ class IpcSession {
              ::hadoop::common::RpcResponseHeaderProto::RpcErrorCodeProto detail);
   void CloseBecause(std::string reason);
 
-  // In ipc_session_login.cc.
+  // In ipc_session_auth.cc.
   void ReadSasl(const CallIdentity& identity, std::string_view body);
   void Negotiate();
   std::unique_ptr<security::SaslExchange> AcceptToken() const;
-  void RefuseLogin(const absl::Status& why);
+  void RefuseAuth(const absl::Status& why);
   void Initiate(::hadoop::common::RpcSaslProto message);
   void AwaitStep(std::string token);
   void SendSasl(const ::hadoop::common::RpcSaslProto& message);
@@ -143,19 +143,19 @@ class IpcSession {
   void Unwrap(std::string_view frame);
 
   const IpcLimits limits_;
-  const LoginService* const logins_;
+  const AuthService* const auth_service_;
   State state_ = State::kHello;
   InputBuffer input_;
   std::shared_ptr<security::SaslExchange> exchange_;  // shared with a step that runs
   Step step_;
-  Login::Method method_ = Login::Method::kSimple;  // that the client has chosen
+  AuthContext::Method method_ = AuthContext::Method::kSimple;  // that the client has chosen
   // Frames travel inside messages of SASL: to the client, and from it.
   bool wraps_ = false, unwraps_ = false;
   InputBuffer unwrapped_;
   uint64_t frames_ = 0;
   std::string output_;
   std::string user_;
-  std::shared_ptr<const Login> login_;
+  std::shared_ptr<const AuthContext> auth_;
   bool closing_ = false;
   std::string close_reason_;
   // reused, because parsing into it allocates little

@@ -23,7 +23,7 @@ struct IpcThreads::Call {
   uint32_t listener;
   IpcCall call;
   std::string user, address;
-  std::shared_ptr<const Login> login;
+  std::shared_ptr<const AuthContext> auth;
 
   size_t bytes() const {
     return sizeof(Call) + call.request.size() + call.method.size() + call.protocol.size() +
@@ -46,7 +46,7 @@ class IpcThreads::Worker : private CallHandler {
       : loop_(std::move(loop)),
         server_(loop_.get(), this, options),
         on_calls_(std::move(on_calls)) {
-    loop_->AtTurnEnd([this] { PassCallsOn(); });
+    loop_->AtIterationEnd([this] { PassCallsOn(); });
   }
   ~Worker() override {
     {
@@ -103,7 +103,7 @@ class IpcThreads::Worker : private CallHandler {
 
  private:
   void OnCall(const IncomingCall& in) override {
-    arrived_.push_back({in.handle, in.listener, std::move(in.call), in.user, in.address, in.login});
+    arrived_.push_back({in.handle, in.listener, std::move(in.call), in.user, in.address, in.auth});
     arrived_bytes_ += arrived_.back().bytes();
     if (arrived_bytes_ >= kMostWaitingBytes) PassCallsOn();
   }
@@ -138,7 +138,7 @@ class IpcThreads::Worker : private CallHandler {
   const std::unique_ptr<net::EventLoop> loop_;
   IpcServer server_;
   const std::function<void(Worker*)> on_calls_;
-  std::vector<Call> arrived_;  // in this turn
+  std::vector<Call> arrived_;  // in this iteration
   size_t arrived_bytes_ = 0;
 
   // Of both threads.
@@ -213,7 +213,7 @@ void IpcThreads::Deliver(Worker* from) {
                       .call = call.call,
                       .user = call.user,
                       .address = call.address,
-                      .login = std::move(call.login)});
+                      .auth = std::move(call.auth)});
   }
 }
 
@@ -225,7 +225,7 @@ IpcThreads::Answer& IpcThreads::AnswerTo(IpcHandle handle) {
       << "call " << handle << " is answered twice";
   ++origin.generation;
   free_origins_.push_back(index);
-  if (!std::exchange(flush_scheduled_, true)) loop_->FlushThisTurn(this);
+  if (!std::exchange(flush_scheduled_, true)) loop_->FlushThisIteration(this);
   return std::exchange(origin.worker, nullptr)->AddAnswer(origin.handle);
 }
 

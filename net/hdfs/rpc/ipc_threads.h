@@ -20,7 +20,7 @@ namespace jfs::rpc {
 // calls and to send answers is half of a leader's work.
 //
 // The object lives on the thread of `loop`, and so does the handler. It gets the calls of one
-// connection in their order. Calls and answers pass between the threads once in a turn.
+// connection in their order. Calls and answers pass between the threads once in an iteration.
 //
 // A new connection goes to the thread with the fewest. Each has an equal share of the limits that
 // IpcServer::Options has for all connections together.
@@ -47,7 +47,7 @@ class IpcThreads : public IpcPorts, private net::Flushable {
   void ReplyError(IpcHandle handle, std::optional<int64_t> state_id,
                   const IpcError& error) override;
   void Abandon(IpcHandle handle) override;
-  // As of the end of each thread's last turn.
+  // As of the end of each thread's last iteration.
   IpcStats stats() const override;
 
  private:

@@ -10,7 +10,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "net/hdfs/transfer/login.h"
+#include "net/hdfs/transfer/handshake.h"
 #include "net/send_all.h"
 
 namespace jfs::transfer {
@@ -27,23 +27,23 @@ absl::Status Broken(int error) {
 
 }  // namespace
 
-absl::StatusOr<Connection> Connection::Open(const net::HostPort& server, Duration patience,
+absl::StatusOr<Connection> Connection::Open(const net::HostPort& server, Duration timeout,
                                             std::function<void()> while_waiting) {
   if (while_waiting) while_waiting();
   JFS_ASSIGN_OR_RETURN(
       os::UniqueFd socket,
-      net::Connect(server, while_waiting ? std::min(patience, kLongestWait) : patience));
+      net::Connect(server, while_waiting ? std::min(timeout, kLongestWait) : timeout));
   // Linux also ends a connection whose other side answers, but takes no bytes for so long. A data
-  // server does that while it waits for its store. So this must come after `patience`.
-  net::ConfigureStream(socket.get(), kIdleSeconds, static_cast<int>(2 * patience / kMillisecond));
-  Connection connection(std::move(socket), patience);
+  // server does that while it waits for its store. So this must come after `timeout`.
+  net::ConfigureStream(socket.get(), kIdleSeconds, static_cast<int>(2 * timeout / kMillisecond));
+  Connection connection(std::move(socket), timeout);
   connection.while_waiting_ = std::move(while_waiting);
   return connection;
 }
 
 absl::Status Connection::Await(int16_t events) const {
   pollfd one = {.fd = socket_.get(), .events = events, .revents = 0};
-  for (Duration left = patience_; left > 0;) {
+  for (Duration left = timeout_; left > 0;) {
     if (while_waiting_) while_waiting_();
     const Duration wait = std::min(left, kLongestWait);
     const int ready = poll(&one, 1, static_cast<int>(wait / kMillisecond));
@@ -51,7 +51,7 @@ absl::Status Connection::Await(int16_t events) const {
     if (ready == 0 || errno != EINTR) left -= wait;
   }
   return absl::DeadlineExceededError(
-      Concat("the data server has done nothing for ", patience_ / kSecond, " s"));
+      Concat("the data server has done nothing for ", timeout_ / kSecond, " s"));
 }
 
 void Connection::Shutdown() const { shutdown(socket_.get(), SHUT_RDWR); }
@@ -131,13 +131,13 @@ absl::StatusOr<Message> Connection::ReadMessage(absl::StatusOr<bool> (*take)(std
   }
 }
 
-absl::Status Connection::LogIn(const std::string& token, const std::string& password) {
+absl::Status Connection::Authenticate(const std::string& token, const std::string& password) {
   if (password.empty() || std::exchange(logged_in_, true)) return absl::OkStatus();
-  const std::unique_ptr<Login> login = StartLogin(token, password);
+  const std::unique_ptr<AuthContext> auth = StartHandshake(token, password);
   while (true) {
     std::string_view rest = received();
     std::string answer;
-    JFS_ASSIGN_OR_RETURN(const bool done, login->Advance(&rest, &answer));
+    JFS_ASSIGN_OR_RETURN(const bool done, auth->Advance(&rest, &answer));
     Consume(received().size() - rest.size());
     if (done) break;
     JFS_RETURN_IF_ERROR(Send(answer));
@@ -145,14 +145,15 @@ absl::Status Connection::LogIn(const std::string& token, const std::string& pass
   }
   // Such bytes would pass for guarded ones.
   if (!received().empty()) return absl::InvalidArgumentError("the data server speaks too early");
-  guard_ = login->TakeGuard();
+  guard_ = auth->TakeStream();
   return absl::OkStatus();
 }
 
 absl::StatusOr<Answer> Connection::Begin(const Operation& operation) {
   JFS_RETURN_IF_ERROR(std::visit(
       [this](const auto& request) {
-        if constexpr (requires { request.password; }) return LogIn(request.token, request.password);
+        if constexpr (requires { request.password; })
+          return Authenticate(request.token, request.password);
         return absl::OkStatus();
       },
       operation));

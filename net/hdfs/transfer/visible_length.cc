@@ -4,19 +4,19 @@
 
 #include "core/base/concat.h"
 #include "net/hdfs/proto/client_datanode.pb.h"
+#include "net/hdfs/rpc/auth_context.h"
 #include "net/hdfs/rpc/ipc_client.h"
-#include "net/hdfs/rpc/login.h"
 #include "net/hdfs/transfer/protocol.h"
 
 namespace jfs::transfer {
 
 absl::StatusOr<uint64_t> AskVisibleLength(const net::HostPort& ipc, const Block& block,
-                                          uint64_t known_bytes, Duration patience,
+                                          uint64_t known_bytes, Duration timeout,
                                           const std::string& token, const std::string& password) {
   rpc::IpcClient client(
       {.addresses = {ipc},
        .user = "reader",
-       .give_up_after = patience,
+       .give_up_after = timeout,
        .kerberos = password.empty() ? nullptr : rpc::StartWithToken(token, password)});
   ::hadoop::hdfs::GetReplicaVisibleLengthRequestProto request;
   request.mutable_block()->set_poolid(block.pool);

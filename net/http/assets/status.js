@@ -3,7 +3,7 @@
 'use strict';
 
 const PAUSE_MS = 3000;
-const PATIENCE_MS = 8000;
+const TIMEOUT_MS = 8000;
 let lastAnswer = new Date();
 
 function showSilence() {
@@ -17,7 +17,7 @@ function showSilence() {
 
 async function refresh() {
   try {
-    const answer = await fetch('status', {signal: AbortSignal.timeout(PATIENCE_MS)});
+    const answer = await fetch('status', {signal: AbortSignal.timeout(TIMEOUT_MS)});
     if (!answer.ok) throw new Error(answer.statusText);
     const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
     // Somebody who has selected text wants to copy it.

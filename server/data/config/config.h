@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/blocks/context.h"
-#include "net/http/guard.h"
+#include "net/http/auth.h"
 #include "net/security/kerberos.h"
 #include "net/socket.h"
 #include "server/daemon/command_line.h"
@@ -46,9 +46,9 @@ struct CacheDirectory {
 
 struct Config {
   std::vector<net::HostPort> masters;  // client addresses of all masters; at least one
-  std::optional<security::KerberosClient> kerberos;  // how to log in there
-  security::Protections data_protections = 0;        // as for AccessGuard
-  net::HttpGuard http_guard;                         // Interpret leaves it empty
+  std::optional<security::KerberosClient> kerberos;  // how to authenticate there
+  security::Protections data_protections = 0;        // as for BlockTokenVerifier
+  net::HttpAuth http_auth;                           // Interpret leaves it empty
 
   std::string bind_host;  // address that all ports listen on; empty: every address
   // With port 0, the kernel chooses.

@@ -12,15 +12,17 @@ constexpr daemon::KeyInfo kKeys[] = {
     daemon::kMastersPrincipal,
     daemon::kRpcProtection,
     {"dfs.datanode.kerberos.principal", "",
-     "principal of this server; the masters' rules must make a superuser of it"},
-    {kKeytabKey, "", "file with the keys of that principal"},
+     "principal of this server, which the masters must map to a superuser"},
+    {kKeytabKey, "", "keytab of this server's principal"},
     {"dfs.data.transfer.protection", "",
-     "with Kerberos, how blocks must travel: one or more of authentication, integrity and privacy; "
-     "default: as the client likes"},
+     "with Kerberos, the accepted protection of block transfers: one or more of authentication, "
+     "integrity and privacy; default: the client's choice"},
     daemon::kEncryptData,
-    {"storage.bind-host", "", "address that all ports listen on; default: every address"},
-    {"storage.rpc.port", "6101", "port on which clients read and write blocks"},
-    {"storage.ipc.port", "6102", "port on which clients ask for the length of a block"},
+    {"storage.bind-host", "", "listen address of all ports; default: all addresses"},
+    {"storage.rpc.port", "6101",
+     "port of the data transfer protocol, on which clients read and write blocks"},
+    {"storage.ipc.port", "6102",
+     "RPC port, on which clients ask for the visible length of a replica"},
     {"storage.http.port", "6104", "port of /status, /metrics and /health"},
     {"storage.http.certificate-file", "", daemon::kHttpCertificateHelp},
     {"storage.http.key-file", "", daemon::kHttpKeyHelp},
@@ -29,64 +31,67 @@ constexpr daemon::KeyInfo kKeys[] = {
     daemon::kHttpPrincipal,
     daemon::kHttpKeytab,
     {"storage.advertised-address", "",
-     "numeric address that clients are told; default: the one that the masters see"},
+     "IP address advertised to clients; default: the one that the masters see"},
     {"storage.advertised-hostname", "",
-     "host name that clients are told; default: this machine's name"},
+     "host name advertised to clients; default: this machine's name"},
     {"storage.temp-data-dirs", "",
-     "local directories for blocks that are being written, separated by commas; default: "
-     "storage.data-dirs. One of the two is required"},
+     "local directories for replicas, separated by commas; default: storage.data-dirs. One of the "
+     "two is required"},
     {"jfs.namespaces", "test", "names of the namespaces, separated by commas"},
     {"storage.disk.reserve-bytes", "1073741824",
-     "with less free space than this, new blocks are refused"},
-    {"storage.max-connections", "4096", "how many clients may be connected at the same time"},
+     "free space per disk that new replicas leave unused"},
+    {"storage.max-connections", "4096", "maximum number of client connections"},
     {"storage.pipeline.timeout-seconds", "60",
-     "how long a server waits for the next one of a pipeline, plus 5 s for each server downstream; "
-     "keep it at the clients' dfs.client.socket-timeout"},
-    {"storage.gc.interval-seconds", "20", "pause between two rounds of garbage collection"},
+     "timeout for the next server of a pipeline, plus 5 s for each server downstream; keep it "
+     "equal to the clients' dfs.client.socket-timeout"},
+    {"storage.gc.interval-seconds", "20", "pause between garbage collection rounds"},
     {"storage.replica-cleanup.seconds", "60",
-     "after so long without a writer, the masters are asked whether a replica is still needed"},
+     "time without a writer after which the masters are asked whether a replica is still needed; "
+     "also the interval for rechecking marked objects"},
     {"storage.scrub.bytes-per-second", "1048576",
-     "how fast stored objects are read and verified in the background; 0: never"},
-    {"storage.scrub.pause-seconds", "3600", "pause before each pass over all objects"},
+     "rate at which the scrub verifies stored objects; 0 disables it"},
+    {"storage.scrub.pause-seconds", "3600",
+     "pause before each pass of the scrub, and after startup"},
     {"storage.orphan-search.hours", "0",
-     "how often this server looks for objects that no file ever got; 0: never"},
-    {"storage.orphan-search.delete", "false",
-     "delete those objects, not only count them: true or false"},
+     "interval of the search for objects that belong to no file; 0 disables it"},
+    {"storage.orphan-search.delete", "false", "delete orphans instead of only counting them"},
     {"storage.log.level", "info", "trace, debug, info, warn or error"},
     daemon::kLogDirectory,
     {"storage.data-dirs", "",
-     "local directories of the cache for buckets, separated by commas; default: 1 GiB in the first "
-     "of storage.temp-data-dirs"},
+     "local directories of the read cache for buckets, separated by commas; default: 1 GiB in the "
+     "first of storage.temp-data-dirs"},
     {"storage.data-dirs.capacities", "",
-     "capacity of each of them, as in 80g,80g; default: that of their disks"},
+     "capacity of each cache directory, as in 80g,80g; default: that of its disk"},
     {"storage.watermark.high.ratio", "0.4",
-     "part of the capacity above which the cache drops what was not used lately"},
-    {"storage.watermark.low.ratio", "0.2", "part of the capacity that it keeps then"},
+     "fraction of the capacity at which cache eviction starts"},
+    {"storage.watermark.low.ratio", "0.2",
+     "fraction of the capacity at which cache eviction stops"},
     // JindoFS has this key too, and files with it must work.
     {"storage.meta-dir", "", "has no effect: the cache is empty after each start", false},
 };
 
 constexpr daemon::NamespaceField kFields[] = {
     {"oss.uri", "TEXT",
-     "where its blocks are kept (required): s3://BUCKET/DIRECTORY, oss://BUCKET.ENDPOINT/DIRECTORY "
-     "or file:///DIRECTORY, which all data servers must share"},
+     "block store of namespace NAME (required): s3://BUCKET/DIRECTORY, "
+     "oss://BUCKET.ENDPOINT/DIRECTORY or file:///DIRECTORY, which all data servers must share"},
     {"oss.endpoint", "TEXT",
-     "service of the bucket, as in https://minio.example:9000; default: Amazon for s3://, ENDPOINT "
-     "for oss://"},
+     "endpoint of the bucket, as in https://minio.example:9000; default: Amazon for s3://, "
+     "ENDPOINT for oss://"},
     {"oss.region", "TEXT",
      "region of the bucket; default: us-east-1 for s3://, the one in ENDPOINT for oss://"},
     {"oss.access.key", "TEXT", "id of the access key; required with s3:// and oss://"},
     {"oss.access.secret", "TEXT", "secret of the access key; required with s3:// and oss://"},
     {"oss.ca-file", "TEXT",
-     "authorities that sign the certificate of an https:// endpoint (PEM); default: the system's"},
-    {"mode", "block", "the only mode: files are kept as blocks"},
+     "CA certificates for verifying an https:// endpoint (PEM); default: the system's"},
+    {"mode", "block", "the only mode: files are stored as blocks"},
 };
 
 }  // namespace
 
 constinit const daemon::ProgramInfo kStoraged = {
     .name = "storaged",
-    .description = "A data server: takes the blocks of clients to the object store and back.",
+    .description =
+        "A NameRaft data server: receives blocks from clients, stores them, and serves reads.",
     .config_file = "conf/storage.cfg",
     .keys = {.keys = kKeys, .namespace_fields = kFields, .section = "bigboot-storage"},
 };

@@ -13,7 +13,7 @@ namespace {
 
 transfer::Connection ConnectTo(uint16_t port) {
   auto connection = transfer::Connection::Open({.host = "127.0.0.1", .port = port},
-                                               std::chrono::microseconds(kPatience).count());
+                                               std::chrono::microseconds(kTimeout).count());
   CHECK(connection.ok()) << connection.status();
   return *std::move(connection);
 }

@@ -25,9 +25,9 @@ namespace jfs::data_server {
 namespace {
 
 constexpr int kBacklog = 1024;
-constexpr Duration kFirstOperationPatience = 60 * kSecond;
+constexpr Duration kFirstOperationTimeout = 60 * kSecond;
 // Clients use a connection again for 3 s.
-constexpr Duration kNextOperationPatience = 4 * kSecond;
+constexpr Duration kNextOperationTimeout = 4 * kSecond;
 // A thread without a client ends after this time, unless it is the last one. It ends at once if so
 // many others wait already.
 constexpr int kIdleSeconds = 10;
@@ -37,7 +37,7 @@ constexpr int kKeepAliveSeconds = 60;
 // servers wait for it for 8 minutes.
 constexpr int kUserTimeoutMillis = 480'000;
 
-absl::Status ReceiveOperation(Stream* stream, Duration patience, transfer::Operation* operation) {
+absl::Status ReceiveOperation(Stream* stream, Duration timeout, transfer::Operation* operation) {
   while (true) {
     std::string_view rest = stream->data();
     JFS_ASSIGN_OR_RETURN(const bool complete, transfer::TakeOperation(&rest, operation));
@@ -45,7 +45,7 @@ absl::Status ReceiveOperation(Stream* stream, Duration patience, transfer::Opera
       stream->Consume(stream->data().size() - rest.size());
       return absl::OkStatus();
     }
-    JFS_RETURN_IF_ERROR(stream->Fill(stream->data().size() + 1, patience));
+    JFS_RETURN_IF_ERROR(stream->Fill(stream->data().size() + 1, timeout));
   }
 }
 
@@ -65,8 +65,8 @@ absl::Status DataPort::Start(const net::HostPort& where) {
   JFS_RETURN_IF_ERROR(ChangeToBlocking(listener_.get()));
   JFS_ASSIGN_OR_RETURN(const net::Endpoint local, net::LocalEndpoint(listener_.get()));
   port_ = local.Port();
-  const timeval patience = {.tv_sec = kIdleSeconds, .tv_usec = 0};
-  if (setsockopt(listener_.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) != 0) {
+  const timeval timeout = {.tv_sec = kIdleSeconds, .tv_usec = 0};
+  if (setsockopt(listener_.get(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) != 0) {
     return absl::ErrnoToStatus(errno, "cannot configure a socket");
   }
   const std::lock_guard lock(mutex_);
@@ -150,29 +150,30 @@ std::unique_ptr<Stream> DataPort::AwaitStream() {
 }
 
 void DataPort::Serve(Stream* stream) {
-  Duration patience = kFirstOperationPatience;
+  Duration timeout = kFirstOperationTimeout;
   absl::Status result;
   bool wait = true;
-  const AccessGuard* const guard = services_.guard;
-  const absl::StatusOr<bool> logged_in = guard == nullptr ? false : LogIn(*guard, stream);
+  const BlockTokenVerifier* const verifier = services_.verifier;
+  const absl::StatusOr<bool> logged_in =
+      verifier == nullptr ? false : Authenticate(*verifier, stream);
   result = logged_in.status();
   if (!result.ok() && !absl::IsUnavailable(result)) ++services_.counters->denied_clients;
   while (result.ok() && !services_.context().tasks->stopped()) {
     transfer::Operation operation;
-    result = ReceiveOperation(stream, patience, &operation);
+    result = ReceiveOperation(stream, timeout, &operation);
     if (!result.ok()) {
       // The request is malformed, and the client should know why. Other errors mean that it is
       // gone, or that it is no client of HDFS.
       if (absl::IsInvalidArgument(result)) {
         result = Refuse(result, stream);
       } else {
-        // A stranger may have sent more. A plain close would then break its connection.
+        // An untrusted client may have sent more. A plain close would then break its connection.
         wait = absl::IsUnimplemented(result);
         result = absl::OkStatus();
       }
       break;
     }
-    if (guard != nullptr) result = Admit(*guard, *logged_in, operation, stream);
+    if (verifier != nullptr) result = Admit(*verifier, *logged_in, operation, stream);
     if (!result.ok()) {
       ++services_.counters->denied_clients;
       break;
@@ -199,7 +200,7 @@ void DataPort::Serve(Stream* stream) {
       wait = !result.ok() || !writes;
       break;
     }
-    patience = kNextOperationPatience;
+    timeout = kNextOperationTimeout;
   }
   if (!result.ok() && !absl::IsUnavailable(result)) {
     spdlog::warn(Concat("client ", stream->peer(), ": ", ToStd(result.message())));
@@ -207,12 +208,12 @@ void DataPort::Serve(Stream* stream) {
   if (wait) stream->Finish();
 }
 
-bool DataPort::Stop(Duration patience) {
+bool DataPort::Stop(Duration timeout) {
   std::unique_lock lock(mutex_);
   stopping_ = true;
   shutdown(listener_.get(), SHUT_RDWR);
   for (Stream* const stream : streams_) stream->Interrupt();
-  return ended_.wait_for(lock, std::chrono::microseconds(patience),
+  return ended_.wait_for(lock, std::chrono::microseconds(timeout),
                          [this] { return threads_ == 0; });
 }
 

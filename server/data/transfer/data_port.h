@@ -36,8 +36,8 @@ class DataPort {
   uint32_t connections();
 
   // Accepts no more clients, and interrupts those that are there. Returns true when all threads
-  // have ended, and false if some have not after `patience`: they wait for a disk or a store.
-  bool Stop(Duration patience);
+  // have ended, and false if some have not after `timeout`: they wait for a disk or a store.
+  bool Stop(Duration timeout);
 
  private:
   // Starts a thread that accepts a client. Returns false if there are too many threads. REQUIRES:

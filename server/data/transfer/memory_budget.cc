@@ -4,10 +4,10 @@
 
 namespace jfs::data_server {
 
-bool MemoryBudget::Take(size_t bytes, Duration patience) {
+bool MemoryBudget::Take(size_t bytes, Duration timeout) {
   std::unique_lock lock(mutex_);
   const bool enough =
-      returned_.wait_for(lock, std::chrono::microseconds(patience), [&] { return free_ >= bytes; });
+      returned_.wait_for(lock, std::chrono::microseconds(timeout), [&] { return free_ >= bytes; });
   if (enough) free_ -= bytes;
   return enough;
 }

@@ -17,7 +17,7 @@ class MemoryBudget {
 
   // Takes a part. Waits until there is so much, and returns false if that takes too long.
   // REQUIRES: the caller holds no other part. Otherwise two callers could wait for each other.
-  bool Take(size_t bytes, Duration patience);
+  bool Take(size_t bytes, Duration timeout);
   void Return(size_t bytes);
 
  private:

@@ -15,11 +15,11 @@
 // read from the stream.
 namespace jfs::data_server {
 
-// Makes the login, if the client begins with one. Returns whether it did.
-absl::StatusOr<bool> LogIn(const AccessGuard& guard, Stream* stream);
+// Makes the authentication, if the client begins with one. Returns whether it did.
+absl::StatusOr<bool> Authenticate(const BlockTokenVerifier& verifier, Stream* stream);
 // Checks that the client may make an operation. Otherwise tells it why not.
-absl::Status Admit(const AccessGuard& guard, bool logged_in, const transfer::Operation& operation,
-                   Stream* stream);
+absl::Status Admit(const BlockTokenVerifier& verifier, bool logged_in,
+                   const transfer::Operation& operation, Stream* stream);
 
 // OK: the client may begin another operation on this connection. Otherwise the connection ends. The
 // error is for the log: the client was told as far as possible.

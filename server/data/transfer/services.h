@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "core/blocks/data_node.h"
-#include "server/data/transfer/access_guard.h"
+#include "server/data/transfer/block_token_verifier.h"
 #include "server/data/transfer/memory_budget.h"
 
 namespace jfs::data_server {
@@ -23,7 +23,7 @@ struct Services {
   blocks::DataNode* node = nullptr;
   MemoryBudget* memory = nullptr;
   Counters* counters = nullptr;
-  AccessGuard* guard = nullptr;  // null without Kerberos
+  BlockTokenVerifier* verifier = nullptr;  // null without Kerberos
 
   const blocks::Context& context() const { return node->context(); }
 };

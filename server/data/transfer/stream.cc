@@ -23,10 +23,10 @@ namespace {
 // Room for some packets of the usual 64 KiB.
 constexpr size_t kUsualBytes = 256 << 10;
 // HDFS's data servers wait as long for a client that does not read.
-constexpr Duration kSendPatience = 480 * kSecond;
+constexpr Duration kSendTimeout = 480 * kSecond;
 // Nobody waits longer for a client at the end.
-constexpr Duration kLastPatience = kSecond;
-constexpr Duration kMemoryPatience = 30 * kSecond;
+constexpr Duration kLastTimeout = kSecond;
+constexpr Duration kMemoryTimeout = 30 * kSecond;
 
 }  // namespace
 
@@ -55,7 +55,7 @@ bool Stream::MakeRoom(size_t bytes) {
   if (capacity > capacity_ || (capacity < capacity_ && held <= capacity)) {
     const std::string kept(data());
     FreeBuffer();
-    if (capacity > kUsualBytes && !budget_->Take(capacity, kMemoryPatience)) {
+    if (capacity > kUsualBytes && !budget_->Take(capacity, kMemoryTimeout)) {
       begin_ = end_ = 0;
       return false;
     }
@@ -71,7 +71,7 @@ bool Stream::MakeRoom(size_t bytes) {
   return true;
 }
 
-absl::Status Stream::Fill(size_t bytes, Duration patience) {
+absl::Status Stream::Fill(size_t bytes, Duration timeout) {
   if (end_ - begin_ >= bytes) return absl::OkStatus();
   if (!MakeRoom(bytes)) {
     return absl::ResourceExhaustedError("other clients send so large packets that memory is short");
@@ -85,13 +85,13 @@ absl::Status Stream::Fill(size_t bytes, Duration patience) {
       continue;
     }
     const size_t most =
-        guard_ == nullptr ? capacity_ - end_ : std::min(capacity_ - end_, kUsualBytes);
+        verifier_ == nullptr ? capacity_ - end_ : std::min(capacity_ - end_, kUsualBytes);
     const ssize_t got = recv(socket_.get(), room, most, MSG_DONTWAIT);
     if (got > 0) {
-      if (guard_ == nullptr) {
+      if (verifier_ == nullptr) {
         end_ += static_cast<size_t>(got);
       } else {
-        JFS_RETURN_IF_ERROR(guard_->Open({room, static_cast<size_t>(got)}, &opened_));
+        JFS_RETURN_IF_ERROR(verifier_->Open({room, static_cast<size_t>(got)}, &opened_));
       }
       continue;
     }
@@ -101,9 +101,9 @@ absl::Status Stream::Fill(size_t bytes, Duration patience) {
       return absl::UnavailableError(Concat("the connection broke: ", std::strerror(errno)));
     }
     if (interrupted_) return absl::CancelledError("the connection was interrupted here");
-    if (!Await(POLLIN, patience, /*until_interrupt=*/true)) {
+    if (!Await(POLLIN, timeout, /*until_interrupt=*/true)) {
       return absl::DeadlineExceededError(
-          Concat("the client has sent nothing for ", patience / kSecond, " s"));
+          Concat("the client has sent nothing for ", timeout / kSecond, " s"));
     }
   }
   return absl::OkStatus();
@@ -124,7 +124,7 @@ absl::StatusOr<transfer::TransferStatus> Stream::AwaitStatus(Duration timeout) {
 
 bool Stream::AwaitRoom() {
   const bool last = interrupted_;
-  return Await(POLLOUT, last ? kLastPatience : kSendPatience, !last);
+  return Await(POLLOUT, last ? kLastTimeout : kSendTimeout, !last);
 }
 
 absl::Status Stream::Sent(int error) {
@@ -137,23 +137,23 @@ absl::Status Stream::Sent(int error) {
 
 absl::Status Stream::Send(std::initializer_list<std::string_view> parts) {
   const auto wait = [this] { return AwaitRoom(); };
-  if (guard_ == nullptr) return Sent(net::SendAll(socket_.get(), parts, wait));
+  if (verifier_ == nullptr) return Sent(net::SendAll(socket_.get(), parts, wait));
   std::string sealed;
-  for (const std::string_view part : parts) JFS_RETURN_IF_ERROR(guard_->Seal(part, &sealed));
+  for (const std::string_view part : parts) JFS_RETURN_IF_ERROR(verifier_->Seal(part, &sealed));
   return Sent(net::SendAll(socket_.get(), {sealed}, wait));
 }
 
-absl::Status Stream::Guard(std::unique_ptr<transfer::GuardedBytes> guard) {
-  guard_ = std::move(guard);
-  if (guard_ == nullptr) return absl::OkStatus();
+absl::Status Stream::Guard(std::unique_ptr<transfer::SaslStream> verifier) {
+  verifier_ = std::move(verifier);
+  if (verifier_ == nullptr) return absl::OkStatus();
   const std::string_view early = data();
   Consume(early.size());
-  return guard_->Open(early, &opened_);
+  return verifier_->Open(early, &opened_);
 }
 
 absl::Status Stream::SendFile(std::initializer_list<std::string_view> parts, int file,
                               uint64_t offset, uint64_t bytes) {
-  if (guard_ != nullptr) {
+  if (verifier_ != nullptr) {
     std::string all;
     for (const std::string_view part : parts) all += part;
     const size_t before = all.size();
@@ -166,10 +166,10 @@ absl::Status Stream::SendFile(std::initializer_list<std::string_view> parts, int
   return Sent(error != 0 ? error : net::SendFile(socket_.get(), file, offset, bytes, wait));
 }
 
-bool Stream::Await(int16_t events, Duration patience, bool until_interrupt) {
+bool Stream::Await(int16_t events, Duration timeout, bool until_interrupt) {
   pollfd ready[] = {{.fd = socket_.get(), .events = events, .revents = 0},
                     {.fd = interrupt_.get(), .events = POLLIN, .revents = 0}};
-  return poll(ready, until_interrupt ? 2 : 1, static_cast<int>(patience / kMillisecond)) != 0;
+  return poll(ready, until_interrupt ? 2 : 1, static_cast<int>(timeout / kMillisecond)) != 0;
 }
 
 void Stream::Interrupt() {
@@ -186,7 +186,7 @@ void Stream::Finish() {
   for (int i = 0; i < kMostReads; ++i) {
     const ssize_t got = recv(socket_.get(), unread, sizeof(unread), MSG_DONTWAIT);
     if (got == 0) break;
-    if (got < 0 && (errno != EAGAIN || !Await(POLLIN, kLastPatience, false))) break;
+    if (got < 0 && (errno != EAGAIN || !Await(POLLIN, kLastTimeout, false))) break;
   }
 }
 

@@ -13,8 +13,8 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
-#include "net/hdfs/transfer/guarded_bytes.h"
 #include "net/hdfs/transfer/protocol.h"
+#include "net/hdfs/transfer/sasl_stream.h"
 #include "net/socket.h"
 #include "os/unique_fd.h"
 #include "server/data/transfer/memory_budget.h"
@@ -35,10 +35,10 @@ class Stream {
   std::string_view data() const { return {buffer_.get() + begin_, end_ - begin_}; }
   void Consume(size_t bytes) { begin_ += bytes; }
 
-  // Waits until data() has at least `bytes` bytes. `patience` is the longest time without any byte.
+  // Waits until data() has at least `bytes` bytes. `timeout` is the longest time without any byte.
   // Unavailable if the client has closed or the connection broke, Cancelled after Interrupt,
   // DeadlineExceeded if nothing came, ResourceExhausted if there is no memory for so many bytes.
-  absl::Status Fill(size_t bytes, Duration patience);
+  absl::Status Fill(size_t bytes, Duration timeout);
 
   // Waits for the status that a client sends after a read, and a server after a block. The errors
   // are those of Fill.
@@ -52,9 +52,9 @@ class Stream {
   absl::Status SendFile(std::initializer_list<std::string_view> parts, int file, uint64_t offset,
                         uint64_t bytes);
 
-  // From now on, all bytes pass through `guard`, also those that are not consumed yet. With null,
-  // nothing changes.
-  absl::Status Guard(std::unique_ptr<transfer::GuardedBytes> guard);
+  // From now on, all bytes pass through `verifier`, also those that are not consumed yet. With
+  // null, nothing changes.
+  absl::Status Guard(std::unique_ptr<transfer::SaslStream> verifier);
 
   // Ends the present Fill, and all later ones, as soon as the bytes that are there are consumed.
   // Any thread.
@@ -74,7 +74,7 @@ class Stream {
   static absl::Status Sent(int error);
   // Waits until the socket is ready for `events` of poll, and also until Interrupt if that is
   // wanted. Returns false if nothing happens.
-  bool Await(int16_t events, Duration patience, bool until_interrupt);
+  bool Await(int16_t events, Duration timeout, bool until_interrupt);
 
   const os::UniqueFd socket_;
   const os::UniqueFd interrupt_;  // becomes readable with Interrupt
@@ -84,8 +84,8 @@ class Stream {
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t begin_ = 0, end_ = 0;
-  std::unique_ptr<transfer::GuardedBytes> guard_;  // or null
-  std::string opened_;                             // by the guard, and not in the buffer yet
+  std::unique_ptr<transfer::SaslStream> verifier_;  // or null
+  std::string opened_;                              // by the guard, and not in the buffer yet
 };
 
 }  // namespace jfs::data_server

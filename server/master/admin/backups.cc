@@ -23,16 +23,16 @@ absl::StatusOr<ns::Position> PositionOf(const kv::View& state) {
   ns::CountersRecord counters;
   if (!found) return absl::FailedPreconditionError("the state has no namespace yet");
   if (!ns::DecodeRecord(bytes, &counters)) {
-    return absl::DataLossError("the row with the counters is damaged");
+    return absl::DataLossError("the row with the counters is corrupt");
   }
   return ns::Position::Of(counters.lineage, counters.sequence);
 }
 
 }  // namespace
 
-Backups::Backups(Worker worker, std::function<void(const absl::Status& damage)> on_damage)
+Backups::Backups(Worker worker, std::function<void(const absl::Status& corruption)> on_corruption)
     : worker_(std::move(worker)),
-      on_damage_(std::move(on_damage)),
+      on_corruption_(std::move(on_corruption)),
       last_checkpoint_(kFirstBackupCheckpoint) {}
 
 Backups::~Backups() { *alive_ = false; }
@@ -105,7 +105,7 @@ void Backups::OnTaken(uint64_t checkpoint, absl::StatusOr<Content> content) {
   if (!content.ok()) {
     const absl::Status& failure = content.status();
     spdlog::warn(Concat("the state could not be copied for a backup: ", failure.ToString()));
-    if (absl::IsDataLoss(failure)) on_damage_(failure);
+    if (absl::IsDataLoss(failure)) on_corruption_(failure);
     content = absl::Status(failure.code(),
                            Concat("this master cannot copy its state: ", MessageOf(failure),
                                   ". Take the backup from another master"));
@@ -154,8 +154,8 @@ void Backups::End(uint64_t backup) {
 }
 
 void Backups::EndSilent(Micros now) {
-  if (backup_.has_value() && now >= backup_->last_call + kPatience) {
-    Cancel(Concat("its client was silent for ", kPatience / kSecond, " s"));
+  if (backup_.has_value() && now >= backup_->last_call + kTimeout) {
+    Cancel(Concat("its client was silent for ", kTimeout / kSecond, " s"));
   }
 }
 

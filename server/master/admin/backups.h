@@ -26,7 +26,7 @@ namespace jfs::master {
 // Lives on the loop's thread. All errors are for the client, and say what it can do.
 class Backups {
  public:
-  static constexpr Duration kPatience = 60 * kSecond;
+  static constexpr Duration kTimeout = 60 * kSecond;
   static constexpr uint32_t kMaxReadBytes = 4 << 20;
   static constexpr int kMaxReads = 4;  // at the same time. A client that reconnects repeats some
 
@@ -35,8 +35,8 @@ class Backups {
   // Runs a Work in the thread of the state directory, in order.
   using Worker = std::function<void(Work work)>;
 
-  // `on_damage` is called with DataLoss if a checkpoint cannot be read back.
-  Backups(Worker worker, std::function<void(const absl::Status& damage)> on_damage);
+  // `on_corruption` is called with DataLoss if a checkpoint cannot be read back.
+  Backups(Worker worker, std::function<void(const absl::Status& corruption)> on_corruption);
   ~Backups();
   Backups(const Backups&) = delete;
   Backups& operator=(const Backups&) = delete;
@@ -76,7 +76,7 @@ class Backups {
   absl::Status NoSuchBackup() const;
 
   const Worker worker_;
-  const std::function<void(const absl::Status& damage)> on_damage_;
+  const std::function<void(const absl::Status& corruption)> on_corruption_;
   std::optional<Backup> backup_;
   uint64_t last_checkpoint_;
   std::string why_ended_;  // the last backup that was cancelled; may be empty

@@ -100,10 +100,10 @@ class BackupsTest : public testing::Test {
   os::TemporaryDirectory directory_;
   std::unique_ptr<storage::StateDirectory> state_;
   std::deque<Backups::Work> work_;
-  std::vector<absl::Status> damages_;
-  std::unique_ptr<Backups> backups_ =
-      std::make_unique<Backups>([this](Backups::Work work) { work_.push_back(std::move(work)); },
-                                [this](const absl::Status& damage) { damages_.push_back(damage); });
+  std::vector<absl::Status> corruptions_;
+  std::unique_ptr<Backups> backups_ = std::make_unique<Backups>(
+      [this](Backups::Work work) { work_.push_back(std::move(work)); },
+      [this](const absl::Status& corruption) { corruptions_.push_back(corruption); });
   ::jfs::jindo::BeginBackupResponseProto begun_;
 };
 
@@ -131,7 +131,7 @@ TEST_F(BackupsTest, HasTheStateOfOneMoment) {
   backups_->End(1);
   Work();
   EXPECT_THAT(Checkpoints(), IsEmpty());
-  EXPECT_THAT(damages_, IsEmpty());
+  EXPECT_THAT(corruptions_, IsEmpty());
 }
 
 TEST_F(BackupsTest, OutlivesTheStateThatItCopies) {
@@ -213,7 +213,7 @@ TEST_F(BackupsTest, RefusesReadsThatItCannotAnswer) {
   EXPECT_EQ(again->size(), 1u);
 }
 
-TEST_F(BackupsTest, SaysThatTheStateIsDamaged) {
+TEST_F(BackupsTest, SaysThatTheStateIsCorrupt) {
   ASSERT_TRUE(state_->Flush().ok());
   for (const auto& entry : std::filesystem::recursive_directory_iterator(directory_.path())) {
     if (entry.path().extension() == ".sst") std::filesystem::resize_file(entry.path(), 100);
@@ -222,8 +222,8 @@ TEST_F(BackupsTest, SaysThatTheStateIsDamaged) {
   Work();
   EXPECT_THAT(MessageOf(Begin(1)), HasSubstr("Take the backup from another master"));
   EXPECT_THAT(Checkpoints(), IsEmpty());
-  ASSERT_EQ(damages_.size(), 1u);
-  EXPECT_TRUE(absl::IsDataLoss(damages_[0])) << damages_[0];
+  ASSERT_EQ(corruptions_.size(), 1u);
+  EXPECT_TRUE(absl::IsDataLoss(corruptions_[0])) << corruptions_[0];
 }
 
 TEST_F(BackupsTest, MayEndBeforeTheWorkIsDone) {

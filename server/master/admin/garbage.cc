@@ -69,7 +69,7 @@ absl::Status CountGarbage(const ns::Namespace& state, const kv::View& rows,
   for (; row->Valid() && objects < kGarbagePerPage; row->Next()) {
     ns::DeadObjectRecord record;
     if (!ns::DecodeRecord(row->value(), &record)) {
-      return absl::DataLossError(Concat("the row ", ns::KeyText(row->key()), " is damaged"));
+      return absl::DataLossError(Concat("the row ", ns::KeyText(row->key()), " is corrupt"));
     }
     ++objects;
     bytes += record.bytes;

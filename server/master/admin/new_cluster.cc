@@ -234,8 +234,8 @@ absl::Status Rescue(const Config& config) {
                        OpenState(config, *meta));
   constexpr char kElsewhere[] =
       ". Use the disk of another master, a backup (--restore), or the mirror";
-  if (!state->damage().ok()) {
-    return absl::DataLossError(Concat(MessageOf(state->damage()), kElsewhere));
+  if (!state->corruption().ok()) {
+    return absl::DataLossError(Concat(MessageOf(state->corruption()), kElsewhere));
   }
   spdlog::info(Concat("reads all of the state in ", meta->state_path()));
   const absl::StatusOr<storage::StateDirectory::Checkpoint> whole =

@@ -16,13 +16,13 @@
 namespace jfs::master {
 
 // Begins with what is on the disk of this master. Use it if the other disks are lost. If it is
-// interrupted, the disk is as before, or prepared. Returns DataLoss if the state is damaged, and
+// interrupted, the disk is as before, or prepared. Returns DataLoss if the state is corrupt, and
 // FailedPrecondition if the disk has nothing to begin with.
 absl::Status Rescue(const Config& config);
 
 // Begins with the backup in the directory `backup`. The meta directory must be empty. If it is
 // interrupted, repeat it: until it has finished, no master starts on the meta directory. Returns
-// DataLoss if the backup is damaged.
+// DataLoss if the backup is corrupt.
 absl::Status Restore(const Config& config, const std::string& backup);
 
 // Reads the list of what the backup in the directory `backup` has. An error names the file.

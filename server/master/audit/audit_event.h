@@ -22,8 +22,8 @@ struct AuditEvent {
   bool allowed = true;
   bool outcome_known = true;  // false: the call may have been executed, or not
   std::string user, address;
-  std::string login =
-      {};  // how the caller has logged in; empty: it has only said that it is `user`
+  std::string auth =
+      {};  // how the caller has authenticated; empty: it has only said that it is `user`
   std::string_view command;    // must live until the event is written
   std::string source, target;  // empty: the call has none
   // The line tells who owns `target` after the call, or `source` if there is no target.

@@ -148,7 +148,7 @@ class AuditFile::Writer {
     std::unique_lock lock(mutex_);
     stops_ = true;
     changed_.notify_all();
-    changed_.wait_for(lock, std::chrono::microseconds(limits_.patience), [this] { return ended_; });
+    changed_.wait_for(lock, std::chrono::microseconds(limits_.timeout), [this] { return ended_; });
   }
 
  private:

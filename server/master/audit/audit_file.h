@@ -23,7 +23,7 @@ class AuditFile {
   struct Limits {
     size_t waiting_bytes = 16 << 20;
     Duration gather = 20 * kMillisecond;  // how long lines wait for others
-    Duration patience = kSecond;          // how long the destructor waits for the disk
+    Duration timeout = kSecond;           // how long the destructor waits for the disk
   };
   struct Counts {
     uint64_t written = 0, dropped = 0;  // lines, since the start

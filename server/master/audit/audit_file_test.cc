@@ -38,7 +38,7 @@ class AuditFileTest : public testing::Test {
 
   const os::TemporaryDirectory directory_;
   AuditConfig config_{.path = directory_.path() + "/audit.log", .file_bytes = 0, .old_files = 2};
-  AuditFile::Limits limits_{.gather = 0, .patience = 50 * kSecond};
+  AuditFile::Limits limits_{.gather = 0, .timeout = 50 * kSecond};
   std::unique_ptr<AuditFile> file_;
 };
 

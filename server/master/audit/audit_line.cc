@@ -82,8 +82,8 @@ void AuditLineFormat::Append(WallMillis time, const AuditEvent& event, std::stri
                              std::string* out) {
   AppendTime(time, out);
   AppendField(" INFO FSNamesystem.audit: allowed=", event.allowed ? "true" : "false", out);
-  AppendField("\tugi=", event.login.empty() ? event.user : event.login, out);
-  AppendField(event.login.empty() ? " (auth:SIMPLE)\tip=/" : "\tip=/", event.address, out);
+  AppendField("\tugi=", event.auth.empty() ? event.user : event.auth, out);
+  AppendField(event.auth.empty() ? " (auth:SIMPLE)\tip=/" : "\tip=/", event.address, out);
   AppendField("\tcmd=", event.command, out);
   AppendField("\tsrc=", event.source, out);
   AppendField("\tdst=", event.target, out);

@@ -31,11 +31,11 @@ void AuditTrail::Remember(node::CallHandle call, const ns::Caller& caller, ns::N
   waiting_.emplace(call.value, std::move(waiting));
 }
 
-void AuditTrail::OnCall(const node::ClientCommand& call, std::string login) {
+void AuditTrail::OnCall(const node::ClientCommand& call, std::string auth) {
   const ns::Operation& operation = call.command.operation;
   std::optional<AuditEvent> event = DescribeCall(operation);
   if (!event) return;
-  event->login = std::move(login);
+  event->auth = std::move(auth);
   const bool false_is_failure = std::holds_alternative<ns::Delete>(operation) ||
                                 std::holds_alternative<ns::Rename>(operation) ||
                                 std::holds_alternative<ns::SetReplication>(operation);
@@ -43,10 +43,10 @@ void AuditTrail::OnCall(const node::ClientCommand& call, std::string login) {
            {.event = *std::move(event), .changes = true, .false_is_failure = false_is_failure});
 }
 
-void AuditTrail::OnCall(const node::ClientRead& call, std::string login) {
+void AuditTrail::OnCall(const node::ClientRead& call, std::string auth) {
   std::optional<AuditEvent> event = DescribeCall(call.request.query);
   if (!event) return;
-  event->login = std::move(login);
+  event->auth = std::move(auth);
   Remember(call.call, call.request.caller, call.request.ns, {.event = *std::move(event)});
 }
 
@@ -84,12 +84,12 @@ void AuditTrail::AddOwnership(const ns::Reply& reply, AuditEvent* event) {
 }
 
 void AuditTrail::OnAdministration(const ns::Caller& caller, std::string_view method,
-                                  const ns::Operation* operation, bool allowed, std::string login) {
+                                  const ns::Operation* operation, bool allowed, std::string auth) {
   AuditEvent event;
   event.command = method;
   if (operation != nullptr) event = DescribeCall(*operation).value_or(event);
   event.user = caller.user;
-  event.login = std::move(login);
+  event.auth = std::move(auth);
   event.address = caller.address;
   if (!allowed) Deny(&event);
   host_->Record(event);

@@ -32,14 +32,14 @@ class AuditTrail {
   // `host` must outlive the trail. REQUIRES: the level is not kOff.
   AuditTrail(AuditConfig::Level level, Host* host) : level_(level), host_(host) {}
 
-  // `login` is as in AuditEvent.
-  void OnCall(const node::ClientCommand& call, std::string login = {});
-  void OnCall(const node::ClientRead& call, std::string login = {});
+  // `auth` is as in AuditEvent.
+  void OnCall(const node::ClientCommand& call, std::string auth = {});
+  void OnCall(const node::ClientRead& call, std::string auth = {});
   // Takes any reply, also one to a call that the trail has not seen.
   void OnReply(const node::ClientReply& reply);
   // Records a call for superusers that does not go to the node. `operation` may be null.
   void OnAdministration(const ns::Caller& caller, std::string_view method,
-                        const ns::Operation* operation, bool allowed, std::string login = {});
+                        const ns::Operation* operation, bool allowed, std::string auth = {});
   // Records the changes that still wait for their reply. Call this when the master ends.
   void GiveUp();
 

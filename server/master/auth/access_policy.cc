@@ -93,24 +93,24 @@ AccessPolicy::AccessPolicy(const Options& options, const AccessPolicy* before) {
 
 std::optional<rpc::IpcError> AccessPolicy::Check(const Call& call) const {
   // The proxy user in a token was checked when it got the token. Tasks use that on any host.
-  if (call.login != nullptr && !call.login->facts().proxy_user.empty() &&
-      call.login->facts().method != rpc::Login::Method::kToken) {
+  if (call.auth != nullptr && !call.auth->facts().proxy_user.empty() &&
+      call.auth->facts().method != rpc::AuthContext::Method::kToken) {
     if (auto refusal = CheckProxy(call)) return refusal;
   }
   return services_.empty() ? std::nullopt : CheckService(call);
 }
 
 std::optional<rpc::IpcError> AccessPolicy::CheckProxy(const Call& call) const {
-  const rpc::Login::Facts& login = call.login->facts();
-  const auto found = proxies_.find(login.proxy_user);
+  const rpc::AuthContext::Facts& auth = call.auth->facts();
+  const auto found = proxies_.find(auth.proxy_user);
   if (found == proxies_.end() || !found->second.acts_for.Contains(call.user, call.groups)) {
-    return MakeUnauthorized(Concat("User: ", login.proxy_full_name,
-                                   " is not allowed to impersonate ", login.full_name));
+    return MakeUnauthorized(
+        Concat("User: ", auth.proxy_full_name, " is not allowed to impersonate ", auth.full_name));
   }
   const bool complete = found->second.hosts->complete();
   if (found->second.hosts->Contains(call.address)) return std::nullopt;
   if (!complete) return MakeHostsUnknown();
-  return MakeUnauthorized(Concat("Unauthorized connection for super-user: ", login.proxy_full_name,
+  return MakeUnauthorized(Concat("Unauthorized connection for super-user: ", auth.proxy_full_name,
                                  " from IP /", call.address));
 }
 
@@ -125,8 +125,8 @@ std::optional<rpc::IpcError> AccessPolicy::CheckService(const Call& call) const 
   };
   if (!service.allowed.Contains(call.user, call.groups) ||
       service.blocked.Contains(call.user, call.groups)) {
-    const rpc::Login simple({.full_name = call.user});
-    return refuse(Concat("User ", (call.login != nullptr ? *call.login : simple).text()),
+    const rpc::AuthContext simple({.full_name = call.user});
+    return refuse(Concat("User ", (call.auth != nullptr ? *call.auth : simple).text()),
                   ": denied by configured ACL");
   }
   if (!service.hosts->complete() || !service.blocked_hosts->complete()) return MakeHostsUnknown();

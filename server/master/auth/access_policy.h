@@ -14,8 +14,8 @@
 #include "absl/status/statusor.h"
 
 #include "core/ns/user_list.h"
+#include "net/hdfs/rpc/auth_context.h"
 #include "net/hdfs/rpc/ipc_message.h"
-#include "net/hdfs/rpc/login.h"
 #include "net/host_list.h"
 #include "net/trusted_hosts.h"
 
@@ -49,7 +49,7 @@ class AccessPolicy {
   struct Call {
     const std::string& user;
     const std::vector<std::string>& groups;
-    const rpc::Login* login;  // may be null
+    const rpc::AuthContext* auth;  // may be null
     const std::string& address;
     std::string_view protocol, method;
   };

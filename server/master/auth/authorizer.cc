@@ -9,13 +9,14 @@
 namespace jfs::master {
 
 Authorizer::Decision Authorizer::Authorize(const rpc::IpcCall& call, const ns::Caller& caller,
-                                           const rpc::Login* login, const std::string& gateway) {
+                                           const rpc::AuthContext* auth,
+                                           const std::string& gateway) {
   const auto check = [&](const std::string& address) {
-    return policy_.Check({caller.user, caller.groups, login, address, call.protocol, call.method});
+    return policy_.Check({caller.user, caller.groups, auth, address, call.protocol, call.method});
   };
   std::optional<rpc::IpcError> refusal = check(caller.address);
-  const bool authenticated = login != nullptr && login->proved();
-  if (authenticated && login->facts().at_gateway) {
+  const bool authenticated = auth != nullptr && auth->proved();
+  if (authenticated && auth->facts().at_gateway) {
     // Data servers may have the principal of the masters, too.
     if (!hosts_.BelievesGateway(gateway.empty() ? caller.address : gateway)) {
       refusal = rpc::AccessError("A gateway must be in namespace.superuser.hosts.");

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "core/ns/request.h"
+#include "net/hdfs/rpc/auth_context.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/hdfs/rpc/ipc_session.h"
-#include "net/hdfs/rpc/login.h"
 #include "server/master/auth/access_policy.h"
 #include "server/master/auth/host_policy.h"
 
@@ -32,9 +32,9 @@ class Authorizer {
   HostPolicy& hosts() { return hosts_; }
 
   // `caller.address` is the result of HostPolicy::FindOrigin, and `gateway` is the address of the
-  // connection if that differs, or else empty. `login` may be null.
-  Decision Authorize(const rpc::IpcCall& call, const ns::Caller& caller, const rpc::Login* login,
-                     const std::string& gateway);
+  // connection if that differs, or else empty. `auth` may be null.
+  Decision Authorize(const rpc::IpcCall& call, const ns::Caller& caller,
+                     const rpc::AuthContext* auth, const std::string& gateway);
 
  private:
   HostPolicy hosts_;

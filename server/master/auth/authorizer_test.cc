@@ -15,21 +15,23 @@ std::string Summarize(const Authorizer::Decision& decision) {
 }
 
 TEST(Authorizer, CombinesAclsProxiesHostsAndGateways) {
-  using Method = rpc::Login::Method;
+  using Method = rpc::AuthContext::Method;
   Authorizer authorizer({.superuser_hosts = *net::ParseHostList("10.0.0.1"),
                          .data_server_hosts = *net::ParseHostList("10.0.1.0/24")});
   AccessPolicy::Options policy;
   policy.proxies["hive"] = {{.everybody = true}, {.everybody = true}};
   policy.services["client.protocol"].blocked_hosts = *net::ParseHostList("10.0.9.9");
   authorizer.set_policy(policy);
-  const rpc::Login hive({.full_name = "bob", .proxy_user = "hive", .proxy_full_name = "hive"});
-  const rpc::Login eve({.full_name = "bob", .proxy_user = "eve", .proxy_full_name = "eve"});
-  const rpc::Login web({.method = Method::kKerberos, .full_name = "bob@EMR", .at_gateway = true});
+  const rpc::AuthContext hive(
+      {.full_name = "bob", .proxy_user = "hive", .proxy_full_name = "hive"});
+  const rpc::AuthContext eve({.full_name = "bob", .proxy_user = "eve", .proxy_full_name = "eve"});
+  const rpc::AuthContext web(
+      {.method = Method::kKerberos, .full_name = "bob@EMR", .at_gateway = true});
   const struct {
     const char* wanted;
     std::string user, address;
     std::string gateway = {};
-    const rpc::Login* login = nullptr;
+    const rpc::AuthContext* auth = nullptr;
     bool heartbeat = false;
   } kCases[] = {
       {"user", "bob", "10.0.5.5"},
@@ -49,7 +51,7 @@ TEST(Authorizer, CombinesAclsProxiesHostsAndGateways) {
                       .method = c.heartbeat ? "reportDataServer" : "mkdirs"};
     if (!c.gateway.empty()) call.relayed_for = c.address;
     const ns::Caller caller{c.user, {}, c.user == "root", c.address};
-    EXPECT_EQ(Summarize(authorizer.Authorize(call, caller, c.login, c.gateway)), c.wanted)
+    EXPECT_EQ(Summarize(authorizer.Authorize(call, caller, c.auth, c.gateway)), c.wanted)
         << "case " << &c - kCases;
   }
 }

@@ -39,7 +39,7 @@ HostPolicy::Verdict HostPolicy::CheckSuperuser(const std::string& user, const st
       data_server_call ? "namespace.data-server.hosts" : "namespace.superuser.hosts";
   Verdict out = Demote(Concat("User ", user, " is no superuser from ", address,
                               ". To allow that, add the address to ", key, " on all masters."));
-  // One line for all addresses, because a stranger may have many.
+  // One line for all addresses, because an untrusted client may have many.
   if (const auto more = log_limit_.Admit(key, now)) spdlog::warn(Concat(out.hint, *more));
   if (data_server_call && data_servers_have_names_) {
     // Its name may have no address just now. After a final refusal, a writer would lose its block.

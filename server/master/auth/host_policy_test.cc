@@ -75,12 +75,12 @@ TEST(HostPolicy, ASuperuserIsNotRefusedBeforeTheNamesAreKnown) {
 
 TEST(HostPolicy, MadeUpUsersUseUpOnlyTheShareOfTheirAddress) {
   HostPolicy hosts(Narrow());
-  size_t of_stranger = 0, of_trusted = 0;
+  size_t of_other = 0, of_trusted = 0;
   for (int i = 0; i < 1000; ++i) {
-    of_stranger += hosts.AdmitLookup(Concat("user", i), "10.0.2.7", kNow);
+    of_other += hosts.AdmitLookup(Concat("user", i), "10.0.2.7", kNow);
     of_trusted += hosts.AdmitLookup(Concat("user", i), "10.0.0.1", kNow);
   }
-  EXPECT_EQ(of_stranger, HostPolicy::kLookupsPerMinute);
+  EXPECT_EQ(of_other, HostPolicy::kLookupsPerMinute);
   EXPECT_EQ(of_trusted, 1000u);
   EXPECT_TRUE(hosts.AdmitLookup("user0", "10.0.2.7", kNow));
   EXPECT_TRUE(hosts.AdmitLookup("alice", "10.0.2.8", kNow));

@@ -258,7 +258,7 @@ absl::Status ReadNumbers(const daemon::ConfigReader& reader, Config* out) {
       reader.Number("namespace.retry-cache.bytes", 1 << 20, kAny, &out->retry_cache_bytes));
   JFS_RETURN_IF_ERROR(
       reader.Number("dfs.namenode.fs-limits.min-block-size", 0, kAny, &out->min_block_size));
-  // On a small machine, more threads only take the processors from each other.
+  // On a small machine, more threads only take the CPUs from each other.
   out->rpc_threads = std::thread::hardware_concurrency() >= 4 ? 2 : 0;
   if (reader.Has("namespace.rpc.threads")) {
     JFS_RETURN_IF_ERROR(reader.Number("namespace.rpc.threads", 0, 16, &out->rpc_threads));

@@ -7,28 +7,28 @@ namespace {
 
 constexpr daemon::KeyInfo kKeys[] = {
     {"namespace.backend.type", "rocksdb",
-     "rocksdb: one master alone; raft: the masters of initial-conf; ots: any number of masters, "
-     "whose log is in Tablestore"},
+     "raft: the masters of initial-conf; rocksdb: a standalone master; ots: any number of masters, "
+     "with their log in Tablestore"},
     {"namespace.backend.raft.initial-conf", "",
-     "the masters, the same on all of them: "
-     "emr-header-1:8103:0,emr-header-2:8103:0,emr-header-3:8103:0"},
+     "all masters, identical on each: emr-header-1:8103:0,emr-header-2:8103:0,emr-header-3:8103:0"},
     {"namespace.backend.raft.hostname", "",
-     "this master's entry in initial-conf: host, or host:port if the list has a host more than "
+     "this master's entry in initial-conf: host, or host:port if the host is listed more than "
      "once; default: this machine's name"},
     {"namespace.backend.raft.election-timeout-ms", "1000",
-     "how long followers wait for a leader before they elect another"},
-    {"namespace.backend.raft.heartbeat-ms", "100", "how often a leader sends a sign of life"},
+     "Raft election timeout, at least 300; masters may differ while you change it"},
+    {"namespace.backend.raft.heartbeat-ms", "100",
+     "heartbeat interval of the leader, at most a third of the election timeout"},
     {"jfs.namespace.server.rpc-address", "",
      "client addresses of the masters in the order of initial-conf: emr-header-1:8101,…"},
-    {"namespace.bind-host", "", "address that all ports listen on; default: every address"},
-    {"namespace.rpc.bind-host", "", "the same for the ports of clients only"},
-    {"namespace.http.bind-host", "", "the same for namespace.http.port only"},
+    {"namespace.bind-host", "", "listen address of all ports; default: all addresses"},
+    {"namespace.rpc.bind-host", "", "listen address of the client ports"},
+    {"namespace.http.bind-host", "", "listen address of the HTTP port"},
     {"namespace.peer.bind-host", "",
-     "the same for the port of the masters only; connections to the others come from it, too"},
+     "listen address of the peer port, and source address of peer connections"},
     {"namespace.rpc.port", "8101", "client port of the first namespace"},
     {"namespace.rpc.threads", "",
-     "threads that read the calls of clients and send the answers; 0: the main thread does that; "
-     "default: 2 with four processors or more, else 0"},
+     "threads that read client RPCs and send responses, at most 16; 0: the main thread does; "
+     "default: 2 with four or more CPUs, else 0"},
     {"namespace.http.port", "8104", "port of /status, /metrics, /health and WebHDFS"},
     {"namespace.http.certificate-file", "", daemon::kHttpCertificateHelp},
     {"namespace.http.key-file", "", daemon::kHttpKeyHelp},
@@ -37,138 +37,140 @@ constexpr daemon::KeyInfo kKeys[] = {
     daemon::kHttpPrincipal,
     daemon::kHttpKeytab,
     {"dfs.webhdfs.enabled", "false",
-     "serve WebHDFS and the page /browse on the HTTP port, to programs on this machine and to "
-     "namespace.webhdfs.hosts"},
+     "serve WebHDFS and /browse on the HTTP port, to this machine and to namespace.webhdfs.hosts"},
     {"namespace.webhdfs.hosts", "",
      "other machines that may use WebHDFS, as any user but a superuser: addresses, networks such "
      "as 10.0.0.0/24, host names, masters, or *"},
     {"namespace.webhdfs.names", "",
-     "host names by which clients of WebHDFS call this master, if the other settings lack them"},
-    {"namespace.meta-dir", "", "local directory of the log and the state (required)"},
+     "additional host names under which WebHDFS clients reach this master"},
+    {"namespace.meta-dir", "",
+     "local directory for the log and the state; required, and must exist"},
     {"jfs.namespaces", "test", "names of the namespaces, separated by commas"},
-    {"namespace.log.segment-bytes", "67108864", "size of one segment of the log"},
+    {"namespace.log.segment-bytes", "67108864",
+     "size of a log segment; the state is flushed about once per segment, and a master retains "
+     "four to seven segments, or up to 16 while it sends a snapshot"},
     {"namespace.log.writer", "auto",
-     "how the log is written: io_uring; thread, which is better if other programs keep all "
-     "processors busy; auto: io_uring if the kernel allows it"},
+     "io_uring; thread, which is better if other programs keep all CPUs busy; auto: io_uring if "
+     "the kernel allows it"},
     {"namespace.log.level", "info", "trace, debug, info, warn or error"},
     daemon::kLogDirectory,
     {"namespace.disk.reserve-bytes", "1073741824",
-     "with less free space than this, writes are refused"},
+     "writes are rejected when free space falls below this, and resume at 25% above it; at least "
+     "two log segments, or 0 for no reserve"},
     {"namespace.retry-cache.bytes", "268435456",
-     "memory for the results of recent calls, the same on all masters"},
-    {"dfs.permissions.superusergroup", "supergroup", "members of this group may do everything"},
+     "size of the retry cache, which returns the original result to a retried RPC; identical on "
+     "all masters"},
+    {"dfs.permissions.superusergroup", "supergroup", "the group of superusers"},
     {"namespace.superuser.hosts", "local,masters",
-     "where superusers may call from: addresses, networks such as 10.0.0.0/24, host names, local "
-     "(this machine), masters, or * (everywhere); with Kerberos and without this key, they may "
-     "call from everywhere"},
+     "where superusers may connect from: addresses, networks such as 10.0.0.0/24, host names, "
+     "local (this machine), masters, or * (anywhere); with Kerberos and without this key: "
+     "anywhere"},
     {"namespace.superuser.elsewhere", "ordinary",
-     "what a superuser is at other addresses: an ordinary user, or refused"},
+     "how a superuser is treated at other addresses: ordinary (as an ordinary user) or refused"},
     {"namespace.data-server.hosts", "*",
-     "where else data servers may call from; a list like namespace.superuser.hosts"},
+     "where else data servers may connect from; a list like namespace.superuser.hosts"},
     {"namespace.peer.hosts", "local,masters",
-     "who may connect to the port of the masters; a list like namespace.superuser.hosts"},
+     "who may connect to the peer port; a list like namespace.superuser.hosts"},
     {"namespace.peer.tls", "",
-     "TLS between masters: off; accept, while you switch one master after the other; only; "
-     "default: only if there is a key, else off"},
+     "TLS between masters: off; accept, during a rolling change; only; default: only if a key is "
+     "configured, else off"},
     {"namespace.peer.secret-file", "",
      "file with the key that all masters share, from: openssl rand -hex 32"},
     {"namespace.peer.certificate-file", "",
      "instead of a shared key: certificate for this master's host in initial-conf (PEM)"},
     {"namespace.peer.key-file", "", "private key of that certificate (PEM)"},
-    {"namespace.peer.ca-file", "", "authorities that sign the certificates of masters (PEM)"},
+    {"namespace.peer.ca-file", "", "CA certificates for verifying other masters (PEM)"},
     daemon::kAuthentication,
     daemon::kMastersPrincipal,
-    {"dfs.namenode.keytab.file", "", "file with the keys of that principal"},
+    {"dfs.namenode.keytab.file", "", "keytab of the masters' principal"},
     daemon::kRpcProtection,
     daemon::kAuthToLocal,
     {"dfs.namenode.delegation.token.renew-interval", "86400000",
-     "milliseconds for which a delegation token holds, unless it is renewed"},
+     "milliseconds after which a delegation token expires unless it is renewed"},
     {"dfs.namenode.delegation.token.max-lifetime", "604800000",
-     "milliseconds after which no renewal keeps it"},
+     "milliseconds after which a delegation token can no longer be renewed"},
     {"dfs.block.access.token.lifetime", "600",
-     "with Kerberos, minutes for which data servers accept a block token"},
+     "with Kerberos, lifetime of a block token in minutes"},
     daemon::kEncryptData,
-    {"hadoop.proxyuser.NAME.users", "", "users that user NAME may act for, or *"},
-    {"hadoop.proxyuser.NAME.groups", "", "groups whose members it may act for, or *"},
+    {"hadoop.proxyuser.NAME.users", "", "users whom the proxy user NAME may impersonate, or *"},
+    {"hadoop.proxyuser.NAME.groups", "",
+     "groups whose members the proxy user NAME may impersonate, or *"},
     {"hadoop.proxyuser.NAME.hosts", "",
-     "where it may do so; a list like namespace.superuser.hosts"},
-    {"hadoop.security.authorization", "false", "check the four kinds of lists below"},
+     "where the proxy user NAME may connect from; a list like namespace.superuser.hosts"},
+    {"hadoop.security.authorization", "false", "enforce the service ACLs security.NAME.*"},
     {"security.NAME.acl", "",
-     "who may call the service NAME, such as client.protocol: users, a blank, groups; default: *"},
-    {"security.NAME.acl.blocked", "", "who may not"},
-    {"security.NAME.hosts", "", "where they may call from; default: *"},
-    {"security.NAME.hosts.blocked", "", "where not"},
+     "who may call the service NAME, such as client.protocol: users, a space, groups; default: *"},
+    {"security.NAME.acl.blocked", "", "who may not call the service NAME"},
+    {"security.NAME.hosts", "", "where the service NAME may be called from; default: *"},
+    {"security.NAME.hosts.blocked", "", "where the service NAME may not be called from"},
     {"hadoop.user.group.static.mapping.overrides", "",
-     "groups of users instead of the system's: alice=staff,users;bob=staff"},
+     "static group mapping that overrides the system's: alice=staff,users;bob=staff"},
     {"dfs.namenode.fs-limits.min-block-size", "1048576",
-     "smallest block size of a new file; 0: any"},
+     "minimum block size of a new file; 0: no minimum"},
     {"dfs.namenode.lease-hard-limit-sec", "1200",
-     "seconds after which the files of a silent writer are closed; another client may take a file "
-     "over after 60"},
-    {"dfs.blocksize", "134217728", "default block size told to clients"},
-    {"dfs.replication", "3", "default replication told to clients"},
-    {"fs.trash.interval", "0",
-     "minutes that deleted files stay in the trash at least; then the leader deletes them; 0: no "
-     "trash"},
+     "lease hard limit, after which the masters close a file whose lease was not renewed; the soft "
+     "limit is 60"},
+    {"dfs.blocksize", "134217728",
+     "default block size for clients; only superusers can write with more than 2 GiB"},
+    {"dfs.replication", "3",
+     "default replication factor for clients; only superusers can write with more than 32"},
+    {"fs.trash.interval", "0", "minimum retention of files in the trash, in minutes; 0: no trash"},
     {"fs.trash.checkpoint.interval", "0",
-     "minutes between two looks of the leader at the trash; 0: fs.trash.interval"},
+     "minutes between trash checkpoints; 0: fs.trash.interval"},
     {"namespace.gc.delay-seconds", "600",
-     "how long the contents of deleted files stay in the block store at least"},
+     "how long deleted data is retained before garbage collection; at most a week"},
     {"namespace.deleted-contents-minutes", "",
-     "the same in minutes; counts only without namespace.gc.delay-seconds"},
+     "the same in minutes; ignored if namespace.gc.delay-seconds is set"},
     {"namespace.data-server.gone-seconds", "600",
-     "how long a block recovery waits for a silent data server that may have the only replica"},
+     "how long block recovery waits for an unresponsive data server that may have the only copy of "
+     "synced bytes; for bytes that were only flushed, it waits at most 90 s"},
     {"namespace.audit.level", "changes",
      "what the audit log records: changes, with administration and denied calls; all, with reads; "
      "or off"},
     {"namespace.audit.file", "", "the audit log; default: audit.log in namespace.meta-dir"},
-    {"namespace.audit.file-bytes", "67108864",
-     "an audit log of this size gets a number, and a new one begins; 0: never"},
-    {"namespace.audit.old-files", "9", "how many audit logs with a number are kept"},
-    {"namespace.ots.instance", "", "Tablestore instance of the mirror, such as emr-jfs"},
+    {"namespace.audit.file-bytes", "67108864", "size at which the audit log is rotated; 0: never"},
+    {"namespace.audit.old-files", "9", "number of rotated audit logs to keep"},
+    {"namespace.ots.instance", "",
+     "Tablestore instance, such as emr-jfs; required for a mirror, a recovery or the ots backend"},
     {"namespace.ots.endpoint", "",
-     "address of the instance: http://emr-jfs.cn-hangzhou.vpc.tablestore.aliyuncs.com"},
+     "endpoint of the instance: http://emr-jfs.cn-hangzhou.vpc.tablestore.aliyuncs.com"},
     {"namespace.ots.accessKey", "", "id of the access key for the instance"},
     {"namespace.ots.accessSecret", "", "secret of the access key for the instance"},
     {"namespace.ots.ca-file", "",
-     "authorities that sign the certificate of an https:// endpoint (PEM); default: the system's"},
+     "CA certificates for verifying an https:// endpoint (PEM); default: the system's"},
     {"namespace.ots.seal-after-ms", "30000",
-     "a recovery seals the mirror after its writer was silent for this time; a living writer sends "
-     "a sign of life every 10000"},
+     "how long the mirror must be idle before a recovery seals it; a live writer sends a heartbeat "
+     "every 10000, so lower this only for tests"},
     {"namespace.ots.history-minutes", "60",
-     "how long the mirror keeps its journal for 'jindo jfs -history' and -undelete"},
+     "journal retention for 'jindo jfs -history' and -undelete"},
     {"namespace.ots.outbox-bytes", "1073741824",
-     "how much may wait for the mirror; with more, the mirror is stale until a back-fill; the same "
-     "on all masters"},
+     "size limit of the outbox, beyond which the mirror is stale until a backfill; identical on "
+     "all masters"},
     {"namespace.ots.backfill-rows-per-second", "20000",
-     "how many rows a back-fill copies to the mirror in a second at most; while clients write, it "
-     "is "
-     "a quarter"},
+     "rate limit of a backfill; a quarter of it applies while clients are writing"},
     {"namespace.backend.raft.async.ots.enabled", "false",
-     "keep a copy of the namespace in Tablestore; later than at the first start of the cluster, "
-     "this "
-     "needs 'jindo jfs -metaBackfill', too"},
+     "keep a mirror in Tablestore; an existing cluster also needs 'jindo jfs -metaBackfill'"},
     {"namespace.backend.rocksdb.async.ots.enabled", "false",
      "the same for namespace.backend.type=rocksdb"},
     {"namespace.backend.raft.ots.wait", "false",
-     "clients get an answer only when the copy in Tablestore has the changes, too; then the loss "
-     "of "
-     "all masters loses nothing that was acknowledged"},
+     "responses wait for the mirror, so that losing all masters loses nothing acknowledged; "
+     "identical on all masters"},
     {"namespace.backend.rocksdb.ots.wait", "false", "the same for namespace.backend.type=rocksdb"},
     {"namespace.backend.raft.recovery.mode", "false",
-     "start from the copy in Tablestore, read-only, with an empty meta-dir on every master"},
+     "recover from the mirror into an empty meta-dir on every master, and stay read-only"},
     {"namespace.backend.rocksdb.recovery.mode", "false",
      "the same for namespace.backend.type=rocksdb"},
     {"namespace.backend.ots.recovery.mode", "false",
-     "go on with the mirror of a cluster with another backend, once that cluster has stopped"},
+     "take over the mirror of a stopped cluster with another backend"},
 };
 
 constexpr std::string_view kForDataServers = "has no effect: only data servers read it";
 constexpr daemon::NamespaceField kNamespaceFields[] = {
     {"rpc.port", "PORT", "client port of namespace NAME"},
-    {"mode", "block", "the only mode: files are kept as blocks"},
+    {"mode", "block", "the only mode: files are stored as blocks"},
     {"permission.method", "unix", "the only method: owners, modes and ACLs"},
-    {"keep-name", "BOOL", "true: the cluster has this name already, though it is no host name"},
+    {"keep-name", "BOOL",
+     "true: accept a name that the cluster already has, although it is not a valid host name"},
     {"oss.uri", "TEXT", kForDataServers, false},
     {"oss.endpoint", "TEXT", kForDataServers, false},
     {"oss.region", "TEXT", kForDataServers, false},
@@ -179,21 +181,20 @@ constexpr daemon::NamespaceField kNamespaceFields[] = {
 
 constexpr daemon::TaskInfo kTasks[] = {
     {kRestore, "DIR",
-     "Prepare the empty meta directory for a new cluster that begins with the backup in DIR, then "
-     "end"},
+     "Initialize the empty meta directory for a new cluster from the backup in DIR, and exit"},
     {kRescue, "",
-     "Prepare the meta directory for a new cluster that begins with what is there, because the "
-     "disks of the other masters are lost, then end"},
+     "Turn the meta directory into that of a new cluster, after the other masters' disks were "
+     "lost, and exit"},
     {kMoved, "",
-     "Say that the meta directory was copied here after its master had stopped, and that nothing "
-     "has changed it since, then end"},
+     "Confirm that the meta directory was copied here after its master had stopped, and is "
+     "unchanged since, and exit"},
 };
 
 }  // namespace
 
 constinit const daemon::ProgramInfo kNamespaced = {
     .name = "namespaced",
-    .description = "One master of the namespace service.",
+    .description = "A NameRaft master: serves and replicates the metadata.",
     .config_file = "conf/namespace.cfg",
     .keys = {.keys = kKeys, .namespace_fields = kNamespaceFields, .section = "bigboot-namespace"},
     .tasks = kTasks,

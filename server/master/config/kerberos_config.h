@@ -9,7 +9,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
-#include "net/hdfs/rpc/login.h"
+#include "net/hdfs/rpc/auth_context.h"
 #include "net/security/kerberos.h"
 #include "net/security/principal_rules.h"
 #include "server/daemon/config_reader.h"
@@ -27,8 +27,8 @@ struct KerberosConfig {
   bool encrypts_data = false;
 
   // PrepareKerberos sets these.
-  std::string user = {};           // what the rules make of the master's own principal
-  rpc::LoginService service = {};  // without find_password
+  std::string user = {};          // what the rules make of the master's own principal
+  rpc::AuthService service = {};  // without find_password
 };
 
 // Returns nothing for `simple`. Reads no file.

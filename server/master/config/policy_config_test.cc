@@ -36,10 +36,10 @@ void ExpectVerdicts(const std::vector<PolicyCase>& cases) {
   for (const PolicyCase& c : cases) {
     const absl::StatusOr<SecurityConfig> config = ReadSecurity(c.lines);
     ASSERT_TRUE(config.ok()) << config.status();
-    const rpc::Login login(
-        {rpc::Login::Method::kKerberos, "bob", c.proxy_user, Concat(c.proxy_user, "@EMR")});
+    const rpc::AuthContext auth(
+        {rpc::AuthContext::Method::kKerberos, "bob", c.proxy_user, Concat(c.proxy_user, "@EMR")});
     const auto refusal = AccessPolicy(config->policy)
-                             .Check({"bob", {"staff"}, &login, "10.0.0.7", c.protocol, c.method});
+                             .Check({"bob", {"staff"}, &auth, "10.0.0.7", c.protocol, c.method});
     EXPECT_THAT(refusal ? refusal->message : "passes", HasSubstr(c.verdict)) << c.lines;
   }
 }

@@ -8,7 +8,7 @@
 #include "absl/status/statusor.h"
 
 #include "net/host_list.h"
-#include "net/http/guard.h"
+#include "net/http/auth.h"
 #include "net/peer/peer_tls.h"
 #include "net/peer/peer_transport.h"
 #include "server/daemon/config_reader.h"
@@ -32,7 +32,7 @@ struct SecurityConfig {
   net::TlsFiles peer_tls_files;
 
   // ReadSecurityConfig leaves these empty.
-  net::HttpGuard http;
+  net::HttpAuth http;
   std::vector<std::string> exposure;  // what DescribeExposure says about this process
 };
 

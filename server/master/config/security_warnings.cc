@@ -77,7 +77,7 @@ std::vector<std::string> DescribeOpenPorts(const Config& config) {
     DescribePeerPort(config, &out);
   }
   if (!net::NamesLoopback(security.http_bind_host)) {
-    if (!security.http.demands_login) {
+    if (!security.http.requires_auth) {
       out.push_back(Concat("Whoever reaches port ", config.http_port,
                            " can read the status and the metrics. To end that, set "
                            "namespace.http.bind-host=127.0.0.1."));

@@ -44,7 +44,7 @@ struct SecurityFacts {
   uint64_t token_renew_millis = 0, token_max_millis = 0;  // as in ns::IssueToken
   bool encrypts_data = false;                             // dfs.encrypt.data.transfer
   rpc::BlockKeys block_keys;
-  // As in LoginService.
+  // As in AuthService.
   std::function<absl::StatusOr<std::string>(std::string_view principal)> find_user;
 };
 

@@ -44,7 +44,7 @@ void ImportQueue::Handle(RpcCall& call) {
   waiting_.push_back({.batch = std::move(batch),
                       .common = call.TakeCommand(node_->NamespaceOf(call.listener), {}),
                       .operations = *std::move(operations),
-                      .login = call.login});
+                      .auth = call.auth});
 }
 
 void ImportQueue::SubmitNext() {
@@ -57,7 +57,7 @@ void ImportQueue::SubmitNext() {
     command.operation = std::move(first.operations[place].operation);
     const uint64_t blocks = CountFurtherBlocks(command.operation);
     blocks_in_flight_ += blocks;
-    node_->Submit(std::move(command), {.login = first.login.get()},
+    node_->Submit(std::move(command), {.auth = first.auth.get()},
                   [this, batch = first.batch, place, blocks](const node::ClientReply& reply) {
                     blocks_in_flight_ -= blocks;
                     OnReply(*batch, place, reply);

@@ -44,7 +44,7 @@ class ImportQueue {
     std::shared_ptr<Batch> batch;
     ns::Command common;  // what all its commands share
     std::vector<net::jindo::BatchOperation> operations;
-    std::shared_ptr<const rpc::Login> login;
+    std::shared_ptr<const rpc::AuthContext> auth;
   };
 
   void OnReply(Batch& batch, size_t place, const node::ClientReply& reply);

@@ -44,19 +44,19 @@ bool RestsOnFacts(const protocol::Plan& plan) {
 
 // Adds to a command about a token what only the service knows. Returns the refusal if the caller
 // may not make it.
-std::optional<rpc::IpcError> CompleteTokenCommand(const rpc::Login* login,
+std::optional<rpc::IpcError> CompleteTokenCommand(const rpc::AuthContext* auth,
                                                   ns::Operation* operation) {
   auto* const issue = std::get_if<ns::IssueToken>(operation);
   if (issue == nullptr && !std::holds_alternative<ns::RenewToken>(*operation)) return std::nullopt;
   // Otherwise a stolen token would never end.
-  if (login == nullptr || login->facts().method != rpc::Login::Method::kKerberos) {
+  if (auth == nullptr || auth->facts().method != rpc::AuthContext::Method::kKerberos) {
     return rpc::IoError(Concat("Delegation Token can be ", issue ? "issued" : "renewed",
                                " only with kerberos or web authentication"));
   }
   if (issue == nullptr) return std::nullopt;
   constexpr size_t kPasswordBytes = 20;  // as Hadoop's
-  issue->owner = login->facts().full_name;
-  issue->real_user = login->facts().proxy_full_name;
+  issue->owner = auth->facts().full_name;
+  issue->real_user = auth->facts().proxy_full_name;
   issue->password = security::MakeRandomBytes(kPasswordBytes);
   return std::nullopt;
 }
@@ -87,7 +87,7 @@ void NameNodeService::Handle(RpcCall& call) {
   auto* const mutation = std::get_if<protocol::Mutation>(&plan.action);
   ns::Operation* const operation = mutation != nullptr ? &mutation->operation : nullptr;
   if (operation != nullptr && facts_->security.has_value()) {
-    if (auto refusal = CompleteTokenCommand(call.login.get(), operation)) {
+    if (auto refusal = CompleteTokenCommand(call.auth.get(), operation)) {
       call.Audit(/*allowed=*/false, operation);
       return call.responder.Refuse(*std::move(refusal));
     }
@@ -112,7 +112,7 @@ void NameNodeService::Execute(RpcCall& call, protocol::Plan plan) {
     plan.user = call.caller.user;
     plan.superuser = call.caller.superuser;
   }
-  if (call.login != nullptr && call.login->proved()) BindLeasesToUser(call.caller.user, &plan);
+  if (call.auth != nullptr && call.auth->proved()) BindLeasesToUser(call.caller.user, &plan);
   // Some calls that would change something only read here. They are for the leader, too.
   const ns::Position seen = plan.category == protocol::Category::kRead
                                 ? observer_clients_.FindSeen(call.ipc)

@@ -10,14 +10,14 @@
 
 #include "core/node/io.h"
 #include "core/node/node.h"
-#include "net/hdfs/rpc/login.h"
+#include "net/hdfs/rpc/auth_context.h"
 #include "server/master/protocol/translate.h"
 
 namespace jfs::master {
 
 // Where a command or read comes from. It is used only during the call of Submit.
 struct CallContext {
-  const rpc::Login* login = nullptr;  // for the audit log; may be null
+  const rpc::AuthContext* auth = nullptr;  // for the audit log; may be null
   // The master asks for itself: no audit line, no commit delay and no latency sample.
   bool internal = false;
 };

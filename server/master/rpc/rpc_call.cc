@@ -139,7 +139,7 @@ void RpcCall::Audit(bool allowed, const ns::Operation* operation) const {
   if (audit == nullptr) return;
   // The name of the method may be unchecked.
   audit->OnAdministration(caller, std::string_view(ipc.method).substr(0, 64), operation, allowed,
-                          login == nullptr ? std::string() : login->text());
+                          auth == nullptr ? std::string() : auth->text());
 }
 
 bool RpcCall::Parse(google::protobuf::MessageLite* request) {

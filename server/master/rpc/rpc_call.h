@@ -79,11 +79,11 @@ struct RpcCall {
   rpc::IpcCall ipc;
   uint32_t listener = 0;
   ns::Caller caller;
-  std::shared_ptr<const rpc::Login> login;  // may be null
-  AuditTrail* audit = nullptr;              // null if the audit log is off
+  std::shared_ptr<const rpc::AuthContext> auth;  // may be null
+  AuditTrail* audit = nullptr;                   // null if the audit log is off
   Responder responder;
 
-  CallContext context() const { return {.login = login.get()}; }
+  CallContext context() const { return {.auth = auth.get()}; }
   // Moves the caller and the call's identity into a command.
   ns::Command TakeCommand(ns::NamespaceId ns, ns::Operation operation);
   // Records a call that was denied, or a superuser's call that does not go to the node.

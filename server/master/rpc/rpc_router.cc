@@ -14,7 +14,7 @@ namespace {
 bool RequireSuperuser(RpcCall& call) {
   // A backup has the passwords of all tokens, and a data server gets the keys of block tokens.
   const bool by_token =
-      call.login != nullptr && call.login->facts().method == rpc::Login::Method::kToken;
+      call.auth != nullptr && call.auth->facts().method == rpc::AuthContext::Method::kToken;
   if (call.caller.superuser && !by_token) return true;
   call.Audit(/*allowed=*/false);
   call.responder.Refuse(
@@ -28,8 +28,8 @@ bool RequireSuperuser(RpcCall& call) {
 
 void RpcRouter::OnCall(const rpc::IncomingCall& in) {
   // A client that has shown its own ticket is no gateway.
-  if (in.login != nullptr && in.login->facts().method == rpc::Login::Method::kKerberos &&
-      !in.login->facts().at_gateway) {
+  if (in.auth != nullptr && in.auth->facts().method == rpc::AuthContext::Method::kKerberos &&
+      !in.auth->facts().at_gateway) {
     in.call.relayed_for.reset();
   }
   std::string origin = authorizer_->hosts().FindOrigin(in.address, in.call.relayed_for);
@@ -37,7 +37,7 @@ void RpcRouter::OnCall(const rpc::IncomingCall& in) {
   RpcCall call{.ipc = std::move(in.call),
                .listener = in.listener,
                .caller = {.user = in.user, .address = std::move(origin)},
-               .login = in.login,
+               .auth = in.auth,
                .audit = audit_,
                .responder = Responder(server_, in.handle, &counts_)};
   if (const CallerGroups* groups = groups_->resolver().Find(in.user); groups != nullptr) {
@@ -60,7 +60,7 @@ void RpcRouter::Route(RpcCall& call, const CallerGroups& groups, const std::stri
   call.caller.groups = groups.groups;
   call.caller.superuser = groups.superuser;
   Authorizer::Decision decision =
-      authorizer_->Authorize(call.ipc, call.caller, call.login.get(), gateway);
+      authorizer_->Authorize(call.ipc, call.caller, call.auth.get(), gateway);
   if (decision.refusal.has_value()) {
     if (decision.denied) call.Audit(/*allowed=*/false);
     return call.responder.Refuse(*std::move(decision.refusal));

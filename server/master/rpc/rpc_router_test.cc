@@ -21,18 +21,19 @@ using rpc::kClientProtocol;
 
 class RpcRouterTest : public RpcTest {
  protected:
-  // Serves a second port, which demands a login. Superusers and gateways may be at `trusted`.
+  // Serves a second port, which demands authentication. Superusers and gateways may be at
+  // `trusted`.
   void Secure(const char* trusted = "127.0.0.1") {
-    const auto logins =
-        std::make_shared<rpc::LoginService>(rpc::MakeFakeLogins(security::kAuthentication));
+    const auto auth_service =
+        std::make_shared<rpc::AuthService>(rpc::MakeFakeAuthService(security::kAuthentication));
     secure_.emplace(&node_, &resolver_,
                     HostPolicy::Options{.superuser_hosts = *net::ParseHostList(trusted, {})});
     secure_->facts.security = {.token_renew_millis = 5,
                                .token_max_millis = 9,
                                .block_keys = {kSecond, security::MakeRandomBytes},
-                               .find_user = logins->find_user};
+                               .find_user = auth_service->find_user};
     secure_->authorizer.set_policy(AllowHive());
-    port_.emplace(loop_.get(), &secure_->router, rpc::IpcServer::Options{.kerberos = logins});
+    port_.emplace(loop_.get(), &secure_->router, rpc::IpcServer::Options{.kerberos = auth_service});
     secure_->router.set_server(&*port_);
     ASSERT_TRUE(port_->Listen({.host = "127.0.0.1", .port = 0}, 1).ok());
   }
@@ -89,7 +90,7 @@ TEST_F(RpcRouterTest, AProxyUserIsCheckedWithoutKerberosToo) {
             "User: hive is not allowed to impersonate root");
 }
 
-TEST_F(RpcRouterTest, ATokenGetsTheNamesOfTheLoginAndAPasswordOfItsOwn) {
+TEST_F(RpcRouterTest, ATokenGetsTheNamesOfTheAuthAndAPasswordOfItsOwn) {
   Secure();
   ASSERT_EQ(Fetch({.user = "bob", .kerberos = Ticket("hive@EMR")}), "submitted");
   const auto first = std::get<ns::IssueToken>(node_.commands[0].command.operation);

@@ -14,7 +14,7 @@
 namespace jfs::master {
 
 // Finds the passwords of delegation tokens for the threads that authenticate clients. Those threads
-// may outlive the master. The errors are those of LoginService::find_password.
+// may outlive the master. The errors are those of AuthService::find_password.
 class TokenLookup : public std::enable_shared_from_this<TokenLookup> {
  public:
   using Password = absl::StatusOr<std::string>;

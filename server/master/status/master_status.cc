@@ -46,7 +46,7 @@ void DescribeSelf(const node::NodeStatus& status, const MirrorFacts& mirror, Mas
     AddField(master, "explain", ExplainMirror(mirror));
   }
   if (status.phase == node::Phase::kInstalling) AddField(master, "installing", 1);
-  if (!status.state_damage.empty()) AddField(master, "state_damage", status.state_damage);
+  if (!status.state_corruption.empty()) AddField(master, "state_damage", status.state_corruption);
   AddField(master, "term", status.raft.term.value);
   AddField(master, "commit", status.raft.commit.value);
   AddField(master, "applied", status.raft.applied.value);
@@ -58,7 +58,7 @@ void DescribeSelf(const node::NodeStatus& status, const MirrorFacts& mirror, Mas
   AddField(master, "log_bytes", status.log_bytes);
   AddField(master, "state_durable", status.state_durable.index.value);
   if (status.raft.disk_low) AddField(master, "disk_low", 1);
-  if (!status.damage.empty()) AddField(master, "damage", status.damage);
+  if (!status.corruption.empty()) AddField(master, "damage", status.corruption);
 }
 
 // With this, whoever knows one master can ask all of them.

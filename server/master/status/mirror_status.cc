@@ -125,7 +125,7 @@ uint64_t BackfillPercent(const MirrorFacts& facts) {
 void DescribeUpload(const MirrorFacts& facts, MirrorFields* out) {
   const ns::MirrorRecord& record = facts.mirror.outbox.record;
   if (record.state == MirrorState::kOff) {
-    // A back-fill could begin.
+    // A backfill could begin.
     if (facts.upload) out->emplace_back("mirror", "off");
     return;
   }
@@ -206,12 +206,12 @@ std::string ExplainRecovery(const MirrorFacts& facts) {
 }
 
 std::string ExplainBackfill(const MirrorFacts& facts) {
-  if (!facts.leads) return "only the leader knows how far the back-fill of the mirror is";
+  if (!facts.leads) return "only the leader knows how far the backfill of the mirror is";
   if (const std::string problem = Problem(facts); !problem.empty()) {
-    return absl::StrCat("the back-fill of the mirror cannot go on: ", problem);
+    return absl::StrCat("the backfill of the mirror cannot go on: ", problem);
   }
   return absl::StrCat(
-      "a back-fill builds the mirror, about ", BackfillPercent(facts), " % of it is there",
+      "a backfill builds the mirror, about ", BackfillPercent(facts), " % of it is there",
       facts.time_left.has_value()
           ? absl::StrCat(", and it is done in about ", FormatSeconds(*facts.time_left))
           : "",
@@ -231,7 +231,7 @@ std::string ExplainUpload(const MirrorFacts& facts) {
           "the mirror is stale, at sequence ", MirroredSequence(facts),
           ": Tablestore was away until more than namespace.ots.outbox-bytes waited, or this "
           "cluster began with a backup and the mirror belongs to the one before. You can recover "
-          "from it as it is. A back-fill builds a new one as soon as that is possible",
+          "from it as it is. A backfill builds a new one as soon as that is possible",
           problem.empty() ? "" : ": ", problem);
     }
     case MirrorState::kFilling:
@@ -263,28 +263,30 @@ std::string ExplainUpload(const MirrorFacts& facts) {
 }
 
 void MeasureUpload(const mirror::UploadStatus& upload, net::StatusSnapshot* out) {
-  Gauge(out, "jfs_mirror_folded_sequence", "The data table has everything up to here.",
-        upload.folded);
-  Count(out, "jfs_mirror_appends", "Runs put into the journal.", upload.appends);
-  Count(out, "jfs_mirror_appended_rows", "Outbox rows in them.", upload.appended_rows);
-  Count(out, "jfs_mirror_appended_bytes", "Bytes of them.", upload.appended_bytes);
-  Count(out, "jfs_mirror_fold_calls", "Batches written to the data table.", upload.fold_calls);
-  Count(out, "jfs_mirror_folded_rows", "Rows in them.", upload.folded_rows);
-  Count(out, "jfs_mirror_backfilled_rows", "Rows of the state copied by the back-fill.",
+  Gauge(out, "jfs_mirror_folded_sequence",
+        "Sequence number up to which the journal is applied to the data table.", upload.applied);
+  Count(out, "jfs_mirror_appends", "Runs appended to the mirror's journal.", upload.appends);
+  Count(out, "jfs_mirror_appended_rows", "Outbox rows appended to the mirror's journal.",
+        upload.appended_rows);
+  Count(out, "jfs_mirror_appended_bytes", "Bytes appended to the mirror's journal.",
+        upload.appended_bytes);
+  Count(out, "jfs_mirror_fold_calls", "Batches written to the data table.", upload.apply_calls);
+  Count(out, "jfs_mirror_folded_rows", "Rows written to the data table.", upload.applied_rows);
+  Count(out, "jfs_mirror_backfilled_rows", "Rows of the state copied by the backfill.",
         upload.backfilled_rows);
-  Count(out, "jfs_mirror_failures", "Calls of the uploader that did not do what they should.",
-        upload.failures);
-  Count(out, "jfs_mirror_tombstones_removed", "Deletion marks removed from the data table.",
+  Count(out, "jfs_mirror_failures", "Failed Tablestore calls of the uploader.", upload.failures);
+  Count(out, "jfs_mirror_tombstones_removed", "Tombstones removed from the data table.",
         upload.tombstones_removed);
 }
 
 void MeasureTablestore(const tablestore::ClientStats& stats, net::StatusSnapshot* out) {
-  Count(out, "jfs_tablestore_calls", "Calls of Tablestore that have ended.", stats.calls);
-  Count(out, "jfs_tablestore_attempts", "Requests made for them.", stats.attempts);
-  Count(out, "jfs_tablestore_throttled", "Requests that were told to slow down.", stats.throttled);
-  Count(out, "jfs_tablestore_unanswered", "Requests without an answer.", stats.failed);
-  Count(out, "jfs_tablestore_sent_bytes", "Bytes of requests.", stats.bytes_sent);
-  Count(out, "jfs_tablestore_received_bytes", "Bytes of answers.", stats.bytes_received);
+  Count(out, "jfs_tablestore_calls", "Completed Tablestore calls.", stats.calls);
+  Count(out, "jfs_tablestore_attempts", "Tablestore requests, including retries.", stats.attempts);
+  Count(out, "jfs_tablestore_throttled", "Throttled Tablestore requests.", stats.throttled);
+  Count(out, "jfs_tablestore_unanswered", "Tablestore requests without a response.", stats.failed);
+  Count(out, "jfs_tablestore_sent_bytes", "Bytes sent to Tablestore.", stats.bytes_sent);
+  Count(out, "jfs_tablestore_received_bytes", "Bytes received from Tablestore.",
+        stats.bytes_received);
 }
 
 }  // namespace
@@ -354,10 +356,11 @@ void MeasureMirror(const MirrorFacts& facts, net::StatusSnapshot* out) {
   const ns::MirrorRecord& record = facts.mirror.outbox.record;
   if (facts.tablestore.has_value()) MeasureTablestore(*facts.tablestore, out);
   if (InRecovery(facts)) {
-    Gauge(out, "jfs_recovery_state", "0 not begun, 1 loading, 2 finished, 3 failed.",
+    Gauge(out, "jfs_recovery_state",
+          "State of the recovery: 0 not started, 1 loading, 2 finished, 3 failed.",
           static_cast<uint64_t>(MeasuredState(facts)));
     Gauge(out, "jfs_recovery_rows", "Rows loaded from the mirror.", facts.mirror.recovery.rows);
-    Gauge(out, "jfs_recovery_percent", "Of the mirror, about.",
+    Gauge(out, "jfs_recovery_percent", "Estimated progress of the recovery.",
           ns::RecoveryPercent(facts.mirror.recovery));
     return;
   }
@@ -365,19 +368,18 @@ void MeasureMirror(const MirrorFacts& facts, net::StatusSnapshot* out) {
       (record.state == MirrorState::kUndecided && !facts.upload)) {
     return;
   }
-  Gauge(out, "jfs_mirror_stale", "1 if the mirror was given up for the outbox's size.",
+  Gauge(out, "jfs_mirror_stale", "1 if the outbox overflowed, so that the mirror needs a backfill.",
         record.state == MirrorState::kStale ? 1 : 0);
-  Gauge(out, "jfs_mirror_backfill", "1 while a back-fill builds the mirror.",
+  Gauge(out, "jfs_mirror_backfill", "1 while a backfill builds the mirror.",
         record.state == MirrorState::kFilling ? 1 : 0);
   Gauge(out, "jfs_mirror_lag_mutations", "Mutations that the mirror does not have yet.",
         MirrorLag(facts));
-  Gauge(out, "jfs_mirror_outbox_rows", "Log entries that wait for the mirror.",
+  Gauge(out, "jfs_mirror_outbox_rows", "Log entries in the outbox.",
         facts.mirror.outbox.outbox_rows);
-  Gauge(out, "jfs_mirror_outbox_bytes", "Bytes that wait for the mirror.",
-        facts.mirror.outbox.outbox_bytes);
+  Gauge(out, "jfs_mirror_outbox_bytes", "Bytes in the outbox.", facts.mirror.outbox.outbox_bytes);
   if (facts.leads) {
-    Gauge(out, "jfs_mirror_synced", "1 if the mirror has everything.", facts.mirror.synced ? 1 : 0);
-    Gauge(out, "jfs_mirror_answers_waiting", "Answers to clients that wait for the mirror.",
+    Gauge(out, "jfs_mirror_synced", "1 if the mirror is up to date.", facts.mirror.synced ? 1 : 0);
+    Gauge(out, "jfs_mirror_answers_waiting", "Responses that wait for the mirror.",
           facts.mirror.answers_waiting);
   }
   if (facts.mirror.upload.has_value()) MeasureUpload(*facts.mirror.upload, out);

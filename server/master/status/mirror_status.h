@@ -49,7 +49,7 @@ struct MirrorFacts {
 // Mutations that the mirror does not have yet, as far as this master knows.
 uint64_t MirrorLag(const MirrorFacts& facts);
 
-// What the leader still has to do for the mirror, and what it has done: rows of a back-fill, or
+// What the leader still has to do for the mirror, and what it has done: rows of a backfill, or
 // mutations.
 struct MirrorWork {
   uint64_t done = 0, left = 0;

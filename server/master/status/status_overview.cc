@@ -58,7 +58,7 @@ void ShowOtherMaster(const raft::FollowerStatus* follower, const node::NodeStatu
   if (follower->snapshotting || follower->state_lost) {
     repair = "gets a copy of the state";
   } else if (!follower->counts) {
-    repair = "has an empty or damaged disk, and does not count until it has caught up";
+    repair = "has an empty or corrupt disk, and is non-voting until it has caught up";
   } else if (behind > kFarBehind) {
     repair = tile->note;
   }

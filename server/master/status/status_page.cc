@@ -34,20 +34,20 @@ void DescribeMastersTable(const StatusSources& sources, StatusSnapshot* out) {
 void DescribeRaft(const node::NodeStatus& node, StatusSnapshot* out) {
   Gauge(out, "jfs_raft_term", "Current term.", static_cast<double>(node.raft.term.value));
   Gauge(out, "jfs_raft_leader", "1 on the leader.", node.raft.role == raft::Role::kLeader ? 1 : 0);
-  Gauge(out, "jfs_serving", "1 where clients are served.", node.serving ? 1 : 0);
-  Gauge(out, "jfs_raft_recovering", "1 while this disk does not count.",
+  Gauge(out, "jfs_serving", "1 on the leader that serves clients.", node.serving ? 1 : 0);
+  Gauge(out, "jfs_raft_recovering", "1 while this master is non-voting.",
         node.raft.recovering ? 1 : 0);
-  Gauge(out, "jfs_state_damaged", "1 while the state cannot be used and another one is awaited.",
-        node.state_damage.empty() ? 0 : 1);
+  Gauge(out, "jfs_state_damaged", "1 while the state is corrupt and a snapshot is awaited.",
+        node.state_corruption.empty() ? 0 : 1);
   Gauge(out, "jfs_raft_commit_index", "Highest index known to be committed.",
         static_cast<double>(node.raft.commit.value));
   Gauge(out, "jfs_raft_applied_index", "Highest index applied to the state.",
         static_cast<double>(node.raft.applied.value));
-  Gauge(out, "jfs_raft_durable_index", "Highest index on the own disk.",
+  Gauge(out, "jfs_raft_durable_index", "Highest index that is durable on this master.",
         static_cast<double>(node.raft.durable.value));
-  Gauge(out, "jfs_raft_uncommitted_bytes", "Entries waiting for a majority.",
+  Gauge(out, "jfs_raft_uncommitted_bytes", "Size of the entries that wait for a quorum.",
         static_cast<double>(node.raft.uncommitted_bytes));
-  Gauge(out, "jfs_raft_cached_bytes", "Entries kept in memory.",
+  Gauge(out, "jfs_raft_cached_bytes", "Size of the entries cached in memory.",
         static_cast<double>(node.raft.cached_bytes));
   Gauge(out, "jfs_disk_low", "1 while free space is below the reserve.",
         node.raft.disk_low ? 1 : 0);
@@ -59,15 +59,16 @@ void DescribeRaft(const node::NodeStatus& node, StatusSnapshot* out) {
   Gauge(out, "jfs_log_bytes", "Bytes in live log segments.", static_cast<double>(node.log_bytes));
   Gauge(out, "jfs_state_durable_index", "Index up to which the state survives a crash.",
         static_cast<double>(node.state_durable.index.value));
-  Count(out, "jfs_log_batches", "Batches given to the log.", static_cast<double>(node.log_batches));
-  Count(out, "jfs_log_entries", "Entries given to the log.",
+  Count(out, "jfs_log_batches", "Batches appended to the log.",
+        static_cast<double>(node.log_batches));
+  Count(out, "jfs_log_entries", "Entries appended to the log.",
         static_cast<double>(node.entries_persisted));
   Count(out, "jfs_commands_applied", "Commands applied.",
         static_cast<double>(node.commands_applied));
   Count(out, "jfs_reads_served", "Reads served as leader.", static_cast<double>(node.leader_reads));
   Count(out, "jfs_follower_reads_served", "Reads served as follower.",
         static_cast<double>(node.follower_reads));
-  Count(out, "jfs_follower_reads_refused", "Reads that a follower sent on to another master.",
+  Count(out, "jfs_follower_reads_refused", "Reads that this follower redirected to another master.",
         static_cast<double>(node.follower_reads_refused));
   Count(out, "jfs_snapshots_sent", "Snapshots sent.", static_cast<double>(node.snapshots_sent));
   Count(out, "jfs_snapshots_installed", "Snapshots installed.",
@@ -87,13 +88,14 @@ void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
     Gauge(out, "jfs_file_bytes", "Sum of file lengths.", static_cast<double>(totals.bytes), labels);
   }
   out->tables.push_back(std::move(table));
-  Gauge(out, "jfs_delegation_tokens", "Delegation tokens, with those that have just expired.",
+  Gauge(out, "jfs_delegation_tokens", "Delegation tokens, including those that have just expired.",
         static_cast<double>(state.tokens()));
   const ns::Namespace::RetryCacheStatus retry = state.retry_cache();
-  Gauge(out, "jfs_retry_cache_rows", "Remembered calls.", static_cast<double>(retry.rows));
-  Gauge(out, "jfs_retry_cache_bytes", "Their charged bytes.", static_cast<double>(retry.bytes));
+  Gauge(out, "jfs_retry_cache_rows", "Entries in the retry cache.",
+        static_cast<double>(retry.rows));
+  Gauge(out, "jfs_retry_cache_bytes", "Size of the retry cache.", static_cast<double>(retry.bytes));
   Gauge(out, "jfs_retry_cache_evicted_age_milliseconds",
-        "Age of the youngest remembered call that the byte limit pushed out; 0: none.",
+        "Age of the youngest entry that the retry cache evicted for its size limit; 0: none.",
         static_cast<double>(retry.evicted_age_millis));
 }
 
@@ -101,13 +103,13 @@ void DescribeClients(const StatusSources& sources, StatusSnapshot* out) {
   const rpc::IpcStats stats = sources.clients->stats();
   Gauge(out, "jfs_client_connections", "Open client connections.",
         static_cast<double>(stats.connections));
-  Count(out, "jfs_client_calls", "Calls received.", static_cast<double>(stats.calls));
-  Count(out, "jfs_client_protocol_errors", "Connections closed for what they sent.",
+  Count(out, "jfs_client_calls", "RPCs received.", static_cast<double>(stats.calls));
+  Count(out, "jfs_client_protocol_errors", "Connections closed because of a protocol error.",
         static_cast<double>(stats.protocol_errors));
   for (const auto& [method, calls] : *sources.methods) {
-    Count(out, "jfs_method_calls", "Calls by method.", static_cast<double>(calls.calls),
+    Count(out, "jfs_method_calls", "RPCs by method.", static_cast<double>(calls.calls),
           {{"method", method}});
-    Count(out, "jfs_method_errors", "Calls answered with an exception, by method.",
+    Count(out, "jfs_method_errors", "RPCs that failed with an exception, by method.",
           static_cast<double>(calls.errors), {{"method", method}});
   }
 }
@@ -133,25 +135,27 @@ void DescribeDataServers(const blocks::DataServerRegistry& servers, StatusSnapsh
   }
   for (const blocks::DataServerInfo& server : servers.dead()) add(server, "dead");
   if (!table.rows.empty()) out->tables.push_back(std::move(table));
-  Gauge(out, "jfs_data_servers_live", "Data servers that report to this master.",
+  Gauge(out, "jfs_data_servers_live", "Data servers that send heartbeats to this master.",
         static_cast<double>(servers.live().size()));
-  Gauge(out, "jfs_data_servers_unhealthy", "Those that are not ready, or whose store fails.",
+  Gauge(out, "jfs_data_servers_unhealthy",
+        "Live data servers that are not ready, or whose store is failing.",
         static_cast<double>(unhealthy));
-  Gauge(out, "jfs_data_servers_lost_and_found", "Replicas on them that wait for an operator.",
+  Gauge(out, "jfs_data_servers_lost_and_found", "Replicas in lost+found on all data servers.",
         static_cast<double>(lost_and_found));
   Gauge(out, "jfs_data_servers_known", "1 if this cluster has, or had, data servers.",
         servers.exist() ? 1 : 0);
-  Gauge(out, "jfs_data_servers_dead", "Data servers that have stopped to report in the last hour.",
+  Gauge(out, "jfs_data_servers_dead", "Data servers whose heartbeats stopped in the last hour.",
         static_cast<double>(servers.dead().size()));
-  Gauge(out, "jfs_data_servers_capacity_bytes", "Their space for blocks that are being written.",
+  Gauge(out, "jfs_data_servers_capacity_bytes", "Capacity of the live data servers for replicas.",
         static_cast<double>(capacity));
-  Gauge(out, "jfs_data_servers_used_bytes", "What is used of it.", static_cast<double>(used));
-  Gauge(out, "jfs_data_servers_remaining_bytes", "What is free of it.",
-        static_cast<double>(remaining));
+  Gauge(out, "jfs_data_servers_used_bytes", "Space that replicas use on the live data servers.",
+        static_cast<double>(used));
+  Gauge(out, "jfs_data_servers_remaining_bytes",
+        "Free space for replicas on the live data servers.", static_cast<double>(remaining));
 }
 
 void DescribeBlockFaults(const ns::Namespace::FaultCounts& faults, StatusSnapshot* out) {
-  Gauge(out, "jfs_missing_blocks", "Blocks whose object the store does not have.",
+  Gauge(out, "jfs_missing_blocks", "Blocks whose object is missing from the store.",
         static_cast<double>(faults.missing));
   Gauge(out, "jfs_corrupt_blocks", "Blocks whose object does not match its checksums.",
         static_cast<double>(faults.corrupt));
@@ -172,7 +176,8 @@ void DescribeVolumes(const ns::Namespace& state, const blocks::DataServerRegistr
         {absl::StrCat(volume.number), volume.uri, blocks::RoleName(health.role), store});
     const std::vector<std::pair<std::string, std::string>> labels = {
         {"volume", absl::StrCat(volume.number)}};
-    Gauge(out, "jfs_store_role", "This cluster is 0: unknown, 1: owner, 2: guest, 3: superseded.",
+    Gauge(out, "jfs_store_role",
+          "Role of this cluster in the volume: 0 unknown, 1 owner, 2 guest, 3 superseded.",
           static_cast<double>(health.role), labels);
     if (health.servers == 0) continue;
     Gauge(out, "jfs_store_readable", "1 if all live data servers can read the volume.",
@@ -201,7 +206,7 @@ void DescribeMirrorTable(const MirrorFacts& mirror, StatusSnapshot* out) {
 void DescribeAudit(const AuditFile::Counts& counts, StatusSnapshot* out) {
   Count(out, "jfs_audit_lines", "Lines written to the audit log.",
         static_cast<double>(counts.written));
-  Count(out, "jfs_audit_dropped_lines", "Lines that the audit log lacks.",
+  Count(out, "jfs_audit_dropped_lines", "Lines dropped from the audit log.",
         static_cast<double>(counts.dropped));
 }
 
@@ -215,10 +220,12 @@ void DescribePeers(const StatusSources& sources, StatusSnapshot* out) {
           sources.peers->stats(node, static_cast<node::Lane>(lane));
       const std::vector<std::pair<std::string, std::string>> labels = {
           {"node", absl::StrCat(node.value)}, {"lane", kLaneNames[lane]}};
-      Gauge(out, "jfs_peer_connected", "1 while connected.", stats.connected ? 1 : 0, labels);
-      Count(out, "jfs_peer_sent_bytes", "Bytes sent.", static_cast<double>(stats.bytes_sent),
-            labels);
-      Count(out, "jfs_peer_dropped_payloads", "Payloads dropped for lack of a connection or room.",
+      Gauge(out, "jfs_peer_connected", "1 while the peer connection is up.",
+            stats.connected ? 1 : 0, labels);
+      Count(out, "jfs_peer_sent_bytes", "Bytes sent to the peer.",
+            static_cast<double>(stats.bytes_sent), labels);
+      Count(out, "jfs_peer_dropped_payloads",
+            "Messages dropped because the connection was down or its queue was full.",
             static_cast<double>(stats.payloads_dropped), labels);
     }
   }
@@ -244,10 +251,10 @@ std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& source
   } else if (sources.config.backend == Backend::kOts && sources.node.raft.recovering) {
     out->health = "this master loads the state from Tablestore";
   } else if (sources.node.raft.recovering) {
-    out->health = "this disk does not count until the other masters admit it again";
-  } else if (!sources.node.state_damage.empty()) {
+    out->health = "non-voting: this master lost its data and is catching up from the leader";
+  } else if (!sources.node.state_corruption.empty()) {
     out->health = absl::StrCat("this master has no state until another one has sent it: ",
-                               sources.node.state_damage);
+                               sources.node.state_corruption);
   } else if (sources.node.raft.leader == NodeId{}) {
     out->health = "no leader is known";
   } else {

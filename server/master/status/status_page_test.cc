@@ -109,7 +109,7 @@ TEST(StatusPage, TheLeaderSaysWhatIsWrong) {
   connected.overview = DescribeOverview({.config = *config, .node = node}, connected);
   EXPECT_THAT(net::RenderHtml(connected),
               AllOf(HasSubstr("Being repaired: master b:1 gets a copy of the state."),
-                    HasSubstr("Being repaired: master c:1 has an empty or damaged disk")));
+                    HasSubstr("Being repaired: master c:1 has an empty or corrupt disk")));
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ void StepTimes::Add(Duration time) {
 net::Metric StepTimes::Describe() const {
   net::Metric metric;
   metric.name = "jfs_turn_seconds";
-  metric.help = "Time in which the node handled the events of a turn.";
+  metric.help = "Time that the node spent in an iteration of the event loop.";
   metric.type = net::Metric::Type::kHistogram;
   metric.value = static_cast<double>(sum_) / kMicrosInSecond;
   for (size_t i = 0; i < kBounds.size(); ++i) {

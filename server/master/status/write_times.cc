@@ -43,10 +43,11 @@ std::optional<double> WriteTimes::TakeP99() {
 
 net::Metric WriteTimes::Describe() const {
   constexpr size_t kEvery = 8;  // Prometheus stores a series for each bucket
-  net::Metric metric{.name = "jfs_write_seconds",
-                     .help = "Time from a change's arrival at the leader to its answer.",
-                     .type = net::Metric::Type::kHistogram,
-                     .value = static_cast<double>(sum_) / kSecond};
+  net::Metric metric{
+      .name = "jfs_write_seconds",
+      .help = "Latency of mutations, from their arrival at the leader to the response.",
+      .type = net::Metric::Type::kHistogram,
+      .value = static_cast<double>(sum_) / kSecond};
   uint64_t up_to = 0;
   for (size_t i = 0; i < kBuckets; ++i) {
     up_to += counts_[i];

@@ -16,7 +16,7 @@ namespace jfs::webhdfs {
 namespace {
 
 // Enough for several elections. Java's client waits for a minute.
-constexpr Duration kMastersPatience = 30 * kSecond;
+constexpr Duration kMastersTimeout = 30 * kSecond;
 
 Result<const Operation*> FindOperation(std::string_view method, const std::string& name) {
   for (const auto& list : {ListReadingOperations(), ListChangingOperations(),
@@ -47,11 +47,11 @@ class Gateway::Masters {
     rpc::IpcClient ipc({.addresses = std::move(addresses),
                         .user = identity.effective_name,
                         // A leader that hangs must leave time to find the next one.
-                        .answer_timeout = kMastersPatience / 3,
+                        .answer_timeout = kMastersTimeout / 3,
                         .backoff_max = 200 * kMillisecond,
-                        .give_up_after = kMastersPatience,
+                        .give_up_after = kMastersTimeout,
                         .relayed_for = relayed_for,
-                        .kerberos = identity.login,
+                        .kerberos = identity.auth,
                         .real_user = identity.real_name});
     client::IpcChannel channel(&ipc);
     client::FileSystem fs(&channel);
@@ -70,7 +70,7 @@ class Gateway::Masters {
   std::atomic<ptrdiff_t> leader_ = 0;  // the place of the master that has answered last
 };
 
-Gateway::Gateway(const Options& options) : admission_(options.admission), login_(options.login) {
+Gateway::Gateway(const Options& options) : admission_(options.admission), auth_(options.auth) {
   for (const Namespace& ns : options.namespaces)
     namespaces_.push_back(std::make_shared<Masters>(ns));
 }
@@ -102,12 +102,13 @@ net::HttpRoute Gateway::RouteFsck(const net::HttpRequest& http, bool lists_files
 
 Result<net::HttpRoute> Gateway::Dispatch(const net::HttpRequest& http, Request request,
                                          const Result<const Operation*>& operation) const {
-  const Result<std::optional<Identity>> identity = Identify(login_, http, request);
+  const Result<std::optional<Identity>> identity = Identify(auth_, http, request);
   if (!identity.ok()) return identity.failure();
-  if (!identity->has_value()) return net::HttpRoute(net::DemandLogin(/*offers_spnego=*/true));
+  if (!identity->has_value())
+    return net::HttpRoute(net::RequireAuthentication(/*offers_spnego=*/true));
   request.user = (*identity)->user;
-  // Hadoop's client logs in with such a request before it asks for a token.
-  if (http.method == "OPTIONS" && login_.kerberos != nullptr)
+  // Hadoop's client authenticates with such a request before it asks for a token.
+  if (http.method == "OPTIONS" && auth_.kerberos != nullptr)
     return net::HttpRoute(net::HttpResponse());
   if (!operation.ok()) return operation.failure();
   const std::string name = request.text("namespace");

@@ -25,7 +25,7 @@ class Gateway {
   struct Options {
     std::vector<Namespace> namespaces;  // the first one is for requests that name none
     Admission::Options admission;
-    GatewayLogin login = {};
+    GatewayAuth auth = {};
   };
   explicit Gateway(const Options& options);
 
@@ -41,7 +41,7 @@ class Gateway {
                                   const Result<const Operation*>& operation) const;
 
   const Admission admission_;
-  const GatewayLogin login_;
+  const GatewayAuth auth_;
   std::vector<std::shared_ptr<Masters>> namespaces_;
 };
 

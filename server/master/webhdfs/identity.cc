@@ -3,13 +3,13 @@
 #include <utility>
 
 #include "core/base/concat.h"
+#include "net/hdfs/rpc/auth_context.h"
 #include "net/hdfs/rpc/delegation_token.h"
 #include "net/hdfs/rpc/ipc_message.h"
-#include "net/hdfs/rpc/login.h"
 
 namespace jfs::webhdfs {
 
-Result<std::optional<Identity>> Identify(const GatewayLogin& gateway, const net::HttpRequest& http,
+Result<std::optional<Identity>> Identify(const GatewayAuth& gateway, const net::HttpRequest& http,
                                          const Request& request) {
   const std::string other = request.text("doas");
   if (!other.empty() && !IsUserName(other)) return RefuseParameter("doas", "it is no user's name.");
@@ -23,13 +23,13 @@ Result<std::optional<Identity>> Identify(const GatewayLogin& gateway, const net:
     const auto identifier = token ? rpc::DecodeTokenIdentifier(token->identifier()) : std::nullopt;
     if (!identifier.has_value()) return RefuseParameter("delegation", "it is no token of HDFS.");
     out.effective_name = identifier->owner;
-    out.login = rpc::StartWithToken(token->identifier(), token->password());
+    out.auth = rpc::StartWithToken(token->identifier(), token->password());
   } else if (http.principal.empty()) {
     return std::optional<Identity>();
   } else {
     out.effective_name = other.empty() ? http.principal : other;
     out.real_name = Concat(rpc::kCheckedAtGateway, http.principal);
-    out.login = gateway.kerberos;
+    out.auth = gateway.kerberos;
   }
   absl::StatusOr<std::string> user = gateway.find_user(out.effective_name);
   if (!user.ok()) return Failure{rpc::kAccessControlException, MessageOf(user.status())};

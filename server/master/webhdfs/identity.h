@@ -16,8 +16,8 @@
 namespace jfs::webhdfs {
 
 // What a gateway needs in a cluster with Kerberos. Without it, both are null.
-struct GatewayLogin {
-  security::SaslStarter kerberos = nullptr;  // logs in with the principal of this master
+struct GatewayAuth {
+  security::SaslStarter kerberos = nullptr;  // authenticates with the principal of this master
   std::function<absl::StatusOr<std::string>(std::string_view principal)> find_user = nullptr;
 };
 
@@ -26,11 +26,11 @@ struct Identity {
   std::string user;  // whose rights count
   // The rest is as in IpcClient::Options.
   std::string effective_name, real_name;
-  security::SaslStarter login = nullptr;
+  security::SaslStarter auth = nullptr;
 };
 
-// Returns nothing if the client has to log in first.
-Result<std::optional<Identity>> Identify(const GatewayLogin& gateway, const net::HttpRequest& http,
+// Returns nothing if the client has to authenticate first.
+Result<std::optional<Identity>> Identify(const GatewayAuth& gateway, const net::HttpRequest& http,
                                          const Request& request);
 
 }  // namespace jfs::webhdfs

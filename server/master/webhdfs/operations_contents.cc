@@ -35,7 +35,7 @@ class RequestBody : public client::ByteSource {
     if (bytes.has_value()) return *bytes;
     return Failure{.exception_class = "java.io.EOFException", .message = "The client has left."};
   }
-  bool Await(Duration patience) override { return exchange_->AwaitBody(patience); }
+  bool Await(Duration timeout) override { return exchange_->AwaitBody(timeout); }
 
  private:
   net::HttpExchange* const exchange_;

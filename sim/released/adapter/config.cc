@@ -51,8 +51,8 @@ released::node::Config ToReleased(const node::Config& config) {
   JFS_COPY(mirror.outbox_bytes);
   JFS_COPY(mirror.upload_limits.run_bytes);
   JFS_COPY(mirror.upload_limits.part_bytes);
-  JFS_COPY(mirror.upload_limits.fold_rows);
-  JFS_COPY(mirror.upload_limits.fold_calls);
+  old.mirror.upload_limits.fold_rows = config.mirror.upload_limits.apply_rows;
+  old.mirror.upload_limits.fold_calls = config.mirror.upload_limits.apply_calls;
   JFS_COPY(mirror.upload_limits.memory_bytes);
   JFS_COPY(mirror.upload_limits.touch_interval);
   JFS_COPY(mirror.upload_limits.retry_first);

@@ -149,7 +149,7 @@ node::NodeStatus ToCurrent(const released::node::NodeStatus& old) {
           .snapshots_sent = old.snapshots_sent,
           .snapshots_installed = old.snapshots_installed,
           .batches_not_durable = old.batches_not_durable,
-          .damage = old.damage};
+          .corruption = old.damage};
 }
 
 raft::Entry ToCurrent(const released::raft::Entry& old) {

@@ -159,7 +159,7 @@ def main():
     sys.stdin.readline()
     # This client goes round the masters until one leads.
     step("what was there is there", lambda: names(client, directory + "/before"), wanted=["a", "growing", "long", "small"])
-    reads(client, "after the fail-over", directory + "/before")
+    reads(client, "after the failover", directory + "/before")
     steps(client, "after", directory + "/after")
     contents(client, "after", directory + "/after")
     print("restart a data server now", flush=True)

@@ -133,7 +133,7 @@ read -r _
 deadline=$((SECONDS + 60))
 until hdfs ls "$directory/before" > /dev/null 2>&1 || ((SECONDS >= deadline)); do sleep 0.1; done
 wants 0 a "what was there is there" hdfs ls "$directory/before"
-reads "after the fail-over" "$directory/before"
+reads "after the failover" "$directory/before"
 steps after "$directory/after"
 contents after "$directory/after"
 echo "restart a data server now"

@@ -13,7 +13,7 @@ from collections import namedtuple
 
 Violation = namedtuple("Violation", "object kind symbol")
 
-# Instructions that read a clock, a random source or the identity of the processor, or that enter
+# Instructions that read a clock, a random source or the identity of the CPU, or that enter
 # the kernel. They leave no symbol.
 FORBIDDEN_INSTRUCTIONS = re.compile(r"\t(rdtscp?|rdpmc|rdrand|rdseed|rdpid|cpuid|syscall|sysenter|int +\$0x80)\b")
 

@@ -5,14 +5,14 @@
 #include <string>
 #include <string_view>
 
-#include "net/hdfs/rpc/login.h"
+#include "net/hdfs/rpc/auth_context.h"
 #include "net/security/principal_rules.h"
 #include "net/security/testing/fake_exchange.h"
 
 namespace jfs::rpc {
 
-// Returns a service that takes the logins of FakeExchange, and knows the realm EMR.
-inline LoginService MakeFakeKerberos(security::Protection protection) {
+// Returns a service that takes the authentications of FakeExchange, and knows the realm EMR.
+inline AuthService MakeFakeKerberos(security::Protection protection) {
   return {.name = "nn",
           .host = "m1",
           .accept = [=] { return std::make_unique<security::FakeExchange>(protection); },
@@ -22,8 +22,8 @@ inline LoginService MakeFakeKerberos(security::Protection protection) {
 
 // Does the same, and also takes tokens. Their identifier is "OWNER" or "OWNER via PROXY", and their
 // password is "secret". The principal nn/m1@EMR is a gateway.
-inline LoginService MakeFakeLogins(security::Protection protection) {
-  LoginService out = MakeFakeKerberos(protection);
+inline AuthService MakeFakeAuthService(security::Protection protection) {
+  AuthService out = MakeFakeKerberos(protection);
   out.token_protections = protection;
   out.find_password = [](const std::string& identifier) -> absl::StatusOr<std::string> {
     if (identifier == "expired") return absl::NotFoundError("it has expired");

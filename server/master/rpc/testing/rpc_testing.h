@@ -89,7 +89,7 @@ class RpcTest : public testing::Test {
 
   RpcTest() : services_(&node_, &resolver_), server_(loop_.get(), &services_.router, {}) {
     services_.router.set_server(&server_);
-    loop_->AtTurnEnd([this] { services_.imports.SubmitNext(); });
+    loop_->AtIterationEnd([this] { services_.imports.SubmitNext(); });
     EXPECT_TRUE(server_.Listen({.host = "127.0.0.1", .port = 0}, 1).ok());
   }
   std::unique_ptr<IpcClient> Client(const std::string& user) {

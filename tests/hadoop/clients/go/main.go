@@ -252,9 +252,9 @@ func main() {
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
-	fmt.Printf("answered %v after the fail-over\n", time.Since(killed).Round(time.Millisecond))
+	fmt.Printf("answered %v after the failover\n", time.Since(killed).Round(time.Millisecond))
 	step("what was there is there", expect(names(entries), "a growing long small", err))
-	reads(client, "after the fail-over", before)
+	reads(client, "after the failover", before)
 	steps(client, "after", after)
 	contents(client, "after", after)
 	fmt.Println("restart a data server now")

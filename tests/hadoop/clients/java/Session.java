@@ -199,7 +199,7 @@ public final class Session {
     // This client also goes on where it was with files that are open.
     FSDataOutputStream open = before.begin("open");
     ask(answers, "fail over now");
-    Session then = new Session(files, "after the fail-over", before.directory);
+    Session then = new Session(files, "after the failover", before.directory);
     then.step("list", "growing long open small", then::names);
     then.step("write on", null, () -> write(open, 1000, BLOCK));
     then.reads("open", 1000 + BLOCK);

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *
  * <pre>
  * operation: a regular expression that the whole name of the operation (or the whole command line) matches
- * judge: one that the whole outcome of the judge matches
+ * reference: one that the whole outcome of the reference matches
  * ours: one that our whole outcome matches
  * reason: why it is so
  * </pre>
@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 final class AllowedDifferences {
   private static final class Row {
     private Pattern operation;
-    private Pattern judge;
+    private Pattern reference;
     private Pattern ours;
     private String reason;
     private boolean trees;
@@ -60,24 +60,24 @@ final class AllowedDifferences {
       String value = colon < 0 ? "" : line.substring(colon + 2).strip();
       switch (field) {
         case "operation" -> row.operation = Pattern.compile(value, Pattern.DOTALL);
-        case "judge" -> row.judge = Pattern.compile(value, Pattern.DOTALL);
+        case "reference" -> row.reference = Pattern.compile(value, Pattern.DOTALL);
         case "ours" -> row.ours = Pattern.compile(value, Pattern.DOTALL);
         case "reason" -> row.reason = value;
         case "trees" -> row.trees = true;
         case "rare" -> row.rare = true;
-        default -> throw new IOException(file + ":" + number + ": not operation, judge, ours, reason, trees or rare: " + line);
+        default -> throw new IOException(file + ":" + number + ": not operation, reference, ours, reason, trees or rare: " + line);
       }
     }
     for (Row each : rows) {
-      if (each.operation == null || each.judge == null || each.ours == null || each.reason == null) {
-        throw new IOException(file + ":" + each.line + ": a row needs operation, judge, ours and reason");
+      if (each.operation == null || each.reference == null || each.ours == null || each.reason == null) {
+        throw new IOException(file + ":" + each.line + ": a row needs operation, reference, ours and reason");
       }
     }
   }
 
   /** Whether the outcomes of an operation may differ in this way. */
-  boolean allows(String operation, String judge, String ours) {
-    Row row = find(false, operation, judge, ours);
+  boolean allows(String operation, String reference, String ours) {
+    Row row = find(false, operation, reference, ours);
     if (row != null) {
       row.used++;
     }
@@ -85,8 +85,8 @@ final class AllowedDifferences {
   }
 
   /** Whether an operation with these outcomes may leave different trees. {@link #trees} says that it did. */
-  boolean mayLeaveDifferentTrees(Operation operation, String judge, String ours) {
-    return find(true, operation.name() + "(" + operation.arguments() + ")", judge, ours) != null;
+  boolean mayLeaveDifferentTrees(Operation operation, String reference, String ours) {
+    return find(true, operation.name() + "(" + operation.arguments() + ")", reference, ours) != null;
   }
 
   /**
@@ -94,19 +94,19 @@ final class AllowedDifferences {
    *
    * @param differences as {@link Tree#differences} gives them
    */
-  boolean trees(Operation operation, String judge, String ours, List<String> differences) {
+  boolean trees(Operation operation, String reference, String ours, List<String> differences) {
     for (String difference : differences) {
       if (!operation.arguments().startsWith(difference.substring(0, difference.indexOf('\n')))) {
         return false;
       }
     }
-    find(true, operation.name() + "(" + operation.arguments() + ")", judge, ours).used++;
+    find(true, operation.name() + "(" + operation.arguments() + ")", reference, ours).used++;
     return true;
   }
 
-  private Row find(boolean trees, String operation, String judge, String ours) {
+  private Row find(boolean trees, String operation, String reference, String ours) {
     for (Row row : rows) {
-      if (row.trees == trees && row.operation.matcher(operation).matches() && row.judge.matcher(judge).matches()
+      if (row.trees == trees && row.operation.matcher(operation).matches() && row.reference.matcher(reference).matches()
           && row.ours.matcher(ours).matches()) {
         return row;
       }

@@ -11,7 +11,7 @@ final class Binding {
   private Binding() {}
 
   /**
-   * The judge is bound as an HA service of one, too: Hadoop's client retries differently where it knows of a single
+   * The reference is bound as an HA service of one, too: Hadoop's client retries differently where it knows of a single
    * address (for example it sleeps a minute when a file to be created is open).
    */
   static Configuration configuration(String scheme, String service, String addresses) {

@@ -17,7 +17,7 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** Runs Hadoop's contract suites on the judge and on the other side: what passes there must pass here. */
+/** Runs Hadoop's contract suites on the reference and on the other side: what passes there must pass here. */
 public final class ContractRunner {
   /** How one method ended on a side; the cause is null where it passed. */
   private record Result(String state, String cause) {
@@ -34,7 +34,7 @@ public final class ContractRunner {
 
   public static void main(String[] arguments) throws Exception {
     if (arguments.length < 4) {
-      System.err.println("usage: ContractRunner JUDGE SCHEME NAME ADDRESSES [SUITE]...");
+      System.err.println("usage: ContractRunner REFERENCE SCHEME NAME ADDRESSES [SUITE]...");
       System.exit(2);
     }
     List<String> wanted = List.of(arguments).subList(4, arguments.length);
@@ -49,7 +49,7 @@ public final class ContractRunner {
       if (!wanted.isEmpty() && !wanted.contains(suite.getSimpleName())) {
         continue;
       }
-      Map<String, Result> there = run(suite, "hdfs", "judge", arguments[0]);
+      Map<String, Result> there = run(suite, "hdfs", "reference", arguments[0]);
       Map<String, Result> here = run(suite, arguments[1], arguments[2], arguments[3]);
       int missing = 0;
       for (String method : new TreeSet<>(there.keySet())) {

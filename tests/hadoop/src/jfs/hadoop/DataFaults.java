@@ -224,7 +224,7 @@ public final class DataFaults {
     long now = now();
     for (Server server : cluster.dataServers) {
       server.restartedAt = Math.min(server.restartedAt, now);
-      server.damagedAt = Math.min(server.damagedAt, now);
+      server.corruptAt = Math.min(server.corruptAt, now);
     }
     dataFaultsEnded = Math.min(dataFaultsEnded, now);
     log("all servers are back after " + fault);
@@ -255,7 +255,7 @@ public final class DataFaults {
         cutPower(List.of(servers.get(1)));
       }
       case EMPTY_DISK -> {
-        first.damagedAt = FUTURE;
+        first.corruptAt = FUTURE;
         end("KILL", List.of(first));
         log("empties the disk of " + first);
         first.emptyDisk();
@@ -287,7 +287,7 @@ public final class DataFaults {
   private void flipBits(Server server) throws Exception {
     int wanted = work.getOrDefault(Work.FLIPPED_BITS, 0) + 4;
     long deadline = now() + CLOSE_TIMEOUT_MS;
-    server.damagedAt = FUTURE;
+    server.corruptAt = FUTURE;
     synchronized (corruption) {
       corrupting = server;
     }

@@ -20,7 +20,7 @@ final class DataOperations {
   /** So many streams can be open. */
   private static final int STREAMS = 3;
   private static final int MOST_BYTES = 16 << 20;
-  private static final long PATIENCE = 60_000;
+  private static final long TIMEOUT = 60_000;
 
   void addTo(Operations to) {
     writing(to);
@@ -147,7 +147,7 @@ final class DataOperations {
       String path = draw.oldFile();
       String user = draw.userOf(path);
       return new Operation(name, user, path, (side, fs) -> {
-        long deadline = System.currentTimeMillis() + PATIENCE;
+        long deadline = System.currentTimeMillis() + TIMEOUT;
         while (!fs.recoverLease(new Path(path))) {
           if (System.currentTimeMillis() > deadline) {
             return "not closed in time";
@@ -160,7 +160,7 @@ final class DataOperations {
   }
 
   private static void waitUntilClosed(Side side, String path) throws Exception {
-    long deadline = System.currentTimeMillis() + PATIENCE;
+    long deadline = System.currentTimeMillis() + TIMEOUT;
     while (!side.as(Side.SUPERUSER).isFileClosed(new Path(path))) {
       if (System.currentTimeMillis() > deadline) {
         throw new IOException("the last block was not cut in time");

@@ -14,20 +14,20 @@ import java.util.TreeSet;
 
 /**
  * Makes the same random calls on two sides and compares what each call answers and, now and then, all that can be seen.
- * The judge is always the first side. Once the trees differ, both sides begin again from an empty root, so that one
+ * The reference is always the first side. Once the trees differ, both sides begin again from an empty root, so that one
  * difference does not hide, or cause, all that would follow. They also do so after each round of a few hundred calls: by then
  * the modes and quotas at the top let little through.
  */
 public final class Differential {
-  private final Side judge;
+  private final Side reference;
   private final Side other;
   private final Operations operations;
   private final AllowedDifferences allowed;
   private final Options options;
   private final Map<String, Map<String, Integer>> coverage = new TreeMap<>();
 
-  private Differential(Side judge, Side other, Operations operations, AllowedDifferences allowed, Options options) {
-    this.judge = judge;
+  private Differential(Side reference, Side other, Operations operations, AllowedDifferences allowed, Options options) {
+    this.reference = reference;
     this.other = other;
     this.operations = operations;
     this.allowed = allowed;
@@ -36,7 +36,7 @@ public final class Differential {
 
   /** The command line; tests/hadoop/differential.sh explains it. */
   private static final class Options {
-    private String judge;
+    private String reference;
     private String second;
     private String secondScheme = "jfs";
     private String secondName = "test";
@@ -58,7 +58,7 @@ public final class Differential {
       for (int i = 0; i + 1 < arguments.length; i += 2) {
         String value = arguments[i + 1];
         switch (arguments[i]) {
-          case "--judge" -> out.judge = value;
+          case "--reference" -> out.reference = value;
           case "--second" -> out.second = value;
           case "--second-scheme" -> out.secondScheme = value;
           case "--second-name" -> out.secondName = value;
@@ -103,10 +103,10 @@ public final class Differential {
       System.err.println("differential: no operation is left");
       System.exit(2);
     }
-    Side judge = new Side("judge", "hdfs", options.judge);
+    Side reference = new Side("reference", "hdfs", options.reference);
     Side other = new Side(options.secondName, options.secondScheme, options.second);
     AllowedDifferences allowed = new AllowedDifferences(options.allowed);
-    int failed = new Differential(judge, other, operations, allowed, options).run();
+    int failed = new Differential(reference, other, operations, allowed, options).run();
     // Not exit: its hooks would close the streams of files that are long gone, one by one.
     System.out.flush();
     Runtime.getRuntime().halt(failed == 0 ? 0 : 1);
@@ -128,7 +128,7 @@ public final class Differential {
             + " --compare-every 1");
       }
     }
-    System.out.println("\noutcomes at the judge:\n" + Operations.coverage(coverage));
+    System.out.println("\noutcomes at the reference:\n" + Operations.coverage(coverage));
     System.out.println("differences on purpose:\n" + allowed.summary());
     System.out.println(total + " operations in " + (passed + failed) + " seeds");
     // A run of a part, or one that stopped early in every seed, cannot tell what is stale.
@@ -146,11 +146,11 @@ public final class Differential {
     Draw draw = new Draw(seed);
     begin(seed);
     int differences = 0;
-    boolean damaged = options.plant == Plant.NONE;
+    boolean corrupt = options.plant == Plant.NONE;
     for (int i = 1; i <= options.count; i++) {
       Operation operation = operations.draw(draw);
       options.transcript.println("seed " + seed + ", operation " + i + ": " + operation);
-      String expected = operation.outcome(judge);
+      String expected = operation.outcome(reference);
       options.transcript.println("    " + expected);
       String found = options.plant.answer(operation.outcome(other));
       coverage.computeIfAbsent(operation.name(), name -> new TreeMap<>()).merge(Outcome.kind(expected), 1, Integer::sum);
@@ -161,12 +161,12 @@ public final class Differential {
           report(seed, i, operation, expected, found);
         }
       }
-      if (!damaged && i > options.count / 2) {
-        damaged = options.plant.damage(other);
+      if (!corrupt && i > options.count / 2) {
+        corrupt = options.plant.corrupt(other);
       }
       boolean suspect = allowed.mayLeaveDifferentTrees(operation, expected, found);
       if (differs || suspect || i % options.compareEvery == 0 || i % options.round == 0 || i == options.count) {
-        List<String> trees = Tree.differences(judge, other);
+        List<String> trees = Tree.differences(reference, other);
         if (!trees.isEmpty() && !differs && suspect && allowed.trees(operation, expected, found, trees)) {
           begin(seed);
         } else if (!trees.isEmpty()) {
@@ -186,16 +186,16 @@ public final class Differential {
   }
 
   private void begin(long seed) throws IOException {
-    judge.clear();
+    reference.clear();
     other.clear();
-    List<String> trees = Tree.differences(judge, other);
+    List<String> trees = Tree.differences(reference, other);
     if (!trees.isEmpty()) {
       throw new IOException("seed " + seed + ": the two sides cannot be made equal to begin with:\n" + String.join("\n", trees));
     }
   }
 
   private void report(long seed, int number, Operation operation, String expected, String found) {
-    System.out.println("seed " + seed + ", operation " + number + ": " + operation + "\n    " + judge.name() + ": "
+    System.out.println("seed " + seed + ", operation " + number + ": " + operation + "\n    " + reference.name() + ": "
         + expected + "\n    " + other.name() + ": " + found);
   }
 

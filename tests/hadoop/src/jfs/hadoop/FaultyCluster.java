@@ -100,7 +100,7 @@ final class FaultyCluster {
     /** When it last came back from a restart, by DataFaults.now(). In the future while it is away. */
     volatile long restartedAt = -1;
     /** The same for the last time that its disk was corrupted or emptied. */
-    volatile long damagedAt = -1;
+    volatile long corruptAt = -1;
     private final String name;
 
     private Server(String name) {

@@ -46,7 +46,7 @@ final class FileVersion {
 
   /** How many bytes must have survived the faults so far. */
   int promised() {
-    List<Server> intact = pipeline.stream().filter(server -> server.damagedAt < openedAt).toList();
+    List<Server> intact = pipeline.stream().filter(server -> server.corruptAt < openedAt).toList();
     if (intact.isEmpty()) return stored;
     return intact.stream().anyMatch(server -> server.restartedAt < flushedAt) ? flushed : synced;
   }

@@ -24,7 +24,7 @@ public final class KilledServers {
   private static final int WRITERS = 4;
   private static final int PIECE = 100_000;
   /** A server that was killed is back long before. */
-  private static final long PATIENCE = 180_000;
+  private static final long TIMEOUT = 180_000;
 
   private static volatile boolean enough;
 
@@ -115,7 +115,7 @@ public final class KilledServers {
 
   /** Writes a file, as often as it takes. */
   private void write(Written file) throws IOException, InterruptedException {
-    long deadline = System.currentTimeMillis() + PATIENCE;
+    long deadline = System.currentTimeMillis() + TIMEOUT;
     boolean made = false;
     long acknowledged = 0;
     long flushed = 0;

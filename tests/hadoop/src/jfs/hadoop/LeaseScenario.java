@@ -26,10 +26,10 @@ public final class LeaseScenario {
 
   public static void main(String[] arguments) throws Exception {
     if (arguments.length != 6) {
-      System.err.println("usage: LeaseScenario JUDGE SCHEME NAME ADDRESSES ALLOWED HARD_LIMIT_IN_SECONDS");
+      System.err.println("usage: LeaseScenario REFERENCE SCHEME NAME ADDRESSES ALLOWED HARD_LIMIT_IN_SECONDS");
       System.exit(2);
     }
-    Side judge = new Side("judge", "hdfs", arguments[0]);
+    Side reference = new Side("reference", "hdfs", arguments[0]);
     Side other = new Side(arguments[2], arguments[1], arguments[3]);
     AllowedDifferences allowed = new AllowedDifferences(Path.of(arguments[4]));
     LeaseScenario scenario = new LeaseScenario();
@@ -38,7 +38,7 @@ public final class LeaseScenario {
     if (hardLimit > 0) {
       scenario.hardLimit(hardLimit + 20);
     }
-    int failed = scenario.play(judge, other, allowed);
+    int failed = scenario.play(reference, other, allowed);
     System.out.flush();
     Runtime.getRuntime().halt(failed == 0 ? 0 : 1);
   }
@@ -85,8 +85,8 @@ public final class LeaseScenario {
     at(second, append("/silent", "another"));
   }
 
-  private int play(Side judge, Side other, AllowedDifferences allowed) throws Exception {
-    judge.clear();
+  private int play(Side reference, Side other, AllowedDifferences allowed) throws Exception {
+    reference.clear();
     other.clear();
     int passed = 0;
     int failed = 0;
@@ -101,18 +101,18 @@ public final class LeaseScenario {
         shown = step.second();
         System.out.println("second " + shown);
       }
-      String expected = step.operation().outcome(judge);
+      String expected = step.operation().outcome(reference);
       String found = step.operation().outcome(other);
       if (expected.equals(found) || allowed.allows(step.operation().name(), expected, found)) {
         passed++;
         System.out.println("  " + step.operation() + ": " + expected);
       } else {
         failed++;
-        System.out.println("  " + step.operation() + "\n    " + judge.name() + ": " + expected + "\n    " + other.name()
+        System.out.println("  " + step.operation() + "\n    " + reference.name() + ": " + expected + "\n    " + other.name()
             + ": " + found);
       }
     }
-    List<String> trees = Tree.differences(judge, other);
+    List<String> trees = Tree.differences(reference, other);
     trees.forEach(line -> System.out.println("the trees differ: " + line));
     if (trees.isEmpty()) {
       passed++;

@@ -34,7 +34,7 @@ public final class ObserverReads {
   private static final String ROUTER = "RouterObserverReadConfiguredFailoverProxyProvider";
 
   private static final int ROUNDS = 200;
-  private static final long PATIENCE = 120_000;
+  private static final long TIMEOUT = 120_000;
 
   private final String[] addresses;
   private final String[] httpPorts;
@@ -283,7 +283,7 @@ public final class ObserverReads {
   }
 
   private static void await(String what, Callable<Boolean> reached) throws Exception {
-    long deadline = System.currentTimeMillis() + PATIENCE;
+    long deadline = System.currentTimeMillis() + TIMEOUT;
     while (!reached.call()) {
       require(System.currentTimeMillis() < deadline, "waited in vain for " + what);
       Thread.sleep(50);

@@ -40,12 +40,12 @@ public final class PathMatrix {
   private record Case(String name, boolean changes, Call call) {}
 
   private final List<Case> cases = new ArrayList<>();
-  private final Side judge;
+  private final Side reference;
   private final Side other;
   private int made;
 
-  private PathMatrix(Side judge, Side other) {
-    this.judge = judge;
+  private PathMatrix(Side reference, Side other) {
+    this.reference = reference;
     this.other = other;
     reads();
     changesOfTheTree();
@@ -241,7 +241,7 @@ public final class PathMatrix {
     int passed = 0;
     int failed = 0;
     Map<String, Spelling> spellings = spellings();
-    for (Side side : List.of(judge, other)) {
+    for (Side side : List.of(reference, other)) {
       side.clear();
       // Of an earlier run: clear sees no attributes of this kind.
       List<XAttr> left = side.protocol(Side.SUPERUSER).listXAttrs("/.reserved/raw");
@@ -257,14 +257,14 @@ public final class PathMatrix {
           if (base == null || changed) {
             String before = base;
             base = "/p" + ++made;
-            for (Side side : List.of(judge, other)) {
+            for (Side side : List.of(reference, other)) {
               if (before != null) {
                 side.protocol(Side.SUPERUSER).delete(before, true);
               }
               prepare(side, base);
             }
           }
-          String expected = outcome(judge, one, user, spelling.getValue().of(judge, base), base);
+          String expected = outcome(reference, one, user, spelling.getValue().of(reference, base), base);
           String found = outcome(other, one, user, spelling.getValue().of(other, base), base);
           // What was refused on both sides has left nothing behind that differs.
           changed = one.changes() && !(isNothing(expected) && isNothing(found));
@@ -274,7 +274,7 @@ public final class PathMatrix {
             continue;
           }
           failed++;
-          System.out.println(user + ": " + name + "\n    " + judge.name() + ": " + expected + "\n    "
+          System.out.println(user + ": " + name + "\n    " + reference.name() + ": " + expected + "\n    "
               + other.name() + ": " + found);
         }
       }
@@ -283,11 +283,11 @@ public final class PathMatrix {
     return failed;
   }
 
-  /** Arguments: the judge's address, the second side's scheme, name and addresses, and the file of differences on purpose. */
+  /** Arguments: the reference's address, the second side's scheme, name and addresses, and the file of differences on purpose. */
   public static void main(String[] arguments) throws Exception {
-    Side judge = new Side("judge", "hdfs", arguments[0]);
+    Side reference = new Side("reference", "hdfs", arguments[0]);
     Side other = new Side(arguments[2], arguments[1], arguments[3]);
-    int failed = new PathMatrix(judge, other).run(new AllowedDifferences(Path.of(arguments[4])));
+    int failed = new PathMatrix(reference, other).run(new AllowedDifferences(Path.of(arguments[4])));
     System.out.flush();
     Runtime.getRuntime().halt(failed == 0 ? 0 : 1);
   }

@@ -19,7 +19,7 @@ enum Plant {
   TIME,
   /** A message of an exception has another word in it. */
   MESSAGE,
-  /** A call answers true where the judge answers false. */
+  /** A call answers true where the reference answers false. */
   RESULT,
   /** One bit of a file is another one. */
   CONTENT;
@@ -33,8 +33,8 @@ enum Plant {
     };
   }
 
-  /** Damages the second side once; returns whether there was anything to damage. */
-  boolean damage(Side side) throws Exception {
+  /** Corrupts the second side once; returns whether there was anything to corrupt. */
+  boolean corrupt(Side side) throws Exception {
     if (this == MESSAGE || this == RESULT) {
       return true;
     }

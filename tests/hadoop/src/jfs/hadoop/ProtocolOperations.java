@@ -272,7 +272,7 @@ final class ProtocolOperations {
   }
 
   /**
-   * A page of a listing. What lies beyond ASCII is left out: it comes in another order on the judge (see {@link Outcome}),
+   * A page of a listing. What lies beyond ASCII is left out: it comes in another order on the reference (see {@link Outcome}),
    * so it is on another side of where a page begins.
    */
   private static Object page(DirectoryListing listing) {

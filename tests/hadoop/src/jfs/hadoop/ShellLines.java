@@ -48,29 +48,29 @@ public final class ShellLines {
     }
   }
 
-  private final Target judge;
+  private final Target reference;
   private final Target ours;
   private final AllowedDifferences allowed;
 
-  private ShellLines(Target judge, Target ours, AllowedDifferences allowed) {
-    this.judge = judge;
+  private ShellLines(Target reference, Target ours, AllowedDifferences allowed) {
+    this.reference = reference;
     this.ours = ours;
     this.allowed = allowed;
   }
 
   public static void main(String[] arguments) throws Exception {
     if (arguments.length != 8) {
-      System.err.println("usage: ShellLines JUDGE SCHEME NAME ADDRESSES LINES ALLOWED LOCAL_DIRECTORY TRANSCRIPT");
+      System.err.println("usage: ShellLines REFERENCE SCHEME NAME ADDRESSES LINES ALLOWED LOCAL_DIRECTORY TRANSCRIPT");
       System.exit(2);
     }
     // As long as "jfs://test": the shell makes its columns as wide as the longest name.
     Path local = Path.of(arguments[6]);
-    Target judge = target("judge", Binding.configuration("hdfs", "one", arguments[0]), local);
+    Target reference = target("reference", Binding.configuration("hdfs", "one", arguments[0]), local);
     Target ours = target(arguments[2], Binding.configuration(arguments[1], arguments[2], arguments[3]), local);
-    SampleFiles.write(judge.files().directory());
-    SampleFiles.copy(judge.files().directory(), ours.files().directory());
+    SampleFiles.write(reference.files().directory());
+    SampleFiles.copy(reference.files().directory(), ours.files().directory());
     AllowedDifferences allowed = new AllowedDifferences(Path.of(arguments[5]));
-    ShellLines lines = new ShellLines(judge, ours, allowed);
+    ShellLines lines = new ShellLines(reference, ours, allowed);
     int failed;
     try (PrintStream transcript = new PrintStream(arguments[7], StandardCharsets.UTF_8)) {
       failed = lines.run(Path.of(arguments[4]), arguments[1].equals("jfs"), transcript);
@@ -85,9 +85,9 @@ public final class ShellLines {
     return new Target(name, conf, new LocalFiles(local.resolve(name)));
   }
 
-  /** @param transcript gets all that the judge answered */
+  /** @param transcript gets all that the reference answered */
   private int run(Path file, boolean wantStale, PrintStream transcript) throws Exception {
-    judge.files().changes();
+    reference.files().changes();
     ours.files().changes();
     int passed = 0;
     int failed = 0;
@@ -97,7 +97,7 @@ public final class ShellLines {
       if (line.isBlank() || line.startsWith("#")) {
         continue;
       }
-      Result expected = run(judge, line);
+      Result expected = run(reference, line);
       Result found = run(ours, line);
       transcript.println("$ " + line + "\n" + expected);
       if (expected.equals(found) || allowed.allows(line, expected.toString(), found.toString())) {
@@ -105,7 +105,7 @@ public final class ShellLines {
         continue;
       }
       failed++;
-      System.out.println(file.getFileName() + ":" + number + ": " + line + "\n" + marked("judge", expected, found)
+      System.out.println(file.getFileName() + ":" + number + ": " + line + "\n" + marked("reference", expected, found)
           + marked(ours.name(), found, expected));
     }
     System.out.println("differences on purpose:\n" + allowed.summary());

@@ -1,4 +1,4 @@
-#include "net/hdfs/transfer/login.h"
+#include "net/hdfs/transfer/handshake.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -14,32 +14,32 @@
 namespace jfs::transfer {
 namespace {
 
-using LoginMessage = ::hadoop::hdfs::DataTransferEncryptorMessageProto;
+using HandshakeMessage = ::hadoop::hdfs::DataTransferEncryptorMessageProto;
 using ::hadoop::hdfs::CipherOptionProto;
 
-constexpr size_t kMostLoginBytes = 16 << 10;
+constexpr size_t kMaxHandshakeBytes = 16 << 10;
 constexpr uint32_t kAesSuite = 2;
 constexpr size_t kAesBytes = 16;  // of a key, and of the first counter
 
-const CipherOptionProto* FindAes(const LoginMessage& message) {
+const CipherOptionProto* FindAes(const HandshakeMessage& message) {
   const auto found =
       std::ranges::find(message.cipheroption(), kAesSuite, &CipherOptionProto::suite);
   return found == message.cipheroption().end() ? nullptr : &*found;
 }
 
-constexpr size_t kMostShownBytes = 200;  // of a text that a stranger has chosen
+constexpr size_t kMostShownBytes = 200;  // of a text that an untrusted client has chosen
 
 // What both sides share.
-class SaslLogin : public Login {
+class SaslHandshake : public AuthContext {
  public:
   absl::StatusOr<bool> Advance(std::string_view* in, std::string* out) override {
     while (exchange_ != nullptr) {
-      LoginMessage message;
-      JFS_ASSIGN_OR_RETURN(const bool complete, net::TakeMessage(in, kMostLoginBytes, &message));
+      HandshakeMessage message;
+      JFS_ASSIGN_OR_RETURN(const bool complete, net::TakeMessage(in, kMaxHandshakeBytes, &message));
       if (!complete) return false;
-      if (message.status() != LoginMessage::SUCCESS) {
+      if (message.status() != HandshakeMessage::SUCCESS) {
         return absl::FailedPreconditionError(
-            Concat("the other side ends the login: ",
+            Concat("the other side ends the authentication: ",
                    absl::CHexEscape(message.message().substr(0, kMostShownBytes))));
       }
       JFS_RETURN_IF_ERROR(Take(message, out));
@@ -48,30 +48,30 @@ class SaslLogin : public Login {
   }
 
  protected:
-  virtual absl::Status Take(const LoginMessage& message, std::string* out) = 0;
+  virtual absl::Status Take(const HandshakeMessage& message, std::string* out) = 0;
 
-  // Ends the login. `keys` are not wrapped; null: there are none.
+  // Ends the authentication. `keys` are not wrapped; null: there are none.
   absl::Status Finish(const CipherOptionProto* keys, bool is_server) {
     std::unique_ptr<security::SaslExchange> exchange = std::move(exchange_);
     if (exchange->protection() == security::kAuthentication) return absl::OkStatus();
     if (keys == nullptr) {
-      guard_ = GuardWithSasl(std::move(exchange));
+      guard_ = WrapWithSasl(std::move(exchange));
       return absl::OkStatus();
     }
     auto sent = security::MakeAesCtr(keys->inkey(), keys->iniv());
     auto received = security::MakeAesCtr(keys->outkey(), keys->outiv());
     if (!sent || !received) return absl::UnauthenticatedError("the keys for AES are unusable");
     if (is_server) sent.swap(received);
-    guard_ = GuardWithCiphers(std::move(sent), std::move(received));
+    guard_ = WrapWithCiphers(std::move(sent), std::move(received));
     return absl::OkStatus();
   }
 
-  std::unique_ptr<security::SaslExchange> exchange_;  // null when the login is done
+  std::unique_ptr<security::SaslExchange> exchange_;  // null when the authentication is done
 };
 
-class ServerLogin : public SaslLogin {
+class ServerHandshake : public SaslHandshake {
  public:
-  explicit ServerLogin(security::DigestServer server) {
+  explicit ServerHandshake(security::DigestServer server) {
     server.find_password = [this, find = server.find_password](const std::string& user) {
       has_token_ = user.find(' ') == std::string::npos;
       return find(user);
@@ -80,15 +80,15 @@ class ServerLogin : public SaslLogin {
   }
 
  private:
-  absl::Status Take(const LoginMessage& message, std::string* out) override {
-    LoginMessage answer;
-    answer.set_status(LoginMessage::SUCCESS);
+  absl::Status Take(const HandshakeMessage& message, std::string* out) override {
+    HandshakeMessage answer;
+    answer.set_status(HandshakeMessage::SUCCESS);
     absl::Status status = Answer(message, &answer);
     if (!status.ok()) {
       const bool unknown = absl::IsNotFound(status);
       answer.Clear();
-      answer.set_status(unknown && !has_token_ ? LoginMessage::ERROR_UNKNOWN_KEY
-                                               : LoginMessage::ERROR);
+      answer.set_status(unknown && !has_token_ ? HandshakeMessage::ERROR_UNKNOWN_KEY
+                                               : HandshakeMessage::ERROR);
       answer.set_message(MessageOf(status));
       if (unknown && has_token_) answer.set_accesstokenerror(true);
     }
@@ -96,7 +96,7 @@ class ServerLogin : public SaslLogin {
     return status;
   }
 
-  absl::Status Answer(const LoginMessage& message, LoginMessage* answer) {
+  absl::Status Answer(const HandshakeMessage& message, HandshakeMessage* answer) {
     JFS_ASSIGN_OR_RETURN(*answer->mutable_payload(), exchange_->Step(message.payload()));
     if (!exchange_->done()) return absl::OkStatus();
     if (exchange_->protection() != security::kPrivacy || FindAes(message) == nullptr) {
@@ -120,25 +120,25 @@ class ServerLogin : public SaslLogin {
   bool has_token_ = true;  // otherwise the client has an encryption key
 };
 
-class ClientLogin : public SaslLogin {
+class ClientHandshake : public SaslHandshake {
  public:
-  explicit ClientLogin(security::DigestClient client) {
+  explicit ClientHandshake(security::DigestClient client) {
     exchange_ = security::StartDigest(std::move(client));
   }
 
   absl::StatusOr<bool> Advance(std::string_view* in, std::string* out) override {
     if (!std::exchange(begun_, true)) {
-      LoginMessage first;
-      first.set_status(LoginMessage::SUCCESS);
-      net::AppendMessage(first, &out->append(kLoginMark));
+      HandshakeMessage first;
+      first.set_status(HandshakeMessage::SUCCESS);
+      net::AppendMessage(first, &out->append(kHandshakeMagic));
     }
-    return SaslLogin::Advance(in, out);
+    return SaslHandshake::Advance(in, out);
   }
 
  private:
-  absl::Status Take(const LoginMessage& message, std::string* out) override {
-    LoginMessage answer;
-    answer.set_status(LoginMessage::SUCCESS);
+  absl::Status Take(const HandshakeMessage& message, std::string* out) override {
+    HandshakeMessage answer;
+    answer.set_status(HandshakeMessage::SUCCESS);
     JFS_ASSIGN_OR_RETURN(*answer.mutable_payload(), exchange_->Step(message.payload()));
     const bool encrypts = exchange_->protection() == security::kPrivacy;
     if (!exchange_->done()) {
@@ -158,18 +158,19 @@ class ClientLogin : public SaslLogin {
 
 }  // namespace
 
-std::unique_ptr<Login> AcceptLogin(
+std::unique_ptr<AuthContext> AcceptHandshake(
     security::Protections offered,
     std::function<absl::StatusOr<std::string>(const std::string& user)> find_password) {
-  return std::make_unique<ServerLogin>(
+  return std::make_unique<ServerHandshake>(
       security::DigestServer{.realm = "0",
                              .offered = offered,
                              .find_password = std::move(find_password),
                              .offers_rc4 = true});
 }
 
-std::unique_ptr<Login> StartLogin(const std::string& identifier, const std::string& password) {
-  return std::make_unique<ClientLogin>(security::DigestClient{
+std::unique_ptr<AuthContext> StartHandshake(const std::string& identifier,
+                                            const std::string& password) {
+  return std::make_unique<ClientHandshake>(security::DigestClient{
       absl::Base64Escape(identifier), absl::Base64Escape(password), "hdfs/0"});
 }
 

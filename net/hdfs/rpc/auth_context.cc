@@ -1,4 +1,4 @@
-#include "net/hdfs/rpc/login.h"
+#include "net/hdfs/rpc/auth_context.h"
 
 #include <utility>
 
@@ -15,7 +15,7 @@ security::SaslStarter StartWithToken(const std::string& identifier, const std::s
   return [client](const std::string&) { return security::StartDigest(client); };
 }
 
-Login::Login(Facts facts) : facts_(std::move(facts)), text_(facts_.full_name) {
+AuthContext::AuthContext(Facts facts) : facts_(std::move(facts)), text_(facts_.full_name) {
   if (!facts_.proxy_user.empty()) text_ += Concat(" (auth:PROXY) via ", facts_.proxy_full_name);
   constexpr const char* kNames[] = {"SIMPLE", kKerberosMethod, kTokenMethod};
   text_ += Concat(" (auth:", kNames[static_cast<size_t>(facts_.method)], ")");

@@ -1,4 +1,4 @@
-#include "net/http/guard.h"
+#include "net/http/auth.h"
 
 #include <gnutls/gnutls.h>
 
@@ -22,14 +22,14 @@ gnutls_datum_t LendPem(const std::string& text) {
 
 }  // namespace
 
-absl::Status CheckCertificates(const HttpGuard& guard) {
+absl::Status CheckCertificates(const HttpAuth& auth) {
   gnutls_certificate_credentials_t all = nullptr;
   CHECK_EQ(gnutls_certificate_allocate_credentials(&all), 0);
-  const gnutls_datum_t certificate = LendPem(guard.certificate), key = LendPem(guard.key),
-                       authorities = LendPem(guard.client_authorities);
+  const gnutls_datum_t certificate = LendPem(auth.certificate), key = LendPem(auth.key),
+                       authorities = LendPem(auth.client_authorities);
   const int own = gnutls_certificate_set_x509_key_mem(all, &certificate, &key, GNUTLS_X509_FMT_PEM);
   const bool trusts =
-      guard.client_authorities.empty() ||
+      auth.client_authorities.empty() ||
       gnutls_certificate_set_x509_trust_mem(all, &authorities, GNUTLS_X509_FMT_PEM) > 0;
   gnutls_certificate_free_credentials(all);
   if (own < 0) {
@@ -40,27 +40,27 @@ absl::Status CheckCertificates(const HttpGuard& guard) {
   return absl::OkStatus();
 }
 
-std::string Negotiate(const HttpGuard& guard, HttpRequest* request) {
+std::string Negotiate(const HttpAuth& auth, HttpRequest* request) {
   const absl::string_view header = ToAbsl(request->header("authorization"));
   std::string token;
-  if (!guard.negotiate || !absl::StartsWithIgnoreCase(header, ToAbsl(kNegotiate)) ||
+  if (!auth.negotiate || !absl::StartsWithIgnoreCase(header, ToAbsl(kNegotiate)) ||
       !absl::Base64Unescape(header.substr(kNegotiate.size()), &token)) {
     return "";
   }
-  absl::StatusOr<security::AcceptedTicket> ticket = guard.negotiate(token);
+  absl::StatusOr<security::AcceptedTicket> ticket = auth.negotiate(token);
   if (!ticket.ok()) return "";
   request->principal = std::move(ticket->principal);
   return ticket->proof.empty() ? "" : Concat(kNegotiate, absl::Base64Escape(ticket->proof));
 }
 
-bool MayPass(const HttpGuard& guard, const HttpRequest& request) {
+bool MayPass(const HttpAuth& auth, const HttpRequest& request) {
   const std::string_view path = request.path();
-  return !guard.demands_login || request.has_certificate || !request.principal.empty() ||
+  return !auth.requires_auth || request.has_certificate || !request.principal.empty() ||
          path == "/health" || path == "/livez" ||
-         (!guard.checks_itself.empty() && path.starts_with(guard.checks_itself));
+         (!auth.checks_itself.empty() && path.starts_with(auth.checks_itself));
 }
 
-HttpResponse DemandLogin(bool offers_spnego) {
+HttpResponse RequireAuthentication(bool offers_spnego) {
   if (!offers_spnego) return {.status = 403, .body = "This needs a client certificate.\n"};
   return {.status = 401,
           .body =

@@ -1,5 +1,5 @@
-// Logins between IpcLink and IpcSession. The mechanism is a fake; tests/hadoop/kerberos.sh has the
-// real one.
+// Authentications between IpcLink and IpcSession. The mechanism is a fake; tests/hadoop/kerberos.sh
+// has the real one.
 
 #include <memory>
 #include <optional>
@@ -24,10 +24,10 @@ using security::FakeExchange;
 using testing::HasSubstr;
 
 // A client and a server whose bytes the test carries.
-struct LoginPair {
+struct AuthPair {
   // Without a principal, the client uses SIMPLE.
-  LoginPair(security::Protection protection, const std::string& principal,
-            const std::string& user = "", bool server_has_kerberos = true)
+  AuthPair(security::Protection protection, const std::string& principal,
+           const std::string& user = "", bool server_has_kerberos = true)
       : service(MakeFakeKerberos(protection)),
         session({.max_frame_bytes = 1 << 20}, server_has_kerberos ? &service : nullptr),
         link({.client_id = kRawClientId, .user = user},
@@ -36,9 +36,9 @@ struct LoginPair {
   }
 
   // The server also takes tokens.
-  LoginPair(security::Protection protection, std::unique_ptr<security::SaslExchange> exchange,
-            const std::string& user, const std::string& real_user)
-      : service(MakeFakeLogins(protection)),
+  AuthPair(security::Protection protection, std::unique_ptr<security::SaslExchange> exchange,
+           const std::string& user, const std::string& real_user)
+      : service(MakeFakeAuthService(protection)),
         session({}, &service),
         link({.client_id = kRawClientId, .user = user, .real_user = real_user},
              std::move(exchange)) {
@@ -69,7 +69,7 @@ struct LoginPair {
     Carry();
   }
 
-  const LoginService service;
+  const AuthService service;
   IpcSession session;
   IpcLink link;
   std::vector<IpcCall> calls;
@@ -77,12 +77,12 @@ struct LoginPair {
   std::string exception;
 };
 
-TEST(Login, CallsAndAnswersPassWithEveryProtection) {
+TEST(AuthContext, CallsAndAnswersPassWithEveryProtection) {
   for (const auto protection : {security::kAuthentication, security::kPrivacy}) {
-    LoginPair pair(protection, "alice/host@EMR");
+    AuthPair pair(protection, "alice/host@EMR");
     ASSERT_TRUE(pair.session.established()) << pair.outcome;
     EXPECT_EQ(pair.session.user(), "alice");
-    EXPECT_EQ(pair.session.login()->text(), "alice/host@EMR (auth:KERBEROS)");
+    EXPECT_EQ(pair.session.auth()->text(), "alice/host@EMR (auth:KERBEROS)");
     // A wrapped frame may end anywhere in a call.
     const std::string calls = CallBytes(0, "one") + CallBytes(1, "two") + CallBytes(2, "three");
     ASSERT_TRUE(pair.link.Send(calls.substr(0, calls.size() - 3)).ok());
@@ -98,70 +98,70 @@ TEST(Login, CallsAndAnswersPassWithEveryProtection) {
   }
 }
 
-TEST(Login, AnotherNameInTheContextMakesTheClientAProxyUser) {
-  const LoginPair pair(security::kAuthentication, "hive/host@EMR", "bob");
+TEST(AuthContext, AnotherNameInTheContextMakesTheClientAProxyUser) {
+  const AuthPair pair(security::kAuthentication, "hive/host@EMR", "bob");
   EXPECT_EQ(pair.session.user(), "bob");
-  EXPECT_EQ(pair.session.login()->facts().proxy_user, "hive");
-  EXPECT_EQ(pair.session.login()->text(), "bob (auth:PROXY) via hive/host@EMR (auth:KERBEROS)");
-  EXPECT_EQ(LoginPair(security::kAuthentication, "hive/host@EMR", "hive")
-                .session.login()
+  EXPECT_EQ(pair.session.auth()->facts().proxy_user, "hive");
+  EXPECT_EQ(pair.session.auth()->text(), "bob (auth:PROXY) via hive/host@EMR (auth:KERBEROS)");
+  EXPECT_EQ(AuthPair(security::kAuthentication, "hive/host@EMR", "hive")
+                .session.auth()
                 ->facts()
                 .proxy_user,
             "");
 }
 
-TEST(Login, ATokenNamesTheUserWhateverTheClientSays) {
+TEST(AuthContext, ATokenNamesTheUserWhateverTheClientSays) {
   for (const auto protection :
        {security::kAuthentication, security::kIntegrity, security::kPrivacy}) {
-    LoginPair pair(protection, StartWithToken("bob via hive@EMR", "secret")(""), "hdfs", "hdfs");
+    AuthPair pair(protection, StartWithToken("bob via hive@EMR", "secret")(""), "hdfs", "hdfs");
     ASSERT_TRUE(pair.link.Send(CallBytes(0, "one")).ok());
     pair.Carry();
     ASSERT_EQ(pair.calls.size(), 1u) << pair.outcome;
     EXPECT_EQ(pair.session.user(), "bob");
-    EXPECT_EQ(pair.session.login()->text(), "bob (auth:PROXY) via hive@EMR (auth:TOKEN)");
+    EXPECT_EQ(pair.session.auth()->text(), "bob (auth:PROXY) via hive@EMR (auth:TOKEN)");
   }
 }
 
-TEST(Login, TheClassOfARefusalTellsTheClientWhatToDo) {
+TEST(AuthContext, TheClassOfARefusalTellsTheClientWhatToDo) {
   constexpr struct {
     const char *identifier, *password, *exception;
   } kCases[] = {{"alice@EMR", "a guess", "SaslException"},
                 {"expired", "secret", "InvalidToken"},
                 {"too new", "secret", "StandbyException"}};
   for (const auto& [identifier, password, exception] : kCases) {
-    const LoginPair pair(security::kPrivacy, StartWithToken(identifier, password)(""), "", "");
+    const AuthPair pair(security::kPrivacy, StartWithToken(identifier, password)(""), "", "");
     EXPECT_THAT(pair.exception, testing::EndsWith(exception));
     EXPECT_TRUE(pair.session.closing());
   }
 }
 
-TEST(Login, OnlyAGatewayMaySayWhoHasLoggedInThere) {
+TEST(AuthContext, OnlyAGatewayMaySayWhoHasLoggedInThere) {
   const auto describe = [](const char* principal, const char* user) {
-    const LoginPair pair(security::kPrivacy,
-                         std::make_unique<FakeExchange>(security::kPrivacy, principal), user,
-                         Concat(kCheckedAtGateway, "hue@EMR"));
-    return pair.session.login()->text();
+    const AuthPair pair(security::kPrivacy,
+                        std::make_unique<FakeExchange>(security::kPrivacy, principal), user,
+                        Concat(kCheckedAtGateway, "hue@EMR"));
+    return pair.session.auth()->text();
   };
   EXPECT_EQ(describe("nn/m1@EMR", "hue@EMR"), "hue@EMR (auth:KERBEROS)");
   EXPECT_EQ(describe("nn/m1@EMR", "bob"), "bob (auth:PROXY) via hue@EMR (auth:KERBEROS)");
   EXPECT_EQ(describe("eve@EMR", "bob"), "bob (auth:PROXY) via eve@EMR (auth:KERBEROS)");
 }
 
-TEST(Login, NamesOfOtherRealmsAreRefused) {
-  EXPECT_EQ(LoginPair(security::kPrivacy, "hdfs@OTHER").outcome, "No rules applied to hdfs@OTHER");
-  EXPECT_EQ(LoginPair(security::kPrivacy, "alice@EMR", "alice@OTHER").outcome,
+TEST(AuthContext, NamesOfOtherRealmsAreRefused) {
+  EXPECT_EQ(AuthPair(security::kPrivacy, "hdfs@OTHER").outcome, "No rules applied to hdfs@OTHER");
+  EXPECT_EQ(AuthPair(security::kPrivacy, "alice@EMR", "alice@OTHER").outcome,
             "No rules applied to alice@OTHER");
 }
 
-TEST(Login, NeitherSideFallsBackToSimple) {
-  EXPECT_THAT(LoginPair(security::kPrivacy, "", "hdfs").outcome,
+TEST(AuthContext, NeitherSideFallsBackToSimple) {
+  EXPECT_THAT(AuthPair(security::kPrivacy, "", "hdfs").outcome,
               HasSubstr("SIMPLE authentication is not enabled"));
-  const LoginPair pair(security::kPrivacy, "alice@EMR", "", /*server_has_kerberos=*/false);
+  const AuthPair pair(security::kPrivacy, "alice@EMR", "", /*server_has_kerberos=*/false);
   EXPECT_THAT(pair.outcome, HasSubstr("does not offer Kerberos"));
   EXPECT_FALSE(pair.link.ready());
 }
 
-TEST(Login, NoStepCanBeLeftOutOrRepeated) {
+TEST(AuthContext, NoStepCanBeLeftOutOrRepeated) {
   const auto sasl = [](RpcSaslProto::SaslState state, const char* method, const char* token) {
     RpcSaslProto message;
     message.set_state(state);
@@ -186,11 +186,11 @@ TEST(Login, NoStepCanBeLeftOutOrRepeated) {
       {initiate + simple, "SIMPLE authentication is not enabled"},
       {initiate + initiate, "already attempted authentication"},
       {initiate + respond + respond, "unsupported state RESPONSE"},
-      {initiate + sasl(RpcSaslProto::RESPONSE, "", "no"), "its login failed: wrong words"},
+      {initiate + sasl(RpcSaslProto::RESPONSE, "", "no"), "its authentication failed: wrong words"},
       {sasl(RpcSaslProto::INITIATE, "TOKEN", ""), "only KERBEROS"},
       {sasl(RpcSaslProto::SUCCESS, "", ""), "unsupported state SUCCESS"},
   };
-  const LoginService service = MakeFakeKerberos(security::kAuthentication);
+  const AuthService service = MakeFakeKerberos(security::kAuthentication);
   for (const auto& [frames, why] : cases) {
     IpcSession session({}, &service);
     session.Feed(EncodeHello(kAuthSasl) + frames + SetupBytes().substr(kIpcHelloBytes) +
@@ -205,7 +205,7 @@ TEST(Login, NoStepCanBeLeftOutOrRepeated) {
   }
 }
 
-TEST(Login, AClientDoesNotBelieveAnEarlySuccess) {
+TEST(AuthContext, AClientDoesNotBelieveAnEarlySuccess) {
   IpcLink link({.client_id = kRawClientId},
                std::make_unique<FakeExchange>(security::kPrivacy, "a"));
   RpcSaslProto message;
@@ -219,22 +219,22 @@ TEST(Login, AClientDoesNotBelieveAnEarlySuccess) {
   EXPECT_TRUE(absl::IsUnauthenticated(link.Next(&response).status()));
 }
 
-TEST(Login, FramesWithoutTheAgreedProtectionEndTheConnection) {
-  LoginPair plain(security::kIntegrity, "alice@EMR");
+TEST(AuthContext, FramesWithoutTheAgreedProtectionEndTheConnection) {
+  AuthPair plain(security::kIntegrity, "alice@EMR");
   plain.link.output() = CallBytes(0);
   plain.Carry();
   EXPECT_TRUE(plain.calls.empty());
   EXPECT_THAT(plain.outcome, HasSubstr("without the protection that was agreed: integrity"));
 
-  LoginPair changed(security::kIntegrity, "alice@EMR");
+  AuthPair changed(security::kIntegrity, "alice@EMR");
   changed.SendSasl(RpcSaslProto::WRAP, CallBytes(0));
   EXPECT_EQ(changed.outcome, "the token was changed");
 
-  LoginPair large(security::kIntegrity, "alice@EMR");
+  AuthPair large(security::kIntegrity, "alice@EMR");
   large.SendSasl(RpcSaslProto::WRAP, "<\x7f\xff\xff\xff");
   EXPECT_THAT(large.session.close_reason(), HasSubstr("the limit is 1048576"));
 
-  LoginPair client(security::kIntegrity, "alice@EMR");
+  AuthPair client(security::kIntegrity, "alice@EMR");
   std::string answer;
   AppendSuccess({.call_id = 0}, std::nullopt, "forged", &answer);
   client.Answer(answer);

@@ -1,10 +1,10 @@
-#include "server/master/processor_watch.h"
+#include "server/master/cpu_watch.h"
 
 #include <fstream>
 
 namespace jfs::master {
 
-bool ProcessorWatch::Look() {
+bool CpuWatch::Look() {
   uint64_t ran = 0, waited = 0;
   if (!(std::ifstream(path_) >> ran >> waited)) return false;
   return 2 * (waited - std::exchange(waited_, waited)) > ran - std::exchange(ran_, ran);

@@ -1,4 +1,4 @@
-#include "server/data/transfer/access_guard.h"
+#include "server/data/transfer/block_token_verifier.h"
 
 #include <optional>
 #include <utility>
@@ -15,18 +15,18 @@
 
 namespace jfs::data_server {
 
-security::Protections AccessGuard::offered() const {
-  if (demands_login()) return demanded_;
+security::Protections BlockTokenVerifier::offered() const {
+  if (requires_auth()) return demanded_;
   return security::kAuthentication | security::kIntegrity | security::kPrivacy;
 }
 
-void AccessGuard::LearnKey(uint32_t id, std::string secret, Duration left, Micros now) {
+void BlockTokenVerifier::LearnKey(uint32_t id, std::string secret, Duration left, Micros now) {
   const std::lock_guard lock(mutex_);
   std::erase_if(keys_, [now](const auto& key) { return key.second.until <= now; });
   keys_[id] = {std::move(secret), now + left};
 }
 
-absl::StatusOr<std::string> AccessGuard::FindSecret(uint32_t id, Micros now) const {
+absl::StatusOr<std::string> BlockTokenVerifier::FindSecret(uint32_t id, Micros now) const {
   const std::lock_guard lock(mutex_);
   const auto found = keys_.find(id);
   if (found != keys_.end() && now < found->second.until) return found->second.secret;
@@ -34,23 +34,23 @@ absl::StatusOr<std::string> AccessGuard::FindSecret(uint32_t id, Micros now) con
       Concat("the key ", id, " has expired, or no master has told it to this data server"));
 }
 
-absl::StatusOr<std::string> AccessGuard::FindPassword(const std::string& identifier,
-                                                      Micros now) const {
+absl::StatusOr<std::string> BlockTokenVerifier::FindPassword(const std::string& identifier,
+                                                             Micros now) const {
   const std::optional<rpc::BlockAccess> access = rpc::DecodeBlockAccess(identifier);
   if (!access.has_value()) return absl::NotFoundError("no master has signed the block token");
   JFS_ASSIGN_OR_RETURN(const std::string secret, FindSecret(access->key_id, now));
   return rpc::SignBlockAccess(secret, identifier);
 }
 
-absl::StatusOr<std::string> AccessGuard::FindLoginPassword(const std::string& user,
-                                                           Micros now) const {
+absl::StatusOr<std::string> BlockTokenVerifier::FindAuthPassword(const std::string& user,
+                                                                 Micros now) const {
   // An encryption key is "ID POOL NONCE".
   const std::vector<std::string> parts = absl::StrSplit(user, ' ');
   std::string bytes;
   uint32_t id = 0;
   if (!absl::Base64Unescape(parts.back(), &bytes) ||
       (parts.size() > 1 && !absl::SimpleAtoi(parts[0], &id))) {
-    return absl::PermissionDeniedError("the user of the login is neither a token nor a key");
+    return absl::PermissionDeniedError("the SASL user is neither a token nor a key");
   }
   if (parts.size() == 1) {
     JFS_ASSIGN_OR_RETURN(const std::string password, FindPassword(bytes, now));
@@ -60,8 +60,8 @@ absl::StatusOr<std::string> AccessGuard::FindLoginPassword(const std::string& us
   return absl::Base64Escape(rpc::DeriveEncryptionKey(secret, bytes));
 }
 
-absl::Status AccessGuard::Check(const std::string& identifier, const std::string& password,
-                                uint64_t block, bool writes, Micros now) const {
+absl::Status BlockTokenVerifier::Check(const std::string& identifier, const std::string& password,
+                                       uint64_t block, bool writes, Micros now) const {
   JFS_ASSIGN_OR_RETURN(const std::string right, FindPassword(identifier, now));
   if (!security::AreSameSecrets(password, right)) {
     return absl::PermissionDeniedError("the block token has a wrong password");

@@ -1,4 +1,4 @@
-#include "tests/process/guarded_cluster.h"
+#include "tests/process/secured_cluster.h"
 
 #include <filesystem>
 #include <utility>
@@ -9,12 +9,12 @@
 
 namespace jfs {
 
-GuardedCluster::GuardedCluster(const std::string& directory)
+SecuredCluster::SecuredCluster(const std::string& directory)
     : directory_(directory), flags_({directory + "/1", directory + "/2", directory + "/3"}) {}
 
-std::string GuardedCluster::HostOf(size_t master) { return Concat("127.0.0.", 11 + master); }
+std::string SecuredCluster::HostOf(size_t master) { return Concat("127.0.0.", 11 + master); }
 
-std::unique_ptr<MasterProcess> GuardedCluster::Launch(const GroupFlags& flags, size_t master,
+std::unique_ptr<MasterProcess> SecuredCluster::Launch(const GroupFlags& flags, size_t master,
                                                       const std::string& host,
                                                       std::vector<std::string> all) {
   std::filesystem::create_directory(flags.meta_dirs[master]);
@@ -36,7 +36,7 @@ std::unique_ptr<MasterProcess> GuardedCluster::Launch(const GroupFlags& flags, s
   return std::make_unique<MasterProcess>(all, Concat(directory_, "/", ++launches_, ".log"));
 }
 
-void GuardedCluster::Start(size_t master, const std::vector<std::string>& more) {
+void SecuredCluster::Start(size_t master, const std::vector<std::string>& more) {
   if (masters_[master] != nullptr) {
     masters_[master]->Terminate();
     masters_[master]->WaitForEnd();
@@ -45,16 +45,16 @@ void GuardedCluster::Start(size_t master, const std::vector<std::string>& more) 
   masters_[master] = Launch(flags_, master, HostOf(master), more);
 }
 
-void GuardedCluster::StartAll(const std::vector<std::string>& more) {
+void SecuredCluster::StartAll(const std::vector<std::string>& more) {
   for (size_t i = 0; i < masters_.size(); ++i) Start(i, more);
 }
 
-void GuardedCluster::Wipe(size_t master) {
+void SecuredCluster::Wipe(size_t master) {
   masters_[master].reset();
   std::filesystem::remove_all(flags_.meta_dirs[master]);
 }
 
-std::unique_ptr<MasterProcess> GuardedCluster::StartDouble(size_t master, const std::string& host) {
+std::unique_ptr<MasterProcess> SecuredCluster::StartDouble(size_t master, const std::string& host) {
   GroupFlags flags = flags_;
   flags.meta_dirs[master] = directory_ + "/double";
   flags.rpc_ports[master] = FreePort();
@@ -62,7 +62,7 @@ std::unique_ptr<MasterProcess> GuardedCluster::StartDouble(size_t master, const 
   return Launch(flags, master, host, {});
 }
 
-bool GuardedCluster::WaitUntilWhole() const {
+bool SecuredCluster::WaitUntilWhole() const {
   const std::string command = "jfs -metaStatus --masters " + MastersText(flags_.rpc_ports);
   return Eventually([&] {
     if (RunJindo(command).status == 0) return true;
@@ -71,7 +71,7 @@ bool GuardedCluster::WaitUntilWhole() const {
   });
 }
 
-std::string GuardedCluster::FetchStatus(size_t master) const {
+std::string SecuredCluster::FetchStatus(size_t master) const {
   const httplib::Result page =
       httplib::Client("127.0.0.1", flags_.http_ports[master]).Get("/status?format=json");
   return page && page->status == 200 ? page->body : "";

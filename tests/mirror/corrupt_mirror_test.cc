@@ -1,4 +1,4 @@
-// Every kind of damage to a mirror is named, and the load never ends with success.
+// Every kind of corruption to a mirror is named, and the load never ends with success.
 
 #include <functional>
 #include <string>
@@ -23,7 +23,7 @@ using testing::HasSubstr;
 constexpr Duration kLong = 3600 * kSecond;
 
 // A mirror with data. After its checkpoint there are runs of one and of several parts.
-struct Damaged {
+struct Corrupt {
   VirtualService* service;
   const History& history;
   Fence fence;
@@ -56,9 +56,9 @@ struct Damaged {
     row.bytes = PackRun(rows);
     Put(row);
   }
-  // The first entry that is not folded.
+  // The first entry that is not applied.
   size_t FirstInJournal() { return history.PlaceOf(fence.checkpoint); }
-  // Replaces all runs after the checkpoint by one run, which `spoil` damages.
+  // Replaces all runs after the checkpoint by one run, which `spoil` corrupts.
   void OneRun(const std::function<void(std::vector<std::string>*)>& spoil) {
     for (const JournalRow& row : Journal()) Delete(row);
     PutRun(FirstInJournal(), history.entries().size(), spoil);
@@ -90,62 +90,62 @@ outbox::OutboxRow Decoded(const std::string& bytes) {
   return row;
 }
 
-struct DamageCase {
+struct CorruptionCase {
   const char* name;
-  std::function<void(Damaged*)> spoil;
+  std::function<void(Corrupt*)> spoil;
   std::vector<const char*> said;  // parts of the message
 };
 
-const DamageCase kDamages[] = {
+const CorruptionCase kCorruptions[] = {
     {"NoJournalTable",
-     [](Damaged* d) { d->service->Do(ots::DeleteTable(kJournalTable)); },
+     [](Corrupt* d) { d->service->Do(ots::DeleteTable(kJournalTable)); },
      {"there is no mirror", "jfs_journal does not exist", "namespace.ots.instance"}},
     {"NoFence",
-     [](Damaged* d) { DeleteRow(kJournalTable, FenceKey(), d->service); },
+     [](Corrupt* d) { DeleteRow(kJournalTable, FenceKey(), d->service); },
      {"there is no mirror", "has no fence", "namespace.ots.instance"}},
     {"NoDataTable",
-     [](Damaged* d) { d->service->Do(ots::DeleteTable(kDataTable)); },
-     {"damaged", "table jfs_data does not exist", "backup"}},
+     [](Corrupt* d) { d->service->Do(ots::DeleteTable(kDataTable)); },
+     {"corrupt", "table jfs_data does not exist", "backup"}},
     {"FenceOfAnotherVersion",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        ots::Row row = CreateFence(d->fence).row;
        CellOf(&row, "version")->value = ots::Value::Integer(77);
        ForceRow(kJournalTable, row, d->service);
      },
      {"version 77", "Recover with the version"}},
     {"FenceWithoutChain",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        ots::Row row = CreateFence(d->fence).row;
        std::erase_if(row.cells, [](const ots::Cell& cell) { return cell.name == "chain"; });
        ForceRow(kJournalTable, row, d->service);
      },
      {"fence", "chain", "backup"}},
     {"FenceSaysMore",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        ++d->fence.last;
        ForceFence(d->fence, d->service);
      },
      {"the journal ends at sequence", "jfs_journal", "backup"}},
     {"FenceHasAnotherChain",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        d->fence.chain ^= 1;
        ForceFence(d->fence, d->service);
      },
      {"the chain is", "the fence says"}},
     {"FenceHasAnotherCheckpointChain",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        d->fence.checkpoint_chain ^= 1;
        ForceFence(d->fence, d->service);
      },
      {"its chain begins with"}},
     {"FenceHasOtherTotals",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        ++d->fence.carried.files;
        ForceFence(d->fence, d->service);
      },
      {"files", "and the fence"}},
     {"CheckpointInsideARun",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        const History::Entry& entry = d->history.entries()[d->FirstInJournal()];
        d->OneRun([](std::vector<std::string>*) {});
        d->fence.checkpoint = entry.row.last;
@@ -154,31 +154,31 @@ const DamageCase kDamages[] = {
      },
      {"is missing"}},
     {"NothingInTheJournalButTheChainDiffers",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        d->fence.checkpoint = d->fence.last;
        ForceFence(d->fence, d->service);
      },
      {"the chain at sequence", "the fence says"}},
     {"FirstJournalRowMissing",
-     [](Damaged* d) { d->Delete(d->Journal().front()); },
+     [](Corrupt* d) { d->Delete(d->Journal().front()); },
      {"is missing", "jfs_journal"}},
     {"JournalRowInTheMiddleMissing",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        const std::vector<JournalRow> rows = d->Journal();
        d->Delete(rows[rows.size() / 2]);
      },
      {"is missing", "jfs_journal"}},
     {"LastJournalRowMissing",
-     [](Damaged* d) { d->Delete(d->Journal().back()); },
+     [](Corrupt* d) { d->Delete(d->Journal().back()); },
      {"is missing", "jfs_journal"}},
     {"OutboxRowMissing",
-     [](Damaged* d) { d->OneRun([](auto* rows) { rows->erase(rows->begin() + 3); }); },
+     [](Corrupt* d) { d->OneRun([](auto* rows) { rows->erase(rows->begin() + 3); }); },
      {"outbox row", "the one before it ended with"}},
     {"OutboxRowTwice",
-     [](Damaged* d) { d->OneRun([](auto* rows) { rows->insert(rows->begin() + 3, (*rows)[2]); }); },
+     [](Corrupt* d) { d->OneRun([](auto* rows) { rows->insert(rows->begin() + 3, (*rows)[2]); }); },
      {"outbox row", "the one before it ended with"}},
     {"OutboxRowChanged",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        d->OneRun([](auto* rows) {
          outbox::OutboxRow row = Decoded((*rows)[3]);
          row.changes[0].after = "something else";
@@ -187,7 +187,7 @@ const DamageCase kDamages[] = {
      },
      {"outbox row", "its chain begins with"}},
     {"LastOutboxRowChanged",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        d->OneRun([](auto* rows) {
          outbox::OutboxRow row = Decoded(rows->back());
          row.changes[0].after = "something else";
@@ -196,29 +196,29 @@ const DamageCase kDamages[] = {
      },
      {"the chain is", "the fence says"}},
     {"GarbageInARun",
-     [](Damaged* d) { d->OneRun([](auto* rows) { (*rows)[2] = "garbage"; }); },
+     [](Corrupt* d) { d->OneRun([](auto* rows) { (*rows)[2] = "garbage"; }); },
      {"has no outbox row as its row 3"}},
     {"EmptyRun",
-     [](Damaged* d) { d->OneRun([](auto* rows) { rows->clear(); }); },
+     [](Corrupt* d) { d->OneRun([](auto* rows) { rows->clear(); }); },
      {"ends before sequence"}},
     {"RunThatIsNoFrame",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        JournalRow row = d->Journal().front();
        row.parts = 1;
        row.part = 0;
        row.bytes = "this is no zstd frame";
        d->Put(row);
      },
-     {"the run that begins with row (first", "damaged"}},
+     {"the run that begins with row (first", "corrupt"}},
     {"RunWithAByteChanged",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        JournalRow row = d->Journal().front();
        row.bytes[row.bytes.size() / 2] ^= 4;
        d->Put(row);
      },
      {"the run that begins with row (first"}},
     {"RunThatSaysItGoesFurther",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        const std::vector<JournalRow> rows = d->Journal();
        JournalRow row = rows.front();
        if (row.parts > 1) {
@@ -234,7 +234,7 @@ const DamageCase kDamages[] = {
      },
      {"the run's last sequence is"}},
     {"PartsOfTwoRuns",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        for (JournalRow row : d->Journal()) {
          if (row.part != 1) continue;
          ++row.last;
@@ -245,7 +245,7 @@ const DamageCase kDamages[] = {
      },
      {"is of another run"}},
     {"RunOfALineageThatIsStillToCome",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        for (JournalRow row : d->Journal()) {
          ++row.lineage;
          d->Put(row);
@@ -253,22 +253,22 @@ const DamageCase kDamages[] = {
      },
      {"says: lineage", "which the fence contradicts"}},
     {"DataRowOfAnotherMirror",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        d->service->Do(ots::WriteRow(
-           kDataTable, FoldRow({.key = "stranger",
-                                .value = "x",
-                                .position = PositionOf(d->fence.lineage, d->fence.last + 1)})));
+           kDataTable, TableChange({.key = "stranger",
+                                    .value = "x",
+                                    .position = PositionOf(d->fence.lineage, d->fence.last + 1)})));
      },
      {"beyond the mirror's end", "belongs to another mirror"}},
     {"DataRowWithoutPosition",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        ots::Row row = WithoutTimes(d->DataRowAt(4));
        std::erase_if(row.cells, [](const ots::Cell& cell) { return cell.name == "position"; });
        ForceRow(kDataTable, row, d->service);
      },
      {"jfs_data", "position"}},
     {"DataRowUnderAnotherHash",
-     [](Damaged* d) {
+     [](Corrupt* d) {
        ots::Row row = WithoutTimes(d->DataRowAt(4));
        row.primary_key[0].value = ots::Value::Integer(4711);
        ForceRow(kDataTable, row, d->service);
@@ -276,8 +276,8 @@ const DamageCase kDamages[] = {
      {"jfs_data", "hash", "4711"}},
 };
 
-struct DamagedMirror : testing::TestWithParam<DamageCase> {};
-TEST_P(DamagedMirror, IsRefusedWithTheReason) {
+struct CorruptMirror : testing::TestWithParam<CorruptionCase> {};
+TEST_P(CorruptMirror, IsRefusedWithTheReason) {
   // The seeds give different runs and pages. Some mirrors are sealed already.
   for (uint64_t seed = 1; seed <= 6; ++seed) {
     SCOPED_TRACE(Concat("seed ", seed));
@@ -286,19 +286,19 @@ TEST_P(DamagedMirror, IsRefusedWithTheReason) {
     ots_mock::EngineOptions pages;
     pages.max_scanned_rows = 5 + 100 * (seed % 2);
     VirtualService service(pages, seed);
-    Damaged damaged{.service = &service,
+    Corrupt corrupt{.service = &service,
                     .history = history,
-                    .fence = WriteMirror(history, {.seed = seed, .folded_runs = 5}, &service)};
-    if (seed % 3 == 0) damaged.fence.state = FenceState::kSealed;
+                    .fence = WriteMirror(history, {.seed = seed, .applied_runs = 5}, &service)};
+    if (seed % 3 == 0) corrupt.fence.state = FenceState::kSealed;
     // Remove rows after the end, so that the last row of the journal belongs to the mirror.
     DeleteRow(kJournalTable, JournalKey(1, history.last() + 1, 0), &service);
-    damaged.fence.parts = 0;
-    ForceFence(damaged.fence, &service);
-    // Remove parts of earlier attempts, because they may be missing without damage.
-    for (const JournalRow& row : damaged.Journal()) {
-      if (row.bytes == "of a run that was given up") damaged.Delete(row);
+    corrupt.fence.parts = 0;
+    ForceFence(corrupt.fence, &service);
+    // Remove parts of earlier attempts, because they may be missing without corruption.
+    for (const JournalRow& row : corrupt.Journal()) {
+      if (row.bytes == "of a run that was given up") corrupt.Delete(row);
     }
-    GetParam().spoil(&damaged);
+    GetParam().spoil(&corrupt);
 
     LoadLimits limits;
     limits.chunk_rows = 7;
@@ -313,14 +313,14 @@ TEST_P(DamagedMirror, IsRefusedWithTheReason) {
     EXPECT_THAT(*cluster.failed(), testing::Not(HasSubstr("claimed")));
   }
 }
-INSTANTIATE_TEST_SUITE_P(All, DamagedMirror, testing::ValuesIn(kDamages),
+INSTANTIATE_TEST_SUITE_P(All, CorruptMirror, testing::ValuesIn(kCorruptions),
                          [](const auto& info) { return std::string(info.param.name); });
 
-TEST(DamagedMirrorTest, ARunLongerThanAllowedIsNotUnpacked) {
+TEST(CorruptMirrorTest, ARunLongerThanAllowedIsNotUnpacked) {
   History history(3, 2000);
   history.Grow(800);
   VirtualService service;
-  WriteMirror(history, {.folded_runs = 0, .part_bytes = 1'000'000}, &service);
+  WriteMirror(history, {.applied_runs = 0, .part_bytes = 1'000'000}, &service);
   LoadLimits limits;
   limits.max_run_bytes = 5000;
   RecoveringCluster cluster({.limits = limits}, &service);

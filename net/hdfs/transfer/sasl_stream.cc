@@ -1,4 +1,4 @@
-#include "net/hdfs/transfer/guarded_bytes.h"
+#include "net/hdfs/transfer/sasl_stream.h"
 
 #include <cstdint>
 #include <utility>
@@ -15,7 +15,7 @@ constexpr size_t kSealedAtOnce = 65'000;
 // Java's clients make one message of a packet, which has 64 KiB by default.
 constexpr uint32_t kMostWrappedBytes = (1 << 20) + (64 << 10);
 
-class SaslBytes : public GuardedBytes {
+class SaslBytes : public SaslStream {
  public:
   explicit SaslBytes(std::unique_ptr<security::SaslExchange> exchange)
       : exchange_(std::move(exchange)) {}
@@ -52,7 +52,7 @@ class SaslBytes : public GuardedBytes {
   std::string received_;  // the beginning of a message
 };
 
-class CipherBytes : public GuardedBytes {
+class CipherBytes : public SaslStream {
  public:
   CipherBytes(std::unique_ptr<security::Cipher> sent, std::unique_ptr<security::Cipher> received)
       : sent_(std::move(sent)), received_(std::move(received)) {}
@@ -72,12 +72,12 @@ class CipherBytes : public GuardedBytes {
 
 }  // namespace
 
-std::unique_ptr<GuardedBytes> GuardWithSasl(std::unique_ptr<security::SaslExchange> exchange) {
+std::unique_ptr<SaslStream> WrapWithSasl(std::unique_ptr<security::SaslExchange> exchange) {
   return std::make_unique<SaslBytes>(std::move(exchange));
 }
 
-std::unique_ptr<GuardedBytes> GuardWithCiphers(std::unique_ptr<security::Cipher> sent,
-                                               std::unique_ptr<security::Cipher> received) {
+std::unique_ptr<SaslStream> WrapWithCiphers(std::unique_ptr<security::Cipher> sent,
+                                            std::unique_ptr<security::Cipher> received) {
   return std::make_unique<CipherBytes>(std::move(sent), std::move(received));
 }
 

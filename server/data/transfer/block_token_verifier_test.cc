@@ -1,4 +1,4 @@
-#include "server/data/transfer/access_guard.h"
+#include "server/data/transfer/block_token_verifier.h"
 
 #include <string>
 
@@ -17,10 +17,10 @@ std::string Identify(const BlockAccess& access) {
   return EncodeBlockAccess(access, WallMillis(1'700'000'000'000));
 }
 
-TEST(AccessGuard, ATokenAllowsOneThingWithOneBlockWhileItsKeyLives) {
-  AccessGuard guard(0);
-  guard.LearnKey(1, "one", 100, Micros(0));
-  guard.LearnKey(2, "two", 100, Micros(0));
+TEST(BlockTokenVerifier, ATokenAllowsOneThingWithOneBlockWhileItsKeyLives) {
+  BlockTokenVerifier verifier(0);
+  verifier.LearnKey(1, "one", 100, Micros(0));
+  verifier.LearnKey(2, "two", 100, Micros(0));
   const BlockAccess given{.key_id = 1, .block = 5, .writes = false, .location = "here"};
   const std::string password = rpc::SignBlockAccess("one", Identify(given));
   const struct {
@@ -42,22 +42,22 @@ TEST(AccessGuard, ATokenAllowsOneThingWithOneBlockWhileItsKeyLives) {
       {"here", 5, false, 0, StatusCode::kNotFound},
   };
   for (const auto& c : cases) {
-    EXPECT_EQ(guard.Check(c.identifier, password, c.block, c.writes, Micros(c.now)).code(),
+    EXPECT_EQ(verifier.Check(c.identifier, password, c.block, c.writes, Micros(c.now)).code(),
               c.wanted)
         << &c - cases;
   }
-  EXPECT_FALSE(guard.Check(Identify(given), "", 5, false, Micros(0)).ok());
+  EXPECT_FALSE(verifier.Check(Identify(given), "", 5, false, Micros(0)).ok());
   EXPECT_EQ(rpc::ReadLocation(Identify(given)), "here");
 }
 
-TEST(AccessGuard, AnEncryptionKeyIsNoPasswordOfAToken) {
-  AccessGuard guard(security::kPrivacy);
-  guard.LearnKey(1, "one", 100, Micros(0));
+TEST(BlockTokenVerifier, AnEncryptionKeyIsNoPasswordOfAToken) {
+  BlockTokenVerifier verifier(security::kPrivacy);
+  verifier.LearnKey(1, "one", 100, Micros(0));
   const std::string user = absl::Base64Escape(Identify({1, 5, false, "here"}));
-  EXPECT_NE(*guard.FindLoginPassword("1 pool " + user, Micros(0)),
-            *guard.FindLoginPassword(user, Micros(0)));
-  EXPECT_TRUE(absl::IsNotFound(guard.FindLoginPassword("2 pool " + user, Micros(0)).status()));
-  EXPECT_FALSE(guard.FindLoginPassword("one pool " + user, Micros(0)).ok());
+  EXPECT_NE(*verifier.FindAuthPassword("1 pool " + user, Micros(0)),
+            *verifier.FindAuthPassword(user, Micros(0)));
+  EXPECT_TRUE(absl::IsNotFound(verifier.FindAuthPassword("2 pool " + user, Micros(0)).status()));
+  EXPECT_FALSE(verifier.FindAuthPassword("one pool " + user, Micros(0)).ok());
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ std::string DecodeBase64(const std::string& text) {
 void IpcSession::RefuseSimple(const CallIdentity& identity) {
   Fatal(identity, kAccessControlException,
         Concat("SIMPLE authentication is not enabled.  Available:[",
-               logins_->find_password ? "TOKEN, " : "", "KERBEROS]"),
+               auth_service_->find_password ? "TOKEN, " : "", "KERBEROS]"),
         RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
 }
 
@@ -60,24 +60,24 @@ void IpcSession::ReadSasl(const CallIdentity& identity, std::string_view body) {
 }
 
 std::unique_ptr<security::SaslExchange> IpcSession::AcceptToken() const {
-  const auto find =
-      [find = logins_->find_password](const std::string& user) -> absl::StatusOr<std::string> {
+  const auto find = [find = auth_service_->find_password](
+                        const std::string& user) -> absl::StatusOr<std::string> {
     JFS_ASSIGN_OR_RETURN(const std::string password, find(DecodeBase64(user)));
     return absl::Base64Escape(password);
   };
-  return security::AcceptDigest({kTokenRealm, logins_->token_protections, find});
+  return security::AcceptDigest({kTokenRealm, auth_service_->token_protections, find});
 }
 
 void IpcSession::Negotiate() {
   if (state_ != State::kNegotiating) return RefuseSasl("Client already attempted negotiation");
   RpcSaslProto answer;
-  if (logins_ == nullptr) {
+  if (auth_service_ == nullptr) {
     answer.set_state(RpcSaslProto::SUCCESS);
     state_ = State::kContext;
     return SendSasl(answer);
   }
   answer.set_state(RpcSaslProto::NEGOTIATE);
-  if (logins_->find_password) {
+  if (auth_service_->find_password) {
     // The challenge comes with the offer, which saves the client a round trip.
     exchange_ = AcceptToken();
     RpcSaslProto::SaslAuth* const offer = answer.add_auths();
@@ -90,8 +90,8 @@ void IpcSession::Negotiate() {
   RpcSaslProto::SaslAuth* const offer = answer.add_auths();
   offer->set_method(kKerberosMethod);
   offer->set_mechanism("GSSAPI");
-  offer->set_protocol(logins_->name);
-  offer->set_serverid(logins_->host);
+  offer->set_protocol(auth_service_->name);
+  offer->set_serverid(auth_service_->host);
   state_ = State::kOffered;
   SendSasl(answer);
 }
@@ -99,22 +99,23 @@ void IpcSession::Negotiate() {
 void IpcSession::Initiate(RpcSaslProto message) {
   const std::string method = message.auths_size() == 1 ? message.auths(0).method() : "no method";
   if (method == "SIMPLE") {
-    if (logins_ != nullptr) return RefuseSimple({.call_id = kSaslCallId});
+    if (auth_service_ != nullptr) return RefuseSimple({.call_id = kSaslCallId});
     // A client that chooses SIMPLE continues at once and expects no answer.
     state_ = State::kContext;
     return;
   }
-  const bool by_token = logins_ != nullptr && logins_->find_password && method == kTokenMethod;
-  if (logins_ == nullptr || (method != kKerberosMethod && !by_token)) {
+  const bool by_token =
+      auth_service_ != nullptr && auth_service_->find_password && method == kTokenMethod;
+  if (auth_service_ == nullptr || (method != kKerberosMethod && !by_token)) {
     return RefuseSasl(Concat("Client requested ", method, ", but only ",
-                             logins_ == nullptr ? "SIMPLE" : kKerberosMethod,
+                             auth_service_ == nullptr ? "SIMPLE" : kKerberosMethod,
                              " authentication is enabled"));
   }
-  if (method_ != Login::Method::kSimple) {
+  if (method_ != AuthContext::Method::kSimple) {
     return RefuseSasl("Client already attempted authentication");
   }
-  method_ = by_token ? Login::Method::kToken : Login::Method::kKerberos;
-  if (!by_token) exchange_ = logins_->accept();
+  method_ = by_token ? AuthContext::Method::kToken : AuthContext::Method::kKerberos;
+  if (!by_token) exchange_ = auth_service_->accept();
   if (exchange_ == nullptr) exchange_ = AcceptToken();
   AwaitStep(std::move(*message.mutable_token()));
 }
@@ -124,23 +125,23 @@ void IpcSession::AwaitStep(std::string token) {
   step_ = [exchange = exchange_, token = std::move(token)] { return exchange->Step(token); };
 }
 
-void IpcSession::RefuseLogin(const absl::Status& why) {
+void IpcSession::RefuseAuth(const absl::Status& why) {
   const auto refuse = [&](const char* exception, RpcResponseHeaderProto::RpcErrorCodeProto detail) {
     Fatal({.call_id = kSaslCallId}, exception, MessageOf(why), detail);
   };
   if (absl::IsUnavailable(why)) {
     refuse("org.apache.hadoop.ipc.RetriableException", RpcResponseHeaderProto::FATAL_UNKNOWN);
-  } else if (method_ == Login::Method::kKerberos) {
+  } else if (method_ == AuthContext::Method::kKerberos) {
     // The reason may name files and keys of this machine.
     RefuseSasl("GSS initiate failed. The log of this master says why.");
-    close_reason_ = Concat("its login failed: ", MessageOf(why));
+    close_reason_ = Concat("its authentication failed: ", MessageOf(why));
   } else if (absl::IsFailedPrecondition(why)) {
     refuse("org.apache.hadoop.ipc.StandbyException", RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
     close_reason_.clear();
   } else {
     refuse(absl::IsNotFound(why) ? kInvalidTokenException : "javax.security.sasl.SaslException",
            RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
-    // A stranger may have chosen the names in it.
+    // An untrusted client may have chosen the names in it.
     close_reason_ = Concat("its token is refused: ", absl::CHexEscape(why.message()));
   }
 }
@@ -148,12 +149,12 @@ void IpcSession::RefuseLogin(const absl::Status& why) {
 void IpcSession::FinishStep(const absl::StatusOr<std::string>& result) {
   CHECK(state_ == State::kStepping && step_ == nullptr);
   state_ = State::kChallenged;
-  if (!result.ok()) return RefuseLogin(result.status());
+  if (!result.ok()) return RefuseAuth(result.status());
   const bool done = exchange_->done();
   if (done) {
     // The names in a token come later.
     const absl::StatusOr<std::string> user =
-        method_ == Login::Method::kKerberos ? FindUser(exchange_->peer()) : std::string();
+        method_ == AuthContext::Method::kKerberos ? FindUser(exchange_->peer()) : std::string();
     if (!user.ok()) {
       return Fatal({.call_id = kSaslCallId}, kAccessControlException, MessageOf(user.status()),
                    RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
@@ -179,7 +180,7 @@ absl::StatusOr<std::string> IpcSession::FindUser(const std::string& name) const 
     return absl::InvalidArgumentError(
         Concat("The user name ", absl::CHexEscape(name), " is not UTF-8."));
   }
-  if (logins_ != nullptr) return logins_->find_user(name);
+  if (auth_service_ != nullptr) return auth_service_->find_user(name);
   // This name is not checked, so its host and realm mean nothing.
   std::string user = name.substr(0, name.find_first_of("/@"));
   if (user.empty()) return absl::InvalidArgumentError("The connection context names no user.");
@@ -187,16 +188,16 @@ absl::StatusOr<std::string> IpcSession::FindUser(const std::string& name) const 
 }
 
 absl::Status IpcSession::Identify(std::string effective, std::string real) {
-  Login::Facts facts{.method = method_, .full_name = {}};
+  AuthContext::Facts facts{.method = method_, .full_name = {}};
   // Who really calls does not depend on what a client says, unless it is a gateway.
-  if (method_ == Login::Method::kToken) {
+  if (method_ == AuthContext::Method::kToken) {
     facts.token = DecodeBase64(exchange_->peer());
-    TokenOwner owner = logins_->find_owner(facts.token);
+    TokenOwner owner = auth_service_->find_owner(facts.token);
     effective = std::move(owner.name);
     real = std::move(owner.real_name);
-  } else if (method_ == Login::Method::kKerberos) {
-    facts.at_gateway = real.starts_with(kCheckedAtGateway) && logins_->is_gateway &&
-                       logins_->is_gateway(exchange_->peer());
+  } else if (method_ == AuthContext::Method::kKerberos) {
+    facts.at_gateway = real.starts_with(kCheckedAtGateway) && auth_service_->is_gateway &&
+                       auth_service_->is_gateway(exchange_->peer());
     real = facts.at_gateway ? real.substr(kCheckedAtGateway.size()) : exchange_->peer();
     if (effective.empty()) effective = real;
   }
@@ -207,12 +208,12 @@ absl::Status IpcSession::Identify(std::string effective, std::string real) {
     facts.full_name = std::move(effective);
     facts.proxy_user = std::move(real_user);
     facts.proxy_full_name = std::move(real);
-  } else if (method_ == Login::Method::kSimple) {
+  } else if (method_ == AuthContext::Method::kSimple) {
     return absl::OkStatus();
   } else {
     facts.full_name = std::move(real);
   }
-  login_ = std::make_shared<Login>(std::move(facts));
+  auth_ = std::make_shared<AuthContext>(std::move(facts));
   return absl::OkStatus();
 }
 

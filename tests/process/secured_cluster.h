@@ -1,5 +1,5 @@
-#ifndef TESTS_PROCESS_GUARDED_CLUSTER_H_
-#define TESTS_PROCESS_GUARDED_CLUSTER_H_
+#ifndef TESTS_PROCESS_SECURED_CLUSTER_H_
+#define TESTS_PROCESS_SECURED_CLUSTER_H_
 
 #include <array>
 #include <cstddef>
@@ -12,14 +12,14 @@
 namespace jfs {
 
 // Three masters, each with a loopback address of its own for the others. No list of hosts has
-// "local", so every other 127.x.x.x plays a stranger's machine.
-class GuardedCluster {
+// "local", so every other 127.x.x.x plays an untrusted client's machine.
+class SecuredCluster {
  public:
   static constexpr char kAdministrator[] = "127.0.0.1", kDataServer[] = "127.0.0.50",
                         kStranger[] = "127.0.0.66";
 
   // Keeps its files in `directory`. Starts nothing.
-  explicit GuardedCluster(const std::string& directory);
+  explicit SecuredCluster(const std::string& directory);
 
   // Stops the master if it runs, and starts it with further flags and a new log.
   void Start(size_t master, const std::vector<std::string>& more = {});
@@ -50,4 +50,4 @@ class GuardedCluster {
 
 }  // namespace jfs
 
-#endif  // TESTS_PROCESS_GUARDED_CLUSTER_H_
+#endif  // TESTS_PROCESS_SECURED_CLUSTER_H_

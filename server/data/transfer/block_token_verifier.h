@@ -1,5 +1,5 @@
-#ifndef SERVER_DATA_TRANSFER_ACCESS_GUARD_H_
-#define SERVER_DATA_TRANSFER_ACCESS_GUARD_H_
+#ifndef SERVER_DATA_TRANSFER_BLOCK_TOKEN_VERIFIER_H_
+#define SERVER_DATA_TRANSFER_BLOCK_TOKEN_VERIFIER_H_
 
 #include <cstdint>
 #include <map>
@@ -18,13 +18,13 @@ namespace jfs::data_server {
 // In a cluster with Kerberos, decides who may read and write blocks. It checks signatures with the
 // keys that the masters have told this server. Any thread may call any function. The time comes in
 // with the calls.
-class AccessGuard : public std::enable_shared_from_this<AccessGuard> {
+class BlockTokenVerifier : public std::enable_shared_from_this<BlockTokenVerifier> {
  public:
-  // `demanded` are the protections among which a client must choose in a login. If there are none,
-  // it may choose any, or show its token without a login.
-  explicit AccessGuard(security::Protections demanded) : demanded_(demanded) {}
+  // `demanded` are the protections among which a client must choose in an authentication. If there
+  // are none, it may choose any, or show its token without authentication.
+  explicit BlockTokenVerifier(security::Protections demanded) : demanded_(demanded) {}
 
-  bool demands_login() const { return demanded_ != 0; }
+  bool requires_auth() const { return demanded_ != 0; }
   security::Protections offered() const;
 
   void LearnKey(uint32_t id, std::string secret, Duration left, Micros now);
@@ -34,9 +34,9 @@ class AccessGuard : public std::enable_shared_from_this<AccessGuard> {
 
   // Returns the password that a master has given out with this identifier.
   absl::StatusOr<std::string> FindPassword(const std::string& identifier, Micros now) const;
-  // Does the same for the user of a login at the data port. That names a block token or an
-  // encryption key.
-  absl::StatusOr<std::string> FindLoginPassword(const std::string& user, Micros now) const;
+  // Does the same for the user of an authentication at the data port. That names a block token or
+  // an encryption key.
+  absl::StatusOr<std::string> FindAuthPassword(const std::string& user, Micros now) const;
   // Checks that a token allows to read or to write the block.
   absl::Status Check(const std::string& identifier, const std::string& password, uint64_t block,
                      bool writes, Micros now) const;
@@ -56,4 +56,4 @@ class AccessGuard : public std::enable_shared_from_this<AccessGuard> {
 
 }  // namespace jfs::data_server
 
-#endif  // SERVER_DATA_TRANSFER_ACCESS_GUARD_H_
+#endif  // SERVER_DATA_TRANSFER_BLOCK_TOKEN_VERIFIER_H_

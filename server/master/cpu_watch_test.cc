@@ -1,4 +1,4 @@
-#include "server/master/processor_watch.h"
+#include "server/master/cpu_watch.h"
 
 #include <fstream>
 
@@ -9,10 +9,10 @@
 namespace jfs::master {
 namespace {
 
-TEST(ProcessorWatchTest, OnlyTheTimeSinceTheLastLookCounts) {
+TEST(CpuWatchTest, OnlyTheTimeSinceTheLastLookCounts) {
   const os::TemporaryDirectory directory;
   const std::string path = directory.path() + "/schedstat";
-  ProcessorWatch watch(path);
+  CpuWatch watch(path);
   EXPECT_FALSE(watch.Look());
   const std::pair<const char*, bool> looks[] = {{"0 0 0", false},
                                                 {"9000 10 1", false},

@@ -1,4 +1,4 @@
-// Logins of IpcClient at servers with real sockets. The mechanism is a fake.
+// Authentications of IpcClient at servers with real sockets. The mechanism is a fake.
 
 #include <memory>
 #include <string>
@@ -17,10 +17,10 @@ namespace {
 
 using testing::HasSubstr;
 
-// Answers each call with the login of its client.
-class LoginEcho : public CallHandler {
+// Answers each call with the authentication of its client.
+class AuthEcho : public CallHandler {
  public:
-  LoginEcho(net::EventLoop* loop, const IpcServer::Options& options, size_t threads) {
+  AuthEcho(net::EventLoop* loop, const IpcServer::Options& options, size_t threads) {
     if (threads == 0) ports_ = std::make_unique<IpcServer>(loop, this, options);
     if (threads > 0) ports_ = *IpcThreads::Start(loop, this, options, threads);
     EXPECT_TRUE(ports_->Listen({.host = "127.0.0.1", .port = 0}, 0).ok());
@@ -31,7 +31,7 @@ class LoginEcho : public CallHandler {
       return ports_->ReplyError(call.handle, std::nullopt,
                                 {.exception_class = "org.apache.hadoop.ipc.StandbyException"});
     }
-    ports_->Reply(call.handle, std::nullopt, call.login->text());
+    ports_->Reply(call.handle, std::nullopt, call.auth->text());
   }
   net::HostPort address() const { return {.host = "127.0.0.1", .port = ports_->port(0)}; }
 
@@ -41,10 +41,10 @@ class LoginEcho : public CallHandler {
   std::unique_ptr<IpcPorts> ports_;
 };
 
-class LoginThreadsTest : public testing::Test {
+class AuthThreadsTest : public testing::Test {
  protected:
   static IpcServer::Options Secure() {
-    return {.kerberos = std::make_shared<LoginService>(MakeFakeKerberos(security::kPrivacy))};
+    return {.kerberos = std::make_shared<AuthService>(MakeFakeKerberos(security::kPrivacy))};
   }
   // Returns the last of `count` answers.
   std::string Call(std::vector<net::HostPort> addresses, size_t count = 1) {
@@ -65,29 +65,29 @@ class LoginThreadsTest : public testing::Test {
   const std::unique_ptr<net::EventLoop> loop_ = *net::EventLoop::Create();
 };
 
-TEST_F(LoginThreadsTest, TheHandlerLearnsTheLoginInAnyThread) {
+TEST_F(AuthThreadsTest, TheHandlerLearnsTheAuthInAnyThread) {
   for (const size_t threads : {0, 2}) {
-    const LoginEcho server(loop_.get(), Secure(), threads);
+    const AuthEcho server(loop_.get(), Secure(), threads);
     EXPECT_EQ(Call({server.address()}, 2000), "alice@EMR (auth:KERBEROS)");
   }
 }
 
-TEST_F(LoginThreadsTest, AFailedLoginIsTriedAtTheOtherMasters) {
-  const LoginEcho simple(loop_.get(), {}, 0), secure(loop_.get(), Secure(), 0);
+TEST_F(AuthThreadsTest, AFailedAuthIsTriedAtTheOtherMasters) {
+  const AuthEcho simple(loop_.get(), {}, 0), secure(loop_.get(), Secure(), 0);
   EXPECT_EQ(Call({simple.address(), secure.address()}), "alice@EMR (auth:KERBEROS)");
   EXPECT_THAT(Call({simple.address(), simple.address()}), HasSubstr("does not offer Kerberos"));
 }
 
-TEST_F(LoginThreadsTest, OneMasterThatRefusesLoginsDoesNotEndCallsInAnElection) {
-  LoginEcho simple(loop_.get(), {}, 0), secure(loop_.get(), Secure(), 0);
+TEST_F(AuthThreadsTest, OneMasterThatRefusesAuthDoesNotEndCallsInAnElection) {
+  AuthEcho simple(loop_.get(), {}, 0), secure(loop_.get(), Secure(), 0);
   secure.standby_answers = 2;
   EXPECT_EQ(Call({simple.address(), secure.address()}), "alice@EMR (auth:KERBEROS)");
 }
 
-TEST_F(LoginThreadsTest, AMasterWithTooManyLoginsSendsClientsOn) {
+TEST_F(AuthThreadsTest, AMasterWithTooManyHandshakesSendsClientsOn) {
   IpcServer::Options crowded = Secure();
-  crowded.max_login_steps = 0;
-  const LoginEcho full(loop_.get(), crowded, 0), free(loop_.get(), Secure(), 0);
+  crowded.max_sasl_steps = 0;
+  const AuthEcho full(loop_.get(), crowded, 0), free(loop_.get(), Secure(), 0);
   EXPECT_EQ(Call({full.address(), full.address(), free.address()}), "alice@EMR (auth:KERBEROS)");
   IpcClient client({.addresses = {full.address()}, .kerberos = [](const std::string&) {
                       return std::make_unique<security::FakeExchange>(security::kPrivacy, "a@EMR");

@@ -1,5 +1,5 @@
-#ifndef NET_HDFS_RPC_LOGIN_H_
-#define NET_HDFS_RPC_LOGIN_H_
+#ifndef NET_HDFS_RPC_AUTH_CONTEXT_H_
+#define NET_HDFS_RPC_AUTH_CONTEXT_H_
 
 #include <cstdint>
 #include <functional>
@@ -24,8 +24,8 @@ struct TokenOwner {
   std::string real_name = {};  // of the proxy user who has asked for the token, or empty
 };
 
-// What a server needs to demand a login. Several threads call the functions at once.
-struct LoginService {
+// What a server needs to demand authentication. Several threads call the functions at once.
+struct AuthService {
   std::string name, host;  // the parts of the server's principal; clients are told them
   std::function<std::unique_ptr<security::SaslExchange>()> accept;  // for Kerberos
   // Returns the user that a principal stands for. Clients are shown the error.
@@ -41,16 +41,16 @@ struct LoginService {
   std::function<TokenOwner(const std::string& identifier)> find_owner = nullptr;
   security::Protections token_protections = security::kAuthentication;
 
-  // Returns whether this principal may say who has logged in at its gateway. Null: none may.
+  // Returns whether this principal may say who has authenticated at its gateway. Null: none may.
   std::function<bool(std::string_view principal)> is_gateway = nullptr;
 };
 
-// Returns the client's side of a login with a token.
+// Returns the client's side of an authentication with a token.
 security::SaslStarter StartWithToken(const std::string& identifier, const std::string& password);
 
 // What is known of a client besides its user. A connection has this only if its client has proved
 // a name, or acts for another user.
-class Login {
+class AuthContext {
  public:
   enum class Method : uint8_t { kSimple, kKerberos, kToken };
   struct Facts {
@@ -62,7 +62,7 @@ class Login {
     bool at_gateway = false;  // a master has checked the ticket, for WebHDFS
   };
 
-  explicit Login(Facts facts);
+  explicit AuthContext(Facts facts);
 
   const Facts& facts() const { return facts_; }
   bool proved() const { return facts_.method != Method::kSimple; }
@@ -76,4 +76,4 @@ class Login {
 
 }  // namespace jfs::rpc
 
-#endif  // NET_HDFS_RPC_LOGIN_H_
+#endif  // NET_HDFS_RPC_AUTH_CONTEXT_H_

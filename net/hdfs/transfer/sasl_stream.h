@@ -1,5 +1,5 @@
-#ifndef NET_HDFS_TRANSFER_GUARDED_BYTES_H_
-#define NET_HDFS_TRANSFER_GUARDED_BYTES_H_
+#ifndef NET_HDFS_TRANSFER_SASL_STREAM_H_
+#define NET_HDFS_TRANSFER_SASL_STREAM_H_
 
 #include <memory>
 #include <string>
@@ -12,11 +12,11 @@
 
 namespace jfs::transfer {
 
-// Signs or encrypts all bytes of a connection after its login. For one thread. After an error, give
-// the connection up.
-class GuardedBytes {
+// Signs or encrypts all bytes of a connection after its authentication. For one thread. After an
+// error, give the connection up.
+class SaslStream {
  public:
-  virtual ~GuardedBytes() = default;
+  virtual ~SaslStream() = default;
 
   // Appends to *wire what has to be sent for `plain`.
   virtual absl::Status Seal(std::string_view plain, std::string* wire) = 0;
@@ -25,12 +25,12 @@ class GuardedBytes {
 };
 
 // Sends messages of SASL, each after its length. REQUIRES: exchange->done().
-std::unique_ptr<GuardedBytes> GuardWithSasl(std::unique_ptr<security::SaslExchange> exchange);
+std::unique_ptr<SaslStream> WrapWithSasl(std::unique_ptr<security::SaslExchange> exchange);
 
 // Encrypts, and adds nothing. So it does not notice bytes that were changed on their way.
-std::unique_ptr<GuardedBytes> GuardWithCiphers(std::unique_ptr<security::Cipher> sent,
-                                               std::unique_ptr<security::Cipher> received);
+std::unique_ptr<SaslStream> WrapWithCiphers(std::unique_ptr<security::Cipher> sent,
+                                            std::unique_ptr<security::Cipher> received);
 
 }  // namespace jfs::transfer
 
-#endif  // NET_HDFS_TRANSFER_GUARDED_BYTES_H_
+#endif  // NET_HDFS_TRANSFER_SASL_STREAM_H_

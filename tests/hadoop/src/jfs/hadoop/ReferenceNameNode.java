@@ -12,19 +12,19 @@ import org.apache.hadoop.hdfs.server.namenode.NameNode;
 import org.apache.hadoop.metrics2.lib.DefaultMetricsSystem;
 
 /**
- * The judge: one real NameNode, freshly formatted, without DataNodes or with one in the same process.
+ * The reference: one real NameNode, freshly formatted, without DataNodes or with one in the same process.
  *
- * <p>Usage: {@code JudgeNameNode DIRECTORY GROUPS [--data-node] [KEY=VALUE]...}. Everything it writes lives in DIRECTORY, and
+ * <p>Usage: {@code ReferenceNameNode DIRECTORY GROUPS [--data-node] [KEY=VALUE]...}. Everything it writes lives in DIRECTORY, and
  * DIRECTORY/conf must be on the class path; GROUPS is the value of {@code hadoop.user.group.static.mapping.overrides}. Once it
  * serves it writes its address as HOST:PORT into DIRECTORY/address, the sign its caller waits for. It runs until it is killed.
- * Ports are chosen by the kernel, so any number of judges run beside each other.
+ * Ports are chosen by the kernel, so any number of checks run beside each other.
  */
-public final class JudgeNameNode {
-  private JudgeNameNode() {}
+public final class ReferenceNameNode {
+  private ReferenceNameNode() {}
 
   public static void main(String[] arguments) throws Exception {
     if (arguments.length < 2) {
-      System.err.println("usage: JudgeNameNode DIRECTORY GROUPS [--data-node] [KEY=VALUE]...");
+      System.err.println("usage: ReferenceNameNode DIRECTORY GROUPS [--data-node] [KEY=VALUE]...");
       System.exit(2);
     }
     Path directory = Path.of(arguments[0]).toAbsolutePath();

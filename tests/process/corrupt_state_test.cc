@@ -1,4 +1,4 @@
-// Damages the state or the log on the disks of masters that do not run, and starts them again.
+// Corrupts the state or the log on the disks of masters that do not run, and starts them again.
 #include <filesystem>
 #include <fstream>
 #include <memory>
@@ -27,17 +27,17 @@ void FlipBit(const fs::path& path, std::streamoff offset) {
 }
 
 // Flips a bit in the first block of each table.
-void DamageState(const std::string& meta_dir) {
-  int damaged = 0;
+void InjectStateCorruption(const std::string& meta_dir) {
+  int corrupt = 0;
   for (const auto& entry : fs::recursive_directory_iterator(meta_dir + "/state")) {
     if (entry.path().extension() != ".sst") continue;
     FlipBit(entry.path(), 20);
-    ++damaged;
+    ++corrupt;
   }
-  ASSERT_GT(damaged, 0) << "the state was not written when the master ended";
+  ASSERT_GT(corrupt, 0) << "the state was not written when the master ended";
 }
 
-class DamagedState : public testing::Test {
+class CorruptState : public testing::Test {
  protected:
   std::string Directory(const std::string& name) {
     const std::string path = absl::StrCat(directory_.path(), "/", name);
@@ -51,8 +51,8 @@ class DamagedState : public testing::Test {
   os::TemporaryDirectory directory_;
 };
 
-// One state is damaged, and another master has an empty disk. Only the third one is whole.
-TEST_F(DamagedState, OneWholeMasterIsEnough) {
+// One state is corrupt, and another master has an empty disk. Only the third one is whole.
+TEST_F(CorruptState, OneWholeMasterIsEnough) {
   const GroupFlags flags({Directory("1"), Directory("2"), Directory("3")});
   std::vector<std::unique_ptr<MasterProcess>> masters(3);
   const auto start = [&](const std::string& run) {
@@ -69,7 +69,7 @@ TEST_F(DamagedState, OneWholeMasterIsEnough) {
   for (const auto& master : masters) master->Terminate();
   for (const auto& master : masters) ASSERT_EQ(master->WaitForEnd(), 0) << master->log();
 
-  DamageState(flags.meta_dirs[0]);
+  InjectStateCorruption(flags.meta_dirs[0]);
   fs::remove_all(flags.meta_dirs[2]);
   fs::create_directory(flags.meta_dirs[2]);
   start("second");
@@ -78,16 +78,16 @@ TEST_F(DamagedState, OneWholeMasterIsEnough) {
   ASSERT_EQ(client.Mkdirs("/more"), "");
   EXPECT_TRUE(masters[0]->WaitForLog("this master has a state again")) << masters[0]->log();
   EXPECT_THAT(masters[0]->log(), HasSubstr("block checksum mismatch"));
-  EXPECT_TRUE(masters[2]->WaitForLog("this master counts again")) << masters[2]->log();
+  EXPECT_TRUE(masters[2]->WaitForLog("this master is voting again")) << masters[2]->log();
 
-  // Now the two that were damaged are enough.
+  // Now the two that were corrupt are enough.
   masters[1]->Kill();
   EXPECT_EQ(client.Mkdirs("/without-the-second"), "");
   EXPECT_TRUE(client.Exists("/kept-0"));
 }
 
-// After a normal stop, the state has everything. So a damaged log does no harm.
-TEST_F(DamagedState, AMasterAloneGoesOnWithADamagedLog) {
+// After a normal stop, the state has everything. So a corrupt log does no harm.
+TEST_F(CorruptState, AMasterAloneGoesOnWithACorruptLog) {
   const MasterFlags flags{.meta_dir = Directory("meta")};
   {
     MasterProcess master(flags.ToVector(), Log("first"));
@@ -111,11 +111,11 @@ TEST_F(DamagedState, AMasterAloneGoesOnWithADamagedLog) {
     EXPECT_EQ(client.Mkdirs(absl::StrCat("/", run)), "") << master.log();
     for (int i = 0; i < 50; ++i) EXPECT_TRUE(client.Exists(absl::StrCat("/kept-", i))) << i;
     const bool repaired = std::string(run) == "third";
-    EXPECT_EQ(master.log().find("the log is damaged") == std::string::npos, repaired);
+    EXPECT_EQ(master.log().find("the log is corrupt") == std::string::npos, repaired);
   }
 }
 
-TEST_F(DamagedState, AMasterAloneSaysWhatHelps) {
+TEST_F(CorruptState, AMasterAloneSaysWhatHelps) {
   const MasterFlags flags{.meta_dir = Directory("meta")};
   {
     MasterProcess master(flags.ToVector(), Log("first"));
@@ -123,7 +123,7 @@ TEST_F(DamagedState, AMasterAloneSaysWhatHelps) {
     master.Terminate();
     ASSERT_EQ(master.WaitForEnd(), 0);
   }
-  DamageState(flags.meta_dir);
+  InjectStateCorruption(flags.meta_dir);
   MasterProcess master(flags.ToVector(), Log("second"));
   EXPECT_EQ(master.WaitForEnd(), 1);
   EXPECT_THAT(master.log(),
