@@ -19,7 +19,8 @@ Authorizer::Decision Authorizer::Authorize(const rpc::IpcCall& call, const ns::C
   if (authenticated && auth->facts().at_gateway) {
     // Data servers may have the principal of the masters, too.
     if (!hosts_.BelievesGateway(gateway.empty() ? caller.address : gateway)) {
-      refusal = rpc::AccessError("A gateway must be in namespace.superuser.hosts.");
+      return {.refusal = rpc::AccessError("A gateway must be in namespace.superuser.hosts."),
+              .denied = true};
     }
   } else if (!refusal.has_value() && !gateway.empty()) {
     // Otherwise a host that is not allowed could say that it calls for one that is.

@@ -40,7 +40,7 @@ TEST(Authorizer, CombinesAclsProxiesHostsAndGateways) {
       {"user", "bob", "10.0.5.5", "", &hive},
       {"denied", "bob", "10.0.5.5", "", &eve},
       {"user", "bob", "10.0.5.5", "10.0.0.1", &web},
-      {"refused", "bob", "10.0.5.5", "", &web},
+      {"denied", "bob", "10.0.5.5", "", &web},
       {"superuser", "root", "10.0.0.1"},
       {"demoted", "root", "10.0.1.7"},
       {"superuser", "root", "10.0.1.7", "", nullptr, true},
