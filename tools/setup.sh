@@ -18,10 +18,10 @@ BUILD_PACKAGES=(
   libmicrohttpd-dev libcpp-httplib-dev libcurl4-openssl-dev libzstd-dev libxxhash-dev zlib1g-dev libssl-dev
   libpugixml-dev libkrb5-dev libre2-dev libutfcpp-dev libgnutls28-dev
 )
-# The second compiler, the fuzzer, the linters, a browser and a KDC: what tools/test.sh needs besides.
+# The second compiler, the fuzzer, the linters, a browser, a KDC and pytest: what tools/test.sh needs besides.
 CHECK_PACKAGES=(
   clang-14 libclang-rt-14-dev llvm-14 clang-format-14 clang-tidy-14 shellcheck chromium
-  krb5-kdc krb5-admin-server krb5-user openssl
+  krb5-kdc krb5-admin-server krb5-user openssl python3-pytest
 )
 # What bench/commit_path compares itself with: etcd and the load generator that drives it.
 BENCH_PACKAGES=(etcd-server etcd-client nghttp2-client)

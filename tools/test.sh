@@ -52,17 +52,11 @@ step_upgrade() {
 # A real NameNode as the reference of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Hadoop's jars
 # are fetched if they are missing. Campaigns: tests/hadoop/README.md.
 step_hadoop() {
-  local status=0
   bazel_build //server/master:namespaced //server/data:storaged //cli:jindo //ots_mock/server:ots_mock &&
     install -D -t "$work/bin" bazel-bin/{server/master/namespaced,server/data/storaged,cli/jindo,ots_mock/server/ots_mock} &&
     tests/hadoop/setup.sh || return 1
-  counted tests/hadoop/differential.sh --seeds 1..2 --operations 400 --bin "$work/bin" || status=1
-  counted tests/hadoop/shell.sh --bin "$work/bin" || status=1
-  counted tests/hadoop/observers.sh --bin "$work/bin" || status=1
-  counted tests/hadoop/kerberos.sh --bin "$work/bin" || status=1
-  counted tests/hadoop/secure_web.sh --bin "$work/bin" || status=1
-  counted tests/hadoop/data_faults.sh --seconds 120 --bin "$work/bin" || status=1
-  return "$status"
+  counted /usr/bin/pytest-3 tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
+    --seeds=1..2 --operations=400 --seconds=120 --bin="$work/bin"
 }
 
 # clang-format over all files, clang-tidy over all but tests.

@@ -1,0 +1,28 @@
+"""File data under faults, on three masters and four data servers.
+
+Stock clients write, flush, sync, append, truncate, die and read, while servers are killed and paused, lose power, and get
+corrupt or empty disks. No reader may get a wrong byte or an early EOF, and no guaranteed byte may be lost.
+
+  --seconds N  duration of the faults (default: 120); on a slow machine they continue until enough work is done
+  --seed S     chooses the faults and the workload, but not their timing (default: 1)
+  --bin DIR    directory of the programs (default: JFS_BIN, else they are built)
+"""
+
+import re
+
+from harness import ROOT, java, stream
+
+
+def test_data_faults(check, option, cluster):
+    assert option("seconds", 120) > 0
+    # Garbage and old replicas are collected within the test. namespace.data-server.gone-seconds keeps its ten minutes, so
+    # that a recovery which waits for a dead server fails the test.
+    cluster.start("dfs.namenode.fs-limits.min-block-size=65536", "namespace.log.segment-bytes=4194304", "namespace.gc.delay-seconds=4",
+                  data_servers=4, data_settings=["storage.gc.interval-seconds=1", "storage.replica-cleanup.seconds=5",
+                                                 "storage.pipeline.timeout-seconds=10"])
+    clients = stream(*java("jfs.hadoop.DataFaults", ROOT / "tools/cluster", cluster.bin, cluster.directory, cluster.masters,
+                           option("seconds", 120), option("seed", 1)))
+    check.passed += len(re.findall(r"^ok ", clients.out, re.M))
+    check.failures += re.findall(r"^FAILED +(.*)", clients.out, re.M)
+    check.succeeds("fsck", cluster.fs("-fsck", "/", timeout=300))
+    clients.must()

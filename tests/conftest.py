@@ -1,0 +1,164 @@
+"""Options, fixtures and reporting of the scenarios. README.md in this folder explains them."""
+
+import os
+import shutil
+import signal
+import subprocess
+import tempfile
+from pathlib import Path
+
+import pytest
+from harness import GROUPS, ROOT, Checks, Cluster, Kdc, free_port, java, run
+from processes import Daemon, wait_until
+
+totals = {"passed": 0, "failed": 0}
+
+
+def pytest_addoption(parser):
+    add = parser.getgroup("scenarios", "NameRaft scenarios (each file's docstring explains the options that it takes)").addoption
+    add("--bin", default=os.environ.get("JFS_BIN"), help="directory of the programs (default: JFS_BIN, else they are built)")
+    add("--backend", choices=["ots"])
+    add("--plant", default="none", choices=["none", "mode", "time", "message", "result", "content", "all"])
+    add("--transcript", nargs="?", const=True)
+    for name in "data keep kill list paths reference-against-reference soft-only".split():
+        add(f"--{name}", action="store_true")
+    for name in "compare-every delay files kills operations runs seconds seed show with-contents".split():
+        add(f"--{name}", type=int)
+    for name in "except lines old only seeds tree".split():
+        add(f"--{name}")
+
+
+def pytest_configure():
+    # As KeyboardInterrupt, SIGTERM also tears the fixtures down.
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_runtest_call(item):
+    if "check" in item.funcargs and (failures := item.funcargs["check"].failures):
+        pytest.fail(f"{len(failures)} check(s) failed: " + "; ".join(dict.fromkeys(failures)), pytrace=False)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item, call):
+    report = (yield).get_result()
+    fixtures = item.funcargs or {}
+    if call.when == "call":
+        check = fixtures.get("check", Checks())
+        item.succeeded = report.passed
+        totals["passed"] += max(check.passed, report.passed)
+        totals["failed"] += max(len(check.failures), report.failed)
+    else:
+        totals["failed"] += report.failed
+    if report.failed and "work" in fixtures:
+        for log in sorted([*fixtures["work"].glob("*.log"), *fixtures["work"].glob("*/log/*.log")]):
+            report.sections.append((f"end of {log}", "\n".join(log.read_text(errors="replace").splitlines()[-10:])))
+
+
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+def pytest_sessionfinish(exitstatus):
+    yield
+    # This is the last line, which tools/steps.sh reads. An interrupted run must not look like a clean one.
+    print(f"{totals['passed']} passed, {max(totals['failed'], int(exitstatus != 0))} failed")
+
+
+@pytest.fixture(scope="session")
+def option(pytestconfig):
+    """option(NAME, DEFAULT) returns a command-line option. Defaults differ between scenarios."""
+    return lambda name, default=None: default if (value := pytestconfig.getoption(f"--{name}")) is None else value
+
+
+@pytest.fixture(scope="session")
+def programs(option):
+    directory = Path(option("bin") or ROOT / ".cache/hadoop/bin").resolve()
+    if not option("bin"):
+        subprocess.run(["bash", "-c", '. tools/import_load.sh && build_programs "$0"', directory], cwd=ROOT, check=True)
+    return directory
+
+
+@pytest.fixture
+def check():
+    return Checks()
+
+
+def is_kept(request):
+    return request.config.getoption("--keep") and getattr(request.node, "succeeded", False)
+
+
+@pytest.fixture
+def work(request):
+    """A directory for the test's data and logs, which stays after a failure."""
+    directory = Path(tempfile.mkdtemp(prefix=f"jfs-{request.node.originalname.removeprefix('test_')}-"))
+    print(flush=True)
+    yield directory
+    if getattr(request.node, "succeeded", False) and not is_kept(request):
+        shutil.rmtree(directory)
+    else:
+        print(f"\nlogs and data are left in {directory}")
+
+
+@pytest.fixture
+def new_cluster(request, work):
+    """new_cluster(NAME) returns a Cluster that is not started yet. Only then are the programs needed."""
+    clusters = []
+
+    def create(name="cluster", programs=None):
+        clusters.append(Cluster(work / name, programs or request.getfixturevalue("programs")))
+        return clusters[-1]
+
+    yield create
+    for each in [] if is_kept(request) else clusters:
+        each.kill()
+
+
+@pytest.fixture
+def cluster(new_cluster):
+    return new_cluster()
+
+
+@pytest.fixture
+def reference(work):
+    """reference(KEY=VALUE...) starts a freshly formatted NameNode, and returns its address."""
+    daemons = []
+
+    def start(*settings, data_node=False, groups=GROUPS):
+        home = work / f"reference-{len(daemons) + 1}"
+        (home / "conf").mkdir(parents=True)
+        command = java("jfs.hadoop.ReferenceNameNode", home, groups, *["--data-node"] * data_node, *settings, conf=home / "conf")
+        daemons.append(Daemon("the NameNode", command, f"{home}.log"))
+        daemons[-1].start()
+        return wait_until("the NameNode does not serve", daemons, 120, (home / "address").read_text).strip()
+
+    yield start
+    for daemon in daemons:
+        daemon.kill()
+
+
+@pytest.fixture
+def sides(option, reference, new_cluster):
+    """sides(KEY=VALUE...) starts both sides of a comparison. Returns the reference's address, and the scheme, name and
+    addresses of the other side."""
+
+    def start(*settings, data=False):
+        first = reference(*settings, data_node=data)
+        if option("reference-against-reference"):
+            return first, "hdfs", "second", reference(*settings, data_node=data)
+        return first, "jfs", "test", new_cluster().start("dfs.replication=3", *settings, data_servers=int(data)).masters
+
+    return start
+
+
+@pytest.fixture
+def kdc(request, work, monkeypatch):
+    """A Kerberos realm that all programs of the test use. The default ticket is the superuser's."""
+    realm = Kdc(work / "realm")
+    request.addfinalizer(lambda: run(Kdc.SCRIPT, "stop", realm.directory))
+    run(Kdc.SCRIPT, "start", realm.directory, free_port(), "nn/localhost", "dn/localhost", "HTTP/localhost", *Kdc.USERS).must()
+    conf = realm.directory / "krb5.conf"
+    for name, value in {"KRB5_CONFIG": conf, "KRB5RCACHEDIR": realm.directory, **realm.ticket("hdfs"),
+                        "JDK_JAVA_OPTIONS": f"-Djava.security.krb5.conf={conf}"}.items():
+        monkeypatch.setenv(name, str(value))
+    for principal in Kdc.USERS:
+        user = principal.partition("/")[0]
+        run("kinit", "-kt", realm.directory / f"{user}.keytab", principal, env=realm.ticket(user)).must()
+    return realm
