@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by tools/quickstart.sh, tools/disaster.sh and tools/seed_scale.sh. Hadoop's own command
+# Sourced by tools/quickstart.sh. Hadoop's own command
 # line, with the stock jars that tests/hadoop/setup.sh fetches, and without any jar of ours.
 
 # hadoop_client DIRECTORY MASTERS: writes a configuration into DIRECTORY that binds jfs://test/ to

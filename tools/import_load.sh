@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by quickstart.sh, leader_kills.sh, disaster.sh and seed_scale.sh. Functions for imports as
+# Sourced by quickstart.sh, and by tests that build the programs. Functions for imports as
 # load, and for what their logs say about a killed leader.
 
 # acknowledged LOG: prints the number of acknowledged operations in a log, which may not exist yet.
@@ -30,12 +30,6 @@ next_acknowledgement() {
       last = $2
     }
     END { if (answer != "") print answer }' "$1"
-}
-
-# numbers_of CHECKER_OUTPUT: prints "CHECKED MISSING WRONG REFUSED" from the last line.
-numbers_of() {
-  sed -n 's/^checked \([0-9]*\), missing \([0-9]*\), wrong \([0-9]*\), refused-but-present \([0-9]*\)$/\1 \2 \3 \4/p' "$1" |
-    tail -n 1
 }
 
 # Condenses Bazel's progress messages to one line every 20 s, and passes all other output on. It keeps

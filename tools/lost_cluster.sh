@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by tools/quickstart.sh, tools/disaster.sh and tools/seed_scale.sh. Functions that lose a
+# Sourced by tools/quickstart.sh and tests/backends/change_backend.sh. Functions that lose a
 # whole cluster and recover it from its mirror. The calling script must have two functions:
 # `cluster`, which calls tools/cluster for its directory, and `jindo`.
 

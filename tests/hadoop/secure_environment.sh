@@ -42,8 +42,6 @@ start_secure_masters() {
   add_client_settings "$work/client" "${for_all[@]}" hadoop.security.service.user.name.key=nn/_HOST@JFS.TEST
 }
 
-cluster() { "$repository/tools/cluster" "$@" --dir "$work/masters" --bin "$bin"; }
-
 passed=0 failed=0
 # expect NAME TEXT COMMAND...: the output must have TEXT. Without one, the command must succeed.
 expect() {
@@ -61,17 +59,10 @@ expect() {
 
 # with_ticket USER COMMAND...
 with_ticket() { KRB5CCNAME=$work/$1 "${@:2}"; }
-acting_for() { HADOOP_PROXY_USER=$1 "${@:2}"; }
 run_tool() {
   run_java -cp "$work/client:$(hadoop_class_path)" "org.apache.hadoop.$1" \
     -Dipc.client.connect.max.retries.on.sasl=0 -Ddfs.client.failover.max.attempts=3 "${@:2}"
 }
-shell() { run_tool fs.FsShell -fs "$side" "$@"; }
 jindo_fs() { "$bin/jindo" fs --conf "$work/masters/conf/master-1.cfg" "$@"; }
 
-run_scenario() { run_java -cp "$work/client:$(hadoop_class_path)" "jfs.hadoop.$1" "${@:2}"; }
-# with_token FILE COMMAND...: the command has no ticket.
-with_token() { HADOOP_TOKEN_FILE_LOCATION=$1 with_ticket nobody "${@:2}"; }
 fetch_token() { run_tool hdfs.tools.DelegationTokenFetcher --renewer yarn "$1"; }
-compare_with_file() { "$@" | cmp - "$work/file"; }
-retry() { for _ in {1..300}; do "$@" && return; sleep 0.1; done; return 1; }

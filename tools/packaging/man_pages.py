@@ -9,6 +9,8 @@ import subprocess
 import sys
 
 MANUAL = "/usr/share/doc/nameraft-cli/docs"
+# An option in the help of CLI11. Two blanks end its flag, but only one may follow a key with the name of a namespace.
+OPTION = re.compile(r"  (?=\S)(--jfs\S+NAME\S+ \S+|.*?(?=  |$)) *(.*)")
 
 
 def escape(text):
@@ -31,8 +33,7 @@ def render_help(text, heading):
         if re.fullmatch(r"[A-Z][a-z ]*:", line):
             out.append(heading(line[:-1]))
         elif re.match(r"  \S", line):
-            # Two blanks end a flag. Only one may follow a key with the name of a namespace.
-            flag, meaning = re.fullmatch(r"  (--jfs\S+NAME\S+ \S+|.*?(?=  |$)) *(.*)", line).groups()
+            flag, meaning = OPTION.fullmatch(line).groups()
             out += [".TP", f"\\fB{escape(flag)}\\fR"] + ([escape(meaning)] if meaning else [])
         else:
             out.append(escape(line.strip()))
