@@ -45,7 +45,7 @@ def pytest_runtest_makereport(item, call):
     fixtures = item.funcargs or {}
     if call.when == "call":
         check = fixtures.get("check", Checks())
-        item.succeeded = report.passed
+        item.succeeded = not report.failed
         totals["passed"] += max(check.passed, report.passed)
         totals["failed"] += max(len(check.failures), report.failed)
     else:
