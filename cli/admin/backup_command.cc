@@ -310,16 +310,11 @@ int DownloadAndHold(const ServiceFlags& flags, const std::string& directory,
   absl::StatusOr<HostPort> master = absl::UnknownError("");
   if (!from.empty()) {
     master = net::ParseHostPort(from);
-    if (!master.ok()) {
-      Complain(kBackup, Concat("-from: ", MessageOf(master.status())));
-      return kUsageError;
-    }
+    if (!master.ok())
+      return Fail(kBackup, Concat("-from: ", MessageOf(master.status())), kUsageError);
   } else {
     const absl::StatusOr<Service> service = FindService(flags);
-    if (!service.ok()) {
-      Complain(kBackup, MessageOf(service.status()));
-      return kUsageError;
-    }
+    if (!service.ok()) return Fail(kBackup, service.status(), kUsageError);
     master = FindLeader(flags, *service);
     if (!master.ok()) return fail(master.status());
   }

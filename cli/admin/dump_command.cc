@@ -82,10 +82,7 @@ std::string NameDownload(std::string parent) {
 }  // namespace
 
 int DumpMetadata(const ServiceFlags& flags, const DumpOptions& options) {
-  if (options.delimiter.empty()) {
-    Complain(kDump, "-delimiter must not be empty");
-    return kUsageError;
-  }
+  if (options.delimiter.empty()) return Fail(kDump, "-delimiter must not be empty", kUsageError);
   if (!options.backup.empty()) return ToExitCode(PrintBackup(options.backup, options));
   const std::string directory = NameDownload(options.work_directory);
   storage::BackupManifest manifest;

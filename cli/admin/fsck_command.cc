@@ -50,10 +50,7 @@ int Fsck(const ServiceFlags& flags, const std::vector<std::string>& paths,
   FsckResult worst = FsckResult::kHealthy;
   for (const std::string& path : paths) {
     const absl::StatusOr<FsckTarget> target = FindFsckTarget(flags, path);
-    if (!target.ok()) {
-      Complain(kFsck, MessageOf(target.status()));
-      return kUsageError;
-    }
+    if (!target.ok()) return Fail(kFsck, target.status(), kUsageError);
     rpc::IpcClient client(ClientOptions(flags, target->masters));
     client::IpcChannel channel(&client);
     client::FileSystem fs(&channel);

@@ -77,9 +77,8 @@ Result<void> ClaimAndWait(IpcClient* client, Duration timeout) {
         client->Call(rpc::kJindoProtocol, "claimStore", ::jfs::jindo::ClaimStoreRequestProto()));
     if (!result.ok() && result.failure().exception_class != "java.io.IOException") return result;
     std::this_thread::sleep_for(std::chrono::milliseconds(500));
-    const Result<ClusterReport> report = GetClusterReport(client);
-    if (!report.ok()) return report.failure();
-    const std::string unowned = ListUnownedVolumes(*report);
+    JFS_ASSIGN_OR_FAIL(const ClusterReport report, GetClusterReport(client));
+    const std::string unowned = ListUnownedVolumes(report);
     if (unowned.empty()) return {};
     if (EventLoop::Now() < deadline) continue;
     JFS_RETURN_IF_FAILED(result);
@@ -96,10 +95,7 @@ Result<void> ClaimAndWait(IpcClient* client, Duration timeout) {
 
 int MetaStatus(const ServiceFlags& flags, const MetaStatusOptions& options) {
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain("metaStatus", ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail("metaStatus", service.status(), kUsageError);
   const std::vector<StatusAnswer> answers = AskStatus(flags, *service);
   const std::vector<MasterLine> lines = ViewOf(answers);
   if (options.json) {
@@ -122,16 +118,12 @@ int MetaStatus(const ServiceFlags& flags, const MetaStatusOptions& options) {
 int TransferLeadership(const ServiceFlags& flags, const std::string& address) {
   constexpr std::string_view kCommand = "transferLeadership";
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain(kCommand, ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail(kCommand, service.status(), kUsageError);
   const std::vector<StatusAnswer> answers = AskStatus(flags, *service);
   const std::vector<MasterLine> lines = ViewOf(answers);
   const MasterLine* const leader = LeaderOf(lines);
   if (leader == nullptr) {
-    Complain(kCommand, "no leader serves now; see jindo jfs -metaStatus -detail");
-    return 1;
+    return Fail(kCommand, "no leader serves now; see jindo jfs -metaStatus -detail");
   }
   if (!address.empty() && leader->address == address) {
     std::cout << address << " is the leader already\n";
@@ -142,18 +134,14 @@ int TransferLeadership(const ServiceFlags& flags, const std::string& address) {
       })) {
     std::string known;
     for (const MasterLine& line : lines) known += " " + line.address;
-    Complain(kCommand, Concat("there is no master ", address, "; the masters are", known));
-    return 1;
+    return Fail(kCommand, Concat("there is no master ", address, "; the masters are", known));
   }
   const HostPort ask = ClientAddressOf(answers, leader->node);
   ::jfs::jindo::TransferLeadershipRequestProto request;
   if (!address.empty()) request.set_address(address);
   const auto begun = AskOne<::jfs::jindo::TransferLeadershipResponseProto>(
       flags, ask, "transferLeadership", request, kAskTimeout);
-  if (!begun.response.has_value()) {
-    Complain(kCommand, begun.trouble);
-    return 1;
-  }
+  if (!begun.response.has_value()) return Fail(kCommand, begun.trouble);
   const Micros deadline = EventLoop::Now() + 15 * kSecond;
   while (EventLoop::Now() < deadline) {
     const std::vector<MasterLine> now = ViewOf(AskStatus(flags, *service));
@@ -165,35 +153,30 @@ int TransferLeadership(const ServiceFlags& flags, const std::string& address) {
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   }
-  Complain(kCommand,
-           "leadership has not moved as asked within 15 s; see jindo jfs "
-           "-metaStatus -detail");
-  return 1;
+  return Fail(kCommand,
+              "leadership has not moved as asked within 15 s; see jindo jfs "
+              "-metaStatus -detail");
 }
 
 int MetaDisable(const ServiceFlags& flags, bool force) {
   constexpr std::string_view kCommand = "metaDisable";
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain(kCommand, ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail(kCommand, service.status(), kUsageError);
   switch (MirrorStandingOf(ViewOf(AskStatus(flags, *service)))) {
     case MirrorStanding::kNone:
       std::cout << "This cluster has no mirror.\n";
       return 0;
     case MirrorStanding::kUndecided:
-      Complain(
+      return Fail(
           kCommand,
           "it is not decided yet whether this cluster gets a mirror, so there is none to give up. "
           "Set ...async.ots.enabled to false on all masters and restart them");
-      return 1;
     case MirrorStanding::kRecovering:
-      Complain(kCommand,
-               "this cluster is in recovery mode and has no mirror yet. When -metaStatus says "
-               "state=FINISH, set ...recovery.mode to false, leave ...async.ots.enabled false on "
-               "all masters, and restart them");
-      return 1;
+      return Fail(
+          kCommand,
+          "this cluster is in recovery mode and has no mirror yet. When -metaStatus says "
+          "state=FINISH, set ...recovery.mode to false, leave ...async.ots.enabled false on "
+          "all masters, and restart them");
     case MirrorStanding::kKept:
     case MirrorStanding::kNotKnown:
       break;
@@ -207,8 +190,7 @@ int MetaDisable(const ServiceFlags& flags, bool force) {
   const IpcClient::Result result =
       client.Call(rpc::kJindoProtocol, "disableMirror", ::jfs::jindo::DisableMirrorRequestProto());
   if (const Result<void> call = client::CheckResponse(result); !call.ok()) {
-    Complain(kCommand, call.failure().message);
-    return 1;
+    return Fail(kCommand, call.failure().message);
   }
   std::cout << "The mirror is given up. Set ...async.ots.enabled to false in the configuration of "
                "all masters.\nUntil then, each master logs at its start that the setting has no "
@@ -219,16 +201,10 @@ int MetaDisable(const ServiceFlags& flags, bool force) {
 int ClaimStore(const ServiceFlags& flags, bool force) {
   constexpr std::string_view kCommand = "claimStore";
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain(kCommand, ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail(kCommand, service.status(), kUsageError);
   IpcClient client(ClientOptions(flags, service->masters));
   const Result<ClusterReport> report = GetSettledReport(&client);
-  if (!report.ok()) {
-    Complain(kCommand, report.failure().message);
-    return 1;
-  }
+  if (!report.ok()) return Fail(kCommand, report.failure().message);
   const std::string unowned = ListUnownedVolumes(*report);
   if (unowned.empty()) {
     std::cout << (report->volumes().empty() ? "This cluster has no block store yet.\n"
@@ -243,8 +219,7 @@ int ClaimStore(const ServiceFlags& flags, bool force) {
   if (!force && !Confirm(kCommand, warning)) return 1;
   if (const Result<void> result = ClaimAndWait(&client, flags.timeout_seconds * kSecond);
       !result.ok()) {
-    Complain(kCommand, result.failure().message);
-    return 1;
+    return Fail(kCommand, result.failure().message);
   }
   std::cout << "This cluster owns its block store now. Next, check the files: jindo fs -fsck /\n";
   return 0;
@@ -253,10 +228,7 @@ int ClaimStore(const ServiceFlags& flags, bool force) {
 int MoveVolume(const ServiceFlags& flags, const std::string& from, const std::string& to) {
   constexpr std::string_view kCommand = "moveVolume";
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain(kCommand, ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail(kCommand, service.status(), kUsageError);
   ::jfs::jindo::MoveVolumeRequestProto request;
   request.set_fromuri(from);
   request.set_touri(to);
@@ -264,8 +236,7 @@ int MoveVolume(const ServiceFlags& flags, const std::string& from, const std::st
   if (const Result<void> result =
           client::CheckResponse(client.Call(rpc::kJindoProtocol, "moveVolume", request));
       !result.ok()) {
-    Complain(kCommand, result.failure().message);
-    return 1;
+    return Fail(kCommand, result.failure().message);
   }
   std::cout << "The volume is at " << to
             << " now.\nNext, write this URI into the configuration of all data servers, and start "
@@ -276,13 +247,9 @@ int MoveVolume(const ServiceFlags& flags, const std::string& from, const std::st
 int RenameNamespace(const ServiceFlags& flags, const std::string& from, const std::string& to) {
   constexpr std::string_view kCommand = "renameNamespace";
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain(kCommand, ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail(kCommand, service.status(), kUsageError);
   if (const std::string why = master::ExplainUnusableName(to); !why.empty()) {
-    Complain(kCommand, Concat(why, ": choose another name"));
-    return 1;
+    return Fail(kCommand, Concat(why, ": choose another name"));
   }
   ::jfs::jindo::RenameNamespaceRequestProto request;
   request.set_from(from);
@@ -290,13 +257,11 @@ int RenameNamespace(const ServiceFlags& flags, const std::string& from, const st
   IpcClient client(ClientOptions(flags, service->masters));
   const IpcClient::Result result = client.Call(rpc::kJindoProtocol, "renameNamespace", request);
   if (const Result<void> call = client::CheckResponse(result); !call.ok()) {
-    Complain(kCommand, call.failure().message);
-    return 1;
+    return Fail(kCommand, call.failure().message);
   }
   ::jfs::jindo::RenameNamespaceResponseProto response;
   if (!response.ParseFromString(result.response)) {
-    Complain(kCommand, "the answer of the master cannot be read");
-    return 1;
+    return Fail(kCommand, "the answer of the master cannot be read");
   }
   std::cout << "Namespace " << from << " is called " << to
             << (response.changed() ? " now. Clients go on.\n" : " already. Nothing was changed.\n");
@@ -313,10 +278,7 @@ int RenameNamespace(const ServiceFlags& flags, const std::string& from, const st
 int StateHash(const ServiceFlags& flags, uint64_t wait_seconds) {
   constexpr std::string_view kCommand = "stateHash";
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain(kCommand, ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail(kCommand, service.status(), kUsageError);
   // The hash covers all rows, so a large state takes some time.
   const Duration timeout = 60 * kSecond;
   const Micros deadline = EventLoop::Now() + wait_seconds * kSecond;

@@ -62,13 +62,11 @@ int Follow(const ServiceFlags& flags, const Service& service) {
       return 0;
     }
     if (mirror == "off" || mirror == "stale") {
-      Complain(kMetaBackfill, Concat("the backfill has ended: the mirror is ", mirror,
-                                     ". See jindo jfs -metaStatus -explain"));
-      return 1;
+      return Fail(kMetaBackfill, Concat("the backfill has ended: the mirror is ", mirror,
+                                        ". See jindo jfs -metaStatus -explain"));
     }
     if (leader != nullptr && FieldOf(*leader, "mirror_stopped") != nullptr) {
-      Complain(kMetaBackfill, TextOf(*leader, "mirror_problem"));
-      return 1;
+      return Fail(kMetaBackfill, TextOf(*leader, "mirror_problem"));
     }
     if (net::EventLoop::Now() >= report_at) {
       report_at = net::EventLoop::Now() + kReportEvery;
@@ -91,14 +89,10 @@ int Follow(const ServiceFlags& flags, const Service& service) {
 
 int MetaBackfill(const ServiceFlags& flags, const MetaBackfillOptions& options) {
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain(kMetaBackfill, ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail(kMetaBackfill, service.status(), kUsageError);
   const std::vector<MasterLine> lines = ViewOf(AskStatus(flags, *service));
   if (const std::string objection = Objection(lines); !objection.empty()) {
-    Complain(kMetaBackfill, objection);
-    return 1;
+    return Fail(kMetaBackfill, objection);
   }
   const MasterLine* const leader = LeaderOf(lines);
   const bool under_way = leader != nullptr && TextOf(*leader, "mirror") == "backfill" &&
@@ -112,8 +106,7 @@ int MetaBackfill(const ServiceFlags& flags, const MetaBackfillOptions& options) 
     const rpc::IpcClient::Result result =
         client.Call(rpc::kJindoProtocol, "backfillMirror", request);
     if (const Result<void> call = client::CheckResponse(result); !call.ok()) {
-      Complain(kMetaBackfill, call.failure().message);
-      return 1;
+      return Fail(kMetaBackfill, call.failure().message);
     }
     std::cout << "The backfill has begun. It goes on if you end this command. Until it is "
                  "complete, a recovery gets the mirror from before, if there was one.\n";

@@ -86,24 +86,18 @@ std::string_view Text(MirrorDifference::Kind kind) {
 
 int MetaVerify(const ServiceFlags& flags, uint64_t show) {
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain(kMetaVerify, ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail(kMetaVerify, service.status(), kUsageError);
   // Without this check, the command would wait for a mirror that has stopped. The configuration
   // does not even say where it is.
   if (MirrorStandingOf(ViewOf(AskStatus(flags, *service))) == MirrorStanding::kNone) {
-    Complain(
+    return Fail(
         kMetaVerify,
         "this cluster has no mirror to compare with: it was set up without one, or has given it "
-        "up");
-    return kNoMirror;
+        "up",
+        kNoMirror);
   }
   const absl::StatusOr<std::unique_ptr<tablestore::Client>> tablestore = ConnectTablestore(flags);
-  if (!tablestore.ok()) {
-    Complain(kMetaVerify, ToStd(tablestore.status().message()));
-    return kUsageError;
-  }
+  if (!tablestore.ok()) return Fail(kMetaVerify, tablestore.status(), kUsageError);
   rpc::IpcClient masters(ClientOptions(flags, service->masters));
   RealSources sources(tablestore->get(), &masters, flags.timeout_seconds * kSecond);
   uint64_t shown = 0;
@@ -116,8 +110,8 @@ int MetaVerify(const ServiceFlags& flags, uint64_t show) {
   if (shown > show)
     Complain(kMetaVerify, Concat("and ", shown - show, " more; --show N prints more"));
   if (!result.ok()) {
-    Complain(kMetaVerify, Concat("not compared: ", ToStd(result.status().message())));
-    return kNotCompared;
+    return Fail(kMetaVerify, Concat("not compared: ", ToStd(result.status().message())),
+                kNotCompared);
   }
   std::string positions = FormatPosition(result->first_position);
   if (result->last_position != result->first_position) {

@@ -57,10 +57,7 @@ std::string TryDataServers(const ClusterReport& cluster) {
 
 int Report(const ServiceFlags& flags, bool json) {
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain(kReport, ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail(kReport, service.status(), kUsageError);
   const std::vector<StatusAnswer> answers = AskStatus(flags, *service);
   ReportFacts facts{.masters = ViewOf(answers)};
   const MasterLine* const leader = LeaderOf(facts.masters);

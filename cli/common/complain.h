@@ -3,6 +3,8 @@
 
 #include <string_view>
 
+#include "absl/status/status.h"
+
 namespace jfs::cli {
 
 // The exit status for a wrong command line, as in Hadoop's shell.
@@ -10,6 +12,10 @@ inline constexpr int kUsageError = 255;
 
 // Prints "command: text" to standard error, after all earlier output.
 void Complain(std::string_view command, std::string_view text);
+
+// Complain, and return the exit code.
+int Fail(std::string_view command, std::string_view text, int code = 1);
+int Fail(std::string_view command, const absl::Status& why, int code = 1);
 
 }  // namespace jfs::cli
 

@@ -46,13 +46,11 @@ Result<void> CheckCopy(client::FileSystem* fs, const std::string& path,
   }
   const client::ContentsChecksum sent{.bytes = written.bytes(), .crc32c = written.crc32c()};
   if (*found == sent) return {};
-  return Failure{
-      .exception_class = "java.io.IOException",
-      .message = Concat(
-          "`", path, "': ",
-          absl::StrFormat("%u bytes with the checksum %08x were written, but %u bytes with %08x "
-                          "are there. Copy the file again",
-                          sent.bytes, sent.crc32c, found->bytes, found->crc32c))};
+  return IoFailure(
+      Concat("`", path, "': ",
+             absl::StrFormat("%u bytes with the checksum %08x were written, but %u bytes with %08x "
+                             "are there. Copy the file again",
+                             sent.bytes, sent.crc32c, found->bytes, found->crc32c)));
 }
 
 }  // namespace jfs::cli

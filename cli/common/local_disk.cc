@@ -31,13 +31,9 @@ namespace hdfs = ::hadoop::hdfs;
 
 constexpr size_t kReadBytes = 1 << 20;
 
-Failure DiskFailure(std::string message) {
-  return {.exception_class = "java.io.IOException", .message = std::move(message)};
-}
 // Returns what Java says if a file cannot be opened: "/x (Permission denied)".
 Failure OpenFailure(const std::string& path, int error) {
-  return {.exception_class = "java.io.FileNotFoundException",
-          .message = Concat(path, " (", std::strerror(error), ")")};
+  return FileNotFound(Concat(path, " (", std::strerror(error), ")"));
 }
 
 // Returns the file with the checksums of another one: "/a/.b.crc" for "/a/b".
@@ -84,7 +80,7 @@ Result<hdfs::GetListingResponseProto> Do(const hdfs::GetListingRequestProto& in)
   const std::unique_ptr<DIR, int (*)(DIR*)> directory(opendir(in.src().c_str()), &closedir);
   if (directory == nullptr) {
     if (errno == ENOENT) return out;
-    return DiskFailure(Concat("Invalid directory or I/O error occurred for dir: ", in.src()));
+    return IoFailure(Concat("Invalid directory or I/O error occurred for dir: ", in.src()));
   }
   std::vector<std::string> names;
   while (const dirent* const entry = readdir(directory.get())) {
@@ -131,7 +127,7 @@ Result<hdfs::DeleteResponseProto> Do(const hdfs::DeleteRequestProto& in) {
     std::filesystem::remove(in.src(), error);
   }
   if (error == std::errc::directory_not_empty) {
-    return DiskFailure(Concat("Directory ", in.src(), " is not empty"));
+    return IoFailure(Concat("Directory ", in.src(), " is not empty"));
   }
   if (!error) unlink(ChecksumsOf(in.src()).c_str());
   out.set_result(!error);
@@ -142,7 +138,7 @@ Result<hdfs::SetPermissionResponseProto> Do(const hdfs::SetPermissionRequestProt
   if (chmod(in.src().c_str(), in.permission().perm() & 07777) == 0) {
     return hdfs::SetPermissionResponseProto();
   }
-  return DiskFailure(
+  return IoFailure(
       Concat("chmod: changing permissions of '", in.src(), "': ", std::strerror(errno)));
 }
 
@@ -153,17 +149,16 @@ Result<hdfs::SetOwnerResponseProto> Do(const hdfs::SetOwnerRequestProto& in) {
   const std::string both = Concat(in.username(), ":", in.groupname());
   if (!in.username().empty()) {
     const passwd* const entry = getpwnam(in.username().c_str());
-    if (entry == nullptr) return DiskFailure(Concat("chown: invalid user: '", both, "'"));
+    if (entry == nullptr) return IoFailure(Concat("chown: invalid user: '", both, "'"));
     uid = entry->pw_uid;
   }
   if (!in.groupname().empty()) {
     const group* const entry = getgrnam(in.groupname().c_str());
-    if (entry == nullptr) return DiskFailure(Concat("chown: invalid group: '", both, "'"));
+    if (entry == nullptr) return IoFailure(Concat("chown: invalid group: '", both, "'"));
     gid = entry->gr_gid;
   }
   if (chown(in.src().c_str(), uid, gid) == 0) return hdfs::SetOwnerResponseProto();
-  return DiskFailure(
-      Concat("chown: changing ownership of '", in.src(), "': ", std::strerror(errno)));
+  return IoFailure(Concat("chown: changing ownership of '", in.src(), "': ", std::strerror(errno)));
 }
 
 Result<hdfs::SetTimesResponseProto> Do(const hdfs::SetTimesRequestProto& in) {
@@ -175,7 +170,7 @@ Result<hdfs::SetTimesResponseProto> Do(const hdfs::SetTimesRequestProto& in) {
   };
   const timespec times[] = {time(in.atime()), time(in.mtime())};
   if (utimensat(AT_FDCWD, in.src().c_str(), times, 0) == 0) return hdfs::SetTimesResponseProto();
-  return DiskFailure(Concat(in.src(), ": ", std::strerror(errno)));
+  return IoFailure(Concat(in.src(), ": ", std::strerror(errno)));
 }
 
 class LocalChannel : public client::CallChannel {
@@ -230,7 +225,7 @@ class DescriptorSource : public client::ByteSource {
     do {
       got = read(fd_, buffer_.data(), buffer_.size());
     } while (got < 0 && errno == EINTR);
-    if (got < 0) return DiskFailure(Concat(name_, ": ", std::strerror(errno)));
+    if (got < 0) return IoFailure(Concat(name_, ": ", std::strerror(errno)));
     return std::string_view(buffer_).substr(0, static_cast<size_t>(got));
   }
   bool Await(Duration timeout) override {
@@ -253,7 +248,7 @@ Result<void> WriteFully(int fd, const std::string& path, std::string_view bytes)
     const ssize_t written = write(fd, bytes.data(), bytes.size());
     if (written < 0 && errno == EINTR) continue;
     // Java has only the reason.
-    if (written < 0) return DiskFailure(Concat(std::strerror(errno), ": ", path));
+    if (written < 0) return IoFailure(Concat(std::strerror(errno), ": ", path));
     bytes.remove_prefix(static_cast<size_t>(written));
   }
   return {};
@@ -316,25 +311,22 @@ std::unique_ptr<client::ByteSource> ReadDescriptor(int fd, const std::string& na
 
 Result<void> WriteLocalFile(const std::string& path, uint32_t mode, bool checksums,
                             client::ByteSource* source) {
-  const Result<os::UniqueFd> fd = OpenForWriting(path);
-  if (!fd.ok()) return fd.failure();
-  fchmod(fd->get(), mode);  // a device or a pipe may refuse it
+  JFS_ASSIGN_OR_FAIL(const os::UniqueFd fd, OpenForWriting(path));
+  fchmod(fd.get(), mode);  // a device or a pipe may refuse it
   LocalChecksums sums;
   while (true) {
-    const Result<std::string_view> piece = source->Next();
-    if (!piece.ok()) return piece.failure();
-    if (piece->empty()) break;
-    JFS_RETURN_IF_FAILED(WriteFully(fd->get(), path, *piece));
-    if (checksums) sums.Add(*piece);
+    JFS_ASSIGN_OR_FAIL(const std::string_view piece, source->Next());
+    if (piece.empty()) break;
+    JFS_RETURN_IF_FAILED(WriteFully(fd.get(), path, piece));
+    if (checksums) sums.Add(piece);
   }
   const std::string beside = ChecksumsOf(path);
   if (!checksums) {
     unlink(beside.c_str());
     return {};
   }
-  const Result<os::UniqueFd> sums_fd = OpenForWriting(beside);
-  if (!sums_fd.ok()) return sums_fd.failure();
-  return WriteFully(sums_fd->get(), beside, sums.Finish());
+  JFS_ASSIGN_OR_FAIL(const os::UniqueFd sums_fd, OpenForWriting(beside));
+  return WriteFully(sums_fd.get(), beside, sums.Finish());
 }
 
 }  // namespace jfs::cli

@@ -6,9 +6,7 @@ Result<std::string_view> SourceChain::Next() {
   while (true) {
     if (source_ == nullptr) {
       if (next_ == parts_.size()) return std::string_view();
-      Result<std::unique_ptr<client::ByteSource>> opened = parts_[next_]();
-      if (!opened.ok()) return opened.failure();
-      source_ = *std::move(opened);
+      JFS_ASSIGN_OR_FAIL(source_, parts_[next_]());
       ++next_;
     }
     Result<std::string_view> piece = source_->Next();

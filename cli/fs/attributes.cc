@@ -23,15 +23,13 @@ class GetAttributesCommand : public Command {
 
  protected:
   Result<void> ParseOptions(Arguments* arguments) override {
-    Result<std::optional<std::string>> name = TakeSwitchWithValue("-n", arguments);
-    if (!name.ok()) return name.failure();
-    name_ = *name;
-    const Result<std::optional<std::string>> encoding = TakeSwitchWithValue("-e", arguments);
-    if (!encoding.ok()) return encoding.failure();
-    if (encoding->has_value()) {
-      const std::optional<client::ValueEncoding> known = client::ParseValueEncoding(**encoding);
+    JFS_ASSIGN_OR_FAIL(name_, TakeSwitchWithValue("-n", arguments));
+    JFS_ASSIGN_OR_FAIL(const std::optional<std::string> encoding,
+                       TakeSwitchWithValue("-e", arguments));
+    if (encoding.has_value()) {
+      const std::optional<client::ValueEncoding> known = client::ParseValueEncoding(*encoding);
       if (!known.has_value()) {
-        return Misuse(Concat("Invalid/unsupported encoding option specified: ", **encoding));
+        return Misuse(Concat("Invalid/unsupported encoding option specified: ", *encoding));
       }
       encoding_ = *known;
     }
@@ -46,22 +44,20 @@ class GetAttributesCommand : public Command {
     out() << "# file: " << item->shown << '\n';
     std::vector<client::ExtendedAttribute> wanted;
     if (!all_) {
-      Result<client::ExtendedAttribute> attribute = client::ParseAttributeName(*name_);
-      if (!attribute.ok()) return attribute.failure();
-      wanted.push_back(*std::move(attribute));
+      JFS_ASSIGN_OR_FAIL(client::ExtendedAttribute attribute, client::ParseAttributeName(*name_));
+      wanted.push_back(std::move(attribute));
     }
-    const Result<std::vector<client::ExtendedAttribute>> found =
-        item->fs->GetAttributes(item->where(), wanted);
-    if (!found.ok()) return found.failure();
+    JFS_ASSIGN_OR_FAIL(const std::vector<client::ExtendedAttribute> found,
+                       item->fs->GetAttributes(item->where(), wanted));
     if (!all_) {
-      if (!found->empty()) Print(*name_, found->front().value());
+      if (!found.empty()) Print(*name_, found.front().value());
       return {};
     }
     std::vector<std::string> names;
-    for (const client::ExtendedAttribute& attribute : *found) {
+    for (const client::ExtendedAttribute& attribute : found) {
       names.push_back(client::FormatAttributeName(attribute));
     }
-    for (const size_t i : client::HashMapOrder(names)) Print(names[i], (*found)[i].value());
+    for (const size_t i : client::HashMapOrder(names)) Print(names[i], found[i].value());
     return {};
   }
 
@@ -82,33 +78,29 @@ class SetAttributeCommand : public Command {
 
  protected:
   Result<void> ParseOptions(Arguments* arguments) override {
-    const Result<std::optional<std::string>> name = TakeSwitchWithValue("-n", arguments);
-    if (!name.ok()) return name.failure();
-    const Result<std::optional<std::string>> value = TakeSwitchWithValue("-v", arguments);
-    if (!value.ok()) return value.failure();
-    if (value->has_value()) {
-      Result<std::string> bytes = client::DecodeAttributeValue(**value);
-      if (!bytes.ok()) return bytes.failure();
-      value_ = *std::move(bytes);
+    JFS_ASSIGN_OR_FAIL(const std::optional<std::string> name, TakeSwitchWithValue("-n", arguments));
+    JFS_ASSIGN_OR_FAIL(const std::optional<std::string> value,
+                       TakeSwitchWithValue("-v", arguments));
+    if (value.has_value()) {
+      JFS_ASSIGN_OR_FAIL(value_, client::DecodeAttributeValue(*value));
     }
-    const Result<std::optional<std::string>> removed = TakeSwitchWithValue("-x", arguments);
-    if (!removed.ok()) return removed.failure();
-    if (name->has_value() && removed->has_value()) {
+    JFS_ASSIGN_OR_FAIL(const std::optional<std::string> removed,
+                       TakeSwitchWithValue("-x", arguments));
+    if (name.has_value() && removed.has_value()) {
       return Misuse("Can not specify both '-n name' and '-x name' option.");
     }
-    if (!name->has_value() && !removed->has_value()) {
+    if (!name.has_value() && !removed.has_value()) {
       return Misuse("Must specify '-n name' or '-x name' option.");
     }
-    remove_ = removed->has_value();
-    name_ = remove_ ? **removed : **name;
+    remove_ = removed.has_value();
+    name_ = remove_ ? *removed : *name;
     return CheckOnePath(*arguments);
   }
   Result<void> ProcessItem(Item* item) override {
-    Result<client::ExtendedAttribute> attribute = client::ParseAttributeName(name_);
-    if (!attribute.ok()) return attribute.failure();
-    if (remove_) return item->fs->RemoveAttribute(item->where(), *attribute);
-    if (value_.has_value()) attribute->set_value(*value_);
-    return item->fs->SetAttribute(item->where(), *attribute);
+    JFS_ASSIGN_OR_FAIL(client::ExtendedAttribute attribute, client::ParseAttributeName(name_));
+    if (remove_) return item->fs->RemoveAttribute(item->where(), attribute);
+    if (value_.has_value()) attribute.set_value(*value_);
+    return item->fs->SetAttribute(item->where(), attribute);
   }
 
  private:
@@ -119,11 +111,7 @@ class SetAttributeCommand : public Command {
 
 }  // namespace
 
-std::unique_ptr<Command> MakeGetAttributes(std::string name, Session* session) {
-  return std::make_unique<GetAttributesCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeSetAttribute(std::string name, Session* session) {
-  return std::make_unique<SetAttributeCommand>(std::move(name), session);
-}
+const CommandFactory kGetAttributesCommand = MakeCommand<GetAttributesCommand>;
+const CommandFactory kSetAttributeCommand = MakeCommand<SetAttributeCommand>;
 
 }  // namespace jfs::cli

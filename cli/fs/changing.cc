@@ -29,10 +29,9 @@ class MoveCommand : public CommandWithTarget {
       return PathFailure(source->shown, "Does not match target filesystem");
     }
     if (target.exists()) return FileExists(target.shown);
-    const Result<bool> renamed = target.fs->Rename(source->where(), target.where());
-    if (!renamed.ok()) return renamed.failure();
+    JFS_ASSIGN_OR_FAIL(const bool renamed, target.fs->Rename(source->where(), target.where()));
     // The answer does not say why.
-    if (!*renamed) return InputOutputError(source->shown);
+    if (!renamed) return InputOutputError(source->shown);
     return {};
   }
 };
@@ -45,22 +44,20 @@ class ConcatCommand : public Command {
   Result<void> ParseOptions(Arguments*) override { return {}; }
   Result<void> ProcessItems(std::vector<Item> items) override {
     constexpr std::string_view kUsage = "<target path> <src path> <src path> ...";
-    const auto failure = [](std::string message) {
-      return Failure{.exception_class = "java.io.IOException", .message = std::move(message)};
-    };
-    if (items.empty()) return failure(Concat("Target path not specified. ", kUsage));
+
+    if (items.empty()) return IoFailure(Concat("Target path not specified. ", kUsage));
     if (items.size() < 3) {
-      return failure(Concat("The number of source paths is less than 2. ", kUsage));
+      return IoFailure(Concat("The number of source paths is less than 2. ", kUsage));
     }
     const Item& target = items.front();
     if (!target.is_file()) {
-      return failure(
+      return IoFailure(
           Concat("Target path ", target.path.ToString(), " does not exist or is not file."));
     }
     std::vector<std::string> sources;
     for (size_t i = 1; i < items.size(); ++i) {
       if (!items[i].is_file()) {
-        return failure(Concat(items[i].path.ToString(), " does not exist or is not file."));
+        return IoFailure(Concat(items[i].path.ToString(), " does not exist or is not file."));
       }
       if (items[i].fs != target.fs) {
         return PathFailure(items[i].shown, "Does not match target filesystem");
@@ -110,9 +107,8 @@ class TruncateCommand : public Command {
       return Misuse(Concat("Cannot truncate to a larger file size. Current size: ", before,
                            ", truncate size: ", length_, "."));
     }
-    const Result<bool> done = item->fs->Truncate(item->where(), length_);
-    if (!done.ok()) return done.failure();
-    if (*done) {
+    JFS_ASSIGN_OR_FAIL(const bool done, item->fs->Truncate(item->where(), length_));
+    if (done) {
       out() << "Truncated " << item->shown << " to length: " << length_ << '\n';
     } else if (wait_) {
       unfinished_.push_back(*item);
@@ -161,11 +157,9 @@ class SetReplicationCommand : public Command {
   }
   Result<void> ProcessItem(Item* item) override {
     if (!item->is_file()) return {};
-    const Result<bool> done = item->fs->SetReplication(item->where(), replication_);
-    if (!done.ok()) return done.failure();
-    if (!*done) {
-      return Failure{.exception_class = "java.io.IOException",
-                     .message = Concat("Could not set replication for: ", item->shown)};
+    JFS_ASSIGN_OR_FAIL(const bool done, item->fs->SetReplication(item->where(), replication_));
+    if (!done) {
+      return IoFailure(Concat("Could not set replication for: ", item->shown));
     }
     out() << "Replication " << replication_ << " set: " << item->shown << '\n';
     if (wait_) changed_.push_back(*item);
@@ -179,15 +173,15 @@ class SetReplicationCommand : public Command {
     bool warned = false;
     while (true) {
       JFS_RETURN_IF_FAILED(Refresh(item));
-      const auto blocks = item->fs->GetBlockLocations(item->where(), 0, item->status->length());
-      if (!blocks.ok()) return blocks.failure();
+      JFS_ASSIGN_OR_FAIL(const auto blocks,
+                         item->fs->GetBlockLocations(item->where(), 0, item->status->length()));
       const auto replicas = [](const client::LocatedBlock& block) {
         return static_cast<uint32_t>(block.locs_size());
       };
       const auto wrong = std::find_if(
-          blocks->blocks().begin(), blocks->blocks().end(),
+          blocks.blocks().begin(), blocks.blocks().end(),
           [&](const client::LocatedBlock& block) { return replicas(block) != replication_; });
-      if (wrong == blocks->blocks().end()) break;
+      if (wrong == blocks.blocks().end()) break;
       if (!warned && replicas(*wrong) > replication_) {
         out() << "\nWARNING: the waiting time may be long for DECREASING the number of "
                  "replications.\n";
@@ -206,17 +200,9 @@ class SetReplicationCommand : public Command {
 
 }  // namespace
 
-std::unique_ptr<Command> MakeMove(std::string name, Session* session) {
-  return std::make_unique<MoveCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeConcat(std::string name, Session* session) {
-  return std::make_unique<ConcatCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeTruncate(std::string name, Session* session) {
-  return std::make_unique<TruncateCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeSetReplication(std::string name, Session* session) {
-  return std::make_unique<SetReplicationCommand>(std::move(name), session);
-}
+const CommandFactory kMoveCommand = MakeCommand<MoveCommand>;
+const CommandFactory kConcatCommand = MakeCommand<ConcatCommand>;
+const CommandFactory kTruncateCommand = MakeCommand<TruncateCommand>;
+const CommandFactory kSetReplicationCommand = MakeCommand<SetReplicationCommand>;
 
 }  // namespace jfs::cli

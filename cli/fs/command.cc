@@ -97,13 +97,11 @@ Result<void> Command::Descend(const Item& directory) {
   ReadAhead::Directory reading = ReadAhead::Open(ahead, directory.fs, directory.where());
   std::vector<Item> items;
   while (!reading.done()) {
-    Result<std::optional<Page>> page = reading.Next();
-    if (!page.ok()) return page.failure();
-    if (!page->has_value()) {
-      return Failure{.exception_class = "java.io.FileNotFoundException",
-                     .message = Concat("File ", directory.path.ToString(), " does not exist.")};
+    JFS_ASSIGN_OR_FAIL(std::optional<Page> page, reading.Next());
+    if (!page.has_value()) {
+      return FileNotFound(Concat("File ", directory.path.ToString(), " does not exist."));
     }
-    for (client::FileStatus& status : **page) {
+    for (client::FileStatus& status : *page) {
       items.push_back(EntryOf(directory, std::move(status)));
       if (sorted() || items.size() < group_size()) continue;
       JFS_RETURN_IF_FAILED(ProcessGroup(&directory, &items));
@@ -111,13 +109,7 @@ Result<void> Command::Descend(const Item& directory) {
     }
   }
   if (sorted()) {
-    std::vector<std::pair<std::u16string, size_t>> keys;
-    for (size_t i = 0; i < items.size(); ++i) keys.emplace_back(items[i].path.SortKey(), i);
-    std::sort(keys.begin(), keys.end());
-    std::vector<Item> in_order;
-    in_order.reserve(items.size());
-    for (const auto& [key, i] : keys) in_order.push_back(std::move(items[i]));
-    items = std::move(in_order);
+    SortByPath(&items);
   } else if (items.empty()) {
     return {};
   }

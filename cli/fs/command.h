@@ -2,6 +2,7 @@
 #define CLI_FS_COMMAND_H_
 
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -77,6 +78,13 @@ class Command {
   const std::string name_;
   size_t depth_ = 0;
 };
+
+using CommandFactory = std::unique_ptr<Command> (*)(std::string name, Session* session);
+
+template <typename T>
+std::unique_ptr<Command> MakeCommand(std::string name, Session* session) {
+  return std::make_unique<T>(std::move(name), session);
+}
 
 }  // namespace jfs::cli
 

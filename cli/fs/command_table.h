@@ -14,7 +14,7 @@ struct CommandEntry {
   std::string_view name;   // without '-'
   std::string_view usage;  // the arguments, as -usage shows them
   // Null for -help and -usage, which the shell handles itself.
-  std::unique_ptr<Command> (*make)(std::string name, Session* session) = nullptr;
+  CommandFactory make = nullptr;
   // For old names: the command to use instead, and the switch that the old name stands for.
   std::string_view replacement = {};
   std::string_view implied = {};

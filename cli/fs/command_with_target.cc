@@ -27,18 +27,15 @@ std::string TakeLast(Arguments* arguments) {
 
 Result<void> CommandWithTarget::TakeTarget(Arguments* arguments) {
   const std::string text = TakeLast(arguments);
-  Result<std::vector<Item>> items = ExpandArgument(*session_, text);
-  if (!items.ok()) return items.failure();
-  if (items->empty()) return NotFound(text);
-  if (items->size() > 1) return PathFailure(text, "Too many matches");
-  target_ = std::move(items->front());
+  JFS_ASSIGN_OR_FAIL(std::vector<Item> items, ExpandArgument(*session_, text));
+  if (items.empty()) return NotFound(text);
+  if (items.size() > 1) return PathFailure(text, "Too many matches");
+  target_ = std::move(items.front());
   return {};
 }
 
 Result<void> CommandWithTarget::TakeLocalTarget(Arguments* arguments) {
-  Result<Item> item = LookUpLocal(TakeLast(arguments));
-  if (!item.ok()) return item.failure();
-  target_ = *std::move(item);
+  JFS_ASSIGN_OR_FAIL(target_, LookUpLocal(TakeLast(arguments)));
   return {};
 }
 
@@ -49,31 +46,28 @@ Result<void> CommandWithTarget::ProcessItems(std::vector<Item> items) {
   } else if (target_.exists()) {
     if (!target_.is_directory() && !overwrites_ && !resumes_) return FileExists(target_.shown);
   } else {
-    const Result<bool> parent = ParentExists(target_);
-    if (!parent.ok()) return parent.failure();
-    if (!*parent) return NotFound(target_.shown, target_.path.ToString());
+    JFS_ASSIGN_OR_FAIL(const bool parent, ParentExists(target_));
+    if (!parent) return NotFound(target_.shown, target_.path.ToString());
   }
   return Command::ProcessItems(std::move(items));
 }
 
 Result<void> CommandWithTarget::ProcessNamed(Item* source) {
   if (source->is_directory() && source->fs == target_.fs) {
-    const Result<Item> target = TargetOf(*source);
-    if (!target.ok()) return target.failure();
+    JFS_ASSIGN_OR_FAIL(const Item target, TargetOf(*source));
     const std::string from = source->path.ToString();
-    const std::string to = target->path.ToString();
+    const std::string to = target.path.ToString();
     if (to == from) return RefusePair(source->shown, to, "are identical");
     if (to.starts_with(from.ends_with('/') ? from : from + "/")) {
-      return RefusePair(source->shown, target->shown, "is a subdirectory of itself");
+      return RefusePair(source->shown, target.shown, "is a subdirectory of itself");
     }
   }
   return Command::ProcessNamed(source);
 }
 
 Result<void> CommandWithTarget::ProcessItem(Item* source) {
-  const Result<Item> target = TargetOf(*source);
-  if (!target.ok()) return target.failure();
-  return ProcessPair(source, *target);
+  JFS_ASSIGN_OR_FAIL(const Item target, TargetOf(*source));
+  return ProcessPair(source, target);
 }
 
 Result<Item> CommandWithTarget::TargetOf(const Item& source) const {

@@ -45,13 +45,10 @@ class TreeCommand : public CommandWithTarget {
     const std::optional<std::string> waiting = format.ValueOf("q");
     for (const auto& text : {threads, waiting}) {
       if (!text.has_value()) continue;
-      const Result<int64_t> number = ParseJavaLong(*text);
-      if (!number.ok()) return number.failure();
-      if (text == threads) threads_ = static_cast<size_t>(std::max<int64_t>(*number, 1));
+      JFS_ASSIGN_OR_FAIL(const int64_t number, ParseJavaLong(*text));
+      if (text == threads) threads_ = static_cast<size_t>(std::max<int64_t>(number, 1));
     }
-    const Result<client::FileSystem::NewFile> file = session_->NewFile();
-    if (!file.ok()) return file.failure();
-    options_.file = *file;
+    JFS_ASSIGN_OR_FAIL(options_.file, session_->NewFile());
     overwrites_ = options_.overwrite = format.Has("f");
     resumes_ = format.Has(kResume);
     options_.direct = format.Has("d");
@@ -92,9 +89,8 @@ class TreeCommand : public CommandWithTarget {
           JFS_RETURN_IF_FAILED(own->Adopt(&from));
           JFS_RETURN_IF_FAILED(own->Adopt(&to));
           if (resumes_ && to.exists()) {
-            const Result<bool> is_there = IsCopied(from, to, options_);
-            if (!is_there.ok()) return is_there.failure();
-            if (*is_there) {
+            JFS_ASSIGN_OR_FAIL(const bool is_there, IsCopied(from, to, options_));
+            if (is_there) {
               ++there_;
               return {};
             }
@@ -109,24 +105,22 @@ class TreeCommand : public CommandWithTarget {
   virtual Result<void> AfterFile(const Item& /*source*/) { return {}; }
 
   Result<void> Descend(const Item& directory) override {
-    Result<Item> target = TargetOf(directory);
-    if (!target.ok()) return target.failure();
-    if (!target->exists()) {
-      const Result<bool> made = MakeDirectory(*session_, *target);
-      if (!made.ok()) return made.failure();
-      if (!*made) return StepFailure("mkdir", target->shown);
-      JFS_RETURN_IF_FAILED(Refresh(&*target));
-    } else if (!target->is_directory()) {
-      return IsNotDirectory(target->shown);
+    JFS_ASSIGN_OR_FAIL(Item target, TargetOf(directory));
+    if (!target.exists()) {
+      JFS_ASSIGN_OR_FAIL(const bool made, MakeDirectory(*session_, target));
+      if (!made) return StepFailure("mkdir", target.shown);
+      JFS_RETURN_IF_FAILED(Refresh(&target));
+    } else if (!target.is_directory()) {
+      return IsNotDirectory(target.shown);
     }
-    const Item outer = std::exchange(target_, *target);
+    const Item outer = std::exchange(target_, target);
     names_copy_ = false;
     Result<void> result = CommandWithTarget::Descend(directory);
     target_ = outer;
     if (!result.ok() || options_.keep.empty()) return result;
     // Each new file changes the time of its directory.
     JFS_RETURN_IF_FAILED(jobs_->Finish());
-    return CopyAttributes(directory, *target, options_.keep);
+    return CopyAttributes(directory, target, options_.keep);
   }
 
   Result<void> FinishEarlier() override {
@@ -154,18 +148,16 @@ class PutCommand : public TreeCommand {
     return TakeTarget(arguments);
   }
   Result<std::vector<Item>> Expand(const std::string& argument) override {
-    Result<Item> item = LookUpLocal(argument);
-    if (!item.ok()) return item.failure();
-    return std::vector<Item>{*std::move(item)};
+    JFS_ASSIGN_OR_FAIL(Item item, LookUpLocal(argument));
+    return std::vector<Item>{std::move(item)};
   }
   Result<void> ProcessItems(std::vector<Item> items) override {
     if (items.size() != 1 || items[0].shown != "-") {
       return TreeCommand::ProcessItems(std::move(items));
     }
-    const Result<Item> target = TargetOf(items[0]);
-    if (!target.ok()) return target.failure();
+    JFS_ASSIGN_OR_FAIL(const Item target, TargetOf(items[0]));
     const std::unique_ptr<client::ByteSource> input = ReadDescriptor(session_->input);
-    return CopyBytes(*session_, input.get(), *target, options_, &progress_);
+    return CopyBytes(*session_, input.get(), target, options_, &progress_);
   }
 };
 
@@ -195,9 +187,8 @@ class MoveFromLocalCommand : public PutCommand {
 
  private:
   static Result<void> Remove(const Item& source) {
-    const Result<bool> removed = source.fs->Delete(source.where(), /*recursive=*/false);
-    if (!removed.ok()) return removed.failure();
-    if (!*removed) return StepFailure("remove", source.shown);
+    JFS_ASSIGN_OR_FAIL(const bool removed, source.fs->Delete(source.where(), /*recursive=*/false));
+    if (!removed) return StepFailure("remove", source.shown);
     return {};
   }
 };
@@ -247,27 +238,16 @@ class MoveToLocalCommand : public Command {
 
  protected:
   Result<void> ParseOptions(Arguments*) override {
-    return Failure{.exception_class = "java.io.IOException",
-                   .message = "Option '-moveToLocal' is not implemented yet."};
+    return IoFailure("Option '-moveToLocal' is not implemented yet.");
   }
 };
 
 }  // namespace
 
-std::unique_ptr<Command> MakePut(std::string name, Session* session) {
-  return std::make_unique<PutCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeGet(std::string name, Session* session) {
-  return std::make_unique<GetCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeCopy(std::string name, Session* session) {
-  return std::make_unique<CopyCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeMoveFromLocal(std::string name, Session* session) {
-  return std::make_unique<MoveFromLocalCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeMoveToLocal(std::string name, Session* session) {
-  return std::make_unique<MoveToLocalCommand>(std::move(name), session);
-}
+const CommandFactory kPutCommand = MakeCommand<PutCommand>;
+const CommandFactory kGetCommand = MakeCommand<GetCommand>;
+const CommandFactory kCopyCommand = MakeCommand<CopyCommand>;
+const CommandFactory kMoveFromLocalCommand = MakeCommand<MoveFromLocalCommand>;
+const CommandFactory kMoveToLocalCommand = MakeCommand<MoveToLocalCommand>;
 
 }  // namespace jfs::cli

@@ -31,9 +31,7 @@ class CountCommand : public Command {
     snapshots_ = format.Has("s");
     if (quota_ || usage_only_) {
       if (const std::optional<std::string> types = format.ValueOf("t"); types.has_value()) {
-        const Result<std::vector<StorageType>> parsed = ParseStorageTypes(*types);
-        if (!parsed.ok()) return parsed.failure();
-        types_ = *parsed;
+        JFS_ASSIGN_OR_FAIL(types_, ParseStorageTypes(*types));
       }
       if (without_snapshots_) {
         out() << "q or u option is given, the -x option is ignored.\n";
@@ -53,20 +51,18 @@ class CountCommand : public Command {
   Result<void> ProcessItem(Item* item) override {
     std::string line;
     if (usage_only_ || types_.has_value()) {
-      const Result<client::QuotaUsage> usage = item->fs->GetQuotaUsage(item->where());
-      if (!usage.ok()) return usage.failure();
-      line = types_.has_value() ? FormatTypeQuotas(*usage, *types_, human_)
-                                : FormatQuotas(QuotasOf(*usage), human_);
+      JFS_ASSIGN_OR_FAIL(const client::QuotaUsage usage, item->fs->GetQuotaUsage(item->where()));
+      line = types_.has_value() ? FormatTypeQuotas(usage, *types_, human_)
+                                : FormatQuotas(QuotasOf(usage), human_);
     }
     if (line.empty() || policy_ || snapshots_) {
-      const Result<client::Summary> summary = item->fs->GetContentSummary(item->where());
-      if (!summary.ok()) return summary.failure();
+      JFS_ASSIGN_OR_FAIL(const client::Summary summary, item->fs->GetContentSummary(item->where()));
       if (line.empty()) {
-        if (quota_) line = FormatQuotas(QuotasOf(*summary), human_);
-        line += FormatSummary(*summary, human_, without_snapshots_);
+        if (quota_) line = FormatQuotas(QuotasOf(summary), human_);
+        line += FormatSummary(summary, human_, without_snapshots_);
       }
-      if (policy_) line += FormatPolicy(*summary);
-      if (snapshots_) line += FormatSnapshots(*summary, human_);
+      if (policy_) line += FormatPolicy(summary);
+      if (snapshots_) line += FormatSnapshots(summary, human_);
     }
     out() << line << item->shown << '\n';
     return {};
@@ -107,13 +103,12 @@ class DiskUsageCommand : public Command {
     return Command::ProcessNamed(item);
   }
   Result<void> ProcessItem(Item* item) override {
-    const Result<client::Summary> summary = item->fs->GetContentSummary(item->where());
-    if (!summary.ok()) return summary.failure();
-    auto length = static_cast<int64_t>(summary->length());
-    auto space = static_cast<int64_t>(summary->spaceconsumed());
+    JFS_ASSIGN_OR_FAIL(const client::Summary summary, item->fs->GetContentSummary(item->where()));
+    auto length = static_cast<int64_t>(summary.length());
+    auto space = static_cast<int64_t>(summary.spaceconsumed());
     if (without_snapshots_) {
-      length -= static_cast<int64_t>(summary->snapshotlength());
-      space -= static_cast<int64_t>(summary->snapshotspaceconsumed());
+      length -= static_cast<int64_t>(summary.snapshotlength());
+      space -= static_cast<int64_t>(summary.snapshotspaceconsumed());
     }
     table_.AddRow({FormatSize(length, human_), FormatSize(space, human_), item->shown});
     ++rows_;
@@ -145,15 +140,14 @@ class DiskFreeCommand : public Command {
     return {};
   }
   Result<void> ProcessItem(Item* item) override {
-    const auto stats = item->fs->GetStats();
-    if (!stats.ok()) return stats.failure();
+    JFS_ASSIGN_OR_FAIL(const auto stats, item->fs->GetStats());
     HadoopPath name = item->path;
     name.path.clear();
     const auto size = [&](uint64_t bytes) {
       return FormatSize(static_cast<int64_t>(bytes), human_);
     };
-    table_.AddRow({name.ToString(), size(stats->capacity()), size(stats->used()),
-                   size(stats->remaining()), FormatPercent(stats->used(), stats->capacity())});
+    table_.AddRow({name.ToString(), size(stats.capacity()), size(stats.used()),
+                   size(stats.remaining()), FormatPercent(stats.used(), stats.capacity())});
     ++rows_;
     return {};
   }
@@ -166,14 +160,8 @@ class DiskFreeCommand : public Command {
 
 }  // namespace
 
-std::unique_ptr<Command> MakeCount(std::string name, Session* session) {
-  return std::make_unique<CountCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeDiskUsage(std::string name, Session* session) {
-  return std::make_unique<DiskUsageCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeDiskFree(std::string name, Session* session) {
-  return std::make_unique<DiskFreeCommand>(std::move(name), session);
-}
+const CommandFactory kCountCommand = MakeCommand<CountCommand>;
+const CommandFactory kDiskUsageCommand = MakeCommand<DiskUsageCommand>;
+const CommandFactory kDiskFreeCommand = MakeCommand<DiskFreeCommand>;
 
 }  // namespace jfs::cli

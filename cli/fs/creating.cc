@@ -30,13 +30,11 @@ class MakeDirectoryCommand : public Command {
   Result<void> ProcessMissing(Item* item) override {
     if (!parents_) {
       const HadoopPath parent = item->path.Parent().value_or(item->path);
-      const Result<bool> exists = Exists(*item, parent);
-      if (!exists.ok()) return exists.failure();
-      if (!*exists) return NotFound(parent.ToString());
+      JFS_ASSIGN_OR_FAIL(const bool exists, Exists(*item, parent));
+      if (!exists) return NotFound(parent.ToString());
     }
-    const Result<bool> made = MakeDirectory(*session_, *item);
-    if (!made.ok()) return made.failure();
-    if (!*made) return InputOutputError(item->shown);
+    JFS_ASSIGN_OR_FAIL(const bool made, MakeDirectory(*session_, *item));
+    if (!made) return InputOutputError(item->shown);
     return {};
   }
 
@@ -45,15 +43,13 @@ class MakeDirectoryCommand : public Command {
 };
 
 Result<void> CreateEmpty(const Session& session, const Item& item) {
-  const Result<client::FileSystem::NewFile> file = session.NewFile();
-  if (!file.ok()) return file.failure();
-  return item.fs->CreateEmpty(item.where(), *file);
+  JFS_ASSIGN_OR_FAIL(const client::FileSystem::NewFile file, session.NewFile());
+  return item.fs->CreateEmpty(item.where(), file);
 }
 
 Result<void> CheckParent(const Item& item) {
-  const Result<bool> parent = ParentExists(item);
-  if (!parent.ok()) return parent.failure();
-  if (!*parent) return NotFound(item.shown, item.path.ToString());
+  JFS_ASSIGN_OR_FAIL(const bool parent, ParentExists(item));
+  if (!parent) return NotFound(item.shown, item.path.ToString());
   return {};
 }
 
@@ -82,9 +78,7 @@ class TouchCommand : public Command {
 
  protected:
   Result<void> ParseOptions(Arguments* arguments) override {
-    const Result<std::optional<std::string>> time = TakeSwitchWithValue("-t", arguments);
-    if (!time.ok()) return time.failure();
-    time_ = *time;
+    JFS_ASSIGN_OR_FAIL(time_, TakeSwitchWithValue("-t", arguments));
     ArgumentFormat format(1, ArgumentFormat::kAny, {"t", "a", "m", "c"});
     JFS_RETURN_IF_FAILED(format.Parse(arguments));
     modification_ = format.Has("m");
@@ -123,14 +117,8 @@ class TouchCommand : public Command {
 
 }  // namespace
 
-std::unique_ptr<Command> MakeMakeDirectory(std::string name, Session* session) {
-  return std::make_unique<MakeDirectoryCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeTouch(std::string name, Session* session) {
-  return std::make_unique<TouchCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeTouchEmpty(std::string name, Session* session) {
-  return std::make_unique<TouchEmptyCommand>(std::move(name), session);
-}
+const CommandFactory kMakeDirectoryCommand = MakeCommand<MakeDirectoryCommand>;
+const CommandFactory kTouchCommand = MakeCommand<TouchCommand>;
+const CommandFactory kTouchEmptyCommand = MakeCommand<TouchEmptyCommand>;
 
 }  // namespace jfs::cli

@@ -49,13 +49,11 @@ class RemoveCommand : public Command {
       if (*moved) return {};
     }
     if (safely_) {
-      const Result<bool> wanted = IsWanted(*item);
-      if (!wanted.ok()) return wanted.failure();
-      if (!*wanted) return {};
+      JFS_ASSIGN_OR_FAIL(const bool wanted, IsWanted(*item));
+      if (!wanted) return {};
     }
-    const Result<bool> deleted = item->fs->Delete(item->where(), directories_);
-    if (!deleted.ok()) return deleted.failure();
-    if (!*deleted) return InputOutputError(item->shown);
+    JFS_ASSIGN_OR_FAIL(const bool deleted, item->fs->Delete(item->where(), directories_));
+    if (!deleted) return InputOutputError(item->shown);
     out() << "Deleted " << item->shown << '\n';
     return {};
   }
@@ -65,12 +63,11 @@ class RemoveCommand : public Command {
   Result<bool> IsWanted(const Item& item) {
     const double limit = session_->Number("hadoop.shell.safely.delete.limit.num.files", 100);
     if (limit <= 0) return true;
-    const Result<client::Summary> summary = item.fs->GetContentSummary(item.where());
-    if (!summary.ok()) return summary.failure();
-    if (static_cast<double>(summary->filecount()) <= limit) return true;
+    JFS_ASSIGN_OR_FAIL(const client::Summary summary, item.fs->GetContentSummary(item.where()));
+    if (static_cast<double>(summary.filecount()) <= limit) return true;
     out().flush();
     while (true) {
-      *session_->err << "Proceed deleting " << summary->filecount() << " files? (Y or N) "
+      *session_->err << "Proceed deleting " << summary.filecount() << " files? (Y or N) "
                      << std::flush;
       std::string line;
       const bool read = static_cast<bool>(std::getline(*session_->in, line));
@@ -101,19 +98,16 @@ class RemoveDirectoryCommand : public Command {
   Result<void> ProcessItem(Item* item) override {
     if (!item->is_directory()) return IsNotDirectory(item->shown);
     uint32_t remaining = 0;
-    const auto page = item->fs->ListPage(item->where(), "", &remaining);
-    if (!page.ok()) return page.failure();
-    if (!page->has_value()) {
-      return Failure{.exception_class = "java.io.FileNotFoundException",
-                     .message = Concat("File ", item->path.ToString(), " does not exist.")};
+    JFS_ASSIGN_OR_FAIL(const auto page, item->fs->ListPage(item->where(), "", &remaining));
+    if (!page.has_value()) {
+      return FileNotFound(Concat("File ", item->path.ToString(), " does not exist."));
     }
-    if (!(*page)->empty()) {
+    if (!page->empty()) {
       if (full_is_fine_) return {};
       return PathFailure(item->shown, "Directory is not empty");
     }
-    const Result<bool> deleted = item->fs->Delete(item->where(), /*recursive=*/false);
-    if (!deleted.ok()) return deleted.failure();
-    if (!*deleted) return InputOutputError(item->shown);
+    JFS_ASSIGN_OR_FAIL(const bool deleted, item->fs->Delete(item->where(), /*recursive=*/false));
+    if (!deleted) return InputOutputError(item->shown);
     return {};
   }
 
@@ -136,14 +130,13 @@ class ExpungeCommand : public Command {
   Result<void> ProcessItems(std::vector<Item>) override {
     Session session = *session_;
     if (!where_.empty()) {
-      const Result<HadoopPath> root = HadoopPath::Parse(where_);
-      if (!root.ok()) return root.failure();
-      session.root = root->QualifiedBy(session_->root);
+      JFS_ASSIGN_OR_FAIL(const HadoopPath root, HadoopPath::Parse(where_));
+      session.root = root.QualifiedBy(session_->root);
       session.root.path = "/";
     }
-    const Result<client::FileSystem*> fs = session.connect(session.root.authority.value_or(""));
-    if (!fs.ok()) return fs.failure();
-    return Expunge(session, *fs, immediately_);
+    JFS_ASSIGN_OR_FAIL(client::FileSystem* const fs,
+                       session.connect(session.root.authority.value_or("")));
+    return Expunge(session, fs, immediately_);
   }
 
  private:
@@ -153,14 +146,8 @@ class ExpungeCommand : public Command {
 
 }  // namespace
 
-std::unique_ptr<Command> MakeRemove(std::string name, Session* session) {
-  return std::make_unique<RemoveCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeRemoveDirectory(std::string name, Session* session) {
-  return std::make_unique<RemoveDirectoryCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeExpunge(std::string name, Session* session) {
-  return std::make_unique<ExpungeCommand>(std::move(name), session);
-}
+const CommandFactory kRemoveCommand = MakeCommand<RemoveCommand>;
+const CommandFactory kRemoveDirectoryCommand = MakeCommand<RemoveDirectoryCommand>;
+const CommandFactory kExpungeCommand = MakeCommand<ExpungeCommand>;
 
 }  // namespace jfs::cli

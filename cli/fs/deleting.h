@@ -1,17 +1,14 @@
 #ifndef CLI_FS_DELETING_H_
 #define CLI_FS_DELETING_H_
 
-#include <memory>
-#include <string>
-
 #include "cli/fs/command.h"
 
 // -rm, -rmdir, -expunge.
 namespace jfs::cli {
 
-std::unique_ptr<Command> MakeRemove(std::string name, Session* session);
-std::unique_ptr<Command> MakeRemoveDirectory(std::string name, Session* session);
-std::unique_ptr<Command> MakeExpunge(std::string name, Session* session);
+extern const CommandFactory kRemoveCommand;
+extern const CommandFactory kRemoveDirectoryCommand;
+extern const CommandFactory kExpungeCommand;
 
 }  // namespace jfs::cli
 

@@ -40,9 +40,8 @@ class CatCommand : public Command {
 
   Result<void> ProcessItem(Item* item) override {
     if (item->is_directory()) return IsDirectory(item->shown);
-    Result<std::unique_ptr<client::ByteSource>> source = Open(*item);
-    if (!source.ok()) return source.failure();
-    return Print(source->get(), kAllBytes).result;
+    JFS_ASSIGN_OR_FAIL(std::unique_ptr<client::ByteSource> source, Open(*item));
+    return Print(source.get(), kAllBytes).result;
   }
 
   virtual Result<std::unique_ptr<client::ByteSource>> Open(const Item& item) {
@@ -64,8 +63,7 @@ class CatCommand : public Command {
       this->out().write(part.data(), static_cast<std::streamsize>(part.size()));
       out.bytes += part.size();
       if (!this->out().good()) {
-        out.result = Failure{.exception_class = "java.io.IOException",
-                             .message = "Unable to write to output stream."};
+        out.result = IoFailure("Unable to write to output stream.");
         break;
       }
     }
@@ -84,9 +82,8 @@ class TextCommand : public CatCommand {
   Result<std::unique_ptr<client::ByteSource>> Open(const Item& item) override {
     Result<std::unique_ptr<client::ByteSource>> source = CatCommand::Open(item);
     if (!source.ok()) return source;
-    const Result<std::string_view> piece = (*source)->Next();
-    if (!piece.ok()) return piece.failure();
-    const std::string beginning(piece->substr(0, 3));
+    JFS_ASSIGN_OR_FAIL(const std::string_view piece, (*source)->Next());
+    const std::string beginning(piece.substr(0, 3));
     const bool gzip = beginning.starts_with("\x1f\x8b");
     const std::string_view name = item.path.Name();
     if (beginning == "SEQ") return CannotPrint(item, "a SequenceFile");
@@ -109,9 +106,8 @@ class OnePathCommand : public CatCommand {
 
  protected:
   Result<std::vector<Item>> Expand(const std::string& argument) override {
-    Result<Item> item = LookUp(*session_, argument);
-    if (!item.ok()) return item.failure();
-    return std::vector<Item>{*std::move(item)};
+    JFS_ASSIGN_OR_FAIL(Item item, LookUp(*session_, argument));
+    return std::vector<Item>{std::move(item)};
   }
 };
 
@@ -125,9 +121,8 @@ class HeadCommand : public OnePathCommand {
   }
   Result<void> ProcessItem(Item* item) override {
     if (item->is_directory()) return IsDirectory(item->shown);
-    const Result<std::unique_ptr<client::ByteSource>> source = Open(*item);
-    if (!source.ok()) return source.failure();
-    return Print(source->get(), kShownBytes).result;
+    JFS_ASSIGN_OR_FAIL(const std::unique_ptr<client::ByteSource> source, Open(*item));
+    return Print(source.get(), kShownBytes).result;
   }
 };
 
@@ -143,9 +138,8 @@ class TailCommand : public OnePathCommand {
     follows_ = format.Has("f");
     const std::string pause = format.ValueOf("s").value_or("");
     if (!follows_ || pause.empty()) return {};
-    const Result<int64_t> millis = ParseJavaLong(pause);
-    if (!millis.ok()) return millis.failure();
-    if (*millis > 0) pause_millis_ = static_cast<uint64_t>(*millis);
+    JFS_ASSIGN_OR_FAIL(const int64_t millis, ParseJavaLong(pause));
+    if (millis > 0) pause_millis_ = static_cast<uint64_t>(millis);
     return {};
   }
 
@@ -169,10 +163,9 @@ class TailCommand : public OnePathCommand {
  private:
   // Prints everything from *offset on, and moves it to the end.
   Result<void> PrintFrom(const Item& item, uint64_t* offset) {
-    const Result<std::unique_ptr<client::ByteSource>> source = Open(item);
-    if (!source.ok()) return source.failure();
-    if (!(*source)->GoTo(*offset)) return InputOutputError(item.shown);
-    const Printed printed = Print(source->get(), kAllBytes);
+    JFS_ASSIGN_OR_FAIL(const std::unique_ptr<client::ByteSource> source, Open(item));
+    if (!source->GoTo(*offset)) return InputOutputError(item.shown);
+    const Printed printed = Print(source.get(), kAllBytes);
     *offset += printed.bytes;
     return printed.result;
   }
@@ -198,10 +191,9 @@ class ChecksumCommand : public Command {
     if (!item->is_local()) {
       const auto mode = session_->settings.find("dfs.checksum.combine.mode");
       const bool composite = mode != session_->settings.end() && mode->second == "COMPOSITE_CRC";
-      const Result<client::FileChecksum> checksum =
-          client::GetFileChecksum(item->fs, item->where(), composite);
-      if (!checksum.ok()) return checksum.failure();
-      text = Concat(checksum->algorithm, "\t", absl::BytesToHexString(checksum->bytes));
+      JFS_ASSIGN_OR_FAIL(const client::FileChecksum checksum,
+                         client::GetFileChecksum(item->fs, item->where(), composite));
+      text = Concat(checksum.algorithm, "\t", absl::BytesToHexString(checksum.bytes));
     }
     out() << item->shown << '\t' << text;
     if (shows_block_size_) out() << "\tBlockSize=" << item->status->blocksize();
@@ -215,21 +207,10 @@ class ChecksumCommand : public Command {
 
 }  // namespace
 
-std::unique_ptr<Command> MakeCat(std::string name, Session* session) {
-  return std::make_unique<CatCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeText(std::string name, Session* session) {
-  return std::make_unique<TextCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeHead(std::string name, Session* session) {
-  return std::make_unique<HeadCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeTail(std::string name, Session* session) {
-  return std::make_unique<TailCommand>(std::move(name), session);
-}
-
-std::unique_ptr<Command> MakeChecksum(std::string name, Session* session) {
-  return std::make_unique<ChecksumCommand>(std::move(name), session);
-}
+const CommandFactory kCatCommand = MakeCommand<CatCommand>;
+const CommandFactory kTextCommand = MakeCommand<TextCommand>;
+const CommandFactory kHeadCommand = MakeCommand<HeadCommand>;
+const CommandFactory kTailCommand = MakeCommand<TailCommand>;
+const CommandFactory kChecksumCommand = MakeCommand<ChecksumCommand>;
 
 }  // namespace jfs::cli

@@ -36,37 +36,32 @@ Result<void> WriteItem(const Item& target, const CopyOptions& options, client::B
   if (target.is_local()) {
     return WriteLocalFile(target.where(), options.file.mode, options.checksums, source);
   }
-  const Result<std::unique_ptr<client::FileWriter>> writer =
-      client::FileWriter::Create(target.fs, target.where(), options.file);
-  if (!writer.ok()) return writer.failure();
+  JFS_ASSIGN_OR_FAIL(const std::unique_ptr<client::FileWriter> writer,
+                     client::FileWriter::Create(target.fs, target.where(), options.file));
   CheckedSource checked(source);
-  JFS_RETURN_IF_FAILED((*writer)->WriteAll(&checked));
+  JFS_RETURN_IF_FAILED(writer->WriteAll(&checked));
   return CheckCopy(target.fs, target.where(), checked);
 }
 
 // Returns the checksum of what a file has.
 Result<client::ContentsChecksum> ChecksumOf(const Item& item) {
   if (!item.is_local()) return client::GetContentsChecksum(item.fs, item.where());
-  const Result<std::unique_ptr<client::ByteSource>> bytes = OpenLocalFile(item.where());
-  if (!bytes.ok()) return bytes.failure();
-  CheckedSource checked(bytes->get());
+  JFS_ASSIGN_OR_FAIL(const std::unique_ptr<client::ByteSource> bytes, OpenLocalFile(item.where()));
+  CheckedSource checked(bytes.get());
   while (true) {
-    const Result<std::string_view> piece = checked.Next();
-    if (!piece.ok()) return piece.failure();
-    if (piece->empty()) return client::ContentsChecksum{checked.bytes(), checked.crc32c()};
+    JFS_ASSIGN_OR_FAIL(const std::string_view piece, checked.Next());
+    if (piece.empty()) return client::ContentsChecksum{checked.bytes(), checked.crc32c()};
   }
 }
 
 // Gives the temporary file its name.
 Result<void> RenameCopy(const Item& copy, const Item& target) {
   if (target.exists()) {
-    const Result<bool> deleted = target.fs->Delete(target.where(), /*recursive=*/false);
-    if (!deleted.ok()) return deleted.failure();
-    if (!*deleted) return StepFailure("delete", target.shown);
+    JFS_ASSIGN_OR_FAIL(const bool deleted, target.fs->Delete(target.where(), /*recursive=*/false));
+    if (!deleted) return StepFailure("delete", target.shown);
   }
-  const Result<bool> renamed = copy.fs->Rename(copy.where(), target.where());
-  if (!renamed.ok()) return renamed.failure();
-  if (!*renamed) return StepFailure("rename", copy.shown, target.shown);
+  JFS_ASSIGN_OR_FAIL(const bool renamed, copy.fs->Rename(copy.where(), target.where()));
+  if (!renamed) return StepFailure("rename", copy.shown, target.shown);
   return {};
 }
 
@@ -97,10 +92,9 @@ std::vector<client::AclEntry> WholeAcl(uint32_t mode, const client::AclStatus& s
 
 Result<std::unique_ptr<client::ByteSource>> OpenItem(const Item& item, bool verify) {
   if (item.is_local()) return OpenLocalFile(item.where());
-  Result<std::unique_ptr<client::FileReader>> reader =
-      client::FileReader::Open(item.fs, item.where(), verify);
-  if (!reader.ok()) return reader.failure();
-  return std::unique_ptr<client::ByteSource>(*std::move(reader));
+  JFS_ASSIGN_OR_FAIL(std::unique_ptr<client::FileReader> reader,
+                     client::FileReader::Open(item.fs, item.where(), verify));
+  return std::unique_ptr<client::ByteSource>(std::move(reader));
 }
 
 Result<bool> IsCopied(const Item& source, const Item& target, const CopyOptions& options) {
@@ -109,11 +103,9 @@ Result<bool> IsCopied(const Item& source, const Item& target, const CopyOptions&
       target.status->modification_time() == source.status->modification_time()) {
     return true;
   }
-  const Result<client::ContentsChecksum> wanted = ChecksumOf(source);
-  if (!wanted.ok()) return wanted.failure();
-  const Result<client::ContentsChecksum> found = ChecksumOf(target);
-  if (!found.ok()) return found.failure();
-  if (*found != *wanted) return false;
+  JFS_ASSIGN_OR_FAIL(const client::ContentsChecksum wanted, ChecksumOf(source));
+  JFS_ASSIGN_OR_FAIL(const client::ContentsChecksum found, ChecksumOf(target));
+  if (found != wanted) return false;
   // The copy may have ended between the contents and the attributes.
   JFS_RETURN_IF_FAILED(CopyAttributes(source, target, options.keep));
   return true;
@@ -121,9 +113,9 @@ Result<bool> IsCopied(const Item& source, const Item& target, const CopyOptions&
 
 Result<void> CopyFile(const Session& session, const Item& source, const Item& target,
                       const CopyOptions& options, CopyProgress* progress) {
-  const Result<std::unique_ptr<client::ByteSource>> bytes = OpenItem(source, options.verify);
-  if (!bytes.ok()) return bytes.failure();
-  JFS_RETURN_IF_FAILED(CopyBytes(session, bytes->get(), target, options, progress));
+  JFS_ASSIGN_OR_FAIL(const std::unique_ptr<client::ByteSource> bytes,
+                     OpenItem(source, options.verify));
+  JFS_RETURN_IF_FAILED(CopyBytes(session, bytes.get(), target, options, progress));
   return CopyAttributes(source, target, options.keep);
 }
 
@@ -168,15 +160,13 @@ Result<void> CopyAttributes(const Item& source, const Item& target,
     JFS_RETURN_IF_FAILED(target.fs->SetPermission(path, mode));
   }
   if (keep.contains(Attribute::kAcl) && (status.flags() & client::FileStatus::HAS_ACL) != 0) {
-    const Result<client::AclStatus> acl = source.fs->GetAclStatus(source.where());
-    if (!acl.ok()) return acl.failure();
-    JFS_RETURN_IF_FAILED(target.fs->SetAcl(path, WholeAcl(mode, *acl)));
+    JFS_ASSIGN_OR_FAIL(const client::AclStatus acl, source.fs->GetAclStatus(source.where()));
+    JFS_RETURN_IF_FAILED(target.fs->SetAcl(path, WholeAcl(mode, acl)));
   }
   if (!keep.contains(Attribute::kExtended)) return {};
-  const Result<std::vector<client::ExtendedAttribute>> attributes =
-      source.fs->GetAttributes(source.where(), {});
-  if (!attributes.ok()) return attributes.failure();
-  for (const client::ExtendedAttribute& attribute : *attributes) {
+  JFS_ASSIGN_OR_FAIL(const std::vector<client::ExtendedAttribute> attributes,
+                     source.fs->GetAttributes(source.where(), {}));
+  for (const client::ExtendedAttribute& attribute : attributes) {
     JFS_RETURN_IF_FAILED(target.fs->SetAttribute(path, attribute));
   }
   return {};

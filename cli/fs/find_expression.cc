@@ -68,9 +68,8 @@ Result<NodePointer> ParseGroup(std::deque<std::string>* words) {
     const std::string word = std::move(words->front());
     words->pop_front();
     if (word == "(") {
-      Result<NodePointer> group = ParseGroup(words);
-      if (!group.ok()) return group.failure();
-      primaries.push_back(*std::move(group));
+      JFS_ASSIGN_OR_FAIL(NodePointer group, ParseGroup(words));
+      primaries.push_back(std::move(group));
       after_operator = false;
       continue;
     }
@@ -94,8 +93,7 @@ Result<NodePointer> ParseGroup(std::deque<std::string>* words) {
       words->pop_front();
       leaf = std::make_shared<const ExpressionNode>(std::move(node));
     } else {
-      return Failure{.exception_class = "java.io.IOException",
-                     .message = Concat("Unexpected argument: ", word)};
+      return IoFailure(Concat("Unexpected argument: ", word));
     }
     if (!after_operator) {
       JFS_RETURN_IF_FAILED(join());
@@ -111,11 +109,9 @@ Result<NodePointer> ParseGroup(std::deque<std::string>* words) {
 // Parses the patterns, once the whole command line has been read.
 Result<NodePointer> WithPatterns(const NodePointer& node) {
   if (node->kind == ExpressionKind::kAnd) {
-    const Result<NodePointer> first = WithPatterns(node->first);
-    if (!first.ok()) return first.failure();
-    const Result<NodePointer> second = WithPatterns(node->second);
-    if (!second.ok()) return second.failure();
-    return And(*first, *second);
+    JFS_ASSIGN_OR_FAIL(const NodePointer first, WithPatterns(node->first));
+    JFS_ASSIGN_OR_FAIL(const NodePointer second, WithPatterns(node->second));
+    return And(first, second);
   }
   if (node->kind != ExpressionKind::kName && node->kind != ExpressionKind::kNameAnyCase)
     return node;
@@ -173,13 +169,11 @@ std::string Debug(const ExpressionNode& node) {
 
 Result<FindExpression> FindExpression::Parse(const Arguments& words) {
   std::deque<std::string> rest(words.begin(), words.end());
-  Result<NodePointer> root = ParseGroup(&rest);
-  if (!root.ok()) return root.failure();
-  NodePointer node = *std::move(root);
+  JFS_ASSIGN_OR_FAIL(NodePointer root, ParseGroup(&rest));
+  NodePointer node = std::move(root);
   if (!HasAction(*node)) node = And(std::move(node), Leaf(ExpressionKind::kPrint));
-  Result<NodePointer> prepared = WithPatterns(node);
-  if (!prepared.ok()) return prepared.failure();
-  return FindExpression(*std::move(prepared));
+  JFS_ASSIGN_OR_FAIL(NodePointer prepared, WithPatterns(node));
+  return FindExpression(std::move(prepared));
 }
 
 void FindExpression::Apply(std::string_view name, std::string_view shown,

@@ -116,16 +116,14 @@ class Connections {
   }
 
   Result<client::FileSystem*> Find(const std::string& authority) {
-    Result<Connection*> connection = Connect(authority);
-    if (!connection.ok()) return connection.failure();
-    return &(*connection)->line->fs;
+    JFS_ASSIGN_OR_FAIL(Connection * connection, Connect(authority));
+    return &connection->line->fs;
   }
 
   // Returns a connection of its own. Any thread may call it.
   Result<std::shared_ptr<client::FileSystem>> Open(const std::string& authority) const {
-    const Result<std::vector<net::HostPort>> masters = FindMasters(authority);
-    if (!masters.ok()) return masters.failure();
-    return OpenLine(*masters);
+    JFS_ASSIGN_OR_FAIL(const std::vector<net::HostPort> masters, FindMasters(authority));
+    return OpenLine(masters);
   }
 
   ReadAhead* FindReadAhead(const std::string& authority) {
@@ -177,9 +175,7 @@ class Connections {
   Result<Connection*> Connect(const std::string& authority) {
     Connection& connection = connections_[authority];
     if (connection.line != nullptr) return &connection;
-    Result<std::vector<net::HostPort>> masters = FindMasters(authority);
-    if (!masters.ok()) return masters.failure();
-    connection.masters = *std::move(masters);
+    JFS_ASSIGN_OR_FAIL(connection.masters, FindMasters(authority));
     connection.line = std::make_unique<Line>(ClientOptions(options_->flags, connection.masters));
     return &connection;
   }

@@ -27,9 +27,8 @@ using GlobKind = GlobNode::Kind;
 
 // Returns an error in the words of the regular-expression library that Hadoop uses.
 Failure Illegal(std::string_view what, size_t at, std::string_view pattern) {
-  return {.exception_class = "java.io.IOException",
-          .message = Concat("Illegal file pattern: error parsing regexp: ", what, " at pos ", at,
-                            ": `", pattern, "`")};
+  return IoFailure(Concat("Illegal file pattern: error parsing regexp: ", what, " at pos ", at,
+                          ": `", pattern, "`"));
 }
 
 class GlobParser {
@@ -167,9 +166,8 @@ struct Outer {
 };
 
 Failure EscapeAtEnd(const std::string& pattern) {
-  return {.exception_class = "java.io.IOException",
-          .message = Concat("Illegal file pattern: An escaped character does not present for glob ",
-                            pattern, " at ", pattern.size())};
+  return IoFailure(Concat("Illegal file pattern: An escaped character does not present for glob ",
+                          pattern, " at ", pattern.size()));
 }
 
 // Returns the first outermost pair of braces from `offset` on that contains a '/', or that follows
@@ -225,13 +223,13 @@ Result<std::vector<std::string>> ExpandBraces(const std::string& path_pattern) {
   while (!pending.empty()) {
     const Pending one = std::move(pending.back());
     pending.pop_back();
-    const Result<std::optional<Outer>> braces = OuterBracesWithSlash(one.text, one.offset);
-    if (!braces.ok()) return braces.failure();
-    if (!braces->has_value()) {
+    JFS_ASSIGN_OR_FAIL(const std::optional<Outer> braces,
+                       OuterBracesWithSlash(one.text, one.offset));
+    if (!braces.has_value()) {
       out.push_back(one.text);
       continue;
     }
-    const size_t open = (*braces)->open;
+    const size_t open = braces->open;
     const std::string prefix = one.text.substr(0, open);
     std::vector<std::string> alternatives(1);
     size_t depth = 0;

@@ -22,16 +22,15 @@ InflatedSource::~InflatedSource() { inflateEnd(&stream_); }
 Result<std::string_view> InflatedSource::Next() {
   while (true) {
     if (stream_.avail_in == 0) {
-      const Result<std::string_view> piece = compressed_->Next();
-      if (!piece.ok()) return piece.failure();
-      if (piece->empty()) {
+      JFS_ASSIGN_OR_FAIL(const std::string_view piece, compressed_->Next());
+      if (piece.empty()) {
         if (between_) return std::string_view();
         return Failure{.exception_class = "java.io.EOFException",
                        .message = "Unexpected end of ZLIB input stream"};
       }
       // zlib does not change its input.
-      stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(piece->data()));
-      stream_.avail_in = static_cast<uInt>(piece->size());
+      stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(piece.data()));
+      stream_.avail_in = static_cast<uInt>(piece.size());
     }
     between_ = false;
     stream_.next_out = reinterpret_cast<Bytef*>(buffer_.data());

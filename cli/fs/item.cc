@@ -41,14 +41,11 @@ Result<client::FileSystem*> FileSystemOf(const Session& session, const HadoopPat
 
 // Returns the item for a typed path, without checking whether it exists.
 Result<Item> ItemOf(const Session& session, std::string text) {
-  const Result<HadoopPath> path = HadoopPath::Parse(text);
-  if (!path.ok()) return path.failure();
+  JFS_ASSIGN_OR_FAIL(const HadoopPath path, HadoopPath::Parse(text));
   Item out;
-  out.path = path->QualifiedBy(HomeFor(session, *path));
+  out.path = path.QualifiedBy(HomeFor(session, path));
   out.shown = std::move(text);
-  const Result<client::FileSystem*> fs = FileSystemOf(session, *path);
-  if (!fs.ok()) return fs.failure();
-  out.fs = *fs;
+  JFS_ASSIGN_OR_FAIL(out.fs, FileSystemOf(session, path));
   return out;
 }
 
@@ -103,35 +100,31 @@ Result<void> Follow(client::FileSystem* fs, const HadoopPath& pattern, bool* saw
   std::vector<Candidate> level = {{.path = root, .status = std::nullopt}};
   for (size_t i = 0; i < names.size(); ++i) {
     const bool last = i + 1 == names.size();
-    const Result<GlobPattern> glob = GlobPattern::Parse(names[i]);
-    if (!glob.ok()) return glob.failure();
-    if (glob->has_wildcard()) *saw_wildcard = true;
+    JFS_ASSIGN_OR_FAIL(const GlobPattern glob, GlobPattern::Parse(names[i]));
+    if (glob.has_wildcard()) *saw_wildcard = true;
     if (level.empty() && *saw_wildcard) break;
     std::vector<Candidate> next;
     const std::string plain = Unescape(names[i]);
-    if (!glob->has_wildcard()) {
+    if (!glob.has_wildcard()) {
       // Parse the name like a path, because this is where Hadoop's shell refuses a ':'.
-      const Result<HadoopPath> name = HadoopPath::Parse(plain);
-      if (!name.ok()) return name.failure();
+      JFS_RETURN_IF_FAILED(HadoopPath::Parse(plain));
     }
     for (Candidate& candidate : level) {
-      if (!glob->has_wildcard()) {
+      if (!glob.has_wildcard()) {
         Candidate child = {.path = candidate.path.Child(plain), .status = std::nullopt};
         if (last) {
-          Result<std::optional<client::FileStatus>> status = StatusOf(fs, child.path);
-          if (!status.ok()) return status.failure();
-          if (!status->has_value()) continue;
-          child.status = *std::move(status);
+          JFS_ASSIGN_OR_FAIL(std::optional<client::FileStatus> status, StatusOf(fs, child.path));
+          if (!status.has_value()) continue;
+          child.status = std::move(status);
         }
         next.push_back(std::move(child));
         continue;
       }
-      Result<Page> children = ListAll(fs, candidate.path);
-      if (!children.ok()) return children.failure();
-      for (client::FileStatus& child : *children) {
+      JFS_ASSIGN_OR_FAIL(Page children, ListAll(fs, candidate.path));
+      for (client::FileStatus& child : children) {
         if (child.path().empty()) continue;  // the listing of a file is the file itself
         if (!last && child.filetype() != client::FileStatus::IS_DIR) continue;
-        if (!glob->Matches(child.path())) continue;
+        if (!glob.Matches(child.path())) continue;
         HadoopPath path = candidate.path.Child(child.path());
         next.push_back({.path = std::move(path), .status = std::move(child)});
       }
@@ -140,10 +133,9 @@ Result<void> Follow(client::FileSystem* fs, const HadoopPath& pattern, bool* saw
   }
   for (Candidate& candidate : level) {
     if (!candidate.status.has_value()) {
-      Result<std::optional<client::FileStatus>> status = StatusOf(fs, candidate.path);
-      if (!status.ok()) return status.failure();
-      if (!status->has_value()) continue;
-      candidate.status = *std::move(status);
+      JFS_ASSIGN_OR_FAIL(std::optional<client::FileStatus> status, StatusOf(fs, candidate.path));
+      if (!status.has_value()) continue;
+      candidate.status = std::move(status);
     }
     out->push_back(std::move(candidate));
   }
@@ -170,6 +162,8 @@ std::string Message(std::string_view shown, std::string_view text) {
   return Concat("`", shown, "': ", text);
 }
 
+}  // namespace
+
 void SortByPath(std::vector<Item>* items) {
   std::vector<std::pair<std::u16string, size_t>> keys;
   for (size_t i = 0; i < items->size(); ++i) keys.emplace_back((*items)[i].path.SortKey(), i);
@@ -179,8 +173,6 @@ void SortByPath(std::vector<Item>* items) {
   for (const auto& [key, i] : keys) sorted.push_back(std::move((*items)[i]));
   *items = std::move(sorted);
 }
-
-}  // namespace
 
 bool IsNotFound(const Failure& failure) {
   return failure.exception_class == kFileNotFoundClass || failure.exception_class == kNotFoundClass;
@@ -214,36 +206,32 @@ Failure InputOutputError(std::string_view shown) {
 }
 
 Result<std::vector<Item>> ExpandArgument(const Session& session, const std::string& argument) {
-  const Result<HadoopPath> pattern = HadoopPath::Parse(argument);
-  if (!pattern.ok()) return pattern.failure();
-  const HadoopPath home = HomeFor(session, *pattern);
-  const Result<client::FileSystem*> fs = FileSystemOf(session, *pattern);
-  if (!fs.ok()) return fs.failure();
-  const Result<std::vector<std::string>> alternatives = ExpandBraces(pattern->path);
-  if (!alternatives.ok()) return alternatives.failure();
+  JFS_ASSIGN_OR_FAIL(const HadoopPath pattern, HadoopPath::Parse(argument));
+  const HadoopPath home = HomeFor(session, pattern);
+  JFS_ASSIGN_OR_FAIL(client::FileSystem* const fs, FileSystemOf(session, pattern));
+  JFS_ASSIGN_OR_FAIL(const std::vector<std::string> alternatives, ExpandBraces(pattern.path));
 
   std::vector<Candidate> found;
   bool saw_wildcard = false;
-  for (const std::string& alternative : *alternatives) {
-    HadoopPath one = *pattern;
+  for (const std::string& alternative : alternatives) {
+    HadoopPath one = pattern;
     one.path = NormalizePath(alternative);
-    JFS_RETURN_IF_FAILED(Follow(*fs, one.QualifiedBy(home), &saw_wildcard, &found));
+    JFS_RETURN_IF_FAILED(Follow(fs, one.QualifiedBy(home), &saw_wildcard, &found));
   }
   if (found.empty()) {
-    if (saw_wildcard || alternatives->size() > 1) return std::vector<Item>();
-    Result<Item> item = ItemOf(session, Unescape(argument));
-    if (!item.ok()) return item.failure();
-    return std::vector<Item>{*std::move(item)};
+    if (saw_wildcard || alternatives.size() > 1) return std::vector<Item>();
+    JFS_ASSIGN_OR_FAIL(Item item, ItemOf(session, Unescape(argument)));
+    return std::vector<Item>{std::move(item)};
   }
   std::vector<Item> out;
   for (Candidate& candidate : found) {
     Item item;
-    item.fs = *fs;
+    item.fs = fs;
     item.path = candidate.path;
-    if (!pattern->scheme.empty()) {
+    if (!pattern.scheme.empty()) {
       item.shown =
-          Concat(pattern->scheme, "://", pattern->authority.value_or(""), candidate.path.path);
-    } else if (pattern->absolute()) {
+          Concat(pattern.scheme, "://", pattern.authority.value_or(""), candidate.path.path);
+    } else if (pattern.absolute()) {
       item.shown = candidate.path.path;
     } else {
       item.shown = RelativeTo(home.path, candidate.path.path,
@@ -257,11 +245,8 @@ Result<std::vector<Item>> ExpandArgument(const Session& session, const std::stri
 }
 
 Result<Item> LookUp(const Session& session, const std::string& text) {
-  Result<Item> item = ItemOf(session, text);
-  if (!item.ok()) return item.failure();
-  Result<std::optional<client::FileStatus>> status = StatusOf(item->fs, item->path);
-  if (!status.ok()) return status.failure();
-  item->status = *std::move(status);
+  JFS_ASSIGN_OR_FAIL(Item item, ItemOf(session, text));
+  JFS_ASSIGN_OR_FAIL(item.status, StatusOf(item.fs, item.path));
   return item;
 }
 
@@ -278,9 +263,7 @@ Result<Item> LookUpLocal(const std::string& text) {
   const auto look_up = [&](std::string path) -> Result<void> {
     out.path = HadoopPath{.path = NormalizePath(path)}.QualifiedBy(LocalDirectory());
     out.shown = std::move(path);
-    Result<std::optional<client::FileStatus>> status = StatusOf(out.fs, out.path);
-    if (!status.ok()) return status.failure();
-    out.status = *std::move(status);
+    JFS_ASSIGN_OR_FAIL(out.status, StatusOf(out.fs, out.path));
     return {};
   };
   const std::string typed = SplitTypedPath(text).path;
@@ -293,9 +276,7 @@ Result<Item> LookUpLocal(const std::string& text) {
 }
 
 Result<void> Refresh(Item* item) {
-  Result<std::optional<client::FileStatus>> status = StatusOf(item->fs, item->path);
-  if (!status.ok()) return status.failure();
-  item->status = *std::move(status);
+  JFS_ASSIGN_OR_FAIL(item->status, StatusOf(item->fs, item->path));
   if (!item->exists()) return NotFound(item->shown);
   return {};
 }
@@ -326,9 +307,7 @@ Result<Item> LookUpIn(const Item& directory, std::string_view name) {
   out.fs = directory.fs;
   out.path = directory.path.Child(name);
   out.shown = ShownIn(directory, name);
-  Result<std::optional<client::FileStatus>> status = StatusOf(out.fs, out.path);
-  if (!status.ok()) return status.failure();
-  out.status = *std::move(status);
+  JFS_ASSIGN_OR_FAIL(out.status, StatusOf(out.fs, out.path));
   return out;
 }
 
@@ -339,9 +318,8 @@ bool RepresentsDirectory(const Item& item) {
 }
 
 Result<bool> Exists(const Item& item, const HadoopPath& path) {
-  const Result<std::optional<client::FileStatus>> status = StatusOf(item.fs, path);
-  if (!status.ok()) return status.failure();
-  return status->has_value();
+  JFS_ASSIGN_OR_FAIL(const std::optional<client::FileStatus> status, StatusOf(item.fs, path));
+  return status.has_value();
 }
 
 Result<bool> ParentExists(const Item& item) {
@@ -350,10 +328,9 @@ Result<bool> ParentExists(const Item& item) {
 }
 
 Result<bool> MakeDirectory(const Session& session, const Item& item) {
-  const Result<uint32_t> umask = session.Umask();
-  if (!umask.ok()) return umask.failure();
+  JFS_ASSIGN_OR_FAIL(const uint32_t umask, session.Umask());
   constexpr uint32_t kMode = 0777;
-  return item.fs->Mkdirs(item.where(), kMode & ~*umask, kMode);
+  return item.fs->Mkdirs(item.where(), kMode & ~umask, kMode);
 }
 
 }  // namespace jfs::cli

@@ -71,6 +71,9 @@ Failure PathFailure(std::string_view shown, std::string_view text);
 Failure StepFailure(std::string_view step, std::string_view shown, std::string_view target = "");
 bool IsNotFound(const Failure& failure);
 
+// Sorts in the order of HadoopPath::SortKey.
+void SortByPath(std::vector<Item>* items);
+
 }  // namespace jfs::cli
 
 #endif  // CLI_FS_ITEM_H_

@@ -83,9 +83,8 @@ class ListCommand : public Command {
     line +=
         group_width_ > 0 ? client::PadRight(status.group(), group_width_) + " " : status.group();
     if (erasure_coding_) {
-      const auto summary = item->fs->GetContentSummary(item->where());
-      if (!summary.ok()) return summary.failure();
-      const std::string& policy = summary->erasurecodingpolicy();
+      JFS_ASSIGN_OR_FAIL(const auto summary, item->fs->GetContentSummary(item->where()));
+      const std::string& policy = summary.erasurecodingpolicy();
       line += policy_width_ > 0 ? client::PadRight(policy, policy_width_) + " " : policy;
     }
     line +=
@@ -124,9 +123,8 @@ class ListCommand : public Command {
       owner_width_ = std::max(owner_width_, client::JavaLength(status.owner()));
       group_width_ = std::max(group_width_, client::JavaLength(status.group()));
       if (!erasure_coding_) continue;
-      const auto summary = item.fs->GetContentSummary(item.where());
-      if (!summary.ok()) return summary.failure();
-      policy_width_ = std::max(policy_width_, client::JavaLength(summary->erasurecodingpolicy()));
+      JFS_ASSIGN_OR_FAIL(const auto summary, item.fs->GetContentSummary(item.where()));
+      policy_width_ = std::max(policy_width_, client::JavaLength(summary.erasurecodingpolicy()));
     }
     return {};
   }
@@ -153,9 +151,8 @@ class FindFilesCommand : public Command {
     const Arguments words(first, arguments->end());
     arguments->erase(first, arguments->end());
     if (arguments->empty()) arguments->emplace_back(".");
-    Result<FindExpression> expression = FindExpression::Parse(words);
-    if (!expression.ok()) return expression.failure();
-    expression_.emplace(*std::move(expression));
+    JFS_ASSIGN_OR_FAIL(FindExpression expression, FindExpression::Parse(words));
+    expression_.emplace(std::move(expression));
     return {};
   }
   bool only_reads() const override { return true; }
@@ -213,9 +210,8 @@ class TestCommand : public Command {
     return {};
   }
   Result<void> ProcessItem(Item* item) override {
-    const Result<bool> so = Ask(item);
-    if (!so.ok()) return so.failure();
-    if (!*so) exit_code_ = 1;
+    JFS_ASSIGN_OR_FAIL(const bool so, Ask(item));
+    if (!so) exit_code_ = 1;
     return {};
   }
 
@@ -253,17 +249,9 @@ class TestCommand : public Command {
 
 }  // namespace
 
-std::unique_ptr<Command> MakeList(std::string name, Session* session) {
-  return std::make_unique<ListCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeFind(std::string name, Session* session) {
-  return std::make_unique<FindFilesCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeStat(std::string name, Session* session) {
-  return std::make_unique<StatCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeTest(std::string name, Session* session) {
-  return std::make_unique<TestCommand>(std::move(name), session);
-}
+const CommandFactory kListCommand = MakeCommand<ListCommand>;
+const CommandFactory kFindCommand = MakeCommand<FindFilesCommand>;
+const CommandFactory kStatCommand = MakeCommand<StatCommand>;
+const CommandFactory kTestCommand = MakeCommand<TestCommand>;
 
 }  // namespace jfs::cli

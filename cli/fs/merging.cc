@@ -22,8 +22,7 @@ class AppendToFileCommand : public CommandWithTarget {
  protected:
   Result<void> ParseOptions(Arguments* arguments) override {
     if (arguments->size() < 2) {
-      return Failure{.exception_class = "java.io.IOException",
-                     .message = "missing destination argument"};
+      return IoFailure("missing destination argument");
     }
     ArgumentFormat format(2, ArgumentFormat::kAny, {"n"});
     JFS_RETURN_IF_FAILED(format.Parse(arguments));
@@ -36,9 +35,8 @@ class AppendToFileCommand : public CommandWithTarget {
       reads_input_ = true;
       return std::vector<Item>();
     }
-    Result<Item> item = LookUpLocal(argument);
-    if (!item.ok()) return item.failure();
-    return std::vector<Item>{*std::move(item)};
+    JFS_ASSIGN_OR_FAIL(Item item, LookUpLocal(argument));
+    return std::vector<Item>{std::move(item)};
   }
 
   Result<void> ProcessItems(std::vector<Item> items) override {
@@ -47,26 +45,23 @@ class AppendToFileCommand : public CommandWithTarget {
                      .message = "Append is not supported by ChecksumFileSystem"};
     }
     if (!target_.exists()) {
-      Result<client::FileSystem::NewFile> file = session_->NewFile();
-      if (!file.ok()) return file.failure();
-      file->overwrite = false;
-      JFS_RETURN_IF_FAILED(target_.fs->CreateEmpty(target_.where(), *file));
+      JFS_ASSIGN_OR_FAIL(client::FileSystem::NewFile file, session_->NewFile());
+      file.overwrite = false;
+      JFS_RETURN_IF_FAILED(target_.fs->CreateEmpty(target_.where(), file));
     }
-    const Result<std::unique_ptr<client::FileWriter>> writer =
-        client::FileWriter::Append(target_.fs, target_.where(), new_block_);
-    if (!writer.ok()) return writer.failure();
+    JFS_ASSIGN_OR_FAIL(const std::unique_ptr<client::FileWriter> writer,
+                       client::FileWriter::Append(target_.fs, target_.where(), new_block_));
     SourceChain sources;
     if (reads_input_) {
       sources.Add([&]() -> Result<std::unique_ptr<client::ByteSource>> {
         if (items.empty()) return ReadDescriptor(session_->input);
-        return Failure{.exception_class = "java.io.IOException",
-                       .message = "stdin (-) must be the sole input argument when present"};
+        return IoFailure("stdin (-) must be the sole input argument when present");
       });
     }
     for (const Item& item : items) {
       sources.Add([&] { return OpenItem(item, /*verify=*/true); });
     }
-    return (*writer)->WriteAll(&sources);
+    return writer->WriteAll(&sources);
   }
 
   Result<void> ProcessPair(Item*, const Item&) override { return {}; }
@@ -99,8 +94,7 @@ class GetMergeCommand : public Command {
   Result<void> ProcessItems(std::vector<Item> items) override {
     JFS_RETURN_IF_FAILED(Command::ProcessItems(std::move(items)));
     if (exit_code_ != 0) return {};
-    const Result<client::FileSystem::NewFile> file = session_->NewFile();
-    if (!file.ok()) return file.failure();
+    JFS_ASSIGN_OR_FAIL(const client::FileSystem::NewFile file, session_->NewFile());
     SourceChain sources;
     for (const Item& item : files_) {
       const bool empty = item.status->length() == 0;
@@ -110,7 +104,7 @@ class GetMergeCommand : public Command {
         return std::unique_ptr<client::ByteSource>(new TextSource(delimiter_));
       });
     }
-    return WriteLocalFile(target_.where(), file->mode, /*checksums=*/false, &sources);
+    return WriteLocalFile(target_.where(), file.mode, /*checksums=*/false, &sources);
   }
 
   Result<void> ProcessMissing(Item* item) override {
@@ -140,11 +134,7 @@ class GetMergeCommand : public Command {
 
 }  // namespace
 
-std::unique_ptr<Command> MakeAppendToFile(std::string name, Session* session) {
-  return std::make_unique<AppendToFileCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeGetMerge(std::string name, Session* session) {
-  return std::make_unique<GetMergeCommand>(std::move(name), session);
-}
+const CommandFactory kAppendToFileCommand = MakeCommand<AppendToFileCommand>;
+const CommandFactory kGetMergeCommand = MakeCommand<GetMergeCommand>;
 
 }  // namespace jfs::cli

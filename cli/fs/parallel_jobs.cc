@@ -17,10 +17,7 @@ Result<void> OwnConnections::Adopt(Item* item) {
   if (item->is_local()) return {};  // any thread can use the local disk
   std::shared_ptr<client::FileSystem>& own = open_[item->path.authority.value_or("")];
   if (own == nullptr) {
-    Result<std::shared_ptr<client::FileSystem>> opened =
-        session_->open(item->path.authority.value_or(""));
-    if (!opened.ok()) return opened.failure();
-    own = *std::move(opened);
+    JFS_ASSIGN_OR_FAIL(own, session_->open(item->path.authority.value_or("")));
   }
   item->fs = own.get();
   return {};

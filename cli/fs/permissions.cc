@@ -183,12 +183,11 @@ class SetAclCommand : public Command {
     if (modifies || sets) {
       if (arguments->empty()) return Misuse("Missing arguments: <acl_spec> <path>");
       if (arguments->size() < 2) return Misuse("Missing either <acl_spec> or <path>");
-      Result<std::vector<client::AclEntry>> entries =
-          ParseAclSpec(arguments->front(), !format.Has("x"));
-      if (!entries.ok()) return entries.failure();
-      if (entries->empty()) return Misuse("Missing <acl_spec> entry");
+      JFS_ASSIGN_OR_FAIL(std::vector<client::AclEntry> entries,
+                         ParseAclSpec(arguments->front(), !format.Has("x")));
+      if (entries.empty()) return Misuse("Missing <acl_spec> entry");
       arguments->erase(arguments->begin());
-      entries_ = *std::move(entries);
+      entries_ = std::move(entries);
     }
     JFS_RETURN_IF_FAILED(CheckAclPath(*arguments));
     for (const char what : {'b', 'k', 'm', 'x'}) {
@@ -222,20 +221,10 @@ class SetAclCommand : public Command {
 
 }  // namespace
 
-std::unique_ptr<Command> MakeChangeMode(std::string name, Session* session) {
-  return std::make_unique<ChangeModeCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeChangeOwner(std::string name, Session* session) {
-  return std::make_unique<ChangeOwnerCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeChangeGroup(std::string name, Session* session) {
-  return std::make_unique<ChangeGroupCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeGetAcl(std::string name, Session* session) {
-  return std::make_unique<GetAclCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeSetAcl(std::string name, Session* session) {
-  return std::make_unique<SetAclCommand>(std::move(name), session);
-}
+const CommandFactory kChangeModeCommand = MakeCommand<ChangeModeCommand>;
+const CommandFactory kChangeOwnerCommand = MakeCommand<ChangeOwnerCommand>;
+const CommandFactory kChangeGroupCommand = MakeCommand<ChangeGroupCommand>;
+const CommandFactory kGetAclCommand = MakeCommand<GetAclCommand>;
+const CommandFactory kSetAclCommand = MakeCommand<SetAclCommand>;
 
 }  // namespace jfs::cli

@@ -31,10 +31,9 @@ Result<uint32_t> Session::Umask() const {
 }
 
 Result<client::FileSystem::NewFile> Session::NewFile() const {
-  const Result<uint32_t> umask = Umask();
-  if (!umask.ok()) return umask.failure();
+  JFS_ASSIGN_OR_FAIL(const uint32_t umask, Umask());
   client::FileSystem::NewFile file;
-  file.mode = file.unmasked & ~*umask;
+  file.mode = file.unmasked & ~umask;
   constexpr double kMissing = -1;
   const double replication = Number("dfs.replication", kMissing);
   const double block_size = Number("dfs.blocksize", kMissing);

@@ -45,9 +45,8 @@ class CreateSnapshotCommand : public SnapshotCommand {
     return {};
   }
   Result<void> Change(const Item& root) override {
-    const Result<std::string> path = root.fs->CreateSnapshot(root.where(), name_);
-    if (!path.ok()) return path.failure();
-    out() << "Created snapshot " << *path << '\n';
+    JFS_ASSIGN_OR_FAIL(const std::string path, root.fs->CreateSnapshot(root.where(), name_));
+    out() << "Created snapshot " << path << '\n';
     return {};
   }
 
@@ -99,14 +98,8 @@ class RenameSnapshotCommand : public SnapshotCommand {
 
 }  // namespace
 
-std::unique_ptr<Command> MakeCreateSnapshot(std::string name, Session* session) {
-  return std::make_unique<CreateSnapshotCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeDeleteSnapshot(std::string name, Session* session) {
-  return std::make_unique<DeleteSnapshotCommand>(std::move(name), session);
-}
-std::unique_ptr<Command> MakeRenameSnapshot(std::string name, Session* session) {
-  return std::make_unique<RenameSnapshotCommand>(std::move(name), session);
-}
+const CommandFactory kCreateSnapshotCommand = MakeCommand<CreateSnapshotCommand>;
+const CommandFactory kDeleteSnapshotCommand = MakeCommand<DeleteSnapshotCommand>;
+const CommandFactory kRenameSnapshotCommand = MakeCommand<RenameSnapshotCommand>;
 
 }  // namespace jfs::cli

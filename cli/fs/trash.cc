@@ -26,10 +26,6 @@ bool IsOf(const Failure& failure, std::string_view exception_class) {
   return failure.exception_class == exception_class;
 }
 
-Failure Plain(std::string message) {
-  return {.exception_class = "java.io.IOException", .message = std::move(message)};
-}
-
 // Where a deleted item goes, and the directory that contains this place.
 struct Place {
   HadoopPath directory, path;
@@ -40,9 +36,8 @@ struct Place {
 Result<void> AvoidFile(const Session& session, const Item& item, Place* place) {
   HadoopPath file = place->directory;
   while (true) {
-    const Result<bool> exists = Exists(item, file);
-    if (!exists.ok()) return exists.failure();
-    if (*exists || !file.Parent().has_value()) break;
+    JFS_ASSIGN_OR_FAIL(const bool exists, Exists(item, file));
+    if (exists || !file.Parent().has_value()) break;
     file = *file.Parent();
   }
   place->directory.path.insert(file.path.size(), std::to_string(session.now_millis()));
@@ -55,7 +50,8 @@ Result<void> AvoidFile(const Session& session, const Item& item, Place* place) {
 Result<bool> MoveToTrash(const Session& session, const Item& item) {
   const Result<client::ServerDefaults> defaults = item.fs->GetServerDefaults();
   if (!defaults.ok()) {
-    return Plain(Concat("Failed to get server trash configuration: ", defaults.failure().message));
+    return IoFailure(
+        Concat("Failed to get server trash configuration: ", defaults.failure().message));
   }
   const double minutes = defaults->trashinterval() != 0
                              ? static_cast<double>(defaults->trashinterval())
@@ -66,7 +62,7 @@ Result<bool> MoveToTrash(const Session& session, const Item& item) {
   const std::string full = item.path.ToString();
   if (full.starts_with(trash.ToString())) return false;
   if (trash.Parent()->ToString().starts_with(full)) {
-    return Plain(Concat("Cannot move \"", full, "\" to the trash, as it contains the trash"));
+    return IoFailure(Concat("Cannot move \"", full, "\" to the trash, as it contains the trash"));
   }
   const HadoopPath current = trash.Child(kCurrent);
   Place place = {.directory = current, .path = current};
@@ -76,10 +72,9 @@ Result<bool> MoveToTrash(const Session& session, const Item& item) {
   Failure cause;
   // Try twice, because a checkpoint may be made between the two calls.
   for (int attempt = 0; attempt < 2; ++attempt) {
-    const Result<uint32_t> umask = session.Umask();
-    if (!umask.ok()) return umask.failure();
+    JFS_ASSIGN_OR_FAIL(const uint32_t umask, session.Umask());
     const Result<bool> made =
-        item.fs->Mkdirs(place.directory.path, kTrashMode & ~*umask, kTrashMode);
+        item.fs->Mkdirs(place.directory.path, kTrashMode & ~umask, kTrashMode);
     if (!made.ok()) {
       if (IsOf(made.failure(), "org.apache.hadoop.fs.FileAlreadyExistsException") ||
           IsOf(made.failure(), "org.apache.hadoop.fs.ParentNotDirectoryException")) {
@@ -97,9 +92,8 @@ Result<bool> MoveToTrash(const Session& session, const Item& item) {
     }
     HadoopPath target = place.path;
     while (true) {
-      const Result<bool> taken = Exists(item, target);
-      if (!taken.ok()) return taken.failure();
-      if (!*taken) break;
+      JFS_ASSIGN_OR_FAIL(const bool taken, Exists(item, target));
+      if (!taken) break;
       target = place.path;
       target.path += std::to_string(session.now_millis());
     }
@@ -111,7 +105,7 @@ Result<bool> MoveToTrash(const Session& session, const Item& item) {
     }
     cause = result.failure();
   }
-  return Plain(
+  return IoFailure(
       Concat("Failed to move ", full, " to trash ", place.path.ToString(), ": ", cause.message));
 }
 
@@ -129,10 +123,9 @@ Result<void> DeleteCheckpoints(const Session& session, client::FileSystem* fs,
   Page entries;
   ReadAhead::Directory directory = ReadAhead::Open(nullptr, fs, trash.path);
   while (!directory.done()) {
-    Result<std::optional<Page>> page = directory.Next();
-    if (!page.ok()) return page.failure();
-    if (!page->has_value()) return {};
-    std::move((*page)->begin(), (*page)->end(), std::back_inserter(entries));
+    JFS_ASSIGN_OR_FAIL(std::optional<Page> page, directory.Next());
+    if (!page.has_value()) return {};
+    std::move(page->begin(), page->end(), std::back_inserter(entries));
   }
   for (const client::FileStatus& entry : entries) {
     if (entry.path() == kCurrent) continue;
@@ -143,9 +136,8 @@ Result<void> DeleteCheckpoints(const Session& session, client::FileSystem* fs,
       continue;
     }
     if (!all && now - interval <= *time) continue;
-    const Result<bool> deleted = fs->Delete(path.path, /*recursive=*/true);
-    if (!deleted.ok()) return deleted.failure();
-    if (*deleted) {
+    JFS_ASSIGN_OR_FAIL(const bool deleted, fs->Delete(path.path, /*recursive=*/true));
+    if (deleted) {
       Log(session, "INFO", kSource, Concat("Deleted trash checkpoint: ", path.path));
     } else {
       Log(session, "WARN", kSource,
@@ -160,9 +152,8 @@ Result<void> MakeCheckpoint(const Session& session, client::FileSystem* fs,
   Log(session, "INFO", kSource,
       Concat("TrashPolicyDefault#createCheckpoint for trashRoot: ", trash.ToString()));
   const HadoopPath current = trash.Child(kCurrent);
-  const Result<std::optional<client::FileStatus>> exists = fs->GetFileInfo(current.path);
-  if (!exists.ok()) return exists.failure();
-  if (!exists->has_value()) return {};
+  JFS_ASSIGN_OR_FAIL(const std::optional<client::FileStatus> exists, fs->GetFileInfo(current.path));
+  if (!exists.has_value()) return {};
   const HadoopPath base = trash.Child(CheckpointName(session.now_millis()));
   HadoopPath checkpoint = base;
   constexpr int kAttempts = 1000;
@@ -172,7 +163,7 @@ Result<void> MakeCheckpoint(const Session& session, client::FileSystem* fs,
     if (result.ok()) break;
     if (!IsOf(result.failure(), "org.apache.hadoop.fs.FileAlreadyExistsException")) return result;
     if (attempt > kAttempts) {
-      return Plain(Concat("Failed to checkpoint trash: ", checkpoint.ToString()));
+      return IoFailure(Concat("Failed to checkpoint trash: ", checkpoint.ToString()));
     }
     checkpoint = base;
     checkpoint.path += Concat("-", attempt);

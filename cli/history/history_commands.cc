@@ -186,11 +186,6 @@ absl::StatusOr<PathEvent> ChooseDeletion(const PathHistory& history, std::option
   return absl::NotFoundError(Concat("there is no such deletion. ", DescribeSpan(history)));
 }
 
-int Fail(std::string_view command, const absl::Status& why, int code = 1) {
-  Complain(command, MessageOf(why));
-  return code;
-}
-
 }  // namespace
 
 int History(const ServiceFlags& flags, const HistoryOptions& options) {
@@ -216,8 +211,8 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
   if (!inquiry.ok()) return Fail(kCommand, inquiry.status(), kUsageError);
   const std::optional<uint64_t> at = ParsePosition(options.at);
   if (!options.at.empty() && !at) {
-    Complain(kCommand, "-at needs a position as -history prints it, such as 1:96412");
-    return kUsageError;
+    return Fail(kCommand, "-at needs a position as -history prints it, such as 1:96412",
+                kUsageError);
   }
   absl::StatusOr<Target> to = inquiry->target;
   if (!options.to.empty()) to = ParseTarget(options.to, UserName(flags));
@@ -231,7 +226,7 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
   client::IpcChannel hold_channel(&hold_client);
   const RenewedHold hold(&hold_channel, kUndeleteHold);
   if (const Result<void> result = hold.Check(); !result.ok())
-    return Fail(kCommand, absl::UnknownError(result.failure().message));
+    return Fail(kCommand, result.failure().message);
 
   rpc::IpcClient client(ClientOptions(flags, *masters));
   const absl::StatusOr<Present> present = AskPresent(&client);
@@ -263,7 +258,7 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
                     return hold.Check();
                   });
   progress.reset();
-  if (!restored.ok()) return Fail(kCommand, absl::UnknownError(restored.failure().message));
+  if (!restored.ok()) return Fail(kCommand, restored.failure().message);
   std::cout << to->path << " is back as it was before " << FormatMoment(deletion.moment) << ": "
             << describe(*restored) << ".\n";
   if (restored->open_files > 0) {

@@ -23,16 +23,12 @@ namespace hdfs = ::hadoop::hdfs;
 
 constexpr char kUnfinished[] = "._UNDELETING_";
 
-Failure Fail(std::string message) {
-  return {.exception_class = "java.io.IOException", .message = std::move(message)};
-}
-
 template <typename Record>
 Result<void> ReadRecord(const kv::View& rows, const std::string& key, Record* record) {
   std::string value;
   bool found = false;
   if (rows.Get(key, &value, &found).ok() && found && ns::DecodeRecord(value, record)) return {};
-  return Fail(Concat("the journal lacks the row ", ns::KeyText(key)));
+  return IoFailure(Concat("the journal lacks the row ", ns::KeyText(key)));
 }
 
 client::AclEntry ToProto(const ns::AclEntry& entry) {
@@ -83,7 +79,7 @@ class OldLocations : public client::CallChannel {
   }
 
   Result<std::string> Call(std::string_view method, const google::protobuf::MessageLite&) override {
-    if (method != "getBlockLocations") return Fail("the file is deleted");
+    if (method != "getBlockLocations") return IoFailure("the file is deleted");
     hdfs::GetBlockLocationsResponseProto granted = response_;
     for (client::LocatedBlock& block : *granted.mutable_locations()->mutable_blocks()) {
       ::jfs::jindo::GrantOldBlockRequestProto in;
@@ -92,7 +88,7 @@ class OldLocations : public client::CallChannel {
       const Result<std::string> answer = masters_->CallJindo("grantOldBlock", in);
       ::jfs::jindo::GrantOldBlockResponseProto out;
       if (!answer.ok()) return answer.failure();
-      if (!out.ParseFromString(*answer)) return Fail("the masters' answer cannot be read");
+      if (!out.ParseFromString(*answer)) return IoFailure("the masters' answer cannot be read");
       block.mutable_blocktoken()->set_identifier(out.identifier());
       block.mutable_blocktoken()->set_password(out.password());
     }
@@ -137,9 +133,8 @@ class Restorer {
   Result<void> FindDataServers() {
     hdfs::GetDatanodeReportRequestProto request;
     request.set_type(hdfs::LIVE);
-    const Result<std::string> response = masters_->Call("getDatanodeReport", request);
-    if (!response.ok()) return response.failure();
-    if (!servers_.ParseFromString(*response)) return Fail("the masters' answer cannot be read");
+    JFS_ASSIGN_OR_FAIL(const std::string response, masters_->Call("getDatanodeReport", request));
+    if (!servers_.ParseFromString(response)) return IoFailure("the masters' answer cannot be read");
     return {};
   }
 
@@ -148,15 +143,15 @@ class Restorer {
         {target, " exists. Choose another place with -to"},
         {unfinished, " is left of an earlier attempt. Remove it first"}};
     for (const auto& [path, why] : unwanted) {
-      const Result<std::optional<client::FileStatus>> found = fs_.GetFileInfo(path);
-      if (!found.ok()) return found.failure();
-      if (*found) return Fail(path + why);
+      JFS_ASSIGN_OR_FAIL(const std::optional<client::FileStatus> found, fs_.GetFileInfo(path));
+      if (found) return IoFailure(path + why);
     }
-    const Result<std::optional<client::FileStatus>> parent = fs_.GetFileInfo(ParentOf(target));
-    if (!parent.ok()) return parent.failure();
-    if (*parent) return {};
-    return Fail(Concat(ParentOf(target),
-                       " is missing. Undelete or make it first, or choose another place with -to"));
+    JFS_ASSIGN_OR_FAIL(const std::optional<client::FileStatus> parent,
+                       fs_.GetFileInfo(ParentOf(target)));
+    if (parent) return {};
+    return IoFailure(
+        Concat(ParentOf(target),
+               " is missing. Undelete or make it first, or choose another place with -to"));
   }
 
   Result<void> Restore(const std::string& entry_key, const std::string& path, bool is_top) {
@@ -190,7 +185,7 @@ class Restorer {
     for (uint64_t index = 0; index < old.block_count; ++index) {
       uint64_t unused_hash = 0;
       absl::StatusOr<ns::Block> block = ns::ReadBlock(tree_.rows, old, index, &unused_hash);
-      if (!block.ok()) return Fail(MessageOf(block.status()));
+      if (!block.ok()) return IoFailure(MessageOf(block.status()));
       if (old.open_block_bytes && index + 1 == old.block_count) {
         block->bytes = ns::StoredBytes(old, *block);
       }
@@ -198,25 +193,23 @@ class Restorer {
     }
     OldLocations locations(masters_, tree_.ns, old.id, blocks, servers_);
     client::FileSystem past(&locations);
-    Result<std::unique_ptr<client::FileReader>> reader =
-        client::FileReader::Open(&past, path, /*verify=*/true);
-    if (!reader.ok()) return reader.failure();
-    Result<std::unique_ptr<client::FileWriter>> writer =
-        client::FileWriter::Create(&fs_, path,
-                                   {.mode = 0600,
-                                    .unmasked = 0600,
-                                    .replication = old.replication,
-                                    .block_size = old.block_size,
-                                    .overwrite = false});
-    if (!writer.ok()) return writer.failure();
-    if (const Result<void> result = (*writer)->WriteAll(reader->get()); !result.ok()) {
+    JFS_ASSIGN_OR_FAIL(std::unique_ptr<client::FileReader> reader,
+                       client::FileReader::Open(&past, path, /*verify=*/true));
+    JFS_ASSIGN_OR_FAIL(std::unique_ptr<client::FileWriter> writer,
+                       client::FileWriter::Create(&fs_, path,
+                                                  {.mode = 0600,
+                                                   .unmasked = 0600,
+                                                   .replication = old.replication,
+                                                   .block_size = old.block_size,
+                                                   .overwrite = false}));
+    if (const Result<void> result = writer->WriteAll(reader.get()); !result.ok()) {
       // A part of a file must not look like all of it.
       (void)fs_.Delete(path, /*recursive=*/false);
-      return Fail(Concat("cannot copy the contents of ", path, ": ", result.failure().message,
-                         ". They are kept only for namespace.gc.delay-seconds"));
+      return IoFailure(Concat("cannot copy the contents of ", path, ": ", result.failure().message,
+                              ". They are kept only for namespace.gc.delay-seconds"));
     }
     ++done_.files;
-    done_.bytes += (*reader)->length();
+    done_.bytes += reader->length();
     done_.open_files += old.open ? 1 : 0;
     if (is_top) JFS_RETURN_IF_FAILED(DropInheritedAcl(path));
     JFS_RETURN_IF_FAILED(SetAttributes(
@@ -235,10 +228,9 @@ class Restorer {
 
   // Mkdirs also succeeds if somebody else has made the directory just now.
   Result<void> TakePossession(const std::string& path) {
-    const Result<std::optional<client::FileStatus>> found = fs_.GetFileInfo(path);
-    if (!found.ok()) return found.failure();
-    if (!*found || (*found)->owner() != user_ || (*found)->childrennum() != 0) {
-      return Fail(Concat("somebody else uses ", path));
+    JFS_ASSIGN_OR_FAIL(const std::optional<client::FileStatus> found, fs_.GetFileInfo(path));
+    if (!found || found->owner() != user_ || found->childrennum() != 0) {
+      return IoFailure(Concat("somebody else uses ", path));
     }
     JFS_RETURN_IF_FAILED(DropInheritedAcl(path));
     return fs_.RemoveDefaultAcl(path);
@@ -251,7 +243,7 @@ class Restorer {
       client::ExtendedAttribute attribute;
       if (!ns::ParseXAttrKey(it->key(), &id, &name) ||
           !ns::DecodeXAttrValue(it->value(), attribute.mutable_value())) {
-        return Fail(MessageOf(ns::CorruptRow(it->key())));
+        return IoFailure(MessageOf(ns::CorruptRow(it->key())));
       }
       attribute.set_namespace_(
           static_cast<client::ExtendedAttribute::XAttrNamespaceProto>(name.space));

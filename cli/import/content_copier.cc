@@ -147,17 +147,16 @@ ContentCopier::Copied ContentCopier::Copy(const std::string& source, File file) 
 
 Result<void> ContentCopier::CopyTo(const std::string& copy, int fd, const std::string& source,
                                    const File& file, bool* changed) {
-  const Result<std::unique_ptr<client::FileWriter>> writer =
-      client::FileWriter::Create(fs_, copy,
-                                 {.mode = kModeWhileCopied,
-                                  .unmasked = kModeWhileCopied,
-                                  .replication = file.replication(),
-                                  .block_size = file.blocksize()});
-  if (!writer.ok()) return writer.failure();
+  JFS_ASSIGN_OR_FAIL(const std::unique_ptr<client::FileWriter> writer,
+                     client::FileWriter::Create(fs_, copy,
+                                                {.mode = kModeWhileCopied,
+                                                 .unmasked = kModeWhileCopied,
+                                                 .replication = file.replication(),
+                                                 .block_size = file.blocksize()}));
   const std::unique_ptr<client::ByteSource> bytes = ReadDescriptor(fd, source);
   InterruptibleSource interruptible(bytes.get(), options_);
   CheckedSource checked(&interruptible);
-  JFS_RETURN_IF_FAILED((*writer)->WriteAll(&checked));
+  JFS_RETURN_IF_FAILED(writer->WriteAll(&checked));
   File now = file;
   *changed = Refresh(fd, &now) || checked.bytes() != file.length();
   if (*changed) return Failure{.message = "it changed while it was copied. Import it again"};

@@ -390,20 +390,16 @@ class ImportRun {
 
 int ImportTree(const ServiceFlags& flags, const ImportCommandOptions& options) {
   if (!options.names_only && !options.log.empty()) {
-    Complain(kImport, "--log needs --names-only: it is about names, not about contents");
-    return kUsageError;
+    return Fail(kImport, "--log needs --names-only: it is about names, not about contents",
+                kUsageError);
   }
   const absl::StatusOr<Service> service = FindService(flags);
   const absl::StatusOr<Target> target = ParseTarget(options.destination, UserName(flags));
   if (!service.ok() || !target.ok()) {
-    Complain(kImport, ToStd((service.ok() ? target.status() : service.status()).message()));
-    return kUsageError;
+    return Fail(kImport, (service.ok() ? target.status() : service.status()), kUsageError);
   }
   const absl::StatusOr<std::vector<net::HostPort>> masters = MastersOf(*service, *target);
-  if (!masters.ok()) {
-    Complain(kImport, ToStd(masters.status().message()));
-    return kUsageError;
-  }
+  if (!masters.ok()) return Fail(kImport, masters.status(), kUsageError);
   return ImportRun(flags, options, *target, *masters).Run();
 }
 

@@ -34,18 +34,15 @@ constexpr size_t kCallsInFlight = 512;
 int Verify(const ServiceFlags& flags, const std::vector<std::string>& logs,
            const VerifyOptions& options) {
   const absl::StatusOr<Service> service = FindService(flags);
-  if (!service.ok()) {
-    Complain(kVerify, ToStd(service.status().message()));
-    return kUsageError;
-  }
+  if (!service.ok()) return Fail(kVerify, service.status(), kUsageError);
   uint64_t end = UINT64_MAX;
   if (!options.recovered.empty()) {
     const std::optional<uint64_t> position = ParsePosition(options.recovered);
     if (!position.has_value()) {
-      Complain(kVerify,
-               Concat("'", options.recovered,
-                      "' is not a position like 1:96412; -metaStatus -detail shows positions"));
-      return kUsageError;
+      return Fail(kVerify,
+                  Concat("'", options.recovered,
+                         "' is not a position like 1:96412; -metaStatus -detail shows positions"),
+                  kUsageError);
     }
     end = *position;
   }
@@ -61,10 +58,7 @@ int Verify(const ServiceFlags& flags, const std::vector<std::string>& logs,
       }
       expected.Add(record);
     });
-    if (!read.ok()) {
-      Complain(kVerify, ToStd(read.status().message()));
-      return 1;
-    }
+    if (!read.ok()) return Fail(kVerify, read.status());
     if (read->truncated_last_line) {
       Complain(kVerify,
                Concat(log,
@@ -148,8 +142,7 @@ int Verify(const ServiceFlags& flags, const std::vector<std::string>& logs,
   std::cout << absl::StrFormat("checked %u, missing %u, wrong %u, refused-but-present %u\n",
                                checked, missing, wrong, refused_present);
   if (!lookup.ok()) {
-    Complain(kVerify, Concat("not everything could be checked: ", lookup.failure().message));
-    return 1;
+    return Fail(kVerify, Concat("not everything could be checked: ", lookup.failure().message));
   }
   return missing + wrong + refused_present + beyond_present == 0 ? 0 : 1;
 }

@@ -6,6 +6,8 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/status_macros.h"
+
 // The result of an HDFS client's operation: a value, or the Java exception that Hadoop's own client
 // would have thrown, which an absl::Status cannot carry.
 namespace jfs {
@@ -25,6 +27,14 @@ inline Failure Misuse(std::string message) {
   return {.exception_class = "java.lang.IllegalArgumentException",
           .message = std::move(message),
           .misuse = true};
+}
+
+inline Failure IoFailure(std::string message) {
+  return {.exception_class = "java.io.IOException", .message = std::move(message)};
+}
+
+inline Failure FileNotFound(std::string message) {
+  return {.exception_class = "java.io.FileNotFoundException", .message = std::move(message)};
 }
 
 // Access to the value requires ok(), and failure() requires !ok().
@@ -64,6 +74,15 @@ class [[nodiscard]] Result<void> {
       return jfs_result.failure();                                  \
     }                                                               \
   } while (false)
+
+// Like JFS_ASSIGN_OR_RETURN, for a Result: assigns its value to `target`, which may be a
+// declaration, or returns its failure from the enclosing function.
+#define JFS_ASSIGN_OR_FAIL(target, ...) \
+  JFS_RESULT_ASSIGN(JFS_STATUS_MACROS_JOIN(jfs_result_, __LINE__), target, __VA_ARGS__)
+#define JFS_RESULT_ASSIGN(result, target, ...) \
+  auto result = (__VA_ARGS__);                 \
+  if (!result.ok()) return result.failure();   \
+  target = *std::move(result)
 
 }  // namespace jfs
 

@@ -213,8 +213,7 @@ Result<std::string> FakeMasters::Answered(std::string_view method, const std::st
                               " entries"));
     return std::string();
   }
-  return Failure{.exception_class = "java.io.IOException",
-                 .message = Concat("the fake does not know ", method)};
+  return IoFailure(Concat("the fake does not know ", method));
 }
 
 }  // namespace jfs::cli

@@ -73,9 +73,8 @@ Result<std::vector<AclEntry>> ParseAclSpec(std::string_view text, bool with_perm
     const std::string_view one = text.substr(0, comma);
     text.remove_prefix(comma == std::string_view::npos ? text.size() : comma + 1);
     if (one.empty()) continue;
-    const Result<AclEntry> entry = ParseEntry(one, with_permissions);
-    if (!entry.ok()) return entry.failure();
-    out.push_back(*entry);
+    JFS_ASSIGN_OR_FAIL(const AclEntry entry, ParseEntry(one, with_permissions));
+    out.push_back(entry);
   }
   return out;
 }

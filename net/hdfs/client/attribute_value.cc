@@ -16,8 +16,7 @@ std::optional<uint32_t> HexDigit(char c) {
 }
 
 Failure NotHex(std::string_view why) {
-  return {.exception_class = "java.io.IOException",
-          .message = Concat("org.apache.commons.codec.DecoderException: ", why)};
+  return IoFailure(Concat("org.apache.commons.codec.DecoderException: ", why));
 }
 
 Result<std::string> DecodeHex(std::string_view text) {

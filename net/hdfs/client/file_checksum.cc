@@ -68,20 +68,17 @@ Result<LocatedBlocks> FindAllBlocks(FileSystem* fs, const std::string& path) {
   constexpr uint64_t kAll = std::numeric_limits<int64_t>::max();
   Result<LocatedBlocks> blocks = fs->GetBlockLocations(path, 0, kAll);
   if (!blocks.ok() || !blocks->underconstruction()) return blocks;
-  return Failure{
-      .exception_class = "java.io.IOException",
-      .message = Concat("Fail to get checksum, since file ", path, " is under construction.")};
+  return IoFailure(Concat("Fail to get checksum, since file ", path, " is under construction."));
 }
 
 // Joins the checksums of all blocks.
 Result<ContentsChecksum> JoinBlocks(const std::string& path, const LocatedBlocks& blocks) {
   ContentsChecksum out;
   for (const LocatedBlock& block : blocks.blocks()) {
-    const Result<transfer::Answer> answer =
-        FindDigest(path, block, transfer::DigestType::kComposite);
-    if (!answer.ok()) return answer.failure();
+    JFS_ASSIGN_OR_FAIL(const transfer::Answer answer,
+                       FindDigest(path, block, transfer::DigestType::kComposite));
     const uint64_t bytes = block.b().numbytes();
-    out.crc32c = JoinCrc32c(out.crc32c, Decoder(answer->digest).U32(), bytes);
+    out.crc32c = JoinCrc32c(out.crc32c, Decoder(answer.digest).U32(), bytes);
     out.bytes += bytes;
   }
   return out;
@@ -90,35 +87,32 @@ Result<ContentsChecksum> JoinBlocks(const std::string& path, const LocatedBlocks
 }  // namespace
 
 Result<FileChecksum> GetFileChecksum(FileSystem* fs, const std::string& path, bool composite) {
-  const Result<LocatedBlocks> blocks = FindAllBlocks(fs, path);
-  if (!blocks.ok()) return blocks.failure();
-  if (blocks->blocks().empty()) return Md5Checksum(0, 0, "", "CRC32");
+  JFS_ASSIGN_OR_FAIL(const LocatedBlocks blocks, FindAllBlocks(fs, path));
+  if (blocks.blocks().empty()) return Md5Checksum(0, 0, "", "CRC32");
   if (composite) {
-    const Result<ContentsChecksum> joined = JoinBlocks(path, *blocks);
-    if (!joined.ok()) return joined.failure();
+    JFS_ASSIGN_OR_FAIL(const ContentsChecksum joined, JoinBlocks(path, blocks));
     FileChecksum out{.algorithm = "COMPOSITE-CRC32C"};
-    Encoder(&out.bytes).U32(joined->crc32c);
+    Encoder(&out.bytes).U32(joined.crc32c);
     return out;
   }
   std::string digests;
   uint32_t chunk_bytes = 0;
   uint64_t chunks = 0;
-  for (const LocatedBlock& block : blocks->blocks()) {
-    const Result<transfer::Answer> answer = FindDigest(path, block, transfer::DigestType::kMd5);
-    if (!answer.ok()) return answer.failure();
+  for (const LocatedBlock& block : blocks.blocks()) {
+    JFS_ASSIGN_OR_FAIL(const transfer::Answer answer,
+                       FindDigest(path, block, transfer::DigestType::kMd5));
     if (chunk_bytes == 0) {
-      chunk_bytes = answer->checksum.chunk_bytes;
-      if (blocks->blocks_size() > 1) chunks = answer->chunks;
+      chunk_bytes = answer.checksum.chunk_bytes;
+      if (blocks.blocks_size() > 1) chunks = answer.chunks;
     }
-    digests += answer->digest;
+    digests += answer.digest;
   }
   return Md5Checksum(chunk_bytes, chunks, std::move(digests), "CRC32C");
 }
 
 Result<ContentsChecksum> GetContentsChecksum(FileSystem* fs, const std::string& path) {
-  const Result<LocatedBlocks> blocks = FindAllBlocks(fs, path);
-  if (!blocks.ok()) return blocks.failure();
-  return JoinBlocks(path, *blocks);
+  JFS_ASSIGN_OR_FAIL(const LocatedBlocks blocks, FindAllBlocks(fs, path));
+  return JoinBlocks(path, blocks);
 }
 
 }  // namespace jfs::client

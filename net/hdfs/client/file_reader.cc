@@ -44,11 +44,10 @@ Result<void> FileReader::FindBlocks() {
   if (!blocks.ok()) return blocks.failure();
   if (first_block_ != 0) {
     // Another file may have the path by now. Its bytes must not follow those of the first one.
-    const Result<LocatedBlocks> start = offset_ == 0 ? blocks : fs_->GetBlockLocations(path_, 0, 1);
-    if (!start.ok()) return start.failure();
-    if (start->blocks().empty() || start->blocks(0).b().blockid() != first_block_) {
-      return Failure{.exception_class = "java.io.IOException",
-                     .message = Concat(path_, " was replaced while it was read")};
+    JFS_ASSIGN_OR_FAIL(const LocatedBlocks start,
+                       offset_ == 0 ? blocks : fs_->GetBlockLocations(path_, 0, 1));
+    if (start.blocks().empty() || start.blocks(0).b().blockid() != first_block_) {
+      return IoFailure(Concat(path_, " was replaced while it was read"));
     }
   } else if (offset_ == 0 && !blocks->blocks().empty() && blocks->blocks(0).b().numbytes() > 0) {
     first_block_ = blocks->blocks(0).b().blockid();
@@ -65,8 +64,7 @@ Result<void> FileReader::FindLength() {
   const uint64_t known = last.b().numbytes();
   // If it has bytes, its servers are away. Without them the file would seem to be shorter.
   if (last.locs().empty() && known > 0) {
-    return Failure{.exception_class = "java.io.IOException",
-                   .message = "Could not obtain the last block locations."};
+    return IoFailure("Could not obtain the last block locations.");
   }
   absl::Status why;
   for (const DataServerInfo& server : last.locs()) {
@@ -85,9 +83,8 @@ Result<void> FileReader::FindLength() {
     length_ += known;
     return {};
   }
-  return Failure{.exception_class = "java.io.IOException",
-                 .message = Concat("Cannot obtain block length for ", ShownBlock(last.b()), ": ",
-                                   ToStd(why.message()))};
+  return IoFailure(
+      Concat("Cannot obtain block length for ", ShownBlock(last.b()), ": ", ToStd(why.message())));
 }
 
 Result<std::string_view> FileReader::Next() {
@@ -160,8 +157,7 @@ Result<void> FileReader::Begin() {
       block = FindBlock();
     }
     if (block == nullptr) {
-      return Failure{.exception_class = "java.io.IOException",
-                     .message = Concat("The file became shorter while it was read: ", path_)};
+      return IoFailure(Concat("The file became shorter while it was read: ", path_));
     }
     for (const DataServerInfo& server : block->locs()) {
       if (failed_.contains(server.id().datanodeuuid())) continue;

@@ -42,10 +42,9 @@ std::string IpcChannel::client_name() const {
 template <typename Response>
 Result<Response> FileSystem::Call(std::string_view method,
                                   const google::protobuf::MessageLite& request) {
-  const Result<std::string> bytes = channel_->Call(method, request);
-  if (!bytes.ok()) return bytes.failure();
+  JFS_ASSIGN_OR_FAIL(const std::string bytes, channel_->Call(method, request));
   Response response;
-  if (!response.ParseFromString(*bytes)) {
+  if (!response.ParseFromString(bytes)) {
     return Failure{.message = jfs::Concat("the answer to ", method, " cannot be parsed")};
   }
   return response;
@@ -53,18 +52,16 @@ Result<Response> FileSystem::Call(std::string_view method,
 
 template <typename Response>
 Result<void> FileSystem::Do(std::string_view method, const google::protobuf::MessageLite& request) {
-  const Result<Response> response = Call<Response>(method, request);
-  if (!response.ok()) return response.failure();
+  JFS_RETURN_IF_FAILED(Call<Response>(method, request));
   return {};
 }
 
 Result<std::optional<FileStatus>> FileSystem::GetFileInfo(const std::string& path) {
   hdfs::GetFileInfoRequestProto request;
   request.set_src(path);
-  auto response = Call<hdfs::GetFileInfoResponseProto>("getFileInfo", request);
-  if (!response.ok()) return response.failure();
-  if (!response->has_fs()) return std::optional<FileStatus>();
-  return std::optional<FileStatus>(std::move(*response->mutable_fs()));
+  JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::GetFileInfoResponseProto>("getFileInfo", request));
+  if (!response.has_fs()) return std::optional<FileStatus>();
+  return std::optional<FileStatus>(std::move(*response.mutable_fs()));
 }
 
 Result<std::optional<FileStatus>> FileSystem::GetLocatedFileInfo(const std::string& path,
@@ -72,10 +69,10 @@ Result<std::optional<FileStatus>> FileSystem::GetLocatedFileInfo(const std::stri
   hdfs::GetLocatedFileInfoRequestProto request;
   request.set_src(path);
   request.set_needblocktoken(to_read);
-  auto response = Call<hdfs::GetLocatedFileInfoResponseProto>("getLocatedFileInfo", request);
-  if (!response.ok()) return response.failure();
-  if (!response->has_fs()) return std::optional<FileStatus>();
-  return std::optional<FileStatus>(std::move(*response->mutable_fs()));
+  JFS_ASSIGN_OR_FAIL(auto response,
+                     Call<hdfs::GetLocatedFileInfoResponseProto>("getLocatedFileInfo", request));
+  if (!response.has_fs()) return std::optional<FileStatus>();
+  return std::optional<FileStatus>(std::move(*response.mutable_fs()));
 }
 
 Result<std::optional<std::vector<FileStatus>>> FileSystem::ListPage(const std::string& path,
@@ -86,12 +83,11 @@ Result<std::optional<std::vector<FileStatus>>> FileSystem::ListPage(const std::s
   request.set_src(path);
   request.set_startafter(start_after);
   request.set_needlocation(with_locations);
-  auto response = Call<hdfs::GetListingResponseProto>("getListing", request);
-  if (!response.ok()) return response.failure();
+  JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::GetListingResponseProto>("getListing", request));
   *remaining = 0;
-  if (!response->has_dirlist()) return std::optional<std::vector<FileStatus>>();
-  auto& page = *response->mutable_dirlist()->mutable_partiallisting();
-  *remaining = response->dirlist().remainingentries();
+  if (!response.has_dirlist()) return std::optional<std::vector<FileStatus>>();
+  auto& page = *response.mutable_dirlist()->mutable_partiallisting();
+  *remaining = response.dirlist().remainingentries();
   if (page.empty() && *remaining > 0) {
     return Failure{.message = "a page of the listing is empty, although more entries follow"};
   }
@@ -102,17 +98,17 @@ Result<std::optional<std::vector<FileStatus>>> FileSystem::ListPage(const std::s
 Result<Summary> FileSystem::GetContentSummary(const std::string& path) {
   hdfs::GetContentSummaryRequestProto request;
   request.set_path(path);
-  const auto response = Call<hdfs::GetContentSummaryResponseProto>("getContentSummary", request);
-  if (!response.ok()) return response.failure();
-  return response->summary();
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::GetContentSummaryResponseProto>("getContentSummary", request));
+  return response.summary();
 }
 
 Result<QuotaUsage> FileSystem::GetQuotaUsage(const std::string& path) {
   hdfs::GetQuotaUsageRequestProto request;
   request.set_path(path);
-  const auto response = Call<hdfs::GetQuotaUsageResponseProto>("getQuotaUsage", request);
-  if (!response.ok()) return response.failure();
-  return response->usage();
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::GetQuotaUsageResponseProto>("getQuotaUsage", request));
+  return response.usage();
 }
 
 Result<hdfs::GetFsStatsResponseProto> FileSystem::GetStats() {
@@ -120,10 +116,10 @@ Result<hdfs::GetFsStatsResponseProto> FileSystem::GetStats() {
 }
 
 Result<ServerDefaults> FileSystem::GetServerDefaults() {
-  const auto response = Call<hdfs::GetServerDefaultsResponseProto>(
-      "getServerDefaults", hdfs::GetServerDefaultsRequestProto());
-  if (!response.ok()) return response.failure();
-  return response->serverdefaults();
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::GetServerDefaultsResponseProto>(
+                         "getServerDefaults", hdfs::GetServerDefaultsRequestProto()));
+  return response.serverdefaults();
 }
 
 Result<LocatedBlocks> FileSystem::GetBlockLocations(const std::string& path, uint64_t offset,
@@ -132,9 +128,9 @@ Result<LocatedBlocks> FileSystem::GetBlockLocations(const std::string& path, uin
   request.set_src(path);
   request.set_offset(offset);
   request.set_length(length);
-  auto response = Call<hdfs::GetBlockLocationsResponseProto>("getBlockLocations", request);
-  if (!response.ok()) return response.failure();
-  return std::move(*response->mutable_locations());
+  JFS_ASSIGN_OR_FAIL(auto response,
+                     Call<hdfs::GetBlockLocationsResponseProto>("getBlockLocations", request));
+  return std::move(*response.mutable_locations());
 }
 
 Result<void> FileSystem::ReportBadBlock(const LocatedBlock& block) {
@@ -146,10 +142,9 @@ Result<void> FileSystem::ReportBadBlock(const LocatedBlock& block) {
 Result<BlockFaults> FileSystem::ListBlockFaults(uint64_t after) {
   ::jfs::jindo::ListBlockFaultsRequestProto request;
   if (after != 0) request.set_after(after);
-  const Result<std::string> bytes = channel_->CallJindo("listBlockFaults", request);
-  if (!bytes.ok()) return bytes.failure();
+  JFS_ASSIGN_OR_FAIL(const std::string bytes, channel_->CallJindo("listBlockFaults", request));
   BlockFaults page;
-  if (page.ParseFromString(*bytes)) return page;
+  if (page.ParseFromString(bytes)) return page;
   return Failure{.message = "the answer to listBlockFaults cannot be parsed"};
 }
 
@@ -166,17 +161,14 @@ Result<bool> FileSystem::Mkdirs(const std::string& path, uint32_t mode, uint32_t
   request.mutable_masked()->set_perm(mode);
   request.mutable_unmasked()->set_perm(unmasked);
   request.set_createparent(true);  // like Hadoop's shell, which has checked the parent itself
-  const auto response = Call<hdfs::MkdirsResponseProto>("mkdirs", request);
-  if (!response.ok()) return response.failure();
-  return response->result();
+  JFS_ASSIGN_OR_FAIL(const auto response, Call<hdfs::MkdirsResponseProto>("mkdirs", request));
+  return response.result();
 }
 
 Result<void> FileSystem::CreateEmpty(const std::string& path, const NewFile& file) {
-  const Result<OpenFile> created = Create(path, file);
-  if (!created.ok()) return created.failure();
-  const Result<bool> completed = Complete(*created, nullptr);
-  if (!completed.ok()) return completed.failure();
-  if (!*completed) return Failure{.message = jfs::Concat("Unable to close file ", path)};
+  JFS_ASSIGN_OR_FAIL(const OpenFile created, Create(path, file));
+  JFS_ASSIGN_OR_FAIL(const bool completed, Complete(created, nullptr));
+  if (!completed) return Failure{.message = jfs::Concat("Unable to close file ", path)};
   return {};
 }
 
@@ -193,16 +185,14 @@ Result<FileSystem::OpenFile> FileSystem::Create(const std::string& path, const N
   request.set_createflag(flags);
   request.set_createparent(file.create_parent);
   if (!file.replication.has_value() || !file.block_size.has_value()) {
-    const Result<ServerDefaults> defaults = GetServerDefaults();
-    if (!defaults.ok()) return defaults.failure();
-    request.set_replication(defaults->replication());
-    request.set_blocksize(defaults->blocksize());
+    JFS_ASSIGN_OR_FAIL(const ServerDefaults defaults, GetServerDefaults());
+    request.set_replication(defaults.replication());
+    request.set_blocksize(defaults.blocksize());
   }
   if (file.replication.has_value()) request.set_replication(*file.replication);
   if (file.block_size.has_value()) request.set_blocksize(*file.block_size);
-  const auto response = Call<hdfs::CreateResponseProto>("create", request);
-  if (!response.ok()) return response.failure();
-  return OpenFile{.path = path, .id = response->fs().fileid(), .block_size = request.blocksize()};
+  JFS_ASSIGN_OR_FAIL(const auto response, Call<hdfs::CreateResponseProto>("create", request));
+  return OpenFile{.path = path, .id = response.fs().fileid(), .block_size = request.blocksize()};
 }
 
 Result<FileSystem::OpenFile> FileSystem::Append(const std::string& path, bool new_block,
@@ -212,11 +202,10 @@ Result<FileSystem::OpenFile> FileSystem::Append(const std::string& path, bool ne
   request.set_src(path);
   request.set_clientname(channel_->client_name());
   request.set_flag(new_block ? hdfs::APPEND | hdfs::NEW_BLOCK : hdfs::APPEND);
-  auto response = Call<hdfs::AppendResponseProto>("append", request);
-  if (!response.ok()) return response.failure();
-  *last = std::move(*response->mutable_block());
+  JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::AppendResponseProto>("append", request));
+  *last = std::move(*response.mutable_block());
   return OpenFile{
-      .path = path, .id = response->stat().fileid(), .block_size = response->stat().blocksize()};
+      .path = path, .id = response.stat().fileid(), .block_size = response.stat().blocksize()};
 }
 
 Result<LocatedBlock> FileSystem::AddBlock(const OpenFile& file, const BlockName* previous,
@@ -227,9 +216,8 @@ Result<LocatedBlock> FileSystem::AddBlock(const OpenFile& file, const BlockName*
   request.set_fileid(file.id);
   if (previous != nullptr) *request.mutable_previous() = *previous;
   for (const DataServerInfo& server : excluded) *request.add_excludenodes() = server;
-  auto response = Call<hdfs::AddBlockResponseProto>("addBlock", request);
-  if (!response.ok()) return response.failure();
-  return std::move(*response->mutable_block());
+  JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::AddBlockResponseProto>("addBlock", request));
+  return std::move(*response.mutable_block());
 }
 
 Result<void> FileSystem::AbandonBlock(const OpenFile& file, const BlockName& block) {
@@ -245,10 +233,9 @@ Result<LocatedBlock> FileSystem::UpdateBlockForPipeline(const BlockName& block) 
   hdfs::UpdateBlockForPipelineRequestProto request;
   *request.mutable_block() = block;
   request.set_clientname(channel_->client_name());
-  auto response =
-      Call<hdfs::UpdateBlockForPipelineResponseProto>("updateBlockForPipeline", request);
-  if (!response.ok()) return response.failure();
-  return std::move(*response->mutable_block());
+  JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::UpdateBlockForPipelineResponseProto>(
+                                        "updateBlockForPipeline", request));
+  return std::move(*response.mutable_block());
 }
 
 Result<void> FileSystem::UpdatePipeline(const LocatedBlock& pipeline, const BlockName& renewed) {
@@ -271,9 +258,9 @@ Result<LocatedBlock> FileSystem::GetAdditionalDatanode(
   *request.mutable_existings() = pipeline.locs();
   for (const DataServerInfo& server : excluded) *request.add_excludes() = server;
   request.set_numadditionalnodes(1);
-  auto response = Call<hdfs::GetAdditionalDatanodeResponseProto>("getAdditionalDatanode", request);
-  if (!response.ok()) return response.failure();
-  return std::move(*response->mutable_block());
+  JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::GetAdditionalDatanodeResponseProto>(
+                                        "getAdditionalDatanode", request));
+  return std::move(*response.mutable_block());
 }
 
 Result<bool> FileSystem::Complete(const OpenFile& file, const BlockName* last) {
@@ -282,9 +269,8 @@ Result<bool> FileSystem::Complete(const OpenFile& file, const BlockName* last) {
   request.set_clientname(channel_->client_name());
   request.set_fileid(file.id);
   if (last != nullptr) *request.mutable_last() = *last;
-  const auto response = Call<hdfs::CompleteResponseProto>("complete", request);
-  if (!response.ok()) return response.failure();
-  return response->result();
+  JFS_ASSIGN_OR_FAIL(const auto response, Call<hdfs::CompleteResponseProto>("complete", request));
+  return response.result();
 }
 
 void FileSystem::KeepLease() {
@@ -300,19 +286,17 @@ void FileSystem::KeepLease() {
 Result<std::optional<Token>> FileSystem::GetDelegationToken(const std::string& renewer) {
   ::hadoop::common::GetDelegationTokenRequestProto request;
   request.set_renewer(renewer);
-  const auto response =
-      Call<::hadoop::common::GetDelegationTokenResponseProto>("getDelegationToken", request);
-  if (!response.ok()) return response.failure();
-  return response->has_token() ? std::optional(response->token()) : std::nullopt;
+  JFS_ASSIGN_OR_FAIL(const auto response, Call<::hadoop::common::GetDelegationTokenResponseProto>(
+                                              "getDelegationToken", request));
+  return response.has_token() ? std::optional(response.token()) : std::nullopt;
 }
 
 Result<uint64_t> FileSystem::RenewDelegationToken(const Token& token) {
   ::hadoop::common::RenewDelegationTokenRequestProto request;
   *request.mutable_token() = token;
-  const auto response =
-      Call<::hadoop::common::RenewDelegationTokenResponseProto>("renewDelegationToken", request);
-  if (!response.ok()) return response.failure();
-  return response->newexpirytime();
+  JFS_ASSIGN_OR_FAIL(const auto response, Call<::hadoop::common::RenewDelegationTokenResponseProto>(
+                                              "renewDelegationToken", request));
+  return response.newexpirytime();
 }
 
 Result<void> FileSystem::CancelDelegationToken(const Token& token) {
@@ -325,9 +309,8 @@ Result<bool> FileSystem::Rename(const std::string& source, const std::string& ta
   hdfs::RenameRequestProto request;
   request.set_src(source);
   request.set_dst(target);
-  const auto response = Call<hdfs::RenameResponseProto>("rename", request);
-  if (!response.ok()) return response.failure();
-  return response->result();
+  JFS_ASSIGN_OR_FAIL(const auto response, Call<hdfs::RenameResponseProto>("rename", request));
+  return response.result();
 }
 
 Result<void> FileSystem::RenameStrictly(const std::string& source, const std::string& target,
@@ -353,9 +336,8 @@ Result<bool> FileSystem::Delete(const std::string& path, bool recursive) {
   hdfs::DeleteRequestProto request;
   request.set_src(path);
   request.set_recursive(recursive);
-  const auto response = Call<hdfs::DeleteResponseProto>("delete", request);
-  if (!response.ok()) return response.failure();
-  return response->result();
+  JFS_ASSIGN_OR_FAIL(const auto response, Call<hdfs::DeleteResponseProto>("delete", request));
+  return response.result();
 }
 
 Result<bool> FileSystem::Truncate(const std::string& path, uint64_t length) {
@@ -363,9 +345,8 @@ Result<bool> FileSystem::Truncate(const std::string& path, uint64_t length) {
   request.set_src(path);
   request.set_newlength(length);
   request.set_clientname(channel_->client_name());
-  const auto response = Call<hdfs::TruncateResponseProto>("truncate", request);
-  if (!response.ok()) return response.failure();
-  return response->result();
+  JFS_ASSIGN_OR_FAIL(const auto response, Call<hdfs::TruncateResponseProto>("truncate", request));
+  return response.result();
 }
 
 Result<void> FileSystem::Concat(const std::string& target,
@@ -396,9 +377,9 @@ Result<bool> FileSystem::SetReplication(const std::string& path, uint32_t replic
   hdfs::SetReplicationRequestProto request;
   request.set_src(path);
   request.set_replication(replication);
-  const auto response = Call<hdfs::SetReplicationResponseProto>("setReplication", request);
-  if (!response.ok()) return response.failure();
-  return response->result();
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::SetReplicationResponseProto>("setReplication", request));
+  return response.result();
 }
 
 Result<void> FileSystem::SetTimes(const std::string& path, uint64_t mtime, uint64_t atime) {
@@ -420,9 +401,9 @@ Result<void> FileSystem::SetQuota(const std::string& path, int64_t names, int64_
 Result<AclStatus> FileSystem::GetAclStatus(const std::string& path) {
   hdfs::GetAclStatusRequestProto request;
   request.set_src(path);
-  const auto response = Call<hdfs::GetAclStatusResponseProto>("getAclStatus", request);
-  if (!response.ok()) return response.failure();
-  return response->result();
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::GetAclStatusResponseProto>("getAclStatus", request));
+  return response.result();
 }
 
 namespace {
@@ -471,17 +452,16 @@ Result<std::vector<ExtendedAttribute>> FileSystem::GetAttributes(
   hdfs::GetXAttrsRequestProto request;
   request.set_src(path);
   for (const ExtendedAttribute& attribute : named) *request.add_xattrs() = attribute;
-  const auto response = Call<hdfs::GetXAttrsResponseProto>("getXAttrs", request);
-  if (!response.ok()) return response.failure();
-  return std::vector<ExtendedAttribute>(response->xattrs().begin(), response->xattrs().end());
+  JFS_ASSIGN_OR_FAIL(const auto response, Call<hdfs::GetXAttrsResponseProto>("getXAttrs", request));
+  return std::vector<ExtendedAttribute>(response.xattrs().begin(), response.xattrs().end());
 }
 
 Result<std::vector<ExtendedAttribute>> FileSystem::ListAttributes(const std::string& path) {
   hdfs::ListXAttrsRequestProto request;
   request.set_src(path);
-  const auto response = Call<hdfs::ListXAttrsResponseProto>("listXAttrs", request);
-  if (!response.ok()) return response.failure();
-  return std::vector<ExtendedAttribute>(response->xattrs().begin(), response->xattrs().end());
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::ListXAttrsResponseProto>("listXAttrs", request));
+  return std::vector<ExtendedAttribute>(response.xattrs().begin(), response.xattrs().end());
 }
 
 Result<void> FileSystem::SetAttribute(const std::string& path, const ExtendedAttribute& attribute,
@@ -505,9 +485,9 @@ Result<std::string> FileSystem::CreateSnapshot(const std::string& root, const st
   hdfs::CreateSnapshotRequestProto request;
   request.set_snapshotroot(root);
   if (!name.empty()) request.set_snapshotname(name);
-  const auto response = Call<hdfs::CreateSnapshotResponseProto>("createSnapshot", request);
-  if (!response.ok()) return response.failure();
-  return response->snapshotpath();
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::CreateSnapshotResponseProto>("createSnapshot", request));
+  return response.snapshotpath();
 }
 
 Result<void> FileSystem::DeleteSnapshot(const std::string& root, const std::string& name) {

@@ -47,7 +47,7 @@ class CallChannel {
   // Does the same for a method of our own protocol.
   virtual Result<std::string> CallJindo(std::string_view /*method*/,
                                         const google::protobuf::MessageLite& /*request*/) {
-    return Failure{.exception_class = "java.io.IOException", .message = "there is no such call"};
+    return IoFailure("there is no such call");
   }
   // The holder of the leases of files that are created.
   virtual std::string client_name() const = 0;

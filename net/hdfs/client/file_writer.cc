@@ -21,17 +21,15 @@ void SleepFor(Duration duration) {
 
 Result<std::unique_ptr<FileWriter>> FileWriter::Create(FileSystem* fs, const std::string& path,
                                                        const FileSystem::NewFile& file) {
-  Result<FileSystem::OpenFile> open = fs->Create(path, file);
-  if (!open.ok()) return open.failure();
-  return std::unique_ptr<FileWriter>(new FileWriter(fs, *std::move(open)));
+  JFS_ASSIGN_OR_FAIL(FileSystem::OpenFile open, fs->Create(path, file));
+  return std::unique_ptr<FileWriter>(new FileWriter(fs, std::move(open)));
 }
 
 Result<std::unique_ptr<FileWriter>> FileWriter::Append(FileSystem* fs, const std::string& path,
                                                        bool new_block) {
   LocatedBlock last;
-  Result<FileSystem::OpenFile> open = fs->Append(path, new_block, &last);
-  if (!open.ok()) return open.failure();
-  std::unique_ptr<FileWriter> writer(new FileWriter(fs, *std::move(open)));
+  JFS_ASSIGN_OR_FAIL(FileSystem::OpenFile open, fs->Append(path, new_block, &last));
+  std::unique_ptr<FileWriter> writer(new FileWriter(fs, std::move(open)));
   if (!last.locs().empty()) {
     writer->partly_ = std::move(last);
   } else if (last.has_b()) {
@@ -80,10 +78,9 @@ Result<void> FileWriter::Await(ByteSource* source) {
 
 Result<void> FileWriter::BeginBlock() {
   for (size_t attempt = 0;; ++attempt) {
-    Result<LocatedBlock> block = AskForBlock();
-    if (!block.ok()) return block.failure();
-    if (block->locs().empty()) return Failure{.message = "the masters gave no data server"};
-    pipeline_.emplace(fs_, &file_, *std::move(block), &excluded_);
+    JFS_ASSIGN_OR_FAIL(LocatedBlock block, AskForBlock());
+    if (block.locs().empty()) return Failure{.message = "the masters gave no data server"};
+    pipeline_.emplace(fs_, &file_, std::move(block), &excluded_);
     const Result<void> result = pipeline_->Create();
     if (result.ok()) return {};
     JFS_RETURN_IF_FAILED(fs_->AbandonBlock(file_, pipeline_->name()));
@@ -119,14 +116,13 @@ Result<void> FileWriter::Close() {
   JFS_RETURN_IF_FAILED(pipeline_.has_value() ? FinishBlock() : Result<void>());
   Duration pause = kFirstQuestionPause;
   for (int question = 1; question < kMostQuestions; ++question, pause *= 2) {
-    const Result<bool> done = fs_->Complete(file_, previous_.has_value() ? &*previous_ : nullptr);
-    if (!done.ok()) return done.failure();
-    if (*done) return {};
+    JFS_ASSIGN_OR_FAIL(const bool done,
+                       fs_->Complete(file_, previous_.has_value() ? &*previous_ : nullptr));
+    if (done) return {};
     SleepFor(pause);
   }
-  return Failure{.exception_class = "java.io.IOException",
-                 .message = Concat("Unable to close file ", file_.path,
-                                   ": the masters do not know yet that its last block is stored")};
+  return IoFailure(Concat("Unable to close file ", file_.path,
+                          ": the masters do not know yet that its last block is stored"));
 }
 
 }  // namespace jfs::client

@@ -112,10 +112,9 @@ Result<void> WritePipeline::Recover(Stage stage, absl::Status failure) {
       }
       if (stage == Stage::kAppend) stage = Stage::kAppendRecovery;
     }
-    const Result<LocatedBlock> stamped = fs_->UpdateBlockForPipeline(block_.b());
-    if (!stamped.ok()) return stamped.failure();
-    renewed = stamped->b();
-    *block_.mutable_blocktoken() = stamped->blocktoken();
+    JFS_ASSIGN_OR_FAIL(const LocatedBlock stamped, fs_->UpdateBlockForPipeline(block_.b()));
+    renewed = stamped.b();
+    *block_.mutable_blocktoken() = stamped.blocktoken();
     failure = Connect(stage, renewed.generationstamp());
   } while (!failure.ok());
   JFS_RETURN_IF_FAILED(fs_->UpdatePipeline(block_, renewed));
@@ -142,9 +141,8 @@ size_t WritePipeline::FailedServer() const {
 Failure WritePipeline::Blame(const absl::Status& failure) {
   const DataServerInfo& server = block_.locs(static_cast<int>(FailedServer()));
   excluded_->Add(server, failure);
-  return {.exception_class = "java.io.IOException",
-          .message = Concat("The data server ", DataAddressOf(server).ToString(),
-                            " has failed: ", MessageOf(failure))};
+  return IoFailure(Concat("The data server ", DataAddressOf(server).ToString(),
+                          " has failed: ", MessageOf(failure)));
 }
 
 void WritePipeline::AddReplacement() {

@@ -62,8 +62,4 @@ Json DescribeFile(const client::FileStatus& status) {
   return out;
 }
 
-Failure MakeNotFound(std::string message) {
-  return {.exception_class = "java.io.FileNotFoundException", .message = std::move(message)};
-}
-
 }  // namespace jfs::webhdfs

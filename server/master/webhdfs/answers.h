@@ -23,8 +23,6 @@ net::HttpResponse AnswerFailure(const Failure& failure);
 
 Json DescribeFile(const client::FileStatus& status);
 
-Failure MakeNotFound(std::string message);
-
 }  // namespace jfs::webhdfs
 
 #endif  // SERVER_MASTER_WEBHDFS_ANSWERS_H_

@@ -93,9 +93,8 @@ OperationResult SetReplication(const Call& call) {
   if (call.request.replication.has_value()) {
     return AnswerTruth(call.fs->SetReplication(call.request.path, *call.request.replication));
   }
-  const Result<client::ServerDefaults> defaults = call.fs->GetServerDefaults();
-  if (!defaults.ok()) return defaults.failure();
-  return AnswerTruth(call.fs->SetReplication(call.request.path, defaults->replication()));
+  JFS_ASSIGN_OR_FAIL(const client::ServerDefaults defaults, call.fs->GetServerDefaults());
+  return AnswerTruth(call.fs->SetReplication(call.request.path, defaults.replication()));
 }
 
 OperationResult SetTimes(const Call& call) {
@@ -131,8 +130,7 @@ Result<ExtendedAttribute> ReadAttributeName(const Call& call) {
 }
 
 OperationResult SetAttribute(const Call& call) {
-  Result<ExtendedAttribute> attribute = ReadAttributeName(call);
-  if (!attribute.ok()) return attribute.failure();
+  JFS_ASSIGN_OR_FAIL(ExtendedAttribute attribute, ReadAttributeName(call));
   uint32_t flags = 0;
   for (const std::string& flag : SplitList(absl::AsciiStrToUpper(call.request.text("flag")))) {
     ::hadoop::hdfs::XAttrSetFlagProto bit = ::hadoop::hdfs::XATTR_CREATE;
@@ -143,17 +141,15 @@ OperationResult SetAttribute(const Call& call) {
   }
   if (flags == 0) return Miss(call, "flag");
   if (const std::string text = call.request.text("xattr.value"); !text.empty()) {
-    const Result<std::string> value = client::DecodeAttributeValue(text);
-    if (!value.ok()) return value.failure();
-    attribute->set_value(*value);
+    JFS_ASSIGN_OR_FAIL(const std::string value, client::DecodeAttributeValue(text));
+    attribute.set_value(value);
   }
-  return Conclude(call.fs->SetAttribute(call.request.path, *attribute, flags));
+  return Conclude(call.fs->SetAttribute(call.request.path, attribute, flags));
 }
 
 OperationResult RemoveAttribute(const Call& call) {
-  const Result<ExtendedAttribute> attribute = ReadAttributeName(call);
-  if (!attribute.ok()) return attribute.failure();
-  return Conclude(call.fs->RemoveAttribute(call.request.path, *attribute));
+  JFS_ASSIGN_OR_FAIL(const ExtendedAttribute attribute, ReadAttributeName(call));
+  return Conclude(call.fs->RemoveAttribute(call.request.path, attribute));
 }
 
 constexpr Operation kChangingOperations[] = {

@@ -47,9 +47,8 @@ template <OperationResult (*kSecondStep)(const Call&), bool kMustExist>
 OperationResult TakeStep(const Call& call) {
   if (call.request.data.value_or(false)) return kSecondStep(call);
   if (kMustExist) {
-    const auto status = call.fs->GetFileInfo(call.request.path);
-    if (!status.ok()) return status.failure();
-    if (!status->has_value()) return MakeNotFound("File " + call.request.path + " not found.");
+    JFS_ASSIGN_OR_FAIL(const auto status, call.fs->GetFileInfo(call.request.path));
+    if (!status.has_value()) return FileNotFound("File " + call.request.path + " not found.");
   }
   Request next = call.request;
   next.parameters.erase("noredirect");
@@ -60,14 +59,13 @@ OperationResult TakeStep(const Call& call) {
 }
 
 OperationResult Open(const Call& call) {
-  const auto opened = client::FileReader::Open(call.fs, call.request.path, /*verify=*/true);
-  if (!opened.ok()) return opened.failure();
-  client::FileReader& reader = **opened;
+  JFS_ASSIGN_OR_FAIL(const auto opened,
+                     client::FileReader::Open(call.fs, call.request.path, /*verify=*/true));
+  client::FileReader& reader = *opened;
   const uint64_t offset = call.request.offset.value_or(0);
   if (offset > 0 && offset >= reader.length()) {
-    return Failure{.exception_class = "java.io.IOException",
-                   .message = Concat("Offset=", offset, " out of the range [0, ", reader.length(),
-                                     "); OPEN, path=", call.request.path)};
+    return IoFailure(Concat("Offset=", offset, " out of the range [0, ", reader.length(),
+                            "); OPEN, path=", call.request.path));
   }
   uint64_t left = reader.length() - offset;
   if (call.request.length.has_value()) left = std::min<uint64_t>(left, *call.request.length);
@@ -120,14 +118,14 @@ OperationResult Append(const Call& call) {
 }
 
 OperationResult GetChecksum(const Call& call) {
-  const auto sum = client::GetFileChecksum(call.fs, call.request.path, /*composite=*/false);
-  if (!sum.ok()) return sum.failure();
+  JFS_ASSIGN_OR_FAIL(const auto sum,
+                     client::GetFileChecksum(call.fs, call.request.path, /*composite=*/false));
   // A NameNode prints its whole buffer, of which `length` bytes count.
-  std::string padded = sum->bytes;
+  std::string padded = sum.bytes;
   padded.resize(32);
-  return Succeed(AnswerJson("FileChecksum", {{"algorithm", sum->algorithm},
+  return Succeed(AnswerJson("FileChecksum", {{"algorithm", sum.algorithm},
                                              {"bytes", absl::BytesToHexString(padded)},
-                                             {"length", sum->bytes.size()}}));
+                                             {"length", sum.bytes.size()}}));
 }
 
 constexpr Operation kContentOperations[] = {

@@ -23,18 +23,16 @@ using client::ExtendedAttribute;
 using client::FileStatus;
 
 OperationResult GetFileStatus(const Call& call) {
-  const auto status = call.fs->GetFileInfo(call.request.path);
-  if (!status.ok()) return status.failure();
-  if (!status->has_value()) return MakeNotFound("File does not exist: " + call.request.path);
-  return Succeed(AnswerJson("FileStatus", DescribeFile(**status)));
+  JFS_ASSIGN_OR_FAIL(const auto status, call.fs->GetFileInfo(call.request.path));
+  if (!status.has_value()) return FileNotFound("File does not exist: " + call.request.path);
+  return Succeed(AnswerJson("FileStatus", DescribeFile(*status)));
 }
 
 Result<std::vector<FileStatus>> ListPage(const Call& call, const std::string& after,
                                          uint32_t* remaining) {
-  auto page = call.fs->ListPage(call.request.path, after, remaining);
-  if (!page.ok()) return page.failure();
-  if (!page->has_value()) return MakeNotFound("File " + call.request.path + " does not exist.");
-  return *std::move(*page);
+  JFS_ASSIGN_OR_FAIL(auto page, call.fs->ListPage(call.request.path, after, remaining));
+  if (!page.has_value()) return FileNotFound("File " + call.request.path + " does not exist.");
+  return *std::move(page);
 }
 
 // A directory may have millions of entries, so only one page of them is in memory.
@@ -62,10 +60,9 @@ OperationResult ListStatus(const Call& call) {
 
 OperationResult ListBatch(const Call& call) {
   uint32_t remaining = 0;
-  const auto page = ListPage(call, call.request.text("startafter"), &remaining);
-  if (!page.ok()) return page.failure();
+  JFS_ASSIGN_OR_FAIL(const auto page, ListPage(call, call.request.text("startafter"), &remaining));
   Json statuses = Json::array();
-  for (const FileStatus& status : *page) statuses.push_back(DescribeFile(status));
+  for (const FileStatus& status : page) statuses.push_back(DescribeFile(status));
   Json listing = {{"remainingEntries", remaining}};
   listing["partialListing"]["FileStatuses"]["FileStatus"] = std::move(statuses);
   return Succeed(AnswerJson("DirectoryListing", std::move(listing)));
@@ -88,25 +85,23 @@ Json DescribeQuotas(const Usage& usage) {
 }
 
 OperationResult GetContentSummary(const Call& call) {
-  const Result<client::Summary> summary = call.fs->GetContentSummary(call.request.path);
-  if (!summary.ok()) return summary.failure();
-  Json out = DescribeQuotas(*summary);
-  out.update({{"directoryCount", summary->directorycount()},
-              {"ecPolicy", summary->erasurecodingpolicy()},
-              {"fileCount", summary->filecount()},
-              {"length", summary->length()},
-              {"snapshotDirectoryCount", summary->snapshotdirectorycount()},
-              {"snapshotFileCount", summary->snapshotfilecount()},
-              {"snapshotLength", summary->snapshotlength()},
-              {"snapshotSpaceConsumed", summary->snapshotspaceconsumed()}});
+  JFS_ASSIGN_OR_FAIL(const client::Summary summary, call.fs->GetContentSummary(call.request.path));
+  Json out = DescribeQuotas(summary);
+  out.update({{"directoryCount", summary.directorycount()},
+              {"ecPolicy", summary.erasurecodingpolicy()},
+              {"fileCount", summary.filecount()},
+              {"length", summary.length()},
+              {"snapshotDirectoryCount", summary.snapshotdirectorycount()},
+              {"snapshotFileCount", summary.snapshotfilecount()},
+              {"snapshotLength", summary.snapshotlength()},
+              {"snapshotSpaceConsumed", summary.snapshotspaceconsumed()}});
   return Succeed(AnswerJson("ContentSummary", std::move(out)));
 }
 
 OperationResult GetQuotaUsage(const Call& call) {
-  const Result<client::QuotaUsage> usage = call.fs->GetQuotaUsage(call.request.path);
-  if (!usage.ok()) return usage.failure();
-  Json out = DescribeQuotas(*usage);
-  out["fileAndDirectoryCount"] = usage->fileanddirectorycount();
+  JFS_ASSIGN_OR_FAIL(const client::QuotaUsage usage, call.fs->GetQuotaUsage(call.request.path));
+  Json out = DescribeQuotas(usage);
+  out["fileAndDirectoryCount"] = usage.fileanddirectorycount();
   return Succeed(AnswerJson("QuotaUsage", std::move(out)));
 }
 
@@ -122,27 +117,25 @@ OperationResult GetHomeDirectory(const Call& call) { return AnswerPathInHome(cal
 OperationResult GetTrashRoot(const Call& call) { return AnswerPathInHome(call, "/.Trash"); }
 
 OperationResult GetStatus(const Call& call) {
-  const auto stats = call.fs->GetStats();
-  if (!stats.ok()) return stats.failure();
-  return Succeed(AnswerJson("FsStatus", {{"capacity", stats->capacity()},
-                                         {"remaining", stats->remaining()},
-                                         {"used", stats->used()}}));
+  JFS_ASSIGN_OR_FAIL(const auto stats, call.fs->GetStats());
+  return Succeed(AnswerJson(
+      "FsStatus",
+      {{"capacity", stats.capacity()}, {"remaining", stats.remaining()}, {"used", stats.used()}}));
 }
 
 OperationResult GetServerDefaults(const Call& call) {
-  const Result<client::ServerDefaults> defaults = call.fs->GetServerDefaults();
-  if (!defaults.ok()) return defaults.failure();
+  JFS_ASSIGN_OR_FAIL(const client::ServerDefaults defaults, call.fs->GetServerDefaults());
   return Succeed(
-      AnswerJson("FsServerDefaults", {{"blockSize", defaults->blocksize()},
-                                      {"bytesPerChecksum", defaults->bytesperchecksum()},
-                                      {"checksumType", static_cast<int>(defaults->checksumtype())},
-                                      {"defaultStoragePolicyId", defaults->policyid()},
-                                      {"encryptDataTransfer", defaults->encryptdatatransfer()},
-                                      {"fileBufferSize", defaults->filebuffersize()},
-                                      {"keyProviderUri", defaults->keyprovideruri()},
-                                      {"replication", defaults->replication()},
-                                      {"trashInterval", defaults->trashinterval()},
-                                      {"writePacketSize", defaults->writepacketsize()}}));
+      AnswerJson("FsServerDefaults", {{"blockSize", defaults.blocksize()},
+                                      {"bytesPerChecksum", defaults.bytesperchecksum()},
+                                      {"checksumType", static_cast<int>(defaults.checksumtype())},
+                                      {"defaultStoragePolicyId", defaults.policyid()},
+                                      {"encryptDataTransfer", defaults.encryptdatatransfer()},
+                                      {"fileBufferSize", defaults.filebuffersize()},
+                                      {"keyProviderUri", defaults.keyprovideruri()},
+                                      {"replication", defaults.replication()},
+                                      {"trashInterval", defaults.trashinterval()},
+                                      {"writePacketSize", defaults.writepacketsize()}}));
 }
 
 Json DescribeBlock(const client::LocatedBlock& block) {
@@ -162,12 +155,12 @@ Json DescribeBlock(const client::LocatedBlock& block) {
 }
 
 OperationResult GetFileBlockLocations(const Call& call) {
-  const auto blocks =
-      call.fs->GetBlockLocations(call.request.path, call.request.offset.value_or(0),
-                                 call.request.length.value_or(std::numeric_limits<int64_t>::max()));
-  if (!blocks.ok()) return blocks.failure();
+  JFS_ASSIGN_OR_FAIL(const auto blocks,
+                     call.fs->GetBlockLocations(
+                         call.request.path, call.request.offset.value_or(0),
+                         call.request.length.value_or(std::numeric_limits<int64_t>::max())));
   Json out = {{"BlockLocation", Json::array()}};
-  for (const client::LocatedBlock& block : blocks->blocks()) {
+  for (const client::LocatedBlock& block : blocks.blocks()) {
     out["BlockLocation"].push_back(DescribeBlock(block));
   }
   return Succeed(AnswerJson("BlockLocations", std::move(out)));
@@ -183,14 +176,13 @@ OperationResult CheckAccess(const Call& call) {
 }
 
 OperationResult GetAclStatus(const Call& call) {
-  const Result<client::AclStatus> acl = call.fs->GetAclStatus(call.request.path);
-  if (!acl.ok()) return acl.failure();
+  JFS_ASSIGN_OR_FAIL(const client::AclStatus acl, call.fs->GetAclStatus(call.request.path));
   Json out = {{"entries", Json::array()},
-              {"group", acl->group()},
-              {"owner", acl->owner()},
-              {"permission", absl::StrFormat("%o", acl->permission().perm() & client::kModeBits)},
-              {"stickyBit", acl->sticky()}};
-  for (const client::AclEntry& entry : acl->entries()) {
+              {"group", acl.group()},
+              {"owner", acl.owner()},
+              {"permission", absl::StrFormat("%o", acl.permission().perm() & client::kModeBits)},
+              {"stickyBit", acl.sticky()}};
+  for (const client::AclEntry& entry : acl.entries()) {
     out["entries"].push_back(client::FormatAclEntry(entry));
   }
   return Succeed(AnswerJson("AclStatus", std::move(out)));
@@ -203,15 +195,13 @@ OperationResult GetAttributes(const Call& call) {
   std::vector<ExtendedAttribute> named;
   if (!call.request.text("xattr.name").empty()) {
     for (const std::string& name : call.request.parameters.at("xattr.name")) {
-      Result<ExtendedAttribute> attribute = client::ParseAttributeName(name);
-      if (!attribute.ok()) return attribute.failure();
-      named.push_back(*std::move(attribute));
+      JFS_ASSIGN_OR_FAIL(ExtendedAttribute attribute, client::ParseAttributeName(name));
+      named.push_back(std::move(attribute));
     }
   }
-  const auto found = call.fs->GetAttributes(call.request.path, named);
-  if (!found.ok()) return found.failure();
+  JFS_ASSIGN_OR_FAIL(const auto found, call.fs->GetAttributes(call.request.path, named));
   Json out = Json::array();
-  for (const ExtendedAttribute& attribute : *found) {
+  for (const ExtendedAttribute& attribute : found) {
     Json value;
     if (!attribute.value().empty())
       value = client::EncodeAttributeValue(attribute.value(), *encoding);
@@ -221,10 +211,9 @@ OperationResult GetAttributes(const Call& call) {
 }
 
 OperationResult ListAttributes(const Call& call) {
-  const auto found = call.fs->ListAttributes(call.request.path);
-  if (!found.ok()) return found.failure();
+  JFS_ASSIGN_OR_FAIL(const auto found, call.fs->ListAttributes(call.request.path));
   Json names = Json::array();
-  for (const ExtendedAttribute& attribute : *found) {
+  for (const ExtendedAttribute& attribute : found) {
     names.push_back(client::FormatAttributeName(attribute));
   }
   // Clients expect a string with JSON in it.

@@ -12,18 +12,18 @@ namespace {
 
 OperationResult GetDelegationToken(const Call& call) {
   const std::string renewer = call.request.text("renewer");
-  auto token = call.fs->GetDelegationToken(renewer.empty() ? call.request.user : renewer);
-  if (!token.ok()) return token.failure();
-  if (!token->has_value()) return Succeed(AnswerJson("Token", nullptr));
+  JFS_ASSIGN_OR_FAIL(auto token,
+                     call.fs->GetDelegationToken(renewer.empty() ? call.request.user : renewer));
+  if (!token.has_value()) return Succeed(AnswerJson("Token", nullptr));
   // By its kind, YARN finds the class that renews a token.
   std::string kind = call.request.text("kind");
   if (kind.empty()) {
     kind = call.origin.starts_with("https:") ? "SWEBHDFS delegation" : "WEBHDFS delegation";
   }
   const std::string service = call.request.text("service");
-  (*token)->set_kind(kind);
-  (*token)->set_service(service.empty() ? call.origin.substr(call.origin.rfind('/') + 1) : service);
-  return Succeed(AnswerJson("Token", {{"urlString", rpc::EncodeTokenForUrl(**token)}}));
+  token->set_kind(kind);
+  token->set_service(service.empty() ? call.origin.substr(call.origin.rfind('/') + 1) : service);
+  return Succeed(AnswerJson("Token", {{"urlString", rpc::EncodeTokenForUrl(*token)}}));
 }
 
 template <bool kRenews>
@@ -31,9 +31,8 @@ OperationResult ChangeDelegationToken(const Call& call) {
   const auto token = rpc::DecodeTokenOfUrl(call.request.text("token"));
   if (!token.has_value()) return RefuseParameter("token", "it is missing, or no token of HDFS.");
   if (!kRenews) return Conclude(call.fs->CancelDelegationToken(*token));
-  const Result<uint64_t> expires = call.fs->RenewDelegationToken(*token);
-  if (!expires.ok()) return expires.failure();
-  return Succeed(AnswerJson("long", *expires));
+  JFS_ASSIGN_OR_FAIL(const uint64_t expires, call.fs->RenewDelegationToken(*token));
+  return Succeed(AnswerJson("long", expires));
 }
 
 constexpr Operation kTokenOperations[] = {
