@@ -146,7 +146,7 @@ class Log {
 
  private:
   friend class Recovery;
-  class Impl;  // log_impl.h
+  class Impl;
   explicit Log(std::unique_ptr<Impl> impl);
   std::unique_ptr<Impl> impl_;
 };

@@ -1,11 +1,14 @@
 #include "core/log/recovery.h"
 
 #include <algorithm>
+#include <map>
+#include <optional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 
 #include "core/base/check.h"
+#include "core/log/replay.h"
 
 namespace jfs::log {
 namespace {
@@ -193,6 +196,381 @@ void Recovery::Impl::OnRewriteRead(const DiskCompletion& completion) {
   phase_ = Phase::kRewriteWrite;
   requests_.Add(WriteFile{stretch.file, stretch.offset, completion.data});
   stretch.offset += asked;
+}
+
+// ---- Classifying the files ----
+//
+// Finds out what each file of the directory is: a segment of the log, a void one, a spare
+// or rubbish.
+
+absl::Status Recovery::Impl::FindIdentity() {
+  const File* known = nullptr;
+  bool undecided = false;
+  for (const File& file : files_) {
+    if (!file.header) {
+      undecided |= file.named_epoch.has_value();
+      continue;
+    }
+    const ClusterNode& identity = file.header->identity;
+    if (identity.node != options_.identity.node) {
+      return absl::FailedPreconditionError(
+          absl::StrCat("log: ", file.name, " belongs to node ", identity.node.value,
+                       ", this is node ", options_.identity.node.value,
+                       ": correct namespace.meta-dir or namespace.backend.raft.hostname"));
+    }
+    if (known != nullptr && identity.incarnation != known->header->identity.incarnation) {
+      return absl::FailedPreconditionError(
+          absl::StrCat("log: ", file.name, " and ", known->name,
+                       " are of different disks (incarnations): files of two logs were mixed, put "
+                       "them apart again"));
+    }
+    known = &file;
+  }
+  incarnation_ = options_.identity.incarnation;
+  if (known != nullptr) {
+    incarnation_ = known->header->identity.incarnation;
+    return absl::OkStatus();
+  }
+  if (!undecided) return absl::OkStatus();
+  // No header is left. But any valid block names the disk to which it belongs.
+  bool anything = false;
+  for (const File& file : files_) {
+    if (!file.named_epoch) continue;
+    for (const uint32_t block_bytes : {kSmallBlockBytes, kLargeBlockBytes}) {
+      const std::string_view block = std::string_view(file.head).substr(0, 2 * size_t{block_bytes});
+      if (block.size() < 2 * size_t{block_bytes}) continue;
+      const std::optional<BlockOwner> owner = OwnerOfBlock(block.substr(block_bytes));
+      if (!owner) continue;
+      incarnation_ = owner->incarnation;
+      return absl::OkStatus();
+    }
+    const std::string_view first = std::string_view(file.head).substr(
+        std::min<size_t>(file.head.size(), options_.block_bytes));
+    anything |= first.empty() || first.find_first_not_of('\0') != std::string_view::npos;
+  }
+  if (!anything) return absl::OkStatus();
+  return absl::DataLossError(
+      absl::StrCat("log: no file in the log directory has a valid header (", files_.front().name,
+                   " at offset 0), so it is unknown which disk this was: restore the files, or "
+                   "move them away and let the node come back with an empty disk"));
+}
+
+bool Recovery::Impl::Reusable(const File& file) const {
+  return file.header && file.bytes == options_.segment_bytes &&
+         file.header->segment_bytes == options_.segment_bytes &&
+         file.header->block_bytes == options_.block_bytes;
+}
+
+void Recovery::Impl::AddToChain(ChainSegment segment, const File& file) {
+  for (const ChainSegment& other : chain_) {
+    // The same segment can be there under two names. Both files have the same first blocks. Keep
+    // the first one: the other is rubbish.
+    if (other.epoch == segment.epoch) {
+      start_.unused.push_back({file.name, false});
+      return;
+    }
+  }
+  chain_.push_back(std::move(segment));
+}
+
+// Returns true if the file's name, or a spare's header, has a number beyond kLargestNumber. The
+// file may have been anything, so it is left out and reported. If its header has a valid epoch, new
+// segments still get a greater one.
+bool Recovery::Impl::BeyondAllNumbers(const File& file) {
+  const bool name = file.named_epoch.value_or(0) > kLargestNumber ||
+                    file.spare_number.value_or(0) > kLargestNumber;
+  if (!name && (!file.header_beyond || file.named_epoch)) return false;
+  beyond_ = absl::StrCat(
+      file.name, " at offset 0: ",
+      name ? "the number in the name is larger than any that is ever given" : file.header_error);
+  had_log_ = true;
+  if (file.header) start_.next_epoch = std::max(start_.next_epoch, file.header->epoch + 1);
+  start_.unused.push_back({file.name, false});
+  return true;
+}
+
+void Recovery::Impl::SortFile(File& file) {
+  if (BeyondAllNumbers(file)) return;
+  const bool is_segment = file.header && file.header->kind != SegmentHeader::Kind::kSpare;
+  const uint64_t header_epoch = is_segment ? file.header->epoch : 0;
+  const uint64_t epoch = std::max(header_epoch, file.named_epoch.value_or(0));
+  start_.next_epoch = std::max(start_.next_epoch, epoch + 1);
+  if (file.spare_number)
+    start_.next_spare_number = std::max(start_.next_spare_number, *file.spare_number + 1);
+
+  const uint32_t block_bytes = file.header ? file.header->block_bytes : options_.block_bytes;
+  if (file.head.size() >= 2 * size_t{block_bytes}) {
+    const std::string_view block = std::string_view(file.head).substr(block_bytes, block_bytes);
+    file.first_block = DecodeBlock(block, epoch, incarnation_, 1).kind;
+    // A disk can lose the name and the header of a segment, although it has called them durable.
+    // If a later segment had the same epoch, the old batch could look like one of that segment.
+    const std::optional<BlockOwner> owner = OwnerOfBlock(block);
+    if (owner && owner->incarnation == incarnation_) {
+      start_.next_epoch = std::max(start_.next_epoch, owner->epoch + 1);
+    }
+  }
+  file.head.clear();
+
+  // The header is durable before the rename, and no other batch is written before the rename is
+  // durable. So a crash can leave a segment's header in a file with another name. If block 1 has a
+  // batch, the file is a segment whose rename was lost. Otherwise it is a spare that was about to
+  // become a segment.
+  if (is_segment && header_epoch == epoch) {
+    if (file.named_epoch == epoch || file.first_block == BlockKind::kNew) {
+      AddToChain({epoch, file.name, file.header, "", std::nullopt, false}, file);
+      return;
+    }
+  } else if (file.named_epoch) {
+    // The file has a segment's name, so it once had a durable header. If there is no trace of a
+    // batch, the segment was made ahead and never used. But a header with a number beyond
+    // kLargestNumber is always reported.
+    const bool never_used =
+        (file.first_block == BlockKind::kZero || file.first_block == BlockKind::kOld) &&
+        !file.header_beyond;
+    if (!never_used) {
+      std::string reason =
+          file.header ? "the header is of an earlier life of the file" : file.header_error;
+      had_log_ = true;
+      AddToChain({epoch, file.name, std::nullopt, std::move(reason), std::nullopt, false}, file);
+      return;
+    }
+    start_.unused.push_back({file.name, false});
+    return;
+  }
+  // The very first segment is made from spare 1. All other files are made only once there is a log.
+  had_log_ |= file.header && (file.named_epoch || file.spare_number > 1);
+  start_.unused.push_back({file.name, Reusable(file)});
+}
+
+void Recovery::Impl::SortFiles() {
+  for (File& file : files_) SortFile(file);
+  std::sort(chain_.begin(), chain_.end(),
+            [](const ChainSegment& a, const ChainSegment& b) { return a.epoch < b.epoch; });
+  DropVoid();
+  AddMissing();
+  std::map<std::string, uint64_t> bytes;
+  for (const File& file : files_) bytes[file.name] = file.bytes;
+  for (ChainSegment& segment : chain_) {
+    const auto found = bytes.find(segment.file);
+    const uint64_t file_bytes = segment.missing || found == bytes.end() ? 0 : found->second;
+    chain_file_bytes_.push_back(file_bytes);
+    if (!segment.header) continue;
+    // The scan covers the blocks that the file has, and one more. So memory does not depend on a
+    // wrong header, and one absent block shows that the file is too short.
+    const uint32_t block_bytes = segment.header->block_bytes;
+    const uint64_t present = file_bytes / block_bytes + 1;
+    const uint64_t end =
+        std::min<uint64_t>(segment.header->blocks(), std::max<uint64_t>(present, 2));
+    segment.scan.emplace(segment.epoch, incarnation_, block_bytes, 1, static_cast<uint32_t>(end));
+  }
+}
+
+// Drops void segments. A segment that was opened by a recovery makes every segment void that is
+// between the one of its cut and itself.
+void Recovery::Impl::DropVoid() {
+  std::vector<ChainSegment> kept;
+  uint64_t void_above = UINT64_MAX;  // segments of a greater epoch are void
+  for (size_t i = chain_.size(); i-- > 0;) {
+    ChainSegment& segment = chain_[i];
+    if (segment.epoch > void_above) {
+      const auto file = std::find_if(files_.begin(), files_.end(),
+                                     [&](const File& one) { return one.name == segment.file; });
+      start_.unused.push_back({segment.file, Reusable(*file)});
+      continue;
+    }
+    void_above = UINT64_MAX;
+    if (segment.header && segment.header->kind == SegmentHeader::Kind::kRecovered) {
+      void_above = segment.header->cut.epoch;
+    }
+    kept.insert(kept.begin(), std::move(segment));
+  }
+  chain_ = std::move(kept);
+}
+
+// Adds segments that a later one names and that are not there. CheckChain finds out whether they
+// are still needed.
+void Recovery::Impl::AddMissing() {
+  std::vector<ChainSegment> missing;
+  for (const ChainSegment& segment : chain_) {
+    if (!segment.header) continue;
+    const bool rolled = segment.header->kind == SegmentHeader::Kind::kRolled;
+    const uint64_t before = rolled ? segment.header->previous_epoch : segment.header->cut.epoch;
+    const bool there = std::any_of(chain_.begin(), chain_.end(),
+                                   [&](const ChainSegment& one) { return one.epoch == before; });
+    if (before == 0 || there) continue;
+    missing.push_back({before, SegmentFileName(before), std::nullopt, "the segment is missing",
+                       std::nullopt, true});
+  }
+  chain_.insert(chain_.end(), missing.begin(), missing.end());
+  std::sort(chain_.begin(), chain_.end(),
+            [](const ChainSegment& a, const ChainSegment& b) { return a.epoch < b.epoch; });
+}
+
+// ---- The result ----
+//
+// Turns the verdict into the result: entries, hard state, base, and where the log goes on.
+
+const ScannedBatch& Recovery::Impl::At(const StandingBatch& where) const {
+  return chain_[where.segment].scan->batches()[where.batch];
+}
+
+void Recovery::Impl::SetCorruption(std::string text) {
+  if (!recovered_.corrupt) recovered_.corruption = std::move(text);
+  recovered_.corrupt = true;
+}
+
+void Recovery::Impl::Check() {
+  start_.options = options_;
+  start_.options.identity.incarnation = incarnation_;
+  const Verdict verdict = CheckChain(chain_);
+  ReplayStanding(verdict);
+  TakePositions(verdict);
+  CheckContiguous();
+  const uint64_t last =
+      recovered_.entries.empty() ? recovered_.base.index : recovered_.entries.back().index;
+  if (verdict.rot) {
+    // Other corruption, or older corruption that is not repaired yet, may have destroyed more.
+    if (!recovered_.corrupt && beyond_.empty()) recovered_.last_index = verdict.last_index;
+    SetCorruption(absl::StrCat(verdict.file, " at offset ", verdict.offset, ": ", verdict.what,
+                               "; entries from index ", last + 1, " on may be lost"));
+  } else if (!beyond_.empty()) {
+    SetCorruption(absl::StrCat(beyond_, "; entries from index ", last + 1, " on may be lost"));
+  } else if (chain_.empty() && had_log_) {
+    SetCorruption(
+        "no segment is left in the log directory, but spare files show that there was a log; "
+        "entries from index 1 "
+        "on may be lost");
+  }
+  recovered_.torn_tail = verdict.torn && !recovered_.corrupt;
+  recovered_.existed = !chain_.empty() || had_log_;
+  recovered_.identity = start_.options.identity;
+  start_.next_index = last + 1;
+  start_.base = recovered_.base;
+  start_.hard_state = recovered_.hard_state;
+  start_.corruption = recovered_.corruption;
+  start_.watermark = std::min(verdict.watermark, start_.cut.sequence);
+  PlanRewrites(verdict);
+  SortSegments(verdict);
+  if (!recovered_.existed) ForgetUnfinishedStart();
+  chain_.clear();
+}
+
+// Forgets the files of a first start that did not finish. A spare with a number above 1 would show
+// that there was a log (see SortFile), so the next start must use number 1 again. It makes that
+// file anew unless it is ready.
+void Recovery::Impl::ForgetUnfinishedStart() {
+  std::vector<UnusedFile>& unused = start_.unused;
+  unused.erase(std::remove_if(unused.begin(), unused.end(),
+                              [](const UnusedFile& file) {
+                                return !file.reusable && ParseSpareFileName(file.file).has_value();
+                              }),
+               unused.end());
+  start_.next_spare_number = unused.empty() ? 1 : 2;
+}
+
+void Recovery::Impl::ReplayStanding(const Verdict& verdict) {
+  Replay replay;
+  for (const StandingBatch& where : verdict.standing) {
+    const ScannedBatch& batch = At(where);
+    if (!replay.Apply(batch.record.operations)) {
+      SetCorruption(absl::StrCat(chain_[where.segment].file, ": batch ", batch.sequence,
+                                 " does not follow from the ones before it"));
+      replay = Replay();
+      start_.index.Clear();
+      break;
+    }
+    if (const std::optional<uint64_t> changed = replay.changed_from()) {
+      start_.index.Truncate(*changed);
+      // This batch has written all entries that are now at or above the changed index.
+      if (!replay.entries().empty() && replay.entries().back().index >= *changed) {
+        const uint64_t first = std::max(*changed, replay.entries().front().index);
+        start_.index.Add({first, replay.entries().back().index, chain_[where.segment].epoch,
+                          batch.first_block, batch.blocks, batch.sequence});
+      }
+    }
+    start_.cut = {chain_[where.segment].epoch, batch.sequence, batch.crc};
+  }
+  recovered_.entries = replay.TakeEntries();
+}
+
+void Recovery::Impl::TakePositions(const Verdict& verdict) {
+  if (!verdict.standing.empty()) {
+    const BatchRecord& last = At(verdict.standing.back()).record;
+    recovered_.hard_state = last.hard_state;
+    recovered_.base = last.base;
+    if (!last.corruption.empty()) SetCorruption(last.corruption);
+  }
+  if (verdict.newest) {
+    // Entries after the corruption are lost. But the newest hard state has the node's promises, and
+    // the newest base is still true of the state.
+    const BatchRecord& newest = At(*verdict.newest).record;
+    recovered_.hard_state = newest.hard_state;
+    if (newest.base.index > recovered_.base.index) recovered_.base = newest.base;
+    if (!newest.corruption.empty()) SetCorruption(newest.corruption);
+  }
+}
+
+void Recovery::Impl::CheckContiguous() {
+  std::vector<LogEntry>& entries = recovered_.entries;
+  const uint64_t base = recovered_.base.index;
+  const auto keep = std::partition_point(
+      entries.begin(), entries.end(), [&](const LogEntry& entry) { return entry.index <= base; });
+  entries.erase(entries.begin(), keep);
+  start_.index.DropThrough(base);
+  if (entries.empty() || entries.front().index == base + 1) return;
+  SetCorruption(absl::StrCat("the log begins with entry ", entries.front().index,
+                             ", but the state below it ends with ", base));
+  entries.clear();
+  start_.index.Clear();
+}
+
+void Recovery::Impl::PlanRewrites(const Verdict& verdict) {
+  // If the process was killed, these batches may be in a cache only. They can be read now, but
+  // would be lost in a power failure. What recovery reports must be durable, so they are written
+  // again without a change.
+  for (const StandingBatch& where : verdict.standing) {
+    const ScannedBatch& batch = At(where);
+    if (batch.sequence <= verdict.watermark) continue;
+    const ChainSegment& segment = chain_[where.segment];
+    const uint64_t block_bytes = segment.header->block_bytes;
+    const uint64_t unit = std::max<uint64_t>(block_bytes, options_.block_bytes);
+    const uint64_t offset = batch.first_block * block_bytes / unit * unit;
+    const uint64_t end =
+        ((uint64_t{batch.first_block} + batch.blocks) * block_bytes + unit - 1) / unit * unit;
+    if (!rewrites_.empty() && rewrites_.back().file == segment.file &&
+        offset <= rewrites_.back().end) {
+      rewrites_.back().end = std::max(rewrites_.back().end, end);
+    } else {
+      rewrites_.push_back({segment.file, offset, end});
+    }
+  }
+}
+
+void Recovery::Impl::SortSegments(const Verdict& verdict) {
+  const size_t none = chain_.size();
+  const size_t first = verdict.standing.empty() ? none : verdict.standing.front().segment;
+  const size_t last = verdict.standing.empty() ? none : verdict.standing.back().segment;
+  for (size_t i = 0; i < chain_.size(); ++i) {
+    const ChainSegment& segment = chain_[i];
+    if (segment.missing) continue;
+    const bool whole = segment.scan && !segment.scan->corrupt_blocks() &&
+                       chain_file_bytes_[i] == segment.header->segment_bytes;
+    const bool reusable = whole && segment.header->segment_bytes == options_.segment_bytes &&
+                          segment.header->block_bytes == options_.block_bytes;
+    // Segments between the first and the last one stay, even if they hold no batch that counts.
+    if (segment.header && i >= first && i <= last) {
+      LiveSegment live;
+      live.epoch = segment.epoch;
+      live.file = segment.file;
+      live.block_bytes = segment.header->block_bytes;
+      live.blocks = segment.header->blocks();
+      live.used = live.blocks;
+      live.reusable = reusable;
+      start_.live.push_back(std::move(live));
+    } else {
+      start_.unused.push_back({segment.file, reusable && !recovered_.corrupt});
+    }
+  }
 }
 
 }  // namespace jfs::log

@@ -61,7 +61,7 @@ class Recovery::Impl {
   void ReadNextChunk();
   void RewriteNext();
 
-  // recovery_files.cc: what the files are.
+  // Classifies the files.
   absl::Status FindIdentity();
   void SortFiles();
   void SortFile(File& file);
@@ -71,7 +71,7 @@ class Recovery::Impl {
   void AddMissing();
   bool Reusable(const File& file) const;
 
-  // recovery_result.cc: what counts.
+  // Builds the result.
   void Check();
   void ForgetUnfinishedStart();
   void ReplayStanding(const Verdict& verdict);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/raft/digest.h"
 
 namespace jfs::raft {
 
@@ -55,6 +56,13 @@ PersistToken Durability::TokenFor(LogIndex index) const {
 std::optional<Micros> Durability::quiet_since() const {
   if (orders_.empty()) return std::nullopt;
   return std::max(orders_.front().issued_at, last_completed_at_);
+}
+
+uint64_t Durability::Digest() const {
+  Hasher hasher;
+  hasher.Add(durable_index_, issued_, completed_, hard_state_);
+  for (const Order& order : orders_) hasher.Add(order.first, order.last, order.vouches);
+  return hasher.hash();
 }
 
 }  // namespace jfs::raft

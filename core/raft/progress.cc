@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/raft/digest.h"
+
 namespace jfs::raft {
 
 void Progress::Replace(Member member, uint64_t session, LogIndex next) {
@@ -108,6 +110,15 @@ void Progress::BecomeProbe(LogIndex next) {
   held_ = false;
   in_flight_.clear();
   in_flight_bytes_ = 0;
+}
+
+uint64_t Progress::Digest() const {
+  Hasher hasher;
+  hasher.Add(member_, session_, asked_session_, admission_index, admission_committed, state_,
+             match_, next_, snapshot_pin_, held_, progressed_, snapshot_under_way, reading, round,
+             newest_round, disk_low);
+  for (const InFlight& one : in_flight_) hasher.Add(one.last, one.bytes);
+  return hasher.hash();
 }
 
 }  // namespace jfs::raft

@@ -1,13 +1,28 @@
 #include "core/raft/raft.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
 #include <utility>
+#include <variant>
+#include <vector>
 
 #include "core/base/check.h"
 #include "core/base/overload.h"
 #include "core/base/random.h"
 #include "core/raft/codec.h"
-#include "core/raft/impl.h"
+#include "core/raft/digest.h"
+#include "core/raft/durability.h"
+#include "core/raft/formation.h"
+#include "core/raft/invariants.h"
+#include "core/raft/io.h"
+#include "core/raft/log_view.h"
+#include "core/raft/progress.h"
+#include "core/raft/quorum.h"
+#include "core/raft/rounds.h"
 
 namespace jfs::raft {
 namespace {
@@ -20,7 +35,255 @@ uint64_t SessionOf(const Config& config, uint64_t seed) {
   return std::max<uint64_t>(Mix64(Mix64(seed) ^ config.incarnation.value), 1);
 }
 
+// A node without a state waits for so many more election timeouts before it campaigns. As a leader
+// it could not serve, so the others go first.
+constexpr uint64_t kTimeoutsWithoutState = 4;
+
+constexpr Duration kLongestSnapshotPause = 10 * kSecond;
+// A follower without a state asks again sooner than that. If it does not, it has found its state.
+constexpr Duration kStateLostFor = 120 * kSecond;
+
 }  // namespace
+
+class Raft::Impl {
+ public:
+  Impl(Config config, Recovered recovered, Micros now, uint64_t seed);
+
+  Output Step(Micros now, const Input& input);
+  bool LeaseValid(Micros now) const;
+  const Entry* entry(LogIndex index) const { return log_.at(index); }
+  RoleSummary role_summary() const;
+  const Membership& membership() const { return hard_.membership; }
+  void ReadStatus(Status* out) const;
+  uint64_t Digest() const;
+
+ private:
+  // ---- Dispatch, timers, and the end of a step ----
+
+  void On(const Tick& input);
+  void On(const Received& input);
+  void On(const Durable& input);
+  void On(const Applied& input);
+  void On(const StateDurable& input);
+  void On(const SnapshotInstalled& input);
+  void On(const StateLost& input);
+  void On(const DiskSpace& input);
+  void RunTimers();
+  void FinishStep();
+  void IssuePersist();
+  void ReleaseMemory();
+  Micros NextDeadline() const;
+  View view() const;
+
+  bool formed() const { return hard_.membership.formed(); }
+  bool oracle_checks() const { return config_.check_invariants; }
+  Term term() const { return hard_.term; }
+  size_t member_count() const { return hard_.membership.members.size(); }
+  size_t majority() const { return hard_.membership.majority(); }
+  Member self() const { return {.node = config_.self, .incarnation = config_.incarnation}; }
+
+  // Sends `body` at once.
+  void Send(NodeId to, Body body);
+  void SendInTerm(NodeId to, Term term, Body body);
+  // Sends `body` once the hard state and the entries up to `index` are durable, as they are at the
+  // end of this step.
+  void SendAfterDurable(NodeId to, LogIndex index, Body body);
+
+  // Appends in memory. FinishStep orders the write to disk.
+  void Append(Entry entry);
+  void TruncateFrom(LogIndex index);
+  // Records that everything up to `index` is committed.
+  void AdvanceCommit(LogIndex index);
+
+  // ---- Formation ----
+
+  void OnHello(const Message& message, const Hello& hello);
+  void SendHello(NodeId to, bool answer);
+  void AdvanceFormation();
+  void Adopt(Membership record, bool formed_now);
+  void FormingTimers();
+
+  // ---- Elections ----
+
+  // `why` counts only if this node leads.
+  void BecomeFollower(Term term, NodeId leader, LeadershipEnd why = LeadershipEnd::kNewerTerm);
+  void BecomePreCandidate();
+  void BecomeCandidate(bool transfer);
+  void BecomeLeader();
+  void ResetElectionTimer();
+  void OnVoteRequest(const Message& message, const VoteRequest& request);
+  void OnVoteReply(const Message& message, const VoteReply& reply);
+  void OnTimeoutNow(const Message& message);
+  // Returns whether a log that ends with `candidate` has all that may be committed, as far as this
+  // node knows.
+  bool UpToDate(const EntryId& candidate) const;
+  // Returns whether this node has heard from a leader so recently that the leader's lease may
+  // be valid.
+  bool Sticky() const;
+  EntryId KnownCommitted() const;
+  void RequestVotes(bool pre_vote, bool transfer);
+  void CountVotes();
+  void VoteForSelfDurable();
+
+  // ---- Follower ----
+
+  void OnAppendRequest(const Message& message, const AppendRequest& request);
+  void AskForComparison(NodeId leader);
+  void OnHeartbeat(const Message& message, const Heartbeat& heartbeat);
+  void HeardFromLeader(NodeId leader);
+  void RefuseStale(const Message& message);
+  void RefuseAppend(NodeId to, const AppendRequest& request, LogIndex below);
+  bool OverBudget() const;
+
+  // ---- Replication ----
+
+  void On(const SnapshotSent& input);
+  void On(const FollowerLostState& input);
+  void On(const LogRead& input);
+  void OnAppendReply(const Message& message, const AppendReply& reply);
+  void OnHeartbeatReply(const Message& message, const HeartbeatReply& reply);
+  void LeaderTimers();
+  void BroadcastHeartbeat();
+  void SendAppends();
+  bool IsSpare(const Progress& progress) const;
+  void SendAppends(Progress& progress);
+  void OrderSnapshot(Progress& progress);
+  void SendAppend(Progress& progress, std::vector<Entry> entries);
+  void SendEntries(NodeId to, LogIndex previous, std::vector<Entry> entries);
+  void SendOutOfTurn(NodeId to, Random point);
+  void MaybeCommit();
+  void CompleteRounds();
+  bool NeedsLowDisk() const;
+  bool IsHeard(const Progress& progress) const;
+  bool LacksState(const Progress& progress) const { return now_ < progress.state_lost_until; }
+  LogIndex FollowersNeedAbove() const;
+
+  // ---- Admission ----
+
+  bool Counts(const Progress& progress) const;
+  bool CountsNow(const Member& member) const;
+  // Finds out which disk and which run has sent a reply. Returns false if the reply must be
+  // ignored. Call it before reading anything else from the reply.
+  bool AcceptIdentity(Progress& progress, const Member& from, uint64_t session, uint64_t round);
+  void MaybeProposeAdmission(Progress& progress);
+  void AdmissionCommitted(LogIndex index, const Admission& admission);
+  void MaybeLeaveRecovering();
+  uint64_t admission_session() const { return hard_.recovering ? session_ : 0; }
+
+  // ---- Proposals ----
+
+  void On(const Proposed& input);
+  void CommitProposals();
+  void ResolveLostProposals();
+
+  // ---- Reads ----
+
+  void On(const ReadRequested& input);
+  void AnswerReads();
+  void FailReads();
+  Micros LeaseEnd() const;
+  bool OwnTermCommitted() const;
+
+  // ---- Leadership transfer ----
+
+  void On(const TransferLeadership& input);
+  void StartTransfer(NodeId to);
+  void MaybeFinishTransfer();
+  void CheckTransfer();
+  void CheckState();
+  void CheckDiskSpeed();
+  bool DiskHung() const;
+  const Progress* BestTransferTarget() const;
+
+  struct Vote {
+    Member from;
+    bool granted = false;
+  };
+  struct PendingProposal {
+    ProposalId id;
+    Term term;
+    LogIndex first;
+    LogIndex last;
+  };
+  struct PendingRead {
+    ReadId id;
+    LogIndex index;      // zero until this leader has committed an entry of its own term
+    uint64_t round = 0;  // must be confirmed by a majority
+  };
+  struct PendingAdmission {
+    LogIndex index;
+    Admission admission;
+  };
+  // A message that waits until the hard state and the entries up to `index` are durable.
+  struct Promise {
+    LogIndex index;
+    Message message;
+  };
+  struct Leadership {
+    std::map<NodeId, Progress> followers;
+    Rounds rounds;
+    Micros heartbeat_deadline;
+    Micros spare_append_deadline = kNever;  // when a spare follower gets what waits for it
+    Micros majority_heard;    // when a majority had answered last, as of the last tick
+    uint32_t unanswered = 0;  // heartbeats since then
+    Micros since;
+    LogIndex first_index;  // of the term's no-op
+    NodeId transfer_to;
+    Micros transfer_deadline;
+    bool timeout_now_sent = false;  // in this transfer
+    bool lease_void = false;        // until the term ends, because a follower was told to campaign
+    bool disks_low = false;         // as of the end of the last step
+    std::deque<PendingRead> reads;
+  };
+
+  // A new field, here or in the types above, also belongs into Digest.
+  const Config config_;
+  const uint64_t session_;
+  Random random_;
+  Micros now_;
+
+  HardState hard_;
+  bool hard_dirty_ = false;
+  LogView log_;
+  Durability durability_;
+  LogIndex commit_;
+  LogIndex applied_;
+  std::deque<PendingAdmission> pending_admissions_;  // in entries above commit_
+  LogIndex admitted_at_;  // committed admission of this run's session; zero: none
+
+  Role role_ = Role::kForming;
+  NodeId leader_;
+  LeadershipEnd last_end_ = LeadershipEnd::kNone;
+  LogIndex matched_;  // up to here the log is known to agree with the current leader's
+  Micros leader_heard_;
+  Micros election_deadline_;
+  bool disk_low_ = false;
+  bool state_lost_ = false;  // see StateLost
+  const bool copied_;        // see Recovered::copied
+  // The only reason for hard_.recovering is Recovered::copied.
+  bool only_copied_ = false;
+  bool locked_now_ = false;  // this run has locked a record: see formation.h
+
+  Formation formation_;
+  Micros hello_deadline_;
+  NodeId rival_;  // see Status::rival
+
+  std::map<NodeId, Vote> votes_;
+  size_t votes_counted_twice_ = 0;  // only for a planted bug
+  bool campaign_transfer_ = false;
+  PersistToken campaign_token_;  // order that makes the own vote durable; zero until issued
+
+  std::optional<Leadership> lead_;
+  std::deque<PendingProposal> proposals_;
+
+  // These belong to the present step.
+  Output out_;
+  std::vector<Promise> promises_;
+  std::optional<LogIndex> truncate_from_;
+  std::optional<EntryId> reset_to_;
+  LogIndex persist_from_;  // first entry appended and not ordered to disk; zero: none
+  LogIndex committed_from_;
+};
 
 Raft::Raft(Config config, Recovered recovered, Micros now, uint64_t seed)
     : impl_(std::make_unique<Impl>(std::move(config), std::move(recovered), now, seed)) {}
@@ -464,6 +727,1148 @@ void Raft::Impl::ReadStatus(Status* out) const {
   }
   status.uncommitted_bytes = log_.bytes(commit_, log_.last_index());
   status.cached_bytes = log_.cached_bytes();
+}
+
+uint64_t Raft::Digest() const { return impl_->Digest(); }
+
+uint64_t Raft::Impl::Digest() const {
+  CHECK(formed());
+  Hasher hasher;
+  hasher.Add(raft::Digest(hard_), durability_.Digest(), commit_, applied_, admitted_at_, role_,
+             leader_, matched_, disk_low_, state_lost_, only_copied_, campaign_token_, log_.base(),
+             log_.last_index(), votes_.size(), votes_counted_twice_, proposals_.size());
+  for (LogIndex i = log_.first_index(); i <= log_.last_index(); ++i) {
+    hasher.Add(log_.at(i) != nullptr ? raft::Digest(*log_.at(i)) : log_.term(i).value);
+  }
+  for (const auto& [node, vote] : votes_) hasher.Add(vote.from, vote.granted);
+  for (const PendingProposal& one : proposals_) hasher.Add(one.id, one.term, one.first, one.last);
+  if (!lead_) return hasher.hash();
+  hasher.Add(lead_->rounds.latest(), lead_->rounds.confirmed(), lead_->first_index,
+             lead_->transfer_to, lead_->timeout_now_sent, lead_->lease_void, lead_->disks_low);
+  for (const auto& [node, progress] : lead_->followers) hasher.Add(progress.Digest());
+  for (const PendingRead& read : lead_->reads) hasher.Add(read.id, read.index, read.round);
+  return hasher.hash();
+}
+
+// ---- Formation ----
+//
+// What a peer sends and stores during formation. The rules are in formation.h.
+
+void Raft::Impl::SendHello(NodeId to, bool answer) {
+  Hello hello = {.answer = answer, .locked = hard_.locked, .formed = hard_.membership};
+  // Peers may hear of a lock only once it is durable.
+  SendAfterDurable(to, LogIndex{}, std::move(hello));
+}
+
+void Raft::Impl::OnHello(const Message& message, const Hello& hello) {
+  if (formed()) {
+    // A formed peer sends a Hello only to answer an unformed one.
+    if (!hello.answer && !hello.formed.formed()) SendHello(message.from.node, /*answer=*/true);
+    return;
+  }
+  if (hello.formed.formed()) {
+    // A node that brings entries joins only the cluster that begins with them, and it has locked
+    // the record of that one.
+    const bool brings = hard_.membership.as_of != LogIndex{};
+    if (brings && hello.formed.cluster != hard_.locked.cluster) {
+      if (rival_ == NodeId{}) rival_ = message.from.node;
+      return;
+    }
+    // A record that was locked in this run cannot have been formed before.
+    Adopt(hello.formed, /*formed_now=*/locked_now_);
+    return;
+  }
+  formation_.Heard(message.from, hello);
+  if (rival_ == message.from.node) rival_ = NodeId{};
+  if (rival_ == NodeId{}) rival_ = formation_.Rival();
+  AdvanceFormation();
+  if (!hello.answer) SendHello(message.from.node, /*answer=*/true);
+}
+
+void Raft::Impl::AdvanceFormation() {
+  if (!hard_.locked.formed()) {
+    const std::optional<Membership> record = formation_.Lock();
+    if (!record) return;
+    hard_.locked = *record;
+    locked_now_ = true;
+    hard_dirty_ = true;
+  }
+  if (formation_.Formed(hard_.locked)) Adopt(hard_.locked, /*formed_now=*/true);
+}
+
+void Raft::Impl::Adopt(Membership record, bool formed_now) {
+  bool named = false;
+  for (const Member& member : record.members) named = named || member.node == config_.self;
+  if (!named) return;  // another cluster's, or another configuration: status stays kForming
+  // Our own lock may be one of those that made the record formed. It is on disk first, because
+  // orders complete in order.
+  hard_.membership = std::move(record);
+  hard_.locked = Membership{};
+  // The record names this node with another disk. This disk is empty and lacks what the other one
+  // had promised.
+  if (!hard_.membership.Contains(self())) hard_.recovering = true;
+  // An old copy can be from before the cluster was formed, and its disk was a member since.
+  if (copied_ && !formed_now) hard_.recovering = true;
+  hard_dirty_ = true;
+  role_ = Role::kFollower;
+  ResetElectionTimer();
+}
+
+void Raft::Impl::FormingTimers() {
+  if (now_ < hello_deadline_) return;
+  hello_deadline_ = now_ + config_.heartbeat_interval;
+  AdvanceFormation();
+  if (formed()) return;
+  for (NodeId node : config_.initial_members) {
+    if (node != config_.self) SendHello(node, /*answer=*/false);
+  }
+}
+
+// ---- Elections ----
+//
+// Elections: dissertation 3.4 (votes), 3.6.1 (up-to-date check), 9.6 (pre-vote), 6.4.1 and 4.2.3 (a
+// node that hears from a leader takes part in no election).
+
+void Raft::Impl::ResetElectionTimer() {
+  const Duration jitter = random_.Below(config_.election_timeout);
+  const uint64_t timeouts = state_lost_ ? 1 + kTimeoutsWithoutState : 1;
+  election_deadline_ = now_ + timeouts * config_.election_timeout + jitter;
+}
+
+void Raft::Impl::BecomeFollower(Term term, NodeId leader, LeadershipEnd why) {
+  CHECK_GE(term, hard_.term);
+  const bool lost_leadership = role_ == Role::kLeader;
+  if (term > hard_.term) {
+    hard_.term = term;
+    hard_.voted_for = NodeId{};
+    hard_dirty_ = true;
+  } else if (config_.bugs.Has(PlantedBug::kR02VoteForgotten) && role_ != Role::kFollower) {
+    hard_.voted_for = NodeId{};
+    hard_dirty_ = true;
+  }
+  if (lost_leadership) {
+    const bool handed_over = why == LeadershipEnd::kNewerTerm && lead_->transfer_to != NodeId{} &&
+                             lead_->timeout_now_sent;
+    last_end_ = handed_over ? LeadershipEnd::kHandedOver : why;
+    FailReads();
+    lead_.reset();
+  }
+  if (role_ != Role::kFollower || lost_leadership) ResetElectionTimer();
+  role_ = Role::kFollower;
+  votes_.clear();
+  if (leader_ != leader) {
+    leader_ = leader;
+    // Entries that agree with one leader's log may differ from the next leader's, unless they
+    // are committed.
+    matched_ = commit_;
+  }
+}
+
+bool Raft::Impl::Sticky() const {
+  if (role_ == Role::kLeader) return true;
+  // leader_heard_ begins with the start of the process, because the run before may have heard from
+  // a leader.
+  return now_ < leader_heard_ + config_.election_timeout;
+}
+
+bool Raft::Impl::UpToDate(const EntryId& candidate) const {
+  const EntryId mine = log_.last();
+  if (config_.bugs.Has(PlantedBug::kR04IndexBeforeTerm)) {
+    if (candidate.index != mine.index) return candidate.index > mine.index;
+    return candidate.term >= mine.term;
+  }
+  // The later term wins, then the longer log (3.6.1). A cluster may begin with committed entries
+  // that a voter does not have yet.
+  const auto covers = [&](const EntryId& other) {
+    if (candidate.term != other.term) return candidate.term > other.term;
+    return candidate.index >= other.index;
+  };
+  if (config_.bugs.Has(PlantedBug::kR24BeginningIgnored)) return covers(mine);
+  return covers(mine) && covers(hard_.membership.as_of_entry());
+}
+
+EntryId Raft::Impl::KnownCommitted() const {
+  return {.index = commit_, .term = log_.term(commit_)};
+}
+
+void Raft::Impl::BecomePreCandidate() {
+  if (role_ == Role::kLeader) {
+    BecomeFollower(term(), NodeId{});
+  }
+  role_ = Role::kPreCandidate;
+  leader_ = NodeId{};
+  matched_ = commit_;
+  ResetElectionTimer();
+  RequestVotes(/*pre_vote=*/true, /*transfer=*/false);
+  votes_[config_.self] = {.from = self(), .granted = true};
+  CountVotes();
+}
+
+void Raft::Impl::BecomeCandidate(bool transfer) {
+  role_ = Role::kCandidate;
+  leader_ = NodeId{};
+  matched_ = commit_;
+  ++hard_.term;
+  hard_.voted_for = config_.self;
+  hard_dirty_ = true;
+  campaign_transfer_ = transfer;
+  campaign_token_ = PersistToken{};
+  ResetElectionTimer();
+  RequestVotes(/*pre_vote=*/false, transfer);
+  if (config_.bugs.Has(PlantedBug::kR07UnpersistedTail)) {
+    votes_[config_.self] = {.from = self(), .granted = true};
+    CountVotes();
+  }
+}
+
+void Raft::Impl::RequestVotes(bool pre_vote, bool transfer) {
+  votes_.clear();
+  votes_counted_twice_ = 0;
+  const VoteRequest request = {.pre_vote = pre_vote,
+                               .transfer = transfer,
+                               .last_index = log_.last_index(),
+                               .last_term = log_.last_term()};
+  for (const Member& member : hard_.membership.members) {
+    if (member.node == config_.self) continue;
+    if (pre_vote) {
+      SendInTerm(member.node, term() + 1, request);
+    } else if (config_.bugs.Has(PlantedBug::kR07UnpersistedTail)) {
+      Send(member.node, request);
+    } else {
+      // The own vote, and every entry that the request counts, must be on disk before any peer can
+      // answer. Otherwise this node could crash and vote again in the term, or win votes with a
+      // shorter log.
+      SendAfterDurable(member.node, log_.last_index(), request);
+    }
+  }
+}
+
+void Raft::Impl::VoteForSelfDurable() {
+  if (campaign_token_ == PersistToken{}) return;
+  if (durability_.TokenFor(LogIndex{}) != PersistToken{}) return;
+  votes_[config_.self] = {.from = self(), .granted = true};
+  CountVotes();
+}
+
+void Raft::Impl::OnVoteRequest(const Message& message, const VoteRequest& request) {
+  // A recovering node has lost promises, so it must not make new ones.
+  if (hard_.recovering) return;
+  // While a leader may have a lease, a candidate gets no answer, not even a newer term (4.2.3). The
+  // exception is a candidate that the leader itself has asked to campaign. The rule includes
+  // requests for this node's own term: another message may have raised the term after this node
+  // heard from the leader, and a vote would still end the lease. (A pre-vote for the own term is
+  // refused below.)
+  const bool could_grant = message.term > term() || (message.term == term() && !request.pre_vote);
+  if (Sticky() && !request.transfer && could_grant) return;
+  const EntryId last = {.index = request.last_index, .term = request.last_term};
+  if (request.pre_vote) {
+    const bool granted = message.term > term() && UpToDate(last);
+    VoteReply reply = {.pre_vote = true, .granted = granted, .commit = KnownCommitted()};
+    // A grant carries the term that it is for. A refusal carries this node's own term, so that a
+    // candidate with an older term learns of it.
+    SendInTerm(message.from.node, granted ? message.term : term(), reply);
+    return;
+  }
+  if (message.term < term()) {
+    Send(message.from.node, VoteReply{.commit = KnownCommitted()});
+    return;
+  }
+  if (message.term > term()) BecomeFollower(message.term, NodeId{});
+  const NodeId candidate = message.from.node;
+  const bool free = hard_.voted_for == NodeId{} && leader_ == NodeId{};
+  const bool granted = (free || hard_.voted_for == candidate) && UpToDate(last);
+  VoteReply reply = {.granted = granted, .commit = KnownCommitted()};
+  if (!granted) {
+    Send(candidate, reply);
+    return;
+  }
+  if (hard_.voted_for != candidate) {
+    hard_.voted_for = candidate;
+    hard_dirty_ = true;
+  }
+  ResetElectionTimer();
+  if (config_.bugs.Has(PlantedBug::kR01VoteNotDurable)) {
+    Send(candidate, reply);
+  } else {
+    SendAfterDurable(candidate, LogIndex{}, reply);
+  }
+}
+
+void Raft::Impl::OnVoteReply(const Message& message, const VoteReply& reply) {
+  if (log_.Has(reply.commit)) AdvanceCommit(reply.commit.index);
+  const bool pre_vote_as_vote =
+      config_.bugs.Has(PlantedBug::kR06PreVoteLeaks) && role_ == Role::kCandidate && reply.granted;
+  if (reply.pre_vote && !pre_vote_as_vote) {
+    if (role_ != Role::kPreCandidate) return;
+    // A grant counts only for the term that was asked for last.
+    if (reply.granted && message.term != term() + 1) return;
+  } else {
+    if (role_ != Role::kCandidate || message.term != term()) return;
+  }
+  if (reply.granted) ++votes_counted_twice_;
+  votes_[message.from.node] = {.from = message.from, .granted = reply.granted};
+  CountVotes();
+}
+
+void Raft::Impl::CountVotes() {
+  size_t granted = 0;
+  for (const auto& [node, vote] : votes_) {
+    // Only disks that the committed membership names have votes.
+    if (vote.granted && CountsNow(vote.from)) ++granted;
+  }
+  if (config_.bugs.Has(PlantedBug::kR05VoteCountedTwice)) {
+    granted = votes_counted_twice_ + (votes_.contains(config_.self) ? 1 : 0);
+  }
+  if (granted < majority()) return;
+  if (role_ == Role::kPreCandidate) {
+    BecomeCandidate(/*transfer=*/false);
+  } else {
+    BecomeLeader();
+  }
+}
+
+void Raft::Impl::OnTimeoutNow(const Message& message) {
+  if (role_ != Role::kFollower || hard_.recovering || state_lost_) return;
+  if (leader_ != NodeId{} && leader_ != message.from.node) return;
+  // The leader itself wants this election. So there is no pre-vote, and voters need not wait until
+  // the leader is silent (3.10).
+  BecomeCandidate(/*transfer=*/true);
+}
+
+void Raft::Impl::BecomeLeader() {
+  role_ = Role::kLeader;
+  leader_ = config_.self;
+  votes_.clear();
+  // Not emplace(): clang 14 cannot yet default-construct a nested struct with initialised members
+  // at the place where the optional is declared.
+  lead_ = Leadership{};
+  lead_->since = now_;
+  lead_->heartbeat_deadline = now_;
+  lead_->first_index = log_.last_index() + 1;
+  for (const Member& member : hard_.membership.members) {
+    if (member.node == config_.self) continue;
+    LogIndex next = log_.last_index() + 1;
+    if (auto point =
+            config_.buggify.Draw(BuggifyPoint::kLowStart, now_.value + member.node.value)) {
+      next = next - std::min(point->Between(1, 8), next - log_.first_index());
+    }
+    Progress progress(member, next);
+    progress.last_heard = now_;
+    lead_->followers.emplace(member.node, progress);
+  }
+  // Committing this entry also commits the entries of earlier terms (3.6.2). It also shows up to
+  // which index reads must wait (6.4).
+  Append({.term = term(), .index = log_.last_index() + 1, .kind = EntryKind::kNoop});
+}
+
+// ---- Follower ----
+//
+// What a follower does with its leader's messages (dissertation 3.5).
+
+void Raft::Impl::RefuseStale(const Message& message) {
+  // The answer tells an old leader about the newer term (3.3). Late answers of followers need none.
+  const bool from_leader = std::holds_alternative<AppendRequest>(message.body) ||
+                           std::holds_alternative<Heartbeat>(message.body);
+  if (!from_leader) return;
+  const auto* append = std::get_if<AppendRequest>(&message.body);
+  if (append != nullptr && config_.bugs.Has(PlantedBug::kR26LateAnswersCount)) {
+    return Send(message.from.node, AppendReply{.round = append->round});
+  }
+  // The old leader may lead the newer term by now. Rounds and positions of its earlier term mean
+  // nothing there, so the answer has neither.
+  Send(message.from.node,
+       HeartbeatReply{.disk_low = disk_low_, .admission_session = admission_session()});
+}
+
+void Raft::Impl::HeardFromLeader(NodeId leader) {
+  if (role_ != Role::kFollower || leader_ != leader) BecomeFollower(term(), leader);
+  leader_heard_ = now_;
+  ResetElectionTimer();
+}
+
+bool Raft::Impl::OverBudget() const {
+  const size_t unstable = log_.bytes(durability_.durable_index(), log_.last_index());
+  const size_t unapplied = log_.bytes(applied_, commit_);
+  // Without a state, nothing is applied until the snapshot has come. This node may be the one that
+  // a majority needs meanwhile.
+  const size_t limit = state_lost_ ? std::max(config_.unapplied_bytes, config_.snapshot_pin_bytes)
+                                   : config_.unapplied_bytes;
+  return unstable > config_.unstable_bytes || unapplied > limit;
+}
+
+void Raft::Impl::RefuseAppend(NodeId to, const AppendRequest& request, LogIndex below) {
+  const EntryId hint = log_.LastWithTermAtMost(below, request.previous_term);
+  Send(to, AppendReply{.accepted = false,
+                       .match = hint.index,
+                       .match_term = hint.term,
+                       .round = request.round,
+                       .disk_low = disk_low_,
+                       .admission_session = admission_session()});
+}
+
+void Raft::Impl::OnAppendRequest(const Message& message, const AppendRequest& request) {
+  const NodeId leader = message.from.node;
+  if (role_ == Role::kLeader) {
+    CHECK(!oracle_checks()) << "two leaders in term " << term() << ": " << leader;
+    return;
+  }
+  HeardFromLeader(leader);
+  LogIndex previous = request.previous_index;
+  if (previous > log_.last_index()) {
+    RefuseAppend(leader, request, log_.last_index());
+    return;
+  }
+  // Below the base everything is committed, and committed entries are the same everywhere.
+  if (previous >= log_.base().index && log_.term(previous) != request.previous_term) {
+    const bool skipped =
+        config_.bugs.Has(PlantedBug::kR12PrevCheckSkipped) && previous == log_.last_index();
+    if (!skipped) {
+      RefuseAppend(leader, request, previous);
+      return;
+    }
+  }
+  const LogIndex last = previous + request.entries.size();
+  auto entry = request.entries.begin();
+  if (config_.bugs.Has(PlantedBug::kR11TruncateWithoutConflict)) {
+    if (!request.entries.empty() && previous >= log_.base().index) TruncateFrom(previous + 1);
+  }
+  // Entries that the log has already are skipped: a delayed append must not remove newer entries.
+  while (entry != request.entries.end() &&
+         (entry->index <= log_.base().index ||
+          (entry->index <= log_.last_index() && log_.term(entry->index) == entry->term))) {
+    ++entry;
+  }
+  if (entry != request.entries.end()) {
+    if (OverBudget()) {
+      const LogIndex agreed = entry->index - 1;
+      Send(leader, AppendReply{.accepted = false,
+                               .match = agreed,
+                               .match_term = log_.term(agreed),
+                               .round = request.round,
+                               .busy = true,
+                               .disk_low = disk_low_,
+                               .admission_session = admission_session()});
+      return;
+    }
+    std::vector<Entry> kept;
+    if (config_.bugs.Has(PlantedBug::kR10SuffixKept)) {
+      for (LogIndex i = last + 1; i <= log_.last_index() && log_.at(i) != nullptr; ++i) {
+        kept.push_back(*log_.at(i));
+      }
+    }
+    TruncateFrom(entry->index);
+    for (; entry != request.entries.end(); ++entry) Append(*entry);
+    for (Entry& suffix : kept) Append(std::move(suffix));
+  }
+  matched_ = std::max(matched_, std::min(last, log_.last_index()));
+  const bool past_match = config_.bugs.Has(PlantedBug::kR08CommitPastMatch);
+  AdvanceCommit(past_match ? request.commit : std::min(request.commit, last));
+  AppendReply reply = {.accepted = true,
+                       .match = std::max(last, log_.base().index),
+                       .round = request.round,
+                       .disk_low = disk_low_,
+                       .admission_session = admission_session()};
+  if (config_.bugs.Has(PlantedBug::kR13WrongMatch)) reply.match = log_.last_index();
+  const LogIndex match = reply.match;
+  SendAfterDurable(leader, match, reply);
+}
+
+// A busy follower is asked again after a heartbeat interval, with the entry before what it needs.
+void Raft::Impl::AskForComparison(NodeId leader) {
+  Send(leader, AppendReply{.accepted = false,
+                           .match = log_.last_index(),
+                           .match_term = log_.last_term(),
+                           .busy = true,
+                           .disk_low = disk_low_,
+                           .admission_session = admission_session()});
+}
+
+void Raft::Impl::OnHeartbeat(const Message& message, const Heartbeat& heartbeat) {
+  const NodeId leader = message.from.node;
+  if (role_ == Role::kLeader) {
+    CHECK(!oracle_checks()) << "two leaders in term " << term() << ": " << leader;
+    return;
+  }
+  HeardFromLeader(leader);
+  // The leader names at most what this node has acknowledged. But its disk may have lost writes
+  // since then, and older entries may have come back. So only what was compared in this run counts.
+  AdvanceCommit(std::min(heartbeat.commit, matched_));
+  // A recovering node gets entries anyway.
+  if (heartbeat.commit > matched_ && !hard_.recovering) AskForComparison(leader);
+  Send(leader, HeartbeatReply{.round = heartbeat.round,
+                              .disk_low = disk_low_,
+                              .admission_session = admission_session()});
+}
+
+// ---- Replication ----
+//
+// What a leader sends, and what it does with the answers (dissertation 3.5, 3.6.2, 10.2).
+
+void Raft::Impl::LeaderTimers() {
+  // A leader gives up if no majority answers it (6.2). Otherwise it would keep the others from
+  // electing a new one.
+  std::vector<Micros> heard = {now_};
+  for (const auto& [node, progress] : lead_->followers) {
+    if (Counts(progress)) heard.push_back(std::max(progress.last_heard, lead_->since));
+  }
+  const Micros majority_heard = MajorityReached(member_count(), std::move(heard));
+  if (majority_heard > lead_->majority_heard) {
+    lead_->majority_heard = majority_heard;
+    lead_->unanswered = 0;
+  }
+  if (now_ >= majority_heard + config_.election_timeout &&
+      now_ >= lead_->since + config_.election_timeout &&
+      lead_->unanswered >= config_.unanswered_heartbeats) {
+    BecomeFollower(term(), NodeId{}, LeadershipEnd::kNoMajority);
+    return;
+  }
+  CheckTransfer();
+  CheckState();
+  CheckDiskSpeed();
+  if (role_ != Role::kLeader) return;
+  if (now_ < lead_->heartbeat_deadline) return;
+  lead_->heartbeat_deadline = now_ + config_.heartbeat_interval;
+  ++lead_->unanswered;
+  for (auto& [node, progress] : lead_->followers) {
+    progress.Resume();
+    if (auto point = config_.buggify.Draw(BuggifyPoint::kOldAppend, now_.value + node.value)) {
+      SendOutOfTurn(node, *point);
+    }
+    if (progress.state() == Progress::State::kReplicate && progress.Stalled()) {
+      // Appends in flight may be lost. An empty append after them makes the follower say so. If the
+      // log is already compacted beyond that place, start again after the last acknowledged entry.
+      if (progress.next() > log_.base().index) {
+        SendAppend(progress, {});
+      } else {
+        progress.Rewind();
+      }
+    }
+  }
+  BroadcastHeartbeat();
+}
+
+void Raft::Impl::BroadcastHeartbeat() {
+  const uint64_t round = lead_->rounds.Start(now_);
+  for (const auto& [node, progress] : lead_->followers) {
+    // Name only entries that the receiver is known to share. The end of its log may come from an
+    // old leader.
+    LogIndex commit = std::min(commit_, progress.match());
+    if (config_.bugs.Has(PlantedBug::kR09HeartbeatCommit)) commit = commit_;
+    Send(node, Heartbeat{.commit = commit, .round = round});
+  }
+  CompleteRounds();
+}
+
+void Raft::Impl::SendAppends() {
+  lead_->spare_append_deadline = kNever;
+  for (auto& [node, progress] : lead_->followers) {
+    const Micros next = progress.last_append + config_.spare_append_interval;
+    // What is read from the disk comes in groups already.
+    const bool waiting =
+        progress.next() <= log_.last_index() && progress.next() >= log_.cached_first();
+    if (now_ < next && waiting && IsSpare(progress)) {
+      lead_->spare_append_deadline = std::min(lead_->spare_append_deadline, next);
+    } else {
+      SendAppends(progress);
+    }
+  }
+}
+
+// Returns whether quicker members are a majority without this follower. The leader is one of them,
+// unless its disk is behind.
+bool Raft::Impl::IsSpare(const Progress& progress) const {
+  const NodeId node = progress.member().node;
+  if (progress.state() != Progress::State::kReplicate || node == lead_->transfer_to) return false;
+  size_t quicker_members = durability_.durable_index() >= progress.match() ? 1 : 0;
+  for (const auto& [id, other] : lead_->followers) {
+    const bool quicker =
+        other.match() > progress.match() || (other.match() == progress.match() && id < node);
+    if (quicker && Counts(other)) ++quicker_members;
+  }
+  return quicker_members >= majority();
+}
+
+void Raft::Impl::SendAppends(Progress& progress) {
+  while (progress.MaySend(config_.in_flight_messages, config_.in_flight_bytes)) {
+    const LogIndex next = progress.next();
+    const bool probing = progress.state() == Progress::State::kProbe;
+    if (next > log_.last_index() && !probing) return;
+    if (next < log_.first_index()) {
+      // A snapshot begins with a checkpoint of the whole state. A silent follower takes none.
+      const bool heard =
+          IsHeard(progress) || config_.bugs.Has(PlantedBug::kR27SnapshotForTheSilent);
+      if (!heard || now_ < progress.snapshot_after) return;
+      progress.StartSnapshot(log_.base().index);
+      OrderSnapshot(progress);
+      return;
+    }
+    if (next < log_.cached_first() && next <= log_.last_index()) {
+      progress.reading = true;
+      out_.read_log.push_back({.for_follower = progress.member().node,
+                               .range = {.first = next, .end = log_.cached_first()},
+                               .max_bytes = config_.append_bytes});
+      return;
+    }
+    std::vector<Entry> entries;
+    size_t bytes = 0;
+    for (LogIndex i = next; i <= log_.last_index(); ++i) {
+      const Entry* entry = log_.at(i);
+      bytes += entry->charged_bytes();
+      if (!entries.empty() && bytes > config_.append_bytes) break;
+      entries.push_back(*entry);
+    }
+    if (auto point = config_.buggify.Draw(BuggifyPoint::kShortAppend, now_.value + next.value)) {
+      entries.resize(point->Between(probing ? 0 : 1, entries.size()));
+    }
+    SendAppend(progress, std::move(entries));
+  }
+}
+
+void Raft::Impl::OrderSnapshot(Progress& progress) {
+  if (progress.snapshot_under_way) return;
+  progress.snapshot_under_way = true;
+  progress.snapshot_ordered = now_;
+  out_.send_snapshots.push_back({.to = progress.member().node});
+}
+
+void Raft::Impl::SendAppend(Progress& progress, std::vector<Entry> entries) {
+  const LogIndex previous = progress.next() - 1;
+  size_t bytes = 0;
+  for (const Entry& entry : entries) bytes += entry.charged_bytes();
+  const LogIndex last = previous + entries.size();
+  SendEntries(progress.member().node, previous, std::move(entries));
+  progress.Sent(last, bytes);
+  progress.last_append = now_;
+}
+
+void Raft::Impl::SendEntries(NodeId to, LogIndex previous, std::vector<Entry> entries) {
+  Send(to, AppendRequest{.previous_index = previous,
+                         .previous_term = log_.term(previous),
+                         .commit = commit_,
+                         .round = lead_->rounds.latest(),
+                         .entries = std::move(entries)});
+}
+
+void Raft::Impl::SendOutOfTurn(NodeId to, Random point) {
+  const LogIndex end = log_.last_index() + 1;
+  const LogIndex first = end - std::min(point.Below(8), end - log_.cached_first());
+  std::vector<Entry> entries(point.Between(0, end - first));
+  for (size_t i = 0; i < entries.size(); ++i) entries[i] = *log_.at(first + i);
+  SendEntries(to, first - 1, std::move(entries));
+}
+
+void Raft::Impl::On(const LogRead& input) {
+  if (role_ != Role::kLeader) return;
+  const auto found = lead_->followers.find(input.for_follower);
+  if (found == lead_->followers.end()) return;
+  Progress& progress = found->second;
+  if (!progress.reading) return;
+  progress.reading = false;
+  // Acknowledgements and refusals may have changed `progress` while the disk was read.
+  if (!progress.MaySend(config_.in_flight_messages, config_.in_flight_bytes)) return;
+  if (input.entries.empty()) {
+    if (progress.next() >= log_.first_index()) {
+      // The entries are gone although this node did not compact them. Only a snapshot can help.
+      progress.StartSnapshot(log_.base().index);
+      OrderSnapshot(progress);
+    }
+    return;
+  }
+  if (input.entries.front().index != progress.next()) return;
+  // The log was compacted meanwhile, so the entry before these is gone. A snapshot will help.
+  if (progress.next() < log_.first_index()) return;
+  for (const Entry& entry : input.entries) {
+    if (!log_.Has({.index = entry.index, .term = entry.term})) return;
+  }
+  SendAppend(progress, input.entries);
+}
+
+void Raft::Impl::OnAppendReply(const Message& message, const AppendReply& reply) {
+  if (role_ != Role::kLeader) return;
+  const auto found = lead_->followers.find(message.from.node);
+  if (found == lead_->followers.end()) return;
+  Progress& progress = found->second;
+  if (!AcceptIdentity(progress, message.from, reply.admission_session, reply.round)) return;
+  progress.last_heard = now_;
+  progress.disk_low = reply.disk_low;
+  progress.round = std::max(progress.round, std::min(reply.round, lead_->rounds.latest()));
+  progress.newest_round = std::max(progress.newest_round, progress.round);
+  // A follower cannot share more with this leader than the leader has.
+  const LogIndex match = std::min(reply.match, log_.last_index());
+  if (reply.accepted) {
+    progress.Acknowledged(match);
+    MaybeCommit();
+    // The commit may include an admission that puts another disk in this node's own place.
+    if (role_ != Role::kLeader) return;
+  } else if (reply.busy) {
+    progress.Busy(match);
+  } else {
+    LogIndex agree = match;
+    if (match >= log_.base().index) {
+      const EntryId common = log_.LastWithTermAtMost(match, reply.match_term);
+      // If even the base has a newer term, the logs differ before the entries that are left here.
+      agree = common.term <= reply.match_term ? common.index : log_.base().index - 1;
+    }
+    progress.Refused(agree);
+  }
+  CompleteRounds();
+  MaybeProposeAdmission(progress);
+}
+
+void Raft::Impl::OnHeartbeatReply(const Message& message, const HeartbeatReply& reply) {
+  if (role_ != Role::kLeader) return;
+  const auto found = lead_->followers.find(message.from.node);
+  if (found == lead_->followers.end()) return;
+  Progress& progress = found->second;
+  if (!AcceptIdentity(progress, message.from, reply.admission_session, reply.round)) return;
+  progress.last_heard = now_;
+  progress.disk_low = reply.disk_low;
+  progress.round = std::max(progress.round, std::min(reply.round, lead_->rounds.latest()));
+  progress.newest_round = std::max(progress.newest_round, progress.round);
+  CompleteRounds();
+  MaybeProposeAdmission(progress);
+}
+
+void Raft::Impl::CompleteRounds() {
+  std::vector<uint64_t> rounds = {lead_->rounds.latest()};
+  for (const auto& [node, progress] : lead_->followers) {
+    if (Counts(progress)) rounds.push_back(progress.round);
+  }
+  lead_->rounds.Confirm(MajorityReached(member_count(), std::move(rounds)));
+}
+
+void Raft::Impl::MaybeCommit() {
+  if (role_ != Role::kLeader) return;
+  // The leader's own disk is one of the members' disks. So the leader may commit entries that its
+  // own disk does not have yet (10.2.1).
+  std::vector<LogIndex> durable = {durability_.durable_index()};
+  for (const auto& [node, progress] : lead_->followers) {
+    if (Counts(progress)) durable.push_back(progress.match());
+  }
+  LogIndex index = MajorityReached(member_count(), std::move(durable));
+  if (config_.bugs.Has(PlantedBug::kR14OwnLogCommits) && index > commit_) {
+    index = log_.last_index();
+  }
+  if (index <= commit_) return;
+  // Counting copies commits only entries of the leader's own term. Older entries are committed with
+  // them (3.6.2, figure 8).
+  const bool own_term = log_.term(index) == term();
+  if (!own_term && !config_.bugs.Has(PlantedBug::kR03CommitOldTerm)) return;
+  AdvanceCommit(index);
+}
+
+// Returns whether an entry could need a disk that is nearly full. Members that are silent cannot
+// help with it either.
+bool Raft::Impl::NeedsLowDisk() const {
+  size_t low = disk_low_ ? 1 : 0;
+  size_t roomy = disk_low_ ? 0 : 1;
+  for (const auto& [node, progress] : lead_->followers) {
+    if (progress.disk_low) {
+      ++low;
+    } else if (IsHeard(progress)) {
+      ++roomy;
+    }
+  }
+  if (config_.bugs.Has(PlantedBug::kR30LowDisksCounted)) return low >= majority();
+  return low > 0 && roomy < majority();
+}
+
+bool Raft::Impl::IsHeard(const Progress& progress) const {
+  return now_ < progress.last_heard + 2 * config_.election_timeout;
+}
+
+LogIndex Raft::Impl::FollowersNeedAbove() const {
+  LogIndex needed = log_.last_index();
+  if (role_ != Role::kLeader || config_.bugs.Has(PlantedBug::kR29LogNotKept)) return needed;
+  for (const auto& [node, progress] : lead_->followers) {
+    if (progress.state() == Progress::State::kSnapshot) {
+      needed = std::min(needed, progress.snapshot_pin());
+    } else if (IsHeard(progress)) {
+      needed = std::min(needed, progress.match());
+    }
+  }
+  return needed;
+}
+
+void Raft::Impl::On(const SnapshotSent& input) {
+  if (role_ != Role::kLeader) return;
+  const auto found = lead_->followers.find(input.to);
+  if (found == lead_->followers.end()) return;
+  Progress& progress = found->second;
+  // The follower came back with another disk, or as another run, after the transfer had begun. Its
+  // end says nothing about the present one.
+  if (!progress.snapshot_under_way) return;
+  progress.EndSnapshot(input.ok,
+                       input.ok ? std::min(input.at.index, log_.last_index()) : log_.base().index);
+  progress.snapshot_under_way = false;
+  if (input.ok) {
+    progress.state_lost_until = Micros{};
+    progress.snapshot_after = Micros{};
+    progress.snapshot_pause = 0;
+    return;
+  }
+  if (config_.bugs.Has(PlantedBug::kR31NoRestAfterSnapshot)) return;
+  // An attempt reads the whole state. So attempts that fail take at most half of the time.
+  progress.snapshot_pause = std::clamp(2 * progress.snapshot_pause, 2 * config_.heartbeat_interval,
+                                       kLongestSnapshotPause);
+  const Duration took = now_ - progress.snapshot_ordered;
+  progress.snapshot_after = now_ + std::max(progress.snapshot_pause, took);
+}
+
+void Raft::Impl::On(const FollowerLostState& input) {
+  if (role_ != Role::kLeader) return;
+  const auto found = lead_->followers.find(input.follower);
+  if (found == lead_->followers.end()) return;
+  Progress& progress = found->second;
+  progress.state_lost_until = now_ + kStateLostFor;
+  // The follower goes on to take entries from its log's end. The snapshot fills what is before.
+  if (now_ >= progress.snapshot_after) OrderSnapshot(progress);
+}
+
+// ---- Admission ----
+//
+// Decides whose disks count, and how a disk that has lost its promises counts again.
+// docs/internals/decisions/0006-admission.md explains why this is safe.
+
+bool Raft::Impl::CountsNow(const Member& member) const {
+  if (!hard_.membership.Contains(member)) return false;
+  // The log may have an admission that is not committed here, but is for others. It replaces the
+  // node's old disk, which can no longer count. The new disk counts only once this node knows of
+  // the commit.
+  for (const PendingAdmission& pending : pending_admissions_) {
+    // The record has it already, or it is one of an earlier cluster.
+    if (pending.index <= hard_.membership.as_of) continue;
+    const Member& admitted = pending.admission.member;
+    if (admitted.node == member.node && admitted != member) return false;
+  }
+  return true;
+}
+
+bool Raft::Impl::Counts(const Progress& progress) const {
+  return progress.session() == 0 && CountsNow(progress.member());
+}
+
+bool Raft::Impl::AcceptIdentity(Progress& progress, const Member& from, uint64_t session,
+                                uint64_t round) {
+  if (from == progress.member()) {
+    if (session == progress.session()) return true;
+    if (session == 0) {
+      // The follower sent this answer before it lost data, or after it was admitted again.
+      if (!progress.admission_committed) {
+        // An entry of an earlier leader may have admitted it. This leader cannot tell, so it
+        // proposes an admission of its own. Otherwise the node would never count again.
+        MaybeProposeAdmission(progress);
+        return false;
+      }
+      progress.SetSession(0);
+      return true;
+    }
+    if (session == progress.asked_session()) {
+      // The follower sent this answer before it learned of its admission. A later answer has
+      // overtaken it.
+      progress.SetSession(session);
+      return true;
+    }
+  }
+  // Another disk of the same node answers, or another run that asks. Messages of the disk before
+  // may still be under way long after it is gone. If each were believed, the two would replace each
+  // other again and again, with an admission each time. So the new one has to wait until the
+  // present one is silent.
+  if (now_ < progress.last_heard + config_.election_timeout) return false;
+  // The present one may be silent for other reasons, such as a pause. Whatever comes from before it
+  // answers an older heartbeat. An admission of a disk that is gone would take the node out of the
+  // cluster, perhaps for good: if that entry is not committed, no candidate can count the node.
+  if (round <= progress.newest_round) return false;
+  progress.Replace(from, session, log_.last_index() + 1);
+  return true;
+}
+
+void Raft::Impl::MaybeProposeAdmission(Progress& progress) {
+  if (progress.session() == 0 || lead_->transfer_to != NodeId{}) return;
+  if (progress.admission_index != LogIndex{}) {
+    // Wait while the admission is under way, or has not reached the follower. A follower that got
+    // it inside a snapshot cannot see it, and goes on asking. Then propose another one after an
+    // election timeout.
+    if (!progress.admission_committed || progress.match() < progress.admission_index) return;
+    if (now_ < progress.admission_proposed_at + config_.election_timeout) return;
+  }
+  const Admission admission = {.member = progress.member(), .session = progress.session()};
+  const LogIndex index = log_.last_index() + 1;
+  Append({.term = term(),
+          .index = index,
+          .kind = EntryKind::kAdmit,
+          .payload = SharedBytes(EncodeAdmission(admission))});
+  progress.admission_index = index;
+  progress.admission_proposed_at = now_;
+  progress.admission_committed = false;
+}
+
+void Raft::Impl::AdmissionCommitted(LogIndex index, const Admission& admission) {
+  const Member& admitted = admission.member;
+  if (index > hard_.membership.as_of) {
+    for (Member& member : hard_.membership.members) {
+      if (member.node == admitted.node) member.incarnation = admitted.incarnation;
+    }
+    hard_.membership.as_of = index;
+    hard_.membership.as_of_term = log_.term(index);
+    hard_dirty_ = true;
+  }
+  if (admitted == self() && hard_.recovering && admission.session == session_) {
+    admitted_at_ = index;
+  }
+  if (lead_) {
+    const auto found = lead_->followers.find(admitted.node);
+    if (found != lead_->followers.end()) {
+      Progress& progress = found->second;
+      if (progress.member() == admitted && progress.asked_session() == admission.session) {
+        progress.admission_committed = true;
+      }
+    }
+  }
+  if (!hard_.membership.Contains(self()) && !hard_.recovering) {
+    // Another disk took this node's place. Votes and acknowledgements of this one no longer count.
+    hard_.recovering = true;
+    BecomeFollower(term(), role_ == Role::kLeader ? NodeId{} : leader_, LeadershipEnd::kReplaced);
+  }
+}
+
+void Raft::Impl::MaybeLeaveRecovering() {
+  if (!hard_.recovering || admitted_at_ == LogIndex{}) return;
+  if (durability_.durable_index() < admitted_at_) return;
+  if (!hard_.membership.Contains(self())) return;
+  // This disk may have voted in this term and lost the vote. But the term's leader is known, so no
+  // other candidate can still win. Recording the leader as the vote is therefore safe.
+  if (leader_ == NodeId{}) return;
+  if (hard_.voted_for == NodeId{}) hard_.voted_for = leader_;
+  hard_.recovering = false;
+  hard_dirty_ = true;
+  admitted_at_ = LogIndex{};
+  ResetElectionTimer();
+}
+
+// ---- Proposals ----
+//
+// Proposals of the caller. Each gets exactly one outcome.
+
+void Raft::Impl::On(const Proposed& input) {
+  using Outcome = ProposalOutcome;
+  CHECK(!input.commands.empty());
+  const auto drop = [&](Outcome::Reason reason) {
+    out_.proposals.push_back({.id = input.id, .fate = Outcome::Fate::kDropped, .reason = reason});
+  };
+  if (role_ != Role::kLeader) return drop(Outcome::Reason::kNotLeader);
+  if (lead_->transfer_to != NodeId{}) return drop(Outcome::Reason::kTransferring);
+  // The caller has seen this value. With a newer one, Raft would refuse what makes room, because
+  // the caller did not say that it does.
+  if (!input.makes_room && lead_->disks_low) return drop(Outcome::Reason::kDiskLow);
+  size_t bytes = 0;
+  for (const SharedBytes& command : input.commands) {
+    bytes += Entry{.payload = command}.charged_bytes();
+  }
+  // If nothing is uncommitted, a batch of any size is accepted. Otherwise a large one would
+  // never be.
+  const size_t uncommitted = log_.bytes(commit_, log_.last_index());
+  const size_t unapplied = log_.bytes(applied_, commit_);
+  const bool full = uncommitted > 0 && uncommitted + bytes > config_.uncommitted_bytes;
+  if (full || unapplied > config_.unapplied_bytes) return drop(Outcome::Reason::kBusy);
+  const LogIndex first = log_.last_index() + 1;
+  for (const SharedBytes& command : input.commands) {
+    Append({.term = term(),
+            .index = log_.last_index() + 1,
+            .kind = EntryKind::kCommand,
+            .payload = command});
+  }
+  proposals_.push_back({.id = input.id, .term = term(), .first = first, .last = log_.last_index()});
+}
+
+void Raft::Impl::CommitProposals() {
+  if (role_ != Role::kLeader) return;
+  while (!proposals_.empty() && proposals_.front().term == term() &&
+         proposals_.front().last <= commit_) {
+    const PendingProposal& done = proposals_.front();
+    out_.proposals.push_back({.id = done.id,
+                              .fate = ProposalOutcome::Fate::kCommitted,
+                              .term = done.term,
+                              .first = done.first});
+    proposals_.pop_front();
+  }
+}
+
+void Raft::Impl::ResolveLostProposals() {
+  if (role_ == Role::kLeader) return;
+  for (const PendingProposal& lost : proposals_) {
+    ProposalOutcome outcome = {.id = lost.id,
+                               .fate = ProposalOutcome::Fate::kUnknown,
+                               .term = lost.term,
+                               .first = lost.first};
+    // The step that ended the leadership may also have told which entries were committed.
+    if (lost.last <= commit_ && log_.Has({.index = lost.last, .term = lost.term})) {
+      outcome.fate = ProposalOutcome::Fate::kCommitted;
+    } else if (lost.first <= commit_ && lost.first > log_.base().index &&
+               log_.term(lost.first) != lost.term) {
+      outcome.fate = ProposalOutcome::Fate::kDropped;
+      outcome.reason = ProposalOutcome::Reason::kOverwritten;
+    }
+    out_.proposals.push_back(outcome);
+  }
+  proposals_.clear();
+}
+
+// ---- Reads ----
+//
+// Linearizable reads without a log entry (dissertation 6.4): by the leader's lease, or by a round
+// of heartbeats.
+
+bool Raft::Impl::OwnTermCommitted() const {
+  return lead_.has_value() && commit_ >= lead_->first_index;
+}
+
+Micros Raft::Impl::LeaseEnd() const {
+  if (!lead_) return Micros{};
+  // Once a follower was told to campaign, the others may vote for it at any time. So there is no
+  // lease until the term ends. The message may still be on its way after the transfer was given up.
+  if (lead_->transfer_to != NodeId{} || lead_->lease_void) return Micros{};
+  if (majority() == 1) return kNever;
+  if (lead_->rounds.confirmed() == 0) return Micros{};
+  // For this long a majority elects no other leader. They measure it with their own clocks, which
+  // may be faster than this one. Their election timeouts are not known here.
+  const bool trusting = config_.bugs.Has(PlantedBug::kN27LeaseByOwnTimeout);
+  const Duration promised = trusting ? config_.election_timeout : kLeasePromise;
+  const Duration lease = promised * 1'000'000 / (1'000'000 + config_.clock_drift_ppm);
+  return lead_->rounds.confirmed_start() + lease;
+}
+
+bool Raft::Impl::LeaseValid(Micros now) const {
+  return role_ == Role::kLeader && OwnTermCommitted() && now < LeaseEnd();
+}
+
+void Raft::Impl::On(const ReadRequested& input) {
+  if (role_ != Role::kLeader) {
+    out_.reads.push_back({.id = input.id});
+    return;
+  }
+  if (const auto asker = lead_->followers.find(input.for_follower);
+      asker != lead_->followers.end()) {
+    asker->second.last_append = Micros{};
+  }
+  const bool early = config_.bugs.Has(PlantedBug::kR23ReadBeforeOwnTerm);
+  const bool settled = OwnTermCommitted() || early;
+  if (input.kind == ReadRequested::Kind::kLease && settled && now_ < LeaseEnd()) {
+    out_.reads.push_back({.id = input.id, .ready = true, .by_lease = true, .index = commit_});
+    return;
+  }
+  // Confirmed by the first round that starts from now on; AnswerReads starts it.
+  lead_->reads.push_back({.id = input.id,
+                          .index = settled ? commit_ : LogIndex{},
+                          .round = lead_->rounds.latest() + 1});
+}
+
+void Raft::Impl::AnswerReads() {
+  if (lead_->reads.empty()) return;
+  // Until an entry of its own term is committed, a leader does not know what earlier leaders have
+  // committed. After that, its commit index includes everything acknowledged before the read came.
+  if (OwnTermCommitted()) {
+    for (PendingRead& read : lead_->reads) {
+      if (read.index == LogIndex{}) read.index = commit_;
+    }
+  }
+  // Reads use one round at a time. Those that come while it is under way share the next one.
+  const PendingRead& oldest = lead_->reads.front();
+  const bool under_way = oldest.round <= lead_->rounds.latest();
+  if (!under_way) BroadcastHeartbeat();
+  std::deque<PendingRead>& reads = lead_->reads;
+  while (!reads.empty() && reads.front().index != LogIndex{} &&
+         reads.front().round <= lead_->rounds.confirmed()) {
+    out_.reads.push_back({.id = reads.front().id, .ready = true, .index = reads.front().index});
+    reads.pop_front();
+  }
+  if (!reads.empty() && reads.front().round > lead_->rounds.latest()) BroadcastHeartbeat();
+}
+
+void Raft::Impl::FailReads() {
+  for (const PendingRead& read : lead_->reads) out_.reads.push_back({.id = read.id});
+  lead_->reads.clear();
+}
+
+// ---- Leadership transfer ----
+//
+// Hands leadership over: on request (dissertation 3.10), because the own disk has become slow, or
+// because the own state is lost.
+
+const Progress* Raft::Impl::BestTransferTarget() const {
+  const Progress* best = nullptr;
+  for (const auto& [node, progress] : lead_->followers) {
+    if (!Counts(progress) || LacksState(progress)) continue;
+    if (now_ >= progress.last_heard + config_.election_timeout) continue;
+    if (best == nullptr || progress.match() > best->match()) best = &progress;
+  }
+  return best;
+}
+
+void Raft::Impl::On(const TransferLeadership& input) {
+  if (role_ != Role::kLeader) return;
+  NodeId to = input.to;
+  if (to == NodeId{}) {
+    const Progress* best = BestTransferTarget();
+    if (best == nullptr) return;
+    to = best->member().node;
+  }
+  const auto found = lead_->followers.find(to);
+  if (found == lead_->followers.end() || !Counts(found->second)) return;
+  if (LacksState(found->second)) return;
+  StartTransfer(to);
+}
+
+void Raft::Impl::StartTransfer(NodeId to) {
+  if (lead_->transfer_to == to) return;
+  lead_->transfer_to = to;
+  lead_->transfer_deadline = now_ + config_.election_timeout;
+  lead_->timeout_now_sent = false;
+}
+
+void Raft::Impl::MaybeFinishTransfer() {
+  if (lead_->transfer_to == NodeId{} || lead_->timeout_now_sent) return;
+  const Progress& target = lead_->followers.at(lead_->transfer_to);
+  if (!Counts(target) || target.match() < log_.last_index()) return;
+  lead_->timeout_now_sent = true;
+  lead_->lease_void = true;
+  Send(lead_->transfer_to, TimeoutNow{});
+}
+
+void Raft::Impl::CheckTransfer() {
+  if (lead_->transfer_to == NodeId{} || now_ < lead_->transfer_deadline) return;
+  // The transfer took too long, so this leader goes on. If the target was told to campaign, there
+  // is no lease for the rest of the term.
+  lead_->transfer_to = NodeId{};
+}
+
+// Without a state this leader can bring the others up to date, but it cannot serve.
+void Raft::Impl::CheckState() {
+  if (!state_lost_ || lead_->transfer_to != NodeId{}) return;
+  if (const Progress* best = BestTransferTarget(); best != nullptr) {
+    StartTransfer(best->member().node);
+  }
+}
+
+bool Raft::Impl::DiskHung() const {
+  const std::optional<Micros> since = durability_.quiet_since();
+  return since && now_ >= *since + config_.slow_disk;
+}
+
+void Raft::Impl::CheckDiskSpeed() {
+  // A single master has no successor. Stepping down would only turn its clients away.
+  if (majority() == 1) return;
+  if (!DiskHung() || lead_->transfer_to != NodeId{}) return;
+  const Progress* best = BestTransferTarget();
+  const Micros since = *durability_.quiet_since();
+  const bool tried = now_ >= since + config_.slow_disk + config_.election_timeout;
+  if (best != nullptr && !tried) {
+    StartTransfer(best->member().node);
+    return;
+  }
+  // No follower took over. Step down, so that the others can elect a leader whose disk works.
+  if (now_ < since + config_.election_timeout) return;
+  BecomeFollower(term(), NodeId{}, LeadershipEnd::kSlowDisk);
 }
 
 }  // namespace jfs::raft

@@ -68,7 +68,7 @@ class Nemesis {
   // to `committed`.
   bool IsWhole(NodeId node, uint64_t committed) const;
   void ProbeRecovery();
-  // nemesis_journal.cc
+  // The backend ots
   void StrikeJournalCluster();
   void StrikeReplica(NodeId node);
   bool Strikes(FaultKind kind, uint64_t who, Ratio rate);

@@ -73,7 +73,7 @@ class Group {
   }
   static std::string LaneOf(NodeId node) { return "n" + std::to_string(node.value); }
 
-  // ---- group_actions.cc: each returns false if the action is not possible ----
+  // ---- Actions: each returns false if the action is not possible ----
 
   bool Dispatch(Peer& peer, const Action& action);
   bool Give(Peer& peer, const raft::Input& input, Timeline::Kind kind = Timeline::Kind::kNote);

@@ -58,7 +58,7 @@ class Generator {
   // Returns what the leader says about the lease on the file at `path`. Mostly this is 0.
   ns::LeaseId Verdict(const std::string& path);
 
-  // generator_calls.cc
+  // Calls
   ns::Operation AnyOperation();
   ns::Operation AnyNamespaceRename();
   ns::Operation AnyCreate();
