@@ -148,7 +148,6 @@ absl::Status Master::OpenClientPorts() {
 }
 
 void Master::Start() {
-  Every(CommitDelay::kPeriod, [this] { driver_->SampleCpu(); });
   Every(kSecond, [this] {
     disk_.Check();
     backups_->EndSilent(net::EventLoop::Now());

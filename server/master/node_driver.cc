@@ -91,10 +91,7 @@ absl::StatusOr<std::unique_ptr<NodeDriver>> NodeDriver::Open(const Config* confi
   return self;
 }
 
-NodeDriver::~NodeDriver() {
-  loop_->Cancel(timer_);
-  loop_->Cancel(delay_timer_);
-}
+NodeDriver::~NodeDriver() { loop_->Cancel(timer_); }
 
 absl::Status NodeDriver::ListenForPeers() {
   net::PeerTransport::Options options;
@@ -121,15 +118,8 @@ void NodeDriver::OnPayload(const node::PeerHello& hello, SharedBytes payload) {
 }
 
 void NodeDriver::Submit(ns::Command command, CallContext context, Done done) {
-  const Micros now = net::EventLoop::Now();
-  node::ClientCommand input = calls_.Add(now, std::move(command), context, std::move(done));
-  if (context.internal) return inputs_.push_back(std::move(input));
-  const Micros before = delay_.deadline();
-  delay_.Submit(now, std::move(input), &inputs_);
-  if (delay_.deadline() == before) return;
-  loop_->Cancel(delay_timer_);
-  if (delay_.deadline() == kNever) return;
-  delay_timer_ = loop_->At(delay_.deadline(), [this] { delay_.GiveUp(&inputs_); });
+  inputs_.push_back(
+      calls_.Add(net::EventLoop::Now(), std::move(command), context, std::move(done)));
 }
 
 void NodeDriver::Submit(ns::ReadRequest read, ns::Position seen, CallContext context, Done done) {
@@ -142,7 +132,6 @@ void NodeDriver::RenewLeases(std::vector<std::string> holders, Done done) {
 
 void NodeDriver::Drain() {
   draining_ = true;
-  delay_.GiveUp(&inputs_);
   inputs_.push_back(node::Drain{});
 }
 

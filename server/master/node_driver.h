@@ -18,9 +18,7 @@
 #include "net/peer/peer_transport.h"
 #include "net/resolver.h"
 #include "server/master/audit/audit_log.h"
-#include "server/master/commit_delay.h"
 #include "server/master/config/config.h"
-#include "server/master/cpu_watch.h"
 #include "server/master/node_devices.h"
 #include "server/master/open_calls.h"
 #include "server/master/rpc/node_client.h"
@@ -55,8 +53,6 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   void Deliver(node::Input input) { inputs_.push_back(std::move(input)); }
   // Hands leadership over.
   void Drain();
-  // Call it once in CommitDelay::kPeriod.
-  void SampleCpu() { delay_.BeginPeriod(cpus_.Look()); }
   // If the meta directory is a copy and the master votes again, records that the master's promises
   // are in this place from now on. Call it now and then.
   void AcceptPlace();
@@ -119,9 +115,6 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   std::unique_ptr<net::Resolver> resolver_;
   std::unique_ptr<net::PeerTransport> peers_;
   OpenCalls calls_;
-  CpuWatch cpus_;
-  CommitDelay delay_;
-  net::EventLoop::TimerId delay_timer_;
   Micros deadline_;  // of the next step without inputs
   net::EventLoop::TimerId timer_;
   std::optional<ClusterId> cluster_;  // unset while the node reads its log

@@ -18,7 +18,7 @@ namespace jfs::master {
 // Where a command or read comes from. It is used only during the call of Submit.
 struct CallContext {
   const rpc::AuthContext* auth = nullptr;  // for the audit log; may be null
-  // The master asks for itself: no audit line, no commit delay and no latency sample.
+  // The master asks for itself: no audit line and no latency sample.
   bool internal = false;
 };
 
