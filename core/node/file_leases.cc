@@ -19,7 +19,7 @@ constexpr Duration kProposeAgain = 5 * kSecond;
 void FileLeases::Begin(Micros now) {
   if (!bugs_.Has(PlantedBug::kN13LeasesNotBegun)) all_known_at_ = now;
   holders_.clear();
-  unauthenticated_.clear();
+  openers_.clear();
   next_soft_ = now + limits_.soft;
   next_look_ = now;
 }
@@ -49,12 +49,12 @@ bool FileLeases::RenewOpener(const std::string& holder, Micros now) {
   if (holder.size() > kMaxNameBytes) return true;
   const auto [at, added] = holders_.try_emplace(holder, Holder{.renewed = now});
   if (!added) return Renew(holder, now);
-  unauthenticated_.push_back(holder);
-  if (unauthenticated_.size() > kStrangers) {
-    const auto oldest = holders_.find(unauthenticated_.front());
+  openers_.push_back(holder);
+  if (openers_.size() > kMaxOpeners) {
+    const auto oldest = holders_.find(openers_.front());
     // Its call was decided long ago.
     if (oldest != holders_.end() && !oldest->second.has_lease) holders_.erase(oldest);
-    unauthenticated_.pop_front();
+    openers_.pop_front();
   }
   return true;
 }
@@ -118,8 +118,8 @@ std::vector<ns::ReleaseLease> FileLeases::Due(const std::vector<ns::Namespace::L
     const bool old = holder.releasing != 0 || now >= holder.renewed + limits_.soft;
     at = !holder.has_lease && old ? holders_.erase(at) : std::next(at);
   }
-  while (!unauthenticated_.empty() && holders_.find(unauthenticated_.front()) == holders_.end()) {
-    unauthenticated_.pop_front();
+  while (!openers_.empty() && holders_.find(openers_.front()) == holders_.end()) {
+    openers_.pop_front();
   }
   // A holder that appears from now on got its lease after this moment, even if its call arrived
   // long ago and its name was forgotten.

@@ -40,8 +40,8 @@ class FileLeases {
   // lease counts as renewed. A name without a lease is not remembered.
   bool Renew(const std::string& holder, Micros now);
   // Does the same for a call that may open a file. It also remembers a name without a lease for a
-  // while: the last kStrangers such names, each of at most kMaxNameBytes. Clients with longer names
-  // are refused before this call.
+  // while: the last kMaxOpeners such names, each of at most kMaxNameBytes. Clients with longer
+  // names are refused before this call.
   bool RenewOpener(const std::string& holder, Micros now);
 
   // Returns the lease's id if it is past its soft limit, 0 otherwise. The caller puts the id into
@@ -63,7 +63,7 @@ class FileLeases {
   // Returns when to call Due next.
   Micros next_look() const { return next_look_; }
 
-  static constexpr size_t kStrangers = 65536;
+  static constexpr size_t kMaxOpeners = 65536;
   static constexpr size_t kMaxNameBytes = 1024;
 
  private:
@@ -89,8 +89,8 @@ class FileLeases {
   // renewal by such a holder.
   Micros all_known_at_;
   std::map<std::string, Holder, std::less<>> holders_;
-  std::deque<std::string> unauthenticated_;  // had no lease when they called, oldest first
-  Micros next_soft_ = kNever;                // no lease is past its soft limit before this time
+  std::deque<std::string> openers_;  // had no lease when they called, oldest first
+  Micros next_soft_ = kNever;        // no lease is past its soft limit before this time
   Micros next_look_;
 };
 

@@ -126,7 +126,7 @@ TEST(FileLeasesTest, OfManyOpenersTheOldestAreForgottenButNobodyWithALease) {
   leases.RenewOpener("writer", At(10));
   leases.RenewOpener("gone", At(10));
   EXPECT_TRUE(leases.Due({{"writer", 7}}, true, At(11)).empty());
-  for (size_t i = 0; i < FileLeases::kStrangers; ++i) {
+  for (size_t i = 0; i < FileLeases::kMaxOpeners; ++i) {
     leases.RenewOpener("client " + std::to_string(i), At(12));
   }
   EXPECT_EQ(leases.Check({"writer", 7}, At(69)), 0u);

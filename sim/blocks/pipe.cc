@@ -59,7 +59,7 @@ void Pipe::Deliver(absl::AnyInvocable<void(Inbox&) &&> change) {
 
 absl::Status Pipe::Post(Message message) {
   if (link_->dice.Fault(FaultKind::kNetReset, kPipeBreaks)) {
-    link_->probes->Hit(Probe::kChainsBroken);
+    link_->probes->Hit(Probe::kPipelinesBroken);
     link_->on_fault();
     inbox().closed = true;
     Deliver([](Inbox& other) { other.closed = true; });

@@ -335,7 +335,7 @@ const std::vector<Mutant>& Mutants() {
        "D18",
        "checksums of bytes are not compared",
        {F::kNetCorrupt, F::kStoreRot}},
-      {PlantedBug::kD19DeadNotUsed, "D19", "dead objects look like orphans", {}},
+      {PlantedBug::kD19DeadNotUsed, "D19", "garbage looks like orphans", {}},
       {PlantedBug::kD20OpenNotUsed, "D20", "objects of open blocks look like orphans", {}},
       {PlantedBug::kD21CutBytesComeBack, "D21", "truncated bytes come back after an append", {}},
       {PlantedBug::kD22ConcatBuriesBlocks,

@@ -73,7 +73,7 @@ void FocusOnRecoveries(Random&, RunConfig& config) {
 
 constexpr std::array kFocuses = {
     std::pair("snapshots", &FocusOnSnapshots), std::pair("leases", &FocusOnLeases),
-    std::pair("contents", &FocusOnContents), std::pair("back-fills", &FocusOnBackfills),
+    std::pair("contents", &FocusOnContents), std::pair("backfills", &FocusOnBackfills),
     std::pair("recoveries", &FocusOnRecoveries)};
 
 }  // namespace

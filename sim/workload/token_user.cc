@@ -65,7 +65,7 @@ void TokenUser::Answered(const ns::Reply* reply) {
   if (reply->code == ns::Code::kTokenOfOldLineage) probes_->Hit(Probe::kTokensOfOldLineage);
   const auto* const token = std::get_if<ns::Token>(&reply->value);
   if (token == nullptr) return;
-  if (logs_in_) return probes_->Hit(Probe::kTokenLogins);
+  if (logs_in_) return probes_->Hit(Probe::kTokenAuthentications);
   const ns::TokenIdentifier& issued = token->identifier;
   if (!issued.real_user.empty() && issued.owner != "alice@SIM") {
     Violate("proxy", issued.real_user + " has a token of " + issued.owner);

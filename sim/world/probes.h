@@ -72,11 +72,11 @@ namespace jfs::sim {
   X(kWritesUnknown, "writes with unknown outcome")                      \
   X(kDiskLowRefused, "writes refused for lack of disk space")           \
   X(kNotMirroredRefused, "calls refused because the mirror is late")    \
-  X(kMirrorAwaited, "turns with answers waiting for the mirror")        \
+  X(kMirrorAwaited, "steps with answers waiting for the mirror")        \
   X(kBusyRefused, "calls refused as busy")                              \
   X(kClientTimeouts, "client timeouts")                                 \
   X(kRetriesAnswered, "retries answered from the cache")                \
-  X(kFailovers, "client fail-overs")                                    \
+  X(kFailovers, "client failovers")                                     \
   X(kOldReads, "reads below the newest index")                          \
   X(kLeasesRenewed, "renewals of file leases")                          \
   X(kLeasesReleased, "file leases run out")                             \
@@ -89,7 +89,7 @@ namespace jfs::sim {
   X(kSafeModes, "safe mode asked for")                                  \
   X(kSafeModeRefused, "calls refused in safe mode")                     \
   X(kSafeModeElections, "elections in safe mode")                       \
-  X(kTokenLogins, "logins with a token")                                \
+  X(kTokenAuthentications, "authentications by token")                  \
   X(kTokensExpired, "tokens refused because they had expired")          \
   X(kTokensOfOldLineage, "tokens refused after a recovery")             \
   X(kDurabilityChecks, "quorum durability verified on the disks")       \
@@ -105,9 +105,9 @@ namespace jfs::sim {
   X(kTablestorePartial, "batches and pages that fail in part")          \
   X(kMirrorSynced, "positions seen as synced")                          \
   X(kMirrorStale, "outboxes over their cap")                            \
-  X(kBackfills, "back-fills begun")                                     \
-  X(kBackfillsCompared, "mirrors compared that a back-fill has built")  \
-  X(kRecoveredBefore, "recoveries during a back-fill")                  \
+  X(kBackfills, "backfills begun")                                      \
+  X(kBackfillsCompared, "mirrors compared that a backfill has built")   \
+  X(kRecoveredBefore, "recoveries during a backfill")                   \
   X(kStaleWriters, "uploads by a leader that was replaced")             \
   X(kFullLosses, "clusters lost for good")                              \
   X(kRecoveries, "recoveries finished")                                 \
@@ -129,7 +129,7 @@ namespace jfs::sim {
   X(kPutsAfterDelete, "objects written after their deletion")           \
   X(kDataServerCrashes, "crashes of data servers")                      \
   X(kServerDisksLost, "disks of data servers lost")                     \
-  X(kChainsBroken, "connections of pipelines broken")                   \
+  X(kPipelinesBroken, "connections of pipelines broken")                \
   X(kServersSilent, "silent data servers")                              \
   X(kEmptyMasters, "data servers that met empty masters")               \
   X(kStagingErrors, "errors of staging disks")                          \
@@ -154,9 +154,9 @@ namespace jfs::sim {
   X(kStoresRefused, "blocks of replaced writers refused")               \
   X(kBlocksRead, "blocks read")                                         \
   X(kOldLocations, "old locations whose objects are gone")              \
-  X(kDeathsWithheld, "dead objects that the mirror still needs")        \
+  X(kDeathsWithheld, "garbage that the mirror still needs")             \
   X(kObjectsMoved, "objects that went to another file")                 \
-  X(kObjectsRevived, "dead objects needed again after a recovery")      \
+  X(kObjectsRevived, "garbage needed again after a recovery")           \
   X(kOrphans, "objects that no block needs and nobody deletes")         \
   X(kObjectsDeleted, "objects deleted")                                 \
   X(kObjectsChecked, "objects found as expected")                       \
