@@ -8,7 +8,7 @@ namespace {
 // So deep that no other client of the workload goes there by chance.
 std::string PathOf(uint8_t name) { return absl::StrCat("/search/n", name); }
 
-ns::Caller Superuser() {
+ns::Caller SearchCaller() {
   ns::Caller caller;
   caller.user = "hdfs";
   caller.groups = {"supergroup"};
@@ -35,12 +35,12 @@ Call SearchSource::Next() {
   const std::string path = PathOf(operation.name);
   if (operation.kind == SearchOperation::Kind::kExists) {
     ns::ReadRequest read;
-    read.caller = Superuser();
+    read.caller = SearchCaller();
     read.query = ns::GetFileInfo{path};
     return read;
   }
   ns::Command command;
-  command.caller = Superuser();
+  command.caller = SearchCaller();
   switch (operation.kind) {
     case SearchOperation::Kind::kMake: {
       ns::Mkdirs mkdirs;
