@@ -21,7 +21,7 @@ namespace {
 
 using mirror::Fence;
 using mirror::Image;
-using Page = MirrorSources::Page;
+using RowPage = MirrorSources::Page;
 
 constexpr Duration kPause = 100 * kMillisecond;
 constexpr uint64_t kSequenceMask = (uint64_t{1} << kSequenceBits) - 1;
@@ -38,7 +38,7 @@ std::string DigestOf(std::string_view value) { return Digest(Hash64(value), valu
 
 struct PendingPage {
   std::string after;  // the page begins after this key
-  Page page;
+  RowPage page;
 };
 
 // One attempt to compare.
@@ -132,7 +132,7 @@ class Comparison {
     Duration progressed = sources_.Pause(0);
     while (more || !pending.empty()) {
       if (more && pending.size() < limits_.pages_ahead) {
-        JFS_ASSIGN_OR_RETURN(Page page, sources_.Rows(after));
+        JFS_ASSIGN_OR_RETURN(RowPage page, sources_.Rows(after));
         const bool last = !page.more() || page.rows_size() == 0;
         const std::string end = last ? "" : page.rows(page.rows_size() - 1).key();
         pending.push_back({after, std::move(page)});
@@ -168,7 +168,7 @@ class Comparison {
   }
 
   absl::Status ComparePage(const PendingPage& pending, bool last) {
-    const Page& page = pending.page;
+    const RowPage& page = pending.page;
     const uint64_t position = page.position();
     const uint64_t sequence = SequenceOf(pending);
     if (position >> kSequenceBits != lineage_ || sequence < image_->begin()) {
