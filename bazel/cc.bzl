@@ -10,7 +10,7 @@ files are compiled as one unit: core/ns as 2 units costs a fifth of what its 44 
 
 # Missing field initialisers are wanted: a struct's members have defaults, and a designated initialiser names
 # only what differs. -Wrestrict in g++ 12 warns about std::string's own operator+ (GCC PR 105651).
-_WARNINGS = [
+WARNINGS = [
     "-Wall",
     "-Wextra",
     "-Werror",
@@ -27,6 +27,9 @@ _WARNINGS = [
 
 # clang's check that every included header belongs to a direct dependency; g++ has no such feature and ignores it.
 _FEATURES = ["layering_check"]
+
+# Marks the libraries whose sources a release build joins (program.bzl).
+LIBRARY_TAG = "jfs_library"
 
 # More files a unit cost less in total, and more memory and time for one changed file.
 _FILES_A_UNIT = 24
@@ -61,15 +64,16 @@ def _units(name, srcs, suffix):
         "//conditions:default": units + headers,
     })
 
-def jfs_cc_library(name, srcs = [], copts = [], features = [], **kwargs):
+def jfs_cc_library(name, srcs = [], copts = [], features = [], tags = [], **kwargs):
     """A library; usually one a folder. Not visibility but tests/rules/layers says which folders may depend on which."""
     native.cc_library(
         name = name,
         visibility = ["//visibility:public"],
         srcs = _units(name, srcs, ""),
-        copts = _WARNINGS + copts,
+        copts = WARNINGS + copts,
         features = _FEATURES + features,
         linkstatic = True,
+        tags = tags + [LIBRARY_TAG],
         **kwargs
     )
 
@@ -77,7 +81,7 @@ def jfs_cc_binary(name, copts = [], features = [], **kwargs):
     native.cc_binary(
         name = name,
         visibility = ["//visibility:public"],
-        copts = _WARNINGS + copts,
+        copts = WARNINGS + copts,
         features = _FEATURES + features,
         linkstatic = True,
         **kwargs
@@ -96,7 +100,7 @@ def jfs_cc_test(name, srcs, copts = [], features = [], deps = [], size = "small"
         name = name,
         # .bazelrc compiles *_test.cc with fewer optimisations.
         srcs = _units(name, srcs, "_test"),
-        copts = _WARNINGS + copts,
+        copts = WARNINGS + copts,
         features = _FEATURES + features,
         deps = deps + ["@debian//:gtest" if main else "@debian//:gtest_main"],
         linkstatic = True,

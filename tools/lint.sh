@@ -112,28 +112,38 @@ check_source() {
   if [[ -n $key && -z $report ]]; then touch "$clean/$key"; fi
 }
 
-# check_all SOURCE...: a folder's sources as one unit, which takes a tenth of the time of one after the other. Programs
-# have each a main and are looked at alone.
+# unit_of SOURCE: prints the name of its unit. Most of the time goes into headers, so units are large. Those of the
+# programs are the ones of a release build, which thereby is known to compile.
+unit_of() {
+  local tree unit=${1%/*}
+  case $1 in
+    */testing/*) unit=${1%%/*}/testing ;;
+    bench/*) if grep -q '^int main(' "$1"; then unit=${1%.cc}; fi ;;
+    *) for tree in "${trees[@]}"; do if [[ $1 == "$tree"/* ]]; then unit=$tree; fi; done ;;
+  esac
+  echo "${unit//\//_}"
+}
+
+# check_all SOURCE...: checks them in units, which takes a twentieth of the time of one after the other.
 check_all() {
-  local folder unit source check failed=0
-  local -a units=() folders_of_sources checks=()
-  mapfile -t folders_of_sources < <(printf '%s\n' "$@" | sed 's,/[^/]*$,,' | sort -u)
-  for folder in "${folders_of_sources[@]}"; do
-    unit=$work/${folder//\//_}.cc
-    for source in "$@"; do
-      if [[ ${source%/*} != "$folder" ]]; then continue; fi
-      if grep -qE '^int main\(|LLVMFuzzerTestOneInput' "$source"; then
-        units+=("$source")
-      else
-        echo "#include \"$source\"" >> "$unit"
+  local unit source check number=0 failed=0
+  local -a units trees checks=()
+  mapfile -t trees < <(sed -n 's|^    "\([a-z_/]*\)",$|\1|p' bazel/program.bzl; printf '%s\n' sim sim/model)
+  for source in "$@"; do
+    {
+      # Each fuzz target defines this function.
+      if [[ $source == fuzz/* ]]; then
+        printf '#undef LLVMFuzzerTestOneInput\n#define LLVMFuzzerTestOneInput Fuzz%d\n' $((++number))
       fi
-    done
-    if [[ -e $unit ]]; then units+=("$unit"); fi
+      echo "#include \"$source\""
+    } >> "$work/$(unit_of "$source").cc"
   done
-  echo "lint: clang-tidy looks at $# sources in ${#units[@]} units, 10 to 30 s each"
+  # The largest first, so that none runs alone at the end.
+  mapfile -t units < <(ls -S "$work"/*.cc)
+  echo "lint: clang-tidy looks at $# sources in ${#units[@]} units, up to two minutes each"
   for unit in "${units[@]}"; do
     while (($(jobs -rp | wc -l) >= $(nproc))); do wait -n || true; done
-    if ((${#checks[@]} % 10 == 9)); then echo "lint: unit $((${#checks[@]} + 1)) of ${#units[@]}"; fi
+    if ((${#checks[@]} % 5 == 4)); then echo "lint: unit $((${#checks[@]} + 1)) of ${#units[@]}"; fi
     check_source "$unit" -bugprone-suspicious-include,-misc-definitions-in-headers,-google-build-namespaces &
     checks+=($!)
   done

@@ -18,7 +18,7 @@
 namespace jfs::net {
 namespace {
 
-constexpr int kBacklog = 64;
+constexpr int kPeerBacklog = 64;
 
 std::string_view LaneName(node::Lane lane) {
   switch (lane) {
@@ -439,7 +439,7 @@ absl::Status PeerTransport::Listen(const HostPort& where) {
   if (options_.tls != TlsMode::kOff) {
     JFS_ASSIGN_OR_RETURN(keys_, LoadTlsKeys(options_.tls_files));
   }
-  JFS_ASSIGN_OR_RETURN(os::UniqueFd fd, net::Listen(where, kBacklog));
+  JFS_ASSIGN_OR_RETURN(os::UniqueFd fd, net::Listen(where, kPeerBacklog));
   listener_ = std::make_unique<Listener>(this, std::move(fd));
   return listener_->Watch();
 }

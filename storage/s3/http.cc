@@ -19,7 +19,7 @@
 namespace jfs::storage {
 namespace {
 
-constexpr long kBufferBytes = 256 << 10;
+constexpr long kCurlBufferBytes = 256 << 10;
 // A page of a list has some 300 KB.
 constexpr size_t kMaxBodyBytes = size_t{16} << 20;
 
@@ -116,8 +116,8 @@ void SetMethod(CURL* easy, const OutgoingRequest& request, Transfer* transfer) {
 
 void SetConnection(CURL* easy, const HttpClient::Options& options) {
   net::ConfigureCurl(easy, options.connect_timeout, options.ca_file);
-  curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, kBufferBytes);
-  curl_easy_setopt(easy, CURLOPT_UPLOAD_BUFFERSIZE, kBufferBytes);
+  curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, kCurlBufferBytes);
+  curl_easy_setopt(easy, CURLOPT_UPLOAD_BUFFERSIZE, kCurlBufferBytes);
   curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
   curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME,
                    static_cast<long>(options.stall_timeout / kSecond));
