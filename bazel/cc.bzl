@@ -64,12 +64,19 @@ def _units(name, srcs, suffix):
         "//conditions:default": units + headers,
     })
 
-def jfs_cc_library(name, srcs = [], copts = [], features = [], tags = [], **kwargs):
-    """A library; usually one a folder. Not visibility but tests/rules/layers says which folders may depend on which."""
+def jfs_cc_library(name, srcs = None, hdrs = [], exclude = [], copts = [], features = [], tags = [], **kwargs):
+    """A library. Not visibility but tests/rules/layers says which folders may depend on which.
+
+    Without `srcs` and `hdrs`, it has all sources and headers of its folder, except tests and the files in `exclude`.
+    """
+    if srcs == None and not hdrs:
+        srcs = native.glob(["*.cc"], exclude = ["*_test.cc"] + exclude)
+        hdrs = native.glob(["*.h"], exclude = exclude)
     native.cc_library(
         name = name,
         visibility = ["//visibility:public"],
-        srcs = _units(name, srcs, ""),
+        srcs = _units(name, srcs or [], ""),
+        hdrs = hdrs,
         copts = WARNINGS + copts,
         features = _FEATURES + features,
         linkstatic = True,
@@ -87,8 +94,8 @@ def jfs_cc_binary(name, copts = [], features = [], **kwargs):
         **kwargs
     )
 
-def jfs_cc_test(name, srcs, copts = [], features = [], deps = [], size = "small", main = False, **kwargs):
-    """A program of GoogleTest (and GoogleMock) tests; usually one for all tests of a folder.
+def jfs_cc_test(name, srcs = None, copts = [], features = [], deps = [], size = "small", main = False, **kwargs):
+    """A program of GoogleTest (and GoogleMock) tests; without `srcs`, all tests of its folder.
 
     Tests that start threads go into a program of their own with the tag "threads": tools/sanitize.sh runs those
     under ThreadSanitizer.
@@ -99,7 +106,7 @@ def jfs_cc_test(name, srcs, copts = [], features = [], deps = [], size = "small"
     native.cc_test(
         name = name,
         # .bazelrc compiles *_test.cc with fewer optimisations.
-        srcs = _units(name, srcs, "_test"),
+        srcs = _units(name, srcs or native.glob(["*_test.cc"]), "_test"),
         copts = WARNINGS + copts,
         features = _FEATURES + features,
         deps = deps + ["@debian//:gtest" if main else "@debian//:gtest_main"],
