@@ -19,9 +19,11 @@
 namespace jfs::mirror {
 
 struct FollowLimits {
-  // A writer that has not changed the fence for so long has lost its place. It must know that, too.
-  Duration lease = 3 * kSecond;
-  Duration look_interval = 500 * kMillisecond;  // between two looks at the fence
+  // A writer that has not changed the fence for so long has lost its place. It must know that, too,
+  // so this is no setting. The next leader must serve five seconds after a crash, and after a busy
+  // time it needs two of them to open its state.
+  Duration lease = 2 * kSecond;
+  Duration look_interval = 200 * kMillisecond;  // between two looks at the fence
   uint32_t page_rows = 200;
   uint64_t run_bytes = kMaxRunBytes;  // of an unpacked run
   Duration retry_first = 100 * kMillisecond;
@@ -56,7 +58,7 @@ class Follower {
   // Goes on after `from`. Nothing: begins with the oldest run that the journal keeps.
   Follower(const FollowLimits& limits, const std::optional<FollowedTo>& from);
 
-  // Performs one turn. Call it when calls have ended, or when the deadline has passed.
+  // Performs one step. Call it when calls have ended, or when the deadline has passed.
   [[nodiscard]] FollowOutput Step(Micros now, std::span<const CallEnded> ended);
 
   Phase phase() const { return phase_; }

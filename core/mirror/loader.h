@@ -104,7 +104,7 @@ class Loader {
   Loader(const Loader&) = delete;
   Loader& operator=(const Loader&) = delete;
 
-  // Performs one turn. Call it when calls have ended, the cursor has moved, or the deadline has
+  // Performs one step. Call it when calls have ended, the cursor has moved, or the deadline has
   // passed. `cursor` is the replicated cursor. `sealed_replicated`: the fence from
   // LoadOutput::sealed, or from the constructor, has been applied. REQUIRES: when the loader was
   // created, all proposals of earlier leaders were applied or lost.

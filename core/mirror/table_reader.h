@@ -28,7 +28,7 @@ class TableReader {
  public:
   explicit TableReader(uint64_t copy, PlantedBugs bugs = {});
 
-  // Performs one turn. Call it when calls have ended, or when the deadline has passed.
+  // Performs one step. Call it when calls have ended, or when the deadline has passed.
   [[nodiscard]] TableOutput Step(Micros now, std::span<const CallEnded> ended);
 
   // Returns whether all rows were given out.

@@ -154,7 +154,7 @@ class Uploader {
   Uploader(const Uploader&) = delete;
   Uploader& operator=(const Uploader&) = delete;
 
-  // Performs one turn. Call it when calls have ended, the outbox has grown, or the deadline has
+  // Performs one step. Call it when calls have ended, the outbox has grown, or the deadline has
   // passed. REQUIRES:
   // - The state has everything that was committed before the writer's term, which is so after an
   //   entry of that term was applied. Otherwise the mirror could seem to be ahead of the store.

@@ -126,11 +126,11 @@ void MirrorCoordinator::EndUpload() {
   progress_proposed_ = Micros();
 }
 
-void MirrorCoordinator::BeginTerm(const Turn& turn) {
-  if (agreement_.has_value() && term_ == turn.term) return;
+void MirrorCoordinator::BeginTerm(const Context& context) {
+  if (agreement_.has_value() && term_ == context.term) return;
   EndTerm();
-  term_ = turn.term;
-  agreement_.emplace(members_, turn.now);
+  term_ = context.term;
+  agreement_.emplace(members_, context.now);
 }
 
 bool MirrorCoordinator::MayPropose(Micros now) {
@@ -151,13 +151,13 @@ void MirrorCoordinator::SetProblem(std::string problem, Output* out) {
   }
 }
 
-absl::StatusOr<bool> MirrorCoordinator::Step(const Turn& turn, Calls* calls, Output* out) {
-  BeginTerm(turn);
+absl::StatusOr<bool> MirrorCoordinator::Step(const Context& context, Calls* calls, Output* out) {
+  BeginTerm(context);
   deadline_ = kNever;
-  const ns::MirrorRecord& record = turn.state->mirror().record;
-  const ns::RecoveryState recovery = turn.state->recovery().state;
+  const ns::MirrorRecord& record = context.state->mirror().record;
+  const ns::RecoveryState recovery = context.state->recovery().state;
   if (recovery != ns::RecoveryState::kNone || record.state == ns::MirrorState::kUndecided) {
-    return Decide(turn, calls, out);
+    return Decide(context, calls, out);
   }
   if (record.state == ns::MirrorState::kOff) {
     if (uploader_ != nullptr) EndTerm();
@@ -176,24 +176,24 @@ absl::StatusOr<bool> MirrorCoordinator::Step(const Turn& turn, Calls* calls, Out
   if (uploader_ != nullptr && task != task_) EndUpload();
   task_ = task;
   mirror::Writer writer;
-  writer.cluster = ClusterText(turn.cluster);
-  writer.lineage = turn.state->position().lineage();
-  writer.term = turn.term.value;
+  writer.cluster = ClusterText(context.cluster);
+  writer.lineage = context.state->position().lineage();
+  writer.term = context.term.value;
   writer.lease = config_.lease;
-  JFS_RETURN_IF_ERROR(stale ? BeginBackfill(turn, std::move(writer), calls, out)
-                            : KeepMirror(turn, std::move(writer), calls, out));
+  JFS_RETURN_IF_ERROR(stale ? BeginBackfill(context, std::move(writer), calls, out)
+                            : KeepMirror(context, std::move(writer), calls, out));
   return true;
 }
 
-absl::Status MirrorCoordinator::KeepMirror(const Turn& turn, mirror::Writer writer, Calls* calls,
-                                           Output* out) {
-  const ns::MirrorRecord& record = turn.state->mirror().record;
+absl::Status MirrorCoordinator::KeepMirror(const Context& context, mirror::Writer writer,
+                                           Calls* calls, Output* out) {
+  const ns::MirrorRecord& record = context.state->mirror().record;
   const bool filling = record.state == ns::MirrorState::kFilling;
   if (filling) writer.backfill = mirror::BackfillPlan{record.begins, record.replaces};
-  JFS_RETURN_IF_ERROR(Upload(turn, writer, {record.last, record.chain}, calls, out));
+  JFS_RETURN_IF_ERROR(Upload(context, writer, {record.last, record.chain}, calls, out));
   const mirror::UploadStatus status = uploader_->status();
   const bool complete = status.phase == mirror::UploadPhase::kRunning && status.complete;
-  if (filling && complete && MayPropose(turn.now)) {
+  if (filling && complete && MayPropose(context.now)) {
     calls->AddInternal(ns::FinishBackfill{record.begins});
   }
   return absl::OkStatus();
@@ -201,26 +201,26 @@ absl::Status MirrorCoordinator::KeepMirror(const Turn& turn, mirror::Writer writ
 
 // The outbox went over its limit while Tablestore was away, and is no longer kept. As soon as
 // Tablestore answers, a backfill can begin.
-absl::Status MirrorCoordinator::BeginBackfill(const Turn& turn, mirror::Writer writer, Calls* calls,
-                                              Output* out) {
-  if (turn.too_old_for_backfill != NodeId{} && !bugs_.Has(PlantedBug::kU02BackfillInUpgrade)) {
+absl::Status MirrorCoordinator::BeginBackfill(const Context& context, mirror::Writer writer,
+                                              Calls* calls, Output* out) {
+  if (context.too_old_for_backfill != NodeId{} && !bugs_.Has(PlantedBug::kU02BackfillInUpgrade)) {
     EndUpload();
-    SetProblem(absl::StrCat("the mirror is stale, and master ", turn.too_old_for_backfill.value,
+    SetProblem(absl::StrCat("the mirror is stale, and master ", context.too_old_for_backfill.value,
                             " is too old for a backfill. Upgrade it"),
                out);
     return absl::OkStatus();
   }
-  writer.backfill = mirror::BackfillPlan{turn.state->position().sequence() + 1, {}};
+  writer.backfill = mirror::BackfillPlan{context.state->position().sequence() + 1, {}};
   writer.look_only = true;
-  JFS_RETURN_IF_ERROR(Upload(turn, writer, {}, calls, out));
+  JFS_RETURN_IF_ERROR(Upload(context, writer, {}, calls, out));
   if (!admitted_) return absl::OkStatus();
   const Micros due =
-      backfill_proposed_ == Micros() ? turn.now : backfill_proposed_ + kBackfillPause;
-  if (turn.now < due) {
+      backfill_proposed_ == Micros() ? context.now : backfill_proposed_ + kBackfillPause;
+  if (context.now < due) {
     deadline_ = std::min(deadline_, due);
     return absl::OkStatus();
   }
-  backfill_proposed_ = turn.now;
+  backfill_proposed_ = context.now;
   out->events.push_back(
       Event{Event::Severity::kInfo,
             "mirror: Tablestore answers again. A backfill begins, because the changes of the "
@@ -231,25 +231,25 @@ absl::Status MirrorCoordinator::BeginBackfill(const Turn& turn, mirror::Writer w
 }
 
 // As long as it is open what this cluster is. False: nothing else may be done yet.
-absl::StatusOr<bool> MirrorCoordinator::Decide(const Turn& turn, Calls* calls, Output* out) {
-  const ns::RecoveryRecord& recovery = turn.state->recovery();
+absl::StatusOr<bool> MirrorCoordinator::Decide(const Context& context, Calls* calls, Output* out) {
+  const ns::RecoveryRecord& recovery = context.state->recovery();
   const bool fresh = recovery.state == ns::RecoveryState::kNone;
-  if (fresh && turn.state->position().sequence() != 0) {
+  if (fresh && context.state->position().sequence() != 0) {
     // Made by a version that did not ask.
-    if (MayPropose(turn.now)) calls->AddInternal(ns::SetMirror{.on = false});
+    if (MayPropose(context.now)) calls->AddInternal(ns::SetMirror{.on = false});
     return false;
   }
-  agreement_->Hear(self_, config_.setting(), turn.now);
-  const MirrorAgreement::Verdict verdict = agreement_->Check(turn.now, fresh);
+  agreement_->Hear(self_, config_.setting(), context.now);
+  const MirrorAgreement::Verdict verdict = agreement_->Check(context.now, fresh);
   if (!verdict.agreed) {
     SetProblem(verdict.problem, out);
-    deadline_ = turn.now + kSecond;
+    deadline_ = context.now + kSecond;
     return false;
   }
   const MirrorSetting& setting = verdict.setting;
   mirror::Writer writer;
-  writer.cluster = ClusterText(turn.cluster);
-  writer.term = turn.term.value;
+  writer.cluster = ClusterText(context.cluster);
+  writer.term = context.term.value;
   writer.lease = config_.lease;
   switch (recovery.state) {
     case ns::RecoveryState::kFailed:
@@ -264,7 +264,7 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Turn& turn, Calls* calls, O
         return false;
       }
       SetProblem("", out);
-      if (absl::Status status = Recover(turn, calls, out); !status.ok()) return status;
+      if (absl::Status status = Recover(context, calls, out); !status.ok()) return status;
       return false;
     case ns::RecoveryState::kFinished: {
       if (setting.recovery && !config_.whole()) {
@@ -276,11 +276,11 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Turn& turn, Calls* calls, O
       writer.lineage = recovery.source.lineage + 1;
       writer.claim_only = !setting.upload;
       if (absl::Status status =
-              Upload(turn, writer, {recovery.source.last, recovery.source.chain}, calls, out);
+              Upload(context, writer, {recovery.source.last, recovery.source.chain}, calls, out);
           !status.ok()) {
         return status;
       }
-      if (MayClaim() && MayPropose(turn.now)) {
+      if (MayClaim() && MayPropose(context.now)) {
         calls->AddInternal(ns::ClaimRecovered{.lineage = static_cast<uint16_t>(writer.lineage),
                                               .mirror_on = setting.upload,
                                               .outbox_bytes = config_.outbox_bytes,
@@ -293,25 +293,25 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Turn& turn, Calls* calls, O
   }
   if (setting.recovery) {
     SetProblem("", out);
-    if (absl::Status status = Recover(turn, calls, out); !status.ok()) return status;
+    if (absl::Status status = Recover(context, calls, out); !status.ok()) return status;
     return false;
   }
   if (!setting.upload) {
     SetProblem("", out);
-    if (MayPropose(turn.now)) calls->AddInternal(ns::SetMirror{.on = false});
+    if (MayPropose(context.now)) calls->AddInternal(ns::SetMirror{.on = false});
     return false;
   }
   // The mirror is reached, and taken hold of, before anything depends on it: one that never worked
   // would be found out when it is needed.
-  if (absl::Status status = Upload(turn, writer, {}, calls, out); !status.ok()) return status;
-  if (admitted_ && MayPropose(turn.now)) {
+  if (absl::Status status = Upload(context, writer, {}, calls, out); !status.ok()) return status;
+  if (admitted_ && MayPropose(context.now)) {
     calls->AddInternal(
         ns::SetMirror{.on = true, .outbox_bytes = config_.outbox_bytes, .whole = config_.whole()});
   }
   return false;
 }
 
-absl::Status MirrorCoordinator::Upload(const Turn& turn, const mirror::Writer& writer,
+absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Writer& writer,
                                        mirror::OutboxEnd end, Calls* calls, Output* out) {
   const bool begins = uploader_ == nullptr;
   if (begins) {
@@ -321,28 +321,28 @@ absl::Status MirrorCoordinator::Upload(const Turn& turn, const mirror::Writer& w
     uploader_ = std::make_unique<mirror::Uploader>(limits, writer, bugs_);
   }
   const bool news = begins || !ended_.empty() || end.last != stepped_to_.last;
-  if (news || turn.now >= machine_deadline_) {
-    StateRows state(turn.store, turn.state->mirror().record.new_inodes);
-    mirror::UploadOutput uploaded = uploader_->Step(turn.now, end, &state, ended_);
+  if (news || context.now >= machine_deadline_) {
+    StateRows state(context.store, context.state->mirror().record.new_inodes);
+    mirror::UploadOutput uploaded = uploader_->Step(context.now, end, &state, ended_);
     ended_.clear();
     stepped_to_ = end;
     machine_deadline_ = uploaded.next_deadline;
     if (!uploaded.fatal.ok()) return uploaded.fatal;
     admitted_ = admitted_ || uploaded.admitted;
-    if (uploaded.progress.has_value() && MayReport(*turn.state, *uploaded.progress)) {
+    if (uploaded.progress.has_value() && MayReport(*context.state, *uploaded.progress)) {
       calls->AddInternal(ns::MirrorProgress{*uploaded.progress});
-      progress_proposed_ = turn.now;
+      progress_proposed_ = context.now;
     }
     Forward(std::move(uploaded.calls), uploaded.events, out);
   }
   const mirror::UploadStatus status = uploader_->status();
   // Nobody hears of a proposal that was dropped, and the uploader says everything once.
-  const ns::MirrorRecord& record = turn.state->mirror().record;
+  const ns::MirrorRecord& record = context.state->mirror().record;
   if (record.recording() && status.mirrored > record.mirrored &&
-      MayReport(*turn.state, status.mirrored)) {
-    if (turn.now >= progress_proposed_ + kReportAgain) {
+      MayReport(*context.state, status.mirrored)) {
+    if (context.now >= progress_proposed_ + kReportAgain) {
       calls->AddInternal(ns::MirrorProgress{status.mirrored});
-      progress_proposed_ = turn.now;
+      progress_proposed_ = context.now;
     }
     deadline_ = std::min(deadline_, progress_proposed_ + kReportAgain);
   }
@@ -367,36 +367,36 @@ bool MirrorCoordinator::MayClaim() const {
   return status.applied == status.mirrored;
 }
 
-absl::Status MirrorCoordinator::Recover(const Turn& turn, Calls* calls, Output* out) {
-  const ns::RecoveryRecord& record = turn.state->recovery();
+absl::Status MirrorCoordinator::Recover(const Context& context, Calls* calls, Output* out) {
+  const ns::RecoveryRecord& record = context.state->recovery();
   const bool begun = record.state == ns::RecoveryState::kLoading;
-  if (begun && record.cursor == ns::kRecoveryEnd) return Verify(turn, calls);
+  if (begun && record.cursor == ns::kRecoveryEnd) return Verify(context, calls);
   const bool begins = loader_ == nullptr;
   if (begins) {
     std::optional<mirror::Fence> sealed;
     if (begun) sealed = SealedFence(record);
-    loader_ = std::make_unique<mirror::Loader>(config_.load_limits, ClusterText(turn.cluster),
+    loader_ = std::make_unique<mirror::Loader>(config_.load_limits, ClusterText(context.cluster),
                                                std::move(sealed), bugs_);
   }
   // That the seal is replicated moves no cursor, and is what the loader waits for to begin.
   const bool news =
       begins || !ended_.empty() || record.cursor != loaded_cursor_ || begun != loaded_begun_;
-  if (news || turn.now >= machine_deadline_) {
-    mirror::LoadOutput loaded = loader_->Step(turn.now, record.cursor, begun, ended_);
+  if (news || context.now >= machine_deadline_) {
+    mirror::LoadOutput loaded = loader_->Step(context.now, record.cursor, begun, ended_);
     ended_.clear();
     loaded_cursor_ = record.cursor;
     loaded_begun_ = begun;
     machine_deadline_ = loaded.next_deadline;
     Propose(&loaded, calls);
-    if (loaded.failed.has_value()) failure_proposed_ = turn.now;
+    if (loaded.failed.has_value()) failure_proposed_ = context.now;
     Forward(std::move(loaded.calls), loaded.events, out);
   }
   const mirror::LoadStatus status = loader_->status();
   if (begun && status.phase == mirror::LoadPhase::kFailed) {
     // A loader fails once, and the proposal that says so may be dropped.
-    if (turn.now >= failure_proposed_ + kReportAgain) {
+    if (context.now >= failure_proposed_ + kReportAgain) {
       calls->AddInternal(ns::FinishRecovery{.ok = false, .reason = status.failure});
-      failure_proposed_ = turn.now;
+      failure_proposed_ = context.now;
     }
     deadline_ = std::min(deadline_, failure_proposed_ + kReportAgain);
   }
@@ -423,16 +423,16 @@ void MirrorCoordinator::Propose(mirror::LoadOutput* loaded, Calls* calls) {
 }
 
 // Counts everything again before the recovery may be called finished, a slice with each step.
-absl::Status MirrorCoordinator::Verify(const Turn& turn, Calls* calls) {
+absl::Status MirrorCoordinator::Verify(const Context& context, Calls* calls) {
   if (recount_ == nullptr) recount_ = std::make_unique<ns::Recount>();
   if (!recounted_) {
-    absl::StatusOr<bool> done = recount_->Step(*turn.store, config_.recount_rows_per_step);
+    absl::StatusOr<bool> done = recount_->Step(*context.store, config_.recount_rows_per_step);
     if (!done.ok()) return done.status();
     recounted_ = *done;
-    deadline_ = turn.now;
+    deadline_ = context.now;
     if (!recounted_) return absl::OkStatus();
   }
-  if (MayPropose(turn.now)) {
+  if (MayPropose(context.now)) {
     // The totals are compared with the mirror's own where this is applied.
     calls->AddInternal(
         ns::FinishRecovery{.ok = recount_->problem().empty(), .reason = recount_->problem()});

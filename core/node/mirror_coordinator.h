@@ -77,7 +77,7 @@ class MirrorCoordinator {
   // No longer leader.
   void EndTerm();
 
-  struct Turn {
+  struct Context {
     Micros now;
     raft::Term term;
     ClusterId cluster;
@@ -87,7 +87,7 @@ class MirrorCoordinator {
   };
   // As leader, when everything committed is applied. True if it is decided whether there is a
   // mirror, so that namespaces may be made. A status is a read error, terminal.
-  absl::StatusOr<bool> Step(const Turn& turn, Calls* calls, Output* out);
+  absl::StatusOr<bool> Step(const Context& context, Calls* calls, Output* out);
   Micros next_deadline() const { return deadline_; }
 
   MirrorStatus status(const ns::Namespace& state) const;
@@ -106,19 +106,20 @@ class MirrorCoordinator {
     friend bool operator==(const UploadTask&, const UploadTask&) = default;
   };
 
-  void BeginTerm(const Turn& turn);
+  void BeginTerm(const Context& context);
   void EndUpload();
   static bool MayReport(const ns::Namespace& state, uint64_t mirrored);
   bool MayClaim() const;
   // True at most once a second: the same proposal is not made again while it is under way.
   bool MayPropose(Micros now);
-  absl::StatusOr<bool> Decide(const Turn& turn, Calls* calls, Output* out);
-  absl::Status Recover(const Turn& turn, Calls* calls, Output* out);
-  absl::Status Verify(const Turn& turn, Calls* calls);
+  absl::StatusOr<bool> Decide(const Context& context, Calls* calls, Output* out);
+  absl::Status Recover(const Context& context, Calls* calls, Output* out);
+  absl::Status Verify(const Context& context, Calls* calls);
   void Propose(mirror::LoadOutput* loaded, Calls* calls);
-  absl::Status KeepMirror(const Turn& turn, mirror::Writer writer, Calls* calls, Output* out);
-  absl::Status BeginBackfill(const Turn& turn, mirror::Writer writer, Calls* calls, Output* out);
-  absl::Status Upload(const Turn& turn, const mirror::Writer& writer, mirror::OutboxEnd end,
+  absl::Status KeepMirror(const Context& context, mirror::Writer writer, Calls* calls, Output* out);
+  absl::Status BeginBackfill(const Context& context, mirror::Writer writer, Calls* calls,
+                             Output* out);
+  absl::Status Upload(const Context& context, const mirror::Writer& writer, mirror::OutboxEnd end,
                       Calls* calls, Output* out);
   void Forward(std::vector<mirror::Call> calls, const std::vector<Event>& events, Output* out);
   void SetProblem(std::string problem, Output* out);

@@ -24,10 +24,6 @@ constexpr uint64_t kMaxSegments = 6;
 // While a copy of the state is on its way, the log has to be kept from its position on. If the log
 // exceeds this, the copy is useless when it arrives.
 constexpr uint64_t kSegmentsForSnapshots = 16;
-// With the backend ots, the next leader must serve five seconds after a crash. After a busy time it
-// needs two of them to open its state. This is no setting, because all masters need the same lease.
-constexpr mirror::FollowLimits kJournalLimits = {.lease = 2 * kSecond,
-                                                 .look_interval = 200 * kMillisecond};
 
 node::Config MakeNodeConfig(const Config& from, bool disk_is_copy, uint64_t block_bytes) {
   node::Config config;
@@ -47,7 +43,7 @@ node::Config MakeNodeConfig(const Config& from, bool disk_is_copy, uint64_t bloc
   config.log.block_bytes = block_bytes;
   config.flush_after_log_bytes = from.log_segment_bytes;
   config.max_log_bytes = kMaxSegments * from.log_segment_bytes;
-  if (from.backend == Backend::kOts) config.journal = kJournalLimits;
+  if (from.backend == Backend::kOts) config.journal = mirror::FollowLimits{};
   config.namespaces.clear();
   for (const NamespaceConfig& ns : from.namespaces) config.namespaces.push_back(ns.name);
   config.limits.retry_cache_bytes = from.retry_cache_bytes;

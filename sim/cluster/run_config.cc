@@ -139,6 +139,10 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
   config.upload = config.node.mirror.upload = true;
   config.journal_masters = static_cast<int>(swarm.OneOf(300, {1, 2, 3, 3, 4}));
   config.journal.page_rows = static_cast<uint32_t>(swarm.OneOf(301, {20, 200}));
+  if (swarm.Between(340, 0, 1) == 0) {
+    config.journal.lease = 3 * kSecond;
+    config.journal.look_interval = 500 * kMillisecond;
+  }
   config.begins_with_raft = swarm.Between(302, 0, 4) == 0;
   config.losses = swarm.Between(303, 0, 7) == 0 ? 1 : 0;
   config.node.raft.cached_bytes = 64 << 20;

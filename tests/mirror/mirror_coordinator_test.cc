@@ -36,14 +36,14 @@ class LoneLeader {
 
   // Performs a turn. Returns the number of requests to Tablestore.
   size_t Turn() {
-    const MirrorCoordinator::Turn turn{.now = service_->now(),
-                                       .term = raft::Term(1),
-                                       .cluster = ClusterId{77},
-                                       .state = namespace_.get(),
-                                       .store = &store_,
-                                       .too_old_for_backfill = too_old};
+    const MirrorCoordinator::Context context{.now = service_->now(),
+                                             .term = raft::Term(1),
+                                             .cluster = ClusterId{77},
+                                             .state = namespace_.get(),
+                                             .store = &store_,
+                                             .too_old_for_backfill = too_old};
     Output out;
-    const absl::StatusOr<bool> decided = duty_.Step(turn, &calls_, &out);
+    const absl::StatusOr<bool> decided = duty_.Step(context, &calls_, &out);
     EXPECT_TRUE(decided.ok()) << decided.status();
     for (const Event& event : out.events) said.push_back(event.text);
     for (const CallTablestore& call : out.tablestore) {
