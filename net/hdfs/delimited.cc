@@ -1,7 +1,5 @@
 #include "net/hdfs/delimited.h"
 
-#include <cstdint>
-
 #include "absl/status/status.h"
 
 #include "core/base/codec.h"
@@ -9,8 +7,8 @@
 
 namespace jfs::net {
 
-absl::StatusOr<bool> TakeDelimited(std::string_view* in, size_t max_bytes,
-                                   std::string_view* bytes) {
+absl::StatusOr<bool> TakeDelimited(std::string_view* in, std::string_view* bytes,
+                                   size_t max_bytes) {
   constexpr size_t kMaxLengthBytes = 5;  // a length has at most 32 bits
   uint64_t size = 0;
   size_t at = 0;
@@ -37,7 +35,7 @@ absl::StatusOr<bool> TakeDelimited(std::string_view* in, size_t max_bytes,
 absl::StatusOr<bool> TakeMessage(std::string_view* in, size_t max_bytes,
                                  google::protobuf::Message* message) {
   std::string_view rest = *in, bytes;
-  const absl::StatusOr<bool> taken = TakeDelimited(&rest, max_bytes, &bytes);
+  const absl::StatusOr<bool> taken = TakeDelimited(&rest, &bytes, max_bytes);
   if (!taken.ok() || !*taken) return taken;
   // ParseFromArray would write a line to standard error for each message without a required field.
   if (!message->ParsePartialFromArray(bytes.data(), static_cast<int>(bytes.size()))) {

@@ -2,6 +2,7 @@
 #define NET_HDFS_DELIMITED_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -12,8 +13,9 @@
 namespace jfs::net {
 
 // Takes the bytes of one message off the front of *in. Returns false if they are incomplete, and
-// InvalidArgument if there are more than `max_bytes`. Then *in is as before.
-absl::StatusOr<bool> TakeDelimited(std::string_view* in, size_t max_bytes, std::string_view* bytes);
+// InvalidArgument if the length is malformed or above `max_bytes`. Then *in is as before.
+absl::StatusOr<bool> TakeDelimited(std::string_view* in, std::string_view* bytes,
+                                   size_t max_bytes = SIZE_MAX);
 
 // Does the same, and parses the message. InvalidArgument also if it is malformed, or if it lacks a
 // required field.

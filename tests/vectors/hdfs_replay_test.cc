@@ -21,6 +21,7 @@
 #include "core/kv/write_batch.h"
 #include "core/ns/codec.h"
 #include "core/ns/namespace.h"
+#include "net/hdfs/delimited.h"
 #include "net/hdfs/proto/client_namenode.pb.h"
 #include "net/hdfs/proto/rpc_header.pb.h"
 #include "net/hdfs/rpc/ipc_message.h"
@@ -70,7 +71,7 @@ Call ParseCall(const Message& message) {
   std::string_view request;
   CHECK(rpc::TakeMessage(&rest, &header)) << message.kind;
   CHECK(rpc::TakeMessage(&rest, &request_header)) << message.kind;
-  CHECK(rpc::TakeDelimited(&rest, &request)) << message.kind;
+  CHECK(net::TakeDelimited(&rest, &request).value_or(false)) << message.kind;
   CHECK(rest.empty()) << message.kind;
   return {header.callid(),
           header.clientid(),
@@ -91,7 +92,7 @@ Recorded ParseAnswer(const Message& message) {
   CHECK(rpc::TakeMessage(&rest, &recorded.header)) << message.kind;
   if (recorded.header.status() != RpcResponseHeaderProto::SUCCESS) return recorded;
   std::string_view response;
-  CHECK(rpc::TakeDelimited(&rest, &response)) << message.kind;
+  CHECK(net::TakeDelimited(&rest, &response).value_or(false)) << message.kind;
   CHECK(rest.empty()) << message.kind;
   recorded.response = std::string(response);
   return recorded;
@@ -431,7 +432,7 @@ class Reencoding {
   }
   void Part(std::unique_ptr<google::protobuf::Message> message) {
     std::string_view part;
-    ASSERT_TRUE(rpc::TakeDelimited(&rest_, &part));
+    ASSERT_TRUE(net::TakeDelimited(&rest_, &part).value_or(false));
     if (message == nullptr) {
       // We have no messages for this method.
       ++without_definition_;

@@ -153,13 +153,9 @@ void AppendCall(const CallIdentity& call, std::string_view protocol, uint64_t ve
   AppendDelimited(request, out);
 }
 
-bool TakeDelimited(std::string_view* in, std::string_view* part) {
-  return net::TakeDelimited(in, SIZE_MAX, part).value_or(false);
-}
-
 bool TakeMessage(std::string_view* in, MessageLite* message) {
   std::string_view part;
-  return TakeDelimited(in, &part) &&
+  return net::TakeDelimited(in, &part).value_or(false) &&
          message->ParseFromArray(part.data(), static_cast<int>(part.size()));
 }
 

@@ -88,10 +88,8 @@ void AppendCall(const CallIdentity& call, std::string_view protocol, uint64_t ve
                 std::string_view method, std::string_view request, std::string* out,
                 std::string_view relayed_for = {});
 
-// Takes one varint-delimited part off the front of *in. Returns false if it is incomplete.
-bool TakeDelimited(std::string_view* in, std::string_view* part);
-// Does the same and parses the part, without a copy. Also returns false if a required field is
-// missing.
+// Takes one varint-delimited message off the front of *in and parses it, without a copy. Returns
+// false if it is incomplete or malformed, or if a required field is missing.
 bool TakeMessage(std::string_view* in, google::protobuf::MessageLite* message);
 
 }  // namespace jfs::rpc

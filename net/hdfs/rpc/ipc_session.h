@@ -127,7 +127,7 @@ class IpcSession {
              ::hadoop::common::RpcResponseHeaderProto::RpcErrorCodeProto detail);
   void CloseBecause(std::string reason);
 
-  // In ipc_session_auth.cc.
+  // Authentication: SASL, and the connection context.
   void ReadSasl(const CallIdentity& identity, std::string_view body);
   void Negotiate();
   std::unique_ptr<security::SaslExchange> AcceptToken() const;

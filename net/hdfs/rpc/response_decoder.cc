@@ -2,6 +2,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/concat.h"
+#include "net/hdfs/delimited.h"
 
 namespace jfs::rpc {
 
@@ -25,7 +26,7 @@ absl::StatusOr<bool> ResponseDecoder::Next(Response* response) {
   if (header.has_stateid()) response->state_id = header.stateid();
   if (header.status() == RpcResponseHeaderProto::SUCCESS) {
     std::string_view body;
-    if (!TakeDelimited(&in, &body) || !in.empty()) {
+    if (!net::TakeDelimited(&in, &body).value_or(false) || !in.empty()) {
       return absl::DataLossError("answer whose body does not fit its frame");
     }
     response->body.assign(body);

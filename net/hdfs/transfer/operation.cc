@@ -119,7 +119,7 @@ absl::StatusOr<bool> TakeChecksum(std::string_view* in, Operation* operation) {
 // would reset the connection, and the client would not get the answer.
 absl::StatusOr<bool> TakeUnsupported(Op op, std::string_view* in, Operation* operation) {
   std::string_view bytes;
-  const absl::StatusOr<bool> taken = net::TakeDelimited(in, kMaxRequestBytes, &bytes);
+  const absl::StatusOr<bool> taken = net::TakeDelimited(in, &bytes, kMaxRequestBytes);
   if (taken.ok() && *taken) *operation = Unsupported{op};
   return taken;
 }
