@@ -1,129 +1,33 @@
-#include <getopt.h>
-#include <pwd.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cstdint>
 #include <cstdio>
-#include <cstdlib>
 #include <string>
 #include <vector>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_split.h"
 
+#include "CLI/CLI.hpp"
 #include "bench/closed_loop.h"
+#include "bench/load_client.h"
 #include "net/hdfs/proto/client_namenode.pb.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/security/kerberos.h"
+#include "os/system_names.h"
 
 // Sends calls to a group of masters from closed-loop clients, and prints one line of JSON. Exit
 // codes: 0 for success, 1 if the run failed, 2 for wrong options.
 namespace jfs::bench {
 namespace {
 
-constexpr char kUsage[] =
-    "usage: ipc_load --addresses HOST:PORT[,...] [--operation mkdirs|getFileInfo] [--clients N]\n"
-    "                [--seconds S] [--warm-up S] [--root /PATH] [--parents N]\n"
-    "                [--kerberos PRINCIPAL_OF_THE_MASTERS] [--privacy]\n"
-    "\n"
-    "Opens N connections to the leader, each with one call at a time, and prints the results as "
-    "JSON.\n"
-    "Creates the parents /PATH/000, /PATH/001, ... first. mkdirs needs a new root.\n";
+constexpr char kAbout[] =
+    "Opens connections to the leader, each with one call at a time, and prints JSON.\n"
+    "Creates the parents /PATH/000, /PATH/001, ... first. mkdirs needs a new root.";
 
 struct Arguments {
   std::vector<net::HostPort> addresses;
   LoadOptions load;
 };
-
-bool ParseSeconds(const char* text, Duration* out) {
-  double seconds = 0;
-  if (!absl::SimpleAtod(text, &seconds) || seconds < 0 || seconds > 3600) return false;
-  *out = static_cast<Duration>(seconds * 1e6);
-  return true;
-}
-
-bool ParseArguments(int argc, char** argv, Arguments* out) {
-  static constexpr option kOptions[] = {{"addresses", required_argument, nullptr, 'a'},
-                                        {"operation", required_argument, nullptr, 'o'},
-                                        {"clients", required_argument, nullptr, 'c'},
-                                        {"seconds", required_argument, nullptr, 's'},
-                                        {"warm-up", required_argument, nullptr, 'w'},
-                                        {"root", required_argument, nullptr, 'r'},
-                                        {"parents", required_argument, nullptr, 'p'},
-                                        {"kerberos", required_argument, nullptr, 'k'},
-                                        {"privacy", no_argument, nullptr, 'e'},
-                                        {"help", no_argument, nullptr, 'h'},
-                                        {}};
-  security::KerberosClient kerberos;
-  for (int chosen = 0; (chosen = getopt_long(argc, argv, "", kOptions, nullptr)) != -1;) {
-    bool good = true;
-    switch (chosen) {
-      case 'a':
-        for (const std::string& text : std::vector<std::string>(absl::StrSplit(optarg, ','))) {
-          const absl::StatusOr<net::HostPort> address = net::ParseHostPort(text);
-          if (!address.ok()) {
-            std::fprintf(stderr, "ipc_load: %s\n", address.status().ToString().c_str());
-            return false;
-          }
-          out->addresses.push_back(*address);
-        }
-        break;
-      case 'o': {
-        const std::string name = optarg;
-        good = name == "mkdirs" || name == "getFileInfo";
-        out->load.operation = name == "mkdirs" ? Operation::kMkdirs : Operation::kGetFileInfo;
-        break;
-      }
-      case 'c':
-        good = absl::SimpleAtoi(optarg, &out->load.clients) && out->load.clients > 0 &&
-               out->load.clients <= 4096;
-        break;
-      case 's':
-        good = ParseSeconds(optarg, &out->load.measured) && out->load.measured > 0;
-        break;
-      case 'w':
-        good = ParseSeconds(optarg, &out->load.warm_up);
-        break;
-      case 'r':
-        out->load.root = optarg;
-        good = out->load.root.size() > 1 && out->load.root.front() == '/';
-        break;
-      case 'p':
-        good = absl::SimpleAtoi(optarg, &out->load.parents) && out->load.parents > 0 &&
-               out->load.parents <= CallTemplate::kMaxParents;
-        break;
-      case 'k':
-        kerberos.server = optarg;
-        break;
-      case 'e':
-        kerberos.protections = security::kPrivacy;
-        break;
-      case 'h':
-        std::fputs(kUsage, stdout);
-        std::exit(0);
-      default:
-        return false;
-    }
-    if (!good) {
-      std::fprintf(stderr, "ipc_load: '%s' is not a valid value\n", optarg);
-      return false;
-    }
-  }
-  if (!kerberos.server.empty()) {
-    out->load.kerberos = security::StartKerberos(kerberos);
-    out->load.user.clear();
-  }
-  if (out->addresses.empty()) std::fprintf(stderr, "ipc_load: --addresses is missing\n");
-  return !out->addresses.empty() && optind == argc;
-}
-
-std::string User() {
-  const passwd* entry = getpwuid(geteuid());
-  return entry == nullptr ? "root" : entry->pw_name;
-}
 
 // Creates the parents, and returns the address of the master that leads.
 absl::StatusOr<net::HostPort> Prepare(const Arguments& arguments) {
@@ -132,10 +36,7 @@ absl::StatusOr<net::HostPort> Prepare(const Arguments& arguments) {
                          .give_up_after = 20 * kSecond,
                          .kerberos = arguments.load.kerberos});
   for (uint32_t i = 0; i < arguments.load.parents; ++i) {
-    ::hadoop::hdfs::MkdirsRequestProto mkdirs;
-    mkdirs.set_src(absl::StrFormat("%s/%03d", arguments.load.root, i));
-    mkdirs.mutable_masked()->set_perm(0755);
-    mkdirs.set_createparent(true);
+    const auto mkdirs = MkdirsOf(absl::StrFormat("%s/%03d", arguments.load.root, i));
     const rpc::IpcClient::Result result = client.Call(rpc::kClientProtocol, "mkdirs", mkdirs);
     if (!result.status.ok()) return result.status;
     if (result.error.has_value()) return absl::FailedPreconditionError(result.error->message);
@@ -149,19 +50,44 @@ uint32_t Percentile(const std::vector<uint32_t>& sorted, double part) {
 }
 
 int Run(int argc, char** argv) {
-  Arguments arguments{.load = {.user = User(), .root = "/bench"}};
-  if (!ParseArguments(argc, argv, &arguments)) {
-    std::fputs(kUsage, stderr);
-    return 2;
+  Arguments arguments{.load = {.user = os::ProcessUser(), .root = "/bench"}};
+  LoadOptions& load = arguments.load;
+  std::string operation = "mkdirs";
+  double seconds = 1, warm_up = 0;
+  bool privacy = false;
+  security::KerberosClient kerberos;
+  CLI::App app(kAbout);
+  AddAddressesOption(&app, &arguments.addresses);
+  AddRootOption(&app, &load.root);
+  app.add_option("--operation", operation)->check(CLI::IsMember({"mkdirs", "getFileInfo"}));
+  app.add_option("--clients", load.clients)->check(CLI::Range(1, 4096));
+  app.add_option("--seconds", seconds)->check(CLI::Range(1e-6, 3600.0));
+  app.add_option("--warm-up", warm_up, "seconds")->check(CLI::Range(0.0, 3600.0));
+  app.add_option("--parents", load.parents)->check(CLI::Range(1u, CallTemplate::kMaxParents));
+  app.add_option("--kerberos", kerberos.server, "the principal of the masters");
+  app.add_flag("--privacy", privacy);
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ParseError& error) {
+    return app.exit(error) == 0 ? 0 : 2;
   }
+  load.operation = operation == "mkdirs" ? Operation::kMkdirs : Operation::kGetFileInfo;
+  load.measured = static_cast<Duration>(seconds * 1e6);
+  load.warm_up = static_cast<Duration>(warm_up * 1e6);
+  if (privacy) kerberos.protections = security::kPrivacy;
+  if (!kerberos.server.empty()) {
+    load.kerberos = security::StartKerberos(kerberos);
+    load.user.clear();
+  }
+
   const absl::StatusOr<net::HostPort> leader = Prepare(arguments);
   if (!leader.ok()) {
     std::fprintf(stderr, "ipc_load: cannot make the parents: %s\n",
                  leader.status().ToString().c_str());
     return 1;
   }
-  arguments.load.server = *leader;
-  const absl::StatusOr<LoadResult> result = RunLoad(arguments.load);
+  load.server = *leader;
+  const absl::StatusOr<LoadResult> result = RunLoad(load);
   if (!result.ok()) {
     std::fprintf(stderr, "ipc_load: %s\n", result.status().ToString().c_str());
     return 1;

@@ -1,25 +1,21 @@
-#include <getopt.h>
-#include <pwd.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cstdint>
 #include <cstdio>
-#include <cstdlib>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_split.h"
 
+#include "CLI/CLI.hpp"
+#include "bench/load_client.h"
 #include "core/base/random.h"
 #include "net/event_loop.h"
 #include "net/hdfs/proto/client_namenode.pb.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/proto/jindo.pb.h"
+#include "os/system_names.h"
 
 // The client of bench/namespace, bench/scale and tools/seed_scale.sh. It fills a namespace with a
 // tree, waits until a tree is served, and measures for how long writes stop. It speaks
@@ -32,20 +28,13 @@ namespace hdfs = ::hadoop::hdfs;
 using net::EventLoop;
 using rpc::IpcClient;
 
-constexpr char kUsage[] =
-    "usage: tree_load fill --addresses HOST:PORT[,...] --root /PATH --directories N --files N\n"
-    "       tree_load import --addresses HOST:PORT[,...] --root /PATH --directories N --files N\n"
-    "                        [--lengths BYTES,...]\n"
-    "       tree_load look --addresses HOST:PORT[,...] --root /PATH --directories N --files N\n"
-    "       tree_load await --addresses HOST:PORT[,...] --root /PATH [--seconds S]\n"
-    "       tree_load gap --addresses HOST:PORT[,...] --root /PATH --seconds S\n"
-    "\n"
+constexpr char kCommands[] =
     "  fill   creates the directories /PATH/d-00000, ... with empty files in them\n"
     "  import does the same much faster, with batches of the jindo protocol; the first files\n"
     "         get the given lengths\n"
     "  look   counts such a tree and looks up random files; prints the median time of each\n"
     "  await  waits until /PATH exists, and prints how long that took\n"
-    "  gap    creates directories under /PATH one after the other for S seconds, and prints the\n"
+    "  gap    creates directories under /PATH one after the other for --seconds, and prints the\n"
     "         longest time that one took\n";
 constexpr size_t kInFlight = 256;
 constexpr char kHolder[] = "tree-load";
@@ -60,76 +49,9 @@ struct Arguments {
   double seconds = 60;
 };
 
-bool ParseArguments(int argc, char** argv, Arguments* out) {
-  static constexpr option kOptions[] = {{"addresses", required_argument, nullptr, 'a'},
-                                        {"root", required_argument, nullptr, 'r'},
-                                        {"directories", required_argument, nullptr, 'd'},
-                                        {"files", required_argument, nullptr, 'f'},
-                                        {"lengths", required_argument, nullptr, 'l'},
-                                        {"seconds", required_argument, nullptr, 's'},
-                                        {"help", no_argument, nullptr, 'h'},
-                                        {}};
-  for (int chosen = 0; (chosen = getopt_long(argc, argv, "", kOptions, nullptr)) != -1;) {
-    bool good = true;
-    switch (chosen) {
-      case 'a':
-        for (const std::string& text : std::vector<std::string>(absl::StrSplit(optarg, ','))) {
-          const absl::StatusOr<net::HostPort> address = net::ParseHostPort(text);
-          good = good && address.ok();
-          if (address.ok()) out->addresses.push_back(*address);
-        }
-        break;
-      case 'r':
-        out->root = optarg;
-        good = out->root.size() > 1 && out->root.front() == '/';
-        break;
-      case 'd':
-        good = absl::SimpleAtoi(optarg, &out->directories) && out->directories > 0;
-        break;
-      case 'f':
-        good = absl::SimpleAtoi(optarg, &out->files);
-        break;
-      case 'l':
-        for (const std::string& text : std::vector<std::string>(absl::StrSplit(optarg, ','))) {
-          good = absl::SimpleAtoi(text, &out->lengths.emplace_back()) && good;
-        }
-        break;
-      case 's':
-        good = absl::SimpleAtod(optarg, &out->seconds) && out->seconds > 0;
-        break;
-      case 'h':
-        std::fputs(kUsage, stdout);
-        std::exit(0);
-      default:
-        return false;
-    }
-    if (!good) {
-      std::fprintf(stderr, "tree_load: '%s' is not a valid value\n", optarg);
-      return false;
-    }
-  }
-  if (optind + 1 != argc) return false;
-  out->command = argv[optind];
-  return !out->addresses.empty() && !out->root.empty() &&
-         (out->command == "await" || out->command == "gap" || out->directories > 0);
-}
-
-std::string User() {
-  const passwd* entry = getpwuid(geteuid());
-  return entry == nullptr ? "root" : entry->pw_name;
-}
-
 std::string Outcome(const IpcClient::Result& result) {
   if (!result.status.ok()) return result.status.ToString();
   return result.error.has_value() ? result.error->message : "";
-}
-
-hdfs::MkdirsRequestProto MkdirsOf(std::string path) {
-  hdfs::MkdirsRequestProto out;
-  out.set_src(std::move(path));
-  out.mutable_masked()->set_perm(0755);
-  out.set_createparent(true);
-  return out;
 }
 
 double Since(Micros start) { return static_cast<double>(EventLoop::Now() - start) / 1e6; }
@@ -357,23 +279,36 @@ int RunGap(const Arguments& arguments, IpcClient* client) {
 
 int Run(int argc, char** argv) {
   Arguments arguments;
-  if (!ParseArguments(argc, argv, &arguments)) {
-    std::fputs(kUsage, stderr);
-    return 2;
+  CLI::App app(kCommands);
+  app.add_option("command", arguments.command)
+      ->required()
+      ->check(CLI::IsMember({"fill", "import", "look", "await", "gap"}));
+  AddAddressesOption(&app, &arguments.addresses);
+  AddRootOption(&app, &arguments.root)->required();
+  app.add_option("--directories", arguments.directories, "for fill, import and look");
+  app.add_option("--files", arguments.files, "for fill, import and look");
+  app.add_option("--lengths", arguments.lengths, "BYTES,... for import")->delimiter(',');
+  app.add_option("--seconds", arguments.seconds)->check(CLI::PositiveNumber);
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ParseError& error) {
+    return app.exit(error) == 0 ? 0 : 2;
   }
-  IpcClient::Options options{.addresses = arguments.addresses, .user = User()};
+  IpcClient::Options options{.addresses = arguments.addresses, .user = os::ProcessUser()};
   // The service is measured here, so the client must not wait long before it asks again.
   options.backoff_base = 10 * kMillisecond;
   options.backoff_max = 20 * kMillisecond;
   options.give_up_after = static_cast<Duration>(arguments.seconds * 1e6);
   IpcClient client(options);
-  if (arguments.command == "fill") return RunFill<Fill>(arguments, &client);
-  if (arguments.command == "import") return RunFill<Import>(arguments, &client);
-  if (arguments.command == "look") return RunLook(arguments, &client);
   if (arguments.command == "await") return RunAwait(arguments, &client);
   if (arguments.command == "gap") return RunGap(arguments, &client);
-  std::fputs(kUsage, stderr);
-  return 2;
+  if (arguments.directories == 0) {
+    std::fputs("tree_load: --directories is required\n", stderr);
+    return 2;
+  }
+  if (arguments.command == "fill") return RunFill<Fill>(arguments, &client);
+  if (arguments.command == "import") return RunFill<Import>(arguments, &client);
+  return RunLook(arguments, &client);
 }
 
 }  // namespace

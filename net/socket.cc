@@ -14,6 +14,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "net/comma_list.h"
 
 namespace jfs::net {
 
@@ -49,6 +50,16 @@ absl::StatusOr<HostPort> ParseHostPort(std::string_view text) {
     return invalid("the port is not a number from 0 to 65535");
   }
   return HostPort{std::string(host), static_cast<uint16_t>(port)};
+}
+
+absl::StatusOr<std::vector<HostPort>> ParseAddresses(std::string_view text) {
+  std::vector<HostPort> out;
+  for (const std::string& part : SplitAtCommas(text)) {
+    JFS_ASSIGN_OR_RETURN(HostPort address, ParseHostPort(part));
+    out.push_back(std::move(address));
+  }
+  if (out.empty()) return absl::InvalidArgumentError("no address; give host:port,host:port,…");
+  return out;
 }
 
 std::string Endpoint::Host() const {

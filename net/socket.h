@@ -27,6 +27,8 @@ struct HostPort {
 };
 // Parses text from outside. InvalidArgument quotes it.
 absl::StatusOr<HostPort> ParseHostPort(std::string_view text);
+// Parses "host:port,host:port". The list must not be empty.
+absl::StatusOr<std::vector<HostPort>> ParseAddresses(std::string_view text);
 
 // A socket address of either family.
 struct Endpoint {

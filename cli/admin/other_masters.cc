@@ -28,7 +28,7 @@ std::string GetOwnField(const StatusResponse& status, std::string_view name) {
 
 // Returns the client addresses of all masters in their order, or none if the answer makes no sense.
 std::vector<net::HostPort> ListClientAddresses(const StatusResponse& status, uint16_t asked_port) {
-  if (auto told = ParseAddresses(GetOwnField(status, kClientAddressesField)); told.ok()) {
+  if (auto told = net::ParseAddresses(GetOwnField(status, kClientAddressesField)); told.ok()) {
     return *std::move(told);
   }
   // The master is older, or has no jfs.namespace.server.rpc-address. Masters on different machines

@@ -34,7 +34,7 @@ class OtherMastersTest : public testing::Test {
 
   std::string Look(const std::string& given) {
     asked_.clear();
-    auto answers = AskWholeCluster(*ParseAddresses(given), [&](const auto& addresses) {
+    auto answers = AskWholeCluster(*net::ParseAddresses(given), [&](const auto& addresses) {
       std::vector<StatusAnswer> out;
       for (const net::HostPort& address : addresses) {
         asked_ += address.ToString() + " ";

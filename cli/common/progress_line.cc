@@ -41,7 +41,8 @@ void PacedProgress::Show(absl::FunctionRef<std::string()> text, uint64_t done, u
   const Micros now = net::EventLoop::Now();
   if (now < due_) return;
   if (!line_.has_value()) line_.emplace(command_);
-  due_ = now + (line_->terminal() ? pauses_.on_terminal : pauses_.in_log);
+  constexpr Duration kPauseInLog = 10 * kSecond;
+  due_ = now + (line_->terminal() ? pauses_.on_terminal : kPauseInLog);
   line_->Show(text(), done, total);
 }
 

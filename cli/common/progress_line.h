@@ -37,7 +37,6 @@ class PacedProgress {
  public:
   struct Pauses {
     Duration first, on_terminal;
-    Duration in_log = 10 * kSecond;
   };
   PacedProgress(std::string_view command, Pauses pauses);
 

@@ -59,7 +59,7 @@ absl::StatusOr<Service> FromConfiguration(const std::string& file, std::string_v
     addresses = &client->begin()->second;
   }
   if (addresses != nullptr) {
-    auto masters = ParseAddresses(addresses->value);
+    auto masters = net::ParseAddresses(addresses->value);
     if (!masters.ok()) {
       return absl::InvalidArgumentError(
           Concat(addresses->source, ": ", address_key, ": ", ToStd(masters.status().message())));
@@ -138,20 +138,10 @@ absl::StatusOr<AuthSettings> ReadAuthSettings(const ServiceFlags& flags) {
 
 }  // namespace
 
-absl::StatusOr<std::vector<net::HostPort>> ParseAddresses(std::string_view text) {
-  std::vector<net::HostPort> out;
-  for (const std::string& part : net::SplitAtCommas(text)) {
-    JFS_ASSIGN_OR_RETURN(net::HostPort address, net::ParseHostPort(part));
-    out.push_back(std::move(address));
-  }
-  if (out.empty()) return absl::InvalidArgumentError("no address; give host:port,host:port,…");
-  return out;
-}
-
 absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
   const auto from_addresses = [](std::string_view text,
                                  std::string_view source) -> absl::StatusOr<Service> {
-    auto masters = ParseAddresses(text);
+    auto masters = net::ParseAddresses(text);
     if (!masters.ok()) {
       return absl::InvalidArgumentError(Concat(source, ": ", ToStd(masters.status().message())));
     }

@@ -42,9 +42,6 @@ absl::StatusOr<Service> FindService(const ServiceFlags& flags);
 // if the configuration has no namespace with that name.
 absl::StatusOr<std::vector<net::HostPort>> MastersOf(const Service& service, const Target& target);
 
-// Parses "host:port,host:port".
-absl::StatusOr<std::vector<net::HostPort>> ParseAddresses(std::string_view text);
-
 // Returns --user, else HADOOP_USER_NAME, else the login name of this process. With Kerberos, it is
 // --user, else HADOOP_PROXY_USER, else the user of the ticket.
 std::string UserName(const ServiceFlags& flags);

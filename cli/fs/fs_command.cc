@@ -27,6 +27,7 @@
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 #include "net/hdfs/rpc/ipc_client.h"
+#include "os/wall_clock.h"
 
 namespace jfs::cli {
 namespace {
@@ -198,12 +199,6 @@ void DeleteUnfinished(const Connections& connections, UnfinishedFiles* files) {
   }
 }
 
-uint64_t NowMillis() {
-  return static_cast<uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(
-                                   std::chrono::system_clock::now().time_since_epoch())
-                                   .count());
-}
-
 }  // namespace
 
 int RunFs(ServiceFlags flags, const std::string& more_usage, std::vector<std::string> words) {
@@ -242,7 +237,7 @@ int RunFs(ServiceFlags flags, const std::string& more_usage, std::vector<std::st
   session.shows_progress = isatty(STDERR_FILENO) != 0;
   session.input = STDIN_FILENO;
   session.unfinished = &unfinished;
-  session.now_millis = &NowMillis;
+  session.now_millis = [] { return os::WallNow().value; };
   session.sleep = [](uint64_t millis) {
     std::this_thread::sleep_for(std::chrono::milliseconds(millis));
   };

@@ -3,7 +3,6 @@
 #include <grp.h>
 #include <pwd.h>
 #include <signal.h>
-#include <sys/resource.h>
 
 #include <algorithm>
 #include <atomic>
@@ -33,6 +32,7 @@
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 #include "net/hdfs/rpc/ipc_client.h"
+#include "net/socket.h"
 
 namespace jfs::cli {
 namespace {
@@ -80,14 +80,6 @@ std::optional<std::string> UserOf(uint32_t uid) {
 std::optional<std::string> GroupOf(uint32_t gid) {
   const group* const entry = getgrgid(gid);
   return entry == nullptr ? std::nullopt : std::optional<std::string>(entry->gr_name);
-}
-
-// Raises the limit of open files. The walk needs one descriptor for each level of the tree.
-void RaiseDescriptorLimit() {
-  rlimit limit = {};
-  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-  limit.rlim_cur = limit.rlim_max;
-  setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 // The entries that are not imported: on standard error, in the file of --skipped, and as counts by
@@ -189,7 +181,7 @@ class ImportRun {
 
   int Run() {
     if (!LookAtDestination() || !OpenLogs()) return 1;
-    RaiseDescriptorLimit();
+    net::RaiseOpenFileLimit();  // the walk needs one descriptor for each level of the tree
     CatchSignals();
     const Micros begun = EventLoop::Now();
     ImportPlan plan = MakePlan();

@@ -1,21 +1,15 @@
 #include "cli/import/importer.h"
 
-#include <chrono>
 #include <map>
 #include <utility>
 #include <vector>
 
 #include "core/base/concat.h"
 #include "net/event_loop.h"
+#include "os/wall_clock.h"
 
 namespace jfs::cli {
 namespace {
-
-uint64_t WallMillisNow() {
-  return static_cast<uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(
-                                   std::chrono::system_clock::now().time_since_epoch())
-                                   .count());
-}
 
 // Returns true if there is one result for each operation. Anything else is a bug in a master or in
 // this program.
@@ -126,7 +120,7 @@ void SendPlanned(const SendOptions& options, BatchChannel* channel, ImportPlan* 
       Sent done = std::move(it->second);
       sent.erase(it);
       const absl::Status recorded = ledger->Record(done.batch, outcome, channel->client_id(),
-                                                   net::EventLoop::Now(), WallMillisNow());
+                                                   net::EventLoop::Now(), os::WallNow().value);
       if (!recorded.ok()) give_up(recorded);
       const bool answered = Fits(done.batch, outcome);
       for (int i = 0; i < done.batch.operations_size(); ++i) {

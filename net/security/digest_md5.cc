@@ -10,12 +10,12 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/digest/digest.h"
+#include "net/comma_list.h"
 #include "net/security/cipher.h"
 #include "net/security/digest_layer.h"
 
@@ -67,9 +67,9 @@ std::string Quote(std::string_view text) {
 
 Protections ParseQops(const std::string& text) {
   Protections out = 0;
-  for (const absl::string_view word : absl::StrSplit(text, ',')) {
+  for (const std::string& word : net::SplitAtCommas(text)) {
     for (const auto& [protection, name] : kQops) {
-      if (absl::StripAsciiWhitespace(word) == ToAbsl(name)) out |= protection;
+      if (word == name) out |= protection;
     }
   }
   return out;

@@ -12,6 +12,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/version.h"
+#include "os/wall_clock.h"
 #include "ots_mock/server/server.h"
 #include "spdlog/sinks/stdout_sinks.h"
 #include "spdlog/spdlog.h"
@@ -23,12 +24,6 @@ namespace {
 
 constexpr int kFailed = 1;
 constexpr int kMisconfigured = 2;
-
-int64_t WallClock() {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-             std::chrono::system_clock::now().time_since_epoch())
-      .count();
-}
 
 struct CommandLine {
   std::string listen = "127.0.0.1:8087";
@@ -85,7 +80,7 @@ int Run(CommandLine& line) {
   if (!secret.ok()) return Complain(secret.status());
   options.directory = line.directory;
   options.accounts = {{line.instance, line.access_key_id, *secret}};
-  options.wall_clock = &WallClock;
+  options.wall_clock = [] { return static_cast<int64_t>(os::WallNow().value); };
 
   auto logger = spdlog::stderr_logger_mt("ots_mock");
   logger->set_pattern("%Y-%m-%dT%H:%M:%S.%e%z %l ots_mock %v");

@@ -37,8 +37,8 @@ absl::StatusOr<std::string_view> ParseSection(std::string_view source, std::stri
   return absl::InvalidArgumentError(Concat(source, ": there is no such section; there are", all));
 }
 
-// Returns true for keys that keep somebody out. A door would stay open if such a line were skipped.
-bool IsGuard(std::string_view key) {
+// Returns true for keys that restrict access. Skipping such a line would leave the cluster open.
+bool IsSecurityKey(std::string_view key) {
   return key.starts_with("hadoop.security.auth") || key == "hadoop.rpc.protection" ||
          key == "hadoop.http.authentication.type" || key == "dfs.data.transfer.protection" ||
          key == "dfs.encrypt.data.transfer" || key.starts_with("security.");
@@ -126,8 +126,8 @@ absl::StatusOr<Settings> ParseFile(std::string_view file_name, std::string_view 
       }
       // The keys of [bigboot-storage] begin with "storage.".
       const std::string own_prefix = Concat(keys.section.substr(keys.section.find('-') + 1), ".");
-      if (keys.HasEffect(key) &&
-          (IsGuard(key) ? value != keys.Find(key)->default_value : key.starts_with(own_prefix))) {
+      if (keys.HasEffect(key) && (IsSecurityKey(key) ? value != keys.Find(key)->default_value
+                                                     : key.starts_with(own_prefix))) {
         misplaced.emplace(key, Setting{"", source});
       }
       continue;
@@ -158,9 +158,9 @@ absl::StatusOr<Settings> ParseFile(std::string_view file_name, std::string_view 
   }
   for (const auto& [key, setting] : misplaced) {
     if (out.contains(key)) continue;
-    return absl::InvalidArgumentError(Concat(setting.source, ": ", key,
-                                             ": is in the section of another program: move it to [",
-                                             IsGuard(key) ? kSharedSection : keys.section, "]"));
+    return absl::InvalidArgumentError(
+        Concat(setting.source, ": ", key, ": is in the section of another program: move it to [",
+               IsSecurityKey(key) ? kSharedSection : keys.section, "]"));
   }
   out.merge(of_masters);
   return out;

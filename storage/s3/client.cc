@@ -20,18 +20,13 @@
 #include "core/digest/digest.h"
 #include "core/s3/answer.h"
 #include "net/event_loop.h"
+#include "os/wall_clock.h"
 
 namespace jfs::storage {
 namespace {
 
 // How soon a pause notices that it is cancelled.
 constexpr Duration kNap = 100 * kMillisecond;
-
-int64_t SystemMillis() {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-             std::chrono::system_clock::now().time_since_epoch())
-      .count();
-}
 
 }  // namespace
 
@@ -58,7 +53,9 @@ absl::Status S3Client::CheckOptions(const S3Options& options) {
 
 S3Client::S3Client(S3Options options, s3::Place place)
     : options_(std::move(options)), place_(std::move(place)), http_(options_.http) {
-  if (!options_.wall_clock) options_.wall_clock = &SystemMillis;
+  if (!options_.wall_clock) {
+    options_.wall_clock = [] { return static_cast<int64_t>(os::WallNow().value); };
+  }
   if (!options_.jitter) options_.jitter = [] { return uint64_t{std::random_device()()}; };
 }
 

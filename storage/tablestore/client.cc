@@ -3,7 +3,6 @@
 #include <curl/curl.h>
 
 #include <algorithm>
-#include <chrono>
 #include <future>
 #include <list>
 #include <map>
@@ -26,6 +25,7 @@
 #include "core/ots/error.h"
 #include "net/event_loop.h"
 #include "net/http/curl.h"
+#include "os/wall_clock.h"
 
 namespace jfs::tablestore {
 namespace {
@@ -41,12 +41,6 @@ using jfs::ots::Pause;
 using jfs::ots::RetryingCall;
 
 constexpr Duration kLongestWait = kSecond;
-
-int64_t SystemMillis() {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-             std::chrono::system_clock::now().time_since_epoch())
-      .count();
-}
 
 // One call, from Call() to its outcome.
 struct Pending {
@@ -152,7 +146,9 @@ absl::Status CheckOptions(const ClientOptions& options) {
 class Client::Impl {
  public:
   explicit Impl(ClientOptions options) : options_(std::move(options)) {
-    if (!options_.wall_clock) options_.wall_clock = &SystemMillis;
+    if (!options_.wall_clock) {
+      options_.wall_clock = [] { return static_cast<int64_t>(os::WallNow().value); };
+    }
     if (!options_.clock) options_.clock = &net::EventLoop::Now;
     if (!options_.jitter) {
       std::random_device device;

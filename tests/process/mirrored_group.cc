@@ -1,6 +1,5 @@
 #include "tests/process/mirrored_group.h"
 
-#include <chrono>
 #include <filesystem>
 #include <string_view>
 #include <utility>
@@ -15,6 +14,7 @@
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/proto/jindo.pb.h"
 #include "net/socket.h"
+#include "os/wall_clock.h"
 
 namespace jfs {
 namespace {
@@ -47,12 +47,6 @@ std::string StatusOf(uint16_t port) {
   return out;
 }
 
-int64_t SystemMillis() {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-             std::chrono::system_clock::now().time_since_epoch())
-      .count();
-}
-
 }  // namespace
 
 MockTablestore::MockTablestore(std::string directory) : directory_(std::move(directory)) {
@@ -67,7 +61,7 @@ void MockTablestore::Start(const std::vector<std::string>& faults) {
   options.directory = directory_;
   options.accounts = {{"emr-jfs", "id", kTablestoreSecret}};
   options.keep_alive_seconds = 1;
-  options.wall_clock = &SystemMillis;
+  options.wall_clock = [] { return static_cast<int64_t>(os::WallNow().value); };
   for (const std::string& fault : faults) {
     const absl::StatusOr<ots_mock::FaultRule> rule = ots_mock::ParseFaultRule(fault);
     CHECK(rule.ok()) << rule.status().ToString();

@@ -16,9 +16,7 @@
 namespace jfs::rpc {
 namespace {
 
-constexpr char kStandbyClass[] = "org.apache.hadoop.ipc.StandbyException";
 constexpr char kObserverRetryClass[] = "org.apache.hadoop.ipc.ObserverRetryOnActiveException";
-constexpr char kRetriableClass[] = "org.apache.hadoop.ipc.RetriableException";
 constexpr uint64_t kVersion = 1;  // of every protocol on the client port
 
 uint64_t RandomSeed() {
@@ -173,8 +171,7 @@ bool IpcClient::Read(std::vector<Result>* results) {
       ResponseDecoder::Response response;
       const absl::StatusOr<bool> more = link_->Next(&response);
       if (absl::IsUnauthenticated(more.status())) {
-        OnRefusal({.exception_class = "javax.security.sasl.SaslException",
-                   .message = MessageOf(more.status())},
+        OnRefusal({.exception_class = kSaslException, .message = MessageOf(more.status())},
                   results);
         break;
       }
@@ -220,11 +217,11 @@ void IpcClient::OnRefusal(const IpcError& error, std::vector<Result>* results) {
 void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Result>* results) {
   if (link_->ready()) auth_failures_ = 0;
   const bool standby =
-      response.error.has_value() && (response.error->exception_class == kStandbyClass ||
+      response.error.has_value() && (response.error->exception_class == kStandbyException ||
                                      response.error->exception_class == kObserverRetryClass);
   // A server that has no room for another connection says so before it closes this one.
   const bool turned_away = response.fatal && response.error.has_value() &&
-                           response.error->exception_class == kRetriableClass;
+                           response.error->exception_class == kRetriableException;
   if (standby || turned_away) {
     return FailOver(absl::UnavailableError(
         response.error->message.substr(0, response.error->message.find('\n'))));
@@ -235,7 +232,7 @@ void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Resul
     return FailOver(
         absl::DataLossError(Concat("answer to call ", response.call_id, ", which was not asked")));
   }
-  if (response.error.has_value() && response.error->exception_class == kRetriableClass) {
+  if (response.error.has_value() && response.error->exception_class == kRetriableException) {
     Pending& call = it->second;
     call.sent = false;
     ++unsent_;

@@ -26,7 +26,7 @@ std::string Echo(std::string_view name) {
 }  // namespace
 
 IpcError RetriableError(std::string why) {
-  return {.exception_class = "org.apache.hadoop.ipc.RetriableException", .message = std::move(why)};
+  return {.exception_class = kRetriableException, .message = std::move(why)};
 }
 
 IpcError IoError(std::string message) {

@@ -52,6 +52,9 @@ inline constexpr char kAccessControlException[] =
     "org.apache.hadoop.security.AccessControlException";
 inline constexpr char kInvalidTokenException[] =
     "org.apache.hadoop.security.token.SecretManager$InvalidToken";
+inline constexpr char kRetriableException[] = "org.apache.hadoop.ipc.RetriableException";
+inline constexpr char kStandbyException[] = "org.apache.hadoop.ipc.StandbyException";
+inline constexpr char kSaslException[] = "javax.security.sasl.SaslException";
 
 // Says which call an answer belongs to.
 struct CallIdentity {

@@ -206,7 +206,7 @@ bool IpcServer::MakeRoomFor(const std::string& address) {
 void IpcServer::TurnAway(os::UniqueFd fd, size_t connections) {
   std::string out;
   AppendError({.call_id = kNoCallId, .client_id = {}}, std::nullopt,
-              {.exception_class = "org.apache.hadoop.ipc.RetriableException",
+              {.exception_class = kRetriableException,
                .message = Concat("This master has ", connections,
                                  " client connections open, which is its limit. Try again."),
                .detail = ::hadoop::common::RpcResponseHeaderProto::FATAL_UNKNOWN},

@@ -278,7 +278,7 @@ void IpcSession::RefuseSimple(const CallIdentity& identity) {
 }
 
 void IpcSession::RefuseSasl(std::string text) {
-  Fatal({.call_id = kSaslCallId}, "javax.security.sasl.SaslException", std::move(text),
+  Fatal({.call_id = kSaslCallId}, kSaslException, std::move(text),
         RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
 }
 
@@ -374,16 +374,16 @@ void IpcSession::RefuseAuth(const absl::Status& why) {
     Fatal({.call_id = kSaslCallId}, exception, MessageOf(why), detail);
   };
   if (absl::IsUnavailable(why)) {
-    refuse("org.apache.hadoop.ipc.RetriableException", RpcResponseHeaderProto::FATAL_UNKNOWN);
+    refuse(kRetriableException, RpcResponseHeaderProto::FATAL_UNKNOWN);
   } else if (method_ == AuthContext::Method::kKerberos) {
     // The reason may name files and keys of this machine.
     RefuseSasl("GSS initiate failed. The log of this master says why.");
     close_reason_ = Concat("its authentication failed: ", MessageOf(why));
   } else if (absl::IsFailedPrecondition(why)) {
-    refuse("org.apache.hadoop.ipc.StandbyException", RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
+    refuse(kStandbyException, RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
     close_reason_.clear();
   } else {
-    refuse(absl::IsNotFound(why) ? kInvalidTokenException : "javax.security.sasl.SaslException",
+    refuse(absl::IsNotFound(why) ? kInvalidTokenException : kSaslException,
            RpcResponseHeaderProto::FATAL_UNAUTHORIZED);
     // An untrusted client may have chosen the names in it.
     close_reason_ = Concat("its token is refused: ", absl::CHexEscape(why.message()));

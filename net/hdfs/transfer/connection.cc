@@ -67,10 +67,10 @@ absl::Status Connection::Send(std::initializer_list<std::string_view> parts) {
   const auto wait = [&] { return (waited = Await(POLLOUT)).ok(); };
   std::string sealed;
   for (const std::string_view part : parts) {
-    if (guard_ != nullptr) JFS_RETURN_IF_ERROR(guard_->Seal(part, &sealed));
+    if (sasl_ != nullptr) JFS_RETURN_IF_ERROR(sasl_->Seal(part, &sealed));
   }
-  const int error = guard_ == nullptr ? net::SendAll(socket_.get(), parts, wait)
-                                      : net::SendAll(socket_.get(), {sealed}, wait);
+  const int error = sasl_ == nullptr ? net::SendAll(socket_.get(), parts, wait)
+                                     : net::SendAll(socket_.get(), {sealed}, wait);
   if (error == 0 || !waited.ok()) return waited;
   return error == EPIPE ? absl::UnavailableError("the data server has closed") : Broken(error);
 }
@@ -93,11 +93,11 @@ absl::Status Connection::Receive(size_t bytes) {
   char* const room = buffer_.get() + end_;
   while (opened_.empty()) {
     JFS_ASSIGN_OR_RETURN(const size_t got, ReceiveFromSocket(room, capacity_ - end_));
-    if (guard_ == nullptr) {
+    if (sasl_ == nullptr) {
       end_ += got;
       return absl::OkStatus();
     }
-    JFS_RETURN_IF_ERROR(guard_->Open({room, got}, &opened_));
+    JFS_RETURN_IF_ERROR(sasl_->Open({room, got}, &opened_));
   }
   const size_t copied = opened_.copy(room, capacity_ - end_);
   opened_.erase(0, copied);
@@ -145,7 +145,7 @@ absl::Status Connection::Authenticate(const std::string& token, const std::strin
   }
   // Such bytes would pass for guarded ones.
   if (!received().empty()) return absl::InvalidArgumentError("the data server speaks too early");
-  guard_ = auth->TakeStream();
+  sasl_ = auth->TakeStream();
   return absl::OkStatus();
 }
 

@@ -77,8 +77,8 @@ class Connection {
   size_t capacity_ = 0;
   size_t begin_ = 0, end_ = 0;  // what was received and not consumed
   bool logged_in_ = false;
-  std::unique_ptr<SaslStream> guard_;  // or null
-  std::string opened_;                 // by the guard, and not in the buffer yet
+  std::unique_ptr<SaslStream> sasl_;  // or null
+  std::string opened_;                // by sasl_, and not in the buffer yet
 };
 
 }  // namespace jfs::transfer

@@ -55,14 +55,14 @@ class SaslHandshake : public AuthContext {
     std::unique_ptr<security::SaslExchange> exchange = std::move(exchange_);
     if (exchange->protection() == security::kAuthentication) return absl::OkStatus();
     if (keys == nullptr) {
-      guard_ = WrapWithSasl(std::move(exchange));
+      sasl_ = WrapWithSasl(std::move(exchange));
       return absl::OkStatus();
     }
     auto sent = security::MakeAesCtr(keys->inkey(), keys->iniv());
     auto received = security::MakeAesCtr(keys->outkey(), keys->outiv());
     if (!sent || !received) return absl::UnauthenticatedError("the keys for AES are unusable");
     if (is_server) sent.swap(received);
-    guard_ = WrapWithCiphers(std::move(sent), std::move(received));
+    sasl_ = WrapWithCiphers(std::move(sent), std::move(received));
     return absl::OkStatus();
   }
 

@@ -30,10 +30,10 @@ class AuthContext {
   virtual absl::StatusOr<bool> Advance(std::string_view* in, std::string* out) = 0;
 
   // Returns what guards the rest of the connection, or null for nothing. Call it once, at the end.
-  std::unique_ptr<SaslStream> TakeStream() { return std::move(guard_); }
+  std::unique_ptr<SaslStream> TakeStream() { return std::move(sasl_); }
 
  protected:
-  std::unique_ptr<SaslStream> guard_;
+  std::unique_ptr<SaslStream> sasl_;
 };
 
 // Returns the server's side, for the bytes after kHandshakeMagic. `find_password` gets the user of

@@ -37,7 +37,7 @@ absl::StatusOr<bool> Authenticate(const BlockTokenVerifier& verifier, Stream* st
     if (*done) break;
     JFS_RETURN_IF_ERROR(stream->Fill(stream->data().size() + 1, kAuthTimeout));
   }
-  JFS_RETURN_IF_ERROR(stream->Guard(auth->TakeStream()));
+  JFS_RETURN_IF_ERROR(stream->Protect(auth->TakeStream()));
   return true;
 }
 

@@ -85,13 +85,13 @@ absl::Status Stream::Fill(size_t bytes, Duration timeout) {
       continue;
     }
     const size_t most =
-        verifier_ == nullptr ? capacity_ - end_ : std::min(capacity_ - end_, kUsualBytes);
+        sasl_ == nullptr ? capacity_ - end_ : std::min(capacity_ - end_, kUsualBytes);
     const ssize_t got = recv(socket_.get(), room, most, MSG_DONTWAIT);
     if (got > 0) {
-      if (verifier_ == nullptr) {
+      if (sasl_ == nullptr) {
         end_ += static_cast<size_t>(got);
       } else {
-        JFS_RETURN_IF_ERROR(verifier_->Open({room, static_cast<size_t>(got)}, &opened_));
+        JFS_RETURN_IF_ERROR(sasl_->Open({room, static_cast<size_t>(got)}, &opened_));
       }
       continue;
     }
@@ -137,23 +137,23 @@ absl::Status Stream::Sent(int error) {
 
 absl::Status Stream::Send(std::initializer_list<std::string_view> parts) {
   const auto wait = [this] { return AwaitRoom(); };
-  if (verifier_ == nullptr) return Sent(net::SendAll(socket_.get(), parts, wait));
+  if (sasl_ == nullptr) return Sent(net::SendAll(socket_.get(), parts, wait));
   std::string sealed;
-  for (const std::string_view part : parts) JFS_RETURN_IF_ERROR(verifier_->Seal(part, &sealed));
+  for (const std::string_view part : parts) JFS_RETURN_IF_ERROR(sasl_->Seal(part, &sealed));
   return Sent(net::SendAll(socket_.get(), {sealed}, wait));
 }
 
-absl::Status Stream::Guard(std::unique_ptr<transfer::SaslStream> verifier) {
-  verifier_ = std::move(verifier);
-  if (verifier_ == nullptr) return absl::OkStatus();
+absl::Status Stream::Protect(std::unique_ptr<transfer::SaslStream> sasl) {
+  sasl_ = std::move(sasl);
+  if (sasl_ == nullptr) return absl::OkStatus();
   const std::string_view early = data();
   Consume(early.size());
-  return verifier_->Open(early, &opened_);
+  return sasl_->Open(early, &opened_);
 }
 
 absl::Status Stream::SendFile(std::initializer_list<std::string_view> parts, int file,
                               uint64_t offset, uint64_t bytes) {
-  if (verifier_ != nullptr) {
+  if (sasl_ != nullptr) {
     std::string all;
     for (const std::string_view part : parts) all += part;
     const size_t before = all.size();

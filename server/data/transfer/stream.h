@@ -52,9 +52,9 @@ class Stream {
   absl::Status SendFile(std::initializer_list<std::string_view> parts, int file, uint64_t offset,
                         uint64_t bytes);
 
-  // From now on, all bytes pass through `verifier`, also those that are not consumed yet. With
+  // From now on, all bytes pass through `sasl`, also those that are not consumed yet. With
   // null, nothing changes.
-  absl::Status Guard(std::unique_ptr<transfer::SaslStream> verifier);
+  absl::Status Protect(std::unique_ptr<transfer::SaslStream> sasl);
 
   // Ends the present Fill, and all later ones, as soon as the bytes that are there are consumed.
   // Any thread.
@@ -84,8 +84,8 @@ class Stream {
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t begin_ = 0, end_ = 0;
-  std::unique_ptr<transfer::SaslStream> verifier_;  // or null
-  std::string opened_;                              // by the guard, and not in the buffer yet
+  std::unique_ptr<transfer::SaslStream> sasl_;  // or null
+  std::string opened_;                          // by sasl_, and not in the buffer yet
 };
 
 }  // namespace jfs::data_server

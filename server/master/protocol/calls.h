@@ -176,10 +176,6 @@ void FillListing(const ServiceFacts& facts, const Plan& plan, const ns::Listing&
 // Lets the client read these blocks. REQUIRES: it has the permission.
 void GrantReads(const ServiceFacts& facts, ::hadoop::hdfs::LocatedBlocksProto* blocks);
 
-// Answers getBatchedListing. The `subjects` of its plan are the paths.
-Answer BatchedListingAnswer(const ServiceFacts& facts, const Plan& plan,
-                            const std::vector<ns::Reply>& replies);
-
 }  // namespace jfs::protocol
 
 #endif  // SERVER_MASTER_PROTOCOL_CALLS_H_

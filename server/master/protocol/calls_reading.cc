@@ -106,47 +106,12 @@ uint32_t PathsChecksum(const GetBatchedListingRequestProto& in) {
   return Crc32c(all);
 }
 
-void PlanGetBatchedListing(const ServiceFacts& facts, const GetBatchedListingRequestProto& in,
-                           Plan* plan) {
-  if (in.paths_size() > kMaxBatchedPaths) {
-    return Refuse(plan, {.exception_class = "java.lang.IllegalArgumentException",
-                         .message = Concat("Too many source paths (", in.paths_size(), " > ",
-                                           kMaxBatchedPaths, ")")});
-  }
-  for (const std::string& path : in.paths()) {
-    if (!ArePaths({path}, plan)) return;
-    plan->subjects.push_back(path);
-  }
-  BatchedListingKeyProto cursor;
-  if (!in.startafter().empty()) {
-    if (!cursor.ParseFromString(in.startafter()) || cursor.checksum() != PathsChecksum(in) ||
-        cursor.pathindex() >= plan->subjects.size()) {
-      return Refuse(plan, {.exception_class = "java.lang.IllegalArgumentException",
-                           .message = "The cursor of this batched listing was given for other "
-                                      "paths. Begin again without one."});
-    }
-  }
-  plan->first_subject = cursor.pathindex();
-  plan->subjects_checksum = PathsChecksum(in);
-  Reads reads;
-  for (size_t i = plan->first_subject; i < plan->subjects.size(); ++i) {
-    if (reads.queries.size() == kPathsAtOnce) break;
-    reads.queries.push_back(
-        ns::GetListing{.path = plan->subjects[i],
-                       .start_after = i == cursor.pathindex() ? cursor.startafter() : std::string(),
-                       .limit = facts.listing_limit,
-                       .need_locations = in.needlocation()});
-  }
-  plan->action = std::move(reads);
-}
-
 void FillException(const rpc::IpcError& error, RemoteExceptionProto* out) {
   out->set_classname(error.exception_class);
   out->set_message(error.message);
 }
 
-}  // namespace
-
+// The `subjects` of the plan are the paths.
 Answer BatchedListingAnswer(const ServiceFacts& facts, const Plan& plan,
                             const std::vector<ns::Reply>& replies) {
   GetBatchedListingResponseProto out;
@@ -182,7 +147,40 @@ Answer BatchedListingAnswer(const ServiceFacts& facts, const Plan& plan,
   return Serialized(out);
 }
 
-namespace {
+void PlanGetBatchedListing(const ServiceFacts& facts, const GetBatchedListingRequestProto& in,
+                           Plan* plan) {
+  if (in.paths_size() > kMaxBatchedPaths) {
+    return Refuse(plan, {.exception_class = "java.lang.IllegalArgumentException",
+                         .message = Concat("Too many source paths (", in.paths_size(), " > ",
+                                           kMaxBatchedPaths, ")")});
+  }
+  for (const std::string& path : in.paths()) {
+    if (!ArePaths({path}, plan)) return;
+    plan->subjects.push_back(path);
+  }
+  BatchedListingKeyProto cursor;
+  if (!in.startafter().empty()) {
+    if (!cursor.ParseFromString(in.startafter()) || cursor.checksum() != PathsChecksum(in) ||
+        cursor.pathindex() >= plan->subjects.size()) {
+      return Refuse(plan, {.exception_class = "java.lang.IllegalArgumentException",
+                           .message = "The cursor of this batched listing was given for other "
+                                      "paths. Begin again without one."});
+    }
+  }
+  plan->first_subject = cursor.pathindex();
+  plan->subjects_checksum = PathsChecksum(in);
+  Reads reads;
+  for (size_t i = plan->first_subject; i < plan->subjects.size(); ++i) {
+    if (reads.queries.size() == kPathsAtOnce) break;
+    reads.queries.push_back(
+        ns::GetListing{.path = plan->subjects[i],
+                       .start_after = i == cursor.pathindex() ? cursor.startafter() : std::string(),
+                       .limit = facts.listing_limit,
+                       .need_locations = in.needlocation()});
+  }
+  plan->action = std::move(reads);
+  plan->answer_all = BatchedListingAnswer;
+}
 
 // ---- Sums, blocks, rights ----
 

@@ -22,7 +22,7 @@ rpc::IpcError ErrorOf(const ServiceFacts& facts, const ns::Reply& reply) {
 }
 
 rpc::IpcError StandbyError(Category category) {
-  return {.exception_class = "org.apache.hadoop.ipc.StandbyException",
+  return {.exception_class = rpc::kStandbyException,
           .message =
               Concat("Operation category ",
                      category == Category::kWrite  ? "WRITE"

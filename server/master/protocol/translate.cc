@@ -129,8 +129,8 @@ Answer AnswerTo(const ServiceFacts& facts, const Plan& plan, const ns::Reply& re
 
 Answer AnswerToAll(const ServiceFacts& facts, const Plan& plan,
                    const std::vector<ns::Reply>& replies) {
-  return (plan.answer_all != nullptr ? plan.answer_all : BatchedListingAnswer)(facts, plan,
-                                                                               replies);
+  CHECK(plan.answer_all != nullptr) << "this call has only one reply";
+  return plan.answer_all(facts, plan, replies);
 }
 
 Answer AnswerLocally(const ServiceFacts& facts, const Plan& plan, const LocalState& state) {

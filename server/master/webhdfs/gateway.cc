@@ -127,7 +127,7 @@ Result<net::HttpRoute> Gateway::Dispatch(const net::HttpRequest& http, Request r
   return net::HttpRoute(net::HttpWork{
       .run = run,
       .if_busy = AnswerFailure(
-          {.exception_class = "org.apache.hadoop.ipc.RetriableException",
+          {.exception_class = rpc::kRetriableException,
            .message = "This master serves too many requests of WebHDFS. Try again, or ask another "
                       "master."})});
 }

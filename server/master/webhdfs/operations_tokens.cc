@@ -26,19 +26,27 @@ OperationResult GetDelegationToken(const Call& call) {
   return Succeed(AnswerJson("Token", {{"urlString", rpc::EncodeTokenForUrl(*token)}}));
 }
 
-template <bool kRenews>
-OperationResult ChangeDelegationToken(const Call& call) {
+OperationResult RefuseToken() {
+  return RefuseParameter("token", "it is missing, or no token of HDFS.");
+}
+
+OperationResult RenewDelegationToken(const Call& call) {
   const auto token = rpc::DecodeTokenOfUrl(call.request.text("token"));
-  if (!token.has_value()) return RefuseParameter("token", "it is missing, or no token of HDFS.");
-  if (!kRenews) return Conclude(call.fs->CancelDelegationToken(*token));
+  if (!token.has_value()) return RefuseToken();
   JFS_ASSIGN_OR_FAIL(const uint64_t expires, call.fs->RenewDelegationToken(*token));
   return Succeed(AnswerJson("long", expires));
 }
 
+OperationResult CancelDelegationToken(const Call& call) {
+  const auto token = rpc::DecodeTokenOfUrl(call.request.text("token"));
+  if (!token.has_value()) return RefuseToken();
+  return Conclude(call.fs->CancelDelegationToken(*token));
+}
+
 constexpr Operation kTokenOperations[] = {
     {"GET", "GETDELEGATIONTOKEN", GetDelegationToken},
-    {"PUT", "RENEWDELEGATIONTOKEN", ChangeDelegationToken<true>},
-    {"PUT", "CANCELDELEGATIONTOKEN", ChangeDelegationToken<false>},
+    {"PUT", "RENEWDELEGATIONTOKEN", RenewDelegationToken},
+    {"PUT", "CANCELDELEGATIONTOKEN", CancelDelegationToken},
 };
 
 }  // namespace
