@@ -34,7 +34,7 @@ absl::StatusOr<net::HostPort> Prepare(const Arguments& arguments) {
   rpc::IpcClient client({.addresses = arguments.addresses,
                          .user = arguments.load.user,
                          .give_up_after = 20 * kSecond,
-                         .kerberos = arguments.load.kerberos});
+                         .sasl = arguments.load.kerberos});
   for (uint32_t i = 0; i < arguments.load.parents; ++i) {
     const auto mkdirs = MkdirsOf(absl::StrFormat("%s/%03d", arguments.load.root, i));
     const rpc::IpcClient::Result result = client.Call(rpc::kClientProtocol, "mkdirs", mkdirs);

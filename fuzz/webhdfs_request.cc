@@ -10,9 +10,9 @@
 #include "net/hdfs/client/acl_spec.h"
 #include "net/hdfs/client/attribute_value.h"
 #include "net/utf8.h"
-#include "server/master/webhdfs/admission.h"
 #include "server/master/webhdfs/answers.h"
 #include "server/master/webhdfs/request.h"
+#include "server/master/webhdfs/request_filter.h"
 
 namespace client = jfs::client;
 namespace webhdfs = jfs::webhdfs;
@@ -20,9 +20,9 @@ namespace webhdfs = jfs::webhdfs;
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   const std::string host(text.substr(0, text.find('\n')));
-  static const webhdfs::Admission admission({.names = {"master"}});
+  static const webhdfs::RequestFilter filter({.names = {"master"}});
   // Redirections repeat the host.
-  if (admission.Check({.method = "GET", .headers = {{"host", host}}, .local = true}).ok()) {
+  if (filter.Check({.method = "GET", .headers = {{"host", host}}, .local = true}).ok()) {
     CHECK_EQ(host.find_first_of("/@?# \r"), std::string::npos);
   }
 

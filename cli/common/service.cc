@@ -93,7 +93,7 @@ struct ConfigFile {
   std::string name, content;  // both empty: there is none
 };
 
-// If the user names the masters, the working directory does not count.
+// If the user names the masters, the working directory is ignored.
 absl::StatusOr<ConfigFile> FindConfigFile(const ServiceFlags& flags) {
   if (!flags.conf.empty()) {
     const absl::StatusOr<std::string> content = daemon::ReadConfigFile(flags.conf);
@@ -197,7 +197,7 @@ rpc::IpcClient::Options ClientOptions(const ServiceFlags& flags,
   out.usable = auth.status();
   if (!auth.ok()) return out;
   out.user = auth->user;
-  if (auth->kerberos.has_value()) out.kerberos = security::StartKerberos(*auth->kerberos);
+  if (auth->kerberos.has_value()) out.sasl = security::StartKerberos(*auth->kerberos);
   return out;
 }
 

@@ -230,7 +230,7 @@ class Restorer {
   Result<void> TakePossession(const std::string& path) {
     JFS_ASSIGN_OR_FAIL(const std::optional<client::FileStatus> found, fs_.GetFileInfo(path));
     if (!found || found->owner() != user_ || found->childrennum() != 0) {
-      return IoFailure(Concat("somebody else uses ", path));
+      return IoFailure(Concat("another client uses ", path));
     }
     JFS_RETURN_IF_FAILED(DropInheritedAcl(path));
     return fs_.RemoveDefaultAcl(path);

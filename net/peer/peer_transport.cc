@@ -543,9 +543,9 @@ void PeerTransport::Accept() {
     if (const std::string host = peer.Host(); !hosts_.Contains(host)) {
       // All untrusted clients share one key, because they may have many addresses.
       if (hosts_known) {
-        Warn("stranger", Concat("peer connection from ", host,
-                                " refused. If that is a master, "
-                                "add the address to namespace.peer.hosts"));
+        Warn("unknown host", Concat("peer connection from ", host,
+                                    " refused. If that is a master, "
+                                    "add the address to namespace.peer.hosts"));
       }
       continue;
     }

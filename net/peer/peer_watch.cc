@@ -18,7 +18,7 @@ void PeerWatch::NoteHello(const node::PeerHello& hello, std::string_view address
   Report(Concat("disk ", hello.from.value),
          Concat("Master ", hello.from.value, " came with another disk, from ", address,
                 ". That is right if its meta directory was emptied, corrupted or moved. Otherwise "
-                "somebody else has taken its place."),
+                "another process has taken its place."),
          now);
 }
 

@@ -199,7 +199,7 @@ class Initiator : public GssExchange {
         &minor, credential_.get(), context_.out(), server_.get(), gss_mech_krb5, kWanted, 0,
         GSS_C_NO_CHANNEL_BINDINGS, &in, nullptr, out.out(), nullptr, nullptr);
     if (GSS_ERROR(major)) {
-      return gss::DescribeFailure(Concat("no login at ", peer_), major, minor);
+      return gss::DescribeFailure(Concat("cannot authenticate to ", peer_), major, minor);
     }
     established_ = major == GSS_S_COMPLETE;
     return gss::CopyBytes(out);

@@ -53,7 +53,7 @@ absl::Status DataServer::Open(const Config& config) {
   const rpc::IpcClient::Options masters{
       .addresses = config.masters,
       .user = config.kerberos ? "" : os::ProcessUser(),
-      .kerberos = config.kerberos ? security::StartKerberos(*config.kerberos) : nullptr};
+      .sasl = config.kerberos ? security::StartKerberos(*config.kerberos) : nullptr};
   net::RaiseOpenFileLimit();
   JFS_RETURN_IF_ERROR(OpenNode(config, masters));
   if (config.kerberos)

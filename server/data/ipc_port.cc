@@ -24,7 +24,7 @@ rpc::IpcServer::Options MakePortOptions(const BlockTokenVerifier* verifier,
   rpc::IpcServer::Options options;
   if (!kerberos.has_value()) return options;
   const security::Principal own = *security::ParsePrincipal(kerberos->own.principal);
-  options.kerberos = std::make_shared<rpc::AuthService>(rpc::AuthService{
+  options.auth_service = std::make_shared<rpc::AuthService>(rpc::AuthService{
       .name = own.name,
       .host = own.host,
       .accept = [kerberos] { return AcceptKerberos(kerberos->own, kerberos->protections); },

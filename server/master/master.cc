@@ -28,7 +28,7 @@ rpc::IpcServer::Options ClientLimits(const Config& config,
     auth_service->find_password = [tokens](const std::string& identifier) {
       return tokens->FindPassword(identifier);
     };
-    options.kerberos = std::move(auth_service);
+    options.auth_service = std::move(auth_service);
   }
   const size_t files = net::RaiseOpenFileLimit();
   // A request of WebHDFS has three connections.

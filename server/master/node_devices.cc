@@ -99,7 +99,7 @@ kv::StateStore* NodeDevices::store() {
 }
 
 void NodeDevices::StartWrites(std::vector<log::DiskRequest> requests) {
-  CHECK(disk_requests_.empty()) << "a turn carries out one output";
+  CHECK(disk_requests_.empty()) << "a step carries out one output";
   for (const log::DiskRequest& request : requests) {
     const auto* write = std::get_if<log::WriteFile>(&request.action);
     if (write != nullptr) logged_bytes_ += write->data.size();

@@ -39,10 +39,10 @@ std::vector<net::HostPort> ListClientAddresses(const Config& config) {
 
 std::shared_ptr<const webhdfs::Gateway> MakeGateway(const Config& config) {
   webhdfs::Gateway::Options options{
-      .admission = {.hosts = config.web.hosts, .names = config.web.names}};
+      .filter = {.hosts = config.web.hosts, .names = config.web.names}};
   if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
     // Every client authenticates, so its address need not be known.
-    if (config.web.hosts == net::HostList{}) options.admission.hosts.everybody = true;
+    if (config.web.hosts == net::HostList{}) options.filter.hosts.everybody = true;
     const auto start = [&](const std::string& server) {
       return security::StartKerberos({server, kerberos->protections, kerberos->keytab});
     };

@@ -16,7 +16,7 @@ namespace jfs {
 class SecuredCluster {
  public:
   static constexpr char kAdministrator[] = "127.0.0.1", kDataServer[] = "127.0.0.50",
-                        kStranger[] = "127.0.0.66";
+                        kUntrusted[] = "127.0.0.66";
 
   // Keeps its files in `directory`. Starts nothing.
   explicit SecuredCluster(const std::string& directory);

@@ -33,7 +33,7 @@ struct AuthService {
 
   // Returns the password of a token. It may wait. Null: this server takes no tokens. Clients are
   // shown the error:
-  //   NotFound            the token does not count
+  //   NotFound            the token is invalid
   //   FailedPrecondition  this server cannot tell; another one can
   //   Unavailable         a later attempt may succeed
   std::function<absl::StatusOr<std::string>(const std::string& identifier)> find_password = nullptr;

@@ -44,11 +44,11 @@ class AuthEcho : public CallHandler {
 class AuthThreadsTest : public testing::Test {
  protected:
   static IpcServer::Options Secure() {
-    return {.kerberos = std::make_shared<AuthService>(MakeFakeKerberos(security::kPrivacy))};
+    return {.auth_service = std::make_shared<AuthService>(MakeFakeKerberos(security::kPrivacy))};
   }
   // Returns the last of `count` answers.
   std::string Call(std::vector<net::HostPort> addresses, size_t count = 1) {
-    IpcClient client({.addresses = std::move(addresses), .kerberos = [](const std::string&) {
+    IpcClient client({.addresses = std::move(addresses), .sasl = [](const std::string&) {
                         return std::make_unique<security::FakeExchange>(security::kPrivacy,
                                                                         "alice@EMR");
                       }});
@@ -89,7 +89,7 @@ TEST_F(AuthThreadsTest, AMasterWithTooManyHandshakesSendsClientsOn) {
   crowded.max_sasl_steps = 0;
   const AuthEcho full(loop_.get(), crowded, 0), free(loop_.get(), Secure(), 0);
   EXPECT_EQ(Call({full.address(), full.address(), free.address()}), "alice@EMR (auth:KERBEROS)");
-  IpcClient client({.addresses = {full.address()}, .kerberos = [](const std::string&) {
+  IpcClient client({.addresses = {full.address()}, .sasl = [](const std::string&) {
                       return std::make_unique<security::FakeExchange>(security::kPrivacy, "a@EMR");
                     }});
   client.Submit(kClientProtocol, "any", "");

@@ -112,7 +112,7 @@ void IpcClient::BeginConnect(Micros now) {
   connect_started_ = now;
   link_.emplace(IpcLink::Options{options_.client_id, options_.user, options_.max_response_bytes,
                                  options_.real_user},
-                options_.kerberos ? options_.kerberos(current().host) : nullptr);
+                options_.sasl ? options_.sasl(current().host) : nullptr);
 }
 
 void IpcClient::SendDue(Micros now) {

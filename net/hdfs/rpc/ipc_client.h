@@ -47,9 +47,9 @@ class IpcClient {
     // A call that has no answer after this time fails. 0: never.
     Duration give_up_after = 60 * kSecond;
     uint32_t max_response_bytes = 128 << 20;
-    std::string relayed_for;                   // a numeric address: see kRelayedFor
-    security::SaslStarter kerberos = nullptr;  // or StartWithToken; null: SIMPLE
-    std::string real_user = {};                // as in IpcLink::Options
+    std::string relayed_for;               // a numeric address: see kRelayedFor
+    security::SaslStarter sasl = nullptr;  // StartKerberos or StartWithToken; null: SIMPLE
+    std::string real_user = {};            // as in IpcLink::Options
     absl::Status usable = {};  // not OK: these options are wrong, and every call fails with this
   };
 

@@ -77,7 +77,7 @@ class IpcServer::Client : public net::Connection::Owner,
         id(id),
         tag(tag),
         address(peer.Host()),
-        session(server->options_.limits, server->options_.kerberos.get()),
+        session(server->options_.limits, server->options_.auth_service.get()),
         connection(server->loop_, std::move(fd), false, peer.ToString(), this),
         accepted(net::EventLoop::Now()) {}
 

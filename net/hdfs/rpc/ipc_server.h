@@ -95,7 +95,7 @@ class IpcServer : public IpcPorts {
  public:
   struct Options {
     IpcLimits limits;
-    std::shared_ptr<const AuthService> kerberos = nullptr;  // null: clients say who they are
+    std::shared_ptr<const AuthService> auth_service = nullptr;  // null: SIMPLE
     size_t max_sasl_steps = 1024;  // that wait for their thread; further clients must try again
     size_t max_connections = 20'000;
     size_t max_calls_per_connection = 512;  // delivered and not yet answered

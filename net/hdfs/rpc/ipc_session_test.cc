@@ -283,7 +283,7 @@ TEST(IpcSession, BrowserIsToldThatThisIsNotAWebPort) {
   EXPECT_THAT(output, HasSubstr("HTTP port"));
 }
 
-TEST(IpcSession, StrangersAreClosedWithoutAWord) {
+TEST(IpcSession, OtherProtocolsAreClosedWithoutAResponse) {
   for (const char* bytes : {"\x16\x03\x01\x02", "SSH-2.0-x", "hrpb\x09\x01\x01"}) {
     IpcSession session;
     IpcCall call;

@@ -44,7 +44,7 @@ void AppendRefusal(Op op, std::string* out);
 
 // Acknowledges the packet with this number. After an error the server closes.
 void AppendAck(int64_t sequence, TransferStatus status, std::string* out);
-// Does the same for a chain of servers: our own status first, then the replies of the next server.
+// Does the same for a write pipeline: our own status first, then the replies of the next server.
 void AppendAck(int64_t sequence, std::span<const TransferStatus> replies, std::string* out);
 
 // Tells a writer, between two acknowledgements, that this server restarts. The server closes after

@@ -17,7 +17,7 @@ absl::StatusOr<uint64_t> AskVisibleLength(const net::HostPort& ipc, const Block&
       {.addresses = {ipc},
        .user = "reader",
        .give_up_after = timeout,
-       .kerberos = password.empty() ? nullptr : rpc::StartWithToken(token, password)});
+       .sasl = password.empty() ? nullptr : rpc::StartWithToken(token, password)});
   ::hadoop::hdfs::GetReplicaVisibleLengthRequestProto request;
   request.mutable_block()->set_poolid(block.pool);
   request.mutable_block()->set_blockid(block.id);

@@ -23,23 +23,23 @@ void DescribeClientPort(const Config& config, std::vector<std::string>* out) {
     return;
   }
   const HostPolicy::Options& callers = config.security.callers;
-  const std::string whoever = Concat("Whoever reaches port ", config.rpc_port);
+  const std::string any_client = Concat("Any client that reaches port ", config.rpc_port);
   if (callers.superuser_hosts.everybody) {
-    out->push_back(Concat(whoever,
+    out->push_back(Concat(any_client,
                           " can act as any user, and as a superuser. To end the latter, "
                           "take * out of namespace.superuser.hosts."));
     return;
   }
-  out->push_back(Concat(whoever,
+  out->push_back(Concat(any_client,
                         " can act as any ordinary user, because names are not checked. "
                         "Keep the port inside a network that you trust, or use Kerberos."));
   if (!callers.refuse_elsewhere) {
-    out->push_back(Concat(whoever,
+    out->push_back(Concat(any_client,
                           " can act as the owner of what superusers own, such as /. "
                           "To end that, set namespace.superuser.elsewhere=refused."));
   }
   if (callers.data_server_hosts.everybody) {
-    out->push_back(Concat(whoever,
+    out->push_back(Concat(any_client,
                           " can act as a data server. To end that, list the data servers "
                           "in namespace.data-server.hosts."));
   }
@@ -49,7 +49,7 @@ void DescribePeerPort(const Config& config, std::vector<std::string>* out) {
   const SecurityConfig& security = config.security;
   if (security.peer_tls == net::TlsMode::kOnly) return;
   out->push_back(
-      Concat("Whoever reaches port ", config.peer_port(),
+      Concat("Any client that reaches port ", config.peer_port(),
              security.peer_hosts.everybody ? "" : " from an address in namespace.peer.hosts",
              " can act as a master",
              security.peer_tls == net::TlsMode::kOff
@@ -78,7 +78,7 @@ std::vector<std::string> DescribeOpenPorts(const Config& config) {
   }
   if (!net::NamesLoopback(security.http_bind_host)) {
     if (!security.http.requires_auth) {
-      out.push_back(Concat("Whoever reaches port ", config.http_port,
+      out.push_back(Concat("Any client that reaches port ", config.http_port,
                            " can read the status and the metrics. To end that, set "
                            "namespace.http.bind-host=127.0.0.1."));
     }
@@ -90,7 +90,7 @@ std::vector<std::string> DescribeOpenPorts(const Config& config) {
     const net::HostList& hosts = config.web.hosts;
     if (config.web.webhdfs && !security.kerberos.has_value() &&
         (hosts.everybody || !hosts.networks.empty() || !hosts.names.empty())) {
-      out.push_back(Concat("Whoever reaches port ", config.http_port,
+      out.push_back(Concat("Any client that reaches port ", config.http_port,
                            hosts.everybody ? "" : " from an address in namespace.webhdfs.hosts",
                            " can read and change files as any ordinary user. To end that, remove "
                            "namespace.webhdfs.hosts."));

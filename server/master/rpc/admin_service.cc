@@ -98,7 +98,7 @@ absl::StatusOr<NodeId> FindSuccessor(const Config& config, const std::string& ad
   if (address.empty()) return NodeId{};
   if (config.backend == Backend::kOts) {
     return absl::InvalidArgumentError(
-        "with namespace.backend.type=ots, nobody can choose the next leader: leave out the "
+        "with namespace.backend.type=ots, the next leader cannot be chosen: leave out the "
         "address");
   }
   for (size_t i = 1; i <= config.masters.size(); ++i) {

@@ -72,7 +72,7 @@ void RpcRouter::Route(RpcCall& call, const CallerGroups& groups, const std::stri
   } else {
     services_.namenode->Handle(call);
   }
-  CHECK(!call.responder.open()) << "nobody answers " << call.ipc.method;
+  CHECK(!call.responder.open()) << "no service answers " << call.ipc.method;
 }
 
 void RpcRouter::RouteJindo(RpcCall& call) {

@@ -33,7 +33,8 @@ class RpcRouterTest : public RpcTest {
                                .block_keys = {kSecond, security::MakeRandomBytes},
                                .find_user = auth_service->find_user};
     secure_->authorizer.set_policy(AllowHive());
-    port_.emplace(loop_.get(), &secure_->router, rpc::IpcServer::Options{.kerberos = auth_service});
+    port_.emplace(loop_.get(), &secure_->router,
+                  rpc::IpcServer::Options{.auth_service = auth_service});
     secure_->router.set_server(&*port_);
     ASSERT_TRUE(port_->Listen({.host = "127.0.0.1", .port = 0}, 1).ok());
   }
@@ -92,10 +93,10 @@ TEST_F(RpcRouterTest, AProxyUserIsCheckedWithoutKerberosToo) {
 
 TEST_F(RpcRouterTest, ATokenGetsTheNamesOfTheAuthAndAPasswordOfItsOwn) {
   Secure();
-  ASSERT_EQ(Fetch({.user = "bob", .kerberos = Ticket("hive@EMR")}), "submitted");
+  ASSERT_EQ(Fetch({.user = "bob", .sasl = Ticket("hive@EMR")}), "submitted");
   const auto first = std::get<ns::IssueToken>(node_.commands[0].command.operation);
   EXPECT_EQ(first.owner + " " + first.renewer + " " + first.real_user, "bob yarn hive@EMR");
-  ASSERT_EQ(Fetch({.kerberos = Ticket("alice@EMR")}), "submitted");
+  ASSERT_EQ(Fetch({.sasl = Ticket("alice@EMR")}), "submitted");
   const auto second = std::get<ns::IssueToken>(node_.commands[0].command.operation);
   EXPECT_EQ(second.owner + second.real_user, "alice@EMR");
   EXPECT_NE(first.password, second.password);
@@ -105,15 +106,15 @@ TEST_F(RpcRouterTest, ATokenGetsNoToken) {
   Secure();
   // The policy does not know oozie. It counted when the token was issued.
   const auto token = rpc::StartWithToken("alice via oozie@EMR", "secret");
-  EXPECT_EQ(Try({.kerberos = token}, "mkdirs", Mkdirs()), "submitted");
-  EXPECT_THAT(Fetch({.kerberos = token}), testing::HasSubstr("issued only with kerberos"));
+  EXPECT_EQ(Try({.sasl = token}, "mkdirs", Mkdirs()), "submitted");
+  EXPECT_THAT(Fetch({.sasl = token}), testing::HasSubstr("issued only with kerberos"));
 }
 
 TEST_F(RpcRouterTest, TheTokenOfASuperuserGetsNoSecrets) {
   Secure();
   const auto token = rpc::StartWithToken("root", "secret");
   for (const char* const method : {"beginBackup", "reportDataServer", "grantOldBlock"}) {
-    EXPECT_THAT(Try({.kerberos = token}, method, Mkdirs(), rpc::kJindoProtocol),
+    EXPECT_THAT(Try({.sasl = token}, method, Mkdirs(), rpc::kJindoProtocol),
                 testing::HasSubstr("needs a ticket"));
   }
 }
@@ -125,8 +126,7 @@ TEST_F(RpcRouterTest, TheNameOfAWriterIsNoUseToAnotherUser) {
   for (const auto& [user, said, holder] :
        {std::tuple("alice", "c1", "c1/alice"), {"eve", "c1/alice", "c1/alice/eve"}}) {
     request.set_clientname(said);
-    ASSERT_EQ(Try({.kerberos = Ticket(std::string(user) + "@EMR")}, "addBlock", request),
-              "submitted");
+    ASSERT_EQ(Try({.sasl = Ticket(std::string(user) + "@EMR")}, "addBlock", request), "submitted");
     EXPECT_EQ(std::get<ns::AddBlock>(node_.commands[0].command.operation).client_name, holder);
   }
 }
@@ -134,7 +134,7 @@ TEST_F(RpcRouterTest, TheNameOfAWriterIsNoUseToAnotherUser) {
 TEST_F(RpcRouterTest, AGatewayCountsOnlyAtATrustedAddress) {
   Secure("192.0.2.1");
   EXPECT_EQ(Fetch({.user = "alice@EMR",
-                   .kerberos = Ticket("nn/m1@EMR"),
+                   .sasl = Ticket("nn/m1@EMR"),
                    .real_user = std::string(rpc::kCheckedAtGateway) + "alice@EMR"}),
             "A gateway must be in namespace.superuser.hosts.");
 }

@@ -159,7 +159,7 @@ void ShowDataServers(const blocks::DataServerRegistry& servers, StatusOverview* 
   if (ShowServerProblems(servers, out)) tile.mood = Mood::kWarning;
   if (live == 0 && servers.exist()) {
     tile.mood = Mood::kBad;
-    Notice(out, Mood::kBad, "No data server is alive. Nobody can read or write contents.");
+    Notice(out, Mood::kBad, "No data server is alive. File data cannot be read or written.");
   } else if (dead > 0) {
     tile.mood = Mood::kWarning;
     Notice(out, Mood::kWarning,

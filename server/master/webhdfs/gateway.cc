@@ -51,7 +51,7 @@ class Gateway::Masters {
                         .backoff_max = 200 * kMillisecond,
                         .give_up_after = kMastersTimeout,
                         .relayed_for = relayed_for,
-                        .kerberos = identity.auth,
+                        .sasl = identity.auth,
                         .real_user = identity.real_name});
     client::IpcChannel channel(&ipc);
     client::FileSystem fs(&channel);
@@ -70,13 +70,13 @@ class Gateway::Masters {
   std::atomic<ptrdiff_t> leader_ = 0;  // the place of the master that has answered last
 };
 
-Gateway::Gateway(const Options& options) : admission_(options.admission), auth_(options.auth) {
+Gateway::Gateway(const Options& options) : filter_(options.filter), auth_(options.auth) {
   for (const Namespace& ns : options.namespaces)
     namespaces_.push_back(std::make_shared<Masters>(ns));
 }
 
 net::HttpRoute Gateway::Route(const net::HttpRequest& http) const {
-  if (const Result<void> result = admission_.Check(http); !result.ok())
+  if (const Result<void> result = filter_.Check(http); !result.ok())
     return AnswerFailure(result.failure());
   const Result<Request> request = ParseRequest(http.target);
   if (!request.ok()) return AnswerFailure(request.failure());
@@ -86,7 +86,7 @@ net::HttpRoute Gateway::Route(const net::HttpRequest& http) const {
 }
 
 net::HttpRoute Gateway::RouteFsck(const net::HttpRequest& http, bool lists_files) const {
-  if (const Result<void> result = admission_.Check(http); !result.ok()) {
+  if (const Result<void> result = filter_.Check(http); !result.ok()) {
     Failure failure = result.failure();
     failure.message.insert(0, "fsck has the access rules of WebHDFS. ");
     return RefuseFsck(http, failure);

@@ -8,9 +8,9 @@
 #include "net/http/message.h"
 #include "net/http/status_server.h"
 #include "net/socket.h"
-#include "server/master/webhdfs/admission.h"
 #include "server/master/webhdfs/identity.h"
 #include "server/master/webhdfs/operations.h"
+#include "server/master/webhdfs/request_filter.h"
 
 namespace jfs::webhdfs {
 
@@ -24,7 +24,7 @@ class Gateway {
   };
   struct Options {
     std::vector<Namespace> namespaces;  // the first one is for requests that name none
-    Admission::Options admission;
+    RequestFilter::Options filter;
     GatewayAuth auth = {};
   };
   explicit Gateway(const Options& options);
@@ -40,7 +40,7 @@ class Gateway {
   Result<net::HttpRoute> Dispatch(const net::HttpRequest& http, Request request,
                                   const Result<const Operation*>& operation) const;
 
-  const Admission admission_;
+  const RequestFilter filter_;
   const GatewayAuth auth_;
   std::vector<std::shared_ptr<Masters>> namespaces_;
 };

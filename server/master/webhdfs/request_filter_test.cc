@@ -1,4 +1,4 @@
-#include "server/master/webhdfs/admission.h"
+#include "server/master/webhdfs/request_filter.h"
 
 #include <string>
 
@@ -37,24 +37,24 @@ const Case kCases[] = {
     {"PageOnOtherPortReads", "GET", "127.0.0.1", {{"sec-fetch-site", "same-site"}}, "web page"},
 };
 
-class AdmissionTest : public testing::TestWithParam<Case> {};
+class RequestFilterTest : public testing::TestWithParam<Case> {};
 
-TEST_P(AdmissionTest, Decides) {
+TEST_P(RequestFilterTest, Decides) {
   const Case& one = GetParam();
-  const Admission admission({.hosts = *net::ParseHostList("10.0.0.0/24"), .names = {"master-1"}});
+  const RequestFilter filter({.hosts = *net::ParseHostList("10.0.0.0/24"), .names = {"master-1"}});
   net::HttpRequest request{.method = one.method,
                            .headers = one.headers,
                            .peer = one.peer,
                            .local = one.peer == "127.0.0.1"};
   request.headers.emplace("host", "localhost");
-  const Result<void> result = admission.Check(request);
+  const Result<void> result = filter.Check(request);
   ASSERT_EQ(result.ok(), one.refusal.empty());
   if (!result.ok()) {
     EXPECT_THAT(result.failure().message, testing::HasSubstr(one.refusal));
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(All, AdmissionTest, testing::ValuesIn(kCases),
+INSTANTIATE_TEST_SUITE_P(All, RequestFilterTest, testing::ValuesIn(kCases),
                          [](const auto& one) { return one.param.name; });
 
 }  // namespace

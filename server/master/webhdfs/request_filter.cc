@@ -1,4 +1,4 @@
-#include "server/master/webhdfs/admission.h"
+#include "server/master/webhdfs/request_filter.h"
 
 #include <algorithm>
 #include <optional>
@@ -44,13 +44,13 @@ bool IsFromThisMachine(const net::HttpRequest& request) {
   return request.local;
 }
 
-bool Admission::IsOwnName(const std::string& host) const {
+bool RequestFilter::IsOwnName(const std::string& host) const {
   const auto same = [&](const std::string& name) { return absl::EqualsIgnoreCase(name, host); };
   return net::ParseIpAddress(host).has_value() || same("localhost") ||
          std::any_of(names_.begin(), names_.end(), same);
 }
 
-Result<void> Admission::Check(const net::HttpRequest& request) const {
+Result<void> RequestFilter::Check(const net::HttpRequest& request) const {
   if (!IsFromThisMachine(request) && !hosts_.Contains(request.peer)) {
     return Forbid(Concat("WebHDFS is not open to ", request.local ? "a proxy at " : "",
                          request.peer,

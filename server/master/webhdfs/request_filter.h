@@ -1,5 +1,5 @@
-#ifndef SERVER_MASTER_WEBHDFS_ADMISSION_H_
-#define SERVER_MASTER_WEBHDFS_ADMISSION_H_
+#ifndef SERVER_MASTER_WEBHDFS_REQUEST_FILTER_H_
+#define SERVER_MASTER_WEBHDFS_REQUEST_FILTER_H_
 
 #include <string>
 #include <vector>
@@ -13,14 +13,14 @@ namespace jfs::webhdfs {
 
 // Decides who may use WebHDFS at all. Permissions of files come later. The reasons are in
 // docs/internals/decisions/0018-webhdfs.md.
-class Admission {
+class RequestFilter {
  public:
   struct Options {
     net::HostList hosts;  // besides this machine
     // What clients may call this server, besides "localhost" and numeric addresses.
     std::vector<std::string> names;
   };
-  explicit Admission(const Options& options) : names_(options.names), hosts_(options.hosts) {}
+  explicit RequestFilter(const Options& options) : names_(options.names), hosts_(options.hosts) {}
 
   // Returns a SecurityException that says what to do, or nothing if the request may go on.
   Result<void> Check(const net::HttpRequest& request) const;
@@ -37,4 +37,4 @@ bool IsFromThisMachine(const net::HttpRequest& request);
 
 }  // namespace jfs::webhdfs
 
-#endif  // SERVER_MASTER_WEBHDFS_ADMISSION_H_
+#endif  // SERVER_MASTER_WEBHDFS_REQUEST_FILTER_H_

@@ -37,9 +37,9 @@ using testing::Not;
 
 constexpr int kTimeoutMillis = 30'000;
 constexpr char kDone[] = "done";
-constexpr const char* kStranger = SecuredCluster::kStranger;
+constexpr const char* kUntrusted = SecuredCluster::kUntrusted;
 
-class StrangersTest : public testing::Test {
+class UnauthenticatedClientsTest : public testing::Test {
  protected:
   // Makes a call from the address `from`, under the name of the masters' own user. Returns kDone,
   // or the message of the error.
@@ -112,7 +112,7 @@ class StrangersTest : public testing::Test {
   int32_t calls_ = 0;
 };
 
-TEST_F(StrangersTest, TheNameOfASuperuserIsNotEnough) {
+TEST_F(UnauthenticatedClientsTest, TheNameOfASuperuserIsNotEnough) {
   cluster_.StartAll();
   ASSERT_TRUE(cluster_.WaitUntilWhole());
   TestClient administrator(cluster_.flags().rpc_ports);
@@ -125,26 +125,27 @@ TEST_F(StrangersTest, TheNameOfASuperuserIsNotEnough) {
   const auto refused = HasSubstr(
       "is no superuser from 127.0.0.66. To allow that, add the address to "
       "namespace.superuser.hosts");
-  EXPECT_THAT(Call(kStranger, kClientProtocol, "setOwner", EncodeSetOwner("/own", "eve")), refused);
-  EXPECT_THAT(Call(kStranger, kClientProtocol, "delete", EncodeDelete("/alice/work")), refused);
+  EXPECT_THAT(Call(kUntrusted, kClientProtocol, "setOwner", EncodeSetOwner("/own", "eve")),
+              refused);
+  EXPECT_THAT(Call(kUntrusted, kClientProtocol, "delete", EncodeDelete("/alice/work")), refused);
   hdfs::SetSafeModeRequestProto safe_mode;
   safe_mode.set_action(hdfs::SAFEMODE_ENTER);
-  EXPECT_THAT(Call(kStranger, kClientProtocol, "setSafeMode", safe_mode.SerializeAsString()),
+  EXPECT_THAT(Call(kUntrusted, kClientProtocol, "setSafeMode", safe_mode.SerializeAsString()),
               refused);
   for (const char* method : {"transferLeadership", "disableMirror", "backfillMirror", "stateHash",
                              "mirroredRows", "beginBackup", "renameNamespace"}) {
-    EXPECT_THAT(Call(kStranger, kJindoProtocol, method), refused) << method;
+    EXPECT_THAT(Call(kUntrusted, kJindoProtocol, method), refused) << method;
   }
   EXPECT_TRUE(administrator.Exists("/alice/work"));
   // It is still the owner of its own files.
-  EXPECT_EQ(Call(kStranger, kClientProtocol, "delete", EncodeDelete("/own")), kDone);
+  EXPECT_EQ(Call(kUntrusted, kClientProtocol, "delete", EncodeDelete("/own")), kDone);
 
   ::jfs::jindo::DataServerMessageProto stamps;
   stamps.set_encoded(blocks::EncodeMasterRequest({.call = ns::ReserveStamps{}}));
   const std::string of_data_server = stamps.SerializeAsString();
-  EXPECT_THAT(Call(kStranger, kJindoProtocol, "reportDataServer"),
+  EXPECT_THAT(Call(kUntrusted, kJindoProtocol, "reportDataServer"),
               HasSubstr("namespace.data-server.hosts"));
-  EXPECT_THAT(Call(kStranger, kJindoProtocol, "reserveStamps", of_data_server),
+  EXPECT_THAT(Call(kUntrusted, kJindoProtocol, "reserveStamps", of_data_server),
               HasSubstr("namespace.data-server.hosts"));
   EXPECT_EQ(Call(SecuredCluster::kDataServer, kJindoProtocol, "reserveStamps", of_data_server),
             kDone);
@@ -152,26 +153,26 @@ TEST_F(StrangersTest, TheNameOfASuperuserIsNotEnough) {
               HasSubstr("namespace.superuser.hosts"));
 }
 
-TEST_F(StrangersTest, TheNameOfASuperuserCanBeRefused) {
+TEST_F(UnauthenticatedClientsTest, TheNameOfASuperuserCanBeRefused) {
   cluster_.StartAll({"--namespace.superuser.elsewhere=refused"});
   ASSERT_TRUE(cluster_.WaitUntilWhole());
   TestClient administrator(cluster_.flags().rpc_ports);
   ASSERT_EQ(administrator.Mkdirs("/own"), "");
-  EXPECT_THAT(Call(kStranger, kClientProtocol, "delete", EncodeDelete("/own")),
+  EXPECT_THAT(Call(kUntrusted, kClientProtocol, "delete", EncodeDelete("/own")),
               AllOf(HasSubstr("Access denied"), HasSubstr("namespace.superuser.hosts")));
   EXPECT_TRUE(administrator.Exists("/own"));
 }
 
-TEST_F(StrangersTest, ThePortOfTheMastersTellsNothing) {
+TEST_F(UnauthenticatedClientsTest, ThePortOfTheMastersTellsNothing) {
   cluster_.StartAll();
   ASSERT_TRUE(cluster_.WaitUntilWhole());
-  EXPECT_FALSE(IsAnswered(kStranger, MakeHello()));
+  EXPECT_FALSE(IsAnswered(kUntrusted, MakeHello()));
   EXPECT_TRUE(cluster_.master(0).WaitForLog(
       "from 127.0.0.66 refused. If that is a master, add the address to namespace.peer.hosts"));
   node::PeerHello wrong = MakeHello();
   ++wrong.configuration_hash;
   EXPECT_FALSE(IsAnswered(SecuredCluster::HostOf(2), wrong));
-  // So it was the address that kept the stranger out.
+  // So it was the address that kept the client out.
   EXPECT_TRUE(IsAnswered(SecuredCluster::HostOf(2), MakeHello()));
   // Each port listens on its own address only.
   EXPECT_FALSE(net::Connect({"127.0.0.1", cluster_.flags().peer_ports[0]}, 30 * kSecond).ok());
@@ -179,7 +180,7 @@ TEST_F(StrangersTest, ThePortOfTheMastersTellsNothing) {
       net::Connect({SecuredCluster::HostOf(0), cluster_.flags().rpc_ports[0]}, 30 * kSecond).ok());
 }
 
-TEST_F(StrangersTest, AnotherDiskAndASecondProcessAreSeen) {
+TEST_F(UnauthenticatedClientsTest, AnotherDiskAndASecondProcessAreSeen) {
   cluster_.StartAll();
   ASSERT_TRUE(cluster_.WaitUntilWhole());
   EXPECT_THAT(cluster_.master(0).log(),
@@ -194,7 +195,7 @@ TEST_F(StrangersTest, AnotherDiskAndASecondProcessAreSeen) {
       [&] { return cluster_.FetchStatus(0).find("Two processes") != std::string::npos; }));
 }
 
-TEST_F(StrangersTest, AMasterSaysWhatIsOpenAndHidesItsSecret) {
+TEST_F(UnauthenticatedClientsTest, AMasterSaysWhatIsOpenAndHidesItsSecret) {
   cluster_.Start(0, {"--namespace.rpc.bind-host=0.0.0.0", "--namespace.ots.accessSecret=hunter2"});
   constexpr char kOpen[] = "can act as any ordinary user";
   ASSERT_TRUE(cluster_.master(0).WaitForLog(kOpen)) << cluster_.master(0).log();
