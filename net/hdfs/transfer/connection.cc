@@ -132,7 +132,7 @@ absl::StatusOr<Message> Connection::ReadMessage(absl::StatusOr<bool> (*take)(std
 }
 
 absl::Status Connection::Authenticate(const std::string& token, const std::string& password) {
-  if (password.empty() || std::exchange(logged_in_, true)) return absl::OkStatus();
+  if (password.empty() || std::exchange(authenticated_, true)) return absl::OkStatus();
   const std::unique_ptr<AuthContext> auth = StartHandshake(token, password);
   while (true) {
     std::string_view rest = received();

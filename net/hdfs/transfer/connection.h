@@ -76,7 +76,7 @@ class Connection {
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t begin_ = 0, end_ = 0;  // what was received and not consumed
-  bool logged_in_ = false;
+  bool authenticated_ = false;
   std::unique_ptr<SaslStream> sasl_;  // or null
   std::string opened_;                // by sasl_, and not in the buffer yet
 };
