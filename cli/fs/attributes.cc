@@ -1,13 +1,13 @@
-#include "cli/fs/attributes.h"
-
 #include <optional>
 
+#include "cli/fs/commands.h"
 #include "core/base/concat.h"
 #include "net/hdfs/client/attribute_value.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/client/java_text.h"
 #include "net/hdfs/result.h"
 
+// -getfattr, -setfattr: extended attributes.
 namespace jfs::cli {
 namespace {
 

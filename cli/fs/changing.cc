@@ -1,14 +1,14 @@
-#include "cli/fs/changing.h"
-
 #include <algorithm>
 #include <cstdint>
 #include <utility>
 
 #include "cli/fs/command_with_target.h"
+#include "cli/fs/commands.h"
 #include "core/base/concat.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 
+// -mv, -concat, -truncate, -setrep: commands that change existing files and directories.
 namespace jfs::cli {
 namespace {
 

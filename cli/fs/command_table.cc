@@ -2,17 +2,7 @@
 
 #include <algorithm>
 
-#include "cli/fs/attributes.h"
-#include "cli/fs/changing.h"
-#include "cli/fs/copying.h"
-#include "cli/fs/counting.h"
-#include "cli/fs/creating.h"
-#include "cli/fs/deleting.h"
-#include "cli/fs/displaying.h"
-#include "cli/fs/listing.h"
-#include "cli/fs/merging.h"
-#include "cli/fs/permissions.h"
-#include "cli/fs/snapshots.h"
+#include "cli/fs/commands.h"
 
 namespace jfs::cli {
 

@@ -1,5 +1,3 @@
-#include "cli/fs/copying.h"
-
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
@@ -11,6 +9,7 @@
 
 #include "cli/common/local_disk.h"
 #include "cli/fs/command_with_target.h"
+#include "cli/fs/commands.h"
 #include "cli/fs/copy_progress.h"
 #include "cli/fs/file_copy.h"
 #include "cli/fs/parallel_jobs.h"
@@ -19,6 +18,7 @@
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 
+// Commands that copy files and trees: -put, -get, -cp, and those that mean nearly the same.
 namespace jfs::cli {
 namespace {
 

@@ -1,10 +1,9 @@
-#include "cli/fs/counting.h"
-
 #include <cmath>
 #include <optional>
 
 #include "absl/strings/str_format.h"
 
+#include "cli/fs/commands.h"
 #include "cli/fs/count_format.h"
 #include "cli/fs/human_size.h"
 #include "cli/fs/text_table.h"
@@ -12,6 +11,7 @@
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 
+// -count, -du, -df: commands that show sizes and counts.
 namespace jfs::cli {
 namespace {
 

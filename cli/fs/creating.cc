@@ -1,13 +1,13 @@
-#include "cli/fs/creating.h"
-
 #include <cmath>
 #include <optional>
 
+#include "cli/fs/commands.h"
 #include "cli/fs/timestamp.h"
 #include "core/base/concat.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 
+// -mkdir, -touch, -touchz: commands that create files and directories.
 namespace jfs::cli {
 namespace {
 

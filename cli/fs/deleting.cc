@@ -1,14 +1,14 @@
-#include "cli/fs/deleting.h"
-
 #include <optional>
 #include <string_view>
 
+#include "cli/fs/commands.h"
 #include "cli/fs/trash.h"
 #include "core/base/concat.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/client/java_text.h"
 #include "net/hdfs/result.h"
 
+// -rm, -rmdir, -expunge.
 namespace jfs::cli {
 namespace {
 

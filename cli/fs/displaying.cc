@@ -1,5 +1,3 @@
-#include "cli/fs/displaying.h"
-
 #include <algorithm>
 #include <cstdint>
 #include <string_view>
@@ -8,6 +6,7 @@
 
 #include "absl/strings/escaping.h"
 
+#include "cli/fs/commands.h"
 #include "cli/fs/file_copy.h"
 #include "cli/fs/inflated_source.h"
 #include "core/base/concat.h"
@@ -15,6 +14,7 @@
 #include "net/hdfs/client/file_checksum.h"
 #include "net/hdfs/result.h"
 
+// Commands that print what is in files: -cat, -text, -head, -tail, and -checksum.
 namespace jfs::cli {
 namespace {
 

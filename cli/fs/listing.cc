@@ -1,9 +1,8 @@
-#include "cli/fs/listing.h"
-
 #include <algorithm>
 #include <numeric>
 
 #include "cli/fs/command.h"
+#include "cli/fs/commands.h"
 #include "cli/fs/find_expression.h"
 #include "cli/fs/human_size.h"
 #include "cli/fs/status_format.h"
@@ -12,6 +11,7 @@
 #include "net/hdfs/client/java_text.h"
 #include "net/hdfs/result.h"
 
+// -ls, -find, -stat, -test: commands that show what exists.
 namespace jfs::cli {
 namespace {
 

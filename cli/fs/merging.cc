@@ -1,17 +1,17 @@
-#include "cli/fs/merging.h"
-
 #include <utility>
 #include <vector>
 
 #include "cli/common/local_disk.h"
 #include "cli/common/source_chain.h"
 #include "cli/fs/command_with_target.h"
+#include "cli/fs/commands.h"
 #include "cli/fs/file_copy.h"
 #include "net/hdfs/client/byte_source.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/client/file_writer.h"
 #include "net/hdfs/result.h"
 
+// Commands that make one file out of several: -appendToFile and -getmerge.
 namespace jfs::cli {
 namespace {
 

@@ -1,14 +1,14 @@
-#include "cli/fs/permissions.h"
-
 #include <optional>
 #include <string_view>
 
 #include "cli/fs/acl_spec.h"
+#include "cli/fs/commands.h"
 #include "cli/fs/permission_mode.h"
 #include "core/base/concat.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 
+// -chmod, -chown, -chgrp, -getfacl, -setfacl: commands for owners and permissions.
 namespace jfs::cli {
 namespace {
 

@@ -1,10 +1,10 @@
-#include "cli/fs/snapshots.h"
-
 #include <utility>
 
+#include "cli/fs/commands.h"
 #include "core/base/concat.h"
 #include "net/hdfs/result.h"
 
+// -createSnapshot, -deleteSnapshot, -renameSnapshot. The server says whether it supports them.
 namespace jfs::cli {
 namespace {
 
