@@ -2,15 +2,13 @@
 
 load("//bazel:cc.bzl", "jfs_cc_binary")
 
-def jfs_fuzz_target(name, srcs, deps, corpus = [], **kwargs):
-    """A program with `extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size)`.
+def jfs_fuzz_target(name, deps, **kwargs):
+    """The program NAME.cc, with `extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size)`.
 
-    `bazel build --config=fuzz :NAME` gives the fuzzer. NAME_corpus_test runs every file of the corpus once: inputs
-    that once crashed the target stay there, so that each build tries them again.
-
-    Args:
-      corpus: input files, usually glob(["testdata/NAME/*"]).
+    `bazel build --config=fuzz :NAME` gives the fuzzer. NAME_corpus_test runs every file in testdata/NAME
+    once: inputs that once crashed the target stay there, so that each build tries them again.
     """
+    corpus = native.glob(["testdata/%s/*" % name])
     linkopts = select({
         "//bazel:fuzz": ["-fsanitize=fuzzer"],
         "//conditions:default": [],
@@ -22,7 +20,7 @@ def jfs_fuzz_target(name, srcs, deps, corpus = [], **kwargs):
     jfs_cc_binary(
         name = name,
         testonly = True,
-        srcs = srcs,
+        srcs = [name + ".cc"],
         linkopts = linkopts,
         deps = deps + main,
         **kwargs

@@ -32,17 +32,5 @@ The last line is 'N passed, N failed'; the exit status is 0 only if nothing fail
 TEXT
 }
 
-chosen=()
-while (($# > 0)); do
-  case "$1" in
-    -h | --help) usage; exit 0 ;;
-    --) shift; BAZEL_FLAGS=("$@"); break ;;
-    *)
-      if [[ " ${STEPS[*]} " != *" $1 "* ]]; then usage >&2; echo "sanitize: no step '$1'" >&2; exit 2; fi
-      chosen+=("$1")
-      ;;
-  esac
-  shift
-done
-if ((${#chosen[@]} == 0)); then chosen=("${STEPS[@]}"); fi
+choose_steps "$@"
 run_steps "${chosen[@]}"

@@ -59,6 +59,23 @@ counted_once() {
   if "$@"; then tally 1 0; else tally 0 1; return 1; fi
 }
 
+# choose_steps ARGUMENT...: sets `chosen` and BAZEL_FLAGS from a command line. The script defines STEPS and usage.
+choose_steps() {
+  chosen=()
+  while (($# > 0)); do
+    case "$1" in
+      -h | --help) usage; exit 0 ;;
+      --) shift; BAZEL_FLAGS=("$@"); break ;;
+      *)
+        if [[ " ${STEPS[*]} " != *" $1 "* ]]; then usage >&2; echo "${0##*/}: no step '$1'" >&2; exit 2; fi
+        chosen+=("$1")
+        ;;
+    esac
+    shift
+  done
+  if ((${#chosen[@]} == 0)); then chosen=("${STEPS[@]}"); fi
+}
+
 # run_steps NAME...: runs the steps, prints the summary, and returns whether all passed.
 run_steps() {
   local name status seconds passed failed total_passed=0 total_failed=0

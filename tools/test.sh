@@ -84,19 +84,7 @@ the exit status is 0 only if nothing failed. BAZEL names another command than 'b
 TEXT
 }
 
-chosen=()
-while (($# > 0)); do
-  case "$1" in
-    -h | --help) usage; exit 0 ;;
-    --) shift; BAZEL_FLAGS=("$@"); break ;;
-    *)
-      if [[ " ${STEPS[*]} " != *" $1 "* ]]; then usage >&2; echo "test: no step '$1'" >&2; exit 2; fi
-      chosen+=("$1")
-      ;;
-  esac
-  shift
-done
-if ((${#chosen[@]} == 0)); then chosen=("${STEPS[@]}"); fi
+choose_steps "$@"
 echo "test: ${#chosen[@]} step(s). All six take 30 to 95 minutes the first time, 7 to 12 later"
 about "${chosen[@]}"
 if ! tools/setup.sh --checks --shell --clients; then
