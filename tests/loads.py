@@ -4,6 +4,7 @@ import contextlib
 import filecmp
 import os
 import re
+import shutil
 import subprocess
 
 from harness import random_file, spawn, wait_for
@@ -73,3 +74,14 @@ def compare_copies(sources, back, marks, position):
                      if name not in written or not filecmp.cmp(sources / copy / name, back / copy / name, shallow=False)]
         previous = marks.get(copy, previous)
     return problems
+
+
+def verify_copies(check, cluster, client, path, home, marks, position):
+    """Reads `path` back and compares it with home/sources. Returns the number of files that were read."""
+    back = home / "back"
+    check.succeeds(f"all files in {path} are readable", read_back(cluster, client, path, back))
+    problems = compare_copies(home / "sources", back, marks, position)
+    count = sum(file.is_file() for file in back.rglob("*"))
+    check.that(f"{path} has the right {count} files", not problems, "\n".join(problems))
+    shutil.rmtree(back, ignore_errors=True)
+    return count

@@ -22,7 +22,7 @@ import shutil
 import threading
 
 from harness import Client, run, wait_for
-from loads import acknowledgements, compare_copies, copy_files, import_undisturbed, import_until, make_files, read_back, verified
+from loads import acknowledgements, copy_files, import_undisturbed, import_until, make_files, verified, verify_copies
 
 
 class Copier(threading.Thread):
@@ -47,14 +47,7 @@ class Copier(threading.Thread):
             self.marks[copy] = next(int(fields[4]) for fields in acknowledgements(log) if fields[7] == b"mkdirs")
 
     def verify(self, check, client, position):
-        """Returns the number of files that were read."""
-        back = self.home / "back"
-        check.succeeds(f"all files in /{self.name} are readable", read_back(self.cluster, client, f"/{self.name}", back))
-        problems = compare_copies(self.home / "sources", back, self.marks, position)
-        count = sum(path.is_file() for path in back.rglob("*"))
-        check.that(f"/{self.name} has the right {count} files", not problems, "\n".join(problems))
-        shutil.rmtree(back, ignore_errors=True)
-        return count
+        return verify_copies(check, self.cluster, client, f"/{self.name}", self.home, self.marks, position)
 
 
 def test_disaster(check, option, work, cluster):

@@ -1,9 +1,11 @@
 """What the comparison of file data accepts after a recovery, and what it rejects."""
 
 import shutil
+from types import SimpleNamespace
 
 import pytest
-from loads import compare_copies
+from harness import Checks, Result
+from loads import compare_copies, verify_copies
 
 
 @pytest.mark.parametrize("position, changes, problems", [
@@ -32,3 +34,19 @@ def test_compare_copies(tmp_path, position, changes, problems):
             (back / name).unlink()
     # The third copy was never acknowledged.
     assert compare_copies(sources, back, {"1": 2**48 + 100, "2": 2**48 + 200}, position) == problems
+
+
+@pytest.mark.parametrize("status, failures", [(0, []), (1, ["all files in /load are readable"])])
+def test_unreadable_file(tmp_path, capsys, status, failures):
+    """The client's error must fail the check, even if no acknowledged file is missing from its copy."""
+    (tmp_path / "sources/1").mkdir(parents=True)
+    (tmp_path / "sources/1/a").write_text("a")
+
+    def get(*arguments):
+        shutil.copytree(tmp_path / "sources", arguments[-1])
+        return Result(arguments, status, b"", b"")
+
+    check, cluster = Checks(), SimpleNamespace(fs=lambda *arguments: Result(arguments, 0, b"", b""))
+    assert verify_copies(check, cluster, SimpleNamespace(fs=get), "/load", tmp_path, {"1": 2**48 + 100}, "1:250") == 1
+    assert check.failures == failures
+    capsys.readouterr()  # Keeps the expected FAILED line out of the log.
