@@ -1,6 +1,7 @@
 """Options, fixtures and reporting of the scenarios. README.md in this folder explains them."""
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -13,19 +14,32 @@ from processes import Daemon, wait_until
 
 totals = {"passed": 0, "failed": 0}
 
+# A scenario takes those options that its file's docstring lists.
+OPTIONS = {
+    "backend": {"choices": ["ots"]},
+    "plant": {"choices": ["none", "mode", "time", "message", "result", "content", "all"]},
+    "transcript": {"nargs": "?", "const": True},
+    **dict.fromkeys("data keep kill list paths reference-against-reference soft-only".split(), {"action": "store_true"}),
+    **dict.fromkeys("compare-every delay files kills operations runs seconds seed show with-contents".split(), {"type": int}),
+    **dict.fromkeys("except lines old only seeds tree".split(), {}),
+}
+
 
 def pytest_addoption(parser):
     add = parser.getgroup("scenarios", "NameRaft scenarios (each file's docstring explains the options that it takes)").addoption
     add("--bin", default=os.environ.get("JFS_BIN"), help="directory of the programs (default: JFS_BIN, else they are built)")
-    add("--backend", choices=["ots"])
-    add("--plant", default="none", choices=["none", "mode", "time", "message", "result", "content", "all"])
-    add("--transcript", nargs="?", const=True)
-    for name in "data keep kill list paths reference-against-reference soft-only".split():
-        add(f"--{name}", action="store_true")
-    for name in "compare-every delay files kills operations runs seconds seed show with-contents".split():
-        add(f"--{name}", type=int)
-    for name in "except lines old only seeds tree".split():
-        add(f"--{name}")
+    for name, settings in OPTIONS.items():
+        add(f"--{name}", **settings)
+
+
+def pytest_collection_finish(session):
+    # An option's line begins with its name, or with several names and commas.
+    heads = [head for item in session.items for head in re.findall(r"^  (--[\w-]+(?:, --[\w-]+)*)", item.module.__doc__ or "", re.M)]
+    taken = ", ".join(heads).split(", ")
+    for flag in (f"--{name}" for name in OPTIONS):
+        value = session.config.getoption(flag)
+        if session.items and value is not None and value is not False and flag not in taken:
+            raise pytest.UsageError(f"no selected test takes {flag}; each file's docstring lists its options")
 
 
 def pytest_configure():

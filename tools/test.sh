@@ -56,7 +56,7 @@ step_hadoop() {
     install -D -t "$work/bin" bazel-bin/{server/master/namespaced,server/data/storaged,cli/jindo,ots_mock/server/ots_mock} &&
     tests/hadoop/setup.sh || return 1
   counted /usr/bin/pytest-3 tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
-    tests/integration/test_loads.py --seeds=1..2 --operations=400 --seconds=120 --bin="$work/bin"
+    tests/integration/test_{loads,options}.py --seeds=1..2 --operations=400 --seconds=120 --bin="$work/bin"
 }
 
 # clang-format over all files, clang-tidy over all but tests.

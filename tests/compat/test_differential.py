@@ -45,7 +45,7 @@ def write_during_kills(check, cluster, seeds, kills):
 
 
 def test_differential(check, option, sides, new_cluster):
-    data, plant = option("data"), option("plant")
+    data, plant = option("data"), option("plant", "none")
     assert plant != "content" or data, "--plant content needs --data"
     assert plant == "none" or option("reference-against-reference"), "--plant needs --reference-against-reference"
     assert plant == "none" or not option("paths"), "--paths plants nothing"
