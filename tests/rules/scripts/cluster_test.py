@@ -4,6 +4,7 @@ import os
 import subprocess
 import tempfile
 import unittest
+from pathlib import Path
 
 AT_ONCE = 4
 
@@ -50,6 +51,49 @@ class ClusterTest(unittest.TestCase):
             status = self.said(name, "status")
             self.assertIn("master-1: process", status)
             self.assertIn("data-1: process", status)
+
+    def test_start_fails_if_another_cluster_took_the_ports(self):
+        for name in "first", "second":
+            self.addCleanup(lambda name=name: self.cluster(name, "stop").communicate())
+        self.said("first", "start", "--masters", "1", "--data-servers", "0")
+        port = self.said("first", "masters").strip().rpartition(":")[2]
+        self.said("first", "kill-all")
+        # A copy of the configuration gives the second cluster the same ports, whichever others are free.
+        first, second = Path(self.folder, "first"), Path(self.folder, "second")
+        for folder in "conf", "master-1":
+            (second / folder).mkdir(parents=True)
+        configuration = (first / "conf/master-1.cfg").read_text()
+        (second / "conf/master-1.cfg").write_text(configuration.replace("/first/master-1", "/second/master-1"))
+        self.said("second", "start")
+
+        run = self.cluster("first", "start")
+        out, err = run.communicate()
+        self.assertEqual(run.returncode, 1, out + err)
+        self.assertIn(f"master-1 cannot start: another process listens on port {port}", err)
+        self.said("second", "stop")
+        self.assertIn("a leader serves", self.said("first", "start"))
+
+    def test_a_new_cluster_avoids_the_ports_of_one_that_is_starting_again(self):
+        for name in "first", "second":
+            self.addCleanup(lambda name=name: self.cluster(name, "stop").communicate())
+        self.said("first", "start", "--masters", "1", "--data-servers", "0")
+        self.said("first", "kill-all")
+        # The first cluster's master now takes its port only when the gate is gone.
+        gate, master = Path(self.folder, "gate"), Path(self.bin, "namespaced")
+        program = master.resolve()
+        master.unlink()
+        master.write_text(f'#!/bin/sh\ncase $2 in */first/*) while [ -e "{gate}" ]; do sleep 0.1; done ;; esac\nexec "{program}" "$@"\n')
+        master.chmod(0o755)
+        gate.touch()
+        with self.cluster("first", "start") as run:
+            self.assertIn("started master-1", run.stdout.readline())
+            try:
+                self.said("second", "start", "--masters", "1", "--data-servers", "0")
+            finally:
+                gate.unlink()
+            out, err = run.communicate()
+        self.assertNotEqual(self.said("first", "masters"), self.said("second", "masters"))
+        self.assertEqual(run.returncode, 0, out + err)
 
 
 if __name__ == "__main__":
