@@ -9,7 +9,7 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from harness import GROUPS, ROOT, Checks, Cluster, Kdc, free_port, java, run
+from harness import GROUPS, ROOT, SUPERUSER, Checks, Cluster, Kdc, free_port, java, run
 from processes import Daemon, wait_until
 
 totals = {"passed": 0, "failed": 0}
@@ -19,7 +19,7 @@ OPTIONS = {
     "backend": {"choices": ["ots"]},
     "plant": {"choices": ["none", "mode", "time", "message", "result", "content", "all"]},
     "transcript": {"nargs": "?", "const": True},
-    **dict.fromkeys("data keep kill list paths reference-against-reference soft-only".split(), {"action": "store_true"}),
+    **dict.fromkeys("data explain keep kill list paths record reference reference-against-reference soft-only".split(), {"action": "store_true"}),
     **dict.fromkeys("compare-every delay files kills operations runs seconds seed show with-contents".split(), {"type": int}),
     **dict.fromkeys("except lines old only seeds tree".split(), {}),
 }
@@ -160,6 +160,18 @@ def sides(option, reference, new_cluster):
         return first, "jfs", "test", new_cluster().start("dfs.replication=3", *settings, data_servers=int(data)).masters
 
     return start
+
+
+@pytest.fixture
+def either_side(option, reference, new_cluster):
+    """either_side() starts three masters and a data server or, with --reference, the reference HDFS. Returns three addresses."""
+    return lambda: ",".join([reference(data_node=True)] * 3) if option("reference") else new_cluster().start(data_servers=1).masters
+
+
+@pytest.fixture
+def superuser(monkeypatch):
+    """Makes Hadoop's clients act as the superuser, whatever the caller's environment says."""
+    monkeypatch.setenv("HADOOP_USER_NAME", SUPERUSER)
 
 
 @pytest.fixture

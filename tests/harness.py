@@ -3,6 +3,7 @@
 import contextlib
 import functools
 import getpass
+import hashlib
 import os
 import re
 import signal
@@ -17,6 +18,7 @@ from local_data_servers import LocalDataServers
 
 ROOT = Path(__file__).resolve().parent.parent
 HADOOP = ROOT / "tests/hadoop"
+CACHE = Path(os.environ.get("JFS_HADOOP_CACHE") or Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "jfs-namespace/hadoop"))
 SUPERUSER = getpass.getuser()
 # Both sides get the same static groups, so that none come from the machine's accounts.
 GROUPS = f"{SUPERUSER}=wheel;alice=staff,shared;bob=shared;carol=other"
@@ -90,6 +92,28 @@ def random_file(path, size):
 def class_path():
     """Fetches Hadoop's jars and compiles our Java, if necessary."""
     return subprocess.run([HADOOP / "setup.sh", "--class-path"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+
+
+def cached(name, source):
+    """Returns the place in the cache for what is installed from this version of a file."""
+    return CACHE / f"{name}-{hashlib.sha256(source.read_bytes()).hexdigest()[:12]}"
+
+
+def jars(pom, name, *flags):
+    """Returns a directory with the jars that a Maven file lists, which are fetched if necessary."""
+    class_path()  # Installs Java.
+    run("bash", "-ec", '. "$0" && fetch_jars "$@"', HADOOP / "environment.sh", pom, cached(name, pom), *flags).must()
+    return cached(name, pom)
+
+
+def virtualenv(requirements):
+    """Returns the bin directory of a Python with these packages, which are installed if necessary."""
+    home = cached("python", requirements)
+    if not (home / "ready").exists():
+        run("python3", "-m", "venv", "--clear", home).must()
+        run(home / "bin/pip", "install", "-q", "-r", requirements).must()
+        (home / "ready").touch()
+    return home / "bin"
 
 
 def java(*arguments, conf=None):
