@@ -2,7 +2,9 @@
 disk, and a description of the machine."""
 import argparse
 import contextlib
+import fcntl
 import json
+import mmap
 import os
 import re
 import shutil
@@ -193,13 +195,22 @@ def with_retry(what, run):
         return run()
 
 
-def disk_rate(disk_sync, directory):
-    """Returns the number of durable 4 KiB writes per second, one after the other, measured for a
-    second."""
-    done = subprocess.run([disk_sync, directory, "1"], capture_output=True, text=True, timeout=60)
-    if done.returncode != 0:
-        raise Failure(done.stderr.strip())
-    return json.loads(done.stdout)
+def disk_rate(directory):
+    """Measures durable 4 KiB writes for a second: one at a time, with O_DIRECT if possible, to a file that was written before."""
+    block_bytes, file_bytes = 4096, 16 << 20
+    with tempfile.TemporaryFile(dir=directory, buffering=0) as file, mmap.mmap(-1, block_bytes) as block:
+        file.write(b"x" * file_bytes)
+        os.fsync(file.fileno())
+        block.write(b"x" * block_bytes)
+        with contextlib.suppress(OSError):
+            fcntl.fcntl(file, fcntl.F_SETFL, os.O_DIRECT)
+        times = [time.perf_counter()]
+        while times[-1] - times[0] < 1:
+            os.pwritev(file.fileno(), [block], len(times) * block_bytes % file_bytes, os.RWF_DSYNC)
+            times.append(time.perf_counter())
+    micros = sorted((after - before) * 1e6 for before, after in zip(times, times[1:]))
+    return {"per_second": len(micros) / (times[-1] - times[0]), "p50_us": micros[len(micros) // 2],
+            "p99_us": micros[len(micros) * 99 // 100]}
 
 
 def median_of(samples):

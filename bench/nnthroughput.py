@@ -81,7 +81,7 @@ class Target:
 def parse(arguments):
     parser = argparse.ArgumentParser(
         prog="bench/nnthroughput.sh", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="Build what it runs first:  bazel build --config=release //server/master:namespaced //bench:disk_sync\n"
+        epilog="Build what it runs first:  bazel build --config=release //server/master:namespaced\n"
                "Hadoop's jars are fetched by tests/hadoop/setup.sh when it is called for the first time.")
     parser.add_argument("--class-path", default="", help=argparse.SUPPRESS)
     parser.add_argument("--rounds", type=int, default=3, help="number of rounds (default: %(default)s)")
@@ -95,7 +95,7 @@ def parse(arguments):
     parser.add_argument("--dir", default="/var/tmp",
                         help="directory for all data, on the disk to be measured (default: %(default)s)")
     parser.add_argument("--bin", default=os.path.join(REPOSITORY, "bazel-bin"),
-                        help="directory with server/master/namespaced and bench/disk_sync, or with both programs (default: bazel-bin)")
+                        help="directory with namespaced, itself or in server/master (default: bazel-bin)")
     parser.add_argument("--old", metavar="NAMESPACED", help="path of another build, which is measured in turns with this one")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE",
                         help="an additional line of configuration for the masters")
@@ -116,11 +116,9 @@ def parse(arguments):
         parser.error("--rounds must be from 1 to 100, --threads from 1 to 1024")
     if options.count < options.threads or options.warm_up != 0 and options.warm_up < options.threads:
         parser.error("--count and --warm-up must not be smaller than --threads")
-    for name in ("namespaced", "disk_sync"):
-        folder = "server" if name == "namespaced" else "bench"
-        built = os.path.join(options.bin, folder, name)
-        setattr(options, name, built if os.path.exists(built) else os.path.join(options.bin, name))
-    demand_programs((options.namespaced, options.disk_sync), "//server/master:namespaced //bench:disk_sync")
+    built = os.path.join(options.bin, "server/master/namespaced")
+    options.namespaced = built if os.path.exists(built) else os.path.join(options.bin, "namespaced")
+    demand_programs((options.namespaced,), "//server/master:namespaced")
     demand_disk(options.dir)
     return options
 
@@ -168,7 +166,7 @@ def measure(options, directory, stack):
     samples = {"disk": []}
     for number in range(1, options.rounds + 1):
         for operation in options.operations:
-            samples["disk"].append(disk_rate(options.disk_sync, directory))
+            samples["disk"].append(disk_rate(directory))
             for name, target in targets.items():
                 sample = with_retry(operation, lambda: target.run(operation, options.count, options.threads, options.timeout))
                 samples.setdefault(f"{operation}/{name}", []).append(sample)
