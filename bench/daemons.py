@@ -2,6 +2,7 @@
 disk, and a description of the machine."""
 import argparse
 import contextlib
+import datetime
 import fcntl
 import json
 import mmap
@@ -21,6 +22,10 @@ REPOSITORY = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.append(os.path.join(REPOSITORY, "tools"))
 from local_cluster import LocalCluster, master_ports  # noqa: E402
 from processes import Daemon, Failure, is_free, stop_all, wait_until  # noqa: E402
+
+# The package of each program.
+TARGETS = {"namespaced": "server/master", "jindo": "cli", "ots_mock": "ots_mock/server", "ipc_load": "bench",
+           "tree_load": "bench", "fill_mirror": "bench"}
 
 
 def launch(name, command, log_path):
@@ -51,6 +56,7 @@ def demand_free(ports):
     for port in ports:
         if not is_free(port):
             raise Failure(f"port {port} is not free; choose others with --port-base")
+
 
 
 class Group:
@@ -164,10 +170,36 @@ def start_kerberos(directory, port, stack):
                        f"dfs.namenode.kerberos.principal={principal}", f"dfs.namenode.keytab.file={keytab}"]
 
 
-def demand_old(parser, path):
-    """Checks the option --old."""
-    if path and not os.access(path, os.X_OK):
-        parser.error(f"--old {path} is not a program")
+class Parser(argparse.ArgumentParser):
+    """The options that all benchmarks have. `programs` are names in TARGETS; their paths become options too."""
+
+    def __init__(self, name, description, programs, ports, note=""):
+        self.programs = programs
+        self.build = "bazel build --config=release " + " ".join(f"//{TARGETS[program]}:{program}" for program in programs)
+        super().__init__(prog=f"bench/{name}", description=description, formatter_class=argparse.RawDescriptionHelpFormatter,
+                         epilog=f"Build what it runs first:\n  {self.build}\n{note}")
+        self.add_argument("--dir", default="/var/tmp", help="directory for all data, on the disk to be measured (default: %(default)s)")
+        self.add_argument("--bin", default=os.path.join(REPOSITORY, "bazel-bin"),
+                          help="directory of the build, or one with all programs (default: bazel-bin)")
+        self.add_argument("--namespaced", help="path of namespaced, if it is not in --bin")
+        self.add_argument("--port-base", type=int, default=ports.start,
+                          help=f"first of the {len(ports)} ports that are used (default: %(default)s)")
+        self.add_argument("--keep", action="store_true", help="keep data and logs")
+
+    def check(self, options):
+        """Checks these options and --old, and finds the programs."""
+        if not 1024 <= options.port_base <= 65000:
+            self.error("--port-base must be from 1024 to 65000")
+        if getattr(options, "old", None) and not os.access(options.old, os.X_OK):
+            self.error(f"--old {options.old} is not a program")
+        for name in self.programs:
+            built, flat = os.path.join(options.bin, TARGETS[name], name), os.path.join(options.bin, name)
+            path = getattr(options, name, None) or (flat if os.path.isfile(flat) else built)
+            if not os.access(path, os.X_OK):
+                raise Failure(f"{path} does not exist; run {self.build}")
+            setattr(options, name, path)
+        demand_disk(options.dir)
+        return options
 
 
 def with_old_build(options):
@@ -238,10 +270,19 @@ def demand_disk(directory):
         raise Failure(f"{directory} is in memory ({kind.stdout.strip()}): choose a directory on a disk with --dir")
 
 
-def demand_programs(paths, targets):
-    for path in paths:
-        if not os.access(path, os.X_OK):
-            raise Failure(f"{path} does not exist; run bazel build --config=release {targets}")
+def write_json(path, load_before, results):
+    """Writes the results, with the conditions of the run, if --json has given a path."""
+    if path:
+        with open(path, "w") as out:
+            json.dump({"machine": machine(), "date": datetime.datetime.now().isoformat(timespec="seconds"),
+                       "load_average": [load_before, os.getloadavg()[0]], **results}, out, indent=1)
+
+
+def conditions(load_before):
+    """Describes the machine and its load, for the line below a table."""
+    about = machine()
+    return (f"{datetime.date.today()}, {about['CPU']}, {about['cores']} cores, Linux {about['kernel']}; "
+            f"load average {load_before:.1f} before, {os.getloadavg()[0]:.1f} after")
 
 
 @contextlib.contextmanager

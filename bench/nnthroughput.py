@@ -9,8 +9,6 @@ Exit status: 0 if the masters are ahead of HDFS with JournalNodes in every row, 
 something failed.
 """
 import argparse
-import datetime
-import json
 import os
 import re
 import statistics
@@ -19,8 +17,7 @@ import sys
 import threading
 import time
 
-from daemons import (REPOSITORY, Failure, Masters, demand_disk, demand_old, demand_programs, disk_rate, machine,
-                     run_main, work_directory)
+from daemons import Failure, Masters, Parser, conditions, disk_rate, run_main, work_directory, write_json
 from hdfs import Java, NameNode, write_configuration
 
 BENCHMARK = "org.apache.hadoop.hdfs.server.namenode.NNThroughputBenchmark"
@@ -79,10 +76,8 @@ class Target:
 
 
 def parse(arguments):
-    parser = argparse.ArgumentParser(
-        prog="bench/nnthroughput.sh", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="Build what it runs first:  bazel build --config=release //server/master:namespaced\n"
-               "Hadoop's jars are fetched by tests/hadoop/setup.sh when it is called for the first time.")
+    parser = Parser("nnthroughput.sh", __doc__, ["namespaced"], range(18300, 18400),
+                    "tests/hadoop/setup.sh fetches Hadoop's jars the first time.")
     parser.add_argument("--class-path", default="", help=argparse.SUPPRESS)
     parser.add_argument("--rounds", type=int, default=3, help="number of rounds (default: %(default)s)")
     parser.add_argument("--count", type=int, default=20000,
@@ -92,35 +87,24 @@ def parse(arguments):
     parser.add_argument("--threads", type=int, default=64, help="threads of the benchmark's client (default: %(default)s)")
     parser.add_argument("--operations", default=",".join(OPERATIONS), help="operations, separated by commas (default: %(default)s)")
     parser.add_argument("--systems", default=",".join(SYSTEMS), help="systems, separated by commas (default: %(default)s)")
-    parser.add_argument("--dir", default="/var/tmp",
-                        help="directory for all data, on the disk to be measured (default: %(default)s)")
-    parser.add_argument("--bin", default=os.path.join(REPOSITORY, "bazel-bin"),
-                        help="directory with namespaced, itself or in server/master (default: bazel-bin)")
     parser.add_argument("--old", metavar="NAMESPACED", help="path of another build, which is measured in turns with this one")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE",
                         help="an additional line of configuration for the masters")
     parser.add_argument("--timeout", type=float, default=300, help="time limit for one run, in seconds (default: %(default)s)")
-    parser.add_argument("--port-base", type=int, default=18300, help="first of the 100 ports that are used (default: %(default)s)")
     parser.add_argument("--json", metavar="FILE", help="write all samples and medians to this file")
-    parser.add_argument("--keep", action="store_true", help="keep data and logs")
     options = parser.parse_args(arguments)
     for name, known in (("operations", OPERATIONS), ("systems", SYSTEMS)):
         chosen = getattr(options, name).split(",")
         if not chosen or any(word not in known for word in chosen):
             parser.error(f"--{name} accepts only {','.join(known)}")
         setattr(options, name, [word for word in known if word in chosen])
-    demand_old(parser, options.old)
     if options.old:
         options.systems.append("old")
     if not 1 <= options.rounds <= 100 or not 1 <= options.threads <= 1024:
         parser.error("--rounds must be from 1 to 100, --threads from 1 to 1024")
     if options.count < options.threads or options.warm_up != 0 and options.warm_up < options.threads:
         parser.error("--count and --warm-up must not be smaller than --threads")
-    built = os.path.join(options.bin, "server/master/namespaced")
-    options.namespaced = built if os.path.exists(built) else os.path.join(options.bin, "namespaced")
-    demand_programs((options.namespaced,), "//server/master:namespaced")
-    demand_disk(options.dir)
-    return options
+    return parser.check(options)
 
 
 def start(options, directory, stack):
@@ -201,21 +185,15 @@ def report(options, samples, load_before, began):
                 if name == "journals" and ratio <= 1:
                     behind.append(operation)
         print("| " + " | ".join(row + times + cpu) + " |")
-    about, load_after = machine(), os.getloadavg()[0]
-    print(f"\n{datetime.date.today()}, {about['CPU']}, {about['cores']} cores, Linux {about['kernel']}; load average "
-          f"{load_before:.1f} before, {load_after:.1f} after; {options.threads} threads, medians of {options.rounds} rounds of "
+    print(f"\n{conditions(load_before)}; {options.threads} threads, medians of {options.rounds} rounds of "
           f"{options.count:,} operations; the disk alone: {disk:,.0f} durable writes a second, {disk_us:.0f} us each; "
           f"all of it {time.monotonic() - began:.0f} s")
     if any("journals" in of_one for of_one in ratios.values()):
         goal = [operation for operation in options.operations if operation in WRITES and ratios[operation]["journals"] < 2]
         print(f"bar, ahead of HDFS with JournalNodes in every row: {'met' if not behind else 'MISSED in ' + ', '.join(behind)}; "
               f"goal, 2x each write: {'met' if not goal else 'not in ' + ', '.join(goal)}")
-    if options.json:
-        with open(options.json, "w") as out:
-            json.dump({"machine": about, "date": datetime.datetime.now().isoformat(timespec="seconds"),
-                       "load_average": [load_before, load_after], "rounds": options.rounds, "count": options.count,
-                       "threads": options.threads, "samples": samples, "medians": medians, "ratios": ratios}, out, indent=1)
-            out.write("\n")
+    write_json(options.json, load_before, {"rounds": options.rounds, "count": options.count,
+        "threads": options.threads, "samples": samples, "medians": medians, "ratios": ratios})
     return not behind
 
 
