@@ -26,19 +26,6 @@ die() {
 }
 say() { echo "$script: $*"; }
 
-# read_bin_option ARGUMENTS...: for scripts whose only options are --bin and --help. Sets `bin_wanted`.
-read_bin_option() {
-  bin_wanted=''
-  while (($# > 0)); do
-    case "$1" in
-      --bin) bin_wanted=${2:?--bin needs a directory}; shift ;;
-      -h | --help) usage; exit 0 ;;
-      *) usage >&2; die "unknown option '$1'" ;;
-    esac
-    shift
-  done
-}
-
 # fetch_jars POM DIRECTORY [MAVEN OPTION]...: the jars that this file lists, from Maven Central, unless DIRECTORY is there.
 fetch_jars() {
   local pom=$1 directory=$2 try lock
