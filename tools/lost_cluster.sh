@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Sourced by tools/quickstart.sh and tests/backends/change_backend.sh. Functions that lose a
-# whole cluster and recover it from its mirror. The calling script must have two functions:
-# `cluster`, which calls tools/cluster for its directory, and `jindo`.
+# Sourced by tools/quickstart.sh. Functions that lose a whole cluster and recover it from its
+# mirror. The calling script must have two functions: `cluster`, which calls tools/cluster for its
+# directory, and `jindo`.
 
 # Prints the leader's line of -metaStatus -detail, or nothing if there is no leader.
 leader_line() { jindo jfs -metaStatus -detail 2> /dev/null | grep '^LEADER ' | head -n 1 || true; }
