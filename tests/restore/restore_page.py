@@ -14,13 +14,15 @@ import argparse
 import os
 import re
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
-import time
 
 REPOSITORY = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(0, f"{REPOSITORY}/tools")
+from local_cluster import LocalCluster  # noqa: E402
+from processes import TooLate, kill_all, stop_all, wait_until  # noqa: E402
+
 PAGE = "docs/operating/restore.md"
 TIMEOUT = 300  # seconds, for a condition that holds within a few on an idle machine
 
@@ -46,7 +48,7 @@ class Machines:
     def __init__(self, folder, programs):
         self.folder = folder
         self.programs = programs
-        self.masters = {}
+        self.files = LocalCluster(folder, f"{programs}/namespaced")
         self.environment = {**os.environ, "PATH": f"{programs}:/usr/bin:/bin", "TMPDIR": folder}
 
     def cluster(self, *arguments):
@@ -56,25 +58,18 @@ class Machines:
     def disk(self, machine):
         return f"{self.folder}/{machine}"
 
-    def start(self, machine):
-        log = open(f"{self.folder}/log/{machine}.log", "ab")
-        command = [f"{self.programs}/namespaced", "--conf", f"{self.folder}/conf/{machine}.cfg"]
-        self.masters[machine] = subprocess.Popen(command, stderr=log)
-        log.close()
-
-    def stop(self, machine, with_signal=signal.SIGTERM):
-        master = self.masters.pop(machine, None)
-        if master is not None:
-            master.send_signal(with_signal)
-            master.wait()
+    def master(self, machine):
+        return next(master for master in self.files.masters() if master.name == machine)
 
     def run(self, machine, command):
         """Runs a command of the page. There is no systemd, so this starts and stops masters itself."""
         say(f"{machine}$ {command}")
         if command == "systemctl start nameraft-master":
-            return self.start(machine)
+            return self.master(machine).start()
         if command == "systemctl stop nameraft-master":
-            return self.stop(machine)
+            if stop_all([self.master(machine)], TIMEOUT):
+                raise SystemExit(f"{machine} does not stop on SIGTERM")
+            return None
         places = {
             "/etc/jfs/namespace.cfg": f"{self.folder}/conf/{machine}.cfg",
             "/var/lib/jfs/master": self.disk(machine),
@@ -99,23 +94,19 @@ class Machines:
 
     def wait_until_whole(self):
         """Waits until a leader serves and all masters follow it."""
-        end = time.monotonic() + TIMEOUT
-        while self.jindo("jfs", "-metaStatus").returncode != 0 or self.jindo("jfs", "-report").returncode != 0:
-            if time.monotonic() > end:
-                raise SystemExit(f"the cluster is not whole after {TIMEOUT} s; logs: {self.folder}/log")
-            time.sleep(0.2)
+        wait_until("the cluster is not whole", self.files.masters(), TIMEOUT,
+                   lambda: all(self.jindo("jfs", command).returncode == 0 for command in ("-metaStatus", "-report")) or None, 0.2)
 
 
 def lose_all_but_one(machines):
     # One of the masters may lack what came last.
     if machines.jindo("jfs", "-stateHash", "--wait", str(TIMEOUT)).returncode != 0:
         raise SystemExit("the masters differ")
-    for machine in ("master-1", "master-2", "master-3"):
-        machines.stop(machine, signal.SIGKILL)
+    kill_all(machines.files.masters())
     for machine in ("master-1", "master-3"):
         shutil.rmtree(machines.disk(machine))
         os.mkdir(machines.disk(machine))
-        machines.start(machine)  # an operator may try this first
+        machines.master(machine).start()  # an operator may try this first
 
 
 def compare(machines, tree):
@@ -133,11 +124,12 @@ def check_hold(machines):
     """The restored cluster owns the store now, and must not delete what its backup names."""
     if machines.jindo("fs", "-rm", "-r", "-skipTrash", "/tree").returncode != 0:
         raise SystemExit("the tree cannot be deleted")
-    end = time.monotonic() + TIMEOUT
-    while b"a backup or a running undelete holds" not in (report := machines.jindo("jfs", "-report").stdout):
-        if time.monotonic() > end:
-            raise SystemExit(f"the backup does not hold its objects:\n{report.decode()}")
-        time.sleep(0.2)
+    try:
+        wait_until("the backup does not hold its objects", [], TIMEOUT,
+                   lambda: b"a backup or a running undelete holds" in machines.jindo("jfs", "-report").stdout or None, 0.2)
+    except TooLate:
+        print(machines.jindo("jfs", "-report").stdout.decode())
+        raise
 
 
 def main():
@@ -162,10 +154,6 @@ def main():
         subprocess.run(["find", tree, "!", "-type", "d", "!", "-type", "f", "-delete"], check=True)
         machines.cluster("start", "--data-servers", "1", "--set", "namespace.gc.delay-seconds=1")
         machines.environment["JINDO_MASTERS"] = machines.cluster("masters").strip()
-        # From now on the masters are ours.
-        for number in (1, 2, 3):
-            machines.cluster("kill", str(number))
-            machines.start(f"master-{number}")
         machines.wait_until_whole()
         if machines.jindo("fs", "-put", tree, "/tree").returncode != 0:
             raise SystemExit("the tree cannot be written")
@@ -188,8 +176,7 @@ def main():
         compare(machines, tree)
         check_hold(machines)
     finally:
-        for machine in list(machines.masters):
-            machines.stop(machine, signal.SIGKILL)
+        kill_all(machines.files.masters())
         if os.path.isdir(f"{folder}/conf"):
             machines.cluster("stop")
         if sys.exc_info()[0] is None:
