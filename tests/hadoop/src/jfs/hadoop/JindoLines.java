@@ -233,7 +233,7 @@ public final class JindoLines {
     text = text.replace(hadoopFiles.directory().toString(), "<local>").replace(jindoFiles.directory().toString(), "<local>");
     text = text.replace("Usage: hadoop fs", "Usage: jindo fs");
     text = text.replaceAll("(?s)Generic options supported are:\n.*?commandOptions\\]\n\n", "<options>\n");
-    text = text.replaceAll("(?s)Options in front of the command:\n.*?\n  jindo fs -verify[^\n]*\n", "<options>\n");
+    text = text.replaceAll("(?s)Options in front of the command:\n.*?\n  jindo fs -verify[^\n]*\n(  jindo fs -[^\n]*\n)*", "<options>\n");
     if (line.startsWith("-help")) {
       // Usage lines and exit codes must be equal. The explanations, which both shells indent, are in our own words.
       text = text.replaceAll("(?m)^  .*\\n", "");
