@@ -54,6 +54,7 @@ class GetAttributesCommand : public Command {
       return {};
     }
     std::vector<std::string> names;
+    names.reserve(found.size());
     for (const client::ExtendedAttribute& attribute : found) {
       names.push_back(client::FormatAttributeName(attribute));
     }
