@@ -21,6 +21,10 @@ _TREES = [
     "server/daemon",
     "server/data",
     "server/master",
+    "server/master/admin",
+    "server/master/audit",
+    "server/master/auth",
+    "server/master/config",
     "storage",
     "storage/state",
 ]
@@ -61,6 +65,9 @@ def _tree_of(file):
 def _join_impl(ctx):
     libraries = _merge(ctx.attr.deps)
     sources = sorted(libraries.sources.to_list(), key = _short_path) + ctx.files.srcs
+    for file in sources:
+        if ctx.files.srcs and _tree_of(file) in _PROGRAMS.values() and _tree_of(file) not in ctx.attr.trees:
+            fail("%s is compiled into another program; add its folder to the trees of bazel/program.bzl" % file.short_path)
     for tree, unit in zip(ctx.attr.trees, ctx.outputs.units):
         part = [file for file in sources if _tree_of(file) == tree]
         ctx.actions.run_shell(
@@ -96,7 +103,7 @@ _join = rule(
 def _joined(name, trees, deps, srcs = []):
     """Returns the units of these trees. The target `name` has what they need."""
     units = [tree.replace("/", "_") + "_tree.cc" for tree in trees]
-    _join(name = name, trees = trees, units = units, deps = deps, srcs = srcs, tags = ["manual"])
+    _join(name = name, trees = trees, units = units, deps = deps, srcs = srcs)
     return units
 
 def jfs_shared_trees(name):
@@ -120,5 +127,6 @@ def jfs_cc_program(name, srcs, deps, **kwargs):
         name = name,
         srcs = select({"//bazel:trees": units, "//conditions:default": srcs}),
         deps = select({"//bazel:trees": ["//bazel:shared_trees", name + "_inputs"], "//conditions:default": deps}),
+        linkopts = select({"//bazel:trees": ["-Wl,--as-needed"], "//conditions:default": []}),
         **kwargs
     )
