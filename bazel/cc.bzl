@@ -5,8 +5,10 @@ saves a third of the links, and a test starts faster.
 
 Units: a compiler spends most of its time on headers and templates, the same ones in each file. So several source
 files are compiled as one unit: core/ns as 2 units costs a fifth of what its 44 files cost one by one.
---config=separate compiles each file by itself.
+--config=separate compiles each file by itself, and --config=trees several folders at once (trees.bzl).
 """
+
+load("//bazel:trees.bzl", "LIBRARY_TAG", "MAIN_TAG", "with_trees")
 
 # Missing field initialisers are wanted: a struct's members have defaults, and a designated initialiser names
 # only what differs. -Wrestrict in g++ 12 warns about std::string's own operator+ (GCC PR 105651).
@@ -24,12 +26,6 @@ WARNINGS = [
     # To g++ everything after a #line directive is a header (see _units).
     "-Wno-subobject-linkage",
 ]
-
-# clang's check that every included header belongs to a direct dependency; g++ has no such feature and ignores it.
-_FEATURES = ["layering_check"]
-
-# Marks the libraries whose sources a release build joins (program.bzl).
-LIBRARY_TAG = "jfs_library"
 
 # More files a unit cost less in total, and more memory and time for one changed file.
 _FILES_A_UNIT = 24
@@ -64,7 +60,23 @@ def _units(name, srcs, suffix):
         "//conditions:default": units + headers,
     })
 
-def jfs_cc_library(name, srcs = None, hdrs = [], exclude = [], copts = [], features = [], tags = [], **kwargs):
+def _compile(header, copts, deps):
+    """Returns the attributes that all rules share. `header` is the precompiled header in //bazel to start with."""
+    include = ["-include", "$(BINDIR)/bazel/%s.h" % header]
+    return {
+        "copts": WARNINGS + copts + select({"//bazel:precompiled": include, "//conditions:default": []}),
+        "deps": deps + select({"//bazel:precompiled": ["//bazel:" + header], "//conditions:default": []}),
+        # clang's check that every included header belongs to a direct dependency; g++ ignores it.
+        "features": ["layering_check"],
+        "linkstatic": True,
+    }
+
+def _linked(name, deps, testonly):
+    """Returns the deps of a program or test."""
+    with_trees(name = name + "_with_trees", deps = deps, testonly = testonly, tags = ["manual"])
+    return select({"//bazel:joined": [name + "_with_trees"], "//conditions:default": deps})
+
+def jfs_cc_library(name, srcs = None, hdrs = [], exclude = [], copts = [], deps = [], tags = [], **kwargs):
     """A library. Not visibility but tests/rules/layers says which folders may depend on which.
 
     Without `srcs` and `hdrs`, it has all sources and headers of its folder, except tests and the files in `exclude`.
@@ -77,24 +89,31 @@ def jfs_cc_library(name, srcs = None, hdrs = [], exclude = [], copts = [], featu
         visibility = ["//visibility:public"],
         srcs = _units(name, srcs or [], ""),
         hdrs = hdrs,
-        copts = WARNINGS + copts,
-        features = _FEATURES + features,
-        linkstatic = True,
         tags = tags + [LIBRARY_TAG],
-        **kwargs
+        **dict(kwargs, **_compile("common", copts, deps))
     )
 
-def jfs_cc_binary(name, copts = [], features = [], **kwargs):
+def jfs_cc_binary(name, copts = [], deps = [], testonly = False, **kwargs):
     native.cc_binary(
         name = name,
         visibility = ["//visibility:public"],
-        copts = WARNINGS + copts,
-        features = _FEATURES + features,
-        linkstatic = True,
-        **kwargs
+        testonly = testonly,
+        **dict(kwargs, **_compile("common", copts, _linked(name, deps, testonly)))
     )
 
-def jfs_cc_test(name, srcs = None, copts = [], features = [], deps = [], size = "small", main = False, **kwargs):
+def jfs_cc_program(name, srcs, deps, **kwargs):
+    """A program that gets installed. With --config=trees its main() is in the archive, and only a call is left."""
+    jfs_cc_library(name = name + "_main", srcs = srcs, deps = deps, tags = ["manual", MAIN_TAG])
+    native.genrule(
+        name = name + "_start",
+        outs = [name + "_start.cc"],
+        cmd = "echo 'int {0}(int, char**); int main(int c, char** v) {{ return {0}(c, v); }}' > $@".format(name + "_main"),
+        tags = ["manual"],
+    )
+    srcs = select({"//bazel:joined": [name + "_start.cc"], "//conditions:default": srcs})
+    jfs_cc_binary(name = name, srcs = srcs, deps = deps, **kwargs)
+
+def jfs_cc_test(name, srcs = None, copts = [], deps = [], size = "small", main = False, **kwargs):
     """A program of GoogleTest (and GoogleMock) tests; without `srcs`, all tests of its folder.
 
     Tests that start threads go into a program of their own with the tag "threads": tools/sanitize.sh runs those
@@ -103,14 +122,11 @@ def jfs_cc_test(name, srcs = None, copts = [], features = [], deps = [], size = 
     Args:
       main: True if the sources have their own main().
     """
+    deps = deps + ["@debian//:gtest" if main else "@debian//:gtest_main"]
     native.cc_test(
         name = name,
-        # .bazelrc compiles *_test.cc with fewer optimisations.
+        # .bazelrc does not optimize *_test.cc.
         srcs = _units(name, srcs or native.glob(["*_test.cc"]), "_test"),
-        copts = WARNINGS + copts,
-        features = _FEATURES + features,
-        deps = deps + ["@debian//:gtest" if main else "@debian//:gtest_main"],
-        linkstatic = True,
         size = size,
-        **kwargs
+        **dict(kwargs, **_compile("testing", copts, _linked(name, deps, True)))
     )

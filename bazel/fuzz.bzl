@@ -13,16 +13,13 @@ def jfs_fuzz_target(name, deps, **kwargs):
         "//bazel:fuzz": ["-fsanitize=fuzzer"],
         "//conditions:default": [],
     })
-    main = select({
-        "//bazel:fuzz": [],
-        "//conditions:default": ["//fuzz/replay:replay_main"],
-    })
     jfs_cc_binary(
         name = name,
         testonly = True,
         srcs = [name + ".cc"],
         linkopts = linkopts,
-        deps = deps + main,
+        # The linker prefers the main() of libFuzzer, where there is one.
+        deps = deps + ["//fuzz/replay:replay_main"],
         **kwargs
     )
     if corpus:

@@ -113,22 +113,24 @@ check_source() {
 }
 
 # unit_of SOURCE: prints the name of its unit. Most of the time goes into headers, so units are large. Those of the
-# programs are the ones of a release build, which thereby is known to compile.
+# programs are the ones of --config=trees, where a name that two folders define would break the build.
 unit_of() {
-  local tree unit=${1%/*}
+  local folder=${1%/*} unit
+  while [[ -z ${trees[$folder]:-} && $folder == */* ]]; do folder=${folder%/*}; done
+  unit=${trees[$folder]:-${1%/*}}
   case $1 in
     */testing/*) unit=${1%%/*}/testing ;;
     bench/*) if grep -q '^int main(' "$1"; then unit=${1%.cc}; fi ;;
-    *) for tree in "${trees[@]}"; do if [[ $1 == "$tree"/* ]]; then unit=$tree; fi; done ;;
   esac
   echo "${unit//\//_}"
 }
 
-# check_all SOURCE...: checks them in units, which takes a twentieth of the time of one after the other.
+# check_all SOURCE...: checks them in units.
 check_all() {
-  local unit source check number=0 failed=0
-  local -a units trees checks=()
-  mapfile -t trees < <(sed -n 's|^    "\([a-z_/]*\)",$|\1|p' bazel/program.bzl; printf '%s\n' sim sim/model)
+  local folder unit source check number=0 failed=0
+  local -a units checks=()
+  local -A trees=([sim]=sim [sim/model]=sim_model)
+  while read -r folder unit; do trees[$folder]=$unit; done < <(sed -n 's|^    "\(.*\)": "\(.*\)",$|\1 \2|p' bazel/trees.bzl)
   for source in "$@"; do
     {
       # Each fuzz target defines this function.

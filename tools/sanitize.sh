@@ -5,9 +5,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 source tools/steps.sh
 
 STEPS=(asan tsan)
+COMMON=(--config=trees --symlink_prefix=/ --build_tests_only //...)
 
 # All tests under AddressSanitizer, LeakSanitizer and UndefinedBehaviorSanitizer.
-step_asan() { bazel_test --config=asan --symlink_prefix=/ --build_tests_only //...; }
+step_asan() { bazel_test --config=asan --test_tag_filters=-objects "${COMMON[@]}"; }
 
 # The tests with threads under ThreadSanitizer (jfs_cc_test with the tag "threads"). It could find
 # nothing in the others.
@@ -18,7 +19,7 @@ step_tsan() {
   if (($(cat /proc/sys/vm/mmap_rnd_bits 2> /dev/null || echo 28) > 28)); then
     flags+=(--run_under="/usr/bin/setarch --addr-no-randomize")
   fi
-  bazel_test --config=tsan --symlink_prefix=/ --build_tests_only --test_tag_filters=threads "${flags[@]}" //...
+  bazel_test --config=tsan --test_tag_filters=threads "${flags[@]}" "${COMMON[@]}"
 }
 
 usage() {
