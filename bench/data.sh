@@ -41,7 +41,7 @@ sides=(hdfs)
 declare -A masters_of
 for side in ${old:+old} new; do
   if [[ $side == old ]]; then need_masters "$old"; else need_masters "$bin_wanted"; fi
-  start_masters "$side" --data-servers 1
+  start_masters "$side"
   sides+=("$side") masters_of[$side]=$masters
 done
 

@@ -19,9 +19,9 @@ OPTIONS = {
     "backend": {"choices": ["ots"]},
     "plant": {"choices": ["none", "mode", "time", "message", "result", "content", "all"]},
     "transcript": {"nargs": "?", "const": True},
-    **dict.fromkeys("data explain keep kill list paths record reference reference-against-reference soft-only".split(), {"action": "store_true"}),
+    **dict.fromkeys("data explain keep kill list paths record reference reference-against-reference soft-only token".split(), {"action": "store_true"}),
     **dict.fromkeys("compare-every delay files kills operations runs seconds seed show with-contents".split(), {"type": int}),
-    **dict.fromkeys("except lines old only seeds tree".split(), {}),
+    **dict.fromkeys("except lines old only seeds share tree".split(), {}),
 }
 
 

@@ -2,7 +2,7 @@
 # Sourced by the scripts of this folder: where Hadoop's jars and our classes are, the reference, three masters, and their end.
 #
 # A script that sources this and calls `need_work` gets a directory $work of its own and, on exit, whatever it started
-# through the functions below ends. The directory stays if the script failed, unless it said `leave_work=false`.
+# through the functions below ends. The directory stays if the script failed.
 
 hadoop_tests=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 repository=$(cd "$hadoop_tests/../.." && pwd)
@@ -13,7 +13,6 @@ hadoop_jars=$hadoop_cache/jars-$(sha256sum < "$hadoop_tests/pom.xml" | cut -c 1-
 hadoop_classes=$repository/.cache/hadoop/classes-$(
   cd "$hadoop_tests" && find pom.xml src -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c 1-12
 )
-kdc=$repository/net/security/testing/kdc.sh
 script=$(basename "$0" .sh)
 
 # The superuser is who runs the servers. Both sides get the same groups, and nobody's come from the machine's accounts.
@@ -49,16 +48,6 @@ fetch_jars() {
   exec {lock}>&-
 }
 
-# make_python REQUIREMENTS: a Python with the packages that this file lists; its directory in `python`.
-make_python() {
-  python=$hadoop_cache/python-$(sha256sum < "$1" | cut -c 1-12)
-  if [[ ! -e $python/ready ]]; then
-    rm -rf "$python"
-    python3 -m venv "$python" && "$python/bin/pip" install -q -r "$1" || return 1
-    touch "$python/ready"
-  fi
-}
-
 hadoop_class_path() { echo "$hadoop_classes:$hadoop_jars/*"; }
 
 # run_java ARGUMENTS...: a small JVM with our classes and Hadoop's. -Xrs: a signal ends it at once, without the hooks by
@@ -70,8 +59,6 @@ run_java() {
 # Started by this script, and ended with it.
 references=()
 masters_dirs=()
-realms=()
-leave_work=true
 need_work() {
   work=$(mktemp -d "${TMPDIR:-/tmp}/jfs-$script-XXXXXX")
   trap at_end EXIT
@@ -85,8 +72,7 @@ at_end() {
   for directory in "${masters_dirs[@]}"; do
     "$repository/tools/cluster" stop --dir "$directory" --bin "$bin" > /dev/null || true
   done
-  for directory in "${realms[@]}"; do "$kdc" stop "$directory" || true; done
-  if ((status == 0)) || ! $leave_work; then
+  if ((status == 0)); then
     rm -rf "$work"
   else
     echo "$script: logs and data are left in $work" >&2
@@ -106,16 +92,6 @@ start_reference() {
   reference_address=$(cat "$directory/address")
 }
 
-# start_kdc DIRECTORY PRINCIPAL...: a realm of Kerberos, which all programs use from now on.
-start_kdc() {
-  local port
-  port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
-  realms+=("$1")
-  "$kdc" start "$1" "$port" "${@:2}"
-  export KRB5_CONFIG=$1/krb5.conf KRB5RCACHEDIR=$1
-  export JDK_JAVA_OPTIONS=-Djava.security.krb5.conf=$KRB5_CONFIG
-}
-
 # need_masters [DIRECTORY]: our programs from DIRECTORY, or else JFS_BIN, or else built now; sets `bin`. Only tests with data
 # servers need storaged there.
 need_masters() {
@@ -130,32 +106,14 @@ need_masters() {
   [[ -x $bin/namespaced && -x $bin/jindo ]] || die "there are no programs namespaced and jindo in $bin"
 }
 
-# start_masters NAME [--data-servers N] [--mirror] [KEY=VALUE]...: three masters in $work/NAME; their client addresses in `masters` (with
-# commas). Without data servers, files have no contents. Data servers get the lines in `data_settings`.
-data_settings=()
+# start_masters NAME: three masters and a data server in $work/NAME; their client addresses in `masters`, with commas.
 start_masters() {
-  local directory=$work/$1 data_servers=0 setting settings=()
-  shift
-  if [[ ${1:-} == --data-servers ]]; then data_servers=$2; shift 2; fi
-  if [[ ${1:-} == --mirror ]]; then settings+=(--mirror); shift; fi
-  for setting in "hadoop.user.group.static.mapping.overrides=$user_groups" "$@"; do settings+=(--set "$setting"); done
-  for setting in "${data_settings[@]}"; do settings+=(--set-data "$setting"); done
+  local directory=$work/$1
   masters_dirs+=("$directory")
-  "$repository/tools/cluster" start --dir "$directory" --bin "$bin" --data-servers "$data_servers" "${settings[@]}" \
-    > "$work/masters.out" 2>&1 || {
+  "$repository/tools/cluster" start --dir "$directory" --bin "$bin" --data-servers 1 \
+    --set "hadoop.user.group.static.mapping.overrides=$user_groups" > "$work/masters.out" 2>&1 || {
     cat "$work/masters.out" >&2
     die "the masters did not start"
   }
   masters=$("$repository/tools/cluster" masters --dir "$directory" --bin "$bin")
-}
-
-# write_client_configuration DIRECTORY ADDRESS ADDRESS ADDRESS: the files of examples/hadoop/ for these masters.
-write_client_configuration() {
-  local directory=$1 file
-  mkdir "$directory"
-  for file in "$repository"/examples/hadoop/*.{xml,conf}; do
-    sed -e "s/master-1\.example\.com:8101/$2/" -e "s/master-2\.example\.com:8101/$3/" -e "s/master-3\.example\.com:8101/$4/" \
-      "$file" > "$directory/$(basename "$file")"
-  done
-  if grep -n 'example\.com' "$directory"/*; then die "the lines above name a server that this script does not replace"; fi
 }
