@@ -32,6 +32,6 @@ def test_secure_recovery(check, work, kdc, cluster):
     cluster.recover(900)
     check.prints("recovery mode, the old token", "can't be found", ls(kdc.token(old)))
     cluster.end_recovery()
-    wait_for("the recovered cluster to accept a change", lambda: cluster.fs("-mkdir", "/new").ok)
+    check.succeeds("recovered, a change right after the restart", cluster.fs("-mkdir", "/new"))
     check.prints("recovered, a ticket", "/file", ls(kdc.ticket("alice")))
     check.prints("recovered, the old token", "The cluster was recovered since then", ls(kdc.token(old)))

@@ -46,8 +46,6 @@ def change_to(cluster, backend, raft_keys):
     else:
         cluster.recover(300)
         cluster.end_recovery()
-        # The new leader stays read-only until all masters have reported that they left recovery mode.
-        cluster.wait_for_synced(120)
 
 
 def test_change_backend(check, option, work, cluster):
