@@ -8,14 +8,14 @@
 namespace jfs::os {
 namespace {
 
-TEST(SystemGroups, RootIsInRootAndStrangersAreInNothing) {
+TEST(SystemGroups, RootIsInRootAndUnknownUsersAreInNothing) {
   const absl::StatusOr<std::vector<std::string>> root = SystemGroups("root");
   ASSERT_TRUE(root.ok()) << root.status();
   ASSERT_FALSE(root->empty());
   EXPECT_EQ(root->front(), "root");
-  const absl::StatusOr<std::vector<std::string>> stranger = SystemGroups("no such user here");
-  ASSERT_TRUE(stranger.ok()) << stranger.status();
-  EXPECT_TRUE(stranger->empty());
+  const absl::StatusOr<std::vector<std::string>> unknown = SystemGroups("no such user here");
+  ASSERT_TRUE(unknown.ok()) << unknown.status();
+  EXPECT_TRUE(unknown->empty());
 }
 
 TEST(SystemNames, ThisProcessHasAUserOnAMachine) {

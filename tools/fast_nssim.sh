@@ -25,7 +25,7 @@ trap 'rm -rf "$profile"' EXIT
 # Both builds use one directory, because the compiler finds a profile by the path of its object file.
 place=(--platform_suffix=-fast --symlink_prefix=/ --spawn_strategy=local)
 # The usual build checks for warnings. With a profile, g++ adds false ones.
-# This program reads nothing from strangers, so it can do without the defences of a server.
+# This program reads no untrusted input, so it does without the hardening of a server.
 build() {
   "$bazel" build "${place[@]}" --copt=-w --linkopt=-w --copt=-fomit-frame-pointer --copt=-fno-stack-protector \
     --copt=-fno-plt --copt=-fno-pic --linkopt=-no-pie "$@" //sim:nssim

@@ -245,10 +245,10 @@ if $full; then
     echo "   left out: hdfs is not installed (tools/setup.sh --clients does that)"
   fi
 
-  begin "An import by a stranger is refused as a whole"
-  mkdir -p "$work/strange/inside"
-  echo something > "$work/strange/inside/file"
-  if jindo fs -import --names-only "$work/strange" jfs://test/refused --user stranger --quiet --log "$work/refused.ack"; then
+  begin "An import by an unprivileged user is refused as a whole"
+  mkdir -p "$work/guest/inside"
+  echo something > "$work/guest/inside/file"
+  if jindo fs -import --names-only "$work/guest" jfs://test/refused --user guest --quiet --log "$work/refused.ack"; then
     fail "it went through"
   fi
   refused=$(grep -c '^R ' "$work/refused.ack" || true)

@@ -77,7 +77,7 @@ TEST_F(OtherMastersTest, WithoutAListThePortIsGuessed) {
 
 TEST_F(OtherMastersTest, TheLeaderOfAnotherClusterDoesNotCount) {
   Add("m1:9", 1, "FOLLOWER", "");
-  Add("m2:9", 2, "LEADER", "", "stranger");
+  Add("m2:9", 2, "LEADER", "", "foreign");
   EXPECT_EQ(Look("m1:9"), "FOLLOWER m1:8103, UNREACHABLE m2:8103, UNREACHABLE m3:8103, ");
 }
 

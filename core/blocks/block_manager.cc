@@ -184,11 +184,11 @@ std::vector<uint32_t> BlockManager::MaintainedBy(const std::string& server) cons
 // ---- Calls of clients ----
 
 std::string BlockManager::ChoosePipeline(const std::set<std::string>& excluded,
-                                         uint64_t turn) const {
+                                         uint64_t sequence) const {
   std::vector<std::string> chosen;
   std::set<std::string> others = excluded;
   while (chosen.size() < kMaxPipeline) {
-    const DataServerInfo* const server = servers_.ChooseWriter(others, turn);
+    const DataServerInfo* const server = servers_.ChooseWriter(others, sequence);
     if (server == nullptr) break;
     // An excluded server is better than none.
     if (!others.insert(server->id).second && !chosen.empty()) break;
@@ -198,8 +198,8 @@ std::string BlockManager::ChoosePipeline(const std::set<std::string>& excluded,
 }
 
 const DataServerInfo* BlockManager::ChooseReplacement(const std::set<std::string>& excluded,
-                                                      uint64_t turn) const {
-  const DataServerInfo* const server = servers_.ChooseWriter(excluded, turn);
+                                                      uint64_t sequence) const {
+  const DataServerInfo* const server = servers_.ChooseWriter(excluded, sequence);
   return server == nullptr || excluded.contains(server->id) ? nullptr : server;
 }
 

@@ -65,10 +65,10 @@ class BlockManager {
   // ---- Calls of clients ----
 
   // Returns the servers for a new pipeline, as ns::AddBlock wants them. Empty if none is ready.
-  std::string ChoosePipeline(const std::set<std::string>& excluded, uint64_t turn) const;
+  std::string ChoosePipeline(const std::set<std::string>& excluded, uint64_t sequence) const;
   // Returns a server that can replace a failed one in a pipeline, or null. It is not in `excluded`.
   const DataServerInfo* ChooseReplacement(const std::set<std::string>& excluded,
-                                          uint64_t turn) const;
+                                          uint64_t sequence) const;
   // Returns the replication that a writer is told. Java clients replace failed servers from 3 on,
   // and fail if they cannot. So it is 1 in a cluster with fewer than three servers.
   uint32_t WritersReplication(uint32_t replication) const;

@@ -146,7 +146,7 @@ std::vector<const DataServerInfo*> DataServerRegistry::FindReady(
 }
 
 const DataServerInfo* DataServerRegistry::ChooseWriter(const std::set<std::string>& excluded,
-                                                       uint64_t turn) const {
+                                                       uint64_t sequence) const {
   std::vector<const DataServerInfo*> fit;
   int best = 0;
   for (const DataServerInfo& server : live_) {
@@ -166,7 +166,7 @@ const DataServerInfo* DataServerRegistry::ChooseWriter(const std::set<std::strin
   // Multiples of the golden ratio, without their whole part, are spread evenly. So even a few
   // writers get different servers.
   constexpr uint64_t kGoldenRatio = 0x9e3779b97f4a7c15;
-  double place = static_cast<double>((turn * kGoldenRatio) >> 11) * 0x1p-53 * sum;
+  double place = static_cast<double>((sequence * kGoldenRatio) >> 11) * 0x1p-53 * sum;
   for (const DataServerInfo* server : fit) {
     place -= weight(server);
     if (place < 0) return server;

@@ -102,8 +102,9 @@ class DataServerRegistry {
 
   // Chooses a ready server for a new replica, or null if there is none. It is one of `excluded`
   // only if there is no other, and likewise one whose store fails. Servers with more free space are
-  // chosen more often. Successive values of `turn` give different servers.
-  const DataServerInfo* ChooseWriter(const std::set<std::string>& excluded, uint64_t turn) const;
+  // chosen more often. Successive values of `sequence` give different servers.
+  const DataServerInfo* ChooseWriter(const std::set<std::string>& excluded,
+                                     uint64_t sequence) const;
   // Returns up to `count` ready servers at which a stored block is read, the best first. They are
   // always the same for one block, so that only these have it in their caches.
   std::vector<const DataServerInfo*> RankFor(uint64_t block, size_t count) const;

@@ -116,13 +116,14 @@ TEST_F(DataServerRegistryTest, NewBlocksAreSpreadByFreeSpace) {
   Report(Server("c", 2000));
   Report(Server("full", 0));
   std::map<std::string, int> chosen;
-  for (uint64_t turn = 0; turn < 400; ++turn) ++chosen[servers_.ChooseWriter({}, turn)->id];
+  for (uint64_t sequence = 0; sequence < 400; ++sequence)
+    ++chosen[servers_.ChooseWriter({}, sequence)->id];
   EXPECT_NEAR(chosen["a"], 100, 5);
   EXPECT_NEAR(chosen["b"], 100, 5);
   EXPECT_NEAR(chosen["c"], 200, 5);
   EXPECT_LE(chosen["full"], 1);
-  for (uint64_t turn = 0; turn < 100; ++turn) {
-    EXPECT_EQ(servers_.ChooseWriter({"a", "c", "full", "unknown"}, turn)->id, "b");
+  for (uint64_t sequence = 0; sequence < 100; ++sequence) {
+    EXPECT_EQ(servers_.ChooseWriter({"a", "c", "full", "unknown"}, sequence)->id, "b");
   }
   // If all are excluded, the client has to try one of them again.
   EXPECT_NE(servers_.ChooseWriter({"a", "b", "c", "full"}, 0), nullptr);

@@ -64,7 +64,7 @@ class MergedIterator : public Iterator {
       }
       if (below_->Valid() && below_->key() == changes_.change().key) below_->Next();
       if (changes_.change().value.has_value()) {
-        // Moving `below_` may have met an error. The next turn of the loop reports it.
+        // Moving `below_` may have met an error. The next iteration reports it.
         if (below_->Valid() || below_->status().ok()) {
           source_ = Source::kChanges;
           return;

@@ -46,6 +46,11 @@ ns::BeginRecovery BeginFrom(const mirror::Fence& fence) {
           fence.checkpoint_chain};
 }
 
+mirror::Writer WriterFor(const MirrorCoordinator::Context& context, const MirrorConfig& config) {
+  return {
+      .cluster = ClusterText(context.cluster), .term = context.term.value, .lease = config.lease};
+}
+
 }  // namespace
 
 MirrorSetting MirrorConfig::setting() const {
@@ -175,11 +180,8 @@ absl::StatusOr<bool> MirrorCoordinator::Step(const Context& context, Calls* call
   const UploadTask task{.look_only = stale, .begins = record.begins};
   if (uploader_ != nullptr && task != task_) EndUpload();
   task_ = task;
-  mirror::Writer writer;
-  writer.cluster = ClusterText(context.cluster);
+  mirror::Writer writer = WriterFor(context, config_);
   writer.lineage = context.state->position().lineage();
-  writer.term = context.term.value;
-  writer.lease = config_.lease;
   JFS_RETURN_IF_ERROR(stale ? BeginBackfill(context, std::move(writer), calls, out)
                             : KeepMirror(context, std::move(writer), calls, out));
   return true;
@@ -247,10 +249,7 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Context& context, Calls* ca
     return false;
   }
   const MirrorSetting& setting = verdict.setting;
-  mirror::Writer writer;
-  writer.cluster = ClusterText(context.cluster);
-  writer.term = context.term.value;
-  writer.lease = config_.lease;
+  mirror::Writer writer = WriterFor(context, config_);
   switch (recovery.state) {
     case ns::RecoveryState::kFailed:
       SetProblem(absl::StrCat("the recovery has failed: ", recovery.failure), out);

@@ -6,7 +6,7 @@
 
 namespace jfs::node {
 
-void MirrorWait::EndTurn(Micros now, const Progress& progress, Output* out) {
+void MirrorWait::EndStep(Micros now, const Progress& progress, Output* out) {
   const uint64_t mirrored = progress.mirrored;
   if (!behind_ || mirrored >= mark_) {
     behind_ = progress.last > mirrored;

@@ -13,12 +13,11 @@
 
 namespace jfs::node {
 
-// Keeps answers back until the mirror has what they tell (MirrorConfig::wait). So clients know
-// nothing that could be lost with all masters. This is true for reads as well: they may show a
-// change that the mirror does not have yet.
+// Holds replies until the mirror has the state that they reveal (MirrorConfig::wait), so that the
+// loss of all masters loses nothing that a client has seen. This includes the replies to reads.
 //
-// If the mirror is late, clients are asked to try again. A repeated write gets its remembered
-// answer, and that waits again.
+// If the mirror is late, clients are asked to retry. A retried write gets its cached reply, which
+// is held again.
 class MirrorWait {
  public:
   explicit MirrorWait(PlantedBugs bugs) : bugs_(bugs) {}
@@ -40,7 +39,7 @@ class MirrorWait {
   };
   // Ends a step: keeps back the answers in `out` that are newer than the mirror, and adds those
   // that may leave now.
-  void EndTurn(Micros now, const Progress& progress, Output* out);
+  void EndStep(Micros now, const Progress& progress, Output* out);
 
   // Returns whether new calls should be refused.
   bool late() const { return late_; }

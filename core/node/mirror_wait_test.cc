@@ -20,11 +20,11 @@ ClientReply At(uint64_t call, uint64_t sequence) {
 class MirrorWaitTest : public testing::Test {
  protected:
   // Ends a step with these answers. Returns what leaves: "call" or "call refused".
-  std::vector<std::string> Turn(Duration now, MirrorWait::Progress progress,
+  std::vector<std::string> Step(Duration now, MirrorWait::Progress progress,
                                 std::vector<ClientReply> replies = {}) {
     Output out;
     out.replies = std::move(replies);
-    wait_.EndTurn(Micros(now), progress, &out);
+    wait_.EndStep(Micros(now), progress, &out);
     std::vector<std::string> left;
     for (const ClientReply& reply : out.replies) {
       const bool refused = reply.outcome == Outcome::kNotMirrored;
@@ -39,12 +39,12 @@ class MirrorWaitTest : public testing::Test {
 using Left = std::vector<std::string>;
 
 TEST_F(MirrorWaitTest, AnswersLeaveWhenTheMirrorHasThem) {
-  EXPECT_EQ(Turn(0, {.leads = true, .last = 12, .mirrored = 10}, {At(1, 10), At(2, 12), At(3, 11)}),
+  EXPECT_EQ(Step(0, {.leads = true, .last = 12, .mirrored = 10}, {At(1, 10), At(2, 12), At(3, 11)}),
             Left{"1"});
   EXPECT_EQ(wait_.waiting(), 2u);
   EXPECT_EQ(wait_.next_deadline(), Micros(MirrorWait::kTimeout));
-  EXPECT_EQ(Turn(1, {.leads = true, .last = 12, .mirrored = 11}), Left{"3"});
-  EXPECT_EQ(Turn(2, {.leads = true, .last = 12, .mirrored = 12}), Left{"2"});
+  EXPECT_EQ(Step(1, {.leads = true, .last = 12, .mirrored = 11}), Left{"3"});
+  EXPECT_EQ(Step(2, {.leads = true, .last = 12, .mirrored = 12}), Left{"2"});
   EXPECT_EQ(wait_.next_deadline(), kNever);
 }
 
@@ -52,35 +52,35 @@ TEST_F(MirrorWaitTest, RefusalsAndExemptCallsDoNotWait) {
   ClientReply busy = At(1, 12);
   busy.outcome = Outcome::kBusy;
   wait_.Exempt(CallHandle(2));
-  EXPECT_EQ(Turn(0, {.leads = true, .last = 12, .mirrored = 10}, {busy, At(2, 12), At(3, 12)}),
+  EXPECT_EQ(Step(0, {.leads = true, .last = 12, .mirrored = 10}, {busy, At(2, 12), At(3, 12)}),
             (Left{"1", "2"}));
 }
 
 TEST_F(MirrorWaitTest, ALateMirrorRefusesUntilItHasCaughtUp) {
   const Duration late = MirrorWait::kTimeout;
-  EXPECT_EQ(Turn(0, {.leads = true, .last = 12, .mirrored = 10}, {At(1, 12)}), Left{});
-  EXPECT_EQ(Turn(late - 1, {.leads = true, .last = 13, .mirrored = 11}, {At(2, 13)}), Left{});
+  EXPECT_EQ(Step(0, {.leads = true, .last = 12, .mirrored = 10}, {At(1, 12)}), Left{});
+  EXPECT_EQ(Step(late - 1, {.leads = true, .last = 13, .mirrored = 11}, {At(2, 13)}), Left{});
   EXPECT_FALSE(wait_.late());
   const MirrorWait::Progress away = {
       .leads = true, .last = 13, .mirrored = 11, .problem = "no answer"};
-  EXPECT_EQ(Turn(late, away, {At(3, 11)}), (Left{"3", "1 refused", "2 refused"}));
+  EXPECT_EQ(Step(late, away, {At(3, 11)}), (Left{"3", "1 refused", "2 refused"}));
   EXPECT_TRUE(wait_.late());
   EXPECT_EQ(wait_.Refusal(CallHandle(4)).reply.arguments, std::vector<std::string>{"no answer"});
-  EXPECT_EQ(Turn(late + 1, {.leads = true, .last = 13, .mirrored = 13}), Left{});
+  EXPECT_EQ(Step(late + 1, {.leads = true, .last = 13, .mirrored = 13}), Left{});
   EXPECT_FALSE(wait_.late());
 }
 
 // A mirror that always follows is never late, although it is always behind.
 TEST_F(MirrorWaitTest, SteadyProgressIsNotLate) {
   for (uint64_t i = 0; i < 20; ++i) {
-    (void)Turn(i * kSecond, {.leads = true, .last = 10 * i + 10, .mirrored = 10 * i}, {});
+    (void)Step(i * kSecond, {.leads = true, .last = 10 * i + 10, .mirrored = 10 * i}, {});
     EXPECT_FALSE(wait_.late()) << i;
   }
 }
 
 TEST_F(MirrorWaitTest, WhoDoesNotLeadLetsNobodyWait) {
-  EXPECT_EQ(Turn(0, {.leads = true, .last = 12, .mirrored = 10}, {At(1, 12)}), Left{});
-  EXPECT_EQ(Turn(1, {.last = 12, .mirrored = 10}, {At(2, 12), At(3, 9)}),
+  EXPECT_EQ(Step(0, {.leads = true, .last = 12, .mirrored = 10}, {At(1, 12)}), Left{});
+  EXPECT_EQ(Step(1, {.last = 12, .mirrored = 10}, {At(2, 12), At(3, 9)}),
             (Left{"3", "1 refused", "2 refused"}));
   EXPECT_EQ(wait_.waiting(), 0u);
 }

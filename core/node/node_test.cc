@@ -231,7 +231,7 @@ TEST(NodeTest, AnEmptyDiskIsAdmittedAgain) {
   const NodeStatus status = cluster.node(victim).status();
   EXPECT_FALSE(status.raft.recovering);
   EXPECT_EQ(status.state_hash, cluster.node(leader).status().state_hash);
-  // The new disk counts: the cluster works without the third master.
+  // The repaired master votes: the cluster works without the third master.
   const size_t third = 3 - leader - victim;
   cluster.Kill(third);
   leader = cluster.AwaitLeader();

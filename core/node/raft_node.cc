@@ -466,7 +466,7 @@ void RaftNode::HoldReplies() {
                 .problem = mirror_.WhyBehind(*state()),
                 .is_log = config_.mirror.whole()};
   }
-  mirror_wait_.EndTurn(now_, progress, &out_);
+  mirror_wait_.EndStep(now_, progress, &out_);
 }
 
 // The settings matter only until the cluster has decided about a mirror, and during a recovery.

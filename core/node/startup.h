@@ -57,7 +57,7 @@ std::string FormerNameIn(const ns::Namespace& state, const std::vector<std::stri
 //                        restarts after the state, and keeps term and vote.
 //   a corrupt log, and a state that goes to its end
 //                        Nothing is lost. The log restarts after the state.
-//   a state, but no log  The votes are lost, so the disk counts as empty.
+//   a state, but no log  The votes are lost, so the disk is treated as empty.
 //   no state, or one that ends before the log begins
 //                        The log still has all votes and acknowledgements that matter. So this
 //                        master goes on as raft::StateLost says, and gets a state from the leader.

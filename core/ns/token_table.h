@@ -42,7 +42,7 @@ class TokenTable {
   // With null for `rows`, the row stays.
   void Remove(uint64_t id, RowWriter* rows);
   void RemoveAll(RowWriter* rows);
-  // Removes tokens that expired at this log time or earlier, but only as many as fit into a turn.
+  // Removes tokens that expired at this log time or earlier, but only as many as fit into a step.
   void RemoveExpired(uint64_t millis, RowWriter* rows);
 
  private:

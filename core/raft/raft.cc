@@ -1533,7 +1533,7 @@ void Raft::Impl::On(const FollowerLostState& input) {
 bool Raft::Impl::CountsNow(const Member& member) const {
   if (!hard_.membership.Contains(member)) return false;
   // The log may have an admission that is not committed here, but is for others. It replaces the
-  // node's old disk, which can no longer count. The new disk counts only once this node knows of
+  // node's old disk, which can no longer vote. The new disk votes only once this node knows of
   // the commit.
   for (const PendingAdmission& pending : pending_admissions_) {
     // The record has it already, or it is one of an earlier cluster.

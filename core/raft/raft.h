@@ -46,7 +46,7 @@ struct Config {
   Duration slow_disk = 1'000 * kMillisecond;
 
   // A follower that the majority does not need gets entries only once in this time. So it has the
-  // work of a turn, a write and an answer for many of them. It is another follower as soon as a
+  // work of a step, a write and an answer for many of them. It is another follower as soon as a
   // quicker one falls behind. 0: every follower gets each entry at once.
   Duration spare_append_interval = 0;
 

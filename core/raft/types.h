@@ -20,7 +20,7 @@ using LogIndex = StrongInt<struct LogIndexTag>;
 enum class EntryKind : uint8_t {
   kNoop = 1,     // first entry of a term (dissertation 6.4); empty payload
   kCommand = 2,  // payload for the state machine
-  kAdmit = 3,    // payload is an encoded Admission: from here on that disk counts
+  kAdmit = 3,    // payload is an encoded Admission: from here on that disk votes
 };
 
 struct Entry {

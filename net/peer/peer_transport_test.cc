@@ -209,7 +209,7 @@ TEST_F(PeerTransportTest, WrongPeersAreClosedWithOneClearLine) {
        "another raft.initial-conf"},
       {"target", [](node::PeerHello* h) { h->to = NodeId(3); }, "wants to talk to master 3"},
       {"self", [](node::PeerHello* h) { h->from = NodeId(1); }, "which is this one"},
-      {"stranger", [](node::PeerHello* h) { h->from = NodeId(9); },
+      {"unknown", [](node::PeerHello* h) { h->from = NodeId(9); },
        "raft.initial-conf does not have"},
       {"version", [](node::PeerHello* h) { h->version = 7; }, "version 7"},
   };
@@ -255,10 +255,10 @@ TEST_F(PeerTransportTest, LargeFramesComeAfterTheHello) {
   Inbox inbox;
   auto one = Start(OptionsOf(1), &inbox);
   const std::string large = node::EncodeFrame(std::string((64 << 10) + 1, 'x'));
-  const os::UniqueFd stranger = Dial(1);
+  const os::UniqueFd unknown = Dial(1);
   // The header of the frame is enough. Nothing of the rest is kept.
-  ASSERT_EQ(send(stranger.get(), large.data(), 16, MSG_NOSIGNAL), 16);
-  ASSERT_TRUE(Until([&] { return ClosedByPeer(stranger); }));
+  ASSERT_EQ(send(unknown.get(), large.data(), 16, MSG_NOSIGNAL), 16);
+  ASSERT_TRUE(Until([&] { return ClosedByPeer(unknown); }));
   EXPECT_EQ(Lines("the limit is 65536"), 1) << testing::PrintToString(log_->lines);
 }
 

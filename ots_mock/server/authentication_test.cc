@@ -99,8 +99,8 @@ TEST(Authentication, AnswersAreSigned) {
   EXPECT_EQ(authorization,
             Concat("OTS key:", *ots::Sign("secret", ots::ResponseStringToSign("/PutRow", answer))));
   EXPECT_EQ(Named(answer, "x-ots-date").value, "2024-05-06T07:08:09.123000Z");
-  const CheckedRequest stranger;
-  EXPECT_NE(ResponseHeaders(stranger, "/PutRow", "", "id", kNow).back().name, "Authorization");
+  const CheckedRequest anonymous;
+  EXPECT_NE(ResponseHeaders(anonymous, "/PutRow", "", "id", kNow).back().name, "Authorization");
 }
 
 }  // namespace

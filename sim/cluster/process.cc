@@ -180,11 +180,11 @@ void Process::Take(node::Input input) {
 void Process::ScheduleTurn(Duration delay) {
   turn_scheduled_ = true;
   world_->After(delay, [this, run = run_] {
-    if (run == run_ && running()) Turn();
+    if (run == run_ && running()) Iterate();
   });
 }
 
-void Process::Turn() {
+void Process::Iterate() {
   turn_scheduled_ = false;
   if (paused()) return;  // AtEndOfPause goes on
   ++turns_;

@@ -126,7 +126,7 @@ class Process {
  private:
   void ScheduleTurn(Duration delay);
   void AtEndOfPause();
-  void Turn();
+  void Iterate();
   void Perform(node::Output&& output);
   // What node::Perform calls.
   friend void node::Perform<Process>(node::Output output, Process* driver);

@@ -74,7 +74,6 @@ class ReferenceNamespace {
   const ns::SetLimits& limits() const { return state_.limits; }
   const std::map<std::string, ns::LeaseId>& leases() const { return state_.leases; }
   bool safe_mode() const { return state_.safe_mode; }
-  size_t remembered_calls() const { return remembered_.size(); }
 
  private:
   struct NamedTree {

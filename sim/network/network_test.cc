@@ -19,12 +19,12 @@ class Host : public NetworkHost {
     hello.to = to;
     hello.lane = lane;
     hello.incarnation = Incarnation(from.value);
-    hello.configuration_hash = from == stranger ? 2 : 1;
+    hello.configuration_hash = from == misconfigured ? 2 : 1;
     return hello;
   }
   void Deliver(NodeId, node::PeerPayload in) override { got.emplace_back(in.payload.view()); }
 
-  NodeId down, stranger;
+  NodeId down, misconfigured;
   std::vector<std::string> got;
 };
 
@@ -177,7 +177,7 @@ TEST(NetworkTest, CloggedDirectionDelivers) {
 
 TEST(NetworkTest, MastersConfiguredDifferentlyDoNotTalk) {
   Wires wires{FaultSet()};
-  wires.host.stranger = NodeId(1);
+  wires.host.misconfigured = NodeId(1);
   wires.Send("a");
   wires.RunAll();
   EXPECT_TRUE(wires.host.got.empty());

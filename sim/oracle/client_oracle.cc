@@ -52,7 +52,6 @@ void ClientOracle::WriteCompleted(uint64_t floor, const ns::CallId& call,
                                   ": the client was answered ", AnswerText(reply.reply),
                                   ", the entry gives ", AnswerText(command.reply)));
   }
-  ++writes_;
   // A write must come after everything that had completed before it began, not at the same
   // position.
   Complete(floor + 1, reply);
@@ -85,7 +84,6 @@ void ClientOracle::ReadAnswered(const ns::ReadRequest& request, const node::Clie
 }
 
 void ClientOracle::ReadCompleted(uint64_t floor, const node::ClientReply& reply) {
-  ++reads_;
   // A follower may tell something old (follower_oracle.h). Later calls must still come after it.
   Complete(reply.by_follower ? 0 : floor, reply);
 }

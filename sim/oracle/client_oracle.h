@@ -32,16 +32,12 @@ class ClientOracle {
   // Checks the answer of a read that the caller has received.
   void ReadCompleted(uint64_t floor, const node::ClientReply& reply);
 
-  uint64_t writes_completed() const { return writes_; }
-  uint64_t reads_completed() const { return reads_; }
-
  private:
   void Complete(uint64_t floor, const node::ClientReply& reply);
 
   CommittedHistory* history_;
   Probes* probes_;
   uint64_t completed_ = 0;  // greatest position of a completed operation
-  uint64_t writes_ = 0, reads_ = 0;
 };
 
 }  // namespace jfs::sim

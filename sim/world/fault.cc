@@ -34,22 +34,6 @@ std::optional<FaultKind> FaultByName(std::string_view name) {
   return std::nullopt;
 }
 
-bool Destroying(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::kLyingSync:
-    case FaultKind::kMisdirect:
-    case FaultKind::kRot:
-    case FaultKind::kLostRename:
-    case FaultKind::kDiskLost:
-    case FaultKind::kStateRot:
-    case FaultKind::kOldCopy:
-    case FaultKind::kLastDisk:
-      return true;
-    default:
-      return false;
-  }
-}
-
 std::string FaultSet::ToString() const {
   std::string text;
   for (int i = 0; i < kFaultKinds; ++i) {

@@ -73,10 +73,6 @@ inline constexpr int kFaultKinds = static_cast<int>(FaultKind::kCount);
 std::string_view FaultName(FaultKind kind);
 std::optional<FaultKind> FaultByName(std::string_view name);
 
-// Returns true if such a fault can take away what a node had promised to keep. These faults share
-// one budget: they hit only one node until it is repaired.
-bool Destroying(FaultKind kind);
-
 class FaultSet {
  public:
   constexpr FaultSet() = default;

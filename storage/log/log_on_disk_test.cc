@@ -60,7 +60,7 @@ class LogOnDisk {
 
   void Append(log::Batch batch) { Handle(log_->Append(std::move(batch))); }
   // Waits until something has completed. Returns the tokens that are durable now.
-  std::vector<uint64_t> Turn() {
+  std::vector<uint64_t> Iterate() {
     for (const log::DiskCompletion& completion : Wait()) Handle(log_->Complete(completion));
     return std::exchange(durable_, {});
   }
@@ -116,7 +116,7 @@ TEST(VictimProcess, DISABLED_AppendsUntilKilled) {
     batch.hard_state = absl::StrCat("term ", term);
     log.Append(std::move(batch));
     if (random.Chance(1, 2)) continue;
-    for (const uint64_t token : log.Turn()) {
+    for (const uint64_t token : log.Iterate()) {
       ASSERT_EQ(write(report_fd, &token, sizeof(token)), static_cast<ssize_t>(sizeof(token)));
     }
   }

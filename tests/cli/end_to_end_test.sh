@@ -51,7 +51,7 @@ wants 0 'user.key="v"' jindo fs -getfattr -d /own/f
 wants 1 "Permission denied: user=carol" jindo fs --user carol -ls /own
 wants 0 "INFO fs.TrashPolicyDefault: Moved: 'jfs://test/own/sub' to trash" jindo fs -D fs.trash.interval=60 -rm -r /own/sub
 wants 0 ".Trash/Current/own/sub/g" jindo fs -ls -R -C .Trash
-wants 1 "4 refused" jindo fs -import --names-only "$work/tree/d" /stranger --user stranger --no-owner --log "$work/stranger.ack"
+wants 1 "4 refused" jindo fs -import --names-only "$work/tree/d" /guest --user guest --no-owner --log "$work/guest.ack"
 wants 0 '{"path":"/own/f","type":"FILE",' jindo jfs -dumpMetadata -work-dir "$work"
 wants 0 "/in/d/file with blanks|3|" jindo jfs -dumpMetadata -format delimited -delimiter '|' -work-dir "$work"
 wants 1 "name one of these namespaces: test" jindo jfs -dumpMetadata -namespace other -work-dir "$work"
@@ -60,7 +60,7 @@ jindo jfs -dumpMetadata -work-dir "$work" 2> /dev/null | head -n 1 > /dev/null |
 wants 1 "Superuser privilege is required" jindo jfs -dumpMetadata -work-dir "$work" --user carol
 
 cluster kill-leader
-wants 0 "wrong 0, refused-but-present 0" jindo fs -verify "$work/in.ack" "$work/stranger.ack"
+wants 0 "wrong 0, refused-but-present 0" jindo fs -verify "$work/in.ack" "$work/guest.ack"
 wants 1 "UNREACHABLE" jindo jfs -metaStatus
 # One master is down. Later it has to catch up with this import.
 wants 0 "0 refused" jindo fs -import --names-only "$work/tree" /again --log "$work/again.ack"
@@ -68,7 +68,7 @@ cluster start || fail "the killed master does not come back"
 wants 0 "EQUAL" jindo jfs -stateHash --wait 30
 cluster restart || fail "the cluster does not restart"
 wants 0 "EQUAL" jindo jfs -stateHash --wait 30
-wants 0 "missing 0, wrong 0, refused-but-present 0" jindo fs -verify "$work/in.ack" "$work/again.ack" "$work/stranger.ack"
+wants 0 "missing 0, wrong 0, refused-but-present 0" jindo fs -verify "$work/in.ack" "$work/again.ack" "$work/guest.ack"
 wants 0 "leads now" jindo jfs -transferLeadership
 
 # The checker must find all corruption. Each change also changes the time of its directory.
@@ -79,8 +79,8 @@ jindo fs -rm /in/full/8
 jindo fs -touchz /in/full/8
 wants 1 "missing 1, wrong 2, refused-but-present 0" jindo fs -verify "$work/in.ack"
 wants 1 "length is 0, acknowledged was 2" jindo fs -verify "$work/in.ack"
-jindo fs -mkdir /stranger
-wants 1 "refused-but-present 1" jindo fs -verify "$work/stranger.ack"
+jindo fs -mkdir /guest
+wants 1 "refused-but-present 1" jindo fs -verify "$work/guest.ack"
 # This changes the time of the last access, which -verify checks.
 wants 1 "no data server has it" jindo fs -cat /again/d/e/deep
 

@@ -255,7 +255,7 @@ const CorruptionCase kCorruptions[] = {
     {"DataRowOfAnotherMirror",
      [](Corrupt* d) {
        d->service->Do(ots::WriteRow(
-           kDataTable, TableChange({.key = "stranger",
+           kDataTable, TableChange({.key = "spurious",
                                     .value = "x",
                                     .position = PositionOf(d->fence.lineage, d->fence.last + 1)})));
      },

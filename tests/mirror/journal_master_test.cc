@@ -84,7 +84,7 @@ class JournalCluster {
   void Run(Duration duration) {
     const Micros end = service_.now() + duration;
     while (service_.now() < end) {
-      for (size_t i = 0; i < masters_.size(); ++i) Turn(i);
+      for (size_t i = 0; i < masters_.size(); ++i) Iterate(i);
       Micros next = end;
       for (const Master& master : masters_) {
         if (master.node == nullptr) continue;
@@ -165,7 +165,7 @@ class JournalCluster {
     return last_call_;
   }
 
-  void Turn(size_t i) {
+  void Iterate(size_t i) {
     Master& master = masters_[i];
     if (master.node == nullptr || service_.now() < master.paused_until) return;
     if (master.inbox.empty() && service_.now() < master.deadline) return;

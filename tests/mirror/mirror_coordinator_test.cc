@@ -34,8 +34,8 @@ class LoneLeader {
 
   ns::RecoveryState recovery() const { return namespace_->recovery().state; }
 
-  // Performs a turn. Returns the number of requests to Tablestore.
-  size_t Turn() {
+  // Performs an iteration. Returns the number of requests to Tablestore.
+  size_t Iterate() {
     const MirrorCoordinator::Context context{.now = service_->now(),
                                              .term = raft::Term(1),
                                              .cluster = ClusterId{77},
@@ -61,7 +61,7 @@ class LoneLeader {
   void RunFor(Duration duration) {
     const Micros end = service_->now() + duration;
     while (service_->now() < end) {
-      Turn();
+      Iterate();
       service_->RunOne(std::min(due(), end));
     }
   }
@@ -106,12 +106,12 @@ TEST(MirrorCoordinator, LoadsAsSoonAsTheSealIsReplicated) {
   config.load_limits.quiet_time = kSecond;
   config.load_limits.look_interval = kSecond / 10;
   LoneLeader leader(config, &service);
-  for (int turn = 0; turn < 1000 && leader.recovery() == ns::RecoveryState::kNone; ++turn) {
-    leader.Turn();
+  for (int step = 0; step < 1000 && leader.recovery() == ns::RecoveryState::kNone; ++step) {
+    leader.Iterate();
     service.RunOne(leader.due());
   }
   ASSERT_EQ(leader.recovery(), ns::RecoveryState::kLoading);
-  EXPECT_GT(leader.Turn(), 0u) << "asks for the first page in the next turn";
+  EXPECT_GT(leader.Iterate(), 0u) << "asks for the first page in the next step";
 }
 
 TEST(MirrorCoordinator, ProgressThatWasDroppedIsReportedAgain) {
@@ -120,7 +120,7 @@ TEST(MirrorCoordinator, ProgressThatWasDroppedIsReportedAgain) {
   leader.RunFor(5 * kSecond);
   ASSERT_EQ(leader.state().mirror().record.state, ns::MirrorState::kOn);
   leader.MakeNamespace("test");
-  leader.Turn();
+  leader.Iterate();
   ASSERT_EQ(leader.state().position().sequence(), 1u);
   leader.drops_proposals = true;
   leader.RunFor(3 * kSecond);
@@ -136,7 +136,7 @@ TEST(MirrorCoordinator, ABackfillWaitsForOldMasters) {
                     &service);
   leader.too_old = NodeId(2);
   leader.RunFor(5 * kSecond);
-  // The outbox overflows in one turn.
+  // The outbox overflows in one step.
   for (int i = 0; i < 100; ++i) leader.MakeNamespace("n" + std::to_string(i));
   leader.RunFor(60 * kSecond);
   EXPECT_EQ(leader.state().mirror().record.state, ns::MirrorState::kStale);
@@ -159,8 +159,8 @@ TEST(MirrorCoordinator, AFailureThatWasDroppedIsReportedAgain) {
   config.load_limits.look_interval = kSecond / 10;
   config.load_limits.max_run_bytes = 5000;
   LoneLeader leader(config, &service);
-  for (int turn = 0; turn < 1000 && leader.recovery() == ns::RecoveryState::kNone; ++turn) {
-    leader.Turn();
+  for (int step = 0; step < 1000 && leader.recovery() == ns::RecoveryState::kNone; ++step) {
+    leader.Iterate();
     service.RunOne(leader.due());
   }
   ASSERT_EQ(leader.recovery(), ns::RecoveryState::kLoading);

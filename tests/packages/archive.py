@@ -118,10 +118,10 @@ printf '%s\\n' dfs.encrypt.data.transfer=true dfs.datanode.keytab.file=/srv/real
         jindo = "./jindo fs --conf 'secure cluster/conf/client.cfg'"
         hdfs, alice, bob = (f"KRB5CCNAME=/srv/realm/{name}.tickets {jindo}" for name in PRINCIPALS)
         expect(self.do(f"{jindo} -ls /", 1), "kinit")
-        for group, member, stranger in (("analysts", alice, bob), ("remote", bob, alice)):
+        for group, member, other in (("analysts", alice, bob), ("remote", bob, alice)):
             self.do(f"{hdfs} -mkdir /{group}\n{hdfs} -chgrp {group} /{group}\n{hdfs} -chmod 770 /{group}")
             self.do(f"{member} -put /bin/bash /{group}/\n{member} -cat /{group}/bash | cmp - /bin/bash")
-            expect(self.do(f"{stranger} -cat /{group}/bash", 1), "Permission denied")
+            expect(self.do(f"{other} -cat /{group}/bash", 1), "Permission denied")
         self.do(f"{hdfs} -ls -R /; ./cluster stop --dir 'secure cluster'")
 
 

@@ -127,9 +127,9 @@ TEST_F(BackupProcess, SaysWhyItRefuses) {
   EXPECT_THAT(full.output, HasSubstr("is not an empty directory"));
   EXPECT_EQ(ContentOf(Path("full/file")), "kept");
 
-  const Ran stranger = Backup(Path("new") + " --user stranger");
-  EXPECT_EQ(stranger.status, 1);
-  EXPECT_THAT(stranger.output, HasSubstr("stranger"));
+  const Ran guest = Backup(Path("new") + " --user guest");
+  EXPECT_EQ(guest.status, 1);
+  EXPECT_THAT(guest.output, HasSubstr("guest"));
   EXPECT_FALSE(fs::exists(Path("new")));
 
   const Ran nobody = Backup(absl::StrCat(Path("new"), " -from 127.0.0.1:", FreePort()));

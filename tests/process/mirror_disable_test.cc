@@ -47,9 +47,9 @@ TEST_F(MirrorDisable, GivesTheMirrorUpForGood) {
   const Ran asked = group.Jfs("-metaDisable", "no\\n");
   EXPECT_EQ(asked.status, 1) << asked.output;
   EXPECT_THAT(asked.output, AllOf(HasSubstr("gives up the mirror"), HasSubstr("nothing was done")));
-  const Ran stranger = group.Jfs("-metaDisable -force --user stranger");
-  EXPECT_EQ(stranger.status, 1) << stranger.output;
-  EXPECT_THAT(stranger.output, HasSubstr("uperuser"));
+  const Ran guest = group.Jfs("-metaDisable -force --user guest");
+  EXPECT_EQ(guest.status, 1) << guest.output;
+  EXPECT_THAT(guest.output, HasSubstr("uperuser"));
   EXPECT_TRUE(Eventually([&] { return group.LeaderSays("mirror=on"); })) << group.Status();
 
   const Ran done = group.Jfs("-metaDisable", "yes\\n");

@@ -25,9 +25,9 @@ TEST(NamespaceRename, MastersAreRestartedOneByOneWithTheNewName) {
   const auto go_on = [&] { return client.Mkdirs(absl::StrCat("/d/", made++)); };
   ASSERT_EQ(go_on(), "") << group.Status() << group.Logs();
 
-  const Ran stranger = group.Jfs("-renameNamespace test prod --user stranger");
-  EXPECT_EQ(stranger.status, 1);
-  EXPECT_THAT(stranger.output, HasSubstr("Superuser privilege is required"));
+  const Ran guest = group.Jfs("-renameNamespace test prod --user guest");
+  EXPECT_EQ(guest.status, 1);
+  EXPECT_THAT(guest.output, HasSubstr("Superuser privilege is required"));
   const Ran unknown = group.Jfs("-renameNamespace none prod");
   EXPECT_EQ(unknown.status, 1);
   EXPECT_THAT(unknown.output,

@@ -4,7 +4,7 @@
     tests/restore/restore_page.py [--tree DIR] [--bin DIR]
 
 It starts three masters and a data server, and copies DIR into them (default: core/ of this repository). Then it follows
-"With the last disk" and "With a backup". After each of them, all names and contents must be there. DIR must not change
+"With the last disk" and "With a backup". After each of them, all metadata and data must be there. DIR must not change
 meanwhile.
 
 --bin has the programs namespaced, storaged and jindo (default: JFS_BIN, else the last build).

@@ -138,7 +138,7 @@ class Cluster {
   // Lets `time` pass, then performs one step of one master.
   void StepOnce(size_t i, Duration time) {
     now_ = now_ + time;
-    Turn(i);
+    Iterate(i);
   }
 
   // Performs steps of all masters for `time`. The clock advances when no master has anything to do.
@@ -146,7 +146,7 @@ class Cluster {
     const Micros end = now_ + time;
     for (;;) {
       bool busy = false;
-      for (size_t i = 0; i < machines_.size(); ++i) busy = Turn(i) || busy;
+      for (size_t i = 0; i < machines_.size(); ++i) busy = Iterate(i) || busy;
       if (busy) continue;
       Micros next = end;
       for (const Machine& machine : machines_) {
@@ -246,7 +246,7 @@ class Cluster {
     return decoded.ok() && std::holds_alternative<ClockReading>(*decoded);
   }
 
-  bool Turn(size_t i) {
+  bool Iterate(size_t i) {
     Machine& machine = machines_[i];
     if (machine.node == nullptr) return false;
     while (!machine.disk.under_way().empty()) {

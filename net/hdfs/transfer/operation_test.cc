@@ -140,15 +140,15 @@ std::string WriteWith(void (*change)(OpWriteBlockProto* request)) {
 }
 
 TEST(Operation, WhatIsRefused) {
-  constexpr absl::StatusCode kStranger = absl::StatusCode::kUnimplemented,
+  constexpr absl::StatusCode kUnsupported = absl::StatusCode::kUnimplemented,
                              kInvalid = absl::StatusCode::kInvalidArgument;
   const std::vector<Refused> cases = {
-      {"Version27", std::string("\x00\x1b", 2), kStranger, "001b"},
-      {"Sasl", "\xde\xad\xbe\xef", kStranger, "dead"},
-      {"Tls", "\x16\x03\x01", kStranger, "1603"},
-      {"Http", "GET / HTTP/1.1\r\n", kStranger, "4745"},
-      {"ReadMetadata", std::string("\x00\x1c\x52", 3), kStranger, "operation 82"},
-      {"UnknownOperation", std::string("\x00\x1c\x5b", 3), kStranger, "operation 91"},
+      {"Version27", std::string("\x00\x1b", 2), kUnsupported, "001b"},
+      {"Sasl", "\xde\xad\xbe\xef", kUnsupported, "dead"},
+      {"Tls", "\x16\x03\x01", kUnsupported, "1603"},
+      {"Http", "GET / HTTP/1.1\r\n", kUnsupported, "4745"},
+      {"ReadMetadata", std::string("\x00\x1c\x52", 3), kUnsupported, "operation 82"},
+      {"UnknownOperation", std::string("\x00\x1c\x5b", 3), kUnsupported, "operation 91"},
       {"Oversized", Begin(kReadBegin) + "\x81\x80\x04", kInvalid,
        "65537 bytes; the limit is 65536"},
       {"OversizedUnsupported", std::string("\x00\x1c\x56", 3) + "\xff\xff\xff\xff\x0f", kInvalid,

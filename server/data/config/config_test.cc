@@ -200,7 +200,7 @@ INSTANTIATE_TEST_SUITE_P(
                   kHomeless + "jfs.namespaces.test.oss.uri=hdfs://u:SECRET@h/\n",
                   "f.cfg:3: jfs.namespaces.test.oss.uri: is no place for blocks",
                   "give s3://BUCKET/DIRECTORY"},
-        ErrorCase{"StoreOfStrangers", kShortest + "jfs.namespaces.b.oss.uri=file:///b\n",
+        ErrorCase{"StoreOfUnknownNamespace", kShortest + "jfs.namespaces.b.oss.uri=file:///b\n",
                   "f.cfg:4: jfs.namespaces.b.oss.uri: there is no namespace 'b'", "add it there"},
         ErrorCase{"RelativeDirectory", kHomeless + "jfs.namespaces.test.oss.uri=file://blocks\n",
                   "f.cfg:3: jfs.namespaces.test.oss.uri: 'file://blocks'", "from the root on"},

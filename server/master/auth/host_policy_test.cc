@@ -30,9 +30,9 @@ TEST(HostPolicy, ADataServersMachineGetsOnlyItsCalls) {
   const HostPolicy::Verdict worker = hosts.CheckSuperuser("root", "10.0.1.7", false, kNow);
   EXPECT_FALSE(worker.superuser || worker.refusal.has_value());
   EXPECT_THAT(worker.hint, HasSubstr("namespace.superuser.hosts"));
-  const HostPolicy::Verdict stranger = hosts.CheckSuperuser("root", "10.0.2.7", true, kNow);
-  EXPECT_FALSE(stranger.superuser);
-  EXPECT_THAT(stranger.hint, HasSubstr("namespace.data-server.hosts"));
+  const HostPolicy::Verdict unlisted = hosts.CheckSuperuser("root", "10.0.2.7", true, kNow);
+  EXPECT_FALSE(unlisted.superuser);
+  EXPECT_THAT(unlisted.hint, HasSubstr("namespace.data-server.hosts"));
 }
 
 TEST(HostPolicy, ADataServerWhoseNameHasNoAddressTriesAgain) {

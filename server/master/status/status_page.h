@@ -8,7 +8,7 @@
 
 namespace jfs::master {
 
-// Healthy: the master runs, its disk counts, and it leads or knows who does.
+// Healthy: the master runs, is a voter, and leads or knows the leader.
 std::shared_ptr<const net::StatusSnapshot> DescribeStatus(const StatusSources& sources);
 
 }  // namespace jfs::master

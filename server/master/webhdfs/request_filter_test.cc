@@ -17,8 +17,8 @@ struct Case {
 const Case kCases[] = {
     {"ThisMachine", "PUT", "127.0.0.1", {}, ""},
     {"NamedNetwork", "PUT", "10.0.0.7", {}, ""},
-    {"Stranger", "GET", "10.0.1.7", {}, "namespace.webhdfs.hosts"},
-    {"StrangerWhoClaimsLoopback",
+    {"Unlisted", "GET", "10.0.1.7", {}, "namespace.webhdfs.hosts"},
+    {"UnlistedHostClaimsLoopback",
      "GET",
      "10.0.1.7",
      {{"x-forwarded-for", "127.0.0.1"}},

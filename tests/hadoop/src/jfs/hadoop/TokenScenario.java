@@ -111,7 +111,7 @@ public final class TokenScenario {
     guessed.setPassword(new byte[20]);
     show("a task with a wrong password", startTask(guessed), this::findOwnName);
     show("a renewal with a wrong password", yarn, fs -> renew(guessed));
-    show("a stranger cancels", bob, fs -> cancel(token));
+    show("another user cancels", bob, fs -> cancel(token));
     show("the renewer cancels", yarn, fs -> cancel(token));
     show("the owner cancels", alice, fs -> cancel(fixed));
     show("a task with a cancelled token", startTask(token), this::findOwnName);
