@@ -69,7 +69,7 @@ def _without(libraries, deps, sources = [], instead = []):
     return cc_common.merge_cc_infos(cc_infos = [headers, CcInfo(
         compilation_context = merged.compilation_context,
         linking_context = cc_common.create_linking_context(
-            linker_inputs = depset([input for input in rest if input not in instead] + instead),
+            linker_inputs = depset([input for input in rest if input not in instead] + instead, order = "topological"),
         ),
     )])
 
