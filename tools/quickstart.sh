@@ -22,7 +22,8 @@ Installs what is missing, builds, and demonstrates failover and disaster recover
   2. writes and reads files with the stock Hadoop client
   3. kills the leader under load, prints the failover time, and verifies every acknowledged operation
   4. kills all servers and deletes their disks
-  5. recovers the metadata from the mirror and the data from the block store, and compares both
+  5. recovers the metadata from the mirror
+  6. compares metadata and data with what was there, and accepts writes again
 
 The first build takes 10 to 35 minutes, and the demonstration less than two. The first failed check ends it with exit
 status 1.
@@ -33,7 +34,7 @@ status 1.
   --backend ots  keep the log of the masters in Tablestore (namespace.backend.type=ots), so that step 5 needs no
                recovery mode
   --keep       leave the cluster running, and say how to use it
-  --quick      take the packages and the last build as they are; the default of DIR becomes /usr/share
+  --quick      install no packages, and use the last build; the default of DIR becomes /usr/share
   --no-hadoop  use `jindo fs` instead of `hadoop fs`, which needs Java and the jars of Hadoop 3.5.0
   --bin DIR    take namespaced, storaged, jindo and ots_mock from DIR instead of building
 TEXT
@@ -64,14 +65,13 @@ if [[ -z $tree ]]; then
 fi
 tree=$(realpath "$tree")
 
-number=0
 begin() {
-  number=$((number + 1))
-  printf '\n== %d. %s\n' "$number" "$*"
+  step=$*
+  printf '\n== %s\n' "$step"
 }
 holds() { echo "   ok: $*"; }
 fail() {
-  echo "   DOES NOT HOLD: $*" >&2
+  echo "   FAILED: $*" >&2
   exit 1
 }
 
@@ -86,7 +86,7 @@ at_end() {
   if ((status == 0)); then
     rm -rf "$work"
   else
-    echo "quickstart: step $number failed; logs, configuration and data are left in $work" >&2
+    echo "quickstart: '$step' failed; logs, configuration and data are left in $work" >&2
   fi
   exit "$status"
 }
@@ -104,7 +104,7 @@ all_take_part() {
     fi
     sleep 0.2
   done
-  jindo jfs -metaStatus -detail "$@" || true
+  jindo jfs -metaStatus || true
 }
 all_are_equal() {
   # Masters that follow a journal do not count its entries.
@@ -165,7 +165,7 @@ nothing_is_lost() { jindo fs -verify "${logs[@]}" || fail "see above"; }
 
 begin "Set-up"
 if $quick || [[ -n $bin ]]; then
-  echo "   takes the packages as they are"
+  echo "   no packages are installed with --quick or --bin"
 else
   if $full; then tools/setup.sh --clients; else tools/setup.sh; fi
 fi
@@ -185,17 +185,17 @@ echo "   namespaced, storaged, jindo and ots_mock are in $work/bin"
 built=$SECONDS
 
 if [[ $backend == ots ]]; then
-  begin "Tablestore (ots_mock), three masters with their log in it, and a data server, in $work"
+  begin "1. Tablestore (ots_mock), three masters with their log in it, and a data server, in $work"
   cluster start --masters 3 --backend ots --set dfs.webhdfs.enabled=true
 else
-  begin "Tablestore (ots_mock), three masters with a mirror in it, and a data server, in $work"
+  begin "1. Tablestore (ots_mock), three masters with a mirror in it, and a data server, in $work"
   cluster start --masters 3 --mirror --set dfs.webhdfs.enabled=true
 fi
 JINDO_MASTERS=$(cluster masters)
 export JINDO_MASTERS
 all_take_part
 
-begin "Write and read with $($hadoop && echo 'the stock Hadoop client' || echo 'jindo fs')"
+begin "2. Write and read with $($hadoop && echo 'the stock Hadoop client' || echo 'jindo fs')"
 if $hadoop; then hadoop_client "$work/hadoop" "$JINDO_MASTERS"; fi
 # An executable of some megabytes, and a text that grows.
 cp "$work/bin/jindo" "$work/program"
@@ -213,14 +213,14 @@ if $full; then
 
   begin "Import of $original"
   jindo fs -import --names-only "$tree" jfs://test/first --log "$work/first.ack" --skipped "$work/first.skipped" ||
-    fail "the import did not go through"
+    fail "the import failed"
 
   begin "Count, compared with find"
   counted=$(count_line jfs://test/first)
   echo "$counted"
   read -r directories files bytes _ <<< "$counted"
   if grep -qE '^(name that is not UTF-8|directory too deep)' "$work/first.skipped"; then
-    echo "   left out: find cannot tell which of these names HDFS cannot hold"
+    echo "   skipped: find cannot tell which of these names HDFS cannot hold"
   else
     found=$(count_with_find)
     [[ "$directories $files $bytes" == "$found" ]] || fail "find counts these directories, files and bytes: $found"
@@ -242,14 +242,14 @@ if $full; then
     [[ $du_bytes == "$bytes" ]] || fail "hdfs du -s says $du_bytes bytes, jindo fs -count $bytes"
     holds "$listed entries in both listings, $bytes bytes in both"
   else
-    echo "   left out: hdfs is not installed (tools/setup.sh --clients does that)"
+    echo "   skipped: hdfs is not installed (tools/setup.sh --clients does that)"
   fi
 
   begin "An import by an unprivileged user is refused as a whole"
   mkdir -p "$work/guest/inside"
   echo something > "$work/guest/inside/file"
   if jindo fs -import --names-only "$work/guest" jfs://test/refused --user guest --quiet --log "$work/refused.ack"; then
-    fail "it went through"
+    fail "it succeeded"
   fi
   refused=$(grep -c '^R ' "$work/refused.ack" || true)
   ((refused > 0)) || fail "nothing in it was refused"
@@ -265,13 +265,13 @@ else
   pace=(--batch 1 --in-flight 1)
 fi
 
-begin "SIGKILL to the leader during an import of $files files"
+begin "3. SIGKILL to the leader during an import of $files files"
 start_import second "${pace[@]}"
 wait_for_acknowledged "$work/second.ack" $(((directories + files) / 10)) "$import_pid" ||
   fail "the import ended before a tenth was acknowledged: $(cat "$work/second.out")"
 killed=$(cluster kill-leader)
-echo "   $killed, after $(acknowledged "$work/second.ack") acknowledged operations"
-finish_import || fail "the import did not go through: $(cat "$work/second.out")"
+echo "   ${killed% at *}, after $(acknowledged "$work/second.ack") acknowledged operations"
+finish_import || fail "the import failed: $(cat "$work/second.out")"
 cat "$work/second.out"
 next=$(next_acknowledgement "$work/second.ack" "${killed##* }")
 [[ -n $next ]] || fail "nothing was acknowledged after the kill: the import was over; take a larger tree"
@@ -285,7 +285,7 @@ read -r d f b _ <<< "$second"
 [[ "$d $f $b" == "$directories $files $bytes" ]] || fail "the import counts $d directories, $f files, $b bytes"
 holds "nothing is lost, and the import has $d directories and $f files like its source"
 
-begin "The killed master comes back"
+begin "The killed master rejoins"
 cluster start
 all_are_equal
 
@@ -300,9 +300,8 @@ if $full; then
   holds "the masters have what they had"
 fi
 
-begin "The mirror has everything"
+begin "The mirror catches up"
 wait_for_synced "$timeout" || fail "it does not catch up"
-jindo jfs -metaStatus -detail -explain
 whole=$(count_line jfs://test/)
 echo "$whole"
 jindo fs -ls jfs://test/ | tee "$work/root.ls"
@@ -311,25 +310,25 @@ jindo fs -ls -R jfs://test/ > "$work/all.ls"
 jindo jfs -metaVerify --conf "$work/conf/master-1.cfg" || fail "mirror and state differ"
 holds "_synced=1, and mirror and state have the same rows"
 
-begin "SIGKILL to all masters and the data server at once, and their disks deleted"
+begin "4. SIGKILL to all masters and the data server at once, and their disks deleted"
 lose_everything
-if jindo fs --timeout 2 -ls jfs://test/ > /dev/null 2>&1; then fail "somebody still answers"; fi
+if jindo fs --timeout 2 -ls jfs://test/ > /dev/null 2>&1; then fail "a master still answers"; fi
 holds "nothing is left but Tablestore and the block store"
 
 if [[ $backend == ots ]]; then
-  begin "New masters on empty disks"
+  begin "5. New masters on empty disks"
   cluster start
   all_take_part
 else
-  begin "A new cluster in recovery mode"
+  begin "5. A new cluster in recovery mode"
   begin_recovery
   wait_for_recovered "$timeout" || fail "the recovery does not finish"
-  all_take_part -explain
+  all_take_part
   refused_for_recovery "$work/refused.out" client -mkdir jfs://test/new || fail "a change was not refused with error 25021"
   holds "state=FINISH at position $(recovered_position), read-only"
 fi
 
-begin "What came back is what was there"
+begin "6. Comparison with the lost cluster"
 recovered=$(count_line jfs://test/)
 echo "$recovered"
 [[ $recovered == "$whole" ]] || fail "before it was '$whole'"
@@ -339,21 +338,21 @@ nothing_is_lost
 holds "the same count and the same listings as before"
 
 if [[ $backend == ots ]]; then
-  begin "Changes"
+  begin "New writes"
 else
   begin "Out of recovery mode, the mirror on again"
   end_recovery
 fi
 wait_for_synced "$timeout" || fail "the mirror is not kept"
 contents_are_right
-client -mkdir jfs://test/after || fail "a change is not taken"
+client -mkdir jfs://test/after || fail "a write failed"
 wait_for_synced "$timeout" || fail "the change is not mirrored"
 position=$(field_of "$(leader_line)" position)
 jindo jfs -metaVerify --conf "$work/conf/master-1.cfg" || fail "mirror and state differ"
 if [[ $backend != ots ]]; then
   [[ $position == 2:* ]] || fail "the lineage is not 2: position $position"
 fi
-holds "changes are taken and mirrored, at position $position"
+holds "writes succeed and are mirrored, at position $position"
 
 if $full; then
   begin "All again in the middle of an import: SIGKILL to all masters"
@@ -365,7 +364,7 @@ if $full; then
   wait_for_acknowledged "$work/third.ack" $(((directories + files) / 2)) "$import_pid" ||
     fail "the import ended before a half was acknowledged: $(cat "$work/third.out")"
   lose_everything
-  if finish_import; then fail "the import went through without masters"; fi
+  if finish_import; then fail "the import succeeded without masters"; fi
   if [[ $backend == ots ]]; then
     cluster start
     jindo fs -verify "$work/third.ack" || fail "see above"
@@ -389,14 +388,14 @@ if $full; then
   fi
   wait_for_synced "$timeout" || fail "the mirror is not kept"
   contents_are_right
-  jindo fs -mkdir jfs://test/again || fail "a change is not taken"
+  jindo fs -mkdir jfs://test/again || fail "a write failed"
   wait_for_synced "$timeout" || fail "the change is not mirrored"
   all_take_part
   all_are_equal
   holds "all masters take part"
 fi
 
-printf '\nquickstart: all steps held, in %d s after the build\n' $((SECONDS - built))
+printf '\nquickstart: all checks passed, in %d s after the build\n' $((SECONDS - built))
 if $keep; then
   cat <<TEXT
 The cluster is left running in $work:

@@ -356,7 +356,7 @@ int Backup(const ServiceFlags& flags, const BackupOptions& options) {
     return code;
   std::cout << "The backup is in " << directory << ": "
             << ShownSize(RemoteBackup::BytesOf(manifest)) << " in " << manifest.files.size()
-            << " files, from " << manifest.from << ".\nIt has the tree at "
+            << " files, from " << manifest.from << ".\nIt has the metadata as of position "
             << FormatPosition(manifest.position) << " (log entry " << manifest.at.index.value
             << ").\nTo start new masters with it: namespaced --conf FILE --restore " << directory
             << "\n";

@@ -177,7 +177,7 @@ std::string WhyNotReady(const ReportFacts& facts) {
     return ExplainMirror(facts.masters);
   }
   if (LeaderOf(facts.masters) == nullptr) {
-    return "no master serves clients. jindo jfs -metaStatus -detail says more";
+    return "there is no leader that serves clients. jindo jfs -metaStatus -detail says more";
   }
   if (!facts.cluster.has_value()) return Concat("the leader does not answer: ", facts.trouble);
   if (facts.cluster->safemode()) {

@@ -145,8 +145,8 @@ TEST(ClusterReport, IsReadyIfClientsCanReadAndWrite) {
   facts.masters[0].fields.emplace_back("explain", "the recovery is 5 % through");
   EXPECT_EQ(WhyNotReady(facts), "the recovery is 5 % through");
   facts.masters[0].role = "FOLLOWER";
-  EXPECT_THAT(WhyNotReady(facts), HasSubstr("no master serves clients"));
-  EXPECT_THAT(FormatReport(facts), HasSubstr("Ready: no, no master serves clients"));
+  EXPECT_THAT(WhyNotReady(facts), HasSubstr("there is no leader"));
+  EXPECT_THAT(FormatReport(facts), HasSubstr("Ready: no, there is no leader"));
 }
 
 }  // namespace

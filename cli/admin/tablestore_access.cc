@@ -24,7 +24,9 @@ absl::StatusOr<std::unique_ptr<tablestore::Client>> ConnectTablestore(const Serv
   const auto get = [&](std::string_view key) -> std::string {
     const auto it = settings.find(key);
     if (it != settings.end() && !it->second.value.empty()) return it->second.value;
-    missing = Concat(file, ": ", key, " is missing; it is needed to find the mirror");
+    missing =
+        Concat("this command requires a mirror, but ", file, " has no ", key,
+               ". Pass the configuration of a master that keeps one (docs/operating/mirror.md)");
     return "";
   };
   tablestore::ClientOptions out;

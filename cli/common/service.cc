@@ -155,8 +155,8 @@ absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
   if (!file.name.empty()) return FromConfiguration(file.name, file.content);
   return absl::InvalidArgumentError(
       Concat("no masters are known: give --masters host:port,host:port,… or --conf FILE, set "
-             "JINDO_MASTERS, or run where ",
-             flags.home_conf, " is"));
+             "JINDO_MASTERS, or list them in ",
+             flags.client_conf, " or ", flags.home_conf));
 }
 
 absl::StatusOr<std::vector<net::HostPort>> MastersOf(const Service& service, const Target& target) {

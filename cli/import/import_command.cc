@@ -150,7 +150,8 @@ void PrintNames(const ImportLedger::Totals& totals, Micros begun, double seconds
   std::cout << absl::StrFormat("operations: %u acknowledged, %u refused, %u without an answer\n",
                                totals.acknowledged, totals.refused, totals.unknown);
   std::cout << absl::StrFormat(
-      "largest gap between acknowledgements: %u ms, ended %.1f s after the start; %u failovers\n",
+      "largest gap between acknowledgements: %u ms, ended %.1f s after the start; %u failover "
+      "attempts\n",
       totals.largest_gap / kMillisecond,
       totals.largest_gap == 0 ? 0.0 : static_cast<double>(totals.largest_gap_end - begun) / kSecond,
       failovers);

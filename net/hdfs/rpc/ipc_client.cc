@@ -260,8 +260,8 @@ void IpcClient::Advance(Micros now, std::vector<Result>* results) {
         const bool was_sent = it->second.sent;
         Finish(it,
                {.status = absl::DeadlineExceededError(Concat(
-                    "no answer after ", options_.give_up_after / kMillisecond, " ms and ",
-                    it->second.attempts, " attempts; last trouble: ",
+                    "no answer after ", options_.give_up_after / kMillisecond,
+                    " ms; the call was sent ", it->second.attempts, " times; last error: ",
                     last_error_.ok() ? std::string("none") : std::string(last_error_.message())))},
                results);
         // The answer may still come, and would look like one to an unknown call.

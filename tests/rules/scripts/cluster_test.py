@@ -73,6 +73,11 @@ class ClusterTest(unittest.TestCase):
         self.said("second", "stop")
         self.assertIn("a leader serves", self.said("first", "start"))
 
+    def test_later_commands_find_the_programs_of_the_start(self):
+        self.addCleanup(lambda: self.cluster("first", "stop").communicate())
+        self.said("first", "start", "--masters", "1", "--data-servers", "0")
+        subprocess.run(["tools/cluster", "status", "--dir", os.path.join(self.folder, "first")], check=True)
+
     def test_a_new_cluster_avoids_the_ports_of_one_that_is_starting_again(self):
         for name in "first", "second":
             self.addCleanup(lambda name=name: self.cluster(name, "stop").communicate())
