@@ -71,7 +71,7 @@ class LocalCluster:
         with open(self.configuration(number)) as file:
             for line in file:
                 if line.startswith(key + "="):
-                    value = line.rstrip("\n").partition("=")[2]
+                    value = line.partition("=")[2].strip()
         return value
 
     def create(self, ports, settings, private=False, backend=None):

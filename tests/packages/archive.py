@@ -102,7 +102,12 @@ chmod a+r /tmp/nameraft.tar.gz; grep PRETTY_NAME /etc/os-release; getconf GNU_LI
         expect(self.do("./cluster status", 1), "master-2: not running")
         self.do("echo namespace.rpc.prot=1 >> nameraft-cluster/conf/master-2.cfg")
         expect(self.do("./cluster start", 1), "did you mean")
-        self.do("sed -i /rpc.prot/d nameraft-cluster/conf/master-2.cfg\n./cluster start; ./cluster status; ./cluster stop")
+        self.do("sed -i /rpc.prot/d nameraft-cluster/conf/master-2.cfg\n./cluster start; ./cluster status")
+        self.do("mkdir copy; cp -a nameraft-cluster/conf nameraft-cluster/run copy")
+        expect(self.do("./cluster stop --dir copy", 1), "was copied or moved from")
+        expect(self.do("./cluster start --dir /tmp", 1), "must belong to you")
+        # Two starts at once must not overwrite each other's pid files.
+        self.do("./cluster stop; ./cluster start & ./cluster start --port 8101; wait $!; ./cluster status; ./cluster stop")
 
     def secure(self):
         """Kerberos with encryption, host names from DNS, and groups from the system"""

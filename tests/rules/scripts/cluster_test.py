@@ -1,6 +1,7 @@
 """Tests tools/cluster with the real programs, on ports of this machine."""
 
 import os
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -77,6 +78,14 @@ class ClusterTest(unittest.TestCase):
         self.addCleanup(lambda: self.cluster("first", "stop").communicate())
         self.said("first", "start", "--masters", "1", "--data-servers", "0")
         subprocess.run(["tools/cluster", "status", "--dir", os.path.join(self.folder, "first")], check=True)
+
+    def test_a_copy_of_the_directory_does_not_control_the_original(self):
+        self.addCleanup(lambda: self.cluster("first", "stop").communicate())
+        self.said("first", "start", "--masters", "1", "--data-servers", "0")
+        for folder in "conf", "run":
+            shutil.copytree(Path(self.folder, "first", folder), Path(self.folder, "copy", folder), symlinks=True)
+        self.assertIn("was copied or moved from", self.cluster("copy", "kill-all").communicate()[1])
+        self.said("first", "status")
 
     def test_a_new_cluster_avoids_the_ports_of_one_that_is_starting_again(self):
         for name in "first", "second":

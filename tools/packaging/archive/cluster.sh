@@ -1,5 +1,5 @@
 #!/bin/sh
-# The archive's bin/nameraft-cluster. Unlike tools/cluster, it needs only a POSIX shell.
+# The archive's bin/nameraft-cluster. Unlike tools/cluster, it needs only a POSIX shell and flock(1).
 set -eu
 
 usage() {
@@ -45,6 +45,7 @@ while [ $# -gt 0 ]; do
 done
 [ -n "$action" ] || { usage >&2; exit 2; }
 case $dir in /*) ;; *) dir=$PWD/$dir ;; esac
+umask go-w
 
 configured() { [ -f "$dir/conf/client.cfg" ]; }
 jfs() { "$home/bin/jindo" jfs "$@" --conf "$dir/conf/client.cfg"; }
@@ -65,6 +66,18 @@ running() {
     now=$(start_time "$pid") && [ "$now" = "$since" ]
 }
 
+# The files in $dir say which processes get signals and where the servers write, so they must be
+# this user's, and not a copy that still names those of the original.
+check_directory() {
+  [ -n "$(find "$dir/." -prune -user "$(id -u)" ! -perm -020 ! -perm -002)" ] ||
+    die "$dir must belong to you, and must not be writable by others"
+  here=$(readlink -f -- "$dir")
+  [ -f "$dir/run/directory" ] || return 0
+  original=$(cat "$dir/run/directory")
+  [ "$original" = "$here" ] ||
+    die "$dir was copied or moved from $original. To use it, change the paths in conf/, and delete run/"
+}
+
 in_use() { grep -Eqs ":$(printf %04X "$1") 0+:0000 0A " /proc/net/tcp /proc/net/tcp6; }
 
 init() {
@@ -75,9 +88,7 @@ init() {
     if in_use $((port + n)); then die "port $((port + n)) is in use; choose other ports with --port"; fi
   done
   masters=127.0.0.1:$port,127.0.0.1:$((port + 10)),127.0.0.1:$((port + 20))
-  for folder in conf/hadoop log run blocks $servers; do
-    mkdir -p "$dir/$folder" || die "cannot write to $dir; choose another directory with --dir"
-  done
+  for folder in conf/hadoop log blocks $servers; do mkdir -p "$dir/$folder"; done
   for n in 1 2 3; do
     own=$((port + 10 * (n - 1)))
     cat > "$dir/conf/master-$n.cfg" <<TEXT
@@ -119,7 +130,7 @@ launch() {
     if in_use "$wanted"; then die "port $wanted of $1 is in use by another process"; fi
   done
   case $1 in master-*) program=namespaced ;; *) program=storaged ;; esac
-  nohup "$home/bin/$program" --conf "$dir/conf/$1.cfg" < /dev/null >> "$dir/log/$1.log" 2>&1 &
+  nohup "$home/bin/$program" --conf "$dir/conf/$1.cfg" < /dev/null >> "$dir/log/$1.log" 2>&1 9<&- &
   echo "$! $(start_time $!)" > "$dir/run/$1.pid"
   say "started $1 (process $!)"
 }
@@ -134,10 +145,16 @@ demand_servers() {
 }
 
 start() {
-  if ! configured || [ -n "$port" ]; then init; fi
+  if ! configured || { [ -n "$port" ] && ! grep -qx "namespace.rpc.port=$port" "$dir/conf/master-1.cfg"; }; then init; fi
+  # The masters count a killed data server as live for a while, so wait for the log of the new one.
+  skip=''
+  running data-1 || grep -q '^logger\.' "$dir/conf/data-1.cfg" ||
+    skip=$(: >> "$dir/log/data-1.log" && wc -c < "$dir/log/data-1.log")
   for server in $servers; do running "$server" || launch "$server"; done
   deadline=$(($(date +%s) + 120))
-  until answer=$(jfs -metaStatus 2>&1 && jfs -report --timeout 5 2>&1); do
+  until answer="data-1 is not ready" &&
+    { [ -z "$skip" ] || tail -c +$((skip + 1)) "$dir/log/data-1.log" | grep -q 'ready for clients$'; } &&
+    answer=$(jfs -metaStatus 2>&1 && jfs -report --timeout 5 2>&1); do
     demand_servers
     [ "$(date +%s)" -lt $deadline ] || die "not ready after 2 minutes; the servers keep running, and log to $dir/log:
 $answer"
@@ -180,5 +197,15 @@ status() {
   [ $up -gt 0 ] && jfs -metaStatus && [ $up = 4 ] || exit 1
 }
 
-case $action in stop | status) configured || die "there is no cluster in $dir; 'start' creates one" ;; esac
+case $action in
+  stop | status) configured || die "there is no cluster in $dir; 'start' creates one" ;;
+  *) mkdir -p "$dir" || die "cannot create $dir; choose another directory with --dir" ;;
+esac
+check_directory
+if [ "$action" != status ]; then
+  exec 9< "$dir"
+  flock -n 9 || { say "waiting for another nameraft-cluster in $dir"; flock 9; }
+  mkdir -p "$dir/run"
+  [ -f "$dir/run/directory" ] || printf '%s\n' "$here" > "$dir/run/directory"
+fi
 "$action"
