@@ -7,9 +7,9 @@ source tools/steps.sh
 # In this order; a new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
 STEPS=(unit determinism simulator upgrade hadoop lint)
 
-# All tests of all folders, g++. Tests of real processes mostly wait, so there are more jobs than cores.
+# All tests of all folders, g++. Tests of real processes mostly wait, so they run beside the compilers.
 step_unit() {
-  bazel_test --{jobs,local_cpu_resources}='HOST_CPUS*1.5' //... //tests/web:pages_test //net/security:kerberos_test
+  bazel_test --jobs='HOST_CPUS*2' --local_test_jobs=HOST_CPUS //... //tests/web:pages_test //net/security:kerberos_test
 }
 
 # The same seeds by the simulators of both compilers: not one event may differ.
