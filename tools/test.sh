@@ -7,10 +7,8 @@ source tools/steps.sh
 # In this order; a new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
 STEPS=(unit determinism simulator upgrade hadoop lint)
 
-# All tests of all folders, g++. Tests of real processes mostly wait, so they run beside the compilers.
-step_unit() {
-  bazel_test --jobs='HOST_CPUS*2' --local_test_jobs=HOST_CPUS //... //tests/web:pages_test //net/security:kerberos_test
-}
+# All tests of all folders, g++.
+step_unit() { bazel_test //... //tests/web:pages_test //net/security:kerberos_test; }
 
 # The same seeds by the simulators of both compilers: not one event may differ.
 # Its own symlinks stay away: bazel-bin is where the other steps look for what step_unit built.
