@@ -25,7 +25,7 @@ Installs what is missing, builds, and demonstrates failover and disaster recover
   5. recovers the metadata from the mirror
   6. compares metadata and data with what was there, and accepts writes again
 
-The first build takes 10 to 35 minutes, and the demonstration less than two. The first failed check ends it with exit
+The first build takes 5 to 15 minutes, and the demonstration less than two. The first failed check ends it with exit
 status 1.
 
   --full       also import a real tree and compare its counts with `find` and Debian's `hdfs`, restart all masters, and

@@ -85,7 +85,7 @@ TEXT
 }
 
 choose_steps "$@"
-echo "test: ${#chosen[@]} step(s). All six take 30 to 95 minutes the first time, 7 to 12 later"
+echo "test: ${#chosen[@]} step(s). All six take 30 to 70 minutes the first time, 7 to 16 later"
 about "${chosen[@]}"
 if ! tools/setup.sh --checks --shell --clients; then
   echo "0 passed, 1 failed"
