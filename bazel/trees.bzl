@@ -6,8 +6,8 @@ into one archive from which the linker takes what a program or test needs.
 """
 
 # Each folder and its unit; subfolders follow their parent. Names in unnamed namespaces must be unique in a unit, which
-# tools/lint.sh checks with this list. .bazelrc optimizes *_warm less and *_cold not at all. They come last, because of
-# several copies of an inline function the linker keeps the first.
+# tools/lint.sh checks with this list. .bazelrc optimizes *_warm less and *_cold not at all. They come last, because the
+# linker keeps the first copy of each inline function.
 _UNITS = {
     "server/master": "master",
     "core": "core",
