@@ -48,12 +48,12 @@ for target in "${chosen[@]}"; do labels+=("//fuzz:$target"); done
 clean=""
 if $planted; then
   # shellcheck disable=SC2086  # BAZEL may hold flags
-  $BAZEL build --noshow_progress --config=fuzz --config=trees --symlink_prefix=/ "${labels[@]}"
+  $BAZEL build --show_progress_rate_limit=30 --config=fuzz --config=trees --symlink_prefix=/ "${labels[@]}"
   # shellcheck disable=SC2086
   clean=$($BAZEL info --config=fuzz bazel-bin 2> /dev/null)
 fi
 # shellcheck disable=SC2086  # BAZEL may hold flags
-$BAZEL build --noshow_progress "${config[@]}" --symlink_prefix=/ "${labels[@]}"
+$BAZEL build --show_progress_rate_limit=30 "${config[@]}" --symlink_prefix=/ "${labels[@]}"
 # shellcheck disable=SC2086
 bin=$($BAZEL info "${config[@]}" bazel-bin 2> /dev/null)
 
