@@ -18,7 +18,6 @@ def jfs_fuzz_target(name, deps, **kwargs):
         testonly = True,
         srcs = [name + ".cc"],
         linkopts = linkopts,
-        # The linker prefers the main() of libFuzzer, where there is one.
         deps = deps + ["//fuzz/replay:replay_main"],
         **kwargs
     )
