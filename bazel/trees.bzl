@@ -12,6 +12,7 @@ _UNITS = {
     "server/master": "master",
     "core": "core",
     "core/ns": "ns",
+    "storage/log": "state",
     "storage/state": "state",
     "net": "net",
     "os": "net",

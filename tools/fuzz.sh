@@ -41,14 +41,14 @@ if ((${#chosen[@]} == 0)); then chosen=("${TARGETS[@]}"); fi
 if $planted; then chosen=(peer_frames); fi
 
 BAZEL=${BAZEL:-bazel}
-config=(--config=fuzz --config=trees)
+config=(--config=fuzz)
 if $planted; then config+=(--config=planted_parser_bug); fi
 labels=()
 for target in "${chosen[@]}"; do labels+=("//fuzz:$target"); done
 clean=""
 if $planted; then
   # shellcheck disable=SC2086  # BAZEL may hold flags
-  $BAZEL build --show_progress_rate_limit=30 --config=fuzz --config=trees --symlink_prefix=/ "${labels[@]}"
+  $BAZEL build --show_progress_rate_limit=30 --config=fuzz --symlink_prefix=/ "${labels[@]}"
   # shellcheck disable=SC2086
   clean=$($BAZEL info --config=fuzz bazel-bin 2> /dev/null)
 fi

@@ -300,21 +300,22 @@ absl::StatusOr<storage::BackupManifest> Take(RemoteBackup* remote, BackupDirecto
   return manifest;
 }
 
-int DownloadAndHold(const ServiceFlags& flags, const std::string& directory,
-                    const std::string& from, BackupHold* hold, storage::BackupManifest* out) {
-  const auto fail = [](const absl::Status& status) {
+int DownloadAndHold(std::string_view command, const ServiceFlags& flags,
+                    const std::string& directory, const std::string& from, BackupHold* hold,
+                    storage::BackupManifest* out) {
+  const auto fail = [&](const absl::Status& status) {
     // After an interruption, the handler ends the process.
-    if (!absl::IsCancelled(status)) Complain(kBackup, MessageOf(status));
+    if (!absl::IsCancelled(status)) Complain(command, MessageOf(status));
     return 1;
   };
   absl::StatusOr<HostPort> master = absl::UnknownError("");
   if (!from.empty()) {
     master = net::ParseHostPort(from);
     if (!master.ok())
-      return Fail(kBackup, Concat("-from: ", MessageOf(master.status())), kUsageError);
+      return Fail(command, Concat("-from: ", MessageOf(master.status())), kUsageError);
   } else {
     const absl::StatusOr<Service> service = FindService(flags);
-    if (!service.ok()) return Fail(kBackup, service.status(), kUsageError);
+    if (!service.ok()) return Fail(command, service.status(), kUsageError);
     master = FindLeader(flags, *service);
     if (!master.ok()) return fail(master.status());
   }
@@ -342,17 +343,18 @@ int DownloadAndHold(const ServiceFlags& flags, const std::string& directory,
 
 }  // namespace
 
-int DownloadBackup(const ServiceFlags& flags, const std::string& directory, const std::string& from,
+int DownloadBackup(std::string_view command, const ServiceFlags& flags,
+                   const std::string& directory, const std::string& from,
                    storage::BackupManifest* out) {
   BackupHold none(flags, /*days=*/0);
-  return DownloadAndHold(flags, directory, from, &none, out);
+  return DownloadAndHold(command, flags, directory, from, &none, out);
 }
 
 int Backup(const ServiceFlags& flags, const BackupOptions& options) {
   const std::string& directory = options.directory;
   BackupHold hold(flags, options.hold_days);
   storage::BackupManifest manifest;
-  if (const int code = DownloadAndHold(flags, directory, options.from, &hold, &manifest))
+  if (const int code = DownloadAndHold(kBackup, flags, directory, options.from, &hold, &manifest))
     return code;
   std::cout << "The backup is in " << directory << ": "
             << ShownSize(RemoteBackup::BytesOf(manifest)) << " in " << manifest.files.size()

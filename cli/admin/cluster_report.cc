@@ -83,7 +83,7 @@ std::string ShownServer(const ClusterReport::DataServer& server) {
   if (!server.alive()) return Concat(out, " dead\n");
   out += Concat(server.ready() ? " live" : " not ready", ", ", ShownSize(server.remaining()),
                 " free of ", ShownSize(server.capacity()), ", ", ShownSize(server.used()), " in ",
-                server.openblocks(), " blocks not stored yet\n");
+                Counted(server.openblocks(), "block"), " not stored yet\n");
   if (!server.problem().empty()) out += Concat("    ", WithoutUnprintable(server.problem()), "\n");
   if (server.lostandfound() > 0) {
     out += Concat("    ", server.lostandfound(), " replicas in lost+found\n");
@@ -229,14 +229,14 @@ std::string FormatReport(const ReportFacts& facts) {
     for (const auto& volume : facts.cluster->volumes()) out += ShownVolume(volume);
     out += ShownFaults(*facts.cluster);
     line("Blocks Being Written: ", totals.written_blocks);
-    line("Bytes At Risk: ", ShownSize(totals.used), " in ", totals.open_blocks,
-         " blocks, which are on data servers only");
+    line("Bytes At Risk: ", ShownSize(totals.used), " in ", Counted(totals.open_blocks, "block"),
+         ", on data servers only");
   }
   if (facts.dead_objects.has_value()) {
     const DeadObjects& dead = *facts.dead_objects;
     const std::string why = WhyTheyWait(facts);
-    line("Waiting To Be Deleted: ", dead.all ? "" : "more than ", dead.objects, " objects, ",
-         ShownSize(dead.bytes));
+    line("Waiting To Be Deleted: ", dead.all ? "" : "more than ", Counted(dead.objects, "object"),
+         ", ", ShownSize(dead.bytes));
     if (!why.empty()) line("  ", why);
   }
   const std::string trouble = WhyNotReady(facts);

@@ -59,7 +59,7 @@ Masters:
 Data Servers: 1 live, 0 dead
   worker 10.0.0.1:6101 live, 1.00GB free of 3.00GB, 1.50MB in 3 blocks not stored yet
 Blocks Being Written: 2
-Bytes At Risk: 1.50MB in 3 blocks, which are on data servers only
+Bytes At Risk: 1.50MB in 3 blocks, on data servers only
 Waiting To Be Deleted: 4 objects, 2.00KB
   they are kept for namespace.gc.delay-seconds
 Ready: yes
@@ -72,7 +72,7 @@ Ready: yes
 TEST(ClusterReport, SaysWhyObjectsWait) {
   ReportFacts facts = FineCluster();
   facts.dead_objects = {.objects = 1, .all = false, .oldest = Dead::RECOVERY_MAY_NEED_IT};
-  EXPECT_THAT(FormatReport(facts), AllOf(HasSubstr("more than 1 objects"),
+  EXPECT_THAT(FormatReport(facts), AllOf(HasSubstr("more than 1 object"),
                                          HasSubstr("a mirror that this cluster no longer writes")));
   facts.masters[0].fields.emplace_back("mirror", "on");
   facts.masters[0].fields.emplace_back("explain", "9 mutations wait");

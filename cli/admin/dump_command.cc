@@ -86,7 +86,8 @@ int DumpMetadata(const ServiceFlags& flags, const DumpOptions& options) {
   if (!options.backup.empty()) return ToExitCode(PrintBackup(options.backup, options));
   const std::string directory = NameDownload(options.work_directory);
   storage::BackupManifest manifest;
-  if (const int code = DownloadBackup(flags, directory, options.from, &manifest)) return code;
+  if (const int code = DownloadBackup(kDump, flags, directory, options.from, &manifest))
+    return code;
   const auto remove = [&] {
     std::error_code ignored;
     std::filesystem::remove_all(directory, ignored);

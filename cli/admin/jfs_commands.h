@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "cli/common/service.h"
 #include "storage/backup_manifest.h"
@@ -59,7 +60,8 @@ struct BackupOptions {
 // Downloads a copy of a master's state. Nothing is left in the directory after a failure.
 int Backup(const ServiceFlags& flags, const BackupOptions& options);
 // Does the same without a report and without a hold. Sets *out if it returns 0.
-int DownloadBackup(const ServiceFlags& flags, const std::string& directory, const std::string& from,
+int DownloadBackup(std::string_view command, const ServiceFlags& flags,
+                   const std::string& directory, const std::string& from,
                    storage::BackupManifest* out);
 
 struct DumpOptions {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/common/local_disk.h"
+#include "cli/common/shown_size.h"
 #include "cli/fs/command_with_target.h"
 #include "cli/fs/commands.h"
 #include "cli/fs/copy_progress.h"
@@ -77,7 +78,7 @@ class TreeCommand : public CommandWithTarget {
     JFS_RETURN_IF_FAILED(jobs_->Finish());
     if (resumes_) {
       progress_.Clear();
-      out() << copied_ << " files are copied, " << there_ << " were there already\n";
+      out() << Counted(copied_, "file") << " copied, " << there_ << " already there\n";
     }
     return result;
   }

@@ -315,16 +315,16 @@ TEST_F(FsShellTest, AnInterruptedCopyGoesOn) {
     return Run({"-cp", option, "--resume", "file://" + (root / "from").string(),
                 "file://" + (root / "to").string()});
   };
-  EXPECT_EQ(copy("-d"), "1 files are copied, 1 were there already\n") << errors();
+  EXPECT_EQ(copy("-d"), "1 file copied, 1 already there\n") << errors();
   EXPECT_EQ(code, 0);
   EXPECT_EQ(read("to/d/b"), "second");
   EXPECT_FALSE(disk::exists(root / "to/from")) << "the target is the name of the copy";
   // Equal lengths are not enough.
   write("to/a", "FIRST");
-  EXPECT_EQ(copy("-d"), "0 files are copied, 1 were there already\n");
+  EXPECT_EQ(copy("-d"), "0 files copied, 1 already there\n");
   EXPECT_THAT(errors(), testing::HasSubstr("to/a': File exists"));
   EXPECT_EQ(code, 1);
-  EXPECT_EQ(copy("-f"), "1 files are copied, 1 were there already\n");
+  EXPECT_EQ(copy("-f"), "1 file copied, 1 already there\n");
   EXPECT_EQ(read("to/a"), "first");
 }
 

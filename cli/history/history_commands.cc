@@ -247,8 +247,8 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
 
   client::IpcChannel channel(&client);
   const auto describe = [](const Restored& done) {
-    return Concat(done.directories, " directories and ", done.files, " files with ",
-                  ShownSize(done.bytes));
+    return Concat(Counted(done.directories, "directory"), " and ", Counted(done.files, "file"),
+                  " with ", ShownSize(done.bytes));
   };
   auto progress = std::make_optional<PacedProgress>(kCommand, kPauses);
   const Result<Restored> restored =
@@ -262,7 +262,8 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
   std::cout << to->path << " is back as it was before " << FormatMoment(deletion.moment) << ": "
             << describe(*restored) << ".\n";
   if (restored->open_files > 0) {
-    std::cout << restored->open_files << " files were open. They have only their stored blocks.\n";
+    std::cout << Counted(restored->open_files, "open file")
+              << " came back with the stored blocks only.\n";
   }
   return 0;
 }

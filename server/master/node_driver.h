@@ -19,11 +19,11 @@
 #include "net/resolver.h"
 #include "server/master/audit/audit_log.h"
 #include "server/master/config/config.h"
+#include "server/master/latency/step_times.h"
 #include "server/master/node_devices.h"
 #include "server/master/open_calls.h"
 #include "server/master/rpc/node_client.h"
 #include "server/master/status/mirror_status.h"
-#include "server/master/status/step_times.h"
 #include "storage/meta_directory.h"
 
 namespace jfs::master {

@@ -11,8 +11,8 @@
 #include "core/base/time.h"
 #include "core/node/io.h"
 #include "server/master/audit/audit_trail.h"
+#include "server/master/latency/write_times.h"
 #include "server/master/rpc/node_client.h"
-#include "server/master/status/write_times.h"
 
 namespace jfs::master {
 

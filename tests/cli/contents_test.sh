@@ -68,13 +68,13 @@ same /later
 # ---- Copies go on ----
 jindo fs -put "$tree" /put
 jindo fs -rm /put/many/7 /put/d/e/small > /dev/null
-wants 0 "2 files are copied, 151 were there already" jindo fs -put --resume "$tree" /put
+wants 0 "2 files copied, 151 already there" jindo fs -put --resume "$tree" /put
 same /put
 rm "$work/back/many/8"
-wants 0 "1 files are copied, 152 were there already" jindo fs -get --resume /put "$work/back"
+wants 0 "1 file copied, 152 already there" jindo fs -get --resume /put "$work/back"
 diff -r "$tree" "$work/back" || fail "the copy on this machine differs"
 jindo fs -cp /put/d /copy
-wants 0 "0 files are copied, 3 were there already" jindo fs -cp --resume /put/d /copy
+wants 0 "0 files copied, 3 already there" jindo fs -cp --resume /put/d /copy
 
 # ---- What was deleted comes back ----
 past() { jindo jfs "$@" --conf "$work/cluster/conf/master-1.cfg"; }
@@ -103,7 +103,7 @@ wants 0 "2 directories and 4 files" past -undelete /in/d
 same /in
 [[ $(describe) == "$before" ]] || fail "the attributes differ: $(diff <(echo "$before") <(describe))"
 wants 1 "/in/d exists" past -undelete /in/d
-wants 0 "1 files" past -undelete /in/d/e/small -to /small
+wants 0 "1 file with" past -undelete /in/d/e/small -to /small
 wants 0 "SOMETHING" jindo fs -cat /small
 wants 1 "there is no such deletion" past -undelete /in/many
 
@@ -152,7 +152,7 @@ wants 1 "give --names-only" jindo fs -import "$tree" /never
 
 # A mirror that is behind has only an earlier deletion.
 jindo fs -rm /in/d/empty > /dev/null
-wants 0 "1 files" past -undelete /in/d/empty
+wants 0 "1 file with" past -undelete /in/d/empty
 jindo jfs -metaDisable -force > /dev/null
 jindo fs -rm /in/d/empty > /dev/null
 wants 1 "the mirror is at 1:" past -undelete /in/d/empty --timeout 2

@@ -8,7 +8,7 @@
 
 #include "core/base/time.h"
 #include "net/http/plot.h"
-#include "server/master/status/write_times.h"
+#include "server/master/latency/write_times.h"
 
 namespace jfs::master {
 

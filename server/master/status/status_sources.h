@@ -13,10 +13,10 @@
 #include "net/peer/peer_transport.h"
 #include "server/master/audit/audit_log.h"
 #include "server/master/config/config.h"
+#include "server/master/latency/step_times.h"
+#include "server/master/latency/write_times.h"
 #include "server/master/rpc/rpc_call.h"
 #include "server/master/status/mirror_status.h"
-#include "server/master/status/step_times.h"
-#include "server/master/status/write_times.h"
 
 namespace jfs::master {
 

@@ -1,4 +1,4 @@
-#include "server/master/status/write_times.h"
+#include "server/master/latency/write_times.h"
 
 #include <algorithm>
 #include <cmath>

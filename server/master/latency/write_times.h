@@ -1,5 +1,5 @@
-#ifndef SERVER_MASTER_STATUS_WRITE_TIMES_H_
-#define SERVER_MASTER_STATUS_WRITE_TIMES_H_
+#ifndef SERVER_MASTER_LATENCY_WRITE_TIMES_H_
+#define SERVER_MASTER_LATENCY_WRITE_TIMES_H_
 
 #include <array>
 #include <cstddef>
@@ -38,4 +38,4 @@ class WriteTimes {
 
 }  // namespace jfs::master
 
-#endif  // SERVER_MASTER_STATUS_WRITE_TIMES_H_
+#endif  // SERVER_MASTER_LATENCY_WRITE_TIMES_H_

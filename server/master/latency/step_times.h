@@ -1,5 +1,5 @@
-#ifndef SERVER_MASTER_STATUS_STEP_TIMES_H_
-#define SERVER_MASTER_STATUS_STEP_TIMES_H_
+#ifndef SERVER_MASTER_LATENCY_STEP_TIMES_H_
+#define SERVER_MASTER_LATENCY_STEP_TIMES_H_
 
 #include <array>
 #include <cstddef>
@@ -31,4 +31,4 @@ class StepTimes {
 
 }  // namespace jfs::master
 
-#endif  // SERVER_MASTER_STATUS_STEP_TIMES_H_
+#endif  // SERVER_MASTER_LATENCY_STEP_TIMES_H_

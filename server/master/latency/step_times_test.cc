@@ -1,4 +1,4 @@
-#include "server/master/status/step_times.h"
+#include "server/master/latency/step_times.h"
 
 #include "gtest/gtest.h"
 
