@@ -105,7 +105,8 @@ def jfs_trees(name, programs, **kwargs):
 
 def _with_trees_impl(ctx):
     archive = ctx.attr._trees[CcInfo].linking_context.linker_inputs.to_list()
-    return [_without(ctx.attr._inputs[_Libraries].all.to_list(), ctx.attr.deps, instead = archive)]
+    data = DefaultInfo(runfiles = ctx.runfiles(collect_default = True))
+    return [data, _without(ctx.attr._inputs[_Libraries].all.to_list(), ctx.attr.deps, instead = archive)]
 
 with_trees = rule(
     implementation = _with_trees_impl,
