@@ -42,11 +42,6 @@ std::string FormatResponseDate(int64_t milliseconds) {
   return FormatSeconds(milliseconds / 1000) + absl::StrFormat(".%03d000Z", milliseconds % 1000);
 }
 
-std::string FormatSigningDay(int64_t milliseconds) {
-  const CivilTime date = ToCivilTime(milliseconds / 1000);
-  return absl::StrFormat("%04d%02d%02d", date.year, date.month, date.day);
-}
-
 std::optional<int64_t> ParseDateSeconds(std::string_view text) {
   constexpr std::string_view kSeparators = "--T::";
   constexpr std::array<size_t, 6> kDigits = {4, 2, 2, 2, 2, 2};

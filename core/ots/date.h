@@ -13,8 +13,6 @@ namespace jfs::ots {
 std::string FormatRequestDate(int64_t milliseconds);
 // Returns the x-ots-date of an answer. It has microseconds, but ours are always whole milliseconds.
 std::string FormatResponseDate(int64_t milliseconds);
-// Returns the day for signatures of version 4, such as 20240506.
-std::string FormatSigningDay(int64_t milliseconds);
 
 // Returns the seconds since 1970, or nothing if `text` is not such a date. Ignores the fraction,
 // which may be absent, because one official client puts something else there.

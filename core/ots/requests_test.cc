@@ -112,7 +112,6 @@ TEST(Date, ReadAndWritten) {
   }
   EXPECT_EQ(FormatRequestDate(1'714'979'289'123), "2024-05-06T07:08:09.123Z");
   EXPECT_EQ(FormatResponseDate(1'714'979'289'007), "2024-05-06T07:08:09.007000Z");
-  EXPECT_EQ(FormatSigningDay(1'714'979'289'123), "20240506");
   for (int64_t day = 0; day < 60'000; day += 7) {
     const int64_t seconds = day * 86'400 + day % 86'400;
     EXPECT_EQ(ParseDateSeconds(FormatRequestDate(seconds * 1000)).value_or(-1), seconds);

@@ -14,7 +14,6 @@ namespace {
 constexpr uint8_t kHardStateVersion = 1;
 constexpr uint8_t kMembershipVersion = 1;
 constexpr uint8_t kAdmissionVersion = 1;
-constexpr uint8_t kEntryVersion = 1;
 constexpr uint8_t kMessageVersion = 1;
 
 constexpr uint64_t kMaxMembers = 64;
@@ -335,30 +334,6 @@ std::optional<Admission> DecodeAdmission(std::string_view bytes) {
     return std::nullopt;
   }
   return admission;
-}
-
-std::string EncodeEntry(const Entry& entry) {
-  std::string bytes;
-  Encoder out(&bytes);
-  out.U8(kEntryVersion);
-  out.Varint(entry.term.value);
-  out.Varint(entry.index.value);
-  out.U8(static_cast<uint8_t>(entry.kind));
-  out.Bytes(entry.payload.view());
-  return bytes;
-}
-
-std::optional<Entry> DecodeEntry(const SharedBytes& bytes) {
-  Decoder in(bytes.view());
-  ExpectVersion(in, kEntryVersion);
-  Entry entry;
-  entry.term = GetTerm(in);
-  entry.index = GetIndex(in);
-  entry.kind = GetKind(in);
-  entry.payload = GetPayload(in, bytes);
-  CheckPayload(in, entry);
-  if (!in.Done() || entry.term == Term{} || entry.index == LogIndex{}) return std::nullopt;
-  return entry;
 }
 
 std::string EncodeMessage(const Message& message) {

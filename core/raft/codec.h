@@ -24,10 +24,6 @@ std::optional<Membership> DecodeMembership(std::string_view bytes);
 std::string EncodeAdmission(const Admission& admission);
 std::optional<Admission> DecodeAdmission(std::string_view bytes);
 
-std::string EncodeEntry(const Entry& entry);
-// The payload shares ownership of `bytes`.
-std::optional<Entry> DecodeEntry(const SharedBytes& bytes);
-
 std::string EncodeMessage(const Message& message);
 // Also checks what a peer relies on. Entries follow each other from previous_index + 1. Their terms
 // neither fall nor exceed the message's. A kAdmit entry holds an Admission. Payloads share

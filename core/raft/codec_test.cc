@@ -189,18 +189,5 @@ TEST(CodecTest, MembersAreSortedAndNamedOnce) {
   EXPECT_FALSE(DecodeMembership(EncodeMembership(record)).has_value());
 }
 
-TEST(CodecTest, EntriesShareTheBytesTheyCameIn) {
-  const Entry entry = Command(5, 2, "payload");
-  const SharedBytes bytes(EncodeEntry(entry));
-  const auto decoded = DecodeEntry(bytes);
-  ASSERT_TRUE(decoded.has_value());
-  EXPECT_EQ(*decoded, entry);
-  EXPECT_GE(decoded->payload.view().data(), bytes.view().data());
-  EXPECT_LT(decoded->payload.view().data(), bytes.view().data() + bytes.size());
-  for (size_t size = 0; size < bytes.size(); ++size) {
-    EXPECT_FALSE(DecodeEntry(SharedBytes::Slice(bytes, 0, size)).has_value());
-  }
-}
-
 }  // namespace
 }  // namespace jfs::raft
