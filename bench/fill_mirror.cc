@@ -207,7 +207,7 @@ absl::Status SendRows(tablestore::Client* tablestore, std::span<const RowSorter:
 }
 
 absl::Status FillMirror(Arguments in) {
-  std::ifstream(in.secret_file) >> in.tablestore.credentials.secret;
+  std::ifstream(in.secret_file) >> in.tablestore.credentials.fixed.secret;
   JFS_ASSIGN_OR_RETURN(const auto tablestore, tablestore::Client::Create(in.tablestore));
   // This fails if the instance has a mirror already.
   for (const ots::TableDefinition& table : mirror::TableDefinitions()) {
@@ -232,7 +232,7 @@ int Run(int argc, char** argv) {
   CLI::App app("Writes the sealed mirror of a large tree into an empty instance of Tablestore.");
   app.add_option("--endpoint", in.tablestore.endpoint, "http://HOST:PORT")->required();
   app.add_option("--instance", in.tablestore.instance)->required();
-  app.add_option("--access-key", in.tablestore.credentials.access_key_id)->required();
+  app.add_option("--access-key", in.tablestore.credentials.fixed.access_key_id)->required();
   app.add_option("--secret-file", in.secret_file)->required()->check(CLI::ExistingFile);
   app.add_option("--scratch", in.scratch, "needs 80 bytes for each file")
       ->required()

@@ -17,6 +17,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (const auto page = jfs::s3::ParsePage(body); page.ok()) {
     for (const jfs::s3::Listed& listed : page->objects) CHECK(!listed.path.empty());
   }
+  if (const auto page = jfs::s3::ParseUploadPage(body); page.ok()) {
+    for (const jfs::s3::OpenUpload& upload : page->uploads) CHECK(!upload.id.empty());
+  }
   const auto id = jfs::s3::ParseUploadId(body);
   CHECK(!id.ok() || !id->empty());
   const auto late = jfs::s3::FindLateError(body);

@@ -33,7 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::set<std::string> names;
   for (const jfs::data_server::NamespaceStore& store : config->namespaces) {
     CHECK(names.insert(store.name).second);
-    CHECK_EQ(store.uri.starts_with("file:///"), store.access_key.empty());
+    CHECK(!store.uri.starts_with("file:///") || store.access_key.empty());
     CHECK_EQ(store.access_key.empty(), store.access_secret.empty());
   }
   CHECK(!names.empty());

@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+import object_stores
 import pytest
 from harness import GROUPS, ROOT, SUPERUSER, Checks, Cluster, Kdc, free_port, java, run
 from processes import Daemon, wait_until
@@ -18,6 +19,7 @@ totals = {"passed": 0, "failed": 0}
 OPTIONS = {
     "backend": {"choices": ["ots"]},
     "plant": {"choices": ["none", "mode", "time", "message", "result", "content", "all"]},
+    "store": {"choices": ["minio", "seaweedfs", "swift"]},
     "transcript": {"nargs": "?", "const": True},
     **dict.fromkeys("data explain keep kill list paths record reference reference-against-reference soft-only token".split(), {"action": "store_true"}),
     **dict.fromkeys("compare-every delay files kills operations runs seconds seed show with-contents".split(), {"type": int}),
@@ -128,6 +130,12 @@ def new_cluster(request, work):
 @pytest.fixture
 def cluster(new_cluster):
     return new_cluster()
+
+
+@pytest.fixture
+def store(option, work):
+    with object_stores.start(option("store", "minio"), work / "store") as started:
+        yield started
 
 
 @pytest.fixture

@@ -83,6 +83,7 @@ class LocalCluster:
             os.makedirs(self.path(folder), exist_ok=True)
         peers = ",".join(f"127.0.0.1:{each.peer}:0" for each in ports)
         addresses = ",".join(f"127.0.0.1:{each.rpc}" for each in ports)
+        namespaces = [] if any(line.startswith("jfs.namespaces=") for line in settings) else ["jfs.namespaces=test"]
         texts = {}
         for number, own in enumerate(ports, 1):
             lines = ["# Written by tools/local_cluster.py; edit it as you like.",
@@ -92,7 +93,7 @@ class LocalCluster:
                           f"namespace.backend.raft.hostname=127.0.0.1:{own.peer}"]
             lines += [f"jfs.namespace.server.rpc-address={addresses}", "namespace.bind-host=127.0.0.1",
                       f"namespace.rpc.port={own.rpc}", f"namespace.http.port={own.http}",
-                      f"namespace.meta-dir={self.data(number)}", "jfs.namespaces=test", *settings]
+                      f"namespace.meta-dir={self.data(number)}", *namespaces, *settings]
             texts[number] = "\n".join(lines) + "\n"
         self.write(texts, 0o600 if private else 0o644)
 

@@ -5,7 +5,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 source tools/steps.sh
 
 # In this order; a new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
-STEPS=(unit determinism simulator upgrade hadoop lint)
+STEPS=(unit determinism simulator upgrade hadoop s3 lint)
 
 # All tests of all folders, g++.
 step_unit() { bazel_test //... //tests/web:pages_test //net/security:kerberos_test; }
@@ -49,14 +49,26 @@ step_upgrade() {
   return "$status"
 }
 
+install_programs() {
+  local programs=(server/master/namespaced server/data/storaged cli/jindo ots_mock/server/ots_mock "$@")
+  bazel_build "${programs[@]}" && install -D -t "$work/bin" "${programs[@]/#/bazel-bin/}"
+}
+
 # A real NameNode as the reference of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Hadoop's jars
 # are fetched if they are missing. Campaigns: tests/hadoop/README.md.
 step_hadoop() {
-  bazel_build //server/master:namespaced //server/data:storaged //cli:jindo //ots_mock/server:ots_mock &&
-    install -D -t "$work/bin" bazel-bin/{server/master/namespaced,server/data/storaged,cli/jindo,ots_mock/server/ots_mock} &&
-    tests/hadoop/setup.sh || return 1
+  install_programs && tests/hadoop/setup.sh || return 1
   counted /usr/bin/pytest-3 tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
     tests/integration/test_{loads,options}.py --seeds=1..2 --operations=400 --seconds=120 --bin="$work/bin"
+}
+
+# Data servers on a real MinIO. Other stores: tests/s3/stores.sh --store.
+step_s3() {
+  if ! command -v micromamba > /dev/null; then
+    echo "test: SKIPPED, because MinIO is installed with micromamba, which is not on the PATH"
+    return 0
+  fi
+  install_programs tests/s3/service_test && counted tests/s3/stores.sh --bin="$work/bin"
 }
 
 # clang-format over all files, clang-tidy over all but tests.
@@ -68,6 +80,7 @@ declare -A ABOUT=(
   [simulator]="a hundred simulated clusters of each backend, a minute of Raft alone, and the kept scenarios"
   [upgrade]="a hundred simulated clusters in which the last release runs beside this version"
   [hadoop]="a real NameNode as the reference; fetches Hadoop's jars the first time"
+  [s3]="data servers on MinIO, with TLS, a proxy, expiring credentials and a slow line; needs micromamba"
   [lint]="clang-format and clang-tidy"
 )
 about() { for name in "$@"; do printf '  %-12s %s\n' "$name" "${ABOUT[$name]}"; done; }
@@ -85,7 +98,7 @@ TEXT
 }
 
 choose_steps "$@"
-echo "test: ${#chosen[@]} step(s). All six take 30 to 70 minutes the first time, 7 to 16 later"
+echo "test: ${#chosen[@]} step(s). All of them take 30 to 70 minutes the first time, 7 to 16 later"
 about "${chosen[@]}"
 if ! tools/setup.sh --checks --shell --clients; then
   echo "0 passed, 1 failed"

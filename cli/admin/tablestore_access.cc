@@ -20,24 +20,20 @@ absl::StatusOr<std::unique_ptr<tablestore::Client>> ConnectTablestore(const Serv
   }
   JFS_ASSIGN_OR_RETURN(const daemon::Settings settings,
                        daemon::ParseFile(file, *content, master::kNamespaced.keys));
-  std::string missing;
-  const auto get = [&](std::string_view key) -> std::string {
-    const auto it = settings.find(key);
-    if (it != settings.end() && !it->second.value.empty()) return it->second.value;
-    missing =
-        Concat("this command requires a mirror, but ", file, " has no ", key,
-               ". Pass the configuration of a master that keeps one (docs/operating/mirror.md)");
-    return "";
+  const auto get = [&](std::string_view field) {
+    const auto it = settings.find(Concat("namespace.ots.", field));
+    return it == settings.end() ? "" : it->second.value;
   };
-  tablestore::ClientOptions out;
-  out.instance = get("namespace.ots.instance");
-  out.endpoint = get("namespace.ots.endpoint");
-  out.credentials.access_key_id = get("namespace.ots.accessKey");
-  out.credentials.secret = get("namespace.ots.accessSecret");
-  if (!missing.empty()) return absl::InvalidArgumentError(missing);
-  if (const auto it = settings.find("namespace.ots.ca-file"); it != settings.end()) {
-    out.ca_file = it->second.value;
+  for (const char* const field : {"instance", "endpoint"}) {
+    if (!get(field).empty()) continue;
+    return absl::InvalidArgumentError(
+        Concat("this command requires a mirror, but ", file, " has no namespace.ots.", field,
+               ". Pass the configuration of a master that keeps one (docs/operating/mirror.md)"));
   }
+  tablestore::ClientOptions out{.endpoint = get("endpoint"),
+                                .instance = get("instance"),
+                                .credentials = {.fixed = {get("accessKey"), get("accessSecret")}},
+                                .route = {.ca_file = get("ca-file"), .proxy = get("proxy")}};
   return tablestore::Client::Create(std::move(out));
 }
 

@@ -12,6 +12,8 @@ namespace {
 
 // Of the Ack that answers Verdict::kStoreIt.
 constexpr int64_t kVerdictSequence = -3;
+// Leaves room for clients with a shorter timeout than the servers', such as HBase's.
+constexpr Duration kHeartbeatsPerTimeout = 12;
 // How often a server of a fan-out writer asks whether another one has stored the block.
 constexpr Duration kFirstFanOutPause = 5 * kMillisecond, kLongestFanOutPause = 500 * kMillisecond;
 
@@ -36,13 +38,14 @@ BlockReceiver::BlockReceiver(const Context& context, const std::string& server,
       claim_(claim),
       upstream_(upstream),
       downstream_(std::move(downstream)),
-      uploader_(context, claim, volume),
+      uploader_(context, claim, volume, [this] { SendHeartbeat(); }),
       block_(block),
       written_(block.bytes) {}
 
 // ---- Packets ----
 
 absl::Status BlockReceiver::Receive() {
+  last_ack_ = context_.env->Now();
   while (true) {
     Packet packet;
     JFS_RETURN_IF_ERROR(AwaitPacket(&packet));
@@ -132,6 +135,7 @@ absl::Status BlockReceiver::Flush() {
   }
   claim_->MakeVisible(visible);
   JFS_RETURN_IF_ERROR(upstream_->SendAcks(acks));
+  last_ack_ = context_.env->Now();
   if (!operation_.forwarded && written_ >= context_.options.early_upload_bytes && FindRank() == 0) {
     uploader_.Advance(block_);
   }
@@ -170,6 +174,17 @@ Ack BlockReceiver::Gather(int64_t sequence) {
   return ack;
 }
 
+// HDFS's clients skip such an acknowledgement, whether or not they have sent a heartbeat packet.
+void BlockReceiver::SendHeartbeat() {
+  const Micros now = context_.env->Now();
+  if (last_ack_ > now ||
+      now - last_ack_ < context_.options.pipeline_timeout / kHeartbeatsPerTimeout)
+    return;
+  last_ack_ = now;
+  const Ack ack{kHeartbeatSequence, std::vector(operation_.targets + 1, AckStatus::kOk)};
+  (void)upstream_->SendAcks({&ack, 1});
+}
+
 // ---- The end of the block ----
 
 absl::Status BlockReceiver::EndBlock(int64_t sequence) {
@@ -196,6 +211,7 @@ absl::Status BlockReceiver::EndBlock(int64_t sequence) {
 absl::Status BlockReceiver::Close() {
   if (operation_.forwarded) {
     JFS_RETURN_IF_ERROR(upstream_->Accept());
+    last_ack_ = context_.env->Now();
     return FollowVerdict();
   }
   absl::Status stored = Delegate(Store());
@@ -250,6 +266,7 @@ absl::Status BlockReceiver::AwaitOrStore() {
     if (!known.open || known.recovering) {
       return absl::FailedPreconditionError("the writer has lost its lease");
     }
+    SendHeartbeat();
     if (context_.env->Now() >= end || !context_.tasks->Sleep(pause)) break;
   }
   return Store();
@@ -265,7 +282,9 @@ absl::Status BlockReceiver::Delegate(absl::Status failure) {
   if (!absl::IsDataLoss(failure) || downstream_ == nullptr || downstream_lost_) return failure;
   context_.env->Count(Event::kStoreDelegated, 1);
   if (!downstream_->SendVerdict(Verdict::kStoreIt).ok()) return failure;
-  const absl::StatusOr<Ack> ack = downstream_->AwaitAck();
+  absl::StatusOr<Ack> ack = downstream_->AwaitAck();
+  for (; ack.ok() && ack->sequence == kHeartbeatSequence; ack = downstream_->AwaitAck())
+    SendHeartbeat();
   // It needs no other verdict.
   downstream_lost_ = true;
   const bool stored =

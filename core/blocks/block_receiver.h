@@ -54,6 +54,8 @@ class BlockReceiver {
   void Forward(const Packet& packet);
   // Waits for the servers downstream, and puts their replies behind this one's, which is kOk.
   Ack Gather(int64_t sequence);
+  // Keeps the writer from timing out while this server waits for a slow store.
+  void SendHeartbeat();
 
   absl::Status EndBlock(int64_t sequence);
   absl::Status FollowVerdict();
@@ -74,6 +76,7 @@ class BlockReceiver {
   bool downstream_lost_ = false;
   ReplicaUploader uploader_;
   std::optional<size_t> rank_;
+  Micros last_ack_ = kNever;  // kNever until the operation has been accepted
   OpenBlock block_;
 
   // While the next packet is already here, writes and acknowledgements are held back. Then many

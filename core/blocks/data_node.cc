@@ -80,7 +80,7 @@ absl::Status DataNode::Start() {
       tasks_.Repeat("reach the cluster", refresh_pause, [this] { return Refresh(); }) &&
       tasks_.Repeat("ask for block recoveries", poll_pause, [this] { return PollMasters(); }) &&
       tasks_.Repeat("delete objects", every(options.gc_interval),
-                    [this] { return collector_.Collect(maintained()); }) &&
+                    [this] { return CollectGarbage(); }) &&
       tasks_.Repeat("clean the staging disks", every(options.cleanup_interval),
                     [this] { return CleanReplicas(context_); }) &&
       tasks_.Repeat("check an object", every(options.poll_interval),
@@ -104,6 +104,16 @@ bool DataNode::Stop(Duration timeout) {
 std::vector<uint32_t> DataNode::maintained() {
   const MonitorLock lock(*monitor_);
   return maintained_;
+}
+
+absl::Status DataNode::CollectGarbage() {
+  const std::vector<uint32_t> numbers = maintained();
+  JFS_RETURN_IF_ERROR(collector_.Collect(numbers));
+  for (const uint32_t number : numbers) {
+    if (const auto volume = volumes_->Numbered(number); volume.ok())
+      (*volume)->AbortAbandonedUploads();
+  }
+  return absl::OkStatus();
 }
 
 absl::Status DataNode::Refresh() {

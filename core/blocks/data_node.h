@@ -51,6 +51,7 @@ class DataNode {
   absl::Status Refresh();
   absl::Status PollMasters();
   absl::Status TakeOver();
+  absl::Status CollectGarbage();
   std::vector<uint32_t> maintained();
 
   std::string id_;

@@ -2,6 +2,7 @@
 #define CORE_BLOCKS_OBJECT_STORE_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -53,6 +54,9 @@ class ObjectStore {
     // they have another one or if the local file cannot be read or synced. No other failure is
     // DataLoss here, so the caller may conclude that its replica is corrupt.
     virtual absl::Status Complete(uint64_t bytes, uint32_t crc32c) = 0;
+
+    // If set, Advance and Complete call it about once a second while they wait for a remote store.
+    std::function<void()> while_waiting;
   };
 
   static constexpr Duration kProbeTimeout = 3 * kSecond;
@@ -78,6 +82,11 @@ class ObjectStore {
   virtual absl::Status List(
       const std::string& prefix,
       absl::FunctionRef<void(const std::string& name, uint64_t bytes)> found) = 0;
+  // Removes what crashed servers have uploaded in vain under names that begin with `prefix`, unless
+  // the store does that by itself. Returns the number of such uploads.
+  virtual absl::StatusOr<uint64_t> AbortAbandonedUploads(const std::string& /*prefix*/) {
+    return 0;
+  }
   // Returns whether `uri` (file:///, s3:// or oss://) is a spelling of this store's place. Extra
   // slashes and "." do not count, nor does the endpoint of a bucket. A directory is also at every
   // path that leads to its inode.

@@ -27,6 +27,7 @@ absl::Status ReplicaUploader::Start(const OpenBlock& block) {
   if (context_.options.bugs.Has(PlantedBug::kD05StampReused)) stamp_ = block.id;
   upload_ =
       volume_->store().StartUpload(volume_->NameOf({block.id, stamp_}), claim_->files().file());
+  upload_->while_waiting = while_waiting_;
   return absl::OkStatus();
 }
 

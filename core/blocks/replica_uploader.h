@@ -2,7 +2,9 @@
 #define CORE_BLOCKS_REPLICA_UPLOADER_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -15,8 +17,13 @@ namespace jfs::blocks {
 // keep its files as long.
 class ReplicaUploader {
  public:
-  ReplicaUploader(const Context& context, ReplicaMap::Claim* claim, Volume* volume)
-      : context_(context), claim_(claim), volume_(volume) {}
+  // `while_waiting` is as in ObjectStore::Upload.
+  ReplicaUploader(const Context& context, ReplicaMap::Claim* claim, Volume* volume,
+                  std::function<void()> while_waiting = nullptr)
+      : context_(context),
+        claim_(claim),
+        volume_(volume),
+        while_waiting_(std::move(while_waiting)) {}
 
   // Uploads what it can of a block that still grows. Errors do not matter: Finish tries again.
   void Advance(const OpenBlock& block);
@@ -34,6 +41,7 @@ class ReplicaUploader {
   const Context& context_;
   ReplicaMap::Claim* const claim_;
   Volume* const volume_;
+  const std::function<void()> while_waiting_;
   uint64_t stamp_ = 0;
   std::unique_ptr<ObjectStore::Upload> upload_;
   Micros paused_until_;  // since Advance has failed

@@ -123,6 +123,20 @@ absl::Status Volume::Claim(const Owner& self, uint32_t markers) {
   return absl::OkStatus();
 }
 
+void Volume::AbortAbandonedUploads() {
+  constexpr Duration kInterval = 6 * 3600 * kSecond;
+  if (env_->Now() < next_abort_ || !problem().empty()) return;
+  next_abort_ = env_->Now() + kInterval;
+  const absl::StatusOr<uint64_t> count = store().AbortAbandonedUploads(NameInVolume(id_, ""));
+  if (!count.ok()) {
+    env_->Log(Env::Severity::kWarning, Concat("abandoned multipart uploads stay in ", config_.uri,
+                                              ": ", count.status().message()));
+  } else if (*count > 0) {
+    env_->Log(Env::Severity::kInfo,
+              Concat("abandoned multipart uploads removed from ", config_.uri, ": ", *count));
+  }
+}
+
 bool Volume::IsVerified(uint64_t stamp) const {
   const MonitorLock lock(*monitor_);
   return verified_[stamp % verified_.size()] == stamp;

@@ -59,6 +59,10 @@ class Volume {
   // Makes `self` the owner, unless another marker has been added after the first `markers`.
   absl::Status Claim(const Owner& self, uint32_t markers);
 
+  // Calls ObjectStore::AbortAbandonedUploads if some hours have passed since the last time, and
+  // logs the result. For one thread.
+  void AbortAbandonedUploads();
+
   // Remember recent objects whose footers were right, so that not every read needs a request more.
   bool IsVerified(uint64_t stamp) const;
   void NoteVerified(uint64_t stamp);
@@ -74,6 +78,7 @@ class Volume {
   const std::string id_;
   const StoreConfig config_;
   const std::string probe_name_;
+  Micros next_abort_;
   std::vector<Owner> owners_;               // see RoleOf; only for Refresh and Claim
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   absl::Status read_error_, write_error_;

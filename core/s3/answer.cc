@@ -57,6 +57,22 @@ absl::StatusOr<Page> ParsePage(std::string_view body) {
   return page;
 }
 
+absl::StatusOr<UploadPage> ParseUploadPage(std::string_view body) {
+  pugi::xml_document document;
+  const pugi::xml_node root = ParseRoot(body, "ListMultipartUploadsResult", &document);
+  if (!root) return Corrupt("a list of uploads");
+  UploadPage page{.truncated = std::string_view(root.child_value("IsTruncated")) == "true",
+                  .path_marker = root.child_value("NextKeyMarker"),
+                  .id_marker = root.child_value("NextUploadIdMarker")};
+  for (const pugi::xml_node upload : root.children("Upload")) {
+    page.uploads.push_back({upload.child_value("Key"), upload.child_value("UploadId"),
+                            upload.child_value("Initiated")});
+    // Without an id, the request that aborts it could delete the object.
+    if (page.uploads.back().id.empty()) return Corrupt("a list of uploads with their ids");
+  }
+  return page;
+}
+
 absl::StatusOr<Deletions> ParseDeletions(std::string_view body) {
   pugi::xml_document document;
   const pugi::xml_node root = ParseRoot(body, "DeleteResult", &document);

@@ -30,6 +30,21 @@ struct Page {
 // Decodes the answer to ListObjects.
 absl::StatusOr<Page> ParsePage(std::string_view body);
 
+struct OpenUpload {
+  std::string path;  // in the bucket
+  std::string id;
+  std::string initiated;  // RFC 3339, by the store's clock; some stores leave it out
+};
+
+struct UploadPage {
+  std::vector<OpenUpload> uploads;
+  bool truncated = false;
+  std::string path_marker, id_marker;  // where the next page begins
+};
+
+// Decodes the answer to ListUploads.
+absl::StatusOr<UploadPage> ParseUploadPage(std::string_view body);
+
 // By path in the bucket: why the object was not deleted, or nothing if it was.
 using Deletions = std::map<std::string, std::optional<Error>>;
 

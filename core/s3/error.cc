@@ -25,7 +25,7 @@ constexpr Known kKnown[] = {
     {"SignatureDoesNotMatch", Code::kPermissionDenied, false,
      "The secret does not belong to the access key. Check both"},
     {"InvalidAccessKeyId", Code::kPermissionDenied, false,
-     "The store does not know the access key. Check its id"},
+     "The store does not know the access key. Check its id, and whether it has expired"},
     {"ExpiredToken", Code::kPermissionDenied, false,
      "The temporary access key has expired. Get a new one"},
     {"InvalidToken", Code::kPermissionDenied, false,
@@ -86,6 +86,11 @@ bool IsTemporary(const Error& error) {
   if (known != nullptr) return known->temporary;
   return error.http_status == 408 || error.http_status == 429 ||
          (error.http_status >= 500 && error.http_status != 501 && error.http_status != 507);
+}
+
+bool IsAboutCredentials(const Error& error) {
+  return error.code == "InvalidAccessKeyId" || error.code == "SignatureDoesNotMatch" ||
+         error.code.find("Token") != std::string::npos;
 }
 
 bool IsDigestMismatch(const Error& error) {

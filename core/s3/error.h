@@ -19,6 +19,9 @@ struct Error {
 // Returns whether a later attempt of the same request may succeed.
 bool IsTemporary(const Error& error);
 
+// Returns whether the store does not accept the credentials, whatever they may do.
+bool IsAboutCredentials(const Error& error);
+
 // Returns whether the store got another body than the request's digests describe.
 bool IsDigestMismatch(const Error& error);
 

@@ -26,12 +26,12 @@ bool TakePrefix(std::string_view prefix, std::string_view* text) {
   return true;
 }
 
-bool IsIpAddressOrLocalhost(std::string_view host) {
-  if (host.starts_with('[')) return true;
+bool IsPublicCloud(std::string_view host) {
+  constexpr std::string_view kDomains[] = {".amazonaws.com", ".amazonaws.com.cn",  ".aliyuncs.com",
+                                           ".myqcloud.com",  ".myhuaweicloud.com", ".volces.com"};
   host = host.substr(0, host.find(':'));
-  if (host == "localhost") return true;
-  return std::all_of(host.begin(), host.end(),
-                     [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
+  return std::any_of(std::begin(kDomains), std::end(kDomains),
+                     [&](std::string_view domain) { return host.ends_with(domain); });
 }
 
 // Whether "BUCKET.host" is a host's name that the certificate of "*.host" covers.
@@ -104,17 +104,18 @@ absl::StatusOr<Place> FindPlace(const Address& address) {
     }
   }
   if (place.region.empty()) place.region = "us-east-1";
-  if (endpoint.empty()) endpoint = Concat("https://s3.", place.region, ".amazonaws.com");
+  if (endpoint.empty()) {
+    endpoint = Concat("https://s3.", place.region, ".amazonaws.com",
+                      place.region.starts_with("cn-") ? ".cn" : "");
+  }
   if (bucket.empty()) return Invalid(address, "has no bucket");
   place.bucket = bucket;
   JFS_RETURN_IF_ERROR(ParseEndpoint(address, endpoint, &place));
 
-  Addressing addressing = oss ? Addressing::kHost : address.addressing;
-  if (addressing == Addressing::kAuto) {
-    const bool in_path = IsIpAddressOrLocalhost(place.host) || !FitsIntoHost(bucket);
-    addressing = in_path ? Addressing::kPath : Addressing::kHost;
-  }
-  if (addressing == Addressing::kPath) {
+  const bool in_host = address.addressing == Addressing::kAuto
+                           ? oss || (IsPublicCloud(place.host) && FitsIntoHost(bucket))
+                           : address.addressing == Addressing::kHost;
+  if (!in_host) {
     place.bucket_path = Concat("/", bucket);
   } else {
     place.host = Concat(bucket, ".", place.host);

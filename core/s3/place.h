@@ -10,8 +10,8 @@ namespace jfs::s3 {
 
 // Where the name of the bucket stands in a URL.
 enum class Addressing : uint8_t {
-  // In the path if the host is an IP address or localhost, or if the bucket's name cannot be part
-  // of a host's name. Otherwise in the host.
+  // In the host at the public clouds that prefer or demand it, if the bucket's name can be part of
+  // a host name. Otherwise in the path, which needs no wildcard in DNS or in the certificate.
   kAuto,
   kPath,  // https://HOST/BUCKET/NAME
   kHost,  // https://BUCKET.HOST/NAME
@@ -28,7 +28,7 @@ struct Address {
   // The region, which is part of signatures. Empty: the one in the endpoint of an oss address, or
   // "us-east-1".
   std::string region;
-  // oss addresses always use kHost, because their service refuses the other form.
+  // For oss addresses kAuto means kHost, because their service refuses the other form.
   Addressing addressing = Addressing::kAuto;
 };
 

@@ -132,4 +132,14 @@ Request AbortUpload(const Place& place, std::string_view name, std::string_view 
   return request;
 }
 
+Request ListUploads(const Place& place, std::string_view prefix, std::string_view path_marker,
+                    std::string_view id_marker) {
+  Request request{.method = "GET", .path = place.bucket_path + "/"};
+  request.query.push_back({"uploads", ""});
+  request.query.push_back({"prefix", Concat(place.directory, prefix)});
+  if (!path_marker.empty()) request.query.push_back({"key-marker", std::string(path_marker)});
+  if (!id_marker.empty()) request.query.push_back({"upload-id-marker", std::string(id_marker)});
+  return request;
+}
+
 }  // namespace jfs::s3

@@ -64,6 +64,10 @@ Request PutPart(const Place& place, std::string_view name, std::string_view uplo
 Request CompleteUpload(const Place& place, std::string_view name, std::string_view upload_id,
                        std::span<const std::string> etags);
 Request AbortUpload(const Place& place, std::string_view name, std::string_view upload_id);
+// Asks for one page of the unfinished uploads whose names begin with `prefix`. The markers are
+// those of the UploadPage before, or empty.
+Request ListUploads(const Place& place, std::string_view prefix, std::string_view path_marker,
+                    std::string_view id_marker);
 
 }  // namespace jfs::s3
 

@@ -136,6 +136,22 @@ absl::Status ConfigReader::CheckNamespaceKeys(const std::vector<std::string>& na
   return absl::OkStatus();
 }
 
+absl::Status ConfigReader::Proxy(std::string_view key, std::string* out) const {
+  *out = Text(key);
+  if (out->empty()) return absl::OkStatus();
+  for (const std::string_view scheme : {"http://", "https://", "socks5://", "socks5h://"}) {
+    if (out->starts_with(scheme) && out->size() > scheme.size()) return absl::OkStatus();
+  }
+  return Error(key, "is not the URL of a proxy: give http://HOST:PORT, or https:// or socks5h://");
+}
+
+absl::Status ConfigReader::CheckAccessKey(std::string_view id, std::string_view secret) const {
+  if (Text(id).empty() == Text(secret).empty()) return absl::OkStatus();
+  if (!Text(id).empty()) std::swap(id, secret);
+  return Error(id, Concat("is needed with ", secret,
+                          ": set it, or remove both to use the cloud's credential chain"));
+}
+
 absl::Status ConfigReader::CheckPortsDiffer(
     const std::vector<std::pair<std::string, uint16_t>>& key_and_port) const {
   std::map<uint16_t, std::string_view> used;

@@ -43,6 +43,8 @@ class ConfigReader {
   // `masters` is as for net::ParseHostList.
   absl::Status Hosts(std::string_view key, const std::vector<std::string>& masters,
                      net::HostList* out) const;
+  // Reads the URL of a proxy, which may be empty. An error does not repeat it.
+  absl::Status Proxy(std::string_view key, std::string* out) const;
   absl::Status LogLevel(std::string_view key, std::string* out) const;
   // Reads the names in jfs.namespaces. Returns at least one, and none twice. Checks their
   // modes, too.
@@ -52,6 +54,8 @@ class ConfigReader {
   absl::Status CheckKeys() const;
   // Checks that keys with a namespace's name have one of `names`.
   absl::Status CheckNamespaceKeys(const std::vector<std::string>& names) const;
+  // Checks that both parts of an access key are set, or neither.
+  absl::Status CheckAccessKey(std::string_view id, std::string_view secret) const;
   // Checks that no two keys have the same port. Any number of them may be 0.
   absl::Status CheckPortsDiffer(
       const std::vector<std::pair<std::string, uint16_t>>& key_and_port) const;

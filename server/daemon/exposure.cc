@@ -13,13 +13,18 @@
 namespace jfs::daemon {
 namespace {
 
+bool IsProxyKey(std::string_view key) {
+  return key.ends_with(".oss.proxy") || key.ends_with(".ots.proxy");
+}
+
 bool IsSecretKey(std::string_view key) {
   return key.ends_with(".accessSecret") || key.ends_with(".access.secret");
 }
 
 // The id of an access key is no secret, but it is half of what a thief needs.
 bool IsHiddenKey(std::string_view key) {
-  return IsSecretKey(key) || key.ends_with(".accessKey") || key.ends_with(".access.key");
+  return IsSecretKey(key) || IsProxyKey(key) || key.ends_with(".accessKey") ||
+         key.ends_with(".access.key");
 }
 
 }  // namespace
@@ -32,7 +37,8 @@ std::vector<std::string> DescribeExposure(const Settings& settings, bool serves)
         "of its own.");
   }
   for (const auto& [key, setting] : settings) {
-    if (!IsSecretKey(key) || setting.value.empty()) continue;
+    const bool has_password = IsProxyKey(key) && setting.value.find('@') != std::string::npos;
+    if (!(IsSecretKey(key) || has_password) || setting.value.empty()) continue;
     const std::string file = setting.source.substr(0, setting.source.rfind(':'));
     struct stat about = {};
     if (setting.source == "command line") {

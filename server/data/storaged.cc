@@ -1,3 +1,4 @@
+#include <iostream>
 #include <memory>
 #include <string_view>
 
@@ -7,6 +8,7 @@
 #include "server/daemon/program.h"
 #include "server/data/config/config.h"
 #include "server/data/data_server.h"
+#include "server/data/store_check.h"
 
 // The data server: clients write the contents of files to it, and read them from it.
 namespace jfs::data_server {
@@ -27,6 +29,8 @@ absl::StatusOr<daemon::Startup> Configure(const daemon::Settings& settings,
       .start = [config](net::EventLoop* loop) -> absl::StatusOr<std::unique_ptr<daemon::Daemon>> {
         return DataServer::Create(config, loop);
       },
+      .perform = [config](const std::string&,
+                          const std::string&) { return CheckStores(config.namespaces, std::cout); },
   };
 }
 

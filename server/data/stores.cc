@@ -6,29 +6,31 @@
 #include <utility>
 
 #include "core/base/concat.h"
+#include "spdlog/spdlog.h"
 #include "storage/objects/file_store.h"
 #include "storage/s3/s3_store.h"
 
 namespace jfs::data_server {
-namespace {
 
 constexpr std::string_view kFilePrefix = "file://";
 
-absl::StatusOr<std::shared_ptr<blocks::ObjectStore>> OpenStore(const NamespaceStore& from) {
-  if (!IsBucket(from)) return storage::FileStore::Create(from.uri.substr(kFilePrefix.size()));
-  storage::S3Options options;
-  options.address.uri = from.uri;
-  options.address.endpoint = from.endpoint;
-  options.address.region = from.region;
-  options.credentials.access_key_id = from.access_key;
-  options.credentials.secret = from.access_secret;
-  options.http.ca_file = from.ca_file;
-  return storage::S3Store::Create(options);
+bool IsBucket(const NamespaceStore& store) { return !store.uri.starts_with(kFilePrefix); }
+
+storage::S3Options BucketOptions(const NamespaceStore& store) {
+  const auto log = [uri = store.uri](bool problem, const std::string& text) {
+    spdlog::log(problem ? spdlog::level::warn : spdlog::level::info, Concat(uri, ": ", text));
+  };
+  return {.address = store.address(),
+          .credentials = {.fixed = {store.access_key, store.access_secret},
+                          .profile = store.profile,
+                          .log = log},
+          .route = {.ca_file = store.ca_file, .proxy = store.proxy}};
 }
 
-}  // namespace
-
-bool IsBucket(const NamespaceStore& store) { return !store.uri.starts_with(kFilePrefix); }
+absl::StatusOr<std::shared_ptr<blocks::ObjectStore>> OpenStore(const NamespaceStore& store) {
+  if (IsBucket(store)) return storage::S3Store::Create(BucketOptions(store));
+  return storage::FileStore::Create(store.uri.substr(kFilePrefix.size()));
+}
 
 absl::StatusOr<std::vector<blocks::StoreConfig>> OpenStores(
     const std::vector<NamespaceStore>& namespaces, ObjectCache* cache) {

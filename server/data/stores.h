@@ -1,6 +1,7 @@
 #ifndef SERVER_DATA_STORES_H_
 #define SERVER_DATA_STORES_H_
 
+#include <memory>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -8,10 +9,17 @@
 #include "core/blocks/volume.h"
 #include "server/data/config/config.h"
 #include "server/data/object_cache.h"
+#include "storage/s3/client.h"
 
 namespace jfs::data_server {
 
 bool IsBucket(const NamespaceStore& store);
+
+// REQUIRES: IsBucket(store).
+storage::S3Options BucketOptions(const NamespaceStore& store);
+
+// Makes the client of a block store.
+absl::StatusOr<std::shared_ptr<blocks::ObjectStore>> OpenStore(const NamespaceStore& store);
 
 // Makes the clients of the block stores; buckets are not contacted yet. The error names the
 // setting. Buckets are read through `cache`, which must outlive the result.

@@ -5,6 +5,7 @@
 #include "core/base/status_macros.h"
 #include "core/ots/exchange.h"
 #include "core/ots/retrying_call.h"
+#include "spdlog/spdlog.h"
 
 namespace jfs::master {
 
@@ -15,9 +16,11 @@ absl::StatusOr<std::unique_ptr<TablestoreCalls>> TablestoreCalls::Create(
   tablestore::ClientOptions options;
   options.endpoint = config.endpoint;
   options.instance = config.instance;
-  options.ca_file = config.ca_file;
-  options.credentials.access_key_id = config.access_key;
-  options.credentials.secret = config.access_secret;
+  options.route = {.ca_file = config.ca_file, .proxy = config.proxy};
+  options.credentials.fixed = {config.access_key, config.access_secret};
+  options.credentials.log = [](bool problem, const std::string& text) {
+    spdlog::log(problem ? spdlog::level::warn : spdlog::level::info, "Tablestore: " + text);
+  };
   JFS_ASSIGN_OR_RETURN(calls->client_, tablestore::Client::Create(std::move(options)));
   return calls;
 }
@@ -33,8 +36,8 @@ void TablestoreCalls::Start(node::CallTablestore call) {
   ots::Outcome refused;
   refused.kind = ots::Outcome::Kind::kRefused;
   refused.problem =
-      "Tablestore is not configured on this master: set namespace.ots.instance, "
-      "namespace.ots.endpoint, namespace.ots.accessKey and namespace.ots.accessSecret";
+      "Tablestore is not configured on this master: set namespace.ots.instance and "
+      "namespace.ots.endpoint";
   answers_.Push(node::TablestoreAnswered{call.token, std::move(refused)});
 }
 

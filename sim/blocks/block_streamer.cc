@@ -168,7 +168,9 @@ bool BlockStreamer::Exchange(const std::vector<blocks::Packet>& packets) {
   }
   for (const blocks::Packet& packet : packets) {
     for (const auto& pipe : pipes_) {
-      if (!CheckAck(pipe->AwaitAck(), packet.sequence)) return false;
+      absl::StatusOr<blocks::Ack> ack = pipe->AwaitAck();
+      while (ack.ok() && ack->sequence == blocks::kHeartbeatSequence) ack = pipe->AwaitAck();
+      if (!CheckAck(ack, packet.sequence)) return false;
     }
     job_.block.bytes = packet.offset + packet.data.size();
     site_->oracle->OnAcknowledged(job_.block.id, job_.holder, job_.block.bytes, packet.sync,

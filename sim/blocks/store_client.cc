@@ -19,14 +19,19 @@ class StoreClient::FileUpload final : public Upload {
   FileUpload(StoreClient* client, std::string name, int descriptor)
       : client_(client), name_(std::move(name)), descriptor_(descriptor) {}
 
-  absl::Status Advance(uint64_t) override { return client_->Reach(); }
+  absl::Status Advance(uint64_t) override { return Waited(client_->Reach()); }
   absl::Status Complete(uint64_t bytes, uint32_t crc32c) override {
     const std::string object = client_->disk_->BytesOf(descriptor_).substr(0, bytes);
     if (Crc32c(object) != crc32c) return absl::DataLossError("the file has another checksum");
-    return client_->Put(name_, object);
+    return Waited(client_->Put(name_, object));
   }
 
  private:
+  absl::Status Waited(absl::Status result) const {
+    if (while_waiting) while_waiting();
+    return result;
+  }
+
   StoreClient* const client_;
   const std::string name_;
   const int descriptor_;

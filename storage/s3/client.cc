@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 
 #include "core/base/check.h"
@@ -32,34 +33,28 @@ constexpr Duration kNap = 100 * kMillisecond;
 
 absl::Status S3Client::CheckOptions(const S3Options& options) {
   const auto invalid = [](const char* what) { return absl::InvalidArgumentError(what); };
-  const s3::Credentials& credentials = options.credentials;
-  if (credentials.access_key_id.empty()) {
-    return invalid("the id of the access key for the object store is missing");
-  }
-  if (credentials.secret.empty()) {
-    return invalid("the secret of the access key for the object store is missing");
-  }
-  for (const std::string* const text :
-       {&credentials.access_key_id, &credentials.security_token, &options.address.region}) {
-    if (std::any_of(text->begin(), text->end(), [](char c) { return c < 0x21 || c > 0x7e; })) {
-      return invalid(
-          "the access key, security token or region for the object store has a blank or another "
-          "character that is not allowed in an HTTP header");
-    }
+  if (options.credentials.is_fixed())
+    JFS_RETURN_IF_ERROR(CheckCredentials(options.credentials.fixed));
+  const std::string& region = options.address.region;
+  if (!std::all_of(region.begin(), region.end(), &absl::ascii_isgraph)) {
+    return invalid("the region has a character that is not allowed in an HTTP header");
   }
   if (options.upload_threads < 1) return invalid("upload_threads must be at least 1");
   return absl::OkStatus();
 }
 
 S3Client::S3Client(S3Options options, s3::Place place)
-    : options_(std::move(options)), place_(std::move(place)), http_(options_.http) {
+    : options_(std::move(options)),
+      place_(std::move(place)),
+      http_(options_.route, options_.stall_timeout),
+      credentials_(options_.credentials,
+                   options_.address.uri.starts_with("oss://") ? Cloud::kAlibaba : Cloud::kAmazon,
+                   place_.region, options_.route) {
   if (!options_.wall_clock) {
     options_.wall_clock = [] { return static_cast<int64_t>(os::WallNow().value); };
   }
   if (!options_.jitter) options_.jitter = [] { return uint64_t{std::random_device()()}; };
 }
-
-Micros S3Client::CallExpiry() const { return net::EventLoop::Now() + options_.call_deadline; }
 
 absl::Status S3Client::CorruptFile(std::string_view what) {
   return absl::DataLossError(
@@ -105,18 +100,39 @@ absl::StatusOr<S3Client::Digests> S3Client::DigestsOfFile(const S3Call& call) co
 }
 
 S3Answer S3Client::Call(const S3Call& call, const Deadline& deadline) {
+  if (call.queued == kNever) return Repeat(call, deadline);
+  std::unique_lock lock(mutex_);
+  if (!outage_.ok() && call.queued < outage_seen_) return {.status = outage_};
+  lock.unlock();
+  S3Answer answer = Repeat(call, deadline);
+  lock.lock();
+  const bool away = absl::IsUnavailable(answer.status) &&
+                    http_.MayGoOn(deadline, net::EventLoop::Now()) &&
+                    (answer.error.http_status == 0 || s3::IsTemporary(answer.error));
+  outage_ = away ? answer.status : absl::OkStatus();
+  outage_seen_ = net::EventLoop::Now();
+  return answer;
+}
+
+bool S3Client::MayPass(const S3Answer& failed) {
+  if (failed.error.http_status == 0) return absl::IsUnavailable(failed.status);
+  if (s3::IsAboutCredentials(failed.error)) return credentials_.Rejected();
+  return s3::IsTemporary(failed.error);
+}
+
+S3Answer S3Client::Repeat(const S3Call& call, const Deadline& deadline) {
   if (!http_.MayGoOn(deadline, net::EventLoop::Now())) {
     return {.status = absl::DeadlineExceededError(Concat("cannot ", call.what, " in time"))};
   }
   absl::StatusOr<Digests> digests = DigestsOf(call);
+  const Micros began = net::EventLoop::Now();
+  Duration moving = 0;
   S3Answer earlier;  // the last attempt that failed in time
   for (uint32_t attempts = 1;; ++attempts) {
     if (!digests.ok()) return {.status = digests.status()};
-    S3Answer answer = Attempt(call, *digests, deadline);
-    const bool answered = answer.error.http_status != 0;
-    const bool temporary =
-        answered ? s3::IsTemporary(answer.error) : absl::IsUnavailable(answer.status);
-    if (answer.status.ok() || !temporary || !PauseAfter(attempts, deadline)) {
+    S3Answer answer = Attempt(call, *digests, deadline, &moving);
+    if (answer.status.ok() || !MayPass(answer) ||
+        !PauseAfter(attempts, deadline, began + moving + options_.retry_time)) {
       // If there was no time left for an answer, the attempt before says more.
       const bool late = absl::IsDeadlineExceeded(answer.status) && !earlier.status.ok();
       return late ? earlier : answer;
@@ -127,8 +143,9 @@ S3Answer S3Client::Call(const S3Call& call, const Deadline& deadline) {
   }
 }
 
-S3Answer S3Client::Attempt(const S3Call& call, const Digests& digests, const Deadline& deadline) {
-  absl::StatusOr<HttpAnswer> http = Send(call, digests, deadline);
+S3Answer S3Client::Attempt(const S3Call& call, const Digests& digests, const Deadline& deadline,
+                           Duration* moving) {
+  absl::StatusOr<HttpAnswer> http = Send(call, digests, deadline, moving);
   if (!http.ok()) {
     return {.status = absl::Status(http.status().code(),
                                    Concat("cannot ", call.what, " at ", place_.scheme, "://",
@@ -156,13 +173,15 @@ s3::Error S3Client::Explain(const S3Call& head, const s3::Error& error, const De
   S3Call get = head;
   get.request.method = "GET";
   get.request.headers.push_back({"Range", "bytes=0-0"});
-  const absl::StatusOr<HttpAnswer> http = Send(get, {.payload = s3::PayloadDigest("")}, deadline);
+  const absl::StatusOr<HttpAnswer> http =
+      Send(get, {.payload = s3::PayloadDigest("")}, deadline, nullptr);
   return http.ok() && http->status == error.http_status ? s3::ParseError(http->status, http->body)
                                                         : error;
 }
 
 absl::StatusOr<HttpAnswer> S3Client::Send(const S3Call& call, const Digests& digests,
-                                          const Deadline& deadline) {
+                                          const Deadline& deadline, Duration* moving) {
+  JFS_ASSIGN_OR_RETURN(const s3::Credentials credentials, credentials_.Get(/*timeout=*/kSecond));
   OutgoingRequest http{
       .method = call.request.method,
       .url = Concat(place_.scheme, "://", place_.host, s3::EncodeTarget(call.request)),
@@ -173,18 +192,19 @@ absl::StatusOr<HttpAnswer> S3Client::Send(const S3Call& call, const Digests& dig
   if (!digests.md5.empty()) {
     request.headers.push_back({"Content-MD5", absl::Base64Escape(digests.md5)});
   }
-  JFS_ASSIGN_OR_RETURN(http.headers, s3::SignedHeaders(options_.credentials, place_, request,
+  JFS_ASSIGN_OR_RETURN(http.headers, s3::SignedHeaders(credentials, place_, request,
                                                        digests.payload, options_.wall_clock()));
-  return http_.Exchange(http, deadline);
+  return http_.Exchange(http, deadline, moving);
 }
 
-bool S3Client::PauseAfter(uint32_t attempts, const Deadline& deadline) const {
+bool S3Client::PauseAfter(uint32_t attempts, const Deadline& deadline, Micros last_start) const {
   Duration pause = options_.first_pause;
   for (uint32_t i = 1; i < attempts && pause < options_.longest_pause; ++i) pause *= 2;
   pause = std::min(pause, options_.longest_pause);
   pause -= Random(options_.jitter()).Below(pause / 2 + 1);
   const Micros end = net::EventLoop::Now() + pause;
-  while (http_.MayGoOn(deadline, end)) {
+  while (end < last_start && http_.MayGoOn(deadline, end)) {
+    if (deadline.while_waiting) deadline.while_waiting();
     const Micros now = net::EventLoop::Now();
     if (now >= end) return true;
     std::this_thread::sleep_for(std::chrono::microseconds(std::min(kNap, end - now)));

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -16,23 +17,29 @@
 #include "core/s3/place.h"
 #include "core/s3/request.h"
 #include "core/s3/signature.h"
-#include "storage/s3/http.h"
+#include "storage/cloud/credential_cache.h"
+#include "storage/cloud/http.h"
 
 namespace jfs::storage {
 
 struct S3Options {
   s3::Address address;
-  s3::Credentials credentials;
-  // Time for one call, with all its attempts and pauses. HDFS clients wait only a little longer for
-  // the end of a block.
-  Duration call_deadline = 50 * kSecond;
+  CredentialOptions credentials;
+  Route route;
+  // An attempt ends if no byte moves for so long.
+  Duration stall_timeout = HttpClient::kStallTimeout;
+  // A call is not repeated once its attempts and pauses have taken so long. Time in which bytes
+  // move does not count, so a slow store makes calls slow but does not fail them.
+  Duration retry_time = 50 * kSecond;
+  // An older multipart upload begins again instead of being completed. So one of twice this age is
+  // abandoned, whichever server began it.
+  Duration upload_lifetime = 24 * 3600 * kSecond;
   // Pauses double from the first to the longest. Each is shortened by a random part of up to
   // one half.
   Duration first_pause = 100 * kMillisecond;
   Duration longest_pause = 3 * kSecond;
   // Threads that send files while they are written.
   int upload_threads = 16;
-  HttpClient::Options http;
   // Returns random numbers for the pauses. Any thread may call it. Unset: the system's generator.
   std::function<uint64_t()> jitter;
   // Returns milliseconds since 1970, for the date in requests. Any thread may call it. Unset: the
@@ -48,6 +55,9 @@ struct S3Call {
   std::span<char> to;  // where the answer's body goes, if this is not empty
   // If `file` has another CRC-32C, the call sends nothing and returns DataLoss.
   std::optional<uint32_t> crc32c;
+  // If the store has been found away since this time, the call fails at once. Otherwise each call
+  // in a queue would take the whole retry time to find that out.
+  Micros queued = kNever;
 };
 
 struct S3Answer {
@@ -69,8 +79,8 @@ class S3Client {
   const s3::Place& place() const { return place_; }
   // Returns the error for a local file whose bytes do not have the CRC-32C that they should.
   static absl::Status CorruptFile(std::string_view what);
-  // Returns when a call must end that begins now.
-  Micros CallExpiry() const;
+  const S3Options& options() const { return options_; }
+  std::string credential_source() const { return credentials_.source(); }
 
   // Makes the call, and waits for its end. A body goes with digests, which the store checks. Unless
   // the call has `to`, DataLoss means that its file is bad.
@@ -90,16 +100,25 @@ class S3Client {
 
   absl::StatusOr<Digests> DigestsOf(const S3Call& call) const;
   absl::StatusOr<Digests> DigestsOfFile(const S3Call& call) const;
-  S3Answer Attempt(const S3Call& call, const Digests& digests, const Deadline& deadline);
+  S3Answer Repeat(const S3Call& call, const Deadline& deadline);
+  // These add the time in which bytes moved to `*moving`.
+  S3Answer Attempt(const S3Call& call, const Digests& digests, const Deadline& deadline,
+                   Duration* moving);
   absl::StatusOr<HttpAnswer> Send(const S3Call& call, const Digests& digests,
-                                  const Deadline& deadline);
+                                  const Deadline& deadline, Duration* moving);
+  bool MayPass(const S3Answer& failed);
   s3::Error Explain(const S3Call& head, const s3::Error& error, const Deadline& deadline);
   // Returns false if there is no time for a pause and another attempt.
-  bool PauseAfter(uint32_t attempts, const Deadline& deadline) const;
+  bool PauseAfter(uint32_t attempts, const Deadline& deadline, Micros last_start) const;
 
   S3Options options_;
   const s3::Place place_;
   HttpClient http_;
+  CredentialCache credentials_;
+  std::mutex mutex_;  // guards the two below
+  // How and when the last queued call has ended, if it found the store away.
+  absl::Status outage_;
+  Micros outage_seen_;
 };
 
 }  // namespace jfs::storage

@@ -8,6 +8,7 @@
 #include "core/s3/answer.h"
 #include "core/s3/error.h"
 #include "core/s3/request.h"
+#include "net/event_loop.h"
 #include "os/thread_pool.h"
 
 namespace jfs::storage {
@@ -32,13 +33,14 @@ Outcome FindOutcome(const s3::Deletions& deletions, const s3::Place& place,
   return s3::ToStatus(*error, Concat("delete ", name));
 }
 
-void DeleteBatch(S3Client* client, std::span<const std::string> names, const Deadline& deadline,
+void DeleteBatch(S3Client* client, std::span<const std::string> names, Micros queued,
                  std::span<Outcome> outcomes) {
   if (names.size() == 1) return;  // a single request is simpler for the store
   const S3Answer answer =
       client->Call({.request = s3::DeleteObjects(client->place(), names),
-                    .what = Concat("delete ", names[0], " and ", names.size() - 1, " more")},
-                   deadline);
+                    .what = Concat("delete ", names[0], " and ", names.size() - 1, " more"),
+                    .queued = queued},
+                   {});
   if (!answer.status.ok()) {
     // NotFound for a whole batch says nothing about its objects.
     if (s3::MayBeUnsupported(answer.error) || absl::IsNotFound(answer.status)) return;
@@ -52,7 +54,7 @@ void DeleteBatch(S3Client* client, std::span<const std::string> names, const Dea
   }
 }
 
-void DeleteBatches(S3Client* client, std::span<const std::string> names, const Deadline& deadline,
+void DeleteBatches(S3Client* client, std::span<const std::string> names, Micros queued,
                    std::span<Outcome> outcomes) {
   const size_t batches = (names.size() + kBatchNames - 1) / kBatchNames;
   // Not the threads of the uploads, because writers wait for those.
@@ -61,12 +63,12 @@ void DeleteBatches(S3Client* client, std::span<const std::string> names, const D
   for (size_t at = 0; at < names.size(); at += kBatchNames) {
     threads.Run([&, at] {
       const size_t count = std::min(kBatchNames, names.size() - at);
-      DeleteBatch(client, names.subspan(at, count), deadline, outcomes.subspan(at, count));
+      DeleteBatch(client, names.subspan(at, count), queued, outcomes.subspan(at, count));
     });
   }
 }
 
-void DeleteRest(S3Client* client, std::span<const std::string> names, const Deadline& deadline,
+void DeleteRest(S3Client* client, std::span<const std::string> names, Micros queued,
                 std::span<Outcome> outcomes) {
   const auto open = static_cast<size_t>(std::count(outcomes.begin(), outcomes.end(), std::nullopt));
   os::ThreadPool threads(
@@ -75,8 +77,9 @@ void DeleteRest(S3Client* client, std::span<const std::string> names, const Dead
     if (outcomes[i].has_value()) continue;
     threads.Run([&, i] {
       const S3Call call{.request = s3::DeleteObject(client->place(), names[i]),
-                        .what = Concat("delete ", names[i])};
-      outcomes[i] = client->Call(call, deadline).status;
+                        .what = Concat("delete ", names[i]),
+                        .queued = queued};
+      outcomes[i] = client->Call(call, {}).status;
     });
   }
 }
@@ -84,10 +87,10 @@ void DeleteRest(S3Client* client, std::span<const std::string> names, const Dead
 }  // namespace
 
 std::vector<absl::Status> DeleteFromBucket(S3Client* client, std::span<const std::string> names) {
-  const Deadline deadline{.until = client->CallExpiry()};
+  const Micros queued = net::EventLoop::Now();
   std::vector<Outcome> outcomes(names.size());
-  DeleteBatches(client, names, deadline, outcomes);
-  DeleteRest(client, names, deadline, outcomes);
+  DeleteBatches(client, names, queued, outcomes);
+  DeleteRest(client, names, queued, outcomes);
   std::vector<absl::Status> statuses;
   statuses.reserve(names.size());
   for (const Outcome& outcome : outcomes) {

@@ -10,6 +10,7 @@
 #include "core/s3/answer.h"
 #include "core/s3/request.h"
 #include "net/event_loop.h"
+#include "storage/s3/abandoned_uploads.h"
 #include "storage/s3/deletion.h"
 #include "storage/s3/upload.h"
 
@@ -34,14 +35,6 @@ S3Store::S3Store(const S3Options& options, s3::Place place)
 
 S3Store::~S3Store() { client_.EndBy(net::EventLoop::Now() + kFarewell); }
 
-absl::Status S3Store::CheckAccess() {
-  const S3Answer answer = client_.Call({.request = s3::ListObjects(client_.place(), "", ""),
-                                        .what = Concat("use the store at ", client_.place().host)},
-                                       {.until = client_.CallExpiry()});
-  JFS_RETURN_IF_ERROR(answer.status);
-  return s3::ParsePage(answer.http.body).status();
-}
-
 std::unique_ptr<S3Store::Upload> S3Store::StartUpload(const std::string& name,
                                                       const blocks::LocalFile& file) {
   CHECK(blocks::IsObjectName(name)) << name;
@@ -52,7 +45,7 @@ absl::Status S3Store::Put(const std::string& name, std::string_view bytes) {
   CHECK(blocks::IsObjectName(name)) << name;
   S3Call call{.request = s3::PutObject(client_.place(), name), .what = Concat("write ", name)};
   call.request.body = bytes;
-  return client_.Call(call, {.until = client_.CallExpiry()}).status;
+  return client_.Call(call, {}).status;
 }
 
 absl::Status S3Store::Read(const std::string& name, uint64_t offset, uint64_t length, char* to) {
@@ -62,7 +55,7 @@ absl::Status S3Store::Read(const std::string& name, uint64_t offset, uint64_t le
       client_.Call({.request = s3::GetRange(client_.place(), name, offset, length),
                     .what = what,
                     .to = {to, length}},
-                   {.until = client_.CallExpiry()});
+                   {});
   JFS_RETURN_IF_ERROR(answer.status);
   const HttpAnswer& http = answer.http;
   // A store that ignores ranges sends the whole object with status 200.
@@ -82,7 +75,7 @@ absl::Status S3Store::Read(const std::string& name, uint64_t offset, uint64_t le
 
 absl::StatusOr<uint64_t> S3Store::SizeOf(const std::string& name) {
   CHECK(blocks::IsObjectName(name)) << name;
-  return client_.SizeOf(name, {.until = client_.CallExpiry()});
+  return client_.SizeOf(name, {});
 }
 
 absl::Status S3Store::Probe(const std::string& name) {
@@ -93,6 +86,10 @@ absl::Status S3Store::Probe(const std::string& name) {
 std::vector<absl::Status> S3Store::Delete(std::span<const std::string> names) {
   for (const std::string& name : names) CHECK(blocks::IsObjectName(name)) << name;
   return DeleteFromBucket(&client_, names);
+}
+
+absl::StatusOr<uint64_t> S3Store::AbortAbandonedUploads(const std::string& prefix) {
+  return AbortOldUploads(&client_, prefix);
 }
 
 bool S3Store::IsAt(std::string_view uri) const { return s3::IsAt(client_.place(), uri); }
@@ -106,7 +103,7 @@ absl::Status S3Store::List(const std::string& prefix,
     const S3Answer answer =
         client_.Call({.request = s3::ListObjects(client_.place(), prefix, token),
                       .what = Concat("list the names that begin with '", prefix, "'")},
-                     {.until = client_.CallExpiry()});
+                     {});
     JFS_RETURN_IF_ERROR(answer.status);
     JFS_ASSIGN_OR_RETURN(s3::Page page, s3::ParsePage(answer.http.body));
     for (const s3::Listed& listed : page.objects) {

@@ -21,8 +21,7 @@ namespace jfs::storage {
 // Keeps objects in a bucket of a service with Amazon's S3 protocol, also of Alibaba Cloud's OSS.
 //
 // Needs nothing from the service that some of them lack: no conditional requests, no checksum
-// header but Content-MD5, no list of uploads. Parts of uploads that were never finished can stay in
-// the bucket, so it should have a rule that removes them after a few days.
+// header but Content-MD5.
 class S3Store : public blocks::ObjectStore {
  public:
   // Checks the options. InvalidArgument names one that cannot be right. Does not connect.
@@ -30,11 +29,9 @@ class S3Store : public blocks::ObjectStore {
   // Ends what still runs in the background within a few seconds.
   ~S3Store() override;
 
-  // Asks the service for some names. So a server can find wrong settings when it starts.
-  absl::Status CheckAccess();
+  const S3Client& client() const { return client_; }
 
-  // No call takes longer than S3Options::call_deadline, except List, which may take so long for
-  // each page of 1,000 names.
+  // Calls go on while they make progress: see S3Options::retry_time.
   std::unique_ptr<Upload> StartUpload(const std::string& name,
                                       const blocks::LocalFile& file) override;
   absl::Status Put(const std::string& name, std::string_view bytes) override;
@@ -46,6 +43,7 @@ class S3Store : public blocks::ObjectStore {
   absl::Status List(
       const std::string& prefix,
       absl::FunctionRef<void(const std::string& name, uint64_t bytes)> found) override;
+  absl::StatusOr<uint64_t> AbortAbandonedUploads(const std::string& prefix) override;
   bool IsAt(std::string_view uri) const override;
 
  private:

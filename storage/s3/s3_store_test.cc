@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cstdlib>
 #include <map>
 #include <string>
@@ -17,6 +18,7 @@
 #include "core/base/crc32c.h"
 #include "core/base/random.h"
 #include "net/event_loop.h"
+#include "os/testing/eventually.h"
 #include "storage/s3/testing/fake_s3.h"
 #include "storage/s3/upload.h"
 
@@ -69,7 +71,7 @@ class S3StoreTest : public testing::Test {
   void Connect(Change change) {
     S3Options options;
     options.address = {.uri = "s3://bucket/dir", .endpoint = service_.endpoint()};
-    options.credentials = FakeS3::credentials();
+    options.credentials.fixed = FakeS3::credentials();
     options.first_pause = kMillisecond;
     options.longest_pause = 10 * kMillisecond;
     options.upload_threads = 4;
@@ -85,6 +87,9 @@ class S3StoreTest : public testing::Test {
     return store_->StartUpload(name, staged.file())->Complete(content.size(), Crc32c(content));
   }
   absl::Status Delete(const std::string& name) { return store_->Delete({&name, 1}).at(0); }
+  absl::Status List() {
+    return store_->List("", [](const std::string&, uint64_t) {});
+  }
   // Puts objects into the service, and returns their names.
   std::vector<std::string> Fill(int count) {
     std::vector<std::string> names;
@@ -193,7 +198,7 @@ TEST_F(S3StoreTest, AFileIsCheckedAgainAfterADigestMismatch) {
     StagedFile staged;
     staged.Append("content");
     Connect([&](S3Options& options) {
-      options.call_deadline = 5 * kSecond;
+      options.retry_time = 5 * kSecond;
       // This runs between two attempts.
       options.jitter = [&] {
         staged.Corrupt(0);
@@ -307,6 +312,82 @@ TEST_F(S3StoreTest, LostPartsAreSentAgain) {
   EXPECT_EQ(Count("PUT /bucket/dir/a?partNumber=1"), 2u);
 }
 
+TEST_F(S3StoreTest, AnUploadThatVanishesBetweenPartsBeginsAgain) {
+  const std::string content = RandomBytes(kPart + 1);
+  StagedFile staged;
+  staged.Append(content);
+  const auto upload = store_->StartUpload("a", staged.file());
+  ASSERT_EQ(upload->Advance(kPart), absl::OkStatus());
+  service_.DropUploads();
+  ASSERT_EQ(upload->Complete(content.size(), Crc32c(content)), absl::OkStatus());
+  EXPECT_TRUE(service_.Objects()[kObject] == content);
+}
+
+TEST_F(S3StoreTest, AnOldUploadIsNeverCompleted) {
+  Connect([](S3Options& options) { options.upload_lifetime = 1; });
+  const std::string content = RandomBytes(kPart + 1);
+  StagedFile staged;
+  staged.Append(content);
+  const auto upload = store_->StartUpload("a", staged.file());
+  ASSERT_EQ(upload->Advance(kPart), absl::OkStatus());
+  ASSERT_EQ(upload->Complete(content.size(), Crc32c(content)), absl::OkStatus());
+  EXPECT_TRUE(service_.Objects()[kObject] == content);
+  EXPECT_EQ(Count("POST /bucket/dir/a?uploads"), 2u);
+  EXPECT_TRUE(Eventually([&] { return service_.OpenUploads() == 0; }));
+}
+
+TEST_F(S3StoreTest, OnlyOldUploadsOfTheVolumeWithoutAnObjectAreAborted) {
+  service_.BeginUpload("/bucket/dir/v/old", absl::Hours(49));
+  service_.BeginUpload("/bucket/dir/v/young", absl::Hours(47));
+  service_.BeginUpload("/bucket/dir/w/foreign", absl::Hours(49));
+  service_.BeginUpload("/bucket/dir/v/stored", absl::Hours(49));
+  service_.BeginUpload("/bucket/dir/v/older", absl::Hours(490));
+  service_.Put("/bucket/dir/v/stored", "x");
+  EXPECT_EQ(store_->AbortAbandonedUploads("v/").value_or(0), 2u);
+  EXPECT_EQ(Count("DELETE /bucket/dir/v/old"), 2u);
+  EXPECT_EQ(service_.OpenUploads(), 3u);
+}
+
+TEST_F(S3StoreTest, TheOwnerOfAnUploadHearsThatItWaits) {
+  for (const uint64_t bytes : {uint64_t{1}, kPart + 1}) {
+    const std::string content = RandomBytes(bytes);
+    StagedFile staged;
+    staged.Append(content);
+    const auto upload = store_->StartUpload("a", staged.file());
+    const Micros start = net::EventLoop::Now();
+    bool during_silence = false;
+    upload->while_waiting = [&, owner = std::this_thread::get_id()] {
+      EXPECT_EQ(std::this_thread::get_id(), owner);
+      during_silence |= service_.Objects().empty() && net::EventLoop::Now() > start + kSecond / 2;
+    };
+    service_.Inject(Fault::kSilence, "PUT");
+    ASSERT_EQ(upload->Complete(bytes, Crc32c(content)), absl::OkStatus());
+    EXPECT_TRUE(during_silence) << bytes;
+    ASSERT_EQ(Delete("a"), absl::OkStatus());
+  }
+}
+
+TEST_F(S3StoreTest, QueuedCallsDoNotEachWaitOutAnOutage) {
+  Connect([](S3Options& options) { options.retry_time = 0; });
+  service_.Refuse("POST /bucket/?delete", 501, "NotImplemented");
+  service_.Inject(Fault::kBusy, "DELETE", 1'000'000);
+  EXPECT_THAT(store_->Delete(Fill(250)), Each(testing::Truly(absl::IsUnavailable)));
+  EXPECT_LT(Count("DELETE"), 250u);
+  EXPECT_EQ(Put("a", RandomBytes(kPart + 1)), absl::OkStatus());
+}
+
+TEST_F(S3StoreTest, RejectedCredentialsAreRefreshedAndTheCallGoesOn) {
+  Connect([fetches = std::make_shared<std::atomic<int>>()](S3Options& options) {
+    options.credentials = {.variable = [fetches](const std::string& name) -> std::string {
+      if (name == "AWS_ACCESS_KEY_ID") return FakeS3::credentials().access_key_id;
+      if (name != "AWS_SECRET_ACCESS_KEY") return "";
+      return ++*fetches == 1 ? "expired" : FakeS3::credentials().secret;
+    }};
+  });
+  EXPECT_EQ(Put("a", "x"), absl::OkStatus());
+  EXPECT_GT(Count("PUT"), 1u);
+}
+
 TEST_F(S3StoreTest, AnErrorOfAdvanceIsNotFinal) {
   const std::string content = RandomBytes(2 * kPart);
   StagedFile staged;
@@ -345,7 +426,7 @@ TEST_F(S3StoreTest, AnUploadThatMayBeCompleteIsNeverAborted) {
 
 TEST_F(S3StoreTest, AStoreThatStaysAwayIsAnError) {
   // Long enough for a first answer on a busy machine.
-  Connect([](S3Options& options) { options.call_deadline = 2 * kSecond; });
+  Connect([](S3Options& options) { options.retry_time = 2 * kSecond; });
   service_.Inject(Fault::kBusy, "PUT /bucket/dir/a", 10'000);
   const absl::Status busy = Put("a", "x");
   EXPECT_TRUE(absl::IsUnavailable(busy)) << busy;
@@ -356,7 +437,7 @@ TEST_F(S3StoreTest, AStoreThatStaysAwayIsAnError) {
   EXPECT_TRUE(absl::IsDeadlineExceeded(silent) || absl::IsUnavailable(silent)) << silent;
 
   Connect([](S3Options& options) {
-    options.call_deadline = 2 * kSecond;
+    options.retry_time = 2 * kSecond;
     options.address.endpoint = "http://127.0.0.1:1";
   });
   const absl::Status closed = Put("c", "x");
@@ -378,7 +459,7 @@ TEST_F(S3StoreTest, ErrorsSayWhatToDo) {
   };
   for (const auto& c : cases) {
     service_.Refuse("GET", c.http_status, c.code);
-    const absl::Status read = store_->CheckAccess();
+    const absl::Status read = List();
     EXPECT_EQ(read.code(), c.want) << read;
     EXPECT_THAT(std::string(read.message()), AllOf(HasSubstr(c.advice), HasSubstr(c.code)));
     // Answers to HEAD have no body, so the store is asked again with GET.
@@ -386,11 +467,11 @@ TEST_F(S3StoreTest, ErrorsSayWhatToDo) {
     service_.Refuse("GET", c.http_status, c.code);
     EXPECT_EQ(store_->SizeOf("a").status().code(), c.want);
   }
-  EXPECT_EQ(store_->CheckAccess(), absl::OkStatus());
+  EXPECT_EQ(List(), absl::OkStatus());
 
-  Connect([](S3Options& options) { options.credentials.secret = "a wrong secret"; });
+  Connect([](S3Options& options) { options.credentials.fixed.secret = "a wrong secret"; });
   for (const absl::Status& status :
-       {store_->CheckAccess(), Put("a", "x"), store_->SizeOf("a").status(), Delete("a")}) {
+       {List(), Put("a", "x"), store_->SizeOf("a").status(), Delete("a")}) {
     EXPECT_TRUE(absl::IsPermissionDenied(status)) << status;
     EXPECT_THAT(status.ToString(), AllOf(HasSubstr("The secret does not belong to the access key"),
                                          Not(HasSubstr("wrong secret"))));
@@ -444,16 +525,16 @@ TEST_F(S3StoreTest, ManyThreads) {
 TEST(S3Store, WrongOptions) {
   S3Options good;
   good.address.uri = "s3://bucket";
-  good.credentials = FakeS3::credentials();
+  good.credentials.fixed = FakeS3::credentials();
   ASSERT_TRUE(S3Store::Create(good).ok());
   const struct {
     void (*spoil)(S3Options&);
     const char* want;
   } cases[] = {
       {[](S3Options& o) { o.address.uri = "file:///x"; }, "s3://BUCKET/DIRECTORY"},
-      {[](S3Options& o) { o.credentials.access_key_id = ""; }, "the id of the access key"},
-      {[](S3Options& o) { o.credentials.secret = ""; }, "the secret"},
-      {[](S3Options& o) { o.credentials.security_token = "a\nb"; }, "not allowed in an HTTP"},
+      {[](S3Options& o) { o.credentials.fixed.access_key_id = ""; }, "the id of the access key"},
+      {[](S3Options& o) { o.credentials.fixed.secret = ""; }, "the secret"},
+      {[](S3Options& o) { o.credentials.fixed.security_token = "a\nb"; }, "not allowed in an HTTP"},
       {[](S3Options& o) { o.upload_threads = 0; }, "upload_threads"},
   };
   for (const auto& c : cases) {

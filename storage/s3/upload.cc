@@ -44,6 +44,7 @@ struct S3Upload::State {
   // destroyed.
   const os::UniqueFd file;
   std::atomic<bool> cancelled = false;
+  std::atomic<bool> lost = false;  // the store does not know the parts any more
 
   std::mutex mutex;
   std::condition_variable changed;
@@ -54,11 +55,14 @@ struct S3Upload::State {
 
   absl::Status TakeFailure() { return std::exchange(failure, absl::OkStatus()); }
 
+  // Has no deadline, because each call for a part ends unless it makes progress.
   template <typename Condition>
-  bool WaitUntil(Micros until, std::unique_lock<std::mutex>& lock, Condition condition) {
-    const Micros now = net::EventLoop::Now();
-    return changed.wait_for(lock, std::chrono::microseconds(until > now ? until - now : 0),
-                            condition);
+  void Await(const Deadline& deadline, std::unique_lock<std::mutex>& lock, Condition condition) {
+    while (!changed.wait_for(lock, std::chrono::milliseconds(200), condition)) {
+      lock.unlock();
+      if (deadline.while_waiting) deadline.while_waiting();
+      lock.lock();
+    }
   }
 };
 
@@ -69,7 +73,7 @@ S3Upload::S3Upload(S3Client* client, os::ThreadPool* threads, std::string name,
       name_(std::move(name)),
       state_(std::make_shared<State>(file.fd)) {}
 
-S3Upload::~S3Upload() {
+void S3Upload::Abort() {
   state_->cancelled = true;
   if (upload_id_.empty() || may_be_object_) return;
   threads_->Run([client = client_, state = state_, name = name_,
@@ -79,7 +83,7 @@ S3Upload::~S3Upload() {
       std::unique_lock<std::mutex> lock(state->mutex);
       state->changed.wait(lock, [&] { return state->busy == 0; });
     }
-    // If this fails, the parts stay until the bucket's rules remove them.
+    // If this fails, the parts stay until AbortOldUploads finds them.
     client->Call({.request = request, .what = Concat("abort the upload of ", name)},
                  {.until = net::EventLoop::Now() + kAbortDeadline});
   });
@@ -89,45 +93,57 @@ absl::Status S3Upload::Advance(uint64_t bytes) {
   const uint64_t whole_parts = bytes - bytes % kPartBytes;
   if (whole_parts == 0) return absl::OkStatus();
   JFS_RETURN_IF_ERROR(CheckOpen());
-  return SendParts(whole_parts, kMaxBusyWhileWriting, {.until = client_->CallExpiry()});
+  return SendParts(whole_parts, kMaxBusyWhileWriting);
 }
 
 absl::Status S3Upload::Complete(uint64_t bytes, uint32_t crc32c) {
   JFS_RETURN_IF_ERROR(CheckOpen());
-  const Deadline deadline{.until = client_->CallExpiry()};
   if (upload_id_.empty() && bytes <= kPartBytes) {
     return client_
         ->Call({.request = s3::PutObject(client_->place(), name_),
                 .what = Concat("write ", name_),
                 .file = {.fd = state_->file.get(), .offset = 0, .bytes = bytes},
                 .crc32c = crc32c},
-               deadline)
+               deadline())
         .status;
   }
-  JFS_RETURN_IF_ERROR(FinishParts(bytes, deadline));
-  const absl::Status joined = JoinParts(bytes, crc32c, deadline);
-  if (joined.ok() || !upload_id_.empty()) return joined;
-  // The store has lost the parts, perhaps by a rule of the bucket. So send all of them again.
-  JFS_RETURN_IF_ERROR(FinishParts(bytes, deadline));
-  return JoinParts(bytes, crc32c, deadline);
+  JFS_RETURN_IF_ERROR(FinishParts(bytes));
+  const absl::Status joined = JoinParts(bytes, crc32c);
+  if (joined.ok() || !state_->lost) return joined;
+  // Perhaps a rule of the bucket has removed the parts. So send all of them again.
+  JFS_RETURN_IF_ERROR(FinishParts(bytes));
+  return JoinParts(bytes, crc32c);
 }
 
-absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy, const Deadline& deadline) {
+absl::Status S3Upload::Begin() {
+  if (!upload_id_.empty()) {
+    const bool old = net::EventLoop::Now() - began_ > client_->options().upload_lifetime;
+    if (!old && !state_->lost) return absl::OkStatus();
+    Abort();
+    state_ = std::make_shared<State>(state_->file.get());
+    upload_id_.clear();
+    may_be_object_ = false;
+    JFS_RETURN_IF_ERROR(CheckOpen());
+  }
+  began_ = net::EventLoop::Now();
+  const S3Answer begun = client_->Call({.request = s3::CreateUpload(client_->place(), name_),
+                                        .what = Concat("begin to write ", name_)},
+                                       deadline());
+  JFS_RETURN_IF_ERROR(begun.status);
+  const absl::StatusOr<std::string> id = s3::ParseUploadId(begun.http.body);
+  // Not DataLoss, which would blame the local file.
+  if (!id.ok()) return absl::UnavailableError(id.status().message());
+  upload_id_ = *id;
+  return absl::OkStatus();
+}
+
+absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy) {
   if (bytes > s3::kMaxParts * kPartBytes) {
     return absl::ResourceExhaustedError(
         Concat("cannot write ", name_, ": a store with S3 takes at most ", s3::kMaxParts,
                " parts of ", kPartBytes, " bytes. Use smaller blocks"));
   }
-  if (upload_id_.empty()) {
-    const S3Answer begun = client_->Call({.request = s3::CreateUpload(client_->place(), name_),
-                                          .what = Concat("begin to write ", name_)},
-                                         deadline);
-    JFS_RETURN_IF_ERROR(begun.status);
-    const absl::StatusOr<std::string> id = s3::ParseUploadId(begun.http.body);
-    // Not DataLoss, which would blame the local file.
-    if (!id.ok()) return absl::UnavailableError(id.status().message());
-    upload_id_ = *id;
-  }
+  JFS_RETURN_IF_ERROR(Begin());
   State& state = *state_;
   std::unique_lock<std::mutex> lock(state.mutex);
   for (size_t i = 0; i * kPartBytes < bytes; ++i) {
@@ -137,35 +153,38 @@ absl::Status S3Upload::SendParts(uint64_t bytes, size_t max_busy, const Deadline
     if (i == state.parts.size()) state.parts.emplace_back();
     const Part& part = state.parts[i];
     if (part.state != Part::State::kMissing && part.bytes == file.bytes) continue;
-    if (!state.WaitUntil(deadline.until, lock, [&] {
-          return state.busy < max_busy && part.state != Part::State::kBusy;
-        })) {
-      return TooSlow();
-    }
+    state.Await(deadline(), lock,
+                [&] { return state.busy < max_busy && part.state != Part::State::kBusy; });
     // If the store does not take the parts before this one, it will not take this one either.
     JFS_RETURN_IF_ERROR(state.TakeFailure());
     state.parts[i] = {.state = Part::State::kBusy, .bytes = file.bytes};
     ++state.busy;
-    threads_->Run([client = client_, state = state_, i, until = deadline.until,
-                   call = S3Call{.request = s3::PutPart(client_->place(), name_, upload_id_, i + 1),
-                                 .what = Concat("write part ", i + 1, " of ", name_),
-                                 .file = file}] {
-      S3Answer answer = client->Call(call, {.until = until, .cancelled = &state->cancelled});
-      if (answer.status.ok() && answer.http.etag.empty()) {
-        answer.status = absl::UnavailableError(
-            Concat("cannot ", call.what, ": the answer has no ETag, so this is no store with S3"));
-      }
-      const std::lock_guard<std::mutex> lock(state->mutex);
-      Part& part = state->parts[i];
-      part.state = answer.status.ok() ? Part::State::kStored : Part::State::kMissing;
-      part.etag = answer.http.etag;
-      part.crc32c = answer.crc32c;
-      --state->busy;
-      state->failure.Update(answer.status);
-      state->changed.notify_all();
-    });
+    StartPart(i, file);
   }
   return state.TakeFailure();
+}
+
+void S3Upload::StartPart(size_t index, const FilePart& file) {
+  S3Call call{.request = s3::PutPart(client_->place(), name_, upload_id_, index + 1),
+              .what = Concat("write part ", index + 1, " of ", name_),
+              .file = file,
+              .queued = net::EventLoop::Now()};
+  threads_->Run([client = client_, state = state_, index, call = std::move(call)] {
+    S3Answer answer = client->Call(call, {.cancelled = &state->cancelled});
+    if (answer.status.ok() && answer.http.etag.empty()) {
+      answer.status = absl::UnavailableError(
+          Concat("cannot ", call.what, ": the answer has no ETag, so this is no store with S3"));
+    }
+    const std::lock_guard<std::mutex> lock(state->mutex);
+    Part& part = state->parts[index];
+    part.state = answer.status.ok() ? Part::State::kStored : Part::State::kMissing;
+    part.etag = answer.http.etag;
+    part.crc32c = answer.crc32c;
+    --state->busy;
+    if (answer.error.code == "NoSuchUpload") state->lost = true;
+    state->failure.Update(answer.status);
+    state->changed.notify_all();
+  });
 }
 
 absl::Status S3Upload::CheckOpen() const {
@@ -174,27 +193,21 @@ absl::Status S3Upload::CheckOpen() const {
       Concat("cannot write ", name_, ": this server has too many open files"));
 }
 
-absl::Status S3Upload::TooSlow() const {
-  return absl::DeadlineExceededError(
-      Concat("cannot write ", name_, ": the store at ", client_->place().host, " is too slow"));
-}
-
-absl::Status S3Upload::FinishParts(uint64_t bytes, const Deadline& deadline) {
+absl::Status S3Upload::FinishParts(uint64_t bytes) {
   absl::Status failure;
   // Try twice, because a part that Advance began may just have run out of time.
   for (int attempt = 0; attempt < 2; ++attempt) {
-    failure = SendParts(bytes, kMaxBusyAtEnd, deadline);
+    failure = SendParts(bytes, kMaxBusyAtEnd);
+    if (upload_id_.empty()) break;
     std::unique_lock<std::mutex> lock(state_->mutex);
-    if (!state_->WaitUntil(deadline.until, lock, [&] { return state_->busy == 0; })) {
-      return TooSlow();
-    }
+    state_->Await(deadline(), lock, [&] { return state_->busy == 0; });
     failure.Update(state_->TakeFailure());
     if (failure.ok()) break;
   }
   return failure;
 }
 
-absl::Status S3Upload::JoinParts(uint64_t bytes, uint32_t crc32c, const Deadline& deadline) {
+absl::Status S3Upload::JoinParts(uint64_t bytes, uint32_t crc32c) {
   std::vector<std::string> etags;
   uint32_t stored_crc32c = 0;
   {
@@ -206,24 +219,16 @@ absl::Status S3Upload::JoinParts(uint64_t bytes, uint32_t crc32c, const Deadline
   }
   if (stored_crc32c != crc32c) return S3Client::CorruptFile(Concat("write ", name_));
   may_be_object_ = true;
-  // Leave some time to look at the result.
-  const Micros now = net::EventLoop::Now();
-  const Duration left = deadline.until > now ? deadline.until - now : 0;
   const S3Answer joined =
       client_->Call({.request = s3::CompleteUpload(client_->place(), name_, upload_id_, etags),
                      .what = Concat("finish writing ", name_)},
-                    {.until = now + left / 5 * 4});
+                    deadline());
   if (joined.status.ok()) return absl::OkStatus();
   // An earlier attempt, whose answer was lost, may have made the object. Stores then say that they
   // do not know the upload. So look after every error.
-  const absl::StatusOr<uint64_t> size = client_->SizeOf(name_, deadline);
+  const absl::StatusOr<uint64_t> size = client_->SizeOf(name_, deadline());
   if (size.ok() && *size == bytes) return absl::OkStatus();
-  if (joined.error.code == "NoSuchUpload" || joined.error.code == "InvalidPart") {
-    const std::lock_guard<std::mutex> lock(state_->mutex);
-    state_->parts.clear();
-    upload_id_.clear();
-    may_be_object_ = false;
-  }
+  state_->lost = joined.error.code == "NoSuchUpload" || joined.error.code == "InvalidPart";
   return joined.status;
 }
 

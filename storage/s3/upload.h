@@ -23,9 +23,7 @@ class S3Upload : public blocks::ObjectStore::Upload {
   // `client` and `threads` must live longer.
   S3Upload(S3Client* client, os::ThreadPool* threads, std::string name,
            const blocks::LocalFile& file);
-  // Lets the store remove the parts, in the background. But not if they may have become an object,
-  // because some stores would remove that, too.
-  ~S3Upload() override;
+  ~S3Upload() override { Abort(); }
 
   // Waits while two parts are on their way.
   absl::Status Advance(uint64_t bytes) override;
@@ -36,21 +34,27 @@ class S3Upload : public blocks::ObjectStore::Upload {
 
   // Begins to send those of the first `bytes` bytes that are not stored yet. Waits while `max_busy`
   // parts are on their way.
-  absl::Status SendParts(uint64_t bytes, size_t max_busy, const Deadline& deadline);
+  absl::Status SendParts(uint64_t bytes, size_t max_busy);
+  // Makes sure that there is an upload which may still be completed.
+  absl::Status Begin();
+  void StartPart(size_t index, const FilePart& file);
   // Sends what is missing, and waits until all parts are stored.
-  absl::Status FinishParts(uint64_t bytes, const Deadline& deadline);
-  // Makes the object of the parts, if together they have this CRC-32C. Clears upload_id_ if the
-  // store does not know the parts any more.
-  absl::Status JoinParts(uint64_t bytes, uint32_t crc32c, const Deadline& deadline);
+  absl::Status FinishParts(uint64_t bytes);
+  // Makes the object of the parts, if together they have this CRC-32C.
+  absl::Status JoinParts(uint64_t bytes, uint32_t crc32c);
+  // Gives up the parts. Lets the store remove them in the background, but not if they may have
+  // become an object, because some stores would remove that, too.
+  void Abort();
   absl::Status CheckOpen() const;
-  absl::Status TooSlow() const;
+  Deadline deadline() const { return {.while_waiting = while_waiting}; }
 
   S3Client* const client_;
   os::ThreadPool* const threads_;
   const std::string name_;
   std::string upload_id_;  // empty: there are no parts
+  Micros began_;
   bool may_be_object_ = false;
-  const std::shared_ptr<State> state_;  // the parts; shared with the threads
+  std::shared_ptr<State> state_;  // the parts of upload_id_; shared with the threads
 };
 
 }  // namespace jfs::storage

@@ -23,9 +23,10 @@
 #include "core/base/random.h"
 #include "core/base/status_macros.h"
 #include "core/ots/error.h"
+#include "core/ots/signature.h"
 #include "net/event_loop.h"
-#include "net/http/curl.h"
 #include "os/wall_clock.h"
+#include "storage/cloud/curl.h"
 
 namespace jfs::tablestore {
 namespace {
@@ -52,6 +53,7 @@ struct Pending {
   Client::Done done;
 
   // The present attempt.
+  jfs::ots::Credentials credentials;  // which also sign the answer
   CURL* easy = nullptr;
   curl_slist* headers = nullptr;
   size_t sent = 0;  // bytes of the body
@@ -123,19 +125,12 @@ absl::Status CheckOptions(const ClientOptions& options) {
                "'; it should be like https://INSTANCE.REGION.ots.aliyuncs.com, without a path"));
   }
   if (options.instance.empty()) return invalid("the name of the Tablestore instance is missing");
-  if (options.credentials.access_key_id.empty()) {
-    return invalid("the id of the access key for Tablestore is missing");
+  if (!std::all_of(options.instance.begin(), options.instance.end(), &absl::ascii_isgraph)) {
+    return invalid(
+        "the name of the instance has a character that is not allowed in an HTTP header");
   }
-  if (options.credentials.secret.empty()) {
-    return invalid("the secret of the access key for Tablestore is missing");
-  }
-  for (const std::string* const text : {&options.instance, &options.credentials.access_key_id,
-                                        &options.credentials.security_token}) {
-    if (std::any_of(text->begin(), text->end(), [](char c) { return c < 0x21 || c > 0x7e; })) {
-      return invalid(
-          "the instance, access key or security token for Tablestore has a blank or another "
-          "character that is not allowed in an HTTP header");
-    }
+  if (options.credentials.is_fixed()) {
+    JFS_RETURN_IF_ERROR(storage::CheckCredentials(options.credentials.fixed));
   }
   if (options.max_connections < 1) return invalid("max_connections must be at least 1");
   return absl::OkStatus();
@@ -145,7 +140,9 @@ absl::Status CheckOptions(const ClientOptions& options) {
 
 class Client::Impl {
  public:
-  explicit Impl(ClientOptions options) : options_(std::move(options)) {
+  explicit Impl(ClientOptions options)
+      : options_(std::move(options)),
+        credentials_(options_.credentials, storage::Cloud::kAlibaba, "", options_.route) {
     if (!options_.wall_clock) {
       options_.wall_clock = [] { return static_cast<int64_t>(os::WallNow().value); };
     }
@@ -249,9 +246,12 @@ class Client::Impl {
     if (until <= now)
       return Ended(call,
                    AttemptFailed{false, "its deadline passed before an attempt could be made"});
+    const absl::StatusOr<s3::Credentials> key = credentials_.Get(/*timeout=*/0);
+    if (!key.ok()) return Ended(call, AttemptFailed{false, MessageOf(key.status())});
+    call->credentials = {key->access_key_id, key->secret, key->security_token};
     const std::string path = jfs::ots::OperationPath(call->request.operation);
     const absl::StatusOr<std::vector<Header>> headers = jfs::ots::SignedRequestHeaders(
-        options_.credentials, options_.instance, path, call->request.body, options_.wall_clock());
+        call->credentials, options_.instance, path, call->request.body, options_.wall_clock());
     if (!headers.ok()) {
       return Ended(call, AttemptFailed{false, std::string(headers.status().message())});
     }
@@ -260,7 +260,7 @@ class Client::Impl {
     call->max_answer_bytes = options_.max_answer_bytes;
     call->answer_headers.clear();
     call->problem[0] = '\0';
-    call->headers = net::MakeCurlHeaders(*headers);
+    call->headers = storage::MakeCurlHeaders(*headers);
     call->easy = TakeEasy();
     CURL* const easy = call->easy;
     curl_easy_setopt(easy, CURLOPT_URL, Concat(options_.endpoint, path).c_str());
@@ -288,7 +288,7 @@ class Client::Impl {
     }
     CURL* const easy = curl_easy_init();
     CHECK(easy != nullptr);
-    net::ConfigureCurl(easy, options_.connect_timeout, options_.ca_file);
+    storage::ConfigureCurl(easy, options_.route);
     return easy;
   }
 
@@ -318,7 +318,7 @@ class Client::Impl {
     if (code != CURLE_OK) {
       long request_bytes = 0;
       curl_easy_getinfo(call.easy, CURLINFO_REQUEST_SIZE, &request_bytes);
-      const char* const detail = call.problem[0] != '\0' ? call.problem : curl_easy_strerror(code);
+      const std::string detail = storage::DescribeCurlError(code, call.problem);
       return AttemptFailed{!NotSent(code, request_bytes),
                            Concat("no answer from ", options_.endpoint, ": ", detail)};
     }
@@ -328,6 +328,12 @@ class Client::Impl {
     // With a wrong secret, the client cannot check the signature of the answer that says so.
     const bool unknown_key = status == 403 && jfs::ots::Is(jfs::ots::DecodeError(403, call.answer),
                                                            jfs::ots::ErrorCode::kAuthFailed);
+    // The service has refused the call, and may accept it with the next credentials.
+    if (unknown_key && credentials_.Rejected()) {
+      return AttemptFailed{
+          false, Concat("Tablestore rejects the credentials from ", credentials_.source(), ": ",
+                        jfs::ots::DecodeError(403, call.answer).message)};
+    }
     if (options_.verify_answers && !unknown_key) {
       const absl::Status verified = Verify(call, success);
       if (!verified.ok()) {
@@ -358,9 +364,9 @@ class Client::Impl {
     if (authorization.empty()) return absl::OkStatus();
     const std::string path = jfs::ots::OperationPath(call.request.operation);
     JFS_ASSIGN_OR_RETURN(const std::string signature,
-                         jfs::ots::Sign(options_.credentials.secret,
+                         jfs::ots::Sign(call.credentials.secret,
                                         jfs::ots::ResponseStringToSign(path, call.answer_headers)));
-    const std::string want = Concat("OTS ", options_.credentials.access_key_id, ":", signature);
+    const std::string want = Concat("OTS ", call.credentials.access_key_id, ":", signature);
     if (!jfs::ots::SameSignature(authorization, want)) {
       return absl::DataLossError("its signature is wrong");
     }
@@ -423,6 +429,7 @@ class Client::Impl {
   }
 
   ClientOptions options_;
+  storage::CredentialCache credentials_;
   CURLM* multi_ = nullptr;
   std::vector<CURL*> idle_;
   CallList calls_;
@@ -441,7 +448,7 @@ Client::~Client() = default;
 
 absl::StatusOr<std::unique_ptr<Client>> Client::Create(ClientOptions options) {
   JFS_RETURN_IF_ERROR(CheckOptions(options));
-  net::InitializeCurl();
+  storage::InitializeCurl();
   return std::unique_ptr<Client>(new Client(std::make_unique<Impl>(std::move(options))));
 }
 

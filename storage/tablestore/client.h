@@ -11,7 +11,8 @@
 #include "core/base/time.h"
 #include "core/ots/exchange.h"
 #include "core/ots/retrying_call.h"
-#include "core/ots/signature.h"
+#include "storage/cloud/credential_cache.h"
+#include "storage/cloud/route.h"
 
 // Tablestore over HTTP. The pure state machines emit ots::Request and ots::CallOptions. This client
 // makes the calls and returns an ots::Outcome, like the service of the simulator. ots::RetryingCall
@@ -22,17 +23,15 @@ struct ClientOptions {
   // "https://INSTANCE.REGION.ots.aliyuncs.com", without path and query.
   std::string endpoint;
   std::string instance;
-  jfs::ots::Credentials credentials;
+  storage::CredentialOptions credentials;
+  storage::Route route;
   // Connections at a time. More attempts wait for a free one, as long as their time allows.
   int max_connections = 16;
-  Duration connect_timeout = 5 * kSecond;
   // A larger answer ends its attempt.
   uint64_t max_answer_bytes = uint64_t{16} << 20;
   // Whether answers must have the right digest and signature. An answer without them counts as no
   // answer, so it is unknown whether the attempt had an effect.
   bool verify_answers = true;
-  // A file of certificates to trust instead of the system's. Empty means the system's.
-  std::string ca_file;
   // Returns random numbers for the pauses. The client's thread calls it. Unset: the system's
   // generator.
   std::function<uint64_t()> jitter;

@@ -3,8 +3,7 @@
 Writes, appends and reads files of 1 byte to 100 MiB, also while data servers are killed and during outages of the store.
 Every closed file must read back unchanged, and deleted files must disappear from the bucket.
 
-The store is that of JFS_S3_ENDPOINT, JFS_S3_ACCESS_KEY and JFS_S3_SECRET. Without them, tests/s3/swift.sh starts one.
-
+  --store KIND  minio (default), seaweedfs or swift, unless JFS_S3_ENDPOINT, JFS_S3_ACCESS_KEY and JFS_S3_SECRET name a store
   --share PART  the fraction of requests to disturb (default: 0.15)
   --seed N      seed of the faults, and of the moments at which data servers are killed
   --bin DIR     directory of the programs (default: JFS_BIN, else they are built)
@@ -16,14 +15,12 @@ import random
 import re
 import shutil
 import time
-import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 from subprocess import PIPE
 
 import pytest
 from harness import ROOT, random_file, run, spawn, wait_for
 
-VARIABLES = ["JFS_S3_ENDPOINT", "JFS_S3_ACCESS_KEY", "JFS_S3_SECRET"]
 # An object is slightly longer than its block, and at this length its upload becomes a multipart upload.
 PART = 8 << 20
 LENGTHS = [1, 511, 512, 513, 65536, 1000000, PART - 66000, PART - 65000, PART, PART + 1, 50000000]
@@ -32,40 +29,18 @@ LENGTHS = [1, 511, 512, 513, 65536, 1000000, PART - 66000, PART - 65000, PART, P
 class Bucket:
     """A new bucket, which the test reaches directly and the data servers through the proxy."""
 
-    def __init__(self, endpoint, key, secret, proxy):
-        name, self.proxy = f"jfs-cluster-{int(time.time())}", proxy
-        # A key may contain a colon, which curl's --user cannot express.
-        self.url = endpoint.replace("://", f"://{urllib.parse.quote(key)}:{urllib.parse.quote(secret, safe='')}@") + f"/{name}"
-        self.settings = [f"jfs.namespaces.test.oss.{line}" for line in (
-            f"uri=s3://{name}/some/directory", f"endpoint={proxy}", f"access.key={key}", f"access.secret={secret}")]
-        self.request("PUT")
-
-    def request(self, method, query=""):
-        return run("curl", "-sS", "--fail-with-body", "-X", method, "--aws-sigv4", "aws:amz:us-east-1:s3",
-                   "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", self.url + query).must()
+    def __init__(self, store, proxy):
+        self.store, self.name, self.proxy = store, f"jfs-cluster-{int(time.time())}", proxy
+        self.settings = store.settings(self.name, endpoint=proxy)
 
     def objects(self):
-        listing = self.request("GET", "?list-type=2")
-        assert "<IsTruncated>true" not in listing
-        return {key for key in re.findall(r"<Key>([^<]*)", listing) if not key.endswith("/volume")}
+        return {key for key in self.store.objects(self.name) if not key.endswith("/volume")}
 
     def disturb(self, kind, amount):
         run("curl", "-sf", "-X", "POST", f"{self.proxy}/-/{kind}/{amount}").must()
 
     def counts(self, group):
         return json.loads(run("curl", "-sf", f"{self.proxy}/-/counts").must())[group]
-
-
-@pytest.fixture
-def store():
-    """The values of VARIABLES."""
-    if VARIABLES[0] in os.environ:
-        yield [os.environ[name] for name in VARIABLES]
-        return
-    script = f"echo store ${' $'.join(VARIABLES)}; cat"
-    with spawn(ROOT / "tests/s3/swift.sh", "--run", "sh", "-c", script, stdin=PIPE, stdout=PIPE, text=True) as swift:
-        yield next(line for line in swift.stdout if line.startswith("store ")).split()[1:]
-        swift.communicate(timeout=60)
 
 
 @pytest.fixture
@@ -76,9 +51,9 @@ def seed(option):
 
 @pytest.fixture
 def bucket(store, seed, work):
-    with open(work / "proxy.log", "w") as log, spawn(ROOT / "tests/s3/fault_proxy.py", "--to", store[0].removeprefix("http://"),
+    with open(work / "proxy.log", "w") as log, spawn(ROOT / "tests/s3/fault_proxy.py", "--to", store.endpoint.removeprefix("http://"),
                                                      "--seed", seed, stdout=PIPE, stderr=log, text=True) as proxy:
-        yield Bucket(*store, proxy.stdout.readline().strip())
+        yield Bucket(store, proxy.stdout.readline().strip())
 
 
 def test_bucket(check, option, seed, work, bucket, cluster):
@@ -177,4 +152,4 @@ def test_bucket(check, option, seed, work, bucket, cluster):
     for fault in "late", "lost", "answer-lost", "doubled", "cut", "busy", "outage":
         check.that(f"there were faults: {fault}", bucket.counts("faults").get(fault))
     check.that("the deleted files are gone", wait_for("garbage collection", lambda: not deleted & bucket.objects(), 1800, pause=5))
-    print("unfinished uploads:", bucket.request("GET", "?uploads=").count("<UploadId>"))
+    print("unfinished uploads:", bucket.store.request("GET", f"{bucket.name}?uploads=").out.count("<UploadId>"))

@@ -64,7 +64,7 @@ class ClientTest : public testing::Test {
     ClientOptions options;
     options.endpoint = Concat("http://127.0.0.1:", server_->port());
     options.instance = "mock-inst";
-    options.credentials = {.access_key_id = "key", .secret = std::move(secret)};
+    options.credentials.fixed = {.access_key_id = "key", .secret = std::move(secret)};
     options.max_connections = 8;
     options.jitter = [] { return uint64_t{1}; };
     return options;
@@ -352,7 +352,7 @@ TEST(ClientOptionsTest, WhatCannotBeRightIsNamed) {
   ClientOptions good;
   good.endpoint = "https://inst.cn-hangzhou.ots.aliyuncs.com";
   good.instance = "inst";
-  good.credentials = {.access_key_id = "key", .secret = kSecret};
+  good.credentials.fixed = {.access_key_id = "key", .secret = kSecret};
   EXPECT_TRUE(Client::Create(good).ok());
   const struct {
     const char* name;
@@ -363,8 +363,9 @@ TEST(ClientOptionsTest, WhatCannotBeRightIsNamed) {
       {"path", [](ClientOptions& o) { o.endpoint += "/x"; }, "without a path"},
       {"user", [](ClientOptions& o) { o.endpoint = "http://a@b"; }, "the endpoint"},
       {"instance", [](ClientOptions& o) { o.instance = ""; }, "instance is missing"},
-      {"key", [](ClientOptions& o) { o.credentials.access_key_id = ""; }, "the id of the access"},
-      {"secret", [](ClientOptions& o) { o.credentials.secret = ""; }, "the secret"},
+      {"key", [](ClientOptions& o) { o.credentials.fixed.access_key_id = ""; },
+       "the id of the access"},
+      {"secret", [](ClientOptions& o) { o.credentials.fixed.secret = ""; }, "the secret"},
       {"newline", [](ClientOptions& o) { o.instance = "a\r\nb"; }, "not allowed in an HTTP header"},
       {"connections", [](ClientOptions& o) { o.max_connections = 0; }, "max_connections"},
   };

@@ -36,8 +36,8 @@ class Hand {
       };
       take("instance", &options.instance);
       take("endpoint", &options.endpoint);
-      take("accessKey", &options.credentials.access_key_id);
-      take("accessSecret", &options.credentials.secret);
+      take("accessKey", &options.credentials.fixed.access_key_id);
+      take("accessSecret", &options.credentials.fixed.secret);
     }
     auto client = tablestore::Client::Create(options);
     EXPECT_TRUE(client.ok()) << client.status();

@@ -1,5 +1,5 @@
-// The object store with a real service. tests/s3/swift.sh starts one, and runs this test. Without a
-// service, the test does nothing.
+// The object store with a real service. tests/s3/stores.sh starts one, and runs this test. Without
+// a service, the test does nothing.
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -19,6 +19,7 @@
 #include "core/base/crc32c.h"
 #include "core/base/random.h"
 #include "net/event_loop.h"
+#include "os/testing/eventually.h"
 #include "storage/s3/s3_store.h"
 
 namespace jfs::net {
@@ -38,13 +39,17 @@ std::string RandomBytes(size_t bytes) {
   return out;
 }
 
+absl::Status List(const std::unique_ptr<storage::S3Store>& store) {
+  return store->List("", [](const std::string&, uint64_t) {});
+}
+
 class ServiceTest : public testing::Test {
  protected:
   void SetUp() override {
     options_.address.endpoint = FromEnvironment("JFS_S3_ENDPOINT");
     if (options_.address.endpoint.empty()) GTEST_SKIP() << "JFS_S3_ENDPOINT names no service";
-    options_.credentials = {.access_key_id = FromEnvironment("JFS_S3_ACCESS_KEY"),
-                            .secret = FromEnvironment("JFS_S3_SECRET")};
+    options_.credentials.fixed = {.access_key_id = FromEnvironment("JFS_S3_ACCESS_KEY"),
+                                  .secret = FromEnvironment("JFS_S3_SECRET")};
     // Every run has a bucket of its own.
     options_.address.uri = Concat("s3://jfs-test-", EventLoop::Now().value, "/some/directory");
     store_ = Open(options_);
@@ -90,7 +95,7 @@ class ServiceTest : public testing::Test {
 };
 
 TEST_F(ServiceTest, DoesWhatItShould) {
-  ASSERT_EQ(store_->CheckAccess(), absl::OkStatus());
+  ASSERT_EQ(List(store_), absl::OkStatus());
   const std::string content = RandomBytes((size_t{20} << 20) + 3);
   for (const size_t bytes : {size_t{0}, size_t{1}, size_t{8} << 20, content.size()}) {
     SCOPED_TRACE(bytes);
@@ -143,8 +148,8 @@ TEST_F(ServiceTest, RefusesAWrongDigest) {
   s3::Request request = s3::PutObject(place, "a");
   request.headers.push_back({"Content-MD5", "kAFQmDzST7DWlj99KOF/cg=="});  // of "abc"
   // As over https, where only the MD5 describes the body.
-  const auto headers = s3::SignedHeaders(options_.credentials, place, request, s3::kUnsignedPayload,
-                                         int64_t{time(nullptr)} * 1000);
+  const auto headers = s3::SignedHeaders(options_.credentials.fixed, place, request,
+                                         s3::kUnsignedPayload, int64_t{time(nullptr)} * 1000);
   const auto send = [&](std::string_view body) {
     return storage::HttpClient({})
         .Exchange({.method = "PUT",
@@ -182,17 +187,31 @@ TEST_F(ServiceTest, DeletesManyObjects) {
   }
 }
 
+TEST_F(ServiceTest, AbortsAbandonedUploads) {
+  const s3::Place place = *s3::FindPlace(options_.address);
+  storage::S3Client client(options_, place);
+  ASSERT_EQ(client.Call({.request = s3::CreateUpload(place, "v/a")}, {}).status, absl::OkStatus());
+  ASSERT_EQ(store_->AbortAbandonedUploads("v/"), absl::StatusOr<uint64_t>(0));
+  const std::string listed =
+      client.Call({.request = s3::ListUploads(place, "v/", "", "")}, {}).http.body;
+  if (listed.find("<Initiated>") == std::string::npos) GTEST_SKIP() << "no dates in " << listed;
+  options_.upload_lifetime = 0;
+  const auto impatient = Open(options_);
+  EXPECT_TRUE(Eventually([&] { return impatient->AbortAbandonedUploads("v/").value_or(0) == 1; }));
+  EXPECT_EQ(impatient->AbortAbandonedUploads("v/"), absl::StatusOr<uint64_t>(0));
+}
+
 TEST_F(ServiceTest, MistakesInTheSettings) {
   storage::S3Options options = options_;
-  options.credentials.secret = "wrong";
-  const absl::Status secret = Open(options)->CheckAccess();
+  options.credentials.fixed.secret = "wrong";
+  const absl::Status secret = List(Open(options));
   EXPECT_TRUE(absl::IsPermissionDenied(secret)) << secret;
   EXPECT_THAT(MessageOf(secret), HasSubstr("Check both"));
 
   options = options_;
   options.address.uri = "s3://jfs-test-none";
   const auto no_bucket = Open(options);
-  EXPECT_THAT(no_bucket->CheckAccess().ToString(), HasSubstr("no such bucket"));
+  EXPECT_THAT(List(no_bucket).ToString(), HasSubstr("no such bucket"));
   // This must not look like a missing object.
   EXPECT_TRUE(absl::IsUnavailable(no_bucket->SizeOf("a").status()));
   char byte;
@@ -203,7 +222,7 @@ TEST_F(ServiceTest, MistakesInTheSettings) {
   options = options_;
   constexpr int64_t kHour = 3'600'000;
   options.wall_clock = [] { return int64_t{time(nullptr)} * 1000 - kHour; };
-  EXPECT_THAT(Open(options)->CheckAccess().ToString(), HasSubstr("clock"));
+  EXPECT_THAT(List(Open(options)).ToString(), HasSubstr("clock"));
 }
 
 }  // namespace

@@ -5,24 +5,19 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 usage() {
   cat <<'TEXT'
-usage: tests/s3/swift.sh [--bin PROGRAM] [GTEST_FLAG...]
-       tests/s3/swift.sh --run COMMAND...
+usage: tests/s3/swift.sh COMMAND...
 
-Starts OpenStack Swift with its S3 interface on the loopback interface, runs //tests/s3:service_test against it, and
-ends it. Swift checks signatures, and refuses what Amazon refuses.
-
-  --bin PROGRAM  a service_test that is built already
-  --run COMMAND  another test. It finds the store in JFS_S3_ENDPOINT, JFS_S3_ACCESS_KEY and JFS_S3_SECRET
+Starts OpenStack Swift with its S3 interface on the loopback interface, runs the command, and ends Swift. The command
+finds the store in JFS_S3_ENDPOINT, JFS_S3_ACCESS_KEY and JFS_S3_SECRET. Swift checks signatures, and refuses what
+Amazon refuses.
 
 Needs root: to install Swift's packages if they are missing, and to give Swift a configuration of its own.
 TEXT
 }
 
-test=(bazel run //tests/s3:service_test --)
 case ${1:-} in
   -h | --help) usage; exit 0 ;;
-  --bin) test=("$(realpath "${2:?--bin needs a program}")"); shift 2 ;;
-  --run) shift; test=("${@:?--run needs a command}"); set -- ;;
+  "" | -*) usage >&2; exit 2 ;;
 esac
 
 KINDS=(account container object)
@@ -93,4 +88,4 @@ curl -s -o "$work/answer" --retry 60 --retry-delay 1 --retry-connrefused "http:/
   echo "swift: the servers did not start within a minute" >&2
   exit 1
 }
-JFS_S3_ENDPOINT=http://127.0.0.1:$port JFS_S3_ACCESS_KEY=test:tester JFS_S3_SECRET=testing "${test[@]}" "$@"
+JFS_S3_ENDPOINT=http://127.0.0.1:$port JFS_S3_ACCESS_KEY=test:tester JFS_S3_SECRET=testing "$@"

@@ -98,6 +98,7 @@ absl::Status BlockWriter::AwaitAcks(size_t most) {
                                                  ". The server's log says more"));
     }
     if (ack.sequence != packets_.front().sequence) {
+      if (ack.sequence == kHeartbeat) continue;  // the server waits for a slow store
       return absl::InternalError(Concat("packet ", ack.sequence, " was acknowledged in place of ",
                                         packets_.front().sequence));
     }

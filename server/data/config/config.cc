@@ -131,8 +131,8 @@ absl::Status CheckDirectory(const ConfigReader& reader, const NamespaceStore& st
                                "' does not name a directory from the root on, as in "
                                "file:///mnt/share/blocks"));
   }
-  for (const char* const field :
-       {"oss.endpoint", "oss.region", "oss.access.key", "oss.access.secret", "oss.ca-file"}) {
+  for (const char* const field : {"oss.endpoint", "oss.region", "oss.addressing", "oss.access.key",
+                                  "oss.access.secret", "oss.profile", "oss.ca-file", "oss.proxy"}) {
     const std::string key = NamespaceKeyOf(store.name, field);
     if (!reader.Text(key).empty()) {
       return reader.Error(key,
@@ -156,13 +156,10 @@ absl::Status CheckBucket(const ConfigReader& reader, const NamespaceStore& store
                                       " and ", secret_key));
     }
   }
-  for (const auto& [key, value] :
-       {std::pair(id_key, store.access_key), {secret_key, store.access_secret}}) {
-    if (value.empty()) {
-      return reader.Error(key,
-                          "is needed, because the blocks of this namespace are in a bucket: set it "
-                          "to that of an access key for the bucket");
-    }
+  JFS_RETURN_IF_ERROR(reader.CheckAccessKey(id_key, secret_key));
+  if (!store.profile.empty() && !store.access_key.empty()) {
+    return reader.Error(NamespaceKeyOf(store.name, "oss.profile"),
+                        Concat("has no effect beside ", id_key, ": remove one of them"));
   }
   const std::string bucket = store.uri.substr(0, store.uri.find('/', store.uri.find("://") + 3));
   for (const auto& [key, value] : {std::pair(uri_key, bucket),
@@ -183,6 +180,30 @@ absl::Status CheckBucket(const ConfigReader& reader, const NamespaceStore& store
   return reader.Error(wrong_endpoint ? endpoint_key : uri_key, MessageOf(found));
 }
 
+absl::Status ReadRoute(const ConfigReader& reader, NamespaceStore* store) {
+  const std::string key = NamespaceKeyOf(store->name, "oss.addressing");
+  if (!reader.Text(key).empty()) {
+    std::string word;
+    JFS_RETURN_IF_ERROR(reader.Choice(key, {"auto", "path", "host"}, &word));
+    if (word != "auto")
+      store->addressing = word == "path" ? s3::Addressing::kPath : s3::Addressing::kHost;
+  }
+  return reader.Proxy(NamespaceKeyOf(store->name, "oss.proxy"), &store->proxy);
+}
+
+// The masters know a volume by its URI, so the second namespace would use the first one's service.
+absl::Status CheckOneEndpoint(const ConfigReader& reader, const NamespaceStore& store,
+                              const std::vector<NamespaceStore>& others) {
+  const s3::Place place = *s3::FindPlace(store.address());
+  for (const NamespaceStore& other : others) {
+    if (!s3::IsAt(place, other.uri) || s3::FindPlace(other.address())->host == place.host) continue;
+    return reader.Error(NamespaceKeyOf(store.name, "oss.uri"),
+                        Concat("has the bucket and directory of namespace ", other.name,
+                               ", but another endpoint: choose another directory"));
+  }
+  return absl::OkStatus();
+}
+
 absl::Status ReadNamespaces(const ConfigReader& reader, Config* out) {
   std::vector<std::string> names;
   JFS_RETURN_IF_ERROR(reader.NamespaceNames(&names));
@@ -197,11 +218,14 @@ absl::Status ReadNamespaces(const ConfigReader& reader, Config* out) {
                          .region = text("oss.region"),
                          .access_key = text("oss.access.key"),
                          .access_secret = text("oss.access.secret"),
+                         .profile = text("oss.profile"),
                          .ca_file = text("oss.ca-file")};
     if (store.uri.starts_with("file://")) {
       JFS_RETURN_IF_ERROR(CheckDirectory(reader, store));
     } else if (store.uri.starts_with("s3://") || store.uri.starts_with("oss://")) {
       JFS_RETURN_IF_ERROR(CheckBucket(reader, store));
+      JFS_RETURN_IF_ERROR(ReadRoute(reader, &store));
+      JFS_RETURN_IF_ERROR(CheckOneEndpoint(reader, store, out->namespaces));
     } else {
       // The text may contain a user and a password.
       return reader.Error(NamespaceKeyOf(name, "oss.uri"),

@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/blocks/context.h"
+#include "core/s3/place.h"
 #include "net/http/auth.h"
 #include "net/security/kerberos.h"
 #include "net/socket.h"
@@ -30,9 +31,15 @@ struct NamespaceStore {
   // "file:///DIRECTORY", "s3://BUCKET/DIRECTORY" or "oss://BUCKET.ENDPOINT/DIRECTORY". With
   // the first, the members below are empty.
   std::string uri;
-  std::string endpoint, region;           // as in s3::Address, which has been checked; may be empty
-  std::string access_key, access_secret;  // never part of a message
-  std::string ca_file = {};               // empty: the authorities of the system
+  std::string endpoint, region;  // as in s3::Address, which has been checked; may be empty
+  // Both set, or both empty for the credential chain. Never part of a message, nor is the proxy.
+  std::string access_key, access_secret;
+  std::string profile = {};  // of the credential chain
+  std::string ca_file = {};  // empty: the authorities of the system
+  std::string proxy = {};
+  s3::Addressing addressing = s3::Addressing::kAuto;
+
+  s3::Address address() const { return {uri, endpoint, region, addressing}; }
 };
 
 // A directory where parts of objects from buckets are kept, to read them again.

@@ -79,11 +79,23 @@ constexpr daemon::NamespaceField kFields[] = {
      "ENDPOINT for oss://"},
     {"oss.region", "TEXT",
      "region of the bucket; default: us-east-1 for s3://, the one in ENDPOINT for oss://"},
-    {"oss.access.key", "TEXT", "id of the access key; required with s3:// and oss://"},
-    {"oss.access.secret", "TEXT", "secret of the access key; required with s3:// and oss://"},
+    {"oss.addressing", "TEXT",
+     "path (path style), host (virtual-hosted style) or auto; default: auto, which is host for the "
+     "large public clouds and path for all other stores"},
+    {"oss.access.key", "TEXT",
+     "id of the access key; default: credentials from the environment, a web identity, a profile "
+     "file, the container or the instance's role"},
+    {"oss.access.secret", "TEXT", "secret of the access key"},
+    {"oss.profile", "TEXT", "take the credentials from this profile of the cloud's profile file"},
+    {"oss.proxy", "TEXT", "proxy for the bucket and for STS, as in http://proxy.example:3128"},
     {"oss.ca-file", "TEXT",
      "CA certificates for verifying an https:// endpoint (PEM); default: the system's"},
     {"mode", "block", "the only mode: files are stored as blocks"},
+};
+
+constexpr daemon::TaskInfo kTasks[] = {
+    {"check-store", "",
+     "Try every request that the block store of each namespace must serve, and exit"},
 };
 
 }  // namespace
@@ -94,6 +106,7 @@ constinit const daemon::ProgramInfo kStoraged = {
         "A NameRaft data server: receives blocks from clients, stores them, and serves reads.",
     .config_file = "conf/storage.cfg",
     .keys = {.keys = kKeys, .namespace_fields = kFields, .section = "bigboot-storage"},
+    .tasks = kTasks,
 };
 
 }  // namespace jfs::data_server

@@ -77,7 +77,7 @@ TEST(Config, EverythingSet) {
       "jfs.namespaces=near,far,own\n"
       "jfs.namespaces.near.oss.uri=oss://b.oss-cn-hangzhou.aliyuncs.com/d\n"
       "jfs.namespaces.near.oss.access.key=id1\njfs.namespaces.near.oss.access.secret=se/cret=1\n"
-      "jfs.namespaces.far.oss.uri=s3://b/d\njfs.namespaces.far.oss.region=eu-west-3\n"
+      "jfs.namespaces.far.oss.uri=s3://b/e\njfs.namespaces.far.oss.region=eu-west-3\n"
       "jfs.namespaces.far.oss.access.key=id2\njfs.namespaces.far.oss.access.secret=secret2\n"
       "jfs.namespaces.own.oss.uri=s3://b\njfs.namespaces.own.oss.endpoint=http://10.0.0.9:9000\n"
       "jfs.namespaces.own.oss.access.key=id3\njfs.namespaces.own.oss.access.secret=secret3\n"
@@ -209,8 +209,12 @@ INSTANTIATE_TEST_SUITE_P(
         ErrorCase{"KeyForDirectory", kShortest + kKeys,
                   "f.cfg:4: jfs.namespaces.test.oss.access.key: is only for s3://",
                   "remove this line"},
-        ErrorCase{"NoKey", kHomeless + "jfs.namespaces.test.oss.uri=s3://b\n",
-                  "configuration: jfs.namespaces.test.oss.access.key: is needed", "set it"},
+        ErrorCase{"ProxyWithoutScheme", kHomeless + "jfs.namespaces.test.oss.uri=s3://b\n"
+                  "jfs.namespaces.test.oss.proxy=user:SECRET@proxy\n",
+                  "f.cfg:4: jfs.namespaces.test.oss.proxy: is not the URL", "http://HOST:PORT"},
+        ErrorCase{"OnePlaceAtTwoEndpoints", kHomeless + "jfs.namespaces=a,b\njfs.namespaces.a.oss.uri=s3://b\n"
+                  "jfs.namespaces.b.oss.uri=s3://b/\njfs.namespaces.b.oss.endpoint=http://minio\n",
+                  "f.cfg:5: jfs.namespaces.b.oss.uri: has the bucket", "another directory"},
         ErrorCase{"NoSecret",
                   kHomeless + "jfs.namespaces.test.oss.uri=s3://b\n"
                               "jfs.namespaces.test.oss.access.key=SECRETID\n",

@@ -134,10 +134,13 @@ constexpr daemon::KeyInfo kKeys[] = {
      "Tablestore instance, such as emr-jfs; required for a mirror, a recovery or the ots backend"},
     {"namespace.ots.endpoint", "",
      "endpoint of the instance: http://emr-jfs.cn-hangzhou.vpc.tablestore.aliyuncs.com"},
-    {"namespace.ots.accessKey", "", "id of the access key for the instance"},
+    {"namespace.ots.accessKey", "",
+     "id of the access key for the instance; default: Alibaba Cloud's credential chain, which "
+     "includes the RAM role"},
     {"namespace.ots.accessSecret", "", "secret of the access key for the instance"},
     {"namespace.ots.ca-file", "",
      "CA certificates for verifying an https:// endpoint (PEM); default: the system's"},
+    {"namespace.ots.proxy", "", "proxy for Tablestore, as in http://proxy.example:3128"},
     {"namespace.ots.seal-after-ms", "30000",
      "how long the mirror must be idle before a recovery seals it; a live writer sends a heartbeat "
      "every 10000, so lower this only for tests"},
@@ -175,6 +178,9 @@ constexpr daemon::NamespaceField kNamespaceFields[] = {
     {"oss.endpoint", "TEXT", kForDataServers, false},
     {"oss.region", "TEXT", kForDataServers, false},
     {"oss.ca-file", "TEXT", kForDataServers, false},
+    {"oss.addressing", "TEXT", kForDataServers, false},
+    {"oss.proxy", "TEXT", kForDataServers, false},
+    {"oss.profile", "TEXT", kForDataServers, false},
     {"oss.access.key", "TEXT", kForDataServers, false},
     {"oss.access.secret", "TEXT", kForDataServers, false},
 };

@@ -97,21 +97,19 @@ absl::Status ReadEndpoint(const daemon::ConfigReader& reader, std::string* out) 
 // and what to do if one is missing.
 absl::Status ReadDestination(const daemon::ConfigReader& reader, std::string_view wanted_by,
                              MirrorConfig* out) {
-  const std::pair<const char*, std::string*> needed[] = {{kInstance, &out->instance},
-                                                         {kEndpoint, &out->endpoint},
-                                                         {kAccessKey, &out->access_key},
-                                                         {kAccessSecret, &out->access_secret}};
-  for (const auto& [key, value] : needed) {
-    *value = reader.Text(key);
-    if (value->empty()) {
-      return reader.Error(key, Concat("is needed with ", wanted_by));
-    }
+  for (const char* const key : {kInstance, kEndpoint}) {
+    if (reader.Text(key).empty()) return reader.Error(key, Concat("is needed with ", wanted_by));
   }
+  JFS_RETURN_IF_ERROR(reader.CheckAccessKey(kAccessKey, kAccessSecret));
+  const std::pair<const char*, std::string*> sent[] = {{kInstance, &out->instance},
+                                                       {kEndpoint, &out->endpoint},
+                                                       {kAccessKey, &out->access_key},
+                                                       {kAccessSecret, &out->access_secret}};
+  for (const auto& [key, value] : sent) *value = reader.Text(key);
   out->ca_file = reader.Text("namespace.ots.ca-file");
+  JFS_RETURN_IF_ERROR(reader.Proxy("namespace.ots.proxy", &out->proxy));
   JFS_RETURN_IF_ERROR(ReadEndpoint(reader, &out->endpoint));
-  for (const auto& [key, value] : needed) {
-    JFS_RETURN_IF_ERROR(CheckHeaderText(reader, key, *value));
-  }
+  for (const auto& [key, value] : sent) JFS_RETURN_IF_ERROR(CheckHeaderText(reader, key, *value));
   return absl::OkStatus();
 }
 

@@ -18,11 +18,12 @@ struct MirrorConfig {
   bool recovery = false;  // ...recovery.mode; never both
   // ...ots.wait, only with `upload`: no answer leaves before the mirror has what it tells.
   bool wait = false;
-  // These are all set or all empty. They are set if `upload` or `recovery` is. A cluster that has
-  // left recovery mode also needs them to claim its mirror, even if it keeps none. No message ever
-  // contains the access key or its secret.
+  // Both set or both empty. They are set if `upload` or `recovery` is. A cluster that has left
+  // recovery mode also needs them to claim its mirror, even if it keeps none.
   std::string instance, endpoint;
+  // Both set, or both empty for the credential chain. Never part of a message, nor is the proxy.
   std::string access_key, access_secret;
+  std::string proxy;
   std::string ca_file;  // empty: the authorities of the system
   // A recovery seals a mirror after its writer was silent for this time.
   Duration seal_after = 0;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "absl/time/clock.h"
 
 #include "core/base/check.h"
 #include "core/base/civil_time.h"
@@ -157,6 +158,11 @@ size_t FakeS3::OpenUploads() const {
   return uploads_.size();
 }
 
+void FakeS3::BeginUpload(const std::string& path, absl::Duration age) {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  uploads_[Concat("upload ", ++last_upload_)] = {path, absl::Now() - age};
+}
+
 void FakeS3::DropUploads() {
   const std::lock_guard<std::mutex> lock(mutex_);
   uploads_.clear();
@@ -223,8 +229,9 @@ void FakeS3::Answer(const httplib::Request& request, httplib::Response& response
   const std::string& path = request.path;
   const std::lock_guard<std::mutex> lock(mutex_);
   if (request.has_param("uploads")) {
+    if (request.method == "GET") return AnswerUploadList(request, response);
     const std::string id = Concat("upload ", ++last_upload_);
-    uploads_[id].path = path;
+    uploads_[id] = {path, absl::Now()};
     return response.set_content(Concat("<InitiateMultipartUploadResult><UploadId>", id,
                                        "</UploadId></InitiateMultipartUploadResult>"),
                                 kXml);
@@ -277,6 +284,22 @@ void FakeS3::AnswerUpload(const httplib::Request& request, const std::string& id
     response.status = 204;
   }
   uploads_.erase(upload);
+}
+
+// Has one upload on each page, and ignores the prefix.
+void FakeS3::AnswerUploadList(const httplib::Request& request, httplib::Response& response) {
+  std::string body = "<ListMultipartUploadsResult>";
+  const auto next = uploads_.upper_bound(request.get_param_value("upload-id-marker"));
+  if (next != uploads_.end()) {
+    const auto& [id, upload] = *next;
+    body += Concat("<IsTruncated>true</IsTruncated><NextUploadIdMarker>", id,
+                   "</NextUploadIdMarker><Upload><Key>", upload.path.substr(request.path.size()),
+                   "</Key><UploadId>", id, "</UploadId><Initiated>",
+                   absl::FormatTime(upload.initiated), "</Initiated></Upload>");
+  }
+  response.set_header(
+      "Date", absl::FormatTime("%a, %d %b %Y %H:%M:%S GMT", absl::Now(), absl::UTCTimeZone()));
+  response.set_content(body + "</ListMultipartUploadsResult>", kXml);
 }
 
 void FakeS3::AnswerDeletions(const httplib::Request& request, httplib::Response& response) {

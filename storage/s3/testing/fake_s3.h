@@ -9,6 +9,8 @@
 #include <thread>
 #include <vector>
 
+#include "absl/time/time.h"
+
 #include "core/s3/place.h"
 #include "core/s3/signature.h"
 
@@ -57,6 +59,8 @@ class FakeS3 {
   void Put(const std::string& path, const std::string& content);
   // Uploads that were neither completed nor aborted.
   size_t OpenUploads() const;
+  // Begins an upload, as a server did `age` ago.
+  void BeginUpload(const std::string& path, absl::Duration age);
   // Forgets the parts of all uploads.
   void DropUploads();
 
@@ -70,6 +74,7 @@ class FakeS3 {
   };
   struct Upload {
     std::string path;
+    absl::Time initiated;
     std::map<uint64_t, std::string> parts;
   };
 
@@ -78,6 +83,7 @@ class FakeS3 {
   void AnswerUpload(const httplib::Request& request, const std::string& id,
                     httplib::Response& response);
   void AnswerList(const httplib::Request& request, httplib::Response& response);
+  void AnswerUploadList(const httplib::Request& request, httplib::Response& response);
   void AnswerDeletions(const httplib::Request& request, httplib::Response& response);
   Rule TakeRule(const std::string& request);
 

@@ -1,21 +1,23 @@
-#ifndef NET_HTTP_CURL_H_
-#define NET_HTTP_CURL_H_
+#ifndef STORAGE_CLOUD_CURL_H_
+#define STORAGE_CLOUD_CURL_H_
 
 #include <curl/curl.h>
 
 #include <string>
 
-#include "core/base/time.h"
+#include "storage/cloud/route.h"
 
 // The set-up of libcurl that the clients of S3 and Tablestore share.
-namespace jfs::net {
+namespace jfs::storage {
 
 // Call this before a thread uses libcurl. Only the first call does something.
 void InitializeCurl();
 
-// Sets what holds for all requests to a store: HTTP/1.1 without a proxy or signals, and reuse of
-// connections. An empty `ca_file` means the system's certificate authorities.
-void ConfigureCurl(CURL* easy, Duration connect_timeout, const std::string& ca_file);
+// Sets what holds for all requests to a store: HTTP/1.1 without signals, and reuse of connections.
+void ConfigureCurl(CURL* easy, const Route& route);
+
+// Returns why a request has failed, and which setting may help. `detail` is CURLOPT_ERRORBUFFER.
+std::string DescribeCurlError(CURLcode code, const char* detail);
 
 // Returns `headers`, each with a `name` and a `value`, for CURLOPT_HTTPHEADER. The caller frees the
 // list with curl_slist_free_all.
@@ -29,6 +31,6 @@ curl_slist* MakeCurlHeaders(const Headers& headers) {
   return curl_slist_append(curl_slist_append(list, "Expect:"), "Content-Type:");
 }
 
-}  // namespace jfs::net
+}  // namespace jfs::storage
 
-#endif  // NET_HTTP_CURL_H_
+#endif  // STORAGE_CLOUD_CURL_H_

@@ -1,6 +1,9 @@
-#include "storage/s3/http.h"
+#include "storage/cloud/http.h"
 
 #include <curl/curl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -14,7 +17,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "net/event_loop.h"
-#include "net/http/curl.h"
+#include "storage/cloud/curl.h"
 
 namespace jfs::storage {
 namespace {
@@ -29,9 +32,16 @@ struct Transfer {
   const Deadline& deadline;
   const HttpClient& client;
   CURL* easy;
-  HttpAnswer answer;
+  Duration stall_timeout;
+  Micros last_progress;  // or the start
+  Micros first_progress = kNever;
+  curl_off_t moved = 0;  // bytes in both directions
+  bool stalled = false;
+  HttpAnswer answer = {};
   uint64_t sent = 0;   // bytes of the file
   int file_error = 0;  // errno
+
+  Duration moving() const { return first_progress == kNever ? 0 : last_progress - first_progress; }
 };
 
 size_t ReadFile(char* out, size_t size, size_t count, void* user) {
@@ -80,9 +90,24 @@ size_t TakeBody(char* data, size_t size, size_t count, void* user) {
 }
 
 // libcurl calls this at least once a second. Another result than 0 ends the exchange.
-int Watch(void* user, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-  const auto* const self = static_cast<const Transfer*>(user);
-  return self->client.MayGoOn(self->deadline, net::EventLoop::Now()) ? 0 : 1;
+int Watch(void* user, curl_off_t, curl_off_t received, curl_off_t, curl_off_t sent) {
+  auto* const self = static_cast<Transfer*>(user);
+  if (self->deadline.while_waiting) self->deadline.while_waiting();
+  const Micros now = net::EventLoop::Now();
+  if (std::exchange(self->moved, received + sent) != received + sent) {
+    if (self->first_progress == kNever) self->first_progress = now;
+    self->last_progress = now;
+  }
+  const Duration grace = std::min(self->moving(), 3 * self->stall_timeout);
+  self->stalled = now - self->last_progress > self->stall_timeout + grace;
+  return !self->stalled && self->client.MayGoOn(self->deadline, now) ? 0 : 1;
+}
+
+// Otherwise the kernel accepts megabytes at once, and a slow upload looks like a stalled one.
+int LimitUnsentBytes(void*, curl_socket_t socket, curlsocktype) {
+  constexpr int kBytes = 2 * kCurlBufferBytes;
+  (void)setsockopt(socket, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kBytes, sizeof kBytes);
+  return CURL_SOCKOPT_OK;
 }
 
 std::string HeaderOf(CURL* easy, const char* name) {
@@ -114,13 +139,11 @@ void SetMethod(CURL* easy, const OutgoingRequest& request, Transfer* transfer) {
   }
 }
 
-void SetConnection(CURL* easy, const HttpClient::Options& options) {
-  net::ConfigureCurl(easy, options.connect_timeout, options.ca_file);
+void SetConnection(CURL* easy, const Route& route) {
+  ConfigureCurl(easy, route);
   curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, kCurlBufferBytes);
   curl_easy_setopt(easy, CURLOPT_UPLOAD_BUFFERSIZE, kCurlBufferBytes);
-  curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
-  curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME,
-                   static_cast<long>(options.stall_timeout / kSecond));
+  curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, &LimitUnsentBytes);
 }
 
 }  // namespace
@@ -154,7 +177,10 @@ class HttpClient::Handle {
   CURL* easy_ = nullptr;
 };
 
-HttpClient::HttpClient(Options options) : options_(std::move(options)) { net::InitializeCurl(); }
+HttpClient::HttpClient(Route route, Duration stall_timeout)
+    : route_(std::move(route)), stall_timeout_(stall_timeout) {
+  InitializeCurl();
+}
 
 HttpClient::~HttpClient() {
   for (CURL* const easy : idle_) curl_easy_cleanup(easy);
@@ -166,16 +192,16 @@ bool HttpClient::MayGoOn(const Deadline& deadline, Micros when) const {
 }
 
 absl::StatusOr<HttpAnswer> HttpClient::Exchange(const OutgoingRequest& request,
-                                                const Deadline& deadline) {
+                                                const Deadline& deadline, Duration* moving) {
   const Micros now = net::EventLoop::Now();
   if (!MayGoOn(deadline, now)) return absl::DeadlineExceededError("there was no time left");
 
   const Handle handle(this);
   CURL* const easy = handle.get();
-  Transfer transfer{request, deadline, *this, easy, {}};
+  Transfer transfer{request, deadline, *this, easy, stall_timeout_, now};
   char problem[CURL_ERROR_SIZE] = {};
-  curl_slist* const headers = net::MakeCurlHeaders(request.headers);
-  SetConnection(easy, options_);
+  curl_slist* const headers = MakeCurlHeaders(request.headers);
+  SetConnection(easy, route_);
   SetMethod(easy, request, &transfer);
   curl_easy_setopt(easy, CURLOPT_URL, request.url.c_str());
   curl_easy_setopt(easy, CURLOPT_PATH_AS_IS, 1L);  // the signature covers it as it is
@@ -193,14 +219,18 @@ absl::StatusOr<HttpAnswer> HttpClient::Exchange(const OutgoingRequest& request,
 
   const CURLcode code = curl_easy_perform(easy);
   curl_slist_free_all(headers);
+  if (moving != nullptr) *moving += transfer.moving();
   HttpAnswer& answer = transfer.answer;
   if (transfer.file_error != 0) {
     return absl::DataLossError(
         Concat("the local file cannot be read: ", std::strerror(transfer.file_error)));
   }
   if (code != CURLE_OK && !answer.too_long) {
-    const std::string text =
-        Concat("no answer: ", problem[0] != '\0' ? problem : curl_easy_strerror(code));
+    const Duration silence = net::EventLoop::Now() - transfer.last_progress;
+    const std::string text = transfer.stalled ? Concat("no progress for ", silence / kSecond, " s")
+                             : code == CURLE_ABORTED_BY_CALLBACK
+                                 ? "no answer in time"
+                                 : Concat("no answer: ", DescribeCurlError(code, problem));
     return MayGoOn(deadline, net::EventLoop::Now()) ? absl::UnavailableError(text)
                                                     : absl::DeadlineExceededError(text);
   }
@@ -212,6 +242,7 @@ absl::StatusOr<HttpAnswer> HttpClient::Exchange(const OutgoingRequest& request,
   answer.content_length = static_cast<uint64_t>(std::max<curl_off_t>(length, 0));
   answer.etag = HeaderOf(easy, "ETag");
   answer.content_range = HeaderOf(easy, "Content-Range");
+  answer.date = HeaderOf(easy, "Date");
   return std::move(answer);
 }
 

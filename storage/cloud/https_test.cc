@@ -9,7 +9,7 @@
 #include "core/base/concat.h"
 #include "net/http/status_server.h"
 #include "net/testing/key_files.h"
-#include "storage/s3/http.h"
+#include "storage/cloud/http.h"
 
 namespace jfs::storage {
 namespace {
@@ -29,7 +29,7 @@ TEST(Https, TheCertificateMustHaveTheRightNameAndAuthority) {
     OutgoingRequest request;
     request.method = "GET";
     request.url = Concat("https://", host, ":", server.port(), "/livez");
-    return HttpClient({.ca_file = authority}).Exchange(request, {}).ok();
+    return HttpClient(Route{.ca_file = authority}).Exchange(request, {}).ok();
   };
   EXPECT_TRUE(reaches("localhost", own.authority));
   EXPECT_FALSE(reaches("127.0.0.1", own.authority));

@@ -1,8 +1,9 @@
-#ifndef STORAGE_S3_HTTP_H_
-#define STORAGE_S3_HTTP_H_
+#ifndef STORAGE_CLOUD_HTTP_H_
+#define STORAGE_CLOUD_HTTP_H_
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <mutex>
 #include <span>
 #include <string>
@@ -13,6 +14,7 @@
 
 #include "core/base/time.h"
 #include "core/s3/request.h"
+#include "storage/cloud/route.h"
 
 namespace jfs::storage {
 
@@ -41,6 +43,7 @@ struct HttpAnswer {
   uint64_t content_length = 0;  // what a HEAD request asks for
   std::string etag;             // empty if there is no such header
   std::string content_range;    // the same
+  std::string date;             // the same
 };
 
 // When to give up.
@@ -48,28 +51,28 @@ struct Deadline {
   Micros until = kNever;
   // The request ends within a second after this becomes true.
   const std::atomic<bool>* cancelled = nullptr;
+  // If set, the waiting thread calls it at least once a second.
+  std::function<void()> while_waiting;
 };
 
 // Makes HTTP requests, one at a time for each calling thread. Keeps the connections for later
 // requests. Any thread may call any function.
 class HttpClient {
  public:
-  struct Options {
-    Duration connect_timeout = 5 * kSecond;
-    // An attempt ends if no byte moves for so long.
-    Duration stall_timeout = 15 * kSecond;
-    std::string ca_file;  // certificates to trust instead of the system's
-  };
+  static constexpr Duration kStallTimeout = 15 * kSecond;
 
-  explicit HttpClient(Options options);
+  // A request ends if no byte moves for `stall_timeout`. After a slow transfer it may be silent for
+  // up to four times as long, because the server still has to read what its socket has buffered.
+  explicit HttpClient(Route route, Duration stall_timeout = kStallTimeout);
   ~HttpClient();
   HttpClient(const HttpClient&) = delete;
   HttpClient& operator=(const HttpClient&) = delete;
 
   // Sends the request and waits for the answer. Returns DeadlineExceeded or Unavailable if no
   // complete answer came. Then the request may still have had its effect. Returns DataLoss if the
-  // file could not be read.
-  absl::StatusOr<HttpAnswer> Exchange(const OutgoingRequest& request, const Deadline& deadline);
+  // file could not be read. Adds the time in which bytes were moving to `*moving`, unless null.
+  absl::StatusOr<HttpAnswer> Exchange(const OutgoingRequest& request, const Deadline& deadline,
+                                      Duration* moving = nullptr);
 
   // Returns whether a request may still begin or go on at `when`.
   bool MayGoOn(const Deadline& deadline, Micros when) const;
@@ -80,7 +83,8 @@ class HttpClient {
  private:
   class Handle;
 
-  const Options options_;
+  const Route route_;
+  const Duration stall_timeout_;
   std::atomic<uint64_t> latest_ = kNever.value;
   std::mutex mutex_;
   std::vector<void*> idle_;  // CURL handles with their connections; guarded by mutex_
@@ -88,4 +92,4 @@ class HttpClient {
 
 }  // namespace jfs::storage
 
-#endif  // STORAGE_S3_HTTP_H_
+#endif  // STORAGE_CLOUD_HTTP_H_
