@@ -29,11 +29,11 @@ _UNITS = {
     "net/http": "daemon_cold",
     "server/daemon": "daemon_cold",
     "server/data/config": "daemon_cold",
+    "server/webhdfs": "daemon_cold",
     "server/master/admin": "master_cold",
     "server/master/config": "master_cold",
     "server/master/status": "master_cold",
     "server/master/trash": "master_cold",
-    "server/master/webhdfs": "master_cold",
 }
 
 # Marks the libraries of jfs_cc_library, and among them those with a program's main().

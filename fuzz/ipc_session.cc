@@ -27,6 +27,9 @@ void Read(IpcSession* session, Seen* seen) {
   while (session->Next(&call)) {
     CHECK(!session->user().empty()) << "a call without a user";
     CHECK(call.identity.call_id >= 0);
+    const auto& routed = call.context.router_client;
+    CHECK(!routed || routed->client_id.empty() ||
+          (routed->client_id.size() == 16 && routed->call_id >= 0));
     seen->calls.push_back(call.protocol + '\0' + call.method + '\0' + call.request + '\0' +
                           call.identity.client_id);
   }
@@ -38,6 +41,7 @@ void Read(IpcSession* session, Seen* seen) {
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (size == 0) return 0;
   const std::string_view stream(reinterpret_cast<const char*>(data) + 1, size - 1);
+  (void)jfs::rpc::ParseCallerContext(stream);
   const size_t at = data[0] % (stream.size() + 1);
   IpcSession one(kLimits), two(kLimits);
   Seen whole, parts;

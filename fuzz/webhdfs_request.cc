@@ -10,9 +10,9 @@
 #include "net/hdfs/client/acl_spec.h"
 #include "net/hdfs/client/attribute_value.h"
 #include "net/utf8.h"
-#include "server/master/webhdfs/answers.h"
-#include "server/master/webhdfs/request.h"
-#include "server/master/webhdfs/request_filter.h"
+#include "server/webhdfs/answers.h"
+#include "server/webhdfs/request.h"
+#include "server/webhdfs/request_filter.h"
 
 namespace client = jfs::client;
 namespace webhdfs = jfs::webhdfs;

@@ -2,7 +2,7 @@
 # Runs the pytest file that is named after the link to this script: shell.sh runs test_shell.py.
 set -euo pipefail
 tests=$(dirname "$(realpath "$0")")
-file=$(find "$tests/compat" "$tests/integration" -name "test_$(basename "$0" .sh).py")
+file=$(find "$tests/compat" "$tests/engines" "$tests/integration" -name "test_$(basename "$0" .sh).py")
 : "${file:?call this script through one of its links, such as tests/hadoop/shell.sh}"
 case " $* " in
   *" -h "* | *" --help "*)

@@ -67,7 +67,7 @@ choose_steps() {
       -h | --help) usage; exit 0 ;;
       --) shift; BAZEL_FLAGS=("$@"); break ;;
       *)
-        if [[ " ${STEPS[*]} " != *" $1 "* ]]; then usage >&2; echo "${0##*/}: no step '$1'" >&2; exit 2; fi
+        if [[ " ${STEPS[*]} ${EXTRA_STEPS[*]:-} " != *" $1 "* ]]; then usage >&2; echo "${0##*/}: no step '$1'" >&2; exit 2; fi
         chosen+=("$1")
         ;;
     esac

@@ -6,6 +6,7 @@ source tools/steps.sh
 
 # In this order; a new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
 STEPS=(unit determinism simulator upgrade hadoop s3 lint)
+EXTRA_STEPS=(engines)
 
 # All tests of all folders, g++.
 step_unit() { bazel_test //... //tests/web:pages_test //net/security:kerberos_test; }
@@ -71,6 +72,9 @@ step_s3() {
   install_programs tests/s3/service_test && counted tests/s3/stores.sh --bin="$work/bin"
 }
 
+# Real engines in front of real clusters. Not among the default steps: they fetch much, and take long.
+step_engines() { install_programs && counted /usr/bin/pytest-3 tests/engines --bin="$work/bin"; }
+
 # clang-format over all files, clang-tidy over all but tests.
 step_lint() { tools/lint.sh; }
 
@@ -81,6 +85,7 @@ declare -A ABOUT=(
   [upgrade]="a hundred simulated clusters in which the last release runs beside this version"
   [hadoop]="a real NameNode as the reference; fetches Hadoop's jars the first time"
   [s3]="data servers on MinIO, with TLS, a proxy, expiring credentials and a slow line; needs micromamba"
+  [engines]="Hadoop's Router in front of two clusters; runs only if it is named"
   [lint]="clang-format and clang-tidy"
 )
 about() { for name in "$@"; do printf '  %-12s %s\n' "$name" "${ABOUT[$name]}"; done; }
@@ -89,7 +94,7 @@ usage() {
   cat <<TEXT
 usage: tools/test.sh [STEP...] [-- BAZEL_FLAG...]
 
-$(about "${STEPS[@]}")
+$(about "${STEPS[@]}" "${EXTRA_STEPS[@]}")
 
 Installs the packages of Debian 12 that are missing, which needs root or sudo. Then runs the steps given, or all:
 ${STEPS[*]}. Goes on after failures. The last line is 'N passed, N failed';

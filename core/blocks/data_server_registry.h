@@ -34,7 +34,8 @@ struct DataServerInfo {
   std::string address;  // numeric
   std::string host_name;
   uint16_t data_port = 0, ipc_port = 0, http_port = 0;
-  uint64_t cluster = 0;  // that it belongs to (ClusterOf); 0: none yet
+  bool https = false, webhdfs = false;  // what the HTTP port has
+  uint64_t cluster = 0;                 // that it belongs to (ClusterOf); 0: none yet
   // Bytes for blocks that are being written: on all disks, in use, and free.
   uint64_t capacity = 0, used = 0, remaining = 0;
   // Replicas that are not in the block store yet, and those of them that have a writer now.

@@ -46,6 +46,12 @@ void HttpExchange::BeginAnswer(HttpResponse head, std::optional<uint64_t> length
   Announce();
 }
 
+void HttpExchange::AnswerAndBreak(HttpResponse response) {
+  const std::string body = std::exchange(response.body, "");
+  BeginAnswer(std::move(response), std::nullopt);
+  Send(body);
+}
+
 bool HttpExchange::Send(std::string_view bytes) {
   std::unique_lock<std::mutex> lock(mutex_);
   while (!bytes.empty()) {
@@ -80,6 +86,11 @@ bool HttpExchange::answered() const {
   return head_.has_value();
 }
 
+bool HttpExchange::answered_whole() const {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  return head_.has_value() && !head_->streams;
+}
+
 bool HttpExchange::Offer(std::string_view bytes) {
   const std::lock_guard<std::mutex> lock(mutex_);
   if (head_.has_value()) return true;
@@ -98,7 +109,7 @@ void HttpExchange::EndBody() {
 HttpExchange::Head HttpExchange::TakeHead() {
   const std::lock_guard<std::mutex> lock(mutex_);
   CHECK(head_.has_value());
-  return std::exchange(*head_, {});
+  return std::exchange(*head_, {.streams = head_->streams});
 }
 
 HttpExchange::Flow HttpExchange::Take(char* to, size_t* size) {

@@ -39,6 +39,9 @@ class HttpExchange {
   // Gives an answer whose body comes through Send. Without EndAnswer the connection breaks, so the
   // client knows that a part is missing.
   void BeginAnswer(HttpResponse head, std::optional<uint64_t> length);
+  // Gives an answer that never ends properly. Even a client that ignores the status then fails,
+  // instead of taking the body for what it has asked for.
+  void AnswerAndBreak(HttpResponse response);
   // Returns false if the client has left.
   bool Send(std::string_view bytes);
   void EndAnswer();
@@ -55,6 +58,7 @@ class HttpExchange {
   bool TakeNews();
   bool wants_body() const;
   bool answered() const;
+  bool answered_whole() const;  // with Answer
   // Takes all of `bytes`, or returns false because there is no room now.
   bool Offer(std::string_view bytes);
   void EndBody();

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <list>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -23,12 +24,13 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "net/http/html.h"
+#include "net/http/work_slots.h"
 #include "os/thread_pool.h"
 
 namespace jfs::net {
 namespace {
 
-constexpr int kBacklog = 256;
+constexpr int kBacklog = 4096;
 constexpr Duration kWorkAtStop = 2 * kSecond;
 
 Micros Now() {
@@ -52,9 +54,16 @@ struct Visitor {
 
   // Only for a request that has become work:
   std::shared_ptr<HttpExchange> exchange;
+  HttpWork work;         // until it runs
+  WorkSlots::Slot slot;  // its worker has a copy, because either can outlast the other
   Duration timeout = 0;
+  // Set when its worker has given a whole answer. A slow body then cannot keep the connection.
+  Micros last_deadline = kNever;
   bool in_body = false;    // the library has gone on behind the headers
   bool suspended = false;  // it waits for its worker
+
+  bool at_work() const { return exchange != nullptr && last_deadline == kNever; }
+  void NoteProgress() { deadline = std::min(Now() + timeout, last_deadline); }
 };
 
 std::string_view ValueOf(MHD_Connection* connection, MHD_ValueKind kind, const char* key) {
@@ -141,7 +150,7 @@ MHD_Result Suspend(Visitor* visitor) {
 
 void Resume(Visitor* visitor) {
   visitor->suspended = false;
-  visitor->deadline = Now() + visitor->timeout;
+  visitor->NoteProgress();
   MHD_resume_connection(visitor->connection);
 }
 
@@ -150,7 +159,7 @@ ssize_t TakeFromWorker(void* context, uint64_t, char* to, size_t size) {
   const HttpExchange::Flow flow = visitor->exchange->Take(to, &size);
   if (flow == HttpExchange::Flow::kEnded) return MHD_CONTENT_READER_END_OF_STREAM;
   if (flow == HttpExchange::Flow::kBroken) return MHD_CONTENT_READER_END_WITH_ERROR;
-  visitor->deadline = Now() + visitor->timeout;
+  visitor->NoteProgress();
   if (size == 0) Suspend(visitor);
   return static_cast<ssize_t>(size);
 }
@@ -164,18 +173,22 @@ MHD_Result QueueWorkersAnswer(Visitor* visitor) {
                                                  kPieceBytes, TakeFromWorker, visitor, nullptr));
 }
 
+bool HasHungUp(int fd) {
+  pollfd ended = {.fd = fd, .events = POLLRDHUP, .revents = 0};
+  return poll(&ended, 1, 0) > 0;
+}
+
 // If the end of a connection arrives together with its last bytes, the library reads the bytes and
 // waits for an event that is over. A shutdown makes a new event, and unread bytes stay readable.
 void RepeatHangUp(int fd) {
-  pollfd ended = {.fd = fd, .events = POLLRDHUP, .revents = 0};
-  if (poll(&ended, 1, 0) > 0) shutdown(fd, SHUT_RD);
+  if (HasHungUp(fd)) shutdown(fd, SHUT_RD);
 }
 
 // The library calls with the headers, with each piece of the body, and at its end. After a
 // suspension it repeats the call.
 MHD_Result Relay(Visitor* visitor, const char* piece, size_t* size) {
   HttpExchange& exchange = *visitor->exchange;
-  visitor->deadline = Now() + visitor->timeout;
+  visitor->NoteProgress();
   if (!visitor->in_body) {
     const bool answered = exchange.answered();
     if (!answered && !exchange.wants_body()) return Suspend(visitor);
@@ -231,10 +244,11 @@ class StatusServer::Impl {
     wake_ = os::UniqueFd(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
     news_ = std::make_shared<os::UniqueFd>(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
     if (!wake_.valid() || !news_->valid()) return absl::ErrnoToStatus(errno, "eventfd for HTTP");
-    // The library takes several connections in a row before it calls us; its own limit leaves room
-    // for them, so that a newcomer is always let in and we choose who goes.
-    const unsigned limit =
-        static_cast<unsigned>(options_.max_connections * 2 + options_.max_work) + 16;
+    slots_.emplace(options_.max_work, [news = news_] { Signal(*news); });
+    // At this limit the library stops accepting. Only requests that wait for a thread can fill it:
+    // it leaves room for the connections that the library takes in a row before we choose who goes.
+    const auto limit =
+        static_cast<unsigned>(2 * (options_.max_connections + options_.max_work) + 16);
     const int fd = listener->Release();  // the library closes it, also when it cannot start
     std::vector<MHD_OptionItem> tls = ListTlsOptions();
     const unsigned flags =
@@ -298,7 +312,11 @@ class StatusServer::Impl {
                               const char* method, const char*, const char* piece, size_t* size,
                               void**) {
     Visitor* const visitor = VisitorOf(connection);
-    if (visitor->exchange != nullptr) return Relay(visitor, piece, size);
+    if (visitor->dismissed) return MHD_NO;
+    if (visitor->exchange != nullptr) {
+      static_cast<Impl*>(self)->NoteAnswer(visitor);
+      return Relay(visitor, piece, size);
+    }
     // Answering at the first call, with the headers in hand, means that a body is never read.
     visitor->asked = true;
     return static_cast<Impl*>(self)->Route(visitor, url, method);
@@ -312,6 +330,7 @@ class StatusServer::Impl {
     } else {
       Visitor* const visitor = static_cast<Visitor*>(*context);
       if (visitor->exchange != nullptr) visitor->exchange->Abandon();
+      if (visitor->work.run) impl->waiting_.remove(visitor);
       impl->visitors_.erase(visitor);
     }
   }
@@ -325,7 +344,9 @@ class StatusServer::Impl {
     while (watched[1].revents == 0) {
       MHD_run(daemon_);
       DismissTheLate();
-      poll(watched.data(), watched.size(), ResumeThoseWithNews() ? 0 : PollMillis());
+      const bool resumed = ResumeThoseWithNews();
+      const bool dropped = StartWaiting();
+      poll(watched.data(), watched.size(), resumed || dropped ? 0 : PollMillis());
     }
   }
 
@@ -334,7 +355,7 @@ class StatusServer::Impl {
     MHD_UNSIGNED_LONG_LONG wanted = 0;
     // The library knows of input that it has not looked at.
     if (MHD_get_timeout(daemon_, &wanted) == MHD_YES && wanted == 0) return 0;
-    Micros next = kNever;
+    Micros next = waiting_.empty() ? kNever : next_sweep_;
     for (const auto& [key, visitor] : visitors_) {
       if (!visitor->dismissed) next = std::min(next, visitor->deadline);
     }
@@ -358,7 +379,7 @@ class StatusServer::Impl {
     std::map<std::string, size_t> held;
     size_t all = 0;
     for (const auto& [unused, other] : visitors_) {
-      if (other->dismissed || other->exchange != nullptr) continue;
+      if (other->dismissed || other->at_work()) continue;
       ++held[other->host];
       ++all;
     }
@@ -385,7 +406,7 @@ class StatusServer::Impl {
   void DismissOldest(const std::string& host, const Visitor& newest) {
     Visitor* oldest = nullptr;
     for (const auto& [unused, other] : visitors_) {
-      if (other->dismissed || other->exchange != nullptr) continue;
+      if (other->dismissed || other->at_work()) continue;
       if (other->host != host || other.get() == &newest) continue;
       if (oldest == nullptr ||
           std::pair(other->asked, other->accepted) < std::pair(oldest->asked, oldest->accepted)) {
@@ -424,22 +445,48 @@ class StatusServer::Impl {
   }
 
   MHD_Result Begin(Visitor* visitor, HttpWork work) {
-    // A connection can outlast its worker, and a worker its connection.
-    const auto at_work = std::count_if(visitors_.begin(), visitors_.end(), [](const auto& other) {
-      return other.second->exchange != nullptr;
-    });
-    auto exchange = std::make_shared<HttpExchange>([news = news_] { Signal(*news); });
-    const auto task = [exchange, run = std::move(work.run)] {
+    visitor->exchange = std::make_shared<HttpExchange>([news = news_] { Signal(*news); });
+    visitor->work = std::move(work);
+    visitor->timeout = options_.work_timeout;
+    if (waiting_.empty() && (visitor->slot = slots_->TryTake(visitor->work.owner))) {
+      Run(visitor);
+    } else {
+      waiting_.push_back(visitor);
+    }
+    return Suspend(visitor);
+  }
+
+  void Run(Visitor* visitor) {
+    workers_->Run([exchange = visitor->exchange, slot = visitor->slot,
+                   run = std::exchange(visitor->work.run, nullptr)] {
       run(exchange.get());
       exchange->Finish();
-    };
-    // No request waits in a queue: its client could give up, and would not expect a later change.
-    if (static_cast<size_t>(at_work) >= options_.max_work || !workers_->TryRun(task)) {
-      return Queue(visitor->connection, std::move(work.if_busy));
-    }
-    visitor->exchange = std::move(exchange);
-    visitor->timeout = options_.work_timeout;
-    return Suspend(visitor);
+    });
+  }
+
+  // A client that has given up does not expect a later change, so its request is dropped. Returns
+  // whether there was one.
+  bool StartWaiting() {
+    const bool sweep = Now() >= next_sweep_;
+    if (sweep) next_sweep_ = Now() + kSecond;
+    bool dropped = false;
+    waiting_.remove_if([&](Visitor* visitor) {
+      visitor->slot = slots_->TryTake(visitor->work.owner);
+      if ((visitor->slot || sweep) && HasHungUp(visitor->fd)) {
+        Dismiss(visitor);
+        Resume(visitor);
+        return dropped = true;
+      }
+      if (visitor->slot) Run(visitor);
+      return visitor->slot != nullptr;
+    });
+    return dropped;
+  }
+
+  void NoteAnswer(Visitor* visitor) const {
+    if (!visitor->at_work() || !visitor->exchange->answered_whole()) return;
+    visitor->slot = nullptr;
+    visitor->last_deadline = Now() + options_.deadline;
   }
 
   // Returns whether a connection goes on.
@@ -504,8 +551,12 @@ class StatusServer::Impl {
   os::UniqueFd wake_;                         // readable: the thread is to end
   std::shared_ptr<const os::UniqueFd> news_;  // readable: a worker has done something
   std::optional<os::ThreadPool> workers_;     // until Stop
+  std::optional<WorkSlots> slots_;
   uint16_t port_ = 0;
-  std::map<Visitor*, std::unique_ptr<Visitor>> visitors_;  // belongs to the thread
+  // These three belong to the thread.
+  std::map<Visitor*, std::unique_ptr<Visitor>> visitors_;
+  std::list<Visitor*> waiting_;  // for a slot, the oldest first
+  Micros next_sweep_;
   std::thread thread_;
   std::mutex mutex_;
   std::shared_ptr<const StatusSnapshot> snapshot_;  // guarded by mutex_

@@ -97,7 +97,7 @@ std::string RenderMetrics(const StatusSnapshot& snapshot);
 struct HttpWork {
   // Must give an answer. It may outlive the server, so it must own all that it uses.
   std::function<void(HttpExchange*)> run;
-  HttpResponse if_busy;  // the answer if there is no thread
+  std::string owner = {};  // whose share of the threads it takes
 };
 // Nothing: the request is for the server's own pages.
 using HttpRoute = std::variant<std::monostate, HttpResponse, HttpWork>;
@@ -111,7 +111,8 @@ using HttpRoute = std::variant<std::monostate, HttpResponse, HttpWork>;
 // limit is let in, and the oldest one that has not asked anything yet goes for it: who holds many
 // connections open keeps nobody else out.
 //
-// Requests that become HttpWork have limits of their own. They may have any method, and a body.
+// Requests that become HttpWork may have any method, and a body. Load never makes them fail: they
+// wait for a thread, and when too many wait, further connections stay in the kernel's backlog.
 class StatusServer {
  public:
   struct Options {
@@ -122,6 +123,8 @@ class StatusServer {
     // Sees each request first, on the server's thread, so it must not block. The snapshot is null
     // before the first one is published.
     std::function<HttpRoute(const HttpRequest&, const StatusSnapshot*)> route;
+    // Threads for work. An eighth of them is kept from any one owner. About as many requests again
+    // may wait.
     size_t max_work = 64;
     // A connection with work is closed if its client sends or takes nothing for so long.
     Duration work_timeout = 300 * kSecond;

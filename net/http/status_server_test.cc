@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <atomic>
 #include <functional>
 #include <future>
 #include <memory>
@@ -17,6 +18,7 @@
 
 #include "net/socket.h"
 #include "nlohmann/json.hpp"
+#include "os/testing/eventually.h"
 
 namespace jfs::net {
 namespace {
@@ -253,25 +255,78 @@ TEST_F(StatusServerUnderAttack, DrippingIsClosedAtTheDeadline) {
 StatusServer::Options RouteToWork(std::function<void(HttpExchange*)> run) {
   return {.route = [run](const HttpRequest& request, const StatusSnapshot*) -> HttpRoute {
     if (request.path() != "/work") return {};
-    return HttpWork{.run = run, .if_busy = {.status = 503}};
+    return HttpWork{.run = run, .owner = request.target};
   }};
 }
 
-TEST_F(StatusServerUnderAttack, WorkIsBoundedAndKeepsNobodyOut) {
-  const auto begun = std::make_shared<std::promise<void>>();
-  StatusServer::Options options = RouteToWork([begun](HttpExchange* exchange) {
-    begun->set_value();
-    exchange->Answer({.body = std::string(exchange->ReadBody().value_or("left"))});
-  });
-  options.max_work = options.max_connections = 1;
-  Start(options);
-  Visitor first(port());
-  first.Send("PUT /work HTTP/1.1\r\nHost: m\r\nContent-Length: 1\r\n\r\n");
-  begun->get_future().wait();
-  EXPECT_EQ(Get(port(), "/work").status, 503);
+class StatusServerUnderLoad : public StatusServerUnderAttack {
+ protected:
+  void Start(size_t max_work, Duration deadline = 3600 * kSecond) {
+    StatusServer::Options options = RouteToWork([begun = begun_](HttpExchange* exchange) {
+      ++*begun;
+      exchange->Answer({.body = std::string(exchange->ReadBody().value_or("left"))});
+    });
+    options.max_work = max_work;
+    options.max_connections = options.max_connections_per_address = 30;
+    options.deadline = deadline;
+    StatusServerUnderAttack::Start(options);
+  }
+  // Its worker answers when a byte of the body has come.
+  std::unique_ptr<Visitor> Put(const std::string& owner, int bytes = 1) {
+    auto visitor = std::make_unique<Visitor>(port());
+    visitor->Send("PUT /work?" + owner +
+                  " HTTP/1.1\r\nHost: m\r\nContent-Length: " + std::to_string(bytes) + "\r\n\r\n");
+    return visitor;
+  }
+  static std::string Finish(Visitor& visitor) {
+    visitor.Send("x");
+    return visitor.Rest();
+  }
+  bool Begin(int count) {
+    return Eventually([&] { return *begun_ == count; });
+  }
+
+  const std::shared_ptr<std::atomic<int>> begun_ = std::make_shared<std::atomic<int>>();
+};
+
+TEST_F(StatusServerUnderLoad, RequestsWaitAndNoneFails) {
+  Start(1);
+  // More than the server accepts.
+  std::vector<std::unique_ptr<Visitor>> all(200);
+  for (auto& visitor : all) {
+    visitor = Put("a");
+    ASSERT_TRUE(Begin(1));
+  }
+  for (auto& visitor : all) visitor->Send("x");
+  for (auto& visitor : all) EXPECT_THAT(visitor->Rest(), testing::EndsWith("\r\n\r\nx"));
+}
+
+TEST_F(StatusServerUnderLoad, OneOwnerLeavesRoomForOthers) {
+  Start(8);
+  std::vector<std::unique_ptr<Visitor>> all(12);
+  for (auto& visitor : all) visitor = Put("greedy");
+  ASSERT_TRUE(Begin(7));
+  EXPECT_THAT(Finish(*Put("modest")), HasSubstr("200 OK"));
   EXPECT_EQ(Get(port(), "/health").status, 200);
-  first.Send("x");
-  EXPECT_THAT(first.Rest(), testing::EndsWith("\r\n\r\nx"));
+  EXPECT_EQ(*begun_, 8);
+}
+
+TEST_F(StatusServerUnderLoad, ARequestWhoseClientHasLeftNeverRuns) {
+  Start(1);
+  const auto first = Put("a");
+  ASSERT_TRUE(Begin(1));
+  Put("gone");
+  EXPECT_EQ(Get(port(), "/health").status, 200);
+  Finish(*first);
+  EXPECT_THAT(Finish(*Put("b")), HasSubstr("200 OK"));
+  EXPECT_EQ(*begun_, 2);
+}
+
+TEST_F(StatusServerUnderLoad, AnAnsweredRequestCannotStayByDrippingItsBody) {
+  Start(1, /*deadline=*/2 * kSecond);
+  const auto dripping = Put("a", 1'000'000);
+  EXPECT_TRUE(Eventually([&] { return !dripping->Send("x"); }));
+  EXPECT_THAT(Finish(*Put("b")), HasSubstr("200 OK"));
 }
 
 TEST_F(StatusServerUnderAttack, WorkerIsHeldBackUntilItsSilentClientIsClosed) {

@@ -133,6 +133,8 @@ void FillHeartbeat(const blocks::DataServerInfo& server,
   out->set_dataport(server.data_port);
   out->set_ipcport(server.ipc_port);
   out->set_httpport(server.http_port);
+  out->set_https(server.https);
+  out->set_webhdfs(server.webhdfs);
   out->set_cluster(server.cluster);
   out->set_capacity(server.capacity);
   out->set_used(server.used);
@@ -163,6 +165,8 @@ absl::StatusOr<blocks::DataServerInfo> DataServerOf(
   server.data_port = static_cast<uint16_t>(in.dataport());
   server.ipc_port = static_cast<uint16_t>(in.ipcport());
   server.http_port = static_cast<uint16_t>(in.httpport());
+  server.https = in.https();
+  server.webhdfs = in.webhdfs();
   server.cluster = in.cluster();
   server.capacity = in.capacity();
   server.used = in.used();

@@ -300,10 +300,12 @@ TEST_F(BadClientsTest, AnEndAfterAGap) {
 
 // ---- Many of them ----
 
-TEST_F(BadClientsTest, SilentClientsTakeOnlyTheirPlaces) {
-  std::vector<std::unique_ptr<DataClient>> clients;
-  for (int i = 0; i < 100; ++i) clients.push_back(std::make_unique<DataClient>(port()));
-  clients.clear();
+TEST_F(BadClientsTest, ClientsThatDoNotCompleteARequestKeepNobodyOut) {
+  std::vector<std::unique_ptr<DataClient>> clients(100);
+  for (auto& client : clients) {
+    client = std::make_unique<DataClient>(port());
+    (void)client->Send(std::string(1, '\0'));
+  }
   EXPECT_TRUE(Eventually([] { return WriteNew(port(), NewBlock(), "x").ok(); }));
 }
 

@@ -1,6 +1,7 @@
 #include "server/data/data_server.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "core/base/concat.h"
@@ -69,17 +70,21 @@ absl::Status DataServer::Open(const Config& config) {
   JFS_RETURN_IF_ERROR(parts.data->Start({config.bind_host, config.data_port}));
 
   heartbeats_ = std::make_unique<Heartbeats>(
-      &parts.env, masters, parts.verifier.get(),
-      [node = parts.node.get(), address = config.advertised_address, name = config.host_name,
-       data = data_port(), ipc = ipc_port(), http = http_port()] {
+      &parts.env, masters,
+      [node = parts.node.get(), web = &web_, https = !config.http_auth.certificate.empty(),
+       address = config.advertised_address, name = config.host_name, data = data_port(),
+       ipc = ipc_port(), http = http_port()] {
         blocks::DataServerInfo self = node->Describe();
         self.address = address;
         self.host_name = name;
         self.data_port = data;
         self.ipc_port = ipc;
         self.http_port = http;
+        self.https = https;
+        self.webhdfs = web->enabled();
         return self;
-      });
+      },
+      std::bind_front(&DataServer::OnHeartbeat, this));
   JFS_RETURN_IF_ERROR(parts.node->Start());
   JFS_RETURN_IF_ERROR(heartbeats_->Start());
   Publish();
@@ -109,6 +114,16 @@ void DataServer::Drain() {
     heartbeats_->Stop();
     loop_->Stop();
   });
+}
+
+void DataServer::OnHeartbeat(size_t master,
+                             const ::jfs::jindo::ReportDataServerResponseProto& answer) {
+  web_.OnHeartbeat(master, answer);
+  if (parts_->verifier == nullptr) return;
+  for (const auto& key : answer.blockkeys()) {
+    parts_->verifier->LearnKey(key.id(), key.secret(), key.millisleft() * kMillisecond,
+                               net::EventLoop::Now());
+  }
 }
 
 void DataServer::Publish() {

@@ -22,6 +22,7 @@
 #include "server/data/transfer/data_port.h"
 #include "server/data/transfer/memory_budget.h"
 #include "server/data/transfer/services.h"
+#include "server/data/web_service.h"
 
 namespace jfs::data_server {
 
@@ -60,13 +61,15 @@ class DataServer : public daemon::Daemon {
   };
 
   DataServer(const Config& config, net::EventLoop* loop)
-      : loop_(loop), parts_(new Parts), status_({.auth = config.http_auth}) {}
+      : loop_(loop), parts_(new Parts), web_(config), status_(web_.MakePortOptions()) {}
   absl::Status Open(const Config& config);
   absl::Status OpenNode(const Config& config, const rpc::IpcClient::Options& masters);
+  void OnHeartbeat(size_t master, const ::jfs::jindo::ReportDataServerResponseProto& answer);
   void Publish();
 
   net::EventLoop* const loop_;
   std::unique_ptr<Parts> parts_;
+  WebService web_;
   net::StatusServer status_;
   std::unique_ptr<IpcPort> ipc_;
   std::unique_ptr<Heartbeats> heartbeats_;

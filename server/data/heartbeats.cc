@@ -4,7 +4,6 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "net/event_loop.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/translate.h"
 #include "spdlog/spdlog.h"
@@ -22,9 +21,11 @@ constexpr Duration kHeartbeatTimeout = 5 * kSecond;
 }  // namespace
 
 Heartbeats::Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters,
-                       BlockTokenVerifier* verifier,
-                       std::function<blocks::DataServerInfo()> describe)
-    : options_(masters), verifier_(verifier), describe_(std::move(describe)), threads_(env) {
+                       std::function<blocks::DataServerInfo()> describe, OnAnswer on_answer)
+    : options_(masters),
+      describe_(std::move(describe)),
+      on_answer_(std::move(on_answer)),
+      threads_(env) {
   for (const net::HostPort& master : options_.addresses) {
     masters_.push_back({master.ToString(), absl::UnavailableError("not asked yet")});
   }
@@ -57,7 +58,7 @@ void Heartbeats::Run(size_t master) {
   int quick = kStartingHeartbeats;
   do {
     const blocks::DataServerInfo server = describe_();
-    absl::Status status = Send(server, /*leaving=*/false, &client);
+    absl::Status status = Send(master, server, /*leaving=*/false, &client);
     quick = server.ready || quick == 0 ? 0 : quick - 1;
     const std::lock_guard lock(mutex_);
     Master& known = masters_[master];
@@ -67,10 +68,10 @@ void Heartbeats::Run(size_t master) {
     }
     known.status = std::move(status);
   } while (threads_.Sleep(quick > 0 ? kStartingInterval : kHeartbeatInterval));
-  (void)Send(describe_(), /*leaving=*/true, &client);
+  (void)Send(master, describe_(), /*leaving=*/true, &client);
 }
 
-absl::Status Heartbeats::Send(const blocks::DataServerInfo& server, bool leaving,
+absl::Status Heartbeats::Send(size_t master, const blocks::DataServerInfo& server, bool leaving,
                               rpc::IpcClient* client) {
   ::jfs::jindo::ReportDataServerRequestProto in;
   net::jindo::FillHeartbeat(server, &in);
@@ -82,11 +83,7 @@ absl::Status Heartbeats::Send(const blocks::DataServerInfo& server, bool leaving
   if (!out.ParseFromString(result.response)) {
     return absl::InternalError("the master's answer cannot be read");
   }
-  if (verifier_ == nullptr) return absl::OkStatus();
-  for (const auto& key : out.blockkeys()) {
-    verifier_->LearnKey(key.id(), key.secret(), key.millisleft() * kMillisecond,
-                        net::EventLoop::Now());
-  }
+  on_answer_(master, out);
   return absl::OkStatus();
 }
 

@@ -11,17 +11,20 @@
 #include "core/blocks/data_server_registry.h"
 #include "core/blocks/task_group.h"
 #include "net/hdfs/rpc/ipc_client.h"
-#include "server/data/transfer/block_token_verifier.h"
+#include "net/jindo/proto/jindo.pb.h"
 
 namespace jfs::data_server {
 
 // Sends heartbeats to each master, with a thread for each. Any thread may call any function.
 class Heartbeats {
  public:
-  // `masters` is as for MasterClient. `verifier` learns their block keys, and may be null. It and
-  // `env` must outlive this object.
-  Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters, BlockTokenVerifier* verifier,
-             std::function<blocks::DataServerInfo()> describe);
+  // Gets the answer of the master at this place among the addresses.
+  using OnAnswer =
+      std::function<void(size_t master, const ::jfs::jindo::ReportDataServerResponseProto&)>;
+
+  // `masters` is as for MasterClient. `env` must outlive this object.
+  Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters,
+             std::function<blocks::DataServerInfo()> describe, OnAnswer on_answer);
   ~Heartbeats() { Stop(); }
 
   // ResourceExhausted if there are too many threads.
@@ -37,11 +40,12 @@ class Heartbeats {
 
  private:
   void Run(size_t master);
-  absl::Status Send(const blocks::DataServerInfo& server, bool leaving, rpc::IpcClient* client);
+  absl::Status Send(size_t master, const blocks::DataServerInfo& server, bool leaving,
+                    rpc::IpcClient* client);
 
   const rpc::IpcClient::Options options_;
-  BlockTokenVerifier* const verifier_;
   const std::function<blocks::DataServerInfo()> describe_;
+  const OnAnswer on_answer_;
   blocks::TaskGroup threads_;
   std::mutex mutex_;  // guards the next one
   std::vector<Master> masters_;

@@ -84,7 +84,7 @@ absl::StatusOr<std::unique_ptr<Master>> Master::Create(const Config& config, net
 absl::Status Master::OpenNode() {
   JFS_ASSIGN_OR_RETURN(meta_, storage::MetaDirectory::Open(config_.meta_dir, config_.self));
   // Before log and state are opened, which may take long: /livez says that this process is at work.
-  status_server_ = std::make_unique<net::StatusServer>(MakeWebOptions(config_));
+  status_server_ = std::make_unique<net::StatusServer>(MakeWebOptions(config_, redirector_));
   JFS_RETURN_IF_ERROR(status_server_->Start({config_.security.http_bind_host, config_.http_port}));
   JFS_ASSIGN_OR_RETURN(driver_, NodeDriver::Open(&config_, meta_.get(), loop_));
   return absl::OkStatus();
@@ -110,6 +110,8 @@ void Master::CreateServices() {
   authorizer_.set_policy(config_.security.policy);
   group_waiter_.emplace(&*groups_, &authorizer_.hosts());
   namenode_.emplace(driver, &facts_, &*group_waiter_, [this] { return ReloadPolicy(); });
+  if (config_.router_observer_delay > 0)
+    namenode_->ObserveForRouters(config_.router_observer_delay);
   admin_.emplace(&config_, driver, &facts_, &*namenode_, [this](auto* out) {
     DescribeMasters(config_, driver_->status(), driver_->peers(),
                     status_.WithTimeLeft(driver_->Mirror()), out);
@@ -119,6 +121,7 @@ void Master::CreateServices() {
                                      .disk_low = disk_.low()};
   });
   data_servers_.emplace(driver, &facts_);
+  if (config_.web.webhdfs) data_servers_->OfferWebHdfs(DescribeWebHdfs(config_));
   imports_.emplace(driver);
   router_.emplace(
       RpcRouter::Services{&*namenode_, &*admin_, &*backup_service_, &*data_servers_, &*imports_},
@@ -152,6 +155,7 @@ void Master::Start() {
     disk_.Check();
     backups_->EndSilent(net::EventLoop::Now());
     data_servers_->Tick();
+    redirector_->SetDataServers(ListWebServers(facts_.block_manager.servers()));
     if (trash_.has_value() && !driver_->draining()) trash_->Tick();
     driver_->AcceptPlace();
     PublishStatus();

@@ -22,6 +22,7 @@
 #include "server/master/status/status_publisher.h"
 #include "server/master/trash_service.h"
 #include "server/master/user_groups.h"
+#include "server/webhdfs/redirector.h"
 #include "storage/meta_directory.h"
 
 namespace jfs::master {
@@ -76,6 +77,7 @@ class Master : public daemon::Daemon {
   std::optional<RpcRouter> router_;
   std::shared_ptr<TokenLookup> tokens_;
   std::unique_ptr<rpc::IpcPorts> ipc_server_;
+  const std::shared_ptr<webhdfs::Redirector> redirector_ = std::make_shared<webhdfs::Redirector>();
   std::unique_ptr<net::StatusServer> status_server_;
 };
 

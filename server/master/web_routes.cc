@@ -10,9 +10,9 @@
 #include "core/base/concat.h"
 #include "net/http/html.h"
 #include "server/master/status/namenode_pages.h"
-#include "server/master/webhdfs/fsck_page.h"
-#include "server/master/webhdfs/gateway.h"
-#include "server/master/webhdfs/request.h"
+#include "server/webhdfs/fsck_page.h"
+#include "server/webhdfs/gateway.h"
+#include "server/webhdfs/request.h"
 
 namespace jfs::master {
 namespace {
@@ -37,9 +37,11 @@ std::vector<net::HostPort> ListClientAddresses(const Config& config) {
   return out;
 }
 
-std::shared_ptr<const webhdfs::Gateway> MakeGateway(const Config& config) {
+std::shared_ptr<const webhdfs::Gateway> MakeGateway(
+    const Config& config, std::shared_ptr<webhdfs::Redirector> redirector) {
   webhdfs::Gateway::Options options{
-      .filter = {.hosts = config.web.hosts, .names = config.web.names}};
+      .filter = {.hosts = config.web.hosts, .names = config.web.names},
+      .redirector = std::move(redirector)};
   if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
     // Every client authenticates, so its address need not be known.
     if (config.web.hosts == net::HostList{}) options.filter.hosts.everybody = true;
@@ -52,6 +54,7 @@ std::shared_ptr<const webhdfs::Gateway> MakeGateway(const Config& config) {
                              other = start(kerberos->masters)](const std::string& host) {
       return (host == own_host ? own : other)(host);
     };
+    options.auth.required = true;
     options.auth.find_user = kerberos->service.find_user;
   }
   for (const NamespaceConfig& ns : config.namespaces) {
@@ -78,12 +81,13 @@ net::HttpResponse MakeBrowserPage(const Config& config) {
 
 }  // namespace
 
-net::StatusServer::Options MakeWebOptions(const Config& config) {
+net::StatusServer::Options MakeWebOptions(const Config& config,
+                                          std::shared_ptr<webhdfs::Redirector> redirector) {
   // A proxy on this machine can look like a local user. So fsck lists healthy files only where
   // users authenticate, or where the operator has accepted that risk for WebHDFS.
   const bool fsck_lists_files = config.web.webhdfs || config.security.kerberos.has_value();
-  const auto route = [gateway = MakeGateway(config), browser = MakeBrowserPage(config),
-                      webhdfs = config.web.webhdfs,
+  const auto route = [gateway = MakeGateway(config, std::move(redirector)),
+                      browser = MakeBrowserPage(config), webhdfs = config.web.webhdfs,
                       fsck_lists_files](const net::HttpRequest& request,
                                         const net::StatusSnapshot* snapshot) -> net::HttpRoute {
     if (webhdfs::IsWebHdfs(request.path())) {
@@ -97,15 +101,40 @@ net::StatusServer::Options MakeWebOptions(const Config& config) {
     if (auto page = AnswerLikeNameNode(request, snapshot)) return *std::move(page);
     return {};
   };
-  net::HttpAuth auth = config.security.http;
+  net::StatusServer::Options options = webhdfs::MakePortLimits(config.web.max_requests);
+  options.route = route;
+  options.auth = config.security.http;
   // A client of WebHDFS may have a token.
-  if (config.security.kerberos.has_value()) auth.checks_itself = Concat(webhdfs::kPrefix, "/");
-  // A client of WebHDFS may begin many requests at once, and their paths can be long.
-  return {.max_connections = 96,
-          .max_connections_per_address = 64,
-          .connection_memory_bytes = 64 << 10,
-          .route = route,
-          .auth = std::move(auth)};
+  if (config.security.kerberos.has_value())
+    options.auth.checks_itself = Concat(webhdfs::kPrefix, "/");
+  return options;
+}
+
+::jfs::jindo::WebHdfsProto DescribeWebHdfs(const Config& config) {
+  const bool kerberos = config.security.kerberos.has_value();
+  ::jfs::jindo::WebHdfsProto out;
+  out.set_hosts(kerberos && config.web.hosts_text.empty() ? "*" : config.web.hosts_text);
+  out.set_routerhosts(config.web.router_hosts_text);
+  for (const std::string& master : config.web.masters) out.add_masters(master);
+  for (const NamespaceConfig& ns : config.namespaces) {
+    auto* const added = out.add_namespaces();
+    added->set_name(ns.name);
+    if (out.namespaces_size() > 1) added->set_port(ns.rpc_port);
+  }
+  out.set_https(!config.security.http.certificate.empty());
+  out.set_authentication(config.security.http.requires_auth && !kerberos);
+  return out;
+}
+
+std::vector<webhdfs::Redirector::DataServer> ListWebServers(
+    const blocks::DataServerRegistry& servers) {
+  std::vector<webhdfs::Redirector::DataServer> out;
+  for (const blocks::DataServerInfo& server : servers.live()) {
+    if (!server.ready || !server.webhdfs) continue;
+    out.push_back(
+        {server.address, server.host_name, server.http_port, server.https, server.healthy()});
+  }
+  return out;
 }
 
 }  // namespace jfs::master

@@ -6,7 +6,7 @@
 
 import re
 
-from harness import ROOT, Client, run
+from harness import ROOT, Client, class_path, run
 
 # HDFS's checksum of the output of `seq 200000`.
 CHECKSUM = "00000200000000000000000059bd4b44dc995a21ccd0684db92b0149"
@@ -39,6 +39,12 @@ def test_examples(check, work, superuser, either_side):
     check.succeeds("-get", client.fs("-get", "/data/tables/numbers", work / "copy"))
     check.succeeds("the copy is equal", run("cmp", work / "copy", numbers))
     prints("/data/context/finished", client.run(PROGRAM, "/data/context"))
+
+    run("javac", "-proc:none", "-cp", class_path(), "-d", client.conf, ROOT / "examples/hadoop/Jfs.java").must()
+    site = client.conf / "core-site.xml"
+    site.write_text(site.read_text().replace("</configuration>", "<property><name>fs.AbstractFileSystem.jfs.impl</name>"
+                                             "<value>nameraft.Jfs</value></property></configuration>"))
+    prints("jfs://test/data/context/finished", client.run(PROGRAM, "jfs://test/data/context"))
 
     prints(" viewfs:///data", client.fs("-conf", client.conf / "viewfs-mounts.xml", "-ls", "viewfs:///"))
     prints(" viewfs:///user", view.fs("-ls", "viewfs:///"))

@@ -60,6 +60,15 @@ def test_secure_web(check, work, certificates, kdc, cluster):
         ("no rule", "stray", [], "/?op=LISTSTATUS", "No rules applied"),
     ]:
         check.prints(f"WebHDFS, {name}", text, curl(*flags, web + path, user=user))
+    data_server = f":{LocalDataServers(cluster.files, '').http_port(1)}/webhdfs/v1"
+
+    def redirect(origin):
+        return curl("--no-location", "--write-out", "%{redirect_url}", f"{origin}/user/alice/file?op=OPEN", user="alice").out
+
+    location = wait_for("a redirect to the data server", lambda: data_server in (url := redirect(web)) and url)
+    check.reads("WebHDFS, the redirect has a token", curl("--write-out", "", location), file)
+    check.prints("WebHDFS, a data server without a token", "needs a delegation token", curl(location.replace("delegation=", "user.name=hdfs&x=")))
+    check.prints("WebHDFS, write at the data server", "status 201", curl("--upload-file", file, f"{web}/user/alice/second?op=CREATE", user="alice"))
     check.reads("WebHDFS, read", curl("--write-out", "", f"{web}/user/alice/file?op=OPEN", user="alice"), file)
     tokens = client.run("jfs.hadoop.TokenScenario", f"webhdfs://{master}", kdc.directory, env=kdc.ticket("nobody"))
     for line in ["a task => alice", "the renewer renews => 24 hours", "the renewer cancels => done", "Mismatched response",
@@ -80,7 +89,19 @@ def test_secure_web(check, work, certificates, kdc, cluster):
     check.prints("HTTPS, a certificate for mail", "status 401", curl(f"{https}/metrics", certificate="mail"))
     check.prints("HTTPS, another authority", "status 401", curl(f"{https}/metrics", certificate="untrusted"))
     check.prints("HTTPS, a certificate names no user", "status 401", curl(f"{https}/webhdfs/v1/?op=LISTSTATUS", certificate="monitor"))
+    wait_for("the data server without TLS to leave WebHDFS", lambda: "leaves WebHDFS" in (cluster.directory / "log/data-1.log").read_text())
+    check.that("HTTPS, no redirect to plain HTTP", redirect(f"{https}/webhdfs/v1").startswith(https))
     check.reads("HTTPS, WebHDFS", curl("--write-out", "", f"{https}/webhdfs/v1/user/alice/file?op=OPEN", user="alice"), file)
+    cluster.append("data-1", f"storage.http.certificate-file={work}/server.pem\nstorage.http.key-file={work}/server.key")
+    cluster("kill-data", 1)
+    # By hand, because tools/cluster probes data servers with plain HTTP.
+    command = [cluster.bin / "storaged", "--conf", LocalDataServers(cluster.files, "").configuration(1)]
+    with subprocess.Popen(command, stderr=subprocess.DEVNULL) as server:
+        try:
+            location = wait_for("a redirect to HTTPS", lambda: data_server in (url := redirect(f"{https}/webhdfs/v1")) and url)
+            check.reads("HTTPS, WebHDFS at the data server", curl("--write-out", "", location), file)
+        finally:
+            server.kill()
 
 
 def test_mirror_over_tls(check, work, certificates, cluster):

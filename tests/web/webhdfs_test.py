@@ -1,6 +1,7 @@
 """WebHDFS and the other pages of a NameNode, on real masters."""
 
 import concurrent.futures
+import http.client
 import json
 import pathlib
 import random
@@ -56,6 +57,35 @@ class GatewayTest(unittest.TestCase):
 
         with concurrent.futures.ThreadPoolExecutor(4) as threads:
             list(threads.map(copy, range(4)))
+
+    def find_data_server(self):
+        """Returns its origin, once the master redirects to it."""
+        def redirect():
+            origin = ask("PUT", self.url("/any", "op=CREATE")).headers["Location"].partition("/webhdfs")[0]
+            return origin != self.origin and origin
+
+        return wait_for("the master redirects to a data server", redirect)
+
+    def test_a_data_server_serves_data_under_the_rules_of_the_masters(self):
+        call(self.origin, "PUT", "/private", "CREATE", b"data", permission=600)
+        call(self.origin, "PUT", "/private", "SETOWNER", owner="alice")
+        read = self.url("/private", "op=OPEN").replace(self.origin, self.find_data_server())
+        self.assertEqual(ask("GET", read).body, b"data")
+        self.assert_refused(ask("GET", read, headers=PROXY), "namespace.webhdfs.hosts")
+        self.assert_refused(ask("GET", read, headers=PROXY, source=NAMED_HOST), "only on the machine of a master")
+        self.assert_refused(ask("GET", read, headers={"Host": "example.com"}), "does not know example.com")
+        self.assertIn(b"Send LISTSTATUS to a master", ask("GET", read.replace("OPEN", "LISTSTATUS")).body)
+        # Some clients look at the status of the first step only.
+        self.assert_refused(ask("GET", self.url("/private", "op=OPEN").replace(f"={SUPERUSER}", "=bob")), "Permission denied")
+        with self.assertRaises(http.client.IncompleteRead) as cut:
+            ask("GET", read + "&namenoderpcaddress=127.0.0.1:1")
+        self.assertIn(b"not known as a Router", cut.exception.partial)
+
+    def test_the_master_serves_those_whom_no_data_server_would(self):
+        failed = self.find_data_server().removeprefix("http://")
+        for query, options in [(f"&excludedatanodes={failed}", {}), ("", {"headers": {"Referer": f"{self.origin}/browse"}}),
+                               ("", {"headers": PROXY, "source": NAMED_HOST})]:
+            self.assertIn(self.origin, ask("PUT", self.url("/any", "op=CREATE" + query), **options).headers["Location"])
 
     def test_a_refusal_reaches_a_client_that_sends_much(self):
         call(self.origin, "PUT", "/taken", "CREATE", b"first")

@@ -27,8 +27,6 @@ constexpr size_t kKeepHeaderBytes = 1 << 10;
 // More than wrapping adds to a frame.
 constexpr uint32_t kWrappingBytes = 1 << 10;
 
-constexpr size_t kLongestAddress = 64;  // IPv6, with a zone
-
 constexpr char kTokenRealm[] = "default";
 
 std::string DecodeBase64(const std::string& text) {
@@ -262,11 +260,7 @@ bool IpcSession::ReadFrame(std::string_view frame, IpcCall* call) {
   call->request.assign(request);
   call->state_id.reset();
   if (header_.has_stateid()) call->state_id = header_.stateid();
-  call->relayed_for.reset();
-  if (const std::string& context = header_.callercontext().context();
-      context.starts_with(kRelayedFor)) {
-    call->relayed_for = context.substr(kRelayedFor.size(), kLongestAddress);
-  }
+  call->context = ParseCallerContext(header_.callercontext().context());
   return true;
 }
 

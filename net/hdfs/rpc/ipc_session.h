@@ -15,6 +15,7 @@
 #include "google/protobuf/message_lite.h"
 
 #include "net/hdfs/rpc/auth_context.h"
+#include "net/hdfs/rpc/caller_context.h"
 #include "net/hdfs/rpc/input_buffer.h"
 #include "net/hdfs/rpc/ipc_message.h"
 
@@ -28,8 +29,7 @@ struct IpcCall {
   std::string method;
   std::string request;              // serialized request message
   std::optional<int64_t> state_id;  // the newest position that the client has seen
-  // See kRelayedFor. Any client can claim any text here.
-  std::optional<std::string> relayed_for;
+  CallerContext context;
 };
 
 struct IpcLimits {

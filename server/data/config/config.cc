@@ -283,6 +283,8 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   uint64_t connections = 0;
   JFS_RETURN_IF_ERROR(reader.Number("storage.max-connections", 1, 1'000'000, &connections));
   out.max_connections = static_cast<uint32_t>(connections);
+  JFS_RETURN_IF_ERROR(
+      reader.Number("storage.webhdfs.max-requests", 1, 100'000, &out.max_web_requests));
   JFS_RETURN_IF_ERROR(reader.LogLevel("storage.log.level", &out.log_level));
   return out;
 }

@@ -71,6 +71,7 @@ struct Config {
   std::vector<CacheDirectory> cache_dirs;  // at least one
   blocks::DataNodeOptions node;
   uint32_t max_connections = 0;
+  uint64_t max_web_requests = 64;
   std::string log_level;  // trace, debug, info, warn, error
 };
 

@@ -23,7 +23,7 @@ constexpr daemon::KeyInfo kKeys[] = {
      "port of the data transfer protocol, on which clients read and write blocks"},
     {"storage.ipc.port", "6102",
      "RPC port, on which clients ask for the visible length of a replica"},
-    {"storage.http.port", "6104", "port of /status, /metrics and /health"},
+    {"storage.http.port", "6104", "port of /status, /metrics, /health and WebHDFS"},
     {"storage.http.certificate-file", "", daemon::kHttpCertificateHelp},
     {"storage.http.key-file", "", daemon::kHttpKeyHelp},
     {"storage.http.client-ca-file", "", daemon::kHttpClientsHelp},
@@ -41,6 +41,8 @@ constexpr daemon::KeyInfo kKeys[] = {
     {"storage.disk.reserve-bytes", "1073741824",
      "free space per disk that new replicas leave unused"},
     {"storage.max-connections", "4096", "maximum number of client connections"},
+    {"storage.webhdfs.max-requests", "2048",
+     "WebHDFS requests that this server serves at once; further ones wait"},
     {"storage.pipeline.timeout-seconds", "60",
      "timeout for the next server of a pipeline, plus 5 s for each server downstream; keep it "
      "equal to the clients' dfs.client.socket-timeout"},

@@ -209,12 +209,16 @@ INSTANTIATE_TEST_SUITE_P(
         ErrorCase{"KeyForDirectory", kShortest + kKeys,
                   "f.cfg:4: jfs.namespaces.test.oss.access.key: is only for s3://",
                   "remove this line"},
-        ErrorCase{"ProxyWithoutScheme", kHomeless + "jfs.namespaces.test.oss.uri=s3://b\n"
-                  "jfs.namespaces.test.oss.proxy=user:SECRET@proxy\n",
+        ErrorCase{"ProxyWithoutScheme",
+                  kHomeless + "jfs.namespaces.test.oss.uri=s3://b\n"
+                              "jfs.namespaces.test.oss.proxy=user:SECRET@proxy\n",
                   "f.cfg:4: jfs.namespaces.test.oss.proxy: is not the URL", "http://HOST:PORT"},
-        ErrorCase{"OnePlaceAtTwoEndpoints", kHomeless + "jfs.namespaces=a,b\njfs.namespaces.a.oss.uri=s3://b\n"
-                  "jfs.namespaces.b.oss.uri=s3://b/\njfs.namespaces.b.oss.endpoint=http://minio\n",
-                  "f.cfg:5: jfs.namespaces.b.oss.uri: has the bucket", "another directory"},
+        ErrorCase{
+            "OnePlaceAtTwoEndpoints",
+            kHomeless +
+                "jfs.namespaces=a,b\njfs.namespaces.a.oss.uri=s3://b\n"
+                "jfs.namespaces.b.oss.uri=s3://b/\njfs.namespaces.b.oss.endpoint=http://minio\n",
+            "f.cfg:5: jfs.namespaces.b.oss.uri: has the bucket", "another directory"},
         ErrorCase{"NoSecret",
                   kHomeless + "jfs.namespaces.test.oss.uri=s3://b\n"
                               "jfs.namespaces.test.oss.access.key=SECRETID\n",

@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 #include <sys/time.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
@@ -16,6 +17,7 @@
 #include "core/base/concat.h"
 #include "core/base/overload.h"
 #include "core/base/status_macros.h"
+#include "net/event_loop.h"
 #include "net/hdfs/transfer/answer.h"
 #include "net/hdfs/transfer/operation.h"
 #include "server/data/transfer/operations.h"
@@ -25,6 +27,7 @@ namespace jfs::data_server {
 namespace {
 
 constexpr int kBacklog = 1024;
+// For the whole of a handshake and the first request.
 constexpr Duration kFirstOperationTimeout = 60 * kSecond;
 // Clients use a connection again for 3 s.
 constexpr Duration kNextOperationTimeout = 4 * kSecond;
@@ -37,7 +40,7 @@ constexpr int kKeepAliveSeconds = 60;
 // servers wait for it for 8 minutes.
 constexpr int kUserTimeoutMillis = 480'000;
 
-absl::Status ReceiveOperation(Stream* stream, Duration timeout, transfer::Operation* operation) {
+absl::Status ReceiveOperation(Stream* stream, transfer::Operation* operation) {
   while (true) {
     std::string_view rest = stream->data();
     JFS_ASSIGN_OR_RETURN(const bool complete, transfer::TakeOperation(&rest, operation));
@@ -45,8 +48,12 @@ absl::Status ReceiveOperation(Stream* stream, Duration timeout, transfer::Operat
       stream->Consume(stream->data().size() - rest.size());
       return absl::OkStatus();
     }
-    JFS_RETURN_IF_ERROR(stream->Fill(stream->data().size() + 1, timeout));
+    JFS_RETURN_IF_ERROR(stream->Fill(stream->data().size() + 1, kFirstOperationTimeout));
   }
+}
+
+std::string PeerHost(const Stream& stream) {
+  return stream.peer().substr(0, stream.peer().rfind(':'));
 }
 
 absl::Status ChangeToBlocking(int fd) {
@@ -94,6 +101,7 @@ bool DataPort::StartThread() {
 void DataPort::Work() {
   while (std::unique_ptr<Stream> stream = AwaitStream()) {
     Serve(stream.get());
+    EndPending(stream.get());
     {
       const std::lock_guard lock(mutex_);
       // Stop must not interrupt a stream that is gone.
@@ -131,7 +139,7 @@ std::unique_ptr<Stream> DataPort::AwaitStream() {
       continue;
     }
     ++services_.counters->connections;
-    if (streams_.size() >= max_connections_) {
+    if (streams_.size() >= max_connections_ && !EvictPending()) {
       // The client tries another server, or the same one again.
       ++services_.counters->refused_connections;
       continue;
@@ -140,6 +148,7 @@ std::unique_ptr<Stream> DataPort::AwaitStream() {
     if (awaiting_ == 1 && !StartThread()) continue;
     --awaiting_;
     streams_.insert(stream.get());
+    pending_[PeerHost(*stream)].push_back(stream.get());
     return stream;
   }
   --awaiting_;
@@ -149,18 +158,39 @@ std::unique_ptr<Stream> DataPort::AwaitStream() {
   return nullptr;
 }
 
+bool DataPort::EvictPending() {
+  // The threads of evicted clients need a moment to end.
+  if (pending_.empty() || streams_.size() >= size_t{2} * max_connections_) return false;
+  const auto most =
+      std::ranges::max_element(pending_, {}, [](const auto& one) { return one.second.size(); });
+  most->second.front()->Interrupt();
+  most->second.pop_front();
+  if (most->second.empty()) pending_.erase(most);
+  ++services_.counters->refused_connections;
+  return true;
+}
+
+bool DataPort::EndPending(Stream* stream) {
+  const std::lock_guard lock(mutex_);
+  const auto own = pending_.find(PeerHost(*stream));
+  if (own != pending_.end() && own->second.remove(stream) > 0 && own->second.empty())
+    pending_.erase(own);
+  return !stream->interrupted();
+}
+
 void DataPort::Serve(Stream* stream) {
-  Duration timeout = kFirstOperationTimeout;
+  stream->set_deadline(net::EventLoop::Now() + kFirstOperationTimeout);
   absl::Status result;
   bool wait = true;
   const BlockTokenVerifier* const verifier = services_.verifier;
   const absl::StatusOr<bool> logged_in =
       verifier == nullptr ? false : Authenticate(*verifier, stream);
   result = logged_in.status();
+  if (absl::IsCancelled(result)) return;
   if (!result.ok() && !absl::IsUnavailable(result)) ++services_.counters->denied_clients;
   while (result.ok() && !services_.context().tasks->stopped()) {
     transfer::Operation operation;
-    result = ReceiveOperation(stream, timeout, &operation);
+    result = ReceiveOperation(stream, &operation);
     if (!result.ok()) {
       // The request is malformed, and the client should know why. Other errors mean that it is
       // gone, or that it is no client of HDFS.
@@ -178,6 +208,8 @@ void DataPort::Serve(Stream* stream) {
       ++services_.counters->denied_clients;
       break;
     }
+    if (!EndPending(stream)) return;
+    stream->set_deadline(kNever);
     const bool reads = std::holds_alternative<transfer::ReadBlock>(operation);
     result = std::visit(
         Overload{
@@ -200,7 +232,7 @@ void DataPort::Serve(Stream* stream) {
       wait = !result.ok() || !writes;
       break;
     }
-    timeout = kNextOperationTimeout;
+    stream->set_deadline(net::EventLoop::Now() + kNextOperationTimeout);
   }
   if (!result.ok() && !absl::IsUnavailable(result)) {
     spdlog::warn(Concat("client ", stream->peer(), ": ", ToStd(result.message())));

@@ -4,9 +4,12 @@
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
+#include <list>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <set>
+#include <string>
 
 #include "absl/status/status.h"
 
@@ -21,6 +24,9 @@ namespace jfs::data_server {
 // The port on which clients write and read blocks. Each connection has a thread. A thread whose
 // client has left accepts the next one itself: a new thread costs more than a small block, and so
 // does a handover between two threads.
+//
+// A client is pending until its first request is complete and admitted. It has a deadline for that,
+// and on a full port it gives way to a newcomer, so pending clients cannot keep others out.
 class DataPort {
  public:
   // `services` must outlive the port.
@@ -47,6 +53,11 @@ class DataPort {
   // Waits for the next client of this thread. Returns null if the thread is to end. REQUIRES: the
   // thread is counted in awaiting_.
   std::unique_ptr<Stream> AwaitStream();
+  // Interrupts the oldest pending client of the address that has most. Returns false if there is
+  // none. REQUIRES: mutex_ is held.
+  bool EvictPending();
+  // Returns false if the client has been evicted.
+  bool EndPending(Stream* stream);
   void Serve(Stream* stream);
 
   const Services services_;
@@ -56,7 +67,9 @@ class DataPort {
   std::mutex mutex_;  // guards all below
   std::condition_variable ended_;
   std::set<Stream*> streams_;  // all, to interrupt them
-  size_t awaiting_ = 0;        // threads without a client: at least one, until Stop
+  std::map<std::string, std::list<Stream*>>
+      pending_;          // by address, the oldest first; none is empty
+  size_t awaiting_ = 0;  // threads without a client: at least one, until Stop
   size_t threads_ = 0;
   bool stopping_ = false;
 };

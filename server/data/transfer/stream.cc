@@ -14,6 +14,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "net/event_loop.h"
 #include "net/hdfs/transfer/operation.h"
 #include "net/send_all.h"
 
@@ -101,6 +102,12 @@ absl::Status Stream::Fill(size_t bytes, Duration timeout) {
       return absl::UnavailableError(Concat("the connection broke: ", std::strerror(errno)));
     }
     if (interrupted_) return absl::CancelledError("the connection was interrupted here");
+    if (deadline_ != kNever) {
+      const Micros now = net::EventLoop::Now();
+      if (now >= deadline_)
+        return absl::DeadlineExceededError("the client's request came too slowly");
+      timeout = std::min(timeout, deadline_ - now);
+    }
     if (!Await(POLLIN, timeout, /*until_interrupt=*/true)) {
       return absl::DeadlineExceededError(
           Concat("the client has sent nothing for ", timeout / kSecond, " s"));
@@ -182,8 +189,9 @@ void Stream::Finish() {
   shutdown(socket_.get(), SHUT_WR);
   // The client closes when it has read the end. Do not read for ever what it may send until then.
   constexpr int kMostReads = 10'000;
+  const Micros end = net::EventLoop::Now() + 10 * kLastTimeout;
   char unread[16 << 10];
-  for (int i = 0; i < kMostReads; ++i) {
+  for (int i = 0; i < kMostReads && net::EventLoop::Now() < end; ++i) {
     const ssize_t got = recv(socket_.get(), unread, sizeof(unread), MSG_DONTWAIT);
     if (got == 0) break;
     if (got < 0 && (errno != EAGAIN || !Await(POLLIN, kLastTimeout, false))) break;

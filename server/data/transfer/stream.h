@@ -40,6 +40,10 @@ class Stream {
   // DeadlineExceeded if nothing came, ResourceExhausted if there is no memory for so many bytes.
   absl::Status Fill(size_t bytes, Duration timeout);
 
+  // Until it is set to kNever again, Fill also fails with DeadlineExceeded at `deadline`, however
+  // steadily bytes come.
+  void set_deadline(Micros deadline) { deadline_ = deadline; }
+
   // Waits for the status that a client sends after a read, and a server after a block. The errors
   // are those of Fill.
   absl::StatusOr<transfer::TransferStatus> AwaitStatus(Duration timeout);
@@ -81,6 +85,7 @@ class Stream {
   const std::string peer_;
   MemoryBudget* const budget_;
   std::atomic<bool> interrupted_ = false;
+  Micros deadline_ = kNever;
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t begin_ = 0, end_ = 0;

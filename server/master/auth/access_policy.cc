@@ -83,7 +83,7 @@ std::shared_ptr<const net::TrustedHosts> AccessPolicy::ShareHosts(const net::Hos
 
 AccessPolicy::AccessPolicy(const Options& options, const AccessPolicy* before) {
   for (const auto& [user, proxy] : options.proxies) {
-    proxies_[user] = {proxy.acts_for, ShareHosts(proxy.hosts, before)};
+    proxies_[user] = {proxy.acts_for, ShareHosts(proxy.hosts, before), proxy.is_router};
   }
   for (const auto& [name, service] : options.services) {
     services_[name] = {service.allowed, service.blocked, ShareHosts(service.hosts, before),
@@ -98,6 +98,16 @@ std::optional<rpc::IpcError> AccessPolicy::Check(const Call& call) const {
     if (auto refusal = CheckProxy(call)) return refusal;
   }
   return services_.empty() ? std::nullopt : CheckService(call);
+}
+
+bool AccessPolicy::IsRouter(const std::string& user, const rpc::AuthContext* auth,
+                            const std::string& address) const {
+  // The proxy user in a token is not the one who calls.
+  if (auth != nullptr && auth->facts().method == rpc::AuthContext::Method::kToken) return false;
+  const bool proxied = auth != nullptr && !auth->facts().proxy_user.empty();
+  const auto found = proxies_.find(proxied ? auth->facts().proxy_user : user);
+  return found != proxies_.end() && found->second.is_router &&
+         found->second.hosts->Contains(address);
 }
 
 std::optional<rpc::IpcError> AccessPolicy::CheckProxy(const Call& call) const {

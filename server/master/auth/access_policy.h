@@ -35,6 +35,7 @@ class AccessPolicy {
   struct Proxy {
     UserList acts_for;
     net::HostList hosts;
+    bool is_router = false;  // it is in dfs.namenode.ip-proxy-users
   };
   struct Service {
     UserList allowed = {.everybody = true}, blocked;
@@ -65,10 +66,15 @@ class AccessPolicy {
   // the client should try again.
   std::optional<rpc::IpcError> Check(const Call& call) const;
 
+  // Returns whether a connection comes from a Router, which is trusted with its caller contexts.
+  bool IsRouter(const std::string& user, const rpc::AuthContext* auth,
+                const std::string& address) const;
+
  private:
   struct KnownProxy {
     UserList acts_for;
     std::shared_ptr<const net::TrustedHosts> hosts;
+    bool is_router = false;
   };
   struct KnownService {
     UserList allowed, blocked;

@@ -14,7 +14,10 @@ Authorizer::Decision Authorizer::Authorize(const rpc::IpcCall& call, const ns::C
   const auto check = [&](const std::string& address) {
     return policy_.Check({caller.user, caller.groups, auth, address, call.protocol, call.method});
   };
-  std::optional<rpc::IpcError> refusal = check(caller.address);
+  // As in HDFS, the lists of hosts are about the Router, which has lists of its own for its
+  // clients.
+  const bool by_router = call.context.router_client.has_value();
+  std::optional<rpc::IpcError> refusal = check(by_router ? gateway : caller.address);
   const bool authenticated = auth != nullptr && auth->proved();
   if (authenticated && auth->facts().at_gateway) {
     // Data servers may have the principal of the masters, too.
@@ -22,7 +25,7 @@ Authorizer::Decision Authorizer::Authorize(const rpc::IpcCall& call, const ns::C
       return {.refusal = rpc::AccessError("A gateway must be in namespace.superuser.hosts."),
               .denied = true};
     }
-  } else if (!refusal.has_value() && !gateway.empty()) {
+  } else if (!refusal.has_value() && !gateway.empty() && !by_router) {
     // Otherwise a host that is not allowed could say that it calls for one that is.
     refusal = check(gateway);
   }
@@ -35,11 +38,18 @@ Authorizer::Decision Authorizer::Authorize(const rpc::IpcCall& call, const ns::C
 
   const bool data_server_call =
       call.protocol == rpc::kJindoProtocol && IsDataServerCall(call.method);
+  const auto check_superuser = [&](const std::string& address) {
+    return hosts_.CheckSuperuser(caller.user, address, data_server_call, net::EventLoop::Now());
+  };
   HostPolicy::Verdict verdict =
-      call.relayed_for.has_value() && !(authenticated && hosts_.superusers_anywhere())
+      call.context.relayed_for.has_value() && !(authenticated && hosts_.superusers_anywhere())
           ? hosts_.CheckRelayedSuperuser(caller.user)
-          : hosts_.CheckSuperuser(caller.user, caller.address, data_server_call,
-                                  net::EventLoop::Now());
+          : check_superuser(by_router ? gateway : caller.address);
+  // A Router must not make a superuser of a client from elsewhere. But it lists the data servers
+  // for itself, with the context of whichever client it is serving.
+  if (by_router && verdict.superuser && !call.method.starts_with("getDatanode")) {
+    verdict = check_superuser(caller.address);
+  }
   if (verdict.refusal.has_value()) {
     return {.refusal = std::move(verdict.refusal), .denied = !verdict.hint.empty()};
   }

@@ -30,9 +30,11 @@ class Authorizer {
     policy_ = AccessPolicy(options, &policy_);
   }
   HostPolicy& hosts() { return hosts_; }
+  const AccessPolicy& policy() const { return policy_; }
 
   // `caller.address` is the result of HostPolicy::FindOrigin, and `gateway` is the address of the
-  // connection if that differs, or else empty. `auth` may be null.
+  // connection if that differs or if it is a Router's, or else empty. `auth` may be null. REQUIRES:
+  // the call has a RouterClient only if it comes from a Router.
   Decision Authorize(const rpc::IpcCall& call, const ns::Caller& caller,
                      const rpc::AuthContext* auth, const std::string& gateway);
 

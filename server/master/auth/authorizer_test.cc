@@ -49,11 +49,38 @@ TEST(Authorizer, CombinesAclsProxiesHostsAndGateways) {
   for (const auto& c : kCases) {
     rpc::IpcCall call{.protocol = c.heartbeat ? rpc::kJindoProtocol : rpc::kClientProtocol,
                       .method = c.heartbeat ? "reportDataServer" : "mkdirs"};
-    if (!c.gateway.empty()) call.relayed_for = c.address;
+    if (!c.gateway.empty()) call.context.relayed_for = c.address;
     const ns::Caller caller{c.user, {}, c.user == "root", c.address};
     EXPECT_EQ(Summarize(authorizer.Authorize(call, caller, c.auth, c.gateway)), c.wanted)
         << "case " << &c - kCases;
   }
+}
+
+TEST(Authorizer, ASuperuserBehindARouterNeedsBothAddresses) {
+  Authorizer authorizer({.superuser_hosts = *net::ParseHostList("10.0.0.1,10.0.0.2")});
+  authorizer.set_policy(
+      {.proxies = {
+           {"router", {{.everybody = true}, *net::ParseHostList("10.0.0.1,10.0.0.3"), true}},
+           {"hive", {{.everybody = true}, {.everybody = true}}}}});
+  const rpc::AuthContext auth({.full_name = "root", .proxy_user = "router"});
+  const auto call = [&](const char* client, const char* router, const char* method = "mkdirs") {
+    const rpc::IpcCall ipc{.method = method,
+                           .context = {.router_client = rpc::RouterClient{client}}};
+    return Summarize(authorizer.Authorize(ipc, {"root", {}, true, client}, &auth, router));
+  };
+  EXPECT_EQ(call("10.0.0.2", "10.0.0.1"), "superuser");
+  EXPECT_EQ(call("10.0.5.5", "10.0.0.1"), "demoted");
+  EXPECT_EQ(call("10.0.5.5", "10.0.0.1", "getDatanodeReport"), "superuser");
+  EXPECT_EQ(call("10.0.0.2", "10.0.0.3"), "demoted");
+
+  const rpc::AuthContext token(
+      {.method = rpc::AuthContext::Method::kToken, .proxy_user = "router"});
+  const AccessPolicy& policy = authorizer.policy();
+  EXPECT_TRUE(policy.IsRouter("root", &auth, "10.0.0.3"));
+  EXPECT_TRUE(policy.IsRouter("router", nullptr, "10.0.0.3"));
+  EXPECT_FALSE(policy.IsRouter("root", &auth, "10.0.0.2"));
+  EXPECT_FALSE(policy.IsRouter("root", &token, "10.0.0.3"));
+  EXPECT_FALSE(policy.IsRouter("hive", nullptr, "10.0.0.3"));
 }
 
 }  // namespace

@@ -21,7 +21,8 @@ HostPolicy::HostPolicy(const Options& options)
       data_server_hosts_(options.data_server_hosts, options.lookups),
       refuse_elsewhere_(options.refuse_elsewhere),
       superusers_anywhere_(options.superusers_anywhere),
-      data_servers_have_names_(!options.data_server_hosts.names.empty()) {}
+      data_servers_have_names_(!options.data_server_hosts.names.empty()),
+      data_servers_anywhere_(options.data_server_hosts.everybody) {}
 
 HostPolicy::Verdict HostPolicy::CheckSuperuser(const std::string& user, const std::string& address,
                                                bool data_server_call, Micros now) {
@@ -57,7 +58,9 @@ const std::string& HostPolicy::FindOrigin(const std::string& address,
                                           const std::optional<std::string>& relayed_for) const {
   // A zone may be any text, which would get into the audit log.
   const bool believed = relayed_for.has_value() && relayed_for->find('%') == std::string::npos &&
-                        net::ParseIpAddress(*relayed_for).has_value() && BelievesGateway(address);
+                        net::ParseIpAddress(*relayed_for).has_value() &&
+                        (BelievesGateway(address) ||
+                         (!data_servers_anywhere_ && data_server_hosts_.Contains(address)));
   return believed ? *relayed_for : address;
 }
 

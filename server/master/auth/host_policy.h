@@ -53,7 +53,8 @@ class HostPolicy {
   bool BelievesGateway(const std::string& address) const {
     return superuser_hosts_.Contains(address);
   }
-  // Returns the address that a call counts for. A gateway is believed only where a superuser is.
+  // Returns the address that a call counts for. A gateway is believed only where a superuser is,
+  // or where a data server is if not every host may have one.
   const std::string& FindOrigin(const std::string& address,
                                 const std::optional<std::string>& relayed_for) const;
 
@@ -65,7 +66,8 @@ class HostPolicy {
   Verdict Demote(std::string hint) const;
 
   const net::TrustedHosts superuser_hosts_, data_server_hosts_;
-  const bool refuse_elsewhere_, superusers_anywhere_, data_servers_have_names_;
+  const bool refuse_elsewhere_, superusers_anywhere_, data_servers_have_names_,
+      data_servers_anywhere_;
   std::map<std::string, std::set<size_t>> looked_up_;  // hashes of names by address, this minute
   size_t lookups_ = 0;                                 // how many there are
   Micros minute_began_;

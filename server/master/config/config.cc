@@ -120,7 +120,9 @@ absl::Status ReadRpcAddresses(const daemon::ConfigReader& reader, Config* out) {
                                               ": give one client address for each master"));
     }
     for (size_t i = 0; i < out->masters.size(); ++i) {
-      if (!IsSameHost(out->rpc_addresses[i].host, out->masters[i].host)) {
+      // Clients and peers may use different networks, so only the name of another master is wrong.
+      if (!IsSameHost(out->rpc_addresses[i].host, out->masters[i].host) &&
+          !FindHost(out->masters, out->rpc_addresses[i].host).empty()) {
         return reader.Error(
             kRpcAddress, Concat("entry ", i + 1, " is for ", out->rpc_addresses[i].host, ", entry ",
                                 i + 1, " of ", kInitialConf, " for ", out->masters[i].host,
@@ -227,10 +229,13 @@ std::vector<std::string> ListMasterHosts(const daemon::ConfigReader& reader, con
   std::vector<std::string> out;
   if (config.backend == Backend::kRaft) {
     for (const net::HostPort& master : config.masters) out.push_back(master.host);
-    return out;
   }
   for (const std::string& entry : daemon::Split(reader.Text(kRpcAddress), ',')) {
-    if (const auto parsed = net::ParseHostPort(entry); parsed.ok()) out.push_back(parsed->host);
+    if (const auto parsed = net::ParseHostPort(entry);
+        parsed.ok() && std::ranges::none_of(out, [&](const std::string& host) {
+          return IsSameHost(host, parsed->host);
+        }))
+      out.push_back(parsed->host);
   }
   return out;
 }
@@ -344,6 +349,9 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   }
   JFS_RETURN_IF_ERROR(ReadPorts(reader, &out));
   JFS_ASSIGN_OR_RETURN(out.web, ReadWebConfig(reader, out.masters, machine_name));
+  JFS_RETURN_IF_ERROR(
+      reader.Number("namespace.router.observer-seconds", 0, 86'400, &out.router_observer_delay));
+  out.router_observer_delay *= kSecond;
   JFS_RETURN_IF_ERROR(ReadNamespaces(reader, &out));
   JFS_RETURN_IF_ERROR(CheckPorts(reader, out));
   out.bind_host = reader.Text("namespace.bind-host");

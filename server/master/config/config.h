@@ -55,6 +55,7 @@ struct Config {
   uint16_t rpc_port = 0;
   uint16_t http_port = 0;
   WebConfig web;
+  Duration router_observer_delay = 0;  // 0: this master is no observer for Routers
   std::string meta_dir;
   std::vector<NamespaceConfig> namespaces;  // at least one; the first is served on rpc_port
 

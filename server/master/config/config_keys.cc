@@ -43,6 +43,8 @@ constexpr daemon::KeyInfo kKeys[] = {
      "as 10.0.0.0/24, host names, masters, or *"},
     {"namespace.webhdfs.names", "",
      "additional host names under which WebHDFS clients reach this master"},
+    {"namespace.webhdfs.max-requests", "256",
+     "WebHDFS requests that a master serves at once; further ones wait"},
     {"namespace.meta-dir", "",
      "local directory for the log and the state; required, and must exist"},
     {"jfs.namespaces", "test", "names of the namespaces, separated by commas"},
@@ -97,6 +99,12 @@ constexpr daemon::KeyInfo kKeys[] = {
      "groups whose members the proxy user NAME may impersonate, or *"},
     {"hadoop.proxyuser.NAME.hosts", "",
      "where the proxy user NAME may connect from; a list like namespace.superuser.hosts"},
+    {"dfs.namenode.ip-proxy-users", "",
+     "proxy users that are Routers, and so are trusted with the address and call id of their "
+     "clients"},
+    {"namespace.router.observer-seconds", "0",
+     "if not 0, this master is an observer for Routers once it has been a follower for so long; "
+     "must exceed their cache TTL plus their heartbeat interval"},
     {"hadoop.security.authorization", "false", "enforce the service ACLs security.NAME.*"},
     {"security.NAME.acl", "",
      "who may call the service NAME, such as client.protocol: users, a space, groups; default: *"},

@@ -185,6 +185,7 @@ TEST(Config, HostNamesMayHaveADomain) {
   EXPECT_EQ(find("a.example.com:1,b.example.com:1", "B"), 2u);
   EXPECT_EQ(find("a:1,a.west:1", "a.west"), 2u);
   EXPECT_EQ(find("a:1,b:1\njfs.namespace.server.rpc-address=a.west:2,b.west:2", "b"), 2u);
+  EXPECT_EQ(find("a:1,b:1\njfs.namespace.server.rpc-address=public-x:2,public-y:2", "b"), 2u);
   EXPECT_EQ(find("a.east:1,a.west:1", "a"), 0u);
   EXPECT_EQ(find("a.east:1,b.east:1", "a.west"), 0u);
   EXPECT_EQ(find("10.0.0.1:1,b:1", "10"), 0u);
@@ -316,8 +317,7 @@ INSTANTIATE_TEST_SUITE_P(
         ErrorCase{"MirrorWithoutSecret",
                   kRaft + "namespace.backend.raft.recovery.mode=true\n" +
                       Without("namespace.ots.accessSecret"),
-                  "configuration: namespace.ots.accessSecret: is needed",
-                  "namespace.backend.raft.recovery.mode=true"},
+                  "configuration: namespace.ots.accessSecret: is needed", "credential chain"},
         ErrorCase{"EmptySecret",
                   kRaft + "namespace.backend.raft.recovery.mode=true\n" +
                       Without("namespace.ots.accessSecret") + "namespace.ots.accessSecret=\n",

@@ -6,6 +6,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "net/comma_list.h"
 
 namespace jfs::master {
 namespace {
@@ -62,6 +63,14 @@ absl::Status ReadProxies(const daemon::ConfigReader& reader, const ListReader& l
     AccessPolicy::Proxy& proxy = out->proxies[user];
     proxy.acts_for = MakeUserList(reader.Text(prefix + ".users"), reader.Text(prefix + ".groups"));
     JFS_RETURN_IF_ERROR(lists.ReadHosts(prefix + ".hosts", &proxy.hosts));
+  }
+  constexpr char kRouters[] = "dfs.namenode.ip-proxy-users";
+  for (const std::string& user : net::SplitAtCommas(reader.Text(kRouters))) {
+    if (!out->proxies.contains(user)) {
+      return reader.Error(
+          kRouters, Concat("needs hadoop.proxyuser.", user, ".hosts: say where the Routers run"));
+    }
+    out->proxies[user].is_router = true;
   }
   return absl::OkStatus();
 }

@@ -29,6 +29,14 @@ absl::StatusOr<WebConfig> ReadWebConfig(const daemon::ConfigReader& reader,
   if (!reader.Text(kWebHdfsHosts).empty()) {
     JFS_RETURN_IF_ERROR(reader.Hosts(kWebHdfsHosts, out.names, &out.hosts));
   }
+  out.masters = out.names;
+  out.hosts_text = reader.Text(kWebHdfsHosts);
+  for (const std::string& user : net::SplitAtCommas(reader.Text("dfs.namenode.ip-proxy-users"))) {
+    out.router_hosts_text += Concat(out.router_hosts_text.empty() ? "" : ",",
+                                    reader.Text(Concat("hadoop.proxyuser.", user, ".hosts")));
+  }
+  JFS_RETURN_IF_ERROR(
+      reader.Number("namespace.webhdfs.max-requests", 1, 100'000, &out.max_requests));
   out.names.emplace_back(machine_name);
   for (const std::string& name : net::SplitAtCommas(reader.Text(kWebHdfsNames))) {
     if (name.find_first_of(":/* ") != std::string::npos) {

@@ -55,7 +55,7 @@ void FillServer(const blocks::DataServerInfo& in, DatanodeInfoProto* out) {
   id->set_xferport(in.data_port);
   id->set_infoport(in.http_port);
   id->set_ipcport(in.ipc_port);
-  id->set_infosecureport(0);
+  id->set_infosecureport(in.https ? in.http_port : 0);
   out->set_capacity(in.capacity);
   out->set_dfsused(in.used);
   out->set_remaining(in.remaining);

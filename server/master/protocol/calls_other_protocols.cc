@@ -21,6 +21,7 @@ Answer ServiceStatusAnswer(const ServiceFacts&, const Plan&, const LocalState& s
   GetServiceStatusResponseProto out;
   out.set_state(state.role == LocalState::Role::kLeader     ? ACTIVE
                 : state.role == LocalState::Role::kFollower ? STANDBY
+                : state.role == LocalState::Role::kObserver ? ::hadoop::common::OBSERVER
                                                             : INITIALIZING);
   out.set_readytobecomeactive(state.role != LocalState::Role::kStarting);
   if (state.role == LocalState::Role::kStarting) out.set_notreadyreason("The master is starting.");

@@ -87,6 +87,7 @@ void DataServerService::Heartbeat(RpcCall& call) {
   }
   ::jfs::jindo::ReportDataServerResponseProto out;
   if (facts_->security.has_value()) AddBlockKeys(facts_->security->block_keys, now, &out);
+  if (webhdfs_.has_value()) *out.mutable_webhdfs() = *webhdfs_;
   call.responder.Succeed(out.SerializeAsString());
 }
 

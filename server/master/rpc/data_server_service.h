@@ -1,9 +1,13 @@
 #ifndef SERVER_MASTER_RPC_DATA_SERVER_SERVICE_H_
 #define SERVER_MASTER_RPC_DATA_SERVER_SERVICE_H_
 
+#include <optional>
+#include <utility>
+
 #include "absl/status/status.h"
 
 #include "core/base/identity.h"
+#include "net/jindo/proto/jindo.pb.h"
 #include "server/master/protocol/translate.h"
 #include "server/master/rpc/node_client.h"
 #include "server/master/rpc/rpc_call.h"
@@ -17,6 +21,8 @@ class DataServerService {
  public:
   // Both must outlive the service.
   DataServerService(NodeClient* node, protocol::ServiceFacts* facts) : node_(node), facts_(facts) {}
+  // From now on, the answers to heartbeats have these settings.
+  void OfferWebHdfs(::jfs::jindo::WebHdfsProto settings) { webhdfs_ = std::move(settings); }
 
   // REQUIRES: IsDataServerCall, and the caller is a superuser.
   void Handle(RpcCall& call);
@@ -33,6 +39,7 @@ class DataServerService {
 
   NodeClient* const node_;
   protocol::ServiceFacts* const facts_;
+  std::optional<::jfs::jindo::WebHdfsProto> webhdfs_;
 };
 
 }  // namespace jfs::master

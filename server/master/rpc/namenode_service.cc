@@ -11,6 +11,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/overload.h"
+#include "net/event_loop.h"
 #include "net/security/cipher.h"
 
 namespace jfs::master {
@@ -40,6 +41,10 @@ bool RestsOnFacts(const protocol::Plan& plan) {
          std::holds_alternative<ns::AbandonBlock>(operation) ||
          std::holds_alternative<ns::UpdateBlockForPipeline>(operation) ||
          std::holds_alternative<ns::UpdatePipeline>(operation);
+}
+
+bool CanObserve(const protocol::LocalState& state) {
+  return state.role == protocol::LocalState::Role::kFollower && state.observes;
 }
 
 // Adds to a command about a token what only the service knows. Returns the refusal if the caller
@@ -113,10 +118,7 @@ void NameNodeService::Execute(RpcCall& call, protocol::Plan plan) {
     plan.superuser = call.caller.superuser;
   }
   if (call.auth != nullptr && call.auth->proved()) BindLeasesToUser(call.caller.user, &plan);
-  // Some calls that would change something only read here. They are for the leader, too.
-  const ns::Position seen = plan.category == protocol::Category::kRead
-                                ? observer_clients_.FindSeen(call.ipc)
-                                : ns::Position{};
+  const ns::Position seen = FindSeen(call, plan);
   Responder& responder = call.responder;
   // This moves the plan, so take from its action first.
   const auto later = [&] { return AnswerLater(std::move(responder), std::move(plan)); };
@@ -165,6 +167,20 @@ void NameNodeService::Execute(RpcCall& call, protocol::Plan plan) {
                  [&](const protocol::SuspectBlocks& reported) { Suspect(call, reported); },
              },
              plan.action);
+}
+
+void NameNodeService::ObserveForRouters(Duration delay) {
+  router_observer_.emplace(delay, net::EventLoop::Now());
+}
+
+ns::Position NameNodeService::FindSeen(const RpcCall& call, const protocol::Plan& plan) {
+  // Some calls that would change something only read here. They are for the leader, too.
+  const bool reads = plan.category == protocol::Category::kRead;
+  if (!call.from_router) return reads ? observer_clients_.FindSeen(call.ipc) : ns::Position{};
+  if (!router_observer_.has_value()) return {};
+  const bool observes = !node_->serving() && CanObserve(node_->Local(plan.ns));
+  const ns::Position seen = router_observer_->OnCall(call.ipc, observes, net::EventLoop::Now());
+  return reads ? seen : ns::Position{};
 }
 
 NodeClient::Done NameNodeService::AnswerLater(Responder responder, protocol::Plan&& plan) {
@@ -239,13 +255,14 @@ void NameNodeService::ReadAll(RpcCall& call, protocol::Plan plan, ns::Position s
 }
 
 void NameNodeService::AnswerLocally(RpcCall& call, const protocol::Plan& plan) {
-  using Role = protocol::LocalState::Role;
   protocol::LocalState state = node_->Local(plan.ns);
   // A follower says so even if it is behind at present, because a stock client that finds no
   // observer does not look again for ten minutes.
-  if (plan.looks_for_observer && state.role == Role::kFollower && state.observes &&
-      observer_clients_.Add(call.ipc)) {
-    state.role = Role::kObserver;
+  // A Router's heartbeat asks with getServiceStatus.
+  if (CanObserve(state) &&
+      (call.from_router ? router_observer_ && call.ipc.method == "getServiceStatus"
+                        : plan.looks_for_observer && observer_clients_.Add(call.ipc))) {
+    state.role = protocol::LocalState::Role::kObserver;
   }
   call.responder.Respond(protocol::AnswerLocally(*facts_, plan, state));
 }

@@ -2,6 +2,7 @@
 #define SERVER_MASTER_RPC_NAMENODE_SERVICE_H_
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -26,6 +27,9 @@ class NameNodeService {
                   std::function<absl::Status()> reload_policy)
       : node_(node), facts_(facts), groups_(groups), reload_policy_(std::move(reload_policy)) {}
 
+  // Makes this master an observer for Routers whenever it follows. `delay` is for RouterObserver.
+  void ObserveForRouters(Duration delay);
+
   void Handle(RpcCall& call);
   // REQUIRES: the call is counted, and the caller may do what is planned.
   void Execute(RpcCall& call, protocol::Plan plan);
@@ -33,6 +37,8 @@ class NameNodeService {
  private:
   // Returns a callback that answers the call from the node's reply.
   NodeClient::Done AnswerLater(Responder responder, protocol::Plan&& plan);
+  // Returns the position that a follower must have to answer a read, or Position{} if none may.
+  ns::Position FindSeen(const RpcCall& call, const protocol::Plan& plan);
   void OnReply(Responder& responder, protocol::Plan& plan, const node::ClientReply& reply);
   void ReadAll(RpcCall& call, protocol::Plan plan, ns::Position seen);
   void AnswerLocally(RpcCall& call, const protocol::Plan& plan);
@@ -46,6 +52,7 @@ class NameNodeService {
   GroupWaiter* const groups_;
   const std::function<absl::Status()> reload_policy_;
   ObserverClients observer_clients_;
+  std::optional<RouterObserver> router_observer_;
   RecentBlocks recent_blocks_;
 };
 

@@ -33,6 +33,12 @@ void ObserverClients::Remember(const std::string& client) {
   recent_.insert(client);
 }
 
+ns::Position RouterObserver::OnCall(const rpc::IpcCall& call, bool observes, Micros now) {
+  if (!observes) follows_since_ = now;
+  if (now < follows_since_ + delay_ || call.state_id.value_or(0) <= 0) return {};
+  return {static_cast<uint64_t>(*call.state_id)};
+}
+
 bool KnowsLocations(const blocks::DataServerRegistry& servers, const ns::Reply& reply) {
   const auto has_blocks = [](const ns::BlockLocations& file) {
     return file.last_block.has_value();

@@ -6,6 +6,7 @@
 
 #include "absl/container/flat_hash_set.h"
 
+#include "core/base/time.h"
 #include "core/blocks/data_server_registry.h"
 #include "core/ns/reply.h"
 #include "net/hdfs/rpc/ipc_session.h"
@@ -31,6 +32,24 @@ class ObserverClients {
   void Remember(const std::string& client);
 
   absl::flat_hash_set<std::string> recent_, older_;
+};
+
+// Decides when a follower answers the reads of Hadoop's Routers.
+//
+// A Router sends a state id with every call, and marks a server as active if it answers in place of
+// another. So a follower that a Router does not know as an observer would get the reads of clients
+// that never asked for an observer. It therefore waits until the Routers' caches have expired.
+class RouterObserver {
+ public:
+  RouterObserver(Duration delay, Micros now) : delay_(delay), follows_since_(now) {}
+
+  // Takes note of a Router's call, and returns what it has seen if this master may answer it as an
+  // observer. Otherwise returns Position{}.
+  ns::Position OnCall(const rpc::IpcCall& call, bool observes, Micros now);
+
+ private:
+  const Duration delay_;
+  Micros follows_since_;  // as far as Routers know
 };
 
 // Returns whether this master can say where the blocks in `reply` are. Data servers report to all

@@ -96,6 +96,17 @@ class ObserverServiceTest : public RpcTest, public rpc::CallHandler {
   std::optional<int64_t> state_id_ = kSeen.packed;
 };
 
+TEST(RouterObserver, WaitsUntilNoRouterCanTakeItForTheLeader) {
+  const rpc::IpcCall read{.state_id = kSeen.packed};
+  RouterObserver observer(10, Micros(100));
+  EXPECT_EQ(observer.OnCall(read, true, Micros(109)), ns::Position{});
+  EXPECT_EQ(observer.OnCall(read, true, Micros(110)), kSeen);
+  EXPECT_EQ(observer.OnCall({.state_id = INT64_MIN}, true, Micros(110)), ns::Position{});
+  EXPECT_EQ(observer.OnCall(read, false, Micros(120)), ns::Position{});
+  EXPECT_EQ(observer.OnCall(read, true, Micros(129)), ns::Position{});
+  EXPECT_EQ(observer.OnCall(read, true, Micros(130)), kSeen);
+}
+
 TEST_F(ObserverServiceTest, AStateIdAloneAsksForNothing) {
   EXPECT_EQ(Stat().seen, ns::Position{});
   EXPECT_EQ(AskForRole(), ::hadoop::common::OBSERVER);

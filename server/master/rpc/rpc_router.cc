@@ -4,6 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/digest/digest.h"
 #include "net/jindo/translate.h"
 #include "server/master/auth/data_server_calls.h"
 
@@ -24,20 +25,38 @@ bool RequireSuperuser(RpcCall& call) {
   return false;
 }
 
+// Returns the id under which the retry cache knows the calls of a Router's client. A Router makes
+// several calls for one of its client, all with the same ids, as when it creates a file's parent or
+// has two mount points here. So the id also depends on the request.
+std::string MakeRetryId(const rpc::RouterClient& client, const rpc::IncomingCall& in) {
+  return Sha256(Concat(client.client_id, in.listener, " ", in.user, " ", in.call.method, " ",
+                       in.call.request))
+      .substr(0, client.client_id.size());
+}
+
 }  // namespace
 
 void RpcRouter::OnCall(const rpc::IncomingCall& in) {
+  auto& [relayed_for, router_client] = in.call.context;
+  const bool from_router = authorizer_->policy().IsRouter(in.user, in.auth.get(), in.address);
+  if (!from_router) router_client.reset();
   // A client that has shown its own ticket is no gateway.
   if (in.auth != nullptr && in.auth->facts().method == rpc::AuthContext::Method::kKerberos &&
-      !in.auth->facts().at_gateway) {
-    in.call.relayed_for.reset();
+      !in.auth->facts().at_gateway && !from_router) {
+    relayed_for.reset();
   }
-  std::string origin = authorizer_->hosts().FindOrigin(in.address, in.call.relayed_for);
-  std::string gateway = origin == in.address ? "" : in.address;
+  std::string origin = authorizer_->hosts().FindOrigin(
+      router_client ? router_client->address : in.address, relayed_for);
+  std::string gateway = origin == in.address && !router_client ? "" : in.address;
+  if (router_client && !router_client->client_id.empty()) {
+    in.call.identity.client_id = MakeRetryId(*router_client, in);
+    in.call.identity.call_id = router_client->call_id;
+  }
   RpcCall call{.ipc = std::move(in.call),
                .listener = in.listener,
                .caller = {.user = in.user, .address = std::move(origin)},
                .auth = in.auth,
+               .from_router = from_router,
                .audit = audit_,
                .responder = Responder(server_, in.handle, &counts_)};
   if (const CallerGroups* groups = groups_->resolver().Find(in.user); groups != nullptr) {

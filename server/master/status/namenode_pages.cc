@@ -3,6 +3,7 @@
 #include <fnmatch.h>
 
 #include <cstdint>
+#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -69,10 +70,21 @@ net::HttpResponse AnswerJmx(const net::HttpRequest& request, const net::StatusSn
              // As in HDFS, these are all blocks without a good replica.
              ", \"MissingBlocks\": ",
              SumMetric(snapshot, "jfs_missing_blocks") + SumMetric(snapshot, "jfs_corrupt_blocks"));
+  // Hadoop's Router demands these. There is no re-replication and no decommissioning, and the
+  // masters keep no count of blocks.
+  const auto zeros = [](std::initializer_list<const char*> names) {
+    std::string out;
+    for (const char* const name : names) out += Concat(", \"", name, "\": 0");
+    return out;
+  };
   const std::pair<const char*, std::string> beans[] = {
       {"NameNodeStatus", Concat(R"(, "NNRole": "NameNode", "State": ")", state, "\"")},
-      {"FSNamesystem", Concat(R"(, "tag.HAState": ")", state, "\"", sizes)},
-      {"FSNamesystemState", sizes},
+      {"FSNamesystem",
+       Concat(R"(, "tag.HAState": ")", state, "\"", sizes,
+              zeros({"BlocksTotal", "PendingReplicationBlocks", "UnderReplicatedBlocks",
+                     "PendingDeletionBlocks", "PendingSPSPaths"}))},
+      {"FSNamesystemState", sizes + zeros({"NumStaleDataNodes", "NumDecommissioningDataNodes",
+                                           "NumDecomLiveDataNodes", "NumDecomDeadDataNodes"})},
   };
   const std::string pattern = ReadBeanPattern(request);
   std::string found;

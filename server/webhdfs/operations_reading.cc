@@ -13,8 +13,8 @@
 #include "net/hdfs/client/attribute_value.h"
 #include "net/hdfs/client/data_servers.h"
 #include "nlohmann/json.hpp"
-#include "server/master/webhdfs/answers.h"
-#include "server/master/webhdfs/operations.h"
+#include "server/webhdfs/answers.h"
+#include "server/webhdfs/operations.h"
 
 namespace jfs::webhdfs {
 namespace {

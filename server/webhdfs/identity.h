@@ -1,5 +1,5 @@
-#ifndef SERVER_MASTER_WEBHDFS_IDENTITY_H_
-#define SERVER_MASTER_WEBHDFS_IDENTITY_H_
+#ifndef SERVER_WEBHDFS_IDENTITY_H_
+#define SERVER_WEBHDFS_IDENTITY_H_
 
 #include <functional>
 #include <optional>
@@ -11,12 +11,13 @@
 #include "net/hdfs/result.h"
 #include "net/http/message.h"
 #include "net/security/sasl.h"
-#include "server/master/webhdfs/request.h"
+#include "server/webhdfs/request.h"
 
 namespace jfs::webhdfs {
 
-// What a gateway needs in a cluster with Kerberos. Without it, both are null.
 struct GatewayAuth {
+  bool required = false;  // the cluster has Kerberos
+  // Null at a data server, which accepts only delegation tokens.
   security::SaslStarter kerberos = nullptr;  // authenticates with the principal of this master
   std::function<absl::StatusOr<std::string>(std::string_view principal)> find_user = nullptr;
 };
@@ -35,4 +36,4 @@ Result<std::optional<Identity>> Identify(const GatewayAuth& gateway, const net::
 
 }  // namespace jfs::webhdfs
 
-#endif  // SERVER_MASTER_WEBHDFS_IDENTITY_H_
+#endif  // SERVER_WEBHDFS_IDENTITY_H_

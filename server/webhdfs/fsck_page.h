@@ -1,12 +1,12 @@
-#ifndef SERVER_MASTER_WEBHDFS_FSCK_PAGE_H_
-#define SERVER_MASTER_WEBHDFS_FSCK_PAGE_H_
+#ifndef SERVER_WEBHDFS_FSCK_PAGE_H_
+#define SERVER_WEBHDFS_FSCK_PAGE_H_
 
 #include <string_view>
 
 #include "net/hdfs/result.h"
 #include "net/http/message.h"
-#include "server/master/webhdfs/operations.h"
-#include "server/master/webhdfs/request.h"
+#include "server/webhdfs/operations.h"
+#include "server/webhdfs/request.h"
 
 // What `hdfs fsck` asks a NameNode for: GET /fsck?ugi=USER&path=PATH, and NAME=1 for each option.
 namespace jfs::webhdfs {
@@ -24,4 +24,4 @@ net::HttpResponse RefuseFsck(const net::HttpRequest& request, const Failure& fai
 
 }  // namespace jfs::webhdfs
 
-#endif  // SERVER_MASTER_WEBHDFS_FSCK_PAGE_H_
+#endif  // SERVER_WEBHDFS_FSCK_PAGE_H_

@@ -1,4 +1,4 @@
-#include "server/master/webhdfs/request.h"
+#include "server/webhdfs/request.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,5 +1,5 @@
-#ifndef SERVER_MASTER_WEBHDFS_REQUEST_FILTER_H_
-#define SERVER_MASTER_WEBHDFS_REQUEST_FILTER_H_
+#ifndef SERVER_WEBHDFS_REQUEST_FILTER_H_
+#define SERVER_WEBHDFS_REQUEST_FILTER_H_
 
 #include <string>
 #include <vector>
@@ -37,4 +37,4 @@ bool IsFromThisMachine(const net::HttpRequest& request);
 
 }  // namespace jfs::webhdfs
 
-#endif  // SERVER_MASTER_WEBHDFS_REQUEST_FILTER_H_
+#endif  // SERVER_WEBHDFS_REQUEST_FILTER_H_

@@ -4,8 +4,8 @@
 
 #include "net/hdfs/rpc/delegation_token.h"
 #include "nlohmann/json.hpp"
-#include "server/master/webhdfs/answers.h"
-#include "server/master/webhdfs/operations.h"
+#include "server/webhdfs/answers.h"
+#include "server/webhdfs/operations.h"
 
 namespace jfs::webhdfs {
 namespace {

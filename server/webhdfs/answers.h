@@ -1,5 +1,5 @@
-#ifndef SERVER_MASTER_WEBHDFS_ANSWERS_H_
-#define SERVER_MASTER_WEBHDFS_ANSWERS_H_
+#ifndef SERVER_WEBHDFS_ANSWERS_H_
+#define SERVER_WEBHDFS_ANSWERS_H_
 
 #include <string>
 
@@ -25,4 +25,4 @@ Json DescribeFile(const client::FileStatus& status);
 
 }  // namespace jfs::webhdfs
 
-#endif  // SERVER_MASTER_WEBHDFS_ANSWERS_H_
+#endif  // SERVER_WEBHDFS_ANSWERS_H_

@@ -1,5 +1,5 @@
-#ifndef SERVER_MASTER_WEBHDFS_REQUEST_H_
-#define SERVER_MASTER_WEBHDFS_REQUEST_H_
+#ifndef SERVER_WEBHDFS_REQUEST_H_
+#define SERVER_WEBHDFS_REQUEST_H_
 
 #include <cstdint>
 #include <functional>
@@ -55,4 +55,4 @@ Failure RefuseParameter(std::string_view name, std::string_view why);
 
 }  // namespace jfs::webhdfs
 
-#endif  // SERVER_MASTER_WEBHDFS_REQUEST_H_
+#endif  // SERVER_WEBHDFS_REQUEST_H_

@@ -1,4 +1,4 @@
-#include "server/master/webhdfs/request_filter.h"
+#include "server/webhdfs/request_filter.h"
 
 #include <algorithm>
 #include <optional>
@@ -54,7 +54,7 @@ Result<void> RequestFilter::Check(const net::HttpRequest& request) const {
   if (!IsFromThisMachine(request) && !hosts_.Contains(request.peer)) {
     return Forbid(Concat("WebHDFS is not open to ", request.local ? "a proxy at " : "",
                          request.peer,
-                         ". Use it from the machine of this master, or let an operator add the "
+                         ". Use it from the machine of a master, or let an operator add the "
                          "address to namespace.webhdfs.hosts."));
   }
   // The owner of a web site can let its name point to this server. Then a browser allows its pages
@@ -62,7 +62,7 @@ Result<void> RequestFilter::Check(const net::HttpRequest& request) const {
   const std::optional<std::string> host = ParseHostHeader(request.header("host"));
   if (!host.has_value()) return Forbid("The request has no valid Host header.");
   if (!IsOwnName(*host)) {
-    return Forbid(Concat("This master does not know ", *host,
+    return Forbid(Concat("This server does not know ", *host,
                          " as its name. Use its address, or let an operator add the name to "
                          "namespace.webhdfs.names."));
   }

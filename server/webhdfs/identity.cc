@@ -1,4 +1,4 @@
-#include "server/master/webhdfs/identity.h"
+#include "server/webhdfs/identity.h"
 
 #include <utility>
 
@@ -13,7 +13,7 @@ Result<std::optional<Identity>> Identify(const GatewayAuth& gateway, const net::
                                          const Request& request) {
   const std::string other = request.text("doas");
   if (!other.empty() && !IsUserName(other)) return RefuseParameter("doas", "it is no user's name.");
-  if (gateway.kerberos == nullptr) {
+  if (!gateway.required) {
     const std::string& user = other.empty() ? request.user : other;
     return std::optional(Identity{user, user, request.user});
   }
@@ -24,6 +24,14 @@ Result<std::optional<Identity>> Identify(const GatewayAuth& gateway, const net::
     if (!identifier.has_value()) return RefuseParameter("delegation", "it is no token of HDFS.");
     out.effective_name = identifier->owner;
     out.auth = rpc::StartWithToken(token->identifier(), token->password());
+    if (gateway.kerberos == nullptr) {
+      out.user = out.effective_name;
+      return std::optional(std::move(out));
+    }
+  } else if (gateway.kerberos == nullptr) {
+    return Failure{
+        rpc::kAccessControlException,
+        "A data server needs a delegation token. Ask a master, which redirects with one."};
   } else if (http.principal.empty()) {
     return std::optional<Identity>();
   } else {

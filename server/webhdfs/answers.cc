@@ -1,4 +1,4 @@
-#include "server/master/webhdfs/answers.h"
+#include "server/webhdfs/answers.h"
 
 #include <string_view>
 #include <utility>

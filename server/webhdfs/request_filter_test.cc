@@ -1,4 +1,4 @@
-#include "server/master/webhdfs/request_filter.h"
+#include "server/webhdfs/request_filter.h"
 
 #include <string>
 

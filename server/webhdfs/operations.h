@@ -1,6 +1,7 @@
-#ifndef SERVER_MASTER_WEBHDFS_OPERATIONS_H_
-#define SERVER_MASTER_WEBHDFS_OPERATIONS_H_
+#ifndef SERVER_WEBHDFS_OPERATIONS_H_
+#define SERVER_WEBHDFS_OPERATIONS_H_
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -9,7 +10,7 @@
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 #include "net/http/exchange.h"
-#include "server/master/webhdfs/request.h"
+#include "server/webhdfs/request.h"
 
 // The operations of WebHDFS. They run on a worker's thread, and wait for masters and data servers.
 namespace jfs::webhdfs {
@@ -19,6 +20,9 @@ struct Call {
   std::string origin;      // of this server, as the client calls it: "http://master-1:8104"
   client::FileSystem* fs;  // calls as the user of the request
   net::HttpExchange* exchange;
+  // Returns the origin for the second step of an operation with data, and adds to its request what
+  // that server needs.
+  std::function<std::string(Request* next)> redirect;
 };
 
 // The whole answer, or nothing if the operation has sent it through the exchange.
@@ -45,4 +49,4 @@ inline OperationResult Conclude(const Result<void>& result) {
 
 }  // namespace jfs::webhdfs
 
-#endif  // SERVER_MASTER_WEBHDFS_OPERATIONS_H_
+#endif  // SERVER_WEBHDFS_OPERATIONS_H_

@@ -1,6 +1,7 @@
-#ifndef SERVER_MASTER_WEBHDFS_GATEWAY_H_
-#define SERVER_MASTER_WEBHDFS_GATEWAY_H_
+#ifndef SERVER_WEBHDFS_GATEWAY_H_
+#define SERVER_WEBHDFS_GATEWAY_H_
 
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <vector>
@@ -8,14 +9,16 @@
 #include "net/http/message.h"
 #include "net/http/status_server.h"
 #include "net/socket.h"
-#include "server/master/webhdfs/identity.h"
-#include "server/master/webhdfs/operations.h"
-#include "server/master/webhdfs/request_filter.h"
+#include "server/webhdfs/identity.h"
+#include "server/webhdfs/operations.h"
+#include "server/webhdfs/redirector.h"
+#include "server/webhdfs/request_filter.h"
 
 namespace jfs::webhdfs {
 
 // Serves WebHDFS as an ordinary client of the masters and of the data servers. So it does not
-// matter which master leads, and the masters check the user's permissions.
+// matter which master leads, and the masters check the user's permissions. Masters and data servers
+// both have one.
 class Gateway {
  public:
   struct Namespace {
@@ -26,6 +29,10 @@ class Gateway {
     std::vector<Namespace> namespaces;  // the first one is for requests that name none
     RequestFilter::Options filter;
     GatewayAuth auth = {};
+    // Null at a data server, which serves only the second step of the operations with data.
+    std::shared_ptr<Redirector> redirector = nullptr;
+    // At a data server: the Routers that a request may name in place of the masters.
+    net::HostList routers = {};
   };
   explicit Gateway(const Options& options);
 
@@ -40,14 +47,22 @@ class Gateway {
   Result<net::HttpRoute> Dispatch(const net::HttpRequest& http, Request request,
                                   const Result<const Operation*>& operation) const;
 
+  Result<std::shared_ptr<Masters>> FindMasters(const Request& request) const;
+
   const RequestFilter filter_;
   const GatewayAuth auth_;
+  const std::shared_ptr<Redirector> redirector_;
+  const std::shared_ptr<const net::TrustedHosts> routers_;
   std::vector<std::shared_ptr<Masters>> namespaces_;
 };
+
+// Returns the limits of an HTTP port that serves up to `max_requests` of WebHDFS at once, or fewer
+// if this process may open few files.
+net::StatusServer::Options MakePortLimits(size_t max_requests);
 
 // Returns the answer of a server that does not serve WebHDFS, with the reason.
 net::HttpResponse RefuseWebHdfs(std::string reason);
 
 }  // namespace jfs::webhdfs
 
-#endif  // SERVER_MASTER_WEBHDFS_GATEWAY_H_
+#endif  // SERVER_WEBHDFS_GATEWAY_H_

@@ -1,5 +1,5 @@
-// Operations on the contents of files. Clients make two requests for them, because a NameNode sends
-// them on to a DataNode. Here the second request comes to the same master, with data=true.
+// Operations on the contents of files. Clients make two requests for them: a master redirects the
+// first, and the second, with data=true, goes to a data server or else to that master.
 
 #include <algorithm>
 #include <cstdint>
@@ -16,9 +16,10 @@
 #include "net/hdfs/client/file_checksum.h"
 #include "net/hdfs/client/file_reader.h"
 #include "net/hdfs/client/file_writer.h"
+#include "net/hdfs/rpc/ipc_message.h"
 #include "nlohmann/json.hpp"
-#include "server/master/webhdfs/answers.h"
-#include "server/master/webhdfs/operations.h"
+#include "server/webhdfs/answers.h"
+#include "server/webhdfs/operations.h"
 
 namespace jfs::webhdfs {
 namespace {
@@ -53,12 +54,19 @@ OperationResult TakeStep(const Call& call) {
   Request next = call.request;
   next.parameters.erase("noredirect");
   next.parameters["data"] = {"true"};
-  const std::string location = call.origin + FormatTarget(next);
+  std::string location = call.redirect(&next);
+  location += FormatTarget(next);
   if (call.request.no_redirect.value_or(false)) return Succeed(AnswerJson("Location", location));
   return Succeed({.status = 307, .type = kBytesType, .headers = {{"Location", location}}});
 }
 
-OperationResult Open(const Call& call) {
+// Some clients do not look at the status in the second step, and would take an error for the file.
+OperationResult FailVisibly(const Call& call, const Failure& failure) {
+  call.exchange->AnswerAndBreak(AnswerFailure(failure));
+  return std::optional<net::HttpResponse>();
+}
+
+OperationResult SendFile(const Call& call) {
   JFS_ASSIGN_OR_FAIL(const auto opened,
                      client::FileReader::Open(call.fs, call.request.path, /*verify=*/true));
   client::FileReader& reader = *opened;
@@ -73,7 +81,7 @@ OperationResult Open(const Call& call) {
   reader.GoTo(offset);
   // Until the answer has begun, a failure can still be explained.
   Result<std::string_view> piece = reader.Next();
-  if (!piece.ok()) return piece.failure();
+  if (!piece.ok()) return FailVisibly(call, piece.failure());
   call.exchange->BeginAnswer({.type = kBytesType}, left);
   while (piece.ok() && !piece->empty() && call.exchange->Send(piece->substr(0, left))) {
     left -= std::min<uint64_t>(left, piece->size());
@@ -84,6 +92,20 @@ OperationResult Open(const Call& call) {
     piece = reader.Next();
   }
   return std::optional<net::HttpResponse>();
+}
+
+OperationResult Open(const Call& call) {
+  if (!call.request.data.value_or(false)) {
+    // So that a client without permission hears it in the first step.
+    const auto readable = call.fs->CheckAccess(call.request.path, /*read*/ 4);
+    if (!readable.ok() && readable.failure().exception_class == rpc::kAccessControlException)
+      return readable.failure();
+  }
+  OperationResult result = TakeStep<SendFile, true>(call);
+  if (result.ok() || !call.request.data.value_or(false) ||
+      AnswerFailure(result.failure()).status < 500)
+    return result;
+  return FailVisibly(call, result.failure());
 }
 
 Result<void> WriteBody(const Call& call, const Result<std::unique_ptr<FileWriter>>& writer) {
@@ -132,7 +154,7 @@ constexpr Operation kContentOperations[] = {
     {"POST", "APPEND", TakeStep<Append, true>},
     {"PUT", "CREATE", TakeStep<Create, false>},
     {"GET", "GETFILECHECKSUM", TakeStep<GetChecksum, true>},
-    {"GET", "OPEN", TakeStep<Open, true>},
+    {"GET", "OPEN", Open},
 };
 
 }  // namespace

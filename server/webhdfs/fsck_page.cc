@@ -1,4 +1,4 @@
-#include "server/master/webhdfs/fsck_page.h"
+#include "server/webhdfs/fsck_page.h"
 
 #include <optional>
 #include <string>

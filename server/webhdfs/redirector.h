@@ -1,0 +1,53 @@
+#ifndef SERVER_WEBHDFS_REDIRECTOR_H_
+#define SERVER_WEBHDFS_REDIRECTOR_H_
+
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/time.h"
+#include "net/hdfs/client/file_system.h"
+#include "net/http/message.h"
+#include "net/trusted_hosts.h"
+#include "server/webhdfs/request.h"
+
+namespace jfs::webhdfs {
+
+// Chooses the data server to which a master sends a client for the data of a file. Thread-safe.
+class Redirector {
+ public:
+  struct DataServer {
+    std::string address, host_name;  // the first is numeric
+    uint16_t port = 0;
+    bool https = false;
+    bool healthy = true;
+  };
+
+  // Replaces the list of the data servers that serve WebHDFS.
+  void SetDataServers(std::vector<DataServer> servers);
+
+  // Returns the origin of a data server, as in "http://10.0.0.5:6104". Returns nothing if there is
+  // none that would admit this client with the rights that it has here. Then the master serves it.
+  std::optional<std::string> Choose(const net::HttpRequest& http, const Request& request);
+
+  // Returns a delegation token with which the data server can act as the user of `fs`, or nothing
+  // if the masters issue none. `identity` names that user: a token is reused for a few minutes,
+  // because the masters have to store each one.
+  std::optional<std::string> FindToken(const std::string& identity, client::FileSystem* fs);
+
+ private:
+  const net::TrustedHosts this_machine_{{.local = true}};
+  std::mutex mutex_;  // guards all below
+  std::vector<DataServer> servers_;
+  uint64_t rotation_ = 0;
+  std::map<std::string, std::string> tokens_;
+  Micros tokens_since_;
+};
+
+}  // namespace jfs::webhdfs
+
+#endif  // SERVER_WEBHDFS_REDIRECTOR_H_
