@@ -187,7 +187,8 @@ def kdc(request, work, monkeypatch):
     """A Kerberos realm that all programs of the test use. The default ticket is the superuser's."""
     realm = Kdc(work / "realm")
     request.addfinalizer(lambda: run(Kdc.SCRIPT, "stop", realm.directory))
-    run(Kdc.SCRIPT, "start", realm.directory, free_port(), "nn/localhost", "dn/localhost", "HTTP/localhost", *Kdc.USERS).must()
+    services = [f"{name}/localhost" for name in ("nn", "dn", "HTTP", *Kdc.ENGINES)]
+    run(Kdc.SCRIPT, "start", realm.directory, free_port(), *services, *Kdc.USERS).must()
     conf = realm.directory / "krb5.conf"
     for name, value in {"KRB5_CONFIG": conf, "KRB5RCACHEDIR": realm.directory, **realm.ticket("hdfs"),
                         "JDK_JAVA_OPTIONS": f"-Djava.security.krb5.conf={conf}"}.items():

@@ -277,6 +277,7 @@ class Kdc:
 
     SCRIPT = ROOT / "net/security/testing/kdc.sh"
     USERS = ["hdfs", "alice", "bob", "hive", "oozie", "yarn", "eve", "stray/localhost"]
+    ENGINES = ["yarn", "hbase", "hive"]
     GROUPS = "hdfs=supergroup;alice=staff;bob=staff;carol=other;hive=tools;oozie=tools;yarn=tools;eve=other"
     COMMON = ["hadoop.security.authentication=kerberos", "dfs.namenode.kerberos.principal=nn/_HOST@JFS.TEST"]
     # Without these, a client that is refused retries for minutes.
@@ -288,7 +289,8 @@ class Kdc:
                     f"dfs.web.authentication.kerberos.keytab={directory}/HTTP.keytab"]
         self.master = [*self.COMMON, *self.web, f"dfs.namenode.keytab.file={directory}/nn.keytab",
                        "hadoop.rpc.protection=authentication,integrity,privacy",
-                       "hadoop.security.auth_to_local=RULE:[2:$1@$0]([nd]n@JFS.TEST)s/.*/hdfs/ RULE:[1:$1@$0](.*@JFS.TEST)s/@.*//",
+                       "hadoop.security.auth_to_local=RULE:[2:$1@$0]([nd]n@JFS.TEST)s/.*/hdfs/ RULE:[1:$1@$0](.*@JFS.TEST)s/@.*//"
+                       f" RULE:[2:$1]({'|'.join(self.ENGINES)})",
                        "hadoop.proxyuser.hive.groups=staff", "hadoop.proxyuser.hive.hosts=127.0.0.1",
                        "hadoop.proxyuser.oozie.users=*", "hadoop.proxyuser.oozie.hosts=192.0.2.1",
                        "hadoop.security.authorization=true", "security.client.protocol.acl.blocked=eve"]

@@ -10,16 +10,11 @@ import shutil
 from subprocess import PIPE, STDOUT
 
 import pytest
+from engines import HERE, write_site
 from harness import HADOOP, JVM, ROOT, SUPERUSER, free_port, jars, random_file, run, spawn, wait_for
 from relay import relay
 
-HERE = ROOT / "tests/engines"
 HA = "org.apache.hadoop.hdfs.server.namenode.ha"
-
-
-def write_site(path, settings):
-    properties = "".join(f"<property><name>{name}</name><value>{value}</value></property>\n" for name, value in settings.items())
-    path.write_text(f"<configuration>\n{properties}</configuration>\n")
 
 
 class Router:

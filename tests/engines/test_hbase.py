@@ -1,0 +1,118 @@
+"""HBase with its default WAL provider, asyncfs: ZooKeeper, an HMaster and a RegionServer.
+
+Rows are written while servers are killed, and every acknowledged row must be there afterwards.
+The settings only choose addresses and directories, and turn on Kerberos.
+
+  --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
+"""
+
+import os
+import select
+from subprocess import PIPE
+
+import pytest
+from engines import HERE, write_site
+from harness import SUPERUSER, free_port, spawn
+
+NETTY = "-Dorg.apache.hbase.thirdparty.io.netty.tryReflectionSetAccessible=true"
+
+
+def start_region_server(site):
+    """The HMaster takes the old server for dead as soon as a new one has its port."""
+    site.start("regionserver", NETTY, "org.apache.hadoop.hbase.regionserver.HRegionServer", "start")
+
+
+@pytest.fixture
+def ask(site, scheme):
+    """Starts HBase. ask(COMMAND) returns the answer of Rows.java."""
+    site.install("hbase", "org.apache.hbase:hbase-server:2.6.4-hadoop3",
+                 "org.slf4j:slf4j-reload4j:1.7.36")
+    settings = {
+        "hbase.rootdir": f"{scheme}://test/hbase",
+        "hbase.cluster.distributed": "true",
+        "hbase.zookeeper.property.clientPort": free_port(),
+        "hbase.zookeeper.property.clientPortAddress": "127.0.0.1",
+        "hbase.zookeeper.property.admin.enableServer": "false",
+        "hbase.master.hostname": "localhost",
+        "hbase.unsafe.regionserver.hostname": "localhost"}
+    for role in "hbase.master", "hbase.regionserver":
+        settings |= {f"{role}.port": free_port(), f"{role}.info.port": -1,
+                     f"{role}.ipc.address": "127.0.0.1"}
+        if site.kdc:
+            settings |= site.login("hbase", f"{role}.kerberos.principal", f"{role}.keytab.file")
+            settings["hbase.security.authentication"] = "kerberos"
+    write_site(site.conf / "hbase-site.xml", settings)
+    site.mkdir("/hbase", "hbase" if site.kdc else SUPERUSER)
+    site.start("zookeeper", "org.apache.hadoop.hbase.zookeeper.HQuorumPeer")
+    site.compile(HERE / "Rows.java")
+    site.await_lines("zookeeper", "binding to port")
+    site.start("hmaster", NETTY, "org.apache.hadoop.hbase.master.HMaster", "start")
+    start_region_server(site)
+    site.await_lines("hmaster", "completed initialization")
+
+    with open(site.work / "client.log", "w") as log, spawn(
+            *site.java("Rows"), stdin=PIPE, stdout=PIPE, stderr=log, text=True) as client:
+        def answer(command):
+            print(command, file=client.stdin, flush=True)
+            site.wait_for(command, lambda: select.select([client.stdout], [], [], 5)[0])
+            line = client.stdout.readline().strip()
+            assert line, f"'{command}' has failed, see client.log"
+            return line
+
+        yield answer
+
+
+def cut_power(site, ask):
+    """The machine with the RegionServer and the first replica of its WAL restarts.
+
+    HBase calls hflush and not hsync, so the end of that replica was only in the page cache. The
+    data server is back before lease recovery begins, which must not settle on its short replica.
+    """
+    block, port = ask("block").split()
+    name = next(file.stem for file in site.cluster.configurations("data-*")
+                if f"storage.rpc.port={port}\n" in file.read_text())
+    site.daemons["regionserver"].kill()
+    site.cluster("kill-data", name.removeprefix("data-"))
+    replica = site.cluster.directory / name / f"{int(block):016x}.data"
+    os.truncate(replica, replica.stat().st_size - 50_000)
+    site.cluster("start")
+    start_region_server(site)
+
+
+@pytest.mark.parametrize("security, scheme",
+                         [("simple", "hdfs"), ("simple", "jfs"), ("kerberos", "hdfs")])
+def test_rows(check, site, cluster, ask):
+    def nothing_lost(name, command="lost"):
+        lost = ask(command)
+        check.that(name, lost == "0", f"{lost} acknowledged rows are lost")
+
+    def under_load(name, *actions):
+        ask("begin")
+        ask("more")
+        for action in actions:
+            action()
+        ask("more")
+        nothing_lost(f"{name}: all {ask('stop')} rows are there")
+        cluster("start")
+
+    ask("create")
+    under_load("flush", lambda: ask("flush"))
+    under_load("WAL roll", lambda: ask("roll"))
+    nothing_lost("snapshot and clone", "clone")
+    check.that("the WAL provider is asyncfs", site.lines("regionserver", "AsyncFSWALProvider"))
+    trouble = site.lines("regionserver", "Normal close failed|close (?:old )?writer failed")
+    check.that("every WAL was closed normally", not trouble, trouble)
+
+    under_load("RegionServer killed", lambda: start_region_server(site))
+    under_load("leader killed, WAL roll", lambda: cluster("kill-leader"), lambda: ask("roll"))
+    under_load("data server killed", lambda: cluster("kill-data", 1))
+    under_load("data server and RegionServer killed",
+               lambda: cluster("kill-data", 2), lambda: start_region_server(site))
+    under_load("power loss on one machine", lambda: cut_power(site, ask))
+    ask("flush")
+    ask("compact")
+    nothing_lost("major compaction")
+    if site.kdc:
+        users = site.users("/hbase/")
+        check.that("HBase uses its keytab", users == {"hbase/localhost@JFS.TEST (auth:KERBEROS)"},
+                   users)
