@@ -55,8 +55,9 @@ def address():
 
 
 class Site:
-    """Three masters, three data servers, and an engine that uses the files of examples/hadoop.
+    """Three masters, four data servers, and an engine that uses the files of examples/hadoop.
 
+    The fourth data server replaces a killed one in write pipelines, as Hadoop's client demands.
     With a KDC, the cluster requires Kerberos and encrypts both RPCs and block transfers.
     """
 
@@ -68,11 +69,11 @@ class Site:
                     "fs.AbstractFileSystem.jfs.impl=nameraft.Jfs"]
         if kdc:
             encrypt = "dfs.encrypt.data.transfer=true"
-            kdc.secure(cluster, encrypt, data_servers=3, data_settings=[encrypt])
+            kdc.secure(cluster, encrypt, data_servers=4, data_settings=[encrypt])
             settings += [*kdc.COMMON, "hadoop.rpc.protection=privacy",
                          "dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding"]
         else:
-            cluster.start(data_servers=3)
+            cluster.start(data_servers=4)
         self.client = Client(self.conf, cluster.masters, *settings)
         (self.conf / "log4j.properties").write_text(LOG4J)
         (work / "tmp").mkdir()
@@ -123,7 +124,7 @@ class Site:
 
     def wait_for(self, what, condition):
         """Returns the first true value of `condition`. Fails as soon as a daemon ends."""
-        return processes.wait_until(f"timed out waiting for {what}", self.daemons.values(), 600,
+        return processes.wait_until(f"timed out waiting for {what}", self.daemons.values(), 400,
                                     lambda: condition() or None, 0.5)
 
     def await_lines(self, name, pattern, count=1):
