@@ -1,0 +1,26 @@
+"""The clients of test_native_clients.py: native.py CLIENT write|read PATH.
+
+Both copy lines of text, from standard input or to standard output.
+"""
+
+import sys
+
+client, action, path = sys.argv[1:]
+if client == "hdfs-native":
+    from hdfs_native import Client, WriteOptions
+
+    if action == "write":
+        with Client().create(path, WriteOptions(block_size=1 << 20)) as file:
+            file.write(sys.stdin.buffer.read())
+    else:
+        with Client().read(path) as file:
+            sys.stdout.buffer.write(file.read())
+else:
+    import chdb
+
+    table = f"hdfs('hdfs://test{path}', LineAsString, 'line String')"
+    if action == "write":
+        chdb.query(f"INSERT INTO FUNCTION {table} SELECT * FROM file(0, LineAsString)")
+    else:
+        query = f"SELECT * FROM {table} SETTINGS max_threads = 1"
+        sys.stdout.buffer.write(chdb.query(query, "LineAsString").bytes())
