@@ -17,10 +17,9 @@ def scheme():
 
 
 @pytest.fixture
-def site(request, work, superuser, cluster, security, scheme, monkeypatch):
+def site(request, work, cluster, security, scheme, monkeypatch):
     kdc = request.getfixturevalue("kdc") if security == "kerberos" else None
-    if kdc:
-        monkeypatch.delenv("HADOOP_USER_NAME")
+    monkeypatch.delenv("HADOOP_USER_NAME", raising=False)
     started = Site(work, cluster, kdc, scheme)
     yield started
     processes.kill_all(started.daemons.values())
