@@ -1,4 +1,4 @@
-"""The fixture `site`. A test can override `security` and `scheme` with its parameters."""
+"""The fixture `site`. A test can override the fixtures that configure it."""
 
 import processes
 import pytest
@@ -17,9 +17,15 @@ def scheme():
 
 
 @pytest.fixture
-def site(request, work, cluster, security, scheme, monkeypatch):
+def data_servers():
+    """The fourth replaces a killed one in write pipelines, as Hadoop's client demands."""
+    return 4
+
+
+@pytest.fixture
+def site(request, work, cluster, security, scheme, data_servers, monkeypatch):
     kdc = request.getfixturevalue("kdc") if security == "kerberos" else None
     monkeypatch.delenv("HADOOP_USER_NAME", raising=False)
-    started = Site(work, cluster, kdc, scheme)
+    started = Site(work, cluster, kdc, scheme, data_servers)
     yield started
     processes.kill_all(started.daemons.values())

@@ -10,10 +10,11 @@ from harness import ROOT, Client, class_path, free_port, jars, run
 HERE = ROOT / "tests/engines"
 HADOOP_VERSION = "3.5.0"
 SMALL_JVM = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
-# The packages that the engines' own launch scripts open on Java 17.
+# The engines use reflection on these packages.
 OPENS = [f"--add-opens=java.base/{package}=ALL-UNNAMED" for package in (
     "java.io java.lang java.lang.reflect java.net java.nio java.util java.util.concurrent "
-    "java.util.concurrent.atomic jdk.internal.misc jdk.internal.ref sun.nio.ch").split()]
+    "java.util.concurrent.atomic java.util.regex jdk.internal.misc jdk.internal.ref sun.nio.ch"
+).split()]
 LOG4J = """\
 log4j.rootLogger=INFO,console
 log4j.appender.console=org.apache.log4j.ConsoleAppender
@@ -55,13 +56,12 @@ def address():
 
 
 class Site:
-    """Three masters, four data servers, and an engine that uses the files of examples/hadoop.
+    """Three masters, data servers, and an engine that uses the files of examples/hadoop.
 
-    The fourth data server replaces a killed one in write pipelines, as Hadoop's client demands.
     With a KDC, the cluster requires Kerberos and encrypts both RPCs and block transfers.
     """
 
-    def __init__(self, work, cluster, kdc, scheme):
+    def __init__(self, work, cluster, kdc, scheme, data_servers):
         self.work, self.cluster, self.kdc = work, cluster, kdc
         self.conf, self.daemons = work / "conf", {}
         self.class_path = str(self.conf)
@@ -69,11 +69,12 @@ class Site:
                     "fs.AbstractFileSystem.jfs.impl=nameraft.Jfs"]
         if kdc:
             encrypt = "dfs.encrypt.data.transfer=true"
-            kdc.secure(cluster, encrypt, data_servers=4, data_settings=[encrypt])
+            kdc.secure(cluster, encrypt, data_servers=data_servers, data_settings=[encrypt])
             settings += [*kdc.COMMON, "hadoop.rpc.protection=privacy",
                          "dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding"]
         else:
-            cluster.start(data_servers=4)
+            cluster.start("hadoop.proxyuser.hive.hosts=127.0.0.1",
+                          "hadoop.proxyuser.hive.groups=staff", data_servers=data_servers)
         self.client = Client(self.conf, cluster.masters, *settings)
         (self.conf / "log4j.properties").write_text(LOG4J)
         (work / "tmp").mkdir()

@@ -23,6 +23,12 @@ def start_region_server(site):
 
 
 @pytest.fixture
+def data_servers():
+    """With three, every data server that is killed has a replica of the WAL."""
+    return 3
+
+
+@pytest.fixture
 def ask(site, scheme):
     """Starts HBase. ask(COMMAND) returns the answer of Rows.java."""
     site.install("hbase", "org.apache.hbase:hbase-server:2.6.4-hadoop3",
