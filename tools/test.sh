@@ -85,7 +85,7 @@ declare -A ABOUT=(
   [upgrade]="a hundred simulated clusters in which the last release runs beside this version"
   [hadoop]="a real NameNode as the reference; fetches Hadoop's jars the first time"
   [s3]="data servers on MinIO, with TLS, a proxy, expiring credentials and a slow line; needs micromamba"
-  [engines]="Hadoop's Router in front of two clusters; runs only if it is named"
+  [engines]="YARN, HBase, Flink, Spark, Hive, native clients and Hadoop's Router; runs only if it is named"
   [lint]="clang-format and clang-tidy"
 )
 about() { for name in "$@"; do printf '  %-12s %s\n' "$name" "${ABOUT[$name]}"; done; }
