@@ -10,7 +10,7 @@
 #include "net/hdfs/proto/client_namenode.pb.h"
 #include "net/socket.h"
 
-// What ipc_load and tree_load share.
+// What the load generators share.
 namespace jfs::bench {
 
 inline void AddAddressesOption(CLI::App* app, std::vector<net::HostPort>* out) {

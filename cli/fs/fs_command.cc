@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <functional>
 #include <iostream>
 #include <map>
@@ -21,9 +22,11 @@
 #include "cli/common/target.h"
 #include "cli/common/unfinished_files.h"
 #include "cli/fs/fs_shell.h"
+#include "cli/fs/hadoop_settings.h"
 #include "cli/fs/read_ahead.h"
 #include "cli/fs/session.h"
 #include "core/base/concat.h"
+#include "net/hdfs/client/data_servers.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 #include "net/hdfs/rpc/ipc_client.h"
@@ -31,8 +34,6 @@
 
 namespace jfs::cli {
 namespace {
-
-constexpr char kDefaultFileSystem[] = "fs.defaultFS";
 
 constexpr std::string_view kOptions =
     "Options in front of the command:\n"
@@ -48,7 +49,10 @@ constexpr std::string_view kOptions =
     "-fs <jfs://namespace>             for paths without a scheme; default: the first namespace\n"
     "-D <property=value>               a setting of Hadoop: fs.defaultFS, fs.trash.interval,\n"
     "                                  fs.permissions.umask-mode, dfs.replication, dfs.blocksize,\n"
-    "                                  hadoop.shell.safely.delete.limit.num.files\n";
+    "                                  dfs.checksum.combine.mode, "
+    "dfs.client.use.datanode.hostname,\n"
+    "                                  hadoop.shell.safely.delete.limit.num.files; all but the\n"
+    "                                  first are also read from HADOOP_CONF_DIR\n";
 
 struct Options {
   ServiceFlags flags;
@@ -95,7 +99,9 @@ std::optional<std::string> TakeOptions(std::vector<std::string>* words, Options*
       }
       *number->second = parsed;
     } else if (const size_t equals = value->find('='); equals != std::string::npos) {
-      options->settings[value->substr(0, equals)] = value->substr(equals + 1);
+      const std::string key = value->substr(0, equals);
+      if (!IsHonoured(key)) std::cerr << "jindo fs: warning: " << key << " has no effect here\n";
+      options->settings[key] = value->substr(equals + 1);
     }
   }
   // As for Hadoop's generic options, these two end the options.
@@ -203,12 +209,19 @@ void DeleteUnfinished(const Connections& connections, UnfinishedFiles* files) {
 
 int RunFs(ServiceFlags flags, const std::string& more_usage, std::vector<std::string> words) {
   Options options{.flags = std::move(flags)};
+  if (const char* directory = std::getenv("HADOOP_CONF_DIR"); directory != nullptr) {
+    if (const absl::Status read = ReadSiteFiles(directory, &options.settings); !read.ok()) {
+      std::cerr << "jindo fs: " << read.message() << ". Correct it, or unset HADOOP_CONF_DIR\n";
+      return kUsageError;
+    }
+  }
   if (const std::optional<std::string> wrong = TakeOptions(&words, &options); wrong.has_value()) {
     std::cerr << "jindo fs: " << *wrong << '\n';
     return kUsageError;
   }
   if (words == std::vector<std::string>{"--help"}) words = {"-usage"};
 
+  client::use_host_names = options.settings[kUseHostNames] == "true";
   std::ios::sync_with_stdio(false);
   Connections connections(&options);
   UnfinishedFiles unfinished;

@@ -2,6 +2,7 @@
 
 #include <time.h>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 
@@ -13,9 +14,15 @@ namespace jfs::cli {
 
 double Session::Number(const std::string& key, double otherwise) const {
   const auto it = settings.find(key);
+  if (it == settings.end() || it->second.empty()) return otherwise;
+  // Sizes have binary suffixes, as in 128m.
+  const size_t suffix = std::string_view("kmg").find(absl::ascii_tolower(it->second.back()));
+  const bool scaled = suffix != std::string_view::npos;
   double value = 0;
-  if (it == settings.end() || !absl::SimpleAtod(it->second, &value)) return otherwise;
-  return value;
+  if (!absl::SimpleAtod(it->second.substr(0, it->second.size() - (scaled ? 1 : 0)), &value)) {
+    return otherwise;
+  }
+  return scaled ? value * static_cast<double>(uint64_t{1024} << (10 * suffix)) : value;
 }
 
 Result<uint32_t> Session::Umask() const {

@@ -117,14 +117,18 @@ class Restorer {
       : masters_(masters), fs_(masters), user_(user), tree_(tree), progress_(progress) {}
 
   Result<Restored> Run(const std::string& target) {
-    const std::string unfinished = target + kUnfinished;
+    unfinished_ = target + kUnfinished;
     JFS_RETURN_IF_FAILED(FindDataServers());
-    JFS_RETURN_IF_FAILED(CheckPlace(target, unfinished));
-    Result<void> result = Restore(tree_.entry_key, unfinished, /*is_top=*/true);
-    if (result.ok()) result = fs_.RenameStrictly(unfinished, target, /*to_trash=*/false);
+    JFS_RETURN_IF_FAILED(CheckPlace(target, unfinished_));
+    JFS_RETURN_IF_FAILED(MakeStaging());
+    const std::string top = ChildOf(staging_, NameOf(target));
+    Result<void> result = Restore(tree_.entry_key, top);
+    if (result.ok()) result = fs_.RenameStrictly(top, target, /*to_trash=*/false);
+    // This fails unless the directory is empty.
+    const bool removed = fs_.Delete(staging_, /*recursive=*/false).ok();
     if (result.ok()) return done_;
     Failure failure = result.failure();
-    failure.message += Concat(". If anything was brought back so far, it is in ", unfinished);
+    if (!removed) failure.message += Concat(". What was restored so far is in ", unfinished_);
     return failure;
   }
 
@@ -154,23 +158,21 @@ class Restorer {
                " is missing. Undelete or make it first, or choose another place with -to"));
   }
 
-  Result<void> Restore(const std::string& entry_key, const std::string& path, bool is_top) {
+  Result<void> Restore(const std::string& entry_key, const std::string& path) {
     ns::EntryRecord entry;
     JFS_RETURN_IF_FAILED(ReadRecord(tree_.rows, entry_key, &entry));
-    return entry.type == ns::FileType::kFile ? RestoreFile(entry.file, path, is_top)
-                                             : RestoreDirectory(entry.directory, path, is_top);
+    return entry.type == ns::FileType::kFile ? RestoreFile(entry.file, path)
+                                             : RestoreDirectory(entry.directory, path);
   }
 
-  Result<void> RestoreDirectory(ns::InodeId id, const std::string& path, bool is_top) {
+  Result<void> RestoreDirectory(ns::InodeId id, const std::string& path) {
     ns::DirectoryRecord old;
     JFS_RETURN_IF_FAILED(ReadRecord(tree_.rows, ns::DirectoryKey(id), &old));
-    // Nobody else gets in until everything below has its old permissions.
     if (const Result<bool> made = fs_.Mkdirs(path, 0700, 0700); !made.ok()) return made.failure();
-    if (is_top) JFS_RETURN_IF_FAILED(TakePossession(path));
     const std::string prefix = ns::EntriesOf(id);
     for (auto it = tree_.rows.Scan(prefix, ns::EndOf(prefix)); it->Valid(); it->Next()) {
       const std::string key(it->key());
-      JFS_RETURN_IF_FAILED(Restore(key, ChildOf(path, key.substr(prefix.size())), false));
+      JFS_RETURN_IF_FAILED(Restore(key, ChildOf(path, key.substr(prefix.size()))));
     }
     ++done_.directories;
     if (old.features.has_quota()) {
@@ -180,7 +182,7 @@ class Restorer {
         path, {id, old.mode, old.owner, old.group, old.features.acl, old.mtime, old.atime});
   }
 
-  Result<void> RestoreFile(const ns::FileRecord& old, const std::string& path, bool is_top) {
+  Result<void> RestoreFile(const ns::FileRecord& old, const std::string& path) {
     std::vector<ns::Block> blocks;
     for (uint64_t index = 0; index < old.block_count; ++index) {
       uint64_t unused_hash = 0;
@@ -205,35 +207,43 @@ class Restorer {
     if (const Result<void> result = writer->WriteAll(reader.get()); !result.ok()) {
       // A part of a file must not look like all of it.
       (void)fs_.Delete(path, /*recursive=*/false);
-      return IoFailure(Concat("cannot copy the contents of ", path, ": ", result.failure().message,
+      return IoFailure(Concat("cannot copy the contents of ", ByName(path), ": ",
+                              result.failure().message,
                               ". They are kept only for namespace.gc.delay-seconds"));
     }
     ++done_.files;
     done_.bytes += reader->length();
     done_.open_files += old.open ? 1 : 0;
-    if (is_top) JFS_RETURN_IF_FAILED(DropInheritedAcl(path));
     JFS_RETURN_IF_FAILED(SetAttributes(
         path, {old.id, old.mode, old.owner, old.group, old.acl, old.mtime, old.atime}));
     return progress_(done_);
   }
 
-  // Below the top there is nothing to inherit, because directories get their lists last. RemoveAcl
-  // would give the group its inherited rights for a moment.
-  Result<void> DropInheritedAcl(const std::string& path) {
+  // Makes a directory that only superusers can enter. Whoever may write its parent can still rename
+  // it and put another in its place, so from then on it is addressed by its inode id.
+  Result<void> MakeStaging() {
+    if (const Result<bool> made = fs_.Mkdirs(unfinished_, 0700, 0700); !made.ok())
+      return made.failure();
+    // Mkdirs also succeeds if somebody else has made the directory just now.
+    const Failure taken = IoFailure(Concat("another client uses ", unfinished_));
+    JFS_ASSIGN_OR_FAIL(std::optional<client::FileStatus> found, fs_.GetFileInfo(unfinished_));
+    if (!found || found->owner() != user_ || found->childrennum() != 0) return taken;
+    staging_ = Concat("/.reserved/.inodes/", found->fileid());
+    // RemoveAcl would give the group its inherited rights for a moment.
     using ns::AclType;
-    return fs_.SetAcl(path, {ToProto({.type = AclType::kUser, .name = "", .permission = 7}),
-                             ToProto({.type = AclType::kGroup, .name = ""}),
-                             ToProto({.type = AclType::kOther, .name = ""})});
+    JFS_RETURN_IF_FAILED(
+        fs_.SetAcl(staging_, {ToProto({.type = AclType::kUser, .name = "", .permission = 7}),
+                              ToProto({.type = AclType::kGroup, .name = ""}),
+                              ToProto({.type = AclType::kOther, .name = ""})}));
+    JFS_RETURN_IF_FAILED(fs_.RemoveDefaultAcl(staging_));
+    JFS_ASSIGN_OR_FAIL(found, fs_.GetFileInfo(staging_));
+    if (!found || found->childrennum() != 0) return taken;
+    return {};
   }
 
-  // Mkdirs also succeeds if somebody else has made the directory just now.
-  Result<void> TakePossession(const std::string& path) {
-    JFS_ASSIGN_OR_FAIL(const std::optional<client::FileStatus> found, fs_.GetFileInfo(path));
-    if (!found || found->owner() != user_ || found->childrennum() != 0) {
-      return IoFailure(Concat("another client uses ", path));
-    }
-    JFS_RETURN_IF_FAILED(DropInheritedAcl(path));
-    return fs_.RemoveDefaultAcl(path);
+  // Returns a path below staging_ as users see it.
+  std::string ByName(const std::string& path) const {
+    return unfinished_ + path.substr(staging_.size());
   }
 
   Result<void> SetExtendedAttributes(const std::string& path, ns::InodeId id) {
@@ -248,8 +258,10 @@ class Restorer {
       attribute.set_namespace_(
           static_cast<client::ExtendedAttribute::XAttrNamespaceProto>(name.space));
       attribute.set_name(name.name);
+      // A raw path cannot contain an inode id. These attributes grant no rights.
       const bool raw = name.space == ns::XAttrNamespace::kRaw;
-      JFS_RETURN_IF_FAILED(fs_.SetAttribute(raw ? "/.reserved/raw" + path : path, attribute));
+      JFS_RETURN_IF_FAILED(
+          fs_.SetAttribute(raw ? "/.reserved/raw" + ByName(path) : path, attribute));
     }
     return {};
   }
@@ -277,6 +289,7 @@ class Restorer {
   const DeletedTree& tree_;
   const std::function<Result<void>(const Restored&)>& progress_;
   hdfs::GetDatanodeReportResponseProto servers_;
+  std::string unfinished_, staging_;  // the same directory, by name and by id
   Restored done_;
 };
 

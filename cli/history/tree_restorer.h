@@ -28,8 +28,8 @@ struct DeletedTree {
 // superuser.
 //
 // It reads the contents from their old objects, and writes new files. The caller must hold those
-// objects. The tree has another name until it is complete. After a failure it keeps that name, and
-// the message says so. Calls `progress` after each file, and stops if that fails.
+// objects. The tree is in a private directory until it is complete. After a failure it stays there,
+// and the message says so. Calls `progress` after each file, and stops if that fails.
 Result<Restored> RestoreTree(client::CallChannel* masters, const std::string& user,
                              const DeletedTree& tree, const std::string& target,
                              const std::function<Result<void>(const Restored&)>& progress);

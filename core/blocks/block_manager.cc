@@ -32,6 +32,7 @@ absl::Status ForeignCluster(uint64_t theirs, uint64_t ours) {
 
 void BlockManager::SetVolumes(const std::vector<ns::VolumeInfo>& volumes) {
   cluster_ = volumes.empty() ? 0 : ClusterOf(volumes.front().id);
+  branch_ = volumes.empty() ? 0 : volumes.front().branch;
   volume_tags_.clear();
   for (const ns::VolumeInfo& volume : volumes) volume_tags_[volume.number] = TagOf(volume.id);
 }

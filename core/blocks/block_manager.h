@@ -55,6 +55,13 @@ class BlockManager {
   // DataServerRegistry::Report.
   absl::Status OnHeartbeat(DataServerInfo server, Micros now);
 
+  // Returns the position that a server has seen of this very cluster, not of another one that was
+  // restored from the same backup. If it is above the leader's, pass it on as node::PositionSeen.
+  ns::Position SeenBy(const DataServerInfo& server) const {
+    return server.cluster == cluster_ && server.seen.branch == branch_ ? server.seen.position
+                                                                       : ns::Position();
+  }
+
   // Returns what the namespace has to do for a call. FailedPrecondition if the caller belongs to
   // another cluster. REQUIRES: this master serves, or the error is turned into a failover.
   using Plan = std::variant<ns::Operation, ns::Query>;
@@ -102,7 +109,7 @@ class BlockManager {
 
   Options options_;
   DataServerRegistry servers_;
-  uint64_t cluster_ = 0;
+  uint64_t cluster_ = 0, branch_ = 0;
   std::map<uint32_t, uint64_t> volume_tags_;  // by number
   std::map<ns::BlockId, Recovery> recoveries_;
   Micros swept_;  // when recoveries that nobody polls were last dropped

@@ -110,8 +110,10 @@ absl::Status DataNode::CollectGarbage() {
   const std::vector<uint32_t> numbers = maintained();
   JFS_RETURN_IF_ERROR(collector_.Collect(numbers));
   for (const uint32_t number : numbers) {
-    if (const auto volume = volumes_->Numbered(number); volume.ok())
-      (*volume)->AbortAbandonedUploads();
+    const absl::StatusOr<Volume*> volume = volumes_->Numbered(number);
+    if (!volume.ok() || !(*volume)->problem().empty()) continue;
+    (*volume)->AbortAbandonedUploads();
+    JFS_RETURN_IF_ERROR(volumes_->RecordPosition(**volume));
   }
   return absl::OkStatus();
 }
@@ -165,6 +167,7 @@ DataServerInfo DataNode::Describe() {
   const absl::Status ready = volumes_->ready();
   DataServerInfo info{.id = id_,
                       .cluster = masters_.cluster(),
+                      .seen = volumes_->seen(),
                       .capacity = totals.capacity,
                       .used = totals.bytes,
                       .remaining = totals.free,

@@ -12,6 +12,7 @@
 
 #include "core/base/time.h"
 #include "core/blocks/ownership.h"
+#include "core/ns/reply.h"
 
 namespace jfs::blocks {
 
@@ -29,6 +30,12 @@ struct VolumeStatus {
 };
 
 // A data server as it describes itself in a heartbeat.
+// The highest position that a data server knows of a cluster, by its branch (ns::VolumeInfo).
+struct SeenPosition {
+  uint64_t branch = 0;
+  ns::Position position;
+};
+
 struct DataServerInfo {
   std::string id;       // stays the same when the server restarts
   std::string address;  // numeric
@@ -36,6 +43,7 @@ struct DataServerInfo {
   uint16_t data_port = 0, ipc_port = 0, http_port = 0;
   bool https = false, webhdfs = false;  // what the HTTP port has
   uint64_t cluster = 0;                 // that it belongs to (ClusterOf); 0: none yet
+  SeenPosition seen;
   // Bytes for blocks that are being written: on all disks, in use, and free.
   uint64_t capacity = 0, used = 0, remaining = 0;
   // Replicas that are not in the block store yet, and those of them that have a writer now.

@@ -83,6 +83,9 @@ absl::Status OrphanCleaner::Clean(Volume* volume) {
   if (context_.volumes->self() != search.self || volume->status().role != search.role) {
     return absl::AbortedError("the volume has got another owner meanwhile");
   }
+  if (context_.volumes->rolled_back()) {
+    return absl::AbortedError("the masters have lost changes, and these may be their objects");
+  }
   for (const absl::Status& deleted : DeleteObjects(context_, volume, useless)) {
     JFS_RETURN_IF_ERROR(deleted);
   }

@@ -1,9 +1,11 @@
 #include "core/blocks/volume.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
@@ -123,9 +125,27 @@ absl::Status Volume::Claim(const Owner& self, uint32_t markers) {
   return absl::OkStatus();
 }
 
+absl::StatusOr<ns::Position> Volume::ExchangePosition(const Owner& self,
+                                                      ns::Position reached) const {
+  const std::string prefix =
+      NameInVolume(id_, Concat("position/", self.branch, "x", self.lineage, "x"));
+  std::vector<std::string> names;
+  ns::Position highest;
+  JFS_RETURN_IF_ERROR(store().List(prefix, [&](const std::string& name, uint64_t) {
+    uint64_t sequence = 0;
+    if (!absl::SimpleAtoi(name.substr(prefix.size()), &sequence) || sequence >> 48 != 0) return;
+    names.push_back(name);
+    highest = std::max(highest, ns::Position::Of(self.lineage, sequence));
+  }));
+  if (reached <= highest) return highest;
+  JFS_RETURN_IF_ERROR(store().Put(Concat(prefix, reached.sequence()), "position"));
+  if (!names.empty()) (void)store().Delete(names);
+  return reached;
+}
+
 void Volume::AbortAbandonedUploads() {
   constexpr Duration kInterval = 6 * 3600 * kSecond;
-  if (env_->Now() < next_abort_ || !problem().empty()) return;
+  if (env_->Now() < next_abort_) return;
   next_abort_ = env_->Now() + kInterval;
   const absl::StatusOr<uint64_t> count = store().AbortAbandonedUploads(NameInVolume(id_, ""));
   if (!count.ok()) {

@@ -59,6 +59,10 @@ class Volume {
   // Makes `self` the owner, unless another marker has been added after the first `markers`.
   absl::Status Claim(const Owner& self, uint32_t markers);
 
+  // Returns the highest position of `self` that a marker names. If `reached` is higher, it replaces
+  // the markers. So the store remembers it even if all disks of the cluster are rolled back.
+  absl::StatusOr<ns::Position> ExchangePosition(const Owner& self, ns::Position reached) const;
+
   // Calls ObjectStore::AbortAbandonedUploads if some hours have passed since the last time, and
   // logs the result. For one thread.
   void AbortAbandonedUploads();

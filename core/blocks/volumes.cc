@@ -190,8 +190,8 @@ absl::Status Volumes::Refresh() {
   const MonitorLock refreshing(*refreshing_);
   absl::Status joined = absl::AbortedError("");
   Owner owner = self();
+  ns::Position position;
   for (size_t attempt = 0; absl::IsAborted(joined) && attempt <= stores_.size(); ++attempt) {
-    ns::Position position;
     const absl::StatusOr<ns::VolumeList> list =
         masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &position);
     if (!list.ok()) return list.status();
@@ -201,13 +201,64 @@ absl::Status Volumes::Refresh() {
   for (Volume* const volume : all()) {
     if (joined.ok()) volume->Refresh(owner);
   }
+  if (joined.ok()) NotePosition(owner, position);
   const MonitorLock lock(*monitor_);
   if (!joined.ok() && joined != ready_) {
     env_->Log(Env::Severity::kError, Concat("not ready: ", joined.message()));
   }
   ready_ = joined;
-  self_ = owner;
   return joined;
+}
+
+void Volumes::NotePosition(const Owner& owner, ns::Position position) {
+  bool asked = false;
+  {
+    const MonitorLock lock(*monitor_);
+    asked = self_ == owner && store_asked_;
+  }
+  ns::Position stored;
+  bool answered = true;
+  for (const Volume* const volume : asked ? std::vector<Volume*>() : all()) {
+    const absl::StatusOr<ns::Position> found = volume->status().readable
+                                                   ? volume->ExchangePosition(owner, {})
+                                                   : absl::UnavailableError("");
+    answered = answered && found.ok();
+    stored = std::max(stored, found.value_or(ns::Position()));
+  }
+  const MonitorLock lock(*monitor_);
+  if (std::exchange(self_, owner) != owner) {
+    seen_ = {};
+    recorded_.clear();
+  }
+  // The store was read after the masters' answer, so it proves nothing until the next one.
+  rolled_back_ = position < seen_;
+  seen_ = std::max({seen_, stored, position});
+  store_asked_ = answered;
+}
+
+SeenPosition Volumes::seen() const {
+  const MonitorLock lock(*monitor_);
+  return {self_.branch, seen_};
+}
+
+bool Volumes::rolled_back() const {
+  const MonitorLock lock(*monitor_);
+  return rolled_back_;
+}
+
+absl::Status Volumes::RecordPosition(const Volume& volume) {
+  Owner owner;
+  ns::Position reached;
+  {
+    const MonitorLock lock(*monitor_);
+    if (recorded_[volume.number()] == seen_) return absl::OkStatus();
+    owner = self_;
+    reached = seen_;
+  }
+  JFS_RETURN_IF_ERROR(volume.ExchangePosition(owner, reached).status());
+  const MonitorLock lock(*monitor_);
+  recorded_[volume.number()] = reached;
+  return absl::OkStatus();
 }
 
 absl::Status Volumes::Claim(const Tasks::Claim& claim) {

@@ -39,6 +39,12 @@ class Volumes {
   absl::Status ready() const;
   // The cluster as of the last Refresh.
   Owner self() const;
+  // The highest position that this server or the store has seen of that cluster.
+  SeenPosition seen() const;
+  // Returns whether the masters were below it at the last Refresh.
+  bool rolled_back() const;
+  // Writes it to a volume, unless it has not risen. One thread at a time may call this.
+  absl::Status RecordPosition(const Volume& volume);
 
   // Return where new blocks of a namespace go, or the volume with this number. FailedPrecondition
   // says why this server cannot use it.
@@ -50,6 +56,7 @@ class Volumes {
   Volumes(Env* env, Disk* disk, MasterLink* masters, std::vector<StoreConfig> stores,
           PlantedBugs bugs);
   absl::Status Join(const ns::VolumeList& list);
+  void NotePosition(const Owner& owner, ns::Position position);
   absl::Status CheckCluster(const ns::VolumeList& list);
   // Returns true if it has changed the masters' volumes.
   absl::StatusOr<bool> OpenStore(const StoreConfig& config, const ns::VolumeList& list);
@@ -68,6 +75,9 @@ class Volumes {
   const std::unique_ptr<Monitor> monitor_;  // guards all below. Volumes are only added.
   absl::Status ready_;
   Owner self_;
+  ns::Position seen_;
+  bool store_asked_ = false, rolled_back_ = false;
+  std::map<uint32_t, ns::Position> recorded_;  // by volume
   std::map<uint32_t, std::unique_ptr<Volume>> volumes_;
   std::map<ns::NamespaceId, uint32_t> numbers_;
 };

@@ -1,6 +1,5 @@
 #include "core/kv/overlay.h"
 
-#include <algorithm>
 #include <span>
 
 #include "core/kv/merged_iterator.h"
@@ -10,18 +9,17 @@ namespace {
 
 class BatchCursor {
  public:
-  BatchCursor(const WriteBatch& batch, std::string_view lower) : rest_(batch.changes()) {
-    const auto first = std::lower_bound(
-        rest_.begin(), rest_.end(), lower,
-        [](const WriteBatch::Change& change, std::string_view key) { return change.key < key; });
-    rest_ = {first, rest_.end()};
-  }
-  bool Valid() const { return !rest_.empty(); }
-  void Next() { rest_ = rest_.subspan(1); }
-  const WriteBatch::Change& change() const { return rest_.front(); }
+  BatchCursor(const WriteBatch& batch, std::string_view lower)
+      : history_(batch.history()),
+        at_(batch.ordered().lower_bound(lower)),
+        end_(batch.ordered().end()) {}
+  bool Valid() const { return at_ != end_; }
+  void Next() { ++at_; }
+  const WriteBatch::Change& change() const { return history_[at_->second]; }
 
  private:
-  std::span<const WriteBatch::Change> rest_;
+  std::span<const WriteBatch::Change> history_;
+  WriteBatch::Index::const_iterator at_, end_;
 };
 
 }  // namespace

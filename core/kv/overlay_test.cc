@@ -98,6 +98,16 @@ class FailsAfterOne : public View {
   }
 };
 
+// Sorting it would take time linear in the batch, and a purge scans once for each directory.
+TEST(OverlayTest, AScanDoesNotReorderTheBatch) {
+  const MemoryStore store;
+  WriteBatch batch;
+  batch.Put("b", "1");
+  batch.Put("a", "2");
+  EXPECT_EQ(Overlay(&store, &batch).Scan("", "")->key(), "a");
+  EXPECT_EQ(batch.history().front().key, "b");
+}
+
 TEST(OverlayTest, AReadErrorEndsTheWalkAndIsNotMistakenForItsEnd) {
   const FailsAfterOne below;
   for (const char* key : {"a", "b", "c"}) {

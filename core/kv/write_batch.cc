@@ -63,7 +63,8 @@ void WriteBatch::Clear() {
   changes_.clear();
   newest_.clear();
   older_.clear();
-  bytes_ = sorted_ = 0;
+  ordered_.clear();
+  bytes_ = sorted_ = in_ordered_ = 0;
 }
 
 void WriteBatch::Swap(WriteBatch& other) noexcept {
@@ -73,6 +74,8 @@ void WriteBatch::Swap(WriteBatch& other) noexcept {
   std::swap(sorted_, other.sorted_);
   std::swap(newest_, other.newest_);
   std::swap(older_, other.older_);
+  std::swap(ordered_, other.ordered_);
+  std::swap(in_ordered_, other.in_ordered_);
 }
 
 std::span<const WriteBatch::Change> WriteBatch::changes() const {
@@ -88,11 +91,20 @@ std::span<const WriteBatch::Change> WriteBatch::changes() const {
     }
     changes_.resize(kept);
     sorted_ = kept;
-    // The index refers to the order before sorting.
+    // The indexes refer to the order before sorting.
     newest_.clear();
     older_.clear();
+    ordered_.clear();
+    in_ordered_ = 0;
   }
   return changes_;
+}
+
+const WriteBatch::Index& WriteBatch::ordered() const {
+  for (; in_ordered_ < changes_.size(); ++in_ordered_) {
+    ordered_[changes_[in_ordered_].key] = in_ordered_;
+  }
+  return ordered_;
 }
 
 const WriteBatch::Change* WriteBatch::Find(std::string_view key) const {

@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/container/btree_map.h"
+
 #include "core/base/lookup_map.h"
 
 namespace jfs::kv {
@@ -55,6 +57,10 @@ class WriteBatch {
   // Returns the last change of `key`, or null if there is none. The pointer is valid until the next
   // change, or the next call of changes().
   const Change* Find(std::string_view key) const;
+  // Returns the place in history() of each key's last change. Unlike changes(), it costs only what
+  // was added since the last call, so it suits scans between writes. It is valid as long as Find's.
+  using Index = absl::btree_map<std::string_view, size_t>;
+  const Index& ordered() const;
 
  private:
   struct Block {
@@ -83,6 +89,8 @@ class WriteBatch {
   // or SIZE_MAX.
   mutable LookupMap<uint64_t, size_t> newest_;
   mutable std::vector<size_t> older_;
+  mutable Index ordered_;  // of the first `in_ordered_` changes
+  mutable size_t in_ordered_ = 0;
 };
 
 }  // namespace jfs::kv

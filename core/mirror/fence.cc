@@ -223,6 +223,15 @@ ots::RowChange ChangeFence(const Fence& after) {
   return change;
 }
 
+ots::RowChange ProbeFence(const Fence& fence) {
+  ots::RowChange change = PutFence(fence);
+  change.condition.existence = ots::Existence::kExpectExist;
+  // Revisions begin at 1.
+  change.condition.columns =
+      ots::CompareColumn("revision", ots::Comparator::kEqual, ots::Value::Integer(0));
+  return change;
+}
+
 std::string FormatFence(const Fence& fence) {
   return Concat(
       fence.state == FenceState::kOpen ? kOpenText : kSealedText, ", lineage ", fence.lineage,

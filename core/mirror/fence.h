@@ -92,6 +92,9 @@ absl::StatusOr<Fence> DecodeFence(const ots::Row& row);
 ots::RowChange CreateFence(const Fence& fence);
 // Returns the change that replaces the fence, if it still has revision `after.revision - 1`.
 ots::RowChange ChangeFence(const Fence& after);
+// Returns a write whose condition never holds. Its error shows whether a transaction has locked the
+// fence, which a read does not.
+ots::RowChange ProbeFence(const Fence& fence);
 // Returns a text for messages: "open, lineage 2, cluster 00c0ffee, term 7, sequence 120, applied up
 // to 100".
 std::string FormatFence(const Fence& fence);

@@ -49,6 +49,10 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     return refuse(Concat("another master has the fence: ", FormatFence(*fence)),
                   Event::Severity::kInfo);
   }
+  if (fence.has_value() && fence->cluster == writer_.cluster && fence->lineage == writer_.lineage &&
+      fence->last > io_->outbox_end().last) {
+    io_->status().found_ahead = fence->last;
+  }
   std::optional<uint64_t> own_chain;
   if (fence.has_value() && !writer_.claim_only) {
     // A recovery continues the copy from before a backfill.

@@ -6,11 +6,15 @@
 
 namespace jfs::mirror {
 
+void FenceWatch::Unlocked(Micros now) {
+  if (std::exchange(may_be_locked_, false)) since_ = now;
+}
+
 bool FenceWatch::Saw(const Fence& fence, Micros begun, Micros ended) {
   CHECK(fence.state == FenceState::kOpen) << "the fence is already sealed";
   CHECK_LE(begun, ended);
   const bool unchanged = fence_.has_value() && *fence_ == fence;
-  if (std::exchange(restarts_, false) || !unchanged || ended - seen_last_ > longest_gap_) {
+  if (may_be_locked_ || !unchanged || ended - seen_last_ > longest_gap_) {
     fence_ = fence;
     since_ = ended;
   }

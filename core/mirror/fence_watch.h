@@ -20,8 +20,10 @@ class FenceWatch {
   // `longest_gap` apart, the wait starts again: while this master could not reach the
   // service, a living writer may not have reached it either.
   bool Saw(const Fence& fence, Micros begun, Micros ended);
-  // Lets the wait start again with the next read, because the writer has shown a heartbeat.
-  void Restart() { restarts_ = true; }
+  // The time between these calls does not count as quiet. A transaction of a dead leader locks the
+  // fence for a minute, in which its live successor cannot change it either.
+  void MayBeLocked() { may_be_locked_ = true; }
+  void Unlocked(Micros now);
   // Returns when a read must begin to show that the quiet time is over.
   Micros due() const { return since_ + quiet_time_; }
 
@@ -35,7 +37,7 @@ class FenceWatch {
   Micros since_;      // end of the first look at this fence
   Micros seen_last_;  // end of the last one
   Duration quiet_ = 0;
-  bool restarts_ = false;
+  bool may_be_locked_ = false;
 };
 
 }  // namespace jfs::mirror

@@ -137,6 +137,8 @@ class Loader::Impl {
       fence_lane_.End();
       if (std::exchange(seal_under_way_, false)) {
         OnSealed(end.outcome);
+      } else if (std::exchange(probe_due_, false)) {
+        OnProbed(end.outcome);
       } else {
         OnLook(end.outcome);
       }
@@ -216,14 +218,13 @@ class Loader::Impl {
     const bool new_writer = !watch_.fence().has_value() ||
                             watch_.fence()->cluster != fence.cluster ||
                             watch_.fence()->lineage != fence.lineage;
+    if (!watch_.fence().has_value()) watch_.MayBeLocked();  // until the first probe
     may_seal_ = watch_.Saw(fence, fence_lane_.begun(), now_) ||
                 bugs_.Has(PlantedBug::kA07SealsLivingWriter);
     if (may_seal_ && !ReadableCopy(fence).has_value()) return FailIncomplete(fence);
-    if (may_seal_) {
-      fence_lane_.Helped(now_);
-    } else if (watch_.due() < fence_lane_.next()) {
-      fence_lane_.Helped(watch_.due());
-    }
+    probe_due_ = !may_seal_;
+    looked_at_ = fence_lane_.begun();
+    fence_lane_.Helped(now_);
     if (!may_seal_ && new_writer) {
       Say(Event::Severity::kInfo,
           Concat("the mirror is open for ", WriterText(fence),
@@ -259,6 +260,28 @@ class Loader::Impl {
     copy_known_ = true;
   }
 
+  void OnProbed(const ots::Outcome& outcome) {
+    if (ots::Is(outcome.error, ots::ErrorCode::kConditionCheckFail)) {
+      watch_.Unlocked(now_);
+      lock_reported_ = false;
+    } else if (ots::Is(outcome.error, ots::ErrorCode::kRowOperationConflict)) {
+      OnLocked();
+    } else {
+      return Trouble(&fence_lane_, outcome.problem);
+    }
+    NoTrouble();
+    fence_lane_.Helped(std::min(looked_at_ + limits_.look_interval, watch_.due()));
+  }
+
+  void OnLocked() {
+    if (!std::exchange(lock_reported_, true)) {
+      Say(Event::Severity::kInfo,
+          Concat("a writer has locked the fence of the mirror: waiting for another ",
+                 limits_.quiet_time / kSecond, " s after the lock is gone"));
+    }
+    watch_.MayBeLocked();
+  }
+
   void OnSealed(const ots::Outcome& outcome) {
     if (outcome.kind == ots::Outcome::Kind::kDone) {
       NoTrouble();
@@ -269,12 +292,8 @@ class Loader::Impl {
     if (ots::Is(outcome.error, ots::ErrorCode::kConditionCheckFail)) {
       fence_lane_.Helped(now_);
     } else if (ots::Is(outcome.error, ots::ErrorCode::kRowOperationConflict)) {
-      // Somebody holds the fence. If that is a dead leader, the next one cannot change it either.
-      watch_.Restart();
+      OnLocked();
       fence_lane_.Helped(now_);
-      Say(Event::Severity::kInfo,
-          Concat("a writer has locked the fence of the mirror: waiting for another ",
-                 limits_.quiet_time / kSecond, " s"));
     } else if (bugs_.Has(PlantedBug::kA21FailedSealCounts)) {
       HoldSealed(seal_);
     } else {
@@ -412,13 +431,13 @@ class Loader::Impl {
     // once.
     const bool waits = !sealed_.has_value() || !problem_.empty();
     if (waits && now_ < fence_lane_.next()) return;
-    if (may_seal_) {
+    if (may_seal_ || probe_due_) {
       seal_ = *watch_.fence();
       seal_.state = FenceState::kSealed;
       ++seal_.revision;
-      ots::RowChange change = ChangeFence(seal_);
-      if (bugs_.Has(PlantedBug::kA08SealUnconditional)) change.condition = {};
-      seal_under_way_ = true;
+      ots::RowChange change = may_seal_ ? ChangeFence(seal_) : ProbeFence(*watch_.fence());
+      if (may_seal_ && bugs_.Has(PlantedBug::kA08SealUnconditional)) change.condition = {};
+      seal_under_way_ = may_seal_;
       // Only one attempt: the pause would end after the deadline. A second one could hide a
       // conflict, and seal right after a lock that has kept a living writer away.
       ots::CallOptions once = MakeOptions();
@@ -481,6 +500,9 @@ class Loader::Impl {
   bool may_seal_ = false;  // the fence has not changed for long enough
   Fence seal_;             // being written
   bool seal_under_way_ = false;
+  bool probe_due_ = false;  // or under way; one follows each look at an open fence
+  bool lock_reported_ = false;
+  Micros looked_at_;
 
   std::optional<Fence> sealed_;
   bool copy_known_ = false;  // sealed_->copy is right

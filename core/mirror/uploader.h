@@ -132,6 +132,8 @@ struct UploadStatus {
   // Nothing: it does not have the fence.
   std::optional<Micros> renewed_at;
   Micros last_success = Micros(0);
+  // The sequence of this cluster's fence, if the state had less when it was read; else 0.
+  uint64_t found_ahead = 0;
 };
 
 struct UploadOutput {

@@ -51,6 +51,9 @@ class Applier {
   // Returns whether the cluster recovers from a mirror. REQUIRES: state().
   bool InRecovery() const;
 
+  // See ns::Namespace::TakeChanges. REQUIRES: state().
+  ns::ChangedDirectories TakeChanges(bool watch) { return namespace_->TakeChanges(watch); }
+
   const ns::Namespace* state() const { return namespace_.get(); }  // null unless open
   const kv::View& rows() const { return *store_; }
   raft::EntryId applied() const { return applied_; }

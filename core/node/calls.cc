@@ -39,16 +39,24 @@ bool MakesRoom(const ns::Operation& operation) {
 
 }  // namespace
 
-void Calls::Add(const ClientCommand& call, Output* out) {
-  const uint64_t number = next_number_++;
+std::optional<Calls::Waiting> Calls::Encode(uint64_t number, const ClientCommand& call,
+                                            Output* out) const {
   std::string encoded = ns::EncodeCommand(call.command);
-  if (encoded.size() > limits_.command_bytes) {
-    out->replies.push_back(
-        ClientReply{.call = call.call, .outcome = ClientReply::Outcome::kTooLarge});
-    return;
+  if (encoded.size() <= limits_.command_bytes) {
+    return Waiting{number, call.call, std::move(encoded), MakesRoom(call.command.operation)};
   }
-  waiting_.push_back(
-      Waiting{number, call.call, std::move(encoded), MakesRoom(call.command.operation)});
+  out->replies.push_back({.call = call.call, .outcome = ClientReply::Outcome::kTooLarge});
+  return std::nullopt;
+}
+
+void Calls::Add(const ClientCommand& call, Output* out) {
+  if (auto waiting = Encode(next_number_++, call, out)) waiting_.push_back(*std::move(waiting));
+}
+
+void Calls::AddHeld(const ClientCommand& call, Output* out) {
+  CHECK(hold_is_next());
+  if (auto waiting = Encode(hold_, call, out)) waiting_.push_front(*std::move(waiting));
+  EndHold();
 }
 
 void Calls::AddInternal(ns::Operation operation, ns::NamespaceId ns) {
@@ -61,7 +69,7 @@ void Calls::AddInternal(ns::Operation operation, ns::NamespaceId ns) {
 }
 
 uint64_t Calls::decided_through() const {
-  uint64_t undecided = next_number_;
+  uint64_t undecided = std::min(next_number_, hold_);
   if (!waiting_.empty()) undecided = std::min(undecided, waiting_.front().number);
   if (!proposed_.empty()) undecided = std::min(undecided, proposed_.begin()->second.first);
   if (!committed_.empty()) {
@@ -71,11 +79,11 @@ uint64_t Calls::decided_through() const {
 }
 
 Calls::Proposal Calls::NextProposal(WallMillis wall, uint64_t elapsed_millis) {
-  CHECK(!waiting_.empty());
+  CHECK(waiting());
   std::vector<std::string> commands;
   Proposed proposed{.first = waiting_.front().number};
   uint64_t bytes = 0;
-  while (!waiting_.empty() && commands.size() < limits_.commands &&
+  while (waiting() && commands.size() < limits_.commands &&
          (commands.empty() || bytes + waiting_.front().encoded.size() <= limits_.bytes)) {
     bytes += waiting_.front().encoded.size();
     proposed.calls.push_back(waiting_.front().call);

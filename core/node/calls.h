@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -37,7 +38,16 @@ class Calls {
   // Adds a command of the leader itself. It gets no answer.
   void AddInternal(ns::Operation operation, ns::NamespaceId ns = 1);
 
-  bool waiting() const { return !waiting_.empty(); }
+  // Reserves the next place in the order of calls. Later calls are not proposed until the hold
+  // ends, so the state stands still once hold_is_next(). There is one hold at a time.
+  void Hold() { hold_ = next_number_++; }
+  bool hold_is_next() const { return decided_through() + 1 == hold_; }
+  void EndHold() { hold_ = kNoHold; }
+  // Ends the hold, and adds a call in its place. REQUIRES: hold_is_next().
+  void AddHeld(const ClientCommand& call, Output* out);
+
+  // Returns whether a call can be proposed.
+  bool waiting() const { return !waiting_.empty() && waiting_.front().number < hold_; }
 
   // Calls are numbered from 1, in the order in which they arrive and are proposed.
   // Returns the number of the next call.
@@ -83,11 +93,17 @@ class Calls {
     Proposed proposed;
   };
 
+  static constexpr uint64_t kNoHold = UINT64_MAX;
+
+  // Returns nothing if the call is too large, and answers it then.
+  std::optional<Waiting> Encode(uint64_t number, const ClientCommand& call, Output* out) const;
+
   BatchLimits limits_;
   ns::Caller self_;
   std::deque<Waiting> waiting_;
   raft::ProposalId last_id_;
   uint64_t next_number_ = 1;
+  uint64_t hold_ = kNoHold;
   std::map<raft::ProposalId, Proposed> proposed_;
   std::map<raft::LogIndex, Committed> committed_;
 };

@@ -10,6 +10,7 @@ namespace {
 
 // How often Due looks at all leases.
 constexpr Duration kLookInterval = kSecond;
+constexpr Duration kBacklogLookInterval = 100 * kMillisecond;
 // When a release is proposed again. The first proposal may have been refused, and applying a
 // release twice does no harm.
 constexpr Duration kProposeAgain = 5 * kSecond;
@@ -78,11 +79,13 @@ ns::LeaseId FileLeases::Check(const ns::Namespace::LeaseInfo& lease, uint64_t ca
 }
 
 std::vector<ns::ReleaseLease> FileLeases::Due(const std::vector<ns::Namespace::LeaseInfo>& leases,
-                                              bool may_release, uint64_t decided,
-                                              uint64_t next_call, Micros now) {
+                                              Release release, uint64_t decided, uint64_t next_call,
+                                              Micros now) {
   std::vector<ns::ReleaseLease> due;
   std::set<std::string_view> present;
   next_soft_ = now + limits_.soft;
+  uint64_t room = last_release_ <= decided ? limits_.release_files : 0;
+  bool backlog = false;
   for (const ns::Namespace::LeaseInfo& lease : leases) {
     present.insert(lease.holder);
     Holder& holder =
@@ -96,19 +99,22 @@ std::vector<ns::ReleaseLease> FileLeases::Due(const std::vector<ns::Namespace::L
       holder = Holder{.renewed = holder.asked ? now : holder.renewed};
     }
     next_soft_ = std::min(next_soft_, holder.renewed + limits_.soft);
-    if (!may_release) {
+    if (release == Release::kNone) {
       // The proposal had no effect, so the holder may renew again.
       if (holder.last_call <= decided) holder.releasing = 0;
       continue;
     }
     if (holder.asked || now < holder.renewed + limits_.hard) continue;
-    if (holder.releasing != 0 && !holder.takeover && now < holder.proposed + kProposeAgain)
-      continue;
+    if (holder.releasing != 0 && !holder.takeover && now < holder.propose_again) continue;
+    backlog = backlog || lease.files > room;
+    if (room == 0) continue;
+    const bool sliced = lease.files > room && release == Release::kSlices;
     holder.releasing = lease.lease;
     holder.takeover = false;
-    holder.proposed = now;
-    holder.last_call = next_call + due.size();
-    due.push_back(ns::ReleaseLease{lease.holder, lease.lease});
+    holder.propose_again = sliced ? now : now + kProposeAgain;
+    holder.last_call = last_release_ = next_call + due.size();
+    due.push_back(ns::ReleaseLease{lease.holder, lease.lease, sliced ? room : 0});
+    room -= std::min(room, lease.files);
   }
   // Forget holders without open files, but not at once: a call that opens a file has renewed the
   // lease already, and may not be applied yet.
@@ -124,7 +130,7 @@ std::vector<ns::ReleaseLease> FileLeases::Due(const std::vector<ns::Namespace::L
   // A holder that appears from now on got its lease after this moment, even if its call arrived
   // long ago and its name was forgotten.
   all_known_at_ = now;
-  next_look_ = now + kLookInterval;
+  next_look_ = now + (backlog ? kBacklogLookInterval : kLookInterval);
   return due;
 }
 

@@ -24,6 +24,8 @@ struct FileLeaseLimits {
   Duration soft = 60 * kSecond;
   // This long after the last renewal, the master closes the files itself.
   Duration hard = 20 * 60 * kSecond;
+  // How many files are being released at a time, which bounds the rows of a log entry.
+  uint64_t release_files = 500;
 };
 
 class FileLeases {
@@ -51,13 +53,15 @@ class FileLeases {
   // Returns false if no lease at all can be past its soft limit. Cheap.
   bool AnyPastSoftLimit(Micros now) const { return now >= next_soft_; }
 
+  enum class Release : uint8_t { kNone, kWholeLeases, kSlices };
   // Returns the leases whose release must be proposed now: they are past the hard limit, and were
-  // not proposed within the last few seconds. Returns none unless `may_release`.
+  // not proposed within the last few seconds. They have at most `release_files` files, unless a
+  // larger lease cannot be sliced. The others wait until these releases are decided.
   // `leases` are all leases of the state; holders of other leases are forgotten. It must reflect
   // all calls up to `decided`, which are refused or applied. The caller must add the result as the
   // calls from `next_call` on.
   std::vector<ns::ReleaseLease> Due(const std::vector<ns::Namespace::LeaseInfo>& leases,
-                                    bool may_release, uint64_t decided, uint64_t next_call,
+                                    Release release, uint64_t decided, uint64_t next_call,
                                     Micros now);
   bool knows_nobody() const { return holders_.empty(); }
   // Returns when to call Due next.
@@ -74,7 +78,7 @@ class FileLeases {
     // 0: none.
     ns::LeaseId releasing = 0;
     uint64_t last_call = 0;  // number of the last such call
-    Micros proposed;         // when the release was proposed
+    Micros propose_again;    // the release, if the lease still exists then
     bool takeover = false;   // only takeovers were proposed, which may be refused
     bool asked = false;      // tried to renew since, so it is alive: no further takeover
   };
@@ -92,6 +96,7 @@ class FileLeases {
   std::deque<std::string> openers_;  // had no lease when they called, oldest first
   Micros next_soft_ = kNever;        // no lease is past its soft limit before this time
   Micros next_look_;
+  uint64_t last_release_ = 0;  // the number of its call
 };
 
 }  // namespace jfs::node

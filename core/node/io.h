@@ -151,10 +151,16 @@ struct TransferLeadership {
   NodeId to;
 };
 
-using Input =
-    std::variant<Tick, PeerPayload, DiskDone, ClientCommand, ClientRead, RenewLeases, StateFlushed,
-                 CheckpointTaken, CheckpointRead, StagingPrepared, StagedWritten, StagedInstalled,
-                 StoreFailed, TablestoreAnswered, DiskSpace, Drain, TransferLeadership>;
+// Somebody outside the Raft group has seen this position of the cluster (rollback_guard.h).
+struct PositionSeen {
+  ns::Position position;
+  std::string witness;  // for messages, as in "data server x"
+};
+
+using Input = std::variant<Tick, PeerPayload, DiskDone, ClientCommand, ClientRead, RenewLeases,
+                           StateFlushed, CheckpointTaken, CheckpointRead, StagingPrepared,
+                           StagedWritten, StagedInstalled, StoreFailed, TablestoreAnswered,
+                           DiskSpace, Drain, TransferLeadership, PositionSeen>;
 
 // ---- Outputs ----
 
@@ -205,8 +211,12 @@ struct InstallStaged {
   JobToken token;
 };
 
+// The state was found corrupt. Until a snapshot replaces it, each start must read all of it before
+// it is used again. No answer.
+struct DistrustState {};
+
 using Job = std::variant<FlushState, TakeCheckpoint, ReadCheckpoint, DropCheckpoint, PrepareStaging,
-                         WriteStaged, InstallStaged>;
+                         WriteStaged, InstallStaged, DistrustState>;
 
 // One logical call of the mirror's, to be carried out over the network. Calls are independent of
 // each other and may end in any order.

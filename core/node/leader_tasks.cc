@@ -114,12 +114,14 @@ void LeaderTasks::FinishDeletes(const StepContext& step) {
                             mirror_->recoverable(state()) < mirror.record.last;
   if (disks_short || memory_short) return;
   calls_->AddInternal(ns::FinishDeletes{config_.finish_deletes_rows});
+  finish_deletes_before_ = calls_->next_number();
 }
 
-// If nothing was applied since the last proposal, that one is in flight or was rejected, so the
-// next one waits longer.
+// While the last proposal is in flight, or if it was rejected and nothing was applied since, the
+// next one waits longer. Otherwise they would pile up behind other commands.
 Micros LeaderTasks::FinishDeletesDue() const {
-  const bool progress = applier_->applied().index > finish_deletes_applied_;
+  const bool progress = applier_->applied().index > finish_deletes_applied_ &&
+                        calls_->decided_through() + 1 >= finish_deletes_before_;
   return last_finish_deletes_ + (progress ? config_.finish_deletes_interval : kSecond);
 }
 
@@ -176,13 +178,17 @@ void LeaderTasks::ReleaseExpiredLeases(const StepContext& step) {
   FileLeases& leases = LeasesOfTerm(step);
   if (step.now < leases.next_look()) return;
   // In safe mode no file is closed, but leases still age.
-  const bool may_release = !state().safe_mode();
-  for (ns::ReleaseLease& release :
-       leases.Due(state().leases(), may_release, calls_->decided_through(), calls_->next_number(),
-                  step.now)) {
+  using Release = FileLeases::Release;
+  const Release how = state().safe_mode()                             ? Release::kNone
+                      : state().limits().rules >= ns::kIsolationRules ? Release::kSlices
+                                                                      : Release::kWholeLeases;
+  for (ns::ReleaseLease& release : leases.Due(state().leases(), how, calls_->decided_through(),
+                                              calls_->next_number(), step.now)) {
     step.out->events.push_back(
         {Event::Severity::kInfo,
-         absl::StrCat("the lease of ", release.holder, " has expired: its files are closed")});
+         absl::StrCat("the lease of ", release.holder, " has expired: ",
+                      release.max_files == 0 ? "" : absl::StrCat(release.max_files, " of "),
+                      "its files are closed")});
     calls_->AddInternal(std::move(release));
   }
 }

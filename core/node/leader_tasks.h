@@ -79,6 +79,7 @@ class LeaderTasks {
   Throttle set_limits_, create_namespaces_;
   Micros last_finish_deletes_;
   raft::LogIndex finish_deletes_applied_;  // the applied index at that time
+  uint64_t finish_deletes_before_ = 0;     // the number of the call after it
   FileLeases leases_;
   raft::Term leases_term_;          // in which `leases_` began
   std::set<ns::InodeId> accessed_;  // their access time was proposed recently

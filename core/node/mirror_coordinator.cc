@@ -123,6 +123,7 @@ void MirrorCoordinator::EndTerm() {
 }
 
 void MirrorCoordinator::EndUpload() {
+  found_ahead_ = 0;
   uploader_.reset();
   task_ = UploadTask();
   admitted_ = false;
@@ -335,6 +336,7 @@ absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Wri
     Forward(std::move(uploaded.calls), uploaded.events, out);
   }
   const mirror::UploadStatus status = uploader_->status();
+  found_ahead_ = status.found_ahead;
   // Nobody hears of a proposal that was dropped, and the uploader says everything once.
   const ns::MirrorRecord& record = context.state->mirror().record;
   if (record.recording() && status.mirrored > record.mirrored &&

@@ -95,6 +95,8 @@ class MirrorCoordinator {
   uint64_t recoverable(const ns::Namespace& state) const;
   // Returns what the uploader says of itself, if there is one.
   std::optional<mirror::UploadStatus> upload() const;
+  // See mirror::UploadStatus. It is cheap.
+  uint64_t found_ahead() const { return found_ahead_; }
   // Returns why the mirror does not have more, or an empty text.
   std::string WhyBehind(const ns::Namespace& state) const;
 
@@ -139,6 +141,7 @@ class MirrorCoordinator {
   std::unique_ptr<ns::Recount> recount_;
   bool recounted_ = false;
   bool admitted_ = false;
+  uint64_t found_ahead_ = 0;
   std::map<JobToken, mirror::CallToken> calls_under_way_;
   std::vector<mirror::CallEnded> ended_;
   mirror::OutboxEnd stepped_to_;  // what the uploader saw last

@@ -58,7 +58,10 @@ struct Config {
   uint64_t apply_row_bytes_per_step = 1 << 20;  // of rows written: a short command may write much
   // Limit for answering reads in one step, counted in files and blocks of the answers. The other
   // reads wait for the next step, so that messages of peers do not wait for all of them.
-  uint32_t read_rows_per_step = 8192;
+  uint32_t read_rows_per_step = 2048;
+  // A recursive permission check of more rows goes in slices of this size. At most
+  // ns::SubtreeCheck::kMaxRowsInCommand.
+  uint32_t subtree_rows_per_step = 256;
   uint64_t snapshot_chunk_bytes = 1 << 20;
   uint32_t snapshot_chunks_in_flight = 4;
   Duration snapshot_retry = 2 * kSecond;     // without an answer from the follower

@@ -72,6 +72,10 @@ void Peers::SendIfSupported(NodeId to, Lane lane, const PeerBody& body, Output* 
   const auto peer = levels_.find(to);
   // Release 0.2.0 would log a warning for each of these payloads.
   if (peer == levels_.end() || peer->second.known <= ns::kRecoveryFeatureLevel) return;
+  if (std::holds_alternative<PositionReached>(body) &&
+      peer->second.known < ns::kIsolationFeatureLevel) {
+    return;
+  }
   SendToPeer(to, body, out, lane);
 }
 

@@ -37,7 +37,7 @@ class Peers {
 
   // `applied` is this master's applied index.
   void SendRaft(Micros now, const raft::Message& message, raft::LogIndex applied, Output* out);
-  // Sends a payload of follower reads, unless the peer is unknown or too old for it.
+  // Sends a payload of a newer release, unless the peer is unknown or too old for it.
   void SendIfSupported(NodeId to, Lane lane, const PeerBody& body, Output* out) const;
 
   // A follower sends its mirror setting to a new leader at once, and then every second.

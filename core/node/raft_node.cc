@@ -14,6 +14,9 @@
 namespace jfs::node {
 namespace {
 
+// How long a master tells the leader that their logs have diverged, before it stops.
+constexpr Duration kDivergedReportTime = 3 * kSecond;
+
 // These must be possible while the mirror does not work.
 bool AboutMirror(const ns::Operation& operation) {
   return std::holds_alternative<ns::BeginBackfill>(operation) ||
@@ -31,7 +34,8 @@ RaftNode::RaftNode(Config config, kv::StateStore* store, Micros now, uint64_t se
       flusher_(config_, &job_tokens_),
       calls_(BatchLimits{config_.batch_bytes, config_.batch_commands, config_.max_command_bytes},
              config_.self),
-      reads_(config_, &applier_),
+      subtrees_(config_, &applier_, &calls_),
+      reads_(config_, &applier_, &subtrees_),
       mirror_(config_.mirror, config_.raft.self, config_.raft.initial_members, &job_tokens_,
               config_.bugs),
       mirror_wait_(config_.bugs),
@@ -208,6 +212,9 @@ void RaftNode::Handle(const Input& input) {
             StepRaft(raft::TransferLeadership{NodeId{}});
           },
           [&](const TransferLeadership& order) { StepRaft(raft::TransferLeadership{order.to}); },
+          [&](const PositionSeen& seen) {
+            if (running()) rollback_guard_.OnReport(context(), *state(), seen, /*diverged=*/false);
+          },
           [&](const auto& snapshot_job) { snapshots_.Handle(context(), snapshot_job); },
       },
       input);
@@ -238,17 +245,36 @@ void RaftNode::OnClientCommand(ClientCommand call) {
   } else if (mirror_wait_.late()) {
     refusal = mirror_wait_.Refusal(call.call);
   } else {
-    const absl::StatusOr<bool> allowed = leader_tasks_.CheckLease(step, &call.command);
-    if (allowed.value_or(false)) return calls_.Add(call, &out_);
-    CheckState(allowed.status());
+    const absl::StatusOr<bool> admitted = Admit(step, &call);
+    if (admitted.value_or(false)) return;
+    CheckState(admitted.status());
     refusal.outcome = ClientReply::Outcome::kNotReady;
   }
   out_.replies.push_back(std::move(refusal));
 }
 
+absl::StatusOr<bool> RaftNode::Admit(const StepContext& step, ClientCommand* call) {
+  JFS_ASSIGN_OR_RETURN(std::optional<ns::SubtreeCheck> check, subtrees_.Find(call->command));
+  if (check.has_value()) {
+    subtrees_.Add(step, std::move(*call), *std::move(check));
+    return true;
+  }
+  JFS_ASSIGN_OR_RETURN(const bool allowed, leader_tasks_.CheckLease(step, &call->command));
+  if (allowed) calls_.Add(*call, &out_);
+  return allowed;
+}
+
 void RaftNode::OnPeerPayload(const PeerPayload& payload) {
   const NodeId from = payload.from;
   peers_.OnFeatureLevel(now_, from, payload.feature_level);
+  if (diverged_stop_ != kNever) {
+    // This disk may have the only copy of lost changes, so it takes nothing more.
+    if (running()) {
+      peers_.SendIfSupported(from, Lane::kControl, PositionReached{state()->position(), true},
+                             &out_);
+    }
+    return;
+  }
   absl::StatusOr<PeerBody> body = DecodePeerPayload(payload.payload);
   if (!body.ok()) {
     return Report(
@@ -267,6 +293,12 @@ void RaftNode::OnPeerPayload(const PeerPayload& payload) {
           },
           [&](const CommitWanted&) { StepRaft(reads_.RequestHeartbeats(from)); },
           [&](const CommitReached& reached) { reads_.OnCommit(reached); },
+          [&](const PositionReached& reached) {
+            if (!running()) return;
+            rollback_guard_.OnReport(context(), *state(),
+                                     {reached.position, absl::StrCat("master ", from.value)},
+                                     reached.diverged);
+          },
           [&](const FileAccessed& access) { leader_tasks_.UpdateAccessTime(context(), access); },
           [&](const StateWanted&) {
             if (!context().leads()) return;
@@ -293,7 +325,11 @@ void RaftNode::OnRaftMessage(raft::Message message) {
   StepRaft(raft::Received{std::move(message)});
   if (!commit.has_value()) return;
   const raft::RoleSummary raft = raft_->role_summary();
-  if (raft.leader == from && raft.term == term) reads_.OnCommit(now_, *commit);
+  if (raft.leader != from || raft.term != term) return;
+  reads_.OnCommit(now_, *commit);
+  if (running() && *commit < applier_.applied().index) {
+    peers_.SendIfSupported(from, Lane::kControl, PositionReached{state()->position()}, &out_);
+  }
 }
 
 void RaftNode::OnStateFlushed(const StateFlushed& flushed) {
@@ -324,6 +360,7 @@ void RaftNode::StepRaft(raft::Input input) {
 
 void RaftNode::OnRaftOutput(raft::Output output) {
   raft_deadline_ = output.next_deadline;
+  if (output.contradicted) diverged_stop_ = std::min(diverged_stop_, now_ + kDivergedReportTime);
   if (output.persist.has_value()) OnStorage(storage_->Persist(now_, *output.persist, &out_));
   SendRaft(output.send);
   if (!output.after_durable.empty()) {
@@ -374,7 +411,9 @@ void RaftNode::FinishStep() {
   // Each of these can lose the state or stop the node.
   if (running() && applier_.has_backlog()) ApplyCommitted();
   if (running()) ServeLeaderReads();
+  CheckState(subtrees_.Step(context()));
   if (running()) CheckState(leader_tasks_.Run(context(), raft_->membership().cluster));
+  GuardAgainstRollback();
   if (running() && now_ >= MirrorSettingDue()) {
     peers_.SendMirrorSetting(now_, raft_->role_summary().leader, &out_);
   }
@@ -436,6 +475,22 @@ void RaftNode::ServeLeaderReads() {
   CheckState(served.status);
 }
 
+void RaftNode::GuardAgainstRollback() {
+  if (now_ >= diverged_stop_) {
+    return StopOnError(absl::FailedPreconditionError(
+        "this master and the leader have committed different log entries, so the disks of a "
+        "majority of the masters were rolled back. Keep this disk, and see 'After a rollback' in "
+        "docs/operating/restore.md"));
+  }
+  const StepContext step = context();
+  if (!running() || !step.raft.ready || applier_.applied().term != step.raft.term) return;
+  if (const uint64_t ahead = mirror_.found_ahead(); ahead != 0 && !config_.mirror.whole()) {
+    const auto position = ns::Position::Of(state()->position().lineage(), ahead);
+    rollback_guard_.OnReport(step, *state(), {position, "the mirror"}, /*diverged=*/false);
+  }
+  rollback_guard_.Step(step, *state());
+}
+
 void RaftNode::ServeFollowerReads() {
   const StepContext step = context();
   const ReadQueue::Served served = reads_.ServeFollowerReads(step);
@@ -479,7 +534,9 @@ Micros RaftNode::MirrorSettingDue() const {
 Micros RaftNode::NextDeadline() const {
   if (phase_ == Phase::kRecovering || phase_ == Phase::kStopped) return kNever;
   const raft::RoleSummary raft = raft_->role_summary();
-  Micros next = std::min({raft_deadline_, storage_->watermark_due(), snapshots_.next_deadline()});
+  Micros next = std::min(
+      {raft_deadline_, storage_->watermark_due(), snapshots_.next_deadline(), diverged_stop_});
+  if (subtrees_.due(raft.term)) return now_;
   if (phase_ == Phase::kStateLost) {
     next = std::min(next, state_request_->NextDeadline(now_, raft.leader));
   } else if (running()) {
@@ -561,6 +618,7 @@ void RaftNode::CheckState(absl::Status status) {
   state_request_.emplace(config_.raft.self, std::string(status.message()), now_);
   applier_.Close();
   flusher_.Cancel();
+  out_.jobs.emplace_back(DistrustState{});
   snapshots_.AbortSending("the state of this master is corrupt");
   const StepContext step = context();
   calls_.RefuseWaiting(step.refusal(), step.raft.leader, &out_);

@@ -19,6 +19,7 @@
 #include "core/node/raft_storage.h"
 #include "core/node/read_queue.h"
 #include "core/node/role_reporter.h"
+#include "core/node/rollback_guard.h"
 #include "core/node/snapshot_manager.h"
 #include "core/node/startup.h"
 #include "core/node/state_flusher.h"
@@ -65,6 +66,8 @@ class RaftNode final : public Node {
   void HandleWhileRecovering(const Input& input);
   void Handle(const Input& input);
   void OnClientCommand(ClientCommand call);
+  // Returns false if the client must retry. An error is a failed read.
+  absl::StatusOr<bool> Admit(const StepContext& step, ClientCommand* call);
   void OnPeerPayload(const PeerPayload& payload);
   void OnRaftMessage(raft::Message message);
   void OnStateFlushed(const StateFlushed& flushed);
@@ -80,6 +83,7 @@ class RaftNode final : public Node {
   void ProposeWaiting();
   void ApplyCommitted();
   void ServeLeaderReads();
+  void GuardAgainstRollback();
   void ServeFollowerReads();
   void ReportRole();
   void HoldReplies();
@@ -106,6 +110,7 @@ class RaftNode final : public Node {
   Output out_;
   JobTokens job_tokens_;
   std::optional<Micros> draining_since_;
+  Micros diverged_stop_ = kNever;  // when this master stops, after the leader has contradicted it
 
   std::unique_ptr<log::Recovery> recovery_;
   bool disk_low_at_start_ = false;  // reported before `raft_` existed
@@ -122,6 +127,8 @@ class RaftNode final : public Node {
   Applier applier_;
   StateFlusher flusher_;
   Calls calls_;
+  SubtreeChecker subtrees_;
+  RollbackGuard rollback_guard_{&calls_};
   ReadQueue reads_;
   MirrorCoordinator mirror_;
   MirrorWait mirror_wait_;

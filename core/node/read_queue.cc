@@ -12,8 +12,13 @@ namespace {
 constexpr char kNoState[] = "This master has no state at present.";
 constexpr char kUnreadable[] = "This master cannot read its state.";
 
-// Returns how much of Config::read_rows_per_step a reply uses.
-uint64_t RowsOf(const ns::Reply& reply) {
+// Returns how much of Config::read_rows_per_step a read uses.
+uint64_t RowsOf(const ns::ReadRequest& request, const ns::Reply& reply) {
+  constexpr uint64_t kSmallSubtree = 64, kBytesPerRow = 256;
+  if (std::holds_alternative<ns::GetContentSummary>(request.query) ||
+      std::holds_alternative<ns::GetQuotaUsage>(request.query)) {
+    return kSmallSubtree;
+  }
   const auto blocks = [](const std::vector<ns::BlockLocations>& locations) {
     uint64_t rows = 0;
     for (const ns::BlockLocations& one : locations) rows += one.blocks.size();
@@ -26,6 +31,15 @@ uint64_t RowsOf(const ns::Reply& reply) {
                         },
                         [](const ns::BlockLocations& one) -> uint64_t { return one.blocks.size(); },
                         [](const ns::OpenFileList& list) -> uint64_t { return list.files.size(); },
+                        [](const ns::LocatedStatus& one) -> uint64_t {
+                          return one.locations ? one.locations->blocks.size() : 0;
+                        },
+                        [](const ns::XAttrs& all) {
+                          uint64_t bytes = 0;
+                          for (const ns::XAttr& one : all.xattrs)
+                            bytes += one.name.name.size() + one.value.size();
+                          return bytes / kBytesPerRow;
+                        },
                         [](const auto&) -> uint64_t { return 0; },
                     },
                     reply.value);
@@ -69,7 +83,8 @@ bool ReadQueue::Execute(const StepContext& step, const ns::ReadRequest& request,
 }
 
 Micros ReadQueue::NextDeadline(Micros now) const {
-  return HasReady() ? now : follower_reads_.NextDeadline(now, applier_->state()->position());
+  if (HasIndexApplied() || !ready_.empty() || !follower_ready_.empty()) return now;
+  return follower_reads_.NextDeadline(now, applier_->state()->position());
 }
 
 void ReadQueue::ReadStatus(NodeStatus* status) const {
@@ -107,39 +122,58 @@ void ReadQueue::OnReadIndex(const StepContext& step, const raft::ReadOutcome& ou
   }
 }
 
-bool ReadQueue::HasReady() const {
+bool ReadQueue::HasIndexApplied() const {
   return !indexed_.empty() && indexed_.begin()->first <= applier_->applied().index;
 }
 
-ReadQueue::Served ReadQueue::ServeLeaderReads(const StepContext& step, Renew renew) {
+uint64_t ReadQueue::ServeAsLeader(const StepContext& step, Read read, Renew renew, Served* served) {
   const ns::Namespace& state = *applier_->state();
+  ClientReply reply{.call = read.call, .at = applier_->applied(), .by_lease = read.by_lease};
+  if (!read.renew.empty()) {
+    if (!renew(read.call, read.renew)) reply.outcome = ClientReply::Outcome::kNotReady;
+    reply.reply.position = state.position();
+  } else if (applier_->InRecovery() && state.recovery().state == ns::RecoveryState::kNone) {
+    // The namespace does not know about the recovery until its start is replicated.
+    reply.reply.code = ns::Code::kRecoveryLoading;
+    reply.reply.arguments = {"0"};
+    reply.reply.position = state.position();
+  } else if (!applier_->InRecovery() && (read.request.ns == 0 || !state.has_namespaces())) {
+    reply.outcome = ClientReply::Outcome::kNotReady;
+  } else if (SubtreeChecker::Found check = subtrees_->Find(read.request);
+             check.ok() && check->has_value()) {
+    ++served_as_leader_;
+    subtrees_->Add(step, SubtreeChecker::Read{read.call, std::move(read.request), read.by_lease},
+                   **std::move(check));
+    return kRowsPerTurn;
+  } else if (Execute(step, read.request, &reply.reply, served)) {
+    ++served_as_leader_;
+  } else {
+    RejectRead(step, read.call);
+    return 0;
+  }
+  const uint64_t rows = RowsOf(read.request, reply.reply) + read.renew.size();
+  step.out->replies.push_back(std::move(reply));
+  return rows;
+}
+
+ReadQueue::Served ReadQueue::ServeLeaderReads(const StepContext& step, Renew renew) {
+  while (HasIndexApplied()) {
+    Read read = std::move(indexed_.extract(indexed_.begin()).mapped());
+    const std::string user = read.request.caller.user;
+    ready_.Push(user, std::move(read));
+  }
   Served served;
-  for (uint64_t rows = 0; HasReady() && rows < config_.read_rows_per_step;) {
-    const Read read = std::move(indexed_.extract(indexed_.begin()).mapped());
-    ClientReply reply{.call = read.call, .at = applier_->applied(), .by_lease = read.by_lease};
-    if (!read.renew.empty()) {
-      if (!renew(read.call, read.renew)) reply.outcome = ClientReply::Outcome::kNotReady;
-      reply.reply.position = state.position();
-    } else if (applier_->InRecovery() && state.recovery().state == ns::RecoveryState::kNone) {
-      // The namespace does not know about the recovery until its start is replicated.
-      reply.reply.code = ns::Code::kRecoveryLoading;
-      reply.reply.arguments = {"0"};
-      reply.reply.position = state.position();
-    } else if (!applier_->InRecovery() && (read.request.ns == 0 || !state.has_namespaces())) {
-      reply.outcome = ClientReply::Outcome::kNotReady;
-    } else if (Execute(step, read.request, &reply.reply, &served)) {
-      ++served_as_leader_;
-    } else {
-      RejectRead(step, read.call);
-      break;
-    }
-    rows += RowsOf(reply.reply);
-    step.out->replies.push_back(std::move(reply));
+  for (uint64_t rows = 0;
+       !ready_.empty() && rows < config_.read_rows_per_step && served.status.ok();) {
+    const uint64_t cost = ServeAsLeader(step, ready_.Pop(), renew, &served);
+    ready_.Charge(cost);
+    rows += cost;
   }
   return served;
 }
 
 void ReadQueue::RejectIndexed(const StepContext& step) {
+  while (!ready_.empty()) RejectRead(step, ready_.Pop().call);
   for (const auto& [index, read] : indexed_) RejectRead(step, read.call);
   indexed_.clear();
 }
@@ -166,23 +200,34 @@ const char* ReadQueue::WhyNotReadable(const StepContext& step) const {
 ReadQueue::Served ReadQueue::ServeFollowerReads(const StepContext& step) {
   state_age_.NoteApplied(applier_->applied().index);
   Served served;
-  if (follower_reads_.empty()) return served;
+  if (follower_reads_.empty() && follower_ready_.empty()) return served;
   if (const char* why = WhyNotReadable(step); why != nullptr) {
-    for (const CallHandle call : follower_reads_.TakeAll()) Redirect(step, call, why);
+    RedirectAll(step, why);
     return served;
   }
   const ns::Position position = applier_->state()->position();
-  for (uint64_t rows = 0; !follower_reads_.empty() && rows < config_.read_rows_per_step;) {
-    const std::optional<ClientRead> read = follower_reads_.TakeReady(position);
-    if (!read.has_value()) break;
-    ClientReply reply{.call = read->call, .at = applier_->applied(), .by_follower = true};
-    if (!Execute(step, read->request, &reply.reply, &served)) {
-      Redirect(step, read->call, kUnreadable);
+  while (std::optional<ClientRead> read = follower_reads_.TakeReady(position)) {
+    const std::string user = read->request.caller.user;
+    follower_ready_.Push(user, *std::move(read));
+  }
+  for (uint64_t rows = 0; !follower_ready_.empty() && rows < config_.read_rows_per_step;) {
+    const ClientRead read = follower_ready_.Pop();
+    ClientReply reply{.call = read.call, .at = applier_->applied(), .by_follower = true};
+    const SubtreeChecker::Found check = subtrees_->Find(read.request);
+    const bool large = check.ok() && check->has_value();
+    if (!large && !Execute(step, read.request, &reply.reply, &served)) {
+      Redirect(step, read.call, kUnreadable);
       return served;
     }
-    ++served_as_follower_;
-    rows += RowsOf(reply.reply);
-    step.out->replies.push_back(std::move(reply));
+    const uint64_t cost = RowsOf(read.request, reply.reply);
+    follower_ready_.Charge(cost);
+    rows += cost;
+    if (large) {
+      Redirect(step, read.call, "Only the leader checks the permissions of large subtrees.");
+    } else {
+      ++served_as_follower_;
+      step.out->replies.push_back(std::move(reply));
+    }
   }
   if (follower_reads_.empty()) return served;
   for (const CallHandle call : follower_reads_.TakeLate(step.now)) {
@@ -193,8 +238,11 @@ ReadQueue::Served ReadQueue::ServeFollowerReads(const StepContext& step) {
   return served;
 }
 
-void ReadQueue::RedirectUnreadable(const StepContext& step) {
-  for (const CallHandle call : follower_reads_.TakeAll()) Redirect(step, call, kUnreadable);
+void ReadQueue::RedirectUnreadable(const StepContext& step) { RedirectAll(step, kUnreadable); }
+
+void ReadQueue::RedirectAll(const StepContext& step, const char* why) {
+  while (!follower_ready_.empty()) Redirect(step, follower_ready_.Pop().call, why);
+  for (const CallHandle call : follower_reads_.TakeAll()) Redirect(step, call, why);
 }
 
 void ReadQueue::Redirect(const StepContext& step, CallHandle call, const char* why) {

@@ -11,9 +11,11 @@
 #include "absl/status/status.h"
 
 #include "core/node/applier.h"
+#include "core/node/fair_queue.h"
 #include "core/node/follower_reads.h"
 #include "core/node/snapshot_wire.h"
 #include "core/node/step_context.h"
+#include "core/node/subtree_checker.h"
 
 namespace jfs::node {
 
@@ -22,6 +24,7 @@ namespace jfs::node {
 // A linearizable read waits for a read index from Raft (6.4), and then until that index is applied.
 // Lease renewals take the same path. A follower read waits until the state has the position that
 // its client has seen; a follower applies only committed entries, so the leader had that state too.
+// Reads that can be served take turns by user.
 class ReadQueue {
  public:
   // What remains for the caller to do after serving, in this order.
@@ -33,9 +36,12 @@ class ReadQueue {
   // Renews the leases of a call, and returns whether all of them could be renewed.
   using Renew = absl::FunctionRef<bool(CallHandle, const std::vector<std::string>& holders)>;
 
-  // Both must outlive this object.
-  ReadQueue(const Config& config, const Applier* applier)
-      : config_(config), applier_(applier), follower_reads_(config.follower_reads, config.bugs) {}
+  // All must outlive this object.
+  ReadQueue(const Config& config, const Applier* applier, SubtreeChecker* subtrees)
+      : config_(config),
+        applier_(applier),
+        subtrees_(subtrees),
+        follower_reads_(config.follower_reads, config.bugs) {}
 
   void Add(const StepContext& step, const ClientRead& read);
   void Add(const RenewLeases& renew) { new_.push_back({renew.call, {}, false, renew.holders}); }
@@ -72,23 +78,31 @@ class ReadQueue {
     std::vector<std::string> renew;  // if set, a renewal for these holders instead of a read
   };
 
-  bool HasReady() const;
+  static constexpr uint64_t kRowsPerTurn = 256;
+
+  bool HasIndexApplied() const;
+  // Returns the rows that it took.
+  uint64_t ServeAsLeader(const StepContext& step, Read read, Renew renew, Served* served);
   // Reads the state into `reply`. Returns false after an error, which is then in `served`.
   bool Execute(const StepContext& step, const ns::ReadRequest& request, ns::Reply* reply,
                Served* served) const;
   bool FollowerReadsEnabled() const;
   // Returns why this master cannot serve any follower read now, or null.
   const char* WhyNotReadable(const StepContext& step) const;
+  void RedirectAll(const StepContext& step, const char* why);
   // Rejects a follower read, so that its client tries another master.
   void Redirect(const StepContext& step, CallHandle call, const char* why);
 
   const Config& config_;
   const Applier* const applier_;
+  SubtreeChecker* const subtrees_;
   std::vector<Read> new_;
   raft::ReadId last_id_;
   std::map<raft::ReadId, std::vector<Read>> requested_;
   std::multimap<raft::LogIndex, Read> indexed_;
+  FairQueue<Read> ready_{kRowsPerTurn};  // their read index is applied
   FollowerReads follower_reads_;
+  FairQueue<ClientRead> follower_ready_{kRowsPerTurn};  // the state has their position
   StateAge state_age_;
   uint64_t served_as_leader_ = 0, served_as_follower_ = 0, redirected_ = 0;
 };

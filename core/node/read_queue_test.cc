@@ -31,7 +31,9 @@ class ReadQueueTest : public testing::Test {
   }
 
   AppliedLog log_;
-  ReadQueue reads_{log_.config, &log_.applier};
+  Calls calls_{BatchLimits()};
+  SubtreeChecker subtrees_{log_.config, &log_.applier, &calls_};
+  ReadQueue reads_{log_.config, &log_.applier, &subtrees_};
   Output out_;
   StepContext leader_ = StepUnder(NodeId(1), &out_);
   StepContext follower_ = StepUnder(NodeId(2), &out_);
@@ -51,13 +53,15 @@ TEST_F(ReadQueueTest, AReadWaitsUntilItsIndexIsApplied) {
 
 TEST_F(ReadQueueTest, AStepServesLimitedRows) {
   log_.config.read_rows_per_step = 2;
-  for (int i = 0; i < 2; ++i) Add(leader_);
+  for (int i = 0; i < 3; ++i) Add(leader_);
   reads_.Add(RenewLeases{CallHandle(2), {"writer"}});
   GrantIndex(1);
   Serve();
-  EXPECT_EQ(out_.replies.size(), 2u);
+  EXPECT_EQ(out_.replies.size(), 1u)
+      << "renewals have a turn of their own, and count their holders";
   Serve();
-  EXPECT_EQ(out_.replies.at(2).outcome, ClientReply::Outcome::kNotReady) << "the renewal failed";
+  EXPECT_EQ(out_.replies.size(), 3u);
+  EXPECT_EQ(out_.replies.at(0).outcome, ClientReply::Outcome::kNotReady) << "the renewal failed";
 }
 
 TEST_F(ReadQueueTest, AFollowerWaitsForWhatTheClientHasSeen) {

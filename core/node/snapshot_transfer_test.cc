@@ -144,6 +144,7 @@ class Transfer {
             [&](const CommitWanted&) { FAIL(); },
             [&](const FileAccessed&) { FAIL(); },
             [&](const CommitReached&) { FAIL(); },
+            [&](const PositionReached&) { FAIL(); },
             [&](const MirrorSetting&) { FAIL(); },
         },
         *body);

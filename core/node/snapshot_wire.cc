@@ -27,6 +27,7 @@ enum class Kind : uint8_t {
   kCommitWanted = 11,
   kFileAccessed = 12,
   kCommitReached = 13,
+  kPositionReached = 14,
 };
 
 // A checkpoint of the largest state has a few thousand files. A larger number is refused before
@@ -142,6 +143,11 @@ std::string EncodePeerPayload(const PeerBody& body) {
             encoder.U8(static_cast<uint8_t>(Kind::kCommitReached));
             encoder.Varint(reached.commit.value);
           },
+          [&](const PositionReached& reached) {
+            encoder.U8(static_cast<uint8_t>(Kind::kPositionReached));
+            encoder.U64(reached.position.packed);
+            encoder.Bool(reached.diverged);
+          },
       },
       body);
   return out;
@@ -220,6 +226,9 @@ absl::StatusOr<PeerBody> DecodePeerPayload(const SharedBytes& payload) {
       break;
     case Kind::kCommitReached:
       body = CommitReached{raft::LogIndex(decoder.Varint())};
+      break;
+    case Kind::kPositionReached:
+      body = PositionReached{{decoder.U64()}, decoder.Bool()};
       break;
     case Kind::kFileAccessed: {
       FileAccessed access;

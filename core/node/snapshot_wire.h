@@ -12,6 +12,7 @@
 #include "core/base/time.h"
 #include "core/node/io.h"
 #include "core/node/mirror_setting.h"
+#include "core/ns/reply.h"
 #include "core/ns/request.h"
 #include "core/raft/message.h"
 
@@ -79,10 +80,16 @@ struct FileAccessed {
 struct CommitReached {
   raft::LogIndex commit;
 };
+// Follower to a leader that names a commit index below the follower's applied index.
+struct PositionReached {
+  ns::Position position;
+  bool diverged = false;  // the two have committed different entries at one index
+};
 
-using PeerBody = std::variant<raft::Message, SnapshotOffer, SnapshotResume, SnapshotChunk,
-                              SnapshotAck, SnapshotDone, MirrorSetting, StateWanted, StatePromised,
-                              ClockReading, CommitWanted, FileAccessed, CommitReached>;
+using PeerBody =
+    std::variant<raft::Message, SnapshotOffer, SnapshotResume, SnapshotChunk, SnapshotAck,
+                 SnapshotDone, MirrorSetting, StateWanted, StatePromised, ClockReading,
+                 CommitWanted, FileAccessed, CommitReached, PositionReached>;
 
 std::string EncodePeerPayload(const PeerBody& body);
 // Adds a message for `to` to the output.

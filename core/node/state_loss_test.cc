@@ -77,6 +77,7 @@ TEST(StateLossTest, ALeaderWithACorruptStateHandsOverAndGetsANewOne) {
   const std::optional<size_t> second = cluster.Leader();
   ASSERT_TRUE(second.has_value()) << "handing over takes no election timeout";
   EXPECT_NE(*second, first);
+  EXPECT_TRUE(cluster.machine(first).distrusted);
   EXPECT_NE(cluster.Await(late).outcome, ClientReply::Outcome::kReply);
   EXPECT_TRUE(Succeeded(cluster.Call(*second, ns::Mkdirs{.path = "/more"})));
   cluster.Run(5 * kSecond);

@@ -17,7 +17,7 @@ constexpr uint8_t kBatchVersion = 2;
 // The number of an operation is its place in Operation, counted from 1. Numbers are in the log, so
 // new alternatives must be added at the end. Each operation also has a version byte. It is 1, but 2
 // for calls that use a field which was added later.
-constexpr size_t kOperations = 57;
+constexpr size_t kOperations = 58;
 static_assert(std::variant_size_v<Operation> == kOperations);
 static_assert(std::is_same_v<std::variant_alternative_t<0, Operation>, Mkdirs>);
 static_assert(std::is_same_v<std::variant_alternative_t<14, Operation>, SetLimits>);
@@ -30,6 +30,7 @@ static_assert(std::is_same_v<std::variant_alternative_t<49, Operation>, FinishBa
 static_assert(std::is_same_v<std::variant_alternative_t<50, Operation>, RenameNamespace>);
 static_assert(std::is_same_v<std::variant_alternative_t<53, Operation>, CancelToken>);
 static_assert(std::is_same_v<std::variant_alternative_t<56, Operation>, HoldObjects>);
+static_assert(std::is_same_v<std::variant_alternative_t<57, Operation>, FinalizeUpgrade>);
 constexpr uint8_t kOperationVersion = 1;
 constexpr uint8_t kSecondVersion = 2;
 constexpr uint8_t kThirdVersion = 3;
@@ -42,6 +43,9 @@ constexpr bool kNamesServer =
 
 template <typename Op>
 constexpr bool kBeginsMirror = std::is_same_v<Op, SetMirror> || std::is_same_v<Op, ClaimRecovered>;
+
+template <typename Op>
+constexpr bool kChecksSubtree = std::is_same_v<Op, Delete> || std::is_same_v<Op, Rename2>;
 
 uint8_t VersionOf(const Operation& operation) {
   return std::visit(
@@ -58,7 +62,12 @@ uint8_t VersionOf(const Operation& operation) {
         } else if constexpr (std::is_same_v<Op, SetQuota>) {
           if (op.storage_type != 0) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, SetLimits>) {
-          if (op.exact_rules) return kSecondVersion;
+          if (op.rules > kExactRules) return kThirdVersion;
+          if (op.rules == kExactRules) return kSecondVersion;
+        } else if constexpr (std::is_same_v<Op, ReleaseLease>) {
+          if (op.max_files != 0) return kSecondVersion;
+        } else if constexpr (kChecksSubtree<Op>) {
+          if (op.subtree.top != 0) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, OpenVolume>) {
           if (op.ns != 0) return kSecondVersion;
         }
@@ -72,8 +81,9 @@ uint8_t NewestVersionOf(const Operation& operation) {
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
         if (std::is_same_v<Op, EndBlockRecovery>) return kFourthVersion;
-        const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> ||
-                                std::is_same_v<Op, SetQuota> || std::is_same_v<Op, SetLimits> ||
+        if (std::is_same_v<Op, SetLimits>) return kThirdVersion;
+        const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> || kChecksSubtree<Op> ||
+                                std::is_same_v<Op, SetQuota> || std::is_same_v<Op, ReleaseLease> ||
                                 std::is_same_v<Op, OpenVolume>;
         return has_second ? kSecondVersion : kOperationVersion;
       },
@@ -292,7 +302,7 @@ void Fields(Archive& a, Op& op) {
     a.Number(op.id);
     a.Number(op.since);
     a.Number(op.millis);
-  } else {
+  } else if constexpr (!std::is_same_v<T, FinalizeUpgrade>) {
     static_assert(std::is_same_v<T, SetLimits>);
     a.Number(op.retry_cache_bytes);
     a.Number(op.retry_cache_millis);
@@ -319,9 +329,17 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetQuota>) {
     if (version >= kSecondVersion) a.Choice(op.storage_type, kLastStorageType);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetLimits>) {
-    if (version >= kSecondVersion) a.Flag(op.exact_rules);
+    // The third version has the same fields. It keeps older masters from misreading the number.
+    if (version >= kSecondVersion) a.Number(op.rules);
+  } else if constexpr (std::is_same_v<std::remove_const_t<Op>, ReleaseLease>) {
+    if (version >= kSecondVersion) a.Number(op.max_files);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, OpenVolume>) {
     if (version >= kSecondVersion) a.Number(op.ns);
+  } else if constexpr (kChecksSubtree<std::remove_const_t<Op>>) {
+    if (version < kSecondVersion) return;
+    a.Number(op.subtree.top);
+    a.Number(op.subtree.denied);
+    a.Text(op.subtree.entry);
   }
   if constexpr (std::is_same_v<std::remove_const_t<Op>, EndBlockRecovery>) {
     if (version >= kThirdVersion) a.Number(op.generation_stamp);

@@ -60,6 +60,9 @@ CommandBatch BatchOfEverything() {
       MoveVolume{1, "s3://other"},
       HoldObjects{1, 2, 3},
       ForgetObjects{{{1, 2, 3}, {4, 5, 6}}},
+      FinalizeUpgrade{},
+      ReleaseLease{"client", 7, 500},
+      SetLimits{.rules = kNewestRules},
       SetLimits{},
   };
   CommandBatch batch;

@@ -265,4 +265,7 @@ JFS_NS_CODE(kTokenNotYours, 166, kAccessControl,
             "{0} is not authorized to cancel the token {1}")
 JFS_NS_CODE(kTooManyTokens, 167, kIoException,
             "User {0} has {1} delegation tokens, which is the limit. Cancel those of finished jobs")
+// The leader took the subtree for a small one, but it has grown since.
+JFS_NS_CODE(kSubtreeNotChecked, 170, "org.apache.hadoop.ipc.RetriableException",
+            "{0} has changed while its permissions were checked. Try again")
 // clang-format on

@@ -6,14 +6,20 @@
 namespace jfs::ns {
 namespace {
 
-static_assert(std::variant_size_v<Operation> == 57, "a new operation needs a new feature level");
+static_assert(std::variant_size_v<Operation> == 58, "a new operation needs a new feature level");
 
 template <typename Op, typename... Ops>
 constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
 
 template <typename Op>
 uint64_t FindLevel(const Op& op) {
-  if constexpr (kIsOneOf<Op, MarkBlock, MoveVolume, HoldObjects>) {
+  if constexpr (kIsOneOf<Op, FinalizeUpgrade>) {
+    return kIsolationFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, ReleaseLease>) {
+    return op.max_files != 0 ? kIsolationFeatureLevel : kRecoveryFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, Delete, Rename2>) {
+    return op.subtree.top != 0 ? kIsolationFeatureLevel : kRecoveryFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, MarkBlock, MoveVolume, HoldObjects>) {
     return kOwnershipFeatureLevel;
   } else if constexpr (kIsOneOf<Op, OpenVolume>) {
     return op.ns != 0 ? kOwnershipFeatureLevel : kContentsFeatureLevel;
@@ -30,7 +36,8 @@ uint64_t FindLevel(const Op& op) {
   } else if constexpr (kIsOneOf<Op, SetMirror, ClaimRecovered>) {
     return op.whole ? kWholeFeatureLevel : kRecoveryFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetLimits>) {
-    return op.exact_rules ? kExactFeatureLevel : kRecoveryFeatureLevel;
+    if (op.rules >= kIsolationRules) return kIsolationFeatureLevel;
+    return op.rules == kExactRules ? kExactFeatureLevel : kRecoveryFeatureLevel;
   } else if constexpr (kIsOneOf<Op, IssueToken, RenewToken, CancelToken>) {
     return kTokensFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetQuota>) {

@@ -16,11 +16,12 @@ inline constexpr uint64_t kContentsFeatureLevel = 3;
 inline constexpr uint64_t kBackfillFeatureLevel = 4;
 inline constexpr uint64_t kRenamesFeatureLevel = 5;  // namespaces with former names
 inline constexpr uint64_t kWholeFeatureLevel = 6;    // MirrorRecord::whole
-inline constexpr uint64_t kExactFeatureLevel = 7;    // SetLimits::exact_rules, storage types
+inline constexpr uint64_t kExactFeatureLevel = 7;    // kExactRules, storage types
 inline constexpr uint64_t kTokensFeatureLevel = 8;
 // Volumes that are bound to namespaces, holds, and block faults.
 inline constexpr uint64_t kOwnershipFeatureLevel = 9;
-inline constexpr uint64_t kKnownFeatureLevel = kOwnershipFeatureLevel;
+inline constexpr uint64_t kIsolationFeatureLevel = 10;  // kIsolationRules
+inline constexpr uint64_t kKnownFeatureLevel = kIsolationFeatureLevel;
 
 // Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
 // because no older master was ever released.

@@ -11,6 +11,7 @@
 #include "core/base/status_macros.h"
 #include "core/ns/codec.h"
 #include "core/ns/error_text.h"
+#include "core/ns/feature_level.h"
 #include "core/ns/keys.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
@@ -58,11 +59,19 @@ void SetLimitsNow(Transaction* tx, const SetLimits& limits) {
   State& state = tx->state();
   if (state.limits == limits) return;
   state.limits = limits;
-  if (limits.exact_rules) tx->RaiseFeatureLevel(kExactFeatureLevel);
+  if (limits.rules != kFirstRules) tx->RaiseFeatureLevel(FeatureLevelOf(limits));
   // Before the first Finish there is no row to replace. That Finish will write this value.
   if (state.limits_row_hash == 0) return;
   state.limits_row_hash =
       tx->rows().Replace(MetaKey(MetaRow::kLimits), state.limits_row_hash, EncodeRecord(limits));
+}
+
+Reply FinalizeUpgradeNow(Transaction* tx, const Caller& caller) {
+  if (!caller.superuser) return Refuse(Code::kSuperuserRequired, {caller.user, "finalizeUpgrade"});
+  SetLimits limits = tx->limits();
+  limits.rules = std::max(limits.rules, kIsolationRules);
+  SetLimitsNow(tx, limits);
+  return Reply{};
 }
 
 // Safe mode is a mode of the whole cluster. It is kept with the counters, so a new leader has it
@@ -116,6 +125,8 @@ absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
         } else if constexpr (std::is_same_v<Op, SetLimits>) {
           SetLimitsNow(tx, op);
           return Reply{};
+        } else if constexpr (std::is_same_v<Op, FinalizeUpgrade>) {
+          return FinalizeUpgradeNow(tx, command.caller);
         } else if constexpr (std::is_same_v<Op, SetMirror>) {
           const bool empty = tx->state().counters.sequence == 0;
           tx->state().outbox.Decide(op.on, op.outbox_bytes, empty, op.whole);
@@ -213,7 +224,10 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
     CHECK_EQ(counters.sequence >> 48, 0u);
   }
   reply.position = state.position();
-  if (remembered) {
+  // Clients retry such a call under the same id until it gets through.
+  const bool postponed = reply.code == Code::kSubtreeNotChecked ||
+                         (reply.code == Code::kSafeMode && state.limits.rules >= kIsolationRules);
+  if (remembered && !postponed) {
     RetryRecord record;
     record.call = command.call;
     record.user = command.caller.user;
@@ -274,7 +288,7 @@ class Namespace::Impl {
     } else if (std::holds_alternative<GetSafeMode>(request.query)) {
       *reply = jfs::ns::Answer(Truth{state_->counters.safe_mode});
     } else {
-      const CallContext call{request.caller, root};
+      const CallContext call{request.caller, root, &request.subtree};
       const auto answer = [&](const auto& query) -> absl::StatusOr<Reply> {
         if constexpr (requires { jfs::ns::Answer(*state_, view, call, query); }) {
           return jfs::ns::Answer(*state_, view, call, query);
@@ -289,6 +303,7 @@ class Namespace::Impl {
   }
 
   const State& state() const { return *state_; }
+  State& state() { return *state_; }
 
  private:
   std::unique_ptr<State> state_;
@@ -309,6 +324,32 @@ absl::Status Namespace::Apply(const kv::View& view, uint64_t index, std::string_
 
 absl::Status Namespace::Read(const kv::View& view, const ReadRequest& request, Reply* reply) const {
   return impl_->Read(view, request, reply);
+}
+
+absl::StatusOr<std::optional<SubtreeCheck>> Namespace::FindLargeCheck(
+    const kv::View& view, NamespaceId ns, const Caller& caller, const std::string& path,
+    SubtreeCheck::Kind kind, uint64_t rows) const {
+  const State& state = impl_->state();
+  Directory* const root = state.Root(ns);
+  if (root == nullptr || caller.superuser) return std::nullopt;
+  JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at, Locate(state, view, root, path));
+  if (!at || !at->is_directory() || CheckTraverse(caller, *at, /*creating=*/false).has_value()) {
+    return std::nullopt;
+  }
+  SubtreeCheck check(kind, caller, at->directory()->id);
+  JFS_ASSIGN_OR_RETURN(const auto verdict, check.Advance(state.tree, view, rows));
+  if (verdict.has_value()) return std::nullopt;
+  check.Restart();
+  return check;
+}
+
+const DirectoryTree& Namespace::tree() const { return impl_->state().tree; }
+
+ChangedDirectories Namespace::TakeChanges(bool watch) {
+  std::optional<ChangedDirectories>& changes = impl_->state().changes;
+  ChangedDirectories taken = std::move(changes).value_or(ChangedDirectories());
+  changes = watch ? std::optional(ChangedDirectories()) : std::nullopt;
+  return taken;
 }
 
 bool Namespace::anything_can_expire() const {
@@ -374,7 +415,7 @@ std::vector<Namespace::LeaseInfo> Namespace::leases() const {
   if (state.recovery.state != RecoveryState::kNone) return leases;
   for (const auto& [holder, lease] : state.open_files.leases()) {
     if (holder == kRecoveryHolder || !state.open_files.AnyLive(holder, state.tree)) continue;
-    leases.push_back({holder, lease.id});
+    leases.push_back({holder, lease.id, lease.files.size()});
   }
   return leases;
 }

@@ -19,6 +19,7 @@
 #include "core/ns/recovery_record.h"  // part of what callers get
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
+#include "core/ns/subtree_check.h"
 
 namespace jfs::ns {
 
@@ -53,6 +54,17 @@ class Namespace {
   // below a kv::Overlay with the changes that are not written yet. The status means the same as for
   // Apply.
   absl::Status Read(const kv::View& view, const ReadRequest& request, Reply* reply) const;
+
+  // Returns the recursive permission check of a call, not yet begun, if it takes more than `rows`
+  // rows. Such a call should get a verdict before it is executed.
+  absl::StatusOr<std::optional<SubtreeCheck>> FindLargeCheck(const kv::View& view, NamespaceId ns,
+                                                             const Caller& caller,
+                                                             const std::string& path,
+                                                             SubtreeCheck::Kind kind,
+                                                             uint64_t rows) const;
+  const DirectoryTree& tree() const;
+  // Returns the changes since the last call, if that had `watch` set.
+  ChangedDirectories TakeChanges(bool watch);
 
   // Return whether a remembered call or a token can still expire, and whether a deleted subtree
   // waits for removal. The leader then proposes Advance every 5 s, or FinishDeletes. During a
@@ -97,6 +109,7 @@ class Namespace {
   struct LeaseInfo {
     std::string holder;
     LeaseId lease = 0;
+    uint64_t files = 1;  // only leases() counts them
   };
   std::vector<LeaseInfo> leases() const;
   bool has_open_files() const;

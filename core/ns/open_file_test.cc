@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "core/ns/error_text.h"
+#include "core/ns/feature_level.h"
 #include "core/ns/testing/test_world.h"
 
 // Files that are being written, from opening them to the loss of their writer. Also quotas and safe
@@ -400,6 +401,72 @@ TEST_F(OpenFileTest, SafeModeRefusesChanges) {
       "\"hdfs dfsadmin -safemode leave\" to turn safe mode off.");
   EXPECT_EQ(Outcome(world_.Run(SetSafeMode{false})), "false");
   EXPECT_EQ(Outcome(world_.Run(Mkdirs{"/a"})), "true");
+}
+
+TEST_F(OpenFileTest, ARetryAfterSafeModeIsExecutedOnceTheUpgradeIsFinalized) {
+  for (const int32_t call : {1, 2}) {
+    world_.Run(SetSafeMode{true});
+    EXPECT_EQ(world_.Run(Mkdirs{"/a"}, Superuser(), {"c", call}).code, Code::kSafeMode);
+    world_.Run(SetSafeMode{false});
+    EXPECT_EQ(world_.Run(Mkdirs{"/a"}, Superuser(), {"c", call}).code,
+              call == 1 ? Code::kSafeMode : Code::kOk);
+    EXPECT_EQ(world_.Run(FinalizeUpgrade{}, User("alice")).code, Code::kSuperuserRequired);
+    EXPECT_EQ(world_.Run(FinalizeUpgrade{}).code, Code::kOk);
+    world_.Reopen();
+  }
+  EXPECT_EQ(world_.ns().feature_level(), kIsolationFeatureLevel);
+}
+
+TEST_F(OpenFileTest, ALeaseIsReleasedInSlices) {
+  for (const char* path : {"/c", "/b", "/a"}) world_.Run(NewFile(path, "w"));
+  const LeaseId lease = world_.ns().leases().at(0).lease;
+  world_.Run(ReleaseLease{"w", lease, 2});
+  EXPECT_EQ(Outcome(world_.Ask(IsFileClosed{"/b"})), "true");
+  EXPECT_EQ(Outcome(world_.Ask(IsFileClosed{"/a"})), "false");
+  EXPECT_EQ(world_.ns().leases().at(0).files, 1u);
+  world_.Run(ReleaseLease{"w", lease, 2});
+  EXPECT_TRUE(world_.ns().leases().empty());
+}
+
+TEST_F(OpenFileTest, AnInodeIdRevealsNoNameBehindAClosedDirectory) {
+  world_.Run(FinalizeUpgrade{});
+  world_.Make("/private/=0700,alice,users /private/secret-dir/ /private/secret-file");
+  world_.Run(NewFile("/private/secret-open", "w"));
+  const Caller bob = User("bob");
+  const auto check = [](const Reply& reply) {
+    EXPECT_EQ(Outcome(reply).find("secret"), std::string::npos) << Outcome(reply);
+  };
+  for (const char* name : {"secret-dir", "secret-file", "secret-open"}) {
+    const InodeId id = StatusOf(world_, std::string("/private/") + name).id;
+    for (const Operation& operation :
+         std::vector<Operation>{AddBlock{.path = "/x", .client_name = "v", .file_id = id},
+                                AbandonBlock{.path = "/x", .client_name = "v", .file_id = id},
+                                Fsync{.path = "/x", .client_name = "v", .file_id = id},
+                                Complete{.path = "/x", .client_name = "v", .file_id = id}}) {
+      check(world_.Run(operation, bob));
+    }
+    for (const char* rest : {"", "/x", "/x/y", "/.."}) {
+      const std::string path = "/.reserved/.inodes/" + std::to_string(id) + rest;
+      for (const Query& query : std::vector<Query>{
+               GetFileInfo{path}, GetLocatedFileInfo{path}, GetBlockLocations{path},
+               GetListing{path}, GetContentSummary{path}, GetQuotaUsage{path}, IsFileClosed{path},
+               GetAclStatus{path}, GetXAttrs{path}, ListXAttrs{path}, CheckAccess{path}}) {
+        check(world_.Ask(query, bob));
+      }
+      for (const Operation& operation : std::vector<Operation>{
+               Mkdirs{path}, NewFile(path, "v"), File(path, 0), Append{path, "v"}, Delete{path},
+               Rename{path, "/x"}, Rename{"/private", path}, Rename2{path, "/x"},
+               Rename2{"/private", path}, SetTimes{path}, SetPermission{path},
+               SetOwner{path, "bob"}, RecoverLease{path, "v"}, Truncate{path},
+               SetReplication{path, 1}, RemoveAcl{path}, RemoveDefaultAcl{path}}) {
+        check(world_.Run(operation, bob));
+      }
+    }
+  }
+  const InodeId open = StatusOf(world_, "/private/secret-open").id;
+  EXPECT_EQ(Outcome(world_.Run(Complete{.path = "/x", .client_name = "w", .file_id = open}, bob)),
+            "true")
+      << "its writer needs no rights on the way";
 }
 
 TEST_F(OpenFileTest, OpenFilesAreListed) {

@@ -16,6 +16,8 @@
 // treat superusers differently. Their callers let superusers pass.
 namespace jfs::ns {
 
+inline constexpr uint16_t kStickyBit = 01000;
+
 // The bits of one class of a mode.
 enum class Access : uint8_t {
   kNone = 0,

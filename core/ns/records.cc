@@ -570,7 +570,7 @@ std::string EncodeRecord(const SetLimits& record) {
     out.Varint(record.min_replication);
     out.Varint(record.max_replication);
     out.Varint(record.access_time_precision_millis);
-    if (record.exact_rules) out.Bool(true);
+    if (record.rules != kFirstRules) out.Varint(record.rules);
   });
 }
 
@@ -587,8 +587,9 @@ bool DecodeRecord(std::string_view bytes, SetLimits* record) {
   record->min_replication = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
   record->max_replication = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
   record->access_time_precision_millis = in.Varint();
-  record->exact_rules = !in.rest().empty();
-  if (record->exact_rules && !in.Bool()) in.Fail();
+  const bool has_rules = !in.rest().empty();
+  record->rules = has_rules ? in.Varint() : kFirstRules;
+  if (has_rules && record->rules == kFirstRules) in.Fail();
   return in.Done();
 }
 

@@ -216,9 +216,19 @@ struct SetSafeMode {
   bool on = false;
 };
 
+// The outcome of a recursive permission check (subtree_check.h). Only the leader puts one into a
+// request, and only if nothing changes the tree between the check and that request.
+struct SubtreeVerdict {
+  InodeId top = 0;         // the directory where the check began; 0: there is no verdict
+  InodeId denied = 0;      // the first directory that denies access; 0: none
+  std::string entry = {};  // if its sticky bit denies it: the entry of another user
+  friend bool operator==(const SubtreeVerdict&, const SubtreeVerdict&) = default;
+};
+
 struct Delete {
   std::string path;
   bool recursive = false;
+  SubtreeVerdict subtree = {};
 };
 
 // The old call. It answers false where rename2 throws an exception.
@@ -232,6 +242,7 @@ struct Rename2 {
   std::string target;
   bool overwrite = false;
   bool to_trash = false;
+  SubtreeVerdict subtree = {};
 };
 
 struct SetTimes {
@@ -348,12 +359,13 @@ struct FinishDeletes {
   uint32_t max_rows = 1000;
 };
 
-// Ends a lease that the leader found past its hard limit. All files that the holder has open are
+// Ends a lease that the leader found past its hard limit. The files that the holder has open are
 // closed, or wait for the recovery of their last block. Does nothing if the holder has another
 // lease by now.
 struct ReleaseLease {
   std::string holder;
   LeaseId lease = 0;
+  uint64_t max_files = 0;  // only so many, those with the lowest ids; 0: all
 };
 
 // Sets the access time of a file that was read. Does nothing if `path` no longer leads to that
@@ -362,6 +374,21 @@ struct SetAccessTime {
   std::string path;
   InodeId file_id = 0;
 };
+
+// The versions of the namespace's semantics. All masters must apply a command alike, so a cluster
+// keeps the rules of the release that created it until FinalizeUpgrade.
+inline constexpr uint64_t kFirstRules = 0;  // release 0.2.0
+// Release 0.3.0. As in HDFS, the time of a directory never goes back by itself, and Rename checks
+// its source before the directory that takes it in.
+inline constexpr uint64_t kExactRules = 1;
+// The retry cache omits refusals of safe mode, a file id reveals no path that its caller cannot
+// reach, and the leader releases large leases and checks large subtrees in slices.
+inline constexpr uint64_t kIsolationRules = 2;
+inline constexpr uint64_t kNewestRules = kIsolationRules;
+
+// Switches the cluster to kIsolationRules, after which no older master can join. Superuser only;
+// also in safe mode.
+struct FinalizeUpgrade {};
 
 // Replicated limits and settings. They hold for every command after this one.
 struct SetLimits {
@@ -375,10 +402,7 @@ struct SetLimits {
   uint64_t min_block_size = 1 << 20;
   uint32_t min_replication = 1, max_replication = 512;
   uint64_t access_time_precision_millis = 3600000;
-  // Follow HDFS in two rules where release 0.2.0 does not: the time of a directory never goes back
-  // by itself, and Rename checks its source before the directory that takes it in. A cluster of
-  // that release keeps the old rules, because all its masters must apply a command alike.
-  bool exact_rules = false;
+  uint64_t rules = kFirstRules;
   friend bool operator==(const SetLimits&, const SetLimits&) = default;
 };
 
@@ -510,7 +534,7 @@ using Operation = std::variant<
     RemoveXAttr, SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
     BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps, StoreBlock,
     EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill, FinishBackfill, RenameNamespace,
-    IssueToken, RenewToken, CancelToken, MarkBlock, MoveVolume, HoldObjects>;
+    IssueToken, RenewToken, CancelToken, MarkBlock, MoveVolume, HoldObjects, FinalizeUpgrade>;
 
 // One mutating call, as it is replicated.
 struct Command {
@@ -535,6 +559,7 @@ struct ReadRequest {
   NamespaceId ns = 1;
   Caller caller;
   Query query;
+  SubtreeVerdict subtree = {};
 };
 
 }  // namespace jfs::ns

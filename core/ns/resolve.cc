@@ -13,36 +13,6 @@
 namespace jfs::ns {
 namespace {
 
-constexpr uint16_t kStickyBit = 01000;
-
-// Checks that the caller owns all entries of `here`. This is for a directory with a sticky bit that
-// belongs to another user. Reads the rows of the entries, because only they have the owners of
-// files.
-absl::StatusOr<std::optional<Reply>> CheckStickyEntries(const State& state, const kv::View& view,
-                                                        const Caller& caller,
-                                                        const Directory& here) {
-  const std::string entries = EntriesOf(here.id);
-  const auto at = view.Scan(entries, EndOf(entries));
-  for (; at->Valid(); at->Next()) {
-    EntryRecord entry;
-    InodeId parent = 0;
-    std::string_view name;
-    if (!ParseEntryKey(at->key(), &parent, &name) || !DecodeRecord(at->value(), &entry)) {
-      return CorruptRow(at->key());
-    }
-    const Directory* const child =
-        entry.type == FileType::kDirectory ? state.tree.Find(entry.directory) : nullptr;
-    if (entry.type == FileType::kDirectory && child == nullptr) return CorruptRow(at->key());
-    const Attributes inode = child != nullptr ? AttributesOf(*child) : AttributesOf(entry.file);
-    if (inode.owner == caller.user) continue;
-    const std::string above = state.tree.PathOf(&here);
-    return StickyBitDenied(caller, (above == "/" ? "" : above) + "/" + std::string(name), inode,
-                           above, AttributesOf(here));
-  }
-  JFS_RETURN_IF_ERROR(at->status());
-  return std::nullopt;
-}
-
 // A Resolved is large. So this fills the one of the caller, and does not return one.
 absl::Status ResolveInto(const kv::View& view, Directory* root, Path path, Resolved* at) {
   at->path = std::move(path);
@@ -187,51 +157,6 @@ std::optional<Reply> CheckAccess(const Caller& caller, const Resolved& at, Acces
 std::optional<Reply> CheckOwner(const Caller& caller, const Resolved& at) {
   if (caller.superuser || at.attributes().owner == caller.user) return std::nullopt;
   return Refuse(Code::kNotOwner, {caller.user, at.path.text()});
-}
-
-absl::StatusOr<std::optional<Reply>> CheckSubtree(const State& state, const kv::View& view,
-                                                  const Caller& caller, const Resolved& at,
-                                                  Access access, bool skip_empty) {
-  if (caller.superuser || !at.is_directory()) return std::nullopt;
-  std::vector<const Directory*> waiting = {at.directory()};
-  // The limit stops only at a cycle, which a planted bug can make.
-  size_t left = state.tree.size();
-  while (!waiting.empty() && left > 0) {
-    --left;
-    const Directory* const here = waiting.back();
-    waiting.pop_back();
-    if (skip_empty && here->empty()) continue;
-    const Attributes inode = AttributesOf(*here);
-    if (!Allows(caller, inode, access)) {
-      return PermissionDenied(caller, access, state.tree.PathOf(here), inode);
-    }
-    if ((here->mode & kStickyBit) != 0 && caller.user != inode.owner) {
-      JFS_RETURN_IF_REFUSED(CheckStickyEntries(state, view, caller, *here));
-    }
-    // Visits the last one first, as HDFS does. The order decides which directory the refusal names.
-    for (const Child& child : here->children) waiting.push_back(child.directory);
-  }
-  return std::nullopt;
-}
-
-std::optional<Reply> CheckReadable(const State& state, const Caller& caller,
-                                   const Directory& directory) {
-  if (caller.superuser) return std::nullopt;
-  std::vector<const Directory*> waiting = {&directory};
-  size_t left = state.tree.size();
-  while (!waiting.empty() && left > 0) {
-    --left;
-    const Directory* const here = waiting.back();
-    waiting.pop_back();
-    const Attributes inode = AttributesOf(*here);
-    if (!Allows(caller, inode, Access::kReadExecute)) {
-      return PermissionDenied(caller, Access::kReadExecute, state.tree.PathOf(here), inode);
-    }
-    for (auto child = here->children.rbegin(); child != here->children.rend(); ++child) {
-      waiting.push_back(child->directory);
-    }
-  }
-  return std::nullopt;
 }
 
 absl::StatusOr<std::optional<Reply>> Walk(const State& state, const kv::View& view,

@@ -64,16 +64,6 @@ std::optional<Reply> CheckParentWrite(const Caller& caller, const Resolved& at);
 // there.
 std::optional<Reply> CheckAccess(const Caller& caller, const Resolved& at, Access access);
 std::optional<Reply> CheckOwner(const Caller& caller, const Resolved& at);
-// Checks that the caller has `access` to the directory at the path and to all directories below.
-// Where one has a sticky bit, the caller must also be allowed to remove its entries. Allows
-// everything if the path leads to a file. `skip_empty`: empty directories are not checked. A status
-// is a read error.
-absl::StatusOr<std::optional<Reply>> CheckSubtree(const State& state, const kv::View& view,
-                                                  const Caller& caller, const Resolved& at,
-                                                  Access access, bool skip_empty);
-// Checks that the caller may list and enter `directory` and all directories below.
-std::optional<Reply> CheckReadable(const State& state, const Caller& caller,
-                                   const Directory& directory);
 
 // What a call is going to do with the entry at a path.
 enum class Purpose : uint8_t {

@@ -432,14 +432,21 @@ LeaseId Transaction::LeaseFor(const std::string& holder) {
   return state_.counters.next_lease++;
 }
 
+void Transaction::NoteChange(const Directory* directory, bool moved) {
+  if (!state_.changes.has_value() || directory == nullptr) return;
+  state_.changes->changed.insert(directory->id);
+  if (moved) state_.changes->moved.insert(directory->id);
+}
+
 void Transaction::Touch(Directory* directory) {
+  NoteChange(directory);
   if (directory->dirty) return;
   directory->dirty = true;
   dirty_.push_back(directory->id);
 }
 
 void Transaction::TouchEntries(Directory* directory) {
-  directory->mtime = limits().exact_rules ? std::max(directory->mtime, wall()) : wall();
+  directory->mtime = limits().rules >= kExactRules ? std::max(directory->mtime, wall()) : wall();
   Touch(directory);
 }
 

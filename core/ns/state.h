@@ -18,6 +18,7 @@
 #include "core/kv/overlay.h"
 #include "core/kv/view.h"
 #include "core/kv/write_batch.h"
+#include "core/ns/changed_directories.h"
 #include "core/ns/directory_tree.h"
 #include "core/ns/entry_changes.h"
 #include "core/ns/fault_table.h"
@@ -113,6 +114,8 @@ struct State {
   // Blocks may have moved from one file to another up to this position, and not since. After a
   // start, nothing is known of the time before.
   Position blocks_moved;
+  std::optional<ChangedDirectories>
+      changes;  // only while they are watched; no result depends on it
   PlantedBugs bugs;
 
   Position position() const { return Position::Of(counters.lineage, counters.sequence); }
@@ -178,6 +181,8 @@ class Transaction {
   // file.
   LeaseId LeaseFor(const std::string& holder);
 
+  // Records a change for State::changes. Touch includes it.
+  void NoteChange(const Directory* directory, bool moved = false);
   // Makes Finish write the directory's row.
   void Touch(Directory* directory);
   // Does the same, and sets the modification time to now, because an entry of the directory

@@ -287,6 +287,7 @@ void MoveDirectory(Transaction* tx, Directory* directory, Directory* to, std::st
   --from->counts.directories;
   ++to->counts.directories;
   tx->rows().Insert(EntryKey(to->id, to_name), DirectoryEntry(directory->id));
+  tx->NoteChange(directory, /*moved=*/true);
   tx->Touch(directory);
   tx->TouchEntries(from);
   tx->TouchEntries(to);

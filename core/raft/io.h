@@ -196,6 +196,9 @@ struct Output {
   // The log on disk may drop entries below this index. It never decreases. Zero: no news.
   LogIndex compact_below;
   Term compact_term;  // of the entry just below compact_below
+  // The leader has another entry at an index that this peer has committed. That takes a majority
+  // of disks that have lost durable writes unnoticed. The append was dropped.
+  bool contradicted = false;
   // Call Step(Tick) no later than this.
   Micros next_deadline = kNever;
 };

@@ -129,6 +129,7 @@ class Raft::Impl {
 
   void OnAppendRequest(const Message& message, const AppendRequest& request);
   void AskForComparison(NodeId leader);
+  bool ContradictsCommitted(const AppendRequest& request) const;
   void OnHeartbeat(const Message& message, const Heartbeat& heartbeat);
   void HeardFromLeader(NodeId leader);
   void RefuseStale(const Message& message);
@@ -1106,6 +1107,16 @@ void Raft::Impl::RefuseAppend(NodeId to, const AppendRequest& request, LogIndex 
                        .admission_session = admission_session()});
 }
 
+bool Raft::Impl::ContradictsCommitted(const AppendRequest& request) const {
+  const auto differs = [this](LogIndex index, Term term) {
+    if (index > commit_) return false;
+    return index < log_.base().index ? term > log_.base().term : term != log_.term(index);
+  };
+  return differs(request.previous_index, request.previous_term) ||
+         std::ranges::any_of(request.entries,
+                             [&](const Entry& entry) { return differs(entry.index, entry.term); });
+}
+
 void Raft::Impl::OnAppendRequest(const Message& message, const AppendRequest& request) {
   const NodeId leader = message.from.node;
   if (role_ == Role::kLeader) {
@@ -1113,6 +1124,10 @@ void Raft::Impl::OnAppendRequest(const Message& message, const AppendRequest& re
     return;
   }
   HeardFromLeader(leader);
+  if (oracle_checks() && ContradictsCommitted(request)) {
+    out_.contradicted = true;
+    return;
+  }
   LogIndex previous = request.previous_index;
   if (previous > log_.last_index()) {
     RefuseAppend(leader, request, log_.last_index());

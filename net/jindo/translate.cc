@@ -136,6 +136,8 @@ void FillHeartbeat(const blocks::DataServerInfo& server,
   out->set_https(server.https);
   out->set_webhdfs(server.webhdfs);
   out->set_cluster(server.cluster);
+  out->set_seenposition(server.seen.position.packed);
+  out->set_seenbranch(server.seen.branch);
   out->set_capacity(server.capacity);
   out->set_used(server.used);
   out->set_remaining(server.remaining);
@@ -168,6 +170,7 @@ absl::StatusOr<blocks::DataServerInfo> DataServerOf(
   server.https = in.https();
   server.webhdfs = in.webhdfs();
   server.cluster = in.cluster();
+  server.seen = {in.seenbranch(), {in.seenposition()}};
   server.capacity = in.capacity();
   server.used = in.used();
   server.remaining = in.remaining();

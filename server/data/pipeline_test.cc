@@ -54,6 +54,7 @@ class PipelineTest : public testing::Test {
   static size_t FilesIn(const std::string& directory, std::string_view extension = ".data") {
     size_t files = 0;
     for (const auto& file : std::filesystem::recursive_directory_iterator(directory)) {
+      if (file.path().parent_path().filename() == "position") continue;  // they come and go
       if (file.path().extension() == extension && !file.is_directory()) ++files;
     }
     return files;

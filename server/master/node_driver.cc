@@ -48,7 +48,7 @@ node::Config MakeNodeConfig(const Config& from, bool disk_is_copy, uint64_t bloc
   for (const NamespaceConfig& ns : from.namespaces) config.namespaces.push_back(ns.name);
   config.limits.retry_cache_bytes = from.retry_cache_bytes;
   config.limits.min_block_size = from.min_block_size;
-  config.limits.exact_rules = true;
+  config.limits.rules = ns::kNewestRules;
   config.file_leases.hard = from.lease_hard_limit;
   config.mirror.upload = from.mirror.upload;
   config.mirror.recovery = from.mirror.recovery;
@@ -114,8 +114,10 @@ void NodeDriver::OnPayload(const node::PeerHello& hello, SharedBytes payload) {
 }
 
 void NodeDriver::Submit(ns::Command command, CallContext context, Done done) {
-  inputs_.push_back(
-      calls_.Add(net::EventLoop::Now(), std::move(command), context, std::move(done)));
+  node::ClientCommand input =
+      calls_.Add(net::EventLoop::Now(), std::move(command), context, std::move(done));
+  if (context.internal || context.paced) return inputs_.push_back(std::move(input));
+  write_shares_.Add(std::move(input), &inputs_);
 }
 
 void NodeDriver::Submit(ns::ReadRequest read, ns::Position seen, CallContext context, Done done) {
@@ -163,6 +165,7 @@ void NodeDriver::Send(node::SendPayload send) {
 
 void NodeDriver::Answer(std::vector<node::ClientReply> replies) {
   hooks_.before_replies();
+  for (const node::ClientReply& reply : replies) write_shares_.OnReply(reply.call, &inputs_);
   calls_.Answer(net::EventLoop::Now(), std::move(replies),
                 [this] { return node_->LeaseValid(net::EventLoop::Now()); });
   // A callback may have submitted again. The empty task starts the next loop iteration at once.
@@ -227,6 +230,7 @@ protocol::LocalState NodeDriver::Local(ns::NamespaceId ns) const {
     local.used = sums->bytes;
     local.capacity = sums->bytes;
     local.safe_mode = InSafeMode(*state(), ns);
+    local.finalized = state()->limits().rules >= ns::kNewestRules;
     const ns::Namespace::FaultCounts faults = node_->state()->block_faults();
     local.missing_blocks = faults.missing;
     local.corrupt_blocks = faults.corrupt;

@@ -23,6 +23,7 @@
 #include "server/master/node_devices.h"
 #include "server/master/open_calls.h"
 #include "server/master/rpc/node_client.h"
+#include "server/master/rpc/write_shares.h"
 #include "server/master/status/mirror_status.h"
 #include "storage/meta_directory.h"
 
@@ -49,8 +50,6 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   // Call it at the end of every loop iteration. The first call starts the node. It stops the loop
   // after a fatal error, and when a drain has ended.
   void Step();
-  // Gives the node an input with its next step.
-  void Deliver(node::Input input) { inputs_.push_back(std::move(input)); }
   // Hands leadership over.
   void Drain();
   // If the meta directory is a copy and the master votes again, records that the master's promises
@@ -61,7 +60,7 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   void Submit(ns::Command command, CallContext context, Done done) override;
   void Submit(ns::ReadRequest read, ns::Position seen, CallContext context, Done done) override;
   void RenewLeases(std::vector<std::string> holders, Done done) override;
-  void TransferLeadership(NodeId to) override { Deliver(node::TransferLeadership{to}); }
+  void Deliver(node::Input input) override { inputs_.push_back(std::move(input)); }
   ns::NamespaceId NamespaceOf(uint32_t listener) const override;
   protocol::LocalState Local(ns::NamespaceId ns) const override;
   std::optional<ns::Reply> Recovering() const override;
@@ -115,6 +114,7 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   std::unique_ptr<net::Resolver> resolver_;
   std::unique_ptr<net::PeerTransport> peers_;
   OpenCalls calls_;
+  WriteShares write_shares_;
   Micros deadline_;  // of the next step without inputs
   net::EventLoop::TimerId timer_;
   std::optional<ClusterId> cluster_;  // unset while the node reads its log

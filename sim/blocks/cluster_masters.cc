@@ -60,6 +60,11 @@ void ClusterMasters::Heartbeat(const blocks::DataServerInfo& server) {
       continue;
     }
     (void)manager->OnHeartbeat(server, world_->now());
+    Process& process = cluster_->process(node);
+    const ns::Position seen = manager->SeenBy(server);
+    if (process.status().serving && seen > process.status().position) {
+      process.Take(node::PositionSeen{seen, "a data server"});
+    }
   }
 }
 

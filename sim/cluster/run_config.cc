@@ -77,7 +77,9 @@ void DrawNode(const Swarm& swarm, RunConfig& config) {
   node.file_leases.hard = swarm.OneOf(129, {10, 20}) * kSecond;
   node.file_leases.soft = swarm.OneOf(130, {3, 8}) * kSecond;
   node.limits.max_directory_items = swarm.OneOf(127, {12, 1048576});
-  node.limits.exact_rules = true;
+  node.subtree_rows_per_step = static_cast<uint32_t>(swarm.OneOf(353, {1, 1, 4, 256}));
+  node.file_leases.release_files = swarm.OneOf(350, {1, 3, 500});
+  node.limits.rules = swarm.OneOf(351, {ns::kExactRules, ns::kNewestRules, ns::kNewestRules});
 }
 
 }  // namespace
@@ -163,13 +165,14 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
 
 // Leaves out what the last release does not have, and the faults that it does not heal.
 void LimitToRelease(const Swarm& swarm, RunConfig& config) {
-  config.node.limits.exact_rules = false;
+  config.node.limits.rules = ns::kFirstRules;
   config.data_servers = 0;
   config.tokens = false;
   config.node.mirror.wait = false;
   config.backfill_after = 0;
-  // The first backfill ends the way back.
+  // Either ends the way back.
   config.clients_begin_backfills = swarm.Between(320, 0, 3) == 0;
+  config.clients_finalize = swarm.Between(352, 0, 3) == 0;
   for (const FaultKind fault : {FaultKind::kStateRot, FaultKind::kOldCopy, FaultKind::kLastDisk}) {
     config.faults.Remove(fault);
   }

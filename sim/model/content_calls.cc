@@ -141,12 +141,16 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::ReleaseLease& call
   const auto lease = state_.leases.find(call.holder);
   const bool his = lease != state_.leases.end() && lease->second == call.lease;
   if (state_.safe_mode || !his) return std::monostate{};
+  std::map<ns::InodeId, std::pair<ns::NamespaceId, Names>> files;
   for (const auto& [ns, tree] : state_.trees) {
-    ns_ = ns;
-    const Tree before = tree.root;
-    for (const auto& [id, names] : OpenFilesOf(before)) {
-      if (Find(before, names)->holder == call.holder) Release(names, kMaster);
+    for (const auto& [id, names] : OpenFilesOf(tree.root)) {
+      if (Find(tree.root, names)->holder == call.holder) files[id] = {ns, names};
     }
+  }
+  while (call.max_files != 0 && files.size() > call.max_files) files.erase(std::prev(files.end()));
+  for (const auto& [id, file] : files) {
+    ns_ = file.first;
+    Release(file.second, kMaster);
   }
   return std::monostate{};
 }

@@ -43,6 +43,7 @@ class ReferenceNamespace::Execution {
   ns::Value operator()(const ns::FinishDeletes& call);
   ns::Value operator()(const ns::SetLimits& call);
   ns::Value operator()(const ns::SetSafeMode& call);
+  ns::Value operator()(const ns::FinalizeUpgrade& call);
   ns::Value operator()(const ns::SetMirror& call);
   ns::Value operator()(const ns::MirrorProgress& call);
   ns::Value operator()(const ns::DisableMirror& call);

@@ -122,9 +122,16 @@ ReferenceNamespace::Execution::OpenFile ReferenceNamespace::Execution::FindOpen(
   } else {
     if (FindById(root(), id, &found.names)) {
       found.node = Find(root(), found.names);
-    } else {
-      found = {Split(path), nullptr};
+      const bool writes = found.node->open && found.node->holder == holder && holder != kMaster;
+      try {
+        if (!writes && state_.limits.rules >= ns::kIsolationRules) {
+          CheckTraverse(Walk(root(), found.names), caller_, Purpose::kOther);
+        }
+      } catch (const Refusal&) {
+        found.node = nullptr;
+      }
     }
+    if (found.node == nullptr) found.names = Split(path);
   }
   // A client has the same name in all namespaces, and one lease for all of them.
   uint64_t pending = 0;

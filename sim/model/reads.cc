@@ -168,7 +168,11 @@ const Node& FileAt(const Walk& walk, const std::string& path) {
 }
 
 ns::Value Locate(const Walk& walk, const ns::Caller& caller, const ns::GetBlockLocations& query) {
-  // A missing file is reported before rights are checked.
+  // A missing file is reported before rights are checked, unless that would reveal its path.
+  const Names asked = Split(query.path);
+  if (asked.size() > 1 && asked[0] == ".reserved" && asked[1] == ".inodes") {
+    CheckTraverse(walk, caller, Purpose::kOther);
+  }
   CheckNoFileAbove(walk);
   const Node& file = FileAt(walk, walk.path());
   CheckTraverse(walk, caller, Purpose::kOther);

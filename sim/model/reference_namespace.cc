@@ -55,7 +55,10 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
       continue;
     }
     outcomes.push_back(Execute(command));
-    if (command.call.remembered()) {
+    const std::optional<Refusal>& refusal = outcomes.back().refusal;
+    const bool postponed = refusal.has_value() && refusal->exception == SafeMode("").exception &&
+                           state_.limits.rules >= ns::kIsolationRules;
+    if (command.call.remembered() && !postponed) {
       remembered_[command.call] = {outcomes.back(), log_millis_, command.operation.index(),
                                    command.caller.user};
     }

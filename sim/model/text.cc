@@ -212,8 +212,10 @@ struct OperationText {
     return absl::StrCat("finish-deletes rows=", c.max_rows);
   }
   std::string operator()(const ns::ReleaseLease& c) const {
-    return absl::StrCat("release holder=", Word(c.holder), " lease=", c.lease);
+    return absl::StrCat("release holder=", Word(c.holder), " lease=", c.lease,
+                        c.max_files == 0 ? "" : absl::StrCat(" files=", c.max_files));
   }
+  std::string operator()(const ns::FinalizeUpgrade&) const { return "finalize"; }
   std::string operator()(const ns::SetAccessTime& c) const {
     return absl::StrCat("accessed ", Word(c.path), " id=", c.file_id);
   }
@@ -262,13 +264,13 @@ struct OperationText {
     return text;
   }
   std::string operator()(const ns::SetLimits& c) const {
-    return absl::StrCat(
-        "limits retry_bytes=", c.retry_cache_bytes, " retry_millis=", c.retry_cache_millis,
-        " name=", c.max_name_bytes, " path=", c.max_path_characters, " depth=", c.max_path_depth,
-        " items=", c.max_directory_items, " blocks=", c.max_blocks_per_file,
-        " block_size=", c.min_block_size, " least_replication=", c.min_replication,
-        " most_replication=", c.max_replication,
-        " access_precision=", c.access_time_precision_millis, c.exact_rules ? " exact=1" : "");
+    return absl::StrCat("limits retry_bytes=", c.retry_cache_bytes,
+                        " retry_millis=", c.retry_cache_millis, " name=", c.max_name_bytes,
+                        " path=", c.max_path_characters, " depth=", c.max_path_depth,
+                        " items=", c.max_directory_items, " blocks=", c.max_blocks_per_file,
+                        " block_size=", c.min_block_size, " least_replication=", c.min_replication,
+                        " most_replication=", c.max_replication,
+                        " access_precision=", c.access_time_precision_millis, " rules=", c.rules);
   }
 };
 

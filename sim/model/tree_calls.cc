@@ -230,6 +230,12 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::SetLimits& call) {
   return std::monostate{};
 }
 
+ns::Value ReferenceNamespace::Execution::operator()(const ns::FinalizeUpgrade&) {
+  CheckSuperuser(caller_, "finalizeUpgrade");
+  state_.limits.rules = ns::kIsolationRules;
+  return std::monostate{};
+}
+
 ns::Value ReferenceNamespace::Execution::operator()(const ns::SetSafeMode& call) {
   CheckSuperuser(caller_, call.on ? "safemode_enter" : "safemode_leave");
   state_.safe_mode = call.on;

@@ -127,6 +127,11 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
   for (size_t i = 0; i < replies.size(); ++i) {
     ns::Command& command = batch->commands[i];
     const model::Outcome& outcome = outcomes[i];
+    // Clients have addresses. No run rolls back a majority of the disks unnoticed.
+    const auto* const mode = std::get_if<ns::SetSafeMode>(&command.operation);
+    if (mode != nullptr && mode->on && command.caller.address.empty()) {
+      Violate("rollback", absl::StrCat("the leader enters safe mode by itself at index ", index));
+    }
     if (!ByLeader(command.operation)) {
       const Attempt& attempt = command.caller.address;
       if (refused_attempts_.contains(attempt)) {
@@ -135,8 +140,9 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
                              index));
       }
       committed_attempts_.insert(attempt);
-      // Refusals during a recovery are not remembered, so a retry is refused again.
-      if (command.call.remembered() && replies[i].code != ns::Code::kRecoveryMode) {
+      // These refusals change nothing, so a retry may be executed.
+      if (command.call.remembered() && replies[i].code != ns::Code::kRecoveryMode &&
+          replies[i].code != ns::Code::kSafeMode) {
         const auto [at, first] = executed_.emplace(command.call, index);
         if (!first && !outcome.repeated) {
           Violate("exactly-once", absl::StrCat("attempt ", attempt, " is executed at index ", index,

@@ -102,6 +102,7 @@ void Group::Step(Peer& peer, const raft::Input& input) {
   const Micros now = ClockOf(peer);
   const bool led = peer.leads();
   raft::Output output = memory.raft.Step(now, input);
+  CHECK(!output.contradicted) << "the leader contradicts a committed entry (3.6.3)";
   memory.role = memory.raft.role_summary();
   if (timeline_ != nullptr) ShowStep(peer, led, output);
   oracle_.SeeStep(peers_, peer, output);

@@ -34,7 +34,12 @@ StateDevice::StateDevice(World* world, Probes* probes, NodeId node, StateOptions
       crash_(std::move(crash)),
       store_(std::make_unique<RewindStore>()) {}
 
-kv::StateStore* StateDevice::Open() { return store_.get(); }
+kv::StateStore* StateDevice::Open() {
+  distrusted_ = distrusted_ && store_->rotten();
+  // The verification fails, so the start finds no state.
+  if (distrusted_) store_->Rot(std::string(node::kAppliedKey));
+  return store_.get();
+}
 
 void StateDevice::Later(Duration delay, absl::AnyInvocable<void() &&> event) {
   world_->After(delay, [this, run = run_, event = std::move(event)]() mutable {
@@ -60,6 +65,7 @@ void StateDevice::Start(const node::Job& job, Done done) {
                  [&](const node::TakeCheckpoint& j) { Take(j, std::move(done)); },
                  [&](const node::ReadCheckpoint& j) { Read(j, std::move(done)); },
                  [&](const node::DropCheckpoint& j) { checkpoints_.erase(j.checkpoint); },
+                 [&](const node::DistrustState&) { distrusted_ = true; },
                  [&](const node::PrepareStaging& j) { Prepare(j, std::move(done)); },
                  [&](const node::WriteStaged& j) { WriteStaged(j, std::move(done)); },
                  [&](const node::InstallStaged& j) { Install(j, std::move(done)); },

@@ -115,6 +115,7 @@ class StateDevice {
   std::map<uint64_t, Checkpoint> checkpoints_;
   Staging staging_;
   bool room_ = true;
+  bool distrusted_ = false;
 };
 
 }  // namespace jfs::sim

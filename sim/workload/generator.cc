@@ -16,8 +16,13 @@ constexpr uint64_t kSmallBlockSize = kMiB;
 
 }  // namespace
 
-Generator::Generator(const World* world, int client, uint32_t read_percent, bool mirrored)
-    : world_(world), client_(client), read_percent_(read_percent), mirrored_(mirrored) {}
+Generator::Generator(const World* world, int client, uint32_t read_percent, bool mirrored,
+                     bool finalizes)
+    : world_(world),
+      client_(client),
+      read_percent_(read_percent),
+      mirrored_(mirrored),
+      finalizes_(finalizes) {}
 
 uint64_t Generator::Draw(uint64_t low, uint64_t high) {
   ++draws_;
@@ -78,8 +83,10 @@ Call Generator::Next() {
   last_was_listing_ = false;
   last_was_attribute_ = false;
   std::optional<ns::Operation> administration;
-  if (BeginsBackfill()) {
+  if (mirrored_ && Rarely(0)) {
     administration = ns::BeginBackfill{};
+  } else if (finalizes_ && Rarely(1)) {
+    administration = ns::FinalizeUpgrade{};
   } else {
     administration = SafeMode();
   }
@@ -110,10 +117,9 @@ Call Generator::Next() {
   return command;
 }
 
-bool Generator::BeginsBackfill() const {
-  constexpr uint64_t kBackfillDraw = 1 << 20;  // far from the other draws of a call
-  return mirrored_ &&
-         world_->Chance(Stream::kWorkload, DecisionKey::Of(client_, calls_, kBackfillDraw),
+bool Generator::Rarely(uint64_t what) const {
+  constexpr uint64_t kFirstDraw = 1 << 20;  // far from the other draws of a call
+  return world_->Chance(Stream::kWorkload, DecisionKey::Of(client_, calls_, kFirstDraw + what),
                         Ratio{1, 400});
 }
 

@@ -24,8 +24,9 @@ namespace jfs::sim {
 // - there are listings, counts, a little safe mode, and some backfills of the mirror
 class Generator : public CallSource {
  public:
-  // `mirrored`: the cluster keeps a mirror. Then some calls begin a backfill.
-  Generator(const World* world, int client, uint32_t read_percent, bool mirrored);
+  // `mirrored`: the cluster keeps a mirror. Then some calls begin a backfill. `finalizes`: some
+  // calls finalize the upgrade.
+  Generator(const World* world, int client, uint32_t read_percent, bool mirrored, bool finalizes);
 
   Call Next() override;
   void Answered(const ns::Reply* reply) override;
@@ -40,7 +41,7 @@ class Generator : public CallSource {
   std::string AnyFilePath();
   ns::Caller CallerFor(bool needs_superuser);
   std::optional<ns::Operation> SafeMode();
-  bool BeginsBackfill() const;
+  bool Rarely(uint64_t what) const;
   ns::Operation NextOperation(bool* superuser);
   ns::Operation ContinueSubtree();
   ns::Operation ContinueAttributes();
@@ -98,7 +99,7 @@ class Generator : public CallSource {
   const World* world_;
   int client_;
   uint32_t read_percent_;
-  const bool mirrored_;
+  const bool mirrored_, finalizes_;
   uint64_t calls_ = 0;
   uint64_t draws_ = 0;
   uint64_t holders_ = 0;

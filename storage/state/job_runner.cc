@@ -130,6 +130,10 @@ void JobRunner::Run(const node::Job& job) {
             // This job has no answer, and the next start removes what is left.
             directory_->DropCheckpoint(drop.checkpoint).IgnoreError();
           },
+          [&](const node::DistrustState&) {
+            // On a disk that cannot even write this, the next start finds the corruption later.
+            directory_->Distrust().IgnoreError();
+          },
           [&](const node::PrepareStaging& prepare) {
             absl::StatusOr<std::vector<uint64_t>> have =
                 directory_->PrepareStaging(prepare.at, prepare.files);

@@ -43,7 +43,7 @@ class JobRunner {
   // Runs `task` in the background thread, in its turn among the jobs. For what the node does not
   // know of. There is no answer: `task` must say itself when it is done.
   void StartTask(std::function<void(StateDirectory*)> task);
-  // Returns the answers since the last call, in order. Each job except DropCheckpoint gets exactly
+  // Returns the answers since the last call, in order. Each job with a token gets exactly
   // one. Never blocks.
   std::vector<node::Input> Take() { return answers_.Take(); }
   // Returns a descriptor for epoll, which is readable when Take has answers.

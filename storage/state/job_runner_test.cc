@@ -322,6 +322,36 @@ TEST_F(JobRunnerTest, ACorruptBlockDoesNotTravel) {
   EXPECT_FALSE(std::filesystem::exists(os::JoinPath(leader_path, "checkpoint-1")));
 }
 
+TEST_F(JobRunnerTest, CorruptionIsRememberedUntilItIsGone) {
+  const auto distrust = [](Master& master) {
+    master.runner->Start({node::DistrustState{}});
+    ASSERT_TRUE(master.Run<node::StateFlushed>(node::FlushState{master.Token()}).status.ok());
+  };
+  const std::string mark = os::JoinPath(follower_path, "DISTRUSTED");
+  {
+    Master follower(follower_path);
+    follower.Write(follower_model, random, 10);
+    distrust(follower);
+  }
+  {
+    Master follower(follower_path);
+    ASSERT_EQ(follower.directory->corruption(), absl::OkStatus()) << "the fault was transient";
+    EXPECT_FALSE(std::filesystem::exists(mark));
+    distrust(follower);
+  }
+  CorruptATable(os::JoinPath(follower_path, "generation-000001"));
+  EXPECT_THAT(Master(follower_path).directory->corruption().ToString(), HasSubstr(mark));
+
+  Master leader(leader_path);
+  leader.Write(leader_model, random, 20);
+  Master follower(follower_path);
+  ASSERT_TRUE(absl::IsDataLoss(follower.directory->corruption()));
+  ASSERT_EQ(Transfer::Take(leader).Send(leader, follower), absl::OkStatus());
+  ASSERT_TRUE(
+      follower.Run<node::StagedInstalled>(node::InstallStaged{follower.Token()}).status.ok());
+  EXPECT_FALSE(std::filesystem::exists(mark));
+}
+
 TEST_F(JobRunnerTest, ASnapshotReplacesACorruptState) {
   Master leader(leader_path);
   leader.Write(leader_model, random, 120);

@@ -24,6 +24,7 @@ constexpr char kGenerationPrefix[] = "generation-";
 constexpr char kCheckpointPrefix[] = "checkpoint-";
 constexpr char kPointer[] = "CURRENT";
 constexpr char kNewPointer[] = "CURRENT.new";
+constexpr char kDistrusted[] = "DISTRUSTED";
 constexpr uint64_t kFirstGeneration = 1;
 
 struct Pointer {
@@ -152,6 +153,7 @@ absl::Status StateDirectory::OpenCurrent() {
     return absl::DataLossError(
         absl::StrCat(file, " names ", state_path, ", which holds no database any more"));
   }
+  if (!pointer.creating) JFS_RETURN_IF_ERROR(VerifyIfDistrusted(state_path));
   absl::StatusOr<std::unique_ptr<RocksdbState>> store =
       RocksdbState::Open(options_.state, state_path, pointer.creating);
   // RocksDB says so if a file is missing that others name.
@@ -162,6 +164,23 @@ absl::Status StateDirectory::OpenCurrent() {
   JFS_RETURN_IF_ERROR(io_.SyncDirectory(path_));
   JFS_RETURN_IF_ERROR(WritePointer(generation_, false));
   return MovePointer(generation_);
+}
+
+absl::Status StateDirectory::Distrust() {
+  JFS_RETURN_IF_ERROR(io_.WriteNew(os::JoinPath(path_, kDistrusted), ""));
+  return io_.SyncDirectory(path_);
+}
+
+absl::Status StateDirectory::VerifyIfDistrusted(const std::string& state_path) const {
+  const std::string mark = os::JoinPath(path_, kDistrusted);
+  JFS_ASSIGN_OR_RETURN(const bool distrusted, io_.Exists(mark));
+  if (!distrusted) return absl::OkStatus();
+  const absl::Status verified = RocksdbState::Verify(options_.state, state_path).status();
+  if (verified.ok()) return io_.RemoveFile(mark);
+  if (!absl::IsDataLoss(verified) && !absl::IsNotFound(verified)) return verified;
+  return absl::DataLossError(absl::StrCat(verified.message(),
+                                          " (if no other master has a state, remove ", mark,
+                                          " and restart to use the rest of this one)"));
 }
 
 absl::StatusOr<uint64_t> StateDirectory::LastGeneration() const {
@@ -358,6 +377,8 @@ absl::StatusOr<RocksdbState*> StateDirectory::Install() {
   }
   store_ = *std::move(next);
   corruption_ = absl::OkStatus();
+  // Usually there is none, and one that stays only slows down the next start.
+  io_.RemoveFile(os::JoinPath(path_, kDistrusted)).IgnoreError();
   generation_ = next_generation;
   // Ignore errors: the new state is valid even if the old one cannot be removed. The next start
   // tries again.

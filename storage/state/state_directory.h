@@ -67,6 +67,8 @@ class StateDirectory {
                                                               const std::string& path);
 
   const absl::Status& corruption() const { return corruption_; }
+  // Makes Open verify every block of the state, until that succeeds or Install replaces the state.
+  absl::Status Distrust();
 
   // Returns the current state, or null if it is corrupt. A replaced store is closed, but the object
   // exists as long as this one.
@@ -111,6 +113,7 @@ class StateDirectory {
   absl::Status Begin();
   absl::Status CreatePointer();
   absl::Status OpenCurrent();
+  absl::Status VerifyIfDistrusted(const std::string& state_path) const;
   absl::StatusOr<uint64_t> LastGeneration() const;
   absl::StatusOr<Checkpoint> DescribeCheckpoint(const std::string& path) const;
   absl::Status RemoveLeftovers() const;

@@ -34,7 +34,7 @@ class Bucket:
         self.settings = store.settings(self.name, endpoint=proxy)
 
     def objects(self):
-        return {key for key in self.store.objects(self.name) if not key.endswith("/volume")}
+        return {key for key in self.store.objects(self.name) if "_" in key.rpartition("/")[2]}
 
     def disturb(self, kind, amount):
         run("curl", "-sf", "-X", "POST", f"{self.proxy}/-/{kind}/{amount}").must()

@@ -399,6 +399,23 @@ TEST(LoaderTest, AConflictWithTheSealBeginsTheQuietTimeAgain) {
   }
 }
 
+// A live writer may have been waiting for this lock.
+TEST(LoaderTest, ALockThatEndsJustBeforeTheSealCountsToo) {
+  History history(21);
+  history.GrowMany(20);
+  VirtualService service;
+  WriteMirror(history, {}, &service);
+  AddFault("fail-before:code=OTSRowOperationConflict,operation=writes", &service);
+  RecoveringCluster cluster({}, &service);
+  cluster.Start();
+  cluster.RunFor(LoadLimits().quiet_time - kSecond);
+  service.faults().Clear();
+  const Micros unlocked = service.now();
+  cluster.RunFor(kLong);
+  ExpectLoaded(cluster, history);
+  EXPECT_GE(cluster.sealed_at() - unlocked, LoadLimits().quiet_time);
+}
+
 TEST(LoaderTest, WhatTheOldWriterSentLandsInVain) {
   History history(15);
   history.GrowMany(60);

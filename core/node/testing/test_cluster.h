@@ -39,8 +39,9 @@ struct Machine {
   std::vector<SnapshotFile> staged_files;
   std::unique_ptr<Node> node;
   std::vector<Input> inbox;
-  absl::Status ended;                               // by itself
-  bool cold_block_corrupt = false;                  // which only a checkpoint reads
+  absl::Status ended;               // by itself
+  bool cold_block_corrupt = false;  // which only a checkpoint reads
+  bool distrusted = false;
   uint64_t clock_ahead = 0;                         // milliseconds
   uint64_t feature_level = ns::kKnownFeatureLevel;  // that its hellos name
   Micros deadline;
@@ -187,19 +188,19 @@ class Cluster {
     return 0;
   }
 
-  CallHandle Send(size_t i, ns::Operation operation) {
+  CallHandle Send(size_t i, ns::Operation operation, const std::string& user = "root") {
     ++last_call_;
     ClientCommand command{.call = last_call_};
-    command.command.caller.user = "root";
-    command.command.caller.superuser = true;
+    command.command.caller = {.user = user, .superuser = user == "root"};
     command.command.operation = std::move(operation);
     machines_[i].inbox.push_back(std::move(command));
     return last_call_;
   }
-  CallHandle Ask(size_t i, ns::Query query, ns::Position seen = {}) {
+  CallHandle Ask(size_t i, ns::Query query, ns::Position seen = {},
+                 const std::string& user = "root") {
     ++last_call_;
     ClientRead read{.call = last_call_, .seen = seen};
-    read.request.caller.superuser = true;
+    read.request.caller = {.user = user, .superuser = user == "root"};
     read.request.query = std::move(query);
     machines_[i].inbox.push_back(std::move(read));
     return last_call_;
@@ -310,6 +311,7 @@ class Cluster {
                   j.token, {}, SharedBytes(m.checkpoints[j.checkpoint].substr(j.offset, j.bytes))});
             },
             [&](const DropCheckpoint& j) { m.checkpoints.erase(j.checkpoint); },
+            [&](const DistrustState&) { m.distrusted = true; },
             [&](const PrepareStaging& j) {
               m.staged.clear();
               m.staged_files = j.files;

@@ -136,6 +136,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
         if (op.user) file->owner = *op.user;
         if (op.group) file->group = *op.group;
       });
+  tx->NoteChange(at.parent());  // it may be sticky
   return Reply{};
 }
 

@@ -4,6 +4,7 @@
 #include "core/ns/operations/operations.h"
 #include "core/ns/refusal.h"
 #include "core/ns/resolve.h"
+#include "core/ns/subtree_check.h"
 #include "core/ns/tree_changes.h"
 
 namespace jfs::ns {
@@ -14,8 +15,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const De
   JFS_RETURN_IF_REFUSED(Walk(tx->state(), tx->view(), call.caller, call.root, op.path,
                              Purpose::kChange, "delete", &at));
   JFS_RETURN_IF_REFUSED(CheckParentWrite(call.caller, at));
-  JFS_RETURN_IF_REFUSED(
-      CheckSubtree(tx->state(), tx->view(), call.caller, at, Access::kAll, /*skip_empty=*/true));
+  JFS_RETURN_IF_REFUSED(CheckSubtree(tx->state(), tx->view(), call.caller, at,
+                                     SubtreeCheck::Kind::kRemove, op.subtree));
   if (at.is_directory() && !at.directory()->empty() && !op.recursive) {
     return Refuse(Code::kDirectoryNotEmpty, {at.path.text()});
   }

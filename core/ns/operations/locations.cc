@@ -9,7 +9,9 @@
 #include "core/base/status_macros.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
+#include "core/ns/path.h"
 #include "core/ns/refusal.h"
+#include "core/ns/reserved_path.h"
 #include "core/ns/resolve.h"
 #include "core/ns/rows.h"
 #include "core/ns/xattr_rows.h"
@@ -24,11 +26,14 @@ namespace {
 absl::StatusOr<std::optional<Reply>> FindForReading(const State& state, const kv::View& view,
                                                     const CallContext& call, const std::string& raw,
                                                     FileRecord* file) {
-  // As a superuser, so that the first check refuses only what is not there.
-  Caller superuser = call.caller;
-  superuser.superuser = true;
+  // Walk as a superuser, so that the first check refuses only what is not there. Not so for an
+  // inode id: those refusals would name a path that the caller has not sent.
+  const std::optional<Path> asked =
+      raw.find(".inodes") != std::string::npos ? Path::Parse(raw) : std::nullopt;
+  Caller walker = call.caller;
+  if (!asked || !IsByInodeId(*asked)) walker.superuser = true;
   Resolved at;
-  JFS_RETURN_IF_REFUSED(Walk(state, view, superuser, call.root, raw, Purpose::kRead, "", &at));
+  JFS_RETURN_IF_REFUSED(Walk(state, view, walker, call.root, raw, Purpose::kRead, "", &at));
   if (!at.is_file()) {
     return Refuse(at.exists() ? Code::kNotAFile : Code::kFileNotFound, {at.path.text()});
   }

@@ -36,7 +36,8 @@ absl::StatusOr<std::optional<FileAt>> FindOpenFile(Transaction* tx, InodeId id) 
 
 absl::StatusOr<std::optional<Reply>> FindFile(Transaction* tx, const CallContext& call,
                                               const std::string& path, InodeId id,
-                                              const char* operation, FileAt* at) {
+                                              const std::string& client, const char* operation,
+                                              FileAt* at) {
   Resolved found;
   if (id == 0) {
     JFS_RETURN_IF_REFUSED(Walk(tx->state(), tx->view(), call.caller, call.root, path,
@@ -44,14 +45,21 @@ absl::StatusOr<std::optional<Reply>> FindFile(Transaction* tx, const CallContext
   } else {
     JFS_ASSIGN_OR_RETURN(std::optional<Path> place,
                          PathOfInode(tx->tree(), tx->view(), call.root, id));
-    if (!place) {
+    bool visible = place.has_value();
+    if (visible) {
+      JFS_ASSIGN_OR_RETURN(found, Resolve(tx->view(), call.root, *std::move(place)));
+      const bool holds = found.is_file() && found.file->record.file.open &&
+                         found.file->record.file.holder == client && client != kRecoveryHolder;
+      visible = holds || tx->limits().rules < kIsolationRules ||
+                !CheckTraverse(call.caller, found, /*creating=*/false).has_value();
+    }
+    if (!visible) {
       // Refusals then name the path that the writer sent.
       const std::optional<Path> asked = Path::Parse(path);
       if (!asked) return Refuse(Code::kPathNotAbsolute, {path});
       at->path = asked->text();
       return std::nullopt;
     }
-    JFS_ASSIGN_OR_RETURN(found, Resolve(tx->view(), call.root, *std::move(place)));
   }
   if (found.is_file()) {
     *at = FileOf(std::move(found));

@@ -29,11 +29,13 @@ struct FileAt {
 };
 
 // Finds the file that a writer means. If the writer gives an id, the file is found by it, even
-// after a rename, and rights on the way are not checked. `operation` is HDFS's name of the call.
-// Refuses only a path that cannot be resolved: if there is no such file, at->file is missing.
+// after a rename. Its holder needs no rights on the way; for other clients without them it does not
+// exist. `operation` is HDFS's name of the call. Refuses only a path that cannot be resolved: if
+// there is no such file, at->file is missing.
 absl::StatusOr<std::optional<Reply>> FindFile(Transaction* tx, const CallContext& call,
                                               const std::string& path, InodeId id,
-                                              const char* operation, FileAt* at);
+                                              const std::string& client, const char* operation,
+                                              FileAt* at);
 
 // Finds an open file by its id, in any namespace. Returns nothing if no such file is open, or if it
 // was deleted.

@@ -13,7 +13,8 @@ namespace jfs::ns {
 // Who makes a call, and the root of the namespace in which the call works.
 struct CallContext {
   const Caller& caller;
-  Directory* root;  // may be null for a query about the whole cluster
+  Directory* root;                          // may be null for a query about the whole cluster
+  const SubtreeVerdict* subtree = nullptr;  // set for queries
 };
 
 // Execute one mutating call. Results, order of checks and refusals are those of HDFS

@@ -13,6 +13,7 @@
 #include "core/ns/refusal.h"
 #include "core/ns/reserved_path.h"
 #include "core/ns/resolve.h"
+#include "core/ns/subtree_check.h"
 
 namespace jfs::ns {
 namespace {
@@ -174,11 +175,9 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
     return Answer(summary);
   }
   // A summary needs the same rights on each directory as a listing of it.
-  const Directory& directory = *at.directory();
-  if (directory.totals.restricted != 0) {
-    JFS_RETURN_IF_REFUSED(CheckReadable(state, call.caller, directory));
-  }
-  return Answer(SummaryOf(directory));
+  JFS_RETURN_IF_REFUSED(
+      CheckSubtree(state, view, call.caller, at, SubtreeCheck::Kind::kSummary, *call.subtree));
+  return Answer(SummaryOf(*at.directory()));
 }
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
@@ -188,7 +187,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
       Walk(state, view, call.caller, call.root, query.path, Purpose::kRead, "", &at));
   // As in HDFS, this check is stricter than that of a summary: it includes sticky bits.
   JFS_RETURN_IF_REFUSED(
-      CheckSubtree(state, view, call.caller, at, Access::kReadExecute, /*skip_empty=*/false));
+      CheckSubtree(state, view, call.caller, at, SubtreeCheck::Kind::kUsage, *call.subtree));
   if (!at.exists()) return Refuse(Code::kUsageTargetNotFound, {at.path.text()});
   const Usage used = UsageOf(at);
   QuotaUsage usage;

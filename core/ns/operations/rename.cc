@@ -8,6 +8,7 @@
 #include "core/ns/refusal.h"
 #include "core/ns/reserved_path.h"
 #include "core/ns/resolve.h"
+#include "core/ns/subtree_check.h"
 #include "core/ns/tree_changes.h"
 
 namespace jfs::ns {
@@ -82,7 +83,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   if (target.is_directory() && !source_is_root) {
     Path inside = target.path.Child(source.path.last());
     JFS_ASSIGN_OR_RETURN(target, Resolve(tx->view(), call.root, std::move(inside)));
-    if (tx->limits().exact_rules) JFS_RETURN_IF_REFUSED(CheckParentWrite(call.caller, source));
+    if (tx->limits().rules >= kExactRules) {
+      JFS_RETURN_IF_REFUSED(CheckParentWrite(call.caller, source));
+    }
     JFS_RETURN_IF_REFUSED(CheckTraverse(call.caller, target, /*creating=*/true));
   }
   JFS_RETURN_IF_REFUSED(CheckParentWrite(call.caller, source));
@@ -108,8 +111,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   if (op.to_trash) {
     // A superuser empties the trash, so moving something there needs the same rights as deleting
     // it.
-    JFS_RETURN_IF_REFUSED(CheckSubtree(tx->state(), tx->view(), call.caller, source, Access::kAll,
-                                       /*skip_empty=*/true));
+    JFS_RETURN_IF_REFUSED(CheckSubtree(tx->state(), tx->view(), call.caller, source,
+                                       SubtreeCheck::Kind::kRemove, op.subtree));
   }
   JFS_RETURN_IF_REFUSED(CheckAncestorWrite(call.caller, target));
 

@@ -72,6 +72,7 @@ std::string SafeModeText(const Operation& operation) {
           [](const MarkBlock&) { return std::string(); },
           [](const MoveVolume&) { return std::string(); },
           [](const HoldObjects&) { return std::string(); },
+          [](const FinalizeUpgrade&) { return std::string(); },
       },
       operation);
 }

@@ -24,7 +24,7 @@ absl::StatusOr<std::optional<Reply>> FindWritten(Transaction* tx, const CallCont
                                                  const std::string& path, InodeId id,
                                                  const std::string& client, const char* operation,
                                                  FileAt* at) {
-  JFS_RETURN_IF_REFUSED(FindFile(tx, call, path, id, operation, at));
+  JFS_RETURN_IF_REFUSED(FindFile(tx, call, path, id, client, operation, at));
   return CheckLease(tx, *at, id, client);
 }
 
@@ -238,10 +238,12 @@ absl::Status ReleaseLeaseNow(Transaction* tx, const ReleaseLease& op) {
   }
   // Copied, because each release changes the set. Deleted files are in it too, but are not found.
   const std::set<InodeId> files = lease->second.files;
+  uint64_t released = 0;
   for (const InodeId id : files) {
     JFS_ASSIGN_OR_RETURN(const std::optional<FileAt> at, FindOpenFile(tx, id));
     if (!at) continue;
     JFS_RETURN_IF_ERROR(ReleaseFromWriter(tx, *at, kRecoveryHolder).status());
+    if (++released == op.max_files) break;
   }
   return absl::OkStatus();
 }

@@ -15,12 +15,18 @@ namespace jfs::client {
 // A data server that does nothing for so long has failed. HDFS's clients wait as long.
 inline constexpr Duration kDataServerTimeout = 60 * kSecond;
 
+// dfs.client.use.datanode.hostname, for clients behind NAT. Set it before any thread starts.
+inline bool use_host_names = false;
+
+inline const std::string& HostOf(const DataServerInfo& server) {
+  return use_host_names ? server.id().hostname() : server.id().ipaddr();
+}
 inline net::HostPort DataAddressOf(const DataServerInfo& server) {
-  return {.host = server.id().ipaddr(), .port = static_cast<uint16_t>(server.id().xferport())};
+  return {.host = HostOf(server), .port = static_cast<uint16_t>(server.id().xferport())};
 }
 // The address for calls, which are few.
 inline net::HostPort CallAddressOf(const DataServerInfo& server) {
-  return {.host = server.id().ipaddr(), .port = static_cast<uint16_t>(server.id().ipcport())};
+  return {.host = HostOf(server), .port = static_cast<uint16_t>(server.id().ipcport())};
 }
 
 inline transfer::Block BlockOf(const BlockName& block) {

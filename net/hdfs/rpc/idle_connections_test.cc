@@ -83,7 +83,8 @@ class Clients {
                                       where->size) == 0;
             if (!good) break;
             std::string hello = EncodeHello(kAuthNone);
-            AppendContext("0123456789abcdef", "alice", kClientProtocol, &hello);
+            AppendContext("0123456789abcdef", sockets.size() % 2 == 0 ? "alice" : "carol",
+                          kClientProtocol, &hello);
             good = send(fd, hello.data(), hello.size(), 0) == static_cast<ssize_t>(hello.size());
             sockets.push_back(fd);
           }

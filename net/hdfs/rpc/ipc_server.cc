@@ -19,6 +19,17 @@ namespace {
 
 constexpr int kBacklog = 1024;
 constexpr int kAcceptsPerTurn = 256;
+constexpr size_t kBytesPerCall = 256;  // what a call costs apart from its request
+
+std::string NoRoomError(std::string message) {
+  std::string out;
+  AppendError({.call_id = kNoCallId, .client_id = {}}, std::nullopt,
+              {.exception_class = kRetriableException,
+               .message = std::move(message),
+               .detail = ::hadoop::common::RpcResponseHeaderProto::FATAL_UNKNOWN},
+              &out);
+  return out;
+}
 
 }  // namespace
 
@@ -96,6 +107,8 @@ class IpcServer::Client : public net::Connection::Owner,
   net::Connection connection;
   const Micros accepted;
   AddressShares::Share* share = nullptr;  // valid until `removed`
+  std::shared_ptr<User> user;             // from the end of the handshake on
+  bool awaits_turn = false;               // it is in User::waiting
 
   size_t calls = 0;           // delivered, but not answered yet
   size_t counted_input = 0;   // the part of stats_.input_bytes that belongs to this client
@@ -178,13 +191,22 @@ void IpcServer::Adopt(Accepted accepted) {
   }
   client->share = shares_.AddConnection(client->address, id);
   clients_.emplace(id, std::move(client));
+  handshaking_.insert(id);
   ++stats_.accepted;
   stats_.connections = clients_.size();
 }
 
 bool IpcServer::MakeRoomFor(const std::string& address) {
   const AddressShares::Share* const donor = shares_.FindDonor(address);
-  if (donor == nullptr) return false;
+  if (donor == nullptr) {
+    // Peers that only connect must not lock out the users of their address.
+    if (handshaking_.empty()) return false;
+    Client* const oldest = clients_.at(*handshaking_.begin()).get();
+    if (net::EventLoop::Now() < oldest->accepted + options_.crowded_setup_timeout) return false;
+    ++stats_.stalled;
+    Remove(oldest);
+    return true;
+  }
   // One of the oldest that waits for nothing. A client that loses an answer repeats its call.
   constexpr size_t kMostLookedAt = 64;
   Client* victim = clients_.at(*donor->connections.begin()).get();
@@ -204,13 +226,8 @@ bool IpcServer::MakeRoomFor(const std::string& address) {
 }
 
 void IpcServer::TurnAway(os::UniqueFd fd, size_t connections) {
-  std::string out;
-  AppendError({.call_id = kNoCallId, .client_id = {}}, std::nullopt,
-              {.exception_class = kRetriableException,
-               .message = Concat("This master has ", connections,
-                                 " client connections open, which is its limit. Try again."),
-               .detail = ::hadoop::common::RpcResponseHeaderProto::FATAL_UNKNOWN},
-              &out);
+  const std::string out = NoRoomError(Concat(
+      "This master has ", connections, " client connections open, which is its limit. Try again."));
   // The socket is new, so it takes the answer at once. Read first what the client has sent: closing
   // a socket with unread bytes would destroy the answer.
   char unread[4096];
@@ -235,7 +252,10 @@ void IpcServer::Pump(Client* client) {
       }
       break;
     }
-    if (!client->session.Next(&call)) {
+    if (!HasTurn(client)) break;
+    const bool has_call = client->session.Next(&call);
+    if (client->user == nullptr && client->session.established() && !JoinUser(client)) return;
+    if (!has_call) {
       StepAuth(client);
       if (client->session.stepping()) {
         connection.PauseReading();
@@ -246,6 +266,7 @@ void IpcServer::Pump(Client* client) {
       }
       break;
     }
+    client->user->spent += call.request.size() + kBytesPerCall;
     uint32_t index;
     if (free_slots_.empty()) {
       index = static_cast<uint32_t>(slots_.size());
@@ -292,6 +313,55 @@ void IpcServer::Pump(Client* client) {
   stats_.input_bytes += buffered - client->counted_input;
   client->counted_input = buffered;
   if (stats_.input_bytes > options_.max_total_input_bytes) BoundInput();
+}
+
+bool IpcServer::JoinUser(Client* client) {
+  std::shared_ptr<User>& user = users_[client->session.user()];
+  if (user == nullptr) user = std::make_shared<User>();
+  if (user->connections >= options_.max_connections - options_.max_connections / 4) {
+    ++stats_.hoarders_closed;
+    const std::string why = Concat("User ", client->session.user(), " has ", user->connections,
+                                   " connections open, which is the limit for one user.");
+    Warn("user", why);
+    client->connection.Send(client->session.TakeOutput());
+    scratch_ = NoRoomError(why);
+    client->session.Protect(&scratch_);
+    client->connection.Send(scratch_);
+    client->connection.CloseAfterFlush();
+    return false;
+  }
+  ++user->connections;
+  client->user = user;
+  handshaking_.erase(client->id);
+  return true;
+}
+
+bool IpcServer::HasTurn(Client* client) {
+  User* const user = client->user.get();
+  if (user == nullptr || client->session.buffered_bytes() == 0) return true;
+  if (!client->awaits_turn && user->spent < options_.user_bytes_per_turn) return true;
+  if (!client->connection.reading_paused()) client->connection.PauseReading();
+  if (!std::exchange(client->awaits_turn, true)) user->waiting.push_back(client->id);
+  PostTurn(client->user);
+  return false;
+}
+
+void IpcServer::PostTurn(std::shared_ptr<User> user) {
+  if (std::exchange(user->turn_posted, true)) return;
+  loop_->Post([this, alive = alive_, user = std::move(user)] {
+    if (!*alive) return;
+    user->spent = 0;
+    while (!user->waiting.empty() && user->spent < options_.user_bytes_per_turn) {
+      const auto it = clients_.find(user->waiting.front());
+      user->waiting.pop_front();
+      if (it == clients_.end()) continue;
+      const std::shared_ptr<Client> keep = it->second;
+      keep->awaits_turn = false;
+      Pump(keep.get());
+    }
+    user->turn_posted = false;
+    if (!user->waiting.empty()) PostTurn(user);
+  });
 }
 
 void IpcServer::StepAuth(Client* client) {
@@ -374,6 +444,10 @@ void IpcServer::Remove(Client* client) {
   if (std::exchange(client->removed, true)) return;
   client->connection.Close();
   shares_.RemoveConnection(std::exchange(client->share, nullptr), client->id);
+  handshaking_.erase(client->id);
+  if (client->user != nullptr && --client->user->connections == 0) {
+    users_.erase(client->session.user());
+  }
   stats_.input_bytes -= std::exchange(client->counted_input, 0);
   stats_.output_bytes -= std::exchange(client->counted_output, 0);
   const auto it = clients_.find(client->id);

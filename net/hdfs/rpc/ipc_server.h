@@ -2,10 +2,12 @@
 #define NET_HDFS_RPC_IPC_SERVER_H_
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -88,6 +90,8 @@ class IpcPorts {
 // of unsent bytes and of unfinished frames.
 // - A connection above the limit replaces one of the address that has most. If its own address has
 //   about as many, it gets a RetriableException, so Hadoop's clients try again.
+// - A user gets at most three quarters of the connections, and a bounded part of each iteration of
+//   the loop, however many connections and addresses he has.
 // - A client with too many calls or unsent bytes is not read until it has caught up.
 // - A client that stalls is closed.
 // - If all clients together hold too much, the one that holds most is closed.
@@ -101,6 +105,9 @@ class IpcServer : public IpcPorts {
     size_t max_calls_per_connection = 512;  // delivered and not yet answered
     // Above this, each connection of an address gets one call at a time.
     size_t max_calls_per_address = 2048;
+    // After calls of so many bytes, a user waits for the loop's next iteration. Each counts 256
+    // more.
+    size_t user_bytes_per_turn = 128 << 10;
     size_t max_output_bytes = 4 << 20;  // per connection, before reading pauses
     // For all connections together. Above this, the connection that holds most is closed, not the
     // newest.
@@ -112,6 +119,8 @@ class IpcServer : public IpcPorts {
     Duration idle_timeout = 3600 * kSecond;    // nothing at all
     // Replaces idle_timeout while more than half of max_connections are open.
     Duration crowded_idle_timeout = 20 * kSecond;
+    // Replaces setup_timeout when a new connection needs the place.
+    Duration crowded_setup_timeout = kSecond;
     Duration sweep_interval = 5 * kSecond;  // how often the timeouts above are checked
     int keepalive_idle_seconds = 60;
     int user_timeout_millis = 60'000;
@@ -161,6 +170,18 @@ class IpcServer : public IpcPorts {
     CallIdentity identity;
   };
 
+  struct User {
+    size_t connections = 0;
+    size_t spent = 0;              // in this turn
+    std::deque<uint64_t> waiting;  // connections that are paused until a later one
+    bool turn_posted = false;
+  };
+
+  // Adds an established connection to its user. Returns false if he has too many.
+  bool JoinUser(Client* client);
+  // Returns false if the client has to wait for a later iteration.
+  bool HasTurn(Client* client);
+  void PostTurn(std::shared_ptr<User> user);
   void Accept(Listener* listener);
   // Closes a connection for one from `address`, if that is fair. Returns whether it did.
   bool MakeRoomFor(const std::string& address);
@@ -193,6 +214,8 @@ class IpcServer : public IpcPorts {
   std::map<uint64_t, std::shared_ptr<Client>> clients_;
   uint64_t next_client_ = 1;
   AddressShares shares_;
+  std::set<uint64_t> handshaking_;  // clients without a user yet
+  std::map<std::string, std::shared_ptr<User>> users_;
   std::vector<Slot> slots_;
   std::vector<uint32_t> free_slots_;
   net::EventLoop::TimerId sweep_timer_;

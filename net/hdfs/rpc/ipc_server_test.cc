@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -377,6 +378,7 @@ TEST_F(IpcServerTest, WhoGoesForTheAnswerToItsNonsenseIsNotCountedAnyMore) {
 TEST_F(IpcServerTest, ConnectionsAreBounded) {
   IpcServer::Options options;
   options.max_connections = 3;
+  options.crowded_setup_timeout = options.setup_timeout;
   Start(options);
   std::vector<std::unique_ptr<RawClient>> clients;
   clients.reserve(5);
@@ -399,7 +401,7 @@ TEST_F(IpcServerTest, ConnectionsAreBounded) {
 }
 
 TEST_F(IpcServerTest, OneAddressCannotHoldAllConnections) {
-  Start({.max_connections = 4});
+  Start({.max_connections = 4, .crowded_setup_timeout = 20 * kSecond});
   std::vector<RawClient> greedy, others;
   for (int i = 0; i < 4; ++i) greedy.emplace_back(port(), "127.0.0.66");
   greedy[0].Send(SetupBytes() + CallBytes(1));
@@ -416,6 +418,37 @@ TEST_F(IpcServerTest, OneAddressCannotHoldAllConnections) {
     for (RawClient& client : greedy) client.Receive();
     return greedy[0].responses.size() == 1 && greedy[1].closed && greedy[2].closed;
   }));
+}
+
+TEST_F(IpcServerTest, NeitherOneUserNorSilentPeersCanHoldAllConnectionsOfAnAddress) {
+  Start({.max_connections = 4, .crowded_setup_timeout = 0});
+  std::vector<RawClient> clients;
+  for (size_t i = 1; i <= 4; ++i) {
+    clients.emplace_back(port()).Send(SetupBytes() + CallBytes(1));
+    ASSERT_TRUE(Until([&] {
+      clients.back().Receive();
+      return handler_.calls.size() == i || clients.back().closed;
+    }));
+  }
+  ASSERT_EQ(clients.back().responses.size(), 1u);
+  EXPECT_EQ(clients.back().responses[0].error->message,
+            "User alice has 3 connections open, which is the limit for one user.");
+  RawClient silent(port()), bob(port());
+  bob.Send(SetupBytes("bob") + CallBytes(1));
+  ASSERT_TRUE(Until([&] { return handler_.calls.size() == 4; }));
+  EXPECT_EQ(handler_.calls.back().user, "bob");
+}
+
+TEST_F(IpcServerTest, AUserGetsOneTurnInAnIterationHoweverManyConnectionsHeHas) {
+  Start({.user_bytes_per_turn = 1024});
+  std::string twenty = SetupBytes();
+  for (int i = 0; i < 20; ++i) twenty += CallBytes(i);
+  std::vector<RawClient> clients;
+  for (int i = 0; i < 10; ++i) clients.emplace_back(port()).Send(twenty);
+  clients.emplace_back(port()).Send(SetupBytes("bob") + CallBytes(1));
+  ASSERT_TRUE(Until([&] { return handler_.calls.size() == 201; }));
+  const auto bob = std::ranges::find(handler_.calls, "bob", &Handler::Kept::user);
+  EXPECT_LT(bob - handler_.calls.begin(), 20);
 }
 
 TEST_F(IpcServerTest, CallsOfOneAddressAreBoundedAndAllAreServed) {

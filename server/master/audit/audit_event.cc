@@ -110,6 +110,7 @@ Described Describe(const ns::RemoveXAttr& call) {
 Described Describe(const ns::SetSafeMode& call) {
   return Name(call.on ? "safemode_enter" : "safemode_leave");
 }
+Described Describe(const ns::FinalizeUpgrade&) { return Name("finalizeUpgrade"); }
 Described Describe(const ns::DisableMirror&) { return Name("disableMirror"); }
 Described Describe(const ns::BeginBackfill&) { return Name("backfillMirror"); }
 Described Describe(const ns::RenameNamespace& call) {

@@ -582,7 +582,7 @@ TEST(AnswerLocally, BytesAsRecordedFromANameNode) {
       "0c4c415a595f504552534953541a0408040801220208012a020801");
   EXPECT_EQ(locally("getFsReplicatedBlockStats"), "08001000180020002800300038004000");
   EXPECT_EQ(locally("getFsECBlockGroupStats"), "0800100018002000280030003800");
-  EXPECT_EQ(locally("upgradeStatus"), "0801");
+  EXPECT_EQ(locally("upgradeStatus"), "0800");
   EXPECT_EQ(locally("rollingUpgrade", "\x08\x03"), "");
   EXPECT_EQ(locally("getECTopologyResultForPolicies"),
             "0a260a224e6f206572617375726520636f64696e6720706f6c69637920697320676976656e2e1001");

@@ -119,8 +119,13 @@ Answer BatchedListingAnswer(const ServiceFacts& facts, const Plan& plan,
   next.set_checksum(plan.subjects_checksum);
   next.set_pathindex(static_cast<uint32_t>(plan.first_subject + replies.size()));
   next.set_startafter("");
+  size_t blocks = 0;
   for (size_t i = 0; i < replies.size(); ++i) {
     const auto index = static_cast<uint32_t>(plan.first_subject + i);
+    if (blocks >= facts.listing_limit) {
+      next.set_pathindex(index);
+      break;
+    }
     BatchedDirectoryListingProto* part = out.add_listings();
     part->set_parentidx(index);
     if (replies[i].code != ns::Code::kOk) {
@@ -134,6 +139,7 @@ Answer BatchedListingAnswer(const ServiceFacts& facts, const Plan& plan,
     }
     const auto& listing = Get<ns::Listing>(replies[i]);
     FillListing(facts, plan, listing, part->mutable_partiallisting());
+    for (const ns::BlockLocations& file : listing.locations) blocks += file.blocks.size();
     if (listing.remaining > 0 && !listing.entries.empty()) {
       // Continue with the rest of this directory, before the next one.
       next.set_pathindex(index);

@@ -221,9 +221,15 @@ void PlanRestoreFailedStorage(const ServiceFacts&, const RestoreFailedStorageReq
   AnswerWith(plan, FalseAnswer);
 }
 
-Answer UpgradeStatusAnswer(const ServiceFacts&, const Plan&, const LocalState&) {
+void PlanFinalizeUpgrade(const ServiceFacts&, const FinalizeUpgradeRequestProto&, Plan* plan) {
+  // `hdfs dfsadmin -finalizeUpgrade` checks that a master leads, and then calls all of them.
+  plan->answer_locally = EmptyLocally<FinalizeUpgradeResponseProto>;
+  Mutate(plan, ns::FinalizeUpgrade{}, EmptyAnswer<FinalizeUpgradeResponseProto>);
+}
+
+Answer UpgradeStatusAnswer(const ServiceFacts&, const Plan&, const LocalState& state) {
   UpgradeStatusResponseProto out;
-  out.set_upgradefinalized(true);
+  out.set_upgradefinalized(state.finalized);
   return Serialized(out);
 }
 
@@ -279,9 +285,8 @@ constexpr MethodEntry kServiceCalls[] = {
      Planned<PlanRestoreFailedStorage>},
     {"refreshNodes", kFeatureOff, kUnchecked, "refreshNodes",
      Planned<PlanLocal<RefreshNodesRequestProto, EmptyLocally<RefreshNodesResponseProto>>>},
-    {"finalizeUpgrade", kFeatureOff, kUnchecked, "finalizeUpgrade",
-     Planned<PlanLocal<FinalizeUpgradeRequestProto, EmptyLocally<FinalizeUpgradeResponseProto>>>},
-    {"upgradeStatus", kFeatureOff, kUnchecked, "",
+    {"finalizeUpgrade", kServed, kUnchecked, "finalizeUpgrade", Planned<PlanFinalizeUpgrade>},
+    {"upgradeStatus", kServed, kUnchecked, "",
      Planned<PlanLocal<UpgradeStatusRequestProto, UpgradeStatusAnswer>>},
     {"rollingUpgrade", kFeatureOff, kUnchecked, "rollingUpgrade", Planned<PlanRollingUpgrade>},
     {"metaSave", kRefused, kRead, "metaSave", Planned<PlanMetaSave>},

@@ -25,18 +25,18 @@ std::optional<uint64_t> ReadValueSize(uint64_t type, google::protobuf::io::Coded
   return type == kDelimited ? number : 0;
 }
 
-void CountFields(std::string_view message, int depth, size_t* count) {
+void CountFields(std::string_view message, int depth, size_t limit, size_t* count) {
   google::protobuf::io::CodedInputStream in(reinterpret_cast<const uint8_t*>(message.data()),
                                             static_cast<int>(message.size()));
   uint64_t tag = 0;
-  while (*count <= kMaxRequestFields && in.ReadVarint64(&tag)) {
+  while (*count <= limit && in.ReadVarint64(&tag)) {
     const std::optional<uint64_t> size = ReadValueSize(tag & 7, &in);
     const std::string_view rest = message.substr(static_cast<size_t>(in.CurrentPosition()));
     if (!size.has_value()) return;
     ++*count;
     // The parser, too, reads a message that is cut short up to its end.
     if ((tag & 7) == kDelimited && depth < kMaxMessageDepth) {
-      CountFields(rest.substr(0, *size), depth + 1, count);
+      CountFields(rest.substr(0, *size), depth + 1, limit, count);
     }
     if (*size > rest.size()) return;
     in.Skip(static_cast<int>(*size));
@@ -45,14 +45,13 @@ void CountFields(std::string_view message, int depth, size_t* count) {
 
 }  // namespace
 
-std::optional<rpc::IpcError> CheckFieldCount(std::string_view request) {
+std::optional<rpc::IpcError> CheckFieldCount(std::string_view request, size_t limit) {
   // A field takes at least one byte.
-  if (request.size() <= kMaxRequestFields) return std::nullopt;
+  if (request.size() <= limit) return std::nullopt;
   size_t count = 0;
-  CountFields(request, 0, &count);
-  if (count <= kMaxRequestFields) return std::nullopt;
-  return rpc::IllegalArgumentError(
-      Concat("The request has more than ", kMaxRequestFields, " fields."));
+  CountFields(request, 0, limit, &count);
+  if (count <= limit) return std::nullopt;
+  return rpc::IllegalArgumentError(Concat("The request has more than ", limit, " fields."));
 }
 
 }  // namespace jfs::protocol

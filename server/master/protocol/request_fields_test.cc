@@ -17,7 +17,7 @@ TEST(CheckFieldCount, CountsNestedFields) {
   EXPECT_FALSE(CheckFieldCount(in.SerializePartialAsString()).has_value());
   block->add_storageids("");
   EXPECT_EQ(ErrorIn(PlanOf("reportBadBlocks", in)).message,
-            "The request has more than 250000 fields.");
+            "The request has more than 30000 fields.");
   block->add_storageids("cut short");
   const std::string bytes = in.SerializePartialAsString();
   EXPECT_TRUE(CheckFieldCount(bytes.substr(0, bytes.size() - 1)).has_value());

@@ -17,6 +17,7 @@ constexpr uint64_t kProtocolVersion = 1;
 // Limit for a client's name, which is the holder of its leases. It is kept with every open file, in
 // log entries and in memory. Hadoop's names have about 50 bytes.
 constexpr size_t kMaxClientNameBytes = 1024;
+constexpr size_t kMaxRequestBytes = 2 << 20;
 
 struct Protocol {
   std::string_view name;
@@ -94,6 +95,10 @@ Plan Translate(const ServiceFacts& facts, std::string_view protocol, uint64_t ve
   if (entry == nullptr) return refuse(rpc::NoSuchMethodError(protocol, method));
   plan.category = entry->category;
   plan.superuser_operation = entry->superuser_operation;
+  if (request.size() > kMaxRequestBytes) {
+    return refuse(rpc::IllegalArgumentError(Concat(
+        "The request is ", request.size(), " bytes long; the limit is ", kMaxRequestBytes, ".")));
+  }
   if (auto error = CheckFieldCount(request); error.has_value()) return refuse(*std::move(error));
   entry->plan(facts, method, request, &plan);
   if (const size_t bytes = ClientNameBytes(plan); bytes > kMaxClientNameBytes) {

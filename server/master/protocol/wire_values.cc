@@ -16,7 +16,14 @@ constexpr uint32_t kModeBits = 01777;  // clients may send more bits; HDFS keeps
 }  // namespace
 
 bool ArePaths(std::initializer_list<std::string_view> paths, Plan* plan) {
+  // Only renames can make a path above 8,000 characters. This is enough for 1,000 full names.
+  constexpr size_t kMaxPathBytes = 256 << 10;
   for (const std::string_view path : paths) {
+    if (path.size() > kMaxPathBytes) {
+      Refuse(plan, rpc::InvalidPathError(
+                       Concat("it is ", path.size(), " bytes long; the limit is ", kMaxPathBytes)));
+      return false;
+    }
     if (net::IsUtf8(path)) continue;
     Refuse(plan,
            rpc::InvalidPathError(Concat(absl::CHexEscape(ToAbsl(path)), ": it is not UTF-8")));

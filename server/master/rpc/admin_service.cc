@@ -216,7 +216,7 @@ void AdminService::TransferLeadership(RpcCall& call) {
   }
   const absl::StatusOr<NodeId> successor = FindSuccessor(*config_, in.address());
   if (!successor.ok()) return call.responder.Refuse(successor.status());
-  node_->TransferLeadership(*successor);
+  node_->Deliver(node::TransferLeadership{*successor});
   call.Audit(/*allowed=*/true);
   call.responder.Succeed();
 }

@@ -79,6 +79,10 @@ void DataServerService::Heartbeat(RpcCall& call) {
   } else {
     if (server->address.empty()) server->address = call.caller.address;
     server->reported = os::WallNow();
+    if (const ns::Position seen = manager.SeenBy(*server);
+        node_->serving() && seen > node_->state()->position()) {
+      node_->Deliver(node::PositionSeen{seen, Concat("data server ", in.id(), " or its store")});
+    }
     const absl::Status noted = manager.OnHeartbeat(*std::move(server), now);
     if (!noted.ok()) return call.responder.Refuse(ErrorOf(noted));
     if (!was_alive) {

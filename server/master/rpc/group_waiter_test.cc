@@ -42,7 +42,8 @@ TEST_F(GroupWaiterTest, CallsThatWaitForGroupsAreBounded) {
   // The clients try again, and there is room for them when the groups are known.
   resolver_.slow_known = true;
   for (const auto& done : std::exchange(resolver_.waiting, {})) done();
-  EXPECT_TRUE(Until(client.get(), [&] { return node_.commands.size() == 10; }));
+  EXPECT_TRUE(Until(client.get(), [&] { return results_.size() == 10; }));
+  EXPECT_EQ(results_[9].error->exception_class, "org.apache.hadoop.HadoopIllegalArgumentException");
 }
 
 TEST_F(GroupWaiterTest, GroupsThatDoNotBecomeKnownAreAskedForAgain) {

@@ -11,24 +11,16 @@
 #include "server/master/protocol/request_fields.h"
 
 namespace jfs::master {
-namespace {
-
-// Counts the blocks that an imported file has after its first one, up to what stops other imports.
-uint64_t CountFurtherBlocks(const ns::Operation& operation) {
-  const auto* file = std::get_if<ns::ImportFile>(&operation);
-  if (file == nullptr || file->length == 0 || file->block_size == 0) return 0;
-  return std::min((file->length - 1) / file->block_size, ImportQueue::kMaxBlocksInFlight);
-}
-
-}  // namespace
 
 void ImportQueue::Handle(RpcCall& call) {
   Responder& responder = call.responder;
-  if (waiting_.size() >= kMaxBatches) {
+  User& user = users_[call.caller.user];
+  if (batches_ >= kMaxBatches && !user.waiting.empty()) {
     return responder.Refuse(
         NodeError({.outcome = node::ClientReply::Outcome::kBusy}, protocol::Category::kWrite));
   }
-  if (const auto error = protocol::CheckFieldCount(call.ipc.request); error.has_value()) {
+  if (const auto error = protocol::CheckFieldCount(call.ipc.request, protocol::kMaxImportFields);
+      error.has_value()) {
     return responder.Refuse(*error);
   }
   ::jfs::jindo::ImportBatchRequestProto in;
@@ -41,32 +33,44 @@ void ImportQueue::Handle(RpcCall& call) {
   if (operations->empty()) return responder.Succeed();
   auto batch = std::make_shared<Batch>(Batch{std::move(responder), {}, operations->size()});
   batch->replies.reserve(operations->size());
-  waiting_.push_back({.batch = std::move(batch),
-                      .common = call.TakeCommand(node_->NamespaceOf(call.listener), {}),
-                      .operations = *std::move(operations),
-                      .auth = call.auth});
+  ++batches_;
+  user.waiting.push_back({.batch = std::move(batch),
+                          .common = call.TakeCommand(node_->NamespaceOf(call.listener), {}),
+                          .operations = *std::move(operations),
+                          .auth = call.auth});
+}
+
+bool ImportQueue::ready() const {
+  return std::ranges::any_of(users_, [](const auto& one) { return one.second.ready(); });
 }
 
 void ImportQueue::SubmitNext() {
-  for (size_t left = kOperationsPerStep; left > 0 && ready(); --left) {
-    Import& first = waiting_.front();
-    const size_t place = first.batch->replies.size();
-    first.batch->replies.emplace_back();
-    ns::Command command = first.common;
-    command.call.call = first.operations[place].call_id;
-    command.operation = std::move(first.operations[place].operation);
-    const uint64_t blocks = CountFurtherBlocks(command.operation);
-    blocks_in_flight_ += blocks;
-    node_->Submit(std::move(command), {.auth = first.auth.get()},
-                  [this, batch = first.batch, place, blocks](const node::ClientReply& reply) {
-                    blocks_in_flight_ -= blocks;
-                    OnReply(*batch, place, reply);
-                  });
-    if (place + 1 == first.operations.size()) waiting_.pop_front();
+  for (auto& [name, user] : users_) {
+    for (size_t left = kOperationsPerStep; left > 0 && user.ready(); --left) SubmitOne(&user);
   }
+  std::erase_if(users_, [](const auto& one) { return one.second.weight == 0; });
 }
 
-void ImportQueue::OnReply(Batch& batch, size_t place, const node::ClientReply& reply) {
+void ImportQueue::SubmitOne(User* user) {
+  Import& first = user->waiting.front();
+  const size_t place = first.batch->replies.size();
+  first.batch->replies.emplace_back();
+  ns::Command command = first.common;
+  command.call.call = first.operations[place].call_id;
+  command.operation = std::move(first.operations[place].operation);
+  const uint64_t weight = WeightOf(command.operation);
+  user->weight += weight;
+  node_->Submit(std::move(command), {.auth = first.auth.get(), .paced = true},
+                [this, user, batch = first.batch, place, weight](const node::ClientReply& reply) {
+                  user->weight -= weight;
+                  OnReply(user, *batch, place, reply);
+                });
+  if (place + 1 < first.operations.size()) return;
+  user->waiting.pop_front();
+  --batches_;
+}
+
+void ImportQueue::OnReply(User* user, Batch& batch, size_t place, const node::ClientReply& reply) {
   using Outcome = node::ClientReply::Outcome;
   batch.replies[place] = reply;
   if (--batch.missing == 0) Answer(batch);
@@ -75,9 +79,8 @@ void ImportQueue::OnReply(Batch& batch, size_t place, const node::ClientReply& r
     return;
   }
   // The operation has to be sent again. Those behind it may need it, so they must not overtake it.
-  while (!waiting_.empty()) {
-    const Import first = std::move(waiting_.front());
-    waiting_.pop_front();
+  for (const Import& first : std::exchange(user->waiting, {})) {
+    --batches_;
     Batch& refused = *first.batch;
     refused.missing -= first.operations.size() - refused.replies.size();
     refused.replies.push_back(reply);

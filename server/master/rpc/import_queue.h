@@ -4,25 +4,25 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "net/jindo/translate.h"
 #include "server/master/rpc/node_client.h"
 #include "server/master/rpc/rpc_call.h"
+#include "server/master/rpc/write_shares.h"
 
 namespace jfs::master {
 
 // Serves importBatch. A batch can have thousands of operations, so they go to the node a few at a
-// time, in order of arrival. Lives on the loop's thread.
+// time: each user's in order of arrival, and within kWriteShare. Lives on the loop's thread.
 class ImportQueue {
  public:
+  // Beyond this, only users without a waiting batch can add one.
   static constexpr size_t kMaxBatches = 256;
-  static constexpr size_t kOperationsPerStep = 256;
-  // A short command makes a row for each block of its file, and one log entry is applied in one
-  // step. Imports therefore wait while this many blocks are in flight, not counting the first of a
-  // file.
-  static constexpr uint64_t kMaxBlocksInFlight = 4096;
+  static constexpr size_t kOperationsPerStep = 256;  // of one user
 
   // `node` must outlive the queue.
   explicit ImportQueue(NodeClient* node) : node_(node) {}
@@ -31,7 +31,7 @@ class ImportQueue {
   // Submits the next operations. Call it once in each loop iteration, before the node's step.
   void SubmitNext();
   // Returns whether SubmitNext has something to do.
-  bool ready() const { return !waiting_.empty() && blocks_in_flight_ < kMaxBlocksInFlight; }
+  bool ready() const;
 
  private:
   struct Batch {
@@ -47,12 +47,19 @@ class ImportQueue {
     std::shared_ptr<const rpc::AuthContext> auth;
   };
 
-  void OnReply(Batch& batch, size_t place, const node::ClientReply& reply);
+  struct User {
+    std::deque<Import> waiting;
+    uint64_t weight = 0;  // of the operations in flight
+    bool ready() const { return !waiting.empty() && weight < kWriteShare; }
+  };
+
+  void SubmitOne(User* user);
+  void OnReply(User* user, Batch& batch, size_t place, const node::ClientReply& reply);
   static void Answer(Batch& batch);
 
   NodeClient* const node_;
-  std::deque<Import> waiting_;
-  uint64_t blocks_in_flight_ = 0;
+  std::map<std::string, User> users_;
+  size_t batches_ = 0;  // that wait
 };
 
 }  // namespace jfs::master

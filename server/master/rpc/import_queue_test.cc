@@ -87,7 +87,7 @@ TEST_F(ImportQueueTest, FilesWithManyBlocksAreImportedFewAtATime) {
     file->set_atime(1);
     file->set_replication(1);
     file->set_blocksize(1);
-    file->set_length(ImportQueue::kMaxBlocksInFlight / 2 + 1);
+    file->set_length(kWriteShare + 16);
   }
   client->Submit(kJindoProtocol, "importBatch", batch);
   for (int round = 0; round < 3; ++round) {
@@ -101,6 +101,17 @@ TEST_F(ImportQueueTest, FilesWithManyBlocksAreImportedFewAtATime) {
   }
   ASSERT_TRUE(Result(client.get()));
   EXPECT_TRUE(results_[0].ok());
+}
+
+TEST_F(ImportQueueTest, AnImportDoesNotWaitForThatOfAnotherUser) {
+  constexpr size_t kLarge = 2 * kWriteShare;
+  auto alice = Client("alice"), bob = Client("bob");
+  alice->Submit(kJindoProtocol, "importBatch",
+                Batch(static_cast<uint32_t>(alice->ReserveCallIds(kLarge)), kLarge));
+  ASSERT_TRUE(Until(alice.get(), [&] { return node_.commands.size() == kWriteShare; }));
+  bob->Submit(kJindoProtocol, "importBatch", Batch(static_cast<uint32_t>(bob->ReserveCallIds(3))));
+  ASSERT_TRUE(Until(bob.get(), [&] { return node_.commands.size() == kWriteShare + 3; }));
+  EXPECT_EQ(node_.commands.back().command.caller.user, "bob");
 }
 
 TEST_F(ImportQueueTest, BatchWithAnUncertainPartIsAskedForAgainAsAWhole) {

@@ -129,6 +129,9 @@ void NameNodeService::Execute(RpcCall& call, protocol::Plan plan) {
   std::visit(Overload{
                  [&](const protocol::Refusal& refusal) { responder.Refuse(refusal.error); },
                  [&](protocol::Mutation& mutation) {
+                   if (plan.answer_locally != nullptr && !node_->serving()) {
+                     return AnswerLocally(call, plan);
+                   }
                    ns::Command command = call.TakeCommand(plan.ns, std::move(mutation.operation));
                    node_->Submit(std::move(command), call.context(), later());
                  },

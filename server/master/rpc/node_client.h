@@ -20,6 +20,8 @@ struct CallContext {
   const rpc::AuthContext* auth = nullptr;  // for the audit log; may be null
   // The master asks for itself: no audit line and no latency sample.
   bool internal = false;
+  // The submitter limits its commands in flight by itself (write_shares.h).
+  bool paced = false;
 };
 
 // The node as the services of a master see it. NodeDriver implements it, and tests play the node.
@@ -32,12 +34,12 @@ class NodeClient {
 
   virtual ~NodeClient() = default;
 
-  // Commands reach the node in order. `seen` is as in node::ClientRead.
+  // The commands of a user reach the node in order. `seen` is as in node::ClientRead.
   virtual void Submit(ns::Command command, CallContext context, Done done) = 0;
   virtual void Submit(ns::ReadRequest read, ns::Position seen, CallContext context, Done done) = 0;
   virtual void RenewLeases(std::vector<std::string> holders, Done done) = 0;
-  // NodeId{} stands for the best successor.
-  virtual void TransferLeadership(NodeId to) = 0;
+  // Gives the node an input that has no reply, with its next step.
+  virtual void Deliver(node::Input input) = 0;
 
   // Returns the namespace that belongs to a client port. Returns 0 if it does not exist yet, to
   // which the node answers that it is not ready.

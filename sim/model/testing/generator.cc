@@ -59,7 +59,7 @@ ns::CommandBatch Generator::Formation() {
   if (random_.Chance(1, 3)) limits_.max_blocks_per_file = random_.Between(1, 4);
   if (random_.Chance(1, 3)) limits_.max_replication = random_.Between(1, 4);
   if (random_.Chance(1, 2)) limits_.access_time_precision_millis = random_.Below(3'000);
-  limits_.exact_rules = random_.Chance(3, 4);
+  limits_.rules = std::min(random_.Below(4), ns::kNewestRules);
   batch.commands.push_back({1, Superuser(), {}, limits_});
   // All users may work in the root. Otherwise most calls would fail at its permissions.
   if (random_.Chance(3, 4)) {
@@ -519,7 +519,8 @@ ns::Operation Generator::AnyLeaseCall() {
   std::advance(lease, static_cast<ptrdiff_t>(random_.Below(leases_.size())));
   // Sometimes an earlier lease of this holder.
   return ns::ReleaseLease{lease->first,
-                          random_.Chance(1, 4) ? random_.Below(lease->second + 1) : lease->second};
+                          random_.Chance(1, 4) ? random_.Below(lease->second + 1) : lease->second,
+                          random_.Below(3)};
 }
 
 ns::Operation Generator::AnyQuota() {
@@ -660,6 +661,7 @@ ns::Operation Generator::AnyOperation() {
   if (kind < 98) return AnyAttributeCall();
   if (kind < 99) return ns::FinishDeletes{static_cast<uint32_t>(random_.Between(1, 5))};
   if (random_.Chance(1, 2)) return AnyNamespaceRename();
+  if (random_.Chance(1, 4)) return ns::FinalizeUpgrade{};
   return ns::Advance{};
 }
 

@@ -272,7 +272,7 @@ ns::SetLimits ReadLimits(Words* words) {
   number("least_replication", &call.min_replication);
   number("most_replication", &call.max_replication);
   number("access_precision", &call.access_time_precision_millis);
-  number("exact", &call.exact_rules);
+  number("rules", &call.rules);
   return call;
 }
 
@@ -353,8 +353,10 @@ const std::map<std::string, OperationReader>& WriterReaders() {
          ns::ReleaseLease call;
          call.holder = Unescape(w->Get("holder", "w"));
          call.lease = w->Number("lease", 0);
+         call.max_files = w->Number("files", 0);
          return call;
        }},
+      {"finalize", [](Words*) -> ns::Operation { return ns::FinalizeUpgrade{}; }},
       {"truncate",
        [](Words* w) -> ns::Operation {
          ns::Truncate call{Path(w)};

@@ -65,9 +65,9 @@ class RawClient {
   ResponseDecoder decoder_;
 };
 
-inline std::string SetupBytes() {
+inline std::string SetupBytes(const std::string& user = "alice") {
   std::string out = EncodeHello(kAuthNone);
-  AppendContext(kRawClientId, "alice", kClientProtocol, &out);
+  AppendContext(kRawClientId, user, kClientProtocol, &out);
   return out;
 }
 inline std::string CallBytes(int32_t id, std::string_view request = "") {

@@ -25,7 +25,9 @@ class FakeNode : public NodeClient {
   void RenewLeases(std::vector<std::string> holders, Done done) override {
     renewals.push_back({Open({}, std::move(done)), std::move(holders)});
   }
-  void TransferLeadership(NodeId to) override { successor = to; }
+  void Deliver(node::Input input) override {
+    if (const auto* order = std::get_if<node::TransferLeadership>(&input)) successor = order->to;
+  }
   ns::NamespaceId NamespaceOf(uint32_t listener) const override { return listener + 10; }
   protocol::LocalState Local(ns::NamespaceId) const override {
     using Role = protocol::LocalState::Role;

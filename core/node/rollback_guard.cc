@@ -1,0 +1,48 @@
+#include "core/node/rollback_guard.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+namespace jfs::node {
+namespace {
+
+// Positions of different lineages are not comparable: a restore is a deliberate rollback.
+bool ProvesLoss(const ns::Namespace& state, ns::Position seen, bool diverged) {
+  return seen.lineage() == state.position().lineage() && (diverged || seen > state.position()) &&
+         state.has_namespaces() && state.recovery().state == ns::RecoveryState::kNone;
+}
+
+}  // namespace
+
+void RollbackGuard::OnReport(const StepContext& step, const ns::Namespace& state, PositionSeen seen,
+                             bool diverged) {
+  if (!step.leads() || (report_.has_value() && report_->term == step.raft.term)) return;
+  if (!ProvesLoss(state, seen.position, diverged)) return;
+  report_ = {std::move(seen), diverged, step.raft.term, calls_->next_number()};
+}
+
+void RollbackGuard::Step(const StepContext& step, const ns::Namespace& state) {
+  if (!report_.has_value() || calls_->decided_through() + 1 < report_->next_call) return;
+  Report report = *std::exchange(report_, std::nullopt);
+  if (report.term != step.raft.term || !ProvesLoss(state, report.seen.position, report.diverged)) {
+    return;
+  }
+  if (!state.safe_mode()) {
+    calls_->AddInternal(ns::SetSafeMode{.on = true});
+    // Only the commit proves that this master still leads, so the log line waits for it.
+    report_ = {std::move(report.seen), /*diverged=*/true, report.term, calls_->next_number()};
+    return;
+  }
+  if (std::exchange(logged_in_, step.raft.term) == step.raft.term) return;
+  step.out->events.push_back(
+      {Event::Severity::kError,
+       absl::StrCat(
+           "the disks of a majority of the masters were rolled back: ", report.seen.witness,
+           " has seen changes that this cluster lacks, up to ", report.seen.position.sequence(),
+           ", and the cluster is at ", state.position().sequence(),
+           ". It is in safe mode now. Do not leave safe mode, but see 'After a rollback' "
+           "in docs/operating/restore.md")});
+}
+
+}  // namespace jfs::node

@@ -1,0 +1,122 @@
+#include "core/node/subtree_checker.h"
+
+#include <utility>
+
+#include "core/base/overload.h"
+#include "core/base/status_macros.h"
+
+namespace jfs::node {
+
+SubtreeChecker::Found SubtreeChecker::Find(const ns::Command& command) const {
+  const ns::Namespace& state = *applier_->state();
+  const std::string* const path = std::visit<const std::string*>(
+      Overload{[](const ns::Delete& op) { return &op.path; },
+               [](const ns::Rename2& op) { return op.to_trash ? &op.source : nullptr; },
+               [](const auto&) { return nullptr; }},
+      command.operation);
+  if (path == nullptr || state.limits().rules < ns::kIsolationRules) return std::nullopt;
+  return state.FindLargeCheck(applier_->rows(), command.ns, command.caller, *path,
+                              ns::SubtreeCheck::Kind::kRemove, config_.subtree_rows_per_step);
+}
+
+SubtreeChecker::Found SubtreeChecker::Find(const ns::ReadRequest& request) const {
+  using Kind = ns::SubtreeCheck::Kind;
+  const auto find = [&](const std::string& path, Kind kind) {
+    return applier_->state()->FindLargeCheck(applier_->rows(), request.ns, request.caller, path,
+                                             kind, config_.subtree_rows_per_step);
+  };
+  return std::visit<Found>(
+      Overload{[&](const ns::GetContentSummary& query) { return find(query.path, Kind::kSummary); },
+               [&](const ns::GetQuotaUsage& query) { return find(query.path, Kind::kUsage); },
+               [](const auto&) { return std::nullopt; }},
+      request.query);
+}
+
+void SubtreeChecker::Add(const StepContext& step, std::variant<ClientCommand, Read> call,
+                         ns::SubtreeCheck check) {
+  Enqueue({std::move(call), std::move(check), step.raft.term});
+}
+
+void SubtreeChecker::Enqueue(Job job) {
+  const std::string user =
+      std::visit(Overload{[](const ClientCommand& call) { return call.command.caller.user; },
+                          [](const Read& read) { return read.request.caller.user; }},
+                 job.call);
+  waiting_.Push(user, std::move(job));
+}
+
+bool SubtreeChecker::due(raft::Term term) const {
+  if (!active_.has_value()) return !waiting_.empty();
+  return !active_->holds || (calls_->hold_is_next() && applier_->applied().term == term);
+}
+
+absl::Status SubtreeChecker::Step(const StepContext& step) {
+  while (active_.has_value() || !waiting_.empty()) {
+    if (!active_.has_value()) {
+      active_ = waiting_.Pop();
+      waiting_.Charge(1);
+    }
+    if (step.running() && step.leads() && active_->term == step.raft.term) return Advance(step);
+    Reject(step, step.refusal());
+  }
+  return absl::OkStatus();
+}
+
+absl::Status SubtreeChecker::Advance(const StepContext& step) {
+  if (!due(step.raft.term)) return absl::OkStatus();
+  const ns::DirectoryTree& tree = applier_->state()->tree();
+  const ns::ChangedDirectories changes = applier_->TakeChanges(/*watch=*/true);
+  JFS_ASSIGN_OR_RETURN(const bool valid, active_->check.Survives(tree, applier_->rows(), changes));
+  if (!valid) {
+    if (++active_->restarts == kMaxRestarts) {
+      Reject(step, ClientReply::Outcome::kBusy);
+    } else {
+      active_->check.Restart();
+      Enqueue(TakeActive());
+    }
+    return absl::OkStatus();
+  }
+  // The check stays before its last slice, which is repeated once the earlier commands are applied.
+  ns::SubtreeCheck next = active_->check;
+  JFS_ASSIGN_OR_RETURN(const std::optional<ns::SubtreeVerdict> verdict,
+                       next.Advance(tree, applier_->rows(), config_.subtree_rows_per_step));
+  if (verdict.has_value()) return Finish(step, *verdict);
+  active_->check = std::move(next);
+  // The rest of the subtree has grown, and other writes must not wait for that.
+  if (std::exchange(active_->holds, false)) calls_->EndHold();
+  return absl::OkStatus();
+}
+
+absl::Status SubtreeChecker::Finish(const StepContext& step, const ns::SubtreeVerdict& verdict) {
+  if (Read* const read = std::get_if<Read>(&active_->call)) {
+    ClientReply reply{.call = read->call, .at = applier_->applied(), .by_lease = read->by_lease};
+    read->request.subtree = verdict;
+    JFS_RETURN_IF_ERROR(applier_->state()->Read(applier_->rows(), read->request, &reply.reply));
+    step.out->replies.push_back(std::move(reply));
+    TakeActive();
+  } else if (std::exchange(active_->holds, !active_->holds)) {
+    ClientCommand call = std::get<ClientCommand>(TakeActive().call);
+    std::visit(
+        [&](auto& op) {
+          if constexpr (requires { op.subtree; }) op.subtree = verdict;
+        },
+        call.command.operation);
+    calls_->AddHeld(call, step.out);
+  } else {
+    calls_->Hold();
+  }
+  return absl::OkStatus();
+}
+
+SubtreeChecker::Job SubtreeChecker::TakeActive() {
+  if (std::exchange(active_->holds, false)) calls_->EndHold();
+  if (applier_->state() != nullptr) applier_->TakeChanges(/*watch=*/false);
+  return *std::exchange(active_, std::nullopt);
+}
+
+void SubtreeChecker::Reject(const StepContext& step, ClientReply::Outcome outcome) {
+  const CallHandle call = std::visit([](const auto& one) { return one.call; }, TakeActive().call);
+  step.out->replies.push_back({.call = call, .outcome = outcome, .leader = step.raft.leader});
+}
+
+}  // namespace jfs::node

@@ -1,0 +1,173 @@
+#include "core/ns/subtree_check.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "core/base/status_macros.h"
+#include "core/ns/keys.h"
+#include "core/ns/permission.h"
+#include "core/ns/refusal.h"
+#include "core/ns/resolve.h"
+#include "core/ns/state.h"
+
+namespace jfs::ns {
+namespace {
+
+// If a change takes more rows than this to check, the whole check begins again.
+constexpr uint64_t kMaxRowsOfChange = 64;
+
+Access AccessFor(SubtreeCheck::Kind kind) {
+  return kind == SubtreeCheck::Kind::kRemove ? Access::kAll : Access::kReadExecute;
+}
+
+}  // namespace
+
+std::optional<SubtreeVerdict> SubtreeCheck::Enter(const Directory& directory) {
+  if (kind_ == Kind::kRemove && directory.empty()) return std::nullopt;
+  if (kind_ == Kind::kSummary && directory.totals.restricted == 0) return std::nullopt;
+  if (!Allows(caller_, AttributesOf(directory), AccessFor(kind_))) {
+    return SubtreeVerdict{top_, directory.id};
+  }
+  const bool sticky = kind_ != Kind::kSummary && (directory.mode & kStickyBit) != 0 &&
+                      *directory.owner != caller_.user;
+  stack_.push_back({directory.id, &directory, sticky});
+  return std::nullopt;
+}
+
+// Only the rows of the entries have the owners of files.
+absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::ScanEntries(const DirectoryTree& tree,
+                                                                        const kv::View& view,
+                                                                        uint64_t* rows) {
+  Frame& frame = stack_.back();
+  const auto at = view.Scan(EntryKey(frame.id, frame.last) + '\0', EndOf(EntriesOf(frame.id)));
+  for (; at->Valid(); at->Next(), --*rows) {
+    if (*rows == 0) return std::nullopt;
+    EntryRecord entry;
+    InodeId parent = 0;
+    std::string_view name;
+    if (!ParseEntryKey(at->key(), &parent, &name) || !DecodeRecord(at->value(), &entry)) {
+      return CorruptRow(at->key());
+    }
+    const Directory* const child =
+        entry.type == FileType::kDirectory ? tree.Find(entry.directory) : nullptr;
+    if (entry.type == FileType::kDirectory && child == nullptr) return CorruptRow(at->key());
+    frame.last = name;
+    if ((child != nullptr ? *child->owner : entry.file.owner) != caller_.user) {
+      return SubtreeVerdict{top_, frame.id, frame.last};
+    }
+  }
+  JFS_RETURN_IF_ERROR(at->status());
+  frame.scans = false;
+  frame.last.clear();
+  return std::nullopt;
+}
+
+const Directory* SubtreeCheck::NextChild(const Frame& frame) const {
+  const auto& children = frame.directory->children;
+  const kv::SoughtKey last(frame.last);
+  if (kind_ == Kind::kSummary) {
+    const auto next = children.upper_bound(last);
+    return next == children.end() ? nullptr : next->directory;
+  }
+  const auto after = frame.last.empty() ? children.end() : children.lower_bound(last);
+  return after == children.begin() ? nullptr : std::prev(after)->directory;
+}
+
+absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Advance(const DirectoryTree& tree,
+                                                                    const kv::View& view,
+                                                                    uint64_t rows) {
+  std::optional<SubtreeVerdict> denied;
+  for (Frame& frame : stack_) frame.directory = tree.Find(frame.id);
+  if (stack_.empty()) {
+    const Directory* const top = tree.Find(top_);
+    // No path leads to a deleted directory, so this verdict applies to nothing.
+    if (top == nullptr || !tree.IsLive(top)) return SubtreeVerdict{top_, top_};
+    denied = Enter(*top);
+  }
+  // Only a cycle, which a planted bug can make, is deeper than the tree is large.
+  while (!denied.has_value() && !stack_.empty() && stack_.size() <= tree.size()) {
+    Frame& frame = stack_.back();
+    const Directory* const child = frame.scans || !recursive_ ? nullptr : NextChild(frame);
+    if (!frame.scans && child == nullptr) {
+      stack_.pop_back();
+    } else if (rows == 0) {
+      return std::nullopt;
+    } else if (frame.scans) {
+      JFS_ASSIGN_OR_RETURN(denied, ScanEntries(tree, view, &rows));
+    } else {
+      --rows;
+      frame.last = child->name;
+      denied = Enter(*child);
+    }
+  }
+  return denied.value_or(SubtreeVerdict{top_});
+}
+
+// REQUIRES: the directories of the stack are where they were.
+bool SubtreeCheck::WasVisited(const Directory* directory) const {
+  std::vector<const Directory*> chain;
+  for (; directory != nullptr && directory->id != top_; directory = directory->parent) {
+    chain.push_back(directory);
+  }
+  if (directory == nullptr) return false;
+  for (size_t depth = 0; !chain.empty(); ++depth, chain.pop_back()) {
+    if (depth + 1 < stack_.size() && stack_[depth + 1].id == chain.back()->id) continue;
+    const Frame& frame = stack_[depth];
+    if (frame.scans || frame.last.empty()) return false;
+    const std::string& name = chain.back()->name;
+    return kind_ == Kind::kSummary ? name <= frame.last : name >= frame.last;
+  }
+  return true;
+}
+
+absl::StatusOr<bool> SubtreeCheck::Survives(const DirectoryTree& tree, const kv::View& view,
+                                            const ChangedDirectories& changes) const {
+  if (stack_.empty()) return true;
+  for (size_t depth = 0; depth < stack_.size(); ++depth) {
+    const Directory* const directory = tree.Find(stack_[depth].id);
+    if (directory == nullptr || (directory->parent == nullptr && directory->root_of == 0))
+      return false;
+    if (depth > 0 && changes.moved.contains(directory->id)) return false;
+  }
+  for (const InodeId id : changes.changed) {
+    const Directory* const directory = tree.Find(id);
+    if (directory == nullptr || !WasVisited(directory)) continue;
+    SubtreeCheck again(kind_, caller_, id);
+    again.recursive_ = id != top_ && changes.moved.contains(id);
+    JFS_ASSIGN_OR_RETURN(const auto verdict, again.Advance(tree, view, kMaxRowsOfChange));
+    if (!verdict.has_value() || verdict->denied != 0) return false;
+  }
+  return true;
+}
+
+absl::StatusOr<std::optional<Reply>> CheckSubtree(const State& state, const kv::View& view,
+                                                  const Caller& caller, const Resolved& at,
+                                                  SubtreeCheck::Kind kind,
+                                                  const SubtreeVerdict& verdict) {
+  if (caller.superuser || !at.is_directory()) return std::nullopt;
+  std::optional<SubtreeVerdict> found = verdict;
+  if (verdict.top != at.directory()->id) {
+    const bool bounded = verdict.top != 0 || (kind == SubtreeCheck::Kind::kRemove &&
+                                              state.limits.rules >= kIsolationRules);
+    SubtreeCheck check(kind, caller, at.directory()->id);
+    JFS_ASSIGN_OR_RETURN(
+        found,
+        check.Advance(state.tree, view, bounded ? SubtreeCheck::kMaxRowsInCommand : UINT64_MAX));
+  }
+  if (found.has_value() && found->denied == 0) return std::nullopt;
+  const Directory* const denied = found.has_value() ? state.tree.Find(found->denied) : nullptr;
+  if (denied == nullptr) return Refuse(Code::kSubtreeNotChecked, {at.path.text()});
+  const std::string path = state.tree.PathOf(denied);
+  if (found->entry.empty()) {
+    return PermissionDenied(caller, AccessFor(kind), path, AttributesOf(*denied));
+  }
+  const Directory* const child = denied->FindChild(found->entry);
+  JFS_ASSIGN_OR_RETURN(const std::optional<EntryRow> row,
+                       ReadEntry(view, denied->id, found->entry));
+  if (!row.has_value()) return Refuse(Code::kSubtreeNotChecked, {at.path.text()});
+  return StickyBitDenied(caller, (path == "/" ? "" : path) + "/" + found->entry,
+                         child != nullptr ? AttributesOf(*child) : AttributesOf(row->record.file),
+                         path, AttributesOf(*denied));
+}
+
+}  // namespace jfs::ns

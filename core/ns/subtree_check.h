@@ -1,0 +1,81 @@
+#ifndef CORE_NS_SUBTREE_CHECK_H_
+#define CORE_NS_SUBTREE_CHECK_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+
+#include "core/kv/view.h"
+#include "core/ns/changed_directories.h"
+#include "core/ns/reply.h"
+#include "core/ns/request.h"
+
+namespace jfs::ns {
+
+class DirectoryTree;
+struct Directory;
+struct Resolved;
+struct State;
+
+// A recursive permission check that can be interrupted. It visits directories in HDFS's order,
+// which decides the one that a refusal names. A row is one directory, or one entry of a sticky one.
+// It does not treat superusers differently. Statuses are read errors.
+class SubtreeCheck {
+ public:
+  enum class Kind : uint8_t {
+    kRemove,   // all rights on each directory that is not empty, and sticky bits
+    kUsage,    // READ_EXECUTE on each directory, and sticky bits
+    kSummary,  // READ_EXECUTE on each directory
+  };
+  // Under kIsolationRules, a command without a verdict checks at most this many rows.
+  static constexpr uint64_t kMaxRowsInCommand = 1024;
+
+  SubtreeCheck(Kind kind, Caller caller, InodeId top)
+      : kind_(kind), caller_(std::move(caller)), top_(top) {}
+
+  // Visits up to `rows` rows, and returns the verdict if there is one by then. If the tree has
+  // changed since the last call, Survives must have been told, and must have returned true.
+  absl::StatusOr<std::optional<SubtreeVerdict>> Advance(const DirectoryTree& tree,
+                                                        const kv::View& view, uint64_t rows);
+  // Returns whether the part that was visited still passes. If not, call Restart.
+  absl::StatusOr<bool> Survives(const DirectoryTree& tree, const kv::View& view,
+                                const ChangedDirectories& changes) const;
+  void Restart() { stack_.clear(); }
+
+ private:
+  // A directory that grants access, and whose contents are being visited.
+  struct Frame {
+    InodeId id = 0;
+    const Directory* directory = nullptr;  // valid during Advance
+    bool scans = false;                    // the owners of its entries; its children come next
+    std::string last = {};                 // name of the entry or child that was visited last
+  };
+
+  // These return a verdict only if access is denied.
+  std::optional<SubtreeVerdict> Enter(const Directory& directory);
+  absl::StatusOr<std::optional<SubtreeVerdict>> ScanEntries(const DirectoryTree& tree,
+                                                            const kv::View& view, uint64_t* rows);
+  const Directory* NextChild(const Frame& frame) const;
+  bool WasVisited(const Directory* directory) const;
+
+  Kind kind_;
+  Caller caller_;
+  InodeId top_;
+  bool recursive_ = true;
+  std::vector<Frame> stack_;  // from the top down; empty before the first Advance
+};
+
+// Checks the directory at `at` and all below it for a call, or takes the result from `verdict`.
+// Allows everything to superusers, and if the path leads to no directory.
+absl::StatusOr<std::optional<Reply>> CheckSubtree(const State& state, const kv::View& view,
+                                                  const Caller& caller, const Resolved& at,
+                                                  SubtreeCheck::Kind kind,
+                                                  const SubtreeVerdict& verdict);
+
+}  // namespace jfs::ns
+
+#endif  // CORE_NS_SUBTREE_CHECK_H_

@@ -1,0 +1,51 @@
+#ifndef SERVER_MASTER_RPC_WRITE_SHARES_H_
+#define SERVER_MASTER_RPC_WRITE_SHARES_H_
+
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "absl/container/node_hash_map.h"
+
+#include "core/node/io.h"
+
+namespace jfs::master {
+
+// How much work one user may have between the leader's queue and the state machine, in the unit of
+// WeightOf. The log is FIFO, so this bounds how long a command of another user waits.
+inline constexpr uint64_t kWriteShare = 1024;
+
+// Estimates what a command costs to apply: 1 for a usual one, and at most kWriteShare.
+uint64_t WeightOf(const ns::Operation& operation);
+
+// Keeps each user's commands in flight within kWriteShare. The others wait here, in order.
+class WriteShares {
+ public:
+  // Appends the command to `inputs`, now or in a later call of OnReply.
+  void Add(node::ClientCommand command, std::vector<node::Input>* inputs);
+  // Call it for every reply of the node.
+  void OnReply(node::CallHandle call, std::vector<node::Input>* inputs);
+
+ private:
+  struct Share {
+    uint64_t weight = 0;  // in flight
+    std::deque<node::ClientCommand> waiting;
+  };
+  using Shares = absl::node_hash_map<std::string, Share>;
+  struct InFlight {
+    Shares::value_type* user;
+    uint64_t weight;
+  };
+
+  void Pass(Shares::value_type* user, node::ClientCommand command,
+            std::vector<node::Input>* inputs);
+
+  Shares shares_;                                      // of users with commands in flight
+  absl::flat_hash_map<uint64_t, InFlight> in_flight_;  // by call
+};
+
+}  // namespace jfs::master
+
+#endif  // SERVER_MASTER_RPC_WRITE_SHARES_H_

@@ -1,0 +1,202 @@
+#include "tests/cost/cost_meter.h"
+
+#include <cstdlib>
+#include <memory>
+#include <utility>
+#include <variant>
+
+#include "core/base/check.h"
+#include "core/base/concat.h"
+#include "core/base/overload.h"
+#include "core/ns/codec.h"
+
+namespace {
+
+thread_local uint64_t allocations = 0, allocated_bytes = 0;
+
+void CountAllocation(const volatile void*, size_t bytes) {
+  ++allocations;
+  allocated_bytes += bytes;
+}
+
+}  // namespace
+
+// A sanitizer has its own operator new, which takes precedence over the one below.
+extern "C" __attribute__((weak)) int __sanitizer_install_malloc_and_free_hooks(  // NOLINT
+    void (*)(const volatile void*, size_t), void (*)(const volatile void*));
+
+#if !defined(__clang__) && !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+void* operator new(size_t bytes) {
+  CountAllocation(nullptr, bytes);
+  return std::malloc(bytes);
+}
+void operator delete(void* memory) noexcept { std::free(memory); }
+void operator delete(void* memory, size_t) noexcept { std::free(memory); }
+#endif
+
+namespace jfs::cost {
+namespace {
+
+constexpr int kEntries = 3000;  // more than what one call may visit
+constexpr uint64_t kBlocks = 10'000, kBlockBytes = 1 << 20;
+constexpr uint64_t kMaxCommandBytes = 1 << 20;  // node::Config::max_command_bytes
+constexpr uint64_t kSliceRows = 256;            // node::Config::subtree_rows_per_step
+
+class CountingView : public kv::View {
+ public:
+  CountingView(const kv::View* view, uint64_t* rows) : view_(view), rows_(rows) {}
+
+  absl::Status Get(std::string_view key, std::string* value, bool* found) const override {
+    ++*rows_;
+    return view_->Get(key, value, found);
+  }
+  std::unique_ptr<kv::Iterator> Scan(std::string_view lower,
+                                     std::string_view upper) const override {
+    return std::make_unique<Iterator>(view_->Scan(lower, upper), rows_);
+  }
+
+ private:
+  struct Iterator : kv::Iterator {
+    Iterator(std::unique_ptr<kv::Iterator> at, uint64_t* rows) : at(std::move(at)), rows(rows) {}
+    bool Valid() const override { return at->Valid(); }
+    void Next() override {
+      ++*rows;
+      at->Next();
+    }
+    std::string_view key() const override { return at->key(); }
+    std::string_view value() const override { return at->value(); }
+    absl::Status status() const override { return at->status(); }
+
+    std::unique_ptr<kv::Iterator> at;
+    uint64_t* rows;
+  };
+
+  const kv::View* view_;
+  uint64_t* rows_;
+};
+
+std::string DeepPath() {
+  std::string path;
+  for (int depth = 0; depth < 990; ++depth) path += "/d";
+  return path;
+}
+
+}  // namespace
+
+std::string FindExcess(std::string_view method, const Cost& cost) {
+  // The calls that handle all blocks of a file, and how often.
+  const uint64_t files =
+      method == "getBatchedListing" ? 10
+      : method == "concat" || method == "truncate" || method == "delete" || method == "create" ||
+              method == "rename2"
+          ? 3
+      : method == "getListing" || method == "getBlockLocations" || method == "getLocatedFileInfo"
+          ? 1
+          : 0;
+  const uint64_t rows = 2'100 + files * kBlocks, allocations = 100'000;
+  const uint64_t bytes = uint64_t{32} << 20;
+  if (cost.rows > rows) return Concat(cost.rows, " rows");
+  if (cost.allocations > allocations) return Concat(cost.allocations, " allocations");
+  return cost.bytes > bytes ? Concat(cost.bytes, " bytes") : "";
+}
+
+std::vector<std::string> CostMeter::Paths() {
+  return {"/w", "/t", "/s", DeepPath(), "/f/b", "/f/c", "/f/x", "/f", "/n" + DeepPath()};
+}
+
+CostMeter::CostMeter() {
+  if (__sanitizer_install_malloc_and_free_hooks != nullptr) {
+    __sanitizer_install_malloc_and_free_hooks(CountAllocation, [](const volatile void*) {});
+  }
+  facts_.block_pool_id = "BP-1";
+  const auto run = [this](ns::Operation operation, const ns::Caller& caller = ns::User("alice")) {
+    CHECK(world_.Run(std::move(operation), caller).code == ns::Code::kOk);
+  };
+  run(ns::SetLimits{.rules = ns::kNewestRules});
+  run(ns::SetPermission{"/", 0777}, ns::Superuser());
+  run(ns::Mkdirs{.path = "/s"}, ns::Superuser());
+  run(ns::SetPermission{"/s", 01777}, ns::Superuser());
+  run(ns::Mkdirs{.path = DeepPath(), .create_parent = true});
+  run(ns::Mkdirs{.path = "/w"});
+  run(ns::Mkdirs{.path = "/f"});
+  for (int i = 0; i < kEntries; ++i) {
+    run(ns::Mkdirs{.path = Concat("/t/", i % 50, "/", i), .mode = 0700, .create_parent = true});
+    run(ns::ImportFile{.path = Concat("/w/", std::string(240, 'n'), i), .length = 1});
+    run(ns::ImportFile{.path = Concat("/s/", i)});
+  }
+  const auto import = [&](const char* path, uint64_t blocks) {
+    run(ns::ImportFile{.path = path, .block_size = kBlockBytes, .length = blocks * kBlockBytes});
+  };
+  import("/f/b", kBlocks - 1);
+  import("/f/c", 1);
+  import("/f/x", 0);
+  for (int i = 0; i < 32; ++i) {
+    run(ns::SetXAttr{"/f/x", {{ns::XAttrNamespace::kUser, Concat(i)}, std::string(16'000, 'v')}});
+  }
+}
+
+ns::Reply CostMeter::Read(const kv::View& view, ns::Query query) {
+  using Kind = ns::SubtreeCheck::Kind;
+  const auto is_large = [&](const std::string& path, Kind kind) {
+    return world_.ns()
+        .FindLargeCheck(view, 1, ns::User("alice"), path, kind, kSliceRows)
+        ->has_value();
+  };
+  const auto* const summary = std::get_if<ns::GetContentSummary>(&query);
+  const auto* const usage = std::get_if<ns::GetQuotaUsage>(&query);
+  // That has cost one slice, as each later step does.
+  if ((summary != nullptr && is_large(summary->path, Kind::kSummary)) ||
+      (usage != nullptr && is_large(usage->path, Kind::kUsage))) {
+    return {.code = ns::Code::kSubtreeNotChecked, .arguments = {""}};
+  }
+  ns::Reply reply;
+  CHECK(world_.ns().Read(view, {1, ns::User("alice"), std::move(query)}, &reply).ok());
+  return reply;
+}
+
+void CostMeter::Execute(const kv::View& view, protocol::Plan plan, Cost* cost) {
+  if (!plan.superuser_operation.empty()) return;
+  plan.ns = 1;
+  plan.user = "alice";
+  const auto mutate = [&](protocol::Mutation& mutation) {
+    std::vector<std::string> commands = {ns::EncodeCommand(
+        {.caller = ns::User("alice"), .operation = std::move(mutation.operation)})};
+    if (commands[0].size() > kMaxCommandBytes) return;
+    const ns::Position before = world_.ns().position();
+    const std::string entry = ns::EncodeCommandBatch(WallMillis(world_.wall), 0, commands);
+    kv::WriteBatch batch;
+    std::vector<ns::Reply> replies;
+    CHECK(world_.ns().Apply(view, world_.index + 1, entry, &batch, &replies).ok());
+    cost->rows += batch.changes().size();
+    changed_ = world_.ns().position() != before;
+    protocol::AnswerTo(facts_, plan, replies[0]);
+  };
+  std::visit(
+      Overload{
+          mutate,
+          [&](protocol::Read& read) { protocol::AnswerTo(facts_, plan, Read(view, read.query)); },
+          [&](protocol::Reads& reads) {
+            std::vector<ns::Reply> replies;
+            for (const ns::Query& query : reads.queries) replies.push_back(Read(view, query));
+            protocol::AnswerToAll(facts_, plan, replies);
+          },
+          [&](protocol::Local&) { protocol::AnswerLocally(facts_, plan, {}); },
+          [&](protocol::RenewLease& renewal) { cost->rows += renewal.holders.size(); },
+          [](auto&) {},
+      },
+      plan.action);
+}
+
+Cost CostMeter::Measure(std::string_view method, std::string_view request) {
+  // The rows of a command are not written, so this undoes it.
+  if (std::exchange(changed_, false)) world_.Reopen();
+  Cost cost;
+  const CountingView view(&world_.store(), &cost.rows);
+  allocations = allocated_bytes = 0;
+  Execute(view, protocol::Translate(facts_, rpc::kClientProtocol, 1, method, request), &cost);
+  cost.allocations = allocations;
+  cost.bytes = allocated_bytes;
+  return cost;
+}
+
+}  // namespace jfs::cost
