@@ -41,7 +41,7 @@ class Calls {
   // Reserves the next place in the order of calls. Later calls are not proposed until the hold
   // ends, so the state stands still once hold_is_next(). There is one hold at a time.
   void Hold() { hold_ = next_number_++; }
-  bool hold_is_next() const { return decided_through() + 1 == hold_; }
+  bool hold_is_next() const { return DecidedBefore(hold_); }
   void EndHold() { hold_ = kNoHold; }
   // Ends the hold, and adds a call in its place. REQUIRES: hold_is_next().
   void AddHeld(const ClientCommand& call, Output* out);
@@ -55,6 +55,7 @@ class Calls {
   // Returns the highest number up to which all calls are refused or applied. A call with an unknown
   // outcome counts as refused, because the leadership that proposed it is over.
   uint64_t decided_through() const;
+  bool DecidedBefore(uint64_t number) const { return decided_through() + 1 >= number; }
 
   // Turns waiting calls, up to the limits, into the payload of one log entry. REQUIRES: waiting().
   struct Proposal {

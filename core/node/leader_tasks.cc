@@ -121,7 +121,7 @@ void LeaderTasks::FinishDeletes(const StepContext& step) {
 // next one waits longer. Otherwise they would pile up behind other commands.
 Micros LeaderTasks::FinishDeletesDue() const {
   const bool progress = applier_->applied().index > finish_deletes_applied_ &&
-                        calls_->decided_through() + 1 >= finish_deletes_before_;
+                        calls_->DecidedBefore(finish_deletes_before_);
   return last_finish_deletes_ + (progress ? config_.finish_deletes_interval : kSecond);
 }
 

@@ -139,7 +139,7 @@ uint64_t ReadQueue::ServeAsLeader(const StepContext& step, Read read, Renew rene
     reply.reply.position = state.position();
   } else if (!applier_->InRecovery() && (read.request.ns == 0 || !state.has_namespaces())) {
     reply.outcome = ClientReply::Outcome::kNotReady;
-  } else if (SubtreeChecker::Found check = subtrees_->Find(read.request);
+  } else if (ns::Namespace::LargeCheck check = subtrees_->Find(&read.request);
              check.ok() && check->has_value()) {
     ++served_as_leader_;
     subtrees_->Add(step, SubtreeChecker::Read{read.call, std::move(read.request), read.by_lease},
@@ -211,9 +211,9 @@ ReadQueue::Served ReadQueue::ServeFollowerReads(const StepContext& step) {
     follower_ready_.Push(user, *std::move(read));
   }
   for (uint64_t rows = 0; !follower_ready_.empty() && rows < config_.read_rows_per_step;) {
-    const ClientRead read = follower_ready_.Pop();
+    ClientRead read = follower_ready_.Pop();
     ClientReply reply{.call = read.call, .at = applier_->applied(), .by_follower = true};
-    const SubtreeChecker::Found check = subtrees_->Find(read.request);
+    const ns::Namespace::LargeCheck check = subtrees_->Find(&read.request);
     const bool large = check.ok() && check->has_value();
     if (!large && !Execute(step, read.request, &reply.reply, &served)) {
       Redirect(step, read.call, kUnreadable);

@@ -8,8 +8,8 @@ namespace jfs::node {
 namespace {
 
 // Positions of different lineages are not comparable: a restore is a deliberate rollback.
-bool ProvesLoss(const ns::Namespace& state, ns::Position seen, bool diverged) {
-  return seen.lineage() == state.position().lineage() && (diverged || seen > state.position()) &&
+bool ProvesLoss(const ns::Namespace& state, ns::Position seen, bool proven) {
+  return seen.lineage() == state.position().lineage() && (proven || seen > state.position()) &&
          state.has_namespaces() && state.recovery().state == ns::RecoveryState::kNone;
 }
 
@@ -23,18 +23,24 @@ void RollbackGuard::OnReport(const StepContext& step, const ns::Namespace& state
 }
 
 void RollbackGuard::Step(const StepContext& step, const ns::Namespace& state) {
-  if (!report_.has_value() || calls_->decided_through() + 1 < report_->next_call) return;
+  if (!state.safe_mode()) confirmed_in_ = {};
+  Examine(step, state);
+  ExplainRefusals(step);
+}
+
+void RollbackGuard::Examine(const StepContext& step, const ns::Namespace& state) {
+  if (!report_.has_value() || !calls_->DecidedBefore(report_->next_call)) return;
   Report report = *std::exchange(report_, std::nullopt);
-  if (report.term != step.raft.term || !ProvesLoss(state, report.seen.position, report.diverged)) {
+  if (report.term != step.raft.term || !ProvesLoss(state, report.seen.position, report.proven)) {
     return;
   }
   if (!state.safe_mode()) {
     calls_->AddInternal(ns::SetSafeMode{.on = true});
     // Only the commit proves that this master still leads, so the log line waits for it.
-    report_ = {std::move(report.seen), /*diverged=*/true, report.term, calls_->next_number()};
+    report_ = {std::move(report.seen), /*proven=*/true, report.term, calls_->next_number()};
     return;
   }
-  if (std::exchange(logged_in_, step.raft.term) == step.raft.term) return;
+  if (std::exchange(confirmed_in_, step.raft.term) == step.raft.term) return;
   step.out->events.push_back(
       {Event::Severity::kError,
        absl::StrCat(
@@ -43,6 +49,15 @@ void RollbackGuard::Step(const StepContext& step, const ns::Namespace& state) {
            ", and the cluster is at ", state.position().sequence(),
            ". It is in safe mode now. Do not leave safe mode, but see 'After a rollback' "
            "in docs/operating/restore.md")});
+}
+
+// HDFS's message would advise the operator to leave safe mode.
+void RollbackGuard::ExplainRefusals(const StepContext& step) const {
+  if (confirmed_in_ != step.raft.term) return;
+  for (ClientReply& answer : step.out->replies) {
+    if (answer.reply.code == ns::Code::kSafeMode)
+      answer.reply.code = ns::Code::kSafeModeAfterRollback;
+  }
 }
 
 }  // namespace jfs::node

@@ -24,20 +24,24 @@ class RollbackGuard {
   // witness has other changes than the leader, whatever its position.
   void OnReport(const StepContext& step, const ns::Namespace& state, PositionSeen seen,
                 bool diverged);
-  // REQUIRES: this master leads, and has applied all earlier terms.
+  // Call it after the step has replied to its commands. REQUIRES: this master leads, and has
+  // applied all earlier terms.
   void Step(const StepContext& step, const ns::Namespace& state);
 
  private:
   struct Report {
     PositionSeen seen;
-    bool diverged = false;
+    bool proven = false;  // whatever the position
     raft::Term term;
     uint64_t next_call = 0;  // the witness can have seen the effects of earlier calls only
   };
 
+  void Examine(const StepContext& step, const ns::Namespace& state);
+  void ExplainRefusals(const StepContext& step) const;
+
   Calls* const calls_;
   std::optional<Report> report_;
-  raft::Term logged_in_;
+  raft::Term confirmed_in_;  // in this term, a witness has shown why the cluster is in safe mode
 };
 
 }  // namespace jfs::node

@@ -7,31 +7,6 @@
 
 namespace jfs::node {
 
-SubtreeChecker::Found SubtreeChecker::Find(const ns::Command& command) const {
-  const ns::Namespace& state = *applier_->state();
-  const std::string* const path = std::visit<const std::string*>(
-      Overload{[](const ns::Delete& op) { return &op.path; },
-               [](const ns::Rename2& op) { return op.to_trash ? &op.source : nullptr; },
-               [](const auto&) { return nullptr; }},
-      command.operation);
-  if (path == nullptr || state.limits().rules < ns::kIsolationRules) return std::nullopt;
-  return state.FindLargeCheck(applier_->rows(), command.ns, command.caller, *path,
-                              ns::SubtreeCheck::Kind::kRemove, config_.subtree_rows_per_step);
-}
-
-SubtreeChecker::Found SubtreeChecker::Find(const ns::ReadRequest& request) const {
-  using Kind = ns::SubtreeCheck::Kind;
-  const auto find = [&](const std::string& path, Kind kind) {
-    return applier_->state()->FindLargeCheck(applier_->rows(), request.ns, request.caller, path,
-                                             kind, config_.subtree_rows_per_step);
-  };
-  return std::visit<Found>(
-      Overload{[&](const ns::GetContentSummary& query) { return find(query.path, Kind::kSummary); },
-               [&](const ns::GetQuotaUsage& query) { return find(query.path, Kind::kUsage); },
-               [](const auto&) { return std::nullopt; }},
-      request.query);
-}
-
 void SubtreeChecker::Add(const StepContext& step, std::variant<ClientCommand, Read> call,
                          ns::SubtreeCheck check) {
   Enqueue({std::move(call), std::move(check), step.raft.term});
@@ -94,7 +69,11 @@ absl::Status SubtreeChecker::Finish(const StepContext& step, const ns::SubtreeVe
     JFS_RETURN_IF_ERROR(applier_->state()->Read(applier_->rows(), read->request, &reply.reply));
     step.out->replies.push_back(std::move(reply));
     TakeActive();
-  } else if (std::exchange(active_->holds, !active_->holds)) {
+  } else if (!active_->holds) {
+    active_->holds = true;
+    calls_->Hold();
+  } else {
+    active_->holds = false;  // AddHeld ends the hold
     ClientCommand call = std::get<ClientCommand>(TakeActive().call);
     std::visit(
         [&](auto& op) {
@@ -102,8 +81,6 @@ absl::Status SubtreeChecker::Finish(const StepContext& step, const ns::SubtreeVe
         },
         call.command.operation);
     calls_->AddHeld(call, step.out);
-  } else {
-    calls_->Hold();
   }
   return absl::OkStatus();
 }

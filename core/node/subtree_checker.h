@@ -29,9 +29,14 @@ class SubtreeChecker {
       : config_(config), applier_(applier), calls_(calls) {}
 
   // Return the check if the call needs a large one. An error is a failed read. REQUIRES: a state.
-  using Found = absl::StatusOr<std::optional<ns::SubtreeCheck>>;
-  Found Find(const ns::Command& command) const;
-  Found Find(const ns::ReadRequest& request) const;
+  ns::Namespace::LargeCheck Find(const ns::Command& command) const {
+    return applier_->state()->FindLargeCheck(applier_->rows(), command,
+                                             config_.subtree_rows_per_step);
+  }
+  ns::Namespace::LargeCheck Find(ns::ReadRequest* request) const {
+    return applier_->state()->FindLargeCheck(applier_->rows(), request,
+                                             config_.subtree_rows_per_step);
+  }
 
   // A linearizable read whose read index is applied.
   struct Read {

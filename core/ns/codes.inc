@@ -106,6 +106,8 @@ JFS_NS_CODE(kNotSupportedYet, 50, kUnsupportedOperation,
             "{0} is not supported yet")
 JFS_NS_CODE(kSafeMode, 51, "org.apache.hadoop.hdfs.server.namenode.SafeModeException",
             "Cannot {0}. Name node is in safe mode.\nIt was turned on manually. Use \"hdfs dfsadmin -safemode leave\" to turn safe mode off.")
+JFS_NS_CODE(kSafeModeAfterRollback, 171, "org.apache.hadoop.hdfs.server.namenode.SafeModeException",
+            "Cannot {0}. Name node is in safe mode.\nThe disks of the masters were rolled back, and acknowledged changes are missing. Do not leave safe mode: see 'After a rollback' in docs/operating/restore.md.")
 JFS_NS_CODE(kRecoveryStarted, 52, kRecoveryInProgress,
             "Failed to {3} {0} for {1} on {2} because lease recovery is in progress. Try again later.")
 JFS_NS_CODE(kRecoveryUnderWay, 53, kRecoveryInProgress,

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "core/base/check.h"
+#include "core/base/overload.h"
 #include "core/base/status_macros.h"
 #include "core/ns/codec.h"
 #include "core/ns/error_text.h"
@@ -249,6 +250,26 @@ bool IsClusterWide(const Query& query) {
          std::holds_alternative<ListUsedObjects>(query);
 }
 
+// Sets `verdict` if `rows` rows suffice to check the subtree at `path`, and else returns the check.
+Namespace::LargeCheck TrySubtree(const State& state, const kv::View& view, NamespaceId ns,
+                                 const Caller& caller, const std::string& path,
+                                 SubtreeCheck::Kind kind, uint64_t rows, SubtreeVerdict* verdict) {
+  Directory* const root = state.Root(ns);
+  if (root == nullptr || caller.superuser) return std::nullopt;
+  JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at, Locate(state, view, root, path));
+  if (!at || !at->is_directory() || CheckTraverse(caller, *at, /*creating=*/false).has_value()) {
+    return std::nullopt;
+  }
+  SubtreeCheck check(kind, caller, at->directory()->id);
+  JFS_ASSIGN_OR_RETURN(std::optional<SubtreeVerdict> found, check.Advance(state.tree, view, rows));
+  if (found.has_value()) {
+    *verdict = *std::move(found);
+    return std::nullopt;
+  }
+  check.Restart();
+  return check;
+}
+
 }  // namespace
 
 class Namespace::Impl {
@@ -326,21 +347,31 @@ absl::Status Namespace::Read(const kv::View& view, const ReadRequest& request, R
   return impl_->Read(view, request, reply);
 }
 
-absl::StatusOr<std::optional<SubtreeCheck>> Namespace::FindLargeCheck(
-    const kv::View& view, NamespaceId ns, const Caller& caller, const std::string& path,
-    SubtreeCheck::Kind kind, uint64_t rows) const {
-  const State& state = impl_->state();
-  Directory* const root = state.Root(ns);
-  if (root == nullptr || caller.superuser) return std::nullopt;
-  JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at, Locate(state, view, root, path));
-  if (!at || !at->is_directory() || CheckTraverse(caller, *at, /*creating=*/false).has_value()) {
-    return std::nullopt;
-  }
-  SubtreeCheck check(kind, caller, at->directory()->id);
-  JFS_ASSIGN_OR_RETURN(const auto verdict, check.Advance(state.tree, view, rows));
-  if (verdict.has_value()) return std::nullopt;
-  check.Restart();
-  return check;
+Namespace::LargeCheck Namespace::FindLargeCheck(const kv::View& view, const Command& command,
+                                                uint64_t rows) const {
+  const std::string* const path = std::visit<const std::string*>(
+      Overload{[](const Delete& op) { return &op.path; },
+               [](const Rename2& op) { return op.to_trash ? &op.source : nullptr; },
+               [](const auto&) { return nullptr; }},
+      command.operation);
+  if (path == nullptr || limits().rules < kIsolationRules) return std::nullopt;
+  SubtreeVerdict outdated;  // by the commands that are applied before this one
+  return TrySubtree(impl_->state(), view, command.ns, command.caller, *path,
+                    SubtreeCheck::Kind::kRemove, rows, &outdated);
+}
+
+Namespace::LargeCheck Namespace::FindLargeCheck(const kv::View& view, ReadRequest* request,
+                                                uint64_t rows) const {
+  using Kind = SubtreeCheck::Kind;
+  const auto find = [&](const std::string& path, Kind kind) {
+    return TrySubtree(impl_->state(), view, request->ns, request->caller, path, kind, rows,
+                      &request->subtree);
+  };
+  return std::visit<LargeCheck>(
+      Overload{[&](const GetContentSummary& query) { return find(query.path, Kind::kSummary); },
+               [&](const GetQuotaUsage& query) { return find(query.path, Kind::kUsage); },
+               [](const auto&) { return std::nullopt; }},
+      request->query);
 }
 
 const DirectoryTree& Namespace::tree() const { return impl_->state().tree; }

@@ -56,12 +56,11 @@ class Namespace {
   absl::Status Read(const kv::View& view, const ReadRequest& request, Reply* reply) const;
 
   // Returns the recursive permission check of a call, not yet begun, if it takes more than `rows`
-  // rows. Such a call should get a verdict before it is executed.
-  absl::StatusOr<std::optional<SubtreeCheck>> FindLargeCheck(const kv::View& view, NamespaceId ns,
-                                                             const Caller& caller,
-                                                             const std::string& path,
-                                                             SubtreeCheck::Kind kind,
-                                                             uint64_t rows) const;
+  // rows. Such a call should get a verdict before it is executed. A read with a smaller check gets
+  // its verdict here, which is valid until the next Apply.
+  using LargeCheck = absl::StatusOr<std::optional<SubtreeCheck>>;
+  LargeCheck FindLargeCheck(const kv::View& view, const Command& command, uint64_t rows) const;
+  LargeCheck FindLargeCheck(const kv::View& view, ReadRequest* request, uint64_t rows) const;
   const DirectoryTree& tree() const;
   // Returns the changes since the last call, if that had `watch` set.
   ChangedDirectories TakeChanges(bool watch);

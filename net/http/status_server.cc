@@ -464,15 +464,28 @@ class StatusServer::Impl {
     });
   }
 
-  // A client that has given up does not expect a later change, so its request is dropped. Returns
-  // whether there was one.
+  // A client that has given up does not expect a later change, so its request is dropped. So is
+  // the excess of an owner that has filled the port. Returns whether a request was dropped.
   bool StartWaiting() {
     const bool sweep = Now() >= next_sweep_;
     if (sweep) next_sweep_ = Now() + kSecond;
+    // This many can wait while the port still accepts connections.
+    const size_t room = options_.max_work + options_.max_connections;
+    if (waiting_.size() < room / 2) overloaded_since_ = kNever;
+    if (waiting_.size() >= room) overloaded_since_ = std::min(overloaded_since_, Now());
+    const bool sheds = overloaded_since_ != kNever && waiting_.size() > room &&
+                       Now() >= overloaded_since_ + options_.overload_grace;
+    std::map<std::string, size_t> held;
+    size_t place = 0;
     bool dropped = false;
     waiting_.remove_if([&](Visitor* visitor) {
       visitor->slot = slots_->TryTake(visitor->work.owner);
-      if ((visitor->slot || sweep) && HasHungUp(visitor->fd)) {
+      bool excess = false;
+      if (sheds && !visitor->slot) {
+        const bool greedy = ++held[visitor->work.owner] > room / 2;
+        excess = ++place > room && greedy;
+      }
+      if (excess || ((visitor->slot || sweep) && HasHungUp(visitor->fd))) {
         Dismiss(visitor);
         Resume(visitor);
         return dropped = true;
@@ -553,10 +566,11 @@ class StatusServer::Impl {
   std::optional<os::ThreadPool> workers_;     // until Stop
   std::optional<WorkSlots> slots_;
   uint16_t port_ = 0;
-  // These three belong to the thread.
+  // These four belong to the thread.
   std::map<Visitor*, std::unique_ptr<Visitor>> visitors_;
   std::list<Visitor*> waiting_;  // for a slot, the oldest first
   Micros next_sweep_;
+  Micros overloaded_since_ = kNever;
   std::thread thread_;
   std::mutex mutex_;
   std::shared_ptr<const StatusSnapshot> snapshot_;  // guarded by mutex_

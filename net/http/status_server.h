@@ -111,8 +111,9 @@ using HttpRoute = std::variant<std::monostate, HttpResponse, HttpWork>;
 // limit is let in, and the oldest one that has not asked anything yet goes for it: who holds many
 // connections open keeps nobody else out.
 //
-// Requests that become HttpWork may have any method, and a body. Load never makes them fail: they
-// wait for a thread, and when too many wait, further connections stay in the kernel's backlog.
+// Requests that become HttpWork may have any method, and a body. Under load they
+// wait for a thread, and when too many wait, further connections stay in the kernel's backlog. But
+// if one owner keeps the others there for long, its excess is closed without a response.
 class StatusServer {
  public:
   struct Options {
@@ -126,6 +127,8 @@ class StatusServer {
     // Threads for work. An eighth of them is kept from any one owner. About as many requests again
     // may wait.
     size_t max_work = 64;
+    // For so long, one owner may fill the port with waiting requests.
+    Duration overload_grace = 3 * kSecond;
     // A connection with work is closed if its client sends or takes nothing for so long.
     Duration work_timeout = 300 * kSecond;
     HttpAuth auth = {};

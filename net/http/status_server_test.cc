@@ -269,6 +269,7 @@ class StatusServerUnderLoad : public StatusServerUnderAttack {
     options.max_work = max_work;
     options.max_connections = options.max_connections_per_address = 30;
     options.deadline = deadline;
+    options.overload_grace = overload_grace_;
     StatusServerUnderAttack::Start(options);
   }
   // Its worker answers when a byte of the body has come.
@@ -286,6 +287,7 @@ class StatusServerUnderLoad : public StatusServerUnderAttack {
     return Eventually([&] { return *begun_ == count; });
   }
 
+  Duration overload_grace_ = 3600 * kSecond;
   const std::shared_ptr<std::atomic<int>> begun_ = std::make_shared<std::atomic<int>>();
 };
 
@@ -309,6 +311,22 @@ TEST_F(StatusServerUnderLoad, OneOwnerLeavesRoomForOthers) {
   EXPECT_THAT(Finish(*Put("modest")), HasSubstr("200 OK"));
   EXPECT_EQ(Get(port(), "/health").status, 200);
   EXPECT_EQ(*begun_, 8);
+}
+
+TEST_F(StatusServerUnderLoad, OneOwnerCannotKeepThePortFull) {
+  overload_grace_ = 100 * kMillisecond;
+  Start(8);
+  std::vector<std::unique_ptr<Visitor>> all(300);  // more than the server accepts
+  for (auto& visitor : all) {
+    visitor = Put("greedy");
+    if (&visitor == &all.front()) {
+      ASSERT_TRUE(Begin(1));
+    }
+  }
+  EXPECT_EQ(Get(port(), "/health").status, 200);
+  EXPECT_THAT(Finish(*Put("modest")), HasSubstr("200 OK"));
+  EXPECT_THAT(Finish(*all.front()), HasSubstr("200 OK"));
+  EXPECT_EQ(all.back()->Rest(), "") << "nothing that could be taken for a file";
 }
 
 TEST_F(StatusServerUnderLoad, ARequestWhoseClientHasLeftNeverRuns) {

@@ -1,6 +1,7 @@
 #include "tests/cost/cost_meter.h"
 
 #include <cstdlib>
+#include <map>
 #include <memory>
 #include <utility>
 #include <variant>
@@ -85,14 +86,16 @@ std::string DeepPath() {
 
 std::string FindExcess(std::string_view method, const Cost& cost) {
   // The calls that handle all blocks of a file, and how often.
-  const uint64_t files =
-      method == "getBatchedListing" ? 10
-      : method == "concat" || method == "truncate" || method == "delete" || method == "create" ||
-              method == "rename2"
-          ? 3
-      : method == "getListing" || method == "getBlockLocations" || method == "getLocatedFileInfo"
-          ? 1
-          : 0;
+  static const std::map<std::string_view, uint64_t> kFiles = {{"getBatchedListing", 10},
+                                                              {"concat", 3},
+                                                              {"truncate", 3},
+                                                              {"delete", 3},
+                                                              {"create", 3},
+                                                              {"rename2", 3},
+                                                              {"getListing", 1},
+                                                              {"getBlockLocations", 1},
+                                                              {"getLocatedFileInfo", 1}};
+  const uint64_t files = kFiles.contains(method) ? kFiles.at(method) : 0;
   const uint64_t rows = 2'100 + files * kBlocks, allocations = 100'000;
   const uint64_t bytes = uint64_t{32} << 20;
   if (cost.rows > rows) return Concat(cost.rows, " rows");
@@ -136,21 +139,13 @@ CostMeter::CostMeter() {
 }
 
 ns::Reply CostMeter::Read(const kv::View& view, ns::Query query) {
-  using Kind = ns::SubtreeCheck::Kind;
-  const auto is_large = [&](const std::string& path, Kind kind) {
-    return world_.ns()
-        .FindLargeCheck(view, 1, ns::User("alice"), path, kind, kSliceRows)
-        ->has_value();
-  };
-  const auto* const summary = std::get_if<ns::GetContentSummary>(&query);
-  const auto* const usage = std::get_if<ns::GetQuotaUsage>(&query);
-  // That has cost one slice, as each later step does.
-  if ((summary != nullptr && is_large(summary->path, Kind::kSummary)) ||
-      (usage != nullptr && is_large(usage->path, Kind::kUsage))) {
+  ns::ReadRequest request{1, ns::User("alice"), std::move(query)};
+  // That costs one slice, as each later step does.
+  if (world_.ns().FindLargeCheck(view, &request, kSliceRows)->has_value()) {
     return {.code = ns::Code::kSubtreeNotChecked, .arguments = {""}};
   }
   ns::Reply reply;
-  CHECK(world_.ns().Read(view, {1, ns::User("alice"), std::move(query)}, &reply).ok());
+  CHECK(world_.ns().Read(view, request, &reply).ok());
   return reply;
 }
 
