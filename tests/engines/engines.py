@@ -45,10 +45,10 @@ def maven(name, *artifacts, without=()):
         return jars(pom, name, "-DincludeScope=runtime")
 
 
-def write_site(path, settings):
+def write_site(path, settings, base="<configuration>\n</configuration>\n"):
     properties = "".join(f"<property><name>{name}</name><value>{value}</value></property>\n"
                          for name, value in settings.items())
-    path.write_text(f"<configuration>\n{properties}</configuration>\n")
+    path.write_text(base.replace("</configuration>", f"{properties}</configuration>"))
 
 
 def address():

@@ -34,6 +34,7 @@ def sql(site):
         "datanucleus.schema.autoCreateAll": "true",
         "hive.metastore.schema.verification": "false",
         "hive.metastore.uris": f"thrift://localhost:{metastore}",
+        "hive.metastore.thrift.bind.host": "localhost",
         "hive.metastore.warehouse.dir": "/warehouse",
         "hive.server2.thrift.bind.host": "localhost",
         "hive.server2.thrift.port": server,
@@ -42,9 +43,20 @@ def sql(site):
         "hive.scheduled.queries.executor.enabled": "false",
         "hive.stats.autogather": "false",
         "hive.execution.engine": "tez",
-        "hive.tez.container.size": 256,
-        "hadoop.proxyuser.hive.hosts": "*",
-        "hadoop.proxyuser.hive.users": "alice"}
+        "hive.tez.container.size": 256}
+    # The metastore reads these only from core-site.xml when it issues a delegation token.
+    core = site.conf / "core-site.xml"
+    write_site(core, {"hadoop.proxyuser.hive.hosts": "*", "hadoop.proxyuser.hive.users": "alice"},
+               base=core.read_text())
+    if site.kdc:
+        url += ";principal=hive/localhost@JFS.TEST"
+        server_key, metastore_key = "hive.server2.authentication", "hive.metastore.kerberos"
+        settings |= {
+            server_key: "KERBEROS", "hive.metastore.sasl.enabled": "true",
+            **site.login("hive", f"{server_key}.kerberos.principal",
+                         f"{server_key}.kerberos.keytab"),
+            **site.login("hive", f"{metastore_key}.principal", f"{metastore_key}.keytab.file")}
+        write_site(site.conf / "yarn-site.xml", {"yarn.resourcemanager.principal": "yarn@JFS.TEST"})
     write_site(site.conf / "hive-site.xml", settings)
     write_site(site.conf / "tez-site.xml", {
         "tez.local.mode": "true", "tez.local.mode.without.network": "true",
@@ -62,6 +74,7 @@ def sql(site):
     return lambda *statements: site.run("Sql", url, *statements).must().splitlines()
 
 
+@pytest.mark.parametrize("security", ["simple", "kerberos"])
 def test_tables(check, work, site, cluster, sql):
     def expect(name, wanted, *statements):
         found = sql(*statements)
@@ -87,3 +100,6 @@ def test_tables(check, work, site, cluster, sql):
     days = cluster.fs("-stat", "%n %u", "/warehouse/days/*").must().splitlines()
     check.that("the remaining partitions belong to the client",
                days == ["day=0 alice", "day=2 alice"], days)
+    if site.kdc:
+        check.prints("Hive is a proxy user", "alice (auth:PROXY) via hive/localhost@JFS.TEST",
+                     str(site.users("/warehouse/")))
