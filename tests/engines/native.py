@@ -19,8 +19,9 @@ else:
     import chdb
 
     table = f"hdfs('hdfs://test{path}', LineAsString, 'line String')"
+    # With several threads, ClickHouse can reorder batches of rows.
+    select = "SELECT * FROM {} SETTINGS max_threads = 1".format
     if action == "write":
-        chdb.query(f"INSERT INTO FUNCTION {table} SELECT * FROM file(0, LineAsString)")
+        chdb.query(f"INSERT INTO FUNCTION {table} {select('file(0, LineAsString)')}")
     else:
-        query = f"SELECT * FROM {table} SETTINGS max_threads = 1"
-        sys.stdout.buffer.write(chdb.query(query, "LineAsString").bytes())
+        sys.stdout.buffer.write(chdb.query(select(table), "LineAsString").bytes())

@@ -7,6 +7,7 @@
 import json
 import re
 import shutil
+import time
 from subprocess import PIPE, STDOUT
 
 import pytest
@@ -67,6 +68,11 @@ class Router:
     def admin(self, *arguments):
         return run(*self.command("org.apache.hadoop.hdfs.tools.federation.RouterAdmin", *arguments)).must()
 
+    def mount(self, *arguments):
+        self.admin("-add", *arguments)
+        # Until the Router reloads its table, it sends the new paths to the default cluster.
+        self.admin("-refresh")
+
     def curl(self, target, *flags):
         return run("curl", "-sSL", "--noproxy", "*", "--fail-with-body", *flags, f"http://127.0.0.1:{self.http}{target}")
 
@@ -84,8 +90,8 @@ def router(work, superuser, new_cluster):
     with open(started.log, "w") as log, spawn(*started.command("org.apache.hadoop.hdfs.server.federation.router.DFSRouter"), stdout=log, stderr=STDOUT):
         wait_for("the Router to find both leaders", lambda: [one["state"] for one in started.records("Nameservices")] == ["ACTIVE"] * 2, pause=1)
         wait_for("the Router to leave safe mode", lambda: started.fs("-mkdir", "/ready").ok, pause=1)
-        started.admin("-add", "/east", "east", "/data")
-        started.admin("-add", "/west", "west", "/data")
+        started.mount("/east", "east", "/data")
+        started.mount("/west", "west", "/data")
         started.fs("-mkdir", "-p", "/east/d", "/west/d").must()
         yield started
 
@@ -101,8 +107,8 @@ def test_calls(check, work, router):
     check.prints("a rename across clusters", "is not allowed", router.fs("-mv", "/west/d/file", "/east/d"))
 
     # The Router makes two calls to one cluster, both with the ids of its client.
-    router.admin("-add", "/twice", "east", "/one", "-order", "HASH_ALL")
-    router.admin("-add", "/twice", "east", "/two", "-order", "HASH_ALL")
+    router.mount("/twice", "east", "/one", "-order", "HASH_ALL")
+    router.mount("/twice", "east", "/two", "-order", "HASH_ALL")
     router.fs("-mkdir", "-p", "/twice/d").must()
     check.succeeds("one call for two destinations in one cluster", router.clusters["east"].fs("-ls", "-d", "/one/d", "/two/d"))
 
@@ -121,7 +127,7 @@ def test_calls(check, work, router):
 
 
 def test_quotas(check, work, router):
-    router.admin("-add", "/both", "east,west", "/both", "-order", "HASH_ALL")
+    router.mount("/both", "east,west", "/both", "-order", "HASH_ALL")
     router.fs("-mkdir", "-p", "/both/d").must()
     file = random_file(work / "file", 1_000_000)
     for flag, amount, error in ("-nsQuota", 10, "NameSpace quota"), ("-ssQuota", "8m", "DiskSpace quota"):
@@ -163,6 +169,7 @@ def test_observer_reads(check, router):
     cluster("start")
 
     def reads():
+        time.sleep(2)  # /metrics can be a second old.
         metrics = run("curl", "-sf", "--noproxy", "*", f"http://{router.web_of(cluster, 3)}/metrics").must()
         calls, errors = (float(re.search(rf'^jfs_method_{kind}\w*{{method="getFileInfo"}} (.*)|\Z', metrics, re.M)[1] or 0) for kind in ("calls", "errors"))
         return calls - errors
@@ -176,4 +183,6 @@ def test_observer_reads(check, router):
     with load(router) as client:
         more_rounds(client)
         client.communicate(timeout=300)
-    check.that("other clients read at the leader", client.returncode == 0 and reads() == before)
+    after = reads()
+    check.that("other clients read at the leader", client.returncode == 0 and after == before,
+               (client.returncode, before, after))
