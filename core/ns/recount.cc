@@ -42,8 +42,19 @@ absl::StatusOr<bool> Recount::Step(const kv::View& view, uint64_t max_rows) {
         if (stage_ == Stage::kPlaces) CloseDirectoriesBefore(directories_.size());
         break;
       case Stage::kPlaces:
-        status = Scan(view, Prefix::kFilePlace, Stage::kDone, &left);
-        if (stage_ == Stage::kDone) CheckPlaces();
+        status = Scan(view, Prefix::kFilePlace, Stage::kBlocks, &left);
+        if (stage_ == Stage::kBlocks) CheckPlaces();
+        break;
+      case Stage::kBlocks:
+        status = CountParts(view, Prefix::kBlock, Stage::kOpenFiles, blocks_due_, "blocks", &left);
+        break;
+      case Stage::kOpenFiles:
+        status =
+            CountParts(view, Prefix::kOpenFile, Stage::kXAttrs, open_files_due_, "leases", &left);
+        break;
+      case Stage::kXAttrs:
+        status = CountParts(view, Prefix::kXAttr, Stage::kDone, xattrs_due_, "extended attributes",
+                            &left);
         break;
       case Stage::kDone:
         break;
@@ -73,6 +84,17 @@ absl::Status Recount::Scan(const kv::View& view, Prefix prefix, Stage next, uint
   return absl::OkStatus();
 }
 
+absl::Status Recount::CountParts(const kv::View& view, Prefix prefix, Stage next, uint64_t due,
+                                 const char* what, uint64_t* left) {
+  JFS_RETURN_IF_ERROR(Scan(view, prefix, next, left));
+  if (stage_ != next) return absl::OkStatus();
+  // There can be more, of inodes that are being deleted.
+  if (const uint64_t found = std::exchange(parts_, 0); found < due) {
+    Problem(absl::StrCat("there must be ", due, " rows of ", what, ", but there are only ", found));
+  }
+  return absl::OkStatus();
+}
+
 absl::Status Recount::Row(std::string_view key, std::string_view value) {
   switch (stage_) {
     case Stage::kNamespaces:
@@ -85,6 +107,11 @@ absl::Status Recount::Row(std::string_view key, std::string_view value) {
       return OnEntry(key, value);
     case Stage::kPlaces:
       ++places_;
+      return absl::OkStatus();
+    case Stage::kBlocks:
+    case Stage::kOpenFiles:
+    case Stage::kXAttrs:
+      ++parts_;
       return absl::OkStatus();
     case Stage::kReachability:
     case Stage::kDone:
@@ -122,6 +149,7 @@ absl::Status Recount::OnDirectory(std::string_view key, std::string_view value) 
   directory.name_hash = Hash64(record.name);
   directory.counts = record.counts;
   const bool unlinked = std::binary_search(unlinked_.begin(), unlinked_.end(), directory.id);
+  if (!unlinked) xattrs_due_ += record.features.xattr_count;
   if (roots_.count(directory.id) != 0) {
     if (unlinked || record.parent != 0) {
       Problem(absl::StrCat("root ", directory.id, " is in a directory or waits to be deleted"));
@@ -188,6 +216,9 @@ absl::Status Recount::OnEntry(std::string_view key, std::string_view value) {
   if (directories_[next_].reached != Reached::kFromRoot) return absl::OkStatus();
   if (file) {
     ++counted_.files;
+    blocks_due_ += entry.file.block_count - entry.file.inline_blocks.size();
+    open_files_due_ += entry.file.open;
+    xattrs_due_ += entry.file.xattr_count;
     counted_.bytes += entry.file.length;
     counted_.space += entry.file.charged_bytes() * entry.file.replication;
   } else {

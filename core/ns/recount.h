@@ -45,6 +45,9 @@ class Recount {
     kReachability,
     kEntries,
     kPlaces,
+    kBlocks,
+    kOpenFiles,
+    kXAttrs,
     kDone,
   };
   enum class Reached : uint8_t {
@@ -76,6 +79,9 @@ class Recount {
   void CloseDirectoriesBefore(size_t directory);
   void CheckDirectory(const Directory& directory, const DirectCounts& counted);
   void CheckPlaces();
+  // Counts the rows of one kind that belong to inodes, and compares them with `due` at the end.
+  absl::Status CountParts(const kv::View& view, Prefix prefix, Stage next, uint64_t due,
+                          const char* what, uint64_t* left);
   size_t IndexOf(InodeId id) const;  // directories_.size() if there is none
   void Problem(std::string problem);
 
@@ -89,6 +95,8 @@ class Recount {
   DirectCounts counted_;                // of the entries of directories_[next_] so far
   uint64_t files_anywhere_ = 0;         // in deleted directories too
   uint64_t places_ = 0;
+  // Rows that the reachable inodes say they have, and those counted in this stage.
+  uint64_t blocks_due_ = 0, open_files_due_ = 0, xattrs_due_ = 0, parts_ = 0;
   TreeTotals totals_;
   std::string problem_;
 };

@@ -55,6 +55,19 @@ TEST(RecountTest, CountsWhatIsReachable) {
   EXPECT_EQ(slices.totals, all.totals);
 }
 
+TEST(RecountTest, MissesEachRowOfAFile) {
+  TestWorld world;
+  world.Run(ImportFile{.path = "/long", .block_size = 1 << 20, .length = 20 << 20});
+  world.Run(Create{.path = "/open", .client_name = "writer", .block_size = 1 << 20});
+  world.Run(SetXAttr{"/long", {{XAttrNamespace::kUser, "a"}, "v"}});
+  for (const Prefix prefix : {Prefix::kBlock, Prefix::kOpenFile, Prefix::kXAttr}) {
+    kv::MemoryStore::Map rows = world.store().contents();
+    rows.erase(rows.lower_bound(PrefixOf(prefix)));
+    EXPECT_TRUE(RecountOf(kv::MemoryStore(rows), 3).problem.starts_with("there must be"))
+        << static_cast<char>(prefix);
+  }
+}
+
 TEST(RecountTest, NothingIsEmpty) {
   const TestWorld world{TestWorld::Empty{}};
   EXPECT_EQ(RecountOf(world.store(), 5).totals, TreeTotals());

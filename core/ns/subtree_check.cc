@@ -20,6 +20,10 @@ Access AccessFor(SubtreeCheck::Kind kind) {
   return kind == SubtreeCheck::Kind::kRemove ? Access::kAll : Access::kReadExecute;
 }
 
+bool IsStickyFor(const Caller& caller, const Directory& directory) {
+  return (directory.mode & kStickyBit) != 0 && *directory.owner != caller.user;
+}
+
 }  // namespace
 
 std::optional<SubtreeVerdict> SubtreeCheck::Enter(const Directory& directory) {
@@ -28,8 +32,7 @@ std::optional<SubtreeVerdict> SubtreeCheck::Enter(const Directory& directory) {
   if (!Allows(caller_, AttributesOf(directory), AccessFor(kind_))) {
     return SubtreeVerdict{top_, directory.id};
   }
-  const bool sticky = kind_ != Kind::kSummary && (directory.mode & kStickyBit) != 0 &&
-                      *directory.owner != caller_.user;
+  const bool sticky = kind_ != Kind::kSummary && IsStickyFor(caller_, directory);
   stack_.push_back({directory.id, &directory, sticky});
   return std::nullopt;
 }
@@ -77,7 +80,11 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Advance(const Direct
                                                                     const kv::View& view,
                                                                     uint64_t rows) {
   std::optional<SubtreeVerdict> denied;
-  for (Frame& frame : stack_) frame.directory = tree.Find(frame.id);
+  for (Frame& frame : stack_) {
+    frame.directory = tree.Find(frame.id);
+    // The sticky bit may have been cleared since the last slice.
+    if (frame.scans && !IsStickyFor(caller_, *frame.directory)) frame = {frame.id, frame.directory};
+  }
   if (stack_.empty()) {
     const Directory* const top = tree.Find(top_);
     // No path leads to a deleted directory, so this verdict applies to nothing.

@@ -1,6 +1,8 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+
 #include "core/base/status_macros.h"
 #include "core/ns/operations/locations.h"
 #include "core/ns/operations/open_file.h"
@@ -20,6 +22,10 @@ absl::StatusOr<uint64_t> StartOfBlockAt(Transaction* tx, const FileRecord& file,
   uint64_t start = file.length;
   for (uint64_t back = 1; start > offset; ++back) {
     JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> block, BlockFromEnd(tx, file, back));
+    if (!block || block->block.bytes > start) {
+      return absl::DataLossError(
+          absl::StrCat("the blocks of file ", file.id, " do not add up to its length"));
+    }
     start -= block->block.bytes;
   }
   return start;

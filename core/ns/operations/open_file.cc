@@ -117,6 +117,9 @@ std::optional<Reply> CheckLease(Transaction* tx, const FileAt& at, InodeId given
 
 absl::StatusOr<std::optional<StoredBlock>> BlockFromEnd(Transaction* tx, const FileRecord& file,
                                                         uint64_t back) {
+  if (file.block_count == 0 && file.open_block_bytes) {
+    return absl::DataLossError(absl::StrCat("file ", file.id, " has an open block, but no blocks"));
+  }
   if (file.block_count < back) return std::nullopt;
   StoredBlock stored;
   JFS_ASSIGN_OR_RETURN(stored.block,
@@ -248,8 +251,10 @@ absl::StatusOr<std::optional<Reply>> TakeFromWriter(Transaction* tx, const Calle
     return Refuse(Code::kAlreadyLeaseHolder, {at->path, client, caller.address, call_name});
   }
   const State& state = tx->state();
-  const bool same_lease = expired == state.open_files.Find(file.id)->record.lease ||
-                          state.bugs.Has(PlantedBug::kN11VerdictTrusted);
+  const OpenFiles::File* const open = state.open_files.Find(file.id);
+  if (open == nullptr) return CorruptRow(EntryKey(at->parent->id, at->name));
+  const bool same_lease =
+      expired == open->record.lease || state.bugs.Has(PlantedBug::kN11VerdictTrusted);
   if (expired == 0 || !same_lease) {
     return Refuse(file.recovering ? Code::kRecoveryUnderWay : Code::kAlreadyBeingCreated,
                   {at->path, client, caller.address, file.holder, file.holder_address, call_name});
