@@ -180,6 +180,10 @@ std::string WhyNotReady(const ReportFacts& facts) {
     return "there is no leader that serves clients. jindo jfs -metaStatus -detail says more";
   }
   if (!facts.cluster.has_value()) return Concat("the leader does not answer: ", facts.trouble);
+  if (FieldOfLeader(facts, "rolled_back") == "1") {
+    return "the disks of the masters were rolled back. Do not leave safe mode: see 'After a "
+           "rollback' in docs/operating/restore.md";
+  }
   if (facts.cluster->safemode()) {
     return "the masters are in safe mode and refuse changes. hdfs dfsadmin -safemode leave ends it";
   }

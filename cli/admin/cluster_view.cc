@@ -186,15 +186,19 @@ ClusterHealth HealthOf(const std::vector<MasterLine>& lines) {
 }
 
 HashVerdict Compare(const std::vector<HashAnswer>& answers) {
+  // A master without a state reports zero, and so does a follower with the backend ots.
+  const auto has_hash = [](const HashAnswer& answer) {
+    return answer.response.has_value() && answer.response->statehash() != 0;
+  };
   HashVerdict out = HashVerdict::kEqual;
   for (size_t i = 0; i < answers.size(); ++i) {
-    if (!answers[i].response.has_value()) {
+    if (!has_hash(answers[i])) {
       out = HashVerdict::kNotComparable;
       continue;
     }
     const auto& a = *answers[i].response;
     for (size_t k = 0; k < i; ++k) {
-      if (!answers[k].response.has_value()) continue;
+      if (!has_hash(answers[k])) continue;
       const auto& b = *answers[k].response;
       if (a.appliedindex() != b.appliedindex()) {
         out = HashVerdict::kNotComparable;

@@ -145,6 +145,7 @@ HashAnswer Hash(uint64_t index, uint64_t hash, uint64_t files) {
 
 TEST(StateHashes, AreComparedAtTheSameEntry) {
   EXPECT_EQ(Compare({Hash(5, 7, 1), Hash(5, 7, 1), Hash(5, 7, 1)}), HashVerdict::kEqual);
+  EXPECT_EQ(Compare({Hash(0, 0, 0), Hash(0, 0, 0)}), HashVerdict::kNotComparable) << "no states";
   EXPECT_EQ(Compare({Hash(5, 7, 1), Hash(6, 8, 1)}), HashVerdict::kNotComparable);
   EXPECT_EQ(Compare({Hash(5, 7, 1), Hash(6, 8, 1), Hash(5, 9, 1)}), HashVerdict::kDiverged);
   EXPECT_EQ(Compare({Hash(5, 7, 1), Hash(5, 7, 2)}), HashVerdict::kDiverged);

@@ -297,9 +297,9 @@ int StateHash(const ServiceFlags& flags, uint64_t wait_seconds) {
         std::cout << "EQUAL\n";
         break;
       case HashVerdict::kNotComparable:
-        Complain(
-            kCommand,
-            "not all masters have answered for the same entry; --wait SECONDS waits until they do");
+        Complain(kCommand,
+                 "not all masters have reported a state at the same entry; --wait SECONDS waits "
+                 "until they do");
         break;
       case HashVerdict::kDiverged:
         Complain(kCommand,

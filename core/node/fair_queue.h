@@ -17,6 +17,10 @@ class FairQueue {
   explicit FairQueue(uint64_t quantum) : quantum_(quantum) {}
 
   bool empty() const { return queues_.empty(); }
+  size_t CountOf(const std::string& user) const {
+    const auto found = queues_.find(user);
+    return found == queues_.end() ? 0 : found->second.size();
+  }
   void Push(const std::string& user, T item) { queues_[user].push_back(std::move(item)); }
   // REQUIRES: !empty().
   T Pop() {

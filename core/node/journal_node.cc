@@ -202,7 +202,12 @@ void JournalNode::Take(const Input& input, std::vector<Input>* inputs) {
           draining_ = draining_ || std::is_same_v<In, Drain>;
           if (leads && !gives_up_since_.has_value()) gives_up_since_ = now_;
         } else if constexpr (!std::is_same_v<In, PeerPayload> && !std::is_same_v<In, DiskDone>) {
-          if constexpr (std::is_same_v<In, DiskSpace>) disk_low_ = in.low;
+          if constexpr (std::is_same_v<In, DiskSpace>) {
+            // Another master may have room. If none takes over, this one leads again.
+            const bool falls = !std::exchange(disk_low_, in.low) && in.low;
+            if (falls && leads && !recovers_ && !gives_up_since_.has_value())
+              gives_up_since_ = now_;
+          }
           if (leads) inputs->push_back(in);
         }
       },
@@ -268,7 +273,11 @@ absl::Status JournalNode::Follow(const std::vector<Input>& inputs) {
     next_attempt_ = now_;
     pause_ = kPause;
   }
-  if (phase == Phase::kLooking || phase == Phase::kFollowing) return absl::OkStatus();
+  if (phase == Phase::kLooking || phase == Phase::kFollowing) {
+    // Masters with room go first.
+    if (disk_low_) next_attempt_ = std::max(next_attempt_, now_ + limits_.lease);
+    return absl::OkStatus();
+  }
   if (now_ >= next_attempt_) return ActWithoutLeader();
   out_.next_deadline = std::min(out_.next_deadline, next_attempt_);
   return absl::OkStatus();

@@ -94,6 +94,7 @@ struct NodeStatus {
   uint64_t state_hash = 0;      // at raft.applied
   bool serving = false;         // leader, ready, namespaces present
   bool observes = false;        // as a follower, it answers reads whenever its state allows
+  bool rolled_back = false;     // as the leader, it knows that this is the cause of safe mode
   raft::EntryId state_durable;  // persisted state
   uint64_t log_bytes = 0;
   uint64_t snapshots_sent = 0, snapshots_installed = 0;

@@ -686,6 +686,7 @@ void RaftNode::ReadStatus(NodeStatus* status) const {
   status->position = state()->position();
   status->state_hash = state()->state_hash();
   status->serving = serving();
+  status->rolled_back = status->serving && rollback_guard_.confirmed(status->raft.term);
 }
 
 MirrorStatus RaftNode::mirror_status() const {

@@ -53,10 +53,12 @@ void RollbackGuard::Examine(const StepContext& step, const ns::Namespace& state)
 
 // HDFS's message would advise the operator to leave safe mode.
 void RollbackGuard::ExplainRefusals(const StepContext& step) const {
-  if (confirmed_in_ != step.raft.term) return;
+  if (!confirmed(step.raft.term)) return;
   for (ClientReply& answer : step.out->replies) {
-    if (answer.reply.code == ns::Code::kSafeMode)
-      answer.reply.code = ns::Code::kSafeModeAfterRollback;
+    if (answer.reply.code != ns::Code::kSafeMode) continue;
+    answer.reply.code = ns::Code::kSafeModeAfterRollback;
+    // WebHDFS and the shell show only the first line.
+    answer.reply.arguments.front() += " after a rollback of the masters' disks";
   }
 }
 

@@ -27,6 +27,7 @@ class RollbackGuard {
   // Call it after the step has replied to its commands. REQUIRES: this master leads, and has
   // applied all earlier terms.
   void Step(const StepContext& step, const ns::Namespace& state);
+  bool confirmed(raft::Term term) const { return confirmed_in_ == term; }
 
  private:
   struct Report {

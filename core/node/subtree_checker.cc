@@ -2,22 +2,22 @@
 
 #include <utility>
 
-#include "core/base/overload.h"
 #include "core/base/status_macros.h"
 
 namespace jfs::node {
 
 void SubtreeChecker::Add(const StepContext& step, std::variant<ClientCommand, Read> call,
                          ns::SubtreeCheck check) {
-  Enqueue({std::move(call), std::move(check), step.raft.term});
+  Job job = {std::move(call), std::move(check), step.raft.term, step.now};
+  const std::string queue = QueueOf(job);
+  if (waiting_.CountOf(queue) >= kMaxWaitingPerUser)
+    return Reject(step, job, ClientReply::Outcome::kBusy);
+  waiting_.Push(queue, std::move(job));
 }
 
-void SubtreeChecker::Enqueue(Job job) {
-  const std::string user =
-      std::visit(Overload{[](const ClientCommand& call) { return call.command.caller.user; },
-                          [](const Read& read) { return read.request.caller.user; }},
-                 job.call);
-  waiting_.Push(user, std::move(job));
+std::string SubtreeChecker::QueueOf(const Job& job) {
+  if (const auto* const read = std::get_if<Read>(&job.call)) return "r" + read->request.caller.user;
+  return "w" + std::get<ClientCommand>(job.call).command.caller.user;
 }
 
 bool SubtreeChecker::due(raft::Term term) const {
@@ -30,9 +30,14 @@ absl::Status SubtreeChecker::Step(const StepContext& step) {
     if (!active_.has_value()) {
       active_ = waiting_.Pop();
       waiting_.Charge(1);
+      if (std::holds_alternative<ClientCommand>(active_->call) && active_->restarts == 0 &&
+          step.now > active_->arrived + kMaxWriteWait) {
+        Reject(step, TakeActive(), step.leads() ? ClientReply::Outcome::kBusy : step.refusal());
+        continue;
+      }
     }
     if (step.running() && step.leads() && active_->term == step.raft.term) return Advance(step);
-    Reject(step, step.refusal());
+    Reject(step, TakeActive(), step.refusal());
   }
   return absl::OkStatus();
 }
@@ -44,10 +49,11 @@ absl::Status SubtreeChecker::Advance(const StepContext& step) {
   JFS_ASSIGN_OR_RETURN(const bool valid, active_->check.Survives(tree, applier_->rows(), changes));
   if (!valid) {
     if (++active_->restarts == kMaxRestarts) {
-      Reject(step, ClientReply::Outcome::kBusy);
+      Reject(step, TakeActive(), ClientReply::Outcome::kBusy);
     } else {
       active_->check.Restart();
-      Enqueue(TakeActive());
+      const std::string queue = QueueOf(*active_);
+      waiting_.Push(queue, TakeActive());
     }
     return absl::OkStatus();
   }
@@ -91,8 +97,8 @@ SubtreeChecker::Job SubtreeChecker::TakeActive() {
   return *std::exchange(active_, std::nullopt);
 }
 
-void SubtreeChecker::Reject(const StepContext& step, ClientReply::Outcome outcome) {
-  const CallHandle call = std::visit([](const auto& one) { return one.call; }, TakeActive().call);
+void SubtreeChecker::Reject(const StepContext& step, const Job& job, ClientReply::Outcome outcome) {
+  const CallHandle call = std::visit([](const auto& one) { return one.call; }, job.call);
   step.out->replies.push_back({.call = call, .outcome = outcome, .leader = step.raft.leader});
 }
 

@@ -24,6 +24,12 @@ class SubtreeChecker {
   // A call is rejected as busy if its subtree has invalidated the check so often.
   static constexpr int kMaxRestarts = 16;
 
+  // And if so many checks of its user are waiting.
+  static constexpr size_t kMaxWaitingPerUser = 256;
+  // And if it is a write that has waited so long for its first slice. Its client may be gone, and
+  // the path may mean another directory by now. A client that is still there sends it again.
+  static constexpr Duration kMaxWriteWait = 5 * kSecond;
+
   // All must outlive this object.
   SubtreeChecker(const Config& config, Applier* applier, Calls* calls)
       : config_(config), applier_(applier), calls_(calls) {}
@@ -57,16 +63,18 @@ class SubtreeChecker {
     std::variant<ClientCommand, Read> call;
     ns::SubtreeCheck check;
     raft::Term term;
+    Micros arrived;
     int restarts = 0;
     bool holds = false;  // a place among the calls; the walk had ended when it was taken
   };
 
-  void Enqueue(Job job);
+  // A user's writes do not wait behind his reads.
+  static std::string QueueOf(const Job& job);
   absl::Status Advance(const StepContext& step);
   absl::Status Finish(const StepContext& step, const ns::SubtreeVerdict& verdict);
   // Ends the active job.
   Job TakeActive();
-  void Reject(const StepContext& step, ClientReply::Outcome outcome);
+  static void Reject(const StepContext& step, const Job& job, ClientReply::Outcome outcome);
 
   const Config& config_;
   Applier* const applier_;

@@ -77,6 +77,23 @@ TEST_F(SubtreeCheckerTest, ChecksAndTheWritesBehindThemEndWithTheLeadership) {
   for (const CallHandle call : calls) EXPECT_FALSE(Succeeded(cluster_.Await(call)));
 }
 
+TEST_F(SubtreeCheckerTest, OnlySoManyChecksOfOneUserWait) {
+  CallHandle last;
+  for (size_t i = 0; i < 2 * SubtreeChecker::kMaxWaitingPerUser; ++i) {
+    last = cluster_.Send(leader_, ns::Delete{"/t"}, "alice");
+  }
+  EXPECT_EQ(cluster_.Await(last).outcome, ClientReply::Outcome::kBusy);
+}
+
+TEST_F(SubtreeCheckerTest, ADeleteThatHasWaitedForLongIsNotExecuted) {
+  for (int i = 0; i < 50; ++i) cluster_.Send(leader_, ns::Delete{"/t", false}, "alice");
+  const CallHandle late = cluster_.Send(leader_, ns::Delete{"/t", true}, "alice");
+  while (!cluster_.IsAnswered(late)) {
+    for (size_t i = 0; i < 3; ++i) cluster_.StepOnce(i, 10 * kMillisecond);
+  }
+  EXPECT_EQ(cluster_.Await(late).outcome, ClientReply::Outcome::kBusy);
+}
+
 TEST_F(SubtreeCheckerTest, OnePurgeIsInFlightAtATime) {
   const uint64_t before = cluster_.node(leader_).status().commands_applied;
   cluster_.Send(leader_, ns::Delete{"/t", true});

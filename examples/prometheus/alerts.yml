@@ -63,6 +63,12 @@ groups:
           severity: warning
         annotations:
           summary: One write in a hundred takes more than half a second.
+      - alert: DisksWereRolledBack
+        expr: jfs_rolled_back == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: Acknowledged changes are missing. Do not leave safe mode before a rescue or a recovery.
       - alert: DiskIsLow
         expr: jfs_disk_low == 1
         for: 1m

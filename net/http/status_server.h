@@ -124,7 +124,7 @@ class StatusServer {
     // Sees each request first, on the server's thread, so it must not block. The snapshot is null
     // before the first one is published.
     std::function<HttpRoute(const HttpRequest&, const StatusSnapshot*)> route;
-    // Threads for work. An eighth of them is kept from any one owner. About as many requests again
+    // Threads for work. Each owner leaves an eighth of the rest. About as many requests again
     // may wait.
     size_t max_work = 64;
     // For so long, one owner may fill the port with waiting requests.

@@ -24,7 +24,7 @@ WorkSlots::Slot WorkSlots::TryTake(const std::string& owner) {
   const std::lock_guard lock(state_->mutex);
   if (state_->taken == state_->count) return nullptr;
   const auto held = state_->by_owner.try_emplace(owner).first;
-  if (held->second == state_->count - state_->count / 8) return nullptr;
+  if (held->second >= 7 * (state_->count - state_->taken)) return nullptr;
   ++held->second;
   ++state_->taken;
   return Slot(state_.get(), [state = state_, held](const void*) {

@@ -8,8 +8,8 @@
 
 namespace jfs::net {
 
-// Bounds the requests that are being served, and keeps an eighth of the places from any one owner,
-// so that another one always finds room. Thread-safe.
+// Bounds the requests that are being served, and keeps from each owner an eighth of what the others
+// have left, so that one more finds room. Thread-safe.
 class WorkSlots {
  public:
   // A place. It is free again when the last copy is gone, which may be after the WorkSlots.

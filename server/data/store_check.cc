@@ -144,7 +144,9 @@ absl::StatusOr<bool> CheckBucketStore(const NamespaceStore& config, std::ostream
   if (const std::string source = store->client().credential_source(); !source.empty()) {
     out << absl::StrFormat("  %-18sfrom %s\n", "credentials", source);
   }
-  if (!reached && place.bucket_path.empty()) {
+  if (!reached && place.host.ends_with(".amazonaws.com")) {
+    out << "  If the bucket is not at Amazon, set oss.endpoint.\n";
+  } else if (!reached && place.bucket_path.empty()) {
     out << "  The bucket is part of the host name. If the store expects it in the path, set "
            "oss.addressing=path.\n";
   }

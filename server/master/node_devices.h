@@ -41,6 +41,8 @@ class NodeDevices : private net::Flushable {
 
   // If the state is corrupt, all functions of the store return that error.
   kv::StateStore* store();
+  // Makes each start verify the whole state, until that succeeds. It blocks.
+  void DistrustState() { state_->Distrust().IgnoreError(); }
   const storage::LogDisk& log_disk() const { return *log_disk_; }
   storage::JobRunner& jobs() { return *jobs_; }
   TablestoreCalls& tablestore() { return *tablestore_; }

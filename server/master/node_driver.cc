@@ -155,6 +155,8 @@ void NodeDriver::Perform(node::Output output) {
 void NodeDriver::Report(const std::vector<Event>& events) { LogEvents(events); }
 
 void NodeDriver::Fail(absl::Status fatal) {
+  // Otherwise it would come back, and lead with that state until it meets the corruption again.
+  if (absl::IsDataLoss(fatal) && config_.backend == Backend::kOts) devices_->DistrustState();
   fatal_ = std::move(fatal);
   loop_->Stop();
 }

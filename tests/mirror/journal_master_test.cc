@@ -250,6 +250,16 @@ TEST(JournalMasterTest, AMasterThatEndsGivesItsPlaceAwayAtOnce) {
   EXPECT_TRUE(cluster.Exists("/b"));
 }
 
+TEST(JournalMasterTest, ALeaderWhoseDiskFillsUpGivesItsPlaceAway) {
+  JournalCluster cluster(2);
+  cluster.AwaitLeader();
+  cluster.Run(3 * kSecond);
+  const size_t first = *cluster.Leader();
+  cluster.FillDisk(first);
+  EXPECT_LT(cluster.AwaitAnother(first), 2 * kSecond) << cluster.Story();
+  EXPECT_EQ(cluster.Call(ns::Mkdirs{.path = "/a"}).code, ns::Code::kOk);
+}
+
 TEST(JournalMasterTest, AMasterThatWakesUpAnswersNothingOld) {
   JournalCluster cluster(2);
   cluster.AwaitLeader();

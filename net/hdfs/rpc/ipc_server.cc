@@ -21,6 +21,9 @@ constexpr int kBacklog = 1024;
 constexpr int kAcceptsPerTurn = 256;
 constexpr size_t kBytesPerCall = 256;  // what a call costs apart from its request
 
+// About the memory that a small call takes while it waits for the namespace.
+constexpr size_t kLoadPerCall = 16 << 10;
+
 std::string NoRoomError(std::string message) {
   std::string out;
   AppendError({.call_id = kNoCallId, .client_id = {}}, std::nullopt,
@@ -238,14 +241,18 @@ void IpcServer::TurnAway(os::UniqueFd fd, size_t connections) {
   (void)sent;
 }
 
+bool IpcServer::HasEnoughCalls(const Client& client) const {
+  // A connection without a call is never paused for others: no answer would resume it.
+  return client.calls > 0 && (client.calls >= options_.max_calls_per_connection ||
+                              client.share->calls >= options_.max_calls_per_address ||
+                              client.user->load >= options_.max_load_per_user);
+}
+
 void IpcServer::Pump(Client* client) {
   IpcCall call;
   net::Connection& connection = client->connection;
   while (connection.open()) {
-    // A connection without a call is never paused for its address: no answer would resume it.
-    if (client->calls >= options_.max_calls_per_connection ||
-        (client->calls > 0 && client->share->calls >= options_.max_calls_per_address) ||
-        connection.output_bytes() >= options_.max_output_bytes) {
+    if (HasEnoughCalls(*client) || connection.output_bytes() >= options_.max_output_bytes) {
       if (!connection.reading_paused()) {
         ++stats_.read_pauses;
         connection.PauseReading();
@@ -281,9 +288,20 @@ void IpcServer::Pump(Client* client) {
     slot.share = client->share;
     AddressShares::AddCall(slot.share);
     slot.identity = call.identity;
+    const bool overloaded = client->user->load >= 4 * options_.max_load_per_user;
+    slot.user = client->user;
+    slot.load = call.request.size() + kLoadPerCall;
+    slot.user->load += slot.load;
     const IpcHandle handle = uint64_t{slot.generation} << 32 | index;
     ++client->calls;
     ++stats_.calls;
+    if (overloaded) {
+      ReplyError(
+          handle, std::nullopt,
+          {.exception_class = kRetriableException,
+           .message = Concat("User ", client->user->name, " has too many calls in flight.")});
+      continue;
+    }
     handler_->OnCall({.handle = handle,
                       .listener = client->tag,
                       .call = call,
@@ -317,7 +335,7 @@ void IpcServer::Pump(Client* client) {
 
 bool IpcServer::JoinUser(Client* client) {
   std::shared_ptr<User>& user = users_[client->session.user()];
-  if (user == nullptr) user = std::make_shared<User>();
+  if (user == nullptr) user = std::make_shared<User>(User{.name = client->session.user()});
   if (user->connections >= options_.max_connections - options_.max_connections / 4) {
     ++stats_.hoarders_closed;
     const std::string why = Concat("User ", client->session.user(), " has ", user->connections,
@@ -334,6 +352,10 @@ bool IpcServer::JoinUser(Client* client) {
   client->user = user;
   handshaking_.erase(client->id);
   return true;
+}
+
+void IpcServer::ForgetIfIdle(const User& user) {
+  if (user.connections == 0 && user.load == 0) users_.erase(user.name);
 }
 
 bool IpcServer::HasTurn(Client* client) {
@@ -445,8 +467,9 @@ void IpcServer::Remove(Client* client) {
   client->connection.Close();
   shares_.RemoveConnection(std::exchange(client->share, nullptr), client->id);
   handshaking_.erase(client->id);
-  if (client->user != nullptr && --client->user->connections == 0) {
-    users_.erase(client->session.user());
+  if (client->user != nullptr) {
+    --client->user->connections;
+    ForgetIfIdle(*client->user);
   }
   stats_.input_bytes -= std::exchange(client->counted_input, 0);
   stats_.output_bytes -= std::exchange(client->counted_output, 0);
@@ -482,6 +505,9 @@ std::shared_ptr<IpcServer::Client> IpcServer::TakeSlot(IpcHandle handle, CallIde
   slot.used = false;
   ++slot.generation;
   shares_.RemoveCall(slot.share);
+  const std::shared_ptr<User> user = std::move(slot.user);
+  user->load -= slot.load;
+  ForgetIfIdle(*user);
   *identity = std::move(slot.identity);
   free_slots_.push_back(index);
   std::shared_ptr<Client> client = std::exchange(slot.client, {}).lock();

@@ -105,6 +105,9 @@ class IpcServer : public IpcPorts {
     size_t max_calls_per_connection = 512;  // delivered and not yet answered
     // Above this, each connection of an address gets one call at a time.
     size_t max_calls_per_address = 2048;
+    // The same for the bytes of a user's calls, of which each counts 16 KiB more. Calls of closed
+    // connections count, too. At four times as much, further calls get a RetriableException.
+    size_t max_load_per_user = 64 << 20;
     // After calls of so many bytes, a user waits for the loop's next iteration. Each counts 256
     // more.
     size_t user_bytes_per_turn = 128 << 10;
@@ -162,23 +165,30 @@ class IpcServer : public IpcPorts {
   class Listener;
   class Client;
   friend class Client;
-  struct Slot {
-    uint32_t generation = 0;
-    bool used = false;
-    std::weak_ptr<Client> client;
-    AddressShares::Share* share = nullptr;
-    CallIdentity identity;
-  };
-
   struct User {
     size_t connections = 0;
+    std::string name;
+    size_t load = 0;               // of unanswered calls
     size_t spent = 0;              // in this turn
     std::deque<uint64_t> waiting;  // connections that are paused until a later one
     bool turn_posted = false;
   };
 
+  struct Slot {
+    uint32_t generation = 0;
+    bool used = false;
+    std::weak_ptr<Client> client;
+    AddressShares::Share* share = nullptr;
+    std::shared_ptr<User> user;
+    size_t load = 0;
+    CallIdentity identity;
+  };
+
   // Adds an established connection to its user. Returns false if he has too many.
   bool JoinUser(Client* client);
+  void ForgetIfIdle(const User& user);
+  // Returns whether the client must wait for an answer before its next call.
+  bool HasEnoughCalls(const Client& client) const;
   // Returns false if the client has to wait for a later iteration.
   bool HasTurn(Client* client);
   void PostTurn(std::shared_ptr<User> user);

@@ -471,6 +471,23 @@ TEST_F(IpcServerTest, CallsOfOneAddressAreBoundedAndAllAreServed) {
   }));
 }
 
+TEST_F(IpcServerTest, CallsOfOneUserAreBoundedAlsoIfHisConnectionsClose) {
+  Start({.max_load_per_user = 32 << 10});  // two small calls
+  {
+    RawClient pipelining(port());
+    pipelining.Send(SetupBytes() + CallBytes(0) + CallBytes(1) + CallBytes(2));
+    ASSERT_TRUE(Until([&] { return server_->stats().read_pauses > 0; }));
+    EXPECT_EQ(handler_.calls.size(), 2u);
+  }
+  for (uint64_t i = 1; i <= 20; ++i) {
+    RawClient leaving(port(), Concat("127.0.1.", i).c_str());
+    leaving.Send(SetupBytes() + CallBytes(0));
+    ASSERT_TRUE(Until([&] { return server_->stats().calls == 2 + i; }));
+  }
+  EXPECT_EQ(handler_.calls.size(), 8u);
+  EXPECT_EQ(server_->stats().replies, 14u);
+}
+
 TEST_F(IpcServerTest, GarbageNeverHurts) {
   Start();
   handler_.on_call = [&](const Handler::Kept& call) {

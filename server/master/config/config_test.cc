@@ -346,6 +346,13 @@ INSTANTIATE_TEST_SUITE_P(
                   "f.cfg:6: namespace.backend.rocksdb.recovery.mode: contradicts "
                   "namespace.backend.type=raft",
                   "set namespace.backend.raft.recovery.mode instead"},
+        ErrorCase{"RecoveryOfRaftWithTheBackendOts",
+                  kMeta +
+                      "namespace.backend.type=ots\nnamespace.backend.raft.recovery.mode=true\n" +
+                      Without(""),
+                  "f.cfg:3: namespace.backend.raft.recovery.mode: contradicts "
+                  "namespace.backend.type=ots",
+                  "set namespace.backend.ots.recovery.mode instead"},
         ErrorCase{"EndpointWithoutScheme",
                   kMeta + "namespace.backend.rocksdb.recovery.mode=true\n" +
                       Without("namespace.ots.endpoint") +

@@ -27,22 +27,23 @@ std::string WaitKey(std::string_view backend) {
   return Concat("namespace.backend.", backend, ".ots.wait");
 }
 
+// Fails if `key` of another backend is true. Ignoring it would skip what the operator wants.
+absl::Status RejectForeign(const daemon::ConfigReader& reader, std::string_view backend,
+                           const std::string& key, const std::string& own) {
+  bool on = false;
+  JFS_RETURN_IF_ERROR(reader.Bool(key, &on));
+  if (!on) return absl::OkStatus();
+  return reader.Error(
+      key, Concat("contradicts namespace.backend.type=", backend, ": set ", own, " instead"));
+}
+
 absl::Status ReadSwitches(const daemon::ConfigReader& reader, std::string_view backend,
                           MirrorConfig* out) {
   const std::string_view other = backend == "raft" ? "rocksdb" : "raft";
   const std::string upload = UploadKey(backend);
   const std::string recovery = RecoveryKey(backend);
-  const std::pair<std::string, std::string> foreign[] = {{UploadKey(other), upload},
-                                                         {RecoveryKey(other), recovery},
-                                                         {WaitKey(other), WaitKey(backend)}};
-  for (const auto& [key, own] : foreign) {
-    bool on = false;
-    JFS_RETURN_IF_ERROR(reader.Bool(key, &on));
-    if (on) {
-      return reader.Error(
-          key, Concat("contradicts namespace.backend.type=", backend, ": set ", own, " instead"));
-    }
-  }
+  JFS_RETURN_IF_ERROR(RejectForeign(reader, backend, UploadKey(other), upload));
+  JFS_RETURN_IF_ERROR(RejectForeign(reader, backend, WaitKey(other), WaitKey(backend)));
   JFS_RETURN_IF_ERROR(reader.Bool(upload, &out->upload));
   JFS_RETURN_IF_ERROR(reader.Bool(recovery, &out->recovery));
   if (out->upload && out->recovery) {
@@ -118,6 +119,10 @@ absl::Status ReadDestination(const daemon::ConfigReader& reader, std::string_vie
 absl::StatusOr<MirrorConfig> ReadMirrorConfig(const daemon::ConfigReader& reader,
                                               std::string_view backend) {
   MirrorConfig out;
+  for (const std::string_view other : {"raft", "rocksdb", "ots"}) {
+    if (other == backend) continue;
+    JFS_RETURN_IF_ERROR(RejectForeign(reader, backend, RecoveryKey(other), RecoveryKey(backend)));
+  }
   // The backend of this name keeps nothing else, so its mirror cannot be switched off.
   const bool whole = backend == "ots";
   if (whole) {

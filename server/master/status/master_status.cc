@@ -58,6 +58,7 @@ void DescribeSelf(const node::NodeStatus& status, const MirrorFacts& mirror, Mas
   AddField(master, "log_bytes", status.log_bytes);
   AddField(master, "state_durable", status.state_durable.index.value);
   if (status.raft.disk_low) AddField(master, "disk_low", 1);
+  if (status.rolled_back) AddField(master, "rolled_back", 1);
   if (!status.corruption.empty()) AddField(master, "damage", status.corruption);
 }
 

@@ -215,6 +215,11 @@ void ShowThisMaster(const StatusSources& sources, const net::StatusSnapshot& sna
     Notice(out, Mood::kBad,
            "The disk of this master is nearly full. Writes stop when that is so on most masters.");
   }
+  if (sources.node.rolled_back) {
+    Notice(out, Mood::kBad,
+           "The disks of the masters were rolled back. Do not leave safe mode: see 'After a "
+           "rollback' in docs/operating/restore.md.");
+  }
   for (const std::string& name : sources.in_safe_mode) {
     Notice(out, Mood::kWarning, Concat("Namespace ", name, " is in safe mode: it is read-only."));
   }

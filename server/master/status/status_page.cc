@@ -49,6 +49,9 @@ void DescribeRaft(const node::NodeStatus& node, StatusSnapshot* out) {
         static_cast<double>(node.raft.uncommitted_bytes));
   Gauge(out, "jfs_raft_cached_bytes", "Size of the entries cached in memory.",
         static_cast<double>(node.raft.cached_bytes));
+  Gauge(out, "jfs_rolled_back",
+        "1 at a leader that is in safe mode because disks were rolled back.",
+        node.rolled_back ? 1 : 0);
   Gauge(out, "jfs_disk_low", "1 while free space is below the reserve.",
         node.raft.disk_low ? 1 : 0);
   for (const raft::FollowerStatus& follower : node.raft.followers) {
