@@ -22,6 +22,7 @@
 namespace jfs::sim {
 namespace {
 
+constexpr int kFirstPart = static_cast<int>(Tier::kNamespace);
 constexpr int kMisused = 2;
 constexpr int kInterrupted = 130;  // as a shell reports Ctrl-C
 
@@ -96,6 +97,9 @@ void AddClusterOptions(CLI::App* app, Arguments* in) {
   AddRunOptions(app, in);
   app->add_option("--backend", in->backend, "namespace.backend.type of the masters")
       ->check(CLI::IsMember({"raft", "ots"}));
+  app->add_option("--tier", in->tier, "run only this part of the system")
+      ->check(CLI::IsMember(
+          std::vector<std::string>(kTierNames.begin() + kFirstPart, kTierNames.end())));
   app->add_option("--without", in->without,
                   "names of faults that do not occur, separated by spaces");
   app->add_flag("--destroy-unformed", in->destroy_unformed,
@@ -127,7 +131,7 @@ void AddMutantOptions(CLI::App* app, Arguments* in) {
   auto* only =
       app->add_option("--only", in->only, "only these planted bugs: R03,N01")->delimiter(',');
   app->add_option("--tier", in->tier, "only those of this tier")
-      ->check(CLI::IsMember({"raft", "cluster", "ots", "mixed"}))
+      ->check(CLI::IsMember(std::vector<std::string>(kTierNames.begin(), kTierNames.end())))
       ->excludes(only);
   app->add_option("--jobs", mutants.jobs, "processes at a time")->check(CLI::Range(1, 256));
   app->add_option("--bases", mutants.bases, "searches for each bug, with different seeds")
@@ -155,8 +159,9 @@ absl::StatusOr<RunOptions> MakeRunOptions(const Arguments& in) {
   if (!in.bug.empty()) {
     JFS_ASSIGN_OR_RETURN(const Mutant* mutant, FindMutant(in.bug));
     run.bugs = PlantedBugs(mutant->bug);
-    JFS_RETURN_IF_ERROR(SetTier(mutant->tier, &run));
+    if (in.tier.empty()) JFS_RETURN_IF_ERROR(SetTier(mutant->tier, &run));
   }
+  if (!in.tier.empty()) JFS_RETURN_IF_ERROR(SetTier(*FindTier(in.tier), &run));
   if (in.mixed) JFS_RETURN_IF_ERROR(SetTier(Tier::kMixed, &run));
   if (run.released != nullptr && run.backend == Backend::kOts) {
     return absl::InvalidArgumentError("the last release does not have the backend ots");

@@ -6,7 +6,7 @@ source tools/steps.sh
 
 # In this order; a new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
 STEPS=(unit determinism simulator upgrade hadoop s3 lint)
-EXTRA_STEPS=(engines)
+EXTRA_STEPS=(engines coverage)
 
 # All tests of all folders, g++.
 step_unit() { bazel_test //... //tests/web:pages_test //net/security:kerberos_test; }
@@ -27,6 +27,7 @@ step_simulator() {
   bazel_build //sim:nssim || return 1
   counted "$nssim" --seeds 1..100 --jobs 2 || status=1
   counted "$nssim" --backend ots --seeds 1..100 --jobs 2 || status=1
+  counted "$nssim" --tier namespace --seeds 1..200 --jobs 2 || status=1
   counted "$nssim" check "$scenarios"/*.txt || status=1
   counted tests/browser/run_page.py "$nssim" "$scenarios"/{R03,N13}.txt || status=1
   # docs/internals/simulator/raft-tier.md states these bounds.
@@ -76,6 +77,9 @@ step_s3() {
 # Real engines in front of real clusters. Not among the default steps: they fetch much, and take long.
 step_engines() { install_programs && counted /usr/bin/pytest-3 tests/engines --bin="$work/bin"; }
 
+# Not among the default steps, because it is one more build.
+step_coverage() { counted tools/coverage.py -- "${BAZEL_FLAGS[@]}"; }
+
 # clang-format over all files, clang-tidy over all but tests.
 step_lint() { tools/lint.sh; }
 
@@ -87,6 +91,7 @@ declare -A ABOUT=(
   [hadoop]="a real NameNode as the reference; fetches Hadoop's jars the first time"
   [s3]="data servers on MinIO, with TLS, a proxy, expiring credentials and a slow line; needs micromamba"
   [engines]="YARN, HBase, Flink, Spark, Hive, native clients and Hadoop's Router; runs only if it is named"
+  [coverage]="the branches of core/ that a fixed sample of simulated runs takes; runs only if it is named"
   [lint]="clang-format and clang-tidy"
 )
 about() { for name in "$@"; do printf '  %-12s %s\n' "$name" "${ABOUT[$name]}"; done; }

@@ -156,7 +156,7 @@ bool BlockStreamer::Stream() {
   }
   closing_ = job_.ends;
   // Then the server may store the block when its writer has gone on without it.
-  if (closing_ && dice_->Fault(FaultKind::kDataServerSilent, {1, 15})) {
+  if (closing_ && dice_->Fault(FaultKind::kDataServerSilent, {1, 15}, 201)) {
     site_->servers.at(job_.servers.front())->Pause(timeout() + dice_->Between(0, 2 * kSecond));
   }
   return !job_.ends || Exchange({{.sequence = ++sequence_, .offset = job_.bytes, .last = true}});

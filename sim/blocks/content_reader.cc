@@ -14,7 +14,8 @@ constexpr Duration kReadTimeout = 5 * kSecond;
 
 }  // namespace
 
-void ContentReader::ReadSomething(bool own_files) {
+void ContentReader::ReadSomething(uint64_t call, bool own_files) {
+  dice_ = Dice(site_->world, DecisionKey::Of(5500, number_, call));
   start_ = site_->oracle->Now();
   started_ = site_->world->now();
   const ns::Query locate = ns::GetBlockLocations{ContentPath(&dice_, own_files)};

@@ -21,11 +21,12 @@ class ContentReader {
   // has located a block, the block must be readable even if it was deleted.
   ContentReader(Site* site, uint64_t number, const CommittedHistory* history, Duration grace)
       : site_(site),
+        number_(number),
         history_(history),
         grace_(grace),
         dice_(site->world, DecisionKey::Of(5500, number)) {}
 
-  void ReadSomething(bool own_files);
+  void ReadSomething(uint64_t call, bool own_files);
 
  private:
   // Returns nothing if the client fails with an error.
@@ -36,6 +37,7 @@ class ContentReader {
   void CheckGone(const absl::Status& error, uint64_t bytes) const;
 
   Site* const site_;
+  const uint64_t number_;
   const CommittedHistory* const history_;
   const Duration grace_;
   Dice dice_;

@@ -18,16 +18,20 @@ std::string ContentPath(Dice* dice, bool own_files) {
   return Concat(path, "/f", dice->Between(0, 3));
 }
 
-void ContentWriter::DoSomething(bool own_file) {
+void ContentWriter::DoSomething(uint64_t call, bool own_file) {
+  dice_ = Dice(site_->world, DecisionKey::Of(5400, number_, call));
   // After trouble, a client often comes back to the same file.
-  const bool again = std::exchange(left_open_, false) && dice_.Percent(own_file ? 100 : 60);
+  const bool again = dice_.Percent(own_file ? 100 : 60) && left_open_;
+  const std::string any_path = ContentPath(&dice_, false);
+  const Duration recovery_time = dice_.Between(0, 2 * kSecond);
+  left_open_ = false;
   const std::string path = own_file ? Concat("/own-", number_ % kContentWriters)
                            : again  ? path_
-                                    : ContentPath(&dice_, false);
+                                    : any_path;
   MasterGroup& masters = *site_->masters;
   if (again) {
     (void)masters.Do(ns::RecoverLease{path, "recoverer"});
-    Sleep(dice_.Between(0, 2 * kSecond));
+    Sleep(recovery_time);
   }
   if (dice_.Percent(own_file ? 35 : 8)) {
     (void)masters.Do(ns::Truncate{path, dice_.Between(1, 900), "truncater"});
@@ -83,10 +87,10 @@ absl::Status ContentWriter::FillSomehow(bool own_file) {
 
 // Faults at random times rarely meet a block whose acknowledged bytes are only on its replicas.
 void ContentWriter::StrikePipeline() {
-  if (!dice_.Fault(FaultKind::kDataServerCrash, {1, 2})) return;
+  if (!dice_.Fault(FaultKind::kDataServerCrash, {1, 2}, 200)) return;
   const bool all = dice_.Percent(30);
-  Duration silence = dice_.Fault(FaultKind::kDataServerSilent, {1, 2}) ? 4 * kSecond : 0;
-  if (dice_.Fault(FaultKind::kDataServerAbsent, {1, 5})) silence = 20 * kSecond;
+  Duration silence = dice_.Fault(FaultKind::kDataServerSilent, {1, 2}, 200) ? 4 * kSecond : 0;
+  if (dice_.Fault(FaultKind::kDataServerAbsent, {1, 5}, 200)) silence = 20 * kSecond;
   const size_t one = dice_.Between(0, job_.servers.size() - 1);
   for (size_t i = 0; i < job_.servers.size(); ++i) {
     DataServer* const server = site_->servers.at(job_.servers[i]);

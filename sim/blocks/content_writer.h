@@ -31,7 +31,7 @@ class ContentWriter {
 
   // Creates, appends to, truncates, joins or recovers one file. With `own_file` it comes back to
   // the same one again and again. Then data servers often have old replicas of its last block.
-  void DoSomething(bool own_file);
+  void DoSomething(uint64_t call, bool own_file);
 
   // ---- The steps of a writer. After an error, the file is left as it is. ----
 

@@ -1,6 +1,7 @@
 #include "sim/blocks/data_path.h"
 
 #include <algorithm>
+#include <deque>
 
 #include "core/base/concat.h"
 #include "sim/blocks/check_objects.h"
@@ -79,14 +80,14 @@ void DataPath::Start() {
   for (uint64_t i = 0; i < kContentWriters; ++i) {
     clients_.Spawn([this, i, own_files] {
       ContentWriter writer(&site_, first_number_ + i);
-      RunClient(i, [&] { writer.DoSomething(own_files); });
+      RunClient(i, [&](uint64_t call) { writer.DoSomething(call, own_files); });
     });
   }
   for (uint64_t i = kContentWriters; i < kContentWriters + kContentReaders; ++i) {
     clients_.Spawn([this, i, own_files] {
       ContentReader reader(&site_, first_number_ + i, &cluster_->history(),
                            options_.gc_delay == kLongGcDelay ? kReadersGrace : 0);
-      RunClient(i, [&] { reader.ReadSomething(own_files); });
+      RunClient(i, [&](uint64_t call) { reader.ReadSomething(call, own_files); });
     });
   }
   nemesis_.Spawn([this] { RunNemesis(); });
@@ -98,13 +99,36 @@ void DataPath::Halt() {
   for (const auto& server : servers_) server->Halt();
 }
 
-void DataPath::RunClient(uint64_t client, const std::function<void()>& step) {
+void DataPath::RunClient(uint64_t client, const std::function<void(uint64_t)>& step) {
   // Other clients have smaller numbers.
-  const uint64_t number = 1000 + first_number_ + client;
-  Dice dice(site_.world, DecisionKey::Of(5800, number));
-  for (uint64_t call = 1; !stopping_; ++call) {
-    if (site_.world->frozen() || site_.world->calls().Admit({number, call})) step();
-    Sleep(dice.Between(kMillisecond, cluster_->config().think_high));
+  const uint64_t number = 1000 + client;
+  Director& director = site_.world->director();
+  const auto make = [&](uint64_t call) {
+    const size_t handle = director.RecordCall(number, call);
+    if (director.planned() != nullptr && site_.world->tracing()) {
+      const char* const verb = client < kContentWriters ? " writes" : " reads";
+      site_.world->Trace("cli", Concat("client-", number, verb, " a file"), Timeline::Kind::kCall);
+    }
+    step(call);
+    director.RecordAnswer(handle, /*changed_nothing=*/client >= kContentWriters);
+  };
+  if (director.planned() == nullptr) {
+    Dice dice(site_.world, DecisionKey::Of(5800, first_number_, number));
+    for (uint64_t call = 1; true; ++call) {
+      Sleep(dice.Between(kMillisecond, cluster_->config().think_high));
+      if (stopping_) return;
+      make(call);
+    }
+  }
+  const auto due = std::make_shared<std::deque<uint64_t>>();
+  director.Subscribe(number, [this, due](uint64_t call) {
+    due->push_back(call);
+    news_.Notify();
+  });
+  for (; true; due->pop_front()) {
+    news_.Await(kNever, [&] { return stopping_ || !due->empty(); });
+    if (stopping_) return;
+    make(due->front());
   }
 }
 
@@ -115,7 +139,7 @@ void DataPath::RunNemesis() {
     Sleep(kNemesisRound);
     for (size_t i = 0; i < servers_.size(); ++i) {
       Dice dice(site_.world, DecisionKey::Of(5900, first_number_, round, i));
-      Strike(servers_[i].get(), &dice);
+      Strike(i, &dice);
     }
     Dice dice(site_.world, DecisionKey::Of(5901, first_number_, round));
     if (!dice.Fault(FaultKind::kDataServerCrash, {1, 60})) continue;
@@ -125,24 +149,28 @@ void DataPath::RunNemesis() {
   }
 }
 
-void DataPath::Strike(DataServer* server, Dice* dice) {
+void DataPath::Strike(size_t index, Dice* dice) {
+  DataServer* const server = servers_[index].get();
+  const auto strikes = [&](FaultKind kind, uint32_t one_in) {
+    return dice->Fault(kind, {1, one_in}, index + 1);
+  };
   using Loss = DataServer::Loss;
   const Loss loss = dice->Percent(10)   ? Loss::kDisk
                     : dice->Percent(60) ? Loss::kUnsynced
                                         : Loss::kNothing;
   const Duration time = dice->Between(kMillisecond, dice->Percent(50) ? kSecond : 10 * kSecond);
-  if (dice->Fault(FaultKind::kDataServerCrash, {1, 50})) server->Crash(loss, time);
-  if (dice->Fault(FaultKind::kDataServerSilent, {1, 70})) server->Pause(time);
-  if (dice->Fault(FaultKind::kDataServerAbsent, {1, 250})) {
+  if (strikes(FaultKind::kDataServerCrash, 50)) server->Crash(loss, time);
+  if (strikes(FaultKind::kDataServerSilent, 70)) server->Pause(time);
+  if (strikes(FaultKind::kDataServerAbsent, 250)) {
     server->Crash(loss, kTimeouts.gone + 2 * time);
   }
-  if (dice->Fault(FaultKind::kDataDiskError, {1, 150})) {
+  if (strikes(FaultKind::kDataDiskError, 150)) {
     server->disk().FillUntil(site_.world->now() + time);
   }
-  if (dice->Fault(FaultKind::kDataDiskRot, {1, 10})) server->disk().Rot();
+  if (strikes(FaultKind::kDataDiskRot, 10)) server->disk().Rot();
   // A server that has never joined a cluster would join that one.
   const auto self = server->DescribeIfCalm();
-  if (self.has_value() && self->cluster != 0 && dice->Fault(FaultKind::kEmptyMasters, {1, 100})) {
+  if (self.has_value() && self->cluster != 0 && strikes(FaultKind::kEmptyMasters, 100)) {
     empty_masters_.push_back(
         std::make_unique<SoloMaster>(site_.world, kv::MemoryStore::Map(), options_, nullptr));
     empty_masters_.back()->Apply(ns::CreateNamespace{site_.namespace_name});

@@ -26,7 +26,10 @@ class DataPath {
   // REQUIRES: it is called once.
   void Start();
   // Clients finish what they do, and begin nothing new.
-  void StopClients() { stopping_ = true; }
+  void StopClients() {
+    stopping_ = true;
+    news_.Notify();
+  }
   // Ends all servers and clients for good.
   void Halt();
 
@@ -37,9 +40,9 @@ class DataPath {
   void CheckAtRest();
 
  private:
-  void RunClient(uint64_t client, const std::function<void()>& step);
+  void RunClient(uint64_t client, const std::function<void(uint64_t call)>& step);
   void RunNemesis();
-  void Strike(DataServer* server, Dice* dice);
+  void Strike(size_t index, Dice* dice);
   void RunOperator();
   void ClaimStore();
   bool AllServersCalm();
@@ -54,6 +57,7 @@ class DataPath {
   Site site_;
   std::vector<std::unique_ptr<DataServer>> servers_;
   bool stopping_ = false;
+  Signal news_;  // for clients
   Threads clients_, operator_, nemesis_;
 };
 

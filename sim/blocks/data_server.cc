@@ -85,6 +85,7 @@ class DataServer::Connection final : public blocks::Upstream {
 
   absl::StatusOr<std::unique_ptr<blocks::Downstream>> Connect(const blocks::WriteRequest& request,
                                                               Duration timeout) override {
+    server_->MayPause(Callee::kPeer);
     blocks::WriteOperation next = operation_;
     next.request = request;
     next.forwarded = true;
@@ -113,6 +114,7 @@ class DataServer::Connection final : public blocks::Upstream {
     return pipe_->Await(timeout);
   }
   absl::Status SendAcks(std::span<const blocks::Ack> acks) override {
+    server_->MayPause(Callee::kPeer);
     for (const blocks::Ack& ack : acks) JFS_RETURN_IF_ERROR(pipe_->Post(ack));
     return absl::OkStatus();
   }
@@ -139,12 +141,14 @@ DataServer::DataServer(Site* site, uint64_t number)
     : site_(site),
       number_(number),
       dice_(site->world, DecisionKey::Of(5200, number)),
-      disk_(site->world, site->probes, DecisionKey::Of(5300, number),
-            [this](ns::BlockId block) {
-              Trouble(0);
-              Trace(block == 0 ? "its disk fails" : Concat("its disk corrupts block ", block));
-              if (block != 0) site_->oracle->OnCorruption(id_, block);
-            }),
+      disk_(
+          site->world, site->probes, DecisionKey::Of(5300, number),
+          [this](ns::BlockId block) {
+            Trouble(0);
+            Trace(block == 0 ? "its disk fails" : Concat("its disk corrupts block ", block));
+            if (block != 0) site_->oracle->OnCorruption(id_, block);
+          },
+          [this] { MayPause(Callee::kDisk); }),
       threads_(site->world) {}
 
 // ---- The process ----
@@ -154,8 +158,8 @@ void DataServer::Start() {
 }
 
 void DataServer::Main() {
-  const auto store =
-      std::make_shared<StoreClient>(site_->world, site_->store, &disk_, dice_.Next());
+  const auto store = std::make_shared<StoreClient>(site_->world, site_->store, &disk_, dice_.Next(),
+                                                   [this] { MayPause(Callee::kStore); });
   while (node_ == nullptr) {
     auto opened = blocks::DataNode::Open(
         this, {&disk_}, this, {{site_->namespace_name, kStoreUri, store}}, site_->options);
@@ -166,7 +170,10 @@ void DataServer::Main() {
   id_ = node_->id();
   site_->servers[id_] = this;
   Log(Severity::kInfo, Concat("starts as ", id_));
-  CHECK(node_->Start().ok());
+  if (!node_->Start().ok()) {
+    site_->world->After(0, [this] { Crash(Loss::kNothing, kSecond); });
+    Sleep(kSecond);
+  }
   while (true) {
     blocks::DataServerInfo self = node_->Describe();
     self.address = "10.0.0.1";
@@ -262,6 +269,14 @@ void DataServer::Pause(Duration time) {
   threads_.PauseUntil(Now() + time);
 }
 
+void DataServer::MayPause(Callee callee) {
+  const Ratio rate = {1, callee == Callee::kDisk ? 1500u : 400u};
+  if (Unwinding() || !dice_.Fault(FaultKind::kDataServerPause, rate, static_cast<uint64_t>(callee)))
+    return;
+  Pause(dice_.Between(kSecond, 20 * kSecond));
+  Sleep(1);
+}
+
 void DataServer::Misdirect(MasterGroup* masters, Duration time) {
   Trace(Concat("meets empty masters for ", time / kMillisecond, " ms"));
   site_->probes->Hit(Probe::kEmptyMasters);
@@ -277,6 +292,10 @@ std::unique_ptr<blocks::Monitor> DataServer::NewMonitor() {
 }
 
 bool DataServer::Spawn(std::function<void()> task) {
+  if (dice_.Fault(FaultKind::kNoThread, {1, 100})) {
+    Trouble(0);
+    return false;
+  }
   threads_.Spawn(std::move(task));
   return true;
 }
@@ -298,10 +317,11 @@ void DataServer::Count(blocks::Event event, uint64_t amount) {
 }
 
 absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequest& request) {
+  MayPause(Callee::kMasters);
   // The object is in the store, and the masters do not hear of it for long.
   const bool reports = std::holds_alternative<ns::StoreBlock>(request.call) ||
                        std::holds_alternative<ns::EndBlockRecovery>(request.call);
-  if (reports && dice_.Fault(FaultKind::kDataServerSilent, {1, 25})) {
+  if (reports && dice_.Fault(FaultKind::kDataServerSilent, {1, 25}, 202)) {
     const Duration delay = dice_.Between(0, 20 * kSecond);
     Trouble(delay);
     Sleep(delay);

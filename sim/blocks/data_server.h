@@ -92,6 +92,9 @@ class DataServer final : public blocks::Env, public blocks::Masters {
 
   void Main();
   void Kill();
+  // Sometimes suspends the process right here, at a call of this kind.
+  enum class Callee : uint8_t { kDisk, kStore, kPeer, kMasters };
+  void MayPause(Callee callee);
   void Trouble(Duration time) { troubled_until_ = std::max(troubled_until_, Now() + time); }
   void Trace(std::string_view fault);
   MasterGroup* masters() { return Now() < misdirected_until_ ? misdirected_ : site_->masters; }

@@ -51,7 +51,7 @@ void RunSecondCluster(Site site, const kv::MemoryStore::Map& backup,
   server.Start();
   Sleep(3 * kSecond);
   ContentWriter writer(&site, number);
-  for (int i = 0; i < 5; ++i) writer.DoSomething(/*own_file=*/false);
+  for (uint64_t call = 1; call <= 5; ++call) writer.DoSomething(call, /*own_file=*/false);
   Sleep(dice->Between(0, 5 * kSecond));
   CheckObjects("a restored cluster", master.rows(), *site.store);
   DeleteEverything(&master);

@@ -16,6 +16,7 @@ constexpr uint64_t kDiskBytes = uint64_t{1} << 40;
 constexpr Ratio kReadFails{1, 400}, kWriteFails{1, 200}, kSyncFails{1, 40};
 // The kernel writes older changes back by itself.
 constexpr size_t kMostVersions = 16;
+constexpr Ratio kNameFails = {1, 250};
 
 // Destructors run when a process is killed, but a dead process changes nothing.
 absl::Status CheckAlive() {
@@ -70,7 +71,7 @@ class StagingDisk::Handle final : public blocks::File {
   }
 
   absl::Status Truncate(uint64_t bytes) override {
-    JFS_RETURN_IF_ERROR(CheckAlive());
+    JFS_RETURN_IF_ERROR(disk_->DrawError(kNameFails));
     inode_->bytes.resize(bytes);
     return absl::OkStatus();
   }
@@ -85,17 +86,26 @@ class StagingDisk::Handle final : public blocks::File {
 };
 
 StagingDisk::StagingDisk(World* world, Probes* probes, DecisionKey who,
-                         std::function<void(ns::BlockId)> on_fault)
+                         std::function<void(ns::BlockId)> on_fault,
+                         std::function<void()> before_call)
     : world_(world),
       probes_(probes),
       dice_(world, who),
       on_fault_(std::move(on_fault)),
+      before_call_(std::move(before_call)),
       versions_(1) {}
 
 absl::Status StagingDisk::Work(Ratio failure, ns::BlockId lost) {
   JFS_RETURN_IF_ERROR(CheckAlive());
+  before_call_();
   Sleep(dice_.Between(20, dice_.Percent(5) ? 50 * kMillisecond : 2 * kMillisecond));
-  if (!dice_.Fault(FaultKind::kDataDiskError, failure)) return absl::OkStatus();
+  return DrawError(failure, lost);
+}
+
+absl::Status StagingDisk::DrawError(Ratio failure, ns::BlockId lost) {
+  JFS_RETURN_IF_ERROR(CheckAlive());
+  if (!dice_.Fault(FaultKind::kDataDiskError, failure, failure.denominator))
+    return absl::OkStatus();
   probes_->Hit(Probe::kStagingErrors);
   on_fault_(lost);
   return absl::UnavailableError("input/output error");
@@ -116,7 +126,7 @@ void StagingDisk::Link(const std::string& name, std::shared_ptr<Inode> inode) {
 
 absl::StatusOr<std::unique_ptr<blocks::File>> StagingDisk::Open(const std::string& name,
                                                                 Mode mode) {
-  JFS_RETURN_IF_ERROR(CheckAlive());
+  JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   const bool exists = names_.contains(name);
   if (exists && mode == Mode::kNew) return absl::AlreadyExistsError(name);
   if (!exists && mode == Mode::kExisting) return absl::NotFoundError(name);
@@ -125,6 +135,7 @@ absl::StatusOr<std::unique_ptr<blocks::File>> StagingDisk::Open(const std::strin
 }
 
 absl::StatusOr<std::vector<std::string>> StagingDisk::List(const std::string& folder) {
+  JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   const std::string prefix = folder.empty() ? "" : folder + "/";
   std::vector<std::string> names;
   for (const auto& [name, inode] : names_) {
@@ -136,7 +147,7 @@ absl::StatusOr<std::vector<std::string>> StagingDisk::List(const std::string& fo
 }
 
 absl::Status StagingDisk::Rename(const std::string& from, const std::string& to, Mode mode) {
-  JFS_RETURN_IF_ERROR(CheckAlive());
+  JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   if (!names_.contains(from)) return absl::NotFoundError(from);
   if (mode == Mode::kNew && names_.contains(to)) return absl::AlreadyExistsError(to);
   Link(to, std::move(names_.extract(from).mapped()));
@@ -144,7 +155,7 @@ absl::Status StagingDisk::Rename(const std::string& from, const std::string& to,
 }
 
 absl::Status StagingDisk::Remove(const std::string& name) {
-  JFS_RETURN_IF_ERROR(CheckAlive());
+  JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   if (names_.erase(name) > 0) versions_.push_back(names_);
   return absl::OkStatus();
 }
@@ -156,6 +167,7 @@ absl::Status StagingDisk::SyncNames(const std::string&) {
 }
 
 absl::StatusOr<blocks::Disk::Space> StagingDisk::GetSpace() {
+  JFS_RETURN_IF_ERROR(DrawError({1, 2000}));
   return Space{kDiskBytes, world_->now() < full_until_ ? 0 : kDiskBytes};
 }
 

@@ -24,9 +24,10 @@ namespace jfs::sim {
 class StagingDisk final : public blocks::Disk {
  public:
   // `on_fault` hears of each error and flipped bit, with the block whose bytes it has made
-  // unreadable, or 0.
-  StagingDisk(World* world, Probes* probes, DecisionKey who,
-              std::function<void(ns::BlockId)> on_fault);
+  // unreadable, or 0. `before_call` runs before each request that takes time.
+  StagingDisk(
+      World* world, Probes* probes, DecisionKey who, std::function<void(ns::BlockId)> on_fault,
+      std::function<void()> before_call = [] {});
 
   const std::string& path() const override { return path_; }
   absl::StatusOr<std::unique_ptr<blocks::File>> Open(const std::string& name, Mode mode) override;
@@ -61,6 +62,8 @@ class StagingDisk final : public blocks::Disk {
 
   // Takes the time of a request. Returns the error if it fails.
   absl::Status Work(Ratio failure, ns::BlockId lost);
+  // The same for a request that takes no time.
+  absl::Status DrawError(Ratio failure, ns::BlockId lost = 0);
   void Link(const std::string& name, std::shared_ptr<Inode> inode);
   static void WriteBack(Inode* inode, uint64_t sector);
 
@@ -68,6 +71,7 @@ class StagingDisk final : public blocks::Disk {
   Probes* const probes_;
   Dice dice_;
   const std::function<void(ns::BlockId)> on_fault_;
+  const std::function<void()> before_call_;
   const std::string path_ = "/staging";
   Names names_;
   std::vector<Names> versions_;  // of the names, from the durable one on

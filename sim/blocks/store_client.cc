@@ -43,6 +43,7 @@ absl::Status StoreClient::Call(const std::function<void(BlockStore::Done)>& requ
     Signal came;
   };
   for (int attempt = 0; attempt < kStoreAttempts; ++attempt) {
+    before_call_();
     const auto outcome = std::make_shared<Outcome>();
     request([outcome](bool ok) {
       outcome->ok = ok;

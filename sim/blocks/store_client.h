@@ -6,6 +6,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/blocks/object_store.h"
@@ -20,9 +21,10 @@ inline constexpr char kStoreUri[] = "s3://simulated/";
 // The block store, as the threads of one data server use it.
 class StoreClient final : public blocks::ObjectStore {
  public:
-  // Uploads come from `disk`.
-  StoreClient(World* world, BlockStore* store, const StagingDisk* disk, DecisionKey who)
-      : store_(store), disk_(disk), dice_(world, who) {}
+  // Uploads come from `disk`. `before_call` runs before each request.
+  StoreClient(World* world, BlockStore* store, const StagingDisk* disk, DecisionKey who,
+              std::function<void()> before_call)
+      : store_(store), disk_(disk), dice_(world, who), before_call_(std::move(before_call)) {}
 
   std::unique_ptr<Upload> StartUpload(const std::string& name,
                                       const blocks::LocalFile& file) override;
@@ -44,6 +46,7 @@ class StoreClient final : public blocks::ObjectStore {
   BlockStore* const store_;
   const StagingDisk* const disk_;
   Dice dice_;
+  const std::function<void()> before_call_;
 };
 
 }  // namespace jfs::sim

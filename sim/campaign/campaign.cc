@@ -1,5 +1,7 @@
 #include "sim/campaign/campaign.h"
 
+#include <sys/time.h>
+
 #include <algorithm>
 #include <chrono>
 #include <ostream>
@@ -17,6 +19,9 @@ namespace jfs::sim {
 namespace {
 
 using Clock = std::chrono::steady_clock;
+
+// For one seed, also under sanitizers.
+constexpr int kMostCpuSeconds = 180;
 
 uint64_t MicrosSince(Clock::time_point start) {
   return static_cast<uint64_t>(
@@ -62,6 +67,7 @@ Record DecodeRecord(const std::string& bytes) {
 }
 
 bool MustReach(const RunOptions& run, Probe probe) {
+  if (run.part) return false;
   if (run.released != nullptr) return probe >= kFirstMixedProbe;
   if (run.backend == Backend::kRaft) return probe < kFirstJournalProbe;
   return probe >= kFirstJournalProbe && probe < kFirstMixedProbe;
@@ -79,6 +85,10 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
   pool.jobs = options.jobs;
   pool.work = [&](uint64_t task) {
     const Clock::time_point begin = Clock::now();
+    // An endless loop within one event ends this child, and counts as a crash.
+    const itimerval watchdog = {.it_interval = {},
+                                .it_value = {.tv_sec = kMostCpuSeconds, .tv_usec = 0}};
+    setitimer(ITIMER_VIRTUAL, &watchdog, nullptr);
     RunOptions run = options.run;
     run.seed = options.first_seed + task;
     Record record;
@@ -96,7 +106,8 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
     if (bytes.has_value()) {
       record = DecodeRecord(*bytes);
     } else {
-      record.failure = {{seed}, Violation{"process", "the simulator itself crashed on this seed"}};
+      record.failure = {{seed},
+                        Violation{"process", "the simulator itself crashed or hung on this seed"}};
     }
     total.probes.Add(record.result.probes);
     total.virtual_micros += record.result.virtual_time.value;

@@ -24,6 +24,7 @@ std::optional<Failure> DecodeFailure(Decoder* in) {
 std::string FormatReplay(const char* program, const RunOptions& run, const Recipe& recipe) {
   std::string command = Concat(run.released != nullptr ? "nssim_mixed --mixed" : program,
                                " --seed ", FormatRecipe(recipe), " --trace");
+  if (run.part) command += Concat(" --tier ", NameOf(*run.part));
   if (run.backend == Backend::kOts) command += " --backend ots";
   const FaultSet off = FaultSet::All().Without(run.allowed);
   if (!off.empty()) command += Concat(" --without \"", off.ToString(), "\"");

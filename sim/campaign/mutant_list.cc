@@ -16,10 +16,11 @@ using F = FaultKind;
 // All faults that keep a living leader from the fence in Tablestore.
 #define JFS_SIM_LATE_RENEWALS                                                                     \
   F::kPause, F::kNetPartition, F::kTablestoreOutage, F::kTablestoreThrottle, F::kTablestoreError, \
-      F::kTablestoreLate, F::kTablestoreLost, F::kTablestorePartial
+      F::kTablestoreLate, F::kTablestoreLost, F::kTablestorePartial, F::kTablestoreSlow,          \
+      F::kTablestoreDenied, F::kTablestoreGarbled, F::kCallPause
 // All faults that make a process lose what was not durable.
 #define JFS_SIM_CRASHES \
-  F::kCrash, F::kSendCrash, F::kInstallCrash, F::kDiskError, F::kDiskFull, F::kDrain
+  F::kCrash, F::kSendCrash, F::kInstallCrash, F::kDiskError, F::kDiskFull, F::kDrain, F::kStateError
 
 }  // namespace
 
@@ -507,9 +508,22 @@ const std::vector<Mutant>& Mutants() {
 
 absl::Status SetTier(Tier tier, RunOptions* run) {
   if (tier == Tier::kOts) run->backend = Backend::kOts;
+  if (tier > Tier::kMixed) run->part = tier;
   if (tier != Tier::kMixed) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(run->released, FindReleasedMaster());
   return absl::OkStatus();
+}
+
+Tier TierOf(const RunOptions& run) {
+  if (run.released != nullptr) return Tier::kMixed;
+  return run.part.value_or(run.backend == Backend::kOts ? Tier::kOts : Tier::kCluster);
+}
+
+std::optional<Tier> FindTier(std::string_view name) {
+  for (size_t i = 0; i < kTierNames.size(); ++i) {
+    if (kTierNames[i] == name) return static_cast<Tier>(i);
+  }
+  return std::nullopt;
 }
 
 absl::StatusOr<const Mutant*> FindMutant(std::string_view name) {

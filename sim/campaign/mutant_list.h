@@ -2,6 +2,7 @@
 #define SIM_CAMPAIGN_MUTANT_LIST_H_
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -13,14 +14,11 @@
 
 namespace jfs::sim {
 
-// A kind of run: Raft alone, whole clusters with the backend raft or ots, or with mixed versions.
-enum class Tier : uint8_t { kRaft, kCluster, kOts, kMixed };
-constexpr std::string_view NameOf(Tier tier) {
-  constexpr std::string_view kNames[] = {"raft", "cluster", "ots", "mixed"};
-  return kNames[static_cast<size_t>(tier)];
-}
-// Sets what a run of whole clusters needs in this tier. Unimplemented: this program lacks it.
+// Sets what a run needs in this tier. Unimplemented: this program lacks it.
 absl::Status SetTier(Tier tier, RunOptions* run);
+// The reverse. Options alone do not tell the Raft tier from whole clusters.
+Tier TierOf(const RunOptions& run);
+std::optional<Tier> FindTier(std::string_view name);
 
 // One planted bug: its switch, and the faults that expose it in a whole cluster. Without these
 // faults it should stay hidden. Sources: docs/internals/simulator/planted-bugs.md.

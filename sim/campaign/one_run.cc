@@ -16,7 +16,7 @@
 namespace jfs::sim {
 namespace {
 
-constexpr size_t kDetailsOnPage = 200;
+constexpr size_t kDetailsOnPage = 90;
 
 absl::Status WriteText(const std::string& file, const std::string& text) {
   std::ofstream stream(file);
@@ -40,8 +40,8 @@ std::optional<Violation> ReportRun(const Scenario& scenario, bool trace, std::os
       static_cast<double>(result.virtual_time.value) / 1e6, result.acknowledged, result.mutations,
       result.config);
   if (result.violation) {
-    out << "  " << result.strikes.size() << " faults struck, clients made " << result.calls.size()
-        << " calls\n";
+    out << "  " << result.schedule.CountFaults() << " faults struck, clients made "
+        << result.schedule.CountCalls() << " calls\n";
   }
   return result.violation;
 }

@@ -44,9 +44,11 @@ std::string SummarizeScenario(const Scenario& scenario) {
                   ", actions: ", script->actions.size(), ", faults among them: ", faults,
                   ". Messages that no action names stay under way");
   } else {
-    text = "A whole cluster; seed: " + FormatRecipe({options.seed, options.branches});
-    if (options.only_strikes) text += Concat(", faults: ", options.only_strikes->size());
-    if (options.only_calls) text += Concat(", calls of clients: ", options.only_calls->size());
+    text = Concat("Tier ", NameOf(TierOf(options)),
+                  "; seed: ", FormatRecipe({options.seed, options.branches}));
+    if (const auto& schedule = options.schedule) {
+      text += Concat(", faults: ", schedule->CountFaults(), ", calls: ", schedule->CountCalls());
+    }
   }
   if (const auto mutant = FindMutant(NameOf(options.bugs)); mutant.ok()) {
     text += Concat(". Planted bug ", (*mutant)->name, ": ", (*mutant)->what);

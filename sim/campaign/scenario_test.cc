@@ -10,9 +10,9 @@ TEST(ScenarioTest, TextComesBackAsItWas) {
   for (const char* text : {
            "tier raft\nplant R03\nviolates vote\ncore-checks-off\nmasters 5\nn1 tick\n"
            "n2 receive pre-vote-request n1 2\nn1 transfer n3\nn4 crash 1\nheal\n",
-           "tier ots\nseed 7/12:3\nwithout crash pause\ndestroy-unformed\nonly faults\n"
-           "fault net-drop 99\nonly calls\ncall 2 17\n",
-           "tier cluster\nseed 1\nonly faults\n",
+           "tier ots\nseed 7/12:3\nwithout crash pause\ndestroy-unformed\njitter 4\n"
+           "phase faults 900\nat 5 net-drop 121 0\nat 7 call 2 17\nphase rest 0\n",
+           "tier cluster\nseed 1\nonly crash\n",
        }) {
     EXPECT_EQ(FormatScenario(ParseScenario(text).value()), text);
   }
@@ -31,6 +31,9 @@ TEST(ScenarioTest, AnErrorNamesItsLine) {
       {"tier raft\nheal\nn1 tick", "nothing can follow"},
       {"tier raft\nplant R99", "no planted bug 'R99'"},
       {"tier cluster\nfault crash 1", "means nothing here"},
+      {"tier cluster\nat 1 call 1 1", "must follow 'phase'"},
+      {"tier cluster\nphase rest 1\nphase loss 1", "'loss' is no phase that can follow"},
+      {"tier cluster\nphase rest 1\nat 1 meteor 1 1", "neither 'call' nor a fault"},
       {"tier cluster\nwithout meteor", "no fault 'meteor'"},
   };
   for (const auto& [text, error] : cases) {

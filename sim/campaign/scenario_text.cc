@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <vector>
 
 #include "absl/strings/ascii.h"
@@ -13,6 +14,8 @@
 namespace jfs::sim {
 namespace {
 
+constexpr Duration kLongestPhase = 100'000 * kSecond;
+
 std::string FormatScript(const raft_tier::Script& script) {
   std::string text;
   for (const raft_tier::Setting& setting : raft_tier::ListSettings()) {
@@ -23,24 +26,30 @@ std::string FormatScript(const raft_tier::Script& script) {
   return script.heals ? text + "heal\n" : text;
 }
 
-std::string FormatRun(const RunOptions& options) {
-  std::string text = Concat("seed ", FormatRecipe({options.seed, options.branches}), "\n");
-  const FaultSet off = FaultSet::All().Without(options.allowed);
-  if (!off.empty()) text += Concat("without ", off.ToString(), "\n");
-  if (options.destroy_unformed) text += "destroy-unformed\n";
-  if (options.only_strikes) {
-    text += "only faults\n";
-    for (const auto& [kind, key] : *options.only_strikes) {
-      text += Concat("fault ", FaultName(kind), " ", key, "\n");
-    }
-  }
-  if (options.only_calls) {
-    text += "only calls\n";
-    for (const auto& [client, call] : *options.only_calls) {
-      text += Concat("call ", client, " ", call, "\n");
+std::string FormatSchedule(const Schedule& schedule) {
+  std::string text = schedule.jitter == 0 ? "" : Concat("jitter ", schedule.jitter, "\n");
+  for (const auto& [phase, length] : schedule.phases) {
+    text += Concat("phase ", kRunPhaseNames[static_cast<size_t>(phase)], " ", length, "\n");
+    for (const Incident& one : schedule.incidents) {
+      if (one.phase != phase) continue;
+      text += Concat("at ", one.at, " ", one.fault ? FaultName(*one.fault) : "call", " ", one.who,
+                     " ", one.number, "\n");
     }
   }
   return text;
+}
+
+std::string FormatRun(const RunOptions& options) {
+  std::string text = Concat("seed ", FormatRecipe({options.seed, options.branches}), "\n");
+  const std::string on = options.allowed.ToString();
+  const std::string off = FaultSet::All().Without(options.allowed).ToString();
+  if (on.size() < off.size()) {
+    text += on.empty() ? "only\n" : Concat("only ", on, "\n");
+  } else if (!off.empty()) {
+    text += Concat("without ", off, "\n");
+  }
+  if (options.destroy_unformed) text += "destroy-unformed\n";
+  return options.schedule ? text + FormatSchedule(*options.schedule) : text;
 }
 
 // A text, cut at its first space.
@@ -71,27 +80,50 @@ absl::Status ParseScriptLine(const Line& line, raft_tier::Script* script) {
   return absl::OkStatus();
 }
 
+absl::Status ParsePhase(const Line& line, Schedule* schedule) {
+  const auto* const name = std::find(kRunPhaseNames.begin(), kRunPhaseNames.end(), line.word);
+  const auto phase = static_cast<RunPhase>(name - kRunPhaseNames.begin());
+  if (name == kRunPhaseNames.end() ||
+      schedule->phases.lower_bound(phase) != schedule->phases.end()) {
+    return absl::InvalidArgumentError(Concat("'", line.word, "' is no phase that can follow here"));
+  }
+  JFS_ASSIGN_OR_RETURN(schedule->phases[phase], ParseNumber(line.rest, 0, kLongestPhase));
+  return absl::OkStatus();
+}
+
+// Parses "TIME KIND WHO NUMBER".
+absl::Status ParseIncident(const Line& line, Schedule* schedule) {
+  if (schedule->phases.empty()) return absl::InvalidArgumentError("'at' must follow 'phase'");
+  const Line kind(line.rest), numbers(kind.rest);
+  Incident incident = {.phase = schedule->phases.rbegin()->first, .fault = FaultByName(kind.word)};
+  if (!incident.fault && kind.word != "call") {
+    return absl::InvalidArgumentError(Concat("'", kind.word, "' is neither 'call' nor a fault"));
+  }
+  JFS_ASSIGN_OR_RETURN(incident.at, ParseNumber(line.word, 0, kLongestPhase));
+  JFS_ASSIGN_OR_RETURN(incident.who, ParseNumber(numbers.word));
+  JFS_ASSIGN_OR_RETURN(incident.number, ParseNumber(numbers.rest, 0, INT32_MAX));
+  schedule->incidents.push_back(incident);
+  return absl::OkStatus();
+}
+
 absl::Status ParseRunLine(const Line& line, RunOptions* options) {
-  const Line values(line.rest);
+  const auto schedule = [&] {
+    return options->schedule ? &*options->schedule : &options->schedule.emplace();
+  };
+  if (line.word == "phase") return ParsePhase(Line(line.rest), schedule());
+  if (line.word == "at") return ParseIncident(Line(line.rest), schedule());
   if (const auto recipe = ParseRecipe(line.rest); recipe && line.word == "seed") {
     options->seed = recipe->seed;
     options->branches = recipe->branches;
   } else if (line.word == "without") {
     JFS_ASSIGN_OR_RETURN(const FaultSet off, ParseFaults(line.rest));
     options->allowed = options->allowed.Without(off);
+  } else if (line.word == "only") {
+    JFS_ASSIGN_OR_RETURN(options->allowed, ParseFaults(line.rest));
   } else if (line.whole == "destroy-unformed") {
     options->destroy_unformed = true;
-  } else if (line.whole == "only faults") {
-    options->only_strikes.emplace();
-  } else if (line.whole == "only calls") {
-    options->only_calls.emplace();
-  } else if (line.word == "fault" && options->only_strikes && FaultByName(values.word)) {
-    JFS_ASSIGN_OR_RETURN(const uint64_t key, ParseNumber(values.rest));
-    options->only_strikes->push_back({*FaultByName(values.word), key});
-  } else if (line.word == "call" && options->only_calls) {
-    JFS_ASSIGN_OR_RETURN(const uint64_t client, ParseNumber(values.word));
-    JFS_ASSIGN_OR_RETURN(const uint64_t call, ParseNumber(values.rest));
-    options->only_calls->push_back({client, call});
+  } else if (line.word == "jitter") {
+    JFS_ASSIGN_OR_RETURN(schedule()->jitter, ParseNumber(line.rest));
   } else {
     return absl::InvalidArgumentError(Concat("'", line.whole, "' means nothing here"));
   }
@@ -99,15 +131,12 @@ absl::Status ParseRunLine(const Line& line, RunOptions* options) {
 }
 
 absl::Status ParseTier(const Line& line, Scenario* scenario) {
-  if (line.whole == "tier raft") {
-    scenario->script.emplace();
-    return absl::OkStatus();
+  const std::optional<Tier> tier = FindTier(line.rest);
+  if (line.word != "tier" || !tier) {
+    return absl::InvalidArgumentError("begin with the tier, as in 'tier raft' or 'tier cluster'");
   }
-  for (const Tier tier : {Tier::kCluster, Tier::kOts, Tier::kMixed}) {
-    if (line.whole == Concat("tier ", NameOf(tier))) return SetTier(tier, &scenario->options);
-  }
-  return absl::InvalidArgumentError(
-      "begin with 'tier raft', 'tier cluster', 'tier ots' or 'tier mixed'");
+  if (tier == Tier::kRaft) scenario->script.emplace();
+  return SetTier(*tier, &scenario->options);
 }
 
 absl::Status ParseLine(const Line& line, Scenario* scenario) {
@@ -129,9 +158,7 @@ absl::Status ParseLine(const Line& line, Scenario* scenario) {
 
 std::string FormatScenario(const Scenario& scenario) {
   const RunOptions& options = scenario.options;
-  Tier whole = options.backend == Backend::kOts ? Tier::kOts : Tier::kCluster;
-  if (options.released != nullptr) whole = Tier::kMixed;
-  std::string text = Concat("tier ", NameOf(scenario.script ? Tier::kRaft : whole), "\n");
+  std::string text = Concat("tier ", NameOf(scenario.script ? Tier::kRaft : TierOf(options)), "\n");
   if (!NameOf(options.bugs).empty()) text += Concat("plant ", NameOf(options.bugs), "\n");
   if (!scenario.violates.empty()) text += Concat("violates ", scenario.violates, "\n");
   if (!options.core_checks) text += "core-checks-off\n";

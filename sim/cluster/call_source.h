@@ -1,6 +1,7 @@
 #ifndef SIM_CLUSTER_CALL_SOURCE_H_
 #define SIM_CLUSTER_CALL_SOURCE_H_
 
+#include <cstdint>
 #include <string>
 #include <variant>
 #include <vector>
@@ -21,8 +22,11 @@ using Call = std::variant<ns::Command, ns::ReadRequest, Renewal>;
 class CallSource {
  public:
   virtual ~CallSource() = default;
-  // Returns the next call. The client adds the call id and the names of its attempts.
-  virtual Call Next() = 0;
+  // Returns the number of the call after `last`, which is greater.
+  virtual uint64_t NumberAfter(uint64_t last) const { return last + 1; }
+  // Returns the call with this number. A replay leaves calls out, so it should depend on earlier
+  // ones only where it must. The client adds the call id and the names of its attempts.
+  virtual Call Make(uint64_t number) = 0;
   // Takes the answer to the last call. Null if the client gave up and will never know.
   virtual void Answered(const ns::Reply* reply) = 0;
 };

@@ -184,6 +184,7 @@ void Cluster::SendToPeer(NodeId from, node::SendPayload payload) {
     Violate("send", absl::StrCat("node ", from.value, " sends to node ", payload.to.value));
   }
   painter_.SeeSent(payload.payload);
+  wire_tap_.SeeSent(process(from), payload.payload);
   if (mixed()) CountAcrossVersions(from, payload);
   network_.Send(from, payload.to, payload.lane, std::move(payload.payload));
 }
@@ -230,6 +231,7 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
     journal_->AfterStep(node, stepped.node(), status, stepped.state().store().intact());
     journal_->CheckLease(node, stepped.node(), stepped.LocalNow());
   } else {
+    wire_tap_.AfterStep(stepped);
     raft_oracle_.AfterStep(world_->now(), stepped.LocalNow(), node, stepped.run(), master);
     clocks_.Shows(node, stepped.clock().Wall(world_->now()), world_->now());
     promises_.AfterStep(node, master);
@@ -289,13 +291,14 @@ void Cluster::SeeCommitted() {
 }
 
 void Cluster::Submit(NodeId to, Call call, ns::Position seen, DecisionKey decision, Answer answer) {
-  if (world_->Fault(FaultKind::kNetDrop, DecisionKey(decision).Add(1), config_.network.drop))
+  if (world_->Fault(FaultKind::kNetDrop, DecisionKey(decision).Add(1), config_.network.drop,
+                    to.value))
     return;
   Duration delay =
       kClientDelay + world_->Between(Stream::kNetworkDelay, DecisionKey(decision).Add(2),
                                      config_.network.delay_low, config_.network.delay_high);
-  if (world_->Fault(FaultKind::kNetReorder, DecisionKey(decision).Add(3),
-                    config_.network.reorder)) {
+  if (world_->Fault(FaultKind::kNetReorder, DecisionKey(decision).Add(3), config_.network.reorder,
+                    to.value)) {
     delay += world_->Between(Stream::kNetworkDelay, DecisionKey(decision).Add(4), 0,
                              config_.network.late);
   }
@@ -393,7 +396,8 @@ void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
   }
   if (world_->now() < clients_cut_[node.value - 1]) return;
   const DecisionKey decision = pending.decision;
-  if (world_->Fault(FaultKind::kNetDrop, DecisionKey(decision).Add(5), config_.network.drop))
+  if (world_->Fault(FaultKind::kNetDrop, DecisionKey(decision).Add(5), config_.network.drop,
+                    10 * node.value))
     return;
   const Duration delay =
       kClientDelay + world_->Between(Stream::kNetworkDelay, DecisionKey(decision).Add(6),
@@ -415,11 +419,19 @@ void Cluster::CallTablestore(NodeId node, uint64_t run, node::CallTablestore cal
     if (!process(node).running() || process(node).run() != run) return Caller::kDead;
     return world_->now() < tablestore_cut_[node.value - 1] ? Caller::kCutOff : Caller::kConnected;
   };
-  tablestore_->Call(who, token.value, std::move(call.request), call.options, caller,
-                    [this, node, run, token](ots::Outcome outcome) {
-                      if (process(node).run() != run) return;
-                      process(node).Take(node::TablestoreAnswered{token, std::move(outcome)});
-                    });
+  tablestore_->Call(
+      who, token.value, std::move(call.request), call.options, caller,
+      [this, node, run, token, who](ots::Outcome outcome) {
+        auto deliver = [this, node, run, token, outcome = std::move(outcome)]() mutable {
+          if (process(node).run() != run) return;
+          process(node).Take(node::TablestoreAnswered{token, std::move(outcome)});
+        };
+        const DecisionKey decision = DecisionKey(who).Add(token.value);
+        if (!world_->Fault(FaultKind::kTablestoreSlow, decision, {1, 150}, node.value))
+          return deliver();
+        world_->After(world_->Between(Stream::kNemesis, decision, 0, 6 * kSecond),
+                      std::move(deliver));
+      });
 }
 
 void Cluster::SeeMirror(NodeId node, const node::Node& state) {
@@ -491,6 +503,8 @@ void Cluster::CheckDeath(NodeId node, const Death& death) {
     }
   } else if (rotten_replica) {
     process(node).LoseDisks(DisksLost::kBoth);
+  } else if (absl::StrContains(death.status.message(), kStateError)) {
+    return;
   } else if (!death.drained && !death.injected && excuses_[node.value - 1] == 0) {
     Violate("stopped", absl::StrCat("node ", node.value, " stopped without a fault of its disk: ",
                                     death.status.ToString()));
@@ -598,6 +612,7 @@ bool Cluster::BeginAgainWith(NodeId left) {
   }
   process(left).Rescue();
   raft_oracle_.BeginNewCluster();
+  wire_tap_.BeginNewCluster();
   // From now on, all entries of this log are committed.
   const log::RecoveredLog log = LogOf(left);
   const raft::Term term(log.entries.back().term);

@@ -20,6 +20,7 @@
 #include "sim/cluster/painter.h"
 #include "sim/cluster/process.h"
 #include "sim/cluster/run_config.h"
+#include "sim/cluster/wire_tap.h"
 #include "sim/network/network.h"
 #include "sim/oracle/client_oracle.h"
 #include "sim/oracle/clock_oracle.h"
@@ -168,6 +169,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   uint64_t committed_seen_ = 0;  // of all entries, how many
   DiskPromises promises_;
   std::vector<std::unique_ptr<Process>> processes_;
+  WireTap wire_tap_{&processes_};
   std::vector<int> excuses_;
   std::vector<bool> left_down_;
   bool starts_held_ = false;

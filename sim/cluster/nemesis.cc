@@ -37,7 +37,7 @@ void Nemesis::Start() {
 void Nemesis::Pounce(NodeId node) {
   if (stopped_ || spared_) return;
   constexpr Ratio kRate{1, 8};
-  const uint64_t who = DecisionKey::Of(node.value, ++turning_points_[node]).hash();
+  const uint64_t who = 10'000 * ++turning_points_[node] + node.value;
   const Duration length = Length(FaultKind::kCrash, who, 50 * kMillisecond, 4 * kSecond);
   if (Strikes(FaultKind::kCrash, who, kRate)) {
     Trace(node, "crash at a turning point");
@@ -52,9 +52,7 @@ void Nemesis::Pounce(NodeId node) {
 }
 
 bool Nemesis::Strikes(FaultKind kind, uint64_t who, Ratio rate) {
-  const bool strikes = world_->Fault(kind, DecisionKey::Of(round_, who), rate);
-  if (strikes) ++strikes_;
-  return strikes;
+  return world_->Fault(kind, DecisionKey::Of(round_, who), rate, who);
 }
 
 Duration Nemesis::Length(FaultKind kind, uint64_t who, Duration low, Duration high) const {
@@ -121,6 +119,14 @@ void Nemesis::StrikeNode(NodeId node) {
     probes_->Hit(Probe::kTransfers);
   }
   if (cluster_->journal() == nullptr) StrikeLogDisk(node);
+  if (Strikes(FaultKind::kStateError, who, {rate.numerator, 4 * rate.denominator})) {
+    Trace(node, "a write to the state fails");
+    if (round_ % 2 == 0) {
+      process.state().FailWrite();
+    } else {
+      process.Take(node::StoreFailed{absl::UnavailableError(kStateError)});
+    }
+  }
   if (Strikes(FaultKind::kClockStep, who, rate)) {
     const uint64_t span = 7'200'000;
     const uint64_t drawn =
@@ -306,6 +312,8 @@ void Nemesis::Destroy(NodeId node) {
     if (world_->Chance(Stream::kNemesis, DecisionKey::Of(round_, who, 14), Ratio{1, 3})) {
       crash_after = std::max(crash_after, unnoticed / 2);
     }
+    // Or a compaction meets it.
+    if (round_ % 4 == 0) process.Take(node::StoreFailed{absl::DataLossError("a corrupt block")});
     destroyed = true;
     probes_->Hit(Probe::kStatesRotten);
     Trace(node, "the state rots");
@@ -537,6 +545,12 @@ void Nemesis::StrikeReplica(NodeId node) {
     Trace(node, "cut off from Tablestore");
     cluster_->CutTablestore(node, world_->now() + length);
     probes_->Hit(Probe::kCutFromTablestore);
+  }
+  if (Strikes(FaultKind::kDiskFull, who, rate)) {
+    Trace(node, "disk space low");
+    process.Take(node::DiskSpace{true});
+    world_->After(Length(FaultKind::kDiskFull, who, kSecond, 15 * kSecond),
+                  [&process] { process.Take(node::DiskSpace{false}); });
   }
   if (Strikes(FaultKind::kStateRot, who, rate) &&
       process.state().Rot(DecisionKey::Of(round_, who))) {

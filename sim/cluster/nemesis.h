@@ -44,9 +44,6 @@ class Nemesis {
   void CopyAllDisks();
   void LoseAllDisks(bool put_copies_back = false);
 
-  // Faults that struck in this run, for reports.
-  uint64_t strikes() const { return strikes_; }
-
  private:
   void Heal(const std::vector<NodeId>& nodes);
   void Round();
@@ -81,7 +78,6 @@ class Nemesis {
   Cluster* cluster_;
   uint64_t round_ = 0;
   std::map<NodeId, uint64_t> turning_points_;  // in this round
-  uint64_t strikes_ = 0;
   bool stopped_ = false;
   bool spared_ = false;
   uint64_t victim_committed_ = 0;  // committed entries when the victim was last hit

@@ -10,6 +10,7 @@
 
 #include "core/base/check.h"
 #include "core/base/hash.h"
+#include "core/base/random.h"
 #include "core/node/applied_row.h"
 #include "core/node/founding.h"
 #include "sim/disk/carry_out.h"
@@ -56,6 +57,7 @@ void Process::Start() {
   ++tick_generation_;
   turn_scheduled_ = false;
   inbox_.clear();
+  held_output_.reset();
   held_replies_.clear();
   node::Config config = options_.config;
   if (!options_.election_timeouts.empty()) {
@@ -163,6 +165,8 @@ void Process::ResumeNow() {
 }
 
 void Process::AtEndOfPause() {
+  if (held_output_.has_value()) node::Perform(*std::exchange(held_output_, std::nullopt), this);
+  if (!running()) return;
   std::vector<node::ClientReply> replies = std::move(held_replies_);
   held_replies_.clear();
   for (node::ClientReply& reply : replies) LeaveReply(std::move(reply));
@@ -186,7 +190,7 @@ void Process::ScheduleTurn(Duration delay) {
 
 void Process::Iterate() {
   turn_scheduled_ = false;
-  if (paused()) return;  // AtEndOfPause goes on
+  if (paused() || held_output_.has_value()) return;  // AtEndOfPause goes on
   ++turns_;
   turn_inputs_.clear();
   turn_inputs_.swap(inbox_);
@@ -204,7 +208,40 @@ void Process::Perform(node::Output&& output) {
   if (!Guarded([&] { host_->Stepped(id_, *master_, output); })) return;
   if (disk_is_copy_) disk_is_copy_ = !master_->status().counts();
   sent_ = false;
+  PauseAmidEffects(&output);
   node::Perform(std::move(output), this);
+}
+
+void Process::PauseAmidEffects(node::Output* output) {
+  const size_t effects = output->send.size() + output->disk.size() + output->jobs.size() +
+                         output->tablestore.size() + output->replies.size();
+  if (effects == 0 || !output->fatal.ok()) return;
+  // Rare effects are as likely to be hit in a run as common ones.
+  const uint32_t one_in = !output->jobs.empty() ? 40 : !output->tablestore.empty() ? 400 : 4000;
+  const DecisionKey decision = DecisionKey::Of(options_.generation, id_.value, run_, turns_);
+  if (!world_->Fault(FaultKind::kCallPause, decision, {1, one_in}, one_in + id_.value)) return;
+  Random random(world_->Draw(Stream::kNemesis, decision));
+  size_t before = random.Below(effects);
+  node::Output& held = held_output_.emplace();
+  const auto split = [&](auto& all, auto& rest) {
+    const size_t kept = std::min(before, all.size());
+    before -= kept;
+    rest.assign(std::move_iterator(all.begin() + kept), std::move_iterator(all.end()));
+    all.erase(all.begin() + kept, all.end());
+  };
+  // In the order of node::Perform.
+  split(output->send, held.send);
+  split(output->disk, held.disk);
+  split(output->jobs, held.jobs);
+  split(output->tablestore, held.tablestore);
+  split(output->replies, held.replies);
+  held.drained = std::exchange(output->drained, false);
+  held.next_deadline = std::exchange(output->next_deadline, kNever);
+  const Duration length = random.Between(kSecond / 4, 8 * kSecond);
+  if (world_->tracing())
+    world_->Trace("!" + name(), absl::StrCat("pause ", length, " us within a step"));
+  probes_->Hit(Probe::kPauses);
+  PauseUntil(world_->now() + length);
 }
 
 void Process::Report(const std::vector<Event>& events) {
@@ -238,7 +275,7 @@ void Process::Answer(std::vector<node::ClientReply> replies) {
   // The peers have the messages, and the own disk does not have the writes yet.
   if (sent_ && disk_.writing() &&
       world_->Fault(FaultKind::kSendCrash, DecisionKey::Of(id_.value, run_, turns_, 2),
-                    options_.send_crash)) {
+                    options_.send_crash, id_.value)) {
     probes_->Hit(Probe::kSendCrashes);
     End(Death{.injected = true});
     return;
@@ -268,7 +305,7 @@ void Process::Reply(node::ClientReply reply) {
   // The moment that a lease is about: the answer is made, and the process stands still before it
   // leaves.
   const DecisionKey decision = DecisionKey::Of(id_.value, run_, turns_, 1);
-  if (reply.by_lease && world_->Fault(FaultKind::kPause, decision, Ratio{1, 200})) {
+  if (reply.by_lease && world_->Fault(FaultKind::kPause, decision, Ratio{1, 200}, 10 * id_.value)) {
     const Duration length =
         world_->Between(Stream::kLoopLatency, decision, 10 * kMillisecond, 3 * kSecond);
     probes_->Hit(Probe::kPauses);

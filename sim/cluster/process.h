@@ -128,6 +128,9 @@ class Process {
   void AtEndOfPause();
   void Iterate();
   void Perform(node::Output&& output);
+  // Sometimes pauses the process at one of the effects, and takes those from there on out of
+  // `output`.
+  void PauseAmidEffects(node::Output* output);
   // What node::Perform calls.
   friend void node::Perform<Process>(node::Output output, Process* driver);
   void Report(const std::vector<Event>& events);
@@ -169,6 +172,7 @@ class Process {
   bool turn_scheduled_ = false;
   Micros paused_until_;
   uint64_t pauses_ = 0;  // a wait for the end of one is void after another has begun or ended
+  std::optional<node::Output> held_output_;
   std::vector<node::ClientReply> held_replies_;
   Micros tick_deadline_ = kNever;   // local
   Micros tick_armed_for_ = kNever;  // real; kNever: none

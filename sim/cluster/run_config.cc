@@ -173,7 +173,9 @@ void LimitToRelease(const Swarm& swarm, RunConfig& config) {
   // Either ends the way back.
   config.clients_begin_backfills = swarm.Between(320, 0, 3) == 0;
   config.clients_finalize = swarm.Between(352, 0, 3) == 0;
-  for (const FaultKind fault : {FaultKind::kStateRot, FaultKind::kOldCopy, FaultKind::kLastDisk}) {
+  for (const FaultKind fault :
+       {FaultKind::kTablestoreGarbled, FaultKind::kStateRot, FaultKind::kStateError,
+        FaultKind::kOldCopy, FaultKind::kLastDisk}) {
     config.faults.Remove(fault);
   }
 }

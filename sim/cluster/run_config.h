@@ -1,9 +1,11 @@
 #ifndef SIM_CLUSTER_RUN_CONFIG_H_
 #define SIM_CLUSTER_RUN_CONFIG_H_
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/planted_bug.h"
@@ -16,19 +18,27 @@
 #include "sim/state/state_device.h"
 #include "sim/tablestore/tablestore.h"
 #include "sim/world/fault.h"
-#include "sim/world/incidents.h"
 #include "sim/world/recipe.h"
+#include "sim/world/schedule.h"
 
 namespace jfs::sim {
 
 // Where the log of a cluster is: on the disks of its masters, or in Tablestore.
 enum class Backend : uint8_t { kRaft, kOts };
 
+// A kind of run: Raft alone; whole clusters with the backend raft or ots, or with mixed versions;
+// or one part of the system.
+enum class Tier : uint8_t { kRaft, kCluster, kOts, kMixed, kNamespace };
+inline constexpr std::array<std::string_view, 5> kTierNames = {"raft", "cluster", "ots", "mixed",
+                                                               "namespace"};
+constexpr std::string_view NameOf(Tier tier) { return kTierNames[static_cast<size_t>(tier)]; }
+
 // What the caller decides about a run. Everything else follows from the seed.
 struct RunOptions {
   uint64_t seed = 1;
   std::vector<Branch> branches;  // see Recipe
   Backend backend = Backend::kRaft;
+  std::optional<Tier> part;  // set: the run is no whole cluster
   // Set: the cluster begins with masters of the last release, and an operator changes their version
   // again and again (upgrader.h). Only with Backend::kRaft.
   MasterFactory released = nullptr;
@@ -40,10 +50,8 @@ struct RunOptions {
   bool core_checks = true;
   // Allows destroying faults from the first moment, not only after the cluster has formed.
   bool destroy_unformed = false;
-  // For shrunk runs: only these faults strike, and until the faults end, clients make only these
-  // calls.
-  std::optional<std::vector<Strike>> only_strikes;
-  std::optional<std::vector<CallName>> only_calls;
+  // Set: the run is a replay, with these calls and faults in place of those of the seed.
+  std::optional<Schedule> schedule;
 };
 
 // Everything that distinguishes one run from another, drawn from the seed: which faults occur, how

@@ -55,7 +55,7 @@ line.leads { stroke-width: 6 }
 line.follows { stroke-width: 2 }
 line.down { stroke-dasharray: 2 5 }
 line.message { marker-end: url(#tip) }
-#violation { border: 2px solid var(--red); padding: 8px 12px; margin-top: 0 }
+#violation { border: 2px solid var(--red); padding: 8px 12px; margin-top: 0; outline: none }
 #violation b, h1 a { color: var(--red) }
 )";
 
@@ -163,8 +163,9 @@ std::string RenderPage(const PageTexts& texts, const Timeline& timeline) {
   }
   DrawRun(rows, &out);
   if (failed) {
-    absl::StrAppend(&out, "<p id='violation'><b>", Escape(texts.oracle), ":</b> ",
-                    Escape(texts.violation), "</p>\n");
+    // The browser scrolls to what has the focus.
+    absl::StrAppend(&out, "<p id='violation' tabindex='0' autofocus><b>", Escape(texts.oracle),
+                    ":</b> ", Escape(texts.violation), "</p>\n");
   }
   absl::StrAppend(&out, "<details><summary>Make this run again</summary><pre>",
                   Escape(texts.replay), "</pre></details>\n</html>\n");

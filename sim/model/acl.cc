@@ -145,7 +145,6 @@ class Builder {
   }
 
   void Validate() {
-    CheckSize(entries_);
     std::stable_sort(entries_.begin(), entries_.end(), Before);
     for (size_t i = 0; i < entries_.size(); ++i) {
       const AclEntry& entry = entries_[i];
@@ -157,6 +156,7 @@ class Builder {
             "Invalid ACL: this entry type must not have a name: ", TextOf(entry), "."));
       }
     }
+    CheckSize(entries_);
     const bool defaults = !ScopeOf(entries_, AclScope::kDefault).empty();
     for (const AclType type : kRequired) {
       if (Same(entries_, {AclScope::kAccess, type, "", 0}) == nullptr) {

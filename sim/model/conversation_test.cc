@@ -26,8 +26,8 @@
 
 #include "core/base/check.h"
 #include "sim/model/reference_namespace.h"
-#include "sim/model/testing/production.h"
 #include "sim/model/testing/script.h"
+#include "sim/namespace_tier/production.h"
 #include "sim/oracle/reply_match.h"
 
 namespace jfs::sim::model {

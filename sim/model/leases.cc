@@ -33,6 +33,7 @@ void ReferenceNamespace::Execution::Close(Node* file) {
   file->holder_address.clear();
   file->last_block_open = false;
   file->recovering = false;
+  file->truncate_last_to.reset();
   file->server.clear();
   file->mtime = now_;
 }
@@ -85,7 +86,6 @@ void ReferenceNamespace::Execution::CloseAsKnown(Node* file) {
     }
     if (last.bytes == 0) file->blocks.pop_back();
   }
-  file->truncate_last_to.reset();
   Close(file);
 }
 

@@ -136,6 +136,8 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::StoreBlock& call) 
   file.truncate_last_to.reset();
   file.server.clear();
   Update(names, file);
+  // From the ninth block on, core/ns writes a row even if the report is a repetition.
+  if (file.blocks.size() > 8) changed_ = true;
   return std::monostate{};
 }
 

@@ -6,8 +6,8 @@
 #include "gtest/gtest.h"
 
 #include "sim/model/reference_namespace.h"
-#include "sim/model/testing/generator.h"
 #include "sim/model/testing/script.h"
+#include "sim/namespace_tier/call_generator.h"
 
 namespace jfs::sim::model {
 namespace {
@@ -20,7 +20,7 @@ std::string ReadAndWritten(const std::string& line) {
 // The text of a call can be read again, and gives the same call. So a trace can be replayed.
 TEST(Text, OfACallIsALineOfScript) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
-    Generator generator(seed);
+    CallGenerator generator(seed);
     ReferenceNamespace model;
     model.Apply(generator.Formation());
     for (int entry = 0; entry < 150; ++entry) {

@@ -16,6 +16,12 @@ namespace {
 constexpr size_t kWaitingMessages = 32;
 constexpr Duration kRetryDelay = 50 * kMillisecond;
 
+// The digits are the sender, the receiver and the lane.
+uint64_t TargetOf(const std::tuple<NodeId, NodeId, node::Lane>& connection) {
+  const auto& [from, to, lane] = connection;
+  return 100 * from.value + 10 * to.value + static_cast<uint64_t>(lane);
+}
+
 }  // namespace
 
 Network::Network(World* world, Probes* probes, NetworkOptions options, NetworkHost* host,
@@ -120,21 +126,22 @@ void Network::Send(NodeId from, NodeId to, node::Lane lane, SharedBytes payload)
       DecisionKey::Of(from.value, to.value, static_cast<uint64_t>(lane), content);
   decision.Add(repetitions_.emplace(decision.hash(), 0).first->second++);
   world_->Note(decision.hash());
+  const uint64_t target = TargetOf(key);
 
-  if (world_->Fault(FaultKind::kNetDrop, decision, options_.drop)) {
+  if (world_->Fault(FaultKind::kNetDrop, decision, options_.drop, target)) {
     if (world_->tracing()) {
       world_->Trace(MasterName(options_.generation, from),
                     absl::StrCat("net: message to n", to.value, " lost"));
     }
     return;
   }
-  if (world_->Fault(FaultKind::kNetDuplicate, decision, options_.duplicate)) {
+  if (world_->Fault(FaultKind::kNetDuplicate, decision, options_.duplicate, target)) {
     const Duration delay = world_->Between(Stream::kNetworkDelay, DecisionKey(decision).Add(1),
                                            options_.delay_low, options_.late);
     probes_->Hit(Probe::kDuplicates);
     ArriveAlone(key, payload, delay);
   }
-  if (world_->Fault(FaultKind::kNetReorder, decision, options_.reorder)) {
+  if (world_->Fault(FaultKind::kNetReorder, decision, options_.reorder, target)) {
     const Duration delay = world_->Between(Stream::kNetworkDelay, DecisionKey(decision).Add(2),
                                            options_.delay_low, options_.late);
     probes_->Hit(Probe::kReordered);
@@ -201,12 +208,12 @@ void Network::Transmit(const Key& key, const SharedBytes& payload, DecisionKey d
   Connection& connection = connections_[key];
   const NodeId from = std::get<0>(key);
   const NodeId to = std::get<1>(key);
-  if (world_->Fault(FaultKind::kNetReset, decision, options_.reset)) {
+  if (world_->Fault(FaultKind::kNetReset, decision, options_.reset, TargetOf(key))) {
     Break(key);
     return;
   }
   std::string bytes = node::EncodeFrame(payload.view());
-  if (world_->Fault(FaultKind::kNetCorrupt, decision, options_.corrupt)) {
+  if (world_->Fault(FaultKind::kNetCorrupt, decision, options_.corrupt, TargetOf(key))) {
     const uint64_t bit = world_->Between(Stream::kNetworkDelay, DecisionKey(decision).Add(3), 0,
                                          bytes.size() * 8 - 1);
     char& byte = bytes[bit / 8];

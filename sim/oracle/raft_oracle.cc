@@ -158,12 +158,7 @@ void RaftOracle::CheckLogKept(Micros local, NodeId leader, const raft::Status& s
 }
 
 void RaftOracle::CheckLeader(NodeId node, const Master& master, const raft::Status& status) {
-  const auto [at, first] = leaders_.try_emplace(status.term, node);
-  if (at->second != node) {
-    Violate("election-safety", absl::StrCat("nodes ", at->second.value, " and ", node.value,
-                                            " both lead term ", status.term.value));
-  }
-  if (!first) return;
+  if (!leaders_.try_emplace(status.term, node).second) return;
   // Leader completeness (Raft paper, 5.4.3): the leader holds everything that leaders of earlier
   // terms have committed. Entries of later terms do not count. A vote may arrive so late that a
   // later term already has a leader, which has committed more. The late leader then cannot commit

@@ -19,7 +19,6 @@
 namespace jfs::sim {
 
 // Checks Raft from outside, over all nodes, after every step of a node. Violations are thrown.
-// - A term has one leader.
 // - Terms and the commit index never fall while a process runs.
 // - All nodes commit the same entry at an index.
 // - A leader holds everything that was committed before.

@@ -7,6 +7,8 @@
 
 #include "absl/functional/function_ref.h"
 
+#include "core/base/concat.h"
+#include "core/base/identity.h"
 #include "sim/world/recipe.h"
 
 namespace jfs::sim {
@@ -21,6 +23,12 @@ struct Violation {
 
 [[noreturn]] inline void Violate(std::string oracle, std::string text) {
   throw Violation{std::move(oracle), std::move(text)};
+}
+
+// Violates with a text that begins with the master's name.
+template <typename... Words>
+[[noreturn]] void Blame(const char* oracle, NodeId master, const Words&... words) {
+  Violate(oracle, Concat("n", master.value, " ", words...));
 }
 
 // A run that has failed.

@@ -1,12 +1,12 @@
 #ifndef SIM_RAFT_TIER_ORACLE_H_
 #define SIM_RAFT_TIER_ORACLE_H_
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <vector>
 
 #include "core/raft/io.h"
+#include "sim/oracle/protocol_oracle.h"
 #include "sim/raft_tier/peer.h"
 
 namespace jfs::sim::raft_tier {
@@ -43,31 +43,15 @@ class Oracle {
     raft::Entry entry;
     raft::Term in;  // of the master that committed it first
   };
-  // By master, where it is an array.
-  struct TermRecord {
-    NodeId leader;
-    uint64_t round = 0;                          // of the last heartbeat
-    std::array<uint8_t, kMostMasters> voters{};  // a bit for each master whose vote has left
-    std::array<raft::LogIndex, kMostMasters> acknowledged{};
-  };
-  // An entry that some master has ordered to its disk.
-  struct Written {
-    raft::Entry entry;
-    raft::Term previous;  // zero: unknown
-  };
 
-  TermRecord& RecordOf(raft::Term term);
   void SeeLeader(const Peers& peers, const Peer& leader);
-  void SeeEntry(const Peer& peer, const raft::Entry& entry);
   void SeeCommit(const Peers& peers, const Peer& peer, raft::LogIndex index);
   void SeeFate(const raft::ProposalOutcome& outcome);
-  void SeeVote(const Peer& voter, raft::Term term, NodeId candidate);
+  static void CheckVote(const Peer& voter, raft::Term term, NodeId candidate);
   void CheckNotDropped(const raft::Entry& committed) const;
 
   std::vector<Committed> committed_;
-  std::vector<TermRecord> terms_;
-  raft::Term newest_led_;
-  std::vector<Written> written_;
+  ProtocolOracle protocol_;
   std::vector<std::optional<raft::ProposalOutcome::Fate>> fates_;  // by proposal
   std::vector<raft::LogIndex> read_floors_;  // by read: what was committed when it came
   raft::LogIndex acknowledged_;

@@ -147,14 +147,14 @@ uint64_t Generation::acknowledged() const {
 }
 
 uint64_t Generation::writes_acknowledged() const {
-  uint64_t sum = 0;
+  uint64_t sum = operator_->writes_acknowledged();
   for (const auto& client : clients_) sum += client->writes_acknowledged();
   return sum;
 }
 
 void Generation::EndSafeMode() {
   const bool on = cluster_.history().reference().safe_mode();
-  if (on && operator_->stopped()) operator_->Start();
+  if (on) StartOperator();
   if (!on) operator_->Stop();
 }
 

@@ -44,6 +44,10 @@ class Generation {
   void StartClients();
   void StopClients();
   void StopSearching();
+  // The operator writes, without changing the tree, until EndSafeMode is called.
+  void StartOperator() {
+    if (operator_->stopped()) operator_->Start();
+  }
 
   // Destroys all machines for good.
   void Destroy();

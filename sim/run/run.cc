@@ -10,12 +10,14 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "core/base/concat.h"
 #include "core/mirror/fence.h"
 #include "core/ns/fsck.h"
 #include "core/ns/namespace.h"
 #include "sim/block_store/block_store.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/cluster/process.h"
+#include "sim/namespace_tier/namespace_run.h"
 #include "sim/oracle/seal_oracle.h"
 #include "sim/oracle/search_checker.h"
 #include "sim/run/check_recovery.h"
@@ -49,32 +51,36 @@ class Run {
         tablestore_(&world_, &result->probes, config.tablestore),
         store_(&world_, &result->probes, config.blocks) {
     for (const Branch branch : config.options.branches) world_.AddBranch(branch);
-    if (config.options.only_strikes) world_.strikes().KeepOnly(*config.options.only_strikes);
-    if (config.options.only_calls) world_.calls().KeepOnly(*config.options.only_calls);
+    if (config.options.schedule) world_.director().Replay(*config.options.schedule);
   }
 
   void Go() {
     if (config_.losses > 0 || config_.begins_with_raft || config_.backfill_after > 0) WatchFence();
+    world_.director().BeginPhase(RunPhase::kStart);
     Begin(config_.begins_with_raft ? Backend::kRaft : config_.options.backend);
     if (config_.begins_with_raft) MoveToJournal();
-    current_->StartClients();
-    BeDangerous(config_.safety_time, config_.longest_safety_time, config_.operations);
+    BeDangerous(RunPhase::kFaults, config_.safety_time, config_.longest_safety_time,
+                config_.operations);
     if (config_.options.bugs.Has(PlantedBug::kCanary)) {
       Violate("canary", "planted: proves that failures are reported");
     }
     for (int loss = 0; loss < config_.losses; ++loss) {
+      const RunPhase phase = loss == 0 ? RunPhase::kLoss : RunPhase::kSecondLoss;
       if (!current_->Settled() || !Uploading()) break;
+      if (planned() != nullptr && !planned()->phases.contains(phase)) continue;
+      world_.director().BeginPhase(phase);
       LoseAndRecover();
-      current_->StartClients();
-      BeDangerous(config_.later_safety_time, 3 * config_.later_safety_time, 0);
+      BeDangerous(loss == 0 ? RunPhase::kFaultsAfterLoss : RunPhase::kFaultsAfterSecondLoss,
+                  config_.later_safety_time, 3 * config_.later_safety_time, 0);
     }
     const std::vector<NodeId> healed = HealQuorum();
-    MakeProgress(healed);
+    MakeProgress(RunPhase::kHealed, healed);
     if (current_->cluster().journal() != nullptr) LoseAllDisks(healed);
     if (current_->cluster().mixed()) {
       current_->upgrader().Finish();
-      MakeProgress(healed);
+      MakeProgress(RunPhase::kLastChange, healed);
     }
+    world_.director().BeginPhase(RunPhase::kRest);
     ComeToRest(healed);
     CheckMirror();
     CheckSearchHistory();
@@ -89,12 +95,12 @@ class Run {
       result_->check_failures += generation->cluster().process_check_failures();
     }
     if (current_ != nullptr) result_->mutations = current_->cluster().history().mutations();
-    if (!result_->violation) return;
-    result_->strikes = world_.strikes().ListAdmitted();
-    result_->calls = world_.calls().ListAdmitted();
+    if (result_->violation) result_->schedule = world_.director().Recorded();
   }
 
  private:
+  const Schedule* planned() { return world_.director().planned(); }
+
   Generation* Add(const node::MirrorConfig& mirror, Backend backend = Backend::kRaft) {
     const bool searched = config_.search_history && generations_.empty();
     generations_.push_back(std::make_unique<Generation>(
@@ -182,7 +188,21 @@ class Run {
     while (world_.now() < until) Advance();
   }
 
-  void BeDangerous(Duration least, Duration longest, uint64_t operations) {
+  // In a replay, lets the phase take its time. Returns whether that is all there is to do.
+  bool ReplayPhase(RunPhase phase) {
+    if (planned() == nullptr) return false;
+    if (const auto found = planned()->phases.find(phase); found != planned()->phases.end()) {
+      AdvanceUntil(world_.director().phase_began() + found->second);
+    }
+    world_.director().EndPhase();
+    return phase < RunPhase::kHealed ||
+           planned()->phases.upper_bound(phase) != planned()->phases.end();
+  }
+
+  void BeDangerous(RunPhase phase, Duration least, Duration longest, uint64_t operations) {
+    current_->StartClients();
+    world_.director().BeginPhase(phase);
+    if (ReplayPhase(phase)) return;
     const Micros begin = world_.now();
     while (world_.now() < begin + least ||
            (current_->acknowledged() < operations && world_.now() < begin + longest)) {
@@ -241,14 +261,15 @@ class Run {
     const bool old_copies = waits && config_.faults.Has(FaultKind::kOldCopy);
     if (old_copies) {
       current_->nemesis().CopyAllDisks();
-      MakeProgress(healed);
+      MakeProgress(RunPhase::kDisksCopied, healed);
     }
+    world_.director().EndPhase();
     if (waits) AdvanceUntil(world_.now() + remembered * 5 / 4);
     current_->nemesis().LoseAllDisks(old_copies);
     // In the middle of the load, and longer than any call is repeated.
     if (config_.faults.Has(FaultKind::kTablestoreOutage))
       tablestore_.PlanOutage(Draw(21, 0, 15), 12 * kSecond);
-    MakeProgress(healed);
+    MakeProgress(RunPhase::kLastChange, healed);
   }
 
   // ---- The loss of a cluster, and the recovery ----
@@ -299,7 +320,7 @@ class Run {
     for (Generation* racer : racers) racer->Start();
     // Then the writer comes back at about the time of the seal.
     const bool cut_off =
-        world_.Fault(FaultKind::kNetPartition, DecisionKey::Of(601, lost->number()), {2, 3});
+        world_.Fault(FaultKind::kNetPartition, DecisionKey::Of(601, lost->number()), {2, 3}, 601);
     const Micros back = world_.now() + (cut_off ? Draw(5, 3 * kSecond, 9 * kSecond) : 0);
     for (const NodeId node : lost->cluster().nodes()) lost->cluster().CutTablestore(node, back);
     AdvanceUntil(back + Draw(3, 5, 15) * kSecond);
@@ -330,7 +351,9 @@ class Run {
   bool TablestoreFails() const {
     for (const FaultKind kind :
          {FaultKind::kTablestoreOutage, FaultKind::kTablestoreThrottle, FaultKind::kTablestoreError,
-          FaultKind::kTablestoreLate, FaultKind::kTablestoreLost, FaultKind::kTablestorePartial}) {
+          FaultKind::kTablestoreLate, FaultKind::kTablestoreLost, FaultKind::kTablestorePartial,
+          FaultKind::kTablestoreSlow, FaultKind::kTablestoreDenied, FaultKind::kTablestoreGarbled,
+          FaultKind::kCallPause}) {
       if (world_.Possible(kind)) return true;
     }
     return false;
@@ -413,7 +436,12 @@ class Run {
     return current_->cluster().nodes();
   }
 
-  void MakeProgress(const std::vector<NodeId>& healed) {
+  void MakeProgress(RunPhase phase, const std::vector<NodeId>& healed) {
+    world_.director().BeginPhase(phase);
+    if (ReplayPhase(phase)) return;
+    // The clients of a replay have made their calls, so the operator's show the progress.
+    if (planned() != nullptr) current_->StartOperator();
+    const uint64_t operations = planned() != nullptr ? 0 : config_.operations;
     Micros limit = world_.now() + config_.progress_bound;
     // A new cluster first has to reach its mirror, and one without Raft always. A transaction of a
     // dead leader may still lock it.
@@ -430,7 +458,7 @@ class Run {
       for (const auto& generation : generations_) sum += generation->acknowledged();
       return sum;
     };
-    while (current_->writes_acknowledged() < goal || acknowledged() < config_.operations) {
+    while (current_->writes_acknowledged() < goal || acknowledged() < operations) {
       Advance();
       if (world_.now() > limit && limit < last_limit && current_->ShortestLog(healed) > caught_up) {
         // A majority may need a follower that was far behind, and gets few entries in a message.
@@ -542,11 +570,25 @@ class Run {
   Micros next_tree_;
 };
 
+RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& hooks) {
+  const RunOptions& options = config.options;
+  World world(options.seed, config.faults, trace, hooks.timeline);
+  if (options.schedule) world.director().Replay(*options.schedule);
+  RunResult result = {CatchViolation([&] { RunNamespaceTier(&world, options.bugs); })};
+  result.fingerprint = world.fingerprint();
+  result.virtual_time = world.now();
+  result.events = world.events_run();
+  result.config = absl::StrCat("tier ", ToAbsl(NameOf(*options.part)));
+  if (result.violation) result.schedule = world.director().Recorded();
+  return result;
+}
+
 }  // namespace
 
 RunResult RunSeed(const RunOptions& options, std::ostream* trace, const RunHooks& hooks) {
-  RunResult result;
   const RunConfig config = DrawConfig(options);
+  if (options.part) return RunPart(config, trace, hooks);
+  RunResult result;
   result.config = config.ToString();
   if (trace != nullptr) *trace << "seed " << options.seed << ": " << result.config << "\n";
   Run run(config, trace, hooks, &result);

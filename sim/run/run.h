@@ -28,9 +28,7 @@ struct RunResult {
   // If core's checks only end processes: how many processes they ended.
   uint64_t check_failures = 0;
   std::string config;
-  // Of a run that has failed: all faults that struck, and the calls until the faults ended.
-  std::vector<Strike> strikes;
-  std::vector<CallName> calls;
+  Schedule schedule;  // of a run that has failed
 };
 
 // Ways to watch and steer a run from outside.

@@ -97,10 +97,10 @@ TEST_F(RunTest, AFailingRunShrinks) {
   while (!RunSeed(options, nullptr).violation) ASSERT_LT(++options.seed, 20u);
   const RunResult whole = RunSeed(options, nullptr);
   int asked = 0;
-  const RunResult shrunk = RunSeed(ShrinkRun(options, [&] { return ++asked > 400; }), nullptr);
+  const RunResult shrunk = RunSeed(ShrinkRun(options, [&] { return ++asked > 2000; }), nullptr);
   EXPECT_EQ(shrunk.violation.value().oracle, whole.violation->oracle);
-  EXPECT_LE(shrunk.strikes.size(), 10u);
-  EXPECT_LT(shrunk.calls.size(), whole.calls.size() / 2);
+  EXPECT_LE(shrunk.schedule.CountFaults(), 1u);
+  EXPECT_LE(shrunk.schedule.CountCalls(), 5u);
 }
 
 TEST_F(RunTest, EachFaultKindIsOffInAboutHalfOfTheSeeds) {

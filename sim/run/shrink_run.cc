@@ -1,138 +1,221 @@
 #include "sim/run/shrink_run.h"
 
 #include <algorithm>
-#include <map>
+#include <functional>
 #include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/base/random.h"
 #include "sim/run/run.h"
 
 namespace jfs::sim {
 namespace {
 
-// A run with fewer incidents may fail so much later.
-constexpr Duration kLaterFailure = 30 * kSecond;
+// A run with fewer incidents may fail so much later, plus a quarter of its length.
+constexpr Duration kLaterFailure = 3 * kSecond;
+// A schedule of so many incidents is easy to read, and not worth a long search.
+constexpr size_t kFewIncidents = 5;
+// Rounds without a gain until the shrinker stops; for such a schedule, one.
+constexpr int kMostIdleRounds = 8;
+constexpr int kMostTries = 18;
+
+using Predicate = std::function<bool(const Incident&)>;
+
+bool IsFault(const Incident& incident) { return incident.fault.has_value(); }
+
+void SortByTime(Schedule* schedule) {
+  std::stable_sort(schedule->incidents.begin(), schedule->incidents.end(),
+                   [](const Incident& a, const Incident& b) {
+                     return std::pair(a.phase, a.at) < std::pair(b.phase, b.at);
+                   });
+}
+
+// Shortens each pause between two incidents, and at the ends of a phase, to about `longest`.
+Schedule CloseGaps(Schedule schedule, Duration longest) {
+  for (auto& [phase, length] : schedule.phases) {
+    Duration last = 0, saved = 0;
+    const auto move = [&](Duration* at) {
+      // Whole seconds keep each fault in step with the rounds of the nemesis.
+      if (*at > last + longest) saved += (*at - last - longest) / kSecond * kSecond;
+      last = std::max(last, *at);
+      *at -= std::min(*at, saved);
+    };
+    for (Incident& incident : schedule.incidents) {
+      if (incident.phase == phase) move(&incident.at);
+    }
+    move(&length);
+  }
+  return schedule;
+}
 
 class RunShrinker {
  public:
-  RunShrinker(const RunOptions& failing, const OutOfTime& out_of_time) : out_of_time_(out_of_time) {
-    trims_strikes_ = failing.only_strikes.has_value();
-    Keep(failing, RunSeed(failing, nullptr));
+  RunShrinker(const RunOptions& failing, const OutOfTime& out_of_time)
+      : out_of_time_(out_of_time), best_(failing), result_(RunSeed(failing, nullptr)) {
+    CHECK(result_.violation.has_value());
   }
 
   RunOptions Shrink() {
-    // While whole clients go on, a run has many chances to fail in another place. Single calls are
-    // tied to their moment, and so to every fault that delays them.
-    ExtendCalls();
-    // The same holds for whole kinds of faults. A single fault is tied to its request, which
-    // another run may not make.
-    while (!trims_strikes_ && RemoveKinds()) {
+    // A replay that fails for lack of progress notices that later than the original did.
+    if (!Attempt(result_.schedule, 10, result_.virtual_time.value)) return best_;
+    // What the violation most likely does not depend on goes first, and in bulk.
+    DropFaultsAndKeepOrder();
+    Drop([](const Incident& one) { return one.changed_nothing; });
+    for (int idle = 0; idle < (few() ? 2 : kMostIdleRounds) && !out_of_time_();) {
+      const size_t before = schedule().incidents.size();
+      Round();
+      // What is left depends on timing, so it takes more tries with other latencies.
+      coarse_tries_ = std::min(3 * coarse_tries_, kMostTries);
+      idle = schedule().incidents.size() < before ? 0 : idle + 1;
     }
-    trims_strikes_ = true;
-    best_.only_strikes = result_.strikes;
-    for (bool gained = true; gained;) {
-      gained = RemoveGroups(&RunOptions::only_calls, &CallName::client);
-      gained |= RemoveRanges(&RunOptions::only_strikes, 1);
-      gained |= RemoveGroups(&RunOptions::only_strikes, &Strike::kind);
-      gained |= RemoveRanges(&RunOptions::only_strikes, 8);
-    }
-    trims_calls_ = true;
-    best_.only_calls = result_.calls;
-    // Coarse cuts in both lists come before fine ones in either.
-    size_t parts = 2;
-    while (!out_of_time_()) {
-      bool gained = RemoveGroups(&RunOptions::only_calls, &CallName::client);
-      gained |= RemoveRanges(&RunOptions::only_calls, parts);
-      gained |= RemoveRanges(&RunOptions::only_strikes, parts);
-      gained |= RemoveGroups(&RunOptions::only_strikes, &Strike::kind);
-      if (parts < std::max(result_.calls.size(), result_.strikes.size())) {
-        parts *= 4;
-      } else if (!gained) {
-        break;
-      }
-    }
+    DropUnusedKinds();
     return best_;
   }
 
  private:
-  // With fewer faults, clients get further in the same time.
-  void ExtendCalls() {
-    if (best_.only_calls) return;
-    constexpr uint64_t kFactor = 4;
-    best_.only_calls.emplace();
-    for (const auto& [client, call] : result_.calls) {
-      for (uint64_t i = 0; i < kFactor; ++i)
-        best_.only_calls->push_back({client, call * kFactor - i});
+  const Schedule& schedule() const { return *best_.schedule; }
+  bool few() const { return schedule().incidents.size() <= kFewIncidents; }
+
+  void Round() {
+    tries_ = coarse_tries_;
+    DropGroups(/*faults=*/false);
+    DropGroups(/*faults=*/true);
+    DropPhases();
+    DropFaultsAndKeepOrder();
+    // Coarse cuts come first in both lists, and shorter runs make the fine ones cheaper.
+    for (const size_t parts : {size_t{4}, size_t{16}, SIZE_MAX}) {
+      // Many tries pay only where a success removes much.
+      if (parts > 4) tries_ = (tries_ + 2) / 3;
+      DropRanges(/*faults=*/true, parts);
+      DropRanges(/*faults=*/false, parts);
+      for (const Duration gap : {kSecond, 4 * kSecond, 12 * kSecond}) {
+        const Schedule shorter = CloseGaps(schedule(), gap);
+        if (shorter.phases == schedule().phases || Attempt(shorter, tries_)) break;
+      }
     }
   }
 
-  // Tries to switch each kind of fault off, the most frequent first. The others strike anew.
-  bool RemoveKinds() {
-    std::map<FaultKind, int64_t> counts;
-    for (const Strike& strike : result_.strikes) ++counts[strike.kind];
-    std::set<std::pair<int64_t, FaultKind>> order;
-    for (const auto& [kind, count] : counts) order.emplace(-count, kind);
-    bool gained = false;
-    for (const auto& [rank, kind] : order) {
-      RunOptions candidate = best_;
-      candidate.allowed.Remove(kind);
-      gained |= Attempt(candidate);
-    }
-    return gained;
+  bool Drop(const Predicate& drops) {
+    Schedule candidate = schedule();
+    return std::erase_if(candidate.incidents, drops) > 0 && Attempt(candidate, tries_);
   }
 
-  template <typename Incident>
-  using List = std::optional<std::vector<Incident>> RunOptions::*;
-
-  // Tries to do without all incidents that have the same value in a field.
-  template <typename Incident, typename Value>
-  bool RemoveGroups(List<Incident> list, Value Incident::*field) {
-    std::set<Value> values;
-    for (const Incident& one : *(best_.*list)) values.insert(one.*field);
-    bool gained = false;
-    for (const Value value : values) {
-      RunOptions candidate = best_;
-      const auto in_group = [&](const Incident& one) { return one.*field == value; };
-      if (std::erase_if(*(candidate.*list), in_group) > 0) gained |= Attempt(candidate);
+  // Faults delay calls. Without them, each call must be made when it was answered.
+  void DropFaultsAndKeepOrder() {
+    Schedule candidate = schedule();
+    if (std::erase_if(candidate.incidents, IsFault) == 0 || Attempt(candidate, 1)) return;
+    for (Incident& call : candidate.incidents) {
+      call.at = call.answered.value_or(std::max(call.at, candidate.phases[call.phase]));
     }
-    return gained;
+    for (auto& [phase, length] : candidate.phases) length += kSecond;
+    SortByTime(&candidate);
+    Attempt(candidate, 2);
   }
 
-  template <typename Incident>
-  bool RemoveRanges(List<Incident> list, size_t most_parts) {
-    const auto attempt = [&](const std::vector<Incident>& rest) {
-      RunOptions candidate = best_;
-      candidate.*list = rest;
-      Attempt(candidate);
+  void DropPhases() {
+    for (const auto& [loss, after] :
+         {std::pair(RunPhase::kSecondLoss, RunPhase::kFaultsAfterSecondLoss),
+          std::pair(RunPhase::kLoss, RunPhase::kFaultsAfterLoss)}) {
+      Schedule candidate = schedule();
+      if (candidate.phases.erase(loss) + candidate.phases.erase(after) > 0) Attempt(candidate, 1);
+    }
+    for (const auto& [phase, length] : std::map(schedule().phases)) {
+      Drop([phase = phase](const Incident& one) { return one.phase == phase; });
+    }
+  }
+
+  // Tries to do without whole clients, or without whole kinds of faults.
+  void DropGroups(bool faults) {
+    const auto group_of = [](const Incident& one) {
+      return one.fault ? static_cast<uint64_t>(*one.fault) : one.who;
     };
-    return RemoveParts(*(best_.*list), out_of_time_, attempt, most_parts);
+    std::set<uint64_t> present;
+    for (const Incident& one : schedule().incidents) {
+      if (IsFault(one) == faults) present.insert(group_of(one));
+    }
+    std::vector<uint64_t> groups(present.begin(), present.end());
+    RemoveParts(groups, out_of_time_, [&](const std::vector<uint64_t>& rest) {
+      const auto drops = [&](const Incident& one) {
+        return IsFault(one) == faults &&
+               !std::binary_search(rest.begin(), rest.end(), group_of(one));
+      };
+      if (Drop(drops)) groups = rest;
+    });
   }
 
-  bool Attempt(const RunOptions& candidate) {
-    if (out_of_time_()) return false;
-    const RunResult result =
-        RunSeed(candidate, nullptr, {.until = result_.virtual_time + kLaterFailure});
+  void DropRanges(bool faults, size_t most_parts) {
+    const auto select = [&](bool wanted) {
+      std::vector<Incident> list = schedule().incidents;
+      std::erase_if(list, [&](const Incident& one) { return IsFault(one) != wanted; });
+      return list;
+    };
+    std::vector<Incident> list = select(faults);
+    const auto attempt = [&](const std::vector<Incident>& rest) {
+      Schedule candidate = schedule();
+      candidate.incidents = select(!faults);
+      candidate.incidents.insert(candidate.incidents.end(), rest.begin(), rest.end());
+      SortByTime(&candidate);
+      if (Attempt(candidate, tries_)) list = select(faults);
+    };
+    RemoveParts(list, out_of_time_, attempt, most_parts);
+  }
+
+  // Some kinds have no incidents, but change what a crash or a clock does.
+  void DropUnusedKinds() {
+    FaultSet used;
+    for (const Incident& one : schedule().incidents) {
+      if (one.fault) used.Add(*one.fault);
+    }
+    const auto allow = [&](FaultSet allowed) {
+      RunOptions candidate = best_;
+      candidate.allowed = allowed;
+      return Try(candidate, 0);
+    };
+    if (allow(used) || !allow(DrawConfig(best_).faults)) return;
+    for (int i = 0; i < kFaultKinds && !out_of_time_(); ++i) {
+      FaultSet fewer = best_.allowed;
+      fewer.Remove(static_cast<FaultKind>(i));
+      if (!used.Has(static_cast<FaultKind>(i)) && fewer != best_.allowed) allow(fewer);
+    }
+  }
+
+  // All but the first of the tries have new latencies.
+  bool Attempt(const Schedule& schedule, int tries, Duration extra_time = 0) {
+    RunOptions candidate = best_;
+    candidate.schedule = schedule;
+    for (; tries > 0 && !out_of_time_(); --tries) {
+      if (Try(candidate, extra_time)) return true;
+      candidate.schedule->jitter = ++jitters_;
+    }
+    return false;
+  }
+
+  bool Try(const RunOptions& candidate, Duration extra_time) {
+    const Duration slack = kLaterFailure + result_.virtual_time.value / 4 + extra_time;
+    RunResult result = RunSeed(candidate, nullptr, {.until = result_.virtual_time + slack});
     if (!result.violation || result.violation->oracle != result_.violation->oracle) return false;
-    Keep(candidate, result);
+    best_ = candidate;
+    // The recording lacks what came after the violation, but need not replay to the microsecond.
+    RunOptions trimmed = candidate;
+    trimmed.schedule = result.schedule;
+    result_ = std::move(result);
+    if (trimmed.schedule->incidents.size() == candidate.schedule->incidents.size() &&
+        trimmed.schedule->phases == candidate.schedule->phases) {
+      return true;
+    }
+    const RunResult again = RunSeed(trimmed, nullptr, {.until = result_.virtual_time + kSecond});
+    if (again.violation && again.violation->oracle == result_.violation->oracle) best_ = trimmed;
     return true;
   }
 
-  void Keep(const RunOptions& options, const RunResult& result) {
-    CHECK(result.violation.has_value());
-    result_ = result;
-    best_ = options;
-    if (trims_strikes_) best_.only_strikes = result.strikes;
-    if (trims_calls_) best_.only_calls = result.calls;
-  }
-
   const OutOfTime& out_of_time_;
-  bool trims_strikes_ = false;  // to those that struck in the last run
-  bool trims_calls_ = false;    // to those that the last run has made
   RunOptions best_;
   RunResult result_;  // of best_
+  int coarse_tries_ = 1, tries_ = 1;
+  uint64_t jitters_ = 0;
 };
 
 }  // namespace

@@ -6,7 +6,8 @@
 
 namespace jfs::sim {
 
-// Returns a run that violates the same oracle with fewer faults and calls. Its options list both.
+// Returns a run that violates the same oracle with fewer faults and calls. Its options have a
+// schedule, unless no replay of the run fails.
 // REQUIRES: `failing` fails.
 RunOptions ShrinkRun(const RunOptions& failing, const OutOfTime& out_of_time);
 

@@ -49,6 +49,7 @@ std::unique_ptr<kv::Iterator> RewindStore::Scan(std::string_view lower,
 }
 
 absl::Status RewindStore::Write(const kv::WriteBatch& batch) {
+  if (std::exchange(fails_write_, false)) return absl::UnavailableError(kStateError);
   std::vector<RowBefore>& undo = undo_.emplace_back();
   undo.reserve(batch.changes().size());
   for (const kv::WriteBatch::Change& change : batch.changes()) {

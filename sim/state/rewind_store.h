@@ -16,6 +16,10 @@
 
 namespace jfs::sim {
 
+// The text of each error that the fault `state-error` makes. A master that stops for one must say
+// so.
+inline constexpr char kStateError[] = "simulated input/output error of the state";
+
 // A state store in memory that can go back in time. It knows how to undo every batch written since
 // the last flush. Its rows can rot.
 class RewindStore : public kv::StateStore {
@@ -39,8 +43,13 @@ class RewindStore : public kv::StateStore {
 
   // From now on the row `key` cannot be read: Get fails, and scans end with an error before it.
   void Rot(std::string key) { rotten_ = std::move(key); }
-  // Undoes Rot.
-  void Restore() { rotten_.reset(); }
+  // The next write fails, and has no effect.
+  void FailWrite() { fails_write_ = true; }
+  // Undoes Rot and FailWrite.
+  void Restore() {
+    rotten_.reset();
+    fails_write_ = false;
+  }
   bool rotten() const { return rotten_.has_value(); }
 
   const kv::MemoryStore::Map& contents() const { return store_.contents(); }
@@ -57,6 +66,7 @@ class RewindStore : public kv::StateStore {
   uint64_t flushed_ = 0;
   std::deque<std::vector<RowBefore>> undo_;  // one for each batch
   std::optional<std::string> rotten_;
+  bool fails_write_ = false;
 };
 
 }  // namespace jfs::sim

@@ -1,5 +1,6 @@
 #include "sim/state/state_device.h"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -59,7 +60,28 @@ Duration StateDevice::FlushTime(uint64_t salt) {
                          options_.flush_low, options_.flush_high);
 }
 
-void StateDevice::Start(const node::Job& job, Done done) {
+absl::Status StateDevice::DrawError(uint64_t kind, Ratio rate) {
+  const DecisionKey decision = DecisionKey::Of(node_.value, run_, ++jobs_);
+  if (!world_->Fault(FaultKind::kStateError, decision, rate, 10 * kind + node_.value))
+    return absl::OkStatus();
+  return absl::UnavailableError(kStateError);
+}
+
+void StateDevice::Start(const node::Job& job, Done answer) {
+  const DecisionKey decision = DecisionKey::Of(node_.value, run_, ++jobs_);
+  if (world_->Fault(FaultKind::kStateSlow, decision, {1, 40}, 10 * job.index() + node_.value)) {
+    answers_held_until_ =
+        std::max(answers_held_until_,
+                 world_->now() + world_->Between(Stream::kNemesis, decision, 0, 5 * kSecond));
+  }
+  // Held answers keep their order.
+  Done done = [this, answer = std::move(answer)](node::Input input) mutable {
+    if (world_->now() > answers_held_until_) return std::move(answer)(std::move(input));
+    Later(answers_held_until_ - world_->now(),
+          [answer = std::move(answer), input = std::move(input)]() mutable {
+            std::move(answer)(std::move(input));
+          });
+  };
   std::visit(Overload{
                  [&](const node::FlushState& j) { Flush(j, std::move(done)); },
                  [&](const node::TakeCheckpoint& j) { Take(j, std::move(done)); },
@@ -80,6 +102,9 @@ void StateDevice::Flush(const node::FlushState& job, Done done) {
   const raft::EntryId at = PositionOf(store->intact());
   Later(FlushTime(1),
         [this, store, batches, at, token = job.token, done = std::move(done)]() mutable {
+          if (absl::Status error = DrawError(1, {1, 60}); !error.ok()) {
+            return std::move(done)(node::StateFlushed{token, std::move(error), {}});
+          }
           if (store == store_.get() && batches >= store->flushed()) {
             store->MarkFlushed(batches);
             durable_ = at;
@@ -89,13 +114,13 @@ void StateDevice::Flush(const node::FlushState& job, Done done) {
 }
 
 void StateDevice::Take(const node::TakeCheckpoint& job, Done done) {
-  if (store_->rotten()) {
-    Later(FlushTime(2), [token = job.token, done = std::move(done)]() mutable {
-      std::move(done)(node::CheckpointTaken{
-          token,
-          absl::DataLossError("a checkpoint of the simulated state has a corrupt block"),
-          {},
-          {}});
+  const absl::Status error =
+      store_->rotten()
+          ? absl::DataLossError("a checkpoint of the simulated state has a corrupt block")
+          : DrawError(2, {1, 8});
+  if (!error.ok()) {
+    Later(FlushTime(2), [token = job.token, error, done = std::move(done)]() mutable {
+      std::move(done)(node::CheckpointTaken{token, error, {}, {}});
     });
     return;
   }
@@ -120,7 +145,7 @@ void StateDevice::Read(const node::ReadCheckpoint& job, Done done) {
     const auto file = checkpoint->second.files.find(job.file);
     if (file == checkpoint->second.files.end() || job.offset + job.bytes > file->second.size()) {
       read.status = absl::NotFoundError(absl::StrCat("checkpoint has no such bytes: ", job.file));
-    } else {
+    } else if (read.status = DrawError(3, {1, 200}); read.status.ok()) {
       read.data = SharedBytes(file->second.substr(job.offset, job.bytes));
     }
   }
@@ -156,6 +181,9 @@ void StateDevice::Prepare(const node::PrepareStaging& job, Done done) {
 
 void StateDevice::WriteStaged(const node::WriteStaged& job, Done done) {
   Later(JobTime(5), [this, job, done = std::move(done)]() mutable {
+    if (absl::Status error = DrawError(4, {1, 200}); !error.ok()) {
+      return std::move(done)(node::StagedWritten{job.token, std::move(error)});
+    }
     std::string& bytes = staging_.written[job.file];
     const uint64_t end = job.offset + job.data.size();
     if (bytes.size() < end) bytes.resize(end, '\0');
@@ -177,7 +205,8 @@ bool StateDevice::CrashAt(InstallPoint point) {
   // `install_crash` of the installations.
   const Ratio ratio{options_.install_crash.numerator,
                     options_.install_crash.denominator * kInstallPoints};
-  if (!world_->Fault(FaultKind::kInstallCrash, decision, ratio)) return false;
+  if (!world_->Fault(FaultKind::kInstallCrash, decision, ratio, static_cast<uint64_t>(point)))
+    return false;
   probes_->Hit(Probe::kInstallCrashes);
   const uint64_t run = run_;
   crash_(point);
@@ -200,6 +229,7 @@ absl::Status StateDevice::VerifyStaged() const {
 }
 
 absl::Status StateDevice::Swap() {
+  JFS_RETURN_IF_ERROR(DrawError(5, {1, 8}));
   JFS_ASSIGN_OR_RETURN(kv::MemoryStore::Map contents, DecodeCheckpoint(staging_.written));
   replaced_.push_back(std::move(store_));
   store_ = std::make_unique<RewindStore>(std::move(contents));
@@ -230,7 +260,7 @@ void StateDevice::Install(const node::InstallStaged& job, Done done) {
         staging_ = Staging();
         if (CrashAt(InstallPoint::kSwapped)) return;
         Later(JobTime(9), [this, token, done = std::move(done)]() mutable {
-          std::move(done)(node::StagedInstalled{token, absl::OkStatus(), store_.get()});
+          std::move(done)(node::StagedInstalled{token, DrawError(6, {1, 16}), store_.get()});
           // The node voids its log in the turn that takes this answer. Crash before that reaches
           // the disk.
           Later(1, [this] { (void)CrashAt(InstallPoint::kAnswered); });
@@ -256,6 +286,7 @@ void StateDevice::Crash() {
     bytes.resize(prefix);
   }
   checkpoints_.clear();
+  answers_held_until_ = {};
   replaced_.clear();
   ++run_;
 }

@@ -69,6 +69,7 @@ class StateDevice {
   void SetRoom(bool room) { room_ = room; }
   // A row cannot be read any more. Returns false if there is none, or one has rotted already.
   bool Rot(DecisionKey decision);
+  void FailWrite() { store_->FailWrite(); }
   // Undoes Rot, if nobody has noticed it yet.
   void Restore() { store_->Restore(); }
 
@@ -88,6 +89,8 @@ class StateDevice {
   };
 
   void Later(Duration delay, absl::AnyInvocable<void() &&> event);
+  // Returns the error if this job fails.
+  absl::Status DrawError(uint64_t kind, Ratio rate);
   Duration JobTime(uint64_t salt);
   Duration FlushTime(uint64_t salt);
   void Flush(const node::FlushState& job, Done done);
@@ -109,6 +112,7 @@ class StateDevice {
   uint64_t run_ = 0;  // counts crashes; answers of an earlier run never arrive
   uint64_t jobs_ = 0;
   uint64_t installs_ = 0;
+  Micros answers_held_until_;
   std::unique_ptr<RewindStore> store_;
   std::vector<std::unique_ptr<RewindStore>> replaced_;
   raft::EntryId durable_;

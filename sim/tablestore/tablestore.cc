@@ -222,13 +222,20 @@ void Tablestore::Attempt(const std::shared_ptr<UnderWay>& call, Micros until) {
   ++call->attempts;
   const DecisionKey decision = DecisionKey(call->who).Add(call->attempts);
   const auto fault = [&](FaultKind kind, Ratio ratio) {
-    return world_->Fault(kind, DecisionKey(decision).Add(static_cast<uint64_t>(kind)), ratio);
+    return world_->Fault(kind, DecisionKey(decision).Add(static_cast<uint64_t>(kind)), ratio,
+                         static_cast<uint64_t>(call->request.operation));
   };
   const auto draw = [&](uint64_t what, Duration low, Duration high) {
     return world_->Between(Stream::kTablestore, DecisionKey(decision).Add(what), low, high);
   };
   const Micros arrives = world_->now() + draw(1, options_.latency_low, options_.latency_high);
   const Micros back = arrives + draw(2, options_.latency_low, options_.latency_high);
+
+  // Requests that set things up are few, and need their share.
+  const ots::Operation operation = call->request.operation;
+  const bool common =
+      operation == ots::Operation::kBatchWriteRow || operation == ots::Operation::kGetRow;
+  const Ratio odd_rate = {1, common ? 300u : 40u};
 
   if (call->caller() == Caller::kCutOff) {
     EndAt(back, call, ots::AttemptFailed{false, "no route to host"});
@@ -244,13 +251,16 @@ void Tablestore::Attempt(const std::shared_ptr<UnderWay>& call, Micros until) {
     EndAt(back, call, Failed(ots::ErrorCode::kServerBusy));
     return;
   }
+  if (fault(FaultKind::kTablestoreDenied, odd_rate)) {
+    EndAt(back, call, Failed(ots::ErrorCode::kAuthFailed));
+    return;
+  }
   const bool error = fault(FaultKind::kTablestoreError, options_.error);
   if (error && draw(3, 0, 1) == 0) {
     EndAt(back, call, Failed(ots::ErrorCode::kInternalServerError));
     return;
   }
   // The caller gets no answer in time, and the request takes effect much later.
-  const ots::Operation operation = call->request.operation;
   const bool first = operation == ots::Operation::kPutRow && writers_.insert(call->process).second;
   if (fault(FaultKind::kTablestoreLate, first ? kFirstWriteLate : options_.late)) {
     probes_->Hit(Probe::kTablestoreLate);
@@ -271,24 +281,26 @@ void Tablestore::Attempt(const std::shared_ptr<UnderWay>& call, Micros until) {
       fault(FaultKind::kTablestorePartial, options_.partial);
   if (partial) probes_->Hit(Probe::kTablestorePartial);
   const bool lost = fault(FaultKind::kTablestoreLost, options_.lost);
-  world_->At(arrives,
-             [this, call, back, until, partial, error, lost, seed = draw(7, 0, UINT32_MAX)] {
-               Collide(*call, Late::Aim::kBefore);
-               ots::Answer answer = lost ? ExecuteUnheard(call->request, seed, partial)
-                                         : Execute(call->request, seed, partial);
-               Collide(*call, Late::Aim::kAfter);
-               if (lost) {
-                 probes_->Hit(Probe::kTablestoreLost);
-                 EndAt(back, call, ots::AttemptFailed{true, "connection reset"});
-               } else if (back > until) {
-                 EndAt(until, call, ots::AttemptFailed{true, "no answer in time"});
-               } else if (error) {
-                 probes_->Hit(Probe::kTablestoreErrorAfter);
-                 EndAt(back, call, Failed(ots::ErrorCode::kInternalServerError));
-               } else {
-                 EndAt(back, call, ots::AttemptAnswered{std::move(answer)});
-               }
-             });
+  const bool garbled = fault(FaultKind::kTablestoreGarbled, odd_rate);
+  world_->At(arrives, [this, call, back, until, partial, error, lost, garbled,
+                       seed = draw(7, 0, UINT32_MAX)] {
+    Collide(*call, Late::Aim::kBefore);
+    ots::Answer answer =
+        lost ? ExecuteUnheard(call->request, seed, partial) : Execute(call->request, seed, partial);
+    Collide(*call, Late::Aim::kAfter);
+    if (garbled && !answer.error.has_value()) answer.body.assign(1, '\xff');
+    if (lost) {
+      probes_->Hit(Probe::kTablestoreLost);
+      EndAt(back, call, ots::AttemptFailed{true, "connection reset"});
+    } else if (back > until) {
+      EndAt(until, call, ots::AttemptFailed{true, "no answer in time"});
+    } else if (error) {
+      probes_->Hit(Probe::kTablestoreErrorAfter);
+      EndAt(back, call, Failed(ots::ErrorCode::kInternalServerError));
+    } else {
+      EndAt(back, call, ots::AttemptAnswered{std::move(answer)});
+    }
+  });
 }
 
 }  // namespace jfs::sim

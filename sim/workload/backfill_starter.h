@@ -12,8 +12,8 @@ class BackfillStarter : public CallSource {
  public:
   BackfillStarter(const World* world, Micros at) : world_(world), at_(at) {}
 
-  Call Next() override {
-    if (world_->now() < at_) return LoyalReader().Next();
+  Call Make(uint64_t) override {
+    if (world_->now() < at_) return LoyalReader().Make(0);
     at_ = kNever;
     ns::Command command;
     command.caller = {.user = "hdfs", .groups = {"supergroup"}, .superuser = true};

@@ -36,8 +36,8 @@ Client::Client(World* world, Probes* probes, Cluster* cluster, bool needed, int 
       target_(cluster->nodes().front()) {}
 
 Duration Client::Draw(uint64_t what, Duration low, Duration high) const {
-  return world_->Between(Stream::kWorkload,
-                         DecisionKey::Of(number_, calls_, attempts_, 2000 + what), low, high);
+  return world_->Between(Stream::kWorkload, DecisionKey::Of(number_, calls_, tries_, 2000 + what),
+                         low, high);
 }
 
 NodeId Client::Next(NodeId after) const {
@@ -47,30 +47,37 @@ NodeId Client::Next(NodeId after) const {
 
 void Client::Start() {
   stopped_ = false;
-  world_->After(Draw(1, 0, cluster_->config().think_high), [this] { Begin(); });
+  if (!replays())
+    return world_->After(Draw(1, 0, cluster_->config().think_high), [this] { Begin(); });
+  world_->director().Subscribe(number_, [this](uint64_t call) {
+    due_.push_back(call);
+    Begin();
+  });
 }
 
 void Client::Begin() {
   // If the client is busy, it was stopped and started again, and this is the older of two calls of
   // Begin.
-  if (stopped_ || busy_) return;
-  ++calls_;
+  if (stopped_ || busy_ || (replays() && due_.empty())) return;
+  const uint64_t last =
+      std::exchange(calls_, replays() ? due_.front() : source_->NumberAfter(calls_));
+  if (replays()) due_.pop_front();
+  // With its id, the call would be taken for a retry.
+  if (calls_ <= last) {
+    calls_ = last;
+    return Begin();
+  }
+  if (!needed_) recorded_ = world_->director().RecordCall(number_, calls_);
+  tries_ = 0;
   busy_ = true;
   began_ = world_->now();
   floor_ = cluster_->clients().Invoked();
-  call_ = source_->Next();
+  call_ = source_->Make(calls_);
   if (auto* command = std::get_if<ns::Command>(&call_)) {
     command->call.client = absl::StrFormat("sim-client-%05d", number_);
     command->call.call = static_cast<int32_t>(calls_);
   }
-  // After the faults, calls have to show that the cluster lives.
-  const bool needed = needed_ || world_->frozen();
-  if (!needed && !world_->calls().Admit({static_cast<uint64_t>(number_), calls_})) {
-    // It counts, so that the phases of the run keep their lengths.
-    ++acknowledged_;
-    return End(nullptr);
-  }
-  if (!needed && cluster_->config().options.only_calls && world_->tracing()) {
+  if (replays() && world_->tracing()) {
     world_->Trace("cli", absl::StrCat("client-", number_, ": ", DescribeCall(call_)),
                   Timeline::Kind::kCall);
   }
@@ -84,13 +91,13 @@ void Client::Begin() {
 
 void Client::Try() {
   ++attempts_;
+  ++tries_;
   if (auto* command = std::get_if<ns::Command>(&call_)) {
-    command->caller.address =
-        absl::StrCat("client-", number_, "/call-", calls_, "/try-", attempts_);
+    command->caller.address = absl::StrCat("client-", number_, "/call-", calls_, "/try-", tries_);
   }
   const uint64_t attempt = attempts_;
   cluster_->Submit(target_, call_, leader_.has_value() ? seen_ : ns::Position{},
-                   DecisionKey::Of(3000, number_, calls_, attempt),
+                   DecisionKey::Of(3000, number_, calls_, tries_),
                    [this, attempt](const node::ClientReply* reply) { Answer(attempt, reply); });
   world_->After(cluster_->config().client_timeout, [this, attempt] { TimeOut(attempt); });
 }
@@ -113,9 +120,12 @@ void Client::TryLater(NodeId where, bool fail_over) {
     Finish(nullptr);
     return;
   }
-  world_->After(Draw(2, kRetryLow, kRetryHigh), [this, attempt = attempts_] {
-    if (busy_ && attempt == attempts_) Try();
-  });
+  // As in Hadoop's client, the backoff begins only after the first failovers.
+  const bool at_once = fail_over && tries_ < cluster_->nodes().size();
+  world_->After(at_once ? kMillisecond : Draw(2, kRetryLow, kRetryHigh),
+                [this, attempt = attempts_] {
+                  if (busy_ && attempt == attempts_) Try();
+                });
 }
 
 void Client::Answer(uint64_t attempt, const node::ClientReply* reply) {
@@ -166,14 +176,14 @@ void Client::Finish(const node::ClientReply* reply) {
       cluster_->clients().ReadCompleted(floor_, *reply);
     }
   }
-  End(reply == nullptr ? nullptr : &reply->reply);
-}
-
-void Client::End(const ns::Reply* reply) {
+  if (reply != nullptr && !needed_) {
+    world_->director().RecordAnswer(recorded_, std::holds_alternative<ns::ReadRequest>(call_) ||
+                                                   reply->reply.code != ns::Code::kOk);
+  }
   busy_ = false;
   ++attempts_;
-  source_->Answered(reply);
-  world_->After(Draw(3, 0, cluster_->config().think_high), [this] { Begin(); });
+  source_->Answered(reply == nullptr ? nullptr : &reply->reply);
+  world_->After(replays() ? 0 : Draw(3, 0, cluster_->config().think_high), [this] { Begin(); });
 }
 
 }  // namespace jfs::sim

@@ -2,6 +2,7 @@
 #define SIM_WORKLOAD_CLIENT_H_
 
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,7 +21,7 @@ namespace jfs::sim {
 // repeats it with the same call id. After some time it gives up.
 class Client {
  public:
-  // If the client is `needed`, as the operator is, the shrinker leaves none of its calls out.
+  // If the client is `needed`, as the operator is, its calls are not part of the schedule.
   Client(World* world, Probes* probes, Cluster* cluster, bool needed, int number,
          std::unique_ptr<CallSource> source);
 
@@ -40,13 +41,13 @@ class Client {
   uint64_t writes_acknowledged() const { return writes_acknowledged_; }
 
  private:
+  bool replays() const { return !needed_ && world_->director().planned() != nullptr; }
   void Begin();
   void Try();
   void Answer(uint64_t attempt, const node::ClientReply* reply);
   void TimeOut(uint64_t attempt);
   void TryLater(NodeId where, bool fail_over);
   void Finish(const node::ClientReply* reply);
-  void End(const ns::Reply* reply);
   NodeId Next(NodeId after) const;
   Duration Draw(uint64_t what, Duration low, Duration high) const;
 
@@ -59,8 +60,11 @@ class Client {
 
   bool stopped_ = false;
   bool busy_ = false;
-  uint64_t calls_ = 0;
-  uint64_t attempts_ = 0;  // of all calls
+  std::deque<uint64_t> due_;  // in a replay
+  uint64_t calls_ = 0;        // the number of the last call
+  size_t recorded_ = 0;       // its handle in the schedule
+  uint64_t tries_ = 0;        // of that call
+  uint64_t attempts_ = 0;     // changes whenever an answer or a timer becomes obsolete
   Call call_;
   uint64_t floor_ = 0;
   Micros began_;

@@ -13,6 +13,21 @@ constexpr uint64_t kMiB = uint64_t{1} << 20;
 // has many blocks.
 constexpr uint64_t kBlockSize = 128 * kMiB;
 constexpr uint64_t kSmallBlockSize = kMiB;
+constexpr uint64_t kStepsOfEpisode = 1000;
+
+std::string AnyPath(Random& random) {
+  // There are few names on three levels, so clients often meet.
+  std::string path;
+  for (uint64_t depth = random.Between(1, 3); depth > 0; --depth) {
+    path += {'/', static_cast<char>('a' + random.Below(4))};
+  }
+  return path;
+}
+
+std::string AnyFilePath(Random& random) {
+  const std::string directory = random.Chance(4, 5) ? AnyPath(random) : "";
+  return absl::StrCat(directory, "/f", random.Below(4));
+}
 
 }  // namespace
 
@@ -24,40 +39,30 @@ Generator::Generator(const World* world, int client, uint32_t read_percent, bool
       mirrored_(mirrored),
       finalizes_(finalizes) {}
 
-uint64_t Generator::Draw(uint64_t low, uint64_t high) {
-  ++draws_;
-  return world_->Between(Stream::kWorkload, DecisionKey::Of(client_, calls_, draws_), low, high);
+Random Generator::Apart(uint64_t what) const {
+  return Random(world_->Draw(Stream::kWorkload, DecisionKey::Of(client_, episode_, step_, what)));
+}
+
+Random Generator::Lately() const {
+  return Random(world_->Draw(Stream::kWorkload, DecisionKey::Of(3100, client_, episode_ / 16)));
+}
+
+uint64_t Generator::StepAfter(uint64_t writes) const {
+  return step_ + writes * 100 / (100 - read_percent_);
 }
 
 std::string Generator::Path() {
-  if (!recent_path_.empty() && Percent(25)) return recent_path_;
-  const std::string path = AnyPath();
-  if (Percent(40)) recent_path_ = path;
-  return path;
+  Random lately = Lately();
+  return AnyPath(Percent(35) ? lately : random_);
 }
 
 std::string Generator::FilePath() {
-  if (!recent_file_.empty() && Percent(35)) return recent_file_;
-  const std::string path = AnyFilePath();
-  if (Percent(50)) recent_file_ = path;
-  return path;
-}
-
-std::string Generator::AnyPath() {
-  // There are few names on three levels, so clients often meet.
-  const uint64_t depth = Draw(1, 3);
-  std::string path;
-  for (uint64_t i = 0; i < depth; ++i) {
-    const uint64_t name = Draw(0, 3);
-    absl::StrAppend(&path, "/", std::string(1, static_cast<char>('a' + name)));
+  Random lately = Lately();  // so the file is often in the directory that Path returns
+  if (Percent(45)) {
+    const std::string directory = AnyPath(lately);
+    return absl::StrCat(directory, "/f", Percent(70) ? lately.Below(4) : Draw(0, 3));
   }
-  return path;
-}
-
-std::string Generator::AnyFilePath() {
-  const std::string directory = Percent(80) ? Path() : std::string();
-  const uint64_t name = Draw(0, 3);
-  return absl::StrCat(directory, "/f", name);
+  return AnyFilePath(random_);
 }
 
 ns::Caller Generator::CallerFor(bool needs_superuser) {
@@ -76,16 +81,30 @@ ns::Caller Generator::CallerFor(bool needs_superuser) {
   return caller;
 }
 
-Call Generator::Next() {
-  ++calls_;
-  draws_ = 0;
+uint64_t Generator::NumberAfter(uint64_t last) const {
+  const uint64_t first = episode_ * kStepsOfEpisode;
+  if (!file_ && !subtree_ && !attributes_ && !listing_) return first + kStepsOfEpisode;
+  if (subtree_ && subtree_->refused) return std::max(last, first + subtree_->last_step) + 1;
+  return last + 1;
+}
+
+Call Generator::Make(uint64_t call) {
+  if (std::exchange(episode_, call / kStepsOfEpisode) != call / kStepsOfEpisode) {
+    file_.reset();
+    subtree_.reset();
+    attributes_.reset();
+    listing_.reset();
+  }
+  step_ = call % kStepsOfEpisode;
+  random_ = Apart(0);
   last_was_file_ = false;
   last_was_listing_ = false;
   last_was_attribute_ = false;
+  last_was_import_ = false;
   std::optional<ns::Operation> administration;
-  if (mirrored_ && Rarely(0)) {
+  if (mirrored_ && Apart(1).Chance(1, 400)) {
     administration = ns::BeginBackfill{};
-  } else if (finalizes_ && Rarely(1)) {
+  } else if (finalizes_ && Apart(2).Chance(1, 400)) {
     administration = ns::FinalizeUpgrade{};
   } else {
     administration = SafeMode();
@@ -97,7 +116,7 @@ Call Generator::Next() {
     return command;
   }
   // Half of the clients renew rarely, and come close to the limits.
-  if (!kept_.empty() && Percent(client_ % 2 == 0 ? 15 : 3)) {
+  if (!kept_.empty() && Apart(3).Chance(client_ % 2 == 0 ? 15 : 3, 100)) {
     Renewal renewal{kept_};
     if (file_.has_value()) renewal.holders.push_back(file_->holder);
     // Slow writers may also fall silent.
@@ -117,15 +136,9 @@ Call Generator::Next() {
   return command;
 }
 
-bool Generator::Rarely(uint64_t what) const {
-  constexpr uint64_t kFirstDraw = 1 << 20;  // far from the other draws of a call
-  return world_->Chance(Stream::kWorkload, DecisionKey::Of(client_, calls_, kFirstDraw + what),
-                        Ratio{1, 400});
-}
-
 std::optional<ns::Operation> Generator::SafeMode() {
   if (!safe_mode_.has_value()) {
-    if (Draw(0, 599) != 0) return std::nullopt;
+    if (!Apart(4).Chance(1, 600)) return std::nullopt;
     const uint64_t calls = Percent(75) ? Draw(1, 6) : Draw(10, 30);
     safe_mode_ = OwnSafeMode{.calls_left = calls};
     return ns::SetSafeMode{true};
@@ -140,7 +153,7 @@ std::string Generator::NewHolder() {
   // Some holders share a lease with other files of this client, and some with another client.
   if (Percent(30)) return absl::StrCat("client-", client_);
   if (Percent(5)) return absl::StrCat("client-", (client_ + 1) % 3);
-  return absl::StrCat("client-", client_, "-file-", ++holders_);
+  return absl::StrCat("client-", client_, "-file-", episode_);
 }
 
 ns::Operation Generator::Write() {
@@ -164,8 +177,7 @@ ns::Operation Generator::Write() {
     file.incomplete = false;
     return ns::AbandonBlock{*file.last, file.path, file.holder, id};
   }
-  if (file.blocks_left > 0) {
-    --file.blocks_left;
+  if (step_ <= file.last_step) {
     ns::AddBlock add;
     add.path = file.path;
     add.client_name = file.holder;
@@ -203,7 +215,8 @@ ns::Operation Generator::OpenForAppend() {
   append.client_name = NewHolder();
   append.new_block = Percent(30);
   const uint64_t blocks = Draw(0, 2);
-  file_ = OpenFile{.path = append.path, .holder = append.client_name, .blocks_left = blocks};
+  file_ =
+      OpenFile{.path = append.path, .holder = append.client_name, .last_step = StepAfter(blocks)};
   last_was_file_ = true;
   return append;
 }
@@ -216,23 +229,24 @@ ns::Operation Generator::CreateFile() {
   create.create_parent = Percent(80);
   create.block_size = Percent(80) ? kBlockSize : kSmallBlockSize;
   if (Percent(50)) create.unmasked = 0666;
-  const uint64_t blocks = create.block_size == kBlockSize ? Draw(0, 2) : Draw(7, 10);
-  file_ = OpenFile{.path = create.path, .holder = create.client_name, .blocks_left = blocks};
+  const uint64_t blocks = create.block_size == kBlockSize ? Draw(0, 3) : Draw(9, 14);
+  file_ =
+      OpenFile{.path = create.path, .holder = create.client_name, .last_step = StepAfter(blocks)};
   last_was_file_ = true;
   return create;
 }
 
 ns::Operation Generator::ContinueSubtree() {
-  if (subtree_->files_left > 0) {
-    --subtree_->files_left;
+  if (step_ <= subtree_->last_step) {
+    last_was_import_ = true;
     const uint64_t directory = Draw(0, 3);
     ns::ImportFile import;
-    import.path = absl::StrCat(subtree_->path, "/s", directory, "/i", subtree_->files_left);
+    import.path = absl::StrCat(subtree_->path, "/s", directory, "/i", step_);
     subtree_->files[directory].push_back(import.path);
     import.user = "alice";
     import.group = "staff";
     import.length = Draw(0, 300) * kMiB;
-    import.mtime = WallMillis(1'600'000'000'000 + subtree_->files_left);
+    import.mtime = WallMillis(1'600'000'000'000 + step_);
     import.atime = import.mtime;
     return import;
   }
@@ -249,7 +263,7 @@ ns::Operation Generator::ContinueSubtree() {
   std::string path = std::move(subtree_->path);
   subtree_.reset();
   if (Percent(50)) {
-    const std::string target = AnyPath();
+    const std::string target = AnyPath(random_);
     return ns::Rename{std::move(path), target};
   }
   return ns::Delete{std::move(path), true};
@@ -258,8 +272,8 @@ ns::Operation Generator::ContinueSubtree() {
 ns::Operation Generator::ContinueAttributes() {
   ns::SetXAttr set;
   set.path = attributes_->path;
-  set.xattr = {{ns::XAttrNamespace::kUser, absl::StrCat("y", attributes_->left)}, "v"};
-  --attributes_->left;
+  set.xattr = {{ns::XAttrNamespace::kUser, absl::StrCat("y", step_)}, "v"};
+  if (step_ >= attributes_->last_step) attributes_.reset();
   last_was_attribute_ = true;
   return set;
 }
@@ -339,7 +353,7 @@ ns::Operation Generator::ChangeAttributes() {
   const uint64_t kind = Draw(0, 99);
   const std::string path = Percent(50) ? Path() : FilePath();
   if (kind < 2) {
-    attributes_ = ManyAttributes{path, Draw(28, 36)};
+    attributes_ = ManyAttributes{path, StepAfter(Draw(28, 40))};
     return ContinueAttributes();
   }
   if (kind < 22) {
@@ -383,7 +397,6 @@ ns::Operation Generator::NextOperation(bool* superuser) {
     *superuser = true;
     return ContinueSubtree();
   }
-  if (attributes_.has_value() && attributes_->left == 0) attributes_.reset();
   if (attributes_.has_value()) {
     *superuser = true;
     return ContinueAttributes();
@@ -401,14 +414,14 @@ ns::Operation Generator::NextOperation(bool* superuser) {
   if (kind < 39) {
     const bool files = Percent(30);
     const std::string source = files ? FilePath() : Path();
-    const std::string target = files ? AnyFilePath() : AnyPath();
+    const std::string target = files ? AnyFilePath(random_) : AnyPath(random_);
     return ns::Rename{source, target};
   }
   if (kind < 50) {
     const bool files = Percent(50);
     ns::Rename2 rename;
     rename.source = files ? FilePath() : Path();
-    rename.target = files ? AnyFilePath() : AnyPath();
+    rename.target = files ? AnyFilePath(random_) : AnyPath(random_);
     rename.overwrite = Percent(60);
     return rename;
   }
@@ -425,7 +438,7 @@ ns::Operation Generator::NextOperation(bool* superuser) {
     const std::string directory = Path();
     const std::string path = absl::StrCat(directory, "/t", Draw(0, 2));
     const uint64_t files = Draw(5, 25);
-    subtree_ = Subtree{.path = path, .files_left = files};
+    subtree_ = Subtree{.path = path, .last_step = StepAfter(files)};
     ns::Mkdirs mkdirs;
     mkdirs.path = subtree_->path;
     return mkdirs;
@@ -540,9 +553,9 @@ void Generator::Answered(const ns::Reply* reply) {
     }
   }
   const bool refused = reply != nullptr && reply->code != ns::Code::kOk;
-  if (refused && subtree_.has_value() && subtree_->files_left > 2) subtree_->files_left -= 2;
+  if (refused && last_was_import_ && subtree_.has_value()) subtree_->refused = true;
   // Perhaps there is nothing at that path.
-  if (refused && last_was_attribute_ && attributes_.has_value()) attributes_->left /= 2;
+  if (refused && last_was_attribute_) attributes_.reset();
 }
 
 }  // namespace jfs::sim

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/random.h"
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 #include "sim/cluster/call_source.h"
@@ -22,26 +23,34 @@ namespace jfs::sim {
 //   files over or not
 // - inodes get attributes up to the limit
 // - there are listings, counts, a little safe mode, and some backfills of the mirror
+//
+// Calls that belong together, such as those on one file, form an episode. A call's number is 1000
+// times its episode plus its step, and decides what is drawn. So leaving out calls does not change
+// those of other episodes.
 class Generator : public CallSource {
  public:
   // `mirrored`: the cluster keeps a mirror. Then some calls begin a backfill. `finalizes`: some
   // calls finalize the upgrade.
   Generator(const World* world, int client, uint32_t read_percent, bool mirrored, bool finalizes);
 
-  Call Next() override;
+  uint64_t NumberAfter(uint64_t last) const override;
+  Call Make(uint64_t call) override;
   void Answered(const ns::Reply* reply) override;
 
  private:
-  uint64_t Draw(uint64_t low, uint64_t high);
+  uint64_t Draw(uint64_t low, uint64_t high) { return random_.Between(low, high); }
   bool Percent(uint64_t percent) { return Draw(0, 99) < percent; }
   // Returns a path that this client has used lately, or any path.
   std::string Path();
   std::string FilePath();
-  std::string AnyPath();
-  std::string AnyFilePath();
+  // Returns the same numbers for several episodes in a row.
+  Random Lately() const;
+  // Returns the step by which this episode has made about so many writes.
+  uint64_t StepAfter(uint64_t writes) const;
   ns::Caller CallerFor(bool needs_superuser);
   std::optional<ns::Operation> SafeMode();
-  bool Rarely(uint64_t what) const;
+  // Independent of the other draws of this call.
+  Random Apart(uint64_t what) const;
   ns::Operation NextOperation(bool* superuser);
   ns::Operation ContinueSubtree();
   ns::Operation ContinueAttributes();
@@ -65,8 +74,8 @@ class Generator : public CallSource {
   struct OpenFile {
     std::string path;
     std::string holder;
-    ns::InodeId id = 0;  // 0: unknown
-    uint64_t blocks_left = 0;
+    ns::InodeId id = 0;      // 0: unknown
+    uint64_t last_step = 0;  // that may add a block
     uint64_t block_size = 0;
     std::optional<ns::Block> last;
     bool incomplete = false;              // data may still be written into the last block
@@ -76,7 +85,8 @@ class Generator : public CallSource {
   // A subtree that is filled, and then deleted or moved.
   struct Subtree {
     std::string path;
-    uint64_t files_left = 0;
+    uint64_t last_step = 0;  // that imports a file
+    bool refused = false;
     // The files in each directory.
     std::array<std::vector<std::string>, 4> files;
     bool joined = false;
@@ -84,7 +94,7 @@ class Generator : public CallSource {
   // An inode that gets more attributes than it may have.
   struct ManyAttributes {
     std::string path;
-    uint64_t left = 0;
+    uint64_t last_step = 0;
   };
   // Safe mode that this client asked for and will end again.
   struct OwnSafeMode {
@@ -100,10 +110,8 @@ class Generator : public CallSource {
   int client_;
   uint32_t read_percent_;
   const bool mirrored_, finalizes_;
-  uint64_t calls_ = 0;
-  uint64_t draws_ = 0;
-  uint64_t holders_ = 0;
-  std::string recent_path_, recent_file_;
+  uint64_t episode_ = 0, step_ = 0;
+  Random random_{0};  // of this call
   std::optional<OpenFile> file_;
   // Holders of files that this client keeps open without writing.
   std::vector<std::string> kept_;
@@ -114,6 +122,7 @@ class Generator : public CallSource {
   bool last_was_file_ = false;
   bool last_was_listing_ = false;
   bool last_was_attribute_ = false;
+  bool last_was_import_ = false;
 };
 
 }  // namespace jfs::sim

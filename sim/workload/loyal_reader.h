@@ -9,7 +9,7 @@ namespace jfs::sim {
 // answers. Clients that write would go away before an old leader could tell them something old.
 class LoyalReader : public CallSource {
  public:
-  Call Next() override {
+  Call Make(uint64_t) override {
     ns::ReadRequest read;
     read.caller = {.user = "hdfs", .groups = {"supergroup"}, .superuser = true};
     read.query = ns::GetQuotaUsage{"/"};

@@ -52,8 +52,8 @@ ns::Operation DrawNarrowOperation(Random& random, const std::string& holder) {
 
 }  // namespace
 
-Call NarrowWriter::Next() {
-  Random random(world_->Draw(Stream::kWorkload, DecisionKey::Of(3200, number_, ++calls_)));
+Call NarrowWriter::Make(uint64_t call) {
+  Random random(world_->Draw(Stream::kWorkload, DecisionKey::Of(3200, number_, call)));
   const std::string holder = "narrow-" + std::to_string(number_ / 2);
   if (random.Chance(1, 10)) return Renewal{{holder}};
   ns::Command command;

@@ -14,13 +14,12 @@ class NarrowWriter : public CallSource {
  public:
   // Numbers 0 and 1 are two threads of one writer, and so on.
   NarrowWriter(const World* world, int number) : world_(world), number_(number) {}
-  Call Next() override;
+  Call Make(uint64_t call) override;
   void Answered(const ns::Reply*) override {}
 
  private:
   const World* world_;
   int number_;
-  uint64_t calls_ = 0;
 };
 
 }  // namespace jfs::sim

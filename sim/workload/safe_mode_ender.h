@@ -10,7 +10,7 @@ namespace jfs::sim {
 // The operator. It ends safe mode again and again until it is stopped.
 class SafeModeEnder : public CallSource {
  public:
-  Call Next() override {
+  Call Make(uint64_t) override {
     ns::Command command;
     command.caller.user = "hdfs";
     command.caller.groups = {"supergroup"};

@@ -18,11 +18,9 @@ ns::Caller SearchCaller() {
 
 }  // namespace
 
-Call SearchSource::Next() {
-  ++calls_;
-  const auto draw = [this](uint64_t what, uint64_t high) {
-    return world_->Between(Stream::kWorkload, DecisionKey::Of(client_, calls_, 1000 + what), 0,
-                           high);
+Call SearchSource::Make(uint64_t call) {
+  const auto draw = [&](uint64_t what, uint64_t high) {
+    return world_->Between(Stream::kWorkload, DecisionKey::Of(client_, call, 1000 + what), 0, high);
   };
   SearchOperation operation;
   operation.kind = static_cast<SearchOperation::Kind>(draw(1, 3));

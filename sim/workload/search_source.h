@@ -20,14 +20,13 @@ class SearchSource : public CallSource {
   SearchSource(const World* world, int client, std::vector<SearchOperation>* history)
       : world_(world), client_(client), history_(history) {}
 
-  Call Next() override;
+  Call Make(uint64_t call) override;
   void Answered(const ns::Reply* reply) override;
 
  private:
   const World* world_;
   int client_;
   std::vector<SearchOperation>* history_;
-  uint64_t calls_ = 0;
   size_t current_ = 0;  // index in the history
 };
 

@@ -42,8 +42,8 @@ ns::Command TokenUser::Fetch(Random& random) const {
   return {.caller = caller, .call = {}, .operation = issue};
 }
 
-Call TokenUser::Next() {
-  Random random(world_->Draw(Stream::kWorkload, DecisionKey::Of(3300, number_, ++calls_)));
+Call TokenUser::Make(uint64_t call) {
+  Random random(world_->Draw(Stream::kWorkload, DecisionKey::Of(3300, number_, call)));
   const uint64_t kind = random.Below(12);
   logs_in_ = false;
   if (tokens_->empty() || kind == 0) return Fetch(random);

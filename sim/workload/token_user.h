@@ -22,7 +22,7 @@ class TokenUser : public CallSource {
             std::vector<ns::Token>* tokens)
       : world_(world), probes_(probes), number_(number), bugs_(bugs), tokens_(tokens) {}
 
-  Call Next() override;
+  Call Make(uint64_t call) override;
   void Answered(const ns::Reply* reply) override;
 
  private:
@@ -33,7 +33,6 @@ class TokenUser : public CallSource {
   const int number_;
   const PlantedBugs bugs_;
   std::vector<ns::Token>* tokens_;
-  uint64_t calls_ = 0;
   bool logs_in_ = false;  // with the present call
 };
 

@@ -19,7 +19,9 @@ class Dice {
     return world_->Between(Stream::kWorkload, Next(), low, high);
   }
   bool Percent(uint64_t percent) { return Between(0, 99) < percent; }
-  bool Fault(FaultKind kind, Ratio probability) { return world_->Fault(kind, Next(), probability); }
+  bool Fault(FaultKind kind, Ratio probability, uint64_t target = 0) {
+    return world_->Fault(kind, Next(), probability, target);
+  }
 
  private:
   World* world_;

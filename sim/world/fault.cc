@@ -21,7 +21,9 @@ constexpr std::array<std::string_view, kFaultKinds> kNames = {
     "ots-lost",      "ots-partial",    "data-crash",    "store-outage",
     "store-late",    "store-lost",     "store-rot",     "state-rot",
     "old-copy",      "last-disk",      "data-silent",   "data-absent",
-    "data-disk",     "data-rot",       "empty-masters", "second-cluster"};
+    "data-disk",     "data-rot",       "empty-masters", "second-cluster",
+    "call-pause",    "data-pause",     "state-error",   "state-slow",
+    "ots-slow",      "no-thread",      "ots-denied",    "ots-garbled"};
 
 }  // namespace
 

@@ -64,6 +64,14 @@ enum class FaultKind : uint8_t {
   kDataDiskRot,         // bits of a replica flip
   kEmptyMasters,        // a data server meets masters that have started on empty disks
   kSecondCluster,       // an old backup is restored as a second cluster on the same block store
+  kCallPause,           // a master is suspended between two effects of one step
+  kDataServerPause,     // a data server is suspended at a call to a disk, a peer or the store
+  kStateError,          // a write to the state store fails, or one of its jobs
+  kStateSlow,           // the answers of such jobs are held
+  kTablestoreSlow,      // the outcome of a call is held while its master goes on
+  kNoThread,            // a data server cannot start a thread
+  kTablestoreDenied,    // a request is rejected with an error that no retry helps against
+  kTablestoreGarbled,   // a request takes effect, but its answer cannot be decoded
   kCount,
 };
 
@@ -90,6 +98,7 @@ class FaultSet {
     return rest;
   }
   constexpr bool empty() const { return bits_ == 0; }
+  friend bool operator==(FaultSet, FaultSet) = default;
   // Returns the names in order, separated by spaces.
   std::string ToString() const;
 

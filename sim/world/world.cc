@@ -12,6 +12,15 @@
 #include "core/base/random.h"
 
 namespace jfs::sim {
+namespace {
+
+bool IsLatency(Stream stream) {
+  using enum Stream;
+  return (stream >= kNetworkDelay && stream <= kLoopLatency) || stream == kTablestore ||
+         stream == kBlockStore;
+}
+
+}  // namespace
 
 World::World(uint64_t seed, FaultSet faults, std::ostream* trace, Timeline* timeline)
     : seed_(Mix64(seed)),
@@ -55,7 +64,9 @@ bool World::RunNext() {
 }
 
 uint64_t World::Draw(Stream stream, DecisionKey decision) const {
-  return Mix64(HashCombine(seed_ ^ Mix64(static_cast<uint64_t>(stream)), decision.hash()));
+  const Schedule* const replayed = director_.planned();
+  const uint64_t seed = replayed != nullptr && IsLatency(stream) ? seed_ + replayed->jitter : seed_;
+  return Mix64(HashCombine(seed ^ Mix64(static_cast<uint64_t>(stream)), decision.hash()));
 }
 
 uint64_t World::Between(Stream stream, DecisionKey decision, uint64_t low, uint64_t high) const {
@@ -69,11 +80,11 @@ bool World::Chance(Stream stream, DecisionKey decision, Ratio probability) const
   return Between(stream, decision, 0, probability.denominator - 1) < probability.numerator;
 }
 
-bool World::Fault(FaultKind kind, DecisionKey decision, Ratio probability) {
+bool World::Fault(FaultKind kind, DecisionKey decision, Ratio probability, uint64_t target) {
   if (!Possible(kind)) return false;
   // Each fault kind is a stream of its own. Their numbers are below those of Stream.
-  if (!Chance(static_cast<Stream>(kind), decision, probability)) return false;
-  if (!strikes_.Admit({kind, decision.hash()})) return false;
+  const bool drawn = Chance(static_cast<Stream>(kind), decision, probability);
+  if (!director_.Strikes(kind, target, decision.hash(), drawn)) return false;
   if (timeline_ != nullptr)
     timeline_->Add({now_, Timeline::Kind::kFault, "", Concat("fault: ", FaultName(kind))});
   return true;

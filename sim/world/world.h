@@ -13,8 +13,8 @@
 #include "core/base/identity.h"
 #include "core/base/time.h"
 #include "sim/explain/timeline.h"
+#include "sim/world/director.h"
 #include "sim/world/fault.h"
-#include "sim/world/incidents.h"
 #include "sim/world/recipe.h"
 
 namespace jfs::sim {
@@ -68,8 +68,7 @@ class World {
 
   // From the time of the branch on, the seed is another one. REQUIRES: branches come in order.
   void AddBranch(Branch branch) { branches_.push_back(branch); }
-  IncidentFilter<Strike>& strikes() { return strikes_; }
-  IncidentFilter<CallName>& calls() { return calls_; }
+  Director& director() { return director_; }
 
   // A pure function of (seed, stream, decision).
   uint64_t Draw(Stream stream, DecisionKey decision) const;
@@ -77,9 +76,10 @@ class World {
   uint64_t Between(Stream stream, DecisionKey decision, uint64_t low, uint64_t high) const;
   bool Chance(Stream stream, DecisionKey decision, Ratio probability) const;
 
-  // Returns true with `probability`. A pure function of (seed, kind, decision). Always false if
-  // `kind` is off in this run, if this fault is left out, and after FreezeFaults().
-  bool Fault(FaultKind kind, DecisionKey decision, Ratio probability);
+  // Returns true with `probability`. A pure function of (seed, kind, decision), except in a replay.
+  // Always false if `kind` is off in this run, and after FreezeFaults(). `target` tells the places
+  // apart where this kind can strike, such as masters or connections.
+  bool Fault(FaultKind kind, DecisionKey decision, Ratio probability, uint64_t target = 0);
   // Returns true if `kind` is on in this run and faults still occur.
   bool Possible(FaultKind kind) const { return !frozen_ && faults_.Has(kind); }
   FaultSet faults() const { return faults_; }
@@ -113,8 +113,7 @@ class World {
 
   uint64_t seed_;
   std::deque<Branch> branches_;  // that are still to come
-  IncidentFilter<Strike> strikes_;
-  IncidentFilter<CallName> calls_;
+  Director director_{this};
   FaultSet faults_;
   bool frozen_ = false;
   std::ostream* trace_;

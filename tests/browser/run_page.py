@@ -32,6 +32,8 @@ const rules = {
   'a leader has a thick line': someAndEvery('line.leads', l => parseInt(getComputedStyle(l).strokeWidth) > 4),
   'the violation follows the last row, and fits into the window': someAndEvery('#violation',
       v => near(box(v).top, box(all('li').pop()).bottom) && box(v).right <= innerWidth),
+  'the page opens on the violation': document.querySelector('[autofocus]')?.id == 'violation',
+  'the page fits a few screens': document.body.scrollHeight < 4000,
   'the page loads nothing': performance.getEntriesByType('resource').length == 0,
 };
 document.body.textContent = JSON.stringify(Object.keys(rules).filter(rule => !rules[rule]));

@@ -1,45 +1,20 @@
-#include "sim/model/testing/differential.h"
+#include "sim/namespace_tier/namespace_run.h"
 
-#include <cstdint>
-#include <cstdio>
-#include <string>
-
-#include "absl/strings/numbers.h"
-#include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "gtest/gtest.h"
 
-// Compares core/ns with the model. To test more than the default: --seeds A..B [--entries N].
-namespace jfs::sim::model {
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
 namespace {
 
-uint64_t first_seed = 1;
-uint64_t last_seed = 200;
-uint64_t entries_per_seed = 300;
-
-TEST(Differential, EveryReplyIsTheModels) {
+// Without these outcomes, a campaign could pass without testing them.
+TEST(NamespaceTier, ReachesEveryOperationAndMostRefusals) {
+  InstallCheckHandler();
   OutcomeCounts counts;
-  uint64_t failed = 0;
-  for (uint64_t seed = first_seed; seed <= last_seed; ++seed) {
-    const std::string difference = RunDifferential(seed, entries_per_seed, &counts);
-    if (difference.empty()) continue;
-    ++failed;
-    ADD_FAILURE() << "replay with --seeds " << seed << ".." << seed << " --entries "
-                  << entries_per_seed << "\n"
-                  << difference;
-    if (failed == 3) break;  // the others would say the same
-  }
-  for (const auto& [what, count] : counts) {
-    std::printf("%10llu  %s\n", static_cast<unsigned long long>(count), what.c_str());
-  }
-}
-
-// Checks that the generator reaches each kind of outcome. Otherwise the test above could pass
-// without testing them.
-TEST(Differential, ReachesEveryOperationAndMostRefusals) {
-  OutcomeCounts counts;
-  for (uint64_t seed = 1; seed <= 400; ++seed) {
-    ASSERT_EQ(RunDifferential(seed, 150, &counts), "") << "seed " << seed;
+  for (uint64_t seed = 1; seed <= 250; ++seed) {
+    World world(seed, FaultSet::All().Without(ParseFaults("rot state-rot").value()), nullptr);
+    const auto violation = CatchViolation([&] { RunNamespaceTier(&world, {}, &counts); });
+    ASSERT_FALSE(violation.has_value()) << "seed " << seed << ": " << violation->text;
   }
   for (const char* what : {
            "abandon AccessControlException",
@@ -197,32 +172,5 @@ TEST(Differential, ReachesEveryOperationAndMostRefusals) {
   }
 }
 
-bool ParseFlags(int argc, char** argv) {
-  for (int i = 1; i + 1 < argc; i += 2) {
-    const std::string flag = argv[i];
-    const std::string value = argv[i + 1];
-    if (flag == "--seeds") {
-      const std::pair<std::string, std::string> range =
-          absl::StrSplit(value, absl::MaxSplits("..", 1));
-      if (!absl::SimpleAtoi(range.first, &first_seed)) return false;
-      if (!absl::SimpleAtoi(range.second, &last_seed)) return false;
-    } else if (flag == "--entries") {
-      if (!absl::SimpleAtoi(value, &entries_per_seed)) return false;
-    } else {
-      return false;
-    }
-  }
-  return argc % 2 == 1;
-}
-
 }  // namespace
-}  // namespace jfs::sim::model
-
-int main(int argc, char** argv) {
-  testing::InitGoogleTest(&argc, argv);
-  if (!jfs::sim::model::ParseFlags(argc, argv)) {
-    std::fprintf(stderr, "usage: %s [--seeds A..B] [--entries N]\n", argv[0]);
-    return 2;
-  }
-  return RUN_ALL_TESTS();
-}
+}  // namespace jfs::sim

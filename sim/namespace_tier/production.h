@@ -1,5 +1,5 @@
-#ifndef SIM_MODEL_TESTING_PRODUCTION_H_
-#define SIM_MODEL_TESTING_PRODUCTION_H_
+#ifndef SIM_NAMESPACE_TIER_PRODUCTION_H_
+#define SIM_NAMESPACE_TIER_PRODUCTION_H_
 
 #include <cstdint>
 #include <memory>
@@ -18,17 +18,20 @@ namespace jfs::sim::model {
 // that loses nothing.
 class Production {
  public:
-  Production() { Reopen(); }
+  explicit Production(PlantedBugs bugs = {}) : bugs_(bugs) { Reopen(); }
 
   // Drops the namespace and builds it again from the rows.
   void Reopen();
   std::vector<ns::Reply> Apply(const ns::CommandBatch& batch);
   ns::Reply Read(const ns::ReadRequest& request) const;
 
+  uint64_t index() const { return index_; }  // of the last entry
+  ns::Namespace& get() { return *namespace_; }
   const ns::Namespace& get() const { return *namespace_; }
   const kv::MemoryStore& store() const { return store_; }
 
  private:
+  PlantedBugs bugs_;
   kv::MemoryStore store_;
   std::unique_ptr<ns::Namespace> namespace_;
   uint64_t index_ = 0;
@@ -36,4 +39,4 @@ class Production {
 
 }  // namespace jfs::sim::model
 
-#endif  // SIM_MODEL_TESTING_PRODUCTION_H_
+#endif  // SIM_NAMESPACE_TIER_PRODUCTION_H_

@@ -1,4 +1,4 @@
-#include "sim/model/testing/generator.h"
+#include "sim/namespace_tier/call_generator.h"
 
 #include <algorithm>
 #include <iterator>
@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "core/base/hash.h"
 #include "sim/model/text.h"
 #include "sim/model/xattr.h"
 
@@ -38,11 +39,11 @@ constexpr const char* kGroups[] = {"staff", "dev", "other", "supergroup"};
 
 }  // namespace
 
-Generator::Generator(uint64_t seed) : random_(Mix64(seed)) {}
+CallGenerator::CallGenerator(uint64_t seed) : random_(Mix64(seed)) {}
 
-ns::Caller Generator::Superuser() { return {"hdfs", {"supergroup"}, true, "10.0.0.1"}; }
+ns::Caller CallGenerator::Superuser() { return {"hdfs", {"supergroup"}, true, "10.0.0.1"}; }
 
-ns::CommandBatch Generator::Formation() {
+ns::CommandBatch CallGenerator::Formation() {
   ns::CommandBatch batch;
   batch.wall = WallMillis(wall_);
   namespaces_ = random_.Chance(1, 4) ? 2 : 1;
@@ -59,6 +60,7 @@ ns::CommandBatch Generator::Formation() {
   if (random_.Chance(1, 3)) limits_.max_blocks_per_file = random_.Between(1, 4);
   if (random_.Chance(1, 3)) limits_.max_replication = random_.Between(1, 4);
   if (random_.Chance(1, 2)) limits_.access_time_precision_millis = random_.Below(3'000);
+  busy_with_contents_ = random_.Chance(1, 3);
   limits_.rules = std::min(random_.Below(4), ns::kNewestRules);
   batch.commands.push_back({1, Superuser(), {}, limits_});
   // All users may work in the root. Otherwise most calls would fail at its permissions.
@@ -71,35 +73,42 @@ ns::CommandBatch Generator::Formation() {
   return batch;
 }
 
-void Generator::Look(const ReferenceNamespace& model, ns::NamespaceId ns) {
+void CallGenerator::Look(const ReferenceNamespace& model, ns::NamespaceId ns) {
   places_.clear();
   Names names;
   std::vector<std::pair<Names, Tree>> all;
   Collect(model.root(ns), &names, &all);
-  for (auto& [path, node] : all) places_.push_back({std::move(path), std::move(node)});
+  for (auto& [path, node] : all) places_.push_back({path, std::move(node), Hash64(Join(path))});
   leases_ = model.leases();
   safe_mode_ = model.safe_mode();
 }
 
-const Generator::Place& Generator::Existing(bool directory) {
-  for (int attempt = 0; attempt < 8; ++attempt) {
-    const Place& place = places_[random_.Below(places_.size())];
-    if (place.node->directory == directory) return place;
-  }
-  return places_[random_.Below(places_.size())];
+const CallGenerator::Place& CallGenerator::AnyPlace() {
+  const uint64_t salt = random_.Next();
+  return *std::min_element(places_.begin(), places_.end(), [&](const Place& a, const Place& b) {
+    return Mix64(a.hash ^ salt) < Mix64(b.hash ^ salt);
+  });
 }
 
-const Generator::Place& Generator::ExistingFile(bool open) {
+const CallGenerator::Place& CallGenerator::Existing(bool directory) {
+  for (int attempt = 0; attempt < 8; ++attempt) {
+    const Place& place = AnyPlace();
+    if (place.node->directory == directory) return place;
+  }
+  return AnyPlace();
+}
+
+const CallGenerator::Place& CallGenerator::ExistingFile(bool open) {
   for (int attempt = 0; attempt < 12; ++attempt) {
-    const Place& place = places_[random_.Below(places_.size())];
+    const Place& place = AnyPlace();
     if (!place.node->directory && place.node->open == open) return place;
   }
   return Existing(/*directory=*/false);
 }
 
-std::string Generator::Writer() { return kWriters[random_.Below(std::size(kWriters))]; }
+std::string CallGenerator::Writer() { return kWriters[random_.Below(std::size(kWriters))]; }
 
-ns::LeaseId Generator::Verdict(const std::string& path) {
+ns::LeaseId CallGenerator::Verdict(const std::string& path) {
   if (!random_.Chance(1, 3)) return 0;
   // A lease that has ended, that belongs to another client, or that does not exist yet.
   if (random_.Chance(1, 4)) return random_.Below(12);
@@ -110,8 +119,8 @@ ns::LeaseId Generator::Verdict(const std::string& path) {
   return 0;
 }
 
-ns::Caller Generator::AnyCaller() {
-  if (random_.Chance(2, 5)) return Superuser();
+ns::Caller CallGenerator::AnyCaller() {
+  if (random_.Chance(busy_with_contents_ ? 4 : 2, 5)) return Superuser();
   ns::Caller caller;
   const uint64_t who = random_.Below(4);
   caller.user = kUsers[who];
@@ -123,7 +132,7 @@ ns::Caller Generator::AnyCaller() {
   return caller;
 }
 
-ns::CallId Generator::AnyCallId() {
+ns::CallId CallGenerator::AnyCallId() {
   if (random_.Chance(1, 4)) return {};
   std::string client = "client-id-16-by-";
   client.back() = static_cast<char>('0' + random_.Below(3));
@@ -132,14 +141,14 @@ ns::CallId Generator::AnyCallId() {
   return {client, next_call_++};
 }
 
-uint16_t Generator::Mode() {
+uint16_t CallGenerator::Mode() {
   static constexpr uint16_t kModes[] = {0755, 0777, 01777, 0700, 0000,
                                         0500, 0775, 01770, 0711, 0333};
   if (random_.Chance(1, 6)) return static_cast<uint16_t>(random_.Below(010000));
   return kModes[random_.Below(std::size(kModes))];
 }
 
-std::string Generator::Name() {
+std::string CallGenerator::Name() {
   const uint64_t kind = random_.Below(40);
   if (kind < 30) return std::string(1, static_cast<char>('a' + random_.Below(6)));
   std::string name;
@@ -171,7 +180,7 @@ std::string Generator::Name() {
   }
 }
 
-std::string Generator::Disfigure(std::string path) {
+std::string CallGenerator::Disfigure(std::string path) {
   if (!random_.Chance(1, 20)) return path;
   const uint64_t at = random_.Below(path.size());
   switch (random_.Below(5)) {
@@ -188,7 +197,7 @@ std::string Generator::Disfigure(std::string path) {
   }
 }
 
-std::string Generator::ReservedPath() {
+std::string CallGenerator::ReservedPath() {
   const Place& place = Existing(/*directory=*/random_.Chance(1, 2));
   const std::string by_id = absl::StrCat("/.reserved/.inodes/", place.node->id);
   switch (random_.Below(8)) {
@@ -197,6 +206,11 @@ std::string Generator::ReservedPath() {
     case 1:
       return by_id + "/..";
     case 2:
+      if (random_.Chance(1, 3)) {
+        static constexpr const char* kOdd[] = {"",   "/+16385", "/-1",
+                                               "/0", "/x",      "/99999999999999999999"};
+        return absl::StrCat("/.reserved/.inodes", kOdd[random_.Below(std::size(kOdd))]);
+      }
       return absl::StrCat("/.reserved/.inodes/", random_.Between(16'380, 16'500));
     case 3:
       return random_.Chance(1, 2) ? "/.reserved" : "/.reserved/" + Name();
@@ -211,7 +225,7 @@ std::string Generator::ReservedPath() {
   }
 }
 
-std::string Generator::Path(bool fresh) {
+std::string CallGenerator::Path(bool fresh) {
   const uint64_t kind = random_.Below(20);
   if (kind == 0) return "/";
   if (kind == 3 && random_.Chance(1, 2)) return ReservedPath();
@@ -240,7 +254,7 @@ std::string Generator::Path(bool fresh) {
   return Disfigure(Join(names));
 }
 
-ns::CommandBatch Generator::Next(const ReferenceNamespace& model) {
+ns::CommandBatch CallGenerator::Next(const ReferenceNamespace& model) {
   ns::CommandBatch batch;
   // Time mostly goes forward. The clock of a new leader may be behind.
   wall_ += random_.Below(400);
@@ -268,7 +282,7 @@ ns::CommandBatch Generator::Next(const ReferenceNamespace& model) {
   return batch;
 }
 
-ns::ReadRequest Generator::Read(const ReferenceNamespace& model) {
+ns::ReadRequest CallGenerator::Read(const ReferenceNamespace& model) {
   ns::ReadRequest request;
   request.ns = static_cast<ns::NamespaceId>(random_.Between(1, namespaces_));
   request.caller = AnyCaller();
@@ -281,7 +295,7 @@ ns::ReadRequest Generator::Read(const ReferenceNamespace& model) {
 //
 // Draws the calls and their arguments.
 
-ns::Operation Generator::AnyCreate() {
+ns::Operation CallGenerator::AnyCreate() {
   if (random_.Chance(1, 2)) {
     ns::Mkdirs call{Path(true)};
     call.mode = Mode();
@@ -304,8 +318,8 @@ ns::Operation Generator::AnyCreate() {
   return call;
 }
 
-ns::Operation Generator::AnyBlockCall(const Place& place, std::string path, ns::InodeId id,
-                                      std::string holder, std::optional<ns::Block> last) {
+ns::Operation CallGenerator::AnyBlockCall(const Place& place, std::string path, ns::InodeId id,
+                                          std::string holder, std::optional<ns::Block> last) {
   const Node& file = *place.node;
   const uint64_t kind = random_.Below(10);
   if (kind < 2) {
@@ -326,7 +340,7 @@ ns::Operation Generator::AnyBlockCall(const Place& place, std::string path, ns::
   return ns::UpdatePipeline{std::move(holder), block, next, Server()};
 }
 
-ns::Operation Generator::AnyWrite() {
+ns::Operation CallGenerator::AnyWrite() {
   const Place& place = random_.Chance(1, 20) ? Existing(/*directory=*/true)
                                              : ExistingFile(/*open=*/!random_.Chance(1, 8));
   const Node& file = *place.node;
@@ -355,27 +369,34 @@ ns::Operation Generator::AnyWrite() {
   return ns::AddBlock{std::move(path), std::move(holder), id, last, servers, Server()};
 }
 
-std::string Generator::Server() {
+std::string CallGenerator::Server() {
   static constexpr const char* kServers[] = {"", "server-1", "server-2,server-1", "a,b,c"};
   return kServers[random_.Below(4)];
 }
 
-ns::Operation Generator::AnyVolumeCall() {
+ns::Operation CallGenerator::AnyVolumeCall() {
   const std::string uri = absl::StrCat("file:///", random_.Below(2));
   if (random_.Chance(1, 4)) return ns::MoveVolume{static_cast<uint32_t>(random_.Below(3)), uri};
   const std::string id(16, random_.Chance(1, 2) ? 'v' : 'w');
   return ns::OpenVolume{uri, id, static_cast<ns::NamespaceId>(random_.Below(3))};
 }
 
-ns::Operation Generator::AnyMark() {
-  const Node& file = *ExistingFile(/*open=*/random_.Chance(1, 2)).node;
-  const ns::Block block =
-      file.blocks.empty() ? ns::Block{} : file.blocks[random_.Below(file.blocks.size())];
-  return ns::MarkBlock{file.id, block.id, block.object.stamp + (random_.Chance(1, 10) ? 1 : 0),
-                       static_cast<ns::BlockFault>(random_.Below(4))};
+ns::Operation CallGenerator::AnyMark() {
+  ns::MarkBlock mark = {.fault = static_cast<ns::BlockFault>(random_.Below(4))};
+  for (int attempt = 0; attempt < 10 && mark.stamp == 0; ++attempt) {
+    const Node& file = *Existing(/*directory=*/false).node;
+    mark.file_id = file.id;
+    for (const ns::Block& block : file.blocks) {
+      if (mark.stamp != 0 && (!block.object.exists() || random_.Chance(1, 2))) continue;
+      mark.block = block.id;
+      mark.stamp = block.object.stamp;
+    }
+  }
+  if (random_.Chance(1, 10)) ++mark.stamp;
+  return mark;
 }
 
-ns::Operation Generator::AnyStorageCall() {
+ns::Operation CallGenerator::AnyStorageCall() {
   const uint64_t kind = random_.Below(17);
   if (kind == 0 || kind == 3) return AnyVolumeCall();
   if (kind == 4) return ns::HoldObjects{random_.Below(3), 0, random_.Below(3) * 1000};
@@ -407,7 +428,7 @@ ns::Operation Generator::AnyStorageCall() {
   return ns::StoreBlock{file.id, last.id, last.generation_stamp, object};
 }
 
-ns::Operation Generator::AnyMove() {
+ns::Operation CallGenerator::AnyMove() {
   const uint64_t kind = random_.Below(10);
   if (kind < 3) {
     ns::Delete call{Path(false)};
@@ -428,7 +449,7 @@ ns::Operation Generator::AnyMove() {
   return call;
 }
 
-ns::Operation Generator::AnyImport() {
+ns::Operation CallGenerator::AnyImport() {
   ns::ImportFile call{Path(true)};
   call.mode = Mode();
   if (random_.Chance(1, 2)) call.user = kUsers[random_.Below(std::size(kUsers))];
@@ -438,12 +459,15 @@ ns::Operation Generator::AnyImport() {
   call.replication =
       static_cast<uint32_t>(random_.Between(1, std::min<uint64_t>(2, limits_.max_replication)));
   call.block_size = limits_.min_block_size + random_.Between(40, 44);
-  call.length = random_.Below(call.block_size * limits_.max_blocks_per_file % 2000 + 1);
+  // A file's entry holds eight blocks, and the others have rows.
+  const uint64_t blocks =
+      std::min(random_.Chance(1, 2) ? 2 : uint64_t{12}, limits_.max_blocks_per_file + 1);
+  call.length = random_.Below(call.block_size * blocks + 1);
   return call;
 }
 
 // Mostly for closed files.
-ns::Operation Generator::AnyContentCall() {
+ns::Operation CallGenerator::AnyContentCall() {
   const Place& place = ExistingFile(/*open=*/random_.Chance(1, 5));
   const Node& file = *place.node;
   const std::string path = random_.Chance(1, 12) ? Path(false) : Join(place.names);
@@ -474,7 +498,7 @@ ns::Operation Generator::AnyContentCall() {
   return AnyConcat();
 }
 
-ns::Operation Generator::AnyConcat() {
+ns::Operation CallGenerator::AnyConcat() {
   // Mostly files of one directory that are not empty.
   const auto siblings_of = [this](const Place& place) {
     std::vector<const Place*> siblings;
@@ -508,7 +532,7 @@ ns::Operation Generator::AnyConcat() {
   return call;
 }
 
-ns::Operation Generator::AnyLeaseCall() {
+ns::Operation CallGenerator::AnyLeaseCall() {
   if (random_.Chance(1, 2)) {
     const Place& place = ExistingFile(/*open=*/!random_.Chance(1, 6));
     return ns::RecoverLease{random_.Chance(1, 8) ? Path(false) : Join(place.names), Writer()};
@@ -523,7 +547,7 @@ ns::Operation Generator::AnyLeaseCall() {
                           random_.Below(3)};
 }
 
-ns::Operation Generator::AnyQuota() {
+ns::Operation CallGenerator::AnyQuota() {
   const Place& place = Existing(/*directory=*/!random_.Chance(1, 10));
   ns::SetQuota call{random_.Chance(1, 10) ? Path(false) : Join(place.names)};
   const Count count = CountAll(place.node);
@@ -539,10 +563,17 @@ ns::Operation Generator::AnyQuota() {
   return call;
 }
 
-std::vector<ns::AclEntry> Generator::AclEntries() {
+std::vector<ns::AclEntry> CallGenerator::AclEntries() {
   std::vector<ns::AclEntry> entries;
   uint64_t left = random_.Between(0, 5);
-  if (random_.Chance(1, 40)) left = random_.Between(30, 36);
+  if (random_.Chance(1, 20)) {
+    // About as many as an ACL can have, and nothing else wrong.
+    const auto scope = static_cast<ns::AclScope>(random_.Below(2));
+    for (left = random_.Between(26, 31); left > 0; --left) {
+      entries.push_back(
+          {.scope = scope, .type = ns::AclType::kUser, .name = absl::StrCat("u", left)});
+    }
+  }
   const bool base = random_.Chance(1, 2);
   for (int type = 0; base && type < 4; ++type) {
     // Sometimes with a mask.
@@ -562,7 +593,6 @@ std::vector<ns::AclEntry> Generator::AclEntries() {
                        entry.type != ns::AclType::kOther;
     if (named || random_.Chance(1, 20)) {
       entry.name = user ? kUsers[random_.Below(4)] : kGroups[random_.Below(4)];
-      if (left > 10) absl::StrAppend(&entry.name, i);
     }
     entry.permission = static_cast<uint8_t>(random_.Below(8));
     entries.push_back(entry);
@@ -570,7 +600,7 @@ std::vector<ns::AclEntry> Generator::AclEntries() {
   return entries;
 }
 
-ns::Operation Generator::AnyAcl() {
+ns::Operation CallGenerator::AnyAcl() {
   std::string path =
       random_.Chance(1, 8) ? Path(false) : Join(Existing(/*directory=*/random_.Chance(2, 3)).names);
   switch (random_.Below(10)) {
@@ -590,7 +620,7 @@ ns::Operation Generator::AnyAcl() {
   }
 }
 
-ns::XAttrName Generator::XAttrName() {
+ns::XAttrName CallGenerator::XAttrName() {
   if (random_.Chance(1, 8)) return UnreadableBySuperuser();
   static constexpr const char* kNames[] = {"a", "b", "c", "", "\xC3\xA4"};
   auto space = ns::XAttrNamespace::kUser;
@@ -598,7 +628,7 @@ ns::XAttrName Generator::XAttrName() {
   return {space, kNames[random_.Below(std::size(kNames))]};
 }
 
-ns::Operation Generator::AnyXAttr() {
+ns::Operation CallGenerator::AnyXAttr() {
   std::string path = Path(false);
   if (random_.Chance(1, 4)) return ns::RemoveXAttr{std::move(path), XAttrName()};
   ns::SetXAttr call{std::move(path)};
@@ -609,7 +639,7 @@ ns::Operation Generator::AnyXAttr() {
   return call;
 }
 
-ns::Operation Generator::AnyAttributeCall() {
+ns::Operation CallGenerator::AnyAttributeCall() {
   const uint64_t kind = random_.Below(34);
   if (kind < 4) {
     ns::SetTimes call{Path(false)};
@@ -645,9 +675,16 @@ ns::Operation Generator::AnyAttributeCall() {
   return AnyXAttr();
 }
 
-ns::Operation Generator::AnyOperation() {
+ns::Operation CallGenerator::AnyOperation() {
   if (safe_mode_ ? random_.Chance(1, 3) : random_.Chance(1, 200)) {
     return ns::SetSafeMode{!safe_mode_ || random_.Chance(1, 6)};
+  }
+  if (busy_with_contents_ && random_.Chance(3, 4)) {
+    const uint64_t kind = random_.Below(20);
+    if (kind < 2) return AnyImport();
+    if (kind < 7) return AnyContentCall();
+    if (kind < 13) return AnyWrite();
+    return kind < 19 ? AnyStorageCall() : AnyLeaseCall();
   }
   const uint64_t kind = random_.Below(100);
   if (kind < 24) return AnyCreate();
@@ -665,13 +702,13 @@ ns::Operation Generator::AnyOperation() {
   return ns::Advance{};
 }
 
-ns::Operation Generator::AnyNamespaceRename() {
+ns::Operation CallGenerator::AnyNamespaceRename() {
   static constexpr const char* kNames[] = {"namespace-1", "namespace-2", "c", "d", "not/a/name"};
   const char* const from = kNames[random_.Below(4)];
   return ns::RenameNamespace{from, kNames[random_.Below(std::size(kNames))]};
 }
 
-ns::Query Generator::AnyQuery() {
+ns::Query CallGenerator::AnyQuery() {
   std::string path = Path(false);
   switch (random_.Below(14)) {
     case 0:

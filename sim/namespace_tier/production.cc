@@ -1,4 +1,4 @@
-#include "sim/model/testing/production.h"
+#include "sim/namespace_tier/production.h"
 
 #include <utility>
 
@@ -11,7 +11,7 @@ namespace jfs::sim::model {
 
 void Production::Reopen() {
   namespace_.reset();
-  auto opened = ns::Namespace::Open(store_, PlantedBugs());
+  auto opened = ns::Namespace::Open(store_, bugs_);
   CHECK(opened.ok()) << opened.status();
   namespace_ = std::move(*opened);
 }

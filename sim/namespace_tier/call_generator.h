@@ -1,5 +1,5 @@
-#ifndef SIM_MODEL_TESTING_GENERATOR_H_
-#define SIM_MODEL_TESTING_GENERATOR_H_
+#ifndef SIM_NAMESPACE_TIER_CALL_GENERATOR_H_
+#define SIM_NAMESPACE_TIER_CALL_GENERATOR_H_
 
 #include <cstdint>
 #include <deque>
@@ -21,9 +21,12 @@ namespace jfs::sim::model {
 inline constexpr const char* kUsers[] = {"alice", "bob", "carol", "mallory"};
 
 // Everything that it draws depends only on the seed and on the model that it looks at.
-class Generator {
+class CallGenerator {
  public:
-  explicit Generator(uint64_t seed);
+  explicit CallGenerator(uint64_t seed);
+
+  // What is drawn from now on depends on this seed, and not on how much was drawn before.
+  void Reseed(uint64_t seed) { random_ = Random(seed); }
 
   // Returns the first entry. It creates the namespaces and sets limits, which differ from seed to
   // seed.
@@ -39,6 +42,7 @@ class Generator {
   struct Place {
     Names names;
     Tree node;
+    uint64_t hash = 0;  // of the path
   };
 
   ns::Caller AnyCaller();
@@ -49,6 +53,8 @@ class Generator {
   // Returns a path that is not in the tree, or another way to write one that is.
   std::string ReservedPath();
   std::string Disfigure(std::string path);
+  // The choice among the others stays the same if a place is missing, as it may be in a replay.
+  const Place& AnyPlace();
   const Place& Existing(bool directory);
   // Returns a file that is open, or one that is closed, if there is one.
   const Place& ExistingFile(bool open);
@@ -94,8 +100,9 @@ class Generator {
   std::vector<Place> places_;
   std::map<std::string, ns::LeaseId> leases_;
   bool safe_mode_ = false;
+  bool busy_with_contents_ = false;  // so that blocks get far in their lives
 };
 
 }  // namespace jfs::sim::model
 
-#endif  // SIM_MODEL_TESTING_GENERATOR_H_
+#endif  // SIM_NAMESPACE_TIER_CALL_GENERATOR_H_

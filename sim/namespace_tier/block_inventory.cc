@@ -1,0 +1,79 @@
+#include "sim/namespace_tier/block_inventory.h"
+
+#include <set>
+#include <utility>
+#include <variant>
+
+#include "core/base/concat.h"
+#include "sim/model/text.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+using Ask = absl::FunctionRef<ns::Reply(ns::Query)>;
+
+// All pages of the lists.
+struct Inventory {
+  std::set<std::pair<ns::BlockId, uint64_t>> used, dead;  // with the stamp of the object
+  std::set<ns::InodeId> recovering, faulty;
+};
+
+Inventory ReadInventory(uint32_t page, Ask ask) {
+  Inventory all;
+  for (ns::ListUsedObjects query{.limit = page}; true;) {
+    const auto used = std::get<ns::UsedObjects>(ask(query).value);
+    for (const auto& one : used.objects) all.used.emplace(one.block, one.stamp);
+    if ((query.from = used.next).empty()) break;
+  }
+  for (ns::ListDeadObjects query{.limit = page, .dead_for_millis = 0}; true;) {
+    const auto dead = std::get<ns::DeadObjects>(ask(query).value);
+    for (const auto& one : dead.objects) all.dead.emplace(one.id.block, one.id.stamp);
+    query.after = dead.last;
+    if (!dead.more) break;
+  }
+  for (ns::ListBlockRecoveries query{.limit = page}; true;) {
+    const auto recoveries = std::get<ns::BlockRecoveries>(ask(query).value);
+    for (const auto& one : recoveries.blocks) all.recovering.insert(one.file_id);
+    if ((query.after = recoveries.next) == 0) break;
+  }
+  for (ns::ListBlockFaults query{.limit = page}; true;) {
+    const auto faults = std::get<ns::BlockFaults>(ask(query).value);
+    for (const auto& one : faults.blocks) all.faulty.insert(one.file_id);
+    if ((query.after = faults.next) == 0) break;
+  }
+  return all;
+}
+
+// Removes each file from `all->faulty`.
+void CheckFiles(const model::Node& node, Ask ask, Inventory* all) {
+  for (const auto& [name, child] : node.children) CheckFiles(*child, ask, all);
+  all->faulty.erase(node.id);
+  if (node.recovering && !node.blocks.empty() && !all->recovering.contains(node.id)) {
+    Violate("liveness", Concat("nobody is told to recover the last block of file ", node.id));
+  }
+  for (const ns::Block& block : node.blocks) {
+    const auto found = std::get<ns::BlockState>(ask(ns::FindBlock{node.id, block.id}).value);
+    if (found.block.id != block.id || found.block.object != block.object) {
+      Violate("blocks",
+              Concat("block ", model::TextOf(block), " is found as ", model::TextOf(found.block)));
+    }
+    const std::pair object(block.id, block.object.stamp);
+    if (block.object.exists() && (!all->used.contains(object) || all->dead.contains(object))) {
+      Violate("blocks", Concat("the object of block ", model::TextOf(block), " could be deleted"));
+    }
+  }
+}
+
+}  // namespace
+
+void CheckBlockInventory(const std::vector<model::Tree>& roots, uint32_t page, Ask ask) {
+  Inventory all = ReadInventory(page, ask);
+  for (const model::Tree& root : roots) CheckFiles(*root, ask, &all);
+  if (!all.faulty.empty()) {
+    Violate("blocks",
+            Concat("a fault is listed for file ", *all.faulty.begin(), ", which is deleted"));
+  }
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,397 @@
+#include "sim/namespace_tier/namespace_run.h"
+
+#include <optional>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+
+#include "core/base/check.h"
+#include "core/base/random.h"
+#include "core/base/status_macros.h"
+#include "core/ns/codec.h"
+#include "core/ns/fsck.h"
+#include "core/ns/keys.h"
+#include "core/ns/mirror_record.h"
+#include "core/ns/namespace.h"
+#include "core/ns/recount.h"
+#include "core/ns/recovery_record.h"
+#include "core/outbox/outbox_row.h"
+#include "sim/model/reference_namespace.h"
+#include "sim/model/text.h"
+#include "sim/namespace_tier/bad_state.h"
+#include "sim/namespace_tier/block_inventory.h"
+#include "sim/namespace_tier/call_generator.h"
+#include "sim/namespace_tier/production.h"
+#include "sim/oracle/reply_match.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+using model::CallGenerator;
+using model::Outcome;
+using model::TextOf;
+
+constexpr uint64_t kEntriesOfRun = 200;
+constexpr Duration kEntryInterval = 10 * kMillisecond;
+constexpr Duration kComparisonInterval = 25 * kEntryInterval;
+
+// Returns what a recount finds wrong, or "".
+absl::StatusOr<std::string> Recount(const kv::View& view, uint64_t rows_per_step) {
+  ns::Recount recount;
+  for (bool done = false; !done;) {
+    JFS_ASSIGN_OR_RETURN(done, recount.Step(view, rows_per_step));
+  }
+  return recount.problem();
+}
+
+class NamespaceRun {
+ public:
+  NamespaceRun(World* world, PlantedBugs bugs, OutcomeCounts* counts)
+      : world_(world),
+        bugs_(bugs),
+        counts_(counts),
+        random_(world->Draw(Stream::kOracle, {})),
+        generator_(world->Draw(Stream::kWorkload, {})),
+        steady_(bugs),
+        reopened_(bugs) {}
+
+  void Go() {
+    if (mirrored_) ApplyOne(ns::SetMirror{.on = true});
+    Apply(generator_.Formation());
+    // Most rules about contents need a bound volume, and the generator seldom binds one early.
+    if (random_.Chance(1, 2)) ApplyOne(ns::OpenVolume{"file:///0", std::string(16, 'v'), 1});
+    std::vector<Duration> times;
+    for (uint64_t i = 1; i <= kEntriesOfRun; ++i) times.push_back(i * kEntryInterval);
+    world_->director().MakeCalls(0, times, [this](uint64_t call) { Step(call); });
+    world_->director().BeginPhase(RunPhase::kFaults);
+    for (Micros next; world_->RunNext();) {
+      if (world_->now() < next) continue;
+      next = world_->now() + kComparisonInterval;
+      CompareAll();
+    }
+    CompareAll();
+  }
+
+ private:
+  void Step(uint64_t call) {
+    const DecisionKey key = DecisionKey::Of(call);
+    generator_.Reseed(world_->Draw(Stream::kWorkload, key));
+    random_ = Random(world_->Draw(Stream::kOracle, key));
+    if (world_->Fault(FaultKind::kCrash, key, {1, 15})) reopened_.Reopen();
+    if (world_->Fault(FaultKind::kLastDisk, key, {1, 100})) {
+      mirrored_ ? Recover() : ApplyOne(ns::BeginLineage{random_.Below(ns::kMostSkipped)});
+    }
+    const ns::CommandBatch batch = generator_.Next(model_);
+    const ns::ReadRequest read = generator_.Read(model_);
+    if (world_->Fault(FaultKind::kStateRot, key, {1, 4})) {
+      FailReads(batch);
+      FailReads(read);
+    }
+    if (world_->Fault(FaultKind::kRot, key, {1, 3})) Corrupt(batch, read);
+    Apply(batch);
+    CompareRead(read);
+    AdvanceSubtreeCheck(read);
+  }
+
+  // ---- Permission checks in slices ----
+
+  // Gives the check one row after each entry. Its verdict must be that of a check in one piece.
+  void AdvanceSubtreeCheck(ns::ReadRequest read) {
+    ns::Namespace& state = steady_.get();
+    const kv::View& store = steady_.store();
+    const ns::ChangedDirectories changes = state.TakeChanges(/*watch=*/true);
+    if (!check_.has_value()) {
+      ns::Command remove = {read.ns, read.caller, {}, ns::Delete{"/", true}};
+      read.query =
+          random_.Chance(1, 2) ? ns::Query(ns::GetQuotaUsage{"/"}) : ns::GetContentSummary{"/"};
+      check_ = (random_.Chance(1, 2) ? state.FindLargeCheck(store, remove, 1)
+                                     : state.FindLargeCheck(store, &read, 1))
+                   .value();
+      return;
+    }
+    if (!check_->Survives(state.tree(), store, changes).value()) check_->Restart();
+    const std::optional<ns::SubtreeVerdict> sliced =
+        check_->Advance(state.tree(), store, 1).value();
+    if (!sliced.has_value()) return;
+    ns::SubtreeCheck whole = *std::exchange(check_, std::nullopt);
+    whole.Restart();
+    if (whole.Advance(state.tree(), store, UINT64_MAX).value() != sliced) {
+      Violate("reply", "a permission check in slices ends differently than in one piece");
+    }
+  }
+
+  // ---- Replies ----
+
+  void Compare(const std::string& call, const Outcome& outcome, const ns::Reply& reply) const {
+    // A retry gets the answer of then, which may be from an earlier lineage.
+    const bool lineage = outcome.repeated || reply.position.lineage() == model_.lineage();
+    if (lineage && DifferenceOf(reply, outcome).empty()) return;
+    Violate("reply", absl::StrCat(call, ": the model says ", AnswerText(outcome), " at ",
+                                  outcome.sequence, ", core/ns ", AnswerText(reply), " at ",
+                                  reply.position.lineage(), "-", reply.position.sequence()));
+  }
+
+  void ApplyOne(ns::Operation operation) {
+    ns::CommandBatch batch;
+    batch.commands.push_back({1, CallGenerator::Superuser(), {}, std::move(operation)});
+    if (world_->Possible(FaultKind::kStateRot) && random_.Chance(1, 4)) FailReads(batch);
+    Apply(batch);
+  }
+
+  void Apply(const ns::CommandBatch& batch) {
+    const std::vector<Outcome> outcomes = model_.Apply(batch);
+    const std::vector<ns::Reply> replies = steady_.Apply(batch);
+    CHECK_EQ(replies.size(), outcomes.size());
+    for (size_t i = 0; i < outcomes.size(); ++i) {
+      const std::string call = TextOf(batch.commands[i]);
+      if (world_->tracing()) {
+        world_->Trace("n1", absl::StrCat(call, " => ", AnswerText(replies[i])),
+                      Timeline::Kind::kCall);
+      }
+      if (counts_ != nullptr) Tally(batch.commands[i], outcomes[i]);
+      Compare(call, outcomes[i], replies[i]);
+    }
+    world_->Note(steady_.get().state_hash());
+    if (replies != reopened_.Apply(batch) ||
+        steady_.get().state_hash() != reopened_.get().state_hash()) {
+      Violate("state-hash", "an entry has another effect after a restart");
+    }
+    if (steady_.get().position() != ns::Position::Of(model_.lineage(), model_.sequence())) {
+      Violate("reply", absl::StrCat("position ", steady_.get().position().sequence(),
+                                    ", the model counted ", model_.sequence()));
+    }
+  }
+
+  void Tally(const ns::Command& command, const Outcome& outcome) {
+    const std::string text = TextOf(command.operation);
+    std::string how = outcome.refusal.has_value() ? outcome.refusal->exception : "ok";
+    if (const auto* truth = std::get_if<ns::Truth>(&outcome.value))
+      how = truth->value ? "true" : "false";
+    if (outcome.refusal.has_value()) how = how.substr(how.rfind('.') + 1);
+    if (outcome.repeated) how = "repeated";
+    ++(*counts_)[absl::StrCat(text.substr(0, text.find(' ')), " ", how)];
+  }
+
+  void CompareRead(const ns::ReadRequest& request) const {
+    const Outcome outcome = model_.Read(request);
+    Compare(TextOf(request), outcome, steady_.Read(request));
+    Compare(TextOf(request) + ", after a restart", outcome, reopened_.Read(request));
+  }
+
+  static ns::ReadRequest Anything() {
+    return {1, CallGenerator::Superuser(), ns::GetFileInfo{"/"}};
+  }
+
+  // ---- Faults ----
+
+  // Loses all masters, and recovers from the mirrored rows and the last outbox row.
+  void Recover() {
+    ns::BeginRecovery begin;
+    begin.cluster = "lost";
+    begin.lineage = model_.lineage();
+    begin.chain = steady_.get().mirror().record.chain;
+    std::vector<ns::LoadRows::Row> rows;
+    outbox::OutboxRow last;
+    for (const auto& [key, value] : steady_.store().contents()) {
+      if (ns::IsMirrored(key)) rows.push_back({key, value});
+      uint64_t sequence = 0;
+      if (ns::ParseOutboxKey(key, &sequence)) CHECK(outbox::DecodeOutboxRow(value, &last));
+    }
+    // A recovered cluster has no outbox rows before its first change.
+    if (last.last == 0) return;
+    begin.last = last.last;
+    begin.checkpoint = last.last;
+    static_cast<outbox::Carried&>(begin) = last;
+    if (world_->Possible(FaultKind::kRot)) {
+      for (int i = 0; i < 8; ++i) RecoverFromCorruptRows(begin, rows);
+    }
+    const ns::SetLimits limits = model_.limits();
+    model::ReferenceNamespace next;
+    next.ExpectRecovered(model_, model_.version());
+    model_ = std::move(next);
+    check_.reset();
+    steady_ = model::Production(bugs_);
+    reopened_ = model::Production(bugs_);
+
+    ApplyOne(begin);
+    for (std::string cursor; !rows.empty();) {
+      ns::LoadRows chunk;
+      chunk.from = cursor;
+      for (uint64_t left = random_.Between(1, 60); left > 0 && !rows.empty(); --left) {
+        std::swap(rows[random_.Below(rows.size())], rows.back());
+        chunk.rows.push_back(std::move(rows.back()));
+        rows.pop_back();
+      }
+      chunk.to = cursor = rows.empty() ? ns::kRecoveryEnd : absl::StrCat(rows.size());
+      ApplyOne(chunk);
+      CompareRead(Anything());
+      if (random_.Chance(1, 4)) ApplyOne(ns::Mkdirs{"/new"});
+      if (random_.Chance(1, 4)) reopened_.Reopen();
+    }
+    ApplyOne(ns::FinishRecovery{true, ""});
+    CompareAll();
+    for (int i = 0; i < 3; ++i) Apply(generator_.Next(model_));
+    mirrored_ = random_.Chance(1, 2);
+    ApplyOne(ns::ClaimRecovered{static_cast<uint16_t>(begin.lineage + 1), mirrored_});
+    ApplyOne(limits);
+  }
+
+  // A mirror is input like any other. What a recovery accepts must be a state that a master can
+  // open.
+  void RecoverFromCorruptRows(const ns::BeginRecovery& begin,
+                              const std::vector<ns::LoadRows::Row>& rows) {
+    kv::MemoryStore::Map corrupt;
+    for (const auto& row : rows) corrupt[row.key] = row.value.value_or("");
+    // Any row of a file or a directory is missed, unless it could be left over from a deleted one.
+    const auto lost = corrupt.lower_bound(std::string(1, "bdeox"[random_.Below(5)]));
+    const bool loses =
+        random_.Chance(1, 3) && !steady_.get().deletes_pending() && lost != corrupt.end() &&
+        std::string_view("bdeox").find(lost->first.front()) != std::string_view::npos;
+    const std::string what = loses
+                                 ? "row " + ns::KeyText(corrupt.extract(lost).key()) + " is removed"
+                                 : CorruptOneRow(&random_, &corrupt);
+    if (world_->tracing()) world_->Trace("!n1", "in a copy of the mirror, " + what);
+    ns::LoadRows all = {.from = "", .to = ns::kRecoveryEnd};
+    for (const auto& [key, value] : corrupt) all.rows.push_back({key, value});
+    model::Production copy(bugs_);
+    const auto apply = [&](ns::Operation operation) {
+      ns::CommandBatch batch;
+      batch.commands.push_back({1, CallGenerator::Superuser(), {}, std::move(operation)});
+      return copy.Apply(batch).front().code == ns::Code::kOk;
+    };
+    if (!apply(begin) || !apply(all)) return;
+    const absl::StatusOr<std::string> problem = Recount(copy.store(), 1000);
+    apply(ns::FinishRecovery{problem.ok() && problem->empty(), ""});
+    copy.Reopen();
+    if (loses && copy.get().recovery().state == ns::RecoveryState::kFinished) {
+      Violate("corruption", "a recovery succeeds although " + what);
+    }
+  }
+
+  // Applies an entry to a namespace of its own, and drops the result.
+  absl::Status TryEntry(const kv::View& opened_from, const kv::View& view,
+                        const std::string& entry) const {
+    JFS_ASSIGN_OR_RETURN(const auto state, ns::Namespace::Open(opened_from, bugs_));
+    kv::WriteBatch changes;
+    std::vector<ns::Reply> replies;
+    return state->Apply(view, steady_.index() + 1, entry, &changes, &replies);
+  }
+
+  void FailReads(const ns::ReadRequest& read) {
+    FailEachRead(steady_.store(), TextOf(read), &random_, [&](const kv::View& view) {
+      ns::Reply reply;
+      return steady_.get().Read(view, read, &reply);
+    });
+  }
+
+  void FailReads(const ns::CommandBatch& batch) {
+    const kv::View& store = steady_.store();
+    const std::string entry = ns::EncodeCommandBatch(batch);
+    FailEachRead(store, "the entry of " + TextOf(batch.commands.front()), &random_,
+                 [&](const kv::View& view) { return TryEntry(store, view, entry); });
+    if (!random_.Chance(1, 10)) return;
+    FailEachRead(store, "a start", &random_,
+                 [&](const kv::View& view) { return ns::Namespace::Open(view, bugs_).status(); });
+    FailEachRead(store, "a recount", &random_,
+                 [](const kv::View& view) { return Recount(view, 1000).status(); });
+    FailEachRead(store, "fsck", &random_,
+                 [](const kv::View& view) { return ns::Fsck(view).status(); });
+  }
+
+  // The tools for a doubtful state must cope with it. A master that uses one may abort.
+  void Corrupt(const ns::CommandBatch& batch, const ns::ReadRequest& read) {
+    kv::MemoryStore::Map rows = steady_.store().contents();
+    const std::string what = CorruptOneRow(&random_, &rows);
+    if (what.empty()) return;
+    if (world_->tracing()) world_->Trace("!n1", "in a copy, " + what);
+    const kv::MemoryStore store(std::move(rows));
+    if (ns::Fsck(store).value().empty()) Violate("corruption", "fsck does not notice that " + what);
+    (void)Recount(store, 1000);
+    const auto state = ns::Namespace::Open(store, bugs_);
+    if (!state.ok()) return;
+    try {
+      ns::Reply reply;
+      (void)(*state)->Read(store, read, &reply);
+      (void)TryEntry(store, store, ns::EncodeCommandBatch(batch));
+    } catch (const CheckFailed&) {
+      return;
+    }
+  }
+
+  // ---- The whole state ----
+
+  void CompareAll() {
+    if (steady_.store().contents() != reopened_.store().contents()) {
+      Violate("state-hash", "the rows differ after a restart");
+    }
+    std::vector<model::Tree> roots;
+    for (const ns::Namespace::NamespaceInfo& info : steady_.get().namespaces()) {
+      const model::Tree& root = roots.emplace_back(model_.root(info.id));
+      const model::Count count = CountAll(root);
+      const ns::Namespace::Totals totals = steady_.get().totals(info.id);
+      if (totals.directories != count.directories || totals.files != count.files ||
+          totals.bytes != count.bytes) {
+        Violate("tree", absl::StrCat("totals ", totals.directories, " ", totals.files, " ",
+                                     totals.bytes, ", recounted ", count.directories, " ",
+                                     count.files, " ", count.bytes));
+      }
+      CompareTree(info.id, "/", root);
+    }
+    CheckBlockInventory(roots, static_cast<uint32_t>(random_.Between(1, 4)), [&](ns::Query query) {
+      const ns::ReadRequest read = {1, CallGenerator::Superuser(), std::move(query)};
+      if (world_->Possible(FaultKind::kStateRot) && random_.Chance(1, 4)) FailReads(read);
+      if (random_.Chance(1, 8) &&
+          steady_.Read({1, {.user = "mallory"}, read.query}).code == ns::Code::kOk) {
+        Violate("reply", "any user may ask " + TextOf(read));
+      }
+      return steady_.Read(read);
+    });
+    const std::vector<std::string> findings = ns::Fsck(steady_.store()).value();
+    if (!findings.empty()) Violate("fsck", findings.front());
+    const std::string problem = Recount(steady_.store(), random_.Between(1, 50)).value();
+    if (!problem.empty()) Violate("fsck", "a recount finds that " + problem);
+  }
+
+  // Goes through the tree in small pages, and makes every kind of query for each path.
+  void CompareTree(ns::NamespaceId ns, const std::string& path, const model::Tree& node) {
+    std::vector<ns::Query> queries = {
+        ns::GetFileInfo{path},        ns::GetContentSummary{path}, ns::GetBlockLocations{path},
+        ns::GetLocatedFileInfo{path}, ns::GetQuotaUsage{path},     ns::IsFileClosed{path},
+        ns::GetAclStatus{path},       ns::GetXAttrs{path, {}},     ns::ListXAttrs{path}};
+    const uint32_t page = static_cast<uint32_t>(random_.Between(1, 3));
+    ns::GetListing listing{path, "", page};
+    queries.push_back(listing);
+    uint32_t listed = 0;
+    for (const auto& [name, child] : node->children) {
+      if (++listed % page != 0) continue;
+      listing.start_after = name;
+      queries.push_back(listing);
+    }
+    for (ns::Query& query : queries)
+      CompareRead({ns, CallGenerator::Superuser(), std::move(query)});
+    for (const auto& [name, child] : node->children) {
+      CompareTree(ns, absl::StrCat(path == "/" ? "" : path, "/", name), child);
+    }
+  }
+
+  World* const world_;
+  const PlantedBugs bugs_;
+  OutcomeCounts* const counts_;
+  Random random_;  // for decisions that are neither calls nor faults
+  bool mirrored_ = random_.Chance(1, 2);
+  CallGenerator generator_;
+  model::ReferenceNamespace model_;
+  model::Production steady_, reopened_;
+  std::optional<ns::SubtreeCheck> check_;
+};
+
+}  // namespace
+
+void RunNamespaceTier(World* world, PlantedBugs bugs, OutcomeCounts* counts) {
+  NamespaceRun(world, bugs, counts).Go();
+}
+
+}  // namespace jfs::sim
