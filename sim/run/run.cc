@@ -348,15 +348,20 @@ class Run {
     return history.last() == 0 ? raft::Term() : history.at(history.last()).committed_in;
   }
 
-  bool TablestoreFails() const {
-    for (const FaultKind kind :
-         {FaultKind::kTablestoreOutage, FaultKind::kTablestoreThrottle, FaultKind::kTablestoreError,
-          FaultKind::kTablestoreLate, FaultKind::kTablestoreLost, FaultKind::kTablestorePartial,
-          FaultKind::kTablestoreSlow, FaultKind::kTablestoreDenied, FaultKind::kTablestoreGarbled,
-          FaultKind::kCallPause}) {
+  bool TablestoreFails() {
+    using enum FaultKind;
+    for (const FaultKind kind : {kTablestoreOutage, kTablestoreThrottle, kTablestoreError,
+                                 kTablestoreLate, kTablestoreLost, kTablestorePartial}) {
       if (world_.Possible(kind)) return true;
     }
-    return false;
+    // These are rare, and excuse a seal only if they have struck lately.
+    const Schedule past = world_.director().Recorded();
+    return std::any_of(past.incidents.begin(), past.incidents.end(), [&](const Incident& one) {
+      const bool recent = one.phase == past.phases.rbegin()->first ||
+                          one.at + 10 * kSecond > past.phases.at(one.phase);
+      return recent && (one.fault == kTablestoreSlow || one.fault == kTablestoreDenied ||
+                        one.fault == kTablestoreGarbled || one.fault == kCallPause);
+    });
   }
 
   void AwaitRecovery(Generation* racer, const Generation& lost) {
