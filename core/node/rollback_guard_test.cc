@@ -50,7 +50,7 @@ class RollbackGuardTest : public testing::Test {
 
 TEST_F(RollbackGuardTest, AWitnessStopsWrites) {
   Report(lost_);
-  EXPECT_EQ(Write(), ns::Code::kSafeMode);
+  EXPECT_EQ(Write(), ns::Code::kSafeModeAfterRollback);
   EXPECT_THAT(cluster_.events(), Contains(HasSubstr("a witness has seen changes")));
 }
 
@@ -67,7 +67,7 @@ TEST_F(RollbackGuardTest, AMasterWithTheLostChangesStopsWritesAndKeepsItsDisk) {
   const kv::MemoryStore::Map rows = cluster_.machine(2).store->contents();
   cluster_.Start(2);
   cluster_.Run(10 * kSecond);
-  EXPECT_EQ(Write(), ns::Code::kSafeMode);
+  EXPECT_EQ(Write(), ns::Code::kSafeModeAfterRollback);
   EXPECT_THAT(cluster_.events(), Contains(HasSubstr("master 3 has seen changes")));
   EXPECT_THAT(cluster_.machine(2).ended.ToString(), HasSubstr("Keep this disk"));
   EXPECT_EQ(cluster_.machine(2).store->contents(), rows);

@@ -1,23 +1,21 @@
 #include "sim/world/director.h"
 
-#include "sim/world/world.h"
-
 namespace jfs::sim {
 
 Schedule Director::Recorded() const {
   Schedule schedule = recorded_;
   // With other latencies, the same violation can come a little later.
-  schedule.phases.emplace(phase_, world_->now() - began_ + 2 * kSecond);
+  schedule.phases.emplace(phase_, now_ - began_ + 2 * kSecond);
   if (planned_) schedule.jitter = planned_->jitter;
   return schedule;
 }
 
-void Director::EndPhase() { recorded_.phases.emplace(phase_, world_->now() - began_); }
+void Director::EndPhase() { recorded_.phases.emplace(phase_, now_ - began_); }
 
 void Director::BeginPhase(RunPhase phase) {
   if (phase != phase_) EndPhase();
   phase_ = phase;
-  began_ = world_->now();
+  began_ = now_;
   struck_ = {};
   pending_.clear();
   if (!planned_) return;
@@ -27,7 +25,7 @@ void Director::BeginPhase(RunPhase phase) {
       pending_[{*incident.fault, incident.who}].push_back(incident);
       continue;
     }
-    world_->After(incident.at, [this, &incident] {
+    after_(incident.at, [this, &incident] {
       const auto client = clients_.find(incident.who);
       if (incident.phase == phase_ && client != clients_.end()) client->second(incident.number);
     });
@@ -36,12 +34,12 @@ void Director::BeginPhase(RunPhase phase) {
 
 bool Director::Strikes(FaultKind kind, uint64_t target, uint64_t key, bool drawn) {
   Chances& chances = chances_[static_cast<size_t>(kind)];
-  if (chances.at != world_->now()) chances = {world_->now()};
+  if (chances.at != now_) chances = {now_};
   const uint64_t number = chances.count++;
   if (!planned_ && !drawn) return false;
   std::set<uint64_t>& struck = struck_[static_cast<size_t>(kind)];
   if (struck.contains(key)) return true;
-  const Incident chance = {phase_, world_->now() - began_, kind, target, number};
+  const Incident chance = {phase_, now_ - began_, kind, target, number};
   if (planned_ && !TakeIfDue(chance)) return false;
   struck.insert(key);
   recorded_.incidents.push_back(chance);
@@ -69,19 +67,19 @@ void Director::MakeCalls(uint64_t client, const std::vector<Duration>& times,
     handler(call);
   });
   for (size_t i = 0; i < times.size() && !planned_; ++i) {
-    world_->After(times[i], [this, client, i] { clients_.at(client)(i + 1); });
+    after_(times[i], [this, client, i] { clients_.at(client)(i + 1); });
   }
 }
 
 size_t Director::RecordCall(uint64_t client, uint64_t call) {
-  recorded_.incidents.push_back({phase_, world_->now() - began_, std::nullopt, client, call});
+  recorded_.incidents.push_back({phase_, now_ - began_, std::nullopt, client, call});
   return recorded_.incidents.size() - 1;
 }
 
 void Director::RecordAnswer(size_t handle, bool changed_nothing) {
   Incident& call = recorded_.incidents[handle];
   call.changed_nothing = changed_nothing;
-  if (call.phase == phase_) call.answered = world_->now() - began_;
+  if (call.phase == phase_) call.answered = now_ - began_;
 }
 
 }  // namespace jfs::sim

@@ -17,12 +17,12 @@
 
 namespace jfs::sim {
 
-class World;
-
 // Records the schedule of a run. In a replay, it also decides which calls and faults happen.
 class Director {
  public:
-  explicit Director(World* world) : world_(world) {}
+  // `now` is the world's time, and `after` runs an event later.
+  using After = std::function<void(Duration, std::function<void()>)>;
+  Director(const Micros* now, After after) : now_(*now), after_(std::move(after)) {}
 
   // REQUIRES: no phase has begun.
   void Replay(Schedule schedule) { planned_ = std::move(schedule); }
@@ -60,7 +60,8 @@ class Director {
 
   bool TakeIfDue(const Incident& chance);
 
-  World* const world_;
+  const Micros& now_;
+  const After after_;
   std::optional<Schedule> planned_;
   Schedule recorded_;
   RunPhase phase_ = RunPhase::kStart;

@@ -3,9 +3,11 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <iosfwd>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/functional/any_invocable.h"
@@ -113,12 +115,12 @@ class World {
 
   uint64_t seed_;
   std::deque<Branch> branches_;  // that are still to come
-  Director director_{this};
   FaultSet faults_;
   bool frozen_ = false;
   std::ostream* trace_;
   Timeline* timeline_;
   Micros now_;
+  Director director_{&now_, [this](Duration delay, std::function<void()> event) { After(delay, std::move(event)); }};
   uint64_t next_sequence_ = 0;
   uint64_t events_run_ = 0;
   uint64_t fingerprint_;

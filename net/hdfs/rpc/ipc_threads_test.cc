@@ -140,7 +140,7 @@ class StalledHandlerTest : public IpcThreadsTest {
   static constexpr size_t kCallBytes = 1 << 20, kCalls = 100;
 
   void SetUp() override {
-    Start(1);
+    Start(1, {.max_load_per_user = 2 * kCalls * kCallBytes});
     client_ = std::make_unique<RawClient>(ports_->port(4));
     ASSERT_TRUE(Until([&] { return ports_->stats().connections == 1; }));
     sender_ = std::thread([this] {
