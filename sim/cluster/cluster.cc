@@ -184,7 +184,8 @@ void Cluster::SendToPeer(NodeId from, node::SendPayload payload) {
     Violate("send", absl::StrCat("node ", from.value, " sends to node ", payload.to.value));
   }
   painter_.SeeSent(payload.payload);
-  wire_tap_.SeeSent(process(from), payload.payload);
+  // The last release has not made all of these promises.
+  if (!mixed()) wire_tap_.SeeSent(process(from), payload.payload);
   if (mixed()) CountAcrossVersions(from, payload);
   network_.Send(from, payload.to, payload.lane, std::move(payload.payload));
 }
@@ -231,7 +232,7 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
     journal_->AfterStep(node, stepped.node(), status, stepped.state().store().intact());
     journal_->CheckLease(node, stepped.node(), stepped.LocalNow());
   } else {
-    wire_tap_.AfterStep(stepped);
+    if (!mixed()) wire_tap_.AfterStep(stepped);
     raft_oracle_.AfterStep(world_->now(), stepped.LocalNow(), node, stepped.run(), master);
     clocks_.Shows(node, stepped.clock().Wall(world_->now()), world_->now());
     promises_.AfterStep(node, master);

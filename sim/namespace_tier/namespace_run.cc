@@ -31,7 +31,6 @@ namespace jfs::sim {
 namespace {
 
 using model::CallGenerator;
-using model::Outcome;
 using model::TextOf;
 
 constexpr uint64_t kEntriesOfRun = 200;
@@ -125,7 +124,8 @@ class NamespaceRun {
 
   // ---- Replies ----
 
-  void Compare(const std::string& call, const Outcome& outcome, const ns::Reply& reply) const {
+  void Compare(const std::string& call, const model::Outcome& outcome,
+               const ns::Reply& reply) const {
     // A retry gets the answer of then, which may be from an earlier lineage.
     const bool lineage = outcome.repeated || reply.position.lineage() == model_.lineage();
     if (lineage && DifferenceOf(reply, outcome).empty()) return;
@@ -142,7 +142,7 @@ class NamespaceRun {
   }
 
   void Apply(const ns::CommandBatch& batch) {
-    const std::vector<Outcome> outcomes = model_.Apply(batch);
+    const std::vector<model::Outcome> outcomes = model_.Apply(batch);
     const std::vector<ns::Reply> replies = steady_.Apply(batch);
     CHECK_EQ(replies.size(), outcomes.size());
     for (size_t i = 0; i < outcomes.size(); ++i) {
@@ -165,7 +165,7 @@ class NamespaceRun {
     }
   }
 
-  void Tally(const ns::Command& command, const Outcome& outcome) {
+  void Tally(const ns::Command& command, const model::Outcome& outcome) {
     const std::string text = TextOf(command.operation);
     std::string how = outcome.refusal.has_value() ? outcome.refusal->exception : "ok";
     if (const auto* truth = std::get_if<ns::Truth>(&outcome.value))
@@ -176,7 +176,7 @@ class NamespaceRun {
   }
 
   void CompareRead(const ns::ReadRequest& request) const {
-    const Outcome outcome = model_.Read(request);
+    const model::Outcome outcome = model_.Read(request);
     Compare(TextOf(request), outcome, steady_.Read(request));
     Compare(TextOf(request) + ", after a restart", outcome, reopened_.Read(request));
   }

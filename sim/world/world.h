@@ -120,7 +120,9 @@ class World {
   std::ostream* trace_;
   Timeline* timeline_;
   Micros now_;
-  Director director_{&now_, [this](Duration delay, std::function<void()> event) { After(delay, std::move(event)); }};
+  Director director_{&now_, [this](Duration delay, std::function<void()> event) {
+                       After(delay, std::move(event));
+                     }};
   uint64_t next_sequence_ = 0;
   uint64_t events_run_ = 0;
   uint64_t fingerprint_;

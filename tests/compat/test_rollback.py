@@ -63,7 +63,7 @@ def test_rollback(check, work, cluster, witness):
     wait_for("the error", lambda: "were rolled back" in logs(), 120)
     if witness != "master":  # Which masters stop then depends on their terms.
         check.prints("the leader names the witness", f"{EVIDENCE[witness]} has seen changes", logs())
-        check.prints("writes are refused", "Do not leave safe mode", cluster.fs("-mkdir", "/new"))
+        check.prints("writes are refused", "after a rollback", cluster.fs("-mkdir", "/new"))
         check.prints("the report warns", "Do not leave safe mode", cluster.jfs("-report"))
         check.reads("reads go on", cluster.fs("-cat", "/old"), file)
 
