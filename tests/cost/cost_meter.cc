@@ -86,16 +86,16 @@ std::string DeepPath() {
 
 std::string FindExcess(std::string_view method, const Cost& cost) {
   // The calls that handle all blocks of a file, and how often.
-  static const std::map<std::string_view, uint64_t> kFiles = {{"getBatchedListing", 10},
-                                                              {"concat", 3},
-                                                              {"truncate", 3},
-                                                              {"delete", 3},
-                                                              {"create", 3},
-                                                              {"rename2", 3},
-                                                              {"getListing", 1},
-                                                              {"getBlockLocations", 1},
-                                                              {"getLocatedFileInfo", 1}};
-  const uint64_t files = kFiles.contains(method) ? kFiles.at(method) : 0;
+  static const std::map<std::string_view, uint64_t> files_of = {{"getBatchedListing", 10},
+                                                                {"concat", 3},
+                                                                {"truncate", 3},
+                                                                {"delete", 3},
+                                                                {"create", 3},
+                                                                {"rename2", 3},
+                                                                {"getListing", 1},
+                                                                {"getBlockLocations", 1},
+                                                                {"getLocatedFileInfo", 1}};
+  const uint64_t files = files_of.contains(method) ? files_of.at(method) : 0;
   const uint64_t rows = 2'100 + files * kBlocks, allocations = 100'000;
   const uint64_t bytes = uint64_t{32} << 20;
   if (cost.rows > rows) return Concat(cost.rows, " rows");
