@@ -69,7 +69,10 @@ NextStep RetryingCall::AttemptEnded(const AttemptEnd& end, Micros now, uint64_t 
   } else {
     const auto& failed = std::get<AttemptFailed>(end);
     last_error_ = {};
-    last_problem_ = failed.problem;
+    // An attempt that the call's deadline cuts short says nothing about why the call has failed.
+    const bool hides_cause =
+        attempts_ > 1 && failed.problem != last_problem_ && now + options_.first_pause >= deadline_;
+    last_problem_ = hides_cause ? Concat(last_problem_, "; then ", failed.problem) : failed.problem;
     if (failed.sent) retry = RetryClass::kIfRepeatable;
   }
   switch (retry) {

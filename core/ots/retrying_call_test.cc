@@ -160,6 +160,15 @@ TEST(RetryingCall, EndsBeforeItsDeadline) {
   EXPECT_EQ(outcome.error.code, "OTSServerBusy");
 }
 
+TEST(RetryingCall, TheDeadlineDoesNotHideTheCause) {
+  RetryingCall call(Operation::kGetRow, {.deadline = kSecond});
+  call.Start(Micros(0));
+  const NextStep pause = call.AttemptEnded(AttemptFailed{false, "unknown CA"}, Micros(977'000), 1);
+  call.Resume(std::get<Pause>(pause).until);
+  const NextStep end = call.AttemptEnded(AttemptFailed{false, "timed out"}, Micros(999'900), 1);
+  EXPECT_EQ(std::get<Outcome>(end).problem, "GetRow: unknown CA; then timed out");
+}
+
 TEST(RetryingCall, PausesDoubleUpToTheLongest) {
   const CallOptions options;
   for (uint32_t attempt = 1; attempt < 12; ++attempt) {
