@@ -149,6 +149,14 @@ void Calls::RefuseWithoutRoom(Output* out) {
   });
 }
 
+void Calls::Cancel(const CancelCommands& cancel, Output* out) {
+  std::erase_if(waiting_, [&](const Waiting& waiting) {
+    if (!cancel.calls.contains(waiting.call)) return false;
+    out->replies.push_back({.call = waiting.call, .outcome = ClientReply::Outcome::kBusy});
+    return true;
+  });
+}
+
 void Calls::RefuseWaiting(ClientReply::Outcome outcome, NodeId leader, Output* out) {
   for (const Waiting& waiting : waiting_) {
     if (waiting.call == CallHandle{}) continue;

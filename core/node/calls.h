@@ -75,6 +75,8 @@ class Calls {
   // Answers the calls that have not been proposed yet with kDiskLow, except those that lead to less
   // data.
   void RefuseWithoutRoom(Output* out);
+  // Answers those of the calls that have not been proposed yet with kBusy.
+  void Cancel(const CancelCommands& cancel, Output* out);
   // Answers all calls that have not been proposed yet with `outcome`.
   void RefuseWaiting(ClientReply::Outcome outcome, NodeId leader, Output* out);
 

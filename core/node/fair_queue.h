@@ -35,6 +35,11 @@ class FairQueue {
     if (at->second.empty()) queues_.erase(at);
     return item;
   }
+  template <typename Predicate>
+  void EraseIf(Predicate erase) {
+    for (auto& [user, queue] : queues_) std::erase_if(queue, erase);
+    std::erase_if(queues_, [](const auto& one) { return one.second.empty(); });
+  }
   // Reports the cost of the item that Pop has returned last.
   void Charge(uint64_t cost) { spent_ += cost; }
 

@@ -2,6 +2,7 @@
 #define CORE_NODE_IO_H_
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -64,6 +65,12 @@ struct DiskDone {
 struct ClientCommand {
   CallHandle call;
   ns::Command command;
+};
+
+// The clients of these commands have disconnected. Those that are not proposed yet are answered
+// with kBusy and never take effect: by their turn, their paths may mean other files.
+struct CancelCommands {
+  std::set<CallHandle> calls;
 };
 
 struct ClientRead {
@@ -160,7 +167,7 @@ struct PositionSeen {
 using Input = std::variant<Tick, PeerPayload, DiskDone, ClientCommand, ClientRead, RenewLeases,
                            StateFlushed, CheckpointTaken, CheckpointRead, StagingPrepared,
                            StagedWritten, StagedInstalled, StoreFailed, TablestoreAnswered,
-                           DiskSpace, Drain, TransferLeadership, PositionSeen>;
+                           DiskSpace, Drain, TransferLeadership, PositionSeen, CancelCommands>;
 
 // ---- Outputs ----
 

@@ -195,6 +195,10 @@ void RaftNode::Handle(const Input& input) {
           [&](const PeerPayload& payload) { OnPeerPayload(payload); },
           [&](const DiskDone& done) { OnStorage(storage_->OnDiskDone(done.completion, &out_)); },
           [&](const ClientCommand& call) { OnClientCommand(call); },
+          [&](const CancelCommands& cancel) {
+            subtrees_.Cancel(context(), cancel);
+            calls_.Cancel(cancel, &out_);
+          },
           [&](const ClientRead& read) { reads_.Add(context(), read); },
           [&](const RenewLeases& renew) { reads_.Add(renew); },
           [&](const StateFlushed& flushed) { OnStateFlushed(flushed); },

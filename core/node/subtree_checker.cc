@@ -8,11 +8,22 @@ namespace jfs::node {
 
 void SubtreeChecker::Add(const StepContext& step, std::variant<ClientCommand, Read> call,
                          ns::SubtreeCheck check) {
-  Job job = {std::move(call), std::move(check), step.raft.term, step.now};
+  Job job = {std::move(call), std::move(check), step.raft.term};
   const std::string queue = QueueOf(job);
   if (waiting_.CountOf(queue) >= kMaxWaitingPerUser)
     return Reject(step, job, ClientReply::Outcome::kBusy);
   waiting_.Push(queue, std::move(job));
+}
+
+void SubtreeChecker::Cancel(const StepContext& step, const CancelCommands& cancel) {
+  const auto reject_if_cancelled = [&](const Job& job) {
+    const auto* const command = std::get_if<ClientCommand>(&job.call);
+    if (command == nullptr || !cancel.calls.contains(command->call)) return false;
+    Reject(step, job, ClientReply::Outcome::kBusy);
+    return true;
+  };
+  waiting_.EraseIf(reject_if_cancelled);
+  if (active_.has_value() && reject_if_cancelled(*active_)) TakeActive();
 }
 
 std::string SubtreeChecker::QueueOf(const Job& job) {
@@ -30,11 +41,6 @@ absl::Status SubtreeChecker::Step(const StepContext& step) {
     if (!active_.has_value()) {
       active_ = waiting_.Pop();
       waiting_.Charge(1);
-      if (std::holds_alternative<ClientCommand>(active_->call) && active_->restarts == 0 &&
-          step.now > active_->arrived + kMaxWriteWait) {
-        Reject(step, TakeActive(), step.leads() ? ClientReply::Outcome::kBusy : step.refusal());
-        continue;
-      }
     }
     if (step.running() && step.leads() && active_->term == step.raft.term) return Advance(step);
     Reject(step, TakeActive(), step.refusal());

@@ -26,9 +26,6 @@ class SubtreeChecker {
 
   // And if so many checks of its user are waiting.
   static constexpr size_t kMaxWaitingPerUser = 256;
-  // And if it is a write that has waited so long for its first slice. Its client may be gone, and
-  // the path may mean another directory by now. A client that is still there sends it again.
-  static constexpr Duration kMaxWriteWait = 5 * kSecond;
 
   // All must outlive this object.
   SubtreeChecker(const Config& config, Applier* applier, Calls* calls)
@@ -52,6 +49,7 @@ class SubtreeChecker {
   };
   // Takes over a call. It is answered here, or passed on to `calls` with its verdict.
   void Add(const StepContext& step, std::variant<ClientCommand, Read> call, ns::SubtreeCheck check);
+  void Cancel(const StepContext& step, const CancelCommands& cancel);
 
   // Call it in every step. An error is a failed read.
   absl::Status Step(const StepContext& step);
@@ -63,7 +61,6 @@ class SubtreeChecker {
     std::variant<ClientCommand, Read> call;
     ns::SubtreeCheck check;
     raft::Term term;
-    Micros arrived;
     int restarts = 0;
     bool holds = false;  // a place among the calls; the walk had ended when it was taken
   };

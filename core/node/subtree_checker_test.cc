@@ -85,13 +85,18 @@ TEST_F(SubtreeCheckerTest, OnlySoManyChecksOfOneUserWait) {
   EXPECT_EQ(cluster_.Await(last).outcome, ClientReply::Outcome::kBusy);
 }
 
-TEST_F(SubtreeCheckerTest, ADeleteThatHasWaitedForLongIsNotExecuted) {
-  for (int i = 0; i < 50; ++i) cluster_.Send(leader_, ns::Delete{"/t", false}, "alice");
-  const CallHandle late = cluster_.Send(leader_, ns::Delete{"/t", true}, "alice");
-  while (!cluster_.IsAnswered(late)) {
-    for (size_t i = 0; i < 3; ++i) cluster_.StepOnce(i, 10 * kMillisecond);
+TEST_F(SubtreeCheckerTest, ACancelledCommandNeverTakesEffect) {
+  const CallHandle active = cluster_.Send(leader_, ns::Delete{"/t", true}, "alice");
+  const CallHandle queued = cluster_.Send(leader_, ns::Delete{"/t", true}, "alice");
+  const CallHandle kept = cluster_.Send(leader_, ns::Delete{"/t", false}, "alice");
+  Round();
+  const CallHandle unproposed = cluster_.Send(leader_, ns::Delete{"/t", true});
+  cluster_.machine(leader_).inbox.push_back(CancelCommands{{active, queued, unproposed}});
+  for (const CallHandle call : {active, queued, unproposed}) {
+    EXPECT_EQ(cluster_.Await(call).outcome, ClientReply::Outcome::kBusy);
   }
-  EXPECT_EQ(cluster_.Await(late).outcome, ClientReply::Outcome::kBusy);
+  EXPECT_EQ(cluster_.Await(kept).outcome, ClientReply::Outcome::kReply);
+  EXPECT_TRUE(Succeeded(cluster_.Call(leader_, ns::SetPermission{"/t/2999", 0700})));
 }
 
 TEST_F(SubtreeCheckerTest, OnePurgeIsInFlightAtATime) {

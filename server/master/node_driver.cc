@@ -140,6 +140,10 @@ void NodeDriver::Step() {
   const Micros now = net::EventLoop::Now();
   if (!std::exchange(started_, true)) return Perform(node_->Start(now));
   if (inputs_.empty() && now < deadline_) return;
+  if (node::CancelCommands cancel = calls_.TakeDisconnected(now); !cancel.calls.empty()) {
+    Answer(write_shares_.Cancel(cancel));
+    inputs_.push_back(std::move(cancel));
+  }
   const std::vector<node::Input> inputs = std::exchange(inputs_, {});
   Perform(node_->Step(now, os::WallNow(), inputs));
   step_times_.Add(net::EventLoop::Now() - now);

@@ -1,5 +1,6 @@
 #include "server/master/node_driver.h"
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -69,6 +70,26 @@ TEST_F(NodeDriverTest, AnAnsweredCommandSurvivesARestart) {
                   take);
   ASSERT_TRUE(Until([&] { return got.has_value(); }));
   EXPECT_TRUE(std::holds_alternative<ns::FileStatus>(got->reply.value));
+}
+
+TEST_F(NodeDriverTest, TheWaitingCommandsOfAClosedConnectionAreCancelled) {
+  ASSERT_NO_FATAL_FAILURE(Restart());
+  const auto closed = std::make_shared<std::atomic<bool>>(false);
+  size_t answered = 0, executed = 0;
+  const auto submit = [&](rpc::ClosedFlag connection) {
+    driver_->Submit({driver_->NamespaceOf(0), ns::Superuser(), {}, ns::Mkdirs{.path = "/d"}},
+                    {.closed = std::move(connection)}, [&](const node::ClientReply& reply) {
+                      ++answered;
+                      executed += reply.outcome == node::ClientReply::Outcome::kReply;
+                    });
+  };
+  // Half of them wait for the user's share.
+  for (size_t i = 0; i < 2 * kWriteShare; ++i) submit(closed);
+  submit(std::make_shared<std::atomic<bool>>(false));
+  *closed = true;
+  submit(closed);
+  ASSERT_TRUE(Until([&] { return answered == 2 * kWriteShare + 2; }));
+  EXPECT_EQ(executed, 1u);
 }
 
 }  // namespace

@@ -27,6 +27,10 @@ node::ClientCommand OpenCalls::Add(Micros now, ns::Command command, CallContext 
     if (audit_ != nullptr) audit_->OnCall(input, DescribeAuth(context.auth));
     write_times_.Begin(input.call, now);
   }
+  if (context.closed != nullptr) {
+    if (*context.closed) next_look_ = now;  // it has waited elsewhere, as for the user's groups
+    connections_.emplace(input.call.value, std::move(context.closed));
+  }
   return input;
 }
 
@@ -35,6 +39,17 @@ node::ClientRead OpenCalls::Add(ns::ReadRequest request, ns::Position seen, Call
   node::ClientRead input{Add(std::move(done)), std::move(request), seen};
   if (!context.internal && audit_ != nullptr) audit_->OnCall(input, DescribeAuth(context.auth));
   return input;
+}
+
+node::CancelCommands OpenCalls::TakeDisconnected(Micros now) {
+  node::CancelCommands cancel;
+  if (now < next_look_) return cancel;
+  next_look_ = now + kCancelInterval;
+  for (const auto& [call, closed] : connections_) {
+    if (*closed) cancel.calls.emplace(call);
+  }
+  for (const node::CallHandle call : cancel.calls) connections_.erase(call.value);
+  return cancel;
 }
 
 void OpenCalls::Answer(Micros now, std::vector<node::ClientReply> replies,
@@ -51,6 +66,7 @@ void OpenCalls::Answer(Micros now, std::vector<node::ClientReply> replies,
     CHECK(it != calls_.end()) << "call " << reply.call << " is not open";
     NodeClient::Done done = std::move(it->second);
     calls_.erase(it);
+    connections_.erase(reply.call.value);
     done(reply);
   }
 }

@@ -20,6 +20,8 @@ namespace jfs::master {
 // it is audited and timed.
 class OpenCalls {
  public:
+  static constexpr Duration kCancelInterval = 20 * kMillisecond;
+
   // `audit` is null if the audit log is off, and else must outlive this object.
   explicit OpenCalls(AuditTrail* audit = nullptr) : audit_(audit) {}
 
@@ -36,12 +38,18 @@ class OpenCalls {
   void Answer(Micros now, std::vector<node::ClientReply> replies,
               const std::function<bool()>& lease_valid);
 
+  // Returns the commands whose connections have closed, each once. Call it before each step of the
+  // node. It looks at all open commands, but only every kCancelInterval.
+  node::CancelCommands TakeDisconnected(Micros now);
+
   size_t size() const { return calls_.size(); }
   WriteTimes& write_times() { return write_times_; }
 
  private:
   AuditTrail* audit_;
   absl::flat_hash_map<uint64_t, NodeClient::Done> calls_;
+  absl::flat_hash_map<uint64_t, rpc::ClosedFlag> connections_;  // of commands, by call
+  Micros next_look_;
   uint64_t next_call_ = 1;
   WriteTimes write_times_;
 };

@@ -12,6 +12,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "net/hdfs/rpc/ipc_errors.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::rpc {
@@ -119,7 +120,7 @@ class IpcServer::Client : public net::Connection::Owner,
   Micros frame_began;         // when the first byte of the unfinished frame came
   uint64_t frame = 0;         // the number of that frame
   bool resume_posted = false;
-  bool removed = false;
+  const std::shared_ptr<std::atomic<bool>> removed = std::make_shared<std::atomic<bool>>(false);
 };
 
 IpcServer::IpcServer(net::EventLoop* loop, CallHandler* handler, Options options)
@@ -298,8 +299,7 @@ void IpcServer::Pump(Client* client) {
     if (overloaded) {
       ReplyError(
           handle, std::nullopt,
-          {.exception_class = kRetriableException,
-           .message = Concat("User ", client->user->name, " has too many calls in flight.")});
+          RetriableError(Concat("User ", client->user->name, " has too many calls in flight.")));
       continue;
     }
     handler_->OnCall({.handle = handle,
@@ -307,13 +307,14 @@ void IpcServer::Pump(Client* client) {
                       .call = call,
                       .user = client->session.user(),
                       .address = client->address,
-                      .auth = client->session.auth()});
+                      .auth = client->session.auth(),
+                      .closed = client->removed});
   }
   if (!connection.open()) return;
   if (const std::string output = client->session.TakeOutput(); !output.empty())
     Send(client, output);
   // The client may have had too many unsent bytes, and Send has removed it.
-  if (client->removed) return;
+  if (*client->removed) return;
   if (client->session.closing()) {
     ++stats_.protocol_errors;
     if (!client->session.close_reason().empty()) {
@@ -463,7 +464,7 @@ void IpcServer::Resume(Client* client) {
 }
 
 void IpcServer::Remove(Client* client) {
-  if (std::exchange(client->removed, true)) return;
+  if (client->removed->exchange(true)) return;
   client->connection.Close();
   shares_.RemoveConnection(std::exchange(client->share, nullptr), client->id);
   handshaking_.erase(client->id);
@@ -511,7 +512,7 @@ std::shared_ptr<IpcServer::Client> IpcServer::TakeSlot(IpcHandle handle, CallIde
   *identity = std::move(slot.identity);
   free_slots_.push_back(index);
   std::shared_ptr<Client> client = std::exchange(slot.client, {}).lock();
-  if (client == nullptr || client->removed) return nullptr;
+  if (client == nullptr || *client->removed) return nullptr;
   ++stats_.replies;
   return client;
 }
@@ -519,7 +520,7 @@ std::shared_ptr<IpcServer::Client> IpcServer::TakeSlot(IpcHandle handle, CallIde
 void IpcServer::Answered(Client* client) {
   CHECK(client->calls > 0);
   --client->calls;
-  if (!client->removed && client->connection.reading_paused() &&
+  if (!*client->removed && client->connection.reading_paused() &&
       client->connection.output_bytes() < options_.max_output_bytes) {
     Resume(client);
   }

@@ -1,6 +1,7 @@
 #ifndef NET_HDFS_RPC_IPC_SERVER_H_
 #define NET_HDFS_RPC_IPC_SERVER_H_
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -31,6 +32,9 @@ namespace jfs::rpc {
 // Identifies one call that waits for its answer. Unique within one run of the server.
 using IpcHandle = uint64_t;
 
+// Becomes true when a connection is closed. Any thread may read it.
+using ClosedFlag = std::shared_ptr<const std::atomic<bool>>;
+
 struct IncomingCall {
   IpcHandle handle = 0;
   uint32_t listener = 0;                              // the tag given to Listen
@@ -38,6 +42,7 @@ struct IncomingCall {
   const std::string& user;                            // whose rights count
   const std::string& address;                         // of the client, numeric, without port
   std::shared_ptr<const AuthContext> auth = nullptr;  // as in IpcSession
+  ClosedFlag closed = nullptr;
 };
 
 class CallHandler {

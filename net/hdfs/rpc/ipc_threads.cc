@@ -24,6 +24,7 @@ struct IpcThreads::Call {
   IpcCall call;
   std::string user, address;
   std::shared_ptr<const AuthContext> auth;
+  ClosedFlag closed;
 
   size_t bytes() const {
     return sizeof(Call) + call.request.size() + call.method.size() + call.protocol.size() +
@@ -103,7 +104,8 @@ class IpcThreads::Worker : private CallHandler {
 
  private:
   void OnCall(const IncomingCall& in) override {
-    arrived_.push_back({in.handle, in.listener, std::move(in.call), in.user, in.address, in.auth});
+    arrived_.push_back(
+        {in.handle, in.listener, std::move(in.call), in.user, in.address, in.auth, in.closed});
     arrived_bytes_ += arrived_.back().bytes();
     if (arrived_bytes_ >= kMostWaitingBytes) PassCallsOn();
   }
@@ -213,7 +215,8 @@ void IpcThreads::Deliver(Worker* from) {
                       .call = call.call,
                       .user = call.user,
                       .address = call.address,
-                      .auth = std::move(call.auth)});
+                      .auth = std::move(call.auth),
+                      .closed = std::move(call.closed)});
   }
 }
 

@@ -15,7 +15,8 @@ rpc::IpcError ErrorOf(const ns::Reply& reply) {
 rpc::IpcError ErrorOf(const ServiceFacts& facts, const ns::Reply& reply) {
   rpc::IpcError error = ErrorOf(reply);
   // The namespace does not know its host.
-  if (reply.code == ns::Code::kSafeMode && !facts.host_name.empty()) {
+  if ((reply.code == ns::Code::kSafeMode || reply.code == ns::Code::kSafeModeAfterRollback) &&
+      !facts.host_name.empty()) {
     error.message += " NamenodeHostName:" + facts.host_name;
   }
   return error;

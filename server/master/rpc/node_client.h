@@ -11,6 +11,7 @@
 #include "core/node/io.h"
 #include "core/node/node.h"
 #include "net/hdfs/rpc/auth_context.h"
+#include "net/hdfs/rpc/ipc_server.h"
 #include "server/master/protocol/translate.h"
 
 namespace jfs::master {
@@ -18,6 +19,8 @@ namespace jfs::master {
 // Where a command or read comes from. It is used only during the call of Submit.
 struct CallContext {
   const rpc::AuthContext* auth = nullptr;  // for the audit log; may be null
+  // Once it is set, a command that still waits is cancelled (node::CancelCommands). May be null.
+  rpc::ClosedFlag closed = nullptr;
   // The master asks for itself: no audit line and no latency sample.
   bool internal = false;
   // The submitter limits its commands in flight by itself (write_shares.h).

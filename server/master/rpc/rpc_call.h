@@ -80,11 +80,12 @@ struct RpcCall {
   uint32_t listener = 0;
   ns::Caller caller;
   std::shared_ptr<const rpc::AuthContext> auth;  // may be null
+  rpc::ClosedFlag closed = nullptr;              // may be null
   bool from_router = false;                      // see AccessPolicy::IsRouter
   AuditTrail* audit = nullptr;                   // null if the audit log is off
   Responder responder;
 
-  CallContext context() const { return {.auth = auth.get()}; }
+  CallContext context() const { return {.auth = auth.get(), .closed = closed}; }
   // Moves the caller and the call's identity into a command.
   ns::Command TakeCommand(ns::NamespaceId ns, ns::Operation operation);
   // Records a call that was denied, or a superuser's call that does not go to the node.

@@ -56,6 +56,7 @@ void RpcRouter::OnCall(const rpc::IncomingCall& in) {
                .listener = in.listener,
                .caller = {.user = in.user, .address = std::move(origin)},
                .auth = in.auth,
+               .closed = in.closed,
                .from_router = from_router,
                .audit = audit_,
                .responder = Responder(server_, in.handle, &counts_)};

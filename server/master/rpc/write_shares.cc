@@ -58,4 +58,16 @@ void WriteShares::OnReply(node::CallHandle call, std::vector<node::Input>* input
   if (share.weight == 0) shares_.erase(shares_.find(user->first));
 }
 
+std::vector<node::ClientReply> WriteShares::Cancel(const node::CancelCommands& cancel) {
+  std::vector<node::ClientReply> replies;
+  for (auto& [user, share] : shares_) {
+    std::erase_if(share.waiting, [&](const node::ClientCommand& command) {
+      if (!cancel.calls.contains(command.call)) return false;
+      replies.push_back({.call = command.call, .outcome = node::ClientReply::Outcome::kBusy});
+      return true;
+    });
+  }
+  return replies;
+}
+
 }  // namespace jfs::master

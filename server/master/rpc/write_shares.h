@@ -27,6 +27,8 @@ class WriteShares {
   void Add(node::ClientCommand command, std::vector<node::Input>* inputs);
   // Call it for every reply of the node.
   void OnReply(node::CallHandle call, std::vector<node::Input>* inputs);
+  // Drops those of the commands that wait here, and returns their replies.
+  std::vector<node::ClientReply> Cancel(const node::CancelCommands& cancel);
 
  private:
   struct Share {
