@@ -13,6 +13,7 @@
 #include "core/base/concat.h"
 #include "core/base/random.h"
 #include "core/blocks/block_token.h"
+#include "core/digest/digest.h"
 #include "net/hdfs/transfer/operation.h"
 #include "os/testing/eventually.h"
 #include "server/data/testing/block_client.h"
@@ -174,6 +175,18 @@ TEST_F(BadClientsTest, RangesOutsideOfTheBlock) {
     EXPECT_THAT(Refusal(ReadRequest(block, offset, length)), HasSubstr("10 bytes"))
         << offset << " " << length;
   }
+}
+
+// The object still has them, and the file may have been made readable since.
+TEST_F(BadClientsTest, TruncatedBytesCannotBeRead) {
+  ClientBlock block = Write("public, secret");
+  block.bytes = 6;
+  EXPECT_THAT(Refusal(ReadRequest(block, 0, 14)), HasSubstr("has 6 bytes"));
+  EXPECT_THAT(Refusal(ReadRequest(block, 8, 6)), HasSubstr("has 6 bytes"));
+  DataClient client(port());
+  const auto checksum = client.Begin(ChecksumRequest(block, 14, transfer::DigestType::kMd5));
+  ASSERT_TRUE(checksum.ok()) << checksum.status();
+  EXPECT_EQ(checksum->digest, *Md5(blocks::SumsOf({}, "public")));
 }
 
 TEST_F(BadClientsTest, UnknownBlocks) {

@@ -107,6 +107,24 @@ wants 0 "1 file with" past -undelete /in/d/e/small -to /small
 wants 0 "SOMETHING" jindo fs -cat /small
 wants 1 "there is no such deletion" past -undelete /in/many
 
+# Whoever may write the parent can exchange the directory that -undelete works in. The command runs
+# in short slices, so that the exchange happens before it is done.
+jindo fs -chmod 777 /put
+jindo fs -rm -r -skipTrash /put/many > /dev/null
+"$work/bin/jindo" jfs -undelete /put/many --conf "$work/cluster/conf/master-1.cfg" > "$work/undelete.out" 2>&1 &
+undelete=$!
+until kill -STOP "$undelete" && [[ $(jindo fs -count /put/many._UNDELETING_ 2> /dev/null | awk '{ print $2 }') -gt 0 ]]; do
+  kill -CONT "$undelete" || fail "-undelete ended too early: $(cat "$work/undelete.out")"
+  sleep 0.02
+done
+jindo fs --user eve -mv /put/many._UNDELETING_ /put/aside
+jindo fs --user eve -mkdir /put/many._UNDELETING_
+kill -CONT "$undelete"
+wait "$undelete" || fail "-undelete fails after the exchange: $(cat "$work/undelete.out")"
+[[ $(jindo fs -ls /put/many._UNDELETING_) == "" ]] || fail "-undelete wrote into the directory of another user"
+jindo fs -rmdir /put/many._UNDELETING_
+same /put
+
 # ---- Backups hold objects ----
 wants 0 "held in the block store until" jindo jfs -backup "$work/backup" -holdDays 1
 wants 0 "The backup is in" jindo jfs -backup "$work/backup-without" -holdDays 0
