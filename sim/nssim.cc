@@ -128,11 +128,9 @@ void AddExhaustOptions(CLI::App* app, Arguments* in) {
 
 void AddMutantOptions(CLI::App* app, Arguments* in) {
   MutantOptions& mutants = in->mutants;
-  auto* only =
-      app->add_option("--only", in->only, "only these planted bugs: R03,N01")->delimiter(',');
-  app->add_option("--tier", in->tier, "only those of this tier")
-      ->check(CLI::IsMember(std::vector<std::string>(kTierNames.begin(), kTierNames.end())))
-      ->excludes(only);
+  app->add_option("--only", in->only, "only these planted bugs: R03,N01")->delimiter(',');
+  app->add_option("--tier", in->tier, "only those of this tier; with --only: look in this tier")
+      ->check(CLI::IsMember(std::vector<std::string>(kTierNames.begin(), kTierNames.end())));
   app->add_option("--jobs", mutants.jobs, "processes at a time")->check(CLI::Range(1, 256));
   app->add_option("--bases", mutants.bases, "searches for each bug, with different seeds")
       ->check(CLI::Range(1, 1000));
@@ -208,6 +206,7 @@ absl::StatusOr<int> HuntMutants(const Arguments& in) {
   MutantOptions options = in.mutants;
   options.splits = !in.blind;
   options.core_checks = !in.core_checks_off;
+  if (!in.only.empty()) options.tier = FindTier(in.tier);
   for (const std::string& name : in.only) {
     JFS_ASSIGN_OR_RETURN(options.mutants.emplace_back(), FindMutant(name));
   }

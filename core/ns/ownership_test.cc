@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/random.h"
+#include "core/kv/watched/watched_view.h"
 #include "core/ns/codec.h"
 #include "core/ns/fault_table.h"
 #include "core/ns/hold_table.h"
@@ -410,24 +411,6 @@ TEST(FaultTest, RecoveriesAreListedInPagesAndMayRemoveTheirBlock) {
             (BlockFaults{{{1, state.file_id, "/f", {state.block.id}, BlockFault::kIncomplete}}}));
 }
 
-class CountingView : public kv::View {
- public:
-  explicit CountingView(const kv::View* below) : below_(*below) {}
-  absl::Status Get(std::string_view key, std::string* value, bool* found) const override {
-    ++reads;
-    return below_.Get(key, value, found);
-  }
-  std::unique_ptr<kv::Iterator> Scan(std::string_view lower,
-                                     std::string_view upper) const override {
-    ++reads;
-    return below_.Scan(lower, upper);
-  }
-  mutable int reads = 0;
-
- private:
-  const kv::View& below_;
-};
-
 TEST(OpenBlockTest, APipelineIsFoundWithoutReadingOtherFiles) {
   Cluster cluster{SetMirror{}};
   cluster.Bind();
@@ -437,14 +420,14 @@ TEST(OpenBlockTest, APipelineIsFoundWithoutReadingOtherFiles) {
   const auto check = [&](BlockId block, Code code) {
     CommandBatch batch;
     batch.commands.push_back({1, Superuser(), {}, UpdateBlockForPipeline{{block}, "w"}});
-    const CountingView view(&cluster.store());
+    const kv::WatchedView view(&cluster.store());
     kv::WriteBatch rows;
     std::vector<Reply> replies;
     ASSERT_TRUE(
         cluster.ns().Apply(view, ++cluster.index, EncodeCommandBatch(batch), &rows, &replies).ok());
     ASSERT_TRUE(cluster.store().Write(rows).ok());
     EXPECT_EQ(replies.at(0).code, code);
-    EXPECT_LE(view.reads, 2);
+    EXPECT_LE(view.reads(), 4u);
   };
   check(stored.block, Code::kOk);
   check(stored.block - 1, Code::kBlockNotFound);

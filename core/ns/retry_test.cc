@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "core/kv/watched/watched_view.h"
 #include "core/ns/codec.h"
 #include "core/ns/keys.h"
 #include "core/ns/records.h"
@@ -209,23 +210,6 @@ TEST(OpenTest, UnknownSchemaAndCorruption) {
 }
 
 // If reads of the store fail, the node must stop. The store must not look empty.
-class FailingView : public kv::View {
- public:
-  absl::Status Get(std::string_view, std::string*, bool*) const override {
-    return absl::DataLossError("sector gone");
-  }
-  std::unique_ptr<kv::Iterator> Scan(std::string_view, std::string_view) const override {
-    class Failed : public kv::Iterator {
-      bool Valid() const override { return false; }
-      void Next() override {}
-      std::string_view key() const override { return {}; }
-      std::string_view value() const override { return {}; }
-      absl::Status status() const override { return absl::DataLossError("sector gone"); }
-    };
-    return std::make_unique<Failed>();
-  }
-};
-
 TEST(ReadErrorTest, IsTerminal) {
   TestWorld world;
   world.Make("/d/f");
@@ -233,7 +217,7 @@ TEST(ReadErrorTest, IsTerminal) {
   batch.commands.push_back({1, Superuser(), {}, Delete{"/d/f", false}});
   kv::WriteBatch changes;
   std::vector<Reply> replies;
-  const FailingView failing;
+  const kv::WatchedView failing(&world.store(), [](uint64_t) { return true; });
   EXPECT_FALSE(world.ns().Apply(failing, 100, EncodeCommandBatch(batch), &changes, &replies).ok());
   Reply reply;
   EXPECT_FALSE(world.ns().Read(failing, {1, Superuser(), GetListing{"/d"}}, &reply).ok());

@@ -20,10 +20,15 @@ class ClusterMasters final : public MasterGroup {
   ClusterMasters(World* world, Cluster* cluster, uint64_t generation,
                  const blocks::BlockManager::Options& options);
 
-  // Begins to let the masters notice silent data servers.
-  void Start();
+  void Start() override;
   absl::StatusOr<Answer> Ask(Planner plan) override;
   void Heartbeat(const blocks::DataServerInfo& server) override;
+  void Watch(Watcher watcher) override { cluster_->history().Watch(std::move(watcher)); }
+  const ns::Namespace& state() const override { return cluster_->history().state(); }
+  const kv::MemoryStore::Map& rows() const override { return cluster_->history().rows(); }
+  ns::Reply Query(ns::Query query) const override {
+    return cluster_->history().Query(std::move(query));
+  }
 
  private:
   struct Manager {

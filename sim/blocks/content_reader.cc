@@ -14,7 +14,7 @@ constexpr Duration kReadTimeout = 5 * kSecond;
 
 }  // namespace
 
-void ContentReader::ReadSomething(uint64_t call, bool own_files) {
+void ContentReader::ReadSomething(uint64_t call, uint64_t own_files) {
   dice_ = Dice(site_->world, DecisionKey::Of(5500, number_, call));
   start_ = site_->oracle->Now();
   started_ = site_->world->now();
@@ -94,7 +94,8 @@ void ContentReader::Read(const std::string& server, uint64_t bytes) {
 }
 
 ns::BlockState ContentReader::FindBlock() const {
-  return std::get<ns::BlockState>(history_->Query(ns::FindBlock{token_.file_id, block_.id}).value);
+  return std::get<ns::BlockState>(
+      site_->masters->Query(ns::FindBlock{token_.file_id, block_.id}).value);
 }
 
 void ContentReader::CheckGone(const absl::Status& error, uint64_t bytes) const {

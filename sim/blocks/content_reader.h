@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sim/blocks/data_server.h"
-#include "sim/oracle/committed_history.h"
 #include "sim/world/dice.h"
 
 namespace jfs::sim {
@@ -17,16 +16,16 @@ namespace jfs::sim {
 // bytes, or misses bytes that the file still has.
 class ContentReader {
  public:
-  // `number` is unique in the run. `history` is that of the site's masters. For `grace` after it
+  // `number` is unique in the run. For `grace` after it
   // has located a block, the block must be readable even if it was deleted.
-  ContentReader(Site* site, uint64_t number, const CommittedHistory* history, Duration grace)
+  ContentReader(Site* site, uint64_t number, Duration grace)
       : site_(site),
         number_(number),
-        history_(history),
         grace_(grace),
         dice_(site->world, DecisionKey::Of(5500, number)) {}
 
-  void ReadSomething(uint64_t call, bool own_files);
+  // `own_files` is as for ContentPath.
+  void ReadSomething(uint64_t call, uint64_t own_files);
 
  private:
   // Returns nothing if the client fails with an error.
@@ -38,7 +37,6 @@ class ContentReader {
 
   Site* const site_;
   const uint64_t number_;
-  const CommittedHistory* const history_;
   const Duration grace_;
   Dice dice_;
   ContentOracle::Tick start_ = 0;

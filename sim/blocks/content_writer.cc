@@ -9,8 +9,8 @@
 
 namespace jfs::sim {
 
-std::string ContentPath(Dice* dice, bool own_files) {
-  if (own_files && dice->Percent(90)) return Concat("/own-", dice->Between(0, kContentWriters - 1));
+std::string ContentPath(Dice* dice, uint64_t own_files) {
+  if (own_files > 0 && dice->Percent(90)) return Concat("/own-", dice->Between(0, own_files - 1));
   std::string path;
   for (uint64_t depth = dice->Percent(50) ? 0 : dice->Between(1, 2); depth > 0; --depth) {
     path += {'/', static_cast<char>('a' + dice->Between(0, 3))};
@@ -22,7 +22,7 @@ void ContentWriter::DoSomething(uint64_t call, bool own_file) {
   dice_ = Dice(site_->world, DecisionKey::Of(5400, number_, call));
   // After trouble, a client often comes back to the same file.
   const bool again = dice_.Percent(own_file ? 100 : 60) && left_open_;
-  const std::string any_path = ContentPath(&dice_, false);
+  const std::string any_path = ContentPath(&dice_, 0);
   const Duration recovery_time = dice_.Between(0, 2 * kSecond);
   left_open_ = false;
   const std::string path = own_file ? Concat("/own-", number_ % kContentWriters)

@@ -18,8 +18,9 @@ namespace jfs::sim {
 inline constexpr int kContentWriters = 5;
 
 // Returns the path of a file that may have contents. All clients use the same names, so that files
-// are moved, joined, read and deleted. With `own_files`, it is mostly that of one of the writers.
-std::string ContentPath(Dice* dice, bool own_files);
+// are moved, joined, read and deleted. If `own_files` writers have a file each, it is mostly one of
+// those.
+std::string ContentPath(Dice* dice, uint64_t own_files);
 
 // A client that writes files with contents, on the calling thread. It never renews a lease, and
 // often falls silent in the middle of a file.

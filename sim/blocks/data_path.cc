@@ -14,12 +14,10 @@
 namespace jfs::sim {
 namespace {
 
-constexpr Duration kNemesisRound = 500 * kMillisecond;
 constexpr blocks::RecoveryTimeouts kTimeouts = {3 * kSecond, 12 * kSecond, 40 * kSecond};
 constexpr Duration kShortGcDelay = kSecond, kLongGcDelay = 25 * kSecond;
 // Much less than the delay, because a command can take long to be committed.
 constexpr Duration kReadersGrace = 2 * kSecond;
-constexpr uint64_t kContentReaders = 2;
 // Servers, writers and readers have the numbers below these.
 constexpr uint64_t kRehearsalNumber = 50, kDrillNumber = 51, kNumbersPerCluster = 300;
 
@@ -45,53 +43,54 @@ blocks::DataNodeOptions DrawNodeOptions(const RunConfig& config, Dice* dice) {
 
 }  // namespace
 
-DataPath::DataPath(World* world, Probes* probes, BlockStore* store, Cluster* cluster,
-                   uint64_t generation)
-    : cluster_(cluster),
+DataPath::DataPath(World* world, Probes* probes, BlockStore* store, const RunConfig& config,
+                   uint64_t generation, MakeMasters make_masters)
+    : config_(config),
       first_number_(generation * kNumbersPerCluster),
       dice_(world, DecisionKey::Of(5700, generation)),
-      options_{kTimeouts, dice_.Percent(60) ? kShortGcDelay : kLongGcDelay,
-               cluster->config().options.bugs},
+      options_{kTimeouts, dice_.Percent(60) ? kShortGcDelay : kLongGcDelay, config.options.bugs},
       oracle_(world, probes, store, kTimeouts),
-      masters_(world, cluster, generation, options_),
+      masters_(make_masters(options_)),
       site_{world,
             probes,
             store,
-            &masters_,
+            masters_.get(),
             &oracle_,
-            cluster->config().node.namespaces.front(),
-            DrawNodeOptions(cluster->config(), &dice_)},
+            config.node.namespaces.front(),
+            DrawNodeOptions(config, &dice_)},
       clients_(world),
       operator_(world),
       nemesis_(world) {
-  for (int i = 1; i <= cluster->config().data_servers; ++i) {
+  for (int i = 1; i <= config.data_servers; ++i) {
     servers_.push_back(std::make_unique<DataServer>(&site_, first_number_ + i));
   }
   if (servers_.empty()) return;
-  cluster->history().Watch(
+  masters_->Watch(
       [this](const auto& command, const auto& reply) { oracle_.OnCommand(command, reply); });
 }
 
 void DataPath::Start() {
   if (servers_.empty()) return;
-  masters_.Start();
+  masters_->Start();
   for (const auto& server : servers_) server->Start();
-  const bool own_files = cluster_->config().own_files;
-  for (uint64_t i = 0; i < kContentWriters; ++i) {
+  const bool own_files = config_.own_files;
+  for (uint64_t i = 0; i < config_.content_writers; ++i) {
     clients_.Spawn([this, i, own_files] {
       ContentWriter writer(&site_, first_number_ + i);
       RunClient(i, [&](uint64_t call) { writer.DoSomething(call, own_files); });
     });
   }
-  for (uint64_t i = kContentWriters; i < kContentWriters + kContentReaders; ++i) {
+  for (uint64_t i = kContentWriters; i < kContentWriters + config_.content_readers; ++i) {
     clients_.Spawn([this, i, own_files] {
-      ContentReader reader(&site_, first_number_ + i, &cluster_->history(),
+      ContentReader reader(&site_, first_number_ + i,
                            options_.gc_delay == kLongGcDelay ? kReadersGrace : 0);
-      RunClient(i, [&](uint64_t call) { reader.ReadSomething(call, own_files); });
+      RunClient(i, [&](uint64_t call) {
+        reader.ReadSomething(call, own_files ? config_.content_writers : 0);
+      });
     });
   }
   nemesis_.Spawn([this] { RunNemesis(); });
-  operator_.Spawn([this] { RunOperator(); });
+  if (!config_.options.part) operator_.Spawn([this] { RunOperator(); });
 }
 
 void DataPath::Halt() {
@@ -115,7 +114,7 @@ void DataPath::RunClient(uint64_t client, const std::function<void(uint64_t)>& s
   if (director.planned() == nullptr) {
     Dice dice(site_.world, DecisionKey::Of(5800, first_number_, number));
     for (uint64_t call = 1; true; ++call) {
-      Sleep(dice.Between(kMillisecond, cluster_->config().think_high));
+      Sleep(dice.Between(kMillisecond, config_.think_high));
       if (stopping_) return;
       make(call);
     }
@@ -136,7 +135,7 @@ void DataPath::RunClient(uint64_t client, const std::function<void(uint64_t)>& s
 
 void DataPath::RunNemesis() {
   for (uint64_t round = 1; !site_.world->frozen(); ++round) {
-    Sleep(kNemesisRound);
+    Sleep(config_.data_nemesis_interval);
     for (size_t i = 0; i < servers_.size(); ++i) {
       Dice dice(site_.world, DecisionKey::Of(5900, first_number_, round, i));
       Strike(i, &dice);
@@ -172,7 +171,7 @@ void DataPath::Strike(size_t index, Dice* dice) {
   const auto self = server->DescribeIfCalm();
   if (self.has_value() && self->cluster != 0 && strikes(FaultKind::kEmptyMasters, 100)) {
     empty_masters_.push_back(
-        std::make_unique<SoloMaster>(site_.world, kv::MemoryStore::Map(), options_, nullptr));
+        std::make_unique<SoloMaster>(site_.world, kv::MemoryStore::Map(), options_));
     empty_masters_.back()->Apply(ns::CreateNamespace{site_.namespace_name});
     server->Misdirect(empty_masters_.back().get(), time);
   }
@@ -188,22 +187,22 @@ bool DataPath::AllServersCalm() {
 
 // After a rescue or restore of this cluster, it is a guest in its own store.
 void DataPath::ClaimStore() {
-  const auto answer = masters_.Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
+  const auto answer = masters_->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
   if (answer.ok()) (void)answer->manager->ClaimVolumes();
 }
 
 void DataPath::RunOperator() {
   Sleep(dice_.Between(10 * kSecond, 30 * kSecond));
   if (dice_.Fault(FaultKind::kSecondCluster, {1, 2})) {
-    RehearseRestore(site_, cluster_->history(), options_, first_number_ + kRehearsalNumber);
+    RehearseRestore(site_, options_, first_number_ + kRehearsalNumber);
   }
   while (!stopping_ || !site_.world->frozen() || !clients_.empty() || !AllServersCalm() ||
-         cluster_->history().state().safe_mode()) {
+         masters_->state().safe_mode()) {
     Sleep(kSecond);
   }
   // The masters hear of all servers.
   Sleep(2 * kSecond);
-  if (cluster_->config().own_files) RunDrill(&site_, first_number_ + kDrillNumber, kTimeouts.gone);
+  if (config_.own_files) RunDrill(&site_, first_number_ + kDrillNumber, kTimeouts.gone);
   nemesis_.Spawn([this] {
     for (; true; Sleep(5 * kSecond)) ClaimStore();
   });
@@ -219,7 +218,7 @@ std::string DataPath::FindUnrest() {
     if (!self.has_value()) return Concat("data server ", server->id(), " is away");
     if (self->open_blocks > 0) return Concat("data server ", server->id(), " keeps a replica");
   }
-  const ns::Reply dead = cluster_->history().Query(ns::ListDeadObjects{.dead_for_millis = 0});
+  const ns::Reply dead = masters_->Query(ns::ListDeadObjects{.dead_for_millis = 0});
   return std::get<ns::DeadObjects>(dead.value).objects.empty() ? "" : "garbage is not deleted";
 }
 
@@ -228,13 +227,12 @@ void DataPath::CheckAtRest() {
   for (const auto& server : servers_) {
     oracle_.CheckLostAndFound(server->id(), server->disk().Files());
   }
-  if (cluster_->history().state().block_faults().missing > 0) {
+  if (masters_->state().block_faults().missing > 0) {
     Violate("blocks", "an object is reported as missing, but none is");
   }
-  const NamedObjects known = FindObjects(cluster_->history().rows());
-  const std::string volume = cluster_->history().state().volumes().front().id;
+  const NamedObjects known = FindObjects(masters_->rows());
   for (const blocks::ObjectId& refused : oracle_.refused()) {
-    const std::string name = blocks::ObjectName(volume, refused);
+    const std::string name = blocks::ObjectName(masters_->state().volumes().front().id, refused);
     if (known.needed.contains(name) || known.dead.contains(name) || site_.store->WasDeleted(name)) {
       continue;
     }

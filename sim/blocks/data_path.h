@@ -7,11 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/blocks/cluster_masters.h"
 #include "sim/blocks/content_oracle.h"
 #include "sim/blocks/data_server.h"
 #include "sim/blocks/solo_master.h"
-#include "sim/cluster/cluster.h"
+#include "sim/cluster/run_config.h"
 
 namespace jfs::sim {
 
@@ -19,7 +18,11 @@ namespace jfs::sim {
 // and an operator. Without RunConfig::data_servers it does nothing.
 class DataPath {
  public:
-  DataPath(World* world, Probes* probes, BlockStore* store, Cluster* cluster, uint64_t generation);
+  using MakeMasters =
+      absl::FunctionRef<std::unique_ptr<MasterGroup>(const blocks::BlockManager::Options&)>;
+  // `config` must outlive this object.
+  DataPath(World* world, Probes* probes, BlockStore* store, const RunConfig& config,
+           uint64_t generation, MakeMasters make_masters);
   DataPath(const DataPath&) = delete;
   DataPath& operator=(const DataPath&) = delete;
 
@@ -32,6 +35,9 @@ class DataPath {
   }
   // Ends all servers and clients for good.
   void Halt();
+
+  MasterGroup& masters() { return *masters_; }
+  bool clients_done() const { return clients_.empty(); }
 
   // Returns what has not come to rest yet since StopClients, or an empty text. At rest no replica
   // is left outside lost+found, and no garbage that the masters would list.
@@ -47,12 +53,12 @@ class DataPath {
   void ClaimStore();
   bool AllServersCalm();
 
-  Cluster* const cluster_;
+  const RunConfig& config_;
   const uint64_t first_number_;  // of servers and clients
   Dice dice_;
   const blocks::BlockManager::Options options_;
   ContentOracle oracle_;
-  ClusterMasters masters_;
+  const std::unique_ptr<MasterGroup> masters_;
   std::vector<std::unique_ptr<SoloMaster>> empty_masters_;
   Site site_;
   std::vector<std::unique_ptr<DataServer>> servers_;

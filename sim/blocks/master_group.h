@@ -1,6 +1,7 @@
 #ifndef SIM_BLOCKS_MASTER_GROUP_H_
 #define SIM_BLOCKS_MASTER_GROUP_H_
 
+#include <functional>
 #include <memory>
 #include <utility>
 #include <variant>
@@ -9,6 +10,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/blocks/block_manager.h"
+#include "core/kv/memory_store.h"
 #include "core/ns/namespace.h"
 
 namespace jfs::sim {
@@ -30,6 +32,15 @@ class MasterGroup {
   // nobody knows whether the call was executed.
   virtual absl::StatusOr<Answer> Ask(Planner plan) = 0;
   virtual void Heartbeat(const blocks::DataServerInfo& server) = 0;
+  // Begins to let the masters notice silent data servers.
+  virtual void Start() = 0;
+
+  // For oracles: the newest committed state, and each command that changes it.
+  using Watcher = std::function<void(const ns::Operation&, const ns::Reply&)>;
+  virtual void Watch(Watcher watcher) = 0;
+  virtual const ns::Namespace& state() const = 0;
+  virtual const kv::MemoryStore::Map& rows() const = 0;
+  virtual ns::Reply Query(ns::Query query) const = 0;
 
   // Return the value of a reply. FailedPrecondition if it is a refusal, or has another value.
   template <typename Value = std::monostate>

@@ -38,9 +38,8 @@ void AwaitGarbageCollection(const World& world, const SoloMaster& master, uint16
 void RunSecondCluster(Site site, const kv::MemoryStore::Map& backup,
                       const blocks::BlockManager::Options& options, uint64_t number, Dice* dice) {
   ContentOracle oracle(site.world, site.probes, site.store, options.recovery);
-  SoloMaster master(site.world, backup, options, [&](const auto& command, const auto& reply) {
-    oracle.OnCommand(command, reply);
-  });
+  SoloMaster master(site.world, backup, options);
+  master.Watch([&](const auto& command, const auto& reply) { oracle.OnCommand(command, reply); });
   const uint16_t lineage =
       master.Apply(ns::BeginLineage{dice->Between(1, ns::kMostSkipped)}).position.lineage();
   master.Apply(ns::SetSafeMode{false});
@@ -62,14 +61,14 @@ void RunSecondCluster(Site site, const kv::MemoryStore::Map& backup,
 
 }  // namespace
 
-void RehearseRestore(const Site& production, const CommittedHistory& history,
-                     const blocks::BlockManager::Options& options, uint64_t number) {
+void RehearseRestore(const Site& production, const blocks::BlockManager::Options& options,
+                     uint64_t number) {
   Dice dice(production.world, DecisionKey::Of(5600, number));
-  ns::HoldObjects hold{number, history.state().position().packed, kHoldMillis};
+  ns::HoldObjects hold{number, production.masters->state().position().packed, kHoldMillis};
   const auto renew = [&] { return production.masters->Do(hold).ok(); };
-  if (history.state().volume_count() == 0) return;
+  if (production.masters->state().volume_count() == 0) return;
   if (renew()) {
-    const kv::MemoryStore backup(history.rows());
+    const kv::MemoryStore backup(production.masters->rows());
     // A hold covers only objects that exist when it is made.
     if (renew()) {
       Sleep(dice.Between(0, 20 * kSecond));

@@ -4,7 +4,6 @@
 #include <cstdint>
 
 #include "sim/blocks/data_server.h"
-#include "sim/oracle/committed_history.h"
 
 namespace jfs::sim {
 
@@ -15,8 +14,8 @@ namespace jfs::sim {
 //
 // Runs on the calling thread. `history` is that of the site's masters. `number` is unique in the
 // run, as for a data server.
-void RehearseRestore(const Site& production, const CommittedHistory& history,
-                     const blocks::BlockManager::Options& options, uint64_t number);
+void RehearseRestore(const Site& production, const blocks::BlockManager::Options& options,
+                     uint64_t number);
 
 }  // namespace jfs::sim
 

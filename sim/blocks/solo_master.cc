@@ -12,9 +12,9 @@
 namespace jfs::sim {
 
 SoloMaster::SoloMaster(World* world, kv::MemoryStore::Map rows,
-                       const blocks::BlockManager::Options& options, Watcher watcher)
+                       const blocks::BlockManager::Options& options)
     : world_(world),
-      watcher_(std::move(watcher)),
+      options_(options),
       store_(std::move(rows)),
       manager_(std::make_shared<blocks::BlockManager>(options)),
       applied_(world->now()) {
@@ -40,16 +40,35 @@ ns::Reply SoloMaster::Apply(const ns::Operation& operation) {
   return replies.front();
 }
 
-absl::StatusOr<MasterGroup::Answer> SoloMaster::Ask(Planner plan) {
-  Sleep(kMillisecond);
-  JFS_ASSIGN_OR_RETURN(const Plan call, plan(*manager_));
-  if (const auto* const operation = std::get_if<ns::Operation>(&call)) {
-    return Answer{Apply(*operation), manager_};
-  }
+ns::Reply SoloMaster::Query(ns::Query query) const {
   ns::Reply reply;
-  const ns::ReadRequest request{.caller = Superuser(), .query = std::get<ns::Query>(call)};
-  CHECK(state_->Read(store_, request, &reply).ok());
-  return Answer{std::move(reply), manager_};
+  CHECK(state_->Read(store_, {.caller = Superuser(), .query = std::move(query)}, &reply).ok());
+  return reply;
+}
+
+absl::StatusOr<MasterGroup::Answer> SoloMaster::Ask(Planner plan) {
+  const auto strikes = [&](FaultKind kind) { return dice_ && dice_->Fault(kind, {1, 30}); };
+  Sleep(kMillisecond);
+  const std::shared_ptr<blocks::BlockManager> manager = manager_;
+  JFS_ASSIGN_OR_RETURN(const Plan call, plan(*manager));
+  if (strikes(FaultKind::kDiskSlow)) Sleep(dice_->Between(0, 2 * kSecond));
+  const auto* const operation = std::get_if<ns::Operation>(&call);
+  ns::Reply reply = operation != nullptr ? Apply(*operation) : Query(std::get<ns::Query>(call));
+  if (strikes(FaultKind::kNetClog)) Sleep(dice_->Between(0, 2 * kSecond));
+  if (strikes(FaultKind::kCrash)) {
+    world_->Trace("!n1", "restarts");
+    manager_ = std::make_shared<blocks::BlockManager>(options_);
+    manager_->SetVolumes(state_->volumes());
+  }
+  if (manager != manager_ || strikes(FaultKind::kNetDrop)) {
+    return absl::UnavailableError("the master has not answered");
+  }
+  return Answer{std::move(reply), manager};
+}
+
+void SoloMaster::Start() {
+  manager_->servers().Expire(world_->now());
+  world_->After(kSecond, [this] { Start(); });
 }
 
 void SoloMaster::Heartbeat(const blocks::DataServerInfo& server) {

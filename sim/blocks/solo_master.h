@@ -4,36 +4,44 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <utility>
 
 #include "core/kv/memory_store.h"
 #include "sim/blocks/master_group.h"
+#include "sim/world/dice.h"
 #include "sim/world/world.h"
 
 namespace jfs::sim {
 
-// A second cluster beside the one of a run: a namespace without a log, which never fails. Its
-// leases do not expire.
+// A cluster that is only a namespace, without a log. Its leases do not expire.
 class SoloMaster final : public MasterGroup {
  public:
-  using Watcher = std::function<void(const ns::Operation&, const ns::Reply&)>;
+  // Begins with these rows.
+  SoloMaster(World* world, kv::MemoryStore::Map rows, const blocks::BlockManager::Options& options);
 
-  // Begins with these rows. `watcher` hears of every command, and may be null.
-  SoloMaster(World* world, kv::MemoryStore::Map rows, const blocks::BlockManager::Options& options,
-             Watcher watcher);
+  // From now on it restarts, calls are delayed, and answers are lost.
+  void AllowFaults() { dice_.emplace(world_, DecisionKey::Of(5150)); }
 
   // Executes a command at once.
   ns::Reply Apply(const ns::Operation& operation);
-  const kv::MemoryStore::Map& rows() const { return store_.contents(); }
+  const kv::MemoryStore::Map& rows() const override { return store_.contents(); }
 
   absl::StatusOr<Answer> Ask(Planner plan) override;
   void Heartbeat(const blocks::DataServerInfo& server) override;
+  void Start() override;
+  void Watch(Watcher watcher) override { watcher_ = std::move(watcher); }
+  const ns::Namespace& state() const override { return *state_; }
+  ns::Reply Query(ns::Query query) const override;
 
  private:
   World* const world_;
-  const Watcher watcher_;
+  const blocks::BlockManager::Options options_;
+  Watcher watcher_;
+  std::optional<Dice> dice_;
   kv::MemoryStore store_;
   std::unique_ptr<ns::Namespace> state_;
-  const std::shared_ptr<blocks::BlockManager> manager_;
+  std::shared_ptr<blocks::BlockManager> manager_;
   uint64_t index_ = uint64_t{1} << 32;  // above those of any run
   Micros applied_;
 };

@@ -25,7 +25,7 @@ std::string FormatReplay(const char* program, const RunOptions& run, const Recip
   std::string command = Concat(run.released != nullptr ? "nssim_mixed --mixed" : program,
                                " --seed ", FormatRecipe(recipe), " --trace");
   if (run.part) command += Concat(" --tier ", NameOf(*run.part));
-  if (run.backend == Backend::kOts) command += " --backend ots";
+  if (run.backend == Backend::kOts && !run.part) command += " --backend ots";
   const FaultSet off = FaultSet::All().Without(run.allowed);
   if (!off.empty()) command += Concat(" --without \"", off.ToString(), "\"");
   if (!NameOf(run.bugs).empty()) command += Concat(" --plant ", NameOf(run.bugs));

@@ -507,7 +507,7 @@ const std::vector<Mutant>& Mutants() {
 }
 
 absl::Status SetTier(Tier tier, RunOptions* run) {
-  if (tier == Tier::kOts) run->backend = Backend::kOts;
+  if (tier == Tier::kOts || tier == Tier::kJournal) run->backend = Backend::kOts;
   if (tier > Tier::kMixed) run->part = tier;
   if (tier != Tier::kMixed) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(run->released, FindReleasedMaster());

@@ -34,6 +34,7 @@ struct Hunt {
 };
 
 Tier TierOf(const Mutant& mutant, const MutantOptions& how) {
+  if (how.tier.has_value()) return *how.tier;
   return how.unexposed && mutant.tier == Tier::kRaft ? Tier::kCluster : mutant.tier;
 }
 
@@ -59,7 +60,7 @@ Hunt HuntInClusters(RunOptions run, bool needs_contents, const MutantOptions& ho
   Hunt hunt;
   for (; hunt.seconds <= how.seconds; ++run.seed) {
     if (needs_contents && DrawConfig(run).data_servers == 0) continue;
-    const RunResult result = how.run(&run, how.splits ? &splitter : nullptr);
+    const RunResult result = how.run(&run, how.splits && !run.part ? &splitter : nullptr);
     ++hunt.runs;
     hunt.seconds = stopwatch.seconds();
     if (!result.violation) continue;
@@ -79,7 +80,7 @@ Hunt HuntMutant(const Mutant& mutant, uint64_t base, const MutantOptions& how) {
   RunOptions run = {.seed = base * kBaseDistance + 1,
                     .bugs = PlantedBugs(mutant.bug),
                     .core_checks = how.core_checks};
-  CHECK(SetTier(mutant.tier, &run).ok());
+  CHECK(SetTier(TierOf(mutant, how), &run).ok());
   if (how.unexposed) {
     for (const FaultKind fault : mutant.exposed_by) run.allowed.Remove(fault);
   }

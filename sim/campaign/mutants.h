@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <iosfwd>
+#include <optional>
 #include <vector>
 
 #include "sim/campaign/mutant_list.h"
@@ -19,7 +20,8 @@ struct MutantOptions {
   bool splits = true;
   // Controls.
   bool core_checks = true;
-  bool unexposed = false;  // whole clusters, without the faults that expose the bug
+  std::optional<Tier> tier;  // that looks for them, in place of their own
+  bool unexposed = false;    // whole clusters, without the faults that expose the bug
   // Asked before each search. True: start no more.
   std::function<bool()> stopped = [] { return false; };
   // Runs a whole cluster; `splitter` can be null. Tests of the table replace it.

@@ -184,8 +184,7 @@ void Cluster::SendToPeer(NodeId from, node::SendPayload payload) {
     Violate("send", absl::StrCat("node ", from.value, " sends to node ", payload.to.value));
   }
   painter_.SeeSent(payload.payload);
-  // The last release has not made all of these promises.
-  if (!mixed()) wire_tap_.SeeSent(process(from), payload.payload);
+  wire_tap_.SeeSent(process(from), payload.payload);
   if (mixed()) CountAcrossVersions(from, payload);
   network_.Send(from, payload.to, payload.lane, std::move(payload.payload));
 }
@@ -232,7 +231,7 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
     journal_->AfterStep(node, stepped.node(), status, stepped.state().store().intact());
     journal_->CheckLease(node, stepped.node(), stepped.LocalNow());
   } else {
-    if (!mixed()) wire_tap_.AfterStep(stepped);
+    wire_tap_.AfterStep(stepped);
     raft_oracle_.AfterStep(world_->now(), stepped.LocalNow(), node, stepped.run(), master);
     clocks_.Shows(node, stepped.clock().Wall(world_->now()), world_->now());
     promises_.AfterStep(node, master);
@@ -250,7 +249,10 @@ void Cluster::SeeAnswer(NodeId node, const node::ClientReply& reply) {
   const auto found = pending_.find(PendingKey(node, process(node).run(), reply.call));
   if (found == pending_.end()) return;
   Pending& pending = found->second;
-  pending.place = journal_ == nullptr ? reply.at : journal_->FindPlace(node, reply.at.index);
+  // A renewal writes no journal entry, so a master may answer it before it has applied any.
+  const bool journaled = journal_ != nullptr && !(std::holds_alternative<Renewal>(pending.call) &&
+                                                  reply.reply.position.sequence() == 0);
+  pending.place = journaled ? journal_->FindPlace(node, reply.at.index) : reply.at;
   if (const auto* read = std::get_if<ns::ReadRequest>(&pending.call)) {
     if (journal_ != nullptr) journal_->CheckHasFence(node);
     node::ClientReply placed = reply;
@@ -331,6 +333,16 @@ void Cluster::Arrive(NodeId to, Call call, ns::Position seen, DecisionKey decisi
     const auto& request = std::get<ns::ReadRequest>(call);
     input = node::ClientRead{handle, request, seen};
     if (seen != ns::Position{}) followers_.Arrived(to, target.run(), handle, request, seen);
+  }
+  // The connection breaks while the command waits. Its answer still shows whether it may happen.
+  if (command != nullptr && !mixed() &&
+      world_->Fault(FaultKind::kNetDrop, DecisionKey(decision).Add(7), config_.network.drop,
+                    to.value)) {
+    const Duration delay =
+        world_->Between(Stream::kNetworkDelay, DecisionKey(decision).Add(8), 0, config_.turn_high);
+    world_->After(delay, [&target, handle] {
+      if (target.running()) target.Take(node::CancelCommands{{handle}});
+    });
   }
   pending_.emplace(PendingKey(to, target.run(), handle),
                    Pending{std::move(call), decision, std::move(answer), world_->now()});

@@ -71,12 +71,81 @@ void FocusOnRecoveries(Random&, RunConfig& config) {
   config.node.raft.cached_bytes = 64 << 20;
 }
 
+// Tablestore's timeouts, and those that depend on them, as parts of a few seconds.
+void ShortenTablestore(Random& random, RunConfig& config) {
+  TablestoreOptions& tablestore = config.tablestore;
+  tablestore.latency_high = (random.Chance(1, 2) ? 2 : 30) * kMillisecond;
+  tablestore.outage_slot = kSecond / 2;
+  tablestore.late_bound = tablestore.transaction_lifetime = 2 * kSecond;
+  for (Ratio* const rate : {&tablestore.error, &tablestore.late, &tablestore.lost}) {
+    rate->denominator = std::min(rate->denominator, 30u);
+  }
+  mirror::UploadLimits& upload = config.node.mirror.upload_limits;
+  upload.call_deadline = (random.Chance(1, 2) ? 200 : 1000) * kMillisecond;
+  upload.retry_longest = kSecond;
+  upload.apply_delay = random.Chance(1, 2) ? 0 : random.Between(1, 500) * kMillisecond;
+  upload.late_landing_bound = 6 * upload.touch_interval + upload.call_deadline + 4 * kSecond;
+  config.node.mirror.load_limits.call_deadline = upload.call_deadline;
+}
+
+void FitToMirror(Random& random, RunConfig& config) {
+  ShortenTablestore(random, config);
+  config.safety_time = random.Between(500, 4000) * kMillisecond;
+  config.nemesis_interval = 100 * kMillisecond;
+  mirror::UploadLimits& upload = config.node.mirror.upload_limits;
+  upload.run_bytes = random.Between(50, 1000);
+  upload.part_bytes = random.Chance(1, 3) ? 90 : 1'900'000;
+  upload.memory_bytes = random.Chance(1, 2) ? random.Between(0, 500) : 1 << 20;
+  upload.backfill_rows_per_second = random.Chance(1, 2) ? 1 : 100;
+  upload.keep_runs = std::min(upload.keep_runs, kSecond);
+  mirror::LoadLimits& load = config.node.mirror.load_limits;
+  load.quiet_time = 2 * kSecond;
+  load.give_again = load.retry_longest = kSecond;
+}
+
+void FitToJournal(Random& random, RunConfig& config) {
+  ShortenTablestore(random, config);
+  config.journal_masters = static_cast<int>(random.Between(1, 3));
+  config.journal.look_interval = config.journal.lease / 4;
+  config.begins_with_raft = config.search_history = config.tokens = config.follower_reads = false;
+  config.losses = config.data_servers = 0;
+  config.clients = static_cast<int>(random.Between(0, 1));
+  config.narrow_writers = 1;
+  config.think_high = kSecond;
+  config.client_timeout = kSecond;
+  config.client_give_up_after = 2 * kSecond;
+  config.node.file_leases = {.soft = kSecond / 2, .hard = kSecond};
+  config.node.limits.retry_cache_millis = random.Chance(1, 3) ? 6'000 : 600'000;
+  config.safety_time = config.longest_safety_time = random.Between(2, 8) * kSecond;
+  config.nemesis_interval = 125 * kMillisecond;
+  config.operations = 0;
+  config.progress_writes = 1;
+}
+
+void FitToPipeline(Random& random, RunConfig& config) {
+  config.data_servers = static_cast<int>(random.Between(1, 3));
+  config.content_writers = random.Chance(1, 4) ? 2 : 1;
+  config.content_readers = random.Between(0, 1);
+  config.own_files = random.Chance(3, 4);
+  config.think_high = 400 * kMillisecond;
+  config.safety_time = random.Between(500, 3000) * kMillisecond;
+  config.data_nemesis_interval = 100 * kMillisecond;
+  config.blocks.latency_high = std::min(config.blocks.latency_high, 50 * kMillisecond);
+}
+
 constexpr std::array kFocuses = {
     std::pair("snapshots", &FocusOnSnapshots), std::pair("leases", &FocusOnLeases),
     std::pair("contents", &FocusOnContents), std::pair("backfills", &FocusOnBackfills),
     std::pair("recoveries", &FocusOnRecoveries)};
 
 }  // namespace
+
+void FitToTier(Tier tier, uint64_t draw, RunConfig* config) {
+  Random random(draw);
+  if (tier == Tier::kMirror) FitToMirror(random, *config);
+  if (tier == Tier::kJournal) FitToJournal(random, *config);
+  if (tier == Tier::kPipeline) FitToPipeline(random, *config);
+}
 
 void DrawFocus(uint64_t draw, RunConfig* config) {
   Random random(draw);

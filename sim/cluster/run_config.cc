@@ -259,9 +259,10 @@ RunConfig DrawConfig(const RunOptions& options) {
       config.buggify;
   if (options.backend == Backend::kOts) {
     DrawJournal(swarm, config);
-  } else {
+  } else if (!options.part) {
     DrawFocus(swarm.Between(311, 0, UINT64_MAX), &config);
   }
+  if (options.part) FitToTier(*options.part, swarm.Between(312, 0, UINT64_MAX), &config);
   if (options.released != nullptr) LimitToRelease(swarm, config);
   return config;
 }

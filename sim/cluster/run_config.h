@@ -28,9 +28,18 @@ enum class Backend : uint8_t { kRaft, kOts };
 
 // A kind of run: Raft alone; whole clusters with the backend raft or ots, or with mixed versions;
 // or one part of the system.
-enum class Tier : uint8_t { kRaft, kCluster, kOts, kMixed, kNamespace };
-inline constexpr std::array<std::string_view, 5> kTierNames = {"raft", "cluster", "ots", "mixed",
-                                                               "namespace"};
+enum class Tier : uint8_t {
+  kRaft,
+  kCluster,
+  kOts,
+  kMixed,
+  kNamespace,
+  kMirror,
+  kJournal,
+  kPipeline
+};
+inline constexpr std::array<std::string_view, 8> kTierNames = {
+    "raft", "cluster", "ots", "mixed", "namespace", "mirror", "journal", "pipeline"};
 constexpr std::string_view NameOf(Tier tier) { return kTierNames[static_cast<size_t>(tier)]; }
 
 // What the caller decides about a run. Everything else follows from the seed.
@@ -71,6 +80,7 @@ struct RunConfig {
 
   // Time between rounds of the nemesis, and how likely each kind is to strike a node in a round.
   Duration nemesis_interval = 500 * kMillisecond;
+  Duration data_nemesis_interval = 500 * kMillisecond;
   Ratio nemesis_rate{1, 40};
   Ratio send_crash{1, 1000};
   bool pounces = false;  // see Nemesis::Pounce
@@ -94,6 +104,7 @@ struct RunConfig {
 
   // Without data servers, files have no contents.
   int data_servers = 0;
+  uint64_t content_writers = 5, content_readers = 2;
   BlockStoreOptions blocks;
 
   int clients = 4;
@@ -118,6 +129,7 @@ struct RunConfig {
   uint64_t operations = 300;
   Duration longest_safety_time = 240 * kSecond;
   // Limits for a healed majority: for making progress, and then for coming to rest.
+  uint64_t progress_writes = 20;
   Duration progress_bound = 60 * kSecond;
   Duration rest_bound = 60 * kSecond;
 
@@ -130,6 +142,8 @@ RunConfig DrawConfig(const RunOptions& options);
 // This changes a drawn configuration so that one part of the system is busy all the time. `draw` is
 // a random number; half of them change nothing.
 void DrawFocus(uint64_t draw, RunConfig* config);
+// Makes a drawn configuration that of a small tier: few clients, a short time and dense faults.
+void FitToTier(Tier tier, uint64_t draw, RunConfig* config);
 // Returns the configuration for a cluster of this run whose log is in Tablestore.
 RunConfig WithJournal(RunConfig config);
 

@@ -44,9 +44,9 @@ void WireTap::CheckAcknowledged(const Process& follower, raft::Term term, raft::
 }
 
 void WireTap::SeeSent(const Process& sender, const SharedBytes& payload) {
-  const absl::StatusOr<node::PeerBody> body = node::DecodePeerPayload(payload);
+  absl::StatusOr<node::PeerBody> body = node::DecodePeerPayload(payload);
   if (!body.ok()) Blame("send", sender.id(), "sends a payload that cannot be decoded");
-  const auto* const message = std::get_if<raft::Message>(&*body);
+  auto* const message = std::get_if<raft::Message>(&*body);
   if (message == nullptr) return;
   if (ProtocolOracle::IsVote(*message)) CheckVote(sender, message->term, message->to);
   if (const auto* const append = std::get_if<raft::AppendRequest>(&message->body)) {
@@ -55,7 +55,9 @@ void WireTap::SeeSent(const Process& sender, const SharedBytes& payload) {
       oracle_.SeeEntry(sender.id(), entry, std::exchange(previous, entry.term));
     }
   }
-  const auto* const reply = std::get_if<raft::AppendReply>(&message->body);
+  auto* const reply = std::get_if<raft::AppendReply>(&message->body);
+  // A known bug of 0.2.0: its rejection of a message from an earlier term echoes that term's round.
+  if (reply != nullptr && !reply->accepted && sender.master().current() == nullptr) reply->round = 0;
   if (reply != nullptr && reply->accepted && ++acknowledgements_ % kCheckedAcknowledgement == 0) {
     CheckAcknowledged(sender, message->term, reply->match);
   }

@@ -7,61 +7,18 @@
 #include "absl/strings/escaping.h"
 
 #include "core/base/concat.h"
+#include "core/kv/watched/watched_view.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
-namespace {
-
-// Fails one read: a Get, or a move of an iterator. The others succeed, so that an error which is
-// ignored leads to a result.
-class FailingView : public kv::View {
- public:
-  FailingView(const kv::View* view, uint64_t failing) : view_(view), failing_(failing) {}
-
-  bool failed() const { return reads_ > failing_; }
-
-  absl::Status Get(std::string_view key, std::string* value, bool* found) const override {
-    return Fails() ? Error() : view_->Get(key, value, found);
-  }
-  std::unique_ptr<kv::Iterator> Scan(std::string_view lower,
-                                     std::string_view upper) const override {
-    return std::make_unique<Iterator>(this, view_->Scan(lower, upper));
-  }
-
- private:
-  struct Iterator : kv::Iterator {
-    Iterator(const FailingView* view, std::unique_ptr<kv::Iterator> at)
-        : view(view), at(std::move(at)), broken(view->Fails()) {}
-    bool Valid() const override { return !broken && at->Valid(); }
-    void Next() override {
-      broken = view->Fails();
-      at->Next();
-    }
-    std::string_view key() const override { return at->key(); }
-    std::string_view value() const override { return at->value(); }
-    absl::Status status() const override { return broken ? Error() : at->status(); }
-
-    const FailingView* view;
-    std::unique_ptr<kv::Iterator> at;
-    bool broken;
-  };
-
-  static absl::Status Error() { return absl::DataLossError("the simulated state cannot be read"); }
-  bool Fails() const { return reads_++ == failing_; }
-
-  const kv::View* const view_;
-  const uint64_t failing_;
-  mutable uint64_t reads_ = 0;
-};
-
-}  // namespace
 
 void FailEachRead(const kv::View& view, const std::string& what, Random* random,
                   absl::FunctionRef<absl::Status(const kv::View&)> use) {
   for (uint64_t read = 0; true; read += 1 + random->Below(1 + read / 4)) {
-    const FailingView failing(&view, read);
+    // The other reads succeed, so that an error which is ignored leads to a result.
+    const kv::WatchedView failing(&view, [read](uint64_t number) { return number == read; });
     const absl::Status status = use(failing);
-    if (!failing.failed()) return;
+    if (failing.reads() <= read) return;
     if (status.ok()) Violate("read-error", Concat(what, " ignores that its read ", read, " fails"));
   }
 }

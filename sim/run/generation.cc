@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/ns/namespace.h"
+#include "sim/blocks/cluster_masters.h"
 #include "sim/workload/backfill_starter.h"
 #include "sim/workload/generator.h"
 #include "sim/workload/loyal_reader.h"
@@ -37,7 +38,10 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
     : config_(With(config, mirror)),
       number_(number),
       cluster_(world, probes, config_, number, tablestore),
-      data_path_(world, probes, store, &cluster_, number),
+      data_path_(world, probes, store, config_, number,
+                 [&](const auto& options) {
+                   return std::make_unique<ClusterMasters>(world, &cluster_, number, options);
+                 }),
       nemesis_(world, probes, &cluster_),
       upgrader_(world, probes, &cluster_) {
   const auto add = [&](int client, std::unique_ptr<CallSource> source) {

@@ -10,19 +10,20 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/base/concat.h"
 #include "core/mirror/fence.h"
 #include "core/ns/fsck.h"
 #include "core/ns/namespace.h"
 #include "sim/block_store/block_store.h"
 #include "sim/blocks/check_objects.h"
+#include "sim/blocks/pipeline_run.h"
 #include "sim/cluster/process.h"
+#include "sim/mirror_tier/mirror_run.h"
 #include "sim/namespace_tier/namespace_run.h"
 #include "sim/oracle/seal_oracle.h"
 #include "sim/oracle/search_checker.h"
 #include "sim/run/check_recovery.h"
 #include "sim/run/generation.h"
-#include "sim/run/mirror_image.h"
+#include "sim/tablestore/mirror_image.h"
 #include "sim/tablestore/tablestore.h"
 #include "sim/world/world.h"
 
@@ -35,8 +36,6 @@ constexpr uint64_t kSearchSteps = 2'000'000;
 constexpr uint64_t kSearchOperations = 300;
 constexpr Duration kTransactionLock = 60 * kSecond;
 constexpr Duration kTreeInterval = 10 * kSecond;
-// Writes that a healed majority must acknowledge.
-constexpr uint64_t kProgressWrites = 20;
 
 // Thrown at RunHooks::until.
 struct GivenUp {};
@@ -457,7 +456,7 @@ class Run {
     // Clients with contents can take most of a slow mirror, and their calls are not counted.
     const Micros end = last_limit + (config_.data_servers > 0 ? 10 * config_.progress_bound : 0);
     uint64_t caught_up = current_->ShortestLog(healed);
-    const uint64_t goal = current_->writes_acknowledged() + kProgressWrites;
+    const uint64_t goal = current_->writes_acknowledged() + config_.progress_writes;
     const auto acknowledged = [&] {
       uint64_t sum = 0;
       for (const auto& generation : generations_) sum += generation->acknowledged();
@@ -473,9 +472,9 @@ class Run {
       if (world_.now() > limit && current_->writes_acknowledged() < goal) {
         Violate("liveness",
                 absl::StrCat("a healed majority acknowledged ",
-                             kProgressWrites + current_->writes_acknowledged() - goal, " of ",
-                             kProgressWrites, " writes in ", config_.progress_bound / kSecond,
-                             " s. ", current_->StatusTable()));
+                             config_.progress_writes + current_->writes_acknowledged() - goal,
+                             " of ", config_.progress_writes, " writes in ",
+                             config_.progress_bound / kSecond, " s. ", current_->StatusTable()));
       }
       if (world_.now() > end) Violate("liveness", "progress, but far too slow");
     }
@@ -579,7 +578,12 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
   const RunOptions& options = config.options;
   World world(options.seed, config.faults, trace, hooks.timeline);
   if (options.schedule) world.director().Replay(*options.schedule);
-  RunResult result = {CatchViolation([&] { RunNamespaceTier(&world, options.bugs); })};
+  RunResult result;
+  result.violation = CatchViolation([&] {
+    if (options.part == Tier::kNamespace) RunNamespaceTier(&world, options.bugs);
+    if (options.part == Tier::kMirror) RunMirrorTier(&world, &result.probes, config);
+    if (options.part == Tier::kPipeline) RunPipelineTier(&world, &result.probes, config);
+  });
   result.fingerprint = world.fingerprint();
   result.virtual_time = world.now();
   result.events = world.events_run();
@@ -592,7 +596,8 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
 
 RunResult RunSeed(const RunOptions& options, std::ostream* trace, const RunHooks& hooks) {
   const RunConfig config = DrawConfig(options);
-  if (options.part) return RunPart(config, trace, hooks);
+  // That tier is a very small cluster.
+  if (options.part && options.part != Tier::kJournal) return RunPart(config, trace, hooks);
   RunResult result;
   result.config = config.ToString();
   if (trace != nullptr) *trace << "seed " << options.seed << ": " << result.config << "\n";

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "core/base/check.h"
-#include "core/base/random.h"
 #include "sim/run/run.h"
 
 namespace jfs::sim {
@@ -18,7 +17,7 @@ namespace {
 constexpr Duration kLaterFailure = 3 * kSecond;
 // A schedule of so many incidents is easy to read, and not worth a long search.
 constexpr size_t kFewIncidents = 5;
-// Rounds without a gain until the shrinker stops; for such a schedule, one.
+// Rounds without a gain until the shrinker stops; for such a schedule, two.
 constexpr int kMostIdleRounds = 8;
 constexpr int kMostTries = 18;
 

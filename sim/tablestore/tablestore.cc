@@ -85,6 +85,7 @@ Tablestore::Tablestore(World* world, Probes* probes, TablestoreOptions options)
     : world_(world), probes_(probes), options_(options) {
   ots_mock::EngineOptions engine;
   engine.honours_atomic_batches = options_.atomic_batches;
+  engine.transaction_lifetime_millis = options_.transaction_lifetime / kMillisecond;
   absl::StatusOr<std::unique_ptr<ots_mock::Engine>> opened =
       ots_mock::Engine::Open(engine, &store_);
   CHECK(opened.ok()) << opened.status().ToString();

@@ -37,6 +37,7 @@ struct TablestoreOptions {
   // The longest time after which a late request still takes effect.
   Duration late_bound = 60 * kSecond;
   bool atomic_batches = true;
+  Duration transaction_lifetime = 60 * kSecond;
 };
 
 // Tablestore, with the mirrors of all clusters of a run. It is the engine of the mock. In between,
@@ -68,6 +69,8 @@ class Tablestore {
   // Returns what a request would be answered with now, without any fault. For oracles. REQUIRES: a
   // read.
   ots::Answer Look(const ots::Request& request);
+  // Executes a request at once, as an operator with the service's own tools would.
+  void Tamper(const ots::Request& request) { Execute(request, 0, false); }
   // Returns who may write the mirror now, or nothing if there is no mirror.
   std::optional<mirror::Fence> MirrorFence();
 

@@ -63,6 +63,26 @@ bool World::RunNext() {
   return true;
 }
 
+bool World::RunUntil(Duration limit, absl::FunctionRef<bool()> done) {
+  const Micros end = now_ + limit;
+  while (!done()) {
+    if (queue_.empty() || queue_.front().at > end) {
+      now_ = end;
+      return false;
+    }
+    RunNext();
+  }
+  return true;
+}
+
+void World::RunPhaseFor(RunPhase phase, Duration length) {
+  director_.BeginPhase(phase);
+  if (const Schedule* const planned = director_.planned()) {
+    length = planned->phases.contains(phase) ? planned->phases.at(phase) : 0;
+  }
+  RunUntil(length, [] { return false; });
+}
+
 uint64_t World::Draw(Stream stream, DecisionKey decision) const {
   const Schedule* const replayed = director_.planned();
   const uint64_t seed = replayed != nullptr && IsLatency(stream) ? seed_ + replayed->jitter : seed_;

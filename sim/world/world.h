@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/functional/any_invocable.h"
+#include "absl/functional/function_ref.h"
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
@@ -66,6 +67,10 @@ class World {
   void At(Micros at, Event event);
   // Runs the next event. Returns false if there is none.
   bool RunNext();
+  // Runs events until `done` holds, for `limit` at most. Returns whether it holds.
+  bool RunUntil(Duration limit, absl::FunctionRef<bool()> done);
+  // Begins a phase, and runs its events for `length`, or for as long as a replay says.
+  void RunPhaseFor(RunPhase phase, Duration length);
   uint64_t events_run() const { return events_run_; }
 
   // From the time of the branch on, the seed is another one. REQUIRES: branches come in order.

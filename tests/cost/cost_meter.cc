@@ -9,6 +9,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/overload.h"
+#include "core/kv/watched/watched_view.h"
 #include "core/ns/codec.h"
 
 namespace {
@@ -42,39 +43,6 @@ constexpr int kEntries = 3000;  // more than what one call may visit
 constexpr uint64_t kBlocks = 10'000, kBlockBytes = 1 << 20;
 constexpr uint64_t kMaxCommandBytes = 1 << 20;  // node::Config::max_command_bytes
 constexpr uint64_t kSliceRows = 256;            // node::Config::subtree_rows_per_step
-
-class CountingView : public kv::View {
- public:
-  CountingView(const kv::View* view, uint64_t* rows) : view_(view), rows_(rows) {}
-
-  absl::Status Get(std::string_view key, std::string* value, bool* found) const override {
-    ++*rows_;
-    return view_->Get(key, value, found);
-  }
-  std::unique_ptr<kv::Iterator> Scan(std::string_view lower,
-                                     std::string_view upper) const override {
-    return std::make_unique<Iterator>(view_->Scan(lower, upper), rows_);
-  }
-
- private:
-  struct Iterator : kv::Iterator {
-    Iterator(std::unique_ptr<kv::Iterator> at, uint64_t* rows) : at(std::move(at)), rows(rows) {}
-    bool Valid() const override { return at->Valid(); }
-    void Next() override {
-      ++*rows;
-      at->Next();
-    }
-    std::string_view key() const override { return at->key(); }
-    std::string_view value() const override { return at->value(); }
-    absl::Status status() const override { return at->status(); }
-
-    std::unique_ptr<kv::Iterator> at;
-    uint64_t* rows;
-  };
-
-  const kv::View* view_;
-  uint64_t* rows_;
-};
 
 std::string DeepPath() {
   std::string path;
@@ -186,9 +154,10 @@ Cost CostMeter::Measure(std::string_view method, std::string_view request) {
   // The rows of a command are not written, so this undoes it.
   if (std::exchange(changed_, false)) world_.Reopen();
   Cost cost;
-  const CountingView view(&world_.store(), &cost.rows);
+  const kv::WatchedView view(&world_.store());
   allocations = allocated_bytes = 0;
   Execute(view, protocol::Translate(facts_, rpc::kClientProtocol, 1, method, request), &cost);
+  cost.rows += view.reads();
   cost.allocations = allocations;
   cost.bytes = allocated_bytes;
   return cost;

@@ -11,53 +11,15 @@
 #include "core/mirror/journal.h"
 #include "core/mirror/tables.h"
 #include "core/outbox/outbox_row.h"
+#include "sim/mirror_tier/outbox_history.h"
 #include "tests/mirror/virtual_service.h"
 
 // Writes mirrors row by row, without an uploader. So tests of the loader do not depend on the
 // uploader.
 namespace jfs::mirror {
 
-using Rows = std::map<std::string, std::string>;
-
-// The history of a namespace, as in its outbox. Each entry has one to three mutations and changes a
-// few rows.
-class History {
- public:
-  // `keys`: the number of different keys. A small number gives many overwrites.
-  explicit History(uint64_t seed, uint64_t keys = 60) : random_(seed), keys_(keys) {}
-
-  // Adds an entry with at most so many changed rows.
-  void Grow(uint64_t changes);
-  void GrowMany(int entries) {
-    for (int i = 0; i < entries; ++i) Grow(random_.Between(1, 6));
-  }
-
-  // Begins a backfill: adds an entry that changes nothing, and begins the chain anew. Returns its
-  // first sequence.
-  uint64_t BeginBackfill();
-
-  struct Entry {
-    outbox::OutboxRow row;
-    std::string bytes;
-    uint64_t chain = 0;  // after it
-    Rows state;          // after it
-  };
-  const std::vector<Entry>& entries() const { return entries_; }
-  // Returns the place of the entry that ends with `sequence`, counted from 1. Returns 0 for
-  // sequence 0.
-  size_t PlaceOf(uint64_t sequence) const;
-  uint64_t last() const { return entries_.empty() ? 0 : entries_.back().row.last; }
-  uint64_t chain() const { return entries_.empty() ? 0 : entries_.back().chain; }
-  Rows state() const { return entries_.empty() ? Rows() : entries_.back().state; }
-  Carried carried() const;
-
- private:
-  void Add(Entry entry);
-
-  Random random_;
-  const uint64_t keys_;
-  std::vector<Entry> entries_;
-};
+using Rows = sim::OutboxHistory::Rows;
+using History = sim::OutboxHistory;
 
 // Describes the mirror that is written.
 struct MirrorShape {

@@ -1,4 +1,4 @@
-#include "sim/run/mirror_image.h"
+#include "sim/tablestore/mirror_image.h"
 
 #include <optional>
 #include <string>
@@ -16,20 +16,6 @@
 namespace jfs::sim {
 namespace {
 
-std::vector<ots::Row> ReadTable(Tablestore* tablestore, std::string_view table) {
-  std::vector<ots::Row> rows;
-  ots::RangeRequest range = mirror::WholeTable(table);
-  for (;;) {
-    const ots::Answer answer = tablestore->Look(ots::GetRange(range));
-    if (answer.error.has_value()) Violate("mirror", ots::FormatError(*answer.error));
-    absl::StatusOr<ots::RangePage> page = ots::ReadGetRange(answer.body);
-    if (!page.ok()) Violate("mirror", page.status().ToString());
-    for (ots::Row& row : page->rows) rows.push_back(std::move(row));
-    if (!page->next_start.has_value()) return rows;
-    range.inclusive_start = *page->next_start;
-  }
-}
-
 template <typename T>
 T Good(absl::StatusOr<T> decoded, const ots::Row& row) {
   if (!decoded.ok()) {
@@ -45,6 +31,20 @@ void Require(const absl::Status& status, const ots::Row& row) {
 }
 
 }  // namespace
+
+std::vector<ots::Row> ReadTable(Tablestore* tablestore, std::string_view table) {
+  std::vector<ots::Row> rows;
+  ots::RangeRequest range = mirror::WholeTable(table);
+  for (;;) {
+    const ots::Answer answer = tablestore->Look(ots::GetRange(range));
+    if (answer.error.has_value()) Violate("mirror", ots::FormatError(*answer.error));
+    absl::StatusOr<ots::RangePage> page = ots::ReadGetRange(answer.body);
+    if (!page.ok()) Violate("mirror", page.status().ToString());
+    for (ots::Row& row : page->rows) rows.push_back(std::move(row));
+    if (!page->next_start.has_value()) return rows;
+    range.inclusive_start = *page->next_start;
+  }
+}
 
 MirrorImage ReadMirror(Tablestore* tablestore) {
   MirrorImage out;

@@ -1,11 +1,17 @@
-#ifndef SIM_RUN_MIRROR_IMAGE_H_
-#define SIM_RUN_MIRROR_IMAGE_H_
+#ifndef SIM_TABLESTORE_MIRROR_IMAGE_H_
+#define SIM_TABLESTORE_MIRROR_IMAGE_H_
+
+#include <string_view>
+#include <vector>
 
 #include "core/kv/memory_store.h"
 #include "core/mirror/fence.h"
 #include "sim/tablestore/tablestore.h"
 
 namespace jfs::sim {
+
+// Returns all rows of one of the mirror's tables. Violates if it does not exist.
+std::vector<ots::Row> ReadTable(Tablestore* tablestore, std::string_view table);
 
 // What a mirror describes: the rows as of the position in the fence.
 struct MirrorImage {
@@ -22,4 +28,4 @@ void CheckBackfill(Tablestore* tablestore, const mirror::Fence& fence);
 
 }  // namespace jfs::sim
 
-#endif  // SIM_RUN_MIRROR_IMAGE_H_
+#endif  // SIM_TABLESTORE_MIRROR_IMAGE_H_

@@ -1,0 +1,148 @@
+#include "sim/mirror_tier/writing_cluster.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/random.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+
+class WritingCluster::Leader final : public MirrorProcess, private mirror::StateReader {
+ public:
+  Leader(WritingCluster* cluster, const mirror::UploadLimits& limits)
+      : MirrorProcess(cluster->site_, Concat(cluster->writer_.cluster, "-", cluster->writer_.term)),
+        cluster_(cluster),
+        uploader_(limits, cluster->writer_, cluster->site_->config->options.bugs) {
+    CatchUp();
+  }
+
+  mirror::UploadStatus status() const { return uploader_.status(); }
+
+ private:
+  void CatchUp() {
+    entries_ = cluster_->history_.entries().size();
+    trimmed_ = cluster_->trimmed_;
+  }
+  std::span<const OutboxHistory::Entry> entries() const {
+    return std::span(cluster_->history_.entries()).first(entries_);
+  }
+
+  Effects StepMachine(Micros now, std::span<const mirror::CallEnded> ended) override {
+    if (leads()) CatchUp();
+    mirror::OutboxEnd end;
+    if (entries_ > 0) end = {entries().back().row.last, entries().back().chain};
+    mirror::UploadOutput out = uploader_.Step(now, end, this, ended);
+    if (!out.fatal.ok()) Violate("stopped", Concat(name(), ": ", out.fatal.ToString()));
+    if (out.progress.has_value()) SeeProgress(*out.progress);
+    if (leads() && out.admitted) {
+      cluster_->admitted_ = true;
+      cluster_->writer_.claim.reset();
+    }
+    if (leads() && cluster_->writer_.backfill.has_value()) {
+      const mirror::UploadStatus now_known = status();
+      const bool filled = now_known.phase == mirror::UploadPhase::kRunning && now_known.complete;
+      if (filled) cluster_->writer_.backfill.reset();
+    }
+    return {std::move(out.calls), std::move(out.events), out.next_deadline};
+  }
+
+  void SeeProgress(uint64_t sequence) {
+    if (leads()) cluster_->trimmed_ = std::max(cluster_->trimmed_, sequence);
+    if (status().complete) cluster_->promised_ = std::max(cluster_->promised_, sequence);
+  }
+
+  absl::Status ReadOutbox(uint64_t first, uint64_t max_bytes,
+                          std::vector<std::string>* rows) override {
+    uint64_t bytes = 0;
+    for (const OutboxHistory::Entry& entry : entries()) {
+      if (entry.row.first < first || entry.row.last <= trimmed_) continue;
+      bytes += entry.bytes.size();
+      if (!rows->empty() && bytes > max_bytes) break;
+      rows->push_back(entry.bytes);
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status ReadRows(const std::string& after, uint32_t max_rows, uint64_t max_bytes,
+                        std::vector<mirror::StateRow>* rows, bool* end) override {
+    const OutboxHistory::Rows& state = entries().back().state;
+    auto at = state.upper_bound(after);
+    for (uint64_t bytes = 0; at != state.end() && rows->size() < max_rows && bytes <= max_bytes;
+         ++at) {
+      bytes += at->first.size() + at->second.size();
+      rows->push_back({at->first, at->second});
+    }
+    *end = at == state.end();
+    return absl::OkStatus();
+  }
+
+  WritingCluster* const cluster_;
+  mirror::Uploader uploader_;
+  // What it knows of the cluster's.
+  size_t entries_ = 0;
+  uint64_t trimmed_ = 0;
+};
+
+WritingCluster::WritingCluster(MirrorSite* site, mirror::Writer writer, OutboxHistory history)
+    : site_(site),
+      writer_(std::move(writer)),
+      history_(std::move(history)),
+      trimmed_(writer_.claim.has_value() ? writer_.claim->last : 0) {
+  Elect();
+}
+
+WritingCluster::~WritingCluster() = default;
+
+MirrorProcess& WritingCluster::leader() { return *leaders_.back(); }
+
+mirror::UploadStatus WritingCluster::status() const { return leaders_.back()->status(); }
+
+void WritingCluster::Elect() {
+  if (!leaders_.empty()) leader().Depose();
+  ++writer_.term;
+  Start();
+}
+
+void WritingCluster::Start() {
+  // Masters may cut runs in different ways.
+  mirror::UploadLimits limits = site_->config->node.mirror.upload_limits;
+  Random random(site_->world->Draw(Stream::kNodeSeed, DecisionKey::Of(writer_.term)));
+  limits.run_bytes = random.Between(limits.run_bytes / 4, limits.run_bytes);
+  limits.part_bytes = random.Between(limits.part_bytes / 2, limits.part_bytes);
+  leaders_.push_back(std::make_unique<Leader>(this, limits));
+}
+
+void WritingCluster::Write(uint64_t seed) {
+  if (!admitted_ || !leader().leads()) return;
+  history_.Reseed(seed);
+  history_.Grow(1 + seed % 4);
+  if (site_->world->tracing()) {
+    std::string text = Concat("commits sequence ", history_.last(), ":");
+    for (const outbox::RowChange& change : history_.entries().back().row.changes) {
+      text += Concat(change.after ? " +" : " -", change.key.substr(change.key.rfind('e')));
+    }
+    site_->world->Trace(leader().name(), text, Timeline::Kind::kCall);
+  }
+  leader().Step();
+}
+
+void WritingCluster::BeginBackfill(std::string replaces) {
+  if ((!admitted_ && replaces.empty()) || writer_.claim.has_value() || !leader().leads()) return;
+  site_->probes->Hit(Probe::kBackfills);
+  site_->world->Trace(leader().name(), "begins a backfill", Timeline::Kind::kCall);
+  writer_.backfill = {history_.BeginBackfill(), std::move(replaces)};
+  trimmed_ = writer_.backfill->begins - 1;
+  // The leader goes on with a new uploader. Requests of the old one may still arrive.
+  leader().Kill();
+  Start();
+}
+
+bool WritingCluster::IsSynced() const {
+  if (trimmed_ != history_.last() || writer_.backfill.has_value()) return false;
+  const mirror::UploadStatus now = status();
+  return now.phase == mirror::UploadPhase::kRunning && now.applied == history_.last();
+}
+
+}  // namespace jfs::sim
