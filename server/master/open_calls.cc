@@ -20,7 +20,7 @@ node::CallHandle OpenCalls::Add(NodeClient::Done done) {
   return node::CallHandle(next_call_++);
 }
 
-node::ClientCommand OpenCalls::Add(Micros now, ns::Command command, CallContext context,
+node::ClientCommand OpenCalls::Add(Micros now, ns::Command command, const CallContext& context,
                                    NodeClient::Done done) {
   node::ClientCommand input{Add(std::move(done)), std::move(command)};
   if (!context.internal) {
@@ -29,13 +29,13 @@ node::ClientCommand OpenCalls::Add(Micros now, ns::Command command, CallContext 
   }
   if (context.closed != nullptr) {
     if (*context.closed) next_look_ = now;  // it has waited elsewhere, as for the user's groups
-    connections_.emplace(input.call.value, std::move(context.closed));
+    connections_.emplace(input.call.value, context.closed);
   }
   return input;
 }
 
-node::ClientRead OpenCalls::Add(ns::ReadRequest request, ns::Position seen, CallContext context,
-                                NodeClient::Done done) {
+node::ClientRead OpenCalls::Add(ns::ReadRequest request, ns::Position seen,
+                                const CallContext& context, NodeClient::Done done) {
   node::ClientRead input{Add(std::move(done)), std::move(request), seen};
   if (!context.internal && audit_ != nullptr) audit_->OnCall(input, DescribeAuth(context.auth));
   return input;

@@ -26,9 +26,9 @@ class OpenCalls {
   explicit OpenCalls(AuditTrail* audit = nullptr) : audit_(audit) {}
 
   // These remember `done`, and return the input for the node.
-  node::ClientCommand Add(Micros now, ns::Command command, CallContext context,
+  node::ClientCommand Add(Micros now, ns::Command command, const CallContext& context,
                           NodeClient::Done done);
-  node::ClientRead Add(ns::ReadRequest request, ns::Position seen, CallContext context,
+  node::ClientRead Add(ns::ReadRequest request, ns::Position seen, const CallContext& context,
                        NodeClient::Done done);
   node::CallHandle Add(NodeClient::Done done);
 

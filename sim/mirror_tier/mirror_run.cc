@@ -30,7 +30,7 @@ constexpr Duration kBound = 60 * kSecond;
 // The terms of a cluster that was started from old copies of its disks.
 constexpr uint64_t kForkTerm = 1000;
 
-enum Client : uint64_t { kWriter, kBackfiller, kRecoverer, kIntruder };
+enum MirrorActor : uint64_t { kWriter, kBackfiller, kRecoverer, kIntruder };
 
 class MirrorRun {
  public:
@@ -66,7 +66,7 @@ class MirrorRun {
   // Returns the length of the phase.
   Duration PlanCalls() {
     Duration length = config_.safety_time;
-    const auto plan = [&](Client client, uint64_t calls, void (MirrorRun::*make)(Dice*)) {
+    const auto plan = [&](MirrorActor client, uint64_t calls, void (MirrorRun::*make)(Dice*)) {
       std::vector<Duration> times(calls);
       for (Duration& time : times) time = dice_.Between(0, length);
       std::sort(times.begin(), times.end());

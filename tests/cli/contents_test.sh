@@ -107,16 +107,23 @@ wants 0 "1 file with" past -undelete /in/d/e/small -to /small
 wants 0 "SOMETHING" jindo fs -cat /small
 wants 1 "there is no such deletion" past -undelete /in/many
 
-# Whoever may write the parent can exchange the directory that -undelete works in. The command runs
-# in short slices, so that the exchange happens before it is done.
+# Whoever may write the parent can exchange the directory that -undelete works in.
+# Runs the command in short slices, and leaves it stopped midway. Fails if it has finished before.
+stop_undelete_midway() {
+  jindo fs -rm -r -skipTrash /put/many > /dev/null || fail "/put/many cannot be deleted"
+  "$work/bin/jindo" jfs -undelete /put/many --conf "$work/cluster/conf/master-1.cfg" > "$work/undelete.out" 2>&1 &
+  undelete=$!
+  while kill -STOP "$undelete" 2> /dev/null; do
+    if [[ $(jindo fs -count /put/many._UNDELETING_ 2> /dev/null | awk '{ print $2 }') =~ ^[1-9][0-9]?$ ]]; then return 0; fi
+    kill -CONT "$undelete"
+    sleep 0.02
+  done
+  wait "$undelete" || fail "-undelete fails: $(cat "$work/undelete.out")"
+  return 1
+}
 jindo fs -chmod 777 /put
-jindo fs -rm -r -skipTrash /put/many > /dev/null
-"$work/bin/jindo" jfs -undelete /put/many --conf "$work/cluster/conf/master-1.cfg" > "$work/undelete.out" 2>&1 &
-undelete=$!
-until kill -STOP "$undelete" && [[ $(jindo fs -count /put/many._UNDELETING_ 2> /dev/null | awk '{ print $2 }') -gt 0 ]]; do
-  kill -CONT "$undelete" || fail "-undelete ended too early: $(cat "$work/undelete.out")"
-  sleep 0.02
-done
+jindo fs -put "$tree/d/blocks" /put/d/blocks
+until stop_undelete_midway; do :; done
 jindo fs --user eve -mv /put/many._UNDELETING_ /put/aside
 jindo fs --user eve -mkdir /put/many._UNDELETING_
 kill -CONT "$undelete"
