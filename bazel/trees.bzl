@@ -17,6 +17,7 @@ _UNITS = {
     "net": "net",
     "os": "net",
     "core/blocks": "core_warm",
+    "core/import": "core_warm",
     "core/mirror": "core_warm",
     "core/ots": "core_warm",
     "core/s3": "core_warm",
@@ -26,6 +27,7 @@ _UNITS = {
     "cli/import": "client_warm",
     "net/hdfs/client": "client_warm",
     "cli": "cli_cold",
+    "core/history": "cli_cold",
     "net/http": "daemon_cold",
     "server/daemon": "daemon_cold",
     "server/data/config": "daemon_cold",
@@ -33,7 +35,7 @@ _UNITS = {
     "server/master/admin": "master_cold",
     "server/master/config": "master_cold",
     "server/master/status": "master_cold",
-    "server/master/trash": "master_cold",
+    "core/trash": "master_cold",
 }
 
 # Marks the libraries of jfs_cc_library, and among them those with a program's main().

@@ -27,9 +27,13 @@ PROGRAMS = "//server/master:namespaced_main + //server/data:storaged_main + //cl
 # Each tier's arguments, and its seeds in the fixed sample, which takes five minutes of CPU time.
 TIERS = {
     "cluster": ([], 150),
-    "ots": (["--backend", "ots"], 50),
+    "ots": (["--backend", "ots"], 30),
     "raft": (["raft"], 20_000),
     "namespace": (["--tier", "namespace"], 200),
+    "mirror": (["--tier", "mirror"], 2_000),
+    "journal": (["--tier", "journal"], 400),
+    "pipeline": (["--tier", "pipeline"], 4_000),
+    "bucket": (["--tier", "bucket"], 4_000),
 }
 # Fuzz targets cover these: functions with such a name, and files that only decode.
 DECODER = re.compile(r"Decode|Parse|FromWire|Unpack|IsKnownCode|mirror::RowReader::|ots::.*(Take\w+\(|Reader::)|codec(_\w+)?\.(cc|h)$")
@@ -84,7 +88,7 @@ def read_function(function, sources):
             place = uses[file_id]
             file_id = place[5]
         file, line = sources.locate(function["filenames"][file_id], place[0])
-        if file.startswith("core/"):
+        if file.startswith("core/") and not file.startswith("core/kv/watched/"):
             branch = Branch(file, line, place[1], inner)
             yield branch, text_of(branch, (line + place[2] - place[0], place[3] - 1)), region[4], region[5]
 

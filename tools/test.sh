@@ -28,6 +28,10 @@ step_simulator() {
   counted "$nssim" --seeds 1..100 --jobs 2 || status=1
   counted "$nssim" --backend ots --seeds 1..100 --jobs 2 || status=1
   counted "$nssim" --tier namespace --seeds 1..200 --jobs 2 || status=1
+  counted_once "$nssim" --tier mirror --seeds 1..2000 --jobs 2 || status=1
+  counted_once "$nssim" --tier journal --seeds 1..500 --jobs 2 || status=1
+  counted_once "$nssim" --tier pipeline --seeds 1..5000 --jobs 2 || status=1
+  counted_once "$nssim" --tier bucket --seeds 1..5000 --jobs 2 || status=1
   counted "$nssim" check "$scenarios"/*.txt || status=1
   counted tests/browser/run_page.py "$nssim" "$scenarios"/{R03,N13}.txt || status=1
   # docs/internals/simulator/raft-tier.md states these bounds.
@@ -86,7 +90,7 @@ step_lint() { tools/lint.sh; }
 declare -A ABOUT=(
   [unit]="builds everything and runs all tests"
   [determinism]="builds the simulator with clang too; equal seeds must give equal events"
-  [simulator]="a hundred simulated clusters of each backend, a minute of Raft alone, and the kept scenarios"
+  [simulator]="a hundred simulated clusters of each backend, samples of the small tiers, and the kept scenarios"
   [upgrade]="a hundred simulated clusters in which the last release runs beside this version"
   [hadoop]="a real NameNode as the reference; fetches Hadoop's jars the first time"
   [s3]="data servers on MinIO, with TLS, a proxy, expiring credentials and a slow line; needs micromamba"

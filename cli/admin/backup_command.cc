@@ -24,9 +24,9 @@
 #include "cli/common/position_text.h"
 #include "cli/common/progress_line.h"
 #include "cli/common/shown_size.h"
-#include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/blocks/held_checkpoint.h"
 #include "net/event_loop.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
@@ -83,15 +83,16 @@ class DownloadProgress {
 class RemoteBackup {
  public:
   RemoteBackup(const ServiceFlags& flags, HostPort master)
-      : flags_(flags), master_(std::move(master)), client_(ClientOptions(flags, {master_})) {
-    const std::string random = rpc::RandomClientId();
-    number_ = Decoder(random).U64();
-  }
+      : flags_(flags), master_(std::move(master)), client_(ClientOptions(flags, {master_})) {}
 
   const HostPort& master() const { return master_; }
 
-  // Lets the master take a checkpoint, and returns what it has.
+  // Lets the master take a checkpoint in place of an earlier one, and returns what it has.
   absl::StatusOr<storage::BackupManifest> Begin() {
+    if (std::exchange(begun_, true)) {
+      End();
+      ++number_;
+    }
     ::jfs::jindo::BeginBackupRequestProto request;
     request.set_backup(number_);
     const Micros begun = EventLoop::Now();
@@ -188,7 +189,8 @@ class RemoteBackup {
 
   const ServiceFlags& flags_;
   const HostPort master_;
-  uint64_t number_ = 0;
+  std::atomic<uint64_t> number_ = DrawHoldId();
+  bool begun_ = false;
   IpcClient client_;
 };
 
@@ -208,20 +210,14 @@ std::vector<HostPort> FindClusterOf(const ServiceFlags& flags, const HostPort& m
 }
 
 // Keeps garbage collection from deleting the objects that a backup names.
-class BackupHold {
+class BackupHold final : private blocks::BackupSteps {
  public:
   BackupHold(const ServiceFlags& flags, uint32_t days) : flags_(flags), duration_(24 * days) {}
 
-  // A failure is no reason to give up the backup: it may be the last one of a broken cluster.
-  void Place(const HostPort& source, uint64_t position) {
-    if (duration_.count() == 0) return;
-    if (!requested_ && !FindMastersWithVolumes(source)) return;
-    IpcClient client(MakeOptions());
-    client::IpcChannel channel(&client);
-    until_ = absl::Now() + absl::FromChrono(duration_);
-    requested_ = true;
-    hold_ = HoldObjects(&channel, id_, position, duration_);
-    if (position == 0) in_backup_ = hold_.ok();
+  absl::StatusOr<storage::BackupManifest> Begin(RemoteBackup* remote, bool from_leader) {
+    remote_ = remote;
+    JFS_ASSIGN_OR_RETURN(cover_, blocks::TakeHeldCheckpoint(this, from_leader));
+    return manifest_;
   }
 
   // Another thread may call this.
@@ -233,10 +229,12 @@ class BackupHold {
   }
 
   void PrintOutcome() const {
-    if (hold_.ok() && requested_ && !in_backup_) {
-      Complain(kBackup,
-               "WARNING: the backup does not contain its own hold. A cluster that is restored from "
-               "it, and claims the store, deletes objects that the backup needs. Take another one");
+    if (cover_ == blocks::HoldCover::kLate) {
+      Complain(
+          kBackup,
+          "WARNING: the backup is older than its hold. Files that were deleted in between may "
+          "be unreadable after a restore, and a restored cluster that claims the store deletes "
+          "objects that the backup needs. Take another one, from the leader");
     }
     if (!hold_.ok()) {
       Complain(kBackup,
@@ -249,6 +247,24 @@ class BackupHold {
   }
 
  private:
+  std::optional<ns::Position> Hold(ns::Position since) override {
+    if (duration_.count() == 0) return std::nullopt;
+    if (!requested_ && !FindMastersWithVolumes(remote_->master())) return std::nullopt;
+    IpcClient client(MakeOptions());
+    client::IpcChannel channel(&client);
+    until_ = absl::Now() + absl::FromChrono(duration_);
+    requested_ = true;
+    hold_ = HoldObjects(&channel, id_, since.packed, duration_);
+    return hold_.ok() ? std::optional(ns::Position{channel.position()}) : std::nullopt;
+  }
+  absl::StatusOr<ns::Position> TakeCheckpoint() override {
+    JFS_ASSIGN_OR_RETURN(manifest_, remote_->Begin());
+    return ns::Position{manifest_.position};
+  }
+  void Sleep(Duration time) override {
+    std::this_thread::sleep_for(std::chrono::microseconds(time));
+  }
+
   // Returns false if the cluster has nothing to hold, or does not answer.
   bool FindMastersWithVolumes(const HostPort& source) {
     masters_ = FindClusterOf(flags_, source);
@@ -275,7 +291,9 @@ class BackupHold {
   const uint64_t id_ = DrawHoldId();
   std::vector<HostPort> masters_;  // does not change once requested_ is set
   std::atomic<bool> requested_ = false;
-  bool in_backup_ = false;  // the hold was placed before the checkpoint
+  RemoteBackup* remote_ = nullptr;
+  storage::BackupManifest manifest_;
+  blocks::HoldCover cover_ = blocks::HoldCover::kNone;
   absl::Time until_;
   Result<void> hold_;
 };
@@ -288,12 +306,9 @@ absl::Status CheckRoom(const std::string& directory, uint64_t bytes) {
 }
 
 absl::StatusOr<storage::BackupManifest> Take(RemoteBackup* remote, BackupDirectory* target,
-                                             const std::string& directory, BackupHold* hold) {
-  // The first hold is in the backup. Otherwise a cluster that is restored from it, and claims the
-  // store, would delete what the backup needs.
-  hold->Place(remote->master(), /*position=*/0);
-  JFS_ASSIGN_OR_RETURN(storage::BackupManifest manifest, remote->Begin());
-  hold->Place(remote->master(), manifest.position);
+                                             const std::string& directory, BackupHold* hold,
+                                             bool from_leader) {
+  JFS_ASSIGN_OR_RETURN(storage::BackupManifest manifest, hold->Begin(remote, from_leader));
   JFS_RETURN_IF_ERROR(CheckRoom(directory, RemoteBackup::BytesOf(manifest)));
   JFS_RETURN_IF_ERROR(remote->Download(manifest, target));
   JFS_RETURN_IF_ERROR(target->Finish(manifest));
@@ -331,7 +346,7 @@ int DownloadAndHold(std::string_view command, const ServiceFlags& flags,
     hold->Release();
   });
   const absl::StatusOr<storage::BackupManifest> manifest =
-      Take(&remote, target->get(), directory, hold);
+      Take(&remote, target->get(), directory, hold, /*from_leader=*/from.empty());
   remote.End();
   if (!manifest.ok()) {
     hold->Release();

@@ -18,6 +18,7 @@
 #include "cli/common/progress_line.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/history/find_namespace.h"
 #include "net/event_loop.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "server/master/admin/new_cluster.h"
@@ -39,7 +40,8 @@ absl::Status PrintLine(const std::string& line) {
 
 // Returns the number of files and directories.
 absl::StatusOr<uint64_t> PrintTree(const kv::View& rows, const DumpOptions& options) {
-  JFS_ASSIGN_OR_RETURN(const FoundNamespace found, FindNamespace(rows, options.name));
+  JFS_ASSIGN_OR_RETURN(const history::FoundNamespace found,
+                       history::FindNamespace(rows, options.name));
   const bool json = options.format == "json";
   if (!json) JFS_RETURN_IF_ERROR(PrintLine(FormatDelimitedHeader(options.delimiter)));
   const absl::TimeZone zone = absl::LocalTimeZone();

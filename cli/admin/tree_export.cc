@@ -3,7 +3,6 @@
 #include <limits>
 #include <memory>
 
-#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
@@ -66,25 +65,6 @@ std::string QuoteColumn(std::string_view text, std::string_view delimiter) {
 }
 
 }  // namespace
-
-absl::StatusOr<FoundNamespace> FindNamespace(const kv::View& rows, std::string_view name) {
-  const std::string prefix = ns::PrefixOf(ns::Prefix::kNamespace);
-  std::vector<std::string> names;
-  FoundNamespace found;
-  const std::unique_ptr<kv::Iterator> it = rows.Scan(prefix, ns::EndOf(prefix));
-  for (; it->Valid(); it->Next()) {
-    ns::NamespaceRecord record;
-    if (!ns::ParseNamespaceKey(it->key(), &found.id) || !ns::DecodeRecord(it->value(), &record)) {
-      return ns::CorruptRow(it->key());
-    }
-    found.root = record.root;
-    if (record.name == name || absl::c_linear_search(record.former_names, name)) return found;
-    names.push_back(record.name);
-  }
-  JFS_RETURN_IF_ERROR(it->status());
-  if (name.empty() && names.size() == 1) return found;
-  return absl::NotFoundError(Concat("name one of these namespaces: ", absl::StrJoin(names, ", ")));
-}
 
 absl::Status VisitTree(const kv::View& rows, ns::InodeId root, VisitInode visit) {
   std::string path;

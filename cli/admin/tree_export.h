@@ -27,14 +27,6 @@ struct ExportedInode {
   const ns::DirectoryRecord* directory = nullptr;
 };
 
-struct FoundNamespace {
-  ns::NamespaceId id = 0;
-  ns::InodeId root = 0;
-};
-// Returns the namespace that has this name or had it, or the only one if `name` is empty. An error
-// lists the names.
-absl::StatusOr<FoundNamespace> FindNamespace(const kv::View& rows, std::string_view name);
-
 // Visits the root and everything below it: a directory first, then its entries in the order of
 // their names. Memory grows only with the depth of the tree. Stops at the first error, also at one
 // of `visit`. Returns DataLoss if the rows are corrupt.

@@ -7,6 +7,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
+#include "core/history/find_namespace.h"
 #include "core/ns/keys.h"
 #include "core/ns/testing/test_world.h"
 
@@ -16,7 +17,7 @@ namespace {
 class TreeExportTest : public testing::Test {
  protected:
   absl::Status Export() {
-    return VisitTree(world_.store(), FindNamespace(world_.store(), "")->root,
+    return VisitTree(world_.store(), history::FindNamespace(world_.store(), "")->root,
                      [&](const ExportedInode& inode) {
                        const std::string path(inode.path);
                        order_ += path + " ";
@@ -74,9 +75,9 @@ TEST_F(TreeExportTest, ReportsCorruption) {
 
 TEST_F(TreeExportTest, AsksWhichOfSeveralNamespaces) {
   world_.Run(ns::CreateNamespace{"prod"});
-  EXPECT_EQ(FindNamespace(world_.store(), "prod")->id, 2u);
+  EXPECT_EQ(history::FindNamespace(world_.store(), "prod")->id, 2u);
   for (const char* name : {"", "other"}) {
-    EXPECT_THAT(MessageOf(FindNamespace(world_.store(), name).status()),
+    EXPECT_THAT(MessageOf(history::FindNamespace(world_.store(), name).status()),
                 testing::HasSubstr("test, prod"));
   }
 }

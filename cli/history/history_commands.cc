@@ -17,11 +17,11 @@
 #include "cli/common/position_text.h"
 #include "cli/common/progress_line.h"
 #include "cli/common/shown_size.h"
-#include "cli/history/deleted_rows.h"
-#include "cli/history/path_history.h"
 #include "cli/history/tree_restorer.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/history/deleted_rows.h"
+#include "core/history/path_history.h"
 #include "core/ns/permission.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
@@ -30,6 +30,10 @@
 namespace jfs::cli {
 namespace {
 
+using history::KeptJournal;
+using history::Moment;
+using history::PathEvent;
+using history::PathHistory;
 using Kind = PathEvent::Kind;
 
 constexpr PacedProgress::Pauses kPauses = {.first = 3 * kSecond, .on_terminal = kSecond};
@@ -73,14 +77,12 @@ absl::Status WithJournal(const ServiceFlags& flags, const Inquiry& inquiry,
     return body;
   };
   absl::Time end = absl::InfiniteFuture();
-  for (uint64_t gap = 0;;) {
-    JFS_ASSIGN_OR_RETURN(const KeptJournal journal, KeptJournal::Open(ask, gap));
-    const absl::Status status = read(journal);
-    gap = journal.gap();
-    if (!absl::IsAborted(status) || absl::Now() >= end) return status;
+  return KeptJournal::Read(ask, read, [&] {
+    if (absl::Now() >= end) return false;
     end = std::min(end, absl::Now() + absl::Seconds(flags.timeout_seconds));
     absl::SleepFor(absl::Milliseconds(300));
-  }
+    return true;
+  });
 }
 
 std::string FormatMoment(const Moment& moment) {

@@ -4,6 +4,7 @@
 
 #include "cli/common/target.h"
 #include "core/base/concat.h"
+#include "net/jindo/translate.h"
 
 namespace jfs::cli {
 
@@ -51,8 +52,8 @@ ContentLedger::Totals ContentLedger::totals() const {
 void CopyPlanned(const std::string& root, ContentCopier* copier, ImportPlan* plan,
                  ContentLedger* ledger) {
   while (const std::optional<ImportPlan::Planned> planned = plan->TakeFile()) {
-    const ContentCopier::Copied result =
-        copier->Copy(ChildOf(root, planned->source), planned->operation.importfile());
+    const ContentCopier::Copied result = copier->Copy(
+        ChildOf(root, planned->source), net::jindo::ToProto(planned->operation).importfile());
     if (!ledger->Record(planned->source, result)) plan->Stop();
     plan->Finished(*planned, /*done=*/true);
   }

@@ -7,10 +7,12 @@
 #include <string>
 
 #include "cli/import/content_copier.h"
-#include "cli/import/import_plan.h"
+#include "core/import/import_plan.h"
 
 // Copies the files of an import plan, in several threads.
 namespace jfs::cli {
+
+using importer::ImportPlan;
 
 // What became of the files. Thread-safe.
 class ContentLedger {

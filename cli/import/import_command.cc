@@ -23,16 +23,17 @@
 #include "cli/import/ack_log.h"
 #include "cli/import/batch_channel.h"
 #include "cli/import/content_import.h"
-#include "cli/import/import_plan.h"
 #include "cli/import/import_progress.h"
 #include "cli/import/importer.h"
 #include "cli/import/walker.h"
 #include "core/base/concat.h"
+#include "core/import/import_plan.h"
 #include "net/event_loop.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/socket.h"
+#include "net/thread_monitor.h"
 
 namespace jfs::cli {
 namespace {
@@ -256,18 +257,20 @@ class ImportRun {
   }
 
   ImportPlan MakePlan() {
-    return ImportPlan({.destination = target_.path,
-                       .keep_owner = options_.keep_owner,
-                       .replication = options_.replication,
-                       .block_size = options_.block_size,
-                       .user_name = [this](uint32_t id) { return users_(id); },
-                       .group_name = [this](uint32_t id) { return groups_(id); },
-                       .copies_contents = !options_.names_only,
-                       .interrupted = [] { return interrupted.load(std::memory_order_relaxed); }},
-                      size_t{parallel_} * options_.in_flight * options_.batch,
-                      [this](const std::string& path, std::string_view reason, bool is_skip) {
-                        is_skip ? missing_.Skip(path, reason) : missing_.Fail(path, reason);
-                      });
+    return ImportPlan(
+        {.destination = target_.path,
+         .keep_owner = options_.keep_owner,
+         .replication = options_.replication,
+         .block_size = options_.block_size,
+         .user_name = [this](uint32_t id) { return users_(id); },
+         .group_name = [this](uint32_t id) { return groups_(id); },
+         .copies_contents = !options_.names_only,
+         .interrupted = [] { return interrupted.load(std::memory_order_relaxed); }},
+        size_t{parallel_} * options_.in_flight * options_.batch,
+        [this](const std::string& path, std::string_view reason, bool is_skip) {
+          is_skip ? missing_.Skip(path, reason) : missing_.Fail(path, reason);
+        },
+        net::NewThreadMonitor());
   }
 
   // Walks, and has the rest done by other threads. Returns the status of the walk.
@@ -320,7 +323,7 @@ class ImportRun {
   }
 
   // Prints what was done. Returns true if everything is there.
-  bool Summarize(const WalkCounts& counts, const ImportLedger::Totals& names,
+  bool Summarize(const importer::WalkCounts& counts, const ImportLedger::Totals& names,
                  const ContentLedger::Totals& contents, Micros begun, double seconds) {
     uint64_t failovers = 0;
     for (const auto& channel : channels_) failovers += channel->failovers();

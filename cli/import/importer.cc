@@ -6,6 +6,7 @@
 
 #include "core/base/concat.h"
 #include "net/event_loop.h"
+#include "net/jindo/translate.h"
 #include "os/wall_clock.h"
 
 namespace jfs::cli {
@@ -106,8 +107,8 @@ void SendPlanned(const SendOptions& options, BatchChannel* channel, ImportPlan* 
         break;
       }
       Sent& one = sent[next_tag];
-      for (ImportPlan::Planned& operation : planned) {
-        *one.batch.add_operations() = std::move(operation.operation);
+      for (const ImportPlan::Planned& operation : planned) {
+        *one.batch.add_operations() = net::jindo::ToProto(operation.operation);
       }
       channel->Submit(&one.batch, next_tag++);
       one.planned = std::move(planned);
@@ -124,9 +125,8 @@ void SendPlanned(const SendOptions& options, BatchChannel* channel, ImportPlan* 
       if (!recorded.ok()) give_up(recorded);
       const bool answered = Fits(done.batch, outcome);
       for (int i = 0; i < done.batch.operations_size(); ++i) {
-        ImportPlan::Planned& planned = done.planned[static_cast<size_t>(i)];
-        planned.operation = std::move(*done.batch.mutable_operations(i));
-        plan->Finished(planned, answered && !outcome.response.results(i).has_exceptionclass());
+        plan->Finished(done.planned[static_cast<size_t>(i)],
+                       answered && !outcome.response.results(i).has_exceptionclass());
       }
       if (!answered) {
         give_up(!outcome.result.ok()

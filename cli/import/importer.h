@@ -13,11 +13,13 @@
 
 #include "cli/import/ack_log.h"
 #include "cli/import/batch_channel.h"
-#include "cli/import/import_plan.h"
 #include "core/base/time.h"
+#include "core/import/import_plan.h"
 
 // Sends the operations of a plan over several channels at a time, and records the answers.
 namespace jfs::cli {
+
+using importer::ImportPlan;
 
 // The answers on all channels. Thread-safe.
 class ImportLedger {

@@ -13,6 +13,8 @@
 #include "core/base/concat.h"
 #include "core/base/random.h"
 #include "net/hdfs/result.h"
+#include "net/jindo/translate.h"
+#include "net/thread_monitor.h"
 
 namespace jfs::cli {
 namespace {
@@ -161,15 +163,16 @@ void Visit(ImportPlan* plan, const std::string& path, int depth, int fan, int fi
 struct ImportRun {
   std::map<std::string, FakeService::Node> want;
   ImportLedger::Totals totals;
-  WalkCounts counts;
+  importer::WalkCounts counts;
 };
 
 ImportRun Import(FakeService* service, std::vector<std::unique_ptr<FakeChannel>> channels,
                  int depth, int fan, int files, AckLogWriter* log = nullptr) {
-  ImportPlan plan({.destination = "/in",
-                   .user_name = [](uint32_t id) { return Concat("u", id); },
-                   .group_name = [](uint32_t id) { return Concat("g", id); }},
-                  /*capacity=*/16, [](const std::string&, std::string_view, bool) {});
+  ImportPlan plan(
+      {.destination = "/in",
+       .user_name = [](uint32_t id) { return Concat("u", id); },
+       .group_name = [](uint32_t id) { return Concat("g", id); }},
+      /*capacity=*/16, [](const std::string&, std::string_view, bool) {}, net::NewThreadMonitor());
   ImportLedger ledger(log);
   const std::atomic<bool> interrupted = false;
   std::vector<std::thread> threads;
@@ -262,26 +265,27 @@ TEST(ImportLedger, MeasuresTheLargestGapBetweenAcknowledgements) {
 }
 
 TEST(ImportPlan, ADirectoryWaitsForTheContentsOfItsFiles) {
-  ImportPlan plan({.destination = "/in", .keep_owner = false, .copies_contents = true}, 16,
-                  [](const std::string&, std::string_view, bool) {});
+  ImportPlan plan(
+      {.destination = "/in", .keep_owner = false, .copies_contents = true}, 16,
+      [](const std::string&, std::string_view, bool) {}, net::NewThreadMonitor());
   plan.EnterDirectory({});
   plan.File({.path = "f", .bytes = 5});
   plan.LeaveDirectory();
   plan.WalkEnded();
   const std::vector<ImportPlan::Planned> first = plan.Take(10, 1);
   ASSERT_EQ(first.size(), 1u);
-  EXPECT_TRUE(first[0].operation.has_mkdirs());
+  EXPECT_TRUE(net::jindo::ToProto(first[0].operation).has_mkdirs());
   plan.Finished(first[0], true);
   const std::optional<ImportPlan::Planned> file = plan.TakeFile();
   ASSERT_TRUE(file.has_value());
   EXPECT_EQ(file->source, "f");
-  EXPECT_EQ(file->operation.importfile().path(), "/in/f");
+  EXPECT_EQ(net::jindo::ToProto(file->operation).importfile().path(), "/in/f");
   EXPECT_TRUE(plan.Take(10, 0).empty());
   plan.Finished(*file, true);
   EXPECT_FALSE(plan.TakeFile().has_value());
   const std::vector<ImportPlan::Planned> last = plan.Take(10, 1);
   ASSERT_EQ(last.size(), 2u);
-  EXPECT_TRUE(last[0].operation.has_settimes());
+  EXPECT_TRUE(net::jindo::ToProto(last[0].operation).has_settimes());
   for (const ImportPlan::Planned& planned : last) plan.Finished(planned, true);
   EXPECT_TRUE(plan.Take(10, 1).empty());
 }
@@ -314,13 +318,14 @@ TEST(ContentLedger, EndsTheImportIfMoreWillNotHelp) {
 }
 
 TEST(ImportPlan, HugeFilesGetFewerBlocks) {
-  ImportPlan plan({.destination = "/", .keep_owner = false, .block_size = 1 << 20}, 16,
-                  [](const std::string&, std::string_view, bool) {});
+  ImportPlan plan(
+      {.destination = "/", .keep_owner = false, .block_size = 1 << 20}, 16,
+      [](const std::string&, std::string_view, bool) {}, net::NewThreadMonitor());
   plan.EnterDirectory({});
   plan.File({.path = "huge", .bytes = uint64_t{100'000} << 20});
   const std::vector<ImportPlan::Planned> planned = plan.Take(10, 1);
   ASSERT_EQ(planned.size(), 2u);
-  const auto& file = planned[1].operation.importfile();
+  const auto file = net::jindo::ToProto(planned[1].operation).importfile();
   EXPECT_EQ(file.path(), "/huge");
   EXPECT_EQ(file.blocksize(), uint64_t{16} << 20);
   EXPECT_FALSE(file.has_user());

@@ -7,8 +7,8 @@ namespace jfs {
 
 // A planted bug is a known mistake that we switch on to test our tests. `nssim mutants` plants one
 // after the other, and counts the CPU seconds until the simulator notices.
-// docs/internals/simulator/planted-bugs.md describes each bug under its number (R, N, A, D, J, F, S
-// or U).
+// docs/internals/simulator/planted-bugs.md describes each bug under its number (R, N, A, D, J, F,
+// S, U, B or M).
 //
 // The code that drives a state machine gives it its own PlantedBugs. They are never global, because
 // one process can run several simulations. `--config=release` (JFS_RELEASE) compiles all of them
@@ -145,6 +145,7 @@ enum class PlantedBug : uint8_t {
   kD44ReaderNotRedirected,      // a reader fails when an append has replaced its object
   kD45FanOutStoresAll,          // each server of a fan-out writer stores an object
   kD46RecoveryDoesNotFence,     // a writer can begin a block after its recovery has found nothing
+  kD47BackupBeforeHold,         // a backup that is older than its hold counts as held
   kJ01AnswerBeforeAppend,       // a write is answered before the journal has it
   kJ02ReadsIgnoreLease,         // a leader answers reads after its lease has ended
   kJ03FenceNotTaken,            // a master begins to lead without a new revision of the fence
@@ -171,7 +172,18 @@ enum class PlantedBug : uint8_t {
   kS05CancelInMemory,         // a cancelled token comes back with the next start
   kU01NewCallsInUpgrade,      // a leader takes calls that an old master cannot apply
   kU02BackfillInUpgrade,      // a leader begins a backfill that an old master does not know
-  kCanary,                    // fails on purpose, to show that failures are reported
+  kB01PartsNotVerified,       // parts are joined without a look at their checksum
+  kB02AbortAfterCompletion,   // an upload is aborted although it may have become an object
+  kB03LateErrorIgnored,       // a completion with status 200 counts as a success
+  kB04BatchCountsAsDeleted,   // an object that the answer to a batch leaves out counts as deleted
+  kB05WholeObjectAsRange,     // the answer of a store that ignores ranges counts as the range
+  kM01TrashClockCheckedOnce,  // a clock that is set back during a round names the checkpoint
+  kM02TrashIgnoresAge,        // a checkpoint is deleted after one round
+  kM03AttributesBeforeContents,  // an import sets a directory's times before its files exist
+  kM04DroppedCountsAsDone,       // operations behind a refused one are answered, but not executed
+  kM05HistoryTrustsNewerRow,     // a row that has changed during the scan counts as the old one
+  kM06UndeleteBeforeLastStep,    // a deleted tree is read before the masters have removed all of it
+  kCanary,                       // fails on purpose, to show that failures are reported
   kCount,
 };
 

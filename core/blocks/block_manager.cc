@@ -37,7 +37,23 @@ void BlockManager::SetVolumes(const std::vector<ns::VolumeInfo>& volumes) {
   for (const ns::VolumeInfo& volume : volumes) volume_tags_[volume.number] = TagOf(volume.id);
 }
 
+bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
+  if (state == nullptr || state->volume_count() == volume_count()) return false;
+  SetVolumes(state->volumes());
+  if (volume_count() == 0) return false;
+  // A master that has just started must not tell writers that there are no data servers.
+  if (!servers_.exist()) servers_.Expect(now);
+  return true;
+}
+
 // ---- Calls of data servers ----
+
+std::optional<ns::Position> BlockManager::FindRollback(const DataServerInfo& server,
+                                                       const ns::Namespace& state) const {
+  const bool ahead = server.cluster == cluster_ && server.seen.branch == branch_ &&
+                     server.seen.position > state.position();
+  return ahead ? std::optional(server.seen.position) : std::nullopt;
+}
 
 bool BlockManager::IsForeign(uint64_t cluster) const {
   return cluster != cluster_ && !options_.bugs.Has(PlantedBug::kD32ClusterNotChecked);

@@ -18,6 +18,7 @@
 #include "core/blocks/block_token.h"
 #include "core/blocks/data_server_registry.h"
 #include "core/blocks/master_protocol.h"
+#include "core/ns/namespace.h"
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 
@@ -44,7 +45,9 @@ class BlockManager {
   DataServerRegistry& servers() { return servers_; }
   const DataServerRegistry& servers() const { return servers_; }
 
-  // Call it when the applied state has another number of volumes, before the next reply leaves.
+  // Call it after each step of the node, before its replies leave. `state` is null if the master
+  // has none. Returns whether there are new volumes.
+  bool Follow(const ns::Namespace* state, Micros now);
   void SetVolumes(const std::vector<ns::VolumeInfo>& volumes);
   size_t volume_count() const { return volume_tags_.size(); }
   uint64_t cluster() const { return cluster_; }  // 0: there is no volume yet
@@ -56,11 +59,10 @@ class BlockManager {
   absl::Status OnHeartbeat(DataServerInfo server, Micros now);
 
   // Returns the position that a server has seen of this very cluster, not of another one that was
-  // restored from the same backup. If it is above the leader's, pass it on as node::PositionSeen.
-  ns::Position SeenBy(const DataServerInfo& server) const {
-    return server.cluster == cluster_ && server.seen.branch == branch_ ? server.seen.position
-                                                                       : ns::Position();
-  }
+  // restored from the same backup, if the state of a serving leader is behind it. Its disks were
+  // then rolled back: pass the position on as node::PositionSeen.
+  std::optional<ns::Position> FindRollback(const DataServerInfo& server,
+                                           const ns::Namespace& state) const;
 
   // Returns what the namespace has to do for a call. FailedPrecondition if the caller belongs to
   // another cluster. REQUIRES: this master serves, or the error is turned into a failover.

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/monitor.h"
 #include "core/base/time.h"
 
 // A data server is sequential code that gets everything from outside through five interfaces: Env,
@@ -14,29 +15,6 @@
 // sockets, and the simulator with fibers in virtual time. See
 // docs/internals/decisions/0022-one-data-server.md.
 namespace jfs::blocks {
-
-// A mutex with one condition variable.
-class Monitor {
- public:
-  virtual ~Monitor() = default;
-  virtual void Lock() = 0;
-  virtual void Unlock() = 0;
-  // Releases the lock until NotifyAll, or until the deadline, which may be kNever. May also return
-  // for no reason. Returns false if the deadline has passed. REQUIRES: the lock is held.
-  virtual bool WaitUntil(Micros deadline) = 0;
-  virtual void NotifyAll() = 0;
-};
-
-class MonitorLock {
- public:
-  explicit MonitorLock(Monitor& monitor) : monitor_(monitor) { monitor_.Lock(); }
-  ~MonitorLock() { monitor_.Unlock(); }
-  MonitorLock(const MonitorLock&) = delete;
-  MonitorLock& operator=(const MonitorLock&) = delete;
-
- private:
-  Monitor& monitor_;
-};
 
 // What a data server counts: metrics of `storaged`, and probes of the simulator.
 enum class Event : uint8_t {

@@ -30,6 +30,7 @@ constexpr std::string_view kIllegalArgument = "org.apache.hadoop.HadoopIllegalAr
 constexpr std::string_view kUnsupportedOperation = "java.lang.UnsupportedOperationException";
 
 struct Template {
+  std::string_view name;  // empty: the code is unknown
   std::string_view java_class;
   std::string_view text;
 };
@@ -37,10 +38,10 @@ struct Template {
 Template TemplateOf(Code code) {
   switch (code) {
     case Code::kOk:
-      break;
+      return {"kOk"};
 #define JFS_NS_CODE(name, number, java_class, text) \
   case Code::name:                                  \
-    return {java_class, text};
+    return {#name, java_class, text};
 #include "core/ns/codes.inc"
 #undef JFS_NS_CODE
   }
@@ -139,16 +140,8 @@ void CutText(size_t max_bytes, std::string* text) {
 }
 
 std::string CodeName(Code code) {
-  switch (code) {
-    case Code::kOk:
-      return "kOk";
-#define JFS_NS_CODE(name, number, java_class, text) \
-  case Code::name:                                  \
-    return #name;
-#include "core/ns/codes.inc"
-#undef JFS_NS_CODE
-  }
-  return absl::StrCat("code ", static_cast<int>(code));
+  const std::string_view name = TemplateOf(code).name;
+  return name.empty() ? absl::StrCat("code ", static_cast<int>(code)) : std::string(name);
 }
 
 bool IsKnownCode(uint64_t number) {

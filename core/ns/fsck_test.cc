@@ -37,6 +37,18 @@ Record Load(TestWorld& world, const std::string& key) {
   return record;
 }
 
+TEST(CorruptStateTest, ARootWithAParentIsNotOpened) {
+  TestWorld world;
+  world.Make("/d/");
+  const std::string key = DirectoryKey(IdOf(world, "/"));
+  DirectoryRecord root = Load<DirectoryRecord>(world, key);
+  root.parent = IdOf(world, "/");
+  kv::WriteBatch batch;
+  batch.Put(key, EncodeRecord(root));
+  ASSERT_TRUE(world.store().Write(batch).ok());
+  EXPECT_TRUE(absl::IsDataLoss(Namespace::Open(world.store(), {}).status()));
+}
+
 struct Corruption {
   std::string name;
   std::function<void(TestWorld&, kv::WriteBatch*)> corruption;

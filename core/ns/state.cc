@@ -388,6 +388,13 @@ absl::StatusOr<std::unique_ptr<State>> LoadState(const kv::View& view, PlantedBu
   const RecoveryState recovery = state->recovery.state;
   if (recovery != RecoveryState::kLoading && recovery != RecoveryState::kFailed) {
     JFS_RETURN_IF_ERROR(LoadTree(view, state.get()));
+    // Such a root could be deleted, and everything relies on it.
+    for (const auto& [id, record] : state->namespaces) {
+      if (state->tree.Find(record.root)->parent_id != 0 ||
+          state->pending_deletes.contains(record.root)) {
+        return CorruptRow(DirectoryKey(record.root));
+      }
+    }
   }
   JFS_RETURN_IF_ERROR(LoadOutbox(view, state.get()));
   JFS_RETURN_IF_ERROR(LoadRetryRows(view, state.get()));

@@ -10,7 +10,7 @@
 
 #include "core/s3/place.h"
 
-// Requests to a store with Amazon's S3 protocol, as data. storage/s3 signs and sends them.
+// Requests to a store with Amazon's S3 protocol, as data. Client signs and sends them.
 namespace jfs::s3 {
 
 struct Parameter {

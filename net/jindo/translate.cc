@@ -93,6 +93,38 @@ absl::Status CheckHeartbeat(const ::jfs::jindo::ReportDataServerRequestProto& in
 
 }  // namespace
 
+OperationProto ToProto(const ns::Operation& operation) {
+  OperationProto out;
+  if (const auto* const mkdirs = std::get_if<ns::Mkdirs>(&operation)) {
+    out.mutable_mkdirs()->set_path(mkdirs->path);
+    out.mutable_mkdirs()->set_mode(mkdirs->mode);
+  } else if (const auto* const file = std::get_if<ns::ImportFile>(&operation)) {
+    OperationProto::ImportFile& to = *out.mutable_importfile();
+    to.set_path(file->path);
+    to.set_mode(file->mode);
+    if (!file->user.empty()) to.set_user(file->user);
+    if (!file->group.empty()) to.set_group(file->group);
+    to.set_mtime(file->mtime.value);
+    to.set_atime(file->atime.value);
+    to.set_replication(file->replication);
+    to.set_blocksize(file->block_size);
+    to.set_length(file->length);
+  } else if (const auto* const owner = std::get_if<ns::SetOwner>(&operation)) {
+    out.mutable_setowner()->set_path(owner->path);
+    out.mutable_setowner()->set_user(owner->user.value());
+    out.mutable_setowner()->set_group(owner->group.value());
+  } else if (const auto* const times = std::get_if<ns::SetTimes>(&operation)) {
+    out.mutable_settimes()->set_path(times->path);
+    out.mutable_settimes()->set_mtime(times->mtime.value().value);
+    out.mutable_settimes()->set_atime(times->atime.value().value);
+  } else {
+    const auto& permission = std::get<ns::SetPermission>(operation);
+    out.mutable_setpermission()->set_path(permission.path);
+    out.mutable_setpermission()->set_mode(permission.mode);
+  }
+  return out;
+}
+
 absl::StatusOr<std::vector<BatchOperation>> OperationsOf(
     const ::jfs::jindo::ImportBatchRequestProto& request, bool superuser) {
   if (request.operations_size() > kMaxBatchOperations) {

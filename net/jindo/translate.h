@@ -10,6 +10,7 @@
 
 #include "core/blocks/data_server_registry.h"
 #include "core/blocks/master_protocol.h"
+#include "core/import/batch_queue.h"
 #include "core/ns/request.h"
 #include "net/jindo/proto/jindo.pb.h"
 
@@ -20,10 +21,10 @@ namespace jfs::net::jindo {
 inline constexpr uint64_t kProtocolVersion = 1;
 inline constexpr int kMaxBatchOperations = 4096;
 
-struct BatchOperation {
-  int32_t call_id = 0;
-  ns::Operation operation;
-};
+using importer::BatchOperation;
+
+// Returns the message for an operation of an importer::ImportPlan, without a call id.
+::jfs::jindo::OperationProto ToProto(const ns::Operation& operation);
 
 // Returns the operations in order. InvalidArgument if there are too many, or if one is empty, has a
 // call id out of range, or claims more space than the caller may (net/hdfs/space_claims.h). The

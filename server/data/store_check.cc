@@ -21,7 +21,6 @@
 #include "os/unique_fd.h"
 #include "server/data/stores.h"
 #include "storage/s3/s3_store.h"
-#include "storage/s3/upload.h"
 
 namespace jfs::data_server {
 namespace {
@@ -106,7 +105,7 @@ class StoreTrial {
     JFS_RETURN_IF_ERROR(
         store_->StartUpload(large_, {file.get(), Concat("/proc/self/fd/", file.get())})
             ->Complete(content_.size(), Crc32c(content_)));
-    return Reads(large_, storage::S3Upload::kPartBytes - kRangeBytes / 2);
+    return Reads(large_, s3::kPartBytes - kRangeBytes / 2);
   }
 
   absl::Status Deletes() {
@@ -121,7 +120,7 @@ class StoreTrial {
   std::ostream& out_;
   const std::string folder_ = Concat("check/", std::random_device()(), "_");
   const std::string small_ = folder_ + "small", large_ = folder_ + "large";
-  const std::string content_ = RandomBytes(storage::S3Upload::kPartBytes + kSmallBytes);
+  const std::string content_ = RandomBytes(s3::kPartBytes + kSmallBytes);
 };
 
 absl::StatusOr<bool> CheckDirectoryStore(const NamespaceStore& config, std::ostream& out) {
@@ -134,14 +133,14 @@ absl::StatusOr<bool> CheckBucketStore(const NamespaceStore& config, std::ostream
   storage::S3Options options = BucketOptions(config);
   options.credentials.log = nullptr;
   // Somebody waits. This is still enough for the credential chain to reach its end.
-  options.retry_time = 8 * kSecond;
-  JFS_ASSIGN_OR_RETURN(const auto store, storage::S3Store::Create(options));
+  options.calls.retry_time = 8 * kSecond;
+  JFS_ASSIGN_OR_RETURN(const auto store, storage::OpenBucket(options));
   const s3::Place& place = store->client().place();
   out << "  " << place.scheme << "://" << place.host << place.bucket_path << ", region "
       << place.region << (config.proxy.empty() ? "" : ", through the proxy") << "\n";
   StoreTrial trial(store.get(), out);
   const bool reached = trial.Reach();
-  if (const std::string source = store->client().credential_source(); !source.empty()) {
+  if (const std::string source = store->client().env()->CredentialSource(); !source.empty()) {
     out << absl::StrFormat("  %-18sfrom %s\n", "credentials", source);
   }
   if (!reached && place.host.ends_with(".amazonaws.com")) {

@@ -28,7 +28,7 @@ storage::S3Options BucketOptions(const NamespaceStore& store) {
 }
 
 absl::StatusOr<std::shared_ptr<blocks::ObjectStore>> OpenStore(const NamespaceStore& store) {
-  if (IsBucket(store)) return storage::S3Store::Create(BucketOptions(store));
+  if (IsBucket(store)) return storage::OpenBucket(BucketOptions(store));
   return storage::FileStore::Create(store.uri.substr(kFilePrefix.size()));
 }
 

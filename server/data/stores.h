@@ -9,7 +9,7 @@
 #include "core/blocks/volume.h"
 #include "server/data/config/config.h"
 #include "server/data/object_cache.h"
-#include "storage/s3/client.h"
+#include "storage/s3/s3_store.h"
 
 namespace jfs::data_server {
 

@@ -17,7 +17,7 @@ namespace jfs::data_server {
 class ThreadEnv final : public blocks::Env {
  public:
   Micros Now() override;
-  std::unique_ptr<blocks::Monitor> NewMonitor() override;
+  std::unique_ptr<Monitor> NewMonitor() override;
   bool Spawn(std::function<void()> task) override;
   std::string RandomId() override;
   void Log(Severity severity, std::string_view text) override;

@@ -6,9 +6,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/base/overload.h"
-#include "core/ns/keys.h"
-#include "core/ns/records.h"
 #include "server/master/log_events.h"
 
 namespace jfs::master {
@@ -18,18 +15,6 @@ absl::Duration ToDuration(uint64_t minutes) {
   // Longer times would not fit into an absl::Time.
   constexpr uint64_t kMostMinutes = uint64_t{1} << 40;
   return absl::Minutes(static_cast<int64_t>(std::min(minutes, kMostMinutes)));
-}
-
-// Returns the time that the leader has given to the last entry.
-std::optional<absl::Time> ReadClusterTime(const kv::View& rows) {
-  std::string row;
-  bool found = false;
-  ns::CountersRecord counters;
-  if (!rows.Get(ns::MetaKey(ns::MetaRow::kCounters), &row, &found).ok() || !found ||
-      !ns::DecodeRecord(row, &counters)) {
-    return std::nullopt;
-  }
-  return absl::FromUnixMillis(static_cast<int64_t>(counters.wall.value));
 }
 
 }  // namespace
@@ -54,45 +39,19 @@ void TrashService::Tick() {
   Submit(emptier_.Tick(clock_(), served));
 }
 
-void TrashService::Submit(std::optional<TrashEmptier::Call> call) {
+void TrashService::Submit(std::optional<trash::TrashEmptier::Call> call) {
   LogEvents(emptier_.TakeEvents());
   if (!call) return;
-  const auto on_reply = [this](const node::ClientReply& reply) { OnReply(reply); };
-  std::visit(
-      Overload{
-          // Any command gets the time. Deletions also get it while the disks are short of space.
-          // The root cannot be deleted, so this one does nothing and needs no audit line.
-          [&](TrashEmptier::AskTime) {
-            node_->Submit({call->ns, caller_, {}, ns::Delete{.path = "/", .recursive = false}},
-                          {.internal = true},
-                          [this](const node::ClientReply& reply) { OnTime(reply); });
-          },
-          [&](ns::Operation& operation) {
-            node_->Submit({call->ns, caller_, {}, std::move(operation)}, {}, on_reply);
-          },
-          [&](ns::Query& query) {
-            node_->Submit({call->ns, caller_, std::move(query)}, {}, {.internal = true}, on_reply);
-          },
-      },
-      call->request);
-}
-
-void TrashService::OnTime(const node::ClientReply& reply) {
-  // Other refusals are those of safe mode and recovery mode. The round waits for their end.
-  const ns::Code code = reply.reply.code;
-  const bool writable = reply.outcome == node::ClientReply::Outcome::kReply &&
-                        (code == ns::Code::kOk || code == ns::Code::kDirectoryNotEmpty);
-  const std::optional<absl::Time> agreed =
-      writable && node_->state() != nullptr ? ReadClusterTime(node_->rows()) : std::nullopt;
-  if (!agreed) return emptier_.OnFailure(clock_());
-  Submit(emptier_.OnTime(clock_(), *agreed));
-}
-
-void TrashService::OnReply(const node::ClientReply& reply) {
-  using Outcome = node::ClientReply::Outcome;
-  if (reply.outcome == Outcome::kDiskLow) return Submit(emptier_.OnNoSpace(clock_()));
-  if (reply.outcome != Outcome::kReply) return emptier_.OnFailure(clock_());
-  Submit(emptier_.OnReply(clock_(), reply.reply));
+  const CallContext context = {.internal = !call->changes_tree};
+  const auto on_reply = [this](const node::ClientReply& reply) {
+    Submit(emptier_.OnReply(clock_(), reply, node_->state() != nullptr ? &node_->rows() : nullptr));
+  };
+  if (auto* const operation = std::get_if<ns::Operation>(&call->request)) {
+    node_->Submit({call->ns, caller_, {}, std::move(*operation)}, context, on_reply);
+  } else {
+    node_->Submit({call->ns, caller_, std::get<ns::Query>(std::move(call->request))}, {}, context,
+                  on_reply);
+  }
 }
 
 }  // namespace jfs::master

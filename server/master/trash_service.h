@@ -7,9 +7,9 @@
 
 #include "absl/time/clock.h"
 
+#include "core/trash/trash_emptier.h"
 #include "server/master/config/config.h"
 #include "server/master/rpc/node_client.h"
-#include "server/master/trash/trash_emptier.h"
 
 namespace jfs::master {
 
@@ -24,15 +24,13 @@ class TrashService {
   void Tick();
 
  private:
-  void Submit(std::optional<TrashEmptier::Call> call);
-  void OnTime(const node::ClientReply& reply);
-  void OnReply(const node::ClientReply& reply);
+  void Submit(std::optional<trash::TrashEmptier::Call> call);
 
   NodeClient* const node_;
   const std::function<absl::Time()> clock_;
   const size_t listeners_;
   const ns::Caller caller_;
-  TrashEmptier emptier_;
+  trash::TrashEmptier emptier_;
 };
 
 }  // namespace jfs::master

@@ -94,6 +94,7 @@ absl::Status BlockStreamer::Recover(WriteStage stage) {
         site_->masters->Do<ns::Block>(ns::UpdateBlockForPipeline{job_.block, job_.holder}));
     stamp = job_.token.generation_stamp = renewed.generation_stamp;
   } while (!Connect(stage, stamp));
+  CheckVisibleLength();
   const ns::Block before = job_.block;
   job_.block.generation_stamp = stamp;
   JFS_RETURN_IF_ERROR(
@@ -104,6 +105,18 @@ absl::Status BlockStreamer::Recover(WriteStage stage) {
     site_->oracle->OnJoined(job_.block.id, job_.holder, server);
   }
   return absl::OkStatus();
+}
+
+// What a reader would hear now, before the next packet. Those of the run are seldom so punctual.
+void BlockStreamer::CheckVisibleLength() {
+  if (!dice_->Percent(50)) return;
+  const auto start = site_->oracle->Now();
+  const auto known = std::get<ns::BlockState>(
+      site_->masters->Query(ns::FindBlock{job_.token.file_id, job_.block.id}).value);
+  const std::string& server = job_.servers[dice_->Between(0, job_.servers.size() - 1)];
+  if (!known.open || std::ranges::count(joined_, server) > 0) return;
+  const auto told = AskVisibleLength(site_->servers.at(server), known.block);
+  if (told.ok()) site_->oracle->CheckLength(job_.block.id, *told, start);
 }
 
 // Goes on with fewer servers if there is no replacement, as with the client's best-effort setting.

@@ -52,6 +52,7 @@ class BlockStreamer {
 
   // Fails if the masters refuse, or if no server is left.
   absl::Status Recover(blocks::WriteStage stage);
+  void CheckVisibleLength();
   absl::Status Replace();
   blocks::WriteOperation OperationOf(blocks::WriteStage stage, uint64_t new_stamp) const;
   Duration timeout() const;

@@ -46,10 +46,7 @@ std::shared_ptr<blocks::BlockManager> ClusterMasters::ManagerOf(NodeId node) {
   if (known.manager == nullptr || known.run != process.run()) {
     known = {process.run(), std::make_shared<blocks::BlockManager>(options_)};
   }
-  const ns::Namespace* const state = process.node().state();
-  if (state != nullptr && state->volume_count() != known.manager->volume_count()) {
-    known.manager->SetVolumes(state->volumes());
-  }
+  known.manager->Follow(process.node().state(), world_->now());
   return known.manager;
 }
 
@@ -61,11 +58,18 @@ void ClusterMasters::Heartbeat(const blocks::DataServerInfo& server) {
     }
     (void)manager->OnHeartbeat(server, world_->now());
     Process& process = cluster_->process(node);
-    const ns::Position seen = manager->SeenBy(server);
-    if (process.status().serving && seen > process.status().position) {
-      process.Take(node::PositionSeen{seen, "a data server"});
+    if (!process.status().serving) continue;
+    if (const auto seen = manager->FindRollback(server, *process.node().state())) {
+      process.Take(node::PositionSeen{*seen, "a data server"});
     }
   }
+}
+
+kv::MemoryStore::Map ClusterMasters::Checkpoint(uint64_t master) const {
+  const Process& process = cluster_->process(cluster_->nodes()[master % cluster_->nodes().size()]);
+  const bool usable = process.running() && process.status().phase == node::Phase::kRunning &&
+                      cluster_->journal() == nullptr;
+  return usable ? process.state().store().intact().contents() : rows();
 }
 
 std::optional<node::ClientReply> ClusterMasters::Try(NodeId node, const Plan& plan,
@@ -78,19 +82,9 @@ std::optional<node::ClientReply> ClusterMasters::Try(NodeId node, const Plan& pl
   } else {
     call = ns::ReadRequest{.caller = caller, .query = std::get<ns::Query>(plan)};
   }
-  struct Slot {
-    bool ended = false;
-    std::optional<node::ClientReply> reply;
-    Signal signal;
-  };
-  const auto slot = std::make_shared<Slot>();
-  cluster_->Submit(node, std::move(call), {}, dice_.Next(), [slot](const node::ClientReply* reply) {
-    slot->ended = true;
-    if (reply != nullptr) slot->reply = *reply;
-    slot->signal.Notify();
-  });
-  slot->signal.Await(world_->now() + cluster_->config().client_timeout,
-                     [&] { return slot->ended; });
+  const auto slot = std::make_shared<ReplySlot>();
+  cluster_->Submit(node, std::move(call), {}, dice_.Next(), ReplySlot::Filling(slot));
+  slot->Await(world_->now() + cluster_->config().client_timeout);
   return std::move(slot->reply);
 }
 

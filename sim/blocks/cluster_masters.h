@@ -13,6 +13,24 @@
 
 namespace jfs::sim {
 
+// Where a thread waits for the end of a call to a Cluster.
+struct ReplySlot {
+  static Cluster::Answer Filling(std::shared_ptr<ReplySlot> slot) {
+    return [slot = std::move(slot)](const node::ClientReply* reply) {
+      slot->ended = true;
+      if (reply != nullptr) slot->reply = *reply;
+      slot->signal.Notify();
+    };
+  }
+  void Await(Micros deadline) {
+    signal.Await(deadline, [this] { return ended; });
+  }
+
+  bool ended = false;
+  std::optional<node::ClientReply> reply;
+  Signal signal;
+};
+
 // The masters of a simulated Cluster, with all its faults and oracles. Calls fail over, and are
 // repeated with the same call id.
 class ClusterMasters final : public MasterGroup {
@@ -23,6 +41,7 @@ class ClusterMasters final : public MasterGroup {
   void Start() override;
   absl::StatusOr<Answer> Ask(Planner plan) override;
   void Heartbeat(const blocks::DataServerInfo& server) override;
+  kv::MemoryStore::Map Checkpoint(uint64_t master) const override;
   void Watch(Watcher watcher) override { cluster_->history().Watch(std::move(watcher)); }
   const ns::Namespace& state() const override { return cluster_->history().state(); }
   const kv::MemoryStore::Map& rows() const override { return cluster_->history().rows(); }

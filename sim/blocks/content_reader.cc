@@ -1,8 +1,10 @@
 #include "sim/blocks/content_reader.h"
 
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/block_reader.h"
+#include "core/blocks/packet.h"
 #include "core/ns/server_list.h"
 #include "sim/blocks/content_writer.h"
 #include "sim/oracle/violation.h"
@@ -11,6 +13,17 @@ namespace jfs::sim {
 namespace {
 
 constexpr Duration kReadTimeout = 5 * kSecond;
+
+// Makes the calls of getFileChecksum and fsck. Internal if they contradict the bytes. The checksums
+// of chunks are sent unverified, so they can have rotted.
+absl::Status CompareChecksums(blocks::BlockReader* reader, const std::string& data, bool rots) {
+  JFS_RETURN_IF_ERROR(reader->Recheck());
+  std::string sums;
+  JFS_RETURN_IF_ERROR(reader->ReadSums(data.size(), &sums));
+  JFS_ASSIGN_OR_RETURN(const uint32_t crc32c, reader->Crc32cOf(data.size()));
+  if (crc32c == Crc32c(data) && (rots || sums == blocks::SumsOf({}, data))) return absl::OkStatus();
+  return absl::InternalError("the checksum of a block is not that of its bytes");
+}
 
 }  // namespace
 
@@ -47,16 +60,9 @@ void ContentReader::ReadSomething(uint64_t call, uint64_t own_files) {
 std::optional<uint64_t> ContentReader::AskLength(const std::vector<std::string>& servers) {
   std::optional<uint64_t> length = 0;  // if no server has a replica
   for (const std::string& server : servers) {
-    const auto told = site_->servers.at(server)->Serve(
-        [block = block_](const blocks::Context& context) -> absl::StatusOr<std::string> {
-          JFS_ASSIGN_OR_RETURN(
-              const uint64_t bytes,
-              blocks::VisibleLength(context, block.id, block.generation_stamp, block.bytes));
-          return std::to_string(bytes);
-        },
-        kReadTimeout);
+    const auto told = AskVisibleLength(site_->servers.at(server), block_);
     if (told.ok()) {
-      length = std::stoull(*told);
+      length = *told;
       break;
     }
     if (!absl::IsNotFound(told.status())) length.reset();
@@ -69,8 +75,10 @@ std::optional<uint64_t> ContentReader::AskLength(const std::vector<std::string>&
 }
 
 void ContentReader::Read(const std::string& server, uint64_t bytes) {
+  const FaultSet faults = site_->world->faults();
+  const bool rots = faults.Has(FaultKind::kStoreRot) || faults.Has(FaultKind::kDataDiskRot);
   const auto data = site_->servers.at(server)->Serve(
-      [block = block_, token = token_,
+      [block = block_, token = token_, sums = dice_.Percent(25), rots,
        bytes](const blocks::Context& context) -> absl::StatusOr<std::string> {
         JFS_ASSIGN_OR_RETURN(
             blocks::BlockReader reader,
@@ -79,7 +87,9 @@ void ContentReader::Read(const std::string& server, uint64_t bytes) {
         blocks::BlockReader::Piece piece;
         JFS_RETURN_IF_ERROR(reader.Read(0, bytes, &piece));
         JFS_RETURN_IF_ERROR(reader.Verify(0, piece));
-        return std::string(piece.data);
+        std::string read(piece.data);
+        if (sums) JFS_RETURN_IF_ERROR(CompareChecksums(&reader, read, rots));
+        return read;
       },
       kReadTimeout);
   if (data.ok()) {
@@ -87,7 +97,14 @@ void ContentReader::Read(const std::string& server, uint64_t bytes) {
     return site_->oracle->CheckBytes(block_.id, *data, start_);
   }
   if (absl::IsNotFound(data.status()) && !token_.open) CheckGone(data.status(), bytes);
-  const FaultSet faults = site_->world->faults();
+  if (absl::IsInternal(data.status()) && !site_->oracle->WasReshaped(start_))
+    Violate("reader", MessageOf(data.status()));
+  // Clients also report blocks that are intact.
+  if (absl::IsDataLoss(data.status()) || dice_.Percent(20)) {
+    const auto answer =
+        site_->masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
+    if (answer.ok()) answer->manager->Suspect(token_.file_id, block_.id);
+  }
   if (absl::IsDataLoss(data.status()) && !token_.open && !faults.Has(FaultKind::kStoreRot)) {
     Violate("reader", MessageOf(data.status()));
   }

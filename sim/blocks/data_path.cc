@@ -159,6 +159,7 @@ void DataPath::Strike(size_t index, Dice* dice) {
                                         : Loss::kNothing;
   const Duration time = dice->Between(kMillisecond, dice->Percent(50) ? kSecond : 10 * kSecond);
   if (strikes(FaultKind::kDataServerCrash, 50)) server->Crash(loss, time);
+  if (strikes(FaultKind::kDrain, 100)) server->Drain(time);
   if (strikes(FaultKind::kDataServerSilent, 70)) server->Pause(time);
   if (strikes(FaultKind::kDataServerAbsent, 250)) {
     server->Crash(loss, kTimeouts.gone + 2 * time);

@@ -6,6 +6,7 @@
 #include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/blocks/block_reader.h"
 #include "core/blocks/write_setup.h"
 #include "sim/blocks/store_client.h"
 #include "sim/oracle/violation.h"
@@ -14,29 +15,6 @@ namespace jfs::sim {
 namespace {
 
 constexpr Duration kHeartbeatEvery = kSecond;
-
-class FiberMonitor final : public blocks::Monitor {
- public:
-  void Lock() override {
-    released_.Await(kNever, [this] { return !held_; });
-    held_ = true;
-  }
-  void Unlock() override {
-    held_ = false;
-    released_.Notify();
-  }
-  bool WaitUntil(Micros deadline) override {
-    Unlock();
-    const bool in_time = changed_.Wait(deadline);
-    Lock();
-    return in_time;
-  }
-  void NotifyAll() override { changed_.Notify(); }
-
- private:
-  bool held_ = false;
-  Signal released_, changed_;
-};
 
 std::optional<Probe> ProbeOf(blocks::Event event) {
   using enum blocks::Event;
@@ -237,6 +215,17 @@ absl::StatusOr<std::string> DataServer::Serve(Handler handler, Duration timeout)
   return slot->result.value_or(absl::DeadlineExceededError("the data server is silent"));
 }
 
+absl::StatusOr<uint64_t> AskVisibleLength(DataServer* server, const ns::Block& block) {
+  const auto ask = [block](const blocks::Context& context) -> absl::StatusOr<std::string> {
+    JFS_ASSIGN_OR_RETURN(
+        const uint64_t bytes,
+        blocks::VisibleLength(context, block.id, block.generation_stamp, block.bytes));
+    return std::to_string(bytes);
+  };
+  JFS_ASSIGN_OR_RETURN(const std::string told, server->Serve(ask, 5 * kSecond));
+  return std::stoull(told);
+}
+
 // ---- Faults ----
 
 void DataServer::Trace(std::string_view fault) {
@@ -260,6 +249,18 @@ void DataServer::Crash(Loss loss, Duration down) {
     misdirected_until_ = {};
   }
   site_->world->After(down, [this] { Start(); });
+}
+
+void DataServer::Drain(Duration down) {
+  if (node_ == nullptr) return;
+  constexpr Duration kPatience = 2 * kSecond;
+  Trace("is told to stop");
+  Trouble(kPatience + down);
+  threads_.Spawn([this, down] {
+    node_->BeginStop();
+    (void)node_->Stop(kPatience);
+    site_->world->After(0, [this, down] { Crash(Loss::kNothing, down); });
+  });
 }
 
 void DataServer::Pause(Duration time) {
@@ -287,9 +288,7 @@ void DataServer::Misdirect(MasterGroup* masters, Duration time) {
 
 // ---- Env and Masters ----
 
-std::unique_ptr<blocks::Monitor> DataServer::NewMonitor() {
-  return std::make_unique<FiberMonitor>();
-}
+std::unique_ptr<Monitor> DataServer::NewMonitor() { return std::make_unique<FiberMonitor>(); }
 
 bool DataServer::Spawn(std::function<void()> task) {
   if (dice_.Fault(FaultKind::kNoThread, {1, 100})) {
@@ -312,6 +311,11 @@ void DataServer::Log(Severity, std::string_view text) {
 
 void DataServer::Count(blocks::Event event, uint64_t amount) {
   site_->world->Note(HashCombine(static_cast<uint64_t>(event), amount));
+  const FaultSet faults = site_->world->faults();
+  if (event == blocks::Event::kReplicaCorrupt && !faults.Has(FaultKind::kDataDiskRot) &&
+      !faults.Has(FaultKind::kDataDiskError)) {
+    Violate("blocks", Concat("a replica on ", id_, " is corrupt, although its disk is sound"));
+  }
   if (event == blocks::Event::kWriterReplaced) site_->last_takeover = Now();
   if (const std::optional<Probe> probe = ProbeOf(event)) site_->probes->Hit(*probe, amount);
 }

@@ -64,6 +64,8 @@ class DataServer final : public blocks::Env, public blocks::Masters {
 
   enum class Loss : uint8_t { kNothing, kUnsynced, kDisk };
   void Crash(Loss loss, Duration down);
+  // Stops the process as SIGTERM does.
+  void Drain(Duration down);
   void Pause(Duration time);
   // For that time it reaches these masters in place of its own. They must outlive the process.
   void Misdirect(MasterGroup* masters, Duration time);
@@ -80,7 +82,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   // ---- For its process ----
 
   Micros Now() override { return site_->world->now(); }
-  std::unique_ptr<blocks::Monitor> NewMonitor() override;
+  std::unique_ptr<Monitor> NewMonitor() override;
   bool Spawn(std::function<void()> task) override;
   std::string RandomId() override;
   void Log(Severity severity, std::string_view text) override;
@@ -110,6 +112,9 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   std::unique_ptr<blocks::DataNode> node_;  // null while the process is down, or starts
   Threads threads_;
 };
+
+// Asks for the length of an open block, as a reader does. `block` is what the masters have told.
+absl::StatusOr<uint64_t> AskVisibleLength(DataServer* server, const ns::Block& block);
 
 }  // namespace jfs::sim
 

@@ -3,7 +3,10 @@
 #include <algorithm>
 
 #include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/blocks/held_checkpoint.h"
 #include "core/blocks/ownership.h"
+#include "core/ns/keys.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/blocks/content_writer.h"
 #include "sim/blocks/solo_master.h"
@@ -14,6 +17,33 @@ namespace {
 
 constexpr uint64_t kHoldMillis = uint64_t{7} * 24 * 3600 * 1000;
 constexpr int kCalmRounds = 90;  // of a second each
+
+class SimulatedBackup final : public blocks::BackupSteps {
+ public:
+  SimulatedBackup(MasterGroup* masters, uint64_t id, uint64_t source)
+      : masters_(masters), id_(id), source_(source) {}
+
+  std::optional<ns::Position> Hold(ns::Position since) override {
+    const auto answer = masters_->Ask([&](auto&) {
+      return MasterGroup::Plan(ns::HoldObjects{id_, since.packed, kHoldMillis});
+    });
+    return answer.ok() && answer->reply.code == ns::Code::kOk
+               ? std::optional(answer->reply.position)
+               : std::nullopt;
+  }
+  absl::StatusOr<ns::Position> TakeCheckpoint() override {
+    rows = masters_->Checkpoint(source_);
+    JFS_ASSIGN_OR_RETURN(const auto state, ns::Namespace::Open(kv::MemoryStore(rows), {}));
+    return state->position();
+  }
+  void Sleep(Duration time) override { sim::Sleep(time); }
+
+  kv::MemoryStore::Map rows;
+
+ private:
+  MasterGroup* const masters_;
+  const uint64_t id_, source_;
+};
 
 void DeleteEverything(SoloMaster* master) {
   const auto listing = master->Read<ns::Listing>(ns::GetListing{"/", "", 100'000});
@@ -64,20 +94,20 @@ void RunSecondCluster(Site site, const kv::MemoryStore::Map& backup,
 void RehearseRestore(const Site& production, const blocks::BlockManager::Options& options,
                      uint64_t number) {
   Dice dice(production.world, DecisionKey::Of(5600, number));
-  ns::HoldObjects hold{number, production.masters->state().position().packed, kHoldMillis};
-  const auto renew = [&] { return production.masters->Do(hold).ok(); };
   if (production.masters->state().volume_count() == 0) return;
-  if (renew()) {
-    const kv::MemoryStore backup(production.masters->rows());
-    // A hold covers only objects that exist when it is made.
-    if (renew()) {
-      Sleep(dice.Between(0, 20 * kSecond));
-      CheckObjects("a backup", backup.contents(), *production.store);
-      RunSecondCluster(production, backup.contents(), options, number, &dice);
-    }
+  SimulatedBackup backup(production.masters, number, dice.Between(0, 14));
+  const auto cover =
+      blocks::TakeHeldCheckpoint(&backup, /*from_leader=*/dice.Percent(50), options.bugs);
+  if (cover.value_or(blocks::HoldCover::kNone) == blocks::HoldCover::kLate)
+    production.probes->Hit(Probe::kLateBackups);
+  if (cover.value_or(blocks::HoldCover::kNone) == blocks::HoldCover::kComplete) {
+    if (!backup.rows.contains(ns::HoldKey(number)))
+      Violate("blocks", "a backup lacks its own hold");
+    Sleep(dice.Between(0, 20 * kSecond));
+    CheckObjects("a backup", backup.rows, *production.store);
+    RunSecondCluster(production, backup.rows, options, number, &dice);
   }
-  hold.millis = 0;
-  while (!renew()) Sleep(kSecond);
+  while (!production.masters->Do(ns::HoldObjects{.id = number}).ok()) Sleep(kSecond);
 }
 
 }  // namespace jfs::sim

@@ -35,7 +35,7 @@ ns::Reply SoloMaster::Apply(const ns::Operation& operation) {
   const absl::Status applied =
       state_->Apply(store_, ++index_, ns::EncodeCommandBatch(batch), &changes, &replies);
   CHECK(applied.ok() && store_.Write(changes).ok()) << applied.ToString();
-  manager_->SetVolumes(state_->volumes());
+  manager_->Follow(state_.get(), world_->now());
   if (watcher_) watcher_(operation, replies.front());
   return replies.front();
 }
@@ -58,7 +58,7 @@ absl::StatusOr<MasterGroup::Answer> SoloMaster::Ask(Planner plan) {
   if (strikes(FaultKind::kCrash)) {
     world_->Trace("!n1", "restarts");
     manager_ = std::make_shared<blocks::BlockManager>(options_);
-    manager_->SetVolumes(state_->volumes());
+    manager_->Follow(state_.get(), world_->now());
   }
   if (manager != manager_ || strikes(FaultKind::kNetDrop)) {
     return absl::UnavailableError("the master has not answered");

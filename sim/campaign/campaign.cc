@@ -73,6 +73,19 @@ bool MustReach(const RunOptions& run, Probe probe) {
   return probe >= kFirstJournalProbe && probe < kFirstMixedProbe;
 }
 
+// One seed in so many runs twice.
+constexpr uint64_t kTracedInterval = 50;
+
+// A failure is of use only if it replays, with a trace and a page.
+void CheckReplay(const RunOptions& run, RunResult* result) {
+  std::ostream discarded(nullptr);
+  Timeline timeline(100);
+  const RunResult again = RunSeed(run, &discarded, {.timeline = &timeline});
+  if (again.violation || again.fingerprint != result->fingerprint) {
+    result->violation = Violation{"replay", "the same seed gives another run with a trace"};
+  }
+}
+
 }  // namespace
 
 CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
@@ -94,6 +107,8 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
     Record record;
     const uint64_t branches = splitter.branches();
     record.result = options.splits ? splitter.Run(&run) : RunSeed(run, nullptr);
+    if (!record.result.violation && run.seed % kTracedInterval == 0)
+      CheckReplay(run, &record.result);
     record.branches = splitter.branches() - branches;
     if (record.result.violation)
       record.failure = {{run.seed, run.branches}, *record.result.violation};

@@ -54,12 +54,19 @@ Hunt HuntInRaft(const RunOptions& run, const MutantOptions& how) {
   return hunt;
 }
 
-Hunt HuntInClusters(RunOptions run, bool needs_contents, const MutantOptions& how) {
+// Returns false if the run does not even have the part that the bug is in.
+bool MayShow(std::string_view bug, const RunConfig& config) {
+  if (bug.starts_with('D')) return config.data_servers > 0;
+  if (!bug.starts_with('M')) return true;
+  return bug <= "M02" ? config.trash : bug <= "M04" ? config.imports : config.history;
+}
+
+Hunt HuntInClusters(RunOptions run, std::string_view bug, const MutantOptions& how) {
   const Stopwatch stopwatch;
   Splitter splitter;
   Hunt hunt;
   for (; hunt.seconds <= how.seconds; ++run.seed) {
-    if (needs_contents && DrawConfig(run).data_servers == 0) continue;
+    if (!run.part && !MayShow(bug, DrawConfig(run))) continue;
     const RunResult result = how.run(&run, how.splits && !run.part ? &splitter : nullptr);
     ++hunt.runs;
     hunt.seconds = stopwatch.seconds();
@@ -85,7 +92,7 @@ Hunt HuntMutant(const Mutant& mutant, uint64_t base, const MutantOptions& how) {
     for (const FaultKind fault : mutant.exposed_by) run.allowed.Remove(fault);
   }
   if (TierOf(mutant, how) == Tier::kRaft) return HuntInRaft(run, how);
-  return HuntInClusters(run, /*needs_contents=*/mutant.name[0] == 'D', how);
+  return HuntInClusters(run, mutant.name, how);
 }
 
 std::string EncodeHunt(const Hunt& hunt) {

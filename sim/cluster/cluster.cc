@@ -11,7 +11,9 @@
 #include "core/base/overload.h"
 #include "core/node/log_conversion.h"
 #include "core/ots/exchange.h"
+#include "sim/disk/carry_out.h"
 #include "sim/model/text.h"
+#include "sim/oracle/corrupt_log.h"
 #include "sim/oracle/durability.h"
 #include "sim/oracle/reply_match.h"
 #include "sim/oracle/violation.h"
@@ -221,10 +223,13 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
   const auto leads = [&](raft::Role role) {
     return role == raft::Role::kLeader || (journal_ != nullptr && role == raft::Role::kCandidate);
   };
-  const bool follows = !leads(status.raft.role) && !leads(standings_[node.value - 1].first);
-  const std::pair standing(status.raft.role, status.phase);
-  if (std::exchange(standings_[node.value - 1], standing) != standing && on_turning_point_) {
-    on_turning_point_(node);
+  const bool follows =
+      !leads(status.raft.role) && !leads(std::get<raft::Role>(standings_[node.value - 1]));
+  const std::tuple standing(status.raft.role, status.phase,
+                            journal_ ? raft::LogIndex() : status.raft.membership.as_of);
+  if (std::exchange(standings_[node.value - 1], standing) != standing) {
+    if (on_turning_point_) on_turning_point_(node);
+    if (journal_ == nullptr && !mixed()) CheckMembers(node, status);
   }
   if (journal_ != nullptr) {
     if (!output.fatal.ok()) return;
@@ -234,10 +239,12 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
     wire_tap_.AfterStep(stepped);
     raft_oracle_.AfterStep(world_->now(), stepped.LocalNow(), node, stepped.run(), master);
     clocks_.Shows(node, stepped.clock().Wall(world_->now()), world_->now());
+    clocks_.SeeTerm(status.raft.term.value, world_->now());
     promises_.AfterStep(node, master);
     if (mixed()) upgrades_.AfterStep(world_->now(), node, stepped.run(), master);
     SeeCommitted();
     CheckFlushed(node, status);
+    CheckDirectoryChanges(node, output);
     if (master.current() != nullptr) SeeMirror(node, *master.current());
   }
   for (const node::ClientReply& reply : output.replies) SeeAnswer(node, reply);
@@ -283,6 +290,7 @@ void Cluster::SeeCommitted() {
     // Masters without Raft do not hear each other's clocks, and neither did the last release.
     if (!entry.commands.empty() && journal_ == nullptr && !mixed()) {
       clocks_.Committed(committed_seen_ + 1, entry.wall, world_->now());
+      clocks_.Elapsed(entry.term.value, entry.elapsed_millis, world_->now());
     }
     for (const CommittedHistory::Command& command : entry.commands) {
       if (const auto* release = std::get_if<ns::ReleaseLease>(&command.command.operation)) {
@@ -311,8 +319,9 @@ void Cluster::Submit(NodeId to, Call call, ns::Position seen, DecisionKey decisi
   });
 }
 
-void Cluster::Arrive(NodeId to, Call call, ns::Position seen, DecisionKey decision, Answer answer) {
-  if (world_->now() < clients_cut_[to.value - 1]) return;
+void Cluster::Arrive(NodeId to, Call call, ns::Position seen, std::optional<DecisionKey> decision,
+                     Answer answer) {
+  if (decision && world_->now() < clients_cut_[to.value - 1]) return;
   Process& target = process(to);
   const auto* const command = std::get_if<ns::Command>(&call);
   // The port of an old master does not know a new call, and the client goes on to the next one.
@@ -335,11 +344,11 @@ void Cluster::Arrive(NodeId to, Call call, ns::Position seen, DecisionKey decisi
     if (seen != ns::Position{}) followers_.Arrived(to, target.run(), handle, request, seen);
   }
   // The connection breaks while the command waits. Its answer still shows whether it may happen.
-  if (command != nullptr && !mixed() &&
-      world_->Fault(FaultKind::kNetDrop, DecisionKey(decision).Add(7), config_.network.drop,
+  if (command != nullptr && decision && !mixed() &&
+      world_->Fault(FaultKind::kNetDrop, DecisionKey(*decision).Add(7), config_.network.drop,
                     to.value)) {
     const Duration delay =
-        world_->Between(Stream::kNetworkDelay, DecisionKey(decision).Add(8), 0, config_.turn_high);
+        world_->Between(Stream::kNetworkDelay, DecisionKey(*decision).Add(8), 0, config_.turn_high);
     world_->After(delay, [&target, handle] {
       if (target.running()) target.Take(node::CancelCommands{{handle}});
     });
@@ -407,8 +416,9 @@ void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
       }
       break;
   }
+  if (!pending.decision) return std::move(pending.answer)(&reply);
   if (world_->now() < clients_cut_[node.value - 1]) return;
-  const DecisionKey decision = pending.decision;
+  const DecisionKey decision = *pending.decision;
   if (world_->Fault(FaultKind::kNetDrop, DecisionKey(decision).Add(5), config_.network.drop,
                     10 * node.value))
     return;
@@ -644,6 +654,33 @@ void Cluster::CheckFlushed(NodeId node, const node::NodeStatus& status) const {
                                 ", but its state is only durable up to ", durable.value));
 }
 
+void Cluster::CheckMembers(NodeId node, const node::NodeStatus& status) const {
+  if (status.phase != node::Phase::kRunning || status.raft.recovering) return;
+  const auto row = node::ReadAppliedRow(process(node).state().store().intact()).value();
+  if (row && row->membership.as_of > status.raft.membership.as_of) {
+    Blame("vote", node, "has applied the admission at index ", row->membership.as_of.value,
+          ", but counts the disks from before");
+  }
+}
+
+// Crashes at random times would hardly ever follow one of these.
+void Cluster::CheckDirectoryChanges(NodeId node, const node::Output& output) const {
+  for (const log::DiskRequest& request : output.disk) {
+    if (destroyed_ || mixed() ||
+        !(std::holds_alternative<log::RenameFile>(request.action) ||
+          std::holds_alternative<log::RemoveFile>(request.action))) {
+      continue;
+    }
+    VirtualDisk::Files files = process(node).disk().DurableFiles();
+    CarryOut(request, &files);
+    const absl::StatusOr<log::RecoveredLog> log = RecoverFiles(files, process(node).config().log);
+    if (!log.ok() || log->corrupt) {
+      Blame("recovery", node, "renames or removes a file that its log needs after a crash: ",
+            log.ok() ? log->corruption : log.status().ToString());
+    }
+  }
+}
+
 void Cluster::CheckDurable(const node::ClientReply& reply) {
   // Once something was destroyed, what disks hold and what they had promised are two things.
   if (destroyed_ || journal_ != nullptr) return;
@@ -656,6 +693,14 @@ void Cluster::CheckDurable(const node::ClientReply& reply) {
                                        " is called corrupt, but nothing was: ", log.corruption));
     }
     if (Holds(log, process(node).state().DurablePosition(), reply.at)) ++holding;
+    const DecisionKey decision = DecisionKey::Of(80, generation_, acknowledged_, node.value);
+    if (!world_->Fault(FaultKind::kRot, decision, {1, 3}, 100)) continue;
+    Random random(world_->Draw(Stream::kOracle, decision));
+    const Process& holder = process(node);
+    TryCorruptLog(holder.disk().DurableFiles(),
+                  process(NodeId(node.value % nodes_.size() + 1)).disk().DurableFiles(),
+                  holder.config().log, log,
+                  node::ReadAppliedRow(holder.state().store().intact()).value(), &random);
   }
   if (holding <= nodes_.size() / 2) {
     Violate("quorum-durability", absl::StrCat("index ", reply.at.index.value, " of term ",

@@ -49,12 +49,18 @@ class Cluster : public NetworkHost, public ProcessHost {
   ~Cluster() override;
 
   void StartAll();
-  // `watcher` is called inside the step in which a master gets another role or phase.
+  // `watcher` is called inside the step in which a master gets another role, phase or set of member
+  // disks.
   void WatchTurningPoints(std::function<void(NodeId)> watcher) {
     on_turning_point_ = std::move(watcher);
   }
   // A client's call to `to`; `decision` names this attempt. `seen`: see node::ClientRead.
   void Submit(NodeId to, Call call, ns::Position seen, DecisionKey decision, Answer answer);
+  // A call of a service inside the master's process, which nothing delays or loses. REQUIRES: the
+  // process runs.
+  void SubmitLocally(NodeId to, Call call, Answer answer) {
+    Arrive(to, std::move(call), {}, std::nullopt, std::move(answer));
+  }
 
   const std::vector<NodeId>& nodes() const { return nodes_; }
   Process& process(NodeId node) { return *processes_[node.value - 1]; }
@@ -118,15 +124,18 @@ class Cluster : public NetworkHost, public ProcessHost {
  private:
   struct Pending {
     Call call;
-    DecisionKey decision;
+    std::optional<DecisionKey> decision;  // not set for a local call
     Answer answer;
     Micros arrived;
     raft::EntryId place;  // of its answer in the history
   };
   using PendingKey = std::tuple<NodeId, uint64_t, node::CallHandle>;
 
-  void Arrive(NodeId to, Call call, ns::Position seen, DecisionKey decision, Answer answer);
+  void Arrive(NodeId to, Call call, ns::Position seen, std::optional<DecisionKey> decision,
+              Answer answer);
   void CheckFlushed(NodeId node, const node::NodeStatus& status) const;
+  void CheckMembers(NodeId node, const node::NodeStatus& status) const;
+  void CheckDirectoryChanges(NodeId node, const node::Output& output) const;
   void CheckDurable(const node::ClientReply& reply);
   // Returns what is left of a master's log after a crash now. Violates if it cannot be recovered.
   log::RecoveredLog LogOf(NodeId node) const;
@@ -157,7 +166,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   Network network_;
   Painter painter_;
   std::function<void(NodeId)> on_turning_point_;
-  std::vector<std::pair<raft::Role, node::Phase>> standings_;
+  std::vector<std::tuple<raft::Role, node::Phase, raft::LogIndex>> standings_;  // with the members
   CommittedHistory history_;
   ClientOracle clients_;
   FollowerOracle followers_;

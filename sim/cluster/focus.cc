@@ -98,6 +98,13 @@ void FitToMirror(Random& random, RunConfig& config) {
   upload.memory_bytes = random.Chance(1, 2) ? random.Between(0, 500) : 1 << 20;
   upload.backfill_rows_per_second = random.Chance(1, 2) ? 1 : 100;
   upload.keep_runs = std::min(upload.keep_runs, kSecond);
+  // Some runs keep much in the journal, and some outlast the timers that remove things.
+  if (random.Chance(1, 4)) upload.apply_delay = 5 * kSecond;
+  if (random.Chance(1, 10)) {
+    upload.tombstone_interval = kSecond;
+    config.safety_time = 3 * upload.late_landing_bound;
+    config.nemesis_interval = kSecond;
+  }
   mirror::LoadLimits& load = config.node.mirror.load_limits;
   load.quiet_time = 2 * kSecond;
   load.give_again = load.retry_longest = kSecond;

@@ -63,6 +63,10 @@ void DrawNode(const Swarm& swarm, RunConfig& config) {
   node.max_command_bytes = 8 << 10;
   node.apply_entries_per_step = static_cast<uint32_t>(swarm.OneOf(118, {1, 8, 256}));
   node.apply_commands_per_step = static_cast<uint32_t>(swarm.OneOf(296, {1, 16, 128}));
+  if (swarm.Between(363, 0, 5) == 0) {
+    node.apply_bytes_per_step = node.apply_row_bytes_per_step = 300;
+    node.read_rows_per_step = 1;
+  }
   node.snapshot_chunk_bytes = swarm.OneOf(119, {512, 4096, 65536});
   node.snapshot_chunks_in_flight = static_cast<uint32_t>(swarm.OneOf(120, {1, 2, 4}));
   node.snapshot_retry = swarm.OneOf(121, {300, 1000, 2000}) * kMillisecond;
@@ -263,6 +267,11 @@ RunConfig DrawConfig(const RunOptions& options) {
     DrawFocus(swarm.Between(311, 0, UINT64_MAX), &config);
   }
   if (options.part) FitToTier(*options.part, swarm.Between(312, 0, UINT64_MAX), &config);
+  if (!options.part && options.released == nullptr) {
+    config.trash = swarm.Between(360, 0, 4) == 0;
+    config.imports = swarm.Between(361, 0, 4) == 0;
+    config.history = config.upload && swarm.Between(362, 0, 3) == 0;
+  }
   if (options.released != nullptr) LimitToRelease(swarm, config);
   return config;
 }
@@ -279,7 +288,8 @@ std::string RunConfig::ToString() const {
       node.log.segment_bytes, " B in blocks of ", node.log.block_bytes, ", flush after ",
       node.flush_after_log_bytes, " B, cached ", node.raft.cached_bytes, " B, ", clients,
       " clients", follower_reads ? ", reads from followers" : "",
-      search_history ? ", history searched" : "", tokens ? ", tokens" : "",
+      search_history ? ", history searched" : "", tokens ? ", tokens" : "", trash ? ", trash" : "",
+      imports ? ", imports" : "", history ? ", history" : "",
       data_servers > 0 ? absl::StrCat(", ", data_servers, " data servers") : "",
       upload ? absl::StrCat(", mirror", node.mirror.wait ? " that answers wait for" : "", ", ",
                             losses, " losses")

@@ -36,10 +36,11 @@ enum class Tier : uint8_t {
   kNamespace,
   kMirror,
   kJournal,
-  kPipeline
+  kPipeline,
+  kBucket
 };
-inline constexpr std::array<std::string_view, 8> kTierNames = {
-    "raft", "cluster", "ots", "mixed", "namespace", "mirror", "journal", "pipeline"};
+inline constexpr std::array<std::string_view, 9> kTierNames = {
+    "raft", "cluster", "ots", "mixed", "namespace", "mirror", "journal", "pipeline", "bucket"};
 constexpr std::string_view NameOf(Tier tier) { return kTierNames[static_cast<size_t>(tier)]; }
 
 // What the caller decides about a run. Everything else follows from the seed.
@@ -112,11 +113,12 @@ struct RunConfig {
   Duration client_timeout = 2 * kSecond;
   Duration client_give_up_after = 20 * kSecond;
   uint32_t read_percent = 40;
-  bool follower_reads = false;  // half of the clients read from any master
-  bool loyal_reader = false;    // one more client: see LoyalReader
-  int narrow_writers = 0;       // more clients: see NarrowWriter
-  bool tokens = false;          // two more clients: see TokenUser
-  bool own_files = false;       // see ContentWriter
+  bool follower_reads = false;                           // half of the clients read from any master
+  bool loyal_reader = false;                             // one more client: see LoyalReader
+  int narrow_writers = 0;                                // more clients: see NarrowWriter
+  bool tokens = false;                                   // two more clients: see TokenUser
+  bool own_files = false;                                // see ContentWriter
+  bool trash = false, imports = false, history = false;  // see Maintenance
   // An operator begins one backfill at this time. 0: never.
   Duration backfill_after = 0;
   bool clients_begin_backfills = true;

@@ -55,6 +55,7 @@ class MirrorRun {
     if (dice_.Fault(FaultKind::kRot, {1, 3}) && fence_.has_value()) return LoadCorruptMirror();
     world_->FreezeFaults();
     world_->director().BeginPhase(RunPhase::kRest);
+    if (fence_.has_value() && loaders_.empty() && dice_.Percent(30)) return LoseEverything();
     ComeToRest();
   }
 
@@ -78,7 +79,7 @@ class MirrorRun {
     const uint64_t recoveries = dice_.Percent(30) ? dice_.Between(1, 2) : 0;
     plan(kRecoverer, recoveries, &MirrorRun::Recover);
     if (recoveries > 0) length += 2 * config_.node.mirror.load_limits.quiet_time;
-    plan(kWriter, dice_.Between(1, 10), &MirrorRun::Write);
+    plan(kWriter, dice_.Between(1, 10) + length / kSecond, &MirrorRun::Write);
     plan(kBackfiller, dice_.Percent(35) ? dice_.Between(1, 2) : 0, &MirrorRun::Backfill);
     plan(kIntruder, dice_.Percent(15) ? 1 : 0, &MirrorRun::Intrude);
     return length;
@@ -280,7 +281,10 @@ class MirrorRun {
     CheckMirror();
     const bool lives = fence_->state == mirror::FenceState::kOpen && Owner()->leader().leads();
     if (lives && dice_.Percent(10)) CheckNothingIsLeft();
-    if (lives && dice_.Percent(80)) return;
+    if (!lives || dice_.Percent(20)) LoseEverything();
+  }
+
+  void LoseEverything() {
     KillAll();
     Load();
     if (!loaders_.back().loaded()) Violate("recovery", "failed: " + *loaders_.back().failure());

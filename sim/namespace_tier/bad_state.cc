@@ -47,7 +47,9 @@ std::string CorruptOneRow(Random* random, kv::MemoryStore::Map* rows) {
   }
   if (kind < 4) {
     // Rows of other kinds are not the namespace's.
-    const std::string other = key.front() + alter(key.substr(1));
+    const std::string other =
+        key.front() +
+        (random->Chance(1, 3) ? key.substr(1, random->Below(key.size())) : alter(key.substr(1)));
     if (!rows->emplace(other, value).second) return "";
     if (kind == 2) rows->erase(key);
     return Concat(name, kind == 2 ? " is moved to " : " is copied to ", absl::CHexEscape(other));

@@ -23,6 +23,7 @@
 #include "sim/namespace_tier/bad_state.h"
 #include "sim/namespace_tier/block_inventory.h"
 #include "sim/namespace_tier/call_generator.h"
+#include "sim/namespace_tier/hostile_calls.h"
 #include "sim/namespace_tier/production.h"
 #include "sim/oracle/reply_match.h"
 #include "sim/oracle/violation.h"
@@ -90,7 +91,11 @@ class NamespaceRun {
       FailReads(read);
     }
     if (world_->Fault(FaultKind::kRot, key, {1, 3})) Corrupt(batch, read);
+    if (world_->Fault(FaultKind::kNetCorrupt, key, {1, 3}))
+      TryHostileCommands(steady_, batch, administration_, bugs_, &random_);
     Apply(batch);
+    if (!reports_.empty() && world_->Fault(FaultKind::kNetDuplicate, key, {1, 8}))
+      TryLateDuplicates(steady_, reports_, bugs_);
     CompareRead(read);
     AdvanceSubtreeCheck(read);
   }
@@ -138,6 +143,10 @@ class NamespaceRun {
     ns::CommandBatch batch;
     batch.commands.push_back({1, CallGenerator::Superuser(), {}, std::move(operation)});
     if (world_->Possible(FaultKind::kStateRot) && random_.Chance(1, 4)) FailReads(batch);
+    administration_.push_back(batch.commands.front());
+    if (world_->Possible(FaultKind::kNetCorrupt))
+      TryHostileCommands(steady_, batch, administration_, bugs_, &random_);
+    if (world_->Possible(FaultKind::kRot) && steady_.index() > 0) Corrupt(batch, Anything());
     Apply(batch);
   }
 
@@ -153,6 +162,11 @@ class NamespaceRun {
       }
       if (counts_ != nullptr) Tally(batch.commands[i], outcomes[i]);
       Compare(call, outcomes[i], replies[i]);
+      const ns::Operation& operation = batch.commands[i].operation;
+      if (outcomes[i].changed && (std::holds_alternative<ns::StoreBlock>(operation) ||
+                                  std::holds_alternative<ns::EndBlockRecovery>(operation))) {
+        reports_.push_back(batch.commands[i]);
+      }
     }
     world_->Note(steady_.get().state_hash());
     if (replies != reopened_.Apply(batch) ||
@@ -297,6 +311,12 @@ class NamespaceRun {
                  [&](const kv::View& view) { return ns::Namespace::Open(view, bugs_).status(); });
     FailEachRead(store, "a recount", &random_,
                  [](const kv::View& view) { return Recount(view, 1000).status(); });
+    if (random_.Chance(1, 4)) {
+      FailEachRead(store, "some query", &random_, [&](const kv::View& view) {
+        Random same(1);
+        return AskEverything(steady_.get(), view, "/.snapshot", &same);
+      });
+    }
     FailEachRead(store, "fsck", &random_,
                  [](const kv::View& view) { return ns::Fsck(view).status(); });
   }
@@ -308,7 +328,10 @@ class NamespaceRun {
     if (what.empty()) return;
     if (world_->tracing()) world_->Trace("!n1", "in a copy, " + what);
     const kv::MemoryStore store(std::move(rows));
-    if (ns::Fsck(store).value().empty()) Violate("corruption", "fsck does not notice that " + what);
+    // The rows of a recovery that loads need not fit together yet.
+    const bool loading = steady_.get().recovery().state == ns::RecoveryState::kLoading;
+    if (ns::Fsck(store).value().empty() && !loading)
+      Violate("corruption", "fsck does not notice that " + what);
     (void)Recount(store, 1000);
     const auto state = ns::Namespace::Open(store, bugs_);
     if (!state.ok()) return;
@@ -316,6 +339,14 @@ class NamespaceRun {
       ns::Reply reply;
       (void)(*state)->Read(store, read, &reply);
       (void)TryEntry(store, store, ns::EncodeCommandBatch(batch));
+      if (!random_.Chance(1, 3)) return;
+      (void)AskEverything(**state, store, "relative", &random_);
+      ns::CommandBatch clear;
+      for (const char* const path : {"/a", "/b", "/c", "/d", "/e", "/f"}) {
+        clear.commands.push_back({1, CallGenerator::Superuser(), {}, ns::Delete{path, true}});
+      }
+      clear.commands.push_back({.operation = ns::FinishDeletes{1000}});
+      (void)TryEntry(store, store, ns::EncodeCommandBatch(clear));
     } catch (const CheckFailed&) {
       return;
     }
@@ -386,6 +417,8 @@ class NamespaceRun {
   model::ReferenceNamespace model_;
   model::Production steady_, reopened_;
   std::optional<ns::SubtreeCheck> check_;
+  std::vector<ns::Command> reports_;         // of data servers, which have had an effect
+  std::vector<ns::Command> administration_;  // all that ApplyOne has got
 };
 
 }  // namespace

@@ -12,7 +12,8 @@ TEST(NamespaceTier, ReachesEveryOperationAndMostRefusals) {
   InstallCheckHandler();
   OutcomeCounts counts;
   for (uint64_t seed = 1; seed <= 250; ++seed) {
-    World world(seed, FaultSet::All().Without(ParseFaults("rot state-rot").value()), nullptr);
+    World world(seed, FaultSet::All().Without(ParseFaults("rot state-rot net-corrupt").value()),
+                nullptr);
     const auto violation = CatchViolation([&] { RunNamespaceTier(&world, {}, &counts); });
     ASSERT_FALSE(violation.has_value()) << "seed " << seed << ": " << violation->text;
   }

@@ -37,4 +37,15 @@ void ClockOracle::Committed(uint64_t index, WallMillis wall, Micros now) {
   }
 }
 
+void ClockOracle::Elapsed(uint64_t term, uint64_t millis, Micros now) {
+  const auto known = terms_.find(term);
+  if (known == terms_.end()) return;
+  const uint64_t counted = known->second.counted_millis += millis;
+  const uint64_t real = (now - known->second.began) / kMillisecond + 1;
+  if (counted > real * 103 / 100 + 1) {
+    Violate("clock", absl::StrCat("term ", term, " has added ", counted, " ms to the log time in ",
+                                  real, " ms"));
+  }
+}
+
 }  // namespace jfs::sim

@@ -17,8 +17,18 @@ class ClockOracle {
   void Shows(NodeId node, WallMillis wall, Micros now);
   // At `now` a change was committed that has the time `wall`. It was made before `now`.
   void Committed(uint64_t index, WallMillis wall, Micros now);
+  // At `now` a master is in this term.
+  void SeeTerm(uint64_t term, Micros now) { terms_.try_emplace(term, Term{now}); }
+  // An entry of this term has advanced the log time, by which retries, tokens and garbage expire.
+  // A leader may count only the time of its own term.
+  void Elapsed(uint64_t term, uint64_t millis, Micros now);
 
  private:
+  struct Term {
+    Micros began;
+    uint64_t counted_millis = 0;
+  };
+  std::map<uint64_t, Term> terms_;
   std::map<NodeId, int64_t> most_ahead_;  // of real time, in milliseconds
 };
 

@@ -92,6 +92,8 @@ void CommittedHistory::Observe(NodeId node, raft::Term in, const raft::Entry& en
   next.state_hash = namespace_->state_hash();
   next.sequence = model_.sequence();
   next.version = model_.version();
+  next.readable =
+      namespace_->has_namespaces() && namespace_->recovery().state == ns::RecoveryState::kNone;
   entries_.push_back(std::move(next));
 }
 
@@ -104,6 +106,7 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
                                             " cannot be decoded: ", batch.status().message()));
   }
   entry.wall = batch->wall;
+  entry.elapsed_millis = batch->elapsed_millis;
   kv::WriteBatch changes;
   std::vector<ns::Reply> replies;
   const absl::Status applied =

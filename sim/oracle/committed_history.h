@@ -46,8 +46,10 @@ class CommittedHistory {
     uint64_t state_hash = 0;  // after it
     uint64_t sequence = 0;    // of the newest mutation, after this entry
     uint64_t version = 0;     // of the reference model, after this entry
+    bool readable = false;    // it has a namespace, which no recovery is loading
     std::vector<Command> commands;
-    WallMillis wall;  // of the commands
+    WallMillis wall;              // of the commands
+    uint64_t elapsed_millis = 0;  // that they add to the log time
     SharedBytes payload;
   };
 

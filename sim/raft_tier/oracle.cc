@@ -58,6 +58,13 @@ void Oracle::SeeStep(const Peers& peers, const Peer& peer, const raft::Output& o
   for (raft::LogIndex index = output.committed.first; index < output.committed.end; ++index) {
     SeeCommit(peers, peer, index);
   }
+  const raft::LogIndex admitted = peer.memory->raft.membership().as_of;
+  if (admitted != raft::LogIndex() &&
+      (admitted > committed() ||
+       committed_[admitted.value - 1].entry.kind != raft::EntryKind::kAdmit)) {
+    Blame("vote", peer.id, "counts a disk that no committed entry has admitted, as of index ",
+          admitted.value);
+  }
   for (const raft::ProposalOutcome& outcome : output.proposals) SeeFate(outcome);
   for (const raft::ReadOutcome& read : output.reads) {
     reads_served_ += read.ready;

@@ -21,6 +21,8 @@ constexpr uint64_t kBranchActions = 40;
 constexpr uint64_t kLatestBranch = 1500;
 // One run in so many ends with Heal.
 constexpr uint64_t kHealInterval = 8;
+// One run in so many is played again from its script, as a failing one would be.
+constexpr uint64_t kReplayInterval = 200;
 // A round of the search: so many runs from the beginning, and so many from one rare state.
 constexpr int kFreshRuns = 4;
 constexpr int kBranches = 12;
@@ -174,6 +176,11 @@ class Searcher {
       walk.End();
     });
     if (violation) result_.failure = {walk.recipe(), *violation};
+    if (violation || result_.runs % kReplayInterval != 0) return;
+    Timeline timeline(100);
+    if (Play(Expand(walk.recipe(), options_.subject), options_.subject, &timeline).violation) {
+      result_.failure = {walk.recipe(), {"replay", "the script of a run that has passed fails"}};
+    }
   }
 
   const SearchOptions& options_;

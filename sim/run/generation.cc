@@ -42,6 +42,7 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
                  [&](const auto& options) {
                    return std::make_unique<ClusterMasters>(world, &cluster_, number, options);
                  }),
+      maintenance_(world, probes, &cluster_, &data_path_.masters(), tablestore, number),
       nemesis_(world, probes, &cluster_),
       upgrader_(world, probes, &cluster_) {
   const auto add = [&](int client, std::unique_ptr<CallSource> source) {
@@ -91,11 +92,13 @@ void Generation::Start() {
 void Generation::StartClients() {
   for (auto& client : clients_) client->Start();
   data_path_.Start();
+  maintenance_.Start();
 }
 
 void Generation::StopClients() {
   for (auto& client : clients_) client->Stop();
   data_path_.StopClients();
+  maintenance_.Stop();
 }
 
 void Generation::StopSearching() {
@@ -106,6 +109,7 @@ void Generation::Destroy() {
   nemesis_.Stop();
   StopClients();
   data_path_.Halt();
+  maintenance_.Halt();
   operator_->Stop();
   for (const NodeId node : cluster_.nodes()) {
     cluster_.LeaveDown(node);
@@ -117,6 +121,7 @@ void Generation::FallAsleep() {
   nemesis_.Stop();
   StopClients();
   data_path_.Halt();
+  maintenance_.Halt();
   operator_->Stop();
   // Nodes that are down must not start by themselves: a majority of them would be a living cluster.
   cluster_.HoldStarts(true);
@@ -197,7 +202,7 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
       if (!mirror.synced || mirror.upload->applied < mirror.upload->mirrored) return false;
     }
   }
-  return data_path_.FindUnrest().empty();
+  return maintenance_.idle() && data_path_.FindUnrest().empty();
 }
 
 bool Generation::DeletesPending(const std::vector<NodeId>& healed) const {

@@ -12,6 +12,7 @@
 #include "sim/cluster/nemesis.h"
 #include "sim/cluster/run_config.h"
 #include "sim/cluster/upgrader.h"
+#include "sim/maintenance/maintenance.h"
 #include "sim/oracle/search_checker.h"
 #include "sim/tablestore/tablestore.h"
 #include "sim/workload/client.h"
@@ -80,6 +81,7 @@ class Generation {
   const uint64_t number_;
   Cluster cluster_;
   DataPath data_path_;
+  Maintenance maintenance_;
   Nemesis nemesis_;
   Upgrader upgrader_;
   std::vector<ns::Token> tokens_;  // see TokenUser

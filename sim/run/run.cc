@@ -16,6 +16,7 @@
 #include "sim/block_store/block_store.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/blocks/pipeline_run.h"
+#include "sim/bucket_tier/bucket_run.h"
 #include "sim/cluster/process.h"
 #include "sim/mirror_tier/mirror_run.h"
 #include "sim/namespace_tier/namespace_run.h"
@@ -478,6 +479,27 @@ class Run {
       }
       if (world_.now() > end) Violate("liveness", "progress, but far too slow");
     }
+    AwaitRead(healed);
+  }
+
+  // Reads take another path than writes.
+  void AwaitRead(const std::vector<NodeId>& healed) {
+    const auto answered = std::make_shared<bool>();
+    const Micros limit = world_.now() + 2 * kTransactionLock + config_.progress_bound;
+    while (!*answered) {
+      if (world_.now() > limit)
+        Violate("liveness", "no read is answered. " + current_->StatusTable());
+      for (const NodeId node : healed) {
+        if (!current_->cluster().process(node).running()) continue;
+        current_->cluster().SubmitLocally(
+            node, ns::ReadRequest{1, MasterGroup::Superuser(), ns::GetSafeMode{}},
+            [answered](const node::ClientReply* reply) {
+              *answered |= reply != nullptr && reply->outcome == node::ClientReply::Outcome::kReply;
+            });
+      }
+      for (const Micros again = world_.now() + kSecond; !*answered && world_.now() < again;)
+        Advance();
+    }
   }
 
   void ComeToRest(const std::vector<NodeId>& healed) {
@@ -582,6 +604,7 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
   result.violation = CatchViolation([&] {
     if (options.part == Tier::kNamespace) RunNamespaceTier(&world, options.bugs);
     if (options.part == Tier::kMirror) RunMirrorTier(&world, &result.probes, config);
+    if (options.part == Tier::kBucket) RunBucketTier(&world, config);
     if (options.part == Tier::kPipeline) RunPipelineTier(&world, &result.probes, config);
   });
   result.fingerprint = world.fingerprint();

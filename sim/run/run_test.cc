@@ -154,6 +154,22 @@ TEST_F(RunTest, TheOraclesOfTheBackendOtsSeePlantedBugs) {
   }
 }
 
+TEST_F(RunTest, TheSmallTiersPassAndSeePlantedBugs) {
+  const std::pair<Tier, PlantedBug> cases[] = {
+      {Tier::kMirror, PlantedBug::kA01CheckpointBeforeApply},
+      {Tier::kJournal, PlantedBug::kJ01AnswerBeforeAppend},
+      {Tier::kPipeline, PlantedBug::kD28FailureDropsCopy},
+      {Tier::kBucket, PlantedBug::kB01PartsNotVerified}};
+  for (const auto& [tier, bug] : cases) {
+    RunOptions options{.backend = tier == Tier::kJournal ? Backend::kOts : Backend::kRaft,
+                       .part = tier,
+                       .bugs = PlantedBugs(bug)};
+    while (!RunSeed(options, nullptr).violation) ASSERT_LT(++options.seed, 3000u) << NameOf(tier);
+    options.bugs = {};
+    EXPECT_EQ(TextOf(RunSeed(options, nullptr)), "") << NameOf(tier);
+  }
+}
+
 TEST_F(RunTest, SeedsThatOnceFailedPass) {
   std::ifstream file("sim/testdata/regressions.txt");
   ASSERT_TRUE(file.is_open());

@@ -262,7 +262,7 @@ void Tablestore::Attempt(const std::shared_ptr<UnderWay>& call, Micros until) {
     return;
   }
   // The caller gets no answer in time, and the request takes effect much later.
-  const bool first = operation == ots::Operation::kPutRow && writers_.insert(call->process).second;
+  const bool first = operation == ots::Operation::kPutRow && ++puts_[call->process] <= 2;
   if (fault(FaultKind::kTablestoreLate, first ? kFirstWriteLate : options_.late)) {
     probes_->Hit(Probe::kTablestoreLate);
     // Mostly soon, while the caller goes on with other requests.

@@ -5,7 +5,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -111,7 +110,7 @@ class Tablestore {
   std::optional<mirror::Fence> watched_;
   std::map<uint64_t, Late> late_;  // by number
   uint64_t last_late_ = 0;
-  std::set<uint64_t> writers_;  // processes that have sent a PutRow
+  std::map<uint64_t, uint64_t> puts_;  // how many PutRow each process has sent
   struct PlannedOutage {
     uint64_t after_attempts;
     Duration length;

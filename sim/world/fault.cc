@@ -23,7 +23,8 @@ constexpr std::array<std::string_view, kFaultKinds> kNames = {
     "old-copy",      "last-disk",      "data-silent",   "data-absent",
     "data-disk",     "data-rot",       "empty-masters", "second-cluster",
     "call-pause",    "data-pause",     "state-error",   "state-slow",
-    "ots-slow",      "no-thread",      "ots-denied",    "ots-garbled"};
+    "ots-slow",      "no-thread",      "ots-denied",    "ots-garbled",
+    "store-error"};
 
 }  // namespace
 

@@ -72,6 +72,7 @@ enum class FaultKind : uint8_t {
   kNoThread,            // a data server cannot start a thread
   kTablestoreDenied,    // a request is rejected with an error that no retry helps against
   kTablestoreGarbled,   // a request takes effect, but its answer cannot be decoded
+  kStoreError,          // a bucket rejects a request, garbles its answer, or forgets uploads
   kCount,
 };
 

@@ -146,6 +146,12 @@ namespace jfs::sim {
   X(kReadersRedirected, "readers sent to a newer object")               \
   X(kObjectsScrubbed, "objects scrubbed")                               \
   X(kRehearsals, "backups restored beside their cluster")               \
+  X(kLateBackups, "backups that were older than their hold")            \
+  X(kTrashEmptied, "trash checkpoints deleted")                         \
+  X(kImportsChecked, "imports compared with their source")              \
+  X(kImportRetries, "import batches sent again")                        \
+  X(kHistoryEvents, "events of a path's history checked")               \
+  X(kUndeletes, "deleted trees read from the journal")                  \
   X(kDrills, "block recoveries timed without faults")                   \
   X(kSumsRefused, "corrupt bytes refused")                              \
   X(kWritersReplaced, "writers replaced by another one")                \

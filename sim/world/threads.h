@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/monitor.h"
 #include "core/base/time.h"
 #include "sim/world/world.h"
 
@@ -65,6 +66,29 @@ class Signal {
 
  private:
   std::vector<std::pair<std::weak_ptr<Fiber>, uint64_t>> waiting_;  // with the number of the wait
+};
+
+class FiberMonitor final : public Monitor {
+ public:
+  void Lock() override {
+    released_.Await(kNever, [this] { return !held_; });
+    held_ = true;
+  }
+  void Unlock() override {
+    held_ = false;
+    released_.Notify();
+  }
+  bool WaitUntil(Micros deadline) override {
+    Unlock();
+    const bool in_time = changed_.Wait(deadline);
+    Lock();
+    return in_time;
+  }
+  void NotifyAll() override { changed_.Notify(); }
+
+ private:
+  bool held_ = false;
+  Signal released_, changed_;
 };
 
 }  // namespace jfs::sim

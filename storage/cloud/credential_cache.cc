@@ -115,7 +115,9 @@ Duration CredentialCache::Take(const absl::StatusOr<Grant>& grant) {
 
 absl::StatusOr<HttpAnswer> CredentialCache::Exchange(const OutgoingRequest& request, bool local) {
   const Micros until = net::EventLoop::Now() + (local ? kLocalTimeout : kStsTimeout);
-  return (local ? local_ : remote_).Exchange(request, {.until = until, .cancelled = &stop_});
+  return (local ? local_ : remote_).Exchange(request, {.until = until, .cancelled = [this] {
+                                                         return stop_.load();
+                                                       }});
 }
 
 }  // namespace jfs::storage

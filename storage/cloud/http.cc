@@ -46,7 +46,7 @@ struct Transfer {
 
 size_t ReadFile(char* out, size_t size, size_t count, void* user) {
   auto* const self = static_cast<Transfer*>(user);
-  const FilePart& file = self->request.file;
+  const s3::FilePart& file = self->request.file;
   const uint64_t wanted = std::min<uint64_t>(size * count, file.bytes - self->sent);
   if (wanted == 0) return 0;
   const ssize_t got = pread(file.fd, out, wanted, static_cast<off_t>(file.offset + self->sent));
@@ -187,7 +187,7 @@ HttpClient::~HttpClient() {
 }
 
 bool HttpClient::MayGoOn(const Deadline& deadline, Micros when) const {
-  const bool cancelled = deadline.cancelled != nullptr && *deadline.cancelled;
+  const bool cancelled = deadline.cancelled && deadline.cancelled();
   return !cancelled && when < std::min(deadline.until, Micros(latest_));
 }
 

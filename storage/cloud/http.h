@@ -3,57 +3,20 @@
 
 #include <atomic>
 #include <cstdint>
-#include <functional>
 #include <mutex>
-#include <span>
-#include <string>
-#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
-#include "core/s3/request.h"
+#include "core/s3/http.h"
 #include "storage/cloud/route.h"
 
 namespace jfs::storage {
 
-// Bytes of a file that are sent as the body of a request.
-struct FilePart {
-  int fd = -1;
-  uint64_t offset = 0;
-  uint64_t bytes = 0;
-};
-
-struct OutgoingRequest {
-  std::string method;
-  std::string url;
-  std::vector<s3::Header> headers;
-  std::string_view body;
-  FilePart file;  // sent instead of `body` if it has a descriptor
-  // Where the body of a successful answer goes. If it is empty, the body goes to HttpAnswer::body.
-  std::span<char> to;
-};
-
-struct HttpAnswer {
-  int status = 0;
-  std::string body;
-  uint64_t received = 0;        // bytes in OutgoingRequest::to
-  bool too_long = false;        // there were more bytes than that
-  uint64_t content_length = 0;  // what a HEAD request asks for
-  std::string etag;             // empty if there is no such header
-  std::string content_range;    // the same
-  std::string date;             // the same
-};
-
-// When to give up.
-struct Deadline {
-  Micros until = kNever;
-  // The request ends within a second after this becomes true.
-  const std::atomic<bool>* cancelled = nullptr;
-  // If set, the waiting thread calls it at least once a second.
-  std::function<void()> while_waiting;
-};
+using s3::Deadline;
+using s3::HttpAnswer;
+using s3::OutgoingRequest;
 
 // Makes HTTP requests, one at a time for each calling thread. Keeps the connections for later
 // requests. Any thread may call any function.

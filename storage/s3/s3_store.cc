@@ -1,125 +1,109 @@
 #include "storage/s3/s3_store.h"
 
-#include <string_view>
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <random>
+#include <string>
+#include <thread>
 #include <utility>
 
-#include "core/base/check.h"
-#include "core/base/concat.h"
+#include "absl/strings/ascii.h"
+
 #include "core/base/status_macros.h"
-#include "core/blocks/object_name.h"
-#include "core/s3/answer.h"
-#include "core/s3/request.h"
 #include "net/event_loop.h"
-#include "storage/s3/abandoned_uploads.h"
-#include "storage/s3/deletion.h"
-#include "storage/s3/upload.h"
+#include "net/thread_monitor.h"
+#include "os/thread_pool.h"
+#include "os/unique_fd.h"
+#include "os/wall_clock.h"
 
 namespace jfs::storage {
 namespace {
 
 constexpr Duration kFarewell = 5 * kSecond;
 
+class SystemEnv final : public s3::Env {
+ public:
+  SystemEnv(const S3Options& options, const s3::Place& place)
+      : jitter_(options.jitter),
+        wall_clock_(options.wall_clock),
+        http_(options.route, options.stall_timeout),
+        credentials_(options.credentials,
+                     options.address.uri.starts_with("oss://") ? Cloud::kAlibaba : Cloud::kAmazon,
+                     place.region, options.route),
+        uploaders_({.name = "s3-upload",
+                    .max_threads = static_cast<size_t>(options.upload_threads),
+                    .drain = true}) {}
+  ~SystemEnv() override { http_.EndBy(net::EventLoop::Now() + kFarewell); }
+
+  Micros Now() override { return net::EventLoop::Now(); }
+  WallMillis WallNow() override {
+    return wall_clock_ ? WallMillis(static_cast<uint64_t>(wall_clock_())) : os::WallNow();
+  }
+  uint64_t RandomNumber() override { return jitter_ ? jitter_() : std::random_device()(); }
+  void Sleep(Duration time) override {
+    std::this_thread::sleep_for(std::chrono::microseconds(time));
+  }
+
+  std::unique_ptr<Monitor> NewMonitor() override { return net::NewThreadMonitor(); }
+  void RunInBackground(std::function<void()> task) override { uploaders_.Run(std::move(task)); }
+  void RunInParallel(size_t count, size_t threads, absl::FunctionRef<void(size_t)> task) override {
+    if (count == 0) return;
+    // Not the threads of the uploads, because writers wait for those.
+    os::ThreadPool pool(
+        {.name = "s3-delete", .max_threads = std::min(count, threads), .drain = true});
+    for (size_t i = 0; i < count; ++i) pool.Run([task, i] { task(i); });
+  }
+
+  std::shared_ptr<const int> Duplicate(int fd) override {
+    const int copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+    if (copy < 0) return nullptr;
+    const auto owner = std::make_shared<std::pair<int, os::UniqueFd>>(copy, os::UniqueFd(copy));
+    return {owner, &owner->first};
+  }
+  size_t ReadFile(int fd, uint64_t offset, std::span<char> to) override {
+    const ssize_t got = pread(fd, to.data(), to.size(), static_cast<off_t>(offset));
+    return got < 0 ? 0 : static_cast<size_t>(got);
+  }
+
+  absl::StatusOr<s3::Credentials> GetCredentials() override {
+    return credentials_.Get(/*timeout=*/kSecond);
+  }
+  bool RefreshCredentials() override { return credentials_.Rejected(); }
+  std::string CredentialSource() const override { return credentials_.source(); }
+
+  absl::StatusOr<HttpAnswer> Exchange(const OutgoingRequest& request, const Deadline& deadline,
+                                      Duration* moving) override {
+    return http_.Exchange(request, deadline, moving);
+  }
+  bool MayGoOn(const Deadline& deadline, Micros when) const override {
+    return http_.MayGoOn(deadline, when);
+  }
+
+ private:
+  const std::function<uint64_t()> jitter_;
+  const std::function<int64_t()> wall_clock_;
+  HttpClient http_;
+  CredentialCache credentials_;
+  os::ThreadPool uploaders_;  // last, because they use the rest
+};
+
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<S3Store>> S3Store::Create(const S3Options& options) {
-  JFS_RETURN_IF_ERROR(S3Client::CheckOptions(options));
-  JFS_ASSIGN_OR_RETURN(s3::Place place, s3::FindPlace(options.address));
-  return std::unique_ptr<S3Store>(new S3Store(options, std::move(place)));
-}
-
-S3Store::S3Store(const S3Options& options, s3::Place place)
-    : client_(options, std::move(place)),
-      threads_({.name = "s3-upload",
-                .max_threads = static_cast<size_t>(options.upload_threads),
-                .drain = true}) {}
-
-S3Store::~S3Store() { client_.EndBy(net::EventLoop::Now() + kFarewell); }
-
-std::unique_ptr<S3Store::Upload> S3Store::StartUpload(const std::string& name,
-                                                      const blocks::LocalFile& file) {
-  CHECK(blocks::IsObjectName(name)) << name;
-  return std::make_unique<S3Upload>(&client_, &threads_, name, file);
-}
-
-absl::Status S3Store::Put(const std::string& name, std::string_view bytes) {
-  CHECK(blocks::IsObjectName(name)) << name;
-  S3Call call{.request = s3::PutObject(client_.place(), name), .what = Concat("write ", name)};
-  call.request.body = bytes;
-  return client_.Call(call, {}).status;
-}
-
-absl::Status S3Store::Read(const std::string& name, uint64_t offset, uint64_t length, char* to) {
-  CHECK(blocks::IsObjectName(name)) << name;
-  const std::string what = Concat("read ", length, " bytes at ", offset, " of ", name);
-  const S3Answer answer =
-      client_.Call({.request = s3::GetRange(client_.place(), name, offset, length),
-                    .what = what,
-                    .to = {to, length}},
-                   {});
-  JFS_RETURN_IF_ERROR(answer.status);
-  const HttpAnswer& http = answer.http;
-  // A store that ignores ranges sends the whole object with status 200.
-  const bool expected = http.status == 206
-                            ? http.content_range.starts_with(Concat("bytes ", offset, "-"))
-                            : offset == 0;
-  if (!expected) {
-    return absl::DataLossError(
-        Concat("cannot ", what, ": the store sent other bytes, '", http.content_range, "'"));
+absl::StatusOr<std::unique_ptr<s3::Store>> OpenBucket(const S3Options& options) {
+  if (options.credentials.is_fixed())
+    JFS_RETURN_IF_ERROR(CheckCredentials(options.credentials.fixed));
+  if (!std::ranges::all_of(options.address.region, &absl::ascii_isgraph)) {
+    return absl::InvalidArgumentError(
+        "the region has a character that is not allowed in an HTTP header");
   }
-  if (http.received < length) {
-    return absl::OutOfRangeError(
-        Concat("cannot ", what, ": it ends ", length - http.received, " bytes too early"));
-  }
-  return absl::OkStatus();
-}
-
-absl::StatusOr<uint64_t> S3Store::SizeOf(const std::string& name) {
-  CHECK(blocks::IsObjectName(name)) << name;
-  return client_.SizeOf(name, {});
-}
-
-absl::Status S3Store::Probe(const std::string& name) {
-  CHECK(blocks::IsObjectName(name)) << name;
-  return client_.SizeOf(name, {.until = net::EventLoop::Now() + kProbeTimeout}).status();
-}
-
-std::vector<absl::Status> S3Store::Delete(std::span<const std::string> names) {
-  for (const std::string& name : names) CHECK(blocks::IsObjectName(name)) << name;
-  return DeleteFromBucket(&client_, names);
-}
-
-absl::StatusOr<uint64_t> S3Store::AbortAbandonedUploads(const std::string& prefix) {
-  return AbortOldUploads(&client_, prefix);
-}
-
-bool S3Store::IsAt(std::string_view uri) const { return s3::IsAt(client_.place(), uri); }
-
-absl::Status S3Store::List(const std::string& prefix,
-                           absl::FunctionRef<void(const std::string& name, uint64_t bytes)> found) {
-  CHECK(prefix.empty() || blocks::IsObjectName(prefix + "a")) << prefix;
-  const std::string_view directory = client_.place().directory;
-  std::string token;
-  do {
-    const S3Answer answer =
-        client_.Call({.request = s3::ListObjects(client_.place(), prefix, token),
-                      .what = Concat("list the names that begin with '", prefix, "'")},
-                     {});
-    JFS_RETURN_IF_ERROR(answer.status);
-    JFS_ASSIGN_OR_RETURN(s3::Page page, s3::ParsePage(answer.http.body));
-    for (const s3::Listed& listed : page.objects) {
-      if (!listed.path.starts_with(Concat(directory, prefix))) {
-        return absl::DataLossError(Concat("the store's list of names that begin with '", directory,
-                                          prefix, "' has '", listed.path, "'"));
-      }
-      const std::string name = listed.path.substr(directory.size());
-      if (blocks::IsObjectName(name)) found(name, listed.bytes);
-    }
-    if (!page.next_token.empty() && page.next_token == token) {
-      return absl::DataLossError("the store's list of names does not end");
-    }
-    token = std::move(page.next_token);
-  } while (!token.empty());
-  return absl::OkStatus();
+  if (options.upload_threads < 1)
+    return absl::InvalidArgumentError("upload_threads must be at least 1");
+  JFS_ASSIGN_OR_RETURN(const s3::Place place, s3::FindPlace(options.address));
+  return std::make_unique<s3::Store>(std::make_unique<SystemEnv>(options, place), options.calls,
+                                     place);
 }
 
 }  // namespace jfs::storage

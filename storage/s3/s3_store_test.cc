@@ -20,7 +20,6 @@
 #include "net/event_loop.h"
 #include "os/testing/eventually.h"
 #include "storage/s3/testing/fake_s3.h"
-#include "storage/s3/upload.h"
 
 namespace jfs::storage {
 namespace {
@@ -33,7 +32,7 @@ using testing::Not;
 using testing::SizeIs;
 using Fault = FakeS3::Fault;
 
-constexpr uint64_t kPart = S3Upload::kPartBytes;
+constexpr uint64_t kPart = s3::kPartBytes;
 constexpr char kObject[] = "/bucket/dir/a";
 
 std::string RandomBytes(size_t bytes) {
@@ -72,11 +71,11 @@ class S3StoreTest : public testing::Test {
     S3Options options;
     options.address = {.uri = "s3://bucket/dir", .endpoint = service_.endpoint()};
     options.credentials.fixed = FakeS3::credentials();
-    options.first_pause = kMillisecond;
-    options.longest_pause = 10 * kMillisecond;
+    options.calls.first_pause = kMillisecond;
+    options.calls.longest_pause = 10 * kMillisecond;
     options.upload_threads = 4;
     change(options);
-    auto store = S3Store::Create(options);
+    auto store = OpenBucket(options);
     ASSERT_TRUE(store.ok()) << store.status();
     store_ = *std::move(store);
   }
@@ -112,7 +111,7 @@ class S3StoreTest : public testing::Test {
   }
 
   FakeS3 service_;
-  std::unique_ptr<S3Store> store_;
+  std::unique_ptr<s3::Store> store_;
 };
 
 TEST_F(S3StoreTest, ASmallFileIsOneRequest) {
@@ -198,7 +197,7 @@ TEST_F(S3StoreTest, AFileIsCheckedAgainAfterADigestMismatch) {
     StagedFile staged;
     staged.Append("content");
     Connect([&](S3Options& options) {
-      options.retry_time = 5 * kSecond;
+      options.calls.retry_time = 5 * kSecond;
       // This runs between two attempts.
       options.jitter = [&] {
         staged.Corrupt(0);
@@ -324,7 +323,7 @@ TEST_F(S3StoreTest, AnUploadThatVanishesBetweenPartsBeginsAgain) {
 }
 
 TEST_F(S3StoreTest, AnOldUploadIsNeverCompleted) {
-  Connect([](S3Options& options) { options.upload_lifetime = 1; });
+  Connect([](S3Options& options) { options.calls.upload_lifetime = 1; });
   const std::string content = RandomBytes(kPart + 1);
   StagedFile staged;
   staged.Append(content);
@@ -368,7 +367,7 @@ TEST_F(S3StoreTest, TheOwnerOfAnUploadHearsThatItWaits) {
 }
 
 TEST_F(S3StoreTest, QueuedCallsDoNotEachWaitOutAnOutage) {
-  Connect([](S3Options& options) { options.retry_time = 0; });
+  Connect([](S3Options& options) { options.calls.retry_time = 0; });
   service_.Refuse("POST /bucket/?delete", 501, "NotImplemented");
   service_.Inject(Fault::kBusy, "DELETE", 1'000'000);
   EXPECT_THAT(store_->Delete(Fill(250)), Each(testing::Truly(absl::IsUnavailable)));
@@ -426,7 +425,7 @@ TEST_F(S3StoreTest, AnUploadThatMayBeCompleteIsNeverAborted) {
 
 TEST_F(S3StoreTest, AStoreThatStaysAwayIsAnError) {
   // Long enough for a first answer on a busy machine.
-  Connect([](S3Options& options) { options.retry_time = 2 * kSecond; });
+  Connect([](S3Options& options) { options.calls.retry_time = 2 * kSecond; });
   service_.Inject(Fault::kBusy, "PUT /bucket/dir/a", 10'000);
   const absl::Status busy = Put("a", "x");
   EXPECT_TRUE(absl::IsUnavailable(busy)) << busy;
@@ -437,7 +436,7 @@ TEST_F(S3StoreTest, AStoreThatStaysAwayIsAnError) {
   EXPECT_TRUE(absl::IsDeadlineExceeded(silent) || absl::IsUnavailable(silent)) << silent;
 
   Connect([](S3Options& options) {
-    options.retry_time = 2 * kSecond;
+    options.calls.retry_time = 2 * kSecond;
     options.address.endpoint = "http://127.0.0.1:1";
   });
   const absl::Status closed = Put("c", "x");
@@ -526,7 +525,7 @@ TEST(S3Store, WrongOptions) {
   S3Options good;
   good.address.uri = "s3://bucket";
   good.credentials.fixed = FakeS3::credentials();
-  ASSERT_TRUE(S3Store::Create(good).ok());
+  ASSERT_TRUE(OpenBucket(good).ok());
   const struct {
     void (*spoil)(S3Options&);
     const char* want;
@@ -540,7 +539,7 @@ TEST(S3Store, WrongOptions) {
   for (const auto& c : cases) {
     S3Options options = good;
     c.spoil(options);
-    const absl::Status status = S3Store::Create(options).status();
+    const absl::Status status = OpenBucket(options).status();
     EXPECT_TRUE(absl::IsInvalidArgument(status)) << status;
     EXPECT_THAT(status.ToString(),
                 AllOf(HasSubstr(c.want), Not(HasSubstr(FakeS3::credentials().secret))));

@@ -10,9 +10,6 @@
 namespace jfs::mirror {
 namespace {
 
-constexpr Duration kMinute = 60 * kSecond;
-// The longest time that a fault delays an attempt.
-constexpr Duration kLongestDelay = 30 * kSecond;
 constexpr uint64_t kRunBytes = uint64_t{1} << 30;
 
 std::string Show(const Rows& rows) {
@@ -25,36 +22,6 @@ std::string Show(const Rows& rows) {
 }
 
 }  // namespace
-
-UploadWorldOptions UploadWorldOptions::Swarm(uint64_t seed, PlantedBugs bugs) {
-  UploadWorldOptions options;
-  options.seed = seed;
-  options.bugs = bugs;
-  Random random(Mix64(seed));
-  options.keys = random.Chance(1, 3) ? 8 : random.Between(20, 80);
-  options.engine.honours_atomic_batches = random.Chance(1, 2);
-  options.engine.transaction_lifetime_millis = random.Between(2, 60) * 1000;
-  options.engine.max_scanned_rows = random.Chance(1, 2) ? 7 : 5000;
-  UploadLimits& limits = options.limits;
-  limits.run_bytes = random.Between(200, 4000);
-  limits.part_bytes = random.Chance(1, 2) ? 90 : 1'900'000;
-  limits.apply_delay = random.Chance(1, 2) ? 0 : random.Between(1, 2000) * kMillisecond;
-  limits.apply_rows = static_cast<uint32_t>(random.Between(1, 20));
-  limits.apply_bytes = random.Between(500, 10'000);
-  limits.apply_calls = static_cast<uint32_t>(random.Between(1, 8));
-  limits.memory_bytes = random.Chance(1, 2) ? random.Between(0, 3000) : 1 << 20;
-  limits.call_deadline = random.Chance(1, 3) ? random.Between(50, 1000) * kMillisecond
-                                             : random.Between(2, 30) * kSecond;
-  // The sum of six touch intervals, of a call whose last attempt begins at its end, and of the
-  // longest delay of an attempt. A delayed attempt may also be applied late, so the delay counts
-  // twice.
-  limits.touch_interval = random.Between(1, 10) * kSecond;
-  limits.late_landing_bound = 6 * limits.touch_interval + limits.call_deadline + 2 * kLongestDelay;
-  limits.tombstone_interval = random.Between(5, 20) * kSecond;
-  limits.backfill_rows_per_second = random.Between(1, 200);
-  limits.backfill_calls = static_cast<uint32_t>(random.Between(1, 4));
-  return options;
-}
 
 UploadWorld::UploadWorld(const UploadWorldOptions& options)
     : options_(options),
@@ -98,20 +65,7 @@ class UploadWorld::Reader : public StateReader {
   const uint64_t trimmed_;
 };
 
-Leader* UploadWorld::BeginBackfill() {
-  Leader* const old = leader();
-  Kill(old);
-  Depose(old);
-  ++counts_.backfills;
-  backfill_ = BackfillPlan{.begins = history_.BeginBackfill(), .replaces = {}};
-  // Rows from before are no longer needed.
-  replicated_ = backfill_->begins - 1;
-  return Elect(old->writer());
-}
-
 Leader* UploadWorld::Elect(Writer writer) {
-  if (backfill_.has_value()) writer.backfill = backfill_;
-  ++counts_.leaders;
   UploadLimits limits = options_.limits;
   // Masters may cut runs in different ways.
   limits.run_bytes = random_.Between(limits.run_bytes / 4 + 1, limits.run_bytes);
@@ -151,7 +105,6 @@ void UploadWorld::Step(Leader* leader) {
   if (!out.fatal.ok()) Note(Concat("fatal: ", out.fatal.ToString()));
   for (const Event& event : out.events) leader->notes_.push_back(event.text);
   leader->admitted_ |= out.admitted;
-  admitted_ |= out.admitted;
   if (out.progress.has_value()) {
     ++counts_.progress_reports;
     const std::optional<Fence> now = fence();
@@ -164,9 +117,7 @@ void UploadWorld::Step(Leader* leader) {
   }
   for (Call& call : out.calls) {
     ++leader->calls_;
-    if (call.request.operation == ots::Operation::kGetRange) ++counts_.journal_reads;
     if (call.request.operation == ots::Operation::kCommitTransaction) ++counts_.transactions;
-    if (leader->frozen_.has_value()) ++counts_.stale_writers;
     service_.Call(call.request, call.options,
                   [this, leader, token = call.token](const ots::Outcome& outcome) {
                     leader->ended_.push_back({token, outcome});
@@ -211,7 +162,6 @@ size_t UploadWorld::journal_rows() {
 }
 
 std::string UploadWorld::Check() {
-  ++counts_.checks;
   if (!violation_.empty()) return violation_;
   std::optional<Fence> now = fence();
   if (!now.has_value()) return seen_.has_value() ? "the fence is gone" : "";
@@ -297,111 +247,4 @@ std::string UploadWorld::CheckRows(const Fence& fence) {
 }
 
 // Checks the end of a time without faults: everything is applied, and no unnecessary rows are left.
-std::string UploadWorld::CheckComplete(Leader* leader) {
-  const std::optional<Fence> now = fence();
-  if (!now.has_value()) return "no fence at the end";
-  const UploadStatus status = leader->status();
-  if (now->last != history_.last() || now->checkpoint != history_.last()) {
-    return Concat("not complete at the end: ", FormatFence(*now), ", history ", history_.last(),
-                  ", phase ", static_cast<int>(status.phase), ": ", status.problem);
-  }
-  if (status.mirrored != now->last || status.applied != now->last || !status.problem.empty()) {
-    return Concat("status at the end: ", status.mirrored, " ", status.applied, " ", status.problem);
-  }
-  if (replicated_ != now->last) return Concat("progress at the end: ", replicated_);
-  if (now->filling.has_value()) return "the backfill is not complete at the end";
-  for (const std::string& table : service_.Tables()) {
-    if (table != kJournalTable && table != DataTableOf(now->copy)) {
-      return Concat("left of an earlier copy: ", table);
-    }
-  }
-  if (journal_rows() > 0) {
-    for (const ots::Row& row : service_.ReadAll(kJournalTable, JournalKey(1, 0, 0))) {
-      if (row.primary_key.front() == JournalPartition() && row.primary_key != FenceKey()) {
-        return Concat("left in the journal: ", FormatKey(row.primary_key));
-      }
-    }
-  }
-  const Rows want = history_.state();
-  Rows rows;
-  for (const DataRow& row : data(now->copy)) {
-    if (!row.value.has_value()) return Concat("a tombstone is left: ", row.key);
-    rows.emplace(row.key, *row.value);
-  }
-  if (rows != want) {
-    return Concat("the data table has", Show(rows), " and should have", Show(want));
-  }
-  return "";
-}
-
-// Adds some kinds of faults, each with its own frequency. Faults must also occur alone.
-void UploadWorld::AddFaults() {
-  using ots_mock::FaultKind;
-  for (const FaultKind kind :
-       {FaultKind::kThrottle, FaultKind::kDelay, FaultKind::kLateApply, FaultKind::kFailBefore,
-        FaultKind::kFailAfter, FaultKind::kDropRequest, FaultKind::kDropReply,
-        FaultKind::kPartialBatch}) {
-    const bool on = random_.Chance(1, 2);
-    const auto percent = static_cast<uint32_t>(random_.Between(1, 25));
-    const Duration longest = random_.Between(20, kLongestDelay / kMillisecond) * kMillisecond;
-    if (!on) continue;
-    service_.faults().Add(
-        {.kind = kind, .percent = percent, .delay = 10 * kMillisecond, .longest_delay = longest});
-  }
-}
-
-void UploadWorld::LetLeadersChange() {
-  Leader* const old = leader();
-  if (random_.Chance(1, 3)) {
-    Kill(old);
-  } else {
-    // The old leader goes on. Sometimes it is paused first, while everything else continues.
-    Depose(old);
-    if (random_.Chance(1, 2)) Pause(old, random_.Between(1, 400) * kSecond);
-    const Duration rest = random_.Between(1, 500) * kSecond;
-    service_.At(service_.now() + rest, [this, old] { Kill(old); });
-  }
-  Depose(old);
-  Elect();
-}
-
-std::string UploadWorld::Swarm() {
-  AddFaults();
-  Elect();
-  const int rounds = static_cast<int>(random_.Between(20, 60));
-  for (int i = 0; i < rounds && violation_.empty(); ++i) {
-    const uint64_t entries = random_.Below(8);
-    const Duration pause = random_.Between(1, 400) * kMillisecond;
-    for (uint64_t e = 0; e < entries; ++e) {
-      // A store decides that it has a mirror after it may write one, and before its first mutation.
-      if (admitted_) Grow(random_.Between(1, 6));
-      RunFor(pause);
-    }
-    if (random_.Chance(1, 12)) RunFor(random_.Between(1, 90) * kSecond);
-    if (admitted_ && options_.backfills && random_.Chance(1, 12)) BeginBackfill();
-    // Change leaders while calls are under way, sometimes several times in a row.
-    while (random_.Chance(1, 6)) {
-      LetLeadersChange();
-      RunFor(random_.Below(300) * kMillisecond);
-    }
-    Check();
-  }
-  counts_.faults = service_.faults().hits();
-  service_.faults().Clear();
-  for (int i = 0; i < 12 && violation_.empty(); ++i) {
-    RunFor(kMinute);
-    Check();
-  }
-  if (violation_.empty()) Note(CheckComplete(leader()));
-  for (const std::unique_ptr<Leader>& one : leaders_) {
-    const UploadStatus status = one->status();
-    counts_.appends += status.appends;
-    counts_.tombstones_removed += status.tombstones_removed;
-    if (status.phase != UploadPhase::kRefused) continue;
-    ++counts_.superseded;
-    if (status.problem.find("A newer leader") == std::string::npos) Note(status.problem);
-  }
-  return violation_;
-}
-
 }  // namespace jfs::mirror

@@ -16,7 +16,7 @@
 #include "tests/mirror/written_mirror.h"
 
 // A cluster with only the parts that an uploader needs: a growing history, leaders that come and
-// go, and a Tablestore with faults. For every seed, the mirror must stay a prefix of the history.
+// go, and a Tablestore with faults.
 namespace jfs::mirror {
 
 struct UploadWorldOptions {
@@ -24,10 +24,7 @@ struct UploadWorldOptions {
   UploadLimits limits;
   ots_mock::EngineOptions engine;
   uint64_t keys = 40;
-  bool backfills = false;  // the swarm begins some
   PlantedBugs bugs;
-  // Returns random options for a seed.
-  static UploadWorldOptions Swarm(uint64_t seed, PlantedBugs bugs = {});
 };
 
 // A leader with its uploader. After it is replaced, its state no longer grows, but it may still act
@@ -71,9 +68,6 @@ class UploadWorld {
   Leader* Elect(Writer writer);
   // Adds a leader of cluster "c1", lineage 1, with the next term.
   Leader* Elect() { return Elect({.cluster = "c1", .lineage = 1, .term = ++term_}); }
-  // Begins a backfill. The present leader goes on with a new uploader, in the same term. Calls of
-  // the old one may still arrive.
-  Leader* BeginBackfill();
   // Replaces the leader: its state no longer changes.
   void Depose(Leader* leader);
   void Kill(Leader* leader) { leader->dead_ = true; }
@@ -82,10 +76,6 @@ class UploadWorld {
   // Adds an entry to the history.
   void Grow(uint64_t changes);
   void RunFor(Duration duration) { service_.RunUntil(service_.now() + duration); }
-
-  // Runs with all faults that the options allow. Then the faults end, and the mirror must become
-  // complete. Returns what was wrong, or an empty text.
-  std::string Swarm();
 
   // Checks that the mirror can be read, is a prefix of the history, and has not gone back. Returns
   // what is wrong, or an empty text.
@@ -96,9 +86,7 @@ class UploadWorld {
 
   // Counts the events that these tests need.
   struct Counts {
-    uint64_t leaders = 0, stale_writers = 0, faults = 0, appends = 0, parts = 0, journal_reads = 0;
-    uint64_t superseded = 0, tombstones_removed = 0, checks = 0, transactions = 0;
-    uint64_t progress_reports = 0, backfills = 0;
+    uint64_t transactions = 0, progress_reports = 0;
   };
   const Counts& counts() const { return counts_; }
 
@@ -109,9 +97,6 @@ class UploadWorld {
   void Note(std::string violation) {
     if (violation_.empty()) violation_ = std::move(violation);
   }
-  void AddFaults();
-  void LetLeadersChange();
-  std::string CheckComplete(Leader* leader);
   std::string CheckRows(const Fence& fence);
   Leader* leader() { return leaders_.back().get(); }
 
@@ -121,10 +106,8 @@ class UploadWorld {
   Random random_;
   uint64_t term_ = 0;
   std::vector<std::unique_ptr<Leader>> leaders_;
-  bool admitted_ = false;  // any leader
   // The replicated progress: everything up to this sequence is mirrored.
   uint64_t replicated_ = 0;
-  std::optional<BackfillPlan> backfill_;  // the latest one
   std::optional<Fence> seen_;
   std::string violation_;
   Counts counts_;

@@ -39,7 +39,7 @@ std::string RandomBytes(size_t bytes) {
   return out;
 }
 
-absl::Status List(const std::unique_ptr<storage::S3Store>& store) {
+absl::Status List(const std::unique_ptr<s3::Store>& store) {
   return store->List("", [](const std::string&, uint64_t) {});
 }
 
@@ -55,7 +55,7 @@ class ServiceTest : public testing::Test {
     store_ = Open(options_);
     const absl::StatusOr<s3::Place> place = s3::FindPlace(options_.address);
     ASSERT_TRUE(place.ok()) << place.status();
-    storage::S3Client client(options_, *place);
+    s3::Client& client = store_->client();
     const absl::Status created =
         client
             .Call({.request = {.method = "PUT", .path = place->bucket_path + "/"},
@@ -65,8 +65,8 @@ class ServiceTest : public testing::Test {
     ASSERT_EQ(created, absl::OkStatus());
   }
 
-  static std::unique_ptr<storage::S3Store> Open(const storage::S3Options& options) {
-    auto store = storage::S3Store::Create(options);
+  static std::unique_ptr<s3::Store> Open(const storage::S3Options& options) {
+    auto store = storage::OpenBucket(options);
     EXPECT_TRUE(store.ok()) << store.status();
     return *std::move(store);
   }
@@ -91,7 +91,7 @@ class ServiceTest : public testing::Test {
   absl::Status Delete(const std::string& name) { return store_->Delete({&name, 1}).at(0); }
 
   storage::S3Options options_;
-  std::unique_ptr<storage::S3Store> store_;
+  std::unique_ptr<s3::Store> store_;
 };
 
 TEST_F(ServiceTest, DoesWhatItShould) {
@@ -189,13 +189,13 @@ TEST_F(ServiceTest, DeletesManyObjects) {
 
 TEST_F(ServiceTest, AbortsAbandonedUploads) {
   const s3::Place place = *s3::FindPlace(options_.address);
-  storage::S3Client client(options_, place);
+  s3::Client& client = store_->client();
   ASSERT_EQ(client.Call({.request = s3::CreateUpload(place, "v/a")}, {}).status, absl::OkStatus());
   ASSERT_EQ(store_->AbortAbandonedUploads("v/"), absl::StatusOr<uint64_t>(0));
   const std::string listed =
       client.Call({.request = s3::ListUploads(place, "v/", "", "")}, {}).http.body;
   if (listed.find("<Initiated>") == std::string::npos) GTEST_SKIP() << "no dates in " << listed;
-  options_.upload_lifetime = 0;
+  options_.calls.upload_lifetime = 0;
   const auto impatient = Open(options_);
   EXPECT_TRUE(Eventually([&] { return impatient->AbortAbandonedUploads("v/").value_or(0) == 1; }));
   EXPECT_EQ(impatient->AbortAbandonedUploads("v/"), absl::StatusOr<uint64_t>(0));

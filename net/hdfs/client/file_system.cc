@@ -32,7 +32,9 @@ Result<std::string> IpcChannel::Call(std::string_view method,
 
 Result<std::string> IpcChannel::CallJindo(std::string_view method,
                                           const google::protobuf::MessageLite& request) {
-  return TakeResponse(client_->Call(rpc::kJindoProtocol, method, request));
+  rpc::IpcClient::Result result = client_->Call(rpc::kJindoProtocol, method, request);
+  position_ = static_cast<uint64_t>(result.state_id.value_or(0));
+  return TakeResponse(std::move(result));
 }
 
 std::string IpcChannel::client_name() const {

@@ -63,8 +63,12 @@ class IpcChannel : public CallChannel {
                                 const google::protobuf::MessageLite& request) override;
   std::string client_name() const override;
 
+  // Returns the packed position in the last answer to CallJindo, or 0.
+  uint64_t position() const { return position_; }
+
  private:
   rpc::IpcClient* client_;
+  uint64_t position_ = 0;
 };
 
 // Typed calls. Paths are absolute and have no scheme. Not thread-safe, like the channel.

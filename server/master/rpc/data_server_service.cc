@@ -79,9 +79,9 @@ void DataServerService::Heartbeat(RpcCall& call) {
   } else {
     if (server->address.empty()) server->address = call.caller.address;
     server->reported = os::WallNow();
-    if (const ns::Position seen = manager.SeenBy(*server);
-        node_->serving() && seen > node_->state()->position()) {
-      node_->Deliver(node::PositionSeen{seen, Concat("data server ", in.id(), " or its store")});
+    if (const auto seen =
+            node_->serving() ? manager.FindRollback(*server, *node_->state()) : std::nullopt) {
+      node_->Deliver(node::PositionSeen{*seen, Concat("data server ", in.id(), " or its store")});
     }
     const absl::Status noted = manager.OnHeartbeat(*std::move(server), now);
     if (!noted.ok()) return call.responder.Refuse(ErrorOf(noted));
@@ -106,13 +106,9 @@ void DataServerService::Tick() {
 
 void DataServerService::UpdateVolumes() {
   blocks::BlockManager& manager = facts_->block_manager;
-  const ns::Namespace* const state = node_->state();
-  if (state == nullptr || state->volume_count() == manager.volume_count()) return;
-  manager.SetVolumes(state->volumes());
-  if (state->volume_count() == 0) return;
-  facts_->cluster_id = blocks::ClusterName(manager.cluster());
-  // A master that has just started must not tell writers that there are no data servers.
-  if (!manager.servers().exist()) manager.servers().Expect(net::EventLoop::Now());
+  if (manager.Follow(node_->state(), net::EventLoop::Now())) {
+    facts_->cluster_id = blocks::ClusterName(manager.cluster());
+  }
 }
 
 void DataServerService::SetCluster(ClusterId cluster) {

@@ -57,7 +57,8 @@ TEST_F(ImportQueueTest, BatchIsAnsweredWhenAllOfItIs) {
 }
 
 TEST_F(ImportQueueTest, ALargeBatchTakesSeveralStepsAndKeepsItsOrder) {
-  constexpr size_t kStep = ImportQueue::kOperationsPerStep, kAll = 3 * kStep + 1;
+  constexpr size_t kStep = importer::BatchQueue::Options().operations_per_step,
+                   kAll = 3 * kStep + 1;
   auto client = Client("alice");
   client->Submit(kJindoProtocol, "importBatch",
                  Batch(static_cast<uint32_t>(client->ReserveCallIds(kAll)), kAll));
@@ -87,7 +88,7 @@ TEST_F(ImportQueueTest, FilesWithManyBlocksAreImportedFewAtATime) {
     file->set_atime(1);
     file->set_replication(1);
     file->set_blocksize(1);
-    file->set_length(kWriteShare + 16);
+    file->set_length(node::kWriteShare + 16);
   }
   client->Submit(kJindoProtocol, "importBatch", batch);
   for (int round = 0; round < 3; ++round) {
@@ -104,13 +105,13 @@ TEST_F(ImportQueueTest, FilesWithManyBlocksAreImportedFewAtATime) {
 }
 
 TEST_F(ImportQueueTest, AnImportDoesNotWaitForThatOfAnotherUser) {
-  constexpr size_t kLarge = 2 * kWriteShare;
+  constexpr size_t kLarge = 2 * node::kWriteShare;
   auto alice = Client("alice"), bob = Client("bob");
   alice->Submit(kJindoProtocol, "importBatch",
                 Batch(static_cast<uint32_t>(alice->ReserveCallIds(kLarge)), kLarge));
-  ASSERT_TRUE(Until(alice.get(), [&] { return node_.commands.size() == kWriteShare; }));
+  ASSERT_TRUE(Until(alice.get(), [&] { return node_.commands.size() == node::kWriteShare; }));
   bob->Submit(kJindoProtocol, "importBatch", Batch(static_cast<uint32_t>(bob->ReserveCallIds(3))));
-  ASSERT_TRUE(Until(bob.get(), [&] { return node_.commands.size() == kWriteShare + 3; }));
+  ASSERT_TRUE(Until(bob.get(), [&] { return node_.commands.size() == node::kWriteShare + 3; }));
   EXPECT_EQ(node_.commands.back().command.caller.user, "bob");
 }
 

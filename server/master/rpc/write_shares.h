@@ -10,15 +10,11 @@
 #include "absl/container/node_hash_map.h"
 
 #include "core/node/io.h"
+#include "core/node/write_weight.h"
 
 namespace jfs::master {
 
-// How much work one user may have between the leader's queue and the state machine, in the unit of
-// WeightOf. The log is FIFO, so this bounds how long a command of another user waits.
-inline constexpr uint64_t kWriteShare = 1024;
-
-// Estimates what a command costs to apply: 1 for a usual one, and at most kWriteShare.
-uint64_t WeightOf(const ns::Operation& operation);
+using node::kWriteShare;
 
 // Keeps each user's commands in flight within kWriteShare. The others wait here, in order.
 class WriteShares {

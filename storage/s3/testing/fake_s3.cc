@@ -3,26 +3,20 @@
 #include <arpa/inet.h>
 #include <sys/socket.h>
 
-#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <utility>
 
-#include "absl/strings/escaping.h"
-#include "absl/time/clock.h"
-
 #include "core/base/check.h"
 #include "core/base/civil_time.h"
 #include "core/base/concat.h"
-#include "core/digest/digest.h"
 #include "core/s3/request.h"
 #include "httplib.h"
+#include "os/wall_clock.h"
 
 namespace jfs::storage {
 namespace {
 
-constexpr size_t kPageNames = 3;
-constexpr size_t kMinPartBytes = size_t{5} << 20;
 constexpr char kXml[] = "application/xml";
 
 // Closes the server's end of the connection from this port.
@@ -38,18 +32,31 @@ void CloseConnection(int remote_port) {
   }
 }
 
-void SetError(const httplib::Request& request, httplib::Response& response, int http_status,
-              const std::string& code) {
-  // The library would also cut an error message to the range that the client asks for.
-  const_cast<httplib::Request&>(request).ranges.clear();
-  response.status = http_status;
-  response.set_content(Concat("<?xml version='1.0'?>\n<Error><Code>", code,
-                              "</Code><Message>as the test wants</Message></Error>"),
-                       kXml);
+void SetAnswer(const httplib::Request& request, httplib::Response& response,
+               const s3::HttpAnswer& answer) {
+  if (answer.status != 200) {
+    // The library answers ranges, and would also cut an error message.
+    const_cast<httplib::Request&>(request).ranges.clear();
+    response.status = answer.status;
+  }
+  if (!answer.etag.empty()) response.set_header("ETag", answer.etag);
+  if (!answer.date.empty()) response.set_header("Date", answer.date);
+  if (answer.status != 204) response.set_content(answer.body, kXml);
 }
 
-std::string Etag(const std::string& content) {
-  return Concat("\"", s3::PayloadDigest(content).substr(0, 32), "\"");
+void SetError(const httplib::Request& request, httplib::Response& response, int http_status,
+              const std::string& code) {
+  SetAnswer(request, response, sim::Bucket::Error(http_status, code));
+  response.status = http_status;
+}
+
+s3::Request RequestOf(const httplib::Request& request, std::initializer_list<const char*> headers) {
+  s3::Request out{.method = request.method, .path = request.path, .body = request.body};
+  for (const auto& [name, value] : request.params) out.query.push_back({name, value});
+  for (const char* const name : headers) {
+    if (request.has_header(name)) out.headers.push_back({name, request.get_header_value(name)});
+  }
+  return out;
 }
 
 // Returns "PUT /bucket/a?partNumber=1&uploadId".
@@ -65,12 +72,7 @@ std::string Describe(const httplib::Request& request) {
 }
 
 bool HasGoodSignature(const httplib::Request& request) {
-  s3::Request signed_request{.method = request.method, .path = request.path};
-  for (const auto& [name, value] : request.params) signed_request.query.push_back({name, value});
-  for (const char* const name : {"Range", "Content-MD5"}) {
-    if (!request.has_header(name)) continue;
-    signed_request.headers.push_back({name, request.get_header_value(name)});
-  }
+  const s3::Request signed_request = RequestOf(request, {"Range", "Content-MD5"});
   const std::string digest = request.get_header_value("x-amz-content-sha256");
   CivilTime time;
   if (std::sscanf(request.get_header_value("x-amz-date").c_str(), "%4ld%2ld%2ldT%2ld%2ld%2ldZ",
@@ -83,17 +85,6 @@ bool HasGoodSignature(const httplib::Request& request) {
                                          ToSeconds(time) * 1000);
   CHECK(headers.ok()) << headers.status();
   return headers->back().value == request.get_header_value("Authorization");
-}
-
-// Returns the code of the error, or nothing. Unlike real services, demands an MD5 with every PUT.
-std::string CheckDigests(const httplib::Request& request) {
-  if (request.method == "PUT" || request.has_param("delete")) {
-    if (!request.has_header("Content-MD5")) return "MissingContentMD5";
-    const std::string md5 = absl::Base64Escape(*Md5(request.body));
-    if (request.get_header_value("Content-MD5") != md5) return "BadDigest";
-  }
-  const std::string sha256 = request.get_header_value("x-amz-content-sha256");
-  return sha256 == s3::PayloadDigest(request.body) ? "" : "XAmzContentSHA256Mismatch";
 }
 
 }  // namespace
@@ -135,7 +126,7 @@ void FakeS3::Refuse(const std::string& request, int http_status, const std::stri
 
 void FakeS3::RefuseInBatch(const std::string& path, const std::string& code) {
   const std::lock_guard<std::mutex> lock(mutex_);
-  refused_in_batch_[path] = code;
+  bucket_.refused_in_batch[path] = code;
 }
 
 std::vector<std::string> FakeS3::Requests() const {
@@ -145,27 +136,27 @@ std::vector<std::string> FakeS3::Requests() const {
 
 std::map<std::string, std::string> FakeS3::Objects() const {
   const std::lock_guard<std::mutex> lock(mutex_);
-  return objects_;
+  return bucket_.objects;
 }
 
 void FakeS3::Put(const std::string& path, const std::string& content) {
   const std::lock_guard<std::mutex> lock(mutex_);
-  objects_[path] = content;
+  bucket_.objects[path] = content;
 }
 
 size_t FakeS3::OpenUploads() const {
   const std::lock_guard<std::mutex> lock(mutex_);
-  return uploads_.size();
+  return bucket_.uploads.size();
 }
 
 void FakeS3::BeginUpload(const std::string& path, absl::Duration age) {
   const std::lock_guard<std::mutex> lock(mutex_);
-  uploads_[Concat("upload ", ++last_upload_)] = {path, absl::Now() - age};
+  bucket_.BeginUpload(path, WallMillis(os::WallNow().value - absl::ToInt64Milliseconds(age)));
 }
 
 void FakeS3::DropUploads() {
   const std::lock_guard<std::mutex> lock(mutex_);
-  uploads_.clear();
+  bucket_.uploads.clear();
 }
 
 FakeS3::Rule FakeS3::TakeRule(const std::string& request) {
@@ -223,123 +214,9 @@ void FakeS3::Serve(const httplib::Request& request, httplib::Response& response)
 
 void FakeS3::Answer(const httplib::Request& request, httplib::Response& response) {
   if (!HasGoodSignature(request)) return SetError(request, response, 403, "SignatureDoesNotMatch");
-  if (const std::string code = CheckDigests(request); !code.empty()) {
-    return SetError(request, response, 400, code);
-  }
-  const std::string& path = request.path;
+  const s3::Request decoded = RequestOf(request, {"Content-MD5", "x-amz-content-sha256"});
   const std::lock_guard<std::mutex> lock(mutex_);
-  if (request.has_param("uploads")) {
-    if (request.method == "GET") return AnswerUploadList(request, response);
-    const std::string id = Concat("upload ", ++last_upload_);
-    uploads_[id] = {path, absl::Now()};
-    return response.set_content(Concat("<InitiateMultipartUploadResult><UploadId>", id,
-                                       "</UploadId></InitiateMultipartUploadResult>"),
-                                kXml);
-  }
-  if (request.has_param("uploadId")) {
-    return AnswerUpload(request, request.get_param_value("uploadId"), response);
-  }
-  if (request.has_param("list-type")) return AnswerList(request, response);
-  if (request.has_param("delete")) return AnswerDeletions(request, response);
-  if (request.method == "PUT") {
-    objects_[path] = request.body;
-    return response.set_header("ETag", Etag(request.body));
-  }
-  if (request.method == "DELETE") {
-    objects_.erase(path);
-    response.status = 204;
-    return;
-  }
-  const auto object = objects_.find(path);
-  if (object == objects_.end()) return SetError(request, response, 404, "NoSuchKey");
-  // The library answers ranges.
-  response.set_content(object->second, "application/octet-stream");
-}
-
-void FakeS3::AnswerUpload(const httplib::Request& request, const std::string& id,
-                          httplib::Response& response) {
-  const auto upload = uploads_.find(id);
-  if (upload == uploads_.end()) return SetError(request, response, 404, "NoSuchUpload");
-  std::map<uint64_t, std::string>& parts = upload->second.parts;
-  if (request.method == "PUT") {
-    parts[std::stoull(request.get_param_value("partNumber"))] = request.body;
-    return response.set_header("ETag", Etag(request.body));
-  }
-  if (request.method == "POST") {
-    std::string content;
-    std::string expected = "<CompleteMultipartUpload>";
-    for (const auto& [number, part] : parts) {
-      if (number != parts.rbegin()->first && part.size() < kMinPartBytes) {
-        return SetError(request, response, 400, "EntityTooSmall");
-      }
-      content += part;
-      expected +=
-          Concat("<Part><PartNumber>", number, "</PartNumber><ETag>", Etag(part), "</ETag></Part>");
-    }
-    expected += "</CompleteMultipartUpload>";
-    if (request.body != expected) return SetError(request, response, 400, "InvalidPart");
-    objects_[upload->second.path] = std::move(content);
-    response.set_content("<CompleteMultipartUploadResult/>", kXml);
-  } else {
-    response.status = 204;
-  }
-  uploads_.erase(upload);
-}
-
-// Has one upload on each page, and ignores the prefix.
-void FakeS3::AnswerUploadList(const httplib::Request& request, httplib::Response& response) {
-  std::string body = "<ListMultipartUploadsResult>";
-  const auto next = uploads_.upper_bound(request.get_param_value("upload-id-marker"));
-  if (next != uploads_.end()) {
-    const auto& [id, upload] = *next;
-    body += Concat("<IsTruncated>true</IsTruncated><NextUploadIdMarker>", id,
-                   "</NextUploadIdMarker><Upload><Key>", upload.path.substr(request.path.size()),
-                   "</Key><UploadId>", id, "</UploadId><Initiated>",
-                   absl::FormatTime(upload.initiated), "</Initiated></Upload>");
-  }
-  response.set_header(
-      "Date", absl::FormatTime("%a, %d %b %Y %H:%M:%S GMT", absl::Now(), absl::UTCTimeZone()));
-  response.set_content(body + "</ListMultipartUploadsResult>", kXml);
-}
-
-void FakeS3::AnswerDeletions(const httplib::Request& request, httplib::Response& response) {
-  constexpr std::string_view kKey = "<Key>";
-  const std::string& asked = request.body;
-  std::string body = "<DeleteResult>";
-  for (size_t at = asked.find(kKey); at != std::string::npos; at = asked.find(kKey, at)) {
-    at += kKey.size();
-    const std::string key = asked.substr(at, asked.find('<', at) - at);
-    const auto refused = refused_in_batch_.extract(request.path + key);
-    if (refused.empty()) {
-      objects_.erase(request.path + key);
-      body += Concat("<Deleted><Key>", key, "</Key></Deleted>");
-    } else if (!refused.mapped().empty()) {
-      body += Concat("<Error><Key>", key, "</Key><Code>", refused.mapped(), "</Code></Error>");
-    }
-  }
-  response.set_content(body + "</DeleteResult>", kXml);
-}
-
-void FakeS3::AnswerList(const httplib::Request& request, httplib::Response& response) {
-  // The token is the last name of the page before.
-  const std::string after = request.get_param_value("continuation-token");
-  std::string body = "<?xml version=\"1.0\"?>\n<ListBucketResult>";
-  std::string last;
-  size_t names = 0;
-  bool truncated = false;
-  for (const auto& [path, content] : objects_) {
-    const std::string name = path.substr(std::min(path.find('/', 1) + 1, path.size()));
-    if (!name.starts_with(request.get_param_value("prefix")) || name <= after) continue;
-    truncated = names == kPageNames;
-    if (truncated) break;
-    body += Concat("<Contents><Key>", name, "</Key><Size>", content.size(), "</Size></Contents>");
-    last = name;
-    ++names;
-  }
-  body += truncated ? Concat("<IsTruncated>true</IsTruncated><NextContinuationToken>", last,
-                             "</NextContinuationToken>")
-                    : "<IsTruncated>false</IsTruncated>";
-  response.set_content(body + "</ListBucketResult>", kXml);
+  SetAnswer(request, response, bucket_.Serve(decoded, os::WallNow()));
 }
 
 }  // namespace jfs::storage

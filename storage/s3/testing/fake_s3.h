@@ -13,6 +13,7 @@
 
 #include "core/s3/place.h"
 #include "core/s3/signature.h"
+#include "sim/bucket/bucket.h"
 
 namespace httplib {
 class Server;
@@ -22,8 +23,7 @@ struct Response;
 
 namespace jfs::storage {
 
-// A small service with the S3 protocol, in memory and on the loopback interface. It checks
-// signatures and digests, and goes wrong on request.
+// A sim::Bucket on the loopback interface. It checks signatures, and goes wrong on request.
 class FakeS3 {
  public:
   enum class Fault : uint8_t {
@@ -72,28 +72,15 @@ class FakeS3 {
     int http_status = 0;  // 0: `fault` counts
     std::string code;
   };
-  struct Upload {
-    std::string path;
-    absl::Time initiated;
-    std::map<uint64_t, std::string> parts;
-  };
 
   void Serve(const httplib::Request& request, httplib::Response& response);
   void Answer(const httplib::Request& request, httplib::Response& response);
-  void AnswerUpload(const httplib::Request& request, const std::string& id,
-                    httplib::Response& response);
-  void AnswerList(const httplib::Request& request, httplib::Response& response);
-  void AnswerUploadList(const httplib::Request& request, httplib::Response& response);
-  void AnswerDeletions(const httplib::Request& request, httplib::Response& response);
   Rule TakeRule(const std::string& request);
 
   mutable std::mutex mutex_;
   // All below is guarded by mutex_, except server_ and port_.
-  std::map<std::string, std::string> objects_;
-  std::map<std::string, Upload> uploads_;
-  uint64_t last_upload_ = 0;
+  sim::Bucket bucket_{/*min_part_bytes=*/5 << 20};
   std::vector<Rule> rules_;
-  std::map<std::string, std::string> refused_in_batch_;
   std::vector<std::string> requests_;
 
   std::unique_ptr<httplib::Server> server_;

@@ -16,7 +16,7 @@ ORACLE_IN_SOURCE = re.compile(r'\b(?:Violate\(|Violation\{|Blame\()\s*"([^"]+)"'
 TEST_ON_PAGE = re.compile(r"\[`([^`]+)`\]\(([^)]+)\)")
 ORACLE_ON_PAGE = re.compile(r"`([^`]+)`")
 # These hold no promise of the manual.
-SIMULATOR_ORACLES = {"canary", "check", "process"}
+SIMULATOR_ORACLES = {"canary", "check", "process", "replay"}
 RAFT_ORACLES = {"answered-once", "commit-falls", "heartbeat", "send", "slow-disk", "snapshot", "terms-fall"}
 
 

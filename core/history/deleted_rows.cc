@@ -1,0 +1,112 @@
+#include "core/history/deleted_rows.h"
+
+#include <set>
+#include <string>
+#include <utility>
+
+#include "absl/container/btree_set.h"
+
+#include "core/base/status_macros.h"
+#include "core/ns/keys.h"
+
+namespace jfs::history {
+namespace {
+
+// Returns the inode that a row of the tree belongs to: for an entry, its directory. Returns 0 for
+// other rows.
+ns::InodeId FindOwner(std::string_view key) {
+  ns::InodeId id = 0;
+  std::string_view name;
+  uint32_t index = 0;
+  ns::XAttrName attribute;
+  const bool found = ns::ParseEntryKey(key, &id, &name) ||
+                     ns::ParseInodeKey(key, ns::Prefix::kDirectory, &id) ||
+                     ns::ParseBlockKey(key, &id, &index) || ns::ParseXAttrKey(key, &id, &attribute);
+  return found ? id : 0;
+}
+
+// Returns the inode that an entry leads to, and 0 for other rows.
+ns::InodeId FindChild(std::string_view key, const std::optional<std::string>& value) {
+  ns::EntryRecord entry;
+  const bool is_entry = key.starts_with(static_cast<char>(ns::Prefix::kEntry));
+  return is_entry && value && ns::DecodeRecord(*value, &entry) ? FindInodeId(entry) : 0;
+}
+
+// Follows the removal of a subtree. The masters remove an entry before the rows of its inode.
+class Removal {
+ public:
+  Removal(const PathEvent& deletion, PlantedBugs bugs)
+      : bugs_(bugs), top_key_(deletion.entry_key), members_({FindInodeId(deletion.entry)}) {}
+
+  void Add(const outbox::OutboxRow& row) {
+    // What the entry of the deletion has moved elsewhere lives on.
+    absl::btree_set<ns::InodeId> living;
+    for (const outbox::RowChange& change : row.changes) {
+      living.insert(FindChild(change.key, change.after));
+    }
+    // One entry of the log can remove several levels, whose keys are in any order.
+    for (size_t known = 0; known != members_.size();) {
+      known = members_.size();
+      for (const outbox::RowChange& change : row.changes) Take(change, living);
+    }
+    for (const outbox::RowChange& change : row.changes) {
+      ns::InodeId id = 0;
+      if (!ns::ParseInodeKey(change.key, ns::Prefix::kPendingDelete, &id)) continue;
+      pending_.erase(id);
+      if (change.after && members_.contains(id)) pending_.insert(id);
+    }
+  }
+
+  bool complete() const {
+    return rows_.contains(top_key_) &&
+           (pending_.empty() || bugs_.Has(PlantedBug::kM06UndeleteBeforeLastStep));
+  }
+  uint64_t bytes() const { return bytes_; }
+  kv::MemoryStore::Map TakeRows() { return std::move(rows_); }
+
+ private:
+  void Take(const outbox::RowChange& change, const absl::btree_set<ns::InodeId>& living) {
+    if (!change.before || rows_.contains(change.key)) return;
+    const ns::InodeId child = FindChild(change.key, change.before);
+    // Another file may have taken the place of the top at once.
+    const bool is_top = change.key == top_key_;
+    if (!is_top && (change.after || !members_.contains(FindOwner(change.key)))) return;
+    if (child != 0) {
+      if (living.contains(child)) return;
+      members_.insert(child);
+    }
+    // A row needs about this much besides its bytes.
+    constexpr uint64_t kOverheadBytes = 150;
+    bytes_ += kOverheadBytes + change.key.size() + change.before->size();
+    rows_.emplace(change.key, *change.before);
+  }
+
+  const PlantedBugs bugs_;
+  const std::string top_key_;
+  absl::btree_set<ns::InodeId> members_;
+  std::set<ns::InodeId> pending_;  // members that still have rows
+  kv::MemoryStore::Map rows_;
+  uint64_t bytes_ = 0;
+};
+
+}  // namespace
+
+absl::StatusOr<kv::MemoryStore> ReadDeletedRows(const KeptJournal& journal,
+                                                const PathEvent& deletion, uint64_t most_bytes) {
+  Removal removal(deletion, journal.bugs());
+  const absl::Status scanned =
+      journal.Scan(deletion.moment.run, [&](const Moment& moment, const outbox::OutboxRow& row) {
+        if (moment.sequence() >= deletion.moment.sequence()) removal.Add(row);
+        if (removal.bytes() > most_bytes) {
+          return absl::ResourceExhaustedError(
+              "the deleted tree is too large. Allow more with -memory, or bring its directories "
+              "back one by one");
+        }
+        return removal.complete() ? absl::CancelledError() : absl::OkStatus();
+      });
+  if (removal.complete() && absl::IsCancelled(scanned)) return kv::MemoryStore(removal.TakeRows());
+  JFS_RETURN_IF_ERROR(scanned);
+  return absl::AbortedError("the masters are still removing the deleted tree");
+}
+
+}  // namespace jfs::history

@@ -1,0 +1,183 @@
+#include "sim/bucket/bucket.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
+#include "absl/time/time.h"
+
+#include "core/base/concat.h"
+#include "core/base/hash.h"
+#include "core/digest/digest.h"
+#include "core/s3/signature.h"
+
+namespace jfs::sim {
+namespace {
+
+constexpr size_t kNamesInPage = 3;
+
+// For headers and for the parameters of the query.
+template <typename Fields>
+std::optional<std::string> FindField(const Fields& fields, const char* name) {
+  for (const auto& field : fields) {
+    if (absl::EqualsIgnoreCase(field.name, name)) return field.value;
+  }
+  return std::nullopt;
+}
+
+std::string EtagOf(const std::string& content) { return Concat("\"", Hash64(content), "\""); }
+
+std::string FormatWall(const char* format, WallMillis wall) {
+  return absl::FormatTime(format, absl::FromUnixMillis(static_cast<int64_t>(wall.value)),
+                          absl::UTCTimeZone());
+}
+
+// Returns the code of the error, or nothing. Unlike real services, demands an MD5 with every PUT.
+std::string CheckDigests(const s3::Request& request) {
+  if (request.method == "PUT" || FindField(request.query, "delete")) {
+    const auto md5 = FindField(request.headers, "Content-MD5");
+    if (!md5) return "MissingContentMD5";
+    if (*md5 != absl::Base64Escape(*Md5(request.body))) return "BadDigest";
+  }
+  const auto sha256 = FindField(request.headers, "x-amz-content-sha256");
+  const bool good = sha256 == s3::kUnsignedPayload || sha256 == s3::PayloadDigest(request.body);
+  return good ? "" : "XAmzContentSHA256Mismatch";
+}
+
+}  // namespace
+
+s3::HttpAnswer Bucket::Error(int http_status, std::string_view code) {
+  return {.status = http_status,
+          .body = Concat("<?xml version='1.0'?>\n<Error><Code>", code,
+                         "</Code><Message>as the test wants</Message></Error>")};
+}
+
+std::string Bucket::BeginUpload(const std::string& path, WallMillis now) {
+  std::string id = Concat("upload ", ++last_upload_);
+  uploads[id] = {path, now};
+  return id;
+}
+
+s3::HttpAnswer Bucket::Serve(const s3::Request& request, WallMillis now) {
+  if (const std::string code = CheckDigests(request); !code.empty()) return Error(400, code);
+  if (FindField(request.query, "uploads")) {
+    if (request.method == "GET") return ListUploads(request, now);
+    return {
+        .status = 200,
+        .body = Concat("<InitiateMultipartUploadResult><UploadId>", BeginUpload(request.path, now),
+                       "</UploadId></InitiateMultipartUploadResult>")};
+  }
+  if (const auto id = FindField(request.query, "uploadId")) return ServeUpload(request, *id);
+  if (FindField(request.query, "list-type")) return ListObjects(request);
+  if (FindField(request.query, "delete")) return DeleteObjects(request);
+  if (request.method == "PUT") {
+    objects[request.path] = request.body;
+    return {.status = 200, .etag = EtagOf(request.body)};
+  }
+  if (request.method != "DELETE") return Read(request);
+  objects.erase(request.path);
+  return {.status = 204};
+}
+
+s3::HttpAnswer Bucket::Read(const s3::Request& request) const {
+  const auto object = objects.find(request.path);
+  if (object == objects.end()) return Error(404, "NoSuchKey");
+  const std::string& content = object->second;
+  size_t first = 0, last = 0;
+  const std::string range = FindField(request.headers, "Range").value_or("");
+  if (std::sscanf(range.c_str(), "bytes=%zu-%zu", &first, &last) != 2)
+    return {.status = 200, .body = content};
+  if (first >= content.size()) return Error(416, "InvalidRange");
+  last = std::min(last, content.size() - 1);
+  return {.status = 206,
+          .body = content.substr(first, last - first + 1),
+          .content_range = Concat("bytes ", first, "-", last, "/", content.size())};
+}
+
+s3::HttpAnswer Bucket::ServeUpload(const s3::Request& request, const std::string& id) {
+  const auto found = uploads.find(id);
+  if (found == uploads.end()) return Error(404, "NoSuchUpload");
+  Upload& upload = found->second;
+  if (request.method == "PUT") {
+    upload.parts[std::stoull(FindField(request.query, "partNumber").value())] = request.body;
+    return {.status = 200, .etag = EtagOf(request.body)};
+  }
+  if (request.method == "DELETE") {
+    if (upload.is_object) objects.erase(upload.path);
+    uploads.erase(found);
+    return {.status = 204};
+  }
+  std::string content, expected = "<CompleteMultipartUpload>";
+  for (const auto& [number, part] : upload.parts) {
+    if (number != upload.parts.rbegin()->first && part.size() < min_part_bytes_)
+      return Error(400, "EntityTooSmall");
+    content += part;
+    expected +=
+        Concat("<Part><PartNumber>", number, "</PartNumber><ETag>", EtagOf(part), "</ETag></Part>");
+  }
+  if (request.body != expected + "</CompleteMultipartUpload>") return Error(400, "InvalidPart");
+  objects[upload.path] = std::move(content);
+  upload.is_object = true;
+  if (completes_halfway) return Error(400, "InvalidRequest");
+  uploads.erase(found);
+  return {.status = 200, .body = "<CompleteMultipartUploadResult/>"};
+}
+
+// Has one upload on each page, and ignores the prefix.
+s3::HttpAnswer Bucket::ListUploads(const s3::Request& request, WallMillis now) const {
+  std::string body = "<ListMultipartUploadsResult>";
+  const auto next = uploads.upper_bound(FindField(request.query, "upload-id-marker").value_or(""));
+  if (next != uploads.end()) {
+    const auto& [id, upload] = *next;
+    const std::string key = upload.path.substr(request.path.size());
+    body += Concat("<IsTruncated>true</IsTruncated><NextKeyMarker>", key,
+                   "</NextKeyMarker><NextUploadIdMarker>", id, "</NextUploadIdMarker><Upload><Key>",
+                   key, "</Key><UploadId>", id, "</UploadId><Initiated>",
+                   FormatWall(absl::RFC3339_full, upload.initiated), "</Initiated></Upload>");
+  }
+  return {.status = 200,
+          .body = body + "</ListMultipartUploadsResult>",
+          .date = FormatWall("%a, %d %b %Y %H:%M:%S GMT", now)};
+}
+
+s3::HttpAnswer Bucket::DeleteObjects(const s3::Request& request) {
+  constexpr std::string_view kKey = "<Key>";
+  const std::string& asked = request.body;
+  std::string body = "<DeleteResult>";
+  for (size_t at = asked.find(kKey); at != std::string::npos; at = asked.find(kKey, at)) {
+    at += kKey.size();
+    const std::string key = asked.substr(at, asked.find('<', at) - at);
+    const auto refused = refused_in_batch.extract(request.path + key);
+    if (refused.empty()) {
+      objects.erase(request.path + key);
+      body += Concat("<Deleted><Key>", key, "</Key></Deleted>");
+    } else if (!refused.mapped().empty()) {
+      body += Concat("<Error><Key>", key, "</Key><Code>", refused.mapped(), "</Code></Error>");
+    }
+  }
+  return {.status = 200, .body = body + "</DeleteResult>"};
+}
+
+s3::HttpAnswer Bucket::ListObjects(const s3::Request& request) const {
+  // The token is the last name of the page before.
+  const std::string after = FindField(request.query, "continuation-token").value_or("");
+  const std::string prefix = FindField(request.query, "prefix").value_or("");
+  std::string body = "<?xml version=\"1.0\"?>\n<ListBucketResult>", last;
+  size_t names = 0;
+  for (const auto& [path, content] : objects) {
+    const std::string name = path.substr(std::min(request.path.size(), path.size()));
+    if (!name.starts_with(prefix) || name <= after) continue;
+    if (++names > kNamesInPage) break;
+    body += Concat("<Contents><Key>", name, "</Key><Size>", content.size(), "</Size></Contents>");
+    last = name;
+  }
+  body += names > kNamesInPage ? Concat("<IsTruncated>true</IsTruncated><NextContinuationToken>",
+                                        last, "</NextContinuationToken>")
+                               : "<IsTruncated>false</IsTruncated>";
+  return {.status = 200, .body = body + "</ListBucketResult>"};
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,56 @@
+#ifndef SIM_BUCKET_BUCKET_H_
+#define SIM_BUCKET_BUCKET_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "core/base/time.h"
+#include "core/s3/http.h"
+#include "core/s3/request.h"
+
+namespace jfs::sim {
+
+// A service with the S3 protocol, in memory, for the simulator and for tests over HTTP. It checks
+// digests, but no signatures. Pages are very short. One caller at a time.
+class Bucket {
+ public:
+  struct Upload {
+    std::string path;
+    WallMillis initiated;
+    std::map<uint64_t, std::string> parts;
+    bool is_object = false;
+  };
+
+  explicit Bucket(size_t min_part_bytes) : min_part_bytes_(min_part_bytes) {}
+
+  static s3::HttpAnswer Error(int http_status, std::string_view code);
+  // Answers HEAD like GET.
+  s3::HttpAnswer Serve(const s3::Request& request, WallMillis now);
+  std::string BeginUpload(const std::string& path, WallMillis now);
+
+  std::map<std::string, std::string> objects;  // by path, such as "/bucket/a"
+  std::map<std::string, Upload> uploads;       // by id
+  // The next batch of deletions that has this path fails it with this code. With an empty code, the
+  // answer leaves the object out.
+  std::map<std::string, std::string> refused_in_batch;
+  // A completion makes the object, and then fails. The upload stays, and to abort it destroys the
+  // object.
+  bool completes_halfway = false;
+
+ private:
+  s3::HttpAnswer Read(const s3::Request& request) const;
+  s3::HttpAnswer ServeUpload(const s3::Request& request, const std::string& id);
+  s3::HttpAnswer ListObjects(const s3::Request& request) const;
+  s3::HttpAnswer ListUploads(const s3::Request& request, WallMillis now) const;
+  s3::HttpAnswer DeleteObjects(const s3::Request& request);
+
+  const size_t min_part_bytes_;
+  uint64_t last_upload_ = 0;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_BUCKET_BUCKET_H_

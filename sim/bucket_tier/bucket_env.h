@@ -1,0 +1,73 @@
+#ifndef SIM_BUCKET_TIER_BUCKET_ENV_H_
+#define SIM_BUCKET_TIER_BUCKET_ENV_H_
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/s3/env.h"
+#include "sim/bucket/bucket.h"
+#include "sim/world/dice.h"
+#include "sim/world/threads.h"
+
+namespace jfs::sim {
+
+// What the servers of a run share.
+struct BucketSite {
+  struct File {
+    std::string bytes;
+    bool faulty = false;  // it has rotted, or a read has failed
+  };
+
+  World* world;
+  Ratio fault_rate;
+  Bucket bucket;
+  std::function<void()> check;  // is called before and after each request that the bucket serves
+  std::deque<File> files = {};  // by descriptor
+  Micros away_until = {};
+};
+
+// The surroundings of one run of one server's s3::Store, with all faults of the line to the bucket.
+class BucketEnv final : public s3::Env {
+ public:
+  // The server's `threads` must end before this object. `who` is unique in the run.
+  BucketEnv(BucketSite* site, Threads* threads, DecisionKey who)
+      : site_(site), threads_(threads), dice_(site->world, who) {}
+
+  Micros Now() override { return site_->world->now(); }
+  WallMillis WallNow() override;
+  uint64_t RandomNumber() override { return dice_.Between(0, UINT64_MAX); }
+  void Sleep(Duration time) override { sim::Sleep(time); }
+  std::unique_ptr<Monitor> NewMonitor() override { return std::make_unique<FiberMonitor>(); }
+  void RunInBackground(std::function<void()> task) override { threads_->Spawn(std::move(task)); }
+  void RunInParallel(size_t count, size_t threads, absl::FunctionRef<void(size_t)> task) override;
+  std::shared_ptr<const int> Duplicate(int fd) override;
+  size_t ReadFile(int fd, uint64_t offset, std::span<char> to) override;
+  absl::StatusOr<s3::Credentials> GetCredentials() override;
+  bool RefreshCredentials() override { return dice_.Percent(70); }
+  std::string CredentialSource() const override { return ""; }
+  absl::StatusOr<s3::HttpAnswer> Exchange(const s3::OutgoingRequest& request,
+                                          const s3::Deadline& deadline, Duration* moving) override;
+  bool MayGoOn(const s3::Deadline& deadline, Micros when) const override {
+    return when < deadline.until && !(deadline.cancelled && deadline.cancelled());
+  }
+
+ private:
+  bool Strikes(FaultKind kind, uint64_t target = 0) {
+    return dice_.Fault(kind, site_->fault_rate, target);
+  }
+  // Returns nothing if no answer arrives.
+  std::optional<s3::HttpAnswer> Deliver(s3::Request request);
+  s3::HttpAnswer Misbehave(s3::Request request);
+
+  BucketSite* const site_;
+  Threads* const threads_;
+  Dice dice_;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_BUCKET_TIER_BUCKET_ENV_H_

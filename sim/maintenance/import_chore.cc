@@ -1,0 +1,178 @@
+#include "sim/maintenance/import_chore.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "absl/strings/str_format.h"
+
+#include "core/base/concat.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+void WalkRandomTree(const std::string& path, uint64_t depth, const std::string& top, Dice* dice,
+                    importer::ImportPlan* plan,
+                    std::map<std::string, importer::LocalEntry>* source) {
+  const bool is_file = depth > 0 && (depth == 3 || dice->Percent(50));
+  const importer::LocalEntry entry{.path = path,
+                                   .mode = static_cast<uint32_t>(dice->Between(0, 0777)),
+                                   .uid = static_cast<uint32_t>(dice->Between(0, 2)),
+                                   .mtime_millis = dice->Between(1, 1'000'000),
+                                   .atime_millis = dice->Between(1, 1'000'000),
+                                   .bytes = is_file ? dice->Between(1, 3 << 20) : 0};
+  (*source)[path.empty() ? top : Concat(top, "/", path)] = entry;
+  if (is_file) return plan->File(entry);
+  plan->EnterDirectory(entry);
+  for (uint64_t left = dice->Between(0, 3); left > 0 && !plan->Stopped(); --left) {
+    WalkRandomTree(Concat(path, path.empty() ? "" : "/", "e", left), depth + 1, top, dice, plan,
+                   source);
+  }
+  plan->LeaveDirectory();
+}
+
+std::string SourceUser(uint32_t id) { return Concat("user", id); }
+
+}  // namespace
+
+void ImportChore::Do(uint64_t call, Dice* dice) {
+  const std::string top = Concat("/imports/g", setting_.generation, "i", call);
+  setting_.world->Trace("cli", "imports " + top, Timeline::Kind::kCall);
+  const bool keeps_owner = dice->Percent(70), copies = dice->Percent(30);
+  importer::ImportPlan plan({.destination = top,
+                             .keep_owner = keeps_owner,
+                             .block_size = 1 << 20,
+                             .user_name = SourceUser,
+                             .group_name = SourceUser,
+                             .copies_contents = copies,
+                             .bugs = setting_.cluster->config().options.bugs},
+                            dice->Between(1, 12), nullptr, std::make_unique<FiberMonitor>());
+  bool complete = true;
+  Signal ended;
+  uint64_t senders = dice->Between(1, 3);
+  Threads threads(setting_.world);
+  for (uint64_t i = 0; i < senders; ++i) {
+    threads.Spawn([&, i, own = Dice(setting_.world, dice->Next())]() mutable {
+      if (!RunSender(&plan, absl::StrFormat("import-%02d-%04d-%d", setting_.generation, call, i),
+                     &own))
+        complete = false;
+      --senders;
+      ended.Notify();
+    });
+  }
+  senders += copies ? 1 : 0;
+  if (copies) {
+    threads.Spawn([&] {
+      while (const auto file = plan.TakeFile()) {
+        const auto copied =
+            setting_.masters->Ask([&](auto&) { return MasterGroup::Plan(file->operation); });
+        complete &= copied.ok() && copied->reply.code == ns::Code::kOk;
+        plan.Finished(*file, /*done=*/true);
+      }
+      --senders;
+      ended.Notify();
+    });
+  }
+  Source source;
+  WalkRandomTree("", 0, top, dice, &plan, &source);
+  plan.WalkEnded();
+  ended.Await(kNever, [&] { return senders == 0; });
+  if (complete) Compare(source, keeps_owner);
+  (void)setting_.masters->Do<ns::Truth>(ns::Delete{top, /*recursive=*/true});
+}
+
+bool ImportChore::RunSender(importer::ImportPlan* plan, const std::string& client, Dice* dice) {
+  bool complete = true;
+  int32_t calls = 0;
+  while (true) {
+    const std::vector<importer::ImportPlan::Planned> planned = plan->Take(dice->Between(1, 6), 1);
+    if (planned.empty()) return complete;
+    std::vector<importer::BatchOperation> operations;
+    operations.reserve(planned.size());
+    for (const auto& one : planned) operations.push_back({++calls, one.operation});
+    const Micros end = setting_.world->now() + setting_.cluster->config().client_give_up_after;
+    std::optional<Replies> replies;
+    NodeId node = leader_;
+    while (!(replies = Send(node, client, operations, dice)) && setting_.world->now() < end) {
+      setting_.probes->Hit(Probe::kImportRetries);
+      node = NodeId(node.value % setting_.cluster->nodes().size() + 1);
+    }
+    leader_ = node;
+    for (size_t i = 0; i < planned.size(); ++i) {
+      const bool done = replies && replies->at(i).outcome == node::ClientReply::Outcome::kReply &&
+                        replies->at(i).reply.code == ns::Code::kOk;
+      complete &= done;
+      plan->Finished(planned[i], done);
+    }
+    if (!replies) plan->Stop();
+  }
+}
+
+std::optional<ImportChore::Replies> ImportChore::Send(
+    NodeId node, const std::string& client, std::vector<importer::BatchOperation> operations,
+    Dice* dice) {
+  const RunConfig& config = setting_.cluster->config();
+  Sleep(dice->Between(kMillisecond, 100 * kMillisecond));
+  const Process& process = setting_.cluster->process(node);
+  if (!process.running() || process.paused()) return std::nullopt;
+  Queue& known = queues_[node];
+  if (std::exchange(known.run, process.run()) != process.run()) {
+    known.batches = std::make_shared<importer::BatchQueue>(
+        importer::BatchQueue::Options{.most_batches = 2,
+                                      .operations_per_step = 2,
+                                      .share = dice->Between(1, 4),
+                                      .bugs = config.options.bugs});
+  }
+  const ns::Caller caller = MasterGroup::Superuser();
+  if (!known.batches->Accepts(caller.user)) return std::nullopt;
+  const auto submit_all = [](importer::BatchQueue* queue) {
+    do queue->SubmitNext();
+    while (queue->ready());
+  };
+  const auto submit = [this, node, submit_all, weak = std::weak_ptr(known.batches)](
+                          ns::Command command, importer::BatchQueue::Done done) {
+    command.caller.address = Concat("import/", ++attempts_);
+    setting_.cluster->SubmitLocally(node, std::move(command),
+                                    [submit_all, queue = weak.lock(), done = std::move(done)](
+                                        const node::ClientReply* reply) mutable {
+                                      if (reply == nullptr) return;
+                                      done(*reply);
+                                      submit_all(queue.get());
+                                    });
+  };
+  const auto answer = std::make_shared<std::pair<Signal, std::optional<Replies>>>();
+  known.batches->Add({.common = {.caller = caller, .call = {client, 0}},
+                      .operations = std::move(operations),
+                      .submit = submit,
+                      .answer = [answer](const Replies& replies) {
+                        answer->second = replies;
+                        answer->first.Notify();
+                      }});
+  submit_all(known.batches.get());
+  answer->first.Await(setting_.world->now() + config.client_timeout,
+                      [&] { return answer->second.has_value(); });
+  if (!answer->second || std::ranges::any_of(*answer->second, importer::NeedsRetry) ||
+      dice->Fault(FaultKind::kNetDrop, {1, 10}, 200)) {
+    return std::nullopt;
+  }
+  return answer->second;
+}
+
+void ImportChore::Compare(const Source& source, bool owners) const {
+  const CommittedHistory& history = setting_.cluster->history();
+  for (const auto& [path, want] : source) {
+    const model::Outcome found =
+        history.Read(history.last(), {1, MasterGroup::Superuser(), ns::GetFileInfo{path}});
+    const auto* const got = std::get_if<ns::FileStatus>(&found.value);
+    if (got == nullptr) Violate("import", path + " was acknowledged, but is missing");
+    if (got->mode != want.mode ||
+        (owners && (got->owner != SourceUser(want.uid) || got->group != SourceUser(want.gid))) ||
+        got->length != want.bytes || got->mtime.value != want.mtime_millis) {
+      Violate("import", path + " has other attributes than its source");
+    }
+  }
+  setting_.probes->Hit(Probe::kImportsChecked);
+}
+
+}  // namespace jfs::sim
