@@ -24,7 +24,7 @@ FLOORS = ROOT / "sim/testdata/coverage.txt"
 BAZEL = shlex.split(os.environ.get("BAZEL", "bazel"))
 PROGRAMS = "//server/master:namespaced_main + //server/data:storaged_main + //cli:jindo_main"
 
-# Each tier's arguments, and its seeds in the fixed sample, which takes five minutes of CPU time.
+# Each tier's arguments, and its seeds in the fixed sample, which takes six minutes of CPU time.
 TIERS = {
     "cluster": ([], 150),
     "ots": (["--backend", "ots"], 30),

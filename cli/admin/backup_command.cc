@@ -240,7 +240,7 @@ class BackupHold final : private blocks::BackupSteps {
       Complain(kBackup,
                Concat("WARNING: the contents of its files are NOT held: ", hold_.failure().message,
                       ". Files that are deleted from now on cannot be read after a restore"));
-    } else if (requested_) {
+    } else if (cover_ == blocks::HoldCover::kComplete) {
       std::cout << "The contents of its files are held in the block store until "
                 << absl::FormatTime("%Y-%m-%d %H:%M %Z", until_, absl::LocalTimeZone()) << ".\n";
     }
@@ -337,6 +337,7 @@ int DownloadAndHold(std::string_view command, const ServiceFlags& flags,
   if (const absl::Status reached = ProbeMaster(*master, kAskTimeout); !reached.ok()) {
     return fail(reached);
   }
+  InterruptHandler::Defer();
   absl::StatusOr<std::unique_ptr<BackupDirectory>> target = BackupDirectory::Create(directory);
   if (!target.ok()) return fail(target.status());
   RemoteBackup remote(flags, *master);

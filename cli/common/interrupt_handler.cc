@@ -8,16 +8,26 @@
 #include <utility>
 
 namespace jfs::cli {
+namespace {
 
-InterruptHandler::InterruptHandler(std::function<void()> clean_up) {
-  sigemptyset(&signals_);
+sigset_t BlockInterrupts() {
+  sigset_t signals;
+  sigemptyset(&signals);
   for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
     struct sigaction action = {};
     sigaction(number, nullptr, &action);
     // `nohup` and background jobs ignore some signals, and go on.
-    if (action.sa_handler != SIG_IGN) sigaddset(&signals_, number);
+    if (action.sa_handler != SIG_IGN) sigaddset(&signals, number);
   }
-  pthread_sigmask(SIG_BLOCK, &signals_, nullptr);
+  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+  return signals;
+}
+
+}  // namespace
+
+void InterruptHandler::Defer() { BlockInterrupts(); }
+
+InterruptHandler::InterruptHandler(std::function<void()> clean_up) : signals_(BlockInterrupts()) {
   signal_fd_ = os::UniqueFd(signalfd(-1, &signals_, SFD_CLOEXEC));
   stop_fd_ = os::UniqueFd(eventfd(0, EFD_CLOEXEC));
   thread_ = std::thread([this, clean_up = std::move(clean_up)] { Wait(clean_up); });

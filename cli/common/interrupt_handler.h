@@ -15,6 +15,9 @@ namespace jfs::cli {
 // A second signal ends it at once. Make the handler before other threads start.
 class InterruptHandler {
  public:
+  // Holds the signals back until a handler is made. Call it before making what that must clean up.
+  static void Defer();
+
   // `clean_up` runs in a thread of its own, while the others go on.
   explicit InterruptHandler(std::function<void()> clean_up);
   ~InterruptHandler();
