@@ -106,6 +106,23 @@ bool ContentOracle::Matches(const Epoch& epoch, std::string_view bytes) {
          bytes.size() <= epoch.content.size();
 }
 
+void ContentOracle::CheckReport(const std::string& server,
+                                const blocks::ReplicaReport& report) const {
+  const auto found = epochs_.find(report.block);
+  // After an append, the report may be about the earlier writer.
+  if (report.state != blocks::ReplicaReport::State::kComplete || found == epochs_.end() ||
+      found->second.size() > 1)
+    return;
+  const Epoch& epoch = found->second.front();
+  if (epoch.ended || !epoch.flushed_on.contains(server) ||
+      corrupt_.contains({server, report.block}))
+    return;
+  const uint64_t flushed = epoch.flushed.rbegin()->second;
+  if (flushed <= std::max(report.bytes, epoch.base)) return;
+  Violate("acknowledged-bytes", Concat(server, " calls ", report.bytes, " bytes of block ",
+                                       report.block, " complete, but has acknowledged ", flushed));
+}
+
 // ---- Writers ----
 
 ContentOracle::Epoch* ContentOracle::Find(ns::BlockId block, const std::string& holder) {

@@ -29,8 +29,8 @@ std::string BlockContent(ns::BlockId block, const std::string& holder, uint64_t 
 // heard, what its masters have committed, and what has happened to its servers:
 //   - A stored block has the bytes of its writers.
 //   - It has all flushed bytes if one server of the pipeline has not restarted, and all synced
-//   bytes
-//     if one disk is left. If a recovery has waited in vain for those, they end up in lost+found.
+//     bytes if one disk is left. If a recovery has waited in vain for those, they end up in
+//     lost+found.
 //   - A reader gets the bytes of a version that is not older than its start, and all that were
 //     visible then.
 // Servers are known by their ids. All functions may throw a Violation.
@@ -50,6 +50,9 @@ class ContentOracle {
   void OnCorruption(const std::string& server, ns::BlockId block) {
     corrupt_.emplace(server, block);
   }
+
+  // Checks what a server tells the masters about its replica.
+  void CheckReport(const std::string& server, const blocks::ReplicaReport& report) const;
 
   // ---- Writers ----
 

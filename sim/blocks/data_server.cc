@@ -322,6 +322,10 @@ void DataServer::Count(blocks::Event event, uint64_t amount) {
 
 absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequest& request) {
   MayPause(Callee::kMasters);
+  if (const auto* poll = std::get_if<blocks::Poll>(&request.call)) {
+    for (const blocks::ReplicaReport& report : poll->replicas)
+      site_->oracle->CheckReport(id_, report);
+  }
   // The object is in the store, and the masters do not hear of it for long.
   const bool reports = std::holds_alternative<ns::StoreBlock>(request.call) ||
                        std::holds_alternative<ns::EndBlockRecovery>(request.call);

@@ -12,6 +12,10 @@ namespace {
 
 constexpr int kStoreAttempts = 2;
 
+absl::Status Rejection() {
+  return absl::PermissionDeniedError("the block store rejects a request");
+}
+
 }  // namespace
 
 class StoreClient::FileUpload final : public Upload {
@@ -44,6 +48,7 @@ absl::Status StoreClient::Call(const std::function<void(BlockStore::Done)>& requ
   };
   for (int attempt = 0; attempt < kStoreAttempts; ++attempt) {
     before_call_();
+    if (dice_.Fault(FaultKind::kStoreError, {1, 60}, 1)) return Rejection();
     const auto outcome = std::make_shared<Outcome>();
     request([outcome](bool ok) {
       outcome->ok = ok;
@@ -88,10 +93,16 @@ absl::StatusOr<uint64_t> StoreClient::SizeOf(const std::string& name) {
 }
 
 std::vector<absl::Status> StoreClient::Delete(std::span<const std::string> names) {
-  const absl::Status deleted = Call([&](BlockStore::Done done) {
-    store_->Delete(dice_.Next(), {names.begin(), names.end()}, std::move(done));
-  });
-  return {names.size(), deleted};
+  std::vector<absl::Status> results(names.size());
+  std::vector<std::string> accepted;
+  for (size_t i = 0; i < names.size(); ++i) {
+    if (dice_.Fault(FaultKind::kStoreError, {1, 4}, 2)) results[i] = Rejection();
+    if (results[i].ok()) accepted.push_back(names[i]);
+  }
+  const absl::Status deleted =
+      Call([&](BlockStore::Done done) { store_->Delete(dice_.Next(), accepted, std::move(done)); });
+  for (absl::Status& result : results) result.Update(deleted);
+  return results;
 }
 
 absl::Status StoreClient::List(const std::string& prefix,

@@ -105,6 +105,7 @@ Cluster::Cluster(World* world, Probes* probes, const RunConfig& config, uint64_t
     options.election_timeouts = config.election_timeouts;
     options.config.raft.initial_members = nodes_;
     options.config.log.identity.node = id;
+    if (config.one_long_log && id == nodes_.back()) options.config.flush_after_log_bytes *= 16;
     options.disk = config.disk;
     options.disk.generation = generation;
     options.state = config.state;
@@ -452,8 +453,9 @@ void Cluster::CallTablestore(NodeId node, uint64_t run, node::CallTablestore cal
         const DecisionKey decision = DecisionKey(who).Add(token.value);
         if (!world_->Fault(FaultKind::kTablestoreSlow, decision, {1, 150}, node.value))
           return deliver();
-        world_->After(world_->Between(Stream::kNemesis, decision, 0, 6 * kSecond),
-                      std::move(deliver));
+        // A leader with the backend ots steps down after five leases.
+        const Duration longest = journal_ ? 7 * config_.node.journal->lease : 6 * kSecond;
+        world_->After(world_->Between(Stream::kNemesis, decision, 0, longest), std::move(deliver));
       });
 }
 
@@ -679,6 +681,11 @@ void Cluster::CheckDirectoryChanges(NodeId node, const node::Output& output) con
             log.ok() ? log->corruption : log.status().ToString());
     }
   }
+}
+
+void Cluster::CheckIdleLog(NodeId node) const {
+  if (destroyed_ || journal_ != nullptr) return;
+  TryErasedTail(process(node).disk().DurableFiles(), process(node).config().log, LogOf(node));
 }
 
 void Cluster::CheckDurable(const node::ClientReply& reply) {

@@ -103,6 +103,9 @@ class Cluster : public NetworkHost, public ProcessHost {
   // The one node whose disk may have lost something.
   std::optional<NodeId> victim() const { return victim_; }
 
+  // REQUIRES: the master has written no entry for longer than its idle watermark takes.
+  void CheckIdleLog(NodeId node) const;
+
   // The greatest sequence that a leader has called mirrored, by its status or by what it
   // replicated: a recovery must not lose it.
   uint64_t mirrored() const { return mirrored_; }

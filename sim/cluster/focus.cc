@@ -21,8 +21,10 @@ void DoWithoutMirror(RunConfig& config) {
 }
 
 // Logs are short, so whoever falls behind needs a snapshot.
-void FocusOnSnapshots(Random&, RunConfig& config) {
+void FocusOnSnapshots(Random& random, RunConfig& config) {
   DoWithoutMirror(config);
+  config.one_long_log = random.Chance(1, 2);
+  if (config.one_long_log) SwitchOn({FaultKind::kStateSlow, FaultKind::kTransfer}, config);
   config.node.raft.trailing_bytes = 2048;
   config.node.log.block_bytes = config.disk.block_bytes = 4096;
   config.node.flush_after_log_bytes = config.node.log.segment_bytes = 64 << 10;

@@ -73,6 +73,7 @@ struct RunConfig {
   int nodes = 3;
   node::Config node;                        // without decision
   std::vector<Duration> election_timeouts;  // see ProcessOptions
+  bool one_long_log = false;  // the last master has entries where others need a snapshot
   NetworkOptions network;
   DiskOptions disk;
   StateOptions state;

@@ -10,7 +10,8 @@ namespace jfs::sim {
 class LoadingCluster::Leader final : public MirrorProcess {
  public:
   explicit Leader(LoadingCluster* cluster)
-      : MirrorProcess(cluster->site_, Concat(cluster->name_, "-", cluster->leaders_.size() + 1)),
+      : MirrorProcess(cluster->site_, cluster,
+                      Concat(cluster->name_, "-", cluster->leaders_.size() + 1)),
         cluster_(cluster),
         dice_(cluster->site_->world, DecisionKey::Of(6100, cluster->site_->processes)),
         loader_(cluster->site_->config->node.mirror.load_limits, cluster->name_, cluster->sealed_,

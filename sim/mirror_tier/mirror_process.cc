@@ -7,8 +7,8 @@
 
 namespace jfs::sim {
 
-MirrorProcess::MirrorProcess(MirrorSite* site, std::string name)
-    : site_(site), name_(std::move(name)), number_(++site->processes) {
+MirrorProcess::MirrorProcess(MirrorSite* site, MirrorCluster* cluster, std::string name)
+    : site_(site), own_cluster_(cluster), name_(std::move(name)), number_(++site->processes) {
   site_->world->After(0, [this] { Step(); });
 }
 
@@ -31,12 +31,21 @@ void MirrorProcess::Step() {
   };
   for (mirror::Call& call : effects.calls) {
     if (deposed_ && !ots::IsRead(call.request.operation)) site_->probes->Hit(Probe::kStaleWriters);
+    // Crashes at random times would seldom fall between two writes that belong together.
+    const bool crashes =
+        leads() && !ots::IsRead(call.request.operation) &&
+        world->Fault(FaultKind::kSendCrash, DecisionKey::Of(6001, number_, call.token.value),
+                     {1, 25}, number_);
     site_->tablestore->Call(DecisionKey::Of(6000, number_), call.token.value,
                             std::move(call.request), call.options, caller,
                             [this, token = call.token](ots::Outcome outcome) {
                               ended_.push_back({token, std::move(outcome)});
                               Step();
                             });
+    if (!crashes) continue;
+    world->Trace("!" + name_, "crash after a request");
+    Kill();
+    return own_cluster_->Elect();
   }
   if (effects.deadline <= world->now()) Violate("liveness", Concat(name_, " waits busily"));
   if (std::exchange(timer_, effects.deadline) == effects.deadline || timer_ == kNever) return;

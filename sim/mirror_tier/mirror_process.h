@@ -24,12 +24,14 @@ struct MirrorSite {
   uint64_t processes = 0;  // so far
 };
 
+class MirrorCluster;
+
 // A leader, reduced to one machine of core/mirror: its timer, its calls and its faults. It must
 // outlive the events of the world.
 class MirrorProcess {
  public:
   // The first step is a later event.
-  MirrorProcess(MirrorSite* site, std::string name);
+  MirrorProcess(MirrorSite* site, MirrorCluster* cluster, std::string name);
   virtual ~MirrorProcess() = default;
 
   // Steps the machine, unless the process is dead or paused.
@@ -53,6 +55,7 @@ class MirrorProcess {
 
  private:
   MirrorSite* const site_;
+  MirrorCluster* const own_cluster_;
   const std::string name_;
   const uint64_t number_;
   bool dead_ = false, deposed_ = false;

@@ -83,4 +83,35 @@ outbox::Carried OutboxHistory::carried() const {
   return entries_.back().row;
 }
 
+mirror::OutboxEnd OutboxReader::end() const {
+  if (entries_.empty()) return {};
+  return {entries_.back().row.last, entries_.back().chain};
+}
+
+absl::Status OutboxReader::ReadOutbox(uint64_t first, uint64_t max_bytes,
+                                      std::vector<std::string>* rows) {
+  uint64_t bytes = 0;
+  for (const OutboxHistory::Entry& entry : entries_) {
+    if (entry.row.first < first || entry.row.last <= trimmed_) continue;
+    bytes += entry.bytes.size();
+    if (!rows->empty() && bytes > max_bytes) break;
+    rows->push_back(entry.bytes);
+  }
+  return absl::OkStatus();
+}
+
+absl::Status OutboxReader::ReadRows(const std::string& after, uint32_t max_rows, uint64_t max_bytes,
+                                    std::vector<mirror::StateRow>* rows, bool* end) {
+  const OutboxHistory::Rows none;
+  const OutboxHistory::Rows& state = entries_.empty() ? none : entries_.back().state;
+  auto at = state.upper_bound(after);
+  for (uint64_t bytes = 0; at != state.end() && rows->size() < max_rows && bytes <= max_bytes;
+       ++at) {
+    bytes += at->first.size() + at->second.size();
+    rows->push_back({at->first, at->second});
+  }
+  *end = at == state.end();
+  return absl::OkStatus();
+}
+
 }  // namespace jfs::sim

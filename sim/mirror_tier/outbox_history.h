@@ -2,11 +2,13 @@
 #define SIM_MIRROR_TIER_OUTBOX_HISTORY_H_
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "core/base/random.h"
 #include "core/kv/memory_store.h"
+#include "core/mirror/uploader.h"
 #include "core/outbox/carried.h"
 #include "core/outbox/outbox_row.h"
 
@@ -57,6 +59,24 @@ class OutboxHistory {
   Random random_;
   const uint64_t keys_;
   std::vector<Entry> entries_;
+};
+
+// What a leader reads that has the first `entries` of a history, and has trimmed its outbox up to
+// the sequence `trimmed`.
+class OutboxReader final : public mirror::StateReader {
+ public:
+  OutboxReader(const OutboxHistory& history, size_t entries, uint64_t trimmed)
+      : entries_(history.entries().data(), entries), trimmed_(trimmed) {}
+
+  mirror::OutboxEnd end() const;
+  absl::Status ReadOutbox(uint64_t first, uint64_t max_bytes,
+                          std::vector<std::string>* rows) override;
+  absl::Status ReadRows(const std::string& after, uint32_t max_rows, uint64_t max_bytes,
+                        std::vector<mirror::StateRow>* rows, bool* end) override;
+
+ private:
+  const std::span<const OutboxHistory::Entry> entries_;
+  const uint64_t trimmed_;
 };
 
 }  // namespace jfs::sim

@@ -9,10 +9,11 @@
 
 namespace jfs::sim {
 
-class WritingCluster::Leader final : public MirrorProcess, private mirror::StateReader {
+class WritingCluster::Leader final : public MirrorProcess {
  public:
   Leader(WritingCluster* cluster, const mirror::UploadLimits& limits)
-      : MirrorProcess(cluster->site_, Concat(cluster->writer_.cluster, "-", cluster->writer_.term)),
+      : MirrorProcess(cluster->site_, cluster,
+                      Concat(cluster->writer_.cluster, "-", cluster->writer_.term)),
         cluster_(cluster),
         uploader_(limits, cluster->writer_, cluster->site_->config->options.bugs) {
     CatchUp();
@@ -25,15 +26,11 @@ class WritingCluster::Leader final : public MirrorProcess, private mirror::State
     entries_ = cluster_->history_.entries().size();
     trimmed_ = cluster_->trimmed_;
   }
-  std::span<const OutboxHistory::Entry> entries() const {
-    return std::span(cluster_->history_.entries()).first(entries_);
-  }
 
   Effects StepMachine(Micros now, std::span<const mirror::CallEnded> ended) override {
     if (leads()) CatchUp();
-    mirror::OutboxEnd end;
-    if (entries_ > 0) end = {entries().back().row.last, entries().back().chain};
-    mirror::UploadOutput out = uploader_.Step(now, end, this, ended);
+    OutboxReader reader(cluster_->history_, entries_, trimmed_);
+    mirror::UploadOutput out = uploader_.Step(now, reader.end(), &reader, ended);
     if (!out.fatal.ok()) Violate("stopped", Concat(name(), ": ", out.fatal.ToString()));
     if (out.progress.has_value()) SeeProgress(*out.progress);
     if (leads() && out.admitted) {
@@ -51,31 +48,6 @@ class WritingCluster::Leader final : public MirrorProcess, private mirror::State
   void SeeProgress(uint64_t sequence) {
     if (leads()) cluster_->trimmed_ = std::max(cluster_->trimmed_, sequence);
     if (status().complete) cluster_->promised_ = std::max(cluster_->promised_, sequence);
-  }
-
-  absl::Status ReadOutbox(uint64_t first, uint64_t max_bytes,
-                          std::vector<std::string>* rows) override {
-    uint64_t bytes = 0;
-    for (const OutboxHistory::Entry& entry : entries()) {
-      if (entry.row.first < first || entry.row.last <= trimmed_) continue;
-      bytes += entry.bytes.size();
-      if (!rows->empty() && bytes > max_bytes) break;
-      rows->push_back(entry.bytes);
-    }
-    return absl::OkStatus();
-  }
-
-  absl::Status ReadRows(const std::string& after, uint32_t max_rows, uint64_t max_bytes,
-                        std::vector<mirror::StateRow>* rows, bool* end) override {
-    const OutboxHistory::Rows& state = entries().back().state;
-    auto at = state.upper_bound(after);
-    for (uint64_t bytes = 0; at != state.end() && rows->size() < max_rows && bytes <= max_bytes;
-         ++at) {
-      bytes += at->first.size() + at->second.size();
-      rows->push_back({at->first, at->second});
-    }
-    *end = at == state.end();
-    return absl::OkStatus();
   }
 
   WritingCluster* const cluster_;
@@ -111,6 +83,7 @@ void WritingCluster::Start() {
   Random random(site_->world->Draw(Stream::kNodeSeed, DecisionKey::Of(writer_.term)));
   limits.run_bytes = random.Between(limits.run_bytes / 4, limits.run_bytes);
   limits.part_bytes = random.Between(limits.part_bytes / 2, limits.part_bytes);
+  if (random.Chance(1, 4)) limits.part_bytes = mirror::UploadLimits().part_bytes;
   leaders_.push_back(std::make_unique<Leader>(this, limits));
 }
 

@@ -95,4 +95,20 @@ void TryCorruptLog(VirtualDisk::Files files, const VirtualDisk::Files& foreign,
   }
 }
 
+void TryErasedTail(VirtualDisk::Files files, const log::Options& options,
+                   const log::RecoveredLog& intact) {
+  if (intact.entries.empty()) return;
+  const std::string_view mark = intact.entries.back().payload.view().substr(0, 24);
+  for (auto& [name, bytes] : files) {
+    const size_t at = bytes.rfind(mark);
+    if (mark.empty() || at == std::string::npos) continue;
+    bytes.replace(at - at % options.block_bytes, options.block_bytes, options.block_bytes, '\0');
+  }
+  const absl::StatusOr<log::RecoveredLog> log = RecoverFiles(files, options);
+  const uint64_t last = intact.entries.back().index;
+  if (!log.ok() || log->corrupt || log->base.index + log->entries.size() == last) return;
+  Violate("corruption",
+          Concat("the loss of entry ", last, " of an idle log is taken for a torn write"));
+}
+
 }  // namespace jfs::sim

@@ -17,6 +17,11 @@ void TryCorruptLog(VirtualDisk::Files files, const VirtualDisk::Files& foreign,
                    log::Options options, const log::RecoveredLog& intact,
                    std::optional<node::AppliedRow> state, Random* random);
 
+// Erases a block of the last entry from a copy of a log that has been idle for a while. Violates if
+// the recovery takes that for a torn write.
+void TryErasedTail(VirtualDisk::Files files, const log::Options& options,
+                   const log::RecoveredLog& intact);
+
 }  // namespace jfs::sim
 
 #endif  // SIM_ORACLE_CORRUPT_LOG_H_

@@ -33,7 +33,9 @@ kv::MemoryStore::Map SharedRowsOf(const kv::MemoryStore::Map& all) {
 
 void JournalOracle::AfterStep(NodeId node, const node::Node& master, const node::NodeStatus& status,
                               const kv::MemoryStore& disk) {
+  const bool was_loading = std::exchange(loading_[node], status.phase == node::Phase::kInstalling);
   if (master.state() == nullptr) {
+    if (was_loading && !loading_[node]) CheckLoaded(node, status.position.sequence(), disk);
     if (status.position.sequence() > history_->mutations() &&
         leaderships_.contains(fence_.holder)) {
       Violate("replica", absl::StrCat("node ", node.value, " has sequence ",
@@ -53,6 +55,15 @@ void JournalOracle::AfterStep(NodeId node, const node::Node& master, const node:
     CHECK(entry != nullptr) << "entry " << leadership.seen.value << " has left the memory";
     if (entry->kind == raft::EntryKind::kCommand) leadership.uncommitted.push_back(*entry);
   }
+}
+
+void JournalOracle::CheckLoaded(NodeId node, uint64_t sequence, const kv::MemoryStore& disk) const {
+  if (sequence == 0 || !leaderships_.contains(fence_.holder)) return;
+  kv::MemoryStore::Map rows = disk.contents();
+  std::erase_if(rows, [](const auto& row) { return !ns::IsMirrored(row.first); });
+  const std::string difference = FindDifference(history_->MirroredRowsAt(sequence), rows);
+  if (!difference.empty())
+    Blame("replica", node, "has loaded sequence ", sequence, ": ", difference);
 }
 
 void JournalOracle::Begin(NodeId node, const node::NodeStatus& status,

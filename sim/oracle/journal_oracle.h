@@ -54,6 +54,7 @@ class JournalOracle {
   };
 
   void Begin(NodeId node, const node::NodeStatus& status, const kv::MemoryStore& disk);
+  void CheckLoaded(NodeId node, uint64_t sequence, const kv::MemoryStore& disk) const;
   void Commit(Leadership* leadership, const mirror::Fence& fence);
 
   CommittedHistory* history_;
@@ -61,6 +62,7 @@ class JournalOracle {
   const Duration lease_;
   std::map<uint64_t, Leadership> leaderships_;  // by mirror::Fence::holder
   std::map<NodeId, uint64_t> latest_;           // of each master
+  std::map<NodeId, bool> loading_;
   mirror::Fence fence_;
   std::map<NodeId, Micros> changed_at_;  // the fence, by the clock of each master
 };

@@ -84,6 +84,8 @@ class Run {
     ComeToRest(healed);
     CheckMirror();
     CheckSearchHistory();
+    if (current_->cluster().journal() == nullptr)
+      CheckIdleLog(healed[Draw(22, 0, healed.size() - 1)]);
   }
 
   void Report() {
@@ -565,6 +567,15 @@ class Run {
                                      current_->cluster().history().mutations()));
     }
     CompareRows("mirror", current_->cluster().history().MirroredRows(), image.rows);
+  }
+
+  void CheckIdleLog(NodeId node) {
+    const Process& process = current_->cluster().process(node);
+    const auto written = [&] { return std::pair(process.run(), process.status().raft.last_index); };
+    if (!process.running()) return;
+    const auto before = written();
+    AdvanceUntil(world_.now() + kSecond);
+    if (process.running() && written() == before) current_->cluster().CheckIdleLog(node);
   }
 
   void CheckSearchHistory() {

@@ -69,7 +69,13 @@ absl::Status StateDevice::DrawError(uint64_t kind, Ratio rate) {
 
 void StateDevice::Start(const node::Job& job, Done answer) {
   const DecisionKey decision = DecisionKey::Of(node_.value, run_, ++jobs_);
-  if (world_->Fault(FaultKind::kStateSlow, decision, {1, 40}, 10 * job.index() + node_.value)) {
+  // The last write of a snapshot is as rare as its installation, and as decisive.
+  const auto* const write = std::get_if<node::WriteStaged>(&job);
+  const bool last = write != nullptr && !staging_.files.empty() &&
+                    write->file == staging_.files.back().name &&
+                    write->offset + write->data.size() == staging_.files.back().bytes;
+  if (world_->Fault(FaultKind::kStateSlow, decision, {1, last ? 2u : 40u},
+                    10 * job.index() + node_.value)) {
     answers_held_until_ =
         std::max(answers_held_until_,
                  world_->now() + world_->Between(Stream::kNemesis, decision, 0, 5 * kSecond));

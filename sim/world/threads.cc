@@ -3,6 +3,7 @@
 #include <ucontext.h>
 
 #include <algorithm>
+#include <csetjmp>
 #include <exception>
 
 #include "core/base/check.h"
@@ -36,6 +37,11 @@ void EndSwitch(void* saved, const void** bottom, size_t* bytes) {
   }
 }
 
+// Unlike swapcontext, this makes no system call for the signal mask.
+[[gnu::noinline]] void Switch(jmp_buf from, jmp_buf to) {
+  if (_setjmp(from) == 0) _longjmp(to, 1);
+}
+
 }  // namespace
 
 class Fiber : public std::enable_shared_from_this<Fiber> {
@@ -62,7 +68,7 @@ class Fiber : public std::enable_shared_from_this<Fiber> {
   void Suspend() {
     void* saved = nullptr;
     BeginSwitch(&saved, caller_stack_, caller_stack_bytes_);
-    swapcontext(&context_, &caller_);
+    Switch(context_, caller_);
     EndSwitch(saved, &caller_stack_, &caller_stack_bytes_);
     if (killed_) throw Killed{};
   }
@@ -76,11 +82,12 @@ class Fiber : public std::enable_shared_from_this<Fiber> {
  private:
   void Resume() {
     ++waits_;
-    if (stack_ == nullptr) Prepare();
+    const bool begins = stack_ == nullptr;
+    if (begins) TakeStack();
     Fiber* const outer = std::exchange(current_fiber, this);
     void* saved = nullptr;
     BeginSwitch(&saved, stack_.get(), kStackBytes);
-    swapcontext(&caller_, &context_);
+    begins ? Enter() : Switch(caller_, context_);
     EndSwitch(saved, nullptr, nullptr);
     current_fiber = outer;
     if (!ended_) return;
@@ -88,14 +95,18 @@ class Fiber : public std::enable_shared_from_this<Fiber> {
     std::erase(owner_->fibers_, shared_from_this());
   }
 
-  void Prepare() {
+  void TakeStack() {
     if (free_stacks.empty()) free_stacks.emplace_back(new char[kStackBytes]);
     stack_ = std::move(free_stacks.back());
     free_stacks.pop_back();
-    CHECK(getcontext(&context_) == 0);
-    context_.uc_stack = {.ss_sp = stack_.get(), .ss_flags = 0, .ss_size = kStackBytes};
-    context_.uc_link = &caller_;
-    makecontext(&context_, &Main, 0);
+  }
+
+  [[gnu::noinline]] void Enter() {
+    ucontext_t first = {};
+    CHECK(getcontext(&first) == 0);
+    first.uc_stack = {.ss_sp = stack_.get(), .ss_flags = 0, .ss_size = kStackBytes};
+    makecontext(&first, &Main, 0);
+    if (_setjmp(caller_) == 0) setcontext(&first);
   }
 
   static void Main() {
@@ -109,12 +120,13 @@ class Fiber : public std::enable_shared_from_this<Fiber> {
     self->body_ = nullptr;
     self->ended_ = true;
     BeginSwitch(nullptr, self->caller_stack_, self->caller_stack_bytes_);
+    _longjmp(self->caller_, 1);
   }
 
   Threads* const owner_;
   std::function<void()> body_;
   std::unique_ptr<char[]> stack_;
-  ucontext_t context_ = {}, caller_ = {};
+  jmp_buf context_ = {}, caller_ = {};
   const void* caller_stack_ = nullptr;
   size_t caller_stack_bytes_ = 0;
   uint64_t waits_ = 0;  // that have ended

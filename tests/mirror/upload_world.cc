@@ -29,42 +29,6 @@ UploadWorld::UploadWorld(const UploadWorldOptions& options)
       history_(Mix64(options.seed + 2), options.keys),
       random_(Mix64(options.seed + 3)) {}
 
-class UploadWorld::Reader : public StateReader {
- public:
-  Reader(const History& history, size_t entries, uint64_t trimmed)
-      : history_(history), entries_(entries), trimmed_(trimmed) {}
-  absl::Status ReadOutbox(uint64_t first, uint64_t max_bytes,
-                          std::vector<std::string>* rows) override {
-    uint64_t bytes = 0;
-    for (size_t i = 0; i < entries_; ++i) {
-      const History::Entry& entry = history_.entries()[i];
-      if (entry.row.first < first || entry.row.last <= trimmed_) continue;
-      bytes += entry.bytes.size();
-      if (!rows->empty() && bytes > max_bytes) break;
-      rows->push_back(entry.bytes);
-    }
-    return absl::OkStatus();
-  }
-  absl::Status ReadRows(const std::string& after, uint32_t max_rows, uint64_t max_bytes,
-                        std::vector<StateRow>* rows, bool* end) override {
-    const Rows none;
-    const Rows& state = entries_ == 0 ? none : history_.entries()[entries_ - 1].state;
-    auto at = state.upper_bound(after);
-    for (uint64_t bytes = 0; at != state.end() && rows->size() < max_rows && bytes <= max_bytes;
-         ++at) {
-      bytes += at->first.size() + at->second.size();
-      rows->push_back({at->first, at->second});
-    }
-    *end = at == state.end();
-    return absl::OkStatus();
-  }
-
- private:
-  const History& history_;
-  const size_t entries_;
-  const uint64_t trimmed_;
-};
-
 Leader* UploadWorld::Elect(Writer writer) {
   UploadLimits limits = options_.limits;
   // Masters may cut runs in different ways.
@@ -96,12 +60,10 @@ void UploadWorld::Grow(uint64_t changes) {
 void UploadWorld::Step(Leader* leader) {
   if (leader->dead_ || service_.now() < leader->paused_until_) return;
   const size_t entries = leader->frozen_.value_or(history_.entries().size());
-  const OutboxEnd end = entries == 0 ? OutboxEnd{}
-                                     : OutboxEnd{.last = history_.entries()[entries - 1].row.last,
-                                                 .chain = history_.entries()[entries - 1].chain};
-  Reader reader(history_, entries, leader->frozen_.has_value() ? leader->trimmed_ : replicated_);
+  sim::OutboxReader reader(history_, entries,
+                           leader->frozen_.has_value() ? leader->trimmed_ : replicated_);
   const std::vector<CallEnded> ended = std::exchange(leader->ended_, {});
-  UploadOutput out = leader->uploader_->Step(service_.now(), end, &reader, ended);
+  UploadOutput out = leader->uploader_->Step(service_.now(), reader.end(), &reader, ended);
   if (!out.fatal.ok()) Note(Concat("fatal: ", out.fatal.ToString()));
   for (const Event& event : out.events) leader->notes_.push_back(event.text);
   leader->admitted_ |= out.admitted;

@@ -91,8 +91,6 @@ class UploadWorld {
   const Counts& counts() const { return counts_; }
 
  private:
-  class Reader;
-
   void Step(Leader* leader);
   void Note(std::string violation) {
     if (violation_.empty()) violation_ = std::move(violation);
