@@ -147,7 +147,9 @@ blocks::Packet BlockStreamer::NextPacket(uint64_t* offset, std::string* bytes) {
   // After a flush, Java sends the beginning of the last chunk again.
   const uint64_t chunk = *offset / blocks::kChunkBytes * blocks::kChunkBytes;
   const uint64_t begin = chunk >= base_ && dice_->Percent(50) ? chunk : *offset;
-  *offset = std::min(job_.bytes, *offset + dice_->Between(1, 700));
+  *offset += dice_->Between(1, 700);
+  if (dice_->Percent(30)) *offset = chunk + blocks::kChunkBytes;
+  *offset = std::min(job_.bytes, *offset);
   sent_ = std::max(sent_, *offset);
   *bytes = BlockContent(job_.block.id, job_.holder, begin, *offset - begin);
   *bytes += blocks::SumsOf({}, *bytes);

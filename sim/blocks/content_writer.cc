@@ -34,19 +34,25 @@ void ContentWriter::DoSomething(uint64_t call, bool own_file) {
     Sleep(recovery_time);
   }
   if (dice_.Percent(own_file ? 35 : 8)) {
-    (void)masters.Do(ns::Truncate{path, dice_.Between(1, 900), "truncater"});
-    Sleep(dice_.Between(0, 2 * kSecond));
+    const auto done = masters.Do<ns::Truth>(ns::Truncate{path, dice_.Between(1, 900), "truncater"});
+    if (done.ok()) Sleep(dice_.Between(0, 2 * kSecond));
   } else if (!own_file && dice_.Percent(8)) {
     const std::string source = Concat(path.substr(0, path.size() - 1), dice_.Between(0, 3));
     (void)masters.Do(ns::Concat{path, {source}});
     return;
   }
-  left_open_ = !WriteFile(path, dice_.Percent(own_file ? 80 : 40), own_file).ok();
+  const bool appends = dice_.Percent(own_file ? 75 : 40) && Exists(path);
+  left_open_ = !WriteFile(path, appends, own_file).ok();
+}
+
+bool ContentWriter::Exists(const std::string& path) const {
+  const ns::Reply reply = site_->masters->Query(ns::GetFileInfo{path});
+  return std::holds_alternative<ns::FileStatus>(reply.value);
 }
 
 absl::Status ContentWriter::WriteFile(const std::string& path, bool appends, bool own_file) {
   const absl::Status silent = absl::CancelledError("the writer falls silent");
-  uint64_t blocks = dice_.Between(0, own_file ? 1 : 3);
+  uint64_t blocks = dice_.Between(dice_.Percent(10) ? 0 : 1, own_file ? 1 : 3);
   if (appends) {
     const bool new_block = dice_.Percent(10);
     JFS_RETURN_IF_ERROR(Append(path, new_block));
@@ -57,7 +63,7 @@ absl::Status ContentWriter::WriteFile(const std::string& path, bool appends, boo
     }
   } else {
     JFS_RETURN_IF_ERROR(
-        Create(path, dice_.Percent(70) ? 3 : static_cast<uint32_t>(dice_.Between(1, 2))));
+        Create(path, dice_.Percent(50) ? 3 : static_cast<uint32_t>(dice_.Between(1, 2))));
   }
   for (; blocks > 0; --blocks) {
     JFS_RETURN_IF_ERROR(AddBlock());

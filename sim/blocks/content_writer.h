@@ -46,6 +46,7 @@ class ContentWriter {
 
  private:
   absl::Status Append(const std::string& path, bool new_block);
+  bool Exists(const std::string& path) const;
   absl::Status WriteFile(const std::string& path, bool appends, bool own_file);
   absl::Status FillSomehow(bool own_file);
   void StrikePipeline();

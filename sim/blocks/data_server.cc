@@ -152,13 +152,14 @@ void DataServer::Main() {
     site_->world->After(0, [this] { Crash(Loss::kNothing, kSecond); });
     Sleep(kSecond);
   }
-  while (true) {
+  for (int beats = 0; true;) {
     blocks::DataServerInfo self = node_->Describe();
     self.address = "10.0.0.1";
     self.host_name = "data";
     self.data_port = self.ipc_port = self.http_port = static_cast<uint16_t>(number_);
     masters()->Heartbeat(self);
-    Sleep(kHeartbeatEvery);
+    // Short runs would be over before the masters know that the server is ready.
+    Sleep(!self.ready && ++beats < 5 ? kHeartbeatEvery / 20 : kHeartbeatEvery);
   }
 }
 

@@ -26,6 +26,7 @@ void RunPipelineTier(World* world, Probes* probes, const RunConfig& config) {
     master = made.get();
     master->Apply(ns::CreateNamespace{config.node.namespaces.front()});
     master->Apply(ns::FinalizeUpgrade{});
+    master->Apply(ns::SetMirror{.on = false});  // no garbage is deleted until that is decided
     master->AllowFaults();
     return made;
   });
@@ -44,7 +45,7 @@ void RunPipelineTier(World* world, Probes* probes, const RunConfig& config) {
   for (const auto& file : open_files()) master->Apply(ns::RecoverLease{file.path, "recoverer"});
   const auto at_rest = [&] { return open_files().empty() && data_path.FindUnrest().empty(); };
   for (Duration waited = 0; !at_rest(); waited += kSecond) {
-    if (waited == 2 * kSecond) world->FreezeFaults();
+    if (waited == 3 * kSecond) world->FreezeFaults();
     if (waited == kRestBound) {
       Violate("liveness", "without clients, " + (open_files().empty() ? data_path.FindUnrest()
                                                                       : "a file stays open"));

@@ -67,7 +67,17 @@ Record DecodeRecord(const std::string& bytes) {
 }
 
 bool MustReach(const RunOptions& run, Probe probe) {
-  if (run.part) return false;
+  if (run.part) {
+    using enum Probe;
+    const auto among = [&](std::initializer_list<Probe> all) {
+      return std::ranges::count(all, probe) > 0;
+    };
+    if (run.part == Tier::kMirror)
+      return among({kRecoveries, kRecoveriesResumed, kBackfills, kStaleWriters});
+    if (run.part == Tier::kJournal) return among({kFencesTaken, kFencesHandedOver, kRunsExpired});
+    return run.part == Tier::kPipeline &&
+           among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted});
+  }
   if (run.released != nullptr) return probe >= kFirstMixedProbe;
   if (run.backend == Backend::kRaft) return probe < kFirstJournalProbe;
   return probe >= kFirstJournalProbe && probe < kFirstMixedProbe;

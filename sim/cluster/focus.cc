@@ -101,7 +101,7 @@ void FitToMirror(Random& random, RunConfig& config) {
   upload.backfill_rows_per_second = random.Chance(1, 2) ? 1 : 100;
   upload.keep_runs = std::min(upload.keep_runs, kSecond);
   // Some runs keep much in the journal, and some outlast the timers that remove things.
-  if (random.Chance(1, 4)) upload.apply_delay = 5 * kSecond;
+  config.tablestore.slow_data_table = random.Chance(1, 3);
   if (random.Chance(1, 10)) {
     upload.tombstone_interval = kSecond;
     config.safety_time = 3 * upload.late_landing_bound;
@@ -136,10 +136,11 @@ void FitToPipeline(Random& random, RunConfig& config) {
   config.content_writers = random.Chance(1, 4) ? 2 : 1;
   config.content_readers = random.Between(0, 1);
   config.own_files = random.Chance(3, 4);
-  config.think_high = 400 * kMillisecond;
-  config.safety_time = random.Between(500, 3000) * kMillisecond;
+  config.think_high = 150 * kMillisecond;
+  config.safety_time = random.Between(200, 1500) * kMillisecond;
   config.data_nemesis_interval = 100 * kMillisecond;
-  config.blocks.latency_high = std::min(config.blocks.latency_high, 50 * kMillisecond);
+  config.blocks.latency_high = std::min(config.blocks.latency_high, 10 * kMillisecond);
+  config.blocks.outage_slot = kSecond / 4;
 }
 
 constexpr std::array kFocuses = {

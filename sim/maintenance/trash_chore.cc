@@ -100,7 +100,8 @@ std::optional<node::ClientReply> TrashChore::Submit(Process& process,
   const uint64_t run = process.run();
   const auto slot = std::make_shared<ReplySlot>();
   setting_.cluster->SubmitLocally(process.id(), std::move(request), ReplySlot::Filling(slot));
-  slot->Await(kNever);
+  // Its master may stand still for ever.
+  while (!slot->ended && !setting_.stopping) slot->Await(setting_.world->now() + kSecond);
   while (process.running() && process.paused() && !setting_.stopping) Sleep(100 * kMillisecond);
   return process.running() && process.run() == run ? slot->reply : std::nullopt;
 }

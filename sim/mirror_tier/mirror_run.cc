@@ -298,10 +298,12 @@ class MirrorRun {
       for (const ots::Row& row : ReadTable(&tablestore_, mirror::DataTableOf(fence_->copy))) {
         if (!mirror::DecodeDataRow(row)->value.has_value()) return "a tombstone";
       }
-      const auto rows = ReadTable(&tablestore_, mirror::kJournalTable);
-      const auto runs = std::ranges::count(rows, mirror::JournalPartition(),
-                                           [](const auto& row) { return row.primary_key.front(); });
-      if (runs > 1 && limits.keep_runs == 0) return "an applied run";
+      for (const ots::Row& row : ReadTable(&tablestore_, mirror::kJournalTable)) {
+        // The parts of an unfinished run stay until the next run is applied.
+        const auto part = mirror::DecodeJournalRow(row);
+        if (limits.keep_runs > 0 || !part.ok()) continue;
+        if (part->copy != fence_->copy || part->first <= fence_->last) return "an applied run";
+      }
       const auto tables = ots::ReadListTable(tablestore_.Look(ots::ListTable()).body);
       return tables->size() > 2 ? "the table of an earlier copy" : "";
     };

@@ -247,7 +247,9 @@ void Tablestore::Attempt(const std::shared_ptr<UnderWay>& call, Micros until) {
     EndAt(back, call, ots::AttemptFailed{false, "connection refused"});
     return;
   }
-  if (fault(FaultKind::kTablestoreThrottle, options_.throttle)) {
+  const bool overloaded =
+      options_.slow_data_table && !ots::IsRead(operation) && !MayChangeFence(call->request);
+  if (fault(FaultKind::kTablestoreThrottle, overloaded ? Ratio{29, 30} : options_.throttle)) {
     probes_->Hit(Probe::kTablestoreThrottled);
     EndAt(back, call, Failed(ots::ErrorCode::kServerBusy));
     return;

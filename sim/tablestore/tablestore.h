@@ -26,6 +26,7 @@ struct TablestoreOptions {
   Duration latency_high = 20 * kMillisecond;
   // Rates of faults per attempt.
   Ratio throttle{1, 30};
+  bool slow_data_table = false;  // nearly all writes to it are throttled
   Ratio error{1, 40};
   Ratio late{1, 40};
   Ratio lost{1, 40};
