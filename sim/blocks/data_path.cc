@@ -29,7 +29,7 @@ blocks::DataNodeOptions DrawNodeOptions(const RunConfig& config, Dice* dice) {
                                   .packet_timeout = 45 * kSecond,
                                   .gc_interval = 2 * kSecond,
                                   .cleanup_interval = 3 * kSecond,
-                                  .page_rows = 28,
+                                  .page_rows = config.options.small_limits ? 2u : 28u,
                                   .scrub_pause = 30 * kSecond,
                                   .deletes_orphans = true,
                                   .most_orphans_percent = 100,

@@ -183,7 +183,7 @@ class BucketRun {
     }
     const bool calm = world_->frozen() && world_->now() >= site_.away_until;
     // The writer may die, or give up.
-    for (uint64_t attempts = dice->Between(0, 3); attempts > 0; --attempts) {
+    for (uint64_t attempt = 1, attempts = dice->Between(0, 3); attempt <= attempts; ++attempt) {
       const absl::Status stored = upload->Complete(size, Crc32c(object.content));
       object.acknowledged |= stored.ok();
       CheckBucket();
@@ -191,7 +191,8 @@ class BucketRun {
       if (absl::IsDataLoss(stored) && !file.faulty) {
         Violate("bucket", "an intact replica is called corrupt: " + stored.ToString());
       }
-      if (calm && !file.faulty && attempts == 2)
+      // The first attempt may report an earlier failure of a part.
+      if (calm && !file.faulty && attempt > 1)
         Violate("liveness", "without faults: " + stored.ToString());
     }
   }

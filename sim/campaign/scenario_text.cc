@@ -49,6 +49,7 @@ std::string FormatRun(const RunOptions& options) {
     text += Concat("without ", off, "\n");
   }
   if (options.destroy_unformed) text += "destroy-unformed\n";
+  if (options.small_limits) text += "small-limits\n";
   return options.schedule ? text + FormatSchedule(*options.schedule) : text;
 }
 
@@ -122,6 +123,8 @@ absl::Status ParseRunLine(const Line& line, RunOptions* options) {
     JFS_ASSIGN_OR_RETURN(options->allowed, ParseFaults(line.rest));
   } else if (line.whole == "destroy-unformed") {
     options->destroy_unformed = true;
+  } else if (line.whole == "small-limits") {
+    options->small_limits = true;
   } else if (line.word == "jitter") {
     JFS_ASSIGN_OR_RETURN(schedule()->jitter, ParseNumber(line.rest));
   } else {

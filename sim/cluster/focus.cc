@@ -26,7 +26,7 @@ void FocusOnSnapshots(Random& random, RunConfig& config) {
   config.one_long_log = random.Chance(1, 2);
   if (config.one_long_log) SwitchOn({FaultKind::kStateSlow, FaultKind::kTransfer}, config);
   config.node.raft.trailing_bytes = 2048;
-  config.node.log.block_bytes = config.disk.block_bytes = 4096;
+  config.node.log.block_bytes = 4096;
   config.node.flush_after_log_bytes = config.node.log.segment_bytes = 64 << 10;
 }
 

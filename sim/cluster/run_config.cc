@@ -54,7 +54,6 @@ void DrawNode(const Swarm& swarm, RunConfig& config) {
   log.segment_bytes = swarm.OneOf(112, {64, 64, 128, 256}) << 10;
   log.spare_segments = static_cast<uint32_t>(swarm.Between(113, 1, 3));
   log.writes_in_flight = static_cast<uint32_t>(swarm.OneOf(114, {1, 2, 4}));
-  config.disk.block_bytes = log.block_bytes;
 
   node::Config& node = config.node;
   node.flush_after_log_bytes = log.segment_bytes * swarm.OneOf(115, {1, 2, 4});
@@ -167,6 +166,15 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
   }
 }
 
+void MakeLimitsSmall(node::Config& node) {
+  node.log.block_bytes = 4096;
+  node.flush_after_log_bytes = node.log.segment_bytes = 8 * node.log.block_bytes;
+  node.raft.trailing_bytes = std::min<uint64_t>(node.raft.trailing_bytes, 2048);
+  node.finish_deletes_rows = 1;
+  node.mirror.load_limits.chunk_rows = node.mirror.load_limits.chunks_ahead = 1;
+  node.mirror.load_limits.page_rows = node.mirror.upload_limits.apply_rows = 2;
+}
+
 // Leaves out what the last release does not have, and the faults that it does not heal.
 void LimitToRelease(const Swarm& swarm, RunConfig& config) {
   config.node.limits.rules = ns::kFirstRules;
@@ -272,6 +280,8 @@ RunConfig DrawConfig(const RunOptions& options) {
     config.imports = swarm.Between(361, 0, 4) == 0;
     config.history = config.upload && swarm.Between(362, 0, 3) == 0;
   }
+  if (options.small_limits) MakeLimitsSmall(config.node);
+  config.disk.block_bytes = config.node.log.block_bytes;
   if (options.released != nullptr) LimitToRelease(swarm, config);
   return config;
 }

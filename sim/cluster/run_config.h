@@ -60,6 +60,8 @@ struct RunOptions {
   bool core_checks = true;
   // Allows destroying faults from the first moment, not only after the cluster has formed.
   bool destroy_unformed = false;
+  // Segments, pages and chunks are so small that a few calls fill them. For the shrinker.
+  bool small_limits = false;
   // Set: the run is a replay, with these calls and faults in place of those of the seed.
   std::optional<Schedule> schedule;
 };

@@ -50,6 +50,29 @@ Schedule CloseGaps(Schedule schedule, Duration longest) {
   return schedule;
 }
 
+Duration LengthOf(const Schedule& schedule) {
+  Duration sum = 0;
+  for (const auto& [phase, length] : schedule.phases) sum += length;
+  return sum;
+}
+
+// Keeps about the last `tail` of each long phase, after `lead` without incidents. Both are whole
+// seconds.
+Schedule KeepTails(Schedule schedule, Duration tail, Duration lead) {
+  for (auto& [phase, length] : schedule.phases) {
+    if (length < tail + lead + 2 * kSecond) continue;
+    const Duration cut = (length - tail) / kSecond * kSecond;
+    std::erase_if(schedule.incidents, [cut, phase = phase](const Incident& one) {
+      return one.phase == phase && one.at < cut;
+    });
+    for (Incident& incident : schedule.incidents) {
+      if (incident.phase == phase) incident.at -= cut - lead;
+    }
+    length -= cut - lead;
+  }
+  return schedule;
+}
+
 class RunShrinker {
  public:
   RunShrinker(const RunOptions& failing, const OutOfTime& out_of_time)
@@ -80,6 +103,8 @@ class RunShrinker {
 
   void Round() {
     tries_ = coarse_tries_;
+    if (!few()) UseSmallLimits();
+    DropBeginning();
     DropGroups(/*faults=*/false);
     DropGroups(/*faults=*/true);
     DropPhases();
@@ -93,6 +118,28 @@ class RunShrinker {
       for (const Duration gap : {kSecond, 4 * kSecond, 12 * kSecond}) {
         const Schedule shorter = CloseGaps(schedule(), gap);
         if (shorter.phases == schedule().phases || Attempt(shorter, tries_)) break;
+      }
+    }
+  }
+
+  void UseSmallLimits() {
+    // The first round is enough for most runs, and they keep the limits of their seed.
+    if (best_.small_limits || coarse_tries_ == 1) return;
+    RunOptions candidate = best_;
+    candidate.small_limits = true;
+    Attempt(candidate, tries_);
+  }
+
+  // A race seldom needs much of what came long before it. Short runs are cheap, so they get many
+  // tries. Another lead also changes the lengths of faults.
+  void DropBeginning() {
+    for (Duration tail = 4 * kSecond; !few() && tail < LengthOf(schedule()) * 2 / 3; tail *= 2) {
+      for (uint64_t left = tries_ * LengthOf(schedule()) / tail; left > 0 && !out_of_time_();
+           --left) {
+        Schedule candidate = KeepTails(schedule(), tail, (1 + left % 3) * kSecond);
+        if (candidate.incidents.size() == schedule().incidents.size()) break;
+        candidate.jitter = ++jitters_;
+        if (Attempt(candidate, 1)) return;
       }
     }
   }
@@ -185,6 +232,9 @@ class RunShrinker {
   bool Attempt(const Schedule& schedule, int tries, Duration extra_time = 0) {
     RunOptions candidate = best_;
     candidate.schedule = schedule;
+    return Attempt(std::move(candidate), tries, extra_time);
+  }
+  bool Attempt(RunOptions candidate, int tries, Duration extra_time = 0) {
     for (; tries > 0 && !out_of_time_(); --tries) {
       if (Try(candidate, extra_time)) return true;
       candidate.schedule->jitter = ++jitters_;
@@ -193,8 +243,12 @@ class RunShrinker {
   }
 
   bool Try(const RunOptions& candidate, Duration extra_time) {
-    const Duration slack = kLaterFailure + result_.virtual_time.value / 4 + extra_time;
-    RunResult result = RunSeed(candidate, nullptr, {.until = result_.virtual_time + slack});
+    const Duration before = LengthOf(result_.schedule);
+    const Duration saved = before - std::min(before, LengthOf(*candidate.schedule));
+    const Duration expected =
+        result_.virtual_time.value - std::min(saved, result_.virtual_time.value);
+    const Micros until(expected + expected / 4 + kLaterFailure + extra_time);
+    RunResult result = RunSeed(candidate, nullptr, {.until = until});
     if (!result.violation || result.violation->oracle != result_.violation->oracle) return false;
     best_ = candidate;
     // The recording lacks what came after the violation, but need not replay to the microsecond.
