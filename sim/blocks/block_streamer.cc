@@ -16,6 +16,12 @@ using blocks::WriteStage;
 
 constexpr int kMostRecoveries = 5;
 
+absl::StatusOr<blocks::Ack> AwaitPacketAck(Pipe* pipe) {
+  absl::StatusOr<blocks::Ack> ack = pipe->AwaitAck();
+  while (ack.ok() && ack->sequence == blocks::kHeartbeatSequence) ack = pipe->AwaitAck();
+  return ack;
+}
+
 }  // namespace
 
 BlockStreamer::BlockStreamer(Site* site, Dice* dice, Job job, std::set<std::string>* excluded)
@@ -34,6 +40,7 @@ absl::Status BlockStreamer::Run() {
     excluded_->insert(bad_);
     return absl::AbortedError("the pipeline cannot be set up");
   }
+  if (dice_->Fault(FaultKind::kNetCorrupt, {1, 10}, 210)) ForgeOperation();
   for (int recoveries = 0; !Stream(); ++recoveries) {
     if (job_.fan_out || recoveries == kMostRecoveries || dice_->Percent(15)) {
       return absl::UnavailableError("the writer gives up");
@@ -160,6 +167,10 @@ blocks::Packet BlockStreamer::NextPacket(uint64_t* offset, std::string* bytes) {
 
 bool BlockStreamer::Stream() {
   while (job_.block.bytes < job_.bytes) {
+    if (dice_->Fault(FaultKind::kNetCorrupt, {1, 60}, 211)) {
+      SkipBytes();
+      return false;
+    }
     std::deque<std::string> buffers;
     std::vector<blocks::Packet> packets;
     uint64_t offset = job_.block.bytes;
@@ -183,9 +194,7 @@ bool BlockStreamer::Exchange(const std::vector<blocks::Packet>& packets) {
   }
   for (const blocks::Packet& packet : packets) {
     for (const auto& pipe : pipes_) {
-      absl::StatusOr<blocks::Ack> ack = pipe->AwaitAck();
-      while (ack.ok() && ack->sequence == blocks::kHeartbeatSequence) ack = pipe->AwaitAck();
-      if (!CheckAck(ack, packet.sequence)) return false;
+      if (!CheckAck(AwaitPacketAck(pipe.get()), packet.sequence)) return false;
     }
     job_.block.bytes = packet.offset + packet.data.size();
     site_->oracle->OnAcknowledged(job_.block.id, job_.holder, job_.block.bytes, packet.sync,
@@ -212,6 +221,30 @@ bool BlockStreamer::CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t seq
     Violate("pipeline", Concat("packet ", sequence, " is answered as ", ack->sequence));
   }
   return true;
+}
+
+// ---- A client with a bug, or with bad intent ----
+
+void BlockStreamer::ForgeOperation() {
+  blocks::WriteOperation forged =
+      OperationOf(WriteStage::kStreamingRecovery, job_.token.generation_stamp);
+  const uint64_t how = dice_->Between(0, 2);
+  if (how == 0) forged.token.open = false;
+  if (how == 1) ++forged.request.new_generation_stamp;
+  const auto pipe = site_->servers.at(job_.servers.front())
+                        ->Connect(forged, {}, /*transfer=*/how == 2, timeout(), nullptr);
+  if (!pipe->AwaitAnswer().status.ok()) return;
+  Violate("pipeline", Concat("forgery ", how, " for block ", job_.block.id, " is accepted"));
+}
+
+void BlockStreamer::SkipBytes() {
+  const std::string sums = blocks::SumsOf({}, "x");
+  (void)pipes_.front()->Send({++sequence_, sent_ + blocks::kChunkBytes, "x", sums});
+  bad_ = job_.servers.front();
+  const absl::StatusOr<blocks::Ack> ack = AwaitPacketAck(pipes_.front().get());
+  if (!ack.ok() || ack->replies.front() != blocks::AckStatus::kOk) return;
+  Violate("pipeline",
+          Concat("a packet that leaves a gap in block ", job_.block.id, " is accepted"));
 }
 
 }  // namespace jfs::sim

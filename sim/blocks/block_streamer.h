@@ -57,6 +57,10 @@ class BlockStreamer {
   blocks::WriteOperation OperationOf(blocks::WriteStage stage, uint64_t new_stamp) const;
   Duration timeout() const;
 
+  // These violate unless the server refuses.
+  void ForgeOperation();
+  void SkipBytes();
+
   Site* const site_;
   Dice* const dice_;
   Job job_;

@@ -7,6 +7,7 @@
 #include "core/base/status_macros.h"
 #include "core/kv/write_batch.h"
 #include "core/ns/codec.h"
+#include "sim/oracle/violation.h"
 #include "sim/world/threads.h"
 
 namespace jfs::sim {
@@ -73,6 +74,13 @@ void SoloMaster::Start() {
 
 void SoloMaster::Heartbeat(const blocks::DataServerInfo& server) {
   (void)manager_->OnHeartbeat(server, world_->now());
+  if (!dice_ || !dice_->Fault(FaultKind::kNetCorrupt, {1, 50}, 212)) return;
+  // Ids end up in lists that are separated by commas, and on pages.
+  const std::string ids[] = {"", "a,b", "a b", "a\x7f", std::string(5000, 'a')};
+  blocks::DataServerInfo forged = server;
+  forged.id = ids[dice_->Between(0, std::size(ids) - 1)];
+  if (manager_->OnHeartbeat(forged, world_->now()).ok())
+    Violate("blocks", "a data server with a bad id is registered");
 }
 
 }  // namespace jfs::sim

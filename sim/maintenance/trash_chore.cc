@@ -24,10 +24,17 @@ void TrashChore::Do(uint64_t call, Dice* dice) {
   }
   const uint64_t user = dice->Between(0, 2);
   // Users also keep other things there.
-  constexpr const char* kPlaces[] = {"Current", "Current", "Current",
-                                     "Current", "mine",    "991231235959-1"};
+  if (dice->Percent(10)) {
+    (void)setting_.masters->Do(ns::Create{.path = Concat("/user/u", user, "/.Trash/000101000000"),
+                                          .client_name = "trash-user",
+                                          .block_size = uint64_t{1} << 20});
+    return;
+  }
+  constexpr const char* kPlaces[] = {"Current", "Current",        "Current",          "Current",
+                                     "mine",    "991231235959-1", "000101000000-mine"};
   const std::string path =
-      Concat("/user/u", user, "/.Trash/", kPlaces[dice->Between(0, 5)], "/d", call % 8);
+      Concat("/user/u", user, "/.Trash/", kPlaces[dice->Between(0, std::size(kPlaces) - 1)], "/d",
+             call % 8);
   setting_.world->Trace("cli", "puts " + path + " into the trash", Timeline::Kind::kCall);
   (void)setting_.masters->Do<ns::Truth>(ns::Mkdirs{path});
 }
@@ -59,7 +66,11 @@ void TrashChore::RunEmptier(NodeId node) {
     bool smooth = true;
     for (auto call = emptier->Tick(clock(), {1}); call;) {
       idle_ticks = 0;
-      const std::optional<node::ClientReply> reply = Submit(process, *std::move(call));
+      std::optional<node::ClientReply> reply = Submit(process, *std::move(call));
+      // A large trash makes a round slow.
+      if (dice.Fault(FaultKind::kStateSlow, {1, 20}, 100 + node.value))
+        Sleep(dice.Between(0, 15 * kSecond));
+      if (!process.running() || process.run() != run) reply.reset();
       smooth &=
           reply && reply->outcome == node::ClientReply::Outcome::kReply &&
           process.node().state() != nullptr &&
@@ -131,8 +142,8 @@ void TrashChore::CheckCommitted() {
       setting_.probes->Hit(Probe::kTrashEmptied);
       // Names have whole seconds.
       const uint64_t age = cluster_time_.value - last_filled_[path].value;
-      if (age < (kTrashSeconds - kClockErrorSeconds - 1) * 1000 || path.ends_with("/mine") ||
-          path.ends_with("/Current")) {
+      if (age < (kTrashSeconds - kClockErrorSeconds - 1) * 1000 || path.ends_with("mine") ||
+          path.ends_with("/000101000000") || path.ends_with("/Current")) {
         Violate("trash",
                 Concat(path, " is deleted ", age, " ms after a user has put something there"));
       }

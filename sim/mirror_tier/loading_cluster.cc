@@ -33,7 +33,11 @@ class LoadingCluster::Leader final : public MirrorProcess {
       cluster_->site_->world->After(5 * kMillisecond, [this, out = std::move(out)] {
         if (!leads()) return;
         cluster_->Apply(out);
-        Step();
+        // Loads are too short for crashes at random times.
+        if (cluster_->loaded() || !dice_.Fault(FaultKind::kCrash, {1, 4}, 300)) return Step();
+        cluster_->site_->world->Trace("!" + name(), "crash after a chunk");
+        Kill();
+        cluster_->Elect();
       });
     }
     return effects;

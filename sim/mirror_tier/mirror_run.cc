@@ -324,6 +324,10 @@ class MirrorRun {
     corrupt_ = true;
     const Tampering tampering = TamperWithMirror(&tablestore_, &dice_);
     world_->Trace("!ots", tampering.text);
+    // So must the reader of -metaVerify and -history.
+    std::optional<MirrorImage> image;
+    CatchViolation([&] { image = ReadMirror(&tablestore_); });
+    if (image && tampering.in_journal) CheckRows("corruption", image->fence, image->rows);
     const bool uploads = dice_.Percent(30);
     if (uploads || tampering.unreadable) {
       if (uploads) Owner()->Elect();

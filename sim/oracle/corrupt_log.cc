@@ -65,6 +65,13 @@ std::string DamageLogFiles(VirtualDisk::Files* files, const VirtualDisk::Files& 
 void TryCorruptLog(VirtualDisk::Files files, const VirtualDisk::Files& foreign,
                    log::Options options, const log::RecoveredLog& intact,
                    std::optional<node::AppliedRow> state, Random* random) {
+  const auto newest_header = [&files, bytes = options.block_bytes] {
+    const auto newest = std::find_if(files.rbegin(), files.rend(), [](const auto& file) {
+      return log::ParseSegmentFileName(file.first).has_value();
+    });
+    return newest == files.rend() ? "" : newest->second.substr(0, bytes);
+  };
+  const std::string header = newest_header();
   std::string what;
   for (uint64_t left = random->Between(1, 3); left > 0 && !files.empty(); --left) {
     what += DamageLogFiles(&files, foreign, options.block_bytes, random) + ", ";
@@ -90,7 +97,8 @@ void TryCorruptLog(VirtualDisk::Files files, const VirtualDisk::Files& foreign,
   const uint64_t last = intact.base.index + intact.entries.size();
   const uint64_t kept =
       std::max(log->base.index + log->entries.size(), state ? state->at.index.value : 0);
-  if (kept < last && !log->torn_tail) {
+  // Only a later segment proves that a segment has existed.
+  if (kept < last && !log->torn_tail && newest_header() == header) {
     Violate("corruption", Concat("after ", what, "a master that has lost entries goes on voting"));
   }
 }

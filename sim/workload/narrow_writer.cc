@@ -40,6 +40,8 @@ ns::Operation DrawNarrowOperation(Random& random, const std::string& holder) {
       ns::SetXAttr set;
       set.path = path;
       set.xattr = {{ns::XAttrNamespace::kUser, "x"}, std::string(random.Below(3), 'v')};
+      // Too large for a command.
+      if (random.Chance(1, 20)) set.xattr.value = std::string(9000, 'v');
       return set;
     }
     case 8:
