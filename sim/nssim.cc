@@ -51,7 +51,7 @@ bool IsInterrupted() { return interrupted != 0; }
 
 // All options of all commands.
 struct Arguments {
-  std::string recipe = "1", seeds, backend = "raft", without, bug;
+  std::string recipe = "1", seeds, backend, without, bug;
   bool core_checks_off = false, destroy_unformed = false, blind = false, mixed = false;
   CampaignOptions campaign = {.stopped = IsInterrupted};
   Explanation explanation = {.stopped = IsInterrupted};
@@ -78,7 +78,8 @@ std::vector<CLI::Option*> AddExplanationOptions(CLI::App* app, Explanation* how)
   return {app->add_flag("--trace", how->trace, "print what happens"),
           app->add_option("--shrink", how->shrunk_file,
                           "make a failing run short, and write it to this file"),
-          app->add_option("--shrink-seconds", how->shrink_seconds, "CPU time for that"),
+          app->add_option("--shrink-seconds", how->shrink_seconds, "CPU time for that")
+              ->check(CLI::PositiveNumber),
           app->add_option("--page", how->page_file, "draw the run in this HTML file")};
 }
 
@@ -86,7 +87,9 @@ void AddRunOptions(CLI::App* app, Arguments* in) {
   auto* seeds = app->add_option("--seeds", in->seeds, "a campaign: A..B");
   app->add_option("--minutes", in->campaign.minutes, "start no new run after this time")
       ->needs(seeds);
-  app->add_option("--jobs", in->campaign.jobs, "processes at a time")->check(CLI::Range(1, 256));
+  app->add_option("--jobs", in->campaign.jobs, "processes at a time")
+      ->check(CLI::Range(1, 256))
+      ->needs(seeds);
   app->add_option("--seed", in->recipe, "one run: a seed, or a recipe like 7/120:3")
       ->excludes(seeds);
   for (CLI::Option* option : AddExplanationOptions(app, &in->explanation)) option->excludes(seeds);
@@ -95,9 +98,13 @@ void AddRunOptions(CLI::App* app, Arguments* in) {
 
 void AddClusterOptions(CLI::App* app, Arguments* in) {
   AddRunOptions(app, in);
-  app->add_option("--backend", in->backend, "namespace.backend.type of the masters")
-      ->check(CLI::IsMember({"raft", "ots"}));
-  app->add_option("--tier", in->tier, "run only this part of the system")
+  auto* const backend =
+      app->add_option("--backend", in->backend,
+                      "whole clusters with this namespace.backend.type; the default is raft")
+          ->check(CLI::IsMember({"raft", "ots"}));
+  app->add_option("--tier", in->tier,
+                  "run only this part of the system; for Raft alone, see the command 'raft'")
+      ->excludes(backend)
       ->check(CLI::IsMember(
           std::vector<std::string>(kTierNames.begin() + kFirstPart, kTierNames.end())));
   app->add_option("--without", in->without,
@@ -106,7 +113,8 @@ void AddClusterOptions(CLI::App* app, Arguments* in) {
                 "disks may also be lost before the cluster has committed anything");
   app->add_flag("--mixed", in->mixed,
                 "upgrade masters of the last release, and go back; needs //sim:nssim_mixed");
-  app->add_flag("--split", in->campaign.splits, "continue runs in several ways at rare probes");
+  app->add_flag("--split", in->campaign.splits, "continue runs in several ways at rare probes")
+      ->needs("--seeds");
 }
 
 void AddExhaustOptions(CLI::App* app, Arguments* in) {
@@ -157,7 +165,7 @@ absl::StatusOr<RunOptions> MakeRunOptions(const Arguments& in) {
   if (!in.bug.empty()) {
     JFS_ASSIGN_OR_RETURN(const Mutant* mutant, FindMutant(in.bug));
     run.bugs = PlantedBugs(mutant->bug);
-    if (in.tier.empty()) JFS_RETURN_IF_ERROR(SetTier(mutant->tier, &run));
+    if (in.tier.empty() && in.backend.empty()) JFS_RETURN_IF_ERROR(SetTier(mutant->tier, &run));
   }
   if (!in.tier.empty()) JFS_RETURN_IF_ERROR(SetTier(*FindTier(in.tier), &run));
   if (in.mixed) JFS_RETURN_IF_ERROR(SetTier(Tier::kMixed, &run));

@@ -26,7 +26,7 @@ PROGRAMS = "//server/master:namespaced_main + //server/data:storaged_main + //cl
 
 # Each tier's arguments, and its seeds in the fixed sample, which takes six minutes of CPU time.
 TIERS = {
-    "cluster": ([], 130),
+    "cluster": ([], 110),
     "ots": (["--backend", "ots"], 30),
     "raft": (["raft"], 20_000),
     "namespace": (["--tier", "namespace"], 200),

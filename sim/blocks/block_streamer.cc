@@ -197,6 +197,11 @@ bool BlockStreamer::Exchange(const std::vector<blocks::Packet>& packets) {
       if (!CheckAck(AwaitPacketAck(pipe.get()), packet.sequence)) return false;
     }
     job_.block.bytes = packet.offset + packet.data.size();
+    if (site_->world->tracing()) {
+      site_->world->Trace(
+          "cli", Concat(job_.holder, ": ", job_.block.bytes, " bytes of block ", job_.block.id,
+                        " are ", packet.sync ? "synced" : "flushed"));
+    }
     site_->oracle->OnAcknowledged(job_.block.id, job_.holder, job_.block.bytes, packet.sync,
                                   job_.servers, since_);
   }

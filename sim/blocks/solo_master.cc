@@ -7,6 +7,8 @@
 #include "core/base/status_macros.h"
 #include "core/kv/write_batch.h"
 #include "core/ns/codec.h"
+#include "sim/model/text.h"
+#include "sim/oracle/reply_match.h"
 #include "sim/oracle/violation.h"
 #include "sim/world/threads.h"
 
@@ -37,6 +39,9 @@ ns::Reply SoloMaster::Apply(const ns::Operation& operation) {
       state_->Apply(store_, ++index_, ns::EncodeCommandBatch(batch), &changes, &replies);
   CHECK(applied.ok() && store_.Write(changes).ok()) << applied.ToString();
   manager_->Follow(state_.get(), world_->now());
+  if (world_->tracing()) {
+    world_->Trace("n1", model::TextOf(operation) + " => " + AnswerText(replies.front()));
+  }
   if (watcher_) watcher_(operation, replies.front());
   return replies.front();
 }

@@ -87,7 +87,11 @@ void BucketEnv::RunInParallel(size_t count, size_t, absl::FunctionRef<void(size_
 }
 
 std::shared_ptr<const int> BucketEnv::Duplicate(int fd) {
-  return Strikes(FaultKind::kNoThread) ? nullptr : std::make_shared<int>(fd);
+  if (!Strikes(FaultKind::kNoThread)) return std::make_shared<int>(fd);
+  // This upload fails for good. A data server would start another one.
+  site_->files.at(static_cast<size_t>(fd)).faulty = true;
+  site_->world->Trace("!dn", "has too many open files");
+  return nullptr;
 }
 
 size_t BucketEnv::ReadFile(int fd, uint64_t offset, std::span<char> to) {

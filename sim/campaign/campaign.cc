@@ -175,12 +175,13 @@ CampaignResult RunCampaign(const CampaignOptions& options, std::ostream& out) {
 int ReportCampaign(const CampaignOptions& options, const CampaignResult& result,
                    std::ostream& out) {
   const uint64_t ended = result.passed + result.failures.size();
-  out << "\nWhat the runs reached:\n";
+  const bool large = ended >= options.seeds_to_hit_all_probes;
+  out << (result.probes.counts() == Probes().counts() ? "" : "\nWhat the runs reached:\n");
   std::vector<std::string_view> never;
   for (int i = 0; i < kProbes; ++i) {
     const auto probe = static_cast<Probe>(i);
     const std::string_view text = kProbeTexts[static_cast<size_t>(i)];
-    const bool expected = MustReach(options.run, probe);
+    const bool expected = large && MustReach(options.run, probe);
     if (!expected && result.probes.count(probe) == 0) continue;
     out << absl::StreamFormat("%14d  %s\n", result.probes.count(probe), text);
     if (result.probes.count(probe) == 0) never.push_back(text);
@@ -202,7 +203,7 @@ int ReportCampaign(const CampaignOptions& options, const CampaignResult& result,
     out << "failed seed " << failure.recipe.seed << " (" << failure.violation.oracle
         << "): " << FormatReplay("nssim", options.run, failure.recipe) << "\n";
   }
-  const bool probes_failed = !never.empty() && ended >= options.seeds_to_hit_all_probes;
+  const bool probes_failed = !never.empty();
   if (probes_failed) out << "a campaign of this size must reach everything\n";
   out << result.passed << " passed, " << result.failures.size() << " failed" << std::endl;
   return result.failures.empty() && !probes_failed ? 0 : 1;

@@ -25,7 +25,10 @@ std::string FormatReplay(const char* program, const RunOptions& run, const Recip
   std::string command = Concat(run.released != nullptr ? "nssim_mixed --mixed" : program,
                                " --seed ", FormatRecipe(recipe), " --trace");
   if (run.part) command += Concat(" --tier ", NameOf(*run.part));
-  if (run.backend == Backend::kOts && !run.part) command += " --backend ots";
+  // A planted bug would choose its own tier.
+  const bool planted = !NameOf(run.bugs).empty() && program == std::string_view("nssim");
+  if (!run.part && run.backend == Backend::kOts) command += " --backend ots";
+  if (TierOf(run) == Tier::kCluster && planted) command += " --backend raft";
   const FaultSet off = FaultSet::All().Without(run.allowed);
   if (!off.empty()) command += Concat(" --without \"", off.ToString(), "\"");
   if (!NameOf(run.bugs).empty()) command += Concat(" --plant ", NameOf(run.bugs));

@@ -3,6 +3,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 
 #include "core/base/concat.h"
@@ -136,7 +137,8 @@ absl::Status ParseRunLine(const Line& line, RunOptions* options) {
 absl::Status ParseTier(const Line& line, Scenario* scenario) {
   const std::optional<Tier> tier = FindTier(line.rest);
   if (line.word != "tier" || !tier) {
-    return absl::InvalidArgumentError("begin with the tier, as in 'tier raft' or 'tier cluster'");
+    return absl::InvalidArgumentError("begin with 'tier' and one of these: " +
+                                      absl::StrJoin(kTierNames, " ", absl::StreamFormatter()));
   }
   if (tier == Tier::kRaft) scenario->script.emplace();
   return SetTier(*tier, &scenario->options);
@@ -180,7 +182,7 @@ absl::StatusOr<Scenario> ParseScenario(std::string_view text) {
     if (parsed.ok()) continue;
     return absl::InvalidArgumentError(Concat("line ", number, ": ", parsed.message()));
   }
-  if (!scenario) return absl::InvalidArgumentError("it is empty");
+  if (!scenario) return absl::InvalidArgumentError("it is empty, or is a directory");
   return *scenario;
 }
 

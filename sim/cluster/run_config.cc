@@ -293,11 +293,11 @@ std::string RunConfig::ToString() const {
                          begins_with_raft ? ", after a cluster with raft" : "", "; for raft: ")
           : "",
       options.released != nullptr ? "mixed versions, " : "", nodes, " nodes, election timeout ",
-      node.raft.election_timeout / kMillisecond,
-      election_timeouts.empty() ? "" : " or another at each start", " ms, segments ",
-      node.log.segment_bytes, " B in blocks of ", node.log.block_bytes, ", flush after ",
-      node.flush_after_log_bytes, " B, cached ", node.raft.cached_bytes, " B, ", clients,
-      " clients", follower_reads ? ", reads from followers" : "",
+      election_timeouts.empty() ? absl::StrCat(node.raft.election_timeout / kMillisecond, " ms")
+                                : "drawn at each start",
+      ", segments ", node.log.segment_bytes, " B in blocks of ", node.log.block_bytes,
+      ", flush after ", node.flush_after_log_bytes, " B, cached ", node.raft.cached_bytes, " B, ",
+      clients + narrow_writers, " clients", follower_reads ? ", reads from followers" : "",
       search_history ? ", history searched" : "", tokens ? ", tokens" : "", trash ? ", trash" : "",
       imports ? ", imports" : "", history ? ", history" : "",
       data_servers > 0 ? absl::StrCat(", ", data_servers, " data servers") : "",

@@ -612,6 +612,9 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
   World world(options.seed, config.faults, trace, hooks.timeline);
   if (options.schedule) world.director().Replay(*options.schedule);
   RunResult result;
+  result.config =
+      absl::StrCat("tier ", ToAbsl(NameOf(*options.part)), "; faults: ", config.faults.ToString());
+  if (trace != nullptr) *trace << "seed " << options.seed << ": " << result.config << "\n";
   result.violation = CatchViolation([&] {
     if (options.part == Tier::kNamespace) RunNamespaceTier(&world, options.bugs);
     if (options.part == Tier::kMirror) RunMirrorTier(&world, &result.probes, config);
@@ -621,7 +624,6 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
   result.fingerprint = world.fingerprint();
   result.virtual_time = world.now();
   result.events = world.events_run();
-  result.config = absl::StrCat("tier ", ToAbsl(NameOf(*options.part)));
   if (result.violation) result.schedule = world.director().Recorded();
   return result;
 }
