@@ -8,12 +8,15 @@
 
 #include "core/base/check.h"
 
-// Null without AddressSanitizer.
 extern "C" {
+// Null without AddressSanitizer.
 // NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming)
 [[gnu::weak]] void __sanitizer_start_switch_fiber(void** saved, const void* bottom, size_t bytes);
 [[gnu::weak]] void __sanitizer_finish_switch_fiber(void* saved, const void** bottom, size_t* bytes);
 // NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming)
+
+// With _FORTIFY_SOURCE, the name _longjmp means a variant that refuses to jump to another stack.
+[[noreturn]] void JumpAcrossStacks(jmp_buf to, int value) noexcept asm("_longjmp");
 }
 
 namespace jfs::sim {
@@ -39,7 +42,7 @@ void EndSwitch(void* saved, const void** bottom, size_t* bytes) {
 
 // Unlike swapcontext, this makes no system call for the signal mask.
 [[gnu::noinline]] void Switch(jmp_buf from, jmp_buf to) {
-  if (_setjmp(from) == 0) _longjmp(to, 1);
+  if (_setjmp(from) == 0) JumpAcrossStacks(to, 1);
 }
 
 }  // namespace
@@ -120,7 +123,7 @@ class Fiber : public std::enable_shared_from_this<Fiber> {
     self->body_ = nullptr;
     self->ended_ = true;
     BeginSwitch(nullptr, self->caller_stack_, self->caller_stack_bytes_);
-    _longjmp(self->caller_, 1);
+    JumpAcrossStacks(self->caller_, 1);
   }
 
   Threads* const owner_;
