@@ -107,7 +107,8 @@ void TryErasedTail(VirtualDisk::Files files, const log::Options& options,
                    const log::RecoveredLog& intact) {
   if (intact.entries.empty()) return;
   const std::string_view mark = intact.entries.back().payload.view().substr(0, 24);
-  for (auto& [name, bytes] : files) {
+  for (auto& file : files) {
+    std::string& bytes = file.second;
     const size_t at = bytes.rfind(mark);
     if (mark.empty() || at == std::string::npos) continue;
     bytes.replace(at - at % options.block_bytes, options.block_bytes, options.block_bytes, '\0');
