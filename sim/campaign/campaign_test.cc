@@ -72,8 +72,7 @@ TEST(CampaignTest, FailuresAreReportedWithTheirReplayAndExitCode) {
   std::ostringstream bad;
   const CampaignResult canary = RunCampaign(options, bad);
   EXPECT_EQ(ReportCampaign(options, canary, bad), 1);
-  EXPECT_NE(bad.str().find("nssim --seed 2 --trace --backend raft --plant canary\n"),
-            std::string::npos)
+  EXPECT_NE(bad.str().find("nssim --seed 2 --trace --plant canary\n"), std::string::npos)
       << bad.str();
   EXPECT_NE(bad.str().find("0 passed, 3 failed\n"), std::string::npos);
 }

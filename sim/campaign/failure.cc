@@ -25,10 +25,12 @@ std::string FormatReplay(const char* program, const RunOptions& run, const Recip
   std::string command = Concat(run.released != nullptr ? "nssim_mixed --mixed" : program,
                                " --seed ", FormatRecipe(recipe), " --trace");
   if (run.part) command += Concat(" --tier ", NameOf(*run.part));
-  // A planted bug would choose its own tier.
-  const bool planted = !NameOf(run.bugs).empty() && program == std::string_view("nssim");
   if (!run.part && run.backend == Backend::kOts) command += " --backend ots";
-  if (TierOf(run) == Tier::kCluster && planted) command += " --backend raft";
+  // A planted bug would choose its own tier.
+  const absl::StatusOr<const Mutant*> planted = FindMutant(NameOf(run.bugs));
+  if (planted.ok() && (*planted)->tier > Tier::kCluster && TierOf(run) == Tier::kCluster) {
+    command += " --backend raft";
+  }
   const FaultSet off = FaultSet::All().Without(run.allowed);
   if (!off.empty()) command += Concat(" --without \"", off.ToString(), "\"");
   if (!NameOf(run.bugs).empty()) command += Concat(" --plant ", NameOf(run.bugs));

@@ -684,7 +684,7 @@ void Cluster::CheckDirectoryChanges(NodeId node, const node::Output& output) con
 }
 
 void Cluster::CheckIdleLog(NodeId node) const {
-  if (destroyed_ || journal_ != nullptr) return;
+  if (destroyed_) return;
   TryErasedTail(process(node).disk().DurableFiles(), process(node).config().log, LogOf(node));
 }
 

@@ -103,7 +103,8 @@ class Cluster : public NetworkHost, public ProcessHost {
   // The one node whose disk may have lost something.
   std::optional<NodeId> victim() const { return victim_; }
 
-  // REQUIRES: the master has written no entry for longer than its idle watermark takes.
+  // REQUIRES: the master has a Raft log, and has written no entry for longer than its idle
+  // watermark takes.
   void CheckIdleLog(NodeId node) const;
 
   // The greatest sequence that a leader has called mirrored, by its status or by what it

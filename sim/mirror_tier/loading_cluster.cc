@@ -35,9 +35,7 @@ class LoadingCluster::Leader final : public MirrorProcess {
         cluster_->Apply(out);
         // Loads are too short for crashes at random times.
         if (cluster_->loaded() || !dice_.Fault(FaultKind::kCrash, {1, 4}, 300)) return Step();
-        cluster_->site_->world->Trace("!" + name(), "crash after a chunk");
-        Kill();
-        cluster_->Elect();
+        Crash("after a chunk");
       });
     }
     return effects;

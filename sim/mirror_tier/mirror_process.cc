@@ -17,6 +17,12 @@ void MirrorProcess::Pause(Duration time) {
   site_->world->After(time, [this] { Step(); });
 }
 
+void MirrorProcess::Crash(std::string_view when) {
+  site_->world->Trace("!" + name_, Concat("crash ", when));
+  Kill();
+  own_cluster_->Elect();
+}
+
 void MirrorProcess::Step() {
   World* const world = site_->world;
   if (dead_ || world->now() < paused_until_) return;
@@ -42,10 +48,7 @@ void MirrorProcess::Step() {
                               ended_.push_back({token, std::move(outcome)});
                               Step();
                             });
-    if (!crashes) continue;
-    world->Trace("!" + name_, "crash after a request");
-    Kill();
-    return own_cluster_->Elect();
+    if (crashes) return Crash("after a request");
   }
   if (effects.deadline <= world->now()) Violate("liveness", Concat(name_, " waits busily"));
   if (std::exchange(timer_, effects.deadline) == effects.deadline || timer_ == kNever) return;

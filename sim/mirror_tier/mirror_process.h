@@ -37,6 +37,8 @@ class MirrorProcess {
   // Steps the machine, unless the process is dead or paused.
   void Step();
   void Kill() { dead_ = true; }
+  // Kills the process as a fault, and lets its cluster elect the next leader.
+  void Crash(std::string_view when);
   // Another master leads. This one does not know it, and nothing that it proposes is committed.
   void Depose() { deposed_ = true; }
   void Pause(Duration time);

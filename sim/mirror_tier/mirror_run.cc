@@ -298,14 +298,16 @@ class MirrorRun {
       for (const ots::Row& row : ReadTable(&tablestore_, mirror::DataTableOf(fence_->copy))) {
         if (!mirror::DecodeDataRow(row)->value.has_value()) return "a tombstone";
       }
+      const auto tables = ots::ReadListTable(tablestore_.Look(ots::ListTable()).body);
+      if (tables->size() > 2) return "the table of an earlier copy";
+      if (limits.keep_runs > 0) return "";
       for (const ots::Row& row : ReadTable(&tablestore_, mirror::kJournalTable)) {
         // The parts of an unfinished run stay until the next run is applied.
         const auto part = mirror::DecodeJournalRow(row);
-        if (limits.keep_runs > 0 || !part.ok()) continue;
+        if (!part.ok()) continue;
         if (part->copy != fence_->copy || part->first <= fence_->last) return "an applied run";
       }
-      const auto tables = ots::ReadListTable(tablestore_.Look(ots::ListTable()).body);
-      return tables->size() > 2 ? "the table of an earlier copy" : "";
+      return "";
     };
     for (int round = 0; !find_leftover().empty(); ++round) {
       if (round == 5) Violate("mirror", find_leftover() + " is never removed");
@@ -326,7 +328,8 @@ class MirrorRun {
     world_->Trace("!ots", tampering.text);
     // So must the reader of -metaVerify and -history.
     std::optional<MirrorImage> image;
-    CatchViolation([&] { image = ReadMirror(&tablestore_); });
+    const std::optional<Violation> seen = CatchViolation([&] { image = ReadMirror(&tablestore_); });
+    if (seen && seen->oracle == "check") Violate(seen->oracle, seen->text);
     if (image && tampering.in_journal) CheckRows("corruption", image->fence, image->rows);
     const bool uploads = dice_.Percent(30);
     if (uploads || tampering.unreadable) {

@@ -47,6 +47,8 @@ bool ByLeader(const ns::Operation& operation) {
          std::holds_alternative<ns::BeginLineage>(operation);
 }
 
+}  // namespace
+
 kv::MemoryStore::Map MirroredOf(const kv::MemoryStore& store) {
   kv::MemoryStore::Map rows;
   for (const auto& [key, value] : store.contents()) {
@@ -54,8 +56,6 @@ kv::MemoryStore::Map MirroredOf(const kv::MemoryStore& store) {
   }
   return rows;
 }
-
-}  // namespace
 
 CommittedHistory::CommittedHistory(PlantedBugs bugs, Probes* probes)
     : bugs_(bugs), probes_(probes) {

@@ -26,6 +26,9 @@ namespace jfs::sim {
 // the log.
 using Attempt = std::string;
 
+// Returns the rows of a state that a mirror holds.
+kv::MemoryStore::Map MirroredOf(const kv::MemoryStore& store);
+
 // The one sequence of entries on which all nodes must agree. The first node that commits an index
 // defines its entry. Two implementations execute every entry. The oracle's own namespace takes one
 // entry at a time, and gives the hash that every node's state must have at that index. The

@@ -60,18 +60,36 @@ std::string DamageLogFiles(VirtualDisk::Files* files, const VirtualDisk::Files& 
   return Concat("damage ", kind, " to ", name, " at ", at);
 }
 
+// Returns whether the newest segment has vanished: nothing shows that it was ever in use. Only a
+// later segment would prove that.
+bool NewestHasVanished(VirtualDisk::Files intact, const VirtualDisk::Files& damaged,
+                       const log::Options& options) {
+  const auto newest = std::find_if(intact.rbegin(), intact.rend(), [](const auto& file) {
+    return log::ParseSegmentFileName(file.first).has_value();
+  });
+  const auto found = damaged.find(newest->first);
+  if (found == damaged.end()) return true;
+  const uint64_t bytes = options.block_bytes;
+  const auto has_block = [&](uint64_t block) {
+    return found->second.size() > block * bytes &&
+           found->second.compare(block * bytes, bytes, newest->second, block * bytes, bytes) == 0;
+  };
+  if (has_block(0)) return false;
+  if (!has_block(1)) return true;
+  // Block 1 shows nothing if it has no batch.
+  const size_t entries = RecoverFiles(intact, options)->entries.size();
+  newest->second.replace(0, 2 * bytes, 2 * bytes, '\0');
+  const absl::StatusOr<log::RecoveredLog> without = RecoverFiles(intact, options);
+  return without.ok() && without->entries.size() == entries;
+}
+
 }  // namespace
 
-void TryCorruptLog(VirtualDisk::Files files, const VirtualDisk::Files& foreign,
-                   log::Options options, const log::RecoveredLog& intact,
+void TryCorruptLog(const VirtualDisk::Files& original, const VirtualDisk::Files& foreign,
+                   const log::Options& written_with, const log::RecoveredLog& intact,
                    std::optional<node::AppliedRow> state, Random* random) {
-  const auto newest_header = [&files, bytes = options.block_bytes] {
-    const auto newest = std::find_if(files.rbegin(), files.rend(), [](const auto& file) {
-      return log::ParseSegmentFileName(file.first).has_value();
-    });
-    return newest == files.rend() ? "" : newest->second.substr(0, bytes);
-  };
-  const std::string header = newest_header();
+  VirtualDisk::Files files = original;
+  log::Options options = written_with;
   std::string what;
   for (uint64_t left = random->Between(1, 3); left > 0 && !files.empty(); --left) {
     what += DamageLogFiles(&files, foreign, options.block_bytes, random) + ", ";
@@ -97,8 +115,7 @@ void TryCorruptLog(VirtualDisk::Files files, const VirtualDisk::Files& foreign,
   const uint64_t last = intact.base.index + intact.entries.size();
   const uint64_t kept =
       std::max(log->base.index + log->entries.size(), state ? state->at.index.value : 0);
-  // Only a later segment proves that a segment has existed.
-  if (kept < last && !log->torn_tail && newest_header() == header) {
+  if (kept < last && !log->torn_tail && !NewestHasVanished(original, files, written_with)) {
     Violate("corruption", Concat("after ", what, "a master that has lost entries goes on voting"));
   }
 }

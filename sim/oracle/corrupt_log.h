@@ -13,8 +13,8 @@ namespace jfs::sim {
 // Damages a copy of an intact log in more ways than a cluster could survive, and starts and rescues
 // a master with it. Violates if the recovery invents or alters an entry, or if a master that has
 // noticed a loss would go on voting. `foreign` are the files of another master.
-void TryCorruptLog(VirtualDisk::Files files, const VirtualDisk::Files& foreign,
-                   log::Options options, const log::RecoveredLog& intact,
+void TryCorruptLog(const VirtualDisk::Files& original, const VirtualDisk::Files& foreign,
+                   const log::Options& written_with, const log::RecoveredLog& intact,
                    std::optional<node::AppliedRow> state, Random* random);
 
 // Erases a block of the last entry from a copy of a log that has been idle for a while. Violates if

@@ -59,9 +59,8 @@ void JournalOracle::AfterStep(NodeId node, const node::Node& master, const node:
 
 void JournalOracle::CheckLoaded(NodeId node, uint64_t sequence, const kv::MemoryStore& disk) const {
   if (sequence == 0 || !leaderships_.contains(fence_.holder)) return;
-  kv::MemoryStore::Map rows = disk.contents();
-  std::erase_if(rows, [](const auto& row) { return !ns::IsMirrored(row.first); });
-  const std::string difference = FindDifference(history_->MirroredRowsAt(sequence), rows);
+  const std::string difference =
+      FindDifference(history_->MirroredRowsAt(sequence), MirroredOf(disk));
   if (!difference.empty())
     Blame("replica", node, "has loaded sequence ", sequence, ": ", difference);
 }
