@@ -18,10 +18,10 @@
 
 #include "core/base/check.h"
 #include "core/base/codec.h"
-#include "core/mirror/fence.h"
 #include "core/mirror/journal.h"
-#include "core/mirror/run_reader.h"
-#include "core/mirror/tables.h"
+#include "core/mirror/tablestore/fence_row.h"
+#include "core/mirror/tablestore/run_reader.h"
+#include "core/mirror/tablestore/tables.h"
 #include "core/ots/row.h"
 
 namespace jfs::mirror {

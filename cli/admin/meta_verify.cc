@@ -17,6 +17,7 @@
 #include "cli/common/complain.h"
 #include "cli/common/position_text.h"
 #include "core/base/concat.h"
+#include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ns/keys.h"
 #include "net/event_loop.h"
 #include "net/hdfs/client/file_system.h"
@@ -33,15 +34,10 @@ enum ExitCode : int { kEqual = 0, kDiffer = 1, kNoMirror = 1, kNotCompared = 2 }
 
 class RealSources : public MirrorSources {
  public:
-  RealSources(tablestore::Client* tablestore, rpc::IpcClient* masters, Duration timeout)
-      : tablestore_(*tablestore),
-        masters_(*masters),
-        timeout_(timeout),
-        begun_(net::EventLoop::Now()) {}
+  RealSources(mirror::Inspector* inspector, rpc::IpcClient* masters)
+      : inspector_(*inspector), masters_(*masters), begun_(net::EventLoop::Now()) {}
 
-  absl::StatusOr<std::string> Ask(const ots::Request& request) override {
-    return AskTablestore(&tablestore_, request, timeout_);
-  }
+  mirror::Inspector& inspector() override { return inspector_; }
 
   absl::StatusOr<Page> Rows(const std::string& start_after) override {
     ::jfs::jindo::MirroredRowsRequestProto request;
@@ -64,9 +60,8 @@ class RealSources : public MirrorSources {
   }
 
  private:
-  tablestore::Client& tablestore_;
+  mirror::Inspector& inspector_;
   rpc::IpcClient& masters_;
-  const Duration timeout_;  // per call
   const Micros begun_;
 };
 
@@ -99,7 +94,10 @@ int MetaVerify(const ServiceFlags& flags, uint64_t show) {
   const absl::StatusOr<std::unique_ptr<tablestore::Client>> tablestore = ConnectTablestore(flags);
   if (!tablestore.ok()) return Fail(kMetaVerify, tablestore.status(), kUsageError);
   rpc::IpcClient masters(ClientOptions(flags, service->masters));
-  RealSources sources(tablestore->get(), &masters, flags.timeout_seconds * kSecond);
+  mirror::TablestoreInspector inspector([&](const ots::Request& request) {
+    return AskTablestore(tablestore->get(), request, flags.timeout_seconds * kSecond);
+  });
+  RealSources sources(&inspector, &masters);
   uint64_t shown = 0;
   const absl::StatusOr<MirrorComparison> result =
       CompareMirror({}, &sources, [&](const MirrorDifference& difference) {

@@ -11,10 +11,7 @@
 #include "cli/common/position_text.h"
 #include "core/base/hash.h"
 #include "core/base/status_macros.h"
-#include "core/mirror/fence.h"
 #include "core/mirror/image.h"
-#include "core/mirror/tables.h"
-#include "core/ots/requests.h"
 
 namespace jfs::cli {
 namespace {
@@ -51,9 +48,8 @@ class Comparison {
   // Runs the comparison. Aborted means that journal rows were deleted before they were read.
   absl::StatusOr<MirrorComparison> Run() {
     JFS_ASSIGN_OR_RETURN(const Fence fence, ReadFence());
-    copy_ = fence.copy;
     image_.emplace(fence, &DigestOf);
-    JFS_RETURN_IF_ERROR(ReadData());
+    JFS_RETURN_IF_ERROR(ReadData(fence));
     JFS_RETURN_IF_ERROR(CompareState());
     return result_;
   }
@@ -62,11 +58,7 @@ class Comparison {
 
  private:
   absl::StatusOr<Fence> ReadFence() {
-    JFS_ASSIGN_OR_RETURN(const std::string body,
-                         sources_.Ask(ots::GetRow(mirror::kJournalTable, mirror::FenceKey())));
-    JFS_ASSIGN_OR_RETURN(const std::optional<ots::Row> row, ots::ReadGetRow(body));
-    if (!row.has_value()) return absl::NotFoundError("the journal table has no fence");
-    JFS_ASSIGN_OR_RETURN(Fence fence, mirror::DecodeFence(*row));
+    JFS_ASSIGN_OR_RETURN(Fence fence, sources_.inspector().ReadFence());
     if (fence.filling.has_value()) {
       return absl::UnavailableError(
           "a backfill builds the mirror just now: compare when jindo jfs -metaStatus -detail says "
@@ -75,25 +67,12 @@ class Comparison {
     return fence;
   }
 
-  template <typename Take>
-  absl::Status ReadRange(ots::RangeRequest range, const Take& take) {
-    while (true) {
-      JFS_ASSIGN_OR_RETURN(const std::string body, sources_.Ask(ots::GetRange(range)));
-      JFS_ASSIGN_OR_RETURN(const ots::RangePage page, ots::ReadGetRange(body));
-      JFS_RETURN_IF_ERROR(take(page));
-      if (!page.next_start.has_value()) return absl::OkStatus();
-      range.inclusive_start = *page.next_start;
-    }
-  }
-
-  absl::Status ReadData() {
-    const ots::RangeRequest range = mirror::WholeTable(mirror::DataTableOf(copy_));
-    const absl::Status read = ReadRange(range, [this](const ots::RangePage& page) -> absl::Status {
-      for (const ots::Row& row : page.rows) {
-        JFS_RETURN_IF_ERROR(image_->AddData(row));
-      }
-      return FollowJournal();
-    });
+  absl::Status ReadData(const Fence& fence) {
+    const absl::Status read =
+        sources_.inspector().ScanBase(fence, [&](std::vector<mirror::DataRow> rows) {
+          for (mirror::DataRow& row : rows) image_->AddData(std::move(row));
+          return FollowJournal();
+        });
     JFS_RETURN_IF_ERROR(read);
     return FollowJournal();
   }
@@ -102,19 +81,8 @@ class Comparison {
   absl::Status FollowJournal() {
     JFS_ASSIGN_OR_RETURN(const Fence fence, ReadFence());
     lineage_ = fence.lineage;
-    absl::Status read;
-    if (image_->next() <= fence.last) {
-      ots::RangeRequest range;
-      range.table = std::string(mirror::kJournalTable);
-      range.inclusive_start = mirror::JournalKey(copy_, image_->next(), 0);
-      range.exclusive_end = mirror::JournalKey(copy_, fence.last + 1, 0);
-      read = ReadRange(range, [this](const ots::RangePage& page) -> absl::Status {
-        for (const ots::Row& row : page.rows) {
-          JFS_RETURN_IF_ERROR(image_->AddJournal(row));
-        }
-        return absl::OkStatus();
-      });
-    }
+    absl::Status read = sources_.inspector().ScanJournal(
+        fence, image_->next(), [&](const mirror::JournalRun& run) { return image_->AddRun(run); });
     if (read.ok()) read = image_->Check(fence);
     if (!absl::IsDataLoss(read)) return read;
     // Rows that were applied meanwhile may be deleted.
@@ -215,7 +183,6 @@ class Comparison {
   const ComparisonLimits& limits_;
   MirrorSources& sources_;
   const std::function<void(const MirrorDifference&)>& report_;
-  uint64_t copy_ = 0;  // that is compared
   std::optional<Image> image_;
   uint64_t lineage_ = 0;  // of the fence
   MirrorComparison result_;

@@ -9,10 +9,10 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
-#include "core/ots/exchange.h"
+#include "core/mirror/inspector.h"
 #include "net/jindo/proto/jindo.pb.h"
 
-// Compares the mirror in Tablestore with the state of the masters, row by row, while both change.
+// Compares the mirror with the state of the masters, row by row, while both change.
 //
 // The masters return their rows in pages, each as of one position. The mirror's image is known as
 // of every position since its checkpoint (core/mirror/image.h). So each page is compared with the
@@ -23,8 +23,7 @@ class MirrorSources {
  public:
   using Page = ::jfs::jindo::MirroredRowsResponseProto;
   virtual ~MirrorSources() = default;
-  // Returns the body of Tablestore's answer to a read. NotFound if the table does not exist.
-  virtual absl::StatusOr<std::string> Ask(const ots::Request& request) = 0;
+  virtual mirror::Inspector& inspector() = 0;
   // Returns the masters' page of rows after this key.
   virtual absl::StatusOr<Page> Rows(const std::string& start_after) = 0;
   // Waits. Returns the time since the beginning.

@@ -12,9 +12,10 @@
 
 #include "core/base/hash.h"
 #include "core/kv/memory_store.h"
-#include "core/mirror/fence.h"
 #include "core/mirror/journal.h"
-#include "core/mirror/tables.h"
+#include "core/mirror/tablestore/fence_row.h"
+#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ots/requests.h"
 #include "core/outbox/outbox_row.h"
 #include "ots_mock/engine/engine.h"
@@ -113,7 +114,8 @@ class Masters : public MirrorSources {
   }
 
   // MirrorSources
-  absl::StatusOr<std::string> Ask(const ots::Request& request) override {
+  mirror::Inspector& inspector() override { return inspector_; }
+  absl::StatusOr<std::string> Ask(const ots::Request& request) {
     if (before_ask) before_ask(request);
     const ots::Answer answer = Execute(request);
     if (!answer.error.has_value()) return answer.body;
@@ -147,6 +149,9 @@ class Masters : public MirrorSources {
   std::function<void()> before_page, during_pause;
 
  private:
+  mirror::TablestoreInspector inspector_{
+      [this](const ots::Request& request) { return Ask(request); }};
+
   ots::Answer Execute(const ots::Request& request) {
     auto answer = engine_->Execute(request, kNow);
     EXPECT_TRUE(answer.ok()) << answer.status();

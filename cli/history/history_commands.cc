@@ -22,6 +22,7 @@
 #include "core/base/status_macros.h"
 #include "core/history/deleted_rows.h"
 #include "core/history/path_history.h"
+#include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ns/permission.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
@@ -76,8 +77,9 @@ absl::Status WithJournal(const ServiceFlags& flags, const Inquiry& inquiry,
     progress.Show([&] { return Concat("has read ", ShownSize(bytes), " of the journal"); });
     return body;
   };
+  mirror::TablestoreInspector inspector(ask);
   absl::Time end = absl::InfiniteFuture();
-  return KeptJournal::Read(ask, read, [&] {
+  return KeptJournal::Read(&inspector, read, [&] {
     if (absl::Now() >= end) return false;
     end = std::min(end, absl::Now() + absl::Seconds(flags.timeout_seconds));
     absl::SleepFor(absl::Milliseconds(300));

@@ -20,8 +20,7 @@ void ChunkBuilder::Add(LoadedRow row) {
   rows_.push_back(std::move(row));
 }
 
-void ChunkBuilder::Close(const LoadPlace& to) {
-  std::string cursor = EncodeCursor(to);
+void ChunkBuilder::Close(std::string cursor) {
   if (cursor == from_ && rows_.empty()) return;
   Chunk chunk;
   chunk.from = std::exchange(from_, cursor);

@@ -5,8 +5,8 @@
 #include <deque>
 #include <optional>
 #include <string>
+#include <utility>
 
-#include "core/mirror/load_cursor.h"
 #include "core/mirror/loader.h"
 
 namespace jfs::mirror {
@@ -15,15 +15,15 @@ namespace jfs::mirror {
 // ends.
 class ChunkBuilder {
  public:
-  ChunkBuilder(const LoadLimits& limits, const LoadPlace& from)
-      : max_bytes_(limits.chunk_bytes), max_rows_(limits.chunk_rows), from_(EncodeCursor(from)) {}
+  ChunkBuilder(const LoadLimits& limits, std::string from)
+      : max_bytes_(limits.chunk_bytes), max_rows_(limits.chunk_rows), from_(std::move(from)) {}
 
   // Returns whether the current chunk must end before `row`. A chunk has at least one row, of any
   // size.
   bool Full(const LoadedRow& row) const;
   void Add(LoadedRow row);
-  // Ends the current chunk at `to`. Does nothing if it has no rows and began there.
-  void Close(const LoadPlace& to);
+  // Ends the current chunk at `cursor`. Does nothing if it has no rows and began there.
+  void Close(std::string cursor);
 
   // Returns the number of ended chunks that were not taken yet.
   size_t ready() const { return ready_.size(); }

@@ -5,16 +5,11 @@
 #include <optional>
 #include <string>
 
-#include "absl/status/statusor.h"
-
 #include "core/mirror/io.h"
-#include "core/ots/exchange.h"
-#include "core/ots/requests.h"
-#include "core/ots/row.h"
 
-// The fence is the row that names the cluster that may write the mirror, and says how far the
-// mirror goes (docs/internals/formats/mirror.md). Each change is a compare-and-set of `revision`.
-// So a request that arrives late, or comes from a writer that was replaced, changes nothing.
+// The fence names the cluster that may write the mirror, and says how far the mirror goes
+// (docs/internals/formats/mirror.md). Each change is a compare-and-set of `revision`. So a request
+// that arrives late, or comes from a writer that was replaced, changes nothing.
 namespace jfs::mirror {
 
 enum class FenceState : uint8_t { kOpen = 1, kSealed = 2 };
@@ -48,7 +43,7 @@ struct Filling {
 };
 
 struct Fence : CopyEnd {
-  // Counts the changes of this row.
+  // Counts the changes of the fence.
   uint64_t revision = 1;
   FenceState state = FenceState::kOpen;
   // The id, as text, of the cluster that writes the mirror (kOpen) or wrote it last (kSealed).
@@ -81,20 +76,6 @@ bool IsLog(const Fence& fence);
 // nothing if there is no complete copy.
 std::optional<Fence> ReadableCopy(const Fence& fence);
 
-ots::PrimaryKey FenceKey();
-// Returns the row of the fence from the answer to a GetRow, or nothing if there is no such row or
-// no table. Returns Unavailable, with the reason alone, if the answer does not tell.
-absl::StatusOr<std::optional<ots::Row>> FenceRowOf(const ots::Outcome& outcome);
-// Returns DataLoss if a column is missing or wrong, and names it. Returns FailedPrecondition for an
-// unknown version.
-absl::StatusOr<Fence> DecodeFence(const ots::Row& row);
-// Returns the change that creates the fence, if there is none.
-ots::RowChange CreateFence(const Fence& fence);
-// Returns the change that replaces the fence, if it still has revision `after.revision - 1`.
-ots::RowChange ChangeFence(const Fence& after);
-// Returns a write whose condition never holds. Its error shows whether a transaction has locked the
-// fence, which a read does not.
-ots::RowChange ProbeFence(const Fence& fence);
 // Returns a text for messages: "open, lineage 2, cluster 00c0ffee, term 7, sequence 120, applied up
 // to 100".
 std::string FormatFence(const Fence& fence);

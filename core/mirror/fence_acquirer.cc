@@ -4,23 +4,27 @@
 #include <vector>
 
 #include "core/base/concat.h"
-#include "core/mirror/tables.h"
-#include "core/ots/error.h"
 #include "core/outbox/outbox_row.h"
 
 namespace jfs::mirror {
 
-FenceAcquirer::FenceAcquirer(const UploadLimits& limits, Writer writer, PlantedBugs bugs,
+FenceAcquirer::FenceAcquirer(const Terms& terms, Writer writer, PlantedBugs bugs, Keeper* keeper,
                              Backoff* backoff, UploadIo* io)
-    : call_deadline_(limits.call_deadline),
+    : terms_(terms),
       writer_(std::move(writer)),
       bugs_(bugs),
+      keeper_(keeper),
       backoff_(backoff),
       io_(io) {}
 
 void FenceAcquirer::Advance() {
-  if (preparation_.has_value() || io_->FenceBusy() || !io_->Due(backoff_->until())) return;
-  io_->Send(CallPurpose::kReadFence, ots::GetRow(kJournalTable, FenceKey()));
+  if (preparing_) {
+    const std::optional<Keeper::Prepared> prepared = keeper_->AdvancePreparation();
+    if (!prepared.has_value()) return;
+    OnPrepared(*prepared);
+  }
+  if (io_->FenceBusy() || !io_->Due(backoff_->until())) return;
+  io_->Send(CallPurpose::kReadFence, keeper_->ledger().Read());
 }
 
 std::optional<AcquiredFence> FenceAcquirer::OnRead(const std::optional<Fence>& fence,
@@ -34,9 +38,9 @@ std::optional<AcquiredFence> FenceAcquirer::OnRead(const std::optional<Fence>& f
     --taking_->revision;
     return Acquired(io_->now());
   }
-  const ots::RowChange change =
-      take->kind == TakeOver::Kind::kCreate ? CreateFence(take->after) : ChangeFence(take->after);
-  io_->Send(CallPurpose::kTakeFence, ots::WriteRow(kJournalTable, change));
+  const FenceChange change{
+      fence.has_value() ? FenceChange::Kind::kTake : FenceChange::Kind::kCreate, *taking_};
+  io_->Send(CallPurpose::kTakeFence, keeper_->ledger().Write(change));
   return std::nullopt;
 }
 
@@ -60,7 +64,7 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     own_chain = OwnChain(read.last);
   }
   if (!io_->state_ok()) return std::nullopt;
-  TakeOver take = CheckFence(writer_, fence, io_->outbox_end(), own_chain, StillClaims());
+  TakeOver take = CheckFence(terms_, writer_, fence, io_->outbox_end(), own_chain, StillClaims());
   if (take.kind == TakeOver::Kind::kRefused) return refuse(take.problem, Event::Severity::kError);
   if (take.kind == TakeOver::Kind::kSuperseded) return refuse(take.problem, Event::Severity::kInfo);
   if (take.kind == TakeOver::Kind::kClaimed) io_->ReportFence(*fence);
@@ -73,16 +77,20 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     const bool whole = OwnChain(writer_.backfill->begins - 1).has_value();
     if (!io_->state_ok()) return std::nullopt;
     if (!whole) {
-      return refuse(
-          Concat("The backfill that began at sequence ", writer_.backfill->begins,
-                 " is gone from Tablestore, and cannot go on. Begin another one with 'jindo jfs "
-                 "-metaBackfill'."),
-          Event::Severity::kError);
+      return refuse(Concat("The backfill that began at sequence ", writer_.backfill->begins,
+                           " is gone from ", terms_.store,
+                           ", and cannot go on. Begin another one with 'jindo jfs "
+                           "-metaBackfill'."),
+                    Event::Severity::kError);
     }
   }
-  // Claiming a mirror changes only the fence, so the instance needs no preparation.
+  // Claiming a mirror changes only the fence, so the store needs no preparation.
   if (!writer_.claim_only && prepared_copy_ != take.after.copy) {
-    Prepare(take.after.copy, take.begins_copy);
+    phase_ = UploadPhase::kPreparing;
+    preparing_ = true;
+    prepared_copy_ = take.after.copy;
+    unfit_.reset();
+    keeper_->Prepare(take.after.copy, take.begins_copy);
     return std::nullopt;
   }
   if (unfit_.has_value()) return refuse(*unfit_, Event::Severity::kError);
@@ -110,15 +118,16 @@ std::optional<uint64_t> FenceAcquirer::OwnChain(uint64_t sequence) {
   return row.previous_chain;
 }
 
-std::optional<AcquiredFence> FenceAcquirer::OnWritten(const ots::Outcome& outcome, Micros sent_at) {
-  if (outcome.kind == ots::Outcome::Kind::kDone) {
+std::optional<AcquiredFence> FenceAcquirer::OnWritten(const Ledger::Result& result,
+                                                      Micros sent_at) {
+  if (result.kind == Ledger::Result::Kind::kDone) {
     io_->Succeeded();
     return Acquired(sent_at);
   }
   // The next read of the fence shows what has happened.
-  if (!ots::Is(outcome.error, ots::ErrorCode::kConditionCheckFail)) {
+  if (result.kind != Ledger::Result::Kind::kRefused) {
     backoff_->Failed(io_->now());
-    io_->Failed("cannot take the mirror's fence", outcome.problem);
+    io_->Failed("cannot take the mirror's fence", result.problem);
   }
   return std::nullopt;
 }
@@ -139,43 +148,25 @@ std::optional<AcquiredFence> FenceAcquirer::Acquired(Micros confirmed_at) {
       .fence = std::move(fence), .confirmed_at = confirmed_at, .renewed_at = taking_since_};
 }
 
-void FenceAcquirer::Prepare(uint64_t copy, bool may_create) {
-  phase_ = UploadPhase::kPreparing;
-  prepared_copy_ = copy;
-  unfit_.reset();
-  preparation_.emplace(copy, may_create, Concat("trial of ", writer_.cluster),
-                       writer_.term << 16 | (++preparations_ & 0xffff));
-  SendPreparationStep(preparation_->Start());
-}
-
-void FenceAcquirer::SendPreparationStep(ots::Request request) {
-  io_->Send(CallPurpose::kPrepare, std::move(request),
-            {.repeatable = preparation_->repeatable(), .deadline = call_deadline_});
-}
-
-void FenceAcquirer::OnPreparationStep(const ots::Outcome& outcome) {
-  if (std::optional<ots::Request> next = preparation_->Ended(outcome)) {
-    return SendPreparationStep(*std::move(next));
-  }
-  atomic_writes_ = preparation_->how();
-  switch (*preparation_->result()) {
-    case Preparation::Result::kReady:
+void FenceAcquirer::OnPrepared(const Keeper::Prepared& prepared) {
+  preparing_ = false;
+  switch (prepared.kind) {
+    case Keeper::Prepared::Kind::kReady:
       io_->Succeeded();
       backoff_->Succeeded();
       phase_ = UploadPhase::kTakingOver;
       break;
-    case Preparation::Result::kFailed:
+    case Keeper::Prepared::Kind::kFailed:
       prepared_copy_ = 0;
       backoff_->Failed(io_->now());
-      io_->Failed("cannot check the Tablestore instance", preparation_->problem());
+      io_->Failed(Concat("cannot check ", terms_.here), prepared.problem);
       break;
-    case Preparation::Result::kRefused:
+    case Keeper::Prepared::Kind::kRefused:
       // Perhaps a newer leader has begun another copy, and has deleted this one.
-      unfit_ = preparation_->problem();
+      unfit_ = prepared.problem;
       phase_ = UploadPhase::kTakingOver;
       break;
   }
-  preparation_.reset();
 }
 
 }  // namespace jfs::mirror

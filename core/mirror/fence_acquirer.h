@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/mirror/backoff.h"
-#include "core/mirror/preparation.h"
+#include "core/mirror/keeper.h"
 #include "core/mirror/take_over.h"
 #include "core/mirror/upload_io.h"
 
@@ -19,25 +19,23 @@ struct AcquiredFence {
 };
 
 // Acquires the fence for a writer: reads it, decides whether the writer may have it, prepares the
-// instance, and replaces the fence by compare-and-set. Stops the uploader if the writer is refused,
+// store, and replaces the fence by compare-and-set. Stops the uploader if the writer is refused,
 // or only had to look at the mirror or claim it.
 class FenceAcquirer {
  public:
   // `backoff` paces all calls about the fence, also those of the JournalWriter.
-  FenceAcquirer(const UploadLimits& limits, Writer writer, PlantedBugs bugs, Backoff* backoff,
-                UploadIo* io);
+  FenceAcquirer(const Terms& terms, Writer writer, PlantedBugs bugs, Keeper* keeper,
+                Backoff* backoff, UploadIo* io);
 
   // Reads the fence unless a call is in flight. REQUIRES: the writer does not hold the fence.
   void Advance();
   // These take responses, and return the fence once the writer holds it and may append. `fence` is
   // unset if there is no such row.
   std::optional<AcquiredFence> OnRead(const std::optional<Fence>& fence, Micros sent_at);
-  std::optional<AcquiredFence> OnWritten(const ots::Outcome& outcome, Micros sent_at);
-  void OnPreparationStep(const ots::Outcome& outcome);
+  std::optional<AcquiredFence> OnWritten(const Ledger::Result& result, Micros sent_at);
 
   // Returns kPreparing or kTakingOver.
   UploadPhase phase() const { return phase_; }
-  AtomicWrites atomic_writes() const { return atomic_writes_; }
   // Returns whether the store must still claim the mirror that it was recovered from.
   bool StillClaims() const { return writer_.claim.has_value() && !admitted_; }
 
@@ -48,13 +46,13 @@ class FenceAcquirer {
   bool IsLeased(const std::optional<Fence>& fence) const;
   // Returns the chain of the own outbox at `sequence`, if it is known.
   std::optional<uint64_t> OwnChain(uint64_t sequence);
-  void Prepare(uint64_t copy, bool may_create);
-  void SendPreparationStep(ots::Request request);
+  void OnPrepared(const Keeper::Prepared& prepared);
   std::optional<AcquiredFence> Acquired(Micros confirmed_at);
 
-  const Duration call_deadline_;
+  const Terms& terms_;
   const Writer writer_;
   const PlantedBugs bugs_;
+  Keeper* const keeper_;
   Backoff* const backoff_;
   UploadIo* const io_;
 
@@ -63,10 +61,8 @@ class FenceAcquirer {
   std::optional<Fence> taking_;  // the last fence that was sent
   Micros taking_since_;          // no attempt with it is older
 
-  std::optional<Preparation> preparation_;
-  uint64_t preparations_ = 0;
-  AtomicWrites atomic_writes_ = AtomicWrites::kBatch;
-  uint64_t prepared_copy_ = 0;  // its tables are there. 0: none
+  bool preparing_ = false;
+  uint64_t prepared_copy_ = 0;  // the store is fit for it. 0: none
   // Why that copy cannot be written. It counts only if the fence still says the same.
   std::optional<std::string> unfit_;
 };

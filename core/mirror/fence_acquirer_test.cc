@@ -2,6 +2,8 @@
 
 #include "gtest/gtest.h"
 
+#include "core/mirror/tablestore/tablestore_keeper.h"
+#include "core/mirror/tablestore/terms.h"
 #include "core/mirror/testing/upload_fixture.h"
 
 namespace jfs::mirror {
@@ -9,8 +11,11 @@ namespace {
 
 class FenceAcquirerTest : public UploadFixture {
  protected:
-  FenceAcquirer Make(Writer writer) { return {{}, std::move(writer), {}, &backoff_, &io_}; }
+  FenceAcquirer Make(Writer writer) {
+    return {kTablestoreTerms, std::move(writer), {}, &keeper_, &backoff_, &io_};
+  }
 
+  TablestoreKeeper keeper_{{}, {}, {}, &io_};
   Backoff backoff_{kSecond, 10 * kSecond};
 };
 
@@ -22,8 +27,7 @@ TEST_F(FenceAcquirerTest, PreparesBeforeItCreatesAFenceAndBacksOffOnFailure) {
   EXPECT_FALSE(acquirer.OnRead(std::nullopt, EndCall().sent_at).has_value());
   acquirer.Advance();
   ASSERT_EQ(NextStep(), "ListTable");
-  EndCall();
-  acquirer.OnPreparationStep(Timeout());
+  keeper_.OnResponse({}, EndCall(), Timeout());
   acquirer.Advance();
   EXPECT_EQ(NextStep(kSecond), "");
   acquirer.Advance();
@@ -62,9 +66,10 @@ TEST_F(FenceAcquirerTest, AClaimWhoseResponseIsLostIsFoundByTheNextRead) {
   sealed.state = FenceState::kSealed;
   acquirer.OnRead(sealed, now_);
   ASSERT_EQ(NextStep(), "PutRow");
-  acquirer.OnWritten(Timeout(), EndCall().sent_at);
+  acquirer.OnWritten({Ledger::Result::Kind::kUnknown}, EndCall().sent_at);
   EXPECT_TRUE(acquirer.StillClaims());
-  acquirer.OnRead(CheckFence(writer, sealed, end_, std::nullopt, true).after, now_);
+  acquirer.OnRead(CheckFence(kTablestoreTerms, writer, sealed, end_, std::nullopt, true).after,
+                  now_);
   EXPECT_EQ(NextStep(), "");
   EXPECT_TRUE(out_.admitted);
   EXPECT_FALSE(acquirer.StillClaims());

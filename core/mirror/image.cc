@@ -3,13 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 
 #include "core/base/check.h"
-#include "core/base/status_macros.h"
-#include "core/mirror/journal.h"
-#include "core/mirror/tables.h"
+#include "core/mirror/position.h"
 #include "core/outbox/outbox_row.h"
 
 namespace jfs::mirror {
@@ -26,68 +23,30 @@ std::optional<std::string> Image::Kept(const std::optional<std::string>& value) 
   return keep_(*value);
 }
 
-absl::Status Image::AddData(const ots::Row& row) {
-  JFS_ASSIGN_OR_RETURN(DataRow data, DecodeDataRow(row));
-  data_.insert_or_assign(std::move(data.key), Stored{Kept(data.value), data.position});
-  return absl::OkStatus();
+void Image::AddData(DataRow row) {
+  data_.insert_or_assign(std::move(row.key), Stored{Kept(row.value), row.position});
 }
 
-absl::Status Image::AddJournal(const ots::Row& row) {
-  JFS_ASSIGN_OR_RETURN(JournalRow part, DecodeJournalRow(row));
-  // A part of a run that was read already, or of an earlier attempt to write it in more parts.
-  if (part.first < next_) return absl::OkStatus();
-  if (part.first > next_ || part.part != parts_) {
-    return absl::DataLossError(
-        absl::StrCat("the journal lacks part ", parts_, " of the run that begins at ", next_,
-                     "; there is part ", part.part, " of the one that begins at ", part.first));
+absl::Status Image::AddRun(const JournalRun& run) {
+  if (run.first != next_ || run.rows.front().previous_chain != chain_) {
+    return absl::DataLossError(absl::StrCat("the run that begins at ", run.first,
+                                            " does not follow sequence ", next_ - 1));
   }
-  if (parts_ == 0) {
-    run_last_ = part.last;
-    run_parts_ = part.parts;
-  }
-  if (part.last != run_last_ || part.parts != run_parts_) {
-    return absl::DataLossError(
-        absl::StrCat("the parts of the run that begins at ", next_, " do not belong together"));
-  }
-  packed_ += part.bytes;
-  if (++parts_ < run_parts_) return absl::OkStatus();
-  return AddRun();
-}
-
-absl::Status Image::AddRun() {
-  const uint64_t first = next_;
-  absl::StatusOr<std::vector<std::string>> rows =
-      UnpackRun(std::exchange(packed_, std::string()), kMaxRunBytes);
-  if (!rows.ok()) {
-    return absl::DataLossError(
-        absl::StrCat("the run that begins at ", first, ": ", rows.status().message()));
-  }
-  parts_ = 0;
-  for (const std::string& bytes : *rows) {
-    outbox::OutboxRow row;
-    if (!outbox::DecodeOutboxRow(bytes, &row) || row.first != next_ ||
-        row.previous_chain != chain_) {
-      return absl::DataLossError(absl::StrCat(
-          "the run that begins at ", first, " has a wrong outbox row after sequence ", next_ - 1));
+  for (const outbox::OutboxRow& row : run.rows) {
+    for (const outbox::RowChange& change : row.changes) {
+      const auto [history, is_new] = history_.try_emplace(change.key);
+      if (is_new) history->second.before = Kept(change.before);
+      history->second.changes.push_back({row.last, Kept(change.after)});
     }
-    for (outbox::RowChange& change : row.changes) {
-      const auto [at, inserted] = history_.try_emplace(std::move(change.key));
-      if (inserted) at->second.before = Kept(change.before);
-      at->second.changes.push_back({row.last, Kept(change.after)});
-    }
-    chain_ = outbox::NextChain(chain_, bytes);
-    next_ = row.last + 1;
-    carried_ = row;
   }
-  if (next_ != run_last_ + 1) {
-    return absl::DataLossError(absl::StrCat("the run that begins at ", first, " ends at ",
-                                            next_ - 1, " instead of ", run_last_));
-  }
+  next_ = run.last + 1;
+  chain_ = run.chain;
+  carried_ = run.rows.back();
   return absl::OkStatus();
 }
 
 absl::Status Image::Check(const Fence& fence) {
-  if (next_ != fence.last + 1 || parts_ != 0) {
+  if (next_ != fence.last + 1) {
     return absl::DataLossError(
         absl::StrCat("the journal ends at ", next_ - 1, ", and the fence says ", fence.last));
   }

@@ -13,9 +13,9 @@
 
 #include "core/mirror/fence.h"
 #include "core/mirror/io.h"
-#include "core/ots/row.h"
+#include "core/mirror/journal.h"
 
-// Reads the tables of a mirror in order to compare them with a state. It follows
+// Reads a mirror in order to compare them with a state. It follows
 // docs/internals/formats/mirror.md. On purpose it does not use the code of the recovery (loader.h).
 namespace jfs::mirror {
 
@@ -23,8 +23,9 @@ namespace jfs::mirror {
 // read:
 //
 // 1. Read the fence. The image begins at its checkpoint.
-// 2. Read the data table, in any order. This may take long. The table has everything up to the
-//    checkpoint. It may have later changes too, but those are also in the journal, which decides.
+// 2. Read the rows below the journal, in any order. This may take long. They have everything up to
+//    the checkpoint. They may have later changes too, but those are also in the journal, which
+//    decides.
 // 3. Read the fence again, and the journal from the checkpoint to the fence's last sequence. This
 //    may be repeated with a later fence. Do this during step 2, because runs up to a newer
 //    checkpoint may be deleted.
@@ -36,11 +37,10 @@ class Image {
   // `begun`: the fence as of step 1. Without `keep`, values are kept as they are.
   explicit Image(const Fence& begun, Keep keep = nullptr);
 
-  // Adds a row of the data table (step 2). Returns DataLoss if it is corrupt.
-  absl::Status AddData(const ots::Row& row);
-  // Adds a row of the journal (step 3). Add them in the order of their keys, from
-  // JournalKey(next(), 0) on. Returns DataLoss if they are not whole runs that follow each other.
-  absl::Status AddJournal(const ots::Row& row);
+  // Adds a row from below the journal (step 2).
+  void AddData(DataRow row);
+  // Adds a run (step 3). Returns DataLoss if it does not follow the previous one.
+  absl::Status AddRun(const JournalRun& run);
   // Returns the first sequence of the next run.
   uint64_t next() const { return next_; }
   // Compares the journal with `fence`, after everything up to its last sequence was added. Returns
@@ -75,7 +75,6 @@ class Image {
   using Bytes = std::less<>;
 
   std::optional<std::string> Kept(const std::optional<std::string>& value) const;
-  absl::Status AddRun();
 
   const Keep keep_;
   const uint64_t checkpoint_;
@@ -87,9 +86,6 @@ class Image {
   uint64_t next_;
   uint64_t chain_;
   std::optional<Carried> carried_;  // as of the last outbox row that was read
-  uint64_t run_last_ = 0, run_parts_ = 0;
-  uint64_t parts_ = 0;  // collected
-  std::string packed_;
 };
 
 }  // namespace jfs::mirror

@@ -8,7 +8,7 @@
 #include "gtest/gtest.h"
 
 #include "core/mirror/journal.h"
-#include "core/mirror/tables.h"
+#include "core/mirror/position.h"
 #include "core/outbox/outbox_row.h"
 
 namespace jfs::mirror {
@@ -34,26 +34,16 @@ class Writer {
     last_ = row.last;
     return bytes;
   }
-  // Returns a run of these rows, in parts of at most `part_bytes`.
-  std::vector<ots::Row> Run(const std::vector<std::string>& rows, uint64_t part_bytes = 1 << 20) {
-    const std::string packed = PackRun(rows);
-    const std::vector<std::string_view> parts = CutIntoParts(packed, part_bytes);
-    std::vector<ots::Row> out;
-    for (size_t i = 0; i < parts.size(); ++i) {
-      out.push_back(EncodeJournalRow({.first = fence.last + 1,
-                                      .last = last_,
-                                      .part = i,
-                                      .parts = parts.size(),
-                                      .lineage = 1,
-                                      .bytes = std::string(parts[i])}));
-    }
+  JournalRun Run(const std::vector<std::string>& rows) {
+    outbox::OutboxRow first;
+    EXPECT_TRUE(outbox::DecodeOutboxRow(rows.front(), &first));
+    JournalRun run{.first = first.first, .last = last_, .chain = first.previous_chain};
+    EXPECT_TRUE(DecodeRun(rows, run.first, &run.chain, &run.rows).ok());
     fence.last = last_;
-    return out;
+    return run;
   }
-  static ots::Row Data(const std::string& key, std::optional<std::string> value,
-                       uint64_t sequence) {
-    return TableChange({.key = key, .value = std::move(value), .position = PositionOf(1, sequence)})
-        .row;
+  static DataRow Data(const std::string& key, std::optional<std::string> value, uint64_t sequence) {
+    return {.key = key, .value = std::move(value), .position = PositionOf(1, sequence)};
   }
 
   Fence fence;
@@ -62,11 +52,9 @@ class Writer {
   uint64_t last_ = 0;
 };
 
-void AddAll(const std::vector<ots::Row>& rows, Image* image) {
-  for (const ots::Row& row : rows) {
-    const absl::Status added = image->AddJournal(row);
-    ASSERT_TRUE(added.ok()) << added;
-  }
+void AddAll(const JournalRun& run, Image* image) {
+  const absl::Status added = image->AddRun(run);
+  ASSERT_TRUE(added.ok()) << added;
 }
 
 TEST(Image, IsKnownAsOfEveryPosition) {
@@ -80,9 +68,9 @@ TEST(Image, IsKnownAsOfEveryPosition) {
   const auto three = writer.Run({writer.Row(1, {{"a", "a3", {}}})});
 
   // The table was read while later mutations were being applied to it.
-  for (const ots::Row& row : {Writer::Data("a", "a3", 3), Writer::Data("b", "b2", 2),
-                              Writer::Data("c", "c6", 6), Writer::Data("gone", {}, 1)}) {
-    ASSERT_TRUE(image.AddData(row).ok());
+  for (const DataRow& row : {Writer::Data("a", "a3", 3), Writer::Data("b", "b2", 2),
+                             Writer::Data("c", "c6", 6), Writer::Data("gone", {}, 1)}) {
+    image.AddData(row);
   }
   EXPECT_EQ(image.next(), 3u);
   AddAll(two, &image);
@@ -115,36 +103,10 @@ TEST(Image, KeepsOfValuesWhatItIsTold) {
   Writer writer;
   Image image(writer.fence, [](std::string_view value) { return std::to_string(value.size()); });
   AddAll(writer.Run({writer.Row(1, {{"a", {}, "four"}})}), &image);
-  ASSERT_TRUE(image.AddData(Writer::Data("b", "sixsix", 1)).ok());
+  image.AddData(Writer::Data("b", "sixsix", 1));
   ASSERT_TRUE(image.Check(writer.fence).ok());
   EXPECT_EQ(image.At("a", 1), "4");
   EXPECT_EQ(image.At("b", 1), "6");
-}
-
-TEST(Image, RunsInPartsAndTheirLeftovers) {
-  Writer writer;
-  Image image(writer.fence);
-  std::vector<outbox::RowChange> changes;
-  for (char c = 'a'; c <= 'z'; ++c) {
-    std::string noise;
-    for (int i = 0; i < 40; ++i) noise += static_cast<char>((c * 31 + i * i * 17) & 0xff);
-    changes.push_back({std::string(1, c), {}, noise});
-  }
-  const auto parts = writer.Run({writer.Row(1, changes)}, 300);
-  ASSERT_GE(parts.size(), 3u);
-  AddAll(parts, &image);
-  // A part of an earlier attempt that had more parts.
-  ASSERT_TRUE(image
-                  .AddJournal(EncodeJournalRow({.first = 1,
-                                                .last = 9,
-                                                .part = parts.size(),
-                                                .parts = parts.size() + 1,
-                                                .lineage = 1,
-                                                .bytes = "old"}))
-                  .ok());
-  AddAll(writer.Run({writer.Row(1, {{"a", "x", "y"}})}), &image);
-  EXPECT_TRUE(image.Check(writer.fence).ok());
-  EXPECT_EQ(image.At("a", 2), "y");
 }
 
 TEST(Image, WhatIsNotWholeIsNamed) {
@@ -154,8 +116,8 @@ TEST(Image, WhatIsNotWholeIsNamed) {
   const auto two = writer.Run({writer.Row(5, {{"a", "1", "2"}})});
   {
     Image image(begun);
-    EXPECT_THAT(std::string(image.AddJournal(two[0]).message()),
-                HasSubstr("lacks part 0 of the run that begins at 1"));
+    EXPECT_THAT(std::string(image.AddRun(two).message()),
+                HasSubstr("begins at 6 does not follow sequence 0"));
   }
   {
     Image image(begun);
@@ -176,8 +138,7 @@ TEST(Image, WhatIsNotWholeIsNamed) {
     Fence elsewhere = begun;
     ++elsewhere.checkpoint_chain;
     Image image(elsewhere);
-    EXPECT_THAT(std::string(image.AddJournal(one[0]).message()),
-                HasSubstr("wrong outbox row after sequence 0"));
+    EXPECT_THAT(std::string(image.AddRun(one).message()), HasSubstr("does not follow sequence 0"));
   }
 }
 
@@ -185,7 +146,7 @@ TEST(Image, WhatWasWrittenAfterTheSealIsNone) {
   Writer writer;
   Image image(writer.fence);
   AddAll(writer.Run({writer.Row(1, {{"a", {}, "1"}})}), &image);
-  ASSERT_TRUE(image.AddData(Writer::Data("late", "x", 2)).ok());
+  image.AddData(Writer::Data("late", "x", 2));
   ASSERT_TRUE(image.Check(writer.fence).ok());
   EXPECT_EQ(image.At("late", 1), std::nullopt);
 }

@@ -2,13 +2,16 @@
 #define CORE_MIRROR_IO_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "absl/status/status.h"
 
 #include "core/base/strong_int.h"
 #include "core/base/time.h"
+#include "core/mirror/object_io.h"
 #include "core/ots/exchange.h"
 #include "core/ots/retrying_call.h"
 #include "core/outbox/carried.h"
@@ -20,15 +23,26 @@ namespace jfs::mirror {
 // Numbers the calls of one machine, from 1.
 using CallToken = StrongInt<struct CallTokenTag>;
 
+// A request to the store of a mirror, and how it has ended. Both are of the same kind.
+using StoreRequest = std::variant<ots::Request, ObjectRequest>;
+using StoreOutcome = std::variant<ots::Outcome, ObjectOutcome>;
+
+// Returns whether the request changes nothing.
+inline bool IsRead(const StoreRequest& request) {
+  const auto* const object = std::get_if<ObjectRequest>(&request);
+  return object != nullptr ? object->reads()
+                           : ots::IsRead(std::get<ots::Request>(request).operation);
+}
+
 struct Call {
   CallToken token;
-  ots::Request request;
-  ots::CallOptions options;
+  StoreRequest request;
+  ots::CallOptions options;  // an ObjectRequest heeds only the deadline
 };
 
 struct CallEnded {
   CallToken token;
-  ots::Outcome outcome;
+  StoreOutcome outcome;
 };
 
 using outbox::Carried;
@@ -38,6 +52,13 @@ struct StateRow {
   std::string key, value;
 };
 
+// A row of the state, unchanged, and the position that wrote it. Without a value it is a tombstone.
+struct DataRow {
+  std::string key;
+  std::optional<std::string> value;
+  uint64_t position = 0;
+  friend bool operator==(const DataRow&, const DataRow&) = default;
+};
 // Where uploading reads from. Implemented by who owns the state; used only inside a step. Errors
 // are those of the store, and terminal for the process.
 class StateReader {

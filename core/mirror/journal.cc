@@ -73,6 +73,29 @@ absl::StatusOr<std::vector<std::string>> UnpackRun(std::string_view packed, uint
   return rows;
 }
 
+absl::Status DecodeRun(const std::vector<std::string>& rows, uint64_t first, uint64_t* chain,
+                       std::vector<outbox::OutboxRow>* decoded) {
+  uint64_t next = first;
+  for (const std::string& bytes : rows) {
+    outbox::OutboxRow row;
+    if (!outbox::DecodeOutboxRow(bytes, &row)) {
+      return absl::DataLossError(Concat("the outbox row of sequence ", next, " cannot be read"));
+    }
+    if (row.first != next) {
+      return absl::DataLossError(
+          Concat("an outbox row begins at sequence ", row.first, " and should at ", next));
+    }
+    if (row.previous_chain != *chain) {
+      return absl::DataLossError(Concat("the outbox row of sequence ", next,
+                                        " does not follow the one before it: its chain differs"));
+    }
+    *chain = outbox::NextChain(*chain, bytes);
+    next = row.last + 1;
+    decoded->push_back(std::move(row));
+  }
+  return absl::OkStatus();
+}
+
 std::vector<std::string_view> CutIntoParts(std::string_view packed, uint64_t part_bytes) {
   CHECK_GT(part_bytes, 0u);
   std::vector<std::string_view> parts;

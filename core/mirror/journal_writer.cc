@@ -6,7 +6,6 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/mirror/journal.h"
-#include "core/ots/error.h"
 
 namespace jfs::mirror {
 namespace {
@@ -21,16 +20,15 @@ constexpr uint64_t kConfirmedIntervals = 6;
 }  // namespace
 
 JournalWriter::JournalWriter(const UploadLimits& limits, const Writer& writer, PlantedBugs bugs,
-                             Backoff* backoff, UploadIo* io)
+                             Keeper* keeper, Backoff* backoff, UploadIo* io)
     : limits_(limits),
       lineage_(writer.lineage),
-      leased_(writer.lease.has_value()),
       bugs_(bugs),
+      keeper_(keeper),
       backoff_(backoff),
       io_(io) {}
 
-void JournalWriter::Start(AcquiredFence acquired, AtomicWrites atomic_writes) {
-  atomic_writes_ = atomic_writes;
+void JournalWriter::Start(AcquiredFence acquired) {
   holds_fence_ = true;
   fence_ = std::move(acquired.fence);
   changed_at_ = io_->now();
@@ -55,54 +53,49 @@ void JournalWriter::ReportProgress() {
   io_->ReportProgress(reported_);
 }
 
-void JournalWriter::Advance(const Progress& progress) {
+void JournalWriter::Advance() {
   if (io_->FenceBusy()) return;
-  if (!change_.has_value()) change_ = NextChange(progress);
+  const Keeper::Wishes wishes = keeper_->wishes(fence_);
+  if (wishes.wait) return;
+  if (!change_.has_value()) change_ = NextChange(wishes);
   if (!change_.has_value() || !io_->Due(backoff_->until())) return;
   if (change_->read_first) {
-    io_->Send(CallPurpose::kReadFence, ots::GetRow(kJournalTable, FenceKey()));
+    io_->Send(CallPurpose::kReadFence, keeper_->ledger().Read());
   } else {
-    WriteChange();
+    io_->Send(CallPurpose::kWriteFence, keeper_->ledger().Write(*change_));
   }
 }
 
-std::optional<JournalWriter::Change> JournalWriter::NextChange(const Progress& progress) {
-  if (appending_.has_value()) return NextPart(progress);
-  if (progress.verify_fence) return Heartbeat(progress);
+std::optional<JournalWriter::Change> JournalWriter::NextChange(const Keeper::Wishes& wishes) {
+  if (appending_.has_value()) return NextPart();
+  if (wishes.verify) return Heartbeat();
   if (io_->outbox_end().last > fence_.last) {
     if (!io_->Due(next_run_at_) || !LoadRun()) return std::nullopt;
-    return NextPart(progress);
+    return NextPart();
   }
   if (gives_up_) {
-    Change change = Checkpoint(progress);
+    Change change = Checkpoint();
     change.after.vacant = true;
     return change;
   }
-  if (progress.applied.last > fence_.checkpoint || progress.filling != fence_.filling) {
+  if (wishes.news) {
     if (!io_->Due(changed_at_ + kCheckpointPause)) return std::nullopt;
-    return Checkpoint(progress);
+    return Checkpoint();
   }
   if (!io_->Due(changed_at_ + limits_.touch_interval)) return std::nullopt;
-  return Heartbeat(progress);
+  return Heartbeat();
 }
 
 // Returns a change that only records the progress. The caller may add more to it.
-JournalWriter::Change JournalWriter::Checkpoint(const Progress& progress) const {
-  CHECK_GE(progress.applied.last, fence_.checkpoint);
-  Change change{.after = fence_, .begun = io_->now()};
+JournalWriter::Change JournalWriter::Checkpoint() const {
+  Change change{{.after = fence_}, io_->now()};
   ++change.after.revision;
-  change.after.filling = progress.filling;
-  change.after.checkpoint = progress.applied.last;
-  change.after.checkpoint_chain = progress.applied.chain;
-  if (leased_) {
-    change.after.kept_after =
-        std::max(fence_.kept_after, std::min(progress.expired, progress.applied.last));
-  }
+  keeper_->Record(fence_, &change.after);
   return change;
 }
 
-JournalWriter::Change JournalWriter::Heartbeat(const Progress& progress) const {
-  Change change = Checkpoint(progress);
+JournalWriter::Change JournalWriter::Heartbeat() const {
+  Change change = Checkpoint();
   ++change.after.touches;
   return change;
 }
@@ -131,26 +124,23 @@ bool JournalWriter::LoadRun() {
   next_run_at_ = io_->now() + (bytes >= limits_.run_bytes / 2 ? 0 : limits_.append_interval);
   appending_ = PackedRun{.run = std::move(run), .packed = PackRun(rows)};
   // The parts are views of `packed`, so it must be in its final place.
-  appending_->parts = CutIntoParts(appending_->packed, limits_.part_bytes);
+  appending_->parts = CutIntoParts(appending_->packed, keeper_->part_bytes());
   return true;
 }
 
-JournalWriter::Change JournalWriter::NextPart(const Progress& progress) const {
-  Change change = Checkpoint(progress);
+JournalWriter::Change JournalWriter::NextPart() const {
+  Change change = Checkpoint();
   const JournalRun& run = appending_->run;
   const uint64_t part = fence_.parts;
   const uint64_t parts = appending_->parts.size();
   CHECK_LT(part, parts);
-  change.journal.emplace();
-  // The row has no condition of its own, so it may replace a part of an unfinished run. The fence's
-  // condition ensures that this writer may write here.
-  change.journal->row = EncodeJournalRow({.first = run.first,
-                                          .last = run.last,
-                                          .part = part,
-                                          .parts = parts,
-                                          .lineage = lineage_,
-                                          .copy = fence_.copy,
-                                          .bytes = std::string(appending_->parts[part])});
+  change.part = {.first = run.first,
+                 .last = run.last,
+                 .part = part,
+                 .parts = parts,
+                 .lineage = lineage_,
+                 .copy = fence_.copy,
+                 .bytes = std::string(appending_->parts[part])};
   if (part + 1 < parts) {
     change.after.parts = part + 1;
     return change;
@@ -162,51 +152,11 @@ JournalWriter::Change JournalWriter::NextPart(const Progress& progress) const {
   return change;
 }
 
-void JournalWriter::WriteChange() {
-  if (!change_->journal.has_value()) {
-    return io_->Send(CallPurpose::kWriteFence,
-                     ots::WriteRow(kJournalTable, ChangeFence(change_->after)));
-  }
-  sasl_.emplace(atomic_writes_,
-                std::vector<ots::RowChange>{ChangeFence(change_->after), *change_->journal},
-                limits_.call_deadline);
-  ots::Request first = *sasl_->Start();
-  io_->Send(CallPurpose::kWriteFence, std::move(first), sasl_->options());
-}
-
-std::optional<JournalWriter::Commit> JournalWriter::OnWritten(const ots::Outcome& outcome,
-                                                              Micros sent_at) {
-  using Result = GuardedWrite::Result;
-  Result result = Result::kFailed;
-  std::string problem = outcome.problem;
-  if (sasl_.has_value()) {
-    if (std::optional<ots::Request> next = sasl_->Ended(outcome)) {
-      io_->Send(CallPurpose::kWriteFence, *std::move(next), sasl_->options());
-      return std::nullopt;
-    }
-    result = *sasl_->result();
-    problem = sasl_->problem();
-    const bool torn = sasl_->torn();
-    sasl_.reset();
-    if (torn) {
-      io_->Refuse(
-          Concat("Tablestore has written only some rows of an atomic batch. So this instance "
-                 "cannot hold a mirror, and the mirror in it may be corrupt: ",
-                 problem, ". Use another instance."),
-          Event::Severity::kError);
-      return std::nullopt;
-    }
-  } else if (outcome.kind == ots::Outcome::Kind::kDone) {
-    result = Result::kDone;
-  } else if (outcome.kind == ots::Outcome::Kind::kUnknown) {
-    result = Result::kUnknown;
-  } else if (ots::Is(outcome.error, ots::ErrorCode::kConditionCheckFail)) {
-    result = Result::kRefused;
-  }
-  if (result == Result::kUnknown && bugs_.Has(PlantedBug::kA02UnknownAppendCounts)) {
-    result = Result::kDone;
-  }
-  switch (result) {
+std::optional<Commit> JournalWriter::OnWritten(const Ledger::Result& result, Micros sent_at) {
+  using Result = Ledger::Result::Kind;
+  const bool counts =
+      result.kind == Result::kUnknown && bugs_.Has(PlantedBug::kA02UnknownAppendCounts);
+  switch (counts ? Result::kDone : result.kind) {
     case Result::kDone:
       io_->Succeeded();
       return Committed(sent_at);
@@ -216,18 +166,19 @@ std::optional<JournalWriter::Commit> JournalWriter::OnWritten(const ots::Outcome
       break;
     case Result::kUnknown:
       change_->read_first = true;
-      io_->Failed("no certain answer to a write of the mirror's journal", problem);
+      io_->Failed("no certain answer to a write of the mirror's journal", result.problem);
       break;
+    case Result::kLocked:
     case Result::kFailed:
+    case Result::kBroken:
       backoff_->Failed(io_->now());
-      io_->Failed("cannot write the mirror's journal", problem);
+      io_->Failed("cannot write the mirror's journal", result.problem);
       break;
   }
   return std::nullopt;
 }
 
-std::optional<JournalWriter::Commit> JournalWriter::OnRead(const std::optional<Fence>& fence,
-                                                           Micros sent_at) {
+std::optional<Commit> JournalWriter::OnRead(const std::optional<Fence>& fence, Micros sent_at) {
   CHECK(change_.has_value());
   if (fence == change_->after) return Committed(sent_at);
   if (bugs_.Has(PlantedBug::kJ16RivalFenceCountsAsOwn) && fence.has_value() &&
@@ -252,7 +203,7 @@ std::optional<JournalWriter::Commit> JournalWriter::OnRead(const std::optional<F
   return std::nullopt;
 }
 
-std::optional<JournalWriter::Commit> JournalWriter::Committed(Micros sent_at) {
+std::optional<Commit> JournalWriter::Committed(Micros sent_at) {
   CHECK_EQ(change_->after.revision, fence_.revision + 1);
   CHECK_GE(change_->after.last, fence_.last);
   UploadStatus& status = io_->status();

@@ -7,11 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "core/mirror/apply_buffer.h"
 #include "core/mirror/backoff.h"
 #include "core/mirror/fence_acquirer.h"
-#include "core/mirror/guarded_write.h"
-#include "core/mirror/run_reader.h"
+#include "core/mirror/keeper.h"
 #include "core/mirror/upload_io.h"
 
 namespace jfs::mirror {
@@ -19,35 +17,21 @@ namespace jfs::mirror {
 // Makes all changes of a fence that the writer holds: appends the outbox to the journal, moves the
 // checkpoint, and sends heartbeats (Fence::touches).
 //
-// Every change is a PutRow of the whole fence that expects the previous revision, so an attempt
-// that arrives late or twice does nothing. A lost attempt does no harm, because nothing depends on
-// it yet. A journal row is written atomically with the fence.
+// An attempt that arrives late or twice does nothing (FenceChange). A lost attempt does no harm,
+// because nothing depends on it yet.
 class JournalWriter {
  public:
-  // What the next change of the fence records besides an append.
-  struct Progress {
-    RunEnd applied;                  // the new checkpoint
-    std::optional<Filling> filling;  // the new Fence::filling
-    uint64_t expired = 0;            // runs up to here are past their retention
-    bool verify_fence = false;       // send a heartbeat before any new run
-  };
-  // A change of the fence that has taken effect.
-  struct Commit {
-    Micros confirmed_at;            // the writer held the fence at this time or later
-    std::optional<JournalRun> run;  // that it has completed
-  };
-
   // `backoff`: see FenceAcquirer.
-  JournalWriter(const UploadLimits& limits, const Writer& writer, PlantedBugs bugs,
+  JournalWriter(const UploadLimits& limits, const Writer& writer, PlantedBugs bugs, Keeper* keeper,
                 Backoff* backoff, UploadIo* io);
 
   // Begins, or begins again after the fence was lost. REQUIRES: no call about it is in flight.
-  void Start(AcquiredFence acquired, AtomicWrites atomic_writes);
+  void Start(AcquiredFence acquired);
   // Begins or retries a change if one is due. This and the next three REQUIRE holds_fence().
-  void Advance(const Progress& progress);
+  void Advance();
   // Reports the end of the journal (UploadOutput::progress), at a limited rate.
   void ReportProgress();
-  std::optional<Commit> OnWritten(const ots::Outcome& outcome, Micros sent_at);
+  std::optional<Commit> OnWritten(const Ledger::Result& result, Micros sent_at);
   // Takes the fence as it was read after a write with an uncertain outcome. If another writer has
   // changed it, holds_fence() becomes false.
   std::optional<Commit> OnRead(const std::optional<Fence>& fence, Micros sent_at);
@@ -66,11 +50,9 @@ class JournalWriter {
   // The next change of the fence. It is retried unmodified until it has taken effect or another
   // writer has the fence. A fence with the next revision is therefore either exactly this one or
   // another writer's, whichever attempt has arrived.
-  struct Change {
-    Fence after;
-    Micros begun;                           // no attempt is older
-    std::optional<ots::RowChange> journal;  // written together with the fence
-    bool read_first = false;                // the outcome of the last attempt is unknown
+  struct Change : FenceChange {
+    Micros begun;             // no attempt is older
+    bool read_first = false;  // the outcome of the last attempt is unknown
   };
   // The run that is being appended.
   struct PackedRun {
@@ -79,22 +61,20 @@ class JournalWriter {
     std::vector<std::string_view> parts;  // of `packed`
   };
 
-  std::optional<Change> NextChange(const Progress& progress);
-  Change Checkpoint(const Progress& progress) const;
-  Change Heartbeat(const Progress& progress) const;
+  std::optional<Change> NextChange(const Keeper::Wishes& wishes);
+  Change Checkpoint() const;
+  Change Heartbeat() const;
   bool LoadRun();
-  Change NextPart(const Progress& progress) const;
-  void WriteChange();
+  Change NextPart() const;
   std::optional<Commit> Committed(Micros sent_at);
 
   const UploadLimits limits_;
   const uint64_t lineage_;
-  const bool leased_;
   const PlantedBugs bugs_;
+  Keeper* const keeper_;
   Backoff* const backoff_;
   UploadIo* const io_;
 
-  AtomicWrites atomic_writes_ = AtomicWrites::kBatch;
   bool holds_fence_ = false;
   bool gives_up_ = false;
   Fence fence_;
@@ -102,7 +82,6 @@ class JournalWriter {
   Micros confirmed_at_;
   Micros renewed_at_;
   std::optional<Change> change_;
-  std::optional<GuardedWrite> sasl_;
   std::optional<PackedRun> appending_;
   Micros next_run_at_;     // see UploadLimits::append_interval
   uint64_t reported_ = 0;  // the last progress

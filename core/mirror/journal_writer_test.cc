@@ -2,6 +2,7 @@
 
 #include "gtest/gtest.h"
 
+#include "core/mirror/tablestore/tablestore_keeper.h"
 #include "core/mirror/testing/upload_fixture.h"
 
 namespace jfs::mirror {
@@ -10,18 +11,22 @@ namespace {
 class JournalWriterTest : public UploadFixture {
  protected:
   JournalWriterTest() {
-    writer_.Start({.fence = {}, .confirmed_at = now_, .renewed_at = now_}, AtomicWrites::kBatch);
+    writer_.Start({.fence = {}, .confirmed_at = now_, .renewed_at = now_});
+    keeper_.Start({});
   }
-  std::string Advance(Duration later = 0, const JournalWriter::Progress& progress = {}) {
-    writer_.Advance(progress);
+
+  std::string Advance(Duration later = 0) {
+    writer_.Advance();
     return NextStep(later);
   }
-  std::optional<JournalWriter::Commit> Respond(const ots::Outcome& outcome) {
-    return writer_.OnWritten(outcome, EndCall().sent_at);
+  std::optional<Commit> Respond(const ots::Outcome& outcome) {
+    return writer_.OnWritten(std::get<Ledger::Result>(keeper_.ledger().Continue(now_, outcome)),
+                             EndCall().sent_at);
   }
 
   Backoff backoff_{kSecond, 10 * kSecond};
-  JournalWriter writer_{{}, {}, {}, &backoff_, &io_};
+  TablestoreKeeper keeper_{{}, {}, {}, &io_};
+  JournalWriter writer_{{}, {}, {}, &keeper_, &backoff_, &io_};
 };
 
 TEST_F(JournalWriterTest, MutationsWithinTheAppendIntervalShareARun) {
@@ -40,14 +45,14 @@ TEST_F(JournalWriterTest, MutationsWithinTheAppendIntervalShareARun) {
 TEST_F(JournalWriterTest, AnAppendThatTimedOutIsRetriedUnmodifiedAfterARead) {
   Mutate("a");
   ASSERT_EQ(Advance(), "BatchWriteRow");
-  const ots::Request first = out_.calls[0].request;
+  const ots::Request first = std::get<ots::Request>(out_.calls[0].request);
   EXPECT_FALSE(Respond(Timeout()).has_value());
   Mutate("b");
   ASSERT_EQ(Advance(), "GetRow");
   EXPECT_FALSE(writer_.OnRead(Fence(), EndCall().sent_at).has_value());
   EXPECT_EQ(Advance(kSecond), "");
   ASSERT_EQ(Advance(), "BatchWriteRow");
-  EXPECT_TRUE(out_.calls[0].request == first);
+  EXPECT_TRUE(std::get<ots::Request>(out_.calls[0].request) == first);
 }
 
 TEST_F(JournalWriterTest, ARivalsFenceWithTheNextRevisionIsNotACommit) {
@@ -75,15 +80,14 @@ TEST_F(JournalWriterTest, AHeartbeatRenewsTheLeaseFromItsRequest) {
 }
 
 TEST_F(JournalWriterTest, GivesUpOnlyAfterTheLastAppend) {
-  const JournalRun run = Mutate("a");
+  Mutate("a");
   writer_.GiveUp();
   ASSERT_EQ(Advance(), "BatchWriteRow");
   Respond(Written(2));
   EXPECT_FALSE(io_.stopped());
-  ASSERT_EQ(Advance(0, {.applied = {.last = 1, .chain = run.chain}}), "PutRow");
+  ASSERT_EQ(Advance(), "PutRow");
   Respond(Done());
   EXPECT_TRUE(writer_.fence().vacant);
-  EXPECT_EQ(writer_.fence().checkpoint, 1u);
   EXPECT_EQ(io_.status().phase, UploadPhase::kDone);
 }
 

@@ -5,25 +5,26 @@
 #include <map>
 #include <utility>
 
-#include "absl/status/statusor.h"
-
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/mirror/backoff.h"
-#include "core/mirror/data_reader.h"
+#include "core/mirror/chunk_reader.h"
 #include "core/mirror/fence_watch.h"
-#include "core/mirror/journal_reader.h"
-#include "core/mirror/load_cursor.h"
-#include "core/mirror/tables.h"
-#include "core/ots/error.h"
-#include "core/ots/requests.h"
+#include "core/mirror/ledger.h"
 
 namespace jfs::mirror {
 namespace {
 
-constexpr std::string_view kAfterCorruption =
-    ". Restore the tables jfs_journal and jfs_data from a backup of the Tablestore instance. Then "
+constexpr std::string_view kStartAgain =
     "start the recovery again, with an empty namespace.meta-dir on every master";
+
+// All calls may be repeated. They are reads, or the seal, which is a compare-and-set: an attempt
+// that arrives late changes nothing.
+ots::CallOptions LoadOptions(const LoadLimits& limits) {
+  ots::CallOptions options{.repeatable = true, .deadline = limits.call_deadline};
+  options.attempt_timeout = std::min(options.attempt_timeout, limits.call_deadline);
+  return options;
+}
 
 std::string WriterText(const Fence& fence) {
   return Concat("cluster ", fence.cluster, " (lineage ", fence.lineage, ", term ", fence.term, ")");
@@ -37,47 +38,20 @@ bool SameSeal(const Fence& a, const Fence& b) {
          a.checkpoint == b.checkpoint && a.checkpoint_chain == b.checkpoint_chain;
 }
 
-// Calls of one kind. At most one is under way, and the pauses grow while calls fail.
-class Lane {
- public:
-  explicit Lane(const LoadLimits& limits) : backoff_(limits.retry_first, limits.retry_longest) {}
-
-  bool under_way() const { return token_.has_value(); }
-  bool Is(CallToken token) const { return token_ == token; }
-  // Returns when the next call may begin.
-  Micros next() const { return backoff_.until(); }
-  Micros begun() const { return begun_; }
-
-  void Begin(CallToken token, Micros now) {
-    token_ = token;
-    begun_ = now;
-  }
-  // Forgets the call: it has ended, or its result no longer matters.
-  void End() { token_.reset(); }
-  // Ends the growing pauses. The next call may begin `pause` after `from`.
-  void Helped(Micros from, Duration pause = 0) {
-    backoff_.Succeeded();
-    backoff_.Rest(from, pause);
-  }
-  void DidNotHelp(Micros now) { backoff_.Failed(now); }
-
- private:
-  Backoff backoff_;
-  std::optional<CallToken> token_;
-  Micros begun_;
-};
-
 }  // namespace
 
 class Loader::Impl {
  public:
-  Impl(LoadLimits limits, std::string cluster, std::optional<Fence> sealed, PlantedBugs bugs)
-      : limits_(limits),
+  Impl(const Destination& destination, LoadLimits limits, std::string cluster,
+       std::optional<Fence> sealed, PlantedBugs bugs)
+      : destination_(destination),
+        limits_(limits),
         cluster_(std::move(cluster)),
         bugs_(bugs),
+        ledger_(destination.NewLedger(LoadOptions(limits), bugs)),
         watch_(limits.quiet_time, limits.quiet_time / 3),
-        fence_lane_(limits),
-        page_lane_(limits),
+        fence_backoff_(limits.retry_first, limits.retry_longest),
+        read_backoff_(limits.retry_first, limits.retry_longest),
         sealed_(std::move(sealed)) {
     CHECK_GT(limits_.chunks_ahead, 0u);
     CHECK_GT(limits_.chunk_rows, 0u);
@@ -91,7 +65,7 @@ class Loader::Impl {
     if (!failed_.has_value()) FollowCursor(cursor, sealed_replicated);
     if (!failed_.has_value() && !loaded_) {
       if (sealed_.has_value() && !sealed_replicated) GiveSeal();
-      if (data_.has_value() || journal_.has_value()) GiveChunks();
+      if (reader_ != nullptr) GiveChunks();
       CallFence();
       CallPages();
       SetDeadline(sealed_replicated);
@@ -116,10 +90,13 @@ class Loader::Impl {
   }
 
  private:
+  enum class FenceCall : uint8_t { kLook, kCheckLock, kSeal };
+  using Ending = Ledger::Result::Kind;
+
   LoadPhase Phase() const {
     if (failed_.has_value()) return LoadPhase::kFailed;
     if (loaded_) return LoadPhase::kLoaded;
-    if (journal_.has_value()) return LoadPhase::kLoadingJournal;
+    if (reader_ != nullptr && reader_->in_journal()) return LoadPhase::kLoadingJournal;
     if (sealed_.has_value()) return LoadPhase::kLoadingData;
     if (may_seal_) return LoadPhase::kSealing;
     return watch_.fence().has_value() ? LoadPhase::kWaiting : LoadPhase::kLooking;
@@ -133,30 +110,51 @@ class Loader::Impl {
 
   void OnEnded(const CallEnded& end) {
     if (failed_.has_value()) return;
-    if (fence_lane_.Is(end.token)) {
-      fence_lane_.End();
-      if (std::exchange(seal_under_way_, false)) {
-        OnSealed(end.outcome);
-      } else if (std::exchange(probe_due_, false)) {
-        OnProbed(end.outcome);
-      } else {
-        OnLook(end.outcome);
-      }
-    } else if (page_lane_.Is(end.token)) {
-      page_lane_.End();
-      if (const std::optional<ots::RangePage> page = ReadPage(end.outcome)) {
-        if (const absl::Status added = journal_->Add(*page); !added.ok()) Suspect(added);
-      }
-    } else if (const auto call = data_calls_.extract(end.token)) {
-      const std::optional<ots::RangePage> page = ReadPage(end.outcome);
-      if (!page.has_value()) return data_->Repeat(call.mapped());
-      if (const absl::Status added = data_->Add(call.mapped(), *page); !added.ok()) Suspect(added);
+    if (fence_token_ == end.token) return FollowLedger(ledger_->Continue(now_, end.outcome));
+    const auto read = reads_.extract(end.token);
+    if (read.empty()) return;
+    const absl::Status added = reader_->Add(read.mapped(), end.outcome);
+    if (absl::IsUnavailable(added)) {
+      // Calls that fail together make the pause longer only once.
+      if (read_backoff_.Ready(now_)) read_backoff_.Failed(now_);
+      return Trouble(MessageOf(added));
+    }
+    if (!absl::IsNotFound(added)) {
+      NoTrouble();
+      read_backoff_.Succeeded();
+    }
+    if (!added.ok()) Suspect(added);
+  }
+
+  void FollowLedger(Ledger::Step step) {
+    if (auto* next = std::get_if<Ledger::NextCall>(&step)) {
+      fence_token_ = Start(std::move(next->request), next->options);
+      return;
+    }
+    fence_token_.reset();
+    const auto& result = std::get<Ledger::Result>(step);
+    switch (fence_call_) {
+      case FenceCall::kLook:
+        return OnLook(result);
+      case FenceCall::kCheckLock:
+        return OnLockChecked(result);
+      case FenceCall::kSeal:
+        return OnSealed(result);
     }
   }
 
-  void Trouble(Lane* lane, std::string problem) {
-    // Calls that fail together make the pause longer only once.
-    if (lane != &page_lane_ || now_ >= lane->next()) lane->DidNotHelp(now_);
+  // Ends the growing pauses between calls about the fence. The next one may begin at `at`.
+  void CallFenceAt(Micros at) {
+    fence_backoff_.Succeeded();
+    fence_backoff_.Rest(at, 0);
+  }
+
+  void FenceTrouble(std::string problem) {
+    fence_backoff_.Failed(now_);
+    Trouble(std::move(problem));
+  }
+
+  void Trouble(std::string problem) {
     if (problem_.empty()) {
       Say(Event::Severity::kWarning, Concat("the mirror cannot be read, trying again: ", problem));
     }
@@ -171,47 +169,40 @@ class Loader::Impl {
   void Fail(std::string why) {
     Say(Event::Severity::kError, Concat("the recovery has failed: ", why));
     failed_ = std::move(why);
-    data_.reset();
-    journal_.reset();
+    reader_.reset();
     given_.clear();
   }
 
   // Remembers that something inconsistent was read. This is corruption only if the mirror is still
   // sealed. Otherwise another cluster has claimed it and may be writing.
-  void Suspect(std::string why) {
-    if (suspicion_.empty()) suspicion_ = std::move(why);
+  void Suspect(const absl::Status& why) {
+    if (suspicion_.empty()) suspicion_ = MessageOf(why);
   }
-  void Suspect(const absl::Status& why) { Suspect(std::string(ToStd(why.message()))); }
 
-  void OnLook(const ots::Outcome& outcome) {
-    const absl::StatusOr<std::optional<ots::Row>> read = FenceRowOf(outcome);
-    if (!read.ok()) return Trouble(&fence_lane_, std::string(ToStd(read.status().message())));
-    const std::optional<ots::Row>& row = *read;
+  std::string AfterCorruption() const {
+    return Concat(". Restore ", destination_.terms().contents, " from a backup. Then ",
+                  kStartAgain);
+  }
+
+  void OnLook(const Ledger::Result& read) {
+    if (read.kind == Ending::kFailed) return FenceTrouble(read.problem);
     NoTrouble();
-    fence_lane_.Helped(fence_lane_.begun(), limits_.look_interval);
-    if (!row.has_value()) {
-      return Fail(
-          sealed_.has_value()
-              ? Concat("the mirror is gone: table ", kJournalTable,
-                       " has no fence any more. The fence was: ", FormatFence(*sealed_),
-                       kAfterCorruption)
-              : Concat(
-                    "there is no mirror in this instance: table ", kJournalTable,
-                    outcome.kind == ots::Outcome::Kind::kDone ? " has no fence" : " does not exist",
-                    ". Check namespace.ots.instance and namespace.ots.endpoint. Then start the "
-                    "recovery again, with an empty namespace.meta-dir on every master"));
+    CallFenceAt(fence_begun_ + limits_.look_interval);
+    if (read.kind == Ending::kBroken) {
+      return Fail(read.problem + (read.too_new
+                                      ? ". Recover with the version of this software that wrote it"
+                                      : AfterCorruption()));
     }
-    absl::StatusOr<Fence> fence = DecodeFence(*row);
-    if (!fence.ok()) {
-      return Fail(absl::IsFailedPrecondition(fence.status())
-                      ? Concat(ToStd(fence.status().message()),
-                               ". Recover with the version of this software that wrote it")
-                      : Concat("table ", kJournalTable, ": ", ToStd(fence.status().message()),
-                               kAfterCorruption));
+    if (!read.fence.has_value()) {
+      return Fail(sealed_.has_value()
+                      ? Concat("the mirror is gone from ", read.problem,
+                               ". The fence was: ", FormatFence(*sealed_), AfterCorruption())
+                      : Concat("there is no mirror in ", read.problem, ". Check ",
+                               destination_.terms().keys, ". Then ", kStartAgain));
     }
-    if (sealed_.has_value()) return OnConfirmed(*fence);
-    if (fence->state == FenceState::kSealed) return HoldSealed(*fence);
-    OnOpen(*fence);
+    if (sealed_.has_value()) return OnConfirmed(*read.fence);
+    if (read.fence->state == FenceState::kSealed) return HoldSealed(*read.fence);
+    OnOpen(*read.fence);
   }
 
   void OnOpen(const Fence& fence) {
@@ -219,12 +210,12 @@ class Loader::Impl {
                             watch_.fence()->cluster != fence.cluster ||
                             watch_.fence()->lineage != fence.lineage;
     if (!watch_.fence().has_value()) watch_.MayBeLocked();  // until the first probe
-    may_seal_ = watch_.Saw(fence, fence_lane_.begun(), now_) ||
-                bugs_.Has(PlantedBug::kA07SealsLivingWriter);
+    may_seal_ =
+        watch_.Saw(fence, fence_begun_, now_) || bugs_.Has(PlantedBug::kA07SealsLivingWriter);
     if (may_seal_ && !ReadableCopy(fence).has_value()) return FailIncomplete(fence);
     probe_due_ = !may_seal_;
-    looked_at_ = fence_lane_.begun();
-    fence_lane_.Helped(now_);
+    looked_at_ = fence_begun_;
+    CallFenceAt(now_);
     if (!may_seal_ && new_writer) {
       Say(Event::Severity::kInfo,
           Concat("the mirror is open for ", WriterText(fence),
@@ -249,28 +240,29 @@ class Loader::Impl {
                          " while this cluster was loading it. The fence was: ",
                          FormatFence(*sealed_), "; it is now: ", FormatFence(fence),
                          ". The loaded rows may be a mixture of both. When no other cluster uses "
-                         "this mirror, start the recovery again, with an empty namespace.meta-dir "
-                         "on every master"));
+                         "this mirror, ",
+                         kStartAgain));
     }
     if (!suspicion_.empty())
-      return Fail(Concat("the mirror is corrupt: ", suspicion_, kAfterCorruption));
+      return Fail(Concat("the mirror is corrupt: ", suspicion_, AfterCorruption()));
     confirmed_ = AllRead();
     // This is not replicated.
     sealed_->copy = fence.copy;
     copy_known_ = true;
   }
 
-  void OnProbed(const ots::Outcome& outcome) {
-    if (ots::Is(outcome.error, ots::ErrorCode::kConditionCheckFail)) {
+  void OnLockChecked(const Ledger::Result& result) {
+    probe_due_ = false;
+    if (result.kind == Ending::kRefused) {
       watch_.Unlocked(now_);
       lock_reported_ = false;
-    } else if (ots::Is(outcome.error, ots::ErrorCode::kRowOperationConflict)) {
+    } else if (result.kind == Ending::kLocked) {
       OnLocked();
     } else {
-      return Trouble(&fence_lane_, outcome.problem);
+      return FenceTrouble(result.problem);
     }
     NoTrouble();
-    fence_lane_.Helped(std::min(looked_at_ + limits_.look_interval, watch_.due()));
+    CallFenceAt(std::min(looked_at_ + limits_.look_interval, watch_.due()));
   }
 
   void OnLocked() {
@@ -282,22 +274,22 @@ class Loader::Impl {
     watch_.MayBeLocked();
   }
 
-  void OnSealed(const ots::Outcome& outcome) {
-    if (outcome.kind == ots::Outcome::Kind::kDone) {
+  void OnSealed(const Ledger::Result& result) {
+    if (result.kind == Ending::kDone) {
       NoTrouble();
       return HoldSealed(seal_);
     }
     // Read the fence again: it shows what has happened, and whether another writer was faster.
     may_seal_ = false;
-    if (ots::Is(outcome.error, ots::ErrorCode::kConditionCheckFail)) {
-      fence_lane_.Helped(now_);
-    } else if (ots::Is(outcome.error, ots::ErrorCode::kRowOperationConflict)) {
+    if (result.kind == Ending::kRefused) {
+      CallFenceAt(now_);
+    } else if (result.kind == Ending::kLocked) {
       OnLocked();
-      fence_lane_.Helped(now_);
+      CallFenceAt(now_);
     } else if (bugs_.Has(PlantedBug::kA21FailedSealCounts)) {
       HoldSealed(seal_);
     } else {
-      Trouble(&fence_lane_, outcome.problem);
+      FenceTrouble(result.problem);
     }
   }
 
@@ -307,28 +299,6 @@ class Loader::Impl {
     if (!sealed_.has_value()) return FailIncomplete(fence);
     copy_known_ = true;
     Say(Event::Severity::kInfo, Concat("the mirror is sealed: ", FormatFence(fence)));
-  }
-
-  // Returns the page that a call has brought. If there is none, notes why.
-  std::optional<ots::RangePage> ReadPage(const ots::Outcome& outcome) {
-    if (outcome.kind != ots::Outcome::Kind::kDone) {
-      if (ots::Is(outcome.error, ots::ErrorCode::kObjectNotExist)) {
-        Suspect(Concat("table ",
-                       data_.has_value() ? DataTableOf(sealed_->copy) : std::string(kJournalTable),
-                       " does not exist"));
-      } else {
-        Trouble(&page_lane_, outcome.problem);
-      }
-      return std::nullopt;
-    }
-    absl::StatusOr<ots::RangePage> page = ots::ReadGetRange(outcome.body);
-    if (!page.ok()) {
-      Trouble(&page_lane_, std::string(ToStd(page.status().message())));
-      return std::nullopt;
-    }
-    NoTrouble();
-    page_lane_.Helped(now_);
-    return *std::move(page);
   }
 
   // ---- Chunks ----
@@ -351,34 +321,24 @@ class Loader::Impl {
 
   // Starts to read at the cursor. It is at the beginning, or where an earlier leader has stopped.
   void StartAt(const std::string& cursor) {
-    const std::optional<LoadPlace> place = DecodeCursor(cursor);
-    CHECK(place.has_value()) << "cannot decode the replicated cursor of " << cursor.size()
-                             << " bytes";
     cursor_ = cursor;
     given_.clear();
-    data_.reset();
-    journal_.reset();
+    reader_.reset();
     // Calls under way belong to earlier reads.
-    page_lane_.End();
-    data_calls_.clear();
-    fence_lane_.End();
+    reads_.clear();
+    fence_token_.reset();
     confirmed_ = false;
     end_given_ = false;
-    if (const auto* data = std::get_if<DataPlace>(&*place)) {
-      data_.emplace(limits_, *sealed_, *data, bugs_);
-    } else if (const auto* journal = std::get_if<JournalPlace>(&*place)) {
-      journal_.emplace(limits_, *sealed_, *journal, bugs_);
-    } else {
-      loaded_ = true;
-    }
-    if (!loaded_) {
-      Say(Event::Severity::kInfo,
-          Concat("loading the mirror, starting at ", LoadedPermille(cursor, *sealed_) / 10, " %"));
-    }
+    loaded_ = cursor == kEnd;
+    if (loaded_) return;
+    reader_ = destination_.NewChunkReader(limits_, *sealed_, cursor, bugs_);
+    Say(Event::Severity::kInfo, cursor.empty()
+                                    ? "loading the mirror"
+                                    : "loading the mirror, where an earlier leader has stopped");
   }
 
   // Returns whether the whole mirror was read, and all chunks except the last one were given out.
-  bool AllRead() const { return journal_.has_value() && journal_->finished(); }
+  bool AllRead() const { return reader_ != nullptr && reader_->end().has_value(); }
 
   void GiveSeal() {
     if (seal_given_at_.has_value() && now_ < *seal_given_at_ + limits_.give_again) return;
@@ -402,13 +362,7 @@ class Loader::Impl {
   }
 
   std::optional<Chunk> NextChunk() {
-    if (data_.has_value()) {
-      if (std::optional<Chunk> chunk = data_->Take()) return chunk;
-      if (!data_->finished()) return std::nullopt;
-      data_.reset();
-      journal_.emplace(limits_, *sealed_, JournalStart(*sealed_), bugs_);
-    }
-    absl::StatusOr<std::optional<Chunk>> chunk = journal_->Take();
+    absl::StatusOr<std::optional<Chunk>> chunk = reader_->Take();
     if (!chunk.ok()) {
       Suspect(chunk.status());
       return std::nullopt;
@@ -416,7 +370,7 @@ class Loader::Impl {
     if (chunk->has_value()) return *std::move(chunk);
     if (!AllRead() || !confirmed_ || end_given_) return std::nullopt;
     end_given_ = true;
-    return Chunk{.from = EncodeCursor(journal_->place()), .to = kEnd, .rows = {}};
+    return Chunk{.from = *reader_->end(), .to = kEnd, .rows = {}};
   }
 
   // ---- Calls ----
@@ -426,50 +380,35 @@ class Loader::Impl {
   }
 
   void CallFence() {
-    if (!WantsFence() || fence_lane_.under_way()) return;
+    if (!WantsFence() || fence_token_.has_value()) return;
     // Pause only before the mirror is sealed, or after a failure. Otherwise check the fence at
     // once.
     const bool waits = !sealed_.has_value() || !problem_.empty();
-    if (waits && now_ < fence_lane_.next()) return;
-    if (may_seal_ || probe_due_) {
+    if (waits && !fence_backoff_.Ready(now_)) return;
+    fence_begun_ = now_;
+    if (may_seal_) {
       seal_ = *watch_.fence();
       seal_.state = FenceState::kSealed;
       ++seal_.revision;
-      ots::RowChange change = may_seal_ ? ChangeFence(seal_) : ProbeFence(*watch_.fence());
-      if (may_seal_ && bugs_.Has(PlantedBug::kA08SealUnconditional)) change.condition = {};
-      seal_under_way_ = may_seal_;
-      // Only one attempt: the pause would end after the deadline. A second one could hide a
-      // conflict, and seal right after a lock that has kept a living writer away.
-      ots::CallOptions once = MakeOptions();
-      once.first_pause = once.longest_pause = 2 * once.deadline;
-      return fence_lane_.Begin(Start(ots::WriteRow(kJournalTable, change), once), now_);
+      fence_call_ = FenceCall::kSeal;
+      FollowLedger(ledger_->Write({FenceChange::Kind::kSeal, seal_}));
+    } else if (probe_due_) {
+      fence_call_ = FenceCall::kCheckLock;
+      FollowLedger(ledger_->CheckLock(*watch_.fence()));
+    } else {
+      fence_call_ = FenceCall::kLook;
+      FollowLedger(ledger_->Read());
     }
-    fence_lane_.Begin(Start(ots::GetRow(kJournalTable, FenceKey()), MakeOptions()), now_);
   }
 
   void CallPages() {
-    if (page_lane_.under_way() || !suspicion_.empty() || now_ < page_lane_.next()) return;
-    if (data_.has_value()) {
-      while (const std::optional<TableSlices::Request> page = data_->StartPage()) {
-        data_calls_.emplace(Start(ots::GetRange(page->range), MakeOptions()), page->slice);
-      }
-    } else if (journal_.has_value()) {
-      const std::optional<ots::RangeRequest> range = journal_->NextPage();
-      if (range.has_value()) page_lane_.Begin(Start(ots::GetRange(*range), MakeOptions()), now_);
+    if (reader_ == nullptr || !suspicion_.empty() || !read_backoff_.Ready(now_)) return;
+    while (std::optional<ChunkReader::Read> read = reader_->NextRead()) {
+      reads_.emplace(Start(std::move(read->request), LoadOptions(limits_)), read->tag);
     }
   }
 
-  ots::CallOptions MakeOptions() const {
-    // All calls may be repeated. They are reads, or the seal, which is a compare-and-set: an
-    // attempt that arrives late changes nothing.
-    ots::CallOptions options;
-    options.repeatable = true;
-    options.deadline = limits_.call_deadline;
-    options.attempt_timeout = std::min(options.attempt_timeout, limits_.call_deadline);
-    return options;
-  }
-
-  CallToken Start(ots::Request request, const ots::CallOptions& options) {
+  CallToken Start(StoreRequest request, const ots::CallOptions& options) {
     out_.calls.push_back({++last_token_, std::move(request), options});
     return last_token_;
   }
@@ -478,28 +417,32 @@ class Loader::Impl {
     const auto until = [&](Micros time) {
       out_.next_deadline = std::min(out_.next_deadline, std::max(time, now_));
     };
-    if (WantsFence() && !fence_lane_.under_way()) until(fence_lane_.next());
-    if (!page_lane_.under_way() && page_lane_.next() > now_) until(page_lane_.next());
+    if (WantsFence() && !fence_token_.has_value()) until(fence_backoff_.until());
+    if (!read_backoff_.Ready(now_)) until(read_backoff_.until());
     if (!given_.empty()) until(given_at_ + limits_.give_again);
     if (seal_given_at_.has_value() && !sealed_replicated) {
       until(*seal_given_at_ + limits_.give_again);
     }
   }
 
+  const Destination& destination_;
   const LoadLimits limits_;
   const std::string cluster_;
   const PlantedBugs bugs_;
   Micros now_;
   LoadOutput out_;  // of this step
 
+  const std::unique_ptr<Ledger> ledger_;
   FenceWatch watch_;
-  Lane fence_lane_;
-  Lane page_lane_;  // the call for the journal, and the pauses for both tables
-  std::map<CallToken, TableSlices::Id> data_calls_;
+  Backoff fence_backoff_, read_backoff_;
+  // The ledger's operation, while it is under way.
+  FenceCall fence_call_ = FenceCall::kLook;
+  std::optional<CallToken> fence_token_;
+  Micros fence_begun_;
+  std::map<CallToken, uint64_t> reads_;  // under way, with their tags
   CallToken last_token_;
-  bool may_seal_ = false;  // the fence has not changed for long enough
-  Fence seal_;             // being written
-  bool seal_under_way_ = false;
+  bool may_seal_ = false;   // the fence has not changed for long enough
+  Fence seal_;              // being written
   bool probe_due_ = false;  // or under way; one follows each look at an open fence
   bool lock_reported_ = false;
   Micros looked_at_;
@@ -507,10 +450,9 @@ class Loader::Impl {
   std::optional<Fence> sealed_;
   bool copy_known_ = false;  // sealed_->copy is right
   std::optional<Micros> seal_given_at_;
-  std::optional<DataReader> data_;        // while the data table is read
-  std::optional<JournalReader> journal_;  // afterwards
-  std::string suspicion_;                 // what made no sense, until the fence has been looked at
-  bool confirmed_ = false;                // all is read, and the mirror was still sealed
+  std::unique_ptr<ChunkReader> reader_;
+  std::string suspicion_;   // what made no sense, until the fence has been looked at
+  bool confirmed_ = false;  // all is read, and the mirror was still sealed
   bool end_given_ = false;
 
   std::optional<std::string> cursor_;  // the replicated one; unset before reading starts
@@ -522,9 +464,10 @@ class Loader::Impl {
   std::string problem_;
 };
 
-Loader::Loader(LoadLimits limits, std::string cluster, std::optional<Fence> sealed,
-               PlantedBugs bugs)
-    : impl_(std::make_unique<Impl>(limits, std::move(cluster), std::move(sealed), bugs)) {}
+Loader::Loader(const Destination& destination, LoadLimits limits, std::string cluster,
+               std::optional<Fence> sealed, PlantedBugs bugs)
+    : impl_(std::make_unique<Impl>(destination, limits, std::move(cluster), std::move(sealed),
+                                   bugs)) {}
 Loader::~Loader() = default;
 
 LoadOutput Loader::Step(Micros now, const std::string& cursor, bool sealed_replicated,

@@ -11,14 +11,15 @@
 #include "core/base/event.h"
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
+#include "core/mirror/destination.h"
 #include "core/mirror/fence.h"
 #include "core/mirror/io.h"
 #include "core/mirror/journal.h"
 
 // The leader's part in a recovery. The loader seals a mirror, and reads it in chunks up to the
-// position where it was sealed (docs/internals/formats/mirror.md). First come the rows of the data
-// table, then the changes in the journal after the checkpoint. So a key may come several times; the
-// last value counts. load_cursor.h tells how far a cursor is.
+// position where it was sealed (docs/internals/formats/mirror.md). First come the rows below the
+// journal, then the changes in the journal after the checkpoint. So a key may come several times;
+// the last value counts.
 namespace jfs::mirror {
 
 struct LoadLimits {
@@ -28,8 +29,7 @@ struct LoadLimits {
   Duration look_interval = 3 * kSecond;
   uint64_t chunk_bytes = 256 << 10;  // of keys and values in one chunk
   uint32_t chunk_rows = 4096;
-  // How many chunks may be given out before the replicated cursor shows that they are loaded. As
-  // many more are read ahead in the journal, where one page may add more than that.
+  // How many chunks may be given out before the replicated cursor shows that they are loaded.
   uint32_t chunks_ahead = 8;
   // Of the data table: how many pages may be under way or wait, and the rows in one of them.
   uint32_t pages_at_once = 8;
@@ -99,7 +99,8 @@ class Loader {
   // `cluster`: this cluster's id as text, for messages. `sealed`: the fence that an earlier leader
   // of this recovery has replicated, if any. Only the parts
   // that a recovery replicates matter.
-  Loader(LoadLimits limits, std::string cluster, std::optional<Fence> sealed, PlantedBugs bugs);
+  Loader(const Destination& destination, LoadLimits limits, std::string cluster,
+         std::optional<Fence> sealed, PlantedBugs bugs);
   ~Loader();
   Loader(const Loader&) = delete;
   Loader& operator=(const Loader&) = delete;

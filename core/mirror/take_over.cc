@@ -78,7 +78,7 @@ TakeOver BeginCopy(const Writer& writer, TakeOver::Kind kind, const Fence& fence
 }
 
 // Decides about a fence that does not have this writer's backfill yet.
-TakeOver CheckBackfill(const Writer& writer, const Fence& fence) {
+TakeOver CheckBackfill(const Terms& terms, const Writer& writer, const Fence& fence) {
   const bool own = fence.cluster == writer.cluster;
   if (own && fence.state == FenceState::kOpen) {
     if (fence.term <= writer.term) return BeginCopy(writer, TakeOver::Kind::kChange, fence);
@@ -87,12 +87,12 @@ TakeOver CheckBackfill(const Writer& writer, const Fence& fence) {
   if (!fence.cluster.empty() && fence.cluster == writer.backfill->replaces) {
     return BeginCopy(writer, TakeOver::Kind::kChange, fence);
   }
-  return Refuse(Concat(
-      "The backfill cannot begin: this Tablestore instance has the mirror of ",
-      own ? "this cluster, but it was sealed for a recovery " : "another cluster ", Named(fence),
-      ". Name another instance in the configuration of all masters. Or, if nobody needs that "
-      "mirror any more, replace it with 'jindo jfs -metaBackfill --replace ",
-      fence.cluster, "'."));
+  return Refuse(Concat("The backfill cannot begin: ", terms.here, " has the mirror of ",
+                       own ? "this cluster, but it was sealed for a recovery " : "another cluster ",
+                       Named(fence), ". Name ", terms.elsewhere,
+                       " in the configuration of all masters. Or, if nobody needs that "
+                       "mirror any more, replace it with 'jindo jfs -metaBackfill --replace ",
+                       fence.cluster, "'."));
 }
 
 // Returns whether the fence has this writer's backfill, complete or not.
@@ -101,23 +101,23 @@ bool HasBegun(const Writer& writer, const Fence& fence) {
          fence.begins == writer.backfill->begins;
 }
 
-TakeOver Create(const Writer& writer, OutboxEnd end, bool still_claims) {
+TakeOver Create(const Terms& terms, const Writer& writer, OutboxEnd end, bool still_claims) {
   if (writer.backfill.has_value()) {
     return BeginCopy(writer, TakeOver::Kind::kCreate, Fence());
   }
   if (writer.claim.has_value() || end.last > 0) {
-    return Refuse(
-        Concat("The mirror is gone: Tablestore has no fence (table jfs_journal), although ",
-               writer.claim.has_value() ? "this store was recovered from it up to sequence "
-                                        : "this store has been mirrored up to now, sequence ",
-               writer.claim.has_value() ? writer.claim->last : end.last,
-               ". It was deleted, or the configuration names another instance. ",
-               still_claims ? "Restore the tables. Until then this cluster stays readable, but "
-                              "takes no writes. To write without a mirror, start a new, empty "
-                              "cluster with ...async.ots.enabled=false."
-                            : "Restore the tables, build the mirror again with 'jindo jfs "
-                              "-metaBackfill', or give the mirror up with 'jindo jfs "
-                              "-metaDisable'."));
+    return Refuse(Concat(
+        "The mirror is gone: ", terms.store, " has no fence, although ",
+        writer.claim.has_value() ? "this store was recovered from it up to sequence "
+                                 : "this store has been mirrored up to now, sequence ",
+        writer.claim.has_value() ? writer.claim->last : end.last,
+        ". It was deleted, or the configuration names ", terms.elsewhere, ". Restore ",
+        terms.contents,
+        still_claims ? Concat(". Until then this cluster stays readable, but takes no writes. To "
+                              "write without a mirror, start a new, empty cluster with ",
+                              terms.off, ".")
+                     : ", build the mirror again with 'jindo jfs -metaBackfill', or give the "
+                       "mirror up with 'jindo jfs -metaDisable'."));
   }
   TakeOver out{.kind = TakeOver::Kind::kCreate, .begins_copy = true};
   SetOwner(writer, &out.after);
@@ -172,30 +172,34 @@ TakeOver Check(const Writer& writer, const Fence& fence, OutboxEnd end,
 
 }  // namespace
 
-std::string WaysOut(bool still_claims) {
+std::string WaysOut(const Terms& terms, bool still_claims) {
   if (still_claims) {
-    return "This cluster stays readable, but takes no writes. To write, use the cluster that has "
-           "the mirror, or start a new, empty one. In recovery mode "
-           "(namespace.backend.raft.recovery.mode=true, or the same key of rocksdb) the new "
-           "cluster loads the mirror, after the other cluster has stopped writing to it. With "
-           "...async.ots.enabled=false it starts empty and has no mirror.";
+    return Concat(
+        "This cluster stays readable, but takes no writes. To write, use the cluster that has "
+        "the mirror, or start a new, empty one. In recovery mode "
+        "(namespace.backend.raft.recovery.mode=true, or the same key of rocksdb) the new "
+        "cluster loads the mirror, after the other cluster has stopped writing to it. With ",
+        terms.off, " it starts empty and has no mirror.");
   }
-  return "To continue from the mirror, start a new, empty cluster in recovery mode "
-         "(namespace.backend.raft.recovery.mode=true, or the same key of rocksdb). To go on with "
-         "this cluster: if it is new, set ...async.ots.enabled=false or name another Tablestore "
-         "instance; if it has kept a mirror, build it again with 'jindo jfs -metaBackfill', or end "
-         "that with 'jindo jfs -metaDisable'.";
+  return Concat(
+      "To continue from the mirror, start a new, empty cluster in recovery mode "
+      "(namespace.backend.raft.recovery.mode=true, or the same key of rocksdb). To go on with "
+      "this cluster: if it is new, start it with ",
+      terms.off, " or name ", terms.elsewhere,
+      "; if it has kept a mirror, build it again with 'jindo jfs -metaBackfill', or end "
+      "that with 'jindo jfs -metaDisable'.");
 }
 
-TakeOver CheckFence(const Writer& writer, const std::optional<Fence>& fence, OutboxEnd end,
-                    std::optional<uint64_t> own_chain, bool still_claims) {
+TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optional<Fence>& fence,
+                    OutboxEnd end, std::optional<uint64_t> own_chain, bool still_claims) {
   if (writer.claim.has_value()) CHECK_EQ(writer.lineage, writer.claim->lineage + 1);
-  if (!fence.has_value()) return Create(writer, end, still_claims);
+  if (!fence.has_value()) return Create(terms, writer, end, still_claims);
   if (writer.backfill.has_value() && !HasBegun(writer, *fence)) {
-    return CheckBackfill(writer, *fence);
+    return CheckBackfill(terms, writer, *fence);
   }
   TakeOver take = Check(writer, *fence, end, own_chain);
-  if (take.kind == TakeOver::Kind::kRefused) take.problem += Concat(" ", WaysOut(still_claims));
+  if (take.kind == TakeOver::Kind::kRefused)
+    take.problem += Concat(" ", WaysOut(terms, still_claims));
   return take;
 }
 

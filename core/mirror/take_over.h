@@ -29,13 +29,13 @@ struct TakeOver {
 // Decides what the writer must do. `fence`: unset if there is no such row. `end`: the end of the
 // own outbox. `own_chain`: the chain of the own outbox at the end of the copy that the writer goes
 // on with, or unset if it is not known. `still_claims`: see WaysOut.
-TakeOver CheckFence(const Writer& writer, const std::optional<Fence>& fence, OutboxEnd end,
-                    std::optional<uint64_t> own_chain, bool still_claims);
+TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optional<Fence>& fence,
+                    OutboxEnd end, std::optional<uint64_t> own_chain, bool still_claims);
 
 // Returns a text for messages: what an operator can do if this cluster cannot write the mirror.
 // `still_claims`: the cluster was recovered from the mirror and has not claimed it yet. So it is
 // still in recovery, and has no mirror that it could give up.
-std::string WaysOut(bool still_claims);
+std::string WaysOut(const Terms& terms, bool still_claims);
 
 }  // namespace jfs::mirror
 

@@ -5,6 +5,8 @@
 
 #include "gtest/gtest.h"
 
+#include "core/mirror/tablestore/terms.h"
+
 namespace jfs::mirror {
 namespace {
 
@@ -163,7 +165,8 @@ TEST(TakeOver, OnlyWhatIsOnesOwn) {
   for (const Case& c : Cases()) {
     SCOPED_TRACE(c.name);
     const bool claims = c.writer.claim.has_value();
-    const TakeOver take = CheckFence(c.writer, c.fence, c.end, c.own_chain, claims);
+    const TakeOver take =
+        CheckFence(kTablestoreTerms, c.writer, c.fence, c.end, c.own_chain, claims);
     EXPECT_EQ(static_cast<int>(take.kind), static_cast<int>(c.kind)) << take.problem;
     EXPECT_NE(take.problem.find(c.says), std::string::npos) << take.problem;
     // Every refusal also says what to do. A cluster in recovery is refused -metaDisable; one that
@@ -176,7 +179,8 @@ TEST(TakeOver, OnlyWhatIsOnesOwn) {
     EXPECT_EQ(says(take, "stays readable"), refused && claims) << take.problem;
     EXPECT_EQ(says(take, "a new, empty"), refused && !says(take, "give the mirror up with"))
         << take.problem;
-    const TakeOver later = CheckFence(c.writer, c.fence, c.end, c.own_chain, false);
+    const TakeOver later =
+        CheckFence(kTablestoreTerms, c.writer, c.fence, c.end, c.own_chain, false);
     EXPECT_EQ(static_cast<int>(later.kind), static_cast<int>(c.kind)) << later.problem;
     EXPECT_EQ(says(later, "-metaDisable"), refused) << later.problem;
     EXPECT_FALSE(says(later, "stays readable")) << later.problem;
@@ -197,7 +201,8 @@ TEST(TakeOver, ANewMirrorIsEmpty) {
   want.cluster = "ours";
   want.term = 6;
   const Writer writer{.cluster = "ours", .lineage = 1, .term = 6};
-  EXPECT_EQ(CheckFence(writer, std::nullopt, {}, std::nullopt, false).after, want);
+  EXPECT_EQ(CheckFence(kTablestoreTerms, writer, std::nullopt, {}, std::nullopt, false).after,
+            want);
 }
 
 // ---- Backfill ----
@@ -210,7 +215,8 @@ Writer Filling(std::string replaces = "") {
 
 TEST(TakeOver, ABackfillBeginsACopyBesideTheOldOne) {
   const Fence before = Open();
-  const TakeOver take = CheckFence(Filling(), before, {.last = 125}, std::nullopt, false);
+  const TakeOver take =
+      CheckFence(kTablestoreTerms, Filling(), before, {.last = 125}, std::nullopt, false);
   ASSERT_EQ(take.kind, Kind::kChange) << take.problem;
   EXPECT_TRUE(take.begins_copy);
   EXPECT_EQ(take.after.revision, before.revision + 1);
@@ -227,12 +233,13 @@ TEST(TakeOver, ABackfillBeginsACopyBesideTheOldOne) {
   // Another leader goes on with it. Another backfill begins again, and keeps the complete copy.
   Writer next = Filling();
   ++next.term;
-  const TakeOver on = CheckFence(next, take.after, {.last = 125}, 0, false);
+  const TakeOver on = CheckFence(kTablestoreTerms, next, take.after, {.last = 125}, 0, false);
   EXPECT_EQ(on.kind, Kind::kChange);
   EXPECT_FALSE(on.begins_copy);
   EXPECT_EQ(on.after.copy, take.after.copy);
   next.backfill->begins = 200;
-  const TakeOver again = CheckFence(next, take.after, {.last = 205}, std::nullopt, false);
+  const TakeOver again =
+      CheckFence(kTablestoreTerms, next, take.after, {.last = 205}, std::nullopt, false);
   EXPECT_TRUE(again.begins_copy);
   EXPECT_EQ(again.after.copy, take.after.revision + 1);
   EXPECT_EQ(again.after.filling->before, take.after.filling->before);
@@ -256,7 +263,8 @@ TEST(TakeOver, ABackfillReplacesOnlyWhatItMay) {
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.name);
-    const TakeOver take = CheckFence(Filling(c.replaces), c.fence, {.last = 125}, 0, false);
+    const TakeOver take =
+        CheckFence(kTablestoreTerms, Filling(c.replaces), c.fence, {.last = 125}, 0, false);
     EXPECT_EQ(static_cast<int>(take.kind), static_cast<int>(c.kind)) << take.problem;
     EXPECT_NE(take.problem.find(c.says), std::string::npos) << take.problem;
     const bool taken = c.kind == Kind::kChange || c.kind == Kind::kCreate;

@@ -5,8 +5,6 @@
 #include <utility>
 
 #include "core/base/concat.h"
-#include "core/mirror/tables.h"
-#include "core/ots/error.h"
 
 namespace jfs::mirror {
 namespace {
@@ -36,25 +34,19 @@ bool UploadIo::Due(Micros at) {
   return now_ >= at;
 }
 
-void UploadIo::Send(CallPurpose purpose, ots::Request request) {
-  Send(purpose, std::move(request), {.repeatable = true, .deadline = call_deadline_});
+void UploadIo::Send(CallPurpose purpose, StoreRequest request, uint64_t batch, size_t rows) {
+  PendingCall& call =
+      Send(purpose, std::move(request), {.repeatable = true, .deadline = call_deadline_});
+  call.batch = batch;
+  call.rows = rows;
 }
 
-PendingCall& UploadIo::Send(CallPurpose purpose, ots::Request request,
+PendingCall& UploadIo::Send(CallPurpose purpose, StoreRequest request,
                             const ots::CallOptions& options) {
   const uint64_t token = next_token_++;
   out_.calls.push_back(
       {.token = CallToken(token), .request = std::move(request), .options = options});
   return in_flight_[token] = {.purpose = purpose, .sent_at = now_};
-}
-
-void UploadIo::SendRows(CallPurpose purpose, uint64_t copy, uint64_t batch,
-                        std::vector<ots::RowChange> rows) {
-  const ots::TableChanges changes{.table = DataTableOf(copy), .rows = std::move(rows)};
-  PendingCall& call = Send(purpose, ots::BatchWriteRow(std::span(&changes, 1)),
-                           {.repeatable = true, .deadline = call_deadline_});
-  call.batch = batch;
-  call.rows = changes.rows.size();
 }
 
 std::optional<PendingCall> UploadIo::TakeCall(CallToken token) {
@@ -70,8 +62,8 @@ size_t UploadIo::InFlight(CallPurpose purpose) const {
 }
 
 bool UploadIo::FenceBusy() const {
-  return InFlight(CallPurpose::kWriteFence) > 0 || InFlight(CallPurpose::kReadFence) > 0 ||
-         InFlight(CallPurpose::kTakeFence) > 0;
+  return std::ranges::any_of(in_flight_,
+                             [](const auto& one) { return IsAboutFence(one.second.purpose); });
 }
 
 void UploadIo::Succeeded() {
@@ -107,31 +99,6 @@ void UploadIo::Refuse(const std::string& problem, Event::Severity severity) {
   status_.phase = UploadPhase::kRefused;
   status_.problem = problem;
   Log(severity, problem);
-}
-
-std::vector<bool> RowsWritten(const ots::Outcome& outcome, size_t rows, PlantedBugs bugs,
-                              std::string* problem) {
-  std::vector<bool> done(rows, false);
-  *problem = outcome.problem;
-  if (outcome.kind != ots::Outcome::Kind::kDone) return done;
-  const absl::StatusOr<std::vector<std::vector<ots::RowResult>>> tables =
-      ots::ReadBatchWriteRow(outcome.body);
-  if (!tables.ok()) {
-    *problem = MessageOf(tables.status());
-    return done;
-  }
-  if (tables->size() != 1 || tables->front().size() != rows) {
-    *problem = "BatchWriteRow: the answer is not about the rows that were sent";
-    return done;
-  }
-  for (size_t i = 0; i < rows; ++i) {
-    const ots::RowResult& row = tables->front()[i];
-    // If the condition failed, the table has the same or a later position: the row is done.
-    done[i] = !row.has_value() || ots::Is(*row, ots::ErrorCode::kConditionCheckFail) ||
-              bugs.Has(PlantedBug::kA04PartialBatchIgnored);
-    if (!done[i]) *problem = FormatError(*row);
-  }
-  return done;
 }
 
 }  // namespace jfs::mirror

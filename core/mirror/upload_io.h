@@ -6,8 +6,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "core/mirror/ledger.h"
 #include "core/mirror/uploader.h"
 
 namespace jfs::mirror {
@@ -26,10 +28,15 @@ enum class CallPurpose : uint8_t {
   kOldCopies,
 };
 
+inline bool IsAboutFence(CallPurpose purpose) {
+  return purpose == CallPurpose::kReadFence || purpose == CallPurpose::kTakeFence ||
+         purpose == CallPurpose::kWriteFence;
+}
+
 struct PendingCall {
   CallPurpose purpose = CallPurpose::kPrepare;
   Micros sent_at;
-  uint64_t batch = 0;  // see UploadIo::SendRows
+  uint64_t batch = 0;  // these two are for the part that has sent it
   size_t rows = 0;
 };
 
@@ -54,11 +61,11 @@ class UploadIo {
   bool Due(Micros at);
 
   // Without options, a call is repeatable and has the usual deadline.
-  void Send(CallPurpose purpose, ots::Request request);
-  PendingCall& Send(CallPurpose purpose, ots::Request request, const ots::CallOptions& options);
-  // Writes a batch to the data table of a copy. RowsWritten reads the response.
-  void SendRows(CallPurpose purpose, uint64_t copy, uint64_t batch,
-                std::vector<ots::RowChange> rows);
+  void Send(CallPurpose purpose, StoreRequest request, uint64_t batch = 0, size_t rows = 0);
+  PendingCall& Send(CallPurpose purpose, StoreRequest request, const ots::CallOptions& options);
+  void Send(CallPurpose purpose, Ledger::NextCall call) {
+    Send(purpose, std::move(call.request), call.options);
+  }
   // Removes a call from those in flight. Returns nothing if it was abandoned.
   std::optional<PendingCall> TakeCall(CallToken token);
   void AbandonCalls() { in_flight_.clear(); }
@@ -97,11 +104,6 @@ class UploadIo {
   UploadStatus status_;
   std::optional<Micros> last_warning_;
 };
-
-// Returns for each row of a batch whether the data table has it or a newer one. `*problem` says why
-// the others are missing.
-std::vector<bool> RowsWritten(const ots::Outcome& outcome, size_t rows, PlantedBugs bugs,
-                              std::string* problem);
 
 }  // namespace jfs::mirror
 

@@ -2,6 +2,7 @@
 
 #include "gtest/gtest.h"
 
+#include "core/mirror/tablestore/row_batch.h"
 #include "core/mirror/testing/upload_fixture.h"
 
 namespace jfs::mirror {

@@ -3,16 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/check.h"
 #include "core/base/concat.h"
-#include "core/mirror/backfiller.h"
+#include "core/mirror/destination.h"
 #include "core/mirror/fence_acquirer.h"
-#include "core/mirror/journal_trimmer.h"
 #include "core/mirror/journal_writer.h"
-#include "core/mirror/old_copies.h"
-#include "core/mirror/table_writer.h"
+#include "core/mirror/keeper.h"
 #include "core/mirror/take_over.h"
-#include "core/mirror/tombstones.h"
 #include "core/mirror/upload_io.h"
 
 namespace jfs::mirror {
@@ -20,7 +16,8 @@ namespace jfs::mirror {
 // Routes responses to the parts, and the results of one part to the others.
 class Uploader::Impl {
  public:
-  Impl(const UploadLimits& limits, Writer writer, PlantedBugs bugs);
+  Impl(const Destination& destination, const UploadLimits& limits, Writer writer, PlantedBugs bugs);
+
   UploadOutput Step(Micros now, OutboxEnd end, StateReader* state,
                     std::span<const CallEnded> ended);
   UploadStatus status() const;
@@ -28,40 +25,28 @@ class Uploader::Impl {
 
  private:
   void Advance();
-  void Route(const PendingCall& call, const ots::Outcome& outcome);
-  void RouteFenceRead(const ots::Outcome& outcome, Micros sent_at);
+  void Route(const PendingCall& call, const StoreOutcome& outcome);
+  void RouteFenceRead(const Ledger::Result& read, Micros sent_at);
   // These do nothing without a value.
   void OnAcquired(std::optional<AcquiredFence> acquired);
-  void OnCommitted(const std::optional<JournalWriter::Commit>& commit);
+  void OnCommitted(const std::optional<Commit>& commit);
 
+  const Terms& terms_;
   UploadIo io_;
   Backoff fence_backoff_;
+  const std::unique_ptr<Keeper> keeper_;
   JournalWriter journal_;
-  TableWriter table_;
-  JournalTrimmer trimmer_;
-  TombstoneSweep tombstones_;
-  Backfiller backfiller_;
-  OldCopies old_copies_;
   FenceAcquirer acquirer_;
 };
 
-Uploader::Impl::Impl(const UploadLimits& limits, Writer writer, PlantedBugs bugs)
-    : io_(limits.call_deadline),
+Uploader::Impl::Impl(const Destination& destination, const UploadLimits& limits, Writer writer,
+                     PlantedBugs bugs)
+    : terms_(destination.terms()),
+      io_(limits.call_deadline),
       fence_backoff_(limits.retry_first, std::min(limits.retry_longest, limits.touch_interval)),
-      journal_(limits, writer, bugs, &fence_backoff_, &io_),
-      table_(limits, bugs, &io_),
-      trimmer_(limits, writer.lease.has_value(), bugs, &io_),
-      tombstones_(limits, bugs, &io_),
-      backfiller_(limits, writer.lineage, bugs, &io_),
-      old_copies_(limits, bugs, &io_),
-      acquirer_(limits, std::move(writer), bugs, &fence_backoff_, &io_) {
-  CHECK_GE(limits.apply_rows, 1u);
-  CHECK_LE(limits.apply_rows, ots::kMaxBatchWriteRows);
-  CHECK_LE(limits.part_bytes, ots::kMaxAttributeBytes);
-  CHECK_GE(limits.apply_calls, 1u);
-  CHECK_GE(limits.backfill_calls, 1u);
-  CHECK_GE(limits.backfill_rows_per_second, 1u);
-}
+      keeper_(destination.NewKeeper(limits, writer, bugs, &io_)),
+      journal_(limits, writer, bugs, keeper_.get(), &fence_backoff_, &io_),
+      acquirer_(terms_, std::move(writer), bugs, keeper_.get(), &fence_backoff_, &io_) {}
 
 UploadOutput Uploader::Impl::Step(Micros now, OutboxEnd end, StateReader* state,
                                   std::span<const CallEnded> ended) {
@@ -85,102 +70,59 @@ UploadStatus Uploader::Impl::status() const {
 
 void Uploader::Impl::Advance() {
   if (!journal_.holds_fence()) return acquirer_.Advance();
-  const Fence& fence = journal_.fence();
-  if (!trimmer_.blocks_appends()) {
-    journal_.Advance({.applied = table_.applied(),
-                      .filling = backfiller_.NextFilling(fence),
-                      .expired = trimmer_.expired(),
-                      .verify_fence = table_.suspects_corruption()});
-  }
-  // If not, the next heartbeat will show whether this writer still holds the fence.
-  const bool confirmed = journal_.Confirmed();
-  table_.Advance(fence, confirmed);
-  trimmer_.Advance(fence);
-  if (confirmed) {
-    tombstones_.Advance(fence);
-    backfiller_.Advance(fence);
-    old_copies_.Advance(fence);
-  }
+  journal_.Advance();
+  keeper_->Advance(journal_.fence(), journal_.Confirmed());
   journal_.ReportProgress();
 }
 
-void Uploader::Impl::Route(const PendingCall& call, const ots::Outcome& outcome) {
-  switch (call.purpose) {
-    case CallPurpose::kPrepare:
-      return acquirer_.OnPreparationStep(outcome);
-    case CallPurpose::kReadFence:
-      return RouteFenceRead(outcome, call.sent_at);
-    case CallPurpose::kTakeFence:
-      return OnAcquired(acquirer_.OnWritten(outcome, call.sent_at));
-    case CallPurpose::kWriteFence:
-      return OnCommitted(journal_.OnWritten(outcome, call.sent_at));
-    case CallPurpose::kApply:
-      return table_.OnWritten(call, outcome);
-    case CallPurpose::kReadJournal:
-      return table_.OnJournalRead(journal_.fence(), outcome);
-    case CallPurpose::kTrim:
-      return trimmer_.OnResponse(outcome, acquirer_.atomic_writes());
-    case CallPurpose::kTombstones:
-      return tombstones_.OnResponse(outcome);
-    case CallPurpose::kBackfill:
-      return backfiller_.OnWritten(call, outcome);
-    case CallPurpose::kOldCopies:
-      return old_copies_.OnResponse(outcome);
+void Uploader::Impl::Route(const PendingCall& call, const StoreOutcome& outcome) {
+  if (!IsAboutFence(call.purpose)) return keeper_->OnResponse(journal_.fence(), call, outcome);
+  Ledger::Step step = keeper_->ledger().Continue(io_.now(), outcome);
+  if (auto* next = std::get_if<Ledger::NextCall>(&step)) {
+    return io_.Send(call.purpose, std::move(*next));
   }
+  const auto& result = std::get<Ledger::Result>(step);
+  if (call.purpose == CallPurpose::kReadFence) return RouteFenceRead(result, call.sent_at);
+  if (result.kind == Ledger::Result::Kind::kBroken) {
+    return io_.Refuse(result.problem, Event::Severity::kError);
+  }
+  if (call.purpose == CallPurpose::kTakeFence) {
+    return OnAcquired(acquirer_.OnWritten(result, call.sent_at));
+  }
+  OnCommitted(journal_.OnWritten(result, call.sent_at));
 }
 
-void Uploader::Impl::RouteFenceRead(const ots::Outcome& outcome, Micros sent_at) {
-  const absl::StatusOr<std::optional<ots::Row>> row = FenceRowOf(outcome);
-  if (!row.ok()) {
-    fence_backoff_.Failed(io_.now());
-    return io_.Failed("cannot read the mirror's fence", ToStd(row.status().message()));
+void Uploader::Impl::RouteFenceRead(const Ledger::Result& read, Micros sent_at) {
+  if (read.kind == Ledger::Result::Kind::kBroken) {
+    return io_.Refuse(Concat("It is not known which cluster has the mirror: ", read.problem, ". ",
+                             WaysOut(terms_, acquirer_.StillClaims())),
+                      Event::Severity::kError);
   }
-  std::optional<Fence> fence;
-  if (row->has_value()) {
-    absl::StatusOr<Fence> decoded = DecodeFence(**row);
-    if (!decoded.ok()) {
-      return io_.Refuse(
-          Concat("It is not known which cluster has the mirror: ",
-                 ToStd(decoded.status().message()), ". ", WaysOut(acquirer_.StillClaims())),
-          Event::Severity::kError);
-    }
-    fence = *std::move(decoded);
+  if (read.kind != Ledger::Result::Kind::kDone) {
+    fence_backoff_.Failed(io_.now());
+    return io_.Failed("cannot read the mirror's fence", read.problem);
   }
   io_.Succeeded();
-  if (journal_.holds_fence()) OnCommitted(journal_.OnRead(fence, sent_at));
+  if (journal_.holds_fence()) OnCommitted(journal_.OnRead(read.fence, sent_at));
   // The read that shows the loss of the fence also serves to acquire it again.
-  if (!journal_.holds_fence()) OnAcquired(acquirer_.OnRead(fence, sent_at));
+  if (!journal_.holds_fence()) OnAcquired(acquirer_.OnRead(read.fence, sent_at));
 }
 
 void Uploader::Impl::OnAcquired(std::optional<AcquiredFence> acquired) {
   if (!acquired.has_value()) return;
-  // Requests from an earlier time with the fence may still arrive. They do no harm: their changes
-  // are in the journal, and the data table does not replace a row by an older one.
   io_.AbandonCalls();
-  journal_.Start(*std::move(acquired), acquirer_.atomic_writes());
-  table_.Start(journal_.fence());
-  trimmer_.Start();
-  tombstones_.Start();
-  backfiller_.Start(journal_.fence());
-  old_copies_.Start();
+  journal_.Start(*std::move(acquired));
+  keeper_->Start(journal_.fence());
 }
 
-void Uploader::Impl::OnCommitted(const std::optional<JournalWriter::Commit>& commit) {
-  if (!commit.has_value()) return;
-  const Fence& fence = journal_.fence();
-  if (const std::optional<uint64_t> sequence = backfiller_.OnFenceChanged(fence)) {
-    table_.OnBackfilled(*sequence);
-    old_copies_.OnBackfilled();
-  }
-  if (commit->run.has_value()) {
-    table_.OnAppended(fence, *commit->run);
-    trimmer_.OnAppendedAfter(commit->run->first - 1);
-  }
-  table_.OnFenceConfirmed(commit->confirmed_at);
+void Uploader::Impl::OnCommitted(const std::optional<Commit>& commit) {
+  if (commit.has_value()) keeper_->OnCommitted(journal_.fence(), *commit);
 }
 
-Uploader::Uploader(UploadLimits limits, Writer writer, PlantedBugs bugs)
-    : impl_(std::make_unique<Impl>(limits, std::move(writer), bugs)) {}
+Uploader::Uploader(const Destination& destination, UploadLimits limits, Writer writer,
+                   PlantedBugs bugs)
+    : impl_(std::make_unique<Impl>(destination, limits, std::move(writer), bugs)) {}
+
 Uploader::~Uploader() = default;
 
 UploadOutput Uploader::Step(Micros now, OutboxEnd end, StateReader* state,

@@ -14,12 +14,13 @@
 #include "core/base/event.h"
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
+#include "core/mirror/destination.h"
 #include "core/mirror/fence.h"
 #include "core/mirror/io.h"
 
 // The leader's part in keeping a mirror. The uploader takes the fence, appends the outbox to the
-// journal, and applies the journal into the data table (docs/internals/formats/mirror.md; design in
-// docs/internals/architecture.md).
+// journal, and lets a Keeper maintain the rows below it (docs/internals/formats/mirror.md; design
+// in docs/internals/architecture.md).
 namespace jfs::mirror {
 
 struct UploadLimits {
@@ -151,7 +152,7 @@ struct UploadOutput {
 
 class Uploader {
  public:
-  Uploader(UploadLimits limits, Writer writer, PlantedBugs bugs);
+  Uploader(const Destination& destination, UploadLimits limits, Writer writer, PlantedBugs bugs);
   ~Uploader();
   Uploader(const Uploader&) = delete;
   Uploader& operator=(const Uploader&) = delete;

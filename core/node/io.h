@@ -15,10 +15,10 @@
 #include "core/base/time.h"
 #include "core/kv/state_store.h"
 #include "core/log/disk.h"
+#include "core/mirror/io.h"
 #include "core/ns/feature_level.h"
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
-#include "core/ots/exchange.h"
 #include "core/ots/retrying_call.h"
 #include "core/raft/types.h"
 
@@ -133,10 +133,10 @@ struct StagedInstalled {
   kv::StateStore* store = nullptr;
 };
 
-// Answer to CallTablestore.
-struct TablestoreAnswered {
+// Answer to CallMirror.
+struct MirrorAnswered {
   JobToken token;
-  ots::Outcome outcome;
+  mirror::StoreOutcome outcome;
 };
 
 // The state store has failed in the background, although no call has failed yet. DataLoss: what it
@@ -166,8 +166,8 @@ struct PositionSeen {
 
 using Input = std::variant<Tick, PeerPayload, DiskDone, ClientCommand, ClientRead, RenewLeases,
                            StateFlushed, CheckpointTaken, CheckpointRead, StagingPrepared,
-                           StagedWritten, StagedInstalled, StoreFailed, TablestoreAnswered,
-                           DiskSpace, Drain, TransferLeadership, PositionSeen, CancelCommands>;
+                           StagedWritten, StagedInstalled, StoreFailed, MirrorAnswered, DiskSpace,
+                           Drain, TransferLeadership, PositionSeen, CancelCommands>;
 
 // ---- Outputs ----
 
@@ -227,9 +227,9 @@ using Job = std::variant<FlushState, TakeCheckpoint, ReadCheckpoint, DropCheckpo
 
 // One logical call of the mirror's, to be carried out over the network. Calls are independent of
 // each other and may end in any order.
-struct CallTablestore {
+struct CallMirror {
   JobToken token;
-  ots::Request request;
+  mirror::StoreRequest request;
   ots::CallOptions options;
 };
 
@@ -266,7 +266,7 @@ struct Output {
   std::vector<log::DiskRequest> disk;  // start in order
   std::vector<SendPayload> send;
   std::vector<Job> jobs;
-  std::vector<CallTablestore> tablestore;
+  std::vector<CallMirror> mirror;
   std::vector<ClientReply> replies;
   std::vector<Event> events;
   // Not OK: this run of the process is over; nothing more may leave. The message says what, where

@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
-#include "core/mirror/tables.h"
+#include "core/mirror/tablestore/tables.h"
 #include "core/node/applied_row.h"
 
 namespace jfs::node {
@@ -234,7 +234,7 @@ absl::Status JournalNode::BeginFollowing() {
 
 void JournalNode::Ask(std::vector<mirror::Call> calls, uint64_t reader) {
   for (mirror::Call& call : calls) {
-    out_.tablestore.push_back(
+    out_.mirror.push_back(
         {Ask(JobToken(reader + call.token.value)), std::move(call.request), call.options});
   }
 }
@@ -251,7 +251,7 @@ absl::Status JournalNode::Follow(const std::vector<Input>& inputs) {
   }
   std::vector<mirror::CallEnded> of_journal, of_table;
   for (const Input& input : inputs) {
-    const auto* answer = std::get_if<TablestoreAnswered>(&input);
+    const auto* answer = std::get_if<MirrorAnswered>(&input);
     if (answer == nullptr) continue;
     const uint64_t token = answer->token.value;
     auto& ended = token >= kTableReader ? of_table : of_journal;
@@ -558,9 +558,9 @@ std::string JournalNode::WhyRecoveryIsOver() const {
 void JournalNode::Pass(Output output) {
   for (Event& event : output.events) out_.events.push_back(std::move(event));
   for (ClientReply& reply : output.replies) PassReply(std::move(reply));
-  for (CallTablestore& call : output.tablestore) {
+  for (CallMirror& call : output.mirror) {
     call.token = Ask(call.token);
-    out_.tablestore.push_back(std::move(call));
+    out_.mirror.push_back(std::move(call));
   }
   for (node::Job& job : output.jobs) {
     std::visit(

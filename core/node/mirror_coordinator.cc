@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
+#include "core/mirror/tablestore/tablestore.h"
 #include "core/node/state_rows.h"
 
 namespace jfs::node {
@@ -96,7 +97,7 @@ void MirrorCoordinator::OnSetting(NodeId from, const MirrorSetting& setting, Mic
   if (agreement_.has_value()) agreement_->Hear(from, setting, now);
 }
 
-void MirrorCoordinator::OnAnswer(TablestoreAnswered answer) {
+void MirrorCoordinator::OnAnswer(MirrorAnswered answer) {
   const auto at = calls_under_way_.find(answer.token);
   // Of a machine that ended with its term.
   if (at == calls_under_way_.end()) return;
@@ -318,7 +319,7 @@ absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Wri
     mirror::UploadLimits limits = config_.upload_limits;
     // Clients wait. The changes of the time that a request takes still share the next one.
     if (config_.wait) limits.append_interval = 0;
-    uploader_ = std::make_unique<mirror::Uploader>(limits, writer, bugs_);
+    uploader_ = std::make_unique<mirror::Uploader>(mirror::InTablestore(), limits, writer, bugs_);
   }
   const bool news = begins || !ended_.empty() || end.last != stepped_to_.last;
   if (news || context.now >= machine_deadline_) {
@@ -376,8 +377,9 @@ absl::Status MirrorCoordinator::Recover(const Context& context, Calls* calls, Ou
   if (begins) {
     std::optional<mirror::Fence> sealed;
     if (begun) sealed = SealedFence(record);
-    loader_ = std::make_unique<mirror::Loader>(config_.load_limits, ClusterText(context.cluster),
-                                               std::move(sealed), bugs_);
+    loader_ =
+        std::make_unique<mirror::Loader>(mirror::InTablestore(), config_.load_limits,
+                                         ClusterText(context.cluster), std::move(sealed), bugs_);
   }
   // That the seal is replicated moves no cursor, and is what the loader waits for to begin.
   const bool news =
@@ -449,7 +451,7 @@ void MirrorCoordinator::Forward(std::vector<mirror::Call> calls, const std::vect
   for (mirror::Call& call : calls) {
     const JobToken token = tokens_->Next();
     calls_under_way_.emplace(token, call.token);
-    out->tablestore.push_back(CallTablestore{token, std::move(call.request), call.options});
+    out->mirror.push_back(CallMirror{token, std::move(call.request), call.options});
   }
 }
 

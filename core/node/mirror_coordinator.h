@@ -71,7 +71,7 @@ class MirrorCoordinator {
 
   // A master says how it is configured.
   void OnSetting(NodeId from, const MirrorSetting& setting, Micros now);
-  void OnAnswer(TablestoreAnswered answer);
+  void OnAnswer(MirrorAnswered answer);
   // See mirror::Uploader::GiveUp.
   void GiveUp();
   // No longer leader.

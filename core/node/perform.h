@@ -16,7 +16,7 @@ namespace jfs::node {
 //   void Send(SendPayload)                          to a peer; may be lost
 //   void StartWrites(std::vector<log::DiskRequest>) starts them in order
 //   void StartJobs(std::vector<Job>)
-//   void Call(CallTablestore)
+//   void Call(CallMirror)
 //   bool running()                                  false once one of the above has ended the node
 //   void Answer(std::vector<ClientReply>)           checks replies by lease when they leave
 //   void EndDrained()                               ends the process; leadership is handed over
@@ -30,7 +30,7 @@ void Perform(Output output, Driver* driver) {
   for (SendPayload& payload : output.send) driver->Send(std::move(payload));
   if (!output.disk.empty()) driver->StartWrites(std::move(output.disk));
   if (!output.jobs.empty()) driver->StartJobs(std::move(output.jobs));
-  for (CallTablestore& call : output.tablestore) driver->Call(std::move(call));
+  for (CallMirror& call : output.mirror) driver->Call(std::move(call));
   if (!driver->running()) return;
   driver->Answer(std::move(output.replies));
   if (!driver->running()) return;

@@ -209,7 +209,7 @@ void RaftNode::Handle(const Input& input) {
           },
           [&](const StagedInstalled& installed) { OnStagedInstalled(installed); },
           [&](const StoreFailed& failed) { CheckState(failed.status); },
-          [&](const TablestoreAnswered& answered) { mirror_.OnAnswer(answered); },
+          [&](const MirrorAnswered& answered) { mirror_.OnAnswer(answered); },
           [&](const DiskSpace& space) { StepRaft(raft::DiskSpace{space.low}); },
           [&](const Drain&) {
             if (!draining_since_.has_value()) draining_since_ = now_;

@@ -25,11 +25,11 @@ absl::StatusOr<std::unique_ptr<TablestoreCalls>> TablestoreCalls::Create(
   return calls;
 }
 
-void TablestoreCalls::Start(node::CallTablestore call) {
+void TablestoreCalls::Start(node::CallMirror call) {
   if (client_ != nullptr) {
-    client_->Call(std::move(call.request), call.options,
+    client_->Call(std::get<ots::Request>(std::move(call.request)), call.options,
                   [this, token = call.token](ots::Outcome outcome) {
-                    answers_.Push(node::TablestoreAnswered{token, std::move(outcome)});
+                    answers_.Push(node::MirrorAnswered{token, std::move(outcome)});
                   });
     return;
   }
@@ -38,7 +38,7 @@ void TablestoreCalls::Start(node::CallTablestore call) {
   refused.problem =
       "Tablestore is not configured on this master: set namespace.ots.instance and "
       "namespace.ots.endpoint";
-  answers_.Push(node::TablestoreAnswered{call.token, std::move(refused)});
+  answers_.Push(node::MirrorAnswered{call.token, std::move(refused)});
 }
 
 std::optional<tablestore::ClientStats> TablestoreCalls::stats() const {

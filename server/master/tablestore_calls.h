@@ -28,10 +28,10 @@ class TablestoreCalls {
   TablestoreCalls& operator=(const TablestoreCalls&) = delete;
 
   // Begins a call. Called by the loop thread.
-  void Start(node::CallTablestore call);
+  void Start(node::CallMirror call);
   // Returns the answers since the last call. Each call gets exactly one. Never blocks. Called by
   // the loop thread.
-  std::vector<node::TablestoreAnswered> Take() { return answers_.Take(); }
+  std::vector<node::MirrorAnswered> Take() { return answers_.Take(); }
   // Returns a descriptor for epoll, which is readable when Take has answers.
   int event_fd() const { return answers_.event_fd(); }
 
@@ -41,7 +41,7 @@ class TablestoreCalls {
  private:
   TablestoreCalls() = default;
 
-  os::NotifiedQueue<node::TablestoreAnswered> answers_;
+  os::NotifiedQueue<node::MirrorAnswered> answers_;
   std::unique_ptr<tablestore::Client>
       client_;  // the last member, because its thread uses the queue
 };

@@ -431,10 +431,10 @@ void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
   });
 }
 
-void Cluster::CallTablestore(NodeId node, uint64_t run, node::CallTablestore call) {
+void Cluster::CallMirror(NodeId node, uint64_t run, node::CallMirror call) {
   if (tablestore_ == nullptr) Violate("mirror", "a call of Tablestore where there is none");
   const DecisionKey who = DecisionKey::Of(5000, generation_, node.value, run);
-  if (!ots::IsRead(call.request.operation) && raft_oracle_.OlderThanALeader(node)) {
+  if (!mirror::IsRead(call.request) && raft_oracle_.OlderThanALeader(node)) {
     probes_->Hit(Probe::kStaleWriters);
   }
   const node::JobToken token = call.token;
@@ -444,11 +444,11 @@ void Cluster::CallTablestore(NodeId node, uint64_t run, node::CallTablestore cal
     return world_->now() < tablestore_cut_[node.value - 1] ? Caller::kCutOff : Caller::kConnected;
   };
   tablestore_->Call(
-      who, token.value, std::move(call.request), call.options, caller,
+      who, token.value, std::get<ots::Request>(std::move(call.request)), call.options, caller,
       [this, node, run, token, who](ots::Outcome outcome) {
         auto deliver = [this, node, run, token, outcome = std::move(outcome)]() mutable {
           if (process(node).run() != run) return;
-          process(node).Take(node::TablestoreAnswered{token, std::move(outcome)});
+          process(node).Take(node::MirrorAnswered{token, std::move(outcome)});
         };
         const DecisionKey decision = DecisionKey(who).Add(token.value);
         if (!world_->Fault(FaultKind::kTablestoreSlow, decision, {1, 150}, node.value))

@@ -120,7 +120,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   // ProcessHost
   void SendToPeer(NodeId from, node::SendPayload payload) override;
   void Stepped(NodeId node, const Master& master, const node::Output& output) override;
-  void CallTablestore(NodeId node, uint64_t run, node::CallTablestore call) override;
+  void CallMirror(NodeId node, uint64_t run, node::CallMirror call) override;
   void Answered(NodeId node, uint64_t run, node::ClientReply reply) override;
   bool MayForget(NodeId node) const override { return promises_.OthersHold(node); }
   void Died(NodeId node, Death death) override;

@@ -214,10 +214,10 @@ void Process::Perform(node::Output&& output) {
 
 void Process::PauseAmidEffects(node::Output* output) {
   const size_t effects = output->send.size() + output->disk.size() + output->jobs.size() +
-                         output->tablestore.size() + output->replies.size();
+                         output->mirror.size() + output->replies.size();
   if (effects == 0 || !output->fatal.ok()) return;
   // Rare effects are as likely to be hit in a run as common ones.
-  const uint32_t one_in = !output->jobs.empty() ? 40 : !output->tablestore.empty() ? 400 : 4000;
+  const uint32_t one_in = !output->jobs.empty() ? 40 : !output->mirror.empty() ? 400 : 4000;
   const DecisionKey decision = DecisionKey::Of(options_.generation, id_.value, run_, turns_);
   if (!world_->Fault(FaultKind::kCallPause, decision, {1, one_in}, one_in + id_.value)) return;
   Random random(world_->Draw(Stream::kNemesis, decision));
@@ -233,7 +233,7 @@ void Process::PauseAmidEffects(node::Output* output) {
   split(output->send, held.send);
   split(output->disk, held.disk);
   split(output->jobs, held.jobs);
-  split(output->tablestore, held.tablestore);
+  split(output->mirror, held.mirror);
   split(output->replies, held.replies);
   held.drained = std::exchange(output->drained, false);
   held.next_deadline = std::exchange(output->next_deadline, kNever);

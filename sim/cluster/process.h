@@ -58,7 +58,7 @@ class ProcessHost {
   // After every step, before anything of `output` has left.
   virtual void Stepped(NodeId node, const Master& master, const node::Output& output) = 0;
   // One call of the mirror's. `alive`: its process has not ended.
-  virtual void CallTablestore(NodeId node, uint64_t run, node::CallTablestore call) = 0;
+  virtual void CallMirror(NodeId node, uint64_t run, node::CallMirror call) = 0;
   // An answer leaves the process, after the last look at the lease.
   virtual void Answered(NodeId node, uint64_t run, node::ClientReply reply) = 0;
   // Whether the node's disk may now lose what it has promised without leaving a trace.
@@ -138,7 +138,7 @@ class Process {
   void Send(node::SendPayload payload);
   void StartWrites(const std::vector<log::DiskRequest>& requests);
   void StartJobs(const std::vector<node::Job>& jobs);
-  void Call(node::CallTablestore call) { host_->CallTablestore(id_, run_, std::move(call)); }
+  void Call(node::CallMirror call) { host_->CallMirror(id_, run_, std::move(call)); }
   void Answer(std::vector<node::ClientReply> replies);
   void EndDrained() { End(Death{.drained = true}); }
   void WakeAt(Micros local_deadline);

@@ -10,6 +10,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/history/deleted_rows.h"
+#include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ns/keys.h"
 #include "core/ns/rows.h"
 #include "sim/oracle/violation.h"
@@ -42,13 +43,12 @@ void HistoryChore::Do(uint64_t, Dice* dice) {
   const std::string path = ChoosePath(dice);
   setting_.world->Trace("cli", "asks for the history of " + path, Timeline::Kind::kCall);
   uint64_t attempts = 0;
+  mirror::TablestoreInspector inspector([&](const ots::Request& request) {
+    if (dice->Fault(FaultKind::kTablestoreSlow, {1, 4}, 100)) Sleep(dice->Between(0, 5 * kSecond));
+    return Ask(request);
+  });
   const absl::Status read = history::KeptJournal::Read(
-      [&](const ots::Request& request) {
-        if (dice->Fault(FaultKind::kTablestoreSlow, {1, 4}, 100))
-          Sleep(dice->Between(0, 5 * kSecond));
-        return Ask(request);
-      },
-      [&](const history::KeptJournal& journal) { return Inquire(journal, path); },
+      &inspector, [&](const history::KeptJournal& journal) { return Inquire(journal, path); },
       [&] {
         Sleep(300 * kMillisecond);
         return ++attempts < 3 && !setting_.stopping;

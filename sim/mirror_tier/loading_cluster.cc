@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/concat.h"
+#include "core/mirror/tablestore/tablestore.h"
 #include "sim/world/dice.h"
 
 namespace jfs::sim {
@@ -14,8 +15,8 @@ class LoadingCluster::Leader final : public MirrorProcess {
                       Concat(cluster->name_, "-", cluster->leaders_.size() + 1)),
         cluster_(cluster),
         dice_(cluster->site_->world, DecisionKey::Of(6100, cluster->site_->processes)),
-        loader_(cluster->site_->config->node.mirror.load_limits, cluster->name_, cluster->sealed_,
-                cluster->site_->config->options.bugs),
+        loader_(mirror::InTablestore(), cluster->site_->config->node.mirror.load_limits,
+                cluster->name_, cluster->sealed_, cluster->site_->config->options.bugs),
         cursor_(cluster->cursor_),
         sealed_(cluster->sealed_.has_value()) {}
 

@@ -36,14 +36,14 @@ void MirrorProcess::Step() {
     return world->now() < cut_off_until_ ? Caller::kCutOff : Caller::kConnected;
   };
   for (mirror::Call& call : effects.calls) {
-    if (deposed_ && !ots::IsRead(call.request.operation)) site_->probes->Hit(Probe::kStaleWriters);
+    if (deposed_ && !mirror::IsRead(call.request)) site_->probes->Hit(Probe::kStaleWriters);
     // Crashes at random times would seldom fall between two writes that belong together.
     const bool crashes =
-        leads() && !ots::IsRead(call.request.operation) &&
+        leads() && !mirror::IsRead(call.request) &&
         world->Fault(FaultKind::kSendCrash, DecisionKey::Of(6001, number_, call.token.value),
                      {1, 25}, number_);
     site_->tablestore->Call(DecisionKey::Of(6000, number_), call.token.value,
-                            std::move(call.request), call.options, caller,
+                            std::get<ots::Request>(std::move(call.request)), call.options, caller,
                             [this, token = call.token](ots::Outcome outcome) {
                               ended_.push_back({token, std::move(outcome)});
                               Step();

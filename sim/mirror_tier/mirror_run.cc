@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/concat.h"
-#include "core/mirror/tables.h"
+#include "core/mirror/tablestore/tables.h"
 #include "sim/mirror_tier/loading_cluster.h"
 #include "sim/mirror_tier/writing_cluster.h"
 #include "sim/oracle/same_rows.h"

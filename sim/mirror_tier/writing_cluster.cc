@@ -5,6 +5,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/random.h"
+#include "core/mirror/tablestore/tablestore.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -15,7 +16,8 @@ class WritingCluster::Leader final : public MirrorProcess {
       : MirrorProcess(cluster->site_, cluster,
                       Concat(cluster->writer_.cluster, "-", cluster->writer_.term)),
         cluster_(cluster),
-        uploader_(limits, cluster->writer_, cluster->site_->config->options.bugs) {
+        uploader_(mirror::InTablestore(), limits, cluster->writer_,
+                  cluster->site_->config->options.bugs) {
     CatchUp();
   }
 

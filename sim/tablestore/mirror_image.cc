@@ -9,25 +9,16 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/mirror/image.h"
-#include "core/mirror/tables.h"
+#include "core/mirror/tablestore/tables.h"
+#include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ots/requests.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
 namespace {
 
-template <typename T>
-T Good(absl::StatusOr<T> decoded, const ots::Row& row) {
-  if (!decoded.ok()) {
-    Violate("mirror",
-            absl::StrCat(ots::FormatKey(row.primary_key), ": ", decoded.status().ToString()));
-  }
-  return *std::move(decoded);
-}
-
-void Require(const absl::Status& status, const ots::Row& row) {
-  if (status.ok()) return;
-  Violate("mirror", absl::StrCat(ots::FormatKey(row.primary_key), ": ", status.ToString()));
+void RequireSound(const absl::Status& status) {
+  if (!status.ok()) Violate("mirror", status.ToString());
 }
 
 }  // namespace
@@ -47,34 +38,27 @@ std::vector<ots::Row> ReadTable(Tablestore* tablestore, std::string_view table) 
 }
 
 MirrorImage ReadMirror(Tablestore* tablestore) {
-  MirrorImage out;
-  std::optional<mirror::Image> image;
-  // The fence is the first row of its table.
-  for (const ots::Row& row : ReadTable(tablestore, mirror::kJournalTable)) {
-    if (row.primary_key == mirror::FenceKey()) {
-      const std::optional<mirror::Fence> fence =
-          mirror::ReadableCopy(Good(mirror::DecodeFence(row), row));
-      if (!fence.has_value()) Violate("mirror", "no copy is complete");
-      out.fence = *fence;
-      image.emplace(out.fence);
-      continue;
-    }
-    if (!image.has_value()) Violate("mirror", "there is no fence");
-    if (row.primary_key.front() != mirror::JournalPartition()) continue;
-    const mirror::JournalRow part = Good(mirror::DecodeJournalRow(row), row);
-    // The parts of a run that is still being written do not count before the last one is there.
-    if (part.copy != out.fence.copy || part.first > out.fence.last) continue;
-    Require(image->AddJournal(row), row);
-  }
-  if (!image.has_value()) Violate("mirror", "there is no fence");
-  for (const ots::Row& row : ReadTable(tablestore, mirror::DataTableOf(out.fence.copy))) {
-    Require(image->AddData(row), row);
-  }
-  if (const absl::Status whole = image->Check(out.fence); !whole.ok()) {
-    Violate("mirror", whole.ToString());
-  }
-  image->ForEachKey("", std::nullopt, [&](const std::string& key) {
-    std::optional<std::string> value = image->At(key, image->end());
+  mirror::TablestoreInspector inspector(
+      [&](const ots::Request& request) -> absl::StatusOr<std::string> {
+        ots::Answer answer = tablestore->Look(request);
+        if (answer.error.has_value()) return absl::NotFoundError(ots::FormatError(*answer.error));
+        return std::move(answer.body);
+      });
+  const absl::StatusOr<mirror::Fence> newest = inspector.ReadFence();
+  RequireSound(newest.status());
+  const std::optional<mirror::Fence> fence = mirror::ReadableCopy(*newest);
+  if (!fence.has_value()) Violate("mirror", "no copy is complete");
+  mirror::Image image(*fence);
+  RequireSound(inspector.ScanJournal(
+      *fence, image.next(), [&](const mirror::JournalRun& run) { return image.AddRun(run); }));
+  RequireSound(inspector.ScanBase(*fence, [&](std::vector<mirror::DataRow> rows) {
+    for (mirror::DataRow& row : rows) image.AddData(std::move(row));
+    return absl::OkStatus();
+  }));
+  RequireSound(image.Check(*fence));
+  MirrorImage out{*fence};
+  image.ForEachKey("", std::nullopt, [&](const std::string& key) {
+    std::optional<std::string> value = image.At(key, image.end());
     if (value.has_value()) out.rows.emplace(key, *std::move(value));
   });
   return out;

@@ -6,6 +6,7 @@
 
 #include "core/kv/memory_store.h"
 #include "core/mirror/fence.h"
+#include "core/ots/row.h"
 #include "sim/tablestore/tablestore.h"
 
 namespace jfs::sim {

@@ -7,10 +7,10 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
-#include "core/mirror/fence.h"
 #include "core/mirror/journal.h"
 #include "core/mirror/loader.h"
-#include "core/mirror/tables.h"
+#include "core/mirror/tablestore/fence_row.h"
+#include "core/mirror/tablestore/tables.h"
 #include "tests/mirror/recovering_cluster.h"
 #include "tests/mirror/virtual_service.h"
 #include "tests/mirror/written_mirror.h"

@@ -13,6 +13,8 @@
 #include "core/history/deleted_rows.h"
 #include "core/history/path_history.h"
 #include "core/mirror/journal.h"
+#include "core/mirror/tablestore/fence_row.h"
+#include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ns/keys.h"
 #include "core/ns/testing/test_world.h"
 #include "ots_mock/engine/engine.h"
@@ -77,10 +79,9 @@ class MirroredWorld {
     Execute(ots::WriteRow(mirror::kJournalTable, change));
   }
 
-  KeptJournal Open(uint64_t gap = 0) {
+  KeptJournal Open() {
     Append();
-    return *KeptJournal::Open([this](const ots::Request& request) { return Execute(request); },
-                              gap);
+    return *KeptJournal::Open(&inspector_);
   }
 
   std::vector<PathEvent> Events(const std::string& path) {
@@ -118,6 +119,8 @@ class MirroredWorld {
   const std::unique_ptr<ots_mock::Engine> engine_;
   mirror::Fence fence_;
   std::vector<outbox::OutboxRow> journal_;
+  mirror::TablestoreInspector inspector_{
+      [this](const ots::Request& request) { return Execute(request); }};
 };
 
 // Returns the rows of the tree below an entry, and the entry. The counts of directories are left
@@ -201,7 +204,7 @@ TEST(PathHistoryTest, BeginsBehindAGap) {
   mirrored.DeleteRun(lost);
   const KeptJournal first = mirrored.Open();
   EXPECT_TRUE(absl::IsAborted(ReadPathHistory(first, "", "/a/b", kMemory).status()));
-  const auto history = ReadPathHistory(mirrored.Open(first.gap()), "", "/a/b", kMemory);
+  const auto history = ReadPathHistory(mirrored.Open(), "", "/a/b", kMemory);
   ASSERT_TRUE(history.ok()) << history.status();
   EXPECT_EQ(history->first->sequence(), lost + 1);
   EXPECT_EQ(history->events.size(), 1u);

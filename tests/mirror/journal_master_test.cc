@@ -184,12 +184,12 @@ class JournalCluster {
     EXPECT_TRUE(out.send.empty() && out.disk.empty());
     master.deadline = out.next_deadline;
     master.drained = master.drained || out.drained;
-    for (CallTablestore& call : out.tablestore) {
-      service_.Call(call.request, call.options,
+    for (CallMirror& call : out.mirror) {
+      service_.Call(std::get<ots::Request>(call.request), call.options,
                     [this, i, run = master.run, token = call.token](ots::Outcome outcome) {
                       Master& to = masters_[i];
                       if (to.node == nullptr || to.run != run) return;
-                      to.inbox.push_back(TablestoreAnswered{token, std::move(outcome)});
+                      to.inbox.push_back(MirrorAnswered{token, std::move(outcome)});
                     });
     }
     for (ClientReply& reply : out.replies) {

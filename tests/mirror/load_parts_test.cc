@@ -4,9 +4,9 @@
 
 #include "core/mirror/chunk_builder.h"
 #include "core/mirror/fence_watch.h"
-#include "core/mirror/load_cursor.h"
 #include "core/mirror/loader.h"
-#include "core/mirror/tables.h"
+#include "core/mirror/tablestore/load_cursor.h"
+#include "core/mirror/tablestore/tables.h"
 
 namespace jfs::mirror {
 namespace {
@@ -50,37 +50,14 @@ TEST(LoadCursorTest, OtherBytesAreNone) {
   for (const std::string& cursor : bad) EXPECT_FALSE(DecodeCursor(cursor).has_value()) << cursor;
 }
 
-TEST(LoadCursorTest, PermilleGrows) {
-  Fence sealed;
-  sealed.last = 300;
-  sealed.checkpoint = 100;
-  const auto at = [&](const LoadPlace& place) {
-    return LoadedPermille(EncodeCursor(place), sealed);
-  };
-  EXPECT_EQ(at(DataPlace{}), 0u);
-  // Hashes are signed in the table.
-  EXPECT_EQ(at(DataPlace{KeyWithHash(uint64_t{1} << 63)}), 0u);
-  EXPECT_EQ(at(DataPlace{KeyWithHash(UINT64_MAX)}), 474u);
-  EXPECT_EQ(at(DataPlace{KeyWithHash(0)}), 475u);
-  EXPECT_EQ(at(DataPlace{KeyWithHash(INT64_MAX)}), 949u);
-  EXPECT_EQ(at(JournalPlace{.run = 101, .done = 100}), 950u);
-  EXPECT_EQ(at(JournalPlace{.run = 150, .done = 200}), 975u);
-  EXPECT_EQ(at(JournalPlace{.run = 301, .done = 300}), 999u);
-  EXPECT_EQ(at(EndPlace{}), 1000u);
-  EXPECT_EQ(LoadedPermille("nonsense", sealed), 0u);
-  // An empty journal, and a place that does not belong to this mirror.
-  EXPECT_EQ(LoadedPermille(EncodeCursor(JournalPlace{.run = 1}), Fence{}), 999u);
-  EXPECT_EQ(at(JournalPlace{.run = 1, .done = 9}), 999u);
-}
-
 // ---- Chunks ----
 
 TEST(ChunkBuilderTest, CutsByRowsAndBytesAndChains) {
   LoadLimits limits;
   limits.chunk_rows = 3;
   limits.chunk_bytes = 10;
-  ChunkBuilder builder(limits, DataPlace{});
-  builder.Close(DataPlace{});
+  ChunkBuilder builder(limits, "");
+  builder.Close(EncodeCursor(DataPlace{}));
   EXPECT_EQ(builder.ready(), 0u) << "moves nowhere";
 
   const LoadedRow big{.key = "k", .value = std::string(100, 'v')};
@@ -90,16 +67,16 @@ TEST(ChunkBuilderTest, CutsByRowsAndBytesAndChains) {
   builder.Add(big);
   EXPECT_TRUE(builder.Full(gone));
   const LoadPlace first = JournalPlace{.run = 1};
-  builder.Close(first);
+  builder.Close(EncodeCursor(first));
   for (int i = 0; i < 3; ++i) {
     EXPECT_FALSE(builder.Full(small));
     builder.Add(small);
   }
   EXPECT_TRUE(builder.Full(small));
   const LoadPlace second = JournalPlace{.run = 2};
-  builder.Close(second);
+  builder.Close(EncodeCursor(second));
   // Empty, but it moves.
-  builder.Close(EndPlace{});
+  builder.Close(EncodeCursor(EndPlace{}));
 
   ASSERT_EQ(builder.ready(), 3u);
   Chunk chunk = *builder.Take();

@@ -46,16 +46,17 @@ class LoneLeader {
     const absl::StatusOr<bool> decided = duty_.Step(context, &calls_, &out);
     EXPECT_TRUE(decided.ok()) << decided.status();
     for (const Event& event : out.events) said.push_back(event.text);
-    for (const CallTablestore& call : out.tablestore) {
-      service_->Call(call.request, call.options, [this, token = call.token](ots::Outcome outcome) {
-        duty_.OnAnswer({token, std::move(outcome)});
-      });
+    for (const CallMirror& call : out.mirror) {
+      service_->Call(std::get<ots::Request>(call.request), call.options,
+                     [this, token = call.token](ots::Outcome outcome) {
+                       duty_.OnAnswer({token, std::move(outcome)});
+                     });
     }
     while (calls_.waiting()) {
       const Calls::Proposal proposal = calls_.NextProposal(WallMillis(0), 0);
       if (!drops_proposals) Apply(proposal.payload);
     }
-    return out.tablestore.size();
+    return out.mirror.size();
   }
   Micros due() const { return duty_.next_deadline(); }
   void RunFor(Duration duration) {

@@ -6,6 +6,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/check.h"
+#include "core/mirror/tablestore/tablestore.h"
 
 namespace jfs::mirror {
 namespace {
@@ -27,8 +28,8 @@ void RecoveringCluster::Start() {
     sealed->parts = nothing.parts;
     sealed->touches = nothing.touches;
   }
-  loader_ =
-      std::make_unique<Loader>(options_.limits, options_.name, std::move(sealed), options_.bugs);
+  loader_ = std::make_unique<Loader>(InTablestore(), options_.limits, options_.name,
+                                     std::move(sealed), options_.bugs);
   Wake(service_->now());
 }
 
@@ -66,7 +67,7 @@ void RecoveringCluster::Perform(LoadOutput output) {
   for (mirror::Call& call : output.calls) {
     ++under_way_;
     EXPECT_LE(under_way_, 1 + options_.limits.pages_at_once) << "the fence, and the pages";
-    service_->Call(call.request, call.options,
+    service_->Call(std::get<ots::Request>(call.request), call.options,
                    [this, term = term_, token = call.token](ots::Outcome outcome) {
                      if (term != term_) return;
                      --under_way_;
@@ -121,8 +122,6 @@ void RecoveringCluster::Propose(std::function<void()> apply) {
 
 void RecoveringCluster::Apply(const Chunk& chunk) {
   EXPECT_TRUE(sealed_.has_value()) << "rows before the seal";
-  EXPECT_LT(LoadedPermille(chunk.from, *sealed_), 1000u);
-  EXPECT_LE(LoadedPermille(chunk.from, *sealed_), LoadedPermille(chunk.to, *sealed_));
   if (chunk.from != cursor_) {
     ++chunks_refused_;
     return;

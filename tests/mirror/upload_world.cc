@@ -6,6 +6,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/mirror/journal.h"
+#include "core/mirror/tablestore/fence_row.h"
 
 namespace jfs::mirror {
 namespace {
@@ -79,8 +80,9 @@ void UploadWorld::Step(Leader* leader) {
   }
   for (Call& call : out.calls) {
     ++leader->calls_;
-    if (call.request.operation == ots::Operation::kCommitTransaction) ++counts_.transactions;
-    service_.Call(call.request, call.options,
+    if (std::get<ots::Request>(call.request).operation == ots::Operation::kCommitTransaction)
+      ++counts_.transactions;
+    service_.Call(std::get<ots::Request>(call.request), call.options,
                   [this, leader, token = call.token](const ots::Outcome& outcome) {
                     leader->ended_.push_back({token, outcome});
                     Step(leader);

@@ -10,7 +10,8 @@
 #include "core/base/planted_bug.h"
 #include "core/base/random.h"
 #include "core/mirror/fence.h"
-#include "core/mirror/run_reader.h"
+#include "core/mirror/tablestore/run_reader.h"
+#include "core/mirror/tablestore/tablestore.h"
 #include "core/mirror/uploader.h"
 #include "tests/mirror/virtual_service.h"
 #include "tests/mirror/written_mirror.h"
@@ -34,7 +35,7 @@ class Leader {
   Leader(uint64_t number, const UploadLimits& limits, Writer writer, PlantedBugs bugs)
       : number_(number),
         writer_(writer),
-        uploader_(std::make_unique<Uploader>(limits, std::move(writer), bugs)) {}
+        uploader_(std::make_unique<Uploader>(InTablestore(), limits, std::move(writer), bugs)) {}
 
   UploadStatus status() const { return uploader_->status(); }
   const Writer& writer() const { return writer_; }

@@ -10,8 +10,8 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
-#include "core/mirror/fence.h"
-#include "core/mirror/tables.h"
+#include "core/mirror/tablestore/fence_row.h"
+#include "core/mirror/tablestore/tables.h"
 #include "core/ots/requests.h"
 #include "os/testing/temporary_directory.h"
 #include "storage/tablestore/client.h"

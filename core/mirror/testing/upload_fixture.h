@@ -10,10 +10,11 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
-#include "core/mirror/run_reader.h"
+#include "core/mirror/journal.h"
 #include "core/mirror/upload_io.h"
 #include "core/ots/plain_buffer.h"
 #include "core/ots/proto/tablestore.pb.h"
+#include "core/ots/requests.h"
 
 namespace jfs::mirror {
 
@@ -57,7 +58,8 @@ class UploadFixture : public testing::Test, private StateReader {
     io_.BeginStep(now_, end_, this);
     std::string sent;
     for (const Call& call : out_.calls) {
-      sent += Concat(sent.empty() ? "" : " ", OperationName(call.request.operation));
+      sent += Concat(sent.empty() ? "" : " ",
+                     OperationName(std::get<ots::Request>(call.request).operation));
     }
     return sent;
   }

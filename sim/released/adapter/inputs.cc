@@ -129,8 +129,9 @@ released::node::Input ToReleased(const node::Input& input) {
           [](const node::StagedInstalled& in) -> Input {
             return old_node::StagedInstalled{Convert(in.token), in.status, in.store};
           },
-          [](const node::TablestoreAnswered& in) -> Input {
-            return old_node::TablestoreAnswered{Convert(in.token), in.outcome};
+          [](const node::MirrorAnswered& in) -> Input {
+            return old_node::TablestoreAnswered{Convert(in.token),
+                                                std::get<ots::Outcome>(in.outcome)};
           },
           [](const node::DiskSpace& in) -> Input { return old_node::DiskSpace{in.low}; },
           [](const node::Drain&) -> Input { return old_node::Drain{}; },

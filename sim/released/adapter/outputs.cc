@@ -121,7 +121,7 @@ node::Output ToCurrent(released::node::Output old) {
   }
   for (const released::node::Job& job : old.jobs) output.jobs.push_back(Convert(job));
   for (auto& [token, request, options] : old.tablestore) {
-    output.tablestore.push_back({Convert(token), std::move(request), options});
+    output.mirror.push_back({Convert(token), std::move(request), options});
   }
   for (const released::node::ClientReply& reply : old.replies) {
     output.replies.push_back({.call = node::CallHandle(reply.call.value),

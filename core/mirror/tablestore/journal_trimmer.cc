@@ -1,0 +1,88 @@
+#include "core/mirror/tablestore/journal_trimmer.h"
+
+#include <algorithm>
+
+#include "core/mirror/tablestore/tables.h"
+
+namespace jfs::mirror {
+namespace {
+
+// The pause between searches for journal rows to delete. The journal is short anyway.
+constexpr Duration kTrimPause = 5 * kSecond;
+// The longest time that a deletion may delay an append.
+constexpr Duration kDeletionDeadline = 2 * kSecond;
+
+}  // namespace
+
+JournalTrimmer::JournalTrimmer(const UploadLimits& limits, bool leased, PlantedBugs bugs,
+                               UploadIo* io)
+    : limits_(limits),
+      leased_(leased),
+      bugs_(bugs),
+      io_(io),
+      backoff_(limits.retry_first, limits.retry_longest) {}
+
+void JournalTrimmer::Start() {
+  deletion_.reset();
+  deleting_ = false;
+  trimmed_to_ = 0;
+}
+
+void JournalTrimmer::OnAppendedAfter(uint64_t sequence) {
+  // Once a second is often enough.
+  if (limits_.keep_runs != 0 &&
+      (retained_.empty() || retained_.back().first + kSecond <= io_->now())) {
+    retained_.emplace_back(io_->now(), sequence);
+  }
+}
+
+uint64_t JournalTrimmer::Limit(const Fence& fence) {
+  if (limits_.keep_runs == 0) return fence.checkpoint;
+  while (!retained_.empty() && retained_.front().first + limits_.keep_runs <= io_->now()) {
+    expired_ = retained_.front().second;
+    retained_.pop_front();
+  }
+  // Without a lease, the runs are only kept for people who ask about the past.
+  if (!leased_) return std::min(expired_, fence.checkpoint);
+  // The fence says first which runs go. A deletion may leave gaps, and no master must begin there.
+  return std::min(fence.kept_after, fence.checkpoint);
+}
+
+void JournalTrimmer::Advance(const Fence& fence) {
+  if (deletion_.has_value() && !io_->FenceBusy()) {
+    io_->Send(CallPurpose::kTrim, *std::exchange(deletion_, std::nullopt),
+              {.repeatable = true, .deadline = std::min(limits_.call_deadline, kDeletionDeadline)});
+    deleting_ = true;
+  }
+  const uint64_t limit = Limit(fence);
+  if (trimmed_to_ >= limit || deletion_.has_value()) return;
+  if (io_->InFlight(CallPurpose::kTrim) > 0 || !io_->Due(backoff_.until())) return;
+  trimming_to_ = limit;
+  if (bugs_.Has(PlantedBug::kA16TrimOneTooMany)) ++trimming_to_;
+  // A checkpoint is the end of a run. This range also has parts of runs that a writer did not
+  // finish because it lost the fence.
+  io_->Send(CallPurpose::kTrim,
+            page_.Start(JournalKey(fence.copy, 0, 0), JournalKey(fence.copy, trimming_to_ + 1, 0)));
+}
+
+void JournalTrimmer::OnResponse(const ots::Outcome& outcome, AtomicWrites atomic_writes) {
+  if (std::optional<ots::Request> next = page_.Ended(outcome)) {
+    if (atomic_writes == AtomicWrites::kTransaction) {
+      deletion_ = std::move(next);
+      return;
+    }
+    return io_->Send(CallPurpose::kTrim, *std::move(next));
+  }
+  deleting_ = false;
+  if (!page_.problem().empty()) {
+    backoff_.Failed(io_->now());
+    return io_->Failed("cannot delete old rows of the mirror's journal", page_.problem());
+  }
+  io_->Succeeded();
+  backoff_.Succeeded();
+  if (page_.more()) return;
+  trimmed_to_ = trimming_to_;
+  backoff_.Rest(io_->now(), kTrimPause);
+}
+
+}  // namespace jfs::mirror
