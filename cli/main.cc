@@ -76,6 +76,21 @@ Run DeclareFsck(CLI::App* app, ServiceFlags* flags) {
   };
 }
 
+Run DeclareRehearse(CLI::App* app, ServiceFlags* flags) {
+  auto options = Keep<RehearseOptions>();
+  app->add_option(
+      "--at", options->at,
+      "A position such as 1:96412, or a time such as '2026-03-01 14:30'; default: the latest");
+  app->add_option("--sample", options->sample, "Objects of file data to check")
+      ->capture_default_str();
+  app->add_option("--work-dir", options->work_directory,
+                  "Directory for the scratch state; default: TMPDIR, else /tmp");
+  app->add_option(
+      "--metrics-file", options->metrics_file,
+      "After a success, write metrics to this file, for the node exporter's textfile collector");
+  return [=] { return Rehearse(*flags, *options); };
+}
+
 // Commands about files and directories that Hadoop's shell does not have.
 std::vector<Command> FsCommands() {
   return {
@@ -185,7 +200,7 @@ std::vector<Command> JfsCommands() {
          return [=] { return TransferLeadership(*flags, *address); };
        }},
       {"metaDisable",
-       "Disables the mirror in Tablestore. Superusers only.\n"
+       "Disables the mirror. Superusers only.\n"
        "Asks for confirmation. Exit code 0: disabled. 1: not disabled.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto force = Keep<bool>();
@@ -214,7 +229,7 @@ std::vector<Command> JfsCommands() {
          return [=] { return MoveVolume(*flags, *from, *to); };
        }},
       {"metaBackfill",
-       "Rebuilds the mirror in Tablestore from the running cluster. Superusers only.\n"
+       "Rebuilds the mirror from the running cluster. Superusers only.\n"
        "Clients can keep writing. A recovery uses the previous mirror until the new one is "
        "complete.\n"
        "Exit code 0: complete. 1: not complete, with the reason.",
@@ -222,7 +237,7 @@ std::vector<Command> JfsCommands() {
          auto options = Keep<MetaBackfillOptions>();
          app->add_option(
              "--replace", options->replace,
-             "The id of another cluster whose obsolete mirror in this instance is to be replaced");
+             "The id of another cluster whose obsolete mirror in this store is to be replaced");
          app->add_flag("!--no-wait", options->wait, "Do not wait until it is complete");
          return [=] { return MetaBackfill(*flags, *options); };
        }},
@@ -239,7 +254,7 @@ std::vector<Command> JfsCommands() {
        }},
       {"metaVerify",
        "Compares the mirror with the masters' state online, row by row. Superusers only.\n"
-       "Needs a master's configuration (--conf) for namespace.ots.*.\n"
+       "Needs a master's configuration (--conf) to find the mirror.\n"
        "Exit code 0: equal. 1: they differ, or there is no mirror. 2: they could not be compared.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto show = Keep<uint64_t>();
@@ -247,6 +262,13 @@ std::vector<Command> JfsCommands() {
          app->add_option("--show", *show, "How many differences to print")->capture_default_str();
          return [=] { return MetaVerify(*flags, *show); };
        }},
+      {"rehearse",
+       "Rehearses a recovery from namespace.mirror.uri, without changing anything.\n"
+       "Loads the metadata into a scratch directory, recounts it, and checks a sample of the file "
+       "data.\n"
+       "Needs a master's configuration (--conf), but no running master.\n"
+       "Exit code 0: a recovery would succeed. 1: it would not, or the store is unreachable.",
+       DeclareRehearse},
       {"backup",
        "Downloads an online backup of the metadata. Superusers only.\n"
        "The backup has the location of each file's data, but not the data.\n"
@@ -290,16 +312,17 @@ std::vector<Command> JfsCommands() {
        }},
       {"history",
        "Prints the changes of a path that the mirror's journal retains.\n"
-       "Reads Tablestore, so it needs a master's configuration (--conf).",
+       "Reads the mirror, so it needs a master's configuration (--conf).",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto options = DeclareHistory(app);
          return [=] { return History(*flags, *options); };
        }},
       {"undelete",
        "Restores a deleted file or directory from the mirror's journal. Superusers only.\n"
-       "Needs a master's configuration (--conf). By default, deleted data is retained for only "
+       "Needs a master's configuration (--conf). With Tablestore, deleted data is retained for "
        "ten\n"
-       "minutes; garbage collection pauses while this runs. Exit code 0: everything was restored.",
+       "minutes by default; garbage collection pauses while this runs. Exit code 0: everything was "
+       "restored.",
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto options = DeclareHistory(app);
          app->add_option("--at", options->at,

@@ -31,7 +31,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   CHECK_GE(config->max_connections, 1u);
   for (const std::string& directory : config->staging_dirs) CHECK(!directory.empty());
   std::set<std::string> names;
-  for (const jfs::data_server::NamespaceStore& store : config->namespaces) {
+  for (const jfs::daemon::StoreSettings& store : config->namespaces) {
     CHECK(names.insert(store.name).second);
     CHECK(!store.uri.starts_with("file:///") || store.access_key.empty());
     CHECK_EQ(store.access_key.empty(), store.access_secret.empty());

@@ -19,7 +19,7 @@ totals = {"passed": 0, "failed": 0}
 OPTIONS = {
     "backend": {"choices": ["ots"]},
     "plant": {"choices": ["none", "mode", "time", "message", "result", "content", "all"]},
-    "store": {"choices": ["minio", "seaweedfs", "swift"]},
+    "store": {"choices": ["minio", "seaweedfs", "swift", "directory"]},
     "transcript": {"nargs": "?", "const": True},
     **dict.fromkeys("data explain keep kill list paths record reference reference-against-reference soft-only token".split(), {"action": "store_true"}),
     **dict.fromkeys("compare-every delay files kills operations runs seconds seed show with-contents".split(), {"type": int}),

@@ -214,7 +214,8 @@ class Cluster:
 
     def set_recovery_mode(self, on):
         prefix = f"namespace.backend.{self.files.setting('namespace.backend.type')}"
-        self("change", f"{prefix}.async.ots.enabled={str(not on).lower()}", f"{prefix}.recovery.mode={str(on).lower()}")
+        uploads = not on and not self.files.setting("namespace.mirror.uri")
+        self("change", f"{prefix}.async.ots.enabled={str(uploads).lower()}", f"{prefix}.recovery.mode={str(on).lower()}")
 
     def recover(self, seconds):
         """Starts the wiped masters in recovery mode, and waits for state=FINISH. Returns the leader's status then,
@@ -222,6 +223,9 @@ class Cluster:
         began = time.monotonic()
         self.set_recovery_mode(True)
         self("start")
+        return self.wait_for_recovery(seconds, began)
+
+    def wait_for_recovery(self, seconds, began=0):
         deadline, sealed, shown = time.monotonic() + seconds, None, None
         while True:
             status = self.leader()
@@ -238,6 +242,7 @@ class Cluster:
             time.sleep(0.2)
 
     def end_recovery(self):
+        self.remove("namespace.mirror.recover-at")
         self.set_recovery_mode(False)
         self("restart")
 

@@ -38,6 +38,10 @@ class Store:
         return [f"jfs.namespaces.{namespace}.oss.{name.replace('access_', 'access.').replace('_', '-')}={value}"
                 for name, value in values.items() if value is not None]
 
+    def mirror_settings(self, bucket, **changes):
+        """Does the same for the masters' mirror."""
+        return [line.replace("jfs.namespaces.test.oss.", "namespace.mirror.") for line in self.settings(bucket, **changes)]
+
     def await_writes(self):
         """A store opens its port before it can write."""
         def writes():
@@ -58,9 +62,9 @@ def installed(package, program):
 
 
 @contextlib.contextmanager
-def minio(home, tls=False, **variables):
+def minio(home, tls=False, version="2025.01.20.14.49.07", **variables):
     """With `tls`, HOME/certs has public.crt and private.key."""
-    port, program = free_port(), installed("minio-server=2025.01.20.14.49.07", "minio")
+    port, program = free_port(), installed(f"minio-server={version}", "minio")
     home.mkdir(exist_ok=True)
     variables = {"HOME": home, "MINIO_ROOT_USER": KEY, "MINIO_ROOT_PASSWORD": SECRET, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off", **variables}
     with open(f"{home}.log", "w") as log, spawn(program, "server", "--address", f"127.0.0.1:{port}", "--certs-dir", home / "certs", home / "data",

@@ -66,6 +66,8 @@ lose_everything() {
 set_mirror() {
   local backend
   backend=$(cluster setting namespace.backend.type) || return
+  # A mirror at namespace.mirror.uri is kept whenever it is not being recovered from.
+  if cluster setting namespace.mirror.uri > /dev/null 2>&1; then set -- false "$2"; fi
   cluster change "namespace.backend.$backend.async.ots.enabled=$1" "namespace.backend.$backend.recovery.mode=$2"
 }
 

@@ -15,10 +15,10 @@ timeout=900
 
 usage() {
   cat <<'TEXT'
-usage: tools/quickstart.sh [--full] [DIR] [--backend ots] [--keep] [--quick] [--no-hadoop] [--bin DIR]
+usage: tools/quickstart.sh [--full] [DIR] [--tablestore] [--backend ots] [--keep] [--quick] [--no-hadoop] [--bin DIR]
 
 Installs what is missing, builds, and demonstrates failover and disaster recovery on this machine:
-  1. starts three masters, a data server, and a Tablestore mock (ots_mock) for the mirror
+  1. starts three masters and a data server, with the mirror and the blocks in directories
   2. writes and reads files with the stock Hadoop client
   3. kills the leader under load, prints the failover time, and verifies every acknowledged operation
   4. kills all servers and deletes their disks
@@ -31,6 +31,7 @@ status 1.
   --full       also import a real tree and compare its counts with `find` and Debian's `hdfs`, restart all masters, and
                lose them a second time in the middle of an import. Takes about 5 minutes
   DIR          the tree to import (default: /usr); implies --full. Only its metadata is used
+  --tablestore  keep the mirror in a Tablestore mock (ots_mock), as in the procedure of JindoFS
   --backend ots  keep the log of the masters in Tablestore (namespace.backend.type=ots), so that step 5 needs no
                recovery mode
   --keep       leave the cluster running, and say how to use it
@@ -40,17 +41,18 @@ status 1.
 TEXT
 }
 
-tree='' full=false keep=false quick=false hadoop=true bin='' backend=raft
+tree='' full=false keep=false quick=false hadoop=true bin='' backend=raft tablestore=false
 while (($# > 0)); do
   case "$1" in
     --full) full=true ;;
+    --tablestore) tablestore=true ;;
     --keep) keep=true ;;
     --quick) quick=true ;;
     --no-hadoop) hadoop=false ;;
     --bin) bin=${2:?--bin needs a directory}; shift ;;
     --backend)
       [[ ${2:-} == ots ]] || { echo "quickstart: --backend takes 'ots'" >&2; exit 1; }
-      backend=ots
+      backend=ots tablestore=true
       shift
       ;;
     -h | --help) usage; exit 0 ;;
@@ -187,9 +189,12 @@ built=$SECONDS
 if [[ $backend == ots ]]; then
   begin "1. Tablestore (ots_mock), three masters with their log in it, and a data server, in $work"
   cluster start --masters 3 --backend ots --set dfs.webhdfs.enabled=true
-else
+elif $tablestore; then
   begin "1. Tablestore (ots_mock), three masters with a mirror in it, and a data server, in $work"
   cluster start --masters 3 --mirror --set dfs.webhdfs.enabled=true
+else
+  begin "1. Three masters with a mirror in a directory, and a data server, in $work"
+  cluster start --masters 3 --mirror-dir --set dfs.webhdfs.enabled=true
 fi
 JINDO_MASTERS=$(cluster masters)
 export JINDO_MASTERS
@@ -309,11 +314,15 @@ jindo fs -ls jfs://test/ | tee "$work/root.ls"
 jindo fs -ls -R jfs://test/ > "$work/all.ls"
 jindo jfs -metaVerify --conf "$work/conf/master-1.cfg" || fail "mirror and state differ"
 holds "_synced=1, and mirror and state have the same rows"
+if ! $tablestore; then
+  jindo jfs -rehearse --conf "$work/conf/master-1.cfg" --work-dir "$work" || fail "a recovery would not succeed"
+  holds "a rehearsal of the recovery succeeds"
+fi
 
 begin "4. SIGKILL to all masters and the data server at once, and their disks deleted"
 lose_everything
 if jindo fs --timeout 2 -ls jfs://test/ > /dev/null 2>&1; then fail "a master still answers"; fi
-holds "nothing is left but Tablestore and the block store"
+holds "nothing is left but the mirror and the block store"
 
 if [[ $backend == ots ]]; then
   begin "5. New masters on empty disks"
@@ -358,7 +367,9 @@ if $full; then
   begin "All again in the middle of an import: SIGKILL to all masters"
   # With the log in Tablestore, each answer waits for it.
   delay=$([[ $backend == ots ]] && echo 10 || echo 300)
-  curl -fsS "$(cluster control)/faults" --data "delay:ms=$delay" > /dev/null || fail "ots_mock does not take a delay"
+  if $tablestore; then
+    curl -fsS "$(cluster control)/faults" --data "delay:ms=$delay" > /dev/null || fail "ots_mock does not take a delay"
+  fi
   before=$(count_line jfs://test/first)
   start_import third --timeout 4
   wait_for_acknowledged "$work/third.ack" $(((directories + files) / 2)) "$import_pid" ||

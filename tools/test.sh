@@ -5,7 +5,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 source tools/steps.sh
 
 # In this order; a new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
-STEPS=(unit determinism simulator upgrade hadoop s3 lint)
+STEPS=(unit determinism simulator upgrade hadoop quickstart s3 lint)
 EXTRA_STEPS=(engines coverage)
 
 # All tests of all folders, g++.
@@ -32,6 +32,8 @@ step_simulator() {
   counted_once "$nssim" --tier journal --seeds 1..500 --jobs 2 || status=1
   counted_once "$nssim" --tier pipeline --seeds 1..5000 --jobs 2 || status=1
   counted_once "$nssim" --tier bucket --seeds 1..5000 --jobs 2 || status=1
+  counted_once "$nssim" --tier slots --seeds 1..2000 --jobs 2 || status=1
+  counted "$nssim" --tier retention --seeds 1..60 --jobs 2 || status=1
   counted "$nssim" check "$scenarios"/*.txt || status=1
   counted tests/browser/run_page.py "$nssim" "$scenarios"/{R03,N13}.txt || status=1
   # docs/internals/simulator/raft-tier.md states these bounds.
@@ -66,7 +68,12 @@ step_hadoop() {
   install_programs && tests/hadoop/setup.sh || return 1
   counted /usr/bin/pytest-3 tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
     tests/compat/test_{client_settings,rollback}.py \
-    tests/integration/test_{loads,options}.py --seeds=1..2 --operations=400 --seconds=120 --bin="$work/bin"
+    tests/integration/test_{loads,options,directory_mirror}.py --seeds=1..2 --operations=400 --seconds=120 --bin="$work/bin"
+}
+
+step_quickstart() {
+  install_programs || return 1
+  counted_once tools/quickstart.sh --bin "$work/bin" && counted_once tools/quickstart.sh --tablestore --bin "$work/bin"
 }
 
 # Data servers on a real MinIO. Other stores: tests/s3/stores.sh --store.
@@ -93,7 +100,8 @@ declare -A ABOUT=(
   [simulator]="a hundred simulated clusters of each backend, samples of the small tiers, and the kept scenarios"
   [upgrade]="a hundred simulated clusters in which the last release runs beside this version"
   [hadoop]="a real NameNode as the reference; fetches Hadoop's jars the first time"
-  [s3]="data servers on MinIO, with TLS, a proxy, expiring credentials and a slow line; needs micromamba"
+  [quickstart]="the quickstart, with a mirror in a directory and with one in Tablestore"
+  [s3]="data servers and mirrors on MinIO, with TLS, a proxy, expiring credentials and a slow line; needs micromamba"
   [engines]="YARN, HBase, Flink, Spark, Hive, native clients and Hadoop's Router; runs only if it is named"
   [coverage]="the branches of core/ that a fixed sample of simulated runs takes; runs only if it is named"
   [lint]="clang-format and clang-tidy"

@@ -1,26 +1,18 @@
-#include <signal.h>
-
 #include <cerrno>
 #include <cstdio>
-#include <cstdlib>
-#include <filesystem>
 #include <optional>
 #include <string>
 
-#include "absl/cleanup/cleanup.h"
-#include "absl/strings/escaping.h"
-
 #include "cli/admin/jfs_commands.h"
+#include "cli/admin/scratch_directory.h"
 #include "cli/admin/tree_export.h"
 #include "cli/common/complain.h"
-#include "cli/common/interrupt_handler.h"
 #include "cli/common/position_text.h"
 #include "cli/common/progress_line.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/history/find_namespace.h"
 #include "net/event_loop.h"
-#include "net/hdfs/rpc/ipc_client.h"
 #include "server/master/admin/new_cluster.h"
 #include "server/master/config/storage_options.h"
 #include "storage/state/rocksdb_state.h"
@@ -75,29 +67,16 @@ int ToExitCode(const absl::Status& status) {
   return status.ok() ? 0 : 1;
 }
 
-std::string NameDownload(std::string parent) {
-  const char* const temporary = std::getenv("TMPDIR");
-  if (parent.empty()) parent = temporary != nullptr ? temporary : "/tmp";
-  return Concat(parent, "/jindo-dump-", absl::BytesToHexString(rpc::RandomClientId()));
-}
-
 }  // namespace
 
 int DumpMetadata(const ServiceFlags& flags, const DumpOptions& options) {
   if (options.delimiter.empty()) return Fail(kDump, "-delimiter must not be empty", kUsageError);
   if (!options.backup.empty()) return ToExitCode(PrintBackup(options.backup, options));
-  const std::string directory = NameDownload(options.work_directory);
+  const std::string directory = ScratchDirectory::NewName(options.work_directory, "dump");
   storage::BackupManifest manifest;
   if (const int code = DownloadBackup(kDump, flags, directory, options.from, &manifest))
     return code;
-  const auto remove = [&] {
-    std::error_code ignored;
-    std::filesystem::remove_all(directory, ignored);
-  };
-  const absl::Cleanup at_end = remove;
-  const InterruptHandler on_interrupt(remove);
-  // The download must also go if the reader ends early, as `head` does.
-  signal(SIGPIPE, SIG_IGN);
+  const ScratchDirectory scratch(directory);
   return ToExitCode(PrintBackup(directory, options));
 }
 

@@ -170,7 +170,8 @@ int MetaDisable(const ServiceFlags& flags, bool force) {
       return Fail(
           kCommand,
           "it is not decided yet whether this cluster gets a mirror, so there is none to give up. "
-          "Set ...async.ots.enabled to false on all masters and restart them");
+          "Remove namespace.mirror.uri or set ...async.ots.enabled to false on all masters and "
+          "restart them");
     case MirrorStanding::kRecovering:
       return Fail(
           kCommand,
@@ -182,7 +183,7 @@ int MetaDisable(const ServiceFlags& flags, bool force) {
       break;
   }
   constexpr std::string_view kWarning =
-      "This gives up the mirror in Tablestore. Its contents stay there, but nothing more is "
+      "This gives up the mirror. Its contents stay there, but nothing more is "
       "written to it.\nThe contents of deleted files are no longer kept for it, so a recovery from "
       "it may find them missing.\nLater, 'jindo jfs -metaBackfill' can build a new one.";
   if (!force && !Confirm(kCommand, kWarning)) return 1;
@@ -192,7 +193,8 @@ int MetaDisable(const ServiceFlags& flags, bool force) {
   if (const Result<void> call = client::CheckResponse(result); !call.ok()) {
     return Fail(kCommand, call.failure().message);
   }
-  std::cout << "The mirror is given up. Set ...async.ots.enabled to false in the configuration of "
+  std::cout << "The mirror is given up. Remove namespace.mirror.uri or set ...async.ots.enabled to "
+               "false in the configuration of "
                "all masters.\nUntil then, each master logs at its start that the setting has no "
                "effect.\n";
   return 0;

@@ -40,10 +40,19 @@ int MetaBackfill(const ServiceFlags& flags, const MetaBackfillOptions& options);
 // Gives a namespace another name, and says what to do next.
 int RenameNamespace(const ServiceFlags& flags, const std::string& from, const std::string& to);
 
-// Compares the mirror in Tablestore with the state of the masters. The configuration file names the
+// Compares the mirror with the state of the masters. The configuration file names the
 // mirror. Prints the first `show` differences. Returns 0 if both are equal, 1 if they differ or the
 // cluster has no mirror, 2 if they could not be compared.
 int MetaVerify(const ServiceFlags& flags, uint64_t show);
+
+struct RehearseOptions {
+  std::string at;              // a position or a time; empty: the latest
+  uint64_t sample = 100;       // objects of file data to check
+  std::string work_directory;  // for the scratch state; empty: a temporary directory
+  std::string metrics_file;    // is replaced after a success; empty: none
+};
+// Loads the mirror at namespace.mirror.uri as a recovery would, but only reads it. Needs no master.
+int Rehearse(const ServiceFlags& flags, const RehearseOptions& options);
 
 // Makes this cluster the owner of its block store, and waits until it is. Asks for a confirmation
 // on the terminal, except with `force`.

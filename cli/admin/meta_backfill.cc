@@ -44,7 +44,8 @@ std::string Objection(const std::vector<MasterLine>& lines) {
   for (const MasterLine& line : lines) {
     if (line.role == "UNREACHABLE" || FieldOf(line, "mirror") != nullptr) continue;
     return Concat("master ", line.address,
-                  " does not keep a mirror: set ...async.ots.enabled to true, and namespace.ots.*, "
+                  " does not keep a mirror: set namespace.mirror.uri, or ...async.ots.enabled and "
+                  "namespace.ots.*, "
                   "in the configuration of all masters, and restart them one by one");
   }
   return "";

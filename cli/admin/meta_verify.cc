@@ -12,19 +12,17 @@
 #include "cli/admin/ask_masters.h"
 #include "cli/admin/cluster_view.h"
 #include "cli/admin/jfs_commands.h"
+#include "cli/admin/mirror_access.h"
 #include "cli/admin/mirror_comparison.h"
-#include "cli/admin/tablestore_access.h"
 #include "cli/common/complain.h"
 #include "cli/common/position_text.h"
 #include "core/base/concat.h"
-#include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ns/keys.h"
 #include "net/event_loop.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/hdfs/rpc/ipc_message.h"
-#include "storage/tablestore/client.h"
 
 namespace jfs::cli {
 namespace {
@@ -91,13 +89,10 @@ int MetaVerify(const ServiceFlags& flags, uint64_t show) {
         "up",
         kNoMirror);
   }
-  const absl::StatusOr<std::unique_ptr<tablestore::Client>> tablestore = ConnectTablestore(flags);
-  if (!tablestore.ok()) return Fail(kMetaVerify, tablestore.status(), kUsageError);
+  const absl::StatusOr<std::unique_ptr<mirror::Inspector>> inspector = InspectMirror(flags);
+  if (!inspector.ok()) return Fail(kMetaVerify, inspector.status(), kUsageError);
   rpc::IpcClient masters(ClientOptions(flags, service->masters));
-  mirror::TablestoreInspector inspector([&](const ots::Request& request) {
-    return AskTablestore(tablestore->get(), request, flags.timeout_seconds * kSecond);
-  });
-  RealSources sources(&inspector, &masters);
+  RealSources sources(inspector->get(), &masters);
   uint64_t shown = 0;
   const absl::StatusOr<MirrorComparison> result =
       CompareMirror({}, &sources, [&](const MirrorDifference& difference) {

@@ -7,12 +7,13 @@
 #include <optional>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 
+#include "cli/admin/mirror_access.h"
 #include "cli/admin/object_hold.h"
-#include "cli/admin/tablestore_access.h"
 #include "cli/common/complain.h"
 #include "cli/common/position_text.h"
 #include "cli/common/progress_line.h"
@@ -22,7 +23,6 @@
 #include "core/base/status_macros.h"
 #include "core/history/deleted_rows.h"
 #include "core/history/path_history.h"
-#include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ns/permission.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
@@ -42,18 +42,24 @@ constexpr std::chrono::minutes kUndeleteHold(5);
 
 // What both commands need before they read the journal.
 struct Inquiry {
-  std::string_view command;
   Service service;
   Target target;
   std::string namespace_name;
-  std::unique_ptr<tablestore::Client> tablestore;
+  std::unique_ptr<mirror::Inspector> inspector;
+  std::shared_ptr<std::optional<PacedProgress>> progress;  // set while the journal is read
+  std::string_view command;
 };
 
 absl::StatusOr<Inquiry> Prepare(std::string_view command, const ServiceFlags& flags,
                                 const HistoryOptions& options) {
   Inquiry out;
   out.command = command;
-  JFS_ASSIGN_OR_RETURN(out.tablestore, ConnectTablestore(flags));
+  out.progress = std::make_shared<std::optional<PacedProgress>>();
+  const auto on_read = [progress = out.progress, total = uint64_t{0}](uint64_t bytes) mutable {
+    total += bytes;
+    (*progress)->Show([&] { return Concat("has read ", ShownSize(total), " of the journal"); });
+  };
+  JFS_ASSIGN_OR_RETURN(out.inspector, InspectMirror(flags, on_read));
   JFS_ASSIGN_OR_RETURN(out.service, FindService(flags));
   JFS_ASSIGN_OR_RETURN(out.target, ParseTarget(options.path, UserName(flags)));
   if (out.target.master) {
@@ -69,17 +75,10 @@ absl::StatusOr<Inquiry> Prepare(std::string_view command, const ServiceFlags& fl
 // Opens the journal for `read`. Begins again for --timeout seconds while that is disturbed.
 absl::Status WithJournal(const ServiceFlags& flags, const Inquiry& inquiry,
                          absl::FunctionRef<absl::Status(const KeptJournal&)> read) {
-  PacedProgress progress(inquiry.command, kPauses);
-  uint64_t bytes = 0;
-  const auto ask = [&](const ots::Request& request) {
-    auto body = AskTablestore(inquiry.tablestore.get(), request, flags.timeout_seconds * kSecond);
-    if (body.ok()) bytes += body->size();
-    progress.Show([&] { return Concat("has read ", ShownSize(bytes), " of the journal"); });
-    return body;
-  };
-  mirror::TablestoreInspector inspector(ask);
+  inquiry.progress->emplace(inquiry.command, kPauses);
+  const absl::Cleanup end_progress = [&] { inquiry.progress->reset(); };
   absl::Time end = absl::InfiniteFuture();
-  return KeptJournal::Read(&inspector, read, [&] {
+  return KeptJournal::Read(inquiry.inspector.get(), read, [&] {
     if (absl::Now() >= end) return false;
     end = std::min(end, absl::Now() + absl::Seconds(flags.timeout_seconds));
     absl::SleepFor(absl::Milliseconds(300));
@@ -94,7 +93,9 @@ std::string FormatMoment(const Moment& moment) {
 }
 
 std::string DescribeSpan(const PathHistory& history) {
-  if (!history.first) return "The journal is empty; see namespace.ots.history-minutes.";
+  if (!history.first)
+    return "The journal is empty; see namespace.mirror.retention-minutes or "
+           "namespace.ots.history-minutes.";
   return Concat("The journal goes from ", FormatMoment(*history.first), " to ",
                 FormatMoment(*history.last), ".");
 }

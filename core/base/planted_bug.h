@@ -8,7 +8,7 @@ namespace jfs {
 // A planted bug is a known mistake that we switch on to test our tests. `nssim mutants` plants one
 // after the other, and counts the CPU seconds until the simulator notices.
 // docs/internals/simulator/planted-bugs.md describes each bug under its number (R, N, A, D, J, F,
-// S, U, B or M).
+// S, U, B, M or O).
 //
 // The code that drives a state machine gives it its own PlantedBugs. They are never global, because
 // one process can run several simulations. `--config=release` (JFS_RELEASE) compiles all of them
@@ -183,6 +183,22 @@ enum class PlantedBug : uint8_t {
   kM04DroppedCountsAsDone,       // operations behind a refused one are answered, but not executed
   kM05HistoryTrustsNewerRow,     // a row that has changed during the scan counts as the old one
   kM06UndeleteBeforeLastStep,    // a deleted tree is read before the masters have removed all of it
+  kO01FirstSlotSwept,            // a writer's first slot is deleted like any other
+  kO02FirstSlotNotListed,        // a first slot counts without a look at the newest one
+  kO03OwnSlotIsRival,            // a slot that exists already counts as another writer's
+  kO04RivalSlotIsOwn,            // a slot that exists already counts as the own one
+  kO05FailedCreateCounts,        // a table counts as stored after "send it again"
+  kO06ManifestBeforeTables,      // a slot names a manifest whose tables are still under way
+  kO07CheckpointBeforeJournal,   // a checkpoint is used before the journal has what it has read
+  kO08ReplayFromLastRead,        // the journal of a checkpoint begins where it ends
+  kO09DeletionMarksNothing,      // a deleted row does not make its table dirty
+  kO10MarksForgotten,            // a new leader takes all tables for clean
+  kO11SharedTableSwept,          // old tables are deleted although a retained manifest names them
+  kO12ContentsFollowLast,        // objects are deleted that retained positions need
+  kO13GoingBackReusesLineage,    // a cluster that goes back continues the old position's lineage
+  kO14ProbeWithoutRace,          // the probe only creates a name twice
+  kO15FloorByOneClock,           // retention ends by the leader's clock alone
+  kO16FloorInAbandonedBranch,    // the floor rises into slots that a cluster has gone back from
   kCanary,                       // fails on purpose, to show that failures are reported
   kCount,
 };

@@ -38,6 +38,7 @@ void BlockManager::SetVolumes(const std::vector<ns::VolumeInfo>& volumes) {
 }
 
 bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
+  if (state != nullptr) read_only_ = state->recovery().state != ns::RecoveryState::kNone;
   if (state == nullptr || state->volume_count() == volume_count()) return false;
   SetVolumes(state->volumes());
   if (volume_count() == 0) return false;
@@ -112,6 +113,8 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
     std::erase_if(recoveries_,
                   [now](const auto& one) { return now > one.second.polled + kRecoveryLifetime; });
   }
+  // The store may be that of a living cluster.
+  if (read_only_) return {};
   std::map<ns::BlockId, const ReplicaReport*> reported;
   for (const ReplicaReport& replica : poll.replicas) reported[replica.block] = &replica;
 

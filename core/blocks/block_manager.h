@@ -113,6 +113,7 @@ class BlockManager {
   DataServerRegistry servers_;
   uint64_t cluster_ = 0, branch_ = 0;
   std::map<uint32_t, uint64_t> volume_tags_;  // by number
+  bool read_only_ = false;                    // a recovery or a clone: data servers get no tasks
   std::map<ns::BlockId, Recovery> recoveries_;
   Micros swept_;  // when recoveries that nobody polls were last dropped
   std::vector<Tasks::Claim> claims_;

@@ -30,11 +30,12 @@ std::optional<Fence> ReadableCopy(const Fence& fence) {
 }
 
 std::string FormatFence(const Fence& fence) {
-  return Concat(
-      fence.state == FenceState::kOpen ? "open" : "sealed", ", lineage ", fence.lineage,
-      ", cluster ", fence.cluster, ", term ", fence.term, ", sequence ", fence.last,
-      ", applied up to ", fence.checkpoint, fence.copy == 1 ? "" : Concat(", copy ", fence.copy),
-      fence.vacant ? ", given up" : "", fence.filling.has_value() ? ", backfill not complete" : "");
+  return Concat(fence.state == FenceState::kOpen ? "open" : "sealed", ", lineage ", fence.lineage,
+                ", cluster ", fence.cluster, ", term ", fence.term, ", sequence ", fence.last,
+                fence.in_bucket() ? ", checkpoint at " : ", applied up to ", fence.checkpoint,
+                fence.copy == 1 ? "" : Concat(", copy ", fence.copy),
+                fence.vacant ? ", given up" : "",
+                fence.filling.has_value() ? ", backfill not complete" : "");
 }
 
 }  // namespace jfs::mirror

@@ -1,9 +1,11 @@
 #ifndef CORE_MIRROR_FENCE_H_
 #define CORE_MIRROR_FENCE_H_
 
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/mirror/io.h"
 
@@ -13,6 +15,53 @@
 namespace jfs::mirror {
 
 enum class FenceState : uint8_t { kOpen = 1, kSealed = 2 };
+
+// ---- Parts of a fence in a bucket (docs/internals/formats/bucket-mirror.md); empty otherwise ----
+
+// Names a table or a manifest. Later ones have greater ids.
+struct CheckpointId {
+  uint64_t writer = 0;  // the revision of its writer's first slot; 0: none
+  uint64_t number = 0;
+  uint64_t hash = 0;      // of its bytes
+  uint64_t position = 0;  // at which its checkpoint began
+  friend auto operator<=>(const CheckpointId&, const CheckpointId&) = default;
+};
+
+// The runs in the slots from revision `begin` to `end`, as far as the sequence `last`.
+struct SlotSpan {
+  uint64_t begin = 0, end = 0;
+  uint64_t last = 0;
+  friend bool operator==(const SlotSpan&, const SlotSpan&) = default;
+};
+
+// The oldest slot to whose state a recovery is promised.
+struct Floor {
+  uint64_t revision = 0;
+  uint64_t position = 0;   // 0: none is promised but the newest
+  WallMillis changed;      // the other fields are those of that slot
+  uint64_t keep_from = 0;  // the oldest slot that it needs
+  CheckpointId manifest;
+  uint64_t stored = 0;
+  friend bool operator==(const Floor&, const Floor&) = default;
+};
+
+struct SlotInfo {
+  uint64_t mirror = 0;          // the same in all slots of a mirror, and not 0
+  uint64_t previous = 0;        // the hash of the header before
+  uint64_t first = 0;           // the revision of this writer's first slot
+  uint64_t previous_first = 0;  // and of the previous writer's
+  WallMillis written;           // by the writer's clock
+  WallMillis changed;           // since then the namespace has had this state
+  uint64_t lineage = 0;         // the highest so far
+  uint64_t branched = 0;        // the last slot with which a cluster has gone back
+  Floor floor;
+  uint64_t swept = 0;                    // below this revision, only first slots are left
+  uint64_t stored = 0;                   // bytes of all runs and checkpoints so far
+  uint64_t run_bytes = 0, run_hash = 0;  // of the packed run in this slot, if any
+  friend bool operator==(const SlotInfo&, const SlotInfo&) = default;
+};
+
+// ---- The fence ----
 
 // How far one copy of the state goes. A mirror has one, and a second one during a backfill.
 struct CopyEnd {
@@ -29,6 +78,9 @@ struct CopyEnd {
   // The data table has every mutation up to sequence `checkpoint`, and the chain there.
   uint64_t checkpoint = 0;
   uint64_t checkpoint_chain = 0;
+  // In a bucket: the manifest that takes the place of the data table, and the journal after it.
+  CheckpointId manifest;
+  std::vector<SlotSpan> spans;
   friend bool operator==(const CopyEnd&, const CopyEnd&) = default;
 };
 
@@ -66,7 +118,16 @@ struct Fence : CopyEnd {
   // With a holder: the journal has every run after this sequence, and these runs have every row of
   // the state. It is not beyond the checkpoint once there is such a run.
   uint64_t kept_after = 0;
+  SlotInfo slot;
+
+  bool in_bucket() const { return slot.mirror != 0; }
   friend bool operator==(const Fence&, const Fence&) = default;
+};
+
+// The moment that a recovery goes to. At most one is set; none: the end of the mirror.
+struct RecoveryTarget {
+  std::optional<uint64_t> position;
+  std::optional<WallMillis> time;
 };
 
 // Returns whether the journal is the log of a cluster, so that a master can follow it and go on.

@@ -29,18 +29,20 @@ void FenceAcquirer::Advance() {
 
 std::optional<AcquiredFence> FenceAcquirer::OnRead(const std::optional<Fence>& fence,
                                                    Micros sent_at) {
-  if (taking_.has_value() && fence == *taking_) return Acquired(sent_at);
+  if (taking_.has_value() && fence == taking_->after) return Acquired(sent_at);
   const std::optional<TakeOver> take = Decide(fence);
   if (!take.has_value()) return std::nullopt;
-  if (taking_ != take->after) taking_since_ = io_->now();
-  taking_ = take->after;
+  if (!taking_.has_value() || decided_ != take->after) {
+    decided_ = take->after;
+    taking_since_ = io_->now();
+    taking_ = {fence.has_value() ? FenceChange::Kind::kTake : FenceChange::Kind::kCreate, decided_};
+    keeper_->ledger().Stamp(fence.value_or(Fence()), io_->wall(), &*taking_);
+  }
   if (bugs_.Has(PlantedBug::kJ03FenceNotTaken) && fence.has_value() && IsLog(*fence)) {
-    --taking_->revision;
+    --taking_->after.revision;
     return Acquired(io_->now());
   }
-  const FenceChange change{
-      fence.has_value() ? FenceChange::Kind::kTake : FenceChange::Kind::kCreate, *taking_};
-  io_->Send(CallPurpose::kTakeFence, keeper_->ledger().Write(change));
+  io_->Send(CallPurpose::kTakeFence, keeper_->ledger().Write(*taking_));
   return std::nullopt;
 }
 
@@ -60,7 +62,7 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
   std::optional<uint64_t> own_chain;
   if (fence.has_value() && !writer_.claim_only) {
     // A recovery continues the copy from before a backfill.
-    const Fence read = StillClaims() ? ReadableCopy(*fence).value_or(*fence) : *fence;
+    const Fence read = StillClaims() ? ContinuedCopy(writer_, *fence) : *fence;
     own_chain = OwnChain(read.last);
   }
   if (!io_->state_ok()) return std::nullopt;
@@ -133,7 +135,7 @@ std::optional<AcquiredFence> FenceAcquirer::OnWritten(const Ledger::Result& resu
 }
 
 std::optional<AcquiredFence> FenceAcquirer::Acquired(Micros confirmed_at) {
-  Fence fence = *std::exchange(taking_, std::nullopt);
+  Fence fence = std::exchange(taking_, std::nullopt)->after;
   phase_ = UploadPhase::kTakingOver;  // should the fence be lost
   backoff_->Succeeded();
   if (!std::exchange(admitted_, true)) io_->ReportAdmitted();

@@ -57,9 +57,10 @@ class FenceAcquirer {
   UploadIo* const io_;
 
   UploadPhase phase_ = UploadPhase::kPreparing;
-  bool admitted_ = false;        // the writer has held the fence
-  std::optional<Fence> taking_;  // the last fence that was sent
-  Micros taking_since_;          // no attempt with it is older
+  bool admitted_ = false;              // the writer has held the fence
+  Fence decided_;                      // the last result of Decide, which is not stamped
+  std::optional<FenceChange> taking_;  // as it was sent
+  Micros taking_since_;                // no attempt with it is older
 
   bool preparing_ = false;
   uint64_t prepared_copy_ = 0;  // the store is fit for it. 0: none

@@ -37,7 +37,7 @@ inline bool IsRead(const StoreRequest& request) {
 struct Call {
   CallToken token;
   StoreRequest request;
-  ots::CallOptions options;  // an ObjectRequest heeds only the deadline
+  ots::CallOptions options;  // not for an ObjectRequest, whose store has its own timeouts
 };
 
 struct CallEnded {

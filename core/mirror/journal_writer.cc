@@ -57,7 +57,10 @@ void JournalWriter::Advance() {
   if (io_->FenceBusy()) return;
   const Keeper::Wishes wishes = keeper_->wishes(fence_);
   if (wishes.wait) return;
-  if (!change_.has_value()) change_ = NextChange(wishes);
+  if (!change_.has_value()) {
+    change_ = NextChange(wishes);
+    if (change_.has_value()) keeper_->ledger().Stamp(fence_, io_->wall(), &*change_);
+  }
   if (!change_.has_value() || !io_->Due(backoff_->until())) return;
   if (change_->read_first) {
     io_->Send(CallPurpose::kReadFence, keeper_->ledger().Read());

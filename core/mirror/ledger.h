@@ -56,7 +56,14 @@ class Ledger {
 
   virtual ~Ledger() = default;
 
+  // Completes a change with what this kind of store records, once, before it is written. `before`
+  // is the fence that it replaces, or an empty one.
+  virtual void Stamp(const Fence& /*before*/, WallMillis /*wall*/, FenceChange*) const {}
+
   virtual NextCall Read() = 0;
+  // Ends with `fence`, but with the CopyEnd that a recovery to `target` must load, or with kBroken.
+  // REQUIRES: ReadableCopy(fence) exists.
+  virtual Step Find(const Fence& fence, const RecoveryTarget& target) = 0;
   // Repeat a change unmodified until a read shows that the fence has changed.
   virtual NextCall Write(const FenceChange& change) = 0;
   // Finds out whether the fence is locked, which a read does not show. Ends with kRefused if not.

@@ -11,6 +11,7 @@
 #include "core/mirror/chunk_reader.h"
 #include "core/mirror/fence_watch.h"
 #include "core/mirror/ledger.h"
+#include "core/mirror/position.h"
 
 namespace jfs::mirror {
 namespace {
@@ -33,6 +34,7 @@ std::string WriterText(const Fence& fence) {
 // Returns whether two fences describe the same seal. Claiming a mirror changes its state, and later
 // its lineage. The other columns do not matter for what is loaded, and are not replicated.
 bool SameSeal(const Fence& a, const Fence& b) {
+  if (a.in_bucket()) return a.revision == b.revision;
   return a.state == b.state && a.cluster == b.cluster && a.lineage == b.lineage &&
          a.last == b.last && a.chain == b.chain && a.carried == b.carried &&
          a.checkpoint == b.checkpoint && a.checkpoint_chain == b.checkpoint_chain;
@@ -63,7 +65,7 @@ class Loader::Impl {
     out_ = {};
     for (const CallEnded& end : ended) OnEnded(end);
     if (!failed_.has_value()) FollowCursor(cursor, sealed_replicated);
-    if (!failed_.has_value() && !loaded_) {
+    if (!failed_.has_value() && (!loaded_ || IsClone())) {
       if (sealed_.has_value() && !sealed_replicated) GiveSeal();
       if (reader_ != nullptr) GiveChunks();
       CallFence();
@@ -90,8 +92,10 @@ class Loader::Impl {
   }
 
  private:
-  enum class FenceCall : uint8_t { kLook, kCheckLock, kSeal };
+  enum class FenceCall : uint8_t { kLook, kCheckLock, kSeal, kFind };
   using Ending = Ledger::Result::Kind;
+
+  bool IsClone() const { return sealed_.has_value() && sealed_->state == FenceState::kOpen; }
 
   LoadPhase Phase() const {
     if (failed_.has_value()) return LoadPhase::kFailed;
@@ -140,6 +144,8 @@ class Loader::Impl {
         return OnLockChecked(result);
       case FenceCall::kSeal:
         return OnSealed(result);
+      case FenceCall::kFind:
+        return OnFound(result);
     }
   }
 
@@ -187,7 +193,7 @@ class Loader::Impl {
   void OnLook(const Ledger::Result& read) {
     if (read.kind == Ending::kFailed) return FenceTrouble(read.problem);
     NoTrouble();
-    CallFenceAt(fence_begun_ + limits_.look_interval);
+    CallFenceAt(fence_begun_ + (loaded_ ? 2 * limits_.quiet_time : limits_.look_interval));
     if (read.kind == Ending::kBroken) {
       return Fail(read.problem + (read.too_new
                                       ? ". Recover with the version of this software that wrote it"
@@ -201,7 +207,7 @@ class Loader::Impl {
                                destination_.terms().keys, ". Then ", kStartAgain));
     }
     if (sealed_.has_value()) return OnConfirmed(*read.fence);
-    if (read.fence->state == FenceState::kSealed) return HoldSealed(*read.fence);
+    if (read.fence->state == FenceState::kSealed || limits_.clone) return HoldSealed(*read.fence);
     OnOpen(*read.fence);
   }
 
@@ -235,7 +241,16 @@ class Loader::Impl {
   // Checks that the mirror is still as it was when loading began.
   void OnConfirmed(const Fence& found) {
     const Fence fence = ReadableCopy(found).value_or(found);
-    if (!SameSeal(fence, *sealed_)) {
+    const uint64_t position = PositionOf(sealed_->lineage, sealed_->last);
+    if (IsClone() && found.slot.floor.position > position) {
+      return Fail(
+          Concat("the mirror no longer retains position ", PositionText(position),
+                 ", so file data of that moment may be deleted. Its oldest position is ",
+                 PositionText(found.slot.floor.position),
+                 ". Clone a later moment, or raise namespace.mirror.retention-minutes of the "
+                 "original first"));
+    }
+    if (!IsClone() && !SameSeal(fence, *sealed_)) {
       return Fail(Concat("the mirror has been claimed by cluster ", fence.cluster,
                          " while this cluster was loading it. The fence was: ",
                          FormatFence(*sealed_), "; it is now: ", FormatFence(fence),
@@ -295,10 +310,19 @@ class Loader::Impl {
 
   void HoldSealed(const Fence& fence) {
     may_seal_ = false;
-    sealed_ = ReadableCopy(fence);
-    if (!sealed_.has_value()) return FailIncomplete(fence);
+    if (!ReadableCopy(fence).has_value()) return FailIncomplete(fence);
+    if (!limits_.clone)
+      Say(Event::Severity::kInfo, Concat("the mirror is sealed: ", FormatFence(fence)));
+    fence_call_ = FenceCall::kFind;
+    FollowLedger(ledger_->Find(fence, limits_.target));
+  }
+
+  void OnFound(const Ledger::Result& found) {
+    if (found.kind == Ending::kBroken) return Fail(found.problem);
+    if (found.kind != Ending::kDone) return FenceTrouble(found.problem);
+    sealed_ = found.fence;
+    if (limits_.clone) sealed_->state = FenceState::kOpen;
     copy_known_ = true;
-    Say(Event::Severity::kInfo, Concat("the mirror is sealed: ", FormatFence(fence)));
   }
 
   // ---- Chunks ----
@@ -376,14 +400,14 @@ class Loader::Impl {
   // ---- Calls ----
 
   bool WantsFence() const {
-    return !copy_known_ || !suspicion_.empty() || (AllRead() && !confirmed_);
+    return loaded_ || !copy_known_ || !suspicion_.empty() || (AllRead() && !confirmed_);
   }
 
   void CallFence() {
     if (!WantsFence() || fence_token_.has_value()) return;
     // Pause only before the mirror is sealed, or after a failure. Otherwise check the fence at
     // once.
-    const bool waits = !sealed_.has_value() || !problem_.empty();
+    const bool waits = loaded_ || !sealed_.has_value() || !problem_.empty();
     if (waits && !fence_backoff_.Ready(now_)) return;
     fence_begun_ = now_;
     if (may_seal_) {
@@ -391,10 +415,16 @@ class Loader::Impl {
       seal_.state = FenceState::kSealed;
       ++seal_.revision;
       fence_call_ = FenceCall::kSeal;
-      FollowLedger(ledger_->Write({FenceChange::Kind::kSeal, seal_}));
+      FenceChange change{FenceChange::Kind::kSeal, seal_};
+      // Without a time of its own, the seal is the same whoever writes it.
+      ledger_->Stamp(*watch_.fence(), seal_.slot.written, &change);
+      seal_ = change.after;
+      FollowLedger(ledger_->Write(change));
     } else if (probe_due_) {
       fence_call_ = FenceCall::kCheckLock;
       FollowLedger(ledger_->CheckLock(*watch_.fence()));
+      // A store without locks needs no call for that.
+      if (!fence_token_.has_value() && !probe_due_) CallFence();
     } else {
       fence_call_ = FenceCall::kLook;
       FollowLedger(ledger_->Read());

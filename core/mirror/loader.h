@@ -23,6 +23,12 @@
 namespace jfs::mirror {
 
 struct LoadLimits {
+  // Only for a mirror in a bucket. A clone loads a living mirror, and writes nothing. Once it is
+  // loaded, its loader goes on reading the fence, and fails when retention has passed it.
+  RecoveryTarget target;
+  bool clone = false;
+  uint32_t tables_at_once = 4, slots_at_once = 32;  // are read ahead
+
   // The loader reads the fence every `look_interval`, and seals it after it has not changed for
   // `quiet_time`. If two reads are more than a third of `quiet_time` apart, the wait starts again.
   Duration quiet_time = 30 * kSecond;
@@ -63,7 +69,8 @@ struct Chunk {
 struct LoadOutput {
   std::vector<Call> calls;
   std::vector<Event> events;
-  // The fence of the sealed mirror. Replicate it before anything is loaded.
+  // The fence of the sealed mirror. Replicate it before anything is loaded. Its CopyEnd is that
+  // of LoadLimits::target. For a clone, its state is kOpen.
   std::optional<Fence> sealed;
   std::vector<Chunk> chunks;  // to be proposed in this order
   // Why the recovery has failed for good: there is no mirror, the mirror is corrupt, or another

@@ -73,6 +73,10 @@ TakeOver BeginCopy(const Writer& writer, TakeOver::Kind kind, const Fence& fence
   after.filling.emplace();
   if (kind == TakeOver::Kind::kCreate) return out;
   after.copy = ++after.revision;
+  // Earlier moments are no longer promised if their file data is not kept by this cluster.
+  Floor& floor = after.slot.floor;
+  if (fence.cluster != writer.cluster || floor.position < writer.backfill->floor)
+    floor.position = 0;
   if (const std::optional<Fence> before = ReadableCopy(fence)) after.filling->before = *before;
   return out;
 }
@@ -132,7 +136,9 @@ TakeOver CheckSealed(const Writer& writer, const Fence& fence, OutboxEnd end,
                          " has been sealed for a recovery, so nothing can be added to it."));
   }
   const Recovered& claim = *writer.claim;
-  if (fence.lineage != claim.lineage || fence.last != claim.last || fence.chain != claim.chain) {
+  if (fence.lineage != claim.lineage || fence.last != claim.last || fence.chain != claim.chain ||
+      (claim.loaded.has_value() &&
+       (claim.loaded->revision != fence.revision || claim.loaded->state != fence.state))) {
     return Refuse(Concat("This store was recovered from a mirror sealed at lineage ", claim.lineage,
                          ", sequence ", claim.last, ", but the mirror that is there now ",
                          Named(fence), " is another one."));
@@ -147,7 +153,7 @@ TakeOver CheckSealed(const Writer& writer, const Fence& fence, OutboxEnd end,
 TakeOver Check(const Writer& writer, const Fence& fence, OutboxEnd end,
                std::optional<uint64_t> own_chain) {
   if (fence.state == FenceState::kSealed) {
-    return CheckSealed(writer, ReadableCopy(fence).value_or(fence), end, own_chain);
+    return CheckSealed(writer, ContinuedCopy(writer, fence), end, own_chain);
   }
   if (fence.cluster != writer.cluster) {
     if (writer.claim.has_value() && fence.lineage > writer.claim->lineage) {
@@ -171,6 +177,16 @@ TakeOver Check(const Writer& writer, const Fence& fence, OutboxEnd end,
 }
 
 }  // namespace
+
+Fence ContinuedCopy(const Writer& writer, const Fence& fence) {
+  if (!writer.claim.has_value() || !writer.claim->loaded.has_value()) {
+    return ReadableCopy(fence).value_or(fence);
+  }
+  Fence loaded = *writer.claim->loaded;
+  if (loaded.revision != fence.revision || loaded.slot != fence.slot) return fence;
+  loaded.lineage = writer.claim->lineage;
+  return loaded;
+}
 
 std::string WaysOut(const Terms& terms, bool still_claims) {
   if (still_claims) {

@@ -32,6 +32,9 @@ struct TakeOver {
 TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optional<Fence>& fence,
                     OutboxEnd end, std::optional<uint64_t> own_chain, bool still_claims);
 
+// Returns the copy that the writer would go on with. For a claim, it is the one that was loaded.
+Fence ContinuedCopy(const Writer& writer, const Fence& fence);
+
 // Returns a text for messages: what an operator can do if this cluster cannot write the mirror.
 // `still_claims`: the cluster was recovered from the mirror and has not claimed it yet. So it is
 // still in recovery, and has no mirror that it could give up.

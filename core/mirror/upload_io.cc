@@ -14,8 +14,9 @@ constexpr Duration kWarningPause = 60 * kSecond;
 
 }  // namespace
 
-void UploadIo::BeginStep(Micros now, OutboxEnd end, StateReader* state) {
+void UploadIo::BeginStep(Micros now, OutboxEnd end, StateReader* state, WallMillis wall) {
   now_ = now;
+  wall_ = wall;
   end_ = end;
   state_ = state;
 }
@@ -84,7 +85,12 @@ void UploadIo::Log(Event::Severity severity, std::string text) {
 }
 
 void UploadIo::ReportFence(const Fence& fence) {
+  status_.revision = fence.revision;
   status_.mirrored = fence.last;
+  if (fence.in_bucket()) {
+    const Floor& floor = fence.slot.floor;
+    status_.retained = {floor.position, floor.changed, fence.slot.stored - floor.stored};
+  }
   status_.applied = fence.checkpoint;
   status_.complete = !fence.filling.has_value();
   status_.backfilled_rows = status_.backfill_total = 0;

@@ -26,6 +26,9 @@ enum class CallPurpose : uint8_t {
   kTombstones,
   kBackfill,
   kOldCopies,
+  kCheckpoint,
+  kRaiseFloor,
+  kSweep,
 };
 
 inline bool IsAboutFence(CallPurpose purpose) {
@@ -46,10 +49,11 @@ class UploadIo {
  public:
   explicit UploadIo(Duration call_deadline) : call_deadline_(call_deadline) {}
 
-  void BeginStep(Micros now, OutboxEnd end, StateReader* state);
+  void BeginStep(Micros now, OutboxEnd end, StateReader* state, WallMillis wall = {});
   UploadOutput EndStep();
 
   Micros now() const { return now_; }
+  WallMillis wall() const { return wall_; }
   OutboxEnd outbox_end() const { return end_; }
   StateReader& state() const { return *state_; }
   // Records the first failed read of the state as UploadOutput::fatal, and returns state_ok().
@@ -96,6 +100,7 @@ class UploadIo {
  private:
   const Duration call_deadline_;
   Micros now_;
+  WallMillis wall_;
   OutboxEnd end_;
   StateReader* state_ = nullptr;
   UploadOutput out_;

@@ -18,7 +18,7 @@ class Uploader::Impl {
  public:
   Impl(const Destination& destination, const UploadLimits& limits, Writer writer, PlantedBugs bugs);
 
-  UploadOutput Step(Micros now, OutboxEnd end, StateReader* state,
+  UploadOutput Step(Micros now, WallMillis wall, OutboxEnd end, StateReader* state,
                     std::span<const CallEnded> ended);
   UploadStatus status() const;
   void GiveUp() { journal_.GiveUp(); }
@@ -48,9 +48,9 @@ Uploader::Impl::Impl(const Destination& destination, const UploadLimits& limits,
       journal_(limits, writer, bugs, keeper_.get(), &fence_backoff_, &io_),
       acquirer_(terms_, std::move(writer), bugs, keeper_.get(), &fence_backoff_, &io_) {}
 
-UploadOutput Uploader::Impl::Step(Micros now, OutboxEnd end, StateReader* state,
+UploadOutput Uploader::Impl::Step(Micros now, WallMillis wall, OutboxEnd end, StateReader* state,
                                   std::span<const CallEnded> ended) {
-  io_.BeginStep(now, end, state);
+  io_.BeginStep(now, end, state, wall);
   for (const CallEnded& response : ended) {
     const std::optional<PendingCall> call = io_.TakeCall(response.token);
     // Only the end of a call about the fence stops the uploader, so no transaction is left open.
@@ -63,6 +63,7 @@ UploadOutput Uploader::Impl::Step(Micros now, OutboxEnd end, StateReader* state,
 UploadStatus Uploader::Impl::status() const {
   UploadStatus status = io_.status();
   if (io_.stopped()) return status;
+  if (!status.unfit.empty()) status.problem = status.unfit;
   status.phase = journal_.holds_fence() ? UploadPhase::kRunning : acquirer_.phase();
   if (journal_.holds_fence()) status.renewed_at = journal_.renewed_at();
   return status;
@@ -125,9 +126,9 @@ Uploader::Uploader(const Destination& destination, UploadLimits limits, Writer w
 
 Uploader::~Uploader() = default;
 
-UploadOutput Uploader::Step(Micros now, OutboxEnd end, StateReader* state,
+UploadOutput Uploader::Step(Micros now, WallMillis wall, OutboxEnd end, StateReader* state,
                             std::span<const CallEnded> ended) {
-  return impl_->Step(now, end, state, ended);
+  return impl_->Step(now, wall, end, state, ended);
 }
 
 UploadStatus Uploader::status() const { return impl_->status(); }

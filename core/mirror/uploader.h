@@ -23,6 +23,21 @@
 // in docs/internals/architecture.md).
 namespace jfs::mirror {
 
+// Only for a mirror in a bucket.
+struct BucketLimits {
+  // Every moment of this time can be recovered, with its file data.
+  Duration retention = 24 * 3600 * kSecond;
+  uint64_t table_bytes = 8 << 20;  // of rows in a table, before packing
+  uint32_t block_rows = 1024;      // are read from the state and packed in one step
+  // A checkpoint begins when the journal has an eighth as many rows as the dirty tables, but not
+  // within `checkpoint_pause` of the last one. It also begins after so many slots.
+  Duration checkpoint_pause = 60 * kSecond;
+  uint64_t checkpoint_slots = 10'000;
+  Duration probe_interval = 3600 * kSecond;
+  // A writer that has had no success for so long verifies that its slot is the newest.
+  Duration list_after = 60 * kSecond;
+};
+
 struct UploadLimits {
   uint64_t run_bytes = 1 << 20;     // of outbox rows in a journal run, before packing
   uint64_t part_bytes = 1'900'000;  // of a journal row
@@ -57,6 +72,7 @@ struct UploadLimits {
   // applies.
   uint64_t backfill_rows_per_second = 20'000;
   uint32_t backfill_calls = 4;
+  BucketLimits bucket;
   Buggify buggify;
 };
 
@@ -65,6 +81,9 @@ struct Recovered {
   uint64_t lineage = 0;
   uint64_t last = 0;
   uint64_t chain = 0;
+  // From a bucket: LoadOutput::sealed, which may be of an earlier moment than the seal. `lineage`
+  // is the highest one in the mirror then.
+  std::optional<Fence> loaded;
 };
 
 // A backfill that is to be made, or was made.
@@ -73,6 +92,8 @@ struct BackfillPlan {
   uint64_t begins = 0;
   // The cluster whose mirror may be replaced, besides this one. Empty: none.
   std::string replaces;
+  // File data may have been deleted that positions before this one need.
+  uint64_t floor = 0;
 };
 
 // With it, a writer takes the fence of a journal that is a log.
@@ -114,8 +135,16 @@ enum class UploadPhase : uint8_t {
   kDone,     // Writer::claim_only, look_only, GiveUp
 };
 
+// What the retention of a mirror in a bucket holds.
+struct Retained {
+  uint64_t position = 0;  // the oldest one that can be recovered; 0: only the newest
+  WallMillis time;        // likewise
+  uint64_t bytes = 0;     // of the journal and the checkpoints since then
+};
+
 struct UploadStatus {
   UploadPhase phase = UploadPhase::kPreparing;
+  uint64_t revision = 0;  // of the fence that this writer last wrote
   uint64_t mirrored = 0;  // the journal has everything up to this sequence
   uint64_t applied = 0;   // the data table has everything up to this sequence
   std::string problem;    // of the last call that failed, empty once one has succeeded
@@ -135,6 +164,10 @@ struct UploadStatus {
   Micros last_success = Micros(0);
   // The sequence of this cluster's fence, if the state had less when it was read; else 0.
   uint64_t found_ahead = 0;
+  // Of a mirror in a bucket.
+  std::optional<Retained> retained;
+  uint64_t checkpoints = 0;
+  std::string unfit;  // why the store has failed its last probe; nothing is written meanwhile
 };
 
 struct UploadOutput {
@@ -164,7 +197,7 @@ class Uploader {
   // - `end` is zero until the first leader was admitted: a store with mutations has a mirror.
   // - A call that never gets an answer is on its way for at most UploadLimits::late_landing_bound
   //   minus two minutes.
-  [[nodiscard]] UploadOutput Step(Micros now, OutboxEnd end, StateReader* state,
+  [[nodiscard]] UploadOutput Step(Micros now, WallMillis wall, OutboxEnd end, StateReader* state,
                                   std::span<const CallEnded> ended);
   UploadStatus status() const;
   // Makes the writer give its place up, as soon as the journal has the whole outbox. After that,

@@ -56,7 +56,8 @@ absl::Status Applier::CheckConfig(Output* out) {
   if (config_.mirror.upload && namespace_->mirror().record.state == ns::MirrorState::kOff) {
     out->events.push_back(
         {Event::Severity::kWarning,
-         "...async.ots.enabled has no effect yet: this cluster keeps no mirror. That was decided "
+         "...async.ots.enabled or namespace.mirror.uri has no effect yet: this cluster keeps no "
+         "mirror. That was decided "
          "when the cluster was set up, or with jindo jfs -metaDisable. To build a mirror now, run "
          "'jindo jfs -metaBackfill'"});
   }

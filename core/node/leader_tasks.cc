@@ -62,9 +62,11 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
       return absl::OkStatus();
     }
   }
-  const NodeId too_old =
-      peers_->FindTooOld(step.now, ns::kBackfillFeatureLevel, state().feature_level());
+  const NodeId too_old = peers_->FindTooOld(
+      step.now, config_.mirror.bucket ? ns::kBucketFeatureLevel : ns::kBackfillFeatureLevel,
+      state().feature_level());
   const absl::StatusOr<bool> decided = mirror_->Step({.now = step.now,
+                                                      .wall = step.wall,
                                                       .term = step.raft.term,
                                                       .cluster = cluster,
                                                       .state = &state(),

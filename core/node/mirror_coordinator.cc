@@ -5,7 +5,11 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "core/base/check.h"
+#include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/mirror/bucket/bucket.h"
+#include "core/mirror/bucket/slot.h"
 #include "core/mirror/tablestore/tablestore.h"
 #include "core/node/state_rows.h"
 
@@ -20,11 +24,16 @@ std::string ClusterText(ClusterId cluster) {
 constexpr Duration kReportAgain = 5 * kSecond;
 
 // The shortest time between two backfills that a leader begins by itself. If changes come faster
-// than Tablestore takes them, the mirror becomes stale again and again.
+// than the store takes them, the mirror becomes stale again and again.
 constexpr Duration kBackfillPause = 30 * kSecond;
 
 // What a leader knows of the fence that an earlier one has sealed: enough to load from.
 mirror::Fence SealedFence(const ns::RecoveryRecord& record) {
+  if (!record.source.slot.empty()) {
+    absl::StatusOr<mirror::Fence> loaded = mirror::DecodeSlotHeader(record.source.slot);
+    CHECK(loaded.ok()) << loaded.status();
+    return *std::move(loaded);
+  }
   mirror::Fence fence;
   fence.state = mirror::FenceState::kSealed;
   fence.cluster = record.source.cluster;
@@ -44,7 +53,8 @@ ns::BeginRecovery BeginFrom(const mirror::Fence& fence) {
           fence.last,
           fence.chain,
           fence.checkpoint,
-          fence.checkpoint_chain};
+          fence.checkpoint_chain,
+          fence.in_bucket() ? mirror::EncodeSlotHeader(fence) : ""};
 }
 
 mirror::Writer WriterFor(const MirrorCoordinator::Context& context, const MirrorConfig& config) {
@@ -55,7 +65,12 @@ mirror::Writer WriterFor(const MirrorCoordinator::Context& context, const Mirror
 }  // namespace
 
 MirrorSetting MirrorConfig::setting() const {
-  return {upload, recovery, upload || recovery ? DestinationOf(instance, endpoint) : 0};
+  const bool known = (upload || recovery) && !(bucket && instance.empty());
+  return {upload, recovery, known ? DestinationOf(instance, endpoint) : 0};
+}
+
+const mirror::Destination& MirrorConfig::destination() const {
+  return bucket ? mirror::InBucket() : mirror::InTablestore();
 }
 
 absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& config) {
@@ -79,10 +94,12 @@ absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& c
   const bool kept = mirror != ns::MirrorState::kUndecided && mirror != ns::MirrorState::kOff;
   if (kept && !config.upload) {
     return absl::FailedPreconditionError(
-        "...async.ots.enabled is false, but this cluster keeps a mirror in Tablestore, and a "
-        "single mistyped file must not end it. Set it to true again; or, to give the mirror up "
-        "for good, start with true and run 'jindo jfs -metaDisable'. A master that was away when "
-        "that was done is started with true once, to hear of it");
+        "...async.ots.enabled is false and namespace.mirror.uri is not set, but this cluster keeps "
+        "a "
+        "mirror, and a single mistyped file must not end it. Set the key again; or, to give the "
+        "mirror up for good, start with it and run 'jindo jfs -metaDisable'. A master that was "
+        "away "
+        "when that was done is started with the key once, to hear of it");
   }
   return absl::OkStatus();
 }
@@ -90,7 +107,12 @@ absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& c
 MirrorCoordinator::MirrorCoordinator(const MirrorConfig& config, NodeId self,
                                      std::vector<NodeId> members, JobTokens* tokens,
                                      PlantedBugs bugs)
-    : config_(config), self_(self), members_(std::move(members)), tokens_(tokens), bugs_(bugs) {}
+    : config_(config),
+      destination_(config.setting().destination),
+      self_(self),
+      members_(std::move(members)),
+      tokens_(tokens),
+      bugs_(bugs) {}
 
 void MirrorCoordinator::OnSetting(NodeId from, const MirrorSetting& setting, Micros now) {
   // Whoever does not lead yet hears it again once it does.
@@ -126,6 +148,7 @@ void MirrorCoordinator::EndTerm() {
 void MirrorCoordinator::EndUpload() {
   found_ahead_ = 0;
   uploader_.reset();
+  floor_.reset();
   task_ = UploadTask();
   admitted_ = false;
   calls_under_way_.clear();
@@ -163,9 +186,16 @@ absl::StatusOr<bool> MirrorCoordinator::Step(const Context& context, Calls* call
   deadline_ = kNever;
   const ns::MirrorRecord& record = context.state->mirror().record;
   const ns::RecoveryState recovery = context.state->recovery().state;
-  if (recovery != ns::RecoveryState::kNone || record.state == ns::MirrorState::kUndecided) {
-    return Decide(context, calls, out);
+  const bool undecided =
+      recovery != ns::RecoveryState::kNone || record.state == ns::MirrorState::kUndecided;
+  if (config_.bucket && context.too_old_for_backfill != NodeId{}) {
+    EndUpload();
+    SetProblem(absl::StrCat("master ", context.too_old_for_backfill.value,
+                            " is too old for namespace.mirror.uri. Upgrade it"),
+               out);
+    return !undecided;
   }
+  if (undecided) return Decide(context, calls, out);
   if (record.state == ns::MirrorState::kOff) {
     if (uploader_ != nullptr) EndTerm();
     return true;
@@ -173,7 +203,8 @@ absl::StatusOr<bool> MirrorCoordinator::Step(const Context& context, Calls* call
   if (!config_.upload) {
     // It was false when this master started, and then a backfill began.
     SetProblem(
-        "nothing goes to the mirror while this master leads: set ...async.ots.enabled to true in "
+        "nothing goes to the mirror while this master leads: set ...async.ots.enabled or "
+        "namespace.mirror.uri in "
         "its configuration, as on the other masters, and restart it",
         out);
     return true;
@@ -193,7 +224,8 @@ absl::Status MirrorCoordinator::KeepMirror(const Context& context, mirror::Write
                                            Calls* calls, Output* out) {
   const ns::MirrorRecord& record = context.state->mirror().record;
   const bool filling = record.state == ns::MirrorState::kFilling;
-  if (filling) writer.backfill = mirror::BackfillPlan{record.begins, record.replaces};
+  if (filling)
+    writer.backfill = {record.begins, record.replaces, record.floor.value_or(UINT64_MAX)};
   JFS_RETURN_IF_ERROR(Upload(context, writer, {record.last, record.chain}, calls, out));
   const mirror::UploadStatus status = uploader_->status();
   const bool complete = status.phase == mirror::UploadPhase::kRunning && status.complete;
@@ -203,8 +235,8 @@ absl::Status MirrorCoordinator::KeepMirror(const Context& context, mirror::Write
   return absl::OkStatus();
 }
 
-// The outbox went over its limit while Tablestore was away, and is no longer kept. As soon as
-// Tablestore answers, a backfill can begin.
+// The outbox went over its limit while the store was away, and is no longer kept. As soon as
+// the store answers, a backfill can begin.
 absl::Status MirrorCoordinator::BeginBackfill(const Context& context, mirror::Writer writer,
                                               Calls* calls, Output* out) {
   if (context.too_old_for_backfill != NodeId{} && !bugs_.Has(PlantedBug::kU02BackfillInUpgrade)) {
@@ -225,10 +257,12 @@ absl::Status MirrorCoordinator::BeginBackfill(const Context& context, mirror::Wr
     return absl::OkStatus();
   }
   backfill_proposed_ = context.now;
-  out->events.push_back(
-      Event{Event::Severity::kInfo,
-            "mirror: Tablestore answers again. A backfill begins, because the changes of the "
-            "meantime are no longer kept. A recovery gets the old mirror until it is complete"});
+  out->events.push_back(Event{
+      Event::Severity::kInfo,
+      absl::StrCat(
+          "mirror: ", ToAbsl(config_.destination().terms().store),
+          " answers again. A backfill begins, because the changes of the "
+          "meantime are no longer kept. A recovery gets the old mirror until it is complete")});
   calls->AddInternal(ns::BeginBackfill{
       .outbox_bytes = config_.outbox_bytes, .replaces = {}, .only_if_stale = true});
   return absl::OkStatus();
@@ -241,6 +275,21 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Context& context, Calls* ca
   if (fresh && context.state->position().sequence() != 0) {
     // Made by a version that did not ask.
     if (MayPropose(context.now)) calls->AddInternal(ns::SetMirror{.on = false});
+    return false;
+  }
+  if (config_.bucket && config_.instance.empty()) {
+    SetProblem(
+        "the directory of namespace.mirror.uri could not be used when this master started; "
+        "its log says why. Create or mount the directory, and restart the master",
+        out);
+    return false;
+  }
+  if (!fresh && recovery.source.slot.empty() == config_.bucket) {
+    SetProblem(config_.bucket
+                   ? "this cluster recovers from Tablestore: remove namespace.mirror.uri until it "
+                     "has claimed that mirror"
+                   : "this cluster recovers from namespace.mirror.uri: set that key again",
+               out);
     return false;
   }
   agreement_->Hear(self_, config_.setting(), context.now);
@@ -267,28 +316,20 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Context& context, Calls* ca
       SetProblem("", out);
       if (absl::Status status = Recover(context, calls, out); !status.ok()) return status;
       return false;
-    case ns::RecoveryState::kFinished: {
-      if (setting.recovery && !config_.whole()) {
+    case ns::RecoveryState::kFinished:
+      if (config_.bucket && SealedFence(recovery).state == mirror::FenceState::kOpen) {
+        Load(context, calls, out);
+        SetProblem(setting.recovery
+                       ? loader_->status().failure
+                       : "this cluster is a clone, and stays read-only: set namespace.mirror.clone "
+                         "to true again. To write, recover into empty directories",
+                   out);
+      } else if (setting.recovery && !config_.whole()) {
         SetProblem("", out);
-        return false;
-      }
-      writer.claim =
-          mirror::Recovered{recovery.source.lineage, recovery.source.last, recovery.source.chain};
-      writer.lineage = recovery.source.lineage + 1;
-      writer.claim_only = !setting.upload;
-      if (absl::Status status =
-              Upload(context, writer, {recovery.source.last, recovery.source.chain}, calls, out);
-          !status.ok()) {
-        return status;
-      }
-      if (MayClaim() && MayPropose(context.now)) {
-        calls->AddInternal(ns::ClaimRecovered{.lineage = static_cast<uint16_t>(writer.lineage),
-                                              .mirror_on = setting.upload,
-                                              .outbox_bytes = config_.outbox_bytes,
-                                              .whole = config_.whole()});
+      } else {
+        JFS_RETURN_IF_ERROR(Claim(context, setting.upload, calls, out));
       }
       return false;
-    }
     case ns::RecoveryState::kNone:
       break;
   }
@@ -312,6 +353,31 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Context& context, Calls* ca
   return false;
 }
 
+absl::Status MirrorCoordinator::Claim(const Context& context, bool upload, Calls* calls,
+                                      Output* out) {
+  const ns::RecoveryRecord& recovery = context.state->recovery();
+  const ns::BeginRecovery& source = recovery.source;
+  mirror::Writer writer = WriterFor(context, config_);
+  mirror::Recovered& claim =
+      writer.claim.emplace(mirror::Recovered{source.lineage, source.last, source.chain});
+  if (config_.bucket) {
+    claim.loaded = SealedFence(recovery);
+    // The mirror may have later moments, whose ids must not come again.
+    if (!bugs_.Has(PlantedBug::kO13GoingBackReusesLineage))
+      claim.lineage = claim.loaded->slot.lineage;
+  }
+  writer.lineage = claim.lineage + 1;
+  writer.claim_only = !upload;
+  JFS_RETURN_IF_ERROR(Upload(context, writer, {source.last, source.chain}, calls, out));
+  if (MayClaim() && MayPropose(context.now)) {
+    calls->AddInternal(ns::ClaimRecovered{.lineage = static_cast<uint16_t>(writer.lineage),
+                                          .mirror_on = upload,
+                                          .outbox_bytes = config_.outbox_bytes,
+                                          .whole = config_.whole()});
+  }
+  return absl::OkStatus();
+}
+
 absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Writer& writer,
                                        mirror::OutboxEnd end, Calls* calls, Output* out) {
   const bool begins = uploader_ == nullptr;
@@ -319,38 +385,55 @@ absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Wri
     mirror::UploadLimits limits = config_.upload_limits;
     // Clients wait. The changes of the time that a request takes still share the next one.
     if (config_.wait) limits.append_interval = 0;
-    uploader_ = std::make_unique<mirror::Uploader>(mirror::InTablestore(), limits, writer, bugs_);
+    uploader_ = std::make_unique<mirror::Uploader>(config_.destination(), limits, writer, bugs_);
   }
   const bool news = begins || !ended_.empty() || end.last != stepped_to_.last;
   if (news || context.now >= machine_deadline_) {
-    StateRows state(context.store, context.state->mirror().record.new_inodes);
-    mirror::UploadOutput uploaded = uploader_->Step(context.now, end, &state, ended_);
+    // A checkpoint may begin later than the backfill, so it needs all rows.
+    StateRows state(context.store, config_.bucket ? 0 : context.state->mirror().record.new_inodes);
+    mirror::UploadOutput uploaded = uploader_->Step(context.now, context.wall, end, &state, ended_);
     ended_.clear();
     stepped_to_ = end;
     machine_deadline_ = uploaded.next_deadline;
     if (!uploaded.fatal.ok()) return uploaded.fatal;
     admitted_ = admitted_ || uploaded.admitted;
-    if (uploaded.progress.has_value() && MayReport(*context.state, *uploaded.progress)) {
-      calls->AddInternal(ns::MirrorProgress{*uploaded.progress});
-      progress_proposed_ = context.now;
-    }
+    if (const auto retained = config_.bucket ? uploader_->status().retained : std::nullopt)
+      floor_ = retained->position;
+    if (uploaded.progress.has_value())
+      Report(*context.state, *uploaded.progress, context.now, calls);
     Forward(std::move(uploaded.calls), uploaded.events, out);
   }
   const mirror::UploadStatus status = uploader_->status();
   found_ahead_ = status.found_ahead;
   // Nobody hears of a proposal that was dropped, and the uploader says everything once.
   const ns::MirrorRecord& record = context.state->mirror().record;
-  if (record.recording() && status.mirrored > record.mirrored &&
-      MayReport(*context.state, status.mirrored)) {
-    if (context.now >= progress_proposed_ + kReportAgain) {
-      calls->AddInternal(ns::MirrorProgress{status.mirrored});
-      progress_proposed_ = context.now;
-    }
+  const bool unreported =
+      status.mirrored > record.mirrored || (floor_.has_value() && floor_ != record.floor);
+  if (record.recording() && unreported && MayReport(*context.state, status.mirrored)) {
+    if (context.now >= progress_proposed_ + kReportAgain)
+      Report(*context.state, status.mirrored, context.now, calls);
     deadline_ = std::min(deadline_, progress_proposed_ + kReportAgain);
   }
-  SetProblem(status.problem, out);
+  SetProblem(status.problem.empty() ? FindDisagreement(context.now) : status.problem, out);
   deadline_ = std::min(deadline_, machine_deadline_);
   return absl::OkStatus();
+}
+
+void MirrorCoordinator::Report(const ns::Namespace& state, uint64_t mirrored, Micros now,
+                               Calls* calls) {
+  if (!MayReport(state, mirrored)) return;
+  calls->AddInternal(ns::MirrorProgress{mirrored, floor_});
+  progress_proposed_ = now;
+}
+
+// Otherwise it would show only after a failover.
+std::string MirrorCoordinator::FindDisagreement(Micros now) const {
+  if (!config_.bucket) return "";
+  const NodeId other = agreement_->FindOtherDestination(now, destination_);
+  if (other == NodeId{}) return "";
+  return absl::StrCat("master ", other.value,
+                      " has another namespace.mirror.uri, or another directory "
+                      "at that path. The mirror would stop while it leads");
 }
 
 // If the journal is the log, a report makes the journal longer by one. That alone must not be worth
@@ -371,14 +454,21 @@ bool MirrorCoordinator::MayClaim() const {
 
 absl::Status MirrorCoordinator::Recover(const Context& context, Calls* calls, Output* out) {
   const ns::RecoveryRecord& record = context.state->recovery();
-  const bool begun = record.state == ns::RecoveryState::kLoading;
-  if (begun && record.cursor == ns::kRecoveryEnd) return Verify(context, calls);
+  if (record.cursor == ns::kRecoveryEnd) return Verify(context, calls);
+  Load(context, calls, out);
+  return absl::OkStatus();
+}
+
+// Steps the loader. That of a clone goes on watching the mirror after the end.
+void MirrorCoordinator::Load(const Context& context, Calls* calls, Output* out) {
+  const ns::RecoveryRecord& record = context.state->recovery();
+  const bool begun = record.state != ns::RecoveryState::kNone;
   const bool begins = loader_ == nullptr;
   if (begins) {
     std::optional<mirror::Fence> sealed;
     if (begun) sealed = SealedFence(record);
     loader_ =
-        std::make_unique<mirror::Loader>(mirror::InTablestore(), config_.load_limits,
+        std::make_unique<mirror::Loader>(config_.destination(), config_.load_limits,
                                          ClusterText(context.cluster), std::move(sealed), bugs_);
   }
   // That the seal is replicated moves no cursor, and is what the loader waits for to begin.
@@ -395,7 +485,7 @@ absl::Status MirrorCoordinator::Recover(const Context& context, Calls* calls, Ou
     Forward(std::move(loaded.calls), loaded.events, out);
   }
   const mirror::LoadStatus status = loader_->status();
-  if (begun && status.phase == mirror::LoadPhase::kFailed) {
+  if (record.state == ns::RecoveryState::kLoading && status.phase == mirror::LoadPhase::kFailed) {
     // A loader fails once, and the proposal that says so may be dropped.
     if (context.now >= failure_proposed_ + kReportAgain) {
       calls->AddInternal(ns::FinishRecovery{.ok = false, .reason = status.failure});
@@ -404,7 +494,6 @@ absl::Status MirrorCoordinator::Recover(const Context& context, Calls* calls, Ou
     deadline_ = std::min(deadline_, failure_proposed_ + kReportAgain);
   }
   deadline_ = std::min(deadline_, machine_deadline_);
-  return absl::OkStatus();
 }
 
 // Takes the rows out of `loaded`.
@@ -505,7 +594,8 @@ MirrorStatus MirrorCoordinator::status(const ns::Namespace& state) const {
                     status.upload->phase == mirror::UploadPhase::kRunning &&
                     status.upload->mirrored >= state.position().sequence();
   }
-  if (loader_ != nullptr) status.load = loader_->status();
+  if (loader_ != nullptr && status.recovery.state != ns::RecoveryState::kFinished)
+    status.load = loader_->status();
   return status;
 }
 

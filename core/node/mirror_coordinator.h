@@ -25,7 +25,8 @@
 namespace jfs::node {
 
 struct MirrorConfig {
-  bool upload = false;    // ...async.ots.enabled
+  bool bucket = false;    // the mirror is at namespace.mirror.uri, and not in Tablestore
+  bool upload = false;    // ...async.ots.enabled, or a bucket outside recovery mode
   bool recovery = false;  // ...recovery.mode
   // ...ots.wait, only with `upload`: clients are told only what the mirror has, too
   // (mirror_wait.h).
@@ -34,6 +35,7 @@ struct MirrorConfig {
   // With `recovery`, the mirror is claimed as soon as it is loaded.
   std::optional<mirror::LeaseBid> lease;
   // For the agreement of all masters and for messages; who is called is the driver's business.
+  // Of a directory, `instance` is the id that it has inside, or empty if that could not be read.
   std::string instance, endpoint;
   uint64_t outbox_bytes = uint64_t{1} << 30;  // the outbox's cap
   mirror::UploadLimits upload_limits;
@@ -41,6 +43,7 @@ struct MirrorConfig {
   uint32_t recount_rows_per_step = 20'000;
 
   MirrorSetting setting() const;
+  const mirror::Destination& destination() const;
   bool whole() const { return lease.has_value(); }
 };
 
@@ -79,11 +82,13 @@ class MirrorCoordinator {
 
   struct Context {
     Micros now;
+    WallMillis wall;
     raft::Term term;
     ClusterId cluster;
     const ns::Namespace* state = nullptr;
     const kv::View* store = nullptr;
-    NodeId too_old_for_backfill;  // a master that does not know backfills; NodeId{}: none
+    NodeId too_old_for_backfill;  // a master that does not know backfills, or this kind of mirror;
+                                  // NodeId{}: none
   };
   // As leader, when everything committed is applied. True if it is decided whether there is a
   // mirror, so that namespaces may be made. A status is a read error, terminal.
@@ -116,6 +121,8 @@ class MirrorCoordinator {
   bool MayPropose(Micros now);
   absl::StatusOr<bool> Decide(const Context& context, Calls* calls, Output* out);
   absl::Status Recover(const Context& context, Calls* calls, Output* out);
+  absl::Status Claim(const Context& context, bool upload, Calls* calls, Output* out);
+  void Load(const Context& context, Calls* calls, Output* out);
   absl::Status Verify(const Context& context, Calls* calls);
   void Propose(mirror::LoadOutput* loaded, Calls* calls);
   absl::Status KeepMirror(const Context& context, mirror::Writer writer, Calls* calls, Output* out);
@@ -123,10 +130,13 @@ class MirrorCoordinator {
                              Output* out);
   absl::Status Upload(const Context& context, const mirror::Writer& writer, mirror::OutboxEnd end,
                       Calls* calls, Output* out);
+  void Report(const ns::Namespace& state, uint64_t mirrored, Micros now, Calls* calls);
+  std::string FindDisagreement(Micros now) const;
   void Forward(std::vector<mirror::Call> calls, const std::vector<Event>& events, Output* out);
   void SetProblem(std::string problem, Output* out);
 
   const MirrorConfig& config_;
+  const uint64_t destination_;  // see MirrorSetting
   const NodeId self_;
   const std::vector<NodeId> members_;
   JobTokens* const tokens_;
@@ -137,6 +147,7 @@ class MirrorCoordinator {
   std::optional<MirrorAgreement> agreement_;
   std::unique_ptr<mirror::Uploader> uploader_;
   UploadTask task_;
+  std::optional<uint64_t> floor_;  // of the uploader
   std::unique_ptr<mirror::Loader> loader_;
   std::unique_ptr<ns::Recount> recount_;
   bool recounted_ = false;

@@ -47,8 +47,9 @@ MirrorAgreement::Verdict MirrorAgreement::Check(Micros now, bool may_miss_one) c
     verdict.problem = absl::StrCat(
         "masters are configured differently about the mirror (", absl::StrJoin(said, "; "),
         "); the cluster takes no writes until namespace.backend...async.ots.enabled, "
-        "...recovery.mode, namespace.ots.instance and namespace.ots.endpoint are equal on all "
-        "masters");
+        "...recovery.mode, namespace.ots.instance, namespace.ots.endpoint and namespace.mirror.* "
+        "are equal on all "
+        "masters. A file:// mirror must be one directory that all masters share");
     return verdict;
   }
   const bool nothing_to_do = first != nullptr && *first == MirrorSetting{};
@@ -63,6 +64,15 @@ MirrorAgreement::Verdict MirrorAgreement::Check(Micros now, bool may_miss_one) c
   verdict.agreed = true;
   verdict.setting = *first;
   return verdict;
+}
+
+NodeId MirrorAgreement::FindOtherDestination(Micros now, uint64_t destination) const {
+  for (const auto& [member, heard] : heard_) {
+    const uint64_t other = heard.setting.destination;
+    if (destination != 0 && other != 0 && other != destination && now <= heard.at + kFresh)
+      return member;
+  }
+  return {};
 }
 
 }  // namespace jfs::node

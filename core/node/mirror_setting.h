@@ -50,6 +50,8 @@ class MirrorAgreement {
   // Returns whether the masters agree. `may_miss_one`: a majority without a mirror is enough after
   // kTimeout.
   Verdict Check(Micros now, bool may_miss_one) const;
+  // Returns a master that has another destination, or NodeId{}. 0 differs from none.
+  NodeId FindOtherDestination(Micros now, uint64_t destination) const;
 
  private:
   struct Heard {

@@ -528,10 +528,13 @@ void RaftNode::HoldReplies() {
   mirror_wait_.EndStep(now_, progress, &out_);
 }
 
-// The settings matter only until the cluster has decided about a mirror, and during a recovery.
+// The settings matter until the cluster has decided about a mirror, and during a recovery. A bucket
+// is always compared, because a share may be unmounted at any time.
 Micros RaftNode::MirrorSettingDue() const {
   const Micros due = peers_.MirrorSettingDue(now_, raft_->role_summary().leader);
-  if (due == kNever || state()->recovery().state != ns::RecoveryState::kNone) return due;
+  if (due == kNever || config_.mirror.bucket ||
+      state()->recovery().state != ns::RecoveryState::kNone)
+    return due;
   return state()->mirror().record.state == ns::MirrorState::kUndecided ? due : kNever;
 }
 

@@ -70,6 +70,10 @@ uint8_t VersionOf(const Operation& operation) {
           if (op.subtree.top != 0) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, OpenVolume>) {
           if (op.ns != 0) return kSecondVersion;
+        } else if constexpr (std::is_same_v<Op, MirrorProgress>) {
+          if (op.floor.has_value()) return kSecondVersion;
+        } else if constexpr (std::is_same_v<Op, BeginRecovery>) {
+          if (!op.slot.empty()) return kSecondVersion;
         }
         return kOperationVersion;
       },
@@ -84,7 +88,9 @@ uint8_t NewestVersionOf(const Operation& operation) {
         if (std::is_same_v<Op, SetLimits>) return kThirdVersion;
         const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> || kChecksSubtree<Op> ||
                                 std::is_same_v<Op, SetQuota> || std::is_same_v<Op, ReleaseLease> ||
-                                std::is_same_v<Op, OpenVolume>;
+                                std::is_same_v<Op, OpenVolume> ||
+                                std::is_same_v<Op, MirrorProgress> ||
+                                std::is_same_v<Op, BeginRecovery>;
         return has_second ? kSecondVersion : kOperationVersion;
       },
       operation);
@@ -335,6 +341,10 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
     if (version >= kSecondVersion) a.Number(op.max_files);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, OpenVolume>) {
     if (version >= kSecondVersion) a.Number(op.ns);
+  } else if constexpr (std::is_same_v<std::remove_const_t<Op>, MirrorProgress>) {
+    if (version >= kSecondVersion) Optional(a, op.floor, [&a](auto& floor) { a.Number(floor); });
+  } else if constexpr (std::is_same_v<std::remove_const_t<Op>, BeginRecovery>) {
+    if (version >= kSecondVersion) a.Text(op.slot);
   } else if constexpr (kChecksSubtree<std::remove_const_t<Op>>) {
     if (version < kSecondVersion) return;
     a.Number(op.subtree.top);

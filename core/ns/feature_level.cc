@@ -15,6 +15,10 @@ template <typename Op>
 uint64_t FindLevel(const Op& op) {
   if constexpr (kIsOneOf<Op, FinalizeUpgrade>) {
     return kIsolationFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, MirrorProgress>) {
+    return op.floor.has_value() ? kBucketFeatureLevel : kRecoveryFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, BeginRecovery>) {
+    return op.slot.empty() ? kRecoveryFeatureLevel : kBucketFeatureLevel;
   } else if constexpr (kIsOneOf<Op, ReleaseLease>) {
     return op.max_files != 0 ? kIsolationFeatureLevel : kRecoveryFeatureLevel;
   } else if constexpr (kIsOneOf<Op, Delete, Rename2>) {

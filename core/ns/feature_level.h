@@ -21,7 +21,8 @@ inline constexpr uint64_t kTokensFeatureLevel = 8;
 // Volumes that are bound to namespaces, holds, and block faults.
 inline constexpr uint64_t kOwnershipFeatureLevel = 9;
 inline constexpr uint64_t kIsolationFeatureLevel = 10;  // kIsolationRules
-inline constexpr uint64_t kKnownFeatureLevel = kIsolationFeatureLevel;
+inline constexpr uint64_t kBucketFeatureLevel = 11;     // a mirror in a bucket
+inline constexpr uint64_t kKnownFeatureLevel = kBucketFeatureLevel;
 
 // Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
 // because no older master was ever released.

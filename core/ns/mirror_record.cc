@@ -17,6 +17,8 @@ constexpr uint8_t kFilledVersion = 2;
 constexpr uint8_t kWholeVersion = 3;
 // The same for the mirror of an earlier cluster.
 constexpr uint8_t kForeignVersion = 4;
+// The same for a mirror with a floor.
+constexpr uint8_t kFloorVersion = 5;
 
 // Returns whether keys with this prefix go on with the id of an inode.
 bool BeginsWithInode(Prefix prefix) {
@@ -44,6 +46,7 @@ bool BeginsWithInode(Prefix prefix) {
 }
 
 uint8_t VersionOfMirror(const MirrorRecord& record) {
+  if (record.floor.has_value()) return kFloorVersion;
   if (record.whole) return kWholeVersion;
   if (record.foreign) return kForeignVersion;
   return record.begins != 0 ? kFilledVersion : kMirrorVersion;
@@ -67,6 +70,7 @@ std::string EncodeRecord(const MirrorRecord& record) {
     out.Varint(record.before);
     out.Bytes(record.replaces);
   }
+  if (version == kFloorVersion) out.Varint(*record.floor);
   return bytes;
 }
 
@@ -75,7 +79,7 @@ bool DecodeRecord(std::string_view bytes, MirrorRecord* record) {
   const uint8_t version = in.U8();
   record->whole = version == kWholeVersion;
   record->foreign = version == kForeignVersion;
-  const bool filled = version == kFilledVersion || record->whole || record->foreign;
+  const bool filled = version >= kFilledVersion && version <= kFloorVersion;
   if (version != kMirrorVersion && !filled) in.Fail();
   const uint8_t state = in.U8();
   if (state > static_cast<uint8_t>(filled ? MirrorState::kFilling : MirrorState::kStale)) in.Fail();
@@ -91,6 +95,7 @@ bool DecodeRecord(std::string_view bytes, MirrorRecord* record) {
     record->replaces = in.Bytes();
     if (record->begins == 0 && version == kFilledVersion) in.Fail();
   }
+  record->floor = version == kFloorVersion ? std::optional(in.Varint()) : std::nullopt;
   if (record->foreign && record->state != MirrorState::kStale) in.Fail();
   return in.Done();
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -50,6 +51,9 @@ struct MirrorRecord {
   // The mirror is stale because it belongs to the cluster before a restore or rescue. So no
   // recovery can give a state of this cluster. Only set once a volume is bound.
   bool foreign = false;
+  // Set: the mirror is in a bucket, and retains earlier moments. Objects stay that have died after
+  // this position.
+  std::optional<uint64_t> floor = {};
   // Returns whether the outbox records mutations.
   bool recording() const { return state == MirrorState::kOn || state == MirrorState::kFilling; }
   friend bool operator==(const MirrorRecord&, const MirrorRecord&) = default;

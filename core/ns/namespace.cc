@@ -139,6 +139,8 @@ absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
           return Reply{};
         } else if constexpr (std::is_same_v<Op, MirrorProgress>) {
           tx->state().outbox.Advance(op.sequence);
+          tx->state().outbox.SetFloor(op.floor);
+          if (op.floor.has_value()) tx->RaiseFeatureLevel(kBucketFeatureLevel);
           return Reply{};
         } else if constexpr (std::is_same_v<Op, DisableMirror>) {
           if (!command.caller.superuser) {

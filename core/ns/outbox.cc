@@ -64,12 +64,16 @@ void Outbox::FinishBackfill(uint64_t begins) {
   record_.replaces.clear();
 }
 
-void Outbox::Disable() { Stop(MirrorState::kOff); }
+void Outbox::Disable() {
+  Stop(MirrorState::kOff);
+  record_.floor.reset();
+}
 
 void Outbox::Leave() {
   if (recording()) Stop(MirrorState::kStale);
   // The new cluster has a log of its own.
   record_.whole = false;
+  record_.floor.reset();
 }
 
 void Outbox::Stop(MirrorState state) {
@@ -82,6 +86,10 @@ void Outbox::Stop(MirrorState state) {
 void Outbox::Advance(uint64_t sequence) {
   if (!recording()) return;
   record_.mirrored = std::max(record_.mirrored, std::min(sequence, record_.last));
+}
+
+void Outbox::SetFloor(std::optional<uint64_t> floor) {
+  if (recording() && !record_.whole) record_.floor = floor;
 }
 
 void Outbox::Add(outbox::OutboxRow row, RowWriter* rows) {

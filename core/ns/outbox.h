@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -56,6 +57,8 @@ class Outbox {
   // Notes that the mirror has everything up to `sequence`. The number never goes down, and never
   // passes what is in the outbox.
   void Advance(uint64_t sequence);
+  // See MirrorRecord::floor. Nothing changes unless the outbox records for a mirror that is no log.
+  void SetFloor(std::optional<uint64_t> floor);
 
   // Adds the changes of one log entry. Fills in row.previous_chain. If the outbox would pass its
   // limit, rows that the mirror has are removed first. If that is not enough, the mirror becomes

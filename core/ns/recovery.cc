@@ -257,7 +257,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginRecovery& op) {
   state.loaded_keys.emplace(op.files);
   tx->WriteRecovery();
   // An older version would not notice that the tree is incomplete.
-  tx->RaiseFeatureLevel(kRecoveryFeatureLevel);
+  tx->RaiseFeatureLevel(FeatureLevelOf(op));
   return Reply{};
 }
 
@@ -329,13 +329,17 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   if (state.recovery.state != RecoveryState::kFinished) {
     return NotPossible("there is none that has finished and waits to be claimed");
   }
-  if (op.lineage != source.lineage + 1) {
+  // A bucket may have later lineages than the one that was loaded.
+  const uint16_t highest = source.slot.empty() ? source.lineage + 1 : kLastLineage;
+  if (op.lineage <= source.lineage || op.lineage > highest) {
     return NotPossible(absl::StrCat("lineage ", op.lineage, " does not follow ", source.lineage));
   }
   // Another branch may come to a lineage with the same number.
   StartLineage(op.lineage, state.Bound() ? state.Branch() : 0, &state);
   if (state.bugs.Has(PlantedBug::kD14VolumeRenamed)) RenameVolumes(tx);
   state.outbox.Continue(op.mirror_on, op.outbox_bytes, source.last, source.chain, op.whole);
+  // Until the mirror reports its floor, all earlier moments count as retained.
+  if (!source.slot.empty()) state.outbox.SetFloor(0);
   if (state.outbox.record().whole) tx->RaiseFeatureLevel(kWholeFeatureLevel);
   state.recovery = RecoveryRecord{};
   tx->WriteRecovery();

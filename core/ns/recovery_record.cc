@@ -10,6 +10,8 @@ namespace jfs::ns {
 namespace {
 
 constexpr uint8_t kRecoveryVersion = 1;
+// With BeginRecovery::slot.
+constexpr uint8_t kSlotRecoveryVersion = 2;
 
 // Returns the sum, or the largest number if it does not fit. A mirror may claim any numbers.
 uint64_t Sum(uint64_t a, uint64_t b) { return a > UINT64_MAX - b ? UINT64_MAX : a + b; }
@@ -20,7 +22,7 @@ std::string EncodeRecord(const RecoveryRecord& record) {
   const BeginRecovery& source = record.source;
   std::string bytes;
   Encoder out(&bytes);
-  out.U8(kRecoveryVersion);
+  out.U8(source.slot.empty() ? kRecoveryVersion : kSlotRecoveryVersion);
   out.U8(static_cast<uint8_t>(record.state));
   out.Bytes(source.cluster);
   out.U16(source.lineage);
@@ -37,13 +39,14 @@ std::string EncodeRecord(const RecoveryRecord& record) {
   out.Bytes(record.cursor);
   out.Varint(record.rows);
   out.Bytes(record.failure);
+  if (!source.slot.empty()) out.Bytes(source.slot);
   return bytes;
 }
 
 bool DecodeRecord(std::string_view bytes, RecoveryRecord* record) {
   BeginRecovery& source = record->source;
   Decoder in(bytes);
-  if (in.U8() != kRecoveryVersion) in.Fail();
+  const uint8_t version = in.U8();
   const uint8_t state = in.U8();
   const bool known = state >= static_cast<uint8_t>(RecoveryState::kLoading) &&
                      state <= static_cast<uint8_t>(RecoveryState::kFailed);
@@ -64,6 +67,8 @@ bool DecodeRecord(std::string_view bytes, RecoveryRecord* record) {
   record->cursor = std::string(in.Bytes());
   record->rows = in.Varint();
   record->failure = std::string(in.Bytes());
+  source.slot = version == kSlotRecoveryVersion ? in.Bytes() : "";
+  if (version != (source.slot.empty() ? kRecoveryVersion : kSlotRecoveryVersion)) in.Fail();
   return in.Done();
 }
 

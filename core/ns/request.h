@@ -418,6 +418,7 @@ struct SetMirror {
 // Reports that the mirror has all mutations up to this one.
 struct MirrorProgress {
   uint64_t sequence = 0;
+  std::optional<uint64_t> floor = {};  // see MirrorRecord
 };
 
 // Reports that the backfill that began with this mutation is complete: the mirror has everything.
@@ -440,6 +441,8 @@ struct BeginRecovery : outbox::Carried {
   // Up to here the mirror's data table is complete. The rest is read from its journal.
   uint64_t checkpoint = 0;
   uint64_t checkpoint_chain = 0;
+  // Only from a bucket: where the mirror has this state. Only the loader knows what the bytes mean.
+  std::string slot = {};
   friend bool operator==(const BeginRecovery&, const BeginRecovery&) = default;
 };
 
@@ -468,7 +471,7 @@ struct FinishRecovery {
 // Reports that the mirror belongs to this cluster now. The store continues with the next lineage,
 // with or without a mirror of its own.
 struct ClaimRecovered {
-  uint16_t lineage = 0;  // the loaded one, plus one
+  uint16_t lineage = 0;  // the loaded one, plus one; from a bucket, any higher one
   bool mirror_on = false;
   uint64_t outbox_bytes = uint64_t{1} << 30;
   bool whole = false;  // as in SetMirror

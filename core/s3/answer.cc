@@ -43,7 +43,8 @@ absl::StatusOr<Page> ParsePage(std::string_view body) {
   if (truncated != "true" && truncated != "false") return Corrupt("a list of objects");
   Page page;
   for (const pugi::xml_node object : root.children("Contents")) {
-    Listed listed{.path = object.child_value("Key")};
+    Listed listed{.path = object.child_value("Key"),
+                  .modified = object.child_value("LastModified")};
     if (listed.path.empty() || !absl::SimpleAtoi(object.child_value("Size"), &listed.bytes)) {
       return Corrupt("a list of objects with names and sizes");
     }

@@ -19,6 +19,7 @@ namespace jfs::s3 {
 struct Listed {
   std::string path;  // in the bucket, so with Place::directory
   uint64_t bytes = 0;
+  std::string modified = {};  // RFC 3339, by the store's clock
   friend bool operator==(const Listed&, const Listed&) = default;
 };
 

@@ -154,7 +154,8 @@ absl::StatusOr<HttpAnswer> Client::Send(const Action& call, const Digests& diges
                        .url = Concat(place_.scheme, "://", place_.host, EncodeTarget(call.request)),
                        .body = call.request.body,
                        .file = call.file,
-                       .to = call.to};
+                       .to = call.to,
+                       .body_options = call.body_options};
   Request request = call.request;
   if (!digests.md5.empty()) {
     request.headers.push_back({"Content-MD5", absl::Base64Escape(digests.md5)});

@@ -53,6 +53,7 @@ struct Action {
   // If the store has been found away since this time, the call fails at once. Otherwise each call
   // in a queue would take the whole retry time to find that out.
   Micros queued = kNever;
+  BodyOptions body_options;
 };
 
 struct Outcome {

@@ -21,6 +21,13 @@ struct FilePart {
   uint64_t bytes = 0;
 };
 
+struct BodyOptions {
+  // For probing a store: the last byte of a body from memory is sent this much later.
+  Duration hold = 0;
+  // The limit for HttpAnswer::body. A page of a list has some 300 KB.
+  uint64_t max_answer_bytes = 16 << 20;
+};
+
 struct OutgoingRequest {
   std::string method;
   std::string url;
@@ -29,6 +36,7 @@ struct OutgoingRequest {
   FilePart file;  // sent instead of `body` if it has a descriptor
   // Where the body of a successful answer goes. If it is empty, the body goes to HttpAnswer::body.
   std::span<char> to;
+  BodyOptions body_options;
 };
 
 struct HttpAnswer {
@@ -40,6 +48,7 @@ struct HttpAnswer {
   std::string etag;             // empty if there is no such header
   std::string content_range;    // the same
   std::string date;             // the same
+  std::string last_modified;    // the same
 };
 
 // When to give up.

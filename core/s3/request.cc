@@ -60,6 +60,10 @@ Request PutObject(const Place& place, std::string_view name) {
   return ForObject("PUT", place, name);
 }
 
+Request GetObject(const Place& place, std::string_view name) {
+  return ForObject("GET", place, name);
+}
+
 Request GetRange(const Place& place, std::string_view name, uint64_t offset, uint64_t length) {
   CHECK_GT(length, 0u);
   Request request = ForObject("GET", place, name);

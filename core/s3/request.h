@@ -45,6 +45,7 @@ inline constexpr size_t kMaxDeletions = 1'000;
 
 // These build the requests for one object, `name`, or for all objects of a store.
 Request PutObject(const Place& place, std::string_view name);
+Request GetObject(const Place& place, std::string_view name);
 // Asks for the bytes [offset, offset + length). REQUIRES: length > 0.
 Request GetRange(const Place& place, std::string_view name, uint64_t offset, uint64_t length);
 Request HeadObject(const Place& place, std::string_view name);

@@ -161,7 +161,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The mirror in Tablestore lacks more and more changes.
+          summary: The mirror lacks more and more changes.
       - alert: MirrorStandsStill
         expr: min_over_time(jfs_mirror_lag_mutations[10m]) > 0 and changes(jfs_mirror_appends[10m]) == 0 and jfs_serving == 1
         for: 1m
@@ -175,6 +175,18 @@ groups:
           severity: critical
         annotations:
           summary: The mirror was given up. A recovery would bring back an old state.
+      - alert: MirrorHasStopped
+        expr: jfs_mirror_stopped == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: The leader must not write the mirror. Its store is unfit, or another cluster has it.
+      - alert: RehearsalIsOverdue
+        expr: time() - jfs_rehearsal_success_timestamp_seconds > 26 * 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: No rehearsal of a recovery has succeeded for more than a day.
       - alert: RecoveryHasFailed
         expr: jfs_recovery_state == 3
         labels:

@@ -64,8 +64,8 @@ absl::StatusOr<CommandLine> ParseCommandLine(const ProgramInfo& program, int arg
     const std::string key(info.name);
     std::string help(info.help);
     if (!info.default_value.empty()) help += Concat(" [", info.default_value, "]");
-    options.emplace_back(key,
-                         app.add_option("--" + key, values[key], help)->group("Keys of the file"));
+    const std::string flags = Concat("--", key, info.flag.empty() ? "" : ",--", info.flag);
+    options.emplace_back(key, app.add_option(flags, values[key], help)->group("Keys of the file"));
   }
   try {
     app.parse(argc, argv);

@@ -13,7 +13,8 @@ struct KeyInfo {
   std::string_view name;
   std::string_view default_value;  // as in the file; empty: none
   std::string_view help;
-  bool has_effect = true;  // false: only accepted, because files of JindoFS have it
+  bool has_effect = true;      // false: only accepted, because files of JindoFS have it
+  std::string_view flag = {};  // a shorter name on the command line
 };
 
 // What a program wants to know about each namespace. FIELD belongs to the keys

@@ -37,7 +37,7 @@ absl::Status DataServer::OpenNode(const Config& config, const rpc::IpcClient::Op
     JFS_ASSIGN_OR_RETURN(parts.disks.emplace_back(), PosixDisk::Lock(directory));
     disks.push_back(parts.disks.back().get());
   }
-  if (std::any_of(config.namespaces.begin(), config.namespaces.end(), &IsBucket)) {
+  if (std::ranges::any_of(config.namespaces, &daemon::StoreSettings::is_bucket)) {
     JFS_ASSIGN_OR_RETURN(parts.cache, ObjectCache::Create(config.cache_dirs));
   }
   JFS_ASSIGN_OR_RETURN(std::vector<blocks::StoreConfig> stores,

@@ -21,7 +21,8 @@ class OrphanCleanerTest : public testing::Test {
   // Starts a server. `deletes` and `most_percent` are as in DataNodeOptions.
   blocks::OrphanCleaner Cleaner(bool deletes, uint32_t most_percent) {
     const LocalNode& node = nodes_.emplace_back(
-        fake_, std::vector<NamespaceStore>{{FakeMasters::kNamespaceName, "file://" + root_.path()}},
+        fake_,
+        std::vector<daemon::StoreSettings>{{FakeMasters::kNamespaceName, "file://" + root_.path()}},
         blocks::DataNodeOptions{.deletes_orphans = deletes, .most_orphans_percent = most_percent});
     EXPECT_EQ(node.volumes().Refresh(), absl::OkStatus());
     return blocks::OrphanCleaner(node.context());

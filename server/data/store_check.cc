@@ -123,13 +123,13 @@ class StoreTrial {
   const std::string content_ = RandomBytes(s3::kPartBytes + kSmallBytes);
 };
 
-absl::StatusOr<bool> CheckDirectoryStore(const NamespaceStore& config, std::ostream& out) {
+absl::StatusOr<bool> CheckDirectoryStore(const daemon::StoreSettings& config, std::ostream& out) {
   JFS_ASSIGN_OR_RETURN(const std::shared_ptr<blocks::ObjectStore> store, OpenStore(config));
   StoreTrial trial(store.get(), out);
   return trial.Reach() && trial.TryTheRest();
 }
 
-absl::StatusOr<bool> CheckBucketStore(const NamespaceStore& config, std::ostream& out) {
+absl::StatusOr<bool> CheckBucketStore(const daemon::StoreSettings& config, std::ostream& out) {
   storage::S3Options options = BucketOptions(config);
   options.credentials.log = nullptr;
   // Somebody waits. This is still enough for the credential chain to reach its end.
@@ -154,12 +154,12 @@ absl::StatusOr<bool> CheckBucketStore(const NamespaceStore& config, std::ostream
 
 }  // namespace
 
-absl::Status CheckStores(const std::vector<NamespaceStore>& namespaces, std::ostream& out) {
+absl::Status CheckStores(const std::vector<daemon::StoreSettings>& namespaces, std::ostream& out) {
   std::vector<std::string> failed;
-  for (const NamespaceStore& config : namespaces) {
+  for (const daemon::StoreSettings& config : namespaces) {
     out << "namespace " << config.name << ": " << config.uri << "\n";
     const absl::StatusOr<bool> works =
-        IsBucket(config) ? CheckBucketStore(config, out) : CheckDirectoryStore(config, out);
+        config.is_bucket() ? CheckBucketStore(config, out) : CheckDirectoryStore(config, out);
     if (!works.ok()) out << "  FAILED: " << works.status().message() << "\n";
     if (!works.value_or(false)) failed.push_back(config.name);
   }

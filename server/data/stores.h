@@ -9,22 +9,13 @@
 #include "core/blocks/volume.h"
 #include "server/data/config/config.h"
 #include "server/data/object_cache.h"
-#include "storage/s3/s3_store.h"
 
 namespace jfs::data_server {
-
-bool IsBucket(const NamespaceStore& store);
-
-// REQUIRES: IsBucket(store).
-storage::S3Options BucketOptions(const NamespaceStore& store);
-
-// Makes the client of a block store.
-absl::StatusOr<std::shared_ptr<blocks::ObjectStore>> OpenStore(const NamespaceStore& store);
 
 // Makes the clients of the block stores; buckets are not contacted yet. The error names the
 // setting. Buckets are read through `cache`, which must outlive the result.
 absl::StatusOr<std::vector<blocks::StoreConfig>> OpenStores(
-    const std::vector<NamespaceStore>& namespaces, ObjectCache* cache);
+    const std::vector<daemon::StoreSettings>& namespaces, ObjectCache* cache);
 
 }  // namespace jfs::data_server
 

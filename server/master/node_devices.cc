@@ -1,6 +1,7 @@
 #include "server/master/node_devices.h"
 
 #include <sys/epoll.h>
+#include <sys/stat.h>
 
 #include <utility>
 #include <variant>
@@ -14,15 +15,31 @@
 namespace jfs::master {
 namespace {
 
-void LogMirrorSettings(const MirrorConfig& mirror) {
+bool ShareDisk(const std::string& one, const std::string& other) {
+  struct stat first, second;
+  return stat(one.c_str(), &first) == 0 && stat(other.c_str(), &second) == 0 &&
+         first.st_dev == second.st_dev;
+}
+
+void LogMirrorSettings(const MirrorConfig& mirror, const std::string& meta_dir) {
   // A writer of a mirror that has nothing to write shows itself three times in this.
   constexpr Duration kSafeSealAfter = 30 * kSecond;
-  if (mirror.on()) {
+  if (mirror.bucket.has_value()) {
+    spdlog::info(Concat(mirror.bucket->uri, mirror.upload  ? ": the mirror is kept there"
+                                            : mirror.clone ? ": to be cloned"
+                                                           : ": to be recovered from"));
+    if (mirror.upload && ShareDisk(mirror.bucket->directory(), meta_dir)) {
+      spdlog::warn(
+          "namespace.mirror.uri is on the same file system as namespace.meta-dir, so the mirror "
+          "would be lost with that disk");
+    }
+  } else if (mirror.on()) {
     spdlog::info(Concat("Tablestore instance ", mirror.instance, " at ", mirror.endpoint, ": ",
                         mirror.upload ? "the mirror is kept there" : "to be recovered from"));
   }
-  if (mirror.recovery && mirror.seal_after < kSafeSealAfter) {
-    spdlog::warn(Concat("namespace.ots.seal-after-ms is ", mirror.seal_after / kMillisecond,
+  if (mirror.recovery && !mirror.clone && mirror.seal_after < kSafeSealAfter) {
+    spdlog::warn(Concat(mirror.bucket ? kMirrorPrefix : "namespace.ots.", "seal-after-ms is ",
+                        mirror.seal_after / kMillisecond,
                         ": a cluster that lives and has nothing to write could be cut off from its "
                         "mirror by this recovery"));
   }
@@ -67,8 +84,8 @@ absl::StatusOr<std::unique_ptr<NodeDevices>> NodeDevices::Open(const Config& con
   self->failed_state_ = std::make_unique<storage::FailedStore>(self->state_->corruption());
   self->jobs_ =
       std::make_unique<storage::JobRunner>(self->state_.get(), storage::JobRunner::Options());
-  JFS_ASSIGN_OR_RETURN(self->tablestore_, TablestoreCalls::Create(config.mirror));
-  LogMirrorSettings(config.mirror);
+  JFS_ASSIGN_OR_RETURN(self->mirror_, MirrorCalls::Create(config.mirror));
+  LogMirrorSettings(config.mirror, config.meta_dir);
   JFS_RETURN_IF_ERROR(self->WatchQueues(inputs));
   return self;
 }
@@ -90,7 +107,7 @@ absl::Status NodeDevices::WatchQueues(std::vector<node::Input>* inputs) {
   }));
   JFS_RETURN_IF_ERROR(forward(jobs_.get()));
   JFS_RETURN_IF_ERROR(forward(&state_errors_));
-  return forward(tablestore_.get());
+  return forward(mirror_.get());
 }
 
 kv::StateStore* NodeDevices::store() {

@@ -13,7 +13,7 @@
 #include "net/event_loop.h"
 #include "os/notified_queue.h"
 #include "server/master/config/config.h"
-#include "server/master/tablestore_calls.h"
+#include "server/master/mirror_calls.h"
 #include "storage/log/log_disk.h"
 #include "storage/meta_directory.h"
 #include "storage/state/failed_store.h"
@@ -23,7 +23,7 @@
 namespace jfs::master {
 
 // What does the I/O of a node, mostly on other threads: the log, the state store with its jobs, and
-// Tablestore. Their results come back as inputs. Lives on the loop's thread.
+// the mirror's store. Their results come back as inputs. Lives on the loop's thread.
 class NodeDevices : private net::Flushable {
  public:
   // Opens log and state, which may take long. Results are appended to `inputs` while the loop runs.
@@ -45,7 +45,7 @@ class NodeDevices : private net::Flushable {
   void DistrustState() { state_->Distrust().IgnoreError(); }
   const storage::LogDisk& log_disk() const { return *log_disk_; }
   storage::JobRunner& jobs() { return *jobs_; }
-  TablestoreCalls& tablestore() { return *tablestore_; }
+  MirrorCalls& mirror() { return *mirror_; }
 
  private:
   class QueueReader;
@@ -60,7 +60,7 @@ class NodeDevices : private net::Flushable {
   std::unique_ptr<storage::StateDirectory> state_;
   std::unique_ptr<storage::FailedStore> failed_state_;
   std::unique_ptr<storage::JobRunner> jobs_;
-  std::unique_ptr<TablestoreCalls> tablestore_;
+  std::unique_ptr<MirrorCalls> mirror_;
   std::vector<std::unique_ptr<QueueReader>> readers_;
   std::vector<log::DiskRequest> disk_requests_;  // of this loop iteration
   uint64_t logged_bytes_ = 0;

@@ -25,7 +25,8 @@ constexpr uint64_t kMaxSegments = 6;
 // exceeds this, the copy is useless when it arrives.
 constexpr uint64_t kSegmentsForSnapshots = 16;
 
-node::Config MakeNodeConfig(const Config& from, bool disk_is_copy, uint64_t block_bytes) {
+node::Config MakeNodeConfig(const Config& from, bool disk_is_copy, uint64_t block_bytes,
+                            const std::string& mirror_id) {
   node::Config config;
   config.raft.self = from.self;
   for (size_t i = 1; i <= from.masters.size(); ++i) {
@@ -50,17 +51,7 @@ node::Config MakeNodeConfig(const Config& from, bool disk_is_copy, uint64_t bloc
   config.limits.min_block_size = from.min_block_size;
   config.limits.rules = ns::kNewestRules;
   config.file_leases.hard = from.lease_hard_limit;
-  config.mirror.upload = from.mirror.upload;
-  config.mirror.recovery = from.mirror.recovery;
-  config.mirror.wait = from.mirror.wait;
-  config.mirror.instance = from.mirror.instance;
-  config.mirror.endpoint = from.mirror.endpoint;
-  config.mirror.outbox_bytes = from.mirror.outbox_bytes;
-  config.mirror.upload_limits.backfill_rows_per_second = from.mirror.backfill_rows_per_second;
-  config.mirror.upload_limits.keep_runs = from.mirror.history;
-  config.mirror.load_limits.quiet_time = from.mirror.seal_after;
-  // Ten looks in the quiet time; four in it are the least that shows that it was quiet.
-  config.mirror.load_limits.look_interval = from.mirror.seal_after / 10;
+  config.mirror = MakeNodeMirrorConfig(from.mirror, mirror_id);
   // As a NameNode's: the superuser is who runs it.
   config.self = {FindOwnUser(from.security), {from.superuser_group}, true, ""};
   return config;
@@ -74,7 +65,8 @@ absl::StatusOr<std::unique_ptr<NodeDriver>> NodeDriver::Open(const Config* confi
   std::unique_ptr<NodeDriver> self(new NodeDriver(config, meta, loop));
   JFS_ASSIGN_OR_RETURN(self->devices_, NodeDevices::Open(*config, *meta, loop, &self->inputs_));
   self->node_ = node::MakeNode(
-      MakeNodeConfig(*config, meta->copied(), self->devices_->log_disk().block_bytes()),
+      MakeNodeConfig(*config, meta->copied(), self->devices_->log_disk().block_bytes(),
+                     self->devices_->mirror().store_id()),
       self->devices_->store(), net::EventLoop::Now(), TrueRandom());
   if (config->audit.level != AuditConfig::Level::kOff) {
     JFS_ASSIGN_OR_RETURN(self->audit_, AuditLog::Open(config->audit, self->node_.get(),
@@ -276,7 +268,9 @@ MirrorFacts NodeDriver::Mirror() const {
   const bool leads = status.raft.role == raft::Role::kLeader;
   facts.leads = leads && node_->LeaseValid(net::EventLoop::Now());
   facts.mirror.synced = facts.mirror.synced && facts.leads;
-  facts.tablestore = devices_->tablestore().stats();
+  facts.tablestore = devices_->mirror().tablestore_stats();
+  facts.bucket = devices_->mirror().bucket_counts();
+  facts.clone = config_.mirror.clone;
   return facts;
 }
 

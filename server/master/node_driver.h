@@ -97,7 +97,7 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
     devices_->StartWrites(std::move(requests));
   }
   void StartJobs(std::vector<node::Job> jobs) { devices_->jobs().Start(std::move(jobs)); }
-  void Call(node::CallMirror call) { devices_->tablestore().Start(std::move(call)); }
+  void Call(node::CallMirror call) { devices_->mirror().Start(std::move(call)); }
   bool running() const { return fatal_.ok(); }
   void Answer(std::vector<node::ClientReply> replies);
   void EndDrained();

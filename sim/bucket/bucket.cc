@@ -74,6 +74,12 @@ s3::HttpAnswer Bucket::Serve(const s3::Request& request, WallMillis now) {
   if (FindField(request.query, "list-type")) return ListObjects(request);
   if (FindField(request.query, "delete")) return DeleteObjects(request);
   if (request.method == "PUT") {
+    const bool if_absent = FindField(request.headers, "If-None-Match").has_value();
+    if (is_oss && if_absent) return Error(501, "NotImplemented");
+    const bool exists = objects.contains(request.path);
+    if (exists && if_absent) return Error(412, "PreconditionFailed");
+    if (exists && is_oss && FindField(request.headers, "x-oss-forbid-overwrite") == "true")
+      return Error(409, "FileAlreadyExists");
     objects[request.path] = request.body;
     return {.status = 200, .etag = EtagOf(request.body)};
   }
@@ -163,7 +169,8 @@ s3::HttpAnswer Bucket::DeleteObjects(const s3::Request& request) {
 
 s3::HttpAnswer Bucket::ListObjects(const s3::Request& request) const {
   // The token is the last name of the page before.
-  const std::string after = FindField(request.query, "continuation-token").value_or("");
+  const std::string after = FindField(request.query, "continuation-token")
+                                .value_or(FindField(request.query, "start-after").value_or(""));
   const std::string prefix = FindField(request.query, "prefix").value_or("");
   std::string body = "<?xml version=\"1.0\"?>\n<ListBucketResult>", last;
   size_t names = 0;

@@ -39,6 +39,8 @@ class Bucket {
   // A completion makes the object, and then fails. The upload stays, and to abort it destroys the
   // object.
   bool completes_halfway = false;
+  // Has the conditional create of Alibaba Cloud's OSS, as documented, instead of Amazon's.
+  bool is_oss = false;
 
  private:
   s3::HttpAnswer Read(const s3::Request& request) const;

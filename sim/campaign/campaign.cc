@@ -74,11 +74,13 @@ bool MustReach(const RunOptions& run, Probe probe) {
     };
     if (run.part == Tier::kMirror)
       return among({kRecoveries, kRecoveriesResumed, kBackfills, kStaleWriters});
+    if (run.part == Tier::kSlots) return probe >= kFirstSlotProbe;
+    if (run.part == Tier::kRetention) return probe >= kFirstSlotProbe && probe <= kWentBack;
     if (run.part == Tier::kJournal) return among({kFencesTaken, kFencesHandedOver, kRunsExpired});
     return run.part == Tier::kPipeline &&
            among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted});
   }
-  if (run.released != nullptr) return probe >= kFirstMixedProbe;
+  if (run.released != nullptr) return probe >= kFirstMixedProbe && probe < kFirstSlotProbe;
   if (run.backend == Backend::kRaft) return probe < kFirstJournalProbe;
   return probe >= kFirstJournalProbe && probe < kFirstMixedProbe;
 }

@@ -73,12 +73,12 @@ std::string DescribeOutcome(const node::ClientReply& reply) {
 }  // namespace
 
 Cluster::Cluster(World* world, Probes* probes, const RunConfig& config, uint64_t generation,
-                 Tablestore* tablestore)
+                 MirrorService* service)
     : world_(world),
       probes_(probes),
       config_(config),
       generation_(generation),
-      tablestore_(tablestore),
+      service_(service),
       nodes_(NodesOf(config)),
       network_(world, probes, NetworkOf(config, generation), this, nodes_),
       painter_(world, generation),
@@ -95,7 +95,7 @@ Cluster::Cluster(World* world, Probes* probes, const RunConfig& config, uint64_t
       tablestore_cut_(nodes_.size()) {
   if (config.node.journal.has_value()) {
     journal_ = std::make_unique<JournalOracle>(&history_, probes, config.node.journal->lease);
-    tablestore_->WatchFence([this](const mirror::Fence& fence) { SeeFence(fence); });
+    service_->WatchFence([this](const mirror::Fence& fence) { SeeFence(fence); });
   }
   for (const NodeId id : nodes_) {
     ProcessOptions options;
@@ -432,20 +432,22 @@ void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
 }
 
 void Cluster::CallMirror(NodeId node, uint64_t run, node::CallMirror call) {
-  if (tablestore_ == nullptr) Violate("mirror", "a call of Tablestore where there is none");
+  if (service_ == nullptr) Violate("mirror", "a call of Tablestore where there is none");
   const DecisionKey who = DecisionKey::Of(5000, generation_, node.value, run);
   if (!mirror::IsRead(call.request) && raft_oracle_.OlderThanALeader(node)) {
     probes_->Hit(Probe::kStaleWriters);
   }
+  if (config_.node.mirror.load_limits.clone && !mirror::IsRead(call.request))
+    Violate("mirror", "a clone writes");
   const node::JobToken token = call.token;
   const auto caller = [this, node, run] {
     using Caller = Tablestore::Caller;
     if (!process(node).running() || process(node).run() != run) return Caller::kDead;
     return world_->now() < tablestore_cut_[node.value - 1] ? Caller::kCutOff : Caller::kConnected;
   };
-  tablestore_->Call(
-      who, token.value, std::get<ots::Request>(std::move(call.request)), call.options, caller,
-      [this, node, run, token, who](ots::Outcome outcome) {
+  service_->Call(
+      who, token.value, std::move(call.request), call.options, caller,
+      [this, node, run, token, who](mirror::StoreOutcome outcome) {
         auto deliver = [this, node, run, token, outcome = std::move(outcome)]() mutable {
           if (process(node).run() != run) return;
           process(node).Take(node::MirrorAnswered{token, std::move(outcome)});
@@ -460,7 +462,7 @@ void Cluster::CallMirror(NodeId node, uint64_t run, node::CallMirror call) {
 }
 
 void Cluster::SeeMirror(NodeId node, const node::Node& state) {
-  if (tablestore_ == nullptr || state.state() == nullptr) return;
+  if (service_ == nullptr || state.state() == nullptr) return;
   const ns::MirrorRecord& record = state.state()->mirror().record;
   if (record.state == ns::MirrorState::kStale && record.last > stale_since_) {
     stale_since_ = record.last;

@@ -21,6 +21,7 @@
 #include "sim/cluster/process.h"
 #include "sim/cluster/run_config.h"
 #include "sim/cluster/wire_tap.h"
+#include "sim/mirror_store/mirror_service.h"
 #include "sim/network/network.h"
 #include "sim/oracle/client_oracle.h"
 #include "sim/oracle/clock_oracle.h"
@@ -30,7 +31,6 @@
 #include "sim/oracle/lease_oracle.h"
 #include "sim/oracle/raft_oracle.h"
 #include "sim/oracle/upgrade_oracle.h"
-#include "sim/tablestore/tablestore.h"
 #include "sim/world/probes.h"
 #include "sim/world/world.h"
 
@@ -43,9 +43,9 @@ class Cluster : public NetworkHost, public ProcessHost {
   // Null: the connection broke, or nobody listens. Not called at all if request or answer was lost.
   using Answer = absl::AnyInvocable<void(const node::ClientReply*) &&>;
 
-  // `generation` counts the clusters of a run, all of which know the same Tablestore.
+  // `generation` counts the clusters of a run, all of which know the same store of mirrors.
   Cluster(World* world, Probes* probes, const RunConfig& config, uint64_t generation,
-          Tablestore* tablestore);
+          MirrorService* service);
   ~Cluster() override;
 
   void StartAll();
@@ -163,7 +163,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   Probes* probes_;
   RunConfig config_;
   const uint64_t generation_;
-  Tablestore* tablestore_;
+  MirrorService* service_;
   uint64_t mirrored_ = 0;
   uint64_t stale_since_ = 0, backfill_ = 0;  // the latest ones that were seen
   std::vector<NodeId> nodes_;

@@ -152,7 +152,7 @@ constexpr std::array kFocuses = {
 
 void FitToTier(Tier tier, uint64_t draw, RunConfig* config) {
   Random random(draw);
-  if (tier == Tier::kMirror) FitToMirror(random, *config);
+  if (tier == Tier::kMirror || tier == Tier::kSlots) FitToMirror(random, *config);
   if (tier == Tier::kJournal) FitToJournal(random, *config);
   if (tier == Tier::kPipeline) FitToPipeline(random, *config);
 }

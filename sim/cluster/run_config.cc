@@ -139,6 +139,32 @@ void DrawMirror(const Swarm& swarm, RunConfig& config) {
   mirror.recount_rows_per_step = static_cast<uint32_t>(swarm.OneOf(280, {5, 20'000}));
 }
 
+// Retention lasts seconds, and tables have a few rows.
+void DrawBucketMirror(const Swarm& swarm, RunConfig& config) {
+  config.upload = config.node.mirror.upload = config.node.mirror.bucket = true;
+  const bool alone = config.options.part == Tier::kSlots;
+  mirror::UploadLimits& upload = config.node.mirror.upload_limits;
+  upload.append_interval = swarm.OneOf(370, {0, 10, 200}) * kMillisecond;
+  upload.bucket = {
+      .retention = (alone ? swarm.OneOf(371, {0, 1, 1, 3, 3600})
+                          : swarm.OneOf(371, {0, 3, 15, 3600, 3600})) *
+                   kSecond,
+      .table_bytes =
+          alone ? swarm.OneOf(372, {1, 100, 10'000}) : swarm.OneOf(372, {500, 4'000, 1 << 20}),
+      .block_rows = static_cast<uint32_t>(alone ? swarm.OneOf(373, {1, 2, 1024})
+                                                : swarm.OneOf(373, {4, 1024})),
+      .checkpoint_pause = swarm.OneOf(374, {1, 10, 30}) * (alone ? 100 : 500) * kMillisecond,
+      .checkpoint_slots = swarm.OneOf(375, {4, 20, 10'000}),
+      .probe_interval = swarm.OneOf(376, {5, 3600}) * kSecond,
+      .list_after = swarm.OneOf(377, {2, 60}) * kSecond};
+  config.node.mirror.load_limits.tables_at_once = static_cast<uint32_t>(swarm.OneOf(378, {1, 4}));
+  config.node.mirror.load_limits.slots_at_once = static_cast<uint32_t>(swarm.OneOf(379, {2, 32}));
+  if (!alone) return;
+  config.safety_time = swarm.Between(380, 1, 15) * kSecond;
+  config.nemesis_interval = swarm.OneOf(381, {100, 500}) * kMillisecond;
+  config.tablestore.late_bound = 8 * kSecond;
+}
+
 // Changes what was drawn for a run with Raft.
 void DrawJournal(const Swarm& swarm, RunConfig& config) {
   config.upload = config.node.mirror.upload = true;
@@ -269,13 +295,16 @@ RunConfig DrawConfig(const RunOptions& options) {
   if (swarm.Coin(310)) config.buggify = Buggify(options.seed);
   raft.buggify = config.node.log.buggify = config.node.mirror.upload_limits.buggify =
       config.buggify;
+  const bool whole = !options.part || options.part == Tier::kRetention;
   if (options.backend == Backend::kOts) {
     DrawJournal(swarm, config);
-  } else if (!options.part) {
+  } else if (whole) {
     DrawFocus(swarm.Between(311, 0, UINT64_MAX), &config);
   }
   if (options.part) FitToTier(*options.part, swarm.Between(312, 0, UINT64_MAX), &config);
-  if (!options.part && options.released == nullptr) {
+  if (options.part == Tier::kSlots || options.part == Tier::kRetention)
+    DrawBucketMirror(swarm, config);
+  if (whole && options.released == nullptr) {
     config.trash = swarm.Between(360, 0, 4) == 0;
     config.imports = swarm.Between(361, 0, 4) == 0;
     config.history = config.upload && swarm.Between(362, 0, 3) == 0;
@@ -301,8 +330,13 @@ std::string RunConfig::ToString() const {
       search_history ? ", history searched" : "", tokens ? ", tokens" : "", trash ? ", trash" : "",
       imports ? ", imports" : "", history ? ", history" : "",
       data_servers > 0 ? absl::StrCat(", ", data_servers, " data servers") : "",
-      upload ? absl::StrCat(", mirror", node.mirror.wait ? " that answers wait for" : "", ", ",
-                            losses, " losses")
+      upload ? absl::StrCat(
+                   ", mirror",
+                   node.mirror.bucket
+                       ? absl::StrCat(" for ", node.mirror.upload_limits.bucket.retention / kSecond,
+                                      " s in a bucket")
+                       : "",
+                   node.mirror.wait ? " that answers wait for" : "", ", ", losses, " losses")
              : "",
       focus.empty() ? "" : ", focus on " + focus,
       "; faults: ", faults.empty() ? "none" : faults.ToString());

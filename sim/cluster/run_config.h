@@ -37,10 +37,13 @@ enum class Tier : uint8_t {
   kMirror,
   kJournal,
   kPipeline,
-  kBucket
+  kBucket,
+  kSlots,      // as kMirror, in a bucket
+  kRetention,  // whole clusters with a mirror in a bucket
 };
-inline constexpr std::array<std::string_view, 9> kTierNames = {
-    "raft", "cluster", "ots", "mixed", "namespace", "mirror", "journal", "pipeline", "bucket"};
+inline constexpr std::array<std::string_view, 11> kTierNames = {
+    "raft",    "cluster",  "ots",    "mixed", "namespace", "mirror",
+    "journal", "pipeline", "bucket", "slots", "retention"};
 constexpr std::string_view NameOf(Tier tier) { return kTierNames[static_cast<size_t>(tier)]; }
 
 // What the caller decides about a run. Everything else follows from the seed.
@@ -48,7 +51,7 @@ struct RunOptions {
   uint64_t seed = 1;
   std::vector<Branch> branches;  // see Recipe
   Backend backend = Backend::kRaft;
-  std::optional<Tier> part;  // set: the run is no whole cluster
+  std::optional<Tier> part;  // set: the run is no ordinary cluster
   // Set: the cluster begins with masters of the last release, and an operator changes their version
   // again and again (upgrader.h). Only with Backend::kRaft.
   MasterFactory released = nullptr;

@@ -18,7 +18,7 @@ class Chore {
     Probes* probes;
     Cluster* cluster;
     MasterGroup* masters;
-    Tablestore* tablestore;
+    MirrorService* service;
     Threads* threads;  // that end with the cluster
     uint64_t generation;
     bool stopping = false;  // begin nothing new

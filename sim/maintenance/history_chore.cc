@@ -10,6 +10,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/history/deleted_rows.h"
+#include "core/mirror/bucket/bucket_inspector.h"
 #include "core/mirror/tablestore/tablestore_inspector.h"
 #include "core/ns/keys.h"
 #include "core/ns/rows.h"
@@ -43,12 +44,25 @@ void HistoryChore::Do(uint64_t, Dice* dice) {
   const std::string path = ChoosePath(dice);
   setting_.world->Trace("cli", "asks for the history of " + path, Timeline::Kind::kCall);
   uint64_t attempts = 0;
-  mirror::TablestoreInspector inspector([&](const ots::Request& request) {
-    if (dice->Fault(FaultKind::kTablestoreSlow, {1, 4}, 100)) Sleep(dice->Between(0, 5 * kSecond));
-    return Ask(request);
+  mirror::TablestoreInspector tables(
+      [&](const ots::Request& request) -> absl::StatusOr<std::string> {
+        auto outcome = std::get<ots::Outcome>(Ask(request, dice));
+        if (outcome.kind == ots::Outcome::Kind::kDone) return std::move(outcome.body);
+        return absl::UnavailableError(ots::FormatOutcome(outcome));
+      });
+  mirror::BucketInspector objects([&](const std::vector<mirror::ObjectRequest>& requests) {
+    std::vector<mirror::ObjectOutcome> outcomes;
+    // Hundreds of requests follow each other, so most must succeed.
+    for (const mirror::ObjectRequest& request : requests) {
+      outcomes.push_back(outcomes.empty() ? std::get<mirror::ObjectOutcome>(Ask(request, dice))
+                                          : setting_.service->bucket()->Look(request));
+    }
+    return outcomes;
   });
+  mirror::Inspector* inspector = &tables;
+  if (setting_.service->bucket() != nullptr) inspector = &objects;
   const absl::Status read = history::KeptJournal::Read(
-      &inspector, [&](const history::KeptJournal& journal) { return Inquire(journal, path); },
+      inspector, [&](const history::KeptJournal& journal) { return Inquire(journal, path); },
       [&] {
         Sleep(300 * kMillisecond);
         return ++attempts < 3 && !setting_.stopping;
@@ -74,18 +88,18 @@ std::string HistoryChore::ChoosePath(Dice* dice) const {
   return Concat("/", std::string(1, static_cast<char>(dice->Between('a', 'd'))), below);
 }
 
-absl::StatusOr<std::string> HistoryChore::Ask(const ots::Request& request) {
-  const auto slot = std::make_shared<std::pair<Signal, std::optional<ots::Outcome>>>();
-  setting_.tablestore->Call(
+mirror::StoreOutcome HistoryChore::Ask(const mirror::StoreRequest& request, Dice* dice) {
+  if (dice->Fault(FaultKind::kTablestoreSlow, {1, 4}, 100)) Sleep(dice->Between(0, 5 * kSecond));
+  const auto slot = std::make_shared<std::pair<Signal, std::optional<mirror::StoreOutcome>>>();
+  setting_.service->Call(
       DecisionKey::Of(6620, setting_.generation), ++requests_, request, {.deadline = 5 * kSecond},
       [] { return Tablestore::Caller::kConnected; },
-      [slot](ots::Outcome outcome) {
+      [slot](mirror::StoreOutcome outcome) {
         slot->second = std::move(outcome);
         slot->first.Notify();
       });
   slot->first.Await(kNever, [&] { return slot->second.has_value(); });
-  if (slot->second->kind == ots::Outcome::Kind::kDone) return std::move(slot->second->body);
-  return absl::UnavailableError(ots::FormatOutcome(*slot->second));
+  return *std::move(slot->second);
 }
 
 std::optional<ns::FileStatus> HistoryChore::FindAt(uint64_t index, const std::string& path) const {

@@ -22,7 +22,7 @@ class HistoryChore final : public Chore {
 
  private:
   std::string ChoosePath(Dice* dice) const;
-  absl::StatusOr<std::string> Ask(const ots::Request& request);
+  mirror::StoreOutcome Ask(const mirror::StoreRequest& request, Dice* dice);
   absl::Status Inquire(const history::KeptJournal& journal, const std::string& path);
   // Returns what the model has at `path` after the entry with this index.
   std::optional<ns::FileStatus> FindAt(uint64_t index, const std::string& path) const;

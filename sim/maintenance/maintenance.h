@@ -13,8 +13,8 @@ namespace jfs::sim {
 class Maintenance {
  public:
   Maintenance(World* world, Probes* probes, Cluster* cluster, MasterGroup* masters,
-              Tablestore* tablestore, uint64_t generation)
-      : setting_{world, probes, cluster, masters, tablestore, &threads_, generation},
+              MirrorService* service, uint64_t generation)
+      : setting_{world, probes, cluster, masters, service, &threads_, generation},
         threads_(world) {}
 
   // Call it once, right before a phase begins.

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "core/base/concat.h"
-#include "core/mirror/tablestore/tablestore.h"
+#include "sim/oracle/violation.h"
 #include "sim/world/dice.h"
 
 namespace jfs::sim {
@@ -15,8 +15,8 @@ class LoadingCluster::Leader final : public MirrorProcess {
                       Concat(cluster->name_, "-", cluster->leaders_.size() + 1)),
         cluster_(cluster),
         dice_(cluster->site_->world, DecisionKey::Of(6100, cluster->site_->processes)),
-        loader_(mirror::InTablestore(), cluster->site_->config->node.mirror.load_limits,
-                cluster->name_, cluster->sealed_, cluster->site_->config->options.bugs),
+        loader_(cluster->site_->config->node.mirror.destination(), cluster->limits_, cluster->name_,
+                cluster->sealed_, cluster->site_->config->options.bugs),
         cursor_(cluster->cursor_),
         sealed_(cluster->sealed_.has_value()) {}
 
@@ -27,6 +27,10 @@ class LoadingCluster::Leader final : public MirrorProcess {
       sealed_ = cluster_->sealed_.has_value();
     }
     mirror::LoadOutput out = loader_.Step(now, cursor_, sealed_, ended);
+    for (const mirror::Call& call : out.calls) {
+      if (cluster_->limits_.clone && !mirror::IsRead(call.request))
+        Violate("mirror", "a clone writes");
+    }
     Effects effects = {std::move(out.calls), std::move(out.events), out.next_deadline};
     if (out.failed.has_value() && leads()) cluster_->failure_ = out.failed;
     const bool proposes = out.sealed.has_value() || !out.chunks.empty();
@@ -50,8 +54,11 @@ class LoadingCluster::Leader final : public MirrorProcess {
   bool sealed_;
 };
 
-LoadingCluster::LoadingCluster(MirrorSite* site, std::string name)
-    : site_(site), name_(std::move(name)) {
+LoadingCluster::LoadingCluster(MirrorSite* site, std::string name, mirror::RecoveryTarget target,
+                               bool clone)
+    : site_(site), name_(std::move(name)), limits_(site->config->node.mirror.load_limits) {
+  limits_.target = target;
+  limits_.clone = clone;
   Elect();
 }
 

@@ -17,12 +17,14 @@ namespace jfs::sim {
 // a little later, or lost.
 class LoadingCluster final : public MirrorCluster {
  public:
-  LoadingCluster(MirrorSite* site, std::string name);
+  LoadingCluster(MirrorSite* site, std::string name, mirror::RecoveryTarget target = {},
+                 bool clone = false);
   ~LoadingCluster() override;
 
   void Elect() override;
   MirrorProcess& leader() override;
 
+  const mirror::LoadLimits& limits() const { return limits_; }
   // These return what is committed.
   const std::string& name() const { return name_; }
   const std::optional<mirror::Fence>& sealed() const { return sealed_; }
@@ -37,6 +39,7 @@ class LoadingCluster final : public MirrorCluster {
 
   MirrorSite* const site_;
   const std::string name_;
+  mirror::LoadLimits limits_;
   std::optional<mirror::Fence> sealed_;
   std::string cursor_;
   kv::MemoryStore::Map rows_;

@@ -42,12 +42,12 @@ void MirrorProcess::Step() {
         leads() && !mirror::IsRead(call.request) &&
         world->Fault(FaultKind::kSendCrash, DecisionKey::Of(6001, number_, call.token.value),
                      {1, 25}, number_);
-    site_->tablestore->Call(DecisionKey::Of(6000, number_), call.token.value,
-                            std::get<ots::Request>(std::move(call.request)), call.options, caller,
-                            [this, token = call.token](ots::Outcome outcome) {
-                              ended_.push_back({token, std::move(outcome)});
-                              Step();
-                            });
+    site_->service->Call(DecisionKey::Of(6000, number_), call.token.value, std::move(call.request),
+                         call.options, caller,
+                         [this, token = call.token](mirror::StoreOutcome outcome) {
+                           ended_.push_back({token, std::move(outcome)});
+                           Step();
+                         });
     if (crashes) return Crash("after a request");
   }
   if (effects.deadline <= world->now()) Violate("liveness", Concat(name_, " waits busily"));

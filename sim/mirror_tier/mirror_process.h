@@ -9,7 +9,7 @@
 #include "core/base/event.h"
 #include "core/mirror/io.h"
 #include "sim/cluster/run_config.h"
-#include "sim/tablestore/tablestore.h"
+#include "sim/mirror_store/mirror_service.h"
 #include "sim/world/probes.h"
 #include "sim/world/world.h"
 
@@ -19,9 +19,15 @@ namespace jfs::sim {
 struct MirrorSite {
   World* world = nullptr;
   Probes* probes = nullptr;
-  Tablestore* tablestore = nullptr;
+  MirrorService* service = nullptr;
   const RunConfig* config = nullptr;
-  uint64_t processes = 0;  // so far
+  uint64_t processes = 0;    // so far
+  bool corrupt = false;      // somebody has tampered with the mirror
+  Duration clock_ahead = 0;  // of all leaders
+
+  WallMillis wall() const {
+    return WallMillis(1'700'000'000'000 + (world->now().value + clock_ahead) / kMillisecond);
+  }
 };
 
 class MirrorCluster;

@@ -8,8 +8,13 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
+
 #include "core/base/concat.h"
+#include "core/mirror/bucket/layout.h"
+#include "core/mirror/position.h"
 #include "core/mirror/tablestore/tables.h"
+#include "sim/mirror_store/slot_oracles.h"
 #include "sim/mirror_tier/loading_cluster.h"
 #include "sim/mirror_tier/writing_cluster.h"
 #include "sim/oracle/same_rows.h"
@@ -30,27 +35,31 @@ constexpr Duration kBound = 60 * kSecond;
 // The terms of a cluster that was started from old copies of its disks.
 constexpr uint64_t kForkTerm = 1000;
 
-enum MirrorActor : uint64_t { kWriter, kBackfiller, kRecoverer, kIntruder };
+enum MirrorActor : uint64_t { kWriter, kBackfiller, kRecoverer, kIntruder, kCloner };
 
 class MirrorRun {
  public:
   MirrorRun(World* world, Probes* probes, const RunConfig& config)
       : world_(world),
         config_(config),
-        tablestore_(world, probes, config.tablestore),
-        site_{world, probes, &tablestore_, &config},
+        service_(world, probes, config.tablestore, config.node.mirror.bucket),
+        bucket_(service_.bucket()),
+        site_{world, probes, &service_, &config},
         dice_(world, DecisionKey::Of(6200)),
         seals_(config.node.mirror.load_limits.quiet_time) {}
 
   void Go() {
-    tablestore_.WatchFence([this](const Fence& fence) { SeeFence(fence); });
+    service_.WatchFence([this](const Fence& fence) { SeeFence(fence); });
     world_->director().BeginPhase(RunPhase::kStart);
     const uint64_t keys = dice_.Between(2, 12);
     writers_.emplace_back(&site_, mirror::Writer{.cluster = NextName()}, OutboxHistory(0, keys));
+    if (bucket_ != nullptr && dice_.Fault(FaultKind::kStoreUnfit, {1, 20}))
+      return SetUpOnUnfitStore();
     world_->After(config_.nemesis_interval, [this] { Strike(1); });
     // In most runs, the faults are for what comes after the set-up.
     const bool waits = dice_.Percent(90);
     world_->RunUntil(waits ? 10 * kSecond : 0, [&] { return writers_.front().admitted(); });
+    if (bucket_ != nullptr && dice_.Fault(FaultKind::kClockStep, {1, 2})) PlanClockStep();
     world_->RunPhaseFor(RunPhase::kFaults, PlanCalls());
     if (dice_.Fault(FaultKind::kRot, {1, 3}) && fence_.has_value()) return LoadCorruptMirror();
     world_->FreezeFaults();
@@ -76,13 +85,42 @@ class MirrorRun {
         (this->*make)(&dice);
       });
     };
-    const uint64_t recoveries = dice_.Percent(30) ? dice_.Between(1, 2) : 0;
+    const uint64_t recoveries =
+        dice_.Percent(bucket_ != nullptr ? 50 : 30) ? dice_.Between(1, 2) : 0;
     plan(kRecoverer, recoveries, &MirrorRun::Recover);
     if (recoveries > 0) length += 2 * config_.node.mirror.load_limits.quiet_time;
     plan(kWriter, dice_.Between(1, 10) + length / kSecond, &MirrorRun::Write);
     plan(kBackfiller, dice_.Percent(35) ? dice_.Between(1, 2) : 0, &MirrorRun::Backfill);
     plan(kIntruder, dice_.Percent(15) ? 1 : 0, &MirrorRun::Intrude);
+    if (bucket_ != nullptr) plan(kCloner, dice_.Between(0, 3), &MirrorRun::Clone);
     return length;
+  }
+
+  // Either clock jumps past the retention, but not both.
+  void PlanClockStep() {
+    const bool of_store = dice_.Percent(50);
+    world_->After(dice_.Between(0, config_.safety_time), [this, of_store] {
+      constexpr Duration kStep = 7200 * kSecond;
+      world_->Trace("!clock", of_store ? "the store's jumps" : "the leaders' jump");
+      store_clock_stepped_ = of_store;
+      if (of_store) return bucket_->StepClock(kStep);
+      site_.clock_ahead = kStep;
+    });
+  }
+
+  mirror::RecoveryTarget ChooseTarget(Dice* dice) {
+    const Fence* const slot =
+        bucket_ == nullptr ? nullptr : bucket_->ChooseRetained(dice->Between(0, UINT32_MAX));
+    if (slot == nullptr || dice->Percent(25)) return {};
+    // Also in the middle of a run, or of an entry.
+    const uint64_t earlier = slot->slot.run_bytes > 0 ? dice->Between(0, 1) : 0;
+    if (dice->Percent(30)) return {.time = WallMillis(slot->slot.changed.value - earlier)};
+    return {.position = mirror::PositionOf(slot->lineage, slot->last - earlier)};
+  }
+
+  void Clone(Dice* dice) {
+    loaders_.emplace_back(&site_, NextName(), ChooseTarget(dice), /*clone=*/true);
+    world_->Trace(loaders_.back().leader().name(), "begins a clone", Timeline::Kind::kCall);
   }
 
   void Write(Dice* dice) {
@@ -95,7 +133,7 @@ class MirrorRun {
 
   // The operator may be wrong about the cluster that has the mirror: it can be dead, away or well.
   void Recover(Dice* dice) {
-    loaders_.emplace_back(&site_, NextName());
+    loaders_.emplace_back(&site_, NextName(), ChooseTarget(dice));
     world_->Trace(loaders_.back().leader().name(), "begins a recovery", Timeline::Kind::kCall);
     WritingCluster* const owner = Owner();
     const uint64_t fate = dice->Between(0, 3);
@@ -137,7 +175,8 @@ class MirrorRun {
       Dice dice(world_, DecisionKey::Of(6400, round, ++target));
       MirrorProcess& leader = cluster.leader();
       if (!leader.leads()) return;
-      const Duration time = dice.Between(10 * kMillisecond, 3 * kSecond);
+      const Duration time =
+          dice.Between(10 * kMillisecond, (bucket_ != nullptr ? 10 : 3) * kSecond);
       const bool crashes = dice.Fault(FaultKind::kCrash, config_.nemesis_rate, target);
       const bool pauses = dice.Fault(FaultKind::kPause, config_.nemesis_rate, target);
       const bool is_cut = dice.Fault(FaultKind::kNetPartition, config_.nemesis_rate, target);
@@ -161,14 +200,16 @@ class MirrorRun {
         continue;
       }
       CheckLoaded(cluster);
+      if (cluster.limits().clone) continue;
       const Fence& sealed = *cluster.sealed();
-      OutboxHistory history = HistoryOf(sealed);
+      OutboxHistory history = WriterOf(sealed).history();
       history.CutAfter(sealed.last);
-      writers_.emplace_back(&site_,
-                            mirror::Writer{.cluster = cluster.name(),
-                                           .lineage = sealed.lineage + 1,
-                                           .claim = {{sealed.lineage, sealed.last, sealed.chain}}},
-                            std::move(history));
+      mirror::Recovered claim{sealed.lineage, sealed.last, sealed.chain};
+      if (bucket_ != nullptr) claim = {sealed.slot.lineage, sealed.last, sealed.chain, sealed};
+      writers_.emplace_back(
+          &site_,
+          mirror::Writer{.cluster = cluster.name(), .lineage = claim.lineage + 1, .claim = claim},
+          std::move(history));
     }
   }
 
@@ -181,10 +222,13 @@ class MirrorRun {
         writers_, name, [](const WritingCluster& one) { return one.writer().cluster; });
     return found == writers_.end() ? nullptr : &*found;
   }
-  const OutboxHistory& HistoryOf(const Fence& fence) { return Find(fence.cluster)->history(); }
+  // Returns the cluster that has had the state of this fence.
+  const WritingCluster& WriterOf(const Fence& fence) {
+    return *Find(bucket_ != nullptr ? lineages_.at(fence.lineage) : fence.cluster);
+  }
 
   void SeeFence(const Fence& fence) {
-    if (corrupt_) return;
+    if (site_.corrupt) return;
     if (world_->tracing()) world_->Trace("ots", "fence: " + FormatFence(fence));
     seals_.AfterChange(world_->now(), fence);
     const std::optional<Fence> before = std::exchange(fence_, fence);
@@ -201,16 +245,30 @@ class MirrorRun {
       Violate("mirror", Concat("the fence went back from ", FormatFence(*before), " to ",
                                FormatFence(fence)));
     }
-    CheckBackfill(&tablestore_, fence);
+    if (bucket_ != nullptr) return SeeSlot(fence);
+    CheckBackfill(service_.tablestore(), fence);
     // Only these changes make a recovery depend on other rows than before.
     if (before && (before->checkpoint != fence.checkpoint || before->filling != fence.filling)) {
       CheckMirror();
     }
   }
 
-  void CheckRows(const char* oracle, const Fence& fence, const kv::MemoryStore::Map& rows) {
-    const WritingCluster& cluster = *Find(fence.cluster);
-    if (fence.last < cluster.promised()) {
+  void SeeSlot(const Fence& fence) {
+    lineages_[fence.lineage] = fence.cluster;
+    backfilled_ = backfilled_ || fence.filling.has_value();
+    CheckNewSlot(*bucket_, world_->now(), config_.node.mirror.upload_limits.bucket.retention,
+                 store_clock_stepped_ ? std::optional(site_.wall()) : std::nullopt);
+    CheckMirror();
+    if (const Fence* const slot = bucket_->ChooseRetained(Mix64(world_->now().value))) {
+      CheckRows("retention", *slot, service_.Read(slot).rows, /*newest=*/false);
+      site_.probes->Hit(Probe::kMomentsRead);
+    }
+  }
+
+  void CheckRows(const char* oracle, const Fence& fence, const kv::MemoryStore::Map& rows,
+                 bool newest = true) {
+    const WritingCluster& cluster = WriterOf(fence);
+    if (newest && fence.last < cluster.promised()) {
       Violate(oracle, Concat("the mirror ends at ", fence.last, ", but ", cluster.promised(),
                              " was called mirrored"));
     }
@@ -226,20 +284,55 @@ class MirrorRun {
   }
 
   void CheckMirror() {
-    const MirrorImage image = ReadMirror(&tablestore_);
+    const MirrorImage image = service_.Read();
     CheckRows("mirror", image.fence, image.rows);
   }
 
   void CheckLoaded(const LoadingCluster& cluster) {
     site_.probes->Hit(Probe::kRecoveries);
-    CheckRows("recovery", *cluster.sealed(), cluster.rows());
+    const auto& [position, time] = cluster.limits().target;
+    const bool earlier = position.has_value() || time.has_value();
+    const Fence& loaded = *cluster.sealed();
+    CheckRows("recovery", loaded, cluster.rows(), !earlier && !cluster.limits().clone);
+    if (cluster.limits().clone) site_.probes->Hit(Probe::kClones);
+    if (!earlier) return;
+    if (!cluster.limits().clone) site_.probes->Hit(Probe::kWentBack);
+    const auto is_later = [&, target = cluster.limits().target](const outbox::OutboxRow& row) {
+      return target.time ? row.wall > *target.time
+                         : mirror::PositionOf(loaded.lineage, row.last) > *target.position;
+    };
+    // The last entry must be the last that is not later, of those that the mirror had.
+    const auto& entries = WriterOf(loaded).history().entries();
+    const size_t place = WriterOf(loaded).history().PlaceOf(loaded.last);
+    const Fence& seen = bucket_->slots().at(loaded.revision).fence;
+    const bool had_next =
+        place < entries.size() &&
+        (position.has_value() || (seen.lineage == loaded.lineage && seen.last > loaded.last));
+    if ((place > 0 && is_later(entries[place - 1].row)) ||
+        (had_next && !is_later(entries[place].row)) ||
+        (position.has_value() && mirror::LineageOf(*position) != loaded.lineage)) {
+      Violate("recovery", "another moment was loaded than the target: " + FormatFence(loaded));
+    }
+  }
+
+  // Returns whether the mirror no longer promises what this cluster wants.
+  bool IsExpired(const LoadingCluster& cluster) const {
+    const auto& [position, time] = cluster.limits().target;
+    const mirror::Floor& floor = fence_->slot.floor;
+    if (backfilled_ && absl::StrContains(*cluster.failure(), "backfill")) return true;
+    if (cluster.limits().clone && absl::StrContains(*cluster.failure(), "no longer retains"))
+      return true;
+    return (position.has_value() && *position < floor.position) ||
+           (time.has_value() && *time < floor.changed);
   }
 
   void CheckFailure(const LoadingCluster& cluster) {
-    const bool overtaken = cluster.sealed() && fence_->cluster != cluster.sealed()->cluster;
+    const bool overtaken =
+        !cluster.limits().clone && cluster.sealed() && fence_->cluster != cluster.sealed()->cluster;
     if (overtaken || cluster.failure()->starts_with("there is no mirror")) return;
+    if (bucket_ != nullptr && IsExpired(cluster)) return;
     // Its leader may have been the only one to know of the seal.
-    if (!cluster.sealed() && fence_->lineage > 1) return;
+    if (!cluster.limits().clone && !cluster.sealed() && fence_->lineage > 1) return;
     Violate("recovery", "failed: " + *cluster.failure());
   }
 
@@ -264,7 +357,7 @@ class MirrorRun {
     for (LoadingCluster& cluster : loaders_) {
       if (!cluster.sealed()) cluster.leader().Kill();
     }
-    if (config_.faults.Has(FaultKind::kTablestoreLate) || !loaders_.empty()) {
+    if (config_.faults.Has(FaultKind::kTablestoreLate) || bucket_ != nullptr || !loaders_.empty()) {
       world_->RunUntil(config_.tablestore.late_bound + kSecond / 2, [] { return false; });
     }
     const auto settled = [&] {
@@ -280,7 +373,9 @@ class MirrorRun {
     Await("the mirror does not become complete", settled);
     CheckMirror();
     const bool lives = fence_->state == mirror::FenceState::kOpen && Owner()->leader().leads();
-    if (lives && dice_.Percent(10)) CheckNothingIsLeft();
+    if (lives && dice_.Percent(10))
+      bucket_ != nullptr ? CheckGarbageIsCollected() : CheckNothingIsLeft();
+    if (lives && bucket_ != nullptr && config_.faults.Has(FaultKind::kStoreUnfit)) BecomeUnfit();
     if (!lives || dice_.Percent(20)) LoseEverything();
   }
 
@@ -295,13 +390,14 @@ class MirrorRun {
   void CheckNothingIsLeft() {
     const mirror::UploadLimits& limits = config_.node.mirror.upload_limits;
     const auto find_leftover = [&]() -> std::string {
-      for (const ots::Row& row : ReadTable(&tablestore_, mirror::DataTableOf(fence_->copy))) {
+      for (const ots::Row& row :
+           ReadTable(service_.tablestore(), mirror::DataTableOf(fence_->copy))) {
         if (!mirror::DecodeDataRow(row)->value.has_value()) return "a tombstone";
       }
-      const auto tables = ots::ReadListTable(tablestore_.Look(ots::ListTable()).body);
+      const auto tables = ots::ReadListTable(service_.tablestore()->Look(ots::ListTable()).body);
       if (tables->size() > 2) return "the table of an earlier copy";
       if (limits.keep_runs > 0) return "";
-      for (const ots::Row& row : ReadTable(&tablestore_, mirror::kJournalTable)) {
+      for (const ots::Row& row : ReadTable(service_.tablestore(), mirror::kJournalTable)) {
         // The parts of an unfinished run stay until the next run is applied.
         const auto part = mirror::DecodeJournalRow(row);
         if (!part.ok()) continue;
@@ -316,19 +412,94 @@ class MirrorRun {
     CheckMirror();
   }
 
+  void CheckGarbageIsCollected() {
+    if (config_.node.mirror.upload_limits.bucket.retention > kBound) return;
+    // An idle mirror, too, passes on.
+    const uint64_t revision = fence_->revision;
+    const auto collected = [&] {
+      const mirror::Floor& floor = fence_->slot.floor;
+      return floor.revision >= revision && floor.manifest == fence_->manifest &&
+             FindGarbage(bucket_).empty();
+    };
+    Await("garbage stays in the bucket", collected);
+  }
+
+  bool IsUnfit(const WritingCluster& cluster) const {
+    return absl::StrContains(cluster.status().problem, "cannot hold a mirror");
+  }
+
+  void SetUpOnUnfitStore() {
+    world_->FreezeFaults();
+    site_.probes->Hit(Probe::kUnfitStores);
+    bucket_->set_condition(dice_.Percent(50) ? MirrorBucket::Condition::kRacy
+                                             : MirrorBucket::Condition::kIgnored);
+    world_->RunUntil(kBound, [&] { return fence_.has_value(); });
+    if (fence_.has_value() || !IsUnfit(writers_.front()))
+      Violate("mirror", "a store that ignores the condition is not refused");
+  }
+
+  // Somebody turns versioning on, and later off again.
+  void BecomeUnfit() {
+    if (config_.node.mirror.upload_limits.bucket.probe_interval > kBound) return;
+    world_->RunUntil(20 * kSecond, [] { return false; });  // deposed leaders end
+    bucket_->set_condition(MirrorBucket::Condition::kIgnored);
+    Await("the probe does not run again", [&] { return IsUnfit(*Owner()); });
+    Owner()->Write(1);
+    world_->RunUntil(3 * kSecond, [] { return false; });
+    if (fence_->last == Owner()->history().last())
+      Violate("mirror", "a leader appends to a store that has failed the probe");
+    bucket_->set_condition(MirrorBucket::Condition::kHonored);
+    // A lost race counts for the whole term, because the next probe could pass by luck.
+    if (Owner()->status().phase == UploadPhase::kRefused) Owner()->Elect();
+    Await("the mirror does not go on in a store that is fit again",
+          [&] { return Owner()->IsSynced(); });
+  }
+
+  // A recovery is right or fails. Its error names the object, and offers only what can be loaded.
+  void LoadCorruptBucket() {
+    const std::string name = TamperWithObject(bucket_, &dice_);
+    world_->Trace("!bucket", name + " is damaged");
+    // Nothing tells of a newest slot that is gone.
+    const bool shorter = !bucket_->objects().contains(mirror::SlotName(fence_->revision));
+    const auto load = [&](mirror::RecoveryTarget target) -> const LoadingCluster& {
+      const LoadingCluster& last =
+          loaders_.emplace_back(&site_, NextName(), target, /*clone=*/true);
+      Await("a recovery does not end", [&] { return last.loaded() || last.failure(); });
+      if (last.loaded())
+        CheckRows("corruption", *last.sealed(), last.rows(), !shorter && !target.position);
+      return last;
+    };
+    const std::string failure = load({}).failure().value_or("");
+    if (failure.empty() || shorter) return;
+    if (!absl::StrContains(failure, name))
+      Violate("corruption", Concat("the error does not name ", name, ": ", failure));
+    constexpr std::string_view kOffer = "last good position is ";
+    const size_t offer = failure.find(kOffer);
+    if (offer == std::string::npos || absl::StrContains(failure, "move that object away")) return;
+    size_t digits = 0;
+    const uint64_t lineage = std::stoull(failure.substr(offer + kOffer.size()), &digits);
+    const uint64_t sequence = std::stoull(failure.substr(offer + kOffer.size() + digits + 1));
+    const LoadingCluster& second = load({.position = mirror::PositionOf(lineage, sequence)});
+    site_.probes->Hit(Probe::kLastGoodLoaded, second.loaded() ? 1 : 0);
+    if (!second.loaded() && !backfilled_ && fence_->slot.branched == 0)
+      Violate("corruption", Concat("after: ", failure, "; then: ", *second.failure()));
+  }
+
   // A corrupt mirror must not crash or hang a master. The loader must notice a corrupt journal;
   // other rows are checked by the namespace.
   void LoadCorruptMirror() {
     KillAll();
     world_->FreezeFaults();
     world_->director().BeginPhase(RunPhase::kRest);
-    world_->RunUntil(6 * kSecond, [] { return false; });  // deposed leaders end, too
-    corrupt_ = true;
-    const Tampering tampering = TamperWithMirror(&tablestore_, &dice_);
+    world_->RunUntil((bucket_ != nullptr ? 30 : 6) * kSecond,
+                     [] { return false; });  // deposed leaders end, too
+    site_.corrupt = true;
+    if (bucket_ != nullptr) return LoadCorruptBucket();
+    const Tampering tampering = TamperWithMirror(service_.tablestore(), &dice_);
     world_->Trace("!ots", tampering.text);
     // So must the reader of -metaVerify and -history.
     std::optional<MirrorImage> image;
-    const std::optional<Violation> seen = CatchViolation([&] { image = ReadMirror(&tablestore_); });
+    const std::optional<Violation> seen = CatchViolation([&] { image = service_.Read(); });
     if (seen && seen->oracle == "check") Violate(seen->oracle, seen->text);
     if (image && tampering.in_journal) CheckRows("corruption", image->fence, image->rows);
     const bool uploads = dice_.Percent(30);
@@ -344,12 +515,14 @@ class MirrorRun {
 
   World* const world_;
   const RunConfig& config_;
-  Tablestore tablestore_;
+  MirrorService service_;
+  MirrorBucket* const bucket_;  // null with Tablestore
   MirrorSite site_;
   Dice dice_;
   SealOracle seals_;
   std::optional<Fence> fence_;
-  bool corrupt_ = false;
+  bool store_clock_stepped_ = false, backfilled_ = false;
+  std::map<uint64_t, std::string> lineages_;  // with their clusters
   uint64_t clusters_ = 0;
   std::list<WritingCluster> writers_, intruders_;
   std::list<LoadingCluster> loaders_;

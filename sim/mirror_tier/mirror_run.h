@@ -8,7 +8,7 @@
 namespace jfs::sim {
 
 // Makes a run of the mirror alone: uploaders, backfills, loaders and claims of several clusters on
-// one Tablestore. Throws a Violation.
+// one Tablestore or bucket. Throws a Violation.
 void RunMirrorTier(World* world, Probes* probes, const RunConfig& config);
 
 }  // namespace jfs::sim

@@ -58,7 +58,7 @@ uint64_t OutboxHistory::BeginBackfill() {
 
 void OutboxHistory::Add(Entry entry) {
   outbox::OutboxRow& row = entry.row;
-  row.wall = WallMillis(1'700'000'000'000 + row.last);
+  row.wall = std::max(wall_, WallMillis(1'700'000'000'000 + row.last));
   row.next_lease = 1 + row.last / 2;
   row.next_namespace = 2;
   row.directories = 1 + row.last % 5;

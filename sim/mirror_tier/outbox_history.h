@@ -35,6 +35,8 @@ class OutboxHistory {
 
   // Drops the entries after `sequence`. REQUIRES: an entry ends there, or it is 0.
   void CutAfter(uint64_t sequence) { entries_.resize(PlaceOf(sequence)); }
+  // Later entries have this time.
+  void set_wall(WallMillis wall) { wall_ = wall; }
   // Later entries depend on this seed instead.
   void Reseed(uint64_t seed) { random_ = Random(seed); }
 
@@ -58,6 +60,7 @@ class OutboxHistory {
 
   Random random_;
   const uint64_t keys_;
+  WallMillis wall_;
   std::vector<Entry> entries_;
 };
 

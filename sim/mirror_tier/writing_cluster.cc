@@ -5,7 +5,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/random.h"
-#include "core/mirror/tablestore/tablestore.h"
+#include "sim/mirror_store/slot_oracles.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -16,7 +16,8 @@ class WritingCluster::Leader final : public MirrorProcess {
       : MirrorProcess(cluster->site_, cluster,
                       Concat(cluster->writer_.cluster, "-", cluster->writer_.term)),
         cluster_(cluster),
-        uploader_(mirror::InTablestore(), limits, cluster->writer_,
+        writer_(cluster->writer_),
+        uploader_(cluster->site_->config->node.mirror.destination(), limits, cluster->writer_,
                   cluster->site_->config->options.bugs) {
     CatchUp();
   }
@@ -32,8 +33,12 @@ class WritingCluster::Leader final : public MirrorProcess {
   Effects StepMachine(Micros now, std::span<const mirror::CallEnded> ended) override {
     if (leads()) CatchUp();
     OutboxReader reader(cluster_->history_, entries_, trimmed_);
-    mirror::UploadOutput out = uploader_.Step(now, reader.end(), &reader, ended);
+    mirror::UploadOutput out =
+        uploader_.Step(now, cluster_->site_->wall(), reader.end(), &reader, ended);
     if (!out.fatal.ok()) Violate("stopped", Concat(name(), ": ", out.fatal.ToString()));
+    const MirrorBucket* const bucket = cluster_->site_->service->bucket();
+    if (bucket != nullptr && !cluster_->site_->corrupt)
+      CheckCounted(*bucket, writer_, status().revision);
     if (out.progress.has_value()) SeeProgress(*out.progress);
     if (leads() && out.admitted) {
       cluster_->admitted_ = true;
@@ -53,6 +58,7 @@ class WritingCluster::Leader final : public MirrorProcess {
   }
 
   WritingCluster* const cluster_;
+  const mirror::Writer writer_;
   mirror::Uploader uploader_;
   // What it knows of the cluster's.
   size_t entries_ = 0;
@@ -92,6 +98,7 @@ void WritingCluster::Start() {
 void WritingCluster::Write(uint64_t seed) {
   if (!admitted_ || !leader().leads()) return;
   history_.Reseed(seed);
+  if (site_->service->bucket() != nullptr) history_.set_wall(site_->wall());
   history_.Grow(1 + seed % 4);
   if (site_->world->tracing()) {
     std::string text = Concat("commits sequence ", history_.last(), ":");
@@ -117,7 +124,8 @@ void WritingCluster::BeginBackfill(std::string replaces) {
 bool WritingCluster::IsSynced() const {
   if (trimmed_ != history_.last() || writer_.backfill.has_value()) return false;
   const mirror::UploadStatus now = status();
-  return now.phase == mirror::UploadPhase::kRunning && now.applied == history_.last();
+  return now.phase == mirror::UploadPhase::kRunning &&
+         (site_->service->bucket() != nullptr || now.applied == history_.last());
 }
 
 }  // namespace jfs::sim

@@ -131,7 +131,10 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::ClaimRecovered& ca
   if (state_.recovery == Recovery::kNone && state_.lineage == call.lineage) {
     return std::monostate{};
   }
-  if (state_.recovery != Recovery::kFinished || call.lineage != state_.lineage + 1) {
+  const bool follows =
+      call.lineage == state_.lineage + 1 ||
+      (!state_.source.slot.empty() && call.lineage > state_.lineage && call.lineage < kLineages);
+  if (state_.recovery != Recovery::kFinished || !follows) {
     throw WithAnyMessage(IOException(""));
   }
   StartLineage(call.lineage, Branch().value_or(0));

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "core/mirror/position.h"
 #include "core/mirror/tablestore/load_cursor.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/oracle/same_rows.h"
@@ -31,7 +32,13 @@ bool StaysInWindow(const ns::LoadRows& chunk) {
 void CheckRecovered(const Generation& racer, const Generation& lost, const BlockStore& store,
                     Probes* probes) {
   const uint64_t last = racer.cluster().history().state().recovery().source.last;
-  CheckNothingMirroredIsLost(last, lost);
+  const mirror::LoadLimits& asked = racer.cluster().config().node.mirror.load_limits;
+  if (!asked.target.position.has_value()) {
+    CheckNothingMirroredIsLost(last, lost);
+  } else if (last != mirror::SequenceOf(*asked.target.position)) {
+    Violate("recovery", absl::StrCat("recovered at ", last, " instead of ",
+                                     mirror::PositionText(*asked.target.position)));
+  }
   if (lost.cluster().journal() != nullptr) probes->Hit(Probe::kMovesToRaft);
   const kv::MemoryStore::Map expected = lost.cluster().history().MirroredRowsAt(last);
   const kv::MemoryStore::Map found = racer.cluster().history().MirroredRows();
@@ -56,7 +63,7 @@ void CheckRecovered(const Generation& racer, const Generation& lost, const Block
       if (chunk == nullptr) continue;
       const bool new_leader = terms.insert(history.at(index).term).second;
       if (new_leader && in_window) probes->Hit(Probe::kWindowsRepeated);
-      in_window = StaysInWindow(*chunk);
+      in_window = !racer.cluster().config().node.mirror.bucket && StaysInWindow(*chunk);
     }
   }
   if (terms.size() > 1) probes->Hit(Probe::kRecoveriesResumed);

@@ -33,16 +33,16 @@ RunConfig With(RunConfig config, const node::MirrorConfig& mirror) {
 }  // namespace
 
 Generation::Generation(World* world, Probes* probes, const RunConfig& config, uint64_t number,
-                       const node::MirrorConfig& mirror, Tablestore* tablestore, BlockStore* store,
+                       const node::MirrorConfig& mirror, MirrorService* service, BlockStore* store,
                        std::vector<SearchOperation>* history)
     : config_(With(config, mirror)),
       number_(number),
-      cluster_(world, probes, config_, number, tablestore),
+      cluster_(world, probes, config_, number, service),
       data_path_(world, probes, store, config_, number,
                  [&](const auto& options) {
                    return std::make_unique<ClusterMasters>(world, &cluster_, number, options);
                  }),
-      maintenance_(world, probes, &cluster_, &data_path_.masters(), tablestore, number),
+      maintenance_(world, probes, &cluster_, &data_path_.masters(), service, number),
       nemesis_(world, probes, &cluster_),
       upgrader_(world, probes, &cluster_) {
   const auto add = [&](int client, std::unique_ptr<CallSource> source) {
@@ -199,7 +199,9 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
     if (leads && mirrored == ns::MirrorState::kOn) {
       const node::MirrorStatus mirror = process.node().mirror_status();
       // Everything must be applied as well, so that no more calls follow.
-      if (!mirror.synced || mirror.upload->applied < mirror.upload->mirrored) return false;
+      if (!mirror.synced ||
+          (!config_.node.mirror.bucket && mirror.upload->applied < mirror.upload->mirrored))
+        return false;
     }
   }
   return maintenance_.idle() && data_path_.FindUnrest().empty();

@@ -13,8 +13,8 @@
 #include "sim/cluster/run_config.h"
 #include "sim/cluster/upgrader.h"
 #include "sim/maintenance/maintenance.h"
+#include "sim/mirror_store/mirror_service.h"
 #include "sim/oracle/search_checker.h"
-#include "sim/tablestore/tablestore.h"
 #include "sim/workload/client.h"
 #include "sim/world/probes.h"
 #include "sim/world/world.h"
@@ -28,7 +28,7 @@ class Generation {
   // `mirror` is the configuration of all masters. `history` can be null; otherwise the clients of
   // the search check record there what they do.
   Generation(World* world, Probes* probes, const RunConfig& config, uint64_t number,
-             const node::MirrorConfig& mirror, Tablestore* tablestore, BlockStore* store,
+             const node::MirrorConfig& mirror, MirrorService* service, BlockStore* store,
              std::vector<SearchOperation>* history);
 
   uint64_t number() const { return number_; }

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/mirror/fence.h"
+#include "core/mirror/position.h"
 #include "core/ns/fsck.h"
 #include "core/ns/namespace.h"
 #include "sim/block_store/block_store.h"
@@ -18,14 +19,14 @@
 #include "sim/blocks/pipeline_run.h"
 #include "sim/bucket_tier/bucket_run.h"
 #include "sim/cluster/process.h"
+#include "sim/mirror_store/mirror_service.h"
+#include "sim/mirror_store/slot_oracles.h"
 #include "sim/mirror_tier/mirror_run.h"
 #include "sim/namespace_tier/namespace_run.h"
 #include "sim/oracle/seal_oracle.h"
 #include "sim/oracle/search_checker.h"
 #include "sim/run/check_recovery.h"
 #include "sim/run/generation.h"
-#include "sim/tablestore/mirror_image.h"
-#include "sim/tablestore/tablestore.h"
 #include "sim/world/world.h"
 
 namespace jfs::sim {
@@ -48,14 +49,16 @@ class Run {
         hooks_(hooks),
         result_(result),
         world_(config.options.seed, config.faults, trace, hooks.timeline),
-        tablestore_(&world_, &result->probes, config.tablestore),
+        service_(&world_, &result->probes, config.tablestore, config.node.mirror.bucket),
         store_(&world_, &result->probes, config.blocks) {
     for (const Branch branch : config.options.branches) world_.AddBranch(branch);
     if (config.options.schedule) world_.director().Replay(*config.options.schedule);
   }
 
   void Go() {
-    if (config_.losses > 0 || config_.begins_with_raft || config_.backfill_after > 0) WatchFence();
+    if (config_.losses > 0 || config_.begins_with_raft || config_.backfill_after > 0 ||
+        service_.bucket() != nullptr)
+      WatchFence();
     world_.director().BeginPhase(RunPhase::kStart);
     Begin(config_.begins_with_raft ? Backend::kRaft : config_.options.backend);
     if (config_.begins_with_raft) MoveToJournal();
@@ -64,6 +67,7 @@ class Run {
     if (config_.options.bugs.Has(PlantedBug::kCanary)) {
       Violate("canary", "planted: proves that failures are reported");
     }
+    if (Draw(23, 0, 2) == 0) Clone();
     for (int loss = 0; loss < config_.losses; ++loss) {
       const RunPhase phase = loss == 0 ? RunPhase::kLoss : RunPhase::kSecondLoss;
       if (!current_->Settled() || !Uploading()) break;
@@ -107,7 +111,7 @@ class Run {
     const bool searched = config_.search_history && generations_.empty();
     generations_.push_back(std::make_unique<Generation>(
         &world_, &result_->probes, backend == Backend::kOts ? WithJournal(config_) : config_,
-        generations_.size(), mirror, config_.upload ? &tablestore_ : nullptr, &store_,
+        generations_.size(), mirror, config_.upload ? &service_ : nullptr, &store_,
         searched ? &search_history_ : nullptr));
     if (current_ != nullptr) generations_.back()->GoOnFrom(*current_);
     return generations_.back().get();
@@ -116,9 +120,11 @@ class Run {
   void WatchFence() {
     const Duration quiet = config_.node.mirror.load_limits.quiet_time;
     SealOracle oracle(quiet * (1'000'000 - kMaxClockRatePpm) / 1'000'000);
-    tablestore_.WatchFence([this, oracle](const mirror::Fence& fence) mutable {
+    service_.WatchFence([this, oracle](const mirror::Fence& fence) mutable {
       oracle.AfterChange(world_.now(), fence);
-      CheckBackfill(&tablestore_, fence);
+      if (service_.bucket() == nullptr) return CheckBackfill(service_.tablestore(), fence);
+      CheckNewSlot(*service_.bucket(), world_.now(),
+                   config_.node.mirror.upload_limits.bucket.retention);
     });
   }
 
@@ -146,6 +152,7 @@ class Run {
       next_tree_ = world_.now() + kTreeInterval;
       current_->cluster().history().CheckTree();
       CheckContents();
+      CheckRetained();
     }
     if (search_history_.size() >= kSearchOperations) current_->StopSearching();
     CallHooks();
@@ -172,10 +179,31 @@ class Run {
     result_->probes.Hit(Probe::kObjectsChecked, objects.needed.size());
     result_->probes.Hit(Probe::kObjectsMoved, ledger_.Check(current_->number(), objects, store_));
     if (!config_.upload || !Uploading()) return;
-    const NamedObjects mirrored = CheckObjects("the mirror", ReadMirror(&tablestore_).rows, store_);
+    const NamedObjects mirrored = CheckObjects("the mirror", service_.Read().rows, store_);
     for (const auto& [name, died] : objects.dead) {
       if (mirrored.needed.contains(name)) result_->probes.Hit(Probe::kDeathsWithheld);
     }
+  }
+
+  // Returns a retained slot, and the cluster that has had its state. Both are null if there is
+  // none.
+  std::pair<const mirror::Fence*, Generation*> ChooseRetained() {
+    if (service_.bucket() == nullptr || !current_->Settled() || !Uploading()) return {};
+    owners_[current_->cluster().history().state().position().lineage()] = current_;
+    const mirror::Fence* const slot =
+        service_.bucket()->ChooseRetained(Draw(world_.now().value, 0, UINT32_MAX));
+    if (slot == nullptr || slot->last == 0 || !owners_.contains(slot->lineage)) return {};
+    return {slot, owners_[slot->lineage]};
+  }
+
+  // Each retained moment has the tree of that moment, with all its data.
+  void CheckRetained() {
+    const auto [slot, owner] = ChooseRetained();
+    if (slot == nullptr) return;
+    const MirrorImage image = service_.Read(slot);
+    CompareRows("retention", owner->cluster().history().MirroredRowsAt(slot->last), image.rows);
+    CheckObjects("a retained moment", image.rows, store_);
+    result_->probes.Hit(Probe::kMomentsRead);
   }
 
   // Uploads that no master ever heard of stay in the store. So do objects whose deletion was late.
@@ -229,7 +257,7 @@ class Run {
     current_->cluster().history().RecoverFrom(&before->cluster().history());
     current_->Start();
     Await("a log in Tablestore", [&] { return current_->Settled(); });
-    const uint64_t last = tablestore_.MirrorFence()->kept_after;
+    const uint64_t last = service_.MirrorFence()->kept_after;
     CheckNothingMirroredIsLost(last, *before);
     CompareRows("recovery", before->cluster().history().MirroredRowsAt(last),
                 current_->cluster().history().MirroredRowsAt(last));
@@ -270,11 +298,36 @@ class Run {
     current_->nemesis().LoseAllDisks(old_copies);
     // In the middle of the load, and longer than any call is repeated.
     if (config_.faults.Has(FaultKind::kTablestoreOutage))
-      tablestore_.PlanOutage(Draw(21, 0, 15), 12 * kSecond);
+      service_.tablestore()->PlanOutage(Draw(21, 0, 15), 12 * kSecond);
     MakeProgress(RunPhase::kLastChange, healed);
   }
 
   // ---- The loss of a cluster, and the recovery ----
+
+  // Aims `recovering` at a retained moment, if the floor cannot pass that during the recovery.
+  // Returns the cluster whose state is to be loaded, or null.
+  Generation* ChooseTarget(node::MirrorConfig* recovering) {
+    const auto [slot, owner] = ChooseRetained();
+    if (slot == nullptr || recovering->upload_limits.bucket.retention < config_.recovery_bound)
+      return nullptr;
+    recovering->load_limits.target.position = mirror::PositionOf(slot->lineage, slot->last);
+    return owner;
+  }
+
+  // A clone loads an earlier moment, while the cluster goes on.
+  void Clone() {
+    node::MirrorConfig cloning = config_.node.mirror;
+    cloning.upload = cloning.wait = false;
+    cloning.recovery = cloning.load_limits.clone = true;
+    const Generation* const source = ChooseTarget(&cloning);
+    if (source == nullptr) return;
+    Generation* const clone = Add(cloning);
+    clone->cluster().history().RecoverFrom(&source->cluster().history());
+    clone->Start();
+    AwaitRecovery(clone, *source);
+    result_->probes.Hit(Probe::kClones);
+    clone->Destroy();
+  }
 
   void LoseAndRecover() {
     Generation* const lost = current_;
@@ -292,11 +345,15 @@ class Run {
     node::MirrorConfig recovering = config_.node.mirror;
     recovering.upload = recovering.wait = false;
     recovering.recovery = true;
+    const Generation* source =
+        Draw(6, 0, 2) > 0 && fate != kLivesOn ? ChooseTarget(&recovering) : nullptr;
+    result_->probes.Hit(Probe::kWentBack, source != nullptr ? 1 : 0);
+    if (source == nullptr) source = lost;
     std::vector<Generation*> racers;
     const uint64_t count = Draw(2, 0, 3) == 0 ? 2 : 1;
     for (uint64_t i = 0; i < count; ++i) {
       racers.push_back(Add(recovering));
-      racers.back()->cluster().history().RecoverFrom(&lost->cluster().history());
+      racers.back()->cluster().history().RecoverFrom(&source->cluster().history());
     }
     if (fate == kLivesOn) {
       RecoverTooEarly(lost, racers);
@@ -305,7 +362,7 @@ class Run {
       for (Generation* racer : racers) racer->Start();
     }
     current_ = racers.front();
-    for (Generation* racer : racers) AwaitRecovery(racer, *lost);
+    for (Generation* racer : racers) AwaitRecovery(racer, *source);
     if (fate == kSleeps) {
       lost->WakeUp();
       result_->probes.Hit(Probe::kSleepersWoken);
@@ -318,7 +375,7 @@ class Run {
   void RecoverTooEarly(Generation* lost, const std::vector<Generation*>& racers) {
     current_ = lost;
     const raft::Term term = TermOf(*lost);
-    const std::optional<mirror::Fence> fence = tablestore_.MirrorFence();
+    const std::optional<mirror::Fence> fence = service_.MirrorFence();
     for (Generation* racer : racers) racer->Start();
     // Then the writer comes back at about the time of the seal.
     const bool cut_off =
@@ -356,6 +413,7 @@ class Run {
                                  kTablestoreLate, kTablestoreLost, kTablestorePartial}) {
       if (world_.Possible(kind)) return true;
     }
+    if (service_.bucket() != nullptr && world_.Possible(kTablestoreSlow)) return true;
     // These are rare, and excuse a seal only if they have struck lately.
     const Schedule past = world_.director().Recorded();
     return std::any_of(past.incidents.begin(), past.incidents.end(), [&](const Incident& one) {
@@ -539,6 +597,7 @@ class Run {
     }
     current_->cluster().history().CheckTree();
     CheckContents();
+    CheckRetained();
     current_->data_path().CheckAtRest();
     CountUseless();
     for (const NodeId node : healed) {
@@ -561,7 +620,7 @@ class Run {
     const ns::MirrorRecord& kept = current_->cluster().history().state().mirror().record;
     if (kept.state != ns::MirrorState::kOn) return;
     if (kept.begins != 0) result_->probes.Hit(Probe::kBackfillsCompared);
-    const MirrorImage image = ReadMirror(&tablestore_);
+    const MirrorImage image = service_.Read();
     if (image.fence.last != current_->cluster().history().mutations()) {
       Violate("mirror", absl::StrCat("at rest the mirror has ", image.fence.last, " of ",
                                      current_->cluster().history().mutations()));
@@ -597,12 +656,13 @@ class Run {
   size_t hits_told_ = 0;
   RunResult* result_;
   World world_;
-  Tablestore tablestore_;
+  MirrorService service_;
   BlockStore store_;
   ObjectLedger ledger_;
   // All clusters are kept, because their events may still be in the queue.
   std::vector<std::unique_ptr<Generation>> generations_;
   Generation* current_ = nullptr;
+  std::map<uint64_t, Generation*> owners_;  // of the mirror in a bucket, by lineage
   std::vector<SearchOperation> search_history_;
   Micros next_tree_;
 };
@@ -617,7 +677,8 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
   if (trace != nullptr) *trace << "seed " << options.seed << ": " << result.config << "\n";
   result.violation = CatchViolation([&] {
     if (options.part == Tier::kNamespace) RunNamespaceTier(&world, options.bugs);
-    if (options.part == Tier::kMirror) RunMirrorTier(&world, &result.probes, config);
+    if (options.part == Tier::kMirror || options.part == Tier::kSlots)
+      RunMirrorTier(&world, &result.probes, config);
     if (options.part == Tier::kBucket) RunBucketTier(&world, config);
     if (options.part == Tier::kPipeline) RunPipelineTier(&world, &result.probes, config);
   });
@@ -632,8 +693,9 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
 
 RunResult RunSeed(const RunOptions& options, std::ostream* trace, const RunHooks& hooks) {
   const RunConfig config = DrawConfig(options);
-  // That tier is a very small cluster.
-  if (options.part && options.part != Tier::kJournal) return RunPart(config, trace, hooks);
+  // Those tiers are clusters.
+  if (options.part && options.part != Tier::kJournal && options.part != Tier::kRetention)
+    return RunPart(config, trace, hooks);
   RunResult result;
   result.config = config.ToString();
   if (trace != nullptr) *trace << "seed " << options.seed << ": " << result.config << "\n";

@@ -44,14 +44,17 @@ MirrorImage ReadMirror(Tablestore* tablestore) {
         if (answer.error.has_value()) return absl::NotFoundError(ots::FormatError(*answer.error));
         return std::move(answer.body);
       });
-  const absl::StatusOr<mirror::Fence> newest = inspector.ReadFence();
+  return ReadMirror(&inspector, inspector.ReadFence());
+}
+
+MirrorImage ReadMirror(mirror::Inspector* inspector, const absl::StatusOr<mirror::Fence>& newest) {
   RequireSound(newest.status());
   const std::optional<mirror::Fence> fence = mirror::ReadableCopy(*newest);
   if (!fence.has_value()) Violate("mirror", "no copy is complete");
   mirror::Image image(*fence);
-  RequireSound(inspector.ScanJournal(
+  RequireSound(inspector->ScanJournal(
       *fence, image.next(), [&](const mirror::JournalRun& run) { return image.AddRun(run); }));
-  RequireSound(inspector.ScanBase(*fence, [&](std::vector<mirror::DataRow> rows) {
+  RequireSound(inspector->ScanBase(*fence, [&](std::vector<mirror::DataRow> rows) {
     for (mirror::DataRow& row : rows) image.AddData(std::move(row));
     return absl::OkStatus();
   }));

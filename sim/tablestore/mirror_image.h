@@ -6,6 +6,7 @@
 
 #include "core/kv/memory_store.h"
 #include "core/mirror/fence.h"
+#include "core/mirror/inspector.h"
 #include "core/ots/row.h"
 #include "sim/tablestore/tablestore.h"
 
@@ -23,6 +24,7 @@ struct MirrorImage {
 // Reads the mirror as docs/internals/formats/mirror.md says, without faults. Uses other code than a
 // recovery does. Violates if the mirror contradicts itself.
 MirrorImage ReadMirror(Tablestore* tablestore);
+MirrorImage ReadMirror(mirror::Inspector* inspector, const absl::StatusOr<mirror::Fence>& newest);
 
 // Violates if the fence says that a backfill has copied up to a row that is not there.
 void CheckBackfill(Tablestore* tablestore, const mirror::Fence& fence);

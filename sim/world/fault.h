@@ -73,6 +73,7 @@ enum class FaultKind : uint8_t {
   kTablestoreDenied,    // a request is rejected with an error that no retry helps against
   kTablestoreGarbled,   // a request takes effect, but its answer cannot be decoded
   kStoreError,          // a bucket rejects a request, garbles its answer, or forgets uploads
+  kStoreUnfit,          // the bucket of a mirror ignores the condition of a create
   kCount,
 };
 

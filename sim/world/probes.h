@@ -182,7 +182,15 @@ namespace jfs::sim {
   X(kEntriesToOld, "appends from today's version to the last release")  \
   X(kEntriesToNew, "appends from the last release to today's version")  \
   X(kTooOldRefused, "calls refused because a master is too old")        \
-  X(kSnapshotsAcross, "snapshot messages between the versions")
+  X(kSnapshotsAcross, "snapshot messages between the versions")         \
+  X(kSlotsSwept, "slots deleted")                                       \
+  X(kTablesSwept, "tables and manifests deleted")                       \
+  X(kMomentsRead, "retained moments compared")                          \
+  X(kClones, "clones loaded")                                           \
+  X(kWentBack, "recoveries to an earlier moment")                       \
+  X(kSlotsCreatedAgain, "slots created again after their deletion")     \
+  X(kUnfitStores, "stores that ignore the condition")                   \
+  X(kLastGoodLoaded, "last good positions loaded")
 
 enum class Probe : uint8_t {
 #define JFS_SIM_PROBE_ENUM(name, text) name,
@@ -191,9 +199,11 @@ enum class Probe : uint8_t {
       kCount
 };
 inline constexpr int kProbes = static_cast<int>(Probe::kCount);
-// The list has three parts: for campaigns with the backend raft, with ots, and with mixed versions.
+// The list has four parts: for campaigns with the backend raft, with ots, with mixed versions, and
+// with a mirror in a bucket.
 inline constexpr Probe kFirstJournalProbe = Probe::kFencesTaken;
 inline constexpr Probe kFirstMixedProbe = Probe::kUpgrades;
+inline constexpr Probe kFirstSlotProbe = Probe::kSlotsSwept;
 
 inline constexpr std::array<std::string_view, kProbes> kProbeTexts = {
 #define JFS_SIM_PROBE_TEXT(name, text) text,

@@ -8,8 +8,10 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstdio>
 #include <cstring>
+#include <thread>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -23,9 +25,6 @@ namespace jfs::storage {
 namespace {
 
 constexpr long kCurlBufferBytes = 256 << 10;
-// A page of a list has some 300 KB.
-constexpr size_t kMaxBodyBytes = size_t{16} << 20;
-
 // One exchange, as libcurl's callbacks see it.
 struct Transfer {
   const OutgoingRequest& request;
@@ -38,7 +37,7 @@ struct Transfer {
   curl_off_t moved = 0;  // bytes in both directions
   bool stalled = false;
   HttpAnswer answer = {};
-  uint64_t sent = 0;   // bytes of the file
+  uint64_t sent = 0;   // bytes of the file, or of a held body
   int file_error = 0;  // errno
 
   Duration moving() const { return first_progress == kNever ? 0 : last_progress - first_progress; }
@@ -58,6 +57,19 @@ size_t ReadFile(char* out, size_t size, size_t count, void* user) {
   return static_cast<size_t>(got);
 }
 
+size_t ReadHeldBody(char* out, size_t size, size_t count, void* user) {
+  auto* const self = static_cast<Transfer*>(user);
+  std::string_view rest = self->request.body.substr(self->sent);
+  if (rest.size() > 1) {
+    rest.remove_suffix(1);
+  } else if (!rest.empty()) {
+    std::this_thread::sleep_for(std::chrono::microseconds(self->request.body_options.hold));
+  }
+  const size_t bytes = rest.copy(out, size * count);
+  self->sent += bytes;
+  return bytes;
+}
+
 // Lets libcurl begin again if a kept connection turns out to be closed. To do a request twice does
 // no harm here.
 int SeekFile(void* user, curl_off_t offset, int origin) {
@@ -74,8 +86,9 @@ size_t TakeBody(char* data, size_t size, size_t count, void* user) {
   curl_easy_getinfo(self->easy, CURLINFO_RESPONSE_CODE, &status);
   const std::span<char> to = self->request.to;
   const bool success = status >= 200 && status < 300;
-  const size_t room =
-      success && !to.empty() ? to.size() - answer.received : kMaxBodyBytes - answer.body.size();
+  const size_t room = success && !to.empty()
+                          ? to.size() - answer.received
+                          : self->request.body_options.max_answer_bytes - answer.body.size();
   if (bytes > room) {
     answer.too_long = true;
     return 0;  // ends the exchange
@@ -117,11 +130,13 @@ std::string HeaderOf(CURL* easy, const char* name) {
 }
 
 void SetMethod(CURL* easy, const OutgoingRequest& request, Transfer* transfer) {
-  if (request.file.fd >= 0) {
+  const bool from_file = request.file.fd >= 0;
+  if (from_file || request.body_options.hold > 0) {
     CHECK(request.method == "PUT") << request.method;
     curl_easy_setopt(easy, CURLOPT_UPLOAD, 1L);
-    curl_easy_setopt(easy, CURLOPT_INFILESIZE_LARGE, static_cast<curl_off_t>(request.file.bytes));
-    curl_easy_setopt(easy, CURLOPT_READFUNCTION, &ReadFile);
+    curl_easy_setopt(easy, CURLOPT_INFILESIZE_LARGE,
+                     static_cast<curl_off_t>(from_file ? request.file.bytes : request.body.size()));
+    curl_easy_setopt(easy, CURLOPT_READFUNCTION, from_file ? &ReadFile : &ReadHeldBody);
     curl_easy_setopt(easy, CURLOPT_READDATA, transfer);
     curl_easy_setopt(easy, CURLOPT_SEEKFUNCTION, &SeekFile);
     curl_easy_setopt(easy, CURLOPT_SEEKDATA, transfer);
@@ -243,6 +258,7 @@ absl::StatusOr<HttpAnswer> HttpClient::Exchange(const OutgoingRequest& request,
   answer.etag = HeaderOf(easy, "ETag");
   answer.content_range = HeaderOf(easy, "Content-Range");
   answer.date = HeaderOf(easy, "Date");
+  answer.last_modified = HeaderOf(easy, "Last-Modified");
   return std::move(answer);
 }
 

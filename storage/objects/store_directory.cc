@@ -30,17 +30,18 @@ std::string FolderOf(const std::string& name) {
   return slash == std::string::npos ? "." : name.substr(0, slash);
 }
 
-absl::StatusOr<std::unique_ptr<StoreDirectory>> StoreDirectory::Open(const std::string& path) {
+absl::StatusOr<std::unique_ptr<StoreDirectory>> StoreDirectory::Open(const std::string& path,
+                                                                     std::string_view store) {
   absl::StatusOr<os::UniqueFd> fd = os::OpenDirectory(path);
   if (absl::IsNotFound(fd.status())) {
     return absl::NotFoundError(
-        Concat("the directory of the block store, ", path,
+        Concat("the directory of ", store, ", ", path,
                ", does not exist. If it is on a disk or a share, mount that first. Otherwise "
-               "create the directory. It is not created here, because then blocks could get onto "
+               "create the directory. It is not created here, because then data could get onto "
                "the wrong disk"));
   }
   if (!fd.ok()) return fd.status();
-  return std::unique_ptr<StoreDirectory>(new StoreDirectory(path, *std::move(fd)));
+  return std::unique_ptr<StoreDirectory>(new StoreDirectory(path, store, *std::move(fd)));
 }
 
 bool StoreDirectory::IsAt(const std::string& path) const {
@@ -80,7 +81,7 @@ absl::Status StoreDirectory::CheckExists() const {
   struct stat info;
   if (fstat(fd(), &info) == 0 && info.st_nlink > 0) return absl::OkStatus();
   return absl::UnavailableError(
-      Concat("the directory of the block store, ", path_,
+      Concat("the directory of ", store_, ", ", path_,
              ", was removed, or its share is gone. Bring it back, and restart this server"));
 }
 

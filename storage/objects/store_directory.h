@@ -19,14 +19,16 @@ namespace jfs::storage {
 // Returns the folder of `name`, or "." for the store's own directory.
 std::string FolderOf(const std::string& name);
 
-// The directory of a FileStore, with the folders below it. Any thread may call any function.
+// The directory of a FileStore or a mirror, with the folders below it. Any thread may call any
+// function.
 //
 // The directory stays open, and everything is found from there. So a disk that is unmounted, or
 // mounted above it, cannot lead a running process to another directory with the same path.
 class StoreDirectory {
  public:
-  // `path` must exist. NotFound says what to do if it does not.
-  static absl::StatusOr<std::unique_ptr<StoreDirectory>> Open(const std::string& path);
+  // `path` must exist. NotFound says what to do if it does not. `store` is for messages.
+  static absl::StatusOr<std::unique_ptr<StoreDirectory>> Open(
+      const std::string& path, std::string_view store = "the block store");
 
   // For openat and the like.
   int fd() const { return fd_.get(); }
@@ -53,9 +55,10 @@ class StoreDirectory {
   absl::Status Error(int error_number, const std::string& what, const std::string& name) const;
 
  private:
-  StoreDirectory(std::string path, os::UniqueFd fd) : path_(std::move(path)), fd_(std::move(fd)) {}
+  StoreDirectory(std::string path, std::string_view store, os::UniqueFd fd)
+      : path_(std::move(path)), store_(store), fd_(std::move(fd)) {}
 
-  const std::string path_;
+  const std::string path_, store_;
   const os::UniqueFd fd_;
   std::mutex mutex_;
   std::set<std::string> durable_folders_;  // guarded by mutex_

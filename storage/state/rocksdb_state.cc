@@ -310,8 +310,23 @@ absl::Status RocksdbState::WaitForCompactions() {
   }
 }
 
-absl::Status RocksdbState::Ingest(const WriteBuffer& buffer) {
-  const std::string file = os::JoinPath(path_, kIncomingFile);
+// In a sorted bulk load, the keys of a kind go on where the last buffer ended. A file of their own
+// overlaps no other, so RocksDB never has to rewrite it.
+std::vector<std::string> RocksdbState::ChooseCuts(const WriteBuffer& buffer) const {
+  const size_t many = std::max<size_t>(buffer.rows() * 2 / 5, 1000);
+  std::vector<std::string> cuts;
+  bool goes_on = false;
+  for (size_t kind = 0; kind + 1 < last_keys_.size(); ++kind) {
+    const std::string first(1, static_cast<char>(kind));
+    if (buffer.RowsOfKind(first[0]) < many) continue;
+    goes_on = goes_on || WriteBuffer::Cursor(&buffer, first).change().key > last_keys_[kind];
+    cuts.insert(cuts.end(), {first, std::string(1, static_cast<char>(kind + 1))});
+  }
+  return goes_on ? cuts : std::vector<std::string>();
+}
+
+absl::Status RocksdbState::WriteTable(const std::string& file, const std::string& end,
+                                      WriteBuffer::Cursor* at) {
   // After a crash, this may be a second name of a table file. To write over it would destroy that.
   const StateFiles io(options_.env->GetFileSystem());
   JFS_ASSIGN_OR_RETURN(const bool left_over, io.Exists(file));
@@ -321,16 +336,34 @@ absl::Status RocksdbState::Ingest(const WriteBuffer& buffer) {
   rocksdb::SstFileWriter table(rocksdb::EnvOptions(options), options, db_->DefaultColumnFamily(),
                                /*invalidate_page_cache=*/false, rocksdb::Env::IO_HIGH);
   rocksdb::Status status = table.Open(file);
-  for (WriteBuffer::Cursor at(&buffer, ""); status.ok() && at.Valid(); at.Next()) {
-    const auto [key, value] = at.change();
+  std::array<std::string_view, 256> last;
+  for (; status.ok() && at->Valid(); at->Next()) {
+    const auto [key, value] = at->change();
+    if (!end.empty() && key >= end) break;
+    if (!key.empty()) last[static_cast<uint8_t>(key[0])] = key;
     status = value ? table.Put(ToSlice(key), ToSlice(*value)) : table.Delete(ToSlice(key));
   }
-  if (status.ok()) status = table.Finish();
+  for (size_t kind = 0; kind < last.size(); ++kind) {
+    if (!last[kind].empty()) last_keys_[kind] = last[kind];
+  }
+  return FromRocksdb(status.ok() ? table.Finish() : status, "write", path_);
+}
+
+absl::Status RocksdbState::Ingest(const WriteBuffer& buffer) {
+  std::vector<std::string> ends = ChooseCuts(buffer);
+  ends.emplace_back();
+  std::vector<std::string> files;
+  WriteBuffer::Cursor at(&buffer, "");
+  for (const std::string& end : ends) {
+    if (!at.Valid() || (!end.empty() && at.change().key >= end)) continue;
+    files.push_back(os::JoinPath(path_, kIncomingFile + std::string(files.size(), '+')));
+    JFS_RETURN_IF_ERROR(WriteTable(files.back(), end, &at));
+  }
   rocksdb::IngestExternalFileOptions ingest;
   ingest.move_files = true;
   ingest.write_global_seqno = false;  // the MANIFEST has it, and the file stays as it was synced
-  if (status.ok()) status = db_->IngestExternalFile({file}, ingest);
-  return FromRocksdb(status, "write", path_);
+  // One record of the MANIFEST has all files.
+  return FromRocksdb(db_->IngestExternalFile(files, ingest), "write", path_);
 }
 
 void RocksdbState::StopWriter() {

@@ -1,6 +1,7 @@
 #ifndef STORAGE_STATE_ROCKSDB_STATE_H_
 #define STORAGE_STATE_ROCKSDB_STATE_H_
 
+#include <array>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
@@ -10,6 +11,7 @@
 #include <string>
 #include <string_view>
 #include <thread>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -112,12 +114,18 @@ class RocksdbState : public kv::StateStore {
   void RunWriter();
   absl::Status WaitForCompactions();
   absl::Status Ingest(const WriteBuffer& buffer);
+  // Returns the keys at which the buffer is cut into files, in order.
+  std::vector<std::string> ChooseCuts(const WriteBuffer& buffer) const;
+  // Writes the changes from `*at` to before `end`, or all if that is empty.
+  absl::Status WriteTable(const std::string& file, const std::string& end, WriteBuffer::Cursor* at);
   // Returns when the writer has ended. It leaves the buffers that it has not begun.
   void StopWriter();
 
   const StateOptions options_;
   const std::string path_;
   std::unique_ptr<rocksdb::DB> db_;
+  // By first byte: the last key in the last buffer that had one. Only for the writer's thread.
+  std::array<std::string, 256> last_keys_;
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;

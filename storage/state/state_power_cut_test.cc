@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -119,6 +120,35 @@ TEST_P(PowerCuts, LeaveTheStateAfterOneBatch) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, PowerCuts, testing::Range<uint64_t>(1, 41));
+
+TEST(StateStore, ABufferOfSeveralFilesIsDurableAsAWhole) {
+  Random random(7);
+  kv::WriteBatch batch = StateModel().Next(random);
+  for (int i = 0; i < 2000; ++i) batch.Put(absl::StrCat("\xf0", i), "sorted");
+  batch.Put("\xf1", "last");
+  std::mutex mutex;
+  std::vector<std::shared_ptr<DroppingFileSystem>> cuts;
+  {
+    Machine machine(Machine::EmptyDisk());
+    machine.Start();
+    machine.disk->SetHook([&](uint64_t operation) {
+      const std::lock_guard<std::mutex> lock(mutex);
+      cuts.push_back(machine.disk->PowerCut(operation));
+    });
+    ASSERT_EQ(machine.directory->store()->Write(batch), absl::OkStatus());
+    ASSERT_TRUE(machine.directory->Flush().ok());
+  }
+  std::set<size_t> counts;
+  for (const auto& disk : cuts) {
+    Machine machine(disk);
+    machine.Start();
+    size_t rows = 0;
+    for (auto at = machine.directory->store()->Scan("", ""); at->Valid(); at->Next()) ++rows;
+    counts.insert(rows);
+  }
+  counts.erase(batch.changes().size());
+  EXPECT_EQ(counts, std::set<size_t>{0});
+}
 
 // Persisted() never claims more than a power cut leaves, also while RocksDB flushes by itself.
 TEST(StateStore, PersistedIsNeverAheadOfTheDisk) {

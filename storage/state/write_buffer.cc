@@ -79,6 +79,12 @@ std::optional<WriteBuffer::Change> WriteBuffer::Find(std::string_view key) const
   return at->record->change();
 }
 
+size_t WriteBuffer::rows() const {
+  size_t rows = 0;
+  for (const Tree& tree : trees_) rows += tree.size();
+  return rows;
+}
+
 WriteBuffer::Cursor::Cursor(const WriteBuffer* buffer, std::string_view lower)
     : buffer_(buffer),
       additions_(buffer->additions_),

@@ -60,6 +60,9 @@ class WriteBuffer {
   // Returns the last change of `key`, if there is one. The views are valid until the next Add.
   std::optional<Change> Find(std::string_view key) const;
 
+  // Returns the number of keys, or of those with this first byte.
+  size_t rows() const;
+  size_t RowsOfKind(char kind) const { return trees_[1 + static_cast<uint8_t>(kind)].size(); }
   bool empty() const { return bytes_ == 0; }
   // Returns about how much memory the changes take.
   uint64_t bytes() const { return bytes_; }

@@ -7,6 +7,7 @@ acknowledged operations, or the mirror was too fast for the test to show anythin
 
   --runs N       number of runs (default: 10)
   --tree DIR     the tree to import (default: /usr/share)
+  --store KIND   keep mirror and blocks in a directory, in minio or in seaweedfs (default: the mirror is in Tablestore)
   --backend ots  keep the log in Tablestore: there is no recovery, and nothing acknowledged may be lost
   --delay MS     added latency of each request to Tablestore (default: 300; 10 with --backend ots)
   --seed N       seed of the random points
@@ -14,6 +15,7 @@ acknowledged operations, or the mirror was too fast for the test to show anythin
   --bin DIR      directory of the programs (default: JFS_BIN, else they are built)
 """
 
+import contextlib
 import itertools
 import os
 import random
@@ -21,6 +23,8 @@ import re
 import shutil
 import threading
 
+import object_stores
+import pytest
 from harness import Client, run, wait_for
 from loads import acknowledgements, copy_files, import_undisturbed, import_until, make_files, verified, verify_copies
 
@@ -50,15 +54,27 @@ class Copier(threading.Thread):
         return verify_copies(check, self.cluster, client, f"/{self.name}", self.home, self.marks, position)
 
 
-def test_disaster(check, option, work, cluster):
+@pytest.fixture
+def stores(option, work):
+    """The flags of tools/cluster for the mirror and the blocks."""
+    kind = option("store")
+    with contextlib.ExitStack() as stack:
+        if kind in (None, "directory"):
+            yield ["--mirror-dir" if kind else "--backend=ots" if option("backend") else "--mirror"]
+            return
+        store = stack.enter_context(object_stores.start(kind, work / "store"))
+        yield [*(f"--set={line}" for line in store.mirror_settings("all")), *(f"--set-data={line}" for line in store.settings("all"))]
+
+
+def test_disaster(check, option, work, stores, cluster):
     runs, tree, seed, ots = option("runs", 10), option("tree", "/usr/share"), option("seed", os.getpid()), option("backend")
     chance, delay = random.Random(seed), option("delay", 10 if ots else 300)
-    cluster.start(data_servers=2, flags=["--backend=ots" if ots else "--mirror"], groups=None)
+    cluster.start(data_servers=2, flags=stores, groups=None)
     client = Client(work / "client", cluster.masters)
 
     def delay_requests():
         # ots_mock forgets its faults when it restarts.
-        for flags in ["-XDELETE"], ["--data", f"delay:ms={delay}"]:
+        for flags in [] if option("store") else (["-XDELETE"], ["--data", f"delay:ms={delay}"]):
             run("curl", "-fsS", "--noproxy", "*", *flags, cluster("control") + "/faults").must()
 
     delay_requests()
@@ -69,7 +85,7 @@ def test_disaster(check, option, work, cluster):
     old.last.must()
     cluster.wait_for_synced(120)
     counts = cluster.fs("-count", "/undisturbed").must()
-    print(f"seed {seed}; an undisturbed import acknowledges {expected} operations; Tablestore is {delay} ms slower")
+    print(f"seed {seed}; an undisturbed import acknowledges {expected} operations; the mirror is in {option('store', f'Tablestore, {delay} ms away')}")
 
     losses, checked, files = [], 0, 0
     for number in range(1, runs + 1):

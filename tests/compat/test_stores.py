@@ -1,6 +1,6 @@
 """Object stores as they are deployed: with a host name, a private CA, a proxy, temporary credentials or a slow line.
 
-test_requests, test_check_store and test_slow_line use the chosen store. The others need features of MinIO.
+test_requests, test_check_store, test_mirror and test_slow_line use the chosen store. The others need features of MinIO.
 
   --store KIND  minio (default), seaweedfs or swift, unless JFS_S3_ENDPOINT, JFS_S3_ACCESS_KEY and JFS_S3_SECRET name a store
   --bin DIR     directory of the programs (default: JFS_BIN, else they are built)
@@ -15,6 +15,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import object_stores
+import pytest
 from harness import ROOT, Client, free_port, random_file, run, wait_for
 from relay import relay, serving
 
@@ -50,6 +51,33 @@ def test_check_store(check, programs, work, store):
     }.items():
         result = check_store(programs, work, store.settings("checked", **changes))
         check.that(advice, result.returncode == 1 and advice in result.out and store.secret not in result.text, result)
+
+
+def test_mirror(check, option, work, store, cluster):
+    """Mirror and blocks share a bucket and a directory."""
+    if option("store") == "swift":
+        pytest.skip("Swift has no conditional writes")
+    cluster.start(*store.mirror_settings("all"), "namespace.mirror.seal-after-ms=1000", masters=1, data_servers=1,
+                  data_settings=store.settings("all"), groups=None)
+    cluster.fs("-put", random_file(work / "file", 100_000), "/file").must()
+    for command in "-metaBackfill", "-metaVerify", "-rehearse":
+        check.succeeds(command, cluster.jfs(command))
+    cluster("kill-all")
+    cluster("wipe")
+    cluster.recover(120)
+    cluster.end_recovery()
+    check.reads("the bucket is enough", cluster.fs("-cat", "/file"), work / "file")
+
+
+def test_a_store_that_ignores_the_condition_is_refused(check, work, cluster):
+    with object_stores.minio(work / "old", version="2024.02.06.21.36.22") as store:
+        cluster.start(masters=1, groups=None)
+        cluster("change", *store.mirror_settings("unfit"))
+        cluster("restart")
+        result = cluster.jfs("-metaBackfill")
+        print(result.text)
+        check.that("the refusal says why", not result.ok and "ignores the condition of a write" in result.text, result)
+        check.that("nothing is stored", not store.objects("unfit"))
 
 
 def test_slow_line(check, work, store, cluster):

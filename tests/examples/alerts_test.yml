@@ -36,6 +36,8 @@ tests:
       - {series: 'jfs_mirror_lag_mutations', values: 5x30}
       - {series: 'jfs_mirror_appends', values: 0+9x30}
       - {series: 'jfs_mirror_stale', values: 0x30}
+      - {series: 'jfs_mirror_stopped', values: 0x30}
+      - {series: 'jfs_rehearsal_success_timestamp_seconds', values: 0x30}
       - {series: 'jfs_recovery_state', values: 2x30}
       - {series: 'jfs_audit_dropped_lines', values: 0x30}
     promql_expr_test:
@@ -78,12 +80,14 @@ tests:
       - {series: 'jfs_mirror_lag_mutations', values: 5+5x30}
       - {series: 'jfs_mirror_appends', values: 7x30}
       - {series: 'jfs_mirror_stale', values: 1x30}
+      - {series: 'jfs_mirror_stopped', values: 1x30}
+      - {series: 'jfs_rehearsal_success_timestamp_seconds', values: -100000x30}
       - {series: 'jfs_recovery_state', values: 3x30}
       - {series: 'jfs_audit_dropped_lines', values: 0+1x30}
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{value: 26}]
+        exp_samples: [{value: 28}]
   - name: no leader
     interval: 1m
     input_series:

@@ -13,8 +13,8 @@ import urllib.request
 
 ROOT = os.path.dirname(os.path.realpath("WORKSPACE"))
 PROGRAMS = ["server/master/namespaced", "server/data/storaged", "cli/jindo", "ots_mock/server/ots_mock"]
-# What Prometheus adds by itself.
-OWN_METRICS = {"up"}
+# What Prometheus adds by itself, and what `jindo jfs -rehearse` writes.
+OWN_METRICS = {"up", "jfs_rehearsal_success_timestamp_seconds"}
 OWN_LABELS = {"instance", "job"}
 GROUPING = r"\b(?:by|without|on|ignoring)\s*\(([^)]*)\)"
 SECONDS = 30

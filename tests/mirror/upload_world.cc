@@ -64,7 +64,8 @@ void UploadWorld::Step(Leader* leader) {
   sim::OutboxReader reader(history_, entries,
                            leader->frozen_.has_value() ? leader->trimmed_ : replicated_);
   const std::vector<CallEnded> ended = std::exchange(leader->ended_, {});
-  UploadOutput out = leader->uploader_->Step(service_.now(), reader.end(), &reader, ended);
+  UploadOutput out =
+      leader->uploader_->Step(service_.now(), WallMillis(), reader.end(), &reader, ended);
   if (!out.fatal.ok()) Note(Concat("fatal: ", out.fatal.ToString()));
   for (const Event& event : out.events) leader->notes_.push_back(event.text);
   leader->admitted_ |= out.admitted;

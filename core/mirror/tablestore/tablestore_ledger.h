@@ -21,6 +21,10 @@ class TablestoreLedger final : public Ledger {
   void set_atomic_writes(AtomicWrites how) { atomic_writes_ = how; }
 
   NextCall Read() override;
+  // Tablestore retains no earlier moments.
+  Step Find(const Fence& fence, const RecoveryTarget&) override {
+    return Result{.fence = ReadableCopy(fence)};
+  }
   NextCall Write(const FenceChange& change) override;
   Step CheckLock(const Fence& fence) override;
   Step Continue(Micros now, const StoreOutcome& outcome) override;

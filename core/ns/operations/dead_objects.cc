@@ -57,7 +57,9 @@ Position LastSafeDeath(const State& state) {
   const uint16_t lineage = state.counters.lineage;
   if (mirror.state == MirrorState::kOn) {
     if (state.bugs.Has(PlantedBug::kD01PurgeByApplied)) return state.position();
-    return Position::Of(lineage, mirror.mirrored);
+    const Position mirrored = Position::Of(lineage, mirror.mirrored);
+    if (state.bugs.Has(PlantedBug::kO12ContentsFollowLast)) return mirrored;
+    return std::min(mirrored, Position{mirror.floor.value_or(UINT64_MAX)});
   }
   // After an overflow, and during a backfill, a recovery gets the mirror from before.
   if (mirror.state != MirrorState::kOff && !mirror.foreign) return {};

@@ -59,8 +59,12 @@ absl::Status AddRow(const kv::View& view, Prefix prefix, std::string_view key,
 // See UsedObjects::alone.
 Position LastAlone(const State& state) {
   const Position safe = LastSafeDeath(state);
-  const bool mirrored = state.outbox.record().state == MirrorState::kOn;
-  return mirrored || safe.packed == 0 ? safe : Position{~uint64_t{0}};
+  const MirrorRecord& mirror = state.outbox.record();
+  if (safe.packed == 0) return safe;
+  if (mirror.state != MirrorState::kOn) return Position{~uint64_t{0}};
+  // Retained moments of an earlier lineage may need objects that this one has never known.
+  const uint16_t lineage = state.counters.lineage;
+  return safe.lineage() == lineage ? Position::Of(lineage, mirror.mirrored) : Position{};
 }
 
 }  // namespace

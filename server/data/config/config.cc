@@ -118,84 +118,11 @@ absl::Status ReadStagingDirs(const ConfigReader& reader, Config* out) {
   return absl::OkStatus();
 }
 
-// Whether `text` can be part of an HTTP header.
-bool FitsIntoHeader(std::string_view text) {
-  return std::all_of(text.begin(), text.end(), [](char c) { return c > 0x20 && c < 0x7f; });
-}
-
-absl::Status CheckDirectory(const ConfigReader& reader, const NamespaceStore& store) {
-  const std::string_view path = std::string_view(store.uri).substr(sizeof "file://" - 1);
-  if (!path.starts_with('/') || path.find_first_not_of('/') == std::string_view::npos) {
-    return reader.Error(NamespaceKeyOf(store.name, "oss.uri"),
-                        Concat("'", store.uri,
-                               "' does not name a directory from the root on, as in "
-                               "file:///mnt/share/blocks"));
-  }
-  for (const char* const field : {"oss.endpoint", "oss.region", "oss.addressing", "oss.access.key",
-                                  "oss.access.secret", "oss.profile", "oss.ca-file", "oss.proxy"}) {
-    const std::string key = NamespaceKeyOf(store.name, field);
-    if (!reader.Text(key).empty()) {
-      return reader.Error(key,
-                          "is only for s3:// and oss://, but the blocks of this namespace are in a "
-                          "directory: remove this line");
-    }
-  }
-  return absl::OkStatus();
-}
-
-// Errors never repeat the access key or its secret.
-absl::Status CheckBucket(const ConfigReader& reader, const NamespaceStore& store) {
-  const std::string uri_key = NamespaceKeyOf(store.name, "oss.uri");
-  const std::string endpoint_key = NamespaceKeyOf(store.name, "oss.endpoint");
-  const std::string id_key = NamespaceKeyOf(store.name, "oss.access.key");
-  const std::string secret_key = NamespaceKeyOf(store.name, "oss.access.secret");
-  // Some programs take oss://ID:SECRET@BUCKET, and a secret may contain a '/'.
-  for (const auto& [key, value] : {std::pair(uri_key, store.uri), {endpoint_key, store.endpoint}}) {
-    if (value.find('@') != std::string::npos) {
-      return reader.Error(key, Concat("cannot have an '@' in it: put the access key into ", id_key,
-                                      " and ", secret_key));
-    }
-  }
-  JFS_RETURN_IF_ERROR(reader.CheckAccessKey(id_key, secret_key));
-  if (!store.profile.empty() && !store.access_key.empty()) {
-    return reader.Error(NamespaceKeyOf(store.name, "oss.profile"),
-                        Concat("has no effect beside ", id_key, ": remove one of them"));
-  }
-  const std::string bucket = store.uri.substr(0, store.uri.find('/', store.uri.find("://") + 3));
-  for (const auto& [key, value] : {std::pair(uri_key, bucket),
-                                   {endpoint_key, store.endpoint},
-                                   {NamespaceKeyOf(store.name, "oss.region"), store.region},
-                                   {id_key, store.access_key}}) {
-    if (!FitsIntoHeader(value)) {
-      return reader.Error(
-          key, "has a blank or another character in it that it cannot have: copy it again");
-    }
-  }
-  const auto find = [&](const std::string& endpoint) {
-    return s3::FindPlace({.uri = store.uri, .endpoint = endpoint, .region = store.region}).status();
-  };
-  const absl::Status found = find(store.endpoint);
-  if (found.ok()) return found;
-  const bool wrong_endpoint = !store.endpoint.empty() && find("https://localhost").ok();
-  return reader.Error(wrong_endpoint ? endpoint_key : uri_key, MessageOf(found));
-}
-
-absl::Status ReadRoute(const ConfigReader& reader, NamespaceStore* store) {
-  const std::string key = NamespaceKeyOf(store->name, "oss.addressing");
-  if (!reader.Text(key).empty()) {
-    std::string word;
-    JFS_RETURN_IF_ERROR(reader.Choice(key, {"auto", "path", "host"}, &word));
-    if (word != "auto")
-      store->addressing = word == "path" ? s3::Addressing::kPath : s3::Addressing::kHost;
-  }
-  return reader.Proxy(NamespaceKeyOf(store->name, "oss.proxy"), &store->proxy);
-}
-
 // The masters know a volume by its URI, so the second namespace would use the first one's service.
-absl::Status CheckOneEndpoint(const ConfigReader& reader, const NamespaceStore& store,
-                              const std::vector<NamespaceStore>& others) {
+absl::Status CheckOneEndpoint(const ConfigReader& reader, const daemon::StoreSettings& store,
+                              const std::vector<daemon::StoreSettings>& others) {
   const s3::Place place = *s3::FindPlace(store.address());
-  for (const NamespaceStore& other : others) {
+  for (const daemon::StoreSettings& other : others) {
     if (!s3::IsAt(place, other.uri) || s3::FindPlace(other.address())->host == place.host) continue;
     return reader.Error(NamespaceKeyOf(store.name, "oss.uri"),
                         Concat("has the bucket and directory of namespace ", other.name,
@@ -209,30 +136,10 @@ absl::Status ReadNamespaces(const ConfigReader& reader, Config* out) {
   JFS_RETURN_IF_ERROR(reader.NamespaceNames(&names));
   JFS_RETURN_IF_ERROR(reader.CheckNamespaceKeys(names));
   for (const std::string& name : names) {
-    const auto text = [&](std::string_view field) {
-      return reader.Text(NamespaceKeyOf(name, field));
-    };
-    NamespaceStore store{.name = name,
-                         .uri = text("oss.uri"),
-                         .endpoint = text("oss.endpoint"),
-                         .region = text("oss.region"),
-                         .access_key = text("oss.access.key"),
-                         .access_secret = text("oss.access.secret"),
-                         .profile = text("oss.profile"),
-                         .ca_file = text("oss.ca-file")};
-    if (store.uri.starts_with("file://")) {
-      JFS_RETURN_IF_ERROR(CheckDirectory(reader, store));
-    } else if (store.uri.starts_with("s3://") || store.uri.starts_with("oss://")) {
-      JFS_RETURN_IF_ERROR(CheckBucket(reader, store));
-      JFS_RETURN_IF_ERROR(ReadRoute(reader, &store));
-      JFS_RETURN_IF_ERROR(CheckOneEndpoint(reader, store, out->namespaces));
-    } else {
-      // The text may contain a user and a password.
-      return reader.Error(NamespaceKeyOf(name, "oss.uri"),
-                          Concat(store.uri.empty() ? "is needed" : "is no place for blocks",
-                                 ": give s3://BUCKET/DIRECTORY, oss://BUCKET.ENDPOINT/DIRECTORY or "
-                                 "file:///DIRECTORY"));
-    }
+    JFS_ASSIGN_OR_RETURN(daemon::StoreSettings store,
+                         daemon::ReadStoreSettings(reader, NamespaceKeyOf(name, "oss.")));
+    store.name = name;
+    if (store.is_bucket()) JFS_RETURN_IF_ERROR(CheckOneEndpoint(reader, store, out->namespaces));
     out->namespaces.push_back(std::move(store));
   }
   return absl::OkStatus();

@@ -10,13 +10,13 @@
 #include "absl/status/statusor.h"
 
 #include "core/blocks/context.h"
-#include "core/s3/place.h"
 #include "net/http/auth.h"
 #include "net/security/kerberos.h"
 #include "net/socket.h"
 #include "server/daemon/command_line.h"
 #include "server/daemon/config_reader.h"
 #include "server/daemon/settings.h"
+#include "server/daemon/store_settings.h"
 
 // The configuration of a data server, from its file and command line. `storaged --help` explains
 // the keys.
@@ -24,23 +24,6 @@
 // Every error names the place of the setting (file and line, or the command line), its key, what is
 // wrong, and what to do.
 namespace jfs::data_server {
-
-// Where the finished blocks of a namespace are kept.
-struct NamespaceStore {
-  std::string name;
-  // "file:///DIRECTORY", "s3://BUCKET/DIRECTORY" or "oss://BUCKET.ENDPOINT/DIRECTORY". With
-  // the first, the members below are empty.
-  std::string uri;
-  std::string endpoint, region;  // as in s3::Address, which has been checked; may be empty
-  // Both set, or both empty for the credential chain. Never part of a message, nor is the proxy.
-  std::string access_key, access_secret;
-  std::string profile = {};  // of the credential chain
-  std::string ca_file = {};  // empty: the authorities of the system
-  std::string proxy = {};
-  s3::Addressing addressing = s3::Addressing::kAuto;
-
-  s3::Address address() const { return {uri, endpoint, region, addressing}; }
-};
 
 // A directory where parts of objects from buckets are kept, to read them again.
 struct CacheDirectory {
@@ -66,9 +49,9 @@ struct Config {
   std::string advertised_address;
   std::string host_name;  // the name that clients are told
 
-  std::vector<std::string> staging_dirs;   // for blocks that are being written; at least one
-  std::vector<NamespaceStore> namespaces;  // at least one, each name once
-  std::vector<CacheDirectory> cache_dirs;  // at least one
+  std::vector<std::string> staging_dirs;          // for blocks that are being written; at least one
+  std::vector<daemon::StoreSettings> namespaces;  // at least one, each name once
+  std::vector<CacheDirectory> cache_dirs;         // at least one
   blocks::DataNodeOptions node;
   uint32_t max_connections = 0;
   uint64_t max_web_requests = 64;

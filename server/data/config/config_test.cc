@@ -198,7 +198,7 @@ INSTANTIATE_TEST_SUITE_P(
                   "give s3://BUCKET/DIRECTORY"},
         ErrorCase{"StoreOfAnotherKind",
                   kHomeless + "jfs.namespaces.test.oss.uri=hdfs://u:SECRET@h/\n",
-                  "f.cfg:3: jfs.namespaces.test.oss.uri: is no place for blocks",
+                  "f.cfg:3: jfs.namespaces.test.oss.uri: is not a bucket or a directory",
                   "give s3://BUCKET/DIRECTORY"},
         ErrorCase{"StoreOfUnknownNamespace", kShortest + "jfs.namespaces.b.oss.uri=file:///b\n",
                   "f.cfg:4: jfs.namespaces.b.oss.uri: there is no namespace 'b'", "add it there"},

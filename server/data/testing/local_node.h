@@ -18,7 +18,7 @@ namespace jfs::data_server {
 // The parts of a data server, without ports and threads. It does only what a test calls.
 class LocalNode {
  public:
-  LocalNode(const FakeMasters& masters, const std::vector<NamespaceStore>& namespaces,
+  LocalNode(const FakeMasters& masters, const std::vector<daemon::StoreSettings>& namespaces,
             const blocks::DataNodeOptions& options = {})
       : masters_({.addresses = {masters.address()}, .user = "root"}),
         node_(blocks::DataNode::Open(&env_, {disk_.get()}, &masters_,

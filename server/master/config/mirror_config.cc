@@ -2,8 +2,13 @@
 
 #include <algorithm>
 
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+#include "absl/time/time.h"
+
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/mirror/position.h"
 #include "server/daemon/config_reader.h"
 
 namespace jfs::master {
@@ -13,9 +18,10 @@ constexpr char kInstance[] = "namespace.ots.instance";
 constexpr char kEndpoint[] = "namespace.ots.endpoint";
 constexpr char kAccessKey[] = "namespace.ots.accessKey";
 constexpr char kAccessSecret[] = "namespace.ots.accessSecret";
-constexpr char kSealAfter[] = "namespace.ots.seal-after-ms";
-constexpr char kOutboxBytes[] = "namespace.ots.outbox-bytes";
-constexpr char kBackfillRows[] = "namespace.ots.backfill-rows-per-second";
+constexpr char kMirrorUri[] = "namespace.mirror.uri";
+constexpr char kMirrorWait[] = "namespace.mirror.wait";
+constexpr char kRecoverAt[] = "namespace.mirror.recover-at";
+constexpr char kClone[] = "namespace.mirror.clone";
 
 std::string UploadKey(std::string_view backend) {
   return Concat("namespace.backend.", backend, ".async.ots.enabled");
@@ -114,7 +120,120 @@ absl::Status ReadDestination(const daemon::ConfigReader& reader, std::string_vie
   return absl::OkStatus();
 }
 
+// The two kinds of mirror have their own keys for these.
+absl::Status ReadLimits(const daemon::ConfigReader& reader, MirrorConfig* out) {
+  const bool bucket = out->bucket.has_value();
+  const std::string prefix = bucket ? kMirrorPrefix : "namespace.ots.";
+  JFS_RETURN_IF_ERROR(reader.Number(prefix + "seal-after-ms", 100, 3'600'000, &out->seal_after));
+  out->seal_after *= kMillisecond;
+  JFS_RETURN_IF_ERROR(reader.Number(prefix + (bucket ? "retention-minutes" : "history-minutes"), 0,
+                                    uint64_t{bucket ? 366U : 7U} * 24 * 60, &out->history));
+  out->history *= 60 * kSecond;
+  JFS_RETURN_IF_ERROR(
+      reader.Number(prefix + "outbox-bytes", 1 << 20, uint64_t{1} << 50, &out->outbox_bytes));
+  return reader.Number(prefix + (bucket ? "checkpoint" : "backfill") + "-rows-per-second", 1,
+                       10'000'000, &out->backfill_rows_per_second);
+}
+
+absl::Status ReadBucket(const daemon::ConfigReader& reader, std::string_view backend,
+                        MirrorConfig* out) {
+  if (backend == "ots") {
+    return reader.Error(kMirrorUri,
+                        "contradicts namespace.backend.type=ots, whose log and mirror are in "
+                        "Tablestore: remove it");
+  }
+  for (const std::string_view any : {"raft", "rocksdb"}) {
+    for (const std::string& key : {UploadKey(any), WaitKey(any)}) {
+      bool on = false;
+      JFS_RETURN_IF_ERROR(reader.Bool(key, &on));
+      if (!on) continue;
+      return reader.Error(key, Concat("is for a mirror in Tablestore, but ", kMirrorUri,
+                                      " is set: remove one of them"));
+    }
+  }
+  JFS_ASSIGN_OR_RETURN(out->bucket, daemon::ReadStoreSettings(reader, kMirrorPrefix));
+  JFS_RETURN_IF_ERROR(reader.Bool(RecoveryKey(backend), &out->recovery));
+  JFS_RETURN_IF_ERROR(reader.Bool(kClone, &out->clone));
+  JFS_RETURN_IF_ERROR(reader.Bool(kMirrorWait, &out->wait));
+  out->recovery = out->recovery || out->clone;
+  out->upload = !out->recovery;
+  out->wait = out->wait && out->upload;
+  if (const std::string at = reader.Text(kRecoverAt); !at.empty()) {
+    if (!out->recovery) {
+      return reader.Error(kRecoverAt, Concat("needs ", kClone, "=true or ", RecoveryKey(backend),
+                                             "=true. After a recovery, remove it"));
+    }
+    const absl::StatusOr<mirror::RecoveryTarget> target = ParseRecoveryTarget(at);
+    if (!target.ok()) return reader.Error(kRecoverAt, MessageOf(target.status()));
+    out->target = *target;
+  }
+  return ReadLimits(reader, out);
+}
+
+// Ignoring these would turn a clone into a recovery, or lose what was promised.
+absl::Status RejectBucketKeys(const daemon::ConfigReader& reader) {
+  for (const char* const key : {kMirrorWait, kRecoverAt, kClone}) {
+    const std::string text = reader.Text(key);
+    if (!text.empty() && text != "false") return reader.Error(key, Concat("needs ", kMirrorUri));
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
+
+absl::StatusOr<mirror::RecoveryTarget> ParseRecoveryTarget(const std::string& text) {
+  const std::pair<std::string, std::string> parts = absl::StrSplit(text, absl::MaxSplits(':', 1));
+  uint64_t lineage = 0, sequence = 0;
+  if (absl::SimpleAtoi(parts.first, &lineage) && absl::SimpleAtoi(parts.second, &sequence) &&
+      lineage > 0 && lineage <= mirror::kMaxLineage && sequence <= mirror::kMaxSequence) {
+    return mirror::RecoveryTarget{.position = mirror::PositionOf(lineage, sequence)};
+  }
+  for (const char* const format : {absl::RFC3339_full, "%Y-%m-%d %H:%M:%E*S", "%Y-%m-%d %H:%M"}) {
+    absl::Time time;
+    if (!absl::ParseTime(format, text, absl::LocalTimeZone(), &time, nullptr) ||
+        time < absl::UnixEpoch() || time == absl::InfiniteFuture())
+      continue;
+    return mirror::RecoveryTarget{.time =
+                                      WallMillis(static_cast<uint64_t>(absl::ToUnixMillis(time)))};
+  }
+  return absl::InvalidArgumentError(
+      Concat("'", text,
+             "' is neither a position such as 1:96412, nor a time such as 2026-03-01T14:30:00Z, "
+             "nor a local time such as '2026-03-01 14:30'"));
+}
+
+node::MirrorConfig MakeNodeMirrorConfig(const MirrorConfig& from, const std::string& store_id) {
+  node::MirrorConfig out{.bucket = from.bucket.has_value(),
+                         .upload = from.upload,
+                         .recovery = from.recovery,
+                         .wait = from.wait,
+                         .instance = from.instance,
+                         .endpoint = from.endpoint,
+                         .outbox_bytes = from.outbox_bytes};
+  out.upload_limits.backfill_rows_per_second = from.backfill_rows_per_second;
+  out.load_limits.quiet_time = from.seal_after;
+  // Ten looks in the quiet time; four in it are the least that shows that it was quiet.
+  out.load_limits.look_interval = from.seal_after / 10;
+  if (!out.bucket) {
+    out.upload_limits.keep_runs = from.history;
+    return out;
+  }
+  // Masters may reach one bucket through different gateways, and mount one share at different
+  // paths.
+  out.instance = from.bucket->is_bucket() ? from.bucket->uri : store_id;
+  // They must also agree on what they load.
+  if (from.recovery) {
+    out.endpoint = Concat(from.clone ? "clone " : "recovery ", from.target.position.value_or(0),
+                          " ", from.target.time.value_or(WallMillis()).value);
+  }
+  out.load_limits.target = from.target;
+  out.load_limits.clone = from.clone;
+  out.upload_limits.bucket.retention = from.history;
+  // Each run costs a request.
+  out.upload_limits.append_interval = 500 * kMillisecond;
+  out.upload_limits.run_bytes = 4 << 20;
+  return out;
+}
 
 absl::StatusOr<MirrorConfig> ReadMirrorConfig(const daemon::ConfigReader& reader,
                                               std::string_view backend) {
@@ -123,6 +242,11 @@ absl::StatusOr<MirrorConfig> ReadMirrorConfig(const daemon::ConfigReader& reader
     if (other == backend) continue;
     JFS_RETURN_IF_ERROR(RejectForeign(reader, backend, RecoveryKey(other), RecoveryKey(backend)));
   }
+  if (!reader.Text(kMirrorUri).empty()) {
+    JFS_RETURN_IF_ERROR(ReadBucket(reader, backend, &out));
+    return out;
+  }
+  JFS_RETURN_IF_ERROR(RejectBucketKeys(reader));
   // The backend of this name keeps nothing else, so its mirror cannot be switched off.
   const bool whole = backend == "ots";
   if (whole) {
@@ -131,15 +255,7 @@ absl::StatusOr<MirrorConfig> ReadMirrorConfig(const daemon::ConfigReader& reader
   } else {
     JFS_RETURN_IF_ERROR(ReadSwitches(reader, backend, &out));
   }
-  uint64_t seal_after = 0;
-  JFS_RETURN_IF_ERROR(reader.Number(kSealAfter, 100, 3'600'000, &seal_after));
-  out.seal_after = seal_after * kMillisecond;
-  uint64_t minutes = 0;
-  JFS_RETURN_IF_ERROR(reader.Number("namespace.ots.history-minutes", 0, 7 * 24 * 60, &minutes));
-  out.history = minutes * 60 * kSecond;
-  JFS_RETURN_IF_ERROR(reader.Number(kOutboxBytes, 1 << 20, uint64_t{1} << 50, &out.outbox_bytes));
-  JFS_RETURN_IF_ERROR(reader.Number(kBackfillRows, 1, 10'000'000, &out.backfill_rows_per_second));
-
+  JFS_RETURN_IF_ERROR(ReadLimits(reader, &out));
   const std::string wanted_by =
       whole ? "namespace.backend.type=ots: set it"
             : Concat(out.recovery ? RecoveryKey(backend) : UploadKey(backend),

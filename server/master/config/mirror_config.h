@@ -2,24 +2,35 @@
 #define SERVER_MASTER_CONFIG_MIRROR_CONFIG_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
+#include "core/node/mirror_coordinator.h"
 #include "server/daemon/config_reader.h"
+#include "server/daemon/store_settings.h"
 
 namespace jfs::master {
 
-// A master's settings of the mirror in Tablestore.
+inline constexpr char kMirrorPrefix[] = "namespace.mirror.";
+
+// A master's settings of the mirror.
 struct MirrorConfig {
-  bool upload = false;    // ...async.ots.enabled
+  bool upload = false;    // ...async.ots.enabled, or `bucket` outside recovery mode
   bool recovery = false;  // ...recovery.mode; never both
   // ...ots.wait, only with `upload`: no answer leaves before the mirror has what it tells.
   bool wait = false;
-  // Both set or both empty. They are set if `upload` or `recovery` is. A cluster that has left
-  // recovery mode also needs them to claim its mirror, even if it keeps none.
+  // Set: the mirror is at namespace.mirror.uri. Only then it can have a target or a clone, which is
+  // a kind of `recovery`.
+  std::optional<daemon::StoreSettings> bucket;
+  mirror::RecoveryTarget target;
+  bool clone = false;
+  // Of Tablestore; both set or both empty. Without `bucket`, they are set if `upload` or `recovery`
+  // is. A cluster that has left recovery mode also needs them to claim its mirror, even if it keeps
+  // none.
   std::string instance, endpoint;
   // Both set, or both empty for the credential chain. Never part of a message, nor is the proxy.
   std::string access_key, access_secret;
@@ -27,7 +38,7 @@ struct MirrorConfig {
   std::string ca_file;  // empty: the authorities of the system
   // A recovery seals a mirror after its writer was silent for this time.
   Duration seal_after = 0;
-  Duration history = 0;  // how long the journal keeps its runs
+  Duration history = 0;  // how long the journal keeps its runs; with `bucket`, the retention
   uint64_t outbox_bytes = 0;
   uint64_t backfill_rows_per_second = 0;
 
@@ -39,6 +50,13 @@ struct MirrorConfig {
 // for `upload` and `recovery`.
 absl::StatusOr<MirrorConfig> ReadMirrorConfig(const daemon::ConfigReader& reader,
                                               std::string_view backend);
+
+// Parses a position such as 1:96412, a time in RFC 3339, or a local time such as 2026-03-01 14:30.
+// The error says which forms there are.
+absl::StatusOr<mirror::RecoveryTarget> ParseRecoveryTarget(const std::string& text);
+
+// `store_id` identifies the directory of a file:// mirror (node::MirrorConfig::instance).
+node::MirrorConfig MakeNodeMirrorConfig(const MirrorConfig& from, const std::string& store_id);
 
 }  // namespace jfs::master
 

@@ -96,6 +96,11 @@ std::vector<std::string> DescribeOpenPorts(const Config& config) {
                            "namespace.webhdfs.hosts."));
     }
   }
+  if (config.mirror.bucket.has_value() && TravelsPlain(config.mirror.bucket->endpoint)) {
+    out.emplace_back(
+        "Names and owners travel to the mirror without encryption, because "
+        "namespace.mirror.endpoint begins with http://.");
+  }
   if (TravelsPlain(config.mirror.endpoint)) {
     out.emplace_back(
         "Names and owners travel to Tablestore without encryption, because namespace.ots.endpoint "

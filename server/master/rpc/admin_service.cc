@@ -242,8 +242,9 @@ void AdminService::BackfillMirror(RpcCall& call) {
   if (!call.Parse(&in)) return;
   if (!config_->mirror.upload) {
     return call.responder.Refuse(rpc::IoError(
-        "this master does not know where the mirror should be: set ...async.ots.enabled to true, "
-        "and namespace.ots.*, in the configuration of all masters, and restart them one by one"));
+        "this master does not know where the mirror should be: set namespace.mirror.uri, or "
+        "...async.ots.enabled and "
+        "namespace.ots.*, in the configuration of all masters, and restart them one by one"));
   }
   Replicate(
       call,

@@ -37,7 +37,7 @@ rpc::IpcError NodeError(const node::ClientReply& reply, protocol::Category categ
       return rpc::IoError("The call is larger than the namespace service takes.");
     case Outcome::kNotMirrored:
       return rpc::RetriableError(
-          Concat("Answers wait until Tablestore has the latest changes, and it does not have them "
+          Concat("Answers wait until the mirror has the latest changes, and it does not have them "
                  "yet. Try again.",
                  reply.reply.arguments.empty() ? "" : " Reason: " + reply.reply.arguments[0]));
   }

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "absl/time/time.h"
 
 #include "core/mirror/loader.h"
+#include "core/mirror/position.h"
 #include "core/mirror/uploader.h"
 
 namespace jfs::master {
@@ -100,6 +102,7 @@ void DescribeRecovery(const MirrorFacts& facts, MirrorFields* out) {
   if (record.state != RecoveryState::kNone) {
     out->emplace_back("position", FormatPosition(record.source.lineage, record.source.last));
   }
+  if (facts.clone) out->emplace_back("clone", "1");
   out->emplace_back("percent", absl::StrCat(ns::RecoveryPercent(record)));
   const std::string failure = Failure(facts);
   if (!failure.empty()) out->emplace_back("failure", failure);
@@ -120,6 +123,17 @@ void DescribeRecovery(const MirrorFacts& facts, MirrorFields* out) {
 uint64_t BackfillPercent(const MirrorFacts& facts) {
   const MirrorWork work = WorkOf(facts);
   return std::min<uint64_t>(99, 100 * work.done / std::max<uint64_t>(1, work.done + work.left));
+}
+
+void DescribeRetained(const mirror::Retained& retained, MirrorFields* out) {
+  if (retained.position == 0) return;
+  out->emplace_back("oldest", mirror::PositionText(retained.position));
+  out->emplace_back(
+      "oldest_time",
+      absl::FormatTime("%Y-%m-%dT%H:%M:%SZ",
+                       absl::FromUnixMillis(static_cast<int64_t>(retained.time.value + 999)),
+                       absl::UTCTimeZone()));
+  out->emplace_back("retained_bytes", absl::StrCat(retained.bytes));
 }
 
 void DescribeUpload(const MirrorFacts& facts, MirrorFields* out) {
@@ -159,6 +173,8 @@ void DescribeUpload(const MirrorFacts& facts, MirrorFields* out) {
   out->emplace_back("mirrored", FormatPosition(facts.position.lineage(), MirroredSequence(facts)));
   out->emplace_back("mirror_lag", absl::StrCat(MirrorLag(facts)));
   out->emplace_back("outbox_bytes", absl::StrCat(facts.mirror.outbox.outbox_bytes));
+  if (facts.mirror.upload.has_value() && facts.mirror.upload->retained.has_value())
+    DescribeRetained(*facts.mirror.upload->retained, out);
 }
 
 std::string ExplainRecovery(const MirrorFacts& facts) {
@@ -174,7 +190,11 @@ std::string ExplainRecovery(const MirrorFacts& facts) {
           " and the namespace is read-only: set ...recovery.mode to false on all masters and "
           "restart them");
       const std::string problem = Problem(facts);
-      if (!facts.recovery) {
+      if (facts.clone) {
+        text = absl::StrCat("this is a read-only clone at position ",
+                            FormatPosition(record.source.lineage, record.source.last),
+                            problem.empty() ? "" : ": ", problem);
+      } else if (!facts.recovery) {
         const bool refused =
             facts.mirror.upload.has_value() && facts.mirror.upload->phase == UploadPhase::kRefused;
         text = absl::StrCat("the recovery is finished, and the mirror ",
@@ -229,7 +249,9 @@ std::string ExplainUpload(const MirrorFacts& facts) {
       const std::string problem = Problem(facts);
       return absl::StrCat(
           "the mirror is stale, at sequence ", MirroredSequence(facts),
-          ": Tablestore was away until more than namespace.ots.outbox-bytes waited, or this "
+          facts.bucket ? ": the store was away until more than namespace.mirror"
+                       : ": Tablestore was away until more than namespace.ots",
+          ".outbox-bytes waited, or this "
           "cluster began with a backup and the mirror belongs to the one before. You can recover "
           "from it as it is. A backfill builds a new one as soon as that is possible",
           problem.empty() ? "" : ": ", problem);
@@ -274,13 +296,37 @@ void MeasureUpload(const mirror::UploadStatus& upload, net::StatusSnapshot* out)
   Count(out, "jfs_mirror_folded_rows", "Rows written to the data table.", upload.applied_rows);
   Count(out, "jfs_mirror_backfilled_rows", "Rows of the state copied by the backfill.",
         upload.backfilled_rows);
-  Count(out, "jfs_mirror_failures", "Failed Tablestore calls of the uploader.", upload.failures);
+  Count(out, "jfs_mirror_failures", "Failed calls of the uploader.", upload.failures);
+  if (upload.retained.has_value()) {
+    Gauge(out, "jfs_mirror_oldest_timestamp_seconds", "The oldest moment that can be recovered.",
+          upload.retained->time.value / 1000);
+    Gauge(out, "jfs_mirror_retained_bytes",
+          "Bytes of the journal and the checkpoints since the oldest moment.",
+          upload.retained->bytes);
+    Count(out, "jfs_mirror_checkpoints", "Checkpoints written to the mirror.", upload.checkpoints);
+  }
   Count(out, "jfs_mirror_tombstones_removed", "Tombstones removed from the data table.",
         upload.tombstones_removed);
 }
 
+void MeasureBucket(const storage::MirrorRequestCounts& counts, net::StatusSnapshot* out) {
+  Count(out, "jfs_mirror_store_creates", "PUT requests to the mirror's store.", counts.creates);
+  Count(out, "jfs_mirror_store_reads", "GET requests to the mirror's store.", counts.reads);
+  Count(out, "jfs_mirror_store_lists", "LIST requests to the mirror's store.", counts.lists);
+  Count(out, "jfs_mirror_store_deletes", "Batches of deletions in the mirror's store.",
+        counts.deletes);
+  Count(out, "jfs_mirror_store_failures", "Failed requests to the mirror's store.", counts.failed);
+}
+
+// Somebody has to do something.
+bool HasStopped(const MirrorFacts& facts) {
+  const std::optional<mirror::UploadStatus>& upload = facts.mirror.upload;
+  return !InRecovery(facts) && facts.leads && upload.has_value() &&
+         (upload->phase == UploadPhase::kRefused || !upload->unfit.empty());
+}
+
 void MeasureTablestore(const tablestore::ClientStats& stats, net::StatusSnapshot* out) {
-  Count(out, "jfs_tablestore_calls", "Completed Tablestore calls.", stats.calls);
+  Count(out, "jfs_mirror_calls", "Completed Tablestore calls.", stats.calls);
   Count(out, "jfs_tablestore_attempts", "Tablestore requests, including retries.", stats.attempts);
   Count(out, "jfs_tablestore_throttled", "Throttled Tablestore requests.", stats.throttled);
   Count(out, "jfs_tablestore_unanswered", "Tablestore requests without a response.", stats.failed);
@@ -337,11 +383,7 @@ MirrorFields DescribeMirror(const MirrorFacts& facts) {
   } else {
     DescribeUpload(facts, &out);
   }
-  // The leader does not try again. Somebody has to do something.
-  if (!InRecovery(facts) && facts.leads && facts.mirror.upload.has_value() &&
-      facts.mirror.upload->phase == UploadPhase::kRefused) {
-    out.emplace_back("mirror_stopped", "1");
-  }
+  if (HasStopped(facts)) out.emplace_back("mirror_stopped", "1");
   if (const std::string problem = Problem(facts); !problem.empty()) {
     out.emplace_back("mirror_problem", problem);
   }
@@ -355,6 +397,7 @@ std::string ExplainMirror(const MirrorFacts& facts) {
 void MeasureMirror(const MirrorFacts& facts, net::StatusSnapshot* out) {
   const ns::MirrorRecord& record = facts.mirror.outbox.record;
   if (facts.tablestore.has_value()) MeasureTablestore(*facts.tablestore, out);
+  if (facts.bucket.has_value()) MeasureBucket(*facts.bucket, out);
   if (InRecovery(facts)) {
     Gauge(out, "jfs_recovery_state",
           "State of the recovery: 0 not started, 1 loading, 2 finished, 3 failed.",
@@ -379,6 +422,10 @@ void MeasureMirror(const MirrorFacts& facts, net::StatusSnapshot* out) {
   Gauge(out, "jfs_mirror_outbox_bytes", "Bytes in the outbox.", facts.mirror.outbox.outbox_bytes);
   if (facts.leads) {
     Gauge(out, "jfs_mirror_synced", "1 if the mirror is up to date.", facts.mirror.synced ? 1 : 0);
+    Gauge(out, "jfs_mirror_stopped",
+          "1 if the leader must not write the mirror: it belongs to another cluster, or its store "
+          "has failed the probe.",
+          HasStopped(facts) ? 1 : 0);
     Gauge(out, "jfs_mirror_answers_waiting", "Responses that wait for the mirror.",
           facts.mirror.answers_waiting);
   }

@@ -12,6 +12,7 @@
 #include "core/node/node.h"
 #include "core/ns/reply.h"
 #include "net/http/status_server.h"
+#include "storage/mirror/mirror_client.h"
 #include "storage/tablestore/client.h"
 
 // What people and programs see of the mirror, or of a recovery from it.
@@ -39,11 +40,13 @@ class Pace {
 struct MirrorFacts {
   // Configured: ...async.ots.enabled and ...recovery.mode.
   bool upload = false, recovery = false;
+  bool clone = false;
   node::MirrorStatus mirror;
   ns::Position position;              // of the state
   bool leads = false;                 // as a leader whose lease holds
   std::optional<Duration> time_left;  // of a load, or until the mirror has caught up
   std::optional<tablestore::ClientStats> tablestore;
+  std::optional<storage::MirrorRequestCounts> bucket;
 };
 
 // Mutations that the mirror does not have yet, as far as this master knows.

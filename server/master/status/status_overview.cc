@@ -186,7 +186,7 @@ void ShowMirror(const MirrorFacts& facts, StatusOverview* out) {
                                  [&](const auto& field) { return field.first == name; });
     return it == fields.end() ? std::string() : it->second;
   };
-  net::StatusTile tile{.label = "Mirror", .value = "none", .note = "no copy in Tablestore"};
+  net::StatusTile tile{.label = "Mirror", .value = "none", .note = "no copy outside the masters"};
   if (!find("state").empty()) {
     tile = {"Recovery", find("state"), find("percent") + " % loaded",
             find("state") == "FAILED" ? Mood::kBad : Mood::kWarning};

@@ -61,6 +61,11 @@ class FakeS3 {
   size_t OpenUploads() const;
   // Begins an upload, as a server did `age` ago.
   void BeginUpload(const std::string& path, absl::Duration age);
+  // See sim::Bucket::is_oss.
+  void BecomeOss() {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    bucket_.is_oss = true;
+  }
   // Forgets the parts of all uploads.
   void DropUploads();
 

@@ -88,7 +88,7 @@ init() {
     if in_use $((port + n)); then die "port $((port + n)) is in use; choose other ports with --port"; fi
   done
   masters=127.0.0.1:$port,127.0.0.1:$((port + 10)),127.0.0.1:$((port + 20))
-  for folder in conf/hadoop log blocks $servers; do mkdir -p "$dir/$folder"; done
+  for folder in conf/hadoop log blocks mirror $servers; do mkdir -p "$dir/$folder"; done
   for n in 1 2 3; do
     own=$((port + 10 * (n - 1)))
     cat > "$dir/conf/master-$n.cfg" <<TEXT
@@ -100,6 +100,7 @@ namespace.bind-host=127.0.0.1
 namespace.rpc.port=$own
 namespace.http.port=$((own + 3))
 namespace.meta-dir=$dir/master-$n
+namespace.mirror.uri=file://$dir/mirror
 jfs.namespaces=test
 TEXT
   done

@@ -1,0 +1,93 @@
+#include "cli/admin/mirror_access.h"
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/base/time.h"
+#include "core/mirror/bucket/bucket_inspector.h"
+#include "core/mirror/tablestore/tablestore_inspector.h"
+#include "server/master/config/config.h"
+#include "storage/mirror/mirror_client.h"
+#include "storage/tablestore/client.h"
+
+namespace jfs::cli {
+namespace {
+
+using OnRead = std::function<void(uint64_t)>;
+
+const std::string& MasterFileOf(const ServiceFlags& flags) {
+  return flags.conf.empty() ? flags.home_conf : flags.conf;
+}
+
+absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectBucket(const daemon::ConfigReader& reader,
+                                                                 OnRead on_read) {
+  JFS_ASSIGN_OR_RETURN(const daemon::StoreSettings store,
+                       daemon::ReadStoreSettings(reader, master::kMirrorPrefix));
+  JFS_ASSIGN_OR_RETURN(std::shared_ptr<storage::MirrorClient> client,
+                       storage::MirrorClient::Create(daemon::BucketOptions(store)));
+  return std::make_unique<mirror::BucketInspector>(
+      [client, on_read = std::move(on_read)](const std::vector<mirror::ObjectRequest>& requests) {
+        std::vector<mirror::ObjectOutcome> outcomes = client->CallAndWait(requests);
+        for (const mirror::ObjectOutcome& outcome : outcomes) on_read(outcome.body.size());
+        return outcomes;
+      });
+}
+
+absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectTablestore(
+    const ServiceFlags& flags, const daemon::ConfigReader& reader, OnRead on_read) {
+  const auto get = [&](std::string_view field) {
+    return reader.Text(Concat("namespace.ots.", field));
+  };
+  for (const char* const field : {"instance", "endpoint"}) {
+    if (!get(field).empty()) continue;
+    return absl::InvalidArgumentError(
+        Concat("this command requires a mirror, but ", MasterFileOf(flags),
+               " has no namespace.ots.", field,
+               " and no namespace.mirror.uri. Pass the configuration of a master that keeps one "
+               "(docs/operating/mirror.md)"));
+  }
+  JFS_ASSIGN_OR_RETURN(
+      std::shared_ptr<tablestore::Client> client,
+      tablestore::Client::Create({.endpoint = get("endpoint"),
+                                  .instance = get("instance"),
+                                  .credentials = {.fixed = {get("accessKey"), get("accessSecret")}},
+                                  .route = {.ca_file = get("ca-file"), .proxy = get("proxy")}}));
+  const Duration timeout = flags.timeout_seconds * kSecond;
+  return std::make_unique<mirror::TablestoreInspector>(
+      [client, timeout,
+       on_read = std::move(on_read)](const ots::Request& request) -> absl::StatusOr<std::string> {
+        ots::Outcome outcome = client->CallAndWait(request, {.deadline = timeout});
+        on_read(outcome.body.size());
+        if (outcome.kind == ots::Outcome::Kind::kDone) return std::move(outcome.body);
+        const std::string text = Concat("Tablestore: ", ots::FormatOutcome(outcome));
+        if (outcome.error.code == "OTSObjectNotExist") return absl::NotFoundError(text);
+        return absl::UnavailableError(text);
+      });
+}
+
+}  // namespace
+
+absl::StatusOr<daemon::Settings> ReadMasterSettings(const ServiceFlags& flags) {
+  const absl::StatusOr<std::string> content = daemon::ReadConfigFile(MasterFileOf(flags));
+  if (!content.ok()) {
+    return absl::NotFoundError(Concat(
+        "this command finds the mirror in the configuration file of a master: give --conf FILE (",
+        ToStd(content.status().message()), ")"));
+  }
+  return daemon::ParseFile(MasterFileOf(flags), *content, master::kNamespaced.keys);
+}
+
+absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectMirror(const ServiceFlags& flags,
+                                                                 OnRead on_read) {
+  JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, ReadMasterSettings(flags));
+  const daemon::ConfigReader reader(settings, master::kNamespaced.keys);
+  if (reader.Text("namespace.mirror.uri").empty())
+    return InspectTablestore(flags, reader, std::move(on_read));
+  return InspectBucket(reader, std::move(on_read));
+}
+
+}  // namespace jfs::cli

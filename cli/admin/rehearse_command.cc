@@ -1,0 +1,204 @@
+#include <sys/stat.h>
+
+#include <cstdint>
+#include <filesystem>
+#include <iostream>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/str_format.h"
+#include "absl/time/clock.h"
+
+#include "cli/admin/jfs_commands.h"
+#include "cli/admin/mirror_access.h"
+#include "cli/admin/scratch_clone.h"
+#include "cli/admin/scratch_directory.h"
+#include "cli/common/complain.h"
+#include "cli/common/position_text.h"
+#include "cli/common/progress_line.h"
+#include "cli/common/shown_size.h"
+#include "core/base/concat.h"
+#include "core/base/random.h"
+#include "core/base/status_macros.h"
+#include "core/base/time.h"
+#include "core/blocks/object_format.h"
+#include "core/ns/keys.h"
+#include "core/ns/rows.h"
+#include "os/posix.h"
+#include "server/master/config/config.h"
+#include "server/master/config/storage_options.h"
+
+namespace jfs::cli {
+namespace {
+
+constexpr std::string_view kRehearse = "rehearse";
+
+struct SampledBlock {
+  std::string entry;  // the key of its file
+  ns::Block block;
+};
+
+// Draws one stored block each from `count` random files.
+absl::StatusOr<std::vector<SampledBlock>> SampleBlocks(const kv::View& rows, uint64_t count) {
+  Random random(master::TrueRandom());
+  std::vector<SampledBlock> sample;
+  const std::string lower = ns::PrefixOf(ns::Prefix::kEntry);
+  const auto at = rows.Scan(lower, ns::EndOf(lower));
+  for (uint64_t seen = 0; count > 0 && at->Valid(); at->Next()) {
+    ns::EntryRecord entry;
+    if (!ns::DecodeRecord(at->value(), &entry) || entry.file.block_count == 0) continue;
+    uint64_t hash = 0;
+    JFS_ASSIGN_OR_RETURN(
+        const ns::Block block,
+        ns::ReadBlock(rows, entry.file, random.Below(entry.file.block_count), &hash));
+    if (!block.object.exists()) continue;
+    const uint64_t place = ++seen <= count ? seen - 1 : random.Below(seen);
+    if (place == sample.size() && place < count) sample.emplace_back();
+    if (place < count) sample[place] = {std::string(at->key()), block};
+  }
+  JFS_RETURN_IF_ERROR(at->status());
+  return sample;
+}
+
+// Uses the keys of the namespace with that URI, if the file has them, and else those of the mirror.
+absl::StatusOr<std::shared_ptr<blocks::ObjectStore>> OpenVolume(const daemon::ConfigReader& reader,
+                                                                daemon::StoreSettings store,
+                                                                const std::string& uri) {
+  store.uri = uri;
+  for (const std::string& name : daemon::Split(reader.Text("jfs.namespaces"), ',')) {
+    const std::string prefix = daemon::NamespaceKeyOf(name, "oss.");
+    const bool has_keys = reader.Has(prefix + "endpoint") || reader.Has(prefix + "access.key") ||
+                          reader.Has(prefix + "profile");
+    if (reader.Text(prefix + "uri") != uri || !has_keys) continue;
+    JFS_ASSIGN_OR_RETURN(store, daemon::ReadStoreSettings(reader, prefix));
+  }
+  return daemon::OpenStore(store);
+}
+
+absl::Status CheckObject(blocks::ObjectStore* store, const std::string& volume_id,
+                         const ns::Block& block) {
+  const std::string name = blocks::ObjectName(volume_id, {block.id, block.object.stamp});
+  std::string bytes(blocks::kFooterBytes, '\0');
+  JFS_RETURN_IF_ERROR(store->Read(name, blocks::ObjectBytes(block.object.bytes) - bytes.size(),
+                                  bytes.size(), bytes.data()));
+  const std::optional<blocks::Footer> footer = blocks::DecodeFooter(bytes);
+  if (footer.has_value() && footer->id.block == block.id && footer->crc32c == block.object.crc32c)
+    return absl::OkStatus();
+  return absl::DataLossError(Concat(name, " does not end with the footer of its block"));
+}
+
+// Returns the size of the sample.
+absl::StatusOr<size_t> CheckSample(const ScratchClone& clone, const daemon::ConfigReader& reader,
+                                   const daemon::StoreSettings& mirror, uint64_t count) {
+  JFS_ASSIGN_OR_RETURN(const std::vector<SampledBlock> sample, SampleBlocks(clone.rows(), count));
+  for (const ns::VolumeInfo& volume : clone.state().volumes()) {
+    std::shared_ptr<blocks::ObjectStore> store;
+    for (const auto& [entry, block] : sample) {
+      if (block.object.volume != volume.number) continue;
+      if (store == nullptr) {
+        JFS_ASSIGN_OR_RETURN(store, OpenVolume(reader, mirror, volume.uri));
+      }
+      const absl::Status status = CheckObject(store.get(), volume.id, block);
+      if (status.ok()) continue;
+      return absl::Status(status.code(),
+                          Concat("the metadata is sound, but a block of ", ns::KeyText(entry),
+                                 " cannot be read from ", volume.uri, ": ", MessageOf(status)));
+    }
+  }
+  return sample.size();
+}
+
+absl::Status WriteMetrics(const std::filesystem::path& file, absl::Duration took) {
+  std::string text;
+  const auto gauge = [&](const char* name, const char* help, double value) {
+    absl::StrAppendFormat(&text, "# HELP %s %s\n# TYPE %s gauge\n%s %.3f\n", name, help, name, name,
+                          value);
+  };
+  gauge("jfs_rehearsal_success_timestamp_seconds", "When the last rehearsal succeeded.",
+        absl::ToDoubleSeconds(absl::Now() - absl::UnixEpoch()));
+  gauge("jfs_rehearsal_duration_seconds", "How long it took.", absl::ToDoubleSeconds(took));
+  JFS_RETURN_IF_ERROR(
+      os::ReplaceFile(std::filesystem::absolute(file).parent_path(), file.filename(), text));
+  // The exporter runs as another user.
+  return chmod(file.c_str(), 0644) == 0 ? absl::OkStatus()
+                                        : os::ErrnoStatus(errno, "publish", file);
+}
+
+// Rounds up, so that --at with this time finds the position.
+std::string FormatSecond(WallMillis time) {
+  return absl::FormatTime("%Y-%m-%d %H:%M:%S",
+                          absl::FromUnixMillis(static_cast<int64_t>(time.value + 999)),
+                          absl::LocalTimeZone());
+}
+
+absl::Status PrintRetention(const ServiceFlags& flags) {
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<mirror::Inspector> inspector, InspectMirror(flags));
+  JFS_ASSIGN_OR_RETURN(const mirror::Fence fence, inspector->ReadFence());
+  if (fence.slot.floor.position == 0) return absl::OkStatus();
+  std::cout << "oldest:    " << FormatPosition(fence.slot.floor.position) << ", "
+            << FormatSecond(fence.slot.floor.changed) << std::endl;
+  return absl::OkStatus();
+}
+
+absl::Status RehearseIn(const std::string& directory, const ServiceFlags& flags,
+                        const RehearseOptions& options, const daemon::ConfigReader& reader,
+                        const master::MirrorConfig& config) {
+  const absl::Time begun = absl::Now();
+  std::cout << "mirror:    " << config.bucket->uri << std::endl;
+  // A damaged mirror gives a better error below.
+  if (const absl::Status read = PrintRetention(flags); absl::IsUnavailable(read)) return read;
+  JFS_ASSIGN_OR_RETURN(const auto client,
+                       storage::MirrorClient::Create(daemon::BucketOptions(*config.bucket)));
+  JFS_ASSIGN_OR_RETURN(
+      const auto clone,
+      ScratchClone::Create(master::MakeNodeMirrorConfig(config, "rehearsal"), directory));
+  {
+    PacedProgress progress(kRehearse, {.first = 3 * kSecond, .on_terminal = kSecond});
+    JFS_RETURN_IF_ERROR(clone->Load(
+        client.get(), flags.timeout_seconds * kSecond, [&](const ns::RecoveryRecord& record) {
+          progress.Show([&] { return Concat(Counted(record.rows, "row"), " loaded"); },
+                        ns::RecoveryPercent(record), 100);
+        }));
+  }
+  const ns::BeginRecovery& source = clone->state().recovery().source;
+  std::cout << "position:  " << source.lineage << ':' << source.last << ", "
+            << FormatSecond(source.wall)
+            << "\nrecounted: " << Counted(source.directories, "directory") << ", "
+            << Counted(source.files, "file") << ", " << ShownSize(source.bytes) << std::endl;
+  JFS_ASSIGN_OR_RETURN(const size_t sampled,
+                       CheckSample(*clone, reader, *config.bucket, options.sample));
+  const absl::Duration took = absl::Now() - begun;
+  std::cout << "sampled:   " << Counted(sampled, "object")
+            << absl::StrFormat("\nduration:  %.1f s\n", absl::ToDoubleSeconds(took));
+  return options.metrics_file.empty() ? absl::OkStatus() : WriteMetrics(options.metrics_file, took);
+}
+
+absl::StatusOr<master::MirrorConfig> ReadCloneConfig(const daemon::ConfigReader& reader,
+                                                     const std::string& at) {
+  master::MirrorConfig config{.recovery = true, .clone = true, .seal_after = 30 * kSecond};
+  JFS_ASSIGN_OR_RETURN(config.bucket, daemon::ReadStoreSettings(reader, master::kMirrorPrefix));
+  if (!at.empty()) {
+    JFS_ASSIGN_OR_RETURN(config.target, master::ParseRecoveryTarget(at));
+  }
+  return config;
+}
+
+}  // namespace
+
+int Rehearse(const ServiceFlags& flags, const RehearseOptions& options) {
+  const absl::StatusOr<daemon::Settings> settings = ReadMasterSettings(flags);
+  if (!settings.ok()) return Fail(kRehearse, settings.status(), kUsageError);
+  const daemon::ConfigReader reader(*settings, master::kNamespaced.keys);
+  const absl::StatusOr<master::MirrorConfig> config = ReadCloneConfig(reader, options.at);
+  if (!config.ok()) return Fail(kRehearse, config.status(), kUsageError);
+  const ScratchDirectory scratch(ScratchDirectory::NewName(options.work_directory, kRehearse));
+  const absl::Status status = RehearseIn(scratch.path(), flags, options, reader, *config);
+  return status.ok() ? 0 : Fail(kRehearse, status);
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,45 @@
+#ifndef CORE_MIRROR_BUCKET_RETENTION_H_
+#define CORE_MIRROR_BUCKET_RETENTION_H_
+
+#include <cstdint>
+#include <optional>
+
+#include "core/base/planted_bug.h"
+#include "core/base/time.h"
+#include "core/mirror/backoff.h"
+#include "core/mirror/upload_io.h"
+
+namespace jfs::mirror {
+
+// Raises the floor to the newest slot that is older than the retention, by a binary search over the
+// headers. A slot must be that old by the leader's clock and by the store's, so one wrong clock
+// deletes nothing. The ages are in the slots, so a change of the leader does not reset them.
+//
+// It is for one acquisition of the fence. `fence` is always the one that this writer last wrote.
+class Retention {
+ public:
+  Retention(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io);
+
+  void Advance(const Fence& fence);
+  void OnResponse(const Fence& fence, const ObjectOutcome& outcome);
+  // Puts the floor that was found into the next slot.
+  void Record(Fence* next) const;
+
+ private:
+  bool IsExpired(const Fence& slot, WallMillis modified) const;
+  void Read(uint64_t revision);
+
+  const Duration retention_;
+  const PlantedBugs bugs_;
+  UploadIo* const io_;
+  Micros next_search_;
+
+  uint64_t probe_ = 0;                   // the revision being read
+  std::optional<WallMillis> store_now_;  // when the newest slot was stored
+  uint64_t low_ = 0, high_ = 0;          // expired, and not expired
+  Floor found_;
+};
+
+}  // namespace jfs::mirror
+
+#endif  // CORE_MIRROR_BUCKET_RETENTION_H_

@@ -1,0 +1,64 @@
+#ifndef CORE_MIRROR_BUCKET_SWEEPER_H_
+#define CORE_MIRROR_BUCKET_SWEEPER_H_
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "core/base/planted_bug.h"
+#include "core/base/time.h"
+#include "core/mirror/backoff.h"
+#include "core/mirror/bucket/manifest.h"
+#include "core/mirror/upload_io.h"
+
+namespace jfs::mirror {
+
+// Deletes what the floor has given up: slots but first ones, and the tables and manifests before
+// its manifest that this does not name. Later manifests descend from that one, so they have no
+// other old tables. A floor never falls, so a sweep does no harm however late it is.
+//
+// On the way it notices if the newest checkpoint has lost an object. One call at a time.
+//
+// It is for one acquisition of the fence. `fence` is always the one that this writer last wrote.
+class Sweeper {
+ public:
+  Sweeper(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io);
+
+  // `manifest` is that of the fence, or null.
+  void Advance(const Fence& fence, const Manifest* manifest);
+  // Returns what is wrong with an object that the fence needs, or an empty text.
+  std::string OnResponse(const ObjectOutcome& outcome);
+  void Record(Fence* next) const { next->slot.swept = std::max(next->slot.swept, swept_); }
+
+ private:
+  enum class Stage : uint8_t { kReadFirstSlot, kDeleteSlots, kReadManifest, kList, kDeleteListed };
+
+  void Send(Stage stage, ObjectRequest request);
+  void OnFirstSlot(const ObjectOutcome& outcome);
+  void DeleteSlots();
+  void OnManifest(const ObjectOutcome& outcome);
+  void OnListed(const ObjectOutcome& outcome);
+  void List();
+
+  const Duration interval_;
+  const PlantedBugs bugs_;
+  UploadIo* const io_;
+  Backoff backoff_;
+  uint64_t swept_ = 0;
+
+  // Of this sweep.
+  Stage stage_ = Stage::kReadFirstSlot;
+  SlotInfo begun_;
+  std::set<uint64_t> first_slots_;
+  uint64_t deleting_to_ = 0;
+  std::optional<std::set<std::string>> kept_;  // the floor's tables; unset: not known
+  std::set<std::string> unseen_;               // of the newest checkpoint
+  std::optional<std::string> listed_to_;       // unset: the list is complete
+  std::string loss_;
+};
+
+}  // namespace jfs::mirror
+
+#endif  // CORE_MIRROR_BUCKET_SWEEPER_H_

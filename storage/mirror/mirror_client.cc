@@ -1,0 +1,97 @@
+#include "storage/mirror/mirror_client.h"
+
+#include <condition_variable>
+#include <mutex>
+#include <random>
+#include <string_view>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+
+#include "core/base/status_macros.h"
+#include "core/mirror/bucket/layout.h"
+#include "storage/mirror/bucket_mirror_store.h"
+#include "storage/mirror/directory_mirror_store.h"
+
+namespace jfs::storage {
+
+struct MirrorClient::Shared {
+  std::unique_ptr<MirrorStore> store;
+  std::mutex mutex;  // guards the rest, and is held during callbacks
+  bool closed = false;
+  MirrorRequestCounts counts;
+};
+
+MirrorClient::MirrorClient(std::shared_ptr<Shared> shared)
+    : shared_(std::move(shared)),
+      threads_({.name = "mirror", .max_threads = 32, .stop_timeout = 2 * kSecond}) {}
+
+absl::StatusOr<std::unique_ptr<MirrorClient>> MirrorClient::Create(const S3Options& options) {
+  constexpr std::string_view kFile = "file://";
+  auto shared = std::make_shared<Shared>();
+  if (options.address.uri.starts_with(kFile)) {
+    shared->store =
+        std::make_unique<DirectoryMirrorStore>(options.address.uri.substr(kFile.size()));
+  } else {
+    JFS_ASSIGN_OR_RETURN(shared->store, BucketMirrorStore::Open(options));
+  }
+  return std::unique_ptr<MirrorClient>(new MirrorClient(std::move(shared)));
+}
+
+MirrorClient::~MirrorClient() {
+  shared_->store->Cancel();
+  const std::lock_guard<std::mutex> lock(shared_->mutex);
+  shared_->closed = true;
+}
+
+void MirrorClient::Call(mirror::ObjectRequest request, Done done) {
+  threads_.Run([shared = shared_, request = std::move(request), done = std::move(done)] {
+    using Kind = mirror::ObjectRequest::Kind;
+    mirror::ObjectOutcome outcome = shared->store->Execute(request);
+    const std::lock_guard<std::mutex> lock(shared->mutex);
+    shared->counts.creates += request.kind == Kind::kCreate;
+    shared->counts.reads += request.kind == Kind::kRead;
+    shared->counts.lists += request.kind == Kind::kList;
+    shared->counts.deletes += request.kind == Kind::kDelete;
+    shared->counts.failed += outcome.kind == mirror::ObjectOutcome::Kind::kFailed;
+    if (!shared->closed) done(std::move(outcome));
+  });
+}
+
+std::vector<mirror::ObjectOutcome> MirrorClient::CallAndWait(
+    const std::vector<mirror::ObjectRequest>& requests) {
+  std::vector<mirror::ObjectOutcome> outcomes(requests.size());
+  size_t left = requests.size();
+  std::condition_variable ended;
+  for (size_t i = 0; i < requests.size(); ++i) {
+    Call(requests[i], [&, i](mirror::ObjectOutcome outcome) {
+      outcomes[i] = std::move(outcome);
+      if (--left == 0) ended.notify_one();
+    });
+  }
+  std::unique_lock<std::mutex> lock(shared_->mutex);
+  ended.wait(lock, [&] { return left == 0; });
+  return outcomes;
+}
+
+absl::StatusOr<std::string> MirrorClient::Identify(bool create) {
+  const std::string name = "mirror/id";
+  mirror::ObjectOutcome read = shared_->store->Execute(mirror::ReadObject(name));
+  if (create && read.kind == mirror::ObjectOutcome::Kind::kMissing) {
+    std::random_device random;
+    const mirror::ObjectOutcome created = shared_->store->Execute(
+        mirror::CreateObject(name, absl::StrFormat("%08x%08x\n", random(), random())));
+    if (created.kind == mirror::ObjectOutcome::Kind::kFailed)
+      return absl::UnavailableError(created.problem);
+    read = shared_->store->Execute(mirror::ReadObject(name));
+  }
+  JFS_RETURN_IF_ERROR(mirror::StatusOfRead(name, read));
+  return std::move(read.body);
+}
+
+MirrorRequestCounts MirrorClient::counts() const {
+  const std::lock_guard<std::mutex> lock(shared_->mutex);
+  return shared_->counts;
+}
+
+}  // namespace jfs::storage

@@ -1,0 +1,157 @@
+"""A mirror in a directory, on real processes: clones, recoveries to an earlier moment, damage, and changes of its kind.
+
+  --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
+"""
+
+import datetime
+import os
+import re
+import signal
+
+from harness import random_file, wait_for
+
+# Nothing else writes the mirror when these tests recover.
+QUICK_SEAL = "namespace.mirror.seal-after-ms=1000"
+
+
+def synced_position(cluster):
+    cluster.wait_for_synced(120)
+    return cluster.leader()["position"]
+
+
+def objects(cluster, kind):
+    """Slots come newest first."""
+    return sorted(path for path in (cluster.directory / "mirror/mirror" / kind).rglob("*") if path.is_file())
+
+
+def show(result):
+    print(result.text, end="")
+    return result
+
+
+def test_a_clone_brings_a_deleted_table_back(check, work, cluster, new_cluster):
+    cluster.start(data_servers=1, flags=["--mirror-dir"], groups=None)
+    table = random_file(work / "part-0", 3_000_000)
+    cluster.fs("-mkdir", "/table").must()
+    cluster.fs("-put", table, "/table").must()
+    position = synced_position(cluster)
+    before = datetime.datetime.now(datetime.timezone.utc).isoformat()
+    show(cluster.fs("-rm", "-r", "-skipTrash", "/table")).must()
+    cluster.wait_for_synced(120)
+
+    clone = new_cluster("clone").start(f"namespace.mirror.uri=file://{cluster.directory}/mirror", "namespace.mirror.clone=true",
+                                f"namespace.mirror.recover-at={before}", masters=1, data_servers=1, groups=None,
+                                data_settings=[f"jfs.namespaces.test.oss.uri=file://{cluster.directory}/blocks"])
+    check.that("the clone has that moment", clone.wait_for_recovery(120)["position"] == position)
+    check.prints("and says what it is", "read-only clone", show(clone.jfs("-metaStatus", "-explain")).text)
+    wait_for("the clone's data server", lambda: clone.fs("-cat", "/table/part-0").ok)
+    clone.fs("-get", "/table", work / "copy").must()
+    check.succeeds("the table is copied back", cluster.fs("-put", work / "copy", "/table"))
+    check.reads("it has its data", cluster.fs("-cat", "/table/part-0"), table)
+    check.that("the clone is read-only", clone.refuses_changes())
+    check.succeeds("the original keeps its mirror", show(cluster.jfs("-metaVerify")))
+
+    check.prints("-history has the deletion", "deleted", show(cluster.jfs("-history", "/table")).text)
+    cluster.fs("-rm", "-r", "-skipTrash", "/table").must()
+    check.succeeds("-undelete", show(cluster.jfs("-undelete", "/table")))
+    check.reads("it has its data again", cluster.fs("-cat", "/table/part-0"), table)
+
+    cluster.wait_for_synced(120)
+    check.prints("a rehearsal", "sampled:   1 object", show(cluster.jfs("-rehearse", "--metrics-file", work / "rehearsal.prom")).text)
+    check.prints("its metric", "jfs_rehearsal_success_timestamp_seconds 1", (work / "rehearsal.prom").read_text())
+    for block in (cluster.directory / "blocks").rglob("*_*"):
+        block.unlink()
+    result = cluster.jfs("-rehearse")
+    check.that("a rehearsal notices lost file data", result.returncode == 1 and "cannot be read" in result.text, result)
+
+
+def test_going_back_and_undoing_it(check, work, cluster):
+    cluster.start(QUICK_SEAL, "namespace.mirror.wait=true", "namespace.gc.delay-seconds=1", data_servers=1, flags=["--mirror-dir"],
+                  data_settings=["storage.gc.interval-seconds=1"], groups=None)
+    positions = {}
+    for name in "first", "second":
+        cluster.fs("-put", "-f", random_file(work / name, 100_000), "/file").must()
+        positions[name] = synced_position(cluster)
+    for lineage, name in enumerate(positions, 2):
+        cluster("kill-all")
+        cluster("wipe")
+        cluster("change", "namespace.backend.raft.recovery.mode=true", f"namespace.mirror.recover-at={positions[name]}")
+        check.that(f"recovered at {positions[name]}", cluster.recover(120)["position"] == positions[name])
+        cluster.end_recovery()
+        check.reads(f"the {name} data", cluster.fs("-cat", "/file"), work / name)
+        cluster.fs("-rm", "-skipTrash", "/file").must()
+        check.that(f"lineage {lineage} goes on", synced_position(cluster).startswith(f"{lineage}:"))
+        check.succeeds("mirror and state agree", cluster.jfs("-metaVerify"))
+
+
+def test_a_damaged_slot(check, cluster):
+    cluster.start(masters=1, flags=["--mirror-dir"], groups=None)
+    positions = []
+    for name in "abc":
+        cluster.fs("-mkdir", f"/{name}").must()
+        positions.append(synced_position(cluster))
+    cluster("stop")
+    # Heartbeats have no run, and are shorter.
+    slots = objects(cluster, "log")
+    slot = [path for path in slots if path.stat().st_size > slots[-1].stat().st_size + 60][1]
+    good = slot.read_bytes()
+    for damage, content in {"cut": good[:-1], "changed": good[:-1] + bytes([good[-1] ^ 1]), "foreign": slots[-1].read_bytes(), "missing": None}.items():
+        slot.unlink() if content is None else slot.write_bytes(content)
+        result = show(cluster.jfs("-rehearse"))
+        named = f"{slot.parent.name}/{slot.name}" in result.text and f"last good position is {positions[0]}," in result.text
+        check.that(f"{damage}: the error names the object and the position", result.returncode == 1 and named, result)
+        check.succeeds("that position loads", cluster.jfs("-rehearse", "--at", positions[0]))
+
+
+def test_a_paused_leader_wakes_after_garbage_collection(check, cluster):
+    cluster.start("namespace.mirror.retention-minutes=0", flags=["--mirror-dir"], groups=None)
+    cluster.fs("-mkdir", "/before").must()
+    cluster.wait_for_synced(120)
+    address = re.search(r"^LEADER (\S+)", cluster.jfs("-metaStatus").out, re.M)[1]
+    old = next(master for number, master in enumerate(cluster.files.masters(), 1) if cluster.files.shown_address(number) == address)
+    os.kill(old.pid, signal.SIGSTOP)
+    try:
+        written = set(objects(cluster, "log"))
+        cluster.fs("-mkdir", "/after").must()
+        # A backfill is a checkpoint, after which no earlier slot is needed.
+        cluster.jfs("-metaBackfill").must()
+        wait_for("garbage collection", lambda: len(written & set(objects(cluster, "log"))) <= 1)
+        left = set(objects(cluster, "log"))
+        print(f"the paused leader had written {len(written)} slots, of which {len(written & left)} is left")
+    finally:
+        os.kill(old.pid, signal.SIGCONT)
+    wait_for("the old leader to follow", lambda: cluster.jfs("-metaStatus").ok)
+    check.that("it has written nothing", all(path in left or path < min(left) for path in objects(cluster, "log")))
+    cluster.fs("-mkdir", "/later").must()
+    check.succeeds("mirror and state agree", show(cluster.jfs("-metaVerify")))
+
+
+def test_moving_between_tablestore_and_a_directory(check, cluster):
+    cluster.start(flags=["--mirror"], groups=None)
+    directory = cluster.directory / "mirror"
+    directory.mkdir()
+    upload = "namespace.backend.raft.async.ots.enabled"
+    for name, settings in {"directory": [f"{upload}=false", f"namespace.mirror.uri=file://{directory}"],
+                           "tablestore": [f"{upload}=true", "namespace.mirror.uri="]}.items():
+        cluster.fs("-mkdir", f"/before-{name}").must()
+        cluster("change", *settings)
+        cluster("restart")
+        check.succeeds(f"the backfill into the {name}", cluster.jfs("-metaBackfill"))
+        cluster.fs("-mkdir", f"/after-{name}").must()
+        check.succeeds("mirror and state agree", cluster.jfs("-metaVerify"))
+
+
+def test_masters_must_share_the_directory(check, cluster):
+    cluster.start(flags=["--mirror-dir"], groups=None)
+    cluster.wait_for_synced(120)
+    check.prints("a shared disk is reported", "same file system as namespace.meta-dir", (cluster.directory / "log/master-1.log").read_text())
+    # As if the share was not mounted on a follower.
+    address = re.search(r"^FOLLOWER (\S+)", cluster.jfs("-metaStatus").out, re.M)[1]
+    number = next(number for number in cluster.files.numbers() if cluster.files.shown_address(number) == address)
+    (cluster.directory / "unmounted").mkdir()
+    cluster.remove("namespace.mirror.uri")
+    for other in cluster.files.numbers():
+        cluster.append(f"master-{other}", f"namespace.mirror.uri=file://{cluster.directory}/{'unmounted' if other == number else 'mirror'}")
+    cluster("kill", number)
+    cluster("start")
+    wait_for("the leader to notice", lambda: "another directory" in cluster.jfs("-metaStatus", "-detail").text)
