@@ -185,7 +185,8 @@ int MetaDisable(const ServiceFlags& flags, bool force) {
   constexpr std::string_view kWarning =
       "This gives up the mirror. Its contents stay there, but nothing more is "
       "written to it.\nThe contents of deleted files are no longer kept for it, so a recovery from "
-      "it may find them missing.\nLater, 'jindo jfs -metaBackfill' can build a new one.";
+      "it may find them missing.\nIf another cluster was recovered from it, start a data server of "
+      "that one first.\nLater, 'jindo jfs -metaBackfill' can build a new one.";
   if (!force && !Confirm(kCommand, kWarning)) return 1;
   IpcClient client(ClientOptions(flags, service->masters));
   const IpcClient::Result result =

@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 
@@ -198,7 +199,13 @@ int Rehearse(const ServiceFlags& flags, const RehearseOptions& options) {
   if (!config.ok()) return Fail(kRehearse, config.status(), kUsageError);
   const ScratchDirectory scratch(ScratchDirectory::NewName(options.work_directory, kRehearse));
   const absl::Status status = RehearseIn(scratch.path(), flags, options, reader, *config);
-  return status.ok() ? 0 : Fail(kRehearse, status);
+  if (status.ok()) return 0;
+  Complain(kRehearse, MessageOf(status));
+  if (absl::StrContains(status.message(), "the mirror is corrupt"))
+    Complain(kRehearse,
+             "if the cluster still runs, 'jindo jfs -metaBackfill' makes its present state "
+             "recoverable again");
+  return 1;
 }
 
 }  // namespace jfs::cli

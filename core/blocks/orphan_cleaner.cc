@@ -66,6 +66,11 @@ absl::Status OrphanCleaner::Clean(Volume* volume) {
   const DataNodeOptions& options = context_.options;
   OrphanSearch::Options search{.self = context_.volumes->self(), .role = volume->status().role};
   JFS_ASSIGN_OR_RETURN(search.before_stamp, context_.masters->TakeStamp(/*fresh=*/true));
+  if (const MonitorLock lock(*monitor_); last_.contains(volume->number()))
+    search.previous = last_[volume->number()].ended;
+  // In an idle cluster, the stamp is the only change that can prove that it still has its mirror.
+  if (options.deletes_orphans)
+    context_.tasks->Sleep(std::min(2 * kSecond, options.orphan_interval / 4));
   JFS_ASSIGN_OR_RETURN(const OrphanSearch::Result now, Search(*volume, search));
   OrphanSearch::Result before;
   {
@@ -78,6 +83,13 @@ absl::Status OrphanCleaner::Clean(Volume* volume) {
                            now.foreign, " more may belong to another cluster, and are kept"));
   const std::vector<ObjectId> useless =
       OrphansToDelete(before, now, options.most_orphans_percent, options.bugs);
+  if (options.deletes_orphans && useless.empty() && !now.orphans.empty()) {
+    context_.env->Log(
+        Env::Severity::kInfo,
+        Concat("no orphan is deleted yet: two searches must find it, orphans may be at most ",
+               options.most_orphans_percent,
+               " % of the objects, and a mirror must be up to date and retain no earlier lineage"));
+  }
   if (!options.deletes_orphans || useless.empty()) return absl::OkStatus();
   JFS_RETURN_IF_ERROR(context_.volumes->Refresh());
   if (context_.volumes->self() != search.self || volume->status().role != search.role) {

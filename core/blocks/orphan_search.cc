@@ -80,7 +80,10 @@ void OrphanSearch::OnUsed(const ns::UsedObjects& used, ns::Position position) {
     step_ = AskForUsed{{.from = used.next}};
     return;
   }
-  if (used.alone <= first_) result_.alone = false;
+  // Only what both searches have listed is deleted. A mirror lags, so it would hardly ever prove
+  // something about this one.
+  if (used.alone <= options_.previous.value_or(first_)) result_.alone = false;
+  result_.ended = position;
   TakeOrphans();
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -57,6 +58,8 @@ class OrphanSearch {
     Owner self;
     StoreRole role = StoreRole::kOwner;
     uint64_t before_stamp = UINT64_MAX;
+    // Result::ended of the search before, if there was one.
+    std::optional<ns::Position> previous;
   };
   // `volume_id` has 16 bytes.
   explicit OrphanSearch(std::string volume_id) : OrphanSearch(std::move(volume_id), Options()) {}
@@ -80,8 +83,10 @@ class OrphanSearch {
     // Objects that this cluster does not need, but another one with the same volume may. They are
     // not among the orphans.
     uint64_t foreign = 0;
-    // No other cluster has put anything into the volume before it was listed.
+    // No other cluster has put anything into the volume before the previous search listed it, or
+    // this one if it is the first.
     bool alone = true;
+    ns::Position ended;  // of the masters' last answer
   };
   // REQUIRES: the step is EndSearch without an error.
   const Result& result() const { return result_; }

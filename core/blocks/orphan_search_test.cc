@@ -143,6 +143,11 @@ TEST_F(OrphanSearchTest, AnOldMirrorProvesNothing) {
   EXPECT_TRUE(Search().result().alone);
   alone_ = position_;
   EXPECT_FALSE(Search().result().alone);
+  // One change between two searches is enough.
+  const ns::Position previous = Search().result().ended;
+  EXPECT_FALSE(Search({.previous = previous}).result().alone);
+  alone_ = position_ = ns::Position::Of(1, 51);
+  EXPECT_TRUE(Search({.previous = previous}).result().alone);
 }
 
 TEST_F(OrphanSearchTest, HalfAListProvesNothing) {

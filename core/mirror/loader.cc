@@ -92,7 +92,7 @@ class Loader::Impl {
   }
 
  private:
-  enum class FenceCall : uint8_t { kLook, kCheckLock, kSeal, kFind };
+  enum class FenceCall : uint8_t { kLook, kCheckLock, kSeal, kFind, kCheckTarget };
   using Ending = Ledger::Result::Kind;
 
   bool IsClone() const { return sealed_.has_value() && sealed_->state == FenceState::kOpen; }
@@ -146,6 +146,8 @@ class Loader::Impl {
         return OnSealed(result);
       case FenceCall::kFind:
         return OnFound(result);
+      case FenceCall::kCheckTarget:
+        return OnTargetChecked(result);
     }
   }
 
@@ -208,7 +210,19 @@ class Loader::Impl {
     }
     if (sealed_.has_value()) return OnConfirmed(*read.fence);
     if (read.fence->state == FenceState::kSealed || limits_.clone) return HoldSealed(*read.fence);
-    OnOpen(*read.fence);
+    const bool has_target = limits_.target.position.has_value() || limits_.target.time.has_value();
+    if (!has_target || target_checked_ || !ReadableCopy(*read.fence).has_value())
+      return OnOpen(*read.fence);
+    fence_call_ = FenceCall::kCheckTarget;
+    FollowLedger(ledger_->Find(*read.fence, limits_.target));
+  }
+
+  // A mistyped target must not cost a stopped cluster its mirror.
+  void OnTargetChecked(const Ledger::Result& found) {
+    if (found.kind == Ending::kBroken) return Fail(found.problem);
+    if (found.kind != Ending::kDone) return FenceTrouble(found.problem);
+    target_checked_ = true;
+    CallFenceAt(now_);
   }
 
   void OnOpen(const Fence& fence) {
@@ -474,6 +488,7 @@ class Loader::Impl {
   bool may_seal_ = false;   // the fence has not changed for long enough
   Fence seal_;              // being written
   bool probe_due_ = false;  // or under way; one follows each look at an open fence
+  bool target_checked_ = false;
   bool lock_reported_ = false;
   Micros looked_at_;
 

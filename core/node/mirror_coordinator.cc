@@ -46,7 +46,13 @@ mirror::Fence SealedFence(const ns::RecoveryRecord& record) {
   return fence;
 }
 
-ns::BeginRecovery BeginFrom(const mirror::Fence& fence) {
+// Follows the header in BeginRecovery::slot. Empty: the latest moment.
+std::string TargetText(const mirror::RecoveryTarget& target) {
+  if (target.position.has_value()) return Concat("@position ", *target.position);
+  return target.time.has_value() ? Concat("@time ", target.time->value) : "";
+}
+
+ns::BeginRecovery BeginFrom(const mirror::Fence& fence, const mirror::RecoveryTarget& target) {
   return {fence.carried,
           fence.cluster,
           static_cast<uint16_t>(fence.lineage),
@@ -54,7 +60,7 @@ ns::BeginRecovery BeginFrom(const mirror::Fence& fence) {
           fence.chain,
           fence.checkpoint,
           fence.checkpoint_chain,
-          fence.in_bucket() ? mirror::EncodeSlotHeader(fence) : ""};
+          fence.in_bucket() ? mirror::EncodeSlotHeader(fence) + TargetText(target) : ""};
 }
 
 mirror::Writer WriterFor(const MirrorCoordinator::Context& context, const MirrorConfig& config) {
@@ -86,20 +92,21 @@ absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& c
   const bool empty = state.position().sequence() == 0;
   if (config.recovery && !empty) {
     return absl::FailedPreconditionError(
-        "...recovery.mode is true, but this master already has a namespace: a recovery begins on "
-        "empty masters. To go on with what is here, set recovery.mode to false; to recover, give "
-        "all masters an empty namespace.meta-dir");
+        Concat(config.load_limits.clone ? "namespace.mirror.clone" : "...recovery.mode",
+               " is true, but this master already has a namespace: a recovery begins on "
+               "empty masters. To go on with what is here, set ",
+               config.load_limits.clone ? "that key" : "recovery.mode",
+               " to false; to recover, give "
+               "all masters an empty namespace.meta-dir"));
   }
   const ns::MirrorState mirror = state.mirror().record.state;
   const bool kept = mirror != ns::MirrorState::kUndecided && mirror != ns::MirrorState::kOff;
   if (kept && !config.upload) {
     return absl::FailedPreconditionError(
         "...async.ots.enabled is false and namespace.mirror.uri is not set, but this cluster keeps "
-        "a "
-        "mirror, and a single mistyped file must not end it. Set the key again; or, to give the "
+        "a mirror, and a single mistyped file must not end it. Set the key again; or, to give the "
         "mirror up for good, start with it and run 'jindo jfs -metaDisable'. A master that was "
-        "away "
-        "when that was done is started with the key once, to hear of it");
+        "away when that was done is started with the key once, to hear of it");
   }
   return absl::OkStatus();
 }
@@ -204,8 +211,7 @@ absl::StatusOr<bool> MirrorCoordinator::Step(const Context& context, Calls* call
     // It was false when this master started, and then a backfill began.
     SetProblem(
         "nothing goes to the mirror while this master leads: set ...async.ots.enabled or "
-        "namespace.mirror.uri in "
-        "its configuration, as on the other masters, and restart it",
+        "namespace.mirror.uri in its configuration, as on the other masters, and restart it",
         out);
     return true;
   }
@@ -290,6 +296,13 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Context& context, Calls* ca
                      "has claimed that mirror"
                    : "this cluster recovers from namespace.mirror.uri: set that key again",
                out);
+    return false;
+  }
+  if (!fresh && !recovery.source.slot.ends_with(TargetText(config_.load_limits.target))) {
+    SetProblem(
+        "this cluster was started with another --at or namespace.mirror.recover-at. To load this "
+        "moment instead, give all masters an empty namespace.meta-dir",
+        out);
     return false;
   }
   agreement_->Hear(self_, config_.setting(), context.now);
@@ -498,7 +511,8 @@ void MirrorCoordinator::Load(const Context& context, Calls* calls, Output* out) 
 
 // Takes the rows out of `loaded`.
 void MirrorCoordinator::Propose(mirror::LoadOutput* loaded, Calls* calls) {
-  if (loaded->sealed.has_value()) calls->AddInternal(BeginFrom(*loaded->sealed));
+  if (loaded->sealed.has_value())
+    calls->AddInternal(BeginFrom(*loaded->sealed, config_.load_limits.target));
   for (mirror::Chunk& chunk : loaded->chunks) {
     ns::LoadRows load;
     load.from = chunk.from;

@@ -48,8 +48,7 @@ MirrorAgreement::Verdict MirrorAgreement::Check(Micros now, bool may_miss_one) c
         "masters are configured differently about the mirror (", absl::StrJoin(said, "; "),
         "); the cluster takes no writes until namespace.backend...async.ots.enabled, "
         "...recovery.mode, namespace.ots.instance, namespace.ots.endpoint and namespace.mirror.* "
-        "are equal on all "
-        "masters. A file:// mirror must be one directory that all masters share");
+        "are equal on all masters. A file:// mirror must be one directory that all masters share");
     return verdict;
   }
   const bool nothing_to_do = first != nullptr && *first == MirrorSetting{};

@@ -159,6 +159,12 @@ void DrawBucketMirror(const Swarm& swarm, RunConfig& config) {
       .list_after = swarm.OneOf(377, {2, 60}) * kSecond};
   config.node.mirror.load_limits.tables_at_once = static_cast<uint32_t>(swarm.OneOf(378, {1, 4}));
   config.node.mirror.load_limits.slots_at_once = static_cast<uint32_t>(swarm.OneOf(379, {2, 32}));
+  if (!alone && upload.bucket.retention > config.recovery_bound && swarm.Coin(382)) {
+    // The second recovery may go back to before the first.
+    config.losses = 2;
+    config.safety_time = config.later_safety_time = 10 * kSecond;
+    config.node.raft.cached_bytes = 64 << 20;
+  }
   if (!alone) return;
   config.safety_time = swarm.Between(380, 1, 15) * kSecond;
   config.nemesis_interval = swarm.OneOf(381, {100, 500}) * kMillisecond;

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "core/base/concat.h"
+#include "core/ns/keys.h"
 #include "sim/blocks/cluster_masters.h"
 #include "sim/oracle/violation.h"
 
@@ -76,6 +77,11 @@ void TrashChore::RunEmptier(NodeId node) {
           process.node().state() != nullptr &&
           (reply->reply.code == ns::Code::kOk || reply->reply.code == ns::Code::kDirectoryNotEmpty);
       if (!reply) break;
+      // The round also ends if the row with the cluster's time has rotted.
+      std::string row;
+      bool found = false;
+      smooth = smooth &&
+               process.node().rows().Get(ns::MetaKey(ns::MetaRow::kCounters), &row, &found).ok();
       // Steps at random times would hardly ever hit a round.
       if (set_back == 0 && dice.Fault(FaultKind::kClockStep, {1, 30}, 100 + node.value)) {
         set_back = static_cast<int64_t>(dice.Between(1'000, 60'000));

@@ -66,7 +66,8 @@ const mirror::Fence* MirrorBucket::ChooseRetained(uint64_t draw) const {
   const mirror::Floor& floor = newest.slot.floor;
   if (floor.position == 0) return nullptr;
   // The oldest is most at risk.
-  const uint64_t above = draw % 3 == 0 ? 0 : draw / 3 % (newest.revision - floor.revision + 1);
+  const uint64_t above =
+      draw % 3 == 0 && floor.revision > 1 ? 0 : draw / 3 % (newest.revision - floor.revision + 1);
   const mirror::Fence& chosen = slots_.at(floor.revision + above).fence;
   return chosen.filling.has_value() ? nullptr : &chosen;
 }

@@ -155,6 +155,14 @@ absl::StatusOr<StoreDirectory*> DirectoryMirrorStore::Open() {
   if (directory_ == nullptr) {
     JFS_ASSIGN_OR_RETURN(directory_, StoreDirectory::Open(path_, "the mirror"));
   }
+  // Commands and other masters would use another directory than this process.
+  struct stat opened, named;
+  if (fstat(directory_->fd(), &opened) != 0 || stat(path_.c_str(), &named) != 0 ||
+      opened.st_dev != named.st_dev || opened.st_ino != named.st_ino) {
+    return absl::UnavailableError(Concat("the directory of the mirror, ", path_,
+                                         ", was removed, replaced, or covered by a mount. Bring it "
+                                         "back, or restart the masters to use the new one"));
+  }
   return directory_.get();
 }
 

@@ -113,7 +113,7 @@ TEST_F(MirrorClientTest, ADirectoryThatIsGoneIsNotEmpty) {
   EXPECT_TRUE(absl::IsNotFound(client_->Identify(/*create=*/false).status()));
   const std::string id = client_->Identify(/*create=*/true).value();
   EXPECT_EQ(client_->Identify(/*create=*/true).value(), id);
-  std::filesystem::remove_all(directory_.path());
+  std::filesystem::rename(directory_.path(), directory_.path() + "-moved");
   std::filesystem::create_directory(directory_.path());
   for (const auto& request :
        {mirror::ReadObject("mirror/id"), mirror::ListObjects("mirror/log/", "", 1),
@@ -122,6 +122,8 @@ TEST_F(MirrorClientTest, ADirectoryThatIsGoneIsNotEmpty) {
     EXPECT_EQ(outcome.kind, Answer::kFailed);
     EXPECT_THAT(outcome.problem, HasSubstr("was removed"));
   }
+  std::filesystem::rename(directory_.path() + "-moved", directory_.path());
+  EXPECT_EQ(client_->Identify(/*create=*/false).value(), id);
 }
 
 }  // namespace

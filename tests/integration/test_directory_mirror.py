@@ -84,6 +84,31 @@ def test_going_back_and_undoing_it(check, work, cluster):
         check.succeeds("mirror and state agree", cluster.jfs("-metaVerify"))
 
 
+def test_wrong_moments(check, cluster, new_cluster):
+    cluster.start(masters=1, flags=["--mirror-dir"], groups=None)
+    first = synced_position(cluster)
+    cluster.fs("-mkdir", "/a").must()
+    second = synced_position(cluster)
+    cluster("stop")
+    check.prints("a time in the future", "Check the time zone", cluster.jfs("-rehearse", "--at", "2999-01-01 00:00").text)
+    slots, mirror = objects(cluster, "log"), f"namespace.mirror.uri=file://{cluster.directory}/mirror"
+    other = new_cluster("recovered").start(mirror, QUICK_SEAL, "namespace.backend.rocksdb.recovery.mode=true",
+                                           "namespace.mirror.recover-at=2020-01-01 00:00", masters=1, groups=None)
+    wait_for("the recovery to fail", lambda: other.leader().get("state") == "FAILED")
+    check.that("a moment that is not retained seals nothing", objects(cluster, "log") == slots)
+    other("stop")
+
+    (cluster.directory / "blocks").mkdir(exist_ok=True)
+    clone = new_cluster("clone").start(mirror, "namespace.mirror.clone=true", f"namespace.mirror.recover-at={first}", masters=1, data_servers=1,
+                                       data_settings=[f"jfs.namespaces.test.oss.uri=file://{cluster.directory}/blocks"], groups=None)
+    clone.wait_for_recovery(120)
+    wait_for("the data server to give up", lambda: "not ready" in (clone.directory / "log/data-1.log").read_text())
+    check.that("a clone creates no volume", not list((cluster.directory / "blocks").rglob("volume")))
+    clone("change", f"namespace.mirror.recover-at={second}")
+    clone("restart")
+    wait_for("a changed moment to be reported", lambda: "another --at" in clone.jfs("-metaStatus", "-explain").text)
+
+
 def test_a_damaged_slot(check, cluster):
     cluster.start(masters=1, flags=["--mirror-dir"], groups=None)
     positions = []

@@ -139,6 +139,8 @@ absl::StatusOr<std::optional<Chunk>> BucketChunkReader::TakeChunk() {
 absl::StatusOr<std::optional<Chunk>> BucketChunkReader::Take() {
   absl::StatusOr<std::optional<Chunk>> chunk = TakeChunk();
   if (chunk.ok()) return chunk;
+  // The search for a position begins at the floor's slot.
+  if (slots_.has_value() && slots_->next() == sealed_.slot.floor.revision) good_ = 0;
   return absl::DataLossError(
       Concat(MessageOf(chunk.status()), ". ", OfferPosition(good_, sealed_.slot.floor)));
 }

@@ -138,6 +138,8 @@ Ledger::Step BucketLedger::OnSoundRead(const ObjectOutcome& outcome) {
     corruption_ += Concat(". The last good position is ",
                           PositionText(PositionOf(sound->lineage, sound->last)),
                           ", at which the mirror ends if you move that object away");
+  } else if (absl::IsNotFound(fence.status())) {
+    corruption_ += ". If another program has put that object there, move it away";
   }
   return Result{Result::Kind::kBroken, corruption_};
 }

@@ -34,6 +34,7 @@ class SlotReader {
   absl::Status Add(uint64_t tag, const ObjectOutcome& outcome) { return ahead_.Add(tag, outcome); }
   absl::StatusOr<std::optional<Run>> Take();
 
+  uint64_t next() const { return next_; }  // the revision that Take waits for, or has failed at
   bool finished() const { return SpanFrom(next_) == nullptr; }
 
  private:

@@ -106,6 +106,11 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View&, const CallCont
   VolumeList list;
   list.volumes = state.DescribeVolumes();
   for (const auto& [id, record] : state.namespaces) {
+    // A data server would put a new volume into a store that may be another cluster's.
+    const bool bound = std::ranges::any_of(list.volumes, [&id = id](const VolumeInfo& volume) {
+      return volume.namespaces.empty() || std::ranges::count(volume.namespaces, id) > 0;
+    });
+    if (!bound && state.recovery.state != RecoveryState::kNone) continue;
     list.names.push_back({record.name, id});
     for (const std::string& name : record.former_names) list.names.push_back({name, id});
   }

@@ -164,6 +164,9 @@ absl::Status ReadNodeOptions(const ConfigReader& reader, blocks::DataNodeOptions
   JFS_RETURN_IF_ERROR(read_time("storage.scrub.pause-seconds", 1, kSecond, &out->scrub_pause));
   JFS_RETURN_IF_ERROR(
       read_time("storage.orphan-search.hours", 0, 3600 * kSecond, &out->orphan_interval));
+  uint64_t percent = 0;
+  JFS_RETURN_IF_ERROR(reader.Number("storage.orphan-search.max-percent", 0, 100, &percent));
+  out->most_orphans_percent = static_cast<uint32_t>(percent);
   return reader.Bool("storage.orphan-search.delete", &out->deletes_orphans);
 }
 

@@ -57,6 +57,8 @@ constexpr daemon::KeyInfo kKeys[] = {
     {"storage.orphan-search.hours", "0",
      "interval of the search for objects that belong to no file; 0 disables it"},
     {"storage.orphan-search.delete", "false", "delete orphans instead of only counting them"},
+    {"storage.orphan-search.max-percent", "1",
+     "no orphan is deleted if they are a larger part of all objects"},
     {"storage.log.level", "info", "trace, debug, info, warn or error"},
     daemon::kLogDirectory,
     {"storage.data-dirs", "",

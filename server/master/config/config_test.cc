@@ -65,6 +65,29 @@ TEST(Config, TimersOfBlocks) {
   EXPECT_EQ(read(old_key + "namespace.gc.delay-seconds=2\n").gc_delay, 2 * kSecond);
 }
 
+TEST(Config, MirrorInABucket) {
+  const std::string uri = "namespace.mirror.uri=s3://bucket/dir\n";
+  const auto read = [&](const std::string& more) { return Read(kOne + uri + more).value().mirror; };
+  EXPECT_TRUE(read("").upload);
+  EXPECT_EQ(read("").history, 24 * 3600 * kSecond);
+  const MirrorConfig clone = read(
+      "namespace.mirror.clone=true\nnamespace.mirror.wait=true\nnamespace.mirror.recover-at=2:5\n");
+  EXPECT_TRUE(clone.recovery && !clone.upload && !clone.wait);
+  EXPECT_EQ(clone.target.position, uint64_t{2} << 48 | 5);
+  EXPECT_EQ(ParseRecoveryTarget("2020-01-01T01:00:00+01:00")->time, WallMillis(1'577'836'800'000));
+  for (const char* text : {"14:30:00", "0:5", "yesterday", "2999-01-01 00:00", "infinite-future"})
+    EXPECT_FALSE(ParseRecoveryTarget(text).ok()) << text;
+
+  const std::pair<std::string, const char*> wrong[] = {
+      {"namespace.mirror.clone=true\n", "needs namespace.mirror.uri"},
+      {"namespace.mirror.uri=/mnt/share\n", "is not a bucket or a directory"},
+      {uri + "namespace.mirror.recover-at=1:5\n", "After a recovery, remove it"},
+      {uri + "namespace.backend.rocksdb.async.ots.enabled=true\n", "remove one of them"},
+      {uri + "namespace.backend.type=ots\n", "contradicts namespace.backend.type=ots"}};
+  for (const auto& [text, advice] : wrong)
+    EXPECT_THAT(std::string(Read(kOne + text).status().message()), HasSubstr(advice));
+}
+
 TEST(Config, Mirror) {
   const std::string keys =
       "namespace.ots.instance=emr-jfs\n"

@@ -4,6 +4,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
+#include "absl/time/clock.h"
 #include "absl/time/time.h"
 
 #include "core/base/concat.h"
@@ -193,6 +194,11 @@ absl::StatusOr<mirror::RecoveryTarget> ParseRecoveryTarget(const std::string& te
     if (!absl::ParseTime(format, text, absl::LocalTimeZone(), &time, nullptr) ||
         time < absl::UnixEpoch() || time == absl::InfiniteFuture())
       continue;
+    // With the wrong time zone, it would load the state after the accident.
+    if (time > absl::Now() + absl::Minutes(1)) {
+      return absl::InvalidArgumentError(
+          Concat("'", text, "' is in the future. Check the time zone"));
+    }
     return mirror::RecoveryTarget{.time =
                                       WallMillis(static_cast<uint64_t>(absl::ToUnixMillis(time)))};
   }

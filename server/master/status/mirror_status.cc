@@ -194,6 +194,10 @@ std::string ExplainRecovery(const MirrorFacts& facts) {
         text = absl::StrCat("this is a read-only clone at position ",
                             FormatPosition(record.source.lineage, record.source.last),
                             problem.empty() ? "" : ": ", problem);
+      } else if (facts.recovery && !problem.empty()) {
+        text =
+            absl::StrCat("the recovery is finished at position ",
+                         FormatPosition(record.source.lineage, record.source.last), ": ", problem);
       } else if (!facts.recovery) {
         const bool refused =
             facts.mirror.upload.has_value() && facts.mirror.upload->phase == UploadPhase::kRefused;
