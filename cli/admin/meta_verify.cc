@@ -103,6 +103,13 @@ int MetaVerify(const ServiceFlags& flags, uint64_t show) {
   if (shown > show)
     Complain(kMetaVerify, Concat("and ", shown - show, " more; --show N prints more"));
   if (!result.ok()) {
+    if (absl::IsFailedPrecondition(result.status()) &&
+        MirrorStandingOf(ViewOf(AskStatus(flags, *service))) == MirrorStanding::kRecovering) {
+      return Fail(
+          kMetaVerify,
+          "not compared: this cluster has loaded an earlier moment than the mirror's latest",
+          kNotCompared);
+    }
     return Fail(kMetaVerify, Concat("not compared: ", ToStd(result.status().message())),
                 kNotCompared);
   }

@@ -11,6 +11,7 @@
 #include "core/mirror/bucket/bucket_inspector.h"
 #include "core/mirror/tablestore/tablestore_inspector.h"
 #include "server/master/config/config.h"
+#include "spdlog/spdlog.h"
 #include "storage/mirror/mirror_client.h"
 #include "storage/tablestore/client.h"
 
@@ -72,6 +73,8 @@ absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectTablestore(
 }  // namespace
 
 absl::StatusOr<daemon::Settings> ReadMasterSettings(const ServiceFlags& flags) {
+  // The clients of stores log for servers, and that would go between the lines of the output.
+  spdlog::set_level(spdlog::level::warn);
   const absl::StatusOr<std::string> content = daemon::ReadConfigFile(MasterFileOf(flags));
   if (!content.ok()) {
     return absl::NotFoundError(Concat(

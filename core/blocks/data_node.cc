@@ -74,7 +74,11 @@ absl::Status DataNode::Start() {
     return options.poll_interval / (recovery_.busy() ? kHurry : 1);
   };
   const auto search_orphans = [this, first = true]() mutable {
-    return std::exchange(first, false) ? absl::OkStatus() : orphans_.Run();
+    if (!std::exchange(first, false)) return orphans_.Run();
+    context_.env->Log(Env::Severity::kInfo,
+                      Concat("the first search for orphans begins in ",
+                             context_.options.orphan_interval / (3600 * kSecond), " h"));
+    return absl::OkStatus();
   };
   const bool started =
       tasks_.Repeat("reach the cluster", refresh_pause, [this] { return Refresh(); }) &&

@@ -54,7 +54,7 @@ TEST_F(MirrorBackfill, GivesAClusterItsFirstMirrorWhileClientsWrite) {
   const Ran refused = group.Jfs("-metaBackfill");
   EXPECT_EQ(refused.status, 1) << refused.output;
   EXPECT_THAT(refused.output, AllOf(HasSubstr("does not keep a mirror"),
-                                    HasSubstr("async.ots.enabled to true"), HasSubstr("restart")));
+                                    HasSubstr("async.ots.enabled"), HasSubstr("restart")));
 
   group.Terminate();
   group.Start(tablestore_, {kUpload});

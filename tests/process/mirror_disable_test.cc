@@ -54,7 +54,7 @@ TEST_F(MirrorDisable, GivesTheMirrorUpForGood) {
 
   const Ran done = group.Jfs("-metaDisable", "yes\\n");
   EXPECT_EQ(done.status, 0) << done.output;
-  EXPECT_THAT(done.output, HasSubstr("The mirror is given up. Set ...async.ots.enabled to false"));
+  EXPECT_THAT(done.output, HasSubstr("The mirror is given up. Remove namespace.mirror.uri or set"));
   // The status explains that the configuration has no effect.
   const Ran explained = group.Jfs("-metaStatus -detail -explain");
   EXPECT_EQ(explained.status, 0) << explained.output;
@@ -69,7 +69,7 @@ TEST_F(MirrorDisable, GivesTheMirrorUpForGood) {
   group.Terminate();
   group.Start(tablestore_, {kUpload});
   Serves(&group, "/with-the-key");
-  EXPECT_THAT(group.process(1).log(), HasSubstr("async.ots.enabled has no effect"));
+  EXPECT_THAT(group.process(1).log(), HasSubstr("has no effect yet"));
   group.Kill();
   group.Start(tablestore_, {});
   Serves(&group, "/without-the-key");
@@ -129,7 +129,7 @@ TEST_F(MirrorDisable, WithoutItAKilledMasterIsRefused) {
   EXPECT_EQ(group.process(0).WaitForEnd(), 1);
   EXPECT_THAT(group.process(0).log(),
               AllOf(HasSubstr("async.ots.enabled is false"), HasSubstr("-metaDisable"),
-                    HasSubstr("is started with true once")));
+                    HasSubstr("is started with the key once")));
 }
 
 // A master that was stopped during -metaDisable may refuse to start. It does not if it gets the
@@ -148,7 +148,7 @@ TEST_F(MirrorDisable, WhoWasAwayHearsOfItOrIsStartedOnceMoreWithTheKey) {
     return !group.process(2).running() || group.Jfs("-stateHash").status == 0;
   })) << group.Status();
   if (!group.process(2).running()) {
-    EXPECT_THAT(group.process(2).log(), HasSubstr("is started with true once"));
+    EXPECT_THAT(group.process(2).log(), HasSubstr("is started with the key once"));
     group.StartOne(2, tablestore_, {kUpload});
   }
   EXPECT_TRUE(Eventually([&] { return group.Jfs("-metaStatus").status == 0; })) << group.Status();
@@ -172,10 +172,11 @@ TEST_F(MirrorDisable, BeforeItIsDecidedTheKeyIsTheWayOut) {
   group.Start(tablestore_, {kUpload});
   ASSERT_TRUE(Eventually([&] { return group.LeaderSays("belongs to another cluster"); }))
       << group.Status();
-  EXPECT_TRUE(group.LeaderSays("if it is new, set ...async.ots.enabled=false")) << group.Status();
+  EXPECT_TRUE(group.LeaderSays("if it is new, start it with ...async.ots.enabled=false"))
+      << group.Status();
   const Ran disabled = group.Jfs("-metaDisable -force");
   EXPECT_EQ(disabled.status, 1) << disabled.output;
-  EXPECT_THAT(disabled.output, HasSubstr("Set ...async.ots.enabled to false on all masters"));
+  EXPECT_THAT(disabled.output, HasSubstr("set ...async.ots.enabled to false on all masters"));
   group.Terminate();
   group.Start(tablestore_, {});
   Serves(&group, "/a");

@@ -107,7 +107,7 @@ TEST_F(MirrorProcess, WhoWaitsForTheMirrorIsToldWhy) {
   ASSERT_EQ(client.Mkdirs("/before"), "");
   tablestore.Stop();
   TestClient times_out(group.rpc_ports(), 8 * kSecond);
-  EXPECT_THAT(times_out.Mkdirs("/during"), HasSubstr("until Tablestore has the latest changes"));
+  EXPECT_THAT(times_out.Mkdirs("/during"), HasSubstr("until the mirror has the latest changes"));
   tablestore.Start();
   EXPECT_TRUE(Eventually([&] { return client.Mkdirs("/during").empty(); })) << group.Status();
   EXPECT_TRUE(client.Exists("/before"));

@@ -95,7 +95,7 @@ TEST_F(RecoveryLoading, SaysWhereItIsAndRefusesTheRest) {
                                   "percent=[0-9]+ .*phase=(data|journal) "),
                     // A follower may have fewer rows.
                     ContainsRegex("FOLLOWER [^ ]* state=LOADING rows=[0-9]+ position=1:502 "),
-                    ContainsRegex("\nthe recovery (is [0-9]+ % through|cannot go on)")));
+                    ContainsRegex("\nthe recovery (is [0-9]+ % through|waits)")));
   const Ran json = group.Jfs("-metaStatus -json");
   EXPECT_EQ(json.status, 2) << json.output;
   EXPECT_THAT(json.output,

@@ -47,9 +47,10 @@ absl::Status TargetSearch::Narrow(absl::StatusOr<Fence> slot) {
   skipped_.reset();
   if (!low_.has_value()) {
     JFS_RETURN_IF_ERROR(broken_);
-    return absl::OutOfRangeError(Concat(
-        "the mirror does not retain that moment. Its oldest position is ",
-        PositionText(newest_.slot.floor.position), "; 'jindo jfs -rehearse' prints its time"));
+    return absl::OutOfRangeError(
+        Concat("the mirror does not retain that moment. Its oldest position is ",
+               PositionText(newest_.slot.floor.position),
+               ", whose time 'jindo jfs -rehearse' prints as 'oldest'"));
   }
   probe_ = low_->revision + (high_ - low_->revision) / 2;
   return absl::OkStatus();

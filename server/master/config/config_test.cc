@@ -75,7 +75,8 @@ TEST(Config, MirrorInABucket) {
   EXPECT_TRUE(clone.recovery && !clone.upload && !clone.wait);
   EXPECT_EQ(clone.target.position, uint64_t{2} << 48 | 5);
   EXPECT_EQ(ParseRecoveryTarget("2020-01-01T01:00:00+01:00")->time, WallMillis(1'577'836'800'000));
-  for (const char* text : {"14:30:00", "0:5", "yesterday", "2999-01-01 00:00", "infinite-future"})
+  for (const char* text :
+       {"14:30:00", "0:5", "01:30", "yesterday", "2999-01-01 00:00", "infinite-future"})
     EXPECT_FALSE(ParseRecoveryTarget(text).ok()) << text;
 
   const std::pair<std::string, const char*> wrong[] = {

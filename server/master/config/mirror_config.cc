@@ -185,8 +185,10 @@ absl::Status RejectBucketKeys(const daemon::ConfigReader& reader) {
 absl::StatusOr<mirror::RecoveryTarget> ParseRecoveryTarget(const std::string& text) {
   const std::pair<std::string, std::string> parts = absl::StrSplit(text, absl::MaxSplits(':', 1));
   uint64_t lineage = 0, sequence = 0;
-  if (absl::SimpleAtoi(parts.first, &lineage) && absl::SimpleAtoi(parts.second, &sequence) &&
-      lineage > 0 && lineage <= mirror::kMaxLineage && sequence <= mirror::kMaxSequence) {
+  // 01:30 is a time without a date.
+  if (!text.starts_with('0') && absl::SimpleAtoi(parts.first, &lineage) &&
+      absl::SimpleAtoi(parts.second, &sequence) && lineage > 0 && lineage <= mirror::kMaxLineage &&
+      sequence <= mirror::kMaxSequence) {
     return mirror::RecoveryTarget{.position = mirror::PositionOf(lineage, sequence)};
   }
   for (const char* const format : {absl::RFC3339_full, "%Y-%m-%d %H:%M:%E*S", "%Y-%m-%d %H:%M"}) {

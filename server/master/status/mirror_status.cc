@@ -187,8 +187,8 @@ std::string ExplainRecovery(const MirrorFacts& facts) {
       std::string text = absl::StrCat(
           "the recovery is finished at position ",
           FormatPosition(record.source.lineage, record.source.last),
-          " and the namespace is read-only: set ...recovery.mode to false on all masters and "
-          "restart them");
+          " and the namespace is read-only: set ...recovery.mode to false on all masters",
+          facts.bucket ? ", remove --at," : "", " and restart them");
       const std::string problem = Problem(facts);
       if (facts.clone) {
         text = absl::StrCat("this is a read-only clone at position ",
@@ -213,7 +213,7 @@ std::string ExplainRecovery(const MirrorFacts& facts) {
       break;
   }
   if (const std::string problem = Problem(facts); !problem.empty()) {
-    return absl::StrCat("the recovery cannot go on: ", problem);
+    return absl::StrCat("the recovery waits: ", problem);
   }
   if (!facts.mirror.load.has_value()) {
     return "the recovery is the leader's business, which knows how far it is";

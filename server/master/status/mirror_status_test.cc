@@ -168,7 +168,7 @@ TEST(MirrorStatus, Recovery) {
   EXPECT_EQ(ExplainMirror(facts), "the recovery is 25 % through (data), and done in about 13s");
   facts.mirror.load->problem = "no route";
   EXPECT_THAT(Line(facts), HasSubstr(" mirror_problem=no route"));
-  EXPECT_EQ(ExplainMirror(facts), "the recovery cannot go on: no route");
+  EXPECT_EQ(ExplainMirror(facts), "the recovery waits: no route");
 
   facts = Loading();
   facts.mirror.recovery.state = ns::RecoveryState::kFinished;

@@ -72,7 +72,8 @@ std::string Describe(const httplib::Request& request) {
 }
 
 bool HasGoodSignature(const httplib::Request& request) {
-  const s3::Request signed_request = RequestOf(request, {"Range", "Content-MD5"});
+  const s3::Request signed_request =
+      RequestOf(request, {"Range", "Content-MD5", "If-None-Match", "x-oss-forbid-overwrite"});
   const std::string digest = request.get_header_value("x-amz-content-sha256");
   CivilTime time;
   if (std::sscanf(request.get_header_value("x-amz-date").c_str(), "%4ld%2ld%2ldT%2ld%2ld%2ldZ",
@@ -214,7 +215,8 @@ void FakeS3::Serve(const httplib::Request& request, httplib::Response& response)
 
 void FakeS3::Answer(const httplib::Request& request, httplib::Response& response) {
   if (!HasGoodSignature(request)) return SetError(request, response, 403, "SignatureDoesNotMatch");
-  const s3::Request decoded = RequestOf(request, {"Content-MD5", "x-amz-content-sha256"});
+  const s3::Request decoded = RequestOf(
+      request, {"Content-MD5", "x-amz-content-sha256", "If-None-Match", "x-oss-forbid-overwrite"});
   const std::lock_guard<std::mutex> lock(mutex_);
   SetAnswer(request, response, bucket_.Serve(decoded, os::WallNow()));
 }
