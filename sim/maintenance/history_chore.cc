@@ -52,6 +52,7 @@ void HistoryChore::Do(uint64_t, Dice* dice) {
       });
   mirror::BucketInspector objects([&](const std::vector<mirror::ObjectRequest>& requests) {
     std::vector<mirror::ObjectOutcome> outcomes;
+    outcomes.reserve(requests.size());
     // Hundreds of requests follow each other, so most must succeed.
     for (const mirror::ObjectRequest& request : requests) {
       outcomes.push_back(outcomes.empty() ? std::get<mirror::ObjectOutcome>(Ask(request, dice))

@@ -38,6 +38,7 @@ MirrorImage MirrorService::Read(const mirror::Fence* slot) {
   if (bucket_ == nullptr) return ReadMirror(tablestore_.get());
   mirror::BucketInspector inspector([this](const std::vector<mirror::ObjectRequest>& requests) {
     std::vector<mirror::ObjectOutcome> outcomes;
+    outcomes.reserve(requests.size());
     for (const mirror::ObjectRequest& request : requests)
       outcomes.push_back(bucket_->Look(request));
     return outcomes;

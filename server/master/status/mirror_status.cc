@@ -303,7 +303,7 @@ void MeasureUpload(const mirror::UploadStatus& upload, net::StatusSnapshot* out)
   Count(out, "jfs_mirror_failures", "Failed calls of the uploader.", upload.failures);
   if (upload.retained.has_value()) {
     Gauge(out, "jfs_mirror_oldest_timestamp_seconds", "The oldest moment that can be recovered.",
-          upload.retained->time.value / 1000);
+          static_cast<double>(upload.retained->time.value) / 1000);
     Gauge(out, "jfs_mirror_retained_bytes",
           "Bytes of the journal and the checkpoints since the oldest moment.",
           upload.retained->bytes);
