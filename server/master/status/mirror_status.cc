@@ -330,7 +330,7 @@ bool HasStopped(const MirrorFacts& facts) {
 }
 
 void MeasureTablestore(const tablestore::ClientStats& stats, net::StatusSnapshot* out) {
-  Count(out, "jfs_mirror_calls", "Completed Tablestore calls.", stats.calls);
+  Count(out, "jfs_tablestore_calls", "Completed Tablestore calls.", stats.calls);
   Count(out, "jfs_tablestore_attempts", "Tablestore requests, including retries.", stats.attempts);
   Count(out, "jfs_tablestore_throttled", "Throttled Tablestore requests.", stats.throttled);
   Count(out, "jfs_tablestore_unanswered", "Tablestore requests without a response.", stats.failed);

@@ -197,7 +197,7 @@ TEST(MirrorStatus, Metrics) {
   const std::string text = net::RenderMetrics(page);
   for (const char* line :
        {"jfs_mirror_lag_mutations 20", "jfs_mirror_synced 0", "jfs_mirror_failures 5",
-        "jfs_mirror_calls 7", "jfs_tablestore_throttled 3", "jfs_mirror_outbox_bytes 4096"}) {
+        "jfs_tablestore_calls 7", "jfs_tablestore_throttled 3", "jfs_mirror_outbox_bytes 4096"}) {
     EXPECT_THAT(text, HasSubstr(line));
   }
   EXPECT_THAT(text, Not(HasSubstr("jfs_recovery")));
