@@ -33,6 +33,7 @@ constexpr char kCommands[] =
     "  import does the same much faster, with batches of the jindo protocol; the first files\n"
     "         get the given lengths\n"
     "  look   counts such a tree and looks up random files; prints the median time of each\n"
+    "  list   lists each directory of such a tree once\n"
     "  await  waits until /PATH exists, and prints how long that took\n"
     "  gap    creates directories under /PATH one after the other for --seconds, and prints the\n"
     "         longest time that one took\n";
@@ -46,6 +47,9 @@ struct Arguments {
   uint64_t directories = 0;
   uint64_t files = 0;
   std::vector<uint64_t> lengths;
+  uint64_t length = 0;
+  uint64_t table_size = 0;
+  bool write = false;
   double seconds = 60;
 };
 
@@ -57,6 +61,9 @@ std::string Outcome(const IpcClient::Result& result) {
 double Since(Micros start) { return static_cast<double>(EventLoop::Now() - start) / 1e6; }
 
 std::string DirectoryOf(const Arguments& arguments, uint64_t number) {
+  if (const uint64_t size = arguments.table_size; size > 0) {
+    return absl::StrFormat("%s/table%d/d-%05d", arguments.root, number / size, number % size);
+  }
   return absl::StrFormat("%s/d-%05d", arguments.root, number);
 }
 std::string FileOf(const Arguments& arguments, uint64_t number) {
@@ -182,7 +189,8 @@ class Import {
     import->set_atime(kTime);
     import->set_replication(1);
     import->set_blocksize(128 << 20);
-    import->set_length(file < arguments_.lengths.size() ? arguments_.lengths[file] : 0);
+    import->set_length(file < arguments_.lengths.size() ? arguments_.lengths[file]
+                       : arguments_.length);
   }
 
   const Arguments& arguments_;
@@ -245,6 +253,34 @@ int RunLook(const Arguments& arguments, IpcClient* client) {
   return 0;
 }
 
+int RunList(const Arguments& arguments, IpcClient* client) {
+  const Micros start = EventLoop::Now();
+  uint64_t files = 0;
+  std::vector<IpcClient::Result> results;
+  for (uint64_t begun = 0; begun < arguments.directories || client->outstanding() > 0;) {
+    while (client->outstanding() < kInFlight && begun < arguments.directories) {
+      hdfs::GetListingRequestProto request;
+      request.set_src(DirectoryOf(arguments, begun++));
+      request.set_startafter("");
+      request.set_needlocation(false);
+      client->Submit(rpc::kClientProtocol, "getListing", request, 0);
+    }
+    results.clear();
+    client->Poll(kSecond, &results);
+    for (const IpcClient::Result& result : results) {
+      if (!result.ok()) return Failed(Outcome(result));
+      hdfs::GetListingResponseProto page;
+      if (!page.ParseFromString(result.response) || !page.has_dirlist()) {
+        return Failed("a directory does not exist");
+      }
+      files += page.dirlist().partiallisting_size() + page.dirlist().remainingentries();
+    }
+  }
+  if (files != arguments.files) return Failed(absl::StrFormat("the tree has %d files", files));
+  std::printf("{\"seconds\": %.3f}\n", Since(start));
+  return 0;
+}
+
 int RunAwait(const Arguments& arguments, IpcClient* client) {
   const Micros start = EventLoop::Now();
   hdfs::GetFileInfoRequestProto request;
@@ -254,6 +290,11 @@ int RunAwait(const Arguments& arguments, IpcClient* client) {
   hdfs::GetFileInfoResponseProto response;
   if (!response.ParseFromString(result.response) || !response.has_fs()) {
     return Failed(arguments.root + " does not exist");
+  }
+  if (arguments.write) {
+    const std::string path = absl::StrFormat("/awaited/%d", start.value);
+    const std::string error = Outcome(client->Call(rpc::kClientProtocol, "mkdirs", MkdirsOf(path)));
+    if (!error.empty()) return Failed(error);
   }
   std::printf("{\"seconds\": %.3f, \"server\": \"%s\"}\n", Since(start),
               client->current().ToString().c_str());
@@ -282,12 +323,16 @@ int Run(int argc, char** argv) {
   CLI::App app(kCommands);
   app.add_option("command", arguments.command)
       ->required()
-      ->check(CLI::IsMember({"fill", "import", "look", "await", "gap"}));
+      ->check(CLI::IsMember({"fill", "import", "look", "list", "await", "gap"}));
   AddAddressesOption(&app, &arguments.addresses);
   AddRootOption(&app, &arguments.root)->required();
-  app.add_option("--directories", arguments.directories, "for fill, import and look");
-  app.add_option("--files", arguments.files, "for fill, import and look");
+  app.add_option("--directories", arguments.directories, "for fill, import, look and list");
+  app.add_option("--files", arguments.files, "for fill, import, look and list");
   app.add_option("--lengths", arguments.lengths, "BYTES,... for import")->delimiter(',');
+  app.add_option("--length", arguments.length, "for import: bytes of the other files");
+  app.add_option("--table-size", arguments.table_size,
+                 "groups so many directories under /PATH/table0, ...");
+  app.add_option("--write", arguments.write, "for await: also waits until a write is answered");
   app.add_option("--seconds", arguments.seconds)->check(CLI::PositiveNumber);
   try {
     app.parse(argc, argv);
@@ -308,7 +353,7 @@ int Run(int argc, char** argv) {
   }
   if (arguments.command == "fill") return RunFill<Fill>(arguments, &client);
   if (arguments.command == "import") return RunFill<Import>(arguments, &client);
-  return RunLook(arguments, &client);
+  return (arguments.command == "list" ? RunList : RunLook)(arguments, &client);
 }
 
 }  // namespace

@@ -8,6 +8,11 @@ import time
 
 from daemons import Failure
 
+# The shape of a warehouse: tables with many partitions, which have few files of one block each.
+PARTITIONS_IN_A_TABLE = 50_000
+FILES_IN_A_DIRECTORY = 10
+FILE_BYTES = 100 << 20
+
 
 def say(text):
     print(text, file=sys.stderr, flush=True)
@@ -32,7 +37,7 @@ class Client:
     def command(self, what, root, **options):
         command = [self.program, what, "--addresses", self.addresses, "--root", root]
         for name, value in options.items():
-            command += ["--" + name, str(value)]
+            command += ["--" + name.replace("_", "-"), str(value)]
         return command
 
     def __call__(self, what, root, **options):
@@ -55,7 +60,7 @@ def on_disk(directory):
 
 def start_masters(masters, client, root, clean):
     """Restarts all masters. Returns the seconds from the start of the processes to the first
-    answer."""
+    answered write."""
     if clean:
         masters.stop()
     else:
@@ -64,7 +69,7 @@ def start_masters(masters, client, root, clean):
     began = time.monotonic()
     for daemon in masters.daemons:
         daemon.start()
-    client("await", root, seconds=300)
+    client("await", root, seconds=300, write=True)
     return time.monotonic() - began
 
 

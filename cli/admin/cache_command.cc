@@ -2,9 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
-#include <chrono>
 #include <cstdint>
-#include <future>
 #include <iostream>
 #include <optional>
 #include <string_view>
@@ -22,6 +20,7 @@
 #include "net/hdfs/client/connection_pool.h"
 #include "net/hdfs/client/data_servers.h"
 #include "net/hdfs/client/java_text.h"
+#include "net/hdfs/client/tree_walk.h"
 #include "net/hdfs/transfer/block_reader.h"
 
 namespace jfs::cli {
@@ -64,7 +63,14 @@ class CacheRun {
     }
     if (const auto summary = fs_->GetContentSummary(path); summary.ok())
       total_bytes_ = summary->length();
-    Visit(path, **top);
+    client::WalkTree(fs_, path, **top,
+                     {.visit =
+                          [this](auto& at, auto& status) {
+                            Visit(at, status);
+                            return true;
+                          },
+                      .fail = [this](auto& at, auto& why) { NoteFailure(at, why); },
+                      .with_locations = options_.evict});
     Flush();
     progress_.reset();
     std::cout << path << ": " << (options_.evict ? "evicted " : "cached ") << ShownSize(done_bytes_)
@@ -85,7 +91,7 @@ class CacheRun {
 
   void Visit(const std::string& path, const FileStatus& status) {
     ShowProgress();
-    if (status.filetype() == FileStatus::IS_DIR) return VisitChildren(path);
+    if (status.filetype() == FileStatus::IS_DIR) return;
     const auto forbidding = options_.evict ? ns::StoragePolicy::kHot : ns::StoragePolicy::kCold;
     if (status.storagepolicy() == static_cast<uint32_t>(forbidding)) {
       ++skipped_;
@@ -93,6 +99,7 @@ class CacheRun {
       return;
     }
     if (status.length() == 0) return;
+    // Without Kerberos, no token says whether the user may read the file.
     if (const Result<void> readable = fs_->CheckAccess(path, /*action=*/4); !readable.ok()) {
       return NoteFailure(path, readable.failure().message);
     }
@@ -100,22 +107,25 @@ class CacheRun {
     if (!located.ok()) return NoteFailure(path, located.failure().message);
     if (!located->has_value()) return;
     client::LocatedBlocks file = (*located)->locations();
-    if (options_.evict) AddHolders(path, &file);
+    if (options_.evict)
+      AddHolders(status.has_locations() ? status.locations() : ListLocations(path), &file);
     for (const LocatedBlock& block : file.blocks()) {
-      const bool open =
-          !file.islastblockcomplete() && file.lastblock().b().blockid() == block.b().blockid();
-      if (!open && block.b().numbytes() > 0) jobs_.push_back({path, block});
+      if (!client::IsBeingWritten(file, block) && block.b().numbytes() > 0)
+        jobs_.push_back({path, block});
     }
     if (jobs_.size() >= kCacheBatch) Flush();
   }
 
-  // A reader gets three locations, but a listing names all servers that have cached a block.
-  void AddHolders(const std::string& path, client::LocatedBlocks* file) {
+  client::LocatedBlocks ListLocations(const std::string& file) {
     uint32_t remaining = 0;
-    const auto page = fs_->ListPage(path, "", &remaining, /*with_locations=*/true);
-    if (!page.ok()) return NoteFailure(path, page.failure().message);
-    if (!page->has_value() || (*page)->empty()) return;
-    const client::LocatedBlocks& listed = (*page)->front().locations();
+    const auto page = fs_->ListPage(file, "", &remaining, /*with_locations=*/true);
+    if (!page.ok()) NoteFailure(file, page.failure().message);
+    if (!page.ok() || !page->has_value() || (*page)->empty()) return {};
+    return (*page)->front().locations();
+  }
+
+  // A reader gets three locations, but a listing names all servers that have cached a block.
+  static void AddHolders(const client::LocatedBlocks& listed, client::LocatedBlocks* file) {
     for (int i = 0; i < std::min(file->blocks_size(), listed.blocks_size()); ++i) {
       auto& known = *file->mutable_blocks(i)->mutable_locs();
       for (const client::DataServerInfo& server : listed.blocks(i).locs()) {
@@ -127,33 +137,11 @@ class CacheRun {
     }
   }
 
-  void VisitChildren(const std::string& path) {
-    std::string after;
-    for (uint32_t remaining = 1; remaining > 0;) {
-      const auto page = fs_->ListPage(path, after, &remaining);
-      if (!page.ok()) return NoteFailure(path, page.failure().message);
-      if (!page->has_value()) return;
-      for (const FileStatus& child : **page) {
-        after = child.path();
-        if (after.empty()) return;  // a file has replaced the directory
-        Visit(Concat(path, path == "/" ? "" : "/", after), child);
-      }
-    }
-  }
-
   void Flush() {
-    std::atomic<size_t> next = 0;
-    std::vector<std::future<void>> workers;
-    for (client::ConnectionPool& pool : pools_) {
-      workers.push_back(std::async(std::launch::async, [&] {
-        for (size_t i = next++; i < jobs_.size(); i = next++)
-          jobs_[i].status = Change(jobs_[i].block, &pool);
-      }));
-    }
-    for (const std::future<void>& worker : workers) {
-      while (worker.wait_for(std::chrono::milliseconds(200)) != std::future_status::ready)
-        ShowProgress();
-    }
+    const auto change = [this](size_t job, size_t thread) {
+      jobs_[job].status = Change(jobs_[job].block, &pools_[thread]);
+    };
+    client::RunInParallel(jobs_.size(), pools_.size(), change, [this] { ShowProgress(); });
     for (const Job& job : std::exchange(jobs_, {})) {
       if (!job.status.ok()) NoteFailure(job.path, MessageOf(job.status));
     }

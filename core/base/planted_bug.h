@@ -75,6 +75,9 @@ enum class PlantedBug : uint8_t {
   kN28DeletionsRefused,         // while disks are low, deletions are refused, too
   kN29CorruptionEndsMaster,     // a master whose state is corrupt ends, also if others could help
   kN30OwnClockDecides,          // files get the time of the leader's clock, however wrong it is
+  kN31FarTotalsNotWritten,      // totals reach the disk only for two levels above a change
+  kN32DeletedLoadedAsLive,      // a deleted directory that is read again is linked to its parent
+  kN33OpenFileNotPinned,        // the directory of an open file is evicted
   kA01CheckpointBeforeApply,    // the checkpoint moves when rows are sent, not when they arrive
   kA02UnknownAppendCounts,      // an append with an unknown result counts as done
   kA03RetryFindsNothing,        // rows that failed are forgotten instead of sent again

@@ -8,9 +8,9 @@
 // Hand an error on to the caller. The enclosing function returns absl::Status or absl::StatusOr.
 
 // Returns the Status `expression` if it is an error.
-#define JFS_RETURN_IF_ERROR(expression)                                  \
-  do {                                                                   \
-    if (absl::Status status = (expression); !status.ok()) return status; \
+#define JFS_RETURN_IF_ERROR(expression)                                              \
+  do {                                                                               \
+    if (absl::Status jfs_status = (expression); !jfs_status.ok()) return jfs_status; \
   } while (false)
 
 // Assigns the value of the StatusOr `expression` to `target`, which may be a new variable:

@@ -65,7 +65,9 @@ class Log;
 
 class Recovery {
  public:
-  explicit Recovery(Options options);
+  // `applied` is the last entry of the caller's durable state. If the log has it, segments well
+  // before it are not read, and the log is compacted as far.
+  explicit Recovery(Options options, EntryId applied = {});
   ~Recovery();
   [[nodiscard]] RecoveryOutput Start();
   [[nodiscard]] RecoveryOutput Step(const DiskCompletion& completion);

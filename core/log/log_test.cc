@@ -41,11 +41,11 @@ LogEntry Entry(uint64_t index, uint64_t term, std::string payload) {
 class LogTest : public testing::Test {
  protected:
   // Runs a recovery to its end. The result is in recovered_ and status_.
-  void Recover() {
+  void Recover(EntryId applied = {}) {
     log_.reset();
-    recovery_ = std::make_unique<Recovery>(options_);
+    recovery_ = std::make_unique<Recovery>(options_, applied);
     RecoveryOutput out = recovery_->Start();
-    while (!out.finished) {
+    for (recovery_requests_ = 0; !out.finished; ++recovery_requests_) {
       disk_.Submit(std::move(out.requests));
       ASSERT_FALSE(disk_.under_way().empty());
       out = recovery_->Step(disk_.CompleteOne(0));
@@ -83,6 +83,7 @@ class LogTest : public testing::Test {
   MemoryDisk disk_{512};
   std::unique_ptr<Recovery> recovery_;
   RecoveredLog recovered_;
+  int recovery_requests_ = 0;
   absl::Status status_;
   std::unique_ptr<Log> log_;
   std::vector<uint64_t> durable_;
@@ -117,6 +118,34 @@ TEST_F(LogTest, EmptyDiskThenAppendThenRecover) {
   EXPECT_EQ(recovered_.hard_state, "term 1");
   EXPECT_THAT(Indices(recovered_.entries), ElementsAre(1, 2, 3));
   EXPECT_EQ(recovered_.entries[1], Entry(2, 1, "two"));
+}
+
+TEST_F(LogTest, RecoverySkipsSegmentsThatTheStateHas) {
+  Recover();
+  for (uint64_t index = 1; index <= 100; ++index) {
+    Append(index, index, 1, 1);
+    Run();
+  }
+  Recover();
+  const int for_all = recovery_requests_;
+  // The entries before one that the log lacks need not be committed.
+  for (const EntryId applied : {EntryId{90, 2}, EntryId{101, 1}}) {
+    Recover(applied);
+    EXPECT_EQ(recovered_.entries.size(), 100u);
+  }
+  Recover({90, 1});
+  EXPECT_LE(recovery_requests_, for_all - 4);
+  const EntryId base = recovered_.base;
+  EXPECT_GT(base.index, 60u);
+  EXPECT_LT(base.index, 88u);
+  EXPECT_EQ(recovered_.entries.size(), 100 - base.index);
+
+  Append(101, 101, 1, 1);
+  Run();
+  Recover();
+  EXPECT_FALSE(recovered_.corrupt) << recovered_.corruption;
+  EXPECT_EQ(recovered_.base.index, base.index);
+  EXPECT_EQ(recovered_.entries.back().index, 101u);
 }
 
 TEST_F(LogTest, NothingIsDurableBeforeTheDiskSaysSo) {

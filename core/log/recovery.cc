@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -17,10 +18,14 @@ namespace {
 constexpr uint64_t kHeadBytes = 2 * uint64_t{kLargeBlockBytes};
 // How much one step reads. It takes little memory, and is large enough for a disk to be fast.
 constexpr uint64_t kChunkBytes = uint64_t{1} << 20;
+// Of the entries that the state has, at least this share of a segment stays in the log, so that a
+// follower that is slightly behind needs no snapshot.
+constexpr uint64_t kKeptShareOfSegment = 8;
 
 }  // namespace
 
-Recovery::Recovery(Options options) : impl_(std::make_unique<Impl>(std::move(options))) {}
+Recovery::Recovery(Options options, EntryId applied)
+    : impl_(std::make_unique<Impl>(std::move(options), applied)) {}
 Recovery::~Recovery() = default;
 RecoveryOutput Recovery::Start() { return impl_->Start(); }
 RecoveryOutput Recovery::Step(const DiskCompletion& completion) { return impl_->Step(completion); }
@@ -29,7 +34,8 @@ const RecoveredLog& Recovery::recovered() const {
   return impl_->recovered();
 }
 
-Recovery::Impl::Impl(Options options) : options_(std::move(options)) {
+Recovery::Impl::Impl(Options options, EntryId applied)
+    : options_(std::move(options)), applied_(applied) {
   CHECK(IsBlockSize(options_.block_bytes)) << options_.block_bytes;
   CHECK_EQ(options_.segment_bytes % kLargeBlockBytes, 0u);
   CHECK_GE(options_.segment_bytes / options_.block_bytes, 8u);
@@ -114,7 +120,7 @@ void Recovery::Impl::ReadNextHeader() {
   }
   SortFiles();
   phase_ = Phase::kScan;
-  current_ = 0;
+  current_ = chain_.size() - 1;
   offset_ = 0;
   ReadNextChunk();
 }
@@ -139,7 +145,8 @@ void Recovery::Impl::OnHeader(const DiskCompletion& completion) {
 }
 
 void Recovery::Impl::ReadNextChunk() {
-  for (; current_ < chain_.size(); ++current_, offset_ = 0) {
+  // The index wraps around after the oldest segment.
+  for (; current_ < chain_.size(); --current_, offset_ = 0) {
     ChainSegment& segment = chain_[current_];
     if (!segment.scan) continue;
     const uint64_t end = std::min(chain_file_bytes_[current_], uint64_t{segment.scan->end_block()} *
@@ -151,6 +158,10 @@ void Recovery::Impl::ReadNextChunk() {
       return;
     }
     segment.scan->Finish();
+    if (const std::optional<EntryId> base = FindBaseFrom(current_)) {
+      SkipSegmentsBefore(current_, *base);
+      break;
+    }
   }
   Check();
   phase_ = Phase::kRewriteWrite;
@@ -406,6 +417,47 @@ void Recovery::Impl::AddMissing() {
             [](const ChainSegment& a, const ChainSegment& b) { return a.epoch < b.epoch; });
 }
 
+// Anything unusual makes the recovery read the whole log.
+std::optional<EntryId> Recovery::Impl::FindBaseFrom(size_t first) const {
+  if (applied_.index == 0 || !beyond_.empty()) return std::nullopt;
+  const std::span<const ChainSegment> tail = std::span(chain_).subspan(first);
+  const Verdict verdict = CheckChain(tail, tail.front().epoch);
+  if (verdict.rot || verdict.standing.empty()) return std::nullopt;
+  Replay replay;
+  uint64_t applied_bytes = 0;
+  const BatchRecord* last = nullptr;
+  for (const StandingBatch& where : verdict.standing) {
+    const ScannedBatch& batch = At({first + where.segment, where.batch});
+    if (!replay.Apply(batch.record.operations)) return std::nullopt;
+    if (replay.next() <= applied_.index) {
+      applied_bytes += uint64_t{batch.blocks} * tail[where.segment].header->block_bytes;
+    }
+    last = &batch.record;
+  }
+  const std::vector<LogEntry>& entries = replay.entries();
+  if (!last->corruption.empty() || last->oldest_epoch >= tail.front().epoch || entries.empty() ||
+      applied_bytes < options_.segment_bytes / kKeptShareOfSegment) {
+    return std::nullopt;
+  }
+  // Only if the log has the applied entry are the entries before it known to be committed.
+  const uint64_t offset = applied_.index - entries.front().index;
+  if (offset >= entries.size() || entries[offset].term != applied_.term) return std::nullopt;
+  return EntryId{entries.front().index, entries.front().term};
+}
+
+void Recovery::Impl::SkipSegmentsBefore(size_t first, EntryId base) {
+  raised_base_ = base;
+  for (const ChainSegment& segment : std::span(chain_).first(first)) {
+    if (segment.missing) continue;
+    // A file with the name of a spare would be reused before the new base is durable.
+    const File& file = *std::ranges::find(files_, segment.file, &File::name);
+    start_.unused.push_back({file.name, Reusable(file) && file.named_epoch.has_value()});
+  }
+  const auto skipped = static_cast<ptrdiff_t>(first);
+  chain_.erase(chain_.begin(), chain_.begin() + skipped);
+  chain_file_bytes_.erase(chain_file_bytes_.begin(), chain_file_bytes_.begin() + skipped);
+}
+
 // ---- The result ----
 //
 // Turns the verdict into the result: entries, hard state, base, and where the log goes on.
@@ -422,7 +474,7 @@ void Recovery::Impl::SetCorruption(std::string text) {
 void Recovery::Impl::Check() {
   start_.options = options_;
   start_.options.identity.incarnation = incarnation_;
-  const Verdict verdict = CheckChain(chain_);
+  const Verdict verdict = CheckChain(chain_, raised_base_ ? chain_.front().epoch : 0);
   ReplayStanding(verdict);
   TakePositions(verdict);
   CheckContiguous();
@@ -497,7 +549,8 @@ void Recovery::Impl::TakePositions(const Verdict& verdict) {
   if (!verdict.standing.empty()) {
     const BatchRecord& last = At(verdict.standing.back()).record;
     recovered_.hard_state = last.hard_state;
-    recovered_.base = last.base;
+    recovered_.base =
+        raised_base_ && raised_base_->index > last.base.index ? *raised_base_ : last.base;
     if (!last.corruption.empty()) SetCorruption(last.corruption);
   }
   if (verdict.newest) {

@@ -15,14 +15,15 @@
 
 namespace jfs::log {
 
-// Lists the directory, reads every header, scans the segments that are not void, and decides which
-// batches count. Then it writes the last batches again, unchanged, if no watermark covers them.
+// Lists the directory, reads every header, scans the segments that are not void from the newest
+// back, and decides which batches count. Then it writes the last batches again, unchanged, if no
+// watermark covers them.
 //
 // It writes nothing else. So a recovery can be interrupted and repeated. If it finds rot, the disk
 // stays as it is until the caller appends to the log.
 class Recovery::Impl {
  public:
-  explicit Impl(Options options);
+  Impl(Options options, EntryId applied);
   RecoveryOutput Start();
   RecoveryOutput Step(const DiskCompletion& completion);
 
@@ -71,6 +72,10 @@ class Recovery::Impl {
   void AddMissing();
   bool Reusable(const File& file) const;
 
+  // Returns the log's new base if the segments from `first` on are all that the state needs.
+  std::optional<EntryId> FindBaseFrom(size_t first) const;
+  void SkipSegmentsBefore(size_t first, EntryId base);
+
   // Builds the result.
   void Check();
   void ForgetUnfinishedStart();
@@ -85,6 +90,8 @@ class Recovery::Impl {
   void Finish(absl::Status status);
 
   Options options_;
+  const EntryId applied_;
+  std::optional<EntryId> raised_base_;  // if segments were skipped
   RequestQueue requests_;
   Phase phase_ = Phase::kList;
   bool started_ = false;

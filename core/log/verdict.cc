@@ -32,7 +32,8 @@ struct Finding {
 
 class ChainChecker {
  public:
-  explicit ChainChecker(const std::vector<ChainSegment>& chain) : chain_(chain) {}
+  ChainChecker(std::span<const ChainSegment> chain, uint64_t oldest_epoch)
+      : chain_(chain), oldest_epoch_(oldest_epoch) {}
 
   Verdict Run() {
     CollectBatches();
@@ -45,6 +46,9 @@ class ChainChecker {
   const ScannedBatch& At(size_t i) const {
     const StandingBatch& where = batches_[i];
     return chain_[where.segment].scan->batches()[where.batch];
+  }
+  uint64_t OldestNeededBy(const struct Run& run) const {
+    return std::max(At(run.last).record.oldest_epoch, oldest_epoch_);
   }
   Place EndOf(size_t i) const { return {batches_[i].segment, At(i).first_block + At(i).blocks}; }
 
@@ -88,7 +92,7 @@ class ChainChecker {
   // Returns whether a run reaches back to the beginning of the oldest segment that its last batch
   // needs. Only such a run can be the log.
   bool ReachesBack(const struct Run& run) const {
-    const uint64_t oldest = At(run.last).record.oldest_epoch;
+    const uint64_t oldest = OldestNeededBy(run);
     const StandingBatch& first = batches_[run.first];
     const uint64_t epoch = chain_[first.segment].epoch;
     return epoch < oldest || (epoch == oldest && At(run.first).first_block == 1);
@@ -126,7 +130,7 @@ class ChainChecker {
   }
 
   void AddStanding(const struct Run& run) {
-    const uint64_t oldest = At(run.last).record.oldest_epoch;
+    const uint64_t oldest = OldestNeededBy(run);
     for (size_t i = run.first; i <= run.last; ++i) {
       if (chain_[batches_[i].segment].epoch >= oldest) verdict_.standing.push_back(batches_[i]);
     }
@@ -141,7 +145,7 @@ class ChainChecker {
     if (last.segment != verdict_.newest->segment || last.batch != verdict_.newest->batch) {
       return false;
     }
-    const uint64_t oldest = At(runs_.back().last).record.oldest_epoch;
+    const uint64_t oldest = OldestNeededBy(runs_.back());
     return std::all_of(chain_.begin(), chain_.end(), [oldest](const ChainSegment& segment) {
       if (!segment.header || !segment.scan) return segment.epoch < oldest;
       for (uint32_t block = segment.scan->first_block(); block < segment.scan->end_block();
@@ -178,7 +182,7 @@ class ChainChecker {
   // Returns the beginning of the oldest segment that the first run needs.
   Place Beginning() const {
     if (runs_.empty()) return Place{0, 1};
-    const uint64_t oldest = At(runs_.front().last).record.oldest_epoch;
+    const uint64_t oldest = OldestNeededBy(runs_.front());
     size_t segment = 0;
     while (segment + 1 < chain_.size() && chain_[segment].epoch < oldest) ++segment;
     return Place{segment, 1};
@@ -351,7 +355,8 @@ class ChainChecker {
     return false;
   }
 
-  const std::vector<ChainSegment>& chain_;
+  const std::span<const ChainSegment> chain_;
+  const uint64_t oldest_epoch_;
   std::vector<StandingBatch> batches_;
   std::vector<struct Run> runs_;
   Verdict verdict_;
@@ -359,6 +364,8 @@ class ChainChecker {
 
 }  // namespace
 
-Verdict CheckChain(const std::vector<ChainSegment>& chain) { return ChainChecker(chain).Run(); }
+Verdict CheckChain(std::span<const ChainSegment> chain, uint64_t oldest_epoch) {
+  return ChainChecker(chain, oldest_epoch).Run();
+}
 
 }  // namespace jfs::log

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -51,7 +52,8 @@ struct Verdict {
   uint64_t watermark = 0;
 };
 
-Verdict CheckChain(const std::vector<ChainSegment>& chain);
+// Segments before `oldest_epoch` are not needed, whatever the batches say.
+Verdict CheckChain(std::span<const ChainSegment> chain, uint64_t oldest_epoch);
 
 }  // namespace jfs::log
 

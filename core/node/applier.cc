@@ -11,6 +11,7 @@
 #include "core/base/status_macros.h"
 #include "core/kv/overlay.h"
 #include "core/node/startup.h"
+#include "core/ns/index_builder.h"
 
 namespace jfs::node {
 
@@ -21,7 +22,9 @@ absl::Status Annotate(std::string_view action, const absl::Status& status) {
 absl::StatusOr<std::optional<AppliedRow>> Applier::Open() {
   JFS_ASSIGN_OR_RETURN(std::optional<AppliedRow> row, ReadAppliedRow(*store_));
   if (namespace_ != nullptr && config_.bugs.Has(PlantedBug::kR34MemoryOutlivesSnapshot)) return row;
-  JFS_ASSIGN_OR_RETURN(namespace_, ns::Namespace::Open(*store_, config_.bugs));
+  JFS_RETURN_IF_ERROR(ns::EnsureIndexes(store_));
+  JFS_ASSIGN_OR_RETURN(namespace_,
+                       ns::Namespace::Open(*store_, config_.bugs, config_.directory_cache_size));
   return row;
 }
 

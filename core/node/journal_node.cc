@@ -11,6 +11,7 @@
 #include "core/base/status_macros.h"
 #include "core/mirror/tablestore/tables.h"
 #include "core/node/applied_row.h"
+#include "core/ns/index_builder.h"
 
 namespace jfs::node {
 namespace {
@@ -227,6 +228,7 @@ absl::Status JournalNode::BeginFollowing() {
     BeginLoading("it was not complete");
     return absl::OkStatus();
   }
+  JFS_RETURN_IF_ERROR(ns::EnsureIndexes(store_));
   JFS_ASSIGN_OR_RETURN(replica_, ns::Replica::Open(*store_, config_.bugs));
   follower_.emplace(limits_, mirror::FollowedTo{replica_->last(), replica_->chain()});
   return absl::OkStatus();

@@ -37,6 +37,7 @@ struct Config {
   std::optional<mirror::FollowLimits> journal;
   std::vector<std::string> namespaces = {"test"};  // created by the first leader
   ns::SetLimits limits;                            // replicated by the first leader
+  size_t directory_cache_size = ns::Namespace::kDefaultCacheSize;
   // The caller of the leader's own commands. The roots of the namespaces belong to this user and
   // group.
   ns::Caller self = {"hdfs", {"supergroup"}, true, ""};

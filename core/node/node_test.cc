@@ -54,7 +54,7 @@ size_t LogFilesAfterRestarts(size_t masters, uint64_t max_log_bytes) {
 }
 
 TEST(NodeTest, RestartsDoNotPileUpSegments) {
-  EXPECT_GT(LogFilesAfterRestarts(1, UINT64_MAX), 20u) << "each start opens a segment";
+  EXPECT_GT(LogFilesAfterRestarts(1, UINT64_MAX), 6u) << "each start opens a segment";
   // Three segments, one that waits for the next flush, and two spares.
   EXPECT_LE(LogFilesAfterRestarts(1, 3 * kSegmentBytes), 6u);
   EXPECT_LE(LogFilesAfterRestarts(3, 3 * kSegmentBytes), 6u);

@@ -83,8 +83,21 @@ Output RaftNode::Start(Micros now) {
   CHECK(recovery_ == nullptr && phase_ == Phase::kRecovering) << "started twice";
   CHECK_GE(now, now_);
   now_ = now;
-  recovery_ = std::make_unique<log::Recovery>(config_.log);
-  OnRecovery(recovery_->Start());
+  // A state that cannot be opened is treated like a missing one.
+  absl::StatusOr<std::optional<AppliedRow>> row = applier_.Open();
+  if (row.ok()) {
+    opened_ = *std::move(row);
+  } else if (OthersCanReplace(row.status())) {
+    state_request_.emplace(config_.raft.self, std::string(row.status().message()), now_);
+  } else {
+    StopOnError(WithoutReplacement(row.status()));
+  }
+  if (phase_ == Phase::kRecovering) {
+    const raft::EntryId at = opened_.has_value() ? opened_->at : raft::EntryId();
+    recovery_ =
+        std::make_unique<log::Recovery>(config_.log, log::EntryId{at.index.value, at.term.value});
+    OnRecovery(recovery_->Start());
+  }
   out_.next_deadline = NextDeadline();
   return std::exchange(out_, Output());
 }
@@ -126,20 +139,13 @@ absl::StatusOr<Startup> RaftNode::PlanStartup(const std::optional<AppliedRow>& r
 }
 
 absl::Status RaftNode::StartRaft() {
-  // A state that cannot be opened is treated like a missing one.
-  absl::StatusOr<std::optional<AppliedRow>> row = applier_.Open();
-  if (!row.ok()) {
-    if (!OthersCanReplace(row.status())) return WithoutReplacement(row.status());
-    state_request_.emplace(config_.raft.self, std::string(row.status().message()), now_);
-    row.emplace();
-  }
-  JFS_ASSIGN_OR_RETURN(Startup startup, PlanStartup(*row));
+  JFS_ASSIGN_OR_RETURN(Startup startup, PlanStartup(opened_));
   raft::Recovered& begin = startup.recovered;
   config_.raft.incarnation = recovery_->recovered().identity.incarnation;
   storage_.emplace(config_, recovery_.get(), begin);
   recovery_.reset();
 
-  const AppliedRow applied = begin.state_lost ? AppliedRow() : row->value_or(AppliedRow());
+  const AppliedRow applied = begin.state_lost ? AppliedRow() : opened_.value_or(AppliedRow());
   flusher_.Reset(applied);
   JFS_RETURN_IF_ERROR(applier_.Start(applied, begin));
   phase_ = begin.state_lost ? Phase::kStateLost : Phase::kRunning;
@@ -172,7 +178,7 @@ absl::Status RaftNode::StartRaft() {
 
 // ---- Inputs ----
 
-// There is no Raft peer and no state until the log is read.
+// There is no Raft peer until the log is read.
 void RaftNode::HandleWhileRecovering(const Input& input) {
   std::visit(Overload{
                  [&](const DiskDone& done) { OnRecovery(recovery_->Step(done.completion)); },

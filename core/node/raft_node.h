@@ -41,7 +41,9 @@ class RaftNode final : public Node {
   bool serving() const override;
   void ReadStatus(NodeStatus* status) const override;
   MirrorStatus mirror_status() const override;
-  const ns::Namespace* state() const override { return applier_.state(); }
+  const ns::Namespace* state() const override {
+    return raft_ == nullptr ? nullptr : applier_.state();
+  }
   const raft::Entry* entry(raft::LogIndex index) const override;
   const kv::View& rows() const override { return applier_.rows(); }
 
@@ -112,6 +114,7 @@ class RaftNode final : public Node {
   std::optional<Micros> draining_since_;
   Micros diverged_stop_ = kNever;  // when this master stops, after the leader has contradicted it
 
+  std::optional<AppliedRow> opened_;  // how far the state went at the start
   std::unique_ptr<log::Recovery> recovery_;
   bool disk_low_at_start_ = false;  // reported before `raft_` existed
   // These three exist once the log is recovered.

@@ -1,32 +1,48 @@
 #include "core/ns/directory_tree.h"
 
-#include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/base/lookup_map.h"
+#include "core/base/status_macros.h"
+#include "core/ns/keys.h"
+#include "core/ns/rows.h"
 
 namespace jfs::ns {
+namespace {
 
-RecursiveTotals& RecursiveTotals::operator+=(const RecursiveTotals& other) {
-  directories += other.directories;
-  files += other.files;
-  bytes += other.bytes;
-  space += other.space;
-  restricted += other.restricted;
-  return *this;
+// Trim looks at so many directories for each one that was added. So its cost is bounded even if
+// most of them are pinned.
+constexpr uint64_t kTrimStepsPerAddition = 8;
+
+RecursiveTotals OwnTotalsOf(const Directory& directory) {
+  return OwnTotals(directory.counts, directory.mode, directory.features());
 }
 
-RecursiveTotals& RecursiveTotals::operator-=(const RecursiveTotals& other) {
-  directories -= other.directories;
-  files -= other.files;
-  bytes -= other.bytes;
-  space -= other.space;
-  restricted -= other.restricted;
-  return *this;
+void SetFeaturesOf(Directory* directory, DirectoryFeatures features) {
+  directory->features_or_null =
+      features.none() ? nullptr : std::make_unique<const DirectoryFeatures>(std::move(features));
 }
 
-Directory* Directory::FindChild(std::string_view child_name) const {
+Directory MakeDirectory(InodeId id, DirectoryRecord record) {
+  Directory directory;
+  directory.id = id;
+  directory.parent_id = record.parent;
+  directory.name = std::move(record.name);
+  directory.mode = record.mode;
+  directory.owner = std::move(record.owner);
+  directory.group = std::move(record.group);
+  directory.mtime = record.mtime;
+  directory.atime = record.atime;
+  directory.counts = record.counts;
+  SetFeaturesOf(&directory, std::move(record.features));
+  directory.totals = OwnTotalsOf(directory);
+  return directory;
+}
+
+}  // namespace
+
+Directory* Directory::FindCachedChild(std::string_view child_name) const {
   const kv::SoughtKey sought(child_name);
   // Programs number their directories, so a new name is often the last one.
   if (children.empty() || kv::HeadOrder()(*children.rbegin(), sought)) return nullptr;
@@ -39,19 +55,13 @@ const DirectoryFeatures& Directory::features() const {
   return features_or_null == nullptr ? none : *features_or_null;
 }
 
-bool Directory::restricted() const {
-  if ((mode & 0555) != 0555) return true;
-  const std::vector<AclEntry>& acl = features().acl;
-  return !acl.empty() && acl.front().scope == AclScope::kAccess;
-}
-
 DirectoryRecord Directory::Record() const {
   DirectoryRecord record;
   record.parent = parent_id;
   record.name = name;
   record.mode = mode;
-  record.owner = *owner;
-  record.group = *group;
+  record.owner = owner;
+  record.group = group;
   record.mtime = mtime;
   record.atime = atime;
   record.counts = counts;
@@ -59,167 +69,174 @@ DirectoryRecord Directory::Record() const {
   return record;
 }
 
-Directory* DirectoryTree::Find(InodeId id) const {
-  const auto at = directories_.find(id);
-  return at == directories_.end() ? nullptr : at->second.get();
+Directory* DirectoryTree::FindCached(InodeId id) const {
+  const auto at = by_id_.find(id);
+  return at == by_id_.end() ? nullptr : &*at->second;
+}
+
+absl::StatusOr<DirectoryTree::List> DirectoryTree::ReadChain(const kv::View& view, InodeId id,
+                                                             Directory** above) const {
+  List chain;
+  for (InodeId passed = 0; id != 0 && (*above = FindCached(id)) == nullptr;) {
+    // Brent's algorithm notices a cycle.
+    if (id == passed) return CorruptRow(DirectoryKey(id));
+    if (std::has_single_bit(chain.size() + 1)) passed = id;
+    JFS_ASSIGN_OR_RETURN(auto row, ReadRecord<DirectoryRecord>(view, DirectoryKey(id)));
+    if (!row.has_value()) break;
+    Directory& directory = chain.emplace_front(MakeDirectory(id, std::move(row->record)));
+    directory.row_hash = row->hash;
+    if (directory.counts.directories > 0) {
+      JFS_ASSIGN_OR_RETURN(const RecursiveTotals below, ReadTotalsBelow(view, id));
+      directory.totals += below;
+    }
+    JFS_ASSIGN_OR_RETURN(const auto pending, deleted_.Find(view, id));
+    if (pending.has_value() && !bugs_.Has(PlantedBug::kN32DeletedLoadedAsLive)) break;
+    id = directory.parent_id;
+  }
+  return chain;
+}
+
+absl::StatusOr<Directory*> DirectoryTree::Find(const kv::View& view, InodeId id) const {
+  if (Directory* const cached = FindCached(id)) return cached;
+  Directory* above = nullptr;
+  JFS_ASSIGN_OR_RETURN(List chain, ReadChain(view, id, &above));
+  if (chain.empty()) return nullptr;
+  for (Directory& directory : chain) {
+    // If the parent is missing, or two rows have the same parent and name, fsck reports it.
+    if (above != nullptr && above->children.insert(Child(&directory)).second) {
+      directory.parent = above;
+    }
+    above = &directory;
+  }
+  loads_ += chain.size();
+  Adopt(std::move(chain));
+  return above;
+}
+
+void DirectoryTree::Adopt(List directories) const {
+  for (auto at = directories.begin(); at != directories.end(); ++at) {
+    CHECK(by_id_.try_emplace(at->id, at).second) << "directory " << at->id << " exists already";
+  }
+  trim_steps_ += kTrimStepsPerAddition * directories.size();
+  directories_.splice(directories_.end(), directories);
+}
+
+void DirectoryTree::Erase(const Directory* directory) const {
+  const auto at = by_id_.find(directory->id);
+  directories_.erase(at->second);
+  by_id_.erase(at);
+}
+
+void DirectoryTree::Trim(absl::FunctionRef<bool(InodeId)> pinned) const {
+  const auto evictable = [&](const Directory& directory) {
+    return !directory.used && directory.children.empty() && directory.root_of == 0 &&
+           (!pinned(directory.id) || bugs_.Has(PlantedBug::kN33OpenFileNotPinned));
+  };
+  for (uint64_t left = std::exchange(trim_steps_, 0); left > 0 && size() > capacity_; --left) {
+    Directory* at = &directories_.front();
+    if (!evictable(*at)) {
+      at->used = false;
+      directories_.splice(directories_.end(), directories_, directories_.begin());
+      continue;
+    }
+    // Otherwise a deep path would lose only one directory in each round.
+    while (at != nullptr && evictable(*at)) {
+      Directory* const parent = at->parent;
+      if (parent != nullptr) parent->children.erase(Child(at));
+      Erase(std::exchange(at, parent));
+    }
+  }
 }
 
 void DirectoryTree::Clear() {
+  by_id_.clear();
   directories_.clear();
-  texts_.clear();
-  quotas_ = 0;
-}
-
-const std::string* DirectoryTree::Intern(const std::string& text) {
-  return &*texts_.insert(text).first;
 }
 
 Directory* DirectoryTree::Add(InodeId id, const DirectoryRecord& record) {
-  auto owned = std::make_unique<Directory>();
-  Directory* directory = owned.get();
-  directory->id = id;
-  directory->parent_id = record.parent;
-  directory->name = record.name;
-  directory->mode = record.mode;
-  directory->owner = Intern(record.owner);
-  directory->group = Intern(record.group);
-  directory->mtime = record.mtime;
-  directory->atime = record.atime;
-  directory->counts = record.counts;
-  directory->totals.directories = 1;
-  directory->totals.files = record.counts.files;
-  directory->totals.bytes = record.counts.bytes;
-  directory->totals.space = record.counts.space;
-  if (!record.features.none()) {
-    directory->features_or_null = std::make_unique<const DirectoryFeatures>(record.features);
-    if (record.features.has_quota()) ++quotas_;
-  }
-  directory->totals.restricted = directory->restricted() ? 1 : 0;
-  // Ids rise.
-  const auto at = directories_.try_emplace(directories_.end(), id, std::move(owned));
-  CHECK(at->second.get() == directory) << "directory " << id << " exists already";
-  return directory;
+  List one;
+  one.push_back(MakeDirectory(id, record));
+  Adopt(std::move(one));
+  return &directories_.back();
 }
 
 // If a chain of parents is longer than the number of directories, it is a cycle. Correct code makes
 // none. The limit keeps a planted bug from hanging the process before fsck can report the cycle.
-void DirectoryTree::AddToChain(Directory* from, const RecursiveTotals& change) {
+void DirectoryTree::AddToChain(Directory* from, RecursiveTotals change) {
+  if (change == RecursiveTotals{}) return;
   size_t steps = 0;
   for (Directory* at = from; at != nullptr && steps <= size(); at = at->parent, ++steps) {
     at->totals += change;
+    if (steps > 1 && bugs_.Has(PlantedBug::kN31FarTotalsNotWritten)) continue;
+    if (!std::exchange(at->totals_dirty, true)) totals_dirty_.push_back(at->id);
   }
 }
 
-void DirectoryTree::SubtractFromChain(Directory* from, const RecursiveTotals& change) {
-  size_t steps = 0;
-  for (Directory* at = from; at != nullptr && steps <= size(); at = at->parent, ++steps) {
-    at->totals -= change;
-  }
+void DirectoryTree::UpdateOwnTotals(Directory* directory, const RecursiveTotals& before) {
+  RecursiveTotals change = OwnTotalsOf(*directory);
+  change -= before;
+  directory->totals += change;
+  AddToChain(directory->parent, change);
 }
 
-void DirectoryTree::Link(Directory* directory, Directory* parent, std::string_view name) {
+void DirectoryTree::WriteTotals(kv::WriteBatch* batch) {
+  for (const InodeId id : totals_dirty_) {
+    Directory* const directory = FindCached(id);
+    if (directory == nullptr) continue;  // this entry removed it
+    RecursiveTotals below = directory->totals;
+    WriteTotalsBelow(id, below -= OwnTotalsOf(*directory), batch);
+    directory->totals_dirty = false;
+  }
+  totals_dirty_.clear();
+}
+
+void DirectoryTree::Link(Directory* directory, Directory* parent, std::string_view name,
+                         kv::WriteBatch* batch) {
   CHECK(directory->parent == nullptr);
   directory->name = std::string(name);
   directory->parent_id = parent->id;
-  // Copied before the link is made: with a cycle, the loop would otherwise change the sum that it
-  // adds.
-  const RecursiveTotals below = directory->totals;
-  AddToChain(parent, below);
+  AddToChain(parent, directory->totals);
   directory->parent = parent;
   const auto at = parent->children.insert(parent->children.end(), Child(directory));
   CHECK(at->directory == directory)
       << "directory " << parent->id << " has a directory of that name already";
+  batch->Put(SubdirectoryKey(parent->id, name, directory->id), "");
 }
 
-void DirectoryTree::Unlink(Directory* directory) {
+void DirectoryTree::Unlink(Directory* directory, kv::WriteBatch* batch) {
   CHECK(directory->parent != nullptr);
-  Directory* const parent = directory->parent;
+  Directory* const parent = std::exchange(directory->parent, nullptr);
   const size_t erased = parent->children.erase(Child(directory));
   CHECK_EQ(erased, 1u);
-  directory->parent = nullptr;
-  const RecursiveTotals below = directory->totals;
-  SubtractFromChain(parent, below);
+  AddToChain(parent, RecursiveTotals() -= directory->totals);
+  batch->Delete(SubdirectoryKey(parent->id, directory->name, directory->id));
 }
 
-void DirectoryTree::Remove(Directory* directory) {
+void DirectoryTree::Remove(Directory* directory, kv::WriteBatch* batch) {
   CHECK(directory->parent == nullptr);
   CHECK(directory->children.empty());
-  if (directory->features().has_quota()) --quotas_;
-  directories_.erase(directory->id);
+  if (directory->totals_dirty) WriteTotalsBelow(directory->id, {}, batch);
+  Erase(directory);
 }
 
 void DirectoryTree::SetMode(Directory* directory, uint16_t mode) {
-  const bool before = directory->restricted();
+  const RecursiveTotals before = OwnTotalsOf(*directory);
   directory->mode = mode;
-  RecursiveTotals change;
-  change.restricted = uint64_t{directory->restricted()} - uint64_t{before};
-  AddToChain(directory, change);
-}
-
-void DirectoryTree::SetOwner(Directory* directory, const std::string& owner) {
-  directory->owner = Intern(owner);
-}
-
-void DirectoryTree::SetGroup(Directory* directory, const std::string& group) {
-  directory->group = Intern(group);
+  UpdateOwnTotals(directory, before);
 }
 
 void DirectoryTree::SetFeatures(Directory* directory, DirectoryFeatures features) {
-  const bool before = directory->restricted();
-  if (directory->features().has_quota()) --quotas_;
-  if (features.has_quota()) ++quotas_;
-  if (features.none()) {
-    directory->features_or_null = nullptr;
-  } else {
-    directory->features_or_null = std::make_unique<const DirectoryFeatures>(std::move(features));
-  }
-  RecursiveTotals change;
-  change.restricted = uint64_t{directory->restricted()} - uint64_t{before};
-  AddToChain(directory, change);
+  const RecursiveTotals before = OwnTotalsOf(*directory);
+  SetFeaturesOf(directory, std::move(features));
+  UpdateOwnTotals(directory, before);
 }
 
 void DirectoryTree::AddFiles(Directory* directory, uint64_t files, uint64_t bytes, uint64_t space) {
+  const RecursiveTotals before = OwnTotalsOf(*directory);
   directory->counts.files += files;
   directory->counts.bytes += bytes;
   directory->counts.space += space;
-  RecursiveTotals change;
-  change.files = files;
-  change.bytes = bytes;
-  change.space = space;
-  AddToChain(directory, change);
-}
-
-void DirectoryTree::LinkAll(const std::vector<InodeId>& ids, const std::set<InodeId>& unlinked) {
-  for (const InodeId id : ids) {
-    Directory* const directory = Find(id);
-    if (directory->parent_id == 0 || unlinked.count(id) != 0) continue;
-    Directory* const parent = Find(directory->parent_id);
-    if (parent == nullptr) continue;
-    // If two rows have the same parent and name, the first one stays, and fsck reports the other.
-    if (!parent->children.insert(Child(directory)).second) continue;
-    directory->parent = parent;
-  }
-  // Adds up the totals from the bottom. A directory is added to its parent after all its own
-  // children were added to it. This takes one pass over the directories, in any order of their ids.
-  LookupMap<InodeId, uint64_t> waiting;
-  std::vector<Directory*> ready;
-  for (const InodeId id : ids) {
-    Directory* const directory = Find(id);
-    const uint64_t children = directory->children.size();
-    if (children == 0) {
-      ready.push_back(directory);
-    } else {
-      waiting[id] = children;
-    }
-  }
-  while (!ready.empty()) {
-    Directory* const directory = ready.back();
-    ready.pop_back();
-    Directory* const parent = directory->parent;
-    if (parent == nullptr) continue;
-    parent->totals += directory->totals;
-    if (--waiting[parent->id] == 0) ready.push_back(parent);
-  }
+  UpdateOwnTotals(directory, before);
 }
 
 bool DirectoryTree::IsLive(const Directory* directory) const {

@@ -2,37 +2,28 @@
 #define CORE_NS_DIRECTORY_TREE_H_
 
 #include <cstdint>
+#include <list>
 #include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
+#include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
 
+#include "core/base/lookup_map.h"
+#include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/kv/key_head.h"
+#include "core/kv/view.h"
+#include "core/kv/write_batch.h"
+#include "core/ns/index_rows.h"
+#include "core/ns/pending_deletes.h"
 #include "core/ns/records.h"
 #include "core/ns/request.h"
 
 namespace jfs::ns {
-
-// Sums over a directory and everything below it. All arithmetic is modulo 2^64, so that differences
-// can be represented too.
-struct RecursiveTotals {
-  uint64_t directories = 0;  // the directory itself included
-  uint64_t files = 0;
-  uint64_t bytes = 0;
-  uint64_t space = 0;  // bytes times replication
-  // Directories that some users may not list and enter: owner, group or others lack READ_EXECUTE,
-  // or there is an access ACL. If this is 0, a content summary need not check permissions.
-  uint64_t restricted = 0;
-
-  RecursiveTotals& operator+=(const RecursiveTotals& other);
-  RecursiveTotals& operator-=(const RecursiveTotals& other);
-  friend bool operator==(const RecursiveTotals&, const RecursiveTotals&) = default;
-};
 
 struct Directory;
 
@@ -45,7 +36,7 @@ struct Child {
   Directory* directory;
 };
 
-// One directory in memory: the contents of its row, and what can be derived from all rows.
+// One directory in memory: the contents of its row, and its totals.
 struct Directory {
   InodeId id = 0;
   // As in the directory's row. It stays when the directory is unlinked.
@@ -53,30 +44,25 @@ struct Directory {
   // Null for a root, and for a directory that was unlinked from a tree.
   Directory* parent = nullptr;
   NamespaceId root_of = 0;  // the id of the namespace, if this is its root; 0: it is no root
-  std::string name;
   uint16_t mode = 0;
-  // These point into the tree's pool of names, because a million directories have few owners.
-  const std::string* owner = nullptr;
-  const std::string* group = nullptr;
+  std::string name, owner, group;
   WallMillis mtime, atime;
   DirectCounts counts;
   // What else the row has; null for most directories. Set by DirectoryTree::SetFeatures.
   std::unique_ptr<const DirectoryFeatures> features_or_null;
   RecursiveTotals totals;
-  absl::btree_set<Child, kv::HeadOrder> children;
+  absl::btree_set<Child, kv::HeadOrder> children;  // only those in memory
 
-  // For the writer of rows: the hash of the row as it was last written, and whether it has changed
-  // since.
-  bool has_row = false;
-  bool dirty = false;
+  // For the writer of rows: the hash of the row as it was last written (0: never), and whether the
+  // row or the totals of the subdirectories have changed since.
   uint64_t row_hash = 0;
+  bool dirty = false;
+  bool totals_dirty = false;
+  bool used = false;  // since eviction last passed it
 
-  // Returns null if no directory in this one has that name.
-  Directory* FindChild(std::string_view child_name) const;
+  // Returns null if no directory in this one has that name, or if it is not in memory.
+  Directory* FindCachedChild(std::string_view child_name) const;
   const DirectoryFeatures& features() const;
-  // Returns whether some users may not list or enter the directory. With an access ACL that is
-  // assumed.
-  bool restricted() const;
   bool empty() const { return counts.directories == 0 && counts.files == 0; }
   DirectoryRecord Record() const;
 };
@@ -84,18 +70,27 @@ struct Directory {
 inline Child::Child(Directory* child) : head(child->name), directory(child) {}
 inline std::string_view Child::key() const { return directory->name; }
 
-// All directories of all namespaces, linked into trees. Each change updates the recursive totals of
-// all directories above. That takes time linear in the depth.
+// A cache of the directories of all namespaces, linked into trees. With a directory, all above it
+// are in memory. Each change updates their totals, in time linear in the depth, and the index rows.
+//
+// Pointers to directories are valid until the next Trim. No result depends on what is cached.
 class DirectoryTree {
  public:
-  DirectoryTree() = default;
+  // `deleted` must outlive this object.
+  DirectoryTree(size_t capacity, const PendingDeletes* deleted, PlantedBugs bugs)
+      : capacity_(capacity), deleted_(*deleted), bugs_(bugs) {}
   DirectoryTree(const DirectoryTree&) = delete;
   DirectoryTree& operator=(const DirectoryTree&) = delete;
 
-  // Returns null if there is no such directory.
-  Directory* Find(InodeId id) const;
-  size_t size() const { return directories_.size(); }
+  // Returns null if there is no such directory. A status is a read error or a corrupt row.
+  absl::StatusOr<Directory*> Find(const kv::View& view, InodeId id) const;
+  // Returns null also if it is not in memory. Roots always are, and directories that Trim pins.
+  Directory* FindCached(InodeId id) const;
+  size_t size() const { return directories_.size(); }  // in memory
+  uint64_t loads() const { return loads_; }            // how many were read from the store
 
+  // Evicts what exceeds the capacity, by the CLOCK algorithm. REQUIRES: all changes are written.
+  void Trim(absl::FunctionRef<bool(InodeId)> pinned) const;
   // Forgets all directories.
   void Clear();
 
@@ -103,26 +98,19 @@ class DirectoryTree {
   Directory* Add(InodeId id, const DirectoryRecord& record);
   // Puts an unlinked directory into `parent` as `name`, and adds its totals to all directories
   // above. The caller must change the direct counts of `parent`.
-  void Link(Directory* directory, Directory* parent, std::string_view name);
+  void Link(Directory* directory, Directory* parent, std::string_view name, kv::WriteBatch* batch);
   // Takes a directory, with everything below it, out of its parent. It can still be found by its
   // id.
-  void Unlink(Directory* directory);
+  void Unlink(Directory* directory, kv::WriteBatch* batch);
   // Forgets an unlinked directory. REQUIRES: it has no children in the tree.
-  void Remove(Directory* directory);
+  void Remove(Directory* directory, kv::WriteBatch* batch);
   void SetMode(Directory* directory, uint16_t mode);
-  void SetOwner(Directory* directory, const std::string& owner);
-  void SetGroup(Directory* directory, const std::string& group);
   void SetFeatures(Directory* directory, DirectoryFeatures features);
-  // Returns how many directories have a quota. If there are none, no change can exceed one.
-  uint64_t quotas() const { return quotas_; }
   // Changes the counts of the files in `directory`, and all totals above. The arguments are
   // differences.
   void AddFiles(Directory* directory, uint64_t files, uint64_t bytes, uint64_t space);
-
-  // Rebuilds links and totals from the records given to Add. Call it once at the start, after all
-  // Adds. `unlinked` are the directories that have no parent any more. A directory whose parent is
-  // missing stays without one. fsck reports it.
-  void LinkAll(const std::vector<InodeId>& ids, const std::set<InodeId>& unlinked);
+  // Writes the totals that have changed. Call it at the end of each log entry.
+  void WriteTotals(kv::WriteBatch* batch);
 
   // Returns whether the chain of parents ends at the root of a namespace.
   bool IsLive(const Directory* directory) const;
@@ -131,14 +119,27 @@ class DirectoryTree {
   std::string PathOf(const Directory* directory) const;
 
  private:
-  const std::string* Intern(const std::string& text);
-  void AddToChain(Directory* from, const RecursiveTotals& change);
-  void SubtractFromChain(Directory* from, const RecursiveTotals& change);
+  using List = std::list<Directory>;
 
-  // No hash map: when that grows, it moves all directories while clients wait.
-  absl::btree_map<InodeId, std::unique_ptr<Directory>> directories_;
-  std::set<std::string> texts_;
-  uint64_t quotas_ = 0;
+  // Reads a directory and those above it that are not in memory, the highest first. *above is the
+  // parent of that one, or null.
+  absl::StatusOr<List> ReadChain(const kv::View& view, InodeId id, Directory** above) const;
+  // Takes over directories that are not in memory yet.
+  void Adopt(List directories) const;
+  void Erase(const Directory* directory) const;
+  // Follows a change of the directory's own totals, which were `before`.
+  void UpdateOwnTotals(Directory* directory, const RecursiveTotals& before);
+  // Adds to the totals of `from` and of all directories above it.
+  void AddToChain(Directory* from, RecursiveTotals change);
+
+  const size_t capacity_;
+  const PendingDeletes& deleted_;
+  const PlantedBugs bugs_;
+  mutable List directories_;  // eviction looks at the first one next
+  mutable LookupMap<InodeId, List::iterator> by_id_;
+  mutable uint64_t trim_steps_ = 0;  // that the additions since the last Trim have paid for
+  mutable uint64_t loads_ = 0;
+  std::vector<InodeId> totals_dirty_;
 };
 
 }  // namespace jfs::ns

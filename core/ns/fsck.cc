@@ -32,6 +32,7 @@ class Checker {
     CheckOutbox();
     CheckRecovery();
     CheckHash();
+    CheckIndexes();
     return findings_.Take();
   }
 
@@ -360,6 +361,56 @@ class Checker {
       findings_.AddAnyway("the stored state hash is ", rows_.stored_hash, ", the rows give ",
                           rows_.hash);
     }
+  }
+
+  // Returns the index rows that the directories should have. Sums them up from the leaves.
+  std::map<std::string, std::string> DirectoryIndexDue() const {
+    std::map<std::string, std::string> due;
+    std::map<InodeId, uint64_t> children_left;
+    const auto linked = [this](InodeId id, const DirectoryRecord& record) {
+      return record.parent != 0 && !rows_.pending.contains(id);
+    };
+    for (const auto& [id, facts] : rows_.directories) {
+      if (!linked(id, facts.record)) continue;
+      due[SubdirectoryKey(facts.record.parent, facts.record.name, id)] = "";
+      ++children_left[facts.record.parent];
+    }
+    std::map<InodeId, RecursiveTotals> below;
+    for (auto leaf = rows_.directories.begin(); leaf != rows_.directories.end(); ++leaf) {
+      if (children_left.contains(leaf->first)) continue;
+      for (auto at = leaf; at != rows_.directories.end() && linked(at->first, at->second.record);) {
+        const DirectoryRecord& record = at->second.record;
+        RecursiveTotals totals = OwnTotals(record.counts, record.mode, record.features);
+        below[record.parent] += totals += below[at->first];
+        if (--children_left[record.parent] > 0) break;
+        due[TotalsKey(record.parent)] = EncodeTotals(below[record.parent]);
+        at = rows_.directories.find(record.parent);
+      }
+    }
+    return due;
+  }
+
+  // Stale indexes are no fault: the next start builds them.
+  void CheckIndexes() {
+    if (!rows_.summary || rows_.summary->state_hash != rows_.hash || !findings_.empty()) return;
+    const RetryTotals& retries = rows_.summary->retries;
+    if (retries.rows != rows_.remembered.size() || retries.bytes != rows_.retry_bytes ||
+        retries.from_index > rows_.first_retry_index) {
+      findings_.AddAnyway("the summary of the indexes does not match the retry rows");
+    }
+    if (!rows_.summary->detached.empty()) {
+      return findings_.Add("directory ", *rows_.summary->detached.begin(), " is not indexed");
+    }
+    std::map<std::string, std::string> due = DirectoryIndexDue();
+    due.merge(rows_.call_rows_due);
+    for (const auto& [key, value] : rows_.index_rows) {
+      const auto row = due.extract(key);
+      if (row.empty() || row.mapped() != value) {
+        findings_.AddAnyway("index row ", KeyText(key), " does not match the other rows");
+      }
+    }
+    for (const auto& [key, value] : due)
+      findings_.AddAnyway("index row ", KeyText(key), " is missing");
   }
 
   Rows rows_;

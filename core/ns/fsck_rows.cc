@@ -6,6 +6,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/status_macros.h"
+#include "core/ns/call_index.h"
 #include "core/ns/fault_table.h"
 #include "core/ns/keys.h"
 #include "core/ns/token_table.h"
@@ -20,6 +21,11 @@ class RowReader {
   RowReader(Rows* rows, Findings* findings) : rows_(*rows), findings_(*findings) {}
 
   void Read(std::string_view key, std::string_view value) {
+    if (key == kSummaryKey) {
+      rows_.summary = DecodeSummary(value);
+    } else if (IsIndexKey(key)) {
+      rows_.index_rows.emplace(key, value);
+    }
     if (key.empty() || key[0] < 'a' || key[0] > 'z') return;  // not the namespace's
     const bool is_hash = key == MetaKey(MetaRow::kStateHash);
     if (!is_hash) rows_.hash += RowHash(key, value);
@@ -272,6 +278,9 @@ class RowReader {
     RetryRecord record;
     if (!ParseRetryKey(key, &index, &ordinal) || !DecodeRecord(value, &record)) return false;
     rows_.retry_bytes += RetryRowBytes(key, value);
+    rows_.first_retry_index = std::min(rows_.first_retry_index, index);
+    rows_.call_rows_due[CallIndex::KeyOf(record.call)] +=
+        CallIndex::EntryOf({record.call, index, ordinal});
     if (record.log_time_millis < rows_.last_retry_time) {
       findings_.Add("retry row ", KeyText(key), " is older than the one before it");
     }

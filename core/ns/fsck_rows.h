@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/kv/view.h"
+#include "core/ns/index_rows.h"
 #include "core/ns/mirror_record.h"
 #include "core/ns/records.h"
 #include "core/ns/recovery_record.h"
@@ -41,6 +42,7 @@ class Findings {
     if (lines_.size() < kMaxFindings) lines_.push_back(absl::StrCat(parts...));
   }
 
+  bool empty() const { return lines_.empty(); }
   std::vector<std::string> Take() { return std::move(lines_); }
 
  private:
@@ -94,6 +96,10 @@ struct Rows {
   std::map<InodeId, OpenFileRecord> open_files;
   std::map<NamespaceId, NamespaceRecord> namespaces;
   std::set<CallId> remembered;
+  std::optional<IndexSummary> summary;
+  // The index rows without the summary, and those that the retry cache should have.
+  std::map<std::string, std::string> index_rows, call_rows_due;
+  uint64_t first_retry_index = UINT64_MAX;
   std::optional<SchemaRecord> schema;
   std::optional<CountersRecord> counters;
   SetLimits limits;

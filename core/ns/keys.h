@@ -9,8 +9,9 @@
 #include "core/ns/request.h"
 
 // The keys of the namespace's rows: one prefix byte, then big-endian numbers
-// (docs/internals/formats/state.md). All prefixes from 'a' to 'z' belong to the namespace. Other
-// users of the same column family have prefixes outside that range.
+// (docs/internals/formats/state.md). All prefixes from 'a' to 'z' belong to the namespace, and
+// those from 'A' to 'Z' to its indexes (index_rows.h). Other users of the same column family have
+// prefixes outside these ranges.
 namespace jfs::ns {
 
 enum class Prefix : char {

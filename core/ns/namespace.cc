@@ -237,9 +237,10 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
     record.operation = operation;
     record.log_time_millis = counters.log_time_millis;
     record.reply = reply;
-    state.retry_cache.Insert(index, ordinal, record, &tx->rows());
+    JFS_RETURN_IF_ERROR(state.retry_cache.Insert(tx->view(), index, ordinal, record, &tx->rows()));
   }
-  state.retry_cache.EvictTo(state.limits.retry_cache_bytes, counters.log_time_millis, &tx->rows());
+  JFS_RETURN_IF_ERROR(state.retry_cache.EvictTo(tx->view(), state.limits.retry_cache_bytes,
+                                                counters.log_time_millis, &tx->rows()));
   return reply;
 }
 
@@ -258,6 +259,7 @@ Namespace::LargeCheck TrySubtree(const State& state, const kv::View& view, Names
                                  SubtreeCheck::Kind kind, uint64_t rows, SubtreeVerdict* verdict) {
   Directory* const root = state.Root(ns);
   if (root == nullptr || caller.superuser) return std::nullopt;
+  state.TrimTree();
   JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at, Locate(state, view, root, path));
   if (!at || !at->is_directory() || CheckTraverse(caller, *at, /*creating=*/false).has_value()) {
     return std::nullopt;
@@ -286,9 +288,10 @@ class Namespace::Impl {
     counters.wall = std::max(counters.wall, entry.wall);
     counters.log_time_millis += std::min(entry.elapsed_millis, kMaxElapsedMillis);
 
+    state_->TrimTree();
     Transaction tx(state_.get(), &view, batch);
-    state_->retry_cache.Expire(counters.log_time_millis, state_->limits.retry_cache_millis,
-                               &tx.rows());
+    JFS_RETURN_IF_ERROR(state_->retry_cache.Expire(tx.view(), counters.log_time_millis,
+                                                   state_->limits.retry_cache_millis, &tx.rows()));
     // An expired token stays for a while, so that its users hear what is wrong with it.
     if (const uint64_t kept = state_->limits.retry_cache_millis; counters.log_time_millis >= kept) {
       state_->tokens.RemoveExpired(counters.log_time_millis - kept, &tx.rows());
@@ -303,6 +306,7 @@ class Namespace::Impl {
   }
 
   absl::Status Read(const kv::View& view, const ReadRequest& request, Reply* reply) const {
+    state_->TrimTree();
     Directory* const root = state_->Root(request.ns);
     if (std::optional<Reply> refusal = RefuseReadUnderRecovery(state_->recovery)) {
       *reply = *std::move(refusal);
@@ -335,8 +339,9 @@ class Namespace::Impl {
 Namespace::Namespace(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Namespace::~Namespace() = default;
 
-absl::StatusOr<std::unique_ptr<Namespace>> Namespace::Open(const kv::View& view, PlantedBugs bugs) {
-  JFS_ASSIGN_OR_RETURN(std::unique_ptr<State> state, LoadState(view, bugs));
+absl::StatusOr<std::unique_ptr<Namespace>> Namespace::Open(const kv::View& view, PlantedBugs bugs,
+                                                           size_t cache_size) {
+  JFS_ASSIGN_OR_RETURN(std::unique_ptr<State> state, LoadState(view, cache_size, bugs));
   return std::unique_ptr<Namespace>(new Namespace(std::make_unique<Impl>(std::move(state))));
 }
 
@@ -376,7 +381,10 @@ Namespace::LargeCheck Namespace::FindLargeCheck(const kv::View& view, ReadReques
       request->query);
 }
 
-const DirectoryTree& Namespace::tree() const { return impl_->state().tree; }
+const DirectoryTree& Namespace::tree() const {
+  impl_->state().TrimTree();
+  return impl_->state().tree;
+}
 
 ChangedDirectories Namespace::TakeChanges(bool watch) {
   std::optional<ChangedDirectories>& changes = impl_->state().changes;
@@ -390,7 +398,7 @@ bool Namespace::anything_can_expire() const {
   // The state's wall time, by which a hold expires, stands still without log entries.
   const bool holds =
       state.recovery.state == RecoveryState::kNone && state.holds.AnyActive(state.counters.wall);
-  return state.retry_cache.rows() > 0 || !state.tokens.empty() || holds;
+  return state.retry_cache.totals().rows > 0 || !state.tokens.empty() || holds;
 }
 
 uint64_t Namespace::tokens() const { return impl_->state().tokens.size(); }
@@ -471,6 +479,7 @@ absl::StatusOr<std::optional<Namespace::LeaseInfo>> Namespace::LeaseAt(
   const State& state = impl_->state();
   Directory* const root = state.Root(ns);
   if (root == nullptr || state.open_files.files().empty()) return std::nullopt;
+  state.TrimTree();
   JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at, Locate(state, view, root, path));
   if (!at || !at->is_file() || !at->file->record.file.open) return std::nullopt;
   return LeaseOf(at->file->record.file.id);
@@ -487,7 +496,12 @@ const SetLimits& Namespace::limits() const { return impl_->state().limits; }
 
 Namespace::RetryCacheStatus Namespace::retry_cache() const {
   const RetryCache& cache = impl_->state().retry_cache;
-  return {cache.rows(), cache.bytes(), cache.evicted_age_millis()};
+  return {cache.totals().rows, cache.totals().bytes, cache.evicted_age_millis()};
+}
+
+Namespace::DirectoryCacheStatus Namespace::directory_cache() const {
+  const DirectoryTree& tree = impl_->state().tree;
+  return {tree.size(), tree.loads()};
 }
 
 }  // namespace jfs::ns

@@ -26,14 +26,18 @@ namespace jfs::ns {
 // The namespace as a pure state machine over a key-value view. On every node, the same commands on
 // the same state give the same bytes. One thread at a time may use it.
 //
-// Memory has only what can be rebuilt from the rows: directories with recursive totals, open files,
-// and an index of remembered calls.
+// Memory has only what can be rebuilt from the rows: open files, and a cache of directories.
 class Namespace {
  public:
-  // Rebuilds the part in memory from `view`, in time linear in directories and remembered calls. An
-  // empty view is an empty state. Returns DataLoss if a row cannot be decoded, and
-  // FailedPrecondition for an unknown schema version.
-  static absl::StatusOr<std::unique_ptr<Namespace>> Open(const kv::View& view, PlantedBugs bugs);
+  static constexpr size_t kDefaultCacheSize = 150'000;
+
+  // Opens the state in `view`, in time linear in its open files. An empty view is an empty state.
+  // Between calls, memory has about `cache_size` directories besides those above open files.
+  //
+  // Returns DataLoss if a row cannot be decoded, and FailedPrecondition for an unknown schema
+  // version or stale indexes: see EnsureIndexes.
+  static absl::StatusOr<std::unique_ptr<Namespace>> Open(const kv::View& view, PlantedBugs bugs,
+                                                         size_t cache_size = kDefaultCacheSize);
   ~Namespace();
 
   // Applies the log entry at `index`. `payload` is an encoded CommandBatch (codec.h). Appends one
@@ -61,6 +65,7 @@ class Namespace {
   using LargeCheck = absl::StatusOr<std::optional<SubtreeCheck>>;
   LargeCheck FindLargeCheck(const kv::View& view, const Command& command, uint64_t rows) const;
   LargeCheck FindLargeCheck(const kv::View& view, ReadRequest* request, uint64_t rows) const;
+  // Returns the cache, for SubtreeCheck. Ask again for each slice: that keeps it within its bound.
   const DirectoryTree& tree() const;
   // Returns the changes since the last call, if that had `watch` set.
   ChangedDirectories TakeChanges(bool watch);
@@ -147,6 +152,11 @@ class Namespace {
     uint64_t evicted_age_millis = 0;
   };
   RetryCacheStatus retry_cache() const;
+  struct DirectoryCacheStatus {
+    uint64_t directories = 0;
+    uint64_t misses = 0;  // directories that were read from the store since Open
+  };
+  DirectoryCacheStatus directory_cache() const;
 
  private:
   class Impl;

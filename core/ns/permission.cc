@@ -41,7 +41,7 @@ std::optional<bool> AclAllows(const Caller& caller, const Attributes& inode, Acc
 }  // namespace
 
 Attributes AttributesOf(const Directory& directory) {
-  return {*directory.owner, *directory.group, directory.mode, true, directory.features().acl};
+  return {directory.owner, directory.group, directory.mode, true, directory.features().acl};
 }
 
 Attributes AttributesOf(const FileRecord& file) {

@@ -20,7 +20,7 @@ bool Exceeds(int64_t quota, uint64_t used, int64_t added) {
 bool PassesAllNumbers(const State& state, int64_t more) {
   int64_t all = more;
   for (const auto& [id, record] : state.namespaces) {
-    const Directory* const root = state.tree.Find(record.root);
+    const Directory* const root = state.tree.FindCached(record.root);
     if (root != nullptr) all = SaturatingAdd(all, SpaceOf(root->totals.space, 1));
   }
   return all == INT64_MAX;
@@ -33,7 +33,6 @@ std::optional<Reply> CheckQuota(const State& state, const Directory* from,
   if (change.space > 0 && PassesAllNumbers(state, change.space)) {
     return Refuse(Code::kSpaceUncountable, {});
   }
-  if (state.tree.quotas() == 0) return std::nullopt;
   const uint64_t off = state.bugs.Has(PlantedBug::kN04QuotaOffByOne) ? 1 : 0;
   size_t left = state.tree.size();  // a cycle, made by a planted bug, must not hang us
   for (const Directory* at = from; at != nullptr && at != common && left > 0;

@@ -104,7 +104,7 @@ struct NamespaceRecord {
   std::vector<std::string> former_names = {};
 };
 
-// Leads from a file's id to its entry. Directories need no such row: all of them are in memory.
+// Leads from a file's id to its entry. A directory's own row names its parent.
 struct FilePlaceRecord {
   InodeId directory = 0;
   std::string name;

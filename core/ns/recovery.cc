@@ -17,6 +17,7 @@
 #include "core/ns/loaded_row.h"
 #include "core/ns/resolve.h"
 #include "core/ns/rows.h"
+#include "core/ns/tree_indexer.h"
 
 namespace jfs::ns {
 namespace {
@@ -177,17 +178,14 @@ absl::Status CheckRoots(const kv::View& view, std::string* fault) {
   return at->status();
 }
 
-// Returns what is wrong with a loaded tree, as far as memory shows it. Returns nothing if it is
-// sound.
-std::string FaultOf(const State& state) {
+// Returns what is wrong with the roots and totals of a loaded tree, or nothing if they are sound.
+absl::StatusOr<std::string> FaultOf(const State& state, const kv::View& view) {
   const BeginRecovery& source = state.recovery.source;
   std::set<InodeId> roots;
   std::set<std::string> names;
   for (const auto& [id, record] : state.namespaces) {
-    const Directory* const root = state.tree.Find(record.root);
-    const bool only_root = root->parent_id == 0 && roots.insert(record.root).second &&
-                           state.pending_deletes.count(record.root) == 0;
-    if (!only_root) {
+    JFS_ASSIGN_OR_RETURN(const bool misplaced, IsMisplacedRoot(state, view, record.root));
+    if (misplaced || !roots.insert(record.root).second) {
       return absl::StrCat("the root directory ", record.root, " of namespace ", record.name,
                           " is something else as well");
     }
@@ -275,9 +273,12 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const LoadRows& op) {
       return Reply{};
     }
   }
+  TreeIndexer indexer(&tx->view(), tx->batch(), &tx->state().detached);
   for (size_t i = 0; i < parsed.size(); ++i) {
+    JFS_RETURN_IF_ERROR(indexer.BeforeWrite(op.rows[i].key, op.rows[i].value));
     JFS_RETURN_IF_ERROR(Load(tx, op.rows[i], parsed[i]));
   }
+  JFS_RETURN_IF_ERROR(indexer.Finish());
   recovery.cursor = op.to;
   recovery.rows += op.rows.size();
   tx->WriteRecovery();
@@ -294,11 +295,11 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const FinishRecovery& op) {
     return Reply{};
   }
   if (recovery.cursor != kRecoveryEnd) return NotPossible("not all rows are loaded yet");
-  std::string fault;
+  std::string fault = state.detached.empty() ? "" : "some directories are their own ancestors";
   JFS_RETURN_IF_ERROR(CheckRoots(tx->view(), &fault));
   if (fault.empty()) {
     JFS_RETURN_IF_ERROR(LoadTree(tx->view(), &state));
-    fault = FaultOf(state);
+    JFS_ASSIGN_OR_RETURN(fault, FaultOf(state, tx->view()));
   }
   if (!fault.empty()) {
     ForgetTree(&state);

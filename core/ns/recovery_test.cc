@@ -506,11 +506,19 @@ std::vector<WrongEnd> WrongEnds() {
       {"RootInADirectory",
        [](BeginRecovery*, LoadRows* chunk) {
          DirectoryRecord record;
-         record.parent = 16386;
+         record.parent = 99999;
          record.name = "root";
          chunk->rows.push_back({DirectoryKey(16385), EncodeRecord(record)});
        },
        "the root directory 16385 of namespace test is something else as well"},
+      {"Cycle",
+       [](BeginRecovery*, LoadRows* chunk) {
+         DirectoryRecord record;
+         record.parent = 16386;
+         record.name = "root";
+         chunk->rows.push_back({DirectoryKey(16385), EncodeRecord(record)});
+       },
+       "some directories are their own ancestors"},
       {"RootUnlinked",
        [](BeginRecovery*, LoadRows* chunk) {
          chunk->rows.push_back(

@@ -7,28 +7,14 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/check.h"
-#include "core/base/codec.h"
 #include "core/base/hash.h"
 #include "core/base/status_macros.h"
-#include "core/kv/overlay.h"
 #include "core/ns/keys.h"
 #include "core/ns/loaded_row.h"
 #include "core/ns/records.h"
 #include "core/ns/rows.h"
 
 namespace jfs::ns {
-namespace {
-
-// Returns the value of a row, or nothing if there is none.
-absl::StatusOr<std::optional<std::string>> ReadRow(const kv::View& view, const std::string& key) {
-  std::string value;
-  bool found = false;
-  JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
-  if (!found) return std::nullopt;
-  return std::optional<std::string>(std::move(value));
-}
-
-}  // namespace
 
 absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
   const std::string record_key = MetaKey(MetaRow::kMirror);
@@ -49,9 +35,10 @@ absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
   }
   Replica replica(decoded, bugs);
   replica.record_hash_ = RowHash(record_key, *record);
-  Decoder in(*hash);
-  replica.state_hash_ = in.U64();
-  if (!in.Done()) return CorruptRow(hash_key);
+  JFS_ASSIGN_OR_RETURN(IndexSummary summary, RequireSummary(view));
+  replica.state_hash_ = summary.state_hash;
+  replica.calls_ = CallIndex(summary.retries);
+  replica.detached_ = std::move(summary.detached);
   const std::string outbox = PrefixOf(Prefix::kOutbox);
   const auto at = view.Scan(outbox, EndOf(outbox));
   for (; at->Valid(); at->Next()) {
@@ -75,29 +62,34 @@ void Replica::FinishLoading() {
   changed_.clear();
 }
 
-void Replica::WriteHash(uint64_t state_hash, kv::WriteBatch* changes) const {
-  std::string hash;
-  Encoder(&hash).U64(state_hash);
-  changes->Put(MetaKey(MetaRow::kStateHash), hash);
+absl::Status Replica::Finish(Changes* changes) {
+  JFS_RETURN_IF_ERROR(changes->indexer.Finish());
+  WriteHashAndSummary({state_hash_, calls_.totals(), detached_}, changes->batch);
+  return absl::OkStatus();
 }
 
-absl::Status Replica::Write(const kv::View& present, const std::string& key,
-                            const std::optional<std::string>& value, uint64_t* state_hash,
-                            kv::WriteBatch* changes) {
-  JFS_ASSIGN_OR_RETURN(const std::optional<std::string> before, ReadRow(present, key));
-  if (before) *state_hash -= RowHash(key, *before);
+absl::Status Replica::Write(const std::string& key, const std::optional<std::string>& value,
+                            Changes* changes) {
+  JFS_ASSIGN_OR_RETURN(const std::optional<std::string> before, ReadRow(changes->present, key));
+  JFS_RETURN_IF_ERROR(changes->indexer.BeforeWrite(key, value));
+  const bool is_call = key.starts_with(static_cast<char>(Prefix::kRetry));
+  if (is_call && before.has_value() != value.has_value()) {
+    JFS_ASSIGN_OR_RETURN(const CallIndex::Row row, CallIndex::Parse(key, value ? *value : *before));
+    JFS_RETURN_IF_ERROR(value ? calls_.Add(changes->present, row, changes->batch)
+                              : calls_.Remove(changes->present, row, changes->batch));
+  }
+  if (before) state_hash_ -= RowHash(key, *before);
   if (value) {
-    *state_hash += RowHash(key, *value);
-    changes->Put(key, *value);
+    state_hash_ += RowHash(key, *value);
+    changes->batch->Put(key, *value);
   } else {
-    changes->Delete(key);
+    changes->batch->Delete(key);
   }
   return absl::OkStatus();
 }
 
-absl::Status Replica::DerivePlace(const kv::View& present, const std::string& key,
-                                  const std::string& value, uint64_t* state_hash,
-                                  kv::WriteBatch* changes) {
+absl::Status Replica::DerivePlace(const std::string& key, const std::string& value,
+                                  Changes* changes) {
   InodeId directory = 0;
   std::string_view name;
   if (!ParseEntryKey(key, &directory, &name)) return absl::OkStatus();
@@ -107,22 +99,17 @@ absl::Status Replica::DerivePlace(const kv::View& present, const std::string& ke
   const std::string place = FilePlaceKey(*file);
   if (changed_.contains(Hash64(place, 0))) return absl::OkStatus();
   const FilePlaceRecord record{directory, std::string(name)};
-  return Write(present, place, EncodeRecord(record), state_hash, changes);
+  return Write(place, EncodeRecord(record), changes);
 }
 
 absl::Status Replica::AddRow(const kv::View& view, const std::string& key, const std::string& value,
                              kv::WriteBatch* batch) {
   CHECK(loading_);
   if (changed_.contains(Hash64(key, 0))) return absl::OkStatus();
-  const kv::Overlay present(&view, batch);
-  kv::WriteBatch changes;
-  uint64_t state_hash = state_hash_;
-  JFS_RETURN_IF_ERROR(Write(present, key, value, &state_hash, &changes));
-  JFS_RETURN_IF_ERROR(DerivePlace(present, key, value, &state_hash, &changes));
-  WriteHash(state_hash, &changes);
-  state_hash_ = state_hash;
-  batch->Append(changes);
-  return absl::OkStatus();
+  Changes changes(&view, batch, &detached_);
+  JFS_RETURN_IF_ERROR(Write(key, value, &changes));
+  JFS_RETURN_IF_ERROR(DerivePlace(key, value, &changes));
+  return Finish(&changes);
 }
 
 absl::Status Replica::Apply(const kv::View& view, const outbox::OutboxRow& row, uint64_t chain,
@@ -136,11 +123,9 @@ absl::Status Replica::Apply(const kv::View& view, const outbox::OutboxRow& row, 
                                             " after sequence ", record_.last,
                                             ", or is that of another cluster"));
   }
-  kv::WriteBatch changes;
-  uint64_t state_hash = state_hash_;
-  const kv::Overlay present(&view, batch);
+  Changes changes(&view, batch, &detached_);
   for (const outbox::RowValue& other : row.others) {
-    JFS_RETURN_IF_ERROR(Write(present, other.key, other.value, &state_hash, &changes));
+    JFS_RETURN_IF_ERROR(Write(other.key, other.value, &changes));
     if (loading_) changed_.try_emplace(Hash64(other.key, 0), true);
   }
   for (const outbox::RowChange& change : row.changes) {
@@ -151,35 +136,24 @@ absl::Status Replica::Apply(const kv::View& view, const outbox::OutboxRow& row, 
         bugs_.Has(PlantedBug::kJ14LoadDropsDeletions)) {
       continue;
     }
-    JFS_RETURN_IF_ERROR(Write(present, change.key, change.after, &state_hash, &changes));
+    JFS_RETURN_IF_ERROR(Write(change.key, change.after, &changes));
     if (!loading_) continue;
     changed_.try_emplace(Hash64(change.key, 0), true);
     // The file may be older than the journal. Then AddRow leaves its entry out.
     if (change.after.has_value() && !bugs_.Has(PlantedBug::kJ07PlaceNotDerived)) {
-      JFS_RETURN_IF_ERROR(DerivePlace(present, change.key, *change.after, &state_hash, &changes));
+      JFS_RETURN_IF_ERROR(DerivePlace(change.key, *change.after, &changes));
     }
   }
-  for (const auto& [key, hash] : own_outbox_) {
-    state_hash -= hash;
-    changes.Delete(key);
+  for (const auto& [key, hash] : std::exchange(own_outbox_, {})) {
+    state_hash_ -= hash;
+    batch->Delete(key);
   }
 
-  MirrorRecord record = record_;
-  record.last = record.mirrored = row.last;
-  record.chain = chain;
-  const std::string key = MetaKey(MetaRow::kMirror);
-  const std::string value = EncodeRecord(record);
-  const uint64_t record_hash = RowHash(key, value);
-  state_hash += record_hash - record_hash_;
-  changes.Put(key, value);
-  WriteHash(state_hash, &changes);
-
-  own_outbox_.clear();
-  batch->Append(changes);
-  record_ = std::move(record);
-  record_hash_ = record_hash;
-  state_hash_ = state_hash;
-  return absl::OkStatus();
+  record_.last = record_.mirrored = row.last;
+  record_.chain = chain;
+  record_hash_ = RowWriter(batch, &state_hash_, nullptr)
+                     .Replace(MetaKey(MetaRow::kMirror), record_hash_, EncodeRecord(record_));
+  return Finish(&changes);
 }
 
 }  // namespace jfs::ns

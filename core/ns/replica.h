@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -13,9 +14,12 @@
 
 #include "core/base/lookup_map.h"
 #include "core/base/planted_bug.h"
+#include "core/kv/overlay.h"
 #include "core/kv/view.h"
 #include "core/kv/write_batch.h"
+#include "core/ns/call_index.h"
 #include "core/ns/mirror_record.h"
+#include "core/ns/tree_indexer.h"
 #include "core/outbox/outbox_row.h"
 
 namespace jfs::ns {
@@ -29,7 +33,7 @@ class Replica {
  public:
   // Reads how far the state goes. Returns DataLoss if a row cannot be decoded, and
   // FailedPrecondition if the state is not empty and was no replica, nor the state of such a
-  // master.
+  // master, or if its indexes are stale (EnsureIndexes).
   static absl::StatusOr<Replica> Open(const kv::View& view, PlantedBugs bugs = {});
 
   // Begins with an empty state, which is to be loaded from a mirror: from its data table, and from
@@ -49,23 +53,31 @@ class Replica {
 
   // Adds the changes of the next outbox row to *batch. `chain` is the chain after it. `view` and
   // `batch` are as for Namespace::Apply. Returns DataLoss if the row does not follow the one
-  // before, or has not every row of the state. Then *batch is as it was. Other errors are read
-  // errors of the view.
+  // before, or has not every row of the state. Then *batch is as it was. Other errors are
+  // terminal: read errors of the view, and corrupt rows.
   absl::Status Apply(const kv::View& view, const outbox::OutboxRow& row, uint64_t chain,
                      kv::WriteBatch* batch);
 
  private:
   Replica(MirrorRecord record, PlantedBugs bugs) : record_(std::move(record)), bugs_(bugs) {}
 
-  // Writes or removes a row. The value that it has now is read.
-  absl::Status Write(const kv::View& present, const std::string& key,
-                     const std::optional<std::string>& value, uint64_t* state_hash,
-                     kv::WriteBatch* changes);
+  // One call's changes.
+  struct Changes {
+    Changes(const kv::View* view, kv::WriteBatch* to, std::set<InodeId>* detached)
+        : batch(to), present(view, to), indexer(&present, to, detached) {}
+
+    kv::WriteBatch* const batch;
+    const kv::Overlay present;
+    TreeIndexer indexer;
+  };
+
+  // Writes or removes a row, and its index rows. The value that it has now is read.
+  absl::Status Write(const std::string& key, const std::optional<std::string>& value,
+                     Changes* changes);
   // If the row is the entry of a file, writes the row that leads from the file to it, unless the
   // journal had that one. The data table has no such rows.
-  absl::Status DerivePlace(const kv::View& present, const std::string& key,
-                           const std::string& value, uint64_t* state_hash, kv::WriteBatch* changes);
-  void WriteHash(uint64_t state_hash, kv::WriteBatch* changes) const;
+  absl::Status DerivePlace(const std::string& key, const std::string& value, Changes* changes);
+  absl::Status Finish(Changes* changes);
 
   MirrorRecord record_;
   PlantedBugs bugs_;
@@ -74,6 +86,8 @@ class Replica {
   LookupMap<uint64_t, bool> changed_;
   uint64_t record_hash_ = 0;
   uint64_t state_hash_ = 0;
+  CallIndex calls_;
+  std::set<InodeId> detached_;  // see IndexSummary
   // Rows that are left of the time in which this master led: keys and hashes.
   std::vector<std::pair<std::string, uint64_t>> own_outbox_;
 };

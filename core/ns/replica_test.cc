@@ -24,7 +24,8 @@ kv::MemoryStore::Map SharedRows(const kv::MemoryStore& store) {
   kv::MemoryStore::Map rows;
   for (const auto& [key, value] : store.contents()) {
     const bool own = key[0] == static_cast<char>(Prefix::kOutbox) ||
-                     key == MetaKey(MetaRow::kMirror) || key == MetaKey(MetaRow::kStateHash);
+                     key == MetaKey(MetaRow::kMirror) || key == MetaKey(MetaRow::kStateHash) ||
+                     key == kSummaryKey;
     if (!own) rows.emplace(key, value);
   }
   return rows;

@@ -67,12 +67,12 @@ bool IsSnapshotDirectory(const Path& path) { return path.depth() == 1 && IsInSna
 
 absl::StatusOr<std::optional<Path>> PathOfInode(const DirectoryTree& tree, const kv::View& view,
                                                 const Directory* root, InodeId id) {
-  const Directory* directory = tree.Find(id);
+  JFS_ASSIGN_OR_RETURN(const Directory* directory, tree.Find(view, id));
   std::string name;
   if (directory == nullptr) {
     JFS_ASSIGN_OR_RETURN(std::optional<FilePlaceRecord> place, ReadFilePlace(view, id));
     if (!place) return std::nullopt;
-    directory = tree.Find(place->directory);
+    JFS_ASSIGN_OR_RETURN(directory, tree.Find(view, place->directory));
     name = std::move(place->name);
   }
   // A deleted file or directory keeps its rows for a while.

@@ -14,29 +14,35 @@ namespace jfs::ns {
 namespace {
 
 // A Resolved is large. So this fills the one of the caller, and does not return one.
-absl::Status ResolveInto(const kv::View& view, Directory* root, Path path, Resolved* at) {
+absl::Status ResolveInto(const DirectoryTree& tree, const kv::View& view, Directory* root,
+                         Path path, Resolved* at) {
   at->path = std::move(path);
   at->directories.assign(1, root);
   at->file.reset();
   for (size_t i = 0; i < at->path.depth(); ++i) {
     Directory* const here = at->directories.back();
     const std::string_view name = at->path.name(i);
-    if (Directory* const child = here->FindChild(name)) {
-      at->directories.push_back(child);
-      continue;
+    Directory* child = here->FindCachedChild(name);
+    if (child == nullptr) {
+      // Many directories have no files, and all their subdirectories in memory.
+      if (here->counts.files == 0 && here->children.size() == here->counts.directories) break;
+      JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> entry, ReadEntry(view, here->id, name));
+      if (!entry || entry->record.type == FileType::kFile) {
+        at->file = std::move(entry);
+        break;
+      }
+      JFS_ASSIGN_OR_RETURN(child, FindSubdirectory(tree, view, *here, entry->record.directory));
+      if (child->name != name) return CorruptRow(EntryKey(here->id, name));
+    } else {
+      child->used = true;
     }
-    // All directories are in memory, so the name can only be a file's. Many directories have no
-    // files.
-    if (here->counts.files == 0) break;
-    JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> entry, ReadEntry(view, here->id, name));
-    if (entry) {
-      // A directory that is not in memory is corruption.
-      if (entry->record.type != FileType::kFile) return CorruptRow(EntryKey(here->id, name));
-      at->file = std::move(entry);
-    }
-    break;
+    at->directories.push_back(child);
   }
   return absl::OkStatus();
+}
+
+StoragePolicy OwnOr(StoragePolicy own, StoragePolicy inherited) {
+  return own == StoragePolicy::kNone ? inherited : own;
 }
 
 }  // namespace
@@ -54,17 +60,18 @@ Reply Answer(Value value) {
   return reply;
 }
 
-FileStatus StatusOf(const Directory& directory) {
+FileStatus StatusOf(const Directory& directory, StoragePolicy inherited) {
   FileStatus status;
   status.type = FileType::kDirectory;
   status.mode = directory.mode;
-  status.owner = *directory.owner;
-  status.group = *directory.group;
+  status.owner = directory.owner;
+  status.group = directory.group;
   status.mtime = directory.mtime;
   status.atime = directory.atime;
   status.id = directory.id;
   status.children = directory.counts.directories + directory.counts.files;
   status.has_acl = !directory.features().acl.empty();
+  status.policy = OwnOr(directory.features().policy, inherited);
   return status;
 }
 
@@ -75,7 +82,7 @@ StoragePolicy PolicyIn(const Directory* directory, StoragePolicy own) {
   return own;
 }
 
-FileStatus StatusOf(const FileRecord& file) {
+FileStatus StatusOf(const FileRecord& file, StoragePolicy inherited) {
   FileStatus status;
   status.type = FileType::kFile;
   status.length = file.length;
@@ -88,6 +95,7 @@ FileStatus StatusOf(const FileRecord& file) {
   status.block_size = file.block_size;
   status.id = file.id;
   status.has_acl = !file.acl.empty();
+  status.policy = OwnOr(file.policy, inherited);
   return status;
 }
 
@@ -106,9 +114,17 @@ Attributes Resolved::attributes() const {
   return is_directory() ? AttributesOf(*directory()) : AttributesOf(file->record.file);
 }
 
-absl::StatusOr<Resolved> Resolve(const kv::View& view, Directory* root, Path path) {
+absl::StatusOr<Directory*> FindSubdirectory(const DirectoryTree& tree, const kv::View& view,
+                                            const Directory& parent, InodeId id) {
+  JFS_ASSIGN_OR_RETURN(Directory* const child, tree.Find(view, id));
+  if (child == nullptr || child->parent != &parent) return CorruptRow(DirectoryKey(id));
+  return child;
+}
+
+absl::StatusOr<Resolved> Resolve(const DirectoryTree& tree, const kv::View& view, Directory* root,
+                                 Path path) {
   Resolved at;
-  JFS_RETURN_IF_ERROR(ResolveInto(view, root, std::move(path), &at));
+  JFS_RETURN_IF_ERROR(ResolveInto(tree, view, root, std::move(path), &at));
   return at;
 }
 
@@ -185,7 +201,7 @@ absl::StatusOr<std::optional<Reply>> Walk(const State& state, const kv::View& vi
   if (asks_raw && purpose != Purpose::kRead && !caller.superuser) {
     return Refuse(Code::kSuperuserRequired, {caller.user, operation});
   }
-  JFS_RETURN_IF_ERROR(ResolveInto(view, root, *std::move(path), at));
+  JFS_RETURN_IF_ERROR(ResolveInto(state.tree, view, root, *std::move(path), at));
   JFS_RETURN_IF_REFUSED(CheckTraverse(caller, *at, creating));
   if (purpose != Purpose::kRead && IsInSnapshots(at->path)) {
     return Refuse(Code::kSnapshotReadOnly, {});
@@ -200,7 +216,7 @@ absl::StatusOr<std::optional<Resolved>> Locate(const State& state, const kv::Vie
   std::optional<Reply> refused;
   JFS_ASSIGN_OR_RETURN(Path path, PathBehind(state.tree, view, root, *asked, &refused));
   if (refused) return std::nullopt;
-  return Resolve(view, root, std::move(path));
+  return Resolve(state.tree, view, root, std::move(path));
 }
 
 std::optional<Reply> CheckPathLength(const std::string& raw, const char* call,

@@ -23,7 +23,7 @@
 // (docs/reference/hdfs-semantics.md, "Resolution and reserved paths").
 namespace jfs::ns {
 
-// How far a path leads. The pointers are valid until the next change of the tree.
+// How far a path leads. The pointers are valid until the next change or Trim of the tree.
 struct Resolved {
   Path path;
   // The existing directories along the path, from the root on. There is always at least one.
@@ -47,7 +47,12 @@ struct Resolved {
   Attributes attributes() const;  // REQUIRES: exists()
 };
 
-absl::StatusOr<Resolved> Resolve(const kv::View& view, Directory* root, Path path);
+// Returns the directory that an entry of `parent` leads to, or DataLoss if it is not there.
+absl::StatusOr<Directory*> FindSubdirectory(const DirectoryTree& tree, const kv::View& view,
+                                            const Directory& parent, InodeId id);
+
+absl::StatusOr<Resolved> Resolve(const DirectoryTree& tree, const kv::View& view, Directory* root,
+                                 Path path);
 
 // Checks that the caller has EXECUTE on each directory above, and that none of them is a file. The
 // refusal is about whichever comes first on the path. `creating`: the call is mkdirs, create, or a
@@ -99,8 +104,9 @@ std::optional<Reply> CheckParentExists(const Resolved& at);
 Reply Refuse(Code code, std::vector<std::string> arguments);
 Reply Answer(Value value);
 
-FileStatus StatusOf(const Directory& directory);
-FileStatus StatusOf(const FileRecord& file);
+// `inherited` is the policy of the parent: see PolicyIn.
+FileStatus StatusOf(const Directory& directory, StoragePolicy inherited);
+FileStatus StatusOf(const FileRecord& file, StoragePolicy inherited);
 
 // Returns `own`, or else the policy that an inode inherits from `directory`, which may be null.
 StoragePolicy PolicyIn(const Directory* directory, StoragePolicy own = StoragePolicy::kNone);

@@ -1,95 +1,77 @@
 #include "core/ns/retry_cache.h"
 
 #include <string>
+#include <utility>
 
-#include "core/base/check.h"
-#include "core/base/hash.h"
 #include "core/base/status_macros.h"
+#include "core/ns/keys.h"
 
 namespace jfs::ns {
 
-RetryCache::Entry RetryCache::EntryOf(uint64_t index, uint32_t ordinal, const RetryRecord& record) {
-  return {.index = index,
-          .log_time_millis = record.log_time_millis,
-          .client_hash = Hash64(record.call.client),
-          .ordinal = ordinal,
-          .call = record.call.call};
-}
-
-void RetryCache::Append(Entry entry) {
-  Calls& calls = clients_[entry.client_hash];
-  calls.insert(calls.end(), {entry.call, first_number_ + entries_.size()});
-  bytes_ += entry.bytes;
-  entries_.push_back(entry);
-}
-
-void RetryCache::Restore(std::string_view key, std::string_view value, uint64_t index,
-                         uint32_t ordinal, const RetryRecord& record) {
-  Entry entry = EntryOf(index, ordinal, record);
-  entry.row_hash = RowHash(key, value);
-  entry.bytes = static_cast<uint32_t>(RetryRowBytes(key, value));
-  Append(entry);
-}
-
 absl::StatusOr<std::optional<RetryRecord>> RetryCache::Lookup(const kv::View& view,
-                                                              const CallId& call) const {
-  const auto client = clients_.find(Hash64(call.client));
-  if (client == clients_.end()) return std::nullopt;
-  const Calls& calls = client->second;
-  if (calls.rbegin()->first < call.call) return std::nullopt;
-  for (auto at = calls.lower_bound({call.call, 0}); at != calls.end() && at->first == call.call;
-       ++at) {
-    const Entry& entry = entries_[at->second - first_number_];
-    const std::string key = RetryKey(entry.index, entry.ordinal);
-    std::string value;
-    bool found = false;
-    JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
-    RetryRecord record;
-    if (!found || !DecodeRecord(value, &record)) return CorruptRow(key);
-    if (record.call == call) return record;
-  }
-  return std::nullopt;
+                                                              const CallId& call) {
+  JFS_ASSIGN_OR_RETURN(const std::optional<std::string> key, index_.Find(view, call));
+  if (!key.has_value()) return std::nullopt;
+  JFS_ASSIGN_OR_RETURN(auto row, ReadRecord<RetryRecord>(view, *key));
+  if (!row.has_value() || row->record.call != call) return CorruptRow(*key);
+  return std::move(row->record);
 }
 
-void RetryCache::Insert(uint64_t index, uint32_t ordinal, const RetryRecord& record,
-                        RowWriter* rows) {
-  if (!entries_.empty()) {
-    const Entry& last = entries_.back();
-    CHECK(last.index < index || (last.index == index && last.ordinal < ordinal));
-    CHECK_LE(last.log_time_millis, record.log_time_millis);
-  }
+absl::Status RetryCache::Insert(const kv::View& view, uint64_t index, uint32_t ordinal,
+                                const RetryRecord& record, RowWriter* rows) {
   const std::string key = RetryKey(index, ordinal);
   const std::string value = EncodeRecord(record);
-  Entry entry = EntryOf(index, ordinal, record);
-  entry.bytes = static_cast<uint32_t>(RetryRowBytes(key, value));
-  entry.row_hash = rows->Insert(key, value);
-  Append(entry);
-}
-
-void RetryCache::RemoveOldest(RowWriter* rows) {
-  const Entry& entry = entries_.front();
-  rows->Remove(RetryKey(entry.index, entry.ordinal), entry.row_hash);
-  const auto client = clients_.find(entry.client_hash);
-  Calls& calls = client->second;
-  const Calls::value_type oldest(entry.call, first_number_);
-  calls.erase(*calls.begin() == oldest ? calls.begin() : calls.find(oldest));
-  if (calls.empty()) clients_.erase(client);
-  bytes_ -= entry.bytes;
-  entries_.pop_front();
-  ++first_number_;
-}
-
-void RetryCache::Expire(uint64_t now_millis, uint64_t keep_millis, RowWriter* rows) {
-  while (!entries_.empty() && now_millis - entries_.front().log_time_millis >= keep_millis) {
-    RemoveOldest(rows);
+  Entry entry{{record.call, index, ordinal, RetryRowBytes(key, value)},
+              record.log_time_millis,
+              rows->Insert(key, value)};
+  JFS_RETURN_IF_ERROR(index_.Add(view, entry.row, rows->batch()));
+  if (oldest_.size() + 1 == totals().rows && oldest_.size() < window_) {
+    oldest_.push_back(std::move(entry));
   }
+  return absl::OkStatus();
 }
 
-void RetryCache::EvictTo(uint64_t limit, uint64_t now_millis, RowWriter* rows) {
-  while (bytes_ > limit) {
-    evicted_age_millis_ = now_millis - entries_.front().log_time_millis;
-    RemoveOldest(rows);
+absl::StatusOr<uint64_t> RetryCache::OldestAge(const kv::View& view, uint64_t now_millis) {
+  if (oldest_.empty()) {
+    // Not from the first key: the store would have to skip all that were deleted.
+    const std::string lower = RetryKey(totals().from_index, 0);
+    const auto at = view.Scan(lower, EndOf(PrefixOf(Prefix::kRetry)));
+    for (; at->Valid() && oldest_.size() < window_; at->Next()) {
+      Entry entry{.row = {}, .row_hash = RowHash(at->key(), at->value())};
+      JFS_ASSIGN_OR_RETURN(entry.row,
+                           CallIndex::Parse(at->key(), at->value(), &entry.log_time_millis));
+      oldest_.push_back(std::move(entry));
+    }
+    JFS_RETURN_IF_ERROR(at->status());
+    if (oldest_.empty()) return CorruptRow(lower);
   }
+  return now_millis - oldest_.front().log_time_millis;
+}
+
+absl::Status RetryCache::RemoveOldest(const kv::View& view, RowWriter* rows) {
+  const Entry entry = std::move(oldest_.front());
+  oldest_.pop_front();
+  rows->Remove(RetryKey(entry.row.index, entry.row.ordinal), entry.row_hash);
+  return index_.Remove(view, entry.row, rows->batch());
+}
+
+absl::Status RetryCache::Expire(const kv::View& view, uint64_t now_millis, uint64_t keep_millis,
+                                RowWriter* rows) {
+  while (totals().rows > 0) {
+    JFS_ASSIGN_OR_RETURN(const uint64_t age, OldestAge(view, now_millis));
+    if (age < keep_millis) break;
+    JFS_RETURN_IF_ERROR(RemoveOldest(view, rows));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status RetryCache::EvictTo(const kv::View& view, uint64_t limit, uint64_t now_millis,
+                                 RowWriter* rows) {
+  while (totals().bytes > limit) {
+    JFS_ASSIGN_OR_RETURN(evicted_age_millis_, OldestAge(view, now_millis));
+    JFS_RETURN_IF_ERROR(RemoveOldest(view, rows));
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace jfs::ns

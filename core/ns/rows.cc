@@ -1,9 +1,10 @@
 #include "core/ns/rows.h"
 
+#include <utility>
+
 #include "absl/strings/str_cat.h"
 
 #include "core/base/check.h"
-#include "core/base/status_macros.h"
 
 namespace jfs::ns {
 
@@ -13,17 +14,34 @@ absl::Status CorruptRow(std::string_view key) {
                                           "snapshot of another"));
 }
 
-absl::StatusOr<std::optional<EntryRow>> ReadEntry(const kv::View& view, InodeId directory,
-                                                  std::string_view name) {
-  const std::string key = EntryKey(directory, name);
+absl::StatusOr<std::optional<std::string>> ReadRow(const kv::View& view, std::string_view key) {
   std::string value;
   bool found = false;
   JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
   if (!found) return std::nullopt;
-  EntryRow row;
-  if (!DecodeRecord(value, &row.record)) return CorruptRow(key);
-  row.hash = RowHash(key, value);
-  return row;
+  return std::optional<std::string>(std::move(value));
+}
+
+absl::Status CheckSchema(const kv::View& view) {
+  JFS_ASSIGN_OR_RETURN(const auto row, ReadRecord<SchemaRecord>(view, MetaKey(MetaRow::kSchema)));
+  const SchemaRecord schema = row.has_value() ? row->record : SchemaRecord();
+  if (schema.version != SchemaRecord::kVersion) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        "the state has schema version ", static_cast<int>(schema.version),
+        ", this version of the software reads only ", static_cast<int>(SchemaRecord::kVersion)));
+  }
+  if (schema.feature_level > kKnownFeatureLevel) {
+    return absl::FailedPreconditionError(
+        absl::StrCat("the state has feature level ", schema.feature_level,
+                     ", this version of the software knows only ", kKnownFeatureLevel,
+                     "; start the newer version again"));
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::optional<EntryRow>> ReadEntry(const kv::View& view, InodeId directory,
+                                                  std::string_view name) {
+  return ReadRecord<EntryRecord>(view, EntryKey(directory, name));
 }
 
 absl::StatusOr<std::optional<FilePlaceRecord>> ReadFilePlace(const kv::View& view, InodeId file) {

@@ -8,6 +8,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
+#include "core/base/status_macros.h"
 #include "core/kv/view.h"
 #include "core/kv/write_batch.h"
 #include "core/ns/entry_changes.h"
@@ -20,14 +21,33 @@ namespace jfs::ns {
 // version wrote the row. The node must not go on with it.
 absl::Status CorruptRow(std::string_view key);
 
-// An entry, with the hash of its row.
-struct EntryRow {
-  EntryRecord record;
+// Returns the value of a row, or nothing if there is none.
+absl::StatusOr<std::optional<std::string>> ReadRow(const kv::View& view, std::string_view key);
+
+// A decoded row, with its hash.
+template <typename Record>
+struct Hashed {
+  Record record;
   uint64_t hash = 0;
 };
 
-// Returns nothing if there is no such entry. A status is a read error or a corrupt row, and is
+// Returns nothing if there is no such row. A status is a read error or a corrupt row, and is
 // terminal.
+template <typename Record>
+absl::StatusOr<std::optional<Hashed<Record>>> ReadRecord(const kv::View& view,
+                                                         std::string_view key) {
+  JFS_ASSIGN_OR_RETURN(const std::optional<std::string> value, ReadRow(view, key));
+  if (!value.has_value()) return std::nullopt;
+  Hashed<Record> row;
+  if (!DecodeRecord(*value, &row.record)) return CorruptRow(key);
+  row.hash = RowHash(key, *value);
+  return row;
+}
+
+// Returns FailedPrecondition if a newer version has written the state.
+absl::Status CheckSchema(const kv::View& view);
+
+using EntryRow = Hashed<EntryRecord>;
 absl::StatusOr<std::optional<EntryRow>> ReadEntry(const kv::View& view, InodeId directory,
                                                   std::string_view name);
 
@@ -55,6 +75,9 @@ class RowWriter {
   uint64_t Insert(std::string_view key, std::string_view value);
   uint64_t Replace(std::string_view key, uint64_t old_hash, std::string_view value);
   void Remove(std::string_view key, uint64_t old_hash);
+
+  // For index rows, which are neither hashed nor mirrored.
+  kv::WriteBatch* batch() { return batch_; }
 
  private:
   kv::WriteBatch* batch_;

@@ -8,7 +8,6 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/check.h"
-#include "core/base/codec.h"
 #include "core/base/status_macros.h"
 #include "core/ns/keys.h"
 #include "core/ns/mirror_record.h"
@@ -21,7 +20,11 @@ namespace {
 // one of 2^14 cases.
 constexpr uint64_t kUnskippedStamps = uint64_t{1} << 32;
 
-bool IsLiveDirectory(const DirectoryTree& tree, InodeId id) { return tree.IsLive(tree.Find(id)); }
+constexpr size_t kLargestWindow = 512;
+
+bool IsLiveDirectory(const DirectoryTree& tree, InodeId id) {
+  return tree.IsLive(tree.FindCached(id));
+}
 
 uint64_t WithLineage(uint16_t lineage, uint64_t counter) {
   return uint64_t{lineage - 1u} << kLineageShift | counter;
@@ -41,83 +44,34 @@ absl::Status ForEachRow(
 
 template <typename Record>
 absl::Status LoadMeta(const kv::View& view, MetaRow meta, Record* record, uint64_t* row_hash) {
-  const std::string key = MetaKey(meta);
-  std::string value;
-  bool found = false;
-  JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
-  if (!found) return absl::OkStatus();
-  if (!DecodeRecord(value, record)) return CorruptRow(key);
-  *row_hash = RowHash(key, value);
+  JFS_ASSIGN_OR_RETURN(auto row, ReadRecord<Record>(view, MetaKey(meta)));
+  if (!row.has_value()) return absl::OkStatus();
+  *record = std::move(row->record);
+  *row_hash = row->hash;
   return absl::OkStatus();
 }
 
 absl::Status LoadMetaRows(const kv::View& view, State* state) {
+  JFS_RETURN_IF_ERROR(CheckSchema(view));
   JFS_RETURN_IF_ERROR(LoadMeta(view, MetaRow::kSchema, &state->schema, &state->schema_row_hash));
-  if (state->schema.version != SchemaRecord::kVersion) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        "the state has schema version ", static_cast<int>(state->schema.version),
-        ", this version of the software reads only ", static_cast<int>(SchemaRecord::kVersion)));
-  }
-  if (state->schema.feature_level > kKnownFeatureLevel) {
-    return absl::FailedPreconditionError(
-        absl::StrCat("the state has feature level ", state->schema.feature_level,
-                     ", this version of the software knows only ", kKnownFeatureLevel,
-                     "; start the newer version again"));
-  }
   JFS_RETURN_IF_ERROR(
       LoadMeta(view, MetaRow::kCounters, &state->counters, &state->counters_row_hash));
   JFS_RETURN_IF_ERROR(LoadMeta(view, MetaRow::kLimits, &state->limits, &state->limits_row_hash));
   JFS_RETURN_IF_ERROR(
       LoadMeta(view, MetaRow::kRecovery, &state->recovery, &state->recovery_row_hash));
-
-  const std::string key = MetaKey(MetaRow::kStateHash);
-  std::string value;
-  bool found = false;
-  JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
-  if (found) {
-    Decoder in(value);
-    state->state_hash = in.U64();
-    if (!in.Done()) return CorruptRow(key);
-  }
+  JFS_ASSIGN_OR_RETURN(IndexSummary summary, RequireSummary(view));
+  state->state_hash = summary.state_hash;
+  state->retry_cache = RetryCache(summary.retries, state->window);
+  state->detached = std::move(summary.detached);
   return absl::OkStatus();
 }
 
-absl::Status LoadDirectories(const kv::View& view, State* state) {
-  std::vector<InodeId> ids;
-  const auto add_directory = [&](std::string_view key, std::string_view value) {
-    InodeId id = 0;
-    DirectoryRecord record;
-    if (!ParseInodeKey(key, Prefix::kDirectory, &id) || !DecodeRecord(value, &record)) {
-      return CorruptRow(key);
-    }
-    Directory* const directory = state->tree.Add(id, record);
-    directory->has_row = true;
-    directory->row_hash = RowHash(key, value);
-    ids.push_back(id);
-    return absl::OkStatus();
-  };
-  JFS_RETURN_IF_ERROR(ForEachRow(view, Prefix::kDirectory, add_directory));
-
-  std::set<InodeId> unlinked;
-  const auto add_pending = [&](std::string_view key, std::string_view value) {
-    InodeId id = 0;
-    State::PendingDelete pending;
-    if (!ParseInodeKey(key, Prefix::kPendingDelete, &id) || !DecodeRecord(value, &pending.record)) {
-      return CorruptRow(key);
-    }
-    pending.row_hash = RowHash(key, value);
-    state->pending_deletes.emplace(id, std::move(pending));
-    unlinked.insert(id);
-    return absl::OkStatus();
-  };
-  JFS_RETURN_IF_ERROR(ForEachRow(view, Prefix::kPendingDelete, add_pending));
-  state->tree.LinkAll(ids, unlinked);
-
+absl::Status LoadNamespaces(const kv::View& view, State* state) {
   return ForEachRow(view, Prefix::kNamespace, [&](std::string_view key, std::string_view value) {
     NamespaceId id = 0;
     NamespaceRecord record;
     if (!ParseNamespaceKey(key, &id) || !DecodeRecord(value, &record)) return CorruptRow(key);
-    Directory* const root = state->tree.Find(record.root);
+    JFS_ASSIGN_OR_RETURN(Directory* const root, state->tree.Find(view, record.root));
     if (root == nullptr) {
       return absl::DataLossError(absl::StrCat("namespace ", record.name, " has root directory ",
                                               record.root, ", which has no row"));
@@ -187,7 +141,7 @@ absl::Status LoadOpenFiles(const kv::View& view, State* state) {
       return CorruptRow(key);
     }
     state->open_files.Restore(id, record, RowHash(key, value));
-    return absl::OkStatus();
+    return state->tree.Find(view, record.directory).status();
   });
 }
 
@@ -198,19 +152,6 @@ absl::Status LoadOutbox(const kv::View& view, State* state) {
   state->outbox.RestoreRecord(record, row_hash);
   return ForEachRow(view, Prefix::kOutbox, [&](std::string_view key, std::string_view value) {
     return state->outbox.RestoreRow(key, value) ? absl::OkStatus() : CorruptRow(key);
-  });
-}
-
-absl::Status LoadRetryRows(const kv::View& view, State* state) {
-  return ForEachRow(view, Prefix::kRetry, [&](std::string_view key, std::string_view value) {
-    uint64_t index = 0;
-    uint32_t ordinal = 0;
-    RetryRecord record;
-    if (!ParseRetryKey(key, &index, &ordinal) || !DecodeRecord(value, &record)) {
-      return CorruptRow(key);
-    }
-    state->retry_cache.Restore(key, value, index, ordinal, record);
-    return absl::OkStatus();
   });
 }
 
@@ -234,6 +175,9 @@ void OpenFiles::Forget(InodeId id) {
   holder->second.files.erase(id);
   const auto directory = holder->second.directories.find(at->second.record.directory);
   if (--directory->second == 0) holder->second.directories.erase(directory);
+  if (--by_directory_[at->second.record.directory] == 0) {
+    by_directory_.erase(at->second.record.directory);
+  }
   if (holder->second.files.empty()) by_holder_.erase(holder);
   files_.erase(at);
 }
@@ -244,6 +188,7 @@ void OpenFiles::Restore(InodeId id, const OpenFileRecord& record, uint64_t row_h
   lease.id = std::max(lease.id, record.lease);
   lease.files.insert(id);
   ++lease.directories[record.directory];
+  ++by_directory_[record.directory];
 }
 
 void OpenFiles::Put(InodeId id, const OpenFileRecord& record, RowWriter* rows) {
@@ -301,6 +246,16 @@ bool OpenFiles::AnyLive(const std::string& holder, const DirectoryTree& tree) co
                      [&](const auto& one) { return IsLiveDirectory(tree, one.first); });
 }
 
+State::State(size_t cache_size, PlantedBugs planted)
+    : window(std::clamp<size_t>(cache_size, 1, kLargestWindow)),
+      pending_deletes(window),
+      tree(cache_size, &pending_deletes, planted),
+      bugs(planted) {}
+
+void State::TrimTree() const {
+  tree.Trim([this](InodeId id) { return open_files.AnyIn(id); });
+}
+
 uint64_t State::CountOpenFiles(const std::string& holder) const {
   const auto at = open_files.leases().find(holder);
   if (at == open_files.leases().end()) return 0;
@@ -337,7 +292,7 @@ std::vector<VolumeInfo> State::DescribeVolumes() const {
 
 Directory* State::Root(NamespaceId ns) const {
   const auto at = namespaces.find(ns);
-  return at == namespaces.end() ? nullptr : tree.Find(at->second.root);
+  return at == namespaces.end() ? nullptr : tree.FindCached(at->second.root);
 }
 
 std::optional<NamespaceId> State::FindNamespace(std::string_view name) const {
@@ -353,7 +308,7 @@ std::optional<NamespaceId> State::FindNamespace(std::string_view name) const {
 TreeTotals State::Totals() const {
   TreeTotals sum;
   for (const auto& [id, record] : namespaces) {
-    const RecursiveTotals& totals = tree.Find(record.root)->totals;
+    const RecursiveTotals& totals = tree.FindCached(record.root)->totals;
     sum.directories += totals.directories;
     sum.files += totals.files;
     sum.bytes += totals.bytes;
@@ -363,7 +318,8 @@ TreeTotals State::Totals() const {
 
 absl::Status LoadTree(const kv::View& view, State* state) {
   CHECK_EQ(state->tree.size(), 0u);
-  JFS_RETURN_IF_ERROR(LoadDirectories(view, state));
+  JFS_RETURN_IF_ERROR(state->pending_deletes.Load(view));
+  JFS_RETURN_IF_ERROR(LoadNamespaces(view, state));
   JFS_RETURN_IF_ERROR(LoadVolumes(view, state));
   JFS_RETURN_IF_ERROR(LoadHolds(view, state));
   JFS_RETURN_IF_ERROR(LoadFaults(view, state));
@@ -376,28 +332,30 @@ void ForgetTree(State* state) {
   state->volumes.clear();
   state->holds = HoldTable();
   state->faults = FaultTable();
-  state->pending_deletes.clear();
+  state->pending_deletes.Clear();
   state->open_files = OpenFiles();
   state->tree.Clear();
 }
 
-absl::StatusOr<std::unique_ptr<State>> LoadState(const kv::View& view, PlantedBugs bugs) {
-  auto state = std::make_unique<State>();
-  state->bugs = bugs;
+absl::StatusOr<bool> IsMisplacedRoot(const State& state, const kv::View& view, InodeId root) {
+  JFS_ASSIGN_OR_RETURN(const auto pending, state.pending_deletes.Find(view, root));
+  return pending.has_value() || state.tree.FindCached(root)->parent_id != 0;
+}
+
+absl::StatusOr<std::unique_ptr<State>> LoadState(const kv::View& view, size_t cache_size,
+                                                 PlantedBugs bugs) {
+  auto state = std::make_unique<State>(cache_size, bugs);
   JFS_RETURN_IF_ERROR(LoadMetaRows(view, state.get()));
   const RecoveryState recovery = state->recovery.state;
   if (recovery != RecoveryState::kLoading && recovery != RecoveryState::kFailed) {
     JFS_RETURN_IF_ERROR(LoadTree(view, state.get()));
     // Such a root could be deleted, and everything relies on it.
     for (const auto& [id, record] : state->namespaces) {
-      if (state->tree.Find(record.root)->parent_id != 0 ||
-          state->pending_deletes.contains(record.root)) {
-        return CorruptRow(DirectoryKey(record.root));
-      }
+      JFS_ASSIGN_OR_RETURN(const bool misplaced, IsMisplacedRoot(*state, view, record.root));
+      if (misplaced) return CorruptRow(DirectoryKey(record.root));
     }
   }
   JFS_RETURN_IF_ERROR(LoadOutbox(view, state.get()));
-  JFS_RETURN_IF_ERROR(LoadRetryRows(view, state.get()));
   JFS_RETURN_IF_ERROR(LoadTokens(view, state.get()));
   state->blocks_moved = state->position();
   return state;
@@ -464,8 +422,8 @@ Directory* Transaction::AddDirectory(InodeId id, const DirectoryRecord& record) 
 }
 
 void Transaction::RemoveDirectory(Directory* directory) {
-  if (directory->has_row) rows_.Remove(DirectoryKey(directory->id), directory->row_hash);
-  tree().Remove(directory);
+  if (directory->row_hash != 0) rows_.Remove(DirectoryKey(directory->id), directory->row_hash);
+  tree().Remove(directory, batch_);
 }
 
 void Transaction::PutVolume(uint32_t number, VolumeRecord record) {
@@ -543,15 +501,14 @@ void Transaction::FillOutbox() {
 absl::Status Transaction::Finish() {
   JFS_RETURN_IF_ERROR(status_);
   for (const InodeId id : dirty_) {
-    Directory* const directory = tree().Find(id);
+    Directory* const directory = tree().FindCached(id);
     if (directory == nullptr) continue;  // this entry removed it
     directory->row_hash =
-        rows_.Replace(DirectoryKey(id), directory->has_row ? directory->row_hash : 0,
-                      EncodeRecord(directory->Record()));
-    directory->has_row = true;
+        rows_.Replace(DirectoryKey(id), directory->row_hash, EncodeRecord(directory->Record()));
     directory->dirty = false;
   }
   dirty_.clear();
+  tree().WriteTotals(batch_);
   JFS_RETURN_IF_ERROR(changes_.status());
   const bool whole = state_.outbox.record().whole;
   // The journal needs every entry, also if it has changed nothing in the tree.
@@ -569,9 +526,7 @@ absl::Status Transaction::Finish() {
       rows_.Replace(MetaKey(MetaRow::kCounters), state_.counters_row_hash, EncodeRecord(counters));
   if (state_.outbox.recording()) FillOutbox();
   state_.outbox.Finish(&rows_);
-  std::string hash;
-  Encoder(&hash).U64(state_.state_hash);
-  batch_->Put(MetaKey(MetaRow::kStateHash), hash);
+  WriteHashAndSummary({state_.state_hash, state_.retry_cache.totals(), state_.detached}, batch_);
   return absl::OkStatus();
 }
 

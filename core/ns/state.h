@@ -25,6 +25,7 @@
 #include "core/ns/hold_table.h"
 #include "core/ns/loaded_keys.h"
 #include "core/ns/outbox.h"
+#include "core/ns/pending_deletes.h"
 #include "core/ns/records.h"
 #include "core/ns/recovery_record.h"
 #include "core/ns/reply.h"
@@ -66,6 +67,7 @@ class OpenFiles {
   // The leases by holder.
   const std::map<std::string, Lease>& leases() const { return by_holder_; }
   const std::map<InodeId, File>& files() const { return files_; }
+  bool AnyIn(InodeId directory) const { return by_directory_.contains(directory); }
   // Returns whether `holder` has a file open in a directory that is not deleted.
   bool AnyLive(const std::string& holder, const DirectoryTree& tree) const;
 
@@ -75,6 +77,7 @@ class OpenFiles {
 
   std::map<InodeId, File> files_;
   std::map<std::string, Lease> by_holder_;
+  std::map<InodeId, uint64_t> by_directory_;  // how many files each has
   std::set<InodeId> recovering_;
   std::map<InodeId, BlockId> open_blocks_;
   std::map<BlockId, InodeId> by_block_;
@@ -83,11 +86,11 @@ class OpenFiles {
 // Everything that the namespace keeps in memory between log entries. All of it can be rebuilt from
 // the rows.
 struct State {
-  struct PendingDelete {
-    PendingDeleteRecord record;
-    uint64_t row_hash = 0;
-  };
+  // `cache_size`: see Namespace::Open.
+  State(size_t cache_size, PlantedBugs planted);
 
+  // Of tables that are read in order, memory has so many rows.
+  const size_t window;
   SchemaRecord schema;
   CountersRecord counters;
   SetLimits limits;
@@ -100,12 +103,15 @@ struct State {
   // Only in the state kLoading, and only if this object has seen the recovery begin.
   std::optional<LoadedKeys> loaded_keys;
 
-  DirectoryTree tree;
+  // See IndexSummary.
+  std::set<InodeId> detached;
+
+  PendingDeletes pending_deletes;
+  DirectoryTree tree;  // always has the roots, and the directories of open files
   OpenFiles open_files;
   RetryCache retry_cache;
   TokenTable tokens;
   Outbox outbox;
-  std::map<InodeId, PendingDelete> pending_deletes;
   std::map<NamespaceId, NamespaceRecord> namespaces;
   // By number. If there is none, files have no contents, and no call waits for data servers.
   std::map<uint32_t, VolumeRecord> volumes;
@@ -119,6 +125,8 @@ struct State {
   PlantedBugs bugs;
 
   Position position() const { return Position::Of(counters.lineage, counters.sequence); }
+  // Lets the tree evict directories. REQUIRES: no Transaction exists.
+  void TrimTree() const;
   // Returns null if there is no such namespace.
   Directory* Root(NamespaceId ns) const;
   // Returns the namespace that has this name, or had it before it was renamed.
@@ -136,13 +144,15 @@ struct State {
   std::vector<VolumeInfo> DescribeVolumes() const;
 };
 
-// Reads everything but the files: directories, open files, pending deletes, remembered calls,
-// tokens, holds, faults.
-absl::StatusOr<std::unique_ptr<State>> LoadState(const kv::View& view, PlantedBugs bugs);
+// Reads the roots, open files, tokens, holds, faults and the outbox.
+absl::StatusOr<std::unique_ptr<State>> LoadState(const kv::View& view, size_t cache_size,
+                                                 PlantedBugs bugs);
 
 // Load and forget the part of the state that belongs to the tree. LoadTree REQUIRES: it is empty.
 absl::Status LoadTree(const kv::View& view, State* state);
 void ForgetTree(State* state);
+// Returns whether a namespace's root directory has a parent or is being deleted.
+absl::StatusOr<bool> IsMisplacedRoot(const State& state, const kv::View& view, InodeId root);
 
 // Applies one log entry. Reads see what the entry has written so far. Directories are written once,
 // by Finish.
@@ -165,6 +175,7 @@ class Transaction {
   State& state() { return state_; }
   const kv::View& view() const { return overlay_; }
   RowWriter& rows() { return rows_; }
+  kv::WriteBatch* batch() { return batch_; }  // for index rows
   DirectoryTree& tree() { return state_.tree; }
   const SetLimits& limits() const { return state_.limits; }
   WallMillis wall() const { return state_.counters.wall; }
@@ -196,7 +207,7 @@ class Transaction {
   // Adds a volume, or replaces its record.
   void PutVolume(uint32_t number, VolumeRecord record);
 
-  // Makes Finish fail with this read error, for callers that cannot return it.
+  // Makes Finish fail with this read error, unless it is OK. For callers that cannot return it.
   void Fail(const absl::Status& error) { status_.Update(error); }
 
   // Says that a row of the tree changed. The command is then a mutation, and gets a position of its

@@ -1,7 +1,6 @@
 #include "core/ns/subtree_check.h"
 
 #include <algorithm>
-#include <iterator>
 
 #include "core/base/status_macros.h"
 #include "core/ns/keys.h"
@@ -15,13 +14,14 @@ namespace {
 
 // If a change takes more rows than this to check, the whole check begins again.
 constexpr uint64_t kMaxRowsOfChange = 64;
+constexpr size_t kChildrenAhead = 16;
 
 Access AccessFor(SubtreeCheck::Kind kind) {
   return kind == SubtreeCheck::Kind::kRemove ? Access::kAll : Access::kReadExecute;
 }
 
 bool IsStickyFor(const Caller& caller, const Directory& directory) {
-  return (directory.mode & kStickyBit) != 0 && *directory.owner != caller.user;
+  return (directory.mode & kStickyBit) != 0 && directory.owner != caller.user;
 }
 
 }  // namespace
@@ -33,7 +33,7 @@ std::optional<SubtreeVerdict> SubtreeCheck::Enter(const Directory& directory) {
     return SubtreeVerdict{top_, directory.id};
   }
   const bool sticky = kind_ != Kind::kSummary && IsStickyFor(caller_, directory);
-  stack_.push_back({directory.id, &directory, sticky});
+  stack_.push_back({.id = directory.id, .scans = sticky, .directory = &directory});
   return std::nullopt;
 }
 
@@ -51,11 +51,13 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::ScanEntries(const Di
     if (!ParseEntryKey(at->key(), &parent, &name) || !DecodeRecord(at->value(), &entry)) {
       return CorruptRow(at->key());
     }
-    const Directory* const child =
-        entry.type == FileType::kDirectory ? tree.Find(entry.directory) : nullptr;
-    if (entry.type == FileType::kDirectory && child == nullptr) return CorruptRow(at->key());
+    if (entry.type == FileType::kDirectory) {
+      JFS_ASSIGN_OR_RETURN(const Directory* const child,
+                           FindSubdirectory(tree, view, *frame.directory, entry.directory));
+      entry.file.owner = child->owner;
+    }
     frame.last = name;
-    if ((child != nullptr ? *child->owner : entry.file.owner) != caller_.user) {
+    if (entry.file.owner != caller_.user) {
       return SubtreeVerdict{top_, frame.id, frame.last};
     }
   }
@@ -65,15 +67,38 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::ScanEntries(const Di
   return std::nullopt;
 }
 
-const Directory* SubtreeCheck::NextChild(const Frame& frame) const {
-  const auto& children = frame.directory->children;
-  const kv::SoughtKey last(frame.last);
+absl::Status SubtreeCheck::ReadAhead(const kv::View& view, Frame* frame) const {
+  frame->ends = frame->directory->counts.directories == 0 || !recursive_;
+  if (frame->ends) return absl::OkStatus();
   if (kind_ == Kind::kSummary) {
-    const auto next = children.upper_bound(last);
-    return next == children.end() ? nullptr : next->directory;
+    const auto at = view.Scan(EntryKey(frame->id, frame->last) + '\0', EndOf(EntriesOf(frame->id)));
+    for (; at->Valid() && frame->ahead.size() < kChildrenAhead; at->Next()) {
+      EntryRecord entry;
+      if (!DecodeRecord(at->value(), &entry)) return CorruptRow(at->key());
+      frame->ahead.emplace_back(entry.directory, at->key().substr(EntriesOf(frame->id).size()));
+    }
+    JFS_RETURN_IF_ERROR(at->status());
+  } else {
+    JFS_ASSIGN_OR_RETURN(const std::vector<InodeId> ids,
+                         ReadSubdirectories(view, frame->id, frame->last, kChildrenAhead));
+    for (const InodeId id : ids) frame->ahead.emplace_back(id, "");
   }
-  const auto after = frame.last.empty() ? children.end() : children.lower_bound(last);
-  return after == children.begin() ? nullptr : std::prev(after)->directory;
+  frame->ends = frame->ahead.size() < kChildrenAhead;
+  std::reverse(frame->ahead.begin(), frame->ahead.end());
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::EnterNext(const DirectoryTree& tree,
+                                                                      const kv::View& view) {
+  Frame& frame = stack_.back();
+  const InodeId id = frame.ahead.back().first;
+  frame.last = std::move(frame.ahead.back().second);
+  frame.ahead.pop_back();
+  if (id == 0) return std::nullopt;
+  JFS_ASSIGN_OR_RETURN(const Directory* const child,
+                       FindSubdirectory(tree, view, *frame.directory, id));
+  frame.last = child->name;
+  return Enter(*child);
 }
 
 absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Advance(const DirectoryTree& tree,
@@ -81,12 +106,13 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Advance(const Direct
                                                                     uint64_t rows) {
   std::optional<SubtreeVerdict> denied;
   for (Frame& frame : stack_) {
-    frame.directory = tree.Find(frame.id);
+    JFS_ASSIGN_OR_RETURN(const Directory* const directory, tree.Find(view, frame.id));
     // The sticky bit may have been cleared since the last slice.
-    if (frame.scans && !IsStickyFor(caller_, *frame.directory)) frame = {frame.id, frame.directory};
+    if (frame.scans && !IsStickyFor(caller_, *directory)) frame = {frame.id};
+    frame = {frame.id, frame.scans, std::move(frame.last), directory};
   }
   if (stack_.empty()) {
-    const Directory* const top = tree.Find(top_);
+    JFS_ASSIGN_OR_RETURN(const Directory* const top, tree.Find(view, top_));
     // No path leads to a deleted directory, so this verdict applies to nothing.
     if (top == nullptr || !tree.IsLive(top)) return SubtreeVerdict{top_, top_};
     denied = Enter(*top);
@@ -94,8 +120,9 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Advance(const Direct
   // Only a cycle, which a planted bug can make, is deeper than the tree is large.
   while (!denied.has_value() && !stack_.empty() && stack_.size() <= tree.size()) {
     Frame& frame = stack_.back();
-    const Directory* const child = frame.scans || !recursive_ ? nullptr : NextChild(frame);
-    if (!frame.scans && child == nullptr) {
+    if (!frame.scans && frame.ahead.empty() && !frame.ends)
+      JFS_RETURN_IF_ERROR(ReadAhead(view, &frame));
+    if (!frame.scans && frame.ahead.empty()) {
       stack_.pop_back();
     } else if (rows == 0) {
       return std::nullopt;
@@ -103,8 +130,7 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Advance(const Direct
       JFS_ASSIGN_OR_RETURN(denied, ScanEntries(tree, view, &rows));
     } else {
       --rows;
-      frame.last = child->name;
-      denied = Enter(*child);
+      JFS_ASSIGN_OR_RETURN(denied, EnterNext(tree, view));
     }
   }
   return denied.value_or(SubtreeVerdict{top_});
@@ -131,13 +157,13 @@ absl::StatusOr<bool> SubtreeCheck::Survives(const DirectoryTree& tree, const kv:
                                             const ChangedDirectories& changes) const {
   if (stack_.empty()) return true;
   for (size_t depth = 0; depth < stack_.size(); ++depth) {
-    const Directory* const directory = tree.Find(stack_[depth].id);
+    JFS_ASSIGN_OR_RETURN(const Directory* const directory, tree.Find(view, stack_[depth].id));
     if (directory == nullptr || (directory->parent == nullptr && directory->root_of == 0))
       return false;
     if (depth > 0 && changes.moved.contains(directory->id)) return false;
   }
   for (const InodeId id : changes.changed) {
-    const Directory* const directory = tree.Find(id);
+    JFS_ASSIGN_OR_RETURN(const Directory* const directory, tree.Find(view, id));
     if (directory == nullptr || !WasVisited(directory)) continue;
     SubtreeCheck again(kind_, caller_, id);
     again.recursive_ = id != top_ && changes.moved.contains(id);
@@ -162,16 +188,17 @@ absl::StatusOr<std::optional<Reply>> CheckSubtree(const State& state, const kv::
         check.Advance(state.tree, view, bounded ? SubtreeCheck::kMaxRowsInCommand : UINT64_MAX));
   }
   if (found.has_value() && found->denied == 0) return std::nullopt;
-  const Directory* const denied = found.has_value() ? state.tree.Find(found->denied) : nullptr;
+  JFS_ASSIGN_OR_RETURN(const Directory* const denied,
+                       state.tree.Find(view, found.has_value() ? found->denied : 0));
   if (denied == nullptr) return Refuse(Code::kSubtreeNotChecked, {at.path.text()});
   const std::string path = state.tree.PathOf(denied);
   if (found->entry.empty()) {
     return PermissionDenied(caller, AccessFor(kind), path, AttributesOf(*denied));
   }
-  const Directory* const child = denied->FindChild(found->entry);
   JFS_ASSIGN_OR_RETURN(const std::optional<EntryRow> row,
                        ReadEntry(view, denied->id, found->entry));
   if (!row.has_value()) return Refuse(Code::kSubtreeNotChecked, {at.path.text()});
+  JFS_ASSIGN_OR_RETURN(const Directory* const child, state.tree.Find(view, row->record.directory));
   return StickyBitDenied(caller, (path == "/" ? "" : path) + "/" + found->entry,
                          child != nullptr ? AttributesOf(*child) : AttributesOf(row->record.file),
                          path, AttributesOf(*denied));

@@ -23,7 +23,8 @@ struct State;
 
 // A recursive permission check that can be interrupted. It visits directories in HDFS's order,
 // which decides the one that a refusal names. A row is one directory, or one entry of a sticky one.
-// It does not treat superusers differently. Statuses are read errors.
+// For kSummary, a file beside subdirectories is one, too. It does not treat superusers differently.
+// Statuses are read errors.
 class SubtreeCheck {
  public:
   enum class Kind : uint8_t {
@@ -50,16 +51,22 @@ class SubtreeCheck {
   // A directory that grants access, and whose contents are being visited.
   struct Frame {
     InodeId id = 0;
-    const Directory* directory = nullptr;  // valid during Advance
-    bool scans = false;                    // the owners of its entries; its children come next
-    std::string last = {};                 // name of the entry or child that was visited last
+    bool scans = false;     // the owners of its entries; its children come next
+    std::string last = {};  // name of the entry or child that was visited last
+    // These are valid during Advance.
+    const Directory* directory = nullptr;
+    std::vector<std::pair<InodeId, std::string>> ahead = {};  // a child, or 0 and a file's name
+    bool ends = false;  // nothing follows `ahead`, whose last element comes first
   };
 
   // These return a verdict only if access is denied.
   std::optional<SubtreeVerdict> Enter(const Directory& directory);
   absl::StatusOr<std::optional<SubtreeVerdict>> ScanEntries(const DirectoryTree& tree,
                                                             const kv::View& view, uint64_t* rows);
-  const Directory* NextChild(const Frame& frame) const;
+  // Fills frame->ahead, which must be empty.
+  absl::Status ReadAhead(const kv::View& view, Frame* frame) const;
+  absl::StatusOr<std::optional<SubtreeVerdict>> EnterNext(const DirectoryTree& tree,
+                                                          const kv::View& view);
   bool WasVisited(const Directory* directory) const;
 
   Kind kind_;

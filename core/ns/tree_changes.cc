@@ -35,17 +35,12 @@ void RemoveDirectoryEntry(Transaction* tx, InodeId parent, std::string_view name
 
 uint64_t Space(const FileRecord& file) { return file.charged_bytes() * file.replication; }
 
-void PutPendingDelete(Transaction* tx, InodeId id, PendingDeleteRecord record) {
-  State::PendingDelete& pending = tx->state().pending_deletes[id];
-  pending.record = std::move(record);
-  pending.row_hash =
-      tx->rows().Replace(PendingDeleteKey(id), pending.row_hash, EncodeRecord(pending.record));
+void PutPendingDelete(Transaction* tx, InodeId id, const PendingDeleteRecord& record) {
+  tx->Fail(tx->state().pending_deletes.Put(tx->view(), id, record, &tx->rows()));
 }
 
-void RemovePendingDelete(Transaction* tx, InodeId id) {
-  const auto at = tx->state().pending_deletes.find(id);
-  tx->rows().Remove(PendingDeleteKey(id), at->second.row_hash);
-  tx->state().pending_deletes.erase(at);
+absl::Status RemovePendingDelete(Transaction* tx, InodeId id) {
+  return tx->state().pending_deletes.Remove(tx->view(), id, &tx->rows());
 }
 
 std::string PlaceOf(InodeId directory, std::string_view name) {
@@ -119,15 +114,14 @@ absl::Status RemoveUnlinkedFile(Transaction* tx, InodeId id, uint64_t* left) {
   JFS_RETURN_IF_ERROR(RemoveBlockRows(tx, id, left));
   if (*left > 0) JFS_RETURN_IF_ERROR(RemoveRows(tx, XAttrsOf(id), left));
   if (*left == 0) return absl::OkStatus();
-  RemovePendingDelete(tx, id);
   --*left;
-  return absl::OkStatus();
+  return RemovePendingDelete(tx, id);
 }
 
-absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, uint64_t* left) {
-  Directory* const directory = tx->tree().Find(id);
+absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteRecord progress,
+                                     uint64_t* left) {
+  JFS_ASSIGN_OR_RETURN(Directory* const directory, tx->tree().Find(tx->view(), id));
   CHECK(directory != nullptr) << "unlinked directory " << id << " is not known";
-  PendingDeleteRecord progress = tx->state().pending_deletes.at(id).record;
   const std::string entries = EntriesOf(id);
   // Starts after the rows that earlier steps removed. Otherwise the store would have to skip all
   // its deleted rows again.
@@ -150,9 +144,9 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, uint64_t* left
       ReleaseFile(tx, entry.file);
       continue;
     }
-    Directory* const child = tx->tree().Find(entry.directory);
-    if (child == nullptr || child->parent != directory) return CorruptRow(row.key);
-    tx->tree().Unlink(child);
+    JFS_ASSIGN_OR_RETURN(Directory* const child,
+                         FindSubdirectory(tx->tree(), tx->view(), *directory, entry.directory));
+    tx->tree().Unlink(child, tx->batch());
     PutPendingDelete(tx, child->id, {.directory = true});
   }
   *left -= rows.size();
@@ -160,13 +154,12 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, uint64_t* left
     JFS_RETURN_IF_ERROR(RemoveRows(tx, XAttrsOf(id), left));
   }
   if (*left == 0) {
-    PutPendingDelete(tx, id, std::move(progress));
+    PutPendingDelete(tx, id, progress);
     return absl::OkStatus();
   }
-  RemovePendingDelete(tx, id);
   tx->RemoveDirectory(directory);
   --*left;
-  return absl::OkStatus();
+  return RemovePendingDelete(tx, id);
 }
 
 }  // namespace
@@ -187,10 +180,10 @@ std::optional<Reply> MakeDirectories(Transaction* tx, Resolved* at, size_t depth
     record.mode = acl.mode;
     record.features.acl = std::move(acl.entries);
     record.owner = owner;
-    record.group = *parent->group;
+    record.group = parent->group;
     record.mtime = tx->wall();
     Directory* const made = tx->AddDirectory(id, record);
-    tx->tree().Link(made, parent, name);
+    tx->tree().Link(made, parent, name, tx->batch());
     ++parent->counts.directories;
     tx->TouchEntries(parent);
     tx->rows().Insert(EntryKey(parent->id, name), DirectoryEntry(id));
@@ -250,7 +243,7 @@ void RemoveDirectory(Transaction* tx, Directory* directory, Counted counted) {
   Directory* const parent = directory->parent;
   CHECK(parent != nullptr);
   RemoveDirectoryEntry(tx, parent->id, directory->name, directory->id);
-  tx->tree().Unlink(directory);
+  tx->tree().Unlink(directory, tx->batch());
   if (counted == Counted::kYes) --parent->counts.directories;
   tx->TouchEntries(parent);
   if (directory->empty() && directory->features().xattr_count == 0) {
@@ -282,8 +275,8 @@ void MoveFile(Transaction* tx, Directory* from, std::string_view from_name, cons
 void MoveDirectory(Transaction* tx, Directory* directory, Directory* to, std::string_view to_name) {
   Directory* const from = directory->parent;
   RemoveDirectoryEntry(tx, from->id, directory->name, directory->id);
-  tx->tree().Unlink(directory);
-  tx->tree().Link(directory, to, to_name);
+  tx->tree().Unlink(directory, tx->batch());
+  tx->tree().Link(directory, to, to_name, tx->batch());
   --from->counts.directories;
   ++to->counts.directories;
   tx->rows().Insert(EntryKey(to->id, to_name), DirectoryEntry(directory->id));
@@ -346,9 +339,10 @@ void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_
 absl::Status RemoveUnlinked(Transaction* tx, uint64_t max_rows) {
   uint64_t left = max_rows;
   while (left > 0 && !tx->state().pending_deletes.empty()) {
-    const auto& [id, pending] = *tx->state().pending_deletes.begin();
-    JFS_RETURN_IF_ERROR(pending.record.directory ? RemoveUnlinkedDirectory(tx, id, &left)
-                                                 : RemoveUnlinkedFile(tx, id, &left));
+    const auto [id, pending] = tx->state().pending_deletes.front();
+    JFS_RETURN_IF_ERROR(pending.record.directory
+                            ? RemoveUnlinkedDirectory(tx, id, pending.record, &left)
+                            : RemoveUnlinkedFile(tx, id, &left));
   }
   return absl::OkStatus();
 }

@@ -48,6 +48,7 @@ node::Config MakeNodeConfig(const Config& from, bool disk_is_copy, uint64_t bloc
   config.namespaces.clear();
   for (const NamespaceConfig& ns : from.namespaces) config.namespaces.push_back(ns.name);
   config.limits.retry_cache_bytes = from.retry_cache_bytes;
+  config.directory_cache_size = from.directory_cache_entries;
   config.limits.min_block_size = from.min_block_size;
   config.limits.rules = ns::kNewestRules;
   config.file_leases.hard = from.lease_hard_limit;
@@ -64,6 +65,8 @@ absl::StatusOr<std::unique_ptr<NodeDriver>> NodeDriver::Open(const Config* confi
                                                              net::EventLoop* loop) {
   std::unique_ptr<NodeDriver> self(new NodeDriver(config, meta, loop));
   JFS_ASSIGN_OR_RETURN(self->devices_, NodeDevices::Open(*config, *meta, loop, &self->inputs_));
+  // The node would do it too, but silently. It also knows what to do about an error.
+  BuildIndexes(self->devices_->store()).IgnoreError();
   self->node_ = node::MakeNode(
       MakeNodeConfig(*config, meta->copied(), self->devices_->log_disk().block_bytes(),
                      self->devices_->mirror().store_id()),

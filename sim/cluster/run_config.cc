@@ -81,6 +81,7 @@ void DrawNode(const Swarm& swarm, RunConfig& config) {
   node.file_leases.soft = swarm.OneOf(130, {3, 8}) * kSecond;
   node.limits.max_directory_items = swarm.OneOf(127, {12, 1048576});
   node.subtree_rows_per_step = static_cast<uint32_t>(swarm.OneOf(353, {1, 1, 4, 256}));
+  node.directory_cache_size = swarm.OneOf(390, {1, 2, 3, 6});
   node.file_leases.release_files = swarm.OneOf(350, {1, 3, 500});
   node.limits.rules = swarm.OneOf(351, {ns::kExactRules, ns::kNewestRules, ns::kNewestRules});
 }
@@ -188,9 +189,7 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
   // These runs are about changes of the leader, and each write costs a request to Tablestore.
   config.think_high = swarm.OneOf(305, {200, 1000, 2000, 3000}) * kMillisecond;
   config.operations = 100;
-  // Each answer waits for several requests to Tablestore. If those are slow, clients need a long
-  // timeout, and a request must carry more than a few rows.
-  config.client_timeout = std::max(config.client_timeout, 25 * config.tablestore.latency_high);
+  // Each answer waits for requests to Tablestore. If those are slow, they must carry many rows.
   if (config.tablestore.latency_high >= 100 * kMillisecond) {
     mirror::UploadLimits& upload = config.node.mirror.upload_limits;
     upload.run_bytes = std::max<uint64_t>(upload.run_bytes, 100'000);
@@ -306,6 +305,10 @@ RunConfig DrawConfig(const RunOptions& options) {
     DrawJournal(swarm, config);
   } else if (whole) {
     DrawFocus(swarm.Between(311, 0, UINT64_MAX), &config);
+  }
+  if (options.backend == Backend::kOts || config.node.mirror.wait) {
+    // Each answer waits for several requests to the mirror.
+    config.client_timeout = std::max(config.client_timeout, 25 * config.tablestore.latency_high);
   }
   if (options.part) FitToTier(*options.part, swarm.Between(312, 0, UINT64_MAX), &config);
   if (options.part == Tier::kSlots || options.part == Tier::kRetention)

@@ -8,6 +8,7 @@
 
 #include "core/base/concat.h"
 #include "core/kv/watched/watched_view.h"
+#include "core/ns/index_rows.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -33,6 +34,7 @@ std::string CorruptOneRow(Random* random, kv::MemoryStore::Map* rows) {
     for (uint64_t left = random->Below(6); left > 0 && std::next(row) != rows->end(); --left) ++row;
   }
   const auto [key, value] = *row;
+  if (key == ns::kSummaryKey) return "";  // without it, the indexes are only stale
   const auto alter = [&](std::string text) {
     if (text.empty()) return text;
     char& byte = text[random->Chance(1, 3) ? text.size() - 1 : random->Below(text.size())];

@@ -1,5 +1,6 @@
 #include "sim/namespace_tier/namespace_run.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -12,6 +13,7 @@
 #include "core/base/status_macros.h"
 #include "core/ns/codec.h"
 #include "core/ns/fsck.h"
+#include "core/ns/index_rows.h"
 #include "core/ns/keys.h"
 #include "core/ns/mirror_record.h"
 #include "core/ns/namespace.h"
@@ -55,8 +57,8 @@ class NamespaceRun {
         counts_(counts),
         random_(world->Draw(Stream::kOracle, {})),
         generator_(world->Draw(Stream::kWorkload, {})),
-        steady_(bugs),
-        reopened_(bugs) {}
+        steady_(bugs, DrawCacheSize()),
+        reopened_(bugs, random_.Between(1, 6)) {}
 
   void Go() {
     if (mirrored_) ApplyOne(ns::SetMirror{.on = true});
@@ -76,11 +78,13 @@ class NamespaceRun {
   }
 
  private:
+  size_t DrawCacheSize() { return random_.Chance(1, 2) ? 2 : ns::Namespace::kDefaultCacheSize; }
+
   void Step(uint64_t call) {
     const DecisionKey key = DecisionKey::Of(call);
     generator_.Reseed(world_->Draw(Stream::kWorkload, key));
     random_ = Random(world_->Draw(Stream::kOracle, key));
-    if (world_->Fault(FaultKind::kCrash, key, {1, 15})) reopened_.Reopen();
+    if (world_->Fault(FaultKind::kCrash, key, {1, 15})) Restart();
     if (world_->Fault(FaultKind::kLastDisk, key, {1, 100})) {
       mirrored_ ? Recover() : ApplyOne(ns::BeginLineage{random_.Below(ns::kMostSkipped)});
     }
@@ -201,6 +205,8 @@ class NamespaceRun {
 
   // ---- Faults ----
 
+  void Restart() { random_.Chance(1, 3) ? reopened_.Reindex() : reopened_.Reopen(); }
+
   // Loses all masters, and recovers from the mirrored rows and the last outbox row.
   void Recover() {
     ns::BeginRecovery begin;
@@ -227,8 +233,8 @@ class NamespaceRun {
     next.ExpectRecovered(model_, model_.version());
     model_ = std::move(next);
     check_.reset();
-    steady_ = model::Production(bugs_);
-    reopened_ = model::Production(bugs_);
+    steady_ = model::Production(bugs_, DrawCacheSize());
+    reopened_ = model::Production(bugs_, random_.Between(1, 6));
 
     ApplyOne(begin);
     for (std::string cursor; !rows.empty();) {
@@ -243,7 +249,7 @@ class NamespaceRun {
       ApplyOne(chunk);
       CompareRead(Anything());
       if (random_.Chance(1, 4)) ApplyOne(ns::Mkdirs{"/new"});
-      if (random_.Chance(1, 4)) reopened_.Reopen();
+      if (random_.Chance(1, 4)) Restart();
     }
     ApplyOne(ns::FinishRecovery{true, ""});
     CompareAll();
@@ -355,7 +361,11 @@ class NamespaceRun {
   // ---- The whole state ----
 
   void CompareAll() {
-    if (steady_.store().contents() != reopened_.store().contents()) {
+    // A summary that was built anew may know a closer bound for the retry rows.
+    const auto same = [](const auto& a, const auto& b) {
+      return a == b || (a.first == ns::kSummaryKey && b.first == a.first);
+    };
+    if (!std::ranges::equal(steady_.store().contents(), reopened_.store().contents(), same)) {
       Violate("state-hash", "the rows differ after a restart");
     }
     std::vector<model::Tree> roots;

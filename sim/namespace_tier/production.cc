@@ -6,14 +6,25 @@
 #include "core/base/planted_bug.h"
 #include "core/kv/write_batch.h"
 #include "core/ns/codec.h"
+#include "core/ns/index_builder.h"
+#include "core/ns/index_rows.h"
 
 namespace jfs::sim::model {
 
 void Production::Reopen() {
   namespace_.reset();
-  auto opened = ns::Namespace::Open(store_, bugs_);
+  auto opened = ns::Namespace::Open(store_, bugs_, cache_size_);
   CHECK(opened.ok()) << opened.status();
   namespace_ = std::move(*opened);
+}
+
+void Production::Reindex() {
+  kv::WriteBatch stale;
+  stale.Delete(ns::kSummaryKey);
+  CHECK(store_.Write(stale).ok());
+  const absl::Status built = ns::EnsureIndexes(&store_);
+  CHECK(built.ok()) << built;
+  Reopen();
 }
 
 std::vector<ns::Reply> Production::Apply(const ns::CommandBatch& batch) {

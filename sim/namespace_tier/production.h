@@ -18,10 +18,15 @@ namespace jfs::sim::model {
 // that loses nothing.
 class Production {
  public:
-  explicit Production(PlantedBugs bugs = {}) : bugs_(bugs) { Reopen(); }
+  explicit Production(PlantedBugs bugs = {}, size_t cache_size = ns::Namespace::kDefaultCacheSize)
+      : bugs_(bugs), cache_size_(cache_size) {
+    Reopen();
+  }
 
   // Drops the namespace and builds it again from the rows.
   void Reopen();
+  // Does the same after an upgrade, which finds stale indexes.
+  void Reindex();
   std::vector<ns::Reply> Apply(const ns::CommandBatch& batch);
   ns::Reply Read(const ns::ReadRequest& request) const;
 
@@ -32,6 +37,7 @@ class Production {
 
  private:
   PlantedBugs bugs_;
+  size_t cache_size_;
   kv::MemoryStore store_;
   std::unique_ptr<ns::Namespace> namespace_;
   uint64_t index_ = 0;

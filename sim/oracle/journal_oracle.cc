@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/check.h"
+#include "core/ns/index_rows.h"
 #include "core/ns/keys.h"
 #include "core/ns/mirror_record.h"
 #include "core/ns/replica.h"
@@ -22,7 +23,10 @@ kv::MemoryStore::Map SharedRowsOf(const kv::MemoryStore::Map& all) {
   kv::MemoryStore::Map rows;
   for (const auto& [key, value] : all) {
     const bool remembered = static_cast<ns::Prefix>(key[0]) == ns::Prefix::kRetry;
-    if (ns::IsMirrored(key) || (ns::IsCarriedOn(key) && !remembered)) {
+    const auto index = static_cast<ns::IndexPrefix>(key[0]);
+    const bool of_tree =
+        index == ns::IndexPrefix::kTotals || index == ns::IndexPrefix::kSubdirectory;
+    if (ns::IsMirrored(key) || of_tree || (ns::IsCarriedOn(key) && !remembered)) {
       rows.emplace_hint(rows.end(), key, value);
     }
   }

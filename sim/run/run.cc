@@ -537,11 +537,7 @@ class Run {
                              " of ", config_.progress_writes, " writes in ",
                              config_.progress_bound / kSecond, " s. ", current_->StatusTable()));
       }
-      if (world_.now() <= end) continue;
-      // If answers wait for a mirror whose transactions take longer than clients wait, few calls
-      // count as acknowledged, although the cluster answers them all.
-      if (config_.node.mirror.wait && current_->writes_acknowledged() >= goal) break;
-      Violate("liveness", "progress, but far too slow");
+      if (world_.now() > end) Violate("liveness", "progress, but far too slow");
     }
     AwaitRead(healed);
   }

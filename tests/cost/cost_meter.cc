@@ -39,7 +39,7 @@ void operator delete(void* memory, size_t) noexcept { std::free(memory); }
 namespace jfs::cost {
 namespace {
 
-constexpr int kEntries = 3000;  // more than what one call may visit
+constexpr int kEntries = 9000;  // more than what one call may visit
 constexpr uint64_t kBlocks = 10'000, kBlockBytes = 1 << 20;
 constexpr uint64_t kMaxCommandBytes = 1 << 20;  // node::Config::max_command_bytes
 constexpr uint64_t kSliceRows = 256;            // node::Config::subtree_rows_per_step
@@ -64,7 +64,8 @@ std::string FindExcess(std::string_view method, const Cost& cost) {
                                                                 {"getBlockLocations", 1},
                                                                 {"getLocatedFileInfo", 1}};
   const uint64_t files = files_of.contains(method) ? files_of.at(method) : 0;
-  const uint64_t rows = 2'100 + files * kBlocks, allocations = 100'000;
+  // Two of the deepest paths may have to be read from the state, with three rows for each name.
+  const uint64_t rows = 2'100 + 6'000 + files * kBlocks, allocations = 100'000;
   const uint64_t bytes = uint64_t{32} << 20;
   if (cost.rows > rows) return Concat(cost.rows, " rows");
   if (cost.allocations > allocations) return Concat(cost.allocations, " allocations");

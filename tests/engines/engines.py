@@ -28,6 +28,12 @@ def hadoop(*modules, version=HADOOP_VERSION):
     return [f"org.apache.hadoop:hadoop-{module}:{version}" for module in modules]
 
 
+YARN = [*hadoop("common", "hdfs-client", "yarn-client",
+                *(f"yarn-server-{name}" for name in ("resourcemanager", "nodemanager", "timelineservice")),
+                *(f"mapreduce-client-{name}" for name in ("hs", "app", "shuffle", "jobclient"))),
+        *hadoop("mapreduce-examples", version="3.4.2")]
+
+
 def maven(name, *artifacts, without=()):
     """Returns a directory with these jars (GROUP:ARTIFACT:VERSION) and their dependencies.
 

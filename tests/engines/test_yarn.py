@@ -15,7 +15,7 @@ import signal
 from pathlib import Path
 
 import pytest
-from engines import HERE, SMALL_JVM, address, hadoop, write_site
+from engines import HERE, SMALL_JVM, YARN, address, write_site
 from harness import SUPERUSER, free_port, spawn
 
 TERASORT = "org.apache.hadoop.examples.terasort"
@@ -66,11 +66,7 @@ def configure(site):
 
 @pytest.fixture
 def yarn(site, monkeypatch):
-    site.install("yarn", *hadoop(
-        "common", "hdfs-client", "yarn-client",
-        *(f"yarn-server-{name}" for name in ("resourcemanager", "nodemanager", "timelineservice")),
-        *(f"mapreduce-client-{name}" for name in ("hs", "app", "shuffle", "jobclient"))),
-        *hadoop("mapreduce-examples", version="3.4.2"))
+    site.install("yarn", *YARN)
     configure(site)
     monkeypatch.setenv("JAVA_HOME", str(Path(shutil.which("java")).resolve().parent.parent))
     monkeypatch.setenv("HADOOP_HOME", str(site.work))

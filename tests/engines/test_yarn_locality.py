@@ -13,18 +13,14 @@ from pathlib import Path
 
 import network
 import processes
-from engines import LOG4J, OPENS, SMALL_JVM, hadoop, maven, write_site
+from engines import LOG4J, OPENS, SMALL_JVM, YARN, maven, write_site
 from harness import random_file, run, wait_for
 
 FILES, SIZE = 4, 8 << 20
 
 
 def test_node_local_maps(check, work, cluster, monkeypatch):
-    jars = maven("yarn", *hadoop(
-        "common", "hdfs-client", "yarn-client",
-        *(f"yarn-server-{name}" for name in ("resourcemanager", "nodemanager", "timelineservice")),
-        *(f"mapreduce-client-{name}" for name in ("hs", "app", "shuffle", "jobclient"))),
-        *hadoop("mapreduce-examples", version="3.4.2"))
+    jars = maven("yarn", *YARN)
     monkeypatch.setenv("JAVA_HOME", str(Path(shutil.which("java")).resolve().parent.parent))
     monkeypatch.setenv("HADOOP_HOME", str(work))
     conf = work / "conf"
@@ -40,7 +36,7 @@ def test_node_local_maps(check, work, cluster, monkeypatch):
         write_site(conf / "yarn-site.xml", {
             "yarn.resourcemanager.hostname": network.GATEWAY, "yarn.scheduler.minimum-allocation-mb": 512,
             "yarn.nodemanager.resource.memory-mb": 1024, "yarn.nodemanager.vmem-check-enabled": "false",
-            "yarn.nodemanager.disk-health-checker.enable": "false"})
+            "yarn.nodemanager.disk-health-checker.enable": "false", "yarn.nodemanager.aux-services": "mapreduce_shuffle"})
         write_site(conf / "capacity-scheduler.xml", {
             "yarn.scheduler.capacity.root.queues": "default", "yarn.scheduler.capacity.root.default.capacity": 100})
         write_site(conf / "mapred-site.xml", {

@@ -96,8 +96,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
   }
   Open(&file, op.client_name, call.caller.address);
   UpdateFile(tx, at.parent, at.name, *at.file, file);
-  point.status = StatusOf(file);
-  point.status.policy = PolicyIn(at.parent, file.policy);
+  point.status = StatusOf(file, PolicyIn(at.parent));
   return WithWriter(Answer(std::move(point)), file);
 }
 

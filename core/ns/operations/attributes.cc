@@ -150,8 +150,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
   Change(
       tx, at,
       [&](Directory* directory) {
-        if (op.user) tx->tree().SetOwner(directory, *op.user);
-        if (op.group) tx->tree().SetGroup(directory, *op.group);
+        if (op.user) directory->owner = *op.user;
+        if (op.group) directory->group = *op.group;
       },
       [&](FileRecord* file) {
         if (op.user) file->owner = *op.user;

@@ -127,7 +127,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
   file.id = tx->NewInodeId();
   SetModeAndAcl(*parent, op.mode, op.unmasked, &file);
   file.owner = call.caller.user;
-  file.group = *parent->group;
+  file.group = parent->group;
   file.mtime = tx->wall();
   file.atime = tx->wall();
   file.replication = CopiesOf(op.replication);
@@ -138,9 +138,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
   file.holder = op.client_name;
   file.holder_address = call.caller.address;
   AddFile(tx, parent, at.path.last(), file);
-  FileStatus status = StatusOf(file);
-  status.policy = PolicyIn(parent, file.policy);
-  return Answer(std::move(status));
+  return Answer(StatusOf(file, PolicyIn(parent)));
 }
 
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const ImportFile& op) {
@@ -179,7 +177,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Im
   file.id = tx->NewInodeId();
   SetModeAndAcl(*parent, op.mode, std::nullopt, &file);
   file.owner = op.user.empty() ? caller.user : op.user;
-  file.group = op.group.empty() ? *parent->group : op.group;
+  file.group = op.group.empty() ? parent->group : op.group;
   file.mtime = op.mtime;
   file.atime = op.atime;
   file.replication = CopiesOf(op.replication);
@@ -192,7 +190,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Im
     SetBlock(tx, &file, i, block, 0);
   }
   AddFile(tx, parent, at.path.last(), file);
-  return Answer(StatusOf(file));
+  return Answer(StatusOf(file, StoragePolicy::kNone));  // as remembered by earlier versions
 }
 
 }  // namespace jfs::ns

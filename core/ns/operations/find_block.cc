@@ -92,7 +92,7 @@ absl::StatusOr<FileById> FindFileById(const State& state, const kv::View& view, 
   if (!place) return file;
   JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> row, ReadEntry(view, place->directory, place->name));
   if (!row || row->record.file.id != id) return CorruptRow(EntryKey(place->directory, place->name));
-  file.parent = state.tree.Find(place->directory);
+  JFS_ASSIGN_OR_RETURN(file.parent, state.tree.Find(view, place->directory));
   file.ns = NamespaceAbove(state.tree, file.parent);
   file.name = std::move(place->name);
   file.record = std::move(row->record.file);

@@ -17,7 +17,7 @@ namespace jfs::ns {
 absl::StatusOr<std::optional<FileAt>> FindOpenFile(Transaction* tx, InodeId id) {
   const OpenFiles::File* const open = tx->state().open_files.Find(id);
   if (open == nullptr) return std::nullopt;
-  Directory* const parent = tx->tree().Find(open->record.directory);
+  Directory* const parent = tx->tree().FindCached(open->record.directory);
   // A deleted file keeps its entry until FinishDeletes removes it.
   if (parent == nullptr || !tx->tree().IsLive(parent)) return std::nullopt;
   JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> row,
@@ -47,7 +47,7 @@ absl::StatusOr<std::optional<Reply>> FindFile(Transaction* tx, const CallContext
                          PathOfInode(tx->tree(), tx->view(), call.root, id));
     bool visible = place.has_value();
     if (visible) {
-      JFS_ASSIGN_OR_RETURN(found, Resolve(tx->view(), call.root, *std::move(place)));
+      JFS_ASSIGN_OR_RETURN(found, Resolve(tx->tree(), tx->view(), call.root, *std::move(place)));
       const bool holds = found.is_file() && found.file->record.file.open &&
                          found.file->record.file.holder == client && client != kRecoveryHolder;
       visible = holds || tx->limits().rules < kIsolationRules ||

@@ -36,10 +36,9 @@ ContentSummary SummaryOf(const Directory& directory) {
 }
 
 // Adds a file to a listing, without its name.
-absl::Status ListFile(const kv::View& view, const FileRecord& file, StoragePolicy policy,
+absl::Status ListFile(const kv::View& view, const FileRecord& file, StoragePolicy inherited,
                       const GetListing& query, Listing* listing) {
-  listing->entries.push_back(StatusOf(file));
-  listing->entries.back().policy = policy;
+  const StoragePolicy policy = listing->entries.emplace_back(StatusOf(file, inherited)).policy;
   if (!query.need_locations) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(listing->locations.emplace_back(),
                        LocationsOf(view, file, policy, 0, UINT64_MAX));
@@ -57,9 +56,7 @@ absl::StatusOr<Listing> ListDirectory(const State& state, const kv::View& view,
   uint64_t behind = 0;
   const auto at = view.Scan(lower, EndOf(EntriesOf(directory.id)));
   uint64_t copies = 0;
-  const auto policy_of = [inherited = PolicyIn(&directory)](StoragePolicy own) {
-    return own == StoragePolicy::kNone ? inherited : own;
-  };
+  const StoragePolicy policy = PolicyIn(&directory);
   for (; at->Valid() && behind < kCountAhead; at->Next()) {
     if (listing.entries.size() == limit || copies >= limit) {
       // The directory knows how many entries it has, so for the first page the rest is known.
@@ -78,14 +75,12 @@ absl::StatusOr<Listing> ListDirectory(const State& state, const kv::View& view,
       return CorruptRow(at->key());
     }
     if (entry.type == FileType::kDirectory) {
-      const Directory* const child = state.tree.Find(entry.directory);
-      if (child == nullptr) return CorruptRow(at->key());
-      listing.entries.push_back(StatusOf(*child));
-      listing.entries.back().policy = policy_of(child->features().policy);
+      JFS_ASSIGN_OR_RETURN(const Directory* const child,
+                           FindSubdirectory(state.tree, view, directory, entry.directory));
+      listing.entries.push_back(StatusOf(*child, policy));
       if (query.need_locations) listing.locations.emplace_back();
     } else {
-      JFS_RETURN_IF_ERROR(
-          ListFile(view, entry.file, policy_of(entry.file.policy), query, &listing));
+      JFS_RETURN_IF_ERROR(ListFile(view, entry.file, policy, query, &listing));
       if (query.need_locations)
         copies += listing.locations.back().blocks.size() * entry.file.replication;
     }
@@ -114,11 +109,9 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
     return Refuse(Code::kNotAFile, {at.path.text()});
   }
   if (at.exists()) {
-    FileStatus status =
-        at.is_directory() ? StatusOf(*at.directory()) : StatusOf(at.file->record.file);
-    status.policy =
-        PolicyIn(at.directory(), at.is_file() ? at.file->record.file.policy : StoragePolicy::kNone);
-    return Answer(std::move(status));
+    const StoragePolicy policy = PolicyIn(at.parent());
+    return Answer(at.is_directory() ? StatusOf(*at.directory(), policy)
+                                    : StatusOf(at.file->record.file, policy));
   }
   if (!anything) return Refuse(Code::kFileNotFound, {at.path.text()});
   if (IsReservedDirectory(at.path)) return Answer(StatusOfReservedDirectory());
@@ -165,7 +158,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   if (at.is_file()) {
     Listing listing;
     const FileRecord& file = at.file->record.file;
-    JFS_RETURN_IF_ERROR(ListFile(view, file, PolicyIn(at.parent(), file.policy), query, &listing));
+    JFS_RETURN_IF_ERROR(ListFile(view, file, PolicyIn(at.parent()), query, &listing));
     return Answer(std::move(listing));
   }
   JFS_RETURN_IF_REFUSED(CheckAccess(call.caller, at, Access::kReadExecute));
@@ -225,7 +218,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   const auto& files = state.open_files.files();
   for (auto at = files.upper_bound(query.start_after); at != files.end(); ++at) {
     const OpenFileRecord& record = at->second.record;
-    const Directory* const parent = state.tree.Find(record.directory);
+    const Directory* const parent = state.tree.FindCached(record.directory);
     if (parent == nullptr || !state.tree.IsLive(parent) ||
         !state.tree.IsAtOrUnder(parent, call.root)) {
       continue;

@@ -82,7 +82,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   const bool source_is_root = source.path.depth() == 0;
   if (target.is_directory() && !source_is_root) {
     Path inside = target.path.Child(source.path.last());
-    JFS_ASSIGN_OR_RETURN(target, Resolve(tx->view(), call.root, std::move(inside)));
+    JFS_ASSIGN_OR_RETURN(target, Resolve(tx->tree(), tx->view(), call.root, std::move(inside)));
     if (tx->limits().rules >= kExactRules) {
       JFS_RETURN_IF_REFUSED(CheckParentWrite(call.caller, source));
     }

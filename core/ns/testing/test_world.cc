@@ -14,6 +14,8 @@
 namespace jfs::ns {
 namespace {
 
+// So small that every test also reads directories back from their rows.
+constexpr size_t kCacheSize = 3;
 constexpr const char* kAclTypes[] = {"user", "group", "mask", "other"};
 
 }  // namespace
@@ -65,7 +67,7 @@ TestWorld::TestWorld(SetMirror mirror) {
 }
 
 void TestWorld::Reopen() {
-  absl::StatusOr<std::unique_ptr<Namespace>> opened = Namespace::Open(store_, bugs_);
+  absl::StatusOr<std::unique_ptr<Namespace>> opened = Namespace::Open(store_, bugs_, kCacheSize);
   CHECK(opened.ok()) << opened.status().ToString();
   namespace_ = *std::move(opened);
 }

@@ -2,8 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
-#include <chrono>
-#include <future>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -14,6 +13,7 @@
 #include "core/blocks/block_token.h"
 #include "net/hdfs/client/data_servers.h"
 #include "net/hdfs/client/java_text.h"
+#include "net/hdfs/client/tree_walk.h"
 #include "net/hdfs/rpc/block_access.h"
 
 namespace jfs::client {
@@ -40,10 +40,6 @@ std::string DescribeObject(const LocatedBlock& block) {
                 absl::Hex(object->stamp));
 }
 
-bool IsBeingWritten(const LocatedBlocks& file, const LocatedBlock& block) {
-  return !file.islastblockcomplete() && file.lastblock().b().blockid() == block.b().blockid();
-}
-
 bool IsBad(Health health) { return health == Health::kMissing || health == Health::kCorrupt; }
 
 class FsckRun {
@@ -63,7 +59,14 @@ class FsckRun {
     if (const Result<void> result = top.ok() ? LoadKnownFaults() : top.failure(); !result.ok()) {
       ReportUnchecked(path, result.failure().message);
     } else if (!options_.list_corrupt || active_ || !known_.empty()) {
-      Visit(path, **top);
+      WalkTree(fs_, path, **top,
+               {.visit =
+                    [this](auto& at, auto& status) {
+                      Visit(at, status);
+                      return !cancelled_;
+                    },
+                .fail = [this](auto& at, auto& why) { Add({.path = at, .failure = why}); },
+                .with_locations = !active_});
       Flush();
     }
     return Conclude(path);
@@ -130,30 +133,12 @@ class FsckRun {
   }
 
   void Visit(const std::string& path, const FileStatus& status) {
-    if (status.filetype() == FileStatus::IS_DIR) {
-      Add({.path = path, .status = status});
-      return VisitChildren(path);
-    }
-    if (!active_) return Add({.path = path, .status = status});
+    if (!active_ || status.filetype() == FileStatus::IS_DIR)
+      return Add({.path = path, .status = status});
     // A listing has no tokens with which the blocks can be read.
     Result<std::optional<FileStatus>> located = fs_->GetLocatedFileInfo(path, /*to_read=*/true);
     if (!located.ok()) return Add({.path = path, .failure = located.failure().message});
     if (located->has_value()) Add({.path = path, .status = **std::move(located)});
-  }
-
-  void VisitChildren(const std::string& path) {
-    std::string after;
-    for (uint32_t remaining = 1; remaining > 0 && !cancelled_;) {
-      const auto page = fs_->ListPage(path, after, &remaining, /*with_locations=*/!active_);
-      if (!page.ok()) return Add({.path = path, .failure = page.failure().message});
-      if (!page->has_value()) return;
-      for (const FileStatus& child : **page) {
-        // An entry without a name is a file that has replaced the directory.
-        if (cancelled_ || child.path().empty()) return;
-        Visit(Concat(path, path == "/" ? "" : "/", child.path()), child);
-        after = child.path();
-      }
-    }
   }
 
   void Add(Entry entry) {
@@ -193,22 +178,17 @@ class FsckRun {
   }
 
   void RunChecks(const std::vector<Job>& jobs) {
-    std::atomic<size_t> next = 0;
-    const auto work = [&] {
-      BlockChecker checker(options_.depth == FsckOptions::Depth::kBytes);
-      for (size_t i = next++; i < jobs.size() && !cancelled_; i = next++) {
-        const LocatedBlock& block = *jobs[i].block;
-        *jobs[i].health = options_.check_block ? options_.check_block(block) : checker.Check(block);
-        ++checked_;
-      }
+    std::deque<BlockChecker> checkers;
+    while (checkers.size() < std::min(options_.parallel, jobs.size()))
+      checkers.emplace_back(options_.depth == FsckOptions::Depth::kBytes);
+    const auto check = [&](size_t job, size_t thread) {
+      if (cancelled_) return;
+      const LocatedBlock& block = *jobs[job].block;
+      *jobs[job].health =
+          options_.check_block ? options_.check_block(block) : checkers[thread].Check(block);
+      ++checked_;
     };
-    std::vector<std::future<void>> workers(std::min(options_.parallel, jobs.size()));
-    for (std::future<void>& worker : workers) worker = std::async(std::launch::async, work);
-    for (const std::future<void>& worker : workers) {
-      while (worker.wait_for(std::chrono::milliseconds(200)) != std::future_status::ready) {
-        ShowProgress();
-      }
-    }
+    RunInParallel(jobs.size(), checkers.size(), check, [this] { ShowProgress(); });
   }
 
   // The objects of a file that was deleted or rewritten during the check may be gone by right.

@@ -91,8 +91,9 @@ absl::StatusOr<node::Founding> Found(const Config& config, const MetaDirectory& 
 }
 
 // Says what the state has.
-absl::Status Describe(const storage::RocksdbState& store) {
-  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<ns::Namespace> state, ns::Namespace::Open(store, {}));
+absl::Status Describe(kv::StateStore* store) {
+  JFS_RETURN_IF_ERROR(BuildIndexes(store));
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<ns::Namespace> state, ns::Namespace::Open(*store, {}));
   if (state->recovery().state != ns::RecoveryState::kNone) {
     spdlog::warn(
         "this state was being recovered from a mirror. If the new cluster does not accept writes, "
@@ -244,7 +245,7 @@ absl::Status Rescue(const Config& config) {
     return absl::Status(whole.status().code(), Concat(MessageOf(whole.status()), kElsewhere));
   }
   JFS_RETURN_IF_ERROR(state->DropCheckpoint(kCheckpoint));
-  JFS_RETURN_IF_ERROR(Describe(*state->store()));
+  JFS_RETURN_IF_ERROR(Describe(state->store()));
   JFS_ASSIGN_OR_RETURN(const std::optional<node::AppliedRow> row,
                        node::ReadAppliedRow(*state->store()));
   JFS_ASSIGN_OR_RETURN(const node::Founding founding, Found(config, *meta, row));
@@ -285,7 +286,7 @@ absl::Status Restore(const Config& config, const std::string& backup) {
   JFS_ASSIGN_OR_RETURN(const std::unique_ptr<storage::StateDirectory> state,
                        OpenState(config, *meta));
   JFS_RETURN_IF_ERROR(CopyFiles(manifest, backup, state.get()));
-  JFS_RETURN_IF_ERROR(Describe(*state->store()));
+  JFS_RETURN_IF_ERROR(Describe(state->store()));
   JFS_ASSIGN_OR_RETURN(const std::optional<node::AppliedRow> row,
                        node::ReadAppliedRow(*state->store()));
   JFS_ASSIGN_OR_RETURN(const node::Founding founding, Found(config, *meta, row));

@@ -8,6 +8,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/node/applied_row.h"
+#include "core/ns/index_builder.h"
 #include "spdlog/spdlog.h"
 #include "storage/free_space.h"
 
@@ -41,6 +42,16 @@ storage::LogDisk::Writer LogWriter(const Config& config) {
   if (config.log_writer == "io_uring") return storage::LogDisk::Writer::kIoUring;
   if (config.log_writer == "thread") return storage::LogDisk::Writer::kThread;
   return storage::LogDisk::Writer::kAuto;
+}
+
+absl::Status BuildIndexes(kv::StateStore* store) {
+  constexpr uint64_t kDirectoriesPerLine = 500'000;
+  return ns::EnsureIndexes(store, [next = kDirectoriesPerLine](uint64_t directories) mutable {
+    if (directories == 0) spdlog::info("an older version has written the state: indexing it once");
+    if (directories < next) return;
+    next += kDirectoriesPerLine;
+    spdlog::info(Concat("indexed ", directories, " directories"));
+  });
 }
 
 }  // namespace jfs::master

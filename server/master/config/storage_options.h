@@ -3,6 +3,9 @@
 
 #include <cstdint>
 
+#include "absl/status/status.h"
+
+#include "core/kv/state_store.h"
 #include "server/master/config/config.h"
 #include "storage/log/log_disk.h"
 #include "storage/state/state_directory.h"
@@ -15,6 +18,9 @@ uint64_t TrueRandom();
 
 storage::StateDirectoryOptions StateOptions(const Config& config);
 storage::LogDisk::Writer LogWriter(const Config& config);
+
+// Calls ns::EnsureIndexes, and logs its progress.
+absl::Status BuildIndexes(kv::StateStore* store);
 
 }  // namespace jfs::master
 

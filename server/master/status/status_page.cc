@@ -93,6 +93,11 @@ void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
   out->tables.push_back(std::move(table));
   Gauge(out, "jfs_delegation_tokens", "Delegation tokens, including those that have just expired.",
         static_cast<double>(state.tokens()));
+  const ns::Namespace::DirectoryCacheStatus cache = state.directory_cache();
+  Gauge(out, "jfs_directory_cache_entries", "Directories in memory.",
+        static_cast<double>(cache.directories));
+  Count(out, "jfs_directory_cache_misses_total", "Directories that were read from the state.",
+        static_cast<double>(cache.misses));
   const ns::Namespace::RetryCacheStatus retry = state.retry_cache();
   Gauge(out, "jfs_retry_cache_rows", "Entries in the retry cache.",
         static_cast<double>(retry.rows));
