@@ -16,8 +16,9 @@ namespace jfs::blocks {
 namespace {
 
 constexpr uint64_t kLabelBytes = 9, kTagBytes = 4;
-// From this size on, allocating a range at once saves the kernel more time than it takes.
-constexpr uint64_t kPreallocatedBytes = 1 << 20;
+// Writes of this size come from a sequential read. They would only push other data out of the page
+// cache, and allocating their range at once saves the kernel more time than it takes.
+constexpr uint64_t kBulkBytes = 1 << 20;
 
 std::string FileNameOf(const CacheKey& key) {
   return Concat(absl::Hex(key.volume), "_", absl::Hex(key.block), "_", absl::Hex(key.stamp), "_",
@@ -94,8 +95,12 @@ absl::StatusOr<CacheFile::Label> CacheFile::Scan(std::vector<bool>* pages) const
 
 absl::Status CacheFile::WritePages(uint64_t begin, std::string_view data, std::string_view sums) {
   CHECK_EQ(begin % page_bytes_, 0u);
-  if (data.size() >= kPreallocatedBytes) file_->Preallocate(begin, data.size());
-  if (!data.empty()) JFS_RETURN_IF_ERROR(Write(begin, data));
+  if (data.size() >= kBulkBytes) {
+    file_->Preallocate(begin, data.size());
+    JFS_RETURN_IF_ERROR(file_->WriteUncached(begin, data));
+  } else if (!data.empty()) {
+    JFS_RETURN_IF_ERROR(Write(begin, data));
+  }
   JFS_RETURN_IF_ERROR(Write(key_.bytes + begin / kChunkBytes * kSumBytes, sums));
   return Write(TagOffset(begin / page_bytes_), TagsOf(begin / page_bytes_, sums));
 }

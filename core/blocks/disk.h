@@ -25,6 +25,10 @@ class File {
   // Returns how many bytes it has read: fewer than `bytes` only at the end of the file.
   virtual absl::StatusOr<uint64_t> Read(uint64_t offset, uint64_t bytes, char* to) const = 0;
   virtual absl::Status Write(uint64_t offset, std::span<const std::string_view> parts) = 0;
+  // Does the same for many bytes that nobody is about to read. They need not stay in memory.
+  virtual absl::Status WriteUncached(uint64_t offset, std::string_view bytes) {
+    return Write(offset, {&bytes, 1});
+  }
   // After an error, what was written may be lost although reads show it and later syncs succeed.
   virtual absl::Status Sync() = 0;
   virtual absl::Status Truncate(uint64_t bytes) = 0;

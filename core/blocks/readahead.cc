@@ -16,6 +16,8 @@ namespace {
 
 // A full window has so many segments. Smaller segments are not made unless the window is smaller.
 constexpr uint64_t kSegmentsInWindow = 8, kSmallSegmentsInWindow = 32;
+// One request fetches the checksums of so many windows.
+constexpr uint64_t kWindowsOfSums = 4;
 
 }  // namespace
 
@@ -76,11 +78,20 @@ SegmentFetcher::Order Readahead::OrderAt(uint64_t at) const {
           .wanted_end = wanted_end_};
 }
 
+std::shared_ptr<const Segment> Readahead::Fetch(SegmentFetcher::Order order) {
+  if (sums_ == nullptr || !sums_->Covers(order.begin, order.end)) {
+    const uint64_t end = std::min(limit_, RoundUp(order.begin + kWindowsOfSums * window_));
+    sums_ = std::make_shared<SharedSums>(context_.env, order.begin, std::max(order.end, end));
+  }
+  order.sums = sums_;
+  return context_.fetcher->Fetch(std::move(order));
+}
+
 void Readahead::FillWindow(uint64_t at) {
   const uint64_t horizon = std::min(limit_, at + window_);
   planned_ = std::max({planned_, at, segments_.empty() ? 0 : segments_.back()->end()});
   while (planned_ < horizon && (planned_ = CachedUntil(planned_, horizon)) < horizon) {
-    std::shared_ptr<const Segment> segment = context_.fetcher->Fetch(OrderAt(planned_));
+    std::shared_ptr<const Segment> segment = Fetch(OrderAt(planned_));
     if (segment == nullptr) break;
     planned_ = segment->end();
     segments_.push_back(std::move(segment));
@@ -114,7 +125,7 @@ absl::Status Readahead::Read(uint64_t begin, uint64_t end, Chunks* out) {
       SegmentFetcher::Order order = OrderAt(at);
       order.needed_end = RoundUp(end);
       order.end = std::max(order.end, order.needed_end);
-      segments_.push_front(context_.fetcher->Fetch(order));
+      segments_.push_front(Fetch(order));
     }
     FillWindow(at);
     const Segment& segment = *segments_.front();

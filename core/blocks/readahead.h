@@ -38,6 +38,7 @@ class Readahead {
   uint64_t CachedUntil(uint64_t begin, uint64_t end) const;
   // Returns the order for a segment that has byte `at`.
   SegmentFetcher::Order OrderAt(uint64_t at) const;
+  std::shared_ptr<const Segment> Fetch(SegmentFetcher::Order order);
   void Grow(uint64_t at);
   void FillWindow(uint64_t at);
 
@@ -55,6 +56,7 @@ class Readahead {
   uint64_t next_ = 0;     // the end of the last read
   uint64_t planned_ = 0;  // the bytes before it are cached or in segments_
   std::deque<std::shared_ptr<const Segment>> segments_;  // by offset
+  std::shared_ptr<SharedSums> sums_;                     // of the next segments
 };
 
 }  // namespace jfs::blocks

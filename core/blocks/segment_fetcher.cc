@@ -83,7 +83,8 @@ std::shared_ptr<const Segment> SegmentFetcher::Fetch(Order order) {
 
 void SegmentFetcher::Run(const Order& order, Segment* segment) {
   const auto chunks = std::make_shared<Chunks>();
-  const absl::Status read = order.stored.ReadChunks(env_, order.begin, order.end, chunks.get());
+  const absl::Status read =
+      order.stored.ReadChunks(env_, order.begin, order.end, chunks.get(), order.sums.get());
   chunks->verified = read.ok() && SumsOf({}, chunks->data) == chunks->sums;
   const auto reach = [&](Segment::Stage stage) {
     const MonitorLock lock(*segment->monitor_);

@@ -56,6 +56,7 @@ class SegmentFetcher {
     uint64_t begin = 0, end = 0;  // whole pages
     uint64_t wanted_end = 0;      // the client has not asked for the bytes after it
     uint64_t needed_end = 0;      // the reader waits for the bytes before it; 0: this is readahead
+    std::shared_ptr<SharedSums> sums = nullptr;  // may be null; covers the order
   };
   // Returns a segment that has the first byte of the order. It may begin earlier, and end earlier
   // or later. Readahead gets null if memory is short.

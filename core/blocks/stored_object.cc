@@ -1,7 +1,7 @@
 #include "core/blocks/stored_object.h"
 
-#include <optional>
 #include <string_view>
+#include <utility>
 
 #include "core/base/status_macros.h"
 #include "core/blocks/task_group.h"
@@ -15,6 +15,11 @@ absl::Status ReadRange(const StoredObject& stored, uint64_t offset, std::string*
   if (absl::IsOutOfRange(status)) return absl::DataLossError(status.message());
   // The store has answered wrongly, which says nothing about the object.
   return absl::IsDataLoss(status) ? absl::UnavailableError(status.message()) : status;
+}
+
+// Fills all of *sums from the chunk at `begin` on.
+absl::Status ReadSumsAt(const StoredObject& stored, uint64_t begin, std::string* sums) {
+  return ReadRange(stored, stored.object.bytes + begin / kChunkBytes * kSumBytes, sums);
 }
 
 absl::Status MatchFooter(const StoredObject& stored, std::string_view bytes) {
@@ -42,10 +47,11 @@ absl::Status StoredObject::VerifyFooter() const {
 absl::Status StoredObject::ReadSums(uint64_t chunks, std::string* sums) const {
   if (!volume->IsVerified(object.stamp)) JFS_RETURN_IF_ERROR(VerifyFooter());
   sums->resize(chunks * kSumBytes);
-  return chunks == 0 ? absl::OkStatus() : ReadRange(*this, object.bytes, sums);
+  return chunks == 0 ? absl::OkStatus() : ReadSumsAt(*this, 0, sums);
 }
 
-absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Chunks* out) const {
+absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Chunks* out,
+                                      SharedSums* shared) const {
   out->verified = false;
   out->sums.resize(ChunksOf(end - begin) * kSumBytes);
   if (begin == 0 && end == object.bytes) {
@@ -60,7 +66,8 @@ absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Ch
   absl::Status footer, sums;
   const auto read_footer = [&] { footer = VerifyFooter(); };
   const auto read_sums = [&] {
-    sums = ReadRange(*this, object.bytes + begin / kChunkBytes * kSumBytes, &out->sums);
+    sums = shared != nullptr ? shared->Read(*this, begin, &out->sums)
+                             : ReadSumsAt(*this, begin, &out->sums);
   };
   const bool verified = volume->IsVerified(object.stamp);
   out->data.resize(end - begin);
@@ -78,6 +85,27 @@ absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Ch
   footer.Update(data);
   footer.Update(sums);
   return footer;
+}
+
+bool SharedSums::Covers(uint64_t begin, uint64_t end) const {
+  const MonitorLock lock(*monitor_);
+  return begin_ <= begin && end <= end_ && (!sums_.has_value() || sums_->ok());
+}
+
+absl::Status SharedSums::Read(const StoredObject& stored, uint64_t begin, std::string* sums) {
+  const MonitorLock lock(*monitor_);
+  if (!std::exchange(requested_, true)) {
+    monitor_->Unlock();
+    std::string all(ChunksOf(end_ - begin_) * kSumBytes, '\0');
+    const absl::Status read = ReadSumsAt(stored, begin_, &all);
+    monitor_->Lock();
+    sums_ = read.ok() ? absl::StatusOr<std::string>(std::move(all)) : read;
+    monitor_->NotifyAll();
+  }
+  lock.Await([this] { return sums_.has_value(); });
+  JFS_RETURN_IF_ERROR(sums_->status());
+  sums->assign(**sums_, (begin - begin_) / kChunkBytes * kSumBytes, sums->size());
+  return absl::OkStatus();
 }
 
 }  // namespace jfs::blocks

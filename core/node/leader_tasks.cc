@@ -77,7 +77,7 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
   if (!*decided) return absl::OkStatus();
 
   JFS_RETURN_IF_ERROR(CreateNamespaces(step));
-  if (state().anything_can_expire() && step.now >= last_stamp_ + config_.advance_interval) {
+  if (state().anything_can_expire() && step.now >= AdvanceDue()) {
     calls_->AddInternal(ns::Advance{});
   }
   ReleaseExpiredLeases(step);
@@ -85,9 +85,17 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
   return absl::OkStatus();
 }
 
+// One entry removes all remembered calls that have expired since the last one. After a burst of
+// writes, that must not be those of several seconds.
+Micros LeaderTasks::AdvanceDue() const {
+  constexpr uint64_t kManyCalls = 50'000;
+  return last_stamp_ +
+         config_.advance_interval / (state().retry_cache().rows > kManyCalls ? 25 : 1);
+}
+
 Micros LeaderTasks::NextDeadline(raft::Term term) const {
   Micros next = mirror_->next_deadline();
-  if (state().anything_can_expire()) next = std::min(next, last_stamp_ + config_.advance_interval);
+  if (state().anything_can_expire()) next = std::min(next, AdvanceDue());
   if (state().deletes_pending()) next = std::min(next, FinishDeletesDue());
   if (state().has_open_files() && leases_term_ == term) next = std::min(next, leases_.next_look());
   return next;

@@ -62,6 +62,7 @@ class LeaderTasks {
   const ns::Namespace& state() const { return *applier_->state(); }
   absl::Status CreateNamespaces(const StepContext& step);
   void FinishDeletes(const StepContext& step);
+  Micros AdvanceDue() const;
   Micros FinishDeletesDue() const;
   FileLeases& LeasesOfTerm(const StepContext& step);
   template <typename Op>

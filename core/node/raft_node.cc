@@ -147,6 +147,7 @@ absl::Status RaftNode::StartRaft() {
 
   const AppliedRow applied = begin.state_lost ? AppliedRow() : opened_.value_or(AppliedRow());
   flusher_.Reset(applied);
+  flusher_.FlushAt(begin.base.index + begin.entries.size());
   JFS_RETURN_IF_ERROR(applier_.Start(applied, begin));
   phase_ = begin.state_lost ? Phase::kStateLost : Phase::kRunning;
   if (begin.state_lost) {

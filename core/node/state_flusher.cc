@@ -21,7 +21,8 @@ void StateFlusher::MaybeFlush(const AppliedRow& written, LogUsage log, Output* o
   // If this master loses its log, its state says to which cluster it belongs. Were that an earlier
   // one, the other masters would reject it forever.
   const bool other_cluster = written.membership.cluster != durable_cluster_;
-  if (!other_cluster && (!log_is_long || durable_ == written.at)) return;
+  const bool replayed = durable_.index < replay_end_ && replay_end_ <= written.at.index;
+  if (!other_cluster && !replayed && (!log_is_long || durable_ == written.at)) return;
   flushing_cluster_ = written.membership.cluster;
   job_ = tokens_->Next();
   out->jobs.emplace_back(std::in_place_type<FlushState>, FlushState{*job_});

@@ -20,6 +20,9 @@ class StateFlusher {
 
   // The state on disk is `durable`: at the start, and after a snapshot.
   void Reset(const AppliedRow& durable);
+  // One flush follows when the state has reached `index`, so that the next start need not apply the
+  // same entries again.
+  void FlushAt(raft::LogIndex index) { replay_end_ = index; }
   // The growth of the log is measured from this size on.
   void SetBaseline(LogUsage log) { baseline_bytes_ = log.bytes; }
 
@@ -41,6 +44,7 @@ class StateFlusher {
   std::optional<JobToken> job_;
   raft::EntryId durable_;
   uint64_t baseline_bytes_ = 0;
+  raft::LogIndex replay_end_;
   raft::LogIndex excess_reported_;  // Raft was told to drop the entries up to here
   ClusterId durable_cluster_;       // that the durable state names
   ClusterId flushing_cluster_;      // the same, once the flush in flight is done

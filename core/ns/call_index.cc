@@ -34,8 +34,8 @@ std::string CallIndex::KeyOf(const CallId& call) {
   key.reserve(1 + call.client.size() + sizeof(uint32_t));
   Encoder out(&key);
   out.U8(static_cast<uint8_t>(IndexPrefix::kCalls));
-  out.Raw(call.client);
   out.U32(static_cast<uint32_t>(call.call) / kCallsPerRow);
+  out.Raw(call.client);
   return key;
 }
 

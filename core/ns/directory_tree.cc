@@ -50,6 +50,11 @@ Directory* Directory::FindCachedChild(std::string_view child_name) const {
   return at == children.end() ? nullptr : at->directory;
 }
 
+bool Directory::MayHaveUncachedChild(std::string_view child_name) const {
+  if (children.size() == counts.directories) return false;
+  return greatest_evicted == nullptr || child_name <= *greatest_evicted;
+}
+
 const DirectoryFeatures& Directory::features() const {
   static const DirectoryFeatures none;
   return features_or_null == nullptr ? none : *features_or_null;
@@ -115,16 +120,27 @@ absl::StatusOr<Directory*> DirectoryTree::Find(const kv::View& view, InodeId id)
 
 void DirectoryTree::Adopt(List directories) const {
   for (auto at = directories.begin(); at != directories.end(); ++at) {
-    CHECK(by_id_.try_emplace(at->id, at).second) << "directory " << at->id << " exists already";
+    CHECK(by_id_.try_emplace(by_id_.end(), at->id, at)->second == at)
+        << "directory " << at->id << " exists already";
   }
   trim_steps_ += kTrimStepsPerAddition * directories.size();
   directories_.splice(directories_.end(), directories);
 }
 
 void DirectoryTree::Erase(const Directory* directory) const {
-  const auto at = by_id_.find(directory->id);
-  directories_.erase(at->second);
-  by_id_.erase(at);
+  directories_.erase(by_id_.extract(directory->id).mapped());
+}
+
+void DirectoryTree::Evict(Directory* directory) const {
+  if (Directory* const parent = directory->parent) {
+    std::unique_ptr<std::string>& greatest = parent->greatest_evicted;
+    if (greatest == nullptr && parent->children.size() == parent->counts.directories) {
+      greatest = std::make_unique<std::string>();
+    }
+    if (greatest != nullptr && *greatest < directory->name) *greatest = directory->name;
+    parent->children.erase(Child(directory));
+  }
+  Erase(directory);
 }
 
 void DirectoryTree::Trim(absl::FunctionRef<bool(InodeId)> pinned) const {
@@ -140,11 +156,7 @@ void DirectoryTree::Trim(absl::FunctionRef<bool(InodeId)> pinned) const {
       continue;
     }
     // Otherwise a deep path would lose only one directory in each round.
-    while (at != nullptr && evictable(*at)) {
-      Directory* const parent = at->parent;
-      if (parent != nullptr) parent->children.erase(Child(at));
-      Erase(std::exchange(at, parent));
-    }
+    while (at != nullptr && evictable(*at)) Evict(std::exchange(at, at->parent));
   }
 }
 

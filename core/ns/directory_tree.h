@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 
-#include "core/base/lookup_map.h"
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/kv/key_head.h"
@@ -52,6 +52,9 @@ struct Directory {
   std::unique_ptr<const DirectoryFeatures> features_or_null;
   RecursiveTotals totals;
   absl::btree_set<Child, kv::HeadOrder> children;  // only those in memory
+  // If set, no subdirectory outside of memory has a greater name. Programs number their
+  // directories, so this often shows without a read that a name is new.
+  std::unique_ptr<std::string> greatest_evicted;
 
   // For the writer of rows: the hash of the row as it was last written (0: never), and whether the
   // row or the totals of the subdirectories have changed since.
@@ -62,6 +65,8 @@ struct Directory {
 
   // Returns null if no directory in this one has that name, or if it is not in memory.
   Directory* FindCachedChild(std::string_view child_name) const;
+  // Returns false only if no directory in this one that is outside of memory has that name.
+  bool MayHaveUncachedChild(std::string_view child_name) const;
   const DirectoryFeatures& features() const;
   bool empty() const { return counts.directories == 0 && counts.files == 0; }
   DirectoryRecord Record() const;
@@ -126,6 +131,7 @@ class DirectoryTree {
   absl::StatusOr<List> ReadChain(const kv::View& view, InodeId id, Directory** above) const;
   // Takes over directories that are not in memory yet.
   void Adopt(List directories) const;
+  void Evict(Directory* directory) const;
   void Erase(const Directory* directory) const;
   // Follows a change of the directory's own totals, which were `before`.
   void UpdateOwnTotals(Directory* directory, const RecursiveTotals& before);
@@ -136,7 +142,8 @@ class DirectoryTree {
   const PendingDeletes& deleted_;
   const PlantedBugs bugs_;
   mutable List directories_;  // eviction looks at the first one next
-  mutable LookupMap<InodeId, List::iterator> by_id_;
+  // No hash map: ids rise, so additions and evictions stay within a few nodes.
+  mutable absl::btree_map<InodeId, List::iterator> by_id_;
   mutable uint64_t trim_steps_ = 0;  // that the additions since the last Trim have paid for
   mutable uint64_t loads_ = 0;
   std::vector<InodeId> totals_dirty_;

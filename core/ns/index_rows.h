@@ -21,7 +21,7 @@
 namespace jfs::ns {
 
 enum class IndexPrefix : char {
-  kCalls = 'C',         // client, call id / 32 -> where these calls are in the retry cache
+  kCalls = 'C',         // call id / 32, client -> where these calls are in the retry cache
   kSummary = 'M',       //                      -> IndexSummary
   kSubdirectory = 'S',  // parent, name, id     -> nothing
   kTotals = 'T',        // directory id         -> the totals of its subdirectories, if it has any

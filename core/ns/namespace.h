@@ -29,13 +29,13 @@ namespace jfs::ns {
 // Memory has only what can be rebuilt from the rows: open files, and a cache of directories.
 class Namespace {
  public:
-  static constexpr size_t kDefaultCacheSize = 150'000;
+  static constexpr size_t kDefaultCacheSize = 100'000;
 
   // Opens the state in `view`, in time linear in its open files. An empty view is an empty state.
   // Between calls, memory has about `cache_size` directories besides those above open files.
   //
   // Returns DataLoss if a row cannot be decoded, and FailedPrecondition for an unknown schema
-  // version or stale indexes: see EnsureIndexes.
+  // version or stale indexes: see EnsureIndexes. REQUIRES: cache_size > 0.
   static absl::StatusOr<std::unique_ptr<Namespace>> Open(const kv::View& view, PlantedBugs bugs,
                                                          size_t cache_size = kDefaultCacheSize);
   ~Namespace();

@@ -160,7 +160,7 @@ absl::Status Load(Transaction* tx, const LoadRows::Row& row, const LoadedRow& pa
   return absl::OkStatus();
 }
 
-// Sets *fault if a namespace has no root directory. Its tree could not be loaded into memory.
+// Sets *fault if a namespace has no root directory. LoadTree would fail.
 absl::Status CheckRoots(const kv::View& view, std::string* fault) {
   const std::string lower = PrefixOf(Prefix::kNamespace);
   const auto at = view.Scan(lower, EndOf(lower));

@@ -25,7 +25,7 @@
 namespace jfs::ns {
 
 // Makes a state the same as that of another master, from the outbox rows of that master
-// (MirrorRecord::whole). There is no tree in memory. But after each row, Namespace::Open finds a
+// (MirrorRecord::whole). It keeps no directories in memory. After each row, Namespace::Open finds a
 // state that it can go on with.
 //
 // Only the outbox itself differs: a replica has everything from the mirror, so it keeps none.

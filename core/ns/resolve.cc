@@ -24,8 +24,8 @@ absl::Status ResolveInto(const DirectoryTree& tree, const kv::View& view, Direct
     const std::string_view name = at->path.name(i);
     Directory* child = here->FindCachedChild(name);
     if (child == nullptr) {
-      // Many directories have no files, and all their subdirectories in memory.
-      if (here->counts.files == 0 && here->children.size() == here->counts.directories) break;
+      // Many directories have no files.
+      if (here->counts.files == 0 && !here->MayHaveUncachedChild(name)) break;
       JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> entry, ReadEntry(view, here->id, name));
       if (!entry || entry->record.type == FileType::kFile) {
         at->file = std::move(entry);

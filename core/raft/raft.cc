@@ -371,6 +371,8 @@ Raft::Impl::Impl(Config config, Recovered recovered, Micros now, uint64_t seed)
   committed_from_ = applied_;
   if (formed()) role_ = Role::kFollower;
   ResetElectionTimer();
+  // No other node can lead.
+  if (hard_.membership.members.size() == 1) election_deadline_ = now_;
   log_.Evict(std::min(applied_, durability_.durable_index()), config_.cached_bytes);
 }
 

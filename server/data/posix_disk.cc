@@ -4,6 +4,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -29,6 +30,15 @@ class PosixFile final : public blocks::File {
   }
   absl::Status Write(uint64_t offset, std::span<const std::string_view> parts) override {
     return Result(os::WritePartsAt(fd_.get(), offset, parts), "write");
+  }
+  absl::Status WriteUncached(uint64_t offset, std::string_view bytes) override {
+    constexpr int kDontCache = 0x80;  // RWF_DONTCACHE, since Linux 6.14
+    const iovec all = {const_cast<char*>(bytes.data()), bytes.size()};
+    const ssize_t put = pwritev2(fd_.get(), &all, 1, static_cast<off_t>(offset), kDontCache);
+    // The ordinary write reports any error but a lack of that flag.
+    const size_t done = put < 0 ? 0 : static_cast<size_t>(put);
+    return done == bytes.size() ? absl::OkStatus()
+                                : File::WriteUncached(offset + done, bytes.substr(done));
   }
   absl::Status Sync() override { return Result(fdatasync(fd_.get()) == 0 ? 0 : errno, "sync"); }
   absl::Status Truncate(uint64_t bytes) override {

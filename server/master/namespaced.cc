@@ -56,7 +56,7 @@ absl::StatusOr<daemon::Startup> ConfigureMaster(const daemon::Settings& settings
 }  // namespace jfs::master
 
 // Read by jemalloc. Without a thread of its own, it returns freed memory only while the program
-// allocates. So an idle master would keep the whole log that it has read at its start.
+// allocates. So an idle master would keep the log segments that it has read at its start.
 const char* malloc_conf = "background_thread:true";
 
 int main(int argc, char** argv) {

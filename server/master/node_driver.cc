@@ -36,6 +36,7 @@ node::Config MakeNodeConfig(const Config& from, bool disk_is_copy, uint64_t bloc
   config.raft.heartbeat_interval = from.heartbeat_interval;
   config.raft.spare_append_interval = kSpareAppendInterval;
   config.raft.trailing_bytes = kKeptSegments * from.log_segment_bytes;
+  if (from.masters.size() == 1) config.raft.cached_bytes = 0;  // they are only for followers
   config.raft.snapshot_pin_bytes = kSegmentsForSnapshots * from.log_segment_bytes;
   // Zero means "none" in an incarnation.
   config.log.identity = {from.self, Incarnation(TrueRandom() | 1)};

@@ -103,6 +103,11 @@ rocksdb::Options ToRocksdb(const StateOptions& options, bool create) {
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
   table.whole_key_filtering = true;
   table.block_cache = rocksdb::NewLRUCache(options.block_cache_bytes);
+  // Otherwise the filters and indexes of all files would be in memory, at 2 bytes for each row.
+  table.cache_index_and_filter_blocks = true;
+  table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+  table.partition_filters = true;
+  table.pin_l0_filter_and_index_blocks_in_cache = true;
   table.block_size = 16 << 10;
   table.format_version = 5;
   out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
@@ -230,6 +235,7 @@ std::unique_ptr<kv::Iterator> RocksdbState::Scan(std::string_view lower,
   {
     const std::lock_guard<std::mutex> lock(mutex_);
     if (!failed_.ok()) return std::make_unique<FailedIterator>(failed_);
+    open_->Sort();
     buffers.assign(sealed_.begin(), sealed_.end());
     buffers.push_back(open_);
   }
@@ -251,6 +257,7 @@ absl::Status RocksdbState::Write(const kv::WriteBatch& batch) {
 
 void RocksdbState::Seal() {
   if (open_->empty()) return;
+  open_->Sort();
   sealed_.push_back(std::exchange(open_, std::make_shared<WriteBuffer>()));
   changed_.notify_all();
 }

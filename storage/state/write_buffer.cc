@@ -1,6 +1,7 @@
 #include "storage/state/write_buffer.h"
 
 #include <algorithm>
+#include <iterator>
 #include <new>
 #include <string>
 #include <utility>
@@ -14,6 +15,8 @@ namespace {
 constexpr uint32_t kDeleted = UINT32_MAX;
 // What a row takes in its tree, whose nodes are not full.
 constexpr size_t kTreeBytes = 32;
+// The changes of one tree that wait to be sorted. More would take more than a millisecond.
+constexpr size_t kMostUnsortedRows = 2048, kMostUnsortedBytes = 256 << 10;
 
 size_t TreeOf(std::string_view key) { return key.empty() ? 0 : 1 + static_cast<uint8_t>(key[0]); }
 std::string_view RestOf(std::string_view key) { return key.substr(key.empty() ? 0 : 1); }
@@ -51,10 +54,33 @@ WriteBuffer::Record* WriteBuffer::Keep(const Change& change, size_t value_room) 
 
 void WriteBuffer::Add(const kv::WriteBatch& batch) {
   ++additions_;
-  for (const Change& change : batch.history()) Add(change);
+  for (const Change& change : batch.history()) {
+    kv::WriteBatch& unsorted = unsorted_[TreeOf(change.key)];
+    change.value ? unsorted.Put(change.key, *change.value) : unsorted.Delete(change.key);
+    if (unsorted.history().size() == 1) waiting_.push_back(&unsorted);
+    if (unsorted.history().size() >= kMostUnsortedRows || unsorted.bytes() >= kMostUnsortedBytes) {
+      std::erase(waiting_, &unsorted);
+      Insert(&unsorted);
+    }
+  }
 }
 
-void WriteBuffer::Add(const Change& change) {
+void WriteBuffer::Sort() {
+  for (; !waiting_.empty(); waiting_.pop_back()) Insert(waiting_.back());
+}
+
+uint64_t WriteBuffer::bytes() const {
+  uint64_t bytes = bytes_;
+  for (const kv::WriteBatch* const unsorted : waiting_) bytes += unsorted->bytes();
+  return bytes;
+}
+
+void WriteBuffer::Insert(kv::WriteBatch* unsorted) {
+  for (const Change& change : unsorted->changes()) Insert(change);
+  unsorted->Clear();
+}
+
+void WriteBuffer::Insert(const Change& change) {
   Tree& tree = trees_[TreeOf(change.key)];
   const kv::SoughtKey sought(RestOf(change.key));
   const size_t size = change.value ? change.value->size() : 0;
@@ -73,6 +99,8 @@ void WriteBuffer::Add(const Change& change) {
 }
 
 std::optional<WriteBuffer::Change> WriteBuffer::Find(std::string_view key) const {
+  const kv::WriteBatch& unsorted = unsorted_[TreeOf(key)];
+  if (const Change* const newest = unsorted.empty() ? nullptr : unsorted.Find(key)) return *newest;
   const Tree& tree = trees_[TreeOf(key)];
   const auto at = tree.find(kv::SoughtKey(RestOf(key)));
   if (at == tree.end()) return std::nullopt;
@@ -90,6 +118,7 @@ WriteBuffer::Cursor::Cursor(const WriteBuffer* buffer, std::string_view lower)
       additions_(buffer->additions_),
       tree_(TreeOf(lower)),
       row_(buffer->trees_[tree_].lower_bound(kv::SoughtKey(RestOf(lower)))) {
+  CHECK(buffer->waiting_.empty()) << "the buffer is not sorted";
   LeaveEndOfTree();
 }
 
@@ -97,6 +126,10 @@ void WriteBuffer::Cursor::Next() {
   CHECK_EQ(additions_, buffer_->additions_) << "the state was written during a scan";
   ++row_;
   LeaveEndOfTree();
+  if (!Valid()) return;
+  // Records do not lie in key order, so each is a cache miss.
+  const auto next = std::next(row_);
+  if (next != buffer_->trees_[tree_].end()) __builtin_prefetch(next->record);
 }
 
 WriteBuffer::Change WriteBuffer::Cursor::change() const {

@@ -8,6 +8,7 @@
 #include <memory_resource>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "absl/container/btree_set.h"
 
@@ -21,7 +22,10 @@ namespace jfs::storage {
 // changes again and again takes its room once. It takes the place of RocksDB's memtable
 // (docs/internals/decisions/0015-write-buffer.md).
 //
-// Several threads may read it while Add is not called.
+// New changes are collected, and enter the search trees in key order: scattered insertions would
+// each miss the CPU's caches several times.
+//
+// After Sort, several threads may read it while Add is not called.
 class WriteBuffer {
  private:
   struct Record;
@@ -37,7 +41,7 @@ class WriteBuffer {
  public:
   using Change = kv::WriteBatch::Change;
 
-  // Walks the changes in key order. REQUIRES: Add is not called meanwhile.
+  // Walks the changes in key order. REQUIRES: Sort was called, and Add is not called meanwhile.
   class Cursor {
    public:
     // Begins at the first key >= `lower`.
@@ -57,27 +61,32 @@ class WriteBuffer {
   };
 
   void Add(const kv::WriteBatch& batch);
-  // Returns the last change of `key`, if there is one. The views are valid until the next Add.
+  // Puts all changes into the trees. Writes nothing if they are there already.
+  void Sort();
+  // Returns the last change of `key`, if there is one. The views are valid until Add or Sort.
   std::optional<Change> Find(std::string_view key) const;
 
-  // Returns the number of keys, or of those with this first byte.
+  // Returns the number of keys, or of those with this first byte. REQUIRES: Sort was called.
   size_t rows() const;
   size_t RowsOfKind(char kind) const { return trees_[1 + static_cast<uint8_t>(kind)].size(); }
-  bool empty() const { return bytes_ == 0; }
+  bool empty() const { return bytes_ == 0 && waiting_.empty(); }
   // Returns about how much memory the changes take.
-  uint64_t bytes() const { return bytes_; }
+  uint64_t bytes() const;
 
  private:
   // One for the empty key, and one for each first byte. The first byte is the kind of a row, and
   // keys of most kinds rise. So most new keys belong at the end of their tree, and need no search.
   static constexpr size_t kTrees = 257;
 
-  void Add(const Change& change);
+  void Insert(kv::WriteBatch* unsorted);
+  void Insert(const Change& change);
   Record* Keep(const Change& change, size_t value_room);
 
   std::pmr::monotonic_buffer_resource memory_;
   std::array<Tree, kTrees> trees_;
-  uint64_t bytes_ = 0;
+  std::array<kv::WriteBatch, kTrees> unsorted_;  // newer than the trees
+  std::vector<kv::WriteBatch*> waiting_;         // those of them that are not empty
+  uint64_t bytes_ = 0;                           // of the trees
   uint64_t additions_ = 0;
 };
 

@@ -62,10 +62,6 @@ TEST(WriteBufferTest, ShowsWhatAMapWouldShow) {
       ASSERT_TRUE(expected.Write(batch).ok());
 
       const std::string lower = DrawKey(random), upper = DrawKey(random);
-      ASSERT_EQ(Collect(ScanThrough(buffer, below.Scan(lower, upper), lower, upper)),
-                Collect(expected.Scan(lower, upper)))
-          << "seed " << seed << ", step " << step;
-
       std::string wanted, got;
       bool exists = false, found = false;
       ASSERT_TRUE(expected.Get(lower, &wanted, &exists).ok());
@@ -76,6 +72,12 @@ TEST(WriteBufferTest, ShowsWhatAMapWouldShow) {
         ASSERT_TRUE(below.Get(lower, &got, &found).ok());
       }
       ASSERT_EQ(std::pair(found, got), std::pair(exists, wanted));
+
+      if (random.Chance(2, 3)) continue;
+      buffer->Sort();
+      ASSERT_EQ(Collect(ScanThrough(buffer, below.Scan(lower, upper), lower, upper)),
+                Collect(expected.Scan(lower, upper)))
+          << "seed " << seed << ", step " << step;
     }
   }
 }
@@ -86,12 +88,16 @@ TEST(WriteBufferTest, ARowThatChangesAgainTakesNoMoreRoom) {
   kv::WriteBatch batch;
   batch.Put("counter", "1000");
   buffer.Add(batch);
+  buffer.Sort();
   const uint64_t once = buffer.bytes();
   batch.Delete("counter");
   batch.Put("counter", "999");
   buffer.Add(batch);
+  buffer.Sort();
   EXPECT_EQ(buffer.bytes(), once);
   EXPECT_EQ(buffer.Find("counter")->value, "999");
+  for (int i = 0; i < 100'000; ++i) buffer.Add(batch);
+  EXPECT_LT(buffer.bytes(), 50'000u) << "it sorts by itself";
 }
 
 TEST(WriteBufferDeathTest, AScanMustNotOutliveAWrite) {
@@ -99,6 +105,7 @@ TEST(WriteBufferDeathTest, AScanMustNotOutliveAWrite) {
   kv::WriteBatch batch;
   batch.Put("a", "1");
   buffer.Add(batch);
+  buffer.Sort();
   WriteBuffer::Cursor cursor(&buffer, "");
   buffer.Add(batch);
   EXPECT_DEATH(cursor.Next(), "written during a scan");

@@ -275,8 +275,10 @@ absl::Status ReadNumbers(const daemon::ConfigReader& reader, Config* out) {
   }
   JFS_RETURN_IF_ERROR(
       reader.Number("namespace.retry-cache.bytes", 1 << 20, kAny, &out->retry_cache_bytes));
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.directory-cache.entries", 1, 1'000'000'000,
+                                    &out->directory_cache_entries));
   JFS_RETURN_IF_ERROR(
-      reader.Number("namespace.directory-cache.entries", 1, kAny, &out->directory_cache_entries));
+      reader.Number("namespace.state-cache.bytes", 8 << 20, kAny, &out->state_cache_bytes));
   JFS_RETURN_IF_ERROR(
       reader.Number("dfs.namenode.fs-limits.min-block-size", 0, kAny, &out->min_block_size));
   // On a small machine, more threads only take the CPUs from each other.

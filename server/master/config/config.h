@@ -75,6 +75,7 @@ struct Config {
   uint64_t disk_reserve_bytes = 0;  // with less free space, writes are refused
   uint64_t retry_cache_bytes = 0;
   uint64_t directory_cache_entries = 0;
+  uint64_t state_cache_bytes = uint64_t{256} << 20;
   uint64_t min_block_size = 0;
   Duration lease_hard_limit = 0;  // microseconds
   uint64_t default_block_size = 0;

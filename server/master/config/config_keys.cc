@@ -62,9 +62,11 @@ constexpr daemon::KeyInfo kKeys[] = {
     {"namespace.retry-cache.bytes", "268435456",
      "size of the retry cache, which returns the original result to a retried RPC; identical on "
      "all masters"},
-    {"namespace.directory-cache.entries", "150000",
+    {"namespace.directory-cache.entries", "100000",
      "how many directories a master keeps in memory, at about 400 bytes each; those above open "
      "files always stay"},
+    {"namespace.state-cache.bytes", "268435456",
+     "size of RocksDB's block cache, which also holds its indexes and filters"},
     {"dfs.permissions.superusergroup", "supergroup", "the group of superusers"},
     {"namespace.superuser.hosts", "local,masters",
      "where superusers may connect from: addresses, networks such as 10.0.0.0/24, host names, "
