@@ -401,10 +401,12 @@ absl::Status JournalNode::Load(std::span<const mirror::CallEnded> ended) {
   if (!loading_->table.has_value()) return absl::OkStatus();
   mirror::TableOutput output = loading_->table->Step(now_, ended);
   kv::WriteBatch batch;
-  for (const mirror::DataRow& row : output.rows) {
+  std::vector<std::pair<std::string, std::string>> rows;
+  for (mirror::DataRow& row : output.rows) {
     if (mirror::SequenceOf(row.position) > loading_->begins) continue;
-    JFS_RETURN_IF_ERROR(replica_->AddRow(*store_, row.key, *row.value, &batch));
+    rows.emplace_back(std::move(row.key), *std::move(row.value));
   }
+  JFS_RETURN_IF_ERROR(replica_->AddRows(*store_, rows, &batch));
   Ask(std::move(output.calls), kTableReader);
   out_.next_deadline = std::min(out_.next_deadline, output.next_deadline);
   if (!loading_->table->problem().empty()) problem_ = loading_->table->problem();

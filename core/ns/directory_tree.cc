@@ -156,7 +156,8 @@ void DirectoryTree::Trim(absl::FunctionRef<bool(InodeId)> pinned) const {
       continue;
     }
     // Otherwise a deep path would lose only one directory in each round.
-    while (at != nullptr && evictable(*at)) Evict(std::exchange(at, at->parent));
+    while (at != nullptr && size() > capacity_ && evictable(*at))
+      Evict(std::exchange(at, at->parent));
   }
 }
 

@@ -55,12 +55,12 @@ absl::Status RemoveRows(const Slice& slice, const kv::View&, kv::WriteBatch* bat
 }  // namespace
 
 absl::Status EnsureIndexes(kv::StateStore* store,
-                           const std::function<void(uint64_t directories)>& progress) {
+                           const std::function<absl::Status(uint64_t directories)>& progress) {
   JFS_RETURN_IF_ERROR(CheckSchema(*store));
   JFS_ASSIGN_OR_RETURN(const std::optional<IndexSummary> current, ReadSummary(*store));
   if (current.has_value()) return absl::OkStatus();
   uint64_t directories = 0;
-  if (progress) progress(directories);
+  if (progress) JFS_RETURN_IF_ERROR(progress(directories));
   JFS_RETURN_IF_ERROR(ForEachSlice(store, "A", EndOf("Z"), RemoveRows));
 
   IndexSummary summary;
@@ -72,7 +72,7 @@ absl::Status EnsureIndexes(kv::StateStore* store,
     }
     TreeIndexer indexer(&view, batch, &summary.detached, first);
     for (const auto& [key, value] : slice) JFS_RETURN_IF_ERROR(indexer.BeforeWrite(key, value));
-    if (progress) progress(directories += slice.size());
+    if (progress) JFS_RETURN_IF_ERROR(progress(directories += slice.size()));
     return indexer.Finish();
   };
   JFS_RETURN_IF_ERROR(ForEachSlice(store, Prefix::kDirectory, add_directories));

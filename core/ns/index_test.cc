@@ -1,5 +1,6 @@
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -65,6 +66,19 @@ TEST(IndexTest, TheCacheKeepsItsBoundAndWhatIsUsed) {
   EXPECT_EQ(state->directory_cache().misses, 503u);
 }
 
+TEST(IndexTest, ADeepPathLosesOnlyWhatDoesNotFit) {
+  TestWorld world;
+  std::string path;
+  while (path.size() < 200) path += "/d";
+  world.Make(path + "/");
+  const std::unique_ptr<Namespace> state = *Namespace::Open(world.store(), {}, /*cache_size=*/100);
+  for (int i = 0; i < 10; ++i) {
+    Reply reply;
+    ASSERT_TRUE(state->Read(world.store(), {1, Superuser(), GetFileInfo{path}}, &reply).ok());
+  }
+  EXPECT_LE(state->directory_cache().misses, 110u);
+}
+
 TEST(IndexTest, SubdirectoriesSortByDescendingName) {
   const std::vector<std::string> names = {"\xff\xff",   "\xff",     "b", "ab",
                                           {"a\0\0", 3}, {"a\0", 2}, "a"};
@@ -104,13 +118,17 @@ TEST(IndexTest, RowsMayComeInAnyOrderAndFormCycles) {
     Random random(seed);
     kv::MemoryStore store;
     std::set<InodeId> detached;
+    kv::WriteBatch batch;
+    const kv::Overlay view(&store, &batch);
+    std::optional<TreeIndexer> indexer(std::in_place, &view, &batch, &detached);
+    const auto finish = [&] {
+      ASSERT_TRUE(indexer->Finish().ok() && store.Write(batch).ok());
+      indexer.emplace(&view, &batch, &detached);
+    };
     const auto load = [&](const std::string& key, const std::string& value) {
-      kv::WriteBatch batch;
-      const kv::Overlay view(&store, &batch);
-      TreeIndexer indexer(&view, &batch, &detached);
-      ASSERT_EQ(indexer.BeforeWrite(key, value), absl::OkStatus());
+      ASSERT_EQ(indexer->BeforeWrite(key, value), absl::OkStatus());
       batch.Put(key, value);
-      ASSERT_TRUE(indexer.Finish().ok() && store.Write(batch).ok());
+      if (random.Chance(1, 3)) finish();
     };
     const auto any = [&] { return rows[random.Below(rows.size())]; };
     for (int i = 0; i < 20; ++i) {
@@ -125,6 +143,7 @@ TEST(IndexTest, RowsMayComeInAnyOrderAndFormCycles) {
       std::swap(left[random.Below(left.size())], left.back());
       load(left.back().first, left.back().second);
     }
+    finish();
     EXPECT_TRUE(detached.empty());
     ASSERT_EQ(IndexRowsOf(store), IndexRowsOf(world.store())) << seed;
   }

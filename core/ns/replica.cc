@@ -102,13 +102,17 @@ absl::Status Replica::DerivePlace(const std::string& key, const std::string& val
   return Write(place, EncodeRecord(record), changes);
 }
 
-absl::Status Replica::AddRow(const kv::View& view, const std::string& key, const std::string& value,
-                             kv::WriteBatch* batch) {
+absl::Status Replica::AddRows(const kv::View& view,
+                              std::span<const std::pair<std::string, std::string>> rows,
+                              kv::WriteBatch* batch) {
   CHECK(loading_);
-  if (changed_.contains(Hash64(key, 0))) return absl::OkStatus();
+  if (rows.empty()) return absl::OkStatus();
   Changes changes(&view, batch, &detached_);
-  JFS_RETURN_IF_ERROR(Write(key, value, &changes));
-  JFS_RETURN_IF_ERROR(DerivePlace(key, value, &changes));
+  for (const auto& [key, value] : rows) {
+    if (changed_.contains(Hash64(key, 0))) continue;
+    JFS_RETURN_IF_ERROR(Write(key, value, &changes));
+    JFS_RETURN_IF_ERROR(DerivePlace(key, value, &changes));
+  }
   return Finish(&changes);
 }
 
@@ -139,7 +143,7 @@ absl::Status Replica::Apply(const kv::View& view, const outbox::OutboxRow& row, 
     JFS_RETURN_IF_ERROR(Write(change.key, change.after, &changes));
     if (!loading_) continue;
     changed_.try_emplace(Hash64(change.key, 0), true);
-    // The file may be older than the journal. Then AddRow leaves its entry out.
+    // The file may be older than the journal. Then AddRows leaves its entry out.
     if (change.after.has_value() && !bugs_.Has(PlantedBug::kJ07PlaceNotDerived)) {
       JFS_RETURN_IF_ERROR(DerivePlace(change.key, *change.after, &changes));
     }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -40,10 +41,12 @@ class Replica {
   // its journal after sequence `last`. Both may come in any order. Until FinishLoading, the state
   // cannot be used.
   static Replica BeginLoading(uint64_t last, uint64_t chain, PlantedBugs bugs = {});
-  // Adds a row of the data table that is not newer than `last` of BeginLoading. Does nothing if the
-  // journal has changed it since. DataLoss if it cannot be decoded.
-  absl::Status AddRow(const kv::View& view, const std::string& key, const std::string& value,
-                      kv::WriteBatch* batch);
+  // Adds rows of the data table, as keys and values, that are not newer than `last` of
+  // BeginLoading. Skips those that the journal has changed since. DataLoss if one cannot be
+  // decoded.
+  absl::Status AddRows(const kv::View& view,
+                       std::span<const std::pair<std::string, std::string>> rows,
+                       kv::WriteBatch* batch);
   // Everything was added.
   void FinishLoading();
 

@@ -1,6 +1,7 @@
 #include "core/ns/tree_indexer.h"
 
 #include <utility>
+#include <vector>
 
 #include "core/base/status_macros.h"
 #include "core/ns/keys.h"
@@ -28,41 +29,8 @@ absl::StatusOr<TreeIndexer::Node*> TreeIndexer::Load(InodeId id) {
   node.deleted = pending.has_value();
   JFS_ASSIGN_OR_RETURN(node.below, ReadTotalsBelow(view_, id));
   node.stored_below = node.below;
+  if (node.linked() && !detached_.contains(id)) (node.counted = node.own) += node.below;
   return &nodes_.emplace(id, std::move(node)).first->second;
-}
-
-absl::StatusOr<std::optional<std::vector<TreeIndexer::Node*>>> TreeIndexer::FindAncestors(
-    InodeId id) {
-  std::vector<Node*> ancestors;
-  for (const Node* at = &nodes_.at(id); at->linked(); at = ancestors.back()) {
-    if (at->parent == id) return std::nullopt;
-    // Another cycle would have a detached directory.
-    if (ancestors.size() > nodes_.size()) return CorruptRow(DirectoryKey(at->parent));
-    JFS_ASSIGN_OR_RETURN(ancestors.emplace_back(), Load(at->parent));
-    if (detached_.contains(at->parent)) break;
-  }
-  return ancestors;
-}
-
-absl::Status TreeIndexer::Attach(InodeId id) {
-  JFS_ASSIGN_OR_RETURN(const Node* const node, Load(id));
-  JFS_ASSIGN_OR_RETURN(const auto ancestors, FindAncestors(id));
-  if (!ancestors.has_value()) {
-    detached_.insert(id);
-    return absl::OkStatus();
-  }
-  detached_.erase(id);
-  for (Node* const above : *ancestors) (above->below += node->own) += node->below;
-  return absl::OkStatus();
-}
-
-absl::Status TreeIndexer::Detach(InodeId id) {
-  if (detached_.contains(id)) return absl::OkStatus();
-  const Node& node = nodes_.at(id);
-  JFS_ASSIGN_OR_RETURN(const auto ancestors, FindAncestors(id));
-  if (!ancestors.has_value()) return CorruptRow(DirectoryKey(id));
-  for (Node* const above : *ancestors) (above->below -= node.own) -= node.below;
-  return absl::OkStatus();
 }
 
 absl::Status TreeIndexer::BeforeWrite(std::string_view key, std::optional<std::string_view> value) {
@@ -74,7 +42,10 @@ absl::Status TreeIndexer::BeforeWrite(std::string_view key, std::optional<std::s
     return node->linked() ? SubdirectoryKey(node->parent, node->name, id) : "";
   };
   const std::string before = listed_as();
-  JFS_RETURN_IF_ERROR(Detach(id));
+  if (node->linked()) {
+    JFS_ASSIGN_OR_RETURN(Node* const parent, Load(node->parent));
+    parent->below -= std::exchange(node->counted, {});
+  }
   if (!is_directory) {
     node->deleted = value.has_value();
   } else if (!SetRow(value, node)) {
@@ -84,11 +55,53 @@ absl::Status TreeIndexer::BeforeWrite(std::string_view key, std::optional<std::s
     if (!before.empty()) batch_->Delete(before);
     if (!after.empty()) batch_->Put(after, "");
   }
-  return Attach(id);
+  return absl::OkStatus();
+}
+
+absl::Status TreeIndexer::LoadAncestors() {
+  std::vector<const Node*> children;
+  children.reserve(nodes_.size());
+  for (const auto& [id, node] : nodes_) children.push_back(&node);
+  while (!children.empty()) {
+    const Node* const child = children.back();
+    children.pop_back();
+    if (!child->linked()) continue;
+    const bool is_new = !nodes_.contains(child->parent);
+    JFS_ASSIGN_OR_RETURN(Node* const parent, Load(child->parent));
+    ++parent->waiting;
+    if (is_new) children.push_back(parent);
+  }
+  return absl::OkStatus();
+}
+
+void TreeIndexer::AddUpFrom(InodeId id) {
+  for (Node* node = &nodes_.at(id); node->linked() && !detached_.contains(id);) {
+    id = node->parent;
+    Node& parent = nodes_.at(id);
+    ((parent.below -= node->counted) += node->own) += node->below;
+    if (--parent.waiting > 0) break;
+    node = &parent;
+  }
 }
 
 absl::Status TreeIndexer::Finish() {
-  for (const InodeId id : std::set(detached_)) JFS_RETURN_IF_ERROR(Attach(id));
+  for (const InodeId id : detached_) JFS_RETURN_IF_ERROR(Load(id).status());
+  detached_.clear();
+  JFS_RETURN_IF_ERROR(LoadAncestors());
+  std::vector<InodeId> leaves;
+  for (const auto& [id, node] : nodes_) {
+    if (node.waiting == 0) leaves.push_back(id);
+  }
+  for (const InodeId id : leaves) AddUpFrom(id);
+  // Only directories on a cycle still wait.
+  for (const auto& [id, node] : nodes_) {
+    if (node.waiting == 0) continue;
+    detached_.insert(id);
+    Node& parent = nodes_.at(node.parent);
+    parent.below -= node.counted;
+    parent.waiting = 0;
+    AddUpFrom(node.parent);
+  }
   for (const auto& [id, node] : nodes_) {
     if (node.below != node.stored_below) WriteTotalsBelow(id, node.below, batch_);
   }

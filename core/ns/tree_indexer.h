@@ -6,7 +6,6 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -19,8 +18,9 @@
 namespace jfs::ns {
 
 // Keeps the index rows of directories up to date while rows are copied from elsewhere, in any
-// order, instead of being changed by commands. One object serves one batch of rows. A change takes
-// time linear in the directory's depth. Statuses are read errors or corrupt rows.
+// order, instead of being changed by commands. One object serves one batch of rows. That takes
+// time linear in the number of the changed directories and their ancestors. Statuses are read
+// errors or corrupt rows.
 class TreeIndexer {
  public:
   // `view` must show `batch`. `detached`: see IndexSummary. Directories from the id `unindexed` on
@@ -40,18 +40,17 @@ class TreeIndexer {
     std::string name;
     bool deleted = false;
     RecursiveTotals own, below, stored_below;
+    RecursiveTotals counted;  // what the parent's `below` has of this directory
+    size_t waiting = 0;       // children among the nodes that Finish has not added up yet
 
     bool linked() const { return parent != 0 && !deleted; }
   };
 
   static bool SetRow(std::optional<std::string_view> value, Node* node);
   absl::StatusOr<Node*> Load(InodeId id);
-  // Returns the directories that count the totals of `id` once it is attached, or nothing if that
-  // would close a cycle.
-  absl::StatusOr<std::optional<std::vector<Node*>>> FindAncestors(InodeId id);
-  // Add the directory's totals to those of its ancestors, and take them away.
-  absl::Status Attach(InodeId id);
-  absl::Status Detach(InodeId id);
+  absl::Status LoadAncestors();
+  // Adds the totals up from `id`, as far as no other child is waited for.
+  void AddUpFrom(InodeId id);
 
   const kv::View& view_;
   kv::WriteBatch* const batch_;

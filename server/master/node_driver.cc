@@ -66,8 +66,9 @@ absl::StatusOr<std::unique_ptr<NodeDriver>> NodeDriver::Open(const Config* confi
                                                              net::EventLoop* loop) {
   std::unique_ptr<NodeDriver> self(new NodeDriver(config, meta, loop));
   JFS_ASSIGN_OR_RETURN(self->devices_, NodeDevices::Open(*config, *meta, loop, &self->inputs_));
-  // The node would do it too, but silently. It also knows what to do about an error.
-  BuildIndexes(self->devices_->store()).IgnoreError();
+  // The node would do it too, but silently. It also knows what to do about other errors.
+  if (absl::Status built = BuildIndexes(self->devices_->store()); absl::IsCancelled(built))
+    return built;
   self->node_ = node::MakeNode(
       MakeNodeConfig(*config, meta->copied(), self->devices_->log_disk().block_bytes(),
                      self->devices_->mirror().store_id()),

@@ -1,6 +1,8 @@
 #include "server/master/config/storage_options.h"
 
 #include <algorithm>
+#include <csignal>
+#include <optional>
 #include <random>
 #include <string>
 #include <string_view>
@@ -47,12 +49,23 @@ storage::LogDisk::Writer LogWriter(const Config& config) {
 
 absl::Status BuildIndexes(kv::StateStore* store) {
   constexpr uint64_t kDirectoriesPerLine = 500'000;
-  return ns::EnsureIndexes(store, [next = kDirectoriesPerLine](uint64_t directories) mutable {
-    if (directories == 0) spdlog::info("an older version has written the state: indexing it once");
-    if (directories < next) return;
-    next += kDirectoriesPerLine;
-    spdlog::info(Concat("indexed ", directories, " directories"));
-  });
+  std::optional<uint64_t> done;
+  JFS_RETURN_IF_ERROR(ns::EnsureIndexes(store, [&](uint64_t directories) {
+    if (!done.has_value()) {
+      spdlog::info("an older version has written the state: indexing it once");
+    } else if (directories / kDirectoriesPerLine > *done / kDirectoriesPerLine) {
+      spdlog::info(Concat("indexed ", directories, " directories so far"));
+    }
+    done = directories;
+    // The event loop, which would take these signals, does not run yet.
+    sigset_t pending;
+    sigpending(&pending);
+    if (sigismember(&pending, SIGTERM) == 0 && sigismember(&pending, SIGINT) == 0)
+      return absl::OkStatus();
+    return absl::CancelledError("stopped while indexing the state; the next start begins again");
+  }));
+  if (done.has_value()) spdlog::info(Concat("indexed all ", *done, " directories"));
+  return absl::OkStatus();
 }
 
 }  // namespace jfs::master

@@ -19,7 +19,7 @@ uint64_t TrueRandom();
 storage::StateDirectoryOptions StateOptions(const Config& config);
 storage::LogDisk::Writer LogWriter(const Config& config);
 
-// Calls ns::EnsureIndexes, and logs its progress.
+// Calls ns::EnsureIndexes, and logs its progress. Cancelled if SIGTERM or SIGINT is pending.
 absl::Status BuildIndexes(kv::StateStore* store);
 
 }  // namespace jfs::master
