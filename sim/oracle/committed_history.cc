@@ -147,7 +147,10 @@ void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
       if (command.call.remembered() && replies[i].code != ns::Code::kRecoveryMode &&
           replies[i].code != ns::Code::kSafeMode) {
         const auto [at, first] = executed_.emplace(command.call, index);
-        if (!first && !outcome.repeated) {
+        // A master that pauses may find a retry only when the call is no longer remembered.
+        uint64_t age = entry.elapsed_millis;
+        for (uint64_t i = at->second + 1; i < index; ++i) age += this->at(i).elapsed_millis;
+        if (!first && !outcome.repeated && age < model_.limits().retry_cache_millis) {
           Violate("exactly-once", absl::StrCat("attempt ", attempt, " is executed at index ", index,
                                                " and was at ", at->second));
         }
