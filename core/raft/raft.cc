@@ -371,8 +371,9 @@ Raft::Impl::Impl(Config config, Recovered recovered, Micros now, uint64_t seed)
   committed_from_ = applied_;
   if (formed()) role_ = Role::kFollower;
   ResetElectionTimer();
-  // No other node can lead.
-  if (hard_.membership.members.size() == 1) election_deadline_ = now_;
+  // No other node can lead. But not within this step, whose clock predates the opening of the
+  // state.
+  if (hard_.membership.members.size() == 1) election_deadline_ = now_ + kMillisecond;
   log_.Evict(std::min(applied_, durability_.durable_index()), config_.cached_bytes);
 }
 
