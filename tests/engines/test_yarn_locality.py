@@ -36,7 +36,8 @@ def test_node_local_maps(check, work, cluster, monkeypatch):
         write_site(conf / "yarn-site.xml", {
             "yarn.resourcemanager.hostname": network.GATEWAY, "yarn.scheduler.minimum-allocation-mb": 512,
             "yarn.nodemanager.resource.memory-mb": 1024, "yarn.nodemanager.vmem-check-enabled": "false",
-            "yarn.nodemanager.disk-health-checker.enable": "false", "yarn.nodemanager.aux-services": "mapreduce_shuffle"})
+            "yarn.nodemanager.disk-health-checker.enable": "false", "yarn.nodemanager.aux-services": "mapreduce_shuffle",
+            "yarn.nodemanager.disk-health-checker.max-disk-utilization-per-disk-percentage": 100})
         write_site(conf / "capacity-scheduler.xml", {
             "yarn.scheduler.capacity.root.queues": "default", "yarn.scheduler.capacity.root.default.capacity": 100})
         write_site(conf / "mapred-site.xml", {
