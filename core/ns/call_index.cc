@@ -16,8 +16,7 @@ uint8_t SlotOf(const CallId& call) { return static_cast<uint32_t>(call.call) % k
 
 }  // namespace
 
-absl::StatusOr<CallIndex::Row> CallIndex::Parse(std::string_view key, std::string_view value,
-                                                uint64_t* log_time_millis) {
+absl::StatusOr<CallIndex::Row> CallIndex::Parse(std::string_view key, std::string_view value) {
   Row row;
   RetryRecord record;
   if (!ParseRetryKey(key, &row.index, &row.ordinal) || !DecodeRecord(value, &record)) {
@@ -25,7 +24,7 @@ absl::StatusOr<CallIndex::Row> CallIndex::Parse(std::string_view key, std::strin
   }
   row.call = std::move(record.call);
   row.bytes = RetryRowBytes(key, value);
-  if (log_time_millis != nullptr) *log_time_millis = record.log_time_millis;
+  row.log_time_millis = record.log_time_millis;
   return row;
 }
 

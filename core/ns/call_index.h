@@ -29,10 +29,10 @@ class CallIndex {
     uint64_t index = 0;
     uint32_t ordinal = 0;
     uint64_t bytes = 0;  // see RetryRowBytes
+    uint64_t log_time_millis = 0;
   };
-  // Returns DataLoss if it is not such a row. Sets *log_time_millis, unless that is null.
-  static absl::StatusOr<Row> Parse(std::string_view key, std::string_view value,
-                                   uint64_t* log_time_millis = nullptr);
+  // Returns DataLoss if it is not such a row.
+  static absl::StatusOr<Row> Parse(std::string_view key, std::string_view value);
   // Return the key of the index row for a call, and what `row` adds to its value.
   static std::string KeyOf(const CallId& call);
   static std::string EntryOf(const Row& row);

@@ -19,7 +19,7 @@ namespace {
 
 constexpr size_t kRowsPerSlice = 4096;
 
-using Slice = std::vector<std::pair<std::string, std::string>>;
+using Slice = std::vector<CopiedRow>;
 using SliceHandler =
     absl::FunctionRef<absl::Status(const Slice&, const kv::View&, kv::WriteBatch*)>;
 
@@ -27,19 +27,12 @@ using SliceHandler =
 absl::Status ForEachSlice(kv::StateStore* store, std::string lower, const std::string& upper,
                           SliceHandler handle) {
   while (true) {
-    Slice slice;
-    {
-      const auto at = store->Scan(lower, upper);
-      for (; at->Valid() && slice.size() < kRowsPerSlice; at->Next()) {
-        slice.emplace_back(at->key(), at->value());
-      }
-      JFS_RETURN_IF_ERROR(at->status());
-    }
+    JFS_ASSIGN_OR_RETURN(const Slice slice, CopyRows(*store, lower, upper, kRowsPerSlice));
     if (slice.empty()) return absl::OkStatus();
     kv::WriteBatch batch;
     JFS_RETURN_IF_ERROR(handle(slice, kv::Overlay(store, &batch), &batch));
     JFS_RETURN_IF_ERROR(store->Write(batch));
-    lower = slice.back().first + '\0';
+    lower = slice.back().key + '\0';
   }
 }
 
@@ -67,8 +60,8 @@ absl::Status EnsureIndexes(kv::StateStore* store,
   const auto add_directories = [&](const Slice& slice, const kv::View& view,
                                    kv::WriteBatch* batch) {
     InodeId first = 0;
-    if (!ParseInodeKey(slice[0].first, Prefix::kDirectory, &first)) {
-      return CorruptRow(slice[0].first);
+    if (!ParseInodeKey(slice[0].key, Prefix::kDirectory, &first)) {
+      return CorruptRow(slice[0].key);
     }
     TreeIndexer indexer(&view, batch, &summary.detached, first);
     for (const auto& [key, value] : slice) JFS_RETURN_IF_ERROR(indexer.BeforeWrite(key, value));

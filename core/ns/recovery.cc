@@ -167,10 +167,8 @@ absl::Status CheckRoots(const kv::View& view, std::string* fault) {
   for (; at->Valid() && fault->empty(); at->Next()) {
     NamespaceRecord record;
     if (!DecodeRecord(at->value(), &record)) return CorruptRow(at->key());
-    std::string value;
-    bool found = false;
-    JFS_RETURN_IF_ERROR(view.Get(DirectoryKey(record.root), &value, &found));
-    if (!found) {
+    JFS_ASSIGN_OR_RETURN(const auto root, ReadRow(view, DirectoryKey(record.root)));
+    if (!root.has_value()) {
       *fault = absl::StrCat("namespace ", record.name, " has root directory ", record.root,
                             ", which has no row");
     }

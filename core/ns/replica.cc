@@ -18,10 +18,9 @@ namespace jfs::ns {
 
 absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
   const std::string record_key = MetaKey(MetaRow::kMirror);
-  const std::string hash_key = MetaKey(MetaRow::kStateHash);
   JFS_ASSIGN_OR_RETURN(const std::optional<std::string> record, ReadRow(view, record_key));
-  JFS_ASSIGN_OR_RETURN(const std::optional<std::string> hash, ReadRow(view, hash_key));
-  if (!hash.has_value()) {
+  JFS_ASSIGN_OR_RETURN(IndexSummary summary, RequireSummary(view));
+  if (summary.state_hash == 0) {
     return Replica(MirrorRecord{.state = MirrorState::kOn, .whole = true}, bugs);
   }
   MirrorRecord decoded;
@@ -29,13 +28,12 @@ absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
   if (!decoded.whole) {
     return absl::FailedPreconditionError(
         "namespace.meta-dir has the state of a master with another namespace.backend.type. Give "
-        "this "
-        "master an empty directory. docs/operating/mirror.md says how to change the backend of a "
+        "this master an empty directory. docs/operating/mirror.md says how to change the backend "
+        "of a "
         "cluster");
   }
   Replica replica(decoded, bugs);
   replica.record_hash_ = RowHash(record_key, *record);
-  JFS_ASSIGN_OR_RETURN(IndexSummary summary, RequireSummary(view));
   replica.state_hash_ = summary.state_hash;
   replica.calls_ = CallIndex(summary.retries);
   replica.detached_ = std::move(summary.detached);

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/status_macros.h"
 #include "core/ns/keys.h"
 
@@ -21,8 +22,11 @@ absl::Status RetryCache::Insert(const kv::View& view, uint64_t index, uint32_t o
                                 const RetryRecord& record, RowWriter* rows) {
   const std::string key = RetryKey(index, ordinal);
   const std::string value = EncodeRecord(record);
-  Entry entry{{record.call, index, ordinal, RetryRowBytes(key, value)},
-              record.log_time_millis,
+  CHECK(key > newest_key_) << "calls are remembered in log order";
+  CHECK_GE(record.log_time_millis, newest_millis_);
+  newest_key_ = key;
+  newest_millis_ = record.log_time_millis;
+  Entry entry{{record.call, index, ordinal, RetryRowBytes(key, value), record.log_time_millis},
               rows->Insert(key, value)};
   JFS_RETURN_IF_ERROR(index_.Add(view, entry.row, rows->batch()));
   if (oldest_.size() + 1 == totals().rows && oldest_.size() < window_) {
@@ -37,15 +41,13 @@ absl::StatusOr<uint64_t> RetryCache::OldestAge(const kv::View& view, uint64_t no
     const std::string lower = RetryKey(totals().from_index, 0);
     const auto at = view.Scan(lower, EndOf(PrefixOf(Prefix::kRetry)));
     for (; at->Valid() && oldest_.size() < window_; at->Next()) {
-      Entry entry{.row = {}, .row_hash = RowHash(at->key(), at->value())};
-      JFS_ASSIGN_OR_RETURN(entry.row,
-                           CallIndex::Parse(at->key(), at->value(), &entry.log_time_millis));
-      oldest_.push_back(std::move(entry));
+      JFS_ASSIGN_OR_RETURN(CallIndex::Row row, CallIndex::Parse(at->key(), at->value()));
+      oldest_.push_back({std::move(row), RowHash(at->key(), at->value())});
     }
     JFS_RETURN_IF_ERROR(at->status());
     if (oldest_.empty()) return CorruptRow(lower);
   }
-  return now_millis - oldest_.front().log_time_millis;
+  return now_millis - oldest_.front().row.log_time_millis;
 }
 
 absl::Status RetryCache::RemoveOldest(const kv::View& view, RowWriter* rows) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -49,7 +50,6 @@ class RetryCache {
 
   struct Entry {
     CallIndex::Row row;
-    uint64_t log_time_millis = 0;
     uint64_t row_hash = 0;
   };
 
@@ -60,6 +60,8 @@ class RetryCache {
   CallIndex index_;
   size_t window_;
   std::deque<Entry> oldest_;  // the first rows, without a gap
+  std::string newest_key_;    // of the last Insert, for its preconditions
+  uint64_t newest_millis_ = 0;
   uint64_t evicted_age_millis_ = 0;
 };
 

@@ -22,6 +22,17 @@ absl::StatusOr<std::optional<std::string>> ReadRow(const kv::View& view, std::st
   return std::optional<std::string>(std::move(value));
 }
 
+absl::StatusOr<std::vector<CopiedRow>> CopyRows(const kv::View& view, std::string_view lower,
+                                                std::string_view upper, uint64_t limit) {
+  std::vector<CopiedRow> rows;
+  const auto at = view.Scan(lower, upper);
+  for (; at->Valid() && rows.size() < limit; at->Next()) {
+    rows.push_back({std::string(at->key()), std::string(at->value())});
+  }
+  JFS_RETURN_IF_ERROR(at->status());
+  return rows;
+}
+
 absl::Status CheckSchema(const kv::View& view) {
   JFS_ASSIGN_OR_RETURN(const auto row, ReadRecord<SchemaRecord>(view, MetaKey(MetaRow::kSchema)));
   const SchemaRecord schema = row.has_value() ? row->record : SchemaRecord();
@@ -45,14 +56,9 @@ absl::StatusOr<std::optional<EntryRow>> ReadEntry(const kv::View& view, InodeId 
 }
 
 absl::StatusOr<std::optional<FilePlaceRecord>> ReadFilePlace(const kv::View& view, InodeId file) {
-  const std::string key = FilePlaceKey(file);
-  std::string value;
-  bool found = false;
-  JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
-  if (!found) return std::nullopt;
-  FilePlaceRecord place;
-  if (!DecodeRecord(value, &place)) return CorruptRow(key);
-  return place;
+  JFS_ASSIGN_OR_RETURN(auto row, ReadRecord<FilePlaceRecord>(view, FilePlaceKey(file)));
+  if (!row.has_value()) return std::nullopt;
+  return std::move(row->record);
 }
 
 absl::StatusOr<Block> ReadBlock(const kv::View& view, const FileRecord& file, uint64_t index,
@@ -61,13 +67,10 @@ absl::StatusOr<Block> ReadBlock(const kv::View& view, const FileRecord& file, ui
   *row_hash = 0;
   if (index < file.inline_blocks.size()) return file.inline_blocks[index];
   const std::string key = BlockKey(file.id, static_cast<uint32_t>(index));
-  std::string value;
-  bool found = false;
-  JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
-  Block block;
-  if (!found || !DecodeRecord(value, &block)) return CorruptRow(key);
-  *row_hash = RowHash(key, value);
-  return block;
+  JFS_ASSIGN_OR_RETURN(auto row, ReadRecord<Block>(view, key));
+  if (!row.has_value()) return CorruptRow(key);
+  *row_hash = row->hash;
+  return std::move(row->record);
 }
 
 uint64_t RowWriter::Insert(std::string_view key, std::string_view value) {

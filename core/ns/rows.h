@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -23,6 +24,13 @@ absl::Status CorruptRow(std::string_view key);
 
 // Returns the value of a row, or nothing if there is none.
 absl::StatusOr<std::optional<std::string>> ReadRow(const kv::View& view, std::string_view key);
+
+struct CopiedRow {
+  std::string key, value;
+};
+// Returns the first `limit` rows of [lower, upper), for a caller that changes them as it goes.
+absl::StatusOr<std::vector<CopiedRow>> CopyRows(const kv::View& view, std::string_view lower,
+                                                std::string_view upper, uint64_t limit);
 
 // A decoded row, with its hash.
 template <typename Record>

@@ -112,12 +112,8 @@ absl::StatusOr<BlockId> ReadOpenBlockId(const kv::View& view, const FileRecord& 
   if (!file.open_block_bytes || file.block_count == 0) return BlockId{0};
   if (file.block_count <= kInlineBlocks) return file.inline_blocks.back().id;
   const std::string key = BlockKey(file.id, static_cast<uint32_t>(file.block_count - 1));
-  std::string value;
-  bool found = false;
-  JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
-  Block block;
-  if (found && !DecodeRecord(value, &block)) return CorruptRow(key);
-  return block.id;
+  JFS_ASSIGN_OR_RETURN(const auto row, ReadRecord<Block>(view, key));
+  return row.has_value() ? row->record.id : BlockId{0};
 }
 
 // Finds the blocks that open files write, and the files that wait for the recovery of theirs.

@@ -71,13 +71,14 @@ absl::Status SubtreeCheck::ReadAhead(const kv::View& view, Frame* frame) const {
   frame->ends = frame->directory->counts.directories == 0 || !recursive_;
   if (frame->ends) return absl::OkStatus();
   if (kind_ == Kind::kSummary) {
-    const auto at = view.Scan(EntryKey(frame->id, frame->last) + '\0', EndOf(EntriesOf(frame->id)));
-    for (; at->Valid() && frame->ahead.size() < kChildrenAhead; at->Next()) {
+    const std::string entries = EntriesOf(frame->id);
+    JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(view, EntryKey(frame->id, frame->last) + '\0',
+                                                   EndOf(entries), kChildrenAhead));
+    for (const auto& [key, value] : rows) {
       EntryRecord entry;
-      if (!DecodeRecord(at->value(), &entry)) return CorruptRow(at->key());
-      frame->ahead.emplace_back(entry.directory, at->key().substr(EntriesOf(frame->id).size()));
+      if (!DecodeRecord(value, &entry)) return CorruptRow(key);
+      frame->ahead.emplace_back(entry.directory, key.substr(entries.size()));
     }
-    JFS_RETURN_IF_ERROR(at->status());
   } else {
     JFS_ASSIGN_OR_RETURN(const std::vector<InodeId> ids,
                          ReadSubdirectories(view, frame->id, frame->last, kChildrenAhead));
@@ -108,8 +109,8 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Advance(const Direct
   for (Frame& frame : stack_) {
     JFS_ASSIGN_OR_RETURN(const Directory* const directory, tree.Find(view, frame.id));
     // The sticky bit may have been cleared since the last slice.
-    if (frame.scans && !IsStickyFor(caller_, *directory)) frame = {frame.id};
-    frame = {frame.id, frame.scans, std::move(frame.last), directory};
+    const bool starts_over = frame.scans && !IsStickyFor(caller_, *directory);
+    frame = {frame.id, frame.scans && !starts_over, starts_over ? "" : frame.last, directory};
   }
   if (stack_.empty()) {
     JFS_ASSIGN_OR_RETURN(const Directory* const top, tree.Find(view, top_));

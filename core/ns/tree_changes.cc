@@ -70,27 +70,11 @@ void ReleaseFile(Transaction* tx, const FileRecord& file, Blocks blocks = Blocks
   if (block_rows || file.xattr_count > 0) PutPendingDelete(tx, file.id, {});
 }
 
-struct Row {
-  std::string key, value;
-};
-
-// Copies the first `limit` rows of [lower, upper). Copies are needed because removing rows changes
-// what is being read.
-absl::Status TakeRows(const kv::View& view, std::string_view lower, std::string_view upper,
-                      uint64_t limit, std::vector<Row>* rows) {
-  const auto at = view.Scan(lower, upper);
-  for (; at->Valid() && rows->size() < limit; at->Next()) {
-    rows->push_back({std::string(at->key()), std::string(at->value())});
-  }
-  return at->status();
-}
-
 // Removes at most *left rows whose keys start with `prefix`, and subtracts their number from *left.
 // If *left is 0 then, there may be more rows.
 absl::Status RemoveRows(Transaction* tx, const std::string& prefix, uint64_t* left) {
-  std::vector<Row> rows;
-  JFS_RETURN_IF_ERROR(TakeRows(tx->view(), prefix, EndOf(prefix), *left, &rows));
-  for (const Row& row : rows) tx->rows().Remove(row.key, RowHash(row.key, row.value));
+  JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
+  for (const CopiedRow& row : rows) tx->rows().Remove(row.key, RowHash(row.key, row.value));
   *left -= rows.size();
   return absl::OkStatus();
 }
@@ -98,9 +82,8 @@ absl::Status RemoveRows(Transaction* tx, const std::string& prefix, uint64_t* le
 // Removes at most *left rows of a removed file's blocks, like RemoveRows.
 absl::Status RemoveBlockRows(Transaction* tx, InodeId file, uint64_t* left) {
   const std::string prefix = BlocksOf(file);
-  std::vector<Row> rows;
-  JFS_RETURN_IF_ERROR(TakeRows(tx->view(), prefix, EndOf(prefix), *left, &rows));
-  for (const Row& row : rows) {
+  JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
+  for (const CopiedRow& row : rows) {
     Block block;
     if (!DecodeRecord(row.value, &block)) return CorruptRow(row.key);
     BuryObject(tx, block);
@@ -127,9 +110,8 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
   // its deleted rows again.
   std::string lower = EntryKey(id, progress.cursor);
   if (!progress.cursor.empty()) lower.push_back('\0');
-  std::vector<Row> rows;
-  JFS_RETURN_IF_ERROR(TakeRows(tx->view(), lower, EndOf(entries), *left, &rows));
-  for (const Row& row : rows) {
+  JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), lower, EndOf(entries), *left));
+  for (const CopiedRow& row : rows) {
     EntryRecord entry;
     InodeId parent = 0;
     std::string_view name;

@@ -31,13 +31,11 @@ void SetCount(Transaction* tx, const Resolved& at, uint32_t count) {
 absl::StatusOr<std::optional<XAttrRow>> ReadXAttr(const kv::View& view, InodeId inode,
                                                   const XAttrName& name) {
   const std::string key = XAttrKey(inode, name);
-  std::string value;
-  bool found = false;
-  JFS_RETURN_IF_ERROR(view.Get(key, &value, &found));
-  if (!found) return std::nullopt;
+  JFS_ASSIGN_OR_RETURN(const std::optional<std::string> value, ReadRow(view, key));
+  if (!value.has_value()) return std::nullopt;
   XAttrRow row;
-  if (!DecodeXAttrValue(value, &row.value)) return CorruptRow(key);
-  row.hash = RowHash(key, value);
+  if (!DecodeXAttrValue(*value, &row.value)) return CorruptRow(key);
+  row.hash = RowHash(key, *value);
   return row;
 }
 

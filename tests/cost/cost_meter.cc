@@ -1,5 +1,6 @@
 #include "tests/cost/cost_meter.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <map>
 #include <memory>
@@ -65,7 +66,8 @@ std::string FindExcess(std::string_view method, const Cost& cost) {
                                                                 {"getLocatedFileInfo", 1}};
   const uint64_t files = files_of.contains(method) ? files_of.at(method) : 0;
   // Two of the deepest paths may have to be read from the state, with three rows for each name.
-  const uint64_t rows = 2'100 + 6'000 + files * kBlocks, allocations = 100'000;
+  const uint64_t paths = 3 * std::min<uint64_t>(cost.uncached_directories, 2'000);
+  const uint64_t rows = 2'100 + paths + files * kBlocks, allocations = 100'000;
   const uint64_t bytes = uint64_t{32} << 20;
   if (cost.rows > rows) return Concat(cost.rows, " rows");
   if (cost.allocations > allocations) return Concat(cost.allocations, " allocations");
@@ -156,9 +158,11 @@ Cost CostMeter::Measure(std::string_view method, std::string_view request) {
   if (std::exchange(changed_, false)) world_.Reopen();
   Cost cost;
   const kv::WatchedView view(&world_.store());
+  const uint64_t misses = world_.ns().directory_cache().misses;
   allocations = allocated_bytes = 0;
   Execute(view, protocol::Translate(facts_, rpc::kClientProtocol, 1, method, request), &cost);
   cost.rows += view.reads();
+  cost.uncached_directories = world_.ns().directory_cache().misses - misses;
   cost.allocations = allocations;
   cost.bytes = allocated_bytes;
   return cost;

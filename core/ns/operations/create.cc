@@ -190,7 +190,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Im
     SetBlock(tx, &file, i, block, 0);
   }
   AddFile(tx, parent, at.path.last(), file);
-  return Answer(StatusOf(file, StoragePolicy::kNone));  // as remembered by earlier versions
+  // The reply is part of the state hash, and masters of earlier versions leave the policy out.
+  return Answer(StatusOf(file, StoragePolicy::kNone));
 }
 
 }  // namespace jfs::ns
