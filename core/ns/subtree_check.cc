@@ -106,6 +106,9 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Advance(const Direct
                                                                     const kv::View& view,
                                                                     uint64_t rows) {
   std::optional<SubtreeVerdict> denied;
+  // Each slice visits the whole stack. With slices of a fixed size, a deep chain would be
+  // quadratic.
+  rows = std::max<uint64_t>(rows, stack_.size() / 4);
   for (Frame& frame : stack_) {
     JFS_ASSIGN_OR_RETURN(const Directory* const directory, tree.Find(view, frame.id));
     // The sticky bit may have been cleared since the last slice.

@@ -38,8 +38,9 @@ class SubtreeCheck {
   SubtreeCheck(Kind kind, Caller caller, InodeId top)
       : kind_(kind), caller_(std::move(caller)), top_(top) {}
 
-  // Visits up to `rows` rows, and returns the verdict if there is one by then. If the tree has
-  // changed since the last call, Survives must have been told, and must have returned true.
+  // Visits up to `rows` rows, or a quarter of the depth that it has reached, and returns the
+  // verdict if there is one by then. If the tree has changed since the last call, Survives must
+  // have been told, and must have returned true.
   absl::StatusOr<std::optional<SubtreeVerdict>> Advance(const DirectoryTree& tree,
                                                         const kv::View& view, uint64_t rows);
   // Returns whether the part that was visited still passes. If not, call Restart.

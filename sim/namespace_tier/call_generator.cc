@@ -255,6 +255,7 @@ std::string CallGenerator::Path(bool fresh) {
 }
 
 ns::CommandBatch CallGenerator::Next(const ReferenceNamespace& model) {
+  objects_before_batch_ = objects_;
   ns::CommandBatch batch;
   // Time mostly goes forward. The clock of a new leader may be behind.
   wall_ += random_.Below(400);
@@ -406,6 +407,8 @@ ns::Operation CallGenerator::AnyStorageCall() {
   if (kind == 2) return ns::ForgetObjects{{{random_.Below(9), 1, 1}}};
   const Place& place = ExistingFile(/*open=*/!random_.Chance(1, 10));
   const Node& file = *place.node;
+  // A repetition has the id of its call. With a new one, it must not follow a newer object.
+  const bool may_repeat = objects_ == objects_before_batch_;
   ns::Object object;
   // Stamps below those of blocks were all given out. No two objects have the same one.
   if (!random_.Chance(1, 6) && objects_ < 1000) {
@@ -415,7 +418,7 @@ ns::Operation CallGenerator::AnyStorageCall() {
   ns::Block last = file.blocks.empty() ? ns::Block{5, 5, 5} : file.blocks.back();
   if (random_.Chance(1, 20)) {
     ++last.id;
-  } else if (random_.Chance(1, 6)) {
+  } else if (random_.Chance(1, 6) && may_repeat) {
     object = last.object;  // a data server repeats its call
   }
   if (random_.Chance(1, 10)) last.generation_stamp += random_.Below(3) - 1;

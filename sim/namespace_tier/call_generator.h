@@ -95,6 +95,7 @@ class CallGenerator {
   uint64_t wall_ = 1'700'000'000'000;
   int32_t next_call_ = 0;
   uint64_t objects_ = 0;  // so many were stored; their number is their stamp
+  uint64_t objects_before_batch_ = 0;
   std::deque<ns::Command> recent_;
   // The present contents of the model, in path order.
   std::vector<Place> places_;
