@@ -15,6 +15,7 @@
 #include "cli/admin/cache_command.h"
 #include "cli/admin/fsck_command.h"
 #include "cli/admin/jfs_commands.h"
+#include "cli/admin/master_commands.h"
 #include "cli/common/complain.h"
 #include "cli/common/service.h"
 #include "cli/fs/fs_command.h"
@@ -177,6 +178,21 @@ std::vector<Command> FsCommands() {
   };
 }
 
+constexpr char kOldMastersHelp[] = "Peer addresses, as -listMasters prints them: host:port,…";
+constexpr char kNewMastersHelp[] =
+    "Peer addresses: host:port,…. Append =host:port to one whose client address has another host, "
+    "or another port than the leader's";
+
+Run DeclareChange(std::string_view name, const std::shared_ptr<MasterChange>& change, CLI::App* app,
+                  const ServiceFlags* flags) {
+  auto wait = Keep<uint64_t>();
+  *wait = 86400;
+  app->add_option("--wait", *wait, "Seconds to wait for the end; the change goes on afterwards")
+      ->check(CLI::Range(0, 1'000'000))
+      ->capture_default_str();
+  return [=] { return ChangeMasters(*flags, name, *change, *wait); };
+}
+
 std::vector<Command> JfsCommands() {
   return {
       {"metaStatus",
@@ -217,9 +233,53 @@ std::vector<Command> JfsCommands() {
        [](CLI::App* app, ServiceFlags* flags) -> Run {
          auto address = Keep<std::string>();
          app->add_option("address", *address,
-                         "The new leader, as in initial-conf: host:port; default: the most "
+                         "The new leader's peer address, host:port; default: the most "
                          "up-to-date follower");
          return [=] { return TransferLeadership(*flags, *address); };
+       }},
+      {"listMasters", "Prints the set of masters, and the progress of a change.",
+       [](CLI::App* app, ServiceFlags* flags) -> Run {
+         auto hdfs_site = Keep<bool>();
+         app->add_flag("--hdfs-site", *hdfs_site, "Print hdfs-site.xml for stock clients instead");
+         return [=] { return ListMasters(*flags, *hdfs_site); };
+       }},
+      {"addMaster",
+       "Adds masters while the cluster serves. Superusers only.\n"
+       "Start each with an empty directory and namespace.backend.raft.join. Safe to repeat.\n"
+       "Exit code 0: they have joined. 1: not yet, or refused with the reason.",
+       [](CLI::App* app, ServiceFlags* flags) {
+         auto change = Keep<MasterChange>();
+         app->add_option("NEW", change->add, kNewMastersHelp)->delimiter(',')->required();
+         app->add_flag("--learner", change->learners, "As read replicas, which never vote");
+         return DeclareChange("addMaster", change, app, flags);
+       }},
+      {"removeMaster",
+       "Removes masters while the cluster serves. Superusers only.\n"
+       "A leader first transfers leadership. A removed master ends by itself. Safe to repeat.\n"
+       "Exit code 0: they are removed. 1: not yet, or refused with the reason.",
+       [](CLI::App* app, ServiceFlags* flags) {
+         auto change = Keep<MasterChange>();
+         app->add_option("OLD", change->remove, kOldMastersHelp)->delimiter(',')->required();
+         return DeclareChange("removeMaster", change, app, flags);
+       }},
+      {"replaceMaster",
+       "Adds and removes masters in one change. Superusers only.\n"
+       "The old ones vote until the new ones have caught up. Safe to repeat.\n"
+       "Exit code 0: they are replaced. 1: not yet, or refused with the reason.",
+       [](CLI::App* app, ServiceFlags* flags) {
+         auto change = Keep<MasterChange>();
+         app->add_option("OLD", change->remove, kOldMastersHelp)->delimiter(',')->required();
+         app->add_option("--with", change->add, kNewMastersHelp)->delimiter(',')->required();
+         app->add_flag("--learner", change->learners, "The new ones never vote");
+         return DeclareChange("replaceMaster", change, app, flags);
+       }},
+      {"abortMasterChange",
+       "Aborts a change of the masters that cannot finish. Superusers only.\n"
+       "Masters that have no vote yet are removed again, and those that were to leave stay.",
+       [](CLI::App* app, ServiceFlags* flags) {
+         auto change = Keep<MasterChange>();
+         change->abort = true;
+         return DeclareChange("abortMasterChange", change, app, flags);
        }},
       {"metaDisable",
        "Disables the mirror. Superusers only.\n"

@@ -15,6 +15,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const absl::StatusOr<bool> more = decoder.Next(&response);
     if (!more.ok() || !*more) return 0;
     CHECK(!response.fatal || response.error.has_value());
+    if (const auto& masters = response.masters) {
+      CHECK(jfs::net::MasterSet::Decode(masters->Encode()) == masters);
+    }
     CHECK(response.body.empty() || !response.error.has_value());
   }
 }

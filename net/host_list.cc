@@ -84,7 +84,7 @@ bool IpNetwork::Contains(const IpAddress& other) const {
 }
 
 absl::StatusOr<HostList> ParseHostList(std::string_view text,
-                                       const std::vector<std::string>& masters) {
+                                       const std::shared_ptr<const MasterHosts>& masters) {
   HostList out;
   for (const absl::string_view part : absl::StrSplit(ToAbsl(text), ',')) {
     const std::string_view entry = ToStd(absl::StripAsciiWhitespace(part));
@@ -93,7 +93,7 @@ absl::StatusOr<HostList> ParseHostList(std::string_view text,
     } else if (entry == "local") {
       out.local = true;
     } else if (entry == "masters") {
-      for (const std::string& host : masters) AddHost(host, &out);
+      out.masters = masters;
     } else if (entry.find('/') != std::string_view::npos) {
       JFS_ASSIGN_OR_RETURN(const IpNetwork network, ParseNetwork(entry));
       out.networks.push_back(network);
@@ -105,6 +105,12 @@ absl::StatusOr<HostList> ParseHostList(std::string_view text,
                          "masters or *");
     }
   }
+  return out;
+}
+
+HostList ListOfHosts(const std::vector<std::string>& hosts) {
+  HostList out;
+  for (const std::string& host : hosts) AddHost(host, &out);
   return out;
 }
 

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,11 +31,14 @@ struct IpNetwork {
   bool operator==(const IpNetwork&) const = default;
 };
 
+class MasterHosts;
+
 struct HostList {
   bool everybody = false;
   bool local = false;  // loopback, and the addresses of this machine
   std::vector<IpNetwork> networks;
   std::vector<std::string> names;
+  std::shared_ptr<const MasterHosts> masters = nullptr;  // if the list has that word
 
   bool operator==(const HostList&) const = default;
 };
@@ -43,7 +47,9 @@ struct HostList {
 // host name, "local", "*", or "masters", which stands for the hosts in `masters`. InvalidArgument
 // names the wrong entry.
 absl::StatusOr<HostList> ParseHostList(std::string_view text,
-                                       const std::vector<std::string>& masters = {});
+                                       const std::shared_ptr<const MasterHosts>& masters = nullptr);
+// Returns the list of these names and addresses.
+HostList ListOfHosts(const std::vector<std::string>& hosts);
 
 }  // namespace jfs::net
 

@@ -6,6 +6,7 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
+#include "net/master_hosts.h"
 
 namespace jfs::net {
 namespace {
@@ -15,13 +16,25 @@ bool InNetwork(const std::string& network, const std::string& address) {
 }
 
 TEST(HostList, HasEveryKindOfEntry) {
-  const auto list = ParseHostList("local, masters ,edge-1,10.0.0.0/8", {"one", "10.1.1.1", "one"});
+  const auto masters = std::make_shared<MasterHosts>(std::vector<std::string>{"10.1.1.1"});
+  const auto list = ParseHostList("local, masters ,edge-1,11.0.0.0/8", masters);
   ASSERT_TRUE(list.ok()) << list.status();
   EXPECT_TRUE(list->local);
   EXPECT_FALSE(list->everybody);
-  EXPECT_THAT(list->names, testing::ElementsAre("one", "edge-1"));
-  EXPECT_EQ(list->networks.size(), 2u);
+  EXPECT_THAT(list->names, testing::ElementsAre("edge-1"));
+  EXPECT_EQ(list->networks.size(), 1u);
+  EXPECT_EQ(list->masters, masters);
   EXPECT_TRUE(ParseHostList("a,*")->everybody);
+}
+
+TEST(HostList, TheMastersFollowTheirSet) {
+  const auto masters = std::make_shared<MasterHosts>(std::vector<std::string>{"10.1.1.1"});
+  const TrustedHosts trusted(*ParseHostList("masters", masters));
+  EXPECT_TRUE(trusted.Contains("10.1.1.1"));
+  EXPECT_FALSE(trusted.Contains("10.1.1.2"));
+  masters->Set({"10.1.1.2"});
+  EXPECT_FALSE(trusted.Contains("10.1.1.1"));
+  EXPECT_TRUE(trusted.Contains("10.1.1.2"));
 }
 
 TEST(HostList, NetworksEndAtTheirBit) {

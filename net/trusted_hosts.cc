@@ -16,6 +16,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "net/event_loop.h"
+#include "net/master_hosts.h"
 #include "net/socket.h"
 #include "spdlog/spdlog.h"
 
@@ -131,6 +132,7 @@ TrustedHosts::TrustedHosts(HostList list) : TrustedHosts(std::move(list), Option
 TrustedHosts::TrustedHosts(HostList list, Options options)
     : shared_(std::make_shared<Shared>(std::move(list), std::move(options))) {
   const HostList& hosts = shared_->list;
+  if (hosts.masters != nullptr) (void)hosts.masters->complete();  // begins the look-ups
   if (hosts.local) shared_->own = ListOwnAddresses().value_or(std::vector<IpAddress>());
   shared_->complete = hosts.everybody || hosts.names.empty();
   if (hosts.everybody || (!hosts.local && hosts.names.empty())) return;
@@ -151,6 +153,7 @@ bool TrustedHosts::Contains(std::string_view text) const {
   const std::optional<IpAddress> address = ParseIpAddress(text);
   if (!address.has_value()) return false;
   if (list.local && IsLoopback(*address)) return true;
+  if (list.masters != nullptr && list.masters->Contains(text)) return true;
   for (const IpNetwork& network : list.networks) {
     if (network.Contains(*address)) return true;
   }
@@ -165,6 +168,9 @@ bool TrustedHosts::Contains(std::string_view text) const {
   return false;
 }
 
-bool TrustedHosts::complete() const { return shared_->complete; }
+bool TrustedHosts::complete() const {
+  const auto& masters = shared_->list.masters;
+  return shared_->complete && (masters == nullptr || masters->complete());
+}
 
 }  // namespace jfs::net

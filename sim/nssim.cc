@@ -126,6 +126,10 @@ void AddExhaustOptions(CLI::App* app, Arguments* in) {
   app->add_option("--commands", bound.commands)->check(few);
   app->add_option("--crashes", bound.crashes)->check(few);
   app->add_option("--duplicates", bound.duplicates, "messages that arrive twice")->check(few);
+  app->add_option("--lost-disks", bound.lost_disks)->check(few);
+  app->add_option("--joining", bound.joining, "more masters, which are about to get their votes")
+      ->check(CLI::Range(0, 3));
+  app->add_option("--leaving", bound.leaving, "masters that are about to be removed")->check(few);
   app->add_option("--link-messages", bound.link_messages, "under way from one master to another")
       ->check(CLI::Range(1, 20));
   app->add_flag("--instant-disks", bound.instant_disks, "each write ends at once");

@@ -26,6 +26,7 @@ namespace {
 
 constexpr char kLockFile[] = "LOCK";
 constexpr char kIdentityFile[] = "IDENTITY";
+constexpr char kNumberFile[] = "NUMBER";
 constexpr char kPlaceFile[] = "PLACE";
 constexpr char kRestoringFile[] = "RESTORING";
 constexpr char kMagicLine[] = "jindofs-namespace-meta-dir";
@@ -57,8 +58,10 @@ bool ParseLine(absl::string_view line, absl::string_view prefix, uint64_t* value
   return absl::ConsumePrefix(&line, prefix) && absl::SimpleAtoi(line, value);
 }
 
-absl::Status CheckIdentity(const std::string& path, const std::string& content, NodeId node) {
-  const std::string file = os::JoinPath(path, kIdentityFile);
+// Returns the node that the file `name` of the directory has. NotFound if there is no such file.
+absl::StatusOr<NodeId> ReadIdentity(const std::string& path, const char* name) {
+  const std::string file = os::JoinPath(path, name);
+  JFS_ASSIGN_OR_RETURN(const std::string content, os::ReadSmallFile(file, kMaxIdentityBytes));
   const std::vector<absl::string_view> lines = absl::StrSplit(content, '\n');
   if (lines[0] != kMagicLine) {
     return absl::FailedPreconditionError(
@@ -80,18 +83,10 @@ absl::Status CheckIdentity(const std::string& path, const std::string& content, 
       content != EncodeIdentity(NodeId(found))) {
     return absl::DataLossError(
         absl::StrCat(file,
-                     " is corrupt: it does not match its own checksum. If this is the disk of "
-                     "node ",
-                     node.value,
-                     ", restore the file from another copy; else empty the directory to join with "
-                     "an empty disk."));
+                     " is corrupt: it does not match its own checksum. Restore the file from a "
+                     "copy of this directory, or empty the directory to join with an empty disk."));
   }
-  if (NodeId(found) != node) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(path, " belongs to node ", found, ", but this is node ", node.value,
-                     ": check namespace.meta-dir and namespace.backend.raft.hostname."));
-  }
-  return absl::OkStatus();
+  return NodeId(found);
 }
 
 // Returns the process id that the holder of the lock has written to the file, or 0 if it cannot be
@@ -197,6 +192,24 @@ absl::Status MetaDirectory::LookAtPlace() {
   return absl::IsResourceExhausted(renewed) ? absl::OkStatus() : renewed;
 }
 
+absl::StatusOr<NodeId> MetaDirectory::ReadNumber(const std::string& path) {
+  absl::StatusOr<NodeId> number = ReadIdentity(path, kNumberFile);
+  if (absl::IsNotFound(number.status())) return NodeId{};
+  return number;
+}
+
+absl::Status MetaDirectory::KeepNumber(NodeId node) {
+  if (node == kept_number_) return absl::OkStatus();
+  JFS_RETURN_IF_ERROR(os::ReplaceFile(path_, kNumberFile, EncodeIdentity(node)));
+  kept_number_ = node;
+  return absl::OkStatus();
+}
+
+bool MetaDirectory::HasLog(const std::string& path) {
+  std::error_code error;
+  return !std::filesystem::is_empty(os::JoinPath(path, "log"), error) && !error;
+}
+
 absl::Status MetaDirectory::BeginRestore() {
   JFS_RETURN_IF_ERROR(os::ReplaceFile(path_, kRestoringFile, "see namespaced --restore\n"));
   restoring_ = true;
@@ -226,10 +239,14 @@ absl::StatusOr<std::unique_ptr<MetaDirectory>> MetaDirectory::Open(const std::st
   }
   JFS_ASSIGN_OR_RETURN(os::UniqueFd lock, Lock(path));
 
-  absl::StatusOr<std::string> identity =
-      os::ReadSmallFile(os::JoinPath(path, kIdentityFile), kMaxIdentityBytes);
+  const absl::StatusOr<NodeId> identity = ReadIdentity(path, kIdentityFile);
+  JFS_ASSIGN_OR_RETURN(const NodeId kept, ReadNumber(path));
   if (identity.ok()) {
-    JFS_RETURN_IF_ERROR(CheckIdentity(path, *identity, node));
+    if (kept == NodeId{} && *identity != node) {
+      return absl::FailedPreconditionError(absl::StrCat(
+          path, " belongs to node ", identity->value, ", but this is node ", node.value,
+          ": check namespace.meta-dir and namespace.backend.raft.hostname."));
+    }
   } else if (absl::IsNotFound(identity.status())) {
     JFS_ASSIGN_OR_RETURN(const std::string foreign, Foreign(path));
     if (!foreign.empty()) {
@@ -243,6 +260,8 @@ absl::StatusOr<std::unique_ptr<MetaDirectory>> MetaDirectory::Open(const std::st
   }
 
   std::unique_ptr<MetaDirectory> directory(new MetaDirectory(path, std::move(lock)));
+  directory->first_number_ = identity.value_or(node);
+  directory->kept_number_ = kept;
   directory->restoring_ = access(os::JoinPath(path, kRestoringFile).c_str(), F_OK) == 0;
   if (directory->restoring_ && use == Use::kRun) {
     return absl::FailedPreconditionError(

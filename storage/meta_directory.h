@@ -35,6 +35,16 @@ class MetaDirectory {
   static absl::StatusOr<std::unique_ptr<MetaDirectory>> Open(const std::string& path, NodeId node,
                                                              Use use = Use::kRun);
 
+  // Once the set of masters has changed, a master's number is no longer its place in initial-conf.
+  // The directory then keeps it, and Open does not compare `node`. ReadNumber returns NodeId{} if
+  // it keeps none. KeepNumber is durable.
+  static absl::StatusOr<NodeId> ReadNumber(const std::string& path);
+  absl::Status KeepNumber(NodeId node);
+  // The number that the files of the log bear: the one under which the directory was first opened.
+  NodeId first_number() const { return first_number_; }
+  // Returns whether a master has begun a log in the directory.
+  static bool HasLog(const std::string& path);
+
   // A restore begins and ends with these. In between, no master runs on the directory. Both are
   // durable.
   absl::Status BeginRestore();
@@ -60,6 +70,8 @@ class MetaDirectory {
 
   std::string path_;
   os::UniqueFd lock_;  // flock: released when this object, or the process, ends
+  NodeId first_number_;
+  NodeId kept_number_;
   bool restoring_ = false;
   bool copied_ = false;
 };

@@ -37,7 +37,7 @@ MasterAnswer<Response> AskOne(const ServiceFlags& flags, const net::HostPort& ma
     out.trouble = std::string(reached.message());
     return out;
   }
-  rpc::IpcClient::Options options = ClientOptions(flags, {master});
+  rpc::IpcClient::Options options = OptionsForOnly(flags, master);
   options.connect_timeout = timeout;
   options.answer_timeout = timeout;
   options.give_up_after = timeout;

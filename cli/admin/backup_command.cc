@@ -83,7 +83,7 @@ class DownloadProgress {
 class RemoteBackup {
  public:
   RemoteBackup(const ServiceFlags& flags, HostPort master)
-      : flags_(flags), master_(std::move(master)), client_(ClientOptions(flags, {master_})) {}
+      : flags_(flags), master_(std::move(master)), client_(OptionsForOnly(flags, master_)) {}
 
   const HostPort& master() const { return master_; }
 

@@ -75,12 +75,32 @@ void NumberMasters(std::vector<StatusAnswer>* answers) {
   }
 }
 
+std::string OwnFieldOf(const ::jfs::jindo::MetaStatusResponseProto& status, std::string_view name) {
+  for (const MasterStatusProto& master : status.masters()) {
+    if (master.node() != status.answeredby()) continue;
+    for (const auto& field : master.fields()) {
+      if (field.name() == name) return field.value();
+    }
+  }
+  return "";
+}
+
+const StatusAnswer* NewestOf(const std::vector<StatusAnswer>& answers) {
+  const auto rank = [](const StatusAnswer& answer) {
+    uint64_t revision = 0;
+    if (!answer.response.has_value()) return revision;
+    return absl::SimpleAtoi(OwnFieldOf(*answer.response, "revision"), &revision) ? revision + 1 : 1;
+  };
+  const auto newest = std::ranges::max_element(answers, {}, rank);
+  return newest != answers.end() && newest->response.has_value() ? &*newest : nullptr;
+}
+
 std::vector<MasterLine> ViewOf(const std::vector<StatusAnswer>& answers) {
   std::map<uint32_t, MasterLine> lines;
-  // First collect the masters that anyone knows of. Then each master's own answer counts.
-  for (const StatusAnswer& answer : answers) {
-    if (!answer.response.has_value()) continue;
-    for (const MasterStatusProto& master : answer.response->masters()) {
+  // First collect the masters of the newest set. Then each master's own answer counts.
+  if (const StatusAnswer* const newest = NewestOf(answers)) {
+    for (const MasterStatusProto& master : newest->response->masters()) {
+      if (master.role() == "REMOVED") continue;
       lines.try_emplace(
           master.node(),
           MasterLine{.node = master.node(), .role = kUnreachable, .address = master.address()});
@@ -89,7 +109,8 @@ std::vector<MasterLine> ViewOf(const std::vector<StatusAnswer>& answers) {
   for (const StatusAnswer& answer : answers) {
     if (!answer.response.has_value()) continue;
     for (const MasterStatusProto& master : answer.response->masters()) {
-      if (master.node() != answer.response->answeredby()) continue;
+      if (master.node() != answer.response->answeredby() || !lines.contains(master.node()))
+        continue;
       MasterLine& line = lines.at(master.node());
       line.role = master.role();
       AddFields(master, &line);
@@ -104,7 +125,7 @@ std::vector<MasterLine> ViewOf(const std::vector<StatusAnswer>& answers) {
     for (const StatusAnswer& answer : answers) {
       if (!answer.response.has_value() || answer.response->answeredby() != leader_node) continue;
       for (const MasterStatusProto& master : answer.response->masters()) {
-        if (master.node() == leader_node) continue;
+        if (master.node() == leader_node || !lines.contains(master.node())) continue;
         MasterLine& line = *std::find_if(
             out.begin(), out.end(), [&](const MasterLine& l) { return l.node == master.node(); });
         if (line.role == kUnreachable && master.role() != kUnreachable) {
@@ -181,7 +202,7 @@ const MasterLine* LeaderOf(const std::vector<MasterLine>& lines) {
 ClusterHealth HealthOf(const std::vector<MasterLine>& lines) {
   if (LeaderOf(lines) == nullptr) return kNoLeader;
   const bool all = std::all_of(lines.begin(), lines.end(), [](const MasterLine& line) {
-    return line.role == "LEADER" || line.role == "FOLLOWER";
+    return line.role == "LEADER" || line.role == "FOLLOWER" || line.role == "OBSERVER";
   });
   return all ? kAllFine : kMasterMissing;
 }

@@ -35,6 +35,11 @@ struct MasterLine {
 // Changes nothing for other masters.
 void NumberMasters(std::vector<StatusAnswer>* answers);
 
+// Returns what the master that has answered says about itself, or an empty string.
+std::string OwnFieldOf(const ::jfs::jindo::MetaStatusResponseProto& status, std::string_view name);
+// Returns the first answer with the newest set of masters, or null if nobody has answered.
+const StatusAnswer* NewestOf(const std::vector<StatusAnswer>& answers);
+
 // Returns one line for each master. A line has what the master says about itself, and what the
 // leader adds. A master that did not answer is UNREACHABLE, even if others know more about it.
 std::vector<MasterLine> ViewOf(const std::vector<StatusAnswer>& answers);

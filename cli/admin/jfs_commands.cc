@@ -285,9 +285,16 @@ int StateHash(const ServiceFlags& flags, uint64_t wait_seconds) {
   // The hash covers all rows, so a large state takes some time.
   const Duration timeout = 60 * kSecond;
   const Micros deadline = EventLoop::Now() + wait_seconds * kSecond;
+  std::vector<HostPort> masters = service->masters;
+  const std::vector<StatusAnswer> statuses = AskStatus(flags, *service);
+  if (const StatusAnswer* const newest = NewestOf(statuses);
+      newest != nullptr && !OwnFieldOf(*newest->response, "revision").empty()) {
+    masters =
+        net::ParseAddresses(OwnFieldOf(*newest->response, kClientAddressesField)).value_or(masters);
+  }
   while (true) {
     const auto answers = AskAll<::jfs::jindo::StateHashResponseProto>(
-        flags, service->masters, "stateHash", ::jfs::jindo::StateHashRequestProto(),
+        flags, masters, "stateHash", ::jfs::jindo::StateHashRequestProto(),
         std::min(timeout, wait_seconds == 0 ? kAskTimeout : wait_seconds * kSecond));
     const HashVerdict verdict = Compare(answers);
     if (verdict == HashVerdict::kNotComparable && EventLoop::Now() < deadline) {

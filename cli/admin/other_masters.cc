@@ -15,20 +15,9 @@ using StatusResponse = ::jfs::jindo::MetaStatusResponseProto;
 // Each master is asked by a thread of its own.
 constexpr size_t kMostMasters = 64;
 
-// Returns what the master that has answered says about itself, or an empty string.
-std::string GetOwnField(const StatusResponse& status, std::string_view name) {
-  for (const auto& master : status.masters()) {
-    if (master.node() != status.answeredby()) continue;
-    for (const auto& field : master.fields()) {
-      if (field.name() == name) return field.value();
-    }
-  }
-  return "";
-}
-
 // Returns the client addresses of all masters in their order, or none if the answer makes no sense.
 std::vector<net::HostPort> ListClientAddresses(const StatusResponse& status, uint16_t asked_port) {
-  if (auto told = net::ParseAddresses(GetOwnField(status, kClientAddressesField)); told.ok()) {
+  if (auto told = net::ParseAddresses(OwnFieldOf(status, kClientAddressesField)); told.ok()) {
     return *std::move(told);
   }
   // The master is older, or has no jfs.namespace.server.rpc-address. Masters on different machines
@@ -49,8 +38,12 @@ bool HasLeader(const std::vector<StatusAnswer>& answers) {
 
 // Returns whether `other` comes from the master with the number `node` in the cluster of `first`.
 bool IsMasterOf(const StatusResponse& first, uint32_t node, const StatusResponse& other) {
-  return other.answeredby() == node &&
-         std::equal(first.masters().begin(), first.masters().end(), other.masters().begin(),
+  if (other.answeredby() != node) return false;
+  // Their sets may differ for a moment.
+  if (!OwnFieldOf(first, "revision").empty()) {
+    return OwnFieldOf(first, "cluster") == OwnFieldOf(other, "cluster");
+  }
+  return std::equal(first.masters().begin(), first.masters().end(), other.masters().begin(),
                     other.masters().end(),
                     [](const auto& a, const auto& b) { return a.address() == b.address(); });
 }
@@ -60,14 +53,13 @@ bool IsMasterOf(const StatusResponse& first, uint32_t node, const StatusResponse
 std::vector<StatusAnswer> AskWholeCluster(const std::vector<net::HostPort>& given,
                                           const AskForStatus& ask) {
   std::vector<StatusAnswer> answers = ask(given);
-  const auto answered = std::find_if(answers.begin(), answers.end(), [](const StatusAnswer& one) {
-    return one.response.has_value();
-  });
-  if (answered == answers.end()) return answers;
+  const StatusAnswer* const answered = NewestOf(answers);
+  if (answered == nullptr) return answers;
   const StatusResponse first = *answered->response;
   const std::vector<net::HostPort> all =
-      ListClientAddresses(first, given[static_cast<size_t>(answered - answers.begin())].port);
-  if (all.size() <= given.size() || all.size() > kMostMasters) return answers;
+      ListClientAddresses(first, given[static_cast<size_t>(answered - answers.data())].port);
+  const bool changed = !OwnFieldOf(first, "revision").empty();
+  if ((all.size() <= given.size() && !changed) || all.size() > kMostMasters) return answers;
   // With the backend ots, masters have no numbers. So nothing says which of them have answered.
   if (first.answeredby() == 0) {
     std::vector<StatusAnswer> of_all = ask(all);
@@ -80,13 +72,14 @@ std::vector<StatusAnswer> AskWholeCluster(const std::vector<net::HostPort>& give
   }
   std::vector<net::HostPort> missing;
   std::vector<uint32_t> nodes;
-  for (uint32_t node = 1; node <= all.size(); ++node) {
+  for (size_t i = 0; i < std::min<size_t>(all.size(), first.masters_size()); ++i) {
+    const uint32_t node = first.masters(static_cast<int>(i)).node();
     const bool asked = std::any_of(answers.begin(), answers.end(), [&](const StatusAnswer& one) {
       return one.response.has_value() ? one.response->answeredby() == node
-                                      : one.client_address == all[node - 1].ToString();
+                                      : one.client_address == all[i].ToString();
     });
     if (asked) continue;
-    missing.push_back(all[node - 1]);
+    missing.push_back(all[i]);
     nodes.push_back(node);
   }
   std::vector<StatusAnswer> more = ask(missing);

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <map>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <utility>
 
@@ -11,6 +14,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "net/comma_list.h"
+#include "net/master_list.h"
 #include "net/security/kerberos.h"
 #include "os/system_names.h"
 #include "server/daemon/exposure.h"
@@ -136,6 +140,16 @@ absl::StatusOr<AuthSettings> ReadAuthSettings(const ServiceFlags& flags) {
   return out;
 }
 
+// All connections of a command share what one of them has learned.
+std::shared_ptr<net::MasterList> SharedListOf(const std::vector<net::HostPort>& configured) {
+  static std::mutex mutex;
+  static auto& lists = *new std::map<std::vector<net::HostPort>, std::shared_ptr<net::MasterList>>;
+  const std::lock_guard lock(mutex);
+  std::shared_ptr<net::MasterList>& list = lists[configured];
+  if (list == nullptr) list = std::make_shared<net::MasterList>(configured);
+  return list;
+}
+
 }  // namespace
 
 absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
@@ -193,11 +207,18 @@ rpc::IpcClient::Options ClientOptions(const ServiceFlags& flags,
                               // client would notice the new leader late.
                               .backoff_max = 200 * kMillisecond,
                               .give_up_after = flags.timeout_seconds * kSecond};
+  out.masters = SharedListOf(out.addresses);
   const absl::StatusOr<AuthSettings> auth = ReadAuthSettings(flags);
   out.usable = auth.status();
   if (!auth.ok()) return out;
   out.user = auth->user;
   if (auth->kerberos.has_value()) out.sasl = security::StartKerberos(*auth->kerberos);
+  return out;
+}
+
+rpc::IpcClient::Options OptionsForOnly(const ServiceFlags& flags, const net::HostPort& master) {
+  rpc::IpcClient::Options out = ClientOptions(flags, {master});
+  out.pinned = true;
   return out;
 }
 

@@ -49,6 +49,8 @@ std::string UserName(const ServiceFlags& flags);
 // Reads in the configuration whether to use Kerberos, also if the flags name the masters.
 rpc::IpcClient::Options ClientOptions(const ServiceFlags& flags,
                                       std::vector<net::HostPort> masters);
+// That client follows the set of masters. This one talks to `master` alone.
+rpc::IpcClient::Options OptionsForOnly(const ServiceFlags& flags, const net::HostPort& master);
 
 // A path, and the masters of its namespace.
 struct ServedPath {

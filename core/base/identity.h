@@ -7,7 +7,8 @@
 
 namespace jfs {
 
-// Number of a master in the initial configuration, from 1. NodeId{} means "none".
+// Number of a master, from 1: its place in the initial configuration, or the next unused number if
+// it was added later. NodeId{} means "none".
 using NodeId = StrongInt<struct NodeIdTag>;
 
 // Identifies a master's disk. It is a random number, drawn at the first start on an empty disk and

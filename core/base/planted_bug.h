@@ -45,6 +45,13 @@ enum class PlantedBug : uint8_t {
   kR36LogStaysBehindState,      // a log that is behind the state is not restarted
   kR37OldMembersInState,        // a rescued state still names the old members
   kR38RestoreRepeatsIds,        // two restores give out the same ids
+  kR39SingleServerChange,       // a change of one voter needs no joint quorum and no own commit
+  kR40PendingChangeIgnored,     // until a change is committed, only the old voters count
+  kR41RepliesTeachNoCommit,     // a candidate does not learn from replies what is committed
+  kR42LeaderRemovesItself,      // a leader gives up its vote without a leadership transfer
+  kR43LearnerCounts,            // learners are part of the quorum
+  kR44RemovedMasterCampaigns,   // a master that has lost its vote stands for election
+  kR45LearnerDoesNotVote,       // a master that does not know of its promotion grants no vote
   kN01RenameCycle,              // rename does not check whether the target is below the source
   kN02RetryAppliedTwice,        // a retried call is executed again
   kN03RenameMiscounts,          // a rename that replaces a target leaves wrong counts

@@ -24,6 +24,8 @@ class ClockAgreement {
   // Takes what the clock of another master shows now.
   void Hear(NodeId from, WallMillis wall, Micros now);
 
+  void Forget(NodeId node) { heard_.erase(node); }
+
   // Returns the time in the middle of `own` and the clocks that were heard lately. If none was, it
   // uses what all of them showed when they were last heard, plus the time since. Of an even
   // number, the earlier one of the two in the middle counts: time that stands still does less harm

@@ -20,6 +20,7 @@
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 #include "core/ots/retrying_call.h"
+#include "core/raft/reconfiguration.h"
 #include "core/raft/types.h"
 
 // Everything that goes into and comes out of one master. Effects that take time are *jobs* with
@@ -158,6 +159,13 @@ struct TransferLeadership {
   NodeId to;
 };
 
+// An operator changes the set of masters. The answer is kReply once the change has begun or is
+// refused for good, with ClientReply::change. Not for a master with Config::journal.
+struct ChangeMasters {
+  CallHandle call;
+  raft::ChangeRequest request;
+};
+
 // Somebody outside the Raft group has seen this position of the cluster (rollback_guard.h).
 struct PositionSeen {
   ns::Position position;
@@ -167,7 +175,7 @@ struct PositionSeen {
 using Input = std::variant<Tick, PeerPayload, DiskDone, ClientCommand, ClientRead, RenewLeases,
                            StateFlushed, CheckpointTaken, CheckpointRead, StagingPrepared,
                            StagedWritten, StagedInstalled, StoreFailed, MirrorAnswered, DiskSpace,
-                           Drain, TransferLeadership, PositionSeen, CancelCommands>;
+                           Drain, TransferLeadership, PositionSeen, CancelCommands, ChangeMasters>;
 
 // ---- Outputs ----
 
@@ -260,6 +268,7 @@ struct ClientReply {
   bool by_lease = false;
   // A read that was answered without the leader. It is as new as ClientRead::seen, or newer.
   bool by_follower = false;
+  absl::Status change = {};  // why ChangeMasters is refused. Aborted: the revision is stale
 };
 
 struct Output {
@@ -272,7 +281,8 @@ struct Output {
   // Not OK: this run of the process is over; nothing more may leave. The message says what, where
   // and what to do.
   absl::Status fatal;
-  bool drained = false;
+  bool drained = false;       // also some time after this master was removed
+  bool reconfigured = false;  // the set of masters has changed
   Micros next_deadline = kNever;
 };
 

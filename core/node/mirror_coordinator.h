@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/identity.h"
@@ -71,6 +72,14 @@ class MirrorCoordinator {
  public:
   MirrorCoordinator(const MirrorConfig& config, NodeId self, std::vector<NodeId> members,
                     JobTokens* tokens, PlantedBugs bugs);
+
+  // Takes the masters that can lead, and must therefore agree on the settings, from the next term
+  // on.
+  void SetVoters(std::vector<NodeId> voters) { members_ = std::move(voters); }
+  // Returns whether this master leads, and has heard that `other` would write another mirror.
+  bool HasOtherDestination(NodeId other, Micros now) const {
+    return agreement_.has_value() && agreement_->HasOtherDestination(other, now, destination_);
+  }
 
   // A master says how it is configured.
   void OnSetting(NodeId from, const MirrorSetting& setting, Micros now);
@@ -138,7 +147,7 @@ class MirrorCoordinator {
   const MirrorConfig& config_;
   const uint64_t destination_;  // see MirrorSetting
   const NodeId self_;
-  const std::vector<NodeId> members_;
+  std::vector<NodeId> members_;
   JobTokens* const tokens_;
   const PlantedBugs bugs_;
 

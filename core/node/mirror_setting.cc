@@ -67,11 +67,16 @@ MirrorAgreement::Verdict MirrorAgreement::Check(Micros now, bool may_miss_one) c
 
 NodeId MirrorAgreement::FindOtherDestination(Micros now, uint64_t destination) const {
   for (const auto& [member, heard] : heard_) {
-    const uint64_t other = heard.setting.destination;
-    if (destination != 0 && other != 0 && other != destination && now <= heard.at + kFresh)
-      return member;
+    if (HasOtherDestination(member, now, destination)) return member;
   }
   return {};
+}
+
+bool MirrorAgreement::HasOtherDestination(NodeId member, Micros now, uint64_t destination) const {
+  const auto heard = heard_.find(member);
+  if (heard == heard_.end() || now > heard->second.at + kFresh) return false;
+  const uint64_t other = heard->second.setting.destination;
+  return destination != 0 && other != 0 && other != destination;
 }
 
 }  // namespace jfs::node

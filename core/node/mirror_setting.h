@@ -52,6 +52,7 @@ class MirrorAgreement {
   Verdict Check(Micros now, bool may_miss_one) const;
   // Returns a master that has another destination, or NodeId{}. 0 differs from none.
   NodeId FindOtherDestination(Micros now, uint64_t destination) const;
+  bool HasOtherDestination(NodeId member, Micros now, uint64_t destination) const;
 
  private:
   struct Heard {

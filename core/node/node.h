@@ -25,8 +25,8 @@
 namespace jfs::node {
 
 struct Config {
-  // The caller sets raft.self and raft.initial_members. The node reads raft.incarnation from its
-  // disk.
+  // The caller sets raft.self, raft.initial_members, raft.joins and raft.address. The node reads
+  // raft.incarnation from its disk.
   raft::Config raft;
   // log.identity.incarnation is a new random number. It is used only on an empty disk.
   log::Options log;
@@ -67,6 +67,8 @@ struct Config {
   uint32_t snapshot_chunks_in_flight = 4;
   Duration snapshot_retry = 2 * kSecond;     // without an answer from the follower
   Duration snapshot_timeout = 60 * kSecond;  // without progress: give up
+  // A removed master ends after this time. Until then, clients learn the new set from it.
+  Duration removal_delay = 10 * kSecond;
   Duration idle_watermark_delay = 200 * kMillisecond;
   Duration advance_interval = 5 * kSecond;
   Duration finish_deletes_interval = 5 * kMillisecond;
@@ -96,6 +98,7 @@ struct NodeStatus {
   bool serving = false;         // leader, ready, namespaces present
   bool observes = false;        // as a follower, it answers reads whenever its state allows
   bool rolled_back = false;     // as the leader, it knows that this is the cause of safe mode
+  NodeId misconfigured;         // a new master that gets no vote, because it has another mirror
   raft::EntryId state_durable;  // persisted state
   uint64_t log_bytes = 0;
   uint64_t snapshots_sent = 0, snapshots_installed = 0;

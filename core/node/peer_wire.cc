@@ -89,20 +89,24 @@ absl::Status CheckHello(const PeerHello& ours, const PeerHello& theirs) {
     return absl::FailedPreconditionError(
         absl::StrCat("peer ", theirs.from.value, " wants to talk to master ", theirs.to.value,
                      ", this is master ", ours.from.value,
-                     ": compare the order and addresses of raft.initial-conf on both"));
+                     theirs.configuration_hash == 0
+                         ? ": if this master is new or has lost its disk, it needs an empty "
+                           "directory and namespace.backend.raft.join"
+                         : ": compare the order and addresses of raft.initial-conf on both"));
   }
   if (theirs.from == ours.from) {
     return absl::FailedPreconditionError(
         absl::StrCat("peer claims to be master ", theirs.from.value,
                      ", which is this one: two masters have the same raft.hostname"));
   }
-  if (theirs.configuration_hash != ours.configuration_hash) {
+  const bool formed = theirs.cluster != ClusterId{} && ours.cluster != ClusterId{};
+  if (!formed && theirs.configuration_hash != 0 && ours.configuration_hash != 0 &&
+      theirs.configuration_hash != ours.configuration_hash) {
     return absl::FailedPreconditionError(
         absl::StrCat("master ", theirs.from.value,
                      " was configured with another raft.initial-conf: make them equal"));
   }
-  if (theirs.cluster != ClusterId{} && ours.cluster != ClusterId{} &&
-      theirs.cluster != ours.cluster) {
+  if (formed && theirs.cluster != ours.cluster) {
     return absl::FailedPreconditionError(absl::StrCat(
         "master ", theirs.from.value, " belongs to cluster ", absl::Hex(theirs.cluster.value),
         ", this one to ", absl::Hex(ours.cluster.value),

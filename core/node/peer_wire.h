@@ -31,7 +31,8 @@ struct PeerHello {
   Incarnation incarnation;
   ClusterId cluster;  // ClusterId{}: not formed yet
   Lane lane = Lane::kControl;
-  // Hash of the sorted list of masters. Peers with different lists must not talk to each other.
+  // Hash of the sorted initial list of masters. A master that is not formed must not talk to one
+  // with another list. Zero: the set of masters was changed, and that list means nothing.
   uint64_t configuration_hash = 0;
 };
 

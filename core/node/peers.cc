@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 namespace jfs::node {
 namespace {
@@ -16,6 +17,20 @@ Lane LaneOf(const raft::Message& message) {
 }
 
 }  // namespace
+
+void Peers::SetMembers(const raft::Membership& membership) {
+  members_ = membership;
+  alone_ = membership.voters() == std::vector{config_.raft.self};
+  std::erase_if(levels_, [&](const auto& peer) {
+    if (!membership.WasRemoved(peer.first)) return false;
+    clocks_.Forget(peer.first);
+    return true;
+  });
+}
+
+void Peers::OnFeatureLevel(Micros now, NodeId from, uint64_t level) {
+  if (!members_.WasRemoved(from)) levels_[from] = {level, now};
+}
 
 NodeId Peers::FindTooOld(Micros now, uint64_t needed, uint64_t reached) const {
   if (needed <= std::max(reached, ns::kRecoveryFeatureLevel)) return {};
@@ -42,9 +57,7 @@ void Peers::OnClock(Micros now, NodeId from, WallMillis wall, bool warn, Output*
   }
 }
 
-bool Peers::time_confirmed() const {
-  return config_.raft.initial_members.size() == 1 || !clocks_.alone();
-}
+bool Peers::time_confirmed() const { return alone_ || !clocks_.alone(); }
 
 void Peers::SendRaft(Micros now, const raft::Message& message, raft::LogIndex applied,
                      Output* out) {

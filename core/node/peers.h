@@ -19,9 +19,17 @@ class Peers {
   static constexpr Duration kOldMasterTimeout = 60 * kSecond;
 
   // `config` must outlive this object.
-  explicit Peers(const Config& config) : config_(config), clocks_(config.raft.self) {}
+  explicit Peers(const Config& config)
+      : config_(config),
+        clocks_(config.raft.self),
+        alone_(!config.raft.joins && config.raft.initial_members.size() == 1) {}
 
-  void OnFeatureLevel(Micros now, NodeId from, uint64_t level) { levels_[from] = {level, now}; }
+  // Call it when the cluster is formed, and whenever its configuration has changed.
+  void SetMembers(const raft::Membership& membership);
+  // Returns whether no other master can lead.
+  bool alone() const { return alone_; }
+
+  void OnFeatureLevel(Micros now, NodeId from, uint64_t level);
   // Returns a master that could not apply a command of level `needed`, or NodeId{}. If the state
   // (at level `reached`) has that level already, such a master is lost anyway and is ignored.
   NodeId FindTooOld(Micros now, uint64_t needed, uint64_t reached) const;
@@ -30,7 +38,7 @@ class Peers {
   void SetOwnClock(Micros now, WallMillis wall);
   // Takes the clock of a peer. With `warn`, reports clock skew.
   void OnClock(Micros now, NodeId from, WallMillis wall, bool warn, Output* out);
-  // Returns whether this is the only master, or has heard the clock of another one.
+  // Returns whether this master is alone, or has heard the clock of another one.
   bool time_confirmed() const;
   // Returns the timestamp for changes; zero until the time is confirmed.
   WallMillis wall() const { return wall_; }
@@ -55,6 +63,8 @@ class Peers {
   const Config& config_;
   std::map<NodeId, Level> levels_;
   ClockAgreement clocks_;
+  bool alone_;
+  raft::Membership members_;
   WallMillis own_wall_;
   WallMillis wall_;
   std::map<NodeId, Micros> clock_sent_at_;

@@ -10,6 +10,7 @@
 #include "core/base/overload.h"
 #include "core/base/random.h"
 #include "core/base/status_macros.h"
+#include "core/node/change_text.h"
 
 namespace jfs::node {
 namespace {
@@ -87,7 +88,9 @@ Output RaftNode::Start(Micros now) {
   absl::StatusOr<std::optional<AppliedRow>> row = applier_.Open();
   if (row.ok()) {
     opened_ = *std::move(row);
-  } else if (OthersCanReplace(row.status())) {
+  } else if (absl::IsDataLoss(row.status()) && !config_.mirror.whole() &&
+             !config_.bugs.Has(PlantedBug::kN29CorruptionEndsMaster)) {
+    // Only the log tells whether there are other masters.
     state_request_.emplace(config_.raft.self, std::string(row.status().message()), now_);
   } else {
     StopOnError(WithoutReplacement(row.status()));
@@ -114,11 +117,13 @@ absl::StatusOr<Startup> RaftNode::PlanStartup(const std::optional<AppliedRow>& r
       config_.mirror.whole() && row.has_value() ? GoOnAfter(*row) : DecideStartup(recovered, row);
   if (!startup.ok()) return startup;
   raft::Recovered& begin = startup->recovered;
-  JFS_RETURN_IF_ERROR(CheckMembers(begin.hard_state.membership, config_.raft.initial_members));
+  JFS_RETURN_IF_ERROR(CheckMembers(begin.hard_state.membership, config_.raft));
   JFS_RETURN_IF_ERROR(CheckPreparedLog(begin));
-  // A single master has promised nothing to others.
-  const bool alone = config_.raft.initial_members.size() == 1;
-  begin.copied = config_.disk_is_copy && !alone && !config_.bugs.Has(PlantedBug::kR25OldCopyCounts);
+  if (begin.hard_state.membership.formed()) peers_.SetMembers(begin.hard_state.membership);
+  const bool alone = peers_.alone();
+  // A single master has promised nothing to others, unless the copy predates their arrival.
+  begin.copied = config_.disk_is_copy && (!alone || config_.raft.joins) &&
+                 !config_.bugs.Has(PlantedBug::kR25OldCopyCounts);
   if (begin.copied && begin.hard_state.membership.formed()) {
     Report(Event::Severity::kWarning,
            "namespace.meta-dir was copied here, so it may be older than what this master has "
@@ -172,6 +177,7 @@ absl::Status RaftNode::StartRaft() {
     OnStorage(storage_->Reset(*startup.reset_log_to, &out_));
   }
   flusher_.SetBaseline(storage_->usage());
+  if (raft_->role_summary().removed) config_.removal_delay = 0;
   if (disk_low_at_start_) StepRaft(raft::DiskSpace{true});
   StepRaft(raft::Tick{});
   return absl::OkStatus();
@@ -223,6 +229,7 @@ void RaftNode::Handle(const Input& input) {
             StepRaft(raft::TransferLeadership{NodeId{}});
           },
           [&](const TransferLeadership& order) { StepRaft(raft::TransferLeadership{order.to}); },
+          [&](const ChangeMasters& change) { OnChangeMasters(change); },
           [&](const PositionSeen& seen) {
             if (running()) rollback_guard_.OnReport(context(), *state(), seen, /*diverged=*/false);
           },
@@ -275,6 +282,31 @@ absl::StatusOr<bool> RaftNode::Admit(const StepContext& step, ClientCommand* cal
   return allowed;
 }
 
+void RaftNode::OnChangeMasters(const ChangeMasters& change) {
+  const StepContext step = context();
+  ClientReply reply{.call = change.call, .leader = step.raft.leader};
+  if (!serving()) {
+    reply.outcome = step.refusal();
+  } else if (reply.change = CheckChange(change.request); reply.change.ok()) {
+    StepRaft(change.request);
+    if (change_outcome_ == raft::ChangeOutcome::kBusy) reply.outcome = ClientReply::Outcome::kBusy;
+    reply.change = ExplainChange(change_outcome_, raft_->status());
+  }
+  out_.replies.push_back(std::move(reply));
+}
+
+absl::Status RaftNode::CheckChange(const raft::ChangeRequest& request) const {
+  if (request.abort) return absl::OkStatus();
+  if (applier_.InRecovery()) {
+    return absl::FailedPreconditionError("the cluster is in recovery mode: end that first");
+  }
+  const NodeId old = peers_.FindTooOld(now_, ns::kMembershipFeatureLevel, 0);
+  if (old == NodeId{}) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("master ", old.value,
+                   " runs an older release, which cannot change the set: upgrade it first"));
+}
+
 void RaftNode::OnPeerPayload(const PeerPayload& payload) {
   const NodeId from = payload.from;
   peers_.OnFeatureLevel(now_, from, payload.feature_level);
@@ -292,6 +324,8 @@ void RaftNode::OnPeerPayload(const PeerPayload& payload) {
         Event::Severity::kWarning,
         absl::StrCat("ignored a payload of master ", from.value, ": ", body.status().message()));
   }
+  // Raft tells a removed master of its removal.
+  if (raft_->membership().WasRemoved(from) && !std::holds_alternative<raft::Message>(*body)) return;
   std::visit(
       Overload{
           [&](raft::Message& message) {
@@ -371,6 +405,8 @@ void RaftNode::StepRaft(raft::Input input) {
 
 void RaftNode::OnRaftOutput(raft::Output output) {
   raft_deadline_ = output.next_deadline;
+  if (output.change.has_value()) change_outcome_ = *output.change;
+  FollowMembership();
   if (output.contradicted) diverged_stop_ = std::min(diverged_stop_, now_ + kDivergedReportTime);
   if (output.persist.has_value()) OnStorage(storage_->Persist(now_, *output.persist, &out_));
   SendRaft(output.send);
@@ -395,6 +431,31 @@ void RaftNode::OnRaftOutput(raft::Output output) {
     const raft::LogIndex through(output.compact_below.value - 1);
     OnStorage(storage_->Compact({through, output.compact_term}, &out_));
   }
+}
+
+void RaftNode::FollowMembership() {
+  const raft::Membership& membership = raft_->membership();
+  const raft::Configuration& now = membership.configuration;
+  if (!membership.formed() || std::exchange(revision_, now.revision) == now.revision) return;
+  peers_.SetMembers(membership);
+  mirror_.SetVoters(membership.voters());
+  if (now.revision == 0) return;
+  out_.reconfigured = true;
+  Report(Event::Severity::kInfo, DescribeConfiguration(now));
+  if (!membership.WasRemoved(config_.raft.self) || removed_stop_ != kNever) return;
+  removed_stop_ = now_ + config_.removal_delay;
+  Report(Event::Severity::kWarning,
+         "this master was removed from the cluster, and ends. To add its host again, empty "
+         "namespace.meta-dir and set namespace.backend.raft.join");
+}
+
+NodeId RaftNode::FindMisconfigured() const {
+  for (const raft::Server& server : raft_->membership().configuration.servers) {
+    if (server.joins() && !server.voter && mirror_.HasOtherDestination(server.node, now_)) {
+      return server.node;
+    }
+  }
+  return {};
 }
 
 void RaftNode::OnStorage(RaftStorage::Completions done) {
@@ -425,6 +486,7 @@ void RaftNode::FinishStep() {
   CheckState(subtrees_.Step(context()));
   if (running()) CheckState(leader_tasks_.Run(context(), raft_->membership().cluster));
   GuardAgainstRollback();
+  if (FindMisconfigured() != NodeId{}) StepRaft(raft::DelayPromotion{});
   if (running() && now_ >= MirrorSettingDue()) {
     peers_.SendMirrorSetting(now_, raft_->role_summary().leader, &out_);
   }
@@ -439,10 +501,10 @@ void RaftNode::FinishStep() {
   if (config_.mirror.wait) HoldReplies();
   ServeFollowerReads();
   if (draining_since_.has_value()) {
-    const bool alone = config_.raft.initial_members.size() == 1;
     const bool timed_out = now_ >= *draining_since_ + 2 * config_.raft.election_timeout;
-    out_.drained = !role_->leads() || alone || timed_out;
+    out_.drained = !role_->leads() || peers_.alone() || timed_out;
   }
+  if (now_ >= removed_stop_) out_.drained = true;
 }
 
 void RaftNode::ProposeWaiting() {
@@ -535,11 +597,12 @@ void RaftNode::HoldReplies() {
   mirror_wait_.EndStep(now_, progress, &out_);
 }
 
-// The settings matter until the cluster has decided about a mirror, and during a recovery. A bucket
+// The settings matter until the cluster has decided about a mirror, and during a recovery and a
+// change of the masters. A bucket
 // is always compared, because a share may be unmounted at any time.
 Micros RaftNode::MirrorSettingDue() const {
   const Micros due = peers_.MirrorSettingDue(now_, raft_->role_summary().leader);
-  if (due == kNever || config_.mirror.bucket ||
+  if (due == kNever || config_.mirror.bucket || raft_->membership().configuration.changing() ||
       state()->recovery().state != ns::RecoveryState::kNone)
     return due;
   return state()->mirror().record.state == ns::MirrorState::kUndecided ? due : kNever;
@@ -548,8 +611,8 @@ Micros RaftNode::MirrorSettingDue() const {
 Micros RaftNode::NextDeadline() const {
   if (phase_ == Phase::kRecovering || phase_ == Phase::kStopped) return kNever;
   const raft::RoleSummary raft = raft_->role_summary();
-  Micros next = std::min(
-      {raft_deadline_, storage_->watermark_due(), snapshots_.next_deadline(), diverged_stop_});
+  Micros next = std::min({raft_deadline_, storage_->watermark_due(), snapshots_.next_deadline(),
+                          diverged_stop_, removed_stop_});
   if (subtrees_.due(raft.term)) return now_;
   if (phase_ == Phase::kStateLost) {
     next = std::min(next, state_request_->NextDeadline(now_, raft.leader));
@@ -641,7 +704,7 @@ void RaftNode::CheckState(absl::Status status) {
 }
 
 bool RaftNode::OthersCanReplace(const absl::Status& status) const {
-  return absl::IsDataLoss(status) && config_.raft.initial_members.size() > 1 &&
+  return absl::IsDataLoss(status) && !peers_.alone() &&
          !config_.bugs.Has(PlantedBug::kN29CorruptionEndsMaster);
 }
 
@@ -667,7 +730,8 @@ bool RaftNode::HasSuccessor() const {
     const bool alive = now_ < one.last_heard + 3 * config_.raft.heartbeat_interval;
     // Without a snapshot, it gets what it lacks from the log.
     const bool has_state = !one.state_lost && !one.snapshotting;
-    return one.counts && alive && has_state && one.match + 1 >= status.first_index;
+    return one.counts && status.membership.IsVoter(one.node) && alive && has_state &&
+           one.match + 1 >= status.first_index;
   });
 }
 
@@ -691,6 +755,8 @@ void RaftNode::ReadStatus(NodeStatus* status) const {
   if (raft_ == nullptr) return;
   raft_->ReadStatus(&status->raft);
   reads_.ReadStatus(status);
+  status->misconfigured = FindMisconfigured();
+  if (peers_.alone() || status->raft.removed) status->observes = false;
   status->applied_term = applier_.applied().term;
   status->commands_applied = applier_.commands_applied();
   status->state_durable = flusher_.durable();

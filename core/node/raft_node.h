@@ -70,6 +70,8 @@ class RaftNode final : public Node {
   void OnClientCommand(ClientCommand call);
   // Returns false if the client must retry. An error is a failed read.
   absl::StatusOr<bool> Admit(const StepContext& step, ClientCommand* call);
+  void OnChangeMasters(const ChangeMasters& change);
+  absl::Status CheckChange(const raft::ChangeRequest& request) const;
   void OnPeerPayload(const PeerPayload& payload);
   void OnRaftMessage(raft::Message message);
   void OnStateFlushed(const StateFlushed& flushed);
@@ -77,6 +79,8 @@ class RaftNode final : public Node {
   // Raft and its log.
   void StepRaft(raft::Input input);
   void OnRaftOutput(raft::Output output);
+  void FollowMembership();
+  NodeId FindMisconfigured() const;
   void OnStorage(RaftStorage::Completions done);
   void SendRaft(const std::vector<raft::Message>& messages);
 
@@ -113,6 +117,8 @@ class RaftNode final : public Node {
   JobTokens job_tokens_;
   std::optional<Micros> draining_since_;
   Micros diverged_stop_ = kNever;  // when this master stops, after the leader has contradicted it
+  Micros removed_stop_ = kNever;   // the same after its removal
+  std::optional<uint64_t> revision_;  // of the configuration that the parts know
 
   std::optional<AppliedRow> opened_;  // how far the state went at the start
   std::unique_ptr<log::Recovery> recovery_;
@@ -125,6 +131,7 @@ class RaftNode final : public Node {
   // Raft takes one input at a time, so inputs that its own output causes wait here.
   std::deque<raft::Input> raft_inputs_;
   bool stepping_raft_ = false;
+  raft::ChangeOutcome change_outcome_ = {};  // of the last ChangeRequest
 
   Peers peers_;
   Applier applier_;

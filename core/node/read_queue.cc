@@ -181,7 +181,6 @@ void ReadQueue::RejectIndexed(const StepContext& step) {
 // ---- Follower reads ----
 
 bool ReadQueue::FollowerReadsEnabled() const {
-  if (config_.raft.initial_members.size() == 1) return false;
   // Only the leader knows in time how far the mirror is.
   if (config_.mirror.wait && !config_.bugs.Has(PlantedBug::kF03FollowerIgnoresMirror)) return false;
   return applier_->state() == nullptr || !applier_->InRecovery();

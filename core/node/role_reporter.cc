@@ -45,11 +45,12 @@ bool RoleReporter::Update(const StepContext& step) {
     report(Event::Severity::kInfo,
            absl::StrCat("follows master ", raft.leader.value, " in term ", raft.term.value));
   }
-  if (raft.recovering != last_.recovering) {
+  if (raft.recovering != last_.recovering && !raft.removed) {
     report(raft.recovering ? Event::Severity::kWarning : Event::Severity::kInfo,
-           raft.recovering
-               ? "this disk was empty or corrupt: votes and acknowledgements of this "
-                 "master do not count until the other masters admit the disk"
+           raft.recovering ? "this disk was empty or corrupt: votes and acknowledgements of this "
+                             "master do not count until the other masters admit the disk"
+           : raft.revision > 0
+               ? "the other masters have admitted this disk"
                : "the other masters have admitted this disk: this master is voting again");
   }
   last_ = raft;

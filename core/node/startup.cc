@@ -36,21 +36,33 @@ absl::Status RefusePrepared(const char* log_is) {
 
 }  // namespace
 
-absl::Status CheckMembers(const raft::Membership& membership,
-                          const std::vector<NodeId>& configured) {
-  if (!membership.formed()) return absl::OkStatus();
-  std::vector<NodeId> members;
-  for (const raft::Member& member : membership.members) members.push_back(member.node);
-  if (members == configured) return absl::OkStatus();
+absl::Status CheckMembers(const raft::Membership& membership, const raft::Config& config) {
+  if (membership.configuration.revision > 0) {
+    const raft::Server* const own = membership.configuration.Find(config.self);
+    if (own == nullptr || own->address.peer == config.address) return absl::OkStatus();
+    return absl::FailedPreconditionError(absl::StrCat(
+        "this directory belongs to the master at ", own->address.peer,
+        ". If that is this one, set namespace.backend.raft.join to that address. To give a master "
+        "another address, use 'jindo jfs -replaceMaster' with an empty directory"));
+  }
+  if (config.initial_members.empty() && membership.as_of != raft::LogIndex{} &&
+      !membership.formed()) {
+    return absl::FailedPreconditionError(
+        "this disk was prepared for a new cluster, but under another place in initial-conf: run "
+        "namespaced --rescue again");
+  }
+  const std::vector<NodeId> members = membership.voters();
+  if (!membership.formed() || members == config.initial_members) return absl::OkStatus();
   const auto text = [](const std::vector<NodeId>& nodes) {
     return absl::StrJoin(nodes, ", ",
                          [](std::string* out, NodeId node) { absl::StrAppend(out, node.value); });
   };
   return absl::FailedPreconditionError(absl::StrCat(
       "this directory belongs to a cluster of master", members.size() == 1 ? " " : "s ",
-      text(members), ", the configuration names ", text(configured),
-      "; the set of masters cannot be changed yet: start with the configuration that the cluster "
-      "was made with, or on an empty directory"));
+      text(members), ", the configuration names ",
+      config.initial_members.empty() ? "them in another order" : text(config.initial_members),
+      ": start with the configuration that the cluster was made with. 'jindo jfs -addMaster' and "
+      "'-removeMaster' change the set of masters"));
 }
 
 absl::Status CheckPrepared(const log::RecoveredLog& log, const std::optional<AppliedRow>& state) {

@@ -25,10 +25,10 @@ struct Startup {
   std::string note;  // for the operator: what was found and decided; empty if nothing special
 };
 
-// Returns FailedPrecondition if this disk belongs to a cluster with other members than configured.
-// For example, a former single master must not go on alone after three masters are configured.
-absl::Status CheckMembers(const raft::Membership& membership,
-                          const std::vector<NodeId>& configured);
+// Returns FailedPrecondition if this disk belongs to another master than the configured one. Until
+// the set of masters is changed, only the configuration has their addresses, so it must list the
+// same members. For example, a single master must not go on alone after three are configured.
+absl::Status CheckMembers(const raft::Membership& membership, const raft::Config& config);
 
 // Returns FailedPrecondition if this disk was prepared for a new cluster (founding.h), and has lost
 // its log before that cluster was formed. Then it is not known any more what the cluster begins

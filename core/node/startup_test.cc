@@ -150,15 +150,25 @@ TEST(StartupTest, UnknownHardStateIsRefused) {
 
 TEST(StartupTest, TheDiskOfAnotherSetOfMastersIsRefused) {
   const std::vector<NodeId> two = {NodeId(1), NodeId(2)};
-  EXPECT_TRUE(CheckMembers(raft::Membership(), {NodeId(1)}).ok()) << "not formed yet";
-  EXPECT_TRUE(CheckMembers(Formed(), two).ok());
+  EXPECT_TRUE(CheckMembers(raft::Membership(), {.initial_members = {NodeId(1)}}).ok())
+      << "not formed yet";
+  EXPECT_TRUE(CheckMembers(Formed(), {.initial_members = two}).ok());
   for (const std::vector<NodeId>& other : {std::vector<NodeId>{NodeId(1)},
                                            {NodeId(1), NodeId(2), NodeId(3)},
                                            {NodeId(1), NodeId(3)}}) {
-    const absl::Status refused = CheckMembers(Formed(), other);
+    const absl::Status refused = CheckMembers(Formed(), {.initial_members = other});
     EXPECT_TRUE(absl::IsFailedPrecondition(refused)) << refused;
     EXPECT_NE(refused.message().find("cluster of masters 1, 2"), absl::string_view::npos);
   }
+}
+
+TEST(StartupTest, AfterAChangeOnlyTheOwnAddressMatters) {
+  raft::Membership changed = Formed();
+  changed.Reconfigure({.revision = 3,
+                       .last_node = NodeId(2),
+                       .servers = {{.node = NodeId(2), .address = {"b:3"}}}});
+  EXPECT_TRUE(CheckMembers(changed, {.self = NodeId(2), .address = "b:3"}).ok());
+  EXPECT_FALSE(CheckMembers(changed, {.self = NodeId(2), .address = "a:3"}).ok());
 }
 
 TEST(AppliedRowTest, RoundTripAndEveryTruncation) {

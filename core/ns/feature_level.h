@@ -23,7 +23,9 @@ inline constexpr uint64_t kOwnershipFeatureLevel = 9;
 inline constexpr uint64_t kIsolationFeatureLevel = 10;  // kIsolationRules
 inline constexpr uint64_t kBucketFeatureLevel = 11;     // a mirror in a bucket
 inline constexpr uint64_t kPolicyFeatureLevel = 12;     // storage policies
-inline constexpr uint64_t kKnownFeatureLevel = kPolicyFeatureLevel;
+// Changes of the set of masters. Only masters announce this level; no state has it.
+inline constexpr uint64_t kMembershipFeatureLevel = 13;
+inline constexpr uint64_t kKnownFeatureLevel = kMembershipFeatureLevel;
 
 // Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
 // because no older master was ever released.

@@ -5,6 +5,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/overload.h"
+#include "core/raft/reconfiguration.h"
 
 namespace jfs::raft {
 namespace {
@@ -15,6 +16,10 @@ constexpr uint8_t kHardStateVersion = 1;
 constexpr uint8_t kMembershipVersion = 1;
 constexpr uint8_t kAdmissionVersion = 1;
 constexpr uint8_t kMessageVersion = 1;
+constexpr uint8_t kConfigurationVersion = 1;
+// Of a hard state, membership or hello with a Configuration after its membership. A cluster whose
+// set of masters was never changed does not use it, so it can go back to an earlier release.
+constexpr uint8_t kReconfiguredVersion = 2;
 
 constexpr uint64_t kMaxMembers = 64;
 // Largest term and index. No cluster can count further, so anything larger is an error, and adding
@@ -74,6 +79,80 @@ Membership GetMembership(Decoder& in) {
   return membership;
 }
 
+void Put(Encoder& out, const Configuration& configuration) {
+  out.Varint(configuration.revision);
+  out.Varint(configuration.last_node.value);
+  out.Bool(configuration.switched);
+  for (const std::vector<Server>* list : {&configuration.servers, &configuration.removed}) {
+    out.Varint(list->size());
+    for (const Server& server : *list) {
+      out.Varint(server.node.value);
+      out.Bool(server.voter);
+      out.U8(static_cast<uint8_t>(server.transition));
+      out.Bytes(server.address.peer);
+      out.Bytes(server.address.client);
+    }
+  }
+}
+
+std::vector<Server> GetServers(Decoder& in, uint64_t most, NodeId last_node) {
+  std::vector<Server> servers(in.VarintUpTo(most));
+  for (Server& server : servers) {
+    server.node = NodeId(in.VarintUpTo(last_node.value));
+    server.voter = in.Bool();
+    server.transition = static_cast<Transition>(in.U8());
+    if (server.node == NodeId{} || server.transition > Transition::kLeaves) in.Fail();
+    for (std::string* text : {&server.address.peer, &server.address.client}) {
+      *text = in.Bytes();
+      if (text->size() > Address::kMaxBytes) in.Fail();
+    }
+  }
+  return servers;
+}
+
+Configuration GetConfiguration(Decoder& in) {
+  Configuration configuration;
+  configuration.revision = in.VarintUpTo(kLargestNumber);
+  configuration.last_node = NodeId(in.VarintUpTo(kLargestNumber));
+  configuration.switched = in.Bool();
+  configuration.servers = GetServers(in, Configuration::kMaxServers, configuration.last_node);
+  configuration.removed = GetServers(in, Configuration::kMaxRemoved, configuration.last_node);
+  NodeId before;
+  for (const Server& server : configuration.servers) {
+    if (std::exchange(before, server.node) >= server.node) in.Fail();
+  }
+  // Otherwise the next step of a change could leave no voter.
+  const auto all = [](NodeId) { return true; };
+  if (configuration.revision == 0 || configuration.voters().empty() ||
+      !HasLivingMajority(configuration, all)) {
+    in.Fail();
+  }
+  return configuration;
+}
+
+bool IsReconfigured(const Membership& membership) { return membership.configuration.revision > 0; }
+
+// Returns whether the version byte announces a Configuration.
+bool GetVersion(Decoder& in, uint8_t plain) {
+  const uint8_t version = in.U8();
+  if (version != plain && version != kReconfiguredVersion) in.Fail();
+  return version == kReconfiguredVersion;
+}
+
+void PutConfigured(Encoder& out, const Membership& membership) {
+  Put(out, membership);
+  if (IsReconfigured(membership)) Put(out, membership.configuration);
+}
+
+Membership GetConfigured(Decoder& in, bool reconfigured) {
+  Membership membership = GetMembership(in);
+  if (!reconfigured) return membership;
+  const std::vector<Member> members = membership.members;
+  membership.Reconfigure(GetConfiguration(in));
+  if (membership.members != members) in.Fail();
+  return membership;
+}
+
 void Put(Encoder& out, const Admission& admission) {
   Put(out, admission.member);
   out.U64(admission.session);
@@ -82,7 +161,7 @@ void Put(Encoder& out, const Admission& admission) {
 EntryKind GetKind(Decoder& in) {
   const uint8_t kind = in.U8();
   if (kind < static_cast<uint8_t>(EntryKind::kNoop)) in.Fail();
-  if (kind > static_cast<uint8_t>(EntryKind::kAdmit)) in.Fail();
+  if (kind > static_cast<uint8_t>(EntryKind::kConfiguration)) in.Fail();
   return static_cast<EntryKind>(kind);
 }
 
@@ -97,12 +176,15 @@ SharedBytes GetPayload(Decoder& in, const SharedBytes& whole) {
 void CheckPayload(Decoder& in, const Entry& entry) {
   if (entry.kind == EntryKind::kNoop && !entry.payload.empty()) in.Fail();
   if (entry.kind == EntryKind::kAdmit && !DecodeAdmission(entry.payload.view())) in.Fail();
+  if (entry.kind == EntryKind::kConfiguration && !DecodeConfiguration(entry.payload.view())) {
+    in.Fail();
+  }
 }
 
 void PutBody(Encoder& out, const Hello& body) {
   out.Bool(body.answer);
   Put(out, body.locked);
-  Put(out, body.formed);
+  PutConfigured(out, body.formed);
 }
 
 void PutBody(Encoder& out, const VoteRequest& body) {
@@ -156,11 +238,11 @@ void PutBody(Encoder& out, const HeartbeatReply& body) {
 
 void PutBody(Encoder&, const TimeoutNow&) {}
 
-Hello GetHello(Decoder& in) {
+Hello GetHello(Decoder& in, bool reconfigured) {
   Hello body;
   body.answer = in.Bool();
   body.locked = GetMembership(in);
-  body.formed = GetMembership(in);
+  body.formed = GetConfigured(in, reconfigured);
   return body;
 }
 
@@ -246,10 +328,11 @@ Tag TagOf(const Body& body) {
                     body);
 }
 
-Body GetBody(Decoder& in, Tag tag, const SharedBytes& whole, Term term) {
+Body GetBody(Decoder& in, Tag tag, const SharedBytes& whole, Term term, bool reconfigured) {
+  if (reconfigured && tag != Tag::kHello) in.Fail();
   switch (tag) {
     case Tag::kHello:
-      return GetHello(in);
+      return GetHello(in, reconfigured);
     case Tag::kVoteRequest:
       return GetVoteRequest(in);
     case Tag::kVoteReply:
@@ -278,10 +361,10 @@ void ExpectVersion(Decoder& in, uint8_t version) {
 std::string EncodeHardState(const HardState& state) {
   std::string bytes;
   Encoder out(&bytes);
-  out.U8(kHardStateVersion);
+  out.U8(IsReconfigured(state.membership) ? kReconfiguredVersion : kHardStateVersion);
   out.Varint(state.term.value);
   out.Varint(state.voted_for.value);
-  Put(out, state.membership);
+  PutConfigured(out, state.membership);
   Put(out, state.locked);
   out.Bool(state.recovering);
   return bytes;
@@ -289,11 +372,11 @@ std::string EncodeHardState(const HardState& state) {
 
 std::optional<HardState> DecodeHardState(std::string_view bytes) {
   Decoder in(bytes);
-  ExpectVersion(in, kHardStateVersion);
+  const bool reconfigured = GetVersion(in, kHardStateVersion);
   HardState state;
   state.term = GetTerm(in);
   state.voted_for = NodeId(in.Varint());
-  state.membership = GetMembership(in);
+  state.membership = GetConfigured(in, reconfigured);
   state.locked = GetMembership(in);
   state.recovering = in.Bool();
   if (!in.Done()) return std::nullopt;
@@ -303,15 +386,14 @@ std::optional<HardState> DecodeHardState(std::string_view bytes) {
 std::string EncodeMembership(const Membership& membership) {
   std::string bytes;
   Encoder out(&bytes);
-  out.U8(kMembershipVersion);
-  Put(out, membership);
+  out.U8(IsReconfigured(membership) ? kReconfiguredVersion : kMembershipVersion);
+  PutConfigured(out, membership);
   return bytes;
 }
 
 std::optional<Membership> DecodeMembership(std::string_view bytes) {
   Decoder in(bytes);
-  ExpectVersion(in, kMembershipVersion);
-  Membership membership = GetMembership(in);
+  Membership membership = GetConfigured(in, GetVersion(in, kMembershipVersion));
   if (!in.Done()) return std::nullopt;
   return membership;
 }
@@ -336,11 +418,29 @@ std::optional<Admission> DecodeAdmission(std::string_view bytes) {
   return admission;
 }
 
+std::string EncodeConfiguration(const Configuration& configuration) {
+  std::string bytes;
+  Encoder out(&bytes);
+  out.U8(kConfigurationVersion);
+  Put(out, configuration);
+  return bytes;
+}
+
+std::optional<Configuration> DecodeConfiguration(std::string_view bytes) {
+  Decoder in(bytes);
+  ExpectVersion(in, kConfigurationVersion);
+  Configuration configuration = GetConfiguration(in);
+  if (!in.Done()) return std::nullopt;
+  return configuration;
+}
+
 std::string EncodeMessage(const Message& message) {
   std::string bytes;
   bytes.reserve(kUsualEncodedBytes);
   Encoder out(&bytes);
-  out.U8(kMessageVersion);
+  const auto* const hello = std::get_if<Hello>(&message.body);
+  out.U8(hello != nullptr && IsReconfigured(hello->formed) ? kReconfiguredVersion
+                                                           : kMessageVersion);
   Put(out, message.from);
   out.Varint(message.to.value);
   out.U64(message.cluster.value);
@@ -352,14 +452,14 @@ std::string EncodeMessage(const Message& message) {
 
 std::optional<Message> DecodeMessage(const SharedBytes& bytes) {
   Decoder in(bytes.view());
-  ExpectVersion(in, kMessageVersion);
+  const bool reconfigured = GetVersion(in, kMessageVersion);
   Message message;
   message.from = GetMember(in);
   message.to = NodeId(in.Varint());
   message.cluster = ClusterId(in.U64());
   message.term = GetTerm(in);
   const Tag tag = static_cast<Tag>(in.U8());
-  message.body = GetBody(in, tag, bytes, message.term);
+  message.body = GetBody(in, tag, bytes, message.term, reconfigured);
   if (!in.Done() || message.from.node == NodeId{}) return std::nullopt;
   return message;
 }

@@ -24,9 +24,12 @@ std::optional<Membership> DecodeMembership(std::string_view bytes);
 std::string EncodeAdmission(const Admission& admission);
 std::optional<Admission> DecodeAdmission(std::string_view bytes);
 
+std::string EncodeConfiguration(const Configuration& configuration);
+std::optional<Configuration> DecodeConfiguration(std::string_view bytes);
+
 std::string EncodeMessage(const Message& message);
 // Also checks what a peer relies on. Entries follow each other from previous_index + 1. Their terms
-// neither fall nor exceed the message's. A kAdmit entry holds an Admission. Payloads share
+// neither fall nor exceed the message's. Each payload fits the kind of its entry. Payloads share
 // ownership of `bytes`.
 std::optional<Message> DecodeMessage(const SharedBytes& bytes);
 

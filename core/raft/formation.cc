@@ -95,7 +95,7 @@ bool Formation::Formed(const Membership& locked) const {
     if (peer->second.locked != locked) return false;
     ++locks;
   }
-  return locks >= locked.majority();
+  return locks > locked.members.size() / 2;
 }
 
 }  // namespace jfs::raft

@@ -9,6 +9,7 @@
 #include "core/base/bytes.h"
 #include "core/base/time.h"
 #include "core/raft/message.h"
+#include "core/raft/reconfiguration.h"
 #include "core/raft/types.h"
 
 // The inputs and outputs of one Raft peer. Times are the driver's monotonic microseconds.
@@ -118,9 +119,12 @@ struct TransferLeadership {
   NodeId to;
 };
 
+// A new master is not fit to lead. Config::promotion_delay begins again.
+struct DelayPromotion {};
+
 using Input = std::variant<Tick, Received, Proposed, Durable, Applied, ReadRequested, StateDurable,
                            SnapshotSent, SnapshotInstalled, StateLost, FollowerLostState, LogRead,
-                           DiskSpace, TransferLeadership>;
+                           DiskSpace, TransferLeadership, ChangeRequest, DelayPromotion>;
 
 // ---- Outputs ----
 
@@ -191,6 +195,7 @@ struct Output {
   IndexRange committed;
   std::vector<ProposalOutcome> proposals;
   std::vector<ReadOutcome> reads;
+  std::optional<ChangeOutcome> change;  // of the ChangeRequest of this step
   std::vector<SendSnapshot> send_snapshots;
   std::vector<ReadLog> read_log;
   // The log on disk may drop entries below this index. It never decreases. Zero: no news.

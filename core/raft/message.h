@@ -13,7 +13,8 @@
 namespace jfs::raft {
 
 // Masters send this until they know the members of their cluster. Every node answers it, formed or
-// not. formation.h explains how a cluster is formed.
+// not. formation.h explains how a cluster is formed. Later it spreads a changed configuration to
+// masters that do not get it from the log: new ones, removed ones, and those that were away.
 struct Hello {
   bool answer = false;  // true for an answer, which gets no answer itself
   Membership locked;    // the record that the sender has locked; empty: none

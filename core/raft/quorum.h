@@ -2,22 +2,55 @@
 #define CORE_RAFT_QUORUM_H_
 
 #include <algorithm>
-#include <cstddef>
-#include <functional>
+#include <utility>
 #include <vector>
+
+#include "absl/container/inlined_vector.h"
+
+#include "core/base/identity.h"
 
 namespace jfs::raft {
 
-// Returns the highest value that a majority of `members` has reached. `values` has one value for
-// each member that counts; the others are taken as T{}. This rule gives the commit index, confirmed
-// rounds, and when a majority was last heard. REQUIRES: 0 < members, values.size() <= members.
-template <typename T>
-T MajorityReached(size_t members, std::vector<T> values) {
-  values.resize(members);
-  const size_t majority = members / 2 + 1;
-  std::sort(values.begin(), values.end(), std::greater<T>());
-  return values[majority - 1];
-}
+// The sets of voters of which a decision needs a majority each: one, or the old and the new set
+// while a change is not known to be committed (joint consensus, dissertation 4.3).
+class Quorum {
+ public:
+  Quorum() = default;
+  // REQUIRES: no set is empty.
+  explicit Quorum(std::vector<std::vector<NodeId>> sets) : sets_(std::move(sets)) {}
+
+  // Returns the highest value of `value_of(node)` that a majority of each set has reached. This
+  // rule gives the commit index, confirmed rounds, and when a majority was last heard. With a
+  // predicate, it returns whether there are such majorities. REQUIRES: there is a set.
+  template <typename ValueOf>
+  auto Reached(ValueOf value_of) const {
+    using Value = decltype(value_of(NodeId{}));
+    Value least{};
+    for (size_t i = 0; i < sets_.size(); ++i) {
+      absl::InlinedVector<Value, 8> values;
+      for (const NodeId node : sets_[i]) values.push_back(value_of(node));
+      std::sort(values.begin(), values.end());
+      const Value reached = values[(values.size() - 1) / 2];
+      if (i == 0 || reached < least) least = reached;
+    }
+    return least;
+  }
+
+  // Returns whether `node` is in any set.
+  bool Includes(NodeId node) const {
+    return std::ranges::any_of(
+        sets_, [&](const auto& set) { return std::ranges::find(set, node) != set.end(); });
+  }
+  // Returns whether `node` needs no other voter.
+  bool IsOnly(NodeId node) const {
+    return !sets_.empty() && std::ranges::all_of(sets_, [&](const auto& set) {
+      return set.size() == 1 && set[0] == node;
+    });
+  }
+
+ private:
+  std::vector<std::vector<NodeId>> sets_;
+};
 
 }  // namespace jfs::raft
 

@@ -16,6 +16,14 @@ struct QuorumCase {
   uint64_t want;
 };
 
+// Members without a value have reached nothing.
+uint64_t MajorityReached(size_t members, std::vector<uint64_t> values) {
+  values.resize(members);
+  std::vector<NodeId> voters;
+  for (NodeId node(1); node.value <= members; ++node) voters.push_back(node);
+  return Quorum({voters}).Reached([&](NodeId node) { return values[node.value - 1]; });
+}
+
 class QuorumTest : public testing::TestWithParam<QuorumCase> {};
 
 TEST_P(QuorumTest, HighestThatAMajorityReached) {
@@ -33,6 +41,15 @@ INSTANTIATE_TEST_SUITE_P(
                     QuorumCase{"FiveNeedThree", 5, {1, 2, 3, 4, 5}, 3},
                     QuorumCase{"FiveWithOneThatDoesNotCount", 5, {2, 3, 4, 5}, 3}),
     [](const auto& info) { return info.param.name; });
+
+TEST(QuorumTest, AJointQuorumNeedsBothMajorities) {
+  const Quorum joint({{NodeId(1)}, {NodeId(1), NodeId(2), NodeId(3)}});
+  EXPECT_EQ(joint.Reached([](NodeId node) { return node.value; }), 1u);
+  EXPECT_EQ(joint.Reached([](NodeId node) { return 10 - node.value; }), 8u);
+  EXPECT_FALSE(joint.IsOnly(NodeId(1)));
+  EXPECT_TRUE(joint.Includes(NodeId(3)));
+  EXPECT_FALSE(joint.Includes(NodeId(4)));
+}
 
 // Compares with a simple way: count for each value how many members have reached it.
 TEST(QuorumTest, AgreesWithCounting) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <utility>
@@ -22,6 +23,7 @@
 #include "core/raft/log_view.h"
 #include "core/raft/progress.h"
 #include "core/raft/quorum.h"
+#include "core/raft/reconfiguration.h"
 #include "core/raft/rounds.h"
 
 namespace jfs::raft {
@@ -78,8 +80,9 @@ class Raft::Impl {
   bool formed() const { return hard_.membership.formed(); }
   bool oracle_checks() const { return config_.check_invariants; }
   Term term() const { return hard_.term; }
-  size_t member_count() const { return hard_.membership.members.size(); }
-  size_t majority() const { return hard_.membership.majority(); }
+  const Configuration& configuration() const { return hard_.membership.configuration; }
+  bool removed() const { return hard_.membership.WasRemoved(config_.self); }
+  bool alone() const { return quorum_.IsOnly(config_.self); }
   Member self() const { return {.node = config_.self, .incarnation = config_.incarnation}; }
 
   // Sends `body` at once.
@@ -91,6 +94,7 @@ class Raft::Impl {
 
   // Appends in memory. FinishStep orders the write to disk.
   void Append(Entry entry);
+  void NotePending(const Entry& entry);
   void TruncateFrom(LogIndex index);
   // Records that everything up to `index` is committed.
   void AdvanceCommit(LogIndex index);
@@ -99,6 +103,7 @@ class Raft::Impl {
 
   void OnHello(const Message& message, const Hello& hello);
   void SendHello(NodeId to, bool answer);
+  bool MayForm() const { return !config_.joins || hard_.membership.as_of != LogIndex{}; }
   void AdvanceFormation();
   void Adopt(Membership record, bool formed_now);
   void FormingTimers();
@@ -152,6 +157,17 @@ class Raft::Impl {
   void SendAppend(Progress& progress, std::vector<Entry> entries);
   void SendEntries(NodeId to, LogIndex previous, std::vector<Entry> entries);
   void SendOutOfTurn(NodeId to, Random point);
+  // Returns what a quorum has reached. This node has `own`, a follower that counts
+  // `value_of(progress)`, and any other nothing.
+  template <typename Value, typename ValueOf>
+  Value QuorumReached(Value own, ValueOf value_of) const {
+    return quorum_.Reached([&](NodeId node) -> Value {
+      if (node == config_.self) return own;
+      const Progress* const progress = FindFollower(node);
+      return progress != nullptr && Counts(*progress) ? value_of(*progress) : Value{};
+    });
+  }
+  const Progress* FindFollower(NodeId node) const;
   void MaybeCommit();
   void CompleteRounds();
   bool NeedsLowDisk() const;
@@ -170,6 +186,27 @@ class Raft::Impl {
   void AdmissionCommitted(LogIndex index, const Admission& admission);
   void MaybeLeaveRecovering();
   uint64_t admission_session() const { return hard_.recovering ? session_ : 0; }
+
+  // ---- Changes of the configuration ----
+
+  void On(const ChangeRequest& input);
+  void On(const DelayPromotion& input);
+  bool MayReconfigure() const;
+  bool IsAlive(NodeId node) const;
+  bool IsCaughtUp(NodeId node) const;
+  void AdvanceChange();
+  bool MaySwitch() const;
+  // Returns false if no voter that stays could take over.
+  bool HandOver();
+  void ProposeConfiguration(const Configuration& next);
+  void LearnMembership(const Membership& newer);
+  // Call it whenever hard_.membership has changed.
+  void MembershipChanged();
+  void UpdateQuorum();
+  void UpdateFollowers();
+  bool MayCampaign() const;
+  // Tells all members of this node's configuration. Those with a newer one answer.
+  void CompareConfigurations();
 
   // ---- Proposals ----
 
@@ -194,6 +231,7 @@ class Raft::Impl {
   void CheckState();
   void CheckDiskSpeed();
   bool DiskHung() const;
+  bool MayLead(const Progress& progress) const;
   const Progress* BestTransferTarget() const;
 
   struct Vote {
@@ -211,9 +249,10 @@ class Raft::Impl {
     LogIndex index;      // zero until this leader has committed an entry of its own term
     uint64_t round = 0;  // must be confirmed by a majority
   };
-  struct PendingAdmission {
+  // An entry that changes the membership once it is committed.
+  struct PendingChange {
     LogIndex index;
-    Admission admission;
+    std::variant<Admission, Configuration> change;
   };
   // A message that waits until the hard state and the entries up to `index` are durable.
   struct Promise {
@@ -235,6 +274,10 @@ class Raft::Impl {
     bool lease_void = false;        // until the term ends, because a follower was told to campaign
     bool disks_low = false;         // as of the end of the last step
     std::deque<PendingRead> reads;
+    // While the configuration changes.
+    LogIndex caught_up_at;  // the commit index at the last heartbeat
+    Micros promote_after;
+    Micros hand_over_after;
   };
 
   // A new field, here or in the types above, also belongs into Digest.
@@ -249,7 +292,8 @@ class Raft::Impl {
   Durability durability_;
   LogIndex commit_;
   LogIndex applied_;
-  std::deque<PendingAdmission> pending_admissions_;  // in entries above commit_
+  std::deque<PendingChange> pending_changes_;  // in entries above commit_
+  Quorum quorum_;                              // follows from the membership and these
   LogIndex admitted_at_;  // committed admission of this run's session; zero: none
 
   Role role_ = Role::kForming;
@@ -321,16 +365,11 @@ Raft::Impl::Impl(Config config, Recovered recovered, Micros now, uint64_t seed)
       hello_deadline_(now) {
   CHECK_GE(config_.election_timeout, kLeasePromise);
   CHECK(std::is_sorted(config_.initial_members.begin(), config_.initial_members.end()));
-  CHECK(std::find(config_.initial_members.begin(), config_.initial_members.end(), config_.self) !=
-        config_.initial_members.end());
+  CHECK(config_.joins || std::ranges::binary_search(config_.initial_members, config_.self));
   CHECK_LE(commit_, LastOf(recovered)) << "state ahead of the log: the log must restart at it";
   for (Entry& entry : recovered.entries) {
     CHECK_GE(entry.term, log_.last_term());
-    if (entry.kind == EntryKind::kAdmit && entry.index > commit_) {
-      std::optional<Admission> admission = DecodeAdmission(entry.payload.view());
-      CHECK(admission.has_value()) << "entry " << entry.index;
-      pending_admissions_.push_back({.index = entry.index, .admission = *admission});
-    }
+    if (entry.index > commit_) NotePending(entry);
     log_.Append(std::move(entry));
   }
   if (recovered.applied_term != Term{}) {
@@ -364,17 +403,18 @@ Raft::Impl::Impl(Config config, Recovered recovered, Micros now, uint64_t seed)
   // Only committed entries change the membership. So its last admission is committed.
   const EntryId admitted = hard_.membership.as_of_entry();
   if (log_.Has(admitted)) commit_ = std::max(commit_, admitted.index);
-  while (!pending_admissions_.empty() && pending_admissions_.front().index <= commit_) {
-    pending_admissions_.pop_front();
+  while (!pending_changes_.empty() && pending_changes_.front().index <= commit_) {
+    pending_changes_.pop_front();
   }
+  UpdateQuorum();
   matched_ = commit_;
   committed_from_ = applied_;
   if (formed()) role_ = Role::kFollower;
   ResetElectionTimer();
   // No other node can lead. But not within this step, whose clock predates the opening of the
   // state.
-  if (hard_.membership.members.size() == 1) election_deadline_ = now_ + kMillisecond;
-  log_.Evict(std::min(applied_, durability_.durable_index()), config_.cached_bytes);
+  if (alone()) election_deadline_ = now_ + kMillisecond;
+  ReleaseMemory();
 }
 
 Output Raft::Impl::Step(Micros now, const Input& input) {
@@ -419,10 +459,11 @@ void Raft::Impl::On(const Received& input) {
     OnHello(message, *hello);
     return;
   }
-  if (!formed() || message.cluster != hard_.membership.cluster) return;
-  const auto& members = hard_.membership.members;
-  if (std::none_of(members.begin(), members.end(),
-                   [&](const Member& m) { return m.node == message.from.node; })) {
+  if (!formed() || message.cluster != hard_.membership.cluster || removed()) return;
+  if (!hard_.membership.Includes(message.from.node)) {
+    // A master that was added since this node's configuration sends a Hello, too.
+    if (hard_.membership.WasRemoved(message.from.node))
+      SendHello(message.from.node, /*answer=*/true);
     return;
   }
   // Votes have their own rules for terms. A request may have to be ignored even if its term is
@@ -492,14 +533,7 @@ void Raft::Impl::On(const SnapshotInstalled& input) {
     CHECK_EQ(input.membership.cluster, hard_.membership.cluster);
     if (input.membership.as_of > hard_.membership.as_of) {
       hard_.membership = input.membership;
-      hard_dirty_ = true;
-      if (!hard_.membership.Contains(self()) && !hard_.recovering) {
-        // Another disk has replaced this one, so it gives no votes from now on, as
-        // in AdmissionCommitted.
-        hard_.recovering = true;
-        BecomeFollower(term(), role_ == Role::kLeader ? NodeId{} : leader_,
-                       LeadershipEnd::kReplaced);
-      }
+      MembershipChanged();
     }
   }
   if (log_.Has(input.at)) {
@@ -514,11 +548,12 @@ void Raft::Impl::On(const SnapshotInstalled& input) {
     reset_to_ = input.at;
     truncate_from_.reset();
     persist_from_ = LogIndex{};
-    pending_admissions_.clear();
+    pending_changes_.clear();
   }
-  while (!pending_admissions_.empty() && pending_admissions_.front().index <= input.at.index) {
-    pending_admissions_.pop_front();
+  while (!pending_changes_.empty() && pending_changes_.front().index <= input.at.index) {
+    pending_changes_.pop_front();
   }
+  UpdateQuorum();
   if (term() < input.at.term) BecomeFollower(input.at.term, NodeId{});
   commit_ = std::max(commit_, input.at.index);
   committed_from_ = std::max(committed_from_, input.at.index);
@@ -546,9 +581,11 @@ void Raft::Impl::RunTimers() {
     return;
   }
   if (now_ < election_deadline_) return;
-  // A recovering node must not campaign. Nor may a node that lacks committed entries. And if the
-  // disk hangs, the node cannot store its own vote.
-  if (hard_.recovering || !UpToDate(log_.last()) || DiskHung()) {
+  // Without a leader, this node may have missed a change, or its own removal.
+  if (!removed() && (configuration().revision > 0 || hard_.recovering)) CompareConfigurations();
+  // A node that lacks committed entries must not campaign. And if the disk hangs, the node cannot
+  // store its own vote.
+  if (!MayCampaign() || !UpToDate(log_.last()) || DiskHung()) {
     ResetElectionTimer();
     return;
   }
@@ -558,6 +595,7 @@ void Raft::Impl::RunTimers() {
 void Raft::Impl::FinishStep() {
   MaybeLeaveRecovering();
   if (role_ == Role::kLeader) {
+    AdvanceChange();
     lead_->disks_low = NeedsLowDisk();
     AnswerReads();
     SendAppends();
@@ -614,7 +652,8 @@ void Raft::Impl::IssuePersist() {
 }
 
 void Raft::Impl::ReleaseMemory() {
-  log_.Evict(std::min(applied_, durability_.durable_index()), config_.cached_bytes);
+  const bool caches = config_.caches_without_followers || hard_.membership.members.size() > 1;
+  log_.Evict(std::min(applied_, durability_.durable_index()), caches ? config_.cached_bytes : 0);
 }
 
 Micros Raft::Impl::NextDeadline() const {
@@ -646,13 +685,19 @@ void Raft::Impl::SendAfterDurable(NodeId to, LogIndex index, Body body) {
 
 void Raft::Impl::Append(Entry entry) {
   if (persist_from_ == LogIndex{}) persist_from_ = entry.index;
-  if (entry.kind == EntryKind::kAdmit) {
-    std::optional<Admission> admission = DecodeAdmission(entry.payload.view());
-    // DecodeMessage has already checked the payload.
-    CHECK(admission.has_value()) << "entry " << entry.index << " is no admission";
-    pending_admissions_.push_back({.index = entry.index, .admission = *admission});
-  }
+  NotePending(entry);
+  if (entry.kind == EntryKind::kConfiguration) UpdateQuorum();
   log_.Append(std::move(entry));
+}
+
+// DecodeMessage has already checked the payloads.
+void Raft::Impl::NotePending(const Entry& entry) {
+  const auto note = [&](auto change) {
+    CHECK(change.has_value()) << "entry " << entry.index << " cannot be decoded";
+    pending_changes_.push_back({entry.index, *std::move(change)});
+  };
+  if (entry.kind == EntryKind::kAdmit) note(DecodeAdmission(entry.payload.view()));
+  if (entry.kind == EntryKind::kConfiguration) note(DecodeConfiguration(entry.payload.view()));
 }
 
 void Raft::Impl::TruncateFrom(LogIndex index) {
@@ -666,19 +711,31 @@ void Raft::Impl::TruncateFrom(LogIndex index) {
   committed_from_ = std::min(committed_from_, commit_);
   applied_ = std::min(applied_, commit_);
   matched_ = std::min(matched_, index - 1);
-  while (!pending_admissions_.empty() && pending_admissions_.back().index >= index) {
-    pending_admissions_.pop_back();
+  while (!pending_changes_.empty() && pending_changes_.back().index >= index) {
+    pending_changes_.pop_back();
   }
+  UpdateQuorum();
 }
 
 void Raft::Impl::AdvanceCommit(LogIndex index) {
   index = std::min(index, log_.last_index());
   if (index <= commit_) return;
   commit_ = index;
-  while (!pending_admissions_.empty() && pending_admissions_.front().index <= commit_) {
-    const PendingAdmission committed = pending_admissions_.front();
-    pending_admissions_.pop_front();
-    AdmissionCommitted(committed.index, committed.admission);
+  while (!pending_changes_.empty() && pending_changes_.front().index <= commit_) {
+    const auto [at, change] = std::move(pending_changes_.front());
+    pending_changes_.pop_front();
+    const auto* const admission = std::get_if<Admission>(&change);
+    if (admission != nullptr) AdmissionCommitted(at, *admission);
+    Membership& membership = hard_.membership;
+    // The record has it already, or it is one of an earlier cluster.
+    if (at <= membership.as_of) continue;
+    if (admission == nullptr) membership.Reconfigure(std::get<Configuration>(change));
+    for (Member& member : membership.members) {
+      if (admission != nullptr && member.node == admission->member.node) member = admission->member;
+    }
+    membership.as_of = at;
+    membership.as_of_term = log_.term(at);
+    MembershipChanged();
   }
 }
 
@@ -689,7 +746,9 @@ RoleSummary Raft::Impl::role_summary() const {
           .ready = role_ == Role::kLeader && OwnTermCommitted(),
           .recovering = hard_.recovering,
           .last_end = last_end_,
-          .disks_low = role_ == Role::kLeader && lead_->disks_low};
+          .disks_low = role_ == Role::kLeader && lead_->disks_low,
+          .removed = removed(),
+          .revision = configuration().revision};
 }
 
 void Raft::Impl::ReadStatus(Status* out) const {
@@ -710,6 +769,7 @@ void Raft::Impl::ReadStatus(Status* out) const {
   status.ready = now.ready;
   status.disk_low = disk_low_;
   status.transferring = lead_ && lead_->transfer_to != NodeId{};
+  status.removed = now.removed;
   status.rival = NodeId{};
   status.missing.clear();
   if (role_ == Role::kForming) {
@@ -726,6 +786,7 @@ void Raft::Impl::ReadStatus(Status* out) const {
                                   .counts = Counts(progress),
                                   .state_lost = LacksState(progress),
                                   .snapshotting = progress.state() == Progress::State::kSnapshot,
+                                  .alive = IsAlive(node),
                                   .last_heard = progress.last_heard});
     }
   }
@@ -748,7 +809,8 @@ uint64_t Raft::Impl::Digest() const {
   for (const PendingProposal& one : proposals_) hasher.Add(one.id, one.term, one.first, one.last);
   if (!lead_) return hasher.hash();
   hasher.Add(lead_->rounds.latest(), lead_->rounds.confirmed(), lead_->first_index,
-             lead_->transfer_to, lead_->timeout_now_sent, lead_->lease_void, lead_->disks_low);
+             lead_->transfer_to, lead_->timeout_now_sent, lead_->lease_void, lead_->disks_low,
+             lead_->caught_up_at);
   for (const auto& [node, progress] : lead_->followers) hasher.Add(progress.Digest());
   for (const PendingRead& read : lead_->reads) hasher.Add(read.id, read.index, read.round);
   return hasher.hash();
@@ -766,8 +828,14 @@ void Raft::Impl::SendHello(NodeId to, bool answer) {
 
 void Raft::Impl::OnHello(const Message& message, const Hello& hello) {
   if (formed()) {
-    // A formed peer sends a Hello only to answer an unformed one.
-    if (!hello.answer && !hello.formed.formed()) SendHello(message.from.node, /*answer=*/true);
+    const bool same_cluster = hello.formed.cluster == hard_.membership.cluster;
+    const uint64_t revision = hello.formed.configuration.revision;
+    if (same_cluster && revision > configuration().revision) {
+      if (!hard_.membership.WasRemoved(message.from.node)) LearnMembership(hello.formed);
+      return;
+    }
+    const bool behind = same_cluster ? revision < configuration().revision : !hello.formed.formed();
+    if (behind && !hello.answer) SendHello(message.from.node, /*answer=*/true);
     return;
   }
   if (hello.formed.formed()) {
@@ -782,6 +850,7 @@ void Raft::Impl::OnHello(const Message& message, const Hello& hello) {
     Adopt(hello.formed, /*formed_now=*/locked_now_);
     return;
   }
+  if (!MayForm()) return;
   formation_.Heard(message.from, hello);
   if (rival_ == message.from.node) rival_ = NodeId{};
   if (rival_ == NodeId{}) rival_ = formation_.Rival();
@@ -801,8 +870,14 @@ void Raft::Impl::AdvanceFormation() {
 }
 
 void Raft::Impl::Adopt(Membership record, bool formed_now) {
-  bool named = false;
-  for (const Member& member : record.members) named = named || member.node == config_.self;
+  const auto is_own = [&](const Server& server) {
+    return server.node == config_.self &&
+           (config_.address.empty() || server.address.peer == config_.address);
+  };
+  const Configuration& theirs = record.configuration;
+  const bool named = theirs.revision == 0 ? record.Includes(config_.self)
+                                          : std::ranges::any_of(theirs.servers, is_own) ||
+                                                std::ranges::any_of(theirs.removed, is_own);
   if (!named) return;  // another cluster's, or another configuration: status stays kForming
   // Our own lock may be one of those that made the record formed. It is on disk first, because
   // orders complete in order.
@@ -815,14 +890,15 @@ void Raft::Impl::Adopt(Membership record, bool formed_now) {
   if (copied_ && !formed_now) hard_.recovering = true;
   hard_dirty_ = true;
   role_ = Role::kFollower;
+  UpdateQuorum();
   ResetElectionTimer();
 }
 
 void Raft::Impl::FormingTimers() {
   if (now_ < hello_deadline_) return;
   hello_deadline_ = now_ + config_.heartbeat_interval;
-  AdvanceFormation();
-  if (formed()) return;
+  if (MayForm()) AdvanceFormation();
+  if (formed() || !std::ranges::binary_search(config_.initial_members, config_.self)) return;
   for (NodeId node : config_.initial_members) {
     if (node != config_.self) SendHello(node, /*answer=*/false);
   }
@@ -933,7 +1009,7 @@ void Raft::Impl::RequestVotes(bool pre_vote, bool transfer) {
                                .last_index = log_.last_index(),
                                .last_term = log_.last_term()};
   for (const Member& member : hard_.membership.members) {
-    if (member.node == config_.self) continue;
+    if (member.node == config_.self || !quorum_.Includes(member.node)) continue;
     if (pre_vote) {
       SendInTerm(member.node, term() + 1, request);
     } else if (config_.bugs.Has(PlantedBug::kR07UnpersistedTail)) {
@@ -957,6 +1033,12 @@ void Raft::Impl::VoteForSelfDurable() {
 void Raft::Impl::OnVoteRequest(const Message& message, const VoteRequest& request) {
   // A recovering node has lost promises, so it must not make new ones.
   if (hard_.recovering) return;
+  // A learner does answer, because it may not know of its promotion. The candidate decides whose
+  // votes count.
+  if (config_.bugs.Has(PlantedBug::kR45LearnerDoesNotVote) &&
+      !hard_.membership.IsVoter(config_.self)) {
+    return;
+  }
   // While a leader may have a lease, a candidate gets no answer, not even a newer term (4.2.3). The
   // exception is a candidate that the leader itself has asked to campaign. The rule includes
   // requests for this node's own term: another message may have raised the term after this node
@@ -999,7 +1081,8 @@ void Raft::Impl::OnVoteRequest(const Message& message, const VoteRequest& reques
 }
 
 void Raft::Impl::OnVoteReply(const Message& message, const VoteReply& reply) {
-  if (log_.Has(reply.commit)) AdvanceCommit(reply.commit.index);
+  if (log_.Has(reply.commit) && !config_.bugs.Has(PlantedBug::kR41RepliesTeachNoCommit))
+    AdvanceCommit(reply.commit.index);
   const bool pre_vote_as_vote =
       config_.bugs.Has(PlantedBug::kR06PreVoteLeaks) && role_ == Role::kCandidate && reply.granted;
   if (reply.pre_vote && !pre_vote_as_vote) {
@@ -1015,15 +1098,15 @@ void Raft::Impl::OnVoteReply(const Message& message, const VoteReply& reply) {
 }
 
 void Raft::Impl::CountVotes() {
-  size_t granted = 0;
-  for (const auto& [node, vote] : votes_) {
+  bool won = quorum_.Reached([&](NodeId node) {
+    const auto vote = votes_.find(node);
     // Only disks that the committed membership names have votes.
-    if (vote.granted && CountsNow(vote.from)) ++granted;
-  }
+    return vote != votes_.end() && vote->second.granted && CountsNow(vote->second.from);
+  });
   if (config_.bugs.Has(PlantedBug::kR05VoteCountedTwice)) {
-    granted = votes_counted_twice_ + (votes_.contains(config_.self) ? 1 : 0);
+    won = votes_counted_twice_ + votes_.count(config_.self) > hard_.membership.voters().size() / 2;
   }
-  if (granted < majority()) return;
+  if (!won) return;
   if (role_ == Role::kPreCandidate) {
     BecomeCandidate(/*transfer=*/false);
   } else {
@@ -1032,7 +1115,7 @@ void Raft::Impl::CountVotes() {
 }
 
 void Raft::Impl::OnTimeoutNow(const Message& message) {
-  if (role_ != Role::kFollower || hard_.recovering || state_lost_) return;
+  if (role_ != Role::kFollower || !MayCampaign() || state_lost_) return;
   if (leader_ != NodeId{} && leader_ != message.from.node) return;
   // The leader itself wants this election. So there is no pre-vote, and voters need not wait until
   // the leader is silent (3.10).
@@ -1060,6 +1143,7 @@ void Raft::Impl::BecomeLeader() {
     progress.last_heard = now_;
     lead_->followers.emplace(member.node, progress);
   }
+  UpdateFollowers();
   // Committing this entry also commits the entries of earlier terms (3.6.2). It also shows up to
   // which index reads must wait (6.4).
   Append({.term = term(), .index = log_.last_index() + 1, .kind = EntryKind::kNoop});
@@ -1225,11 +1309,8 @@ void Raft::Impl::OnHeartbeat(const Message& message, const Heartbeat& heartbeat)
 void Raft::Impl::LeaderTimers() {
   // A leader gives up if no majority answers it (6.2). Otherwise it would keep the others from
   // electing a new one.
-  std::vector<Micros> heard = {now_};
-  for (const auto& [node, progress] : lead_->followers) {
-    if (Counts(progress)) heard.push_back(std::max(progress.last_heard, lead_->since));
-  }
-  const Micros majority_heard = MajorityReached(member_count(), std::move(heard));
+  const Micros majority_heard = QuorumReached(
+      now_, [&](const Progress& progress) { return std::max(progress.last_heard, lead_->since); });
   if (majority_heard > lead_->majority_heard) {
     lead_->majority_heard = majority_heard;
     lead_->unanswered = 0;
@@ -1247,7 +1328,12 @@ void Raft::Impl::LeaderTimers() {
   if (now_ < lead_->heartbeat_deadline) return;
   lead_->heartbeat_deadline = now_ + config_.heartbeat_interval;
   ++lead_->unanswered;
+  if (configuration().changing()) lead_->caught_up_at = commit_;
   for (auto& [node, progress] : lead_->followers) {
+    // A follower ignores a leader that its configuration lacks.
+    const bool silent =
+        progress.newest_round == 0 || now_ >= progress.last_heard + config_.election_timeout;
+    if (silent && configuration().revision > 0) SendHello(node, /*answer=*/true);
     progress.Resume();
     if (auto point = config_.buggify.Draw(BuggifyPoint::kOldAppend, now_.value + node.value)) {
       SendOutOfTurn(node, *point);
@@ -1297,13 +1383,10 @@ void Raft::Impl::SendAppends() {
 bool Raft::Impl::IsSpare(const Progress& progress) const {
   const NodeId node = progress.member().node;
   if (progress.state() != Progress::State::kReplicate || node == lead_->transfer_to) return false;
-  size_t quicker_members = durability_.durable_index() >= progress.match() ? 1 : 0;
-  for (const auto& [id, other] : lead_->followers) {
-    const bool quicker =
-        other.match() > progress.match() || (other.match() == progress.match() && id < node);
-    if (quicker && Counts(other)) ++quicker_members;
-  }
-  return quicker_members >= majority();
+  return QuorumReached(durability_.durable_index() >= progress.match(), [&](const Progress& other) {
+    return other.match() > progress.match() ||
+           (other.match() == progress.match() && other.member().node < node);
+  });
 }
 
 void Raft::Impl::SendAppends(Progress& progress) {
@@ -1416,8 +1499,8 @@ void Raft::Impl::OnAppendReply(const Message& message, const AppendReply& reply)
   if (reply.accepted) {
     progress.Acknowledged(match);
     MaybeCommit();
-    // The commit may include an admission that puts another disk in this node's own place.
-    if (role_ != Role::kLeader) return;
+    // The commit may have put another disk in this node's own place, or removed the follower.
+    if (role_ != Role::kLeader || FindFollower(message.from.node) == nullptr) return;
   } else if (reply.busy) {
     progress.Busy(match);
   } else {
@@ -1448,22 +1531,21 @@ void Raft::Impl::OnHeartbeatReply(const Message& message, const HeartbeatReply& 
 }
 
 void Raft::Impl::CompleteRounds() {
-  std::vector<uint64_t> rounds = {lead_->rounds.latest()};
-  for (const auto& [node, progress] : lead_->followers) {
-    if (Counts(progress)) rounds.push_back(progress.round);
-  }
-  lead_->rounds.Confirm(MajorityReached(member_count(), std::move(rounds)));
+  lead_->rounds.Confirm(QuorumReached(lead_->rounds.latest(),
+                                      [](const Progress& progress) { return progress.round; }));
+}
+
+const Progress* Raft::Impl::FindFollower(NodeId node) const {
+  const auto found = lead_->followers.find(node);
+  return found == lead_->followers.end() ? nullptr : &found->second;
 }
 
 void Raft::Impl::MaybeCommit() {
   if (role_ != Role::kLeader) return;
   // The leader's own disk is one of the members' disks. So the leader may commit entries that its
   // own disk does not have yet (10.2.1).
-  std::vector<LogIndex> durable = {durability_.durable_index()};
-  for (const auto& [node, progress] : lead_->followers) {
-    if (Counts(progress)) durable.push_back(progress.match());
-  }
-  LogIndex index = MajorityReached(member_count(), std::move(durable));
+  LogIndex index = QuorumReached(durability_.durable_index(),
+                                 [](const Progress& progress) { return progress.match(); });
   if (config_.bugs.Has(PlantedBug::kR14OwnLogCommits) && index > commit_) {
     index = log_.last_index();
   }
@@ -1472,23 +1554,28 @@ void Raft::Impl::MaybeCommit() {
   // them (3.6.2, figure 8).
   const bool own_term = log_.term(index) == term();
   if (!own_term && !config_.bugs.Has(PlantedBug::kR03CommitOldTerm)) return;
+  const uint64_t revision = configuration().revision;
   AdvanceCommit(index);
+  // Later entries may have waited only for the old voters.
+  if (configuration().revision != revision) MaybeCommit();
 }
 
 // Returns whether an entry could need a disk that is nearly full. Members that are silent cannot
 // help with it either.
 bool Raft::Impl::NeedsLowDisk() const {
-  size_t low = disk_low_ ? 1 : 0;
-  size_t roomy = disk_low_ ? 0 : 1;
-  for (const auto& [node, progress] : lead_->followers) {
-    if (progress.disk_low) {
-      ++low;
-    } else if (IsHeard(progress)) {
-      ++roomy;
-    }
-  }
-  if (config_.bugs.Has(PlantedBug::kR30LowDisksCounted)) return low >= majority();
-  return low > 0 && roomy < majority();
+  const auto is_low = [&](NodeId node) {
+    const Progress* const progress = FindFollower(node);
+    return progress != nullptr ? progress->disk_low : disk_low_;
+  };
+  const bool any_low = std::ranges::any_of(hard_.membership.members, [&](const Member& member) {
+    return is_low(member.node) && quorum_.Includes(member.node);
+  });
+  if (!any_low) return false;
+  if (config_.bugs.Has(PlantedBug::kR30LowDisksCounted)) return quorum_.Reached(is_low);
+  return !quorum_.Reached([&](NodeId node) {
+    const Progress* const progress = FindFollower(node);
+    return !is_low(node) && (progress == nullptr || IsHeard(*progress));
+  });
 }
 
 bool Raft::Impl::IsHeard(const Progress& progress) const {
@@ -1553,11 +1640,10 @@ bool Raft::Impl::CountsNow(const Member& member) const {
   // The log may have an admission that is not committed here, but is for others. It replaces the
   // node's old disk, which can no longer vote. The new disk votes only once this node knows of
   // the commit.
-  for (const PendingAdmission& pending : pending_admissions_) {
-    // The record has it already, or it is one of an earlier cluster.
-    if (pending.index <= hard_.membership.as_of) continue;
-    const Member& admitted = pending.admission.member;
-    if (admitted.node == member.node && admitted != member) return false;
+  for (const PendingChange& pending : pending_changes_) {
+    const auto* const admission = std::get_if<Admission>(&pending.change);
+    if (admission == nullptr || pending.index <= hard_.membership.as_of) continue;
+    if (admission->member.node == member.node && admission->member != member) return false;
   }
   return true;
 }
@@ -1623,14 +1709,6 @@ void Raft::Impl::MaybeProposeAdmission(Progress& progress) {
 
 void Raft::Impl::AdmissionCommitted(LogIndex index, const Admission& admission) {
   const Member& admitted = admission.member;
-  if (index > hard_.membership.as_of) {
-    for (Member& member : hard_.membership.members) {
-      if (member.node == admitted.node) member.incarnation = admitted.incarnation;
-    }
-    hard_.membership.as_of = index;
-    hard_.membership.as_of_term = log_.term(index);
-    hard_dirty_ = true;
-  }
   if (admitted == self() && hard_.recovering && admission.session == session_) {
     admitted_at_ = index;
   }
@@ -1642,11 +1720,6 @@ void Raft::Impl::AdmissionCommitted(LogIndex index, const Admission& admission) 
         progress.admission_committed = true;
       }
     }
-  }
-  if (!hard_.membership.Contains(self()) && !hard_.recovering) {
-    // Another disk took this node's place. Votes and acknowledgements of this one no longer count.
-    hard_.recovering = true;
-    BecomeFollower(term(), role_ == Role::kLeader ? NodeId{} : leader_, LeadershipEnd::kReplaced);
   }
 }
 
@@ -1662,6 +1735,179 @@ void Raft::Impl::MaybeLeaveRecovering() {
   hard_dirty_ = true;
   admitted_at_ = LogIndex{};
   ResetElectionTimer();
+}
+
+// ---- Changes of the configuration ----
+//
+// The leader takes a change through the steps of reconfiguration.h. A configuration takes effect
+// when it is committed. Until a node knows that, it needs majorities of the old and the new voters.
+
+void Raft::Impl::On(const ChangeRequest& input) {
+  if (role_ != Role::kLeader) {
+    out_.change = ChangeOutcome::kNotLeader;
+  } else if (!MayReconfigure() || !hard_.membership.IsVoter(config_.self)) {
+    out_.change = ChangeOutcome::kBusy;
+  } else {
+    Configuration next;
+    out_.change = BeginChange(
+        hard_.membership, input, [this](NodeId node) { return IsAlive(node); }, &next);
+    if (out_.change == ChangeOutcome::kBegun) ProposeConfiguration(next);
+    // A new leader has not heard all followers yet.
+    if (out_.change == ChangeOutcome::kNoLivingMajority &&
+        now_ < lead_->since + 2 * config_.election_timeout) {
+      out_.change = ChangeOutcome::kBusy;
+    }
+  }
+}
+
+void Raft::Impl::On(const DelayPromotion&) {
+  if (lead_) lead_->promote_after = now_ + config_.promotion_delay;
+}
+
+bool Raft::Impl::MayReconfigure() const {
+  return (OwnTermCommitted() || config_.bugs.Has(PlantedBug::kR39SingleServerChange)) &&
+         pending_changes_.empty() && lead_->transfer_to == NodeId{};
+}
+
+bool Raft::Impl::IsAlive(NodeId node) const {
+  const Progress* const progress = FindFollower(node);
+  if (progress == nullptr) return node == config_.self;
+  const Duration within =
+      config_.alive_within > 0 ? config_.alive_within : config_.election_timeout;
+  return Counts(*progress) && progress->state() == Progress::State::kReplicate &&
+         now_ < progress->last_heard + within;
+}
+
+bool Raft::Impl::IsCaughtUp(NodeId node) const {
+  const Progress* const progress = FindFollower(node);
+  return IsAlive(node) && (progress == nullptr ||
+                           (progress->match() >= lead_->caught_up_at && !LacksState(*progress)));
+}
+
+void Raft::Impl::AdvanceChange() {
+  const Configuration& now = configuration();
+  if (!now.changing() || !MayReconfigure()) return;
+  const Server& own = *now.Find(config_.self);
+  const bool hands_over = own.transition == Transition::kLeaves &&
+                          !config_.bugs.Has(PlantedBug::kR42LeaderRemovesItself);
+  const Configuration next = SwitchVoters(now, hands_over ? config_.self : NodeId{});
+  // A leader can lack a vote if it was elected while the entry that took it was pending.
+  if (own.voter && (!now.switched || next.servers != now.servers)) {
+    if (MaySwitch() && !(hands_over && HandOver())) ProposeConfiguration(next);
+  } else if (hands_over) {
+    HandOver();
+  } else {
+    ProposeConfiguration(FinishChange(now));
+  }
+}
+
+bool Raft::Impl::MaySwitch() const {
+  for (const Server& server : configuration().servers) {
+    if (!server.joins() || configuration().switched) continue;
+    if (now_ < lead_->promote_after || !IsCaughtUp(server.node)) return false;
+  }
+  // Commits would stall until most of the new voters had caught up.
+  return HasLivingMajority(configuration(), [this](NodeId node) { return IsCaughtUp(node); });
+}
+
+bool Raft::Impl::HandOver() {
+  for (const Server& server : configuration().servers) {
+    if (!server.voter || server.transition == Transition::kLeaves || !IsCaughtUp(server.node)) {
+      continue;
+    }
+    if (now_ < lead_->hand_over_after) return true;
+    // A transfer that fails stalls all writes for an election timeout.
+    lead_->hand_over_after = now_ + 5 * config_.election_timeout;
+    StartTransfer(server.node);
+    return true;
+  }
+  return false;
+}
+
+void Raft::Impl::ProposeConfiguration(const Configuration& next) {
+  Append({.term = term(),
+          .index = log_.last_index() + 1,
+          .kind = EntryKind::kConfiguration,
+          .payload = SharedBytes(EncodeConfiguration(next))});
+}
+
+void Raft::Impl::LearnMembership(const Membership& newer) {
+  if (newer.as_of <= hard_.membership.as_of) return;
+  if (log_.Has(newer.as_of_entry())) {
+    if (!config_.bugs.Has(PlantedBug::kR41RepliesTeachNoCommit)) AdvanceCommit(newer.as_of);
+    return;
+  }
+  // This log lacks a committed entry.
+  if (role_ != Role::kFollower) BecomeFollower(term(), NodeId{});
+  hard_.membership = newer;
+  MembershipChanged();
+}
+
+void Raft::Impl::MembershipChanged() {
+  hard_dirty_ = true;
+  UpdateQuorum();
+  if (!hard_.membership.Contains(self()) && !hard_.recovering) {
+    // This node was removed, or another disk took its place. Its votes no longer count.
+    hard_.recovering = true;
+    BecomeFollower(term(), role_ == Role::kLeader ? NodeId{} : leader_, LeadershipEnd::kReplaced);
+  } else if (role_ == Role::kLeader) {
+    UpdateFollowers();
+  } else if (role_ != Role::kFollower && !MayCampaign()) {
+    BecomeFollower(term(), NodeId{});
+  }
+}
+
+void Raft::Impl::UpdateQuorum() {
+  if (!formed()) return;
+  std::vector<std::vector<NodeId>> sets = {hard_.membership.voters()};
+  if (config_.bugs.Has(PlantedBug::kR43LearnerCounts)) {
+    sets[0].clear();
+    for (const Member& member : hard_.membership.members) sets[0].push_back(member.node);
+  }
+  for (const PendingChange& pending : pending_changes_) {
+    const auto* const next = std::get_if<Configuration>(&pending.change);
+    if (next == nullptr || pending.index <= hard_.membership.as_of ||
+        config_.bugs.Has(PlantedBug::kR40PendingChangeIgnored)) {
+      continue;
+    }
+    sets.push_back(next->voters());
+    if (config_.bugs.Has(PlantedBug::kR39SingleServerChange)) {
+      std::vector<NodeId> changed;
+      std::ranges::set_symmetric_difference(sets[0], sets[1], std::back_inserter(changed));
+      if (changed.size() == 1) sets.erase(sets.begin());
+    }
+  }
+  quorum_ = Quorum(std::move(sets));
+}
+
+void Raft::Impl::UpdateFollowers() {
+  for (const Member& member : hard_.membership.members) {
+    if (member.node == config_.self) continue;
+    lead_->followers.try_emplace(member.node, member, log_.last_index() + 1);
+  }
+  std::erase_if(lead_->followers, [&](const auto& follower) {
+    if (hard_.membership.Includes(follower.first)) return false;
+    SendHello(follower.first, /*answer=*/true);
+    return true;
+  });
+  if (FindFollower(lead_->transfer_to) == nullptr) lead_->transfer_to = NodeId{};
+  if (!configuration().changing()) return;
+  lead_->caught_up_at = commit_;
+  lead_->promote_after = now_ + config_.promotion_delay;
+}
+
+// While a change is pending, the node with the longest log may be a voter of either set.
+bool Raft::Impl::MayCampaign() const {
+  const Server* const own = configuration().Find(config_.self);
+  const bool planted = config_.bugs.Has(PlantedBug::kR44RemovedMasterCampaigns) && own != nullptr &&
+                       own->transition == Transition::kLeaves;
+  return !hard_.recovering && (quorum_.Includes(config_.self) || planted);
+}
+
+void Raft::Impl::CompareConfigurations() {
+  for (const Member& member : hard_.membership.members) {
+    if (member.node != config_.self) SendHello(member.node, /*answer=*/false);
+  }
 }
 
 // ---- Proposals ----
@@ -1746,7 +1992,7 @@ Micros Raft::Impl::LeaseEnd() const {
   // Once a follower was told to campaign, the others may vote for it at any time. So there is no
   // lease until the term ends. The message may still be on its way after the transfer was given up.
   if (lead_->transfer_to != NodeId{} || lead_->lease_void) return Micros{};
-  if (majority() == 1) return kNever;
+  if (alone()) return kNever;
   if (lead_->rounds.confirmed() == 0) return Micros{};
   // For this long a majority elects no other leader. They measure it with their own clocks, which
   // may be faster than this one. Their election timeouts are not known here.
@@ -1813,10 +2059,15 @@ void Raft::Impl::FailReads() {
 // Hands leadership over: on request (dissertation 3.10), because the own disk has become slow, or
 // because the own state is lost.
 
+bool Raft::Impl::MayLead(const Progress& progress) const {
+  return Counts(progress) && hard_.membership.IsVoter(progress.member().node) &&
+         !LacksState(progress);
+}
+
 const Progress* Raft::Impl::BestTransferTarget() const {
   const Progress* best = nullptr;
   for (const auto& [node, progress] : lead_->followers) {
-    if (!Counts(progress) || LacksState(progress)) continue;
+    if (!MayLead(progress)) continue;
     if (now_ >= progress.last_heard + config_.election_timeout) continue;
     if (best == nullptr || progress.match() > best->match()) best = &progress;
   }
@@ -1831,10 +2082,8 @@ void Raft::Impl::On(const TransferLeadership& input) {
     if (best == nullptr) return;
     to = best->member().node;
   }
-  const auto found = lead_->followers.find(to);
-  if (found == lead_->followers.end() || !Counts(found->second)) return;
-  if (LacksState(found->second)) return;
-  StartTransfer(to);
+  const Progress* const target = FindFollower(to);
+  if (target != nullptr && MayLead(*target)) StartTransfer(to);
 }
 
 void Raft::Impl::StartTransfer(NodeId to) {
@@ -1875,7 +2124,7 @@ bool Raft::Impl::DiskHung() const {
 
 void Raft::Impl::CheckDiskSpeed() {
   // A single master has no successor. Stepping down would only turn its clients away.
-  if (majority() == 1) return;
+  if (alone()) return;
   if (!DiskHung() || lead_->transfer_to != NodeId{}) return;
   const Progress* best = BestTransferTarget();
   const Micros since = *durability_.quiet_since();

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "core/base/buggify.h"
@@ -28,7 +29,11 @@ inline constexpr Duration kLeasePromise = 300 * kMillisecond;
 struct Config {
   NodeId self;
   Incarnation incarnation;              // of this node's disk
-  std::vector<NodeId> initial_members;  // sorted; `self` is among them
+  std::vector<NodeId> initial_members;  // sorted; `self` is among them, unless it `joins`
+  // With an empty disk, this node waits to hear of its cluster, and never forms one.
+  bool joins = false;
+  // Address::peer of this node. An empty disk takes no place that has another one. Empty: any.
+  std::string address;
 
   // The election timeout is drawn in [election_timeout, 2 * election_timeout).
   // REQUIRES: election_timeout >= kLeasePromise.
@@ -50,14 +55,22 @@ struct Config {
   // quicker one falls behind. 0: every follower gets each entry at once.
   Duration spare_append_interval = 0;
 
+  // A new master gets its vote no sooner than this after its admission. Meanwhile clients and data
+  // servers learn its address.
+  Duration promotion_delay = 0;
+  // A change of the voters counts on the followers that have answered within this time. 0: the
+  // election timeout.
+  Duration alive_within = 0;
+
   // Budgets in charged bytes.
   size_t uncommitted_bytes = size_t{64} << 20;
-  size_t in_flight_bytes = size_t{8} << 20;       // per follower
-  size_t in_flight_messages = 64;                 // per follower
-  size_t unapplied_bytes = size_t{64} << 20;      // committed, not yet applied
-  size_t unstable_bytes = size_t{64} << 20;       // of a follower: accepted, not yet durable
-  size_t append_bytes = size_t{1} << 20;          // entries in one message
-  size_t cached_bytes = size_t{64} << 20;         // applied and durable entries kept in memory
+  size_t in_flight_bytes = size_t{8} << 20;   // per follower
+  size_t in_flight_messages = 64;             // per follower
+  size_t unapplied_bytes = size_t{64} << 20;  // committed, not yet applied
+  size_t unstable_bytes = size_t{64} << 20;   // of a follower: accepted, not yet durable
+  size_t append_bytes = size_t{1} << 20;      // entries in one message
+  size_t cached_bytes = size_t{64} << 20;     // applied and durable entries kept in memory
+  bool caches_without_followers = true;
   size_t snapshot_pin_bytes = size_t{256} << 20;  // log kept for followers that need it
   // The log keeps at least this much, even if the durable state includes it. So a follower that is
   // only slightly behind needs no snapshot. Simulations that want snapshots use a small value.
@@ -103,6 +116,7 @@ struct FollowerStatus {
   bool counts = false;      // its disk is admitted
   bool state_lost = false;  // it has asked for a state
   bool snapshotting = false;
+  bool alive = false;  // it is admitted, takes entries, and has answered lately
   Micros last_heard;
 };
 
@@ -117,6 +131,8 @@ struct RoleSummary {
   // Leader: the next step refuses proposals, except those that make room. See
   // Proposed::makes_room.
   bool disks_low = false;
+  bool removed = false;   // this node is no member any more, and never will be
+  uint64_t revision = 0;  // of the committed Configuration
 };
 
 struct Status {
@@ -135,6 +151,7 @@ struct Status {
   bool ready = false;       // leader with an entry of its own term committed
   bool disk_low = false;
   bool transferring = false;
+  bool removed = false;  // see RoleSummary
   // Forming: this node brings entries of an earlier cluster, but `rival` does so, too, or is a
   // member of another cluster. So none is formed until an operator decides. NodeId{}: none.
   NodeId rival;

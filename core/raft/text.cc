@@ -112,6 +112,26 @@ std::string OutcomeText(const ProposalOutcome& outcome) {
   return absl::StrCat(id, " dropped", why);
 }
 
+// For example "r2 1 2- (4+)": learners are in parentheses.
+std::string ConfigurationText(const Configuration& configuration) {
+  constexpr const char* kMarks[] = {"", "+", "+l", "-"};
+  std::string text = absl::StrCat("r", configuration.revision);
+  for (const Server& server : configuration.servers) {
+    absl::StrAppend(&text, server.voter ? " " : " (", Num(server.node),
+                    kMarks[static_cast<size_t>(server.transition)], server.voter ? "" : ")");
+  }
+  return text;
+}
+
+std::string RequestText(const ChangeRequest& request) {
+  std::string text = absl::StrCat(request.abort ? "abort" : "change", " r", request.revision);
+  for (const Address& address : request.add) {
+    absl::StrAppend(&text, request.as_learners ? " add learner " : " add ", address.peer);
+  }
+  for (const NodeId node : request.remove) absl::StrAppend(&text, " remove ", Num(node));
+  return text;
+}
+
 }  // namespace
 
 std::string ToText(Role role) {
@@ -136,6 +156,10 @@ std::string ToText(const Entry& entry) {
   const std::string at = ToText(EntryId{.index = entry.index, .term = entry.term});
   if (entry.kind == EntryKind::kNoop) return absl::StrCat(at, ":noop");
   if (entry.kind == EntryKind::kCommand) return at;
+  if (entry.kind == EntryKind::kConfiguration) {
+    const auto next = DecodeConfiguration(entry.payload.view()).value_or(Configuration());
+    return absl::StrCat(at, ":[", ConfigurationText(next), "]");
+  }
   const std::optional<Admission> admission = DecodeAdmission(entry.payload.view());
   if (!admission) return absl::StrCat(at, ":admit ?");
   return absl::StrCat(at, ":admit ", Num(admission->member.node), "/",
@@ -146,6 +170,9 @@ std::string ToText(const Membership& membership) {
   std::string text = absl::StrJoin(membership.members, " ", [](std::string* out, const Member& m) {
     absl::StrAppend(out, Num(m.node), "/", Num(m.incarnation));
   });
+  if (membership.configuration.revision > 0) {
+    absl::StrAppend(&text, " [", ConfigurationText(membership.configuration), "]");
+  }
   if (membership.as_of != LogIndex{}) {
     absl::StrAppend(&text, " as-of ", ToText(membership.as_of_entry()));
   }
@@ -206,6 +233,8 @@ std::string ToText(const Input& input) {
             return std::string(in.low ? "disk space low" : "disk space ok");
           },
           [](const TransferLeadership& in) { return absl::StrCat("transfer to ", Num(in.to)); },
+          [](const ChangeRequest& in) { return RequestText(in); },
+          [](const DelayPromotion&) { return std::string("delay promotion"); },
       },
       input);
 }

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "core/base/bytes.h"
@@ -18,9 +19,10 @@ using LogIndex = StrongInt<struct LogIndexTag>;
 // What an entry is for. The log stores these numbers and peers send them, so a number is never
 // used again.
 enum class EntryKind : uint8_t {
-  kNoop = 1,     // first entry of a term (dissertation 6.4); empty payload
-  kCommand = 2,  // payload for the state machine
-  kAdmit = 3,    // payload is an encoded Admission: from here on that disk votes
+  kNoop = 1,           // first entry of a term (dissertation 6.4); empty payload
+  kCommand = 2,        // payload for the state machine
+  kAdmit = 3,          // payload is an encoded Admission: from here on that disk votes
+  kConfiguration = 4,  // payload is an encoded Configuration, which replaces the one before
 };
 
 struct Entry {
@@ -50,11 +52,53 @@ struct EntryId {
   friend bool operator==(const EntryId&, const EntryId&) = default;
 };
 
-// The members of the cluster, sorted by node. Formation makes this record, and admissions
-// change it.
+// Where the other masters and the clients reach a master, each as host:port. Raft only compares
+// them.
+struct Address {
+  static constexpr size_t kMaxBytes = 300;  // of each
+  std::string peer, client;
+  friend bool operator==(const Address&, const Address&) = default;
+};
+
+// What the change that is under way does to a master. These numbers are stored.
+enum class Transition : uint8_t { kNone, kJoinsAsVoter, kJoinsAsLearner, kLeaves };
+
+struct Server {
+  NodeId node;
+  bool voter = true;  // otherwise a learner
+  Transition transition = Transition::kNone;
+  Address address = {};
+
+  bool joins() const {
+    return transition == Transition::kJoinsAsVoter || transition == Transition::kJoinsAsLearner;
+  }
+  friend bool operator==(const Server&, const Server&) = default;
+};
+
+// The masters of a cluster whose set was changed (reconfiguration.h). Until then it is empty: all
+// members vote, and their addresses are those of the configuration files.
+struct Configuration {
+  static constexpr size_t kMaxServers = 16;
+  static constexpr size_t kMaxRemoved = 8;
+
+  uint64_t revision = 0;             // counts the kConfiguration entries
+  NodeId last_node;                  // the highest one ever used
+  bool switched = false;             // the change that is under way has exchanged the voters
+  std::vector<Server> servers = {};  // sorted by node
+  std::vector<Server> removed = {};  // the latest ones, so that they can be told
+
+  // Returns null if `node` is not among `servers`.
+  const Server* Find(NodeId node) const;
+  std::vector<NodeId> voters() const;
+  bool changing() const;
+  friend bool operator==(const Configuration&, const Configuration&) = default;
+};
+
+// The members of the cluster, sorted by node. Formation makes this record. Admissions and
+// configurations change it when they are committed.
 struct Membership {
   ClusterId cluster;
-  // The last kAdmit entry that this record includes. Before the first one, it is the last entry
+  // The last such entry that this record includes. Before the first one, it is the last entry
   // that the cluster began with; zeros if it began with nothing. The entry is committed. So a log
   // that has it has it committed, and a log that ends before it lacks something committed.
   //
@@ -62,13 +106,19 @@ struct Membership {
   // A new cluster will begin with them (see formation.h).
   LogIndex as_of;
   Term as_of_term;
-  std::vector<Member> members;
+  std::vector<Member> members;  // the incarnation is zero until a new one is admitted
+  Configuration configuration = {};
 
   bool formed() const { return cluster != ClusterId{}; }
   EntryId as_of_entry() const { return {.index = as_of, .term = as_of_term}; }
-  // Returns whether `member`'s disk counts towards a majority.
+  // Returns whether `member`'s disk is the admitted one of its node.
   bool Contains(const Member& member) const;
-  size_t majority() const { return members.size() / 2 + 1; }
+  bool Includes(NodeId node) const;
+  bool WasRemoved(NodeId node) const { return node <= configuration.last_node && !Includes(node); }
+  bool IsVoter(NodeId node) const;
+  std::vector<NodeId> voters() const;
+  // Replaces the configuration. Members that stay keep their disks.
+  void Reconfigure(Configuration next);
   friend bool operator==(const Membership&, const Membership&) = default;
 };
 

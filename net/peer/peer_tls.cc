@@ -304,7 +304,7 @@ absl::Status TlsSession::CheckHost(const std::string& host) const {
     return absl::OkStatus();
   }
   return absl::UnauthenticatedError(
-      Concat("TLS: its certificate is not for ", host, ", its host in raft.initial-conf"));
+      Concat("TLS: its certificate is not for ", host, ", its host in the set of masters"));
 }
 
 }  // namespace jfs::net

@@ -51,6 +51,7 @@ class PeerTransport::Outgoing : public Connection::Owner {
   void Dial() {
     transport_->loop_->Cancel(timer_);
     ++attempt_;
+    idle_ = false;
     // One timer for the look-up of the name, the connection and the peer's hello.
     timer_ = transport_->loop_->After(
         transport_->options_.connect_timeout + transport_->options_.hello_timeout,
@@ -128,6 +129,7 @@ class PeerTransport::Outgoing : public Connection::Owner {
     Retry(absl::AbortedError("it closed without a hello: it still starts, or its log says why"));
   }
 
+  bool idle() const { return idle_; }
   size_t Waiting() const {
     return waiting_bytes_ + (connection_ == nullptr ? 0 : connection_->output_bytes());
   }
@@ -221,13 +223,15 @@ class PeerTransport::Outgoing : public Connection::Owner {
       connection_->Close();
       transport_->loop_->Dispose(std::exchange(connection_, nullptr));
     }
+    transport_->loop_->Cancel(timer_);
+    idle_ = transport_->FindPeer(peer_.id)->removed;
+    if (idle_) return;
     transport_->Warn(
         Concat("out ", peer_.id.value, " ", LaneName(lane_), " ", static_cast<int>(why.code())),
         Concat("no ", LaneName(lane_), " connection to master ", peer_.id.value, " at ",
                peer_.address.ToString(), ": ", ToStd(why.message())));
     const Options& options = transport_->options_;
     backoff_ = std::clamp<Duration>(backoff_ * 2, options.min_backoff, options.max_backoff);
-    transport_->loop_->Cancel(timer_);
     timer_ = transport_->loop_->After(backoff_ / 2 + transport_->random_.Below(backoff_ / 2 + 1),
                                       [this] { Dial(); });
   }
@@ -238,6 +242,7 @@ class PeerTransport::Outgoing : public Connection::Owner {
   bool with_tls_;  // the present or the next attempt
   std::shared_ptr<Connection> connection_;
   PeerChannel channel_;
+  bool idle_ = true;    // there is no connection, and no attempt is planned
   bool ready_ = false;  // both sides have sent their hello
   std::vector<SharedBytes> waiting_;
   size_t waiting_bytes_ = 0;
@@ -251,9 +256,11 @@ class PeerTransport::Outgoing : public Connection::Owner {
 // A connection that a peer dialled.
 class PeerTransport::Incoming : public Connection::Owner {
  public:
-  Incoming(PeerTransport* transport, uint64_t id, os::UniqueFd fd, const Endpoint& peer)
+  Incoming(PeerTransport* transport, uint64_t id, os::UniqueFd fd, const Endpoint& peer,
+           bool trusted)
       : transport_(transport),
         id_(id),
+        trusted_(trusted),
         connection_(transport->loop_, std::move(fd), false, peer.ToString(), this) {
     timer_ = transport_->loop_->After(transport_->options_.hello_timeout, [this] {
       // A port scanner connects and says nothing. That is not worth a log line.
@@ -321,25 +328,47 @@ class PeerTransport::Incoming : public Connection::Owner {
       transport_->Forget(this);
       return absl::OkStatus();
     }
-    const node::PeerHello ours = transport_->HelloTo(theirs.from, theirs.lane);
+    node::PeerHello ours = transport_->HelloTo(theirs.from, theirs.lane);
+    if (ours.from == NodeId{}) ours.from = theirs.to;
     // A master with a wrong hello finds the same reason in its own log, because we dial it, too.
     JFS_RETURN_IF_ERROR(node::CheckHello(ours, theirs));
-    const Peer* const peer = transport_->FindPeer(theirs.from);
-    if (peer == nullptr) {
-      return absl::FailedPreconditionError(Concat("it says it is master ", theirs.from.value,
-                                                  ", which raft.initial-conf does not have"));
-    }
-    JFS_RETURN_IF_ERROR(channel_.CheckHost(peer->address.host));
+    JFS_RETURN_IF_ERROR(CheckSender(theirs));
     if (!TakeLane(theirs)) {
       transport_->Forget(this);
       return absl::OkStatus();
     }
     transport_->watch_.NoteHello(theirs, connection_.peer(), EventLoop::Now());
+    if (const auto lanes = transport_->outgoing_.find(theirs.from);
+        lanes != transport_->outgoing_.end()) {
+      Outgoing& control = *lanes->second[static_cast<int>(node::Lane::kControl)];
+      if (control.idle()) control.Dial();
+    }
     theirs_ = theirs;
     greeted_in_iteration_ = transport_->loop_->iterations();
     channel_.AllowLargeFrames();
     transport_->loop_->Cancel(timer_);
     return channel_.SendFrame(connection_, node::EncodeHello(ours));
+  }
+
+  absl::Status CheckSender(const node::PeerHello& theirs) const {
+    const Options& options = transport_->options_;
+    const Peer* const peer = transport_->FindPeer(theirs.from);
+    if (!trusted_ && (peer == nullptr || !peer->removed)) {
+      return absl::PermissionDeniedError("its host is that of a removed master");
+    }
+    // After a change, the sender may be newer than all that this master knows.
+    const bool changed = theirs.configuration_hash == 0 || options.self == NodeId{};
+    if (peer == nullptr && (!changed || options.masters == nullptr)) {
+      return absl::FailedPreconditionError(Concat("it says it is master ", theirs.from.value,
+                                                  ", which raft.initial-conf does not have"));
+    }
+    if (peer != nullptr) return channel_.CheckHost(peer->address.host);
+    std::vector<std::string> names = options.masters->hosts();
+    names.insert(names.end(), options.hosts.names.begin(), options.hosts.names.end());
+    const auto fits = [&](const std::string& name) { return channel_.CheckHost(name).ok(); };
+    if (std::ranges::any_of(names, fits)) return absl::OkStatus();
+    return absl::UnauthenticatedError(
+        "TLS: its certificate is for no known master. Add its name to namespace.peer.hosts");
   }
 
   // The peer dials again only if its old connection is dead. Closes that one, because we may not
@@ -378,6 +407,7 @@ class PeerTransport::Incoming : public Connection::Owner {
 
   PeerTransport* const transport_;
   const uint64_t id_;
+  const bool trusted_;  // otherwise it comes from the host of a removed master
   Connection connection_;
   PeerChannel channel_;
   std::optional<node::PeerHello> theirs_;
@@ -421,14 +451,34 @@ PeerTransport::PeerTransport(EventLoop* loop, Resolver* resolver, Receiver* rece
       options_(std::move(options)),
       hosts_(options_.hosts),
       random_(options_.seed) {
+  AddLanes();
+}
+
+void PeerTransport::AddLanes() {
   for (const Peer& peer : options_.peers) {
     CHECK(peer.id != options_.self);
-    stats_[peer.id] = {};
-    auto& lanes = outgoing_[peer.id];
     for (int lane = 0; lane < node::kLanes; ++lane) {
-      lanes[lane] = std::make_unique<Outgoing>(this, peer, static_cast<node::Lane>(lane));
+      std::unique_ptr<Outgoing>& outgoing = outgoing_[peer.id][lane];
+      if (!outgoing)
+        outgoing = std::make_unique<Outgoing>(this, peer, static_cast<node::Lane>(lane));
+      if (identified_ && !peer.removed && outgoing->idle()) outgoing->Dial();
     }
   }
+}
+
+void PeerTransport::SetPeers(std::vector<Peer> peers) {
+  std::erase_if(outgoing_, [&](const auto& lanes) {
+    const auto stays = std::ranges::find(peers, lanes.first, &Peer::id);
+    return stays == peers.end() || stays->address != FindPeer(lanes.first)->address;
+  });
+  std::vector<std::string> removed;
+  for (const Peer& peer : peers) {
+    if (peer.removed) removed.push_back(peer.address.host);
+  }
+  removed_hosts_.Set(std::move(removed));
+  options_.peers = std::move(peers);
+  options_.configuration_hash = 0;
+  AddLanes();
 }
 
 PeerTransport::~PeerTransport() {
@@ -456,22 +506,20 @@ uint16_t PeerTransport::port() const {
 void PeerTransport::SetIdentity(Incarnation incarnation, ClusterId cluster) {
   incarnation_ = incarnation;
   cluster_ = cluster;
-  if (std::exchange(identified_, true)) return;
-  for (const auto& [id, lanes] : outgoing_) {
-    for (const auto& lane : lanes) lane->Dial();
-  }
+  identified_ = true;
+  AddLanes();
 }
 
 bool PeerTransport::Send(NodeId to, node::Lane lane, SharedBytes payload) {
   const auto it = outgoing_.find(to);
-  CHECK(it != outgoing_.end()) << "master " << to << " is no peer";
+  if (it == outgoing_.end()) return false;
   CHECK_LE(payload.size(), node::kMaxFrameBytes);
   return it->second[static_cast<int>(lane)]->Send(std::move(payload));
 }
 
 PeerTransport::LaneStats PeerTransport::stats(NodeId peer, node::Lane lane) const {
   const auto it = stats_.find(peer);
-  CHECK(it != stats_.end());
+  if (it == stats_.end() || !outgoing_.contains(peer)) return {};
   LaneStats out = it->second[static_cast<int>(lane)];
   out.waiting_bytes = outgoing_.find(peer)->second[static_cast<int>(lane)]->Waiting();
   return out;
@@ -540,7 +588,9 @@ void PeerTransport::Accept() {
       return listener_->Rest();
     }
     const bool hosts_known = hosts_.complete();
-    if (const std::string host = peer.Host(); !hosts_.Contains(host)) {
+    const std::string host = peer.Host();
+    const bool trusted = hosts_.Contains(host);
+    if (!trusted && !removed_hosts_.Contains(host)) {
       // All untrusted clients share one key, because they may have many addresses.
       if (hosts_known) {
         Warn("unknown host", Concat("peer connection from ", host,
@@ -563,7 +613,7 @@ void PeerTransport::Accept() {
       Forget(oldest_silent.get());
     }
     const uint64_t id = next_incoming_++;
-    auto incoming = std::make_shared<Incoming>(this, id, std::move(fd), peer);
+    auto incoming = std::make_shared<Incoming>(this, id, std::move(fd), peer, trusted);
     if (absl::Status started = incoming->Start(); !started.ok()) {
       Warn("accept", Concat("cannot watch a peer connection: ", started.ToString()));
       continue;

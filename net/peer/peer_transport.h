@@ -21,6 +21,7 @@
 #include "net/event_loop.h"
 #include "net/host_list.h"
 #include "net/log_limit.h"
+#include "net/master_hosts.h"
 #include "net/peer/peer_tls.h"
 #include "net/peer/peer_watch.h"
 #include "net/resolver.h"
@@ -50,13 +51,17 @@ class PeerTransport {
   struct Peer {
     NodeId id;
     HostPort address;
+    // It may connect, whatever `hosts` says, and is dialled only then: to tell it of its removal.
+    bool removed = false;
   };
 
   struct Options {
-    NodeId self;
+    NodeId self;              // NodeId{}: a new master, which answers under any number
     std::vector<Peer> peers;  // without self
     uint64_t configuration_hash = 0;
     HostList hosts = {.everybody = true};  // that may connect
+    // A master that `peers` lacks needs a certificate for one of these, or for a name in `hosts`.
+    std::shared_ptr<const MasterHosts> masters = nullptr;
     TlsMode tls = TlsMode::kOff;
     TlsFiles tls_files;  // read again for new connections, so keys can change without a restart
     // Dials from the address of Listen. Otherwise the system chooses.
@@ -105,7 +110,11 @@ class PeerTransport {
   // payloads from peers are refused.
   void SetIdentity(Incarnation incarnation, ClusterId cluster);
 
-  // Queues `payload`. Returns false if it was dropped. REQUIRES: `to` is one of the peers, and the
+  // Replaces the peers by those of a changed set of masters. From then on, hellos say so. Peers
+  // that stay keep their connections.
+  void SetPeers(std::vector<Peer> peers);
+
+  // Queues `payload`. Returns false if it was dropped, also because `to` is no peer. REQUIRES: the
   // payload fits into a frame.
   bool Send(NodeId to, node::Lane lane, SharedBytes payload);
 
@@ -120,6 +129,7 @@ class PeerTransport {
   class Listener;
 
   node::PeerHello HelloTo(NodeId to, node::Lane lane) const;
+  void AddLanes();
   // Returns null if `id` is no peer.
   const Peer* FindPeer(NodeId id) const;
   absl::StatusOr<os::UniqueFd> BeginConnection(const Endpoint& to) const;
@@ -133,8 +143,9 @@ class PeerTransport {
   EventLoop* const loop_;
   Resolver* const resolver_;
   Receiver* const receiver_;
-  const Options options_;
+  Options options_;
   const TrustedHosts hosts_;
+  MasterHosts removed_hosts_{std::vector<std::string>()};
   std::shared_ptr<const TlsKeys> keys_;
   Micros next_reload_;
   PeerWatch watch_;

@@ -89,7 +89,8 @@ absl::Status ConfigReader::Choice(std::string_view key,
   return Error(key, Concat("'", *out, "' is none of ", Enumerate(words)));
 }
 
-absl::Status ConfigReader::Hosts(std::string_view key, const std::vector<std::string>& masters,
+absl::Status ConfigReader::Hosts(std::string_view key,
+                                 const std::shared_ptr<const net::MasterHosts>& masters,
                                  net::HostList* out) const {
   absl::StatusOr<net::HostList> list = net::ParseHostList(Text(key), masters);
   if (!list.ok()) return Error(key, MessageOf(list.status()));

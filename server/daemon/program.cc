@@ -25,6 +25,7 @@ namespace {
 constexpr int kEndSignals[] = {SIGTERM, SIGINT};
 constexpr int kFailed = 1;
 constexpr int kMisconfigured = 2;
+constexpr int kRetired = 3;
 
 void LogAndAbort(const CheckFailure& failure) {
   spdlog::critical(Concat(failure.file, ":", failure.line, ": CHECK failed: ", failure.message));
@@ -111,10 +112,11 @@ int Serve(const Startup& startup, std::function<absl::StatusOr<Settings>()> load
   (*loop)->Run();
   StopHandlingSignals();
   const absl::Status fatal = daemon->fatal();
+  const bool retired = daemon->retired();
   daemon.reset();
   if (!fatal.ok()) return Fail("ended", fatal);
   spdlog::info("ended");
-  return 0;
+  return retired ? kRetired : 0;
 }
 
 int Refuse(std::string_view program, const absl::Status& why) {

@@ -27,6 +27,8 @@ class Daemon {
   virtual void Drain() = 0;
   // After the loop has ended: returns why the daemon gave up, or OK if it ended on request.
   virtual absl::Status fatal() const = 0;
+  // Also after the loop: returns whether it has ended for good, and must not be started again.
+  virtual bool retired() const { return false; }
   // SIGHUP has arrived. Takes those settings that may change while the program runs.
   virtual void Reload() {}
 
@@ -57,6 +59,7 @@ using Configure = absl::StatusOr<Startup> (*)(const Settings& settings,
 //      --check-config ask for
 //   1  it could not start, gave up, or could not perform its task
 //   2  the command line or the configuration is wrong
+//   3  it is retired
 // Call it before other threads start. It overwrites secrets in `argv` (exposure.h).
 int RunProgram(const ProgramInfo& program, Configure configure, int argc, const char* const* argv);
 

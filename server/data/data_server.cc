@@ -59,7 +59,8 @@ absl::Status DataServer::Open(const Config& config) {
   const rpc::IpcClient::Options masters{
       .addresses = config.masters,
       .user = config.kerberos ? "" : os::ProcessUser(),
-      .sasl = config.kerberos ? security::StartKerberos(*config.kerberos) : nullptr};
+      .sasl = config.kerberos ? security::StartKerberos(*config.kerberos) : nullptr,
+      .masters = masters_};
   net::RaiseOpenFileLimit();
   JFS_RETURN_IF_ERROR(OpenNode(config, masters));
   if (config.kerberos)
@@ -91,7 +92,7 @@ absl::Status DataServer::Open(const Config& config) {
       },
       std::bind_front(&DataServer::OnHeartbeat, this));
   JFS_RETURN_IF_ERROR(parts.node->Start());
-  JFS_RETURN_IF_ERROR(heartbeats_->Start());
+  JFS_RETURN_IF_ERROR(heartbeats_->Follow());
   Publish();
   spdlog::info(
       Concat("data server ", parts.node->id(), " listens for clients on port ", data_port()));
@@ -132,6 +133,7 @@ void DataServer::OnHeartbeat(size_t master,
 }
 
 void DataServer::Publish() {
+  master_file_.Update();
   status_.Publish(DescribeStatus(parts_->services, parts_->env, parts_->data->connections(),
                                  heartbeats_->masters()));
   timer_ = loop_->After(kPublishEvery, [this] { Publish(); });

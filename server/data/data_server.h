@@ -16,6 +16,7 @@
 #include "server/data/heartbeats.h"
 #include "server/data/ipc_port.h"
 #include "server/data/master_client.h"
+#include "server/data/master_file.h"
 #include "server/data/posix_disk.h"
 #include "server/data/thread_env.h"
 #include "server/data/transfer/data_port.h"
@@ -59,13 +60,20 @@ class DataServer : public daemon::Daemon {
   };
 
   DataServer(const Config& config, net::EventLoop* loop)
-      : loop_(loop), parts_(new Parts), web_(config), status_(web_.MakePortOptions()) {}
+      : loop_(loop),
+        masters_(std::make_shared<net::MasterList>(config.masters)),
+        master_file_(config.staging_dirs, masters_.get()),
+        parts_(new Parts),
+        web_(config, masters_),
+        status_(web_.MakePortOptions()) {}
   absl::Status Open(const Config& config);
   absl::Status OpenNode(const Config& config, const rpc::IpcClient::Options& masters);
   void OnHeartbeat(size_t master, const ::jfs::jindo::ReportDataServerResponseProto& answer);
   void Publish();
 
   net::EventLoop* const loop_;
+  const std::shared_ptr<net::MasterList> masters_;
+  MasterFile master_file_;
   std::unique_ptr<Parts> parts_;
   WebService web_;
   net::StatusServer status_;

@@ -1,5 +1,6 @@
 #include "server/data/heartbeats.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/concat.h"
@@ -28,17 +29,16 @@ Heartbeats::Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters,
       reports_(reports),
       describe_(std::move(describe)),
       on_answer_(std::move(on_answer)),
-      threads_(env) {
-  for (const net::HostPort& master : options_.addresses) {
-    masters_.push_back({master.ToString(), absl::UnavailableError("not asked yet")});
-  }
-}
+      threads_(env) {}
 
-absl::Status Heartbeats::Start() {
-  for (size_t i = 0; i < options_.addresses.size(); ++i) {
-    if (!threads_.Spawn([this, i] { Run(i); })) {
+absl::Status Heartbeats::Follow() {
+  const std::lock_guard lock(mutex_);
+  for (const net::HostPort& address : options_.masters->addresses(/*with_removed=*/true)) {
+    if (statuses_.contains(address) || threads_.stopped()) continue;
+    if (!threads_.Spawn([this, number = next_number_++, address] { Run(number, address); })) {
       return absl::ResourceExhaustedError("cannot start a thread for heartbeats");
     }
+    statuses_[address] = absl::UnavailableError("not asked yet");
   }
   return absl::OkStatus();
 }
@@ -49,29 +49,61 @@ void Heartbeats::Stop() {
 }
 
 std::vector<Heartbeats::Master> Heartbeats::masters() {
+  const std::vector<net::HostPort> learned = options_.masters->learned().members;
+  std::vector<Master> out;
   const std::lock_guard lock(mutex_);
-  return masters_;
+  for (const auto& [address, status] : statuses_) {
+    if (learned.empty() || status.ok() || std::ranges::count(learned, address) > 0) {
+      out.push_back({address.ToString(), status});
+    }
+  }
+  return out;
 }
 
-void Heartbeats::Run(size_t master) {
+// It may be another name of a member, which must not get two sequences of cache reports.
+bool Heartbeats::IsSuperseded(const net::HostPort& address) {
+  const std::vector<net::HostPort> learned = options_.masters->learned().members;
+  const std::lock_guard lock(mutex_);
+  return std::ranges::count(learned, address) == 0 &&
+         std::ranges::any_of(statuses_, [&](const auto& master) {
+           return master.second.ok() && std::ranges::count(learned, master.first) > 0;
+         });
+}
+
+void Heartbeats::Run(size_t master, const net::HostPort& address) {
   rpc::IpcClient::Options options = options_;
-  options.addresses = {options_.addresses[master]};
+  options.addresses = {address};
+  options.pinned = true;
   options.give_up_after = kHeartbeatTimeout;
+  // A new master opens its port a moment after it is announced.
+  options.backoff_max = kShortInterval;
   rpc::IpcClient client(options);
   int quick = kStartingHeartbeats;
   do {
+    if (std::ranges::count(options_.masters->addresses(/*with_removed=*/true), address) == 0) {
+      reports_->Finish(master, /*accepted=*/false);
+      const std::lock_guard lock(mutex_);
+      statuses_.erase(address);
+      return;
+    }
     const blocks::DataServerInfo server = describe_();
-    absl::Status status = Send(master, server, /*leaving=*/false, &client);
+    absl::Status status =
+        absl::CancelledError("is not in the set of masters; remove it from the configuration");
+    if (IsSuperseded(address)) {
+      reports_->Finish(master, /*accepted=*/false);
+    } else {
+      status = Send(master, server, /*leaving=*/false, &client);
+    }
     quick = server.ready || quick == 0 ? 0 : quick - 1;
     const std::lock_guard lock(mutex_);
-    Master& known = masters_[master];
-    if (status.code() != known.status.code()) {
+    absl::Status& known = statuses_[address];
+    if (status.code() != known.code()) {
       spdlog::info(
-          Concat("master ", known.address, ": ", status.ok() ? "reached" : MessageOf(status)));
+          Concat("master ", address.ToString(), ": ", status.ok() ? "reached" : MessageOf(status)));
     }
-    known.status = std::move(status);
+    known = std::move(status);
   } while (Pause(master, /*starting=*/quick > 0));
-  (void)Send(master, describe_(), /*leaving=*/true, &client);
+  if (!IsSuperseded(address)) (void)Send(master, describe_(), /*leaving=*/true, &client);
 }
 
 bool Heartbeats::Pause(size_t master, bool starting) {
@@ -96,6 +128,8 @@ absl::Status Heartbeats::Send(size_t master, const blocks::DataServerInfo& serve
   if (result.error) return absl::FailedPreconditionError(result.error->message);
   if (!answered) return absl::InternalError("the master's answer cannot be read");
   on_answer_(master, out);
+  // The answer may have announced a new master.
+  (void)Follow();
   return absl::OkStatus();
 }
 

@@ -2,6 +2,7 @@
 #define SERVER_DATA_HEARTBEATS_H_
 
 #include <functional>
+#include <map>
 #include <mutex>
 #include <string>
 #include <vector>
@@ -19,18 +20,19 @@ namespace jfs::data_server {
 // Sends heartbeats to each master, with a thread for each. Any thread may call any function.
 class Heartbeats {
  public:
-  // Gets the answer of the master at this place among the addresses.
+  // Gets the answer of a master. They are numbered in the order in which they became known.
   using OnAnswer =
       std::function<void(size_t master, const ::jfs::jindo::ReportDataServerResponseProto&)>;
 
-  // `masters` is as for MasterClient. The pointers must outlive this object.
+  // `masters` is as for MasterClient, with a MasterList. The pointers must outlive this object.
   Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters,
              blocks::CacheReports* reports, std::function<blocks::DataServerInfo()> describe,
              OnAnswer on_answer);
   ~Heartbeats() { Stop(); }
 
+  // Starts the heartbeats to masters that have none yet. Each answer does that again.
   // ResourceExhausted if there are too many threads.
-  absl::Status Start();
+  absl::Status Follow();
   // Tells the masters that this server leaves.
   void Stop();
 
@@ -38,10 +40,13 @@ class Heartbeats {
     std::string address;
     absl::Status status;  // of the last heartbeat
   };
+  // Those that belong to the cluster, as far as this server knows.
   std::vector<Master> masters();
 
  private:
-  void Run(size_t master);
+  void Run(size_t master, const net::HostPort& address);
+  // Returns whether `address` is only configured, and a member that was announced answers.
+  bool IsSuperseded(const net::HostPort& address);
   // Waits until the next heartbeat is due. Returns false after Stop.
   bool Pause(size_t master, bool starting);
   absl::Status Send(size_t master, const blocks::DataServerInfo& server, bool leaving,
@@ -52,8 +57,9 @@ class Heartbeats {
   const std::function<blocks::DataServerInfo()> describe_;
   const OnAnswer on_answer_;
   blocks::TaskGroup threads_;
-  std::mutex mutex_;  // guards the next one
-  std::vector<Master> masters_;
+  std::mutex mutex_;                                // guards the next two
+  std::map<net::HostPort, absl::Status> statuses_;  // of those that have a thread
+  size_t next_number_ = 0;
 };
 
 }  // namespace jfs::data_server

@@ -7,6 +7,7 @@
 #include "core/base/status_macros.h"
 #include "net/event_loop.h"
 #include "net/host_list.h"
+#include "net/master_hosts.h"
 #include "os/system_names.h"
 #include "spdlog/spdlog.h"
 
@@ -34,7 +35,8 @@ void WebService::OnHeartbeat(size_t master,
                              const ::jfs::jindo::ReportDataServerResponseProto& answer) {
   constexpr Duration kSilence = 10 * kSecond;
   const Micros now = net::EventLoop::Now();
-  const std::string settings = answer.webhdfs().SerializeAsString();
+  const std::string settings =
+      Concat(masters_->revision(), " ", answer.webhdfs().SerializeAsString());
   const std::lock_guard lock(mutex_);
   if (master > master_ && heard_ != Micros() && now < heard_ + kSilence) return;
   master_ = master;
@@ -62,7 +64,8 @@ absl::StatusOr<webhdfs::Gateway::Options> WebService::Adopt(
   }
   webhdfs::Gateway::Options options{.filter = {.names = {config_.host_name, os::MachineName()}},
                                     .auth = {.required = config_.kerberos.has_value()}};
-  const std::vector<std::string> masters(settings.masters().begin(), settings.masters().end());
+  const auto masters = std::make_shared<net::MasterHosts>(
+      std::vector<std::string>(settings.masters().begin(), settings.masters().end()));
   if (!settings.hosts().empty()) {
     JFS_ASSIGN_OR_RETURN(options.filter.hosts, net::ParseHostList(settings.hosts(), masters));
   }
@@ -70,7 +73,7 @@ absl::StatusOr<webhdfs::Gateway::Options> WebService::Adopt(
     JFS_ASSIGN_OR_RETURN(options.routers, net::ParseHostList(settings.routerhosts(), masters));
   }
   for (const auto& ns : settings.namespaces()) {
-    options.namespaces.push_back({ns.name(), config_.masters});
+    options.namespaces.push_back({ns.name(), masters_->addresses()});
     for (net::HostPort& master : options.namespaces.back().masters) {
       if (ns.has_port()) master.port = static_cast<uint16_t>(ns.port());
     }

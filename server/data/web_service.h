@@ -5,12 +5,14 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <utility>
 
 #include "absl/status/statusor.h"
 
 #include "core/base/time.h"
 #include "net/http/status_server.h"
 #include "net/jindo/proto/jindo.pb.h"
+#include "net/master_list.h"
 #include "server/data/config/config.h"
 #include "server/webhdfs/gateway.h"
 
@@ -20,12 +22,13 @@ namespace jfs::data_server {
 // with the answers to heartbeats. Thread-safe.
 class WebService {
  public:
-  explicit WebService(const Config& config) : config_(config) {}
+  WebService(const Config& config, std::shared_ptr<const net::MasterList> masters)
+      : config_(config), masters_(std::move(masters)) {}
 
   // Returns the options of the HTTP port, which must end before this object.
   net::StatusServer::Options MakePortOptions();
 
-  // Takes what the master at this place in Config::masters has said. While masters differ, the
+  // Takes what the master with this number in Heartbeats has said. While masters differ, the
   // first one that answers counts.
   void OnHeartbeat(size_t master, const ::jfs::jindo::ReportDataServerResponseProto& answer);
   bool enabled() { return gateway() != nullptr; }
@@ -36,10 +39,11 @@ class WebService {
   std::shared_ptr<const webhdfs::Gateway> gateway();
 
   const Config config_;
+  const std::shared_ptr<const net::MasterList> masters_;
   std::mutex mutex_;  // guards all below
   size_t master_ = 0;
   Micros heard_;
-  std::string settings_;  // serialized
+  std::string settings_;  // serialized, with the revision of the masters
   std::shared_ptr<const webhdfs::Gateway> gateway_;
 };
 

@@ -10,6 +10,7 @@
 #include "net/hdfs/rpc/ipc_threads.h"
 #include "net/security/cipher.h"
 #include "net/socket.h"
+#include "os/system_names.h"
 #include "server/master/config/policy_config.h"
 #include "server/master/status/master_status.h"
 #include "server/master/web_routes.h"
@@ -47,7 +48,7 @@ protocol::ServiceFacts Facts(const Config& config) {
   facts.trash_interval_minutes = config.trash_interval_minutes;
   facts.block_manager = blocks::BlockManager(config.block_manager);
   facts.software_version = kVersion;
-  facts.host_name = config.masters[config.self.value - 1].host;
+  facts.host_name = config.own_peer.host;
   if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
     facts.security = {.token_renew_millis = kerberos->token_renew_millis,
                       .token_max_millis = kerberos->token_max_millis,
@@ -83,6 +84,7 @@ absl::StatusOr<std::unique_ptr<Master>> Master::Create(const Config& config, net
 
 absl::Status Master::OpenNode() {
   JFS_ASSIGN_OR_RETURN(meta_, storage::MetaDirectory::Open(config_.meta_dir, config_.self));
+  if (config_.self != config_.place) JFS_RETURN_IF_ERROR(meta_->KeepNumber(config_.self));
   // Before log and state are opened, which may take long: /livez says that this process is at work.
   status_server_ = std::make_unique<net::StatusServer>(MakeWebOptions(config_, redirector_));
   JFS_RETURN_IF_ERROR(status_server_->Start({config_.security.http_bind_host, config_.http_port}));
@@ -122,7 +124,7 @@ void Master::CreateServices() {
   });
   facts_.find_rack = std::bind_front(&RackResolver::Find, &racks_);
   data_servers_.emplace(driver, &facts_);
-  if (config_.web.webhdfs) data_servers_->OfferWebHdfs(DescribeWebHdfs(config_));
+  OfferWebHdfs();
   imports_.emplace(driver);
   router_.emplace(
       RpcRouter::Services{&*namenode_, &*admin_, &*backup_service_, &*data_servers_, &*imports_},
@@ -131,11 +133,23 @@ void Master::CreateServices() {
   tokens_ = std::make_shared<TokenLookup>(loop_, driver);
   driver->set_hooks(
       {.before_replies = [this] { data_servers_->UpdateVolumes(); },
-       .on_cluster = [this](ClusterId cluster) { data_servers_->SetCluster(cluster); }});
+       .on_cluster = [this](ClusterId cluster) { data_servers_->SetCluster(cluster); },
+       .on_masters = [this] { OfferWebHdfs(); },
+       .read_config = [this] { return ReadConfig(); }});
+}
+
+void Master::OfferWebHdfs() {
+  if (config_.web.webhdfs) data_servers_->OfferWebHdfs(DescribeWebHdfs(config_));
+}
+
+absl::StatusOr<Config> Master::ReadConfig() const {
+  JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, load_settings());
+  return Interpret(settings, os::MachineName());
 }
 
 absl::Status Master::OpenClientPorts() {
-  const rpc::IpcServer::Options limits = ClientLimits(config_, tokens_);
+  rpc::IpcServer::Options limits = ClientLimits(config_, tokens_);
+  limits.masters = driver_->announced();
   if (config_.rpc_threads == 0) {
     ipc_server_ = std::make_unique<rpc::IpcServer>(loop_, &*router_, limits);
   } else {

@@ -40,6 +40,7 @@ class Master : public daemon::Daemon {
   // Daemon. Drain hands leadership over, then stops the loop. A second call stops it at once.
   void Drain() override;
   absl::Status fatal() const override { return driver_->fatal(); }
+  bool retired() const override { return driver_->status().raft.removed; }
   void Reload() override { ReloadPolicy().IgnoreError(); }
 
  private:
@@ -53,6 +54,8 @@ class Master : public daemon::Daemon {
 
   // Runs `task` now, and then again after each `interval`.
   void Every(Duration interval, std::function<void()> task);
+  void OfferWebHdfs();
+  absl::StatusOr<Config> ReadConfig() const;
   void OnDiskSpace(bool low);
   void PublishStatus();
   absl::Status ReloadPolicy();

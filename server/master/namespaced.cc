@@ -11,18 +11,30 @@
 #include "server/master/config/namespace_names.h"
 #include "server/master/config/security_warnings.h"
 #include "server/master/master.h"
+#include "server/master/new_master.h"
 #include "spdlog/spdlog.h"
+#include "storage/meta_directory.h"
 
 // The namespace service: one master.
 namespace jfs::master {
 namespace {
 
-absl::StatusOr<std::unique_ptr<daemon::Daemon>> StartMaster(const Config& config,
-                                                            net::EventLoop* loop) {
-  JFS_ASSIGN_OR_RETURN(std::unique_ptr<Master> master, Master::Create(config, loop));
-  spdlog::info(Concat("master ", config.self.value, " of ", config.masters.size(),
-                      " listens for clients on port ", config.rpc_port));
+using storage::MetaDirectory;
+
+absl::StatusOr<std::unique_ptr<daemon::Daemon>> StartMaster(Config config, net::EventLoop* loop) {
   for (const std::string& sentence : DescribeOpenPorts(config)) spdlog::warn(sentence);
+  const NodeId kept = MetaDirectory::ReadNumber(config.meta_dir).value_or(NodeId{});
+  if (kept != NodeId{} && config.backend != Backend::kOts) {
+    config.self = kept;
+  } else if (config.joins && !MetaDirectory::HasLog(config.meta_dir)) {
+    return NewMaster::Create(config, loop);
+  } else if (config.place == NodeId{}) {
+    return absl::FailedPreconditionError(
+        Concat(config.meta_dir, " belongs to another master: a new one needs an empty directory"));
+  }
+  JFS_ASSIGN_OR_RETURN(std::unique_ptr<Master> master, Master::Create(config, loop));
+  spdlog::info(
+      Concat("master ", config.self.value, " listens for clients on port ", config.rpc_port));
   return master;
 }
 
@@ -31,17 +43,18 @@ absl::StatusOr<daemon::Startup> ConfigureMaster(const daemon::Settings& settings
   JFS_ASSIGN_OR_RETURN(Config config, Interpret(settings, machine_name));
   const daemon::ConfigReader reader(settings, kNamespaced.keys);
   JFS_RETURN_IF_ERROR(CheckTlsFiles(reader, config.security));
-  const auto& addresses = config.rpc_addresses.empty() ? config.masters : config.rpc_addresses;
-  const std::string host = addresses[config.self.value - 1].host;
+  const std::string host = config.own_client.host;
   if (config.security.kerberos.has_value()) {
     JFS_RETURN_IF_ERROR(PrepareKerberos(reader, host, &*config.security.kerberos));
   }
   JFS_ASSIGN_OR_RETURN(config.security.http, daemon::LoadHttpAuth(reader, "namespace.http.", host));
   config.security.exposure = daemon::DescribeExposure(settings, true);
   JFS_ASSIGN_OR_RETURN(const auto warnings, CheckUsableNames(settings, config));
+  NodeId label = MetaDirectory::ReadNumber(config.meta_dir).value_or(NodeId{});
+  if (label == NodeId{} && !config.joins) label = config.place;
   return daemon::Startup{
       .log_level = config.log_level,
-      .log_label = Concat(config.self.value),
+      .log_label = label == NodeId{} ? "" : Concat(label.value),
       .start = [config](net::EventLoop* loop) { return StartMaster(config, loop); },
       .perform =
           [config](const std::string& task, const std::string& value) {

@@ -6,6 +6,7 @@
 #include "core/base/status_macros.h"
 #include "core/node/factory.h"
 #include "os/wall_clock.h"
+#include "server/master/config/master_set.h"
 #include "server/master/config/storage_options.h"
 #include "server/master/log_events.h"
 #include "spdlog/spdlog.h"
@@ -25,22 +26,29 @@ constexpr uint64_t kMaxSegments = 6;
 // exceeds this, the copy is useless when it arrives.
 constexpr uint64_t kSegmentsForSnapshots = 16;
 
-node::Config MakeNodeConfig(const Config& from, bool disk_is_copy, uint64_t block_bytes,
-                            const std::string& mirror_id) {
+// Data servers learn of a new master with their next heartbeat, and must have reported to it before
+// it leads.
+constexpr Duration kPromotionDelay = 4 * kSecond;
+
+node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& meta,
+                            uint64_t block_bytes, const std::string& mirror_id) {
   node::Config config;
   config.raft.self = from.self;
-  for (size_t i = 1; i <= from.masters.size(); ++i) {
+  for (size_t i = 1; from.self == from.place && i <= from.masters.size(); ++i) {
     config.raft.initial_members.push_back(NodeId(i));
   }
+  config.raft.joins = from.joins || from.self != from.place;
+  config.raft.address = from.own_peer.ToString();
+  config.raft.promotion_delay = kPromotionDelay;
   config.raft.election_timeout = from.election_timeout;
   config.raft.heartbeat_interval = from.heartbeat_interval;
   config.raft.spare_append_interval = kSpareAppendInterval;
   config.raft.trailing_bytes = kKeptSegments * from.log_segment_bytes;
-  if (from.masters.size() == 1) config.raft.cached_bytes = 0;  // they are only for followers
+  config.raft.caches_without_followers = false;
   config.raft.snapshot_pin_bytes = kSegmentsForSnapshots * from.log_segment_bytes;
   // Zero means "none" in an incarnation.
-  config.log.identity = {from.self, Incarnation(TrueRandom() | 1)};
-  config.disk_is_copy = disk_is_copy;
+  config.log.identity = {meta.first_number(), Incarnation(TrueRandom() | 1)};
+  config.disk_is_copy = meta.copied();
   config.log.segment_bytes = from.log_segment_bytes;
   config.log.block_bytes = block_bytes;
   config.flush_after_log_bytes = from.log_segment_bytes;
@@ -69,10 +77,10 @@ absl::StatusOr<std::unique_ptr<NodeDriver>> NodeDriver::Open(const Config* confi
   // The node would do it too, but silently. It also knows what to do about other errors.
   if (absl::Status built = BuildIndexes(self->devices_->store()); absl::IsCancelled(built))
     return built;
-  self->node_ = node::MakeNode(
-      MakeNodeConfig(*config, meta->copied(), self->devices_->log_disk().block_bytes(),
-                     self->devices_->mirror().store_id()),
-      self->devices_->store(), net::EventLoop::Now(), TrueRandom());
+  self->node_ =
+      node::MakeNode(MakeNodeConfig(*config, *meta, self->devices_->log_disk().block_bytes(),
+                                    self->devices_->mirror().store_id()),
+                     self->devices_->store(), net::EventLoop::Now(), TrueRandom());
   if (config->audit.level != AuditConfig::Level::kOff) {
     JFS_ASSIGN_OR_RETURN(self->audit_, AuditLog::Open(config->audit, self->node_.get(),
                                                       config->namespaces.size() > 1));
@@ -80,28 +88,79 @@ absl::StatusOr<std::unique_ptr<NodeDriver>> NodeDriver::Open(const Config* confi
     spdlog::info(Concat("the audit log is ", config->audit.path));
   }
   self->resolver_ = std::make_unique<net::Resolver>(loop);
-  if (config->masters.size() > 1) JFS_RETURN_IF_ERROR(self->ListenForPeers());
+  if (config->masters.size() > 1 || config->joins) {
+    JFS_RETURN_IF_ERROR(self->ListenForPeers(*config));
+  }
   return self;
 }
 
 NodeDriver::~NodeDriver() { loop_->Cancel(timer_); }
 
-absl::Status NodeDriver::ListenForPeers() {
-  net::PeerTransport::Options options;
-  options.self = config_.self;
-  options.configuration_hash = config_.configuration_hash();
-  options.seed = TrueRandom();
-  options.hosts = config_.security.peer_hosts;
-  options.tls = config_.security.peer_tls;
-  options.tls_files = config_.security.peer_tls_files;
-  options.dial_from_own_address = !config_.security.peer_bind_host.empty();
-  for (size_t i = 0; i < config_.masters.size(); ++i) {
-    if (NodeId(i + 1) == config_.self) continue;
-    options.peers.push_back({NodeId(i + 1), config_.masters[i]});
+absl::Status NodeDriver::ListenForPeers(const Config& config) {
+  net::PeerTransport::Options options = MakePeerOptions(config_);
+  for (const MasterInfo& master : ListMasters(config_, {})) {
+    if (master.node != config_.self) options.peers.push_back({master.node, master.address});
   }
   Receiver* const receiver = this;
-  peers_ = std::make_unique<net::PeerTransport>(loop_, resolver_.get(), receiver, options);
-  return peers_->Listen({config_.security.peer_bind_host, config_.peer_port()});
+  auto peers = std::make_unique<net::PeerTransport>(loop_, resolver_.get(), receiver, options);
+  JFS_RETURN_IF_ERROR(peers->Listen({config_.security.peer_bind_host, config.own_peer.port}));
+  peers_ = std::move(peers);
+  own_peer_ = config.own_peer;
+  if (cluster_.has_value()) peers_->SetIdentity(node_->status().incarnation, *cluster_);
+  return absl::OkStatus();
+}
+
+// ---- The set of masters ----
+
+absl::Status NodeDriver::PrepareForPeers() {
+  if (peers_ != nullptr) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(const Config now, hooks_.read_config());
+  if (now.joins && now.place == config_.place) return ListenForPeers(now);
+  const uint16_t port = own_peer_.port != 0 ? own_peer_.port : 8103;
+  return absl::FailedPreconditionError(
+      Concat("first add the line namespace.backend.raft.join=",
+             net::HostPort{own_peer_.host, port}.ToString(),
+             " to the configuration file of the running master, which needs no restart. Otherwise "
+             "it would form a second cluster if it lost its disk"));
+}
+
+void NodeDriver::ChangeMasters(raft::ChangeRequest request, Done done) {
+  for (const MasterInfo& master : ListMasters(config_, {})) {
+    const net::HostPort& peer = master.node == config_.self ? own_peer_ : master.address;
+    request.initial_addresses.push_back({peer.ToString(), master.client.ToString()});
+  }
+  inputs_.push_back(node::ChangeMasters{calls_.Add(std::move(done)), std::move(request)});
+}
+
+absl::Status NodeDriver::FollowMasters(const raft::Membership& membership) {
+  const raft::Configuration& configuration = membership.configuration;
+  net::MasterSet set = {membership.cluster.value, configuration.revision};
+  std::vector<net::PeerTransport::Peer> peers;
+  std::vector<std::string> hosts;
+  for (const MasterInfo& master : ListMasters(config_, membership)) {
+    set.members.push_back(master.client);
+    hosts.insert(hosts.end(), {master.address.host, master.client.host});
+    if (master.node != config_.self) {
+      peers.push_back({master.node, master.address});
+    } else if (master.client.port != config_.rpc_port) {
+      return absl::FailedPreconditionError(
+          Concat("the cluster tells clients to find this master at ", master.client.ToString(),
+                 ", but its namespace.rpc.port is ", config_.rpc_port,
+                 ". Change that key, or add the master again with its client address"));
+    }
+  }
+  for (const raft::Server& server : configuration.removed) {
+    const MasterInfo master = ToMasterInfo(server);
+    set.removed.push_back(master.client);
+    if (master.node != config_.self) peers.push_back({master.node, master.address, true});
+  }
+  JFS_RETURN_IF_ERROR(meta_->KeepNumber(config_.self));
+  if (peers_ == nullptr) JFS_RETURN_IF_ERROR(ListenForPeers(config_));
+  config_.security.masters->Set(std::move(hosts));
+  peers_->SetPeers(std::move(peers));
+  announced_->Learn(std::move(set), /*served=*/true);
+  hooks_.on_masters();
+  return absl::OkStatus();
 }
 
 // ---- Inputs ----
@@ -149,8 +208,9 @@ void NodeDriver::Step() {
 void NodeDriver::Perform(node::Output output) {
   const storage::JobRunner& jobs = devices_->jobs();
   if (output.fatal.ok() && !jobs.failed().ok()) output.fatal = jobs.failed();
+  const bool reconfigured = output.reconfigured;
   node::Perform(std::move(output), this);
-  if (running()) UpdateIdentity();
+  if (running()) UpdateIdentity(reconfigured);
 }
 
 void NodeDriver::Report(const std::vector<Event>& events) { LogEvents(events); }
@@ -176,8 +236,8 @@ void NodeDriver::Answer(std::vector<node::ClientReply> replies) {
 }
 
 void NodeDriver::EndDrained() {
-  if (!draining_) return;
-  spdlog::info("leadership is handed over, ending");
+  if (!draining_ && !node_->status().raft.removed) return;
+  if (draining_) spdlog::info("leadership is handed over, ending");
   loop_->Stop();
 }
 
@@ -191,7 +251,11 @@ void NodeDriver::WakeAt(Micros deadline) {
   timer_ = loop_->At(deadline, [] {});
 }
 
-void NodeDriver::UpdateIdentity() {
+void NodeDriver::UpdateIdentity(bool reconfigured) {
+  if (reconfigured) {
+    const absl::Status followed = FollowMasters(node_->status().raft.membership);
+    if (!followed.ok()) return Fail(followed);
+  }
   // Neither changes once the cluster is formed. Without Raft, masters that begin together each try
   // a cluster id of their own, and only that of a serving leader is certain.
   if (identity_final_) return;

@@ -15,6 +15,7 @@
 #include "core/node/node.h"
 #include "core/node/perform.h"
 #include "net/event_loop.h"
+#include "net/master_list.h"
 #include "net/peer/peer_transport.h"
 #include "net/resolver.h"
 #include "server/master/audit/audit_log.h"
@@ -38,6 +39,10 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
     std::function<void()> before_replies = [] {};
     // The id of the cluster is known, or has changed. It is zero until the cluster is formed.
     std::function<void(ClusterId)> on_cluster = [](ClusterId) {};
+    // The set of masters has changed, and so has config.security.masters.
+    std::function<void()> on_masters = [] {};
+    // Returns the configuration as it is on disk now.
+    std::function<absl::StatusOr<Config>()> read_config;
   };
 
   // Opens log, state, audit log and the port for peers. All pointers must outlive the driver.
@@ -60,6 +65,8 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   void Submit(ns::Command command, CallContext context, Done done) override;
   void Submit(ns::ReadRequest read, ns::Position seen, CallContext context, Done done) override;
   void RenewLeases(std::vector<std::string> holders, Done done) override;
+  absl::Status PrepareForPeers() override;
+  void ChangeMasters(raft::ChangeRequest request, Done done) override;
   void Deliver(node::Input input) override { inputs_.push_back(std::move(input)); }
   ns::NamespaceId NamespaceOf(uint32_t listener) const override;
   protocol::LocalState Local(ns::NamespaceId ns) const override;
@@ -73,20 +80,22 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   MirrorFacts Mirror() const;
   const absl::Status& fatal() const { return fatal_; }
   bool draining() const { return draining_; }
+  const std::shared_ptr<net::MasterList>& announced() const { return announced_; }
   ClusterId cluster() const { return cluster_.value_or(ClusterId{}); }
   NodeDevices& devices() { return *devices_; }
   AuditLog* audit() { return audit_.get(); }                        // null if it is off
-  const net::PeerTransport* peers() const { return peers_.get(); }  // null with one master
+  const net::PeerTransport* peers() const { return peers_.get(); }  // null without peers
   const StepTimes& step_times() const { return step_times_; }
   WriteTimes& write_times() { return calls_.write_times(); }
 
  private:
   NodeDriver(const Config* config, storage::MetaDirectory* meta, net::EventLoop* loop)
       : config_(*config), meta_(meta), loop_(loop) {}
-  absl::Status ListenForPeers();
+  absl::Status ListenForPeers(const Config& config);
+  absl::Status FollowMasters(const raft::Membership& membership);
   void OnPayload(const node::PeerHello& hello, SharedBytes payload) override;
   void Perform(node::Output output);
-  void UpdateIdentity();
+  void UpdateIdentity(bool reconfigured);
 
   // What node::Perform calls.
   friend void node::Perform<NodeDriver>(node::Output output, NodeDriver* driver);
@@ -113,6 +122,9 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   std::unique_ptr<AuditLog> audit_;
   std::unique_ptr<net::Resolver> resolver_;
   std::unique_ptr<net::PeerTransport> peers_;
+  net::HostPort own_peer_ = config_.own_peer;
+  const std::shared_ptr<net::MasterList> announced_ =
+      std::make_shared<net::MasterList>(std::vector<net::HostPort>());
   OpenCalls calls_;
   WriteShares write_shares_;
   Micros deadline_;  // of the next step without inputs

@@ -9,6 +9,7 @@
 
 #include "core/base/concat.h"
 #include "net/http/html.h"
+#include "server/master/config/master_set.h"
 #include "server/master/status/namenode_pages.h"
 #include "server/webhdfs/fsck_page.h"
 #include "server/webhdfs/gateway.h"
@@ -17,7 +18,8 @@
 namespace jfs::master {
 namespace {
 
-// Returns the client addresses of all masters for the first namespace, this master's first.
+// Returns the client addresses of all masters for the first namespace, this master's first. The
+// gateway learns of changes like any client.
 std::vector<net::HostPort> ListClientAddresses(const Config& config) {
   std::string own = config.security.rpc_bind_host;
   if (own.empty() || own == "0.0.0.0") own = "127.0.0.1";
@@ -27,12 +29,8 @@ std::vector<net::HostPort> ListClientAddresses(const Config& config) {
     out.insert(out.end(), config.web.rpc_addresses.begin(), config.web.rpc_addresses.end());
     return out;
   }
-  for (size_t i = 0; i < config.masters.size(); ++i) {
-    if (NodeId(i + 1) == config.self) continue;
-    // Without a list of their ports, all masters have the same one.
-    out.push_back(config.rpc_addresses.empty()
-                      ? net::HostPort{config.masters[i].host, config.rpc_port}
-                      : config.rpc_addresses[i]);
+  for (const MasterInfo& master : ListMasters(config, {})) {
+    if (master.node != config.self) out.push_back(master.client);
   }
   return out;
 }
@@ -115,7 +113,8 @@ net::StatusServer::Options MakeWebOptions(const Config& config,
   ::jfs::jindo::WebHdfsProto out;
   out.set_hosts(kerberos && config.web.hosts_text.empty() ? "*" : config.web.hosts_text);
   out.set_routerhosts(config.web.router_hosts_text);
-  for (const std::string& master : config.web.masters) out.add_masters(master);
+  out.add_masters(config.own_peer.host);
+  for (const std::string& host : config.security.masters->hosts()) out.add_masters(host);
   for (const NamespaceConfig& ns : config.namespaces) {
     auto* const added = out.add_namespaces();
     added->set_name(ns.name);

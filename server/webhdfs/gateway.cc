@@ -1,13 +1,12 @@
 #include "server/webhdfs/gateway.h"
 
 #include <algorithm>
-#include <atomic>
-#include <iterator>
 #include <utility>
 
 #include "core/base/concat.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/rpc/ipc_client.h"
+#include "net/master_list.h"
 #include "server/webhdfs/answers.h"
 #include "server/webhdfs/fsck_page.h"
 #include "server/webhdfs/operations.h"
@@ -46,7 +45,9 @@ class Gateway::Masters {
   // If `allowed` is not null, the only address comes from a request, and must be one of these
   // hosts.
   explicit Masters(Namespace ns, std::shared_ptr<const net::TrustedHosts> allowed = nullptr)
-      : ns_(std::move(ns)), allowed_(std::move(allowed)) {}
+      : ns_(std::move(ns)),
+        allowed_(std::move(allowed)),
+        list_(allowed_ == nullptr ? std::make_shared<net::MasterList>(ns_.masters) : nullptr) {}
   const std::string& name() const { return ns_.name; }
 
   // Makes the call with a connection of its own. `redirector` may be null.
@@ -62,7 +63,8 @@ class Gateway::Masters {
                         .give_up_after = kMastersTimeout,
                         .relayed_for = IsFromThisMachine(http) ? "" : http.peer,
                         .sasl = identity.auth,
-                        .real_user = identity.real_name});
+                        .real_user = identity.real_name,
+                        .masters = list_});
     client::IpcChannel channel(&ipc);
     client::FileSystem fs(&channel);
     const auto redirect = [&](Request* next) {
@@ -77,22 +79,14 @@ class Gateway::Masters {
       return server.value_or(http.origin());
     };
     OperationResult result = operation.run({request, http.origin(), &fs, exchange, redirect});
-    if (ipc.failovers() > 0 && allowed_ == nullptr) {
-      leader_ =
-          std::find(ns_.masters.begin(), ns_.masters.end(), ipc.current()) - ns_.masters.begin();
-    }
     if (!result.ok()) return exchange->Answer(AnswerFailure(result.failure()));
     if (result->has_value()) exchange->Answer(*std::move(*result));
   }
 
  private:
   Result<std::vector<net::HostPort>> ListAddresses() const {
+    if (allowed_ == nullptr) return ns_.masters;
     std::vector<net::HostPort> addresses;
-    if (allowed_ == nullptr) {
-      std::ranges::rotate_copy(ns_.masters, ns_.masters.begin() + leader_.load(),
-                               std::back_inserter(addresses));
-      return addresses;
-    }
     // The addresses that are checked here are the ones that are used, whatever DNS says later.
     const net::HostPort& router = ns_.masters.front();
     for (const net::Endpoint& one : net::Resolve(router).value_or(std::vector<net::Endpoint>())) {
@@ -108,7 +102,7 @@ class Gateway::Masters {
 
   const Namespace ns_;
   const std::shared_ptr<const net::TrustedHosts> allowed_;
-  std::atomic<ptrdiff_t> leader_ = 0;  // the place of the master that has answered last
+  const std::shared_ptr<net::MasterList> list_;  // null for a Router
 };
 
 Gateway::Gateway(const Options& options)

@@ -66,7 +66,8 @@ void ClusterMasters::Heartbeat(const blocks::DataServerInfo& server) {
 }
 
 kv::MemoryStore::Map ClusterMasters::Checkpoint(uint64_t master) const {
-  const Process& process = cluster_->process(cluster_->nodes()[master % cluster_->nodes().size()]);
+  const std::vector<NodeId> members = cluster_->members();
+  const Process& process = cluster_->process(members[master % members.size()]);
   const bool usable = process.running() && process.status().phase == node::Phase::kRunning &&
                       cluster_->journal() == nullptr;
   return usable ? process.state().store().intact().contents() : rows();
@@ -108,7 +109,7 @@ absl::StatusOr<MasterGroup::Answer> ClusterMasters::Ask(Planner plan) {
       return Answer{std::move(reply->reply), manager};
     }
     const bool hinted = reply.has_value() && reply->leader != NodeId();
-    node = hinted ? reply->leader : NodeId(node.value % cluster_->nodes().size() + 1);
+    node = hinted ? reply->leader : cluster_->After(node);
     Sleep(dice_.Between(10 * kMillisecond, 300 * kMillisecond));
   }
   return absl::UnavailableError("no master has answered");

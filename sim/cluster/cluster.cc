@@ -17,6 +17,7 @@
 #include "sim/oracle/durability.h"
 #include "sim/oracle/reply_match.h"
 #include "sim/oracle/violation.h"
+#include "sim/oracle/voter_sets.h"
 
 namespace jfs::sim {
 namespace {
@@ -79,48 +80,76 @@ Cluster::Cluster(World* world, Probes* probes, const RunConfig& config, uint64_t
       config_(config),
       generation_(generation),
       service_(service),
-      nodes_(NodesOf(config)),
-      network_(world, probes, NetworkOf(config, generation), this, nodes_),
+      network_(world, probes, NetworkOf(config, generation), this),
       painter_(world, generation),
-      standings_(nodes_.size()),
       history_(config.options.bugs, probes),
       clients_(&history_, probes),
       followers_(&history_, probes, config.node.follower_reads.timeout),
       raft_oracle_(&history_, probes, config.node.raft.snapshot_pin_bytes >= (256 << 20)),
-      file_leases_(config.node.file_leases.hard, {kMaxClockRatePpm, 1'000'000}),
-      promises_(nodes_.size()),
-      excuses_(nodes_.size(), 0),
-      left_down_(nodes_.size(), false),
-      clients_cut_(nodes_.size()),
-      tablestore_cut_(nodes_.size()) {
+      file_leases_(config.node.file_leases.hard, {kMaxClockRatePpm, 1'000'000}) {
   if (config.node.journal.has_value()) {
     journal_ = std::make_unique<JournalOracle>(&history_, probes, config.node.journal->lease);
     service_->WatchFence([this](const mirror::Fence& fence) { SeeFence(fence); });
   }
-  for (const NodeId id : nodes_) {
-    ProcessOptions options;
-    options.config = config.node;
-    options.generation = generation;
-    options.config.raft.self = id;
-    options.election_timeouts = config.election_timeouts;
-    options.config.raft.initial_members = nodes_;
-    options.config.log.identity.node = id;
-    if (config.one_long_log && id == nodes_.back()) options.config.flush_after_log_bytes *= 16;
-    options.disk = config.disk;
-    options.disk.generation = generation;
-    options.state = config.state;
-    options.turn_high = config.turn_high;
-    options.reply_high = config.reply_high;
-    options.send_crash = config.send_crash;
-    options.checks_are_crashes = !config.options.core_checks;
-    // Each machine booted at another time and shows another wall clock.
-    const uint64_t base =
-        world->Between(Stream::kClock, DecisionKey::Of(id.value, 1), 1, 10'000'000);
-    const uint64_t wall = world->Between(Stream::kClock, DecisionKey::Of(id.value, 2), 0, 2000);
-    NodeClock clock(world->now(), Micros(base * kSecond), WallMillis(1'700'000'000'000 + wall));
-    processes_.push_back(
-        std::make_unique<Process>(world, probes, id, std::move(options), clock, this));
-  }
+  for (int i = 0; i < config.nodes; ++i) AddMachine();
+}
+
+NodeId Cluster::AddMachine() {
+  const NodeId id = nodes_.emplace_back(nodes_.size() + 1);
+  standings_.emplace_back();
+  excuses_.push_back(0);
+  left_down_.push_back(false);
+  clients_cut_.emplace_back();
+  tablestore_cut_.emplace_back();
+  const std::vector<NodeId> initial = NodesOf(config_);
+  ProcessOptions options;
+  options.config = config_.node;
+  options.generation = generation_;
+  options.config.raft.self = id;
+  options.election_timeouts = config_.election_timeouts;
+  options.config.raft.initial_members = initial;
+  options.config.raft.joins = id > initial.back();
+  options.config.raft.address = AddressOf(id).peer;
+  options.config.log.identity.node = id;
+  if (config_.one_long_log && id == initial.back()) options.config.flush_after_log_bytes *= 16;
+  options.disk = config_.disk;
+  options.disk.generation = generation_;
+  options.state = config_.state;
+  options.turn_high = config_.turn_high;
+  options.reply_high = config_.reply_high;
+  options.send_crash = config_.send_crash;
+  options.checks_are_crashes = !config_.options.core_checks;
+  // Each machine booted at another time and shows another wall clock.
+  const uint64_t base =
+      world_->Between(Stream::kClock, DecisionKey::Of(id.value, 1), 1, 10'000'000);
+  const uint64_t wall = world_->Between(Stream::kClock, DecisionKey::Of(id.value, 2), 0, 2000);
+  NodeClock clock(world_->now(), Micros(base * kSecond), WallMillis(1'700'000'000'000 + wall));
+  processes_.push_back(
+      std::make_unique<Process>(world_, probes_, id, std::move(options), clock, this));
+  return id;
+}
+
+raft::Address Cluster::AddressOf(NodeId node) {
+  return {absl::StrCat("n", node.value), absl::StrCat("c", node.value)};
+}
+
+bool Cluster::IsMember(NodeId node) const {
+  const raft::Configuration& committed = history_.configuration();
+  return committed.revision == 0 ? node.value <= static_cast<uint64_t>(config_.nodes)
+                                 : committed.Find(node) != nullptr;
+}
+
+std::vector<NodeId> Cluster::members() const {
+  std::vector<NodeId> members = nodes_;
+  std::erase_if(members, [this](NodeId node) { return !IsMember(node); });
+  return members;
+}
+
+NodeId Cluster::After(NodeId node) const {
+  do {
+    node = NodeId(node.value % nodes_.size() + 1);
+  } while (!IsMember(node));
+  return node;
 }
 
 Cluster::~Cluster() = default;
@@ -163,13 +192,14 @@ node::PeerHello Cluster::Hello(NodeId from, NodeId to, node::Lane lane) const {
   hello.from = from;
   hello.to = to;
   hello.lane = lane;
+  hello.configuration_hash = Hash64(absl::StrCat(config_.nodes, " masters"));
   if (process(from).running()) {
     const node::NodeStatus& status = process(from).status();
+    if (status.raft.membership.configuration.revision > 0) hello.configuration_hash = 0;
     hello.incarnation = status.incarnation;
     hello.cluster = status.raft.membership.cluster;
     if (process(from).master().current() == nullptr) hello.feature_level = 0;
   }
-  hello.configuration_hash = Hash64(absl::StrCat(nodes_.size(), " masters"));
   return hello;
 }
 
@@ -360,6 +390,7 @@ void Cluster::Arrive(NodeId to, Call call, ns::Position seen, std::optional<Deci
 }
 
 void Cluster::Answered(NodeId node, uint64_t run, node::ClientReply reply) {
+  if (reply.call == node::CallHandle()) return;  // Reconfigurer looks at what is committed instead
   const auto at = pending_.find(PendingKey(node, run, reply.call));
   if (at == pending_.end()) {
     Violate("answered-once", absl::StrCat("node ", node.value, " answers call ", reply.call.value,
@@ -553,6 +584,7 @@ void Cluster::Died(NodeId node, Death death) {
                       ? "drained"
                       : absl::StrCat("ended: ", death.status.ToString(), death.check_failure));
   }
+  if (death.drained && !IsMember(node)) probes_->Hit(Probe::kRemovedMastersEnded);
   if (!OperatorUpgrades(node, death.status)) CheckDeath(node, death);
   // Some supervisors are quick.
   const DecisionKey decision = DecisionKey::Of(node.value, process(node).run(), 78);
@@ -694,27 +726,27 @@ void Cluster::CheckDurable(const node::ClientReply& reply) {
   // Once something was destroyed, what disks hold and what they had promised are two things.
   if (destroyed_ || journal_ != nullptr) return;
   probes_->Hit(Probe::kDurabilityChecks);
-  size_t holding = 0;
-  for (const NodeId node : nodes_) {
+  MasterSet holding = 0;
+  for (const NodeId node : members()) {
     const log::RecoveredLog log = LogOf(node);
     if (log.corrupt) {
       Violate("recovery", absl::StrCat("log of node ", node.value,
                                        " is called corrupt, but nothing was: ", log.corruption));
     }
-    if (Holds(log, process(node).state().DurablePosition(), reply.at)) ++holding;
+    if (Holds(log, process(node).state().DurablePosition(), reply.at)) holding |= SetOf(node);
     const DecisionKey decision = DecisionKey::Of(80, generation_, acknowledged_, node.value);
     if (!world_->Fault(FaultKind::kRot, decision, {1, 3}, 100)) continue;
     Random random(world_->Draw(Stream::kOracle, decision));
     const Process& holder = process(node);
-    TryCorruptLog(holder.disk().DurableFiles(),
-                  process(NodeId(node.value % nodes_.size() + 1)).disk().DurableFiles(),
+    TryCorruptLog(holder.disk().DurableFiles(), process(After(node)).disk().DurableFiles(),
                   holder.config().log, log,
                   node::ReadAppliedRow(holder.state().store().intact()).value(), &random);
   }
-  if (holding <= nodes_.size() / 2) {
-    Violate("quorum-durability", absl::StrCat("index ", reply.at.index.value, " of term ",
-                                              reply.at.term.value, " is acknowledged, but only ",
-                                              holding, " of ", nodes_.size(), " disks hold it"));
+  const MasterSet voters = VotersOf(history_.configuration(), static_cast<size_t>(config_.nodes));
+  if (!IsMajority(holding, voters)) {
+    Violate("quorum-durability",
+            absl::StrCat("index ", reply.at.index.value, " of term ", reply.at.term.value,
+                         " is acknowledged, but is only on ", DescribeShare(holding, voters)));
   }
 }
 

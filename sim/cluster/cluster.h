@@ -62,7 +62,16 @@ class Cluster : public NetworkHost, public ProcessHost {
     Arrive(to, std::move(call), {}, std::nullopt, std::move(answer));
   }
 
+  // All machines, numbered from 1. These include removed masters, and those that wait to be added.
   const std::vector<NodeId>& nodes() const { return nodes_; }
+  // Those of the newest committed configuration.
+  bool IsMember(NodeId node) const;
+  std::vector<NodeId> members() const;
+  // Returns the member that a client tries after `node`.
+  NodeId After(NodeId node) const;
+  // Adds a machine whose master waits to join, and does not start it.
+  NodeId AddMachine();
+  static raft::Address AddressOf(NodeId node);
   Process& process(NodeId node) { return *processes_[node.value - 1]; }
   const Process& process(NodeId node) const { return *processes_[node.value - 1]; }
   Network& network() { return network_; }
@@ -122,7 +131,7 @@ class Cluster : public NetworkHost, public ProcessHost {
   void Stepped(NodeId node, const Master& master, const node::Output& output) override;
   void CallMirror(NodeId node, uint64_t run, node::CallMirror call) override;
   void Answered(NodeId node, uint64_t run, node::ClientReply reply) override;
-  bool MayForget(NodeId node) const override { return promises_.OthersHold(node); }
+  bool MayForget(NodeId node) const override { return promises_.OthersHold(node, members()); }
   void Died(NodeId node, Death death) override;
 
  private:

@@ -19,16 +19,17 @@ void DiskPromises::AfterStep(NodeId node, const Master& master) {
                                                        : raft::Term();
 }
 
-bool DiskPromises::OthersHold(NodeId node) const {
+bool DiskPromises::OthersHold(NodeId node, const std::vector<NodeId>& members) const {
   const auto mine = promised_.find(node);
   if (mine == promised_.end()) return true;
   const Promised& promise = mine->second;
-  if (promised_.size() < nodes_ || promise.last_term != promise.term) return false;
+  if (promise.last_term != promise.term) return false;
   // If the last terms are equal and the other log is at least as long, it contains the promised log
   // (log matching).
-  return std::all_of(promised_.begin(), promised_.end(), [&](const auto& other) {
-    return other.first == node ||
-           (other.second.last_term == promise.term && other.second.last >= promise.last);
+  return std::ranges::all_of(members, [&](NodeId member) {
+    const auto other = promised_.find(member);
+    return other != promised_.end() && other->second.last_term == promise.term &&
+           other->second.last >= promise.last;
   });
 }
 

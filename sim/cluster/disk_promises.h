@@ -1,8 +1,8 @@
 #ifndef SIM_CLUSTER_DISK_PROMISES_H_
 #define SIM_CLUSTER_DISK_PROMISES_H_
 
-#include <cstddef>
 #include <map>
+#include <vector>
 
 #include "core/base/identity.h"
 #include "core/raft/types.h"
@@ -18,16 +18,13 @@ namespace jfs::sim {
 // without a trace only if no other node needs it any more.
 class DiskPromises {
  public:
-  // A node that has not made a step yet holds nothing.
-  explicit DiskPromises(size_t nodes) : nodes_(nodes) {}
-
   void AfterStep(NodeId node, const Master& master);
   void ForgetDisk(NodeId node) { promised_.erase(node); }
 
   // Returns true if the node's promises no longer matter. All other nodes must hold durably
   // everything that `node` has promised. They must also have a leader in its term, so that its vote
-  // decides nothing.
-  bool OthersHold(NodeId node) const;
+  // decides nothing. A member that has not made a step yet holds nothing.
+  bool OthersHold(NodeId node, const std::vector<NodeId>& members) const;
 
  private:
   struct Promised {
@@ -35,7 +32,6 @@ class DiskPromises {
     raft::LogIndex last;  // durable
     raft::Term last_term;
   };
-  size_t nodes_;
   std::map<NodeId, Promised> promised_;
 };
 

@@ -15,7 +15,7 @@ constexpr Duration kExcuseTime = 30 * kSecond;
 }  // namespace
 
 Nemesis::Nemesis(World* world, Probes* probes, Cluster* cluster)
-    : world_(world), probes_(probes), cluster_(cluster) {}
+    : world_(world), probes_(probes), cluster_(cluster), reconfigurer_(world, probes, cluster) {}
 
 void Nemesis::Start() {
   // Clock rates belong to the machines. They also change now and then.
@@ -84,6 +84,7 @@ void Nemesis::StrikeRaftCluster() {
   StrikeNetwork();
   StrikeWholeCluster();
   LeaveOneDisk();
+  reconfigurer_.Round(round_);
   for (const NodeId node : cluster_->nodes()) {
     StrikeNode(node);
     Destroy(node);
@@ -267,7 +268,7 @@ void Nemesis::Destroy(NodeId node) {
   // A node that lost its disk needs help from the others. They cannot help before the cluster has
   // formed and committed something.
   if (cluster_->history().last() == 0 && !cluster_->config().options.destroy_unformed) return;
-  if (one_disk_has_ != 0) return;
+  if (one_disk_has_ != 0 || !cluster_->IsMember(node)) return;
   const std::optional<NodeId> victim = cluster_->victim();
   if (victim.has_value() && *victim != node) return;
   const Ratio rate = cluster_->config().nemesis_rate;
@@ -351,6 +352,7 @@ void Nemesis::Destroy(NodeId node) {
     });
   }
   if (!destroyed) return;
+  if (cluster_->history().configuration().changing()) probes_->Hit(Probe::kLostDuringChange);
   if (!victim.has_value()) cluster_->Excuse(node);
   cluster_->NoteDestroyed(node);
   victim_committed_ = cluster_->history().last();
@@ -379,6 +381,11 @@ void Nemesis::CheckRepaired() {
   if (world_->now() <= victim_settles_) return;
   const NodeId node = *victim;
   if (!IsWhole(node, victim_committed_)) return;
+  if (!cluster_->IsMember(node)) {
+    // Nobody repairs the disk of a removed master.
+    cluster_->LeaveDown(node);
+    cluster_->Crash(node, kSecond);
+  }
   Process& process = cluster_->process(node);
   Trace(node, "repaired");
   // Corruption that the log has found and handled stays. Other corruption is undone, so that it
@@ -391,6 +398,7 @@ void Nemesis::CheckRepaired() {
 }
 
 bool Nemesis::IsWhole(NodeId node, uint64_t committed) const {
+  if (!cluster_->IsMember(node)) return true;
   const Process& process = cluster_->process(node);
   if (!process.running()) return false;
   const node::NodeStatus& status = process.status();
@@ -400,7 +408,7 @@ bool Nemesis::IsWhole(NodeId node, uint64_t committed) const {
   if (status.batches_not_durable != 0) return false;
   const raft::Member member{node, status.incarnation};
   // All other running nodes must count this disk as well.
-  for (const NodeId other : cluster_->nodes()) {
+  for (const NodeId other : cluster_->members()) {
     const Process& peer = cluster_->process(other);
     if (!peer.running()) continue;
     const node::NodeStatus& seen = peer.status();
@@ -423,6 +431,7 @@ void Nemesis::CheckAllWhole() {
 void Nemesis::LeaveOneDisk() {
   const std::vector<NodeId>& nodes = cluster_->nodes();
   if (one_disk_has_ != 0 || cluster_->victim().has_value()) return;
+  if (reconfigurer_.has_begun()) return;  // the new cluster would number its masters anew
   // A mirror would stay behind, and the run expects to recover from it.
   if (cluster_->config().upload || cluster_->history().last() == 0) return;
   const Ratio rate = cluster_->config().nemesis_rate;
@@ -451,8 +460,11 @@ std::vector<NodeId> Nemesis::HealQuorum() {
   const std::vector<NodeId>& nodes = cluster_->nodes();
   // Sometimes a minority stays out. A node that is not repaired yet goes first, because the
   // majority must not need it.
-  std::vector<NodeId> healed = nodes;
-  uint64_t most = one_disk_has_ == 0 ? (nodes.size() - 1) / 2 : 0;
+  std::vector<NodeId> healed = reconfigurer_.busy() ? nodes : cluster_->members();
+  const size_t voters = cluster_->history().configuration().revision == 0
+                            ? healed.size()
+                            : cluster_->history().configuration().voters().size();
+  uint64_t most = one_disk_has_ == 0 && !reconfigurer_.busy() ? (voters - 1) / 2 : 0;
   // Without Raft, one master is enough.
   if (cluster_->journal() != nullptr) most = nodes.size() - 1;
   const uint64_t out = world_->Between(Stream::kNemesis, DecisionKey::Of(20), 0, most);

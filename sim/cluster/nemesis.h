@@ -11,6 +11,7 @@
 #include "core/base/identity.h"
 #include "core/base/time.h"
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/reconfigurer.h"
 #include "sim/world/probes.h"
 #include "sim/world/world.h"
 
@@ -76,6 +77,7 @@ class Nemesis {
   World* world_;
   Probes* probes_;
   Cluster* cluster_;
+  Reconfigurer reconfigurer_;
   uint64_t round_ = 0;
   std::map<NodeId, uint64_t> turning_points_;  // in this round
   bool stopped_ = false;

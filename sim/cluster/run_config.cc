@@ -70,6 +70,8 @@ void DrawNode(const Swarm& swarm, RunConfig& config) {
   node.snapshot_chunks_in_flight = static_cast<uint32_t>(swarm.OneOf(120, {1, 2, 4}));
   node.snapshot_retry = swarm.OneOf(121, {300, 1000, 2000}) * kMillisecond;
   node.snapshot_timeout = swarm.OneOf(122, {5, 10, 20}) * kSecond;
+  node.removal_delay = swarm.OneOf(391, {0, 3}) * kSecond;
+  raft.promotion_delay = swarm.OneOf(392, {0, 2}) * kSecond;
   node.idle_watermark_delay = swarm.OneOf(123, {20, 200}) * kMillisecond;
   node.finish_deletes_rows = static_cast<uint32_t>(swarm.OneOf(124, {3, 20, 1000}));
   node.finish_deletes_interval = swarm.OneOf(125, {5, 50}) * kMillisecond;

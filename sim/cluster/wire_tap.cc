@@ -28,7 +28,10 @@ void WireTap::CheckVote(const Process& voter, raft::Term term, NodeId candidate)
   if (!log.has_value()) return;
   const raft::HardState durable =
       raft::DecodeHardState(log->hard_state).value_or(raft::HardState());
-  if (durable.recovering) Blame("vote", voter.id(), "votes although its disk has lost promises");
+  // A master can learn of its removal while a vote waits for the disk.
+  if (durable.recovering && !durable.membership.WasRemoved(voter.id())) {
+    Blame("vote", voter.id(), "votes although its disk has lost promises");
+  }
   ProtocolOracle::CheckVoteIsDurable(voter.id(), term, candidate, durable);
 }
 
@@ -72,7 +75,12 @@ void WireTap::AfterStep(const Process& process) {
   };
   if (!leads(process)) return;
   const raft::Term term = process.status().raft.term;
-  if (oracle_.SeeLeader(process.id(), term, processes_->size())) {
+  const auto voter_sets = [&] {
+    const raft::Status& status = process.status().raft;
+    return VoterSetsOf(status.membership, status.commit, term,
+                       [&](raft::LogIndex index) { return process.master().entry(index); });
+  };
+  if (oracle_.SeeLeader(process.id(), term, voter_sets)) {
     CheckVote(process, term, process.id());
   }
   for (const auto& other : *processes_) {

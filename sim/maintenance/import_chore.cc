@@ -96,7 +96,7 @@ bool ImportChore::RunSender(importer::ImportPlan* plan, const std::string& clien
     NodeId node = leader_;
     while (!(replies = Send(node, client, operations, dice)) && setting_.world->now() < end) {
       setting_.probes->Hit(Probe::kImportRetries);
-      node = NodeId(node.value % setting_.cluster->nodes().size() + 1);
+      node = setting_.cluster->After(node);
     }
     leader_ = node;
     for (size_t i = 0; i < planned.size(); ++i) {

@@ -24,9 +24,8 @@ uint64_t TargetOf(const std::tuple<NodeId, NodeId, node::Lane>& connection) {
 
 }  // namespace
 
-Network::Network(World* world, Probes* probes, NetworkOptions options, NetworkHost* host,
-                 std::vector<NodeId> nodes)
-    : world_(world), probes_(probes), options_(options), host_(host), nodes_(std::move(nodes)) {}
+Network::Network(World* world, Probes* probes, NetworkOptions options, NetworkHost* host)
+    : world_(world), probes_(probes), options_(options), host_(host) {}
 
 bool Network::Blocked(NodeId from, NodeId to) const {
   const auto cut = [this](NodeId node) {

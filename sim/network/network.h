@@ -51,8 +51,7 @@ class NetworkHost {
 // connections there is no order: messages can arrive late or twice.
 class Network {
  public:
-  Network(World* world, Probes* probes, NetworkOptions options, NetworkHost* host,
-          std::vector<NodeId> nodes);
+  Network(World* world, Probes* probes, NetworkOptions options, NetworkHost* host);
 
   // Sends `payload`, or loses it. A closed connection is opened first. Only a few messages wait for
   // that; the others are lost.
@@ -117,7 +116,6 @@ class Network {
   uint64_t era_ = 0;  // counts the calls of LoseAll
   NetworkOptions options_;
   NetworkHost* host_;
-  std::vector<NodeId> nodes_;
   std::map<Key, Connection> connections_;
   std::map<std::pair<Key, uint64_t>, Orphan> orphans_;  // by connection and epoch
   std::map<std::pair<NodeId, NodeId>, Micros> blocked_;

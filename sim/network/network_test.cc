@@ -30,8 +30,7 @@ class Host : public NetworkHost {
 
 struct Wires {
   explicit Wires(FaultSet faults, NetworkOptions options = {})
-      : world(1, faults, nullptr),
-        network(&world, &probes, options, &host, {NodeId(1), NodeId(2), NodeId(3)}) {}
+      : world(1, faults, nullptr), network(&world, &probes, options, &host) {}
   void Send(const std::string& text, node::Lane lane = node::Lane::kControl) {
     network.Send(NodeId(1), NodeId(2), lane, SharedBytes(text));
   }

@@ -11,6 +11,7 @@
 #include "core/ns/codec.h"
 #include "core/ns/fsck.h"
 #include "core/ns/mirror_record.h"
+#include "core/raft/codec.h"
 #include "sim/model/text.h"
 #include "sim/oracle/reply_match.h"
 #include "sim/oracle/violation.h"
@@ -98,6 +99,9 @@ void CommittedHistory::Observe(NodeId node, raft::Term in, const raft::Entry& en
 }
 
 void CommittedHistory::Execute(Entry& entry, const raft::Entry& source) {
+  if (source.kind == raft::EntryKind::kConfiguration) {
+    configuration_ = raft::DecodeConfiguration(source.payload.view()).value();
+  }
   if (source.kind != raft::EntryKind::kCommand) return;
   const uint64_t index = source.index.value;
   absl::StatusOr<ns::CommandBatch> batch = ns::DecodeCommandBatch(source.payload.view());

@@ -64,6 +64,9 @@ class CommittedHistory {
   // REQUIRES: 1 <= index <= last().
   const Entry& at(uint64_t index) const { return entries_[index - 1]; }
 
+  // Returns the newest committed one.
+  const raft::Configuration& configuration() const { return configuration_; }
+
   // Checks the state of `node`, which has applied everything up to `index` and hashes to
   // `state_hash`.
   void CheckState(NodeId node, uint64_t index, uint64_t state_hash) const;
@@ -113,6 +116,7 @@ class CommittedHistory {
   PlantedBugs bugs_;
   Probes* probes_;
   std::deque<Entry> entries_;
+  raft::Configuration configuration_;
   kv::MemoryStore store_;
   std::unique_ptr<ns::Namespace> namespace_;
   model::ReferenceNamespace model_;

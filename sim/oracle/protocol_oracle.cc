@@ -1,7 +1,6 @@
 #include "sim/oracle/protocol_oracle.h"
 
 #include <algorithm>
-#include <bit>
 #include <variant>
 
 #include "core/base/concat.h"
@@ -46,6 +45,9 @@ void ProtocolOracle::SeeMessage(const raft::Message& message) {
     if (!reply->accepted) return;
     raft::LogIndex& acknowledged = RecordOf(message.term).acknowledged[from.value - 1];
     acknowledged = std::max(acknowledged, reply->match);
+  } else if (const auto* append = std::get_if<raft::AppendRequest>(&message.body)) {
+    // A leader without followers has begun rounds that nobody saw.
+    RecordOf(message.term).round = std::max(RecordOf(message.term).round, append->round);
   } else if (const auto* heartbeat = std::get_if<raft::Heartbeat>(&message.body)) {
     RecordOf(message.term).round = heartbeat->round;
     // Today's followers do not rely on this promise of raft::Heartbeat. Other versions may.
@@ -55,7 +57,8 @@ void ProtocolOracle::SeeMessage(const raft::Message& message) {
   }
 }
 
-bool ProtocolOracle::SeeLeader(NodeId leader, raft::Term term, size_t masters) {
+bool ProtocolOracle::SeeLeader(NodeId leader, raft::Term term,
+                               absl::FunctionRef<std::vector<MasterSet>()> voter_sets) {
   TermRecord& record = RecordOf(term);
   if (record.leader == leader) return false;
   if (record.leader != NodeId{}) {
@@ -63,10 +66,15 @@ bool ProtocolOracle::SeeLeader(NodeId leader, raft::Term term, size_t masters) {
   }
   record.leader = leader;
   newest_led_ = std::max(newest_led_, term);
-  const size_t votes = std::popcount(record.voters[leader.value - 1] |= 1 << (leader.value - 1));
-  if (votes <= masters / 2) {
-    Blame("vote", leader, "leads term ", term.value, " with ", votes, " of ", masters, " votes");
+  const MasterSet votes = record.voters[leader.value - 1] |= SetOf(leader);
+  MasterSet any = 0;
+  for (const MasterSet voters : voter_sets()) {
+    any |= voters;
+    if (IsMajority(votes, voters)) continue;
+    Blame("vote", leader, "leads term ", term.value, " with ", DescribeShare(votes, voters));
   }
+  if ((any & SetOf(leader)) == 0)
+    Blame("vote", leader, "leads term ", term.value, ", but is no voter");
   return true;
 }
 

@@ -6,9 +6,12 @@
 #include <cstdint>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
+
 #include "core/base/identity.h"
 #include "core/raft/message.h"
 #include "core/raft/types.h"
+#include "sim/oracle/voter_sets.h"
 
 namespace jfs::sim {
 
@@ -16,7 +19,7 @@ namespace jfs::sim {
 // function can throw a Violation. A copy goes on by itself.
 class ProtocolOracle {
  public:
-  static constexpr size_t kMostMasters = 5;
+  static constexpr size_t kMostMasters = 8;
 
   // Call it when a message leaves.
   void SeeMessage(const raft::Message& message);
@@ -25,7 +28,8 @@ class ProtocolOracle {
   static void CheckVoteIsDurable(NodeId voter, raft::Term term, NodeId candidate,
                                  const raft::HardState& durable);
   // Call it after each step of a leader. Returns true for the first one in its term.
-  bool SeeLeader(NodeId leader, raft::Term term, size_t masters);
+  bool SeeLeader(NodeId leader, raft::Term term,
+                 absl::FunctionRef<std::vector<MasterSet>()> voter_sets);
   // `previous` is the term of the entry before it in the log of `master`; zero: unknown.
   void SeeEntry(NodeId master, const raft::Entry& entry, raft::Term previous);
 

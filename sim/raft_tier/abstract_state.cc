@@ -18,7 +18,8 @@ uint64_t AbstractStateOf(const Group& group) {
   }
   const auto rank = [&](raft::Term term) { return 1 + std::popcount(terms & (bit(term) - 1)); };
 
-  uint64_t state = rank(committed.term);
+  const raft::Configuration& configuration = group.oracle().configuration();
+  uint64_t state = rank(committed.term) + 16 * configuration.switched;
   for (const auto& peer : group.peers()) {
     const raft::EntryId last = peer->disk.last();
     uint64_t digits = 0;
@@ -29,6 +30,10 @@ uint64_t AbstractStateOf(const Group& group) {
     // Does it have all that is committed? Does it have anything else?
     add(peer->disk.Holds(committed));
     add(last != group.oracle().CommittedAt(std::min(last.index, committed.index)));
+    if (const raft::Server* const server = configuration.Find(peer->id)) {
+      add(1 + server->voter + 2 * static_cast<uint64_t>(server->transition));
+      add(peer->disk.hard_state.membership.configuration.revision == configuration.revision);
+    }
     // A sum does not depend on the order of the masters.
     state += Mix64(digits);
   }

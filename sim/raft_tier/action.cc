@@ -18,10 +18,10 @@ namespace {
 constexpr uint64_t kLargestNumber = 10'000;
 
 constexpr std::array<std::string_view, kVerbs> kVerbNames = {
-    "receive",   "write",     "tick",      "wait",      "propose",      "read",
-    "apply",     "flush",     "read-log",  "install",   "end-snapshot", "ask-for-state",
-    "start",     "transfer",  "free-disk", "drop",      "duplicate",    "crash",
-    "fill-disk", "lose-disk", "rot",       "lose-state"};
+    "receive", "write",     "tick",      "wait",    "propose",      "read",
+    "apply",   "flush",     "read-log",  "install", "end-snapshot", "ask-for-state",
+    "start",   "transfer",  "free-disk", "change",  "drop",         "duplicate",
+    "crash",   "fill-disk", "lose-disk", "rot",     "lose-state"};
 
 constexpr std::array<std::string_view, std::variant_size_v<raft::Body> + 2> kMessageNames = {
     "hello",     "vote-request",    "vote-reply",  "append",           "append-reply",

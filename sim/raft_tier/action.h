@@ -45,6 +45,9 @@ enum class Verb : uint8_t {
   kStart,
   kTransfer,  // is asked to hand its leadership to `other`
   kFreeDisk,  // hears that there is space again
+  // Is asked to change the set of masters: to remove those with a bit in `number` % 128, and to add
+  // `number` / 128 % 4 spares, as learners if `number` has bit 9. With 0 it is asked to abort.
+  kChange,
   // Faults.
   kDrop,       // a message from `other` is lost
   kDuplicate,  // gets a message from `other`, which also stays under way

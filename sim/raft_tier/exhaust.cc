@@ -18,6 +18,7 @@ constexpr uint64_t kStatesBetweenCalls = 1 << 14;
 uint64_t DigestPeer(const Peer& peer) {
   uint64_t hash = raft::Digest(peer.disk.hard_state);
   const auto add = [&](auto... numbers) { ((hash = HashCombine(hash, numbers)), ...); };
+  add(peer.disk.incarnation.value, peer.destroyed);
   for (const raft::Entry& entry : peer.disk.entries) add(raft::Digest(entry));
   if (!peer.memory) return hash;
   add(peer.memory->raft.Digest());
@@ -35,7 +36,8 @@ struct State {
 
   uint64_t Digest() const {
     uint64_t hash = group.oracle().Digest();
-    for (const uint64_t count : {left.ticks, left.commands, left.crashes, left.duplicates}) {
+    for (const uint64_t count :
+         {left.ticks, left.commands, left.crashes, left.duplicates, left.lost_disks}) {
       hash = HashCombine(hash, count);
     }
     for (const uint64_t digest : peer_digests) hash = HashCombine(hash, digest);
@@ -52,11 +54,13 @@ struct State {
     std::vector<Action> actions;
     for (const auto& peer : group.peers()) {
       // A master that stays down is like one that gets nothing.
+      if (peer->ended()) continue;
       if (!peer->memory) return {{Verb::kStart, peer->id}};
       const size_t writes = peer->memory->writes.size();
       if (writes > 0) actions.push_back({Verb::kWrite, peer->id});
       if (left.ticks > 0) actions.push_back({Verb::kTick, peer->id});
       if (left.commands > 0 && peer->leads()) actions.push_back({Verb::kPropose, peer->id});
+      if (left.lost_disks > 0) actions.push_back({Verb::kLoseDisk, peer->id});
       for (size_t surviving = 0; left.crashes > 0 && surviving <= writes; ++surviving) {
         actions.push_back({.verb = Verb::kCrash, .node = peer->id, .number = surviving});
       }
@@ -70,13 +74,15 @@ struct State {
     return actions;
   }
 
-  void Do(const Action& action) {
-    group.Do(action);
+  bool Do(const Action& action) {
+    if (!group.Do(action)) return false;
     DigestAgain(action.node);
     left.ticks -= action.verb == Verb::kTick;
     left.commands -= action.verb == Verb::kPropose;
     left.crashes -= action.verb == Verb::kCrash;
     left.duplicates -= action.verb == Verb::kDuplicate;
+    left.lost_disks -= action.verb == Verb::kLoseDisk;
+    return true;
   }
 };
 
@@ -94,7 +100,10 @@ struct Visitor {
     for (const Action& action : state.ListActions()) {
       path.actions.push_back(action);
       State next = state;
-      next.Do(action);
+      if (!next.Do(action)) {
+        path.actions.pop_back();
+        continue;
+      }
       const uint64_t next_digest = next.Digest();
       ++result.transitions;
       result.digest += HashCombine(digest, next_digest);
@@ -112,11 +121,14 @@ Exhausted Exhaust(const Bound& bound, const Subject& subject,
   const Setup setup = {.masters = bound.masters,
                        .instant_disks = bound.instant_disks,
                        .timeless = 1,
-                       .link_messages = bound.link_messages};
+                       .link_messages = bound.link_messages,
+                       .spares = bound.joining,
+                       .joining = bound.joining,
+                       .leaving = bound.leaving};
   Visitor visitor = {go_on, {setup}};
   const std::optional<Violation> violation = CatchViolation([&] {
     State first = {Group(setup, subject, nullptr), bound};
-    for (NodeId node(1); node.value <= bound.masters; ++node) first.DigestAgain(node);
+    for (NodeId node(1); node.value <= setup.peers(); ++node) first.DigestAgain(node);
     visitor.result.complete = visitor.Visit(first, first.Digest());
   });
   if (violation) visitor.result.failing = visitor.path;

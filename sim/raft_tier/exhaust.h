@@ -10,7 +10,7 @@
 namespace jfs::sim::raft_tier {
 
 // The most that a run may have. Within that, messages arrive in any order or never, and writes end
-// at any moment. Runs are Setup::timeless. They have no reads, snapshots or destroyed disks.
+// at any moment. Runs are Setup::timeless. They have no reads or snapshots.
 struct Bound {
   uint64_t masters = 3;
   uint64_t ticks = 2;  // each begins a campaign, or a round of heartbeats
@@ -19,6 +19,9 @@ struct Bound {
   uint64_t duplicates = 0;
   uint64_t link_messages = 1;  // see Setup
   bool instant_disks = false;  // see Setup
+  uint64_t joining = 0;        // see Setup
+  uint64_t leaving = 0;        // see Setup
+  uint64_t lost_disks = 0;     // the master starts again
 };
 
 struct Exhausted {

@@ -17,21 +17,21 @@ constexpr EventOdds kEvents[] = {
     {Verb::kWait, 3, 2},     {Verb::kFlush, 16, 2},    {Verb::kEndSnapshot, 8, 2},
     {Verb::kTransfer, 3, 3}, {Verb::kDrop, 12, 2},     {Verb::kDuplicate, 12, 3},
     {Verb::kCrash, 6, 2},    {Verb::kFillDisk, 1, 8},  {Verb::kLoseDisk, 2, 6},
-    {Verb::kRot, 2, 6},      {Verb::kLoseState, 2, 6},
+    {Verb::kRot, 2, 6},      {Verb::kLoseState, 2, 6}, {Verb::kChange, 6, 1},
 };
 
 bool HasBit(uint64_t bits, NodeId node) { return (bits >> (node.value - 1) & 1) != 0; }
 
 }  // namespace
 
-Explorer::Explorer(uint64_t seed)
+Explorer::Explorer(uint64_t seed, const Setup& setup)
     : random_(Mix64(seed)),
       event_interval_(uint64_t{4} << random_.Below(4)),
       neglect_interval_(uint64_t{8} << random_.Below(5)),
       in_order_(random_.Chance(1, 2)),
       loses_(random_.Chance(1, 2)) {
   for (const auto& [verb, weight, one_in] : kEvents) {
-    if (!random_.Chance(1, one_in)) continue;
+    if ((verb == Verb::kChange && !setup.changes) || !random_.Chance(1, one_in)) continue;
     weights_[static_cast<size_t>(verb)] = weight << random_.Below(3);
     all_weights_ += weights_[static_cast<size_t>(verb)];
   }
@@ -101,12 +101,19 @@ Action Explorer::PickEvent(const Group& group) {
   const auto any_master = [&] { return NodeId(random_.Between(1, group.peers().size())); };
   Action action = {verb, any_master()};
   // Calls mostly go to a leader. Other events prefer one a little.
-  const bool call = verb == Verb::kPropose || verb == Verb::kRead || verb == Verb::kTransfer;
+  const bool call = verb == Verb::kPropose || verb == Verb::kRead || verb == Verb::kTransfer ||
+                    verb == Verb::kChange;
   for (int tries = call ? 8 : 1; tries > 0 && !group.peer(action.node).leads(); --tries) {
     action.node = any_master();
   }
   if (verb == Verb::kTransfer || verb == Verb::kEndSnapshot) action.other = any_master();
   if (verb == Verb::kWait) action.number = random_.Between(1, 700);
+  if (verb == Verb::kChange && random_.Chance(15, 16)) {
+    // Each master leaves in one request of four.
+    const uint64_t bits = random_.Next();
+    action.number = (bits & bits >> 7) % 128 + 128 * random_.Below(4);
+    if (random_.Chance(1, 6)) action.number += 512;
+  }
   if (verb == Verb::kRot) action.number = random_.Below(4);
   if (verb == Verb::kPropose || verb == Verb::kRead || verb == Verb::kCrash) {
     action.number = random_.Chance(1, 3);

@@ -15,7 +15,7 @@ namespace jfs::sim::raft_tier {
 // Faults come by the step and not by the second, so short phases of the protocol get their share.
 class Explorer {
  public:
-  explicit Explorer(uint64_t seed);
+  Explorer(uint64_t seed, const Setup& setup);
 
   // Returns an action that is probably possible.
   Action Pick(const Group& group);

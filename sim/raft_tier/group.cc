@@ -6,9 +6,9 @@
 #include "core/base/concat.h"
 #include "core/base/hash.h"
 #include "core/raft/codec.h"
-#include "core/raft/formation.h"
 #include "core/raft/text.h"
 #include "sim/oracle/violation.h"
+#include "sim/oracle/voter_sets.h"
 #include "sim/raft_tier/leader_rules.h"
 
 namespace jfs::sim::raft_tier {
@@ -42,6 +42,12 @@ bool Names(const Action& action, const Flight& flight) {
   return flight.to == action.node && flight.from == action.other && flight.kind == action.message;
 }
 
+// Returns whether the voters of the present and of the end of a change can do without `victim`.
+bool Survives(const raft::Configuration& configuration, NodeId victim) {
+  return IsMajority(~SetOf(victim), VotersOf(configuration, 0)) &&
+         HasLivingMajority(configuration, [&](NodeId node) { return node != victim; });
+}
+
 auto FindSnapshot(Memory& memory, NodeId follower) {
   return std::find_if(memory.snapshots.begin(), memory.snapshots.end(),
                       [&](const Memory::Snapshot& one) { return one.to == follower; });
@@ -50,13 +56,11 @@ auto FindSnapshot(Memory& memory, NodeId follower) {
 }  // namespace
 
 Group::Group(const Setup& setup, const Subject& subject, Timeline* timeline)
-    : setup_(setup), subject_(subject), timeline_(timeline) {
-  std::vector<raft::Member> members;
-  for (uint64_t i = 1; i <= setup.masters; ++i) members.push_back({NodeId(i), Incarnation(i)});
-  raft::HardState hard_state;
-  if (!setup.unformed) hard_state.membership = raft::MakeRecord(members);
-  for (const auto& [node, incarnation] : members) {
-    peers_.push_back(std::make_shared<Peer>(Peer{node, {incarnation, hard_state}}));
+    : setup_(setup), subject_(subject), timeline_(timeline), oracle_(setup) {
+  const raft::Membership first = FirstMembership(setup);
+  for (NodeId node(1); node.value <= setup.peers(); ++node) {
+    peers_.push_back(std::make_shared<Peer>(Peer{node, {Incarnation(node.value)}}));
+    if (first.Includes(node)) peers_.back()->disk.hard_state.membership = first;
   }
   for (const auto& peer : peers_) Start(*peer);
 }
@@ -214,6 +218,10 @@ bool Group::Do(const Action& action) {
   if (std::max(action.node, action.other).value > peers_.size()) return false;
   ++actions_;
   if (!Dispatch(Change(action.node), action)) return false;
+  if (const Peer& acted = peer(action.node); acted.memory && acted.ended()) {
+    Show(acted, Timeline::Kind::kDown, [] { return "was removed, and ends"; });
+    Change(action.node).memory.reset();
+  }
   if (setup_.timeless) now_ = now_ + kAge;
   return true;
 }
@@ -253,7 +261,7 @@ bool Group::Dispatch(Peer& peer, const Action& action) {
     case Verb::kAskForState:
       return AskForState(peer);
     case Verb::kStart:
-      if (peer.memory) return false;
+      if (peer.memory || peer.ended()) return false;
       Start(peer);
       return true;
     case Verb::kTransfer:
@@ -262,6 +270,8 @@ bool Group::Dispatch(Peer& peer, const Action& action) {
                   raft::TransferLeadership{action.other == peer.id ? NodeId{} : action.other});
     case Verb::kFreeDisk:
       return std::exchange(peer.memory->disk_low, false) && Give(peer, raft::DiskSpace{false});
+    case Verb::kChange:
+      return AskForChange(peer, action.number);
     case Verb::kFillDisk:
       return !std::exchange(peer.memory->disk_low, true) &&
              Give(peer, raft::DiskSpace{true}, Timeline::Kind::kFault);
@@ -375,6 +385,64 @@ bool Group::AskForState(const Peer& peer) {
   return this->peer(leader).memory && Give(Change(leader), raft::FollowerLostState{peer.id});
 }
 
+bool Group::AskForChange(Peer& peer, uint64_t number) {
+  const raft::Membership& known = peer.memory->raft.membership();
+  raft::ChangeRequest request = {.revision = known.configuration.revision,
+                                 .abort = number == 0,
+                                 .as_learners = (number & 512) != 0};
+  for (const raft::Member& member : known.members) {
+    request.initial_addresses.push_back(AddressOf(member.node));
+    if ((number % 128 & SetOf(member.node)) != 0) request.remove.push_back(member.node);
+  }
+  NodeId spare(std::max(known.configuration.last_node.value, setup_.masters));
+  while (request.add.size() < number / 128 % 4 && ++spare <= peers_.back()->id) {
+    request.add.push_back(AddressOf(spare));
+  }
+  // A leader cannot know that a disk was lost a moment ago. One or two voters do not survive that.
+  raft::Configuration next;
+  if (BeginChange(
+          known, request, [](NodeId) { return true; }, &next) == raft::ChangeOutcome::kBegun) {
+    for (const auto& one : peers_) {
+      if ((one->destroyed || one->state_lost) && !Survives(next, one->id)) return false;
+    }
+  }
+  return Give(peer, request);
+}
+
+// The others must be able to repair the victim, under each configuration that may still count.
+bool Group::MayDestroy(const Peer& victim) const {
+  const raft::Configuration& committed = oracle_.configuration();
+  const auto is_member = [&](NodeId node) {
+    return committed.revision == 0 ? node.value <= setup_.masters : committed.Find(node) != nullptr;
+  };
+  const auto endangers = [&](const raft::Entry& entry) {
+    return entry.kind == raft::EntryKind::kConfiguration && entry.index > oracle_.committed() &&
+           !Survives(raft::DecodeConfiguration(entry.payload.view()).value(), victim.id);
+  };
+  if (!is_member(victim.id)) return false;
+  if (committed.revision == 0 ? setup_.masters < 3 : !Survives(committed, victim.id)) return false;
+  size_t unformed = 0;
+  for (const auto& one : peers_) {
+    const raft::HardState& hard = one->disk.hard_state;
+    if (one->id.value <= setup_.masters)
+      unformed += one->id == victim.id || !hard.membership.formed();
+    if (!is_member(one->id)) continue;
+    if (one->destroyed || one->state_lost || hard.recovering || !hard.membership.formed())
+      return false;
+    // After a crash, this master would need the voters that its disk knows.
+    const MasterSet known = VotersOf(hard.membership.configuration, setup_.masters);
+    if (!IsMajority(~SetOf(victim.id), known) ||
+        std::ranges::any_of(one->disk.entries, endangers)) {
+      return false;
+    }
+    for (const Write& write : one->memory ? one->memory->writes : std::vector<Write>()) {
+      if (std::ranges::any_of(write.persist.entries, endangers)) return false;
+    }
+  }
+  // Empty disks of all first masters would form a second cluster.
+  return unformed < setup_.masters;
+}
+
 bool Group::Crash(Peer& peer, uint64_t surviving_writes) {
   const std::vector<Write>& writes = peer.memory->writes;
   if (surviving_writes > writes.size()) return false;
@@ -387,12 +455,7 @@ bool Group::Crash(Peer& peer, uint64_t surviving_writes) {
 }
 
 bool Group::Destroy(Peer& peer, const Action& action) {
-  // The others must be able to repair it.
-  const bool all_whole = std::all_of(peers_.begin(), peers_.end(), [](const auto& one) {
-    const raft::HardState& hard = one->disk.hard_state;
-    return !one->destroyed && !one->state_lost && hard.membership.formed() && !hard.recovering;
-  });
-  if (!all_whole || peers_.size() < 3) return false;
+  if (!MayDestroy(peer)) return false;
   if (action.verb == Verb::kLoseState) {
     peer.disk.state = peer.memory->state = {};
     peer.state_lost = true;

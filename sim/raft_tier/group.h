@@ -85,6 +85,8 @@ class Group {
   bool Install(Peer& peer, NodeId follower);
   bool EndSnapshot(Peer& peer, NodeId follower);
   bool AskForState(const Peer& peer);
+  bool AskForChange(Peer& peer, uint64_t number);
+  bool MayDestroy(const Peer& victim) const;
   bool Crash(Peer& peer, uint64_t surviving_writes);
   bool Destroy(Peer& peer, const Action& action);
 

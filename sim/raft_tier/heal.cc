@@ -18,11 +18,13 @@ constexpr int kMostRounds = 10'000;
 [[noreturn]] void GiveUp(const Group& group, const char* why) {
   std::string text = why;
   for (const auto& peer : group.peers()) {
+    if (!peer->memory) continue;
     const raft::Status status = peer->memory->raft.status();
-    text += Concat(" n", peer->id.value, ": ", ToText(status.role), " term ", status.term.value,
-                   " last ", status.last_index.value, " applied ", status.applied.value,
-                   status.recovering ? " recovering" : "",
-                   status.state_lost ? " without a state" : "", ";");
+    text +=
+        Concat(" n", peer->id.value, ": ", ToText(status.role), " term ", status.term.value,
+               " last ", status.last_index.value, " applied ", status.applied.value,
+               status.recovering ? " recovering" : "", status.state_lost ? " without a state" : "",
+               " ", ToText(status.membership), ";");
   }
   Violate("liveness", text);
 }
@@ -31,11 +33,13 @@ constexpr int kMostRounds = 10'000;
 bool WorkOneRound(Group* group) {
   bool worked = !group->flights().empty();
   for (size_t left = group->flights().size(); left > 0 && !group->flights().empty(); --left) {
-    group->Do(group->NameFlight(Verb::kReceive, 0));
+    const bool runs = group->peer(group->flights().front().to).memory.has_value();
+    group->Do(group->NameFlight(runs ? Verb::kReceive : Verb::kDrop, 0));
   }
   for (NodeId node(1); node.value <= group->peers().size(); ++node) {
     while (group->Do({Verb::kWrite, node})) worked = true;
     worked |= group->Do({Verb::kApply, node});
+    if (!group->peer(node).memory) continue;
     const Memory& memory = *group->peer(node).memory;
     if (!memory.log_reads.empty()) {
       worked |= group->Do({Verb::kReadLog, node, memory.log_reads.front().for_follower});
@@ -47,6 +51,20 @@ bool WorkOneRound(Group* group) {
     }
   }
   return worked;
+}
+
+// Each member has caught up, and each removed master that could learn of it has ended.
+bool IsWhole(const Group& group, const Peer& peer) {
+  const raft::Configuration& committed = group.oracle().configuration();
+  if (committed.revision == 0 ? peer.id.value <= group.setup().masters
+                              : committed.Find(peer.id) != nullptr) {
+    return !peer.destroyed && !peer.state_lost && !peer.memory->role.recovering &&
+           peer.memory->applied == group.oracle().committed();
+  }
+  return !peer.memory ||
+         std::ranges::none_of(peer.memory->raft.membership().members, [&](const raft::Member& one) {
+           return committed.Find(one.node) != nullptr;
+         });
 }
 
 }  // namespace
@@ -66,13 +84,11 @@ void Heal(Group* group) {
     }
     const bool served =
         group->oracle().acknowledged() > before && group->oracle().reads_served() > reads;
-    const bool whole = std::all_of(peers.begin(), peers.end(), [&](const auto& peer) {
-      return !peer->destroyed && !peer->state_lost && !peer->memory->role.recovering &&
-             peer->memory->applied == group->oracle().committed();
-    });
-    if (served && whole) return;
-    const auto next = std::min_element(peers.begin(), peers.end(), [&](auto& a, auto& b) {
-      return group->DeadlineOf(*a) < group->DeadlineOf(*b);
+    const bool whole =
+        std::ranges::all_of(peers, [&](const auto& peer) { return IsWhole(*group, *peer); });
+    if (served && whole && !group->oracle().configuration().changing()) return;
+    const auto next = std::ranges::min_element(peers, {}, [&](const auto& peer) {
+      return peer->memory ? group->DeadlineOf(*peer) : kNever;
     });
     group->Do({Verb::kTick, (*next)->id});
     for (NodeId node(1); node.value <= peers.size(); ++node) {

@@ -4,6 +4,7 @@
 
 #include "core/base/concat.h"
 #include "sim/oracle/violation.h"
+#include "sim/oracle/voter_sets.h"
 
 namespace jfs::sim::raft_tier {
 
@@ -22,11 +23,12 @@ void CheckSilentFollowers(const Setup& setup, const Peer& leader, Micros now,
                                ", which is silent"));
   }
   if (!memory.disk_low || memory.role.disks_low) return;
-  uint64_t answering = 0;
-  for (NodeId node(1); node.value <= setup.masters; ++node) {
-    if (node != leader.id && !silent(node)) ++answering;
+  MasterSet answering = 0;
+  for (NodeId node(1); node.value <= setup.peers(); ++node) {
+    if (node != leader.id && !silent(node)) answering |= SetOf(node);
   }
-  if (answering > setup.masters / 2) return;
+  const MasterSet voters = VotersOf(memory.raft.membership().configuration, setup.masters);
+  if ((voters & SetOf(leader.id)) == 0 || IsMajority(answering, voters)) return;
   Violate("disk-low", Concat("n", leader.id.value,
                              " takes proposals, but each majority needs its nearly full disk"));
 }
@@ -35,7 +37,9 @@ void CheckKeepsLeading(const Peer& peer, Micros now) {
   const Memory& memory = *peer.memory;
   const bool disk_works =
       memory.writes.empty() || now < memory.written_at + raft::Config().slow_disk;
-  if (peer.state_lost || !disk_works) return;
+  const raft::Server* const own = memory.raft.membership().configuration.Find(peer.id);
+  const bool leaves = own != nullptr && own->transition == raft::Transition::kLeaves;
+  if (peer.state_lost || leaves || !disk_works) return;
   const bool gives_up = peer.leads() ? memory.raft.status().transferring
                                      : memory.role.last_end == raft::LeadershipEnd::kSlowDisk;
   if (!gives_up) return;

@@ -8,6 +8,7 @@
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/hash.h"
+#include "core/raft/codec.h"
 #include "core/raft/text.h"
 #include "sim/oracle/violation.h"
 
@@ -48,23 +49,20 @@ raft::EntryId Oracle::CommittedAt(raft::LogIndex index) const {
 }
 
 void Oracle::SeeStep(const Peers& peers, const Peer& peer, const raft::Output& output) {
-  if (peer.leads()) SeeLeader(peers, peer);
+  if (peer.leads()) SeeLeader(peer);
   if (output.persist) {
     for (const raft::Entry& entry : output.persist->entries) {
       const raft::Entry* const before = peer.memory->raft.entry(entry.index - 1);
       protocol_.SeeEntry(peer.id, entry, before == nullptr ? raft::Term{} : before->term);
+      if (peer.leads() && entry.kind == raft::EntryKind::kConfiguration) {
+        SeeProposedChange(peer, entry);
+      }
     }
   }
   for (raft::LogIndex index = output.committed.first; index < output.committed.end; ++index) {
     SeeCommit(peers, peer, index);
   }
-  const raft::LogIndex admitted = peer.memory->raft.membership().as_of;
-  if (admitted != raft::LogIndex() &&
-      (admitted > committed() ||
-       committed_[admitted.value - 1].entry.kind != raft::EntryKind::kAdmit)) {
-    Blame("vote", peer.id, "counts a disk that no committed entry has admitted, as of index ",
-          admitted.value);
-  }
+  SeeMembership(peer);
   for (const raft::ProposalOutcome& outcome : output.proposals) SeeFate(outcome);
   for (const raft::ReadOutcome& read : output.reads) {
     reads_served_ += read.ready;
@@ -75,9 +73,32 @@ void Oracle::SeeStep(const Peers& peers, const Peer& peer, const raft::Output& o
   }
 }
 
-void Oracle::SeeLeader(const Peers& peers, const Peer& leader) {
+void Oracle::SeeMembership(const Peer& peer) const {
+  const raft::Membership& membership = peer.memory->raft.membership();
+  if (membership.as_of == raft::LogIndex()) return;
+  const raft::EntryKind kind = membership.as_of > committed()
+                                   ? raft::EntryKind::kNoop
+                                   : committed_[membership.as_of.value - 1].entry.kind;
+  if (kind != raft::EntryKind::kAdmit && kind != raft::EntryKind::kConfiguration) {
+    Blame("vote", peer.id, "counts a disk that no committed entry has admitted, as of index ",
+          membership.as_of.value);
+  }
+}
+
+void Oracle::SeeProposedChange(const Peer& leader, const raft::Entry& entry) const {
+  const raft::Configuration next = raft::DecodeConfiguration(entry.payload.view()).value();
+  if ((VotersOf(next, 0) & SetOf(leader.id)) != 0) return;
+  Blame("membership", leader.id, "proposes ", ToText(entry), ", in which it has no vote");
+}
+
+void Oracle::SeeLeader(const Peer& leader) {
+  const raft::Raft& raft = leader.memory->raft;
   const raft::Term term = leader.memory->role.term;
-  if (!protocol_.SeeLeader(leader.id, term, peers.size())) return;
+  const auto voter_sets = [&] {
+    return VoterSetsOf(raft.membership(), raft.status().commit, term,
+                       [&](raft::LogIndex index) { return raft.entry(index); });
+  };
+  if (!protocol_.SeeLeader(leader.id, term, voter_sets)) return;
   CheckVote(leader, term, leader.id);
   // A candidate asks for votes only when its log is durable. Late votes can elect it after a later
   // leader has committed more.
@@ -103,13 +124,24 @@ void Oracle::SeeCommit(const Peers& peers, const Peer& peer, raft::LogIndex inde
   committed_.push_back({*entry, peer.memory->role.term});
   CheckNotDropped(*entry);
   // A destroyed disk may have acknowledged the entry before.
-  const size_t holders = std::count_if(peers.begin(), peers.end(), [&](const auto& one) {
-    return one->destroyed || one->disk.Holds({index, entry->term});
-  });
-  if (holders <= peers.size() / 2) {
-    Blame("quorum-durability", peer.id, "commits ", ToText(*entry), ", which is on ", holders,
-          " of ", peers.size(), " disks");
+  MasterSet holders = 0;
+  for (const auto& one : peers) {
+    if (one->destroyed || one->disk.Holds({index, entry->term})) holders |= SetOf(one->id);
   }
+  const auto check_holders = [&] {
+    const MasterSet voters = VotersOf(configuration_, initial_masters_);
+    if (IsMajority(holders, voters)) return;
+    Blame("quorum-durability", peer.id, "commits ", ToText(*entry), ", which is on the disks of ",
+          DescribeShare(holders, voters));
+  };
+  check_holders();
+  if (entry->kind != raft::EntryKind::kConfiguration) return;
+  const uint64_t before = configuration_.revision;
+  configuration_ = raft::DecodeConfiguration(entry->payload.view()).value();
+  if (configuration_.revision != before + 1) {
+    Blame("membership", peer.id, "commits ", ToText(*entry), " after revision ", before);
+  }
+  check_holders();
 }
 
 void Oracle::CheckNotDropped(const raft::Entry& committed) const {

@@ -15,6 +15,9 @@ namespace jfs::sim::raft_tier {
 // function can throw a Violation. A copy goes on by itself.
 class Oracle {
  public:
+  explicit Oracle(const Setup& setup)
+      : initial_masters_(setup.masters), configuration_(FirstMembership(setup).configuration) {}
+
   // Returns an input that this oracle will follow.
   raft::Proposed MakeProposal(uint64_t commands);
   raft::ReadRequested MakeRead(raft::ReadRequested::Kind kind);
@@ -34,6 +37,8 @@ class Oracle {
   raft::EntryId CommittedAt(raft::LogIndex index) const;
   // Returns the index of the last proposal that was reported as committed.
   raft::LogIndex acknowledged() const { return acknowledged_; }
+  // Returns the newest committed one.
+  const raft::Configuration& configuration() const { return configuration_; }
   uint64_t reads_served() const { return reads_served_; }
   // Returns a hash of all that this oracle remembers.
   uint64_t Digest() const;
@@ -44,12 +49,16 @@ class Oracle {
     raft::Term in;  // of the master that committed it first
   };
 
-  void SeeLeader(const Peers& peers, const Peer& leader);
+  void SeeLeader(const Peer& leader);
+  void SeeMembership(const Peer& peer) const;
+  void SeeProposedChange(const Peer& leader, const raft::Entry& entry) const;
   void SeeCommit(const Peers& peers, const Peer& peer, raft::LogIndex index);
   void SeeFate(const raft::ProposalOutcome& outcome);
   static void CheckVote(const Peer& voter, raft::Term term, NodeId candidate);
   void CheckNotDropped(const raft::Entry& committed) const;
 
+  size_t initial_masters_;
+  raft::Configuration configuration_;
   std::vector<Committed> committed_;
   ProtocolOracle protocol_;
   std::vector<std::optional<raft::ProposalOutcome::Fate>> fates_;  // by proposal

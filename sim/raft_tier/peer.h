@@ -54,6 +54,8 @@ struct Peer {
   bool destroyed = false;  // its disk has lost promises, and does not yet say that it is admitted
   bool state_lost = false;
 
+  // A removed master ends, and does not start again.
+  bool ended() const { return disk.hard_state.membership.WasRemoved(id); }
   bool leads() const { return memory && memory->role.role == raft::Role::kLeader; }
 };
 

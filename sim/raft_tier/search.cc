@@ -35,7 +35,10 @@ class Walk {
  public:
   // `script` can be null. Otherwise it gets all that happens.
   Walk(uint64_t seed, const Subject& subject, Script* script)
-      : recipe_{seed}, group_(DrawSetup(seed), subject, nullptr), explorer_(seed), script_(script) {
+      : recipe_{seed},
+        group_(DrawSetup(seed), subject, nullptr),
+        explorer_(seed, group_.setup()),
+        script_(script) {
     Plan(seed, kFirstActions);
   }
 
@@ -56,7 +59,7 @@ class Walk {
   void BranchOff(uint64_t salt) {
     recipe_.branches.push_back({done_, salt});
     const uint64_t seed = HashCombine(HashCombine(recipe_.seed, done_), salt);
-    explorer_ = Explorer(seed);
+    explorer_ = Explorer(seed, group_.setup());
     Plan(seed, kBranchActions);
   }
   void Follow(const std::vector<Branch>& branches) {
@@ -103,7 +106,7 @@ class Archive {
   void Note(uint64_t state, const Walk& walk, Random& random) {
     if (walk.done() > kLatestBranch || (size() == kMostStates && !cells_.contains(state))) return;
     Cell& cell = cells_[state];
-    if (++cell.visits == 1) by_masters_[walk.group().peers().size() > 3].push_back(&cell);
+    if (++cell.visits == 1) by_kind_[KindOf(walk.group().setup())].push_back(&cell);
     // Each visit has the same chance to be kept. So the hidden parts of the state vary.
     if (!random.Chance(1, cell.visits)) return;
     cell.recipe = walk.recipe();
@@ -112,8 +115,8 @@ class Archive {
 
   // Returns null if there is nothing to choose from.
   const Cell* ChooseRare(Random& random) {
-    // Five masters have far more states, and must not take all the time.
-    const std::vector<Cell*>& cells = by_masters_[random.Chance(1, 3)];
+    // Five masters and changes have far more states, and must not take all the time.
+    const std::vector<Cell*>& cells = by_kind_[random.Chance(1, 3) ? 2 : random.Chance(1, 3)];
     if (cells.empty()) return nullptr;
     Cell* rarest = nullptr;
     for (int i = 0; i < kContestants; ++i) {
@@ -127,8 +130,10 @@ class Archive {
   size_t size() const { return cells_.size(); }
 
  private:
+  static size_t KindOf(const Setup& setup) { return setup.changes ? 2 : setup.masters > 3; }
+
   std::unordered_map<uint64_t, Cell> cells_;
-  std::array<std::vector<Cell*>, 2> by_masters_;
+  std::array<std::vector<Cell*>, 3> by_kind_;
 };
 
 class Searcher {

@@ -1,8 +1,11 @@
 #include "sim/raft_tier/setup.h"
 
 #include <initializer_list>
+#include <vector>
 
+#include "core/base/concat.h"
 #include "core/base/random.h"
+#include "core/raft/formation.h"
 
 namespace jfs::sim::raft_tier {
 namespace {
@@ -25,6 +28,10 @@ constexpr Setting kSettings[] = {
     {"trailing-entries", &Setup::trailing_entries, 0, 1000},
     {"waiting-entries", &Setup::waiting_entries, 1, 1000},
     {"in-flight-messages", &Setup::in_flight_messages, 1, 1000},
+    {"changes", &Setup::changes, 0, 1},
+    {"spares", &Setup::spares, 0, kMostMasters - 1},
+    {"joining", &Setup::joining, 0, kMostMasters - 1},
+    {"leaving", &Setup::leaving, 0, kMostMasters},
 };
 
 }  // namespace
@@ -49,7 +56,38 @@ Setup DrawSetup(uint64_t seed) {
   setup.trailing_entries = one_of({0, 2, 100});
   setup.waiting_entries = one_of({2, 100, 100});
   setup.in_flight_messages = one_of({1, 8});
+  setup.changes = random.Chance(1, 3);
+  if (!setup.changes) return setup;
+  setup.masters = one_of({1, 2, 3, 3, 3, 4});
+  setup.spares = one_of({0, 1, 1, 2, 2, 3});
+  if (random.Chance(2, 3)) {
+    setup.joining = random.Between(0, setup.spares);
+    setup.leaving = random.Between(0, setup.masters);
+  }
   return setup;
+}
+
+raft::Address AddressOf(NodeId node) { return {Concat("n", node.value), Concat("c", node.value)}; }
+
+raft::Membership FirstMembership(const Setup& setup) {
+  if (setup.unformed) return {};
+  const uint64_t count = std::min(setup.masters + setup.joining, setup.peers());
+  std::vector<raft::Member> members;
+  raft::Configuration begun = {.revision = 1, .last_node = NodeId(count)};
+  for (NodeId node(1); node.value <= count; ++node) {
+    members.push_back({node, Incarnation(node.value)});
+    using raft::Transition;
+    const bool joins = node.value > setup.masters;
+    const bool leaves = node.value <= std::min(setup.leaving, count - 1);
+    begun.servers.push_back({node, !joins,
+                             joins    ? Transition::kJoinsAsVoter
+                             : leaves ? Transition::kLeaves
+                                      : Transition::kNone,
+                             AddressOf(node)});
+  }
+  raft::Membership membership = raft::MakeRecord(members);
+  if (begun.changing()) membership.Reconfigure(begun);
+  return membership;
 }
 
 Duration ElectionTimeoutOf(const Setup& setup, NodeId node) {
@@ -61,9 +99,11 @@ raft::Config MakeConfig(const Setup& setup, const Subject& subject, raft::Member
   config.self = self.node;
   config.incarnation = self.incarnation;
   for (NodeId node(1); node.value <= setup.masters; ++node) config.initial_members.push_back(node);
+  config.joins = self.node.value > setup.masters;
+  config.address = AddressOf(self.node).peer;
   config.election_timeout = ElectionTimeoutOf(setup, self.node);
   config.unanswered_heartbeats = setup.timeless ? UINT32_MAX : 2;
-  if (setup.timeless) config.slow_disk = kNever.value / 2;
+  if (setup.timeless) config.alive_within = config.slow_disk = kNever.value / 2;
   config.spare_append_interval = setup.spare_millis * kMillisecond;
   config.append_bytes = setup.append_entries * kEntryBytes;
   config.cached_bytes = setup.cached_entries * kEntryBytes;

@@ -1,6 +1,7 @@
 #ifndef SIM_RAFT_TIER_SETUP_H_
 #define SIM_RAFT_TIER_SETUP_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <span>
 #include <string_view>
@@ -13,7 +14,7 @@
 // docs/internals/simulator/raft-tier.md describes it.
 namespace jfs::sim::raft_tier {
 
-inline constexpr uint64_t kMostMasters = 5;
+inline constexpr uint64_t kMostMasters = 7;
 
 // The code under test.
 struct Subject {
@@ -41,6 +42,15 @@ struct Setup {
   uint64_t trailing_entries = 100;
   uint64_t waiting_entries = 100;  // not yet durable, committed or applied
   uint64_t in_flight_messages = 8;
+
+  uint64_t changes = 0;  // switch: an operator changes the set of masters
+  uint64_t spares = 0;   // more masters, which wait to be added; kMostMasters in all
+  // The run begins in the middle of a change: so many spares are admitted and about to vote, and so
+  // many of the first masters leave. Ignored if `unformed`.
+  uint64_t joining = 0;
+  uint64_t leaving = 0;
+
+  uint64_t peers() const { return std::min(masters + spares, kMostMasters); }
 };
 
 // A field of Setup, with its name in scenarios and its range.
@@ -53,6 +63,9 @@ std::span<const Setting> ListSettings();
 
 Setup DrawSetup(uint64_t seed);
 
+raft::Address AddressOf(NodeId node);
+// Returns what all masters begin with, except spares that wait.
+raft::Membership FirstMembership(const Setup& setup);
 Duration ElectionTimeoutOf(const Setup& setup, NodeId node);
 raft::Config MakeConfig(const Setup& setup, const Subject& subject, raft::Member self);
 

@@ -177,7 +177,9 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
     if (holder != "HDFS_NameNode" || config_.data_servers > 0) return false;
   }
   const uint64_t last = cluster_.history().last();
+  if (cluster_.history().configuration().changing()) return false;
   for (const NodeId node : healed) {
+    if (!cluster_.IsMember(node)) continue;
     const Process& process = cluster_.process(node);
     if (!process.running()) return false;
     const node::NodeStatus& status = process.status();
@@ -210,6 +212,7 @@ bool Generation::AtRest(const std::vector<NodeId>& healed) {
 bool Generation::DeletesPending(const std::vector<NodeId>& healed) const {
   return std::any_of(healed.begin(), healed.end(), [&](NodeId node) {
     const Process& process = cluster_.process(node);
+    if (!cluster_.IsMember(node)) return false;
     const ns::Namespace* state = process.running() ? process.node().state() : nullptr;
     return state != nullptr && state->deletes_pending();
   });
@@ -218,6 +221,7 @@ bool Generation::DeletesPending(const std::vector<NodeId>& healed) const {
 uint64_t Generation::ShortestLog(const std::vector<NodeId>& nodes) const {
   uint64_t shortest = UINT64_MAX;
   for (const NodeId node : nodes) {
+    if (!cluster_.IsMember(node)) continue;
     const Process& process = cluster_.process(node);
     if (!process.running()) return 0;
     shortest = std::min(shortest, process.status().raft.last_index.value);

@@ -601,6 +601,7 @@ class Run {
     current_->data_path().CheckAtRest();
     CountUseless();
     for (const NodeId node : healed) {
+      if (!current_->cluster().IsMember(node)) continue;
       if (const JournalOracle* journal = current_->cluster().journal()) {
         journal->CheckRows(node, current_->cluster().process(node).state().store().contents());
       }
@@ -631,7 +632,7 @@ class Run {
   void CheckIdleLog(NodeId node) {
     const Process& process = current_->cluster().process(node);
     const auto written = [&] { return std::pair(process.run(), process.status().raft.last_index); };
-    if (!process.running()) return;
+    if (!process.running() || !current_->cluster().IsMember(node)) return;
     const auto before = written();
     AdvanceUntil(world_.now() + kSecond);
     if (process.running() && written() == before) current_->cluster().CheckIdleLog(node);

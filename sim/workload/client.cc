@@ -40,10 +40,7 @@ Duration Client::Draw(uint64_t what, Duration low, Duration high) const {
                          low, high);
 }
 
-NodeId Client::Next(NodeId after) const {
-  const uint64_t next = after.value % cluster_->nodes().size() + 1;
-  return NodeId(next);
-}
+NodeId Client::Next(NodeId after) const { return cluster_->After(after); }
 
 void Client::Start() {
   stopped_ = false;

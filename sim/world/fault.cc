@@ -24,7 +24,7 @@ constexpr std::array<std::string_view, kFaultKinds> kNames = {
     "data-disk",     "data-rot",       "empty-masters", "second-cluster",
     "call-pause",    "data-pause",     "state-error",   "state-slow",
     "ots-slow",      "no-thread",      "ots-denied",    "ots-garbled",
-    "store-error",   "store-unfit"};
+    "store-error",   "store-unfit",    "change-masters"};
 
 }  // namespace
 

@@ -74,6 +74,7 @@ enum class FaultKind : uint8_t {
   kTablestoreGarbled,   // a request takes effect, but its answer cannot be decoded
   kStoreError,          // a bucket rejects a request, garbles its answer, or forgets uploads
   kStoreUnfit,          // the bucket of a mirror ignores the condition of a create
+  kChangeMasters,       // an operator adds and removes masters
   kCount,
 };
 

@@ -29,6 +29,10 @@ namespace jfs::sim {
   X(kRescues, "clusters that began again with one disk")                \
   X(kRestores, "clusters that began again with a backup")               \
   X(kRescuesWhole, "clusters that were whole again after that")         \
+  X(kMasterChanges, "changes of the masters that finished")             \
+  X(kMasterChangesAborted, "changes of the masters that were aborted")  \
+  X(kLostDuringChange, "destroying faults during such a change")        \
+  X(kRemovedMastersEnded, "removed masters that ended")                 \
   X(kSnapshotsSent, "snapshots sent")                                   \
   X(kSnapshotInstalls, "snapshots installed")                           \
   X(kInstallCrashes, "crashes inside an installation")                  \

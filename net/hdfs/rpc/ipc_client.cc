@@ -18,6 +18,9 @@ namespace {
 
 constexpr char kObserverRetryClass[] = "org.apache.hadoop.ipc.ObserverRetryOnActiveException";
 constexpr uint64_t kVersion = 1;  // of every protocol on the client port
+// Without an answer for this long, a client also tries masters that were removed. A restored
+// cluster may have their addresses.
+constexpr Duration kTryRemovedAfter = 5 * kSecond;
 
 uint64_t RandomSeed() {
   uint64_t seed = 0;
@@ -34,6 +37,7 @@ std::string RandomClientId() {
 }
 
 IpcClient::IpcClient(Options options) : options_(std::move(options)), random_(RandomSeed()) {
+  if (follows()) options_.addresses = options_.masters->addresses();
   CHECK(!options_.addresses.empty());
   if (options_.client_id.empty()) options_.client_id = RandomClientId();
   CHECK_EQ(options_.client_id.size(), size_t{16});
@@ -94,9 +98,20 @@ void IpcClient::FailOver(const absl::Status& why) {
   Disconnect();
   for (auto& [id, call] : calls_) call.sent = false;
   unsent_ = calls_.size();
-  address_ = (address_ + 1) % options_.addresses.size();
+  const Micros now = net::EventLoop::Now();
+  if (failures_ == 0) failing_since_ = now;
+  std::vector<net::HostPort>& addresses = options_.addresses;
+  if (follows()) {
+    const net::HostPort failed = current();
+    addresses = options_.masters->addresses(now > failing_since_ + kTryRemovedAfter);
+    const auto at = std::ranges::find(addresses, failed);
+    address_ = at == addresses.end() ? addresses.size() - 1 : at - addresses.begin();
+  }
+  address_ = (address_ + 1) % addresses.size();
   ++failovers_;
-  next_connect_ = net::EventLoop::Now() + Backoff(failures_);
+  const bool tried_all = failures_ > 0 && (failures_ + 1) % addresses.size() == 0;
+  next_connect_ =
+      now + (tried_all ? Backoff(std::max<uint32_t>(failures_ / addresses.size(), 1)) : 0);
   ++failures_;
 }
 
@@ -216,6 +231,9 @@ void IpcClient::OnRefusal(const IpcError& error, std::vector<Result>* results) {
 
 void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Result>* results) {
   if (link_->ready()) auth_failures_ = 0;
+  if (response.masters.has_value() && options_.masters != nullptr) {
+    options_.masters->Learn(*std::move(response.masters), /*served=*/!response.error.has_value());
+  }
   const bool standby =
       response.error.has_value() && (response.error->exception_class == kStandbyException ||
                                      response.error->exception_class == kObserverRetryClass);
@@ -241,7 +259,7 @@ void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Resul
         absl::UnavailableError(Concat(current().ToString(), ": ", response.error->message));
     return;
   }
-  failures_ = 0;
+  if (std::exchange(failures_, 0) > 0 && follows()) options_.masters->NoteLeader(current());
   Finish(it,
          {.error = std::move(response.error),
           .response = std::move(response.body),

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,7 @@
 #include "net/hdfs/rpc/ipc_link.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/hdfs/rpc/response_decoder.h"
+#include "net/master_list.h"
 #include "net/security/sasl.h"
 #include "net/socket.h"
 #include "os/unique_fd.h"
@@ -40,8 +42,9 @@ class IpcClient {
     Duration connect_timeout = 3 * kSecond;
     // A server that owes an answer and sends nothing for this long counts as dead.
     Duration answer_timeout = 30 * kSecond;
-    // The first failover has no pause. Then the pause is base · 2^n, up to max, times a random
-    // factor from 0.5 to 1.5. Hadoop's own values are 500 ms and 15 s.
+    // The client pauses only after it has tried all addresses, and not after its first failover.
+    // The pause is base · 2^n, up to max, times a random factor from 0.5 to 1.5. Hadoop's own
+    // values are 500 ms and 15 s.
     Duration backoff_base = 50 * kMillisecond;
     Duration backoff_max = 2 * kSecond;
     // A call that has no answer after this time fails. 0: never.
@@ -51,6 +54,10 @@ class IpcClient {
     security::SaslStarter sasl = nullptr;  // StartKerberos or StartWithToken; null: SIMPLE
     std::string real_user = {};            // as in IpcLink::Options
     absl::Status usable = {};  // not OK: these options are wrong, and every call fails with this
+    // If set, it gets the masters' announcements, and replaces `addresses` unless they are
+    // `pinned`.
+    std::shared_ptr<net::MasterList> masters = nullptr;
+    bool pinned = false;
   };
 
   struct Result {
@@ -113,6 +120,7 @@ class IpcClient {
   bool Read(std::vector<Result>* results);
   void OnResponse(ResponseDecoder::Response response, std::vector<Result>* results);
   void FailOver(const absl::Status& why);
+  bool follows() const { return options_.masters != nullptr && !options_.pinned; }
   void Disconnect();
   // Takes an error after which the connection is useless.
   void OnRefusal(const IpcError& error, std::vector<Result>* results);
@@ -132,6 +140,7 @@ class IpcClient {
   size_t address_ = 0;
   size_t endpoint_ = 0;    // for a name with several addresses
   uint32_t failures_ = 0;  // in a row, without an answer in between
+  Micros failing_since_;
   uint64_t failovers_ = 0;
   Micros next_connect_;  // not before
   Micros connect_started_;

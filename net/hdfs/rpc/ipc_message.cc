@@ -57,6 +57,7 @@ void FillHeader(const CallIdentity& call, std::optional<int64_t> state_id,
   header->set_clientid(call.client_id);
   header->set_retrycount(call.retry_count);
   if (state_id.has_value()) header->set_stateid(*state_id);
+  if (!call.announcement.empty()) header->set_masters(call.announcement);
 }
 
 void FillRequestHeader(const CallIdentity& call, RpcRequestHeaderProto* header) {

@@ -60,7 +60,8 @@ inline constexpr char kSaslException[] = "javax.security.sasl.SaslException";
 struct CallIdentity {
   int32_t call_id = kNoCallId;
   int32_t retry_count = -1;
-  std::string client_id;  // 16 bytes, or empty
+  std::string client_id;          // 16 bytes, or empty
+  std::string announcement = {};  // for the response: an encoded net::MasterSet, or empty
 };
 
 // A failed call, as the client sees it. ERROR keeps the connection open. FATAL (`detail` is 10 or

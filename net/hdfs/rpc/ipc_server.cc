@@ -91,6 +91,7 @@ class IpcServer::Client : public net::Connection::Owner,
       : server(server),
         id(id),
         tag(tag),
+        port(tag == 0 ? 0 : net::LocalEndpoint(fd.get()).value_or(net::Endpoint()).Port()),
         address(peer.Host()),
         session(server->options_.limits, server->options_.auth_service.get()),
         connection(server->loop_, std::move(fd), false, peer.ToString(), this),
@@ -106,6 +107,7 @@ class IpcServer::Client : public net::Connection::Owner,
   IpcServer* const server;
   const uint64_t id;
   const uint32_t tag;
+  const uint16_t port;  // of its listener, unless that is the first one
   const std::string address;
   IpcSession session;
   net::Connection connection;
@@ -119,6 +121,7 @@ class IpcServer::Client : public net::Connection::Owner,
   size_t counted_output = 0;  // the part of stats_.output_bytes that belongs to this client
   Micros frame_began;         // when the first byte of the unfinished frame came
   uint64_t frame = 0;         // the number of that frame
+  uint64_t announced = 0;     // the revision of the masters that it knows
   bool resume_posted = false;
   const std::shared_ptr<std::atomic<bool>> removed = std::make_shared<std::atomic<bool>>(false);
 };
@@ -526,11 +529,25 @@ void IpcServer::Answered(Client* client) {
   }
 }
 
+std::string IpcServer::TakeAnnouncement(Client* client) const {
+  if (options_.masters == nullptr || options_.masters->revision() == client->announced) return "";
+  net::MasterSet set = options_.masters->learned();
+  client->announced = set.revision;
+  // A further namespace has the same port on all masters.
+  for (std::vector<net::HostPort>* list : {&set.members, &set.removed}) {
+    for (net::HostPort& address : *list) {
+      if (client->port != 0) address.port = client->port;
+    }
+  }
+  return set.Encode();
+}
+
 void IpcServer::Reply(IpcHandle handle, std::optional<int64_t> state_id,
                       const google::protobuf::MessageLite& response) {
   CallIdentity identity;
   const std::shared_ptr<Client> client = TakeSlot(handle, &identity);
   if (client == nullptr) return;
+  identity.announcement = TakeAnnouncement(client.get());
   scratch_.clear();
   AppendSuccess(identity, state_id, response, &scratch_);
   SendAnswer(client.get());
@@ -541,6 +558,7 @@ void IpcServer::Reply(IpcHandle handle, std::optional<int64_t> state_id,
   CallIdentity identity;
   const std::shared_ptr<Client> client = TakeSlot(handle, &identity);
   if (client == nullptr) return;
+  identity.announcement = TakeAnnouncement(client.get());
   scratch_.clear();
   AppendSuccess(identity, state_id, response, &scratch_);
   SendAnswer(client.get());
@@ -551,6 +569,7 @@ void IpcServer::ReplyError(IpcHandle handle, std::optional<int64_t> state_id,
   CallIdentity identity;
   const std::shared_ptr<Client> client = TakeSlot(handle, &identity);
   if (client == nullptr) return;
+  identity.announcement = TakeAnnouncement(client.get());
   scratch_.clear();
   AppendError(identity, state_id, error, &scratch_);
   SendAnswer(client.get());

@@ -24,6 +24,7 @@
 #include "net/hdfs/rpc/ipc_session.h"
 #include "net/log_limit.h"
 #include "net/lookup_threads.h"
+#include "net/master_list.h"
 #include "net/socket.h"
 #include "os/unique_fd.h"
 
@@ -105,6 +106,8 @@ class IpcServer : public IpcPorts {
   struct Options {
     IpcLimits limits;
     std::shared_ptr<const AuthService> auth_service = nullptr;  // null: SIMPLE
+    // Each connection is told the learned set once per revision. May be null.
+    std::shared_ptr<const net::MasterList> masters = nullptr;
     size_t max_sasl_steps = 1024;  // that wait for their thread; further clients must try again
     size_t max_connections = 20'000;
     size_t max_calls_per_connection = 512;  // delivered and not yet answered
@@ -213,6 +216,8 @@ class IpcServer : public IpcPorts {
   // Frees the slot. Returns null if the client has gone. CHECKs that the handle is open: every call
   // is answered once.
   std::shared_ptr<Client> TakeSlot(IpcHandle handle, CallIdentity* identity);
+  // Returns the set of masters if the client does not have it yet, or an empty text.
+  std::string TakeAnnouncement(Client* client) const;
   void Answered(Client* client);
   // Close the clients that hold most, until the total is within its limit.
   void BoundInput();

@@ -24,6 +24,7 @@ absl::StatusOr<bool> ResponseDecoder::Next(Response* response) {
   if (!TakeMessage(&in, &header)) return absl::DataLossError("answer with a broken header");
   *response = Response{.call_id = static_cast<int32_t>(header.callid())};
   if (header.has_stateid()) response->state_id = header.stateid();
+  if (header.has_masters()) response->masters = net::MasterSet::Decode(header.masters());
   if (header.status() == RpcResponseHeaderProto::SUCCESS) {
     std::string_view body;
     if (!net::TakeDelimited(&in, &body).value_or(false) || !in.empty()) {

@@ -10,6 +10,7 @@
 
 #include "net/hdfs/rpc/input_buffer.h"
 #include "net/hdfs/rpc/ipc_message.h"
+#include "net/master_list.h"
 
 namespace jfs::rpc {
 
@@ -24,6 +25,7 @@ class ResponseDecoder {
     std::optional<IpcError> error;
     bool fatal = false;  // the server closes after this
     std::optional<int64_t> state_id;
+    std::optional<net::MasterSet> masters;
     std::string body;  // serialized response message
   };
   void Feed(std::string_view bytes) { input_.Append(bytes); }

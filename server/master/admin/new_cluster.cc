@@ -63,7 +63,7 @@ absl::StatusOr<node::Founding> Found(const Config& config, const MetaDirectory& 
       const std::unique_ptr<storage::LogDisk> disk,
       storage::LogDisk::Open({.directory = meta.log_path(), .writer = LogWriter(config)}));
   log::Options options;
-  options.identity = {config.self, Incarnation(TrueRandom() | 1)};
+  options.identity = {meta.first_number(), Incarnation(TrueRandom() | 1)};
   options.segment_bytes = config.log_segment_bytes;
   options.block_bytes = disk->block_bytes();
   node::Founder founder(
@@ -143,6 +143,11 @@ absl::Status CheckUser(const Config& config) {
 
 // With the log in Tablestore, no disk has anything that could be missing there.
 absl::Status CheckBackend(const Config& config) {
+  if (config.joins) {
+    return absl::FailedPreconditionError(
+        "this forms a new cluster: remove namespace.backend.raft.join on all its masters, and list "
+        "them in initial-conf");
+  }
   if (config.backend != Backend::kOts) return absl::OkStatus();
   return absl::FailedPreconditionError(
       "with namespace.backend.type=ots, a master loads the state from Tablestore. Just start it; "
@@ -249,12 +254,14 @@ absl::Status Rescue(const Config& config) {
   JFS_ASSIGN_OR_RETURN(const std::optional<node::AppliedRow> row,
                        node::ReadAppliedRow(*state->store()));
   JFS_ASSIGN_OR_RETURN(const node::Founding founding, Found(config, *meta, row));
+  JFS_ASSIGN_OR_RETURN(const NodeId kept, MetaDirectory::ReadNumber(config.meta_dir));
+  if (kept != NodeId{}) JFS_RETURN_IF_ERROR(meta->KeepNumber(config.place));
   // The disk is prepared already. At worst, the other masters admit it again after its next start.
   const absl::Status accepted = meta->AcceptPlace();
   if (!accepted.ok()) spdlog::warn(MessageOf(accepted));
-  // One master alone has had everything.
+  // One master alone has had everything, unless its cluster had others.
   Conclude(config, founding,
-           config.masters.size() == 1
+           config.masters.size() == 1 && kept == NodeId{}
                ? ""
                : "the last changes may be missing: those that the other masters had, and this one "
                  "not yet");

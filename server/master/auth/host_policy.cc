@@ -21,7 +21,8 @@ HostPolicy::HostPolicy(const Options& options)
       data_server_hosts_(options.data_server_hosts, options.lookups),
       refuse_elsewhere_(options.refuse_elsewhere),
       superusers_anywhere_(options.superusers_anywhere),
-      data_servers_have_names_(!options.data_server_hosts.names.empty()),
+      data_servers_have_names_(!options.data_server_hosts.names.empty() ||
+                               options.data_server_hosts.masters != nullptr),
       data_servers_anywhere_(options.data_server_hosts.everybody) {}
 
 HostPolicy::Verdict HostPolicy::CheckSuperuser(const std::string& user, const std::string& address,

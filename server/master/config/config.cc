@@ -18,6 +18,7 @@ namespace {
 constexpr char kType[] = "namespace.backend.type";
 constexpr char kInitialConf[] = "namespace.backend.raft.initial-conf";
 constexpr char kHostname[] = "namespace.backend.raft.hostname";
+constexpr char kJoin[] = "namespace.backend.raft.join";
 constexpr char kRpcAddress[] = "jfs.namespace.server.rpc-address";
 constexpr char kRpcPort[] = "namespace.rpc.port";
 constexpr char kHttpPort[] = "namespace.http.port";
@@ -98,7 +99,7 @@ absl::Status FindSelf(const daemon::ConfigReader& reader, std::string_view machi
   }
   if (!given) matches = FindHost(out->masters, machine_name);
   if (matches.size() == 1) {
-    out->self = NodeId(matches[0] + 1);
+    out->place = NodeId(matches[0] + 1);
     return absl::OkStatus();
   }
   std::string entries;
@@ -106,10 +107,11 @@ absl::Status FindSelf(const daemon::ConfigReader& reader, std::string_view machi
     entries += (entries.empty() ? "" : ", ") + master.ToString();
   }
   if (!given) {
-    return reader.Error(kHostname,
-                        Concat("is not set, and this machine's name '", wanted, "' is in ",
-                               matches.empty() ? "no" : "more than one", " entry of ", kInitialConf,
-                               " (", entries, "): set it to this master's entry"));
+    return reader.Error(
+        kHostname,
+        Concat("is not set, and this machine's name '", wanted, "' is in ",
+               matches.empty() ? "no" : "more than one", " entry of ", kInitialConf, " (", entries,
+               "): set it to this master's entry, or set ", kJoin, " on a new master"));
   }
   if (matches.empty()) {
     return reader.Error(kHostname, Concat("'", wanted, "' is not an entry of ", kInitialConf,
@@ -117,6 +119,20 @@ absl::Status FindSelf(const daemon::ConfigReader& reader, std::string_view machi
   }
   return reader.Error(kHostname, Concat("'", wanted, "' fits more than one entry of ", kInitialConf,
                                         " (", entries, "): give host:port"));
+}
+
+absl::Status ReadJoin(const daemon::ConfigReader& reader, Config* out) {
+  if (out->backend == Backend::kOts) {
+    return reader.Error(kJoin, "is not needed with namespace.backend.type=ots: remove it");
+  }
+  absl::StatusOr<net::HostPort> own = net::ParseHostPort(reader.Text(kJoin));
+  if (!own.ok()) return reader.Error(kJoin, MessageOf(own.status()));
+  if (own->port == 0) return reader.Error(kJoin, "has port 0");
+  out->own_peer = *std::move(own);
+  if (out->backend == Backend::kRocksDb) out->masters = {out->own_peer};
+  const auto entry = std::ranges::find(out->masters, out->own_peer);
+  out->place = entry == out->masters.end() ? NodeId{} : NodeId(entry - out->masters.begin() + 1);
+  return absl::OkStatus();
 }
 
 absl::Status ReadRpcAddresses(const daemon::ConfigReader& reader, Config* out) {
@@ -160,8 +176,9 @@ absl::Status ReadRpcAddresses(const daemon::ConfigReader& reader, Config* out) {
 absl::Status ReadPorts(const daemon::ConfigReader& reader, Config* out) {
   JFS_RETURN_IF_ERROR(reader.Port(kRpcPort, &out->rpc_port));
   JFS_RETURN_IF_ERROR(reader.Port(kHttpPort, &out->http_port));
-  if (!out->rpc_addresses.empty()) {
-    const net::HostPort& own = out->rpc_addresses[out->self.value - 1];
+  out->own_client = {out->own_peer.host, out->rpc_port};
+  if (!out->rpc_addresses.empty() && out->place != NodeId{}) {
+    const net::HostPort& own = out->own_client = out->rpc_addresses[out->place.value - 1];
     if (reader.Has(kRpcPort) && out->rpc_port != own.port) {
       return reader.Error(kRpcPort,
                           Concat(out->rpc_port, " contradicts this master's entry ", own.ToString(),
@@ -207,7 +224,9 @@ absl::Status ReadNamespaces(const daemon::ConfigReader& reader, Config* out) {
 
 absl::Status CheckPorts(const daemon::ConfigReader& reader, const Config& config) {
   std::vector<std::pair<std::string, uint16_t>> ports;
-  if (config.backend == Backend::kRaft) ports.emplace_back(kInitialConf, config.peer_port());
+  if (config.own_peer.port != 0) {
+    ports.emplace_back(config.joins ? kJoin : kInitialConf, config.own_peer.port);
+  }
   for (size_t i = 0; i < config.namespaces.size(); ++i) {
     const NamespaceConfig& ns = config.namespaces[i];
     ports.emplace_back(i == 0 ? kRpcPort : daemon::NamespaceKeyOf(ns.name, "rpc.port"),
@@ -244,6 +263,7 @@ std::vector<std::string> ListMasterHosts(const daemon::ConfigReader& reader, con
   if (config.backend == Backend::kRaft) {
     for (const net::HostPort& master : config.masters) out.push_back(master.host);
   }
+  if (config.joins) out.push_back(config.own_peer.host);
   for (const std::string& entry : daemon::Split(reader.Text(kRpcAddress), ',')) {
     if (const auto parsed = net::ParseHostPort(entry);
         parsed.ok() && std::ranges::none_of(out, [&](const std::string& host) {
@@ -336,11 +356,6 @@ uint64_t Config::configuration_hash() const {
   return Hash64(text);
 }
 
-net::HostPort Config::shown_address(NodeId master) const {
-  const net::HostPort& entry = masters[master.value - 1];
-  return backend == Backend::kRaft ? entry : net::HostPort{.host = entry.host, .port = rpc_port};
-}
-
 absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_view machine_name) {
   const daemon::ConfigReader reader(settings, kNamespaced.keys);
   JFS_RETURN_IF_ERROR(reader.CheckKeys());
@@ -348,9 +363,10 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   std::string type;
   JFS_RETURN_IF_ERROR(reader.Choice(kType, {"rocksdb", "raft", "ots"}, &type));
   out.backend = type == "raft" ? Backend::kRaft : type == "ots" ? Backend::kOts : Backend::kRocksDb;
+  out.joins = !reader.Text(kJoin).empty();
   if (out.backend == Backend::kRaft) {
     JFS_RETURN_IF_ERROR(ReadMasters(reader, &out));
-    JFS_RETURN_IF_ERROR(FindSelf(reader, machine_name, &out));
+    if (!out.joins) JFS_RETURN_IF_ERROR(FindSelf(reader, machine_name, &out));
   } else {
     for (const char* key : {kInitialConf, kHostname}) {
       if (reader.Has(key)) {
@@ -362,12 +378,17 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
     out.masters = {
         {.host = std::string(machine_name.empty() ? "localhost" : machine_name), .port = 0}};
   }
+  if (out.joins) JFS_RETURN_IF_ERROR(ReadJoin(reader, &out));
   JFS_RETURN_IF_ERROR(ReadRpcAddresses(reader, &out));
-  if (out.backend == Backend::kRocksDb && !out.rpc_addresses.empty()) {
+  if (out.backend == Backend::kRocksDb && !out.joins && !out.rpc_addresses.empty()) {
     out.masters[0].host = out.rpc_addresses[0].host;
   }
+  out.self = out.place;
+  if (!out.joins) out.own_peer = out.masters[out.place.value - 1];
   JFS_RETURN_IF_ERROR(ReadPorts(reader, &out));
-  JFS_ASSIGN_OR_RETURN(out.web, ReadWebConfig(reader, out.masters, machine_name));
+  const auto hosts = std::make_shared<net::MasterHosts>(ListMasterHosts(reader, out));
+  JFS_ASSIGN_OR_RETURN(
+      out.web, ReadWebConfig(reader, hosts, {out.own_peer.host, std::string(machine_name)}));
   JFS_RETURN_IF_ERROR(
       reader.Number("namespace.router.observer-seconds", 0, 86'400, &out.router_observer_delay));
   out.router_observer_delay *= kSecond;
@@ -380,10 +401,13 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   }
   JFS_RETURN_IF_ERROR(ReadNumbers(reader, &out));
   JFS_ASSIGN_OR_RETURN(out.mirror, ReadMirrorConfig(reader, type));
+  if (out.joins && out.mirror.recovery) {
+    return reader.Error(kJoin, "contradicts a recovery or a clone, which forms a new cluster");
+  }
   JFS_ASSIGN_OR_RETURN(out.audit, ReadAuditConfig(reader, out.meta_dir));
   JFS_RETURN_IF_ERROR(ReadStaticGroups(reader, &out));
-  JFS_ASSIGN_OR_RETURN(out.security, ReadSecurityConfig(reader, ListMasterHosts(reader, out),
-                                                        out.masters.size() > 1));
+  JFS_ASSIGN_OR_RETURN(out.security,
+                       ReadSecurityConfig(reader, hosts, out.backend != Backend::kOts));
   out.superuser_group = reader.Text("dfs.permissions.superusergroup");
   JFS_RETURN_IF_ERROR(
       reader.Choice("namespace.log.writer", {"auto", "io_uring", "thread"}, &out.log_writer));

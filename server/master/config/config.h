@@ -48,10 +48,15 @@ struct TopologyConfig {
 struct Config {
   Backend backend = Backend::kRocksDb;
 
-  // Masters in the order of initial-conf; NodeId is the place in it, from 1. Without kRaft, only
-  // this one.
+  // Masters in the order of initial-conf. Without kRaft, only this one. After a change, the set is
+  // in the log instead: see ListMasters.
   std::vector<net::HostPort> masters;
-  NodeId self = NodeId(1);
+  NodeId place =
+      NodeId(1);            // of this master in that list, from 1; NodeId{}: it joins, and has none
+  NodeId self = NodeId(1);  // its place, unless the meta directory or the cluster says otherwise
+  bool joins = false;       // it never forms a cluster
+  net::HostPort own_peer;   // the port is 0 if it cannot have peers
+  net::HostPort own_client;
   // Client addresses of the masters in the same order; empty if not configured. With kOts, only
   // that of this master, if the list has its name once.
   std::vector<net::HostPort> rpc_addresses;
@@ -92,11 +97,10 @@ struct Config {
   AuditConfig audit;
   SecurityConfig security;
 
-  uint16_t peer_port() const { return masters[self.value - 1].port; }
-  // Returns the address under which people know a master: its entry in initial-conf. For a single
-  // master, returns its client address.
-  net::HostPort shown_address(NodeId master) const;
-  // Returns a hash of the masters in any order. Masters may talk to each other only if it is equal.
+  // Returns the address under which people know this master: its peer address, or the client
+  // address if it has none.
+  net::HostPort shown_address() const { return own_peer.port != 0 ? own_peer : own_client; }
+  // Returns a hash of the masters in any order. They form a cluster only if it is equal.
   uint64_t configuration_hash() const;
 };
 

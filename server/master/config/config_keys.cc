@@ -10,10 +10,14 @@ constexpr daemon::KeyInfo kKeys[] = {
      "raft: the masters of initial-conf; rocksdb: a standalone master; ots: any number of masters, "
      "with their log in Tablestore"},
     {"namespace.backend.raft.initial-conf", "",
-     "all masters, identical on each: emr-header-1:8103:0,emr-header-2:8103:0,emr-header-3:8103:0"},
+     "the masters that form the cluster, identical on each: "
+     "emr-header-1:8103:0,emr-header-2:8103:0,emr-header-3:8103:0"},
     {"namespace.backend.raft.hostname", "",
      "this master's entry in initial-conf: host, or host:port if the host is listed more than "
      "once; default: this machine's name"},
+    {"namespace.backend.raft.join", "",
+     "this master's peer address, host:port. With an empty directory it then waits for 'jindo jfs "
+     "-addMaster' or for its cluster, and never forms a new one"},
     {"namespace.backend.raft.election-timeout-ms", "1000",
      "Raft election timeout, at least 300; masters may differ while you change it"},
     {"namespace.backend.raft.heartbeat-ms", "100",

@@ -17,7 +17,8 @@ constexpr std::string_view kDefaultService = "service.authorization.default";
 // Reads the policy's lists. One whose key is not set stays as it is.
 class ListReader {
  public:
-  ListReader(const daemon::ConfigReader& reader, const std::vector<std::string>& masters)
+  ListReader(const daemon::ConfigReader& reader,
+             const std::shared_ptr<const net::MasterHosts>& masters)
       : reader_(reader), masters_(masters) {}
 
   absl::Status ReadHosts(const std::string& key, net::HostList* out) const {
@@ -50,7 +51,7 @@ class ListReader {
 
  private:
   const daemon::ConfigReader& reader_;
-  const std::vector<std::string>& masters_;
+  const std::shared_ptr<const net::MasterHosts>& masters_;
 };
 
 absl::Status ReadProxies(const daemon::ConfigReader& reader, const ListReader& lists,
@@ -102,8 +103,8 @@ absl::Status ReadServices(const daemon::ConfigReader& reader, const ListReader& 
 
 }  // namespace
 
-absl::StatusOr<AccessPolicy::Options> ReadPolicyConfig(const daemon::ConfigReader& reader,
-                                                       const std::vector<std::string>& masters) {
+absl::StatusOr<AccessPolicy::Options> ReadPolicyConfig(
+    const daemon::ConfigReader& reader, const std::shared_ptr<const net::MasterHosts>& masters) {
   const ListReader lists(reader, masters);
   AccessPolicy::Options out;
   JFS_RETURN_IF_ERROR(ReadProxies(reader, lists, &out));

@@ -13,8 +13,8 @@ namespace jfs::master {
 
 // Reads the keys hadoop.proxyuser.*, hadoop.security.authorization and security.*.
 // docs/operating/kerberos.md explains them. `masters` is as for ReadSecurityConfig.
-absl::StatusOr<AccessPolicy::Options> ReadPolicyConfig(const daemon::ConfigReader& reader,
-                                                       const std::vector<std::string>& masters);
+absl::StatusOr<AccessPolicy::Options> ReadPolicyConfig(
+    const daemon::ConfigReader& reader, const std::shared_ptr<const net::MasterHosts>& masters);
 
 }  // namespace jfs::master
 

@@ -20,7 +20,9 @@ using testing::HasSubstr;
 absl::StatusOr<SecurityConfig> ReadSecurity(const std::string& lines) {
   JFS_ASSIGN_OR_RETURN(const daemon::Settings settings,
                        daemon::ParseFile("f.cfg", lines, kNamespaced.keys));
-  return ReadSecurityConfig({settings, kNamespaced.keys}, {"10.0.0.1"}, false);
+  return ReadSecurityConfig(
+      {settings, kNamespaced.keys},
+      std::make_shared<net::MasterHosts>(std::vector<std::string>{"10.0.0.1"}), false);
 }
 
 struct PolicyCase {

@@ -50,7 +50,7 @@ absl::Status ReadPeerTls(const daemon::ConfigReader& reader, bool has_peers, Sec
 }  // namespace
 
 absl::StatusOr<SecurityConfig> ReadSecurityConfig(const daemon::ConfigReader& reader,
-                                                  const std::vector<std::string>& masters,
+                                                  const std::shared_ptr<net::MasterHosts>& masters,
                                                   bool has_peers) {
   const auto read_bind_host = [&](std::string_view key) {
     return reader.Text(reader.Text(key).empty() ? "namespace.bind-host" : key);

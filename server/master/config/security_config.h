@@ -1,6 +1,7 @@
 #ifndef SERVER_MASTER_CONFIG_SECURITY_CONFIG_H_
 #define SERVER_MASTER_CONFIG_SECURITY_CONFIG_H_
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 
 #include "net/host_list.h"
 #include "net/http/auth.h"
+#include "net/master_hosts.h"
 #include "net/peer/peer_tls.h"
 #include "net/peer/peer_transport.h"
 #include "server/daemon/config_reader.h"
@@ -26,7 +28,7 @@ struct SecurityConfig {
   std::optional<KerberosConfig> kerberos;
   AccessPolicy::Options policy;
   HostPolicy::Options callers;
-  std::vector<std::string> masters;  // what that word stands for in lists of hosts
+  std::shared_ptr<net::MasterHosts> masters;  // what that word stands for in lists of hosts
   net::HostList peer_hosts;
   net::TlsMode peer_tls = net::TlsMode::kOff;
   net::TlsFiles peer_tls_files;
@@ -37,9 +39,9 @@ struct SecurityConfig {
 };
 
 // `masters` has the hosts that the word "masters" in a list stands for. `has_peers` says whether
-// the backend is raft. Reads no file.
+// the backend allows them. Reads no file.
 absl::StatusOr<SecurityConfig> ReadSecurityConfig(const daemon::ConfigReader& reader,
-                                                  const std::vector<std::string>& masters,
+                                                  const std::shared_ptr<net::MasterHosts>& masters,
                                                   bool has_peers);
 
 // Returns the masters' own user, who is a superuser and owns a new namespace. With Kerberos, that

@@ -49,7 +49,7 @@ void DescribePeerPort(const Config& config, std::vector<std::string>* out) {
   const SecurityConfig& security = config.security;
   if (security.peer_tls == net::TlsMode::kOnly) return;
   out->push_back(
-      Concat("Any client that reaches port ", config.peer_port(),
+      Concat("Any client that reaches port ", config.own_peer.port,
              security.peer_hosts.everybody ? "" : " from an address in namespace.peer.hosts",
              " can act as a master",
              security.peer_tls == net::TlsMode::kOff
@@ -73,7 +73,7 @@ std::vector<std::string> DescribeOpenPorts(const Config& config) {
   const SecurityConfig& security = config.security;
   std::vector<std::string> out;
   if (!net::NamesLoopback(security.rpc_bind_host)) DescribeClientPort(config, &out);
-  if (config.masters.size() > 1 && !net::NamesLoopback(security.peer_bind_host)) {
+  if ((config.masters.size() > 1 || config.joins) && !net::NamesLoopback(security.peer_bind_host)) {
     DescribePeerPort(config, &out);
   }
   if (!net::NamesLoopback(security.http_bind_host)) {
@@ -89,7 +89,7 @@ std::vector<std::string> DescribeOpenPorts(const Config& config) {
     }
     const net::HostList& hosts = config.web.hosts;
     if (config.web.webhdfs && !security.kerberos.has_value() &&
-        (hosts.everybody || !hosts.networks.empty() || !hosts.names.empty())) {
+        (hosts.everybody || !hosts.networks.empty() || !hosts.names.empty() || hosts.masters)) {
       out.push_back(Concat("Any client that reaches port ", config.http_port,
                            hosts.everybody ? "" : " from an address in namespace.webhdfs.hosts",
                            " can read and change files as any ordinary user. To end that, remove "

@@ -15,9 +15,9 @@ constexpr char kWebHdfsNames[] = "namespace.webhdfs.names";
 }  // namespace
 
 absl::StatusOr<WebConfig> ReadWebConfig(const daemon::ConfigReader& reader,
-                                        const std::vector<net::HostPort>& masters,
-                                        std::string_view machine_name) {
-  WebConfig out;
+                                        const std::shared_ptr<const net::MasterHosts>& masters,
+                                        std::vector<std::string> own_names) {
+  WebConfig out = {.names = std::move(own_names)};
   JFS_RETURN_IF_ERROR(reader.Bool("dfs.webhdfs.enabled", &out.webhdfs));
   for (const std::string& entry :
        net::SplitAtCommas(reader.Text("jfs.namespace.server.rpc-address"))) {
@@ -25,11 +25,10 @@ absl::StatusOr<WebConfig> ReadWebConfig(const daemon::ConfigReader& reader,
     out.names.push_back(address.host);
     out.rpc_addresses.push_back(std::move(address));
   }
-  for (const net::HostPort& master : masters) out.names.push_back(master.host);
+  for (const std::string& host : masters->hosts()) out.names.push_back(host);
   if (!reader.Text(kWebHdfsHosts).empty()) {
-    JFS_RETURN_IF_ERROR(reader.Hosts(kWebHdfsHosts, out.names, &out.hosts));
+    JFS_RETURN_IF_ERROR(reader.Hosts(kWebHdfsHosts, masters, &out.hosts));
   }
-  out.masters = out.names;
   out.hosts_text = reader.Text(kWebHdfsHosts);
   for (const std::string& user : net::SplitAtCommas(reader.Text("dfs.namenode.ip-proxy-users"))) {
     out.router_hosts_text += Concat(out.router_hosts_text.empty() ? "" : ",",
@@ -37,7 +36,6 @@ absl::StatusOr<WebConfig> ReadWebConfig(const daemon::ConfigReader& reader,
   }
   JFS_RETURN_IF_ERROR(
       reader.Number("namespace.webhdfs.max-requests", 1, 100'000, &out.max_requests));
-  out.names.emplace_back(machine_name);
   for (const std::string& name : net::SplitAtCommas(reader.Text(kWebHdfsNames))) {
     if (name.find_first_of(":/* ") != std::string::npos) {
       return reader.Error(kWebHdfsNames,

@@ -10,8 +10,10 @@
 #include "core/base/concat.h"
 #include "core/blocks/block_token.h"
 #include "server/master/admin/garbage.h"
+#include "server/master/admin/master_changes.h"
 #include "server/master/admin/mirrored_rows.h"
 #include "server/master/admin/volume_health.h"
+#include "server/master/config/master_set.h"
 
 namespace jfs::master {
 namespace {
@@ -94,18 +96,20 @@ std::vector<ns::VolumeInfo> VolumesOf(const ns::Namespace* state) {
 }
 
 // Returns the master at `address`, or NodeId{} for the best one if it is empty.
-absl::StatusOr<NodeId> FindSuccessor(const Config& config, const std::string& address) {
+absl::StatusOr<NodeId> FindSuccessor(const Config& config, const raft::Membership& membership,
+                                     const std::string& address) {
   if (address.empty()) return NodeId{};
   if (config.backend == Backend::kOts) {
     return absl::InvalidArgumentError(
         "with namespace.backend.type=ots, the next leader cannot be chosen: leave out the "
         "address");
   }
-  for (size_t i = 1; i <= config.masters.size(); ++i) {
-    if (config.shown_address(NodeId(i)).ToString() == address) return NodeId(i);
+  for (const MasterInfo& master : ListMasters(config, membership)) {
+    if (master.address.ToString() != address) continue;
+    if (master.voter) return master.node;
+    return absl::InvalidArgumentError(Concat("'", address, "' is a learner, which cannot lead"));
   }
-  return absl::InvalidArgumentError(
-      Concat("'", address, "' is not in namespace.backend.raft.initial-conf"));
+  return absl::InvalidArgumentError(Concat("'", address, "' is not in the set of masters"));
 }
 
 }  // namespace
@@ -117,6 +121,8 @@ AdminService::Handler AdminService::FindHandler(std::string_view method) {
       {"countDeadObjects", &AdminService::CountDeadObjects},
       {"stateHash", &AdminService::StateHash},
       {"transferLeadership", &AdminService::TransferLeadership},
+      {"listMasters", &AdminService::ListMasters},
+      {"changeMasters", &AdminService::ChangeMasters},
       {"renameNamespace", &AdminService::RenameNamespace},
       {"disableMirror", &AdminService::DisableMirror},
       {"backfillMirror", &AdminService::BackfillMirror},
@@ -214,11 +220,47 @@ void AdminService::TransferLeadership(RpcCall& call) {
   if (!node_->serving()) {
     return call.responder.Refuse(rpc::IoError("this master does not lead: ask the leader"));
   }
-  const absl::StatusOr<NodeId> successor = FindSuccessor(*config_, in.address());
+  const absl::StatusOr<NodeId> successor =
+      FindSuccessor(*config_, node_->status().raft.membership, in.address());
   if (!successor.ok()) return call.responder.Refuse(successor.status());
   node_->Deliver(node::TransferLeadership{*successor});
   call.Audit(/*allowed=*/true);
   call.responder.Succeed();
+}
+
+bool AdminService::RequireRaft(RpcCall& call) const {
+  if (config_->backend != Backend::kOts) return true;
+  call.responder.Refuse(rpc::IoError(
+      "with namespace.backend.type=ots there is no set of masters: just start or stop them"));
+  return false;
+}
+
+void AdminService::ListMasters(RpcCall& call) {
+  if (!RequireRaft(call)) return;
+  // This is answered like a read, so the set is not that of a deposed leader.
+  node_->RenewLeases(
+      {}, [this, responder = std::move(call.responder)](const node::ClientReply& reply) mutable {
+        if (responder.RefuseIfFailed(reply, protocol::Category::kRead)) return;
+        responder.Succeed(DescribeMasterSet(*config_, node_->status()).SerializeAsString());
+      });
+}
+
+void AdminService::ChangeMasters(RpcCall& call) {
+  ::jfs::jindo::ChangeMastersRequestProto in;
+  if (!call.Parse(&in) || !RequireRaft(call)) return;
+  if (!call.RequireServing(*node_, protocol::Category::kWrite)) return;
+  absl::StatusOr<raft::ChangeRequest> request = ReadChangeRequest(in, config_->rpc_port);
+  const absl::Status possible = request.ok() ? node_->PrepareForPeers() : request.status();
+  if (!possible.ok()) return call.responder.Refuse(possible);
+  call.Audit(/*allowed=*/true);
+  node_->ChangeMasters(*std::move(request), [responder = std::move(call.responder)](
+                                                const node::ClientReply& reply) mutable {
+    if (responder.RefuseIfFailed(reply, protocol::Category::kWrite)) return;
+    ::jfs::jindo::ChangeMastersResponseProto out;
+    out.set_stale(absl::IsAborted(reply.change));
+    if (!reply.change.ok() && !out.stale()) return responder.Refuse(reply.change);
+    responder.Succeed(out.SerializeAsString());
+  });
 }
 
 void AdminService::RenameNamespace(RpcCall& call) {

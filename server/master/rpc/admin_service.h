@@ -32,7 +32,8 @@ class AdminService {
   static bool Serves(std::string_view method) { return FindHandler(method) != nullptr; }
   // Returns whether any user may call the method. The others are for superusers.
   static bool IsPublic(std::string_view method) {
-    return method == "metaStatus" || method == "clusterReport" || method == "countDeadObjects";
+    return method == "metaStatus" || method == "clusterReport" || method == "countDeadObjects" ||
+           method == "listMasters";
   }
   // REQUIRES: Serves, and the caller may call the method.
   void Handle(RpcCall& call) { (this->*FindHandler(call.ipc.method))(call); }
@@ -46,6 +47,8 @@ class AdminService {
   void CountDeadObjects(RpcCall& call);
   void StateHash(RpcCall& call);
   void TransferLeadership(RpcCall& call);
+  void ListMasters(RpcCall& call);
+  void ChangeMasters(RpcCall& call);
   void RenameNamespace(RpcCall& call);
   void DisableMirror(RpcCall& call);
   void BackfillMirror(RpcCall& call);
@@ -58,8 +61,9 @@ class AdminService {
 
   // Submits a command. `answer` makes the response to its result.
   void Replicate(RpcCall& call, ns::Operation operation, decltype(protocol::Plan::answer) answer);
-  // Refuses the call if it returns false.
+  // These refuse the call if they return false.
   bool RequireState(RpcCall& call) const;
+  bool RequireRaft(RpcCall& call) const;
 
   const Config* const config_;
   NodeClient* const node_;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/functional/any_invocable.h"
+#include "absl/status/status.h"
 
 #include "core/node/io.h"
 #include "core/node/node.h"
@@ -41,6 +42,10 @@ class NodeClient {
   virtual void Submit(ns::Command command, CallContext context, Done done) = 0;
   virtual void Submit(ns::ReadRequest read, ns::Position seen, CallContext context, Done done) = 0;
   virtual void RenewLeases(std::vector<std::string> holders, Done done) = 0;
+  // Opens the peer port of a single master. The error says what the operator must do first.
+  virtual absl::Status PrepareForPeers() = 0;
+  // Fills in request.initial_addresses. REQUIRES: PrepareForPeers has succeeded.
+  virtual void ChangeMasters(raft::ChangeRequest request, Done done) = 0;
   // Gives the node an input that has no reply, with its next step.
   virtual void Deliver(node::Input input) = 0;
 

@@ -1,8 +1,13 @@
 #include "server/master/status/master_status.h"
 
 #include <string>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
+
+#include "core/base/version.h"
+#include "net/master_list.h"
+#include "server/master/config/master_set.h"
 
 namespace jfs::master {
 namespace {
@@ -21,6 +26,7 @@ void AddField(MasterProto* master, const std::string& name, uint64_t value) {
 std::string RoleName(const node::NodeStatus& status) {
   if (status.phase == node::Phase::kRecovering) return "STARTING";
   if (status.phase == node::Phase::kStopped) return "STOPPED";
+  if (status.raft.removed) return "REMOVED";
   if (status.raft.recovering) return "LEARNER";
   switch (status.raft.role) {
     case raft::Role::kForming:
@@ -57,18 +63,28 @@ void DescribeSelf(const node::NodeStatus& status, const MirrorFacts& mirror, Mas
            absl::StrCat(absl::Hex(status.raft.membership.cluster.value, absl::kZeroPad16)));
   AddField(master, "log_bytes", status.log_bytes);
   AddField(master, "state_durable", status.state_durable.index.value);
+  AddField(master, "version", std::string(kVersion));
+  if (const uint64_t revision = status.raft.membership.configuration.revision; revision > 0) {
+    AddField(master, "revision", revision);
+  }
   if (status.raft.disk_low) AddField(master, "disk_low", 1);
   if (status.rolled_back) AddField(master, "rolled_back", 1);
   if (!status.corruption.empty()) AddField(master, "damage", status.corruption);
 }
 
 // With this, whoever knows one master can ask all of them.
-void AddClientAddresses(const Config& config, MasterProto* master) {
-  std::string list;
-  for (const net::HostPort& address : config.all_rpc_addresses) {
-    absl::StrAppend(&list, list.empty() ? "" : ",", address.ToString());
+void AddClientAddresses(const std::vector<net::HostPort>& addresses, MasterProto* master) {
+  if (!addresses.empty()) AddField(master, "client_addresses", net::JoinAddresses(addresses));
+}
+
+// A master without a vote is an OBSERVER if it is meant to stay so, and else a LEARNER.
+void AddStanding(const MasterInfo& info, MasterProto* master) {
+  using raft::Transition;
+  if (!info.voter && master->role() == "FOLLOWER") {
+    master->set_role(info.transition == Transition::kNone ? "OBSERVER" : "LEARNER");
   }
-  if (!list.empty()) AddField(master, "client_addresses", list);
+  if (info.transition == Transition::kNone) return;
+  AddField(master, "_change", info.transition == Transition::kLeaves ? "leaving" : "joining");
 }
 
 bool Connected(const net::PeerTransport* peers, NodeId node) {
@@ -98,22 +114,29 @@ void DescribeMasters(const Config& config, const node::NodeStatus& status,
     out->set_answeredby(0);
     MasterProto* const master = out->add_masters();
     master->set_node(0);
-    master->set_address(config.shown_address(config.self).ToString());
+    master->set_address(config.shown_address().ToString());
     DescribeSelf(status, mirror, master);
-    return AddClientAddresses(config, master);
+    return AddClientAddresses(config.all_rpc_addresses, master);
   }
   out->set_answeredby(static_cast<uint32_t>(config.self.value));
-  for (size_t i = 0; i < config.masters.size(); ++i) {
+  std::vector<MasterInfo> masters = ListMasters(config, status.raft.membership);
+  if (status.raft.removed) masters.push_back({config.self, config.own_peer, config.own_client});
+  const bool configured = status.raft.membership.configuration.revision == 0;
+  std::vector<net::HostPort> clients;
+  for (const MasterInfo& info : masters) {
+    if (!configured || !config.all_rpc_addresses.empty()) clients.push_back(info.client);
+  }
+  for (const MasterInfo& info : masters) {
     MasterProto* master = out->add_masters();
-    const NodeId node(i + 1);
-    master->set_node(static_cast<uint32_t>(node.value));
-    master->set_address(config.shown_address(node).ToString());
-    if (node == config.self) {
+    master->set_node(static_cast<uint32_t>(info.node.value));
+    master->set_address(info.address.ToString());
+    if (info.node == config.self) {
       DescribeSelf(status, mirror, master);
-      AddClientAddresses(config, master);
+      AddClientAddresses(clients, master);
     } else {
-      DescribeOther(status, peers, node, master);
+      DescribeOther(status, peers, info.node, master);
     }
+    AddStanding(info, master);
   }
 }
 

@@ -7,6 +7,7 @@
 #include "core/base/concat.h"
 #include "net/http/html.h"
 #include "server/master/admin/volume_health.h"
+#include "server/master/config/master_set.h"
 
 namespace jfs::master {
 namespace {
@@ -70,13 +71,20 @@ void ShowOtherMaster(const raft::FollowerStatus* follower, const node::NodeStatu
 // The table has a row for each master, in the order of their numbers: address, role, details.
 void ShowMasters(const StatusSources& sources, const net::StatusTable& masters,
                  StatusOverview* out) {
+  const raft::Membership& membership = sources.node.raft.membership;
+  const std::vector<MasterInfo> members = ListMasters(sources.config, membership);
+  if (membership.configuration.changing()) {
+    Notice(out, Mood::kWarning,
+           "The set of masters is being changed. 'jindo jfs -listMasters' shows how far that is.");
+  }
   for (size_t i = 0; i < masters.rows.size(); ++i) {
-    const NodeId master(i + 1);
+    const NodeId master = i < members.size() ? members[i].node : sources.config.self;
     net::StatusTile tile{.label = masters.rows[i][0], .value = masters.rows[i][1]};
     if (tile.value == "LEADER") tile.mood = Mood::kGood;
     if (master == sources.config.self) {
       tile.note = "this master";
-      if (tile.value != "LEADER" && tile.value != "FOLLOWER") tile.mood = Mood::kWarning;
+      if (tile.value != "LEADER" && tile.value != "FOLLOWER" && tile.value != "OBSERVER")
+        tile.mood = Mood::kWarning;
     } else {
       const auto& all = sources.node.raft.followers;
       const auto it = std::find_if(all.begin(), all.end(), [&](const raft::FollowerStatus& one) {

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "server/master/admin/volume_health.h"
+#include "server/master/config/master_set.h"
 #include "server/master/config/security_warnings.h"
 #include "server/master/status/master_status.h"
 #include "server/master/status/status_overview.h"
@@ -37,6 +38,10 @@ void DescribeRaft(const node::NodeStatus& node, StatusSnapshot* out) {
   Gauge(out, "jfs_serving", "1 on the leader that serves clients.", node.serving ? 1 : 0);
   Gauge(out, "jfs_raft_recovering", "1 while this master is non-voting.",
         node.raft.recovering ? 1 : 0);
+  Gauge(out, "jfs_raft_voters", "Masters with a vote.",
+        static_cast<double>(node.raft.membership.voters().size()));
+  Gauge(out, "jfs_raft_reconfiguring", "1 while the set of masters is being changed.",
+        node.raft.membership.configuration.changing() ? 1 : 0);
   Gauge(out, "jfs_state_damaged", "1 while the state is corrupt and a snapshot is awaited.",
         node.state_corruption.empty() ? 0 : 1);
   Gauge(out, "jfs_raft_commit_index", "Highest index known to be committed.",
@@ -220,8 +225,8 @@ void DescribeAudit(const AuditFile::Counts& counts, StatusSnapshot* out) {
 
 void DescribePeers(const StatusSources& sources, StatusSnapshot* out) {
   static constexpr const char* kLaneNames[] = {"control", "append", "snapshot"};
-  for (size_t i = 0; i < sources.config.masters.size(); ++i) {
-    const NodeId node(i + 1);
+  for (const MasterInfo& master : ListMasters(sources.config, sources.node.raft.membership)) {
+    const NodeId node = master.node;
     if (node == sources.config.self) continue;
     for (int lane = 0; lane < node::kLanes; ++lane) {
       const net::PeerTransport::LaneStats stats =
@@ -251,13 +256,15 @@ void DescribeSecurity(const StatusSources& sources, StatusSnapshot* out) {
 
 std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& sources) {
   auto out = std::make_shared<StatusSnapshot>();
-  const net::HostPort self = sources.config.shown_address(sources.config.self);
+  const net::HostPort self = sources.config.shown_address();
   const bool leads = sources.node.raft.role == raft::Role::kLeader;
   out->title = absl::StrCat(self.ToString(), leads ? ", leader" : "");
   if (sources.node.phase == node::Phase::kRecovering) {
     out->health = "reading the log";
   } else if (sources.config.backend == Backend::kOts && sources.node.raft.recovering) {
     out->health = "this master loads the state from Tablestore";
+  } else if (sources.node.raft.removed) {
+    out->health = "this master was removed from the cluster";
   } else if (sources.node.raft.recovering) {
     out->health = "non-voting: this master lost its data and is catching up from the leader";
   } else if (!sources.node.state_corruption.empty()) {

@@ -139,6 +139,7 @@ released::node::Input ToReleased(const node::Input& input) {
             return old_node::TransferLeadership{in.to};
           },
           [](const node::CancelCommands&) -> Input { return old_node::Tick{}; },
+          [](const node::ChangeMasters&) -> Input { return old_node::Tick{}; },
           [](const node::PositionSeen&) -> Input { return old_node::Tick{}; },
           [](const node::StoreFailed&) -> Input {
             CHECK(false) << "the last release does not hear of failures in the background";

@@ -25,6 +25,8 @@ class FakeNode : public NodeClient {
   void RenewLeases(std::vector<std::string> holders, Done done) override {
     renewals.push_back({Open({}, std::move(done)), std::move(holders)});
   }
+  absl::Status PrepareForPeers() override { return absl::UnimplementedError("no peers"); }
+  void ChangeMasters(raft::ChangeRequest, Done) override {}
   void Deliver(node::Input input) override {
     if (const auto* order = std::get_if<node::TransferLeadership>(&input)) successor = order->to;
   }

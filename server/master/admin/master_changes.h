@@ -1,0 +1,26 @@
+#ifndef SERVER_MASTER_ADMIN_MASTER_CHANGES_H_
+#define SERVER_MASTER_ADMIN_MASTER_CHANGES_H_
+
+#include <cstdint>
+
+#include "absl/status/statusor.h"
+
+#include "core/node/node.h"
+#include "core/raft/reconfiguration.h"
+#include "net/jindo/proto/jindo.pb.h"
+#include "server/master/config/config.h"
+
+// The messages of listMasters and changeMasters.
+namespace jfs::master {
+
+// `status` is the leader's.
+::jfs::jindo::ListMastersResponseProto DescribeMasterSet(const Config& config,
+                                                         const node::NodeStatus& status);
+
+// InvalidArgument if an address is not host:port. `rpc_port` is the default client port.
+absl::StatusOr<raft::ChangeRequest> ReadChangeRequest(
+    const ::jfs::jindo::ChangeMastersRequestProto& in, uint16_t rpc_port);
+
+}  // namespace jfs::master
+
+#endif  // SERVER_MASTER_ADMIN_MASTER_CHANGES_H_
