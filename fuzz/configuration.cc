@@ -25,9 +25,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     return 0;
   }
   // An accepted configuration must be usable.
-  CHECK(config->self.value >= 1 && config->self.value <= config->masters.size());
+  CHECK((config->joins || config->self.value >= 1) && config->self.value <= config->masters.size());
   CHECK(!config->namespaces.empty() && !config->meta_dir.empty());
-  if (config->backend == jfs::master::Backend::kRaft) CHECK(config->peer_port() != 0);
+  if (config->backend == jfs::master::Backend::kRaft) CHECK(config->own_peer.port != 0);
   CHECK_EQ(config->namespaces[0].rpc_port, config->rpc_port);
   std::set<std::string> names;
   for (const auto& ns : config->namespaces) CHECK(names.insert(ns.name).second);

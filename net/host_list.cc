@@ -84,7 +84,7 @@ bool IpNetwork::Contains(const IpAddress& other) const {
 }
 
 absl::StatusOr<HostList> ParseHostList(std::string_view text,
-                                       const std::shared_ptr<const MasterHosts>& masters) {
+                                       const std::shared_ptr<const ChangingHosts>& masters) {
   HostList out;
   for (const absl::string_view part : absl::StrSplit(ToAbsl(text), ',')) {
     const std::string_view entry = ToStd(absl::StripAsciiWhitespace(part));

@@ -31,14 +31,20 @@ struct IpNetwork {
   bool operator==(const IpNetwork&) const = default;
 };
 
-class MasterHosts;
+// Hosts that may change at any time. The methods are as in TrustedHosts.
+class ChangingHosts {
+ public:
+  virtual ~ChangingHosts() = default;
+  virtual bool Contains(std::string_view address) const = 0;
+  virtual bool complete() const = 0;
+};
 
 struct HostList {
   bool everybody = false;
   bool local = false;  // loopback, and the addresses of this machine
   std::vector<IpNetwork> networks;
   std::vector<std::string> names;
-  std::shared_ptr<const MasterHosts> masters = nullptr;  // if the list has that word
+  std::shared_ptr<const ChangingHosts> masters = nullptr;  // if the list has that word
 
   bool operator==(const HostList&) const = default;
 };
@@ -46,8 +52,8 @@ struct HostList {
 // Parses entries with commas between them. An entry is an address, a network such as 10.0.0.0/24, a
 // host name, "local", "*", or "masters", which stands for the hosts in `masters`. InvalidArgument
 // names the wrong entry.
-absl::StatusOr<HostList> ParseHostList(std::string_view text,
-                                       const std::shared_ptr<const MasterHosts>& masters = nullptr);
+absl::StatusOr<HostList> ParseHostList(
+    std::string_view text, const std::shared_ptr<const ChangingHosts>& masters = nullptr);
 // Returns the list of these names and addresses.
 HostList ListOfHosts(const std::vector<std::string>& hosts);
 

@@ -14,16 +14,16 @@ namespace jfs::net {
 
 // The hosts that the word "masters" stands for in a HostList. They follow the set of masters.
 // Thread-safe.
-class MasterHosts {
+class MasterHosts final : public ChangingHosts {
  public:
   explicit MasterHosts(std::vector<std::string> hosts) : hosts_(std::move(hosts)) {}
 
   std::vector<std::string> hosts() const;
   void Set(std::vector<std::string> hosts);
 
-  // As in TrustedHosts. Names are looked up from the first call of one of these on.
-  bool Contains(std::string_view address) const;
-  bool complete() const;
+  // Names are looked up from the first call of one of these on.
+  bool Contains(std::string_view address) const override;
+  bool complete() const override;
 
  private:
   const TrustedHosts& Current() const;

@@ -16,7 +16,6 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "net/event_loop.h"
-#include "net/master_hosts.h"
 #include "net/socket.h"
 #include "spdlog/spdlog.h"
 

@@ -207,7 +207,13 @@ absl::StatusOr<int> Exhaust(const Arguments& in) {
   const raft_tier::Exhausted result = raft_tier::Exhaust(in.bound, SubjectOf(run), go_on);
   std::cout << absl::StreamFormat("%d states, %d transitions, digest %016x\n", result.states,
                                   result.transitions, result.digest);
-  if (result.failing) return ExplainRun({run, result.failing}, in.explanation, std::cout);
+  if (result.failing) {
+    JFS_ASSIGN_OR_RETURN(const int code,
+                         ExplainRun({run, result.failing}, in.explanation, std::cout));
+    if (code == 0)
+      std::cout << "but the search itself has failed after this run\n0 passed, 1 failed\n";
+    return 1;
+  }
   std::cout << (result.complete
                     ? "these are all within the bound\n1 passed, 0 failed\n"
                     : "given up: there are more within the bound\n0 passed, 1 failed\n");

@@ -198,6 +198,10 @@ absl::StatusOr<NodeId> MetaDirectory::ReadNumber(const std::string& path) {
   return number;
 }
 
+absl::StatusOr<NodeId> MetaDirectory::ReadFirstNumber(const std::string& path) {
+  return ReadIdentity(path, kIdentityFile);
+}
+
 absl::Status MetaDirectory::KeepNumber(NodeId node) {
   if (node == kept_number_) return absl::OkStatus();
   JFS_RETURN_IF_ERROR(os::ReplaceFile(path_, kNumberFile, EncodeIdentity(node)));

@@ -39,6 +39,7 @@ class MetaDirectory {
   // The directory then keeps it, and Open does not compare `node`. ReadNumber returns NodeId{} if
   // it keeps none. KeepNumber is durable.
   static absl::StatusOr<NodeId> ReadNumber(const std::string& path);
+  static absl::StatusOr<NodeId> ReadFirstNumber(const std::string& path);
   absl::Status KeepNumber(NodeId node);
   // The number that the files of the log bear: the one under which the directory was first opened.
   NodeId first_number() const { return first_number_; }

@@ -64,12 +64,16 @@ class MasterPool:
         self.members = names
         self.wait_until_whole()
 
+    def allow_changes(self):
+        for name in self.members:
+            self.conf(name).write_text(f"{self.conf(name).read_text()}{self.join_line(name)}\n")
+
     def start_new(self, names):
         for name in names:
             self.configure(name, *self.lists(self.members), self.join_line(name))
             self.start(name)
 
-    def start_data_server(self, masters):
+    def start_data_server(self, masters, programs=None):
         for name in "staging", "blocks":
             (self.directory / name).mkdir(exist_ok=True)
         self.conf("data").write_text("\n".join([
@@ -77,7 +81,7 @@ class MasterPool:
             *(f"storage.{key}.port={self.port + offset}" for offset, key in enumerate(["rpc", "ipc", "http"], 5)),
             f"storage.temp-data-dirs={self.directory}/staging", "jfs.namespaces=test",
             f"jfs.namespaces.test.oss.uri=file://{self.directory}/blocks", ""]))
-        self.start("data", "storaged")
+        self.start("data", "storaged", programs)
         wait_for("the data server", lambda: self.jindo("jfs", "-report").ok, 60)
 
     def command(self, group, *arguments, at=None):
@@ -85,7 +89,7 @@ class MasterPool:
         return [self.bin / "jindo", group, *([*options, *arguments] if group == "fs" else [*arguments, *options])]
 
     def jindo(self, *arguments, at=None, **options):
-        return run(*self.command(*arguments, at=at), timeout=300, **options)
+        return run(*self.command(*arguments, at=at), timeout=120, **options)
 
     def wait_until_whole(self):
         wait_for("all masters", lambda: self.jindo("jfs", "-metaStatus").ok, 60)
@@ -123,7 +127,7 @@ class MasterPool:
 
     def walk(self):
         """Goes from the single master a to f, g and h. Yields the name and the output of each step."""
-        self.conf("a").write_text(f"{self.conf('a').read_text()}{self.join_line('a')}\n")
+        self.allow_changes()
         self.start_new("bc")
         yield "1 to 3", self.change("bc")
         self.start_new("de")

@@ -39,6 +39,8 @@ step_simulator() {
   # docs/internals/simulator/raft-tier.md states these bounds.
   counted "$nssim" exhaust --ticks 2 --commands 1 || status=1
   counted "$nssim" exhaust --ticks 2 --commands 1 --crashes 1 --instant-disks || status=1
+  counted "$nssim" exhaust --masters 1 --joining 2 --ticks 2 --commands 0 || status=1
+  counted "$nssim" exhaust --masters 2 --joining 1 --ticks 2 --commands 0 --lost-disks 1 --instant-disks || status=1
   counted_once "$nssim" raft --seeds 1..400000 --jobs 2 || status=1
   counted_once "$nssim" mutants --tier raft --core-checks-off --bases 1 --jobs 2 || status=1
   return "$status"

@@ -204,7 +204,8 @@ ClusterHealth HealthOf(const std::vector<MasterLine>& lines) {
   const bool all = std::all_of(lines.begin(), lines.end(), [](const MasterLine& line) {
     return line.role == "LEADER" || line.role == "FOLLOWER" || line.role == "OBSERVER";
   });
-  return all ? kAllFine : kMasterMissing;
+  return all && std::ranges::count(lines, "LEADER", &MasterLine::role) == 1 ? kAllFine
+                                                                            : kMasterMissing;
 }
 
 HashVerdict Compare(const std::vector<HashAnswer>& answers) {

@@ -80,7 +80,13 @@ absl::Status PlanRemovals(const MasterChange& change, const MasterListing& set, 
                           Granted* granted) {
   for (const std::string& text : change.remove) {
     JFS_ASSIGN_OR_RETURN(const std::string address, Normalize(text));
-    const MasterProto* const known = FindMaster(set.masters(), address);
+    const MasterProto* known = FindMaster(set.masters(), address);
+    // A standalone master is listed without its peer address, so its host must do.
+    if (set.masters_size() == 1 && set.revision() == 0 &&
+        net::ParseHostPort(set.masters(0).address()).value_or(net::HostPort()).host ==
+            net::ParseHostPort(address)->host) {
+      known = &set.masters(0);
+    }
     if (known == nullptr && FindMaster(set.removed(), address) == nullptr) {
       return absl::NotFoundError(Concat("there is no master ", address, "; see -listMasters"));
     }
@@ -124,12 +130,14 @@ std::vector<std::string> DescribeMasters(const MasterListing& set, bool only_cha
   for (const MasterProto& master : set.masters()) {
     if (only_changing && !IsChanging(master)) continue;
     const bool leaves = master.transition() == MasterProto::LEAVES;
-    lines.push_back(Concat("master ", master.node(), " ", master.address(), "=",
-                           master.clientaddress(), master.voter() ? " voter" : " learner",
-                           !IsChanging(master) ? ""
-                           : leaves            ? ", leaving"
-                                               : ", joining",
-                           ": ", master.node() == set.leader() ? "leads" : master.progress()));
+    lines.push_back(
+        Concat("master ", master.node(), " ", master.address(),
+               master.address() == master.clientaddress() ? "" : "=" + master.clientaddress(),
+               master.voter() ? " voter" : " learner",
+               !IsChanging(master) ? ""
+               : leaves            ? ", leaving"
+                                   : ", joining",
+               ": ", master.node() == set.leader() ? "leads" : master.progress()));
   }
   return lines;
 }

@@ -46,12 +46,13 @@ absl::StatusOr<MasterListing> AskForSet(rpc::IpcClient* client) {
   return AskLeader<MasterListing>(client, "listMasters", ::jfs::jindo::ListMastersRequestProto());
 }
 
-void PrintResult(const MasterListing& set) {
-  std::cout << "The masters are:\n";
+void PrintResult(const MasterListing& set, bool aborted) {
+  std::cout << (aborted ? "No change is under way now. " : "") << "The masters are:\n";
   for (const std::string& line : DescribeMasters(set, false)) std::cout << "  " << line << '\n';
   if (std::ranges::count_if(set.masters(), &::jfs::jindo::MasterProto::voter) % 2 == 0) {
     std::cout << "An even number of voters survives no more failures than one voter less.\n";
   }
+  if (aborted) return;
   std::cout << "\nRunning data servers and jindo commands follow by themselves. Update the "
                "configuration files,\nwhich needs no restart. With these lines, each master needs "
                "namespace.backend.type=raft\nand its own peer address in "
@@ -65,8 +66,7 @@ class ChangeProgress {
  public:
   void Show(const MasterListing& set) {
     const Micros now = net::EventLoop::Now();
-    if (set.revision() == revision_ && now < shown_at_ + kSecond) return;
-    revision_ = set.revision();
+    if (now < shown_at_ + kSecond) return;
     shown_at_ = now;
     const std::vector<std::string> before = std::exchange(lines_, DescribeMasters(set, true));
     for (const std::string& line : lines_) {
@@ -82,9 +82,8 @@ class ChangeProgress {
   }
 
  private:
-  uint64_t revision_ = 0;
   std::vector<std::string> lines_;
-  Micros shown_at_;
+  Micros shown_at_ = net::EventLoop::Now();  // new masters need a moment to answer
   Micros hint_at_ = kNever;
 };
 
@@ -141,7 +140,7 @@ int ChangeMasters(const ServiceFlags& flags, std::string_view command, const Mas
   const absl::StatusOr<MasterListing> set =
       DriveChange(&client, change, net::EventLoop::Now() + wait_seconds * kSecond);
   if (!set.ok()) return Fail(command, set.status());
-  PrintResult(*set);
+  PrintResult(*set, change.abort);
   return 0;
 }
 

@@ -64,6 +64,7 @@ struct DataServerInfo {
   WallMillis reported;  // time of its last heartbeat, for people
   Micros heard;         // the same moment; the registry sets it
 
+  uint64_t feature_level = 0;       // the master sets it; 0: unknown
   std::string rack = kDefaultRack;  // the master sets it
 
   // Returns 0 for its own host, 1 for its rack, and 2 for any other place.

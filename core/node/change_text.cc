@@ -38,7 +38,8 @@ absl::Status ExplainChange(raft::ChangeOutcome outcome, const raft::Status& stat
       return absl::InvalidArgumentError("there is nothing to change");
     case Outcome::kDuplicate:
       return absl::AlreadyExistsError(
-          "a master is named twice, or two masters would have the same peer or client address");
+          "a master is named twice, or two masters would have the same peer or client address. "
+          "namespace.backend.raft.join must be each master's own address");
     case Outcome::kBadAddress:
       return absl::InvalidArgumentError("the address of a master is empty or too long");
     case Outcome::kUnknownMaster:

@@ -104,7 +104,13 @@ TEST(HelloTest, Table) {
       {"version", [](PeerHello* h) { h->version = 9; }, "same release"},
       {"addressed to another", [](PeerHello* h) { h->to = NodeId(3); }, "initial-conf"},
       {"same node", [](PeerHello* h) { h->from = NodeId(2); }, "same raft.hostname"},
-      {"configuration", [](PeerHello* h) { h->configuration_hash = 1; }, "make them equal"},
+      {"another file in one cluster", [](PeerHello* h) { h->configuration_hash = 1; }, ""},
+      {"another file before formation",
+       [](PeerHello* h) {
+         h->configuration_hash = 1;
+         h->cluster = ClusterId{};
+       },
+       "make them equal"},
       {"cluster", [](PeerHello* h) { h->cluster = ClusterId(5); }, "another cluster"},
   };
   for (const HelloCase& c : cases) {

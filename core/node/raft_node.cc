@@ -449,6 +449,13 @@ void RaftNode::FollowMembership() {
          "namespace.meta-dir and set namespace.backend.raft.join");
 }
 
+void RaftNode::CheckBeforePromotion() {
+  const raft::Membership& membership = raft_->membership();
+  const raft::Server* const own = membership.configuration.Find(config_.raft.self);
+  if (own == nullptr || !own->joins() || applier_.applied().index < membership.as_of) return;
+  CheckState(CheckNamespaceNames(*state(), config_.namespaces));
+}
+
 NodeId RaftNode::FindMisconfigured() const {
   for (const raft::Server& server : raft_->membership().configuration.servers) {
     if (server.joins() && !server.voter && mirror_.HasOtherDestination(server.node, now_)) {
@@ -485,6 +492,7 @@ void RaftNode::FinishStep() {
   if (running()) ServeLeaderReads();
   CheckState(subtrees_.Step(context()));
   if (running()) CheckState(leader_tasks_.Run(context(), raft_->membership().cluster));
+  if (running()) CheckBeforePromotion();
   GuardAgainstRollback();
   if (FindMisconfigured() != NodeId{}) StepRaft(raft::DelayPromotion{});
   if (running() && now_ >= MirrorSettingDue()) {
@@ -598,8 +606,7 @@ void RaftNode::HoldReplies() {
 }
 
 // The settings matter until the cluster has decided about a mirror, and during a recovery and a
-// change of the masters. A bucket
-// is always compared, because a share may be unmounted at any time.
+// change of the masters. A bucket is always compared, because a share may be unmounted at any time.
 Micros RaftNode::MirrorSettingDue() const {
   const Micros due = peers_.MirrorSettingDue(now_, raft_->role_summary().leader);
   if (due == kNever || config_.mirror.bucket || raft_->membership().configuration.changing() ||

@@ -81,6 +81,8 @@ class RaftNode final : public Node {
   void OnRaftOutput(raft::Output output);
   void FollowMembership();
   NodeId FindMisconfigured() const;
+  // Ends a new master that could not lead, before it gets its vote.
+  void CheckBeforePromotion();
   void OnStorage(RaftStorage::Completions done);
   void SendRaft(const std::vector<raft::Message>& messages);
 

@@ -39,11 +39,12 @@ absl::Status RefusePrepared(const char* log_is) {
 absl::Status CheckMembers(const raft::Membership& membership, const raft::Config& config) {
   if (membership.configuration.revision > 0) {
     const raft::Server* const own = membership.configuration.Find(config.self);
-    if (own == nullptr || own->address.peer == config.address) return absl::OkStatus();
+    if (own == nullptr || own->address.peer == config.address || membership.members.size() == 1)
+      return absl::OkStatus();
     return absl::FailedPreconditionError(absl::StrCat(
         "this directory belongs to the master at ", own->address.peer,
         ". If that is this one, set namespace.backend.raft.join to that address. To give a master "
-        "another address, use 'jindo jfs -replaceMaster' with an empty directory"));
+        "another address, start a new one there, and run 'jindo jfs -replaceMaster'"));
   }
   if (config.initial_members.empty() && membership.as_of != raft::LogIndex{} &&
       !membership.formed()) {
@@ -53,6 +54,8 @@ absl::Status CheckMembers(const raft::Membership& membership, const raft::Config
   }
   const std::vector<NodeId> members = membership.voters();
   if (!membership.formed() || members == config.initial_members) return absl::OkStatus();
+  // It may have missed the first change.
+  if (config.joins && members.size() > 1) return absl::OkStatus();
   const auto text = [](const std::vector<NodeId>& nodes) {
     return absl::StrJoin(nodes, ", ",
                          [](std::string* out, NodeId node) { absl::StrAppend(out, node.value); });

@@ -166,9 +166,11 @@ TEST(StartupTest, AfterAChangeOnlyTheOwnAddressMatters) {
   raft::Membership changed = Formed();
   changed.Reconfigure({.revision = 3,
                        .last_node = NodeId(2),
-                       .servers = {{.node = NodeId(2), .address = {"b:3"}}}});
+                       .servers = {{.node = NodeId(1)}, {.node = NodeId(2), .address = {"b:3"}}}});
   EXPECT_TRUE(CheckMembers(changed, {.self = NodeId(2), .address = "b:3"}).ok());
   EXPECT_FALSE(CheckMembers(changed, {.self = NodeId(2), .address = "a:3"}).ok());
+  changed.Reconfigure({.revision = 6, .last_node = NodeId(2), .servers = {{.node = NodeId(2)}}});
+  EXPECT_TRUE(CheckMembers(changed, {.self = NodeId(2), .address = "a:3"}).ok()) << "it is alone";
 }
 
 TEST(AppliedRowTest, RoundTripAndEveryTruncation) {

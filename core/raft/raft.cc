@@ -797,11 +797,12 @@ void Raft::Impl::ReadStatus(Status* out) const {
 uint64_t Raft::Digest() const { return impl_->Digest(); }
 
 uint64_t Raft::Impl::Digest() const {
-  CHECK(formed());
+  CHECK(formed() || formation_.Missing().size() + 1 >= config_.initial_members.size());
   Hasher hasher;
-  hasher.Add(raft::Digest(hard_), durability_.Digest(), commit_, applied_, admitted_at_, role_,
-             leader_, matched_, disk_low_, state_lost_, only_copied_, campaign_token_, log_.base(),
-             log_.last_index(), votes_.size(), votes_counted_twice_, proposals_.size());
+  hasher.Add(raft::Digest(hard_), admission_session(), durability_.Digest(), commit_, applied_,
+             admitted_at_, role_, leader_, matched_, disk_low_, state_lost_, only_copied_,
+             campaign_token_, log_.base(), log_.last_index(), votes_.size(), votes_counted_twice_,
+             proposals_.size());
   for (LogIndex i = log_.first_index(); i <= log_.last_index(); ++i) {
     hasher.Add(log_.at(i) != nullptr ? raft::Digest(*log_.at(i)) : log_.term(i).value);
   }
@@ -870,9 +871,10 @@ void Raft::Impl::AdvanceFormation() {
 }
 
 void Raft::Impl::Adopt(Membership record, bool formed_now) {
+  // A number that follows from initial-conf may be that of another master by now.
   const auto is_own = [&](const Server& server) {
     return server.node == config_.self &&
-           (config_.address.empty() || server.address.peer == config_.address);
+           (config_.joins || config_.address.empty() || server.address.peer == config_.address);
   };
   const Configuration& theirs = record.configuration;
   const bool named = theirs.revision == 0 ? record.Includes(config_.self)

@@ -33,6 +33,11 @@ Configuration EndChange(Configuration next, absl::FunctionRef<bool(const Server&
   return next;
 }
 
+void SetAddress(const Address& address, Server* server, Configuration* next) {
+  std::erase_if(next->removed, [&](const Server& old) { return Overlap(old.address, address); });
+  server->address = address;
+}
+
 ChangeOutcome MarkServers(const ChangeRequest& request, Configuration* next) {
   for (const NodeId node : request.remove) {
     const auto server = std::ranges::find(next->servers, node, &Server::node);
@@ -46,10 +51,10 @@ ChangeOutcome MarkServers(const ChangeRequest& request, Configuration* next) {
   for (const Address& address : request.add) {
     const auto overlaps = [&](const Server& server) { return Overlap(server.address, address); };
     if (std::ranges::any_of(next->servers, overlaps)) return ChangeOutcome::kDuplicate;
-    std::erase_if(next->removed, overlaps);
     next->servers.push_back(
         {++next->last_node, /*voter=*/false,
-         request.as_learners ? Transition::kJoinsAsLearner : Transition::kJoinsAsVoter, address});
+         request.as_learners ? Transition::kJoinsAsLearner : Transition::kJoinsAsVoter});
+    SetAddress(address, &next->servers.back(), next);
   }
   if (!std::ranges::all_of(next->servers, IsValid, &Server::address)) {
     return ChangeOutcome::kBadAddress;
@@ -82,6 +87,8 @@ ChangeOutcome BeginChange(const Membership& membership, const ChangeRequest& req
       next->last_node = membership.members[i].node;
       next->servers.push_back({.node = next->last_node, .address = request.initial_addresses[i]});
     }
+  } else if (next->servers.size() == 1 && request.initial_addresses.size() == 1) {
+    SetAddress(request.initial_addresses[0], &next->servers[0], next);
   }
   const ChangeOutcome marked = MarkServers(request, next);
   if (marked != ChangeOutcome::kBegun) return marked;

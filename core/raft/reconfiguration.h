@@ -27,7 +27,8 @@ struct ChangeRequest {
   std::vector<Address> add = {};
   bool as_learners = false;  // the added masters never vote
   std::vector<NodeId> remove = {};
-  // The addresses of the members, in their order. Only the first change needs them.
+  // The addresses of the members, in their order. Only the first change needs them. Later they
+  // count only for a sole member, which no other master depends on, so it may have moved.
   std::vector<Address> initial_addresses = {};
 };
 

@@ -79,7 +79,7 @@ struct Server {
 // members vote, and their addresses are those of the configuration files.
 struct Configuration {
   static constexpr size_t kMaxServers = 16;
-  static constexpr size_t kMaxRemoved = 8;
+  static constexpr size_t kMaxRemoved = kMaxServers;
 
   uint64_t revision = 0;             // counts the kConfiguration entries
   NodeId last_node;                  // the highest one ever used

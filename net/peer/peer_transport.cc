@@ -217,6 +217,7 @@ class PeerTransport::Outgoing : public Connection::Owner {
     Stats().connected = false;
     Stats().payloads_dropped += waiting_.size();
     ++Stats().failures;
+    Stats().failure = MessageOf(why);
     waiting_.clear();
     waiting_bytes_ = 0;
     if (connection_ != nullptr) {

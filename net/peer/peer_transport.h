@@ -89,6 +89,7 @@ class PeerTransport {
 
   struct LaneStats {
     bool connected = false;
+    std::string failure;  // why the last connection or attempt has ended
     uint64_t payloads_sent = 0, bytes_sent = 0, payloads_dropped = 0;
     uint64_t payloads_received = 0, bytes_received = 0;
     uint64_t connects = 0, failures = 0;

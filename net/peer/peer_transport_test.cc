@@ -205,7 +205,11 @@ TEST_F(PeerTransportTest, WrongPeersAreClosedWithOneClearLine) {
   auto one = Start(OptionsOf(1), &inbox);
   const BadHello cases[] = {
       {"cluster", [](node::PeerHello* h) { h->cluster = ClusterId(6); }, "belongs to cluster"},
-      {"configuration", [](node::PeerHello* h) { h->configuration_hash = 1; },
+      {"configuration",
+       [](node::PeerHello* h) {
+         h->configuration_hash = 1;
+         h->cluster = ClusterId{};
+       },
        "another raft.initial-conf"},
       {"target", [](node::PeerHello* h) { h->to = NodeId(3); }, "wants to talk to master 3"},
       {"self", [](node::PeerHello* h) { h->from = NodeId(1); }, "which is this one"},
@@ -355,7 +359,7 @@ TEST_F(PeerTransportTest, ARightHelloAfterAWrongOneIsNotRead) {
   Inbox inbox;
   auto one = Start(OptionsOf(1), &inbox);
   node::PeerHello wrong = HelloFrom2();
-  wrong.configuration_hash = 1;
+  wrong.cluster = ClusterId(6);
   const std::string bytes = node::EncodeFrame(node::EncodeHello(wrong)) +
                             node::EncodeFrame(node::EncodeHello(HelloFrom2())) +
                             node::EncodeFrame("payload");

@@ -90,7 +90,7 @@ absl::Status ConfigReader::Choice(std::string_view key,
 }
 
 absl::Status ConfigReader::Hosts(std::string_view key,
-                                 const std::shared_ptr<const net::MasterHosts>& masters,
+                                 const std::shared_ptr<const net::ChangingHosts>& masters,
                                  net::HostList* out) const {
   absl::StatusOr<net::HostList> list = net::ParseHostList(Text(key), masters);
   if (!list.ok()) return Error(key, MessageOf(list.status()));

@@ -42,7 +42,7 @@ class ConfigReader {
   absl::Status Choice(std::string_view key, std::initializer_list<std::string_view> words,
                       std::string* out) const;
   // `masters` is as for net::ParseHostList.
-  absl::Status Hosts(std::string_view key, const std::shared_ptr<const net::MasterHosts>& masters,
+  absl::Status Hosts(std::string_view key, const std::shared_ptr<const net::ChangingHosts>& masters,
                      net::HostList* out) const;
   // Reads the URL of a proxy, which may be empty. An error does not repeat it.
   absl::Status Proxy(std::string_view key, std::string* out) const;

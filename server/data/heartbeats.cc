@@ -5,6 +5,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/ns/feature_level.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/translate.h"
 #include "spdlog/spdlog.h"
@@ -64,10 +65,12 @@ std::vector<Heartbeats::Master> Heartbeats::masters() {
 bool Heartbeats::IsSuperseded(const net::HostPort& address) {
   const std::vector<net::HostPort> learned = options_.masters->learned().members;
   const std::lock_guard lock(mutex_);
-  return std::ranges::count(learned, address) == 0 &&
-         std::ranges::any_of(statuses_, [&](const auto& master) {
-           return master.second.ok() && std::ranges::count(learned, master.first) > 0;
-         });
+  const auto node = nodes_.find(address);
+  if (node == nodes_.end() || std::ranges::count(learned, address) > 0) return false;
+  return std::ranges::any_of(nodes_, [&](const auto& other) {
+    return other.second == node->second && statuses_.at(other.first).ok() &&
+           std::ranges::count(learned, other.first) > 0;
+  });
 }
 
 void Heartbeats::Run(size_t master, const net::HostPort& address) {
@@ -84,15 +87,16 @@ void Heartbeats::Run(size_t master, const net::HostPort& address) {
       reports_->Finish(master, /*accepted=*/false);
       const std::lock_guard lock(mutex_);
       statuses_.erase(address);
+      nodes_.erase(address);
       return;
     }
     const blocks::DataServerInfo server = describe_();
     absl::Status status =
-        absl::CancelledError("is not in the set of masters; remove it from the configuration");
+        absl::CancelledError("is another name of a master that is reached already");
     if (IsSuperseded(address)) {
       reports_->Finish(master, /*accepted=*/false);
     } else {
-      status = Send(master, server, /*leaving=*/false, &client);
+      status = Send(master, address, server, /*leaving=*/false, &client);
     }
     quick = server.ready || quick == 0 ? 0 : quick - 1;
     const std::lock_guard lock(mutex_);
@@ -103,7 +107,7 @@ void Heartbeats::Run(size_t master, const net::HostPort& address) {
     }
     known = std::move(status);
   } while (Pause(master, /*starting=*/quick > 0));
-  if (!IsSuperseded(address)) (void)Send(master, describe_(), /*leaving=*/true, &client);
+  if (!IsSuperseded(address)) (void)Send(master, address, describe_(), /*leaving=*/true, &client);
 }
 
 bool Heartbeats::Pause(size_t master, bool starting) {
@@ -114,10 +118,12 @@ bool Heartbeats::Pause(size_t master, bool starting) {
   return true;
 }
 
-absl::Status Heartbeats::Send(size_t master, const blocks::DataServerInfo& server, bool leaving,
+absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
+                              const blocks::DataServerInfo& server, bool leaving,
                               rpc::IpcClient* client) {
   ::jfs::jindo::ReportDataServerRequestProto in;
   net::jindo::FillHeartbeat(server, &in);
+  in.set_featurelevel(ns::kKnownFeatureLevel);
   if (leaving) in.set_leaving(true);
   net::jindo::FillCacheReport(reports_->Take(master), &in);
   const rpc::IpcClient::Result result = client->Call(rpc::kJindoProtocol, "reportDataServer", in);
@@ -127,6 +133,10 @@ absl::Status Heartbeats::Send(size_t master, const blocks::DataServerInfo& serve
   JFS_RETURN_IF_ERROR(result.status);
   if (result.error) return absl::FailedPreconditionError(result.error->message);
   if (!answered) return absl::InternalError("the master's answer cannot be read");
+  if (out.has_node()) {
+    const std::lock_guard lock(mutex_);
+    nodes_[address] = out.node();
+  }
   on_answer_(master, out);
   // The answer may have announced a new master.
   (void)Follow();

@@ -45,20 +45,21 @@ class Heartbeats {
 
  private:
   void Run(size_t master, const net::HostPort& address);
-  // Returns whether `address` is only configured, and a member that was announced answers.
+  // Returns whether `address` is only configured, and its master answers at the announced one.
   bool IsSuperseded(const net::HostPort& address);
   // Waits until the next heartbeat is due. Returns false after Stop.
   bool Pause(size_t master, bool starting);
-  absl::Status Send(size_t master, const blocks::DataServerInfo& server, bool leaving,
-                    rpc::IpcClient* client);
+  absl::Status Send(size_t master, const net::HostPort& address,
+                    const blocks::DataServerInfo& server, bool leaving, rpc::IpcClient* client);
 
   const rpc::IpcClient::Options options_;
   blocks::CacheReports* const reports_;
   const std::function<blocks::DataServerInfo()> describe_;
   const OnAnswer on_answer_;
   blocks::TaskGroup threads_;
-  std::mutex mutex_;                                // guards the next two
+  std::mutex mutex_;                                // guards all below
   std::map<net::HostPort, absl::Status> statuses_;  // of those that have a thread
+  std::map<net::HostPort, uint64_t> nodes_;         // of those that have answered
   size_t next_number_ = 0;
 };
 

@@ -123,7 +123,7 @@ void Master::CreateServices() {
                                      .disk_low = disk_.low()};
   });
   facts_.find_rack = std::bind_front(&RackResolver::Find, &racks_);
-  data_servers_.emplace(driver, &facts_);
+  data_servers_.emplace(driver, &facts_, config_.self);
   OfferWebHdfs();
   imports_.emplace(driver);
   router_.emplace(

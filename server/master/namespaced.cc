@@ -31,6 +31,9 @@ absl::StatusOr<std::unique_ptr<daemon::Daemon>> StartMaster(Config config, net::
   } else if (config.place == NodeId{}) {
     return absl::FailedPreconditionError(
         Concat(config.meta_dir, " belongs to another master: a new one needs an empty directory"));
+  } else if (config.joins && config.masters.size() > 1) {
+    // Its file may have the new set already, although it was down during the change.
+    config.self = MetaDirectory::ReadFirstNumber(config.meta_dir).value_or(config.place);
   }
   JFS_ASSIGN_OR_RETURN(std::unique_ptr<Master> master, Master::Create(config, loop));
   spdlog::info(

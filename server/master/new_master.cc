@@ -26,7 +26,8 @@ absl::StatusOr<std::unique_ptr<NewMaster>> NewMaster::Create(const Config& confi
   JFS_RETURN_IF_ERROR(self->peers_->Listen({config.security.peer_bind_host, config.own_peer.port}));
   self->peers_->SetIdentity({}, {});
   spdlog::info(Concat("waits for its cluster. If this master is new, run 'jindo jfs -addMaster ",
-                      config.own_peer.ToString(), "=", config.own_client.ToString(), "'"));
+                      config.own_peer.ToString(), "=", config.own_client.ToString(),
+                      "'. If no other master is left, see docs/operating/restore.md"));
   return self;
 }
 

@@ -113,23 +113,37 @@ absl::Status NodeDriver::ListenForPeers(const Config& config) {
 // ---- The set of masters ----
 
 absl::Status NodeDriver::PrepareForPeers() {
-  if (peers_ != nullptr) return absl::OkStatus();
+  const raft::Membership& membership = node_->status().raft.membership;
+  const bool changed = membership.configuration.revision > 0;
+  if (changed && membership.members.size() > 1) return absl::OkStatus();
+  // Formation needs all masters of initial-conf, so one that refuses prevents it for good.
   JFS_ASSIGN_OR_RETURN(const Config now, hooks_.read_config());
-  if (now.joins && now.place == config_.place) return ListenForPeers(now);
+  if (now.joins && (changed || now.place == config_.place)) {
+    if (peers_ != nullptr && now.own_peer == own_peer_) return absl::OkStatus();
+    peers_.reset();
+    JFS_RETURN_IF_ERROR(ListenForPeers(now));
+    return changed ? FollowMasters(membership) : absl::OkStatus();
+  }
   const uint16_t port = own_peer_.port != 0 ? own_peer_.port : 8103;
-  return absl::FailedPreconditionError(
-      Concat("first add the line namespace.backend.raft.join=",
-             net::HostPort{own_peer_.host, port}.ToString(),
-             " to the configuration file of the running master, which needs no restart. Otherwise "
-             "it would form a second cluster if it lost its disk"));
+  return absl::FailedPreconditionError(Concat(
+      "first add the line namespace.backend.raft.join=",
+      net::HostPort{own_peer_.host, port}.ToString(),
+      " to the file of this master, and the same with its own peer address to that of each other "
+      "one. That needs no restart. Without it, emptied disks would form a second cluster"));
 }
 
 void NodeDriver::ChangeMasters(raft::ChangeRequest request, Done done) {
-  for (const MasterInfo& master : ListMasters(config_, {})) {
+  for (const MasterInfo& master : ListMasters(config_, node_->status().raft.membership)) {
     const net::HostPort& peer = master.node == config_.self ? own_peer_ : master.address;
     request.initial_addresses.push_back({peer.ToString(), master.client.ToString()});
   }
   inputs_.push_back(node::ChangeMasters{calls_.Add(std::move(done)), std::move(request)});
+}
+
+std::string NodeDriver::FindLinkFailure(NodeId peer) const {
+  if (peers_ == nullptr) return "this master has no peer port";
+  const net::PeerTransport::LaneStats lane = peers_->stats(peer, node::Lane::kControl);
+  return lane.connected ? "" : lane.failure.empty() ? "not connected yet" : lane.failure;
 }
 
 absl::Status NodeDriver::FollowMasters(const raft::Membership& membership) {
@@ -142,11 +156,8 @@ absl::Status NodeDriver::FollowMasters(const raft::Membership& membership) {
     hosts.insert(hosts.end(), {master.address.host, master.client.host});
     if (master.node != config_.self) {
       peers.push_back({master.node, master.address});
-    } else if (master.client.port != config_.rpc_port) {
-      return absl::FailedPreconditionError(
-          Concat("the cluster tells clients to find this master at ", master.client.ToString(),
-                 ", but its namespace.rpc.port is ", config_.rpc_port,
-                 ". Change that key, or add the master again with its client address"));
+    } else if (membership.members.size() > 1) {
+      JFS_RETURN_IF_ERROR(CheckOwnAddresses(master, config_, own_peer_));
     }
   }
   for (const raft::Server& server : configuration.removed) {
@@ -155,9 +166,9 @@ absl::Status NodeDriver::FollowMasters(const raft::Membership& membership) {
     if (master.node != config_.self) peers.push_back({master.node, master.address, true});
   }
   JFS_RETURN_IF_ERROR(meta_->KeepNumber(config_.self));
-  if (peers_ == nullptr) JFS_RETURN_IF_ERROR(ListenForPeers(config_));
+  if (peers_ == nullptr && own_peer_.port != 0) JFS_RETURN_IF_ERROR(ListenForPeers(config_));
   config_.security.masters->Set(std::move(hosts));
-  peers_->SetPeers(std::move(peers));
+  if (peers_ != nullptr) peers_->SetPeers(std::move(peers));
   announced_->Learn(std::move(set), /*served=*/true);
   hooks_.on_masters();
   return absl::OkStatus();

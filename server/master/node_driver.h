@@ -67,6 +67,7 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   void RenewLeases(std::vector<std::string> holders, Done done) override;
   absl::Status PrepareForPeers() override;
   void ChangeMasters(raft::ChangeRequest request, Done done) override;
+  std::string FindLinkFailure(NodeId peer) const override;
   void Deliver(node::Input input) override { inputs_.push_back(std::move(input)); }
   ns::NamespaceId NamespaceOf(uint32_t listener) const override;
   protocol::LocalState Local(ns::NamespaceId ns) const override;

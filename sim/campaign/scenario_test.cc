@@ -22,7 +22,7 @@ TEST(ScenarioTest, AnErrorNamesItsLine) {
   const std::pair<const char*, const char*> cases[] = {
       {"# nothing\n", "it is empty"},
       {"n1 tick", "line 1: begin with"},
-      {"tier raft\n\nmasters 6", "line 3: '6' is no number from 1 to 5"},
+      {"tier raft\n\nmasters 8", "line 3: '8' is no number from 1 to 7"},
       {"tier raft\nn0 tick", "'n0' is no master"},
       {"tier raft\nn1 dance", "'dance' is none of: receive"},
       {"tier raft\nn1 receive append", "'' is no master"},

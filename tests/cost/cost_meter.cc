@@ -67,7 +67,8 @@ std::string FindExcess(std::string_view method, const Cost& cost) {
   const uint64_t files = files_of.contains(method) ? files_of.at(method) : 0;
   // Two of the deepest paths may have to be read from the state, with three rows for each name.
   const uint64_t paths = 3 * std::min<uint64_t>(cost.uncached_directories, 2'000);
-  const uint64_t rows = 2'100 + paths + files * kBlocks, allocations = 100'000;
+  const uint64_t index_rows = method == "mkdirs" ? 2'000 : 0;  // of the directories that it creates
+  const uint64_t rows = 2'100 + paths + index_rows + files * kBlocks, allocations = 100'000;
   const uint64_t bytes = uint64_t{32} << 20;
   if (cost.rows > rows) return Concat(cost.rows, " rows");
   if (cost.allocations > allocations) return Concat(cost.allocations, " allocations");

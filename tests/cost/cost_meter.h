@@ -15,9 +15,9 @@ namespace jfs::cost {
 // allocations stand in for time.
 struct Cost {
   uint64_t rows = 0;  // read or written
-  uint64_t uncached_directories = 0;
   uint64_t allocations = 0;
   uint64_t bytes = 0;  // of all allocations, so an upper bound of the memory
+  uint64_t uncached_directories = 0;
 };
 
 // Returns what exceeds the bounds of docs/concepts/isolation.md, or an empty text.

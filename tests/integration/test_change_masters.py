@@ -6,6 +6,7 @@
 
 import os
 import re
+import signal
 import subprocess
 from pathlib import Path
 
@@ -75,7 +76,7 @@ def test_from_one_master_to_three_others(check, work, pool, superuser):
     check.that("the status page follows", all((HOSTS[name] in fetch(pool, "f", "/status")) == (name in "fgh") for name in HOSTS))
     wait_for("the mirror", lambda: is_synced(pool), 120)
     check.succeeds("the mirror equals the state", pool.jindo("jfs", "-metaVerify", "--conf", pool.conf(pool.leader())))
-    check.succeeds("the states are equal", pool.jindo("jfs", "-stateHash"))
+    check.succeeds("the states are equal", pool.jindo("jfs", "-stateHash", "--wait", 60))
 
     pool.kill()
     printed = re.findall(r"^(?:namespace|jfs)\.\S+=\S+$", output, re.M)
@@ -123,6 +124,10 @@ def test_refusals_abort_and_learners(check, request, work, pool, superuser):
         result = pool.jindo("jfs", *arguments)
         check.that(f"refused: {reason}", result.returncode == 1 and reason in result.text, result)
 
+    refused("first add the line", "-addMaster", pool.peers("d"))
+    pool.allow_changes()
+    refused("no host name", "-addMaster", "a&b:1")
+    refused("other hosts cannot reach", "-addMaster", "192.0.2.1:1")
     refused("twice", "-addMaster", pool.peers("dd"))
     refused("is a master already", "-addMaster", pool.peers("cd"))
     refused("there is no master", "-removeMaster", pool.peers("d"))
@@ -161,7 +166,51 @@ def test_refusals_abort_and_learners(check, request, work, pool, superuser):
         work, with_properties("<configuration></configuration>", by_name), "-mkdir", "hdfs://test/b", flags=[f"-Djdk.net.hosts.file={work}/hosts"]))
 
     pool.change("", "".join(name for name in pool.members if name != pool.leader()))
-    check.succeeds("one master is left", pool.jindo("fs", "-mkdir", "/b/c"))
+    pool.kill(last := pool.members)
+    pool.settings = mock.settings("secret", "rocksdb")
+    standalone = f"jfs.namespace.server.rpc-address={pool.clients(last)}"
+    pool.configure(last, standalone)
+    pool.start(last)
+    check.succeeds("the last master is standalone again", pool.jindo("fs", "-mkdir", "/b/c"))
+
+    pool.configure(last, standalone, pool.join_line("h"))
+    pool.settings = mock.settings("secret", "raft")
+    pool.start_new("f")
+    wait_for("the hint", lambda: "can it reach the leader" in pool.jindo("jfs", "-addMaster", pool.peers("f"), "--wait", 2).out, 60)
+    pool.jindo("jfs", "-abortMasterChange").must()
+    pool.wipe("f")
+    pool.configure(last, *pool.lists(last), pool.join_line(last))
+    pool.start("f")
+    check.prints("a wrong address of a sole master is corrected", pool.peers(last), pool.change("f"))
+
+
+def test_mistakes_and_absent_masters(check, work, pool):
+    pool.form("abc")
+    pool.allow_changes()
+    for text, address, namespace in [("its configuration says", f"{pool.peers('d')}={pool.clients('h')}", "test"),
+                                     ("its configuration says", f"{pool.peers('d').replace('127.0.0', '127.0')}={pool.clients('d')}", "test"),
+                                     ("jfs.namespaces names 'other'", pool.peers("d"), "other")]:
+        pool.configure("d", *pool.lists("abc"), pool.join_line("d"))
+        pool.conf("d").write_text(pool.conf("d").read_text().replace("namespaces=test", f"namespaces={namespace}"))
+        (work / "d.log").write_text("")
+        pool.start("d")
+        pool.jindo("jfs", "-addMaster", address, "--wait", 0)
+        check.that(f"a wrong new master ends: {text}", pool.daemons["d"].child.wait(60) == 1 and text in (work / "d.log").read_text())
+        check.that("it has no vote", HOSTS["d"][-3:] + ":" not in pool.jindo("jfs", "-abortMasterChange").must())
+        pool.wipe("d")
+
+    pool.kill()
+    for name in "abc":
+        pool.wipe(name)
+    pool.form("abc")
+    pool.allow_changes()
+    pool.kill("c")
+    pool.start_new("de")
+    pool.change("de", "ab")
+    pool.configure("c", *pool.lists("cde"), pool.join_line("c"))
+    pool.start("c")
+    pool.wait_until_whole()
+    check.succeeds("a master that has missed the first change starts with the new lists", pool.jindo("jfs", "-stateHash", "--wait", 60))
 
 
 def certify(work, name, host=None):
@@ -194,9 +243,16 @@ def test_older_release(check, option, pool):
     if not option("old"):
         pytest.skip("needs --old")
     pool.form("abc")
+    pool.allow_changes()
+    pool.configure("c", *pool.lists("abc"), "namespace.backend.raft.hostname=@HOST@")
+    pool.start_data_server("abc", Path(option("old")))
+    check.prints("an older data server", "the data server on localhost runs an older", pool.jindo("jfs", "-addMaster", pool.peers("d")))
+    pool.daemons["data"].process.send(signal.SIGTERM)
+    pool.daemons["data"].child.wait(60)
     pool.kill("c")
+    wait_for("the leader to miss c", lambda: "does not answer" in pool.jindo("jfs", "-listMasters").out, 60)
     pool.start("c", programs=Path(option("old")))
-    pool.wait_until_whole()
+    wait_for("c", lambda: pool.jindo("jfs", "-listMasters").out.count("is up to date") == 2, 60)
     pool.start_new("d")
     check.prints("an older follower", "master 3 runs an older release", pool.jindo("jfs", "-addMaster", pool.peers("d")))
     pool.jindo("jfs", "-transferLeadership", pool.peers("c")).must()

@@ -1,11 +1,14 @@
 #include "server/master/admin/master_changes.h"
 
+#include <algorithm>
 #include <string>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/base/time.h"
-#include "net/event_loop.h"
 #include "server/master/config/master_set.h"
 
 namespace jfs::master {
@@ -21,10 +24,16 @@ void Fill(const MasterInfo& master, MasterProto* out) {
   out->set_transition(static_cast<MasterProto::Transition>(master.transition));
 }
 
-std::string DescribeProgress(const raft::FollowerStatus& follower, const node::NodeStatus& status) {
+std::string DescribeProgress(const raft::FollowerStatus& follower, const node::NodeStatus& status,
+                             Micros now, const std::string& link_failure) {
   constexpr Duration kSilence = 2 * kSecond;
   constexpr uint64_t kFarBehind = 1000;
-  if (net::EventLoop::Now() > follower.last_heard + kSilence) return "does not answer";
+  if (now > follower.last_heard + kSilence || (!follower.alive && !link_failure.empty())) {
+    return Concat("does not answer (",
+                  link_failure.empty() ? "is connected; can it reach the leader's peer address?"
+                                       : link_failure,
+                  ")");
+  }
   if (follower.node == status.misconfigured) return "has another mirror in its configuration";
   if (follower.snapshotting || follower.state_lost) return "receives a snapshot";
   const uint64_t behind = status.raft.last_index - follower.match;
@@ -37,14 +46,19 @@ absl::StatusOr<net::HostPort> ParseAddress(const std::string& text) {
     return absl::InvalidArgumentError("the address of a master is too long");
   }
   JFS_ASSIGN_OR_RETURN(net::HostPort address, net::ParseHostPort(text));
+  const auto fits = [](char c) { return absl::ascii_isalnum(c) || absl::StrContains(".-_:%", c); };
+  if (!std::ranges::all_of(address.host, fits)) {
+    return absl::InvalidArgumentError(Concat("'", address.host, "' is no host name"));
+  }
   if (address.port == 0) return absl::InvalidArgumentError(Concat("'", text, "' has port 0"));
   return address;
 }
 
 }  // namespace
 
-::jfs::jindo::ListMastersResponseProto DescribeMasterSet(const Config& config,
-                                                         const node::NodeStatus& status) {
+::jfs::jindo::ListMastersResponseProto DescribeMasterSet(
+    const Config& config, const node::NodeStatus& status, Micros now,
+    absl::FunctionRef<std::string(NodeId)> link_failure) {
   const raft::Configuration& configuration = status.raft.membership.configuration;
   ::jfs::jindo::ListMastersResponseProto out;
   out.set_revision(configuration.revision);
@@ -54,7 +68,9 @@ absl::StatusOr<net::HostPort> ParseAddress(const std::string& text) {
     MasterProto* const told = out.add_masters();
     Fill(master, told);
     for (const raft::FollowerStatus& follower : status.raft.followers) {
-      if (follower.node == master.node) told->set_progress(DescribeProgress(follower, status));
+      if (follower.node == master.node) {
+        told->set_progress(DescribeProgress(follower, status, now, link_failure(master.node)));
+      }
     }
   }
   for (const raft::Server& server : configuration.removed) {

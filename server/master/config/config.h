@@ -51,8 +51,8 @@ struct Config {
   // Masters in the order of initial-conf. Without kRaft, only this one. After a change, the set is
   // in the log instead: see ListMasters.
   std::vector<net::HostPort> masters;
-  NodeId place =
-      NodeId(1);            // of this master in that list, from 1; NodeId{}: it joins, and has none
+  // Of this master in that list, from 1. NodeId{}: it joins, and has none.
+  NodeId place = NodeId(1);
   NodeId self = NodeId(1);  // its place, unless the meta directory or the cluster says otherwise
   bool joins = false;       // it never forms a cluster
   net::HostPort own_peer;   // the port is 0 if it cannot have peers

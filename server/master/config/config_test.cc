@@ -150,7 +150,7 @@ TEST(Config, ThreeMastersAsInTheManual) {
   EXPECT_EQ(config->backend, Backend::kRaft);
   ASSERT_EQ(config->masters.size(), 3u);
   EXPECT_EQ(config->self, NodeId(2));
-  EXPECT_EQ(config->peer_port(), 8103);
+  EXPECT_EQ(config->own_peer.port, 8103);
   EXPECT_EQ(config->rpc_port, 8101);
   EXPECT_EQ(config->http_port, 8104);
   EXPECT_EQ(config->meta_dir, "/data");

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "core/base/concat.h"
 #include "server/master/config/storage_options.h"
 
 namespace jfs::master {
@@ -19,6 +20,10 @@ std::vector<MasterInfo> ListMasters(const Config& config, const raft::Membership
   for (const raft::Server& server : membership.configuration.servers) {
     out.push_back(ToMasterInfo(server));
   }
+  if (out.size() == 1 && out[0].node == config.self && out[0].address != config.own_peer) {
+    if (config.own_peer.port != 0) out[0].address = config.own_peer;
+    out[0].client = config.own_client;
+  }
   if (!out.empty()) return out;
   if (config.self != config.place || config.backend != Backend::kRaft) {
     return {{config.self, config.shown_address(), config.own_client}};
@@ -31,6 +36,22 @@ std::vector<MasterInfo> ListMasters(const Config& config, const raft::Membership
                        : config.rpc_addresses[i]});
   }
   return out;
+}
+
+absl::Status CheckOwnAddresses(const MasterInfo& self, const Config& config,
+                               const net::HostPort& own_peer) {
+  // The file of a master that has proven itself may call its host by another name.
+  const bool is_new = !self.voter && self.transition != raft::Transition::kNone &&
+                      self.transition != raft::Transition::kLeaves;
+  if (self.address == own_peer && self.client.port == config.rpc_port &&
+      (!is_new || self.client == config.own_client)) {
+    return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(Concat(
+      "the cluster knows this master as ", self.address.ToString(), "=", self.client.ToString(),
+      ", but its configuration says ", own_peer.ToString(), "=", config.own_client.ToString(),
+      ". Correct the configuration, or abort the change, empty namespace.meta-dir, and add this "
+      "master again"));
 }
 
 net::PeerTransport::Options MakePeerOptions(const Config& config) {

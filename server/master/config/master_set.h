@@ -3,6 +3,8 @@
 
 #include <vector>
 
+#include "absl/status/status.h"
+
 #include "core/raft/types.h"
 #include "net/peer/peer_transport.h"
 #include "server/master/config/config.h"
@@ -19,8 +21,14 @@ struct MasterInfo {
 
 MasterInfo ToMasterInfo(const raft::Server& server);
 // Returns the members by number: those of the log, or of the configuration until the set is first
-// changed. A new master that has not heard of its cluster yet knows only itself.
+// changed. A sole member has the addresses of its configuration, which may be new. A new master
+// that has not heard of its cluster yet knows only itself.
 std::vector<MasterInfo> ListMasters(const Config& config, const raft::Membership& membership);
+
+// FailedPrecondition if the set has other addresses for this master than its configuration, so that
+// peers or clients would not find it. `own_peer` is where it listens.
+absl::Status CheckOwnAddresses(const MasterInfo& self, const Config& config,
+                               const net::HostPort& own_peer);
 
 // Returns the options of this master's peer port, without peers.
 net::PeerTransport::Options MakePeerOptions(const Config& config);

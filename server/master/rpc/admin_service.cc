@@ -9,6 +9,9 @@
 
 #include "core/base/concat.h"
 #include "core/blocks/block_token.h"
+#include "core/ns/feature_level.h"
+#include "net/event_loop.h"
+#include "net/host_list.h"
 #include "server/master/admin/garbage.h"
 #include "server/master/admin/master_changes.h"
 #include "server/master/admin/mirrored_rows.h"
@@ -241,8 +244,31 @@ void AdminService::ListMasters(RpcCall& call) {
   node_->RenewLeases(
       {}, [this, responder = std::move(call.responder)](const node::ClientReply& reply) mutable {
         if (responder.RefuseIfFailed(reply, protocol::Category::kRead)) return;
-        responder.Succeed(DescribeMasterSet(*config_, node_->status()).SerializeAsString());
+        const auto link_failure = [this](NodeId peer) { return node_->FindLinkFailure(peer); };
+        responder.Succeed(
+            DescribeMasterSet(*config_, node_->status(), net::EventLoop::Now(), link_failure)
+                .SerializeAsString());
       });
+}
+
+absl::Status AdminService::CheckAdditions(const raft::ChangeRequest& request) const {
+  for (const blocks::DataServerInfo& server : facts_->block_manager.servers().live()) {
+    if (server.feature_level >= ns::kMembershipFeatureLevel) continue;
+    return absl::FailedPreconditionError(
+        Concat("the data server on ", server.host_name,
+               " runs an older release, which would not find new masters: upgrade it first"));
+  }
+  const auto is_remote = [](const raft::Address& added) {
+    return !net::NamesLoopback(ToMasterInfo({.address = added}).client.host);
+  };
+  for (const MasterInfo& master : master::ListMasters(*config_, node_->status().raft.membership)) {
+    if (!net::NamesLoopback(master.client.host) || std::ranges::none_of(request.add, is_remote))
+      continue;
+    return absl::FailedPreconditionError(Concat(
+        "other hosts cannot reach master ", master.node.value, " at ", master.client.ToString(),
+        ": write its host name in jfs.namespace.server.rpc-address, and restart it"));
+  }
+  return absl::OkStatus();
 }
 
 void AdminService::ChangeMasters(RpcCall& call) {
@@ -250,7 +276,9 @@ void AdminService::ChangeMasters(RpcCall& call) {
   if (!call.Parse(&in) || !RequireRaft(call)) return;
   if (!call.RequireServing(*node_, protocol::Category::kWrite)) return;
   absl::StatusOr<raft::ChangeRequest> request = ReadChangeRequest(in, config_->rpc_port);
-  const absl::Status possible = request.ok() ? node_->PrepareForPeers() : request.status();
+  absl::Status possible = request.status();
+  if (possible.ok() && !request->add.empty()) possible = CheckAdditions(*request);
+  if (possible.ok()) possible = node_->PrepareForPeers();
   if (!possible.ok()) return call.responder.Refuse(possible);
   call.Audit(/*allowed=*/true);
   node_->ChangeMasters(*std::move(request), [responder = std::move(call.responder)](

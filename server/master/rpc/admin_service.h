@@ -61,6 +61,8 @@ class AdminService {
 
   // Submits a command. `answer` makes the response to its result.
   void Replicate(RpcCall& call, ns::Operation operation, decltype(protocol::Plan::answer) answer);
+  // Checks that data servers and clients would find all masters afterwards.
+  absl::Status CheckAdditions(const raft::ChangeRequest& request) const;
   // These refuse the call if they return false.
   bool RequireState(RpcCall& call) const;
   bool RequireRaft(RpcCall& call) const;

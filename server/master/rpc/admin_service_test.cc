@@ -41,7 +41,7 @@ TEST_F(AdminServiceTest, AdministrationOverTheJindoProtocol) {
   transfer.set_address("bad:1");
   root->Submit(kJindoProtocol, "transferLeadership", transfer);
   ASSERT_TRUE(Result(root.get()));
-  EXPECT_EQ(results_[0].error->message, "'bad:1' is not in namespace.backend.raft.initial-conf");
+  EXPECT_EQ(results_[0].error->message, "'bad:1' is not in the set of masters");
   results_.clear();
   ExpectSuperusersOnly("transferLeadership", ::jfs::jindo::TransferLeadershipRequestProto());
   EXPECT_FALSE(node_.successor.has_value());

@@ -79,6 +79,7 @@ void DataServerService::Heartbeat(RpcCall& call) {
   } else {
     if (server->address.empty()) server->address = call.caller.address;
     server->rack = facts_->find_rack(server->address, server->host_name);
+    server->feature_level = in.featurelevel();
     server->reported = os::WallNow();
     if (const auto seen =
             node_->serving() ? manager.FindRollback(*server, *node_->state()) : std::nullopt) {
@@ -91,6 +92,7 @@ void DataServerService::Heartbeat(RpcCall& call) {
     }
   }
   ::jfs::jindo::ReportDataServerResponseProto out;
+  out.set_node(self_.value);
   out.set_cacheaccepted(!in.leaving() &&
                         manager.caches().Apply(in.id(), net::jindo::CacheReportOf(in)));
   if (facts_->security.has_value()) AddBlockKeys(facts_->security->block_keys, now, &out);

@@ -20,7 +20,8 @@ namespace jfs::master {
 class DataServerService {
  public:
   // Both must outlive the service.
-  DataServerService(NodeClient* node, protocol::ServiceFacts* facts) : node_(node), facts_(facts) {}
+  DataServerService(NodeClient* node, protocol::ServiceFacts* facts, NodeId self = {})
+      : node_(node), facts_(facts), self_(self) {}
   // From now on, the answers to heartbeats have these settings.
   void OfferWebHdfs(::jfs::jindo::WebHdfsProto settings) { webhdfs_ = std::move(settings); }
 
@@ -39,6 +40,7 @@ class DataServerService {
 
   NodeClient* const node_;
   protocol::ServiceFacts* const facts_;
+  const NodeId self_;
   std::optional<::jfs::jindo::WebHdfsProto> webhdfs_;
 };
 

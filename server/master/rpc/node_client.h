@@ -42,10 +42,13 @@ class NodeClient {
   virtual void Submit(ns::Command command, CallContext context, Done done) = 0;
   virtual void Submit(ns::ReadRequest read, ns::Position seen, CallContext context, Done done) = 0;
   virtual void RenewLeases(std::vector<std::string> holders, Done done) = 0;
-  // Opens the peer port of a single master. The error says what the operator must do first.
+  // Checks that this master will not form another cluster, and opens its peer port. The error says
+  // what the operator must do first.
   virtual absl::Status PrepareForPeers() = 0;
   // Fills in request.initial_addresses. REQUIRES: PrepareForPeers has succeeded.
   virtual void ChangeMasters(raft::ChangeRequest request, Done done) = 0;
+  // Returns why there is no connection to a master, or an empty text if there is one.
+  virtual std::string FindLinkFailure(NodeId peer) const = 0;
   // Gives the node an input that has no reply, with its next step.
   virtual void Deliver(node::Input input) = 0;
 

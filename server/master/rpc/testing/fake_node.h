@@ -27,6 +27,7 @@ class FakeNode : public NodeClient {
   }
   absl::Status PrepareForPeers() override { return absl::UnimplementedError("no peers"); }
   void ChangeMasters(raft::ChangeRequest, Done) override {}
+  std::string FindLinkFailure(NodeId) const override { return ""; }
   void Deliver(node::Input input) override {
     if (const auto* order = std::get_if<node::TransferLeadership>(&input)) successor = order->to;
   }
