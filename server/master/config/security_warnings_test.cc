@@ -67,9 +67,9 @@ TEST(SecurityConfig, TrustsThisMachineAndTheMasters) {
   for (const net::HostList& list : {security.callers.superuser_hosts, security.peer_hosts}) {
     EXPECT_TRUE(list.local);
     EXPECT_FALSE(list.everybody);
-    EXPECT_THAT(list.names, ElementsAre("one", "two"));
-    EXPECT_EQ(list.networks.size(), 1u);
+    EXPECT_EQ(list.masters, security.masters);
   }
+  EXPECT_THAT(security.masters->hosts(), testing::IsSupersetOf({"one", "two"}));
 }
 
 TEST(SecurityConfig, ErrorsNameTheKey) {
