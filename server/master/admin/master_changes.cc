@@ -14,14 +14,12 @@
 namespace jfs::master {
 namespace {
 
-using ::jfs::jindo::MasterProto;
-
-void Fill(const MasterInfo& master, MasterProto* out) {
+void Fill(const MasterInfo& master, ::jfs::jindo::MasterProto* out) {
   out->set_node(master.node.value);
   out->set_address(master.address.ToString());
   out->set_clientaddress(master.client.ToString());
   out->set_voter(master.voter);
-  out->set_transition(static_cast<MasterProto::Transition>(master.transition));
+  out->set_transition(static_cast<::jfs::jindo::MasterProto::Transition>(master.transition));
 }
 
 std::string DescribeProgress(const raft::FollowerStatus& follower, const node::NodeStatus& status,
@@ -65,7 +63,7 @@ absl::StatusOr<net::HostPort> ParseAddress(const std::string& text) {
   out.set_leader(config.self.value);
   out.set_namespace_(config.namespaces.front().name);
   for (const MasterInfo& master : ListMasters(config, status.raft.membership)) {
-    MasterProto* const told = out.add_masters();
+    ::jfs::jindo::MasterProto* const told = out.add_masters();
     Fill(master, told);
     for (const raft::FollowerStatus& follower : status.raft.followers) {
       if (follower.node == master.node) {
