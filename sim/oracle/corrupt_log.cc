@@ -60,10 +60,10 @@ std::string DamageLogFiles(VirtualDisk::Files* files, const VirtualDisk::Files& 
   return Concat("damage ", kind, " to ", name, " at ", at);
 }
 
-// Returns whether the end of the log after `kept` has vanished: nothing shows that it was ever
-// written. Only a later batch or segment would prove that.
-bool EndHasVanished(VirtualDisk::Files intact, const VirtualDisk::Files& damaged,
-                    const log::Options& options, uint64_t kept) {
+// Returns whether the newest segment has vanished: nothing shows that it was ever in use. Only a
+// later segment would prove that.
+bool NewestHasVanished(VirtualDisk::Files intact, const VirtualDisk::Files& damaged,
+                       const log::Options& options) {
   const auto newest = std::find_if(intact.rbegin(), intact.rend(), [](const auto& file) {
     return log::ParseSegmentFileName(file.first).has_value();
   });
@@ -74,17 +74,25 @@ bool EndHasVanished(VirtualDisk::Files intact, const VirtualDisk::Files& damaged
     return found->second.size() > block * bytes &&
            found->second.compare(block * bytes, bytes, newest->second, block * bytes, bytes) == 0;
   };
-  if (has_block(0)) {
-    newest->second = found->second;
-    const absl::StatusOr<log::RecoveredLog> rest = RecoverFiles(intact, options);
-    return rest.ok() && !rest->corrupt && rest->base.index + rest->entries.size() <= kept;
-  }
+  if (has_block(0)) return false;
   if (!has_block(1)) return true;
   // Block 1 shows nothing if it has no batch.
   const size_t entries = RecoverFiles(intact, options)->entries.size();
   newest->second.replace(0, 2 * bytes, 2 * bytes, '\0');
   const absl::StatusOr<log::RecoveredLog> without = RecoverFiles(intact, options);
   return without.ok() && without->entries.size() == entries;
+}
+
+// Returns whether the damage to one file alone erases the end of the log after `kept` without a
+// trace, as if it had never been written.
+bool EndHasVanished(const VirtualDisk::Files& intact, const VirtualDisk::Files& damaged,
+                    const log::Options& options, uint64_t kept) {
+  return std::ranges::any_of(damaged, [&](const auto& file) {
+    VirtualDisk::Files files = intact;
+    files[file.first] = file.second;
+    const absl::StatusOr<log::RecoveredLog> log = RecoverFiles(files, options);
+    return log.ok() && !log->corrupt && log->base.index + log->entries.size() <= kept;
+  });
 }
 
 }  // namespace
@@ -119,7 +127,8 @@ void TryCorruptLog(const VirtualDisk::Files& original, const VirtualDisk::Files&
   const uint64_t last = intact.base.index + intact.entries.size();
   const uint64_t kept =
       std::max(log->base.index + log->entries.size(), state ? state->at.index.value : 0);
-  if (kept < last && !log->torn_tail && !EndHasVanished(original, files, written_with, kept)) {
+  if (kept < last && !log->torn_tail && !NewestHasVanished(original, files, written_with) &&
+      !EndHasVanished(original, files, written_with, kept)) {
     Violate("corruption", Concat("after ", what, "a master that has lost entries goes on voting"));
   }
 }
