@@ -255,5 +255,5 @@ def test_older_release(check, option, pool):
     wait_for("c", lambda: pool.jindo("jfs", "-listMasters").out.count("is up to date") == 2, 60)
     pool.start_new("d")
     check.prints("an older follower", "master 3 runs an older release", pool.jindo("jfs", "-addMaster", pool.peers("d")))
-    pool.jindo("jfs", "-transferLeadership", pool.peers("c")).must()
+    wait_for("c to lead", lambda: pool.jindo("jfs", "-transferLeadership", pool.peers("c")).ok, 60)
     check.prints("an older leader", "the leader runs an older release", pool.jindo("jfs", "-addMaster", pool.peers("d")))
