@@ -41,4 +41,5 @@ def test_locality(check, work, cluster):
             wait_for("three copies", lambda: len(holders()) == 3)
             check.that("the other replicas are in the other rack", holders() == [0, 2, 3], holders())
             wait_for("the cache reports", lambda: locations(hosts[3], "/three") == [3, 2, 0])
-            check.that("a host without a copy reads in its rack", locations(hosts[1], "/three")[0] == 0)
+            # The order above can also arise before all reports have arrived.
+            check.that("a host without a copy reads in its rack", wait_for("its rack", lambda: locations(hosts[1], "/three")[0] == 0, 60))
