@@ -4,8 +4,8 @@
 #include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/block_reader.h"
+#include "core/blocks/file_locator.h"
 #include "core/blocks/packet.h"
-#include "core/ns/server_list.h"
 #include "sim/blocks/content_writer.h"
 #include "sim/oracle/violation.h"
 
@@ -58,19 +58,19 @@ void ContentReader::ReadSomething(uint64_t call, uint64_t own_files) {
   const ns::Query locate = ns::GetBlockLocations{ContentPath(&dice_, own_files)};
   const auto answer = site_->masters->Ask([&](auto&) { return MasterGroup::Plan(locate); });
   const auto located = MasterGroup::ValueOf<ns::BlockLocations>(answer);
-  if (!located.ok() || !located->last_block.has_value()) return;
-  const bool open =
-      located->under_construction && !located->last_block_complete && !answer->reply.server.empty();
-  block_ = open || located->blocks.empty()
-               ? *located->last_block
-               : located->blocks[dice_.Between(0, located->blocks.size() - 1)];
-  token_ = answer->manager->MakeToken(1, located->file_id, block_, open, located->policy);
-  const blocks::DataServerRegistry& registry = answer->manager->servers();
+  if (!located.ok()) return;
+  const blocks::LocatedFile file =
+      blocks::LocateFile(*answer->manager, 1, *located, answer->reply.server, {});
+  if (!file.last.has_value()) return;
+  const bool open = !file.last_complete && !answer->reply.server.empty();
+  const blocks::LocatedBlock& chosen = open || file.blocks.empty()
+                                           ? *file.last
+                                           : file.blocks[dice_.Between(0, file.blocks.size() - 1)];
+  block_ = chosen.block;
+  token_ = chosen.token;
   std::vector<std::string> servers;
-  for (const auto* server : open ? registry.FindReady(ns::ServersIn(answer->reply.server))
-                                 : answer->manager->Locate(block_, {})) {
-    servers.push_back(server->id);
-  }
+  servers.reserve(chosen.servers.size());
+  for (const auto* server : chosen.servers) servers.push_back(server->id);
   if (servers.empty()) return;
   // Clients prefer a server near to them.
   std::swap(servers.front(), servers[dice_.Between(0, servers.size() - 1)]);

@@ -1,33 +1,14 @@
 // Blocks in answers: who has them, and what data servers must know about them.
 
-#include <algorithm>
-
 #include "core/base/concat.h"
 #include "core/blocks/block_token.h"
-#include "core/ns/server_list.h"
+#include "core/blocks/file_locator.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {
 namespace {
 
 using namespace ::hadoop::hdfs;  // NOLINT: many message names of one package
-
-void AddReaders(const ServiceFacts& facts, const ns::Block& block,
-                const blocks::NetworkPlace& reader, bool listing, LocatedBlockProto* out) {
-  if (!block.object.exists() || block.bytes == 0) return;
-  for (const blocks::DataServerInfo* server :
-       facts.block_manager.Locate(block, reader, /*for_scheduler=*/listing))
-    AddLocation(*server, out);
-}
-
-// Only its writers have all bytes of an open block.
-void AddReadyWriters(const ServiceFacts& facts, std::string_view writers,
-                     const blocks::NetworkPlace& reader, LocatedBlockProto* out) {
-  auto servers = facts.block_manager.servers().FindReady(ns::ServersIn(std::string(writers)));
-  std::ranges::stable_sort(servers, {},
-                           [&](const auto* server) { return server->DistanceTo(reader); });
-  for (const blocks::DataServerInfo* server : servers) AddLocation(*server, out);
-}
 
 void FillBlock(const ServiceFacts& facts, const ns::Block& in, uint64_t offset,
                const blocks::BlockToken& token, LocatedBlockProto* out) {
@@ -84,41 +65,17 @@ void AddLocation(const blocks::DataServerInfo& server, LocatedBlockProto* out) {
 
 void FillLocations(const ServiceFacts& facts, const Plan& plan, const ns::BlockLocations& in,
                    std::optional<std::string_view> writer, LocatedBlocksProto* out) {
-  const ns::Block last = in.last_block.value_or(ns::Block());
-  const bool open = in.under_construction && !in.last_block_complete;
-  // All of the last block is stored, and its writer has not gone on yet. Readers need not ask a
-  // data server for its length.
-  const bool stored = open && writer == "" && last.object.exists();
-  const bool complete = in.last_block.has_value() && (!open || stored);
-  const uint64_t length = in.file_length + (stored ? last.bytes : 0);
-  const blocks::NetworkPlace reader = PlaceOfCaller(facts, plan);
-  const auto fill = [&](const ns::Block& block, uint64_t offset, LocatedBlockProto* located) {
-    const bool is_last = in.last_block.has_value() && block.id == last.id;
-    const bool written = is_last && !complete;
-    // In `in.blocks`, an open block need not have the length that the namespace has recorded.
-    FillBlock(facts, block, offset,
-              facts.block_manager.MakeToken(plan.ns, in.file_id, is_last ? last : block, written,
-                                            in.policy),
-              located);
-    if (!written) return AddReaders(facts, block, reader, /*listing=*/!writer.has_value(), located);
-    AddReadyWriters(facts, writer.value_or(""), reader, located);
+  const blocks::LocatedFile file =
+      blocks::LocateFile(facts.block_manager, plan.ns, in, writer, PlaceOfCaller(facts, plan));
+  const auto fill = [&](const blocks::LocatedBlock& located, LocatedBlockProto* to) {
+    FillBlock(facts, located.block, located.offset, located.token, to);
+    for (const blocks::DataServerInfo* server : located.servers) AddLocation(*server, to);
   };
-  uint64_t offset = in.first_offset;
-  for (const ns::Block& block : in.blocks) {
-    fill(block, offset, out->add_blocks());
-    offset += block.bytes;
-  }
-  if (in.last_block.has_value()) {
-    fill(last, complete ? length - last.bytes : length, out->mutable_lastblock());
-    // Java takes a block without locations and bytes for empty, and would read a shorter file.
-    if (open && !writer.value_or("").empty() && out->lastblock().locs().empty() &&
-        last.bytes == 0) {
-      out->mutable_lastblock()->mutable_b()->set_numbytes(1);
-    }
-  }
-  out->set_filelength(length);  // without a last block that is being written
+  for (const blocks::LocatedBlock& located : file.blocks) fill(located, out->add_blocks());
+  if (file.last.has_value()) fill(*file.last, out->mutable_lastblock());
+  out->set_filelength(file.length);
   out->set_underconstruction(in.under_construction);
-  out->set_islastblockcomplete(complete);
+  out->set_islastblockcomplete(file.last_complete);
 }
 
 void GrantAccess(const ServiceFacts& facts, uint64_t block, bool writes,

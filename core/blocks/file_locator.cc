@@ -1,0 +1,60 @@
+#include "core/blocks/file_locator.h"
+
+#include <algorithm>
+#include <string>
+
+#include "core/ns/server_list.h"
+
+namespace jfs::blocks {
+namespace {
+
+// Only its writers have all bytes of an open block.
+std::vector<const DataServerInfo*> FindReadyWriters(const BlockManager& manager,
+                                                    std::string_view writers,
+                                                    const NetworkPlace& reader) {
+  auto servers = manager.servers().FindReady(ns::ServersIn(std::string(writers)));
+  std::ranges::stable_sort(servers, {},
+                           [&](const auto* server) { return server->DistanceTo(reader); });
+  return servers;
+}
+
+}  // namespace
+
+LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
+                       const ns::BlockLocations& file, std::optional<std::string_view> writers,
+                       const NetworkPlace& reader) {
+  const ns::Block last = file.last_block.value_or(ns::Block());
+  const bool open = file.under_construction && !file.last_block_complete;
+  // All of the last block is stored, and its writer has not gone on yet.
+  const bool stored = open && writers == "" && last.object.exists();
+  LocatedFile out{.last_complete = file.last_block.has_value() && (!open || stored),
+                  .length = file.file_length + (stored ? last.bytes : 0)};
+  const auto locate = [&](const ns::Block& block, uint64_t offset) {
+    const bool is_last = file.last_block.has_value() && block.id == last.id;
+    const bool written = is_last && !out.last_complete;
+    // In `file.blocks`, an open block need not have the length that the namespace has recorded.
+    LocatedBlock located{
+        block, offset,
+        manager.MakeToken(ns, file.file_id, is_last ? last : block, written, file.policy)};
+    if (written) {
+      located.servers = FindReadyWriters(manager, writers.value_or(""), reader);
+    } else if (block.object.exists() && block.bytes > 0) {
+      located.servers = manager.Locate(block, reader, /*for_scheduler=*/!writers.has_value());
+    }
+    return located;
+  };
+  uint64_t offset = file.first_offset;
+  for (const ns::Block& block : file.blocks) {
+    out.blocks.push_back(locate(block, offset));
+    offset += block.bytes;
+  }
+  if (!file.last_block.has_value()) return out;
+  out.last = locate(last, out.last_complete ? out.length - last.bytes : out.length);
+  // Java takes a block without locations and bytes for empty, and would read a shorter file.
+  if (open && !writers.value_or("").empty() && out.last->servers.empty() && last.bytes == 0) {
+    out.last->block.bytes = 1;
+  }
+  return out;
+}
+
+}  // namespace jfs::blocks
