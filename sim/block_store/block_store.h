@@ -53,6 +53,10 @@ class BlockStore {
   // Returns an object at once, or nothing if there is none. One bit can be wrong.
   std::optional<std::string> Read(DecisionKey who, const std::string& name) const;
 
+  const std::string& uri() const { return uri_; }
+  // An operator moves all objects to another address.
+  void MoveTo(std::string uri) { uri_ = std::move(uri); }
+
   // All objects, for oracles.
   const std::map<std::string, std::string>& objects() const { return objects_; }
   // Returns the first object whose name ends so, or null.
@@ -67,6 +71,7 @@ class BlockStore {
   World* world_;
   Probes* probes_;
   BlockStoreOptions options_;
+  std::string uri_ = "s3://simulated/";
   std::map<std::string, std::string> objects_;
   std::set<std::string> deleted_;  // all names that ever were
 };

@@ -149,8 +149,9 @@ void DataServer::Main() {
   if (site_->cache_bytes > 0) caches.push_back({&cache_disk(), site_->cache_bytes, 1, 0.5});
   while (node_ == nullptr) {
     auto opened = blocks::DataNode::Open(
-        this, {&disk_}, this, {{site_->namespace_name, kStoreUri, store, !caches.empty()}},
-        site_->options, caches);
+        this, {&disk_}, this,
+        {{site_->namespace_name, site_->store->uri(), store, !caches.empty()}}, site_->options,
+        caches);
     if (absl::IsDataLoss(opened.status())) Violate("stopped", MessageOf(opened.status()));
     node_ = std::move(opened).value_or(nullptr);
     if (node_ == nullptr) Sleep(kSecond);

@@ -16,8 +16,6 @@
 
 namespace jfs::sim {
 
-inline constexpr char kStoreUri[] = "s3://simulated/";
-
 // The block store, as the threads of one data server use it.
 class StoreClient final : public blocks::ObjectStore {
  public:
@@ -35,7 +33,7 @@ class StoreClient final : public blocks::ObjectStore {
   std::vector<absl::Status> Delete(std::span<const std::string> names) override;
   absl::Status List(const std::string& prefix,
                     absl::FunctionRef<void(const std::string&, uint64_t)> found) override;
-  bool IsAt(std::string_view uri) const override { return uri == kStoreUri; }
+  bool IsAt(std::string_view uri) const override { return uri == store_->uri(); }
 
  private:
   class FileUpload;

@@ -48,6 +48,7 @@ std::string Encode(const Record& record) {
   out.U64(result.acknowledged);
   out.U64(result.fingerprint);
   out.U64(record.run_micros);
+  for (const std::string& pair : result.probes.pairs()) out.Bytes(pair);
   return bytes;
 }
 
@@ -63,6 +64,7 @@ Record DecodeRecord(const std::string& bytes) {
   result.acknowledged = in.U64();
   result.fingerprint = in.U64();
   record.run_micros = in.U64();
+  while (in.ok() && !in.rest().empty()) result.probes.HitPair(std::string(in.Bytes()));
   return record;
 }
 
@@ -187,6 +189,9 @@ int ReportCampaign(const CampaignOptions& options, const CampaignResult& result,
     if (!expected && result.probes.count(probe) == 0) continue;
     out << absl::StreamFormat("%14d  %s\n", result.probes.count(probe), text);
     if (result.probes.count(probe) == 0) never.push_back(text);
+  }
+  if (const size_t pairs = result.probes.pairs().size(); pairs > 0) {
+    out << absl::StreamFormat("%14d  different pairs of consecutive procedures\n", pairs);
   }
   const double run_seconds = static_cast<double>(result.run_micros) / 1e6;
   out << absl::StreamFormat(

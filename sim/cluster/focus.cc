@@ -143,6 +143,14 @@ void FitToPipeline(Random& random, RunConfig& config) {
   config.blocks.outage_slot = kSecond / 4;
 }
 
+// The operator's record knows the outcome of every call, so only its power cuts may do damage.
+void FitToOperator(RunConfig& config) {
+  FaultSet others = FaultSet::All();
+  others.Remove(FaultKind::kDiskTorn);
+  others.Remove(FaultKind::kStateLoss);
+  config.faults = config.faults.Without(others);
+}
+
 constexpr std::array kFocuses = {
     std::pair("snapshots", &FocusOnSnapshots), std::pair("leases", &FocusOnLeases),
     std::pair("contents", &FocusOnContents), std::pair("backfills", &FocusOnBackfills),
@@ -154,6 +162,7 @@ void FitToTier(Tier tier, uint64_t draw, RunConfig* config) {
   Random random(draw);
   if (tier == Tier::kMirror || tier == Tier::kSlots) FitToMirror(random, *config);
   if (tier == Tier::kJournal) FitToJournal(random, *config);
+  if (tier == Tier::kOperator) FitToOperator(*config);
   if (tier == Tier::kPipeline) FitToPipeline(random, *config);
 }
 

@@ -125,9 +125,11 @@ void Process::Rescue() {
       node::ReadAppliedRow(state_.store());
   CHECK(state.ok()) << state.status();
   const uint64_t skip =
-      world_->Between(Stream::kNodeSeed, DecisionKey::Of(id_.value, run_, 3), 0, 1'000'000);
-  node::Founder founder(options_.config.log, *state,
-                        {.caller = options_.config.self, .skip = skip});
+      world_->Between(Stream::kNodeSeed, DecisionKey::Of(id_.value, run_, 3, options_.generation),
+                      0, ns::kMostSkipped);
+  log::Options log = options_.config.log;
+  log.identity.incarnation = Incarnation(skip | 1);  // for a disk that has only a state
+  node::Founder founder(log, *state, {.caller = options_.config.self, .skip = skip});
   VirtualDisk::Files files = disk_.files();
   node::Founder::Output out = founder.Start();
   std::deque<log::DiskRequest> requests;

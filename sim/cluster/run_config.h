@@ -40,10 +40,11 @@ enum class Tier : uint8_t {
   kBucket,
   kSlots,      // as kMirror, in a bucket
   kRetention,  // whole clusters with a mirror in a bucket
+  kOperator,   // several clusters, and an operator who follows the manual
 };
-inline constexpr std::array<std::string_view, 11> kTierNames = {
+inline constexpr std::array<std::string_view, 12> kTierNames = {
     "raft",    "cluster",  "ots",    "mixed", "namespace", "mirror",
-    "journal", "pipeline", "bucket", "slots", "retention"};
+    "journal", "pipeline", "bucket", "slots", "retention", "operator"};
 constexpr std::string_view NameOf(Tier tier) { return kTierNames[static_cast<size_t>(tier)]; }
 
 // What the caller decides about a run. Everything else follows from the seed.

@@ -23,6 +23,7 @@
 #include "sim/mirror_store/slot_oracles.h"
 #include "sim/mirror_tier/mirror_run.h"
 #include "sim/namespace_tier/namespace_run.h"
+#include "sim/operator_tier/operator.h"
 #include "sim/oracle/seal_oracle.h"
 #include "sim/oracle/search_checker.h"
 #include "sim/run/check_recovery.h"
@@ -681,6 +682,7 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
     if (options.part == Tier::kMirror || options.part == Tier::kSlots)
       RunMirrorTier(&world, &result.probes, config);
     if (options.part == Tier::kBucket) RunBucketTier(&world, config);
+    if (options.part == Tier::kOperator) RunOperatorTier(&world, &result.probes, options.bugs);
     if (options.part == Tier::kPipeline) RunPipelineTier(&world, &result.probes, config);
   });
   result.fingerprint = world.fingerprint();

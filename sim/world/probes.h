@@ -3,7 +3,10 @@
 
 #include <array>
 #include <cstdint>
+#include <set>
+#include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace jfs::sim {
@@ -229,13 +232,18 @@ class Probes {
   uint64_t count(Probe probe) const { return counts_[static_cast<size_t>(probe)]; }
   void Add(const Probes& other) {
     for (size_t i = 0; i < counts_.size(); ++i) counts_[i] += other.counts_[i];
+    pairs_.insert(other.pairs_.begin(), other.pairs_.end());
   }
+  // The pairs of an operator's procedures that have followed each other, by name.
+  void HitPair(std::string pair) { pairs_.insert(std::move(pair)); }
+  const std::set<std::string>& pairs() const { return pairs_; }
   std::array<uint64_t, kProbes>& counts() { return counts_; }
   const std::array<uint64_t, kProbes>& counts() const { return counts_; }
 
  private:
   std::array<uint64_t, kProbes> counts_{};
   std::vector<Probe> first_hits_;
+  std::set<std::string> pairs_;
 };
 
 }  // namespace jfs::sim

@@ -1,0 +1,69 @@
+#ifndef SIM_OPERATOR_TIER_DEPLOYMENT_H_
+#define SIM_OPERATOR_TIER_DEPLOYMENT_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "sim/blocks/cluster_masters.h"
+#include "sim/blocks/master_group.h"
+#include "sim/cluster/process.h"
+#include "sim/mirror_store/mirror_service.h"
+#include "sim/world/threads.h"
+
+namespace jfs::sim {
+
+// The masters of one cluster, as an operator installs them: each is a node::Node with its log and
+// state on simulated disks. Unlike a Cluster it has no oracles, so it can begin with any state, and
+// any number of them can run at once. It must outlive the events of its world.
+class Deployment final : public MasterGroup, private ProcessHost {
+ public:
+  // `number` is unique in the run. The masters do not run yet.
+  Deployment(World* world, Probes* probes, uint64_t number, uint64_t masters, PlantedBugs bugs);
+
+  // Returns the true time, which all clocks show until they are stepped.
+  static WallMillis TrueTime(const World& world);
+
+  // Edits the configuration files, for the next start. `service` may be null.
+  void Configure(const node::MirrorConfig& mirror, MirrorService* service);
+  // Starts the masters that do not run.
+  void Start() override;
+  void CutPower();
+  // While the link is down, no request reaches the mirror.
+  void SetMirrorLink(bool up) { mirror_link_ = up; }
+
+  // Returns the master that serves clients, or null.
+  Process* leader() const;
+  const std::vector<std::unique_ptr<Process>>& masters() const { return masters_; }
+
+  absl::StatusOr<Answer> Ask(Planner plan) override;
+  void Heartbeat(const blocks::DataServerInfo& server) override;
+  void Watch(Watcher /*watcher*/) override {}
+  // These REQUIRE a leader.
+  const ns::Namespace& state() const override { return *leader()->node().state(); }
+  const kv::MemoryStore::Map& rows() const override { return leader()->state().store().contents(); }
+  ns::Reply Query(ns::Query query) const override;
+
+ private:
+  void SendToPeer(NodeId from, node::SendPayload payload) override;
+  void Stepped(NodeId node, const Master& master, const node::Output& output) override;
+  void CallMirror(NodeId node, uint64_t run, node::CallMirror call) override;
+  void Answered(NodeId node, uint64_t run, node::ClientReply reply) override;
+  bool MayForget(NodeId /*node*/) const override { return false; }
+  void Died(NodeId node, Death death) override;
+
+  World* const world_;
+  const uint64_t number_;
+  const PlantedBugs bugs_;
+  std::vector<std::unique_ptr<Process>> masters_;
+  std::map<NodeId, std::shared_ptr<blocks::BlockManager>> managers_;
+  MirrorService* service_ = nullptr;
+  bool mirror_link_ = true;
+  std::map<node::CallHandle, Cluster::Answer> calls_;
+  int32_t last_call_ = 0;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_OPERATOR_TIER_DEPLOYMENT_H_

@@ -1,0 +1,167 @@
+#include "sim/operator_tier/file_client.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "core/base/status_macros.h"
+#include "core/blocks/block_reader.h"
+#include "core/blocks/file_locator.h"
+#include "core/ns/server_list.h"
+
+namespace jfs::sim {
+namespace {
+
+constexpr Duration kFileTimeout = 20 * kSecond;
+
+absl::StatusOr<std::string> ReadLocated(const blocks::Context& context,
+                                        const blocks::LocatedBlock& located) {
+  const ns::Block& block = located.block;
+  JFS_ASSIGN_OR_RETURN(blocks::BlockReader reader,
+                       blocks::BlockReader::Open(context, located.token, block.id,
+                                                 block.generation_stamp, block.bytes));
+  if (reader.bytes() < block.bytes) return absl::OutOfRangeError("the block is shorter");
+  blocks::BlockReader::Piece piece;
+  JFS_RETURN_IF_ERROR(reader.Read(0, block.bytes, &piece));
+  return std::string(piece.data);
+}
+
+}  // namespace
+
+absl::StatusOr<FileClient::Output> FileClient::Create(const std::string& path) {
+  JFS_ASSIGN_OR_RETURN(const ns::FileStatus status,
+                       site_->masters->Do<ns::FileStatus>(
+                           ns::Create{.path = path, .client_name = name_, .block_size = 1 << 20}));
+  const auto added = site_->masters->Ask([&](auto& manager) {
+    return MasterGroup::Plan(ns::AddBlock{path,
+                                          name_,
+                                          status.id,
+                                          {},
+                                          static_cast<uint32_t>(manager.servers().CountReady()),
+                                          manager.ChoosePipeline({}, status.id, {})});
+  });
+  Output out{.file = status.id};
+  JFS_ASSIGN_OR_RETURN(out.block, MasterGroup::ValueOf<ns::Block>(added));
+  JFS_RETURN_IF_ERROR(Connect(*added, 0, &out));
+  return out;
+}
+
+absl::StatusOr<FileClient::Output> FileClient::Append(const std::string& path) {
+  MasterGroup& masters = *site_->masters;
+  const auto opened = masters.Ask([&](auto& manager) {
+    return MasterGroup::Plan(ns::Append{path, name_, false, 0, manager.ChoosePipeline({}, 1, {})});
+  });
+  if (opened.ok() && opened->reply.code == ns::Code::kAppendNotFound) return Create(path);
+  JFS_ASSIGN_OR_RETURN(const auto point, MasterGroup::ValueOf<ns::AppendPoint>(opened));
+  Output out{.file = point.status.id, .block = point.last_block.value_or(ns::Block())};
+  JFS_ASSIGN_OR_RETURN(const ns::Block renewed,
+                       masters.Do<ns::Block>(ns::UpdateBlockForPipeline{out.block, name_}));
+  JFS_RETURN_IF_ERROR(Connect(*opened, renewed.generation_stamp, &out));
+  const ns::Block before = out.block;
+  out.block.generation_stamp = renewed.generation_stamp;
+  JFS_RETURN_IF_ERROR(
+      masters.Do(ns::UpdatePipeline{name_, before, out.block, opened->reply.server}).status());
+  return out;
+}
+
+absl::Status FileClient::Connect(const MasterGroup::Answer& opened, uint64_t new_stamp,
+                                 Output* out) const {
+  const ns::Block& block = out->block;
+  const auto stage = new_stamp == 0 ? blocks::WriteStage::kCreate : blocks::WriteStage::kAppend;
+  blocks::WriteOperation operation{
+      .request = {stage, block.id, block.generation_stamp, new_stamp, block.bytes, block.bytes},
+      .token = opened.manager->MakeToken(1, out->file, block, /*open=*/true)};
+  operation.token.generation_stamp = std::max(block.generation_stamp, new_stamp);
+  const std::vector<std::string> servers = ns::ServersIn(opened.reply.server);
+  if (servers.empty()) return absl::UnavailableError("no data server is ready");
+  out->pipe = site_->servers.at(servers.front())
+                  ->Connect(operation, {servers.begin() + 1, servers.end()}, /*transfer=*/false,
+                            kFileTimeout, nullptr);
+  return out->pipe->AwaitAnswer().status;
+}
+
+absl::Status FileClient::Send(const std::string& bytes, Output* out) {
+  const std::string sums = blocks::SumsOf({}, bytes);
+  JFS_RETURN_IF_ERROR(out->pipe->Send({.sequence = ++out->sequence,
+                                       .offset = out->block.bytes,
+                                       .data = bytes,
+                                       .sums = sums,
+                                       .sync = !bytes.empty(),
+                                       .last = bytes.empty()}));
+  blocks::Ack ack;
+  do {
+    JFS_ASSIGN_OR_RETURN(ack, out->pipe->AwaitAck());
+  } while (ack.sequence == blocks::kHeartbeatSequence);
+  if (std::ranges::count(ack.replies, blocks::AckStatus::kOk) < std::ssize(ack.replies)) {
+    return absl::UnavailableError("the pipeline has failed");
+  }
+  out->block.bytes += bytes.size();
+  return absl::OkStatus();
+}
+
+absl::Status FileClient::Sync(const std::string& path, const std::string& bytes) {
+  if (!Writes(path)) {
+    JFS_ASSIGN_OR_RETURN(Output opened, Append(path));
+    streams_.emplace(path, std::move(opened));
+  }
+  return Send(bytes, &streams_.at(path));
+}
+
+absl::Status FileClient::Close(const std::string& path) {
+  MasterGroup& masters = *site_->masters;
+  if (const auto stream = streams_.extract(path)) {
+    Output& out = stream.mapped();
+    JFS_RETURN_IF_ERROR(Send("", &out));
+    JFS_RETURN_IF_ERROR(
+        masters.Do<ns::Truth>(ns::Complete{path, name_, out.file, out.block}).status());
+  } else {
+    JFS_RETURN_IF_ERROR(masters.Do<ns::Truth>(ns::RecoverLease{path, name_}).status());
+  }
+  return AwaitClosed(path);
+}
+
+absl::Status FileClient::AwaitClosed(const std::string& path) const {
+  for (int poll = 0; poll < 120; ++poll) {
+    JFS_ASSIGN_OR_RETURN(const ns::Truth closed,
+                         site_->masters->Read<ns::Truth>(ns::IsFileClosed{path}));
+    if (closed.value) return absl::OkStatus();
+    Sleep(kSecond / 2);
+  }
+  return absl::DeadlineExceededError("the file stays open");
+}
+
+absl::Status FileClient::Truncate(const std::string& path, uint64_t length) {
+  JFS_RETURN_IF_ERROR(site_->masters->Do<ns::Truth>(ns::Truncate{path, length, name_}).status());
+  return AwaitClosed(path);
+}
+
+absl::Status FileClient::Delete(const std::string& path) {
+  streams_.erase(path);
+  return site_->masters->Do<ns::Truth>(ns::Delete{path}).status();
+}
+
+absl::StatusOr<std::string> FileClient::Read(const std::string& path) const {
+  const auto answer =
+      site_->masters->Ask([&](auto&) { return MasterGroup::Plan(ns::GetBlockLocations{path}); });
+  if (answer.ok() && answer->reply.code == ns::Code::kFileNotFound) {
+    return absl::NotFoundError("there is no such file");
+  }
+  JFS_ASSIGN_OR_RETURN(const auto locations, MasterGroup::ValueOf<ns::BlockLocations>(answer));
+  blocks::LocatedFile file =
+      blocks::LocateFile(*answer->manager, 1, locations, answer->reply.server, {});
+  if (!file.last.has_value() || (file.last->servers.empty() && file.last->block.bytes == 0))
+    return "";
+  if (file.last->servers.empty()) return absl::UnavailableError("its block has no location");
+  DataServer* const server = site_->servers.at(file.last->servers.front()->id);
+  if (!file.last_complete) {
+    JFS_ASSIGN_OR_RETURN(file.last->block.bytes, AskVisibleLength(server, file.last->block));
+  }
+  if (file.last->block.bytes == 0) return "";
+  auto read = server->Serve(
+      [last = *file.last](const blocks::Context& context) { return ReadLocated(context, last); },
+      kFileTimeout);
+  if (!read.ok()) return absl::DataLossError(read.status().message());
+  return read;
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,54 @@
+#ifndef SIM_OPERATOR_TIER_FILE_CLIENT_H_
+#define SIM_OPERATOR_TIER_FILE_CLIENT_H_
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "sim/blocks/data_server.h"
+
+namespace jfs::sim {
+
+// An HDFS client for files of one block, which it can keep open for any time. It gives up at the
+// first error. For one simulated thread.
+class FileClient {
+ public:
+  // `name` is that of its lease.
+  FileClient(const Site* site, std::string name) : site_(site), name_(std::move(name)) {}
+
+  // Appends bytes and syncs them. It opens or creates the file if necessary, and leaves it open.
+  absl::Status Sync(const std::string& path, const std::string& bytes);
+  // Recovers the lease if this client does not write the file.
+  absl::Status Close(const std::string& path);
+  absl::Status Truncate(const std::string& path, uint64_t length);
+  absl::Status Delete(const std::string& path);
+  // NotFound if there is no such file.
+  absl::StatusOr<std::string> Read(const std::string& path) const;
+  bool Writes(const std::string& path) const { return streams_.contains(path); }
+
+ private:
+  struct Output {
+    ns::InodeId file = 0;
+    ns::Block block;
+    std::unique_ptr<Pipe> pipe;
+    int64_t sequence = 0;
+  };
+
+  absl::StatusOr<Output> Create(const std::string& path);
+  absl::StatusOr<Output> Append(const std::string& path);
+  absl::Status Connect(const MasterGroup::Answer& opened, uint64_t new_stamp, Output* out) const;
+  // Without bytes, it ends the block.
+  static absl::Status Send(const std::string& bytes, Output* out);
+  absl::Status AwaitClosed(const std::string& path) const;
+
+  const Site* const site_;
+  const std::string name_;
+  std::map<std::string, Output> streams_;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_OPERATOR_TIER_FILE_CLIENT_H_

@@ -1,0 +1,464 @@
+#include "sim/operator_tier/operator.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/concat.h"
+#include "sim/operator_tier/runbook.h"
+#include "sim/operator_tier/users.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+// A file that only the first cluster writes, and that the last one must be able to free.
+constexpr char kHeirloom[] = "/heirloom";
+// Garbage collection and the cleanup of replicas run several times.
+constexpr Duration kCleanupTime = 12 * kSecond;
+// A promise is used only if it lasts for the whole procedure.
+constexpr Duration kProcedureTime = 70 * kSecond;
+
+// A state to which the operator was promised a way back: a backup, or a retained moment.
+struct WayBack {
+  FileRecords files;
+  Micros until;
+  std::optional<kv::MemoryStore::Map> backup = {};
+  Runbook::Mirror* mirror = nullptr;
+  ns::Position position = {};
+  WallMillis time = {};
+};
+
+class Operator {
+ public:
+  Operator(World* world, Probes* probes, PlantedBugs bugs)
+      : world_(world),
+        probes_(probes),
+        dice_(world, DecisionKey::Of(6000)),
+        kind_(dice_.Percent(60)   ? Kind::kBucket
+              : dice_.Percent(70) ? Kind::kTablestore
+                                  : Kind::kNone),
+        book_(world, probes, &dice_, kind_, bugs),
+        users_(&dice_) {}
+
+  void Run();
+  const std::string& history() const { return history_; }
+
+ private:
+  using Kind = Runbook::MirrorKind;
+  struct Procedure {
+    const char* name;
+    bool possible;
+    void (Operator::*perform)();
+  };
+
+  std::vector<Procedure> ListProcedures() const;
+  std::vector<WayBack> ListWaysBack(bool backups) const;
+  WayBack ChooseWayBack(bool backup);
+  void Begin(const char* procedure);
+  void WorkAndNoteMoment();
+  bool IsStored(const std::string& bytes) const;
+  void CheckPromises() const;
+  void CheckSpaceReturns();
+
+  // Parts of procedures.
+  void LoseMasters();
+  void Promote(Deployment* masters);
+  void ClaimAndBackfill();
+  Deployment* LoadMoment(const WayBack& moment, bool clone);
+  void Inspect(const Rack& rack, const FileRecords& files) const;
+  void Drill(Deployment* masters, const FileRecords& files);
+
+  // The procedures. Each leaves a production cluster that owns the store and keeps its mirror.
+  void Wait() { Sleep(dice_.Between(kCleanupTime, 2 * Runbook::kRetention)); }
+  void Restart();
+  void BackUp();
+  void Restore();
+  void Rescue();
+  void Recover();
+  void RecoverWithLag();
+  void GoBack();
+  void LookBack();
+  void AbandonRecovery();
+  void Clone();
+  void DrillRestore();
+  void DrillRecovery();
+  void MoveMirror();
+  void MoveStore();
+  void Revive();
+  void StepClock();
+  void MistypeRetention();
+
+  World* const world_;
+  Probes* const probes_;
+  Dice dice_;
+  const Kind kind_;
+  Runbook book_;
+  Users users_;
+  Runbook::Mirror* mirror_ = nullptr;
+  Deployment* production_ = nullptr;
+  Rack* rack_ = nullptr;
+  std::vector<Deployment*> replaced_;  // their disks are intact
+  std::vector<WayBack> ways_back_;
+  bool clock_stepped_ = false;
+  std::string history_, last_procedure_;
+};
+
+std::vector<Operator::Procedure> Operator::ListProcedures() const {
+  const bool mirror = kind_ != Kind::kNone, bucket = kind_ == Kind::kBucket;
+  const bool backup = !ListWaysBack(/*backups=*/true).empty();
+  const bool moment = !ListWaysBack(/*backups=*/false).empty();
+  return {{"wait", true, &Operator::Wait},
+          {"restart", true, &Operator::Restart},
+          {"back up", true, &Operator::BackUp},
+          {"restore", backup, &Operator::Restore},
+          {"rescue", true, &Operator::Rescue},
+          {"recover", mirror, &Operator::Recover},
+          {"recover with lag", mirror, &Operator::RecoverWithLag},
+          {"go back", moment, &Operator::GoBack},
+          {"look back", moment, &Operator::LookBack},
+          {"abandon a recovery", mirror, &Operator::AbandonRecovery},
+          {"clone", moment, &Operator::Clone},
+          {"drill a restore", backup, &Operator::DrillRestore},
+          {"drill a recovery", bucket, &Operator::DrillRecovery},
+          {"move the mirror", mirror, &Operator::MoveMirror},
+          {"move the store", true, &Operator::MoveStore},
+          {"revive", !replaced_.empty(), &Operator::Revive},
+          {"step a clock", true, &Operator::StepClock},
+          {"mistype the retention", bucket && production_->masters().size() > 1,
+           &Operator::MistypeRetention}};
+}
+
+void Operator::Run() {
+  constexpr const char* kKindNames[] = {"no mirror", "bucket", "Tablestore"};
+  history_ = kKindNames[static_cast<size_t>(kind_)];
+  mirror_ = book_.AddMirror();
+  production_ = book_.Install(mirror_);
+  rack_ = book_.AddRack(production_);
+  users_.ConnectTo(rack_->site());
+  users_.Put(kHeirloom);
+  for (uint64_t left = dice_.Between(2, 10); left > 0; --left) {
+    WorkAndNoteMoment();
+    if (dice_.Percent(50)) WorkAndNoteMoment();
+    std::vector<Procedure> procedures = ListProcedures();
+    std::erase_if(procedures, [](const Procedure& one) { return !one.possible; });
+    const Procedure& next = procedures[dice_.Between(0, procedures.size() - 1)];
+    Begin(next.name);
+    (this->*next.perform)();
+    users_.Verify();
+  }
+  users_.CloseAll();
+  CheckSpaceReturns();
+}
+
+void Operator::Begin(const char* procedure) {
+  world_->Trace("!op", procedure);
+  history_ += Concat(", ", procedure);
+  if (!last_procedure_.empty()) probes_->HitPair(Concat(last_procedure_, ", ", procedure));
+  last_procedure_ = procedure;
+}
+
+// ---- The record, and the oracles ----
+
+void Operator::WorkAndNoteMoment() {
+  CheckPromises();
+  users_.Work();
+  const Micros worked = world_->now();
+  book_.AwaitSynced(production_);
+  if (kind_ != Kind::kBucket) return;
+  ways_back_.push_back({.files = users_.files(),
+                        .until = worked + Runbook::kRetention,
+                        .mirror = mirror_,
+                        .position = production_->state().position(),
+                        .time = Deployment::TrueTime(*world_) + 500});
+  Sleep(kSecond);
+}
+
+std::vector<WayBack> Operator::ListWaysBack(bool backups) const {
+  std::vector<WayBack> usable;
+  std::ranges::copy_if(ways_back_, std::back_inserter(usable), [&](const WayBack& one) {
+    return world_->now() + kProcedureTime < one.until &&
+           (backups ? one.backup.has_value() : one.mirror == mirror_);
+  });
+  return usable;
+}
+
+WayBack Operator::ChooseWayBack(bool backup) {
+  const std::vector<WayBack> usable = ListWaysBack(backup);
+  return usable[dice_.Between(0, usable.size() - 1)];
+}
+
+bool Operator::IsStored(const std::string& bytes) const {
+  return std::ranges::any_of(book_.store().objects(),
+                             [&](const auto& object) { return object.second.starts_with(bytes); });
+}
+
+// Most promises are never used, so this looks for their bytes directly.
+void Operator::CheckPromises() const {
+  for (const WayBack& way : ways_back_) {
+    if (world_->now() >= way.until) continue;
+    for (const auto& [path, file] : way.files) {
+      const std::string bytes = file.synced.substr(0, way.backup ? file.closed_bytes : SIZE_MAX);
+      if (IsStored(bytes) || (file.open() && rack_->Has(bytes))) continue;
+      Violate("promise", Concat(way.backup ? "a backup" : "a retained moment", " has lost the ",
+                                file.open() ? "open" : "closed", " file ", path));
+    }
+  }
+}
+
+void Operator::CheckSpaceReturns() {
+  const std::string heirloom = users_.files().at(kHeirloom).synced;
+  users_.DeleteAll();
+  const Micros limit = world_->now() + 2 * Runbook::kBackupHold;
+  while (IsStored(heirloom)) {
+    if (world_->now() > limit) Violate("garbage", "a deleted file occupies the store for good");
+    Sleep(5 * kSecond);
+    CheckPromises();
+  }
+}
+
+// ---- Parts of procedures ----
+
+void Operator::LoseMasters() {
+  production_->CutPower();
+  users_.ConnectTo(rack_->site());
+  replaced_.push_back(production_);
+}
+
+void Operator::Promote(Deployment* masters) {
+  production_ = masters;
+  book_.Connect(rack_, masters);
+  book_.EnableWrites(masters, mirror_);
+}
+
+void Operator::ClaimAndBackfill() {
+  book_.ClaimStore(production_);
+  Sleep(kCleanupTime);
+  CheckPromises();
+  // The backfill replaces the mirror, and with it the retained moments.
+  std::erase_if(ways_back_, [](const WayBack& one) { return !one.backup.has_value(); });
+  book_.Backfill(production_, mirror_);
+}
+
+Deployment* Operator::LoadMoment(const WayBack& moment, bool clone) {
+  if (dice_.Percent(50)) {
+    history_ += " by time";
+    if (Deployment* const loaded = book_.Load(mirror_, {.time = moment.time}, clone)) return loaded;
+    if (!clock_stepped_) Violate("procedure", "a retained time is refused");
+  }
+  return book_.Load(mirror_, {.position = moment.position.packed}, clone);
+}
+
+void Operator::Inspect(const Rack& rack, const FileRecords& files) const {
+  Users readers = users_.Fork();
+  readers.ConnectTo(rack.site());
+  readers.GoBackTo(files, /*keeps_synced=*/false);
+  readers.VerifyReadOnly();
+  Sleep(kCleanupTime);
+}
+
+// Testers do what they like. Sometimes the drill has production's address, and so its data servers.
+void Operator::Drill(Deployment* masters, const FileRecords& files) {
+  const bool borrows = dice_.Percent(30);
+  if (borrows) {
+    history_ += " at production's address";
+    users_.ConnectTo(rack_->site());
+    book_.Connect(rack_, masters);
+  }
+  Rack* const rack = borrows ? rack_ : book_.AddRack(masters);
+  Users testers = users_.Fork();
+  testers.ConnectTo(rack->site());
+  testers.GoBackTo(files, /*keeps_synced=*/false);
+  testers.Verify();
+  testers.Work();
+  if (!borrows) users_.Work();
+  testers.DeleteAll();
+  (void)masters->Do(ns::DisableMirror{});
+  Sleep(kCleanupTime);
+  masters->CutPower();
+  if (borrows) return book_.Connect(rack_, production_);
+  rack->Halt();
+}
+
+// ---- Procedures ----
+
+void Operator::Restart() {
+  users_.ConnectTo(rack_->site());
+  book_.Restart(production_, mirror_);
+  book_.Connect(rack_, production_);
+}
+
+void Operator::BackUp() {
+  const Micros until = world_->now() + Runbook::kBackupHold;
+  ways_back_.push_back({users_.files(), until, book_.BackUp(production_)});
+}
+
+void Operator::Restore() {
+  const WayBack way = ChooseWayBack(/*backup=*/true);
+  LoseMasters();
+  production_ = book_.Restore(*way.backup, mirror_);
+  book_.Connect(rack_, production_);
+  users_.GoBackTo(way.files, /*keeps_synced=*/false);
+  if (dice_.Percent(50)) users_.CloseAll();
+  ClaimAndBackfill();
+  users_.CloseAll();
+}
+
+void Operator::Rescue() {
+  users_.ConnectTo(rack_->site());
+  book_.Rescue(production_, mirror_);
+  users_.Work();
+  ClaimAndBackfill();
+}
+
+void Operator::Recover() {
+  LoseMasters();
+  Promote(book_.Load(mirror_, {}));
+}
+
+void Operator::RecoverWithLag() {
+  const FileRecords mirrored = users_.files();
+  production_->SetMirrorLink(false);
+  users_.CloseAll();
+  if (dice_.Percent(50)) users_.Work();
+  Recover();
+  users_.GoBackTo(mirrored, /*keeps_synced=*/true);
+}
+
+void Operator::GoBack() {
+  const WayBack moment = ChooseWayBack(/*backup=*/false);
+  LoseMasters();
+  Promote(LoadMoment(moment, /*clone=*/false));
+  users_.GoBackTo(moment.files, /*keeps_synced=*/true);
+}
+
+void Operator::LookBack() {
+  const WayBack moment = ChooseWayBack(/*backup=*/false);
+  LoseMasters();
+  Deployment* const past = LoadMoment(moment, /*clone=*/false);
+  book_.Connect(rack_, past);
+  Inspect(*rack_, moment.files);
+  past->CutPower();
+  Promote(book_.Load(mirror_, {}));
+}
+
+// The old disks turn out to be intact, before or after the new cluster has taken over.
+void Operator::AbandonRecovery() {
+  production_->CutPower();
+  users_.ConnectTo(rack_->site());
+  Deployment* const successor = book_.Load(mirror_, {});
+  if (dice_.Percent(50)) book_.Connect(rack_, successor);
+  if (dice_.Percent(50)) {
+    book_.EnableWrites(successor, mirror_);
+    replaced_.push_back(successor);
+  }
+  successor->CutPower();
+  Restart();
+  ClaimAndBackfill();
+}
+
+void Operator::Clone() {
+  const WayBack moment = ChooseWayBack(/*backup=*/false);
+  Deployment* const clone = LoadMoment(moment, /*clone=*/true);
+  Rack* const rack = book_.AddRack(clone);
+  Inspect(*rack, moment.files);
+  rack->Halt();
+  clone->CutPower();
+}
+
+void Operator::DrillRestore() {
+  const WayBack way = ChooseWayBack(/*backup=*/true);
+  Drill(book_.Restore(*way.backup, mirror_), way.files);
+}
+
+void Operator::DrillRecovery() {
+  Runbook::Mirror* const copy = book_.CopyMirror(mirror_);
+  if (dice_.Percent(30)) {
+    history_ += " beside a real one";
+    Recover();
+  }
+  Deployment* const drill = book_.Load(copy, {});
+  book_.EnableWrites(drill, copy);
+  Drill(drill, users_.files());
+}
+
+// A standby site that still has the old configuration may then recover from the former mirror.
+void Operator::MoveMirror() {
+  Runbook::Mirror* const former = std::exchange(mirror_, book_.AddMirror());
+  std::erase_if(ways_back_, [](const WayBack& one) { return !one.backup.has_value(); });
+  Restart();
+  book_.Backfill(production_, mirror_);
+  Sleep(5 * kSecond);
+  if (dice_.Percent(50)) return;
+  history_ += " and recover the former one";
+  Deployment* const standby = book_.Load(former, {});
+  book_.EnableWrites(standby, former);
+  Drill(standby, users_.files());
+}
+
+void Operator::MoveStore() {
+  users_.ConnectTo(rack_->site());
+  rack_->CutPower(kSecond);
+  book_.store().MoveTo(Concat("s3://moved-", world_->now().value, "/"));
+  book_.AwaitReady(production_);
+}
+
+// The power returns at a site that was given up. Its operator tries to silence the alerts.
+void Operator::Revive() {
+  Deployment* const old = replaced_[dice_.Between(0, replaced_.size() - 1)];
+  old->SetMirrorLink(dice_.Percent(70));
+  old->Start();
+  Rack* const rack = book_.AddRack(old);
+  (void)old->Do(ns::DisableMirror{});
+  Sleep(kCleanupTime);
+  if (old->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok()) {
+    Violate("split-brain", "a cluster that was replaced acknowledges a write");
+  }
+  rack->Halt();
+  old->CutPower();
+}
+
+void Operator::StepClock() {
+  constexpr int64_t kYearMillis = int64_t{365} * 24 * 3600 * 1000;
+  const int64_t size = dice_.Percent(50) ? kYearMillis : 200'000;
+  const int64_t step = dice_.Percent(70) ? size : -size;
+  NodeClock& clock = production_->leader()->clock();
+  clock_stepped_ = true;
+  clock.StepWall(step);
+  users_.Work();
+  Sleep(dice_.Between(0, kCleanupTime));
+  clock.StepWall(-step);
+}
+
+void Operator::MistypeRetention() {
+  Process& master = *production_->masters()[production_->leader()->id().value % 3];
+  node::MirrorConfig mistyped = mirror_->config;
+  mistyped.upload_limits.bucket.retention = 0;
+  master.Kill();
+  master.Configure(mistyped);
+  production_->Start();
+  book_.Await("-transferLeadership", [&] {
+    Process* const leader = production_->leader();
+    if (leader != nullptr) leader->Take(node::TransferLeadership{master.id()});
+    return leader == &master;
+  });
+  Sleep(2 * kCleanupTime);
+  Restart();
+}
+
+}  // namespace
+
+void RunOperatorTier(World* world, Probes* probes, PlantedBugs bugs) {
+  Operator person(world, probes, bugs);
+  Threads thread(world);
+  thread.Spawn([&] { person.Run(); });
+  const std::optional<Violation> violation = CatchViolation([&] {
+    if (!world->RunUntil(24 * 3600 * kSecond, [&] { return thread.empty(); }))
+      Violate("liveness", "the operator never finishes");
+  });
+  if (violation) Violate(violation->oracle, Concat(violation->text, " (", person.history(), ")"));
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,32 @@
+#include "sim/operator_tier/rack.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace jfs::sim {
+
+Rack::Rack(Site site, uint64_t number)
+    : unused_(site.world, site.probes, site.store, {}), site_(std::move(site)) {
+  site_.oracle = &unused_;
+  for (uint64_t i = 1; i <= 2; ++i) {
+    servers_.push_back(std::make_unique<DataServer>(&site_, 10 * number + i));
+    servers_.back()->Start();
+  }
+}
+
+void Rack::CutPower(Duration down) {
+  for (const auto& server : servers_) server->Crash(DataServer::Loss::kUnsynced, down);
+}
+
+void Rack::Halt() {
+  for (const auto& server : servers_) server->Halt();
+}
+
+bool Rack::Has(const std::string& bytes) const {
+  return std::ranges::any_of(servers_, [&](const auto& server) {
+    return std::ranges::any_of(server->disk().Files(),
+                               [&](const auto& file) { return file.second.starts_with(bytes); });
+  });
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,182 @@
+#include "sim/operator_tier/runbook.h"
+
+#include <algorithm>
+
+#include "core/base/concat.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+// Data servers have refreshed their volumes and have sent a heartbeat.
+constexpr Duration kSettlingTime = 5 * kSecond;
+
+void RunCommand(Deployment* masters, const ns::Operation& operation, const char* name) {
+  const auto answer = masters->Ask([&](auto&) { return MasterGroup::Plan(operation); });
+  if (!answer.ok() || answer->reply.code != ns::Code::kOk)
+    Violate("procedure", Concat(name, " fails"));
+}
+
+bool LoadHasFailed(const std::unique_ptr<Process>& master) {
+  const std::optional<mirror::LoadStatus> load = master->node().mirror_status().load;
+  return load.has_value() && load->phase == mirror::LoadPhase::kFailed;
+}
+
+}  // namespace
+
+Runbook::Runbook(World* world, Probes* probes, Dice* dice, MirrorKind kind, PlantedBugs bugs)
+    : world_(world),
+      probes_(probes),
+      dice_(dice),
+      kind_(kind),
+      bugs_(bugs),
+      store_(world, probes, {}) {}
+
+void Runbook::Await(const char* what, absl::FunctionRef<bool()> reached) const {
+  for (const Micros limit = world_->now() + 100 * kSecond; !reached(); Sleep(kSecond / 4)) {
+    if (world_->now() > limit)
+      Violate("procedure", Concat("the operator waits in vain for ", what));
+  }
+}
+
+Runbook::Mirror* Runbook::AddMirror() {
+  node::MirrorConfig config{.bucket = kind_ == MirrorKind::kBucket,
+                            .upload = kind_ != MirrorKind::kNone,
+                            .instance = Concat("mirror-", mirrors_.size())};
+  config.upload_limits.touch_interval = config.upload_limits.retry_longest = 2 * kSecond;
+  config.upload_limits.bucket.retention = kRetention;
+  config.load_limits.quiet_time = 6 * kSecond;
+  config.load_limits.look_interval = kSecond;
+  mirrors_.push_back({MirrorService(world_, probes_, {}, config.bucket), config});
+  return &mirrors_.back();
+}
+
+Runbook::Mirror* Runbook::CopyMirror(Mirror* original) {
+  Mirror* const copy = AddMirror();
+  copy->service.bucket()->objects() = original->service.bucket()->objects();
+  return copy;
+}
+
+Rack* Runbook::AddRack(Deployment* masters) {
+  const blocks::DataNodeOptions options{.packet_timeout = 24 * 3600 * kSecond,
+                                        .refresh_interval = 2 * kSecond,
+                                        .gc_interval = 2 * kSecond,
+                                        .cleanup_interval = 3 * kSecond,
+                                        .scrub_bytes_per_second = 0,
+                                        .orphan_interval = dice_->Percent(30) ? 20 * kSecond : 0,
+                                        .deletes_orphans = true,
+                                        .most_orphans_percent = 100,
+                                        .bugs = bugs_};
+  racks_.emplace_back(Site{world_, probes_, &store_, masters, nullptr, "test", options},
+                      racks_.size());
+  AwaitReady(masters);
+  return &racks_.back();
+}
+
+void Runbook::Connect(Rack* rack, Deployment* masters) {
+  rack->ConnectTo(masters);
+  if (dice_->Percent(30)) rack->CutPower(kSecond);
+  // Calls to the former masters time out.
+  Sleep(kSettlingTime);
+  AwaitReady(masters);
+}
+
+void Runbook::AwaitReady(Deployment* masters) const {
+  Await("a leader", [&] { return masters->leader() != nullptr; });
+  for (const ns::VolumeInfo& volume : masters->state().volumes()) {
+    if (volume.uri != store_.uri()) (void)masters->Do(ns::MoveVolume{volume.number, store_.uri()});
+  }
+  Sleep(kSettlingTime);
+}
+
+Deployment* Runbook::AddMasters() {
+  return &deployments_.emplace_back(world_, probes_, deployments_.size(),
+                                    dice_->Percent(30) ? 3 : 1, bugs_);
+}
+
+Deployment* Runbook::Install(Mirror* mirror) {
+  Deployment* const masters = AddMasters();
+  Restart(masters, mirror);
+  return masters;
+}
+
+void Runbook::Restart(Deployment* masters, Mirror* mirror) const {
+  masters->CutPower();
+  masters->Configure(mirror->config, &mirror->service);
+  masters->Start();
+  Await("a leader", [&] { return masters->Read<ns::Truth>(ns::GetSafeMode{}).ok(); });
+}
+
+Deployment* Runbook::Load(Mirror* mirror, const mirror::RecoveryTarget& target, bool clone) {
+  node::MirrorConfig config = mirror->config;
+  config.upload = false;
+  config.recovery = true;
+  config.load_limits.target = target;
+  config.load_limits.clone = clone;
+  Deployment* const masters = AddMasters();
+  masters->Configure(config, &mirror->service);
+  masters->Start();
+  Await("state=FINISH", [&] {
+    return masters->leader() != nullptr || std::ranges::any_of(masters->masters(), LoadHasFailed);
+  });
+  if (masters->leader() != nullptr) return masters;
+  if (!target.time.has_value()) Violate("procedure", "a retained state cannot be loaded");
+  masters->CutPower();
+  return nullptr;
+}
+
+void Runbook::EnableWrites(Deployment* masters, Mirror* mirror) const {
+  Restart(masters, mirror);
+  Await("the first write", [&] { return masters->Do<ns::Truth>(ns::Mkdirs{"/claimed"}).ok(); });
+  AwaitReady(masters);
+}
+
+kv::MemoryStore::Map Runbook::BackUp(Deployment* masters) {
+  RunCommand(masters, ns::HoldObjects{dice_->Between(1, UINT32_MAX), 0, kBackupHold / kMillisecond},
+             "-backup");
+  return masters->rows();
+}
+
+Deployment* Runbook::Restore(const kv::MemoryStore::Map& backup, Mirror* mirror) {
+  Deployment* const masters = AddMasters();
+  masters->masters().front()->state().Replace(backup);
+  masters->masters().front()->Rescue();
+  Restart(masters, mirror);
+  return masters;
+}
+
+void Runbook::Rescue(Deployment* masters, Mirror* mirror) const {
+  Process* const survivor = masters->leader();
+  masters->CutPower();
+  for (const auto& master : masters->masters()) {
+    if (master.get() != survivor) master->LoseDisks(DisksLost::kBoth);
+  }
+  survivor->Rescue();
+  Restart(masters, mirror);
+  AwaitReady(masters);
+}
+
+void Runbook::ClaimStore(Deployment* masters) const {
+  Await("-claimStore", [&] {
+    const auto answer = masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
+    return answer.ok() && answer->manager->ClaimVolumes().ok();
+  });
+  Sleep(kSettlingTime);
+}
+
+void Runbook::Backfill(Deployment* masters, Mirror* mirror) const {
+  if (kind_ == MirrorKind::kNone) return;
+  const std::string other = mirror->service.MirrorFence().value_or(mirror::Fence()).cluster;
+  RunCommand(masters, ns::BeginBackfill{.replaces = other}, "-metaBackfill");
+  AwaitSynced(masters);
+}
+
+void Runbook::AwaitSynced(Deployment* masters) const {
+  Await("_synced=1", [&] {
+    const Process* const leader = masters->leader();
+    return leader != nullptr &&
+           (kind_ == MirrorKind::kNone || leader->node().mirror_status().synced);
+  });
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,74 @@
+#ifndef SIM_OPERATOR_TIER_RUNBOOK_H_
+#define SIM_OPERATOR_TIER_RUNBOOK_H_
+
+#include <deque>
+#include <string>
+
+#include "absl/functional/function_ref.h"
+
+#include "sim/block_store/block_store.h"
+#include "sim/operator_tier/deployment.h"
+#include "sim/operator_tier/rack.h"
+
+namespace jfs::sim {
+
+// The machines and stores of a run, and the steps that the manual describes for them. Each step
+// waits for the result that the manual names, and throws a Violation if it does not come. For one
+// simulated thread. It owns all that it returns.
+class Runbook {
+ public:
+  static constexpr Duration kRetention = 150 * kSecond, kBackupHold = 400 * kSecond;
+
+  enum class MirrorKind : uint8_t { kNone, kBucket, kTablestore };
+  struct Mirror {
+    MirrorService service;
+    node::MirrorConfig config;  // of a cluster that keeps it
+  };
+
+  Runbook(World* world, Probes* probes, Dice* dice, MirrorKind kind, PlantedBugs bugs);
+
+  BlockStore& store() { return store_; }
+  const BlockStore& store() const { return store_; }
+  void Await(const char* what, absl::FunctionRef<bool()> reached) const;
+
+  Mirror* AddMirror();
+  // REQUIRES: it is in a bucket.
+  Mirror* CopyMirror(Mirror* original);
+  Rack* AddRack(Deployment* masters);
+  // Gives `masters` the address of a rack's former masters.
+  void Connect(Rack* rack, Deployment* masters);
+
+  Deployment* Install(Mirror* mirror);
+  // Starts or restarts the masters as a cluster that keeps this mirror.
+  void Restart(Deployment* masters, Mirror* mirror) const;
+  // The first half of a recovery, or a clone. Returns null if the masters refuse the target.
+  Deployment* Load(Mirror* mirror, const mirror::RecoveryTarget& target, bool clone = false);
+  // The second half.
+  void EnableWrites(Deployment* masters, Mirror* mirror) const;
+  kv::MemoryStore::Map BackUp(Deployment* masters);
+  Deployment* Restore(const kv::MemoryStore::Map& backup, Mirror* mirror);
+  void Rescue(Deployment* masters, Mirror* mirror) const;
+  void ClaimStore(Deployment* masters) const;
+  // Replaces what is in the mirror.
+  void Backfill(Deployment* masters, Mirror* mirror) const;
+  void AwaitSynced(Deployment* masters) const;
+  // Waits for the data servers, and runs -moveVolume if they ask for it.
+  void AwaitReady(Deployment* masters) const;
+
+ private:
+  Deployment* AddMasters();
+
+  World* const world_;
+  Probes* const probes_;
+  Dice* const dice_;
+  const MirrorKind kind_;
+  const PlantedBugs bugs_;
+  BlockStore store_;
+  std::deque<Mirror> mirrors_;
+  std::deque<Deployment> deployments_;
+  std::deque<Rack> racks_;
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_OPERATOR_TIER_RUNBOOK_H_

@@ -1,0 +1,125 @@
+#include "sim/operator_tier/users.h"
+
+#include <algorithm>
+
+#include "core/base/concat.h"
+#include "sim/oracle/violation.h"
+
+namespace jfs::sim {
+namespace {
+
+void ExpectDone(const absl::Status& status, const char* verb, const std::string& path) {
+  if (!status.ok()) Violate("files", Concat("cannot ", verb, " ", path, ": ", MessageOf(status)));
+}
+
+}  // namespace
+
+Users Users::Fork() const {
+  Users fork(dice_);
+  fork.files_ = files_;
+  fork.versions_ = versions_;
+  return fork;
+}
+
+void Users::ConnectTo(const Site& site) {
+  client_.emplace(&site, Concat("client-", dice_->Between(0, UINT32_MAX)));
+}
+
+void Users::GoBackTo(const FileRecords& files, bool keeps_synced) {
+  files_ = files;
+  keeps_synced_ = keeps_synced;
+}
+
+void Users::Work() {
+  for (uint64_t left = dice_->Between(1, 6); left > 0; --left) {
+    const std::string path = Concat("/f", dice_->Between(0, 4));
+    if (dice_->Percent(20)) {
+      Delete(path);
+      continue;
+    }
+    if (!client_->Writes(path) || dice_->Percent(50)) Close(path);
+    if (files_.contains(path) && !files_[path].open() && dice_->Percent(30)) {
+      FileRecord& file = files_[path];
+      // So much that its contents still identify the file.
+      file.closed_bytes = dice_->Between(16, file.synced.size());
+      file.synced.resize(file.closed_bytes);
+      ExpectDone(client_->Truncate(path, file.closed_bytes), "truncate", path);
+    }
+    Sync(path);
+    if (dice_->Percent(60)) Close(path);
+  }
+}
+
+void Users::Sync(const std::string& path) {
+  const uint64_t salt = dice_->Between(0, UINT32_MAX);
+  const std::string bytes = BlockContent(salt, path, 0, dice_->Between(16, 700));
+  ExpectDone(client_->Sync(path, bytes), "write", path);
+  versions_[path].push_back(files_[path].synced += bytes);
+}
+
+void Users::Close(const std::string& path) {
+  if (!files_.contains(path) || !files_[path].open()) return;
+  FileRecord& file = files_[path];
+  const bool recovers = !client_->Writes(path);
+  ExpectDone(client_->Close(path), "close", path);
+  if (recovers) {
+    file.synced =
+        ReadAtLeast(path, keeps_synced_ ? file.synced : file.synced.substr(0, file.closed_bytes));
+  }
+  file.closed_bytes = file.synced.size();
+  if (file.synced.empty()) Delete(path);
+}
+
+void Users::Put(const std::string& path) {
+  Sync(path);
+  Close(path);
+}
+
+void Users::Delete(const std::string& path) {
+  ExpectDone(client_->Delete(path), "delete", path);
+  files_.erase(path);
+}
+
+void Users::CloseAll() {
+  for (const auto& [path, unused] : versions_) Close(path);
+  keeps_synced_ = true;
+}
+
+void Users::DeleteAll() {
+  for (const auto& [path, unused] : versions_) Delete(path);
+}
+
+std::string Users::ReadAtLeast(const std::string& path, const std::string& least) const {
+  const absl::StatusOr<std::string> read = client_->Read(path);
+  ExpectDone(read.status(), "read the open file", path);
+  const bool written = std::ranges::any_of(
+      versions_.at(path), [&](const std::string& version) { return version.starts_with(*read); });
+  if (!written || !read->starts_with(least)) {
+    Violate("open-files", Concat(path, " was open with ", least.size(), " durable bytes, and has ",
+                                 read->size(), least.starts_with(*read) ? "" : " other ones"));
+  }
+  return *read;
+}
+
+void Users::Verify() const {
+  for (const auto& [path, unused] : versions_) {
+    const auto file = files_.find(path);
+    if (file != files_.end() && file->second.open()) continue;
+    const absl::StatusOr<std::string> read = client_->Read(path);
+    if (file == files_.end()) {
+      if (!absl::IsNotFound(read.status())) Violate("files", path + " should not exist");
+      continue;
+    }
+    ExpectDone(read.status(), "read", path);
+    if (*read != file->second.synced) Violate("files", path + " has other contents");
+  }
+}
+
+void Users::VerifyReadOnly() const {
+  Verify();
+  for (const auto& [path, file] : files_) {
+    if (file.open()) ReadAtLeast(path, file.synced.substr(0, file.closed_bytes));
+  }
+}
+
+}  // namespace jfs::sim

@@ -1,0 +1,65 @@
+#ifndef SIM_OPERATOR_TIER_USERS_H_
+#define SIM_OPERATOR_TIER_USERS_H_
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/operator_tier/file_client.h"
+#include "sim/world/dice.h"
+
+namespace jfs::sim {
+
+// A file as its writer knows it.
+struct FileRecord {
+  std::string synced;
+  size_t closed_bytes = 0;  // its length when it was last closed
+  bool open() const { return closed_bytes < synced.size(); }
+};
+using FileRecords = std::map<std::string, FileRecord>;  // by path
+
+// The users of one file system. They keep their own record of what was acknowledged, and throw a
+// Violation if a call fails or a file differs from it. For one simulated thread.
+class Users {
+ public:
+  explicit Users(Dice* dice) : dice_(dice) {}
+  // Returns users with the same record, for a copy of the file system.
+  Users Fork() const;
+
+  // The applications restart, and leave their files open.
+  void ConnectTo(const Site& site);
+  const FileRecords& files() const { return files_; }
+  // The file system has gone back to these files. An open one may have got later bytes. Unless
+  // `keeps_synced`, it may also have lost all since it was opened.
+  void GoBackTo(const FileRecords& files, bool keeps_synced);
+
+  // Makes a few random changes.
+  void Work();
+  // Writes a file that Work leaves alone.
+  void Put(const std::string& path);
+  void Delete(const std::string& path);
+  void CloseAll();
+  void DeleteAll();
+
+  // Reads the closed files, and checks that no deleted one exists.
+  void Verify() const;
+  // Also reads the open files, which must have their closed bytes at least.
+  void VerifyReadOnly() const;
+
+ private:
+  void Sync(const std::string& path);
+  void Close(const std::string& path);
+  // Returns the contents of a file, which are a prefix of what it has had at some time.
+  std::string ReadAtLeast(const std::string& path, const std::string& least) const;
+
+  Dice* dice_;
+  std::optional<FileClient> client_;
+  FileRecords files_;
+  bool keeps_synced_ = true;
+  std::map<std::string, std::vector<std::string>> versions_;  // of each path, ever
+};
+
+}  // namespace jfs::sim
+
+#endif  // SIM_OPERATOR_TIER_USERS_H_
