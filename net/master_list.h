@@ -35,11 +35,14 @@ class MasterList {
   explicit MasterList(std::vector<HostPort> configured) : configured_(std::move(configured)) {}
 
   // Takes a newer set of the known cluster. A set of another cluster, as after a restore, counts
-  // only if its sender has `served` a call.
+  // only if its sender has `served` a call. That includes the empty set of a cluster that announces
+  // nothing, which leaves the configured addresses.
   void Learn(MasterSet set, bool served);
   MasterSet learned() const;
   // Returns learned().revision. It takes no lock.
   uint64_t revision() const { return revision_; }
+
+  const std::vector<HostPort>& configured() const { return configured_; }
 
   void NoteLeader(const HostPort& address);
   // Returns where to look for the leader: where it was last, the learned members, and the other

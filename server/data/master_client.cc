@@ -1,6 +1,7 @@
 #include "server/data/master_client.h"
 
 #include <optional>
+#include <variant>
 
 #include "core/base/concat.h"
 #include "net/hdfs/rpc/ipc_message.h"
@@ -32,7 +33,15 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   ::jfs::jindo::DataServerMessageProto message;
   message.set_encoded(blocks::EncodeMasterRequest(request));
   std::unique_ptr<rpc::IpcClient> client = TakeClient();
+  // A set that is learned during the call may be newer than the answer.
+  const bool knew_set = options_.masters != nullptr && options_.masters->revision() > 0;
   const rpc::IpcClient::Result result = client->Call(rpc::kJindoProtocol, method, message);
+  // Only a leader with this server's data serves other calls than ListVolumes. If it announces
+  // another set or none, it has succeeded the Raft group that the server remembers.
+  if (knew_set && result.status.ok() && !result.error.has_value() &&
+      !std::holds_alternative<ns::ListVolumes>(request.call)) {
+    options_.masters->Learn(client->announced(), /*served=*/true);
+  }
   {
     const std::lock_guard lock(mutex_);
     if (idle_.size() < kMostIdleClients) idle_.push_back(std::move(client));

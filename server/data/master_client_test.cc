@@ -1,6 +1,7 @@
 #include "server/data/master_client.h"
 
 #include <atomic>
+#include <memory>
 #include <mutex>
 #include <set>
 #include <string>
@@ -11,7 +12,11 @@
 #include "gtest/gtest.h"
 
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
+#include "os/posix.h"
 #include "os/testing/eventually.h"
+#include "os/testing/temporary_directory.h"
+#include "server/data/master_file.h"
 #include "server/data/testing/fake_masters.h"
 #include "server/data/thread_env.h"
 
@@ -80,6 +85,35 @@ TEST(MasterClientTest, ARefusalIsTheAnswer) {
   EXPECT_TRUE(absl::IsFailedPrecondition(refused)) << refused;
   EXPECT_THAT(MessageOf(refused), HasSubstr("the file is gone"));
   EXPECT_EQ(fake.calls("storeBlock"), 1u);
+}
+
+TEST(MasterClientTest, ALeaderThatAnnouncesNothingEndsTheRememberedSet) {
+  FakeMasters recovered;
+  const auto list = std::make_shared<net::MasterList>(std::vector{recovered.address()});
+  list->Learn({.cluster = 7, .revision = 3, .members = {{"127.0.0.1", 1}}}, /*served=*/false);
+  MasterClient client({.user = "root", .masters = list});
+  ASSERT_TRUE(client.Call({.call = ns::ListVolumes{}}).ok());
+  EXPECT_EQ(list->revision(), 3u) << "any cluster answers that";
+  ASSERT_TRUE(
+      client.Call({.call = ns::StoreBlock{1, 2, 3, {.volume = 7, .stamp = 5, .bytes = 3}}}).ok());
+  EXPECT_EQ(list->addresses(), list->configured());
+}
+
+TEST(MasterFileTest, TheSetLastsUntilTheConfigurationChanges) {
+  const os::TemporaryDirectory directory;
+  const auto start = [&](const char* configured) {
+    net::MasterList list(*net::ParseAddresses(configured));
+    MasterFile({directory.path()}, &list).Update();
+    return net::JoinAddresses(list.addresses());
+  };
+  const std::string earlier_build = "7 3 c:1 a:1,b:1";
+  ASSERT_TRUE(os::ReplaceFile(directory.path(), "MASTERS",
+                              Concat(earlier_build, "\n", Crc32c(earlier_build), "\n"))
+                  .ok());
+  EXPECT_EQ(start("a:1,b:1"), "c:1");
+  EXPECT_EQ(start("b:1,a:1"), "c:1");
+  EXPECT_EQ(start("x:1"), "x:1");
+  EXPECT_EQ(start("a:1,b:1"), "a:1,b:1");
 }
 
 TEST(MasterClientTest, TheLeaderIsFound) {

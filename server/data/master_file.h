@@ -10,7 +10,7 @@ namespace jfs::data_server {
 
 // Keeps the set of masters that a data server has learned, in each of its staging directories. So
 // it finds them after a restart even if all configured ones are gone. A file that is missing or
-// corrupt is ignored.
+// corrupt, or was written with other configured addresses, is ignored.
 class MasterFile {
  public:
   // Gives `list` what the files have. `list` must outlive this object.
@@ -23,6 +23,7 @@ class MasterFile {
   const std::vector<std::string> directories_;
   const net::MasterList* const list_;
   net::MasterSet stored_;
+  bool outdated_ = false;  // the files are those of an earlier run
 };
 
 }  // namespace jfs::data_server

@@ -116,6 +116,12 @@ void IpcClient::FailOver(const absl::Status& why) {
 }
 
 void IpcClient::BeginConnect(Micros now) {
+  announced_ = {};
+  // The list may have changed while this client was idle.
+  if (follows() &&
+      std::ranges::count(options_.masters->addresses(/*with_removed=*/true), current()) == 0) {
+    return FailOver(absl::UnavailableError("is no longer a master of the cluster"));
+  }
   const absl::StatusOr<std::vector<net::Endpoint>> endpoints = net::Resolve(current());
   if (!endpoints.ok()) return FailOver(endpoints.status());
   absl::StatusOr<os::UniqueFd> fd =
@@ -231,6 +237,7 @@ void IpcClient::OnRefusal(const IpcError& error, std::vector<Result>* results) {
 
 void IpcClient::OnResponse(ResponseDecoder::Response response, std::vector<Result>* results) {
   if (link_->ready()) auth_failures_ = 0;
+  if (response.masters.has_value()) announced_ = *response.masters;
   if (response.masters.has_value() && options_.masters != nullptr) {
     options_.masters->Learn(*std::move(response.masters), /*served=*/!response.error.has_value());
   }

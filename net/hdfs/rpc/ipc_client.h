@@ -99,6 +99,8 @@ class IpcClient {
   const std::string& client_id() const { return options_.client_id; }
   // The master that answers at present, or that is being tried.
   const net::HostPort& current() const { return options_.addresses[address_]; }
+  // The last announcement on the latest connection. Without one, its revision is 0.
+  const net::MasterSet& announced() const { return announced_; }
   uint64_t failovers() const { return failovers_; }
 
  private:
@@ -137,6 +139,7 @@ class IpcClient {
   os::UniqueFd fd_;
   std::optional<IpcLink> link_;  // unless the state is kIdle
   size_t auth_failures_ = 0;     // in a row
+  net::MasterSet announced_;
   size_t address_ = 0;
   size_t endpoint_ = 0;    // for a name with several addresses
   uint32_t failures_ = 0;  // in a row, without an answer in between
