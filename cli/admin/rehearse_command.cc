@@ -1,5 +1,6 @@
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -68,19 +69,48 @@ absl::StatusOr<std::vector<SampledBlock>> SampleBlocks(const kv::View& rows, uin
   return sample;
 }
 
-// Uses the keys of the namespace with that URI, if the file has them, and else those of the mirror.
-absl::StatusOr<std::shared_ptr<blocks::ObjectStore>> OpenVolume(const daemon::ConfigReader& reader,
-                                                                daemon::StoreSettings store,
-                                                                const std::string& uri) {
-  store.uri = uri;
-  for (const std::string& name : daemon::Split(reader.Text("jfs.namespaces"), ',')) {
-    const std::string prefix = daemon::NamespaceKeyOf(name, "oss.");
-    const bool has_keys = reader.Has(prefix + "endpoint") || reader.Has(prefix + "access.key") ||
-                          reader.Has(prefix + "profile");
-    if (reader.Text(prefix + "uri") != uri || !has_keys) continue;
-    JFS_ASSIGN_OR_RETURN(store, daemon::ReadStoreSettings(reader, prefix));
+// Returns the prefix of the keys with which the file names a store for the volume, if it does.
+std::optional<std::string> FindStoreKeys(const ScratchClone& clone,
+                                         const daemon::ConfigReader& reader,
+                                         const ns::VolumeInfo& volume) {
+  const auto namespaces = clone.state().namespaces();
+  for (const auto& one : namespaces) {
+    const bool bound = namespaces.size() == 1 || std::ranges::count(volume.namespaces, one.id) > 0;
+    std::vector<std::string> names = one.former_names;
+    names.insert(names.begin(), one.name);
+    for (const std::string& name : names) {
+      std::string prefix = daemon::NamespaceKeyOf(name, "oss.");
+      const std::string uri = reader.Text(prefix + "uri");
+      if (!uri.empty() && (bound || uri == volume.uri)) return prefix;
+    }
   }
-  return daemon::OpenStore(store);
+  return std::nullopt;
+}
+
+// The file comes first, because the URI in a replicated mirror is that of the original. A bucket
+// without keys of its own gets those of the mirror, which `store` has.
+absl::StatusOr<daemon::StoreSettings> ChooseStore(const ScratchClone& clone,
+                                                  const daemon::ConfigReader& reader,
+                                                  daemon::StoreSettings store,
+                                                  const ns::VolumeInfo& volume) {
+  const std::optional<std::string> prefix = FindStoreKeys(clone, reader, volume);
+  if (!prefix.has_value()) {
+    if (volume.uri != store.uri) {
+      Complain(
+          kRehearse,
+          Concat("warning: the configuration names no block store, so this checks the original, ",
+                 volume.uri,
+                 ". Set jfs.namespaces.NAME.oss.uri to the store that a recovery would use"));
+    }
+    store.uri = volume.uri;
+    return store;
+  }
+  store.uri = reader.Text(*prefix + "uri");
+  const bool has_keys = reader.Has(*prefix + "endpoint") || reader.Has(*prefix + "access.key") ||
+                        reader.Has(*prefix + "profile");
+  // A URI with a secret in it is refused before it is printed.
+  if (store.is_bucket() && !has_keys && !absl::StrContains(store.uri, '@')) return store;
+  return daemon::ReadStoreSettings(reader, *prefix);
 }
 
 absl::Status CheckObject(blocks::ObjectStore* store, const std::string& volume_id,
@@ -100,17 +130,20 @@ absl::StatusOr<size_t> CheckSample(const ScratchClone& clone, const daemon::Conf
                                    const daemon::StoreSettings& mirror, uint64_t count) {
   JFS_ASSIGN_OR_RETURN(const std::vector<SampledBlock> sample, SampleBlocks(clone.rows(), count));
   for (const ns::VolumeInfo& volume : clone.state().volumes()) {
+    daemon::StoreSettings settings;
     std::shared_ptr<blocks::ObjectStore> store;
     for (const auto& [entry, block] : sample) {
       if (block.object.volume != volume.number) continue;
       if (store == nullptr) {
-        JFS_ASSIGN_OR_RETURN(store, OpenVolume(reader, mirror, volume.uri));
+        JFS_ASSIGN_OR_RETURN(settings, ChooseStore(clone, reader, mirror, volume));
+        std::cout << "blocks:    " << settings.uri << std::endl;
+        JFS_ASSIGN_OR_RETURN(store, daemon::OpenStore(settings));
       }
       const absl::Status status = CheckObject(store.get(), volume.id, block);
       if (status.ok()) continue;
       return absl::Status(status.code(),
                           Concat("the metadata is sound, but a block of ", ns::KeyText(entry),
-                                 " cannot be read from ", volume.uri, ": ", MessageOf(status)));
+                                 " cannot be read from ", settings.uri, ": ", MessageOf(status)));
     }
   }
   return sample.size();

@@ -6,9 +6,10 @@
 import datetime
 import os
 import re
+import shutil
 import signal
 
-from harness import random_file, wait_for
+from harness import random_file, run, wait_for
 
 # Nothing else writes the mirror when these tests recover.
 QUICK_SEAL = "namespace.mirror.seal-after-ms=1000"
@@ -63,6 +64,24 @@ def test_a_clone_brings_a_deleted_table_back(check, work, cluster, new_cluster):
         block.unlink()
     result = cluster.jfs("-rehearse")
     check.that("a rehearsal notices lost file data", result.returncode == 1 and "cannot be read" in result.text, result)
+
+
+def test_a_rehearsal_reads_the_configured_store(check, work, cluster):
+    cluster.start(masters=1, data_servers=1, flags=["--mirror-dir"], groups=None)
+    cluster.fs("-put", random_file(work / "file", 1000), "/").must()
+    cluster.wait_for_synced(120)
+    cluster.kill()
+    replica = shutil.copytree(cluster.directory / "mirror", work / "replica")
+
+    def rehearse(*keys):
+        (work / "replica.cfg").write_text("".join(f"{key}=file://{replica}\n" for key in ["namespace.mirror.uri", *keys]))
+        return run(cluster.bin / "jindo", "jfs", "-rehearse", "--conf", work / "replica.cfg")
+
+    check.prints("without a block store, it warns", "checks the original", rehearse())
+    result = rehearse("jfs.namespaces.test.oss.uri")
+    check.that("a replica without blocks fails", result.returncode == 1 and "cannot be read" in result.text, result)
+    shutil.copytree(cluster.directory / "blocks", replica, dirs_exist_ok=True)
+    check.prints("a whole one passes", f"blocks:    file://{replica}", rehearse("jfs.namespaces.test.oss.uri").must())
 
 
 def test_going_back_and_undoing_it(check, work, cluster):
