@@ -120,6 +120,33 @@ TEST_F(LogTest, EmptyDiskThenAppendThenRecover) {
   EXPECT_EQ(recovered_.entries[1], Entry(2, 1, "two"));
 }
 
+TEST_F(LogTest, RecoveryReadsBeyondEarlierCutsOnlyAfterCorruption) {
+  constexpr int kReadsPerSegment = 8, kRestarts = 4;
+  options_.segment_bytes = kReadsPerSegment << 20;
+  Recover();
+  int after_one_run = 0;
+  for (uint64_t index = 1; index <= 1 + kRestarts; ++index) {
+    Append(index, index, 1, 1);
+    Run();
+    Recover();
+    if (index == 1) after_one_run = recovery_requests_;
+  }
+  EXPECT_FALSE(recovered_.corrupt) << recovered_.corruption;
+  EXPECT_THAT(Indices(recovered_.entries), ElementsAre(1, 2, 3, 4, 5));
+  // One read for the header, and one for the batches.
+  EXPECT_LE(recovery_requests_, after_one_run + 2 * kRestarts);
+
+  std::string& oldest = disk_.files().at("segment-0000000000000001");
+  oldest[512 + 60] ^= 1;
+  Recover();
+  EXPECT_TRUE(recovered_.corrupt);
+  EXPECT_EQ(recovered_.last_index, 5u);
+  // A misdirected write far beyond the cut makes the end of the log uncertain.
+  oldest.replace(oldest.size() - 512, 512, oldest.substr(1024, 512));
+  Recover();
+  EXPECT_EQ(recovered_.last_index, std::nullopt);
+}
+
 TEST_F(LogTest, RecoverySkipsSegmentsThatTheStateHas) {
   Recover();
   for (uint64_t index = 1; index <= 100; ++index) {

@@ -119,9 +119,7 @@ void Recovery::Impl::ReadNextHeader() {
     return;
   }
   SortFiles();
-  phase_ = Phase::kScan;
-  current_ = chain_.size() - 1;
-  offset_ = 0;
+  BeginScan();
   ReadNextChunk();
 }
 
@@ -144,6 +142,17 @@ void Recovery::Impl::OnHeader(const DiskCompletion& completion) {
   ReadNextHeader();
 }
 
+// Returns whether the scan of the current segment has found the batch after which a recovery has
+// cut the log. The rest of the file is void, and after a short run that is nearly all of it.
+bool Recovery::Impl::ReachedCut() const {
+  if (current_ + 1 == chain_.size()) return false;
+  const std::optional<SegmentHeader>& next = chain_[current_ + 1].header;
+  if (!next || next->kind != SegmentHeader::Kind::kRecovered) return false;
+  const std::vector<ScannedBatch>& batches = chain_[current_].scan->batches();
+  return next->cut.epoch == chain_[current_].epoch && !batches.empty() &&
+         batches.back().sequence >= next->cut.sequence;
+}
+
 void Recovery::Impl::ReadNextChunk() {
   // The index wraps around after the oldest segment.
   for (; current_ < chain_.size(); --current_, offset_ = 0) {
@@ -151,7 +160,10 @@ void Recovery::Impl::ReadNextChunk() {
     if (!segment.scan) continue;
     const uint64_t end = std::min(chain_file_bytes_[current_], uint64_t{segment.scan->end_block()} *
                                                                    segment.header->block_bytes);
-    if (offset_ < end) {
+    if (offset_ < end && stops_at_cuts_ && ReachedCut()) {
+      // The unread blocks count as absent, so the file is not recycled unchecked.
+      stopped_at_cut_ = true;
+    } else if (offset_ < end) {
       const uint64_t unit = std::max(segment.header->block_bytes, options_.block_bytes);
       const uint64_t bytes = (std::min(kChunkBytes, end - offset_) + unit - 1) / unit * unit;
       requests_.Add(ReadFile{segment.file, offset_, bytes});
@@ -162,6 +174,12 @@ void Recovery::Impl::ReadNextChunk() {
       SkipSegmentsBefore(current_, *base);
       break;
     }
+  }
+  // The extent of corruption depends on all blocks: a misdirected write can be anywhere.
+  if (std::exchange(stopped_at_cut_, false) && !raised_base_ && CheckChain(chain_, 0).rot) {
+    stops_at_cuts_ = false;
+    BeginScan();
+    return ReadNextChunk();
   }
   Check();
   phase_ = Phase::kRewriteWrite;
@@ -359,6 +377,13 @@ void Recovery::Impl::SortFiles() {
             [](const ChainSegment& a, const ChainSegment& b) { return a.epoch < b.epoch; });
   DropVoid();
   AddMissing();
+}
+
+void Recovery::Impl::BeginScan() {
+  phase_ = Phase::kScan;
+  current_ = chain_.size() - 1;
+  offset_ = 0;
+  chain_file_bytes_.clear();
   std::map<std::string, uint64_t> bytes;
   for (const File& file : files_) bytes[file.name] = file.bytes;
   for (ChainSegment& segment : chain_) {

@@ -60,6 +60,8 @@ class Recovery::Impl {
 
   void ReadNextHeader();
   void ReadNextChunk();
+  void BeginScan();
+  bool ReachedCut() const;
   void RewriteNext();
 
   // Classifies the files.
@@ -101,6 +103,8 @@ class Recovery::Impl {
   std::vector<File> files_;
   size_t current_ = 0;   // file whose header is read, then segment that is scanned, then stretch
   uint64_t offset_ = 0;  // of the next chunk
+  bool stops_at_cuts_ = true;
+  bool stopped_at_cut_ = false;  // the end of some segment was not read
   Incarnation incarnation_;
   bool had_log_ = false;  // some file shows that there was a log
   std::string beyond_;    // text about a file that was left out for its numbers; empty: none
