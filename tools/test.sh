@@ -70,7 +70,7 @@ step_hadoop() {
   install_programs && tests/hadoop/setup.sh || return 1
   counted /usr/bin/pytest-3 tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
     tests/compat/test_{client_settings,rollback}.py \
-    tests/integration/test_{loads,options,directory_mirror,change_masters}.py --seeds=1..2 --operations=400 --seconds=120 --bin="$work/bin"
+    tests/integration/test_{loads,options,directory_mirror,change_masters,self_repair}.py --seeds=1..2 --operations=400 --seconds=120 --bin="$work/bin"
 }
 
 step_quickstart() {

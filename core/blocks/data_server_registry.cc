@@ -71,6 +71,8 @@ absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
   }
   Advance(now);
   server.heard = now;
+  std::erase_if(server.predecessors, [](const std::string& id) { return !IsServerId(id); });
+  if (server.predecessors.size() > kMaxPredecessors) server.predecessors.resize(kMaxPredecessors);
   server.capacity = std::min(server.capacity, kMaxBytes);
   server.used = std::min(server.used, kMaxBytes);
   server.remaining = std::min(server.remaining, kMaxBytes);
@@ -202,7 +204,28 @@ size_t DataServerRegistry::CountReady() const {
 Duration DataServerRegistry::SilenceOf(std::string_view id) const {
   if (replaced_.contains(id)) return kForever;
   const DataServerInfo* const server = Find(id);
+  const auto succeeds = [id](const DataServerInfo& other) {
+    return std::ranges::count(other.predecessors, id) > 0;
+  };
+  // What this master has heard itself comes first, and a server that has moved gets time to report.
+  if (server == nullptr && settled() && std::ranges::any_of(live_, succeeds)) return kForever;
   return now_ - std::max(listening_since_, server == nullptr ? Micros() : server->heard);
+}
+
+DataServerRegistry::Succession DataServerRegistry::SuccessionOf(std::string_view id) const {
+  Succession out;
+  const DataServerInfo* const server = FindLive(id);
+  if (server == nullptr) return out;
+  for (const std::string& other : replaced_) {
+    const DataServerInfo* const old = Find(other);
+    if (old != nullptr && old->address == server->address && old->data_port == server->data_port) {
+      out.replaced.push_back(other);
+    }
+  }
+  for (const std::string& other : server->predecessors) {
+    if (Find(other) != nullptr && !replaced_.contains(other)) out.returned.push_back(other);
+  }
+  return out;
 }
 
 void DataServerRegistry::Advance(Micros now) {

@@ -66,6 +66,8 @@ struct DataServerInfo {
 
   uint64_t feature_level = 0;       // the master sets it; 0: unknown
   std::string rack = kDefaultRack;  // the master sets it
+  // The ids of the servers that it has replaced at its address, as masters have told it.
+  std::vector<std::string> predecessors = {};
 
   // Returns 0 for its own host, 1 for its rack, and 2 for any other place.
   int DistanceTo(const NetworkPlace& place) const;
@@ -88,7 +90,8 @@ class DataServerRegistry {
   static constexpr Duration kAwaited = 5 * 60 * kSecond;
   // Dead servers are shown for so long.
   static constexpr Duration kRemembered = 60 * 60 * kSecond;
-  static constexpr size_t kMaxServers = 10'000;  // alive and dead ones
+  static constexpr size_t kMaxServers = 10'000;   // alive and dead ones
+  static constexpr size_t kMaxPredecessors = 16;  // of one server
 
   // Takes a heartbeat. InvalidArgument names a field that cannot be right. ResourceExhausted: there
   // are too many servers.
@@ -122,6 +125,14 @@ class DataServerRegistry {
   // not listen does not count. kForever if another server has taken its address: its disk is gone.
   static constexpr Duration kForever = ~Duration{0};
   Duration SilenceOf(std::string_view id) const;
+
+  // Corrections to DataServerInfo::predecessors. A server repeats that list in its heartbeats, so
+  // that it outlasts the restart of a master.
+  struct Succession {
+    std::vector<std::string> replaced;  // to add
+    std::vector<std::string> returned;  // to remove: they have moved with their disks
+  };
+  Succession SuccessionOf(std::string_view id) const;
 
   // Chooses a ready server for a new replica, or null if there is none. It is one of `excluded`
   // only if there is no other, and likewise one whose store fails. Next counts the highest `score`,

@@ -83,6 +83,25 @@ TEST_F(DataServerRegistryTest, ANewIdAtTheSameAddressReplacesTheOldOne) {
   EXPECT_EQ(servers_.SilenceOf("old"), DataServerRegistry::kForever);
 }
 
+TEST_F(DataServerRegistryTest, ASuccessorRemindsARestartedMasterUntilTheOldServerReturns) {
+  DataServerInfo old = Server("old"), successor = old;
+  successor.id = "new";
+  Report(old);
+  Report(successor);
+  successor.predecessors = servers_.SuccessionOf("new").replaced;
+  servers_ = {};
+  Report(successor);
+  EXPECT_EQ(servers_.SilenceOf("old"), 0u);
+  Wait(DataServerRegistry::kSettling);
+  EXPECT_EQ(servers_.SilenceOf("old"), DataServerRegistry::kForever);
+  EXPECT_THAT(servers_.SuccessionOf("new").returned, IsEmpty());
+  ++old.data_port;
+  Report(old);
+  servers_.Leave("old");
+  EXPECT_EQ(servers_.SilenceOf("old"), 0u);
+  EXPECT_THAT(servers_.SuccessionOf("new").returned, ElementsAre("old"));
+}
+
 TEST_F(DataServerRegistryTest, WhatTheySayIsBounded) {
   for (const std::string& id : {std::string(), std::string("a b"), std::string("a\n"),
                                 std::string("\xc3\xa4"), std::string(129, 'a')}) {

@@ -124,6 +124,10 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
   ::jfs::jindo::ReportDataServerRequestProto in;
   net::jindo::FillHeartbeat(server, &in);
   in.set_featurelevel(ns::kKnownFeatureLevel);
+  {
+    const std::lock_guard lock(mutex_);
+    for (const std::string& id : predecessors_) in.add_predecessors(id);
+  }
   if (leaving) in.set_leaving(true);
   net::jindo::FillCacheReport(reports_->Take(master), &in);
   const rpc::IpcClient::Result result = client->Call(rpc::kJindoProtocol, "reportDataServer", in);
@@ -133,6 +137,7 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
   JFS_RETURN_IF_ERROR(result.status);
   if (result.error) return absl::FailedPreconditionError(result.error->message);
   if (!answered) return absl::InternalError("the master's answer cannot be read");
+  UpdatePredecessors(out);
   if (out.has_node()) {
     const std::lock_guard lock(mutex_);
     nodes_[address] = out.node();
@@ -141,6 +146,18 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
   // The answer may have announced a new master.
   (void)Follow();
   return absl::OkStatus();
+}
+
+void Heartbeats::UpdatePredecessors(const ::jfs::jindo::ReportDataServerResponseProto& answer) {
+  const std::lock_guard lock(mutex_);
+  for (const std::string& id : answer.returned()) std::erase(predecessors_, id);
+  for (const std::string& id : answer.replaced()) {
+    if (std::ranges::count(predecessors_, id) > 0) continue;
+    if (predecessors_.size() == blocks::DataServerRegistry::kMaxPredecessors) {
+      predecessors_.erase(predecessors_.begin());
+    }
+    predecessors_.push_back(id);
+  }
 }
 
 }  // namespace jfs::data_server

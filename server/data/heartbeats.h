@@ -51,6 +51,7 @@ class Heartbeats {
   bool Pause(size_t master, bool starting);
   absl::Status Send(size_t master, const net::HostPort& address,
                     const blocks::DataServerInfo& server, bool leaving, rpc::IpcClient* client);
+  void UpdatePredecessors(const ::jfs::jindo::ReportDataServerResponseProto& answer);
 
   const rpc::IpcClient::Options options_;
   blocks::CacheReports* const reports_;
@@ -60,6 +61,7 @@ class Heartbeats {
   std::mutex mutex_;                                // guards all below
   std::map<net::HostPort, absl::Status> statuses_;  // of those that have a thread
   std::map<net::HostPort, uint64_t> nodes_;         // of those that have answered
+  std::vector<std::string> predecessors_;           // see DataServerInfo; the oldest first
   size_t next_number_ = 0;
 };
 

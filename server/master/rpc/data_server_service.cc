@@ -80,6 +80,7 @@ void DataServerService::Heartbeat(RpcCall& call) {
     if (server->address.empty()) server->address = call.caller.address;
     server->rack = facts_->find_rack(server->address, server->host_name);
     server->feature_level = in.featurelevel();
+    server->predecessors.assign(in.predecessors().begin(), in.predecessors().end());
     server->reported = os::WallNow();
     if (const auto seen =
             node_->serving() ? manager.FindRollback(*server, *node_->state()) : std::nullopt) {
@@ -93,6 +94,9 @@ void DataServerService::Heartbeat(RpcCall& call) {
   }
   ::jfs::jindo::ReportDataServerResponseProto out;
   out.set_node(self_.value);
+  const auto succession = manager.servers().SuccessionOf(in.id());
+  for (const std::string& id : succession.replaced) out.add_replaced(id);
+  for (const std::string& id : succession.returned) out.add_returned(id);
   out.set_cacheaccepted(!in.leaving() &&
                         manager.caches().Apply(in.id(), net::jindo::CacheReportOf(in)));
   if (facts_->security.has_value()) AddBlockKeys(facts_->security->block_keys, now, &out);
