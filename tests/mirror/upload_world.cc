@@ -65,7 +65,7 @@ void UploadWorld::Step(Leader* leader) {
                            leader->frozen_.has_value() ? leader->trimmed_ : replicated_);
   const std::vector<CallEnded> ended = std::exchange(leader->ended_, {});
   UploadOutput out =
-      leader->uploader_->Step(service_.now(), WallMillis(), reader.end(), &reader, ended);
+      leader->uploader_->Step(service_.now(), service_.wall(), reader.end(), &reader, ended);
   if (!out.fatal.ok()) Note(Concat("fatal: ", out.fatal.ToString()));
   for (const Event& event : out.events) leader->notes_.push_back(event.text);
   leader->admitted_ |= out.admitted;

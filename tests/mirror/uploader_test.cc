@@ -451,13 +451,29 @@ TEST_F(UploaderTest, KeepsRunsForTheHistory) {
   append(40);
   EXPECT_GE(world.journal_rows(), 20u);
   EXPECT_LE(world.journal_rows(), 24u);
-  // The next leader does not know how old the runs are. So it keeps them for the whole time again.
+  // The next leader keeps the runs that have not expired for the whole time again.
   world.Kill(first);
   world.Elect();
   append(10);
   EXPECT_GE(world.journal_rows(), 30u);
   world.RunFor(200 * kSecond);
   EXPECT_LE(world.journal_rows(), 2u);
+  EXPECT_EQ(world.Check(), "");
+}
+
+TEST_F(UploaderTest, TrimsTheHistoryAlthoughNoLeaderLastsThatLong) {
+  UploadWorld world({.limits = {.keep_runs = 100 * kSecond}});
+  for (int term = 0; term < 12; ++term) {
+    Leader* const leader = world.Elect();
+    world.RunFor(kSecond);
+    for (int run = 0; run < 5; ++run) {
+      world.Grow(2);
+      world.RunFor(5 * kSecond);
+    }
+    world.Kill(leader);
+  }
+  EXPECT_GE(world.journal_rows(), 24u);
+  EXPECT_LE(world.journal_rows(), 27u);
   EXPECT_EQ(world.Check(), "");
 }
 

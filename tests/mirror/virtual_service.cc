@@ -58,6 +58,10 @@ void VirtualService::Call(const ots::Request& request, const ots::CallOptions& o
   Follow(call, call->call.Start(now_));
 }
 
+WallMillis VirtualService::wall() const {
+  return WallMillis(kServiceEpochMillis + now_.value / kMillisecond);
+}
+
 void VirtualService::Follow(const std::shared_ptr<UnderWay>& call, const ots::NextStep& step) {
   std::visit(Overload{
                  [&](const ots::MakeAttempt& attempt) { Attempt(call, attempt.until); },
@@ -97,9 +101,8 @@ void VirtualService::Attempt(const std::shared_ptr<UnderWay>& call, Micros until
 }
 
 ots::Answer VirtualService::Execute(const ots::Request& request, const ots_mock::Fault& fault) {
-  const WallMillis wall(kServiceEpochMillis + now_.value / kMillisecond);
   absl::StatusOr<ots::Answer> answer =
-      engine_->Execute(request, wall, [&](size_t row) { return ots_mock::RowFails(fault, row); });
+      engine_->Execute(request, wall(), [&](size_t row) { return ots_mock::RowFails(fault, row); });
   CHECK(answer.ok()) << answer.status().ToString();
   return *std::move(answer);
 }

@@ -27,6 +27,7 @@ class VirtualService {
   explicit VirtualService(const ots_mock::EngineOptions& options = {}, uint64_t seed = 1);
 
   Micros now() const { return now_; }
+  WallMillis wall() const;
   ots_mock::FaultPlan& faults() { return faults_; }
 
   // Runs `event` at that time; events of one time run in the order in which they were added.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/concat.h"
 #include "core/mirror/tablestore/tables.h"
 
 namespace jfs::mirror {
@@ -22,7 +23,9 @@ JournalTrimmer::JournalTrimmer(const UploadLimits& limits, bool leased, PlantedB
       io_(io),
       backoff_(limits.retry_first, limits.retry_longest) {}
 
-void JournalTrimmer::Start() {
+void JournalTrimmer::Start(const Fence& fence) {
+  // The runs of a log hold the retry cache, which no wall clock may expire.
+  if (limits_.keep_runs != 0 && !leased_) survey_.emplace(fence, limits_.keep_runs);
   deletion_.reset();
   deleting_ = false;
   trimmed_to_ = 0;
@@ -39,7 +42,7 @@ void JournalTrimmer::OnAppendedAfter(uint64_t sequence) {
 uint64_t JournalTrimmer::Limit(const Fence& fence) {
   if (limits_.keep_runs == 0) return fence.checkpoint;
   while (!retained_.empty() && retained_.front().first + limits_.keep_runs <= io_->now()) {
-    expired_ = retained_.front().second;
+    expired_ = std::max(expired_, retained_.front().second);
     retained_.pop_front();
   }
   // Without a lease, the runs are only kept for people who ask about the past.
@@ -55,8 +58,13 @@ void JournalTrimmer::Advance(const Fence& fence) {
     deleting_ = true;
   }
   const uint64_t limit = Limit(fence);
-  if (trimmed_to_ >= limit || deletion_.has_value()) return;
+  const bool trimmed = trimmed_to_ >= limit;
+  const bool surveyed = !survey_.has_value() || survey_->done();
+  if ((trimmed && surveyed) || deletion_.has_value()) return;
   if (io_->InFlight(CallPurpose::kTrim) > 0 || !io_->Due(backoff_.until())) return;
+  // Deletions come first, so that even a short term makes the journal shorter.
+  surveying_ = trimmed;
+  if (surveying_) return io_->Send(CallPurpose::kTrim, survey_->Next());
   trimming_to_ = limit;
   if (bugs_.Has(PlantedBug::kA16TrimOneTooMany)) ++trimming_to_;
   // A checkpoint is the end of a run. This range also has parts of runs that a writer did not
@@ -65,7 +73,18 @@ void JournalTrimmer::Advance(const Fence& fence) {
             page_.Start(JournalKey(fence.copy, 0, 0), JournalKey(fence.copy, trimming_to_ + 1, 0)));
 }
 
+void JournalTrimmer::OnSurveyed(const ots::Outcome& outcome) {
+  if (const absl::Status status = survey_->Ended(outcome, io_->wall()); !status.ok()) {
+    backoff_.Failed(io_->now());
+    return io_->Failed("cannot read the age of the mirror's journal", MessageOf(status));
+  }
+  io_->Succeeded();
+  backoff_.Succeeded();
+  expired_ = std::max(expired_, survey_->expired());
+}
+
 void JournalTrimmer::OnResponse(const ots::Outcome& outcome, AtomicWrites atomic_writes) {
+  if (surveying_) return OnSurveyed(outcome);
   if (std::optional<ots::Request> next = page_.Ended(outcome)) {
     if (atomic_writes == AtomicWrites::kTransaction) {
       deletion_ = std::move(next);

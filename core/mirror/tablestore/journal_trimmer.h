@@ -8,6 +8,7 @@
 
 #include "core/mirror/backoff.h"
 #include "core/mirror/tablestore/guarded_write.h"
+#include "core/mirror/tablestore/journal_survey.h"
 #include "core/mirror/tablestore/journal_trim.h"
 #include "core/mirror/upload_io.h"
 
@@ -21,7 +22,7 @@ class JournalTrimmer {
   JournalTrimmer(const UploadLimits& limits, bool leased, PlantedBugs bugs, UploadIo* io);
 
   // Begins again with a fence that was just acquired. Calls from before must have been abandoned.
-  void Start();
+  void Start(const Fence& fence);
   // `fence` is the one that this writer last wrote.
   void Advance(const Fence& fence);
   void OnResponse(const ots::Outcome& outcome, AtomicWrites atomic_writes);
@@ -37,12 +38,15 @@ class JournalTrimmer {
  private:
   // Returns up to which sequence runs may be deleted.
   uint64_t Limit(const Fence& fence);
+  void OnSurveyed(const ots::Outcome& outcome);
 
   const UploadLimits limits_;
   const bool leased_;
   const PlantedBugs bugs_;
   UploadIo* const io_;
 
+  std::optional<JournalSurvey> survey_;
+  bool surveying_ = false;  // the call in flight is the survey's
   JournalTrim page_;
   // With transactions, a deletion waits here for the partition, and then is `deleting_`.
   std::optional<ots::Request> deletion_;

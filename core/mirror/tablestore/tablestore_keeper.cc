@@ -58,7 +58,7 @@ std::optional<Keeper::Prepared> TablestoreKeeper::AdvancePreparation() {
 // in the journal, and the data table does not replace a row by an older one.
 void TablestoreKeeper::Start(const Fence& fence) {
   table_.Start(fence);
-  trimmer_.Start();
+  trimmer_.Start(fence);
   tombstones_.Start();
   backfiller_.Start(fence);
   old_copies_.Start();
