@@ -120,8 +120,11 @@ absl::Status NodeDriver::PrepareForPeers() {
   JFS_ASSIGN_OR_RETURN(const Config now, hooks_.read_config());
   if (now.joins && (changed || now.place == config_.place)) {
     if (peers_ != nullptr && now.own_peer == own_peer_) return absl::OkStatus();
-    peers_.reset();
-    JFS_RETURN_IF_ERROR(ListenForPeers(now));
+    // The transport depends only on the port, and stays in use if a new one cannot be opened.
+    if (peers_ == nullptr || now.own_peer.port != own_peer_.port) {
+      JFS_RETURN_IF_ERROR(ListenForPeers(now));
+    }
+    own_peer_ = now.own_peer;
     return changed ? FollowMasters(membership) : absl::OkStatus();
   }
   const uint16_t port = own_peer_.port != 0 ? own_peer_.port : 8103;

@@ -7,6 +7,7 @@
 import os
 import re
 import signal
+import socket
 import subprocess
 from pathlib import Path
 
@@ -211,6 +212,16 @@ def test_mistakes_and_absent_masters(check, work, pool):
     pool.start("c")
     pool.wait_until_whole()
     check.succeeds("a master that has missed the first change starts with the new lists", pool.jindo("jfs", "-stateHash", "--wait", 60))
+
+
+def test_a_peer_port_that_is_taken(check, pool):
+    pool.form("ab")
+    leader = pool.leader()
+    with socket.create_server((HOSTS[leader], 0)) as taken:
+        lines = [*pool.lists("ab"), pool.join_line(leader)]
+        pool.configure(leader, *(line.replace(pool.peers(leader), "{}:{}".format(*taken.getsockname())) for line in lines))
+        check.prints("the change is refused", "in use", pool.jindo("jfs", "-addMaster", pool.peers("c")))
+    check.succeeds("the leader keeps its peers", pool.jindo("fs", "--timeout", 20, "-mkdir", "/a"))
 
 
 def certify(work, name, host=None):
