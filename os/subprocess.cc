@@ -19,8 +19,9 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// Returns 0 or the errno. The child has a process group of its own, and none of our sockets.
-int Spawn(std::vector<std::string>& arguments, int output, pid_t* child) {
+// Returns 0 or the errno. The child has none of our sockets. It joins the process group `group`,
+// or begins one if that is 0.
+int Spawn(std::vector<std::string>& arguments, int output, pid_t group, pid_t* child) {
   std::vector<char*> pointers(arguments.size() + 1);
   for (size_t i = 0; i < arguments.size(); ++i) pointers[i] = arguments[i].data();
   posix_spawn_file_actions_t files;
@@ -31,6 +32,7 @@ int Spawn(std::vector<std::string>& arguments, int output, pid_t* child) {
   sigset_t signals;
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
+  posix_spawnattr_setpgroup(&attributes, group);
   sigemptyset(&signals);
   posix_spawnattr_setsigmask(&attributes, &signals);
   sigaddset(&signals, SIGPIPE);
@@ -42,6 +44,31 @@ int Spawn(std::vector<std::string>& arguments, int output, pid_t* child) {
   posix_spawn_file_actions_destroy(&files);
   return error;
 }
+
+// A process group that is killed if this process ends first, even by SIGKILL. Its leader waits for
+// the end of a pipe. PR_SET_PDEATHSIG would not reach the children of a script.
+class WatchedGroup {
+ public:
+  WatchedGroup() {
+    int ends[2];
+    if (pipe2(ends, O_CLOEXEC) != 0) return;
+    alive_ = UniqueFd(ends[1]);
+    std::vector<std::string> watchdog = {"/bin/sh", "-c", "read line <&1; kill -9 0"};
+    if (Spawn(watchdog, UniqueFd(ends[0]).get(), /*group=*/0, &id_) != 0) id_ = 0;
+  }
+  ~WatchedGroup() {
+    if (id_ == 0) return;
+    kill(id_, SIGKILL);
+    while (waitpid(id_, nullptr, 0) < 0 && errno == EINTR) continue;
+  }
+
+  // 0 if there is no group, as on a system without a shell.
+  pid_t id() const { return id_; }
+
+ private:
+  UniqueFd alive_;
+  pid_t id_ = 0;
+};
 
 // Reads until the end of the file, the deadline, or more than `max_bytes`.
 std::string ReadOutput(int fd, Clock::time_point deadline, size_t max_bytes) {
@@ -66,14 +93,18 @@ absl::StatusOr<std::string> RunProgram(std::vector<std::string> arguments, Durat
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return ErrnoStatus(errno, "run", program);
   const UniqueFd output(ends[0]);
+  const WatchedGroup group;
   pid_t child = 0;
-  if (const int error = Spawn(arguments, UniqueFd(ends[1]).get(), &child))
+  if (const int error = Spawn(arguments, UniqueFd(ends[1]).get(), group.id(), &child))
     return ErrnoStatus(error, "run", program);
 
   std::string out = ReadOutput(output.get(), deadline, max_bytes);
   int status = 0;
   while (waitpid(child, &status, WNOHANG) == 0) {
-    if (out.size() > max_bytes || Clock::now() >= deadline) kill(-child, SIGKILL);
+    if (out.size() > max_bytes || Clock::now() >= deadline) {
+      if (group.id() != 0) kill(-group.id(), SIGKILL);
+      kill(-child, SIGKILL);  // it may lead a group of its own
+    }
     std::this_thread::sleep_for(std::chrono::milliseconds(2));
   }
   if (out.size() > max_bytes)

@@ -13,7 +13,7 @@ namespace jfs::os {
 
 // Runs the program at the path arguments[0], without a shell, and returns its standard output. It
 // is an error if its exit code is not 0. It is killed, with its children, if it takes longer than
-// `timeout` or prints more than `max_bytes`. Thread-safe.
+// `timeout`, prints more than `max_bytes`, or outlives this process. Thread-safe.
 absl::StatusOr<std::string> RunProgram(std::vector<std::string> arguments, Duration timeout,
                                        size_t max_bytes);
 
