@@ -284,10 +284,8 @@ void AdminService::ChangeMasters(RpcCall& call) {
   node_->ChangeMasters(*std::move(request), [responder = std::move(call.responder)](
                                                 const node::ClientReply& reply) mutable {
     if (responder.RefuseIfFailed(reply, protocol::Category::kWrite)) return;
-    ::jfs::jindo::ChangeMastersResponseProto out;
-    out.set_stale(absl::IsAborted(reply.change));
-    if (!reply.change.ok() && !out.stale()) return responder.Refuse(reply.change);
-    responder.Succeed(out.SerializeAsString());
+    if (!reply.change.ok() && !absl::IsAborted(reply.change)) return responder.Refuse(reply.change);
+    responder.Succeed(::jfs::jindo::ChangeMastersResponseProto().SerializeAsString());
   });
 }
 
