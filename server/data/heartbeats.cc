@@ -34,6 +34,8 @@ Heartbeats::Heartbeats(blocks::Env* env, const rpc::IpcClient::Options& masters,
 
 absl::Status Heartbeats::Follow() {
   const std::lock_guard lock(mutex_);
+  net::MasterSet set = options_.masters->learned();
+  if (set == followed_) return absl::OkStatus();
   for (const net::HostPort& address : options_.masters->addresses(/*with_removed=*/true)) {
     if (statuses_.contains(address) || threads_.stopped()) continue;
     if (!threads_.Spawn([this, number = next_number_++, address] { Run(number, address); })) {
@@ -41,6 +43,7 @@ absl::Status Heartbeats::Follow() {
     }
     statuses_[address] = absl::UnavailableError("not asked yet");
   }
+  followed_ = std::move(set);
   return absl::OkStatus();
 }
 
@@ -88,6 +91,7 @@ void Heartbeats::Run(size_t master, const net::HostPort& address) {
       const std::lock_guard lock(mutex_);
       statuses_.erase(address);
       nodes_.erase(address);
+      followed_.reset();  // the address may come back with the same set
       return;
     }
     const blocks::DataServerInfo server = describe_();
@@ -98,6 +102,8 @@ void Heartbeats::Run(size_t master, const net::HostPort& address) {
     } else {
       status = Send(master, address, server, /*leaving=*/false, &client);
     }
+    // This answer, or that to any other call, may have announced a new master.
+    (void)Follow();
     quick = server.ready || quick == 0 ? 0 : quick - 1;
     const std::lock_guard lock(mutex_);
     absl::Status& known = statuses_[address];
@@ -143,8 +149,6 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
     nodes_[address] = out.node();
   }
   on_answer_(master, out);
-  // The answer may have announced a new master.
-  (void)Follow();
   return absl::OkStatus();
 }
 

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,7 +31,7 @@ class Heartbeats {
              OnAnswer on_answer);
   ~Heartbeats() { Stop(); }
 
-  // Starts the heartbeats to masters that have none yet. Each answer does that again.
+  // Starts the heartbeats to masters that have none yet. Each new set does that again.
   // ResourceExhausted if there are too many threads.
   absl::Status Follow();
   // Tells the masters that this server leaves.
@@ -62,6 +63,7 @@ class Heartbeats {
   std::map<net::HostPort, absl::Status> statuses_;  // of those that have a thread
   std::map<net::HostPort, uint64_t> nodes_;         // of those that have answered
   std::vector<std::string> predecessors_;           // see DataServerInfo; the oldest first
+  std::optional<net::MasterSet> followed_;          // all its masters have a thread
   size_t next_number_ = 0;
 };
 
