@@ -111,7 +111,10 @@ OperationResult Open(const Call& call) {
 Result<void> WriteBody(const Call& call, const Result<std::unique_ptr<FileWriter>>& writer) {
   if (!writer.ok()) return writer.failure();
   RequestBody body(call.exchange);
-  return (*writer)->WriteAll(&body);
+  Result<void> written = (*writer)->WriteAll(&body);
+  // The lease is the gateway's, so the client could neither close the file nor append to it.
+  if (!written.ok()) (*writer)->GiveUp();
+  return written;
 }
 
 OperationResult Create(const Call& call) {

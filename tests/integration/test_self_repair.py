@@ -7,7 +7,7 @@ import os
 import shutil
 import subprocess
 
-from harness import random_file, spawn, wait_for
+from harness import SUPERUSER, random_file, run, spawn, wait_for
 
 
 def test_a_restarted_master_does_not_await_a_replaced_data_server(check, work, cluster):
@@ -24,3 +24,18 @@ def test_a_restarted_master_does_not_await_a_replaced_data_server(check, work, c
     line = random_file(work / "line", 10)
     # An append recovers the lease once that is a minute old.
     check.that("the file is closed", wait_for("the recovery", lambda: cluster.fs("-appendToFile", line, "/log").ok, 120, pause=3))
+
+
+def test_a_failed_upload_is_closed(check, work, cluster):
+    cluster.start("dfs.webhdfs.enabled=true", masters=1, data_servers=1)
+
+    def ask(method, target, *flags):
+        url = f"http://127.0.0.1:{cluster.files.setting('namespace.http.port')}/webhdfs/v1{target}&user.name={SUPERUSER}"
+        return run("curl", "-sSL", "--fail-with-body", "--noproxy", "*", "-X", method, *flags, url)
+
+    ask("PUT", "/small?op=MKDIRS").must()
+    ask("PUT", f"/small?op=SETQUOTA&storagespacequota={1 << 20}").must()
+    upload = ask("PUT", f"/small/file?op=CREATE&replication=1&blocksize={1 << 20}", "-T", random_file(work / "file", (1 << 20) + 1))
+    check.prints("the upload fails", "QuotaExceeded", upload)
+    ask("PUT", f"/small?op=SETQUOTA&storagespacequota={1 << 30}").must()
+    check.succeeds("another client can continue it", cluster.fs("-appendToFile", work / "file", "/small/file"))

@@ -275,6 +275,20 @@ Result<bool> FileSystem::Complete(const OpenFile& file, const BlockName* last) {
   return response.result();
 }
 
+Result<void> FileSystem::GiveUp(const OpenFile& file) {
+  // recoverLease would also take the file from another writer. fsync checks the holder.
+  KeepLease();
+  hdfs::FsyncRequestProto check;
+  check.set_src(file.path);
+  check.set_client(channel_->client_name());
+  check.set_fileid(file.id);
+  JFS_RETURN_IF_FAILED(Do<hdfs::FsyncResponseProto>("fsync", check));
+  hdfs::RecoverLeaseRequestProto request;
+  request.set_src(jfs::Concat("/.reserved/.inodes/", file.id));
+  request.set_clientname(channel_->client_name());
+  return Do<hdfs::RecoverLeaseResponseProto>("recoverLease", request);
+}
+
 void FileSystem::KeepLease() {
   // Another client may take a file over 60 s after the last renewal.
   const auto now = std::chrono::steady_clock::now();

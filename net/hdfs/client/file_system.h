@@ -153,6 +153,9 @@ class FileSystem {
                                              const std::vector<DataServerInfo>& excluded);
   // Closes the file. `last` is null if it has no blocks. Returns false if it has to be tried again.
   Result<bool> Complete(const OpenFile& file, const BlockName* last);
+  // Has the masters close the file with the bytes that data servers have, by a lease recovery.
+  // Fails if this client no longer holds the lease.
+  Result<void> GiveUp(const OpenFile& file);
   // Renews the lease of the open files if that is due. Call it at least every 30 s while one is
   // open. If the lease is lost, the next call for the file says so.
   void KeepLease();

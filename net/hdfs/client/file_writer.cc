@@ -55,6 +55,11 @@ Result<void> FileWriter::WriteAll(ByteSource* source) {
   }
 }
 
+void FileWriter::GiveUp() {
+  pipeline_.reset();
+  (void)fs_->GiveUp(file_);
+}
+
 Result<void> FileWriter::Write(std::string_view data) {
   while (!data.empty()) {
     JFS_RETURN_IF_FAILED(pipeline_.has_value() ? Result<void>() : BeginBlock());

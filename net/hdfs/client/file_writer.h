@@ -31,6 +31,8 @@ class FileWriter {
   // file ends there, and the result is the source's failure. After other failures, the file stays
   // open.
   Result<void> WriteAll(ByteSource* source);
+  // Tries to have a file closed that WriteAll has left open.
+  void GiveUp();
 
  private:
   FileWriter(FileSystem* fs, FileSystem::OpenFile file) : fs_(fs), file_(std::move(file)) {}
