@@ -138,9 +138,10 @@ void JournalNode::Fail(absl::Status status) {
   if (!out_.fatal.ok()) return;
   out_.fatal = std::move(status);
   if (!absl::IsDataLoss(out_.fatal)) return;
-  out_.fatal = absl::DataLossError(absl::StrCat(
-      out_.fatal.message(),
-      ". Nothing is lost: empty namespace.meta-dir, and this master loads the state again"));
+  out_.fatal = absl::DataLossError(
+      absl::StrCat(out_.fatal.message(),
+                   ". Nothing is lost: restart this master. If it fails again, empty "
+                   "namespace.meta-dir, and this master loads the state again"));
 }
 
 void JournalNode::Refuse(CallHandle call, ClientReply::Outcome outcome) {

@@ -54,6 +54,9 @@ struct StateLoading {
 // recovers from it as a RaftNode does. The first that claims the mirror makes its journal a log.
 class JournalNode final : public Node {
  public:
+  // This row marks a state that is being loaded or recovered, and cannot be used.
+  static constexpr std::string_view kLoadingKey = std::string_view("\0loading", 8);
+
   // See MakeNode. `config.raft` does not matter, and nothing is logged. REQUIRES: config.journal is
   // set.
   JournalNode(Config config, kv::StateStore* store, Micros now, uint64_t seed);
@@ -75,8 +78,6 @@ class JournalNode final : public Node {
   MirrorStatus mirror_status() const override;
 
  private:
-  // This row marks a state that is being loaded or recovered, and cannot be used.
-  static constexpr std::string_view kLoadingKey = std::string_view("\0loading", 8);
   // After the first attempt to lead or to follow that has failed.
   static constexpr Duration kPause = kSecond;
 

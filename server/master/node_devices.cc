@@ -3,12 +3,17 @@
 #include <sys/epoll.h>
 #include <sys/stat.h>
 
+#include <cerrno>
+#include <cstdio>
+#include <filesystem>
 #include <utility>
 #include <variant>
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/node/journal_node.h"
+#include "os/posix.h"
 #include "server/master/config/storage_options.h"
 #include "spdlog/spdlog.h"
 
@@ -43,6 +48,36 @@ void LogMirrorSettings(const MirrorConfig& mirror, const std::string& meta_dir) 
                         ": a cluster that lives and has nothing to write could be cut off from its "
                         "mirror by this recovery"));
   }
+}
+
+// With the backend ots no leader sends a snapshot, so a corrupt state makes room for one from
+// Tablestore. It is kept, because it may be the last copy of something, but only one at a time.
+absl::StatusOr<std::unique_ptr<storage::StateDirectory>> OpenReloadableState(
+    const storage::StateDirectoryOptions& options, const std::string& path) {
+  const std::string aside = path + ".corrupt";
+  JFS_ASSIGN_OR_RETURN(auto state, storage::StateDirectory::Open(options, path));
+  if (const absl::Status corruption = state->corruption(); !corruption.ok()) {
+    state.reset();
+    if (std::rename(path.c_str(), aside.c_str()) != 0) {
+      const absl::Status failure = os::ErrnoStatus(errno, "move it to", aside);
+      return absl::DataLossError(Concat(MessageOf(corruption), "; ", MessageOf(failure),
+                                        ". Check the disk, and remove that directory"));
+    }
+    spdlog::error(Concat(MessageOf(corruption), ". The state was moved to ", aside,
+                         ": remove that once this master has loaded a new one"));
+    JFS_RETURN_IF_ERROR(os::MakeDirectory(path));
+    JFS_ASSIGN_OR_RETURN(state, storage::StateDirectory::Open(options, path));
+    JFS_RETURN_IF_ERROR(state->corruption());
+  }
+  // An empty state would begin a new namespace if the tables were gone, too. A crash can lose the
+  // mark, so every start checks it.
+  std::error_code ignored;
+  if (std::filesystem::exists(aside, ignored) && !state->store()->Scan("", "")->Valid()) {
+    kv::WriteBatch batch;
+    batch.Put(node::JournalNode::kLoadingKey, "");
+    JFS_RETURN_IF_ERROR(state->store()->Write(batch));
+  }
+  return state;
 }
 
 }  // namespace
@@ -80,7 +115,9 @@ absl::StatusOr<std::unique_ptr<NodeDevices>> NodeDevices::Open(const Config& con
     errors->Push(node::StoreFailed{std::move(status)});
   };
   JFS_ASSIGN_OR_RETURN(self->state_,
-                       storage::StateDirectory::Open(std::move(options), meta.state_path()));
+                       config.backend == Backend::kOts
+                           ? OpenReloadableState(options, meta.state_path())
+                           : storage::StateDirectory::Open(std::move(options), meta.state_path()));
   self->failed_state_ = std::make_unique<storage::FailedStore>(self->state_->corruption());
   self->jobs_ =
       std::make_unique<storage::JobRunner>(self->state_.get(), storage::JobRunner::Options());

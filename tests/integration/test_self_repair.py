@@ -7,7 +7,7 @@ import os
 import shutil
 import subprocess
 
-from harness import SUPERUSER, random_file, run, spawn, wait_for
+from harness import ROOT, SUPERUSER, random_file, run, spawn, wait_for
 
 
 def test_a_restarted_master_does_not_await_a_replaced_data_server(check, work, cluster):
@@ -39,3 +39,30 @@ def test_a_failed_upload_is_closed(check, work, cluster):
     check.prints("the upload fails", "QuotaExceeded", upload)
     ask("PUT", f"/small?op=SETQUOTA&storagespacequota={1 << 30}").must()
     check.succeeds("another client can continue it", cluster.fs("-appendToFile", work / "file", "/small/file"))
+
+
+def test_the_backend_ots_reloads_a_corrupt_state(check, cluster):
+    cluster.start(masters=1, flags=["--backend", "ots"], groups=None)
+    cluster.fs("-mkdir", "/kept").must()
+    state = next(cluster.directory.glob("master-1/**/state"))
+    aside = state.with_suffix(".corrupt")
+    master = [cluster.bin / "namespaced", "--conf", cluster.conf]
+
+    def corrupt():
+        cluster("kill", 1)
+        (state / "CURRENT").write_text("rot")
+
+    corrupt()
+    cluster("start")
+    check.succeeds("the tree is back", cluster.fs("-ls", "/kept"))
+    check.that("the old state is kept", (aside / "CURRENT").read_text() == "rot")
+    corrupt()
+    check.prints("but only one", "remove that directory", run(*master, timeout=60))
+
+    shutil.rmtree(aside)
+    cluster("stop")
+    for tables in cluster.directory.glob("ots*"):
+        shutil.rmtree(tables)
+    log = cluster.directory / "log/master-1.log"
+    with spawn(ROOT / "tools/cluster", "start", "--dir", cluster.directory, "--bin", cluster.bin):
+        check.that("without tables, no new namespace begins", wait_for("the refusal", lambda: "no mirror to load" in log.read_text(), 30))
