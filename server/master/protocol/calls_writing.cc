@@ -63,11 +63,12 @@ Answer CreateAnswer(const ServiceFacts& facts, const Plan&, const ns::Reply& rep
   return Serialized(out);
 }
 
-void PlanCreate(const ServiceFacts&, const CreateRequestProto& in, Plan* plan) {
+void PlanCreate(const ServiceFacts& facts, const CreateRequestProto& in, Plan* plan) {
   if (!ArePaths({in.src()}, plan)) return;
   if (!IsStorable(in, plan)) return;
   const std::optional<ns::StoragePolicy> policy =
-      in.storagepolicy().empty() ? ns::StoragePolicy::kNone : PolicyNamed(in.storagepolicy(), plan);
+      in.storagepolicy().empty() ? ns::StoragePolicy::kNone
+                                 : PolicyNamed(facts, in.storagepolicy(), plan);
   if (!policy.has_value()) return;
   Mutate(plan,
          ns::Create{.path = in.src(),

@@ -8,6 +8,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
+#include "core/ns/feature_level.h"
 #include "net/hdfs/proto/client_namenode.pb.h"
 #include "server/master/protocol/testing/translate_testing.h"
 
@@ -29,6 +30,22 @@ TEST(Translate, MkdirsKeepsTheBitsThatHdfsKeeps) {
   EXPECT_TRUE(out.create_parent);
   in.mutable_masked()->set_perm(07777);
   EXPECT_EQ(OperationOf<ns::Mkdirs>(PlanOf("mkdirs", in)).mode, 01777);
+}
+
+TEST(Translate, AStoragePolicyNeedsDataServersThatKnowIt) {
+  const auto plan = [](uint64_t level) {
+    blocks::DataServerInfo server;
+    server.id = server.address = server.host_name = "a";
+    server.feature_level = level;
+    ServiceFacts facts = Facts();
+    EXPECT_TRUE(facts.block_manager.OnHeartbeat(server, Micros(1)).ok());
+    SetStoragePolicyRequestProto in;
+    in.set_src("/f");
+    in.set_policyname("HOT");
+    return Translate(facts, rpc::kClientProtocol, 1, "setStoragePolicy", in.SerializeAsString());
+  };
+  EXPECT_THAT(ErrorIn(plan(0)).message, HasSubstr("on a runs an older release"));
+  EXPECT_EQ(OperationOf<ns::SetStoragePolicy>(plan(ns::kKnownFeatureLevel)).path, "/f");
 }
 
 TEST(Translate, Create) {
