@@ -55,6 +55,14 @@ std::shared_ptr<HistoryOptions> DeclareHistory(CLI::App* app) {
   return options;
 }
 
+// Defines a command that asks for confirmation.
+template <int (*kCommand)(const ServiceFlags&, bool force)>
+Run DefineConfirmed(CLI::App* app, ServiceFlags* flags) {
+  auto force = Keep<bool>();
+  app->add_flag("--force", *force, "Do not ask for confirmation");
+  return [=] { return kCommand(*flags, *force); };
+}
+
 Run DeclareFsck(CLI::App* app, ServiceFlags* flags) {
   using client::FsckOptions;
   auto paths = Keep<Paths>();
@@ -284,21 +292,17 @@ std::vector<Command> JfsCommands() {
       {"metaDisable",
        "Disables the mirror. Superusers only.\n"
        "Asks for confirmation. Exit code 0: disabled. 1: not disabled.",
-       [](CLI::App* app, ServiceFlags* flags) -> Run {
-         auto force = Keep<bool>();
-         app->add_flag("--force", *force, "Do not ask for confirmation");
-         return [=] { return MetaDisable(*flags, *force); };
-       }},
+       &DefineConfirmed<MetaDisable>},
       {"claimStore",
-       "Makes a restored or rescued cluster the owner of its block store. Superusers only.\n"
+       "Makes a guest or a superseded cluster the owner of its block store. Superusers only.\n"
        "Only the owner deletes objects from before the restore, so never do this in a rehearsal.\n"
        "Asks for confirmation. Exit code 0: this cluster is the owner. 1: it is not, with the "
        "reason.",
-       [](CLI::App* app, ServiceFlags* flags) -> Run {
-         auto force = Keep<bool>();
-         app->add_flag("--force", *force, "Do not ask for confirmation");
-         return [=] { return ClaimStore(*flags, *force); };
-       }},
+       &DefineConfirmed<ClaimStore>},
+      {"releaseHolds",
+       "Ends all holds on deleted data, to free space in the block store. Superusers only.\n"
+       "Existing backups lose the data of deleted files. Asks for confirmation.",
+       &DefineConfirmed<ReleaseHolds>},
       {"moveVolume",
        "Records that the block store has moved to another bucket or directory. Superusers only.\n"
        "Copies nothing: first stop all data servers and copy all objects.\n"

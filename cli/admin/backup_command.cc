@@ -243,10 +243,31 @@ class BackupHold final : private blocks::BackupSteps {
     } else if (cover_ == blocks::HoldCover::kComplete) {
       std::cout << "The contents of its files are held in the block store until "
                 << absl::FormatTime("%Y-%m-%d %H:%M %Z", until_, absl::LocalTimeZone()) << ".\n";
+      if (AwaitCharters()) return;
+      Complain(
+          kBackup,
+          "WARNING: no data server has recorded the hold in the block store yet. Until one has, a "
+          "return to an earlier moment or backup would end it");
     }
   }
 
  private:
+  // Returns whether the block store knows the hold, so that later owners keep it.
+  bool AwaitCharters() const {
+    IpcClient client(MakeOptions());
+    for (int poll = 0; poll < 80; ++poll) {
+      const Result<ClusterReport> report = GetClusterReport(&client);
+      if (!report.ok() || CountLive(*report) == 0 || report->superseded()) return false;
+      const auto lags = [&](const ClusterReport::Volume& volume) {
+        return volume.servers() > 0 && volume.has_chartered() &&
+               volume.chartered() < manifest_.position;
+      };
+      if (std::ranges::none_of(report->volumes(), lags)) return true;
+      std::this_thread::sleep_for(std::chrono::milliseconds(250));
+    }
+    return false;
+  }
+
   std::optional<ns::Position> Hold(ns::Position since) override {
     if (duration_.count() == 0) return std::nullopt;
     if (!requested_ && !FindMastersWithVolumes(remote_->master())) return std::nullopt;

@@ -65,7 +65,7 @@ std::string WhyTheyWait(const ReportFacts& facts) {
     case Dead::SAFE_MODE:
       return "nothing is deleted in safe mode";
     case Dead::HELD:
-      return "a backup or a running undelete holds them";
+      return "a backup or a running undelete holds them, or a promise of the store's former owner";
     case Dead::NOT_OWNER:
       return "this cluster does not own the block store";
     case Dead::RECOVERY_MAY_NEED_IT:
@@ -184,6 +184,10 @@ std::string WhyNotReady(const ReportFacts& facts) {
     return "the disks of the masters were rolled back. Do not leave safe mode: see 'After a "
            "rollback' in docs/operating/restore.md";
   }
+  if (facts.cluster->superseded()) {
+    return "another cluster has taken over, so this one is read-only: see 'A superseded cluster' "
+           "in docs/operating/restore.md";
+  }
   if (facts.cluster->safemode()) {
     return "the masters are in safe mode and refuse changes. hdfs dfsadmin -safemode leave ends it";
   }
@@ -227,6 +231,8 @@ std::string FormatReport(const ReportFacts& facts) {
   for (const MasterLine& master : facts.masters) line("  ", master.address, " ", master.role);
   if (facts.cluster.has_value()) {
     const DataTotals totals = AddUp(*facts.cluster);
+    if (!facts.cluster->disagreement().empty())
+      line("  ", WithoutUnprintable(facts.cluster->disagreement()));
     line("Data Servers: ", totals.live, " live, ", totals.dead, " dead");
     for (const auto& server : facts.cluster->dataservers()) out += ShownServer(server);
     if (!facts.cluster->volumes().empty()) line("Volumes:");

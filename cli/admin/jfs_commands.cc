@@ -11,8 +11,10 @@
 #include "cli/admin/ask_masters.h"
 #include "cli/admin/cluster_report.h"
 #include "cli/admin/cluster_view.h"
+#include "cli/admin/object_hold.h"
 #include "cli/common/complain.h"
 #include "core/base/concat.h"
+#include "core/ns/request.h"
 #include "net/event_loop.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
@@ -42,9 +44,10 @@ bool Confirm(std::string_view command, std::string_view warning) {
 std::string ListUnownedVolumes(const ClusterReport& report) {
   const auto is_used = [](const ClusterReport::Volume& volume) { return volume.servers() > 0; };
   const bool any_used = std::any_of(report.volumes().begin(), report.volumes().end(), is_used);
-  std::string out;
+  std::string out = report.superseded() && report.volumes().empty() ? " its namespace" : "";
   for (const ClusterReport::Volume& volume : report.volumes()) {
-    if (volume.role() != ::jfs::jindo::ROLE_OWNER && (is_used(volume) || !any_used)) {
+    if ((volume.role() != ::jfs::jindo::ROLE_OWNER || report.superseded()) &&
+        (is_used(volume) || !any_used)) {
       out += Concat(" ", volume.uri());
     }
   }
@@ -85,9 +88,7 @@ Result<void> ClaimAndWait(IpcClient* client, Duration timeout) {
     return Failure{
         .message = Concat(
             "no data server has claimed", unowned,
-            " yet. The claim stays pending, and the next data server that asks will carry it "
-            "out; see jindo jfs -report. To withdraw it, stop the data servers, and restart the "
-            "masters")};
+            " yet, and the claim lapses in a few seconds. See jindo jfs -report, and try again")};
   }
 }
 
@@ -217,7 +218,7 @@ int ClaimStore(const ServiceFlags& flags, bool force) {
   const std::string warning = Concat(
       "This makes this cluster the owner of", unowned,
       ".\nIt will delete the objects that it no longer needs, even if another cluster still needs "
-      "them.\nDo this only if the cluster that it was restored from is gone for good, and never in "
+      "them.\nDo this only if every other cluster on this store is gone for good, and never in "
       "a rehearsal.");
   if (!force && !Confirm(kCommand, warning)) return 1;
   if (const Result<void> result = ClaimAndWait(&client, flags.timeout_seconds * kSecond);
@@ -225,6 +226,26 @@ int ClaimStore(const ServiceFlags& flags, bool force) {
     return Fail(kCommand, result.failure().message);
   }
   std::cout << "This cluster owns its block store now. Next, check the files: jindo fs -fsck /\n";
+  if (report->superseded())
+    std::cout << "It takes writes again. Check its mirror: jindo jfs -metaStatus -explain\n";
+  return 0;
+}
+
+int ReleaseHolds(const ServiceFlags& flags, bool force) {
+  constexpr std::string_view kCommand = "releaseHolds";
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) return Fail(kCommand, service.status(), kUsageError);
+  constexpr std::string_view kWarning =
+      "This ends all holds on the data of deleted files.\nExisting backups, running undeletes and "
+      "the "
+      "mirror of a former owner of the store lose that data.";
+  if (!force && !Confirm(kCommand, kWarning)) return 1;
+  IpcClient client(ClientOptions(flags, service->masters));
+  client::IpcChannel channel(&client);
+  if (const Result<void> result = HoldObjects(&channel, ns::kAllHolds, 0, {}); !result.ok()) {
+    return Fail(kCommand, result.failure().message);
+  }
+  std::cout << "All holds are released. Take a new backup.\n";
   return 0;
 }
 

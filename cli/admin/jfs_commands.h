@@ -57,6 +57,7 @@ int Rehearse(const ServiceFlags& flags, const RehearseOptions& options);
 // Makes this cluster the owner of its block store, and waits until it is. Asks for a confirmation
 // on the terminal, except with `force`.
 int ClaimStore(const ServiceFlags& flags, bool force);
+int ReleaseHolds(const ServiceFlags& flags, bool force);
 
 // Tells the masters that the objects of a volume have been copied to another place.
 int MoveVolume(const ServiceFlags& flags, const std::string& from, const std::string& to);

@@ -54,7 +54,8 @@ absl::Status ScratchClone::Load(storage::MirrorClient* client, Duration timeout,
   Micros last_good = net::EventLoop::Now();
   while (state_->recovery().state != ns::RecoveryState::kFinished) {
     const Micros now = net::EventLoop::Now();
-    for (node::MirrorAnswered& answer : answers->Take()) coordinator_.OnAnswer(std::move(answer));
+    for (node::MirrorAnswered& answer : answers->Take())
+      coordinator_.OnAnswer(std::move(answer), now);
     node::Output out;
     const node::MirrorCoordinator::Context context{
         .now = now, .term = raft::Term(1), .state = state_.get(), .store = store_.get()};

@@ -24,6 +24,8 @@ constexpr Duration kReportLifetime = 5 * kSecond;
 constexpr Duration kRejoinTime = 30 * kSecond;
 // Longer than a failover, so that only recoveries that have ended are dropped.
 constexpr Duration kRecoveryLifetime = 120 * kSecond;
+// A claim must not take effect long after its operator has given up.
+constexpr Duration kClaimLifetime = 6 * kSecond;
 
 absl::Status ForeignCluster(uint64_t theirs, uint64_t ours) {
   return absl::FailedPreconditionError(
@@ -35,13 +37,26 @@ absl::Status ForeignCluster(uint64_t theirs, uint64_t ours) {
 
 void BlockManager::SetVolumes(const std::vector<ns::VolumeInfo>& volumes) {
   cluster_ = volumes.empty() ? 0 : ClusterOf(volumes.front().id);
-  branch_ = volumes.empty() ? 0 : volumes.front().branch;
+  standing_.branch = volumes.empty() ? 0 : volumes.front().branch;
   volume_tags_.clear();
   for (const ns::VolumeInfo& volume : volumes) volume_tags_[volume.number] = TagOf(volume.id);
 }
 
+void BlockManager::FollowStanding(const ns::Namespace& state) {
+  standing_ = state.standing();
+  const ns::MirrorRecord mirror = state.mirror().record;
+  if (mirror.state != ns::MirrorState::kOn || mirror.whole) {
+    mirrored_stamp_ = UINT64_MAX;
+    awaited_ = {};
+  } else if (mirror.mirrored >= awaited_.sequence) {
+    const Awaited now{state.position().sequence(), standing_.last_stamp};
+    mirrored_stamp_ = mirror.mirrored >= now.sequence ? now.stamp : awaited_.stamp;
+    awaited_ = now;
+  }
+}
+
 bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
-  if (state != nullptr) read_only_ = state->recovery().state != ns::RecoveryState::kNone;
+  if (state != nullptr) FollowStanding(*state);
   if (state == nullptr || state->volume_count() == volume_count()) return false;
   SetVolumes(state->volumes());
   if (volume_count() == 0) return false;
@@ -54,7 +69,7 @@ bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
 
 std::optional<ns::Position> BlockManager::FindRollback(const DataServerInfo& server,
                                                        const ns::Namespace& state) const {
-  const bool ahead = server.cluster == cluster_ && server.seen.branch == branch_ &&
+  const bool ahead = server.cluster == cluster_ && server.seen.branch == standing_.branch &&
                      server.seen.position > state.position();
   return ahead ? std::optional(server.seen.position) : std::nullopt;
 }
@@ -67,10 +82,18 @@ absl::Status BlockManager::OnHeartbeat(DataServerInfo server, Micros now) {
   if (server.cluster != 0 && IsForeign(server.cluster)) {
     return ForeignCluster(server.cluster, cluster_);
   }
+  if (server.ready && server.cluster != 0 && server.seen.branch != standing_.branch) {
+    server.ready = false;
+    server.problem = "it still works for the masters of another cluster on this block store";
+  }
   return servers_.Report(std::move(server), now);
 }
 
 absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& request) const {
+  if (request.legacy && standing_.finalized) {
+    return absl::FailedPreconditionError(
+        "This data server is too old for this cluster. Upgrade it.");
+  }
   const bool joins = std::holds_alternative<ns::OpenVolume>(request.call) && request.cluster == 0;
   if (!joins && !std::holds_alternative<ns::ListVolumes>(request.call) &&
       IsForeign(request.cluster)) {
@@ -97,7 +120,9 @@ absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& r
 
 MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Reply& reply,
                                      Micros now) {
-  MasterResponse response{.position = reply.position};
+  MasterResponse response{
+      .position = reply.position, .standing = standing_, .mirrored_stamp = mirrored_stamp_};
+  if (request.legacy) response.standing.reset();
   std::visit(
       [&]<typename Value>(const Value& value) {
         if constexpr (std::is_same_v<Value, ns::BlockRecoveries>) {
@@ -117,11 +142,17 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
                   [now](const auto& one) { return now > one.second.polled + kRecoveryLifetime; });
   }
   // The store may be that of a living cluster.
-  if (read_only_) return {};
+  if (standing_.mode == ns::Standing::Mode::kPast) return {};
+  Tasks tasks{.next = listed.next, .maintained = MaintainedBy(poll.server)};
+  for (const Tasks::Claim& claim : claims_) {
+    if (now < claims_until_ && std::ranges::count(tasks.maintained, claim.volume) > 0) {
+      tasks.claims.push_back(claim);
+    }
+  }
+  if (standing_.mode == ns::Standing::Mode::kSuperseded) return {.claims = tasks.claims};
   std::map<ns::BlockId, const ReplicaReport*> reported;
   for (const ReplicaReport& replica : poll.replicas) reported[replica.block] = &replica;
 
-  Tasks tasks{.next = listed.next, .maintained = MaintainedBy(poll.server)};
   for (const ns::BlockState& state : listed.blocks) {
     Recovery& recovery = recoveries_[state.block.id];
     if (recovery.generation_stamp != state.block.generation_stamp) {
@@ -135,12 +166,10 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
       recovery.reports.erase(poll.server);
     }
     std::optional<RecoveryTask> task = TaskFor(poll.server, state, recovery, now);
-    if (task.has_value()) tasks.recoveries.push_back(*std::move(task));
-  }
-  for (const Tasks::Claim& claim : claims_) {
-    if (std::count(tasks.maintained.begin(), tasks.maintained.end(), claim.volume) > 0) {
-      tasks.claims.push_back(claim);
-    }
+    // It may search the store and copy an object, which not all servers need do.
+    const bool spare = task.has_value() && task->forced && tasks.maintained.empty() &&
+                       state.writers.find(poll.server) == std::string::npos;
+    if (task.has_value() && !spare) tasks.recoveries.push_back(*std::move(task));
   }
   while (!tasks.maintained.empty() && !suspects_.empty() &&
          tasks.suspects.size() < kSuspectsPerPoll) {
@@ -291,16 +320,22 @@ void BlockManager::Suspect(ns::InodeId file, ns::BlockId block) {
   if (suspects_.size() < kMaxSuspects) suspects_.insert({file, block});
 }
 
-absl::Status BlockManager::ClaimVolumes() {
+absl::StatusOr<bool> BlockManager::ClaimVolumes(Micros now) {
+  if (standing_.mode == ns::Standing::Mode::kPast) {
+    return absl::InvalidArgumentError(
+        "A clone, or a cluster in recovery mode, cannot own the block store.");
+  }
   std::map<uint32_t, VolumeStatus> newest;
   for (const DataServerInfo& server : servers_.live()) {
     for (const VolumeStatus& volume : server.volumes) {
-      if (!server.ready || volume.role == StoreRole::kUnknown) continue;
+      if (!server.ready || server.seen.branch != standing_.branch ||
+          volume.role == StoreRole::kUnknown)
+        continue;
       VolumeStatus& known = newest.try_emplace(volume.number, volume).first->second;
       if (volume.claims > known.claims) known = volume;
     }
   }
-  if (newest.empty()) {
+  if (newest.empty() && volume_count() > 0) {
     return absl::FailedPreconditionError(
         "No data server has opened the block store. Start one, and try again.");
   }
@@ -308,7 +343,8 @@ absl::Status BlockManager::ClaimVolumes() {
   for (const auto& [number, volume] : newest) {
     if (volume.role != StoreRole::kOwner) claims_.push_back({number, volume.claims});
   }
-  return absl::OkStatus();
+  claims_until_ = now + kClaimLifetime;
+  return claims_.empty();
 }
 
 }  // namespace jfs::blocks

@@ -56,6 +56,7 @@ class BlockManager {
   void SetVolumes(const std::vector<ns::VolumeInfo>& volumes);
   size_t volume_count() const { return volume_tags_.size(); }
   uint64_t cluster() const { return cluster_; }  // 0: there is no volume yet
+  const ns::Standing& standing() const { return standing_; }
 
   // ---- Calls of data servers ----
 
@@ -107,9 +108,10 @@ class BlockManager {
 
   // A client has found wrong checksums. A data server will check the object.
   void Suspect(ns::InodeId file, ns::BlockId block);
-  // An operator wants this cluster to own its volumes. FailedPrecondition if no live data server
-  // has read their owner markers. The heartbeats show when it is done.
-  absl::Status ClaimVolumes();
+  // An operator wants this cluster to own its volumes. Returns whether it does. If not, the data
+  // servers are told for some seconds, so the caller has to repeat it. FailedPrecondition if no
+  // live data server has read the owner markers.
+  absl::StatusOr<bool> ClaimVolumes(Micros now);
 
  private:
   struct Recovery {
@@ -122,6 +124,12 @@ class BlockManager {
     std::map<std::string, Report> reports;  // by server
   };
 
+  // When the mirror has this sequence, it knows the blocks up to this stamp.
+  struct Awaited {
+    uint64_t sequence = 0, stamp = 0;
+  };
+
+  void FollowStanding(const ns::Namespace& state);
   bool IsForeign(uint64_t cluster) const;
   Tasks Assign(const Poll& poll, const ns::BlockRecoveries& listed, Micros now);
   std::optional<RecoveryTask> TaskFor(const std::string& server, const ns::BlockState& state,
@@ -131,12 +139,15 @@ class BlockManager {
   Options options_;
   DataServerRegistry servers_;
   CacheMap caches_;
-  uint64_t cluster_ = 0, branch_ = 0;
+  uint64_t cluster_ = 0;
+  ns::Standing standing_;
+  uint64_t mirrored_stamp_ = UINT64_MAX;  // see MasterResponse
+  Awaited awaited_;
   std::map<uint32_t, uint64_t> volume_tags_;  // by number
-  bool read_only_ = false;                    // a recovery or a clone: data servers get no tasks
   std::map<ns::BlockId, Recovery> recoveries_;
   Micros swept_;  // when recoveries that nobody polls were last dropped
   std::vector<Tasks::Claim> claims_;
+  Micros claims_until_;
   std::set<blocks::Suspect> suspects_;
 };
 

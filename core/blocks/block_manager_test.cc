@@ -136,9 +136,9 @@ TEST_F(BlockManagerTest, OneServerThatReachesAVolumeMaintainsIt) {
 
 TEST_F(BlockManagerTest, AClaimNamesTheMarkersThatWereSeen) {
   Heartbeat("a");
-  EXPECT_TRUE(absl::IsFailedPrecondition(manager_.ClaimVolumes()));
+  EXPECT_TRUE(absl::IsFailedPrecondition(manager_.ClaimVolumes(now_).status()));
   Heartbeat("b", {.number = 1, .role = StoreRole::kGuest, .claims = 2});
-  ASSERT_TRUE(manager_.ClaimVolumes().ok());
+  ASSERT_TRUE(manager_.ClaimVolumes(now_).ok());
   EXPECT_THAT(PollAs("a").claims, ElementsAre(Tasks::Claim{1, 2}));
   EXPECT_THAT(PollAs("b").claims, IsEmpty());
 }

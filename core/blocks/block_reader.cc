@@ -19,7 +19,9 @@ constexpr uint64_t kChecksumPieceBytes = 256 << 10;
 absl::StatusOr<std::optional<Replica>> FindCurrent(const Context& context, ns::BlockId block,
                                                    uint64_t generation_stamp) {
   JFS_ASSIGN_OR_RETURN(std::optional<Replica> replica, context.replicas->Look(block));
-  if (replica.has_value() && replica->block.generation_stamp < generation_stamp) replica.reset();
+  if (replica.has_value() &&
+      !context.masters->last_source().IsCurrent(replica->block.generation_stamp, generation_stamp))
+    replica.reset();
   return replica;
 }
 

@@ -76,6 +76,10 @@ absl::Status BlockReceiver::AwaitPacket(Packet* packet) {
 
 absl::Status BlockReceiver::AddToReplica(Packet packet) {
   const PlantedBugs bugs = context_.options.bugs;
+  if (context_.masters->last_source().standing.mode == ns::Standing::Mode::kSuperseded) {
+    return Fail(packet.sequence, AckStatus::kError,
+                absl::FailedPreconditionError("another cluster has taken over from this one"));
+  }
   std::string computed;
   if (packet.sums.empty()) packet.sums = computed = SumsOf(operation_.sums, packet.data);
   Addition addition;
@@ -98,6 +102,7 @@ absl::Status BlockReceiver::AddToReplica(Packet packet) {
           absl::InvalidArgumentError(Concat("the block has more than ", kMaxBlockBytes, " bytes")));
   }
   if (!addition.data.empty()) additions_.push_back(std::move(addition));
+  synced_ = synced_ || packet.sync;
   const bool sync = packet.sync || context_.options.buggify.Draw(BuggifyPoint::kNeedlessSync,
                                                                  block_.id + block_.bytes);
   if (!sync || bugs.Has(PlantedBug::kD09AckBeforeSync)) return absl::OkStatus();
@@ -299,6 +304,12 @@ void BlockReceiver::DropReplicas() {
   if (downstream_ != nullptr && !downstream_lost_) (void)downstream_->SendVerdict(Verdict::kStored);
   // The next append waits for the claim, and then finds the block in the cache.
   claim_->EndInterrupts();
+  // Closing must not make synced bytes less durable, so the replica waits for the mirror and the
+  // next cleanup. But an outage of the mirror must not fill the disk.
+  if (synced_ && context_.masters->last_source().MirrorLacks(block_.generation_stamp) &&
+      claim_->HasSpareRoom()) {
+    return;
+  }
   CacheReplica(context_, volume_, claim_->files(), block_);
   claim_->Remove(block_.bytes);
 }

@@ -77,6 +77,7 @@ class BlockReceiver {
   Upstream* const upstream_;
   const std::unique_ptr<Downstream> downstream_;
   bool downstream_lost_ = false;
+  bool synced_ = false;  // the writer has asked for that
   ReplicaUploader uploader_;
   std::optional<size_t> rank_;
   Micros last_ack_ = kNever;  // kNever until the operation has been accepted

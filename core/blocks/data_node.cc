@@ -158,21 +158,11 @@ absl::Status DataNode::Refresh() {
     // Masters in recovery mode refuse this. Stored blocks can be read nevertheless.
     const absl::StatusOr<uint64_t> stamp = masters_.TakeStamp(/*fresh=*/true);
     replicas_->BeginAt(stamp.value_or(UINT64_MAX));
-    if (stamp.ok()) begun_for_ = self;
+    begun_for_ = stamp.ok() ? std::optional(self) : std::nullopt;
   }
-  return TakeOver();
-}
-
-absl::Status DataNode::TakeOver() {
-  std::vector<Tasks::Claim> claims;
-  {
-    const MonitorLock lock(*monitor_);
-    if (!std::exchange(announced_, true)) {
-      context_.env->Log(Env::Severity::kInfo, "ready for clients");
-    }
-    claims.swap(claims_);
-  }
-  for (const Tasks::Claim& claim : claims) JFS_RETURN_IF_ERROR(volumes_->Claim(claim));
+  const MonitorLock lock(*monitor_);
+  if (!std::exchange(announced_, true))
+    context_.env->Log(Env::Severity::kInfo, "ready for clients");
   return absl::OkStatus();
 }
 
@@ -180,14 +170,20 @@ absl::Status DataNode::PollMasters() {
   if (!volumes_->ready().ok()) return absl::OkStatus();
   ns::InodeId after = 0;
   do {
-    JFS_ASSIGN_OR_RETURN(const Tasks tasks,
-                         masters_.Ask<Tasks>(Poll{id_, after, recovery_.ReportsAfter(after)}));
+    Source source;
+    JFS_ASSIGN_OR_RETURN(
+        const Tasks tasks,
+        masters_.Ask<Tasks>(Poll{id_, after, recovery_.ReportsAfter(after)}, &source));
+    // Other masters have taken the address, and the volumes have not noticed it yet.
+    if (source.cluster() != volumes_->self()) break;
+    for (const Tasks::Claim& claim : tasks.claims) {
+      JFS_RETURN_IF_ERROR(volumes_->Claim(source.cluster(), claim));
+    }
     recovery_.OnTasks(after, tasks);
     for (const Suspect& suspect : tasks.suspects) suspects_.Add(suspect);
     after = tasks.next;
     const MonitorLock lock(*monitor_);
     maintained_ = tasks.maintained;
-    claims_ = tasks.claims;
   } while (after != 0 && !tasks_.stopped());
   return absl::OkStatus();
 }

@@ -52,7 +52,6 @@ class DataNode {
   bool StartCache();
   absl::Status Refresh();
   absl::Status PollMasters();
-  absl::Status TakeOver();
   absl::Status CollectGarbage();
   std::vector<uint32_t> maintained();
 
@@ -73,7 +72,6 @@ class DataNode {
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   bool announced_ = false;                  // it has tried all that comes before the first client
   std::vector<uint32_t> maintained_;
-  std::vector<Tasks::Claim> claims_;
 };
 
 }  // namespace jfs::blocks

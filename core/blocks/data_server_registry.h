@@ -34,7 +34,8 @@ struct VolumeStatus {
   bool readable = true;  // the store answers, and has the volume's marker
   bool writable = true;  // the last attempt to store something has succeeded
   StoreRole role = StoreRole::kUnknown;
-  uint32_t claims = 0;  // owner markers in the store
+  uint32_t claims = 0;          // owner markers in the store
+  ns::Position chartered = {};  // the store knows the cluster's promises up to here
   friend bool operator==(const VolumeStatus&, const VolumeStatus&) = default;
 };
 

@@ -18,6 +18,20 @@ std::vector<const DataServerInfo*> FindReadyWriters(const BlockManager& manager,
   return servers;
 }
 
+// The pipeline that a past state names is gone, or has other bytes by now.
+ns::BlockLocations WithStoredBytesOnly(ns::BlockLocations file) {
+  file.last_block_complete = true;
+  if (!file.last_block.has_value()) return file;
+  ns::Block& last = *file.last_block;
+  last.bytes = std::min(last.bytes, last.object.bytes);
+  file.file_length += last.bytes;
+  if (!file.blocks.empty() && file.blocks.back().id == last.id) {
+    file.blocks.pop_back();
+    if (last.bytes > 0) file.blocks.push_back(last);
+  }
+  return file;
+}
+
 }  // namespace
 
 LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
@@ -25,6 +39,9 @@ LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
                        const NetworkPlace& reader) {
   const ns::Block last = file.last_block.value_or(ns::Block());
   const bool open = file.under_construction && !file.last_block_complete;
+  if (open && manager.standing().mode == ns::Standing::Mode::kPast) {
+    return LocateFile(manager, ns, WithStoredBytesOnly(file), writers, reader);
+  }
   // All of the last block is stored, and its writer has not gone on yet.
   const bool stored = open && writers == "" && last.object.exists();
   LocatedFile out{.last_complete = file.last_block.has_value() && (!open || stored),

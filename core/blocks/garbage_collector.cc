@@ -34,27 +34,29 @@ std::vector<absl::Status> DeleteObjects(const Context& context, Volume* volume,
   return results;
 }
 
-GarbageCollector::Conditions GarbageCollector::Observe(const std::vector<uint32_t>& volumes,
+GarbageCollector::Conditions GarbageCollector::Observe(const Source& source,
+                                                       const std::vector<uint32_t>& volumes,
                                                        uint64_t holds) const {
-  Conditions now{.self = context_.volumes->self(), .holds = holds};
+  Conditions now{.self = source.cluster(), .holds = holds};
   for (const uint32_t number : volumes) {
     const absl::StatusOr<Volume*> volume = context_.volumes->Numbered(number);
-    if (volume.ok()) now.roles[number] = (*volume)->status().role;
+    if (volume.ok()) now.roles[number] = context_.volumes->AuthorityOf(source, number).role();
   }
   return now;
 }
 
 // Gives up a volume in *roles if its store is away, so that it delays no other.
-absl::Status GarbageCollector::DeletePage(const ns::DeadObjects& page,
+absl::Status GarbageCollector::DeletePage(const Source& source, const ns::DeadObjects& page,
                                           std::map<uint32_t, StoreRole>* roles) {
   const PlantedBugs bugs = context_.options.bugs;
   absl::Status problem;
   ns::ForgetObjects forget;
   for (auto& [number, role] : *roles) {
+    const Authority authority(source, role, /*present=*/true, bugs);
     std::vector<ns::DeadObjectId> rows;
     std::vector<ObjectId> objects;
     for (const ns::DeadObjects::One& one : page.objects) {
-      if (one.object.volume != number || !MayDelete(conditions_.self, role, one.id.stamp, bugs)) {
+      if (one.object.volume != number || !authority.MayDeleteGarbage(one.id.stamp)) {
         continue;
       }
       rows.push_back(one.id);
@@ -84,15 +86,14 @@ absl::Status GarbageCollector::Collect(const std::vector<uint32_t>& volumes) {
   std::map<uint32_t, StoreRole> roles = conditions_.roles;
   ns::DeadObjects page{.more = true};
   while (page.more && !context_.tasks->stopped()) {
-    ns::Position position;
+    Source source;
     JFS_ASSIGN_OR_RETURN(
         page,
         context_.masters->Ask<ns::DeadObjects>(
-            ns::ListDeadObjects{.limit = context_.options.page_rows, .after = cursor_}, &position));
+            ns::ListDeadObjects{.limit = context_.options.page_rows, .after = cursor_}, &source));
     // The owner is looked up after the list, and right before the deletion.
     if (!page.objects.empty()) JFS_RETURN_IF_ERROR(context_.volumes->Refresh());
-    const Conditions now = Observe(volumes, page.holds);
-    if (position.lineage() != now.self.lineage) break;
+    const Conditions now = Observe(source, volumes, page.holds);
     if (std::exchange(conditions_, now) != now) {
       roles = now.roles;
       holding_ = false;
@@ -100,7 +101,7 @@ absl::Status GarbageCollector::Collect(const std::vector<uint32_t>& volumes) {
       cursor_ = {};
       continue;
     }
-    problem.Update(DeletePage(page, &roles));
+    problem.Update(DeletePage(source, page, &roles));
     holding_ = holding_ || page.held > 0;
     cursor_ = page.last;
     retries_ = retries_ || !problem.ok();

@@ -17,7 +17,7 @@ namespace jfs::blocks {
 std::vector<absl::Status> DeleteObjects(const Context& context, Volume* volume,
                                         std::span<const ObjectId> objects);
 
-// Deletes the objects that the masters list as garbage, as far as this cluster may (ownership.h).
+// Deletes the objects that the masters list as garbage, as far as this cluster may (authority.h).
 // The masters forget an object only when the store has confirmed its deletion. For one thread.
 class GarbageCollector {
  public:
@@ -35,8 +35,10 @@ class GarbageCollector {
     friend bool operator==(const Conditions&, const Conditions&) = default;
   };
 
-  Conditions Observe(const std::vector<uint32_t>& volumes, uint64_t holds) const;
-  absl::Status DeletePage(const ns::DeadObjects& page, std::map<uint32_t, StoreRole>* roles);
+  Conditions Observe(const Source& source, const std::vector<uint32_t>& volumes,
+                     uint64_t holds) const;
+  absl::Status DeletePage(const Source& source, const ns::DeadObjects& page,
+                          std::map<uint32_t, StoreRole>* roles);
 
   const Context& context_;
   // Garbage up to here is deleted or skipped. So objects that have to stay neither hide later ones,

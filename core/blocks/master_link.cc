@@ -19,6 +19,21 @@ void MasterLink::set_cluster(uint64_t cluster) {
   cluster_ = cluster;
 }
 
+Source MasterLink::last_source() {
+  const MonitorLock lock(*monitor_);
+  return last_source_;
+}
+
+absl::StatusOr<MasterResponse> MasterLink::Call(MasterRequest::Call call, Source* source) {
+  JFS_ASSIGN_OR_RETURN(MasterResponse response, masters_->Call({cluster(), std::move(call)}));
+  if (!response.standing.has_value())
+    return absl::InternalError("a master has sent a legacy response");
+  const MonitorLock lock(*monitor_);
+  last_source_ = {response.position, *response.standing, response.mirrored_stamp};
+  if (source != nullptr) *source = last_source_;
+  return response;
+}
+
 absl::StatusOr<uint64_t> MasterLink::TakeStamp(bool fresh) {
   const auto count_attempts = [this](uint64_t more) {
     const MonitorLock lock(*monitor_);
@@ -26,7 +41,8 @@ absl::StatusOr<uint64_t> MasterLink::TakeStamp(bool fresh) {
   };
   const uint64_t attempts = count_attempts(0);
   const MonitorLock lock(*reserving_);
-  if (fresh) next_stamp_ = stamps_end_;
+  // The stamps of another cluster, before a restore, are not for the objects of this one.
+  if (fresh || !last_source().Owns(next_stamp_)) next_stamp_ = stamps_end_;
   if (next_stamp_ == stamps_end_) {
     // Who has waited for an attempt that failed does not wait for another one.
     if (count_attempts(0) != attempts) JFS_RETURN_IF_ERROR(last_attempt_);

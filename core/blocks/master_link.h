@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
+#include "core/blocks/authority.h"
 #include "core/blocks/env.h"
 #include "core/blocks/master_protocol.h"
 
@@ -34,20 +35,23 @@ class MasterLink {
   uint64_t cluster();
   void set_cluster(uint64_t cluster);
 
-  // Makes a call whose response is a `Value`. `position` may be null.
+  // Returns the state that has answered last. To judge one answer, use its own source.
+  Source last_source();
+
+  // Makes a call whose response is a `Value`. `source` may be null.
   template <typename Value>
-  absl::StatusOr<Value> Ask(MasterRequest::Call call, ns::Position* position = nullptr) {
-    absl::StatusOr<MasterResponse> response = masters_->Call({cluster(), std::move(call)});
+  absl::StatusOr<Value> Ask(MasterRequest::Call call, Source* source = nullptr) {
+    absl::StatusOr<MasterResponse> response = Call(std::move(call), source);
     if (!response.ok()) return response.status();
-    if (position != nullptr) *position = response->position;
     if (auto* value = std::get_if<Value>(&response->value)) return std::move(*value);
     return absl::InternalError("a master has sent the response of another call");
   }
   absl::Status Tell(MasterRequest::Call call) {
     return Ask<std::monostate>(std::move(call)).status();
   }
-  absl::StatusOr<ns::BlockState> FindBlock(ns::InodeId file, ns::BlockId block) {
-    return Ask<ns::BlockState>(ns::FindBlock{file, block});
+  absl::StatusOr<ns::BlockState> FindBlock(ns::InodeId file, ns::BlockId block,
+                                           Source* source = nullptr) {
+    return Ask<ns::BlockState>(ns::FindBlock{file, block}, source);
   }
 
   // Returns a number for a new object. No other object ever gets the same one. With `fresh`, it is
@@ -55,8 +59,11 @@ class MasterLink {
   absl::StatusOr<uint64_t> TakeStamp(bool fresh = false);
 
  private:
+  absl::StatusOr<MasterResponse> Call(MasterRequest::Call call, Source* source);
+
   Masters* const masters_;
-  const std::unique_ptr<Monitor> monitor_;  // guards the next two
+  const std::unique_ptr<Monitor> monitor_;  // guards the next three
+  Source last_source_;
   uint64_t cluster_ = 0;
   uint64_t attempts_ = 0;                     // to reserve stamps, that have ended
   const std::unique_ptr<Monitor> reserving_;  // guards all below, also during a call

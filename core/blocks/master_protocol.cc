@@ -12,14 +12,14 @@
 namespace jfs::blocks {
 namespace {
 
-constexpr uint8_t kMessageVersion = 1;
+constexpr uint8_t kLegacyMessageVersion = 1, kMessageVersion = 2;
 // Room for a full page of replica reports or deleted objects.
 constexpr size_t kMaxRequestBytes = 512 << 10;
 
 constexpr std::array<std::string_view, std::variant_size_v<MasterRequest::Call>> kMethods = {
-    "listVolumes",   "openVolume",      "reserveStamps",    "storeBlock",
-    "findBlock",     "pollTasks",       "endBlockRecovery", "listDeadObjects",
-    "forgetObjects", "listUsedObjects", "markBlock",        "listFaultyBlocks"};
+    "listVolumes", "openVolume",       "reserveStamps",   "storeBlock",    "findBlock",
+    "pollTasks",   "endBlockRecovery", "listDeadObjects", "forgetObjects", "listUsedObjects",
+    "markBlock",   "listFaultyBlocks", "supersede",       "inheritHolds",  "discardObject"};
 
 template <typename T, typename Wanted>
 constexpr bool kIs = std::is_same_v<std::remove_const_t<T>, Wanted>;
@@ -31,7 +31,7 @@ void CallFields(Archive& a, T& call) {
     a.Number(call.file_id);
     a.Number(call.block);
   }
-  if constexpr (requires { call.object; }) {
+  if constexpr (requires { call.generation_stamp; }) {
     a.Number(call.generation_stamp);
     ns::ObjectFields(a, call.object);
   }
@@ -66,6 +66,14 @@ void CallFields(Archive& a, T& call) {
     a.Choice(call.fault, ns::BlockFault::kCorrupt);
   } else if constexpr (kIs<T, ns::ListBlockFaults>) {
     a.Number(call.after);
+  } else if constexpr (kIs<T, ns::Supersede>) {
+    a.Number(call.epoch);
+  } else if constexpr (kIs<T, ns::HoldObjects>) {
+    a.Number(call.millis);
+    if constexpr (!std::is_const_v<T>) call.id = ns::kInheritedHold;
+  } else if constexpr (kIs<T, ns::DiscardObject>) {
+    a.Number(call.block);
+    ns::ObjectFields(a, call.object);
   }
 }
 
@@ -115,16 +123,36 @@ void ValueFields(Archive& a, T& value) {
   }
 }
 
+// What legacy responses lack.
+template <typename Archive, typename S, typename T>
+void StandingFields(Archive& a, S& standing, T& value) {
+  a.Choice(standing.mode, ns::Standing::Mode::kPast);
+  a.Number(standing.branch);
+  a.Number(standing.last_stamp);
+  a.Flag(standing.finalized);
+  a.Flag(standing.mirrored);
+  if constexpr (kIs<T, ns::VolumeList>) {
+    ns::TitleFields(a, value.charter.mirror);
+    a.Number(value.charter.hold_seconds);
+    a.Number(value.charter.retention_seconds);
+    a.Number(value.charter_version);
+    ns::TitleFields(a, value.fenced);
+    a.Number(value.epoch);
+  }
+}
+
+bool IsLegacy(std::string_view message) { return Decoder(message).U8() == kLegacyMessageVersion; }
+
 template <typename Variant, size_t... kIndex>
 bool EmplaceNumber(size_t number, Variant* variant, std::index_sequence<kIndex...>) {
   return ((number == kIndex && (variant->template emplace<kIndex>(), true)) || ...);
 }
 
 template <typename Variant, typename Fields>
-std::string EncodeMessage(uint64_t header, const Variant& body, const Fields& fields) {
+std::string EncodeMessage(bool legacy, uint64_t header, const Variant& body, const Fields& fields) {
   std::string bytes;
   Encoder out(&bytes);
-  out.U8(kMessageVersion);
+  out.U8(legacy ? kLegacyMessageVersion : kMessageVersion);
   out.U64(header);
   out.U8(static_cast<uint8_t>(body.index()));
   ns::Out archive(&out);
@@ -135,7 +163,7 @@ std::string EncodeMessage(uint64_t header, const Variant& body, const Fields& fi
 template <typename Variant, typename Fields>
 bool DecodeMessage(std::string_view bytes, uint64_t* header, Variant* body, const Fields& fields) {
   Decoder in(bytes);
-  if (in.U8() != kMessageVersion) return false;
+  if (in.U8() != kMessageVersion && !IsLegacy(bytes)) return false;
   *header = in.U64();
   if (!EmplaceNumber(in.U8(), body, std::make_index_sequence<std::variant_size_v<Variant>>())) {
     return false;
@@ -155,7 +183,17 @@ bool DecodeMessage(std::string_view bytes, uint64_t* header, Variant* body, cons
 }
 
 constexpr auto kCallFields = [](auto& archive, auto& call) { CallFields(archive, call); };
-constexpr auto kValueFields = [](auto& archive, auto& value) { ValueFields(archive, value); };
+
+template <typename Response>
+auto ResponseFields(Response& response) {
+  return [&response](auto& archive, auto& value) {
+    if (response.standing.has_value()) {
+      archive.Number(response.mirrored_stamp);
+      StandingFields(archive, *response.standing, value);
+    }
+    ValueFields(archive, value);
+  };
+}
 
 }  // namespace
 
@@ -166,15 +204,16 @@ bool IsMasterMethod(std::string_view method) {
 }
 
 std::string EncodeMasterRequest(const MasterRequest& request) {
-  return EncodeMessage(request.cluster, request.call, kCallFields);
+  return EncodeMessage(request.legacy, request.cluster, request.call, kCallFields);
 }
 
 std::string EncodeMasterResponse(const MasterResponse& response) {
-  return EncodeMessage(response.position.packed, response.value, kValueFields);
+  return EncodeMessage(!response.standing.has_value(), response.position.packed, response.value,
+                       ResponseFields(response));
 }
 
 std::optional<MasterRequest> DecodeMasterRequest(std::string_view bytes) {
-  MasterRequest request;
+  MasterRequest request{.legacy = IsLegacy(bytes)};
   if (bytes.size() > kMaxRequestBytes) return std::nullopt;
   if (!DecodeMessage(bytes, &request.cluster, &request.call, kCallFields)) return std::nullopt;
   return request;
@@ -182,7 +221,8 @@ std::optional<MasterRequest> DecodeMasterRequest(std::string_view bytes) {
 
 std::optional<MasterResponse> DecodeMasterResponse(std::string_view bytes) {
   MasterResponse response;
-  if (!DecodeMessage(bytes, &response.position.packed, &response.value, kValueFields)) {
+  if (IsLegacy(bytes)) response.standing.reset();
+  if (!DecodeMessage(bytes, &response.position.packed, &response.value, ResponseFields(response))) {
     return std::nullopt;
   }
   return response;

@@ -79,14 +79,15 @@ struct Tasks {
 
 struct MasterRequest {
   // The place of a call is its number on the wire.
-  using Call =
-      std::variant<ns::ListVolumes, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock,
-                   ns::FindBlock, Poll, ns::EndBlockRecovery, ns::ListDeadObjects,
-                   ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock, ns::ListBlockFaults>;
+  using Call = std::variant<ns::ListVolumes, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock,
+                            ns::FindBlock, Poll, ns::EndBlockRecovery, ns::ListDeadObjects,
+                            ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock,
+                            ns::ListBlockFaults, ns::Supersede, ns::HoldObjects, ns::DiscardObject>;
   // The cluster that the server belongs to. Masters of another one refuse all calls but
   // ListVolumes. 0 is only good for ListVolumes and OpenVolume.
   uint64_t cluster = 0;
   Call call;
+  bool legacy = false;  // its sender is older than ns::kAuthorityFeatureLevel
 };
 
 struct MasterResponse {
@@ -95,6 +96,10 @@ struct MasterResponse {
                    ns::DeadObjects, ns::UsedObjects, ns::BlockFaults>;
   ns::Position position;  // of the state that has answered
   Value value;
+  std::optional<ns::Standing> standing =
+      ns::Standing();  // of that state; unset for a legacy request
+  // The mirror knows all blocks that were opened with a stamp up to this one. Only with `standing`.
+  uint64_t mirrored_stamp = UINT64_MAX;
   friend bool operator==(const MasterResponse&, const MasterResponse&) = default;
 };
 

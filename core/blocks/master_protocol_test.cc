@@ -49,15 +49,27 @@ TEST(MasterProtocolTest, CallsArriveWithAllTheirFields) {
                 [](auto& c) { return std::tie(c.from, c.limit); });
   ExpectArrives(ns::MarkBlock{1, 2, 3, ns::BlockFault::kCorrupt}, "markBlock",
                 [](auto& c) { return std::tie(c.file_id, c.block, c.stamp, c.fault); });
+  ExpectArrives(ns::Supersede{1}, "supersede", [](auto& c) { return c.epoch; });
+  ExpectArrives(ns::HoldObjects{ns::kInheritedHold, 0, 1}, "inheritHolds",
+                [](auto& c) { return std::tie(c.id, c.millis); });
+  ExpectArrives(ns::DiscardObject{1, kObject}, "discardObject",
+                [](auto& c) { return std::tie(c.block, c.object); });
   ExpectArrives(ns::ListBlockFaults{1, 2}, "listFaultyBlocks",
                 [](auto& c) { return std::tie(c.after, c.limit); });
+}
+
+TEST(MasterProtocolTest, OlderDataServersKeepTheirFormat) {
+  const std::string header = "\1" + std::string(8, '\0');
+  EXPECT_TRUE(DecodeMasterRequest(header + "\2\11").value().legacy);
+  EXPECT_EQ(EncodeMasterResponse({{}, ns::NewStamps{1, 2}, std::nullopt}), header + "\3\1\2");
 }
 
 TEST(MasterProtocolTest, ResponsesArriveWithAllTheirFields) {
   const ns::BlockState state{1, 2, {3, 4, 5, kObject}, true, true, "a,b", 6, 7};
   const std::vector<MasterResponse::Value> values = {
       std::monostate(),
-      ns::VolumeList{{{1, "id", "uri", {2, 3}, 4, 5}}, {{"name", 6}}},
+      ns::VolumeList{
+          {{1, "id", "uri", {2, 3}, 4, 5}}, {{"name", 6}}, {{7, 8}, 9, 10}, 11, {12, 13}, 14},
       ns::Volume{1, "id", "uri"},
       ns::NewStamps{1, 2},
       state,
@@ -67,10 +79,11 @@ TEST(MasterProtocolTest, ResponsesArriveWithAllTheirFields) {
       ns::BlockFaults{{{1, 2, "/f", state.block, ns::BlockFault::kIncomplete}}, 3}};
   ASSERT_EQ(values.size(), std::variant_size_v<MasterResponse::Value>);
   for (const MasterResponse::Value& value : values) {
-    const MasterResponse response{ns::Position::Of(2, 9), value};
+    const MasterResponse response{ns::Position::Of(2, 9), value,
+                                  ns::Standing{ns::Standing::Mode::kPast, 1, 2, true, true}, 3};
     const std::string bytes = EncodeMasterResponse(response);
     EXPECT_TRUE(DecodeMasterResponse(bytes) == response) << value.index();
-    EXPECT_FALSE(DecodeMasterResponse("\2" + bytes.substr(1)));
+    EXPECT_FALSE(DecodeMasterResponse("\3" + bytes.substr(1)));
     for (size_t size = 0; size < bytes.size(); ++size) {
       EXPECT_FALSE(DecodeMasterResponse(bytes.substr(0, size))) << value.index() << " " << size;
     }

@@ -39,6 +39,7 @@ std::string EncodeFooter(const Footer& footer) {
   out.U32(kChunkBytes);
   out.U32(footer.crc32c);
   out.U32(footer.sums_crc32c);
+  out.U64(footer.generation_stamp);
   bytes.resize(kFooterBytes - kSealBytes);
   out.U32(Crc32c(bytes));
   return bytes;
@@ -55,6 +56,7 @@ std::optional<Footer> DecodeFooter(std::string_view bytes) {
   in.U32();  // the chunk's size
   footer.crc32c = in.U32();
   footer.sums_crc32c = in.U32();
+  footer.generation_stamp = in.U64();
   // The encoding of a footer is unique. So this compares the fixed parts and the checksum, too.
   if (EncodeFooter(footer) != bytes) return std::nullopt;
   return footer;

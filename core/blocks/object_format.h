@@ -50,6 +50,9 @@ struct Footer {
   uint64_t bytes = 0;        // of the block
   uint32_t crc32c = 0;       // of the whole block
   uint32_t sums_crc32c = 0;  // of all the checksums between block and footer
+  // The generation stamp of the replica that became the object. 0 if older data servers, which
+  // reject any other value, may still read it.
+  uint64_t generation_stamp = 0;
   friend bool operator==(const Footer&, const Footer&) = default;
 };
 

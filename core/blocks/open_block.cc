@@ -127,16 +127,4 @@ WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* replica,
   return {.kind = WritePlan::Kind::kStart, .generation_stamp = stamp};
 }
 
-Disposal DecideDisposal(const OpenBlock& replica, const ns::BlockState& known, bool own,
-                        PlantedBugs bugs) {
-  // Also a stale one: it has the beginning of the block, and the others may yet be lost.
-  if (known.open && !known.writers.empty()) return Disposal::kKeep;
-  if (bugs.Has(PlantedBug::kD36LateReplicaRemoved)) return Disposal::kRemove;
-  const bool missed = replica.generation_stamp <= known.forced_stamp &&
-                      (replica.bytes > known.forced_bytes || replica.corrupt);
-  const bool unknown = !own && (replica.bytes > known.stored_bytes() ||
-                                (replica.corrupt && known.stored_bytes() == 0));
-  return missed || unknown ? Disposal::kQuarantine : Disposal::kRemove;
-}
-
 }  // namespace jfs::blocks

@@ -95,17 +95,6 @@ struct WritePlan {
 WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* replica,
                     const ns::BlockState* known);
 
-// What becomes of a replica that no writer uses.
-enum class Disposal : uint8_t {
-  kKeep,        // its block is not stored yet
-  kRemove,      // the block has all its acknowledged bytes, or they were deleted
-  kQuarantine,  // it may have acknowledged bytes that no file has, and nobody has deleted
-};
-// `own`: this cluster has handed out the replica's generation stamp. If not, the cluster was
-// restored or recovered since, and may never have heard of these bytes.
-Disposal DecideDisposal(const OpenBlock& replica, const ns::BlockState& known, bool own,
-                        PlantedBugs bugs = {});
-
 }  // namespace jfs::blocks
 
 #endif  // CORE_BLOCKS_OPEN_BLOCK_H_

@@ -143,30 +143,6 @@ TEST(OpenBlockTest, HowAWriterBegins) {
   }
 }
 
-TEST(OpenBlockTest, NoReplicaWithBytesThatAFileLacksIsRemoved) {
-  const OpenBlock replica{.generation_stamp = 5, .bytes = 10};
-  struct Case {
-    ns::BlockState known;
-    bool own;
-    Disposal expected;
-  };
-  const Case cases[] = {
-      {{.open = true, .writers = "a"}, true, Disposal::kKeep},
-      {{}, true, Disposal::kRemove},
-      {{.forced_stamp = 5, .forced_bytes = 9}, true, Disposal::kQuarantine},
-      {{.forced_stamp = 5, .forced_bytes = 10}, true, Disposal::kRemove},
-      {{.forced_stamp = 4, .forced_bytes = 9}, true, Disposal::kRemove},
-      {{}, false, Disposal::kQuarantine},
-      {{.block = {1, 5, 9, {1, 2, 9}}}, false, Disposal::kQuarantine},
-      {{.block = {1, 5, 10, {1, 2, 10}}}, false, Disposal::kRemove},
-  };
-  for (const Case& one : cases) {
-    EXPECT_EQ(DecideDisposal(replica, one.known, one.own), one.expected) << "case " << &one - cases;
-  }
-  const OpenBlock corrupt{.generation_stamp = 5, .corrupt = true};
-  EXPECT_EQ(DecideDisposal(corrupt, {.forced_stamp = 5}, true), Disposal::kQuarantine);
-}
-
 // ---- After a restart ----
 
 // Checks the local files as a data server does. `header` is that of the file with the checksums.

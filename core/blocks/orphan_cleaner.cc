@@ -47,11 +47,15 @@ absl::StatusOr<OrphanSearch::Result> OrphanCleaner::Search(const Volume& volume,
       search.OnListed();
     } else if (const auto* ask = std::get_if<AskForUsed>(&search.Next())) {
       const uint32_t rows = std::min(kSearchRows, context_.options.page_rows);
-      ns::Position position;
+      Source source;
       JFS_ASSIGN_OR_RETURN(const ns::UsedObjects used,
                            context_.masters->Ask<ns::UsedObjects>(
-                               ns::ListUsedObjects{ask->query.from, rows}, &position));
-      search.OnUsed(used, position);
+                               ns::ListUsedObjects{ask->query.from, rows}, &source));
+      if (source.cluster() != options.authority.source().cluster() ||
+          source.standing.mode == ns::Standing::Mode::kPast) {
+        return absl::AbortedError("other masters have answered");
+      }
+      search.OnUsed(used, source.position);
       context_.tasks->Sleep(kBetweenPages);
     } else {
       const std::string& error = std::get<EndSearch>(search.Next()).error;
@@ -64,8 +68,10 @@ absl::StatusOr<OrphanSearch::Result> OrphanCleaner::Search(const Volume& volume,
 
 absl::Status OrphanCleaner::Clean(Volume* volume) {
   const DataNodeOptions& options = context_.options;
-  OrphanSearch::Options search{.self = context_.volumes->self(), .role = volume->status().role};
+  OrphanSearch::Options search;
   JFS_ASSIGN_OR_RETURN(search.before_stamp, context_.masters->TakeStamp(/*fresh=*/true));
+  search.authority =
+      context_.volumes->AuthorityOf(context_.masters->last_source(), volume->number());
   if (const MonitorLock lock(*monitor_); last_.contains(volume->number()))
     search.previous = last_[volume->number()].ended;
   // In an idle cluster, the stamp is the only change that can prove that it still has its mirror.
@@ -92,11 +98,9 @@ absl::Status OrphanCleaner::Clean(Volume* volume) {
   }
   if (!options.deletes_orphans || useless.empty()) return absl::OkStatus();
   JFS_RETURN_IF_ERROR(context_.volumes->Refresh());
-  if (context_.volumes->self() != search.self || volume->status().role != search.role) {
-    return absl::AbortedError("the volume has got another owner meanwhile");
-  }
-  if (context_.volumes->rolled_back()) {
-    return absl::AbortedError("the masters have lost changes, and these may be their objects");
+  if (context_.volumes->AuthorityOf(search.authority.source(), volume->number()).role() !=
+      StoreRole::kOwner) {
+    return absl::AbortedError("the volume has got another owner, or the masters have lost changes");
   }
   for (const absl::Status& deleted : DeleteObjects(context_, volume, useless)) {
     JFS_RETURN_IF_ERROR(deleted);

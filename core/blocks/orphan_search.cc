@@ -70,7 +70,7 @@ void OrphanSearch::OnUsed(const ns::UsedObjects& used, ns::Position position) {
     step_ = AskForUsed{{.from = used.next}};
     return;
   }
-  if (position.lineage() != options_.self.lineage) {
+  if (position.lineage() != options_.authority.source().position.lineage()) {
     return OnFailed("the cluster was restored or recovered meanwhile");
   }
   // What was marked stays marked: it was used at some time, and the masters look after its end.
@@ -100,10 +100,7 @@ void OrphanSearch::MarkUsed(const ns::UsedObjects::One& one) {
 void OrphanSearch::TakeOrphans() {
   for (const Object& object : objects_) {
     if (object.used) continue;
-    const uint64_t stamp = object.id.stamp;
-    const bool older = LineageOf(stamp) < options_.self.lineage;
-    const bool own = IsOwnStamp(options_.self, stamp) && stamp < options_.before_stamp;
-    if (!(older || own) || !MayDelete(options_.self, options_.role, stamp, bugs_)) {
+    if (!options_.authority.MayDeleteOrphan(object.id.stamp, options_.before_stamp)) {
       ++result_.foreign;
       continue;
     }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/base/planted_bug.h"
+#include "core/blocks/authority.h"
 #include "core/blocks/object_format.h"
 #include "core/blocks/ownership.h"
 #include "core/ns/reply.h"
@@ -55,8 +56,7 @@ class OrphanSearch {
     size_t objects_at_once = 1'000'000;
     // The cluster that searches, and a stamp that it has handed out before the search. Newer
     // objects are left alone: they may be those of another branch.
-    Owner self;
-    StoreRole role = StoreRole::kOwner;
+    Authority authority{{}, StoreRole::kOwner, /*present=*/true};
     uint64_t before_stamp = UINT64_MAX;
     // Result::ended of the search before, if there was one.
     std::optional<ns::Position> previous;

@@ -118,15 +118,16 @@ TEST_F(OrphanSearchTest, GivesUpIfBlocksMoveAllTheTime) {
   EXPECT_THAT(ErrorOf(Search()), HasSubstr("concat"));
 }
 
-TEST_F(OrphanSearchTest, OnlyTheOwnerHasOrphansOfOlderLineages) {
+TEST_F(OrphanSearchTest, OnlyTheOwnerHasOrphans) {
   Store({1, 5});
   Store({2, kSecondLineage + 5});
   position_ = ns::Position::Of(2, 50);
   alone_ = ns::Position::Of(2, 51);
-  const OrphanSearch guest = Search({.self = {.lineage = 2}, .role = StoreRole::kGuest});
-  EXPECT_THAT(guest.result().orphans, ElementsAre(ObjectId{2, kSecondLineage + 5}));
-  EXPECT_EQ(guest.result().foreign, 1u);
-  EXPECT_EQ(Search({.self = {.lineage = 2}}).result().orphans.size(), 2u);
+  const OrphanSearch guest = Search({.authority = {{position_}, StoreRole::kGuest, true}});
+  EXPECT_THAT(guest.result().orphans, IsEmpty());
+  EXPECT_EQ(guest.result().foreign, 2u);
+  EXPECT_EQ(Search({.authority = {{position_}, StoreRole::kOwner, true}}).result().orphans.size(),
+            2u);
   EXPECT_THAT(ErrorOf(Search()), HasSubstr("restored or recovered meanwhile"));
 }
 
@@ -135,7 +136,8 @@ TEST_F(OrphanSearchTest, NewerObjectsMayBeThoseOfAnotherCluster) {
   Store({2, 6});
   Store({3, kSecondLineage + 5});
   EXPECT_THAT(Search({.before_stamp = 6}).result().orphans, ElementsAre(ObjectId{1, 5}));
-  EXPECT_THAT(Search({.role = StoreRole::kSuperseded}).result().orphans, IsEmpty());
+  EXPECT_THAT(Search({.authority = {{}, StoreRole::kSuperseded, true}}).result().orphans,
+              IsEmpty());
 }
 
 // Another cluster may have been recovered before the list was made.

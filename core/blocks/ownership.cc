@@ -1,10 +1,15 @@
 #include "core/blocks/ownership.h"
 
 #include <algorithm>
+#include <array>
+#include <tuple>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 
 #include "core/base/codec.h"
+#include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "core/ns/records.h"
 
@@ -12,8 +17,10 @@ namespace jfs::blocks {
 namespace {
 
 constexpr std::string_view kOwnerMagic = "NROWNER1";
-// No cluster hands out more stamps. Branches are drawn from a much larger range.
-constexpr uint64_t kStampsOfBranch = uint64_t{1} << 40;
+
+bool HasFencedOff(const ns::MirrorTitle& later, const ns::MirrorTitle& earlier) {
+  return later.place != 0 && later.place == earlier.place && later.revision > earlier.revision;
+}
 
 }  // namespace
 
@@ -27,12 +34,6 @@ std::string ClusterName(uint64_t cluster) {
 
 uint16_t LineageOf(uint64_t stamp) {
   return static_cast<uint16_t>((stamp >> ns::kLineageShift) + 1);
-}
-
-bool IsOwnStamp(const Owner& self, uint64_t stamp) {
-  const uint64_t counter = stamp & ((uint64_t{1} << ns::kLineageShift) - 1);
-  return LineageOf(stamp) == self.lineage && counter >= self.branch &&
-         counter - self.branch < kStampsOfBranch;
 }
 
 std::string EncodeOwnerMarker(const Owner& owner) {
@@ -70,9 +71,54 @@ StoreRole RoleOf(const Owner& self, std::span<const Owner> owners) {
   return was_owner ? StoreRole::kSuperseded : StoreRole::kGuest;
 }
 
-bool MayDelete(const Owner& self, StoreRole role, uint64_t stamp, PlantedBugs bugs) {
-  if (role != StoreRole::kGuest) return role == StoreRole::kOwner;
-  return IsOwnStamp(self, stamp) || bugs.Has(PlantedBug::kD37GuestDeletesOlder);
+std::string CharterName(const PostedCharter& charter) {
+  const ns::Charter& terms = charter.terms;
+  return Concat(charter.author.branch, "x", charter.author.lineage, "x", charter.version, "x",
+                terms.mirror.place, "x", terms.mirror.revision, "x", terms.hold_seconds, "x",
+                terms.retention_seconds);
+}
+
+std::optional<PostedCharter> ParseCharterName(std::string_view name) {
+  std::array<uint64_t, 7> numbers = {};
+  size_t count = 0;
+  for (const absl::string_view part : absl::StrSplit(ToAbsl(name), 'x')) {
+    if (count == numbers.size() || !absl::SimpleAtoi(part, &numbers[count++])) return std::nullopt;
+  }
+  const auto [branch, lineage, version, place, revision, hold, retention] = numbers;
+  const PostedCharter charter{
+      {branch, static_cast<uint16_t>(lineage)}, version, {{place, revision}, hold, retention}};
+  return CharterName(charter) == name ? std::optional(charter) : std::nullopt;
+}
+
+const PostedCharter* FindCharter(std::span<const PostedCharter> charters, uint64_t branch) {
+  const PostedCharter* newest = nullptr;
+  const auto age = [](const PostedCharter& one) {
+    return std::tie(one.author.lineage, one.version);
+  };
+  for (const PostedCharter& one : charters) {
+    if (one.author.branch == branch && (newest == nullptr || age(one) > age(*newest)))
+      newest = &one;
+  }
+  return newest;
+}
+
+bool Inherits(const ns::MirrorTitle& fenced, const Owner& owner,
+              std::span<const PostedCharter> charters) {
+  const PostedCharter* const charter = FindCharter(charters, owner.branch);
+  return charter != nullptr && HasFencedOff(fenced, charter->terms.mirror);
+}
+
+uint64_t PromisedSeconds(const Owner& self, const ns::MirrorTitle& fenced,
+                         std::span<const PostedCharter> charters) {
+  uint64_t seconds = 0;
+  for (const PostedCharter& one : charters) {
+    if (one.author == self || FindCharter(charters, one.author.branch) != &one) continue;
+    // Whoever continues a mirror retains its moments anyway.
+    const bool continues = HasFencedOff(fenced, one.terms.mirror);
+    seconds =
+        std::max({seconds, one.terms.hold_seconds, continues ? 0 : one.terms.retention_seconds});
+  }
+  return std::min(seconds, UINT64_MAX / 1000);
 }
 
 }  // namespace jfs::blocks

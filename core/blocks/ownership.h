@@ -6,12 +6,13 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
-#include "core/base/planted_bug.h"
+#include "core/ns/reply.h"
 
-// Which cluster may delete the objects of a volume. After a restore, several clusters can use one
-// volume, and each needs objects that the others have given up. The store itself names the owner,
-// in a sequence of markers of which the last one counts (docs/internals/formats/objects.md).
+// Which cluster owns a volume, and how that passes on. After a restore, several clusters can use
+// one volume, and each needs objects that the others have given up. The store itself names the
+// owner, in a sequence of markers of which the last one counts (docs/internals/formats/objects.md).
 namespace jfs::blocks {
 
 // Returns the id of the cluster whose first volume has this id. It is never 0, and a restored,
@@ -31,8 +32,6 @@ struct Owner {
 
 // Returns the lineage of the cluster that has handed out a stamp.
 uint16_t LineageOf(uint64_t stamp);
-// Returns whether `self` has handed out this generation stamp or object stamp.
-bool IsOwnStamp(const Owner& self, uint64_t stamp);
 
 inline constexpr size_t kOwnerMarkerBytes = 64;
 std::string EncodeOwnerMarker(const Owner& owner);
@@ -49,12 +48,30 @@ enum class StoreRole : uint8_t {
 // Returns the word that pages and reports show: "unknown", "owner", "guest" or "superseded".
 const char* RoleName(StoreRole role);
 
-// `owners` are the creator of the volume, and then those in its markers. A cluster that was
-// recovered from the owner's mirror is the owner too. REQUIRES: `owners` is not empty.
+// `owners` are the creator of the volume, and then those in its markers. Before kAuthorityRules a
+// recovery kept the branch, whose highest lineage is the owner. REQUIRES: `owners` is not empty.
 StoreRole RoleOf(const Owner& self, std::span<const Owner> owners);
 
-// Returns whether a cluster may delete an object that it does not need any more.
-bool MayDelete(const Owner& self, StoreRole role, uint64_t stamp, PlantedBugs bugs = {});
+// A charter in the store. All of it is in the object's name, so one listing reads them all.
+struct PostedCharter {
+  Owner author;
+  uint64_t version = 0;
+  ns::Charter terms;
+  friend bool operator==(const PostedCharter&, const PostedCharter&) = default;
+};
+std::string CharterName(const PostedCharter& charter);
+std::optional<PostedCharter> ParseCharterName(std::string_view name);
+// Returns the newest charter of a branch, or null.
+const PostedCharter* FindCharter(std::span<const PostedCharter> charters, uint64_t branch);
+
+// Returns whether a guest whose recovery ended with the title `fenced` has thereby fenced off the
+// owner, and so takes over without an operator.
+bool Inherits(const ns::MirrorTitle& fenced, const Owner& owner,
+              std::span<const PostedCharter> charters);
+// Returns for how long `self` must keep all present objects when it takes over. No clock is asked,
+// so the time since a charter was posted does not count.
+uint64_t PromisedSeconds(const Owner& self, const ns::MirrorTitle& fenced,
+                         std::span<const PostedCharter> charters);
 
 }  // namespace jfs::blocks
 

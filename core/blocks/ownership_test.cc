@@ -8,7 +8,7 @@
 namespace jfs::blocks {
 namespace {
 
-constexpr uint64_t kLineage2 = uint64_t{1} << 48, kBranch = uint64_t{1} << 44;
+constexpr uint64_t kBranch = uint64_t{1} << 44;
 constexpr Owner kCreator{0, 1}, kRecovered{0, 2}, kRestored{kBranch, 2};
 
 StoreRole Role(const Owner& self, const std::vector<Owner>& owners) { return RoleOf(self, owners); }
@@ -23,14 +23,30 @@ TEST(OwnershipTest, TheLastMarkerCounts) {
   EXPECT_EQ(Role(kCreator, {kCreator, kRestored, kCreator}), StoreRole::kOwner);
 }
 
-TEST(OwnershipTest, AGuestDeletesOnlyItsOwnObjects) {
-  constexpr uint64_t kOwn = kLineage2 + kBranch + 5;
-  // Older ones, those of a recovered cluster, and those of another restore.
-  for (const uint64_t stamp : {kOwn, uint64_t{5}, kLineage2 + 5, kOwn + kBranch}) {
-    EXPECT_TRUE(MayDelete(kRestored, StoreRole::kOwner, stamp));
-    EXPECT_EQ(MayDelete(kRestored, StoreRole::kGuest, stamp), stamp == kOwn) << stamp;
-    EXPECT_FALSE(MayDelete(kRestored, StoreRole::kSuperseded, stamp));
-    EXPECT_FALSE(MayDelete(kRestored, StoreRole::kUnknown, stamp));
+TEST(OwnershipTest, OnlyWhoHasFencedTheOwnersPresentMirrorInherits) {
+  const PostedCharter former{kCreator, 1, {{7, 3}}}, present{kCreator, 2, {{8, 20}}};
+  const std::vector<PostedCharter> charters = {present, former, {kRestored, 9, {{9, 1}}}};
+  EXPECT_TRUE(Inherits({8, 21}, kCreator, charters));
+  EXPECT_FALSE(Inherits({8, 19}, kCreator, charters)) << "the owner has taken the mirror back";
+  EXPECT_FALSE(Inherits({7, 21}, kCreator, charters)) << "the owner has moved its mirror";
+  EXPECT_FALSE(Inherits({9, 21}, kCreator, charters)) << "that is the mirror of a guest";
+  EXPECT_FALSE(Inherits({8, 21}, kCreator, {}));
+}
+
+TEST(OwnershipTest, ASuccessorKeepsWhatOthersHavePromised) {
+  const std::vector<PostedCharter> charters = {{kCreator, 1, {{8, 1}, 900, 0}},
+                                               {kCreator, 2, {{8, 1}, 50, 70}},
+                                               {kRestored, 1, {{}, 800, 0}}};
+  EXPECT_EQ(PromisedSeconds(kRestored, {}, charters), 70u);
+  EXPECT_EQ(PromisedSeconds(kRestored, {8, 2}, charters), 50u);
+}
+
+TEST(OwnershipTest, ACharterIsItsName) {
+  const PostedCharter charter{kRestored, 3, {{UINT64_MAX, 5}, 6, 7}};
+  EXPECT_EQ(ParseCharterName(CharterName(charter)), charter);
+  for (const char* name :
+       {"", "1x2x3x4x5x6", "1x2x3x4x5x6x7x8", "1x65537x3x4x5x6x7", "01x2x3x4x5x6x7"}) {
+    EXPECT_FALSE(ParseCharterName(name)) << name;
   }
 }
 

@@ -3,23 +3,46 @@
 #include <optional>
 
 #include "core/base/status_macros.h"
+#include "core/blocks/replica_uploader.h"
 
 namespace jfs::blocks {
 
-absl::Status DisposeOfReplica(const Context& context, const ns::BlockState& known,
+absl::Status PreserveReplica(const Context& context, const Source& source,
+                             ReplicaMap::Claim* claim) {
+  const OpenBlock block = *claim->header();
+  JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Numbered(block.volume));
+  JFS_RETURN_IF_ERROR(claim->Continue(block));
+  JFS_ASSIGN_OR_RETURN(const ns::Object object,
+                       ReplicaUploader(context, claim, volume).Finish(block));
+  // A guest does not know for how long the owner needs it.
+  if (!context.volumes->AuthorityOf(source, block.volume)
+           .MayRemoveReplica(block.generation_stamp)) {
+    return absl::OkStatus();
+  }
+  return context.masters->Tell(ns::DiscardObject{block.id, object});
+}
+
+absl::Status DisposeOfReplica(const Context& context, const Source& source,
+                              const ns::BlockState& known, bool needs_room,
                               ReplicaMap::Claim* claim) {
+  using Action = Disposal::Action;
   std::optional<OpenBlock> block = claim->header();
   if (!block.has_value()) return absl::OkStatus();
-  const bool own = IsOwnStamp(context.volumes->self(), block->generation_stamp);
-  const auto decide = [&] { return DecideDisposal(*block, known, own, context.options.bugs); };
-  if (decide() == Disposal::kKeep) return absl::OkStatus();
-  if (known.forced_stamp != 0 || !own) {
-    // Only then does its length matter, which takes a while to find.
-    const absl::StatusOr<std::optional<Replica>> replica = claim->Look();
-    if (replica.ok() && replica->has_value()) block = (*replica)->block;
-    if (!replica.ok()) block->corrupt = true;
+  const Authority authority = context.volumes->AuthorityOf(source, block->volume);
+  // Its length takes a while to find, and does not matter for this.
+  if (authority.Dispose(*block, known, needs_room).action == Action::kKeep) return absl::OkStatus();
+  const absl::StatusOr<std::optional<Replica>> replica = claim->Look();
+  if (replica.ok() && replica->has_value()) block = (*replica)->block;
+  if (!replica.ok()) block->corrupt = true;
+  const Disposal disposal = authority.Dispose(*block, known, needs_room);
+  // Preserving cuts a corrupt replica, all of which an operator may need.
+  const bool quarantines = disposal.action == Action::kQuarantine;
+  if (disposal.preserve && replica.ok() && !(quarantines && block->corrupt)) {
+    JFS_RETURN_IF_ERROR(PreserveReplica(context, source, claim));
+    // The object has added its footer to the file, and may share it.
+    if (quarantines) JFS_RETURN_IF_ERROR(claim->Continue(*block));
   }
-  if (decide() == Disposal::kQuarantine) return claim->Quarantine(known.stored_bytes());
+  if (quarantines) return claim->Quarantine(known.stored_bytes());
   claim->Remove(known.stored_bytes());
   return absl::OkStatus();
 }
@@ -30,14 +53,15 @@ absl::Status CleanReplicas(const Context& context) {
   absl::Status problem;
   for (const OpenBlock& block : idle) {
     if (context.tasks->stopped()) break;
-    ns::Position position;
-    JFS_ASSIGN_OR_RETURN(
-        const ns::BlockState known,
-        context.masters->Ask<ns::BlockState>(ns::FindBlock{block.file_id, block.id}, &position));
-    // The cluster has been restored, and the volumes have not noticed it yet.
-    if (position.lineage() != context.volumes->self().lineage) break;
+    const ns::Position seen = context.volumes->seen().position;
+    Source source;
+    JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
+                         context.masters->FindBlock(block.file_id, block.id, &source));
+    // The masters have gone back, and the volumes have not noticed it yet.
+    if (source.position < seen) break;
     std::optional<ReplicaMap::Claim> claim = context.replicas->TakeIdle(block);
-    if (claim.has_value()) problem.Update(DisposeOfReplica(context, known, &*claim));
+    if (claim.has_value())
+      problem.Update(DisposeOfReplica(context, source, known, /*needs_room=*/false, &*claim));
   }
   return problem;
 }

@@ -6,15 +6,21 @@
 #include "core/blocks/context.h"
 
 // Takes replicas off the staging disks that no writer and no recovery will use. The masters' answer
-// decides, and never a timeout: see DecideDisposal.
+// decides, and never a timeout: see Authority.
 namespace jfs::blocks {
 
-// Keeps, removes or quarantines the replica of a claim, if it has one. The masters have given
-// `known` after the replica got its stamp.
-absl::Status DisposeOfReplica(const Context& context, const ns::BlockState& known,
+// Keeps, removes or quarantines the replica of a claim, if it has one. `source` has given `known`
+// after the replica got its stamp. See Authority::Dispose.
+absl::Status DisposeOfReplica(const Context& context, const Source& source,
+                              const ns::BlockState& known, bool needs_room,
                               ReplicaMap::Claim* claim);
 
-// Does that for all replicas that nobody has used for DataNodeOptions::cleanup_interval.
+// Stores a replica as an object that no file has, where a block recovery after a return to an
+// earlier state finds it (block_salvage.h). REQUIRES: the claim has looked at the replica.
+absl::Status PreserveReplica(const Context& context, const Source& source,
+                             ReplicaMap::Claim* claim);
+
+// Disposes of all replicas that nobody has used for DataNodeOptions::cleanup_interval.
 absl::Status CleanReplicas(const Context& context);
 
 }  // namespace jfs::blocks

@@ -157,6 +157,9 @@ std::vector<OpenBlock> ReplicaMap::ListIdle(Duration idle) {
 void ReplicaMap::BeginAt(uint64_t stamp) {
   const MonitorLock lock(*monitor_);
   known_from_ = stamp;
+  // They may be those of another cluster.
+  final_lengths_.clear();
+  final_order_.clear();
   fenced_through_ = 0;
   final_lengths_.clear();
   final_order_.clear();
@@ -290,6 +293,11 @@ absl::Status ReplicaMap::Claim::Continue(const OpenBlock& block) {
   entry_->files = std::make_shared<ReplicaFiles>(std::move(continued));
   entry_->block = block;
   return absl::OkStatus();
+}
+
+bool ReplicaMap::Claim::HasSpareRoom() const {
+  const absl::StatusOr<Disk::Space> space = entry_->disk->GetSpace();
+  return space.ok() && space->free >= map_->reserve_bytes_ + space->capacity / 10;
 }
 
 void ReplicaMap::Claim::Confirm(uint64_t acknowledged) {

@@ -151,6 +151,8 @@ class ReplicaMap::Claim {
   // marked as corrupt.
   void Recheck();
 
+  // Returns whether a tenth of its disk is free, besides the reserve. REQUIRES: it has files.
+  bool HasSpareRoom() const;
   // The writer has ended, so whoever wants the block only waits.
   void EndInterrupts();
   // Removes the replica. With `final_bytes`, the block has ended with so many.

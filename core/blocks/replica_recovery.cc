@@ -5,6 +5,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/blocks/block_salvage.h"
 #include "core/blocks/replica_uploader.h"
 
 namespace jfs::blocks {
@@ -78,7 +79,7 @@ void ReplicaRecovery::Run(const RecoveryTask& task) {
     context_.env->Log(task.forced ? Env::Severity::kWarning : Env::Severity::kInfo,
                       Concat("block ", block, " of inode ", task.state.file_id, " is recovered",
                              task.forced ? " without replicas that may have more bytes" : ""));
-  } else if (!done.ok() && task.action != Action::kClose) {
+  } else if (!done.ok() && (task.action != Action::kClose || !absl::IsFailedPrecondition(done))) {
     context_.env->Log(Env::Severity::kWarning,
                       Concat("cannot recover block ", block, " yet: ", done.message()));
   }
@@ -100,11 +101,8 @@ absl::Status ReplicaRecovery::Carry(const RecoveryTask& task,
                                     std::optional<ReplicaReport>* report) {
   const ns::BlockState& state = task.state;
   if (task.action == Action::kClose) {
-    return context_.masters->Tell(
-        ns::EndBlockRecovery{.file_id = state.file_id,
-                             .block = state.block.id,
-                             .generation_stamp = state.block.generation_stamp,
-                             .forced = task.forced});
+    JFS_ASSIGN_OR_RETURN(const std::optional<ns::Object> found, FindInStore(task, std::nullopt));
+    return End(task, found.value_or(ns::Object()));
   }
   context_.replicas->Fence(state.block.generation_stamp);
   // The task may be an old one. It must not disturb a writer that has the block since.
@@ -133,7 +131,9 @@ absl::StatusOr<ReplicaReport> ReplicaRecovery::Inspect(const ns::BlockState& sta
   ReplicaReport report{.block = state.block.id, .generation_stamp = stamp};
   const std::optional<OpenBlock> header = claim->header();
   const bool takes_stale = context_.options.bugs.Has(PlantedBug::kD07RecoveryTakesOldCopy);
-  if (!header.has_value() || (header->generation_stamp < stamp && !takes_stale)) {
+  if (!header.has_value() ||
+      (!context_.masters->last_source().IsCurrent(header->generation_stamp, stamp) &&
+       !takes_stale)) {
     const bool ended = context_.replicas->FindFinalLength(state.block.id, stamp).has_value();
     const bool knows = context_.replicas->KnowsHistory(stamp) && !ended;
     report.state = knows ? ReportState::kComplete : ReportState::kUnknown;
@@ -150,9 +150,29 @@ absl::StatusOr<ReplicaReport> ReplicaRecovery::Inspect(const ns::BlockState& sta
   return report;
 }
 
+absl::StatusOr<std::optional<ns::Object>> ReplicaRecovery::FindInStore(
+    const RecoveryTask& task, const std::optional<Replica>& replica) {
+  const bool own = context_.masters->last_source().Owns(task.state.block.generation_stamp);
+  if (task.state.writers.empty() || (own && !task.forced)) return std::nullopt;
+  return SalvageBlock(context_, task.state, replica);
+}
+
+absl::Status ReplicaRecovery::End(const RecoveryTask& task, const ns::Object& object,
+                                  Source* source) {
+  const ns::EndBlockRecovery end{.file_id = task.state.file_id,
+                                 .block = task.state.block.id,
+                                 .object = object,
+                                 .generation_stamp = task.state.block.generation_stamp,
+                                 .forced = task.forced};
+  return context_.masters->Ask<std::monostate>(end, source).status();
+}
+
 absl::Status ReplicaRecovery::Store(const RecoveryTask& task, ReplicaMap::Claim* claim) {
   const ns::BlockState& state = task.state;
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context_.volumes->Of(state.ns));
+  JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, claim->Look());
+  JFS_ASSIGN_OR_RETURN(const std::optional<ns::Object> found, FindInStore(task, replica));
+  if (found.has_value()) return End(task, *found);
   OpenBlock block = *claim->header();
   // The bytes behind the corruption were acknowledged, too.
   if (block.corrupt && task.forced) JFS_RETURN_IF_ERROR(claim->QuarantineCopy());
@@ -161,13 +181,13 @@ absl::Status ReplicaRecovery::Store(const RecoveryTask& task, ReplicaMap::Claim*
   JFS_RETURN_IF_ERROR(claim->Continue(block));
   JFS_ASSIGN_OR_RETURN(const ns::Object object,
                        ReplicaUploader(context_, claim, volume).Finish(block));
-  JFS_RETURN_IF_ERROR(
-      context_.masters->Tell(ns::EndBlockRecovery{.file_id = state.file_id,
-                                                  .block = block.id,
-                                                  .object = object,
-                                                  .generation_stamp = state.block.generation_stamp,
-                                                  .forced = task.forced}));
-  claim->Remove(block.bytes);
+  Source source;
+  JFS_RETURN_IF_ERROR(End(task, object, &source));
+  if (!source.MirrorLacks(block.generation_stamp) &&
+      context_.volumes->AuthorityOf(source, block.volume)
+          .MayRemoveReplica(block.generation_stamp)) {
+    claim->Remove(block.bytes);
+  }
   return absl::OkStatus();
 }
 

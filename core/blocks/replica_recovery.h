@@ -44,6 +44,10 @@ class ReplicaRecovery {
   void Run(const RecoveryTask& task);
   absl::Status Carry(const RecoveryTask& task, std::optional<ReplicaReport>* report);
   absl::StatusOr<ReplicaReport> Inspect(const ns::BlockState& state, ReplicaMap::Claim* claim);
+  // As SalvageBlock, but it skips the search if the replicas tell the whole story.
+  absl::StatusOr<std::optional<ns::Object>> FindInStore(const RecoveryTask& task,
+                                                        const std::optional<Replica>& replica);
+  absl::Status End(const RecoveryTask& task, const ns::Object& object, Source* source = nullptr);
   absl::Status Store(const RecoveryTask& task, ReplicaMap::Claim* claim);
 
   const Context& context_;

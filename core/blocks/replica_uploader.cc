@@ -63,7 +63,10 @@ absl::Status ReplicaUploader::Complete(const Footer& footer) {
 absl::StatusOr<ns::Object> ReplicaUploader::Finish(const OpenBlock& block) {
   if (block.bytes == 0) return ns::Object();
   JFS_RETURN_IF_ERROR(Start(block));
-  const absl::Status stored = Complete(FooterOf(block, stamp_));
+  Footer footer = FooterOf(block, stamp_);
+  if (context_.masters->last_source().standing.finalized)
+    footer.generation_stamp = block.generation_stamp;
+  const absl::Status stored = Complete(footer);
   upload_.reset();
   if (absl::IsDataLoss(stored)) {
     context_.env->Count(Event::kReplicaCorrupt, 1);

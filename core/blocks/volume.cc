@@ -17,24 +17,32 @@ std::string NameInVolume(const std::string& volume_id, const std::string& name) 
   return Concat(absl::BytesToHexString(volume_id), "/", name);
 }
 
+// Returns whether a cluster changes the store without being asked by an operator.
+bool Acts(const Source& source) {
+  return source.standing.mode == ns::Standing::Mode::kLive ||
+         source.standing.mode == ns::Standing::Mode::kSafeMode;
+}
+
 }  // namespace
 
 std::string VolumeMarkerName(const std::string& volume_id) {
   return NameInVolume(volume_id, "volume");
 }
 
-Volume::Volume(Env* env, const ns::VolumeInfo& info, StoreConfig config)
+Volume::Volume(Env* env, MasterLink* masters, const ns::VolumeInfo& info, StoreConfig config)
     : env_(env),
+      masters_(masters),
       number_(info.number),
       id_(info.id),
       config_(std::move(config)),
       probe_name_(NameInVolume(id_, "probe" + absl::BytesToHexString(env->RandomId()))),
       owners_({{.branch = info.origin}}),
+      board_(config_.store.get(), NameInVolume(id_, "charter/")),
       monitor_(env->NewMonitor()) {}
 
 VolumeStatus Volume::status() const {
   const MonitorLock lock(*monitor_);
-  return {number_, read_error_.ok(), write_error_.ok(), role_, claims_};
+  return {number_, read_error_.ok(), write_error_.ok(), role_, claims_, chartered_};
 }
 
 std::string Volume::problem() const {
@@ -77,6 +85,7 @@ absl::Status Volume::ReadOwners() {
 absl::Status Volume::AddOwner(const Owner& self) {
   absl::Status written = store().Put(OwnerMarkerName(owners_.size()), EncodeOwnerMarker(self));
   NoteUpload(written);
+  if (written.ok()) owners_.push_back(self);
   return written;
 }
 
@@ -87,9 +96,54 @@ void Volume::ProbeWrites() {
   if (status().writable) (void)store().Delete({&probe_name_, 1});
 }
 
-void Volume::Refresh(const Owner& self) {
+absl::Status Volume::TakeOver(const Source& source, const ns::VolumeList& list,
+                              const std::vector<PostedCharter>& charters) {
+  const Owner self = source.cluster();
+  const uint64_t seconds = PromisedSeconds(self, list.fenced, charters);
+  const std::pair attempt(self, owners_.size());
+  if (seconds > 0 && promised_ != attempt) {
+    Source holder;
+    JFS_RETURN_IF_ERROR(
+        masters_
+            ->Ask<std::monostate>(
+                ns::HoldObjects{.id = ns::kInheritedHold, .millis = seconds * 1000}, &holder)
+            .status());
+    if (holder.cluster() != self) return absl::AbortedError("other masters have answered");
+  }
+  promised_ = attempt;
+  // The charter comes first, so that no promise is lost if this cluster is lost in between.
+  Source again;
+  JFS_ASSIGN_OR_RETURN(const ns::VolumeList now,
+                       masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &again));
+  if (again.cluster() != self) return absl::AbortedError("other masters have answered");
+  JFS_RETURN_IF_ERROR(board_.Post({self, now.charter_version, now.charter}, owners_.size()));
+  JFS_RETURN_IF_ERROR(AddOwner(self));
+  std::vector<PostedCharter> absorbed = charters;
+  std::erase_if(absorbed, [&](const PostedCharter& one) { return one.author == self; });
+  board_.Remove(absorbed);
+  env_->Log(Env::Severity::kInfo,
+            Concat("this cluster has claimed ", config_.uri,
+                   seconds > 0 ? Concat(", and keeps its present objects for ", seconds,
+                                        " s, as its predecessors have promised")
+                               : ""));
+  return absl::OkStatus();
+}
+
+StoreRole Volume::FindRole(const Source& source, const ns::VolumeList& list) {
+  if (source.standing.mode == ns::Standing::Mode::kPast) return StoreRole::kGuest;
+  const StoreRole role = RoleOf(source.cluster(), owners_);
+  if (role != StoreRole::kGuest || list.fenced.place == 0 || !Acts(source)) return role;
+  const absl::StatusOr<std::vector<PostedCharter>> charters = board_.Read();
+  if (!charters.ok() || !Inherits(list.fenced, owners_.back(), *charters)) return role;
+  const absl::Status taken = TakeOver(source, list, *charters);
+  // The former owner is fenced off without the marker, and only deletions can make room for it.
+  return taken.ok() || absl::IsResourceExhausted(taken) ? StoreRole::kOwner : role;
+}
+
+void Volume::Refresh(const Source& source, const ns::VolumeList& list) {
+  const Owner self = source.cluster();
   const absl::Status read = ReadOwners();
-  const StoreRole role = read.ok() ? RoleOf(self, owners_) : StoreRole::kUnknown;
+  const StoreRole role = read.ok() ? FindRole(source, list) : StoreRole::kUnknown;
   StoreRole before = StoreRole::kUnknown;
   {
     const MonitorLock lock(*monitor_);
@@ -103,25 +157,29 @@ void Volume::Refresh(const Owner& self) {
   }
   if (!read.ok()) return;
   if (role != before && role == StoreRole::kSuperseded) {
-    env_->Log(
-        Env::Severity::kError,
-        Concat("another cluster has claimed ", config_.uri,
-               ", and may delete objects of this one. This cluster deletes nothing any more"));
+    env_->Log(Env::Severity::kError,
+              Concat("another cluster has claimed ", config_.uri,
+                     ", and may delete objects of this one, which becomes read-only"));
   }
+  if (!Acts(source)) return;
+  if (role == StoreRole::kSuperseded)
+    return masters_->Tell(ns::Supersede{list.epoch}).IgnoreError();
   ProbeWrites();
-  // The cluster from whose mirror this one was recovered may still run. This tells it to stop
-  // deleting. If the store is full, deletions must go on nevertheless.
-  if (role == StoreRole::kOwner && owners_.back() != self && status().writable) {
+  // A recovery before kAuthorityRules has kept the branch. This tells the cluster before it.
+  if (owners_.back().branch == self.branch && owners_.back() != self && status().writable) {
     (void)AddOwner(self);
   }
+  if (!board_.Post({self, list.charter_version, list.charter}, owners_.size()).ok()) return;
+  const MonitorLock lock(*monitor_);
+  chartered_ = source.position;
 }
 
-absl::Status Volume::Claim(const Owner& self, uint32_t markers) {
+absl::Status Volume::Claim(const Source& source, const ns::VolumeList& list, uint32_t markers) {
   JFS_RETURN_IF_ERROR(ReadOwners());
   if (owners_.size() != markers + size_t{1}) return absl::OkStatus();
-  JFS_RETURN_IF_ERROR(AddOwner(self));
-  env_->Log(Env::Severity::kInfo, Concat("this cluster has claimed ", config_.uri));
-  Refresh(self);
+  JFS_ASSIGN_OR_RETURN(const std::vector<PostedCharter> charters, board_.Read());
+  JFS_RETURN_IF_ERROR(TakeOver(source, list, charters));
+  Refresh(source, list);
   return absl::OkStatus();
 }
 

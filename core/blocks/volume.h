@@ -4,13 +4,17 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 
+#include "core/blocks/charter_board.h"
 #include "core/blocks/data_server_registry.h"
 #include "core/blocks/env.h"
+#include "core/blocks/master_link.h"
 #include "core/blocks/object_format.h"
 #include "core/blocks/object_store.h"
 #include "core/blocks/ownership.h"
@@ -33,7 +37,7 @@ std::string VolumeMarkerName(const std::string& volume_id);
 // A volume in its store: its health, and who owns it. Any thread may call any function.
 class Volume {
  public:
-  Volume(Env* env, const ns::VolumeInfo& info, StoreConfig config);
+  Volume(Env* env, MasterLink* masters, const ns::VolumeInfo& info, StoreConfig config);
 
   uint32_t number() const { return number_; }
   const std::string& id() const { return id_; }
@@ -47,10 +51,12 @@ class Volume {
   // Takes the result of an upload that has reached the store.
   void NoteUpload(const absl::Status& result);
 
-  // Checks that the store works, and reads the owner markers. One thread at a time may call these.
-  void Refresh(const Owner& self);
-  // Makes `self` the owner, unless another marker has been added after the first `markers`.
-  absl::Status Claim(const Owner& self, uint32_t markers);
+  // Checks that the store works, and reads the owner markers. Then it inherits the volume if the
+  // cluster may, and posts its charter. `list` is the answer of `source`. One thread at a time may
+  // call these.
+  void Refresh(const Source& source, const ns::VolumeList& list);
+  // Makes the cluster the owner, unless another marker has been added after the first `markers`.
+  absl::Status Claim(const Source& source, const ns::VolumeList& list, uint32_t markers);
 
   // Returns the highest position of `self` that a marker names. If `reached` is higher, it replaces
   // the markers. So the store remembers it even if all disks of the cluster are rolled back.
@@ -68,19 +74,28 @@ class Volume {
   absl::Status ReadOwners();
   absl::Status AddOwner(const Owner& self);
   void ProbeWrites();
+  StoreRole FindRole(const Source& source, const ns::VolumeList& list);
+  // Takes over the promises of other clusters, and then the volume.
+  absl::Status TakeOver(const Source& source, const ns::VolumeList& list,
+                        const std::vector<PostedCharter>& charters);
   std::string OwnerMarkerName(size_t number) const;
 
   Env* const env_;
+  MasterLink* const masters_;
   const uint32_t number_;
   const std::string id_;
   const StoreConfig config_;
   const std::string probe_name_;
   Micros next_abort_;
-  std::vector<Owner> owners_;               // see RoleOf; only for Refresh and Claim
+  std::vector<Owner> owners_;  // see RoleOf; only for Refresh and Claim
+  CharterBoard board_;         // likewise
+  // Likewise: who has taken over the promises, and how many owners there were then.
+  std::optional<std::pair<Owner, size_t>> promised_;
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   absl::Status read_error_, write_error_;
   StoreRole role_ = StoreRole::kUnknown;
   uint32_t claims_ = 0;
+  ns::Position chartered_;
   std::array<uint64_t, 1024> verified_ = {};  // stamps, by their remainders
 };
 

@@ -99,7 +99,7 @@ absl::Status Volumes::CheckCluster(const ns::VolumeList& list) {
 }
 
 absl::Status Volumes::Add(const StoreConfig& config, const ns::VolumeInfo& info) {
-  const bool in_place = config.store->IsAt(info.uri);
+  const bool in_place = reads_copies_ || config.store->IsAt(info.uri);
   {
     const MonitorLock lock(*monitor_);
     const auto open = volumes_.find(info.number);
@@ -115,7 +115,7 @@ absl::Status Volumes::Add(const StoreConfig& config, const ns::VolumeInfo& info)
   JFS_ASSIGN_OR_RETURN(const bool marked, HasMarker(config, info));
   if (!marked) return MarkerMissing(config, info);
   if (!in_place) return NotMoved(config, info);
-  auto volume = std::make_unique<Volume>(env_, info, config);
+  auto volume = std::make_unique<Volume>(env_, masters_, info, config);
   const MonitorLock lock(*monitor_);
   volumes_.emplace(info.number, std::move(volume));
   return absl::OkStatus();
@@ -189,19 +189,17 @@ absl::Status Volumes::Join(const ns::VolumeList& list) {
 absl::Status Volumes::Refresh() {
   const MonitorLock refreshing(*refreshing_);
   absl::Status joined = absl::AbortedError("");
-  Owner owner = self();
-  ns::Position position;
+  Source source;
+  ns::VolumeList list;
   for (size_t attempt = 0; absl::IsAborted(joined) && attempt <= stores_.size(); ++attempt) {
-    const absl::StatusOr<ns::VolumeList> list =
-        masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &position);
-    if (!list.ok()) return list.status();
-    joined = Join(*list);
-    if (joined.ok()) owner = {FindAnyBound(*list)->branch, position.lineage()};
+    JFS_ASSIGN_OR_RETURN(list, masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &source));
+    reads_copies_ = source.standing.mode == ns::Standing::Mode::kPast;
+    joined = Join(list);
   }
-  for (Volume* const volume : all()) {
-    if (joined.ok()) volume->Refresh(owner);
+  if (joined.ok()) {
+    for (Volume* const volume : all()) volume->Refresh(source, list);
+    NoteSource(source);
   }
-  if (joined.ok()) NotePosition(owner, position);
   const MonitorLock lock(*monitor_);
   if (!joined.ok() && joined != ready_) {
     env_->Log(Env::Severity::kError, Concat("not ready: ", joined.message()));
@@ -210,7 +208,8 @@ absl::Status Volumes::Refresh() {
   return joined;
 }
 
-void Volumes::NotePosition(const Owner& owner, ns::Position position) {
+void Volumes::NoteSource(const Source& source) {
+  const Owner owner = source.cluster();
   bool asked = false;
   {
     const MonitorLock lock(*monitor_);
@@ -230,9 +229,10 @@ void Volumes::NotePosition(const Owner& owner, ns::Position position) {
     seen_ = {};
     recorded_.clear();
   }
-  // The store was read after the masters' answer, so it proves nothing until the next one.
-  rolled_back_ = position < seen_;
-  seen_ = std::max({seen_, stored, position});
+  // The store was read after the masters' answer, so only the next answer can remove a doubt.
+  seen_ = std::max({seen_, stored, source.position});
+  present_ = answered && source.position == seen_;
+  for (const auto& [number, volume] : volumes_) roles_[number] = volume->status().role;
   store_asked_ = answered;
 }
 
@@ -241,9 +241,11 @@ SeenPosition Volumes::seen() const {
   return {self_.branch, seen_};
 }
 
-bool Volumes::rolled_back() const {
+Authority Volumes::AuthorityOf(const Source& source, uint32_t volume) const {
   const MonitorLock lock(*monitor_);
-  return rolled_back_;
+  const auto role = roles_.find(volume);
+  return {source, role == roles_.end() ? StoreRole::kUnknown : role->second,
+          ready_.ok() && present_ && source.cluster() == self_, bugs_};
 }
 
 absl::Status Volumes::RecordPosition(const Volume& volume) {
@@ -261,10 +263,15 @@ absl::Status Volumes::RecordPosition(const Volume& volume) {
   return absl::OkStatus();
 }
 
-absl::Status Volumes::Claim(const Tasks::Claim& claim) {
+absl::Status Volumes::Claim(const Owner& cluster, const Tasks::Claim& claim) {
   const MonitorLock refreshing(*refreshing_);
   JFS_ASSIGN_OR_RETURN(Volume* const volume, Numbered(claim.volume));
-  return volume->Claim(self(), claim.markers);
+  Source source;
+  JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
+                       masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &source));
+  if (source.cluster() != cluster || source.standing.mode == ns::Standing::Mode::kPast)
+    return absl::OkStatus();
+  return volume->Claim(source, list, claim.markers);
 }
 
 absl::Status Volumes::ready() const {

@@ -31,8 +31,10 @@ class Volumes {
   // Asks the masters for their volumes, opens those that are not open yet, and checks all stores.
   // Needs no write to a store whose volume exists. A store that fails shows in its Volume.
   absl::Status Refresh();
-  // Makes this cluster the owner of a volume, as an operator has asked.
-  absl::Status Claim(const Tasks::Claim& claim);
+  // Makes a cluster the owner of a volume, as its operator has asked, if it still answers.
+  absl::Status Claim(const Owner& cluster, const Tasks::Claim& claim);
+  // Returns what may be destroyed in a volume on the word of `source`, as of the last Refresh.
+  Authority AuthorityOf(const Source& source, uint32_t volume) const;
 
   // OK if clients can be served: all volumes are open, and the masters were those of this server's
   // cluster when they last answered. A store that fails later does not change that.
@@ -41,8 +43,6 @@ class Volumes {
   Owner self() const;
   // The highest position that this server or the store has seen of that cluster.
   SeenPosition seen() const;
-  // Returns whether the masters were below it at the last Refresh.
-  bool rolled_back() const;
   // Writes it to a volume, unless it has not risen. One thread at a time may call this.
   absl::Status RecordPosition(const Volume& volume);
 
@@ -56,7 +56,7 @@ class Volumes {
   Volumes(Env* env, Disk* disk, MasterLink* masters, std::vector<StoreConfig> stores,
           PlantedBugs bugs);
   absl::Status Join(const ns::VolumeList& list);
-  void NotePosition(const Owner& owner, ns::Position position);
+  void NoteSource(const Source& source);
   absl::Status CheckCluster(const ns::VolumeList& list);
   // Returns true if it has changed the masters' volumes.
   absl::StatusOr<bool> OpenStore(const StoreConfig& config, const ns::VolumeList& list);
@@ -68,7 +68,8 @@ class Volumes {
   MasterLink* const masters_;
   const std::vector<StoreConfig> stores_;
   const PlantedBugs bugs_;
-  const std::unique_ptr<Monitor> refreshing_;  // held during Refresh and Claim; guards the next one
+  const std::unique_ptr<Monitor> refreshing_;  // held during Refresh and Claim; guards the next two
+  bool reads_copies_ = false;  // the masters write nothing, so a copy of a store will do
   // By URI: the ids for new volumes whose markers are written. All attempts use the same one, or
   // each would leave a marker behind.
   std::map<std::string, std::string> new_ids_;
@@ -76,7 +77,9 @@ class Volumes {
   absl::Status ready_;
   Owner self_;
   ns::Position seen_;
-  bool store_asked_ = false, rolled_back_ = false;
+  bool store_asked_ = false;
+  bool present_ = false;                       // see Authority
+  std::map<uint32_t, StoreRole> roles_;        // of `self_`, by volume
   std::map<uint32_t, ns::Position> recorded_;  // by volume
   std::map<uint32_t, std::unique_ptr<Volume>> volumes_;
   std::map<ns::NamespaceId, uint32_t> numbers_;

@@ -10,6 +10,7 @@
 #include "core/base/status_macros.h"
 #include "core/blocks/block_reader.h"
 #include "core/blocks/block_receiver.h"
+#include "core/blocks/block_salvage.h"
 #include "core/blocks/replica_cleaner.h"
 
 namespace jfs::blocks {
@@ -19,7 +20,6 @@ using PlanKind = WritePlan::Kind;
 
 // Blocks can be much larger than what their writers fill.
 constexpr uint64_t kMostReserved = uint64_t{1} << 30;
-constexpr uint64_t kCopyPieceBytes = uint64_t{1} << 20;
 constexpr uint64_t kTransferPacketBytes = uint64_t{64} << 10;
 constexpr int64_t kTransferWindow = 64;  // packets without an acknowledgement
 
@@ -38,7 +38,7 @@ absl::Status CheckWriter(const Context& context, const WriteOperation& operation
   const WriteRequest& request = operation.request;
   const uint64_t stamp = std::max(request.generation_stamp, request.new_generation_stamp);
   const uint64_t granted = operation.token.generation_stamp;
-  if (stamp == granted || (stamp < granted && IsOwnStamp(context.volumes->self(), stamp))) {
+  if (stamp == granted || (stamp < granted && context.masters->last_source().Owns(stamp))) {
     return absl::OkStatus();
   }
   return absl::PermissionDeniedError(
@@ -97,7 +97,8 @@ class WriteSetup {
   }
 
   bool IsCurrent(const std::optional<Replica>& replica) const {
-    return replica.has_value() && replica->block.generation_stamp >= request_.generation_stamp;
+    return replica.has_value() && context_.masters->last_source().IsCurrent(
+                                      replica->block.generation_stamp, request_.generation_stamp);
   }
 
   absl::Status Decide(const std::optional<Replica>& replica) {
@@ -105,15 +106,21 @@ class WriteSetup {
     const bool fresh = request_.stage == WriteStage::kCreate && !replica.has_value() &&
                        !context_.replicas->MayHaveEnded(request_.block, request_.generation_stamp);
     if (!fresh && !IsCurrent(replica) && request_.stage != WriteStage::kStreamingRecovery) {
-      JFS_ASSIGN_OR_RETURN(known_,
-                           context_.masters->FindBlock(operation_.token.file_id, request_.block));
+      JFS_ASSIGN_OR_RETURN(
+          known_, context_.masters->FindBlock(operation_.token.file_id, request_.block, &source_));
     }
-    plan_ = PlanWrite(request_, replica ? &replica->block : nullptr, known_ ? &*known_ : nullptr);
+    plan_ = PlanWrite(request_, IsCurrent(replica) ? &replica->block : nullptr,
+                      known_ ? &*known_ : nullptr);
     if (plan_.kind == PlanKind::kRefuse) return absl::FailedPreconditionError(plan_.reason);
     return absl::OkStatus();
   }
 
   absl::Status ContinueReplica(const Replica& replica) {
+    // Its writer has outlived a recovery. With the new stamp, no earlier moment would recognize it.
+    const Source source = context_.masters->last_source();
+    if (source.standing.finalized && !source.Owns(replica.block.generation_stamp)) {
+      JFS_RETURN_IF_ERROR(PreserveReplica(context_, source, &*claim_));
+    }
     block_ = replica.block;
     block_.file_id = operation_.token.file_id;
     block_.generation_stamp = plan_.generation_stamp;
@@ -127,10 +134,8 @@ class WriteSetup {
 
   absl::Status CreateReplica() {
     if (known_.has_value()) {
-      // The stale replica makes room, although its block is open.
-      ns::BlockState ended = *known_;
-      ended.open = false;
-      JFS_RETURN_IF_ERROR(DisposeOfReplica(context_, ended, &*claim_));
+      JFS_RETURN_IF_ERROR(
+          DisposeOfReplica(context_, source_, *known_, /*needs_room=*/true, &*claim_));
     }
     block_ = {.file_id = operation_.token.file_id,
               .id = request_.block,
@@ -154,25 +159,14 @@ class WriteSetup {
   absl::Status CopyObject() {
     const uint64_t bytes = request_.min_bytes;
     JFS_ASSIGN_OR_RETURN(BlockReader reader, BlockReader::OfStored(context_, *known_));
-    reader.Expect(0, bytes, /*certain=*/true);
-    for (uint64_t at = 0; at < bytes; at += kCopyPieceBytes) {
-      BlockReader::Piece piece;
-      JFS_RETURN_IF_ERROR(reader.Read(at, std::min(bytes, at + kCopyPieceBytes), &piece));
-      // The copy gets new checksums. They must not hide corruption.
-      if (!context_.options.bugs.Has(PlantedBug::kD18SumsNotChecked)) {
-        JFS_RETURN_IF_ERROR(reader.Verify(at, piece));
-      }
-      Addition addition;
-      CHECK(AddPacket({SumType::kNone}, {.offset = at, .data = piece.data}, &block_, &addition) ==
-            PacketError::kNone);
-      JFS_RETURN_IF_ERROR(claim_->files().Write(at, {&addition, 1}));
-    }
+    JFS_RETURN_IF_ERROR(CopyIntoReplica(&reader, bytes, &*claim_, &block_, context_.options.bugs));
     return claim_->Reveal(&block_, bytes);
   }
 
   const Context& context_;
   const WriteOperation& operation_;
   const WriteRequest& request_;
+  Source source_;  // of `known_`
   Upstream* const upstream_;
   Volume* volume_ = nullptr;
   std::optional<ns::BlockState> known_;

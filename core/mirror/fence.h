@@ -58,6 +58,7 @@ struct SlotInfo {
   uint64_t swept = 0;                    // below this revision, only first slots are left
   uint64_t stored = 0;                   // bytes of all runs and checkpoints so far
   uint64_t run_bytes = 0, run_hash = 0;  // of the packed run in this slot, if any
+  bool secured = false;                  // its writer authenticates clients
   friend bool operator==(const SlotInfo&, const SlotInfo&) = default;
 };
 

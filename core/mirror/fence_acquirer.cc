@@ -7,6 +7,17 @@
 #include "core/outbox/outbox_row.h"
 
 namespace jfs::mirror {
+namespace {
+
+// See UploadStatus::rival_lineage.
+uint64_t FindRivalLineage(const Writer& writer, const Fence& fence,
+                          std::optional<uint64_t> own_chain) {
+  if (fence.state == FenceState::kSealed) return fence.lineage + 1;
+  const bool diverged = own_chain.has_value() && *own_chain != fence.chain;
+  return fence.cluster != writer.cluster || diverged ? fence.lineage : 0;
+}
+
+}  // namespace
 
 FenceAcquirer::FenceAcquirer(const Terms& terms, Writer writer, PlantedBugs bugs, Keeper* keeper,
                              Backoff* backoff, UploadIo* io)
@@ -67,7 +78,11 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
   }
   if (!io_->state_ok()) return std::nullopt;
   TakeOver take = CheckFence(terms_, writer_, fence, io_->outbox_end(), own_chain, StillClaims());
-  if (take.kind == TakeOver::Kind::kRefused) return refuse(take.problem, Event::Severity::kError);
+  if (take.kind == TakeOver::Kind::kRefused) {
+    if (fence.has_value())
+      io_->status().rival_lineage = FindRivalLineage(writer_, *fence, own_chain);
+    return refuse(take.problem, Event::Severity::kError);
+  }
   if (take.kind == TakeOver::Kind::kSuperseded) return refuse(take.problem, Event::Severity::kInfo);
   if (take.kind == TakeOver::Kind::kClaimed) io_->ReportFence(*fence);
   if (take.kind == TakeOver::Kind::kClaimed || writer_.look_only) {

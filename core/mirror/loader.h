@@ -22,11 +22,16 @@
 // the last value counts.
 namespace jfs::mirror {
 
+inline constexpr char kUnsecuredClone[] =
+    "the original cluster requires Kerberos, and this clone would serve its data to everybody. "
+    "Configure Kerberos, or set hadoop.security.authentication=simple to accept that";
+
 struct LoadLimits {
   // Only for a mirror in a bucket. A clone loads a living mirror, and writes nothing. Once it is
   // loaded, its loader goes on reading the fence, and fails when retention has passed it.
   RecoveryTarget target;
   bool clone = false;
+  bool refuses_secured = false;  // it would serve the data of a secured cluster to everybody
   uint32_t tables_at_once = 4, slots_at_once = 32;  // are read ahead
 
   // The loader reads the fence every `look_interval`, and seals it after it has not changed for

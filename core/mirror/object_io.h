@@ -53,6 +53,7 @@ struct ObjectOutcome {
   std::vector<ListedObject> listed;  // in ascending order
   bool more = false;                 // kList: there may be further names. `listed` is not empty
   std::string problem;               // unless kDone: a sentence that names the object
+  bool full = false;                 // kCreate: it has failed for lack of space
 
   bool done() const { return kind == Kind::kDone; }
 };

@@ -26,6 +26,7 @@ void SetOwner(const Writer& writer, Fence* fence) {
   fence->term = writer.term;
   fence->parts = 0;
   fence->vacant = false;
+  fence->slot.secured = writer.secured;
 }
 
 TakeOver Take(const Writer& writer, const Fence& fence) {
@@ -202,8 +203,9 @@ std::string WaysOut(const Terms& terms, bool still_claims) {
       "(namespace.backend.raft.recovery.mode=true, or the same key of rocksdb). To go on with "
       "this cluster: if it is new, start it with ",
       terms.off, " or name ", terms.elsewhere,
-      "; if it has kept a mirror, build it again with 'jindo jfs -metaBackfill', or end "
-      "that with 'jindo jfs -metaDisable'.");
+      "; if it has kept a mirror, make sure that no other cluster has replaced it, and run "
+      "'jindo jfs -claimStore'. Then build the mirror again with 'jindo jfs -metaBackfill', or end "
+      "it with 'jindo jfs -metaDisable'.");
 }
 
 TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optional<Fence>& fence,

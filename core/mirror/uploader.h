@@ -119,6 +119,7 @@ struct Writer {
   bool look_only = false;
   // Set: the journal is the log of the cluster. Such a writer takes the fence at most once.
   std::optional<LeaseBid> lease;
+  bool secured = false;  // see SlotInfo
 };
 
 // The end of the outbox at the time of a step.
@@ -164,6 +165,9 @@ struct UploadStatus {
   Micros last_success = Micros(0);
   // The sequence of this cluster's fence, if the state had less when it was read; else 0.
   uint64_t found_ahead = 0;
+  // Not 0: this writer was refused, because the mirror is sealed, belongs to another cluster, or
+  // has changes of this one that the state lacks. It is the lineage that has the mirror, or will.
+  uint64_t rival_lineage = 0;
   // Of a mirror in a bucket.
   std::optional<Retained> retained;
   uint64_t checkpoints = 0;

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "core/base/hash.h"
 #include "core/base/overload.h"
 #include "core/base/status_macros.h"
 #include "core/node/startup.h"
@@ -18,6 +19,10 @@ namespace {
 constexpr uint64_t kMaxUnmirrored = 10'000;
 // The same in bytes, if the journal is the log. Until it has them, the changes are in memory.
 constexpr uint64_t kMaxHeldBytes = 16 << 20;
+
+bool IsLive(const ns::Namespace& state) {
+  return !state.safe_mode() && !state.authority().superseded;
+}
 
 }  // namespace
 
@@ -65,24 +70,38 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
   const NodeId too_old = peers_->FindTooOld(
       step.now, config_.mirror.bucket ? ns::kBucketFeatureLevel : ns::kBackfillFeatureLevel,
       state().feature_level());
+  const bool all_know_authority =
+      peers_->FindTooOld(step.now, ns::kAuthorityFeatureLevel, state().feature_level()) == NodeId{};
   const absl::StatusOr<bool> decided = mirror_->Step({.now = step.now,
                                                       .wall = step.wall,
                                                       .term = step.raft.term,
                                                       .cluster = cluster,
                                                       .state = &state(),
                                                       .store = &applier_->rows(),
-                                                      .too_old_for_backfill = too_old},
+                                                      .too_old_for_backfill = too_old,
+                                                      .all_know_authority = all_know_authority},
                                                      calls_, step.out);
   if (!decided.ok()) return Annotate("cannot read the state for the mirror", decided.status());
   if (!*decided) return absl::OkStatus();
 
   JFS_RETURN_IF_ERROR(CreateNamespaces(step));
+  if (std::exchange(skipped_term_, step.raft.term) != step.raft.term) SkipStamps(step);
   if (state().anything_can_expire() && step.now >= AdvanceDue()) {
     calls_->AddInternal(ns::Advance{});
   }
   ReleaseExpiredLeases(step);
   if (state().deletes_pending() && step.now >= FinishDeletesDue()) FinishDeletes(step);
   return absl::OkStatus();
+}
+
+// These disks may be a copy or a snapshot, which cannot be told from a restart. Its block ids come
+// again, but with other stamps its objects do not overwrite those of the original.
+void LeaderTasks::SkipStamps(const StepContext& step) {
+  constexpr uint64_t kMostSkippedStamps = 1 << 20;
+  if (state().volume_count() == 0 || !state().standing().finalized || config_.mirror.whole())
+    return;
+  const uint64_t random = HashCombine(step.now.value, step.wall.value);
+  calls_->AddInternal(ns::ReserveStamps{static_cast<uint32_t>(random % kMostSkippedStamps + 1)});
 }
 
 // One entry removes all remembered calls that have expired since the last one. After a burst of
@@ -189,7 +208,7 @@ void LeaderTasks::ReleaseExpiredLeases(const StepContext& step) {
   if (step.now < leases.next_look()) return;
   // In safe mode no file is closed, but leases still age.
   using Release = FileLeases::Release;
-  const Release how = state().safe_mode()                             ? Release::kNone
+  const Release how = !IsLive(state())                                ? Release::kNone
                       : state().limits().rules >= ns::kIsolationRules ? Release::kSlices
                                                                       : Release::kWholeLeases;
   for (ns::ReleaseLease& release : leases.Due(state().leases(), how, calls_->decided_through(),
@@ -206,7 +225,7 @@ void LeaderTasks::ReleaseExpiredLeases(const StepContext& step) {
 // ---- Access times ----
 
 void LeaderTasks::UpdateAccessTime(const StepContext& step, const FileAccessed& access) {
-  if (!step.running() || state().safe_mode() || (step.leads() && !step.raft.ready)) return;
+  if (!step.running() || !IsLive(state()) || (step.leads() && !step.raft.ready)) return;
   // A path with very many slashes can be read, but does not fit into a command.
   if (access.path.size() > config_.max_command_bytes / 2) return;
   // A file is proposed once, even if many clients read it at the same time.

@@ -65,6 +65,7 @@ class LeaderTasks {
   Micros AdvanceDue() const;
   Micros FinishDeletesDue() const;
   FileLeases& LeasesOfTerm(const StepContext& step);
+  void SkipStamps(const StepContext& step);
   template <typename Op>
   absl::StatusOr<bool> CheckLeaseAt(const StepContext& step, ns::NamespaceId ns, Op* op);
   void ReleaseExpiredLeases(const StepContext& step);
@@ -76,6 +77,7 @@ class LeaderTasks {
   Calls* const calls_;
 
   raft::Term stamped_term_;  // of the last batch
+  raft::Term skipped_term_;  // see SkipStamps
   Micros last_stamp_;
   Throttle set_limits_, create_namespaces_;
   Micros last_finish_deletes_;

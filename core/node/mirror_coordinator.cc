@@ -7,11 +7,13 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/base/hash.h"
 #include "core/base/status_macros.h"
 #include "core/mirror/bucket/bucket.h"
 #include "core/mirror/bucket/slot.h"
 #include "core/mirror/tablestore/tablestore.h"
 #include "core/node/state_rows.h"
+#include "core/ns/keys.h"
 
 namespace jfs::node {
 namespace {
@@ -64,8 +66,10 @@ ns::BeginRecovery BeginFrom(const mirror::Fence& fence, const mirror::RecoveryTa
 }
 
 mirror::Writer WriterFor(const MirrorCoordinator::Context& context, const MirrorConfig& config) {
-  return {
-      .cluster = ClusterText(context.cluster), .term = context.term.value, .lease = config.lease};
+  return {.cluster = ClusterText(context.cluster),
+          .term = context.term.value,
+          .lease = config.lease,
+          .secured = config.bucket && config.secured && context.state->standing().finalized};
 }
 
 }  // namespace
@@ -85,6 +89,9 @@ const mirror::Destination& MirrorConfig::destination() const {
 
 absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& config) {
   const ns::RecoveryRecord& recovery = state.recovery();
+  if (config.load_limits.refuses_secured && SealedFence(recovery).slot.secured) {
+    return absl::FailedPreconditionError(mirror::kUnsecuredClone);
+  }
   if (recovery.state != ns::RecoveryState::kNone) return absl::OkStatus();
   if (config.whole()) return absl::OkStatus();
   if (state.mirror().record.whole) {
@@ -120,6 +127,7 @@ MirrorCoordinator::MirrorCoordinator(const MirrorConfig& config, NodeId self,
                                      PlantedBugs bugs)
     : config_(config),
       destination_(config.setting().destination),
+      place_(config.place()),
       self_(self),
       members_(std::move(members)),
       tokens_(tokens),
@@ -130,7 +138,11 @@ void MirrorCoordinator::OnSetting(NodeId from, const MirrorSetting& setting, Mic
   if (agreement_.has_value()) agreement_->Hear(from, setting, now);
 }
 
-void MirrorCoordinator::OnAnswer(MirrorAnswered answer) {
+void MirrorCoordinator::OnAnswer(MirrorAnswered answer, Micros now) {
+  if (const auto* const object = std::get_if<mirror::ObjectOutcome>(&answer.outcome)) {
+    if (answer.token == reserve_call_) return reserve_.OnResponse(now, *object);
+    reserve_.Observe(now, *object);
+  }
   const auto at = calls_under_way_.find(answer.token);
   // Of a machine that ended with its term.
   if (at == calls_under_way_.end()) return;
@@ -146,6 +158,8 @@ void MirrorCoordinator::GiveUp() {
 
 void MirrorCoordinator::EndTerm() {
   agreement_.reset();
+  reserve_ = {};
+  reserve_call_.reset();
   EndUpload();
   loader_.reset();
   recount_.reset();
@@ -158,6 +172,7 @@ void MirrorCoordinator::EndTerm() {
 
 void MirrorCoordinator::EndUpload() {
   found_ahead_ = 0;
+  lost_ = false;
   uploader_.reset();
   floor_.reset();
   task_ = UploadTask();
@@ -387,19 +402,31 @@ absl::Status MirrorCoordinator::Claim(const Context& context, bool upload, Calls
   writer.claim_only = !upload;
   JFS_RETURN_IF_ERROR(Upload(context, writer, {source.last, source.chain}, calls, out));
   if (MayClaim() && MayPropose(context.now)) {
-    calls->AddInternal(ns::ClaimRecovered{.lineage = static_cast<uint16_t>(writer.lineage),
-                                          .mirror_on = upload,
-                                          .outbox_bytes = config_.outbox_bytes,
-                                          .whole = config_.whole()});
+    ns::ClaimRecovered claimed{.lineage = static_cast<uint16_t>(writer.lineage),
+                               .mirror_on = upload,
+                               .outbox_bytes = config_.outbox_bytes,
+                               .whole = config_.whole()};
+    if (context.state->standing().finalized) {
+      // The cluster's id is random, but its disks can be copied.
+      const uint64_t random =
+          HashCombine(HashCombine(context.cluster.value, place_), context.now.value);
+      claimed.skip = random % ns::kMostSkipped + 1;
+      claimed.title = {place_, uploader_->status().revision};
+    }
+    calls->AddInternal(claimed);
   }
   return absl::OkStatus();
 }
 
 absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Writer& writer,
                                        mirror::OutboxEnd end, Calls* calls, Output* out) {
+  const Duration retention = RetentionOf(*context.state);
+  if (retention != retention_ || writer.secured != secured_) EndUpload();
   const bool begins = uploader_ == nullptr;
   if (begins) {
     mirror::UploadLimits limits = config_.upload_limits;
+    limits.bucket.retention = retention_ = retention;
+    secured_ = writer.secured;
     // Clients wait. The changes of the time that a request takes still share the next one.
     if (config_.wait) limits.append_interval = 0;
     uploader_ = std::make_unique<mirror::Uploader>(config_.destination(), limits, writer, bugs_);
@@ -420,6 +447,8 @@ absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Wri
   }
   const mirror::UploadStatus status = uploader_->status();
   found_ahead_ = status.found_ahead;
+  KeepTitle(context, status, calls);
+  if (config_.reserves_space) KeepReserve(context, status, out);
   if (status.retained.has_value()) floor_ = status.retained->position;
   if (progress.has_value()) Report(*context.state, *progress, context.now, calls);
   // Nobody hears of a proposal that was dropped, and the uploader says everything once.
@@ -434,6 +463,65 @@ absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Wri
   SetProblem(status.problem.empty() ? FindDisagreement(context.now) : status.problem, out);
   deadline_ = std::min(deadline_, machine_deadline_);
   return absl::OkStatus();
+}
+
+Duration MirrorCoordinator::RetentionOf(const ns::Namespace& state) const {
+  constexpr Duration kCentury = Duration{36'500} * 24 * 3600 * kSecond;
+  if (!config_.bucket) return 0;
+  if (state.authority().superseded) return kCentury;
+  return std::max(config_.upload_limits.bucket.retention,
+                  state.authority().setting(ns::kRetentionSetting) * kMillisecond);
+}
+
+void MirrorCoordinator::KeepTitle(const Context& context, const mirror::UploadStatus& status,
+                                  Calls* calls) {
+  const ns::Namespace& state = *context.state;
+  const ns::AuthorityRecord& authority = state.authority();
+  const ns::MirrorRecord record = state.mirror().record;
+  // A mistyped address can lead to the mirror of an unrelated cluster. If the journal is the log,
+  // nothing can be written without it anyway.
+  const bool had_mirror =
+      (record.state == ns::MirrorState::kOn || authority.kept.place != 0) && !record.whole;
+  lost_ = had_mirror && status.rival_lineage != 0 &&
+          (authority.kept.place == place_ || status.rival_lineage > state.position().lineage());
+  const bool reports_loss = lost_ && !authority.mirror_lost && context.all_know_authority;
+  const bool has_moved =
+      status.phase == mirror::UploadPhase::kRunning && record.recording() &&
+      (authority.kept.place != place_ || authority.kept.revision > status.revision) &&
+      state.standing().finalized;
+  if (!reports_loss && !has_moved) return;
+  if (context.now >= title_proposed_ + kSecond) {
+    title_proposed_ = context.now;
+    calls->AddInternal(has_moved ? ns::Operation(ns::SetMirrorTitle{{place_, status.revision}})
+                                 : ns::Supersede{authority.epoch, /*mirror_lost=*/true});
+  }
+  deadline_ = std::min(deadline_, title_proposed_ + kSecond);
+}
+
+void MirrorCoordinator::KeepReserve(const Context& context, const mirror::UploadStatus& status,
+                                    Output* out) {
+  if (context.now < reserve_due_) return;
+  reserve_due_ = context.now + kSecond / 10;
+  mirror::SpaceReserve::Situation situation{
+      .now = context.now,
+      .retention = retention_,
+      .has_fence = status.phase == mirror::UploadPhase::kRunning};
+  for (const auto& one : context.state->namespaces())
+    situation.files += context.state->totals(one.id).files;
+  if (reserve_.full()) {
+    const std::string garbage = ns::PrefixOf(ns::Prefix::kDeadObject);
+    situation.has_garbage = context.store->Scan(garbage, ns::EndOf(garbage))->Valid();
+  }
+  std::optional<mirror::ObjectRequest> request = reserve_.Next(situation);
+  if (!request.has_value()) return;
+  if (request->kind == mirror::ObjectRequest::Kind::kDelete) {
+    out->events.push_back({Event::Severity::kWarning,
+                           "mirror: the store is full, so a part of the reserve is given up"});
+  }
+  reserve_call_ = tokens_->Next();
+  out->mirror.push_back({*reserve_call_,
+                         *std::move(request),
+                         {.repeatable = true, .deadline = config_.upload_limits.call_deadline}});
 }
 
 void MirrorCoordinator::Report(const ns::Namespace& state, uint64_t mirrored, Micros now,

@@ -13,6 +13,7 @@
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/kv/view.h"
+#include "core/mirror/bucket/space_reserve.h"
 #include "core/mirror/loader.h"
 #include "core/mirror/uploader.h"
 #include "core/node/calls.h"
@@ -38,12 +39,18 @@ struct MirrorConfig {
   // For the agreement of all masters and for messages; who is called is the driver's business.
   // Of a directory, `instance` is the id that it has inside, or empty if that could not be read.
   std::string instance, endpoint;
+  // With them, it tells the mirror from its copies: the endpoint of a bucket, or an inode number.
+  std::string site;
+  bool secured = false;                       // this master authenticates clients
+  bool reserves_space = false;                // in a bucket: see mirror::SpaceReserve
   uint64_t outbox_bytes = uint64_t{1} << 30;  // the outbox's cap
   mirror::UploadLimits upload_limits;
   mirror::LoadLimits load_limits;
   uint32_t recount_rows_per_step = 20'000;
 
   MirrorSetting setting() const;
+  // See ns::MirrorTitle.
+  uint64_t place() const { return DestinationOf(instance, endpoint + site); }
   const mirror::Destination& destination() const;
   bool whole() const { return lease.has_value(); }
 };
@@ -83,7 +90,7 @@ class MirrorCoordinator {
 
   // A master says how it is configured.
   void OnSetting(NodeId from, const MirrorSetting& setting, Micros now);
-  void OnAnswer(MirrorAnswered answer);
+  void OnAnswer(MirrorAnswered answer, Micros now);
   // See mirror::Uploader::GiveUp.
   void GiveUp();
   // No longer leader.
@@ -98,6 +105,7 @@ class MirrorCoordinator {
     const kv::View* store = nullptr;
     NodeId too_old_for_backfill;  // a master that does not know backfills, or this kind of mirror;
                                   // NodeId{}: none
+    bool all_know_authority = true;  // ns::kAuthorityFeatureLevel
   };
   // As leader, when everything committed is applied. True if it is decided whether there is a
   // mirror, so that namespaces may be made. A status is a read error, terminal.
@@ -111,6 +119,8 @@ class MirrorCoordinator {
   std::optional<mirror::UploadStatus> upload() const;
   // See mirror::UploadStatus. It is cheap.
   uint64_t found_ahead() const { return found_ahead_; }
+  // Returns whether this leader has found its mirror in the hands of a successor. It is cheap.
+  bool lost() const { return lost_; }
   // Returns why the mirror does not have more, or an empty text.
   std::string WhyBehind(const ns::Namespace& state) const;
 
@@ -139,6 +149,10 @@ class MirrorCoordinator {
                              Output* out);
   absl::Status Upload(const Context& context, const mirror::Writer& writer, mirror::OutboxEnd end,
                       Calls* calls, Output* out);
+  // Replicates that this leader has taken the mirror at a new place, or has lost it.
+  void KeepTitle(const Context& context, const mirror::UploadStatus& status, Calls* calls);
+  void KeepReserve(const Context& context, const mirror::UploadStatus& status, Output* out);
+  Duration RetentionOf(const ns::Namespace& state) const;
   void Report(const ns::Namespace& state, uint64_t mirrored, Micros now, Calls* calls);
   std::string FindDisagreement(Micros now) const;
   void Forward(std::vector<mirror::Call> calls, const std::vector<Event>& events, Output* out);
@@ -146,6 +160,7 @@ class MirrorCoordinator {
 
   const MirrorConfig& config_;
   const uint64_t destination_;  // see MirrorSetting
+  const uint64_t place_;
   const NodeId self_;
   std::vector<NodeId> members_;
   JobTokens* const tokens_;
@@ -162,6 +177,12 @@ class MirrorCoordinator {
   bool recounted_ = false;
   bool admitted_ = false;
   uint64_t found_ahead_ = 0;
+  bool lost_ = false;
+  Duration retention_ = 0;  // of the uploader
+  bool secured_ = false;    // likewise
+  mirror::SpaceReserve reserve_;
+  std::optional<JobToken> reserve_call_;
+  Micros title_proposed_, reserve_due_;
   std::map<JobToken, mirror::CallToken> calls_under_way_;
   std::vector<mirror::CallEnded> ended_;
   mirror::OutboxEnd stepped_to_;  // what the uploader saw last

@@ -2,6 +2,7 @@
 #define CORE_NODE_NODE_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -37,6 +38,9 @@ struct Config {
   std::optional<mirror::FollowLimits> journal;
   std::vector<std::string> namespaces = {"test"};  // created by the first leader
   ns::SetLimits limits;                            // replicated by the first leader
+  // What must be equal on all masters (settings_agreement.h), besides `mirror`.
+  ns::Settings settings;
+  std::map<std::string, std::string> ports;  // names of namespaces, by the settings of their ports
   size_t directory_cache_size = ns::Namespace::kDefaultCacheSize;
   // The caller of the leader's own commands. The roots of the namespaces belong to this user and
   // group.
@@ -92,14 +96,17 @@ struct NodeStatus {
   Phase phase = Phase::kRecovering;
   raft::Status raft;
   Incarnation incarnation;
-  raft::Term applied_term;      // of entry raft.applied
-  ns::Position position;        // of the applied state
-  uint64_t state_hash = 0;      // at raft.applied
-  bool serving = false;         // leader, ready, namespaces present
-  bool observes = false;        // as a follower, it answers reads whenever its state allows
-  bool rolled_back = false;     // as the leader, it knows that this is the cause of safe mode
-  NodeId misconfigured;         // a new master that gets no vote, because it has another mirror
-  raft::EntryId state_durable;  // persisted state
+  raft::Term applied_term;       // of entry raft.applied
+  ns::Position position;         // of the applied state
+  uint64_t state_hash = 0;       // at raft.applied
+  bool serving = false;          // leader, ready, namespaces present
+  bool observes = false;         // as a follower, it answers reads whenever its state allows
+  bool rolled_back = false;      // as the leader, it knows that this is the cause of safe mode
+  NodeId misconfigured;          // a new master that gets no vote, because of its configuration
+  std::string misconfiguration;  // the setting in which it differs
+  std::string disagreement;      // as the leader: in what the files of the voters differ; or empty
+  bool superseded = false;       // see ns::AuthorityRecord
+  raft::EntryId state_durable;   // persisted state
   uint64_t log_bytes = 0;
   uint64_t snapshots_sent = 0, snapshots_installed = 0;
   uint64_t commands_applied = 0, leader_reads = 0;

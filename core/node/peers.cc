@@ -83,13 +83,11 @@ void Peers::MaybeSendClock(Micros now, const raft::Message& before, Output* out)
 
 void Peers::SendIfSupported(NodeId to, Lane lane, const PeerBody& body, Output* out) const {
   const auto peer = levels_.find(to);
-  // Release 0.2.0 would log a warning for each of these payloads.
-  if (peer == levels_.end() || peer->second.known <= ns::kRecoveryFeatureLevel) return;
-  if (std::holds_alternative<PositionReached>(body) &&
-      peer->second.known < ns::kIsolationFeatureLevel) {
-    return;
-  }
-  SendToPeer(to, body, out, lane);
+  // An older master would log a warning for each of these payloads.
+  uint64_t needed = ns::kRecoveryFeatureLevel + 1;
+  if (std::holds_alternative<PositionReached>(body)) needed = ns::kIsolationFeatureLevel;
+  if (std::holds_alternative<SettingsReport>(body)) needed = ns::kAuthorityFeatureLevel;
+  if (peer != levels_.end() && peer->second.known >= needed) SendToPeer(to, body, out, lane);
 }
 
 Micros Peers::MirrorSettingDue(Micros now, NodeId leader) const {

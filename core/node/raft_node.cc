@@ -1,6 +1,7 @@
 #include "core/node/raft_node.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 #include <variant>
 
@@ -21,7 +22,9 @@ constexpr Duration kDivergedReportTime = 3 * kSecond;
 // These must be possible while the mirror does not work.
 bool AboutMirror(const ns::Operation& operation) {
   return std::holds_alternative<ns::BeginBackfill>(operation) ||
-         std::holds_alternative<ns::DisableMirror>(operation);
+         std::holds_alternative<ns::DisableMirror>(operation) ||
+         std::holds_alternative<ns::Supersede>(operation) ||
+         std::holds_alternative<ns::Reinstate>(operation);
 }
 
 }  // namespace
@@ -222,7 +225,7 @@ void RaftNode::Handle(const Input& input) {
           },
           [&](const StagedInstalled& installed) { OnStagedInstalled(installed); },
           [&](const StoreFailed& failed) { CheckState(failed.status); },
-          [&](const MirrorAnswered& answered) { mirror_.OnAnswer(answered); },
+          [&](const MirrorAnswered& answered) { mirror_.OnAnswer(answered, now_); },
           [&](const DiskSpace& space) { StepRaft(raft::DiskSpace{space.low}); },
           [&](const Drain&) {
             if (!draining_since_.has_value()) draining_since_ = now_;
@@ -249,6 +252,10 @@ void RaftNode::OnClientCommand(ClientCommand call) {
     refusal.reply.position = state()->position();
   } else if (!step.raft.ready || !running() || call.command.ns == 0 || !state()->has_namespaces()) {
     refusal.outcome = ClientReply::Outcome::kNotReady;
+  } else if (IsSuperseded() && !ns::IsAllowedWhenSuperseded(operation)) {
+    refusal.reply.code = ns::Code::kSuperseded;
+    refusal.reply.position = state()->position();
+    if (config_.mirror.wait) mirror_wait_.Exempt(call.call);
   } else if (const NodeId old =
                  peers_.FindTooOld(now_, ns::FeatureLevelOf(operation), state()->feature_level());
              old != NodeId{} && !config_.bugs.Has(PlantedBug::kU01NewCallsInUpgrade)) {
@@ -333,6 +340,9 @@ void RaftNode::OnPeerPayload(const PeerPayload& payload) {
             OnRaftMessage(std::move(message));
           },
           [&](const MirrorSetting& setting) { mirror_.OnSetting(from, setting, now_); },
+          [&](SettingsReport& report) {
+            settings_.OnReport(from, std::move(report.settings), now_);
+          },
           [&](const ClockReading& clock) {
             peers_.OnClock(now_, from, clock.wall, /*warn=*/role_->leads(), &out_);
           },
@@ -456,13 +466,23 @@ void RaftNode::CheckBeforePromotion() {
   CheckState(CheckNamespaceNames(*state(), config_.namespaces));
 }
 
-NodeId RaftNode::FindMisconfigured() const {
+std::pair<NodeId, std::string> RaftNode::FindMisconfigured() const {
   for (const raft::Server& server : raft_->membership().configuration.servers) {
-    if (server.joins() && !server.voter && mirror_.HasOtherDestination(server.node, now_)) {
-      return server.node;
-    }
+    if (!server.joins() || server.voter) continue;
+    std::string setting = mirror_.HasOtherDestination(server.node, now_)
+                              ? "the location of the mirror"
+                              : settings_.FindDifference(server.node, now_);
+    if (!setting.empty()) return {server.node, std::move(setting)};
   }
   return {};
+}
+
+void RaftNode::KeepSettings() {
+  const StepContext step = context();
+  // A leader decides on the settings that all earlier terms have left.
+  if (step.leads() && applier_.applied().term != step.raft.term) return;
+  const NodeId successor = settings_.Step(step, *state(), raft_->membership());
+  if (successor != NodeId{}) StepRaft(raft::TransferLeadership{successor});
 }
 
 void RaftNode::OnStorage(RaftStorage::Completions done) {
@@ -494,7 +514,8 @@ void RaftNode::FinishStep() {
   if (running()) CheckState(leader_tasks_.Run(context(), raft_->membership().cluster));
   if (running()) CheckBeforePromotion();
   GuardAgainstRollback();
-  if (FindMisconfigured() != NodeId{}) StepRaft(raft::DelayPromotion{});
+  if (running()) KeepSettings();
+  if (FindMisconfigured().first != NodeId{}) StepRaft(raft::DelayPromotion{});
   if (running() && now_ >= MirrorSettingDue()) {
     peers_.SendMirrorSetting(now_, raft_->role_summary().leader, &out_);
   }
@@ -762,7 +783,8 @@ void RaftNode::ReadStatus(NodeStatus* status) const {
   if (raft_ == nullptr) return;
   raft_->ReadStatus(&status->raft);
   reads_.ReadStatus(status);
-  status->misconfigured = FindMisconfigured();
+  std::tie(status->misconfigured, status->misconfiguration) = FindMisconfigured();
+  status->disagreement = settings_.disagreement();
   if (peers_.alone() || status->raft.removed) status->observes = false;
   status->applied_term = applier_.applied().term;
   status->commands_applied = applier_.commands_applied();
@@ -773,6 +795,7 @@ void RaftNode::ReadStatus(NodeStatus* status) const {
   status->position = state()->position();
   status->state_hash = state()->state_hash();
   status->serving = serving();
+  status->superseded = IsSuperseded();
   status->rolled_back = status->serving && rollback_guard_.confirmed(status->raft.term);
 }
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/node/applier.h"
@@ -20,6 +21,7 @@
 #include "core/node/read_queue.h"
 #include "core/node/role_reporter.h"
 #include "core/node/rollback_guard.h"
+#include "core/node/settings_keeper.h"
 #include "core/node/snapshot_manager.h"
 #include "core/node/startup.h"
 #include "core/node/state_flusher.h"
@@ -80,7 +82,10 @@ class RaftNode final : public Node {
   void StepRaft(raft::Input input);
   void OnRaftOutput(raft::Output output);
   void FollowMembership();
-  NodeId FindMisconfigured() const;
+  std::pair<NodeId, std::string> FindMisconfigured() const;
+  // REQUIRES: there is a state.
+  bool IsSuperseded() const { return state()->authority().superseded || mirror_.lost(); }
+  void KeepSettings();
   // Ends a new master that could not lead, before it gets its vote.
   void CheckBeforePromotion();
   void OnStorage(RaftStorage::Completions done);
@@ -145,6 +150,7 @@ class RaftNode final : public Node {
   MirrorCoordinator mirror_;
   MirrorWait mirror_wait_;
   LeaderTasks leader_tasks_;
+  SettingsKeeper settings_{config_, &peers_, &calls_};
   SnapshotManager snapshots_;
   std::optional<StateRequest> state_request_;  // until a snapshot has replaced a lost state
 };

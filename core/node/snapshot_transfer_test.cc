@@ -145,6 +145,7 @@ class Transfer {
             [&](const FileAccessed&) { FAIL(); },
             [&](const CommitReached&) { FAIL(); },
             [&](const PositionReached&) { FAIL(); },
+            [&](const SettingsReport&) { FAIL(); },
             [&](const MirrorSetting&) { FAIL(); },
         },
         *body);

@@ -7,6 +7,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/overload.h"
+#include "core/ns/codec_fields.h"
 #include "core/raft/codec.h"
 
 namespace jfs::node {
@@ -28,6 +29,7 @@ enum class Kind : uint8_t {
   kFileAccessed = 12,
   kCommitReached = 13,
   kPositionReached = 14,
+  kSettingsReport = 15,
 };
 
 // A checkpoint of the largest state has a few thousand files. A larger number is refused before
@@ -126,6 +128,11 @@ std::string EncodePeerPayload(const PeerBody& body) {
             encoder.Bool(setting.recovery);
             encoder.U64(setting.destination);
           },
+          [&](const SettingsReport& report) {
+            encoder.U8(static_cast<uint8_t>(Kind::kSettingsReport));
+            ns::Out archive(&encoder);
+            ns::SettingsFields(archive, report.settings);
+          },
           [&](const StateWanted&) { encoder.U8(static_cast<uint8_t>(Kind::kStateWanted)); },
           [&](const StatePromised&) { encoder.U8(static_cast<uint8_t>(Kind::kStatePromised)); },
           [&](const ClockReading& reading) {
@@ -210,6 +217,11 @@ absl::StatusOr<PeerBody> DecodePeerPayload(const SharedBytes& payload) {
       setting.recovery = decoder.Bool();
       setting.destination = decoder.U64();
       body = setting;
+      break;
+    }
+    case Kind::kSettingsReport: {
+      ns::In archive(&decoder);
+      ns::SettingsFields(archive, body.emplace<SettingsReport>().settings);
       break;
     }
     case Kind::kStateWanted:

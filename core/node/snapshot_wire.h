@@ -86,10 +86,15 @@ struct PositionReached {
   bool diverged = false;  // the two have committed different entries at one index
 };
 
+// What the configuration file of a follower says (settings_agreement.h).
+struct SettingsReport {
+  ns::Settings settings;
+};
+
 using PeerBody =
     std::variant<raft::Message, SnapshotOffer, SnapshotResume, SnapshotChunk, SnapshotAck,
                  SnapshotDone, MirrorSetting, StateWanted, StatePromised, ClockReading,
-                 CommitWanted, FileAccessed, CommitReached, PositionReached>;
+                 CommitWanted, FileAccessed, CommitReached, PositionReached, SettingsReport>;
 
 std::string EncodePeerPayload(const PeerBody& body);
 // Adds a message for `to` to the output.

@@ -17,7 +17,7 @@ constexpr uint8_t kBatchVersion = 2;
 // The number of an operation is its place in Operation, counted from 1. Numbers are in the log, so
 // new alternatives must be added at the end. Each operation also has a version byte. It is 1, but 2
 // for calls that use a field which was added later.
-constexpr size_t kOperations = 59;
+constexpr size_t kOperations = 64;
 static_assert(std::variant_size_v<Operation> == kOperations);
 static_assert(std::is_same_v<std::variant_alternative_t<0, Operation>, Mkdirs>);
 static_assert(std::is_same_v<std::variant_alternative_t<14, Operation>, SetLimits>);
@@ -55,6 +55,9 @@ uint8_t VersionOf(const Operation& operation) {
           if (op.forced) return kFourthVersion;
           if (op.generation_stamp != 0) return kThirdVersion;
         }
+        if constexpr (std::is_same_v<Op, ClaimRecovered>) {
+          if (op.skip != 0) return kThirdVersion;
+        }
         if constexpr (kNamesServer<Op>) {
           if (!op.server.empty()) return kSecondVersion;
         } else if constexpr (kBeginsMirror<Op>) {
@@ -62,8 +65,11 @@ uint8_t VersionOf(const Operation& operation) {
         } else if constexpr (std::is_same_v<Op, SetQuota>) {
           if (op.storage_type != 0) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, SetLimits>) {
+          if (op.rules > kIsolationRules) return kFourthVersion;
           if (op.rules > kExactRules) return kThirdVersion;
           if (op.rules == kExactRules) return kSecondVersion;
+        } else if constexpr (std::is_same_v<Op, FinalizeUpgrade>) {
+          if (op.rules > kIsolationRules) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, ReleaseLease>) {
           if (op.max_files != 0) return kSecondVersion;
         } else if constexpr (kChecksSubtree<Op>) {
@@ -86,11 +92,13 @@ uint8_t NewestVersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
-        if (std::is_same_v<Op, EndBlockRecovery>) return kFourthVersion;
-        if (std::is_same_v<Op, SetLimits>) return kThirdVersion;
+        if (std::is_same_v<Op, EndBlockRecovery> || std::is_same_v<Op, SetLimits>)
+          return kFourthVersion;
+        if (std::is_same_v<Op, ClaimRecovered>) return kThirdVersion;
         const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> || kChecksSubtree<Op> ||
                                 std::is_same_v<Op, SetQuota> || std::is_same_v<Op, ReleaseLease> ||
                                 std::is_same_v<Op, OpenVolume> ||
+                                std::is_same_v<Op, FinalizeUpgrade> ||
                                 std::is_same_v<Op, MirrorProgress> ||
                                 std::is_same_v<Op, BeginRecovery> || std::is_same_v<Op, Create>;
         return has_second ? kSecondVersion : kOperationVersion;
@@ -313,7 +321,17 @@ void Fields(Archive& a, Op& op) {
     a.Number(op.id);
     a.Number(op.since);
     a.Number(op.millis);
-  } else if constexpr (!std::is_same_v<T, FinalizeUpgrade>) {
+  } else if constexpr (std::is_same_v<T, SetMirrorTitle>) {
+    TitleFields(a, op.title);
+  } else if constexpr (std::is_same_v<T, Supersede>) {
+    a.Number(op.epoch);
+    a.Flag(op.mirror_lost);
+  } else if constexpr (std::is_same_v<T, SetSettings>) {
+    SettingsFields(a, op.settings);
+  } else if constexpr (std::is_same_v<T, DiscardObject>) {
+    a.Number(op.block);
+    ObjectFields(a, op.object);
+  } else if constexpr (!std::is_same_v<T, FinalizeUpgrade> && !std::is_same_v<T, Reinstate>) {
     static_assert(std::is_same_v<T, SetLimits>);
     a.Number(op.retry_cache_bytes);
     a.Number(op.retry_cache_millis);
@@ -340,7 +358,7 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetQuota>) {
     if (version >= kSecondVersion) a.Choice(op.storage_type, kLastStorageType);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetLimits>) {
-    // The third version has the same fields. It keeps older masters from misreading the number.
+    // Later versions have the same fields. They keep older masters from misreading the number.
     if (version >= kSecondVersion) a.Number(op.rules);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, ReleaseLease>) {
     if (version >= kSecondVersion) a.Number(op.max_files);
@@ -361,6 +379,12 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
   if constexpr (std::is_same_v<std::remove_const_t<Op>, EndBlockRecovery>) {
     if (version >= kThirdVersion) a.Number(op.generation_stamp);
     if (version >= kFourthVersion) a.Flag(op.forced);
+  } else if constexpr (std::is_same_v<std::remove_const_t<Op>, ClaimRecovered>) {
+    if (version < kThirdVersion) return;
+    a.Number(op.skip);
+    TitleFields(a, op.title);
+  } else if constexpr (std::is_same_v<Op, FinalizeUpgrade>) {
+    op.rules = version >= kSecondVersion ? kAuthorityRules : kIsolationRules;
   }
 }
 

@@ -1,9 +1,11 @@
 #ifndef CORE_NS_CODEC_FIELDS_H_
 #define CORE_NS_CODEC_FIELDS_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "core/base/codec.h"
@@ -53,6 +55,7 @@ class In {
     for (uint64_t i = 0; i < count && decoder_->ok(); ++i) one(list.emplace_back());
   }
   void Flag(bool& v) { v = decoder_->Bool(); }
+  void Fail() { decoder_->Fail(); }
   void Text(std::string& v) { v = std::string(decoder_->Bytes()); }
 
  private:
@@ -138,6 +141,26 @@ template <typename Archive, typename X>
 void XAttrFields(Archive& a, X& xattr) {
   XAttrNameFields(a, xattr.name);
   a.Text(xattr.value);
+}
+
+template <typename Archive, typename T>
+void TitleFields(Archive& a, T& title) {
+  a.Number(title.place);
+  a.Number(title.revision);
+}
+
+template <typename Archive, typename S>
+void SettingsFields(Archive& a, S& settings) {
+  std::vector<std::pair<std::string, uint64_t>> list(settings.begin(), settings.end());
+  a.List(list, [&a](auto& setting) {
+    a.Text(setting.first);
+    a.Number(setting.second);
+  });
+  if constexpr (!std::is_const_v<S>) {
+    settings = {list.begin(), list.end()};
+    // The encoding is unique.
+    if (settings.size() != list.size() || !std::ranges::is_sorted(list)) a.Fail();
+  }
 }
 
 // ---- Values that masters also send to data servers ----

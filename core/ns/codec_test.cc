@@ -65,6 +65,14 @@ CommandBatch BatchOfEverything() {
       Create{.path = "/a", .policy = StoragePolicy::kCold},
       ReleaseLease{"client", 7, 500},
       SetLimits{.rules = kNewestRules},
+      SetLimits{.rules = kIsolationRules},
+      FinalizeUpgrade{kIsolationRules},
+      ClaimRecovered{.lineage = 2, .skip = 3, .title = {4, 5}},
+      SetMirrorTitle{{1, 2}},
+      Supersede{1, true},
+      Reinstate{},
+      SetSettings{{{"a", 1}, {"b", 2}}},
+      DiscardObject{1, {2, 3, 4, 5}},
       SetLimits{},
   };
   CommandBatch batch;

@@ -270,4 +270,6 @@ JFS_NS_CODE(kTooManyTokens, 167, kIoException,
 // The leader took the subtree for a small one, but it has grown since.
 JFS_NS_CODE(kSubtreeNotChecked, 170, "org.apache.hadoop.ipc.RetriableException",
             "{0} has changed while its permissions were checked. Try again")
+JFS_NS_CODE(kSuperseded, 172, kIoException,
+            "This cluster is read-only, because another one has taken over its mirror or its block store. Use that cluster, or see 'A superseded cluster' in docs/operating/restore.md.")
 // clang-format on

@@ -6,19 +6,22 @@
 namespace jfs::ns {
 namespace {
 
-static_assert(std::variant_size_v<Operation> == 59, "a new operation needs a new feature level");
+static_assert(std::variant_size_v<Operation> == 64, "a new operation needs a new feature level");
 
 template <typename Op, typename... Ops>
 constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
 
 template <typename Op>
 uint64_t FindLevel(const Op& op) {
-  if constexpr (kIsOneOf<Op, SetStoragePolicy>) {
+  if constexpr (kIsOneOf<Op, ClaimRecovered>) {
+    if (op.skip != 0) return kAuthorityFeatureLevel;
+  }
+  if constexpr (kIsOneOf<Op, SetMirrorTitle, Supersede, Reinstate, SetSettings, DiscardObject>) {
+    return kAuthorityFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, SetStoragePolicy>) {
     return kPolicyFeatureLevel;
   } else if constexpr (kIsOneOf<Op, Create>) {
     return op.policy != StoragePolicy::kNone ? kPolicyFeatureLevel : kRecoveryFeatureLevel;
-  } else if constexpr (kIsOneOf<Op, FinalizeUpgrade>) {
-    return kIsolationFeatureLevel;
   } else if constexpr (kIsOneOf<Op, MirrorProgress>) {
     return op.floor.has_value() ? kBucketFeatureLevel : kRecoveryFeatureLevel;
   } else if constexpr (kIsOneOf<Op, BeginRecovery>) {
@@ -43,7 +46,8 @@ uint64_t FindLevel(const Op& op) {
     return kRenamesFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetMirror, ClaimRecovered>) {
     return op.whole ? kWholeFeatureLevel : kRecoveryFeatureLevel;
-  } else if constexpr (kIsOneOf<Op, SetLimits>) {
+  } else if constexpr (kIsOneOf<Op, SetLimits, FinalizeUpgrade>) {
+    if (op.rules >= kAuthorityRules) return kAuthorityFeatureLevel;
     if (op.rules >= kIsolationRules) return kIsolationFeatureLevel;
     return op.rules == kExactRules ? kExactFeatureLevel : kRecoveryFeatureLevel;
   } else if constexpr (kIsOneOf<Op, IssueToken, RenewToken, CancelToken>) {

@@ -23,9 +23,10 @@ inline constexpr uint64_t kOwnershipFeatureLevel = 9;
 inline constexpr uint64_t kIsolationFeatureLevel = 10;  // kIsolationRules
 inline constexpr uint64_t kBucketFeatureLevel = 11;     // a mirror in a bucket
 inline constexpr uint64_t kPolicyFeatureLevel = 12;     // storage policies
-// Changes of the set of masters. Only masters announce this level; no state has it.
+// Changes of the set of masters. Servers announce this level, but no state has it.
 inline constexpr uint64_t kMembershipFeatureLevel = 13;
-inline constexpr uint64_t kKnownFeatureLevel = kMembershipFeatureLevel;
+inline constexpr uint64_t kAuthorityFeatureLevel = 14;  // kAuthorityRules, AuthorityRecord
+inline constexpr uint64_t kKnownFeatureLevel = kAuthorityFeatureLevel;
 
 // Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
 // because no older master was ever released.

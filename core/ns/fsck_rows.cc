@@ -6,6 +6,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/status_macros.h"
+#include "core/ns/authority_record.h"
 #include "core/ns/call_index.h"
 #include "core/ns/fault_table.h"
 #include "core/ns/keys.h"
@@ -240,6 +241,10 @@ class RowReader {
     if (key == MetaKey(MetaRow::kMirror)) return DecodeRecord(value, &rows_.mirror);
     if (key == MetaKey(MetaRow::kRecovery)) {
       RecoveryRecord record;
+      return DecodeRecord(value, &record);
+    }
+    if (key == MetaKey(MetaRow::kAuthority)) {
+      AuthorityRecord record;
       return DecodeRecord(value, &record);
     }
     if (key != MetaKey(MetaRow::kStateHash)) return false;

@@ -12,6 +12,10 @@
 
 namespace jfs::ns {
 
+// Returns for how much longer a hold lasts. That is measured in log time, which no clock can speed
+// up. A later lineage has another log, and keeps the promise through kInheritedHold.
+uint64_t MillisLeft(const HoldRecord& hold, const CountersRecord& now);
+
 // The holds on dead objects (HoldObjects), as rows and in memory. The rows are mirrored, so only a
 // mutation may change them. An expired hold therefore keeps its row until the next Put.
 class HoldTable {
@@ -25,19 +29,21 @@ class HoldTable {
   bool Restore(std::string_view key, std::string_view value);
 
   // Adds or replaces a hold, and removes all that have expired, which may include this one.
-  void Put(uint64_t id, const HoldRecord& hold, WallMillis now, RowWriter* rows);
+  void Put(uint64_t id, const HoldRecord& hold, const CountersRecord& now, RowWriter* rows);
+  void Clear(RowWriter* rows);
 
   // By id, with expired ones.
   const std::map<uint64_t, HoldRecord>& holds() const { return holds_; }
-  bool AnyActive(WallMillis now) const { return now < last_expiry_; }
+  bool AnyActive(const CountersRecord& now) const;
+  // Returns the time that kInheritedHold has left, or 0.
+  uint64_t InheritedMillis(const CountersRecord& now) const;
 
  private:
   void Insert(uint64_t id, const HoldRecord& hold, RowWriter* rows);
   void Remove(uint64_t id, RowWriter* rows);
-  void MergeOldest(RowWriter* rows);
+  void MergeOldest(const CountersRecord& now, RowWriter* rows);
 
   std::map<uint64_t, HoldRecord> holds_;
-  WallMillis last_expiry_;
 };
 
 }  // namespace jfs::ns

@@ -40,6 +40,7 @@ enum class MetaRow : uint8_t {
   kStateHash = 3,  // the sum of the hashes of all other rows
   kMirror = 4,     // whether there is a mirror, and how far it is
   kRecovery = 5,   // the recovery from a mirror; missing in an ordinary store
+  kAuthority = 6,  // succession and replicated settings; missing until there are any
 };
 
 std::string MetaKey(MetaRow row);

@@ -93,7 +93,8 @@ class Parser {
   void ParseDeadObject() {
     DeadObjectId id;
     Key(ParseDeadObjectKey(key_, &id));
-    Ids({id.block, id.stamp});
+    // The block may be that of another cluster which has used the same data servers.
+    Ids({id.stamp});
     DeadObjectRecord record;
     Value(&record);
   }
@@ -124,7 +125,7 @@ class Parser {
     HoldRecord record;
     if (!Value(&record)) return;
     Ids({record.next_block, record.next_stamp});
-    out_.feature_level = kOwnershipFeatureLevel;
+    out_.feature_level = record.millis != 0 ? kAuthorityFeatureLevel : kOwnershipFeatureLevel;
   }
 
   void ParseDirectory() {

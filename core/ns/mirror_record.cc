@@ -131,7 +131,7 @@ bool IsCarriedOn(std::string_view key) {
   const auto kind = static_cast<Prefix>(key[0]);
   if (kind == Prefix::kFilePlace || kind == Prefix::kRetry) return true;
   return key == MetaKey(MetaRow::kSchema) || key == MetaKey(MetaRow::kCounters) ||
-         key == MetaKey(MetaRow::kLimits);
+         key == MetaKey(MetaRow::kLimits) || key == MetaKey(MetaRow::kAuthority);
 }
 
 absl::Status VisitMirroredRows(

@@ -67,10 +67,10 @@ void SetLimitsNow(Transaction* tx, const SetLimits& limits) {
       tx->rows().Replace(MetaKey(MetaRow::kLimits), state.limits_row_hash, EncodeRecord(limits));
 }
 
-Reply FinalizeUpgradeNow(Transaction* tx, const Caller& caller) {
+Reply FinalizeUpgradeNow(Transaction* tx, const Caller& caller, const FinalizeUpgrade& op) {
   if (!caller.superuser) return Refuse(Code::kSuperuserRequired, {caller.user, "finalizeUpgrade"});
   SetLimits limits = tx->limits();
-  limits.rules = std::max(limits.rules, kIsolationRules);
+  limits.rules = std::max(limits.rules, op.rules);
   SetLimitsNow(tx, limits);
   return Reply{};
 }
@@ -89,6 +89,16 @@ Reply SetSafeModeNow(Transaction* tx, const Caller& caller, const SetSafeMode& o
 // The journal is the log of this cluster, which cannot go on without it.
 Reply RefuseWithoutJournal(const std::string& command) {
   return Refuse(Code::kNotSupportedYet, {command + " with namespace.backend.type=ots"});
+}
+
+Reply DisableMirrorNow(Transaction* tx, const Caller& caller) {
+  if (!caller.superuser) return Refuse(Code::kSuperuserRequired, {caller.user, "metaDisable"});
+  if (tx->state().outbox.record().whole) return RefuseWithoutJournal("-metaDisable");
+  tx->state().outbox.Disable();
+  AuthorityRecord authority = tx->state().authority;
+  authority.kept = {};
+  tx->SetAuthority(std::move(authority));
+  return Reply{};
 }
 
 Reply BeginBackfillNow(Transaction* tx, const Caller& caller, const BeginBackfill& op) {
@@ -127,7 +137,7 @@ absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
           SetLimitsNow(tx, op);
           return Reply{};
         } else if constexpr (std::is_same_v<Op, FinalizeUpgrade>) {
-          return FinalizeUpgradeNow(tx, command.caller);
+          return FinalizeUpgradeNow(tx, command.caller, op);
         } else if constexpr (std::is_same_v<Op, SetMirror>) {
           const bool empty = tx->state().counters.sequence == 0;
           tx->state().outbox.Decide(op.on, op.outbox_bytes, empty, op.whole);
@@ -143,12 +153,7 @@ absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
           if (op.floor.has_value()) tx->RaiseFeatureLevel(kBucketFeatureLevel);
           return Reply{};
         } else if constexpr (std::is_same_v<Op, DisableMirror>) {
-          if (!command.caller.superuser) {
-            return Refuse(Code::kSuperuserRequired, {command.caller.user, "metaDisable"});
-          }
-          if (tx->state().outbox.record().whole) return RefuseWithoutJournal("-metaDisable");
-          tx->state().outbox.Disable();
-          return Reply{};
+          return DisableMirrorNow(tx, command.caller);
         } else if constexpr (std::is_same_v<Op, BeginBackfill>) {
           return BeginBackfillNow(tx, command.caller, op);
         } else if constexpr (std::is_same_v<Op, FinishBackfill>) {
@@ -395,9 +400,9 @@ ChangedDirectories Namespace::TakeChanges(bool watch) {
 
 bool Namespace::anything_can_expire() const {
   const State& state = impl_->state();
-  // The state's wall time, by which a hold expires, stands still without log entries.
+  // The state's time, by which a hold expires, stands still without log entries.
   const bool holds =
-      state.recovery.state == RecoveryState::kNone && state.holds.AnyActive(state.counters.wall);
+      state.recovery.state == RecoveryState::kNone && state.holds.AnyActive(state.counters);
   return state.retry_cache.totals().rows > 0 || !state.tokens.empty() || holds;
 }
 
@@ -491,6 +496,10 @@ Namespace::MirrorStatus Namespace::mirror() const {
 }
 
 const RecoveryRecord& Namespace::recovery() const { return impl_->state().recovery; }
+
+const AuthorityRecord& Namespace::authority() const { return impl_->state().authority; }
+
+Standing Namespace::standing() const { return impl_->state().DescribeStanding(); }
 
 const SetLimits& Namespace::limits() const { return impl_->state().limits; }
 

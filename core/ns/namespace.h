@@ -14,6 +14,7 @@
 #include "core/base/planted_bug.h"
 #include "core/kv/view.h"
 #include "core/kv/write_batch.h"
+#include "core/ns/authority_record.h"
 #include "core/ns/fsck.h"             // part of what callers get
 #include "core/ns/mirror_record.h"    // part of what callers get
 #include "core/ns/recovery_record.h"  // part of what callers get
@@ -142,6 +143,8 @@ class Namespace {
   // something. No call is remembered. Reads are refused until the state is kFinished: with
   // kRecoveryLoading, or with kRecoveryFailed.
   const RecoveryRecord& recovery() const;
+  const AuthorityRecord& authority() const;
+  Standing standing() const;
 
   const SetLimits& limits() const;
   // Returns the number of delegation tokens, with those that have just expired.

@@ -116,7 +116,8 @@ TEST(OwnershipTest, ANamespaceKeepsItsVolumeWhateverTheUri) {
   const VolumeList expected{
       {{1, first.id, "s3://b", {1, 2}}, {2, std::string(16, 'x'), first.uri, {3}}},
       {{"test", 1}, {"second", 2}, {"two", 2}, {"three", 3}}};
-  EXPECT_EQ(std::get<VolumeList>(reply.value), expected);
+  EXPECT_EQ(std::get<VolumeList>(reply.value).volumes, expected.volumes);
+  EXPECT_EQ(std::get<VolumeList>(reply.value).names, expected.names);
   EXPECT_EQ(cluster.ns().feature_level(), kOwnershipFeatureLevel);
 }
 

@@ -453,17 +453,26 @@ std::string EncodeRecord(const HoldRecord& record) {
     out.Varint(record.next_block);
     out.Varint(record.next_stamp);
     out.Varint(record.expires.value);
+    if (record.millis == 0) return;
+    out.Varint(record.millis);
+    out.U16(record.lineage);
+    out.Varint(record.log_time_millis);
   });
 }
 
 bool DecodeRecord(std::string_view bytes, HoldRecord* record) {
+  *record = {};
   Decoder in = Start(bytes);
   record->placed = in.Varint();
   record->since = in.Varint();
   record->next_block = in.Varint();
   record->next_stamp = in.Varint();
   record->expires.value = in.Varint();
-  return in.Done();
+  if (in.rest().empty()) return in.Done();
+  record->millis = in.Varint();
+  record->lineage = in.U16();
+  record->log_time_millis = in.Varint();
+  return in.Done() && record->millis != 0;
 }
 
 std::string EncodeRecord(const FaultRecord& record) {

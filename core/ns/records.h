@@ -139,6 +139,10 @@ struct HoldRecord {
   BlockId next_block = 0;
   uint64_t next_stamp = 0;
   WallMillis expires;
+  // From kAuthorityRules on: its duration, and in which lineage and at which log time it began.
+  uint64_t millis = 0;
+  uint16_t lineage = 0;
+  uint64_t log_time_millis = 0;
 
   bool Covers(const DeadObjectId& id) const {
     return id.died > since && id.block < next_block && id.stamp < next_stamp;

@@ -333,8 +333,9 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   if (op.lineage <= source.lineage || op.lineage > highest) {
     return NotPossible(absl::StrCat("lineage ", op.lineage, " does not follow ", source.lineage));
   }
-  // Another branch may come to a lineage with the same number.
-  StartLineage(op.lineage, state.Bound() ? state.Branch() : 0, &state);
+  // A cluster that recovers from a copy of the mirror comes to a lineage with the same number.
+  const uint64_t branch = op.skip != 0 ? std::min(op.skip, kMostSkipped) : state.Branch();
+  StartLineage(op.lineage, state.Bound() ? branch : 0, &state);
   if (state.bugs.Has(PlantedBug::kD14VolumeRenamed)) RenameVolumes(tx);
   state.outbox.Continue(op.mirror_on, op.outbox_bytes, source.last, source.chain, op.whole);
   // Until the mirror reports its floor, all earlier moments count as retained.
@@ -343,6 +344,8 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   state.recovery = RecoveryRecord{};
   tx->WriteRecovery();
   tx->FollowOutbox();
+  if (op.skip != 0) BeginBranch(tx, branch);
+  tx->SetAuthority({.fenced = op.title, .kept = op.mirror_on ? op.title : MirrorTitle()});
   return Reply{};
 }
 
@@ -362,6 +365,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginLineage& op) {
   if (!state.bugs.Has(PlantedBug::kS02TokenOutlivesLineage)) state.tokens.RemoveAll(&tx->rows());
   state.outbox.Leave();
   if (state.Bound()) BeginBranch(tx, skip);
+  tx->SetAuthority({.settings = state.authority.settings});
   tx->FollowOutbox();
   return Reply{};
 }

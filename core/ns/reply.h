@@ -162,11 +162,33 @@ struct VolumeInfo {
   std::string uri;
   // Whose new blocks it gets. Empty if only earlier builds have opened it.
   std::vector<NamespaceId> namespaces = {};
-  // Tells apart the clusters that descend from one state. It is 0 in a new cluster. Each restore
-  // and rescue draws another one (BeginLineage::skip), and a recovery from the mirror keeps it.
+  // Tells apart the clusters that descend from one state. It is 0 in a new cluster. Each restore,
+  // rescue and recovery draws another one (BeginLineage::skip).
   uint64_t branch = 0;
   uint64_t origin = 0;  // the branch that created the volume
   friend bool operator==(const VolumeInfo&, const VolumeInfo&) = default;
+};
+// What a cluster tells its successors, through the block store.
+struct Charter {
+  MirrorTitle mirror;  // whoever fences it off there inherits the store
+  // For how much longer backups and retained moments need the objects that exist now.
+  uint64_t hold_seconds = 0, retention_seconds = 0;
+  friend bool operator==(const Charter&, const Charter&) = default;
+};
+// How far a state may be believed. It accompanies every answer to a data server.
+struct Standing {
+  enum class Mode : uint8_t {
+    kLive = 0,
+    kSafeMode = 1,
+    kSuperseded = 2,
+    kPast = 3,  // a clone, or a recovery before its claim
+  };
+  Mode mode = Mode::kLive;
+  uint64_t branch = 0;
+  uint64_t last_stamp = 0;  // that it has handed out
+  bool finalized = false;   // it follows kAuthorityRules
+  bool mirrored = false;    // a recovery can bring back an earlier state
+  friend bool operator==(const Standing&, const Standing&) = default;
 };
 struct VolumeList {
   std::vector<VolumeInfo> volumes;  // by number
@@ -176,6 +198,11 @@ struct VolumeList {
     friend bool operator==(const Name&, const Name&) = default;
   };
   std::vector<Name> names;
+  // The rest is encoded only for data servers.
+  Charter charter = {};
+  uint64_t charter_version = 0;  // rises when the charter changes, and also otherwise
+  MirrorTitle fenced = {};       // as in AuthorityRecord
+  uint64_t epoch = 0;            // likewise
   friend bool operator==(const VolumeList&, const VolumeList&) = default;
 };
 struct NewStamps {

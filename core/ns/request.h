@@ -392,11 +392,16 @@ inline constexpr uint64_t kExactRules = 1;
 // The retry cache omits refusals of safe mode, a file id reveals no path that its caller cannot
 // reach, and the leader releases large leases and checks large subtrees in slices.
 inline constexpr uint64_t kIsolationRules = 2;
-inline constexpr uint64_t kNewestRules = kIsolationRules;
+// A recovery begins a branch, holds last by log time, and the leader replicates the settings and
+// the title to the mirror (docs/internals/decisions/0029-authority.md).
+inline constexpr uint64_t kAuthorityRules = 3;
+inline constexpr uint64_t kNewestRules = kAuthorityRules;
 
-// Switches the cluster to kIsolationRules, after which no older master can join. Superuser only;
-// also in safe mode.
-struct FinalizeUpgrade {};
+// Switches the cluster to newer rules, after which no older master can join. Superuser only; also
+// in safe mode.
+struct FinalizeUpgrade {
+  uint64_t rules = kNewestRules;
+};
 
 // Replicated limits and settings. They hold for every command after this one.
 struct SetLimits {
@@ -476,6 +481,14 @@ struct FinishRecovery {
   std::string reason;
 };
 
+// Says that a cluster has held the fence of a mirror. Of two titles for one place, the one with the
+// higher revision has fenced the other off.
+struct MirrorTitle {
+  uint64_t place = 0;     // differs between a mirror and its copy; 0: no title
+  uint64_t revision = 0;  // of the fence
+  friend bool operator==(const MirrorTitle&, const MirrorTitle&) = default;
+};
+
 // Reports that the mirror belongs to this cluster now. The store continues with the next lineage,
 // with or without a mirror of its own.
 struct ClaimRecovered {
@@ -483,6 +496,9 @@ struct ClaimRecovered {
   bool mirror_on = false;
   uint64_t outbox_bytes = uint64_t{1} << 30;
   bool whole = false;  // as in SetMirror
+  // Both are set from kAuthorityRules on.
+  uint64_t skip = 0;  // as in BeginLineage
+  MirrorTitle title = {};
 };
 
 // ---- A new cluster with the state of an earlier one ----
@@ -534,20 +550,57 @@ struct MoveVolume {
 struct HoldObjects {
   uint64_t id = 0;      // random
   uint64_t since = 0;   // a packed Position; 0 also holds what is garbage already
-  uint64_t millis = 0;  // of wall time, from now on; 0 releases the hold
+  uint64_t millis = 0;  // from now on; 0 releases the hold
+};
+// The hold with which a cluster keeps the promises of its predecessors. It also covers objects that
+// the cluster has never known. From kAuthorityRules on, only a release shortens it.
+inline constexpr uint64_t kInheritedHold = UINT64_MAX - 1;
+// From kAuthorityRules on, to release this id releases every hold.
+inline constexpr uint64_t kAllHolds = UINT64_MAX;
+
+// ---- Authority (authority_record.h), only for superusers ----
+
+// Reports that the leader has taken the mirror at a new place.
+struct SetMirrorTitle {
+  MirrorTitle title;
 };
 
-using Operation =
-    std::variant<Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes,
-                 SetPermission, SetOwner, ImportFile, CreateNamespace, Advance, FinishDeletes,
-                 SetLimits, Append, AbandonBlock, Fsync, UpdateBlockForPipeline, UpdatePipeline,
-                 RecoverLease, Truncate, Concat, SetReplication, SetQuota, ModifyAclEntries,
-                 RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr, RemoveXAttr,
-                 SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
-                 BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps,
-                 StoreBlock, EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill,
-                 FinishBackfill, RenameNamespace, IssueToken, RenewToken, CancelToken, MarkBlock,
-                 MoveVolume, HoldObjects, FinalizeUpgrade, SetStoragePolicy>;
+// Reports that another cluster has taken the block store or the mirror. It is ignored if an
+// operator has chosen this cluster since the reporter learned `epoch`.
+struct Supersede {
+  uint64_t epoch = 0;
+  bool mirror_lost = false;
+};
+
+// An operator chooses a superseded cluster, which owns its block store again. If it has lost its
+// mirror, that becomes stale.
+struct Reinstate {};
+
+// The replicated settings of a cluster, by name (core/node/settings_agreement.h).
+using Settings = std::map<std::string, uint64_t>;
+// The state itself obeys these two, which are in milliseconds.
+inline constexpr char kRetentionSetting[] = "namespace.mirror.retention-minutes";
+inline constexpr char kGcDelaySetting[] = "namespace.gc.delay-seconds";
+struct SetSettings {
+  Settings settings;
+};
+
+// Reports an object that no file has, but an earlier moment may need. It becomes garbage.
+struct DiscardObject {
+  BlockId block = 0;
+  Object object;
+};
+
+using Operation = std::variant<
+    Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes, SetPermission, SetOwner,
+    ImportFile, CreateNamespace, Advance, FinishDeletes, SetLimits, Append, AbandonBlock, Fsync,
+    UpdateBlockForPipeline, UpdatePipeline, RecoverLease, Truncate, Concat, SetReplication,
+    SetQuota, ModifyAclEntries, RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr,
+    RemoveXAttr, SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
+    BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps, StoreBlock,
+    EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill, FinishBackfill, RenameNamespace,
+    IssueToken, RenewToken, CancelToken, MarkBlock, MoveVolume, HoldObjects, FinalizeUpgrade,
+    SetStoragePolicy, SetMirrorTitle, Supersede, Reinstate, SetSettings, DiscardObject>;
 
 // One mutating call, as it is replicated.
 struct Command {

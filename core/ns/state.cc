@@ -59,6 +59,8 @@ absl::Status LoadMetaRows(const kv::View& view, State* state) {
   JFS_RETURN_IF_ERROR(LoadMeta(view, MetaRow::kLimits, &state->limits, &state->limits_row_hash));
   JFS_RETURN_IF_ERROR(
       LoadMeta(view, MetaRow::kRecovery, &state->recovery, &state->recovery_row_hash));
+  JFS_RETURN_IF_ERROR(
+      LoadMeta(view, MetaRow::kAuthority, &state->authority, &state->authority_row_hash));
   JFS_ASSIGN_OR_RETURN(IndexSummary summary, RequireSummary(view));
   state->state_hash = summary.state_hash;
   state->retry_cache = RetryCache(summary.retries, state->window);
@@ -286,6 +288,19 @@ std::vector<VolumeInfo> State::DescribeVolumes() const {
   return infos;
 }
 
+Standing State::DescribeStanding() const {
+  Standing standing{
+      .branch = Branch(),
+      .last_stamp = WithLineage(counters.lineage, counters.next_stamp - 1),
+      .finalized = limits.rules >= kAuthorityRules,
+      .mirrored = (outbox.record().state != MirrorState::kOff && !outbox.record().foreign) ||
+                  holds.InheritedMillis(counters) > 0};
+  if (counters.safe_mode) standing.mode = Standing::Mode::kSafeMode;
+  if (authority.superseded) standing.mode = Standing::Mode::kSuperseded;
+  if (recovery.state != RecoveryState::kNone) standing.mode = Standing::Mode::kPast;
+  return standing;
+}
+
 Directory* State::Root(NamespaceId ns) const {
   const auto at = namespaces.find(ns);
   return at == namespaces.end() ? nullptr : tree.FindCached(at->second.root);
@@ -463,6 +478,20 @@ void Transaction::WriteRecovery() {
   }
 }
 
+void Transaction::SetAuthority(AuthorityRecord record) {
+  record.changes = state_.authority.changes;
+  if (record == state_.authority) return;
+  ++record.changes;
+  state_.authority = std::move(record);
+  WriteAuthority();
+  RaiseFeatureLevel(kAuthorityFeatureLevel);
+}
+
+void Transaction::WriteAuthority() {
+  state_.authority_row_hash = rows_.Replace(MetaKey(MetaRow::kAuthority), state_.authority_row_hash,
+                                            EncodeRecord(state_.authority));
+}
+
 void Transaction::RaiseFeatureLevel(uint64_t level) {
   if (state_.schema.feature_level >= level) return;
   state_.schema.feature_level = level;
@@ -516,6 +545,7 @@ absl::Status Transaction::Finish() {
     state_.limits_row_hash = rows_.Replace(MetaKey(MetaRow::kLimits), state_.limits_row_hash,
                                            EncodeRecord(state_.limits));
   }
+  if (whole && state_.authority_row_hash != 0) WriteAuthority();
   CountersRecord counters = state_.counters;
   if (state_.bugs.Has(PlantedBug::kN25SafeModeInMemory)) counters.safe_mode = false;
   state_.counters_row_hash =

@@ -18,6 +18,7 @@
 #include "core/kv/overlay.h"
 #include "core/kv/view.h"
 #include "core/kv/write_batch.h"
+#include "core/ns/authority_record.h"
 #include "core/ns/changed_directories.h"
 #include "core/ns/directory_tree.h"
 #include "core/ns/entry_changes.h"
@@ -100,6 +101,8 @@ struct State {
   // In the states kLoading and kFailed the tree is not in memory, even if it has rows.
   RecoveryRecord recovery;
   uint64_t recovery_row_hash = 0;
+  AuthorityRecord authority;
+  uint64_t authority_row_hash = 0;
   // Only in the state kLoading, and only if this object has seen the recovery begin.
   std::optional<LoadedKeys> loaded_keys;
 
@@ -142,6 +145,7 @@ struct State {
   // Returns VolumeInfo::branch. If no volume is bound, it is the one that a binding would choose.
   uint64_t Branch() const;
   std::vector<VolumeInfo> DescribeVolumes() const;
+  Standing DescribeStanding() const;
 };
 
 // Reads the roots, open files, tokens, holds, faults and the outbox.
@@ -222,6 +226,8 @@ class Transaction {
   void RestartOutbox();
   // Writes the row of state().recovery, or removes it if there is no recovery.
   void WriteRecovery();
+  // Replaces state().authority and its row, if they differ.
+  void SetAuthority(AuthorityRecord record);
   // Raises the feature level of the state. Call it when the state gets something that only versions
   // with this level know.
   void RaiseFeatureLevel(uint64_t level);
@@ -231,6 +237,7 @@ class Transaction {
 
  private:
   void FillOutbox();
+  void WriteAuthority();
 
   State& state_;
   kv::Overlay overlay_;

@@ -156,6 +156,12 @@ groups:
           severity: warning
         annotations:
           summary: "This cluster does not own volume {{ $labels.volume }}, so old garbage stays."
+      - alert: ClusterIsSuperseded
+        expr: jfs_superseded == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: Another cluster has taken over, and this one is read-only.
       - alert: StoreHasAnotherOwner
         expr: jfs_store_role == 3 and on (instance) jfs_serving == 1
         labels:

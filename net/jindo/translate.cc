@@ -190,6 +190,7 @@ void FillHeartbeat(const blocks::DataServerInfo& server,
     to->set_writable(volume.writable);
     to->set_role(static_cast<::jfs::jindo::StoreRoleProto>(volume.role));
     to->set_claims(volume.claims);
+    to->set_chartered(volume.chartered.packed);
   }
 }
 
@@ -220,7 +221,8 @@ absl::StatusOr<blocks::DataServerInfo> DataServerOf(
                               .readable = volume.readable(),
                               .writable = volume.writable(),
                               .role = static_cast<blocks::StoreRole>(volume.role()),
-                              .claims = volume.claims()});
+                              .claims = volume.claims(),
+                              .chartered = {volume.chartered()}});
   }
   return server;
 }

@@ -154,6 +154,10 @@ int RunProgram(const ProgramInfo& program, Configure configure, int argc, const 
     for (const std::string& warning : warnings) {
       std::fputs(Concat(program.name, ": warning: ", warning, "\n").c_str(), stderr);
     }
+    if (startup->misleading) {
+      std::puts("the configuration promises a protection that it cannot give: see the warnings");
+      return 2;
+    }
     std::puts("the configuration is fine");
     return 0;
   }

@@ -47,6 +47,9 @@ struct Startup {
   std::function<absl::Status(const std::string& task, const std::string& value)> perform = {};
   // What is allowed, but probably not wanted. The log begins with it, and --check-config prints it.
   std::vector<std::string> warnings = {};
+  // One of them is about a protection that the file only seems to give. That fails --check-config,
+  // but not a start, which an upgrade must not prevent.
+  bool misleading = false;
 };
 
 // Checks all settings. Errors name the place of the setting, its key, what is wrong, and what to

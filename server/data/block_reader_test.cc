@@ -62,6 +62,7 @@ class BlockReaderTest : public testing::Test {
   ThreadEnv env_;
   const std::unique_ptr<PosixDisk> disk_ = PosixDisk::Lock(directory_.path()).value();
   blocks::Volume volume_{&env_,
+                         /*masters=*/nullptr,
                          {.number = 7, .id = "0123456789abcdef"},
                          {.store = storage::FileStore::Create(store_.path()).value()}};
 };

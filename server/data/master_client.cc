@@ -36,12 +36,7 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   // A set that is learned during the call may be newer than the answer.
   const bool knew_set = options_.masters != nullptr && options_.masters->revision() > 0;
   const rpc::IpcClient::Result result = client->Call(rpc::kJindoProtocol, method, message);
-  // Only a leader with this server's data serves other calls than ListVolumes. If it announces
-  // another set or none, it has succeeded the Raft group that the server remembers.
-  if (knew_set && result.status.ok() && !result.error.has_value() &&
-      !std::holds_alternative<ns::ListVolumes>(request.call)) {
-    options_.masters->Learn(client->announced(), /*served=*/true);
-  }
+  const net::MasterSet announced = knew_set ? client->announced() : net::MasterSet();
   {
     const std::lock_guard lock(mutex_);
     if (idle_.size() < kMostIdleClients) idle_.push_back(std::move(client));
@@ -55,9 +50,17 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   if (message.ParseFromString(result.response)) {
     response = blocks::DecodeMasterResponse(message.encoded());
   }
-  if (response.has_value()) return *std::move(response);
-  return absl::UnavailableError(
-      Concat("a master has answered ", method, " in another format. Upgrade the masters first"));
+  if (!response.has_value() || !response->standing.has_value()) {
+    return absl::UnavailableError(
+        Concat("a master has answered ", method, " in another format. Upgrade the masters first"));
+  }
+  // Only a leader with this server's data serves other calls than ListVolumes. If it takes writes,
+  // and announces another set or none, it has succeeded the Raft group that the server remembers.
+  if (knew_set && response->standing->mode == ns::Standing::Mode::kLive &&
+      !std::holds_alternative<ns::ListVolumes>(request.call)) {
+    options_.masters->Learn(announced, /*served=*/true);
+  }
+  return *std::move(response);
 }
 
 }  // namespace jfs::data_server

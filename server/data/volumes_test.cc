@@ -78,11 +78,12 @@ TEST_F(VolumesTest, ARestoredClusterIsAGuestUntilItClaimsTheStore) {
   };
   EXPECT_EQ(role(young), blocks::StoreRole::kGuest);
   EXPECT_EQ(role(old), blocks::StoreRole::kOwner);
-  ASSERT_EQ(young.volumes().Claim({volumes[0].number, 0}), absl::OkStatus());
+  ASSERT_EQ(young.volumes().Claim(young.volumes().self(), {volumes[0].number, 0}),
+            absl::OkStatus());
   EXPECT_EQ(role(young), blocks::StoreRole::kOwner);
   EXPECT_EQ(role(old), blocks::StoreRole::kSuperseded);
   // A claim from before that one is void.
-  ASSERT_EQ(old.volumes().Claim({volumes[0].number, 0}), absl::OkStatus());
+  ASSERT_EQ(old.volumes().Claim(old.volumes().self(), {volumes[0].number, 0}), absl::OkStatus());
   EXPECT_EQ(role(old), blocks::StoreRole::kSuperseded);
 }
 

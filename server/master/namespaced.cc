@@ -8,6 +8,7 @@
 #include "server/daemon/program.h"
 #include "server/master/admin/new_cluster.h"
 #include "server/master/config/config.h"
+#include "server/master/config/key_classes.h"
 #include "server/master/config/namespace_names.h"
 #include "server/master/config/security_warnings.h"
 #include "server/master/master.h"
@@ -51,8 +52,11 @@ absl::StatusOr<daemon::Startup> ConfigureMaster(const daemon::Settings& settings
     JFS_RETURN_IF_ERROR(PrepareKerberos(reader, host, &*config.security.kerberos));
   }
   JFS_ASSIGN_OR_RETURN(config.security.http, daemon::LoadHttpAuth(reader, "namespace.http.", host));
+  config.cluster_settings = ListClusterSettings(reader, config);
   config.security.exposure = daemon::DescribeExposure(settings, true);
-  JFS_ASSIGN_OR_RETURN(const auto warnings, CheckUsableNames(settings, config));
+  JFS_ASSIGN_OR_RETURN(auto warnings, CheckUsableNames(settings, config));
+  const IdleKeys idle = FindIdleKeys(reader, config);
+  warnings.insert(warnings.end(), idle.all.begin(), idle.all.end());
   NodeId label = MetaDirectory::ReadNumber(config.meta_dir).value_or(NodeId{});
   if (label == NodeId{} && !config.joins) label = config.place;
   return daemon::Startup{
@@ -65,6 +69,7 @@ absl::StatusOr<daemon::Startup> ConfigureMaster(const daemon::Settings& settings
             return task == kRescue ? Rescue(config) : AcceptMove(config);
           },
       .warnings = warnings,
+      .misleading = idle.misleading,
   };
 }
 

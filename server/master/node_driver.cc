@@ -5,6 +5,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/node/factory.h"
+#include "core/node/settings_agreement.h"
 #include "os/wall_clock.h"
 #include "server/master/config/master_set.h"
 #include "server/master/config/storage_options.h"
@@ -29,6 +30,13 @@ constexpr uint64_t kSegmentsForSnapshots = 16;
 // Data servers learn of a new master with their next heartbeat, and must have reported to it before
 // it leads.
 constexpr Duration kPromotionDelay = 4 * kSecond;
+
+// Masters on one host differ in their first port, which clients find in one list.
+std::string PortSetting(const Config& config, size_t listener) {
+  return listener == 0
+             ? Concat(node::kPortSetting, "namespace.rpc.port (the first of jfs.namespaces)")
+             : Concat(node::kPortSetting, "port ", config.namespaces[listener].rpc_port);
+}
 
 node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& meta,
                             uint64_t block_bytes, const std::string& mirror_id) {
@@ -56,6 +64,9 @@ node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& me
   if (from.backend == Backend::kOts) config.journal = mirror::FollowLimits{};
   config.namespaces.clear();
   for (const NamespaceConfig& ns : from.namespaces) config.namespaces.push_back(ns.name);
+  config.settings = from.cluster_settings;
+  for (size_t i = 0; i < from.namespaces.size(); ++i)
+    config.ports[PortSetting(from, i)] = from.namespaces[i].name;
   config.limits.retry_cache_bytes = from.retry_cache_bytes;
   config.directory_cache_size = from.directory_cache_entries;
   config.limits.min_block_size = from.min_block_size;
@@ -77,6 +88,8 @@ absl::StatusOr<std::unique_ptr<NodeDriver>> NodeDriver::Open(const Config* confi
   // The node would do it too, but silently. It also knows what to do about other errors.
   if (absl::Status built = BuildIndexes(self->devices_->store()); absl::IsCancelled(built))
     return built;
+  for (size_t i = 0; i < config->namespaces.size(); ++i)
+    self->port_settings_.push_back(PortSetting(*config, i));
   self->node_ =
       node::MakeNode(MakeNodeConfig(*config, *meta, self->devices_->log_disk().block_bytes(),
                                     self->devices_->mirror().store_id()),
@@ -294,7 +307,11 @@ void NodeDriver::AcceptPlace() {
 
 ns::NamespaceId NodeDriver::NamespaceOf(uint32_t listener) const {
   if (node_->state() == nullptr) return 0;
-  return node_->state()->FindNamespace(config_.namespaces[listener].name).value_or(0);
+  const ns::NamespaceId own =
+      node_->state()->FindNamespace(config_.namespaces[listener].name).value_or(0);
+  // Clients of this port mean the namespace that the other masters serve there.
+  const uint64_t agreed = node_->state()->authority().setting(port_settings_[listener]);
+  return agreed == 0 || agreed == own ? own : 0;
 }
 
 protocol::LocalState NodeDriver::Local(ns::NamespaceId ns) const {

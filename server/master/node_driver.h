@@ -114,6 +114,7 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   void WakeAt(Micros deadline);
 
   const Config& config_;
+  std::vector<std::string> port_settings_;  // their names, by listener
   storage::MetaDirectory* const meta_;
   net::EventLoop* const loop_;
   Hooks hooks_;

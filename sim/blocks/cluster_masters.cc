@@ -13,6 +13,7 @@ using Outcome = node::ClientReply::Outcome;
 
 bool IsAnswered(const node::ClientReply& reply) {
   return reply.outcome == Outcome::kReply && reply.reply.code != ns::Code::kRecoveryMode &&
+         reply.reply.code != ns::Code::kSuperseded &&
          reply.reply.code != ns::Code::kRecoveryLoading;
 }
 

@@ -206,7 +206,7 @@ bool DataPath::AllServersCalm() {
 // After a rescue or restore of this cluster, it is a guest in its own store.
 void DataPath::ClaimStore() {
   const auto answer = masters_->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
-  if (answer.ok()) (void)answer->manager->ClaimVolumes();
+  if (answer.ok()) (void)answer->manager->ClaimVolumes(site_.world->now());
 }
 
 void DataPath::RunOperator() {

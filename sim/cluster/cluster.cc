@@ -56,7 +56,7 @@ const std::string* OpenedFor(const Call& call, const node::ClientReply& reply) {
 
 // An answer that says nothing of the namespace: there is none yet, or the call may not go to it.
 bool RefusedUnread(const node::ClientReply& reply) {
-  return reply.reply.code == ns::Code::kMasterTooOld ||
+  return reply.reply.code == ns::Code::kMasterTooOld || reply.reply.code == ns::Code::kSuperseded ||
          reply.reply.code == ns::Code::kRecoveryMode ||
          reply.reply.code == ns::Code::kRecoveryLoading ||
          reply.reply.code == ns::Code::kRecoveryFailed;

@@ -331,6 +331,7 @@ class MirrorRun {
         !cluster.limits().clone && cluster.sealed() && fence_->cluster != cluster.sealed()->cluster;
     if (overtaken || cluster.failure()->starts_with("there is no mirror")) return;
     if (bucket_ != nullptr && IsExpired(cluster)) return;
+    if (site_.clock_ahead > 0 && cluster.failure()->starts_with("the mirror cannot locate")) return;
     // Its leader may have been the only one to know of the seal.
     if (!cluster.limits().clone && !cluster.sealed() && fence_->lineage > 1) return;
     Violate("recovery", "failed: " + *cluster.failure());

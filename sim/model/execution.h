@@ -97,6 +97,13 @@ class ReferenceNamespace::Execution {
   ns::Value operator()(const ns::MarkBlock& call);
   ns::Value operator()(const ns::MoveVolume& call);
   ns::Value operator()(const ns::HoldObjects& call);
+  // These show only in what the leader admits and what data servers are told.
+  ns::Value operator()(const ns::SetMirrorTitle&) { return Unseen(/*mutation=*/false); }
+  ns::Value operator()(const ns::Supersede&) { return Unseen(/*mutation=*/false); }
+  ns::Value operator()(const ns::SetSettings&) { return Unseen(/*mutation=*/false); }
+  ns::Value operator()(const ns::Reinstate&) { return Unseen(/*mutation=*/true); }
+  ns::Value operator()(const ns::DiscardObject&) { return Unseen(/*mutation=*/true); }
+  ns::Value Unseen(bool mutation);
 
   // token_calls.cc
   ns::Value operator()(const ns::IssueToken& call);
@@ -127,6 +134,7 @@ class ReferenceNamespace::Execution {
   void Keep();
   // New ids begin with this lineage, after the first `skip`.
   void StartLineage(uint16_t number, uint64_t skip);
+  void BeginBranch(uint64_t branch);
 
   // Checks that an entry `name` may be added to the directory at `parent`. Throws.
   void CheckLimits(const Names& parent, const std::string& name, bool new_in_parent = true) const;

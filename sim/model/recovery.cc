@@ -104,6 +104,14 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::FinishRecovery& ca
   return std::monostate{};
 }
 
+void ReferenceNamespace::Execution::BeginBranch(uint64_t branch) {
+  for (ns::VolumeInfo& volume : state_.volumes) {
+    if (volume.namespaces.empty()) continue;
+    volume.branch = branch;
+    changed_ = true;
+  }
+}
+
 void ReferenceNamespace::Execution::StartLineage(uint16_t number, uint64_t skip) {
   state_.lineage = number;
   const uint64_t lineage = uint64_t{number - 1u} << kLineageShift;
@@ -118,11 +126,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::BeginLineage& call
     throw WithAnyMessage(IOException(""));
   }
   StartLineage(static_cast<uint16_t>(state_.lineage + 1), call.skip);
-  for (ns::VolumeInfo& volume : state_.volumes) {
-    if (volume.namespaces.empty()) continue;
-    volume.branch = call.skip;
-    changed_ = true;
-  }
+  BeginBranch(call.skip);
   state_.journal_is_log = false;
   return std::monostate{};
 }
@@ -137,6 +141,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::ClaimRecovered& ca
   if (state_.recovery != Recovery::kFinished || !follows) {
     throw WithAnyMessage(IOException(""));
   }
+  if (call.skip != 0) BeginBranch(call.skip);
   StartLineage(call.lineage, Branch().value_or(0));
   state_.recovery = Recovery::kNone;
   state_.source = {};

@@ -187,8 +187,12 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::MarkBlock& call) {
 
 // Holds only show in the list of dead objects, which the model does not have.
 ns::Value ReferenceNamespace::Execution::operator()(const ns::HoldObjects&) {
+  return Unseen(/*mutation=*/true);
+}
+
+ns::Value ReferenceNamespace::Execution::Unseen(bool mutation) {
   CheckSuperuser(caller_, "storage");
-  changed_ = true;
+  changed_ = mutation;
   return std::monostate{};
 }
 

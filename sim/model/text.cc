@@ -245,6 +245,13 @@ struct OperationText {
     return absl::StrCat("mark-block id=", c.file_id, " block=", c.block, " stamp=", c.stamp,
                         " fault=", static_cast<int>(c.fault));
   }
+  std::string operator()(const ns::SetMirrorTitle&) const { return "mirror-title"; }
+  std::string operator()(const ns::Supersede&) const { return "supersede"; }
+  std::string operator()(const ns::Reinstate&) const { return "reinstate"; }
+  std::string operator()(const ns::SetSettings&) const { return "settings"; }
+  std::string operator()(const ns::DiscardObject& c) const {
+    return absl::StrCat("discard block=", c.block, " stamp=", c.object.stamp);
+  }
   std::string operator()(const ns::HoldObjects& c) const {
     return absl::StrCat("hold id=", c.id, " since=", c.since, " millis=", c.millis);
   }

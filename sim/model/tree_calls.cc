@@ -234,9 +234,9 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::SetLimits& call) {
   return std::monostate{};
 }
 
-ns::Value ReferenceNamespace::Execution::operator()(const ns::FinalizeUpgrade&) {
+ns::Value ReferenceNamespace::Execution::operator()(const ns::FinalizeUpgrade& call) {
   CheckSuperuser(caller_, "finalizeUpgrade");
-  state_.limits.rules = ns::kIsolationRules;
+  state_.limits.rules = std::max(state_.limits.rules, call.rules);
   return std::monostate{};
 }
 

@@ -13,25 +13,40 @@ namespace jfs::sim {
 
 Deployment::Deployment(World* world, Probes* probes, uint64_t number, uint64_t masters,
                        PlantedBugs bugs)
-    : world_(world), number_(number), bugs_(bugs) {
-  ProcessOptions options{.generation = number};
-  options.disk.generation = number;
-  node::Config& config = options.config;
+    : world_(world), probes_(probes), number_(number), bugs_(bugs) {
+  options_.generation = options_.disk.generation = number;
+  node::Config& config = options_.config;
   config.bugs = bugs;
   config.limits.rules = ns::kNewestRules;
   config.raft.heartbeat_interval = 250 * kMillisecond;
-  config.log.block_bytes = options.disk.block_bytes;
+  config.log.block_bytes = options_.disk.block_bytes;
   config.flush_after_log_bytes = config.log.segment_bytes = 64 << 10;
   // Writers keep their files open without renewing their leases.
   config.file_leases.soft = config.file_leases.hard = 24 * 3600 * kSecond;
   for (uint64_t id = 1; id <= masters; ++id) config.raft.initial_members.emplace_back(id);
+  while (masters_.size() < masters) AddMachine();
+}
+
+void Deployment::AddMachine() {
+  const NodeId id(masters_.size() + 1);
+  raft::Config& raft = options_.config.raft;
+  options_.config.log.identity.node = raft.self = id;
+  raft.joins = id > raft.initial_members.back();
+  raft.address = Cluster::AddressOf(id).peer;
   ProcessHost* const host = this;
-  for (const NodeId id : config.raft.initial_members) {
-    config.log.identity.node = config.raft.self = id;
-    masters_.push_back(std::make_unique<Process>(
-        world, probes, id, options,
-        NodeClock(world->now(), Micros(1000 * kSecond), TrueTime(*world)), host));
+  masters_.push_back(std::make_unique<Process>(
+      world_, probes_, id, options_,
+      NodeClock(world_->now(), Micros(1000 * kSecond), TrueTime(*world_)), host));
+}
+
+void Deployment::Grow() {
+  raft::ChangeRequest request{.initial_addresses = {Cluster::AddressOf(NodeId(1))}};
+  while (masters_.size() < 3) {
+    AddMachine();
+    request.add.push_back(Cluster::AddressOf(masters_.back()->id()));
   }
+  Start();
+  masters_.front()->Take(node::ChangeMasters{node::CallHandle(), request});
 }
 
 WallMillis Deployment::TrueTime(const World& world) {
@@ -40,6 +55,7 @@ WallMillis Deployment::TrueTime(const World& world) {
 
 void Deployment::Configure(const node::MirrorConfig& mirror, MirrorService* service) {
   service_ = service;
+  options_.config.mirror = mirror;
   for (const auto& master : masters_) master->Configure(mirror);
 }
 

@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "core/raft/raft.h"
 #include "sim/blocks/cluster_masters.h"
 #include "sim/blocks/master_group.h"
 #include "sim/cluster/process.h"
@@ -30,6 +31,9 @@ class Deployment final : public MasterGroup, private ProcessHost {
   // Starts the masters that do not run.
   void Start() override;
   void CutPower();
+  // Starts two more masters, and asks the sole one to add them.
+  void Grow();
+  bool grown() const { return masters_.size() > options_.config.raft.initial_members.size(); }
   // While the link is down, no request reaches the mirror.
   void SetMirrorLink(bool up) { mirror_link_ = up; }
 
@@ -46,6 +50,7 @@ class Deployment final : public MasterGroup, private ProcessHost {
   ns::Reply Query(ns::Query query) const override;
 
  private:
+  void AddMachine();
   void SendToPeer(NodeId from, node::SendPayload payload) override;
   void Stepped(NodeId node, const Master& master, const node::Output& output) override;
   void CallMirror(NodeId node, uint64_t run, node::CallMirror call) override;
@@ -54,8 +59,10 @@ class Deployment final : public MasterGroup, private ProcessHost {
   void Died(NodeId node, Death death) override;
 
   World* const world_;
+  Probes* const probes_;
   const uint64_t number_;
   const PlantedBugs bugs_;
+  ProcessOptions options_;
   std::vector<std::unique_ptr<Process>> masters_;
   std::map<NodeId, std::shared_ptr<blocks::BlockManager>> managers_;
   MirrorService* service_ = nullptr;

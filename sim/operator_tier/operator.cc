@@ -90,6 +90,8 @@ class Operator {
   void Revive();
   void StepClock();
   void MistypeRetention();
+  void AddMasters();
+  void RollDisksBack();
 
   World* const world_;
   Probes* const probes_;
@@ -114,7 +116,9 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"restart", true, &Operator::Restart},
           {"back up", true, &Operator::BackUp},
           {"restore", backup, &Operator::Restore},
-          {"rescue", true, &Operator::Rescue},
+          {"add masters", production_->masters().size() == 1, &Operator::AddMasters},
+          {"roll the disks back", mirror, &Operator::RollDisksBack},
+          {"rescue", !production_->grown(), &Operator::Rescue},
           {"recover", mirror, &Operator::Recover},
           {"recover with lag", mirror, &Operator::RecoverWithLag},
           {"go back", moment, &Operator::GoBack},
@@ -323,7 +327,12 @@ void Operator::RecoverWithLag() {
   production_->SetMirrorLink(false);
   users_.CloseAll();
   if (dice_.Percent(50)) users_.Work();
+  users_.Put("/unmirrored");
+  const std::string unmirrored = users_.files().at("/unmirrored").synced;
+  Sleep(dice_.Between(0, kCleanupTime));
   Recover();
+  if (!rack_->Has(unmirrored))
+    Violate("open-files", "a synced file that the mirror lacks is not in lost+found");
   users_.GoBackTo(mirrored, /*keeps_synced=*/true);
 }
 
@@ -349,10 +358,12 @@ void Operator::AbandonRecovery() {
   production_->CutPower();
   users_.ConnectTo(rack_->site());
   Deployment* const successor = book_.Load(mirror_, {});
-  if (dice_.Percent(50)) book_.Connect(rack_, successor);
+  const bool connects = dice_.Percent(50);
+  if (connects) book_.Connect(rack_, successor);
   if (dice_.Percent(50)) {
     book_.EnableWrites(successor, mirror_);
-    replaced_.push_back(successor);
+    // Without data servers, it has left no trace in the block store.
+    if (connects) replaced_.push_back(successor);
   }
   successor->CutPower();
   Restart();
@@ -446,6 +457,47 @@ void Operator::MistypeRetention() {
   });
   Sleep(2 * kCleanupTime);
   Restart();
+}
+
+void Operator::AddMasters() {
+  production_->Grow();
+  users_.Work();
+  book_.Await("-addMaster", [&] {
+    const raft::Membership& membership = production_->masters().front()->status().raft.membership;
+    return membership.voters().size() == 3 && !membership.configuration.changing();
+  });
+  book_.AwaitReady(production_);
+}
+
+// All masters start from volume snapshots, and clients write before anybody notices.
+void Operator::RollDisksBack() {
+  production_->CutPower();
+  std::vector<std::pair<VirtualDisk::Files, kv::MemoryStore::Map>> snapshots;
+  for (const auto& master : production_->masters()) {
+    snapshots.emplace_back(master->disk().files(), master->state().store().contents());
+  }
+  Restart();
+  users_.Put("/after-snapshot");
+  WorkAndNoteMoment();
+  Sleep(kCleanupTime);
+  production_->CutPower();
+  for (const auto& master : production_->masters()) {
+    master->disk().Replace(snapshots[master->id().value - 1].first);
+    master->state().Replace(snapshots[master->id().value - 1].second);
+  }
+  const bool outage = dice_.Percent(50);
+  production_->SetMirrorLink(!outage);
+  book_.Restart(production_, mirror_);
+  for (uint64_t left = dice_.Between(0, 60); left > 0; --left) {
+    (void)production_->Do(ns::Mkdirs{Concat("/too-early-", left)});
+  }
+  Sleep(kCleanupTime);
+  production_->SetMirrorLink(true);
+  Sleep(kCleanupTime);
+  if (production_->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok()) {
+    Violate("split-brain", "a cluster that was rolled back acknowledges a write");
+  }
+  Recover();
 }
 
 }  // namespace

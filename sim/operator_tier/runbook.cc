@@ -134,7 +134,15 @@ void Runbook::EnableWrites(Deployment* masters, Mirror* mirror) const {
 kv::MemoryStore::Map Runbook::BackUp(Deployment* masters) {
   RunCommand(masters, ns::HoldObjects{dice_->Between(1, UINT32_MAX), 0, kBackupHold / kMillisecond},
              "-backup");
-  return masters->rows();
+  kv::MemoryStore::Map rows = masters->rows();
+  Await("the hold in the store", [&, held = masters->state().position()] {
+    const auto answer = masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
+    return answer.ok() &&
+           std::ranges::any_of(answer->manager->servers().live(), [&](const auto& server) {
+             return server.volumes.front().chartered >= held;
+           });
+  });
+  return rows;
 }
 
 Deployment* Runbook::Restore(const kv::MemoryStore::Map& backup, Mirror* mirror) {
@@ -159,8 +167,9 @@ void Runbook::Rescue(Deployment* masters, Mirror* mirror) const {
 void Runbook::ClaimStore(Deployment* masters) const {
   Await("-claimStore", [&] {
     const auto answer = masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
-    return answer.ok() && answer->manager->ClaimVolumes().ok();
+    return answer.ok() && answer->manager->ClaimVolumes(world_->now()).value_or(false);
   });
+  if (masters->state().authority().superseded) RunCommand(masters, ns::Reinstate{}, "-claimStore");
   Sleep(kSettlingTime);
 }
 

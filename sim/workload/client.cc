@@ -135,6 +135,7 @@ void Client::Answer(uint64_t attempt, const node::ClientReply* reply) {
   switch (reply->outcome) {
     case Outcome::kReply:
       if (reply->reply.code == ns::Code::kRecoveryMode ||
+          reply->reply.code == ns::Code::kSuperseded ||
           reply->reply.code == ns::Code::kRecoveryLoading) {
         TryLater(target_, false);
         return;

@@ -59,7 +59,8 @@ ObjectOutcome BucketMirrorStore::Create(const ObjectRequest& request) {
   action.request.body = request.body.view();
   const s3::Outcome answer = Call(action);
   if (answer.status.ok()) return {.kind = ObjectOutcome::Kind::kDone};
-  ObjectOutcome out{.problem = std::string(answer.status.message())};
+  ObjectOutcome out{.problem = std::string(answer.status.message()),
+                    .full = absl::IsResourceExhausted(answer.status)};
   // Amazon's 409 means that a conflict is not decided yet.
   if (answer.error.http_status == 412 || answer.error.code == "FileAlreadyExists") {
     out.kind = ObjectOutcome::Kind::kExists;

@@ -174,7 +174,8 @@ ObjectOutcome DirectoryMirrorStore::Execute(const ObjectRequest& request) {
   const bool missing =
       directory.ok() && request.kind == ObjectRequest::Kind::kRead && absl::IsNotFound(status);
   return {.kind = missing ? ObjectOutcome::Kind::kMissing : ObjectOutcome::Kind::kFailed,
-          .problem = std::string(status.message())};
+          .problem = std::string(status.message()),
+          .full = absl::IsResourceExhausted(status)};
 }
 
 }  // namespace jfs::storage

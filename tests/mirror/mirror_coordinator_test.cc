@@ -49,7 +49,7 @@ class LoneLeader {
     for (const CallMirror& call : out.mirror) {
       service_->Call(std::get<ots::Request>(call.request), call.options,
                      [this, token = call.token](ots::Outcome outcome) {
-                       duty_.OnAnswer({token, std::move(outcome)});
+                       duty_.OnAnswer({token, std::move(outcome)}, Micros());
                      });
     }
     while (calls_.waiting()) {

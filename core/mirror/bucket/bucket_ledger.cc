@@ -13,6 +13,19 @@
 #include "core/mirror/position.h"
 
 namespace jfs::mirror {
+namespace {
+
+// Changes get too early a time while a clock is behind. With this lower bound, the slots of that
+// period are written before they have changed, which a search notices, and later ones come after
+// it.
+WallMillis BoundAfterClockStep(const SlotInfo& before, WallMillis wall) {
+  if (wall == WallMillis() || before.written == WallMillis()) return {};
+  if (wall + kPlausibleGapMillis < before.written) return before.written;
+  const bool was_behind = before.written + kPlausibleGapMillis < before.changed;
+  return was_behind ? wall : WallMillis();
+}
+
+}  // namespace
 
 void BucketLedger::Stamp(const Fence& before, WallMillis wall, FenceChange* change) const {
   Fence& after = change->after;
@@ -27,6 +40,7 @@ void BucketLedger::Stamp(const Fence& before, WallMillis wall, FenceChange* chan
     slot.previous_first = std::exchange(slot.first, after.revision);
   }
   slot.written = wall;
+  slot.changed = std::max(slot.changed, BoundAfterClockStep(before.slot, wall));
   slot.lineage = std::max(slot.lineage, after.lineage);
   const bool claims = before.state == FenceState::kSealed && !after.filling.has_value();
   if (claims && (before.filling.has_value() || before.manifest != after.manifest ||

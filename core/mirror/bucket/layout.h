@@ -18,6 +18,7 @@ namespace jfs::mirror {
 inline constexpr std::string_view kSlotFolder = "mirror/log/";
 inline constexpr std::string_view kCheckpointFolder = "mirror/checkpoint/";
 inline constexpr std::string_view kProbeFolder = "mirror/probe/";
+inline constexpr std::string_view kReserveFolder = "mirror/reserve/";
 
 // The names of slots count down, so the first one in a list is the newest.
 std::string SlotName(uint64_t revision);

@@ -1,6 +1,7 @@
 #include "core/mirror/bucket/retention.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/status/statusor.h"
 
@@ -16,7 +17,20 @@ void Retention::Read(uint64_t revision) {
   io_->Send(CallPurpose::kRaiseFloor, ReadSlotHeader(revision));
 }
 
+// A local directory has the leader's own clock. So after a step forward, nothing expires until that
+// much time, or the retention, has really passed.
+void Retention::WatchClock() {
+  constexpr int64_t kLeastStepMillis = 30'000;
+  if (io_->wall() == WallMillis()) return;
+  const auto offset = static_cast<int64_t>(io_->wall().value - io_->now().value / kMillisecond);
+  const int64_t step = offset - std::exchange(clock_offset_, offset).value_or(offset);
+  if (step < kLeastStepMillis || bugs_.Has(PlantedBug::kO15FloorByOneClock)) return;
+  const Duration pause = std::min(static_cast<Duration>(step) * kMillisecond, retention_);
+  distrusted_until_ = std::max(distrusted_until_, io_->now() + pause);
+}
+
 void Retention::Advance(const Fence& fence) {
+  WatchClock();
   if (fence.slot.floor.position == 0 || io_->InFlight(CallPurpose::kRaiseFloor) > 0 ||
       !io_->Due(next_search_))
     return;
@@ -28,6 +42,7 @@ void Retention::Advance(const Fence& fence) {
 }
 
 bool Retention::IsExpired(const Fence& slot, WallMillis modified) const {
+  if (io_->now() < distrusted_until_) return false;
   const uint64_t millis = retention_ / kMillisecond;
   const bool by_store = modified + millis <= *store_now_ || *store_now_ == WallMillis() ||
                         bugs_.Has(PlantedBug::kO15FloorByOneClock);

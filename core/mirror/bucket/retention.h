@@ -26,6 +26,7 @@ class Retention {
   void Record(Fence* next) const;
 
  private:
+  void WatchClock();
   bool IsExpired(const Fence& slot, WallMillis modified) const;
   void Read(uint64_t revision);
 
@@ -33,6 +34,8 @@ class Retention {
   const PlantedBugs bugs_;
   UploadIo* const io_;
   Micros next_search_;
+  std::optional<int64_t> clock_offset_;  // wall clock less monotonic clock, in milliseconds
+  Micros distrusted_until_;
 
   uint64_t probe_ = 0;                   // the revision being read
   std::optional<WallMillis> store_now_;  // when the newest slot was stored

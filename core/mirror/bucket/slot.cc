@@ -1,5 +1,7 @@
 #include "core/mirror/bucket/slot.h"
 
+#include <algorithm>
+
 #include "absl/status/status.h"
 
 #include "core/base/codec.h"
@@ -16,6 +18,8 @@ namespace {
 
 constexpr std::string_view kSlotMagic = "NRSLOT";
 constexpr uint8_t kSlotVersion = 1;
+// It has the same fields. Older programs, whose clones would ignore the mark, cannot read it.
+constexpr uint8_t kSecuredSlotVersion = 2;
 // A header has about 150 bytes, and some more for each span.
 constexpr uint64_t kMaxHeaderBytes = 16 << 10;
 
@@ -79,7 +83,8 @@ std::string EncodeSlotHeader(const Fence& fence) {
   FenceFields(writer, fence);
   std::string bytes(kSlotMagic);
   Encoder out(&bytes);
-  out.Bytes(Concat(std::string(1, kSlotVersion), fields));
+  out.Bytes(
+      Concat(std::string(1, fence.slot.secured ? kSecuredSlotVersion : kSlotVersion), fields));
   out.U64(Hash64(bytes));
   return bytes;
 }
@@ -91,13 +96,14 @@ absl::StatusOr<Fence> DecodeSlotHeader(std::string_view bytes) {
   const std::string_view summed = bytes.substr(0, bytes.size() - in.rest().size());
   if (in.U64() != Hash64(summed) || !in.ok())
     return absl::DataLossError("its header is cut or changed");
-  if (const uint8_t version = fields.U8(); version > kSlotVersion) {
+  const uint8_t version = fields.U8();
+  if (version > kSecuredSlotVersion) {
     return absl::FailedPreconditionError(
         Concat("a newer program has written it, with version ", +version));
-  } else if (version == 0) {
-    fields.Fail();
   }
+  if (version == 0) fields.Fail();
   Fence fence;
+  fence.slot.secured = version == kSecuredSlotVersion;
   FieldReader reader(&fields);
   FenceFields(reader, fence);
   if (!fields.Done() || !IsSound(fence))
@@ -146,10 +152,14 @@ absl::StatusOr<std::vector<std::string>> RunOfSlot(const Fence& header, std::str
   return absl::DataLossError(Concat(name, ": its run cannot be unpacked"));
 }
 
+WallMillis TimeOfState(const SlotInfo& slot) {
+  return slot.written == WallMillis() ? slot.changed : std::min(slot.changed, slot.written);
+}
+
 Floor FloorAt(const Fence& fence) {
   return {.revision = fence.revision,
           .position = PositionOf(fence.lineage, fence.last),
-          .changed = fence.slot.changed,
+          .changed = TimeOfState(fence.slot),
           .keep_from = fence.spans.empty() ? fence.revision : fence.spans.front().begin,
           .manifest = fence.manifest,
           .stored = fence.slot.stored};

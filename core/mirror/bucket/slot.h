@@ -34,6 +34,11 @@ absl::StatusOr<std::vector<std::string>> RunOfSlot(const Fence& header, std::str
 
 // Returns the floor that promises the state of this slot, and all later ones.
 Floor FloorAt(const Fence& fence);
+// A writer's heartbeats are closer together, and sound clocks differ by less.
+inline constexpr uint64_t kPlausibleGapMillis = 30'000;
+// Returns since when the namespace has had the state of a slot, at the latest. `changed` alone
+// stays in the future once a clock has been ahead.
+WallMillis TimeOfState(const SlotInfo& slot);
 
 // Returns a sentence for after an error: what can still be recovered. `position` may be below
 // `floor`.

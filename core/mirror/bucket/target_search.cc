@@ -34,13 +34,19 @@ bool TargetSearch::IsAfterTarget(uint64_t position, WallMillis time) const {
   return target_.position.has_value() ? position > *target_.position : time > *target_.time;
 }
 
-absl::Status TargetSearch::Narrow(absl::StatusOr<Fence> slot) {
+absl::Status TargetSearch::Narrow(absl::StatusOr<Fence> slot, WallMillis stored) {
+  if (slot.ok() && target_.time.has_value() && newest_.slot.written != WallMillis() &&
+      slot->slot.written > newest_.slot.written + kPlausibleGapMillis) {
+    slot = absl::OutOfRangeError(
+        "the mirror cannot locate that time, because a clock was wrong. Give --at a position");
+  }
   if (!slot.ok()) {
     if (!skipped_.has_value()) skipped_.emplace(probe_, slot.status());
     if (++probe_ < std::min(high_, skipped_->first + kMostSkippedSlots)) return absl::OkStatus();
   }
-  if (slot.ok() && !IsAfterTarget(PositionOf(slot->lineage, slot->last), slot->slot.changed)) {
+  if (slot.ok() && !IsAfterTarget(PositionOf(slot->lineage, slot->last), TimeOfState(slot->slot))) {
     low_ = *std::move(slot);
+    low_stored_ = stored;
   } else {
     std::tie(high_, broken_) = skipped_.value_or(std::pair(probe_, absl::OkStatus()));
   }
@@ -56,10 +62,29 @@ absl::Status TargetSearch::Narrow(absl::StatusOr<Fence> slot) {
   return absl::OkStatus();
 }
 
+// A search that a wrong time has misled ends where the clock was stepped.
+absl::Status TargetSearch::CheckClocks(const Fence& next, WallMillis stored) const {
+  const WallMillis from = low_->slot.written, to = next.slot.written;
+  if (!target_.time.has_value() || from == WallMillis() || to <= from + kPlausibleGapMillis) {
+    return absl::OkStatus();
+  }
+  const bool store_agrees = to <= stored + kPlausibleGapMillis ||
+                            low_stored_ + (to.value - from.value) <= stored + kPlausibleGapMillis;
+  const bool in_order =
+      std::max(to, next.slot.changed) <= newest_.slot.written + kPlausibleGapMillis &&
+      low_->slot.changed <= from + kPlausibleGapMillis;
+  if (store_agrees && in_order) return absl::OkStatus();
+  return absl::OutOfRangeError(Concat(
+      "the mirror cannot locate that time: its timestamps jump by ", (to.value - from.value) / 1000,
+      " s after position ", PositionText(PositionOf(low_->lineage, low_->last)),
+      ", and a clock may have been wrong. Give --at a position: that one if the cluster was "
+      "down then, or else one from 'jindo jfs -history'"));
+}
+
 absl::StatusOr<std::optional<CopyEnd>> TargetSearch::Take(const ObjectOutcome& outcome) {
   if (outcome.kind == ObjectOutcome::Kind::kFailed) return absl::UnavailableError(outcome.problem);
   if (reads_run_) return CutNextRun(outcome);
-  JFS_RETURN_IF_ERROR(Narrow(HeaderOfSlot(probe_, newest_.slot.mirror, outcome)));
+  JFS_RETURN_IF_ERROR(Narrow(HeaderOfSlot(probe_, newest_.slot.mirror, outcome), outcome.modified));
   if (skipped_.has_value() || low_->revision + 1 < high_) return std::nullopt;
   const bool exact = target_.position == PositionOf(low_->lineage, low_->last);
   if (exact || high_ > newest_.revision) return StateOfLow(/*next_is_later=*/false);
@@ -79,6 +104,7 @@ absl::StatusOr<CopyEnd> TargetSearch::CutNextRun(const ObjectOutcome& outcome) c
         Concat(MessageOf(rows.status()), ". ",
                OfferPosition(PositionOf(low_->lineage, low_->last), newest_.slot.floor)));
   }
+  JFS_RETURN_IF_ERROR(CheckClocks(*header, outcome.modified));
   const bool has_run = !rows->empty();
   const std::optional<outbox::OutboxRow> row = CutRun(
       [&](const outbox::OutboxRow& one) {

@@ -29,7 +29,9 @@ class TargetSearch {
 
  private:
   bool IsAfterTarget(uint64_t position, WallMillis time) const;
-  absl::Status Narrow(absl::StatusOr<Fence> slot);
+  absl::Status Narrow(absl::StatusOr<Fence> slot, WallMillis stored);
+  // Fails if a wrong clock may have led the search to `low_`. `next` is the slot after it.
+  absl::Status CheckClocks(const Fence& next, WallMillis stored) const;
   absl::StatusOr<CopyEnd> CutNextRun(const ObjectOutcome& outcome) const;
   // Returns the state of `low_`, if it is that of the target.
   absl::StatusOr<CopyEnd> StateOfLow(bool next_is_later) const;
@@ -38,6 +40,7 @@ class TargetSearch {
   const RecoveryTarget target_;
 
   std::optional<Fence> low_;  // not after the target
+  WallMillis low_stored_;     // by the store's clock
   uint64_t high_;             // after it, or beyond the newest, or `broken_`
   absl::Status broken_;       // what is wrong with the slot `high_`
   uint64_t probe_;            // being read

@@ -22,8 +22,10 @@ class ActiveHolds {
   explicit ActiveHolds(const State& state) {
     if (state.bugs.Has(PlantedBug::kD33HoldIgnored)) return;
     for (const auto& [id, hold] : state.holds.holds()) {
-      if (hold.expires <= state.counters.wall) continue;
+      if (MillisLeft(hold, state.counters) == 0) continue;
       holds_.push_back(hold);
+      // The replicas of blocks that were open then are stored later.
+      if (id == kInheritedHold) holds_.back().next_stamp = UINT64_MAX;
       // Of all that a renewal changes, only `since` can make a hold cover less.
       digest_ += Mix64(Mix64(id) + hold.since) | 1;
     }
@@ -52,6 +54,7 @@ uint64_t MillisDead(const State& state, const DeadObjectId& id, const DeadObject
 }  // namespace
 
 Position LastSafeDeath(const State& state) {
+  if (state.authority.superseded) return {};
   if (state.counters.safe_mode && !state.bugs.Has(PlantedBug::kD43DeletesInSafeMode)) return {};
   const MirrorRecord& mirror = state.outbox.record();
   const uint16_t lineage = state.counters.lineage;
@@ -75,7 +78,10 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   }
   const Position last = LastSafeDeath(state);
   const ActiveHolds holds(state);
-  const uint64_t delay = state.bugs.Has(PlantedBug::kD12DeletedAtOnce) ? 0 : query.dead_for_millis;
+  const uint64_t delay =
+      state.bugs.Has(PlantedBug::kD12DeletedAtOnce)
+          ? 0
+          : std::max(query.dead_for_millis, state.authority.setting(kGcDelaySetting));
   DeadObjects dead{.objects = {}, .last = query.after, .holds = holds.digest()};
   const auto at =
       view.Scan(DeadObjectKey(query.after) + '\0', EndOf(PrefixOf(Prefix::kDeadObject)));
@@ -105,13 +111,24 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const HoldObjects& op) {
   State& state = tx->state();
   const WallMillis now = tx->wall();
-  const uint64_t millis = std::min(op.millis, UINT64_MAX - now.value);
-  const HoldRecord hold{.placed = state.counters.sequence + 1,
-                        .since = op.since,
-                        .next_block = tx->NextBlockId(),
-                        .next_stamp = tx->LastGenerationStamp() + 1,
-                        .expires = WallMillis(now.value + millis)};
-  state.holds.Put(op.id, hold, now, &tx->rows());
+  const bool by_log_time = tx->limits().rules >= kAuthorityRules;
+  uint64_t millis = op.millis;
+  if (by_log_time && millis == 0 && op.id == kAllHolds) state.holds.Clear(&tx->rows());
+  if (by_log_time && millis != 0 && op.id == kInheritedHold) {
+    millis = std::max(millis, state.holds.InheritedMillis(state.counters));
+  }
+  millis = std::min(millis, UINT64_MAX - now.value);
+  HoldRecord hold{.placed = state.counters.sequence + 1,
+                  .since = op.since,
+                  .next_block = tx->NextBlockId(),
+                  .next_stamp = tx->LastGenerationStamp() + 1,
+                  .expires = WallMillis(now.value + millis)};
+  if (by_log_time) {
+    hold.millis = millis;
+    hold.lineage = state.counters.lineage;
+    hold.log_time_millis = state.counters.log_time_millis;
+  }
+  state.holds.Put(op.id, hold, state.counters, &tx->rows());
   // An older version would delete the objects.
   if (op.millis != 0) tx->RaiseFeatureLevel(kOwnershipFeatureLevel);
   tx->MarkChanged();

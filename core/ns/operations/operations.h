@@ -69,9 +69,15 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ForgetObjects& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MarkBlock& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const DiscardObject& op);
 // The same holds for these calls of operators.
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MoveVolume& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const HoldObjects& op);
+// And for these, which pass authority on.
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetMirrorTitle& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Supersede& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Reinstate& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetSettings& op);
 
 // Answer one query. `view` must show the same state as `state`.
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,

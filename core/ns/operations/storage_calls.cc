@@ -121,7 +121,7 @@ std::string WithoutServer(const std::string& writers, const std::string& server)
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ReserveStamps& op) {
   const uint32_t count = std::clamp<uint32_t>(op.count, 1, kMaxStamps);
   const uint64_t first = tx->NewGenerationStamp();
-  for (uint32_t i = 1; i < count; ++i) tx->NewGenerationStamp();
+  tx->state().counters.next_stamp += count - 1;
   return Answer(NewStamps{first, count});
 }
 
@@ -181,6 +181,12 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& 
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   if (op.forced) JFS_RETURN_IF_ERROR(RecordForced(tx, file.id, recovered, bytes));
   return Answer(Truth{true});
+}
+
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const DiscardObject& op) {
+  if (IsOwnObject(tx, op.object)) BuryObject(tx, Block{.id = op.block, .object = op.object});
+  tx->MarkChanged();
+  return Reply{};
 }
 
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ForgetObjects& op) {

@@ -60,7 +60,7 @@ absl::Status AddRow(const kv::View& view, Prefix prefix, std::string_view key,
 Position LastAlone(const State& state) {
   const Position safe = LastSafeDeath(state);
   const MirrorRecord& mirror = state.outbox.record();
-  if (safe.packed == 0) return safe;
+  if (safe.packed == 0 || state.holds.InheritedMillis(state.counters) > 0) return {};
   if (mirror.state != MirrorState::kOn) return Position{~uint64_t{0}};
   // Retained moments of an earlier lineage may need objects that this one has never known.
   const uint16_t lineage = state.counters.lineage;

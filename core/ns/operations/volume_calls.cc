@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -72,6 +73,27 @@ uint32_t OpenForNamespace(Transaction* tx, const OpenVolume& op) {
   return number;
 }
 
+// Rounds up by an eighth at most, so that a hold that runs down seldom changes the charter.
+uint64_t CoarseSeconds(uint64_t millis) {
+  constexpr uint64_t kLeastStep = 16;
+  if (millis == 0) return 0;
+  const uint64_t seconds = millis / 1000;
+  const uint64_t step = std::max(kLeastStep, std::bit_floor(seconds) / 8);
+  return (seconds / step + 1) * step;
+}
+
+Charter CharterOf(const State& state) {
+  Charter charter{.mirror = state.authority.kept};
+  for (const auto& [id, hold] : state.holds.holds()) {
+    charter.hold_seconds =
+        std::max(charter.hold_seconds, CoarseSeconds(MillisLeft(hold, state.counters)));
+  }
+  if (charter.mirror.place != 0) {
+    charter.retention_seconds = state.authority.setting(kRetentionSetting) / 1000;
+  }
+  return charter;
+}
+
 }  // namespace
 
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const OpenVolume& op) {
@@ -103,8 +125,13 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View&, const CallCont
   if (!call.caller.superuser) {
     return Refuse(Code::kSuperuserRequired, {call.caller.user, "listVolumes"});
   }
-  VolumeList list;
-  list.volumes = state.DescribeVolumes();
+  const CountersRecord& counters = state.counters;
+  VolumeList list{
+      .volumes = state.DescribeVolumes(),
+      .charter = CharterOf(state),
+      .charter_version = counters.sequence + counters.log_time_millis + state.authority.changes,
+      .fenced = state.authority.fenced,
+      .epoch = state.authority.epoch};
   for (const auto& [id, record] : state.namespaces) {
     // A data server would put a new volume into a store that may be another cluster's.
     const bool bound = std::ranges::any_of(list.volumes, [&id = id](const VolumeInfo& volume) {

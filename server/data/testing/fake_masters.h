@@ -98,7 +98,7 @@ class FakeMasters : public rpc::CallHandler {
   ns::Value Do(const ns::ListDeadObjects& call);
   ns::Value Do(const ns::ForgetObjects& call);
   ns::Value Do(const ns::ListUsedObjects& call);
-  static ns::Value Do(const ns::MarkBlock& /*call*/) { return {}; }
+  static ns::Value Do(const auto& /*call*/) { return {}; }
   static ns::Value Do(const ns::ListBlockFaults& /*call*/) { return ns::BlockFaults{}; }
 
   std::unique_ptr<net::EventLoop> loop_;

@@ -1,12 +1,12 @@
 #include "server/master/admin/garbage.h"
 
-#include <algorithm>
 #include <memory>
 #include <utility>
 #include <variant>
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/blocks/authority.h"
 #include "core/ns/keys.h"
 #include "core/ns/records.h"
 #include "server/master/admin/volume_health.h"
@@ -29,14 +29,13 @@ bool IsKeptForOwner(const ns::Namespace& state, const blocks::DataServerRegistry
                     const ns::Object& object) {
   const blocks::StoreRole role = HealthOfVolume(servers, object.volume).role;
   if (role == blocks::StoreRole::kUnknown) return false;
-  return std::ranges::any_of(state.volumes(), [&](const ns::VolumeInfo& volume) {
-    const blocks::Owner self{.branch = volume.branch, .lineage = state.position().lineage()};
-    return volume.number == object.volume && !blocks::MayDelete(self, role, object.stamp);
-  });
+  const blocks::Authority authority({state.position(), state.standing()}, role, /*present=*/true);
+  return !authority.MayDeleteGarbage(object.stamp);
 }
 
 absl::StatusOr<Counted::Reason> WhyTheOldestWaits(const ns::Namespace& state, const kv::View& rows,
                                                   const blocks::BlockManager& manager) {
+  if (state.authority().superseded) return Counted::NOT_OWNER;
   ns::NamespaceId any = 0;  // objects belong to no namespace
   for (const ns::Namespace::NamespaceInfo& info : state.namespaces()) {
     any = info.id;

@@ -32,7 +32,8 @@ std::string DescribeProgress(const raft::FollowerStatus& follower, const node::N
                                        : link_failure,
                   ")");
   }
-  if (follower.node == status.misconfigured) return "has another mirror in its configuration";
+  if (follower.node == status.misconfigured)
+    return "has another value than the leader for " + status.misconfiguration;
   if (follower.snapshotting || follower.state_lost) return "receives a snapshot";
   const uint64_t behind = status.raft.last_index - follower.match;
   if (behind > kFarBehind) return Concat("is about ", behind / 1000 * 1000, " entries behind");

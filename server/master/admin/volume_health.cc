@@ -1,5 +1,7 @@
 #include "server/master/admin/volume_health.h"
 
+#include <algorithm>
+
 namespace jfs::master {
 
 VolumeHealth HealthOfVolume(const blocks::DataServerRegistry& servers, uint32_t number) {
@@ -10,6 +12,7 @@ VolumeHealth HealthOfVolume(const blocks::DataServerRegistry& servers, uint32_t 
     for (const blocks::VolumeStatus& volume : server.volumes) {
       if (volume.number != number) continue;
       ++out.servers;
+      out.chartered = std::max(out.chartered, volume.chartered);
       out.readable = out.readable && volume.readable;
       out.writable = out.writable && volume.writable;
       if (volume.role != kUnknown && (out.role == kUnknown || volume.claims > claims)) {

@@ -13,6 +13,7 @@ struct VolumeHealth {
   bool readable = false, writable = false;  // there are such servers, and all say so
   // Owner markers are only added, so the server that has seen most of them is right.
   blocks::StoreRole role = blocks::StoreRole::kUnknown;
+  ns::Position chartered = {};  // the highest
 };
 
 VolumeHealth HealthOfVolume(const blocks::DataServerRegistry& servers, uint32_t number);

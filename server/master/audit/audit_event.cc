@@ -114,6 +114,8 @@ Described Describe(const ns::RemoveXAttr& call) {
 Described Describe(const ns::SetSafeMode& call) {
   return Name(call.on ? "safemode_enter" : "safemode_leave");
 }
+Described Describe(const ns::Supersede&) { return Name("supersede"); }
+Described Describe(const ns::Reinstate&) { return Name("claimStore"); }
 Described Describe(const ns::FinalizeUpgrade&) { return Name("finalizeUpgrade"); }
 Described Describe(const ns::DisableMirror&) { return Name("disableMirror"); }
 Described Describe(const ns::BeginBackfill&) { return Name("backfillMirror"); }
@@ -161,8 +163,9 @@ concept WriterStep = OneOf<Call, ns::AddBlock, ns::Complete, ns::AbandonBlock, n
 template <typename Call>
 concept DataServerCall =
     OneOf<Call, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock, ns::EndBlockRecovery,
-          ns::ForgetObjects, ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects,
-          ns::MarkBlock, ns::ListVolumes, ns::FindBlock, ns::ListBlockFaults>;
+          ns::ForgetObjects, ns::DiscardObject, ns::SetMirrorTitle, ns::SetSettings,
+          ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects, ns::MarkBlock,
+          ns::ListVolumes, ns::FindBlock, ns::ListBlockFaults>;
 template <typename Call>
 concept LeaderCommand =
     OneOf<Call, ns::CreateNamespace, ns::Advance, ns::FinishDeletes, ns::SetLimits,

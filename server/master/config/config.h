@@ -96,6 +96,7 @@ struct Config {
   MirrorConfig mirror;
   AuditConfig audit;
   SecurityConfig security;
+  ns::Settings cluster_settings;  // see node::Config::settings
 
   // Returns the address under which people know this master: its peer address, or the client
   // address if it has none.

@@ -1,5 +1,7 @@
 #include "server/master/config/mirror_config.h"
 
+#include <sys/stat.h>
+
 #include <algorithm>
 
 #include "absl/time/clock.h"
@@ -178,6 +180,15 @@ absl::Status RejectBucketKeys(const daemon::ConfigReader& reader) {
   return absl::OkStatus();
 }
 
+// A copy of a directory has the same id, but in another inode, whose number all clients of a share
+// see alike.
+std::string SiteOf(const daemon::StoreSettings& store) {
+  if (store.is_bucket()) return store.endpoint;
+  const std::string path = store.uri.substr(std::string_view("file://").size());
+  struct stat id;
+  return stat((path + "/mirror/id").c_str(), &id) == 0 ? Concat(id.st_ino) : path;
+}
+
 }  // namespace
 
 absl::StatusOr<mirror::RecoveryTarget> ParseRecoveryTarget(const std::string& text) {
@@ -224,6 +235,10 @@ node::MirrorConfig MakeNodeMirrorConfig(const MirrorConfig& from, const std::str
   out.instance = from.bucket->is_bucket() ? from.bucket->uri : store_id;
   out.load_limits.target = from.target;
   out.load_limits.clone = from.clone;
+  out.load_limits.refuses_secured = from.refuses_secured;
+  out.secured = from.secured;
+  out.reserves_space = true;
+  out.site = SiteOf(*from.bucket);
   out.upload_limits.bucket.retention = from.history;
   // Each run costs a request.
   out.upload_limits.append_interval = 500 * kMillisecond;

@@ -28,6 +28,8 @@ struct MirrorConfig {
   std::optional<daemon::StoreSettings> bucket;
   mirror::RecoveryTarget target;
   bool clone = false;
+  bool secured = false;          // as in node::MirrorConfig
+  bool refuses_secured = false;  // as in mirror::LoadLimits
   // Of Tablestore; both set or both empty. Without `bucket`, they are set if `upload` or `recovery`
   // is. A cluster that has left recovery mode also needs them to claim its mirror, even if it keeps
   // none.

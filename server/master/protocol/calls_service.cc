@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "core/base/concat.h"
+#include "core/ns/feature_level.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {
@@ -221,7 +222,13 @@ void PlanRestoreFailedStorage(const ServiceFacts&, const RestoreFailedStorageReq
   AnswerWith(plan, FalseAnswer);
 }
 
-void PlanFinalizeUpgrade(const ServiceFacts&, const FinalizeUpgradeRequestProto&, Plan* plan) {
+void PlanFinalizeUpgrade(const ServiceFacts& facts, const FinalizeUpgradeRequestProto&,
+                         Plan* plan) {
+  for (const blocks::DataServerInfo& server : facts.block_manager.servers().live()) {
+    if (server.feature_level >= ns::kAuthorityFeatureLevel) continue;
+    return Refuse(plan, rpc::IoError(Concat("The data server on ", server.host_name,
+                                            " runs an older version. Upgrade it first.")));
+  }
   // `hdfs dfsadmin -finalizeUpgrade` checks that a master leads, and then calls all of them.
   plan->answer_locally = EmptyLocally<FinalizeUpgradeResponseProto>;
   Mutate(plan, ns::FinalizeUpgrade{}, EmptyAnswer<FinalizeUpgradeResponseProto>);

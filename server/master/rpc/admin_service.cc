@@ -52,6 +52,7 @@ void ReportVolume(const ns::VolumeInfo& volume, const VolumeHealth& health,
   to->set_readable(health.readable);
   to->set_writable(health.writable);
   to->set_servers(health.servers);
+  to->set_chartered(health.chartered.packed);
 }
 
 // Makes the response of a call whose response message has no fields.
@@ -177,6 +178,9 @@ void AdminService::ClusterReport(RpcCall& call) {
   out.set_cluster(facts_->cluster_id);
   const protocol::LocalState local = node_->Local(node_->NamespaceOf(call.listener));
   out.set_safemode(local.safe_mode);
+  const node::NodeStatus status = node_->status();
+  out.set_superseded(status.superseded);
+  out.set_disagreement(status.disagreement);
   out.set_missingblocks(local.missing_blocks);
   out.set_corruptblocks(local.corrupt_blocks);
   out.set_incompleteblocks(local.incomplete_blocks);
@@ -335,14 +339,19 @@ void AdminService::MirroredRows(RpcCall& call) {
 void AdminService::HoldObjects(RpcCall& call) {
   ::jfs::jindo::HoldObjectsRequestProto in;
   if (!call.Parse(&in)) return;
+  if (in.id() == ns::kAllHolds && node_->serving() && !facts_->block_manager.standing().finalized) {
+    return call.responder.Refuse(
+        rpc::IoError("Finalize the upgrade first: hdfs dfsadmin -finalizeUpgrade"));
+  }
   Replicate(call, ns::HoldObjects{.id = in.id(), .since = in.since(), .millis = in.millis()},
             AnswerNothing);
 }
 
 void AdminService::ClaimStore(RpcCall& call) {
   if (!call.RequireServing(*node_, protocol::Category::kWrite)) return;
-  const absl::Status claimed = facts_->block_manager.ClaimVolumes();
-  if (!claimed.ok()) return call.responder.Refuse(claimed);
+  const absl::StatusOr<bool> owned = facts_->block_manager.ClaimVolumes(net::EventLoop::Now());
+  if (!owned.ok()) return call.responder.Refuse(owned.status());
+  if (*owned && node_->status().superseded) return Replicate(call, ns::Reinstate{}, AnswerNothing);
   call.Audit(/*allowed=*/true);
   call.responder.Succeed();
 }

@@ -204,7 +204,7 @@ TEST_F(AdminServiceTest, TheReportHasVolumesAndFaults) {
   ReportVolume("c", {.number = 1, .claims = 2});
   EXPECT_EQ(report().volumes(0).ShortDebugString(),
             "number: 1 uri: \"s3://b/\" id: \"0123456789abcdef\" role: ROLE_OWNER readable: true "
-            "writable: false servers: 3");
+            "writable: false servers: 3 chartered: 0");
 }
 
 TEST_F(AdminServiceTest, AClaimReachesTheDataServers) {

@@ -69,6 +69,8 @@ void DescribeSelf(const node::NodeStatus& status, const MirrorFacts& mirror, Mas
   }
   if (status.raft.disk_low) AddField(master, "disk_low", 1);
   if (status.rolled_back) AddField(master, "rolled_back", 1);
+  if (status.superseded) AddField(master, "superseded", 1);
+  if (!status.disagreement.empty()) AddField(master, "disagreement", status.disagreement);
   if (!status.corruption.empty()) AddField(master, "damage", status.corruption);
 }
 

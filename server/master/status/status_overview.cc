@@ -223,6 +223,15 @@ void ShowThisMaster(const StatusSources& sources, const net::StatusSnapshot& sna
     Notice(out, Mood::kBad,
            "The disk of this master is nearly full. Writes stop when that is so on most masters.");
   }
+  if (sources.node.superseded) {
+    Notice(out, Mood::kBad,
+           "Another cluster has taken over, so this one is read-only: see 'A superseded cluster' "
+           "in docs/operating/restore.md.");
+  }
+  if (!sources.node.disagreement.empty()) {
+    Notice(out, Mood::kWarning,
+           Concat("The configuration files of ", sources.node.disagreement, "."));
+  }
   if (sources.node.rolled_back) {
     Notice(out, Mood::kBad,
            "The disks of the masters were rolled back. Do not leave safe mode: see 'After a "

@@ -54,6 +54,11 @@ void DescribeRaft(const node::NodeStatus& node, StatusSnapshot* out) {
         static_cast<double>(node.raft.uncommitted_bytes));
   Gauge(out, "jfs_raft_cached_bytes", "Size of the entries cached in memory.",
         static_cast<double>(node.raft.cached_bytes));
+  Gauge(out, "jfs_superseded", "1 if the cluster is read-only because another one has taken over.",
+        node.superseded ? 1 : 0);
+  Gauge(out, "jfs_settings_differ",
+        "1 at a leader whose voters differ in a setting of the cluster.",
+        node.disagreement.empty() ? 0 : 1);
   Gauge(out, "jfs_rolled_back",
         "1 at a leader that is in safe mode because disks were rolled back.",
         node.rolled_back ? 1 : 0);

@@ -1,0 +1,76 @@
+#include "core/blocks/authority.h"
+
+#include <algorithm>
+
+#include "core/ns/records.h"
+
+namespace jfs::blocks {
+
+bool FollowsInSameCluster(uint64_t later, uint64_t earlier) {
+  // Clusters of one lineage begin at random stamps, from a range that is 2^14 times as large.
+  constexpr uint64_t kNear = uint64_t{1} << 32;
+  return later >= earlier && later - earlier < kNear;
+}
+
+bool Source::Owns(uint64_t stamp) const {
+  const uint64_t first = (uint64_t{position.lineage() - 1u} << ns::kLineageShift) + standing.branch;
+  return stamp >= first && (stamp <= standing.last_stamp ||
+                            FollowsInSameCluster(stamp, std::max(first, standing.last_stamp)));
+}
+
+bool Source::IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const {
+  return FollowsInSameCluster(replica_stamp, block_stamp) ||
+         (replica_stamp > block_stamp && Owns(replica_stamp));
+}
+
+Authority::Authority(const Source& source, StoreRole role, bool present, PlantedBugs bugs)
+    : source_(source), role_(role), bugs_(bugs) {
+  using Mode = ns::Standing::Mode;
+  const Mode mode = source.standing.mode;
+  const bool live = mode == Mode::kLive ||
+                    (mode == Mode::kSafeMode && bugs.Has(PlantedBug::kD43DeletesInSafeMode));
+  believed_ = live && present && role != StoreRole::kSuperseded;
+}
+
+bool Authority::MayDeleteGarbage(uint64_t stamp) const {
+  if (role() != StoreRole::kGuest) return role() == StoreRole::kOwner;
+  return source_.Owns(stamp) || bugs_.Has(PlantedBug::kD37GuestDeletesOlder);
+}
+
+// The orphans of a guest may be replicas that it has preserved for the owner.
+bool Authority::MayDeleteOrphan(uint64_t stamp, uint64_t before_stamp) const {
+  return role() == StoreRole::kOwner && (LineageOf(stamp) < source_.position.lineage() ||
+                                         (source_.Owns(stamp) && stamp < before_stamp));
+}
+
+bool Authority::MayRemoveReplica(uint64_t stamp) const {
+  return believed_ && (role_ == StoreRole::kOwner || source_.Owns(stamp));
+}
+
+Disposal Authority::Dispose(const OpenBlock& replica, const ns::BlockState& known,
+                            bool needs_room) const {
+  using enum Disposal::Action;
+  const uint64_t stamp = replica.generation_stamp;
+  const bool can_preserve = source_.standing.finalized && replica.bytes > 0;
+  // Also a stale one: it has the beginning of the block, and the others may yet be lost.
+  if (!needs_room && known.open && !known.writers.empty()) return {kKeep};
+  if (!needs_room && source_.MirrorLacks(stamp)) return {kKeep};
+  const bool own = source_.Owns(stamp);
+  if (!MayRemoveReplica(stamp)) {
+    return needs_room ? Disposal{kQuarantine, can_preserve && !own} : Disposal{kKeep};
+  }
+  if (bugs_.Has(PlantedBug::kD36LateReplicaRemoved)) return {kRemove};
+  const bool missed =
+      stamp <= known.forced_stamp && (replica.bytes > known.forced_bytes || replica.corrupt);
+  if (own) {
+    const bool deleted = known.block.id == 0 && source_.standing.mirrored;
+    return {missed ? kQuarantine : kRemove, can_preserve && deleted};
+  }
+  // The cluster was restored or recovered since, and may never have heard of these bytes.
+  const bool stored =
+      replica.bytes == known.block.object.bytes && replica.crc32c == known.block.object.crc32c;
+  const bool lost = replica.corrupt || (replica.bytes > 0 && !stored);
+  return {missed || lost ? kQuarantine : kRemove, can_preserve && !stored};
+}
+
+}  // namespace jfs::blocks

@@ -1,0 +1,90 @@
+#include "core/blocks/authority.h"
+
+#include "gtest/gtest.h"
+
+#include "core/ns/records.h"
+
+namespace jfs::blocks {
+namespace {
+
+class AuthorityTest : public ::testing::Test {
+ protected:
+  using enum Disposal::Action;
+  static constexpr uint64_t kSkip = uint64_t{1} << 36;
+  static constexpr uint64_t kOlder = 5, kOwn = (uint64_t{1} << ns::kLineageShift) + kSkip + 5;
+
+  Authority As(StoreRole role, bool present = true) const { return {source_, role, present}; }
+  Disposal Dispose(StoreRole role, uint64_t stamp, const ns::BlockState& known,
+                   bool needs_room = false) const {
+    return As(role).Dispose({.generation_stamp = stamp, .bytes = 10}, known, needs_room);
+  }
+
+  Source source_{ns::Position::Of(2, 9), {.branch = kSkip, .last_stamp = kOwn, .finalized = true}};
+};
+
+TEST_F(AuthorityTest, AGuestDeletesOnlyItsOwnObjects) {
+  for (const uint64_t stamp : {kOwn, kOlder, kOwn - kSkip, kOwn + kSkip}) {
+    EXPECT_TRUE(As(StoreRole::kOwner).MayDeleteGarbage(stamp));
+    EXPECT_EQ(As(StoreRole::kGuest).MayDeleteGarbage(stamp), stamp == kOwn) << stamp;
+    EXPECT_EQ(As(StoreRole::kGuest).MayRemoveReplica(stamp), stamp == kOwn) << stamp;
+    EXPECT_FALSE(As(StoreRole::kSuperseded).MayDeleteGarbage(stamp));
+    EXPECT_FALSE(As(StoreRole::kUnknown).MayDeleteGarbage(stamp));
+  }
+}
+
+TEST_F(AuthorityTest, AStateInDoubtDestroysNothing) {
+  const auto destroys = [](const Authority& one) {
+    return one.MayDeleteGarbage(kOwn) || one.MayDeleteOrphan(kOlder, 0) ||
+           one.MayRemoveReplica(kOwn);
+  };
+  EXPECT_TRUE(destroys(As(StoreRole::kOwner)));
+  EXPECT_FALSE(destroys(As(StoreRole::kOwner, /*present=*/false)));
+  EXPECT_FALSE(destroys(As(StoreRole::kSuperseded)));
+  using Mode = ns::Standing::Mode;
+  for (const Mode mode : {Mode::kSafeMode, Mode::kSuperseded, Mode::kPast}) {
+    source_.standing.mode = mode;
+    EXPECT_FALSE(destroys(As(StoreRole::kOwner)));
+  }
+}
+
+TEST_F(AuthorityTest, NoReplicaWithBytesThatAFileLacksIsRemoved) {
+  const struct {
+    ns::BlockState known;
+    uint64_t stamp;
+    Disposal expected;
+  } cases[] = {
+      {{.open = true, .writers = "a"}, kOwn, {kKeep}},
+      {{}, kOwn, {kRemove}},
+      {{.forced_stamp = kOwn, .forced_bytes = 9}, kOwn, {kQuarantine}},
+      {{.forced_stamp = kOwn, .forced_bytes = 10}, kOwn, {kRemove}},
+      {{.forced_stamp = kOwn - 1, .forced_bytes = 9}, kOwn, {kRemove}},
+      {{}, kOlder, {kQuarantine, true}},
+      {{.block = {1, 5, 9, {1, 2, 9}}}, kOlder, {kQuarantine, true}},
+      {{.block = {1, 5, 10, {1, 2, 10, 77}}}, kOlder, {kQuarantine, true}},
+      {{.block = {1, 5, 10, {1, 2, 10}}}, kOlder, {kRemove}},
+  };
+  for (const auto& one : cases) {
+    EXPECT_EQ(Dispose(StoreRole::kOwner, one.stamp, one.known), one.expected)
+        << "case " << &one - cases;
+  }
+  const OpenBlock corrupt{.generation_stamp = kOwn, .corrupt = true};
+  EXPECT_EQ(As(StoreRole::kOwner).Dispose(corrupt, {.forced_stamp = kOwn}, false).action,
+            kQuarantine);
+}
+
+TEST_F(AuthorityTest, WhatAnotherStateMayNeedIsPreserved) {
+  source_.standing.mirrored = true;
+  EXPECT_EQ(Dispose(StoreRole::kOwner, kOwn, {}), (Disposal{kRemove, true}));
+  EXPECT_EQ(Dispose(StoreRole::kGuest, kOlder, {}), Disposal{kKeep});
+  EXPECT_EQ(Dispose(StoreRole::kGuest, kOlder, {}, /*needs_room=*/true),
+            (Disposal{kQuarantine, true}));
+}
+
+TEST_F(AuthorityTest, TheReplicaOfASiblingIsNotCurrent) {
+  EXPECT_TRUE(source_.IsCurrent(kOlder + 1, kOlder));
+  EXPECT_TRUE(source_.IsCurrent(kOwn, kOlder));
+  EXPECT_FALSE(source_.IsCurrent(kOwn + kSkip, kOwn));
+}
+
+}  // namespace
+}  // namespace jfs::blocks

@@ -1,0 +1,32 @@
+#ifndef CORE_BLOCKS_BLOCK_SALVAGE_H_
+#define CORE_BLOCKS_BLOCK_SALVAGE_H_
+
+#include <cstdint>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+#include "core/blocks/block_reader.h"
+#include "core/blocks/context.h"
+
+// A state that was recovered or restored may have a block open whose writer has long ended it. Its
+// replicas are gone then, or belong to a later writer, but its bytes are in objects that the state
+// does not know. Their footers say which writer they are from.
+namespace jfs::blocks {
+
+// Returns the object with which the recovery of a block ends: a new one with everything that was
+// ever appended to the bytes of `state`, up to the first truncation. It does not exist if nothing
+// was. Returns nothing if the store knows no better than `replica`, which is the one that the
+// masters have chosen, if any.
+absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
+                                                       const ns::BlockState& state,
+                                                       const std::optional<Replica>& replica);
+
+// Fills the empty replica of a claim with the first `bytes` bytes of `reader`, and updates *block.
+absl::Status CopyIntoReplica(BlockReader* reader, uint64_t bytes, ReplicaMap::Claim* claim,
+                             OpenBlock* block, PlantedBugs bugs);
+
+}  // namespace jfs::blocks
+
+#endif  // CORE_BLOCKS_BLOCK_SALVAGE_H_

@@ -1,0 +1,66 @@
+#include "core/node/settings_agreement.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace jfs::node {
+namespace {
+
+bool Contradicts(const ns::Settings::value_type& setting, const ns::Settings& expected) {
+  const auto found = expected.find(setting.first);
+  return found != expected.end() && found->second != setting.second;
+}
+
+}  // namespace
+
+void SettingsAgreement::Hear(NodeId from, ns::Settings settings, Micros now) {
+  reports_[from] = {std::move(settings), now};
+}
+
+const ns::Settings* SettingsAgreement::FindFresh(NodeId master, Micros now) const {
+  const auto found = reports_.find(master);
+  return found == reports_.end() || now > found->second.at + kFresh ? nullptr
+                                                                    : &found->second.settings;
+}
+
+ns::Settings SettingsAgreement::Decide(const ns::Settings& present,
+                                       const std::vector<NodeId>& voters, Micros now) const {
+  std::map<std::string, std::map<uint64_t, size_t>> votes;  // by name and value
+  bool complete = true;
+  for (const NodeId voter : voters) {
+    const ns::Settings* const settings = FindFresh(voter, now);
+    complete = complete && settings != nullptr;
+    if (settings == nullptr) continue;
+    for (const auto& [name, value] : *settings) ++votes[name][value];
+  }
+  ns::Settings next = complete ? ns::Settings() : present;
+  for (const auto& [name, values] : votes) {
+    if (name == ns::kRetentionSetting || name == ns::kGcDelaySetting) {
+      next[name] = std::max(next[name], values.rbegin()->first);
+    } else if (name.starts_with(kPortSetting) && complete) {
+      const auto commonest =
+          std::ranges::max_element(values, {}, [](const auto& one) { return one.second; });
+      next[name] =
+          values.size() > 1 && present.contains(name) ? present.at(name) : commonest->first;
+    }
+  }
+  return next;
+}
+
+std::string SettingsAgreement::FindDifference(NodeId master, const ns::Settings& expected,
+                                              Micros now) const {
+  const ns::Settings* const settings = FindFresh(master, now);
+  if (settings == nullptr) return "";
+  const auto found =
+      std::ranges::find_if(*settings, [&](const auto& one) { return Contradicts(one, expected); });
+  return found == settings->end() ? "" : found->first;
+}
+
+bool SettingsAgreement::RoutesAlike(NodeId master, const ns::Settings& expected, Micros now) const {
+  const ns::Settings* const settings = FindFresh(master, now);
+  return settings != nullptr && std::ranges::none_of(*settings, [&](const auto& one) {
+           return one.first.starts_with(kPortSetting) && Contradicts(one, expected);
+         });
+}
+
+}  // namespace jfs::node

@@ -1,0 +1,52 @@
+#ifndef CORE_NODE_SETTINGS_AGREEMENT_H_
+#define CORE_NODE_SETTINGS_AGREEMENT_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/base/identity.h"
+#include "core/base/time.h"
+#include "core/ns/request.h"
+
+namespace jfs::node {
+
+// Begins the name of a setting whose value is the id of the namespace behind a client port.
+inline constexpr char kPortSetting[] = "the namespace at ";
+
+// Collects at the leader what the masters' files say about the settings of the whole cluster, and
+// decides what holds:
+//
+//   - Of durations that protect data, the longest. It shortens only when all voters have reported.
+//   - The namespace behind a port changes only when all voters agree.
+//   - Other settings are only compared. Their values are hashes.
+class SettingsAgreement {
+ public:
+  // Masters report every second.
+  static constexpr Duration kFresh = 10 * kSecond;
+
+  void Hear(NodeId from, ns::Settings settings, Micros now);
+
+  // Returns the settings to replicate in place of `present`.
+  ns::Settings Decide(const ns::Settings& present, const std::vector<NodeId>& voters,
+                      Micros now) const;
+  // Returns the name of a setting for which a master has reported another value than `expected`, or
+  // an empty text.
+  std::string FindDifference(NodeId master, const ns::Settings& expected, Micros now) const;
+  // Returns whether a master has reported, and has the same namespaces behind its ports.
+  bool RoutesAlike(NodeId master, const ns::Settings& expected, Micros now) const;
+
+ private:
+  struct Report {
+    ns::Settings settings;
+    Micros at;
+  };
+
+  const ns::Settings* FindFresh(NodeId master, Micros now) const;
+
+  std::map<NodeId, Report> reports_;
+};
+
+}  // namespace jfs::node
+
+#endif  // CORE_NODE_SETTINGS_AGREEMENT_H_

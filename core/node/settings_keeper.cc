@@ -1,0 +1,80 @@
+#include "core/node/settings_keeper.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "core/base/concat.h"
+
+namespace jfs::node {
+namespace {
+
+// Returns an empty text if each port of this master leads to the namespace that clients expect.
+std::string DescribeWrongPort(const Config& config, const ns::Namespace& state) {
+  for (const auto& [setting, name] : config.ports) {
+    for (const ns::Namespace::NamespaceInfo& agreed : state.namespaces()) {
+      if (agreed.id != state.authority().setting(setting) || state.FindNamespace(name) == agreed.id)
+        continue;
+      return Concat("this master and the cluster differ in ", setting, ": ", name, " instead of ",
+                    agreed.name, ", so this master does not serve that port");
+    }
+  }
+  return "";
+}
+
+}  // namespace
+
+ns::Settings SettingsKeeper::ReadOwn(const ns::Namespace& state) const {
+  ns::Settings own = config_.settings;
+  if (config_.mirror.bucket) {
+    own[ns::kRetentionSetting] = config_.mirror.upload_limits.bucket.retention / kMillisecond;
+  }
+  for (const auto& [setting, name] : config_.ports) {
+    if (const auto id = state.FindNamespace(name)) own[setting] = *id;
+  }
+  return own;
+}
+
+NodeId SettingsKeeper::Step(const StepContext& step, const ns::Namespace& state,
+                            const raft::Membership& membership) {
+  if (step.now < due_ || !state.has_namespaces() || step.raft.leader == NodeId{} ||
+      (step.leads() && !step.raft.ready)) {
+    return {};
+  }
+  due_ = step.now + kSecond;
+  own_ = ReadOwn(state);
+  if (own_.empty()) return {};
+  if (!step.leads()) {
+    NoteDisagreement(step, DescribeWrongPort(config_, state));
+    peers_->SendIfSupported(step.raft.leader, Lane::kControl, SettingsReport{own_}, step.out);
+    return {};
+  }
+  agreement_.Hear(config_.raft.self, own_, step.now);
+  Compare(step, membership);
+  const ns::Standing standing = state.standing();
+  if (!standing.finalized || standing.mode == ns::Standing::Mode::kPast) return {};
+  const std::vector<NodeId> voters = membership.voters();
+  const ns::Settings next = agreement_.Decide(state.authority().settings, voters, step.now);
+  if (next != state.authority().settings) calls_->AddInternal(ns::SetSettings{next});
+  const auto fit = [&](NodeId master) { return agreement_.RoutesAlike(master, next, step.now); };
+  const auto successor = std::ranges::find_if(voters, fit);
+  return fit(config_.raft.self) || successor == voters.end() ? NodeId{} : *successor;
+}
+
+void SettingsKeeper::Compare(const StepContext& step, const raft::Membership& membership) {
+  std::string text;
+  for (const NodeId voter : membership.voters()) {
+    const std::string name = FindDifference(voter, step.now);
+    if (name.empty()) continue;
+    text += Concat(text.empty() ? "" : "; ", "masters ", config_.raft.self.value, " and ",
+                   voter.value, " differ in ", name);
+  }
+  NoteDisagreement(step, text);
+}
+
+void SettingsKeeper::NoteDisagreement(const StepContext& step, const std::string& text) {
+  if (std::exchange(disagreement_, text) == text || text.empty()) return;
+  step.out->events.push_back(
+      {Event::Severity::kWarning, text + ". Make their configuration files agree"});
+}
+
+}  // namespace jfs::node
