@@ -1,5 +1,6 @@
 #include "server/data/master_client.h"
 
+#include <algorithm>
 #include <optional>
 #include <variant>
 
@@ -37,6 +38,10 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   const bool knew_set = options_.masters != nullptr && options_.masters->revision() > 0;
   const rpc::IpcClient::Result result = client->Call(rpc::kJindoProtocol, method, message);
   const net::MasterSet announced = knew_set ? client->announced() : net::MasterSet();
+  // Without a set only the configuration is left, which must then lead to this master.
+  const bool can_follow =
+      announced.revision > 0 ||
+      (knew_set && std::ranges::count(options_.masters->configured(), client->current()) > 0);
   {
     const std::lock_guard lock(mutex_);
     if (idle_.size() < kMostIdleClients) idle_.push_back(std::move(client));
@@ -56,7 +61,7 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   }
   // Only a leader with this server's data serves other calls than ListVolumes. If it takes writes,
   // and announces another set or none, it has succeeded the Raft group that the server remembers.
-  if (knew_set && response->standing->mode == ns::Standing::Mode::kLive &&
+  if (can_follow && response->standing->mode == ns::Standing::Mode::kLive &&
       !std::holds_alternative<ns::ListVolumes>(request.call)) {
     options_.masters->Learn(announced, /*served=*/true);
   }
