@@ -25,6 +25,17 @@ absl::StatusOr<std::optional<Replica>> FindCurrent(const Context& context, ns::B
   return replica;
 }
 
+// After going back, a later stamp of the earlier cluster may follow a truncation. Only block
+// recovery can tell whether those bytes belong to the block.
+absl::Status CheckKnownWriter(const Context& context, ns::BlockId block, uint64_t replica_stamp,
+                              uint64_t block_stamp) {
+  if (replica_stamp == block_stamp || context.masters->last_source().Owns(replica_stamp))
+    return absl::OkStatus();
+  return absl::UnavailableError(Concat(
+      "Block ", block,
+      " was written after the moment that this cluster has loaded. Recover the lease of the file"));
+}
+
 }  // namespace
 
 absl::StatusOr<uint64_t> VisibleLength(const Context& context, ns::BlockId block,
@@ -34,10 +45,15 @@ absl::StatusOr<uint64_t> VisibleLength(const Context& context, ns::BlockId block
   const absl::StatusOr<std::optional<Replica>> found =
       FindCurrent(context, block, generation_stamp);
   if (!found.ok()) return absl::UnavailableError(found.status().message());
+  uint64_t final_stamp = 0;
   if (const std::optional<Replica>& replica = *found) {
+    JFS_RETURN_IF_ERROR(
+        CheckKnownWriter(context, block, replica->block.generation_stamp, generation_stamp));
     if (!replica->restarted) return replica->visible;
     if (bugs.Has(PlantedBug::kD40RestartedReplicaVisible)) return replica->block.bytes;
-  } else if (const auto length = context.replicas->FindFinalLength(block, generation_stamp)) {
+  } else if (const auto length =
+                 context.replicas->FindFinalLength(block, generation_stamp, &final_stamp)) {
+    JFS_RETURN_IF_ERROR(CheckKnownWriter(context, block, final_stamp, generation_stamp));
     return *length;
   } else if (context.replicas->KnowsHistory(generation_stamp) ||
              bugs.Has(PlantedBug::kD39LengthWithoutReplica)) {
@@ -91,6 +107,9 @@ absl::StatusOr<BlockReader> BlockReader::Open(const Context& context, const Bloc
   // Replicas of a block that was closed are left over.
   if (token.open) {
     JFS_ASSIGN_OR_RETURN(replica, FindCurrent(context, block, generation_stamp));
+    if (replica &&
+        !CheckKnownWriter(context, block, replica->block.generation_stamp, generation_stamp).ok())
+      replica.reset();
     if (replica && replica->block.bytes >= wanted_bytes) return BlockReader(*std::move(replica));
   }
   if (token.object.exists() && (!token.open || token.bytes >= wanted_bytes)) {

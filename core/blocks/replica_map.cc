@@ -170,12 +170,14 @@ bool ReplicaMap::KnowsHistory(uint64_t generation_stamp) {
   return generation_stamp >= known_from_;
 }
 
-std::optional<uint64_t> ReplicaMap::FindFinalLength(ns::BlockId id, uint64_t generation_stamp) {
+std::optional<uint64_t> ReplicaMap::FindFinalLength(ns::BlockId id, uint64_t generation_stamp,
+                                                    uint64_t* final_stamp) {
   const MonitorLock lock(*monitor_);
   const auto at = final_lengths_.find(id);
   if (at == final_lengths_.end() || at->second.generation_stamp < generation_stamp) {
     return std::nullopt;
   }
+  if (final_stamp != nullptr) *final_stamp = at->second.generation_stamp;
   return at->second.bytes;
 }
 

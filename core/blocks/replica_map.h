@@ -66,7 +66,8 @@ class ReplicaMap {
   bool KnowsHistory(uint64_t generation_stamp);
   // Returns the length of a block whose replica was removed, if it had this stamp or a newer one.
   // Readers can come with a location from before. Only recent blocks are remembered.
-  std::optional<uint64_t> FindFinalLength(ns::BlockId id, uint64_t generation_stamp);
+  std::optional<uint64_t> FindFinalLength(ns::BlockId id, uint64_t generation_stamp,
+                                          uint64_t* final_stamp = nullptr);
   // A recovery of a block with this stamp begins.
   void Fence(uint64_t generation_stamp);
   // Returns whether the block may have been stored or recovered. Only the masters know then whether

@@ -135,6 +135,24 @@ TEST(OwnershipTest, ARestoreBeginsABranch) {
   EXPECT_EQ(volumes.at(1).origin, kSkip);
 }
 
+TEST(OwnershipTest, AWriterFromAfterTheLoadedMomentIsRefused) {
+  Cluster cluster{SetMirror{}};
+  cluster.Run(FinalizeUpgrade{});
+  cluster.Bind();
+  const InodeId file = cluster.Open("/f");
+  const Block block = cluster.Add(file);
+  cluster.Run(BeginLineage{kSkip});
+  Block later = block;
+  later.generation_stamp += 2;
+  EXPECT_EQ(cluster.Run(UpdateBlockForPipeline{later, "w"}).code, Code::kBlockNotWritable);
+  const auto store = [&](const Block& written) {
+    return cluster.Run(StoreBlock{file, written.id, written.generation_stamp, cluster.NewObject()})
+        .code;
+  };
+  EXPECT_EQ(store(later), Code::kBlockNotWritten);
+  EXPECT_EQ(store(block), Code::kOk);
+}
+
 TEST(OwnershipTest, TheFirstBindingNoticesAnEarlierRestore) {
   Cluster cluster{SetMirror{true}};
   cluster.Bind(0);

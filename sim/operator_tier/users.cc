@@ -61,6 +61,11 @@ void Users::Close(const std::string& path) {
   if (!files_.contains(path) || !files_[path].open()) return;
   FileRecord& file = files_[path];
   const bool recovers = !client_->Writes(path);
+  // Until its lease is recovered, the file may be unreadable, but must not show other bytes.
+  const std::string early = recovers && keeps_synced_ ? client_->Read(path).value_or("") : "";
+  if (!early.starts_with(file.synced) && !file.synced.starts_with(early)) {
+    Violate("open-files", path + " shows other bytes before its lease is recovered");
+  }
   ExpectDone(client_->Close(path), "close", path);
   if (recovers) {
     file.synced =

@@ -183,6 +183,17 @@ void UpdateLastBlock(Transaction* tx, FileRecord* file, StoredBlock* last) {
       RowHash(BlockKey(file->id, static_cast<uint32_t>(index)), EncodeRecord(last->block));
 }
 
+bool IsOwnStamp(Transaction* tx, uint64_t stamp) {
+  const State& state = tx->state();
+  const uint64_t first = (uint64_t{state.counters.lineage - 1u} << kLineageShift) + state.Branch();
+  return stamp >= first && stamp <= tx->LastGenerationStamp();
+}
+
+bool IsUnknownWriter(Transaction* tx, uint64_t stamp, const Block& block) {
+  return tx->limits().rules >= kAuthorityRules && !IsOwnStamp(tx, block.generation_stamp) &&
+         stamp > block.generation_stamp && !IsOwnStamp(tx, stamp);
+}
+
 void RenewGenerationStamp(Transaction* tx, FileRecord* file, StoredBlock* last) {
   last->block.generation_stamp = tx->NewGenerationStamp();
   UpdateLastBlock(tx, file, last);

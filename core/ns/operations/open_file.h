@@ -110,6 +110,13 @@ void UpdateLastBlock(Transaction* tx, FileRecord* file, StoredBlock* last);
 // still have copies, and their reports can be under way. All of these are old from now on.
 void RenewGenerationStamp(Transaction* tx, FileRecord* file, StoredBlock* last);
 
+// Returns whether this cluster has handed out a stamp, and neither an ancestor nor another branch.
+bool IsOwnStamp(Transaction* tx, uint64_t stamp);
+
+// Returns whether a writer got its stamp for the block after the moment that this cluster has
+// loaded. A truncation may lie in between, so only block recovery may use its bytes.
+bool IsUnknownWriter(Transaction* tx, uint64_t stamp, const Block& block);
+
 // Closes a file, and keeps `bytes` of its last block, which was being written. Without any, that
 // block is removed. The caller must then write the record back.
 void CloseWithBytes(Transaction* tx, FileRecord* file, const StoredBlock& last, uint64_t bytes);

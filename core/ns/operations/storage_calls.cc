@@ -63,9 +63,7 @@ void PutObject(Transaction* tx, FileRecord* file, const Object& object, StoredBl
 // Returns whether this cluster has handed out the object's stamp. Any other object may be in use in
 // the cluster that this one descends from, or in another branch.
 bool IsOwnObject(Transaction* tx, const Object& object) {
-  const State& state = tx->state();
-  const uint64_t first = (uint64_t{state.counters.lineage - 1u} << kLineageShift) + state.Branch();
-  return object.exists() && !CheckObject(tx, object) && object.stamp >= first;
+  return object.exists() && !CheckObject(tx, object) && IsOwnStamp(tx, object.stamp);
 }
 
 // Makes garbage of an object, unless an earlier attempt of the call may have given it to the block.
@@ -137,6 +135,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op) {
   if (late && !tx->state().bugs.Has(PlantedBug::kD10LateStoreWins)) {
     return RefuseLate(tx, op);
   }
+  if (IsUnknownWriter(tx, op.generation_stamp, last.block)) return RefuseLate(tx, op);
   // Data servers begin a block without asking, so an appender could have it begun again.
   if (op.object.bytes < std::min(last.block.bytes, last.block.object.bytes)) {
     return RefuseLate(tx, op);

@@ -167,7 +167,9 @@ absl::StatusOr<std::optional<Reply>> FindByBlock(Transaction* tx, const CallCont
   if (!record.open_block_bytes) return not_found();
   JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, record, 1));
   if (!last || last->block.id != wanted.id) return not_found();
-  if (record.recovering) return Refuse(Code::kBlockNotWritable, {BlockText(wanted)});
+  if (record.recovering || IsUnknownWriter(tx, wanted.generation_stamp, last->block)) {
+    return Refuse(Code::kBlockNotWritable, {BlockText(wanted)});
+  }
   if (record.holder != client) {
     return Refuse(Code::kBlockOfOtherHolder, {BlockText(wanted), client});
   }
