@@ -180,13 +180,15 @@ absl::Status RejectBucketKeys(const daemon::ConfigReader& reader) {
   return absl::OkStatus();
 }
 
-// A copy of a directory has the same id, but in another inode, whose number all clients of a share
-// see alike.
+// A copy of a directory has the same id, but other inodes, whose numbers all clients of a share see
+// alike. The file's alone would not do, because a copy can consist of hard links.
 std::string SiteOf(const daemon::StoreSettings& store) {
-  if (store.is_bucket()) return store.endpoint;
+  if (store.is_bucket()) return store.endpoint.substr(0, store.endpoint.find_last_not_of('/') + 1);
   const std::string path = store.uri.substr(std::string_view("file://").size());
-  struct stat id;
-  return stat((path + "/mirror/id").c_str(), &id) == 0 ? Concat(id.st_ino) : path;
+  struct stat directory, id;
+  const bool exists = stat((path + "/mirror").c_str(), &directory) == 0 &&
+                      stat((path + "/mirror/id").c_str(), &id) == 0;
+  return exists ? Concat(directory.st_ino, "/", id.st_ino) : path;
 }
 
 }  // namespace
