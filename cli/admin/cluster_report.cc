@@ -191,6 +191,11 @@ std::string WhyNotReady(const ReportFacts& facts) {
   if (facts.cluster->safemode()) {
     return "the masters are in safe mode and refuse changes. hdfs dfsadmin -safemode leave ends it";
   }
+  if (FieldOfLeader(facts, "mirror_blocks_writes") == "1") {
+    return "writes wait for a mirror that does not advance. Run jindo jfs -metaBackfill, or "
+           "restart "
+           "without namespace.mirror.wait";
+  }
   if (FieldOfLeader(facts, "disk_low") == "1") {
     return "the leader refuses changes, because its disk is nearly full";
   }

@@ -86,9 +86,10 @@ Result<void> ClaimAndWait(IpcClient* client, Duration timeout) {
     if (EventLoop::Now() < deadline) continue;
     JFS_RETURN_IF_FAILED(result);
     return Failure{
-        .message = Concat(
-            "no data server has claimed", unowned,
-            " yet, and the claim lapses in a few seconds. See jindo jfs -report, and try again")};
+        .message =
+            Concat("no data server has claimed", unowned,
+                   " yet, and the claim lapses in a few seconds. See jindo jfs -report, and try "
+                   "again. With namespace.mirror.wait, the claim needs a mirror that advances")};
   }
 }
 

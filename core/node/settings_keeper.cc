@@ -49,7 +49,11 @@ NodeId SettingsKeeper::Step(const StepContext& step, const ns::Namespace& state,
     return {};
   }
   agreement_.Hear(config_.raft.self, own_, step.now);
-  Compare(step, membership);
+  if (const std::string wrong = DescribeWrongPort(config_, state); !wrong.empty()) {
+    NoteDisagreement(step, wrong);
+  } else {
+    Compare(step, membership);
+  }
   const ns::Standing standing = state.standing();
   if (!standing.finalized || standing.mode == ns::Standing::Mode::kPast) return {};
   const std::vector<NodeId> voters = membership.voters();

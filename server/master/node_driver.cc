@@ -370,6 +370,7 @@ MirrorFacts NodeDriver::Mirror() const {
   facts.mirror.synced = facts.mirror.synced && facts.leads;
   facts.tablestore = devices_->mirror().tablestore_stats();
   facts.bucket = devices_->mirror().bucket_counts();
+  facts.wait = config_.mirror.wait;
   facts.clone = config_.mirror.clone;
   return facts;
 }

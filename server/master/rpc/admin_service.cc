@@ -179,6 +179,8 @@ void AdminService::ClusterReport(RpcCall& call) {
   const protocol::LocalState local = node_->Local(node_->NamespaceOf(call.listener));
   out.set_safemode(local.safe_mode);
   const node::NodeStatus status = node_->status();
+  if (node_->NamespaceOf(call.listener) == 0 && !status.disagreement.empty())
+    return call.responder.Refuse(rpc::IoError(status.disagreement));
   out.set_superseded(status.superseded);
   out.set_disagreement(status.disagreement);
   out.set_missingblocks(local.missing_blocks);

@@ -388,6 +388,8 @@ MirrorFields DescribeMirror(const MirrorFacts& facts) {
     DescribeUpload(facts, &out);
   }
   if (HasStopped(facts)) out.emplace_back("mirror_stopped", "1");
+  const bool stale = facts.mirror.outbox.record.state == MirrorState::kStale;
+  if (facts.wait && (stale || HasStopped(facts))) out.emplace_back("mirror_blocks_writes", "1");
   if (const std::string problem = Problem(facts); !problem.empty()) {
     out.emplace_back("mirror_problem", problem);
   }

@@ -40,7 +40,7 @@ class Pace {
 struct MirrorFacts {
   // Configured: ...async.ots.enabled and ...recovery.mode.
   bool upload = false, recovery = false;
-  bool clone = false;
+  bool clone = false, wait = false;
   node::MirrorStatus mirror;
   ns::Position position;              // of the state
   bool leads = false;                 // as a leader whose lease holds
