@@ -49,6 +49,8 @@ constexpr Known kKnown[] = {
     // Space.
     {"QuotaExceeded", Code::kResourceExhausted, false, "The store is full. Make room there"},
     {"XMinioStorageFull", Code::kResourceExhausted, false, "The store is full. Make room there"},
+    {"XMinioAdminBucketQuotaExceeded", Code::kResourceExhausted, false,
+     "The bucket has reached its quota. Raise it"},
     // Corruption on the way, and trouble of the store. Most of these have a status below 500.
     {"BadDigest", Code::kUnavailable, true, "The data was corrupted on its way to the store"},
     {"XAmzContentSHA256Mismatch", Code::kUnavailable, true,
