@@ -12,7 +12,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from harness import JVM, ROOT, class_path, free_port, run, spawn, wait_for
+from harness import JVM, ROOT, class_path, run, spawn, wait_for
 from local_cluster import OtsMock
 from master_pool import HOSTS, MasterPool, steady_load
 from processes import Daemon
@@ -114,7 +114,7 @@ def write(path, contents):
 
 
 def test_refusals_abort_and_learners(check, request, work, pool, superuser):
-    mock = OtsMock(free_port())
+    mock = OtsMock(pool.port + 8)
     (work / "secret").write_text("secret")
     pool.daemons["ots"] = Daemon("ots", mock.command(pool.bin / "ots_mock", work / "ots", work / "secret"), work / "ots.log")
     pool.daemons["ots"].start()
