@@ -177,6 +177,8 @@ class ReferenceNamespace::Execution {
   [[noreturn]] void RefuseLate(ns::InodeId id, ns::BlockId block, const ns::Object& object);
   // Returns the branch of the volumes that are bound to namespaces, or nothing if there are none.
   std::optional<uint64_t> Branch() const;
+  // Returns whether another cluster gave out the block's stamp, and later `stamp`.
+  bool IsFromLaterMoment(uint64_t stamp, const ns::Block& block) const;
 
   // A file that is being written.
   struct OpenFile {

@@ -157,7 +157,8 @@ ReferenceNamespace::Execution::OpenFile ReferenceNamespace::Execution::FindByBlo
   for (const auto& [id, names] : OpenFilesOf(root())) {
     const Tree file = Find(root(), names);
     if (file->blocks.empty() || file->blocks.back().id != block.id) continue;
-    if (!file->last_block_open || file->recovering) {
+    if (!file->last_block_open || file->recovering ||
+        IsFromLaterMoment(block.generation_stamp, file->blocks.back())) {
       throw WithAnyMessage(IOException("Unexpected BlockUCState"));
     }
     if (file->holder != holder) throw WithAnyMessage(LeaseExpired("Lease mismatch"));

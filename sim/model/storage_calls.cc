@@ -82,6 +82,18 @@ Tree ReferenceNamespace::Execution::FindAnywhere(ns::InodeId id) const {
   return nullptr;
 }
 
+bool ReferenceNamespace::Execution::IsFromLaterMoment(uint64_t stamp,
+                                                      const ns::Block& block) const {
+  const std::optional<uint64_t> branch = Branch();
+  if (!branch.has_value()) return false;
+  const uint64_t first = (uint64_t{state_.lineage - 1u} << kLineageShift) + *branch;
+  const auto foreign = [&](uint64_t one) {
+    return one < first || one >= state_.next.generation_stamp;
+  };
+  return state_.limits.rules >= ns::kAuthorityRules && stamp > block.generation_stamp &&
+         foreign(stamp) && foreign(block.generation_stamp);
+}
+
 void ReferenceNamespace::Execution::RefuseLate(ns::InodeId id, ns::BlockId block,
                                                const ns::Object& object) {
   const std::optional<uint64_t> branch = Branch();
@@ -128,7 +140,8 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::StoreBlock& call) 
   Node file = *Find(root(), names);
   ns::Block& last = file.blocks.back();
   const bool shortens = call.object.bytes < last.bytes && call.object.bytes < last.object.bytes;
-  if (call.generation_stamp < last.generation_stamp || shortens) {
+  if (call.generation_stamp < last.generation_stamp || shortens ||
+      IsFromLaterMoment(call.generation_stamp, last)) {
     RefuseLate(call.file_id, call.block, call.object);
   }
   last.object = call.object;

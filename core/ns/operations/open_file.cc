@@ -190,8 +190,9 @@ bool IsOwnStamp(Transaction* tx, uint64_t stamp) {
 }
 
 bool IsUnknownWriter(Transaction* tx, uint64_t stamp, const Block& block) {
-  return tx->limits().rules >= kAuthorityRules && !IsOwnStamp(tx, block.generation_stamp) &&
-         stamp > block.generation_stamp && !IsOwnStamp(tx, stamp);
+  return tx->limits().rules >= kAuthorityRules && tx->state().Bound() &&
+         !IsOwnStamp(tx, block.generation_stamp) && stamp > block.generation_stamp &&
+         !IsOwnStamp(tx, stamp);
 }
 
 void RenewGenerationStamp(Transaction* tx, FileRecord* file, StoredBlock* last) {
