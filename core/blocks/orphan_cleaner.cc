@@ -66,6 +66,26 @@ absl::StatusOr<OrphanSearch::Result> OrphanCleaner::Search(const Volume& volume,
   return absl::CancelledError("this data server ends");
 }
 
+// An earlier cluster's object can have the only bytes of a block that this one has loaded as open.
+// It becomes an orphan when the block ends, but the moments before that still need it.
+absl::Status OrphanCleaner::SpareRetained(uint32_t volume, const Source& source,
+                                          const std::vector<ObjectId>& orphans,
+                                          std::vector<ObjectId>* useless) {
+  const Micros now = context_.env->Now();
+  std::map<ObjectId, Micros>& found = first_found_[volume];
+  const std::map<ObjectId, Micros> earlier = std::exchange(found, {});
+  for (const ObjectId& id : orphans) {
+    if (!source.Owns(id.stamp)) found[id] = earlier.contains(id) ? earlier.at(id) : now;
+  }
+  if (found.empty() || useless->empty()) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
+                       context_.masters->Ask<ns::VolumeList>(ns::ListVolumes{}));
+  std::erase_if(*useless, [&](const ObjectId& id) {
+    return found.contains(id) && (now - found.at(id)) / kSecond < list.charter.retention_seconds;
+  });
+  return absl::OkStatus();
+}
+
 absl::Status OrphanCleaner::Clean(Volume* volume) {
   const DataNodeOptions& options = context_.options;
   OrphanSearch::Options search;
@@ -87,14 +107,17 @@ absl::Status OrphanCleaner::Clean(Volume* volume) {
                     Concat(volume->config().uri, " has ", now.objects, " objects. ",
                            now.orphans.size(), " of them are orphans, with ", now.bytes, " bytes. ",
                            now.foreign, " more may belong to another cluster, and are kept"));
-  const std::vector<ObjectId> useless =
+  std::vector<ObjectId> useless =
       OrphansToDelete(before, now, options.most_orphans_percent, options.bugs);
+  JFS_RETURN_IF_ERROR(
+      SpareRetained(volume->number(), search.authority.source(), now.orphans, &useless));
   if (options.deletes_orphans && useless.empty() && !now.orphans.empty()) {
     context_.env->Log(
         Env::Severity::kInfo,
         Concat("no orphan is deleted yet: two searches must find it, orphans may be at most ",
                options.most_orphans_percent,
-               " % of the objects, and a mirror must be up to date and retain no earlier lineage"));
+               " % of the objects, and a mirror must be up to date and retain no earlier lineage, "
+               "nor a moment that may need it"));
   }
   if (!options.deletes_orphans || useless.empty()) return absl::OkStatus();
   JFS_RETURN_IF_ERROR(context_.volumes->Refresh());
