@@ -17,6 +17,7 @@ _UNITS = {
     "net": "net",
     "os": "net",
     "core/blocks": "core_warm",
+    "core/directory": "data_warm",
     "core/import": "core_warm",
     "core/mirror": "core_warm",
     "core/ots": "core_warm",

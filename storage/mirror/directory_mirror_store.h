@@ -2,31 +2,24 @@
 #define STORAGE_MIRROR_DIRECTORY_MIRROR_STORE_H_
 
 #include <memory>
-#include <mutex>
 #include <string>
 #include <utility>
 
-#include "absl/status/statusor.h"
-
+#include "core/directory/mirror_store.h"
 #include "storage/mirror/mirror_store.h"
-#include "storage/objects/store_directory.h"
+#include "storage/objects/posix_env.h"
 
 namespace jfs::storage {
 
-// A mirror in a directory. An object is a file that gets its name after it is durable.
+// A directory::MirrorStore in a real file system.
 class DirectoryMirrorStore final : public MirrorStore {
  public:
-  // Requests fail until the directory exists. From then on it stays open: see StoreDirectory.
-  explicit DirectoryMirrorStore(std::string path) : path_(std::move(path)) {}
+  explicit DirectoryMirrorStore(std::string path) : store_(std::make_unique<PosixEnv>(), std::move(path)) {}
 
-  mirror::ObjectOutcome Execute(const mirror::ObjectRequest& request) override;
+  mirror::ObjectOutcome Execute(const mirror::ObjectRequest& request) override { return store_.Execute(request); }
 
  private:
-  absl::StatusOr<StoreDirectory*> Open();
-
-  const std::string path_;
-  std::mutex mutex_;
-  std::unique_ptr<StoreDirectory> directory_;  // guarded by mutex_
+  directory::MirrorStore store_;
 };
 
 }  // namespace jfs::storage

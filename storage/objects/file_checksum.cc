@@ -18,8 +18,7 @@ constexpr uint64_t kChecksumBufferBytes = 256 << 10;
 constexpr uint64_t kMinBytesPerReader = uint64_t{8} << 20;
 constexpr int kMaxReaders = 4;
 
-// Also writes the bytes to `copy`, unless that is -1.
-FileChecksum Scan(int fd, uint64_t begin, uint64_t end, int copy) {
+FileChecksum Scan(int fd, uint64_t begin, uint64_t end) {
   std::string buffer(std::min(kChecksumBufferBytes, end - begin), '\0');
   uint32_t crc32c = 0;
   while (begin < end) {
@@ -30,9 +29,6 @@ FileChecksum Scan(int fd, uint64_t begin, uint64_t end, int copy) {
     }
     if (got < bytes) return {.read_error = ENODATA};
     crc32c = Crc32c(std::string_view(buffer.data(), bytes), crc32c);
-    if (const int error = copy < 0 ? 0 : os::WriteAt(copy, begin, buffer.data(), bytes)) {
-      return {.write_error = error};
-    }
     begin += bytes;
   }
   return {.crc32c = crc32c};
@@ -40,7 +36,7 @@ FileChecksum Scan(int fd, uint64_t begin, uint64_t end, int copy) {
 
 FileChecksum ScanInParallel(int fd, uint64_t begin, uint64_t end, int readers) {
   const uint64_t half = (end - begin) / 2;
-  if (readers == 1 || half < kMinBytesPerReader) return Scan(fd, begin, end, -1);
+  if (readers == 1 || half < kMinBytesPerReader) return Scan(fd, begin, end);
   // With the default policy, get() does the work if there is no thread for it.
   auto other = std::async(&ScanInParallel, fd, end - half, end, readers / 2);
   const FileChecksum first = ScanInParallel(fd, begin, end - half, readers / 2);
@@ -53,10 +49,6 @@ FileChecksum ScanInParallel(int fd, uint64_t begin, uint64_t end, int readers) {
 
 FileChecksum ChecksumFile(int fd, uint64_t bytes) {
   return ScanInParallel(fd, 0, bytes, kMaxReaders);
-}
-
-FileChecksum CopyAndChecksum(int from, int to, uint64_t begin, uint64_t end) {
-  return Scan(from, begin, end, to);
 }
 
 }  // namespace jfs::storage

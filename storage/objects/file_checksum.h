@@ -8,15 +8,10 @@ namespace jfs::storage {
 struct FileChecksum {
   uint32_t crc32c = 0;  // counts only without an error
   int read_error = 0;   // an errno; ENODATA if the file is too short
-  int write_error = 0;  // an errno
 };
 
 // Returns the CRC-32C of the first `bytes` bytes of a file. Several threads read a large one.
 FileChecksum ChecksumFile(int fd, uint64_t bytes);
-
-// Copies the bytes [begin, end) of one file to the same place in another, and returns the CRC-32C
-// of what it wrote.
-FileChecksum CopyAndChecksum(int from, int to, uint64_t begin, uint64_t end);
 
 }  // namespace jfs::storage
 

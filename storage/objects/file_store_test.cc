@@ -23,11 +23,13 @@
 #include "core/base/crc32c.h"
 #include "core/base/random.h"
 #include "os/testing/temporary_directory.h"
-#include "storage/objects/temporary_file.h"
+#include "core/directory/temporary_file.h"
 
 namespace jfs::storage {
 namespace {
 
+using directory::kLeftOverSeconds;
+using directory::kTemporaryFolder;
 using testing::HasSubstr;
 using Objects = std::map<std::string, uint64_t>;
 

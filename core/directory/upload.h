@@ -1,27 +1,26 @@
-#ifndef STORAGE_OBJECTS_FILE_UPLOAD_H_
-#define STORAGE_OBJECTS_FILE_UPLOAD_H_
+#ifndef CORE_DIRECTORY_UPLOAD_H_
+#define CORE_DIRECTORY_UPLOAD_H_
 
 #include <cstdint>
 #include <memory>
 #include <string>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 
 #include "core/blocks/object_store.h"
-#include "os/posix.h"
-#include "os/unique_fd.h"
-#include "storage/objects/store_directory.h"
-#include "storage/objects/sync_ahead.h"
-#include "storage/objects/temporary_file.h"
+#include "core/directory/env.h"
+#include "core/directory/store_directory.h"
+#include "core/directory/temporary_file.h"
 
-namespace jfs::storage {
+namespace jfs::directory {
 
-// Turns a local file into an object of a FileStore. On the same file system the object is a second
+// Turns a local file into an object of a Store. On the same file system the object is a second
 // name of the local file, otherwise a copy.
 class FileUpload : public blocks::ObjectStore::Upload {
  public:
-  // `directory` must live longer.
-  FileUpload(StoreDirectory* directory, std::string name, const blocks::LocalFile& file);
+  // `directory` must live longer. Advance waits until there are `piece_bytes` to write.
+  FileUpload(StoreDirectory* directory, std::string name, const blocks::LocalFile& file, uint64_t piece_bytes);
 
   // Starts to write to disk what is new, so that Complete has less to wait for.
   absl::Status Advance(uint64_t bytes) override;
@@ -35,9 +34,9 @@ class FileUpload : public blocks::ObjectStore::Upload {
   bool MayLink(uint64_t bytes) const;
   // Removes the object if it is the local file, whose bytes are lost.
   void RemoveLink() const;
-  void DropCopy();
+  // Removes the copy, which may lack bytes after this error, and returns the error.
+  absl::Status DropCopy(int error_number, const char* what);
   absl::Status CopyUntil(uint64_t end);
-  absl::Status SyncLocalFile();
   // These return DataLoss if the local file is bad, and remember that.
   absl::Status CheckLocalError(int error_number);
   absl::Status CheckChecksum(uint32_t found, uint32_t expected);
@@ -45,18 +44,18 @@ class FileUpload : public blocks::ObjectStore::Upload {
   StoreDirectory* const directory_;
   const std::string name_;
   const blocks::LocalFile file_;
+  const uint64_t piece_bytes_;
   // The kernel tells each open file once about lost bytes. The owner of the local file must hear of
   // them, too. So this is another one.
-  const os::UniqueFd local_;
+  std::unique_ptr<File> local_;
   bool same_file_system_ = false;  // a guess: only a link shows it for sure
   uint64_t begun_ = 0;             // so many bytes are copied, or on their way to the disk
   std::unique_ptr<TemporaryFile> temporary_;
   uint32_t copied_crc32c_ = 0;  // of the bytes in temporary_
-  SyncAhead ahead_;  // of the copy, or of the local file if there is none; ends before they close
   // Final, because the kernel reports lost writes only once.
   absl::Status local_error_;
 };
 
-}  // namespace jfs::storage
+}  // namespace jfs::directory
 
-#endif  // STORAGE_OBJECTS_FILE_UPLOAD_H_
+#endif  // CORE_DIRECTORY_UPLOAD_H_

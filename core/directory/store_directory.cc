@@ -1,20 +1,13 @@
-#include "storage/objects/store_directory.h"
+#include "core/directory/store_directory.h"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-#include <cerrno>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_split.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
-#include "storage/objects/file_checksum.h"
 
-namespace jfs::storage {
+namespace jfs::directory {
 namespace {
 
 std::vector<std::string> ComponentsOf(const std::string& path) {
@@ -30,18 +23,18 @@ std::string FolderOf(const std::string& name) {
   return slash == std::string::npos ? "." : name.substr(0, slash);
 }
 
-absl::StatusOr<std::unique_ptr<StoreDirectory>> StoreDirectory::Open(const std::string& path,
-                                                                     std::string_view store) {
-  absl::StatusOr<os::UniqueFd> fd = os::OpenDirectory(path);
-  if (absl::IsNotFound(fd.status())) {
+absl::Status StoreDirectory::Open() {
+  const MonitorLock lock(*monitor_);
+  const int error = open_ ? 0 : env_->OpenRoot(path_);
+  if (error == ENOENT) {
     return absl::NotFoundError(
-        Concat("the directory of ", store, ", ", path,
+        Concat("the directory of ", store_, ", ", path_,
                ", does not exist. If it is on a disk or a share, mount that first. Otherwise "
                "create the directory. It is not created here, because then data could get onto "
                "the wrong disk"));
   }
-  if (!fd.ok()) return fd.status();
-  return std::unique_ptr<StoreDirectory>(new StoreDirectory(path, store, *std::move(fd)));
+  open_ = error == 0;
+  return open_ ? absl::OkStatus() : Error(error, "open", "");
 }
 
 bool StoreDirectory::IsAt(const std::string& path) const {
@@ -49,10 +42,8 @@ bool StoreDirectory::IsAt(const std::string& path) const {
 }
 
 bool StoreDirectory::IsReachedBy(const std::string& path) const {
-  struct stat own;
-  struct stat other;
-  return fstat(fd(), &own) == 0 && stat(path.c_str(), &other) == 0 && own.st_dev == other.st_dev &&
-         own.st_ino == other.st_ino;
+  FileInfo own, other;
+  return env_->Stat(".", &own) == 0 && env_->StatPath(path, &other) == 0 && own.IsSameAs(other);
 }
 
 absl::Status StoreDirectory::MakeFoldersOf(const std::string& name) {
@@ -60,65 +51,71 @@ absl::Status StoreDirectory::MakeFoldersOf(const std::string& name) {
        slash = name.find('/', slash + 1)) {
     const std::string folder = name.substr(0, slash);
     {
-      const std::lock_guard<std::mutex> lock(mutex_);
+      const MonitorLock lock(*monitor_);
       if (durable_folders_.contains(folder)) continue;
     }
-    if (mkdirat(fd(), folder.c_str(), 0750) != 0 && errno != EEXIST) {
-      return Error(errno, "create", folder);
+    if (const int error = env_->MakeFolder(folder); error != 0 && error != EEXIST) {
+      return Error(error, "create", folder);
     }
     // Also if the folder was there: another thread or server may have created it just now, and not
     // have synced it yet. A power cut could then remove it with our object in it.
     JFS_RETURN_IF_ERROR(SyncFolderOf(folder));
-    const std::lock_guard<std::mutex> lock(mutex_);
+    const MonitorLock lock(*monitor_);
     durable_folders_.insert(folder);
   }
   return absl::OkStatus();
 }
 
 void StoreDirectory::ForgetFolders() {
-  const std::lock_guard<std::mutex> lock(mutex_);
+  const MonitorLock lock(*monitor_);
   durable_folders_.clear();
 }
 
 absl::Status StoreDirectory::CheckExists() const {
-  struct stat info;
-  if (fstat(fd(), &info) == 0 && info.st_nlink > 0) return absl::OkStatus();
+  FileInfo info;
+  if (env_->Stat(".", &info) == 0 && !info.removed) return absl::OkStatus();
   return absl::UnavailableError(
       Concat("the directory of ", store_, ", ", path_,
              ", was removed, or its share is gone. Bring it back, and restart this server"));
 }
 
+absl::StatusOr<FileInfo> StoreDirectory::StatFile(const std::string& name) const {
+  FileInfo info;
+  if (const int error = env_->Stat(name, &info)) return Error(error, "look at", name);
+  if (info.is_folder) return Error(EISDIR, "look at", name);
+  return info;
+}
+
 absl::Status StoreDirectory::SyncFolderOf(const std::string& name) const {
   const std::string folder = FolderOf(name);
-  const os::UniqueFd open_folder(openat(fd(), folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!open_folder.valid()) return Error(errno, "open", folder);
-  if (fsync(open_folder.get()) != 0) return Error(errno, "sync", folder);
+  if (const int error = env_->SyncFolder(folder)) return Error(error, "sync", folder);
   return absl::OkStatus();
 }
 
 absl::Status StoreDirectory::CheckExisting(const std::string& name, uint64_t bytes,
                                            uint32_t crc32c) const {
-  const os::UniqueFd file(openat(fd(), name.c_str(), O_RDONLY | O_CLOEXEC));
-  struct stat info;
-  if (!file.valid() || fstat(file.get(), &info) != 0) return Error(errno, "open", name);
-  if (S_ISREG(info.st_mode) && static_cast<uint64_t>(info.st_size) == bytes) {
+  std::unique_ptr<File> file;
+  if (const int error = env_->Open(name, &file)) return Error(error, "open", name);
+  FileInfo info;
+  if (const int error = file->Stat(&info)) return Error(error, "look at", name);
+  if (!info.is_folder && info.bytes == bytes) {
     // Usually an earlier attempt stored it. But the size is no proof: a link gets its name before
     // its bytes are durable.
-    if (fdatasync(file.get()) != 0) return Error(errno, "sync", name);
-    const FileChecksum found = ChecksumFile(file.get(), bytes);
-    if (found.read_error != 0) return Error(found.read_error, "read", name);
-    if (found.crc32c == crc32c) return absl::OkStatus();
+    if (const int error = file->Sync()) return Error(error, "sync", name);
+    uint32_t found = 0;
+    if (const int error = file->Checksum(bytes, &found)) return Error(error, "read", name);
+    if (found == crc32c) return absl::OkStatus();
   }
   return absl::AlreadyExistsError(Concat("cannot store ", name, " with ", bytes,
                                          " bytes: the store has another file with this name and ",
-                                         info.st_size, " bytes. It was not changed"));
+                                         info.bytes, " bytes. It was not changed"));
 }
 
 absl::Status StoreDirectory::Error(int error_number, const std::string& what,
                                    const std::string& name) const {
   const auto error = [&](absl::StatusCode code, const char* advice) {
-    return absl::Status(code, Concat("cannot ", what, " ", os::JoinPath(path_, name), ": ",
-                                     os::ErrnoText(error_number), advice));
+    return absl::Status(code, Concat("cannot ", what, " ", path_, "/", name, ": ",
+                                     env_->ErrorText(error_number), advice));
   };
   switch (error_number) {
     case ENOENT:
@@ -140,4 +137,4 @@ absl::Status StoreDirectory::Error(int error_number, const std::string& what,
   }
 }
 
-}  // namespace jfs::storage
+}  // namespace jfs::directory

@@ -1,5 +1,5 @@
-#ifndef STORAGE_OBJECTS_TEMPORARY_FILE_H_
-#define STORAGE_OBJECTS_TEMPORARY_FILE_H_
+#ifndef CORE_DIRECTORY_TEMPORARY_FILE_H_
+#define CORE_DIRECTORY_TEMPORARY_FILE_H_
 
 #include <cstdint>
 #include <memory>
@@ -8,11 +8,10 @@
 
 #include "absl/status/statusor.h"
 
-#include "os/posix.h"
-#include "os/unique_fd.h"
-#include "storage/objects/store_directory.h"
+#include "core/directory/env.h"
+#include "core/directory/store_directory.h"
 
-namespace jfs::storage {
+namespace jfs::directory {
 
 // The folder of a store in which temporary files lie. No object can be there, because '.' is not
 // allowed in names of objects.
@@ -30,19 +29,19 @@ class TemporaryFile {
   TemporaryFile(const TemporaryFile&) = delete;
   TemporaryFile& operator=(const TemporaryFile&) = delete;
 
-  int fd() const { return fd_.get(); }
+  File& file() const { return *file_; }
   const std::string& name() const { return name_; }  // relative to the directory
   // Gives the file the name of an object. Returns 0 or the errno, and EEXIST if there is such an
   // object.
   int BecomeObject(const std::string& object) const;
 
  private:
-  TemporaryFile(const StoreDirectory* directory, std::string name, os::UniqueFd fd)
-      : directory_(directory), name_(std::move(name)), fd_(std::move(fd)) {}
+  TemporaryFile(const StoreDirectory* directory, std::string name, std::unique_ptr<File> file)
+      : directory_(directory), name_(std::move(name)), file_(std::move(file)) {}
 
   const StoreDirectory* const directory_;
   const std::string name_;
-  os::UniqueFd fd_;
+  std::unique_ptr<File> file_;
 };
 
 // Removes the temporary files that are older than kLeftOverSeconds. Other servers may use the
@@ -50,6 +49,6 @@ class TemporaryFile {
 // Ignores errors, because the files only take space.
 void RemoveLeftOvers(const StoreDirectory& directory);
 
-}  // namespace jfs::storage
+}  // namespace jfs::directory
 
-#endif  // STORAGE_OBJECTS_TEMPORARY_FILE_H_
+#endif  // CORE_DIRECTORY_TEMPORARY_FILE_H_

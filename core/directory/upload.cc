@@ -1,53 +1,50 @@
-#include "storage/objects/file_upload.h"
+#include "core/directory/upload.h"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-#include <cerrno>
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
-#include "storage/objects/file_checksum.h"
 
-namespace jfs::storage {
+namespace jfs::directory {
 namespace {
 
-// Advance waits until there is so much to do.
-constexpr uint64_t kPieceBytes = uint64_t{8} << 20;
+// Small enough to stay in the CPU's cache between the read and the checksum.
+constexpr uint64_t kCopyBufferBytes = 256 << 10;
 // Reading so many bytes takes longer than starting a thread that syncs them meanwhile.
 constexpr uint64_t kOverlapBytes = uint64_t{1} << 20;
 
 }  // namespace
 
-FileUpload::FileUpload(StoreDirectory* directory, std::string name, const blocks::LocalFile& file)
+FileUpload::FileUpload(StoreDirectory* directory, std::string name, const blocks::LocalFile& file, uint64_t piece_bytes)
     : directory_(directory),
       name_(std::move(name)),
       file_(file),
-      local_(open(file.path.c_str(), O_RDONLY | O_CLOEXEC)) {
-  if (!local_.valid()) {
-    const int error = errno;
+      piece_bytes_(piece_bytes) {
+  Env& env = directory_->env();
+  if (const int error = env.OpenLocal(file, &local_)) {
     const bool file_is_fine = error == EMFILE || error == ENFILE || error == ENOMEM;
     local_error_ = absl::Status(
         file_is_fine ? absl::StatusCode::kUnavailable : absl::StatusCode::kDataLoss,
-        Concat("cannot store ", name_, ": cannot open ", file.path, ": ", os::ErrnoText(error)));
+        Concat("cannot store ", name_, ": cannot open ", file.path, ": ", env.ErrorText(error)));
     return;
   }
-  struct stat local;
-  struct stat store;
-  same_file_system_ = fstat(local_.get(), &local) == 0 && fstat(directory_->fd(), &store) == 0 &&
-                      local.st_dev == store.st_dev;
+  FileInfo local, store;
+  same_file_system_ = local_->Stat(&local) == 0 && env.Stat(".", &store) == 0 && local.device == store.device;
 }
 
 absl::Status FileUpload::Advance(uint64_t bytes) {
   JFS_RETURN_IF_ERROR(local_error_);
-  if (bytes < begun_ + kPieceBytes) return absl::OkStatus();
-  if (!same_file_system_ || temporary_ != nullptr) return CopyUntil(bytes);
-  ahead_.Start(local_.get());
-  begun_ = bytes;
+  if (bytes < begun_ + piece_bytes_) return absl::OkStatus();
+  if (same_file_system_ && temporary_ == nullptr) {
+    local_->StartSync(/*last=*/false);
+    begun_ = bytes;
+  } else {
+    JFS_RETURN_IF_ERROR(CopyUntil(bytes));
+    temporary_->file().StartSync(/*last=*/false);
+  }
   return absl::OkStatus();
 }
 
@@ -55,7 +52,7 @@ absl::Status FileUpload::Complete(uint64_t bytes, uint32_t crc32c) {
   absl::Status stored = Store(bytes, crc32c);
   if (absl::IsNotFound(stored)) {
     // Another server took the temporary file for a left-over, or somebody removed an empty folder.
-    DropCopy();
+    temporary_.reset();
     directory_->ForgetFolders();
     stored = Store(bytes, crc32c);
   }
@@ -74,56 +71,44 @@ absl::Status FileUpload::Store(uint64_t bytes, uint32_t crc32c) {
     // Without a link, a copy works, or shows the real problem.
     JFS_ASSIGN_OR_RETURN(error, StoreAsCopy(bytes, crc32c));
     if (error != 0 && error != EEXIST) return directory_->Error(error, "create", name_);
-    DropCopy();
+    temporary_.reset();
   }
   if (error == EEXIST) JFS_RETURN_IF_ERROR(directory_->CheckExisting(name_, bytes, crc32c));
   return directory_->SyncFolderOf(name_);
 }
 
 absl::StatusOr<int> FileUpload::StoreAsLink(uint64_t bytes, uint32_t crc32c) {
-  // Not ahead_, which may still be busy with a sync that began before the last bytes came.
-  SyncAhead tail;
-  if (bytes >= kOverlapBytes) tail.Start(local_.get());
-  const FileChecksum found = ChecksumFile(local_.get(), bytes);
-  JFS_RETURN_IF_ERROR(CheckLocalError(found.read_error));
-  JFS_RETURN_IF_ERROR(CheckChecksum(found.crc32c, crc32c));
+  if (bytes >= kOverlapBytes) local_->StartSync(/*last=*/true);
+  uint32_t found = 0;
+  JFS_RETURN_IF_ERROR(CheckLocalError(local_->Checksum(bytes, &found)));
+  JFS_RETURN_IF_ERROR(CheckChecksum(found, crc32c));
   // The name comes after the check, so that a crash leaves no corrupt object. It comes before the
   // bytes are durable, so that the journal of the file system usually needs one commit for both.
   // Until the caller hears that the object is there, nobody reads it.
-  const int error =
-      linkat(AT_FDCWD, file_.path.c_str(), directory_->fd(), name_.c_str(), 0) == 0 ? 0 : errno;
-  JFS_RETURN_IF_ERROR(CheckLocalError(tail.Finish()));
-  JFS_RETURN_IF_ERROR(SyncLocalFile());
+  const int error = directory_->env().LinkLocal(file_, name_);
+  JFS_RETURN_IF_ERROR(CheckLocalError(local_->Sync()));
   return error;
 }
 
 absl::StatusOr<int> FileUpload::StoreAsCopy(uint64_t bytes, uint32_t crc32c) {
-  JFS_RETURN_IF_ERROR(SyncLocalFile());
+  JFS_RETURN_IF_ERROR(CheckLocalError(local_->Sync()));
   JFS_RETURN_IF_ERROR(CopyUntil(bytes));
   JFS_RETURN_IF_ERROR(CheckChecksum(copied_crc32c_, crc32c));
-  int lost = ahead_.Finish();
-  if (lost == 0 && fsync(temporary_->fd()) != 0) lost = errno;
-  if (lost == 0) return temporary_->BecomeObject(name_);
-  const absl::Status failed = directory_->Error(lost, "sync", temporary_->name());
-  // The kernel may have dropped the bytes that it could not write.
-  DropCopy();
-  return failed;
+  if (const int error = temporary_->file().Sync()) return DropCopy(error, "sync");
+  return temporary_->BecomeObject(name_);
 }
 
 bool FileUpload::MayLink(uint64_t bytes) const {
-  struct stat info;
+  FileInfo info;
   // The object must not have the bytes that follow.
-  return same_file_system_ && fstat(local_.get(), &info) == 0 &&
-         static_cast<uint64_t>(info.st_size) == bytes;
+  return same_file_system_ && local_->Stat(&info) == 0 && info.bytes == bytes;
 }
 
 void FileUpload::RemoveLink() const {
-  struct stat local;
-  struct stat object;
-  const bool linked = fstat(local_.get(), &local) == 0 &&
-                      fstatat(directory_->fd(), name_.c_str(), &object, 0) == 0 &&
-                      local.st_dev == object.st_dev && local.st_ino == object.st_ino;
-  if (linked) unlinkat(directory_->fd(), name_.c_str(), 0);
+  FileInfo local, object;
+  const bool linked = local_ != nullptr && local_->Stat(&local) == 0 &&
+                      directory_->env().Stat(name_, &object) == 0 && local.IsSameAs(object);
+  if (linked) directory_->env().Remove(name_);
 }
 
 absl::Status FileUpload::CopyUntil(uint64_t end) {
@@ -133,28 +118,21 @@ absl::Status FileUpload::CopyUntil(uint64_t end) {
     copied_crc32c_ = 0;
   }
   CHECK_LE(begun_, end);
-  const FileChecksum copied = CopyAndChecksum(local_.get(), temporary_->fd(), begun_, end);
-  JFS_RETURN_IF_ERROR(CheckLocalError(copied.read_error));
-  if (copied.write_error != 0) {
-    const absl::Status failed = directory_->Error(copied.write_error, "write", temporary_->name());
-    DropCopy();
-    return failed;
+  std::string buffer;
+  for (; begun_ < end; begun_ += buffer.size()) {
+    buffer.resize(std::min(kCopyBufferBytes, end - begun_));
+    uint64_t got = 0;
+    JFS_RETURN_IF_ERROR(CheckLocalError(local_->Read(begun_, buffer, &got)));
+    if (got < buffer.size()) return CheckLocalError(ENODATA);
+    copied_crc32c_ = Crc32c(buffer, copied_crc32c_);
+    if (const int error = temporary_->file().Append(buffer)) return DropCopy(error, "write");
   }
-  ahead_.Start(temporary_->fd());
-  copied_crc32c_ = JoinCrc32c(copied_crc32c_, copied.crc32c, end - begun_);
-  begun_ = end;
   return absl::OkStatus();
 }
 
-void FileUpload::DropCopy() {
-  if (temporary_ == nullptr) return;  // ahead_ may hold an error of the local file
-  (void)ahead_.Finish();
-  temporary_.reset();
-}
-
-absl::Status FileUpload::SyncLocalFile() {
-  if (temporary_ == nullptr) JFS_RETURN_IF_ERROR(CheckLocalError(ahead_.Finish()));
-  return CheckLocalError(fdatasync(local_.get()) == 0 ? 0 : errno);
+absl::Status FileUpload::DropCopy(int error_number, const char* what) {
+  const std::unique_ptr<TemporaryFile> dropped = std::move(temporary_);
+  return directory_->Error(error_number, what, dropped->name());
 }
 
 absl::Status FileUpload::CheckLocalError(int error_number) {
@@ -162,7 +140,7 @@ absl::Status FileUpload::CheckLocalError(int error_number) {
   local_error_ = absl::DataLossError(
       error_number == ENODATA ? Concat("cannot store ", name_, ": ", file_.path, " is too short")
                               : Concat("cannot store ", name_, ": the disk of ", file_.path,
-                                       " failed: ", os::ErrnoText(error_number)));
+                                       " failed: ", directory_->env().ErrorText(error_number)));
   return local_error_;
 }
 
@@ -173,4 +151,4 @@ absl::Status FileUpload::CheckChecksum(uint32_t found, uint32_t expected) {
   return local_error_;
 }
 
-}  // namespace jfs::storage
+}  // namespace jfs::directory

@@ -1,37 +1,40 @@
-#ifndef STORAGE_OBJECTS_STORE_DIRECTORY_H_
-#define STORAGE_OBJECTS_STORE_DIRECTORY_H_
+#ifndef CORE_DIRECTORY_STORE_DIRECTORY_H_
+#define CORE_DIRECTORY_STORE_DIRECTORY_H_
 
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-#include "os/posix.h"
-#include "os/unique_fd.h"
+#include "core/base/monitor.h"
+#include "core/directory/env.h"
 
-namespace jfs::storage {
+namespace jfs::directory {
 
 // Returns the folder of `name`, or "." for the store's own directory.
 std::string FolderOf(const std::string& name);
 
-// The directory of a FileStore or a mirror, with the folders below it. Any thread may call any
+// The directory of a block store or a mirror, with the folders below it. Any thread may call any
 // function.
 //
 // The directory stays open, and everything is found from there. So a disk that is unmounted, or
 // mounted above it, cannot lead a running process to another directory with the same path.
 class StoreDirectory {
  public:
-  // `path` must exist. NotFound says what to do if it does not. `store` is for messages.
-  static absl::StatusOr<std::unique_ptr<StoreDirectory>> Open(
-      const std::string& path, std::string_view store = "the block store");
+  // `store` is for messages.
+  StoreDirectory(std::unique_ptr<Env> env, std::string path, std::string_view store)
+      : env_(std::move(env)), path_(std::move(path)), store_(store), monitor_(env_->NewMonitor()) {}
 
-  // For openat and the like.
-  int fd() const { return fd_.get(); }
+  // Must succeed before any other call, and does nothing from then on. NotFound says what to do if
+  // the directory does not exist.
+  absl::Status Open();
+
+  Env& env() const { return *env_; }
   const std::string& path() const { return path_; }
   // Returns whether `path` leads to the same inode now.
   bool IsReachedBy(const std::string& path) const;
@@ -46,6 +49,8 @@ class StoreDirectory {
   // Returns Unavailable if the directory was removed, or if its share is gone. Then nobody knows
   // which objects there are.
   absl::Status CheckExists() const;
+  // A folder is NotFound.
+  absl::StatusOr<FileInfo> StatFile(const std::string& name) const;
   // Makes `name` durable in its folder.
   absl::Status SyncFolderOf(const std::string& name) const;
   // For a name that turned out to be taken: returns OK if its file has this size and CRC-32C, and
@@ -57,15 +62,13 @@ class StoreDirectory {
   absl::Status Error(int error_number, const std::string& what, const std::string& name) const;
 
  private:
-  StoreDirectory(std::string path, std::string_view store, os::UniqueFd fd)
-      : path_(std::move(path)), store_(store), fd_(std::move(fd)) {}
-
+  const std::unique_ptr<Env> env_;
   const std::string path_, store_;
-  const os::UniqueFd fd_;
-  std::mutex mutex_;
-  std::set<std::string> durable_folders_;  // guarded by mutex_
+  const std::unique_ptr<Monitor> monitor_;  // guards all below
+  bool open_ = false;
+  std::set<std::string> durable_folders_;
 };
 
-}  // namespace jfs::storage
+}  // namespace jfs::directory
 
-#endif  // STORAGE_OBJECTS_STORE_DIRECTORY_H_
+#endif  // CORE_DIRECTORY_STORE_DIRECTORY_H_
