@@ -34,6 +34,7 @@ TIERS = {
     "journal": (["--tier", "journal"], 400),
     "pipeline": (["--tier", "pipeline"], 4_000),
     "bucket": (["--tier", "bucket"], 4_000),
+    "directory": (["--tier", "directory"], 5_000),
     "slots": (["--tier", "slots"], 1_500),
     "retention": (["--tier", "retention"], 30),
 }

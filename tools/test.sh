@@ -32,6 +32,7 @@ step_simulator() {
   counted_once "$nssim" --tier journal --seeds 1..500 --jobs 2 || status=1
   counted_once "$nssim" --tier pipeline --seeds 1..5000 --jobs 2 || status=1
   counted_once "$nssim" --tier bucket --seeds 1..5000 --jobs 2 || status=1
+  counted_once "$nssim" --tier directory --seeds 1..10000 --jobs 2 || status=1
   counted_once "$nssim" --tier slots --seeds 1..2000 --jobs 2 || status=1
   counted "$nssim" --tier retention --seeds 1..60 --jobs 2 || status=1
   counted "$nssim" --tier operator --seeds 1..200 --jobs 2 || status=1

@@ -14,7 +14,8 @@
 #include "core/blocks/object_store.h"
 
 // All that a store in a directory gets from outside. storage/objects implements it with system
-// calls, and the simulator with a file system in memory. An `int` result is 0 or the errno of POSIX.
+// calls, and the simulator with a file system in memory. An `int` result is 0 or the errno of
+// POSIX.
 namespace jfs::directory {
 
 struct FileInfo {

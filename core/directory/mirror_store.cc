@@ -62,7 +62,8 @@ absl::StatusOr<std::vector<std::string>> ReadFolder(const StoreDirectory& direct
     return failed;
   }
   for (const Env::Entry& entry : entries) {
-    if (!entry.name.starts_with('.')) names.push_back(Concat(folder, entry.name, entry.is_folder ? "/" : ""));
+    if (!entry.name.starts_with('.'))
+      names.push_back(Concat(folder, entry.name, entry.is_folder ? "/" : ""));
   }
   std::ranges::sort(names);
   return names;
@@ -137,8 +138,7 @@ absl::Status MirrorStore::Open() {
 ObjectOutcome MirrorStore::Execute(const ObjectRequest& request) {
   const absl::Status opened = Open();
   ObjectOutcome out{.kind = ObjectOutcome::Kind::kDone};
-  const absl::Status status =
-      opened.ok() ? ExecuteIn(&directory_, request, &out) : opened;
+  const absl::Status status = opened.ok() ? ExecuteIn(&directory_, request, &out) : opened;
   if (status.ok()) return out;
   const bool missing =
       opened.ok() && request.kind == ObjectRequest::Kind::kRead && absl::IsNotFound(status);

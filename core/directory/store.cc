@@ -16,7 +16,8 @@ namespace {
 using Found = absl::FunctionRef<void(const std::string& name, uint64_t bytes)>;
 
 // Walks through a folder and all below it. `folder` is empty, or ends with '/'.
-absl::Status Walk(StoreDirectory* directory, const std::string& folder, std::string_view prefix, Found found) {
+absl::Status Walk(StoreDirectory* directory, const std::string& folder, std::string_view prefix,
+                  Found found) {
   std::vector<Env::Entry> entries;
   if (const int error = directory->env().List(folder + ".", &entries)) {
     return directory->Error(error, "list", folder);
@@ -51,7 +52,7 @@ absl::Status Store::Start() {
 }
 
 std::unique_ptr<Store::Upload> Store::StartUpload(const std::string& name,
-                                                          const blocks::LocalFile& file) {
+                                                  const blocks::LocalFile& file) {
   CHECK(blocks::IsObjectName(name)) << name;
   return std::make_unique<FileUpload>(directory_.get(), name, file, piece_bytes_);
 }
@@ -83,8 +84,8 @@ absl::Status Store::Read(const std::string& name, uint64_t offset, uint64_t leng
   CHECK(blocks::IsObjectName(name)) << name;
   std::unique_ptr<File> file;
   if (const int error = directory_->env().Open(name, &file)) {
- return directory_->Error(error, "open", name);
-}
+    return directory_->Error(error, "open", name);
+  }
   uint64_t got = 0;
   if (const int error = file->Read(offset, {to, length}, &got)) {
     return directory_->Error(error, "read", name);
@@ -109,7 +110,7 @@ std::vector<absl::Status> Store::Delete(std::span<const std::string> names) {
     CHECK(blocks::IsObjectName(name)) << name;
     const int error = directory_->env().Remove(name);
     statuses.push_back(error == 0 ? absl::OkStatus()
-                               : UnlessNotFound(directory_->Error(error, "delete", name)));
+                                  : UnlessNotFound(directory_->Error(error, "delete", name)));
   }
   // Also for objects that were missing: an earlier call may have removed them and failed to sync.
   std::map<std::string, absl::Status> synced;

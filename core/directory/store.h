@@ -25,7 +25,8 @@ class Store : public blocks::ObjectStore {
  public:
   // An upload writes a growing file in pieces of at least `piece_bytes`.
   Store(std::unique_ptr<Env> env, std::string path, uint64_t piece_bytes = 8 << 20)
-      : directory_(std::make_shared<StoreDirectory>(std::move(env), std::move(path), "the block store")),
+      : directory_(
+            std::make_shared<StoreDirectory>(std::move(env), std::move(path), "the block store")),
         piece_bytes_(piece_bytes) {}
 
   // Opens the directory, and removes what uploads of ended servers have left over there. Must

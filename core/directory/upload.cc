@@ -18,11 +18,9 @@ constexpr uint64_t kOverlapBytes = uint64_t{1} << 20;
 
 }  // namespace
 
-FileUpload::FileUpload(StoreDirectory* directory, std::string name, const blocks::LocalFile& file, uint64_t piece_bytes)
-    : directory_(directory),
-      name_(std::move(name)),
-      file_(file),
-      piece_bytes_(piece_bytes) {
+FileUpload::FileUpload(StoreDirectory* directory, std::string name, const blocks::LocalFile& file,
+                       uint64_t piece_bytes)
+    : directory_(directory), name_(std::move(name)), file_(file), piece_bytes_(piece_bytes) {
   Env& env = directory_->env();
   if (const int error = env.OpenLocal(file, &local_)) {
     const bool file_is_fine = error == EMFILE || error == ENFILE || error == ENOMEM;
@@ -32,7 +30,8 @@ FileUpload::FileUpload(StoreDirectory* directory, std::string name, const blocks
     return;
   }
   FileInfo local, store;
-  same_file_system_ = local_->Stat(&local) == 0 && env.Stat(".", &store) == 0 && local.device == store.device;
+  same_file_system_ =
+      local_->Stat(&local) == 0 && env.Stat(".", &store) == 0 && local.device == store.device;
 }
 
 absl::Status FileUpload::Advance(uint64_t bytes) {

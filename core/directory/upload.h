@@ -20,7 +20,8 @@ namespace jfs::directory {
 class FileUpload : public blocks::ObjectStore::Upload {
  public:
   // `directory` must live longer. Advance waits until there are `piece_bytes` to write.
-  FileUpload(StoreDirectory* directory, std::string name, const blocks::LocalFile& file, uint64_t piece_bytes);
+  FileUpload(StoreDirectory* directory, std::string name, const blocks::LocalFile& file,
+             uint64_t piece_bytes);
 
   // Starts to write to disk what is new, so that Complete has less to wait for.
   absl::Status Advance(uint64_t bytes) override;

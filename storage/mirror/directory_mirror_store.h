@@ -14,9 +14,12 @@ namespace jfs::storage {
 // A directory::MirrorStore in a real file system.
 class DirectoryMirrorStore final : public MirrorStore {
  public:
-  explicit DirectoryMirrorStore(std::string path) : store_(std::make_unique<PosixEnv>(), std::move(path)) {}
+  explicit DirectoryMirrorStore(std::string path)
+      : store_(std::make_unique<PosixEnv>(), std::move(path)) {}
 
-  mirror::ObjectOutcome Execute(const mirror::ObjectRequest& request) override { return store_.Execute(request); }
+  mirror::ObjectOutcome Execute(const mirror::ObjectRequest& request) override {
+    return store_.Execute(request);
+  }
 
  private:
   directory::MirrorStore store_;

@@ -37,7 +37,8 @@ absl::StatusOr<os::UniqueFd> FileStore::Open(const std::string& name) const {
   CHECK(blocks::IsObjectName(name)) << name;
   os::UniqueFd fd(openat(root_, name.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat info;
-  if (!fd.valid() || fstat(fd.get(), &info) != 0) return store_directory()->Error(errno, "open", name);
+  if (!fd.valid() || fstat(fd.get(), &info) != 0)
+    return store_directory()->Error(errno, "open", name);
   if (S_ISDIR(info.st_mode)) return store_directory()->Error(EISDIR, "open", name);
   return fd;
 }

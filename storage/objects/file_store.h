@@ -31,7 +31,8 @@ class FileStore final : public directory::Store {
   absl::StatusOr<os::UniqueFd> Open(const std::string& name) const;
 
  private:
-  FileStore(std::unique_ptr<directory::Env> env, const std::string& path) : Store(std::move(env), path) {}
+  FileStore(std::unique_ptr<directory::Env> env, const std::string& path)
+      : Store(std::move(env), path) {}
 
   int root_ = -1;  // a descriptor that the Env owns
   TimedCall probes_;

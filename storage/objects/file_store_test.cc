@@ -22,8 +22,8 @@
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "core/base/random.h"
-#include "os/testing/temporary_directory.h"
 #include "core/directory/temporary_file.h"
+#include "os/testing/temporary_directory.h"
 
 namespace jfs::storage {
 namespace {

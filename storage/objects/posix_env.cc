@@ -56,7 +56,8 @@ class PosixFile final : public directory::File {
     return found.read_error;
   }
   int Append(std::string_view bytes) override {
-    return os::WriteAt(fd_.get(), std::exchange(end_, end_ + bytes.size()), bytes.data(), bytes.size());
+    return os::WriteAt(fd_.get(), std::exchange(end_, end_ + bytes.size()), bytes.data(),
+                       bytes.size());
   }
   void StartSync(bool last) override { (last ? tail_ : ahead_).Start(fd_.get()); }
   int Sync() override {
@@ -122,7 +123,9 @@ int PosixEnv::Create(const std::string& name, std::unique_ptr<directory::File>* 
   return OpenAt(root(), name, O_WRONLY | O_CREAT | O_EXCL, file);
 }
 
-int PosixEnv::MakeFolder(const std::string& name) { return ErrnoOf(mkdirat(root(), name.c_str(), 0750)); }
+int PosixEnv::MakeFolder(const std::string& name) {
+  return ErrnoOf(mkdirat(root(), name.c_str(), 0750));
+}
 
 int PosixEnv::Link(const std::string& from, const std::string& to) {
   return ErrnoOf(linkat(root(), from.c_str(), root(), to.c_str(), 0));
@@ -134,14 +137,18 @@ int PosixEnv::Rename(const std::string& from, const std::string& to) {
 
 int PosixEnv::Remove(const std::string& name) { return ErrnoOf(unlinkat(root(), name.c_str(), 0)); }
 
-int PosixEnv::RemoveFolder(const std::string& name) { return ErrnoOf(unlinkat(root(), name.c_str(), AT_REMOVEDIR)); }
+int PosixEnv::RemoveFolder(const std::string& name) {
+  return ErrnoOf(unlinkat(root(), name.c_str(), AT_REMOVEDIR));
+}
 
 int PosixEnv::SyncFolder(const std::string& name) {
   const os::UniqueFd folder(openat(root(), name.c_str(), kFolderFlags));
   return folder.valid() ? ErrnoOf(fsync(folder.get())) : errno;
 }
 
-int PosixEnv::StatPath(const std::string& path, directory::FileInfo* info) { return StatAt(AT_FDCWD, path.c_str(), info); }
+int PosixEnv::StatPath(const std::string& path, directory::FileInfo* info) {
+  return StatAt(AT_FDCWD, path.c_str(), info);
+}
 
 int PosixEnv::OpenLocal(const blocks::LocalFile& local, std::unique_ptr<directory::File>* file) {
   return OpenAt(AT_FDCWD, local.path, O_RDONLY, file);
@@ -159,7 +166,9 @@ uint64_t PosixEnv::RandomNumber() {
   return number;
 }
 
-void PosixEnv::Sleep(Duration time) { std::this_thread::sleep_for(std::chrono::microseconds(time)); }
+void PosixEnv::Sleep(Duration time) {
+  std::this_thread::sleep_for(std::chrono::microseconds(time));
+}
 
 std::unique_ptr<Monitor> PosixEnv::NewMonitor() { return net::NewThreadMonitor(); }
 
