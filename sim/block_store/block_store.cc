@@ -1,24 +1,78 @@
 #include "sim/block_store/block_store.h"
 
+#include <functional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 
+#include "sim/block_store/bucket_env.h"
+#include "sim/file_system/file_system.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
 
+BlockStore::BlockStore(World* world, Probes* probes, BlockStoreOptions options)
+    : world_(world), probes_(probes), options_(options) {
+  const auto has_room = [this](uint64_t bytes) { return HasRoom(bytes); };
+  // One call of a real store makes several requests.
+  const Ratio rate = {1, 5 * options.lost.denominator};
+  if (options.kind == BlockStoreOptions::Kind::kBucket) {
+    bucket_ = std::make_unique<BucketSite>(
+        BucketSite{world, rate, Bucket(kPartBytes / 8 * 5), [this] { RecordBucket(); }, has_room});
+  } else if (options.kind == BlockStoreOptions::Kind::kDirectory) {
+    files_ = std::make_unique<FileSystem>(
+        world, DecisionKey::Of(5001),
+        FileSystemOptions{.share = true,
+                          .fault_rate = rate,
+                          .has_room = has_room,
+                          .on_change = std::bind_front(&BlockStore::Record, this)});
+  }
+  MoveTo("s3://simulated/");
+}
+
+BlockStore::~BlockStore() = default;
+
+void BlockStore::MoveTo(const std::string& uri) {
+  uri_ = files_ == nullptr ? uri : "file:/" + uri.substr(uri.find('/'));
+}
+
+bool BlockStore::HasRoom(uint64_t bytes) const {
+  if (options_.capacity == UINT64_MAX || world_->frozen()) return true;
+  for (const auto& [name, object] : objects_) bytes += object.size();
+  if (bytes > options_.capacity) world_->Trace("!store", "is full");
+  return bytes <= options_.capacity;
+}
+
+void BlockStore::Record(const std::string& name, const std::string* bytes) {
+  if (bytes == nullptr) {
+    objects_.erase(name);
+    deleted_.insert(name);
+    return;
+  }
+  if (deleted_.contains(name)) probes_->Hit(Probe::kPutsAfterDelete);
+  const auto [at, added] = objects_.emplace(name, *bytes);
+  if (!added) probes_->Hit(Probe::kPutsRepeated);
+  if (!added && at->second != *bytes) {
+    Violate("blocks", absl::StrCat("object ", name, " was written with two contents"));
+  }
+}
+
+// The host names the bucket, so a path is a slash and a name.
+void BlockStore::RecordBucket() {
+  const std::map<std::string, std::string>& stored = bucket_->bucket.objects;
+  for (const auto& [path, bytes] : stored) {
+    const auto known = objects_.find(path.substr(1));
+    if (known == objects_.end() || known->second != bytes) Record(path.substr(1), &bytes);
+  }
+  for (auto at = objects_.begin(); objects_.size() > stored.size();) {
+    const std::string name = (at++)->first;
+    if (!stored.contains("/" + name)) Record(name, nullptr);
+  }
+}
+
 void BlockStore::Put(DecisionKey who, std::string name, std::string bytes, Done done) {
   Request(
-      who,
-      [this, name = std::move(name), bytes = std::move(bytes)] {
-        if (deleted_.contains(name)) probes_->Hit(Probe::kPutsAfterDelete);
-        const auto [at, added] = objects_.emplace(name, bytes);
-        if (!added) probes_->Hit(Probe::kPutsRepeated);
-        if (!added && at->second != bytes) {
-          Violate("blocks", absl::StrCat("object ", name, " was written with two contents"));
-        }
-      },
+      who, [this, name = std::move(name), bytes = std::move(bytes)] { Record(name, &bytes); },
       std::move(done));
 }
 
@@ -26,8 +80,7 @@ void BlockStore::Delete(DecisionKey who, std::vector<std::string> names, Done do
   Request(
       who,
       [this, names = std::move(names)] {
-        for (const std::string& name : names) objects_.erase(name);
-        deleted_.insert(names.begin(), names.end());
+        for (const std::string& name : names) Record(name, nullptr);
       },
       std::move(done));
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -18,7 +19,14 @@
 
 namespace jfs::sim {
 
+struct BucketSite;
+class FileSystem;
+
 struct BlockStoreOptions {
+  // With kBucket, data servers run core/s3, and with kDirectory core/directory on a share.
+  enum class Kind : uint8_t { kMap, kBucket, kDirectory };
+  Kind kind = Kind::kMap;
+  uint64_t capacity = UINT64_MAX;  // in bytes, until the faults end
   Duration latency_low = kMillisecond;
   Duration latency_high = 50 * kMillisecond;
   // Rates of faults per request.
@@ -39,10 +47,19 @@ class BlockStore {
   // Gets false if the outcome is unknown to the caller.
   using Done = absl::AnyInvocable<void(bool ok) &&>;
 
-  BlockStore(World* world, Probes* probes, BlockStoreOptions options)
-      : world_(world), probes_(probes), options_(options) {}
+  // So small that ordinary blocks have several parts.
+  static constexpr uint64_t kPartBytes = 1024;
 
-  // `who` identifies the request, uniquely in the whole run.
+  BlockStore(World* world, Probes* probes, BlockStoreOptions options);
+  ~BlockStore();
+
+  // Null unless the store is of that kind.
+  BucketSite* bucket() { return bucket_.get(); }
+  FileSystem* files() { return files_.get(); }
+  bool HasRoom(uint64_t bytes) const;
+  void set_capacity(uint64_t bytes) { options_.capacity = bytes; }
+
+  // The requests to a kMap. `who` identifies the request, uniquely in the whole run.
   void Put(DecisionKey who, std::string name, std::string bytes, Done done);
   void Delete(DecisionKey who, std::vector<std::string> names, Done done);
   // A request without an effect.
@@ -54,8 +71,8 @@ class BlockStore {
   std::optional<std::string> Read(DecisionKey who, const std::string& name) const;
 
   const std::string& uri() const { return uri_; }
-  // An operator moves all objects to another address.
-  void MoveTo(std::string uri) { uri_ = std::move(uri); }
+  // An operator moves all objects to another s3:// address, or to the directory of that name.
+  void MoveTo(const std::string& uri);
 
   // All objects, for oracles.
   const std::map<std::string, std::string>& objects() const { return objects_; }
@@ -67,13 +84,18 @@ class BlockStore {
   using Effect = absl::AnyInvocable<void() &&>;
 
   void Request(DecisionKey who, Effect effect, Done done);
+  // Notes that the object was written, or with null deleted.
+  void Record(const std::string& name, const std::string* bytes);
+  void RecordBucket();
 
   World* world_;
   Probes* probes_;
   BlockStoreOptions options_;
-  std::string uri_ = "s3://simulated/";
+  std::string uri_;
   std::map<std::string, std::string> objects_;
   std::set<std::string> deleted_;  // all names that ever were
+  std::unique_ptr<BucketSite> bucket_;
+  std::unique_ptr<FileSystem> files_;
 };
 
 }  // namespace jfs::sim

@@ -8,7 +8,7 @@
 #include "core/base/status_macros.h"
 #include "core/blocks/block_reader.h"
 #include "core/blocks/write_setup.h"
-#include "sim/blocks/store_client.h"
+#include "sim/blocks/connect_store.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -143,8 +143,8 @@ void DataServer::Start() {
 }
 
 void DataServer::Main() {
-  const auto store = std::make_shared<StoreClient>(site_->world, site_->store, &disk_, dice_.Next(),
-                                                   [this] { MayPause(Callee::kStore); });
+  const auto store = ConnectStore(site_->world, site_->store, &disk_, &threads_, dice_.Next(),
+                                  [this] { MayPause(Callee::kStore); });
   std::vector<blocks::CacheDiskConfig> caches;
   if (site_->cache_bytes > 0) caches.push_back({&cache_disk(), site_->cache_bytes, 1, 0.5});
   while (node_ == nullptr) {

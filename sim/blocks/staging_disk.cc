@@ -187,8 +187,9 @@ absl::StatusOr<blocks::Disk::Space> StagingDisk::GetSpace() {
   return Space{kDiskBytes, world_->now() < full_until_ ? 0 : kDiskBytes};
 }
 
-const std::string& StagingDisk::BytesOf(int descriptor) const {
-  return descriptors_.at(descriptor).lock()->bytes;
+std::shared_ptr<const std::string> StagingDisk::BytesOf(int descriptor) const {
+  const std::shared_ptr<Inode> inode = descriptors_.at(descriptor).lock();
+  return {inode, &inode->bytes};
 }
 
 std::map<std::string, std::string> StagingDisk::Files() const {

@@ -40,8 +40,8 @@ class StagingDisk final : public blocks::Disk {
   absl::Status SyncNames(const std::string& folder) override;
   absl::StatusOr<Space> GetSpace() override;
 
-  // Returns the bytes of an open file.
-  const std::string& BytesOf(int descriptor) const;
+  // Returns the bytes of an open file. They grow with it, and outlive the descriptor.
+  std::shared_ptr<const std::string> BytesOf(int descriptor) const;
   // Returns all files by their names, for oracles.
   std::map<std::string, std::string> Files() const;
 

@@ -25,7 +25,7 @@ class StoreClient::FileUpload final : public Upload {
 
   absl::Status Advance(uint64_t) override { return Waited(client_->Reach()); }
   absl::Status Complete(uint64_t bytes, uint32_t crc32c) override {
-    const std::string object = client_->disk_->BytesOf(descriptor_).substr(0, bytes);
+    const std::string object = client_->disk_->BytesOf(descriptor_)->substr(0, bytes);
     if (Crc32c(object) != crc32c) return absl::DataLossError("the file has another checksum");
     return Waited(client_->Put(name_, object));
   }
@@ -70,6 +70,10 @@ std::unique_ptr<blocks::ObjectStore::Upload> StoreClient::StartUpload(
 }
 
 absl::Status StoreClient::Put(const std::string& name, std::string_view bytes) {
+  if (!store_->HasRoom(bytes.size())) {
+    JFS_RETURN_IF_ERROR(Reach());
+    return absl::ResourceExhaustedError("the block store is full");
+  }
   return Call([&](BlockStore::Done done) {
     store_->Put(dice_.Next(), name, std::string(bytes), std::move(done));
   });

@@ -16,7 +16,7 @@
 
 namespace jfs::sim {
 
-// The block store, as the threads of one data server use it.
+// A block store of the kind kMap, as the threads of one data server use it.
 class StoreClient final : public blocks::ObjectStore {
  public:
   // Uploads come from `disk`. `before_call` runs before each request.

@@ -186,7 +186,8 @@ s3::HttpAnswer Bucket::ListObjects(const s3::Request& request) const {
   std::string body = "<?xml version=\"1.0\"?>\n<ListBucketResult>", last;
   size_t names = 0;
   for (const auto& [path, content] : objects) {
-    const std::string name = path.substr(std::min(request.path.size(), path.size()));
+    const std::string_view name =
+        std::string_view(path).substr(std::min(request.path.size(), path.size()));
     if (!name.starts_with(prefix) || name <= after) continue;
     if (++names > kNamesInPage) break;
     body += Concat("<Contents><Key>", name, "</Key><Size>", content.size(), "</Size></Contents>");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
 #include <map>
 #include <memory>
 #include <string>
@@ -10,7 +11,7 @@
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "core/s3/store.h"
-#include "sim/bucket_tier/bucket_env.h"
+#include "sim/block_store/bucket_env.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -37,6 +38,48 @@ s3::Place DrawPlace(Dice* dice) {
   }
   return place;
 }
+
+struct UploadedFile {
+  std::string bytes;
+  bool faulty = false;  // it has rotted, or a read has failed
+};
+
+class TierEnv final : public BucketEnv {
+ public:
+  TierEnv(BucketSite* site, std::deque<UploadedFile>* files, Threads* threads, DecisionKey who)
+      : BucketEnv(site, threads, who), world_(site->world), files_(files), process_(threads) {}
+
+  std::shared_ptr<const int> Duplicate(int fd) override {
+    if (!Strikes(FaultKind::kNoThread)) return std::make_shared<int>(fd);
+    // This upload fails for good. A data server would start another one.
+    files_->at(static_cast<size_t>(fd)).faulty = true;
+    world_->Trace("!dn", "has too many open files");
+    return nullptr;
+  }
+
+  size_t ReadFile(int fd, uint64_t offset, std::span<char> to) override {
+    UploadedFile& file = files_->at(static_cast<size_t>(fd));
+    if (dice().Fault(FaultKind::kDataDiskRot, {1, 40})) {
+      file.faulty = true;
+      file.bytes[dice().Between(0, file.bytes.size() - 1)] ^= 1;
+    }
+    if (!dice().Fault(FaultKind::kDataDiskError, {1, 40}))
+      return file.bytes.copy(to.data(), to.size(), offset);
+    file.faulty = true;
+    return 0;
+  }
+
+ private:
+  bool BeginRequest(const s3::OutgoingRequest&) override {
+    if (Strikes(FaultKind::kDataServerPause))
+      process_->PauseUntil(Now() + dice().Between(0, 5 * kSecond));
+    return true;
+  }
+
+  World* const world_;
+  std::deque<UploadedFile>* const files_;
+  Threads* const process_;
+};
 
 class BucketRun {
  public:
@@ -89,9 +132,10 @@ class BucketRun {
                               .part_bytes = kSmallPartBytes,
                               .batch_names = 3,
                               .bugs = bugs_};
-    server->store = std::make_unique<s3::Store>(
-        std::make_unique<BucketEnv>(&site_, &server->threads, DecisionKey::Of(6501, ++starts_)),
-        options, place_);
+    server->store =
+        std::make_unique<s3::Store>(std::make_unique<TierEnv>(&site_, &files_, &server->threads,
+                                                              DecisionKey::Of(6501, ++starts_)),
+                                    options, place_);
   }
 
   void AwaitThreads() {
@@ -185,8 +229,8 @@ class BucketRun {
       return CheckBucket();
     }
     const uint64_t size = object.content.size();
-    const BucketSite::File& file = site_.files.emplace_back(BucketSite::File{object.content});
-    const auto upload = store->StartUpload(name, {.fd = static_cast<int>(site_.files.size() - 1)});
+    const UploadedFile& file = files_.emplace_back(UploadedFile{object.content});
+    const auto upload = store->StartUpload(name, {.fd = static_cast<int>(files_.size() - 1)});
     upload->Extend(object.base, object.base_bytes);
     if (dice->Percent(50)) upload->while_waiting = [] {};
     for (uint64_t written = dice->Between(0, size); written < size;
@@ -283,6 +327,7 @@ class BucketRun {
   uint64_t starts_ = 0;
   std::string foreign_upload_;
   std::map<std::string, Object> objects_;
+  std::deque<UploadedFile> files_;  // by descriptor
   BucketSite site_;
   std::array<Server, 2> servers_;
 };

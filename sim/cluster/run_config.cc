@@ -199,6 +199,16 @@ void DrawJournal(const Swarm& swarm, RunConfig& config) {
   }
 }
 
+// By the seed's remainder, so that it is easy to choose a kind. The pinned seeds have other
+// remainders.
+void DrawStoreKind(const Swarm& swarm, uint64_t seed, BlockStoreOptions& blocks) {
+  const uint64_t rest = seed % 20;
+  if (rest == 6 || rest == 7) blocks.kind = BlockStoreOptions::Kind::kBucket;
+  if (rest == 12 || rest == 13) blocks.kind = BlockStoreOptions::Kind::kDirectory;
+  if (rest == 5 || rest == 7 || rest == 13)
+    blocks.capacity = uint64_t{500} << swarm.Between(2950, 0, 8);
+}
+
 void MakeLimitsSmall(node::Config& node) {
   node.log.block_bytes = 4096;
   node.flush_after_log_bytes = node.log.segment_bytes = 8 * node.log.block_bytes;
@@ -285,6 +295,7 @@ RunConfig DrawConfig(const RunOptions& options) {
   blocks.late = Ratio{1, static_cast<uint32_t>(swarm.OneOf(293, {8, 40, 200}))};
   blocks.lost = Ratio{1, static_cast<uint32_t>(swarm.OneOf(294, {8, 40, 200}))};
   blocks.outage = Ratio{1, static_cast<uint32_t>(swarm.OneOf(295, {3, 8, 50}))};
+  DrawStoreKind(swarm, options.seed, blocks);
 
   config.clients = static_cast<int>(swarm.Between(240, 2, 8));
   config.think_high = swarm.OneOf(241, {50, 200, 600}) * kMillisecond;

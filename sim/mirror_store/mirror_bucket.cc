@@ -10,6 +10,7 @@
 #include "core/base/hash.h"
 #include "core/mirror/bucket/layout.h"
 #include "core/mirror/bucket/slot.h"
+#include "sim/mirror_store/mirror_directory.h"
 #include "sim/world/dice.h"
 
 namespace jfs::sim {
@@ -37,6 +38,19 @@ std::string DescribeRequest(const ObjectRequest& request) {
 }
 
 }  // namespace
+
+MirrorBucket::MirrorBucket(World* world, Probes* probes, const TablestoreOptions& options)
+    : world_(world), probes_(probes), options_(options) {}
+
+MirrorBucket::~MirrorBucket() = default;
+
+void MirrorBucket::UseDirectory() {
+  const auto record = [this](const std::string& name, const std::string* body) {
+    Record(name, body, sent_late_.contains(name));
+  };
+  directory_ = std::make_unique<MirrorDirectory>(
+      world_, FileSystemOptions{.share = true, .on_change = record});
+}
 
 ObjectOutcome MirrorBucket::Look(const ObjectRequest& request) const {
   CHECK(request.reads());
@@ -72,40 +86,50 @@ const mirror::Fence* MirrorBucket::ChooseRetained(uint64_t draw) const {
   return chosen.filling.has_value() ? nullptr : &chosen;
 }
 
+void MirrorBucket::Record(const std::string& name, const std::string* body, bool late) {
+  if (body == nullptr) {
+    if (objects_.erase(name) == 0 || name.starts_with(mirror::kProbeFolder)) return;
+    deleted_.insert(name);
+    probes_->Hit(name.starts_with(mirror::kSlotFolder) ? Probe::kSlotsSwept : Probe::kTablesSwept);
+    return;
+  }
+  objects_[name] = {
+      *body, WallMillis(1'700'000'000'000 + (world_->now().value + clock_ahead_) / kMillisecond),
+      late || deleted_.contains(name)};
+  if (const std::optional<uint64_t> revision = mirror::ParseSlotName(name)) {
+    const auto [slot, is_new] =
+        slots_.emplace(*revision, Slot{mirror::DecodeSlotHeader(*body).value(), world_->now()});
+    probes_->Hit(Probe::kSlotsCreatedAgain, is_new ? 0 : 1);
+    for (size_t i = 0; is_new && i < watchers_.size(); ++i) watchers_[i](slot->second.fence);
+  }
+}
+
 void MirrorBucket::Create(const ObjectRequest& request, bool late, Done done) {
   const bool was_free = !objects_.contains(request.name);
-  world_->After(request.hold + 100, [this, request, late, was_free,
-                                     done = std::move(done)]() mutable {
-    const bool taken = condition_ == Condition::kRacy
-                           ? !was_free
-                           : condition_ == Condition::kHonored && objects_.contains(request.name);
-    if (taken)
-      return std::move(done)(
-          {.kind = ObjectOutcome::Kind::kExists, .problem = request.name + " exists"});
-    objects_[request.name] = {
-        std::string(request.body.view()),
-        WallMillis(1'700'000'000'000 + (world_->now().value + clock_ahead_) / kMillisecond),
-        late || deleted_.contains(request.name)};
-    if (const std::optional<uint64_t> revision = mirror::ParseSlotName(request.name)) {
-      const auto [slot, is_new] = slots_.emplace(
-          *revision, Slot{mirror::DecodeSlotHeader(request.body.view()).value(), world_->now()});
-      probes_->Hit(Probe::kSlotsCreatedAgain, is_new ? 0 : 1);
-      for (size_t i = 0; is_new && i < watchers_.size(); ++i) watchers_[i](slot->second.fence);
-    }
-    std::move(done)({.kind = ObjectOutcome::Kind::kDone});
-  });
+  world_->After(
+      request.hold + 100, [this, request, late, was_free, done = std::move(done)]() mutable {
+        const bool taken = condition_ == Condition::kRacy ? !was_free
+                                                          : condition_ == Condition::kHonored &&
+                                                                objects_.contains(request.name);
+        if (taken)
+          return std::move(done)(
+              {.kind = ObjectOutcome::Kind::kExists, .problem = request.name + " exists"});
+        const std::string body(request.body.view());
+        Record(request.name, &body, late);
+        std::move(done)({.kind = ObjectOutcome::Kind::kDone});
+      });
 }
 
 void MirrorBucket::Execute(const ObjectRequest& request, bool late, Done done) {
   if (world_->tracing())
     world_->Trace("bucket", DescribeRequest(request) + (late ? "lands late" : ""));
+  if (directory_ != nullptr) {
+    if (late) sent_late_.insert(request.name);
+    return directory_->Execute(request, std::move(done));
+  }
   if (request.reads()) return std::move(done)(Look(request));
   if (request.kind == ObjectRequest::Kind::kCreate) return Create(request, late, std::move(done));
-  for (const std::string& name : request.names) {
-    if (objects_.erase(name) == 0 || name.starts_with(mirror::kProbeFolder)) continue;
-    deleted_.insert(name);
-    probes_->Hit(name.starts_with(mirror::kSlotFolder) ? Probe::kSlotsSwept : Probe::kTablesSwept);
-  }
+  for (const std::string& name : request.names) Record(name, nullptr, late);
   std::move(done)({.kind = ObjectOutcome::Kind::kDone});
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -18,6 +19,8 @@
 #include "sim/world/world.h"
 
 namespace jfs::sim {
+
+class MirrorDirectory;
 
 // The bucket that holds a mirror, as storage::MirrorClient shows it. Its requests suffer the faults
 // of Tablestore's, at the same rates.
@@ -37,8 +40,12 @@ class MirrorBucket {
     Micros created;
   };
 
-  MirrorBucket(World* world, Probes* probes, const TablestoreOptions& options)
-      : world_(world), probes_(probes), options_(options) {}
+  MirrorBucket(World* world, Probes* probes, const TablestoreOptions& options);
+  ~MirrorBucket();
+
+  // Lets a MirrorDirectory execute all requests. Then objects() is only a record, and the condition
+  // and the clock cannot be changed. REQUIRES: there are no objects.
+  void UseDirectory();
 
   // These are as in Tablestore.
   void Call(DecisionKey process, uint64_t number, mirror::ObjectRequest request,
@@ -56,6 +63,8 @@ class MirrorBucket {
   void StepClock(Duration forward) { clock_ahead_ += forward; }
 
  private:
+  // Notes that the object was created, or with null deleted.
+  void Record(const std::string& name, const std::string* body, bool late);
   void Create(const mirror::ObjectRequest& request, bool late, Done done);
   void Execute(const mirror::ObjectRequest& request, bool late, Done done);
 
@@ -68,6 +77,8 @@ class MirrorBucket {
   std::vector<Tablestore::FenceWatcher> watchers_;
   Condition condition_ = Condition::kHonored;
   Duration clock_ahead_ = 0;
+  std::set<std::string> sent_late_;  // to the directory
+  std::unique_ptr<MirrorDirectory> directory_;
 };
 
 }  // namespace jfs::sim

@@ -35,14 +35,14 @@ struct WayBack {
 
 class Operator {
  public:
-  Operator(World* world, Probes* probes, PlantedBugs bugs)
+  Operator(World* world, Probes* probes, PlantedBugs bugs, BlockStoreOptions::Kind store)
       : world_(world),
         probes_(probes),
         dice_(world, DecisionKey::Of(6000)),
         kind_(dice_.Percent(60)   ? Kind::kBucket
               : dice_.Percent(70) ? Kind::kTablestore
                                   : Kind::kNone),
-        book_(world, probes, &dice_, kind_, bugs),
+        book_(world, probes, &dice_, kind_, bugs, store),
         users_(&dice_) {}
 
   void Run();
@@ -507,8 +507,9 @@ void Operator::RollDisksBack() {
 
 }  // namespace
 
-void RunOperatorTier(World* world, Probes* probes, PlantedBugs bugs) {
-  Operator person(world, probes, bugs);
+void RunOperatorTier(World* world, Probes* probes, PlantedBugs bugs,
+                     BlockStoreOptions::Kind store) {
+  Operator person(world, probes, bugs, store);
   Threads thread(world);
   thread.Spawn([&] { person.Run(); });
   const std::optional<Violation> violation = CatchViolation([&] {

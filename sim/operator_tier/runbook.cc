@@ -24,13 +24,14 @@ bool LoadHasFailed(const std::unique_ptr<Process>& master) {
 
 }  // namespace
 
-Runbook::Runbook(World* world, Probes* probes, Dice* dice, MirrorKind kind, PlantedBugs bugs)
+Runbook::Runbook(World* world, Probes* probes, Dice* dice, MirrorKind kind, PlantedBugs bugs,
+                 BlockStoreOptions::Kind store)
     : world_(world),
       probes_(probes),
       dice_(dice),
       kind_(kind),
       bugs_(bugs),
-      store_(world, probes, {}) {}
+      store_(world, probes, {.kind = store}) {}
 
 void Runbook::Await(const char* what, absl::FunctionRef<bool()> reached) const {
   for (const Micros limit = world_->now() + 100 * kSecond; !reached(); Sleep(kSecond / 4)) {

@@ -25,7 +25,8 @@ class Runbook {
     node::MirrorConfig config;  // of a cluster that keeps it
   };
 
-  Runbook(World* world, Probes* probes, Dice* dice, MirrorKind kind, PlantedBugs bugs);
+  Runbook(World* world, Probes* probes, Dice* dice, MirrorKind kind, PlantedBugs bugs,
+          BlockStoreOptions::Kind store);
 
   BlockStore& store() { return store_; }
   const BlockStore& store() const { return store_; }

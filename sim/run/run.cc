@@ -53,6 +53,8 @@ class Run {
         world_(config.options.seed, config.faults, trace, hooks.timeline),
         service_(&world_, &result->probes, config.tablestore, config.node.mirror.bucket),
         store_(&world_, &result->probes, config.blocks) {
+    if (store_.files() != nullptr && service_.bucket() != nullptr)
+      service_.bucket()->UseDirectory();
     for (const Branch branch : config.options.branches) world_.AddBranch(branch);
     if (config.options.schedule) world_.director().Replay(*config.options.schedule);
   }
@@ -684,7 +686,8 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
       RunMirrorTier(&world, &result.probes, config);
     if (options.part == Tier::kDirectory) RunDirectoryTier(&world);
     if (options.part == Tier::kBucket) RunBucketTier(&world, config);
-    if (options.part == Tier::kOperator) RunOperatorTier(&world, &result.probes, options.bugs);
+    if (options.part == Tier::kOperator)
+      RunOperatorTier(&world, &result.probes, options.bugs, config.blocks.kind);
     if (options.part == Tier::kPipeline) RunPipelineTier(&world, &result.probes, config);
   });
   result.fingerprint = world.fingerprint();

@@ -1,8 +1,7 @@
-#ifndef SIM_BUCKET_TIER_BUCKET_ENV_H_
-#define SIM_BUCKET_TIER_BUCKET_ENV_H_
+#ifndef SIM_BLOCK_STORE_BUCKET_ENV_H_
+#define SIM_BLOCK_STORE_BUCKET_ENV_H_
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -17,21 +16,17 @@ namespace jfs::sim {
 
 // What the servers of a run share.
 struct BucketSite {
-  struct File {
-    std::string bytes;
-    bool faulty = false;  // it has rotted, or a read has failed
-  };
-
   World* world;
   Ratio fault_rate;
   Bucket bucket;
-  std::function<void()> check;  // is called before and after each request that the bucket serves
-  std::deque<File> files = {};  // by descriptor
+  std::function<void()> check;  // is called before and after each request that can change objects
+  std::function<bool(uint64_t bytes)> has_room = [](uint64_t) { return true; };
   Micros away_until = {};
 };
 
 // The surroundings of one run of one server's s3::Store, with all faults of the line to the bucket.
-class BucketEnv final : public s3::Env {
+// Subclasses have the local files.
+class BucketEnv : public s3::Env {
  public:
   // The server's `threads` must end before this object. `who` is unique in the run.
   BucketEnv(BucketSite* site, Threads* threads, DecisionKey who)
@@ -44,8 +39,6 @@ class BucketEnv final : public s3::Env {
   std::unique_ptr<Monitor> NewMonitor() override { return std::make_unique<FiberMonitor>(); }
   void RunInBackground(std::function<void()> task) override { threads_->Spawn(std::move(task)); }
   void RunInParallel(size_t count, size_t threads, absl::FunctionRef<void(size_t)> task) override;
-  std::shared_ptr<const int> Duplicate(int fd) override;
-  size_t ReadFile(int fd, uint64_t offset, std::span<char> to) override;
   absl::StatusOr<s3::Credentials> GetCredentials() override;
   bool RefreshCredentials() override { return dice_.Percent(70); }
   std::string CredentialSource() const override { return ""; }
@@ -55,10 +48,16 @@ class BucketEnv final : public s3::Env {
     return when < deadline.until && !(deadline.cancelled && deadline.cancelled());
   }
 
- private:
+ protected:
+  // Returns false if the request is to take no time and suffer no fault.
+  virtual bool BeginRequest(const s3::OutgoingRequest& request) = 0;
+
+  Dice& dice() { return dice_; }
   bool Strikes(FaultKind kind, uint64_t target = 0) {
     return dice_.Fault(kind, site_->fault_rate, target);
   }
+
+ private:
   // Returns nothing if no answer arrives.
   std::optional<s3::HttpAnswer> Deliver(s3::Request request);
   s3::HttpAnswer Misbehave(s3::Request request);
@@ -70,4 +69,4 @@ class BucketEnv final : public s3::Env {
 
 }  // namespace jfs::sim
 
-#endif  // SIM_BUCKET_TIER_BUCKET_ENV_H_
+#endif  // SIM_BLOCK_STORE_BUCKET_ENV_H_

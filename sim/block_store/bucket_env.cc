@@ -1,4 +1,4 @@
-#include "sim/bucket_tier/bucket_env.h"
+#include "sim/block_store/bucket_env.h"
 
 #include <algorithm>
 #include <utility>
@@ -58,14 +58,17 @@ s3::Request Receive(const s3::OutgoingRequest& sent) {
 }
 
 s3::HttpAnswer ServeChecked(BucketSite* site, const s3::Request& request) {
-  site->check();
+  if (request.method == "PUT" && !site->has_room(request.body.size()))
+    return Bucket::Error(507, "XMinioStorageFull");
+  const bool writes = request.method != "GET" && request.method != "HEAD";
+  if (writes) site->check();
   s3::HttpAnswer answer = site->bucket.Serve(request, BucketTime(*site->world));
   site->world->Note(static_cast<uint64_t>(answer.status));
   if (site->world->tracing()) {
     site->world->Trace(
         "s3", Concat(request.method, " ", s3::EncodeTarget(request), " => ", answer.status));
   }
-  site->check();
+  if (writes) site->check();
   return answer;
 }
 
@@ -86,26 +89,6 @@ void BucketEnv::RunInParallel(size_t count, size_t, absl::FunctionRef<void(size_
   ended.Await(kNever, [&] { return running == 0; });
 }
 
-std::shared_ptr<const int> BucketEnv::Duplicate(int fd) {
-  if (!Strikes(FaultKind::kNoThread)) return std::make_shared<int>(fd);
-  // This upload fails for good. A data server would start another one.
-  site_->files.at(static_cast<size_t>(fd)).faulty = true;
-  site_->world->Trace("!dn", "has too many open files");
-  return nullptr;
-}
-
-size_t BucketEnv::ReadFile(int fd, uint64_t offset, std::span<char> to) {
-  BucketSite::File& file = site_->files.at(static_cast<size_t>(fd));
-  if (dice_.Fault(FaultKind::kDataDiskRot, {1, 40})) {
-    file.faulty = true;
-    file.bytes[dice_.Between(0, file.bytes.size() - 1)] ^= 1;
-  }
-  if (!dice_.Fault(FaultKind::kDataDiskError, {1, 40}))
-    return file.bytes.copy(to.data(), to.size(), offset);
-  file.faulty = true;
-  return 0;
-}
-
 absl::StatusOr<s3::Credentials> BucketEnv::GetCredentials() {
   if (Strikes(FaultKind::kStoreOutage, 1))
     return absl::UnavailableError("there are no credentials");
@@ -114,8 +97,7 @@ absl::StatusOr<s3::Credentials> BucketEnv::GetCredentials() {
 
 absl::StatusOr<s3::HttpAnswer> BucketEnv::Exchange(const s3::OutgoingRequest& request,
                                                    const s3::Deadline& deadline, Duration* moving) {
-  if (Strikes(FaultKind::kDataServerPause))
-    threads_->PauseUntil(Now() + dice_.Between(0, 5 * kSecond));
+  if (!BeginRequest(request)) return site_->bucket.Serve(Receive(request), WallNow());
   const Duration latency = dice_.Between(1, 50) * kMillisecond;
   Sleep(latency);
   if (moving != nullptr) *moving += latency;
