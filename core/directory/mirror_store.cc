@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -33,7 +34,7 @@ absl::Status CreateFile(StoreDirectory* directory, const ObjectRequest& request,
     return directory->Error(error, "create", request.name);
   }
   // Also if it exists: an earlier attempt may have ended before its sync.
-  return directory->SyncFolderOf(request.name);
+  return directory->SyncName(request.name);
 }
 
 absl::Status ReadFile(const StoreDirectory& directory, const ObjectRequest& request,
@@ -90,16 +91,28 @@ absl::Status ListFiles(const StoreDirectory& directory, const std::string& folde
   return absl::OkStatus();
 }
 
-absl::Status DeleteFiles(StoreDirectory* directory, const std::vector<std::string>& names) {
+absl::Status SyncListed(StoreDirectory* directory,
+                        const std::vector<mirror::ListedObject>& listed) {
   std::set<std::string> folders;
+  for (const mirror::ListedObject& object : listed) {
+    if (folders.insert(FolderOf(object.name)).second)
+      JFS_RETURN_IF_ERROR(directory->SyncSeen(object.name));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status DeleteFiles(StoreDirectory* directory, const std::vector<std::string>& names) {
+  std::map<std::string, std::string> folders;  // with one of their names
   for (const std::string& name : names) {
     if (const int error = directory->env().Remove(name); error != 0 && error != ENOENT)
       return directory->Error(error, "delete", name);
-    // The first two levels stay. Only an empty folder can be removed.
-    if (std::ranges::count(name, '/') > 2) folders.insert(FolderOf(name));
+    folders.emplace(FolderOf(name), name);
   }
-  for (const std::string& folder : folders) {
-    if (directory->env().RemoveFolder(folder) == 0) directory->ForgetFolders();
+  for (const auto& [folder, name] : folders) {
+    // Only an empty folder can be removed.
+    if (!IsPermanent(folder)) directory->env().RemoveFolder(folder);
+    // No sweep returns to slots that it has passed.
+    JFS_RETURN_IF_ERROR(directory->SyncName(name));
   }
   // Only here, because a clone must not write, and a leader may run for years.
   RemoveLeftOvers(*directory);
@@ -112,10 +125,12 @@ absl::Status ExecuteIn(StoreDirectory* directory, const ObjectRequest& request,
     case ObjectRequest::Kind::kCreate:
       return CreateFile(directory, request, out);
     case ObjectRequest::Kind::kRead:
-      return ReadFile(*directory, request, out);
+      JFS_RETURN_IF_ERROR(ReadFile(*directory, request, out));
+      return directory->SyncSeen(request.name);
     case ObjectRequest::Kind::kList:
-      return ListFiles(*directory, request.name.substr(0, request.name.rfind('/') + 1), request,
-                       out);
+      JFS_RETURN_IF_ERROR(
+          ListFiles(*directory, request.name.substr(0, request.name.rfind('/') + 1), request, out));
+      return SyncListed(directory, out->listed);
     case ObjectRequest::Kind::kDelete:
       break;
   }

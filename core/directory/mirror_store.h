@@ -13,7 +13,8 @@
 
 namespace jfs::directory {
 
-// A mirror in a directory. An object is a file that gets its name after it is durable. Thread-safe.
+// A mirror in a directory. An object is a file that gets its name after it is durable. As in a
+// bucket, what a read or a list has found stays. Thread-safe.
 class MirrorStore {
  public:
   // Requests fail until the directory exists. From then on it stays open: see StoreDirectory.

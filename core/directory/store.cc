@@ -22,6 +22,7 @@ absl::Status Walk(StoreDirectory* directory, const std::string& folder, std::str
   if (const int error = directory->env().List(folder + ".", &entries)) {
     return directory->Error(error, "list", folder);
   }
+  bool synced = false;
   for (const Env::Entry& entry : entries) {
     const std::string name = folder + entry.name;
     // The prefix may end inside a name.
@@ -33,6 +34,7 @@ absl::Status Walk(StoreDirectory* directory, const std::string& folder, std::str
     if (info.is_folder) {
       JFS_RETURN_IF_ERROR(Walk(directory, name + "/", prefix, found));
     } else {
+      if (!std::exchange(synced, true)) JFS_RETURN_IF_ERROR(directory->SyncSeen(name));
       found(name, info.bytes);
     }
   }
@@ -77,7 +79,7 @@ absl::Status Store::TryPut(const std::string& name, std::string_view bytes) {
   } else if (error != 0) {
     return directory_->Error(error, "write", name);
   }
-  return directory_->SyncFolderOf(name);
+  return directory_->SyncName(name);
 }
 
 absl::Status Store::Read(const std::string& name, uint64_t offset, uint64_t length, char* to) {
@@ -101,7 +103,10 @@ absl::StatusOr<uint64_t> Store::SizeOf(const std::string& name) {
   return info.bytes;
 }
 
-absl::Status Store::Probe(const std::string& name) { return SizeOf(name).status(); }
+absl::Status Store::Probe(const std::string& name) {
+  CHECK(blocks::IsObjectName(name)) << name;
+  return directory_->Probe(name);
+}
 
 std::vector<absl::Status> Store::Delete(std::span<const std::string> names) {
   std::vector<absl::Status> statuses;
@@ -117,7 +122,7 @@ std::vector<absl::Status> Store::Delete(std::span<const std::string> names) {
   for (size_t i = 0; i < names.size(); ++i) {
     if (!statuses[i].ok()) continue;
     const auto [folder, is_new] = synced.try_emplace(FolderOf(names[i]));
-    if (is_new) folder->second = UnlessNotFound(directory_->SyncFolderOf(names[i]));
+    if (is_new) folder->second = directory_->SyncName(names[i]);
     statuses[i] = folder->second;
   }
   return statuses;

@@ -21,6 +21,9 @@ namespace jfs::directory {
 
 // Keeps objects as files in a directory, on a disk or on a share that several servers use. An
 // object is the file with its name. After a power cut it is complete or absent.
+//
+// What Probe and List have found is durable. Read and SizeOf save that sync, because their callers
+// have the name from one of those, or from its writer.
 class Store : public blocks::ObjectStore {
  public:
   // An upload writes a growing file in pieces of at least `piece_bytes`.

@@ -1,5 +1,6 @@
 #include "core/directory/store_directory.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "absl/strings/str_split.h"
@@ -22,6 +23,8 @@ std::string FolderOf(const std::string& name) {
   const size_t slash = name.rfind('/');
   return slash == std::string::npos ? "." : name.substr(0, slash);
 }
+
+bool IsPermanent(const std::string& folder) { return std::ranges::count(folder, '/') < 2; }
 
 absl::Status StoreDirectory::Open() {
   const MonitorLock lock(*monitor_);
@@ -50,18 +53,11 @@ absl::Status StoreDirectory::MakeFoldersOf(const std::string& name) {
   for (size_t slash = name.find('/'); slash != std::string::npos;
        slash = name.find('/', slash + 1)) {
     const std::string folder = name.substr(0, slash);
-    {
-      const MonitorLock lock(*monitor_);
-      if (durable_folders_.contains(folder)) continue;
-    }
+    if (IsDurableFolder(folder)) continue;
     if (const int error = env_->MakeFolder(folder); error != 0 && error != EEXIST) {
+      if (error == ENOENT) ForgetFolders();
       return Error(error, "create", folder);
     }
-    // Also if the folder was there: another thread or server may have created it just now, and not
-    // have synced it yet. A power cut could then remove it with our object in it.
-    JFS_RETURN_IF_ERROR(SyncFolderOf(folder));
-    const MonitorLock lock(*monitor_);
-    durable_folders_.insert(folder);
   }
   return absl::OkStatus();
 }
@@ -86,9 +82,39 @@ absl::StatusOr<FileInfo> StoreDirectory::StatFile(const std::string& name) const
   return info;
 }
 
-absl::Status StoreDirectory::SyncFolderOf(const std::string& name) const {
-  const std::string folder = FolderOf(name);
-  if (const int error = env_->SyncFolder(folder)) return Error(error, "sync", folder);
+bool StoreDirectory::IsDurableFolder(const std::string& folder) const {
+  const MonitorLock lock(*monitor_);
+  return folder == "." || durable_folders_.contains(folder);
+}
+
+// Another process may have created or removed any of the folders just now, without a sync so far.
+absl::Status StoreDirectory::SyncUpwards(const std::string& name, bool reads) {
+  std::set<std::string> permanent;
+  std::string folder = name;
+  do {
+    folder = FolderOf(folder);
+    const int error = env_->SyncFolder(folder);
+    if (reads && (error == EROFS || error == EINVAL)) return absl::OkStatus();
+    if (error != 0)
+      JFS_RETURN_IF_ERROR(error == ENOENT ? CheckExists() : Error(error, "sync", folder));
+    if (error == 0 && IsPermanent(folder)) permanent.insert(folder);
+  } while (!IsDurableFolder(folder));
+  const MonitorLock lock(*monitor_);
+  durable_folders_.merge(permanent);
+  return absl::OkStatus();
+}
+
+absl::Status StoreDirectory::Probe(const std::string& name) {
+  JFS_ASSIGN_OR_RETURN(const FileInfo info, StatFile(name));
+  {
+    // On a busy disk, a sync can take longer than a health check may.
+    const MonitorLock lock(*monitor_);
+    const FileInfo& known = probed_[name];
+    if (known.IsSameAs(info) && known.modified == info.modified) return absl::OkStatus();
+  }
+  JFS_RETURN_IF_ERROR(SyncSeen(name));
+  const MonitorLock lock(*monitor_);
+  probed_[name] = info;
   return absl::OkStatus();
 }
 
@@ -99,8 +125,8 @@ absl::Status StoreDirectory::CheckExisting(const std::string& name, uint64_t byt
   FileInfo info;
   if (const int error = file->Stat(&info)) return Error(error, "look at", name);
   if (!info.is_folder && info.bytes == bytes) {
-    // Usually an earlier attempt stored it. But the size is no proof: a link gets its name before
-    // its bytes are durable.
+    // Usually an earlier attempt stored it. But the size is no proof: earlier releases gave a link
+    // its name before its bytes were durable.
     if (const int error = file->Sync()) return Error(error, "sync", name);
     uint32_t found = 0;
     if (const int error = file->Checksum(bytes, &found)) return Error(error, "read", name);

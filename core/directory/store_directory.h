@@ -2,6 +2,7 @@
 #define CORE_DIRECTORY_STORE_DIRECTORY_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -18,6 +19,8 @@ namespace jfs::directory {
 
 // Returns the folder of `name`, or "." for the store's own directory.
 std::string FolderOf(const std::string& name);
+// Returns whether `folder` is on the first two levels. No store removes those.
+bool IsPermanent(const std::string& folder);
 
 // The directory of a block store or a mirror, with the folders below it. Any thread may call any
 // function.
@@ -41,8 +44,7 @@ class StoreDirectory {
   // The same, but another spelling of path() counts, too.
   bool IsAt(const std::string& path) const;
 
-  // Creates the folders that `name` lies in, and makes them durable. Remembers them, so that this
-  // costs nothing the next time.
+  // Creates the folders that `name` lies in. SyncName makes them durable.
   absl::Status MakeFoldersOf(const std::string& name);
   // Forgets which folders exist. Call it if one was missing: somebody may have removed it.
   void ForgetFolders();
@@ -51,8 +53,14 @@ class StoreDirectory {
   absl::Status CheckExists() const;
   // A folder is NotFound.
   absl::StatusOr<FileInfo> StatFile(const std::string& name) const;
-  // Makes `name` durable in its folder.
-  absl::Status SyncFolderOf(const std::string& name) const;
+  // Makes the presence or absence of `name` and its siblings durable, with the folders above them.
+  absl::Status SyncName(const std::string& name) { return SyncUpwards(name, /*reads=*/false); }
+  // The same before a reader reports `name`, whose writer may not have got that far. Works in a
+  // read-only file system, too.
+  absl::Status SyncSeen(const std::string& name) { return SyncUpwards(name, /*reads=*/true); }
+  // Returns OK if the file exists durably. For a few names that are asked for again and again: it
+  // remembers each.
+  absl::Status Probe(const std::string& name);
   // For a name that turned out to be taken: returns OK if its file has this size and CRC-32C, and
   // makes the bytes durable. Returns AlreadyExists for another file.
   absl::Status CheckExisting(const std::string& name, uint64_t bytes, uint32_t crc32c) const;
@@ -62,11 +70,15 @@ class StoreDirectory {
   absl::Status Error(int error_number, const std::string& what, const std::string& name) const;
 
  private:
+  bool IsDurableFolder(const std::string& folder) const;
+  absl::Status SyncUpwards(const std::string& name, bool reads);
+
   const std::unique_ptr<Env> env_;
   const std::string path_, store_;
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   bool open_ = false;
-  std::set<std::string> durable_folders_;
+  std::set<std::string> durable_folders_;  // only permanent ones
+  std::map<std::string, FileInfo> probed_;
 };
 
 }  // namespace jfs::directory

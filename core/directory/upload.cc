@@ -55,7 +55,6 @@ absl::Status FileUpload::Complete(uint64_t bytes, uint32_t crc32c) {
     directory_->ForgetFolders();
     stored = Store(bytes, crc32c);
   }
-  if (absl::IsDataLoss(stored)) RemoveLink();
   return stored;
 }
 
@@ -73,7 +72,7 @@ absl::Status FileUpload::Store(uint64_t bytes, uint32_t crc32c) {
     temporary_.reset();
   }
   if (error == EEXIST) JFS_RETURN_IF_ERROR(directory_->CheckExisting(name_, bytes, crc32c));
-  return directory_->SyncFolderOf(name_);
+  return directory_->SyncName(name_);
 }
 
 absl::StatusOr<int> FileUpload::StoreAsLink(uint64_t bytes, uint32_t crc32c) {
@@ -81,12 +80,9 @@ absl::StatusOr<int> FileUpload::StoreAsLink(uint64_t bytes, uint32_t crc32c) {
   uint32_t found = 0;
   JFS_RETURN_IF_ERROR(CheckLocalError(local_->Checksum(bytes, &found)));
   JFS_RETURN_IF_ERROR(CheckChecksum(found, crc32c));
-  // The name comes after the check, so that a crash leaves no corrupt object. It comes before the
-  // bytes are durable, so that the journal of the file system usually needs one commit for both.
-  // Until the caller hears that the object is there, nobody reads it.
-  const int error = directory_->env().LinkLocal(file_, name_);
+  // The name comes last. After a recovery, objects that were never acknowledged are read, too.
   JFS_RETURN_IF_ERROR(CheckLocalError(local_->Sync()));
-  return error;
+  return directory_->env().LinkLocal(file_, name_);
 }
 
 absl::StatusOr<int> FileUpload::StoreAsCopy(uint64_t bytes, uint32_t crc32c) {
@@ -101,13 +97,6 @@ bool FileUpload::MayLink(uint64_t bytes) const {
   FileInfo info;
   // The object must not have the bytes that follow.
   return same_file_system_ && local_->Stat(&info) == 0 && info.bytes == bytes;
-}
-
-void FileUpload::RemoveLink() const {
-  FileInfo local, object;
-  const bool linked = local_ != nullptr && local_->Stat(&local) == 0 &&
-                      directory_->env().Stat(name_, &object) == 0 && local.IsSameAs(object);
-  if (linked) directory_->env().Remove(name_);
 }
 
 absl::Status FileUpload::CopyUntil(uint64_t end) {

@@ -33,8 +33,6 @@ class FileUpload : public blocks::ObjectStore::Upload {
   absl::StatusOr<int> StoreAsLink(uint64_t bytes, uint32_t crc32c);
   absl::StatusOr<int> StoreAsCopy(uint64_t bytes, uint32_t crc32c);
   bool MayLink(uint64_t bytes) const;
-  // Removes the object if it is the local file, whose bytes are lost.
-  void RemoveLink() const;
   // Removes the copy, which may lack bytes after this error, and returns the error.
   absl::Status DropCopy(int error_number, const char* what);
   absl::Status CopyUntil(uint64_t end);

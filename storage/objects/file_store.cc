@@ -24,9 +24,7 @@ absl::StatusOr<std::unique_ptr<FileStore>> FileStore::Create(const std::string& 
 
 absl::Status FileStore::Probe(const std::string& name) {
   CHECK(blocks::IsObjectName(name)) << name;
-  const auto probe = [directory = store_directory(), name] {
-    return directory->StatFile(name).status();
-  };
+  const auto probe = [directory = store_directory(), name] { return directory->Probe(name); };
   return probes_.Run(kProbeTimeout, probe)
       .value_or(absl::DeadlineExceededError(Concat("cannot look at ", name,
                                                    " in time: the disk or share of ",
