@@ -30,7 +30,8 @@ class DirectoryEnv::Handle final : public directory::File {
       : env_(env),
         name_(std::move(name)),
         file_(std::move(file)),
-        power_cuts_(env->files_->power_cuts()) {}
+        power_cuts_(env->files_->power_cuts()),
+        failed_syncs_(file_.inode == nullptr ? 0 : file_.inode->failed_syncs) {}
 
   int Stat(directory::FileInfo* info) override {
     *info = file_.inode == nullptr ? directory::FileInfo{.bytes = file_.bytes->size()}
@@ -67,9 +68,11 @@ class DirectoryEnv::Handle final : public directory::File {
     const int error = Begin("sync");
     std::string& durable = file_.inode->durable;
     if (error == 0) durable.append(*file_.bytes, durable.size());
-    // As in Linux, a failed sync drops the dirty pages.
+    // As in Linux, a failed sync drops the dirty pages, and each open file reports that once.
     durable.resize(file_.bytes->size());
-    return error;
+    if (error != 0) ++file_.inode->failed_syncs;
+    const uint64_t known = std::exchange(failed_syncs_, file_.inode->failed_syncs);
+    return known == failed_syncs_ ? 0 : EIO;
   }
 
  private:
@@ -83,6 +86,7 @@ class DirectoryEnv::Handle final : public directory::File {
   const std::string name_;
   const OpenFile file_;
   const uint64_t power_cuts_;  // before it was opened
+  uint64_t failed_syncs_;      // that it need not report
 };
 
 void DirectoryEnv::Wait() {

@@ -41,6 +41,7 @@ class FileSystem {
     bool is_folder = false;
     WallMillis modified;
     std::string bytes, durable;
+    uint64_t failed_syncs = 0;
     std::map<std::string, InodePtr> entries;
     // What else a name can mean after a power cut. Null: nothing.
     std::map<std::string, std::vector<InodePtr>> earlier;
