@@ -123,6 +123,12 @@ void StagingDisk::WriteBack(Inode* inode, uint64_t sector) {
   if (begin < end) inode->durable.replace(begin, end - begin, inode->bytes, begin, end - begin);
 }
 
+absl::Status StagingDisk::CheckFolderOf(const std::string& name) const {
+  const size_t slash = name.find('/');
+  const bool exists = slash == std::string::npos || folders_.contains(name.substr(0, slash));
+  return exists ? absl::OkStatus() : absl::NotFoundError(name);
+}
+
 void StagingDisk::Name(const std::string& name, std::shared_ptr<Inode> inode) {
   if (!IsCached(name)) std::from_chars(name.data(), name.data() + name.size(), inode->block, 16);
   names_[name] = std::move(inode);
@@ -133,6 +139,7 @@ void StagingDisk::Name(const std::string& name, std::shared_ptr<Inode> inode) {
 absl::StatusOr<std::unique_ptr<blocks::File>> StagingDisk::Open(const std::string& name,
                                                                 Mode mode) {
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
+  JFS_RETURN_IF_ERROR(CheckFolderOf(name));
   const bool exists = names_.contains(name);
   if (exists && mode == Mode::kNew) return absl::AlreadyExistsError(name);
   if (!exists && mode == Mode::kExisting) return absl::NotFoundError(name);
@@ -144,6 +151,7 @@ absl::StatusOr<std::vector<std::string>> StagingDisk::List(const std::string& fo
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   const std::string prefix = folder.empty() ? "" : folder + "/";
   std::vector<std::string> names;
+  if (folder.empty()) names.assign(folders_.begin(), folders_.end());
   for (const auto& [name, inode] : names_) {
     if (name.starts_with(prefix) && name.find('/', prefix.size()) == std::string::npos) {
       names.push_back(name.substr(prefix.size()));
@@ -156,16 +164,18 @@ absl::Status StagingDisk::Rename(const std::string& from, const std::string& to,
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   if (!names_.contains(from)) return absl::NotFoundError(from);
   if (mode == Mode::kNew && names_.contains(to)) return absl::AlreadyExistsError(to);
+  JFS_RETURN_IF_ERROR(CheckFolderOf(to));
   Name(to, std::move(names_.extract(from).mapped()));
   return absl::OkStatus();
 }
 
 absl::Status StagingDisk::Link(const std::string& path, const std::string& name) {
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
-  const auto file =
-      path.starts_with(path_ + "/") ? names_.find(path.substr(path_.size() + 1)) : names_.end();
-  if (file == names_.end() || names_.contains(name))
-    return absl::UnavailableError("cannot link " + path);
+  if (!path.starts_with(path_ + "/")) return absl::InternalError(path + " is on another disk");
+  const auto file = names_.find(path.substr(path_.size() + 1));
+  if (file == names_.end()) return absl::NotFoundError(path);
+  if (names_.contains(name)) return absl::AlreadyExistsError(name);
+  JFS_RETURN_IF_ERROR(CheckFolderOf(name));
   Name(name, file->second);
   return absl::OkStatus();
 }
@@ -173,6 +183,11 @@ absl::Status StagingDisk::Link(const std::string& path, const std::string& name)
 absl::Status StagingDisk::Remove(const std::string& name) {
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   if (names_.erase(name) > 0) versions_.push_back(names_);
+  return absl::OkStatus();
+}
+
+absl::Status StagingDisk::MakeFolder(const std::string& folder) {
+  folders_.insert(folder);
   return absl::OkStatus();
 }
 
@@ -212,6 +227,7 @@ void StagingDisk::CutPower() {
 }
 
 void StagingDisk::Empty() {
+  folders_.clear();
   names_.clear();
   versions_ = {names_};
 }

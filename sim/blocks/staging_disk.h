@@ -36,7 +36,7 @@ class StagingDisk final : public blocks::Disk {
   absl::Status Rename(const std::string& from, const std::string& to, Mode mode) override;
   absl::Status Link(const std::string& path, const std::string& name) override;
   absl::Status Remove(const std::string& name) override;
-  absl::Status MakeFolder(const std::string&) override { return absl::OkStatus(); }
+  absl::Status MakeFolder(const std::string& folder) override;
   absl::Status SyncNames(const std::string& folder) override;
   absl::StatusOr<Space> GetSpace() override;
 
@@ -68,6 +68,7 @@ class StagingDisk final : public blocks::Disk {
   absl::Status Work(Ratio failure, ns::BlockId lost);
   // The same for a request that takes no time.
   absl::Status DrawError(Ratio failure, ns::BlockId lost = 0);
+  absl::Status CheckFolderOf(const std::string& name) const;
   void Name(const std::string& name, std::shared_ptr<Inode> inode);
   void FlipBit(Inode* inode);
   static void WriteBack(Inode* inode, uint64_t sector);
@@ -78,6 +79,7 @@ class StagingDisk final : public blocks::Disk {
   const std::function<void(ns::BlockId)> on_fault_;
   const std::function<void()> before_call_;
   const std::string path_;
+  std::set<std::string> folders_;
   Names names_;
   std::vector<Names> versions_;  // of the names, from the durable one on
   std::map<int, std::weak_ptr<Inode>> descriptors_;

@@ -26,6 +26,7 @@ class StoreClient::FileUpload final : public Upload {
   absl::Status Advance(uint64_t) override { return Waited(client_->Reach()); }
   absl::Status Complete(uint64_t bytes, uint32_t crc32c) override {
     const std::string object = client_->disk_->BytesOf(descriptor_)->substr(0, bytes);
+    if (object.size() < bytes) return absl::DataLossError("the file is too short");
     if (Crc32c(object) != crc32c) return absl::DataLossError("the file has another checksum");
     return Waited(client_->Put(name_, object));
   }

@@ -37,6 +37,10 @@ log::DiskCompletion CarryOut(const log::DiskRequest& request,
   std::visit(Overload{
                  [&](const log::CreateFile& a) { files[a.file] = std::string(a.bytes, '\0'); },
                  [&](const log::WriteFile& a) {
+                   if (!files.contains(a.file)) {
+                     done.error = log::DiskError::kNotFound;
+                     return;
+                   }
                    std::string& bytes = files[a.file];
                    if (bytes.size() < a.offset + a.data.size()) {
                      bytes.resize(a.offset + a.data.size(), '\0');

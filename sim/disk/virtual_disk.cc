@@ -133,7 +133,7 @@ log::DiskCompletion VirtualDisk::CarryOut(UnderWay& request) {
                  CHECK_EQ(write.offset % options_.block_bytes, 0u) << "unaligned write";
                  CHECK_EQ(write.data.size() % options_.block_bytes, 0u) << "unaligned write";
                  if (!files_.contains(write.file)) {
-                   completion.error = log::DiskError::kIo;
+                   completion.error = log::DiskError::kNotFound;
                    completion.error_text = absl::StrCat("no file ", write.file);
                    return;
                  }

@@ -66,7 +66,8 @@ ObjectOutcome MirrorBucket::Look(const ObjectRequest& request) const {
   // Pages are short.
   const uint64_t limit =
       std::min<uint64_t>(request.limit, request.name == mirror::kProbeFolder ? 1000 : 5);
-  for (auto at = objects_.upper_bound(std::max(request.after, request.name));
+  for (auto at = request.after < request.name ? objects_.lower_bound(request.name)
+                                              : objects_.upper_bound(request.after);
        at != objects_.end() && at->first.starts_with(request.name) && !out.more; ++at) {
     out.more = out.listed.size() == limit;
     if (!out.more) out.listed.push_back({at->first, at->second.body.size(), at->second.modified});
