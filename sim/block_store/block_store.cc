@@ -1,5 +1,6 @@
 #include "sim/block_store/block_store.h"
 
+#include <algorithm>
 #include <functional>
 #include <utility>
 
@@ -18,7 +19,8 @@ BlockStore::BlockStore(World* world, Probes* probes, BlockStoreOptions options)
   const Ratio rate = {1, 5 * options.lost.denominator};
   if (options.kind == BlockStoreOptions::Kind::kBucket) {
     bucket_ = std::make_unique<BucketSite>(
-        BucketSite{world, rate, Bucket(kPartBytes / 8 * 5), [this] { RecordBucket(); }, has_room});
+        BucketSite{world, rate, Bucket(kPartBytes / 8 * 5), [this] { RecordBucket(); }, has_room,
+                   std::min<uint64_t>(options.latency_high / kMillisecond, 50)});
   } else if (options.kind == BlockStoreOptions::Kind::kDirectory) {
     files_ = std::make_unique<FileSystem>(
         world, DecisionKey::Of(5001),

@@ -98,7 +98,7 @@ absl::StatusOr<s3::Credentials> BucketEnv::GetCredentials() {
 absl::StatusOr<s3::HttpAnswer> BucketEnv::Exchange(const s3::OutgoingRequest& request,
                                                    const s3::Deadline& deadline, Duration* moving) {
   if (!BeginRequest(request)) return site_->bucket.Serve(Receive(request), WallNow());
-  const Duration latency = dice_.Between(1, 50) * kMillisecond;
+  const Duration latency = dice_.Between(1, site_->most_latency_millis) * kMillisecond;
   Sleep(latency);
   if (moving != nullptr) *moving += latency;
   s3::Request received = Receive(request);

@@ -21,6 +21,7 @@ struct BucketSite {
   Bucket bucket;
   std::function<void()> check;  // is called before and after each request that can change objects
   std::function<bool(uint64_t bytes)> has_room = [](uint64_t) { return true; };
+  uint64_t most_latency_millis = 50;  // in each direction
   Micros away_until = {};
 };
 
