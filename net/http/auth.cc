@@ -22,22 +22,22 @@ gnutls_datum_t LendPem(const std::string& text) {
 
 }  // namespace
 
-absl::Status CheckCertificates(const HttpAuth& auth) {
+absl::StatusOr<TlsCredentials> ParseCertificates(const HttpAuth& auth) {
   gnutls_certificate_credentials_t all = nullptr;
   CHECK_EQ(gnutls_certificate_allocate_credentials(&all), 0);
+  TlsCredentials credentials(all, gnutls_certificate_free_credentials);
   const gnutls_datum_t certificate = LendPem(auth.certificate), key = LendPem(auth.key),
                        authorities = LendPem(auth.client_authorities);
   const int own = gnutls_certificate_set_x509_key_mem(all, &certificate, &key, GNUTLS_X509_FMT_PEM);
   const bool trusts =
       auth.client_authorities.empty() ||
       gnutls_certificate_set_x509_trust_mem(all, &authorities, GNUTLS_X509_FMT_PEM) > 0;
-  gnutls_certificate_free_credentials(all);
   if (own < 0) {
     return absl::InvalidArgumentError(
         Concat("the certificate and its key cannot be used: ", gnutls_strerror(own)));
   }
   if (!trusts) return absl::InvalidArgumentError("the file of authorities has no certificate");
-  return absl::OkStatus();
+  return credentials;
 }
 
 std::string Negotiate(const HttpAuth& auth, HttpRequest* request) {

@@ -43,7 +43,8 @@ Micros Now() {
 struct Visitor {
   MHD_Connection* connection = nullptr;
   int fd = -1;
-  std::string host;  // numeric
+  std::string host;            // numeric
+  TlsCredentials credentials;  // if they were renewed
   Micros accepted;
   Micros deadline;
   std::string target;  // of its request, as it was sent
@@ -372,6 +373,11 @@ class StatusServer::Impl {
     visitor->connection = connection;
     visitor->fd = fd->connect_fd;
     visitor->host = HostOf(*peer->client_addr);
+    if (options_.auth.renewed) visitor->credentials = options_.auth.renewed();
+    if (visitor->credentials != nullptr) {
+      gnutls_credentials_set(FindTlsSession(connection), GNUTLS_CRD_CERTIFICATE,
+                             visitor->credentials.get());
+    }
     visitor->accepted = Now();
     visitor->deadline = visitor->accepted + options_.deadline;
     Visitor* const key = visitor.get();

@@ -1,5 +1,6 @@
 #include "server/daemon/http_settings.h"
 
+#include <array>
 #include <memory>
 #include <utility>
 
@@ -12,6 +13,41 @@
 
 namespace jfs::daemon {
 namespace {
+
+// Serves as HttpAuth::renewed. It reads the files at most once a second.
+class CertificateWatch {
+ public:
+  // Of the certificate, its key and the authorities. The last path may be empty.
+  using Texts = std::array<std::string, 3>;
+
+  CertificateWatch(Texts paths, Texts contents)
+      : paths_(std::move(paths)), contents_(std::move(contents)) {}
+
+  net::TlsCredentials operator()() {
+    if (net::EventLoop::Now() < due_) return renewed_;
+    due_ = net::EventLoop::Now() + kSecond;
+    Texts read;
+    for (size_t i = 0; i < read.size(); ++i) {
+      if (!paths_[i].empty()) read[i] = ReadConfigFile(paths_[i]).value_or("");
+    }
+    if (std::exchange(contents_, read) == read) return renewed_;
+    auto parsed = net::ParseCertificates({read[0], read[1], read[2]});
+    if (!paths_[2].empty() && read[2].empty())
+      parsed = absl::NotFoundError(paths_[2] + " is empty or unreadable");
+    if (parsed.ok()) {
+      spdlog::info(Concat("the HTTP port has reloaded ", paths_[0]));
+      renewed_ = *std::move(parsed);
+    } else {
+      spdlog::warn(Concat("the HTTP port keeps its certificate: ", MessageOf(parsed.status())));
+    }
+    return renewed_;
+  }
+
+ private:
+  Texts paths_, contents_;
+  Micros due_;
+  net::TlsCredentials renewed_;
+};
 
 absl::Status LoadCertificates(const ConfigReader& reader, std::string_view prefix,
                               net::HttpAuth* out) {
@@ -31,7 +67,10 @@ absl::Status LoadCertificates(const ConfigReader& reader, std::string_view prefi
     if (content->empty()) return reader.Error(name, "the file is empty");
     *text = *std::move(content);
   }
-  const absl::Status usable = net::CheckCertificates(*out);
+  out->renewed =
+      CertificateWatch({reader.Text(certificate), reader.Text(key), reader.Text(clients)},
+                       {out->certificate, out->key, out->client_authorities});
+  const absl::Status usable = net::ParseCertificates(*out).status();
   return usable.ok() ? usable : reader.Error(certificate, MessageOf(usable));
 }
 

@@ -6,8 +6,10 @@ reaches its mirror through TLS. Needs tools/setup.sh --checks --shell.
   --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
 """
 
+import re
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 from harness import HADOOP, random_file, run, spawn, wait_for
@@ -102,6 +104,23 @@ def test_secure_web(check, work, certificates, kdc, cluster):
             check.reads("HTTPS, WebHDFS at the data server", curl("--write-out", "", location), file)
         finally:
             server.kill()
+
+
+def test_renewed_certificates(check, work, certificates, cluster):
+    files = {"certificate-file": "untrusted.pem", "key-file": "untrusted.key", "client-ca-file": "theirs.pem"}
+    cluster.start(masters=1, groups=None)
+    cluster("change", *(f"namespace.http.{key}={work / name}" for key, name in files.items()))
+    cluster("restart")
+    port = re.findall(r"namespace.http.port=(\d+)", Path(cluster.conf).read_text())[-1]
+    scrape = lambda: run("curl", "--fail", "--noproxy", "*", "--cacert", "ours.pem", "--cert", "monitor.pem", "--key", "monitor.key",
+                         f"https://localhost:{port}/metrics", cwd=work)
+    check.prints("the old certificate", "SSL certificate problem", scrape())
+    for old, new in zip(files.values(), ["server.pem", "server.key", "ours.pem"]):
+        (work / old).write_text((work / new).read_text())
+    check.that("new files take effect without a restart", wait_for("the new certificate", lambda: scrape().ok))
+    (work / "untrusted.key").write_text("no key")
+    log = cluster.directory / "log/master-1.log"
+    check.that("unusable ones do not", wait_for("a warning", lambda: scrape().must() and "keeps its certificate" in log.read_text()))
 
 
 def test_mirror_over_tls(check, work, certificates, cluster):
