@@ -197,10 +197,11 @@ TEST_F(RestartTest, HealthShowsAStoreThatIsAway) {
           .parent_path()
           .parent_path();
   const std::string away = server_.store_path() + "-away";
-  std::filesystem::rename(volume, away);
+  // Not the whole folder, which a write that is under way would create again.
+  std::filesystem::rename(volume / "volume", away);
   EXPECT_TRUE(HealthSays(" 503 "));
   EXPECT_TRUE(HealthSays(server_.store_path()));
-  std::filesystem::rename(away, volume);
+  std::filesystem::rename(away, volume / "volume");
   EXPECT_TRUE(HealthSays(" 200 "));
 }
 
