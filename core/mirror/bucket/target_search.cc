@@ -83,6 +83,13 @@ absl::Status TargetSearch::CheckClocks(const Fence& next, WallMillis stored) con
 
 absl::StatusOr<std::optional<CopyEnd>> TargetSearch::Take(const ObjectOutcome& outcome) {
   if (outcome.kind == ObjectOutcome::Kind::kFailed) return absl::UnavailableError(outcome.problem);
+  const SlotInfo& newest = newest_.slot;
+  if (target_.time.has_value() && newest.written != WallMillis() &&
+      newest.written + kPlausibleGapMillis < *target_.time && *target_.time < newest.changed) {
+    return absl::OutOfRangeError(
+        "the mirror cannot locate that time, because a clock has gone back past it. Give --at a "
+        "position");
+  }
   if (reads_run_) return CutNextRun(outcome);
   JFS_RETURN_IF_ERROR(Narrow(HeaderOfSlot(probe_, newest_.slot.mirror, outcome), outcome.modified));
   if (skipped_.has_value() || low_->revision + 1 < high_) return std::nullopt;
