@@ -301,7 +301,8 @@ std::vector<Command> JfsCommands() {
        &DefineConfirmed<ClaimStore>},
       {"releaseHolds",
        "Ends all holds on deleted data, to free space in the block store. Superusers only.\n"
-       "Existing backups lose the data of deleted files. Asks for confirmation.",
+       "Existing backups lose the data of deleted files, and inherited settings give way to\n"
+       "the configuration files. Asks for confirmation.",
        &DefineConfirmed<ReleaseHolds>},
       {"moveVolume",
        "Records that the block store has moved to another bucket or directory. Superusers only.\n"

@@ -192,9 +192,8 @@ std::string WhyNotReady(const ReportFacts& facts) {
     return "the masters are in safe mode and refuse changes. hdfs dfsadmin -safemode leave ends it";
   }
   if (FieldOfLeader(facts, "mirror_blocks_writes") == "1") {
-    return "writes wait for a mirror that does not advance. Run jindo jfs -metaBackfill, or "
-           "restart "
-           "without namespace.mirror.wait";
+    return "writes wait for a mirror that does not advance. See jindo jfs -metaStatus -explain, or "
+           "restart without namespace.mirror.wait";
   }
   if (FieldOfLeader(facts, "disk_low") == "1") {
     return "the leader refuses changes, because its disk is nearly full";

@@ -1,15 +1,17 @@
 #ifndef CORE_BLOCKS_AUTHORITY_H_
 #define CORE_BLOCKS_AUTHORITY_H_
 
+#include <compare>
 #include <cstdint>
+#include <span>
 
 #include "core/base/planted_bug.h"
 #include "core/blocks/open_block.h"
 #include "core/blocks/ownership.h"
 #include "core/ns/reply.h"
 
-// What a data server may destroy on the word of the masters. Garbage collection, the orphan search,
-// block recovery and the cleanup of replicas all ask here
+// What may be destroyed on the word of a state. Garbage collection, the orphan search, block
+// recovery, the cleanup of replicas and the retention of the mirror all ask here
 // (docs/internals/decisions/0029-authority.md).
 namespace jfs::blocks {
 
@@ -36,6 +38,16 @@ struct Source {
   bool IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const;
 };
 
+// A state as a witness remembers it.
+struct Sighting {
+  ns::Position position;
+  uint64_t last_stamp = 0;  // 0: unknown
+  friend auto operator<=>(const Sighting&, const Sighting&) = default;
+};
+// Returns whether the state `now`, which has these gaps, may be `seen` or have come from it. If it
+// was read later and does not, the masters' disks were rolled back.
+bool DescendsFrom(const Sighting& seen, const Sighting& now, std::span<const ns::StampGap> gaps);
+
 // What becomes of a replica that no writer uses.
 struct Disposal {
   enum class Action : uint8_t {
@@ -61,6 +73,8 @@ class Authority {
   // Returns the role by which objects are deleted: kUnknown unless the answer can be believed.
   StoreRole role() const { return believed_ ? role_ : StoreRole::kUnknown; }
 
+  // For the earlier moments in a mirror whose fence the source has.
+  bool MayExpireHistory() const { return believed_; }
   // For an object that the source lists as garbage.
   bool MayDeleteGarbage(uint64_t stamp) const;
   // For an object that the source does not know. Own stamps from `before_stamp` on are too new.

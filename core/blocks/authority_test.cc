@@ -22,6 +22,27 @@ class AuthorityTest : public ::testing::Test {
   Source source_{ns::Position::Of(2, 9), {.branch = kSkip, .last_stamp = kOwn, .finalized = true}};
 };
 
+TEST(DescendsFromTest, TellsHistoriesApartThatHavePassedTheSamePosition) {
+  const auto at = [](uint64_t sequence) { return ns::Position::Of(1, sequence); };
+  const ns::StampGap gaps[] = {{at(10), 100, 5'000}, {at(20), 5'100, 9'000}};
+  const auto knows = [&](uint64_t sequence, uint64_t stamp) {
+    return DescendsFrom({at(sequence), stamp}, {at(30), 9'100}, gaps);
+  };
+  EXPECT_TRUE(knows(10, 90) && knows(10, 5'000) && knows(15, 5'100) && knows(20, 9'050));
+  EXPECT_TRUE(knows(30, 9'100) && knows(25, 0));
+  EXPECT_FALSE(knows(11, 100)) << "the leader of the snapshot went on";
+  EXPECT_FALSE(knows(15, 7'000) || knows(25, 7'000) || knows(25, 20'000)) << "another one did";
+  EXPECT_FALSE(knows(31, 9'100));
+}
+
+TEST_F(AuthorityTest, HistoryExpiresOnlyInALiveState) {
+  using enum ns::Standing::Mode;
+  for (const auto mode : {kLive, kSafeMode, kSuperseded, kPast}) {
+    source_.standing.mode = mode;
+    EXPECT_EQ(As(StoreRole::kUnknown).MayExpireHistory(), mode == kLive);
+  }
+}
+
 TEST_F(AuthorityTest, AGuestDeletesOnlyItsOwnObjects) {
   for (const uint64_t stamp : {kOwn, kOlder, kOwn - kSkip, kOwn + kSkip}) {
     EXPECT_TRUE(As(StoreRole::kOwner).MayDeleteGarbage(stamp));

@@ -44,6 +44,7 @@ void BlockManager::SetVolumes(const std::vector<ns::VolumeInfo>& volumes) {
 
 void BlockManager::FollowStanding(const ns::Namespace& state) {
   standing_ = state.standing();
+  agreed_gone_ = state.setting(ns::kGoneSetting) * kMillisecond;
   const ns::MirrorRecord mirror = state.mirror().record;
   if (mirror.state != ns::MirrorState::kOn || mirror.whole) {
     mirrored_stamp_ = UINT64_MAX;
@@ -168,7 +169,7 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
     std::optional<RecoveryTask> task = TaskFor(poll.server, state, recovery, now);
     // It may search the store and copy an object, which not all servers need do.
     const bool spare = task.has_value() && task->forced && tasks.maintained.empty() &&
-                       state.writers.find(poll.server) == std::string::npos;
+                       std::ranges::count(ns::ServersIn(state.writers), poll.server) == 0;
     if (task.has_value() && !spare) tasks.recoveries.push_back(*std::move(task));
   }
   while (!tasks.maintained.empty() && !suspects_.empty() &&
@@ -204,8 +205,10 @@ std::optional<RecoveryTask> BlockManager::TaskFor(const std::string& server,
   const auto place =
       static_cast<size_t>(std::find(writers.begin(), writers.end(), server) - writers.begin());
   const bool writes = place < writers.size();
+  RecoveryTimeouts timeouts = options_.recovery;
+  timeouts.gone = std::max(timeouts.gone, agreed_gone_);
   const std::optional<RecoveryDecision> decision =
-      DecideRecovery(pipeline, state.stored_bytes(), options_.recovery, options_.bugs);
+      DecideRecovery(pipeline, state.stored_bytes(), timeouts, options_.bugs);
   if (decision.has_value() && decision->store == place) {
     return RecoveryTask{state, RecoveryTask::Action::kStore, pipeline[place].report->bytes,
                         decision->forced};

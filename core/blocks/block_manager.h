@@ -137,6 +137,7 @@ class BlockManager {
   std::vector<uint32_t> MaintainedBy(const std::string& server) const;
 
   Options options_;
+  Duration agreed_gone_ = 0;  // ns::kGoneSetting
   DataServerRegistry servers_;
   CacheMap caches_;
   uint64_t cluster_ = 0;

@@ -74,11 +74,29 @@ absl::Status BlockReceiver::AwaitPacket(Packet* packet) {
   return absl::AbortedError("this data server ends");
 }
 
+absl::Status BlockReceiver::CheckStillOpen() {
+  const Source source = context_.masters->last_source();
+  if (source.standing.mode == ns::Standing::Mode::kSuperseded) {
+    return absl::FailedPreconditionError("another cluster has taken over from this one");
+  }
+  if (source.standing.mode == ns::Standing::Mode::kPast || source.Owns(block_.generation_stamp) ||
+      confirmed_by_ == source.cluster()) {
+    return absl::OkStatus();
+  }
+  JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
+                       context_.masters->FindBlock(block_.file_id, block_.id));
+  if (!known.open || known.block.generation_stamp != block_.generation_stamp) {
+    return absl::FailedPreconditionError(
+        "the cluster was recovered or restored to a state that does not know this writer");
+  }
+  confirmed_by_ = source.cluster();
+  return absl::OkStatus();
+}
+
 absl::Status BlockReceiver::AddToReplica(Packet packet) {
   const PlantedBugs bugs = context_.options.bugs;
-  if (context_.masters->last_source().standing.mode == ns::Standing::Mode::kSuperseded) {
-    return Fail(packet.sequence, AckStatus::kError,
-                absl::FailedPreconditionError("another cluster has taken over from this one"));
+  if (absl::Status known = CheckStillOpen(); !known.ok()) {
+    return Fail(packet.sequence, AckStatus::kError, std::move(known));
   }
   std::string computed;
   if (packet.sums.empty()) packet.sums = computed = SumsOf(operation_.sums, packet.data);

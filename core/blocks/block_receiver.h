@@ -48,6 +48,8 @@ class BlockReceiver {
   };
 
   absl::Status AwaitPacket(Packet* packet);
+  // Fails if the writer has outlived its cluster, so that no file would get its bytes.
+  absl::Status CheckStillOpen();
   absl::Status AddToReplica(Packet packet);
   absl::Status WriteHeldBack();
   // Writes what is held back, and acknowledges it.
@@ -79,6 +81,7 @@ class BlockReceiver {
   bool downstream_lost_ = false;
   bool synced_ = false;  // the writer has asked for that
   ReplicaUploader uploader_;
+  std::optional<Owner> confirmed_by_;  // a later cluster that has the block open, too
   std::optional<size_t> rank_;
   Micros last_ack_ = kNever;  // kNever until the operation has been accepted
   OpenBlock block_;

@@ -18,16 +18,22 @@ std::vector<const DataServerInfo*> FindReadyWriters(const BlockManager& manager,
   return servers;
 }
 
-// The pipeline that a past state names is gone, or has other bytes by now.
+// The pipeline that a past state names is gone, or has other bytes by now. Bytes that count in the
+// file's length, but are not stored, become a block without locations: readers get an error there
+// instead of an early end of the file.
 ns::BlockLocations WithStoredBytesOnly(ns::BlockLocations file) {
   file.last_block_complete = true;
   if (!file.last_block.has_value()) return file;
-  ns::Block& last = *file.last_block;
-  last.bytes = std::min(last.bytes, last.object.bytes);
-  file.file_length += last.bytes;
-  if (!file.blocks.empty() && file.blocks.back().id == last.id) {
+  ns::Block stored = *file.last_block, missing = stored;
+  file.file_length += stored.bytes;
+  stored.bytes = std::min(stored.bytes, stored.object.bytes);
+  missing.bytes -= stored.bytes;
+  missing.object = {};
+  file.last_block = missing.bytes > 0 ? missing : stored;
+  if (!file.blocks.empty() && file.blocks.back().id == stored.id) {
     file.blocks.pop_back();
-    if (last.bytes > 0) file.blocks.push_back(last);
+    if (stored.bytes > 0) file.blocks.push_back(stored);
+    if (missing.bytes > 0) file.blocks.push_back(missing);
   }
   return file;
 }
@@ -52,7 +58,7 @@ LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
     // In `file.blocks`, an open block need not have the length that the namespace has recorded.
     LocatedBlock located{
         block, offset,
-        manager.MakeToken(ns, file.file_id, is_last ? last : block, written, file.policy)};
+        manager.MakeToken(ns, file.file_id, is_last && open ? last : block, written, file.policy)};
     if (written) {
       located.servers = FindReadyWriters(manager, writers.value_or(""), reader);
     } else if (block.object.exists() && block.bytes > 0) {

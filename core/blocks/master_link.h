@@ -46,6 +46,18 @@ class MasterLink {
     if (auto* value = std::get_if<Value>(&response->value)) return std::move(*value);
     return absl::InternalError("a master has sent the response of another call");
   }
+  // Like Ask, but Aborted unless the present state of `cluster` has answered.
+  template <typename Value>
+  absl::StatusOr<Value> AskOf(const Owner& cluster, MasterRequest::Call call,
+                              Source* source = nullptr) {
+    Source answered;
+    absl::StatusOr<Value> value = Ask<Value>(std::move(call), &answered);
+    if (source != nullptr) *source = answered;
+    const bool other =
+        answered.cluster() != cluster || answered.standing.mode == ns::Standing::Mode::kPast;
+    if (value.ok() && other) return absl::AbortedError("other masters have answered");
+    return value;
+  }
   absl::Status Tell(MasterRequest::Call call) {
     return Ask<std::monostate>(std::move(call)).status();
   }

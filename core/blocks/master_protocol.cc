@@ -138,6 +138,8 @@ void StandingFields(Archive& a, S& standing, T& value) {
     a.Number(value.charter_version);
     ns::TitleFields(a, value.fenced);
     a.Number(value.epoch);
+    ns::GapFields(a, value.gaps);
+    a.Number(value.last_stamp);
   }
 }
 

@@ -49,12 +49,9 @@ absl::StatusOr<OrphanSearch::Result> OrphanCleaner::Search(const Volume& volume,
       const uint32_t rows = std::min(kSearchRows, context_.options.page_rows);
       Source source;
       JFS_ASSIGN_OR_RETURN(const ns::UsedObjects used,
-                           context_.masters->Ask<ns::UsedObjects>(
+                           context_.masters->AskOf<ns::UsedObjects>(
+                               options.authority.source().cluster(),
                                ns::ListUsedObjects{ask->query.from, rows}, &source));
-      if (source.cluster() != options.authority.source().cluster() ||
-          source.standing.mode == ns::Standing::Mode::kPast) {
-        return absl::AbortedError("other masters have answered");
-      }
       search.OnUsed(used, source.position);
       context_.tasks->Sleep(kBetweenPages);
     } else {

@@ -6,6 +6,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
@@ -102,20 +103,13 @@ absl::Status Volume::TakeOver(const Source& source, const ns::VolumeList& list,
   const uint64_t seconds = PromisedSeconds(self, list.fenced, charters);
   const std::pair attempt(self, owners_.size());
   if (seconds > 0 && promised_ != attempt) {
-    Source holder;
-    JFS_RETURN_IF_ERROR(
-        masters_
-            ->Ask<std::monostate>(
-                ns::HoldObjects{.id = ns::kInheritedHold, .millis = seconds * 1000}, &holder)
-            .status());
-    if (holder.cluster() != self) return absl::AbortedError("other masters have answered");
+    const ns::HoldObjects hold{.id = ns::kInheritedHold, .millis = seconds * 1000};
+    JFS_RETURN_IF_ERROR(masters_->AskOf<std::monostate>(self, hold).status());
   }
   promised_ = attempt;
   // The charter comes first, so that no promise is lost if this cluster is lost in between.
-  Source again;
   JFS_ASSIGN_OR_RETURN(const ns::VolumeList now,
-                       masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &again));
-  if (again.cluster() != self) return absl::AbortedError("other masters have answered");
+                       masters_->AskOf<ns::VolumeList>(self, ns::ListVolumes{}));
   JFS_RETURN_IF_ERROR(board_.Post({self, now.charter_version, now.charter}, owners_.size()));
   JFS_RETURN_IF_ERROR(AddOwner(self));
   std::vector<PostedCharter> absorbed = charters;
@@ -183,20 +177,24 @@ absl::Status Volume::Claim(const Source& source, const ns::VolumeList& list, uin
   return absl::OkStatus();
 }
 
-absl::StatusOr<ns::Position> Volume::ExchangePosition(const Owner& self,
-                                                      ns::Position reached) const {
+absl::StatusOr<Sighting> Volume::ExchangePosition(const Owner& self,
+                                                  const Sighting& reached) const {
   const std::string prefix =
       NameInVolume(id_, Concat("position/", self.branch, "x", self.lineage, "x"));
   std::vector<std::string> names;
-  ns::Position highest;
+  Sighting highest;
   JFS_RETURN_IF_ERROR(store().List(prefix, [&](const std::string& name, uint64_t) {
-    uint64_t sequence = 0;
-    if (!absl::SimpleAtoi(name.substr(prefix.size()), &sequence) || sequence >> 48 != 0) return;
+    const std::pair<std::string, std::string> numbers =
+        absl::StrSplit(name.substr(prefix.size()), 'x');
+    uint64_t sequence = 0, stamp = 0;
+    if (!absl::SimpleAtoi(numbers.first, &sequence) || sequence >> 48 != 0) return;
+    if (!numbers.second.empty() && !absl::SimpleAtoi(numbers.second, &stamp)) return;
     names.push_back(name);
-    highest = std::max(highest, ns::Position::Of(self.lineage, sequence));
+    highest = std::max(highest, {ns::Position::Of(self.lineage, sequence), stamp});
   }));
-  if (reached <= highest) return highest;
-  JFS_RETURN_IF_ERROR(store().Put(Concat(prefix, reached.sequence()), "position"));
+  if (reached.position <= highest.position) return highest;
+  const std::string stamp = reached.last_stamp == 0 ? "" : Concat("x", reached.last_stamp);
+  JFS_RETURN_IF_ERROR(store().Put(Concat(prefix, reached.position.sequence(), stamp), "position"));
   if (!names.empty()) (void)store().Delete(names);
   return reached;
 }

@@ -60,7 +60,7 @@ class Volume {
 
   // Returns the highest position of `self` that a marker names. If `reached` is higher, it replaces
   // the markers. So the store remembers it even if all disks of the cluster are rolled back.
-  absl::StatusOr<ns::Position> ExchangePosition(const Owner& self, ns::Position reached) const;
+  absl::StatusOr<Sighting> ExchangePosition(const Owner& self, const Sighting& reached) const;
 
   // Calls ObjectStore::AbortAbandonedUploads if some hours have passed since the last time, and
   // logs the result. For one thread.

@@ -198,7 +198,7 @@ absl::Status Volumes::Refresh() {
   }
   if (joined.ok()) {
     for (Volume* const volume : all()) volume->Refresh(source, list);
-    NoteSource(source);
+    NoteSource(source, list);
   }
   const MonitorLock lock(*monitor_);
   if (!joined.ok() && joined != ready_) {
@@ -208,37 +208,47 @@ absl::Status Volumes::Refresh() {
   return joined;
 }
 
-void Volumes::NoteSource(const Source& source) {
+void Volumes::NoteSource(const Source& source, const ns::VolumeList& list) {
   const Owner owner = source.cluster();
   bool asked = false;
   {
     const MonitorLock lock(*monitor_);
     asked = self_ == owner && store_asked_;
   }
-  ns::Position stored;
+  Sighting stored;
   bool answered = true;
   for (const Volume* const volume : asked ? std::vector<Volume*>() : all()) {
-    const absl::StatusOr<ns::Position> found = volume->status().readable
-                                                   ? volume->ExchangePosition(owner, {})
-                                                   : absl::UnavailableError("");
+    const absl::StatusOr<Sighting> found = volume->status().readable
+                                               ? volume->ExchangePosition(owner, {})
+                                               : absl::UnavailableError("");
     answered = answered && found.ok();
-    stored = std::max(stored, found.value_or(ns::Position()));
+    stored = std::max(stored, found.value_or(Sighting()));
   }
   const MonitorLock lock(*monitor_);
   if (std::exchange(self_, owner) != owner) {
     seen_ = {};
     recorded_.clear();
   }
-  // The store was read after the masters' answer, so only the next answer can remove a doubt.
-  seen_ = std::max({seen_, stored, source.position});
-  present_ = answered && source.position == seen_;
+  // A mirror does not have the last stamp, and earlier builds cannot read a marker with one.
+  const bool stamped =
+      source.standing.finalized && source.standing.mode != ns::Standing::Mode::kPast;
+  const Sighting now{source.position, stamped ? list.last_stamp : 0};
+  // A sighting that the masters contradict is kept, also if it is the older one.
+  const auto known = [&](const Sighting& one) { return DescendsFrom(one, now, list.gaps); };
+  const bool proven = !known(seen_);
+  if (!proven) seen_ = known(stored) ? now : stored;
+  if (proven && !known(stored)) seen_ = std::max(seen_, stored);
+  // The store was read after the masters' answer, so only the next answer can settle its doubt.
+  diverged_ = proven && seen_.position <= now.position;
+  present_ = answered && seen_ == now;
   for (const auto& [number, volume] : volumes_) roles_[number] = volume->status().role;
   store_asked_ = answered;
 }
 
 SeenPosition Volumes::seen() const {
   const MonitorLock lock(*monitor_);
-  return {self_.branch, seen_};
+  return {self_.branch,
+          diverged_ ? ns::Position::Of(self_.lineage, ns::Position::kDiverged) : seen_.position};
 }
 
 Authority Volumes::AuthorityOf(const Source& source, uint32_t volume) const {
@@ -250,16 +260,16 @@ Authority Volumes::AuthorityOf(const Source& source, uint32_t volume) const {
 
 absl::Status Volumes::RecordPosition(const Volume& volume) {
   Owner owner;
-  ns::Position reached;
+  Sighting reached;
   {
     const MonitorLock lock(*monitor_);
-    if (recorded_[volume.number()] == seen_) return absl::OkStatus();
+    if (recorded_[volume.number()] == seen_.position) return absl::OkStatus();
     owner = self_;
     reached = seen_;
   }
   JFS_RETURN_IF_ERROR(volume.ExchangePosition(owner, reached).status());
   const MonitorLock lock(*monitor_);
-  recorded_[volume.number()] = reached;
+  recorded_[volume.number()] = reached.position;
   return absl::OkStatus();
 }
 
@@ -268,9 +278,7 @@ absl::Status Volumes::Claim(const Owner& cluster, const Tasks::Claim& claim) {
   JFS_ASSIGN_OR_RETURN(Volume* const volume, Numbered(claim.volume));
   Source source;
   JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
-                       masters_->Ask<ns::VolumeList>(ns::ListVolumes{}, &source));
-  if (source.cluster() != cluster || source.standing.mode == ns::Standing::Mode::kPast)
-    return absl::OkStatus();
+                       masters_->AskOf<ns::VolumeList>(cluster, ns::ListVolumes{}, &source));
   return volume->Claim(source, list, claim.markers);
 }
 

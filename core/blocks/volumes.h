@@ -41,7 +41,8 @@ class Volumes {
   absl::Status ready() const;
   // The cluster as of the last Refresh.
   Owner self() const;
-  // The highest position that this server or the store has seen of that cluster.
+  // The highest position that this server or the store has seen of that cluster, or
+  // ns::Position::kDiverged.
   SeenPosition seen() const;
   // Writes it to a volume, unless it has not risen. One thread at a time may call this.
   absl::Status RecordPosition(const Volume& volume);
@@ -56,7 +57,7 @@ class Volumes {
   Volumes(Env* env, Disk* disk, MasterLink* masters, std::vector<StoreConfig> stores,
           PlantedBugs bugs);
   absl::Status Join(const ns::VolumeList& list);
-  void NoteSource(const Source& source);
+  void NoteSource(const Source& source, const ns::VolumeList& list);
   absl::Status CheckCluster(const ns::VolumeList& list);
   // Returns true if it has changed the masters' volumes.
   absl::StatusOr<bool> OpenStore(const StoreConfig& config, const ns::VolumeList& list);
@@ -76,7 +77,8 @@ class Volumes {
   const std::unique_ptr<Monitor> monitor_;  // guards all below. Volumes are only added.
   absl::Status ready_;
   Owner self_;
-  ns::Position seen_;
+  Sighting seen_;
+  bool diverged_ = false;  // the masters have passed its position with another history
   bool store_asked_ = false;
   bool present_ = false;                       // see Authority
   std::map<uint32_t, StoreRole> roles_;        // of `self_`, by volume

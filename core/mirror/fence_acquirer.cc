@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "core/base/concat.h"
+#include "core/mirror/position.h"
 #include "core/outbox/outbox_row.h"
 
 namespace jfs::mirror {
@@ -66,9 +67,9 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     return refuse(Concat("another master has the fence: ", FormatFence(*fence)),
                   Event::Severity::kInfo);
   }
-  if (fence.has_value() && fence->cluster == writer_.cluster && fence->lineage == writer_.lineage &&
-      fence->last > io_->outbox_end().last) {
-    io_->status().found_ahead = fence->last;
+  if (fence.has_value() && fence->cluster == writer_.cluster && fence->lineage == writer_.lineage) {
+    if (fence->term > writer_.term) io_->status().found_ahead = kMaxSequence;
+    if (fence->last > io_->outbox_end().last) io_->status().found_ahead = fence->last;
   }
   std::optional<uint64_t> own_chain;
   if (fence.has_value() && !writer_.claim_only) {

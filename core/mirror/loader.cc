@@ -325,7 +325,7 @@ class Loader::Impl {
   void HoldSealed(const Fence& fence) {
     may_seal_ = false;
     if (!ReadableCopy(fence).has_value()) return FailIncomplete(fence);
-    if (fence.slot.secured && limits_.refuses_secured) return Fail(kUnsecuredClone);
+    if (fence.slot.secured && limits_.refuses_secured) return Fail(kUnsecuredMaster);
     if (!limits_.clone)
       Say(Event::Severity::kInfo, Concat("the mirror is sealed: ", FormatFence(fence)));
     fence_call_ = FenceCall::kFind;

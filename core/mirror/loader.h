@@ -22,8 +22,8 @@
 // the last value counts.
 namespace jfs::mirror {
 
-inline constexpr char kUnsecuredClone[] =
-    "the original cluster requires Kerberos, and this clone would serve its data to everybody. "
+inline constexpr char kUnsecuredMaster[] =
+    "the original cluster requires Kerberos, and this master would serve its data to everybody. "
     "Configure Kerberos, or set hadoop.security.authentication=simple to accept that";
 
 struct LoadLimits {

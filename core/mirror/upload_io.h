@@ -60,6 +60,10 @@ class UploadIo {
   bool CheckState(absl::Status status);
   bool state_ok() const { return out_.fatal.ok(); }
 
+  // See Uploader::RetainAtLeast.
+  Duration least_retention() const { return least_retention_; }
+  void set_least_retention(Duration retention) { least_retention_ = retention; }
+
   void WakeAt(Micros at);
   // Returns whether `at` has come. If not, asks for a step at that time.
   bool Due(Micros at);
@@ -99,6 +103,7 @@ class UploadIo {
 
  private:
   const Duration call_deadline_;
+  Duration least_retention_ = 0;
   Micros now_;
   WallMillis wall_;
   OutboxEnd end_;

@@ -22,6 +22,7 @@ class Uploader::Impl {
                     std::span<const CallEnded> ended);
   UploadStatus status() const;
   void GiveUp() { journal_.GiveUp(); }
+  void RetainAtLeast(Duration retention) { io_.set_least_retention(retention); }
 
  private:
   void Advance();
@@ -133,5 +134,6 @@ UploadOutput Uploader::Step(Micros now, WallMillis wall, OutboxEnd end, StateRea
 
 UploadStatus Uploader::status() const { return impl_->status(); }
 void Uploader::GiveUp() { impl_->GiveUp(); }
+void Uploader::RetainAtLeast(Duration retention) { impl_->RetainAtLeast(retention); }
 
 }  // namespace jfs::mirror

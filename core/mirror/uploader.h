@@ -36,6 +36,7 @@ struct BucketLimits {
   Duration probe_interval = 3600 * kSecond;
   // A writer that has had no success for so long verifies that its slot is the newest.
   Duration list_after = 60 * kSecond;
+  bool shares_clock = false;  // the store may have no clock but the leader's
 };
 
 struct UploadLimits {
@@ -59,6 +60,8 @@ struct UploadLimits {
   // Runs stay in the journal for this time, and the newest one for ever. A master that begins or
   // was away needs them (MirrorRecord::whole). 0: only until they are in the data table.
   Duration keep_runs = 0;
+  // The sequence of the oldest call that a log still remembers. No wall clock expires its run.
+  uint64_t oldest_call = UINT64_MAX;
   // Pauses after a call that has failed in spite of its own retries.
   Duration retry_first = kSecond;
   Duration retry_longest = 30 * kSecond;
@@ -163,7 +166,8 @@ struct UploadStatus {
   // Nothing: it does not have the fence.
   std::optional<Micros> renewed_at;
   Micros last_success = Micros(0);
-  // The sequence of this cluster's fence, if the state had less when it was read; else 0.
+  // The sequence of this cluster's fence, if the state had less when it was read, or
+  // kMaxSequence if it has a later term; else 0. Either this leader is deposed, or rolled back.
   uint64_t found_ahead = 0;
   // Not 0: this writer was refused, because the mirror is sealed, belongs to another cluster, or
   // has changes of this one that the state lacks. It is the lineage that has the mirror, or will.
@@ -207,6 +211,8 @@ class Uploader {
   // Makes the writer give its place up, as soon as the journal has the whole outbox. After that,
   // the phase is kDone.
   void GiveUp();
+  // Overrides a shorter BucketLimits::retention or UploadLimits::keep_runs, until the next call.
+  void RetainAtLeast(Duration retention);
 
  private:
   class Impl;

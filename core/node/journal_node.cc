@@ -12,6 +12,8 @@
 #include "core/mirror/tablestore/tables.h"
 #include "core/node/applied_row.h"
 #include "core/ns/index_builder.h"
+#include "core/ns/keys.h"
+#include "core/ns/rows.h"
 
 namespace jfs::node {
 namespace {
@@ -45,6 +47,17 @@ log::DiskCompletion Forget(const log::DiskRequest& request) {
   log::DiskCompletion done{.token = request.token};
   if (std::holds_alternative<log::ReadFile>(request.action)) done.error = log::DiskError::kNotFound;
   return done;
+}
+
+// Returns mirror::UploadLimits::oldest_call.
+absl::StatusOr<uint64_t> FindOldestCall(const kv::View& state) {
+  const std::string calls = ns::PrefixOf(ns::Prefix::kRetry);
+  const auto oldest = state.Scan(calls, ns::EndOf(calls));
+  JFS_RETURN_IF_ERROR(oldest->status());
+  if (!oldest->Valid()) return UINT64_MAX;
+  ns::RetryRecord record;
+  if (!ns::DecodeRecord(oldest->value(), &record)) return ns::CorruptRow(oldest->key());
+  return record.reply.position.sequence();
 }
 
 }  // namespace
@@ -474,7 +487,9 @@ absl::Status JournalNode::BeginLeading() {
   awaits_operator_ = false;
   tries_since_.reset();
   held_ = std::make_unique<kv::HeldStore>(store_);
-  leader_ = std::make_unique<RaftNode>(MakeLeaderConfig(bid), held_.get(), now_, random_.Next());
+  Config config = MakeLeaderConfig(bid);
+  JFS_ASSIGN_OR_RETURN(config.mirror.upload_limits.oldest_call, FindOldestCall(*store_));
+  leader_ = std::make_unique<RaftNode>(std::move(config), held_.get(), now_, random_.Next());
   JFS_RETURN_IF_ERROR(Lead(leader_->Start(now_)));
   if (!disk_low_ || leader_ == nullptr) return absl::OkStatus();
   const Input low = DiskSpace{true};

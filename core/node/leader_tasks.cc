@@ -97,11 +97,11 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
 // These disks may be a copy or a snapshot, which cannot be told from a restart. Its block ids come
 // again, but with other stamps its objects do not overwrite those of the original.
 void LeaderTasks::SkipStamps(const StepContext& step) {
-  constexpr uint64_t kMostSkippedStamps = 1 << 20;
+  constexpr uint64_t kLeast = ns::ReserveStamps::kLeastGap, kMost = 1 << 20;
   if (state().volume_count() == 0 || !state().standing().finalized || config_.mirror.whole())
     return;
   const uint64_t random = HashCombine(step.now.value, step.wall.value);
-  calls_->AddInternal(ns::ReserveStamps{static_cast<uint32_t>(random % kMostSkippedStamps + 1)});
+  calls_->AddInternal(ns::ReserveStamps{static_cast<uint32_t>(kLeast + random % (kMost - kLeast))});
 }
 
 // One entry removes all remembered calls that have expired since the last one. After a burst of

@@ -9,6 +9,7 @@
 #include "core/base/concat.h"
 #include "core/base/hash.h"
 #include "core/base/status_macros.h"
+#include "core/blocks/authority.h"
 #include "core/mirror/bucket/bucket.h"
 #include "core/mirror/bucket/slot.h"
 #include "core/mirror/tablestore/tablestore.h"
@@ -89,8 +90,9 @@ const mirror::Destination& MirrorConfig::destination() const {
 
 absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& config) {
   const ns::RecoveryRecord& recovery = state.recovery();
-  if (config.load_limits.refuses_secured && SealedFence(recovery).slot.secured) {
-    return absl::FailedPreconditionError(mirror::kUnsecuredClone);
+  if (config.load_limits.refuses_secured &&
+      (state.setting(ns::kSecuredSetting) != 0 || SealedFence(recovery).slot.secured)) {
+    return absl::FailedPreconditionError(mirror::kUnsecuredMaster);
   }
   if (recovery.state != ns::RecoveryState::kNone) return absl::OkStatus();
   if (config.whole()) return absl::OkStatus();
@@ -420,12 +422,10 @@ absl::Status MirrorCoordinator::Claim(const Context& context, bool upload, Calls
 
 absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Writer& writer,
                                        mirror::OutboxEnd end, Calls* calls, Output* out) {
-  const Duration retention = RetentionOf(*context.state);
-  if (retention != retention_ || writer.secured != secured_) EndUpload();
+  if (writer.secured != secured_) EndUpload();
   const bool begins = uploader_ == nullptr;
   if (begins) {
     mirror::UploadLimits limits = config_.upload_limits;
-    limits.bucket.retention = retention_ = retention;
     secured_ = writer.secured;
     // Clients wait. The changes of the time that a request takes still share the next one.
     if (config_.wait) limits.append_interval = 0;
@@ -434,6 +434,7 @@ absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Wri
   std::optional<uint64_t> progress;
   const bool news = begins || !ended_.empty() || end.last != stepped_to_.last;
   if (news || context.now >= machine_deadline_) {
+    uploader_->RetainAtLeast(RetentionOf(*context.state));
     // A checkpoint may begin later than the backfill, so it needs all rows.
     StateRows state(context.store, config_.bucket ? 0 : context.state->mirror().record.new_inodes);
     mirror::UploadOutput uploaded = uploader_->Step(context.now, context.wall, end, &state, ended_);
@@ -467,10 +468,15 @@ absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Wri
 
 Duration MirrorCoordinator::RetentionOf(const ns::Namespace& state) const {
   constexpr Duration kCentury = Duration{36'500} * 24 * 3600 * kSecond;
-  if (!config_.bucket) return 0;
-  if (state.authority().superseded) return kCentury;
+  // Such a journal has no history that could be recovered.
+  if (config_.whole()) return 0;
+  // An uploader deletes only while it has the fence, which shows that its state is the present one.
+  const blocks::Authority authority({state.position(), state.standing()},
+                                    blocks::StoreRole::kUnknown, /*present=*/true);
+  if (!authority.MayExpireHistory()) return kCentury;
+  if (!config_.bucket) return state.setting(ns::kHistorySetting) * kMillisecond;
   return std::max(config_.upload_limits.bucket.retention,
-                  state.authority().setting(ns::kRetentionSetting) * kMillisecond);
+                  state.setting(ns::kRetentionSetting) * kMillisecond);
 }
 
 void MirrorCoordinator::KeepTitle(const Context& context, const mirror::UploadStatus& status,
@@ -504,7 +510,7 @@ void MirrorCoordinator::KeepReserve(const Context& context, const mirror::Upload
   reserve_due_ = context.now + kSecond / 10;
   mirror::SpaceReserve::Situation situation{
       .now = context.now,
-      .retention = retention_,
+      .retention = RetentionOf(*context.state),
       .has_fence = status.phase == mirror::UploadPhase::kRunning};
   for (const auto& one : context.state->namespaces())
     situation.files += context.state->totals(one.id).files;

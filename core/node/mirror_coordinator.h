@@ -178,8 +178,7 @@ class MirrorCoordinator {
   bool admitted_ = false;
   uint64_t found_ahead_ = 0;
   bool lost_ = false;
-  Duration retention_ = 0;  // of the uploader
-  bool secured_ = false;    // likewise
+  bool secured_ = false;  // of the uploader
   mirror::SpaceReserve reserve_;
   std::optional<JobToken> reserve_call_;
   Micros title_proposed_, reserve_due_;

@@ -41,14 +41,15 @@ void RollbackGuard::Examine(const StepContext& step, const ns::Namespace& state)
     return;
   }
   if (std::exchange(confirmed_in_, step.raft.term) == step.raft.term) return;
+  const uint64_t seen = report.seen.position.sequence();
   step.out->events.push_back(
       {Event::Severity::kError,
-       absl::StrCat(
-           "the disks of a majority of the masters were rolled back: ", report.seen.witness,
-           " has seen changes that this cluster lacks, up to ", report.seen.position.sequence(),
-           ", and the cluster is at ", state.position().sequence(),
-           ". It is in safe mode now. Do not leave safe mode, but see 'After a rollback' "
-           "in docs/operating/restore.md")});
+       absl::StrCat("the disks of a majority of the masters were rolled back: ",
+                    report.seen.witness, " has seen changes that this cluster lacks",
+                    seen == ns::Position::kDiverged ? "" : absl::StrCat(", up to ", seen),
+                    ", and the cluster is at ", state.position().sequence(),
+                    ". It is in safe mode now. Do not leave safe mode, but see 'After a rollback' "
+                    "in docs/operating/restore.md")});
 }
 
 // HDFS's message would advise the operator to leave safe mode.

@@ -11,6 +11,30 @@ bool Contradicts(const ns::Settings::value_type& setting, const ns::Settings& ex
   return found != expected.end() && found->second != setting.second;
 }
 
+bool IsProtectiveDuration(const std::string& name) {
+  return name == ns::kRetentionSetting || name == ns::kHistorySetting ||
+         name == ns::kGcDelaySetting || name == ns::kGoneSetting || name == ns::kTrashSetting;
+}
+
+// Puts back those of `inherited` that *next would weaken. Returns whether there are any.
+bool Uphold(const ns::Settings& inherited, ns::Settings* next) {
+  bool upheld = false;
+  for (auto& [name, value] : *next) {
+    if (!Contradicts({name, value}, inherited)) continue;
+    if (name.starts_with(kPortSetting) ||
+        (IsProtectiveDuration(name) && value < inherited.at(name))) {
+      value = inherited.at(name);
+      upheld = true;
+    }
+  }
+  // Files that are wrong about one thing must not assign new ports, which would then be inherited.
+  std::erase_if(*next, [&](const auto& one) {
+    return upheld && one.first.starts_with(kPortSetting) && !inherited.contains(one.first);
+  });
+  if (upheld) next->insert(inherited.begin(), inherited.end());
+  return upheld;
+}
+
 }  // namespace
 
 void SettingsAgreement::Hear(NodeId from, ns::Settings settings, Micros now) {
@@ -24,7 +48,8 @@ const ns::Settings* SettingsAgreement::FindFresh(NodeId master, Micros now) cons
 }
 
 ns::Settings SettingsAgreement::Decide(const ns::Settings& present,
-                                       const std::vector<NodeId>& voters, Micros now) const {
+                                       const std::vector<NodeId>& voters, uint64_t author,
+                                       Micros now) const {
   std::map<std::string, std::map<uint64_t, size_t>> votes;  // by name and value
   bool complete = true;
   for (const NodeId voter : voters) {
@@ -35,15 +60,21 @@ ns::Settings SettingsAgreement::Decide(const ns::Settings& present,
   }
   ns::Settings next = complete ? ns::Settings() : present;
   for (const auto& [name, values] : votes) {
-    if (name == ns::kRetentionSetting || name == ns::kGcDelaySetting) {
+    if (IsProtectiveDuration(name) || name == ns::kWaitSetting) {
       next[name] = std::max(next[name], values.rbegin()->first);
     } else if (name.starts_with(kPortSetting) && complete) {
       const auto commonest =
           std::ranges::max_element(values, {}, [](const auto& one) { return one.second; });
       next[name] =
           values.size() > 1 && present.contains(name) ? present.at(name) : commonest->first;
+    } else if (name == ns::kSecuredSetting && complete) {
+      next[name] =
+          values.size() > 1 && present.contains(name) ? present.at(name) : values.begin()->first;
     }
   }
+  const bool inherited =
+      Contradicts({ns::kAuthorSetting, author}, present) && (!complete || Uphold(present, &next));
+  next[ns::kAuthorSetting] = inherited ? present.at(ns::kAuthorSetting) : author;
   return next;
 }
 
@@ -56,10 +87,11 @@ std::string SettingsAgreement::FindDifference(NodeId master, const ns::Settings&
   return found == settings->end() ? "" : found->first;
 }
 
-bool SettingsAgreement::RoutesAlike(NodeId master, const ns::Settings& expected, Micros now) const {
+bool SettingsAgreement::MayLead(NodeId master, const ns::Settings& expected, Micros now) const {
   const ns::Settings* const settings = FindFresh(master, now);
   return settings != nullptr && std::ranges::none_of(*settings, [&](const auto& one) {
-           return one.first.starts_with(kPortSetting) && Contradicts(one, expected);
+           return (one.first.starts_with(kPortSetting) || one.first == ns::kWaitSetting) &&
+                  Contradicts(one, expected);
          });
 }
 

@@ -17,9 +17,11 @@ inline constexpr char kPortSetting[] = "the namespace at ";
 // Collects at the leader what the masters' files say about the settings of the whole cluster, and
 // decides what holds:
 //
-//   - Of durations that protect data, the longest. It shortens only when all voters have reported.
-//   - The namespace behind a port changes only when all voters agree.
+//   - Of settings that protect data, the highest. It falls only when all voters have reported.
+//   - The namespace behind a port, and whether Kerberos is required, change only when all agree.
 //   - Other settings are only compared. Their values are hashes.
+//   - Inherited settings hold until the files have once been as safe. The masters of a recovery or
+//     a restore often have files that were written in a hurry.
 class SettingsAgreement {
  public:
   // Masters report every second.
@@ -27,14 +29,16 @@ class SettingsAgreement {
 
   void Hear(NodeId from, ns::Settings settings, Micros now);
 
-  // Returns the settings to replicate in place of `present`.
+  // Returns the settings to replicate in place of `present`. They are inherited if they have
+  // another ns::kAuthorSetting than `author`.
   ns::Settings Decide(const ns::Settings& present, const std::vector<NodeId>& voters,
-                      Micros now) const;
+                      uint64_t author, Micros now) const;
   // Returns the name of a setting for which a master has reported another value than `expected`, or
   // an empty text.
   std::string FindDifference(NodeId master, const ns::Settings& expected, Micros now) const;
-  // Returns whether a master has reported, and has the same namespaces behind its ports.
-  bool RoutesAlike(NodeId master, const ns::Settings& expected, Micros now) const;
+  // Returns whether a master has reported, has the expected namespaces behind its ports, and waits
+  // for the mirror if that is expected.
+  bool MayLead(NodeId master, const ns::Settings& expected, Micros now) const;
 
  private:
   struct Report {

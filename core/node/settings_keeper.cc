@@ -12,13 +12,28 @@ namespace {
 std::string DescribeWrongPort(const Config& config, const ns::Namespace& state) {
   for (const auto& [setting, name] : config.ports) {
     for (const ns::Namespace::NamespaceInfo& agreed : state.namespaces()) {
-      if (agreed.id != state.authority().setting(setting) || state.FindNamespace(name) == agreed.id)
-        continue;
+      if (agreed.id != state.setting(setting) || state.FindNamespace(name) == agreed.id) continue;
       return Concat("this master and the cluster differ in ", setting, ": ", name, " instead of ",
-                    agreed.name, ", so this master does not serve that port");
+                    agreed.name, ", so this master does not serve that port (see jfs.namespaces)");
     }
   }
   return "";
+}
+
+// Returns an empty text unless an inherited value holds in place of one in `own`.
+std::string DescribeInherited(const ns::Settings& own, const ns::Namespace& state) {
+  std::string values;
+  for (const auto& [name, value] : own) {
+    if (state.setting(name) <= value || name == ns::kWaitSetting || name == ns::kSecuredSetting)
+      continue;
+    const uint64_t unit = name.ends_with("-minutes")   ? 60'000
+                          : name.ends_with("-seconds") ? 1000
+                                                       : 1;
+    values += Concat(name, "=", state.setting(name) / unit, " ");
+  }
+  if (values.empty()) return "";
+  return Concat("this master and its predecessor differ: ", values,
+                "stays in force until all masters have it, or until 'jindo jfs -releaseHolds'");
 }
 
 }  // namespace
@@ -49,22 +64,28 @@ NodeId SettingsKeeper::Step(const StepContext& step, const ns::Namespace& state,
     return {};
   }
   agreement_.Hear(config_.raft.self, own_, step.now);
-  if (const std::string wrong = DescribeWrongPort(config_, state); !wrong.empty()) {
-    NoteDisagreement(step, wrong);
-  } else {
-    Compare(step, membership);
-  }
+  // The masters of the backend ots do not hear each other, so each inherits from the last leader.
+  const uint64_t author = ns::Position::Of(state.position().lineage(),
+                                           config_.mirror.whole() ? step.raft.term.value : 0)
+                              .packed;
+  std::string text = DescribeWrongPort(config_, state);
+  if (text.empty()) text = Compare(step, membership);
+  if (text.empty() && !config_.mirror.load_limits.clone &&
+      state.setting(ns::kAuthorSetting) != author)
+    text = DescribeInherited(own_, state);
+  NoteDisagreement(step, text);
   const ns::Standing standing = state.standing();
   if (!standing.finalized || standing.mode == ns::Standing::Mode::kPast) return {};
   const std::vector<NodeId> voters = membership.voters();
-  const ns::Settings next = agreement_.Decide(state.authority().settings, voters, step.now);
-  if (next != state.authority().settings) calls_->AddInternal(ns::SetSettings{next});
-  const auto fit = [&](NodeId master) { return agreement_.RoutesAlike(master, next, step.now); };
+  const ns::Settings next = agreement_.Decide(state.settings(), voters, author, step.now);
+  if (next != state.settings()) calls_->AddInternal(ns::SetSettings{next});
+  const auto fit = [&](NodeId master) { return agreement_.MayLead(master, next, step.now); };
   const auto successor = std::ranges::find_if(voters, fit);
   return fit(config_.raft.self) || successor == voters.end() ? NodeId{} : *successor;
 }
 
-void SettingsKeeper::Compare(const StepContext& step, const raft::Membership& membership) {
+std::string SettingsKeeper::Compare(const StepContext& step,
+                                    const raft::Membership& membership) const {
   std::string text;
   for (const NodeId voter : membership.voters()) {
     const std::string name = FindDifference(voter, step.now);
@@ -72,7 +93,7 @@ void SettingsKeeper::Compare(const StepContext& step, const raft::Membership& me
     text += Concat(text.empty() ? "" : "; ", "masters ", config_.raft.self.value, " and ",
                    voter.value, " differ in ", name);
   }
-  NoteDisagreement(step, text);
+  return text;
 }
 
 void SettingsKeeper::NoteDisagreement(const StepContext& step, const std::string& text) {

@@ -25,7 +25,7 @@ class SettingsKeeper {
     agreement_.Hear(from, std::move(settings), now);
   }
   // Acts once a second, for which Raft's heartbeats are frequent enough. Returns the master that
-  // should lead instead, because this one has the wrong namespace behind a port, or NodeId{}.
+  // should lead instead (SettingsAgreement::MayLead), or NodeId{}.
   NodeId Step(const StepContext& step, const ns::Namespace& state,
               const raft::Membership& membership);
 
@@ -39,7 +39,7 @@ class SettingsKeeper {
  private:
   ns::Settings ReadOwn(const ns::Namespace& state) const;
   void NoteDisagreement(const StepContext& step, const std::string& text);
-  void Compare(const StepContext& step, const raft::Membership& membership);
+  std::string Compare(const StepContext& step, const raft::Membership& membership) const;
 
   const Config& config_;
   const Peers* const peers_;

@@ -8,7 +8,7 @@
 namespace jfs::ns {
 namespace {
 
-constexpr uint8_t kAuthorityVersion = 1;
+constexpr uint8_t kAuthorityVersion = 2;
 
 template <typename Archive, typename R>
 void AuthorityFields(Archive a, R& record) {
@@ -18,7 +18,7 @@ void AuthorityFields(Archive a, R& record) {
   a.Number(record.epoch);
   TitleFields(a, record.fenced);
   TitleFields(a, record.kept);
-  SettingsFields(a, record.settings);
+  GapFields(a, record.gaps);
 }
 
 template <typename... Ops>
@@ -27,11 +27,6 @@ bool HoldsOneOf(const Operation& operation) {
 }
 
 }  // namespace
-
-uint64_t AuthorityRecord::setting(const std::string& name) const {
-  const auto found = settings.find(name);
-  return found == settings.end() ? 0 : found->second;
-}
 
 std::string EncodeRecord(const AuthorityRecord& record) {
   std::string bytes;

@@ -4,26 +4,25 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "core/ns/reply.h"
 #include "core/ns/request.h"
 
 namespace jfs::ns {
 
 // What a cluster knows about its right to its mirror and its block store
 // (docs/internals/decisions/0029-authority.md). The row is not mirrored, and a restore or a rescue
-// keeps only the settings, so no copy of a state has a title.
+// drops it, so no copy of a state has a title.
 struct AuthorityRecord {
   uint64_t changes = 0;  // of this record
   // It has learned of a successor. It takes no writes and deletes nothing until Reinstate.
   bool superseded = false;
-  bool mirror_lost = false;  // the successor has the mirror, and not only the block store
-  uint64_t epoch = 0;        // how often it was reinstated
-  MirrorTitle fenced = {};   // the claim with which its recovery ended
-  MirrorTitle kept = {};     // of the mirror that it keeps
-  Settings settings = {};
-
-  // Returns 0 if there is no such setting.
-  uint64_t setting(const std::string& name) const;
+  bool mirror_lost = false;         // the successor has the mirror, and not only the block store
+  uint64_t epoch = 0;               // how often it was reinstated
+  MirrorTitle fenced = {};          // the claim with which its recovery ended
+  MirrorTitle kept = {};            // of the mirror that it keeps
+  std::vector<StampGap> gaps = {};  // the last few, the oldest first
   friend bool operator==(const AuthorityRecord&, const AuthorityRecord&) = default;
 };
 

@@ -165,6 +165,15 @@ void SettingsFields(Archive& a, S& settings) {
 
 // ---- Values that masters also send to data servers ----
 
+template <typename Archive, typename G>
+void GapFields(Archive& a, G& gaps) {
+  a.List(gaps, [&a](auto& gap) {
+    a.Number(gap.at.packed);
+    a.Number(gap.before);
+    a.Number(gap.after);
+  });
+}
+
 template <typename Archive, typename V>
 void VolumeFields(Archive& a, V& volume) {
   a.Number(volume.number);

@@ -159,6 +159,7 @@ class Parser {
     if (!Value(&record)) return;
     Ids({record.root});
     if (!record.former_names.empty()) out_.feature_level = kRenamesFeatureLevel;
+    if (!record.settings.empty()) out_.feature_level = kAuthorityFeatureLevel;
   }
 
   void ParseOpenFile() {

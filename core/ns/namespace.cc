@@ -499,6 +499,10 @@ const RecoveryRecord& Namespace::recovery() const { return impl_->state().recove
 
 const AuthorityRecord& Namespace::authority() const { return impl_->state().authority; }
 
+const Settings& Namespace::settings() const { return impl_->state().settings(); }
+
+uint64_t Namespace::setting(std::string_view name) const { return impl_->state().setting(name); }
+
 Standing Namespace::standing() const { return impl_->state().DescribeStanding(); }
 
 const SetLimits& Namespace::limits() const { return impl_->state().limits; }

@@ -144,6 +144,9 @@ class Namespace {
   // kRecoveryLoading, or with kRecoveryFailed.
   const RecoveryRecord& recovery() const;
   const AuthorityRecord& authority() const;
+  // The replicated settings, and one of them, which is 0 if it is missing.
+  const Settings& settings() const;
+  uint64_t setting(std::string_view name) const;
   Standing standing() const;
 
   const SetLimits& limits() const;

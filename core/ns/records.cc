@@ -5,6 +5,7 @@
 #include "core/base/codec.h"
 #include "core/base/hash.h"
 #include "core/ns/codec.h"
+#include "core/ns/codec_fields.h"
 
 namespace jfs::ns {
 namespace {
@@ -14,6 +15,7 @@ namespace {
 constexpr uint8_t kRecordVersion = 2;
 constexpr uint8_t kStoredBlockVersion = 3;
 constexpr uint8_t kRenamedNamespaceVersion = 3;
+constexpr uint8_t kSettingsNamespaceVersion = 4;
 constexpr uint8_t kBoundVolumeVersion = 3;
 // First byte after the version of an entry.
 constexpr uint8_t kDirectoryEntry = 1;
@@ -231,6 +233,19 @@ void GetFeatures(Decoder& in, FileRecord* file, bool* has_objects) {
   *has_objects = (bits & kHasObjects) != 0;
 }
 
+uint8_t VersionOfNamespace(const NamespaceRecord& record) {
+  if (!record.settings.empty()) return kSettingsNamespaceVersion;
+  return record.former_names.empty() ? kRecordVersion : kRenamedNamespaceVersion;
+}
+
+template <typename Archive, typename R>
+void NamespaceFields(Archive a, uint8_t version, R& record) {
+  a.Text(record.name);
+  a.Number(record.root);
+  if (version != kRecordVersion) a.List(record.former_names, [&a](auto& name) { a.Text(name); });
+  if (version == kSettingsNamespaceVersion) SettingsFields(a, record.settings);
+}
+
 }  // namespace
 
 std::string EncodeRecord(const EntryRecord& record) {
@@ -355,14 +370,10 @@ std::string TakeNames(const NamespaceRecord& record, std::set<std::string>* take
 }
 
 std::string EncodeRecord(const NamespaceRecord& record) {
-  const bool renamed = !record.former_names.empty();
   std::string bytes;
   Encoder out(&bytes);
-  out.U8(renamed ? kRenamedNamespaceVersion : kRecordVersion);
-  out.Bytes(record.name);
-  out.Varint(record.root);
-  if (renamed) out.Varint(record.former_names.size());
-  for (const std::string& name : record.former_names) out.Bytes(name);
+  out.U8(VersionOfNamespace(record));
+  NamespaceFields(Out(&out), VersionOfNamespace(record), record);
   return bytes;
 }
 
@@ -370,17 +381,8 @@ bool DecodeRecord(std::string_view bytes, NamespaceRecord* record) {
   *record = NamespaceRecord{};
   Decoder in(bytes);
   const uint8_t version = in.U8();
-  if (version != kRecordVersion && version != kRenamedNamespaceVersion) in.Fail();
-  record->name = std::string(in.Bytes());
-  record->root = in.Varint();
-  if (version == kRenamedNamespaceVersion) {
-    const uint64_t count = in.VarintUpTo(in.rest().size());
-    if (count == 0) in.Fail();
-    for (uint64_t i = 0; i < count && in.ok(); ++i) {
-      record->former_names.emplace_back(in.Bytes());
-    }
-  }
-  return in.Done();
+  NamespaceFields(In(&in), version, *record);
+  return in.Done() && version == VersionOfNamespace(*record);
 }
 
 std::string EncodeRecord(const FilePlaceRecord& record) {

@@ -102,6 +102,8 @@ struct NamespaceRecord {
   InodeId root = 0;
   // The names that it had before, the oldest first. No other namespace can get one of them.
   std::vector<std::string> former_names = {};
+  // Those of the cluster, in its first namespace only. So mirrors and backups have them.
+  Settings settings = {};
 };
 
 // Leads from a file's id to its entry. A directory's own row names its parent.

@@ -365,7 +365,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginLineage& op) {
   if (!state.bugs.Has(PlantedBug::kS02TokenOutlivesLineage)) state.tokens.RemoveAll(&tx->rows());
   state.outbox.Leave();
   if (state.Bound()) BeginBranch(tx, skip);
-  tx->SetAuthority({.settings = state.authority.settings});
+  tx->SetAuthority({});
   tx->FollowOutbox();
   return Reply{};
 }

@@ -17,6 +17,9 @@ namespace jfs::ns {
 // The sequence (48 bits) counts mutations, and continues after a recovery. Clients get both as one
 // number in `stateId`.
 struct Position {
+  // No state reaches it. A witness reports it when it has seen another history.
+  static constexpr uint64_t kDiverged = (uint64_t{1} << 48) - 1;
+
   uint64_t packed = 0;
   static constexpr Position Of(uint16_t lineage, uint64_t sequence) {
     return Position{uint64_t{lineage} << 48 | sequence};
@@ -190,6 +193,13 @@ struct Standing {
   bool mirrored = false;    // a recovery can bring back an earlier state
   friend bool operator==(const Standing&, const Standing&) = default;
 };
+// Each leader skips a random number of stamps. Two histories that go on from one snapshot of the
+// disks reach the same positions, but with different stamps.
+struct StampGap {
+  Position at;
+  uint64_t before = 0, after = 0;  // the last stamp that was handed out
+  friend bool operator==(const StampGap&, const StampGap&) = default;
+};
 struct VolumeList {
   std::vector<VolumeInfo> volumes;  // by number
   struct Name {
@@ -200,9 +210,11 @@ struct VolumeList {
   std::vector<Name> names;
   // The rest is encoded only for data servers.
   Charter charter = {};
-  uint64_t charter_version = 0;  // rises when the charter changes, and also otherwise
-  MirrorTitle fenced = {};       // as in AuthorityRecord
-  uint64_t epoch = 0;            // likewise
+  uint64_t charter_version = 0;     // rises when the charter changes, and also otherwise
+  MirrorTitle fenced = {};          // as in AuthorityRecord
+  uint64_t epoch = 0;               // likewise
+  std::vector<StampGap> gaps = {};  // likewise
+  uint64_t last_stamp = 0;          // at the position of this reply
   friend bool operator==(const VolumeList&, const VolumeList&) = default;
 };
 struct NewStamps {

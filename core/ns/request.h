@@ -2,6 +2,7 @@
 #define CORE_NS_REQUEST_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -305,6 +306,8 @@ struct OpenVolume {
 
 // Hands out stamps for new objects.
 struct ReserveStamps {
+  // Only a new leader takes so many, and the state remembers that as a StampGap.
+  static constexpr uint32_t kLeastGap = 1 << 12;
   uint32_t count = 1;
 };
 
@@ -577,10 +580,19 @@ struct Supersede {
 struct Reinstate {};
 
 // The replicated settings of a cluster, by name (core/node/settings_agreement.h).
-using Settings = std::map<std::string, uint64_t>;
-// The state itself obeys these two, which are in milliseconds.
+using Settings = std::map<std::string, uint64_t, std::less<>>;
+// Durations that protect data, in milliseconds.
 inline constexpr char kRetentionSetting[] = "namespace.mirror.retention-minutes";
+inline constexpr char kHistorySetting[] = "namespace.ots.history-minutes";
 inline constexpr char kGcDelaySetting[] = "namespace.gc.delay-seconds";
+inline constexpr char kGoneSetting[] = "namespace.data-server.gone-seconds";
+// In minutes.
+inline constexpr char kTrashSetting[] = "fs.trash.interval";
+// 1 or 0.
+inline constexpr char kSecuredSetting[] = "hadoop.security.authentication";
+inline constexpr char kWaitSetting[] = "whether responses wait for the mirror";
+// Identifies the masters whose files gave these values. Other masters have inherited them.
+inline constexpr char kAuthorSetting[] = "author";
 struct SetSettings {
   Settings settings;
 };

@@ -288,6 +288,17 @@ std::vector<VolumeInfo> State::DescribeVolumes() const {
   return infos;
 }
 
+const Settings& State::settings() const {
+  CHECK(!namespaces.empty());
+  return namespaces.begin()->second.settings;
+}
+
+uint64_t State::setting(std::string_view name) const {
+  if (namespaces.empty()) return 0;
+  const auto found = settings().find(name);
+  return found == settings().end() ? 0 : found->second;
+}
+
 Standing State::DescribeStanding() const {
   Standing standing{
       .branch = Branch(),
@@ -446,6 +457,17 @@ void Transaction::PutVolume(uint32_t number, VolumeRecord record) {
   RaiseFeatureLevel(record.bound() ? kOwnershipFeatureLevel : kContentsFeatureLevel);
   state_.volumes[number] = std::move(record);
   MarkChanged();
+}
+
+void Transaction::PutSettings(Settings settings) {
+  MarkChanged();
+  if (state_.namespaces.empty() || settings == state_.settings()) return;
+  auto& [id, record] = *state_.namespaces.begin();
+  const std::string key = NamespaceKey(id);
+  const uint64_t hash = RowHash(key, EncodeRecord(record));
+  record.settings = std::move(settings);
+  rows_.Replace(key, hash, EncodeRecord(record));
+  RaiseFeatureLevel(kAuthorityFeatureLevel);
 }
 
 bool Transaction::TakeChanged() { return std::exchange(changed_, false); }

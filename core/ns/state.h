@@ -142,6 +142,9 @@ struct State {
   // Returns whether a volume is bound to a namespace. Only from then on do the commands of earlier
   // builds follow the rules of kOwnershipFeatureLevel, so that old logs give the same state.
   bool Bound() const;
+  // As in Namespace.
+  const Settings& settings() const;
+  uint64_t setting(std::string_view name) const;
   // Returns VolumeInfo::branch. If no volume is bound, it is the one that a binding would choose.
   uint64_t Branch() const;
   std::vector<VolumeInfo> DescribeVolumes() const;
@@ -210,6 +213,7 @@ class Transaction {
 
   // Adds a volume, or replaces its record.
   void PutVolume(uint32_t number, VolumeRecord record);
+  void PutSettings(Settings settings);
 
   // Makes Finish fail with this read error, unless it is OK. For callers that cannot return it.
   void Fail(const absl::Status& error) { status_.Update(error); }

@@ -156,7 +156,7 @@ void TrashEmptier::TakeListing(const Step& step, const ns::Listing& listing) {
     } else if (entry->name == kCurrent) {
       steps_.push_back({Step::Kind::kCheckpoint, step.ns, step.path});
     } else if (const auto time = ParseCheckpoint(entry->name, options_.zone);
-               time && (*time + options_.keep < agreed_ ||
+               time && (*time + std::max(options_.keep, least_keep_) < agreed_ ||
                         options_.bugs.Has(PlantedBug::kM02TrashIgnoresAge))) {
       steps_.push_back({Step::Kind::kDelete, step.ns, path});
     }

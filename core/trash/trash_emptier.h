@@ -49,6 +49,9 @@ class TrashEmptier {
   // positive.
   TrashEmptier(Options options, absl::Time now);
 
+  // Takes the interval of the cluster, which may be longer than Options::keep.
+  void KeepAtLeast(absl::Duration keep) { least_keep_ = keep; }
+
   // In the functions below, `now` is the time by this master's clock.
 
   // Begins a round if one is due, and returns its first call. Call this now and then, while this
@@ -80,6 +83,7 @@ class TrashEmptier {
   void TakeRefusal(Step step, const ns::Reply& reply);
 
   const Options options_;
+  absl::Duration least_keep_;
   absl::Time due_;
   absl::Time agreed_;        // at the beginning of this round; it decides what is old
   std::vector<Step> steps_;  // the last one is under way; empty: there is no round

@@ -310,13 +310,14 @@ ns::NamespaceId NodeDriver::NamespaceOf(uint32_t listener) const {
   const ns::NamespaceId own =
       node_->state()->FindNamespace(config_.namespaces[listener].name).value_or(0);
   // Clients of this port mean the namespace that the other masters serve there.
-  const uint64_t agreed = node_->state()->authority().setting(port_settings_[listener]);
+  const uint64_t agreed = node_->state()->setting(port_settings_[listener]);
   return agreed == 0 || agreed == own ? own : 0;
 }
 
 protocol::LocalState NodeDriver::Local(ns::NamespaceId ns) const {
   const node::NodeStatus status = node_->status();
   protocol::LocalState local;
+  if (node_->state() != nullptr) local.trash_minutes = node_->state()->setting(ns::kTrashSetting);
   using Role = protocol::LocalState::Role;
   if (status.phase == node::Phase::kRecovering) {
     local.role = Role::kStarting;

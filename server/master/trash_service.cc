@@ -36,6 +36,7 @@ void TrashService::Tick() {
   for (uint32_t listener = 0; listener < listeners_; ++listener) {
     if (const ns::NamespaceId ns = node_->NamespaceOf(listener); ns != 0) served.push_back(ns);
   }
+  emptier_.KeepAtLeast(ToDuration(node_->state()->setting(ns::kTrashSetting)));
   Submit(emptier_.Tick(clock_(), served));
 }
 

@@ -39,6 +39,7 @@ class Operator {
       : world_(world),
         probes_(probes),
         dice_(world, DecisionKey::Of(6000)),
+        slips_(world, DecisionKey::Of(6001)),
         kind_(dice_.Percent(60)   ? Kind::kBucket
               : dice_.Percent(70) ? Kind::kTablestore
                                   : Kind::kNone),
@@ -69,6 +70,8 @@ class Operator {
   void LoseMasters();
   void Promote(Deployment* masters);
   void ClaimAndBackfill();
+  // Draws whether the operator makes this mistake.
+  bool Slips(const char* mistake);
   Deployment* LoadMoment(const WayBack& moment, bool clone);
   void Inspect(const Rack& rack, const FileRecords& files) const;
   void Drill(Deployment* masters, const FileRecords& files);
@@ -81,6 +84,7 @@ class Operator {
   void Rescue();
   void Recover();
   void RecoverWithLag();
+  void RecoverInAHurry();
   void GoBack();
   void LookBack();
   void AbandonRecovery();
@@ -97,7 +101,7 @@ class Operator {
 
   World* const world_;
   Probes* const probes_;
-  Dice dice_;
+  Dice dice_, slips_;
   const Kind kind_;
   Runbook book_;
   Users users_;
@@ -120,9 +124,9 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"back up", true, &Operator::BackUp},
           {"restore", backup, &Operator::Restore},
           {"add masters", production_->masters().size() == 1, &Operator::AddMasters},
-          {"roll the disks back", mirror, &Operator::RollDisksBack},
+          {"roll the disks back", mirror || !production_->grown(), &Operator::RollDisksBack},
           {"rescue", !production_->grown(), &Operator::Rescue},
-          {"recover", mirror, &Operator::Recover},
+          {"recover", mirror, &Operator::RecoverInAHurry},
           {"recover with lag", mirror, &Operator::RecoverWithLag},
           {"go back", moment, &Operator::GoBack},
           {"look back", moment, &Operator::LookBack},
@@ -227,6 +231,12 @@ void Operator::CheckSpaceReturns() {
 }
 
 // ---- Parts of procedures ----
+
+bool Operator::Slips(const char* mistake) {
+  if (!slips_.Percent(40)) return false;
+  history_ += mistake;
+  return true;
+}
 
 void Operator::LoseMasters() {
   if (world_->now() < charter_posted_) Sleep(charter_posted_ - world_->now());
@@ -341,11 +351,28 @@ void Operator::RecoverWithLag() {
   users_.GoBackTo(mirrored, /*keeps_synced=*/true);
 }
 
+// The files of the new masters may lack a line.
+void Operator::RecoverInAHurry() {
+  if (kind_ != Kind::kBucket || !Slips(" without the retention")) return Recover();
+  Duration& retention = mirror_->config.upload_limits.bucket.retention;
+  retention = 0;
+  Recover();
+  Sleep(2 * kCleanupTime);
+  retention = Runbook::kRetention;
+  Restart();
+}
+
 void Operator::GoBack() {
   const WayBack moment = ChooseWayBack(/*backup=*/false);
+  FileClient survivor(&rack_->site(), "survivor");
+  const std::string path = Concat("/survivor-", world_->now().value);
+  if (Slips(" under a writer") && !survivor.Sync(path, "before").ok())
+    Violate("files", "cannot write " + path);
   LoseMasters();
   Promote(LoadMoment(moment, /*clone=*/false));
   users_.GoBackTo(moment.files, /*keeps_synced=*/true);
+  if (survivor.Writes(path) && survivor.Sync(path, "after").ok())
+    Violate("open-files", "a sync is acknowledged for a file that does not exist");
 }
 
 void Operator::LookBack() {
@@ -481,11 +508,15 @@ void Operator::RollDisksBack() {
   for (const auto& master : production_->masters()) {
     snapshots.emplace_back(master->disk().files(), master->state().store().contents());
   }
+  const FileRecords before = users_.files();
   Restart();
   users_.Put("/after-snapshot");
-  WorkAndNoteMoment();
+  // Without a mirror the snapshots are all that is left, and nothing holds their data.
+  if (kind_ != Kind::kNone) WorkAndNoteMoment();
   Sleep(kCleanupTime);
   production_->CutPower();
+  // Then only the store is a witness.
+  if (kind_ == Kind::kNone && dice_.Percent(50)) rack_->CutPower(kCleanupTime);
   for (const auto& master : production_->masters()) {
     master->disk().Replace(snapshots[master->id().value - 1].first);
     master->state().Replace(snapshots[master->id().value - 1].second);
@@ -502,7 +533,11 @@ void Operator::RollDisksBack() {
   if (production_->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok()) {
     Violate("split-brain", "a cluster that was rolled back acknowledges a write");
   }
-  Recover();
+  if (kind_ != Kind::kNone) return Recover();
+  book_.Rescue(production_, mirror_);
+  (void)production_->Do(ns::SetSafeMode{.on = false});
+  users_.GoBackTo(before, /*keeps_synced=*/true);
+  ClaimAndBackfill();
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ def test_rollback(check, work, cluster, witness):
     if witness == "mirror":
         cluster.wait_for_synced(120)
     elif has_data:
-        markers = lambda: [int(path.name.rpartition("x")[2]) for path in cluster.directory.glob("blocks/**/position/*")]
+        markers = lambda: [int(path.name.split("x")[2]) for path in cluster.directory.glob("blocks/**/position/*")]
         wait_for("the position marker", lambda: max(markers(), default=0) >= position)
     if witness == "store":
         cluster("kill-data", 1)
@@ -59,6 +59,8 @@ def test_rollback(check, work, cluster, witness):
         cluster.fs("-mkdir", "/diverged").must()
         masters[2].start()
     elif witness == "store":
+        # New writes pass the lost position before the witness is heard.
+        cluster.fs("-mkdir", *(f"/early{number}" for number in range(200))).must()
         cluster("start")
     wait_for("the error", lambda: "were rolled back" in logs(), 120)
     if witness != "master":  # Which masters stop then depends on their terms.

@@ -103,6 +103,30 @@ def test_going_back_and_undoing_it(check, work, cluster):
         check.succeeds("mirror and state agree", cluster.jfs("-metaVerify"))
 
 
+def test_a_recovery_inherits_the_settings(check, cluster):
+    key = "namespace.mirror.retention-minutes"
+    cluster.start(QUICK_SEAL, f"{key}=43200", "fs.trash.interval=60", masters=1, flags=["--mirror-dir"], groups=None)
+    cluster.fs("-mkdir", "/a").must()
+    cluster.wait_for_synced(120)
+    cluster("kill-all")
+    cluster("wipe")
+    cluster("change", "namespace.backend.rocksdb.recovery.mode=true", f"{key}=0", "fs.trash.interval=0")
+    cluster.recover(120)
+    cluster.end_recovery()
+    check.prints("the trash stays on", "to trash", cluster.fs("-rm", "-r", "/a"))
+    inherits = lambda: f"fs.trash.interval=60 {key}=43200" in cluster.jfs("-report").text
+    check.that("the report names both keys", wait_for("the difference", inherits))
+    cluster.jfs("-releaseHolds", "-force").must()
+    check.that("the operator can end it", wait_for("the value of the file", lambda: not inherits()))
+
+
+def test_not_ready_while_writes_wait_for_a_lost_mirror(check, cluster):
+    cluster.start("namespace.mirror.wait=true", masters=1, data_servers=1, flags=["--mirror-dir"], groups=None)
+    wait_for("Ready: yes", lambda: cluster.jfs("-report").ok)
+    (cluster.directory / "mirror").rename(cluster.directory / "away")
+    check.that("the report fails", wait_for("Ready: no", lambda: "Ready: no" in cluster.jfs("-report").text, 120))
+
+
 def test_wrong_moments(check, cluster, new_cluster):
     cluster.start(masters=1, flags=["--mirror-dir"], groups=None)
     first = synced_position(cluster)

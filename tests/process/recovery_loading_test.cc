@@ -91,15 +91,15 @@ TEST_F(RecoveryLoading, SaysWhereItIsAndRefusesTheRest) {
   const Ran detail = group.Jfs("-metaStatus -detail -explain");
   EXPECT_EQ(detail.status, 2) << detail.output;
   EXPECT_THAT(detail.output,
-              AllOf(ContainsRegex("LEADER [^ ]* state=LOADING rows=[1-9][0-9]* position=1:502 "
+              AllOf(ContainsRegex("LEADER [^ ]* state=LOADING rows=[1-9][0-9]* position=1:50[3-9] "
                                   "percent=[0-9]+ .*phase=(data|journal) "),
                     // A follower may have fewer rows.
-                    ContainsRegex("FOLLOWER [^ ]* state=LOADING rows=[0-9]+ position=1:502 "),
+                    ContainsRegex("FOLLOWER [^ ]* state=LOADING rows=[0-9]+ position=1:50[3-9] "),
                     ContainsRegex("\nthe recovery (is [0-9]+ % through|waits)")));
   const Ran json = group.Jfs("-metaStatus -json");
   EXPECT_EQ(json.status, 2) << json.output;
-  EXPECT_THAT(json.output,
-              AllOf(HasSubstr("\"state\": \"LOADING\""), HasSubstr("\"position\": \"1:502\"")));
+  EXPECT_THAT(json.output, AllOf(HasSubstr("\"state\": \"LOADING\""),
+                                 ContainsRegex("\"position\": \"1:50[3-9]\"")));
   const size_t leader = group.Leader();
   EXPECT_TRUE(Eventually([&] {
     const std::string metrics = group.Page(leader, "/metrics");

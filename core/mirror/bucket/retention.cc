@@ -10,7 +10,7 @@
 namespace jfs::mirror {
 
 Retention::Retention(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io)
-    : retention_(limits.bucket.retention), bugs_(bugs), io_(io) {}
+    : limits_(limits.bucket), bugs_(bugs), io_(io) {}
 
 void Retention::Read(uint64_t revision) {
   probe_ = revision;
@@ -25,8 +25,17 @@ void Retention::WatchClock() {
   const auto offset = static_cast<int64_t>(io_->wall().value - io_->now().value / kMillisecond);
   const int64_t step = offset - std::exchange(clock_offset_, offset).value_or(offset);
   if (step < kLeastStepMillis || bugs_.Has(PlantedBug::kO15FloorByOneClock)) return;
-  const Duration pause = std::min(static_cast<Duration>(step) * kMillisecond, retention_);
-  distrusted_until_ = std::max(distrusted_until_, io_->now() + pause);
+  stepped_at_ = io_->now();
+  distrusted_until_ =
+      std::max(distrusted_until_, stepped_at_ + static_cast<Duration>(step) * kMillisecond);
+}
+
+// For the oldest slot that has not expired. If it is far from that, and began a term, no leader has
+// watched the time before it pass. A start with a clock that is ahead looks just like that.
+bool Retention::FollowsGap(const Fence& slot, WallMillis modified) const {
+  constexpr uint64_t kFailoverMillis = 30'000;
+  return limits_.shares_clock && slot.slot.first == slot.revision &&
+         modified + retention() / kMillisecond > *store_now_ + kFailoverMillis;
 }
 
 void Retention::Advance(const Fence& fence) {
@@ -34,16 +43,17 @@ void Retention::Advance(const Fence& fence) {
   if (fence.slot.floor.position == 0 || io_->InFlight(CallPurpose::kRaiseFloor) > 0 ||
       !io_->Due(next_search_))
     return;
-  next_search_ = io_->now() + std::clamp(retention_ / 20, kSecond, 300 * kSecond);
+  next_search_ = io_->now() + std::clamp(limits_.retention / 20, kSecond, 300 * kSecond);
   store_now_.reset();
+  candidate_ = {};
   low_ = fence.slot.floor.revision;
   high_ = fence.revision;
   Read(high_);
 }
 
 bool Retention::IsExpired(const Fence& slot, WallMillis modified) const {
-  if (io_->now() < distrusted_until_) return false;
-  const uint64_t millis = retention_ / kMillisecond;
+  if (io_->now() < std::min(distrusted_until_, stepped_at_ + retention())) return false;
+  const uint64_t millis = retention() / kMillisecond;
   const bool by_store = modified + millis <= *store_now_ || *store_now_ == WallMillis() ||
                         bugs_.Has(PlantedBug::kO15FloorByOneClock);
   // A leader that has not heard the other masters' clocks yet writes no time.
@@ -58,17 +68,20 @@ void Retention::OnResponse(const Fence& fence, const ObjectOutcome& outcome) {
   if (!store_now_.has_value()) {
     if (!slot.ok()) return;
     store_now_ = outcome.modified;
+    gap_ = FollowsGap(*slot, outcome.modified);
   } else if (slot.ok() && IsExpired(*slot, outcome.modified)) {
     low_ = probe_;
     // Where a cluster has gone back, later slots need older objects than earlier ones do. So the
     // floor waits until it can pass that place.
     const bool passes =
         probe_ >= fence.slot.branched || bugs_.Has(PlantedBug::kO16FloorInAbandonedBranch);
-    if (passes && !slot->filling.has_value()) found_ = FloorAt(*slot);
+    if (passes && !slot->filling.has_value()) candidate_ = FloorAt(*slot);
   } else {
     high_ = probe_;
+    gap_ = slot.ok() && FollowsGap(*slot, outcome.modified);
   }
-  if (low_ + 1 < high_) Read(low_ + (high_ - low_) / 2);
+  if (low_ + 1 < high_) return Read(low_ + (high_ - low_) / 2);
+  if (!gap_ && candidate_.revision > found_.revision) found_ = candidate_;
 }
 
 void Retention::Record(Fence* next) const {

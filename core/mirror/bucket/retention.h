@@ -1,6 +1,7 @@
 #ifndef CORE_MIRROR_BUCKET_RETENTION_H_
 #define CORE_MIRROR_BUCKET_RETENTION_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -26,21 +27,24 @@ class Retention {
   void Record(Fence* next) const;
 
  private:
+  Duration retention() const { return std::max(limits_.retention, io_->least_retention()); }
   void WatchClock();
+  bool FollowsGap(const Fence& slot, WallMillis modified) const;
   bool IsExpired(const Fence& slot, WallMillis modified) const;
   void Read(uint64_t revision);
 
-  const Duration retention_;
+  const BucketLimits limits_;
   const PlantedBugs bugs_;
   UploadIo* const io_;
   Micros next_search_;
   std::optional<int64_t> clock_offset_;  // wall clock less monotonic clock, in milliseconds
-  Micros distrusted_until_;
+  Micros stepped_at_, distrusted_until_;
 
   uint64_t probe_ = 0;                   // the revision being read
   std::optional<WallMillis> store_now_;  // when the newest slot was stored
   uint64_t low_ = 0, high_ = 0;          // expired, and not expired
-  Floor found_;
+  bool gap_ = false;                     // before `high_`
+  Floor candidate_, found_;
 };
 
 }  // namespace jfs::mirror

@@ -19,11 +19,11 @@ std::optional<int64_t> WrittenAt(const ots::Row& row) {
 
 }  // namespace
 
-JournalSurvey::JournalSurvey(const Fence& fence, Duration retention)
+JournalSurvey::JournalSurvey(const Fence& fence, Duration retention, uint64_t needed)
     : retention_millis_(static_cast<int64_t>(retention / kMillisecond)), done_(fence.last == 0) {
   range_.table = std::string(kJournalTable);
   range_.inclusive_start = JournalKey(fence.copy, 0, 0);
-  range_.exclusive_end = JournalKey(fence.copy, fence.last + 1, 0);
+  range_.exclusive_end = JournalKey(fence.copy, std::min(fence.last, needed) + 1, 0);
   range_.columns = {"last"};
 }
 

@@ -18,7 +18,8 @@ namespace jfs::mirror {
 // not end the history.
 class JournalSurvey {
  public:
-  JournalSurvey(const Fence& fence, Duration retention);
+  // The run with the sequence `needed` and all later ones stay, however old they are.
+  JournalSurvey(const Fence& fence, Duration retention, uint64_t needed);
 
   // Returns the next call. After an error it is the same one again. REQUIRES: !done().
   ots::Request Next() const;

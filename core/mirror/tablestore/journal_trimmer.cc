@@ -23,9 +23,12 @@ JournalTrimmer::JournalTrimmer(const UploadLimits& limits, bool leased, PlantedB
       io_(io),
       backoff_(limits.retry_first, limits.retry_longest) {}
 
+Duration JournalTrimmer::retention() const {
+  return std::max(limits_.keep_runs, io_->least_retention());
+}
+
 void JournalTrimmer::Start(const Fence& fence) {
-  // The runs of a log hold the retry cache, which no wall clock may expire.
-  if (limits_.keep_runs != 0 && !leased_) survey_.emplace(fence, limits_.keep_runs);
+  if (retention() != 0) survey_.emplace(fence, retention(), limits_.oldest_call);
   deletion_.reset();
   deleting_ = false;
   trimmed_to_ = 0;
@@ -33,15 +36,14 @@ void JournalTrimmer::Start(const Fence& fence) {
 
 void JournalTrimmer::OnAppendedAfter(uint64_t sequence) {
   // Once a second is often enough.
-  if (limits_.keep_runs != 0 &&
-      (retained_.empty() || retained_.back().first + kSecond <= io_->now())) {
+  if (retention() != 0 && (retained_.empty() || retained_.back().first + kSecond <= io_->now())) {
     retained_.emplace_back(io_->now(), sequence);
   }
 }
 
 uint64_t JournalTrimmer::Limit(const Fence& fence) {
-  if (limits_.keep_runs == 0) return fence.checkpoint;
-  while (!retained_.empty() && retained_.front().first + limits_.keep_runs <= io_->now()) {
+  if (retention() == 0) return fence.checkpoint;
+  while (!retained_.empty() && retained_.front().first + retention() <= io_->now()) {
     expired_ = std::max(expired_, retained_.front().second);
     retained_.pop_front();
   }

@@ -36,6 +36,7 @@ class JournalTrimmer {
   bool blocks_appends() const { return deletion_.has_value() || deleting_; }
 
  private:
+  Duration retention() const;
   // Returns up to which sequence runs may be deleted.
   uint64_t Limit(const Fence& fence);
   void OnSurveyed(const ots::Outcome& outcome);

@@ -53,6 +53,20 @@ TEST_F(JournalTrimmerTest, ALogIsTrimmedOnlyAfterTheFenceSaysSo) {
   EXPECT_TRUE(SearchedUpTo(4));
 }
 
+TEST_F(JournalTrimmerTest, ANewLeaderOfALogSurveysTheRunsBeforeTheOldestCall) {
+  JournalTrimmer trimmer({.keep_runs = kSecond, .oldest_call = 3}, /*leased=*/true, {}, &io_);
+  trimmer.Start(fence_);
+  ASSERT_EQ(Advance(&trimmer), "GetRow");
+  EndCall();
+  trimmer.OnResponse(Page({}), AtomicWrites::kBatch);
+  ASSERT_EQ(Advance(&trimmer), "GetRange");
+  ots::RangeRequest range{.table = std::string(kJournalTable)};
+  range.inclusive_start = JournalKey(1, 0, 0);
+  range.exclusive_end = JournalKey(1, 4, 0);
+  range.columns = {"last"};
+  EXPECT_TRUE(std::get<ots::Request>(out_.calls[0].request) == ots::GetRange(range));
+}
+
 TEST_F(JournalTrimmerTest, WithTransactionsDeletionsAndAppendsTakeTurns) {
   JournalTrimmer trimmer({}, /*leased=*/false, {}, &io_);
   io_.Send(CallPurpose::kWriteFence, ots::ListTable());

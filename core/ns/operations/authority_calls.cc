@@ -2,7 +2,7 @@
 
 #include "core/ns/operations/operations.h"
 
-// Commands that change the AuthorityRecord.
+// Commands that change the AuthorityRecord or the settings.
 namespace jfs::ns {
 
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetMirrorTitle& op) {
@@ -25,23 +25,20 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Supersede& op) {
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Reinstate&) {
   State& state = tx->state();
   const AuthorityRecord before = state.authority;
-  tx->SetAuthority({.epoch = before.epoch + 1,
-                    .kept = before.mirror_lost ? MirrorTitle() : before.kept,
-                    .settings = before.settings});
+  tx->SetAuthority(
+      {.epoch = before.epoch + 1, .kept = before.mirror_lost ? MirrorTitle() : before.kept});
   tx->MarkChanged();
   if (!before.mirror_lost) return Reply{};
   state.outbox.Leave();
   state.outbox.MarkForeign();
   // The mirror still offers the moments of this cluster.
-  const uint64_t retention = before.setting(kRetentionSetting);
+  const uint64_t retention = state.setting(kRetentionSetting);
   if (retention == 0) return Reply{};
   return ExecuteForServer(tx, HoldObjects{.id = kInheritedHold, .millis = retention});
 }
 
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetSettings& op) {
-  AuthorityRecord authority = tx->state().authority;
-  authority.settings = op.settings;
-  tx->SetAuthority(std::move(authority));
+  tx->PutSettings(op.settings);
   return Reply{};
 }
 

@@ -78,10 +78,9 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   }
   const Position last = LastSafeDeath(state);
   const ActiveHolds holds(state);
-  const uint64_t delay =
-      state.bugs.Has(PlantedBug::kD12DeletedAtOnce)
-          ? 0
-          : std::max(query.dead_for_millis, state.authority.setting(kGcDelaySetting));
+  const uint64_t delay = state.bugs.Has(PlantedBug::kD12DeletedAtOnce)
+                             ? 0
+                             : std::max(query.dead_for_millis, state.setting(kGcDelaySetting));
   DeadObjects dead{.objects = {}, .last = query.after, .holds = holds.digest()};
   const auto at =
       view.Scan(DeadObjectKey(query.after) + '\0', EndOf(PrefixOf(Prefix::kDeadObject)));
@@ -113,7 +112,13 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const HoldObjects& op) {
   const WallMillis now = tx->wall();
   const bool by_log_time = tx->limits().rules >= kAuthorityRules;
   uint64_t millis = op.millis;
-  if (by_log_time && millis == 0 && op.id == kAllHolds) state.holds.Clear(&tx->rows());
+  if (by_log_time && millis == 0 && op.id == kAllHolds) {
+    state.holds.Clear(&tx->rows());
+    // Inherited settings are promises of a predecessor, too.
+    Settings settings = state.namespaces.empty() ? Settings() : state.settings();
+    settings.erase(kAuthorSetting);
+    tx->PutSettings(std::move(settings));
+  }
   if (by_log_time && millis != 0 && op.id == kInheritedHold) {
     millis = std::max(millis, state.holds.InheritedMillis(state.counters));
   }

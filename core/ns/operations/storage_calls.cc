@@ -114,12 +114,28 @@ std::string WithoutServer(const std::string& writers, const std::string& server)
   return ServerList(servers);
 }
 
+void RecordGap(Transaction* tx, StampGap gap) {
+  constexpr size_t kMaxGaps = 32;
+  AuthorityRecord authority = tx->state().authority;
+  std::vector<StampGap>& gaps = authority.gaps;
+  if (!gaps.empty() && gaps.back().at == gap.at) {
+    gap.before = gaps.back().before;
+    gaps.pop_back();
+  }
+  if (gaps.size() >= kMaxGaps) gaps.erase(gaps.begin());
+  gaps.push_back(gap);
+  tx->SetAuthority(std::move(authority));
+}
+
 }  // namespace
 
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ReserveStamps& op) {
   const uint32_t count = std::clamp<uint32_t>(op.count, 1, kMaxStamps);
   const uint64_t first = tx->NewGenerationStamp();
   tx->state().counters.next_stamp += count - 1;
+  if (count >= ReserveStamps::kLeastGap && tx->limits().rules >= kAuthorityRules) {
+    RecordGap(tx, {tx->state().position(), first - 1, tx->LastGenerationStamp()});
+  }
   return Answer(NewStamps{first, count});
 }
 

@@ -89,7 +89,7 @@ Charter CharterOf(const State& state) {
         std::max(charter.hold_seconds, CoarseSeconds(MillisLeft(hold, state.counters)));
   }
   if (charter.mirror.place != 0) {
-    charter.retention_seconds = state.authority.setting(kRetentionSetting) / 1000;
+    charter.retention_seconds = state.setting(kRetentionSetting) / 1000;
   }
   return charter;
 }
@@ -131,7 +131,9 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View&, const CallCont
       .charter = CharterOf(state),
       .charter_version = counters.sequence + counters.log_time_millis + state.authority.changes,
       .fenced = state.authority.fenced,
-      .epoch = state.authority.epoch};
+      .epoch = state.authority.epoch,
+      .gaps = state.authority.gaps,
+      .last_stamp = state.DescribeStanding().last_stamp};
   for (const auto& [id, record] : state.namespaces) {
     // A data server would put a new volume into a store that may be another cluster's.
     const bool bound = std::ranges::any_of(list.volumes, [&id = id](const VolumeInfo& volume) {

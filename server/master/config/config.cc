@@ -413,7 +413,7 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
       reader.Choice("namespace.log.writer", {"auto", "io_uring", "thread"}, &out.log_writer));
   JFS_RETURN_IF_ERROR(reader.LogLevel("namespace.log.level", &out.log_level));
   out.mirror.secured = out.security.kerberos.has_value();
-  out.mirror.refuses_secured = out.mirror.clone && !reader.Has("hadoop.security.authentication");
+  out.mirror.refuses_secured = !reader.Has("hadoop.security.authentication");
   return out;
 }
 

@@ -16,13 +16,16 @@ constexpr std::string_view kReplicatedKeys[] = {
     "namespace.gc.delay-seconds",
     "namespace.deleted-contents-minutes",
     "namespace.mirror.retention-minutes",
+    "hadoop.security.authentication",
+    "fs.trash.interval",
+    "namespace.data-server.gone-seconds",
+    "namespace.ots.history-minutes",
     "namespace.mirror.outbox-bytes",
     "namespace.ots.outbox-bytes",
     "namespace.backend.raft.initial-conf",
 };
 
 constexpr std::string_view kKeysComparedAsText[] = {
-    "hadoop.security.authentication",
     "hadoop.rpc.protection",
     "dfs.encrypt.data.transfer",
     "hadoop.security.auth_to_local",
@@ -34,10 +37,7 @@ constexpr std::string_view kKeysComparedAsText[] = {
     "dfs.namenode.lease-hard-limit-sec",
     "dfs.blocksize",
     "dfs.replication",
-    "fs.trash.interval",
     "fs.trash.checkpoint.interval",
-    "namespace.data-server.gone-seconds",
-    "namespace.ots.history-minutes",
     "namespace.audit.level",
 };
 
@@ -149,7 +149,12 @@ std::optional<KeyClass> ClassOfKey(std::string_view key) {
 ns::Settings ListClusterSettings(const daemon::ConfigReader& reader, const Config& config) {
   ns::Settings settings = {{ns::kGcDelaySetting, config.block_manager.gc_delay / kMillisecond},
                            {"whether there is a mirror", config.mirror.upload ? 1 : 0},
-                           {"whether responses wait for the mirror", config.mirror.wait ? 1 : 0}};
+                           {ns::kWaitSetting, config.mirror.wait ? 1 : 0},
+                           {ns::kSecuredSetting, config.security.kerberos.has_value() ? 1 : 0},
+                           {ns::kTrashSetting, config.trash_interval_minutes},
+                           {ns::kGoneSetting, config.block_manager.recovery.gone / kMillisecond}};
+  if (config.mirror.upload && !config.mirror.bucket.has_value())
+    settings[ns::kHistorySetting] = config.mirror.history / kMillisecond;
   for (const std::string_view key : kKeysComparedAsText)
     settings.emplace(key, Hash64(reader.Text(key)));
   return settings;

@@ -228,6 +228,7 @@ node::MirrorConfig MakeNodeMirrorConfig(const MirrorConfig& from, const std::str
   out.load_limits.quiet_time = from.seal_after;
   // Ten looks in the quiet time; four in it are the least that shows that it was quiet.
   out.load_limits.look_interval = from.seal_after / 10;
+  out.load_limits.refuses_secured = from.refuses_secured;
   if (!out.bucket) {
     out.upload_limits.keep_runs = from.history;
     return out;
@@ -237,7 +238,7 @@ node::MirrorConfig MakeNodeMirrorConfig(const MirrorConfig& from, const std::str
   out.instance = from.bucket->is_bucket() ? from.bucket->uri : store_id;
   out.load_limits.target = from.target;
   out.load_limits.clone = from.clone;
-  out.load_limits.refuses_secured = from.refuses_secured;
+  out.upload_limits.bucket.shares_clock = !from.bucket->is_bucket();
   out.secured = from.secured;
   out.reserves_space = true;
   out.site = SiteOf(*from.bucket);

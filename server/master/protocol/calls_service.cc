@@ -14,7 +14,7 @@ using namespace ::hadoop::hdfs;  // NOLINT: many message names of one package
 
 // ---- Features and state ----
 
-Answer ServerDefaultsAnswer(const ServiceFacts& facts, const Plan&, const LocalState&) {
+Answer ServerDefaultsAnswer(const ServiceFacts& facts, const Plan&, const LocalState& state) {
   GetServerDefaultsResponseProto out;
   FsServerDefaultsProto* defaults = out.mutable_serverdefaults();
   defaults->set_blocksize(facts.default_block_size);
@@ -23,7 +23,7 @@ Answer ServerDefaultsAnswer(const ServiceFacts& facts, const Plan&, const LocalS
   defaults->set_replication(facts.default_replication);
   defaults->set_filebuffersize(facts.file_buffer_bytes);
   defaults->set_encryptdatatransfer(facts.security && facts.security->encrypts_data);
-  defaults->set_trashinterval(facts.trash_interval_minutes);
+  defaults->set_trashinterval(std::max(facts.trash_interval_minutes, state.trash_minutes));
   defaults->set_checksumtype(CHECKSUM_CRC32C);
   // Set but empty: there are no encryption zones. So clients need not ask about them for each file.
   defaults->set_keyprovideruri("");
