@@ -23,10 +23,6 @@
 namespace jfs::sim {
 namespace {
 
-using Call = ObjectOracle::Call;
-using Kind = ObjectOracle::Kind;
-using Answer = mirror::ObjectOutcome::Kind;
-
 constexpr uint64_t kContentBytes = 12, kSmallPieceBytes = 3;
 constexpr Duration kDirectoryCallTime = 100 * kMillisecond;  // in which the calls begin
 
@@ -109,7 +105,8 @@ class DirectoryRun {
   }
 
   static absl::Status StatusOf(const mirror::ObjectOutcome& outcome) {
-    if (outcome.kind == Answer::kExists) return absl::AlreadyExistsError(outcome.problem);
+    if (outcome.kind == mirror::ObjectOutcome::Kind::kExists)
+      return absl::AlreadyExistsError(outcome.problem);
     return outcome.done() ? absl::OkStatus() : absl::UnavailableError(outcome.problem);
   }
 
@@ -135,7 +132,7 @@ class DirectoryRun {
     const std::string& name = object->name();
     world_->Trace("cli", "writes " + name, Timeline::Kind::kCall);
     object->Offer(content);
-    const Call call(object, Kind::kWrite);
+    const ObjectOracle::Call call(object, ObjectOracle::Kind::kWrite);
     absl::Status stored =
         is_mirror_ ? StatusOf(process->mirror->Execute(mirror::CreateObject(name, content)))
         : dice->Percent(30) ? process->store->Put(name, content)
@@ -171,11 +168,11 @@ class DirectoryRun {
   void Read(Process* process, ObjectOracle* object) {
     const std::string& name = object->name();
     world_->Trace("cli", "reads " + name, Timeline::Kind::kCall);
-    const Call call(object, Kind::kRead);
+    const ObjectOracle::Call call(object, ObjectOracle::Kind::kRead);
     if (is_mirror_) {
       const mirror::ObjectOutcome read = process->mirror->Execute(mirror::ReadObject(name));
       if (read.done()) call.OnPresent("read", read.body);
-      if (read.kind == Answer::kMissing) call.OnMissing();
+      if (read.kind == mirror::ObjectOutcome::Kind::kMissing) call.OnMissing();
       return;
     }
     // As a data server reads a marker.
@@ -188,8 +185,9 @@ class DirectoryRun {
 
   absl::Status List(Process* process, uint64_t page) {
     world_->Trace("cli", "lists", Timeline::Kind::kCall);
-    std::map<std::string, Call> unseen;
-    for (ObjectOracle& object : objects_) unseen.try_emplace(object.name(), &object, Kind::kRead);
+    std::map<std::string, ObjectOracle::Call> unseen;
+    for (ObjectOracle& object : objects_)
+      unseen.try_emplace(object.name(), &object, ObjectOracle::Kind::kRead);
     std::string last;
     const auto found = [&](const std::string& name, uint64_t bytes) {
       if (!unseen.contains(name) || bytes != kContentBytes)
@@ -213,7 +211,7 @@ class DirectoryRun {
   absl::Status Delete(Process* process, ObjectOracle* object) {
     const std::vector<std::string> names = {object->name()};
     world_->Trace("cli", "deletes " + object->name(), Timeline::Kind::kCall);
-    const Call call(object, Kind::kDelete);
+    const ObjectOracle::Call call(object, ObjectOracle::Kind::kDelete);
     absl::Status deleted = is_mirror_
                                ? StatusOf(process->mirror->Execute(mirror::DeleteObjects(names)))
                                : process->store->Delete(names).at(0);
