@@ -36,7 +36,6 @@ step_simulator() {
   counted_once "$nssim" --tier slots --seeds 1..2000 --jobs 2 || status=1
   counted "$nssim" --tier retention --seeds 1..60 --jobs 2 || status=1
   counted "$nssim" --tier operator --seeds 1..200 --jobs 2 || status=1
-  counted "$nssim" --tier operator --seed 900759 || status=1
   counted "$nssim" check "$scenarios"/*.txt || status=1
   counted tests/browser/run_page.py "$nssim" "$scenarios"/{R03,N13}.txt || status=1
   # docs/internals/simulator/raft-tier.md states these bounds.

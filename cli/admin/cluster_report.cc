@@ -102,11 +102,11 @@ std::string_view FindVolumeProblem(const ClusterReport::Volume& volume) {
   return volume.writable() ? "" : "cannot be written";
 }
 
-std::string ShownVolume(const ClusterReport::Volume& volume) {
+std::string ShownVolume(const ClusterReport::Volume& volume, bool read_only) {
   const std::string_view problem = FindVolumeProblem(volume);
   std::string out = Concat("  ", volume.uri(), " ", NameOfRole(volume.role()),
                            problem.empty() ? "" : ", ", problem, "\n");
-  if (volume.role() == ::jfs::jindo::ROLE_GUEST) {
+  if (volume.role() == ::jfs::jindo::ROLE_GUEST && !read_only) {
     out +=
         "    this cluster deletes only objects that it has written. If it has replaced the old one "
         "for good, run jindo jfs -claimStore\n";
@@ -240,7 +240,8 @@ std::string FormatReport(const ReportFacts& facts) {
     line("Data Servers: ", totals.live, " live, ", totals.dead, " dead");
     for (const auto& server : facts.cluster->dataservers()) out += ShownServer(server);
     if (!facts.cluster->volumes().empty()) line("Volumes:");
-    for (const auto& volume : facts.cluster->volumes()) out += ShownVolume(volume);
+    const bool read_only = MirrorStandingOf(facts.masters) == MirrorStanding::kRecovering;
+    for (const auto& volume : facts.cluster->volumes()) out += ShownVolume(volume, read_only);
     out += ShownFaults(*facts.cluster);
     line("Blocks Being Written: ", totals.written_blocks);
     line("Bytes At Risk: ", ShownSize(totals.used), " in ", Counted(totals.open_blocks, "block"),

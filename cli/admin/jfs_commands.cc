@@ -89,7 +89,8 @@ Result<void> ClaimAndWait(IpcClient* client, Duration timeout) {
         .message =
             Concat("no data server has claimed", unowned,
                    " yet, and the claim lapses in a few seconds. See jindo jfs -report, and try "
-                   "again. With namespace.mirror.wait, the claim needs a mirror that advances")};
+                   "again. The claim needs room in the store, and with namespace.mirror.wait a "
+                   "mirror that advances")};
   }
 }
 

@@ -25,11 +25,12 @@ bool Source::IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const {
 
 bool DescendsFrom(const Sighting& seen, const Sighting& now, std::span<const ns::StampGap> gaps) {
   if (seen.position > now.position) return false;
-  const auto next = std::ranges::lower_bound(gaps, seen.position, {}, &ns::StampGap::at);
-  if (seen.last_stamp == 0 || next == gaps.begin()) return true;
-  if (seen.last_stamp < (next - 1)->after) return false;
-  if (next == gaps.end()) return seen.last_stamp <= now.last_stamp;
-  return next->at == seen.position || seen.last_stamp <= next->before;
+  if (seen.last_stamp == 0 || now.last_stamp == 0) return true;
+  return seen.last_stamp <= now.last_stamp &&
+         std::ranges::all_of(gaps, [&](const ns::StampGap& gap) {
+           return (seen.position <= gap.at && seen.last_stamp <= gap.before) ||
+                  (seen.position >= gap.at && seen.last_stamp >= gap.after);
+         });
 }
 
 Authority::Authority(const Source& source, StoreRole role, bool present, PlantedBugs bugs)

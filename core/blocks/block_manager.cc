@@ -6,6 +6,7 @@
 
 #include "core/base/concat.h"
 #include "core/base/hash.h"
+#include "core/blocks/authority.h"
 #include "core/blocks/ownership.h"
 #include "core/ns/server_list.h"
 
@@ -68,11 +69,10 @@ bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
 
 // ---- Calls of data servers ----
 
-std::optional<ns::Position> BlockManager::FindRollback(const DataServerInfo& server,
-                                                       const ns::Namespace& state) const {
-  const bool ahead = server.cluster == cluster_ && server.seen.branch == standing_.branch &&
-                     server.seen.position > state.position();
-  return ahead ? std::optional(server.seen.position) : std::nullopt;
+bool BlockManager::ShowsRollback(const DataServerInfo& server, const ns::Namespace& state) const {
+  return server.cluster == cluster_ && server.seen.branch == standing_.branch &&
+         !DescendsFrom({server.seen.position, server.seen.last_stamp},
+                       {state.position(), standing_.last_stamp}, state.authority().gaps);
 }
 
 bool BlockManager::IsForeign(uint64_t cluster) const {

@@ -64,11 +64,10 @@ class BlockManager {
   // DataServerRegistry::Report.
   absl::Status OnHeartbeat(DataServerInfo server, Micros now);
 
-  // Returns the position that a server has seen of this very cluster, not of another one that was
-  // restored from the same backup, if the state of a serving leader is behind it. Its disks were
-  // then rolled back: pass the position on as node::PositionSeen.
-  std::optional<ns::Position> FindRollback(const DataServerInfo& server,
-                                           const ns::Namespace& state) const;
+  // Returns whether a server has seen a state of this very cluster, not of another one that was
+  // restored from the same backup, from which that of a serving leader does not descend. Its disks
+  // were then rolled back or copied: pass `server.seen` on as node::PositionSeen.
+  bool ShowsRollback(const DataServerInfo& server, const ns::Namespace& state) const;
 
   // Returns what the namespace has to do for a call. FailedPrecondition if the caller belongs to
   // another cluster. REQUIRES: this master serves, or the error is turned into a failover.

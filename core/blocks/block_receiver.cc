@@ -84,7 +84,8 @@ absl::Status BlockReceiver::CheckStillOpen() {
     return absl::OkStatus();
   }
   JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                       context_.masters->FindBlock(block_.file_id, block_.id));
+                       context_.masters->AskOf<ns::BlockState>(
+                           source.cluster(), ns::FindBlock{block_.file_id, block_.id}));
   if (!known.open || known.block.generation_stamp != block_.generation_stamp) {
     return absl::FailedPreconditionError(
         "the cluster was recovered or restored to a state that does not know this writer");

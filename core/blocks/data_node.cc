@@ -79,7 +79,7 @@ absl::Status DataNode::Start() {
     return options.poll_interval / (recovery_.busy() ? kHurry : 1);
   };
   const auto search_orphans = [this, first = true]() mutable {
-    if (!std::exchange(first, false)) return orphans_.Run();
+    if (!std::exchange(first, false)) return orphans_.Run(maintained());
     context_.env->Log(Env::Severity::kInfo,
                       Concat("the first search for orphans begins in ",
                              context_.options.orphan_interval / (3600 * kSecond), " h"));
@@ -138,12 +138,13 @@ std::vector<uint32_t> DataNode::maintained() {
 
 absl::Status DataNode::CollectGarbage() {
   const std::vector<uint32_t> numbers = maintained();
+  if (numbers.empty() || !volumes_->ready().ok()) return absl::OkStatus();
+  JFS_RETURN_IF_ERROR(volumes_->Refresh(numbers));
   JFS_RETURN_IF_ERROR(collector_.Collect(numbers));
   for (const uint32_t number : numbers) {
     const absl::StatusOr<Volume*> volume = volumes_->Numbered(number);
     if (!volume.ok() || !(*volume)->problem().empty()) continue;
     (*volume)->AbortAbandonedUploads();
-    JFS_RETURN_IF_ERROR(volumes_->RecordPosition(**volume));
   }
   return absl::OkStatus();
 }

@@ -43,6 +43,7 @@ struct VolumeStatus {
 struct SeenPosition {
   uint64_t branch = 0;
   ns::Position position;
+  uint64_t last_stamp = 0;  // as in Sighting
 };
 
 // A data server as it describes itself in a heartbeat.

@@ -92,7 +92,7 @@ absl::Status GarbageCollector::Collect(const std::vector<uint32_t>& volumes) {
         context_.masters->Ask<ns::DeadObjects>(
             ns::ListDeadObjects{.limit = context_.options.page_rows, .after = cursor_}, &source));
     // The owner is looked up after the list, and right before the deletion.
-    if (!page.objects.empty()) JFS_RETURN_IF_ERROR(context_.volumes->Refresh());
+    if (!page.objects.empty()) JFS_RETURN_IF_ERROR(context_.volumes->Refresh(volumes));
     const Conditions now = Observe(source, volumes, page.holds);
     if (std::exchange(conditions_, now) != now) {
       roles = now.roles;

@@ -29,10 +29,17 @@ OrphanCleaner::Totals OrphanCleaner::totals() {
   return totals;
 }
 
-absl::Status OrphanCleaner::Run() {
+absl::Status OrphanCleaner::Run(const std::vector<uint32_t>& volumes) {
   JFS_RETURN_IF_ERROR(context_.volumes->ready());
   absl::Status problem;
-  for (Volume* const volume : context_.volumes->all()) problem.Update(Clean(volume));
+  for (Volume* const volume : context_.volumes->all()) {
+    if (std::ranges::count(volumes, volume->number()) > 0) {
+      problem.Update(Clean(volume));
+    } else {
+      const MonitorLock lock(*monitor_);
+      last_.erase(volume->number());
+    }
+  }
   return problem;
 }
 
@@ -117,7 +124,7 @@ absl::Status OrphanCleaner::Clean(Volume* volume) {
                "nor a moment that may need it"));
   }
   if (!options.deletes_orphans || useless.empty()) return absl::OkStatus();
-  JFS_RETURN_IF_ERROR(context_.volumes->Refresh());
+  JFS_RETURN_IF_ERROR(context_.volumes->Refresh({volume->number()}));
   if (context_.volumes->AuthorityOf(search.authority.source(), volume->number()).role() !=
       StoreRole::kOwner) {
     return absl::AbortedError("the volume has got another owner, or the masters have lost changes");

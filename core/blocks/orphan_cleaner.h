@@ -20,9 +20,9 @@ class OrphanCleaner {
   explicit OrphanCleaner(const Context& context)
       : context_(context), monitor_(context.env->NewMonitor()) {}
 
-  // Searches all volumes once, and deletes what the search before found, too. For one caller at a
+  // Searches these volumes once, and deletes what the search before found, too. For one caller at a
   // time.
-  absl::Status Run();
+  absl::Status Run(const std::vector<uint32_t>& volumes);
 
   // What the last complete searches have found, in all volumes together. Any thread may ask.
   struct Totals {

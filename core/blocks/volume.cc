@@ -14,8 +14,14 @@
 namespace jfs::blocks {
 namespace {
 
+constexpr Duration kWriteProbeInterval = 30 * kSecond;
+
 std::string NameInVolume(const std::string& volume_id, const std::string& name) {
   return Concat(absl::BytesToHexString(volume_id), "/", name);
+}
+
+std::string SightingPrefix(const std::string& volume_id, const Owner& cluster) {
+  return NameInVolume(volume_id, Concat("position/", cluster.branch, "x", cluster.lineage, "x"));
 }
 
 // Returns whether a cluster changes the store without being asked by an operator.
@@ -36,7 +42,7 @@ Volume::Volume(Env* env, MasterLink* masters, const ns::VolumeInfo& info, StoreC
       number_(info.number),
       id_(info.id),
       config_(std::move(config)),
-      probe_name_(NameInVolume(id_, "probe" + absl::BytesToHexString(env->RandomId()))),
+      next_probe_(env->Now() + kWriteProbeInterval),
       owners_({{.branch = info.origin}}),
       board_(config_.store.get(), NameInVolume(id_, "charter/")),
       monitor_(env->NewMonitor()) {}
@@ -91,10 +97,13 @@ absl::Status Volume::AddOwner(const Owner& self) {
 }
 
 // A store that was full or away gets no blocks while others work, so only this notices its return.
+// Nor would anything else notice that the store of an idle cluster has filled up.
 void Volume::ProbeWrites() {
-  if (status().writable) return;
-  NoteUpload(store().Put(probe_name_, "probe"));
-  if (status().writable) (void)store().Delete({&probe_name_, 1});
+  if (status().writable && env_->Now() < next_probe_) return;
+  next_probe_ = env_->Now() + kWriteProbeInterval;
+  const std::string name = NameInVolume(id_, "probe");
+  NoteUpload(store().Put(name, "probe"));
+  if (status().writable) (void)store().Delete({&name, 1});
 }
 
 absl::Status Volume::TakeOver(const Source& source, const ns::VolumeList& list,
@@ -123,10 +132,10 @@ absl::Status Volume::TakeOver(const Source& source, const ns::VolumeList& list,
   return absl::OkStatus();
 }
 
-StoreRole Volume::FindRole(const Source& source, const ns::VolumeList& list) {
+StoreRole Volume::FindRole(const Source& source, const ns::VolumeList& list, bool in_doubt) {
   if (source.standing.mode == ns::Standing::Mode::kPast) return StoreRole::kGuest;
   const StoreRole role = RoleOf(source.cluster(), owners_);
-  if (role != StoreRole::kGuest || list.fenced.place == 0 || !Acts(source)) return role;
+  if (role != StoreRole::kGuest || list.fenced.place == 0 || !Acts(source) || in_doubt) return role;
   const absl::StatusOr<std::vector<PostedCharter>> charters = board_.Read();
   if (!charters.ok() || !Inherits(list.fenced, owners_.back(), *charters)) return role;
   const absl::Status taken = TakeOver(source, list, *charters);
@@ -134,22 +143,26 @@ StoreRole Volume::FindRole(const Source& source, const ns::VolumeList& list) {
   return taken.ok() || absl::IsResourceExhausted(taken) ? StoreRole::kOwner : role;
 }
 
-void Volume::Refresh(const Source& source, const ns::VolumeList& list) {
-  const Owner self = source.cluster();
+void Volume::Refresh() {
   const absl::Status read = ReadOwners();
-  const StoreRole role = read.ok() ? FindRole(source, list) : StoreRole::kUnknown;
+  const MonitorLock lock(*monitor_);
+  if (read.ok() != read_error_.ok()) {
+    env_->Log(read.ok() ? Env::Severity::kInfo : Env::Severity::kError,
+              Concat(config_.uri, read.ok() ? " is back" : " cannot be read: ", read.message()));
+  }
+  read_error_ = read;
+}
+
+void Volume::Follow(const Source& source, const ns::VolumeList& list, bool in_doubt) {
+  const Owner self = source.cluster();
+  const StoreRole role = status().readable ? FindRole(source, list, in_doubt) : StoreRole::kUnknown;
   StoreRole before = StoreRole::kUnknown;
   {
     const MonitorLock lock(*monitor_);
-    if (read.ok() != read_error_.ok()) {
-      env_->Log(read.ok() ? Env::Severity::kInfo : Env::Severity::kError,
-                Concat(config_.uri, read.ok() ? " is back" : " cannot be read: ", read.message()));
-    }
-    read_error_ = read;
     before = std::exchange(role_, role);
     claims_ = static_cast<uint32_t>(owners_.size() - 1);
   }
-  if (!read.ok()) return;
+  if (role == StoreRole::kUnknown) return;
   if (role != before && role == StoreRole::kSuperseded) {
     env_->Log(Env::Severity::kError,
               Concat("another cluster has claimed ", config_.uri,
@@ -159,6 +172,8 @@ void Volume::Refresh(const Source& source, const ns::VolumeList& list) {
   if (role == StoreRole::kSuperseded)
     return masters_->Tell(ns::Supersede{list.epoch}).IgnoreError();
   ProbeWrites();
+  // A copy of the masters would replace the charter of its original.
+  if (in_doubt) return;
   // A recovery before kAuthorityRules has kept the branch. This tells the cluster before it.
   if (owners_.back().branch == self.branch && owners_.back() != self && status().writable) {
     (void)AddOwner(self);
@@ -173,30 +188,38 @@ absl::Status Volume::Claim(const Source& source, const ns::VolumeList& list, uin
   if (owners_.size() != markers + size_t{1}) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(const std::vector<PostedCharter> charters, board_.Read());
   JFS_RETURN_IF_ERROR(TakeOver(source, list, charters));
-  Refresh(source, list);
+  Refresh();
+  Follow(source, list, /*in_doubt=*/false);
   return absl::OkStatus();
 }
 
-absl::StatusOr<Sighting> Volume::ExchangePosition(const Owner& self,
-                                                  const Sighting& reached) const {
-  const std::string prefix =
-      NameInVolume(id_, Concat("position/", self.branch, "x", self.lineage, "x"));
-  std::vector<std::string> names;
-  Sighting highest;
+absl::StatusOr<std::vector<Sighting>> Volume::ReadSightings(const Owner& self) const {
+  if (!status().readable) return absl::UnavailableError(problem());
+  const std::string prefix = SightingPrefix(id_, self);
+  std::vector<Sighting> found;
   JFS_RETURN_IF_ERROR(store().List(prefix, [&](const std::string& name, uint64_t) {
     const std::pair<std::string, std::string> numbers =
         absl::StrSplit(name.substr(prefix.size()), 'x');
     uint64_t sequence = 0, stamp = 0;
     if (!absl::SimpleAtoi(numbers.first, &sequence) || sequence >> 48 != 0) return;
     if (!numbers.second.empty() && !absl::SimpleAtoi(numbers.second, &stamp)) return;
-    names.push_back(name);
-    highest = std::max(highest, {ns::Position::Of(self.lineage, sequence), stamp});
+    found.push_back({ns::Position::Of(self.lineage, sequence), stamp});
   }));
-  if (reached.position <= highest.position) return highest;
-  const std::string stamp = reached.last_stamp == 0 ? "" : Concat("x", reached.last_stamp);
-  JFS_RETURN_IF_ERROR(store().Put(Concat(prefix, reached.position.sequence(), stamp), "position"));
+  return found;
+}
+
+void Volume::WriteSighting(const Owner& self, const Sighting& reached,
+                           const std::vector<Sighting>& replaced) {
+  const auto name_of = [&](const Sighting& one) {
+    return Concat(SightingPrefix(id_, self), one.position.sequence(),
+                  one.last_stamp == 0 ? "" : Concat("x", one.last_stamp));
+  };
+  if (!status().writable) return;
+  const absl::Status written = store().Put(name_of(reached), "position");
+  if (!written.ok()) return NoteUpload(written);
+  std::vector<std::string> names(replaced.size());
+  std::ranges::transform(replaced, names.begin(), name_of);
   if (!names.empty()) (void)store().Delete(names);
-  return reached;
 }
 
 void Volume::AbortAbandonedUploads() {

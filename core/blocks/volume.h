@@ -51,16 +51,19 @@ class Volume {
   // Takes the result of an upload that has reached the store.
   void NoteUpload(const absl::Status& result);
 
-  // Checks that the store works, and reads the owner markers. Then it inherits the volume if the
-  // cluster may, and posts its charter. `list` is the answer of `source`. One thread at a time may
-  // call these.
-  void Refresh(const Source& source, const ns::VolumeList& list);
+  // Checks that the store works, and reads the owner markers. One thread at a time may call these.
+  void Refresh();
+  // Finds the cluster's role. Unless `in_doubt`, it inherits the volume if the cluster may, and
+  // posts its charter. `list` is the answer of `source`.
+  void Follow(const Source& source, const ns::VolumeList& list, bool in_doubt);
   // Makes the cluster the owner, unless another marker has been added after the first `markers`.
   absl::Status Claim(const Source& source, const ns::VolumeList& list, uint32_t markers);
 
-  // Returns the highest position of `self` that a marker names. If `reached` is higher, it replaces
-  // the markers. So the store remembers it even if all disks of the cluster are rolled back.
-  absl::StatusOr<Sighting> ExchangePosition(const Owner& self, const Sighting& reached) const;
+  // The store remembers a recent state of each cluster, even if all its disks are rolled back. It
+  // has several after a crash, or if copies of the disks run. A failed write shows in status().
+  absl::StatusOr<std::vector<Sighting>> ReadSightings(const Owner& self) const;
+  void WriteSighting(const Owner& self, const Sighting& reached,
+                     const std::vector<Sighting>& replaced);
 
   // Calls ObjectStore::AbortAbandonedUploads if some hours have passed since the last time, and
   // logs the result. For one thread.
@@ -74,7 +77,7 @@ class Volume {
   absl::Status ReadOwners();
   absl::Status AddOwner(const Owner& self);
   void ProbeWrites();
-  StoreRole FindRole(const Source& source, const ns::VolumeList& list);
+  StoreRole FindRole(const Source& source, const ns::VolumeList& list, bool in_doubt);
   // Takes over the promises of other clusters, and then the volume.
   absl::Status TakeOver(const Source& source, const ns::VolumeList& list,
                         const std::vector<PostedCharter>& charters);
@@ -85,9 +88,8 @@ class Volume {
   const uint32_t number_;
   const std::string id_;
   const StoreConfig config_;
-  const std::string probe_name_;
-  Micros next_abort_;
-  std::vector<Owner> owners_;  // see RoleOf; only for Refresh and Claim
+  Micros next_abort_, next_probe_;
+  std::vector<Owner> owners_;  // see RoleOf; only for Refresh, Follow and Claim
   CharterBoard board_;         // likewise
   // Likewise: who has taken over the promises, and how many owners there were then.
   std::optional<std::pair<Owner, size_t>> promised_;

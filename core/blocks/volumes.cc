@@ -186,7 +186,7 @@ absl::Status Volumes::Join(const ns::VolumeList& list) {
   return absl::OkStatus();
 }
 
-absl::Status Volumes::Refresh() {
+absl::Status Volumes::Refresh(const std::vector<uint32_t>& maintained) {
   const MonitorLock refreshing(*refreshing_);
   absl::Status joined = absl::AbortedError("");
   Source source;
@@ -197,8 +197,8 @@ absl::Status Volumes::Refresh() {
     joined = Join(list);
   }
   if (joined.ok()) {
-    for (Volume* const volume : all()) volume->Refresh(source, list);
-    NoteSource(source, list);
+    for (Volume* const volume : all()) volume->Refresh();
+    NoteSource(source, list, maintained);
   }
   const MonitorLock lock(*monitor_);
   if (!joined.ok() && joined != ready_) {
@@ -208,47 +208,52 @@ absl::Status Volumes::Refresh() {
   return joined;
 }
 
-void Volumes::NoteSource(const Source& source, const ns::VolumeList& list) {
+void Volumes::NoteSource(const Source& source, const ns::VolumeList& list,
+                         const std::vector<uint32_t>& maintained) {
   const Owner owner = source.cluster();
+  const bool past = source.standing.mode == ns::Standing::Mode::kPast;
+  // A mirror does not have the last stamp, and earlier builds cannot read a marker with one.
+  const Sighting now{source.position, source.standing.finalized && !past ? list.last_stamp : 0};
+  // A sighting that the masters contradict is kept, also if it is the older one.
+  std::optional<Sighting> contradicted;
+  const auto compare = [&](const Sighting& one) {
+    if (!DescendsFrom(one, now, list.gaps))
+      contradicted = std::max(contradicted.value_or(one), one);
+  };
   bool asked = false;
-  {
-    const MonitorLock lock(*monitor_);
-    asked = self_ == owner && store_asked_;
+  if (const MonitorLock lock(*monitor_); self_ == owner) {
+    asked = store_asked_;
+    compare(seen_);
   }
-  Sighting stored;
-  bool answered = true;
-  for (const Volume* const volume : asked ? std::vector<Volume*>() : all()) {
-    const absl::StatusOr<Sighting> found = volume->status().readable
-                                               ? volume->ExchangePosition(owner, {})
-                                               : absl::UnavailableError("");
-    answered = answered && found.ok();
-    stored = std::max(stored, found.value_or(Sighting()));
+  const auto maintains = [&](const Volume* volume) {
+    return !past && std::ranges::count(maintained, volume->number()) > 0;
+  };
+  std::vector<std::pair<Volume*, absl::StatusOr<std::vector<Sighting>>>> reads;
+  for (Volume* const volume : all()) {
+    auto& stored = reads.emplace_back(volume, std::vector<Sighting>()).second;
+    if (!asked || maintains(volume)) stored = volume->ReadSightings(owner);
+    if (stored.ok()) std::ranges::for_each(*stored, compare);
+  }
+  const Sighting seen = contradicted.value_or(now);
+  std::map<uint32_t, StoreRole> roles;
+  for (const auto& [volume, stored] : reads) {
+    volume->Follow(source, list, /*in_doubt=*/!stored.ok() || contradicted.has_value());
+    if (!stored.ok()) continue;
+    roles[volume->number()] = volume->status().role;
+    if (maintains(volume) && (stored->empty() || std::ranges::max(*stored) < seen))
+      volume->WriteSighting(owner, seen, *stored);
   }
   const MonitorLock lock(*monitor_);
-  if (std::exchange(self_, owner) != owner) {
-    seen_ = {};
-    recorded_.clear();
-  }
-  // A mirror does not have the last stamp, and earlier builds cannot read a marker with one.
-  const bool stamped =
-      source.standing.finalized && source.standing.mode != ns::Standing::Mode::kPast;
-  const Sighting now{source.position, stamped ? list.last_stamp : 0};
-  // A sighting that the masters contradict is kept, also if it is the older one.
-  const auto known = [&](const Sighting& one) { return DescendsFrom(one, now, list.gaps); };
-  const bool proven = !known(seen_);
-  if (!proven) seen_ = known(stored) ? now : stored;
-  if (proven && !known(stored)) seen_ = std::max(seen_, stored);
-  // The store was read after the masters' answer, so only the next answer can settle its doubt.
-  diverged_ = proven && seen_.position <= now.position;
-  present_ = answered && seen_ == now;
-  for (const auto& [number, volume] : volumes_) roles_[number] = volume->status().role;
-  store_asked_ = answered;
+  self_ = owner;
+  seen_ = seen;
+  roles_ = std::move(roles);
+  store_asked_ = asked || roles_.size() == reads.size();
+  present_ = store_asked_ && !contradicted.has_value();
 }
 
 SeenPosition Volumes::seen() const {
   const MonitorLock lock(*monitor_);
-  return {self_.branch,
-          diverged_ ? ns::Position::Of(self_.lineage, ns::Position::kDiverged) : seen_.position};
+  return {self_.branch, seen_.position, seen_.last_stamp};
 }
 
 Authority Volumes::AuthorityOf(const Source& source, uint32_t volume) const {
@@ -256,21 +261,6 @@ Authority Volumes::AuthorityOf(const Source& source, uint32_t volume) const {
   const auto role = roles_.find(volume);
   return {source, role == roles_.end() ? StoreRole::kUnknown : role->second,
           ready_.ok() && present_ && source.cluster() == self_, bugs_};
-}
-
-absl::Status Volumes::RecordPosition(const Volume& volume) {
-  Owner owner;
-  Sighting reached;
-  {
-    const MonitorLock lock(*monitor_);
-    if (recorded_[volume.number()] == seen_.position) return absl::OkStatus();
-    owner = self_;
-    reached = seen_;
-  }
-  JFS_RETURN_IF_ERROR(volume.ExchangePosition(owner, reached).status());
-  const MonitorLock lock(*monitor_);
-  recorded_[volume.number()] = reached.position;
-  return absl::OkStatus();
 }
 
 absl::Status Volumes::Claim(const Owner& cluster, const Tasks::Claim& claim) {

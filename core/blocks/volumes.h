@@ -30,7 +30,10 @@ class Volumes {
 
   // Asks the masters for their volumes, opens those that are not open yet, and checks all stores.
   // Needs no write to a store whose volume exists. A store that fails shows in its Volume.
-  absl::Status Refresh();
+  //
+  // In the volumes `maintained`, it also compares the masters' state with the one that the store
+  // remembers, and records it there. Do that before deleting objects.
+  absl::Status Refresh(const std::vector<uint32_t>& maintained = {});
   // Makes a cluster the owner of a volume, as its operator has asked, if it still answers.
   absl::Status Claim(const Owner& cluster, const Tasks::Claim& claim);
   // Returns what may be destroyed in a volume on the word of `source`, as of the last Refresh.
@@ -41,11 +44,9 @@ class Volumes {
   absl::Status ready() const;
   // The cluster as of the last Refresh.
   Owner self() const;
-  // The highest position that this server or the store has seen of that cluster, or
-  // ns::Position::kDiverged.
+  // The latest state that this server or the store has seen of that cluster, or one that the
+  // masters contradict.
   SeenPosition seen() const;
-  // Writes it to a volume, unless it has not risen. One thread at a time may call this.
-  absl::Status RecordPosition(const Volume& volume);
 
   // Return where new blocks of a namespace go, or the volume with this number. FailedPrecondition
   // says why this server cannot use it.
@@ -57,7 +58,8 @@ class Volumes {
   Volumes(Env* env, Disk* disk, MasterLink* masters, std::vector<StoreConfig> stores,
           PlantedBugs bugs);
   absl::Status Join(const ns::VolumeList& list);
-  void NoteSource(const Source& source, const ns::VolumeList& list);
+  void NoteSource(const Source& source, const ns::VolumeList& list,
+                  const std::vector<uint32_t>& maintained);
   absl::Status CheckCluster(const ns::VolumeList& list);
   // Returns true if it has changed the masters' volumes.
   absl::StatusOr<bool> OpenStore(const StoreConfig& config, const ns::VolumeList& list);
@@ -78,11 +80,9 @@ class Volumes {
   absl::Status ready_;
   Owner self_;
   Sighting seen_;
-  bool diverged_ = false;  // the masters have passed its position with another history
   bool store_asked_ = false;
-  bool present_ = false;                       // see Authority
-  std::map<uint32_t, StoreRole> roles_;        // of `self_`, by volume
-  std::map<uint32_t, ns::Position> recorded_;  // by volume
+  bool present_ = false;                 // see Authority
+  std::map<uint32_t, StoreRole> roles_;  // of `self_`, by volume
   std::map<uint32_t, std::unique_ptr<Volume>> volumes_;
   std::map<ns::NamespaceId, uint32_t> numbers_;
 };

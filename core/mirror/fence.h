@@ -45,6 +45,13 @@ struct Floor {
   friend bool operator==(const Floor&, const Floor&) = default;
 };
 
+// Two successive slots whose times are far apart: an outage, or a step of the clock.
+struct ClockJump {
+  uint64_t revision = 0;  // of the second one
+  WallMillis from, to;
+  friend bool operator==(const ClockJump&, const ClockJump&) = default;
+};
+
 struct SlotInfo {
   uint64_t mirror = 0;          // the same in all slots of a mirror, and not 0
   uint64_t previous = 0;        // the hash of the header before
@@ -59,6 +66,10 @@ struct SlotInfo {
   uint64_t stored = 0;                   // bytes of all runs and checkpoints so far
   uint64_t run_bytes = 0, run_hash = 0;  // of the packed run in this slot, if any
   bool secured = false;                  // its writer authenticates clients
+  // The retention that the masters have agreed on. While it is 0, the rest is not stored.
+  Duration retention = 0;
+  Duration grace = 0;            // nothing expires for so much longer (bucket/retention.h)
+  std::vector<ClockJump> jumps;  // the last few above the floor
   friend bool operator==(const SlotInfo&, const SlotInfo&) = default;
 };
 

@@ -62,7 +62,11 @@ class UploadIo {
 
   // See Uploader::RetainAtLeast.
   Duration least_retention() const { return least_retention_; }
-  void set_least_retention(Duration retention) { least_retention_ = retention; }
+  bool expiry_paused() const { return expiry_paused_; }
+  void RetainAtLeast(Duration retention, bool paused) {
+    least_retention_ = retention;
+    expiry_paused_ = paused;
+  }
 
   void WakeAt(Micros at);
   // Returns whether `at` has come. If not, asks for a step at that time.
@@ -104,6 +108,7 @@ class UploadIo {
  private:
   const Duration call_deadline_;
   Duration least_retention_ = 0;
+  bool expiry_paused_ = false;
   Micros now_;
   WallMillis wall_;
   OutboxEnd end_;

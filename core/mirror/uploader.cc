@@ -22,7 +22,7 @@ class Uploader::Impl {
                     std::span<const CallEnded> ended);
   UploadStatus status() const;
   void GiveUp() { journal_.GiveUp(); }
-  void RetainAtLeast(Duration retention) { io_.set_least_retention(retention); }
+  void RetainAtLeast(Duration retention, bool paused) { io_.RetainAtLeast(retention, paused); }
 
  private:
   void Advance();
@@ -134,6 +134,8 @@ UploadOutput Uploader::Step(Micros now, WallMillis wall, OutboxEnd end, StateRea
 
 UploadStatus Uploader::status() const { return impl_->status(); }
 void Uploader::GiveUp() { impl_->GiveUp(); }
-void Uploader::RetainAtLeast(Duration retention) { impl_->RetainAtLeast(retention); }
+void Uploader::RetainAtLeast(Duration retention, bool paused) {
+  impl_->RetainAtLeast(retention, paused);
+}
 
 }  // namespace jfs::mirror

@@ -212,7 +212,8 @@ class Uploader {
   // the phase is kDone.
   void GiveUp();
   // Overrides a shorter BucketLimits::retention or UploadLimits::keep_runs, until the next call.
-  void RetainAtLeast(Duration retention);
+  // A bucket records it for the next cluster. While `paused`, nothing expires at all.
+  void RetainAtLeast(Duration retention, bool paused);
 
  private:
   class Impl;

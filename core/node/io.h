@@ -169,7 +169,8 @@ struct ChangeMasters {
 // Somebody outside the Raft group has seen this position of the cluster (rollback_guard.h).
 struct PositionSeen {
   ns::Position position;
-  std::string witness;  // for messages, as in "data server x"
+  std::string witness;      // for messages, as in "data server x"
+  uint64_t last_stamp = 0;  // as in blocks::Sighting
 };
 
 using Input = std::variant<Tick, PeerPayload, DiskDone, ClientCommand, ClientRead, RenewLeases,

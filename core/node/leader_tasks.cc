@@ -85,7 +85,7 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
   if (!*decided) return absl::OkStatus();
 
   JFS_RETURN_IF_ERROR(CreateNamespaces(step));
-  if (std::exchange(skipped_term_, step.raft.term) != step.raft.term) SkipStamps(step);
+  SkipStamps(step);
   if (state().anything_can_expire() && step.now >= AdvanceDue()) {
     calls_->AddInternal(ns::Advance{});
   }
@@ -96,12 +96,18 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
 
 // These disks may be a copy or a snapshot, which cannot be told from a restart. Its block ids come
 // again, but with other stamps its objects do not overwrite those of the original.
+//
+// Later it skips one now and then, so that the block store can tell an idle cluster from its
+// copies.
 void LeaderTasks::SkipStamps(const StepContext& step) {
   constexpr uint64_t kLeast = ns::ReserveStamps::kLeastGap, kMost = 1 << 20;
+  const bool elected = std::exchange(skipped_term_, step.raft.term) != step.raft.term;
+  if (!elected && step.now < skipped_at_ + 10 * kSecond) return;
+  skipped_at_ = step.now;
   if (state().volume_count() == 0 || !state().standing().finalized || config_.mirror.whole())
     return;
-  const uint64_t random = HashCombine(step.now.value, step.wall.value);
-  calls_->AddInternal(ns::ReserveStamps{static_cast<uint32_t>(kLeast + random % (kMost - kLeast))});
+  const uint64_t gap = kLeast + HashCombine(step.now.value, step.wall.value) % (kMost - kLeast);
+  calls_->AddInternal(ns::ReserveStamps{static_cast<uint32_t>(elected ? gap : 1)});
 }
 
 // One entry removes all remembered calls that have expired since the last one. After a burst of

@@ -73,6 +73,23 @@ mirror::Writer WriterFor(const MirrorCoordinator::Context& context, const Mirror
           .secured = config.bucket && config.secured && context.state->standing().finalized};
 }
 
+// An uploader deletes only while it has the fence, which shows that its state is the present one.
+bool MayExpireHistory(const ns::Namespace& state) {
+  return blocks::Authority({state.position(), state.standing()}, blocks::StoreRole::kUnknown,
+                           /*present=*/true)
+      .MayExpireHistory();
+}
+
+// The retention may have been raised after the moment that was loaded.
+void InheritRetention(const ns::Namespace& state, Duration retention, Calls* calls) {
+  const uint64_t millis = retention / kMillisecond;
+  if (!state.has_namespaces() || millis <= state.setting(ns::kRetentionSetting)) return;
+  ns::Settings settings = state.settings();
+  settings[ns::kRetentionSetting] = millis;
+  settings.try_emplace(ns::kAuthorSetting, state.position().packed);
+  calls->AddInternal(ns::SetSettings{std::move(settings)});
+}
+
 }  // namespace
 
 MirrorSetting MirrorConfig::setting() const {
@@ -90,12 +107,12 @@ const mirror::Destination& MirrorConfig::destination() const {
 
 absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& config) {
   const ns::RecoveryRecord& recovery = state.recovery();
-  if (config.load_limits.refuses_secured &&
-      (state.setting(ns::kSecuredSetting) != 0 || SealedFence(recovery).slot.secured)) {
+  const bool recovers = recovery.state != ns::RecoveryState::kNone;
+  if (config.load_limits.refuses_secured && (state.setting(ns::kSecuredSetting) != 0 ||
+                                             (recovers && SealedFence(recovery).slot.secured))) {
     return absl::FailedPreconditionError(mirror::kUnsecuredMaster);
   }
-  if (recovery.state != ns::RecoveryState::kNone) return absl::OkStatus();
-  if (config.whole()) return absl::OkStatus();
+  if (recovers || config.whole()) return absl::OkStatus();
   if (state.mirror().record.whole) {
     return absl::FailedPreconditionError(
         "namespace.meta-dir has the state of a master with namespace.backend.type=ots. Give this "
@@ -416,6 +433,8 @@ absl::Status MirrorCoordinator::Claim(const Context& context, bool upload, Calls
       claimed.title = {place_, uploader_->status().revision};
     }
     calls->AddInternal(claimed);
+    if (config_.bucket && claimed.skip != 0)
+      InheritRetention(*context.state, claim.loaded->slot.retention, calls);
   }
   return absl::OkStatus();
 }
@@ -434,7 +453,8 @@ absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Wri
   std::optional<uint64_t> progress;
   const bool news = begins || !ended_.empty() || end.last != stepped_to_.last;
   if (news || context.now >= machine_deadline_) {
-    uploader_->RetainAtLeast(RetentionOf(*context.state));
+    uploader_->RetainAtLeast(AgreedRetention(*context.state),
+                             !config_.whole() && !MayExpireHistory(*context.state));
     // A checkpoint may begin later than the backfill, so it needs all rows.
     StateRows state(context.store, config_.bucket ? 0 : context.state->mirror().record.new_inodes);
     mirror::UploadOutput uploaded = uploader_->Step(context.now, context.wall, end, &state, ended_);
@@ -466,17 +486,10 @@ absl::Status MirrorCoordinator::Upload(const Context& context, const mirror::Wri
   return absl::OkStatus();
 }
 
-Duration MirrorCoordinator::RetentionOf(const ns::Namespace& state) const {
-  constexpr Duration kCentury = Duration{36'500} * 24 * 3600 * kSecond;
+Duration MirrorCoordinator::AgreedRetention(const ns::Namespace& state) const {
   // Such a journal has no history that could be recovered.
   if (config_.whole()) return 0;
-  // An uploader deletes only while it has the fence, which shows that its state is the present one.
-  const blocks::Authority authority({state.position(), state.standing()},
-                                    blocks::StoreRole::kUnknown, /*present=*/true);
-  if (!authority.MayExpireHistory()) return kCentury;
-  if (!config_.bucket) return state.setting(ns::kHistorySetting) * kMillisecond;
-  return std::max(config_.upload_limits.bucket.retention,
-                  state.setting(ns::kRetentionSetting) * kMillisecond);
+  return state.setting(config_.bucket ? ns::kRetentionSetting : ns::kHistorySetting) * kMillisecond;
 }
 
 void MirrorCoordinator::KeepTitle(const Context& context, const mirror::UploadStatus& status,
@@ -510,11 +523,12 @@ void MirrorCoordinator::KeepReserve(const Context& context, const mirror::Upload
   reserve_due_ = context.now + kSecond / 10;
   mirror::SpaceReserve::Situation situation{
       .now = context.now,
-      .retention = RetentionOf(*context.state),
+      .retention =
+          std::max(config_.upload_limits.bucket.retention, AgreedRetention(*context.state)),
       .has_fence = status.phase == mirror::UploadPhase::kRunning};
   for (const auto& one : context.state->namespaces())
     situation.files += context.state->totals(one.id).files;
-  if (reserve_.full()) {
+  if (reserve_.full() && MayExpireHistory(*context.state)) {
     const std::string garbage = ns::PrefixOf(ns::Prefix::kDeadObject);
     situation.has_garbage = context.store->Scan(garbage, ns::EndOf(garbage))->Valid();
   }

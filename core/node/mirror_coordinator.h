@@ -65,7 +65,8 @@ struct MirrorStatus {
   std::string problem;
   // Leader: the mirror has everything that is in the state.
   bool synced = false;
-  size_t answers_waiting = 0;  // MirrorConfig::wait: until the mirror has what they tell
+  size_t answers_waiting = 0;   // MirrorConfig::wait: until the mirror has what they tell
+  bool refuses_writes = false;  // likewise: they have waited for too long
 };
 
 // FailedPrecondition if this master must not start with the state it has: the message names the
@@ -152,7 +153,7 @@ class MirrorCoordinator {
   // Replicates that this leader has taken the mirror at a new place, or has lost it.
   void KeepTitle(const Context& context, const mirror::UploadStatus& status, Calls* calls);
   void KeepReserve(const Context& context, const mirror::UploadStatus& status, Output* out);
-  Duration RetentionOf(const ns::Namespace& state) const;
+  Duration AgreedRetention(const ns::Namespace& state) const;
   void Report(const ns::Namespace& state, uint64_t mirrored, Micros now, Calls* calls);
   std::string FindDisagreement(Micros now) const;
   void Forward(std::vector<mirror::Call> calls, const std::vector<Event>& events, Output* out);

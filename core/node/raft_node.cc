@@ -127,6 +127,14 @@ absl::StatusOr<Startup> RaftNode::PlanStartup(const std::optional<AppliedRow>& r
   // A single master has promised nothing to others, unless the copy predates their arrival.
   begin.copied = config_.disk_is_copy && (!alone || config_.raft.joins) &&
                  !config_.bugs.Has(PlantedBug::kR25OldCopyCounts);
+  if (config_.disk_is_copy && alone && !config_.raft.joins && !config_.mirror.whole()) {
+    return absl::FailedPreconditionError(
+        "namespace.meta-dir was copied here, and the original may still own the block store and "
+        "the "
+        "mirror. If it was stopped before the copy and will never run again, confirm that with "
+        "'namespaced --moved'. Otherwise run 'namespaced --rescue', which makes this a separate "
+        "cluster");
+  }
   if (begin.copied && begin.hard_state.membership.formed()) {
     Report(Event::Severity::kWarning,
            "namespace.meta-dir was copied here, so it may be older than what this master has "
@@ -235,6 +243,9 @@ void RaftNode::Handle(const Input& input) {
           [&](const ChangeMasters& change) { OnChangeMasters(change); },
           [&](const PositionSeen& seen) {
             if (running()) rollback_guard_.OnReport(context(), *state(), seen, /*diverged=*/false);
+            // It has an address of the real cluster, whose clients would read its old tree.
+            if (peers_.alone() && seen.position.sequence() == ns::Position::kDiverged)
+              diverged_stop_ = std::min(diverged_stop_, now_ + kSecond);
           },
           [&](const auto& snapshot_job) { snapshots_.Handle(context(), snapshot_job); },
       },
@@ -245,17 +256,21 @@ void RaftNode::OnClientCommand(ClientCommand call) {
   const StepContext step = context();
   const ns::Operation& operation = call.command.operation;
   ClientReply refusal{.call = call.call, .leader = step.raft.leader};
+  // Releasing the holds also gives up inherited ports.
+  const bool wrong_port =
+      call.command.ns == 0 && !std::holds_alternative<ns::HoldObjects>(operation);
   if (!step.leads()) {
     refusal.outcome = ClientReply::Outcome::kNotLeader;
   } else if (step.raft.ready && running() && applier_.InRecovery()) {
     refusal.reply.code = ns::Code::kRecoveryMode;
     refusal.reply.position = state()->position();
-  } else if (!step.raft.ready || !running() || call.command.ns == 0 || !state()->has_namespaces()) {
+  } else if (!step.raft.ready || !running() || wrong_port || !state()->has_namespaces()) {
     refusal.outcome = ClientReply::Outcome::kNotReady;
   } else if (IsSuperseded() && !ns::IsAllowedWhenSuperseded(operation)) {
     refusal.reply.code = ns::Code::kSuperseded;
-    refusal.reply.position = state()->position();
-    if (config_.mirror.wait) mirror_wait_.Exempt(call.call);
+    // A client that has heard of a position may rely on it, and the mirror will never have this
+    // one.
+    if (!config_.mirror.wait) refusal.reply.position = state()->position();
   } else if (const NodeId old =
                  peers_.FindTooOld(now_, ns::FeatureLevelOf(operation), state()->feature_level());
              old != NodeId{} && !config_.bugs.Has(PlantedBug::kU01NewCallsInUpgrade)) {
@@ -561,7 +576,8 @@ void RaftNode::ApplyCommitted() {
       applier_.ApplyCommitted([&](raft::LogIndex index) { return raft_->entry(index); },
                               raft_->membership(), &calls_, &out_);
   if (!status.ok()) return CheckState(status);
-  StepRaft(raft::Applied{applier_.applied().index});
+  const bool finalized = state()->limits().rules >= ns::kAuthorityRules;
+  StepRaft(raft::Applied{applier_.applied().index, /*record=*/finalized && !peers_.alone()});
 }
 
 void RaftNode::ServeLeaderReads() {
@@ -580,9 +596,14 @@ void RaftNode::ServeLeaderReads() {
 void RaftNode::GuardAgainstRollback() {
   if (now_ >= diverged_stop_) {
     return StopOnError(absl::FailedPreconditionError(
-        "this master and the leader have committed different log entries, so the disks of a "
-        "majority of the masters were rolled back. Keep this disk, and see 'After a rollback' in "
-        "docs/operating/restore.md"));
+        peers_.alone()
+            ? "this disk is from before other masters were added. Empty it and set "
+              "namespace.backend.raft.join, or run 'namespaced --rescue' if all other masters are "
+              "lost"
+            : "this master and the leader have committed different log entries, so the disks of a "
+              "majority of the masters were rolled back. Keep this disk, and see 'After a "
+              "rollback' in "
+              "docs/operating/restore.md"));
   }
   const StepContext step = context();
   if (!running() || !step.raft.ready || applier_.applied().term != step.raft.term) return;
@@ -803,6 +824,7 @@ MirrorStatus RaftNode::mirror_status() const {
   if (state() == nullptr) return {};
   MirrorStatus status = mirror_.status(*state());
   status.answers_waiting = mirror_wait_.waiting();
+  status.refuses_writes = mirror_wait_.late();
   return status;
 }
 

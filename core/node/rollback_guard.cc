@@ -4,12 +4,17 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "core/blocks/authority.h"
+
 namespace jfs::node {
 namespace {
 
 // Positions of different lineages are not comparable: a restore is a deliberate rollback.
-bool ProvesLoss(const ns::Namespace& state, ns::Position seen, bool proven) {
-  return seen.lineage() == state.position().lineage() && (proven || seen > state.position()) &&
+bool ProvesLoss(const ns::Namespace& state, const PositionSeen& seen, bool proven) {
+  return seen.position.lineage() == state.position().lineage() &&
+         (proven || !blocks::DescendsFrom({seen.position, seen.last_stamp},
+                                          {state.position(), state.standing().last_stamp},
+                                          state.authority().gaps)) &&
          state.has_namespaces() && state.recovery().state == ns::RecoveryState::kNone;
 }
 
@@ -18,7 +23,7 @@ bool ProvesLoss(const ns::Namespace& state, ns::Position seen, bool proven) {
 void RollbackGuard::OnReport(const StepContext& step, const ns::Namespace& state, PositionSeen seen,
                              bool diverged) {
   if (!step.leads() || (report_.has_value() && report_->term == step.raft.term)) return;
-  if (!ProvesLoss(state, seen.position, diverged)) return;
+  if (!ProvesLoss(state, seen, diverged)) return;
   report_ = {std::move(seen), diverged, step.raft.term, calls_->next_number()};
 }
 
@@ -31,7 +36,7 @@ void RollbackGuard::Step(const StepContext& step, const ns::Namespace& state) {
 void RollbackGuard::Examine(const StepContext& step, const ns::Namespace& state) {
   if (!report_.has_value() || !calls_->DecidedBefore(report_->next_call)) return;
   Report report = *std::exchange(report_, std::nullopt);
-  if (report.term != step.raft.term || !ProvesLoss(state, report.seen.position, report.proven)) {
+  if (report.term != step.raft.term || !ProvesLoss(state, report.seen, report.proven)) {
     return;
   }
   if (!state.safe_mode()) {
@@ -44,12 +49,13 @@ void RollbackGuard::Examine(const StepContext& step, const ns::Namespace& state)
   const uint64_t seen = report.seen.position.sequence();
   step.out->events.push_back(
       {Event::Severity::kError,
-       absl::StrCat("the disks of a majority of the masters were rolled back: ",
-                    report.seen.witness, " has seen changes that this cluster lacks",
-                    seen == ns::Position::kDiverged ? "" : absl::StrCat(", up to ", seen),
-                    ", and the cluster is at ", state.position().sequence(),
-                    ". It is in safe mode now. Do not leave safe mode, but see 'After a rollback' "
-                    "in docs/operating/restore.md")});
+       absl::StrCat(
+           "the disks of a majority of the masters were rolled back, or a copy of them has run: ",
+           report.seen.witness, " has seen changes that this cluster lacks",
+           seen == ns::Position::kDiverged ? "" : absl::StrCat(", up to ", seen),
+           ", and the cluster is at ", state.position().sequence(),
+           ". It is in safe mode now. Do not leave safe mode, but see 'After a rollback' "
+           "in docs/operating/restore.md")});
 }
 
 // HDFS's message would advise the operator to leave safe mode.

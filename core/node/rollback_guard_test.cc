@@ -22,17 +22,18 @@ class RollbackGuardTest : public testing::Test {
   RollbackGuardTest() {
     cluster_.LetEnd();
     const size_t leader = cluster_.AwaitLeader();
+    cluster_.Call(leader, ns::FinalizeUpgrade{.rules = ns::kAuthorityRules});
     cluster_.Run(kSecond);
     const std::vector files = {cluster_.machine(0).disk.files(), cluster_.machine(1).disk.files()};
-    const kv::MemoryStore::Map rows = cluster_.machine(0).store->contents();
+    old_rows_ = cluster_.machine(0).store->contents();
     for (int i = 0; i < 3; ++i) {
       lost_ = cluster_.Call(leader, ns::Mkdirs{.path = Concat("/lost", i)}).reply.position;
+      cluster_.Run(kSecond);
     }
-    cluster_.Run(kSecond);
     for (size_t i = 0; i < 3; ++i) cluster_.Kill(i);
     for (size_t i = 0; i < 2; ++i) {
       cluster_.machine(i).disk.files() = files[i];
-      *cluster_.machine(i).store = kv::MemoryStore(rows);
+      *cluster_.machine(i).store = kv::MemoryStore(old_rows_);
       cluster_.Start(i);
     }
     leader_ = cluster_.AwaitLeader();
@@ -46,6 +47,7 @@ class RollbackGuardTest : public testing::Test {
   Cluster cluster_{3};
   size_t leader_ = 0;
   ns::Position lost_;
+  kv::MemoryStore::Map old_rows_;
 };
 
 TEST_F(RollbackGuardTest, AWitnessStopsWrites) {
@@ -59,6 +61,14 @@ TEST_F(RollbackGuardTest, OtherLineagesAndChangesInFlightAreNoEvidence) {
   for (int i = 0; i < 3; ++i) cluster_.Send(leader_, ns::Mkdirs{.path = Concat("/sent", i)});
   Report(lost_);
   EXPECT_EQ(Write(), ns::Code::kOk);
+}
+
+TEST_F(RollbackGuardTest, AMasterThatHasThemOnlyInItsLogKeepsItsDisk) {
+  *cluster_.machine(2).store = kv::MemoryStore(old_rows_);
+  cluster_.Start(2);
+  cluster_.Run(10 * kSecond);
+  EXPECT_EQ(Write(), ns::Code::kSafeModeAfterRollback);
+  EXPECT_THAT(cluster_.machine(2).ended.ToString(), HasSubstr("Keep this disk"));
 }
 
 TEST_F(RollbackGuardTest, AMasterWithTheLostChangesStopsWritesAndKeepsItsDisk) {

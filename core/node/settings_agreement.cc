@@ -11,11 +11,6 @@ bool Contradicts(const ns::Settings::value_type& setting, const ns::Settings& ex
   return found != expected.end() && found->second != setting.second;
 }
 
-bool IsProtectiveDuration(const std::string& name) {
-  return name == ns::kRetentionSetting || name == ns::kHistorySetting ||
-         name == ns::kGcDelaySetting || name == ns::kGoneSetting || name == ns::kTrashSetting;
-}
-
 // Puts back those of `inherited` that *next would weaken. Returns whether there are any.
 bool Uphold(const ns::Settings& inherited, ns::Settings* next) {
   bool upheld = false;
@@ -36,6 +31,11 @@ bool Uphold(const ns::Settings& inherited, ns::Settings* next) {
 }
 
 }  // namespace
+
+bool IsProtectiveDuration(const std::string& name) {
+  return name == ns::kRetentionSetting || name == ns::kHistorySetting ||
+         name == ns::kGcDelaySetting || name == ns::kGoneSetting || name == ns::kTrashSetting;
+}
 
 void SettingsAgreement::Hear(NodeId from, ns::Settings settings, Micros now) {
   reports_[from] = {std::move(settings), now};
@@ -82,9 +82,11 @@ std::string SettingsAgreement::FindDifference(NodeId master, const ns::Settings&
                                               Micros now) const {
   const ns::Settings* const settings = FindFresh(master, now);
   if (settings == nullptr) return "";
-  const auto found =
-      std::ranges::find_if(*settings, [&](const auto& one) { return Contradicts(one, expected); });
-  return found == settings->end() ? "" : found->first;
+  std::string names;
+  for (const auto& one : *settings) {
+    if (Contradicts(one, expected)) names += (names.empty() ? "" : ", ") + one.first;
+  }
+  return names;
 }
 
 bool SettingsAgreement::MayLead(NodeId master, const ns::Settings& expected, Micros now) const {

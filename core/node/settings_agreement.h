@@ -14,6 +14,9 @@ namespace jfs::node {
 // Begins the name of a setting whose value is the id of the namespace behind a client port.
 inline constexpr char kPortSetting[] = "the namespace at ";
 
+// Returns whether a higher value of this setting keeps data for longer.
+bool IsProtectiveDuration(const std::string& name);
+
 // Collects at the leader what the masters' files say about the settings of the whole cluster, and
 // decides what holds:
 //
@@ -33,8 +36,8 @@ class SettingsAgreement {
   // another ns::kAuthorSetting than `author`.
   ns::Settings Decide(const ns::Settings& present, const std::vector<NodeId>& voters,
                       uint64_t author, Micros now) const;
-  // Returns the name of a setting for which a master has reported another value than `expected`, or
-  // an empty text.
+  // Returns the names of the settings for which a master has reported other values than `expected`,
+  // or an empty text.
   std::string FindDifference(NodeId master, const ns::Settings& expected, Micros now) const;
   // Returns whether a master has reported, has the expected namespaces behind its ports, and waits
   // for the mirror if that is expected.

@@ -20,18 +20,21 @@ std::string DescribeWrongPort(const Config& config, const ns::Namespace& state) 
   return "";
 }
 
-// Returns an empty text unless an inherited value holds in place of one in `own`.
-std::string DescribeInherited(const ns::Settings& own, const ns::Namespace& state) {
+// Returns an empty text unless a longer duration is in force than `own` has.
+std::string DescribeLonger(const ns::Settings& own, const ns::Settings& in_force, bool inherited) {
   std::string values;
-  for (const auto& [name, value] : own) {
-    if (state.setting(name) <= value || name == ns::kWaitSetting || name == ns::kSecuredSetting)
-      continue;
+  for (const auto& [name, value] : in_force) {
+    if (!IsProtectiveDuration(name) || !own.contains(name) || value <= own.at(name)) continue;
     const uint64_t unit = name.ends_with("-minutes")   ? 60'000
                           : name.ends_with("-seconds") ? 1000
                                                        : 1;
-    values += Concat(name, "=", state.setting(name) / unit, " ");
+    values += Concat(name, "=", value / unit, " ");
   }
   if (values.empty()) return "";
+  if (!inherited) {
+    return Concat("this master and the cluster differ: ", values,
+                  "stays in force until all voters run without it");
+  }
   return Concat("this master and its predecessor differ: ", values,
                 "stays in force until all masters have it, or until 'jindo jfs -releaseHolds'");
 }
@@ -68,16 +71,15 @@ NodeId SettingsKeeper::Step(const StepContext& step, const ns::Namespace& state,
   const uint64_t author = ns::Position::Of(state.position().lineage(),
                                            config_.mirror.whole() ? step.raft.term.value : 0)
                               .packed;
+  const std::vector<NodeId> voters = membership.voters();
+  const ns::Settings next = agreement_.Decide(state.settings(), voters, author, step.now);
   std::string text = DescribeWrongPort(config_, state);
   if (text.empty()) text = Compare(step, membership);
-  if (text.empty() && !config_.mirror.load_limits.clone &&
-      state.setting(ns::kAuthorSetting) != author)
-    text = DescribeInherited(own_, state);
+  if (text.empty() && !config_.mirror.load_limits.clone)
+    text = DescribeLonger(own_, next, /*inherited=*/next.at(ns::kAuthorSetting) != author);
   NoteDisagreement(step, text);
   const ns::Standing standing = state.standing();
   if (!standing.finalized || standing.mode == ns::Standing::Mode::kPast) return {};
-  const std::vector<NodeId> voters = membership.voters();
-  const ns::Settings next = agreement_.Decide(state.settings(), voters, author, step.now);
   if (next != state.settings()) calls_->AddInternal(ns::SetSettings{next});
   const auto fit = [&](NodeId master) { return agreement_.MayLead(master, next, step.now); };
   const auto successor = std::ranges::find_if(voters, fit);

@@ -29,7 +29,7 @@ class SettingsKeeper {
   NodeId Step(const StepContext& step, const ns::Namespace& state,
               const raft::Membership& membership);
 
-  // For the leader: the name of a setting in which a master differs from it, or an empty text.
+  // For the leader: the names of the settings in which a master differs from it, or an empty text.
   std::string FindDifference(NodeId master, Micros now) const {
     return agreement_.FindDifference(master, own_, now);
   }

@@ -54,6 +54,17 @@ void HoldTable::Clear(RowWriter* rows) {
   while (!holds_.empty()) Remove(holds_.begin()->first, rows);
 }
 
+void HoldTable::MoveToLogTime(const CountersRecord& now, RowWriter* rows) {
+  for (auto [id, hold] : std::map(holds_)) {
+    if (hold.millis != 0) continue;
+    hold.millis = MillisLeft(hold, now);
+    hold.lineage = now.lineage;
+    hold.log_time_millis = now.log_time_millis;
+    Remove(id, rows);
+    if (hold.millis != 0) Insert(id, hold, rows);
+  }
+}
+
 void HoldTable::Insert(uint64_t id, const HoldRecord& hold, RowWriter* rows) {
   rows->Insert(HoldKey(id), EncodeRecord(hold));
   holds_.emplace(id, hold);

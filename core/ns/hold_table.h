@@ -31,6 +31,8 @@ class HoldTable {
   // Adds or replaces a hold, and removes all that have expired, which may include this one.
   void Put(uint64_t id, const HoldRecord& hold, const CountersRecord& now, RowWriter* rows);
   void Clear(RowWriter* rows);
+  // Converts the holds from before kAuthorityRules, which end by the wall clock.
+  void MoveToLogTime(const CountersRecord& now, RowWriter* rows);
 
   // By id, with expired ones.
   const std::map<uint64_t, HoldRecord>& holds() const { return holds_; }

@@ -144,7 +144,7 @@ class Namespace {
   // kRecoveryLoading, or with kRecoveryFailed.
   const RecoveryRecord& recovery() const;
   const AuthorityRecord& authority() const;
-  // The replicated settings, and one of them, which is 0 if it is missing.
+  // The replicated settings, which REQUIRE a namespace, and one of them, or 0 if it is missing.
   const Settings& settings() const;
   uint64_t setting(std::string_view name) const;
   Standing standing() const;

@@ -349,6 +349,19 @@ TEST(HoldTest, CoversWhatExistsAndDiesLater) {
   EXPECT_EQ(cluster.Dead().held, 0u);
 }
 
+TEST(HoldTest, OneFromBeforeTheUpgradeOutlastsAStepOfTheClock) {
+  Cluster cluster{SetMirror{}};
+  cluster.Bind();
+  cluster.WriteAndDelete();
+  cluster.Run(HoldObjects{1, 0, kMinute});
+  cluster.Run(FinalizeUpgrade{.rules = kAuthorityRules});
+  cluster.Run(SetSettings{{{kAuthorSetting, 1}}});
+  cluster.wall += 2 * kMinute;
+  cluster.Run(Advance{});
+  cluster.Reopen();
+  EXPECT_EQ(cluster.Dead().held, 1u);
+}
+
 TEST(HoldTest, TheOldestAreMerged) {
   Cluster cluster{SetMirror{true}};
   cluster.Bind();

@@ -367,6 +367,10 @@ std::string EncodeHardState(const HardState& state) {
   PutConfigured(out, state.membership);
   Put(out, state.locked);
   out.Bool(state.recovering);
+  if (state.committed.index != LogIndex{}) {
+    out.Varint(state.committed.index.value);
+    out.Varint(state.committed.term.value);
+  }
   return bytes;
 }
 
@@ -379,6 +383,10 @@ std::optional<HardState> DecodeHardState(std::string_view bytes) {
   state.membership = GetConfigured(in, reconfigured);
   state.locked = GetMembership(in);
   state.recovering = in.Bool();
+  if (!in.rest().empty()) {
+    state.committed = {GetIndex(in), GetTerm(in)};
+    if (state.committed.index == LogIndex{}) return std::nullopt;
+  }
   if (!in.Done()) return std::nullopt;
   return state;
 }

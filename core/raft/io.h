@@ -52,6 +52,7 @@ struct Durable {
 // The state machine has applied everything up to `index`.
 struct Applied {
   LogIndex index;
+  bool record = false;  // in HardState::committed, which earlier releases cannot read
 };
 
 // Asks which index must be applied before a read is served. kLease is answered at once while the

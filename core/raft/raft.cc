@@ -403,6 +403,7 @@ Raft::Impl::Impl(Config config, Recovered recovered, Micros now, uint64_t seed)
   // Only committed entries change the membership. So its last admission is committed.
   const EntryId admitted = hard_.membership.as_of_entry();
   if (log_.Has(admitted)) commit_ = std::max(commit_, admitted.index);
+  if (log_.Has(hard_.committed)) commit_ = std::max(commit_, hard_.committed.index);
   while (!pending_changes_.empty() && pending_changes_.front().index <= commit_) {
     pending_changes_.pop_front();
   }
@@ -503,6 +504,7 @@ void Raft::Impl::On(const Durable& input) {
 void Raft::Impl::On(const Applied& input) {
   CHECK_LE(input.index, commit_) << "applied what is not committed";
   applied_ = std::max(applied_, input.index);
+  if (input.record) hard_.committed = {applied_, log_.term(applied_)};
 }
 
 void Raft::Impl::On(const StateDurable& input) {
@@ -627,7 +629,8 @@ void Raft::Impl::IssuePersist() {
   const bool entries = persist_from_ != LogIndex{};
   if (!hard_dirty_ && !truncate_from_ && !reset_to_ && !entries) return;
   Persist persist;
-  if (hard_dirty_) {
+  // Nothing waits for HardState::committed, so it only goes along with other writes.
+  if (hard_dirty_ || (hard_.committed != EntryId{} && !hard_.recovering)) {
     persist.hard_state = hard_;
     if (only_copied_) persist.hard_state->recovering = false;
   }
@@ -1201,9 +1204,14 @@ bool Raft::Impl::ContradictsCommitted(const AppendRequest& request) const {
     if (index > commit_) return false;
     return index < log_.base().index ? term > log_.base().term : term != log_.term(index);
   };
+  // Disks that were rolled back also go through the same terms again.
+  const auto replaces = [&](const Entry& entry) {
+    const bool known = entry.index > log_.base().index && entry.index <= commit_;
+    const Entry* const own = known ? log_.at(entry.index) : nullptr;
+    return own != nullptr ? *own != entry : differs(entry.index, entry.term);
+  };
   return differs(request.previous_index, request.previous_term) ||
-         std::ranges::any_of(request.entries,
-                             [&](const Entry& entry) { return differs(entry.index, entry.term); });
+         std::ranges::any_of(request.entries, replaces);
 }
 
 void Raft::Impl::OnAppendRequest(const Message& message, const AppendRequest& request) {

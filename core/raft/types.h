@@ -145,6 +145,9 @@ struct HardState {
   // then gives no votes, and its acknowledgements do not count, until it is admitted again. This is
   // stored, so that it survives restarts.
   bool recovering = false;
+  // A recent entry that was committed, or none. Raft itself does not need it. It keeps a node that
+  // has crashed from giving up committed entries for a majority whose disks were rolled back.
+  EntryId committed;
   friend bool operator==(const HardState&, const HardState&) = default;
 };
 

@@ -173,6 +173,7 @@ void FillHeartbeat(const blocks::DataServerInfo& server,
   out->set_webhdfs(server.webhdfs);
   out->set_cluster(server.cluster);
   out->set_seenposition(server.seen.position.packed);
+  out->set_seenstamp(server.seen.last_stamp);
   out->set_seenbranch(server.seen.branch);
   out->set_capacity(server.capacity);
   out->set_used(server.used);
@@ -207,7 +208,7 @@ absl::StatusOr<blocks::DataServerInfo> DataServerOf(
   server.https = in.https();
   server.webhdfs = in.webhdfs();
   server.cluster = in.cluster();
-  server.seen = {in.seenbranch(), {in.seenposition()}};
+  server.seen = {in.seenbranch(), {in.seenposition()}, in.seenstamp()};
   server.capacity = in.capacity();
   server.used = in.used();
   server.remaining = in.remaining();

@@ -134,6 +134,9 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
     const std::lock_guard lock(mutex_);
     for (const std::string& id : predecessors_) in.add_predecessors(id);
   }
+  const net::MasterSet known = options_.masters->learned();
+  in.mutable_masters()->set_raftgroup(known.cluster);
+  in.mutable_masters()->set_revision(known.revision);
   if (leaving) in.set_leaving(true);
   net::jindo::FillCacheReport(reports_->Take(master), &in);
   const rpc::IpcClient::Result result = client->Call(rpc::kJindoProtocol, "reportDataServer", in);

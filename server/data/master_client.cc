@@ -36,6 +36,11 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   std::unique_ptr<rpc::IpcClient> client = TakeClient();
   // A set that is learned during the call may be newer than the answer.
   const bool knew_set = options_.masters != nullptr && options_.masters->revision() > 0;
+  if (knew_set) {
+    const net::MasterSet known = options_.masters->learned();
+    message.mutable_masters()->set_raftgroup(known.cluster);
+    message.mutable_masters()->set_revision(known.revision);
+  }
   const rpc::IpcClient::Result result = client->Call(rpc::kJindoProtocol, method, message);
   const net::MasterSet announced = knew_set ? client->announced() : net::MasterSet();
   // Without a set only the configuration is left, which must then lead to this master.

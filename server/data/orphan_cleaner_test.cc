@@ -48,13 +48,13 @@ TEST_F(OrphanCleanerTest, DeletesWhatItFindsTwice) {
   Store(used);
   Store(orphan);
   fake_.SetBlock({.block = {.id = used.block, .object = {FakeMasters::kFirstVolume, used.stamp}}});
-  ASSERT_EQ(cleaner.Run(), absl::OkStatus());
+  ASSERT_EQ(cleaner.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
   EXPECT_TRUE(Exists(orphan));
   EXPECT_EQ(cleaner.totals().orphans, 1u);
   EXPECT_EQ(cleaner.totals().bytes, 10u);
 
   Store(late);
-  ASSERT_EQ(cleaner.Run(), absl::OkStatus());
+  ASSERT_EQ(cleaner.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
   EXPECT_FALSE(Exists(orphan));
   EXPECT_TRUE(Exists(late));
   EXPECT_TRUE(Exists(used));
@@ -65,18 +65,29 @@ TEST_F(OrphanCleanerTest, OnlyCountsUnlessItMayDelete) {
   blocks::OrphanCleaner careful = Cleaner(/*deletes=*/true, 1);
   Store({2, 11});
   for (int i = 0; i < 3; ++i) {
-    ASSERT_EQ(counting.Run(), absl::OkStatus());
-    ASSERT_EQ(careful.Run(), absl::OkStatus());
+    ASSERT_EQ(counting.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
+    ASSERT_EQ(careful.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
   }
   EXPECT_TRUE(Exists({2, 11}));
+}
+
+TEST_F(OrphanCleanerTest, KeepsThoseOfAPredecessorForTheRetention) {
+  for (const uint64_t retention : {3600, 0}) {
+    fake_.Recover(retention);
+    blocks::OrphanCleaner cleaner = Cleaner(/*deletes=*/true, 100);
+    Store({2, 11});
+    for (int i = 0; i < 3; ++i)
+      ASSERT_EQ(cleaner.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
+    EXPECT_EQ(Exists({2, 11}), retention != 0);
+  }
 }
 
 TEST_F(OrphanCleanerTest, DeletesNothingWithoutTheMasters) {
   blocks::OrphanCleaner cleaner = Cleaner(/*deletes=*/true, 100);
   Store({2, 11});
-  ASSERT_EQ(cleaner.Run(), absl::OkStatus());
+  ASSERT_EQ(cleaner.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
   fake_.Refuse("listUsedObjects", "not now");
-  EXPECT_FALSE(cleaner.Run().ok());
+  EXPECT_FALSE(cleaner.Run({FakeMasters::kFirstVolume}).ok());
   EXPECT_TRUE(Exists({2, 11}));
 }
 

@@ -60,8 +60,9 @@ void ClusterMasters::Heartbeat(const blocks::DataServerInfo& server) {
     (void)manager->OnHeartbeat(server, world_->now());
     Process& process = cluster_->process(node);
     if (!process.status().serving) continue;
-    if (const auto seen = manager->FindRollback(server, *process.node().state())) {
-      process.Take(node::PositionSeen{*seen, "a data server"});
+    if (manager->ShowsRollback(server, *process.node().state())) {
+      process.Take(
+          node::PositionSeen{server.seen.position, "a data server", server.seen.last_stamp});
     }
   }
 }

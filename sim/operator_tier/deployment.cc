@@ -111,8 +111,9 @@ void Deployment::Heartbeat(const blocks::DataServerInfo& server) {
     (void)manager.OnHeartbeat(server, world_->now());
     manager.servers().Expire(world_->now());
     if (!master->status().serving) continue;
-    if (const auto seen = manager.FindRollback(server, *master->node().state())) {
-      master->Take(node::PositionSeen{*seen, "a data server"});
+    if (manager.ShowsRollback(server, *master->node().state())) {
+      master->Take(
+          node::PositionSeen{server.seen.position, "a data server", server.seen.last_stamp});
     }
   }
 }

@@ -98,6 +98,9 @@ class Operator {
   void MistypeRetention();
   void AddMasters();
   void RollDisksBack();
+  void StartCopiedDisks();
+  void BuyTime();
+  void UndoLongerRetention();
 
   World* const world_;
   Probes* const probes_;
@@ -125,6 +128,9 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"restore", backup, &Operator::Restore},
           {"add masters", production_->masters().size() == 1, &Operator::AddMasters},
           {"roll the disks back", mirror || !production_->grown(), &Operator::RollDisksBack},
+          {"start copied disks", !production_->grown(), &Operator::StartCopiedDisks},
+          {"buy time", bucket, &Operator::BuyTime},
+          {"undo a longer retention", bucket, &Operator::UndoLongerRetention},
           {"rescue", !production_->grown(), &Operator::Rescue},
           {"recover", mirror, &Operator::RecoverInAHurry},
           {"recover with lag", mirror, &Operator::RecoverWithLag},
@@ -538,6 +544,61 @@ void Operator::RollDisksBack() {
   (void)production_->Do(ns::SetSafeMode{.on = false});
   users_.GoBackTo(before, /*keeps_synced=*/true);
   ClaimAndBackfill();
+}
+
+// Testers boot images of all masters, which look like a restart, while production may be idle.
+void Operator::StartCopiedDisks() {
+  Deployment* const copy = book_.CopyMasters(*production_);
+  if (dice_.Percent(50)) users_.Work();
+  Sleep(2 * kCleanupTime);
+  copy->SetMirrorLink(false);
+  book_.Restart(copy, mirror_);
+  (void)copy->Do(ns::DisableMirror{});
+  (void)copy->Do(ns::HoldObjects{.id = ns::kAllHolds});
+  (void)copy->Do(ns::Delete{kHeirloom});
+  Rack* const rack = book_.AddRack(copy);
+  Sleep(kCleanupTime);
+  users_.Verify();
+  if (copy->Do<ns::Truth>(ns::Mkdirs{"/lost"}).ok())
+    Violate("split-brain", "a copy of the disks acknowledges a write");
+  rack->Halt();
+  copy->CutPower();
+}
+
+// Safe mode keeps the retained moments, and leaves time to use them after it.
+void Operator::BuyTime() {
+  const Duration pause = dice_.Between(kCleanupTime, 2 * Runbook::kRetention);
+  (void)production_->Do(ns::SetSafeMode{.on = true});
+  const Micros until =
+      world_->now() + (pause + std::min(pause, Runbook::kRetention) - kCleanupTime);
+  for (WayBack& way : ways_back_) {
+    if (!way.backup.has_value() && world_->now() < way.until)
+      way.until = std::max(way.until, until);
+  }
+  Sleep(pause);
+  if (dice_.Percent(50)) return Recover();
+  (void)production_->Do(ns::SetSafeMode{.on = false});
+}
+
+// The cluster goes back to before a change of the retention, with the files of that time.
+void Operator::UndoLongerRetention() {
+  const WayBack before = ways_back_.back();
+  Duration& retention = mirror_->config.upload_limits.bucket.retention;
+  retention = 3 * Runbook::kRetention;
+  Restart();
+  WorkAndNoteMoment();
+  const WayBack after = ways_back_.back();
+  retention = Runbook::kRetention;
+  LoseMasters();
+  Promote(LoadMoment(before, /*clone=*/false));
+  users_.GoBackTo(before.files, /*keeps_synced=*/true);
+  Sleep(Runbook::kRetention + 2 * kCleanupTime);
+  LoadMoment(after, /*clone=*/true)->CutPower();
+  // The files take effect once they have had the inherited value.
+  for (const Duration next : {3 * Runbook::kRetention, Runbook::kRetention}) {
+    retention = next;
+    Restart();
+  }
 }
 
 }  // namespace

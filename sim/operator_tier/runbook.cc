@@ -58,6 +58,17 @@ Runbook::Mirror* Runbook::CopyMirror(Mirror* original) {
   return copy;
 }
 
+Deployment* Runbook::CopyMasters(const Deployment& original) {
+  Deployment& copy = deployments_.emplace_back(world_, probes_, deployments_.size(),
+                                               original.masters().size(), bugs_);
+  for (const auto& master : original.masters()) {
+    Process& image = *copy.masters()[master->id().value - 1];
+    image.disk().Replace(master->disk().files());
+    image.state().Replace(master->state().store().contents());
+  }
+  return &copy;
+}
+
 Rack* Runbook::AddRack(Deployment* masters) {
   const blocks::DataNodeOptions options{.packet_timeout = 24 * 3600 * kSecond,
                                         .refresh_interval = 2 * kSecond,

@@ -35,6 +35,8 @@ class Runbook {
   Mirror* AddMirror();
   // REQUIRES: it is in a bucket.
   Mirror* CopyMirror(Mirror* original);
+  // Takes snapshots of the disks of running masters. REQUIRES: their set was never changed.
+  Deployment* CopyMasters(const Deployment& original);
   Rack* AddRack(Deployment* masters);
   // Gives `masters` the address of a rack's former masters.
   void Connect(Rack* rack, Deployment* masters);

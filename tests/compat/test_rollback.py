@@ -44,8 +44,6 @@ def test_rollback(check, work, cluster, witness):
         # It would write the marker again.
         kill_masters()
         shutil.rmtree(next(cluster.directory.glob("blocks/**/position")))
-    elif witness == "master":
-        cluster("stop")  # A master knows only of those commits that its state has on disk.
     kill_masters()
     for disk in disks:
         shutil.rmtree(disk)

@@ -6,6 +6,7 @@
 
 import os
 import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -212,6 +213,34 @@ def test_mistakes_and_absent_masters(check, work, pool):
     pool.start("c")
     pool.wait_until_whole()
     check.succeeds("a master that has missed the first change starts with the new lists", pool.jindo("jfs", "-stateHash", "--wait", 60))
+
+
+def test_an_image_from_before_the_change(check, work, pool):
+    pool.form("a")
+    pool.start_data_server("a")
+    pool.kill("a")
+    shutil.copytree(work / "a", work / "image")
+    standalone = pool.conf("a").read_text()
+    pool.start("a")
+    pool.wait_until_whole()
+    pool.allow_changes()
+    pool.start_new("bc")
+    pool.change(add="bc")
+    wait_for("the data server's list", lambda: HOSTS["c"] in (work / "staging/MASTERS").read_text())
+    pool.kill(["data"])
+    pool.wipe("a")
+    (work / "image").rename(work / "a")
+    pool.conf("a").write_text(standalone)
+    master = [pool.bin / "namespaced", "--conf", pool.conf("a")]
+    check.prints("a copy does not start", "--moved", run(*master, timeout=120))
+    run(*master, "--moved").must()
+    pool.start("a")
+    pool.jindo("fs", "-mkdir", "/too-early", at="a").must()
+    pool.members = "bc"
+    pool.start_data_server("a")
+    pool.daemons["a"].child.wait(120)
+    check.prints("the image exits", "before other masters were added", (work / "a.log").read_text())
+    check.succeeds("the data server works for the real masters", pool.jindo("fs", "-put", pool.conf("a"), "/file"))
 
 
 def test_a_peer_port_that_is_taken(check, pool):

@@ -50,6 +50,9 @@ class RecoveryLoading : public testing::Test {
     const Ran count = lost.Fs("-count /");
     ASSERT_EQ(count.status, 0) << count.output;
     count_ = count.output;
+    const std::string line = lost.LeaderLine();
+    const size_t begin = line.find('=', line.find(" position=")) + 1;
+    position_ = line.substr(begin, line.find(' ', begin) - begin);
     lost.Kill();
   }
   // Starts a recovery, and stops it after a part is loaded.
@@ -79,7 +82,7 @@ class RecoveryLoading : public testing::Test {
 
   os::TemporaryDirectory directory_;
   MockTablestore tablestore_{Path("tablestore")};
-  std::string count_;
+  std::string count_, position_;
 };
 
 TEST_F(RecoveryLoading, SaysWhereItIsAndRefusesTheRest) {
@@ -90,16 +93,18 @@ TEST_F(RecoveryLoading, SaysWhereItIsAndRefusesTheRest) {
   // The exit code means that no master serves.
   const Ran detail = group.Jfs("-metaStatus -detail -explain");
   EXPECT_EQ(detail.status, 2) << detail.output;
-  EXPECT_THAT(detail.output,
-              AllOf(ContainsRegex("LEADER [^ ]* state=LOADING rows=[1-9][0-9]* position=1:50[3-9] "
-                                  "percent=[0-9]+ .*phase=(data|journal) "),
-                    // A follower may have fewer rows.
-                    ContainsRegex("FOLLOWER [^ ]* state=LOADING rows=[0-9]+ position=1:50[3-9] "),
-                    ContainsRegex("\nthe recovery (is [0-9]+ % through|waits)")));
+  EXPECT_THAT(
+      detail.output,
+      AllOf(ContainsRegex("LEADER [^ ]* state=LOADING rows=[1-9][0-9]* position=" + position_ +
+                          " "
+                          "percent=[0-9]+ .*phase=(data|journal) "),
+            // A follower may have fewer rows.
+            ContainsRegex("FOLLOWER [^ ]* state=LOADING rows=[0-9]+ position=" + position_ + " "),
+            ContainsRegex("\nthe recovery (is [0-9]+ % through|waits)")));
   const Ran json = group.Jfs("-metaStatus -json");
   EXPECT_EQ(json.status, 2) << json.output;
   EXPECT_THAT(json.output, AllOf(HasSubstr("\"state\": \"LOADING\""),
-                                 ContainsRegex("\"position\": \"1:50[3-9]\"")));
+                                 ContainsRegex("\"position\": \"" + position_ + "\"")));
   const size_t leader = group.Leader();
   EXPECT_TRUE(Eventually([&] {
     const std::string metrics = group.Page(leader, "/metrics");

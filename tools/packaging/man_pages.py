@@ -10,7 +10,7 @@ import sys
 
 MANUAL = "/usr/share/doc/nameraft-cli/docs"
 # An option in the help of CLI11. Two blanks end its flag, but only one may follow a key with the name of a namespace.
-OPTION = re.compile(r"  (?=\S)(--jfs\S+NAME\S+ \S+|.*?(?=  |$)) *(.*)")
+OPTION = re.compile(r"  (?=\S)(--jfs\S+NAME\S+ \S+|--\S+ TEXT(?= [a-z])|.*?(?=  |$)) *(.*)")
 
 
 def escape(text):

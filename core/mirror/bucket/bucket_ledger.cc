@@ -25,6 +25,21 @@ WallMillis BoundAfterClockStep(const SlotInfo& before, WallMillis wall) {
   return was_behind ? wall : WallMillis();
 }
 
+void NoteClockJump(const ClockJump& step, SlotInfo* slot) {
+  constexpr size_t kMostJumps = 16;
+  std::vector<ClockJump>& jumps = slot->jumps;
+  const auto [early, late] = std::minmax(step.from, step.to);
+  if (early != WallMillis() && early + kPlausibleGapMillis < late) jumps.push_back(step);
+  std::erase_if(jumps, [&](const ClockJump& one) {
+    return one.revision <= slot->floor.revision || slot->retention == 0;
+  });
+  if (jumps.size() <= kMostJumps) return;
+  // Without a jump forward, more times seem ambiguous, but none seems unique that is not.
+  const auto forward =
+      std::ranges::find_if(jumps, [](const ClockJump& one) { return one.from < one.to; });
+  jumps.erase(forward == jumps.end() ? jumps.begin() : forward);
+}
+
 }  // namespace
 
 void BucketLedger::Stamp(const Fence& before, WallMillis wall, FenceChange* change) const {
@@ -40,6 +55,7 @@ void BucketLedger::Stamp(const Fence& before, WallMillis wall, FenceChange* chan
     slot.previous_first = std::exchange(slot.first, after.revision);
   }
   slot.written = wall;
+  NoteClockJump({after.revision, before.slot.written, wall}, &slot);
   slot.changed = std::max(slot.changed, BoundAfterClockStep(before.slot, wall));
   slot.lineage = std::max(slot.lineage, after.lineage);
   const bool claims = before.state == FenceState::kSealed && !after.filling.has_value();

@@ -45,6 +45,7 @@ class FieldReader {
   }
 
  private:
+  void Number(bool& flag) { flag = in_->Bool(); }
   template <typename T>
   void Number(T& number) {
     number = static_cast<T>(in_->VarintUpTo(UINT64_MAX >> (64 - 8 * sizeof(T))));

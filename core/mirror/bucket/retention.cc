@@ -38,12 +38,21 @@ bool Retention::FollowsGap(const Fence& slot, WallMillis modified) const {
          modified + retention() / kMillisecond > *store_now_ + kFailoverMillis;
 }
 
+void Retention::CountGrace(const SlotInfo& slot) {
+  if (!counted_at_.has_value()) grace_ = slot.grace;
+  const Duration passed = io_->now() - std::exchange(counted_at_, io_->now()).value_or(io_->now());
+  grace_ = io_->expiry_paused() ? grace_ + passed
+                                : std::min(grace_ - std::min(grace_, passed), retention());
+}
+
 void Retention::Advance(const Fence& fence) {
   WatchClock();
+  CountGrace(fence.slot);
+  const Duration interval = std::clamp(retention() / 20, kSecond, 300 * kSecond);
   if (fence.slot.floor.position == 0 || io_->InFlight(CallPurpose::kRaiseFloor) > 0 ||
-      !io_->Due(next_search_))
+      (searched_at_.has_value() && !io_->Due(*searched_at_ + interval)))
     return;
-  next_search_ = io_->now() + std::clamp(limits_.retention / 20, kSecond, 300 * kSecond);
+  searched_at_ = io_->now();
   store_now_.reset();
   candidate_ = {};
   low_ = fence.slot.floor.revision;
@@ -52,6 +61,7 @@ void Retention::Advance(const Fence& fence) {
 }
 
 bool Retention::IsExpired(const Fence& slot, WallMillis modified) const {
+  if (io_->expiry_paused() || grace_ > 0) return false;
   if (io_->now() < std::min(distrusted_until_, stepped_at_ + retention())) return false;
   const uint64_t millis = retention() / kMillisecond;
   const bool by_store = modified + millis <= *store_now_ || *store_now_ == WallMillis() ||
@@ -85,7 +95,11 @@ void Retention::OnResponse(const Fence& fence, const ObjectOutcome& outcome) {
 }
 
 void Retention::Record(Fence* next) const {
-  if (found_.revision > next->slot.floor.revision) next->slot.floor = found_;
+  SlotInfo& slot = next->slot;
+  if (found_.revision > slot.floor.revision) slot.floor = found_;
+  // A cluster that has gone back is paused until it has taken over the retention.
+  slot.retention = std::max(io_->least_retention(), io_->expiry_paused() ? slot.retention : 0);
+  slot.grace = std::min(counted_at_.has_value() ? grace_ : slot.grace, slot.retention);
 }
 
 }  // namespace jfs::mirror

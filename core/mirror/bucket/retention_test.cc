@@ -33,7 +33,7 @@ class RetentionTest : public ::testing::Test {
 
   uint64_t FindFloor(Duration at_least = 0) {
     UploadIo io(kSecond);
-    io.set_least_retention(at_least);
+    io.RetainAtLeast(at_least, /*paused=*/false);
     Retention retention({.bucket = {.retention = 600 * kSecond, .shares_clock = true}}, {}, &io);
     io.BeginStep(Micros(kSecond), {}, nullptr, newest_.slot.written);
     retention.Advance(newest_);
@@ -57,6 +57,12 @@ TEST_F(RetentionTest, TheLongerRetentionHolds) {
   Lead(1, 30);
   EXPECT_EQ(FindFloor(), 20u);
   EXPECT_EQ(FindFloor(1200 * kSecond), 10u);
+}
+
+TEST_F(RetentionTest, TheGracePeriodOfAnEarlierLeaderHolds) {
+  Lead(1, 30);
+  newest_.slot.retention = newest_.slot.grace = kSecond;
+  EXPECT_EQ(FindFloor(), 1u);
 }
 
 TEST_F(RetentionTest, RestartsWithAClockThatIsAheadExpireNothing) {

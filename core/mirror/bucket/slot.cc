@@ -20,6 +20,8 @@ constexpr std::string_view kSlotMagic = "NRSLOT";
 constexpr uint8_t kSlotVersion = 1;
 // It has the same fields. Older programs, whose clones would ignore the mark, cannot read it.
 constexpr uint8_t kSecuredSlotVersion = 2;
+// With the fields from SlotInfo::secured on.
+constexpr uint8_t kRetentionSlotVersion = 3;
 // A header has about 150 bytes, and some more for each span.
 constexpr uint64_t kMaxHeaderBytes = 16 << 10;
 
@@ -52,6 +54,17 @@ void FenceFields(Archive& a, F& fence) {
   IdFields(a, floor.manifest);
 }
 
+void RetentionFields(auto& a, auto& slot) {
+  a.Numbers(slot.secured, slot.retention, slot.grace);
+  a.List(slot.jumps,
+         [&a](auto& jump) { a.Numbers(jump.revision, jump.from.value, jump.to.value); });
+}
+
+uint8_t VersionOfSlot(const SlotInfo& slot) {
+  if (slot.retention != 0) return kRetentionSlotVersion;
+  return slot.secured ? kSecuredSlotVersion : kSlotVersion;
+}
+
 // Readers loop over these numbers, and make positions of them.
 bool IsSound(const CopyEnd& end, uint64_t revision) {
   uint64_t slots = 0, sequence = end.checkpoint;
@@ -81,10 +94,11 @@ std::string EncodeSlotHeader(const Fence& fence) {
   std::string fields;
   FieldWriter writer(&fields);
   FenceFields(writer, fence);
+  const uint8_t version = VersionOfSlot(fence.slot);
+  if (version == kRetentionSlotVersion) RetentionFields(writer, fence.slot);
   std::string bytes(kSlotMagic);
   Encoder out(&bytes);
-  out.Bytes(
-      Concat(std::string(1, fence.slot.secured ? kSecuredSlotVersion : kSlotVersion), fields));
+  out.Bytes(Concat(std::string(1, static_cast<char>(version)), fields));
   out.U64(Hash64(bytes));
   return bytes;
 }
@@ -97,16 +111,16 @@ absl::StatusOr<Fence> DecodeSlotHeader(std::string_view bytes) {
   if (in.U64() != Hash64(summed) || !in.ok())
     return absl::DataLossError("its header is cut or changed");
   const uint8_t version = fields.U8();
-  if (version > kSecuredSlotVersion) {
+  if (version > kRetentionSlotVersion) {
     return absl::FailedPreconditionError(
         Concat("a newer program has written it, with version ", +version));
   }
-  if (version == 0) fields.Fail();
   Fence fence;
   fence.slot.secured = version == kSecuredSlotVersion;
   FieldReader reader(&fields);
   FenceFields(reader, fence);
-  if (!fields.Done() || !IsSound(fence))
+  if (version == kRetentionSlotVersion) RetentionFields(reader, fence.slot);
+  if (!fields.Done() || version != VersionOfSlot(fence.slot) || !IsSound(fence))
     return absl::DataLossError("its header contradicts itself");
   return fence;
 }

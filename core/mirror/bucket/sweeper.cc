@@ -18,12 +18,16 @@ constexpr uint64_t kNamesAtOnce = 1000;
 }  // namespace
 
 Sweeper::Sweeper(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io)
-    : interval_(std::clamp(limits.bucket.retention / 4, kSecond, 3600 * kSecond)),
+    : retention_(limits.bucket.retention),
       bugs_(bugs),
       io_(io),
       backoff_(limits.retry_first, limits.retry_longest) {
   // Leaders may change more often than that.
-  backoff_.Rest(io->now(), std::min(interval_, limits.bucket.checkpoint_pause));
+  backoff_.Rest(io->now(), std::min(interval(), limits.bucket.checkpoint_pause));
+}
+
+Duration Sweeper::interval() const {
+  return std::clamp(std::max(retention_, io_->least_retention()) / 4, kSecond, 3600 * kSecond);
 }
 
 void Sweeper::Send(Stage stage, ObjectRequest request) {
@@ -121,7 +125,7 @@ void Sweeper::List() {
     return Send(Stage::kList, ListObjects(kCheckpointFolder, *listed_to_, kNamesAtOnce));
   if (!unseen_.empty()) loss_ = *unseen_.begin() + " is missing";
   backoff_.Succeeded();
-  backoff_.Rest(io_->now(), interval_);
+  backoff_.Rest(io_->now(), interval());
 }
 
 void Sweeper::OnListed(const ObjectOutcome& outcome) {

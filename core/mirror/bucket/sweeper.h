@@ -35,6 +35,7 @@ class Sweeper {
  private:
   enum class Stage : uint8_t { kReadFirstSlot, kDeleteSlots, kReadManifest, kList, kDeleteListed };
 
+  Duration interval() const;
   void Send(Stage stage, ObjectRequest request);
   void OnFirstSlot(const ObjectOutcome& outcome);
   void DeleteSlots();
@@ -42,7 +43,7 @@ class Sweeper {
   void OnListed(const ObjectOutcome& outcome);
   void List();
 
-  const Duration interval_;
+  const Duration retention_;
   const PlantedBugs bugs_;
   UploadIo* const io_;
   Backoff backoff_;

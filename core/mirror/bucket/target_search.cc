@@ -18,6 +18,17 @@ namespace {
 // The search looks for a sound slot among so many after a broken one.
 constexpr uint64_t kMostSkippedSlots = 64;
 
+// Returns whether the writers' clocks have shown a time in more than one period.
+bool OccursTwice(WallMillis time, const SlotInfo& newest) {
+  int periods = 0;
+  WallMillis begin;
+  for (const ClockJump& jump : newest.jumps) {
+    periods += begin <= time && time <= jump.from ? 1 : 0;
+    begin = jump.to;
+  }
+  return periods + (begin <= time ? 1 : 0) > 1;
+}
+
 }  // namespace
 
 TargetSearch::TargetSearch(const Fence& newest, const RecoveryTarget& target)
@@ -84,8 +95,12 @@ absl::Status TargetSearch::CheckClocks(const Fence& next, WallMillis stored) con
 absl::StatusOr<std::optional<CopyEnd>> TargetSearch::Take(const ObjectOutcome& outcome) {
   if (outcome.kind == ObjectOutcome::Kind::kFailed) return absl::UnavailableError(outcome.problem);
   const SlotInfo& newest = newest_.slot;
-  if (target_.time.has_value() && newest.written != WallMillis() &&
-      newest.written + kPlausibleGapMillis < *target_.time && *target_.time < newest.changed) {
+  const auto is_behind = [&](WallMillis time) {
+    return newest.written != WallMillis() && newest.written + kPlausibleGapMillis < time &&
+           time < newest.changed;
+  };
+  if (target_.time.has_value() &&
+      (is_behind(*target_.time) || OccursTwice(*target_.time, newest))) {
     return absl::OutOfRangeError(
         "the mirror cannot locate that time, because a clock has gone back past it. Give --at a "
         "position");

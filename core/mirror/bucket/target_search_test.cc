@@ -23,5 +23,24 @@ TEST(TargetSearchTest, RefusesATimeThatTheClockHasGoneBackPast) {
   EXPECT_EQ(find(9'000'000), absl::OkStatus());
 }
 
+TEST(TargetSearchTest, RefusesOnlyTheTimesThatOccurTwice) {
+  const auto at = [](uint64_t minute) { return WallMillis(minute * 60'000); };
+  Fence newest;
+  newest.slot = {.mirror = 1,
+                 .first = 1,
+                 .written = at(90),
+                 .floor = {.revision = 1, .position = 1},
+                 .retention = kSecond};
+  // Half an hour ahead for five minutes.
+  newest.slot.jumps = {{2, at(10), at(40)}, {3, at(45), at(15)}};
+  ASSERT_EQ(DecodeSlotHeader(EncodeSlotHeader(newest)).value(), newest);
+  for (const uint64_t minute : {5, 20, 42, 50}) {
+    const auto found =
+        TargetSearch(newest, {.time = at(minute)})
+            .Take({.kind = ObjectOutcome::Kind::kDone, .body = EncodeSlotHeader(newest)});
+    EXPECT_EQ(found.ok(), minute != 42) << minute;
+  }
+}
+
 }  // namespace
 }  // namespace jfs::mirror

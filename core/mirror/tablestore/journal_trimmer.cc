@@ -24,7 +24,8 @@ JournalTrimmer::JournalTrimmer(const UploadLimits& limits, bool leased, PlantedB
       backoff_(limits.retry_first, limits.retry_longest) {}
 
 Duration JournalTrimmer::retention() const {
-  return std::max(limits_.keep_runs, io_->least_retention());
+  constexpr Duration kCentury = Duration{36'500} * 24 * 3600 * kSecond;
+  return io_->expiry_paused() ? kCentury : std::max(limits_.keep_runs, io_->least_retention());
 }
 
 void JournalTrimmer::Start(const Fence& fence) {

@@ -25,8 +25,9 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Supersede& op) {
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Reinstate&) {
   State& state = tx->state();
   const AuthorityRecord before = state.authority;
-  tx->SetAuthority(
-      {.epoch = before.epoch + 1, .kept = before.mirror_lost ? MirrorTitle() : before.kept});
+  tx->SetAuthority({.epoch = before.epoch + 1,
+                    .kept = before.mirror_lost ? MirrorTitle() : before.kept,
+                    .gaps = before.gaps});
   tx->MarkChanged();
   if (!before.mirror_lost) return Reply{};
   state.outbox.Leave();
@@ -39,6 +40,8 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const Reinstate&) {
 
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const SetSettings& op) {
   tx->PutSettings(op.settings);
+  // This is the first mutation that is sure to follow the finalization of an upgrade.
+  tx->state().holds.MoveToLogTime(tx->state().counters, &tx->rows());
   return Reply{};
 }
 

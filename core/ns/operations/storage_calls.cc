@@ -114,14 +114,10 @@ std::string WithoutServer(const std::string& writers, const std::string& server)
   return ServerList(servers);
 }
 
-void RecordGap(Transaction* tx, StampGap gap) {
+void RecordGap(Transaction* tx, const StampGap& gap) {
   constexpr size_t kMaxGaps = 32;
   AuthorityRecord authority = tx->state().authority;
   std::vector<StampGap>& gaps = authority.gaps;
-  if (!gaps.empty() && gaps.back().at == gap.at) {
-    gap.before = gaps.back().before;
-    gaps.pop_back();
-  }
   if (gaps.size() >= kMaxGaps) gaps.erase(gaps.begin());
   gaps.push_back(gap);
   tx->SetAuthority(std::move(authority));

@@ -107,7 +107,7 @@ TEST(Config, TimersOfTheDataPath) {
                                  node.cleanup_interval / kSecond, node.scrub_bytes_per_second,
                                  node.scrub_pause / kSecond,      node.orphan_interval / kSecond};
   };
-  EXPECT_EQ(timers(Read(kShortest).value().node), timers({}));
+  EXPECT_EQ(timers(Read(kShortest).value().node), timers({.orphan_interval = 24 * 3600 * kSecond}));
   const absl::StatusOr<Config> config =
       Read(kShortest +
            "storage.pipeline.timeout-seconds=1\nstorage.gc.interval-seconds=2\n"

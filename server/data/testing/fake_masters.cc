@@ -92,6 +92,12 @@ void FakeMasters::SetVolumes(std::vector<ns::VolumeInfo> volumes) {
   manager_.SetVolumes(volumes_);
 }
 
+void FakeMasters::Recover(uint64_t retention_seconds) {
+  const std::lock_guard lock(mutex_);
+  ++lineage_;
+  charter_.retention_seconds = retention_seconds;
+}
+
 uint64_t FakeMasters::NewStamp() {
   const std::lock_guard lock(mutex_);
   return std::exchange(next_stamp_, next_stamp_ + 101);
@@ -162,7 +168,7 @@ absl::StatusOr<std::string> FakeMasters::Execute(const std::string& method,
   JFS_RETURN_IF_ERROR(manager_.PlanCall(in).status());
   const ns::Reply reply{
       .value = std::visit([this](const auto& call) { return this->Do(call); }, in.call),
-      .position = ns::Position::Of(1, 100)};
+      .position = ns::Position::Of(lineage_, 100)};
   jindo::DataServerMessageProto out;
   out.set_encoded(blocks::EncodeMasterResponse(manager_.Respond(in, reply, net::EventLoop::Now())));
   return out.SerializeAsString();
@@ -171,7 +177,8 @@ absl::StatusOr<std::string> FakeMasters::Execute(const std::string& method,
 ns::Value FakeMasters::Do(const ns::ListVolumes& /*call*/) {
   return ns::VolumeList{
       volumes_,
-      {{kNamespaceName, kNamespace}, {kFormerName, kNamespace}, {"a", 11}, {"b", 12}, {"c", 13}}};
+      {{kNamespaceName, kNamespace}, {kFormerName, kNamespace}, {"a", 11}, {"b", 12}, {"c", 13}},
+      charter_};
 }
 
 ns::Value FakeMasters::Do(const ns::OpenVolume& call) {

@@ -26,6 +26,20 @@ void AddBlockKeys(const rpc::BlockKeys& keys, Micros now,
   }
 }
 
+// If a data server knows of a change of the masters that this leader has never heard of, as when it
+// was started from an old machine image, this tells the node and returns true.
+bool ReportIfOutdated(const ::jfs::jindo::KnownMastersProto& known, NodeClient* node) {
+  if (known.revision() == 0 || !node->serving()) return false;
+  const node::NodeStatus status = node->status();
+  const raft::Membership& own = status.raft.membership;
+  if (known.raftgroup() != own.cluster.value || known.revision() <= own.configuration.revision)
+    return false;
+  node->Deliver(
+      node::PositionSeen{ns::Position::Of(status.position.lineage(), ns::Position::kDiverged),
+                         "a data server that knows other masters"});
+  return true;
+}
+
 }  // namespace
 
 rpc::IpcError DataServerService::ErrorOf(const absl::Status& status) const {
@@ -40,6 +54,11 @@ void DataServerService::Handle(RpcCall& call) {
   absl::StatusOr<blocks::MasterRequest> decoded =
       net::jindo::MasterRequestOf(call.ipc.method, call.ipc.request);
   if (!decoded.ok()) return call.responder.Refuse(ErrorOf(decoded.status()));
+  ::jfs::jindo::DataServerMessageProto in;
+  if (!call.Parse(&in)) return;
+  if (ReportIfOutdated(in.masters(), node_)) {
+    return call.responder.Refuse(protocol::StandbyError(protocol::Category::kWrite));
+  }
   absl::StatusOr<blocks::BlockManager::Plan> plan = facts_->block_manager.PlanCall(*decoded);
   if (!plan.ok()) return call.responder.Refuse(ErrorOf(plan.status()));
   auto* const operation = std::get_if<ns::Operation>(&*plan);
@@ -82,9 +101,11 @@ void DataServerService::Heartbeat(RpcCall& call) {
     server->feature_level = in.featurelevel();
     server->predecessors.assign(in.predecessors().begin(), in.predecessors().end());
     server->reported = os::WallNow();
-    if (const auto seen =
-            node_->serving() ? manager.FindRollback(*server, *node_->state()) : std::nullopt) {
-      node_->Deliver(node::PositionSeen{*seen, Concat("data server ", in.id(), " or its store")});
+    if (!ReportIfOutdated(in.masters(), node_) && node_->serving() &&
+        manager.ShowsRollback(*server, *node_->state())) {
+      node_->Deliver(node::PositionSeen{server->seen.position,
+                                        Concat("data server ", in.id(), " or its store"),
+                                        server->seen.last_stamp});
     }
     const absl::Status noted = manager.OnHeartbeat(*std::move(server), now);
     if (!noted.ok()) return call.responder.Refuse(ErrorOf(noted));

@@ -390,7 +390,7 @@ MirrorFields DescribeMirror(const MirrorFacts& facts) {
   if (HasStopped(facts)) out.emplace_back("mirror_stopped", "1");
   const bool stale = facts.mirror.outbox.record.state == MirrorState::kStale;
   const bool fails = facts.mirror.upload.has_value() && !facts.mirror.upload->problem.empty();
-  if (facts.wait && (stale || fails || HasStopped(facts)))
+  if (facts.wait && (stale || fails || facts.mirror.refuses_writes || HasStopped(facts)))
     out.emplace_back("mirror_blocks_writes", "1");
   if (const std::string problem = Problem(facts); !problem.empty()) {
     out.emplace_back("mirror_problem", problem);
