@@ -65,6 +65,12 @@ void MasterList::NoteLeader(const HostPort& address) {
   leader_ = address;
 }
 
+void MasterList::Avoid(std::vector<HostPort> addresses) {
+  const std::lock_guard lock(mutex_);
+  avoided_ = std::move(addresses);
+  if (leader_.has_value() && Has(avoided_, *leader_)) leader_.reset();
+}
+
 std::vector<HostPort> MasterList::addresses(bool with_removed) const {
   const std::lock_guard lock(mutex_);
   std::vector<HostPort> out = learned_.members;
@@ -72,6 +78,8 @@ std::vector<HostPort> MasterList::addresses(bool with_removed) const {
     const bool wanted = with_removed || address == leader_ || !Has(learned_.removed, address);
     if (wanted && !Has(out, address)) out.push_back(address);
   }
+  const auto avoided = [&](const HostPort& one) { return one != leader_ && Has(avoided_, one); };
+  if (!with_removed && !std::ranges::all_of(out, avoided)) std::erase_if(out, avoided);
   const auto leader = std::find(out.begin(), out.end(), leader_);
   if (leader != out.end()) std::rotate(out.begin(), leader, out.end());
   return out;

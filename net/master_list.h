@@ -45,6 +45,8 @@ class MasterList {
   const std::vector<HostPort>& configured() const { return configured_; }
 
   void NoteLeader(const HostPort& address);
+  // Treats exactly these addresses like removed ones, because another cluster leads there.
+  void Avoid(std::vector<HostPort> addresses);
   // Returns where to look for the leader: where it was last, the learned members, and the other
   // configured addresses. Those that were removed come only `with_removed`. Never empty, unless
   // nothing is configured.
@@ -52,8 +54,9 @@ class MasterList {
 
  private:
   const std::vector<HostPort> configured_;
-  mutable std::mutex mutex_;  // guards the next two
+  mutable std::mutex mutex_;  // guards the next three
   MasterSet learned_;
+  std::vector<HostPort> avoided_;
   std::optional<HostPort> leader_;
   std::atomic<uint64_t> revision_ = 0;
 };

@@ -71,6 +71,10 @@ std::string WhyTheyWait(const ReportFacts& facts) {
     case Dead::RECOVERY_MAY_NEED_IT:
       break;
   }
+  if (const std::string_view oldest = FieldOfLeader(facts, "oldest_time"); !oldest.empty()) {
+    return Concat("the mirror retains all moments since ", oldest,
+                  ", which need them. Its status: ", ExplainMirror(facts.masters));
+  }
   if (FieldOfLeader(facts, "mirror") == "on") {
     return Concat("a recovery from the mirror could still need them: ",
                   ExplainMirror(facts.masters));
@@ -181,7 +185,8 @@ std::string WhyNotReady(const ReportFacts& facts) {
   }
   if (!facts.cluster.has_value()) return Concat("the leader does not answer: ", facts.trouble);
   if (FieldOfLeader(facts, "rolled_back") == "1") {
-    return "the disks of the masters were rolled back. Do not leave safe mode: see 'After a "
+    return "the disks of the masters were rolled back, or a copy of them has run. Do not leave "
+           "safe mode: see 'After a "
            "rollback' in docs/operating/restore.md";
   }
   if (facts.cluster->superseded()) {

@@ -12,6 +12,17 @@ bool FollowsInSameCluster(uint64_t later, uint64_t earlier) {
   return later >= earlier && later - earlier < kNear;
 }
 
+// A mirror does not have the last stamp, and earlier builds cannot read a marker with one.
+Sighting Source::sighting() const {
+  const bool stamped = standing.finalized && standing.mode != ns::Standing::Mode::kPast;
+  return {position, stamped ? standing.last_stamp : 0};
+}
+
+bool Source::acts() const {
+  return standing.mode == ns::Standing::Mode::kLive ||
+         standing.mode == ns::Standing::Mode::kSafeMode;
+}
+
 bool Source::Owns(uint64_t stamp) const {
   const uint64_t first = (uint64_t{position.lineage() - 1u} << ns::kLineageShift) + standing.branch;
   return stamp >= first && (stamp <= standing.last_stamp ||
@@ -25,7 +36,7 @@ bool Source::IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const {
 
 bool DescendsFrom(const Sighting& seen, const Sighting& now, std::span<const ns::StampGap> gaps) {
   if (seen.position > now.position) return false;
-  if (seen.last_stamp == 0 || now.last_stamp == 0) return true;
+  if (seen.last_stamp == 0) return true;
   return seen.last_stamp <= now.last_stamp &&
          std::ranges::all_of(gaps, [&](const ns::StampGap& gap) {
            return (seen.position <= gap.at && seen.last_stamp <= gap.before) ||

@@ -18,14 +18,25 @@ namespace jfs::blocks {
 // Returns whether `later` was handed out after `earlier`, or is the same, by one cluster.
 bool FollowsInSameCluster(uint64_t later, uint64_t earlier);
 
+// A state as a witness remembers it.
+struct Sighting {
+  ns::Position position;
+  uint64_t last_stamp = 0;  // 0: the state is past, or not finalized
+  friend auto operator<=>(const Sighting&, const Sighting&) = default;
+};
+
 // The state that has given an answer. Several clusters can have one id, and take turns at one
 // address.
 struct Source {
   ns::Position position = ns::Position::Of(1, 0);
   ns::Standing standing = {};
-  uint64_t mirrored_stamp = UINT64_MAX;  // see MasterResponse
+  uint64_t mirrored_stamp = UINT64_MAX;         // see MasterResponse
+  ns::Position oldest_retained = {UINT64_MAX};  // likewise
 
   Owner cluster() const { return {standing.branch, position.lineage()}; }
+  Sighting sighting() const;
+  // Returns whether the cluster changes the store without being asked by an operator.
+  bool acts() const;
   // Returns whether that cluster has handed out a generation stamp or an object's stamp, by now.
   bool Owns(uint64_t stamp) const;
   // Returns whether a recovery would not know the block of this replica, and so not look for its
@@ -38,12 +49,6 @@ struct Source {
   bool IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const;
 };
 
-// A state as a witness remembers it.
-struct Sighting {
-  ns::Position position;
-  uint64_t last_stamp = 0;  // 0: unknown
-  friend auto operator<=>(const Sighting&, const Sighting&) = default;
-};
 // Returns whether the state `now`, which has these gaps, may be `seen` or have come from it. If it
 // was read later and does not, the masters' disks were rolled back.
 bool DescendsFrom(const Sighting& seen, const Sighting& now, std::span<const ns::StampGap> gaps);

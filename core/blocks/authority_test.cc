@@ -32,6 +32,7 @@ TEST(DescendsFromTest, TellsHistoriesApartThatHavePassedTheSamePosition) {
   EXPECT_TRUE(knows(30, 9'100) && knows(25, 0));
   EXPECT_FALSE(knows(11, 100)) << "the leader of the snapshot went on";
   EXPECT_FALSE(knows(15, 7'000) || knows(25, 7'000) || knows(25, 20'000)) << "another one did";
+  EXPECT_FALSE(DescendsFrom({at(5), 90}, {at(30), 0}, {})) << "a copy from before the upgrade";
   EXPECT_FALSE(knows(31, 9'100));
   EXPECT_FALSE(knows(20, 5'101)) << "the original of these disks is idle, but alive";
 }

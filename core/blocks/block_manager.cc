@@ -47,6 +47,8 @@ void BlockManager::FollowStanding(const ns::Namespace& state) {
   standing_ = state.standing();
   agreed_gone_ = state.setting(ns::kGoneSetting) * kMillisecond;
   const ns::MirrorRecord mirror = state.mirror().record;
+  oldest_retained_ = {mirror.state == ns::MirrorState::kOn ? mirror.floor.value_or(UINT64_MAX)
+                                                           : UINT64_MAX};
   if (mirror.state != ns::MirrorState::kOn || mirror.whole) {
     mirrored_stamp_ = UINT64_MAX;
     awaited_ = {};
@@ -72,7 +74,7 @@ bool BlockManager::Follow(const ns::Namespace* state, Micros now) {
 bool BlockManager::ShowsRollback(const DataServerInfo& server, const ns::Namespace& state) const {
   return server.cluster == cluster_ && server.seen.branch == standing_.branch &&
          !DescendsFrom({server.seen.position, server.seen.last_stamp},
-                       {state.position(), standing_.last_stamp}, state.authority().gaps);
+                       Source{state.position(), standing_}.sighting(), state.authority().gaps);
 }
 
 bool BlockManager::IsForeign(uint64_t cluster) const {
@@ -121,8 +123,10 @@ absl::StatusOr<BlockManager::Plan> BlockManager::PlanCall(const MasterRequest& r
 
 MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Reply& reply,
                                      Micros now) {
-  MasterResponse response{
-      .position = reply.position, .standing = standing_, .mirrored_stamp = mirrored_stamp_};
+  MasterResponse response{.position = reply.position,
+                          .standing = standing_,
+                          .mirrored_stamp = mirrored_stamp_,
+                          .oldest_retained = oldest_retained_};
   if (request.legacy) response.standing.reset();
   std::visit(
       [&]<typename Value>(const Value& value) {

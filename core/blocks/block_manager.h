@@ -141,7 +141,8 @@ class BlockManager {
   CacheMap caches_;
   uint64_t cluster_ = 0;
   ns::Standing standing_;
-  uint64_t mirrored_stamp_ = UINT64_MAX;  // see MasterResponse
+  uint64_t mirrored_stamp_ = UINT64_MAX;         // see MasterResponse
+  ns::Position oldest_retained_ = {UINT64_MAX};  // likewise
   Awaited awaited_;
   std::map<uint32_t, uint64_t> volume_tags_;  // by number
   std::map<ns::BlockId, Recovery> recoveries_;

@@ -29,7 +29,8 @@ absl::StatusOr<MasterResponse> MasterLink::Call(MasterRequest::Call call, Source
   if (!response.standing.has_value())
     return absl::InternalError("a master has sent a legacy response");
   const MonitorLock lock(*monitor_);
-  last_source_ = {response.position, *response.standing, response.mirrored_stamp};
+  last_source_ = {response.position, *response.standing, response.mirrored_stamp,
+                  response.oldest_retained};
   if (source != nullptr) *source = last_source_;
   return response;
 }

@@ -191,6 +191,7 @@ auto ResponseFields(Response& response) {
   return [&response](auto& archive, auto& value) {
     if (response.standing.has_value()) {
       archive.Number(response.mirrored_stamp);
+      archive.Number(response.oldest_retained.packed);
       StandingFields(archive, *response.standing, value);
     }
     ValueFields(archive, value);

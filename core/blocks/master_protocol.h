@@ -100,6 +100,7 @@ struct MasterResponse {
       ns::Standing();  // of that state; unset for a legacy request
   // The mirror knows all blocks that were opened with a stamp up to this one. Only with `standing`.
   uint64_t mirrored_stamp = UINT64_MAX;
+  ns::Position oldest_retained = {UINT64_MAX};  // by a mirror in a bucket; only with `standing`
   friend bool operator==(const MasterResponse&, const MasterResponse&) = default;
 };
 

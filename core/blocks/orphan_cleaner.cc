@@ -72,22 +72,18 @@ absl::StatusOr<OrphanSearch::Result> OrphanCleaner::Search(const Volume& volume,
 
 // An earlier cluster's object can have the only bytes of a block that this one has loaded as open.
 // It becomes an orphan when the block ends, but the moments before that still need it.
-absl::Status OrphanCleaner::SpareRetained(uint32_t volume, const Source& source,
-                                          const std::vector<ObjectId>& orphans,
-                                          std::vector<ObjectId>* useless) {
-  const Micros now = context_.env->Now();
-  std::map<ObjectId, Micros>& found = first_found_[volume];
-  const std::map<ObjectId, Micros> earlier = std::exchange(found, {});
-  for (const ObjectId& id : orphans) {
-    if (!source.Owns(id.stamp)) found[id] = earlier.contains(id) ? earlier.at(id) : now;
+void OrphanCleaner::SpareRetained(uint32_t volume, const Source& source,
+                                  const OrphanSearch::Result& result,
+                                  std::vector<ObjectId>* useless) {
+  std::map<ObjectId, ns::Position>& found = first_found_[volume];
+  const std::map<ObjectId, ns::Position> earlier = std::exchange(found, {});
+  for (const ObjectId& id : result.orphans) {
+    const bool known = earlier.contains(id) && earlier.at(id).lineage() == result.ended.lineage();
+    if (!source.Owns(id.stamp)) found[id] = known ? earlier.at(id) : result.ended;
   }
-  if (found.empty() || useless->empty()) return absl::OkStatus();
-  JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
-                       context_.masters->Ask<ns::VolumeList>(ns::ListVolumes{}));
   std::erase_if(*useless, [&](const ObjectId& id) {
-    return found.contains(id) && (now - found.at(id)) / kSecond < list.charter.retention_seconds;
+    return found.contains(id) && source.oldest_retained < found.at(id);
   });
-  return absl::OkStatus();
 }
 
 absl::Status OrphanCleaner::Clean(Volume* volume) {
@@ -98,7 +94,7 @@ absl::Status OrphanCleaner::Clean(Volume* volume) {
       context_.volumes->AuthorityOf(context_.masters->last_source(), volume->number());
   if (const MonitorLock lock(*monitor_); last_.contains(volume->number()))
     search.previous = last_[volume->number()].ended;
-  // In an idle cluster, the stamp is the only change that can prove that it still has its mirror.
+  // With the backend ots, the stamp is a change, which proves that an idle cluster has its mirror.
   if (options.deletes_orphans)
     context_.tasks->Sleep(std::min(2 * kSecond, options.orphan_interval / 4));
   JFS_ASSIGN_OR_RETURN(const OrphanSearch::Result now, Search(*volume, search));
@@ -113,8 +109,7 @@ absl::Status OrphanCleaner::Clean(Volume* volume) {
                            now.foreign, " more may belong to another cluster, and are kept"));
   std::vector<ObjectId> useless =
       OrphansToDelete(before, now, options.most_orphans_percent, options.bugs);
-  JFS_RETURN_IF_ERROR(
-      SpareRetained(volume->number(), search.authority.source(), now.orphans, &useless));
+  SpareRetained(volume->number(), search.authority.source(), now, &useless);
   if (options.deletes_orphans && useless.empty() && !now.orphans.empty()) {
     context_.env->Log(
         Env::Severity::kInfo,

@@ -35,14 +35,14 @@ class OrphanCleaner {
                                               const OrphanSearch::Options& options);
   absl::Status Clean(Volume* volume);
   // Takes those out of *useless that a retained moment may need.
-  absl::Status SpareRetained(uint32_t volume, const Source& source,
-                             const std::vector<ObjectId>& orphans, std::vector<ObjectId>* useless);
+  void SpareRetained(uint32_t volume, const Source& source, const OrphanSearch::Result& result,
+                     std::vector<ObjectId>* useless);
 
   const Context& context_;
   const std::unique_ptr<Monitor> monitor_;         // guards the next one
   std::map<uint32_t, OrphanSearch::Result> last_;  // by volume
   // By volume, when each orphan of an earlier cluster was first found.
-  std::map<uint32_t, std::map<ObjectId, Micros>> first_found_;
+  std::map<uint32_t, std::map<ObjectId, ns::Position>> first_found_;
 };
 
 }  // namespace jfs::blocks

@@ -24,12 +24,6 @@ std::string SightingPrefix(const std::string& volume_id, const Owner& cluster) {
   return NameInVolume(volume_id, Concat("position/", cluster.branch, "x", cluster.lineage, "x"));
 }
 
-// Returns whether a cluster changes the store without being asked by an operator.
-bool Acts(const Source& source) {
-  return source.standing.mode == ns::Standing::Mode::kLive ||
-         source.standing.mode == ns::Standing::Mode::kSafeMode;
-}
-
 }  // namespace
 
 std::string VolumeMarkerName(const std::string& volume_id) {
@@ -135,7 +129,8 @@ absl::Status Volume::TakeOver(const Source& source, const ns::VolumeList& list,
 StoreRole Volume::FindRole(const Source& source, const ns::VolumeList& list, bool in_doubt) {
   if (source.standing.mode == ns::Standing::Mode::kPast) return StoreRole::kGuest;
   const StoreRole role = RoleOf(source.cluster(), owners_);
-  if (role != StoreRole::kGuest || list.fenced.place == 0 || !Acts(source) || in_doubt) return role;
+  if (role != StoreRole::kGuest || list.fenced.place == 0 || !source.acts() || in_doubt)
+    return role;
   const absl::StatusOr<std::vector<PostedCharter>> charters = board_.Read();
   if (!charters.ok() || !Inherits(list.fenced, owners_.back(), *charters)) return role;
   const absl::Status taken = TakeOver(source, list, *charters);
@@ -168,7 +163,7 @@ void Volume::Follow(const Source& source, const ns::VolumeList& list, bool in_do
               Concat("another cluster has claimed ", config_.uri,
                      ", and may delete objects of this one, which becomes read-only"));
   }
-  if (!Acts(source)) return;
+  if (!source.acts()) return;
   if (role == StoreRole::kSuperseded)
     return masters_->Tell(ns::Supersede{list.epoch}).IgnoreError();
   ProbeWrites();

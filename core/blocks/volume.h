@@ -56,6 +56,8 @@ class Volume {
   // Finds the cluster's role. Unless `in_doubt`, it inherits the volume if the cluster may, and
   // posts its charter. `list` is the answer of `source`.
   void Follow(const Source& source, const ns::VolumeList& list, bool in_doubt);
+  // Returns what the markers say of any cluster, as of the last Refresh.
+  StoreRole RoleByMarkers(const Owner& cluster) const { return RoleOf(cluster, owners_); }
   // Makes the cluster the owner, unless another marker has been added after the first `markers`.
   absl::Status Claim(const Source& source, const ns::VolumeList& list, uint32_t markers);
 

@@ -52,6 +52,12 @@ absl::Status NotMoved(const StoreConfig& config, const ns::VolumeInfo& volume) {
              volume.uri, " ", config.uri));
 }
 
+// The standing in an answer can be later than its position, unlike the list.
+Sighting SightingOf(Source source, const ns::VolumeList& list) {
+  source.standing.last_stamp = list.last_stamp;
+  return source.sighting();
+}
+
 }  // namespace
 
 Volumes::Volumes(Env* env, Disk* disk, MasterLink* masters, std::vector<StoreConfig> stores,
@@ -212,8 +218,7 @@ void Volumes::NoteSource(const Source& source, const ns::VolumeList& list,
                          const std::vector<uint32_t>& maintained) {
   const Owner owner = source.cluster();
   const bool past = source.standing.mode == ns::Standing::Mode::kPast;
-  // A mirror does not have the last stamp, and earlier builds cannot read a marker with one.
-  const Sighting now{source.position, source.standing.finalized && !past ? list.last_stamp : 0};
+  const Sighting now = SightingOf(source, list);
   // A sighting that the masters contradict is kept, also if it is the older one.
   std::optional<Sighting> contradicted;
   const auto compare = [&](const Sighting& one) {
@@ -270,6 +275,34 @@ absl::Status Volumes::Claim(const Owner& cluster, const Tasks::Claim& claim) {
   JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
                        masters_->AskOf<ns::VolumeList>(cluster, ns::ListVolumes{}, &source));
   return volume->Claim(source, list, claim.markers);
+}
+
+absl::StatusOr<Volumes::Rank> Volumes::Examine(Masters* leader) {
+  const SeenPosition before = seen();
+  MasterLink link(env_, leader);
+  link.set_cluster(masters_->cluster());
+  Source source;
+  JFS_ASSIGN_OR_RETURN(const ns::VolumeList list,
+                       link.Ask<ns::VolumeList>(ns::ListVolumes{}, &source));
+  if (!CheckCluster(list).ok() || !source.acts()) return Rank::kOther;
+  Rank rank = Rank::kGuest;
+  const MonitorLock refreshing(*refreshing_);
+  for (Volume* const volume : all()) {
+    // The cluster may have moved on to a copy of this store, with later markers.
+    const auto info = std::ranges::find(list.volumes, volume->id(), &ns::VolumeInfo::id);
+    if (info == list.volumes.end() || !volume->store().IsAt(info->uri)) continue;
+    volume->Refresh();
+    if (!volume->status().readable) return absl::UnavailableError(volume->problem());
+    const StoreRole role = volume->RoleByMarkers(source.cluster());
+    if (role == StoreRole::kOwner) rank = Rank::kOwner;
+    if (role != StoreRole::kSuperseded) continue;
+    link.Tell(ns::Supersede{list.epoch}).IgnoreError();
+    return Rank::kOther;
+  }
+  const bool outdated =
+      source.cluster() == Owner{before.branch, before.position.lineage()} &&
+      !DescendsFrom({before.position, before.last_stamp}, SightingOf(source, list), list.gaps);
+  return outdated ? Rank::kOther : rank;
 }
 
 absl::Status Volumes::ready() const {

@@ -36,6 +36,10 @@ class Volumes {
   absl::Status Refresh(const std::vector<uint32_t>& maintained = {});
   // Makes a cluster the owner of a volume, as its operator has asked, if it still answers.
   absl::Status Claim(const Owner& cluster, const Tasks::Claim& claim);
+  // For a server that reaches several leaders: it should work for one with the highest rank. A
+  // leader that has lost the store is told so.
+  enum class Rank : uint8_t { kOther, kGuest, kOwner };
+  absl::StatusOr<Rank> Examine(Masters* leader);
   // Returns what may be destroyed in a volume on the word of `source`, as of the last Refresh.
   Authority AuthorityOf(const Source& source, uint32_t volume) const;
 

@@ -97,7 +97,7 @@ TakeOver CheckBackfill(const Terms& terms, const Writer& writer, const Fence& fe
                        Named(fence), ". Name ", terms.elsewhere,
                        " in the configuration of all masters. Or, if nobody needs that "
                        "mirror any more, replace it with 'jindo jfs -metaBackfill --replace ",
-                       fence.cluster, "'."));
+                       fence.cluster, "'. In a rehearsal, run 'jindo jfs -metaDisable' instead."));
 }
 
 // Returns whether the fence has this writer's backfill, complete or not.

@@ -78,7 +78,8 @@ class LeaderTasks {
 
   raft::Term stamped_term_;  // of the last batch
   raft::Term skipped_term_;  // see SkipStamps
-  Micros last_stamp_, skipped_at_;
+  Micros last_stamp_, skipped_at_, idle_since_;
+  ns::Position idle_at_;
   Throttle set_limits_, create_namespaces_;
   Micros last_finish_deletes_;
   raft::LogIndex finish_deletes_applied_;  // the applied index at that time

@@ -597,7 +597,7 @@ void RaftNode::GuardAgainstRollback() {
   if (now_ >= diverged_stop_) {
     return StopOnError(absl::FailedPreconditionError(
         peers_.alone()
-            ? "this disk is from before other masters were added. Empty it and set "
+            ? "this disk is from before other masters were added. Move it aside and set "
               "namespace.backend.raft.join, or run 'namespaced --rescue' if all other masters are "
               "lost"
             : "this master and the leader have committed different log entries, so the disks of a "

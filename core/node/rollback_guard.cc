@@ -12,9 +12,10 @@ namespace {
 // Positions of different lineages are not comparable: a restore is a deliberate rollback.
 bool ProvesLoss(const ns::Namespace& state, const PositionSeen& seen, bool proven) {
   return seen.position.lineage() == state.position().lineage() &&
-         (proven || !blocks::DescendsFrom({seen.position, seen.last_stamp},
-                                          {state.position(), state.standing().last_stamp},
-                                          state.authority().gaps)) &&
+         (proven ||
+          !blocks::DescendsFrom({seen.position, seen.last_stamp},
+                                blocks::Source{state.position(), state.standing()}.sighting(),
+                                state.authority().gaps)) &&
          state.has_namespaces() && state.recovery().state == ns::RecoveryState::kNone;
 }
 
@@ -52,7 +53,9 @@ void RollbackGuard::Examine(const StepContext& step, const ns::Namespace& state)
        absl::StrCat(
            "the disks of a majority of the masters were rolled back, or a copy of them has run: ",
            report.seen.witness, " has seen changes that this cluster lacks",
-           seen == ns::Position::kDiverged ? "" : absl::StrCat(", up to ", seen),
+           seen == ns::Position::kDiverged || seen <= state.position().sequence()
+               ? ""
+               : absl::StrCat(", up to ", seen),
            ", and the cluster is at ", state.position().sequence(),
            ". It is in safe mode now. Do not leave safe mode, but see 'After a rollback' "
            "in docs/operating/restore.md")});

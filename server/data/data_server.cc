@@ -92,6 +92,12 @@ absl::Status DataServer::Open(const Config& config) {
       },
       std::bind_front(&DataServer::OnHeartbeat, this));
   JFS_RETURN_IF_ERROR(parts.node->Start());
+  parts.chooser =
+      std::make_unique<LeaderChooser>(masters, parts.masters.get(), parts.node->context());
+  if (!parts.node->context().tasks->Repeat(
+          "choose a leader", [] { return 2 * kSecond; },
+          [&parts] { return parts.chooser->Choose(); }))
+    return absl::ResourceExhaustedError("cannot start a thread");
   JFS_RETURN_IF_ERROR(heartbeats_->Follow());
   Publish();
   spdlog::info(
@@ -134,6 +140,7 @@ void DataServer::OnHeartbeat(size_t master,
 
 void DataServer::Publish() {
   master_file_.Update();
+  parts_->chooser->SetLeaders(heartbeats_->leaders());
   status_.Publish(DescribeStatus(parts_->services, parts_->env, parts_->data->connections(),
                                  heartbeats_->masters()));
   timer_ = loop_->After(kPublishEvery, [this] { Publish(); });

@@ -64,6 +64,14 @@ std::vector<Heartbeats::Master> Heartbeats::masters() {
   return out;
 }
 
+std::set<net::HostPort> Heartbeats::leaders() {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(leaders_, [&](const net::HostPort& one) {
+    return !statuses_.contains(one) || !statuses_.at(one).ok();
+  });
+  return leaders_;
+}
+
 // It may be another name of a member, which must not get two sequences of cache reports.
 bool Heartbeats::IsSuperseded(const net::HostPort& address) {
   const std::vector<net::HostPort> learned = options_.masters->learned().members;
@@ -150,6 +158,8 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
   if (out.has_node()) {
     const std::lock_guard lock(mutex_);
     nodes_[address] = out.node();
+    leaders_.erase(address);
+    if (out.leads()) leaders_.insert(address);
   }
   on_answer_(master, out);
   return absl::OkStatus();

@@ -5,6 +5,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,8 @@ class Heartbeats {
   };
   // Those that belong to the cluster, as far as this server knows.
   std::vector<Master> masters();
+  // Those that led at their last heartbeat, whatever their cluster.
+  std::set<net::HostPort> leaders();
 
  private:
   void Run(size_t master, const net::HostPort& address);
@@ -64,6 +67,7 @@ class Heartbeats {
   std::map<net::HostPort, uint64_t> nodes_;         // of those that have answered
   std::vector<std::string> predecessors_;           // see DataServerInfo; the oldest first
   std::optional<net::MasterSet> followed_;          // all its masters have a thread
+  std::set<net::HostPort> leaders_;
   size_t next_number_ = 0;
 };
 

@@ -18,11 +18,21 @@ constexpr size_t kMostIdleClients = 32;
 }  // namespace
 
 MasterClient::MasterClient(rpc::IpcClient::Options options) : options_(std::move(options)) {
-  options_.give_up_after = kCallTimeout;
+  options_.give_up_after = std::min(options_.give_up_after, kCallTimeout);
+}
+
+void MasterClient::SetOwner(const blocks::Owner& owner) {
+  const std::lock_guard lock(mutex_);
+  owner_ = owner;
 }
 
 std::unique_ptr<rpc::IpcClient> MasterClient::TakeClient() {
   const std::lock_guard lock(mutex_);
+  if (options_.masters != nullptr) {
+    const std::vector<net::HostPort> wanted = options_.masters->addresses();
+    std::erase_if(idle_,
+                  [&](const auto& one) { return std::ranges::count(wanted, one->current()) == 0; });
+  }
   if (idle_.empty()) return std::make_unique<rpc::IpcClient>(options_);
   std::unique_ptr<rpc::IpcClient> client = std::move(idle_.back());
   idle_.pop_back();
@@ -68,7 +78,9 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   // and announces another set or none, it has succeeded the Raft group that the server remembers.
   if (can_follow && response->standing->mode == ns::Standing::Mode::kLive &&
       !std::holds_alternative<ns::ListVolumes>(request.call)) {
-    options_.masters->Learn(announced, /*served=*/true);
+    const std::lock_guard lock(mutex_);
+    if (owner_ == blocks::Source{response->position, *response->standing}.cluster())
+      options_.masters->Learn(announced, /*served=*/true);
   }
   return *std::move(response);
 }

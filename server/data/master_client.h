@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -14,8 +15,12 @@ namespace jfs::data_server {
 // Calls the leader of the masters over Hadoop RPC (docs/internals/formats/jindo-protocol.md).
 class MasterClient final : public blocks::Masters {
  public:
-  // `options` has all masters, and a user that is a superuser for them. Its timeout is ignored.
+  // `options` has all masters, and a user that is a superuser for them. Its timeout is cut to 30
+  // seconds.
   explicit MasterClient(rpc::IpcClient::Options options);
+
+  // Only the owner of the block store can make this server forget the masters that it has learned.
+  void SetOwner(const blocks::Owner& owner);
 
   absl::StatusOr<blocks::MasterResponse> Call(const blocks::MasterRequest& request) override;
 
@@ -23,7 +28,8 @@ class MasterClient final : public blocks::Masters {
   std::unique_ptr<rpc::IpcClient> TakeClient();
 
   rpc::IpcClient::Options options_;
-  std::mutex mutex_;  // guards the next one
+  std::mutex mutex_;  // guards the next two
+  std::optional<blocks::Owner> owner_;
   std::vector<std::unique_ptr<rpc::IpcClient>> idle_;
 };
 

@@ -94,6 +94,9 @@ TEST(MasterClientTest, ALeaderThatAnnouncesNothingEndsTheRememberedSet) {
   MasterClient client({.user = "root", .masters = list});
   ASSERT_TRUE(client.Call({.call = ns::ListVolumes{}}).ok());
   EXPECT_EQ(list->revision(), 3u) << "any cluster answers that";
+  ASSERT_TRUE(client.Call({.call = ns::ReserveStamps{}}).ok());
+  EXPECT_EQ(list->revision(), 3u) << "it may be a rehearsal";
+  client.SetOwner({});
   ASSERT_TRUE(
       client.Call({.call = ns::StoreBlock{1, 2, 3, {.volume = 7, .stamp = 5, .bytes = 3}}}).ok());
   EXPECT_EQ(list->addresses(), list->configured());

@@ -72,13 +72,13 @@ TEST_F(OrphanCleanerTest, OnlyCountsUnlessItMayDelete) {
 }
 
 TEST_F(OrphanCleanerTest, KeepsThoseOfAPredecessorForTheRetention) {
-  for (const uint64_t retention : {3600, 0}) {
-    fake_.Recover(retention);
+  for (const uint64_t floor : {99, 100}) {
+    fake_.Recover(floor);
     blocks::OrphanCleaner cleaner = Cleaner(/*deletes=*/true, 100);
     Store({2, 11});
     for (int i = 0; i < 3; ++i)
       ASSERT_EQ(cleaner.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
-    EXPECT_EQ(Exists({2, 11}), retention != 0);
+    EXPECT_EQ(Exists({2, 11}), floor == 99);
   }
 }
 

@@ -550,9 +550,11 @@ void Operator::RollDisksBack() {
 void Operator::StartCopiedDisks() {
   Deployment* const copy = book_.CopyMasters(*production_);
   if (dice_.Percent(50)) users_.Work();
-  Sleep(2 * kCleanupTime);
-  copy->SetMirrorLink(false);
-  book_.Restart(copy, mirror_);
+  // The mirror cannot tell a fresh copy of an idle cluster from its original.
+  const bool old = dice_.Percent(30);
+  Sleep(2 * kCleanupTime + (old ? 300 * kSecond : 0));
+  copy->SetMirrorLink(old);
+  for (int starts = dice_.Percent(10) ? 40 : 1; starts > 0; --starts) book_.Restart(copy, mirror_);
   (void)copy->Do(ns::DisableMirror{});
   (void)copy->Do(ns::HoldObjects{.id = ns::kAllHolds});
   (void)copy->Do(ns::Delete{kHeirloom});

@@ -243,6 +243,26 @@ def test_an_image_from_before_the_change(check, work, pool):
     check.succeeds("the data server works for the real masters", pool.jindo("fs", "-put", pool.conf("a"), "/file"))
 
 
+def test_a_data_server_stays_with_the_owner(check, work, pool):
+    pool.form("a")
+    pool.start_data_server("ab")
+    pool.jindo("jfs", "-backup", work / "backup").must()
+    pool.kill("a")
+    pool.configure("b", f"jfs.namespace.server.rpc-address={pool.clients('b')}")
+    run(pool.bin / "namespaced", "--conf", pool.conf("b"), "--restore", work / "backup").must()
+    pool.start("b")
+    report = lambda master: pool.jindo("jfs", "-report", at=master)
+    wait_for("the data server", lambda: report("b").ok, 60)
+    pool.jindo("jfs", "-claimStore", "-force", at="b").must()
+    pool.start("a")
+    wait_for("the old cluster to learn of its successor", lambda: "has taken over" in report("a").text, 60)
+    pool.kill("b")
+    wait_for("the data server to serve its reads", lambda: "blocks superseded" in report("a").text, 60)
+    pool.start("b")
+    wait_for("the data server to return", lambda: report("b").ok, 60)
+    check.succeeds("the owner takes a file", pool.jindo("fs", "-put", pool.conf("a"), "/file", at="b"))
+
+
 def test_a_peer_port_that_is_taken(check, pool):
     pool.form("ab")
     leader = pool.leader()

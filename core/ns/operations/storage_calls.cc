@@ -118,7 +118,17 @@ void RecordGap(Transaction* tx, const StampGap& gap) {
   constexpr size_t kMaxGaps = 32;
   AuthorityRecord authority = tx->state().authority;
   std::vector<StampGap>& gaps = authority.gaps;
-  if (gaps.size() >= kMaxGaps) gaps.erase(gaps.begin());
+  if (gaps.size() >= kMaxGaps) {
+    // A series of elections without any data server must not displace the first of them, which is
+    // the one that the next witness needs.
+    constexpr uint64_t kStampsOfAServer = 256;
+    const auto middle = gaps.begin() + kMaxGaps / 2;
+    const auto busy =
+        std::adjacent_find(middle - 1, gaps.end(), [](const StampGap& a, const StampGap& b) {
+          return b.before - a.after >= kStampsOfAServer;
+        });
+    gaps.erase(busy == gaps.end() ? middle : gaps.begin());
+  }
   gaps.push_back(gap);
   tx->SetAuthority(std::move(authority));
 }

@@ -92,10 +92,9 @@ void FakeMasters::SetVolumes(std::vector<ns::VolumeInfo> volumes) {
   manager_.SetVolumes(volumes_);
 }
 
-void FakeMasters::Recover(uint64_t retention_seconds) {
+void FakeMasters::Recover(uint64_t floor) {
   const std::lock_guard lock(mutex_);
-  ++lineage_;
-  charter_.retention_seconds = retention_seconds;
+  oldest_retained_ = ns::Position::Of(++lineage_, floor);
 }
 
 uint64_t FakeMasters::NewStamp() {
@@ -170,15 +169,16 @@ absl::StatusOr<std::string> FakeMasters::Execute(const std::string& method,
       .value = std::visit([this](const auto& call) { return this->Do(call); }, in.call),
       .position = ns::Position::Of(lineage_, 100)};
   jindo::DataServerMessageProto out;
-  out.set_encoded(blocks::EncodeMasterResponse(manager_.Respond(in, reply, net::EventLoop::Now())));
+  blocks::MasterResponse response = manager_.Respond(in, reply, net::EventLoop::Now());
+  response.oldest_retained = oldest_retained_;
+  out.set_encoded(blocks::EncodeMasterResponse(response));
   return out.SerializeAsString();
 }
 
 ns::Value FakeMasters::Do(const ns::ListVolumes& /*call*/) {
   return ns::VolumeList{
       volumes_,
-      {{kNamespaceName, kNamespace}, {kFormerName, kNamespace}, {"a", 11}, {"b", 12}, {"c", 13}},
-      charter_};
+      {{kNamespaceName, kNamespace}, {kFormerName, kNamespace}, {"a", 11}, {"b", 12}, {"c", 13}}};
 }
 
 ns::Value FakeMasters::Do(const ns::OpenVolume& call) {

@@ -65,8 +65,9 @@ class FakeMasters : public rpc::CallHandler {
   uint64_t cluster();
   std::vector<ns::VolumeInfo> volumes();
   void SetVolumes(std::vector<ns::VolumeInfo> volumes);
-  // Begins the next lineage, with a mirror that has this retention.
-  void Recover(uint64_t retention_seconds);
+  // Begins the next lineage, with a mirror that retains the moments from `floor` on. The sequence
+  // is always 100.
+  void Recover(uint64_t floor);
   // Returns a generation stamp. A test may use the next 100, too.
   uint64_t NewStamp();
   // Adds or replaces a block. storeBlock and endBlockRecovery change it, too.
@@ -114,7 +115,7 @@ class FakeMasters : public rpc::CallHandler {
   blocks::BlockManager manager_;
   std::vector<ns::VolumeInfo> volumes_;
   uint16_t lineage_ = 1;
-  ns::Charter charter_;
+  ns::Position oldest_retained_ = {UINT64_MAX};
   uint64_t next_stamp_ = 5000;
   std::map<ns::BlockId, ns::BlockState> blocks_;
   std::map<ns::BlockId, ns::StoreBlock> stored_;

@@ -272,7 +272,9 @@ absl::Status AcceptMove(const Config& config) {
   JFS_RETURN_IF_ERROR(CheckUser(config));
   JFS_ASSIGN_OR_RETURN(const std::unique_ptr<MetaDirectory> meta,
                        MetaDirectory::Open(config.meta_dir, config.self));
-  return meta->AcceptPlace();
+  JFS_RETURN_IF_ERROR(meta->AcceptPlace());
+  spdlog::info("the move is confirmed. Start this master, and never the original again");
+  return absl::OkStatus();
 }
 
 absl::Status Restore(const Config& config, const std::string& backup) {

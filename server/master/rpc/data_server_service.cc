@@ -115,6 +115,7 @@ void DataServerService::Heartbeat(RpcCall& call) {
   }
   ::jfs::jindo::ReportDataServerResponseProto out;
   out.set_node(self_.value);
+  out.set_leads(node_->serving());
   const auto succession = manager.servers().SuccessionOf(in.id());
   for (const std::string& id : succession.replaced) out.add_replaced(id);
   for (const std::string& id : succession.returned) out.add_returned(id);
