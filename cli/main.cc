@@ -325,7 +325,8 @@ std::vector<Command> JfsCommands() {
          app->add_option(
              "--replace", options->replace,
              "The id of another cluster whose obsolete mirror in this store is to be replaced");
-         app->add_flag("!--no-wait", options->wait, "Do not wait until it is complete");
+         app->add_flag_callback(
+             "--no-wait", [options] { options->wait = false; }, "Do not wait until it is complete");
          return [=] { return MetaBackfill(*flags, *options); };
        }},
       {"renameNamespace",

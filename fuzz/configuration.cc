@@ -7,13 +7,14 @@
 #include <string_view>
 
 #include "core/base/check.h"
-#include "server/daemon/settings.h"
+#include "server/daemon/resolve.h"
 #include "server/master/config/config.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  const absl::StatusOr<jfs::daemon::Settings> settings =
+  absl::StatusOr<jfs::daemon::Settings> settings =
       jfs::daemon::ParseFile("f", text, jfs::master::kNamespaced.keys);
+  if (settings.ok()) settings = jfs::daemon::Resolve(*settings, {}, jfs::master::kNamespaced.keys);
   if (!settings.ok()) {
     CHECK(std::string(settings.status().message()).rfind("f:", 0) == 0)
         << settings.status().ToString();

@@ -8,13 +8,15 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
-#include "server/daemon/settings.h"
+#include "server/daemon/resolve.h"
 #include "server/data/config/config.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  const absl::StatusOr<jfs::daemon::Settings> settings =
+  absl::StatusOr<jfs::daemon::Settings> settings =
       jfs::daemon::ParseFile("f", text, jfs::data_server::kStoraged.keys);
+  if (settings.ok())
+    settings = jfs::daemon::Resolve(*settings, {}, jfs::data_server::kStoraged.keys);
   if (!settings.ok()) {
     CHECK(jfs::MessageOf(settings.status()).starts_with("f:")) << settings.status().ToString();
     return 0;

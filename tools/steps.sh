@@ -19,6 +19,9 @@ trap 'rm -rf "$work"' EXIT
 
 tally() { echo "$1 $2" >> "$work/tally"; }
 
+# skip REASON: the step cannot run on this machine. It counts as neither passed nor failed.
+skip() { echo "SKIPPED, because $1" | tee "$work/skipped"; tally 0 0; }
+
 # Builds and tests; each test case counts.
 bazel_test() {
   local status=0
@@ -83,6 +86,7 @@ run_steps() {
   for name in "$@"; do
     printf '\n=== %s (%d min %02d s since the start)\n' "$name" $((SECONDS / 60)) $((SECONDS % 60))
     : > "$work/tally"
+    : > "$work/skipped"
     seconds=$SECONDS
     status=0
     # In a subshell, so that a step that calls exit does not end the others.
@@ -95,6 +99,7 @@ run_steps() {
       failed=1
     fi
     summary+=("$(printf '%-12s %6d passed %6d failed %6d s' "$name" "$passed" "$failed" $((SECONDS - seconds)))")
+    if [[ -s $work/skipped ]]; then summary[-1]+="  $(cat "$work/skipped")"; fi
     total_passed=$((total_passed + passed)) total_failed=$((total_failed + failed))
   done
   printf '\n=== summary\n'

@@ -52,7 +52,7 @@ step_simulator() {
 step_upgrade() {
   local status=0 nssim=bazel-bin/sim/nssim_mixed
   if [[ $(git rev-parse --is-shallow-repository 2> /dev/null) != false ]]; then
-    echo "test: SKIPPED, because this is no clone with the whole history"
+    skip "this is no clone with the whole history"
     return 0
   fi
   bazel_build //sim:nssim_mixed || return 1
@@ -83,11 +83,11 @@ step_quickstart() {
 # Data servers on a real MinIO. Other stores: tests/s3/stores.sh --store.
 step_s3() {
   if ! command -v micromamba > /dev/null; then
-    echo "test: SKIPPED, because MinIO is installed with micromamba, which is not on the PATH"
+    skip "MinIO is installed with micromamba, which is not on the PATH"
     return 0
   fi
   install_programs tests/s3/service_test && counted tests/s3/stores.sh --bin="$work/bin" &&
-    counted /usr/bin/pytest-3 tests/integration/test_{cache,locality}.py --bin="$work/bin"
+    counted /usr/bin/pytest-3 tests/integration/test_{cache,locality,one_file}.py --bin="$work/bin"
 }
 
 # Real engines in front of real clusters. Not among the default steps: they fetch much, and take long.

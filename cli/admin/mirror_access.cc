@@ -77,11 +77,14 @@ absl::StatusOr<daemon::Settings> ReadMasterSettings(const ServiceFlags& flags) {
   spdlog::set_level(spdlog::level::warn);
   const absl::StatusOr<std::string> content = daemon::ReadConfigFile(MasterFileOf(flags));
   if (!content.ok()) {
+    JFS_ASSIGN_OR_RETURN(daemon::Settings from_environment, ParseMasterSettings("", ""));
+    if (flags.conf.empty() && absl::IsNotFound(content.status()) && !from_environment.empty())
+      return from_environment;
     return absl::NotFoundError(Concat(
         "this command finds the mirror in the configuration file of a master: give --conf FILE (",
         ToStd(content.status().message()), ")"));
   }
-  return daemon::ParseFile(MasterFileOf(flags), *content, master::kNamespaced.keys);
+  return ParseMasterSettings(MasterFileOf(flags), *content);
 }
 
 absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectMirror(const ServiceFlags& flags,

@@ -1,5 +1,7 @@
 #include "cli/common/service.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdlib>
 #include <map>
@@ -19,6 +21,7 @@
 #include "os/system_names.h"
 #include "server/daemon/exposure.h"
 #include "server/daemon/kerberos_settings.h"
+#include "server/daemon/resolve.h"
 #include "server/daemon/settings.h"
 #include "server/master/config/config.h"
 
@@ -35,8 +38,7 @@ absl::StatusOr<uint16_t> PortOf(const daemon::Setting& setting, std::string_view
 }
 
 absl::StatusOr<Service> FromConfiguration(const std::string& file, std::string_view content) {
-  JFS_ASSIGN_OR_RETURN(const daemon::Settings settings,
-                       daemon::ParseFile(file, content, master::kNamespaced.keys));
+  JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, ParseMasterSettings(file, content));
   Service out{.source = file};
   const auto get = [&](std::string_view key) -> const daemon::Setting* {
     const auto it = settings.find(key);
@@ -127,7 +129,7 @@ struct AuthSettings {
 absl::StatusOr<AuthSettings> ReadAuthSettings(const ServiceFlags& flags) {
   JFS_ASSIGN_OR_RETURN(const ConfigFile file, FindConfigFile(flags));
   JFS_ASSIGN_OR_RETURN(const daemon::Settings settings,
-                       daemon::ParseFile(file.name, file.content, master::kNamespaced.keys));
+                       ParseMasterSettings(file.name, file.content));
   const daemon::ConfigReader reader(settings, master::kNamespaced.keys);
   AuthSettings out;
   JFS_ASSIGN_OR_RETURN(out.kerberos, daemon::ReadKerberosClient(reader));
@@ -152,6 +154,13 @@ std::shared_ptr<net::MasterList> SharedListOf(const std::vector<net::HostPort>& 
 
 }  // namespace
 
+absl::StatusOr<daemon::Settings> ParseMasterSettings(const std::string& file,
+                                                     std::string_view content) {
+  const daemon::KeyTable& keys = master::kNamespaced.keys;
+  JFS_ASSIGN_OR_RETURN(daemon::Settings settings, daemon::ParseFile(file, content, keys));
+  return daemon::Resolve(std::move(settings), daemon::ReadEnvironment(environ, keys), keys);
+}
+
 absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
   const auto from_addresses = [](std::string_view text,
                                  std::string_view source) -> absl::StatusOr<Service> {
@@ -167,6 +176,9 @@ absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
   }
   JFS_ASSIGN_OR_RETURN(const ConfigFile file, FindConfigFile(flags));
   if (!file.name.empty()) return FromConfiguration(file.name, file.content);
+  JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, ParseMasterSettings("", ""));
+  if (settings.contains("jfs.namespace.server.rpc-address"))
+    return FromConfiguration("the environment", "");
   return absl::InvalidArgumentError(
       Concat("no masters are known: give --masters host:port,host:port,… or --conf FILE, set "
              "JINDO_MASTERS, or list them in ",

@@ -11,6 +11,7 @@
 #include "cli/common/target.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/socket.h"
+#include "server/daemon/settings.h"
 
 // Finds the masters that a command talks to, and the user.
 namespace jfs::cli {
@@ -59,6 +60,10 @@ struct ServedPath {
 };
 // `text` is as for ParseTarget.
 absl::StatusOr<ServedPath> FindServedPath(const ServiceFlags& flags, const std::string& text);
+
+// Reads the content of a configuration file, and the environment, as a master does.
+absl::StatusOr<daemon::Settings> ParseMasterSettings(const std::string& file,
+                                                     std::string_view content);
 
 }  // namespace jfs::cli
 

@@ -1,5 +1,7 @@
 #include "server/daemon/command_line.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <map>
 #include <string>
@@ -11,6 +13,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/base/version.h"
+#include "server/daemon/resolve.h"
 
 namespace jfs::daemon {
 namespace {
@@ -60,7 +63,7 @@ absl::StatusOr<CommandLine> ParseCommandLine(const ProgramInfo& program, int arg
   app.allow_extras();
   std::map<std::string, std::string> values;
   std::vector<std::pair<std::string, CLI::Option*>> options;
-  for (const KeyInfo& info : program.keys.keys) {
+  for (const KeyInfo& info : program.keys.all()) {
     const std::string key(info.name);
     std::string help(info.help);
     if (!info.default_value.empty()) help += Concat(" [", info.default_value, "]");
@@ -130,19 +133,19 @@ absl::StatusOr<CommandLine> ParseCommandLine(const ProgramInfo& program, int arg
 
 absl::StatusOr<Settings> LoadSettings(const CommandLine& command_line, const KeyTable& keys,
                                       Settings* left_out) {
-  Settings out;
+  Settings out, overrides = command_line.settings;
+  overrides.merge(ReadEnvironment(environ, keys, left_out));
   const absl::StatusOr<std::string> content = ReadConfigFile(command_line.config_file);
   if (content.ok()) {
     JFS_ASSIGN_OR_RETURN(out, ParseFile(command_line.config_file, *content, keys, left_out));
   } else if (!absl::IsNotFound(content.status())) {
     return content.status();
-  } else if (command_line.config_file_given || command_line.settings.empty()) {
+  } else if (command_line.config_file_given || overrides.empty()) {
     return absl::NotFoundError(Concat("cannot open the configuration file ",
                                       command_line.config_file,
                                       ": name it with --conf FILE, or give its keys as flags"));
   }
-  for (const auto& [key, setting] : command_line.settings) out.insert_or_assign(key, setting);
-  return out;
+  return Resolve(std::move(out), std::move(overrides), keys);
 }
 
 }  // namespace jfs::daemon

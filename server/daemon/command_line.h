@@ -30,7 +30,7 @@ struct ProgramInfo {
   std::string_view name;
   std::string_view description;  // one sentence for --help
   std::string_view config_file;  // is read if --conf names no other one
-  KeyTable keys;
+  const KeyTable& keys;
   std::span<const TaskInfo> tasks = {};
 };
 
@@ -49,9 +49,9 @@ struct CommandLine {
 absl::StatusOr<CommandLine> ParseCommandLine(const ProgramInfo& program, int argc,
                                              const char* const* argv);
 
-// Reads the configuration file and adds the flags, which take precedence. A missing file is an
-// error if the command line names it. The default file may be missing if there are flags.
-// `left_out` is as in ParseFile.
+// Reads the configuration file and resolves it with the environment and the flags (resolve.h). A
+// missing file is an error if the command line names it. The default file may be missing if those
+// set a key. `left_out` is as in ParseFile.
 absl::StatusOr<Settings> LoadSettings(const CommandLine& command_line, const KeyTable& keys,
                                       Settings* left_out = nullptr);
 

@@ -8,6 +8,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/ns/namespace_name.h"
+#include "server/daemon/units.h"
 
 namespace jfs::daemon {
 namespace {
@@ -28,7 +29,11 @@ std::string Enumerate(std::initializer_list<std::string_view> words) {
 
 std::string ConfigReader::Text(std::string_view key) const {
   const auto it = settings_.find(key);
-  if (it != settings_.end()) return it->second.value;
+  if (it != settings_.end()) {
+    const std::optional<Unit> unit = UnitOfKey(key);
+    const auto number = unit.has_value() ? ParseQuantity(it->second.value, *unit) : std::nullopt;
+    return number.has_value() ? Concat(*number) : it->second.value;
+  }
   const KeyInfo* const info = keys_.Find(key);
   return info == nullptr ? "" : std::string(info->default_value);
 }
@@ -51,6 +56,7 @@ std::vector<std::pair<std::string, std::string>> ConfigReader::ListNamedKeys(
 
 absl::Status ConfigReader::Error(std::string_view key, std::string_view why) const {
   const auto it = settings_.find(key);
+  if (it != settings_.end() && !it->second.derived_from.empty()) key = it->second.derived_from;
   return absl::InvalidArgumentError(
       Concat(it != settings_.end() ? it->second.source : "configuration", ": ", key, ": ", why));
 }
@@ -60,7 +66,12 @@ absl::Status ConfigReader::Number(std::string_view key, uint64_t min, uint64_t m
   const std::string text = Text(key);
   if (text.empty() || text.find_first_not_of("0123456789") != std::string::npos ||
       !absl::SimpleAtoi(text, out) || *out < min || *out > max) {
-    return Error(key, Concat("'", text, "' is not a number from ", min, " to ", max));
+    const std::optional<Unit> unit = UnitOfKey(key);
+    return Error(key, Concat("'", text, "' is not a number from ", min, " to ", max,
+                             unit.has_value()
+                                 ? Concat(" ", unit->name, ". Units are ",
+                                          unit->millis == 0 ? "k, m, g and t" : "ms, s, m, h and d")
+                                 : ""));
   }
   return absl::OkStatus();
 }

@@ -25,7 +25,8 @@ class ConfigReader {
   ConfigReader(const Settings& settings, const KeyTable& keys) : settings_(settings), keys_(keys) {}
 
   bool Has(std::string_view key) const { return settings_.contains(key); }
-  // Returns the configured value, or the default of the key.
+  // Returns the configured value, or the default of the key. A size or a duration comes as a plain
+  // number in the unit of its key, so that masters can compare it.
   std::string Text(std::string_view key) const;
   // Returns true if the file has a blank between '=' and the value.
   bool HasBlankInFront(std::string_view key) const;

@@ -13,9 +13,7 @@
 namespace jfs::daemon {
 namespace {
 
-bool IsProxyKey(std::string_view key) {
-  return key.ends_with(".oss.proxy") || key.ends_with(".ots.proxy");
-}
+bool IsProxyKey(std::string_view key) { return key.ends_with(".proxy"); }
 
 bool IsSecretKey(std::string_view key) {
   return key.ends_with(".accessSecret") || key.ends_with(".access.secret");
@@ -36,7 +34,10 @@ std::vector<std::string> DescribeExposure(const Settings& settings, bool serves)
         "This process runs as root, and needs none of root's rights. Give it a user "
         "of its own.");
   }
-  for (const auto& [key, setting] : settings) {
+  Settings written;
+  for (const auto& [key, setting] : settings)
+    written.emplace(setting.derived_from.empty() ? key : setting.derived_from, setting);
+  for (const auto& [key, setting] : written) {
     const bool has_password = IsProxyKey(key) && setting.value.find('@') != std::string::npos;
     if (!(IsSecretKey(key) || has_password) || setting.value.empty()) continue;
     const std::string file = setting.source.substr(0, setting.source.rfind(':'));

@@ -36,11 +36,19 @@ std::string_view MatchName(std::string_view pattern, std::string_view key) {
   return key.ends_with(end) ? key.substr(0, key.size() - end.size()) : "";
 }
 
+std::vector<KeyInfo> KeyTable::all() const {
+  std::vector<KeyInfo> both(cluster_keys.begin(), cluster_keys.end());
+  both.insert(both.end(), keys.begin(), keys.end());
+  return both;
+}
+
 const KeyInfo* KeyTable::Find(std::string_view key) const {
-  const auto it = std::find_if(keys.begin(), keys.end(), [&](const KeyInfo& info) {
-    return info.name == key || !MatchName(info.name, key).empty();
-  });
-  return it == keys.end() ? nullptr : &*it;
+  for (const std::span<const KeyInfo> rows : {cluster_keys, keys}) {
+    for (const KeyInfo& info : rows) {
+      if (info.name == key || !MatchName(info.name, key).empty()) return &info;
+    }
+  }
+  return nullptr;
 }
 
 NamespaceKey KeyTable::ParseNamespaceKey(std::string_view key) const {
@@ -72,8 +80,9 @@ std::string KeyTable::FindMistyped(std::string_view key) const {
     return key.size() <= known.size() + kMostSlips && known.size() <= key.size() + kMostSlips &&
            EditDistance(key, known) <= kMostSlips;
   };
-  for (const KeyInfo& info : keys) {
-    if (resembles(info.name)) return std::string(info.name);
+  for (const KeyInfo& info : all()) {
+    // Any short word resembles another one.
+    if (info.name.size() > 3 * kMostSlips && resembles(info.name)) return std::string(info.name);
   }
   if (!key.starts_with(kNamespacePrefix) || key.size() > 200) return "";
   const std::string_view rest = key.substr(kNamespacePrefix.size());
@@ -88,7 +97,10 @@ std::string KeyTable::Nearest(std::string_view key) const {
   if (key.size() > 200) return "";
   std::string_view best;
   size_t best_distance = key.size() / 3 + 1;
-  for (const KeyInfo& info : keys) {
+  std::vector<KeyInfo> known = all();
+  if (other_server != nullptr)
+    known.insert(known.end(), other_server->keys.begin(), other_server->keys.end());
+  for (const KeyInfo& info : known) {
     const size_t distance = EditDistance(key, info.name);
     if (distance < best_distance) {
       best_distance = distance;

@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 // The keys of a program's configuration.
 namespace jfs::daemon {
@@ -37,8 +38,15 @@ struct KeyTable {
   std::span<const KeyInfo> keys;  // in the order of --help
   std::span<const NamespaceField> namespace_fields;
   std::string_view section = {};  // the program's part of a file with sections: "bigboot-storage"
+  std::span<const KeyInfo> cluster_keys = {};  // see server_keys.h
+  const KeyTable* other_server = nullptr;      // its keys are skipped
 
-  // Returns the entry of `keys` for this key, or null.
+  // Returns `cluster_keys`, and then `keys`.
+  std::vector<KeyInfo> all() const;
+  bool IsOfOtherServer(std::string_view key) const {
+    return other_server != nullptr && !Knows(key) && other_server->Knows(key);
+  }
+  // Returns the entry for this key, or null.
   const KeyInfo* Find(std::string_view key) const;
   NamespaceKey ParseNamespaceKey(std::string_view key) const;
   bool Knows(std::string_view key) const;

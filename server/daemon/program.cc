@@ -17,6 +17,7 @@
 #include "server/daemon/exposure.h"
 #include "server/daemon/log_file.h"
 #include "server/daemon/log_sink.h"
+#include "server/daemon/resolve.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::daemon {
@@ -84,8 +85,10 @@ std::vector<std::string> ListWarnings(const KeyTable& keys, const Settings& sett
   std::vector<std::string> out = startup.warnings;
   left_out.insert(settings.begin(), settings.end());
   for (const auto& [key, setting] : left_out) {
-    if (keys.HasEffect(key)) continue;
-    out.push_back(Concat(setting.source, ": ", ShownKey(key), ": has no effect on this program"));
+    if (keys.HasEffect(key) || !setting.derived_from.empty()) continue;
+    out.push_back(Concat(setting.source,
+                         setting.source.starts_with('$') ? "" : ": " + ShownKey(key),
+                         ": has no effect on this program"));
   }
   return out;
 }
@@ -138,6 +141,10 @@ int RunProgram(const ProgramInfo& program, Configure configure, int argc, const 
   Settings left_out;
   const absl::StatusOr<Settings> settings = LoadSettings(*command_line, program.keys, &left_out);
   if (!settings.ok()) return Refuse(program.name, settings.status());
+  if (command_line->action != CommandLine::Action::kCheck) {
+    if (const absl::Status made = CreateOwnDirectory(*settings); !made.ok())
+      return Refuse(program.name, made);
+  }
   const absl::StatusOr<Startup> startup = configure(*settings, os::MachineName());
   if (!startup.ok()) return Refuse(program.name, startup.status());
   std::vector<std::string> warnings =

@@ -142,6 +142,7 @@ absl::StatusOr<Settings> ParseFile(std::string_view file_name, std::string_view 
       if (left_out != nullptr) left_out->emplace(key, Setting{"", source});
       continue;
     }
+    if (keys.IsOfOtherServer(key)) continue;
     if (!keys.Knows(key)) {
       const std::string nearest = keys.Nearest(key.substr(0, key.find_first_of(": \t")));
       return absl::InvalidArgumentError(Concat(

@@ -18,7 +18,8 @@ namespace jfs::daemon {
 struct Setting {
   std::string value;
   std::string source;
-  bool blank_in_front = false;  // of the value, in its file
+  bool blank_in_front = false;    // of the value, in its file
+  std::string derived_from = {};  // the key of the cluster that the operator has written, if any
 };
 using Settings = std::map<std::string, Setting, std::less<>>;
 
@@ -30,6 +31,7 @@ absl::StatusOr<std::string> ReadConfigFile(const std::string& path);
 // value may contain '='. These are errors: a line without '=', a key that is set twice, and an
 // unknown key (the message names the nearest known one). Errors do not repeat the text of a wrong
 // line: it may be a secret, and errors are written to logs.
+// Keys that only the other server has are skipped.
 //
 // From its first line like `[bigboot]` on, a file has the rules of JindoFS
 // (docs/start/jindofs-files.md). Then unknown keys are left out, unless they look mistyped.

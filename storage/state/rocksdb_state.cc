@@ -54,6 +54,10 @@ class WarningsOnly : public rocksdb::Logger {
     std::vsnprintf(line, sizeof(line), format, arguments);
     // RocksDB 7.8 says this about the first file that it ingests, although it then notes the id.
     if (std::strstr(line, "SST file opened without unique ID") != nullptr) return;
+    // And this when it lists the directory of a database that it is about to create.
+    if (std::strstr(line, "Error when reading") != nullptr &&
+        std::strstr(line, " dir NotFound") != nullptr)
+      return;
     warn_(line);
   }
 

@@ -8,6 +8,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "server/daemon/config_reader.h"
+#include "server/daemon/units.h"
 #include "server/data/config/config.h"
 
 // The settings of the cache for buckets.
@@ -20,22 +21,6 @@ constexpr char kHigh[] = "storage.watermark.high.ratio";
 constexpr char kLow[] = "storage.watermark.low.ratio";
 // The default cache shares its disk with replicas, and often with the operating system.
 constexpr double kDefaultShare = 0.25;
-
-// Understands "1000", "64m", "80g" and "2t".
-std::optional<uint64_t> ParseBytes(std::string_view text) {
-  uint64_t number = 0;
-  const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const std::string_view unit(rest, static_cast<size_t>(text.data() + text.size() - rest));
-  constexpr std::string_view kUnits = "kmgt";
-  if (error != std::errc() || number == 0 || number >> 50 != 0 || unit.size() > 1) {
-    return std::nullopt;
-  }
-  if (unit.empty()) return number;
-  const size_t power = kUnits.find(static_cast<char>(unit[0] | 0x20));
-  const uint64_t bytes = number << (10 * (power + 1));
-  if (power == std::string_view::npos || bytes >> 60 != 0) return std::nullopt;
-  return bytes;
-}
 
 absl::Status ReadRatio(const daemon::ConfigReader& reader, std::string_view key, double* ratio) {
   const std::string text = reader.Text(key);
@@ -77,8 +62,9 @@ absl::Status ReadCacheDirs(const daemon::ConfigReader& reader, Config* out) {
                                             out->cache_dirs.size(), ": give one for each"));
   }
   for (size_t i = 0; i < sizes.size(); ++i) {
-    const std::optional<uint64_t> bytes = ParseBytes(sizes[i]);
-    if (!bytes) return reader.Error(kCapacities, Concat("'", sizes[i], "' is no size such as 80g"));
+    const std::optional<uint64_t> bytes = daemon::ParseQuantity(sizes[i], daemon::kBytesUnit);
+    if (bytes.value_or(0) == 0 || *bytes >> 60 != 0)
+      return reader.Error(kCapacities, Concat("'", sizes[i], "' is no size such as 80g"));
     out->cache_dirs[i].capacity_bytes = *bytes;
   }
   return absl::OkStatus();

@@ -97,6 +97,9 @@ class StepsTest(unittest.TestCase):
         self.assertEqual(self.run_steps("step_a() { true; }", "a"), (0, "1 passed, 0 failed"))
         self.assertEqual(self.run_steps("step_a() { false; }", "a"), (1, "0 passed, 1 failed"))
 
+    def test_a_skipped_step_has_not_passed(self):
+        self.assertEqual(self.run_steps("step_a() { skip 'it rains'; }", "a"), (0, "0 passed, 0 failed"))
+
     def test_goes_on_after_a_failure_and_after_exit(self):
         functions = "step_a() { exit 3; }\nstep_b() { true; }"
         self.assertEqual(self.run_steps(functions, "a", "b"), (1, "1 passed, 1 failed"))

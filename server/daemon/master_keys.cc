@@ -1,11 +1,12 @@
+#include "server/daemon/command_line.h"
 #include "server/daemon/http_settings.h"
 #include "server/daemon/kerberos_settings.h"
-#include "server/master/config/config.h"
+#include "server/daemon/server_keys.h"
 
-namespace jfs::master {
+namespace jfs::daemon {
 namespace {
 
-constexpr daemon::KeyInfo kKeys[] = {
+constexpr KeyInfo kMasterRows[] = {
     {"namespace.backend.type", "rocksdb",
      "raft: the masters of initial-conf; rocksdb: a standalone master; ots: any number of masters, "
      "with their log in Tablestore"},
@@ -34,12 +35,12 @@ constexpr daemon::KeyInfo kKeys[] = {
      "threads that read client RPCs and send responses, at most 16; 0: the main thread does; "
      "default: 2 with four or more CPUs, else 0"},
     {"namespace.http.port", "8104", "port of /status, /metrics, /health and WebHDFS"},
-    {"namespace.http.certificate-file", "", daemon::kHttpCertificateHelp},
-    {"namespace.http.key-file", "", daemon::kHttpKeyHelp},
-    {"namespace.http.client-ca-file", "", daemon::kHttpClientsHelp},
-    daemon::kHttpAuthentication,
-    daemon::kHttpPrincipal,
-    daemon::kHttpKeytab,
+    {"namespace.http.certificate-file", "", kHttpCertificateHelp},
+    {"namespace.http.key-file", "", kHttpKeyHelp},
+    {"namespace.http.client-ca-file", "", kHttpClientsHelp},
+    kHttpAuthentication,
+    kHttpPrincipal,
+    kHttpKeytab,
     {"dfs.webhdfs.enabled", "false",
      "serve WebHDFS and /browse on the HTTP port, to this machine and to namespace.webhdfs.hosts"},
     {"namespace.webhdfs.hosts", "",
@@ -59,7 +60,7 @@ constexpr daemon::KeyInfo kKeys[] = {
      "io_uring; thread, which is better if other programs keep all CPUs busy; auto: io_uring if "
      "the kernel allows it"},
     {"namespace.log.level", "info", "trace, debug, info, warn or error"},
-    daemon::kLogDirectory,
+    kLogDirectory,
     {"namespace.disk.reserve-bytes", "1073741824",
      "writes are rejected when free space falls below this, and resume at 25% above it; at least "
      "two log segments, or 0 for no reserve"},
@@ -91,18 +92,18 @@ constexpr daemon::KeyInfo kKeys[] = {
      "instead of a shared key: certificate for this master's host in initial-conf (PEM)"},
     {"namespace.peer.key-file", "", "private key of that certificate (PEM)"},
     {"namespace.peer.ca-file", "", "CA certificates for verifying other masters (PEM)"},
-    daemon::kAuthentication,
-    daemon::kMastersPrincipal,
+    kAuthentication,
+    kMastersPrincipal,
     {"dfs.namenode.keytab.file", "", "keytab of the masters' principal"},
-    daemon::kRpcProtection,
-    daemon::kAuthToLocal,
+    kRpcProtection,
+    kAuthToLocal,
     {"dfs.namenode.delegation.token.renew-interval", "86400000",
      "milliseconds after which a delegation token expires unless it is renewed"},
     {"dfs.namenode.delegation.token.max-lifetime", "604800000",
      "milliseconds after which a delegation token can no longer be renewed"},
     {"dfs.block.access.token.lifetime", "600",
      "with Kerberos, lifetime of a block token in minutes"},
-    daemon::kEncryptData,
+    kEncryptData,
     {"hadoop.proxyuser.NAME.users", "", "users whom the proxy user NAME may impersonate, or *"},
     {"hadoop.proxyuser.NAME.groups", "",
      "groups whose members the proxy user NAME may impersonate, or *"},
@@ -221,7 +222,7 @@ constexpr daemon::KeyInfo kKeys[] = {
 };
 
 constexpr std::string_view kForDataServers = "has no effect: only data servers read it";
-constexpr daemon::NamespaceField kNamespaceFields[] = {
+constexpr NamespaceField kMasterFields[] = {
     {"rpc.port", "PORT", "client port of namespace NAME"},
     {"mode", "block", "the only mode: files are stored as blocks"},
     {"permission.method", "unix", "the only method: owners, modes and ACLs"},
@@ -238,25 +239,12 @@ constexpr daemon::NamespaceField kNamespaceFields[] = {
     {"oss.access.secret", "TEXT", kForDataServers, false},
 };
 
-constexpr daemon::TaskInfo kTasks[] = {
-    {kRestore, "DIR",
-     "Initialize the empty meta directory for a new cluster from the backup in DIR, and exit"},
-    {kRescue, "",
-     "Turn the meta directory into that of a new cluster, after the other masters' disks were "
-     "lost, and exit"},
-    {kMoved, "",
-     "Confirm that the meta directory was copied here after its master had stopped, and is "
-     "unchanged since, and exit"},
-};
-
 }  // namespace
 
-constinit const daemon::ProgramInfo kNamespaced = {
-    .name = "namespaced",
-    .description = "A NameRaft master: serves and replicates the metadata.",
-    .config_file = "conf/namespace.cfg",
-    .keys = {.keys = kKeys, .namespace_fields = kNamespaceFields, .section = "bigboot-namespace"},
-    .tasks = kTasks,
-};
+constinit const KeyTable kMasterKeys = {.keys = kMasterRows,
+                                        .namespace_fields = kMasterFields,
+                                        .section = "bigboot-namespace",
+                                        .cluster_keys = kClusterKeys,
+                                        .other_server = &kDataServerKeys};
 
-}  // namespace jfs::master
+}  // namespace jfs::daemon

@@ -1,35 +1,36 @@
+#include "server/daemon/command_line.h"
 #include "server/daemon/http_settings.h"
 #include "server/daemon/kerberos_settings.h"
-#include "server/data/config/config.h"
+#include "server/daemon/server_keys.h"
 
-namespace jfs::data_server {
+namespace jfs::daemon {
 namespace {
 
-constexpr daemon::KeyInfo kKeys[] = {
+constexpr KeyInfo kDataServerRows[] = {
     {"storage.namespace.rpc.address", "",
      "client addresses of all masters (required): emr-header-1:8101,emr-header-2:8101,…"},
-    daemon::kAuthentication,
-    daemon::kMastersPrincipal,
-    daemon::kRpcProtection,
+    kAuthentication,
+    kMastersPrincipal,
+    kRpcProtection,
     {"dfs.datanode.kerberos.principal", "",
      "principal of this server, which the masters must map to a superuser"},
-    {kKeytabKey, "", "keytab of this server's principal"},
+    {"dfs.datanode.keytab.file", "", "keytab of this server's principal"},
     {"dfs.data.transfer.protection", "",
      "with Kerberos, the accepted protection of block transfers: one or more of authentication, "
      "integrity and privacy; default: the client's choice"},
-    daemon::kEncryptData,
+    kEncryptData,
     {"storage.bind-host", "", "listen address of all ports; default: all addresses"},
     {"storage.rpc.port", "6101",
      "port of the data transfer protocol, on which clients read and write blocks"},
     {"storage.ipc.port", "6102",
      "RPC port, on which clients ask for the visible length of a replica"},
     {"storage.http.port", "6104", "port of /status, /metrics, /health and WebHDFS"},
-    {"storage.http.certificate-file", "", daemon::kHttpCertificateHelp},
-    {"storage.http.key-file", "", daemon::kHttpKeyHelp},
-    {"storage.http.client-ca-file", "", daemon::kHttpClientsHelp},
-    daemon::kHttpAuthentication,
-    daemon::kHttpPrincipal,
-    daemon::kHttpKeytab,
+    {"storage.http.certificate-file", "", kHttpCertificateHelp},
+    {"storage.http.key-file", "", kHttpKeyHelp},
+    {"storage.http.client-ca-file", "", kHttpClientsHelp},
+    kHttpAuthentication,
+    kHttpPrincipal,
+    kHttpKeytab,
     {"storage.advertised-address", "",
      "IP address advertised to clients; default: the one that the masters see"},
     {"storage.advertised-hostname", "",
@@ -60,7 +61,7 @@ constexpr daemon::KeyInfo kKeys[] = {
     {"storage.orphan-search.max-percent", "1",
      "no orphan is deleted if they are a larger part of all objects"},
     {"storage.log.level", "info", "trace, debug, info, warn or error"},
-    daemon::kLogDirectory,
+    kLogDirectory,
     {"storage.data-dirs", "",
      "local directories of the cache for buckets, separated by commas; default: the first of "
      "storage.temp-data-dirs, with a quarter of its disk as capacity"},
@@ -74,7 +75,7 @@ constexpr daemon::KeyInfo kKeys[] = {
     {"storage.meta-dir", "", "has no effect: the cache keeps its metadata with its data", false},
 };
 
-constexpr daemon::NamespaceField kFields[] = {
+constexpr NamespaceField kDataServerFields[] = {
     {"oss.uri", "TEXT",
      "block store of namespace NAME (required): s3://BUCKET/DIRECTORY, "
      "oss://BUCKET.ENDPOINT/DIRECTORY or file:///DIRECTORY, which all data servers must share"},
@@ -97,20 +98,12 @@ constexpr daemon::NamespaceField kFields[] = {
     {"mode", "block", "the only mode: files are stored as blocks"},
 };
 
-constexpr daemon::TaskInfo kTasks[] = {
-    {"check-store", "",
-     "Try every request that the block store of each namespace must serve, and exit"},
-};
-
 }  // namespace
 
-constinit const daemon::ProgramInfo kStoraged = {
-    .name = "storaged",
-    .description =
-        "A NameRaft data server: receives blocks from clients, stores them, and serves reads.",
-    .config_file = "conf/storage.cfg",
-    .keys = {.keys = kKeys, .namespace_fields = kFields, .section = "bigboot-storage"},
-    .tasks = kTasks,
-};
+constinit const KeyTable kDataServerKeys = {.keys = kDataServerRows,
+                                            .namespace_fields = kDataServerFields,
+                                            .section = "bigboot-storage",
+                                            .cluster_keys = kClusterKeys,
+                                            .other_server = &kMasterKeys};
 
-}  // namespace jfs::data_server
+}  // namespace jfs::daemon

@@ -1,0 +1,154 @@
+#include "server/daemon/resolve.h"
+
+#include <sys/stat.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "net/master_list.h"
+#include "os/posix.h"
+#include "server/daemon/config_reader.h"
+
+namespace jfs::daemon {
+namespace {
+
+constexpr std::string_view kVariablePrefix = "NAMERAFT_", kStorePrefix = "store.";
+
+// Returns the key that `variable`, in lower case and without the prefix, sets, or an empty text.
+std::string FindKeyOfVariable(const std::string& variable, const KeyTable& keys) {
+  std::vector<std::string> patterns;
+  for (const KeyInfo& info : keys.all()) patterns.emplace_back(info.name);
+  for (const NamespaceField& field : keys.namespace_fields)
+    patterns.push_back(NamespaceKeyOf("NAME", field.name));
+  for (const std::string& pattern : patterns) {
+    const std::string spelled = absl::StrReplaceAll(pattern, {{".", "_"}, {"-", "_"}});
+    if (const std::string_view part = MatchName(spelled, variable); !part.empty()) {
+      const std::string name =
+          absl::StrReplaceAll(ToAbsl(part), {{"_", "."}, {"__", "-"}, {"___", "_"}});
+      return absl::StrReplaceAll(pattern, {{"NAME", name}});
+    }
+    if (absl::AsciiStrToLower(spelled) == variable) return pattern;
+  }
+  return "";
+}
+
+class Expansion {
+ public:
+  Expansion(const KeyTable& keys, Settings* settings)
+      : keys_(keys), settings_(settings), reader_(*settings, keys) {}
+
+  absl::Status Run() {
+    JFS_RETURN_IF_ERROR(ExpandMasters());
+    Derive("jfs.namespaces", "name", reader_.Text("name"));
+    Derive("namespace.meta-dir", "dir", os::JoinPath(reader_.Text("dir"), "master"));
+    // The replicas are in those directories by default, and must not be left behind.
+    if (!reader_.Has("storage.data-dirs"))
+      Derive("storage.temp-data-dirs", "dir", os::JoinPath(reader_.Text("dir"), "data"));
+    if (!UsesTablestore()) ExpandStore("namespace.mirror.");
+    for (const std::string& name : Split(reader_.Text("jfs.namespaces"), ','))
+      ExpandStore(NamespaceKeyOf(name, "oss."));
+    for (const KeyInfo& key : keys_.cluster_keys) settings_->erase(std::string(key.name));
+    return absl::OkStatus();
+  }
+
+ private:
+  void Derive(const std::string& key, std::string_view from, std::string value) {
+    const auto origin = settings_->find(from);
+    if (origin == settings_->end() || origin->second.value.empty() || !keys_.Knows(key)) return;
+    settings_->try_emplace(key, Setting{.value = std::move(value),
+                                        .source = origin->second.source,
+                                        .derived_from = origin->first});
+  }
+
+  bool UsesTablestore() const { return !reader_.Text("namespace.ots.instance").empty(); }
+
+  // Another store gets none of the keys, above all not the credentials.
+  void ExpandStore(const std::string& prefix) {
+    if (reader_.Has(prefix + "uri") && reader_.Text(prefix + "uri") != reader_.Text("store.uri"))
+      return;
+    for (const KeyInfo& key : keys_.cluster_keys) {
+      if (key.name.starts_with(kStorePrefix))
+        Derive(Concat(prefix, key.name.substr(kStorePrefix.size())), key.name,
+               reader_.Text(key.name));
+    }
+  }
+
+  absl::Status ExpandMasters() {
+    constexpr char kFrom[] = "masters", kBackend[] = "namespace.backend.type";
+    constexpr uint16_t kPeerPortOffset = 2;
+    if (reader_.Text(kFrom).empty()) return absl::OkStatus();
+    std::vector<net::HostPort> clients, peers;
+    for (const std::string& entry : Split(reader_.Text(kFrom), ',')) {
+      const bool has_port = entry.find(':') != std::string::npos && !entry.ends_with(']');
+      const absl::StatusOr<net::HostPort> master =
+          net::ParseHostPort(has_port ? entry : entry + ":8101");
+      if (!master.ok() || master->port == 0 || master->port > UINT16_MAX - kPeerPortOffset)
+        return reader_.Error(kFrom, Concat("'", entry, "' is neither a host nor host:port"));
+      clients.push_back(*master);
+      peers.push_back({master->host, static_cast<uint16_t>(master->port + kPeerPortOffset)});
+    }
+    Derive("storage.namespace.rpc.address", kFrom, net::JoinAddresses(clients));
+    Derive("jfs.namespace.server.rpc-address", kFrom, net::JoinAddresses(clients));
+    Derive(kBackend, kFrom, "raft");
+    if (reader_.Text(kBackend) != "raft") return absl::OkStatus();
+    Derive("namespace.backend.raft.initial-conf", kFrom, net::JoinAddresses(peers));
+    if (peers.size() == 1 && peers[0].host == "localhost")
+      Derive("namespace.backend.raft.hostname", kFrom, peers[0].host);
+    return absl::OkStatus();
+  }
+
+  const KeyTable& keys_;
+  Settings* const settings_;
+  const ConfigReader reader_;
+};
+
+}  // namespace
+
+Settings ReadEnvironment(const char* const* environment, const KeyTable& keys, Settings* unknown) {
+  Settings found;
+  for (; *environment != nullptr; ++environment) {
+    const std::string entry = *environment;
+    const size_t equals = entry.find('=');
+    if (!entry.starts_with(kVariablePrefix) || equals == std::string::npos) continue;
+    const std::string variable = entry.substr(0, equals);
+    const std::string spelled = absl::AsciiStrToLower(variable.substr(kVariablePrefix.size()));
+    if (const std::string key = FindKeyOfVariable(spelled, keys); !key.empty()) {
+      const std::string value = entry.substr(equals + 1);
+      found[key] = {std::string(Trim(value)), "$" + variable, value.starts_with(' ')};
+    } else if (unknown != nullptr && (keys.other_server == nullptr ||
+                                      FindKeyOfVariable(spelled, *keys.other_server).empty())) {
+      unknown->emplace(variable, Setting{"", "$" + variable});
+    }
+  }
+  return found;
+}
+
+absl::StatusOr<Settings> Resolve(Settings file, Settings overrides, const KeyTable& keys) {
+  overrides.merge(file);
+  JFS_RETURN_IF_ERROR(Expansion(keys, &overrides).Run());
+  return overrides;
+}
+
+absl::Status CreateOwnDirectory(const Settings& resolved) {
+  for (const auto& [key, setting] : resolved) {
+    if (setting.derived_from != "dir") continue;
+    const std::string parent = std::filesystem::path(setting.value).parent_path();
+    if (mkdir(setting.value.c_str(), 0700) != 0) {
+      const int error = errno;
+      if (error == EEXIST) continue;
+      return absl::ErrnoToStatus(
+          error, Concat(setting.source, ": dir: ", parent, " must exist and be writable"));
+    }
+    JFS_ASSIGN_OR_RETURN(const os::UniqueFd directory, os::OpenDirectory(parent));
+    JFS_RETURN_IF_ERROR(os::SyncDirectory(directory.get(), parent));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace jfs::daemon
