@@ -27,6 +27,16 @@ AckStatus AckStatusOf(const absl::Status& status) {
   return status.ok() ? AckStatus::kOk : AckStatus::kError;
 }
 
+// The end of a block removes all its replicas. A rehearsal may know the block of production's
+// writer, but its object would not protect those bytes.
+absl::Status CheckMayEnd(const Context& context, const Source& source, const OpenBlock& block) {
+  if (source.Owns(block.generation_stamp) ||
+      context.volumes->AuthorityOf(source, block.volume).MayRemoveReplica(block.generation_stamp))
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "this data server works for another cluster than the writer's");
+}
+
 }  // namespace
 
 BlockReceiver::BlockReceiver(const Context& context, const std::string& server,
@@ -285,10 +295,11 @@ absl::Status BlockReceiver::AwaitOrStore() {
   const Micros end = context_.env->Now() + delay;
   for (Duration pause = kFirstFanOutPause; delay > 0;
        pause = std::min(2 * pause, kLongestFanOutPause)) {
+    Source source;
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                         context_.masters->FindBlock(block_.file_id, block_.id));
+                         context_.masters->FindBlock(block_.file_id, block_.id, &source));
     const bool ended = known.block.id != 0 && known.writers.empty();
-    if (ended && known.stored_bytes() >= block_.bytes) return absl::OkStatus();
+    if (ended && known.stored_bytes() >= block_.bytes) return CheckMayEnd(context_, source, block_);
     if (!known.open || known.recovering) {
       return absl::FailedPreconditionError("the writer has lost its lease");
     }
@@ -300,8 +311,10 @@ absl::Status BlockReceiver::AwaitOrStore() {
 
 absl::Status BlockReceiver::Store() {
   JFS_ASSIGN_OR_RETURN(const ns::Object object, uploader_.Finish(block_));
-  return context_.masters->Tell(
-      ns::StoreBlock{block_.file_id, block_.id, block_.generation_stamp, object});
+  const ns::StoreBlock call{block_.file_id, block_.id, block_.generation_stamp, object};
+  Source source;
+  JFS_RETURN_IF_ERROR(context_.masters->Ask<std::monostate>(call, &source).status());
+  return CheckMayEnd(context_, source, block_);
 }
 
 absl::Status BlockReceiver::Delegate(absl::Status failure) {

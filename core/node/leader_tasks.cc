@@ -101,13 +101,15 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
 // copies.
 void LeaderTasks::SkipStamps(const StepContext& step) {
   constexpr uint64_t kLeast = ns::ReserveStamps::kLeastGap, kMost = 1 << 20;
-  if (state().limits().rules < ns::kAuthorityRules || config_.mirror.whole()) return;
+  if (state().limits().rules < ns::kAuthorityRules) return;
   const bool elected = std::exchange(skipped_term_, step.raft.term) != step.raft.term;
   if (!elected && step.now < skipped_at_ + 10 * kSecond) return;
   skipped_at_ = step.now;
   if (state().volume_count() == 0) return;
   const uint64_t gap = kLeast + HashCombine(step.now.value, step.wall.value) % (kMost - kLeast);
-  calls_->AddInternal(ns::ReserveStamps{static_cast<uint32_t>(elected ? gap : 1)});
+  // If the journal is the log, each command costs a request.
+  if (elected || !config_.mirror.whole())
+    calls_->AddInternal(ns::ReserveStamps{static_cast<uint32_t>(elected ? gap : 1)});
   // The mirror has no stamps, so it gets a mutation instead, which only drops expired holds. The
   // orphan search needs one, too, as proof that the cluster still has its mirror.
   if (std::exchange(idle_at_, state().position()) != state().position()) idle_since_ = step.now;

@@ -90,6 +90,7 @@ class Operator {
   void AbandonRecovery();
   void Clone();
   void DrillRestore();
+  void DrillUnderWriter();
   void DrillRecovery();
   void MoveMirror();
   void MoveStore();
@@ -139,6 +140,7 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"abandon a recovery", mirror, &Operator::AbandonRecovery},
           {"clone", moment, &Operator::Clone},
           {"drill a restore", backup, &Operator::DrillRestore},
+          {"drill under a writer", true, &Operator::DrillUnderWriter},
           {"drill a recovery", bucket, &Operator::DrillRecovery},
           {"move the mirror", mirror, &Operator::MoveMirror},
           {"move the store", true, &Operator::MoveStore},
@@ -415,6 +417,25 @@ void Operator::Clone() {
   Inspect(*rack, moment.files);
   rack->Halt();
   clone->CutPower();
+}
+
+// The data servers go over to a drill while a writer of production ends its block.
+void Operator::DrillUnderWriter() {
+  FileClient writer(&rack_->site(), "writer");
+  const std::string path = Concat("/written-", world_->now().value);
+  if (!writer.Sync(path, path).ok()) Violate("files", "cannot write " + path);
+  Deployment* const drill = book_.Restore(book_.BackUp(production_), mirror_);
+  users_.ConnectTo(rack_->site());
+  book_.Connect(rack_, drill);
+  (void)writer.Close(path);
+  (void)writer.Delete(path);
+  (void)drill->Do(ns::DisableMirror{});
+  (void)drill->Do(ns::HoldObjects{.id = ns::kAllHolds});
+  Sleep(kCleanupTime);
+  drill->CutPower();
+  book_.Connect(rack_, production_);
+  if (!writer.Close(path).ok() || writer.Read(path).value_or("") != path)
+    Violate("open-files", "a drill has taken the synced bytes of " + path);
 }
 
 void Operator::DrillRestore() {

@@ -115,20 +115,16 @@ std::string WithoutServer(const std::string& writers, const std::string& server)
 }
 
 void RecordGap(Transaction* tx, const StampGap& gap) {
-  constexpr size_t kMaxGaps = 32;
+  constexpr size_t kUsualGaps = 32, kMaxGaps = 1024;
+  constexpr uint64_t kStampsOfAServer = 256;
   AuthorityRecord authority = tx->state().authority;
   std::vector<StampGap>& gaps = authority.gaps;
-  if (gaps.size() >= kMaxGaps) {
-    // A series of elections without any data server must not displace the first of them, which is
-    // the one that the next witness needs.
-    constexpr uint64_t kStampsOfAServer = 256;
-    const auto middle = gaps.begin() + kMaxGaps / 2;
-    const auto busy =
-        std::adjacent_find(middle - 1, gaps.end(), [](const StampGap& a, const StampGap& b) {
-          return b.before - a.after >= kStampsOfAServer;
-        });
-    gaps.erase(busy == gaps.end() ? middle : gaps.begin());
+  // A series of elections without any data server must not displace the first of them, which is the
+  // one that the next witness needs.
+  if (gaps.size() >= kUsualGaps && gap.before - gaps.back().after >= kStampsOfAServer) {
+    gaps.erase(gaps.begin(), gaps.end() - kUsualGaps + 1);
   }
+  if (gaps.size() >= kMaxGaps) gaps.pop_back();
   gaps.push_back(gap);
   tx->SetAuthority(std::move(authority));
 }
