@@ -188,7 +188,7 @@ TEST_F(Start, WrongSettings) {
   const std::vector<WrongSetting> cases = {
       {{"--namespace.disk.reserve-bytes=-1"},
        "namespaced: command line: namespace.disk.reserve-bytes: '-1' is not a number from 0 to"},
-      {{"--namespace.disk.reserve-bytes=1GB"}, "'1GB' is not a number from 0 to"},
+      {{"--namespace.disk.reserve-bytes=1GX"}, "'1GX' is not a number from 0 to"},
       {{"--namespace.disk.reserve-bytes=4194304"},
        "namespace.disk.reserve-bytes: 4194304 does not cover two segments of the log"},
       {{"--namespace.log.segment-bytes=99999999999999999999"}, "is not a number from 1048576 to"},
