@@ -60,6 +60,21 @@ MasterSet MasterList::learned() const {
   return learned_;
 }
 
+void MasterList::KeepMembers() {
+  const std::lock_guard lock(mutex_);
+  kept_ = learned_.members;
+}
+
+MasterSet MasterList::remembered() const {
+  const std::lock_guard lock(mutex_);
+  MasterSet set = learned_;
+  for (const HostPort& address : kept_) {
+    if (!Has(set.members, address) && set.members.size() < kMostMembers)
+      set.members.push_back(address);
+  }
+  return set;
+}
+
 void MasterList::NoteLeader(const HostPort& address) {
   const std::lock_guard lock(mutex_);
   leader_ = address;
@@ -77,6 +92,9 @@ std::vector<HostPort> MasterList::addresses(bool with_removed) const {
   for (const HostPort& address : configured_) {
     const bool wanted = with_removed || address == leader_ || !Has(learned_.removed, address);
     if (wanted && !Has(out, address)) out.push_back(address);
+  }
+  for (const HostPort& address : kept_) {
+    if ((with_removed || address == leader_) && !Has(out, address)) out.push_back(address);
   }
   const auto avoided = [&](const HostPort& one) { return one != leader_ && Has(avoided_, one); };
   if (!with_removed && !std::ranges::all_of(out, avoided)) std::erase_if(out, avoided);

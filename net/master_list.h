@@ -39,6 +39,11 @@ class MasterList {
   // nothing, which leaves the configured addresses.
   void Learn(MasterSet set, bool served);
   MasterSet learned() const;
+  // The present members stay among the addresses, like removed ones, until the next call. So a
+  // rehearsal cannot make a data server forget production.
+  void KeepMembers();
+  // Returns learned(), with the kept members added.
+  MasterSet remembered() const;
   // Returns learned().revision. It takes no lock.
   uint64_t revision() const { return revision_; }
 
@@ -54,9 +59,9 @@ class MasterList {
 
  private:
   const std::vector<HostPort> configured_;
-  mutable std::mutex mutex_;  // guards the next three
+  mutable std::mutex mutex_;  // guards the next four
   MasterSet learned_;
-  std::vector<HostPort> avoided_;
+  std::vector<HostPort> avoided_, kept_;
   std::optional<HostPort> leader_;
   std::atomic<uint64_t> revision_ = 0;
 };

@@ -158,7 +158,15 @@ absl::StatusOr<daemon::Settings> ParseMasterSettings(const std::string& file,
                                                      std::string_view content) {
   const daemon::KeyTable& keys = master::kNamespaced.keys;
   JFS_ASSIGN_OR_RETURN(daemon::Settings settings, daemon::ParseFile(file, content, keys));
-  return daemon::Resolve(std::move(settings), daemon::ReadEnvironment(environ, keys), keys);
+  daemon::Settings variables = daemon::ReadEnvironment(environ, keys);
+  // Variables that describe production must not redirect a command that is meant for a rehearsal.
+  std::erase_if(variables, [&](const auto& one) {
+    const std::string& key = one.first;
+    const bool credential = key.ends_with(".access.key") || key.ends_with(".access.secret") ||
+                            key.starts_with("namespace.ots.access");
+    return !file.empty() && (!credential || settings.contains(key));
+  });
+  return daemon::Resolve(std::move(settings), std::move(variables), keys);
 }
 
 absl::StatusOr<Service> FindService(const ServiceFlags& flags) {

@@ -61,7 +61,8 @@ struct ServedPath {
 // `text` is as for ParseTarget.
 absl::StatusOr<ServedPath> FindServedPath(const ServiceFlags& flags, const std::string& text);
 
-// Reads the content of a configuration file, and the environment, as a master does.
+// Reads a configuration file, with missing access keys from the environment. Without a `file`, all
+// keys come from there.
 absl::StatusOr<daemon::Settings> ParseMasterSettings(const std::string& file,
                                                      std::string_view content);
 

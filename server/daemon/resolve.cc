@@ -44,12 +44,16 @@ class Expansion {
       : keys_(keys), settings_(settings), reader_(*settings, keys) {}
 
   absl::Status Run() {
+    for (const char* const key : {"name", "dir", "store.uri"}) {
+      if (!reader_.Has(key)) continue;
+      if (reader_.Text(key).empty()) return reader_.Error(key, "is empty");
+      if (reader_.Text(key).find(" #") != std::string::npos)
+        return reader_.Error(key, "a comment needs a line of its own");
+    }
     JFS_RETURN_IF_ERROR(ExpandMasters());
     Derive("jfs.namespaces", "name", reader_.Text("name"));
     Derive("namespace.meta-dir", "dir", os::JoinPath(reader_.Text("dir"), "master"));
-    // The replicas are in those directories by default, and must not be left behind.
-    if (!reader_.Has("storage.data-dirs"))
-      Derive("storage.temp-data-dirs", "dir", os::JoinPath(reader_.Text("dir"), "data"));
+    Derive("storage.temp-data-dirs", "dir", os::JoinPath(reader_.Text("dir"), "data"));
     if (!UsesTablestore()) ExpandStore("namespace.mirror.");
     for (const std::string& name : Split(reader_.Text("jfs.namespaces"), ','))
       ExpandStore(NamespaceKeyOf(name, "oss."));
@@ -66,12 +70,22 @@ class Expansion {
                                         .derived_from = origin->first});
   }
 
-  bool UsesTablestore() const { return !reader_.Text("namespace.ots.instance").empty(); }
+  bool UsesTablestore() const {
+    const std::string backend = reader_.Text("namespace.backend.type");
+    const auto is_on = [&](const char* key) {
+      return reader_.Text(Concat("namespace.backend.", backend, key)) == "true";
+    };
+    return backend == "ots" || is_on(".async.ots.enabled") ||
+           (is_on(".recovery.mode") && !reader_.Text("namespace.ots.instance").empty());
+  }
 
   // Another store gets none of the keys, above all not the credentials.
   void ExpandStore(const std::string& prefix) {
-    if (reader_.Has(prefix + "uri") && reader_.Text(prefix + "uri") != reader_.Text("store.uri"))
-      return;
+    const auto uri = [&](std::string_view owner) {
+      const std::string text = reader_.Text(Concat(owner, "uri"));
+      return text.substr(0, text.find_last_not_of('/') + 1);
+    };
+    if (reader_.Has(prefix + "uri") && uri(prefix) != uri(kStorePrefix)) return;
     for (const KeyInfo& key : keys_.cluster_keys) {
       if (key.name.starts_with(kStorePrefix))
         Derive(Concat(prefix, key.name.substr(kStorePrefix.size())), key.name,
@@ -82,7 +96,7 @@ class Expansion {
   absl::Status ExpandMasters() {
     constexpr char kFrom[] = "masters", kBackend[] = "namespace.backend.type";
     constexpr uint16_t kPeerPortOffset = 2;
-    if (reader_.Text(kFrom).empty()) return absl::OkStatus();
+    if (!reader_.Has(kFrom)) return absl::OkStatus();
     std::vector<net::HostPort> clients, peers;
     for (const std::string& entry : Split(reader_.Text(kFrom), ',')) {
       const bool has_port = entry.find(':') != std::string::npos && !entry.ends_with(']');
@@ -120,7 +134,9 @@ Settings ReadEnvironment(const char* const* environment, const KeyTable& keys, S
     const std::string spelled = absl::AsciiStrToLower(variable.substr(kVariablePrefix.size()));
     if (const std::string key = FindKeyOfVariable(spelled, keys); !key.empty()) {
       const std::string value = entry.substr(equals + 1);
-      found[key] = {std::string(Trim(value)), "$" + variable, value.starts_with(' ')};
+      // Templates leave empty what they do not know.
+      if (!value.empty())
+        found[key] = {std::string(Trim(value)), "$" + variable, value.starts_with(' ')};
     } else if (unknown != nullptr && (keys.other_server == nullptr ||
                                       FindKeyOfVariable(spelled, *keys.other_server).empty())) {
       unknown->emplace(variable, Setting{"", "$" + variable});

@@ -47,10 +47,19 @@ TEST(ResolveTest, BothServersReadOneFile) {
 }
 
 TEST(ResolveTest, AnotherMirrorGetsNothingOfTheStore) {
-  for (const char* const line :
-       {"namespace.mirror.uri=s3://other", "namespace.mirror.uri=", "namespace.ots.instance=i"}) {
+  for (const char* const line : {"namespace.mirror.uri=s3://other", "namespace.mirror.uri=",
+                                 "namespace.backend.raft.async.ots.enabled=true"}) {
     EXPECT_FALSE(ResolveOneFile(kMasterKeys, line).contains("namespace.mirror.profile")) << line;
   }
+}
+
+TEST(ResolveTest, OtherLinesDoNotSilentlyUndoTheFive) {
+  EXPECT_EQ(ResolveOneFile(kDataServerKeys, "storage.data-dirs=/ssd")["storage.temp-data-dirs"],
+            "/d/data");
+  EXPECT_TRUE(
+      ResolveOneFile(kMasterKeys, "namespace.ots.instance=i").contains("namespace.mirror.uri"));
+  EXPECT_EQ(ResolveOneFile(kMasterKeys, "", {"NAMERAFT_MASTERS="}),
+            ResolveOneFile(kMasterKeys, ""));
 }
 
 TEST(ResolveTest, TheEnvironmentOverridesTheFile) {
@@ -68,7 +77,7 @@ TEST(ResolveTest, ErrorsNameWhatTheOperatorHasWritten) {
   const Settings settings = Resolve({{"store.uri", {"x", "f:1"}}}, {}, kMasterKeys).value();
   EXPECT_EQ(MessageOf(ConfigReader(settings, kMasterKeys).Error("namespace.mirror.uri", "no")),
             "f:1: store.uri: no");
-  for (const char* const list : {"a,,b", "a:65535", "a:8103:0"}) {
+  for (const char* const list : {"", "a,,b", "a:65535", "a:8103:0"}) {
     EXPECT_FALSE(Resolve({{"masters", {list, "f:1"}}}, {}, kMasterKeys).ok()) << list;
   }
   EXPECT_THAT(MessageOf(ParseFile("f", "dfs.blocksiz=1", kDataServerKeys).status()),

@@ -157,7 +157,7 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
   UpdatePredecessors(out);
   if (out.has_node()) {
     const std::lock_guard lock(mutex_);
-    nodes_[address] = out.node();
+    nodes_[address] = {out.raftgroup(), out.node()};
     leaders_.erase(address);
     if (out.leads()) leaders_.insert(address);
   }

@@ -28,7 +28,7 @@ absl::Status LeaderChooser::Choose() {
   }
   // The verdict outlasts an election in the chosen cluster.
   if (context_.env->Now() >= avoided_until_) Avoid({});
-  // The leader in use gets no heartbeats if it seems to be another name of a member.
+  // The leader in use may be of a release whose heartbeats do not say that it leads.
   std::set<net::HostPort> leaders = {options_.masters->addresses().front()};
   {
     const std::lock_guard lock(mutex_);

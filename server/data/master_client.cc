@@ -79,8 +79,10 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   if (can_follow && response->standing->mode == ns::Standing::Mode::kLive &&
       !std::holds_alternative<ns::ListVolumes>(request.call)) {
     const std::lock_guard lock(mutex_);
-    if (owner_ == blocks::Source{response->position, *response->standing}.cluster())
+    if (owner_ == blocks::Source{response->position, *response->standing}.cluster()) {
       options_.masters->Learn(announced, /*served=*/true);
+      options_.masters->KeepMembers();
+    }
   }
   return *std::move(response);
 }

@@ -49,10 +49,11 @@ MasterFile::MasterFile(std::vector<std::string> directories, net::MasterList* li
     if (FitsConfiguration(line, *list)) list->Learn(*set, /*served=*/false);
     outdated_ = true;
   }
+  list->KeepMembers();
 }
 
 void MasterFile::Update() {
-  const net::MasterSet set = list_->learned();
+  const net::MasterSet set = list_->remembered();
   if (!std::exchange(outdated_, false) && set == stored_) return;
   if (set.members != stored_.members) {
     spdlog::info(Concat("the masters are ",

@@ -111,7 +111,8 @@ class Writers:
         assert set(re.findall(r"/files/\d+", listed)) == set(moment.files)
         files = {}
         for path, synced in moment.files.items():
-            found = files[path] = bytes.fromhex(self.ask("read", path, cluster=cluster))
+            command = "read-stored" if only_stored and path in moment.open else "read"
+            found = files[path] = bytes.fromhex(self.ask(command, path, cluster=cluster))
             right = found == synced
             if path in moment.open and not right:
                 least = max(len(synced) - 1, 0) // BLOCK * BLOCK if only_stored else len(synced)

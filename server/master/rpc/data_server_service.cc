@@ -115,6 +115,7 @@ void DataServerService::Heartbeat(RpcCall& call) {
   }
   ::jfs::jindo::ReportDataServerResponseProto out;
   out.set_node(self_.value);
+  out.set_raftgroup(raft_group_.value);
   out.set_leads(node_->serving());
   const auto succession = manager.servers().SuccessionOf(in.id());
   for (const std::string& id : succession.replaced) out.add_replaced(id);
@@ -146,6 +147,7 @@ void DataServerService::UpdateVolumes() {
 }
 
 void DataServerService::SetCluster(ClusterId cluster) {
+  raft_group_ = cluster;
   // The first volume gives the cluster an id that a restore keeps.
   if (facts_->block_manager.volume_count() == 0) {
     facts_->cluster_id = blocks::ClusterName(cluster.value);

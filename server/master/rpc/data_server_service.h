@@ -41,6 +41,7 @@ class DataServerService {
   NodeClient* const node_;
   protocol::ServiceFacts* const facts_;
   const NodeId self_;
+  ClusterId raft_group_;
   std::optional<::jfs::jindo::WebHdfsProto> webhdfs_;
 };
 

@@ -68,6 +68,15 @@ public final class CommandedWriter {
           return HexFormat.of().formatHex(in.readAllBytes());
         }
       }
+      case "read-stored" -> {
+        var bytes = new java.io.ByteArrayOutputStream();
+        try (InputStream in = files.open(path)) {
+          in.transferTo(bytes);
+        } catch (org.apache.hadoop.hdfs.BlockMissingException expected) {
+          // A read-only state fails where the stored bytes of an open file end.
+        }
+        return HexFormat.of().formatHex(bytes.toByteArray());
+      }
       default -> throw new IllegalArgumentException(command);
     }
     return "";
