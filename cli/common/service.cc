@@ -39,7 +39,7 @@ absl::StatusOr<uint16_t> PortOf(const daemon::Setting& setting, std::string_view
 
 absl::StatusOr<Service> FromConfiguration(const std::string& file, std::string_view content) {
   JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, ParseMasterSettings(file, content));
-  Service out{.source = file};
+  Service out{.source = file.empty() ? "the environment" : file};
   const auto get = [&](std::string_view key) -> const daemon::Setting* {
     const auto it = settings.find(key);
     return it == settings.end() ? nullptr : &it->second;
@@ -185,8 +185,7 @@ absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
   JFS_ASSIGN_OR_RETURN(const ConfigFile file, FindConfigFile(flags));
   if (!file.name.empty()) return FromConfiguration(file.name, file.content);
   JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, ParseMasterSettings("", ""));
-  if (settings.contains("jfs.namespace.server.rpc-address"))
-    return FromConfiguration("the environment", "");
+  if (settings.contains("jfs.namespace.server.rpc-address")) return FromConfiguration("", "");
   return absl::InvalidArgumentError(
       Concat("no masters are known: give --masters host:port,host:port,… or --conf FILE, set "
              "JINDO_MASTERS, or list them in ",

@@ -155,14 +155,13 @@ absl::Status CreateOwnDirectory(const Settings& resolved) {
   for (const auto& [key, setting] : resolved) {
     if (setting.derived_from != "dir") continue;
     const std::string parent = std::filesystem::path(setting.value).parent_path();
-    if (mkdir(setting.value.c_str(), 0700) != 0) {
-      const int error = errno;
-      if (error == EEXIST) continue;
+    // MakeDirectory makes it durable, but would create it readable for the group.
+    const int error = mkdir(setting.value.c_str(), 0700) == 0 ? 0 : errno;
+    if (error != 0 && error != EEXIST) {
       return absl::ErrnoToStatus(
           error, Concat(setting.source, ": dir: ", parent, " must exist and be writable"));
     }
-    JFS_ASSIGN_OR_RETURN(const os::UniqueFd directory, os::OpenDirectory(parent));
-    JFS_RETURN_IF_ERROR(os::SyncDirectory(directory.get(), parent));
+    JFS_RETURN_IF_ERROR(os::MakeDirectory(setting.value));
   }
   return absl::OkStatus();
 }

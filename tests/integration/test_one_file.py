@@ -52,5 +52,7 @@ def test_one_file(check, request, monkeypatch, work, programs, store):
     wait_for("the recovery", lambda: jfs("-metaStatus", "-detail").text.count("state=FINISH") >= 3, 120)
     pool.kill("abc")
     start_cluster()
+    monkeypatch.setenv("NAMERAFT_MASTERS", pool.clients("abc"))
+    check.reads("without a file, jindo follows the variable", run(programs / "jindo", "fs", "-cat", "/file"), file)
     monkeypatch.setenv("NAMERAFT_MASTERS", "localhost:1")  # the file wins
     check.reads("the file is back", fs("-cat", "/file"), file)
