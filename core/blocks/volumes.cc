@@ -241,13 +241,17 @@ void Volumes::NoteSource(const Source& source, const ns::VolumeList& list,
   }
   const Sighting seen = contradicted.value_or(now);
   std::map<uint32_t, StoreRole> roles;
+  bool witnessed = false;
   for (const auto& [volume, stored] : reads) {
     volume->Follow(source, list, /*in_doubt=*/!stored.ok() || contradicted.has_value());
     if (!stored.ok()) continue;
     roles[volume->number()] = volume->status().role;
     if (maintains(volume) && (stored->empty() || std::ranges::max(*stored) < seen))
       volume->WriteSighting(owner, seen, *stored);
+    witnessed = witnessed || !stored->empty();
   }
+  if (witnessed && !contradicted.has_value() && list.gaps.size() > ns::ReserveStamps::kKeptGaps)
+    masters_->Ask<ns::NewStamps>(ns::ReserveStamps{ns::ReserveStamps::kConfirmGaps}).IgnoreError();
   const MonitorLock lock(*monitor_);
   self_ = owner;
   seen_ = seen;

@@ -165,6 +165,19 @@ TEST(OwnershipTest, TheFirstBindingNoticesAnEarlierRestore) {
   EXPECT_EQ(cluster.Dead().objects.size(), 1u) << "the mirror is that of the earlier cluster";
 }
 
+TEST(OwnershipTest, OnlyAWitnessTrimsTheStampGaps) {
+  Cluster cluster;
+  cluster.Run(FinalizeUpgrade{.rules = kAuthorityRules});
+  for (int election = 0; election < 40; ++election) {
+    cluster.Run(ReserveStamps{ReserveStamps::kLeastGap});
+    cluster.Run(ReserveStamps{1000});
+  }
+  const std::vector<StampGap> all = cluster.ns().authority().gaps;
+  ASSERT_EQ(all.size(), 40u);
+  cluster.Run(ReserveStamps{ReserveStamps::kConfirmGaps});
+  EXPECT_EQ(cluster.ns().authority().gaps, std::vector(all.begin() + 8, all.end()));
+}
+
 TEST(OwnershipTest, ARecoveryKeepsBranchHoldsAndFaults) {
   Cluster lost{SetMirror{true}};
   // So many stamps give a branch, and leave the whole history in the outbox.

@@ -308,6 +308,9 @@ struct OpenVolume {
 struct ReserveStamps {
   // Only a new leader takes so many, and the state remembers that as a StampGap.
   static constexpr uint32_t kLeastGap = 1 << 12;
+  // With this count, a data server reports that the block store's marker agrees with the gaps. The
+  // state then forgets all but the last kKeptGaps.
+  static constexpr uint32_t kConfirmGaps = 0, kKeptGaps = 32;
   uint32_t count = 1;
 };
 

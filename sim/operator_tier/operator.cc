@@ -575,7 +575,12 @@ void Operator::StartCopiedDisks() {
   const bool old = dice_.Percent(30);
   Sleep(2 * kCleanupTime + (old ? 300 * kSecond : 0));
   copy->SetMirrorLink(old);
-  for (int starts = dice_.Percent(10) ? 40 : 1; starts > 0; --starts) book_.Restart(copy, mirror_);
+  // Neither elections nor time may erase what tells the copy from its original.
+  if (dice_.Percent(10)) {
+    for (int starts = 0; starts < 40; ++starts) book_.Restart(copy, mirror_);
+    Sleep(45 * 60 * kSecond);
+  }
+  book_.Restart(copy, mirror_);
   (void)copy->Do(ns::DisableMirror{});
   (void)copy->Do(ns::HoldObjects{.id = ns::kAllHolds});
   (void)copy->Do(ns::Delete{kHeirloom});

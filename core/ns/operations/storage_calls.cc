@@ -114,18 +114,19 @@ std::string WithoutServer(const std::string& writers, const std::string& server)
   return ServerList(servers);
 }
 
+// The next witness needs the first gap that no witness has seen, so the newest one makes room.
 void RecordGap(Transaction* tx, const StampGap& gap) {
-  constexpr size_t kUsualGaps = 32, kMaxGaps = 1024;
-  constexpr uint64_t kStampsOfAServer = 256;
+  constexpr size_t kMaxGaps = 1024;
   AuthorityRecord authority = tx->state().authority;
-  std::vector<StampGap>& gaps = authority.gaps;
-  // A series of elections without any data server must not displace the first of them, which is the
-  // one that the next witness needs.
-  if (gaps.size() >= kUsualGaps && gap.before - gaps.back().after >= kStampsOfAServer) {
-    gaps.erase(gaps.begin(), gaps.end() - kUsualGaps + 1);
-  }
-  if (gaps.size() >= kMaxGaps) gaps.pop_back();
-  gaps.push_back(gap);
+  if (authority.gaps.size() >= kMaxGaps) authority.gaps.pop_back();
+  authority.gaps.push_back(gap);
+  tx->SetAuthority(std::move(authority));
+}
+
+void TrimGaps(Transaction* tx) {
+  AuthorityRecord authority = tx->state().authority;
+  if (authority.gaps.size() <= ReserveStamps::kKeptGaps) return;
+  authority.gaps.erase(authority.gaps.begin(), authority.gaps.end() - ReserveStamps::kKeptGaps);
   tx->SetAuthority(std::move(authority));
 }
 
@@ -138,6 +139,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ReserveStamps& op)
   if (count >= ReserveStamps::kLeastGap && tx->limits().rules >= kAuthorityRules) {
     RecordGap(tx, {tx->state().position(), first - 1, tx->LastGenerationStamp()});
   }
+  if (op.count == ReserveStamps::kConfirmGaps) TrimGaps(tx);
   return Answer(NewStamps{first, count});
 }
 
