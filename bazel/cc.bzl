@@ -1,6 +1,6 @@
 """The C++ rules of this repository: the one place for warnings, for linking, and for how files become units.
 
-Linking: our own code is static and Debian's libraries are shared. No shared library is built per target, which
+Linking: our own code is static and the system's libraries are shared. No shared library is built per target, which
 saves a third of the links, and a test starts faster.
 
 Units: a compiler spends most of its time on headers and templates, the same ones in each file. So several source
@@ -122,7 +122,7 @@ def jfs_cc_test(name, srcs = None, copts = [], deps = [], size = "small", main =
     Args:
       main: True if the sources have their own main().
     """
-    deps = deps + ["@debian//:gtest" if main else "@debian//:gtest_main"]
+    deps = deps + ["@system//:gtest" if main else "@system//:gtest_main"]
     native.cc_test(
         name = name,
         # .bazelrc does not optimize *_test.cc.

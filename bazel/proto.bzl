@@ -1,4 +1,4 @@
-"""Protocol buffers by Debian's protoc: Bazel's own proto rules would want to build the compiler first."""
+"""Protocol buffers by the installed protoc: Bazel's own proto rules would want to build the compiler first."""
 
 def jfs_cc_proto_library(name, srcs, deps = [], **kwargs):
     """Generates C++ from .proto files and compiles it.
@@ -23,7 +23,7 @@ def jfs_cc_proto_library(name, srcs, deps = [], **kwargs):
         name = name + "_protoc",
         srcs = [":" + name + "_protos"],
         outs = headers + sources,
-        cmd = "/usr/bin/protoc --proto_path=. --cpp_out=$(GENDIR) " +
+        cmd = "protoc --proto_path=. --cpp_out=$(GENDIR) " +
               " ".join(["$(location :%s)" % src for src in srcs]),
         tools = srcs,
         message = "Generating C++ from",
@@ -37,6 +37,6 @@ def jfs_cc_proto_library(name, srcs, deps = [], **kwargs):
         hdrs = headers,
         copts = ["-w"],
         linkstatic = True,
-        deps = deps + ["@debian//:protobuf"],
+        deps = deps + ["@system//:protobuf"],
         **kwargs
     )

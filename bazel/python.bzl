@@ -1,7 +1,7 @@
 """Tests written in Python's unittest."""
 
 def jfs_python_test(name, src, data = [], tags = [], size = "small", **kwargs):
-    """A unittest file, run by /usr/bin/python3; its modules and data lie beside it or are found as runfiles."""
+    """A unittest file, run by python3; its modules and data lie beside it or are found as runfiles."""
     native.sh_test(
         name = name,
         srcs = ["//bazel:python_test.sh"],

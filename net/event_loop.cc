@@ -184,7 +184,10 @@ void EventLoop::Wait(Duration max_wait) {
   }
   std::array<epoll_event, kEventsPerTurn> events;
   const timespec timeout = ToTimespec(wait);
-  int ready = epoll_pwait2(epoll_fd_, events.data(), kEventsPerTurn, &timeout, nullptr);
+  // glibc has no wrapper before 2.35. New system calls have one number on all architectures.
+  constexpr int kEpollPwait2 = 441;
+  int ready = static_cast<int>(
+      syscall(kEpollPwait2, epoll_fd_, events.data(), kEventsPerTurn, &timeout, nullptr, 0));
   if (ready < 0 && errno == ENOSYS) {
     // Kernels before 5.11 know only milliseconds. Round up, because a late timer is better than a
     // spin.

@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
+#include <filesystem>
 #include <thread>
 
 #include "core/base/concat.h"
@@ -19,6 +20,18 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
+void CloseInheritedFiles(posix_spawn_file_actions_t* files) {
+#if __GLIBC_PREREQ(2, 34)
+  posix_spawn_file_actions_addclosefrom_np(files, STDERR_FILENO + 1);
+#else
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
+    const int fd = std::stoi(entry.path().filename());
+    if (fd > STDERR_FILENO) posix_spawn_file_actions_addclose(files, fd);
+  }
+#endif
+}
+
 // Returns 0 or the errno. The child has none of our sockets. It joins the process group `group`,
 // or begins one if that is 0.
 int Spawn(std::vector<std::string>& arguments, int output, pid_t group, pid_t* child) {
@@ -28,7 +41,7 @@ int Spawn(std::vector<std::string>& arguments, int output, pid_t group, pid_t* c
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
   posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
+  CloseInheritedFiles(&files);
   sigset_t signals;
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);

@@ -7,21 +7,20 @@ set -euo pipefail
 
 # What a build needs, with g++.
 BUILD_PACKAGES=(
-  # The build system. The rules packages are what Bazel 4.2.3 insists on finding (see WORKSPACE).
-  bazel-bootstrap bazel-rules-java bazel-rules-proto
-  g++ binutils
+  bazel-bootstrap g++ binutils
   # The scripts themselves.
   python3-minimal python3 git ca-certificates procps curl
-  # Libraries, seen by the build as @debian//:NAME (third_party/debian.BUILD).
+  # Libraries, seen by the build as @system//:NAME (third_party/system.BUILD).
   libabsl-dev libgtest-dev libgmock-dev libbenchmark-dev librocksdb-dev libprotobuf-dev protobuf-compiler
   libisal-dev liburing-dev libjemalloc-dev libspdlog-dev libfmt-dev nlohmann-json3-dev libcli11-dev prometheus-cpp-dev
   libmicrohttpd-dev libcpp-httplib-dev libcurl4-openssl-dev libzstd-dev libxxhash-dev zlib1g-dev libssl-dev
   libpugixml-dev libkrb5-dev libre2-dev libutfcpp-dev libgnutls28-dev
 )
-# The second compiler, the fuzzer, the linters, a browser, a KDC and pytest: what tools/test.sh needs besides.
+# What tools/test.sh needs besides: a KDC and pytest.
+TEST_PACKAGES=(krb5-kdc krb5-admin-server krb5-user openssl python3-pytest)
+# And with --all: the second compiler, the fuzzer, the linters and a browser.
 CHECK_PACKAGES=(
-  clang-14 libclang-rt-14-dev llvm-14 clang-format-14 clang-tidy-14 shellcheck chromium
-  krb5-kdc krb5-admin-server krb5-user openssl python3-pytest iproute2
+  "${TEST_PACKAGES[@]}" clang-14 libclang-rt-14-dev llvm-14 clang-format-14 clang-tidy-14 shellcheck chromium iproute2
 )
 # What bench/commit_path compares itself with: etcd and the load generator that drives it.
 BENCH_PACKAGES=(etcd-server etcd-client nghttp2-client)
@@ -41,12 +40,13 @@ declare -A COMMAND_OF=([nodejs]=node [npm]=npm [default-jdk-headless]=javac [mav
 
 usage() {
   cat <<TEXT
-usage: tools/setup.sh [--checks] [--clients] [--shell] [--hadoop] [--bench] [--sdks] [--packages] [--all] [--check] [--list]
+usage: tools/setup.sh [--tests] [--checks] [--clients] [--shell] [--hadoop] [--bench] [--sdks] [--packages] [--all] [--check] [--list]
 
 Installs the Debian 12 packages that this project needs and that are missing.
 
   (no option)  what a build needs: Bazel, g++ and libraries
-  --checks     also what tools/test.sh needs: ${CHECK_PACKAGES[*]}
+  --tests      also what tools/test.sh needs: ${TEST_PACKAGES[*]}
+  --checks     also what tools/test.sh --all needs: ${CHECK_PACKAGES[*]}
   --clients    also clients of other makes: ${CLIENT_PACKAGES[*]}
   --shell      also what Hadoop's own command line needs: ${SHELL_PACKAGES[*]}
   --hadoop     also what tests/hadoop needs: --clients, --shell and ${HADOOP_PACKAGES[*]}
@@ -67,6 +67,7 @@ die() {
 wanted=("${BUILD_PACKAGES[@]}") check=false list=false
 for argument in "$@"; do
   case "$argument" in
+    --tests) wanted+=("${TEST_PACKAGES[@]}") ;;
     --checks) wanted+=("${CHECK_PACKAGES[@]}") ;;
     --clients) wanted+=("${CLIENT_PACKAGES[@]}") ;;
     --shell) wanted+=("${SHELL_PACKAGES[@]}") ;;
@@ -92,8 +93,12 @@ if $list; then
   exit 0
 fi
 
+if [[ -n ${JFS_CONDA_PREFIX:-} ]]; then
+  echo "setup: using the conda environment $JFS_CONDA_PREFIX"
+  exit 0
+fi
 if ! { command -v dpkg-query && command -v apt-get; } > /dev/null; then
-  die "this is not a Debian system (no dpkg-query or apt-get). The build is made for Debian 12; see docs/internals/building.md."
+  die "this is not a Debian system (no dpkg-query or apt-get). Use tools/conda.sh instead."
 fi
 release=$(. /etc/os-release 2> /dev/null && echo "${ID:-unknown} ${VERSION_ID:-unknown}") || release=unknown
 if [[ $release != "debian 12" ]]; then

@@ -58,13 +58,13 @@ absl::StatusOr<std::unique_ptr<RocksdbStore>> RocksdbStore::Open(const std::stri
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
   table.block_size = 16 << 10;
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
-  rocksdb::DB* db = nullptr;
+  std::conditional_t<ROCKSDB_MAJOR >= 10, std::unique_ptr<rocksdb::DB>, rocksdb::DB*> db = nullptr;
   if (rocksdb::Status status = rocksdb::DB::Open(options, directory, &db); !status.ok()) {
     return absl::UnavailableError(Concat("cannot open the data in ", directory, ": ",
                                          status.ToString(),
                                          ". Is another ots_mock running there?"));
   }
-  return std::unique_ptr<RocksdbStore>(new RocksdbStore(std::unique_ptr<rocksdb::DB>(db), sync));
+  return std::unique_ptr<RocksdbStore>(new RocksdbStore(std::unique_ptr<rocksdb::DB>(std::exchange(db, nullptr)), sync));
 }
 
 absl::Status RocksdbStore::Get(std::string_view key, std::string* value, bool* found) const {

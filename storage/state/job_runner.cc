@@ -20,7 +20,7 @@ constexpr int kIoPriorityOfThread = 1;
 void LowerPriority(int nice) {
   pthread_setname_np(pthread_self(), "state-jobs");
   // Ignore errors: the jobs also run with normal priority.
-  (void)setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()), nice);
+  (void)setpriority(PRIO_PROCESS, /*this thread*/ 0, nice);
   (void)syscall(SYS_ioprio_set, kIoPriorityOfThread, 0, kIoPriorityLowest);
 }
 

@@ -30,6 +30,9 @@
 namespace jfs::storage {
 namespace {
 
+// What DB::Open fills in.
+using OpenedDb = std::conditional_t<ROCKSDB_MAJOR >= 10, std::unique_ptr<rocksdb::DB>, rocksdb::DB*>;
+
 constexpr size_t kMostSealedBuffers = 3;
 // Each file of level 0 makes each read slower. With so many, RocksDB itself would stop its writers.
 constexpr uint64_t kMostFilesInLevel0 = 36;
@@ -172,10 +175,10 @@ absl::StatusOr<std::unique_ptr<RocksdbState>> RocksdbState::Open(const StateOpti
     rocksdb_options.listeners.push_back(
         std::make_shared<BackgroundErrors>(options.on_background_error, path));
   }
-  rocksdb::DB* db = nullptr;
+  OpenedDb db = nullptr;
   const rocksdb::Status status = rocksdb::DB::Open(rocksdb_options, path, &db);
   if (!status.ok()) return FromRocksdb(status, "open", path);
-  state->db_.reset(db);
+  state->db_ = std::unique_ptr<rocksdb::DB>(std::exchange(db, nullptr));
   state->writer_ = std::thread(&RocksdbState::RunWriter, state.get());
   return state;
 }
@@ -183,11 +186,11 @@ absl::StatusOr<std::unique_ptr<RocksdbState>> RocksdbState::Open(const StateOpti
 absl::StatusOr<std::unique_ptr<RocksdbState>> RocksdbState::OpenReadOnly(
     const StateOptions& options, const std::string& path) {
   std::unique_ptr<RocksdbState> state(new RocksdbState(options, path));
-  rocksdb::DB* db = nullptr;
+  OpenedDb db = nullptr;
   const rocksdb::Status status =
       rocksdb::DB::OpenForReadOnly(ToRocksdb(options, /*create=*/false), path, &db);
   if (!status.ok()) return FromRocksdb(status, "open", path);
-  state->db_.reset(db);
+  state->db_ = std::unique_ptr<rocksdb::DB>(std::exchange(db, nullptr));
   return state;
 }
 

@@ -63,7 +63,7 @@ class MetricsTest(unittest.TestCase):
     def run_program(self, *command):
         run = subprocess.run(
             command,
-            env={"PATH": "/usr/bin:/bin", "TMPDIR": self.folder},
+            env={"PATH": os.environ["PATH"], "TMPDIR": self.folder},
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,

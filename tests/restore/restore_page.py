@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Loses the disks of a cluster, and brings it back with the commands of docs/operating/restore.md, word for word.
 
     tests/restore/restore_page.py [--tree DIR] [--bin DIR]
@@ -49,7 +49,7 @@ class Machines:
         self.folder = folder
         self.programs = programs
         self.files = LocalCluster(folder, f"{programs}/namespaced")
-        self.environment = {**os.environ, "PATH": f"{programs}:/usr/bin:/bin", "TMPDIR": folder}
+        self.environment = {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}", "TMPDIR": folder}
 
     def cluster(self, *arguments):
         command = [f"{REPOSITORY}/tools/cluster", *arguments, "--dir", self.folder, "--bin", self.programs]

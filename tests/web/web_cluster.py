@@ -64,7 +64,7 @@ class Cluster:
 
     def run(self, *arguments):
         run = subprocess.run(["tools/cluster", *arguments, "--dir", self.folder], stdin=subprocess.DEVNULL, text=True,
-                             env={"PATH": "/usr/bin:/bin", "TMPDIR": self.folder}, capture_output=True)
+                             env={"PATH": os.environ["PATH"], "TMPDIR": self.folder}, capture_output=True)
         assert run.returncode == 0, run.stdout + run.stderr
 
     def origin(self, master):

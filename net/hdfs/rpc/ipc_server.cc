@@ -7,13 +7,17 @@
 #include <algorithm>
 #include <utility>
 
-#include "google/protobuf/stubs/logging.h"
+#include "google/protobuf/stubs/common.h"
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "net/hdfs/rpc/ipc_errors.h"
 #include "spdlog/spdlog.h"
+
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+#include "absl/log/globals.h"
+#endif
 
 namespace jfs::rpc {
 namespace {
@@ -128,11 +132,12 @@ class IpcServer::Client : public net::Connection::Owner,
 
 IpcServer::IpcServer(net::EventLoop* loop, CallHandler* handler, Options options)
     : loop_(loop), handler_(handler), options_(std::move(options)) {
-  // Without this handler, protobuf writes complaints about the clients' bytes to standard error.
-  google::protobuf::SetLogHandler(
-      [](google::protobuf::LogLevel, const char*, int, const std::string& message) {
-        spdlog::debug(Concat("protobuf: ", message));
-      });
+  // Otherwise protobuf writes complaints about the clients' bytes to standard error.
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+  absl::SetMinLogLevel(absl::LogSeverityAtLeast::kFatal);
+#else
+  google::protobuf::SetLogHandler(nullptr);
+#endif
   sweep_timer_ = loop_->After(options_.sweep_interval, [this] { Sweep(); });
 }
 

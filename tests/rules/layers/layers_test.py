@@ -144,7 +144,7 @@ class PlantedTest(unittest.TestCase):
         text = 'jfs_cc_library(name = "raft", deps = [%s], visibility = ["//server:__pkg__"])\n'
         self.assert_refused("core/raft/BUILD.bazel", text % '"//net/http:server"', "core/raft may not depend on net/http")
         self.assert_refused("core/raft/BUILD.bazel", text % '"//core/log"', "core/raft may not depend on core/log")
-        self.assert_allowed("core/raft/BUILD.bazel", text % '"//core/base", "@debian//:absl", ":types"')
+        self.assert_allowed("core/raft/BUILD.bazel", text % '"//core/base", "@system//:absl", ":types"')
 
     def test_table_with_an_arrow_upwards(self):
         with self.assertRaisesRegex(ValueError, "not a folder above it"):

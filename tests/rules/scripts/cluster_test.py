@@ -24,7 +24,7 @@ class ClusterTest(unittest.TestCase):
         command = ["tools/cluster", *arguments, "--dir", os.path.join(self.folder, name), "--bin", self.bin]
         return subprocess.Popen(
             command,
-            env={"PATH": "/usr/bin:/bin", "TMPDIR": self.folder},
+            env={"PATH": os.environ["PATH"], "TMPDIR": self.folder},
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,

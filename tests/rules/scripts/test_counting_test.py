@@ -39,7 +39,7 @@ class BazelTestCasesTest(unittest.TestCase):
         with open(path, "w") as file:
             file.write("".join(json.dumps(event) + "\n" for event in events))
         run = subprocess.run(
-            ["/usr/bin/python3", "tools/bazel_test_cases.py", path, str(status)],
+            ["python3", "tools/bazel_test_cases.py", path, str(status)],
             check=True, capture_output=True, text=True,
         )
         return run.stdout.strip(), run.stderr
