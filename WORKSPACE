@@ -16,8 +16,8 @@ local_repository(
     path = "bazel/remote_coverage_tools",
 )
 
-# The last release, 0.2.0. The simulator runs its masters beside today's (docs/operating/upgrades.md).
+# The last release, 0.3.0. The simulator runs its masters beside today's (docs/operating/upgrades.md).
 released_core(
     name = "released",
-    commit = "0ad8158202da5ec0c91f0327d1cb23eaf2efdb65",
+    commit = "3b5692270b1e2b11fbf27c8c65676e8aaf6c2553",
 )

@@ -43,9 +43,6 @@ def move(text):
     text = re.sub(rf"\bjfs::({folders})\b", r"jfs::released::\1", text)
     text = text.replace("namespace jfs {", "namespace jfs::released {")
     text = re.sub(r"\bCORE_\w+_H_\b", r"RELEASED_\g<0>", text)
-    # This digest has moved since.
-    if "Sha256(" in text:
-        text = '#include "core/digest/digest.h"\n' + text.replace("ots::Sha256(", "Sha256(")
     return text
 
 

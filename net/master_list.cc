@@ -60,15 +60,21 @@ MasterSet MasterList::learned() const {
   return learned_;
 }
 
-void MasterList::KeepMembers() {
+void MasterList::Confirm(MasterSet set) {
   const std::lock_guard lock(mutex_);
-  kept_ = learned_.members;
+  learned_ = confirmed_ = std::move(set);
+  revision_ = learned_.revision;
+}
+
+MasterSet MasterList::confirmed() const {
+  const std::lock_guard lock(mutex_);
+  return confirmed_;
 }
 
 MasterSet MasterList::remembered() const {
   const std::lock_guard lock(mutex_);
   MasterSet set = learned_;
-  for (const HostPort& address : kept_) {
+  for (const HostPort& address : confirmed_.members) {
     if (!Has(set.members, address) && set.members.size() < kMostMembers)
       set.members.push_back(address);
   }
@@ -93,7 +99,7 @@ std::vector<HostPort> MasterList::addresses(bool with_removed) const {
     const bool wanted = with_removed || address == leader_ || !Has(learned_.removed, address);
     if (wanted && !Has(out, address)) out.push_back(address);
   }
-  for (const HostPort& address : kept_) {
+  for (const HostPort& address : confirmed_.members) {
     if ((with_removed || address == leader_) && !Has(out, address)) out.push_back(address);
   }
   const auto avoided = [&](const HostPort& one) { return one != leader_ && Has(avoided_, one); };

@@ -39,10 +39,12 @@ class MasterList {
   // nothing, which leaves the configured addresses.
   void Learn(MasterSet set, bool served);
   MasterSet learned() const;
-  // The present members stay among the addresses, like removed ones, until the next call. So a
-  // rehearsal cannot make a data server forget production.
-  void KeepMembers();
-  // Returns learned(), with the kept members added.
+  // Takes the set of the block store's owner, even over a higher revision, which a copy of its
+  // disks may have reached. The members stay among the addresses, like removed ones, until the next
+  // call. So a rehearsal cannot make a data server forget production.
+  void Confirm(MasterSet set);
+  MasterSet confirmed() const;
+  // Returns learned(), with the confirmed members added.
   MasterSet remembered() const;
   // Returns learned().revision. It takes no lock.
   uint64_t revision() const { return revision_; }
@@ -60,8 +62,8 @@ class MasterList {
  private:
   const std::vector<HostPort> configured_;
   mutable std::mutex mutex_;  // guards the next four
-  MasterSet learned_;
-  std::vector<HostPort> avoided_, kept_;
+  MasterSet learned_, confirmed_;
+  std::vector<HostPort> avoided_;
   std::optional<HostPort> leader_;
   std::atomic<uint64_t> revision_ = 0;
 };

@@ -33,11 +33,11 @@ TEST(MasterList, AnAnnouncementNeedsARevisionAndAMember) {
 TEST(MasterListKeeping, AnotherClusterDoesNotDisplaceKeptMembers) {
   MasterList list({{"a", 1}});
   list.Learn(SetOf("7 3 b:1 a:1"), /*served=*/true);
-  list.KeepMembers();
+  list.Confirm(list.learned());
   list.Learn(SetOf("8 3 c:1 a:1"), /*served=*/true);
   EXPECT_EQ(JoinAddresses(list.addresses(/*with_removed=*/true)), "c:1,a:1,b:1");
   EXPECT_EQ(JoinAddresses(list.remembered().members), "c:1,b:1");
-  list.KeepMembers();
+  list.Confirm(list.learned());
   EXPECT_EQ(list.remembered(), list.learned());
 }
 

@@ -119,8 +119,7 @@ void TrustedHosts::Shared::LookUpAll(std::unique_lock<std::mutex>& lock) {
       continue;
     }
     if (!std::exchange(name.failing, true)) {
-      spdlog::warn(Concat("a list of trusted hosts has a name without an address at present: ",
-                          MessageOf(found.status())));
+      spdlog::warn(Concat("cannot resolve a trusted host: ", MessageOf(found.status())));
     }
     if (EventLoop::Now() - name.found > options.stale) name.addresses.clear();
   }

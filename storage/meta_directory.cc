@@ -29,6 +29,7 @@ constexpr char kIdentityFile[] = "IDENTITY";
 constexpr char kNumberFile[] = "NUMBER";
 constexpr char kPlaceFile[] = "PLACE";
 constexpr char kRestoringFile[] = "RESTORING";
+constexpr char kAsidePrefix[] = "set-aside-", kUnfinishedAside[] = "set-aside.new";
 constexpr char kMagicLine[] = "jindofs-namespace-meta-dir";
 constexpr uint64_t kMaxIdentityBytes = 4096;
 
@@ -135,13 +136,13 @@ absl::StatusOr<os::UniqueFd> Lock(const std::string& path) {
 // Returns the name of a file in `path` that an empty meta directory cannot have, or an empty
 // string. A crash during the first start may leave the lock and an unfinished identity. mkfs
 // creates lost+found. Who empties the directory may keep the audit log.
-absl::StatusOr<std::string> Foreign(const std::string& path) {
+absl::StatusOr<std::string> Foreign(const std::string& path, std::string_view except = {}) {
   std::error_code error;
   for (std::filesystem::directory_iterator it(path, error), end; !error && it != end;
        it.increment(error)) {
     const std::string name = it->path().filename().string();
     if (name != kLockFile && name != absl::StrCat(kIdentityFile, ".new") && name != "lost+found" &&
-        !name.starts_with("audit.log")) {
+        !name.starts_with("audit.log") && !name.starts_with(kAsidePrefix) && name != except) {
       return name;
     }
   }
@@ -214,7 +215,46 @@ bool MetaDirectory::HasLog(const std::string& path) {
   return !std::filesystem::is_empty(os::JoinPath(path, "log"), error) && !error;
 }
 
+absl::StatusOr<std::string> MetaDirectory::SetAside(const std::string& path,
+                                                    const std::string& suffix) {
+  JFS_ASSIGN_OR_RETURN(std::string name, Foreign(path));
+  if (name.empty()) return name;
+  const std::string unfinished = os::JoinPath(path, kUnfinishedAside);
+  const bool has_identity = access(os::JoinPath(path, kIdentityFile).c_str(), F_OK) == 0;
+  if (!has_identity && access(unfinished.c_str(), F_OK) != 0) {
+    return absl::FailedPreconditionError(absl::StrCat(path, " is not a meta directory"));
+  }
+  JFS_ASSIGN_OR_RETURN(const os::UniqueFd lock, Lock(path));
+  JFS_ASSIGN_OR_RETURN(const os::UniqueFd directory, os::OpenDirectory(path));
+  JFS_RETURN_IF_ERROR(os::MakeDirectory(unfinished));
+  const auto move = [&](const std::string& from, const std::string& to) {
+    if (rename(os::JoinPath(path, from).c_str(), to.c_str()) != 0)
+      return os::ErrnoStatus(errno, "create", to);
+    return os::SyncDirectory(directory.get(), path);
+  };
+  // The identity goes first, so that no master starts on the rest.
+  if (has_identity)
+    JFS_RETURN_IF_ERROR(move(kIdentityFile, os::JoinPath(unfinished, kIdentityFile)));
+  while (true) {
+    JFS_ASSIGN_OR_RETURN(name, Foreign(path, kUnfinishedAside));
+    if (name.empty()) break;
+    JFS_RETURN_IF_ERROR(move(name, os::JoinPath(unfinished, name)));
+  }
+  // A new file, because a master that gets this content back must count as a copy.
+  JFS_RETURN_IF_ERROR(os::ReplaceFile(unfinished, kPlaceFile, EncodePlace("an earlier time")));
+  std::string aside = os::JoinPath(path, kAsidePrefix + suffix);
+  JFS_RETURN_IF_ERROR(move(kUnfinishedAside, aside));
+  return aside;
+}
+
 absl::Status MetaDirectory::BeginRestore() {
+  for (const std::string& part : {log_path(), state_path()}) {
+    if (!restoring_) break;
+    std::error_code error;
+    std::filesystem::remove_all(part, error);
+    if (error) return os::ErrnoStatus(error.value(), "remove", part);
+    JFS_RETURN_IF_ERROR(os::MakeDirectory(part));
+  }
   JFS_RETURN_IF_ERROR(os::ReplaceFile(path_, kRestoringFile, "see namespaced --restore\n"));
   restoring_ = true;
   return absl::OkStatus();
@@ -253,6 +293,10 @@ absl::StatusOr<std::unique_ptr<MetaDirectory>> MetaDirectory::Open(const std::st
     }
   } else if (absl::IsNotFound(identity.status())) {
     JFS_ASSIGN_OR_RETURN(const std::string foreign, Foreign(path));
+    if (access(os::JoinPath(path, kUnfinishedAside).c_str(), F_OK) == 0) {
+      return absl::FailedPreconditionError(
+          absl::StrCat("'nameraft master reset' was interrupted in ", path, ": repeat it."));
+    }
     if (!foreign.empty()) {
       return absl::FailedPreconditionError(absl::StrCat(
           path, " has no ", kIdentityFile, " but holds \"", foreign,
@@ -268,9 +312,8 @@ absl::StatusOr<std::unique_ptr<MetaDirectory>> MetaDirectory::Open(const std::st
   directory->kept_number_ = kept;
   directory->restoring_ = access(os::JoinPath(path, kRestoringFile).c_str(), F_OK) == 0;
   if (directory->restoring_ && use == Use::kRun) {
-    return absl::FailedPreconditionError(
-        absl::StrCat("a restore into ", path,
-                     " has not finished: run namespaced --restore again, or empty the directory."));
+    return absl::FailedPreconditionError(absl::StrCat(
+        "a restore into ", path, " has not finished: repeat it, or run 'nameraft master reset'."));
   }
   for (const std::string& part : {directory->log_path(), directory->state_path()}) {
     JFS_RETURN_IF_ERROR(os::MakeDirectory(part));

@@ -46,8 +46,13 @@ class MetaDirectory {
   // Returns whether a master has begun a log in the directory.
   static bool HasLog(const std::string& path);
 
+  // Empties the directory of a stopped master, which may be a mount point, by moving its content
+  // into the subdirectory set-aside-SUFFIX. Returns the path of that, or an empty one if there was
+  // nothing. If it is interrupted, nothing opens the directory until it is repeated.
+  static absl::StatusOr<std::string> SetAside(const std::string& path, const std::string& suffix);
+
   // A restore begins and ends with these. In between, no master runs on the directory. Both are
-  // durable.
+  // durable. BeginRestore removes what an unfinished one has left.
   absl::Status BeginRestore();
   absl::Status EndRestore();
   // Returns whether a restore has begun and not ended.

@@ -40,6 +40,34 @@ TEST_F(MetaDirectoryTest, EmptyDirectoryBecomesTheNodes) {
   EXPECT_EQ(Open(2), absl::OkStatus());
 }
 
+TEST_F(MetaDirectoryTest, SetAsideDeletesNothingAndSparesARunningMaster) {
+  {
+    const auto held = MetaDirectory::Open(directory.path(), NodeId(2));
+    std::ofstream(directory.path() + "/log/segment") << "entries";
+    EXPECT_TRUE(absl::IsUnavailable(MetaDirectory::SetAside(directory.path(), "1").status()));
+  }
+  const std::string aside = MetaDirectory::SetAside(directory.path(), "1").value();
+  EXPECT_EQ(MetaDirectory::SetAside(directory.path(), "2").value(), "");
+  EXPECT_EQ(Open(3), absl::OkStatus());
+  EXPECT_FALSE(MetaDirectory::HasLog(directory.path()));
+  EXPECT_TRUE(MetaDirectory::HasLog(aside));
+}
+
+TEST_F(MetaDirectoryTest, AnInterruptedSetAsideMustBeRepeated) {
+  EXPECT_EQ(Open(2), absl::OkStatus());
+  std::filesystem::create_directory(directory.path() + "/set-aside.new");
+  std::filesystem::rename(identity, directory.path() + "/set-aside.new/IDENTITY");
+  EXPECT_THAT(std::string(Open(2).message()), HasSubstr("interrupted"));
+  const std::string aside = MetaDirectory::SetAside(directory.path(), "1").value();
+  EXPECT_EQ(MetaDirectory::ReadFirstNumber(aside).value(), NodeId(2));
+  EXPECT_EQ(Open(2), absl::OkStatus());
+}
+
+TEST_F(MetaDirectoryTest, SetAsideLeavesOtherDirectoriesAlone) {
+  std::ofstream(directory.path() + "/passwd") << "root";
+  EXPECT_TRUE(absl::IsFailedPrecondition(MetaDirectory::SetAside(directory.path(), "1").status()));
+}
+
 TEST_F(MetaDirectoryTest, AnotherNodesIsRefusedByName) {
   EXPECT_EQ(Open(2), absl::OkStatus());
   const absl::Status status = Open(3);
@@ -98,7 +126,7 @@ TEST_F(MetaDirectoryTest, NoMasterRunsWhileABackupIsRestored) {
     EXPECT_FALSE((*opened)->restoring());
     ASSERT_EQ((*opened)->BeginRestore(), absl::OkStatus());
   }
-  EXPECT_THAT(std::string(Open(1).message()), HasSubstr("run namespaced --restore again"));
+  EXPECT_THAT(std::string(Open(1).message()), HasSubstr("has not finished: repeat it"));
   {
     const auto again =
         MetaDirectory::Open(directory.path(), NodeId(1), MetaDirectory::Use::kRestore);

@@ -32,7 +32,7 @@ next_acknowledgement() {
     END { if (answer != "") print answer }' "$1"
 }
 
-# Condenses Bazel's progress messages to one line every 20 s, and passes all other output on. It keeps
+# Condenses Bazel's progress messages to one line a minute, and passes all other output on. It keeps
 # its own time, because Bazel is silent during a long compilation.
 report_progress() {
   local began=$SECONDS shown=$SECONDS state='analyzing targets' line='' part
@@ -51,7 +51,7 @@ report_progress() {
       printf %s "$line$part"
       return
     fi
-    if ((SECONDS - shown >= 20)); then
+    if ((SECONDS - shown >= 60)); then
       shown=$SECONDS
       printf '   build: %s, %d min %02d s\n' "$state" $(((shown - began) / 60)) $(((shown - began) % 60))
     fi

@@ -70,7 +70,7 @@ cp -r "$root/CHANGELOG.md" "$root/docs" "$root/examples" "$tree/"
 # The time of the commit, and not the clock, makes equal sources give equal packages.
 seconds=${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct 2> /dev/null || date +%s)}
 if [[ -z $version ]]; then
-  version=$("$tree/bin/namespaced" --version | awk '{print $NF}')+$(date -u -d "@$seconds" +%Y%m%d.%H%M%S)
+  version=$("$tree/bin/namespaced" --version | awk '{ sub(/\+.*/, "", $NF); print $NF }')+$(date -u -d "@$seconds" +%Y%m%d.%H%M%S)
   if commit=$(git -C "$root" rev-parse --short HEAD 2> /dev/null); then version+=.g$commit; fi
 fi
 [[ $version =~ ^[0-9][A-Za-z0-9.+~]*$ ]] || die "'$version' is no version: begin with a digit, then use letters, digits and . + ~"
@@ -98,6 +98,8 @@ nameraft ($version) bookworm; urgency=medium
 TEXT
 maintainer=$maintainer awk '/^Maintainer:/ { $0 = "Maintainer: " ENVIRON["maintainer"] } 1' \
   "$root/tools/packaging/debian/control" > "$tree/debian/control"
+ln -s jindo "$tree/bin/nameraft"
+"$tree/bin/nameraft" completion > "$tree/completion/nameraft"
 python3 "$tree/man_pages.py" "$tree/bin" "$tree/man" "$(date -u -d "@$seconds" +%F)"
 
 if ! (cd "$tree" && dpkg-buildpackage --build=binary --no-sign) > "$work/log" 2>&1; then

@@ -16,6 +16,8 @@ fill_archive() {
     strip -o "$top/libexec/${file##*/}" "$file"
     install "$root/tools/packaging/archive/launcher.sh" "$top/bin/${file##*/}"
   done
+  ln -s jindo "$top/libexec/nameraft"
+  cp "$top/bin/jindo" "$top/bin/nameraft"
 
   loader=$(realpath "$(ldd "$programs/jindo" | awk '$1 ~ /^\// { print $1 }')")
   system=${loader%/*}

@@ -1,8 +1,11 @@
 #!/usr/bin/env bash
-# From a bare Debian 12 to three masters that lose nothing, and then to losing everything and coming back.
+# From a bare Linux to three masters that lose nothing, and then to losing everything and coming back.
 # `tools/quickstart.sh --help` says what happens.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=tools/toolchain.sh
+. tools/toolchain.sh
+if [[ " $* " != *" --bin "* ]]; then choose_toolchain tools/quickstart.sh "$@"; fi
 # Every wait below is for a condition, and ends as soon as it holds. Only what takes longer than this has failed: a busy
 # machine may be ten times slower than an idle one.
 timeout=900
@@ -15,7 +18,7 @@ timeout=900
 
 usage() {
   cat <<'TEXT'
-usage: tools/quickstart.sh [--full] [DIR] [--tablestore] [--backend ots] [--keep] [--quick] [--no-hadoop] [--bin DIR]
+usage: tools/quickstart.sh [--full] [DIR] [--tablestore] [--backend ots] [--keep] [--quick] [--no-hadoop] [--bin DIR] [--conda]
 
 Installs what is missing, builds, and demonstrates failover and disaster recovery on this machine:
   1. starts three masters and a data server, with the mirror and the blocks in directories
@@ -38,6 +41,7 @@ status 1.
   --quick      install no packages, and use the last build; the default of DIR becomes /usr/share
   --no-hadoop  use `jindo fs` instead of `hadoop fs`, which needs Java and the jars of Hadoop 3.5.0
   --bin DIR    take namespaced, storaged, jindo and ots_mock from DIR instead of building
+  --conda      build with tools/conda.sh, which is the default except on Debian 12 with root or sudo
 TEXT
 }
 
@@ -46,6 +50,7 @@ while (($# > 0)); do
   case "$1" in
     --full) full=true ;;
     --tablestore) tablestore=true ;;
+    --conda) ;;
     --keep) keep=true ;;
     --quick) quick=true ;;
     --no-hadoop) hadoop=false ;;
@@ -67,15 +72,21 @@ if [[ -z $tree ]]; then
 fi
 tree=$(realpath "$tree")
 
+# The screen gets the steps and their results, and the log everything.
+log=$(mktemp "${TMPDIR:-/tmp}/jfs-quickstart-XXXXXX.log")
+exec 3>&1 4>&2 >> "$log" 2>&1
+show() { tee -a "$log" >&3; }
+step=Options
 begin() {
   step=$*
-  printf '\n== %s\n' "$step"
+  echo "== $step" | show
 }
-holds() { echo "   ok: $*"; }
+holds() { echo "   ok: $*" | show; }
 fail() {
   echo "   FAILED: $*" >&2
   exit 1
 }
+echo "quickstart: the details go to $log" | show
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/jfs-quickstart-XXXXXX")
 import_pid=
@@ -84,16 +95,17 @@ at_end() {
   trap - EXIT
   if [[ -n $import_pid ]]; then kill "$import_pid" 2> /dev/null || true; fi
   if ((status == 0)) && $keep; then return; fi
+  if ((status != 0)); then tail -n 30 "$log" >&4; fi
   if [[ -d $work/conf ]]; then cluster stop || true; fi
   if ((status == 0)); then
     rm -rf "$work"
   else
-    echo "quickstart: '$step' failed; logs, configuration and data are left in $work" >&2
+    echo "quickstart: '$step' failed; logs, configuration and data are left in $work" >&4
   fi
   exit "$status"
 }
 trap at_end EXIT
-cluster() { tools/cluster "$@" --dir "$work"; }
+cluster() { tools/cluster "$@" --dir "$work" 3>&- 4>&-; }
 jindo() { "$work/bin/jindo" "$@"; }
 
 # Waits until all masters take part, and shows them. An election may be under way when a step begins.
@@ -165,7 +177,7 @@ nothing_is_lost() { jindo fs -verify "${logs[@]}" || fail "see above"; }
 
 [[ -d $tree ]] || fail "$tree is not a directory"
 
-begin "Set-up"
+begin "Set-up: packages and Hadoop's client, for a few minutes the first time"
 if $quick || [[ -n $bin ]]; then
   echo "   no packages are installed with --quick or --bin"
 else
@@ -181,8 +193,9 @@ elif $quick; then
   install bazel-bin/server/master/namespaced bazel-bin/server/data/storaged bazel-bin/cli/jindo \
     bazel-bin/ots_mock/server/ots_mock "$work/bin/"
 else
-  build_programs "$work/bin"
+  build_programs "$work/bin" 2>&1 3>&- 4>&- | tee -a "$log" | sed -un '/^   build: /p' >&3
 fi
+ln -s jindo "$work/bin/nameraft"
 echo "   namespaced, storaged, jindo and ots_mock are in $work/bin"
 built=$SECONDS
 
@@ -328,6 +341,11 @@ if [[ $backend == ots ]]; then
   begin "5. New masters on empty disks"
   cluster start
   all_take_part
+elif ! $tablestore; then
+  begin "5. nameraft recover --from mirror, and a start of all servers"
+  jindo recover --from mirror --conf "$work/conf/master-1.cfg" || fail "the mirror cannot be loaded"
+  cluster start
+  all_take_part
 else
   begin "5. A new cluster in recovery mode"
   begin_recovery
@@ -346,7 +364,7 @@ client -ls jfs://test/ | diff "$work/root.ls" - || fail "-ls does not list what 
 nothing_is_lost
 holds "the same count and the same listings as before"
 
-if [[ $backend == ots ]]; then
+if [[ $backend == ots ]] || ! $tablestore; then
   begin "New writes"
 else
   begin "Out of recovery mode, the mirror on again"
@@ -406,14 +424,14 @@ if $full; then
   holds "all masters take part"
 fi
 
-printf '\nquickstart: all checks passed, in %d s after the build\n' $((SECONDS - built))
+printf '\nquickstart: all checks passed, in %d s after the build\n' $((SECONDS - built)) | show
 if $keep; then
-  cat <<TEXT
+  show <<TEXT
 The cluster is left running in $work:
-  export JINDO_MASTERS=$JINDO_MASTERS
-  $work/bin/jindo fs -ls jfs://test/
-  $work/bin/jindo jfs -metaStatus -detail
-  $work/bin/jindo jfs -metaVerify --conf $work/conf/master-1.cfg
+  export PATH=$work/bin:\$PATH NAMERAFT_CONF=$work/conf/master-1.cfg
+  nameraft status
+  nameraft fs -ls /
+  nameraft clone --at '1 minute ago'
   HADOOP_NAMENODE=127.0.0.1:$(leader_port) hdfs ls /     # after tools/setup.sh --clients
   tools/cluster status --dir $work
   tools/cluster kill-leader --dir $work     # and then: start

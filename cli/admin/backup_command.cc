@@ -55,8 +55,8 @@ absl::StatusOr<HostPort> FindLeader(const ServiceFlags& flags, const Service& se
   const MasterLine* const leader = LeaderOf(lines);
   if (leader != nullptr) return ClientAddressOf(answers, leader->node);
   return absl::UnavailableError(
-      "no leader serves now. -from HOST:PORT takes the backup from another master; see jindo jfs "
-      "-metaStatus -detail");
+      "no leader serves now. -from HOST:PORT takes the backup from another master; see nameraft "
+      "master status --detail");
 }
 
 // Shows how much has arrived, now and then.
@@ -397,8 +397,7 @@ int Backup(const ServiceFlags& flags, const BackupOptions& options) {
             << ShownSize(RemoteBackup::BytesOf(manifest)) << " in " << manifest.files.size()
             << " files, from " << manifest.from << ".\nIt has the metadata as of position "
             << mirror::PositionText(manifest.position) << " (log entry " << manifest.at.index.value
-            << ").\nTo start new masters with it: namespaced --conf FILE --restore " << directory
-            << "\n";
+            << ").\nTo start new masters with it: nameraft recover --from " << directory << "\n";
   hold.PrintOutcome();
   return 0;
 }

@@ -113,11 +113,11 @@ std::string ShownVolume(const ClusterReport::Volume& volume, bool read_only) {
   if (volume.role() == ::jfs::jindo::ROLE_GUEST && !read_only) {
     out +=
         "    this cluster deletes only objects that it has written. If it has replaced the old one "
-        "for good, run jindo jfs -claimStore\n";
+        "for good, run nameraft store claim\n";
   } else if (volume.role() == ::jfs::jindo::ROLE_SUPERSEDED) {
     out +=
         "    another cluster has claimed the store, and may delete objects that this one needs. If "
-        "that was a mistake, stop it, and run jindo jfs -claimStore here\n";
+        "that was a mistake, stop it, and run nameraft store claim here\n";
   }
   return out;
 }
@@ -131,7 +131,7 @@ std::string ShownFaults(const ClusterReport& cluster) {
   add("Missing Blocks", cluster.missingblocks());
   add("Corrupt Blocks", cluster.corruptblocks());
   add("Blocks Closed By A Forced Recovery", cluster.incompleteblocks());
-  return out.empty() ? out : Concat(out, "  jindo fs -fsck / names the files\n");
+  return out.empty() ? out : Concat(out, "  nameraft fsck / names the files\n");
 }
 
 // Returns why no data server can read and write the block store, or an empty text.
@@ -181,23 +181,24 @@ std::string WhyNotReady(const ReportFacts& facts) {
     return ExplainMirror(facts.masters);
   }
   if (LeaderOf(facts.masters) == nullptr) {
-    return "there is no leader that serves clients. jindo jfs -metaStatus -detail says more";
+    return "there is no leader that serves clients: " + ExplainMirror(facts.masters);
   }
   if (!facts.cluster.has_value()) return Concat("the leader does not answer: ", facts.trouble);
   if (FieldOfLeader(facts, "rolled_back") == "1") {
     return "the disks of the masters were rolled back, or a copy of them has run. Do not leave "
            "safe mode: see 'After a "
-           "rollback' in docs/operating/restore.md";
+           "rollback' in docs/operating/recover.md";
   }
   if (facts.cluster->superseded()) {
     return "another cluster has taken over, so this one is read-only: see 'A superseded cluster' "
-           "in docs/operating/restore.md";
+           "in docs/operating/recover.md";
   }
   if (facts.cluster->safemode()) {
     return "the masters are in safe mode and refuse changes. hdfs dfsadmin -safemode leave ends it";
   }
   if (FieldOfLeader(facts, "mirror_blocks_writes") == "1") {
-    return "writes wait for a mirror that does not advance. See jindo jfs -metaStatus -explain, or "
+    return "writes wait for a mirror that does not advance. See nameraft master status --explain, "
+           "or "
            "restart without namespace.mirror.wait";
   }
   if (FieldOfLeader(facts, "disk_low") == "1") {

@@ -12,7 +12,7 @@
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/jindo/proto/jindo.pb.h"
 
-// What `jindo jfs -report` prints: whether clients can read and write, and which bytes are where.
+// What `nameraft status` prints: whether clients can read and write, and which bytes are where.
 namespace jfs::cli {
 
 using ClusterReport = ::jfs::jindo::ClusterReportResponseProto;

@@ -100,7 +100,7 @@ TEST(ClusterReport, NamesFaultsOnlyIfThereAreAny) {
   facts.cluster->set_missingblocks(2);
   facts.cluster->mutable_dataservers(0)->set_lostandfound(3);
   EXPECT_THAT(FormatReport(facts),
-              AllOf(HasSubstr("Missing Blocks: 2\n  jindo fs -fsck /"), Not(HasSubstr("Corrupt")),
+              AllOf(HasSubstr("Missing Blocks: 2\n  nameraft fsck /"), Not(HasSubstr("Corrupt")),
                     HasSubstr("3 replicas in lost+found"), HasSubstr("Ready: yes")));
   EXPECT_THAT(FormatReportJson(facts), HasSubstr("\"missing_blocks\": 2"));
 }
@@ -110,7 +110,7 @@ TEST(ClusterReport, RemindsAGuestToClaimTheStore) {
   AddVolume(&facts)->set_role(::jfs::jindo::ROLE_GUEST);
   facts.dead_objects = {.objects = 1, .oldest = Dead::NOT_OWNER};
   EXPECT_THAT(FormatReport(facts),
-              AllOf(HasSubstr("s3://bucket/blocks guest"), HasSubstr("jindo jfs -claimStore"),
+              AllOf(HasSubstr("s3://bucket/blocks guest"), HasSubstr("nameraft store claim"),
                     HasSubstr("does not own the block store"), HasSubstr("Ready: yes")));
 }
 

@@ -152,7 +152,8 @@ std::string FormatMasterLine(const MasterLine& line, bool detail) {
     if (name == kExplainField) continue;
     if (name == kClientAddressesField) continue;
     const bool always = name.starts_with('_') || name == "state";
-    if (detail || always) out += Concat(" ", name, "=", value);
+    // The cluster id of `status` is another one, which survives a recovery.
+    if (detail || always) out += Concat(" ", name == "cluster" ? "raft_group" : name, "=", value);
   }
   return out;
 }

@@ -9,7 +9,7 @@
 
 #include "net/jindo/proto/jindo.pb.h"
 
-// Turns the answers of all masters into the output of `jindo jfs -metaStatus` and `-stateHash`.
+// Turns the answers of all masters into the output of `nameraft master status` and `-stateHash`.
 namespace jfs::cli {
 
 // The answer of one master, or the reason why there is none.
@@ -70,7 +70,7 @@ enum class MirrorStanding {
 };
 MirrorStanding MirrorStandingOf(const std::vector<MasterLine>& lines);
 
-// The exit codes of -metaStatus.
+// The exit codes of 'nameraft master status'.
 enum ClusterHealth : int {
   kAllFine = 0,        // a leader serves, and all masters follow it
   kMasterMissing = 1,  // a leader serves, but a master does not answer or does not take part

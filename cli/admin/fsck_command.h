@@ -9,7 +9,7 @@
 
 namespace jfs::cli {
 
-// `jindo fs -fsck`: prints a report for each path. Returns 1 if one is corrupt, else 2 if one could
+// `nameraft fsck`: prints a report for each path. Returns 1 if one is corrupt, else 2 if one could
 // not be checked, else 0. Sets the functions of `options` itself.
 int Fsck(const ServiceFlags& flags, const std::vector<std::string>& paths,
          client::FsckOptions options);

@@ -13,6 +13,7 @@
 #include "cli/admin/cluster_view.h"
 #include "cli/admin/object_hold.h"
 #include "cli/common/complain.h"
+#include "cli/common/print_json.h"
 #include "core/base/concat.h"
 #include "core/ns/request.h"
 #include "net/event_loop.h"
@@ -29,15 +30,6 @@ namespace {
 using net::EventLoop;
 using net::HostPort;
 using rpc::IpcClient;
-
-// Prints the warning, and returns whether the user wants to go on.
-bool Confirm(std::string_view command, std::string_view warning) {
-  std::cout << warning << " Type yes to continue: " << std::flush;
-  std::string answer;
-  std::getline(std::cin, answer);
-  if (answer != "yes") Complain(command, "nothing was done");
-  return answer == "yes";
-}
 
 // Returns the URIs of the volumes that this cluster does not own, with a blank before each. Volumes
 // that no data server uses cannot be claimed, so they count only if there are no others.
@@ -85,13 +77,27 @@ Result<void> ClaimAndWait(IpcClient* client, Duration timeout) {
     if (unowned.empty()) return {};
     if (EventLoop::Now() < deadline) continue;
     JFS_RETURN_IF_FAILED(result);
-    return Failure{
-        .message =
-            Concat("no data server has claimed", unowned,
-                   " yet, and the claim lapses in a few seconds. See jindo jfs -report, and try "
-                   "again. The claim needs room in the store, and with namespace.mirror.wait a "
-                   "mirror that advances")};
+    return Failure{.message = Concat(
+                       "no data server has claimed", unowned,
+                       " yet, and the claim lapses in a few seconds. See nameraft status, and try "
+                       "again. The claim needs room in the store, and with namespace.mirror.wait a "
+                       "mirror that advances")};
   }
+}
+
+JsonValue HashesAsJson(const std::vector<HashAnswer>& answers, HashVerdict verdict) {
+  JsonValue masters = JsonValue::array();
+  for (const auto& [address, response, trouble] : answers) {
+    masters.push_back(
+        response.has_value()
+            ? JsonValue{{"address", address},
+                        {"applied", response->appliedindex()},
+                        {"hash", Concat(absl::Hex(response->statehash(), absl::kZeroPad16))}}
+            : JsonValue{{"address", address}, {"error", trouble}});
+  }
+  return {{"equal", verdict == HashVerdict::kEqual},
+          {"diverged", verdict == HashVerdict::kDiverged},
+          {"masters", masters}};
 }
 
 }  // namespace
@@ -101,13 +107,13 @@ int MetaStatus(const ServiceFlags& flags, const MetaStatusOptions& options) {
   if (!service.ok()) return Fail("metaStatus", service.status(), kUsageError);
   const std::vector<StatusAnswer> answers = AskStatus(flags, *service);
   const std::vector<MasterLine> lines = ViewOf(answers);
-  if (options.json) {
+  if (flags.json) {
     std::cout << FormatMastersJson(lines) << '\n';
   } else {
     for (const MasterLine& line : lines)
       std::cout << FormatMasterLine(line, options.detail) << '\n';
   }
-  if (options.explain && !options.json) std::cout << ExplainMirror(lines) << '\n';
+  if (options.explain && !flags.json) std::cout << ExplainMirror(lines) << '\n';
   if (options.detail) {
     for (const StatusAnswer& answer : answers) {
       if (!answer.response.has_value()) {
@@ -126,7 +132,7 @@ int TransferLeadership(const ServiceFlags& flags, const std::string& address) {
   const std::vector<MasterLine> lines = ViewOf(answers);
   const MasterLine* const leader = LeaderOf(lines);
   if (leader == nullptr) {
-    return Fail(kCommand, "no leader serves now; see jindo jfs -metaStatus -detail");
+    return Fail(kCommand, "no leader serves now; see nameraft master status --detail");
   }
   if (!address.empty() && leader->address == address) {
     std::cout << address << " is the leader already\n";
@@ -157,8 +163,7 @@ int TransferLeadership(const ServiceFlags& flags, const std::string& address) {
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   }
   return Fail(kCommand,
-              "leadership has not moved as asked within 15 s; see jindo jfs "
-              "-metaStatus -detail");
+              "leadership has not moved as asked within 15 s; see nameraft master status --detail");
 }
 
 int MetaDisable(const ServiceFlags& flags, bool force) {
@@ -178,7 +183,8 @@ int MetaDisable(const ServiceFlags& flags, bool force) {
     case MirrorStanding::kRecovering:
       return Fail(
           kCommand,
-          "this cluster is in recovery mode and has no mirror yet. When -metaStatus says "
+          "this cluster is in recovery mode and has no mirror yet. When 'nameraft master status' "
+          "says "
           "state=FINISH, set ...recovery.mode to false, leave ...async.ots.enabled false on "
           "all masters, and restart them");
     case MirrorStanding::kKept:
@@ -189,7 +195,7 @@ int MetaDisable(const ServiceFlags& flags, bool force) {
       "This gives up the mirror. Its contents stay there, but nothing more is "
       "written to it.\nThe contents of deleted files are no longer kept for it, so a recovery from "
       "it may find them missing.\nIf another cluster was recovered from it, start a data server of "
-      "that one first.\nLater, 'jindo jfs -metaBackfill' can build a new one.";
+      "that one first.\nLater, 'nameraft mirror rebuild' can build a new one.";
   if (!force && !Confirm(kCommand, kWarning)) return 1;
   IpcClient client(ClientOptions(flags, service->masters));
   const IpcClient::Result result =
@@ -227,9 +233,9 @@ int ClaimStore(const ServiceFlags& flags, bool force) {
       !result.ok()) {
     return Fail(kCommand, result.failure().message);
   }
-  std::cout << "This cluster owns its block store now. Next, check the files: jindo fs -fsck /\n";
+  std::cout << "This cluster owns its block store now. Next, check the files: nameraft fsck /\n";
   if (report->superseded())
-    std::cout << "It takes writes again. Check its mirror: jindo jfs -metaStatus -explain\n";
+    std::cout << "It takes writes again. Check its mirror: nameraft master status --explain\n";
   return 0;
 }
 
@@ -266,7 +272,7 @@ int MoveVolume(const ServiceFlags& flags, const std::string& from, const std::st
   }
   std::cout << "The volume is at " << to
             << " now.\nNext, write this URI into the configuration of all data servers, and start "
-               "them.\nKeep the old objects until 'jindo fs -fsck /' says HEALTHY.\n";
+               "them.\nKeep the old objects until 'nameraft fsck /' says HEALTHY.\n";
   return 0;
 }
 
@@ -323,6 +329,10 @@ int StateHash(const ServiceFlags& flags, uint64_t wait_seconds) {
     if (verdict == HashVerdict::kNotComparable && EventLoop::Now() < deadline) {
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
       continue;
+    }
+    if (flags.json) {
+      PrintJson(HashesAsJson(answers, verdict));
+      return static_cast<int>(verdict);
     }
     for (const HashAnswer& answer : answers) std::cout << FormatHashAnswer(answer) << '\n';
     switch (verdict) {

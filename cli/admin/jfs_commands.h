@@ -14,13 +14,12 @@ namespace jfs::cli {
 struct MetaStatusOptions {
   bool detail = false;
   bool explain = false;
-  bool json = false;
 };
 int MetaStatus(const ServiceFlags& flags, const MetaStatusOptions& options);
 
 // Prints the masters, the data servers, and which bytes are where. Returns 0 if clients can read
 // and write, and 1 if they cannot.
-int Report(const ServiceFlags& flags, bool json);
+int Report(const ServiceFlags& flags);
 
 // Hands leadership to another master. `address` is one of initial-conf, or empty. Returns when
 // another master leads and serves.
@@ -44,15 +43,6 @@ int RenameNamespace(const ServiceFlags& flags, const std::string& from, const st
 // mirror. Prints the first `show` differences. Returns 0 if both are equal, 1 if they differ or the
 // cluster has no mirror, 2 if they could not be compared.
 int MetaVerify(const ServiceFlags& flags, uint64_t show);
-
-struct RehearseOptions {
-  std::string at;              // a position or a time; empty: the latest
-  uint64_t sample = 100;       // objects of file data to check
-  std::string work_directory;  // for the scratch state; empty: a temporary directory
-  std::string metrics_file;    // is replaced after a success; empty: none
-};
-// Loads the mirror at namespace.mirror.uri as a recovery would, but only reads it. Needs no master.
-int Rehearse(const ServiceFlags& flags, const RehearseOptions& options);
 
 // Makes this cluster the owner of its block store, and waits until it is. Asks for a confirmation
 // on the terminal, except with `force`.

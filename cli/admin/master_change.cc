@@ -65,10 +65,10 @@ absl::Status PlanAdditions(const MasterChange& change, const MasterListing& set,
     }
     if (known->address() != peer || (!client.empty() && known->clientaddress() != client) ||
         known->transition() == MasterProto::LEAVES || VotesInTheEnd(*known) == change.learners) {
-      return absl::AlreadyExistsError(Concat(
-          peer,
-          " belongs to a master already, in another role or "
-          "with another address. To change that, remove the master first; see -listMasters"));
+      return absl::AlreadyExistsError(Concat(peer,
+                                             " belongs to a master already, in another role or "
+                                             "with another address. To change that, remove the "
+                                             "master first; see 'nameraft master list'"));
     }
     *granted = {granted->count + 1, granted->under_way || IsChanging(*known),
                 Concat(peer, " is a master already")};
@@ -88,7 +88,8 @@ absl::Status PlanRemovals(const MasterChange& change, const MasterListing& set, 
       known = &set.masters(0);
     }
     if (known == nullptr && FindMaster(set.removed(), address) == nullptr) {
-      return absl::NotFoundError(Concat("there is no master ", address, "; see -listMasters"));
+      return absl::NotFoundError(
+          Concat("there is no master ", address, "; see 'nameraft master list'"));
     }
     if (known != nullptr && known->transition() != MasterProto::LEAVES) {
       step->request.add_remove(known->node());

@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 
 #include "cli/common/complain.h"
+#include "cli/common/print_json.h"
 #include "core/base/status_macros.h"
 #include "core/base/time.h"
 #include "net/event_loop.h"
@@ -77,7 +78,7 @@ class ChangeProgress {
     hint_at_ = kNever;
     std::cout << "Still waiting. If a new master does not answer, start it with "
                  "namespace.backend.raft.join and an\nempty directory, and read its log. "
-                 "'jindo jfs -abortMasterChange' gives the change up."
+                 "'nameraft master abort' gives the change up."
               << std::endl;
   }
 
@@ -110,7 +111,7 @@ absl::StatusOr<MasterListing> DriveChange(rpc::IpcClient* client, const MasterCh
     if (net::EventLoop::Now() > deadline) {
       return absl::DeadlineExceededError(
           "the change has not ended yet, and goes on. Repeat this command to wait for it, or run "
-          "'jindo jfs -abortMasterChange'");
+          "'nameraft master abort'");
     }
   }
 }
@@ -126,6 +127,17 @@ int ListMasters(const ServiceFlags& flags, bool hdfs_site) {
   if (!set.ok()) return Fail(kCommand, set.status());
   if (hdfs_site) {
     std::cout << FormatHdfsSite(*set);
+  } else if (flags.json) {
+    JsonValue masters = JsonValue::array();
+    for (const ::jfs::jindo::MasterProto& one : set->masters()) {
+      masters.push_back(
+          {{"node", one.node()},
+           {"address", one.address()},
+           {"clientAddress", one.clientaddress()},
+           {"voter", one.voter()},
+           {"transition", ::jfs::jindo::MasterProto::Transition_Name(one.transition())}});
+    }
+    PrintJson({{"revision", set->revision()}, {"leader", set->leader()}, {"masters", masters}});
   } else {
     for (const std::string& line : DescribeMasters(*set, false)) std::cout << line << '\n';
   }

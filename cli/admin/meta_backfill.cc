@@ -32,10 +32,11 @@ std::string TextOf(const MasterLine& line, std::string_view name) {
 std::string Objection(const std::vector<MasterLine>& lines) {
   switch (MirrorStandingOf(lines)) {
     case MirrorStanding::kUndecided:
-      return "this cluster is being set up, and gets its mirror without a backfill. See jindo jfs "
-             "-metaStatus -explain";
+      return "this cluster is being set up, and gets its mirror without a backfill. See nameraft "
+             "master status --explain";
     case MirrorStanding::kRecovering:
-      return "this cluster is in recovery mode. Leave it first: see jindo jfs -metaStatus -explain";
+      return "this cluster is in recovery mode. Leave it first: see nameraft master status "
+             "--explain";
     case MirrorStanding::kNone:
     case MirrorStanding::kKept:
     case MirrorStanding::kNotKnown:
@@ -64,7 +65,7 @@ int Follow(const ServiceFlags& flags, const Service& service) {
     }
     if (mirror == "off" || mirror == "stale") {
       return Fail(kMetaBackfill, Concat("the backfill has ended: the mirror is ", mirror,
-                                        ". See jindo jfs -metaStatus -explain"));
+                                        ". See nameraft master status --explain"));
     }
     if (leader != nullptr && FieldOf(*leader, "mirror_stopped") != nullptr) {
       return Fail(kMetaBackfill, TextOf(*leader, "mirror_problem"));

@@ -15,6 +15,7 @@
 #include "cli/admin/mirror_access.h"
 #include "cli/admin/mirror_comparison.h"
 #include "cli/common/complain.h"
+#include "cli/common/print_json.h"
 #include "core/base/concat.h"
 #include "core/mirror/position.h"
 #include "core/ns/keys.h"
@@ -97,8 +98,9 @@ int MetaVerify(const ServiceFlags& flags, uint64_t show) {
   const absl::StatusOr<MirrorComparison> result =
       CompareMirror({}, &sources, [&](const MirrorDifference& difference) {
         if (shown++ >= show) return;
-        std::cout << Text(difference.kind) << ": " << ns::KeyText(difference.key) << " (at "
-                  << mirror::PositionText(difference.position) << ")\n";
+        (flags.json ? std::cerr : std::cout)
+            << Text(difference.kind) << ": " << ns::KeyText(difference.key) << " (at "
+            << mirror::PositionText(difference.position) << ")\n";
       });
   if (shown > show)
     Complain(kMetaVerify, Concat("and ", shown - show, " more; --show N prints more"));
@@ -117,9 +119,17 @@ int MetaVerify(const ServiceFlags& flags, uint64_t show) {
   if (result->last_position != result->first_position) {
     positions += Concat(" to ", mirror::PositionText(result->last_position));
   }
-  std::cout << absl::StrFormat(
-      "compared %u rows at %s: missing in the mirror %u, only in the mirror %u, different %u\n",
-      result->rows, positions, result->missing, result->extra, result->different);
+  if (flags.json) {
+    PrintJson({{"rows", result->rows},
+               {"position", mirror::PositionText(result->last_position)},
+               {"missing", result->missing},
+               {"extra", result->extra},
+               {"different", result->different}});
+  } else {
+    std::cout << absl::StrFormat(
+        "compared %u rows at %s: missing in the mirror %u, only in the mirror %u, different %u\n",
+        result->rows, positions, result->missing, result->extra, result->different);
+  }
   return result->equal() ? kEqual : kDiffer;
 }
 

@@ -20,10 +20,6 @@ namespace {
 
 using OnRead = std::function<void(uint64_t)>;
 
-const std::string& MasterFileOf(const ServiceFlags& flags) {
-  return flags.conf.empty() ? flags.home_conf : flags.conf;
-}
-
 absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectBucket(const daemon::ConfigReader& reader,
                                                                  OnRead on_read) {
   JFS_ASSIGN_OR_RETURN(const daemon::StoreSettings store,
@@ -49,7 +45,7 @@ absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectTablestore(
         Concat("this command requires a mirror, but ", MasterFileOf(flags),
                " has no namespace.ots.", field,
                " and no namespace.mirror.uri. Pass the configuration of a master that keeps one "
-               "(docs/operating/mirror.md)"));
+               "(docs/operating/protect.md)"));
   }
   JFS_ASSIGN_OR_RETURN(
       std::shared_ptr<tablestore::Client> client,
@@ -90,6 +86,12 @@ absl::StatusOr<daemon::Settings> ReadMasterSettings(const ServiceFlags& flags) {
 absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectMirror(const ServiceFlags& flags,
                                                                  OnRead on_read) {
   JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, ReadMasterSettings(flags));
+  return InspectMirror(flags, settings, std::move(on_read));
+}
+
+absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectMirror(const ServiceFlags& flags,
+                                                                 const daemon::Settings& settings,
+                                                                 OnRead on_read) {
   const daemon::ConfigReader reader(settings, master::kNamespaced.keys);
   if (reader.Text("namespace.mirror.uri").empty())
     return InspectTablestore(flags, reader, std::move(on_read));

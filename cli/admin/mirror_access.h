@@ -20,6 +20,9 @@ absl::StatusOr<daemon::Settings> ReadMasterSettings(const ServiceFlags& flags);
 // Opens the mirror that the configuration names. `on_read` gets the size of each response.
 absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectMirror(
     const ServiceFlags& flags, std::function<void(uint64_t bytes)> on_read = [](uint64_t) {});
+absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectMirror(
+    const ServiceFlags& flags, const daemon::Settings& settings,
+    std::function<void(uint64_t bytes)> on_read);
 
 }  // namespace jfs::cli
 

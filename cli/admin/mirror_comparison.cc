@@ -60,7 +60,8 @@ class Comparison {
     JFS_ASSIGN_OR_RETURN(Fence fence, sources_.inspector().ReadFence());
     if (fence.filling.has_value()) {
       return absl::UnavailableError(
-          "a backfill builds the mirror just now: compare when jindo jfs -metaStatus -detail says "
+          "a backfill builds the mirror just now: compare when nameraft master status --detail "
+          "says "
           "mirror=on");
     }
     return fence;
@@ -117,7 +118,7 @@ class Comparison {
           return absl::UnavailableError(absl::StrCat(
               "the mirror stays at ", lineage_, ":", image_->end(), " while the masters are at ",
               mirror::PositionText(pending.front().page.position()),
-              "; see jindo jfs -metaStatus -explain"));
+              "; see nameraft master status --explain"));
         }
       }
       while (!pending.empty() && SequenceOf(pending.front()) <= image_->end()) {

@@ -55,7 +55,7 @@ std::string TryDataServers(const ClusterReport& cluster) {
 
 }  // namespace
 
-int Report(const ServiceFlags& flags, bool json) {
+int Report(const ServiceFlags& flags) {
   const absl::StatusOr<Service> service = FindService(flags);
   if (!service.ok()) return Fail(kReport, service.status(), kUsageError);
   const std::vector<StatusAnswer> answers = AskStatus(flags, *service);
@@ -73,7 +73,7 @@ int Report(const ServiceFlags& flags, bool json) {
       facts.unreachable = TryDataServers(*facts.cluster);
     }
   }
-  std::cout << (json ? FormatReportJson(facts) : FormatReport(facts));
+  std::cout << (flags.json ? FormatReportJson(facts) : FormatReport(facts));
   return WhyNotReady(facts).empty() ? 0 : 1;
 }
 

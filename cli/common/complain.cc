@@ -5,10 +5,25 @@
 #include "core/base/concat.h"
 
 namespace jfs::cli {
+namespace {
+
+std::string_view typed_command;
+
+}  // namespace
+
+void NameCommand(std::string_view static_name) { typed_command = static_name; }
+
+bool Confirm(std::string_view command, std::string_view warning) {
+  std::cout << warning << " Type yes to continue: " << std::flush;
+  std::string answer;
+  std::getline(std::cin, answer);
+  if (answer != "yes") Complain(command, "nothing was done");
+  return answer == "yes";
+}
 
 void Complain(std::string_view command, std::string_view text) {
   std::cout.flush();
-  std::cerr << command << ": " << text << std::endl;
+  std::cerr << (typed_command.empty() ? command : typed_command) << ": " << text << std::endl;
 }
 
 int Fail(std::string_view command, std::string_view text, int code) {

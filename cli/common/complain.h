@@ -10,6 +10,12 @@ namespace jfs::cli {
 // The exit status for a wrong command line, as in Hadoop's shell.
 inline constexpr int kUsageError = 255;
 
+// A command has two spellings. From now on, complaints use this one. Call it before threads start.
+void NameCommand(std::string_view static_name);
+
+// Prints the warning, and returns whether the user wants to go on.
+bool Confirm(std::string_view command, std::string_view warning);
+
 // Prints "command: text" to standard error, after all earlier output.
 void Complain(std::string_view command, std::string_view text);
 

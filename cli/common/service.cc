@@ -142,6 +142,26 @@ absl::StatusOr<AuthSettings> ReadAuthSettings(const ServiceFlags& flags) {
   return out;
 }
 
+// Variables stay in a shell, so a second one may be left over from another cluster.
+absl::Status CheckVariablesAgree(const ServiceFlags& flags) {
+  const bool has_conf_variable = !flags.client_conf.empty() && flags.client_conf == flags.home_conf;
+  if (!flags.conf.empty() || !has_conf_variable) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(const std::string content, daemon::ReadConfigFile(flags.client_conf));
+  JFS_ASSIGN_OR_RETURN(const Service file, FromConfiguration(flags.client_conf, content));
+  const char* const own = std::getenv("NAMERAFT_MASTERS");
+  for (const std::string& list : {flags.environment, std::string(own == nullptr ? "" : own)}) {
+    const std::vector<std::string> named = net::SplitAtCommas(list);
+    const auto is_named = [&](const net::HostPort& one) {
+      return std::ranges::count(named, one.ToString()) + std::ranges::count(named, one.host) > 0;
+    };
+    if (named.empty() || std::ranges::any_of(file.masters, is_named)) continue;
+    return absl::InvalidArgumentError(
+        Concat("NAMERAFT_CONF and ", list == flags.environment ? "JINDO" : "NAMERAFT",
+               "_MASTERS name different masters: unset one, or give --conf"));
+  }
+  return absl::OkStatus();
+}
+
 // All connections of a command share what one of them has learned.
 std::shared_ptr<net::MasterList> SharedListOf(const std::vector<net::HostPort>& configured) {
   static std::mutex mutex;
@@ -169,6 +189,16 @@ absl::StatusOr<daemon::Settings> ParseMasterSettings(const std::string& file,
   return daemon::Resolve(std::move(settings), std::move(variables), keys);
 }
 
+std::string MasterFileOf(const ServiceFlags& flags) {
+  constexpr char kPackaged[] = "/etc/jfs/namespace.cfg";
+  if (!flags.conf.empty()) return flags.conf;
+  const bool unnamed = flags.home_conf == ServiceFlags().home_conf && flags.masters.empty() &&
+                       flags.environment.empty();
+  return unnamed && access(flags.home_conf.c_str(), F_OK) != 0 && access(kPackaged, F_OK) == 0
+             ? kPackaged
+             : flags.home_conf;
+}
+
 absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
   const auto from_addresses = [](std::string_view text,
                                  std::string_view source) -> absl::StatusOr<Service> {
@@ -179,6 +209,7 @@ absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
     return Service{.masters = *std::move(masters), .source = std::string(source)};
   };
   if (!flags.masters.empty()) return from_addresses(flags.masters, "--masters");
+  JFS_RETURN_IF_ERROR(CheckVariablesAgree(flags));
   if (flags.conf.empty() && !flags.environment.empty()) {
     return from_addresses(flags.environment, "JINDO_MASTERS");
   }
@@ -188,7 +219,7 @@ absl::StatusOr<Service> FindService(const ServiceFlags& flags) {
   if (settings.contains("jfs.namespace.server.rpc-address")) return FromConfiguration("", "");
   return absl::InvalidArgumentError(
       Concat("no masters are known: give --masters host:port,host:port,… or --conf FILE, set "
-             "JINDO_MASTERS, or list them in ",
+             "NAMERAFT_CONF or JINDO_MASTERS, or list them in ",
              flags.client_conf, " or ", flags.home_conf));
 }
 

@@ -26,6 +26,7 @@ struct ServiceFlags {
   uint64_t timeout_seconds = 60;                 // a call without an answer fails after this time
   // Comes before `home_conf`, if it has a setting. It has no secrets, so all users can read it.
   std::string client_conf = "/etc/jfs/client.cfg";
+  bool json = false;  // --json, of the commands that report
 };
 
 struct Service {
@@ -60,6 +61,9 @@ struct ServedPath {
 };
 // `text` is as for ParseTarget.
 absl::StatusOr<ServedPath> FindServedPath(const ServiceFlags& flags, const std::string& text);
+
+// Returns --conf, else `home_conf`, or the file of the master's package if only that exists.
+std::string MasterFileOf(const ServiceFlags& flags);
 
 // Reads a configuration file, with missing access keys from the environment. Without a `file`, all
 // keys come from there.

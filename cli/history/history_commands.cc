@@ -15,6 +15,7 @@
 #include "cli/admin/mirror_access.h"
 #include "cli/admin/object_hold.h"
 #include "cli/common/complain.h"
+#include "cli/common/print_json.h"
 #include "cli/common/progress_line.h"
 #include "cli/common/shown_size.h"
 #include "cli/history/tree_restorer.h"
@@ -137,7 +138,8 @@ std::string FormatEvent(const PathEvent& event) {
 
 // Who the masters are, and how far they are.
 struct Present {
-  // The id of the masters' group, which mirrors name. Unlike that of -report, a restore changes it.
+  // The id of the masters' group, which mirrors name. Unlike that of 'nameraft status', a restore
+  // changes it.
   std::string cluster;
   uint64_t position = 0;
 };
@@ -173,9 +175,9 @@ absl::Status CheckCurrent(const mirror::Fence& fence, const Present& present) {
   }
   const uint64_t mirrored = mirror::PositionOf(fence.lineage, fence.last);
   if (mirrored >= present.position) return absl::OkStatus();
-  return absl::AbortedError(
-      Concat("the mirror is at ", mirror::PositionText(mirrored), ", and the masters are at ",
-             mirror::PositionText(present.position), ". jindo jfs -metaStatus -explain says why"));
+  return absl::AbortedError(Concat(
+      "the mirror is at ", mirror::PositionText(mirrored), ", and the masters are at ",
+      mirror::PositionText(present.position), ". nameraft master status --explain says why"));
 }
 
 absl::StatusOr<PathEvent> ChooseDeletion(const PathHistory& history, std::optional<uint64_t> at) {
@@ -204,6 +206,18 @@ int History(const ServiceFlags& flags, const HistoryOptions& options) {
     return absl::OkStatus();
   });
   if (!read.ok()) return Fail(kCommand, read);
+  if (flags.json) {
+    JsonValue events = JsonValue::array();
+    for (const PathEvent& event : history.events) {
+      events.push_back({{"time", event.moment.wall.value},
+                        {"position", mirror::PositionText(event.moment.position)},
+                        {"event", DescribeKind(event)},
+                        {"length", event.entry.file.length},
+                        {"open", event.entry.file.open}});
+    }
+    PrintJson({{"events", events}});
+    return 0;
+  }
   std::cout << DescribeSpan(history) << '\n';
   for (const PathEvent& event : history.events) std::cout << FormatEvent(event) << '\n';
   if (history.events.empty()) std::cout << "Nothing has happened at this path in that time.\n";
@@ -216,7 +230,7 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
   if (!inquiry.ok()) return Fail(kCommand, inquiry.status(), kUsageError);
   const std::optional<uint64_t> at = mirror::ParsePosition(options.at);
   if (!options.at.empty() && !at) {
-    return Fail(kCommand, "-at needs a position as -history prints it, such as 1:96412",
+    return Fail(kCommand, "-at needs a position as 'nameraft history' prints it, such as 1:96412",
                 kUsageError);
   }
   absl::StatusOr<Target> to = inquiry->target;

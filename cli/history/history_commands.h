@@ -6,7 +6,7 @@
 
 #include "cli/common/service.h"
 
-// `jindo jfs -history` and `-undelete` (docs/operating/history.md). The configuration file names
+// `nameraft history` and `-undelete` (docs/operating/recover.md). The configuration file names
 // the mirror. Both return the exit code.
 namespace jfs::cli {
 

@@ -7,7 +7,7 @@
 
 #include "cli/common/service.h"
 
-// `jindo fs -import` and `-verify`. Both return the exit code.
+// `nameraft import` and `-verify`. Both return the exit code.
 namespace jfs::cli {
 
 struct ImportCommandOptions {

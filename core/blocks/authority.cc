@@ -80,7 +80,6 @@ Disposal Authority::Dispose(const OpenBlock& replica, const ns::BlockState& know
   if (!MayRemoveReplica(stamp)) {
     return needs_room ? Disposal{kQuarantine, can_preserve && !own} : Disposal{kKeep};
   }
-  if (bugs_.Has(PlantedBug::kD36LateReplicaRemoved)) return {kRemove};
   const bool missed =
       stamp <= known.forced_stamp && (replica.bytes > known.forced_bytes || replica.corrupt);
   if (own) {

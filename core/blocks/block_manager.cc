@@ -194,8 +194,6 @@ std::optional<RecoveryTask> BlockManager::TaskFor(const std::string& server,
     Micros asked_since = recovery.began;
     if (const auto report = recovery.reports.find(writer); report != recovery.reports.end()) {
       asked_since = report->second.at + kReportLifetime;
-      const bool empty = report->second.replica.bytes == 0;
-      if (empty && options_.bugs.Has(PlantedBug::kD27EmptyServerAskedAgain)) continue;
       if (now <= asked_since) one.report = report->second.replica;
     }
     // A server can send heartbeats, and still be unable to read its disk.

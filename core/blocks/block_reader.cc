@@ -173,8 +173,7 @@ absl::Status BlockReader::Follow(uint64_t wanted_bytes, const Reading& read) {
       return absl::NotFoundError(
           Concat("object ", object_name(), " is missing from ", stored_.volume->config().uri));
     }
-    if (known.stored_bytes() < std::max<uint64_t>(wanted_bytes, 1) ||
-        context_->options.bugs.Has(PlantedBug::kD44ReaderNotRedirected)) {
+    if (known.stored_bytes() < std::max<uint64_t>(wanted_bytes, 1)) {
       return absl::NotFoundError(
           Concat("block ", stored_.block, " was deleted, truncated or moved since it was located"));
     }

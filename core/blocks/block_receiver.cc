@@ -105,14 +105,13 @@ absl::Status BlockReceiver::CheckStillOpen() {
 }
 
 absl::Status BlockReceiver::AddToReplica(Packet packet) {
-  const PlantedBugs bugs = context_.options.bugs;
   if (absl::Status known = CheckStillOpen(); !known.ok()) {
     return Fail(packet.sequence, AckStatus::kError, std::move(known));
   }
   std::string computed;
   if (packet.sums.empty()) packet.sums = computed = SumsOf(operation_.sums, packet.data);
   Addition addition;
-  switch (AddPacket(operation_.sums, packet, &block_, &addition, bugs)) {
+  switch (AddPacket(operation_.sums, packet, &block_, &addition)) {
     case PacketError::kNone:
       break;
     case PacketError::kWrongSums:
@@ -134,7 +133,7 @@ absl::Status BlockReceiver::AddToReplica(Packet packet) {
   synced_ = synced_ || packet.sync;
   const bool sync = packet.sync || context_.options.buggify.Draw(BuggifyPoint::kNeedlessSync,
                                                                  block_.id + block_.bytes);
-  if (!sync || bugs.Has(PlantedBug::kD09AckBeforeSync)) return absl::OkStatus();
+  if (!sync) return absl::OkStatus();
   absl::Status synced = WriteHeldBack();
   if (synced.ok()) synced = claim_->files().Sync(&block_);
   if (!synced.ok()) return Fail(packet.sequence, AckStatus::kError, std::move(synced));
@@ -194,7 +193,7 @@ void BlockReceiver::Forward(const Packet& packet) {
 
 Ack BlockReceiver::Gather(int64_t sequence) {
   Ack ack{sequence, {AckStatus::kOk}};
-  if (downstream_ == nullptr || context_.options.bugs.Has(PlantedBug::kD15OneAckIsEnough)) {
+  if (downstream_ == nullptr) {
     return ack;
   }
   absl::StatusOr<Ack> next =
@@ -227,9 +226,9 @@ absl::Status BlockReceiver::EndBlock(int64_t sequence) {
   if (const absl::Status flushed = Flush(); !flushed.ok()) {
     return Fail(sequence, AckStatus::kError, flushed);
   }
-  const PlantedBugs bugs = context_.options.bugs;
   const bool transfer = operation_.request.stage == WriteStage::kTransfer;
-  const bool stores = !operation_.forwarded && !bugs.Has(PlantedBug::kD02AckBeforeStored);
+  const bool stores =
+      !operation_.forwarded && !context_.options.bugs.Has(PlantedBug::kD02AckBeforeStored);
   absl::Status ended;
   if (transfer) ended = claim_->Reveal(&block_, operation_.request.min_bytes);
   if (stores && !transfer) ended = AwaitOrStore();
@@ -240,7 +239,7 @@ absl::Status BlockReceiver::EndBlock(int64_t sequence) {
   if (transfer) return ended.ok() ? sent : ended;
   if (operation_.forwarded) return sent.ok() ? FollowVerdict() : sent;
   if (!stores) ended = Store();
-  if (ended.ok() || bugs.Has(PlantedBug::kD28FailureDropsCopy)) DropReplicas();
+  if (ended.ok() || context_.options.bugs.Has(PlantedBug::kD28FailureDropsCopy)) DropReplicas();
   return ended.ok() ? sent : ended;
 }
 
@@ -260,10 +259,6 @@ absl::Status BlockReceiver::Close() {
 }
 
 absl::Status BlockReceiver::FollowVerdict() {
-  if (context_.options.bugs.Has(PlantedBug::kD03CopyDroppedEarly)) {
-    DropReplicas();
-    return absl::OkStatus();
-  }
   JFS_ASSIGN_OR_RETURN(const Verdict verdict,
                        upstream_->AwaitVerdict(context_.options.packet_timeout));
   absl::Status stored;

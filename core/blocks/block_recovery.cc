@@ -62,7 +62,7 @@ std::optional<RecoveryDecision> DecideRecovery(std::span<const Participant> pipe
   for (const Participant& one : pipeline) {
     if (one.report.has_value()) continue;
     if (one.alive && one.silence < timeouts.straggler) return std::nullopt;
-    if (suffices || bugs.Has(PlantedBug::kD17AbsentNotAwaited)) continue;
+    if (suffices) continue;
     if (one.silence < (restarted ? timeouts.flushed : timeouts.gone)) return std::nullopt;
     forced = true;
   }

@@ -116,8 +116,7 @@ class Salvage {
                          context_.replicas->Take(block.id | kScratchBlock, nullptr));
     JFS_RETURN_IF_ERROR(scratch.Create(block, version.bytes, /*hidden=*/true));
     BlockReader reader = Open(version);
-    JFS_RETURN_IF_ERROR(
-        CopyIntoReplica(&reader, version.bytes, &scratch, &block, context_.options.bugs));
+    JFS_RETURN_IF_ERROR(CopyIntoReplica(&reader, version.bytes, &scratch, &block));
     return ReplicaUploader(context_, &scratch, volume_).Finish(block);
   }
 
@@ -137,13 +136,13 @@ absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
 }
 
 absl::Status CopyIntoReplica(BlockReader* reader, uint64_t bytes, ReplicaMap::Claim* claim,
-                             OpenBlock* block, PlantedBugs bugs) {
+                             OpenBlock* block) {
   reader->Expect(0, bytes, /*certain=*/true);
   for (uint64_t at = 0; at < bytes; at += kSalvagePieceBytes) {
     BlockReader::Piece piece;
     JFS_RETURN_IF_ERROR(reader->Read(at, std::min(bytes, at + kSalvagePieceBytes), &piece));
     // The copy gets new checksums. They must not hide corruption.
-    if (!bugs.Has(PlantedBug::kD18SumsNotChecked)) JFS_RETURN_IF_ERROR(reader->Verify(at, piece));
+    JFS_RETURN_IF_ERROR(reader->Verify(at, piece));
     Addition addition;
     CHECK(AddPacket({SumType::kNone}, {.offset = at, .data = piece.data}, block, &addition) ==
           PacketError::kNone);

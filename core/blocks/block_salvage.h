@@ -25,7 +25,7 @@ absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
 
 // Fills the empty replica of a claim with the first `bytes` bytes of `reader`, and updates *block.
 absl::Status CopyIntoReplica(BlockReader* reader, uint64_t bytes, ReplicaMap::Claim* claim,
-                             OpenBlock* block, PlantedBugs bugs);
+                             OpenBlock* block);
 
 }  // namespace jfs::blocks
 

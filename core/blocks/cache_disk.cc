@@ -62,7 +62,7 @@ absl::StatusOr<CacheFile> CacheDisk::OpenFile(const CacheKey& key, bool create) 
   auto file = config_.disk->Open(name, create ? Disk::Mode::kNew : Disk::Mode::kExisting);
   if (absl::IsAlreadyExists(file.status())) file = config_.disk->Open(name, Disk::Mode::kExisting);
   JFS_RETURN_IF_ERROR(file.status());
-  return CacheFile(*std::move(file), key, options_.page_bytes, bugs_);
+  return CacheFile(*std::move(file), key, options_.page_bytes);
 }
 
 void CacheDisk::Fail(const absl::Status& error) {

@@ -42,9 +42,8 @@ std::optional<CacheKey> CacheFile::KeyOf(std::string_view name) {
   return key;
 }
 
-CacheFile::CacheFile(std::unique_ptr<File> file, const CacheKey& key, uint64_t page_bytes,
-                     PlantedBugs bugs)
-    : file_(std::move(file)), key_(key), page_bytes_(page_bytes), bugs_(bugs) {}
+CacheFile::CacheFile(std::unique_ptr<File> file, const CacheKey& key, uint64_t page_bytes)
+    : file_(std::move(file)), key_(key), page_bytes_(page_bytes) {}
 
 uint64_t CacheFile::TagOffset(uint64_t page) const {
   return label_offset() + kLabelBytes + page * kTagBytes;
@@ -127,9 +126,8 @@ absl::Status CacheFile::Read(uint64_t begin, uint64_t end, Chunks* out) const {
   const size_t before = out->data.size();
   out->data.resize(before + end - begin);
   absl::Status status = file_->Read(begin, end - begin, out->data.data() + before).status();
-  if (status.ok() && !bugs_.Has(PlantedBug::kD48CacheNotVerified) &&
-      (tags != TagsOf(first_page, page_sums) ||
-       SumsOf({}, std::string_view(out->data).substr(before)) != sums)) {
+  if (status.ok() && (tags != TagsOf(first_page, page_sums) ||
+                      SumsOf({}, std::string_view(out->data).substr(before)) != sums)) {
     status = absl::DataLossError(Concat(NameOf(key_), " does not match its checksums"));
   }
   if (status.ok()) {

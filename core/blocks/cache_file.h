@@ -11,7 +11,6 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-#include "core/base/planted_bug.h"
 #include "core/blocks/disk.h"
 #include "core/blocks/object_format.h"
 #include "core/ns/request.h"
@@ -48,7 +47,7 @@ class CacheFile {
   static std::optional<CacheKey> KeyOf(std::string_view name);
 
   // `page_bytes` is a multiple of kChunkBytes. A file from another page size has no valid page.
-  CacheFile(std::unique_ptr<File> file, const CacheKey& key, uint64_t page_bytes, PlantedBugs bugs);
+  CacheFile(std::unique_ptr<File> file, const CacheKey& key, uint64_t page_bytes);
 
   // Hints for eviction, which have no checksum.
   struct Label {
@@ -80,7 +79,6 @@ class CacheFile {
   std::unique_ptr<File> file_;
   CacheKey key_;
   uint64_t page_bytes_;
-  PlantedBugs bugs_;
 };
 
 }  // namespace jfs::blocks

@@ -81,7 +81,7 @@ absl::Status DataNode::Start() {
   const auto search_orphans = [this, first = true]() mutable {
     if (!std::exchange(first, false)) return orphans_.Run(maintained());
     context_.env->Log(Env::Severity::kInfo,
-                      Concat("the first search for orphans begins in ",
+                      Concat("the first orphan scan starts in ",
                              context_.options.orphan_interval / (3600 * kSecond), " h"));
     return absl::OkStatus();
   };

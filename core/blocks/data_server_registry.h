@@ -70,6 +70,7 @@ struct DataServerInfo {
   std::string rack = kDefaultRack;  // the master sets it
   // The ids of the servers that it has replaced at its address, as masters have told it.
   std::vector<std::string> predecessors = {};
+  std::string version = {};  // the master sets it
 
   // Returns 0 for its own host, 1 for its rack, and 2 for any other place.
   int DistanceTo(const NetworkPlace& place) const;

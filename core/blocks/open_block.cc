@@ -60,15 +60,14 @@ WritePlan ContinueStored(const WriteRequest& request, uint64_t stamp, const ns::
 }  // namespace
 
 PacketError AddPacket(const SumFormat& format, const Packet& packet, OpenBlock* block,
-                      Addition* addition, PlantedBugs bugs) {
-  if (!HasRightSums(format, packet) && !bugs.Has(PlantedBug::kD18SumsNotChecked)) {
+                      Addition* addition) {
+  if (!HasRightSums(format, packet)) {
     return PacketError::kWrongSums;
   }
   if (packet.offset > block->bytes) return PacketError::kGap;
   if (packet.offset + packet.data.size() > kMaxBlockBytes) return PacketError::kTooLarge;
   *addition = Addition{};
-  const bool twice = bugs.Has(PlantedBug::kD06BytesTwice);
-  const uint64_t known = twice ? 0 : block->bytes - packet.offset;
+  const uint64_t known = block->bytes - packet.offset;
   if (known >= packet.data.size()) return PacketError::kNone;
   addition->data = packet.data.substr(known);
   addition->first_chunk = block->bytes / kChunkBytes;

@@ -5,7 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/planted_bug.h"
 #include "core/blocks/object_format.h"
 #include "core/blocks/packet.h"
 #include "core/ns/reply.h"
@@ -52,7 +51,7 @@ enum class PacketError : uint8_t {
 // that the block has already are left out: after an interruption, writers send some bytes again.
 // After an error nothing has changed.
 PacketError AddPacket(const SumFormat& format, const Packet& packet, OpenBlock* block,
-                      Addition* addition, PlantedBugs bugs = {});
+                      Addition* addition);
 
 // Returns the footer of the object that stores the block now.
 Footer FooterOf(const OpenBlock& block, uint64_t stamp);

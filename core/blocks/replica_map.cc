@@ -105,7 +105,7 @@ absl::StatusOr<std::optional<Replica>> ReplicaMap::Look(ns::BlockId id) {
   const std::shared_ptr<Entry> entry = at->second;
   JFS_RETURN_IF_ERROR(Load(id, entry.get()));
   if (entry->files == nullptr) return std::nullopt;
-  if (entry->hidden && !bugs_.Has(PlantedBug::kD38CopyVisibleEarly)) return std::nullopt;
+  if (entry->hidden) return std::nullopt;
   entry->looked_at = true;
   return Replica{entry->block, entry->visible, entry->restarted, entry->files};
 }
@@ -192,7 +192,6 @@ void ReplicaMap::Remember(ns::BlockId id, FinalLength length) {
 
 void ReplicaMap::Fence(uint64_t generation_stamp) {
   const MonitorLock lock(*monitor_);
-  if (bugs_.Has(PlantedBug::kD46RecoveryDoesNotFence)) return;
   fenced_through_ = std::max(fenced_through_, generation_stamp);
 }
 

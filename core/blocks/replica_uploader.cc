@@ -24,7 +24,6 @@ uint32_t ChecksumOfObject(const Footer& footer) {
 absl::Status ReplicaUploader::Start(const OpenBlock& block) {
   if (upload_ != nullptr) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(stamp_, context_.masters->TakeStamp());
-  if (context_.options.bugs.Has(PlantedBug::kD05StampReused)) stamp_ = block.id;
   upload_ =
       volume_->store().StartUpload(volume_->NameOf({block.id, stamp_}), claim_->files().file());
   upload_->while_waiting = while_waiting_;
@@ -50,14 +49,10 @@ absl::Status ReplicaUploader::Complete(const Footer& footer) {
   }
   const uint64_t bytes = ObjectBytes(footer.bytes);
   uint32_t crc32c = ChecksumOfObject(footer);
-  if (context_.options.bugs.Has(PlantedBug::kD29ReplicaNotVerified)) {
-    std::string object(bytes, '\0');
-    if (claim_->files().Read(0, bytes, object.data()).ok()) crc32c = Crc32c(object);
-  }
   absl::Status stored = upload_->Complete(bytes, crc32c);
   if (absl::IsDataLoss(stored)) return stored;
   volume_->NoteUpload(stored);
-  return context_.options.bugs.Has(PlantedBug::kD23FailedUploadCounts) ? absl::OkStatus() : stored;
+  return stored;
 }
 
 absl::StatusOr<ns::Object> ReplicaUploader::Finish(const OpenBlock& block) {

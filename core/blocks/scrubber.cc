@@ -73,7 +73,7 @@ absl::Status CheckObject(const Context& context, ns::InodeId file, const ns::Blo
     context.env->Count(Event::kObjectLost, 1);
     context.env->Log(Env::Severity::kError,
                      Concat("block ", block.id, " of inode ", file, " is lost: ", found.message(),
-                            ". `jindo fs -fsck /` names the file"));
+                            ". `nameraft fsck /` names the file"));
   }
   return context.masters->Tell(ns::MarkBlock{file, block.id, block.object.stamp, fault});
 }
@@ -162,7 +162,7 @@ absl::Status Scrubber::Scrub() {
     cursor = page.next;
     if (cursor.empty() && quick) {
       surveyed_ = place;
-      context_.env->Log(Env::Severity::kInfo, "has ended its search for missing objects");
+      context_.env->Log(Env::Severity::kInfo, "finished the scan for missing objects");
     } else if (cursor.empty()) {
       due_ = context_.env->Now() + context_.options.scrub_pause;
     }

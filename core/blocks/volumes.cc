@@ -48,7 +48,7 @@ absl::Status NotMoved(const StoreConfig& config, const ns::VolumeInfo& volume) {
   return absl::FailedPreconditionError(
       Concat(config.uri, " has a copy of the volume at ", volume.uri,
              ". If it is to replace that one, stop all data servers, complete the copy, and run: "
-             "jindo jfs -moveVolume ",
+             "nameraft store move ",
              volume.uri, " ", config.uri));
 }
 
@@ -83,7 +83,7 @@ absl::StatusOr<std::unique_ptr<Volumes>> Volumes::Open(Env* env, Disk* disk, Mas
     if (*name != ClusterName(cluster) + "\n") {
       return absl::DataLossError(Concat(disk->path(), "/", kClusterFile,
                                         " is corrupt: it should have the id of the cluster, as "
-                                        "`jindo jfs -report` shows it"));
+                                        "`nameraft status` shows it"));
     }
     masters->set_cluster(cluster);
   }
@@ -333,7 +333,7 @@ absl::StatusOr<Volume*> Volumes::Numbered(uint32_t number) const {
   if (at != volumes_.end()) return at->second.get();
   return absl::FailedPreconditionError(
       Concat("this data server does not have volume ", number,
-             ": its namespace is not in jfs.namespaces. `jindo jfs -report` lists the volumes"));
+             ": its namespace is not in jfs.namespaces. `nameraft status` lists the volumes"));
 }
 
 std::vector<Volume*> Volumes::all() const {

@@ -159,7 +159,7 @@ class WriteSetup {
   absl::Status CopyObject() {
     const uint64_t bytes = request_.min_bytes;
     JFS_ASSIGN_OR_RETURN(BlockReader reader, BlockReader::OfStored(context_, *known_));
-    JFS_RETURN_IF_ERROR(CopyIntoReplica(&reader, bytes, &*claim_, &block_, context_.options.bugs));
+    JFS_RETURN_IF_ERROR(CopyIntoReplica(&reader, bytes, &*claim_, &block_));
     return claim_->Reveal(&block_, bytes);
   }
 

@@ -97,8 +97,7 @@ std::optional<TakeOver> FenceAcquirer::Decide(const std::optional<Fence>& fence)
     if (!whole) {
       return refuse(Concat("The backfill that began at sequence ", writer_.backfill->begins,
                            " is gone from ", terms_.store,
-                           ", and cannot go on. Begin another one with 'jindo jfs "
-                           "-metaBackfill'."),
+                           ", and cannot go on. Begin another one with 'nameraft mirror rebuild'."),
                     Event::Severity::kError);
     }
   }
@@ -119,8 +118,7 @@ bool FenceAcquirer::IsLeased(const std::optional<Fence>& fence) const {
   if (!writer_.lease.has_value() || !fence.has_value()) return false;
   if (admitted_) return true;
   if (writer_.claim.has_value()) return fence->state == FenceState::kOpen;
-  return fence->revision != writer_.lease->revision &&
-         !bugs_.Has(PlantedBug::kJ05RenewedFenceTaken);
+  return fence->revision != writer_.lease->revision;
 }
 
 std::optional<uint64_t> FenceAcquirer::OwnChain(uint64_t sequence) {
@@ -156,8 +154,7 @@ std::optional<AcquiredFence> FenceAcquirer::Acquired(Micros confirmed_at) {
   backoff_->Succeeded();
   if (!std::exchange(admitted_, true)) io_->ReportAdmitted();
   io_->ReportFence(fence);
-  io_->Log(Event::Severity::kInfo,
-           Concat("this leader has taken the mirror: ", FormatFence(fence)));
+  io_->Log(Event::Severity::kInfo, Concat("acquired the fence: ", FormatFence(fence)));
   if (writer_.claim_only) {
     io_->Finish();
     return std::nullopt;

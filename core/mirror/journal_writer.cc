@@ -42,9 +42,7 @@ bool JournalWriter::Confirmed() const {
   return io_->now() < confirmed_at_ + kConfirmedIntervals * limits_.touch_interval;
 }
 
-Micros JournalWriter::renewed_at() const {
-  return bugs_.Has(PlantedBug::kJ06LookRenewsLease) ? confirmed_at_ : renewed_at_;
-}
+Micros JournalWriter::renewed_at() const { return renewed_at_; }
 
 void JournalWriter::ReportProgress() {
   if (fence_.last <= reported_ || !io_->Due(reported_at_ + limits_.progress_interval)) return;
@@ -157,9 +155,7 @@ JournalWriter::Change JournalWriter::NextPart() const {
 
 std::optional<Commit> JournalWriter::OnWritten(const Ledger::Result& result, Micros sent_at) {
   using Result = Ledger::Result::Kind;
-  const bool counts =
-      result.kind == Result::kUnknown && bugs_.Has(PlantedBug::kA02UnknownAppendCounts);
-  switch (counts ? Result::kDone : result.kind) {
+  switch (result.kind) {
     case Result::kDone:
       io_->Succeeded();
       return Committed(sent_at);
@@ -213,7 +209,7 @@ std::optional<Commit> JournalWriter::Committed(Micros sent_at) {
   const bool run_ended = change_->after.last > fence_.last;
   if (run_ended || change_->after.parts > fence_.parts) ++status.appended_parts;
   fence_ = std::move(change_->after);
-  renewed_at_ = bugs_.Has(PlantedBug::kJ13LeaseFromAnswer) ? io_->now() : change_->begun;
+  renewed_at_ = change_->begun;
   change_.reset();
   io_->ReportFence(fence_);
   if (fence_.vacant) {

@@ -209,6 +209,7 @@ class Loader::Impl {
                                destination_.terms().keys, ". Then ", kStartAgain));
     }
     if (sealed_.has_value()) return OnConfirmed(*read.fence);
+    if (read.fence->slot.secured && limits_.refuses_secured) return Fail(kUnsecuredMaster);
     if (read.fence->state == FenceState::kSealed || limits_.clone) return HoldSealed(*read.fence);
     const bool has_target = limits_.target.position.has_value() || limits_.target.time.has_value();
     if (!has_target || target_checked_ || !ReadableCopy(*read.fence).has_value())
@@ -315,8 +316,6 @@ class Loader::Impl {
     } else if (result.kind == Ending::kLocked) {
       OnLocked();
       CallFenceAt(now_);
-    } else if (bugs_.Has(PlantedBug::kA21FailedSealCounts)) {
-      HoldSealed(seal_);
     } else {
       FenceTrouble(result.problem);
     }
@@ -325,7 +324,6 @@ class Loader::Impl {
   void HoldSealed(const Fence& fence) {
     may_seal_ = false;
     if (!ReadableCopy(fence).has_value()) return FailIncomplete(fence);
-    if (fence.slot.secured && limits_.refuses_secured) return Fail(kUnsecuredMaster);
     if (!limits_.clone)
       Say(Event::Severity::kInfo, Concat("the mirror is sealed: ", FormatFence(fence)));
     fence_call_ = FenceCall::kFind;

@@ -96,8 +96,8 @@ TakeOver CheckBackfill(const Terms& terms, const Writer& writer, const Fence& fe
                        own ? "this cluster, but it was sealed for a recovery " : "another cluster ",
                        Named(fence), ". Name ", terms.elsewhere,
                        " in the configuration of all masters. Or, if nobody needs that "
-                       "mirror any more, replace it with 'jindo jfs -metaBackfill --replace ",
-                       fence.cluster, "'. In a rehearsal, run 'jindo jfs -metaDisable' instead."));
+                       "mirror any more, replace it with 'nameraft mirror rebuild --replace ",
+                       fence.cluster, "'. In a rehearsal, run 'nameraft mirror disable' instead."));
 }
 
 // Returns whether the fence has this writer's backfill, complete or not.
@@ -121,8 +121,8 @@ TakeOver Create(const Terms& terms, const Writer& writer, OutboxEnd end, bool st
         still_claims ? Concat(". Until then this cluster stays readable, but takes no writes. To "
                               "write without a mirror, start a new, empty cluster with ",
                               terms.off, ".")
-                     : ", build the mirror again with 'jindo jfs -metaBackfill', or give the "
-                       "mirror up with 'jindo jfs -metaDisable'."));
+                     : ", build the mirror again with 'nameraft mirror rebuild', or give the "
+                       "mirror up with 'nameraft mirror disable'."));
   }
   TakeOver out{.kind = TakeOver::Kind::kCreate, .begins_copy = true};
   SetOwner(writer, &out.after);
@@ -199,13 +199,14 @@ std::string WaysOut(const Terms& terms, bool still_claims) {
         terms.off, " it starts empty and has no mirror.");
   }
   return Concat(
-      "To continue from the mirror, start a new, empty cluster in recovery mode "
-      "(namespace.backend.raft.recovery.mode=true, or the same key of rocksdb). To go on with "
+      "To continue from the mirror, stop all masters, run 'nameraft master reset' on each, and "
+      "'nameraft recover --from mirror' on one (or start empty masters with "
+      "...recovery.mode=true). To go on with "
       "this cluster: if it is new, start it with ",
       terms.off, " or name ", terms.elsewhere,
       "; if it has kept a mirror, make sure that no other cluster has replaced it, and run "
-      "'jindo jfs -claimStore'. Then build the mirror again with 'jindo jfs -metaBackfill', or end "
-      "it with 'jindo jfs -metaDisable'.");
+      "'nameraft store claim'. Then build the mirror again with 'nameraft mirror rebuild', or end "
+      "it with 'nameraft mirror disable'.");
 }
 
 TakeOver CheckFence(const Terms& terms, const Writer& writer, const std::optional<Fence>& fence,

@@ -60,9 +60,10 @@ absl::Status Applier::CheckConfig(Output* out) {
     out->events.push_back(
         {Event::Severity::kWarning,
          "...async.ots.enabled or namespace.mirror.uri has no effect yet: this cluster keeps no "
-         "mirror. That was decided when the cluster was set up, or with jindo jfs -metaDisable. To "
+         "mirror. That was decided when the cluster was set up, or with nameraft mirror disable. "
+         "To "
          "build a mirror now, run "
-         "'jindo jfs -metaBackfill'"});
+         "'nameraft mirror rebuild'"});
   }
   return absl::OkStatus();
 }

@@ -32,8 +32,8 @@ absl::Status ExplainChange(raft::ChangeOutcome outcome, const raft::Status& stat
       return absl::AbortedError("the set of masters has changed meanwhile");
     case Outcome::kUnderWay:
       return absl::FailedPreconditionError(
-          "another change of the masters is under way: wait for it, or run 'jindo jfs "
-          "-abortMasterChange'");
+          "another change of the masters is under way: wait for it, or run 'nameraft master "
+          "abort'");
     case Outcome::kNothingToDo:
       return absl::InvalidArgumentError("there is nothing to change");
     case Outcome::kDuplicate:

@@ -237,7 +237,6 @@ absl::Status JournalNode::BeginFollowing() {
   std::string unused;
   bool half_loaded = false;
   JFS_RETURN_IF_ERROR(store_->Get(kLoadingKey, &unused, &half_loaded));
-  if (role_ == 1 && config_.bugs.Has(PlantedBug::kJ10HalfLoadedStateUsed)) half_loaded = false;
   if (half_loaded) {
     BeginLoading("it was not complete");
     return absl::OkStatus();
@@ -318,10 +317,6 @@ absl::Status JournalNode::ActWithoutLeader() {
       return AwaitOperator(why);
     case Phase::kTooOld:
       next_attempt_ = now_ + kPause;
-      if (config_.bugs.Has(PlantedBug::kJ12GapNeverBridged) && !loading_.has_value() &&
-          replica_->last() > 0) {
-        return BeginFollowing();
-      }
       BeginLoading(why);
       break;
     case Phase::kNoLog:
@@ -361,7 +356,7 @@ absl::Status JournalNode::ApplyRuns(const std::vector<mirror::JournalRun>& runs)
   for (const mirror::JournalRun& run : runs) {
     if (loading_.has_value() && !loading_->table.has_value()) {
       loading_->begins = run.first - 1;
-      loading_->table.emplace(follower_->fence()->copy, config_.bugs);
+      loading_->table.emplace(follower_->fence()->copy);
       replica_ =
           ns::Replica::BeginLoading(run.first - 1, run.rows.front().previous_chain, config_.bugs);
     }
@@ -400,7 +395,6 @@ absl::StatusOr<bool> JournalNode::ClearState() {
   const auto at = store_->Scan(loading_->cleared_to, "");
   for (; at->Valid() && rows < kRowsClearedAtOnce; at->Next()) {
     if (at->key() == kLoadingKey || at->key() == kAppliedKey) continue;
-    if (config_.bugs.Has(PlantedBug::kJ11LoadOverOldState)) break;
     batch.Delete(at->key());
     loading_->cleared_to = std::string(at->key());
     ++rows;
@@ -436,7 +430,7 @@ absl::Status JournalNode::Load(std::span<const mirror::CallEnded> ended) {
   if (!done) return absl::OkStatus();
   replica_->FinishLoading();
   loading_.reset();
-  out_.events.push_back({Event::Severity::kInfo, "this master has the state, and follows"});
+  out_.events.push_back({Event::Severity::kInfo, "state loaded; now a follower"});
   return absl::OkStatus();
 }
 
@@ -482,7 +476,7 @@ absl::Status JournalNode::BeginLeading() {
   batch.Put(kAppliedKey, EncodeAppliedRow(row));
   JFS_RETURN_IF_ERROR(store_->Write(batch));
   out_.events.push_back({Event::Severity::kInfo, recovers_ ? "this master recovers from the mirror"
-                                                           : "nobody leads: this master tries to"});
+                                                           : "no leader: campaigning"});
   loading_.reset();
   awaits_operator_ = false;
   tries_since_.reset();
@@ -534,8 +528,7 @@ absl::Status JournalNode::Lead(Output output) {
     last_holder_ = holder_;
   }
   const size_t held = held_->batches();
-  const bool ahead = config_.bugs.Has(PlantedBug::kJ08DiskAheadOfJournal);
-  JFS_RETURN_IF_ERROR(held_->Release(ahead ? UINT64_MAX : upload->mirrored));
+  JFS_RETURN_IF_ERROR(held_->Release(upload->mirrored));
   written_ += held - held_->batches();
   if (upload->phase == mirror::UploadPhase::kRefused) return StepDown(upload->problem);
   if (upload->phase == mirror::UploadPhase::kDone) {
@@ -597,8 +590,7 @@ void JournalNode::PassReply(ClientReply reply) {
   const auto call = calls_.extract(reply.call);
   // There is nobody who could confirm that this master still leads. So all reads need the lease.
   reply.by_lease = !call.empty() && call.mapped() == CallKind::kRead &&
-                   reply.outcome == ClientReply::Outcome::kReply &&
-                   !config_.bugs.Has(PlantedBug::kJ02ReadsIgnoreLease);
+                   reply.outcome == ClientReply::Outcome::kReply;
   if (reply.by_lease && !LeaseValid(now_)) {
     return Refuse(reply.call, ClientReply::Outcome::kNotMirrored);
   }
@@ -607,8 +599,7 @@ void JournalNode::PassReply(ClientReply reply) {
 }
 
 absl::Status JournalNode::StepDown(const std::string& why) {
-  out_.events.push_back(
-      {Event::Severity::kInfo, absl::StrCat("this master does not lead any more: ", why)});
+  out_.events.push_back({Event::Severity::kInfo, absl::StrCat("stepping down: ", why)});
   for (const auto& [call, kind] : std::exchange(calls_, {})) {
     Refuse(call, kind == CallKind::kWrite ? ClientReply::Outcome::kUnknown
                                           : ClientReply::Outcome::kNotLeader);

@@ -116,7 +116,8 @@ absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& c
   if (state.mirror().record.whole) {
     return absl::FailedPreconditionError(
         "namespace.meta-dir has the state of a master with namespace.backend.type=ots. Give this "
-        "master an empty directory. docs/operating/mirror.md says how to change the backend of a "
+        "master an empty directory. docs/operating/tablestore.md says how to change the backend of "
+        "a "
         "cluster");
   }
   const bool empty = state.position().sequence() == 0;
@@ -135,7 +136,7 @@ absl::Status CheckMirrorConfig(const ns::Namespace& state, const MirrorConfig& c
     return absl::FailedPreconditionError(
         "...async.ots.enabled is false and namespace.mirror.uri is not set, but this cluster keeps "
         "a mirror, and a single mistyped file must not end it. Set the key again; or, to give the "
-        "mirror up for good, start with it and run 'jindo jfs -metaDisable'. A master that was "
+        "mirror up for good, start with it and run 'nameraft mirror disable'. A master that was "
         "away when that was done is started with the key once, to hear of it");
   }
   return absl::OkStatus();
@@ -360,7 +361,7 @@ absl::StatusOr<bool> MirrorCoordinator::Decide(const Context& context, Calls* ca
       if (!setting.recovery) {
         SetProblem(
             "the recovery is not finished, and ...recovery.mode is false: set it to true again on "
-            "all masters until -metaStatus says state=FINISH",
+            "all masters until 'nameraft master status' says state=FINISH",
             out);
         return false;
       }
@@ -414,8 +415,7 @@ absl::Status MirrorCoordinator::Claim(const Context& context, bool upload, Calls
   if (config_.bucket) {
     claim.loaded = SealedFence(recovery);
     // The mirror may have later moments, whose ids must not come again.
-    if (!bugs_.Has(PlantedBug::kO13GoingBackReusesLineage))
-      claim.lineage = claim.loaded->slot.lineage;
+    claim.lineage = claim.loaded->slot.lineage;
   }
   writer.lineage = claim.lineage + 1;
   writer.claim_only = !upload;
@@ -697,7 +697,7 @@ std::optional<mirror::UploadStatus> MirrorCoordinator::upload() const {
 std::string MirrorCoordinator::WhyBehind(const ns::Namespace& state) const {
   switch (state.mirror().record.state) {
     case ns::MirrorState::kOff:
-      return "this cluster has no mirror: build one with 'jindo jfs -metaBackfill'. To serve "
+      return "this cluster has no mirror: build one with 'nameraft mirror rebuild'. To serve "
              "clients meanwhile, set ...ots.wait to false";
     case ns::MirrorState::kFilling:
       return "a backfill builds the mirror. To serve clients meanwhile, set ...ots.wait to false";

@@ -19,7 +19,7 @@ void MirrorWait::EndStep(Micros now, const Progress& progress, Output* out) {
   std::vector<ClientReply> replies = std::exchange(out->replies, {});
   for (ClientReply& reply : replies) {
     const bool exempt = exempt_.erase(reply.call) != 0 ||
-                        (reply.by_lease && bugs_.Has(PlantedBug::kA15ReadsDoNotWait)) ||
+
                         (!reply.by_lease && bugs_.Has(PlantedBug::kJ01AnswerBeforeAppend));
     const uint64_t needs = progress.is_log ? progress.last : reply.reply.position.sequence();
     const bool told = reply.outcome == ClientReply::Outcome::kReply;

@@ -91,8 +91,7 @@ Output RaftNode::Start(Micros now) {
   absl::StatusOr<std::optional<AppliedRow>> row = applier_.Open();
   if (row.ok()) {
     opened_ = *std::move(row);
-  } else if (absl::IsDataLoss(row.status()) && !config_.mirror.whole() &&
-             !config_.bugs.Has(PlantedBug::kN29CorruptionEndsMaster)) {
+  } else if (absl::IsDataLoss(row.status()) && !config_.mirror.whole()) {
     // Only the log tells whether there are other masters.
     state_request_.emplace(config_.raft.self, std::string(row.status().message()), now_);
   } else {
@@ -132,14 +131,15 @@ absl::StatusOr<Startup> RaftNode::PlanStartup(const std::optional<AppliedRow>& r
         "namespace.meta-dir was copied here, and the original may still own the block store and "
         "the "
         "mirror. If it was stopped before the copy and will never run again, confirm that with "
-        "'namespaced --moved'. Otherwise run 'namespaced --rescue', which makes this a separate "
+        "'namespaced --moved'. Otherwise run 'nameraft recover --from disk', which makes this a "
+        "separate "
         "cluster");
   }
   if (begin.copied && begin.hard_state.membership.formed()) {
     Report(Event::Severity::kWarning,
            "namespace.meta-dir was copied here, so it may be older than what this master has "
            "promised to the others. They must admit it again. If most masters have copies, nobody "
-           "can: docs/operating/restore.md says what to do");
+           "can: docs/operating/recover.md says what to do");
   }
   if (begin.state_lost && !state_request_.has_value()) {
     state_request_.emplace(config_.raft.self, startup->note, now_);
@@ -150,7 +150,7 @@ absl::StatusOr<Startup> RaftNode::PlanStartup(const std::optional<AppliedRow>& r
   }
   if (!startup->note.empty()) Report(Event::Severity::kWarning, startup->note);
   if (recovered.torn_tail)
-    Report(Event::Severity::kInfo, "cut a torn batch off the end of the log");
+    Report(Event::Severity::kInfo, "truncated a torn write at the end of the log");
   return startup;
 }
 
@@ -169,7 +169,7 @@ absl::Status RaftNode::StartRaft() {
   if (begin.state_lost) {
     applier_.Close();
     Report(Event::Severity::kError,
-           absl::StrCat("this master goes on without a state, and asks the leader for one: ",
+           absl::StrCat("no usable state; requesting a snapshot from the leader: ",
                         state_request_->reason()));
   } else {
     JFS_RETURN_IF_ERROR(applier_.CheckConfig(&out_));
@@ -344,7 +344,7 @@ void RaftNode::OnPeerPayload(const PeerPayload& payload) {
   if (!body.ok()) {
     return Report(
         Event::Severity::kWarning,
-        absl::StrCat("ignored a payload of master ", from.value, ": ", body.status().message()));
+        absl::StrCat("ignored a message from master ", from.value, ": ", body.status().message()));
   }
   // Raft tells a removed master of its removal.
   if (raft_->membership().WasRemoved(from) && !std::holds_alternative<raft::Message>(*body)) return;
@@ -470,7 +470,7 @@ void RaftNode::FollowMembership() {
   if (!membership.WasRemoved(config_.raft.self) || removed_stop_ != kNever) return;
   removed_stop_ = now_ + config_.removal_delay;
   Report(Event::Severity::kWarning,
-         "this master was removed from the cluster, and ends. To add its host again, empty "
+         "this master was removed from the cluster, and exits. To add its host again, empty "
          "namespace.meta-dir and set namespace.backend.raft.join");
 }
 
@@ -560,9 +560,6 @@ void RaftNode::ProposeWaiting() {
   while (calls_.waiting()) {
     // Each proposal is a step of Raft, and can change this.
     const bool disks_low = raft_->role_summary().disks_low;
-    if (disks_low && config_.bugs.Has(PlantedBug::kN28DeletionsRefused)) {
-      calls_.RefuseWaiting(ClientReply::Outcome::kDiskLow, step.raft.leader, &out_);
-    }
     if (disks_low) calls_.RefuseWithoutRoom(&out_);
     if (!calls_.waiting()) return;
     Calls::Proposal proposal = leader_tasks_.NextProposal(step);
@@ -603,7 +600,7 @@ void RaftNode::GuardAgainstRollback() {
             : "this master and the leader have committed different log entries, so the disks of a "
               "majority of the masters were rolled back. Keep this disk, and see 'After a "
               "rollback' in "
-              "docs/operating/restore.md"));
+              "docs/operating/recover.md"));
   }
   const StepContext step = context();
   if (!running() || !step.raft.ready || applier_.applied().term != step.raft.term) return;
@@ -722,7 +719,7 @@ void RaftNode::OnStagedInstalled(const StagedInstalled& installed) {
   }
   applier_.SkipTo(**row);
   flusher_.Reset(**row);
-  if (state_request_.has_value()) Report(Event::Severity::kInfo, "this master has a state again");
+  if (state_request_.has_value()) Report(Event::Severity::kInfo, "state restored from a snapshot");
   state_request_.reset();
   StopOnError(applier_.CheckConfig(&out_));
   if (!running()) return;
@@ -736,10 +733,10 @@ void RaftNode::CheckState(absl::Status status) {
   // An installation replaces the failed state anyway.
   if (status.ok() || !running()) return;
   if (!OthersCanReplace(status)) return StopOnError(WithoutReplacement(std::move(status)));
-  Report(Event::Severity::kError,
-         absl::StrCat("the state of this master is corrupt: it goes on without a state, and asks "
-                      "the leader for one: ",
-                      status.message()));
+  Report(
+      Event::Severity::kError,
+      absl::StrCat("the state of this master is corrupt: requesting a snapshot from the leader: ",
+                   status.message()));
   phase_ = Phase::kStateLost;
   state_request_.emplace(config_.raft.self, std::string(status.message()), now_);
   applier_.Close();
@@ -753,8 +750,7 @@ void RaftNode::CheckState(absl::Status status) {
 }
 
 bool RaftNode::OthersCanReplace(const absl::Status& status) const {
-  return absl::IsDataLoss(status) && !peers_.alone() &&
-         !config_.bugs.Has(PlantedBug::kN29CorruptionEndsMaster);
+  return absl::IsDataLoss(status) && !peers_.alone();
 }
 
 absl::Status RaftNode::WithoutReplacement(absl::Status status) const {
@@ -762,7 +758,7 @@ absl::Status RaftNode::WithoutReplacement(absl::Status status) const {
   return absl::DataLossError(
       absl::StrCat(status.message(),
                    ". This master is alone, so no other one can replace its state: restore a "
-                   "backup, or recover from the mirror (docs/operating/restore.md)"));
+                   "backup, or recover from the mirror (docs/operating/recover.md)"));
 }
 
 void RaftNode::RequestState() {

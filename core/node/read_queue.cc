@@ -182,7 +182,7 @@ void ReadQueue::RejectIndexed(const StepContext& step) {
 
 bool ReadQueue::FollowerReadsEnabled() const {
   // Only the leader knows in time how far the mirror is.
-  if (config_.mirror.wait && !config_.bugs.Has(PlantedBug::kF03FollowerIgnoresMirror)) return false;
+  if (config_.mirror.wait) return false;
   return applier_->state() == nullptr || !applier_->InRecovery();
 }
 

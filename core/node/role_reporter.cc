@@ -74,8 +74,7 @@ void RoleReporter::ReportFormation(Micros now, const raft::Status& raft, Output*
   });
   out->events.push_back(
       {Event::Severity::kWarning,
-       absl::StrCat("a new cluster needs all its masters once. This one has not heard yet from ",
-                    missing)});
+       absl::StrCat("bootstrapping requires all masters; still waiting for ", missing)});
 }
 
 }  // namespace jfs::node

@@ -29,7 +29,7 @@ TEST(RoleReporterTest, RepeatsWhoIsMissingButNotWhoIsARival) {
   }
   ASSERT_EQ(out.events.size(), 3u);
   EXPECT_EQ(out.events[0].severity, Event::Severity::kError);
-  EXPECT_TRUE(out.events[2].text.ends_with("from master 3"));
+  EXPECT_TRUE(out.events[2].text.ends_with("for master 3"));
 }
 
 }  // namespace

@@ -58,7 +58,7 @@ void RollbackGuard::Examine(const StepContext& step, const ns::Namespace& state)
                : absl::StrCat(", up to ", seen),
            ", and the cluster is at ", state.position().sequence(),
            ". It is in safe mode now. Do not leave safe mode, but see 'After a rollback' "
-           "in docs/operating/restore.md")});
+           "in docs/operating/recover.md")});
 }
 
 // HDFS's message would advise the operator to leave safe mode.

@@ -36,7 +36,7 @@ std::string DescribeLonger(const ns::Settings& own, const ns::Settings& in_force
                   "stays in force until all voters run without it");
   }
   return Concat("this master and its predecessor differ: ", values,
-                "stays in force until all masters have it, or until 'jindo jfs -releaseHolds'");
+                "stays in force until all masters have it, or until 'nameraft store release'");
 }
 
 }  // namespace

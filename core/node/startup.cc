@@ -31,7 +31,7 @@ absl::Status RefusePrepared(const char* log_is) {
   return absl::FailedPreconditionError(absl::StrCat(
       "this disk was prepared for a new cluster, but its log is ", log_is,
       ": if the other masters have a leader, empty namespace.meta-dir; else prepare it again "
-      "(docs/operating/restore.md)"));
+      "(docs/operating/recover.md)"));
 }
 
 }  // namespace
@@ -44,7 +44,7 @@ absl::Status CheckMembers(const raft::Membership& membership, const raft::Config
     return absl::FailedPreconditionError(absl::StrCat(
         "this directory belongs to the master at ", own->address.peer,
         ". If that is this one, set namespace.backend.raft.join to that address. To give a master "
-        "another address, start a new one there, and run 'jindo jfs -replaceMaster'"));
+        "another address, start a new one there, and run 'nameraft master replace'"));
   }
   if (config.initial_members.empty() && membership.as_of != raft::LogIndex{} &&
       !membership.formed()) {
@@ -64,7 +64,7 @@ absl::Status CheckMembers(const raft::Membership& membership, const raft::Config
       "this directory belongs to a cluster of master", members.size() == 1 ? " " : "s ",
       text(members), ", the configuration names ",
       config.initial_members.empty() ? "them in another order" : text(config.initial_members),
-      ": start with the configuration that the cluster was made with. 'jindo jfs -addMaster' and "
+      ": start with the configuration that the cluster was made with. 'nameraft master add' and "
       "'-removeMaster' change the set of masters"));
 }
 
@@ -97,7 +97,7 @@ absl::Status CheckNamespaceNames(const ns::Namespace& state,
       "jfs.namespaces names '", absl::StrJoin(configured, "', '"), "', but this cluster has '",
       found,
       "': to add a namespace, name all old ones, too; to rename one, start with its old "
-      "name, and run jindo jfs -renameNamespace"));
+      "name, and run nameraft namespace rename"));
 }
 
 std::string FormerNameIn(const ns::Namespace& state, const std::vector<std::string>& configured) {

@@ -107,7 +107,7 @@ JFS_NS_CODE(kNotSupportedYet, 50, kUnsupportedOperation,
 JFS_NS_CODE(kSafeMode, 51, "org.apache.hadoop.hdfs.server.namenode.SafeModeException",
             "Cannot {0}. Name node is in safe mode.\nIt was turned on manually. Use \"hdfs dfsadmin -safemode leave\" to turn safe mode off.")
 JFS_NS_CODE(kSafeModeAfterRollback, 171, "org.apache.hadoop.hdfs.server.namenode.SafeModeException",
-            "Cannot {0}. Name node is in safe mode.\nThe disks of the masters were rolled back, and acknowledged changes are missing. Do not leave safe mode: see 'After a rollback' in docs/operating/restore.md.")
+            "Cannot {0}. Name node is in safe mode.\nThe disks of the masters were rolled back, and acknowledged changes are missing. Do not leave safe mode: see 'After a rollback' in docs/operating/recover.md.")
 JFS_NS_CODE(kRecoveryStarted, 52, kRecoveryInProgress,
             "Failed to {3} {0} for {1} on {2} because lease recovery is in progress. Try again later.")
 JFS_NS_CODE(kRecoveryUnderWay, 53, kRecoveryInProgress,
@@ -271,5 +271,5 @@ JFS_NS_CODE(kTooManyTokens, 167, kIoException,
 JFS_NS_CODE(kSubtreeNotChecked, 170, "org.apache.hadoop.ipc.RetriableException",
             "{0} has changed while its permissions were checked. Try again")
 JFS_NS_CODE(kSuperseded, 172, kIoException,
-            "This cluster is read-only, because another one has taken over its mirror or its block store. Use that cluster, or see 'A superseded cluster' in docs/operating/restore.md.")
+            "This cluster is read-only, because another one has taken over its mirror or its block store. Use that cluster, or see 'A superseded cluster' in docs/operating/recover.md.")
 // clang-format on

@@ -95,7 +95,7 @@ absl::StatusOr<DirectoryTree::List> DirectoryTree::ReadChain(const kv::View& vie
       directory.totals += below;
     }
     JFS_ASSIGN_OR_RETURN(const auto pending, deleted_.Find(view, id));
-    if (pending.has_value() && !bugs_.Has(PlantedBug::kN32DeletedLoadedAsLive)) break;
+    if (pending.has_value()) break;
     id = directory.parent_id;
   }
   return chain;
@@ -146,7 +146,7 @@ void DirectoryTree::Evict(Directory* directory) const {
 void DirectoryTree::Trim(absl::FunctionRef<bool(InodeId)> pinned) const {
   const auto evictable = [&](const Directory& directory) {
     return !directory.used && directory.children.empty() && directory.root_of == 0 &&
-           (!pinned(directory.id) || bugs_.Has(PlantedBug::kN33OpenFileNotPinned));
+           !pinned(directory.id);
   };
   for (uint64_t left = std::exchange(trim_steps_, 0); left > 0 && size() > capacity_; --left) {
     Directory* at = &directories_.front();
@@ -180,7 +180,6 @@ void DirectoryTree::AddToChain(Directory* from, RecursiveTotals change) {
   size_t steps = 0;
   for (Directory* at = from; at != nullptr && steps <= size(); at = at->parent, ++steps) {
     at->totals += change;
-    if (steps > 1 && bugs_.Has(PlantedBug::kN31FarTotalsNotWritten)) continue;
     if (!std::exchange(at->totals_dirty, true)) totals_dirty_.push_back(at->id);
   }
 }

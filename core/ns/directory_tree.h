@@ -13,7 +13,6 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 
-#include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/kv/key_head.h"
 #include "core/kv/view.h"
@@ -82,8 +81,8 @@ inline std::string_view Child::key() const { return directory->name; }
 class DirectoryTree {
  public:
   // `deleted` must outlive this object.
-  DirectoryTree(size_t capacity, const PendingDeletes* deleted, PlantedBugs bugs)
-      : capacity_(capacity), deleted_(*deleted), bugs_(bugs) {}
+  DirectoryTree(size_t capacity, const PendingDeletes* deleted)
+      : capacity_(capacity), deleted_(*deleted) {}
   DirectoryTree(const DirectoryTree&) = delete;
   DirectoryTree& operator=(const DirectoryTree&) = delete;
 
@@ -140,7 +139,6 @@ class DirectoryTree {
 
   const size_t capacity_;
   const PendingDeletes& deleted_;
-  const PlantedBugs bugs_;
   mutable List directories_;  // eviction looks at the first one next
   // No hash map: ids rise, so additions and evictions stay within a few nodes.
   mutable absl::btree_map<InodeId, List::iterator> by_id_;

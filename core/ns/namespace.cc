@@ -199,9 +199,7 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
     answer->position = state.position();
     return *std::move(answer);
   }
-  const bool forgotten = state.bugs.Has(PlantedBug::kN26AppendNotRemembered) &&
-                         std::holds_alternative<Append>(command.operation);
-  const bool remembered = command.call.remembered() && !forgotten;
+  const bool remembered = command.call.remembered();
   const uint8_t operation = OperationNumber(command.operation);
   if (remembered && !state.bugs.Has(PlantedBug::kN02RetryAppliedTwice)) {
     JFS_ASSIGN_OR_RETURN(std::optional<RetryRecord> known,
@@ -218,9 +216,6 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
   JFS_ASSIGN_OR_RETURN(Reply reply, ExecuteCommand(tx, command));
   for (std::string& argument : reply.arguments) CutText(kMaxArgumentBytes, &argument);
   bool changed = tx->TakeChanged();
-  if (reply.code != Code::kOk && state.bugs.Has(PlantedBug::kN24RefusedUncounted)) {
-    changed = false;
-  }
   // The answer tells something that the next master must know, too, if only a new number. So it has
   // to wait for the journal. But to report the progress of the journal must not make it longer.
   const bool reports = std::holds_alternative<MirrorProgress>(command.operation);

@@ -308,9 +308,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const FinishRecovery& op) {
   counters.lineage = recovery.source.lineage;
   counters.sequence = recovery.source.last;
   counters.wall = std::max(counters.wall, recovery.source.wall);
-  if (!state.bugs.Has(PlantedBug::kA22LeaseIdsBeginAgain)) {
-    counters.next_lease = recovery.source.next_lease;
-  }
+  counters.next_lease = recovery.source.next_lease;
   counters.next_namespace = recovery.source.next_namespace;
   recovery.state = RecoveryState::kFinished;
   state.loaded_keys.reset();

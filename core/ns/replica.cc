@@ -28,7 +28,8 @@ absl::StatusOr<Replica> Replica::Open(const kv::View& view, PlantedBugs bugs) {
   if (!decoded.whole) {
     return absl::FailedPreconditionError(
         "namespace.meta-dir has the state of a master with another namespace.backend.type. Give "
-        "this master an empty directory. docs/operating/mirror.md says how to change the backend "
+        "this master an empty directory. docs/operating/tablestore.md says how to change the "
+        "backend "
         "of a "
         "cluster");
   }
@@ -134,15 +135,11 @@ absl::Status Replica::Apply(const kv::View& view, const outbox::OutboxRow& row, 
     if (bugs_.Has(PlantedBug::kJ04FollowerSkipsRow) && Hash64(change.key, row.last) % 500 == 0) {
       continue;
     }
-    if (loading_ && !change.after.has_value() && !changed_.contains(Hash64(change.key, 0)) &&
-        bugs_.Has(PlantedBug::kJ14LoadDropsDeletions)) {
-      continue;
-    }
     JFS_RETURN_IF_ERROR(Write(change.key, change.after, &changes));
     if (!loading_) continue;
     changed_.try_emplace(Hash64(change.key, 0), true);
     // The file may be older than the journal. Then AddRows leaves its entry out.
-    if (change.after.has_value() && !bugs_.Has(PlantedBug::kJ07PlaceNotDerived)) {
+    if (change.after.has_value()) {
       JFS_RETURN_IF_ERROR(DerivePlace(change.key, *change.after, &changes));
     }
   }

@@ -247,7 +247,7 @@ bool OpenFiles::AnyLive(const std::string& holder, const DirectoryTree& tree) co
 State::State(size_t cache_size, PlantedBugs planted)
     : window(std::clamp<size_t>(cache_size, 1, kLargestWindow)),
       pending_deletes(window),
-      tree(cache_size, &pending_deletes, planted),
+      tree(cache_size, &pending_deletes),
       bugs(planted) {}
 
 void State::TrimTree() const {
@@ -414,8 +414,7 @@ uint64_t Transaction::LastGenerationStamp() const {
 LeaseId Transaction::LeaseFor(const std::string& holder) {
   const auto lease = state_.open_files.leases().find(holder);
   if (lease == state_.open_files.leases().end()) return state_.counters.next_lease++;
-  const bool outlives = state_.bugs.Has(PlantedBug::kN09LeaseOutlivesFiles);
-  if (outlives || state_.open_files.AnyLive(holder, state_.tree)) return lease->second.id;
+  if (state_.open_files.AnyLive(holder, state_.tree)) return lease->second.id;
   return state_.counters.next_lease++;
 }
 
@@ -568,10 +567,8 @@ absl::Status Transaction::Finish() {
                                            EncodeRecord(state_.limits));
   }
   if (whole && state_.authority_row_hash != 0) WriteAuthority();
-  CountersRecord counters = state_.counters;
-  if (state_.bugs.Has(PlantedBug::kN25SafeModeInMemory)) counters.safe_mode = false;
-  state_.counters_row_hash =
-      rows_.Replace(MetaKey(MetaRow::kCounters), state_.counters_row_hash, EncodeRecord(counters));
+  state_.counters_row_hash = rows_.Replace(MetaKey(MetaRow::kCounters), state_.counters_row_hash,
+                                           EncodeRecord(state_.counters));
   if (state_.outbox.recording()) FillOutbox();
   state_.outbox.Finish(&rows_);
   WriteHashAndSummary({state_.state_hash, state_.retry_cache.totals(), state_.detached}, batch_);

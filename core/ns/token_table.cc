@@ -69,7 +69,7 @@ void TokenTable::Put(TokenRecord record, RowWriter* rows) {
 void TokenTable::Remove(uint64_t id, RowWriter* rows) {
   const auto gone = rows_.extract(id);
   const Row& row = gone.mapped();
-  if (rows != nullptr) rows->Remove(TokenKey(id), row.hash);
+  rows->Remove(TokenKey(id), row.hash);
   by_expiry_.erase({row.record.expires_millis, id});
   if (--counts_[row.record.user] == 0) counts_.erase(row.record.user);
 }

@@ -39,7 +39,6 @@ class TokenTable {
   bool Restore(std::string_view key, std::string_view value);
   // Adds the token, or replaces it.
   void Put(TokenRecord record, RowWriter* rows);
-  // With null for `rows`, the row stays.
   void Remove(uint64_t id, RowWriter* rows);
   void RemoveAll(RowWriter* rows);
   // Removes tokens that expired at this log time or earlier, but only as many as fit into a step.

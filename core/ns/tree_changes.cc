@@ -121,7 +121,6 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
     tx->rows().Remove(row.key, RowHash(row.key, row.value));
     progress.cursor = std::string(name);
     if (entry.type == FileType::kFile) {
-      if (tx->state().bugs.Has(PlantedBug::kN15DeleteLeavesLease)) entry.file.open = false;
       RemovePlace(tx, entry.file.id, id, name);
       ReleaseFile(tx, entry.file);
       continue;
@@ -311,7 +310,6 @@ void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_
   file->length -= last.bytes;
   if (!tx->state().bugs.Has(PlantedBug::kD11DeathNotNoted)) BuryObject(tx, last);
   if (file->block_count >= kInlineBlocks) {
-    if (tx->state().bugs.Has(PlantedBug::kN16TruncateKeepsBlocks)) return;
     tx->rows().Remove(BlockKey(file->id, static_cast<uint32_t>(file->block_count)), row_hash);
   } else {
     file->inline_blocks.pop_back();

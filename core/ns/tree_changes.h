@@ -39,7 +39,7 @@ void AddFile(Transaction* tx, Directory* parent, std::string_view name, const Fi
 void UpdateFile(Transaction* tx, Directory* parent, std::string_view name, const EntryRow& old,
                 const FileRecord& file);
 // Whether the counts and totals of the directory are reduced when an inode is removed. Only the
-// planted bugs kN03 and kN18 use kNo.
+// planted bug kN03 uses kNo.
 enum class Counted : bool { kNo = false, kYes = true };
 // Whether the blocks of a removed file are removed too, or belong to another file now.
 enum class Blocks : bool { kRemoved = false, kMoved = true };

@@ -70,8 +70,7 @@ void PutXAttr(Transaction* tx, const Resolved& at, const XAttr& xattr,
   if (old && old->value == xattr.value) return;
   tx->rows().Replace(XAttrKey(InodeOf(at), xattr.name), old ? old->hash : 0,
                      EncodeXAttrValue(xattr.value));
-  const bool drifts = tx->state().bugs.Has(PlantedBug::kN23XAttrCountDrifts);
-  if (!old || drifts) SetCount(tx, at, XAttrCountOf(at) + 1);
+  if (!old) SetCount(tx, at, XAttrCountOf(at) + 1);
   tx->MarkChanged();
 }
 

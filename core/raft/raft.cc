@@ -314,7 +314,6 @@ class Raft::Impl {
   NodeId rival_;  // see Status::rival
 
   std::map<NodeId, Vote> votes_;
-  size_t votes_counted_twice_ = 0;  // only for a planted bug
   bool campaign_transfer_ = false;
   PersistToken campaign_token_;  // order that makes the own vote durable; zero until issued
 
@@ -804,7 +803,6 @@ uint64_t Raft::Impl::Digest() const {
   Hasher hasher;
   hasher.Add(raft::Digest(hard_), admission_session(), durability_.Digest(), commit_, applied_,
              admitted_at_, role_, leader_, matched_, disk_low_, state_lost_, only_copied_,
-             campaign_token_, log_.base(), log_.last_index(), votes_.size(), votes_counted_twice_,
              proposals_.size());
   for (LogIndex i = log_.first_index(); i <= log_.last_index(); ++i) {
     hasher.Add(log_.at(i) != nullptr ? raft::Digest(*log_.at(i)) : log_.term(i).value);
@@ -958,10 +956,6 @@ bool Raft::Impl::Sticky() const {
 
 bool Raft::Impl::UpToDate(const EntryId& candidate) const {
   const EntryId mine = log_.last();
-  if (config_.bugs.Has(PlantedBug::kR04IndexBeforeTerm)) {
-    if (candidate.index != mine.index) return candidate.index > mine.index;
-    return candidate.term >= mine.term;
-  }
   // The later term wins, then the longer log (3.6.1). A cluster may begin with committed entries
   // that a voter does not have yet.
   const auto covers = [&](const EntryId& other) {
@@ -1000,15 +994,10 @@ void Raft::Impl::BecomeCandidate(bool transfer) {
   campaign_token_ = PersistToken{};
   ResetElectionTimer();
   RequestVotes(/*pre_vote=*/false, transfer);
-  if (config_.bugs.Has(PlantedBug::kR07UnpersistedTail)) {
-    votes_[config_.self] = {.from = self(), .granted = true};
-    CountVotes();
-  }
 }
 
 void Raft::Impl::RequestVotes(bool pre_vote, bool transfer) {
   votes_.clear();
-  votes_counted_twice_ = 0;
   const VoteRequest request = {.pre_vote = pre_vote,
                                .transfer = transfer,
                                .last_index = log_.last_index(),
@@ -1017,8 +1006,6 @@ void Raft::Impl::RequestVotes(bool pre_vote, bool transfer) {
     if (member.node == config_.self || !quorum_.Includes(member.node)) continue;
     if (pre_vote) {
       SendInTerm(member.node, term() + 1, request);
-    } else if (config_.bugs.Has(PlantedBug::kR07UnpersistedTail)) {
-      Send(member.node, request);
     } else {
       // The own vote, and every entry that the request counts, must be on disk before any peer can
       // answer. Otherwise this node could crash and vote again in the term, or win votes with a
@@ -1040,10 +1027,6 @@ void Raft::Impl::OnVoteRequest(const Message& message, const VoteRequest& reques
   if (hard_.recovering) return;
   // A learner does answer, because it may not know of its promotion. The candidate decides whose
   // votes count.
-  if (config_.bugs.Has(PlantedBug::kR45LearnerDoesNotVote) &&
-      !hard_.membership.IsVoter(config_.self)) {
-    return;
-  }
   // While a leader may have a lease, a candidate gets no answer, not even a newer term (4.2.3). The
   // exception is a candidate that the leader itself has asked to campaign. The rule includes
   // requests for this node's own term: another message may have raised the term after this node
@@ -1088,29 +1071,23 @@ void Raft::Impl::OnVoteRequest(const Message& message, const VoteRequest& reques
 void Raft::Impl::OnVoteReply(const Message& message, const VoteReply& reply) {
   if (log_.Has(reply.commit) && !config_.bugs.Has(PlantedBug::kR41RepliesTeachNoCommit))
     AdvanceCommit(reply.commit.index);
-  const bool pre_vote_as_vote =
-      config_.bugs.Has(PlantedBug::kR06PreVoteLeaks) && role_ == Role::kCandidate && reply.granted;
-  if (reply.pre_vote && !pre_vote_as_vote) {
+  if (reply.pre_vote) {
     if (role_ != Role::kPreCandidate) return;
     // A grant counts only for the term that was asked for last.
     if (reply.granted && message.term != term() + 1) return;
   } else {
     if (role_ != Role::kCandidate || message.term != term()) return;
   }
-  if (reply.granted) ++votes_counted_twice_;
   votes_[message.from.node] = {.from = message.from, .granted = reply.granted};
   CountVotes();
 }
 
 void Raft::Impl::CountVotes() {
-  bool won = quorum_.Reached([&](NodeId node) {
+  const bool won = quorum_.Reached([&](NodeId node) {
     const auto vote = votes_.find(node);
     // Only disks that the committed membership names have votes.
     return vote != votes_.end() && vote->second.granted && CountsNow(vote->second.from);
   });
-  if (config_.bugs.Has(PlantedBug::kR05VoteCountedTwice)) {
-    won = votes_counted_twice_ + votes_.count(config_.self) > hard_.membership.voters().size() / 2;
-  }
   if (!won) return;
   if (role_ == Role::kPreCandidate) {
     BecomeCandidate(/*transfer=*/false);
@@ -1163,10 +1140,6 @@ void Raft::Impl::RefuseStale(const Message& message) {
   const bool from_leader = std::holds_alternative<AppendRequest>(message.body) ||
                            std::holds_alternative<Heartbeat>(message.body);
   if (!from_leader) return;
-  const auto* append = std::get_if<AppendRequest>(&message.body);
-  if (append != nullptr && config_.bugs.Has(PlantedBug::kR26LateAnswersCount)) {
-    return Send(message.from.node, AppendReply{.round = append->round});
-  }
   // The old leader may lead the newer term by now. Rounds and positions of its earlier term mean
   // nothing there, so the answer has neither.
   Send(message.from.node,
@@ -1232,18 +1205,11 @@ void Raft::Impl::OnAppendRequest(const Message& message, const AppendRequest& re
   }
   // Below the base everything is committed, and committed entries are the same everywhere.
   if (previous >= log_.base().index && log_.term(previous) != request.previous_term) {
-    const bool skipped =
-        config_.bugs.Has(PlantedBug::kR12PrevCheckSkipped) && previous == log_.last_index();
-    if (!skipped) {
-      RefuseAppend(leader, request, previous);
-      return;
-    }
+    RefuseAppend(leader, request, previous);
+    return;
   }
   const LogIndex last = previous + request.entries.size();
   auto entry = request.entries.begin();
-  if (config_.bugs.Has(PlantedBug::kR11TruncateWithoutConflict)) {
-    if (!request.entries.empty() && previous >= log_.base().index) TruncateFrom(previous + 1);
-  }
   // Entries that the log has already are skipped: a delayed append must not remove newer entries.
   while (entry != request.entries.end() &&
          (entry->index <= log_.base().index ||
@@ -1273,14 +1239,12 @@ void Raft::Impl::OnAppendRequest(const Message& message, const AppendRequest& re
     for (Entry& suffix : kept) Append(std::move(suffix));
   }
   matched_ = std::max(matched_, std::min(last, log_.last_index()));
-  const bool past_match = config_.bugs.Has(PlantedBug::kR08CommitPastMatch);
-  AdvanceCommit(past_match ? request.commit : std::min(request.commit, last));
+  AdvanceCommit(std::min(request.commit, last));
   AppendReply reply = {.accepted = true,
                        .match = std::max(last, log_.base().index),
                        .round = request.round,
                        .disk_low = disk_low_,
                        .admission_session = admission_session()};
-  if (config_.bugs.Has(PlantedBug::kR13WrongMatch)) reply.match = log_.last_index();
   const LogIndex match = reply.match;
   SendAfterDurable(leader, match, reply);
 }
@@ -1775,8 +1739,7 @@ void Raft::Impl::On(const DelayPromotion&) {
 }
 
 bool Raft::Impl::MayReconfigure() const {
-  return (OwnTermCommitted() || config_.bugs.Has(PlantedBug::kR39SingleServerChange)) &&
-         pending_changes_.empty() && lead_->transfer_to == NodeId{};
+  return OwnTermCommitted() && pending_changes_.empty() && lead_->transfer_to == NodeId{};
 }
 
 bool Raft::Impl::IsAlive(NodeId node) const {
@@ -1870,22 +1833,12 @@ void Raft::Impl::MembershipChanged() {
 void Raft::Impl::UpdateQuorum() {
   if (!formed()) return;
   std::vector<std::vector<NodeId>> sets = {hard_.membership.voters()};
-  if (config_.bugs.Has(PlantedBug::kR43LearnerCounts)) {
-    sets[0].clear();
-    for (const Member& member : hard_.membership.members) sets[0].push_back(member.node);
-  }
   for (const PendingChange& pending : pending_changes_) {
     const auto* const next = std::get_if<Configuration>(&pending.change);
-    if (next == nullptr || pending.index <= hard_.membership.as_of ||
-        config_.bugs.Has(PlantedBug::kR40PendingChangeIgnored)) {
+    if (next == nullptr || pending.index <= hard_.membership.as_of) {
       continue;
     }
     sets.push_back(next->voters());
-    if (config_.bugs.Has(PlantedBug::kR39SingleServerChange)) {
-      std::vector<NodeId> changed;
-      std::ranges::set_symmetric_difference(sets[0], sets[1], std::back_inserter(changed));
-      if (changed.size() == 1) sets.erase(sets.begin());
-    }
   }
   quorum_ = Quorum(std::move(sets));
 }
@@ -1907,12 +1860,7 @@ void Raft::Impl::UpdateFollowers() {
 }
 
 // While a change is pending, the node with the longest log may be a voter of either set.
-bool Raft::Impl::MayCampaign() const {
-  const Server* const own = configuration().Find(config_.self);
-  const bool planted = config_.bugs.Has(PlantedBug::kR44RemovedMasterCampaigns) && own != nullptr &&
-                       own->transition == Transition::kLeaves;
-  return !hard_.recovering && (quorum_.Includes(config_.self) || planted);
-}
+bool Raft::Impl::MayCampaign() const { return !hard_.recovering && quorum_.Includes(config_.self); }
 
 void Raft::Impl::CompareConfigurations() {
   for (const Member& member : hard_.membership.members) {

@@ -94,8 +94,7 @@ Outcome Client::Copy(Action call, const Deadline& deadline) {
   answer.crc32c = digests->crc32c;
   const std::string md5 = absl::BytesToHexString(digests->md5);
   if (!absl::EqualsIgnoreCase(answer.http.etag, md5) &&
-      !absl::EqualsIgnoreCase(answer.http.etag, Concat("\"", md5, "\"")) &&
-      !options_.bugs.Has(PlantedBug::kB06CopiedPartTrusted)) {
+      !absl::EqualsIgnoreCase(answer.http.etag, Concat("\"", md5, "\""))) {
     return {.status = absl::UnavailableError(
                 Concat("cannot ", call.what, ": the copy has another ETag than its MD5"))};
   }
@@ -165,7 +164,7 @@ Outcome Client::Attempt(const Action& call, const Digests& digests, const Deadli
   if (http->status < 200 || http->status > 299) {
     error = ParseError(http->status, http->body);
     if (call.request.method == "HEAD") error = Explain(call, *error, deadline);
-  } else if (call.request.late_errors && !options_.bugs.Has(PlantedBug::kB03LateErrorIgnored)) {
+  } else if (call.request.late_errors) {
     error = FindLateError(http->body);
   }
   if (!error.has_value()) return {.http = *std::move(http), .crc32c = digests.crc32c};

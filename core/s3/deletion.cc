@@ -46,9 +46,6 @@ void DeleteBatch(Client* client, std::span<const std::string> names, Micros queu
   if (!deletions.ok()) return;
   for (size_t i = 0; i < names.size(); ++i) {
     verdicts[i] = FindVerdict(*deletions, client->place(), names[i]);
-    if (client->options().bugs.Has(PlantedBug::kB04BatchCountsAsDeleted) && !verdicts[i]) {
-      verdicts[i] = absl::OkStatus();
-    }
   }
 }
 

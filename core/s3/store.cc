@@ -38,10 +38,9 @@ absl::Status Store::Read(const std::string& name, uint64_t offset, uint64_t leng
   JFS_RETURN_IF_ERROR(answer.status);
   const HttpAnswer& http = answer.http;
   // A store that ignores ranges sends the whole object with status 200.
-  const bool expected =
-      http.status == 206
-          ? http.content_range.starts_with(Concat("bytes ", offset, "-"))
-          : offset == 0 || client_.options().bugs.Has(PlantedBug::kB05WholeObjectAsRange);
+  const bool expected = http.status == 206
+                            ? http.content_range.starts_with(Concat("bytes ", offset, "-"))
+                            : offset == 0;
   if (!expected) {
     return absl::DataLossError(
         Concat("cannot ", what, ": the store sent other bytes, '", http.content_range, "'"));

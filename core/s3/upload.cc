@@ -81,7 +81,7 @@ void FileUpload::Abort() {
     state_->cancelled = true;
   }
   if (upload_id_.empty()) return;
-  if (may_be_object_ && !client_->options().bugs.Has(PlantedBug::kB02AbortAfterCompletion)) return;
+  if (may_be_object_) return;
   env_->RunInBackground([client = client_, state = state_, name = name_,
                          request = AbortUpload(client_->place(), name_, upload_id_)] {
     // A part that arrives later would stay in the store.

@@ -26,6 +26,7 @@ std::string FramePage(const PageFrame& frame, std::string_view main) {
       frame.script, R"("></script></head><body><header><b>)", kProject,
       R"(</b><nav><a href="status">Status</a>)",
       frame.has_files ? R"(<a href="browse">Files</a>)" : "",
+      R"(<a href="conf">Configuration</a>)"
       R"(<a href="status?format=json">JSON</a><a href="metrics">Metrics</a></nav></header><main>)",
       main, "</main><footer>", kProject, " ", kVersion, "</footer></body></html>\n");
 }

@@ -1,5 +1,6 @@
 // The status page for people. It is complete without a script, which only loads it again.
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "core/base/concat.h"
 #include "net/http/html.h"
 #include "net/http/status_server.h"
+#include "os/version.h"
 
 namespace jfs::net {
 namespace {
@@ -33,13 +35,17 @@ std::string Capitalize(std::string text) {
   return text;
 }
 
+std::string Link(const std::string& url, const std::string& html) {
+  return url.empty() ? html : Concat(R"(<a href=")", EscapeHtml(url), R"(">)", html, "</a>");
+}
+
 std::string RenderTiles(const std::vector<StatusTile>& tiles) {
   if (tiles.empty()) return "";
   std::string out = R"(<div class="tiles">)";
   for (const StatusTile& tile : tiles) {
     out += Concat(R"(<div class="tile )", NameClass(tile.mood), R"("><span>)",
-                  EscapeHtml(tile.label), "</span><b>", EscapeHtml(tile.value), "</b><small>",
-                  EscapeHtml(tile.note), "</small></div>");
+                  Link(tile.link, EscapeHtml(tile.label)), "</span><b>", EscapeHtml(tile.value),
+                  "</b><small>", EscapeHtml(tile.note), "</small></div>");
   }
   return out + "</div>";
 }
@@ -58,9 +64,11 @@ std::string RenderNotices(const StatusSnapshot& snapshot) {
   return out + "</ul>";
 }
 
-std::string RenderCell(const std::string& column, const std::string& cell) {
+std::string RenderCell(const StatusTable& table, size_t row, size_t column) {
+  const std::string& cell = table.rows[row][column];
+  if (column == 0 && !table.links.empty()) return Link(table.links[row], EscapeHtml(cell));
   uint64_t bytes = 0;
-  if (column.find("bytes") == std::string::npos || !absl::SimpleAtoi(cell, &bytes)) {
+  if (table.columns[column].find("bytes") == std::string::npos || !absl::SimpleAtoi(cell, &bytes)) {
     return EscapeHtml(cell);
   }
   return Concat(R"(<span title=")", bytes, R"( bytes">)", FormatBytes(static_cast<double>(bytes)),
@@ -79,31 +87,47 @@ std::string RenderTable(const StatusTable& table) {
       out += Concat("<li>", EscapeHtml(Capitalize(row[0])), "</li>");
     return out + "</ul></section>";
   }
+  const size_t columns = table.columns.size() - table.json_only;
   if (table.rows.size() == 1) {
     out += R"(<table class="pairs">)";
-    for (size_t i = 0; i < table.columns.size(); ++i) {
-      out += Concat("<tr><th>", EscapeHtml(table.columns[i]), "</th><td>",
-                    RenderCell(table.columns[i], table.rows[0][i]), "</td></tr>");
+    for (size_t i = 0; i < columns; ++i) {
+      out += Concat("<tr><th>", EscapeHtml(table.columns[i]), "</th><td>", RenderCell(table, 0, i),
+                    "</td></tr>");
     }
     return out + "</table></section>";
   }
   out += R"(<table class="rows"><thead><tr>)";
-  for (const std::string& column : table.columns)
-    out += Concat("<th>", EscapeHtml(column), "</th>");
+  for (size_t i = 0; i < columns; ++i) out += Concat("<th>", EscapeHtml(table.columns[i]), "</th>");
   out += "</tr></thead><tbody>";
-  for (const std::vector<std::string>& row : table.rows) {
+  for (size_t row = 0; row < table.rows.size(); ++row) {
     out += "<tr>";
-    for (size_t i = 0; i < row.size(); ++i) {
+    for (size_t i = 0; i < columns; ++i) {
       // A narrow window shows the name of the column before each cell.
       out += Concat(R"(<td data-column=")", EscapeHtml(table.columns[i]), R"(">)",
-                    RenderCell(table.columns[i], row[i]), "</td>");
+                    RenderCell(table, row, i), "</td>");
     }
     out += "</tr>";
   }
   return out + "</tbody></table></section>";
 }
 
+const auto kProcessStart = std::chrono::steady_clock::now();
+
 }  // namespace
+
+StatusTile UptimeTile() {
+  const int64_t minutes =
+      (std::chrono::steady_clock::now() - kProcessStart) / std::chrono::minutes(1);
+  const int64_t hours = minutes / 60;
+  return {"Uptime",
+          hours < 24 ? Concat(hours, " h ", minutes % 60, " min")
+                     : Concat(hours / 24, " d ", hours % 24, " h"),
+          "version " + os::FullVersion()};
+}
+
+std::string StatusUrl(bool https, const HostPort& server) {
+  return Concat(https ? "https://" : "http://", server.ToString(), "/status");
+}
 
 std::string RenderHtml(const StatusSnapshot& snapshot) {
   const StatusOverview& overview = snapshot.overview;

@@ -532,6 +532,7 @@ class StatusServer::Impl {
                    {.status = MHD_HTTP_FOUND, .headers = {{MHD_HTTP_HEADER_LOCATION, "/status"}}});
     }
     if (std::optional<HttpResponse> asset = AnswerAsset(path)) return Queue(connection, *asset);
+    if (path == "/conf") return Queue(connection, {.body = options_.configuration});
     if (path == "/livez") return Queue(connection, {.body = "alive\n"});
     if (path != "/status" && path != "/metrics" && path != "/health") {
       return Queue(connection, {.status = MHD_HTTP_NOT_FOUND,

@@ -22,6 +22,7 @@
 // The HTTP port of a master:
 //   /status   a page for people; as JSON with ?format=json or an Accept header that asks for it
 //   /metrics  Prometheus text
+//   /conf     the configuration at the start, without credentials
 //   /health   200 if the master takes part, else 503, and why in one line
 //   /livez    200 from the start of the process on, also while it still reads its log
 // A program adds more with StatusServer::Options::route.
@@ -50,6 +51,8 @@ struct StatusTable {
   // Each has as many cells as there are columns. A single row is shown as pairs of name and value.
   // A table whose only column is "warning" is shown as a list, near the top of the page.
   std::vector<std::vector<std::string>> rows;
+  std::vector<std::string> links = {};  // none, or for each row the URL behind its first cell
+  size_t json_only = 0;                 // the page leaves out so many of the last columns
 };
 
 enum class Mood : uint8_t { kPlain, kGood, kWarning, kBad };
@@ -58,6 +61,7 @@ enum class Mood : uint8_t { kPlain, kGood, kWarning, kBad };
 struct StatusTile {
   std::string label, value, note;
   Mood mood = Mood::kPlain;
+  std::string link = {};  // a URL behind the label
 };
 
 struct StatusNotice {
@@ -88,6 +92,10 @@ void Count(StatusSnapshot* out, std::string name, std::string help, double value
            std::vector<std::pair<std::string, std::string>> labels = {});
 void Gauge(StatusSnapshot* out, std::string name, std::string help, double value,
            std::vector<std::pair<std::string, std::string>> labels = {});
+
+// Returns a tile with the uptime and version of this process.
+StatusTile UptimeTile();
+std::string StatusUrl(bool https, const HostPort& server);
 
 std::string RenderHtml(const StatusSnapshot& snapshot);
 std::string RenderJson(const StatusSnapshot& snapshot);
@@ -132,6 +140,7 @@ class StatusServer {
     // A connection with work is closed if its client sends or takes nothing for so long.
     Duration work_timeout = 300 * kSecond;
     HttpAuth auth = {};
+    std::string configuration = {};  // the text of /conf
   };
 
   // `options` with all defaults if none are given.

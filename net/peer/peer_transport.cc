@@ -126,7 +126,7 @@ class PeerTransport::Outgoing : public Connection::Owner {
       return RetryAfterTls(absl::UnauthenticatedError(
           "it does not answer TLS: it has namespace.peer.tls=off, or its log says why"));
     }
-    Retry(absl::AbortedError("it closed without a hello: it still starts, or its log says why"));
+    Retry(absl::AbortedError("connection closed during the handshake; the peer may be starting"));
   }
 
   bool idle() const { return idle_; }
@@ -561,7 +561,7 @@ std::shared_ptr<const TlsKeys> PeerTransport::ReloadKeys() {
   if (keys.ok()) {
     keys_ = *std::move(keys);
   } else {
-    Warn("keys", Concat("TLS goes on with the keys that it has: ", MessageOf(keys.status())));
+    Warn("keys", Concat("keeping the old TLS keys: ", MessageOf(keys.status())));
   }
   return keys_;
 }
@@ -608,9 +608,9 @@ void PeerTransport::Accept() {
       if (silent++ == 0) oldest_silent = incoming;
     }
     if (silent >= options_.max_pending_hellos) {
-      Warn("crowded",
-           Concat("more than ", options_.max_pending_hellos,
-                  " connections on the peer port have not said hello: the oldest are closed"));
+      Warn("crowded", Concat("more than ", options_.max_pending_hellos,
+                             " connections on the peer port have not completed the handshake: "
+                             "closing the oldest"));
       Forget(oldest_silent.get());
     }
     const uint64_t id = next_incoming_++;

@@ -274,7 +274,7 @@ TEST_F(PeerTransportTest, SilentConnectionsTimeOutAndAreBounded) {
   auto one = Start(options, &inbox);
   const os::UniqueFd first = Dial(1), second = Dial(1), third = Dial(1);
   ASSERT_TRUE(Until([&] { return ClosedByPeer(first); }));
-  EXPECT_EQ(Lines("have not said hello"), 1);
+  EXPECT_EQ(Lines("have not completed the handshake"), 1);
   ASSERT_TRUE(Until([&] { return ClosedByPeer(second) && ClosedByPeer(third); }));
 }
 
@@ -352,7 +352,7 @@ TEST_F(PeerTransportTest, KeysChangeWithoutARestart) {
   files.Write("1", "");
   files.Write("2", std::string(32, 'a'));
   EXPECT_TRUE(Until([&] { return Connected(*one, 2) && Connected(*two, 1); }));
-  EXPECT_GE(Lines("TLS goes on with the keys that it has"), 1);
+  EXPECT_GE(Lines("keeping the old TLS keys"), 1);
 }
 
 TEST_F(PeerTransportTest, ARightHelloAfterAWrongOneIsNotRead) {

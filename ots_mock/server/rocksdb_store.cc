@@ -64,7 +64,8 @@ absl::StatusOr<std::unique_ptr<RocksdbStore>> RocksdbStore::Open(const std::stri
                                          status.ToString(),
                                          ". Is another ots_mock running there?"));
   }
-  return std::unique_ptr<RocksdbStore>(new RocksdbStore(std::unique_ptr<rocksdb::DB>(std::exchange(db, nullptr)), sync));
+  return std::unique_ptr<RocksdbStore>(
+      new RocksdbStore(std::unique_ptr<rocksdb::DB>(std::exchange(db, nullptr)), sync));
 }
 
 absl::Status RocksdbStore::Get(std::string_view key, std::string* value, bool* found) const {

@@ -13,26 +13,34 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/base/version.h"
+#include "os/version.h"
+#include "server/daemon/help.h"
 #include "server/daemon/resolve.h"
 
 namespace jfs::daemon {
 namespace {
 
-// Returns the lines of --help about keys that contain the name of a namespace.
-std::string DescribeFields(std::span<const NamespaceField> fields) {
-  std::vector<std::pair<std::string, std::string_view>> lines;
-  size_t width = 0;
-  for (const NamespaceField& field : fields) {
-    lines.emplace_back(Concat("  --", NamespaceKeyOf("NAME", field.name), " ", field.value, " "),
-                       field.help);
-    width = std::max(width, lines.back().first.size());
+std::string DescribeKeys(const KeyTable& keys) {
+  std::string shared, own, aliases;
+  const auto describe = [](const KeyInfo& key) {
+    return FormatHelpEntry(Concat("--", key.name), key.help, key.default_value);
+  };
+  for (const KeyInfo& key : keys.cluster_keys) shared += describe(key);
+  for (const KeyInfo& key : keys.keys) {
+    if (!key.alias_of.empty()) {
+      aliases +=
+          FormatHelpEntry(Concat("--", key.name), Concat("for ", key.alias_of, ": ", key.help));
+    } else if (key.has_effect) {
+      own += describe(key);
+    }
   }
-  std::string out;
-  for (auto& [flag, help] : lines) {
-    flag.resize(width, ' ');
-    out += Concat(flag, help, "\n");
+  for (const NamespaceField& field : keys.namespace_fields) {
+    if (field.has_effect)
+      own += FormatHelpEntry(Concat("--", NamespaceKeyOf("NAME", field.name), " ", field.value),
+                             field.help);
   }
-  return out;
+  return Concat("\nKeys of the cluster:\n", shared, "\nKeys of this server:\n", own, "\nAliases:\n",
+                aliases);
 }
 
 }  // namespace
@@ -41,11 +49,14 @@ absl::StatusOr<CommandLine> ParseCommandLine(const ProgramInfo& program, int arg
                                              const char* const* argv) {
   CommandLine out;
   out.config_file = program.config_file;
-  CLI::App app{std::string(program.description)};
+  CLI::App app{std::string(program.description), std::string(program.name)};
   CLI::Option* const conf =
-      app.add_option("--conf", out.config_file, "Configuration file of key=value lines")
+      app.add_option("--conf", out.config_file,
+                     "Configuration file of key=value lines; also NAMERAFT_CONF")
+          ->envname(kConfVariable)
           ->capture_default_str();
-  app.set_version_flag("--version", Concat(program.name, " of ", kProject, " ", kVersion));
+  app.set_version_flag("--version", Concat(program.name, " of ", kProject, " ", os::FullVersion()),
+                       "Print the version");
   bool check = false;
   app.add_flag("--check-config", check, "Only check the configuration");
   std::string task_value;
@@ -65,16 +76,14 @@ absl::StatusOr<CommandLine> ParseCommandLine(const ProgramInfo& program, int arg
   std::vector<std::pair<std::string, CLI::Option*>> options;
   for (const KeyInfo& info : program.keys.all()) {
     const std::string key(info.name);
-    std::string help(info.help);
-    if (!info.default_value.empty()) help += Concat(" [", info.default_value, "]");
     const std::string flags = Concat("--", key, info.flag.empty() ? "" : ",--", info.flag);
-    options.emplace_back(key, app.add_option(flags, values[key], help)->group("Keys of the file"));
+    options.emplace_back(key, app.add_option(flags, values[key]));
   }
   try {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {
     out.action = CommandLine::Action::kPrint;
-    out.text = app.help() + DescribeFields(program.keys.namespace_fields);
+    out.text = FormatHelp(app) + DescribeKeys(program.keys);
     return out;
   } catch (const CLI::CallForVersion& version) {
     out.action = CommandLine::Action::kPrint;

@@ -90,11 +90,11 @@ TEST(CommandLine, HelpListsTheKeys) {
   ASSERT_TRUE(line.ok()) << line.status();
   EXPECT_EQ(line->action, CommandLine::Action::kPrint);
   EXPECT_THAT(line->text, HasSubstr("Sells goods."));
-  EXPECT_THAT(line->text, HasSubstr("--conf TEXT=conf/shop.cfg"));
+  EXPECT_THAT(line->text, HasSubstr("[conf/shop.cfg]"));
   EXPECT_THAT(line->text, HasSubstr("port of the shop [8101]"));
   EXPECT_THAT(line->text, HasSubstr("--buy GOODS"));
-  EXPECT_THAT(line->text, HasSubstr("  --jfs.namespaces.NAME.oss.uri TEXT  where blocks are\n"
-                                    "  --jfs.namespaces.NAME.rpc.port PORT its port\n"));
+  EXPECT_THAT(line->text, HasSubstr("  --jfs.namespaces.NAME.oss.uri TEXT\n      where blocks are\n"
+                                    "  --jfs.namespaces.NAME.rpc.port PORT\n      its port\n"));
 }
 
 TEST(LoadSettings, FlagsWinOverTheFile) {

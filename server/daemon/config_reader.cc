@@ -5,6 +5,7 @@
 
 #include "absl/strings/numbers.h"
 
+#include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/ns/namespace_name.h"
@@ -29,13 +30,13 @@ std::string Enumerate(std::initializer_list<std::string_view> words) {
 
 std::string ConfigReader::Text(std::string_view key) const {
   const auto it = settings_.find(key);
-  if (it != settings_.end()) {
-    const std::optional<Unit> unit = UnitOfKey(key);
-    const auto number = unit.has_value() ? ParseQuantity(it->second.value, *unit) : std::nullopt;
-    return number.has_value() ? Concat(*number) : it->second.value;
-  }
   const KeyInfo* const info = keys_.Find(key);
-  return info == nullptr ? "" : std::string(info->default_value);
+  std::string text = it != settings_.end() ? it->second.value : "";
+  if (info == nullptr) return text;
+  if (it == settings_.end()) text = info->default_value;
+  if (info->range.unit.name.empty()) return text;
+  const std::optional<uint64_t> number = ParseQuantity(text, info->range.unit);
+  return number.has_value() ? Concat(*number) : text;
 }
 
 bool ConfigReader::HasBlankInFront(std::string_view key) const {
@@ -61,24 +62,35 @@ absl::Status ConfigReader::Error(std::string_view key, std::string_view why) con
       Concat(it != settings_.end() ? it->second.source : "configuration", ": ", key, ": ", why));
 }
 
-absl::Status ConfigReader::Number(std::string_view key, uint64_t min, uint64_t max,
-                                  uint64_t* out) const {
+absl::Status ConfigReader::NumberIn(std::string_view key, const KeyInfo::Range& range,
+                                    uint64_t* out) const {
   const std::string text = Text(key);
-  if (text.empty() || text.find_first_not_of("0123456789") != std::string::npos ||
-      !absl::SimpleAtoi(text, out) || *out < min || *out > max) {
-    const std::optional<Unit> unit = UnitOfKey(key);
-    return Error(key, Concat("'", text, "' is not a number from ", min, " to ", max,
-                             unit.has_value()
-                                 ? Concat(" ", unit->name, ". Units are ",
-                                          unit->millis == 0 ? "k, m, g and t" : "ms, s, m, h and d")
-                                 : ""));
+  if (text.find_first_not_of("0123456789") == std::string::npos && absl::SimpleAtoi(text, out) &&
+      *out >= range.min && *out <= range.max) {
+    return absl::OkStatus();
   }
+  const char* const suffixes = range.unit.millis == 0 ? "k, m, g and t" : "ms, s, m, h and d";
+  return Error(key, Concat("'", text, "' is not a number from ", range.min, " to ", range.max,
+                           range.unit.name.empty()
+                               ? ""
+                               : Concat(" ", range.unit.name, ". Units are ", suffixes)));
+}
+
+absl::Status ConfigReader::Number(std::string_view key, uint64_t* out) const {
+  const KeyInfo* const info = keys_.Find(key);
+  CHECK(info != nullptr && info->range.max > 0) << key << " is not declared as a number";
+  return NumberIn(key, info->range, out);
+}
+
+absl::Status ConfigReader::Time(std::string_view key, Duration* out) const {
+  JFS_RETURN_IF_ERROR(Number(key, out));
+  *out *= keys_.Find(key)->range.unit.millis * kMillisecond;
   return absl::OkStatus();
 }
 
 absl::Status ConfigReader::Port(std::string_view key, uint16_t* out) const {
   uint64_t number = 0;
-  JFS_RETURN_IF_ERROR(Number(key, 0, 65535, &number));
+  JFS_RETURN_IF_ERROR(NumberIn(key, {0, 65535}, &number));
   *out = static_cast<uint16_t>(number);
   return absl::OkStatus();
 }

@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 
+#include "core/base/time.h"
 #include "net/host_list.h"
 #include "server/daemon/key_table.h"
 #include "server/daemon/settings.h"
@@ -36,7 +37,10 @@ class ConfigReader {
 
   absl::Status Error(std::string_view key, std::string_view why) const;
 
-  absl::Status Number(std::string_view key, uint64_t min, uint64_t max, uint64_t* out) const;
+  // These REQUIRE that the key is declared with a range.
+  absl::Status Number(std::string_view key, uint64_t* out) const;
+  absl::Status Time(std::string_view key, Duration* out) const;
+
   absl::Status Port(std::string_view key, uint16_t* out) const;
   absl::Status Bool(std::string_view key, bool* out) const;
   // Reads one of several words.
@@ -63,6 +67,8 @@ class ConfigReader {
       const std::vector<std::pair<std::string, uint16_t>>& key_and_port) const;
 
  private:
+  absl::Status NumberIn(std::string_view key, const KeyInfo::Range& range, uint64_t* out) const;
+
   const Settings& settings_;
   const KeyTable& keys_;
 };

@@ -27,6 +27,21 @@ bool IsHiddenKey(std::string_view key) {
 
 }  // namespace
 
+std::string ShowSettings(const Settings& settings, const KeyTable& keys) {
+  Settings all = settings;
+  for (const KeyInfo& key : keys.keys) {
+    if (!key.default_value.empty()) all.emplace(key.name, Setting{std::string(key.default_value)});
+  }
+  std::string out;
+  for (const auto& [key, setting] : all) {
+    // The address of a store that this server does not use is unchecked, and may have a password.
+    const bool has_login = (key.ends_with("uri") || key.ends_with("endpoint")) &&
+                           setting.value.find_first_of("@?") != std::string::npos;
+    out += Concat(key, "=", IsHiddenKey(key) || has_login ? "<redacted>" : setting.value, "\n");
+  }
+  return out;
+}
+
 std::vector<std::string> DescribeExposure(const Settings& settings, bool serves) {
   std::vector<std::string> out;
   if (serves && geteuid() == 0) {

@@ -15,6 +15,9 @@ namespace jfs::daemon {
 // file that has one, or the process `serves` as root. They name keys, and never values.
 std::vector<std::string> DescribeExposure(const Settings& settings, bool serves);
 
+// Returns a `key=value` line for each key with a value or a default. Credentials are masked.
+std::string ShowSettings(const Settings& settings, const KeyTable& keys);
+
 // Overwrites the values of secret flags, so that the list of processes no longer shows them.
 void HideSecretFlags(int argc, char* const* argv);
 

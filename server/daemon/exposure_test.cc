@@ -29,6 +29,14 @@ std::string MakeFile(const std::string& name) {
   return path;
 }
 
+TEST(Exposure, ShownSettingsHaveNoCredentials) {
+  constexpr KeyInfo kRows[] = {{"port", "1", ""}};
+  EXPECT_EQ(
+      ShowSettings({{"a.access.secret", {"s"}}, {"a.proxy", {"p"}}, {"a.uri", {"oss://k:s@b"}}},
+                   {.keys = kRows}),
+      "a.access.secret=<redacted>\na.proxy=<redacted>\na.uri=<redacted>\nport=1\n");
+}
+
 TEST(Exposure, NamesReadableSecretsWithoutTheirValues) {
   const std::string file = MakeFile("secret.cfg");
   const Settings settings = {{"namespace.ots.accessSecret", {"hunter2", file + ":3"}},

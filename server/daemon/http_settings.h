@@ -14,11 +14,6 @@
 // them.
 namespace jfs::daemon {
 
-inline constexpr std::string_view kHttpCertificateHelp =
-    "certificate of the HTTP port, with its chain (PEM); with it, the port speaks only HTTPS";
-inline constexpr std::string_view kHttpKeyHelp = "private key of that certificate (PEM)";
-inline constexpr std::string_view kHttpClientsHelp =
-    "CA certificates for verifying clients (PEM); with it, HTTP clients must authenticate";
 inline constexpr KeyInfo kHttpAuthentication = {
     "hadoop.http.authentication.type", "simple",
     "kerberos: HTTP clients must authenticate, which they can do with SPNEGO"};

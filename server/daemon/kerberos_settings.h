@@ -17,21 +17,33 @@
 namespace jfs::daemon {
 
 inline constexpr KeyInfo kAuthentication = {
-    "hadoop.security.authentication", "simple",
-    "simple: the masters trust the user name that a client sends; kerberos: clients authenticate"};
+    "hadoop.security.authentication",
+    "simple",
+    "simple: the masters trust the user name that a client sends; kerberos: clients authenticate",
+    {},
+    KeyClass::kReplicated};
 inline constexpr KeyInfo kMastersPrincipal = {
     "dfs.namenode.kerberos.principal", "",
     "principal of the masters, such as hdfs/_HOST@EXAMPLE.COM"};
 inline constexpr KeyInfo kRpcProtection = {
-    "hadoop.rpc.protection", "authentication",
+    "hadoop.rpc.protection",
+    "authentication",
     "with Kerberos, the accepted protection of RPCs: one or more of authentication, integrity "
-    "(signed) and privacy (encrypted)"};
-inline constexpr KeyInfo kAuthToLocal = {"hadoop.security.auth_to_local", "DEFAULT",
-                                         "rules that map principals to users, separated by spaces"};
+    "(signed) and privacy (encrypted)",
+    {},
+    KeyClass::kCompared};
+inline constexpr KeyInfo kAuthToLocal = {"hadoop.security.auth_to_local",
+                                         "DEFAULT",
+                                         "rules that map principals to users, separated by spaces",
+                                         {},
+                                         KeyClass::kCompared};
 
 inline constexpr KeyInfo kEncryptData = {
-    "dfs.encrypt.data.transfer", "false",
-    "with Kerberos, require encrypted block transfers; identical on masters and data servers"};
+    "dfs.encrypt.data.transfer",
+    "false",
+    "with Kerberos, require encrypted block transfers; identical on masters and data servers",
+    {},
+    KeyClass::kCompared};
 
 // Returns the error for a key that is set, but would guard nothing.
 absl::Status RefuseWithoutKerberos(const ConfigReader& reader, std::string_view key);

@@ -1,22 +1,53 @@
 #ifndef SERVER_DAEMON_KEY_TABLE_H_
 #define SERVER_DAEMON_KEY_TABLE_H_
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "server/daemon/units.h"
+
 // The keys of a program's configuration.
 namespace jfs::daemon {
 
-// A key. If its name has the part NAME, it stands for all keys with any text there.
+// Whose value of a key holds, if the files of the masters differ.
+enum class KeyClass : uint8_t {
+  kLocal,       // each server uses its own
+  kReplicated,  // the log has one value for the cluster
+  kCompared,    // a new master gets no vote while it differs, and a voter that does is reported
+  kMirror,      // likewise, but by its meaning, because each backend has other keys for it
+};
+
+// The declaration of a key, which the parser, --help, the reference and /conf all use. If its name
+// has the part NAME, it stands for all keys with any text there.
 struct KeyInfo {
+  struct Range {
+    uint64_t min, max;
+    Unit unit;
+  };
+
   std::string_view name;
   std::string_view default_value;  // as in the file; empty: none
   std::string_view help;
+  Range range = {0, 0, kNoUnit};  // of a number
+  KeyClass key_class = KeyClass::kLocal;
+  // The key that the manual uses instead. If that is a key of the cluster, it sets this one.
+  std::string_view alias_of = {};
   bool has_effect = true;      // false: only accepted, because files of JindoFS have it
   std::string_view flag = {};  // a shorter name on the command line
 };
+
+inline constexpr uint64_t kAnyNumber = uint64_t{1} << 50;
+
+// Declares another name for `key`.
+constexpr KeyInfo Alias(std::string_view name, KeyInfo key, KeyClass key_class = KeyClass::kLocal) {
+  key.alias_of = key.name;
+  key.name = name;
+  key.key_class = key_class;
+  return key;
+}
 
 // What a program wants to know about each namespace. FIELD belongs to the keys
 // "jfs.namespaces.NAME.FIELD".

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <iterator>
@@ -18,6 +19,7 @@
 #include "server/daemon/log_file.h"
 #include "server/daemon/log_sink.h"
 #include "server/daemon/resolve.h"
+#include "server/daemon/server_keys.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::daemon {
@@ -74,10 +76,20 @@ int Fail(std::string_view what, const absl::Status& why) {
 void ReopenLogs() {
   const absl::Status status = LogFile::ReopenAll();
   if (status.ok()) {
-    spdlog::info("SIGHUP: log files are opened again; most new settings need a restart");
+    spdlog::info("SIGHUP: reopened the log files; most new settings need a restart");
   } else {
     spdlog::error(Concat("SIGHUP: ", MessageOf(status), "; its lines go to the old file"));
   }
+}
+
+void ReloadLogLevel(const KeyTable& keys, const absl::StatusOr<Settings>& settings) {
+  const auto key = std::ranges::find(keys.keys, kLogLevelKey.name, &KeyInfo::alias_of);
+  if (key == keys.keys.end()) return;
+  std::string level;
+  const absl::Status read =
+      settings.ok() ? ConfigReader(*settings, keys).LogLevel(key->name, &level) : settings.status();
+  if (!read.ok()) return spdlog::error(Concat("SIGHUP: keeping the log level: ", MessageOf(read)));
+  spdlog::set_level(spdlog::level::from_str(level));
 }
 
 std::vector<std::string> ListWarnings(const KeyTable& keys, const Settings& settings,
@@ -93,13 +105,17 @@ std::vector<std::string> ListWarnings(const KeyTable& keys, const Settings& sett
   return out;
 }
 
-int Serve(const Startup& startup, std::function<absl::StatusOr<Settings>()> load_settings) {
+int Serve(const Startup& startup, const KeyTable& keys,
+          const std::function<absl::StatusOr<Settings>()>& load_settings) {
   constexpr char kCannotStart[] = "cannot start";
   absl::StatusOr<std::unique_ptr<net::EventLoop>> loop = net::EventLoop::Create();
   if (!loop.ok()) return Fail(kCannotStart, loop.status());
   std::unique_ptr<Daemon> daemon;
   const auto obey = [&](int signal_number) {
-    if (signal_number == SIGHUP) ReopenLogs();
+    if (signal_number == SIGHUP) {
+      ReloadLogLevel(keys, load_settings());
+      ReopenLogs();
+    }
     if (daemon != nullptr) signal_number == SIGHUP ? daemon->Reload() : daemon->Drain();
   };
   std::vector<int> signals(std::begin(kEndSignals), std::end(kEndSignals));
@@ -111,7 +127,7 @@ int Serve(const Startup& startup, std::function<absl::StatusOr<Settings>()> load
   absl::StatusOr<std::unique_ptr<Daemon>> started = startup.start(loop->get());
   if (!started.ok()) return Fail(kCannotStart, started.status());
   daemon = *std::move(started);
-  daemon->load_settings = std::move(load_settings);
+  daemon->load_settings = load_settings;
   (*loop)->Run();
   StopHandlingSignals();
   const absl::Status fatal = daemon->fatal();
@@ -186,7 +202,7 @@ int RunProgram(const ProgramInfo& program, Configure configure, int argc, const 
     const absl::Status done = startup->perform(command_line->task, command_line->task_value);
     if (!done.ok()) code = Fail(Concat("--", command_line->task, " failed"), done);
   } else {
-    code = Serve(*startup, [&] { return LoadSettings(*command_line, program.keys); });
+    code = Serve(*startup, program.keys, [&] { return LoadSettings(*command_line, program.keys); });
   }
   // Writes what is left of the log, as far as somebody takes it.
   spdlog::shutdown();

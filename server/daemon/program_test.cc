@@ -19,8 +19,9 @@ namespace {
 
 using testing::HasSubstr;
 
-constexpr KeyInfo kKeys[] = {
-    {"end", "signal", "how the program ends"}, {"an.idle", "", "", false}, kLogDirectory};
+constexpr KeyInfo kKeys[] = {{"end", "signal", "how the program ends"},
+                             {.name = "an.idle", .has_effect = false},
+                             kLogDirectory};
 constexpr ProgramInfo kEnder = {
     .name = "enderd",
     .description = "Ends.",
@@ -104,7 +105,7 @@ TEST(RunProgram, SighupOpensTheLogFileAgain) {
   EXPECT_EQ(RunEnder({"--end=rotated", flag.c_str()}, &out), 0);
   EXPECT_EQ(out, "");
   std::getline(std::ifstream(directory + "/enderd.log"), log, '\0');
-  EXPECT_THAT(log, HasSubstr("SIGHUP: log files are opened again"));
+  EXPECT_THAT(log, HasSubstr("SIGHUP: reopened the log files"));
   EXPECT_THAT(log, HasSubstr("info 7 ended"));
   // Standard error still says why a program gives up.
   EXPECT_EQ(RunEnder({"--end=fatal", flag.c_str()}, &out), 1);

@@ -51,9 +51,14 @@ class Expansion {
         return reader_.Error(key, "a comment needs a line of its own");
     }
     JFS_RETURN_IF_ERROR(ExpandMasters());
-    Derive("jfs.namespaces", "name", reader_.Text("name"));
     Derive("namespace.meta-dir", "dir", os::JoinPath(reader_.Text("dir"), "master"));
     Derive("storage.temp-data-dirs", "dir", os::JoinPath(reader_.Text("dir"), "data"));
+    for (const KeyInfo& from : keys_.cluster_keys) {
+      for (const KeyInfo& key : keys_.keys) {
+        if (key.alias_of == from.name && from.name != "masters")
+          Derive(std::string(key.name), from.name, reader_.Text(from.name));
+      }
+    }
     if (!UsesTablestore()) ExpandStore("namespace.mirror.");
     for (const std::string& name : Split(reader_.Text("jfs.namespaces"), ','))
       ExpandStore(NamespaceKeyOf(name, "oss."));
@@ -131,6 +136,7 @@ Settings ReadEnvironment(const char* const* environment, const KeyTable& keys, S
     const size_t equals = entry.find('=');
     if (!entry.starts_with(kVariablePrefix) || equals == std::string::npos) continue;
     const std::string variable = entry.substr(0, equals);
+    if (variable == kConfVariable) continue;
     const std::string spelled = absl::AsciiStrToLower(variable.substr(kVariablePrefix.size()));
     if (const std::string key = FindKeyOfVariable(spelled, keys); !key.empty()) {
       const std::string value = entry.substr(equals + 1);

@@ -10,6 +10,9 @@
 // (docs/start/configuration.md).
 namespace jfs::daemon {
 
+// Names the configuration file, unless --conf does.
+inline constexpr char kConfVariable[] = "NAMERAFT_CONF";
+
 // Returns the keys that variables such as NAMERAFT_STORE_URI set. `environment` is like environ(7).
 // Unknown variables with that prefix are no error, because Kubernetes sets some for each service.
 // They go to `unknown`, which may be null.

@@ -6,9 +6,37 @@
 // The keys of both servers, which can share one file.
 namespace jfs::daemon {
 
+inline constexpr uint64_t kYearMinutes = uint64_t{366} * 24 * 60;
+
+inline constexpr KeyInfo kNameKey = {"name", "test",
+                                     "name of the namespace, or several names separated by commas"};
+inline constexpr KeyInfo kRetentionKey = {"retention",
+                                          "1d",
+                                          "every moment of this time can be recovered from the "
+                                          "store, with its file data; identical on all masters",
+                                          {0, kYearMinutes, kMinutesUnit}};
+inline constexpr KeyInfo kBindHostKey = {"bind-host", "",
+                                         "listen address of all ports; default: all addresses"};
+inline constexpr KeyInfo kLogLevelKey = {"log.level", "info",
+                                         "trace, debug, info, warn or error; reloaded on SIGHUP"};
+inline constexpr KeyInfo kDiskReserveKey = {
+    "disk.reserve",
+    "1g",
+    "free space that a server leaves on each disk. Below it, a master rejects writes, until 25% "
+    "more is free; at least two log segments, or 0",
+    {0, kAnyNumber, kBytesUnit}};
+inline constexpr KeyInfo kHttpCertificateKey = {
+    "http.certificate-file", "",
+    "certificate of the HTTP port, with its chain (PEM); with it, the port speaks only HTTPS"};
+inline constexpr KeyInfo kHttpPrivateKey = {"http.key-file", "",
+                                            "private key of that certificate (PEM)"};
+inline constexpr KeyInfo kHttpClientCaKey = {
+    "http.client-ca-file", "",
+    "CA certificates for verifying clients (PEM); with it, HTTP clients must authenticate"};
+
 // They describe the whole cluster, and are the defaults of a server's own keys (resolve.h).
 inline constexpr KeyInfo kClusterKeys[] = {
-    {"name", "test", "name of the namespace"},
+    kNameKey,
     {"masters", "",
      "hosts of the masters, as in m1,m2,m3. With host:port, the peer port is the client port plus "
      "2"},
@@ -27,6 +55,13 @@ inline constexpr KeyInfo kClusterKeys[] = {
      "CA certificates for verifying the endpoint (PEM); default: the system's"},
     {"store.proxy", "", "proxy for the bucket, as in http://proxy.example:3128"},
     {"store.addressing", "", "where URLs have the bucket's name: auto, path or host"},
+    kRetentionKey,
+    kBindHostKey,
+    kLogLevelKey,
+    kDiskReserveKey,
+    kHttpCertificateKey,
+    kHttpPrivateKey,
+    kHttpClientCaKey,
 };
 
 extern const KeyTable kMasterKeys;

@@ -7,29 +7,10 @@
 
 #include "absl/strings/ascii.h"
 
-#include "server/daemon/settings.h"
+#include "core/base/concat.h"
 
 namespace jfs::daemon {
 namespace {
-
-constexpr Unit kMillisUnit = {"milliseconds", 1}, kSecondsUnit = {"seconds", 1000},
-               kMinutesUnit = {"minutes", 60'000}, kHoursUnit = {"hours", 3'600'000};
-
-constexpr std::pair<std::string_view, Unit> kKeyEndings[] = {
-    {"bytes", kBytesUnit},
-    {"bytes-per-second", kBytesUnit},
-    {"size", kBytesUnit},
-    {"-ms", kMillisUnit},
-    {"token.renew-interval", kMillisUnit},
-    {"token.max-lifetime", kMillisUnit},
-    {"seconds", kSecondsUnit},
-    {"-sec", kSecondsUnit},
-    {"minutes", kMinutesUnit},
-    {"trash.interval", kMinutesUnit},
-    {"trash.checkpoint.interval", kMinutesUnit},
-    {"access.token.lifetime", kMinutesUnit},
-    {"hours", kHoursUnit},
-};
 
 // Both return 0 for an unknown suffix.
 uint64_t MillisOfSuffix(std::string_view suffix) {
@@ -51,18 +32,12 @@ uint64_t BytesOfSuffix(std::string_view suffix) {
 
 }  // namespace
 
-std::optional<Unit> UnitOfKey(std::string_view key) {
-  for (const auto& [ending, unit] : kKeyEndings) {
-    if (key.ends_with(ending)) return unit;
-  }
-  return std::nullopt;
-}
-
 std::optional<uint64_t> ParseQuantity(std::string_view text, const Unit& unit) {
   uint64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc()) return std::nullopt;
-  const std::string_view suffix = Trim(text.substr(static_cast<size_t>(end - text.data())));
+  const std::string_view suffix = ToStd(
+      absl::StripAsciiWhitespace(ToAbsl(text.substr(static_cast<size_t>(end - text.data())))));
   if (suffix.empty()) return number;
   const uint64_t factor = unit.millis == 0 ? BytesOfSuffix(suffix) : MillisOfSuffix(suffix);
   const uint64_t divisor = std::max<uint64_t>(unit.millis, 1);

@@ -12,10 +12,9 @@ struct Unit {
   std::string_view name;  // as in "seconds"
   uint64_t millis = 0;    // 0: bytes
 };
-inline constexpr Unit kBytesUnit = {"bytes"};
-
-// Returns the unit in which the name of a key ends, or which Hadoop has given it.
-std::optional<Unit> UnitOfKey(std::string_view key);
+inline constexpr Unit kNoUnit = {}, kBytesUnit = {"bytes"}, kMillisUnit = {"milliseconds", 1},
+                      kSecondsUnit = {"seconds", 1000}, kMinutesUnit = {"minutes", 60'000},
+                      kHoursUnit = {"hours", 3'600'000};
 
 // Reads a plain number, a size such as 128m or 2GiB, or a duration such as 90s or 7d. Returns
 // nothing unless it is a whole number of `unit`.

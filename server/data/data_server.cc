@@ -119,7 +119,7 @@ DataServer::~DataServer() {
 
 void DataServer::Drain() {
   if (drain_.joinable()) return loop_->Stop();
-  spdlog::info("ending: blocks that are being stored are finished first");
+  spdlog::info("shutting down after the running uploads");
   parts_->node->BeginStop();
   drain_ = std::thread([this] {
     (void)parts_->data->Stop(kDrainTimeout);

@@ -8,6 +8,7 @@
 #include "core/ns/feature_level.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/translate.h"
+#include "os/version.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::data_server {
@@ -137,12 +138,13 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
                               rpc::IpcClient* client) {
   ::jfs::jindo::ReportDataServerRequestProto in;
   net::jindo::FillHeartbeat(server, &in);
+  in.set_version(os::FullVersion());
   in.set_featurelevel(ns::kKnownFeatureLevel);
   {
     const std::lock_guard lock(mutex_);
     for (const std::string& id : predecessors_) in.add_predecessors(id);
   }
-  const net::MasterSet known = options_.masters->learned();
+  const net::MasterSet known = options_.masters->confirmed();
   in.mutable_masters()->set_raftgroup(known.cluster);
   in.mutable_masters()->set_revision(known.revision);
   if (leaving) in.set_leaving(true);
@@ -157,7 +159,7 @@ absl::Status Heartbeats::Send(size_t master, const net::HostPort& address,
   UpdatePredecessors(out);
   if (out.has_node()) {
     const std::lock_guard lock(mutex_);
-    nodes_[address] = {out.raftgroup(), out.node()};
+    nodes_[address] = {out.process(), out.node()};
     leaders_.erase(address);
     if (out.leads()) leaders_.insert(address);
   }

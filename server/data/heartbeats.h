@@ -64,7 +64,7 @@ class Heartbeats {
   blocks::TaskGroup threads_;
   std::mutex mutex_;                                              // guards all below
   std::map<net::HostPort, absl::Status> statuses_;                // of those that have a thread
-  std::map<net::HostPort, std::pair<uint64_t, uint64_t>> nodes_;  // Raft group and number, if known
+  std::map<net::HostPort, std::pair<uint64_t, uint64_t>> nodes_;  // process and number, if known
   std::vector<std::string> predecessors_;   // see DataServerInfo; the oldest first
   std::optional<net::MasterSet> followed_;  // all its masters have a thread
   std::set<net::HostPort> leaders_;

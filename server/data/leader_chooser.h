@@ -23,10 +23,12 @@ class LeaderChooser {
 
   // Any thread may call this.
   void SetLeaders(std::set<net::HostPort> leaders);
-  // For one thread, every few seconds. It makes no call while there is only one leader.
+  // For one thread, every few seconds. It makes no call while one leader announces the same set.
   absl::Status Choose();
 
  private:
+  rpc::IpcClient::Options OptionsFor(const net::HostPort& address) const;
+  void ConfirmMasters();
   void Avoid(const std::vector<net::HostPort>& addresses);
 
   const rpc::IpcClient::Options options_;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <variant>
 
 #include "core/base/concat.h"
 #include "net/hdfs/rpc/ipc_message.h"
@@ -21,9 +20,9 @@ MasterClient::MasterClient(rpc::IpcClient::Options options) : options_(std::move
   options_.give_up_after = std::min(options_.give_up_after, kCallTimeout);
 }
 
-void MasterClient::SetOwner(const blocks::Owner& owner) {
+std::optional<MasterClient::Leader> MasterClient::last_leader() {
   const std::lock_guard lock(mutex_);
-  owner_ = owner;
+  return last_leader_;
 }
 
 std::unique_ptr<rpc::IpcClient> MasterClient::TakeClient() {
@@ -44,21 +43,16 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   ::jfs::jindo::DataServerMessageProto message;
   message.set_encoded(blocks::EncodeMasterRequest(request));
   std::unique_ptr<rpc::IpcClient> client = TakeClient();
-  // A set that is learned during the call may be newer than the answer.
-  const bool knew_set = options_.masters != nullptr && options_.masters->revision() > 0;
-  if (knew_set) {
-    const net::MasterSet known = options_.masters->learned();
+  if (options_.masters != nullptr && options_.masters->revision() > 0) {
+    const net::MasterSet known = options_.masters->confirmed();
     message.mutable_masters()->set_raftgroup(known.cluster);
     message.mutable_masters()->set_revision(known.revision);
   }
   const rpc::IpcClient::Result result = client->Call(rpc::kJindoProtocol, method, message);
-  const net::MasterSet announced = knew_set ? client->announced() : net::MasterSet();
-  // Without a set only the configuration is left, which must then lead to this master.
-  const bool can_follow =
-      announced.revision > 0 ||
-      (knew_set && std::ranges::count(options_.masters->configured(), client->current()) > 0);
   {
     const std::lock_guard lock(mutex_);
+    if (result.status.ok() && !result.error)
+      last_leader_ = {client->current(), client->announced()};
     if (idle_.size() < kMostIdleClients) idle_.push_back(std::move(client));
   }
   if (!result.status.ok()) {
@@ -73,16 +67,6 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   if (!response.has_value() || !response->standing.has_value()) {
     return absl::UnavailableError(
         Concat("a master has answered ", method, " in another format. Upgrade the masters first"));
-  }
-  // Only a leader with this server's data serves other calls than ListVolumes. If it takes writes,
-  // and announces another set or none, it has succeeded the Raft group that the server remembers.
-  if (can_follow && response->standing->mode == ns::Standing::Mode::kLive &&
-      !std::holds_alternative<ns::ListVolumes>(request.call)) {
-    const std::lock_guard lock(mutex_);
-    if (owner_ == blocks::Source{response->position, *response->standing}.cluster()) {
-      options_.masters->Learn(announced, /*served=*/true);
-      options_.masters->KeepMembers();
-    }
   }
   return *std::move(response);
 }

@@ -19,8 +19,12 @@ class MasterClient final : public blocks::Masters {
   // seconds.
   explicit MasterClient(rpc::IpcClient::Options options);
 
-  // Only the owner of the block store can make this server forget the masters that it has learned.
-  void SetOwner(const blocks::Owner& owner);
+  // Who has answered the last successful call.
+  struct Leader {
+    net::HostPort address;
+    net::MasterSet announced;
+  };
+  std::optional<Leader> last_leader();
 
   absl::StatusOr<blocks::MasterResponse> Call(const blocks::MasterRequest& request) override;
 
@@ -29,7 +33,7 @@ class MasterClient final : public blocks::Masters {
 
   rpc::IpcClient::Options options_;
   std::mutex mutex_;  // guards the next two
-  std::optional<blocks::Owner> owner_;
+  std::optional<Leader> last_leader_;
   std::vector<std::unique_ptr<rpc::IpcClient>> idle_;
 };
 

@@ -87,19 +87,26 @@ TEST(MasterClientTest, ARefusalIsTheAnswer) {
   EXPECT_EQ(fake.calls("storeBlock"), 1u);
 }
 
-TEST(MasterClientTest, ALeaderThatAnnouncesNothingEndsTheRememberedSet) {
-  FakeMasters recovered;
-  const auto list = std::make_shared<net::MasterList>(std::vector{recovered.address()});
+TEST(MasterClientTest, ALeaderThatAnnouncesNothingDoesNotEndTheRememberedSetByItself) {
+  FakeMasters rehearsal;
+  const auto list = std::make_shared<net::MasterList>(std::vector{rehearsal.address()});
   list->Learn({.cluster = 7, .revision = 3, .members = {{"127.0.0.1", 1}}}, /*served=*/false);
   MasterClient client({.user = "root", .masters = list});
-  ASSERT_TRUE(client.Call({.call = ns::ListVolumes{}}).ok());
-  EXPECT_EQ(list->revision(), 3u) << "any cluster answers that";
   ASSERT_TRUE(client.Call({.call = ns::ReserveStamps{}}).ok());
-  EXPECT_EQ(list->revision(), 3u) << "it may be a rehearsal";
-  client.SetOwner({});
-  ASSERT_TRUE(
-      client.Call({.call = ns::StoreBlock{1, 2, 3, {.volume = 7, .stamp = 5, .bytes = 3}}}).ok());
+  EXPECT_EQ(list->revision(), 3u);
+  list->Confirm(client.last_leader().value().announced);
   EXPECT_EQ(list->addresses(), list->configured());
+}
+
+TEST(MasterFileTest, ARestartConfirmsNothing) {
+  const os::TemporaryDirectory directory;
+  net::MasterList before(*net::ParseAddresses("a:1")), after(before.configured());
+  before.Confirm({.cluster = 7, .revision = 3, .members = {{"b", 1}}});
+  before.Learn({.cluster = 7, .revision = 6, .members = {{"copy", 1}}}, /*served=*/true);
+  MasterFile({directory.path()}, &before).Update();
+  const MasterFile file({directory.path()}, &after);
+  EXPECT_EQ(after.confirmed().revision, 3u);
+  EXPECT_EQ(net::JoinAddresses(after.addresses()), "copy:1,b:1,a:1");
 }
 
 TEST(MasterFileTest, TheSetLastsUntilTheConfigurationChanges) {

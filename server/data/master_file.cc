@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 
 #include "core/base/concat.h"
@@ -36,6 +37,16 @@ bool FitsConfiguration(const std::string& line, const net::MasterList& list) {
   return words.size() <= kConfiguredWord || words[kConfiguredWord] == ConfiguredText(list);
 }
 
+// Files of earlier builds lack it.
+uint64_t ConfirmedRevisionIn(const std::string& line) {
+  constexpr size_t kConfirmedWord = 5;
+  const std::vector<std::string> words = absl::StrSplit(line, ' ');
+  uint64_t revision = 0;
+  return words.size() > kConfirmedWord && absl::SimpleAtoi(words[kConfirmedWord], &revision)
+             ? revision
+             : 0;
+}
+
 }  // namespace
 
 MasterFile::MasterFile(std::vector<std::string> directories, net::MasterList* list)
@@ -46,14 +57,17 @@ MasterFile::MasterFile(std::vector<std::string> directories, net::MasterList* li
     const std::string line = text.substr(0, text.find('\n'));
     const std::optional<net::MasterSet> set = net::MasterSet::Decode(line);
     if (!set.has_value() || text != WithChecksum(line)) continue;
-    if (FitsConfiguration(line, *list)) list->Learn(*set, /*served=*/false);
     outdated_ = true;
+    if (!FitsConfiguration(line, *list) || set->revision <= list->revision()) continue;
+    list->Confirm({set->cluster, ConfirmedRevisionIn(line), set->members, set->removed});
+    list->Learn(*set, /*served=*/false);
   }
-  list->KeepMembers();
 }
 
 void MasterFile::Update() {
-  const net::MasterSet set = list_->remembered();
+  const net::MasterSet set = list_->remembered(), confirmed = list_->confirmed();
+  const uint64_t revision = confirmed.cluster == set.cluster ? confirmed.revision : 0;
+  if (std::exchange(confirmed_revision_, revision) != revision) outdated_ = true;
   if (!std::exchange(outdated_, false) && set == stored_) return;
   if (set.members != stored_.members) {
     spdlog::info(Concat("the masters are ",
@@ -62,8 +76,10 @@ void MasterFile::Update() {
   stored_ = set;
   for (const std::string& directory : directories_) {
     const absl::Status written = os::ReplaceFile(
-        directory, kMastersFile, WithChecksum(Concat(set.Encode(), " ", ConfiguredText(*list_))));
-    if (!written.ok()) spdlog::warn(Concat("cannot keep the set of masters: ", MessageOf(written)));
+        directory, kMastersFile,
+        WithChecksum(Concat(set.Encode(), " ", ConfiguredText(*list_), " ", revision)));
+    if (!written.ok())
+      spdlog::warn(Concat("cannot persist the set of masters: ", MessageOf(written)));
   }
 }
 

@@ -23,7 +23,8 @@ class MasterFile {
   const std::vector<std::string> directories_;
   const net::MasterList* const list_;
   net::MasterSet stored_;
-  bool outdated_ = false;  // the files are those of an earlier run
+  uint64_t confirmed_revision_ = 0;  // as stored
+  bool outdated_ = false;            // the files are those of an earlier run
 };
 
 }  // namespace jfs::data_server

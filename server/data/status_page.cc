@@ -68,7 +68,7 @@ void DescribeVolumes(const blocks::Volumes& volumes, StatusSnapshot* out) {
     const blocks::VolumeStatus status = volume->status();
     const std::string number = std::to_string(status.number), problem = volume->problem();
     table.rows.push_back({number, volume->config().uri, blocks::RoleName(status.role),
-                          problem.empty() ? "works" : problem});
+                          problem.empty() ? "ok" : problem});
     Gauge(out, "jfs_data_store_readable",
           "1 if the block store responds and has the volume's marker.", status.readable ? 1 : 0,
           {{"volume", number}});
@@ -111,7 +111,7 @@ void DescribeCache(const blocks::BlockCache& cache, StatusSnapshot* out) {
     const blocks::CacheDisk::Status status = disk->status();
     table.rows.push_back({status.path, Concat(status.objects), Concat(status.bytes),
                           Concat(status.pinned_bytes), Concat(status.limit),
-                          status.problem.ok() ? "works" : MessageOf(status.problem)});
+                          status.problem.ok() ? "ok" : MessageOf(status.problem)});
     const std::vector<std::pair<std::string, std::string>> labels = {{"directory", status.path}};
     Gauge(out, "jfs_data_cache_objects", "Objects in the cache, whole or in part.",
           static_cast<double>(status.objects), labels);
@@ -155,6 +155,7 @@ std::shared_ptr<const net::StatusSnapshot> DescribeStatus(
   auto out = std::make_shared<StatusSnapshot>();
   const blocks::DataServerInfo self = services.node->Describe();
   out->title = Concat("data server ", self.id);
+  out->overview.figures = {net::UptimeTile()};
   out->healthy = self.healthy();
   out->health = out->healthy ? "serves clients" : self.problem;
   out->tables.push_back(

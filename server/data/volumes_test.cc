@@ -56,7 +56,7 @@ TEST_F(VolumesTest, AVolumeIsKnownByItsMarker) {
   EXPECT_THAT(MessageOf(Join("far")), HasSubstr("lacks the files of this cluster"));
   std::filesystem::copy(root_.path() + "/near", root_.path() + "/far",
                         std::filesystem::copy_options::recursive);
-  EXPECT_THAT(MessageOf(Join("far")), HasSubstr("-moveVolume"));
+  EXPECT_THAT(MessageOf(Join("far")), HasSubstr("store move"));
   std::vector<ns::VolumeInfo> volumes = fake_.volumes();
   ASSERT_THAT(volumes, SizeIs(1));
   volumes[0].uri = Uri("far");

@@ -25,6 +25,7 @@ net::StatusServer::Options WebService::MakePortOptions() {
           "WebHDFS is off on this data server. It follows the masters' dfs.webhdfs.enabled."));
     }};
   };
+  options.configuration = config_.shown;
   options.auth = config_.http_auth;
   // Clients of WebHDFS bring a token.
   if (config_.kerberos.has_value()) options.auth.checks_itself = Concat(webhdfs::kPrefix, "/");
@@ -47,9 +48,9 @@ void WebService::OnHeartbeat(size_t master,
   const absl::StatusOr<webhdfs::Gateway::Options> options = Adopt(answer.webhdfs());
   if (options.ok()) {
     gateway_ = std::make_shared<webhdfs::Gateway>(*options);
-    spdlog::info("serves WebHDFS");
+    spdlog::info("serving WebHDFS");
   } else {
-    spdlog::warn(Concat("leaves WebHDFS to the masters: ", MessageOf(options.status())));
+    spdlog::warn(Concat("not serving WebHDFS: ", MessageOf(options.status())));
   }
 }
 

@@ -155,7 +155,7 @@ absl::Status Master::OpenClientPorts() {
   } else {
     JFS_ASSIGN_OR_RETURN(ipc_server_,
                          rpc::IpcThreads::Start(loop_, &*router_, limits, config_.rpc_threads));
-    spdlog::info(Concat(config_.rpc_threads, " threads serve the connections of clients"));
+    spdlog::info(Concat(config_.rpc_threads, " RPC threads"));
   }
   router_->set_server(ipc_server_.get());
   for (size_t i = 0; i < config_.namespaces.size(); ++i) {
@@ -221,18 +221,18 @@ absl::Status Master::ReloadPolicy() {
                     : settings.status();
   if (!policy.ok()) {
     const std::string text =
-        Concat("the old proxy users and lists of services stay: ", MessageOf(policy.status()));
+        Concat("keeping the old proxy users and service ACLs: ", MessageOf(policy.status()));
     spdlog::error(text);
     return absl::InvalidArgumentError(text);
   }
   authorizer_.set_policy(*policy);
-  spdlog::info("proxy users and lists of services are read again");
+  spdlog::info("reloaded proxy users and service ACLs");
   return absl::OkStatus();
 }
 
 void Master::Drain() {
   if (driver_->draining()) {
-    spdlog::warn("second signal: ending without handing leadership over");
+    spdlog::warn("second signal: exiting without a leadership transfer");
     loop_->Stop();
     return;
   }

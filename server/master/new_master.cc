@@ -25,9 +25,9 @@ absl::StatusOr<std::unique_ptr<NewMaster>> NewMaster::Create(const Config& confi
                                                       MakePeerOptions(self->config_));
   JFS_RETURN_IF_ERROR(self->peers_->Listen({config.security.peer_bind_host, config.own_peer.port}));
   self->peers_->SetIdentity({}, {});
-  spdlog::info(Concat("waits for its cluster. If this master is new, run 'jindo jfs -addMaster ",
+  spdlog::info(Concat("waiting for its cluster. If this master is new, run 'nameraft master add ",
                       config.own_peer.ToString(), "=", config.own_client.ToString(),
-                      "'. If no other master is left, see docs/operating/restore.md"));
+                      "'. If no other master is left, see docs/operating/recover.md"));
   return self;
 }
 
@@ -45,7 +45,7 @@ void NewMaster::OnPayload(const node::PeerHello& hello, SharedBytes payload) {
 
 void NewMaster::BecomeMaster() {
   peers_.reset();
-  spdlog::info(Concat("joins as master ", config_.self.value));
+  spdlog::info(Concat("joining as master ", config_.self.value));
   absl::StatusOr<std::unique_ptr<Master>> master = Master::Create(config_, loop_);
   if (!master.ok()) {
     fatal_ = master.status();

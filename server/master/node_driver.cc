@@ -67,10 +67,8 @@ node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& me
   config.settings = from.cluster_settings;
   for (size_t i = 0; i < from.namespaces.size(); ++i)
     config.ports[PortSetting(from, i)] = from.namespaces[i].name;
-  config.limits.retry_cache_bytes = from.retry_cache_bytes;
   config.directory_cache_size = from.directory_cache_entries;
-  config.limits.min_block_size = from.min_block_size;
-  config.limits.rules = ns::kNewestRules;
+  config.limits = InitialLimits(from);
   config.file_leases.hard = from.lease_hard_limit;
   config.mirror = MakeNodeMirrorConfig(from.mirror, mirror_id);
   // As a NameNode's: the superuser is who runs it.
@@ -264,7 +262,7 @@ void NodeDriver::Answer(std::vector<node::ClientReply> replies) {
 
 void NodeDriver::EndDrained() {
   if (!draining_ && !node_->status().raft.removed) return;
-  if (draining_) spdlog::info("leadership is handed over, ending");
+  if (draining_) spdlog::info("leadership transferred, shutting down");
   loop_->Stop();
 }
 

@@ -101,6 +101,7 @@ net::StatusServer::Options MakeWebOptions(const Config& config,
   };
   net::StatusServer::Options options = webhdfs::MakePortLimits(config.web.max_requests);
   options.route = route;
+  options.configuration = config.shown;
   options.auth = config.security.http;
   // A client of WebHDFS may have a token.
   if (config.security.kerberos.has_value())

@@ -44,7 +44,7 @@ std::string DescribeFsck(const Request& request, bool lists_files) {
   }
   if (!lists_files &&
       (request.parameters.contains("files") || request.parameters.contains("openforwrite"))) {
-    out += "-files and -openforwrite need dfs.webhdfs.enabled=true. Or use 'jindo fs -fsck'.\n";
+    out += "-files and -openforwrite need dfs.webhdfs.enabled=true. Or use 'nameraft fsck'.\n";
   }
   return out;
 }

@@ -22,6 +22,8 @@
 namespace jfs::sim {
 namespace {
 
+constexpr uint64_t kReleasedFeatureLevel = ns::kOwnershipFeatureLevel;
+
 std::vector<NodeId> NodesOf(const RunConfig& config) {
   std::vector<NodeId> nodes;
   for (int i = 1; i <= config.nodes; ++i) nodes.push_back(NodeId(static_cast<uint64_t>(i)));
@@ -198,7 +200,7 @@ node::PeerHello Cluster::Hello(NodeId from, NodeId to, node::Lane lane) const {
     if (status.raft.membership.configuration.revision > 0) hello.configuration_hash = 0;
     hello.incarnation = status.incarnation;
     hello.cluster = status.raft.membership.cluster;
-    if (process(from).master().current() == nullptr) hello.feature_level = 0;
+    if (process(from).master().current() == nullptr) hello.feature_level = kReleasedFeatureLevel;
   }
   return hello;
 }
@@ -207,7 +209,7 @@ void Cluster::Deliver(NodeId to, node::PeerPayload payload) {
   painter_.SeeDelivered(payload.from, to, payload.payload);
   if (mixed()) {
     upgrades_.Delivered(world_->now(), to, process(to).run(), payload.from,
-                        payload.feature_level == 0);
+                        payload.feature_level == kReleasedFeatureLevel);
   }
   process(to).Take(std::move(payload));
 }
@@ -245,7 +247,7 @@ void Cluster::Stepped(NodeId node, const Master& master, const node::Output& out
   }
   for (const Event& event : output.events) {
     // Known by their words alone; a probe that has stayed at zero shows that the words changed.
-    if (absl::StartsWith(event.text, "cut a torn batch")) probes_->Hit(Probe::kTornTails);
+    if (absl::StartsWith(event.text, "truncated a torn write")) probes_->Hit(Probe::kTornTails);
     if (absl::StrContains(event.text, "is ahead of")) probes_->Hit(Probe::kStateAheadOfLog);
   }
   Process& stepped = process(node);

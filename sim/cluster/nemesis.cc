@@ -444,7 +444,7 @@ void Nemesis::LeaveOneDisk() {
   for (size_t i = 0; i < nodes.size(); ++i) {
     const NodeId left = nodes[(first + i) % nodes.size()];
     if (!cluster_->BeginAgainWith(left)) continue;
-    // docs/operating/restore.md: the operator first stops all masters.
+    // docs/operating/recover.md: the operator first stops all masters.
     cluster_->network().LoseAll();
     Trace(left, "only this disk is left");
     one_disk_has_ = cluster_->history().last();

@@ -218,15 +218,14 @@ void MakeLimitsSmall(node::Config& node) {
   node.mirror.load_limits.page_rows = node.mirror.upload_limits.apply_rows = 2;
 }
 
-// Leaves out what the last release does not have, and the faults that it does not heal.
+// Leaves out what the last release, or its adapter, does not have.
 void LimitToRelease(const Swarm& swarm, RunConfig& config) {
-  config.node.limits.rules = ns::kFirstRules;
+  config.node.limits.rules = std::min(config.node.limits.rules, ns::kExactRules);
   config.data_servers = 0;
   config.tokens = false;
   config.node.mirror.wait = false;
   config.backfill_after = 0;
-  // Either ends the way back.
-  config.clients_begin_backfills = swarm.Between(320, 0, 3) == 0;
+  // It ends the way back.
   config.clients_finalize = swarm.Between(352, 0, 3) == 0;
   for (const FaultKind fault :
        {FaultKind::kTablestoreGarbled, FaultKind::kStateRot, FaultKind::kStateError,

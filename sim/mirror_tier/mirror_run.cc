@@ -498,7 +498,7 @@ class MirrorRun {
     if (bucket_ != nullptr) return LoadCorruptBucket();
     const Tampering tampering = TamperWithMirror(service_.tablestore(), &dice_);
     world_->Trace("!ots", tampering.text);
-    // So must the reader of -metaVerify and -history.
+    // So must the reader of 'nameraft mirror verify' and 'nameraft history'.
     std::optional<MirrorImage> image;
     const std::optional<Violation> seen = CatchViolation([&] { image = service_.Read(); });
     if (seen && seen->oracle == "check") Violate(seen->oracle, seen->text);

@@ -83,6 +83,9 @@ class Operator {
   void Restore();
   void Rescue();
   void Recover();
+  void RecoverTo(const WayBack& moment);
+  void RecoverByCommand(const mirror::RecoveryTarget& target);
+  void RecoverByMistake();
   void RecoverWithLag();
   void RecoverInAHurry();
   void GoBack();
@@ -135,6 +138,7 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
           {"rescue", !production_->grown(), &Operator::Rescue},
           {"recover", mirror, &Operator::RecoverInAHurry},
           {"recover with lag", mirror, &Operator::RecoverWithLag},
+          {"recover by mistake", mirror, &Operator::RecoverByMistake},
           {"go back", moment, &Operator::GoBack},
           {"look back", moment, &Operator::LookBack},
           {"abandon a recovery", mirror, &Operator::AbandonRecovery},
@@ -342,7 +346,33 @@ void Operator::Rescue() {
 
 void Operator::Recover() {
   LoseMasters();
-  Promote(book_.Load(mirror_, {}));
+  dice_.Percent(50) ? RecoverByCommand({}) : Promote(book_.Load(mirror_, {}));
+}
+
+void Operator::RecoverTo(const WayBack& moment) {
+  if (dice_.Percent(50)) return RecoverByCommand({.position = moment.position.packed});
+  Promote(LoadMoment(moment, /*clone=*/false));
+}
+
+void Operator::RecoverByCommand(const mirror::RecoveryTarget& target) {
+  history_ += " by command";
+  // The first attempt may be given up. Another may fail while a dead leader has a lock.
+  if (dice_.Percent(20)) book_.Prepare(mirror_, {});
+  Deployment* masters = book_.Prepare(mirror_, target);
+  if (masters == nullptr) {
+    Sleep(60 * kSecond);
+    masters = book_.Prepare(mirror_, target);
+  }
+  if (masters == nullptr) Violate("procedure", "nameraft recover fails");
+  production_ = masters;
+  rack_->ConnectTo(masters);
+  book_.EnableWrites(masters, mirror_);
+  book_.Connect(rack_, masters);
+}
+
+void Operator::RecoverByMistake() {
+  if (book_.Prepare(mirror_, {}) != nullptr)
+    Violate("seal", "a running cluster has lost its mirror");
 }
 
 void Operator::RecoverWithLag() {
@@ -377,7 +407,7 @@ void Operator::GoBack() {
   if (Slips(" under a writer") && !survivor.Sync(path, "before").ok())
     Violate("files", "cannot write " + path);
   LoseMasters();
-  Promote(LoadMoment(moment, /*clone=*/false));
+  RecoverTo(moment);
   users_.GoBackTo(moment.files, /*keeps_synced=*/true);
   if (survivor.Writes(path) && survivor.Sync(path, "after").ok())
     Violate("open-files", "a sync is acknowledged for a file that does not exist");
@@ -618,7 +648,7 @@ void Operator::UndoLongerRetention() {
   const WayBack after = ways_back_.back();
   retention = Runbook::kRetention;
   LoseMasters();
-  Promote(LoadMoment(before, /*clone=*/false));
+  RecoverTo(before);
   users_.GoBackTo(before.files, /*keeps_synced=*/true);
   Sleep(Runbook::kRetention + 2 * kCleanupTime);
   LoadMoment(after, /*clone=*/true)->CutPower();

@@ -1,8 +1,10 @@
 #include "sim/operator_tier/runbook.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/concat.h"
+#include "core/node/offline_recovery.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -15,6 +17,15 @@ void RunCommand(Deployment* masters, const ns::Operation& operation, const char*
   const auto answer = masters->Ask([&](auto&) { return MasterGroup::Plan(operation); });
   if (!answer.ok() || answer->reply.code != ns::Code::kOk)
     Violate("procedure", Concat(name, " fails"));
+}
+
+node::MirrorConfig ForLoading(node::MirrorConfig config, const mirror::RecoveryTarget& target,
+                              bool clone) {
+  config.upload = false;
+  config.recovery = true;
+  config.load_limits.target = target;
+  config.load_limits.clone = clone;
+  return config;
 }
 
 bool LoadHasFailed(const std::unique_ptr<Process>& master) {
@@ -120,13 +131,8 @@ void Runbook::Restart(Deployment* masters, Mirror* mirror) const {
 }
 
 Deployment* Runbook::Load(Mirror* mirror, const mirror::RecoveryTarget& target, bool clone) {
-  node::MirrorConfig config = mirror->config;
-  config.upload = false;
-  config.recovery = true;
-  config.load_limits.target = target;
-  config.load_limits.clone = clone;
   Deployment* const masters = AddMasters();
-  masters->Configure(config, &mirror->service);
+  masters->Configure(ForLoading(mirror->config, target, clone), &mirror->service);
   masters->Start();
   Await("state=FINISH", [&] {
     return masters->leader() != nullptr || std::ranges::any_of(masters->masters(), LoadHasFailed);
@@ -135,6 +141,34 @@ Deployment* Runbook::Load(Mirror* mirror, const mirror::RecoveryTarget& target, 
   if (!target.time.has_value()) Violate("procedure", "a retained state cannot be loaded");
   masters->CutPower();
   return nullptr;
+}
+
+Deployment* Runbook::Prepare(Mirror* mirror, const mirror::RecoveryTarget& target) {
+  Deployment* const masters = AddMasters();
+  kv::MemoryStore rows;
+  const auto recovery = *node::OfflineRecovery::Create(
+      {ForLoading(mirror->config, target, /*clone=*/false), {.rules = ns::kNewestRules}}, &rows,
+      world_->now());
+  const auto answers = std::make_shared<std::vector<node::MirrorAnswered>>();
+  for (; !recovery->finished(); Sleep(20 * kMillisecond)) {
+    absl::StatusOr<node::Output> out =
+        recovery->Step(world_->now(), Deployment::TrueTime(*world_), std::exchange(*answers, {}));
+    if (!out.ok()) {
+      world_->Trace("!op", MessageOf(out.status()));
+      return nullptr;
+    }
+    for (node::CallMirror& call : out->mirror) {
+      mirror->service.Call(
+          DecisionKey::Of(5001, deployments_.size()), call.token.value, std::move(call.request),
+          call.options, [] { return Tablestore::Caller::kConnected; },
+          [answers, token = call.token](mirror::StoreOutcome outcome) {
+            answers->push_back({token, std::move(outcome)});
+          });
+    }
+  }
+  masters->masters().back()->state().Replace(rows.contents());
+  masters->masters().back()->Rescue();
+  return masters;
 }
 
 void Runbook::EnableWrites(Deployment* masters, Mirror* mirror) const {

@@ -46,6 +46,8 @@ class Runbook {
   void Restart(Deployment* masters, Mirror* mirror) const;
   // The first half of a recovery, or a clone. Returns null if the masters refuse the target.
   Deployment* Load(Mirror* mirror, const mirror::RecoveryTarget& target, bool clone = false);
+  // The same with `nameraft recover`: the masters have a prepared disk, and do not run yet.
+  Deployment* Prepare(Mirror* mirror, const mirror::RecoveryTarget& target);
   // The second half.
   void EnableWrites(Deployment* masters, Mirror* mirror) const;
   kv::MemoryStore::Map BackUp(Deployment* masters);
@@ -55,7 +57,7 @@ class Runbook {
   // Replaces what is in the mirror.
   void Backfill(Deployment* masters, Mirror* mirror) const;
   void AwaitSynced(Deployment* masters) const;
-  // Waits for the data servers, and runs -moveVolume if they ask for it.
+  // Waits for the data servers, and runs 'nameraft store move' if they ask for it.
   void AwaitReady(Deployment* masters) const;
 
  private:

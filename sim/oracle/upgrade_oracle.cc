@@ -11,7 +11,7 @@
 namespace jfs::sim {
 namespace {
 
-constexpr uint8_t kLastReleasedOperation = 42;
+constexpr uint8_t kLastReleasedOperation = 57;
 // After this time, a leader may take a silent master for gone.
 constexpr Duration kSilence = 50 * kSecond;
 

@@ -31,7 +31,8 @@ namespace jfs::storage {
 namespace {
 
 // What DB::Open fills in.
-using OpenedDb = std::conditional_t<ROCKSDB_MAJOR >= 10, std::unique_ptr<rocksdb::DB>, rocksdb::DB*>;
+using OpenedDb =
+    std::conditional_t<ROCKSDB_MAJOR >= 10, std::unique_ptr<rocksdb::DB>, rocksdb::DB*>;
 
 constexpr size_t kMostSealedBuffers = 3;
 // Each file of level 0 makes each read slower. With so many, RocksDB itself would stop its writers.

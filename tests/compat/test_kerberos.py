@@ -91,7 +91,7 @@ def test_kerberos(check, work, kdc, reference, cluster):
     check.succeeds("refresh", admin("-refreshServiceAcl"))
     check.prints("new ACLs", "denied by configured ACL", cluster.fs("-ls", "/", env=bob))
     cluster.append("master-[23]", "security.clinet.protocol.acl=alice")
-    check.prints("refresh with a typo", "lists of services stay", admin("-refreshSuperUserGroupsConfiguration"))
+    check.prints("refresh with a typo", "keeping the old proxy users", admin("-refreshSuperUserGroupsConfiguration"))
     check.prints("ACLs after the typo", "denied by configured ACL",
                  cluster.fs("--masters", cluster.masters.split(",")[-1], "-ls", "/", env=bob))
     cluster.remove("security.")

@@ -1,4 +1,4 @@
-"""Rolls the masters' disks back as a volume snapshot does, and follows docs/operating/restore.md.
+"""Rolls the masters' disks back as a volume snapshot does, and follows docs/operating/recover.md.
 
 Each scenario leaves one witness of the lost changes: a master, a data server, the store or the mirror.
 

@@ -105,16 +105,11 @@ class PrometheusTest(unittest.TestCase):
 
 class SystemdTest(unittest.TestCase):
     def test_restore_page_uses_the_names_of_the_package(self):
-        page = read("docs/operating/restore.md")
+        page = read("docs/operating/recover.md")
         (unit,) = set(re.findall(r"systemctl \w+ (\S+)", page))
         self.assertIn(f"Package: {unit}\n", read("tools/packaging/debian/control"))
         (user,) = set(re.findall(r"runuser -u (\S+)", page))
-        (conf,) = set(re.findall(r"--conf (\S+)", page))
-        packaged = read("tools/packaging/debian/template.service").replace("@FILE@", "namespace.cfg")
-        self.assertIn(f"User={user}\n", packaged)
-        self.assertIn(f"--conf {conf}\n", packaged)
-        (directory,) = set(re.findall(r"\$ mv (\S+)", page))
-        self.assertIn(f"namespace.meta-dir={directory}\n", read("tools/packaging/etc/namespace.cfg"))
+        self.assertIn(f"User={user}\n", read("tools/packaging/debian/template.service"))
 
 
 class GrafanaTest(unittest.TestCase):

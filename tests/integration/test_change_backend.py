@@ -1,4 +1,4 @@
-"""Takes real files through the backends raft, ots, raft, rocksdb and ots, as docs/operating/mirror.md describes.
+"""Takes real files through the backends raft, ots, raft, rocksdb and ots, as docs/operating/tablestore.md describes.
 
 After each change, the listing and all file data must be as before, and the cluster must accept a new file.
 

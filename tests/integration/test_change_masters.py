@@ -226,7 +226,7 @@ def test_an_image_from_before_the_change(check, work, pool):
     pool.allow_changes()
     pool.start_new("bc")
     pool.change(add="bc")
-    wait_for("the data server's list", lambda: HOSTS["c"] in (work / "staging/MASTERS").read_text())
+    wait_for("the data server's list", lambda: re.search(f"{HOSTS['c']}.* [1-9]\n", (work / "staging/MASTERS").read_text()))
     pool.kill(["data"])
     pool.wipe("a")
     (work / "image").rename(work / "a")
@@ -241,6 +241,29 @@ def test_an_image_from_before_the_change(check, work, pool):
     pool.daemons["a"].child.wait(120)
     check.prints("the image exits", "before other masters were added", (work / "a.log").read_text())
     check.succeeds("the data server works for the real masters", pool.jindo("fs", "-put", pool.conf("a"), "/file"))
+
+
+def test_a_copy_that_grows_does_not_stop_the_original(check, work, pool):
+    pool.form("a")
+    pool.start_data_server("ab")
+    pool.kill("a")
+    shutil.copytree(work / "a", work / "b")
+    pool.start("a")
+    pool.jindo("fs", "-put", pool.conf("a"), "/before").must()
+    markers = lambda: set(work.glob("blocks/*/position/*"))
+    earlier = markers()
+    wait_for("a marker that is newer than the copy", lambda: markers() - earlier)
+    pool.configure("b", f"jfs.namespace.server.rpc-address={pool.clients('b')}")
+    run(pool.bin / "namespaced", "--conf", pool.conf("b"), "--moved").must()
+    pool.form("b")
+    wait_for("the copy to learn what it is", lambda: "rolled back" in pool.jindo("jfs", "-report").text)
+    pool.allow_changes()
+    pool.start_new("c")
+    pool.change(add="c")
+    pool.members = "a"
+    pool.kill(["data"])
+    pool.start_data_server("ab")
+    check.succeeds("the original takes writes", pool.jindo("fs", "-put", pool.conf("a"), "/after"))
 
 
 def test_a_data_server_stays_with_the_owner(check, work, pool):

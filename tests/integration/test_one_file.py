@@ -28,10 +28,10 @@ def test_one_file(check, request, monkeypatch, work, programs, store):
         pool.daemons[name] = Daemon(name, [programs / program, "--conf", conf, "--dir", work / name, *flags], work / f"{name}.log")
         pool.daemons[name].start()
 
-    def start_masters(*flags):
+    def start_masters():
         for name in "abc":
             start(name, "namespaced", f"--namespace.backend.raft.hostname={HOSTS[name]}", f"--namespace.bind-host={HOSTS[name]}",
-                  f"--namespace.http.port={pool.port + 4}", *flags)
+                  f"--namespace.http.port={pool.port + 4}")
 
     def start_cluster():
         start_masters()
@@ -48,9 +48,9 @@ def test_one_file(check, request, monkeypatch, work, programs, store):
     pool.kill()
     for name in pool.daemons:
         shutil.rmtree(work / name)
-    start_masters("--namespace.backend.raft.recovery.mode=true")
-    wait_for("the recovery", lambda: jfs("-metaStatus", "-detail").text.count("state=FINISH") >= 3, 120)
-    pool.kill("abc")
+    (work / "b").mkdir()
+    run(programs / "jindo", "recover", "--from", "mirror", "--conf", conf, "--set", f"dir={work}/b",
+        "--set", f"namespace.backend.raft.hostname={HOSTS['b']}").must()
     start_cluster()
     monkeypatch.setenv("NAMERAFT_MASTERS", pool.clients("abc"))
     check.reads("without a file, jindo follows the variable", run(programs / "jindo", "fs", "-cat", "/file"), file)

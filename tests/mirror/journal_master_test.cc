@@ -301,7 +301,7 @@ TEST(JournalMasterTest, AStateMayTakeLongToOpen) {
   while (cluster.node(0).state() == nullptr) cluster.Run(100);
   cluster.Pause(0, 20 * kSecond);
   cluster.AwaitLeader();
-  EXPECT_EQ(cluster.Story().find("does not lead any more"), std::string::npos) << cluster.Story();
+  EXPECT_EQ(cluster.Story().find("stepping down"), std::string::npos) << cluster.Story();
 }
 
 TEST(JournalMasterTest, ALeaderKnowsThatItsDiskWasLowBefore) {

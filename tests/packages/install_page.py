@@ -26,7 +26,8 @@ def read_commands(heading):
     """Returns the first block of commands below a heading of the page."""
     with open(os.path.join(ROOT, "docs/start/install.md")) as page:
         section = page.read().split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    return section.split("```\n")[1]
+    # The machines have no bucket, and the page says that this line can go.
+    return section.split("```\n")[1].replace("store.uri=s3://BUCKET/DIRECTORY\n", "")
 
 
 def do(machine, script, status=0):

@@ -1,4 +1,4 @@
-// Tests `jindo jfs -backup` with real masters.
+// Tests `nameraft backup` with real masters.
 #include <atomic>
 #include <filesystem>
 #include <fstream>
@@ -102,7 +102,7 @@ TEST_F(BackupProcess, CopiesMastersThatAreBusy) {
   const Ran leader = Backup(Path("leader"));
   EXPECT_EQ(leader.status, 0) << leader.output;
   EXPECT_THAT(leader.output,
-              AllOf(HasSubstr("The backup is in "), HasSubstr("--restore " + Path("leader"))));
+              AllOf(HasSubstr("The backup is in "), HasSubstr("recover --from " + Path("leader"))));
   const storage::BackupManifest manifest = Check(Path("leader"));
   // Each of the 20 changes before it is in it.
   EXPECT_GE(ns::Position{manifest.position}.sequence(), 20u);

@@ -76,7 +76,7 @@ TEST_F(CorruptState, OneWholeMasterIsEnough) {
   TestClient client(flags.rpc_ports);
   for (int i = 0; i < 50; ++i) EXPECT_TRUE(client.Exists(absl::StrCat("/kept-", i))) << i;
   ASSERT_EQ(client.Mkdirs("/more"), "");
-  EXPECT_TRUE(masters[0]->WaitForLog("this master has a state again")) << masters[0]->log();
+  EXPECT_TRUE(masters[0]->WaitForLog("state restored from a snapshot")) << masters[0]->log();
   EXPECT_THAT(masters[0]->log(), HasSubstr("block checksum mismatch"));
   EXPECT_TRUE(masters[2]->WaitForLog("this master is voting again")) << masters[2]->log();
 

@@ -1,4 +1,4 @@
-// Tests `jindo jfs -metaBackfill` with real masters: for a cluster that had no mirror, for another
+// Tests `nameraft mirror rebuild` with real masters: for a cluster that had no mirror, for another
 // Tablestore instance, for the mirror of a cluster that is gone, and after a long outage.
 #include <string>
 #include <thread>
@@ -59,7 +59,7 @@ TEST_F(MirrorBackfill, GivesAClusterItsFirstMirrorWhileClientsWrite) {
   group.Terminate();
   group.Start(tablestore_, {kUpload});
   ASSERT_TRUE(Eventually([&] { return group.LeaderSays("mirror=off"); })) << group.Status();
-  EXPECT_THAT(group.process(1).log(), HasSubstr("-metaBackfill"));
+  EXPECT_THAT(group.process(1).log(), HasSubstr("mirror rebuild"));
   std::thread writer([&] { Make(group, "/meanwhile", 200); });
   Complete(group);
   writer.join();
@@ -83,7 +83,7 @@ TEST_F(MirrorBackfill, MovesTheMirrorToAnotherInstance) {
   MockTablestore other(Path("other"));
   group.Start(other, {kUpload});
   ASSERT_TRUE(Eventually([&] { return group.LeaderSays("mirror_stopped=1"); })) << group.Status();
-  EXPECT_THAT(group.LeaderLine(), HasSubstr("-metaBackfill"));
+  EXPECT_THAT(group.LeaderLine(), HasSubstr("mirror rebuild"));
   Complete(group);
   group.Kill();
   Recover(other, {"/d/19"});

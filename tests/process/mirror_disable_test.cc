@@ -1,4 +1,4 @@
-// Tests `jindo jfs -metaDisable`: its output, what the masters do afterwards with each
+// Tests `nameraft mirror disable`: its output, what the masters do afterwards with each
 // configuration, and a recovery from the remaining mirror.
 #include <string>
 #include <vector>
@@ -60,7 +60,7 @@ TEST_F(MirrorDisable, GivesTheMirrorUpForGood) {
   EXPECT_EQ(explained.status, 0) << explained.output;
   EXPECT_THAT(explained.output,
               AllOf(Not(HasSubstr("_synced")), HasSubstr("this cluster has no mirror yet: "),
-                    HasSubstr("-metaBackfill")));
+                    HasSubstr("mirror rebuild")));
   const Ran again = group.Jfs("-metaDisable");
   EXPECT_EQ(again.status, 0) << again.output;
   EXPECT_THAT(again.output, HasSubstr("This cluster has no mirror."));
@@ -80,7 +80,8 @@ TEST_F(MirrorDisable, GivesTheMirrorUpForGood) {
   })) << group.Jfs("-metaStatus -explain").output;
   group.Terminate();
 
-  // A cluster can recover from the remaining mirror. It gets the state at the time of -metaDisable.
+  // A cluster can recover from the remaining mirror. It gets the state at the time of 'nameraft
+  // mirror disable'.
   MirroredGroup recovered(1, Path("recovered"));
   recovered.Start(tablestore_, {kRecover}, {"--namespace.ots.seal-after-ms=2000"});
   ASSERT_TRUE(Eventually([&] { return recovered.LeaderSays("state=FINISH"); }))
@@ -103,8 +104,8 @@ TEST_F(MirrorDisable, GivesTheMirrorUpForGood) {
   Serves(&group, "/beside");
 }
 
-// The flushed state is from the time before -metaDisable, and only the log has the change. The
-// master needs more than one step to apply the log up to there.
+// The flushed state is from the time before 'nameraft mirror disable', and only the log has the
+// change. The master needs more than one step to apply the log up to there.
 TEST_F(MirrorDisable, IsHeardOfInTheLogOfAKilledMaster) {
   MirroredGroup group(1, Path("group"));
   group.Start(tablestore_, {kUpload});
@@ -128,12 +129,12 @@ TEST_F(MirrorDisable, WithoutItAKilledMasterIsRefused) {
   group.Start(tablestore_, {});
   EXPECT_EQ(group.process(0).WaitForEnd(), 1);
   EXPECT_THAT(group.process(0).log(),
-              AllOf(HasSubstr("async.ots.enabled is false"), HasSubstr("-metaDisable"),
+              AllOf(HasSubstr("async.ots.enabled is false"), HasSubstr("mirror disable"),
                     HasSubstr("is started with the key once")));
 }
 
-// A master that was stopped during -metaDisable may refuse to start. It does not if it gets the
-// change together with the end of its log. The refusal says what to do.
+// A master that was stopped during 'nameraft mirror disable' may refuse to start. It does not if it
+// gets the change together with the end of its log. The refusal says what to do.
 TEST_F(MirrorDisable, WhoWasAwayHearsOfItOrIsStartedOnceMoreWithTheKey) {
   MirroredGroup group(3, Path("group"));
   group.Start(tablestore_, {kUpload});
@@ -143,7 +144,7 @@ TEST_F(MirrorDisable, WhoWasAwayHearsOfItOrIsStartedOnceMoreWithTheKey) {
   ASSERT_TRUE(Eventually([&] { return group.Jfs("-metaDisable -force").status == 0; }));
   group.StartOne(2, tablestore_, {});
   // It may report its status before it has got the entry that makes it refuse. Only an equal state
-  // hash shows that it has applied -metaDisable.
+  // hash shows that it has applied 'nameraft mirror disable'.
   ASSERT_TRUE(Eventually([&] {
     return !group.process(2).running() || group.Jfs("-stateHash").status == 0;
   })) << group.Status();

@@ -77,7 +77,7 @@ TEST_F(MirrorRefusals, WhoDiffersIsNamedAndNothingIsWritten) {
   group.process(1).Kill();
   group.StartOne(1, tablestore, {});
   EXPECT_EQ(group.process(1).WaitForEnd(), 1);
-  EXPECT_THAT(group.process(1).log(), HasSubstr("-metaDisable"));
+  EXPECT_THAT(group.process(1).log(), HasSubstr("mirror disable"));
 }
 
 TEST_F(MirrorRefusals, AnInstanceWithoutAMirrorIsNamed) {
@@ -145,7 +145,7 @@ TEST_F(MirrorRefusals, WhoLosesTheClaimStaysReadable) {
     const Ran explained = loser.Jfs("-metaStatus -explain");
     EXPECT_THAT(explained.output,
                 AllOf(HasSubstr("stays readable"), HasSubstr("start a new, empty one"),
-                      Not(HasSubstr("-metaDisable"))));
+                      Not(HasSubstr("mirror disable"))));
     TestClient client = loser.Client();
     EXPECT_TRUE(client.Exists("/a"));
     EXPECT_FALSE(client.Exists("/b"));

@@ -1,4 +1,4 @@
-// Tests `jindo jfs -metaVerify` with a real master and its mirror. It must name a row that was
+// Tests `nameraft mirror verify` with a real master and its mirror. It must name a row that was
 // deleted from the mirror by hand.
 #include <fstream>
 #include <memory>

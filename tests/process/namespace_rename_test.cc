@@ -1,4 +1,4 @@
-// Tests `jindo jfs -renameNamespace`: its output, and the restarts after it, while a client goes
+// Tests `nameraft namespace rename`: its output, and the restarts after it, while a client goes
 // on.
 #include <string>
 

@@ -113,7 +113,7 @@ TEST_F(RecoveryLoading, SaysWhereItIsAndRefusesTheRest) {
            metrics.find("\njfs_recovery_percent ") != std::string::npos;
   })) << group.Page(leader, "/metrics");
   EXPECT_THAT(group.Page(leader, "/status"),
-              AllOf(HasSubstr("state=LOADING"), HasSubstr("<h2>Mirror</h2>")));
+              AllOf(HasSubstr("<td>LOADING</td>"), HasSubstr("<h2>Mirror</h2>")));
 
   // Commands that write also read first.
   for (const char* asks : {"-ls /", "-count /", "-mkdir /b", "-rm /a/file"}) {
@@ -157,7 +157,7 @@ TEST_F(RecoveryLoading, GoesOnWhenAllAreKilledAndIsNotLeftHalfway) {
       << group.Status();
   EXPECT_THAT(group.Jfs("-metaStatus -explain").output,
               HasSubstr("...recovery.mode is false: set it to true again on all masters until "
-                        "-metaStatus says state=FINISH"));
+                        "'nameraft master status' says state=FINISH"));
   EXPECT_EQ(group.Client().Mkdirs("/b"), kReadOnly);
   group.Terminate();
   group.Start(tablestore_, {kRecover}, kSealSoon);

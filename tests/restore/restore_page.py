@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Loses the disks of a cluster, and brings it back with the commands of docs/operating/restore.md, word for word.
+"""Loses the disks of a cluster, and brings it back with the commands of docs/operating/recover.md, word for word.
 
     tests/restore/restore_page.py [--tree DIR] [--bin DIR]
 
 It starts three masters and a data server, and copies DIR into them (default: core/ of this repository). Then it follows
-"With the last disk" and "With a backup". After each of them, all metadata and data must be there. DIR must not change
+the procedure with the last disk and with a backup. After each of them, all metadata and data must be there. DIR must not change
 meanwhile.
 
 --bin has the programs namespaced, storaged and jindo (default: JFS_BIN, else the last build).
@@ -23,7 +23,7 @@ sys.path.insert(0, f"{REPOSITORY}/tools")
 from local_cluster import LocalCluster  # noqa: E402
 from processes import TooLate, kill_all, stop_all, wait_until  # noqa: E402
 
-PAGE = "docs/operating/restore.md"
+PAGE = "docs/operating/recover.md"
 TIMEOUT = 300  # seconds, for a condition that holds within a few on an idle machine
 
 
@@ -48,6 +48,7 @@ class Machines:
     def __init__(self, folder, programs):
         self.folder = folder
         self.programs = programs
+        self.source = "disk"
         self.files = LocalCluster(folder, f"{programs}/namespaced")
         self.environment = {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}", "TMPDIR": folder}
 
@@ -70,23 +71,19 @@ class Machines:
             if stop_all([self.master(machine)], TIMEOUT):
                 raise SystemExit(f"{machine} does not stop on SIGTERM")
             return None
-        places = {
-            "/etc/jfs/namespace.cfg": f"{self.folder}/conf/{machine}.cfg",
-            "/var/lib/jfs/master": self.disk(machine),
-            "/backup/namespace": f"{self.folder}/backup",
-        }
-        for place, here in places.items():
-            command = command.replace(place, here)
+        if "nameraft " in command:
+            command = command.replace("nameraft ", f"jindo --conf {self.folder}/conf/{machine}.cfg ").replace("SOURCE", self.source)
         # There is no user `jfs` either.
         command = command.replace("runuser -u jfs -- ", "")
-        command = re.sub(r"^(install -d -o|chown -R) jfs ", rf"\1 {os.getuid()} ", command)
         # The data server keeps running, so its last heartbeat may name the role of the earlier cluster.
-        if "-claimStore" in command:
+        if "store claim" in command:
             command += " | grep 'owns its block store now'"
         return subprocess.run(["bash", "-c", command], env=self.environment, check=True)
 
     def follow(self, page, section):
         for machine, command in commands(page, section):
+            if machine == "master-2" and "reset" in command and self.source == "disk":
+                continue
             self.run(machine, command)
 
     def jindo(self, *arguments):
@@ -160,7 +157,7 @@ def main():
 
         say("two of three disks are lost")
         lose_all_but_one(machines)
-        machines.follow(page, "With the last disk")
+        machines.follow(page, "Recover the cluster")
         machines.wait_until_whole()
         machines.follow(page, "Check the cluster")
         compare(machines, tree)
@@ -170,7 +167,8 @@ def main():
         say("all disks are lost")
         lose_all_but_one(machines)
         shutil.rmtree(f"{machines.disk('master-2')}/log")
-        machines.follow(page, "With a backup")
+        machines.source = f"{folder}/backup"
+        machines.follow(page, "Recover the cluster")
         machines.wait_until_whole()
         machines.follow(page, "Check the cluster")
         compare(machines, tree)

@@ -1,4 +1,4 @@
-"""The commands of docs/operating/restore.md bring a cluster back."""
+"""The commands of docs/operating/recover.md bring a cluster back."""
 
 import os
 import subprocess

@@ -102,6 +102,24 @@ class PagesTest(unittest.TestCase):
         self.assertEqual(self.browser.read("#trail a"), ["test", "data", HOSTILE])
         self.assertEqual(self.browser.evaluate("document.querySelectorAll('main img, main b').length"), 0)
 
+    def test_blocks_and_preview_of_a_file(self):
+        call(self.origin, "PUT", "/long", "CREATE", b"<b>first" + b"\n" * 40000 + b"last")
+        self.browser.visit(self.origin + "/browse#/long")
+        self.await_text("#blocks td", "39.1 KiB")
+        self.click("#head")
+        self.await_text("#preview", "<b>first")
+        self.inspect("file")
+        self.click("#tail")
+        self.await_text("#preview", "last")
+
+    def test_links_lead_to_the_other_servers(self):
+        self.browser.visit(self.origin + "/status")
+        wait_for("all servers are linked", lambda: len(self.browser.read("main a")) == 3)
+        for link in self.browser.evaluate("[...document.querySelectorAll('main a')].map(a => a.href)"):
+            self.browser.visit(link)
+            self.await_text(".tile span", "Uptime")
+            self.assertIn("jfs.namespaces=test", self.browser.evaluate("fetch('conf').then(a => a.text())"))
+
     def test_a_page_changes_nothing(self):
         call(self.origin, "PUT", "/kept", "CREATE", b"kept")
         truncate = f"{self.origin}/webhdfs/v1/kept?op=TRUNCATE&newlength=0&user.name={SUPERUSER}"
@@ -115,7 +133,7 @@ class PagesTest(unittest.TestCase):
     def test_status_follows_the_cluster(self):
         # The page is opened once. All later texts come by its own script.
         self.browser.visit(self.origin + "/status")
-        self.await_text(".notices .good", "Nothing is being repaired")
+        self.await_text(".notices .good", "Healthy")
         self.assertEqual(self.browser.read(".tile.good b"), ["LEADER"])
         call(self.origin, "PUT", "/written", "MKDIRS")
         wait_for("all plots have a line", lambda: len(self.browser.read(".plot .curve")) == 6)

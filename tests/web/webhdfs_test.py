@@ -161,7 +161,7 @@ class GatewayTest(unittest.TestCase):
 
         wait_for("one master is active", lambda: read_states() == ["active", "standby", "standby"])
         self.assertEqual(len(json.loads(ask("GET", self.origin + "/jmx").body)["beans"]), 3)
-        self.assertIn(b"-backup", ask("GET", self.origin + "/imagetransfer?getimage=1").body)
+        self.assertIn(b"nameraft backup", ask("GET", self.origin + "/imagetransfer?getimage=1").body)
         self.assertEqual(ask("GET", self.origin + "/explorer.html").headers["Location"], "/browse")
 
 

@@ -9,8 +9,8 @@ import subprocess
 import sys
 
 MANUAL = "/usr/share/doc/nameraft-cli/docs"
-# An option in the help of CLI11. Two blanks end its flag, but only one may follow a key with the name of a namespace.
-OPTION = re.compile(r"  (?=\S)(--jfs\S+NAME\S+ \S+|--\S+ TEXT(?= [a-z])|.*?(?=  |$)) *(.*)")
+# A line of `nameraft --help`. The other commands pass their arguments on.
+COMMAND = re.compile(r"^  (?!fs |\w+ run |store check )([a-z]+(?: [a-z]+)?)  +[A-Z]", re.MULTILINE)
 
 
 def escape(text):
@@ -25,7 +25,7 @@ def render_verbatim(lines):
 
 
 def render_help(text, heading):
-    """Returns the help of CLI11 as paragraphs and lists. `heading` renders a heading."""
+    """Returns a help as paragraphs and lists. `heading` renders a heading."""
     out = []
     for line in text.splitlines():
         if not line.strip() or line.startswith("Usage: "):
@@ -33,8 +33,9 @@ def render_help(text, heading):
         if re.fullmatch(r"[A-Z][a-z ]*:", line):
             out.append(heading(line[:-1]))
         elif re.match(r"  \S", line):
-            flag, meaning = OPTION.fullmatch(line).groups()
-            out += [".TP", f"\\fB{escape(flag)}\\fR"] + ([escape(meaning)] if meaning else [])
+            out += [".TP", f"\\fB{escape(line.strip())}\\fR"]
+        elif line.startswith(("Example: ", "Also: ")):
+            out += [".PP", escape(line)]
         else:
             out.append(escape(line.strip()))
     return out
@@ -69,14 +70,14 @@ def render_server(program, date, summary, package, file, page):
         ".TP", f"/var/lib/jfs/{package}", "Its data. It stays when the package is removed.",
         ".TP", f"/var/log/jfs/{package}", "Its logs.",
         ".SH SEE ALSO",
-        ".BR jindo (1),", escape(f"{MANUAL}/start/install.md,"), escape(f"{MANUAL}/{page}"),
+        ".BR nameraft (1),", escape(f"{MANUAL}/start/install.md,"), escape(f"{MANUAL}/{page}"),
     ]
 
 
-def render_jindo(program, date):
-    out = program.render_head(date, "files and administration of a NameRaft cluster", "fs|jfs -COMMAND [FLAG]... [ARGUMENT]...")
-    out += [".SH DESCRIPTION", escape("jindo fs has the commands of hadoop fs. jindo jfs is about the cluster."),
-            ".SH COMMANDS OF HADOOP"]
+def render_nameraft(program, date):
+    out = program.render_head(date, "files and administration of a NameRaft cluster", "COMMAND [FLAG]... [ARGUMENT]...")
+    out += [".SH DESCRIPTION", *render_verbatim(program.ask("--help").splitlines()[4:]),
+            ".SH COMMANDS OF NAMERAFT FS"]
     # The first paragraph only lists the commands, and the last one is about the others.
     for paragraph in program.ask("fs", "-help").split("\n\n")[1:-1]:
         title, *lines = paragraph.splitlines()
@@ -86,15 +87,14 @@ def render_jindo(program, date):
             out += [".SS " + escape(title.rstrip(":"))]
         out += render_verbatim(lines)
     out.append(".SH OTHER COMMANDS")
-    commands = re.findall(r"^  jindo (j?fs) (-[a-z]\w*)", program.ask("--help"), re.MULTILINE)
+    commands = COMMAND.findall(program.ask("--help"))
     if not commands:
-        sys.exit("man_pages: jindo --help lists no commands")
+        sys.exit("man_pages: nameraft --help lists no commands")
     for command in commands:
-        own, shared = program.ask(*command, "--help").split("Which masters:")
+        own = program.ask(*command.split(), "--help")
         out.append(".SS " + escape(re.search(r"^Usage: (.*)", own, re.MULTILINE).group(1)))
         out += render_help(own, lambda title: ".PP")
     return out + [
-        ".SH OPTIONS OF THE OTHER COMMANDS", *render_help(shared, None),
         ".SH FILES", ".TP", "/etc/jfs/client.cfg",
         "Names the masters, if neither a flag nor JINDO_MASTERS does.",
         ".SH SEE ALSO", ".BR namespaced (8),", ".BR storaged (8),", escape(f"{MANUAL}/reference/jindo-fs.md"),
@@ -103,11 +103,11 @@ def render_jindo(program, date):
 
 def main(directory, out, date):
     master, data = Program(directory, "namespaced", 8), Program(directory, "storaged", 8)
-    jindo = Program(directory, "jindo", 1)
+    nameraft = Program(directory, "nameraft", 1)
     for program, lines in (
         (master, render_server(master, date, "master of a NameRaft cluster", "master", "namespace.cfg", "operating/masters.md")),
         (data, render_server(data, date, "data server of a NameRaft cluster", "data", "storage.cfg", "operating/data-servers.md")),
-        (jindo, render_jindo(jindo, date)),
+        (nameraft, render_nameraft(nameraft, date)),
     ):
         with open(os.path.join(out, f"{program.name}.{program.section}"), "w", encoding="ascii") as file:
             file.write("\n".join(lines) + "\n")

@@ -21,9 +21,8 @@ constexpr Terms kBucketTerms = {.store = "namespace.mirror.uri",
 class BucketDestination final : public Destination {
  public:
   const Terms& terms() const override { return kBucketTerms; }
-  std::unique_ptr<Ledger> NewLedger(const ots::CallOptions& options,
-                                    PlantedBugs bugs) const override {
-    return std::make_unique<BucketLedger>(options, /*list_after=*/0, bugs);
+  std::unique_ptr<Ledger> NewLedger(const ots::CallOptions& options, PlantedBugs) const override {
+    return std::make_unique<BucketLedger>(options, /*list_after=*/0);
   }
   std::unique_ptr<Keeper> NewKeeper(const UploadLimits& limits, const Writer& writer,
                                     PlantedBugs bugs, UploadIo* io) const override {

@@ -34,7 +34,7 @@ std::vector<SlotSpan> RetainedSpans(const Fence& fence) {
 }  // namespace
 
 absl::StatusOr<Fence> BucketInspector::ReadFence() {
-  BucketLedger ledger({}, 0, {});
+  BucketLedger ledger({}, 0);
   Ledger::Step step = ledger.Read();
   while (const auto* call = std::get_if<Ledger::NextCall>(&step)) {
     step = ledger.Continue({}, ask_({std::get<ObjectRequest>(call->request)}).front());

@@ -13,14 +13,11 @@ BucketKeeper::BucketKeeper(const UploadLimits& limits, const Writer& writer, Pla
       name_(Concat(writer.cluster, "_", writer.term)),
       bugs_(bugs),
       io_(io),
-      ledger_({.deadline = limits.call_deadline}, limits.bucket.list_after, bugs) {
+      ledger_({.deadline = limits.call_deadline}, limits.bucket.list_after) {
   CHECK(!writer.lease.has_value()) << "a bucket cannot be the log of a cluster";
 }
 
-void BucketKeeper::Probe(StoreProbe::Depth depth) {
-  probe_.emplace(
-      name_, bugs_.Has(PlantedBug::kO14ProbeWithoutRace) ? StoreProbe::Depth::kQuick : depth, io_);
-}
+void BucketKeeper::Probe(StoreProbe::Depth depth) { probe_.emplace(name_, depth, io_); }
 
 // The slow part of the probe does not delay a failover. It follows while the writer appends.
 void BucketKeeper::Prepare(uint64_t, bool may_create) {
@@ -71,9 +68,9 @@ void BucketKeeper::AdvanceProbe() {
 void BucketKeeper::Start(const Fence&) {
   if (probe_.has_value()) next_probe_ = io_->now();
   probe_.reset();
-  checkpointer_.emplace(limits_, bugs_, io_);
+  checkpointer_.emplace(limits_, io_);
   retention_.emplace(limits_, bugs_, io_);
-  sweeper_.emplace(limits_, bugs_, io_);
+  sweeper_.emplace(limits_, io_);
 }
 
 // Floor and sweep go with the next heartbeat.

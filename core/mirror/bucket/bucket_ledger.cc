@@ -188,16 +188,12 @@ Ledger::Step BucketLedger::OnSearched(const ObjectOutcome& outcome) {
 
 Ledger::Step BucketLedger::OnCreated(Micros now, const ObjectOutcome& outcome) {
   if (outcome.kind == ObjectOutcome::Kind::kExists) {
-    if (bugs_.Has(PlantedBug::kO03OwnSlotIsRival))
-      return Result{Result::Kind::kBroken, outcome.problem};
-    return Result{bugs_.Has(PlantedBug::kO04RivalSlotIsOwn) ? Result::Kind::kDone
-                                                            : Result::Kind::kRefused};
+    return Result{Result::Kind::kRefused};
   }
   if (!outcome.done()) return Result{Result::Kind::kUnknown, outcome.problem};
   // The name may have been free only because garbage collection has passed it. That cannot happen
   // to a writer, whose next name is its successor's first slot, unless somebody has deleted that.
-  const bool verifies =
-      first_ ? !bugs_.Has(PlantedBug::kO02FirstSlotNotListed) : now > succeeded_at_ + list_after_;
+  const bool verifies = first_ || now > succeeded_at_ + list_after_;
   if (verifies) return Call(Stage::kVerify, ListObjects(kSlotFolder, "", 1));
   succeeded_at_ = now;
   return Result{};

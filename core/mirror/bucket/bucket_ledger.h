@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 
-#include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/mirror/bucket/target_search.h"
 #include "core/mirror/ledger.h"
@@ -20,8 +19,8 @@ namespace jfs::mirror {
 class BucketLedger final : public Ledger {
  public:
   // `list_after`: see BucketLimits.
-  BucketLedger(const ots::CallOptions& options, Duration list_after, PlantedBugs bugs)
-      : options_(options), list_after_(list_after), bugs_(bugs) {}
+  BucketLedger(const ots::CallOptions& options, Duration list_after)
+      : options_(options), list_after_(list_after) {}
 
   void Stamp(const Fence& before, WallMillis wall, FenceChange* change) const override;
   NextCall Read() override;
@@ -43,7 +42,6 @@ class BucketLedger final : public Ledger {
 
   const ots::CallOptions options_;
   const Duration list_after_;
-  const PlantedBugs bugs_;
 
   Stage stage_ = Stage::kList;
   uint64_t revision_ = 0;  // being read or created

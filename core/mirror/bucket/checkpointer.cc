@@ -19,9 +19,8 @@ constexpr uint64_t kYieldToClients = 4;
 
 }  // namespace
 
-Checkpointer::Checkpointer(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io)
+Checkpointer::Checkpointer(const UploadLimits& limits, UploadIo* io)
     : limits_(limits),
-      bugs_(bugs),
       io_(io),
       backoff_(limits.retry_first, limits.retry_longest),
       next_checkpoint_(io->now() + limits.bucket.checkpoint_pause) {}
@@ -32,7 +31,7 @@ void Checkpointer::Advance(const Fence& fence) {
   if (!checkpoint_.has_value()) {
     // Reads of an abandoned catch-up may still be in flight.
     if (io_->InFlight(CallPurpose::kCheckpoint) > 0 || !IsDue(fence)) return;
-    if (std::exchange(rebuilds_, false)) dirty_.emplace(Manifest(), bugs_);
+    if (std::exchange(rebuilds_, false)) dirty_.emplace(Manifest());
     std::vector<bool> dirty = dirty_->Take();
     checkpoint_.emplace(limits_.bucket, fence, dirty_->manifest(), std::move(dirty), &numbers_);
     credit_ = 0;
@@ -42,7 +41,7 @@ void Checkpointer::Advance(const Fence& fence) {
 }
 
 void Checkpointer::CatchUp(const Fence& fence) {
-  if (!dirty_.has_value() && fence.manifest.writer == 0) dirty_.emplace(Manifest(), bugs_);
+  if (!dirty_.has_value() && fence.manifest.writer == 0) dirty_.emplace(Manifest());
   if (!dirty_.has_value()) {
     if (io_->InFlight(CallPurpose::kCheckpoint) > 0 || !io_->Due(backoff_.until())) return;
     return io_->Send(CallPurpose::kCheckpoint, ReadObject(ManifestName(fence.manifest)));
@@ -71,7 +70,7 @@ void Checkpointer::Rebuild(std::string_view why) {
   io_->Log(Event::Severity::kError, Concat("the mirror is corrupt: ", why,
                                            ". A new checkpoint repairs it, "
                                            "but not the earlier moments that need this object"));
-  if (!dirty_.has_value()) dirty_.emplace(Manifest(), bugs_);
+  if (!dirty_.has_value()) dirty_.emplace(Manifest());
   unmarked_.reset();
   rebuilds_ = true;
   io_->WakeAt(io_->now() + 1);
@@ -123,15 +122,14 @@ void Checkpointer::OnResponse(const Fence& fence, const PendingCall& call,
   }
   if (const auto object = unstored_.find(call.batch); object != unstored_.end()) {
     object->second.sent = false;
-    if (!failed || bugs_.Has(PlantedBug::kO05FailedCreateCounts)) unstored_.erase(call.batch);
+    if (!failed) unstored_.erase(call.batch);
   } else if (unmarked_.has_value()) {
     unmarked_->Add(call.batch, outcome).IgnoreError();
   } else if (!dirty_.has_value() && !failed) {
     absl::StatusOr<Manifest> manifest = ManifestOf(fence.manifest, outcome);
     if (!manifest.ok()) return Rebuild(MessageOf(manifest.status()));
-    dirty_.emplace(*std::move(manifest), bugs_);
-    if (!bugs_.Has(PlantedBug::kO10MarksForgotten))
-      unmarked_.emplace(fence.slot.mirror, fence.spans, 0, kUnmarkedSlotsAtOnce);
+    dirty_.emplace(*std::move(manifest));
+    unmarked_.emplace(fence.slot.mirror, fence.spans, 0, kUnmarkedSlotsAtOnce);
   }
 }
 
@@ -155,10 +153,7 @@ void Checkpointer::OnCommitted(const Fence& fence, const std::optional<JournalRu
 
 bool Checkpointer::IsUsable(const Fence& fence) const {
   if (!checkpoint_.has_value() || !checkpoint_->id().has_value()) return false;
-  const bool stored = unstored_.empty() || (bugs_.Has(PlantedBug::kO06ManifestBeforeTables) &&
-                                            !unstored_.contains(last_object_));
-  return stored && (fence.last >= checkpoint_->read_at() ||
-                    bugs_.Has(PlantedBug::kO07CheckpointBeforeJournal));
+  return unstored_.empty() && fence.last >= checkpoint_->read_at();
 }
 
 bool Checkpointer::HasNews(const Fence& fence) const {
@@ -171,11 +166,6 @@ void Checkpointer::Record(const Fence& fence, Fence* next) const {
     next->filling->rows = checkpoint_->rows();
   if (!IsUsable(fence)) return;
   checkpoint_->Record(next);
-  if (bugs_.Has(PlantedBug::kO08ReplayFromLastRead)) {
-    next->checkpoint = fence.last;
-    next->checkpoint_chain = fence.chain;
-    next->spans.clear();
-  }
 }
 
 }  // namespace jfs::mirror

@@ -6,7 +6,6 @@
 #include <optional>
 #include <string_view>
 
-#include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/mirror/backoff.h"
 #include "core/mirror/bucket/checkpoint.h"
@@ -23,7 +22,7 @@ namespace jfs::mirror {
 // It is for one acquisition of the fence. `fence` is always the one that this writer last wrote.
 class Checkpointer {
  public:
-  Checkpointer(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io);
+  Checkpointer(const UploadLimits& limits, UploadIo* io);
 
   void Advance(const Fence& fence);
   void OnResponse(const Fence& fence, const PendingCall& call, const ObjectOutcome& outcome);
@@ -49,7 +48,6 @@ class Checkpointer {
   bool IsUsable(const Fence& fence) const;
 
   const UploadLimits limits_;
-  const PlantedBugs bugs_;
   UploadIo* const io_;
   Backoff backoff_;
 

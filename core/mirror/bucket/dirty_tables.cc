@@ -2,9 +2,7 @@
 
 namespace jfs::mirror {
 
-DirtyTables::DirtyTables(Manifest manifest, PlantedBugs bugs) : bugs_(bugs) {
-  Replace(std::move(manifest));
-}
+DirtyTables::DirtyTables(Manifest manifest) { Replace(std::move(manifest)); }
 
 void DirtyTables::MarkKey(size_t table, const std::string& key) {
   Bounds& bounds = marks_[table];
@@ -21,7 +19,6 @@ void DirtyTables::MarkKey(size_t table, const std::string& key) {
 void DirtyTables::Mark(const outbox::OutboxRow& row) {
   changes_ += row.changes.size();
   for (const outbox::RowChange& change : row.changes) {
-    if (!change.after.has_value() && bugs_.Has(PlantedBug::kO09DeletionMarksNothing)) continue;
     MarkKey(manifest_.Find(change.key), change.key);
   }
 }

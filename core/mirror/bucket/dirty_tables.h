@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/planted_bug.h"
 #include "core/mirror/bucket/manifest.h"
 #include "core/outbox/outbox_row.h"
 
@@ -16,7 +15,7 @@ namespace jfs::mirror {
 // Knows which tables of a manifest cover keys that the journal has changed.
 class DirtyTables {
  public:
-  explicit DirtyTables(Manifest manifest = {}, PlantedBugs bugs = {});
+  explicit DirtyTables(Manifest manifest = {});
 
   const Manifest& manifest() const { return manifest_; }
   void Mark(const outbox::OutboxRow& row);
@@ -36,7 +35,6 @@ class DirtyTables {
 
   void MarkKey(size_t table, const std::string& key);
 
-  PlantedBugs bugs_;
   Manifest manifest_;
   std::vector<Bounds> marks_;
   uint64_t changes_ = 0, dirty_rows_ = 0;

@@ -83,8 +83,7 @@ void Retention::OnResponse(const Fence& fence, const ObjectOutcome& outcome) {
     low_ = probe_;
     // Where a cluster has gone back, later slots need older objects than earlier ones do. So the
     // floor waits until it can pass that place.
-    const bool passes =
-        probe_ >= fence.slot.branched || bugs_.Has(PlantedBug::kO16FloorInAbandonedBranch);
+    const bool passes = probe_ >= fence.slot.branched;
     if (passes && !slot->filling.has_value()) candidate_ = FloorAt(*slot);
   } else {
     high_ = probe_;

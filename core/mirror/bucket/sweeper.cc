@@ -17,9 +17,8 @@ constexpr uint64_t kNamesAtOnce = 1000;
 
 }  // namespace
 
-Sweeper::Sweeper(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io)
+Sweeper::Sweeper(const UploadLimits& limits, UploadIo* io)
     : retention_(limits.bucket.retention),
-      bugs_(bugs),
       io_(io),
       backoff_(limits.retry_first, limits.retry_longest) {
   // Leaders may change more often than that.
@@ -95,7 +94,7 @@ void Sweeper::DeleteSlots() {
   std::vector<std::string> names;
   for (deleting_to_ = swept_; deleting_to_ < begun_.floor.keep_from && names.size() < kNamesAtOnce;
        ++deleting_to_) {
-    if (first_slots_.contains(deleting_to_) && !bugs_.Has(PlantedBug::kO01FirstSlotSwept)) continue;
+    if (first_slots_.contains(deleting_to_)) continue;
     names.push_back(SlotName(deleting_to_));
   }
   if (!names.empty()) return Send(Stage::kDeleteSlots, DeleteObjects(std::move(names)));
@@ -112,9 +111,7 @@ void Sweeper::OnManifest(const ObjectOutcome& outcome) {
       manifest.ok()) {
     kept_.emplace();
     for (const TableRef& table : manifest->tables) {
-      const bool shared = table.id.position != begun_.floor.manifest.position;
-      if (!shared || !bugs_.Has(PlantedBug::kO11SharedTableSwept))
-        kept_->insert(TableName(table.id));
+      kept_->insert(TableName(table.id));
     }
   }
   List();

@@ -7,7 +7,6 @@
 #include <set>
 #include <string>
 
-#include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/mirror/backoff.h"
 #include "core/mirror/bucket/manifest.h"
@@ -24,7 +23,7 @@ namespace jfs::mirror {
 // It is for one acquisition of the fence. `fence` is always the one that this writer last wrote.
 class Sweeper {
  public:
-  Sweeper(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io);
+  Sweeper(const UploadLimits& limits, UploadIo* io);
 
   // `manifest` is that of the fence, or null.
   void Advance(const Fence& fence, const Manifest* manifest);
@@ -44,7 +43,6 @@ class Sweeper {
   void List();
 
   const Duration retention_;
-  const PlantedBugs bugs_;
   UploadIo* const io_;
   Backoff backoff_;
   uint64_t swept_ = 0;

@@ -64,10 +64,9 @@ absl::Status TargetSearch::Narrow(absl::StatusOr<Fence> slot, WallMillis stored)
   skipped_.reset();
   if (!low_.has_value()) {
     JFS_RETURN_IF_ERROR(broken_);
-    return absl::OutOfRangeError(
-        Concat("the mirror does not retain that moment. Its oldest position is ",
-               PositionText(newest_.slot.floor.position),
-               ", whose time 'jindo jfs -rehearse' prints as 'oldest'"));
+    return absl::OutOfRangeError(Concat(
+        "the mirror does not retain that moment. Its oldest position is ",
+        PositionText(newest_.slot.floor.position), ", whose time 'nameraft recover' prints"));
   }
   probe_ = low_->revision + (high_ - low_->revision) / 2;
   return absl::OkStatus();
@@ -89,7 +88,7 @@ absl::Status TargetSearch::CheckClocks(const Fence& next, WallMillis stored) con
       "the mirror cannot locate that time: its timestamps jump by ", (to.value - from.value) / 1000,
       " s after position ", PositionText(PositionOf(low_->lineage, low_->last)),
       ", and a clock may have been wrong. Give --at a position: that one if the cluster was "
-      "down then, or else one from 'jindo jfs -history'"));
+      "down then, or else one from 'nameraft history'"));
 }
 
 absl::StatusOr<std::optional<CopyEnd>> TargetSearch::Take(const ObjectOutcome& outcome) {

@@ -36,7 +36,6 @@ void ApplyBuffer::Put(const std::string& key, Change change) {
     change.ticket = at->second.ticket;
     change.due = at->second.due;
     change.fresh = at->second.fresh;
-    change.again = at->second.again;
   } else {
     change.ticket = next_ticket_++;
     order_.emplace(change.ticket, at);
@@ -80,18 +79,12 @@ std::optional<ApplyBuffer::Batch> ApplyBuffer::Take(Micros now, uint32_t max_row
     const Waiting::iterator at = (it++)->second;
     if (at->second.due > now) break;
     const bool busy = under_way_.count(at->first) > 0;
-    if (busy && !bugs_.Has(PlantedBug::kA05AppliesReordered)) continue;
+    if (busy) continue;
     const uint64_t row_bytes = BytesOf(at->first, at->second);
     if (!flight.rows.empty() && size + row_bytes > max_bytes) break;
     size += row_bytes;
     DataRow row{.key = at->first, .value = at->second.value, .position = at->second.position};
-    ots::RowChange change = TableChange(row);
-    // A05 relies on the order of requests instead of the condition, and does not keep that order.
-    if (bugs_.Has(PlantedBug::kA06LateApplyWins) ||
-        (bugs_.Has(PlantedBug::kA05AppliesReordered) && at->second.again)) {
-      change.condition.columns.reset();
-    }
-    batch.changes.push_back(std::move(change));
+    batch.changes.push_back(TableChange(row));
     flight.oldest = std::min(flight.oldest, at->second.oldest);
     under_way_.insert(at->first);
     order_.erase(at->second.ticket);
@@ -108,7 +101,6 @@ std::optional<ApplyBuffer::Batch> ApplyBuffer::Take(Micros now, uint32_t max_row
 // Puts a row that was not written back into its old place. If its key has changed since, only the
 // newer value is kept.
 void ApplyBuffer::PutBack(std::string key, Change change) {
-  change.again = true;
   // An attempt may have arrived, or may still arrive.
   change.fresh = false;
   const auto at = waiting_.find(key);
@@ -137,7 +129,7 @@ void ApplyBuffer::Ended(uint64_t batch, const std::vector<bool>& done) {
     auto& [key, change] = flight.rows[i];
     under_way_.erase(key);
     const uint64_t before = BytesOf(key, change);
-    if (done[i] || bugs_.Has(PlantedBug::kA03RetryFindsNothing)) {
+    if (done[i]) {
       bytes_ -= before;
       continue;
     }

@@ -77,7 +77,6 @@ class ApplyBuffer {
     // The key did not exist before, and no row for it has been sent since.
     bool fresh = false;
     // It was sent before, and is sent again.
-    bool again = false;
   };
   using Waiting = std::map<std::string, Change, std::less<>>;
   struct Flight {

@@ -16,10 +16,9 @@ constexpr uint64_t kSlowerUnderLoad = 4;
 
 }  // namespace
 
-Backfiller::Backfiller(const UploadLimits& limits, uint64_t lineage, PlantedBugs bugs, UploadIo* io)
+Backfiller::Backfiller(const UploadLimits& limits, uint64_t lineage, UploadIo* io)
     : limits_(limits),
       lineage_(lineage),
-      bugs_(bugs),
       io_(io),
       backoff_(limits.retry_first, limits.retry_longest) {}
 
@@ -61,7 +60,7 @@ void Backfiller::ReadState() {
 
 void Backfiller::OnWritten(const PendingCall& call, const ots::Outcome& outcome) {
   std::string problem;
-  const std::vector<bool> done = RowsWritten(outcome, call.rows, bugs_, &problem);
+  const std::vector<bool> done = RowsWritten(outcome, call.rows, &problem);
   backfill_->Ended(call.batch, done);
   if (std::find(done.begin(), done.end(), false) == done.end()) {
     backoff_.Succeeded();
@@ -74,13 +73,10 @@ void Backfiller::OnWritten(const PendingCall& call, const ots::Outcome& outcome)
 std::optional<Filling> Backfiller::NextFilling(const Fence& fence) const {
   if (!backfill_.has_value()) return std::nullopt;
   // Rows were read at different moments. From the last of these on, the copy is consistent.
-  const bool reached =
-      fence.last >= backfill_->sequence() || bugs_.Has(PlantedBug::kA12BackfillEndsEarly);
+  const bool reached = fence.last >= backfill_->sequence();
   if (backfill_->complete() && reached) return std::nullopt;
-  const bool ahead = bugs_.Has(PlantedBug::kA20BackfillCursorAhead);
-  return Filling{.through = ahead ? backfill_->read_through() : backfill_->through(),
-                 .rows = backfill_->rows(),
-                 .before = fence.filling->before};
+  return Filling{
+      .through = backfill_->through(), .rows = backfill_->rows(), .before = fence.filling->before};
 }
 
 std::optional<uint64_t> Backfiller::OnFenceChanged(const Fence& fence) {

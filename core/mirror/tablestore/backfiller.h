@@ -14,7 +14,7 @@ namespace jfs::mirror {
 // the fence has a backfill in progress. `fence` is always the one that this writer last wrote.
 class Backfiller {
  public:
-  Backfiller(const UploadLimits& limits, uint64_t lineage, PlantedBugs bugs, UploadIo* io);
+  Backfiller(const UploadLimits& limits, uint64_t lineage, UploadIo* io);
 
   // Resumes where a fence that was just acquired says. Calls from before must have been abandoned.
   void Start(const Fence& fence);
@@ -31,7 +31,6 @@ class Backfiller {
 
   const UploadLimits limits_;
   const uint64_t lineage_;
-  const PlantedBugs bugs_;
   UploadIo* const io_;
 
   std::optional<Backfill> backfill_;  // while it is not complete

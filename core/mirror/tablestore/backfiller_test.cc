@@ -21,7 +21,7 @@ class BackfillerTest : public UploadFixture {
   }
 
   Fence fence_;
-  Backfiller backfiller_{{.apply_rows = 1, .backfill_rows_per_second = 1}, 1, {}, &io_};
+  Backfiller backfiller_{{.apply_rows = 1, .backfill_rows_per_second = 1}, 1, &io_};
 };
 
 TEST_F(BackfillerTest, SlowsDownWhileClientsWrite) {

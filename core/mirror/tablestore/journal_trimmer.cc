@@ -15,11 +15,9 @@ constexpr Duration kDeletionDeadline = 2 * kSecond;
 
 }  // namespace
 
-JournalTrimmer::JournalTrimmer(const UploadLimits& limits, bool leased, PlantedBugs bugs,
-                               UploadIo* io)
+JournalTrimmer::JournalTrimmer(const UploadLimits& limits, bool leased, UploadIo* io)
     : limits_(limits),
       leased_(leased),
-      bugs_(bugs),
       io_(io),
       backoff_(limits.retry_first, limits.retry_longest) {}
 
@@ -69,7 +67,6 @@ void JournalTrimmer::Advance(const Fence& fence) {
   surveying_ = trimmed;
   if (surveying_) return io_->Send(CallPurpose::kTrim, survey_->Next());
   trimming_to_ = limit;
-  if (bugs_.Has(PlantedBug::kA16TrimOneTooMany)) ++trimming_to_;
   // A checkpoint is the end of a run. This range also has parts of runs that a writer did not
   // finish because it lost the fence.
   io_->Send(CallPurpose::kTrim,

@@ -19,7 +19,7 @@ namespace jfs::mirror {
 class JournalTrimmer {
  public:
   // `leased`: the journal is the log of the cluster (Writer::lease).
-  JournalTrimmer(const UploadLimits& limits, bool leased, PlantedBugs bugs, UploadIo* io);
+  JournalTrimmer(const UploadLimits& limits, bool leased, UploadIo* io);
 
   // Begins again with a fence that was just acquired. Calls from before must have been abandoned.
   void Start(const Fence& fence);
@@ -43,7 +43,6 @@ class JournalTrimmer {
 
   const UploadLimits limits_;
   const bool leased_;
-  const PlantedBugs bugs_;
   UploadIo* const io_;
 
   std::optional<JournalSurvey> survey_;

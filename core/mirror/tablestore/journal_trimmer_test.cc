@@ -25,7 +25,7 @@ class JournalTrimmerTest : public UploadFixture {
 };
 
 TEST_F(JournalTrimmerTest, TrimsUpToTheCheckpointOnce) {
-  JournalTrimmer trimmer({}, /*leased=*/false, {}, &io_);
+  JournalTrimmer trimmer({}, /*leased=*/false, &io_);
   fence_.checkpoint = 3;
   ASSERT_EQ(Advance(&trimmer), "GetRange");
   EXPECT_TRUE(SearchedUpTo(3));
@@ -36,7 +36,7 @@ TEST_F(JournalTrimmerTest, TrimsUpToTheCheckpointOnce) {
 }
 
 TEST_F(JournalTrimmerTest, KeepsRunsForTheirRetention) {
-  JournalTrimmer trimmer({.keep_runs = 60 * kSecond}, /*leased=*/false, {}, &io_);
+  JournalTrimmer trimmer({.keep_runs = 60 * kSecond}, /*leased=*/false, &io_);
   trimmer.OnAppendedAfter(4);
   EXPECT_EQ(Advance(&trimmer, 60 * kSecond), "");
   ASSERT_EQ(Advance(&trimmer), "GetRange");
@@ -44,7 +44,7 @@ TEST_F(JournalTrimmerTest, KeepsRunsForTheirRetention) {
 }
 
 TEST_F(JournalTrimmerTest, ALogIsTrimmedOnlyAfterTheFenceSaysSo) {
-  JournalTrimmer trimmer({.keep_runs = kSecond}, /*leased=*/true, {}, &io_);
+  JournalTrimmer trimmer({.keep_runs = kSecond}, /*leased=*/true, &io_);
   trimmer.OnAppendedAfter(4);
   NextStep(kSecond);
   EXPECT_EQ(Advance(&trimmer), "");
@@ -54,7 +54,7 @@ TEST_F(JournalTrimmerTest, ALogIsTrimmedOnlyAfterTheFenceSaysSo) {
 }
 
 TEST_F(JournalTrimmerTest, ANewLeaderOfALogSurveysTheRunsBeforeTheOldestCall) {
-  JournalTrimmer trimmer({.keep_runs = kSecond, .oldest_call = 3}, /*leased=*/true, {}, &io_);
+  JournalTrimmer trimmer({.keep_runs = kSecond, .oldest_call = 3}, /*leased=*/true, &io_);
   trimmer.Start(fence_);
   ASSERT_EQ(Advance(&trimmer), "GetRow");
   EndCall();
@@ -68,7 +68,7 @@ TEST_F(JournalTrimmerTest, ANewLeaderOfALogSurveysTheRunsBeforeTheOldestCall) {
 }
 
 TEST_F(JournalTrimmerTest, WithTransactionsDeletionsAndAppendsTakeTurns) {
-  JournalTrimmer trimmer({}, /*leased=*/false, {}, &io_);
+  JournalTrimmer trimmer({}, /*leased=*/false, &io_);
   io_.Send(CallPurpose::kWriteFence, ots::ListTable());
   ASSERT_EQ(Advance(&trimmer), "ListTable GetRange");
   const CallToken append = out_.calls[0].token;

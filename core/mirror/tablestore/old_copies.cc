@@ -8,9 +8,8 @@
 
 namespace jfs::mirror {
 
-OldCopies::OldCopies(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io)
+OldCopies::OldCopies(const UploadLimits& limits, UploadIo* io)
     : interval_(limits.tombstone_interval),
-      bugs_(bugs),
       io_(io),
       backoff_(limits.retry_first, limits.retry_longest) {}
 
@@ -22,8 +21,7 @@ void OldCopies::OnBackfilled() {
 void OldCopies::Advance(const Fence& fence) {
   if (io_->InFlight(CallPurpose::kOldCopies) > 0 || !io_->Due(backoff_.until())) return;
   keep_ = {fence.copy};
-  if (fence.filling.has_value() && fence.filling->before.has_value() &&
-      !bugs_.Has(PlantedBug::kA18OldCopyGoesFirst)) {
+  if (fence.filling.has_value() && fence.filling->before.has_value()) {
     keep_.insert(fence.filling->before->copy);
   }
   newest_ = fence.revision;

@@ -21,7 +21,7 @@ namespace jfs::mirror {
 // fence without knowing it does not take a newer copy for an old one.
 class OldCopies {
  public:
-  OldCopies(const UploadLimits& limits, PlantedBugs bugs, UploadIo* io);
+  OldCopies(const UploadLimits& limits, UploadIo* io);
 
   // These make a check due: the fence was just acquired, or a backfill has replaced a copy.
   void Start() { backoff_.Succeeded(); }
@@ -39,7 +39,6 @@ class OldCopies {
   std::optional<ots::Request> Next();
 
   const Duration interval_;
-  const PlantedBugs bugs_;
   UploadIo* const io_;
   Backoff backoff_;
   bool check_again_ = false;  // a backfill was completed during the check

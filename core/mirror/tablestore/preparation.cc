@@ -122,8 +122,8 @@ std::optional<ots::Request> Preparation::NextTable() {
                   Concat("The mirror is gone: Tablestore has no table ", table.name,
                          ", although this cluster has kept a mirror. The table was deleted, or the "
                          "configuration names another instance. Restore the tables, build the "
-                         "mirror again with 'jindo jfs -metaBackfill', or give the mirror up with "
-                         "'jindo jfs -metaDisable'. A cluster in recovery can do neither."));
+                         "mirror again with 'nameraft mirror rebuild', or give the mirror up with "
+                         "'nameraft mirror disable'. A cluster in recovery can do neither."));
   }
   stage_ = Stage::kCreate;
   return ots::CreateTable(table);

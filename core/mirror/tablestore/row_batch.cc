@@ -17,8 +17,7 @@ void SendRows(UploadIo* io, CallPurpose purpose, uint64_t copy, uint64_t batch,
   io->Send(purpose, ots::BatchWriteRow(std::span(&changes, 1)), batch, changes.rows.size());
 }
 
-std::vector<bool> RowsWritten(const ots::Outcome& outcome, size_t rows, PlantedBugs bugs,
-                              std::string* problem) {
+std::vector<bool> RowsWritten(const ots::Outcome& outcome, size_t rows, std::string* problem) {
   std::vector<bool> done(rows, false);
   *problem = outcome.problem;
   if (outcome.kind != ots::Outcome::Kind::kDone) return done;
@@ -35,8 +34,7 @@ std::vector<bool> RowsWritten(const ots::Outcome& outcome, size_t rows, PlantedB
   for (size_t i = 0; i < rows; ++i) {
     const ots::RowResult& row = tables->front()[i];
     // If the condition failed, the table has the same or a later position: the row is done.
-    done[i] = !row.has_value() || ots::Is(*row, ots::ErrorCode::kConditionCheckFail) ||
-              bugs.Has(PlantedBug::kA04PartialBatchIgnored);
+    done[i] = !row.has_value() || ots::Is(*row, ots::ErrorCode::kConditionCheckFail);
     if (!done[i]) *problem = FormatError(*row);
   }
   return done;

@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "core/base/planted_bug.h"
 #include "core/mirror/upload_io.h"
 #include "core/ots/requests.h"
 
@@ -17,8 +16,7 @@ void SendRows(UploadIo* io, CallPurpose purpose, uint64_t copy, uint64_t batch,
 
 // Returns for each row of a batch whether the data table has it or a newer one. `*problem` says why
 // the others are missing.
-std::vector<bool> RowsWritten(const ots::Outcome& outcome, size_t rows, PlantedBugs bugs,
-                              std::string* problem);
+std::vector<bool> RowsWritten(const ots::Outcome& outcome, size_t rows, std::string* problem);
 
 }  // namespace jfs::mirror
 

@@ -16,8 +16,8 @@ constexpr Duration kCallDeadline = 10 * kSecond;
 
 }  // namespace
 
-TableReader::TableReader(uint64_t copy, PlantedBugs bugs)
-    : table_(DataTableOf(copy)), bugs_(bugs), backoff_(kRetryFirst, kRetryLongest) {
+TableReader::TableReader(uint64_t copy)
+    : table_(DataTableOf(copy)), backoff_(kRetryFirst, kRetryLongest) {
   const ots::RangeRequest whole = WholeTable(table_);
   for (uint64_t i = 0; i < kParts; ++i) {
     // Hashes are signed numbers here.
@@ -69,7 +69,6 @@ void TableReader::Ended(const CallEnded& ended) {
   const auto failed = [&](std::string_view why) {
     problem_ = Concat("cannot read table ", table_, ": ", why);
     backoff_.Failed(now_);
-    if (bugs_.Has(PlantedBug::kJ15ErrorEndsTablePart)) part->next.reset();
   };
   const auto& outcome = std::get<ots::Outcome>(ended.outcome);
   if (outcome.kind != ots::Outcome::Kind::kDone) return failed(outcome.problem);

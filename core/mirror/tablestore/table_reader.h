@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/mirror/backoff.h"
 #include "core/mirror/io.h"
@@ -26,7 +25,7 @@ struct TableOutput {
 // the journal has to decide about those that have changed meanwhile. Reads several pages at once.
 class TableReader {
  public:
-  explicit TableReader(uint64_t copy, PlantedBugs bugs = {});
+  explicit TableReader(uint64_t copy);
 
   // Performs one step. Call it when calls have ended, or when the deadline has passed.
   [[nodiscard]] TableOutput Step(Micros now, std::span<const CallEnded> ended);
@@ -47,7 +46,6 @@ class TableReader {
   void Ended(const CallEnded& ended);
 
   const std::string table_;
-  const PlantedBugs bugs_;
   std::vector<Part> parts_;
   uint64_t last_token_ = 0;
   Backoff backoff_;

@@ -33,9 +33,6 @@ void TableWriter::Start(const Fence& fence) {
       fence.filling.has_value() && !bugs_.Has(PlantedBug::kA13NoTombstoneInBackfill);
   buffer_.emplace(RunEnd{fence.checkpoint, fence.checkpoint_chain},
                   filling ? UINT64_MAX : fence.last, bugs_);
-  if (filling && bugs_.Has(PlantedBug::kA23ResumeSkipsJournal)) {
-    buffer_.emplace(RunEnd{fence.last, fence.chain}, UINT64_MAX, bugs_);
-  }
   reader_.reset();
   corruption_.reset();
 }
@@ -67,7 +64,7 @@ void TableWriter::Advance(const Fence& fence, bool confirmed) {
 
 void TableWriter::OnWritten(const PendingCall& call, const ots::Outcome& outcome) {
   std::string problem;
-  const std::vector<bool> done = RowsWritten(outcome, call.rows, bugs_, &problem);
+  const std::vector<bool> done = RowsWritten(outcome, call.rows, &problem);
   const auto written = static_cast<uint64_t>(std::count(done.begin(), done.end(), true));
   const bool again = limits_.buggify.Draw(BuggifyPoint::kApplyTwice, call.batch).has_value();
   buffer_->Ended(call.batch, again ? std::vector<bool>(call.rows, false) : done);

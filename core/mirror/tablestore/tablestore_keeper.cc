@@ -16,10 +16,10 @@ TablestoreKeeper::TablestoreKeeper(const UploadLimits& limits, const Writer& wri
       io_(io),
       ledger_({.repeatable = true, .deadline = limits.call_deadline}, bugs),
       table_(limits, bugs, io),
-      trimmer_(limits, writer.lease.has_value(), bugs, io),
+      trimmer_(limits, writer.lease.has_value(), io),
       tombstones_(limits, bugs, io),
-      backfiller_(limits, writer.lineage, bugs, io),
-      old_copies_(limits, bugs, io) {
+      backfiller_(limits, writer.lineage, io),
+      old_copies_(limits, io) {
   CHECK_GE(limits.apply_rows, 1u);
   CHECK_LE(limits.apply_rows, ots::kMaxBatchWriteRows);
   CHECK_LE(limits.part_bytes, ots::kMaxAttributeBytes);

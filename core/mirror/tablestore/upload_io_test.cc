@@ -54,10 +54,10 @@ TEST_F(UploadIoTest, AnOutageLogsOneWarningAMinute) {
 
 TEST_F(UploadIoTest, EachRowOfABatchHasItsOwnResult) {
   std::string problem;
-  EXPECT_EQ(RowsWritten(Written(1, 1), 2, {}, &problem), (std::vector<bool>{true, false}));
+  EXPECT_EQ(RowsWritten(Written(1, 1), 2, &problem), (std::vector<bool>{true, false}));
   EXPECT_NE(problem, "");
-  EXPECT_EQ(RowsWritten(Written(1), 2, {}, &problem), (std::vector<bool>{false, false}));
-  EXPECT_EQ(RowsWritten(Timeout(), 1, {}, &problem), std::vector<bool>{false});
+  EXPECT_EQ(RowsWritten(Written(1), 2, &problem), (std::vector<bool>{false, false}));
+  EXPECT_EQ(RowsWritten(Timeout(), 1, &problem), std::vector<bool>{false});
 }
 
 }  // namespace

@@ -143,11 +143,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Co
 
   const PlantedBugs planted = tx->state().bugs;
   if (planted.Has(PlantedBug::kN17ConcatOrder)) std::reverse(sources.begin(), sources.end());
-  const Counted counted =
-      planted.Has(PlantedBug::kN18ConcatMiscounts) ? Counted::kNo : Counted::kYes;
   for (const FileAt& source : sources) {
     JFS_RETURN_IF_ERROR(MoveBlocks(tx, source.file->record.file, &file));
-    RemoveFile(tx, source.parent, source.name, *source.file, counted, Blocks::kMoved);
+    RemoveFile(tx, source.parent, source.name, *source.file, Counted::kYes, Blocks::kMoved);
   }
   // The position that this mutation gets.
   const CountersRecord& counters = tx->state().counters;

@@ -115,9 +115,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
     QuotaChange change{.names = 1, .freed_names = 1};
     change.freed_space = old.charged_bytes() * old.replication;
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), at.parent(), change));
-    if (tx->state().bugs.Has(PlantedBug::kN14OverwriteLeavesLease)) {
-      at.file->record.file.open = false;
-    }
     RemoveFile(tx, at.parent(), at.path.last(), *at.file);
   } else {
     JFS_RETURN_IF_REFUSED(MakeParents(tx, call.caller, &at, {.names = 1}));

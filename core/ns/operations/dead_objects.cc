@@ -61,7 +61,6 @@ Position LastSafeDeath(const State& state) {
   if (mirror.state == MirrorState::kOn) {
     if (state.bugs.Has(PlantedBug::kD01PurgeByApplied)) return state.position();
     const Position mirrored = Position::Of(lineage, mirror.mirrored);
-    if (state.bugs.Has(PlantedBug::kO12ContentsFollowLast)) return mirrored;
     return std::min(mirrored, Position{mirror.floor.value_or(UINT64_MAX)});
   }
   // After an overflow, and during a backfill, a recovery gets the mirror from before.

@@ -41,9 +41,7 @@ std::optional<Reply> CheckTargetLimits(const State& state, const Resolved& sourc
          source.directories[common + 1] == target.directories[common + 1]) {
     ++common;
   }
-  const bool charged_twice = state.bugs.Has(PlantedBug::kN06RenameChargesTwice);
-  return CheckQuota(state, target.parent(), change,
-                    charged_twice ? nullptr : target.directories[common]);
+  return CheckQuota(state, target.parent(), change, target.directories[common]);
 }
 
 void Move(Transaction* tx, const Resolved& source, Directory* to, std::string_view name) {
@@ -145,7 +143,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
     const Counted counted =
         planted.Has(PlantedBug::kN03RenameMiscounts) ? Counted::kNo : Counted::kYes;
     if (target.is_file()) {
-      if (planted.Has(PlantedBug::kN22XAttrsOfReplaced)) target.file->record.file.xattr_count = 0;
       RemoveFile(tx, to_parent, target.path.last(), *target.file, counted);
     } else {
       RemoveDirectory(tx, target.directory(), counted);

@@ -86,10 +86,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
   }
   file.replication = replication;
   UpdateFile(tx, at.parent(), at.path.last(), *at.file, file);
-  if (tx->state().bugs.Has(PlantedBug::kN08ReplicationKeepsCharge)) {
-    tx->tree().AddFiles(at.parent(), 0, 0,
-                        file.charged_bytes() * (uint64_t{before.replication} - file.replication));
-  }
   return Answer(Truth{true});
 }
 

@@ -84,8 +84,7 @@ absl::Status BuryRefused(Transaction* tx, InodeId file_id, BlockId block, const 
 template <typename Op>
 absl::StatusOr<Reply> RefuseLate(Transaction* tx, const Op& op) {
   const State& state = tx->state();
-  if (state.Bound() && IsOwnObject(tx, op.object) &&
-      !state.bugs.Has(PlantedBug::kD35RefusedObjectStays)) {
+  if (state.Bound() && IsOwnObject(tx, op.object)) {
     JFS_RETURN_IF_ERROR(BuryRefused(tx, op.file_id, op.block, op.object));
   }
   return Refuse(Code::kBlockNotWritten, {absl::StrCat(op.block), absl::StrCat(op.file_id)});

@@ -34,8 +34,7 @@ Reply RefuseUnknownToken(const State& state, const TokenIdentifier& identifier) 
 std::optional<Reply> RefuseUselessToken(const State& state, const TokenIdentifier& identifier,
                                         const TokenRecord* record) {
   if (record == nullptr) return RefuseUnknownToken(state, identifier);
-  if (record->expires_millis > state.counters.log_time_millis ||
-      state.bugs.Has(PlantedBug::kS01ExpiredTokenWorks)) {
+  if (record->expires_millis > state.counters.log_time_millis) {
     return std::nullopt;
   }
   return Refuse(Code::kTokenExpired, {DescribeToken(identifier)});
@@ -87,9 +86,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
     return Refuse(Code::kTokenWithWrongPassword, {user, DescribeToken(identifier)});
   }
   const uint64_t now = state.counters.log_time_millis;
-  const bool endless = state.bugs.Has(PlantedBug::kS04RenewalPassesEnd);
-  const uint64_t life =
-      endless ? op.renew_millis : std::min(op.renew_millis, known->last_millis - now);
+  const uint64_t life = std::min(op.renew_millis, known->last_millis - now);
   TokenRecord renewed = *known;
   renewed.expires_millis = now + life;
   state.tokens.Put(std::move(renewed), &tx->rows());
@@ -105,8 +102,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ca
   if (user != known->user && user != op.identifier.renewer) {
     return Refuse(Code::kTokenNotYours, {user, DescribeToken(op.identifier)});
   }
-  state.tokens.Remove(op.identifier.id,
-                      state.bugs.Has(PlantedBug::kS05CancelInMemory) ? nullptr : &tx->rows());
+  state.tokens.Remove(op.identifier.id, &tx->rows());
   tx->MarkChanged();
   return Reply{};
 }

@@ -21,7 +21,7 @@ void Add(InodeId file, const Block& block, UsedObjects* used) {
 
 // Adds the blocks that are in a file's entry. The others have rows.
 absl::Status AddFile(const kv::View& view, std::string_view key, std::string_view value,
-                     PlantedBugs bugs, UsedObjects* used) {
+                     UsedObjects* used) {
   FilePlaceRecord place;
   if (!DecodeRecord(value, &place)) return CorruptRow(key);
   // The entry is there even if the directory above it was deleted, until its rows are removed.
@@ -30,7 +30,7 @@ absl::Status AddFile(const kv::View& view, std::string_view key, std::string_vie
   if (!row) return CorruptRow(EntryKey(place.directory, place.name));
   const FileRecord& file = row->record.file;
   for (const Block& block : file.inline_blocks) Add(file.id, block, used);
-  if (!file.open || file.block_count == 0 || bugs.Has(PlantedBug::kD20OpenNotUsed)) {
+  if (!file.open || file.block_count == 0) {
     return absl::OkStatus();
   }
   uint64_t unused_hash = 0;
@@ -40,8 +40,8 @@ absl::Status AddFile(const kv::View& view, std::string_view key, std::string_vie
 }
 
 absl::Status AddRow(const kv::View& view, Prefix prefix, std::string_view key,
-                    std::string_view value, PlantedBugs bugs, UsedObjects* used) {
-  if (prefix == Prefix::kFilePlace) return AddFile(view, key, value, bugs, used);
+                    std::string_view value, UsedObjects* used) {
+  if (prefix == Prefix::kFilePlace) return AddFile(view, key, value, used);
   if (prefix == Prefix::kBlock) {
     InodeId file = 0;
     uint32_t index = 0;
@@ -88,7 +88,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
         used.next = std::string(at->key());
         return Answer(std::move(used));
       }
-      JFS_RETURN_IF_ERROR(AddRow(view, prefix, at->key(), at->value(), state.bugs, &used));
+      JFS_RETURN_IF_ERROR(AddRow(view, prefix, at->key(), at->value(), &used));
     }
     JFS_RETURN_IF_ERROR(at->status());
   }

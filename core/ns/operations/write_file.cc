@@ -233,9 +233,7 @@ absl::Status ReleaseLeaseNow(Transaction* tx, const ReleaseLease& op) {
   const auto lease = tx->state().open_files.leases().find(op.holder);
   // The lease that the leader means may be over: its holder closed all files, and may have a new
   // lease by now.
-  const bool any_lease = tx->state().bugs.Has(PlantedBug::kN10ReleaseIgnoresIdentity);
-  if (lease == tx->state().open_files.leases().end() ||
-      (lease->second.id != op.lease && !any_lease)) {
+  if (lease == tx->state().open_files.leases().end() || lease->second.id != op.lease) {
     return absl::OkStatus();
   }
   // Copied, because each release changes the set. Deleted files are in it too, but are not found.

@@ -10,7 +10,7 @@
 #include "net/hdfs/client/block_check.h"
 #include "net/hdfs/client/file_system.h"
 
-// Finds the files whose contents are missing or corrupt, for `jindo fs -fsck` and `hdfs fsck`. The
+// Finds the files whose contents are missing or corrupt, for `nameraft fsck` and `hdfs fsck`. The
 // report has HDFS's format as far as that applies (docs/reference/jindo-fs.md).
 namespace jfs::client {
 

@@ -7,6 +7,7 @@ const MOST_SEARCHED = 200000;
 const MOST_LISTED = 20000;
 // So many directories of a listing are measured without a click.
 const MOST_MEASURED = 50;
+const PREVIEW_BYTES = 32768;
 
 const element = id => document.getElementById(id);
 const count = number => number.toLocaleString('en');
@@ -75,6 +76,9 @@ function make(tag, text, properties) {
 }
 
 function drawSize(entry) {
+  if (!entry.directory) {
+    return make('a', formatBytes(entry.size), {href: '#' + encodePath(entry.path), title: `${count(entry.size)} bytes: blocks and preview`});
+  }
   if (entry.size >= 0) return make('span', formatBytes(entry.size), {title: `${count(entry.size)} bytes`});
   if (entry.refusal) return make('span', 'unknown', {title: entry.refusal});
   return make('button', 'measure', {onclick: () => measure(view, entry)});
@@ -159,7 +163,7 @@ function beginView(search) {
   const caller = {namespace: element('namespace').value};
   if (element('user').value) caller['user.name'] = element('user').value;
   view = {path: readPath(), search, caller, entries: [], remaining: 0, calls: new AbortController()};
-  for (const id of ['trouble', 'listing', 'more']) element(id).hidden = true;
+  for (const id of ['trouble', 'file', 'listing', 'more']) element(id).hidden = true;
   element('stop').hidden = !search;
   element('summary').textContent = element('progress').textContent = '';
   element('path').value = view.path;
@@ -183,10 +187,32 @@ async function drawSummary(of) {
       (sum.spaceQuota >= 0 ? ` Quota of space: ${formatBytes(sum.spaceQuota)}.` : '');
 }
 
+async function preview(of, offset) {
+  const answer = await fetch(makeAddress(of, of.path, 'OPEN', {offset, length: PREVIEW_BYTES}), {signal: of.calls.signal});
+  element('preview').textContent = answer.ok ? await answer.text() : (await answer.json()).RemoteException.message;
+}
+
+async function drawFile(of, size) {
+  const {BlockLocations: {BlockLocation: blocks}} = await call(of, of.path, 'GETFILEBLOCKLOCATIONS');
+  const body = element('blocks').tBodies[0];
+  body.replaceChildren();
+  for (const block of blocks) {
+    const cells = [count(block.offset), formatBytes(block.length), block.corrupt ? 'corrupt' : block.names.join(', ')];
+    body.insertRow().append(...cells.map(text => make('td', text)));
+  }
+  for (const [id, offset] of [['head', 0], ['tail', Math.max(0, size - PREVIEW_BYTES)]]) {
+    element(id).onclick = () => preview(of, offset).catch(error => complain(of, error));
+  }
+  element('preview').textContent = '';
+  element('file').hidden = false;
+}
+
 async function openDirectory() {
   const of = beginView(false);
   try {
     await loadMore(of);
+    // The listing of a file is the file itself.
+    if (of.entries[0]?.path == of.path) return await drawFile(of, of.entries[0].size);
   } catch (error) {
     return complain(of, error);
   }

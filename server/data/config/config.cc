@@ -9,6 +9,7 @@
 #include "core/base/status_macros.h"
 #include "core/s3/place.h"
 #include "server/daemon/config_reader.h"
+#include "server/daemon/exposure.h"
 #include "server/daemon/kerberos_settings.h"
 
 namespace jfs::data_server {
@@ -146,26 +147,16 @@ absl::Status ReadNamespaces(const ConfigReader& reader, Config* out) {
 }
 
 absl::Status ReadNodeOptions(const ConfigReader& reader, blocks::DataNodeOptions* out) {
-  constexpr uint64_t kAny = uint64_t{1} << 50;
-  const auto read_time = [&](const char* key, uint64_t least, Duration unit, Duration* time) {
-    uint64_t count = 0;
-    absl::Status status = reader.Number(key, least, 1'000'000, &count);
-    *time = count * unit;
-    return status;
-  };
-  JFS_RETURN_IF_ERROR(reader.Number("storage.disk.reserve-bytes", 0, kAny, &out->reserve_bytes));
+  JFS_RETURN_IF_ERROR(reader.Number("storage.disk.reserve-bytes", &out->reserve_bytes));
+  JFS_RETURN_IF_ERROR(reader.Time("storage.pipeline.timeout-seconds", &out->pipeline_timeout));
+  JFS_RETURN_IF_ERROR(reader.Time("storage.gc.interval-seconds", &out->gc_interval));
+  JFS_RETURN_IF_ERROR(reader.Time("storage.replica-cleanup.seconds", &out->cleanup_interval));
   JFS_RETURN_IF_ERROR(
-      read_time("storage.pipeline.timeout-seconds", 1, kSecond, &out->pipeline_timeout));
-  JFS_RETURN_IF_ERROR(read_time("storage.gc.interval-seconds", 1, kSecond, &out->gc_interval));
-  JFS_RETURN_IF_ERROR(
-      read_time("storage.replica-cleanup.seconds", 1, kSecond, &out->cleanup_interval));
-  JFS_RETURN_IF_ERROR(
-      reader.Number("storage.scrub.bytes-per-second", 0, kAny, &out->scrub_bytes_per_second));
-  JFS_RETURN_IF_ERROR(read_time("storage.scrub.pause-seconds", 1, kSecond, &out->scrub_pause));
-  JFS_RETURN_IF_ERROR(
-      read_time("storage.orphan-search.hours", 0, 3600 * kSecond, &out->orphan_interval));
+      reader.Number("storage.scrub.bytes-per-second", &out->scrub_bytes_per_second));
+  JFS_RETURN_IF_ERROR(reader.Time("storage.scrub.pause-seconds", &out->scrub_pause));
+  JFS_RETURN_IF_ERROR(reader.Time("storage.orphan-search.hours", &out->orphan_interval));
   uint64_t percent = 0;
-  JFS_RETURN_IF_ERROR(reader.Number("storage.orphan-search.max-percent", 0, 100, &percent));
+  JFS_RETURN_IF_ERROR(reader.Number("storage.orphan-search.max-percent", &percent));
   out->most_orphans_percent = static_cast<uint32_t>(percent);
   return reader.Bool("storage.orphan-search.delete", &out->deletes_orphans);
 }
@@ -191,11 +182,11 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   JFS_RETURN_IF_ERROR(ReadNamespaces(reader, &out));
   JFS_RETURN_IF_ERROR(ReadNodeOptions(reader, &out.node));
   uint64_t connections = 0;
-  JFS_RETURN_IF_ERROR(reader.Number("storage.max-connections", 1, 1'000'000, &connections));
+  JFS_RETURN_IF_ERROR(reader.Number("storage.max-connections", &connections));
   out.max_connections = static_cast<uint32_t>(connections);
-  JFS_RETURN_IF_ERROR(
-      reader.Number("storage.webhdfs.max-requests", 1, 100'000, &out.max_web_requests));
+  JFS_RETURN_IF_ERROR(reader.Number("storage.webhdfs.max-requests", &out.max_web_requests));
   JFS_RETURN_IF_ERROR(reader.LogLevel("storage.log.level", &out.log_level));
+  out.shown = daemon::ShowSettings(settings, kStoraged.keys);
   return out;
 }
 

@@ -55,6 +55,7 @@ struct Config {
   uint32_t max_connections = 0;
   uint64_t max_web_requests = 64;
   std::string log_level;  // trace, debug, info, warn, error
+  std::string shown;      // for /conf
 };
 
 inline constexpr char kKeytabKey[] = "dfs.datanode.keytab.file";

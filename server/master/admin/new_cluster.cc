@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/time/clock.h"
 #include "absl/time/time.h"
 
 #include "core/base/concat.h"
@@ -107,6 +108,13 @@ absl::Status Describe(kv::StateStore* store) {
   return absl::OkStatus();
 }
 
+void SayHowToStart(const Config& config) {
+  spdlog::info(config.masters.size() == 1
+                   ? "next, start this master and the data servers, and check 'nameraft status'"
+                   : "next, run 'nameraft master reset' on each other master whose directory is "
+                     "not empty, and start all masters");
+}
+
 // `missing` says what the new cluster lacks; empty: nothing.
 void Conclude(const Config& config, const node::Founding& founding, const std::string& missing) {
   if (founding.replayed > 0) {
@@ -116,16 +124,11 @@ void Conclude(const Config& config, const node::Founding& founding, const std::s
   if (!missing.empty()) spdlog::warn(missing);
   spdlog::info(Concat("this disk is prepared: the new cluster begins with everything up to entry ",
                       founding.last.index.value, " of term ", founding.last.term.value));
-  if (config.masters.size() == 1) {
-    spdlog::info("start this master now");
-  } else {
-    spdlog::info(Concat("now empty namespace.meta-dir of the other ", config.masters.size() - 1,
-                        " masters, and start all masters"));
-  }
+  SayHowToStart(config);
   spdlog::info(
       "the new cluster is a guest in the block store: it deletes only objects that it has written "
-      "itself. If it replaces the old cluster, run 'jindo jfs -claimStore' when it serves; in a "
-      "rehearsal, do not. Then check the files with 'jindo fs -fsck /'");
+      "itself. If it replaces the old cluster, run 'nameraft store claim' when it serves; in a "
+      "rehearsal, do not. Then check the files with 'nameraft fsck /'");
 }
 
 // The files that a task creates belong to its user. A master that runs as another user could not
@@ -209,6 +212,29 @@ absl::Status CopyFiles(const storage::BackupManifest& manifest, const std::strin
   return state->Install().status();
 }
 
+absl::StatusOr<node::Founding> FillEmptyDisk(
+    const Config& config, absl::FunctionRef<absl::Status(storage::StateDirectory*)> fill) {
+  JFS_RETURN_IF_ERROR(CheckBackend(config));
+  JFS_RETURN_IF_ERROR(CheckUser(config));
+  JFS_ASSIGN_OR_RETURN(
+      const std::unique_ptr<MetaDirectory> meta,
+      MetaDirectory::Open(config.meta_dir, config.self, MetaDirectory::Use::kRestore));
+  JFS_ASSIGN_OR_RETURN(const bool used, IsUsed(*meta));
+  if (used && !meta->restoring()) {
+    return absl::FailedPreconditionError(
+        Concat(config.meta_dir, " is not empty. 'nameraft master reset' sets its content aside"));
+  }
+  JFS_RETURN_IF_ERROR(meta->BeginRestore());
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<storage::StateDirectory> state,
+                       OpenState(config, *meta));
+  JFS_RETURN_IF_ERROR(fill(state.get()));
+  JFS_ASSIGN_OR_RETURN(const std::optional<node::AppliedRow> row,
+                       node::ReadAppliedRow(*state->store()));
+  JFS_ASSIGN_OR_RETURN(node::Founding founding, Found(config, *meta, row));
+  JFS_RETURN_IF_ERROR(meta->EndRestore());
+  return founding;
+}
+
 }  // namespace
 
 absl::StatusOr<storage::BackupManifest> ReadManifest(const std::string& backup) {
@@ -243,7 +269,7 @@ absl::Status Rescue(const Config& config) {
   if (!state->corruption().ok()) {
     return absl::DataLossError(Concat(MessageOf(state->corruption()), kElsewhere));
   }
-  spdlog::info(Concat("reads all of the state in ", meta->state_path()));
+  spdlog::info(Concat("verifying the state in ", meta->state_path()));
   const absl::StatusOr<storage::StateDirectory::Checkpoint> whole =
       state->TakeCheckpoint(kCheckpoint);
   if (!whole.ok()) {
@@ -279,29 +305,34 @@ absl::Status AcceptMove(const Config& config) {
 
 absl::Status Restore(const Config& config, const std::string& backup) {
   JFS_RETURN_IF_ERROR(CheckBackend(config));
-  JFS_RETURN_IF_ERROR(CheckUser(config));
   JFS_ASSIGN_OR_RETURN(const storage::BackupManifest manifest, ReadManifest(backup));
-  JFS_ASSIGN_OR_RETURN(
-      const std::unique_ptr<MetaDirectory> meta,
-      MetaDirectory::Open(config.meta_dir, config.self, MetaDirectory::Use::kRestore));
-  JFS_ASSIGN_OR_RETURN(const bool used, IsUsed(*meta));
-  if (used && !meta->restoring()) {
-    return absl::FailedPreconditionError(
-        Concat(config.meta_dir, " is not empty. Move its content away, or use another directory"));
-  }
-  JFS_RETURN_IF_ERROR(meta->BeginRestore());
-  spdlog::info(
-      Concat("restores the backup of ", TimeText(manifest.taken), " from ", manifest.from));
-  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<storage::StateDirectory> state,
-                       OpenState(config, *meta));
-  JFS_RETURN_IF_ERROR(CopyFiles(manifest, backup, state.get()));
-  JFS_RETURN_IF_ERROR(Describe(state->store()));
-  JFS_ASSIGN_OR_RETURN(const std::optional<node::AppliedRow> row,
-                       node::ReadAppliedRow(*state->store()));
-  JFS_ASSIGN_OR_RETURN(const node::Founding founding, Found(config, *meta, row));
-  JFS_RETURN_IF_ERROR(meta->EndRestore());
+  const auto copy = [&](storage::StateDirectory* state) {
+    spdlog::info(
+        Concat("restoring the backup of ", TimeText(manifest.taken), " from ", manifest.from));
+    JFS_RETURN_IF_ERROR(CopyFiles(manifest, backup, state));
+    return Describe(state->store());
+  };
+  JFS_ASSIGN_OR_RETURN(const node::Founding founding, FillEmptyDisk(config, copy));
   Conclude(config, founding, Concat("changes after ", TimeText(manifest.taken), " are missing"));
   return absl::OkStatus();
+}
+
+absl::Status RestoreLoaded(const Config& config,
+                           absl::FunctionRef<absl::Status(kv::StateStore*)> load) {
+  const auto fill = [&](storage::StateDirectory* state) {
+    JFS_RETURN_IF_ERROR(load(state->store()));
+    return state->Flush().status();
+  };
+  JFS_RETURN_IF_ERROR(FillEmptyDisk(config, fill).status());
+  spdlog::info("this disk is prepared");
+  SayHowToStart(config);
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::string> SetDiskAside(const Config& config) {
+  JFS_RETURN_IF_ERROR(CheckUser(config));
+  return MetaDirectory::SetAside(
+      config.meta_dir, absl::FormatTime("%Y%m%dT%H%M%E3SZ", absl::Now(), absl::UTCTimeZone()));
 }
 
 }  // namespace jfs::master

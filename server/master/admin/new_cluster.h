@@ -3,9 +3,11 @@
 
 #include <string>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
+#include "core/kv/state_store.h"
 #include "server/master/config/config.h"
 #include "storage/backup_manifest.h"
 
@@ -24,6 +26,13 @@ absl::Status Rescue(const Config& config);
 // interrupted, repeat it: until it has finished, no master starts on the meta directory. Returns
 // DataLoss if the backup is corrupt.
 absl::Status Restore(const Config& config, const std::string& backup);
+
+// Likewise, with what `load` writes into the empty state: see load_mirror.h.
+absl::Status RestoreLoaded(const Config& config,
+                           absl::FunctionRef<absl::Status(kv::StateStore*)> load);
+
+// Empties the meta directory, and returns where its content is: see MetaDirectory::SetAside.
+absl::StatusOr<std::string> SetDiskAside(const Config& config);
 
 // Reads the list of what the backup in the directory `backup` has. An error names the file.
 absl::StatusOr<storage::BackupManifest> ReadManifest(const std::string& backup);

@@ -1,7 +1,5 @@
 #include "server/master/audit/audit_config.h"
 
-#include <limits>
-
 #include "core/base/status_macros.h"
 #include "os/posix.h"
 
@@ -16,9 +14,8 @@ absl::StatusOr<AuditConfig> ReadAuditConfig(const daemon::ConfigReader& reader,
   out.level = level == "off" ? Level::kOff : level == "all" ? Level::kAll : Level::kChanges;
   out.path = reader.Text("namespace.audit.file");
   if (out.path.empty()) out.path = os::JoinPath(meta_dir, "audit.log");
-  JFS_RETURN_IF_ERROR(reader.Number("namespace.audit.file-bytes", 0,
-                                    std::numeric_limits<int64_t>::max(), &out.file_bytes));
-  JFS_RETURN_IF_ERROR(reader.Number("namespace.audit.old-files", 1, 1000, &out.old_files));
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.audit.file-bytes", &out.file_bytes));
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.audit.old-files", &out.old_files));
   return out;
 }
 

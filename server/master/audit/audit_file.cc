@@ -165,7 +165,7 @@ class AuditFile::Writer {
     const std::lock_guard lock(mutex_);
     // After Stop, the log of the process may be gone.
     if (!status.ok() && !fails_ && !stops_) {
-      spdlog::error(Concat("lines of the audit log are lost: ", MessageOf(status)));
+      spdlog::error(Concat("dropping audit log lines: ", MessageOf(status)));
     }
     fails_ = !status.ok();
     return CountLines(lines);

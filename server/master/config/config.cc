@@ -7,8 +7,8 @@
 #include "core/base/concat.h"
 #include "core/base/hash.h"
 #include "core/base/status_macros.h"
-#include "core/raft/raft.h"
 #include "server/daemon/config_reader.h"
+#include "server/daemon/exposure.h"
 #include "server/master/config/host_names.h"
 #include "server/master/config/mirror_config.h"
 
@@ -34,9 +34,8 @@ absl::Status ReadLocality(const daemon::ConfigReader& reader, Config* out) {
   if (!topology.script.empty() && !topology.table.empty()) {
     return reader.Error(kTable, Concat("is set together with ", kScript, ": remove one of them"));
   }
-  JFS_RETURN_IF_ERROR(
-      reader.Number("net.topology.script.number.args", 1, 10'000, &topology.script_arguments));
-  return reader.Number("namespace.data-server.cache-locations", 0, uint64_t{1} << 32,
+  JFS_RETURN_IF_ERROR(reader.Number("net.topology.script.number.args", &topology.script_arguments));
+  return reader.Number("namespace.data-server.cache-locations",
                        &out->block_manager.cache_locations);
 }
 
@@ -44,16 +43,9 @@ absl::Status ReadBlockTimers(const daemon::ConfigReader& reader,
                              blocks::BlockManager::Options* out) {
   constexpr char kDelay[] = "namespace.gc.delay-seconds";
   constexpr char kOldDelay[] = "namespace.deleted-contents-minutes";
-  constexpr uint64_t kWeekSeconds = uint64_t{7} * 24 * 3600;
-  uint64_t delay = 0, gone = 0;
-  JFS_RETURN_IF_ERROR(reader.Number(kDelay, 1, kWeekSeconds, &delay));
-  if (reader.Has(kOldDelay) && !reader.Has(kDelay)) {
-    JFS_RETURN_IF_ERROR(reader.Number(kOldDelay, 1, kWeekSeconds / 60, &delay));
-    delay *= 60;
-  }
-  JFS_RETURN_IF_ERROR(reader.Number("namespace.data-server.gone-seconds", 1, kWeekSeconds, &gone));
-  out->gc_delay = delay * kSecond;
-  out->recovery.gone = gone * kSecond;
+  JFS_RETURN_IF_ERROR(reader.Time(reader.Has(kOldDelay) && !reader.Has(kDelay) ? kOldDelay : kDelay,
+                                  &out->gc_delay));
+  JFS_RETURN_IF_ERROR(reader.Time("namespace.data-server.gone-seconds", &out->recovery.gone));
   out->recovery.flushed = std::min(blocks::RecoveryTimeouts().flushed, out->recovery.gone);
   return absl::OkStatus();
 }
@@ -275,15 +267,12 @@ std::vector<std::string> ListMasterHosts(const daemon::ConfigReader& reader, con
 }
 
 absl::Status ReadNumbers(const daemon::ConfigReader& reader, Config* out) {
-  constexpr uint64_t kAny = uint64_t{1} << 50;
-  JFS_RETURN_IF_ERROR(reader.Number("namespace.log.segment-bytes", 1 << 20, uint64_t{4} << 30,
-                                    &out->log_segment_bytes));
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.log.segment-bytes", &out->log_segment_bytes));
   if (out->log_segment_bytes % 4096 != 0) {
     return reader.Error("namespace.log.segment-bytes",
                         Concat(out->log_segment_bytes, " is not a multiple of 4096"));
   }
-  JFS_RETURN_IF_ERROR(
-      reader.Number("namespace.disk.reserve-bytes", 0, kAny, &out->disk_reserve_bytes));
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.disk.reserve-bytes", &out->disk_reserve_bytes));
   // The log uses the disk in whole segments, and the state is written at the same time.
   if (out->disk_reserve_bytes != 0 && out->disk_reserve_bytes < 2 * out->log_segment_bytes) {
     return reader.Error(
@@ -293,42 +282,33 @@ absl::Status ReadNumbers(const daemon::ConfigReader& reader, Config* out) {
                " bytes each, namespace.log.segment-bytes): raise it, or set it to 0 to do without "
                "a reserve"));
   }
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.retry-cache.bytes", &out->retry_cache_bytes));
   JFS_RETURN_IF_ERROR(
-      reader.Number("namespace.retry-cache.bytes", 1 << 20, kAny, &out->retry_cache_bytes));
-  JFS_RETURN_IF_ERROR(reader.Number("namespace.directory-cache.entries", 1, 1'000'000'000,
-                                    &out->directory_cache_entries));
-  JFS_RETURN_IF_ERROR(
-      reader.Number("namespace.state-cache.bytes", 8 << 20, kAny, &out->state_cache_bytes));
-  JFS_RETURN_IF_ERROR(
-      reader.Number("dfs.namenode.fs-limits.min-block-size", 0, kAny, &out->min_block_size));
+      reader.Number("namespace.directory-cache.entries", &out->directory_cache_entries));
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.state-cache.bytes", &out->state_cache_bytes));
+  JFS_RETURN_IF_ERROR(reader.Number("dfs.namenode.fs-limits.min-block-size", &out->min_block_size));
   // On a small machine, more threads only take the CPUs from each other.
   out->rpc_threads = std::thread::hardware_concurrency() >= 4 ? 2 : 0;
   if (reader.Has("namespace.rpc.threads")) {
-    JFS_RETURN_IF_ERROR(reader.Number("namespace.rpc.threads", 0, 16, &out->rpc_threads));
+    JFS_RETURN_IF_ERROR(reader.Number("namespace.rpc.threads", &out->rpc_threads));
   }
-  uint64_t lease = 0;
-  constexpr uint64_t kSoftLimitSeconds = 60, kYearSeconds = 366 * 24 * 3600;
-  JFS_RETURN_IF_ERROR(
-      reader.Number("dfs.namenode.lease-hard-limit-sec", kSoftLimitSeconds, kYearSeconds, &lease));
-  out->lease_hard_limit = lease * kSecond;
-  JFS_RETURN_IF_ERROR(reader.Number("dfs.blocksize", 1, kAny, &out->default_block_size));
-  JFS_RETURN_IF_ERROR(reader.Number("fs.trash.interval", 0, kAny, &out->trash_interval_minutes));
+  JFS_RETURN_IF_ERROR(reader.Time("dfs.namenode.lease-hard-limit-sec", &out->lease_hard_limit));
+  JFS_RETURN_IF_ERROR(reader.Number("dfs.blocksize", &out->default_block_size));
+  JFS_RETURN_IF_ERROR(reader.Number("fs.trash.interval", &out->trash_interval_minutes));
   JFS_RETURN_IF_ERROR(ReadBlockTimers(reader, &out->block_manager));
   JFS_RETURN_IF_ERROR(ReadLocality(reader, out));
   uint64_t checkpoint = 0;
-  JFS_RETURN_IF_ERROR(reader.Number("fs.trash.checkpoint.interval", 0, kAny, &checkpoint));
+  JFS_RETURN_IF_ERROR(reader.Number("fs.trash.checkpoint.interval", &checkpoint));
   // A NameNode, too, takes no longer interval.
   out->trash_checkpoint_minutes =
-      std::min(checkpoint == 0 ? kAny : checkpoint, out->trash_interval_minutes);
+      std::min(checkpoint == 0 ? UINT64_MAX : checkpoint, out->trash_interval_minutes);
   uint64_t replication = 0, election = 0, heartbeat = 0;
-  JFS_RETURN_IF_ERROR(reader.Number("dfs.replication", 1, 512, &replication));
+  JFS_RETURN_IF_ERROR(reader.Number("dfs.replication", &replication));
   out->default_replication = static_cast<uint32_t>(replication);
   constexpr char kElection[] = "namespace.backend.raft.election-timeout-ms";
   constexpr char kHeartbeat[] = "namespace.backend.raft.heartbeat-ms";
-  // The leader's lease is only safe if followers wait for at least this time.
-  constexpr uint64_t kLeastElection = raft::kLeasePromise / kMillisecond;
-  JFS_RETURN_IF_ERROR(reader.Number(kElection, kLeastElection, 600'000, &election));
-  JFS_RETURN_IF_ERROR(reader.Number(kHeartbeat, 1, 60'000, &heartbeat));
+  JFS_RETURN_IF_ERROR(reader.Number(kElection, &election));
+  JFS_RETURN_IF_ERROR(reader.Number(kHeartbeat, &heartbeat));
   if (heartbeat * 3 > election) {
     return reader.Error(
         reader.Has(kHeartbeat) ? kHeartbeat : kElection,
@@ -389,9 +369,7 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   const auto hosts = std::make_shared<net::MasterHosts>(ListMasterHosts(reader, out));
   JFS_ASSIGN_OR_RETURN(
       out.web, ReadWebConfig(reader, hosts, {out.own_peer.host, std::string(machine_name)}));
-  JFS_RETURN_IF_ERROR(
-      reader.Number("namespace.router.observer-seconds", 0, 86'400, &out.router_observer_delay));
-  out.router_observer_delay *= kSecond;
+  JFS_RETURN_IF_ERROR(reader.Time("namespace.router.observer-seconds", &out.router_observer_delay));
   JFS_RETURN_IF_ERROR(ReadNamespaces(reader, &out));
   JFS_RETURN_IF_ERROR(CheckPorts(reader, out));
   out.bind_host = reader.Text("namespace.bind-host");
@@ -412,6 +390,7 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   JFS_RETURN_IF_ERROR(
       reader.Choice("namespace.log.writer", {"auto", "io_uring", "thread"}, &out.log_writer));
   JFS_RETURN_IF_ERROR(reader.LogLevel("namespace.log.level", &out.log_level));
+  out.shown = daemon::ShowSettings(settings, kNamespaced.keys);
   out.mirror.secured = out.security.kerberos.has_value();
   out.mirror.refuses_secured = !reader.Has("hadoop.security.authentication");
   return out;

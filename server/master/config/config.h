@@ -92,6 +92,7 @@ struct Config {
   Duration election_timeout = 0;  // microseconds
   Duration heartbeat_interval = 0;
   std::string log_level;  // trace, debug, info, warn, error
+  std::string shown;      // for /conf
 
   MirrorConfig mirror;
   AuditConfig audit;

@@ -28,15 +28,11 @@ absl::StatusOr<std::optional<KerberosConfig>> ReadKerberosConfig(
   }
   KerberosConfig out{
       .protections = client->protections, .masters = client->server, .encrypts_data = encrypts};
-  constexpr uint64_t kYearMillis = uint64_t{366} * 24 * 3600 * 1000;
-  JFS_RETURN_IF_ERROR(reader.Number("dfs.namenode.delegation.token.renew-interval", 1000,
-                                    100 * kYearMillis, &out.token_renew_millis));
-  JFS_RETURN_IF_ERROR(reader.Number("dfs.namenode.delegation.token.max-lifetime", 1000,
-                                    100 * kYearMillis, &out.token_max_millis));
-  uint64_t minutes = 0;
   JFS_RETURN_IF_ERROR(
-      reader.Number("dfs.block.access.token.lifetime", 1, kYearMillis / 60'000, &minutes));
-  out.block_token_lifetime = minutes * 60 * kSecond;
+      reader.Number("dfs.namenode.delegation.token.renew-interval", &out.token_renew_millis));
+  JFS_RETURN_IF_ERROR(
+      reader.Number("dfs.namenode.delegation.token.max-lifetime", &out.token_max_millis));
+  JFS_RETURN_IF_ERROR(reader.Time("dfs.block.access.token.lifetime", &out.block_token_lifetime));
   JFS_ASSIGN_OR_RETURN(out.keytab,
                        daemon::ReadKeytab(reader, daemon::kMastersPrincipal.name, kKeytabFile));
   JFS_ASSIGN_OR_RETURN(out.rules, daemon::ReadPrincipalRules(reader));

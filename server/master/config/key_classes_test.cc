@@ -3,16 +3,19 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
+#include "core/base/hash.h"
 #include "server/master/config/config.h"
 
 namespace jfs::master {
 namespace {
 
-TEST(KeyClasses, EveryKeyHasOne) {
-  for (const daemon::KeyInfo& key : kNamespaced.keys.keys) {
-    EXPECT_TRUE(ClassOfKey(key.name).has_value()) << key.name << " is missing from key_classes.cc";
-  }
-  EXPECT_FALSE(ClassOfKey("namespace.mirror.new-key").has_value());
+// Masters of earlier builds compare the hash of the plain number.
+TEST(KeyClasses, ADefaultWithAUnitIsComparedAsANumber) {
+  const daemon::Settings none;
+  const ns::Settings settings = ListClusterSettings({none, kNamespaced.keys}, Config());
+  EXPECT_EQ(settings.at("dfs.blocksize"), Hash64("134217728"));
+  EXPECT_EQ(settings.at("hadoop.rpc.protection"), Hash64("authentication"));
+  EXPECT_FALSE(settings.contains("namespace.rpc.port"));
 }
 
 TEST(KeyClasses, ADefaultEqualsItsValue) {

@@ -58,7 +58,7 @@ absl::Status ReadSwitches(const daemon::ConfigReader& reader, std::string_view b
         recovery,
         Concat("and ", upload, " are both true, but a cluster either recovers from its ",
                "mirror or keeps it. To recover, set ", upload,
-               " to false; once jindo jfs -metaStatus shows state=FINISH, set ", recovery,
+               " to false; once nameraft master status shows state=FINISH, set ", recovery,
                " to false, and ", upload, " to true if the mirror is to be kept, and restart"));
   }
   bool wait = false;
@@ -125,15 +125,12 @@ absl::Status ReadDestination(const daemon::ConfigReader& reader, std::string_vie
 absl::Status ReadLimits(const daemon::ConfigReader& reader, MirrorConfig* out) {
   const bool bucket = out->bucket.has_value();
   const std::string prefix = bucket ? kMirrorPrefix : "namespace.ots.";
-  JFS_RETURN_IF_ERROR(reader.Number(prefix + "seal-after-ms", 100, 3'600'000, &out->seal_after));
-  out->seal_after *= kMillisecond;
-  JFS_RETURN_IF_ERROR(reader.Number(prefix + (bucket ? "retention-minutes" : "history-minutes"), 0,
-                                    uint64_t{bucket ? 366U : 7U} * 24 * 60, &out->history));
-  out->history *= 60 * kSecond;
+  JFS_RETURN_IF_ERROR(reader.Time(prefix + "seal-after-ms", &out->seal_after));
   JFS_RETURN_IF_ERROR(
-      reader.Number(prefix + "outbox-bytes", 1 << 20, uint64_t{1} << 50, &out->outbox_bytes));
-  return reader.Number(prefix + (bucket ? "checkpoint" : "backfill") + "-rows-per-second", 1,
-                       10'000'000, &out->backfill_rows_per_second);
+      reader.Time(prefix + (bucket ? "retention-minutes" : "history-minutes"), &out->history));
+  JFS_RETURN_IF_ERROR(reader.Number(prefix + "outbox-bytes", &out->outbox_bytes));
+  return reader.Number(prefix + (bucket ? "checkpoint" : "backfill") + "-rows-per-second",
+                       &out->backfill_rows_per_second);
 }
 
 absl::Status ReadBucket(const daemon::ConfigReader& reader, std::string_view backend,

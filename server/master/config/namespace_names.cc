@@ -41,7 +41,7 @@ absl::StatusOr<std::vector<std::string>> CheckUsableNames(const daemon::Settings
                           Concat(why, ": choose another name. If the cluster has this one ",
                                  "already, set ", key, "=true"));
     }
-    warnings.push_back(Concat(why, ": run jindo jfs -renameNamespace, or set ", key, "=true"));
+    warnings.push_back(Concat(why, ": run nameraft namespace rename, or set ", key, "=true"));
   }
   return warnings;
 }

@@ -43,7 +43,7 @@ TEST(NamespaceNames, OnlyANewClusterIsRefused) {
               StartsWith("warning: "));
   ASSERT_TRUE(storage::MetaDirectory::Open(directory, NodeId(1)).ok());
   EXPECT_THAT(Check(directory, name), StartsWith("warning: "));
-  EXPECT_THAT(Check(directory, name), HasSubstr("-renameNamespace"));
+  EXPECT_THAT(Check(directory, name), HasSubstr("namespace rename"));
 }
 
 }  // namespace

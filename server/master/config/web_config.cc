@@ -34,8 +34,7 @@ absl::StatusOr<WebConfig> ReadWebConfig(const daemon::ConfigReader& reader,
     out.router_hosts_text += Concat(out.router_hosts_text.empty() ? "" : ",",
                                     reader.Text(Concat("hadoop.proxyuser.", user, ".hosts")));
   }
-  JFS_RETURN_IF_ERROR(
-      reader.Number("namespace.webhdfs.max-requests", 1, 100'000, &out.max_requests));
+  JFS_RETURN_IF_ERROR(reader.Number("namespace.webhdfs.max-requests", &out.max_requests));
   for (const std::string& name : net::SplitAtCommas(reader.Text(kWebHdfsNames))) {
     if (name.find_first_of(":/* ") != std::string::npos) {
       return reader.Error(kWebHdfsNames,

@@ -41,8 +41,8 @@ template <typename Request>
 void PlanTransition(const ServiceFacts&, const Request&, Plan* plan) {
   Refuse(plan,
          rpc::AccessError("Manual HA control for this NameNode is disallowed, because automatic "
-                          "HA is enabled. The masters elect their leader; jindo jfs "
-                          "-transferLeadership hands leadership over."));
+                          "HA is enabled. The masters elect their leader; nameraft master transfer "
+                          "hands leadership over."));
 }
 
 constexpr MethodEntry kHaCalls[] = {

@@ -257,7 +257,7 @@ void PlanMetaSave(const ServiceFacts&, const MetaSaveRequestProto&, Plan* plan) 
   Refuse(plan,
          rpc::UnsupportedError(
              "metaSave is not supported: no state of data servers is kept here "
-             "that it could write down. Use 'jindo jfs -report' or the page /status of a master."));
+             "that it could write down. Use 'nameraft status' or the page /status of a master."));
 }
 
 void PlanSetBalancerBandwidth(const ServiceFacts&, const SetBalancerBandwidthRequestProto& in,

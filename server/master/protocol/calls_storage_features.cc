@@ -68,8 +68,8 @@ void PlanSatisfyStoragePolicy(const ServiceFacts&, const SatisfyStoragePolicyReq
                               Plan* plan) {
   Refuse(plan,
          {.exception_class = "org.apache.hadoop.hdfs.server.namenode.UnsupportedActionException",
-          .message = "There is no storage policy satisfier. Use 'jindo jfs -cache' or 'jindo jfs "
-                     "-uncache'."});
+          .message = "There is no storage policy satisfier. Use 'nameraft cache load' or 'nameraft "
+                     "cache evict'."});
 }
 
 // Returns what the refusal names, in most cases a path.

@@ -368,7 +368,7 @@ void AdminService::MoveVolume(RpcCall& call) {
     // The client may repeat a call whose answer was lost.
     if (FindVolumeAt(volumes, in.touri()) != nullptr) return call.responder.Succeed();
     return refuse(
-        Concat("No volume is at ", in.fromuri(), ". 'jindo jfs -report' lists the volumes."));
+        Concat("No volume is at ", in.fromuri(), ". 'nameraft status' lists the volumes."));
   }
   if (HealthOfVolume(facts_->block_manager.servers(), volume->number).servers > 0) {
     return refuse(Concat("Data servers still use the volume at ", volume->uri,

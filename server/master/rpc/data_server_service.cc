@@ -94,10 +94,11 @@ void DataServerService::Heartbeat(RpcCall& call) {
   const bool was_alive = manager.servers().FindLive(in.id()) != nullptr;
   if (in.leaving()) {
     manager.servers().Leave(in.id());
-    if (was_alive) spdlog::info(Concat("data server ", in.id(), " ends"));
+    if (was_alive) spdlog::info(Concat("data server shutting down: id=", in.id()));
   } else {
     if (server->address.empty()) server->address = call.caller.address;
     server->rack = facts_->find_rack(server->address, server->host_name);
+    server->version = in.version().substr(0, 40);
     server->feature_level = in.featurelevel();
     server->predecessors.assign(in.predecessors().begin(), in.predecessors().end());
     server->reported = os::WallNow();
@@ -110,12 +111,12 @@ void DataServerService::Heartbeat(RpcCall& call) {
     const absl::Status noted = manager.OnHeartbeat(*std::move(server), now);
     if (!noted.ok()) return call.responder.Refuse(ErrorOf(noted));
     if (!was_alive) {
-      spdlog::info(Concat("data server ", in.id(), " on ", in.hostname(), " is here"));
+      spdlog::info(Concat("data server registered: id=", in.id(), " host=", in.hostname()));
     }
   }
   ::jfs::jindo::ReportDataServerResponseProto out;
   out.set_node(self_.value);
-  out.set_raftgroup(raft_group_.value);
+  out.set_process(process_);
   out.set_leads(node_->serving());
   const auto succession = manager.servers().SuccessionOf(in.id());
   for (const std::string& id : succession.replaced) out.add_replaced(id);
@@ -132,7 +133,7 @@ void DataServerService::Tick() {
   if (facts_->security.has_value()) facts_->security->block_keys.Advance(now, os::WallNow());
   for (const blocks::DataServerInfo& silent : facts_->block_manager.servers().Expire(now)) {
     spdlog::warn(
-        Concat("data server ", silent.id, " on ", silent.host_name, " does not report any more"));
+        Concat("data server ", silent.id, " on ", silent.host_name, " is dead: heartbeat timeout"));
   }
   blocks::BlockManager& manager = facts_->block_manager;
   manager.caches().Sweep(
@@ -147,7 +148,6 @@ void DataServerService::UpdateVolumes() {
 }
 
 void DataServerService::SetCluster(ClusterId cluster) {
-  raft_group_ = cluster;
   // The first volume gives the cluster an id that a restore keeps.
   if (facts_->block_manager.volume_count() == 0) {
     facts_->cluster_id = blocks::ClusterName(cluster.value);

@@ -8,6 +8,7 @@
 
 #include "core/base/identity.h"
 #include "net/jindo/proto/jindo.pb.h"
+#include "server/master/config/storage_options.h"
 #include "server/master/protocol/translate.h"
 #include "server/master/rpc/node_client.h"
 #include "server/master/rpc/rpc_call.h"
@@ -41,7 +42,7 @@ class DataServerService {
   NodeClient* const node_;
   protocol::ServiceFacts* const facts_;
   const NodeId self_;
-  ClusterId raft_group_;
+  const uint64_t process_ = TrueRandom();
   std::optional<::jfs::jindo::WebHdfsProto> webhdfs_;
 };
 

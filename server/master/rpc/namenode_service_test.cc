@@ -154,8 +154,8 @@ TEST_F(NameNodeServiceTest, SuperuserCallsAreRefusedToOthers) {
   EXPECT_TRUE(results_[0].ok());
 }
 
-// Calls like those of `hdfs dfsadmin -report`, and reads, while the leader still loads its
-// namespaces.
+// Calls like those of `hdfs dfsadmin 'nameraft status'`, and reads, while the leader still loads
+// its namespaces.
 TEST_F(NameNodeServiceTest, WhatIsAnsweredLocallyHearsOfARecovery) {
   node_.leads = false;
   node_.recovering =

@@ -27,8 +27,8 @@ rpc::IpcError NodeError(const node::ClientReply& reply, protocol::Category categ
     }
     case Outcome::kNotReady:
       return rpc::RetriableError(
-          "This master leads, but is not ready to serve yet. Try again. If this lasts, 'jindo jfs "
-          "-report' says why.");
+          "This master leads, but is not ready to serve yet. Try again. If this lasts, 'nameraft "
+          "status' says why.");
     case Outcome::kBusy:
       return rpc::RetriableError("This master has too many calls under way. Try again.");
     case Outcome::kDiskLow:

@@ -9,12 +9,12 @@ using net::Plot;
 
 LastHour::LastHour()
     : plots_(std::make_shared<std::vector<Plot>>(std::vector<Plot>{
-          {"Writes a second", Plot::Unit::kCount, ""},
-          {"Time of a write (p99)", Plot::Unit::kSeconds, "This master has answered no write."},
-          {"Changes that the mirror lacks", Plot::Unit::kCount, "There is no mirror."},
-          {"Size of all files", Plot::Unit::kBytes, "This master has no state."},
-          {"Free on the data servers", Plot::Unit::kBytes, "No data server has reported."},
-          {"Free on this master", Plot::Unit::kBytes, "The disk cannot be asked."}})) {}
+          {"Write rate", Plot::Unit::kCount, ""},
+          {"Write latency (p99)", Plot::Unit::kSeconds, "No writes on this master."},
+          {"Mirror lag", Plot::Unit::kCount, "There is no mirror."},
+          {"Total file size", Plot::Unit::kBytes, "This master has no state."},
+          {"Data server free space", Plot::Unit::kBytes, "No data server has reported."},
+          {"Master free space", Plot::Unit::kBytes, "Unknown."}})) {}
 
 void LastHour::Note(Micros now, const Sample& sample, WriteTimes* writes) {
   highest_lag_ = std::max(highest_lag_, sample.mirror_lag);

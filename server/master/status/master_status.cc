@@ -5,8 +5,8 @@
 
 #include "absl/strings/str_cat.h"
 
-#include "core/base/version.h"
 #include "net/master_list.h"
+#include "os/version.h"
 #include "server/master/config/master_set.h"
 
 namespace jfs::master {
@@ -63,7 +63,7 @@ void DescribeSelf(const node::NodeStatus& status, const MirrorFacts& mirror, Mas
            absl::StrCat(absl::Hex(status.raft.membership.cluster.value, absl::kZeroPad16)));
   AddField(master, "log_bytes", status.log_bytes);
   AddField(master, "state_durable", status.state_durable.index.value);
-  AddField(master, "version", std::string(kVersion));
+  AddField(master, "version", os::FullVersion());
   if (const uint64_t revision = status.raft.membership.configuration.revision; revision > 0) {
     AddField(master, "revision", revision);
   }

@@ -9,7 +9,7 @@
 
 namespace jfs::master {
 
-// Fills in what `jindo jfs -metaStatus` prints: everything about this master, and what it knows
+// Fills in what `nameraft master status` prints: everything about this master, and what it knows
 // about the others. `peers` is null for a single master.
 void DescribeMasters(const Config& config, const node::NodeStatus& status,
                      const net::PeerTransport* peers, const MirrorFacts& mirror,

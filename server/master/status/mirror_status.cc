@@ -246,7 +246,7 @@ std::string ExplainUpload(const MirrorFacts& facts) {
   switch (facts.mirror.outbox.record.state) {
     case MirrorState::kOff:
       return facts.upload
-                 ? "this cluster has no mirror yet: run 'jindo jfs -metaBackfill' to build "
+                 ? "this cluster has no mirror yet: run 'nameraft mirror rebuild' to build "
                    "one"
                  : "this cluster has no mirror";
     case MirrorState::kStale: {

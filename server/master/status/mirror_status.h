@@ -59,7 +59,7 @@ struct MirrorWork {
 };
 MirrorWork WorkOf(const MirrorFacts& facts);
 
-// What `jindo jfs -metaStatus -detail` prints of it: "_synced=1" of a leader with a mirror, or
+// What `nameraft master status --detail` prints of it: "_synced=1" of a leader with a mirror, or
 // "state=FINISH" of a master in recovery, before all others. Empty where there is no mirror.
 using MirrorFields = std::vector<std::pair<std::string, std::string>>;
 MirrorFields DescribeMirror(const MirrorFacts& facts);

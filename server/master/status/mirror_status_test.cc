@@ -61,7 +61,7 @@ TEST(MirrorStatus, NothingWithoutAMirror) {
   EXPECT_EQ(ExplainMirror(facts), "this cluster has no mirror");
   facts.upload = true;
   EXPECT_EQ(Line(facts), "mirror=off");
-  EXPECT_THAT(ExplainMirror(facts), HasSubstr("run 'jindo jfs -metaBackfill'"));
+  EXPECT_THAT(ExplainMirror(facts), HasSubstr("run 'nameraft mirror rebuild'"));
   net::StatusSnapshot page;
   MeasureMirror(facts, &page);
   EXPECT_TRUE(page.metrics.empty());

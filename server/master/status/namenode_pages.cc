@@ -24,14 +24,13 @@ constexpr std::pair<std::string_view, const char*> kMovedPages[] = {
 };
 
 constexpr std::pair<std::string_view, const char*> kMissingPages[] = {
-    {"/conf", "Read the configuration file of the master; 'namespaced --help' has the defaults."},
-    {"/imagetransfer", "There is no fsimage. Use 'jindo jfs -backup DIR'."},
-    {"/logLevel", "Set namespace.log.level, and restart the master."},
+    {"/imagetransfer", "There is no fsimage. Use 'nameraft backup DIR'."},
+    {"/logLevel", "Set log.level in the configuration file, and send SIGHUP."},
     {"/logs", "Read the log on the machine of the master."},
     {"/logs/", "Read the log on the machine of the master."},
     {"/stacks", "A master is no Java program. See jfs_turn_seconds in /metrics."},
     {"/startupProgress", "/health says what a master is waiting for."},
-    {"/topology", "There are no racks. Use 'hdfs dfsadmin -report' or /status."},
+    {"/topology", "There are no racks. Use 'hdfs dfsadmin 'nameraft status'' or /status."},
 };
 
 uint64_t SumMetric(const net::StatusSnapshot& snapshot, std::string_view name) {

@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
+
 #include "core/base/concat.h"
 #include "net/http/html.h"
 #include "server/master/admin/volume_health.h"
@@ -54,10 +56,10 @@ void ShowOtherMaster(const raft::FollowerStatus* follower, const node::NodeStatu
   tile->note = "connected";
   if (follower == nullptr) return;
   const uint64_t behind = node.raft.last_index.value - follower->match.value;
-  tile->note = behind == 0 ? "has all entries" : "lacks " + CountThings(behind, "entry", "entries");
+  tile->note = behind == 0 ? "up to date" : CountThings(behind, "entry", "entries") + " behind";
   std::string repair;
   if (follower->snapshotting || follower->state_lost) {
-    repair = "gets a copy of the state";
+    repair = "is receiving a snapshot";
   } else if (!follower->counts) {
     repair = "has an empty or corrupt disk, and is non-voting until it has caught up";
   } else if (behind > kFarBehind) {
@@ -65,17 +67,17 @@ void ShowOtherMaster(const raft::FollowerStatus* follower, const node::NodeStatu
   }
   if (repair.empty()) return;
   tile->mood = Mood::kWarning;
-  Notice(out, Mood::kWarning, Concat("Being repaired: master ", who, " ", repair, "."));
+  Notice(out, Mood::kWarning, Concat("Catching up: master ", who, " ", repair, "."));
 }
 
-// The table has a row for each master, in the order of their numbers: address, role, details.
+// The table has a row for each master, in the order of their numbers: address, role, and more.
 void ShowMasters(const StatusSources& sources, const net::StatusTable& masters,
                  StatusOverview* out) {
   const raft::Membership& membership = sources.node.raft.membership;
   const std::vector<MasterInfo> members = ListMasters(sources.config, membership);
   if (membership.configuration.changing()) {
     Notice(out, Mood::kWarning,
-           "The set of masters is being changed. 'jindo jfs -listMasters' shows how far that is.");
+           "The set of masters is being changed. 'nameraft master list' shows how far that is.");
   }
   for (size_t i = 0; i < masters.rows.size(); ++i) {
     const NodeId master = i < members.size() ? members[i].node : sources.config.self;
@@ -86,6 +88,10 @@ void ShowMasters(const StatusSources& sources, const net::StatusTable& masters,
       if (tile.value != "LEADER" && tile.value != "FOLLOWER" && tile.value != "OBSERVER")
         tile.mood = Mood::kWarning;
     } else {
+      // Masters do not announce their HTTP ports, but are usually configured alike.
+      net::HostPort http = members[i].client;
+      http.port += sources.config.http_port - sources.config.rpc_port;
+      tile.link = net::StatusUrl(!sources.config.security.http.certificate.empty(), http);
       const auto& all = sources.node.raft.followers;
       const auto it = std::find_if(all.begin(), all.end(), [&](const raft::FollowerStatus& one) {
         return one.node == master;
@@ -110,7 +116,7 @@ void ShowBlockFaults(const ns::Namespace::FaultCounts& faults, StatusOverview* o
     if (count == 0) return;
     Notice(out, mood,
            Concat(CountThings(count, "block is ", "blocks are "), what,
-                  ". 'jindo fs -fsck /' names the files."));
+                  ". 'nameraft fsck /' names the files."));
   };
   show(faults.missing, Mood::kBad, "missing from the block store");
   show(faults.corrupt, Mood::kBad, "corrupt");
@@ -129,7 +135,7 @@ void ShowVolume(const ns::VolumeInfo& volume, const VolumeHealth& health, Status
     Notice(out, Mood::kWarning,
            Concat("This cluster is a guest in ", volume.uri,
                   ": it deletes only objects that it has written. If the cluster that it was "
-                  "restored from is gone for good, run 'jindo jfs -claimStore'."));
+                  "restored from is gone for good, run 'nameraft store claim'."));
   } else if (health.role == blocks::StoreRole::kSuperseded) {
     Notice(out, Mood::kBad,
            Concat("Another cluster has claimed ", volume.uri,
@@ -163,15 +169,16 @@ void ShowDataServers(const blocks::DataServerRegistry& servers, StatusOverview* 
   const size_t live = servers.live().size(), dead = servers.dead().size();
   net::StatusTile tile{.label = "Data servers",
                        .value = Concat(live, " alive"),
-                       .note = servers.exist() ? Concat(dead, " dead") : "files have no contents"};
+                       .note = servers.exist() ? Concat(dead, " dead") : "metadata only"};
   if (ShowServerProblems(servers, out)) tile.mood = Mood::kWarning;
   if (live == 0 && servers.exist()) {
     tile.mood = Mood::kBad;
     Notice(out, Mood::kBad, "No data server is alive. File data cannot be read or written.");
   } else if (dead > 0) {
     tile.mood = Mood::kWarning;
-    Notice(out, Mood::kWarning,
-           CountThings(dead, "data server does", "data servers do") + " not report any more.");
+    Notice(
+        out, Mood::kWarning,
+        CountThings(dead, "data server has", "data servers have") + " stopped sending heartbeats.");
   }
   out->figures.push_back(std::move(tile));
 }
@@ -201,7 +208,7 @@ void ShowMirror(const MirrorFacts& facts, StatusOverview* out) {
   } else if (!fields.empty()) {
     tile.value = facts.mirror.synced ? "synced" : find("mirror");
     tile.note =
-        HasMirror(facts) ? "lacks " + CountThings(MirrorLag(facts), "change", "changes") : "";
+        HasMirror(facts) ? CountThings(MirrorLag(facts), "change", "changes") + " behind" : "";
     if (find("mirror") != "on" || !find("mirror_problem").empty()) tile.mood = Mood::kWarning;
     if (find("mirror") == "stale" || !find("mirror_stopped").empty()) tile.mood = Mood::kBad;
   }
@@ -209,15 +216,20 @@ void ShowMirror(const MirrorFacts& facts, StatusOverview* out) {
     Notice(out, tile.mood, Concat(tile.label, ": ", ExplainMirror(facts), "."));
   }
   out->figures.push_back(std::move(tile));
+  if (const std::string oldest = find("oldest_time"); !oldest.empty()) {
+    out->figures.push_back({"Recoverable from",
+                            absl::StrReplaceAll(oldest, {{"T", " "}, {"Z", " UTC"}}),
+                            facts.mirror.synced ? "to now" : "to position " + find("mirrored")});
+  }
 }
 
 void ShowThisMaster(const StatusSources& sources, const net::StatusSnapshot& snapshot,
                     StatusOverview* out) {
   if (!snapshot.healthy) {
-    Notice(out, Mood::kBad, Concat("This master does not take part: ", snapshot.health, "."));
+    Notice(out, Mood::kBad, Concat("This master is unhealthy: ", snapshot.health, "."));
   }
   if (sources.node.phase == node::Phase::kInstalling) {
-    Notice(out, Mood::kWarning, "Being repaired: this master installs a copy of the state.");
+    Notice(out, Mood::kWarning, "This master is installing a snapshot.");
   }
   if (sources.node.raft.disk_low) {
     Notice(out, Mood::kBad,
@@ -226,7 +238,7 @@ void ShowThisMaster(const StatusSources& sources, const net::StatusSnapshot& sna
   if (sources.node.superseded) {
     Notice(out, Mood::kBad,
            "Another cluster has taken over, so this one is read-only: see 'A superseded cluster' "
-           "in docs/operating/restore.md.");
+           "in docs/operating/recover.md.");
   }
   if (!sources.node.disagreement.empty()) {
     Notice(out, Mood::kWarning,
@@ -235,7 +247,7 @@ void ShowThisMaster(const StatusSources& sources, const net::StatusSnapshot& sna
   if (sources.node.rolled_back) {
     Notice(out, Mood::kBad,
            "The disks of the masters were rolled back. Do not leave safe mode: see 'After a "
-           "rollback' in docs/operating/restore.md.");
+           "rollback' in docs/operating/recover.md.");
   }
   for (const std::string& name : sources.in_safe_mode) {
     Notice(out, Mood::kWarning, Concat("Namespace ", name, " is in safe mode: it is read-only."));
@@ -253,15 +265,15 @@ StatusOverview DescribeOverview(const StatusSources& sources, const net::StatusS
   if (sources.state != nullptr) ShowTree(*sources.state, &out);
   ShowContents(sources, &out);
   if (sources.mirror != nullptr) ShowMirror(*sources.mirror, &out);
+  out.figures.push_back(net::UptimeTile());
   if (sources.node.serving) {
-    if (out.notices.empty())
-      Notice(&out, Mood::kGood, "The cluster serves. Nothing is being repaired.");
+    if (out.notices.empty()) Notice(&out, Mood::kGood, "Healthy");
   } else if (sources.node.raft.role == raft::Role::kLeader) {
-    Notice(&out, Mood::kWarning, "This master leads, but does not serve clients yet.");
+    Notice(&out, Mood::kWarning, "This master is the leader, but is not serving yet.");
   } else if (snapshot.healthy) {
     Notice(&out, Mood::kPlain,
-           "This master follows the leader. Only the leader knows whether other masters are being "
-           "repaired, and how long writes take.");
+           "This master is a follower. Replication progress and write latency are on the leader's "
+           "page.");
   }
   std::stable_sort(out.notices.begin(), out.notices.end(),
                    [](const auto& a, const auto& b) { return a.mood > b.mood; });

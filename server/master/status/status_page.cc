@@ -1,10 +1,13 @@
 #include "server/master/status/status_page.h"
 
+#include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 
+#include "net/event_loop.h"
 #include "server/master/admin/volume_health.h"
 #include "server/master/config/master_set.h"
 #include "server/master/config/security_warnings.h"
@@ -21,13 +24,19 @@ void DescribeMastersTable(const StatusSources& sources, StatusSnapshot* out) {
   ::jfs::jindo::MetaStatusResponseProto masters;
   DescribeMasters(sources.config, sources.node, sources.peers,
                   sources.mirror != nullptr ? *sources.mirror : MirrorFacts(), &masters);
-  StatusTable table{.name = "masters", .columns = {"address", "role", "details"}};
+  StatusTable table{
+      .name = "masters",
+      .columns = {"address", "role", "term", "commit index", "match index", "lag", "details"},
+      .json_only = 1};
   for (const auto& master : masters.masters()) {
     std::string details;
+    std::map<std::string, std::string> fields;
     for (const auto& field : master.fields()) {
+      fields[field.name()] = field.value();
       absl::StrAppend(&details, details.empty() ? "" : " ", field.name(), "=", field.value());
     }
-    table.rows.push_back({master.address(), master.role(), details});
+    table.rows.push_back({master.address(), master.role(), fields["term"], fields["commit"],
+                          fields["match"], fields["behind"], details});
   }
   out->tables.push_back(std::move(table));
 }
@@ -136,12 +145,16 @@ void DescribeDataServers(const blocks::DataServerRegistry& servers, StatusSnapsh
   uint64_t capacity = 0, used = 0, remaining = 0, lost_and_found = 0, unhealthy = 0;
   StatusTable table{.name = "data servers",
                     .columns = {"host", "address", "id", "state", "used bytes", "free bytes",
-                                "lost+found", "problem"}};
+                                "lost+found", "problem", "last heartbeat", "version"}};
+  const Micros now = net::EventLoop::Now();
   const auto add = [&](const blocks::DataServerInfo& server, const char* state) {
-    table.rows.push_back({server.host_name,
-                          net::HostPort{server.address, server.data_port}.ToString(), server.id,
-                          state, absl::StrCat(server.used), absl::StrCat(server.remaining),
-                          absl::StrCat(server.lost_and_found), server.problem});
+    table.rows.push_back(
+        {server.host_name, net::HostPort{server.address, server.data_port}.ToString(), server.id,
+         state, absl::StrCat(server.used), absl::StrCat(server.remaining),
+         absl::StrCat(server.lost_and_found), server.problem,
+         absl::StrCat((now - std::min(now, server.heard)) / kSecond, " s ago"), server.version});
+    table.links.push_back(net::StatusUrl(
+        server.https, {server.https ? server.host_name : server.address, server.http_port}));
   };
   for (const blocks::DataServerInfo& server : servers.live()) {
     capacity += server.capacity;
@@ -187,7 +200,7 @@ void DescribeVolumes(const ns::Namespace& state, const blocks::DataServerRegistr
   for (const ns::VolumeInfo& volume : state.volumes()) {
     const VolumeHealth health = HealthOfVolume(servers, volume.number);
     const char* const store = health.servers == 0 ? "no data server"
-                              : !health.readable  ? "away"
+                              : !health.readable  ? "unavailable"
                               : !health.writable  ? "not writable"
                                                   : "ok";
     table.rows.push_back(

@@ -43,7 +43,7 @@ TEST(StatusPage, DataServers) {
                                                  HasSubstr("jfs_data_servers_remaining_bytes 40")));
   EXPECT_THAT(net::RenderHtml(*page()),
               AllOf(HasSubstr("<h2>Data servers</h2>"), HasSubstr("<b>2 alive</b>"),
-                    HasSubstr("1 data server does not report any more."),
+                    HasSubstr("1 data server has stopped sending heartbeats."),
                     HasSubstr(R"(>a</td><td data-column="state">alive</td>)"),
                     HasSubstr(R"(>b</td><td data-column="state">dead</td>)")));
 }
@@ -75,10 +75,10 @@ TEST(StatusPage, TheStoreAndItsOwner) {
             HasSubstr(R"(jfs_store_readable{volume="1"} 1)"),
             HasSubstr(R"(jfs_store_writable{volume="1"} 0)")));
   EXPECT_THAT(net::RenderHtml(*guest),
-              AllOf(HasSubstr("jindo jfs -claimStore"), HasSubstr("2 replicas wait"),
+              AllOf(HasSubstr("nameraft store claim"), HasSubstr("2 replicas wait"),
                     HasSubstr("cannot write to the block store s3://b")));
   EXPECT_THAT(net::RenderHtml(*page({.number = 1, .role = blocks::StoreRole::kSuperseded})),
-              AllOf(HasSubstr("Another cluster has claimed"), Not(HasSubstr("-claimStore"))));
+              AllOf(HasSubstr("Another cluster has claimed"), Not(HasSubstr("store claim"))));
 }
 
 TEST(StatusPage, TheLeaderSaysWhatIsWrong) {
@@ -94,10 +94,9 @@ TEST(StatusPage, TheLeaderSaysWhatIsWrong) {
   node.raft.leader = NodeId(1);
   node.raft.disk_low = true;
   const auto page = DescribeStatus({.config = *config, .node = node, .in_safe_mode = {"test"}});
-  EXPECT_THAT(
-      net::RenderHtml(*page),
-      AllOf(HasSubstr("is nearly full"), HasSubstr("Namespace test is in safe mode"),
-            HasSubstr("no connection to master c:1"), Not(HasSubstr("Nothing is being repaired"))));
+  EXPECT_THAT(net::RenderHtml(*page),
+              AllOf(HasSubstr("is nearly full"), HasSubstr("Namespace test is in safe mode"),
+                    HasSubstr("no connection to master c:1"), Not(HasSubstr("Healthy"))));
   EXPECT_THAT(net::RenderJson(*page), Not(HasSubstr("safe mode")));
 
   // The same masters, if they are connected.
@@ -108,8 +107,8 @@ TEST(StatusPage, TheLeaderSaysWhatIsWrong) {
                          {.node = NodeId(3), .counts = false}};
   connected.overview = DescribeOverview({.config = *config, .node = node}, connected);
   EXPECT_THAT(net::RenderHtml(connected),
-              AllOf(HasSubstr("Being repaired: master b:1 gets a copy of the state."),
-                    HasSubstr("Being repaired: master c:1 has an empty or corrupt disk")));
+              AllOf(HasSubstr("Catching up: master b:1 is receiving a snapshot."),
+                    HasSubstr("Catching up: master c:1 has an empty or corrupt disk")));
 }
 
 }  // namespace

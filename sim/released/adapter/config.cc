@@ -30,6 +30,9 @@ released::node::Config ToReleased(const node::Config& config) {
 
   JFS_COPY(limits.retry_cache_millis);
   JFS_COPY(limits.max_directory_items);
+  old.limits.exact_rules = config.limits.rules >= ns::kExactRules;
+  JFS_COPY(follower_reads.timeout);
+  JFS_COPY(follower_reads.waiting);
   JFS_COPY(flush_after_log_bytes);
   JFS_COPY(batch_bytes);
   JFS_COPY(batch_commands);
@@ -51,8 +54,8 @@ released::node::Config ToReleased(const node::Config& config) {
   JFS_COPY(mirror.outbox_bytes);
   JFS_COPY(mirror.upload_limits.run_bytes);
   JFS_COPY(mirror.upload_limits.part_bytes);
-  old.mirror.upload_limits.fold_rows = config.mirror.upload_limits.apply_rows;
-  old.mirror.upload_limits.fold_calls = config.mirror.upload_limits.apply_calls;
+  JFS_COPY(mirror.upload_limits.apply_rows);
+  JFS_COPY(mirror.upload_limits.apply_calls);
   JFS_COPY(mirror.upload_limits.memory_bytes);
   JFS_COPY(mirror.upload_limits.touch_interval);
   JFS_COPY(mirror.upload_limits.retry_first);

@@ -95,7 +95,7 @@ released::node::Input ToReleased(const node::Input& input) {
       Overload{
           [](const node::Tick&) -> Input { return old_node::Tick{}; },
           [](const node::PeerPayload& in) -> Input {
-            return old_node::PeerPayload{in.from, in.payload};
+            return old_node::PeerPayload{in.from, in.payload, in.feature_level};
           },
           [](const node::DiskDone& in) -> Input {
             return old_node::DiskDone{Convert(in.completion)};
@@ -104,7 +104,7 @@ released::node::Input ToReleased(const node::Input& input) {
             return old_node::ClientCommand{Convert(in.call), Convert(in.command)};
           },
           [](const node::ClientRead& in) -> Input {
-            return old_node::ClientRead{Convert(in.call), Convert(in.request)};
+            return old_node::ClientRead{Convert(in.call), Convert(in.request), {in.seen.packed}};
           },
           [](const node::RenewLeases& in) -> Input {
             return old_node::RenewLeases{Convert(in.call), in.holders};
@@ -141,10 +141,7 @@ released::node::Input ToReleased(const node::Input& input) {
           [](const node::CancelCommands&) -> Input { return old_node::Tick{}; },
           [](const node::ChangeMasters&) -> Input { return old_node::Tick{}; },
           [](const node::PositionSeen&) -> Input { return old_node::Tick{}; },
-          [](const node::StoreFailed&) -> Input {
-            CHECK(false) << "the last release does not hear of failures in the background";
-            return {};
-          },
+          [](const node::StoreFailed& in) -> Input { return old_node::StoreFailed{in.status}; },
       },
       input);
 }

@@ -130,15 +130,14 @@ node::Output ToCurrent(released::node::Output old) {
                               .reply = Convert(reply.reply),
                               .at = Convert(reply.at),
                               .ordinal = reply.ordinal,
-                              .by_lease = reply.by_lease});
+                              .by_lease = reply.by_lease,
+                              .by_follower = reply.by_follower});
   }
   return output;
 }
 
 node::NodeStatus ToCurrent(const released::node::NodeStatus& old) {
-  // Today there is one more phase before this one.
-  const bool stopped = old.phase == released::node::Phase::kStopped;
-  return {.phase = stopped ? node::Phase::kStopped : static_cast<node::Phase>(old.phase),
+  return {.phase = static_cast<node::Phase>(old.phase),
           .raft = Convert(old.raft),
           .incarnation = old.incarnation,
           .applied_term = Convert(old.applied_term),
@@ -149,7 +148,7 @@ node::NodeStatus ToCurrent(const released::node::NodeStatus& old) {
           .snapshots_sent = old.snapshots_sent,
           .snapshots_installed = old.snapshots_installed,
           .batches_not_durable = old.batches_not_durable,
-          .corruption = old.damage};
+          .corruption = old.corruption};
 }
 
 raft::Entry ToCurrent(const released::raft::Entry& old) {

@@ -2,6 +2,7 @@
 #include <utility>
 #include <vector>
 
+#include "released/core/node/factory.h"
 #include "sim/released/adapter/convert.h"
 #include "sim/released/released.h"
 
@@ -11,18 +12,18 @@ namespace {
 class ReleasedMaster : public Master {
  public:
   ReleasedMaster(const node::Config& config, kv::StateStore* store, Micros now, uint64_t seed)
-      : node_(ToReleased(config), store, now, seed) {}
+      : node_(released::node::MakeNode(ToReleased(config), store, now, seed)) {}
 
-  node::Output Start(Micros now) override { return EndStep(node_.Start(now)); }
+  node::Output Start(Micros now) override { return EndStep(node_->Start(now)); }
   node::Output Step(Micros now, WallMillis wall, std::span<const node::Input> inputs) override {
     std::vector<released::node::Input> converted;
     for (const node::Input& input : inputs) converted.push_back(ToReleased(input));
-    return EndStep(node_.Step(now, wall, converted));
+    return EndStep(node_->Step(now, wall, converted));
   }
-  bool LeaseValid(Micros now) const override { return node_.LeaseValid(now); }
+  bool LeaseValid(Micros now) const override { return node_->LeaseValid(now); }
   const node::NodeStatus& status() const override { return status_; }
   const raft::Entry* entry(raft::LogIndex index) const override {
-    const released::raft::Entry* found = node_.entry(released::raft::LogIndex(index.value));
+    const released::raft::Entry* found = node_->entry(released::raft::LogIndex(index.value));
     if (found == nullptr) return nullptr;
     entry_ = ToCurrent(*found);
     return &entry_;
@@ -31,11 +32,11 @@ class ReleasedMaster : public Master {
 
  private:
   node::Output EndStep(released::node::Output output) {
-    status_ = ToCurrent(node_.status());
+    status_ = ToCurrent(node_->status());
     return ToCurrent(std::move(output));
   }
 
-  released::node::Node node_;
+  const std::unique_ptr<released::node::Node> node_;
   node::NodeStatus status_;
   mutable raft::Entry entry_;
 };

@@ -65,17 +65,24 @@ class SetupTest(unittest.TestCase):
         self.assertEqual(self.setup_sh().returncode, 0)
         self.assertEqual(self.apt_calls()[1].split()[-len(self.packages()):], self.packages())
 
-    def run_unit_step(self):
+    def run_unit_step(self, system="debian"):
         self.program("bazel", f"echo bazel >> {self.calls}; exit 4")
-        environment = {"PATH": f"{self.bin}:/usr/bin:/bin", "TMPDIR": self.bin}
+        environment = {"PATH": f"{self.bin}:/usr/bin:/bin", "TMPDIR": self.bin, "HOME": self.bin,
+                       "JFS_OS_RELEASE": self.write("os-release", f"ID={system}\nVERSION_ID=12\n")}
         return subprocess.run(["bash", "tools/test.sh", "unit"], env=environment, capture_output=True, text=True)
 
     def test_the_test_command_installs_before_it_builds(self):
         run = self.run_unit_step()
         self.assertEqual(run.returncode, 0, run.stderr)
         _, install, build = self.apt_calls()
-        self.assertLessEqual(set(self.packages("--checks", "--clients")), set(install.split()))
+        self.assertLessEqual(set(self.packages("--tests")), set(install.split()))
         self.assertEqual(build, "bazel")
+
+    def test_another_system_gets_the_conda_environment(self):
+        self.program("micromamba", f'echo "micromamba $*" >> {self.calls}; exit 1')
+        self.assertEqual(self.run_unit_step("fedora").returncode, 1)
+        [call] = self.apt_calls()
+        self.assertRegex(call, "^micromamba env create .*environment.yml$")
 
     def test_the_test_command_counts_a_failed_installation(self):
         self.program("apt-get", "exit 100")

@@ -99,6 +99,7 @@ class StepsTest(unittest.TestCase):
 
     def test_a_skipped_step_has_not_passed(self):
         self.assertEqual(self.run_steps("step_a() { skip 'it rains'; }", "a"), (0, "0 passed, 0 failed"))
+        self.assertEqual(self.run_steps("SKIP_FAILS=1; step_a() { skip 'it rains'; }", "a"), (1, "0 passed, 1 failed"))
 
     def test_goes_on_after_a_failure_and_after_exit(self):
         functions = "step_a() { exit 3; }\nstep_b() { true; }"

@@ -5,6 +5,8 @@ set -eu
 self=$(readlink -f -- "$0")
 home=${self%/bin/*}
 program=$home/libexec/${self##*/}
+# Where nameraft finds the servers.
+export JFS_BIN="$home/bin"
 # The RC4 of Hadoop's SASL comes from a module, which must match the bundled OpenSSL.
 export OPENSSL_MODULES="$home/lib/ossl-modules"
 # The loader expands $ORIGIN after it has split the list, so the path may contain any character.

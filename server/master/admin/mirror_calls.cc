@@ -1,4 +1,4 @@
-#include "server/master/mirror_calls.h"
+#include "server/master/admin/mirror_calls.h"
 
 #include <utility>
 

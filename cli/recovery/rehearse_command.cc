@@ -1,3 +1,5 @@
+#include "cli/recovery/rehearse_command.h"
+
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -11,19 +13,19 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 
-#include "cli/admin/jfs_commands.h"
 #include "cli/admin/mirror_access.h"
-#include "cli/admin/scratch_clone.h"
 #include "cli/admin/scratch_directory.h"
 #include "cli/common/complain.h"
-#include "cli/common/progress_line.h"
+#include "cli/common/moment.h"
 #include "cli/common/shown_size.h"
+#include "cli/recovery/load_with_progress.h"
 #include "core/base/concat.h"
 #include "core/base/random.h"
 #include "core/base/status_macros.h"
@@ -36,6 +38,8 @@
 #include "os/posix.h"
 #include "server/master/config/config.h"
 #include "server/master/config/storage_options.h"
+#include "storage/mirror/mirror_client.h"
+#include "storage/state/rocksdb_state.h"
 
 namespace jfs::cli {
 namespace {
@@ -70,10 +74,10 @@ absl::StatusOr<std::vector<SampledBlock>> SampleBlocks(const kv::View& rows, uin
 }
 
 // Returns the prefix of the keys with which the file names a store for the volume, if it does.
-std::optional<std::string> FindStoreKeys(const ScratchClone& clone,
+std::optional<std::string> FindStoreKeys(const ns::Namespace& state,
                                          const daemon::ConfigReader& reader,
                                          const ns::VolumeInfo& volume) {
-  const auto namespaces = clone.state().namespaces();
+  const auto namespaces = state.namespaces();
   for (const auto& one : namespaces) {
     const bool bound = namespaces.size() == 1 || std::ranges::count(volume.namespaces, one.id) > 0;
     std::vector<std::string> names = one.former_names;
@@ -89,11 +93,11 @@ std::optional<std::string> FindStoreKeys(const ScratchClone& clone,
 
 // The file comes first, because the URI in a replicated mirror is that of the original. A bucket
 // without keys of its own gets those of the mirror, which `store` has.
-absl::StatusOr<daemon::StoreSettings> ChooseStore(const ScratchClone& clone,
+absl::StatusOr<daemon::StoreSettings> ChooseStore(const ns::Namespace& state,
                                                   const daemon::ConfigReader& reader,
                                                   daemon::StoreSettings store,
                                                   const ns::VolumeInfo& volume) {
-  const std::optional<std::string> prefix = FindStoreKeys(clone, reader, volume);
+  const std::optional<std::string> prefix = FindStoreKeys(state, reader, volume);
   if (!prefix.has_value()) {
     if (volume.uri != store.uri) {
       Complain(
@@ -126,16 +130,17 @@ absl::Status CheckObject(blocks::ObjectStore* store, const std::string& volume_i
 }
 
 // Returns the size of the sample.
-absl::StatusOr<size_t> CheckSample(const ScratchClone& clone, const daemon::ConfigReader& reader,
+absl::StatusOr<size_t> CheckSample(const ns::Namespace& state, const kv::View& rows,
+                                   const daemon::ConfigReader& reader,
                                    const daemon::StoreSettings& mirror, uint64_t count) {
-  JFS_ASSIGN_OR_RETURN(const std::vector<SampledBlock> sample, SampleBlocks(clone.rows(), count));
-  for (const ns::VolumeInfo& volume : clone.state().volumes()) {
+  JFS_ASSIGN_OR_RETURN(const std::vector<SampledBlock> sample, SampleBlocks(rows, count));
+  for (const ns::VolumeInfo& volume : state.volumes()) {
     daemon::StoreSettings settings;
     std::shared_ptr<blocks::ObjectStore> store;
     for (const auto& [entry, block] : sample) {
       if (block.object.volume != volume.number) continue;
       if (store == nullptr) {
-        JFS_ASSIGN_OR_RETURN(settings, ChooseStore(clone, reader, mirror, volume));
+        JFS_ASSIGN_OR_RETURN(settings, ChooseStore(state, reader, mirror, volume));
         std::cout << "blocks:    " << settings.uri << std::endl;
         JFS_ASSIGN_OR_RETURN(store, daemon::OpenStore(settings));
       }
@@ -165,13 +170,6 @@ absl::Status WriteMetrics(const std::filesystem::path& file, absl::Duration took
                                         : os::ErrnoStatus(errno, "publish", file);
 }
 
-// Rounds up, so that --at with this time finds the position.
-std::string FormatSecond(WallMillis time) {
-  return absl::FormatTime("%Y-%m-%d %H:%M:%S",
-                          absl::FromUnixMillis(static_cast<int64_t>(time.value + 999)),
-                          absl::LocalTimeZone());
-}
-
 absl::Status PrintRetention(storage::MirrorClient* client) {
   mirror::BucketInspector inspector(std::bind_front(&storage::MirrorClient::CallAndWait, client));
   JFS_ASSIGN_OR_RETURN(const mirror::Fence fence, inspector.ReadFence());
@@ -191,25 +189,13 @@ absl::Status RehearseIn(const std::string& directory, const ServiceFlags& flags,
   // A corrupt mirror gives a better error below.
   if (const absl::Status read = PrintRetention(client.get()); absl::IsUnavailable(read))
     return read;
-  JFS_ASSIGN_OR_RETURN(
-      const auto clone,
-      ScratchClone::Create(master::MakeNodeMirrorConfig(config, "rehearsal"), directory));
-  {
-    PacedProgress progress(kRehearse, {.first = 3 * kSecond, .on_terminal = kSecond});
-    JFS_RETURN_IF_ERROR(clone->Load(
-        client.get(), flags.timeout_seconds * kSecond, [&](const ns::RecoveryRecord& record) {
-          progress.Show([&] { return Concat(Counted(record.rows, "row"), " loaded"); },
-                        ns::RecoveryPercent(record), 100);
-        }));
-  }
-  const ns::BeginRecovery& source = clone->state().recovery().source;
-  std::cout << "position:  "
-            << mirror::PositionText(mirror::PositionOf(source.lineage, source.last)) << ", "
-            << FormatSecond(source.wall)
-            << "\nrecounted: " << Counted(source.directories, "directory") << ", "
-            << Counted(source.files, "file") << ", " << ShownSize(source.bytes) << std::endl;
+  JFS_RETURN_IF_ERROR(os::MakeDirectory(directory));
+  JFS_ASSIGN_OR_RETURN(const auto rows, storage::RocksdbState::Open(master::StateOptions({}).state,
+                                                                    directory, /*create=*/true));
+  const absl::Cleanup skip_flush = [&] { rows->Abandon(); };
+  JFS_ASSIGN_OR_RETURN(const auto loaded, LoadWithProgress(flags, config, {}, rows.get()));
   JFS_ASSIGN_OR_RETURN(const size_t sampled,
-                       CheckSample(*clone, reader, *config.bucket, options.sample));
+                       CheckSample(loaded->state(), *rows, reader, *config.bucket, options.sample));
   const absl::Duration took = absl::Now() - begun;
   std::cout << "sampled:   " << Counted(sampled, "object")
             << absl::StrFormat("\nduration:  %.1f s\n", absl::ToDoubleSeconds(took));
@@ -220,18 +206,24 @@ absl::StatusOr<master::MirrorConfig> ReadCloneConfig(const daemon::ConfigReader&
                                                      const std::string& at) {
   master::MirrorConfig config{.recovery = true, .clone = true, .seal_after = 30 * kSecond};
   JFS_ASSIGN_OR_RETURN(config.bucket, daemon::ReadStoreSettings(reader, master::kMirrorPrefix));
-  if (!at.empty()) {
-    JFS_ASSIGN_OR_RETURN(config.target, master::ParseRecoveryTarget(at));
-  }
+  config.refuses_secured = !reader.Has("hadoop.security.authentication");
+  JFS_ASSIGN_OR_RETURN(config.target, ParseMoment(at));
   return config;
 }
 
 }  // namespace
 
 int Rehearse(const ServiceFlags& flags, const RehearseOptions& options) {
-  const absl::StatusOr<daemon::Settings> settings = ReadMasterSettings(flags);
+  absl::StatusOr<daemon::Settings> settings = ReadMasterSettings(flags);
   if (!settings.ok()) return Fail(kRehearse, settings.status(), kUsageError);
-  const daemon::ConfigReader reader(*settings, master::kNamespaced.keys);
+  // This spelling may get a file with only the keys of the mirror.
+  settings->try_emplace("hadoop.security.authentication");
+  return Rehearse(flags, *settings, options);
+}
+
+int Rehearse(const ServiceFlags& flags, const daemon::Settings& settings,
+             const RehearseOptions& options) {
+  const daemon::ConfigReader reader(settings, master::kNamespaced.keys);
   const absl::StatusOr<master::MirrorConfig> config = ReadCloneConfig(reader, options.at);
   if (!config.ok()) return Fail(kRehearse, config.status(), kUsageError);
   const ScratchDirectory scratch(ScratchDirectory::NewName(options.work_directory, kRehearse));
@@ -240,7 +232,7 @@ int Rehearse(const ServiceFlags& flags, const RehearseOptions& options) {
   Complain(kRehearse, MessageOf(status));
   if (absl::StrContains(status.message(), "the mirror is corrupt"))
     Complain(kRehearse,
-             "if the cluster still runs, 'jindo jfs -metaBackfill' makes its present state "
+             "if the cluster still runs, 'nameraft mirror rebuild' makes its present state "
              "recoverable again");
   return 1;
 }

@@ -1,5 +1,5 @@
-#ifndef SERVER_MASTER_MIRROR_CALLS_H_
-#define SERVER_MASTER_MIRROR_CALLS_H_
+#ifndef SERVER_MASTER_ADMIN_MIRROR_CALLS_H_
+#define SERVER_MASTER_ADMIN_MIRROR_CALLS_H_
 
 #include <memory>
 #include <optional>
@@ -54,4 +54,4 @@ class MirrorCalls {
 
 }  // namespace jfs::master
 
-#endif  // SERVER_MASTER_MIRROR_CALLS_H_
+#endif  // SERVER_MASTER_ADMIN_MIRROR_CALLS_H_

@@ -1,0 +1,66 @@
+#include "cli/admin/jfs_commands.h"
+#include "cli/commands/command.h"
+#include "cli/common/complain.h"
+#include "cli/launch/local_command.h"
+#include "cli/launch/server_process.h"
+
+namespace jfs::cli {
+namespace {
+
+Invocation DeclareLocal(CLI::App* app, ServiceFlags*) {
+  auto options = Keep<LocalOptions>();
+  app->add_option("ACTION", options->action,
+                  "start, status, stop, or init, which only writes the configuration")
+      ->check(CLI::IsMember({"init", "start", "status", "stop"}))
+      ->capture_default_str();
+  app->add_option("--dir", options->directory,
+                  "Configuration, data and logs; default: JFS_CLUSTER_DIR, else ~/nameraft-cluster")
+      ->envname("JFS_CLUSTER_DIR");
+  app->add_option("--port", options->port,
+                  "The first of the 54 ports that a new cluster may use; default: 8101")
+      ->check(CLI::Range(1024, 65482));
+  return [=] { return RunLocalCluster(*options); };
+}
+
+int RunServer(ServerKind kind, const ServiceFlags&, Words arguments) {
+  return Fail("run", ExecServer(kind, std::move(arguments)));
+}
+
+}  // namespace
+
+std::vector<Subcommand> ClusterCommands() {
+  return {
+      {"local", "", "start",
+       "Runs a cluster on this machine, for trying things out.\n"
+       "It has three masters and a data server on the loopback interface, and trusts all local "
+       "users.",
+       DeclareLocal, Subcommand::Flags::kNone},
+      {.name = "master run",
+       .help = "Runs a master in the foreground.",
+       .forward = std::bind_front(RunServer, ServerKind::kMaster)},
+      {.name = "data run",
+       .help = "Runs a data server in the foreground.",
+       .forward = std::bind_front(RunServer, ServerKind::kData)},
+      {"status", "jfs -report", "--conf cluster.cfg",
+       "Reports whether clients can read and write.\n"
+       "Lists masters, data servers, blocks that are not stored yet, and pending garbage.\n"
+       "Exit code 0: ready. 1: not ready, with the reason.",
+       [](CLI::App* app, ServiceFlags* flags) -> Invocation {
+         OfferJson(app, flags);
+         return [=] { return Report(*flags); };
+       }},
+      {"namespace rename", "jfs -renameNamespace", "test prod",
+       "Renames a namespace online. Superusers only.\n"
+       "Prints the configuration changes that follow. Exit code 0: renamed. 1: rejected, with the "
+       "reason.",
+       [](CLI::App* app, ServiceFlags* flags) -> Invocation {
+         auto from = Keep<std::string>();
+         auto to = Keep<std::string>();
+         app->add_option("OLD", *from, "The present name")->required();
+         app->add_option("NEW", *to, "The new name: up to 63 letters, digits and '-'")->required();
+         return [=] { return RenameNamespace(*flags, *from, *to); };
+       }},
+  };
+}
+
+}  // namespace jfs::cli

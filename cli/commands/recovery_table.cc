@@ -1,0 +1,157 @@
+#include "cli/admin/jfs_commands.h"
+#include "cli/commands/command.h"
+#include "cli/history/history_commands.h"
+#include "cli/launch/clone_command.h"
+#include "cli/recovery/recover_command.h"
+
+namespace jfs::cli {
+namespace {
+
+std::shared_ptr<HistoryOptions> DeclareHistory(CLI::App* app) {
+  auto options = Keep<HistoryOptions>();
+  app->add_option("PATH", options->path, "/path, or jfs://namespace/path")->required();
+  app->add_option("--memory", options->memory_mib, "Memory limit for the journal, in MiB")
+      ->check(CLI::Range(1, 1 << 20))
+      ->capture_default_str();
+  return options;
+}
+
+// An unset variable of a script must not select the latest moment.
+void DeclareMoment(CLI::App* app, std::string* at) {
+  app->add_option("--at", *at,
+                  "A position such as 1:96412, or a time such as '2026-03-01 14:30' or '10 minutes "
+                  "ago'; default: the latest")
+      ->check([](const std::string& text) { return std::string(text.empty() ? "is empty" : ""); });
+}
+
+void DeclareOverrides(CLI::App* app, Words* overrides) {
+  app->add_option("--set", *overrides,
+                  "Overrides a key of the configuration, like a flag of the server")
+      ->type_name("KEY=VALUE");
+}
+
+void DeclareDryRun(CLI::App* app, RehearseOptions* options) {
+  DeclareMoment(app, &options->at);
+  app->add_option("--sample", options->sample, "Objects of file data to check")
+      ->capture_default_str();
+  app->add_option("--work-dir", options->work_directory,
+                  "Directory for the scratch state; default: TMPDIR, else /tmp");
+  app->add_option(
+      "--metrics-file", options->metrics_file,
+      "After a success, write metrics to this file, for the node exporter's textfile collector");
+}
+
+Invocation DeclareRehearse(CLI::App* app, ServiceFlags* flags) {
+  auto options = Keep<RehearseOptions>();
+  DeclareDryRun(app, options.get());
+  return [=] { return Rehearse(*flags, *options); };
+}
+
+Invocation DeclareRecover(CLI::App* app, ServiceFlags* flags) {
+  auto options = Keep<RecoverOptions>();
+  auto* const from =
+      app->add_option("--from", options->from, "mirror, disk, or the directory of a backup");
+  auto* const dry_run =
+      app->add_flag("--dry-run", options->dry_run,
+                    "Change nothing. Loads a mirror in a bucket into a scratch directory, verifies "
+                    "a backup, and describes any other source")
+          ->needs(from);
+  DeclareDryRun(app, options.get());
+  for (const char* const name : {"--sample", "--work-dir", "--metrics-file"})
+    app->get_option(name)->needs(dry_run);
+  DeclareOverrides(app, &options->overrides);
+  OfferJson(app, flags)->excludes(from);
+  return [=] { return Recover(*flags, *options); };
+}
+
+Invocation DeclareReset(CLI::App* app, ServiceFlags* flags) {
+  auto force = Keep<bool>();
+  auto overrides = Keep<Words>();
+  app->add_flag("--force", *force, "Do not ask for confirmation");
+  DeclareOverrides(app, overrides.get());
+  return [=] { return ResetMaster(*flags, *overrides, *force); };
+}
+
+Invocation DeclareClone(CLI::App* app, ServiceFlags* flags) {
+  auto options = Keep<CloneOptions>();
+  DeclareMoment(app, &options->at);
+  app->add_option("--host", options->host,
+                  "Listen address. Remote clients and Kerberos need this machine's name")
+      ->capture_default_str();
+  app->add_option("--port", options->port, "Client port; the next four are used, too")
+      ->check(CLI::Range(1024, 65000))
+      ->capture_default_str();
+  app->add_option("--work-dir", options->work_directory,
+                  "Directory for the clone's metadata and cache; default: TMPDIR, else /tmp");
+  DeclareOverrides(app, &options->overrides);
+  return [=] { return RunClone(*flags, *options); };
+}
+
+}  // namespace
+
+std::vector<Subcommand> RecoveryCommands() {
+  return {
+      {"history", "jfs -history", "/warehouse/sales",
+       "Prints the changes of a path that the mirror's journal retains.\n"
+       "Reads the mirror, so it needs a master's configuration (--conf).",
+       [](CLI::App* app, ServiceFlags* flags) -> Invocation {
+         auto options = DeclareHistory(app);
+         OfferJson(app, flags);
+         return [=] { return History(*flags, *options); };
+       }},
+      {"undelete", "jfs -undelete", "/warehouse/sales",
+       "Restores a deleted file or directory from the mirror's journal. Superusers only.\n"
+       "Needs a master's configuration (--conf). With Tablestore, deleted data is retained for "
+       "ten\n"
+       "minutes by default; garbage collection pauses while this runs. Exit code 0: everything was "
+       "restored.",
+       [](CLI::App* app, ServiceFlags* flags) -> Invocation {
+         auto options = DeclareHistory(app);
+         app->add_option(
+             "--at", options->at,
+             "The position of the deletion, as 'nameraft history' prints it; default: the last");
+         app->add_option("--to", options->to, "Destination; default: the original path");
+         return [=] { return Undelete(*flags, *options); };
+       }},
+      {"clone", "", "--at '10 minutes ago'",
+       "Serves an earlier moment read-only, beside the running cluster.\n"
+       "Only reads from the store. Runs until it is interrupted, and then removes its files.",
+       DeclareClone, Subcommand::Flags::kOfFile},
+      {"backup", "jfs -backup", "/backup/monday",
+       "Downloads an online backup of the metadata. Superusers only.\n"
+       "The backup has the location of each file's data, but not the data.\n"
+       "Exit code 0: complete, and all checksums match. 1: failed, and nothing is left in DIR.",
+       [](CLI::App* app, ServiceFlags* flags) -> Invocation {
+         auto options = Keep<BackupOptions>();
+         app->add_option("DIR", options->directory, "An empty or new directory for the backup")
+             ->required();
+         app->add_option(
+                "--hold-days,--holdDays", options->hold_days,
+                "Days for which the block store retains the data of the backup's files; 0: no hold")
+             ->check(CLI::Range(0, 3650))
+             ->capture_default_str();
+         app->add_option("--from", options->from,
+                         "The source master's client address; default: the leader. A follower is "
+                         "less loaded, but may lag");
+         return [=] { return Backup(*flags, *options); };
+       }},
+      {"recover", "", "--from mirror",
+       "Recovers a cluster from its mirror, its last disk or a backup.\n"
+       "Without --from, lists the sources. Otherwise stop all masters, and run it on one of them, "
+       "as the master's user. It prepares that disk, and says what to do next.",
+       DeclareRecover, Subcommand::Flags::kOfFile},
+      {"master reset", "", "--conf cluster.cfg",
+       "Empties the directory of a stopped master.\n"
+       "Deletes nothing: the content moves into a subdirectory.",
+       DeclareReset, Subcommand::Flags::kOfFile},
+      {"", "jfs -rehearse", "--conf cluster.cfg",
+       "Rehearses a recovery from namespace.mirror.uri, without changing anything.\n"
+       "Loads the metadata into a scratch directory, recounts it, and checks a sample of the file "
+       "data.\n"
+       "Needs a master's configuration (--conf), but no running master.\n"
+       "Exit code 0: a recovery would succeed. 1: it would not, or the store is unreachable.",
+       DeclareRehearse},
+  };
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,143 @@
+#include "cli/launch/clone_command.h"
+
+#include <sys/stat.h>
+
+#include <csignal>
+#include <filesystem>
+#include <iostream>
+
+#include "absl/time/clock.h"
+
+#include "cli/admin/ask_masters.h"
+#include "cli/admin/scratch_directory.h"
+#include "cli/common/complain.h"
+#include "cli/common/moment.h"
+#include "cli/common/progress_line.h"
+#include "cli/common/server_settings.h"
+#include "cli/launch/clone_settings.h"
+#include "cli/launch/readiness.h"
+#include "cli/launch/server_process.h"
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "os/posix.h"
+#include "server/daemon/server_keys.h"
+#include "server/master/config/mirror_config.h"
+
+namespace jfs::cli {
+namespace {
+
+constexpr std::string_view kCloneCommand = "clone";
+
+// The two servers of a clone. They and their directory end with this object.
+class RunningClone {
+ public:
+  RunningClone(const std::string& directory, uint64_t timeout_seconds)
+      : directory_(directory),
+        flags_{.conf = directory + "/conf/master.cfg", .timeout_seconds = timeout_seconds},
+        master_(ServerKind::kMaster, directory, "master"),
+        data_(ServerKind::kData, directory, "data") {
+    sigemptyset(&signals_);
+    for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGPIPE}) {
+      // nohup must keep its meaning.
+      if (number != SIGHUP || signal(number, SIG_IGN) != SIG_IGN) sigaddset(&signals_, number);
+    }
+    sigprocmask(SIG_BLOCK, &signals_, nullptr);
+  }
+  ~RunningClone() {
+    data_.Stop(SIGKILL);
+    master_.Stop(SIGKILL);
+    std::error_code ignored;
+    std::filesystem::remove_all(directory_, ignored);
+  }
+
+  // Returns OK if a signal has ended a clone that was serving.
+  absl::Status Serve(const std::string& file) {
+    for (const char* const folder : {"/conf", "/log", "/run"})
+      JFS_RETURN_IF_ERROR(os::MakeDirectory(directory_ + folder));
+    for (const char* const name : {"master.cfg", "data.cfg"})
+      JFS_RETURN_IF_ERROR(os::ReplaceFile(directory_ + "/conf", name, file));
+    JFS_ASSIGN_OR_RETURN(const Service service, FindService(flags_));
+    JFS_RETURN_IF_ERROR(master_.Start(ServerProcess::Lifetime::kEndsWithParent));
+    JFS_RETURN_IF_ERROR(data_.Start(ServerProcess::Lifetime::kEndsWithParent));
+    JFS_ASSIGN_OR_RETURN(const std::string position, AwaitLoaded(service));
+    JFS_RETURN_IF_ERROR(AwaitDataServer(service));
+    const net::HostPort& address = service.masters[0];
+    std::cout << "A read-only clone of position " << position << " is serving at jfs://"
+              << address.ToString() << "/\n";
+    for (const auto& [name, port] : service.namespace_port)
+      std::cout << "Its namespace " << name << " is on port " << port << '\n';
+    std::cout << "To copy something back: nameraft fs -cp -p jfs://" << address.ToString()
+              << "/PATH /PATH\nCtrl-C ends the clone." << std::endl;
+    absl::Status status;
+    while (status.ok()) status = Pause();
+    return absl::IsCancelled(status) ? absl::OkStatus() : status;
+  }
+
+ private:
+  absl::Status Pause() const {
+    constexpr timespec kPause = {.tv_nsec = 200'000'000};
+    if (sigtimedwait(&signals_, nullptr, &kPause) > 0) return absl::CancelledError("interrupted");
+    JFS_RETURN_IF_ERROR(master_.CheckRunning());
+    return data_.CheckRunning();
+  }
+
+  absl::Time NewDeadline() const { return absl::Now() + absl::Seconds(flags_.timeout_seconds); }
+
+  // Returns the position.
+  absl::StatusOr<std::string> AwaitLoaded(const Service& service) const {
+    PacedProgress progress(kCloneCommand, {.first = 3 * kSecond, .on_terminal = kSecond});
+    for (absl::Time deadline = NewDeadline();;) {
+      JFS_RETURN_IF_ERROR(Pause());
+      const StatusAnswer answer = AskStatus(flags_, service).at(0);
+      const auto field = [&](std::string_view name) {
+        return answer.response.has_value() ? OwnFieldOf(*answer.response, name) : "";
+      };
+      if (field("state") == "FINISH") return field("position");
+      if (field("state") == "FAILED") return absl::DataLossError(field("failure"));
+      const std::string problem = answer.trouble + field("mirror_problem");
+      if (problem.empty()) deadline = NewDeadline();
+      if (absl::Now() > deadline) return absl::UnavailableError(problem);
+      progress.Show([&] { return answer.trouble + field(kExplainField); });
+    }
+  }
+
+  absl::Status AwaitDataServer(const Service& service) const {
+    for (const absl::Time deadline = NewDeadline();;) {
+      absl::Status ready = CheckDataServerReady(flags_, service, WallMillis());
+      if (ready.ok() || absl::Now() > deadline) return ready;
+      JFS_RETURN_IF_ERROR(Pause());
+    }
+  }
+
+  const std::string directory_;
+  const ServiceFlags flags_;
+  const ServerProcess master_, data_;
+  sigset_t signals_;
+};
+
+absl::Status ServeClone(const ServiceFlags& flags, const CloneOptions& options) {
+  const std::string at = ResolveRelativeTime(options.at, absl::Now());
+  if (!at.empty()) JFS_RETURN_IF_ERROR(master::ParseRecoveryTarget(at).status());
+  JFS_ASSIGN_OR_RETURN(daemon::Settings settings,
+                       LoadServerSettings(flags, daemon::kMasterKeys, options.overrides));
+  JFS_ASSIGN_OR_RETURN(daemon::Settings of_data,
+                       LoadServerSettings(flags, daemon::kDataServerKeys, options.overrides));
+  settings.merge(of_data);
+  const std::string directory = ScratchDirectory::NewName(options.work_directory, kCloneCommand);
+  JFS_ASSIGN_OR_RETURN(const std::string file,
+                       MakeCloneFile(settings, directory, {options.host, options.port}, at));
+  for (int i = 0; i < kClonePorts; ++i)
+    JFS_RETURN_IF_ERROR(CheckPortIsFree(options.host, options.port + i));
+  // The file has the access keys.
+  if (mkdir(directory.c_str(), 0700) != 0) return os::ErrnoStatus(errno, "create", directory);
+  return RunningClone(directory, flags.timeout_seconds).Serve(file);
+}
+
+}  // namespace
+
+int RunClone(const ServiceFlags& flags, const CloneOptions& options) {
+  const absl::Status served = ServeClone(flags, options);
+  return served.ok() ? 0 : Fail(kCloneCommand, served);
+}
+
+}  // namespace jfs::cli

@@ -1,0 +1,56 @@
+#include "cli/recovery/load_with_progress.h"
+
+#include <iostream>
+#include <optional>
+#include <utility>
+
+#include "absl/time/clock.h"
+
+#include "cli/common/moment.h"
+#include "cli/common/progress_line.h"
+#include "cli/common/shown_size.h"
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/mirror/position.h"
+#include "server/master/admin/load_mirror.h"
+
+namespace jfs::cli {
+
+absl::StatusOr<mirror::RecoveryTarget> ParseMoment(const std::string& at) {
+  if (at.empty()) return mirror::RecoveryTarget();
+  return master::ParseRecoveryTarget(ResolveRelativeTime(at, absl::Now()));
+}
+
+absl::StatusOr<std::unique_ptr<node::OfflineRecovery>> LoadWithProgress(
+    const ServiceFlags& flags, const master::MirrorConfig& mirror, const ns::SetLimits& limits,
+    kv::StateStore* into) {
+  auto progress =
+      std::make_optional<PacedProgress>("recover", PacedProgress::Pauses{3 * kSecond, kSecond});
+  bool waited = false;
+  const auto show = [&](const node::OfflineRecovery& recovery) {
+    const mirror::LoadStatus status = recovery.status();
+    const ns::RecoveryRecord& record = recovery.state().recovery();
+    if (!status.problem.empty()) {
+      progress->Show([&] { return "retrying: " + status.problem; });
+    } else if (record.rows > 0 && !recovery.finished()) {
+      progress->Show([&] { return Concat(Counted(record.rows, "row"), " loaded"); },
+                     ns::RecoveryPercent(record), 100);
+    } else if (status.phase == mirror::LoadPhase::kWaiting && !std::exchange(waited, true)) {
+      std::cout << "The mirror is sealed once it has been idle for " << mirror.seal_after / kSecond
+                << " s. That makes the old masters read-only." << std::endl;
+    }
+  };
+  JFS_ASSIGN_OR_RETURN(
+      auto recovery,
+      master::LoadMirror(mirror, limits, flags.timeout_seconds * kSecond, into, show));
+  progress.reset();
+  const ns::BeginRecovery& source = recovery->state().recovery().source;
+  std::cout << "position:  "
+            << mirror::PositionText(mirror::PositionOf(source.lineage, source.last)) << ", "
+            << FormatSecond(source.wall)
+            << "\nrecounted: " << Counted(source.directories, "directory") << ", "
+            << Counted(source.files, "file") << ", " << ShownSize(source.bytes) << std::endl;
+  return recovery;
+}
+
+}  // namespace jfs::cli

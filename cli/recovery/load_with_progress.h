@@ -1,0 +1,25 @@
+#ifndef CLI_RECOVERY_LOAD_WITH_PROGRESS_H_
+#define CLI_RECOVERY_LOAD_WITH_PROGRESS_H_
+
+#include <memory>
+#include <string>
+
+#include "absl/status/statusor.h"
+
+#include "cli/common/service.h"
+#include "core/node/offline_recovery.h"
+#include "server/master/config/mirror_config.h"
+
+namespace jfs::cli {
+
+// Reads the value of --at, which may be empty or relative.
+absl::StatusOr<mirror::RecoveryTarget> ParseMoment(const std::string& at);
+
+// Calls master::LoadMirror. Shows the progress, and prints what was loaded.
+absl::StatusOr<std::unique_ptr<node::OfflineRecovery>> LoadWithProgress(
+    const ServiceFlags& flags, const master::MirrorConfig& mirror, const ns::SetLimits& limits,
+    kv::StateStore* into);
+
+}  // namespace jfs::cli
+
+#endif  // CLI_RECOVERY_LOAD_WITH_PROGRESS_H_

@@ -1,0 +1,141 @@
+#include "cli/recovery/recover_command.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <iostream>
+
+#include "cli/admin/ask_masters.h"
+#include "cli/common/complain.h"
+#include "cli/common/server_settings.h"
+#include "cli/recovery/load_with_progress.h"
+#include "cli/recovery/sources.h"
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "os/system_names.h"
+#include "server/daemon/resolve.h"
+#include "server/master/admin/new_cluster.h"
+#include "server/master/config/storage_options.h"
+#include "spdlog/spdlog.h"
+
+namespace jfs::cli {
+namespace {
+
+constexpr std::string_view kRecover = "recover", kFromMirror = "mirror", kFromDisk = "disk";
+
+// A directory that root creates would be closed to the master.
+absl::Status CheckOwnerOfParent(const std::filesystem::path& directory) {
+  struct stat info;
+  if (stat(directory.c_str(), &info) == 0 || stat(directory.parent_path().c_str(), &info) != 0 ||
+      geteuid() != 0 || info.st_uid == 0) {
+    return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(Concat(directory.parent_path().string(), " belongs to user ",
+                                              info.st_uid,
+                                              ". Run this as the user that runs the master"));
+}
+
+absl::StatusOr<master::Config> ConfigureStoppedMaster(const daemon::Settings& settings) {
+  JFS_ASSIGN_OR_RETURN(master::Config config, master::Interpret(settings, os::MachineName()));
+  JFS_RETURN_IF_ERROR(CheckOwnerOfParent(config.meta_dir));
+  JFS_RETURN_IF_ERROR(daemon::CreateOwnDirectory(settings));
+  if (config.security.kerberos.has_value()) {
+    JFS_RETURN_IF_ERROR(master::PrepareKerberos(
+        {settings, master::kNamespaced.keys}, config.own_client.host, &*config.security.kerberos));
+  }
+  return config;
+}
+
+// Masters that cannot reach the store look dead in the mirror, but have changes that it lacks.
+absl::Status CheckMastersAreStopped(const master::Config& config) {
+  for (const net::HostPort& address : config.all_rpc_addresses) {
+    if (!ProbeMaster(address, kAskTimeout).ok()) continue;
+    return absl::FailedPreconditionError(
+        Concat("a master is running at ", address.ToString(),
+               ". Stop all masters first, or use 'nameraft clone' to read an earlier moment"));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status RecoverFromMirror(const ServiceFlags& flags, const daemon::Settings& settings,
+                               master::Config config, const std::string& at) {
+  if (config.mirror.clone)
+    return absl::InvalidArgumentError("this is the configuration of a clone");
+  if (!at.empty()) {
+    JFS_ASSIGN_OR_RETURN(config.mirror.target, ParseMoment(at));
+  }
+  const RecoverySource source = ExamineMirror(flags, settings);
+  // The loader says more about a corrupt mirror, and may get around the corruption with --at.
+  if (source.place.empty()) return absl::FailedPreconditionError(source.problem);
+  std::cout << "mirror:    " << source.place << std::endl;
+  return master::RestoreLoaded(config, [&](kv::StateStore* store) {
+    return LoadWithProgress(flags, config.mirror, master::InitialLimits(config), store).status();
+  });
+}
+
+absl::Status PrepareDisk(const ServiceFlags& flags, const daemon::Settings& settings,
+                         const RecoverOptions& options) {
+  JFS_ASSIGN_OR_RETURN(const master::Config config, ConfigureStoppedMaster(settings));
+  JFS_RETURN_IF_ERROR(CheckMastersAreStopped(config));
+  spdlog::set_level(spdlog::level::info);
+  if (options.from == kFromMirror) return RecoverFromMirror(flags, settings, config, options.at);
+  return options.from == kFromDisk ? master::Rescue(config) : master::Restore(config, options.from);
+}
+
+int ListSources(const ServiceFlags& flags, const daemon::Settings& settings) {
+  const int code =
+      PrintSources({ExamineMirror(flags, settings), ExamineDisk(settings)}, flags.json);
+  if (flags.json) return code;
+  std::cout
+      << "\nIf a majority of the masters have their old disks, just start all masters. Otherwise "
+         "stop\n"
+         "them all, and run on one of them: nameraft recover --from mirror|disk|BACKUP_DIRECTORY\n";
+  return code;
+}
+
+}  // namespace
+
+int Recover(const ServiceFlags& flags, const RecoverOptions& options) {
+  spdlog::set_pattern("%v");
+  spdlog::set_level(flags.json ? spdlog::level::off : spdlog::level::warn);
+  const auto settings = LoadServerSettings(flags, master::kNamespaced.keys, options.overrides);
+  if (!settings.ok()) return Fail(kRecover, settings.status(), kUsageError);
+  const bool from_bucket =
+      options.from == kFromMirror && !daemon::ConfigReader(*settings, master::kNamespaced.keys)
+                                          .Text("namespace.mirror.uri")
+                                          .empty();
+  if (!options.at.empty() && !from_bucket) {
+    return Fail(kRecover, "--at needs --from mirror, with a mirror in a bucket or a directory",
+                kUsageError);
+  }
+  if (options.from.empty()) return ListSources(flags, *settings);
+  if (!options.dry_run) {
+    const absl::Status prepared = PrepareDisk(flags, *settings, options);
+    return prepared.ok() ? 0 : Fail(kRecover, prepared);
+  }
+  if (from_bucket) return Rehearse(flags, *settings, options);
+  if (options.from == kFromMirror) return PrintSources({ExamineMirror(flags, *settings)}, false);
+  return PrintSources(
+      {options.from == kFromDisk ? ExamineDisk(*settings) : ExamineBackup(options.from)}, false);
+}
+
+int ResetMaster(const ServiceFlags& flags, const std::vector<std::string>& overrides, bool force) {
+  constexpr std::string_view kCommand = "master reset";
+  const auto settings = LoadServerSettings(flags, master::kNamespaced.keys, overrides);
+  if (!settings.ok()) return Fail(kCommand, settings.status(), kUsageError);
+  const absl::StatusOr<master::Config> config = ConfigureStoppedMaster(*settings);
+  if (!config.ok()) return Fail(kCommand, config.status());
+  const std::string warning = Concat("This sets the log and the state in ", config->meta_dir,
+                                     " aside.\nA cluster in which most masters are reset does not "
+                                     "start without 'nameraft recover'.");
+  if (!force && !Confirm(kCommand, warning)) return 1;
+  const absl::StatusOr<std::string> aside = master::SetDiskAside(*config);
+  if (!aside.ok()) return Fail(kCommand, aside.status());
+  std::cout << (aside->empty() ? config->meta_dir + " is already empty.\n"
+                               : Concat("The old content is in ", *aside,
+                                        ". Delete it when the cluster is back.\n"));
+  return 0;
+}
+
+}  // namespace jfs::cli

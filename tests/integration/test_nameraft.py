@@ -1,0 +1,161 @@
+"""The command nameraft: local, clone, recover, JSON and completion.
+
+  --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
+"""
+
+import contextlib
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+
+import pytest
+from harness import random_file, run, spawn, wait_for
+from processes import is_free
+
+
+@pytest.fixture
+def nameraft(work, programs, monkeypatch):
+    (work / "nameraft").symlink_to(programs / "jindo")
+    monkeypatch.setenv("PATH", f"{work}:{os.environ['PATH']}")
+    return lambda *words, **options: run("nameraft", *words, **options)
+
+
+@pytest.fixture
+def port():
+    return next(base for base in range(24100, 24900, 100) if all(map(is_free, range(base, base + 80))))
+
+
+@pytest.fixture
+def home(nameraft, work, port, monkeypatch):
+    """The directory of a running local cluster. Commands have the configuration of master 2."""
+    monkeypatch.setenv("JFS_CLUSTER_DIR", str(work / "local"))
+    monkeypatch.setenv("NAMERAFT_CONF", str(work / "local/conf/master-2.cfg"))
+    monkeypatch.setenv("NAMERAFT_NAMESPACE_MIRROR_SEAL_AFTER_MS", "1s")
+    try:
+        nameraft("local", "start", "--port", port).must()
+        yield work / "local"
+    finally:
+        nameraft("local", "stop")
+
+
+def mirrored_position(nameraft):
+    wait_for("the mirror", lambda: "_synced=1" in nameraft("master", "status").out)
+    return json.loads(nameraft("recover", "--json").must())["sources"][0]["position"]
+
+
+@contextlib.contextmanager
+def clone(work, *flags):
+    """Yields the URI of a clone, which must end cleanly."""
+    with spawn("nameraft", "clone", "--work-dir", work, *flags, stdout=subprocess.PIPE) as process:
+        yield re.search(r"(jfs://\S+)/", process.stdout.readline().decode())[1]
+        process.terminate()
+        assert process.wait() == 0 and not list(work.glob("*-clone-*"))
+
+
+def test_clone_and_go_back(check, nameraft, home, work, port):
+    file = random_file(work / "file", 300_000)
+    nameraft("fs", "-put", file, "/table").must()
+    before = mirrored_position(nameraft)
+    nameraft("fs", "-rm", "-skipTrash", "/table").must()
+    with clone(work, "--at", before, "--port", port + 70) as uri:
+        check.succeeds("copy back", nameraft("fs", "-cp", "-p", f"{uri}/table", "/copy"))
+        check.prints("a clone", "read-only", nameraft("fs", "-mkdir", f"{uri}/new"))
+    check.reads("the copy", nameraft("fs", "-cat", "/copy"), file)
+    check.that("a moment before the cluster", nameraft("clone", "--at", "2 days ago", "--port", port + 70).returncode == 1)
+    check.succeeds("a dry run beside the cluster", nameraft("recover", "--from", "mirror", "--dry-run"))
+    check.prints("a real one", "Stop all masters", nameraft("recover", "--from", "mirror"))
+    check.prints("a reset", "locked", nameraft("master", "reset", "--force"))
+    latest = mirrored_position(nameraft)
+
+    for moment, path, absent in (before, "/table", "/copy"), (latest, "/copy", "/table"):
+        nameraft("local", "stop").must()
+        check.prints("a used disk", "not empty", nameraft("recover", "--from", "mirror"))
+        for conf in home.glob("conf/master-*.cfg"):
+            nameraft("master", "reset", "--force", "--conf", conf).must()
+        check.that("a wrong moment", nameraft("recover", "--from", "mirror", "--at", "9:9").returncode == 1)
+        check.prints("no master starts after it", "has not finished", nameraft("master", "run", timeout=60))
+        nameraft("recover", "--from", "mirror", "--at", moment).must()
+        nameraft("local", "start").must()
+        check.reads(f"{path} at {moment}", nameraft("fs", "-cat", path), file)
+        check.prints(absent, "No such file", nameraft("fs", "-ls", absent))
+        check.succeeds("a write", nameraft("fs", "-put", file, "/new"))
+
+
+def test_an_empty_disk_is_not_the_newest_source(check, nameraft, home):
+    nameraft("fs", "-mkdir", "/a").must()
+    mirrored_position(nameraft)
+    nameraft("master", "compare", "--wait", 60).must()
+    nameraft("local", "stop").must()
+    disk = lambda: json.loads(nameraft("recover", "--json").must())["sources"][1]
+    check.that("a used disk has a position", "position" in disk(), disk())
+    nameraft("master", "reset", "--force").must()
+    with spawn("nameraft", "master", "run", stderr=subprocess.DEVNULL):
+        wait_for("its log", lambda: disk()["usable"])
+    check.that("an empty one has no time", "time" not in disk(), disk())
+
+
+def test_recover_from_tablestore(check, nameraft, cluster, work):
+    cluster.start(data_servers=1, flags=["--mirror"])
+    file = random_file(work / "file", 1000)
+    cluster.fs("-put", file, "/file").must()
+    cluster.wait_for_synced(120)
+    cluster("kill-all")
+    cluster("wipe")
+    # A killed leader can leave a lock for a minute.
+    wait_for("the recovery", lambda: nameraft("recover", "--from", "mirror", "--conf", cluster.conf).ok, 200)
+    cluster("start")
+    cluster.wait_for_synced(120)
+    check.reads("the file", cluster.fs("-cat", "/file"), file)
+    check.succeeds("the mirror goes on", nameraft("mirror", "verify", "--conf", cluster.conf))
+
+
+def test_a_secured_cluster(check, nameraft, cluster, kdc, work, port):
+    kdc.secure(cluster, data_servers=1, flags=["--mirror-dir"])
+    file, whole, bare = random_file(work / "file", 1000), work / "whole.cfg", work / "bare.cfg"
+    cluster.fs("-put", file, "/file").must()
+    cluster.wait_for_synced(120)
+    settings = dict(line.split("=", 1) for path in cluster.configurations("[dm]*") for line in path.read_text().splitlines() if "=" in line)
+    whole.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
+    with clone(work, "--conf", whole, "--host", "localhost", "--port", port) as uri:
+        check.reads("a clone", cluster.fs("-cat", f"{uri}/file"), file)
+        check.that("without a ticket", not nameraft("fs", "-ls", f"{uri}/").ok)
+    cluster("stop")
+    bare.write_text(f"dir={work}\nstore.uri={settings['namespace.mirror.uri']}\nnamespace.mirror.seal-after-ms=1s\n")
+    for flags in ["--dry-run"], []:
+        check.prints("a file without Kerberos", "requires Kerberos", nameraft("recover", "--from", "mirror", "--conf", bare, *flags))
+    cluster("start")
+    cluster.wait_for_synced(60)
+
+
+def test_reports_and_local_cluster(check, nameraft, home, work):
+    nameraft("fs", "-mkdir", "/a").must()
+    mirrored_position(nameraft)
+    for command, key in {"status": "ready", "master status": "masters", "master list": "masters", "history /a": "events",
+                         "master compare --wait 60": "equal", "mirror verify": "rows"}.items():
+        check.that(f"{command} --json", json.loads(nameraft(*command.split(), "--json").must())[key])
+
+    check.prints("another store", "contradicts", nameraft("recover", "--from", "mirror", env={"NAMERAFT_STORE_URI": "file:///x"}))
+    for variable in "JINDO_MASTERS", "NAMERAFT_MASTERS":
+        check.prints(variable, "different masters", nameraft("fs", "-ls", "/", env={variable: "localhost:1"}))
+
+    pid, log = int((home / "run/master-1.pid").read_text()), home / "log/master-1.log"
+    with open(home / "conf/master-1.cfg", "a") as conf:
+        conf.write("log.level=loud\n")
+    os.kill(pid, signal.SIGHUP)
+    wait_for("the reload", lambda: "keeping the log level" in log.read_text())
+    os.kill(pid, signal.SIGKILL)
+    wait_for("the exit", lambda: "master-1: not running" in nameraft("local", "status").out)
+    check.prints("a server that cannot start", "'loud' is none of", nameraft("local", "start"))
+    for folder in "conf", "run":
+        shutil.copytree(home / folder, work / "copy" / folder)
+    check.prints("a copy", "was copied or moved", nameraft("local", "stop", "--dir", work / "copy"))
+
+
+def test_completion(check, nameraft):
+    for line, word in {"rec": "recover", "master tr": "transfer", "clone --a": "--at", "fs -cop": "-copyFromLocal",
+                       "master run --check": "--check-config"}.items():
+        script = f"source <(nameraft completion); COMP_WORDS=(nameraft {line}) COMP_CWORD={line.count(' ') + 1}; _nameraft nameraft; echo $COMPREPLY"
+        check.prints(line, word, run("bash", "-c", script))
