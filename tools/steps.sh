@@ -19,8 +19,8 @@ trap 'rm -rf "$work"' EXIT
 
 tally() { echo "$1 $2" >> "$work/tally"; }
 
-# skip REASON: the step cannot run on this machine. It counts as neither passed nor failed.
-skip() { echo "SKIPPED, because $1" | tee "$work/skipped"; tally 0 0; }
+# skip REASON: the step cannot run on this machine. It never counts as passed, and with SKIP_FAILS=1 as failed.
+skip() { echo "SKIPPED, because $1" | tee "$work/skipped"; tally 0 "${SKIP_FAILS:-0}"; }
 
 # Builds and tests; each test case counts.
 bazel_test() {
@@ -79,31 +79,30 @@ choose_steps() {
   if ((${#chosen[@]} == 0)); then chosen=("${STEPS[@]}"); fi
 }
 
-# run_steps NAME...: runs the steps, prints the summary, and returns whether all passed.
-run_steps() {
-  local name status seconds passed failed total_passed=0 total_failed=0
-  local -a summary=()
-  for name in "$@"; do
-    printf '\n=== %s (%d min %02d s since the start)\n' "$name" $((SECONDS / 60)) $((SECONDS % 60))
-    : > "$work/tally"
-    : > "$work/skipped"
-    seconds=$SECONDS
-    status=0
-    # In a subshell, so that a step that calls exit does not end the others.
-    ("step_$name") || status=$?
-    passed=0 failed=0
-    while read -r p f; do passed=$((passed + p)) failed=$((failed + f)); done < "$work/tally"
-    if [[ ! -s $work/tally ]]; then
-      if ((status == 0)); then passed=1; else failed=1; fi
-    elif ((status != 0 && failed == 0)); then
-      failed=1
-    fi
-    summary+=("$(printf '%-12s %6d passed %6d failed %6d s' "$name" "$passed" "$failed" $((SECONDS - seconds)))")
-    if [[ -s $work/skipped ]]; then summary[-1]+="  $(cat "$work/skipped")"; fi
-    total_passed=$((total_passed + passed)) total_failed=$((total_failed + failed))
-  done
+# run_step NAME: adds a line to the summary. Each step has its own $work, so that several can run at once.
+run_step() {
+  local name=$1 summary=$work/summary seconds=$SECONDS status=0 passed=0 failed=0 p f
+  local work=$work/step-$1
+  printf '\n=== %s (%d min %02d s since the start)\n' "$name" $((SECONDS / 60)) $((SECONDS % 60))
+  mkdir -p "$work"
+  : > "$work/tally"
+  : > "$work/skipped"
+  # In a subshell, so that a step that calls exit does not end the others.
+  ("step_$name") || status=$?
+  while read -r p f; do passed=$((passed + p)) failed=$((failed + f)); done < "$work/tally"
+  if ((status != 0 && failed == 0)); then failed=1; elif [[ ! -s $work/tally ]]; then passed=1; fi
+  printf '%-12s %6d passed %6d failed %6d s  %s\n' "$name" "$passed" "$failed" $((SECONDS - seconds)) "$(cat "$work/skipped")" >> "$summary"
+}
+
+# summarize COUNT: prints the totals, and returns whether so many steps have ended and passed.
+summarize() {
   printf '\n=== summary\n'
-  printf '%s\n' "${summary[@]}"
-  printf '%d passed, %d failed\n' "$total_passed" "$total_failed"
-  ((total_failed == 0))
+  awk -v steps="$1" '{ print; passed += $2; failed += $4 }
+    END { failed += steps - NR; print passed " passed, " failed " failed"; exit failed > 0 }' "$work/summary"
+}
+
+run_steps() {
+  local name
+  for name in "$@"; do run_step "$name"; done
+  summarize $#
 }

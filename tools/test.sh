@@ -1,15 +1,30 @@
 #!/usr/bin/env bash
-# Runs every check of this repository. `tools/test.sh --help` lists the steps.
+# Runs the checks of this repository. `tools/test.sh --help` lists the steps.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
+source tools/toolchain.sh
+choose_toolchain tools/test.sh "$@"
 source tools/steps.sh
 
-# In this order; a new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
-STEPS=(unit determinism simulator upgrade hadoop quickstart s3 lint)
-EXTRA_STEPS=(engines coverage)
+# A new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
+STEPS=(unit simulator quickstart)
+ALL_STEPS=("${STEPS[@]}" browser hadoop s3 determinism upgrade release lint)
+EXTRA_STEPS=("${ALL_STEPS[@]:${#STEPS[@]}}" engines coverage)
+# These mostly wait for real processes, so they run beside the steps that compute.
+WAITING_STEPS=(quickstart hadoop s3 engines)
+bin=$work/bin
 
-# All tests of all folders, g++.
-step_unit() { bazel_test //... //tests/web:pages_test //net/security:kerberos_test; }
+step_unit() {
+  # Without --all, the benchmarks are not built.
+  local only=(--build_tests_only)
+  if $all; then only=(); fi
+  bazel_test "${only[@]}" //... //net/security:kerberos_test
+}
+
+step_browser() {
+  bazel_test //tests/web:pages_test && bazel_build //sim:nssim &&
+    counted tests/browser/run_page.py bazel-bin/sim/nssim sim/testdata/scenarios/{R03,N13}.txt
+}
 
 # The same seeds by the simulators of both compilers: not one event may differ.
 # Its own symlinks stay away: bazel-bin is where the other steps look for what step_unit built.
@@ -21,32 +36,37 @@ step_determinism() {
     tools/same_events.sh 1..20 bazel-bin/sim/nssim "$by_clang/sim/nssim"
 }
 
-# A fixed sample of each tier; each seed counts. Campaigns take other seeds: `nssim --seeds A..B`.
+# sample SEEDS ARGUMENT...: the first seeds of a tier, or without --all a tenth of them.
+sample() { nice bazel-bin/sim/nssim "${@:2}" --seeds "1..$($all && echo "$1" || echo $(($1 / 10)))" --jobs 2; }
+
+# Campaigns take other seeds: `nssim --seeds A..B`.
 step_simulator() {
-  local status=0 nssim=bazel-bin/sim/nssim scenarios=sim/testdata/scenarios
+  local nssim=(nice bazel-bin/sim/nssim)
   bazel_build //sim:nssim || return 1
-  counted "$nssim" --seeds 1..100 --jobs 2 || status=1
-  counted "$nssim" --backend ots --seeds 1..100 --jobs 2 || status=1
-  counted "$nssim" --tier namespace --seeds 1..200 --jobs 2 || status=1
-  counted_once "$nssim" --tier mirror --seeds 1..2000 --jobs 2 || status=1
-  counted_once "$nssim" --tier journal --seeds 1..500 --jobs 2 || status=1
-  counted_once "$nssim" --tier pipeline --seeds 1..5000 --jobs 2 || status=1
-  counted_once "$nssim" --tier bucket --seeds 1..5000 --jobs 2 || status=1
-  counted_once "$nssim" --tier directory --seeds 1..10000 --jobs 2 || status=1
-  counted_once "$nssim" --tier slots --seeds 1..2000 --jobs 2 || status=1
-  counted "$nssim" --tier retention --seeds 1..60 --jobs 2 || status=1
-  counted "$nssim" --tier operator --seeds 1..200 --jobs 2 || status=1
-  counted "$nssim" check "$scenarios"/*.txt || status=1
-  counted tests/browser/run_page.py "$nssim" "$scenarios"/{R03,N13}.txt || status=1
+  counted sample 100
+  counted sample 100 --backend ots
+  counted sample 200 --tier namespace
+  counted_once sample 2000 --tier mirror
+  counted_once sample 500 --tier journal
+  counted_once sample 5000 --tier pipeline
+  counted_once sample 5000 --tier bucket
+  counted_once sample 10000 --tier directory
+  counted_once sample 2000 --tier slots
+  counted sample 60 --tier retention
+  counted sample 200 --tier operator
+  counted_once sample 400000 raft
+  counted "${nssim[@]}" check sim/testdata/scenarios/*.txt
+  $all || return 0
   # docs/internals/simulator/raft-tier.md states these bounds.
-  counted "$nssim" exhaust --ticks 2 --commands 1 || status=1
-  counted "$nssim" exhaust --ticks 2 --commands 1 --crashes 1 --instant-disks || status=1
-  counted "$nssim" exhaust --masters 1 --joining 2 --ticks 2 --commands 0 || status=1
-  counted "$nssim" exhaust --masters 2 --joining 1 --ticks 2 --commands 0 --lost-disks 1 --instant-disks || status=1
-  counted_once "$nssim" raft --seeds 1..400000 --jobs 2 || status=1
-  counted_once "$nssim" mutants --tier raft --core-checks-off --bases 1 --jobs 2 || status=1
-  return "$status"
+  counted "${nssim[@]}" exhaust --ticks 2 --commands 1
+  counted "${nssim[@]}" exhaust --ticks 2 --commands 1 --crashes 1 --instant-disks
+  counted "${nssim[@]}" exhaust --masters 1 --joining 2 --ticks 2 --commands 0
+  counted "${nssim[@]}" exhaust --masters 2 --joining 1 --ticks 2 --commands 0 --lost-disks 1 --instant-disks
+  counted_once "${nssim[@]}" mutants --tier raft --core-checks-off --bases 1 --jobs 2
 }
+
+# The README's first command, with the build that gets installed.
+step_release() { BAZEL=$BAZEL BUILD_FLAGS="--symlink_prefix=/ ${BAZEL_FLAGS[*]}" tools/quickstart.sh --no-hadoop; }
 
 # Masters of the last release beside today's. Their sources are in the history of the repository.
 step_upgrade() {
@@ -62,22 +82,24 @@ step_upgrade() {
 }
 
 install_programs() {
-  local programs=(server/master/namespaced server/data/storaged cli/jindo ots_mock/server/ots_mock "$@")
-  bazel_build "${programs[@]}" && install -D -t "$work/bin" "${programs[@]/#/bazel-bin/}"
+  local programs=(server/master/namespaced server/data/storaged cli/jindo ots_mock/server/ots_mock)
+  if [[ " ${chosen[*]} " == *" s3 "* ]]; then programs+=(tests/s3/service_test); fi
+  bazel_build "${programs[@]}" && install -D -t "$bin" "${programs[@]/#/bazel-bin/}"
 }
 
 # A real NameNode as the reference of three masters, on a fixed sample: random calls, and lines of `hadoop fs`. Hadoop's jars
 # are fetched if they are missing. Campaigns: tests/hadoop/README.md.
 step_hadoop() {
-  install_programs && tests/hadoop/setup.sh || return 1
-  counted /usr/bin/pytest-3 tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
+  tests/hadoop/setup.sh || return 1
+  counted run_pytest tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
     tests/compat/test_{client_settings,rollback}.py \
-    tests/integration/test_{loads,options,directory_mirror,change_masters,self_repair}.py --seeds=1..2 --operations=400 --seconds=120 --bin="$work/bin"
+    tests/integration/test_{loads,options,directory_mirror,change_masters,self_repair,nameraft}.py \
+    --seeds=1..2 --operations=400 --seconds=120 --bin="$bin"
 }
 
 step_quickstart() {
-  install_programs || return 1
-  counted_once tools/quickstart.sh --bin "$work/bin" && counted_once tools/quickstart.sh --tablestore --bin "$work/bin"
+  counted_once tools/quickstart.sh --bin "$bin"
+  if $all; then counted_once tools/quickstart.sh --tablestore --bin "$bin"; fi
 }
 
 # Data servers on a real MinIO. Other stores: tests/s3/stores.sh --store.
@@ -86,26 +108,28 @@ step_s3() {
     skip "MinIO is installed with micromamba, which is not on the PATH"
     return 0
   fi
-  install_programs tests/s3/service_test && counted tests/s3/stores.sh --bin="$work/bin" &&
-    counted /usr/bin/pytest-3 tests/integration/test_{cache,locality,one_file}.py --bin="$work/bin"
+  counted tests/s3/stores.sh --bin="$bin" &&
+    counted run_pytest tests/integration/test_{cache,locality,one_file}.py --bin="$bin"
 }
 
 # Real engines in front of real clusters. Not among the default steps: they fetch much, and take long.
-step_engines() { install_programs && counted /usr/bin/pytest-3 tests/engines --bin="$work/bin"; }
+step_engines() { counted run_pytest tests/engines --bin="$bin"; }
 
 # Not among the default steps, because it is one more build.
 step_coverage() { counted tools/coverage.py -- "${BAZEL_FLAGS[@]}"; }
 
 # clang-format over all files, clang-tidy over all but tests.
-step_lint() { tools/lint.sh; }
+step_lint() { nice tools/lint.sh; }
 
 declare -A ABOUT=(
-  [unit]="builds everything and runs all tests"
+  [unit]="all unit tests, including those with real processes"
+  [browser]="the status pages and the simulator's page in Chromium"
+  [release]="the quickstart with the release build"
   [determinism]="builds the simulator with clang too; equal seeds must give equal events"
-  [simulator]="a hundred simulated clusters of each backend, samples of the small tiers, and the kept scenarios"
+  [simulator]="a sample of each tier, and the kept scenarios; with --all, ten times as many seeds"
   [upgrade]="a hundred simulated clusters in which the last release runs beside this version"
   [hadoop]="a real NameNode as the reference; fetches Hadoop's jars the first time"
-  [quickstart]="the quickstart, with a mirror in a directory and with one in Tablestore"
+  [quickstart]="a real cluster with the stock Hadoop client; with --all, also with Tablestore"
   [s3]="data servers and mirrors on MinIO, with TLS, a proxy, expiring credentials, a slow line, the cache and racks; needs micromamba"
   [engines]="YARN, HBase, Flink, Spark, Hive, native clients and Hadoop's Router; runs only if it is named"
   [coverage]="the branches of core/ that a fixed sample of simulated runs takes; runs only if it is named"
@@ -115,21 +139,53 @@ about() { for name in "$@"; do printf '  %-12s %s\n' "$name" "${ABOUT[$name]}"; 
 
 usage() {
   cat <<TEXT
-usage: tools/test.sh [STEP...] [-- BAZEL_FLAG...]
+usage: tools/test.sh [--all] [--conda] [STEP...] [-- BAZEL_FLAG...]
 
-$(about "${STEPS[@]}" "${EXTRA_STEPS[@]}")
+By default, these steps run:
+$(about "${STEPS[@]}")
+--all, which needs Debian 12, adds these, and fails if a step cannot run:
+$(about "${EXTRA_STEPS[@]}")
 
-Installs the packages of Debian 12 that are missing, which needs root or sudo. Then runs the steps given, or all:
-${STEPS[*]}. Goes on after failures. The last line is 'N passed, N failed';
-the exit status is 0 only if nothing failed. BAZEL names another command than 'bazel'.
+On Debian 12 with root or sudo, it installs the missing packages. Elsewhere, or with --conda, it uses tools/conda.sh.
+It goes on after failures. The last line is 'N passed, N failed'; the exit status is 0 only if nothing failed.
+BAZEL names another command than 'bazel'.
 TEXT
 }
 
-choose_steps "$@"
-echo "test: ${#chosen[@]} step(s). All of them take 30 to 70 minutes the first time, 7 to 16 later"
+all=false arguments=() packages=(--tests --shell) computing=() waiting=()
+for argument in "$@"; do
+  case $argument in
+    --all) all=true SKIP_FAILS=1 ;;
+    --conda) ;;
+    *) arguments+=("$argument") ;;
+  esac
+done
+choose_steps "${arguments[@]}"
+if $all && [[ ${arguments[0]:---} == -- ]]; then chosen=("${ALL_STEPS[@]}"); fi
+for name in "${chosen[@]}"; do
+  if [[ " ${STEPS[*]} " != *" $name "* ]]; then packages=(--checks --shell --clients); fi
+  if [[ " ${WAITING_STEPS[*]} " == *" $name "* ]]; then waiting+=("$name"); elif [[ $name != unit ]]; then computing+=("$name"); fi
+done
+if [[ -n ${JFS_CONDA_PREFIX:-} && ${packages[0]} == --checks ]]; then
+  echo "test: only the steps ${STEPS[*]} run in the conda environment; the others need Debian 12's packages" >&2
+  exit 2
+fi
+echo "test: ${#chosen[@]} step(s). The first run compiles for 15 to 25 minutes on two cores"
 about "${chosen[@]}"
-if ! tools/setup.sh --checks --shell --clients; then
+if ! tools/setup.sh "${packages[@]}"; then
   echo "0 passed, 1 failed"
   exit 1
 fi
-run_steps "${chosen[@]}"
+
+if [[ " ${chosen[*]} " == *" unit "* ]]; then run_step unit; fi
+if ((${#waiting[@]} > 0)); then install_programs; fi
+# A pipeline, because Ctrl-C would not reach a background job. The output of the waiting steps comes last.
+{
+  echo "$BASHPID"
+  for name in "${waiting[@]}"; do run_step "$name"; done < /dev/null > "$work/waiting.log" 2>&1
+} | {
+  read -r waiter
+  for name in "${computing[@]}"; do run_step "$name"; done < /dev/null
+  tail -n +1 -F --pid="$waiter" "$work/waiting.log" 2> /dev/null
+}
+summarize "${#chosen[@]}"
