@@ -37,7 +37,9 @@ extern "C" int clock_gettime(clockid_t clock, timespec* now) noexcept {
   return result;
 }
 
-extern "C" int gettimeofday(timeval* __restrict now, void* __restrict /*zone*/) noexcept {
+// The type of the second parameter depends on the version of glibc.
+extern "C" int SteppedTimeOfDay(timeval* now, void* zone) __asm__("gettimeofday");
+extern "C" int SteppedTimeOfDay(timeval* now, void* /*zone*/) {
   timespec exact;
   const int result = clock_gettime(CLOCK_REALTIME, &exact);
   *now = {.tv_sec = exact.tv_sec, .tv_usec = exact.tv_nsec / 1000};
