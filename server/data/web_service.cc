@@ -57,11 +57,12 @@ void WebService::OnHeartbeat(size_t master,
 absl::StatusOr<webhdfs::Gateway::Options> WebService::Adopt(
     const ::jfs::jindo::WebHdfsProto& settings) const {
   if (settings.https() && config_.http_auth.certificate.empty()) {
-    return absl::FailedPreconditionError("they use HTTPS, so set storage.http.certificate-file");
+    return absl::FailedPreconditionError(
+        "the masters use HTTPS, so set storage.http.certificate-file");
   }
   if (settings.authentication() && !config_.http_auth.requires_auth) {
     return absl::FailedPreconditionError(
-        "they authenticate clients, and this server's HTTP port does not");
+        "the masters authenticate clients, and this server's HTTP port does not");
   }
   webhdfs::Gateway::Options options{.filter = {.names = {config_.host_name, os::MachineName()}},
                                     .auth = {.required = config_.kerberos.has_value()}};

@@ -91,7 +91,7 @@ def test_secure_web(check, work, certificates, kdc, cluster):
     check.prints("HTTPS, a certificate for mail", "status 401", curl(f"{https}/metrics", certificate="mail"))
     check.prints("HTTPS, another authority", "status 401", curl(f"{https}/metrics", certificate="untrusted"))
     check.prints("HTTPS, a certificate names no user", "status 401", curl(f"{https}/webhdfs/v1/?op=LISTSTATUS", certificate="monitor"))
-    wait_for("the data server without TLS to leave WebHDFS", lambda: "leaves WebHDFS" in (cluster.directory / "log/data-1.log").read_text())
+    wait_for("the data server without TLS to leave WebHDFS", lambda: "not serving WebHDFS" in (cluster.directory / "log/data-1.log").read_text())
     check.that("HTTPS, no redirect to plain HTTP", redirect(f"{https}/webhdfs/v1").startswith(https))
     check.reads("HTTPS, WebHDFS", curl("--write-out", "", f"{https}/webhdfs/v1/user/alice/file?op=OPEN", user="alice"), file)
     cluster.append("data-1", f"storage.http.certificate-file={work}/server.pem\nstorage.http.key-file={work}/server.key")

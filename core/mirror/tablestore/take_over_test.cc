@@ -177,8 +177,7 @@ TEST(TakeOver, OnlyWhatIsOnesOwn) {
     };
     EXPECT_EQ(says(take, "mirror disable"), refused && !claims) << take.problem;
     EXPECT_EQ(says(take, "stays readable"), refused && claims) << take.problem;
-    EXPECT_EQ(says(take, "a new, empty"), refused && claims)
-        << take.problem;
+    EXPECT_EQ(says(take, "a new, empty"), refused && claims) << take.problem;
     const TakeOver later =
         CheckFence(kTablestoreTerms, c.writer, c.fence, c.end, c.own_chain, false);
     EXPECT_EQ(static_cast<int>(later.kind), static_cast<int>(c.kind)) << later.problem;
