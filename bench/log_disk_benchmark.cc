@@ -7,6 +7,7 @@
 // p50 and p99 are microseconds from a request to its completion. cpu_us is the CPU time of
 // the whole process per write.
 #include <fcntl.h>
+#include <malloc.h>
 #include <poll.h>
 #include <sys/resource.h>
 #include <sys/uio.h>
@@ -77,7 +78,7 @@ void PlainSync(benchmark::State& state) {
     state.SkipWithError("no O_DIRECT here");
     return;
   }
-  std::unique_ptr<void, decltype(&std::free)> memory(std::aligned_alloc(4096, 1 << 20), &std::free);
+  std::unique_ptr<void, decltype(&std::free)> memory(memalign(4096, 1 << 20), &std::free);
   std::memset(memory.get(), 0, 1 << 20);
   for (uint64_t offset = 0; offset < kFileBytes; offset += 1 << 20) {
     CHECK_EQ(os::WriteAt(fd.get(), offset, static_cast<char*>(memory.get()), 1 << 20), 0);

@@ -1,5 +1,7 @@
 #include "storage/log/aligned_buffers.h"
 
+#include <malloc.h>
+
 #include <algorithm>
 #include <bit>
 #include <utility>
@@ -20,7 +22,8 @@ AlignedBuffer AlignedBuffers::Take(size_t bytes) {
     }
   }
   AlignedBuffer fresh;
-  fresh.data.reset(static_cast<char*>(std::aligned_alloc(kDirectAlignment, capacity)));
+  // Unlike aligned_alloc, memalign is part of every build of jemalloc.
+  fresh.data.reset(static_cast<char*>(memalign(kDirectAlignment, capacity)));
   if (fresh.data != nullptr) fresh.capacity = capacity;
   return fresh;
 }

@@ -1,6 +1,7 @@
 #include "storage/log/device.h"
 
 #include <fcntl.h>
+#include <malloc.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
@@ -41,7 +42,7 @@ std::optional<std::string> WhyNotDirect(const std::string& directory, uint32_t b
   if (!fd.valid()) {
     why = absl::StrCat("open with O_DIRECT: ", os::ErrnoText(errno));
   } else {
-    std::unique_ptr<void, decltype(&std::free)> block(std::aligned_alloc(4096, 4096), &std::free);
+    std::unique_ptr<void, decltype(&std::free)> block(memalign(4096, 4096), &std::free);
     std::memset(block.get(), 0, 4096);
     if (int error = os::WriteAt(fd.get(), 0, static_cast<char*>(block.get()), block_bytes)) {
       why = absl::StrCat("write of ", block_bytes, " bytes with O_DIRECT: ", os::ErrnoText(error));

@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <malloc.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -87,7 +88,7 @@ int LogFiles::Sync() const { return fsync(fd_.get()) == 0 ? 0 : errno; }
 int LogFiles::WriteZeros(int fd, uint64_t bytes) const {
   const uint64_t piece = std::min(bytes, kZeroBytes);
   std::unique_ptr<char, FreeDeleter> zeros(
-      static_cast<char*>(std::aligned_alloc(kDirectAlignment, kZeroBytes)));
+      static_cast<char*>(memalign(kDirectAlignment, kZeroBytes)));
   CHECK(zeros != nullptr);
   std::memset(zeros.get(), 0, kZeroBytes);
   for (uint64_t offset = 0; offset < bytes; offset += piece) {
@@ -164,7 +165,7 @@ log::DiskCompletion LogFiles::Run(const log::DiskRequest& request) const {
             if (bytes == 0) return;
             const uint64_t room = (bytes + kDirectAlignment - 1) & ~(kDirectAlignment - 1);
             std::unique_ptr<char, FreeDeleter> buffer(
-                static_cast<char*>(std::aligned_alloc(kDirectAlignment, room)));
+                static_cast<char*>(memalign(kDirectAlignment, room)));
             CHECK(buffer != nullptr);
             uint64_t got = 0;
             error = os::ReadAt(fd->get(), read.offset, buffer.get(), room, &got);

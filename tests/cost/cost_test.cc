@@ -32,7 +32,7 @@ struct Recipe {
 };
 
 std::string TextFor(const FieldDescriptor* field, const Recipe& recipe) {
-  const std::string& name = field->name();
+  const std::string name(field->name());
   if (field == recipe.extreme && !recipe.text.empty()) return recipe.text;
   if (name == "poolId") return "BP-1";
   if (name == "startAfter") return "";

@@ -255,7 +255,7 @@ TEST(TablestoreVectors, PlainBuffer) {
         const absl::StatusOr<Value> value = DecodeBareValue(bytes);
         ASSERT_TRUE(value.ok()) << value.status();
         EXPECT_EQ(ValueTree(*value), vector["decoded"]);
-        EXPECT_EQ(Hex(EncodeBareValue(*value)), vector["hex"]);
+        EXPECT_EQ(vector["hex"], Hex(EncodeBareValue(*value)));
         continue;
       }
       const json tree = PlainBufferTree(bytes);
@@ -282,7 +282,7 @@ TEST(TablestoreVectors, PlainBuffer) {
           EXPECT_EQ(joined.size(), part["offset"].get<size_t>() * 2);
           joined += part["hex"];
         }
-        EXPECT_EQ(joined, vector["hex"]);
+        EXPECT_EQ(vector["hex"], joined);
       }
     }
   }
@@ -300,18 +300,18 @@ TEST(TablestoreVectors, Requests) {
       const std::string body = Bytes(vector["body_hex"]);
       const std::vector<Header> headers = Headers(vector["headers"]);
       EXPECT_EQ(*ContentMd5(body), HeaderValue(vector["headers"], kContentMd5Header));
-      EXPECT_EQ(RequestStringToSign(vector["path"].get<std::string>(), headers),
-                vector["string_to_sign"]);
+      EXPECT_EQ(vector["string_to_sign"],
+                RequestStringToSign(vector["path"].get<std::string>(), headers));
       ASSERT_EQ(vector["signature_header"], kSignatureHeader);
-      EXPECT_EQ(*Sign(secret, vector["string_to_sign"].get<std::string>()), vector["signature"]);
+      EXPECT_EQ(vector["signature"], *Sign(secret, vector["string_to_sign"].get<std::string>()));
 
       const std::optional<Operation> operation = ParseOperation(name);
       ASSERT_TRUE(operation.has_value());
-      EXPECT_EQ(OperationPath(*operation), vector["path"]);
+      EXPECT_EQ(vector["path"], OperationPath(*operation));
       const auto message = messages.Parse(name + "Request", body);
       ASSERT_NE(message, nullptr);
       EXPECT_EQ(Messages::Tree(*message), vector["decoded"]);
-      EXPECT_EQ(Hex(message->SerializeAsString()), vector["body_hex"]);
+      EXPECT_EQ(vector["body_hex"], Hex(message->SerializeAsString()));
     }
   }
 }
@@ -346,19 +346,19 @@ TEST(TablestoreVectors, Responses) {
     SCOPED_TRACE(Concat(name, ": ", vector["name"].get<std::string>()));
     ++compared;
     const std::string body = Bytes(vector["body_hex"]);
-    EXPECT_EQ(*ContentMd5(body), vector["body_md5_base64"]);
+    EXPECT_EQ(vector["body_md5_base64"], *ContentMd5(body));
     if (name == "any") {
       const int status = vector["http_status"];
       const ServiceError error = DecodeError(status, body);
-      EXPECT_EQ("error " + error.code, vector["name"]);
-      EXPECT_EQ(Hex(EncodeError(error)), vector["body_hex"]);
+      EXPECT_EQ(vector["name"], "error " + error.code);
+      EXPECT_EQ(vector["body_hex"], Hex(EncodeError(error)));
       EXPECT_EQ(InfoOf(ParseErrorCode(error.code)).http_status, status);
       continue;
     }
     const auto message = messages.Parse(name + "Response", body);
     ASSERT_NE(message, nullptr);
     Messages::Tree(*message);
-    EXPECT_EQ(Hex(message->SerializeAsString()), vector["body_hex"]);
+    EXPECT_EQ(vector["body_hex"], Hex(message->SerializeAsString()));
     const absl::Status read = Read(*ParseOperation(name), body);
     EXPECT_TRUE(read.ok()) << read;
   }
@@ -370,23 +370,23 @@ TEST(TablestoreVectors, Signatures) {
   for (const json& vector : file["v2_requests"]) {
     SCOPED_TRACE(vector["name"].get<std::string>());
     ++compared;
-    EXPECT_EQ(*ContentMd5(Bytes(vector["body_hex"])), vector["body_md5_base64"]);
+    EXPECT_EQ(vector["body_md5_base64"], *ContentMd5(Bytes(vector["body_hex"])));
     const std::string text =
         RequestStringToSign(vector["path"].get<std::string>(), Headers(vector["headers"]));
-    EXPECT_EQ(text, vector["string_to_sign"]);
-    EXPECT_EQ(Hex(text), vector["string_to_sign_hex"]);
-    EXPECT_EQ(*Sign(secret, text), vector["x-ots-signature"]);
+    EXPECT_EQ(vector["string_to_sign"], text);
+    EXPECT_EQ(vector["string_to_sign_hex"], Hex(text));
+    EXPECT_EQ(vector["x-ots-signature"], *Sign(secret, text));
   }
   for (const json& vector : file["v4_requests"]) {
     SCOPED_TRACE(vector["name"].get<std::string>());
     ++compared;
     const std::string text =
         RequestStringToSign(vector["path"].get<std::string>(), Headers(vector["headers"]));
-    EXPECT_EQ(text + "ots", vector["string_to_sign_with_salt"]);
+    EXPECT_EQ(vector["string_to_sign_with_salt"], text + "ots");
     const std::string key = *SigningKeyV4(secret, HeaderValue(vector["headers"], kSignDayHeader),
                                           HeaderValue(vector["headers"], kSignRegionHeader));
-    EXPECT_EQ(key, vector["signing_key_base64_text_used_as_hmac_key"]);
-    EXPECT_EQ(*SignV4(key, text), vector["x-ots-signaturev4"]);
+    EXPECT_EQ(vector["signing_key_base64_text_used_as_hmac_key"], key);
+    EXPECT_EQ(vector["x-ots-signaturev4"], *SignV4(key, text));
   }
   for (const json& vector : file["response_signatures"]) {
     ++compared;
@@ -394,16 +394,16 @@ TEST(TablestoreVectors, Signatures) {
     for (const auto& [name, value] : vector["headers"].items()) headers.push_back({name, value});
     const std::string text =
         ResponseStringToSign(Concat("/", vector["operation"].get<std::string>()), headers);
-    EXPECT_EQ(text, vector["string_to_sign"]);
-    EXPECT_EQ(Concat("OTS LTAI5tExampleAccessKeyId:", *Sign(secret, text)),
-              vector["authorization"]);
+    EXPECT_EQ(vector["string_to_sign"], text);
+    EXPECT_EQ(vector["authorization"],
+              Concat("OTS LTAI5tExampleAccessKeyId:", *Sign(secret, text)));
   }
   for (const json& vector : file["error_body_md5_from_live_service"]) {
     ++compared;
     const std::string body =
         EncodeError({.http_status = 0, .code = vector["code"], .message = vector["message"]});
-    EXPECT_EQ(Hex(body), vector["body_hex"]);
-    EXPECT_EQ(*ContentMd5(body), vector["x-ots-contentmd5"]);
+    EXPECT_EQ(vector["body_hex"], Hex(body));
+    EXPECT_EQ(vector["x-ots-contentmd5"], *ContentMd5(body));
   }
 }
 

@@ -126,7 +126,11 @@ struct Handler : CallHandler {
   size_t calls = 0;
 };
 
+#if __GLIBC_PREREQ(2, 33)
 size_t HeapBytes() { return mallinfo2().uordblks; }
+#else
+size_t HeapBytes() { return static_cast<unsigned>(mallinfo().uordblks); }
+#endif
 
 TEST(IdleConnections, TenThousand) {
   const size_t files = net::RaiseOpenFileLimit();

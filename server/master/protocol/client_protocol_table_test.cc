@@ -161,7 +161,7 @@ std::string ShortClass(const std::string& java_class) {
 TEST(ClientProtocolTable, NamesEveryMethodOnce) {
   const Table table = ReadTable();
   std::set<std::string> defined, documented, answered;
-  for (int i = 0; i < Service()->method_count(); ++i) defined.insert(Service()->method(i)->name());
+  for (int i = 0; i < Service()->method_count(); ++i) defined.emplace(Service()->method(i)->name());
   for (const auto& [method, row] : table.at(rpc::kClientProtocol)) documented.insert(method);
   for (const MethodInfo& method : MethodsOf(rpc::kClientProtocol)) answered.emplace(method.name);
   EXPECT_EQ(documented, defined);
@@ -197,7 +197,7 @@ TEST(ClientProtocolTable, AnswersAreWhatTheTableSays) {
   for (int i = 0; i < Service()->method_count(); ++i) {
     const auto* method = Service()->method(i);
     SCOPED_TRACE(method->name());
-    const Row& row = table.at(rpc::kClientProtocol).at(method->name());
+    const Row& row = table.at(rpc::kClientProtocol).at(std::string(method->name()));
     const Plan plan = Translate(Facts(), rpc::kClientProtocol, 1, method->name(),
                                 MinimalRequest(method->input_type()));
     EXPECT_EQ(!plan.superuser_operation.empty(), row.superuser.rfind("yes", 0) == 0);
