@@ -65,19 +65,22 @@ step_simulator() {
   counted_once "${nssim[@]}" mutants --tier raft --core-checks-off --bases 1 --jobs 2
 }
 
-# The README's first command, with the build that gets installed.
-step_release() { BAZEL=$BAZEL BUILD_FLAGS="--symlink_prefix=/ ${BAZEL_FLAGS[*]}" tools/quickstart.sh --no-hadoop; }
+# The README's first command, with the build that gets installed. The waiting steps would take its usual ports while its
+# servers are down.
+step_release() {
+  JFS_FIRST_PORT=10100 BAZEL=$BAZEL BUILD_FLAGS="--symlink_prefix=/ ${BAZEL_FLAGS[*]}" tools/quickstart.sh --no-hadoop
+}
 
 # Masters of the last release beside today's. Their sources are in the history of the repository.
 step_upgrade() {
-  local status=0 nssim=bazel-bin/sim/nssim_mixed
+  local status=0 mixed=bazel-bin/sim/nssim_mixed
   if [[ $(git rev-parse --is-shallow-repository 2> /dev/null) != false ]]; then
     skip "this is no clone with the whole history"
     return 0
   fi
   bazel_build //sim:nssim_mixed || return 1
-  counted "$nssim" --mixed --seeds 1..100 --jobs 2 || status=1
-  counted "$nssim" check sim/testdata/scenarios/mixed/*.txt || status=1
+  counted "$mixed" --mixed --seeds 1..100 --jobs 2 || status=1
+  counted "$mixed" check sim/testdata/scenarios/mixed/*.txt || status=1
   return "$status"
 }
 
@@ -164,7 +167,7 @@ choose_steps "${arguments[@]}"
 if $all && [[ ${arguments[0]:---} == -- ]]; then chosen=("${ALL_STEPS[@]}"); fi
 for name in "${chosen[@]}"; do
   if [[ " ${STEPS[*]} " != *" $name "* ]]; then packages=(--checks --shell --clients); fi
-  if [[ " ${WAITING_STEPS[*]} " == *" $name "* ]]; then waiting+=("$name"); elif [[ $name != unit ]]; then computing+=("$name"); fi
+  if [[ " ${WAITING_STEPS[*]} " == *" $name "* ]]; then waiting+=("$name"); elif [[ ! $name =~ unit|browser ]]; then computing+=("$name"); fi
 done
 if [[ -n ${JFS_CONDA_PREFIX:-} && ${packages[0]} == --checks ]]; then
   echo "test: only the steps ${STEPS[*]} run in the conda environment; the others need Debian 12's packages" >&2
@@ -177,7 +180,10 @@ if ! tools/setup.sh "${packages[@]}"; then
   exit 1
 fi
 
-if [[ " ${chosen[*]} " == *" unit "* ]]; then run_step unit; fi
+# These start clusters, too, and Bazel cannot give them a network of their own on every machine.
+for name in unit browser; do
+  if [[ " ${chosen[*]} " == *" $name "* ]]; then run_step "$name"; fi
+done
 if ((${#waiting[@]} > 0)); then install_programs; fi
 # A pipeline, because Ctrl-C would not reach a background job. The output of the waiting steps comes last.
 {

@@ -3,6 +3,7 @@
 
 # Succeeds on Debian 12, if the packages of a build are installed or this user can install them.
 has_system_toolchain() {
+  # shellcheck source=/dev/null
   [[ $(. "${JFS_OS_RELEASE:-/etc/os-release}" 2> /dev/null && echo "${ID:-} ${VERSION_ID:-}") == "debian 12" ]] || return 1
   (($(id -u) == 0)) || [[ " $(id -Gn) " == *" sudo "* ]] || "$(type -P sudo)" -n true 2> /dev/null ||
     tools/setup.sh --check > /dev/null
