@@ -10,7 +10,7 @@ Builds the packages nameraft-master, nameraft-data and nameraft-cli for Debian 1
 rights, but the tools of `tools/setup.sh --packages`. docs/start/install.md says how to use the packages.
 
   --archive          build a relocatable tar archive instead, which brings its libraries along and
-                     runs on other distributions; this needs only the tools of `tools/setup.sh`
+                     runs on other distributions. The programs are tested and built with tools/conda.sh
   --bin DIR          take namespaced, storaged and jindo from DIR; default: build them
   --out DIR          where the packages go; default: dist/ in the repository
   --version VERSION  default: the version of the programs, with the time and the id of the commit
@@ -26,7 +26,7 @@ die() {
 }
 
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
-bin='' out=$root/dist version='' lint=false archive=false
+bin='' out=$root/dist version='' lint=false archive=false arguments=("$@")
 while (($# > 0)); do
   case "$1" in
     --bin | --out | --version)
@@ -42,6 +42,7 @@ while (($# > 0)); do
   shift
 done
 if $lint && $archive; then echo "package: --lint checks only Debian packages" >&2; exit 2; fi
+if $archive && [[ -z ${JFS_CONDA_PREFIX:-} ]]; then exec "$root/tools/conda.sh" "$root/tools/package.sh" "${arguments[@]}"; fi
 if $archive; then tools=(strip); else tools=(dpkg-buildpackage dh); fi
 if $lint; then tools+=(lintian); fi
 for tool in "${tools[@]}"; do
@@ -51,6 +52,7 @@ done
 if [[ -n $bin ]]; then
   programs=("$bin"/{namespaced,storaged,jindo})
 else
+  if $archive; then "$root/tools/test.sh" || die "the tests fail with the libraries of the archive"; fi
   (cd "$root" && ${BAZEL:-bazel} build --config=release //server/master:namespaced //server/data:storaged //cli:jindo)
   programs=("$root"/bazel-bin/{server/master/namespaced,server/data/storaged,cli/jindo})
 fi
@@ -78,9 +80,11 @@ mkdir -p "$out"
 
 if $archive; then
   name=nameraft-$version-linux-$(uname -m)
-  # shellcheck source=tools/package_archive.sh
-  . "$root/tools/package_archive.sh"
-  fill_archive "$root" "$tree/bin" "$work/$name"
+  mkdir -p "$work/$name"/{bin,lib}
+  cp -r "$root"/{LICENSE,NOTICE,CHANGELOG.md,SECURITY.md,docs,examples} "$tree/archive/README.md" "$work/$name/"
+  install "$tree/archive/cluster.sh" "$work/$name/bin/nameraft-cluster"
+  ln -s jindo "$work/$name/bin/nameraft"
+  python3 "$tree/archive/fill.py" "$JFS_CONDA_PREFIX" "$work/$name" "$tree"/bin/*
   tar --create --gzip --file "$work/archive" --directory "$work" --sort=name --mtime="@$seconds" \
     --owner=0 --group=0 --numeric-owner --mode=u+w,go=u-w "$name"
   mv "$work/archive" "$out/$name.tar.gz"

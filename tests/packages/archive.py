@@ -2,9 +2,8 @@
 """Runs the archive of tools/package.sh as an ordinary user in other Debian releases, and prints a
 transcript.
 
-By default one release has a newer glibc than the archive and one an older, so both paths of the
-launcher run. The KDC and the DNS server run outside of their roots. It needs root rights, a mirror
-of Debian and the tools of `tools/setup.sh --checks --packages`. Exit status: 0 passed, 1 failed.
+The KDC and the DNS server run outside of their roots. It needs root rights, a mirror of Debian and
+the tools of `tools/setup.sh --checks --packages`. Exit status: 0 passed, 1 failed.
 """
 
 import argparse
@@ -80,17 +79,13 @@ chmod a+r /tmp/nameraft.tar.gz; grep PRETTY_NAME /etc/os-release; getconf GNU_LI
         expect(self.do(f"{jindo} -mkdir /ÄRGER; {jindo} -find / -iname ärger"), "/ÄRGER")
 
     def check_libraries(self):
-        """The newer glibc runs, and every other library comes from the archive"""
-        with open(f"{self.system.root}/home/alice/Name Raft/lib/glibc/version") as file:
-            ours = int(file.read().split(".")[1])
-        theirs = int(self.do("getconf GNU_LIBC_VERSION").split(".")[1])
+        """All libraries but glibc come from the archive, and none looks into the builder's home"""
+        self.do("grep -rl jfs-namespace/conda 'Name Raft/bin' 'Name Raft/lib'", 1)
         # A master hides its memory from its own user.
         maps = "read -r pid _ < nameraft-cluster/run/master-1.pid; grep -o '/.*\\.so.*' /proc/$pid/maps | sort -u"
-        output = self.system.do(f"{maps} > /tmp/maps; grep /libc.so /tmp/maps; sed '/Name Raft/d' /tmp/maps", home="/home/alice")
+        output = self.system.do(f"{maps} > /tmp/maps; grep /librocksdb /tmp/maps; sed '/Name Raft/d' /tmp/maps", home="/home/alice")
         of_host = [path for path in output.splitlines() if "/Name Raft/" not in path]
-        if any("/libc.so" in path for path in of_host) != (theirs >= ours):
-            raise Failure("the older glibc runs")
-        if strays := [path for path in of_host if not re.search(r"/(ld-linux|libnss_|lib(c|m|pthread|resolv)\.so)", path)]:
+        if strays := [path for path in of_host if not re.search(r"/(ld-|libnss_|lib(c|dl|m|pthread|resolv|rt|util)(-[\d.]+)?\.so)", path)]:
             raise Failure(f"the archive lacks {strays}")
 
     def fail(self):
@@ -134,7 +129,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("releases", nargs="*", default=["trixie", "bullseye"], metavar="RELEASE",
                         help="default: trixie and bullseye")
-    parser.add_argument("--bin", metavar="DIR", help="programs for tools/package.sh; default: it builds them")
+    parser.add_argument("--bin", metavar="DIR", help="programs of the conda environment; default: it builds them")
     parser.add_argument("--archive", metavar="FILE", help="default: that of tools/package.sh --archive")
     parser.add_argument("--mirror", metavar="URL", help="mirror of Debian; default: the one that apt uses")
     options = parser.parse_args()
