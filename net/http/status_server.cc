@@ -72,10 +72,16 @@ std::string_view ValueOf(MHD_Connection* connection, MHD_ValueKind kind, const c
   return value == nullptr ? std::string_view() : std::string_view(value);
 }
 
+// The next call can overwrite the result.
+const MHD_ConnectionInfo& InfoOf(MHD_Connection* connection, MHD_ConnectionInfoType type) {
+  const MHD_ConnectionInfo* const info = MHD_get_connection_info(connection, type);
+  CHECK(info != nullptr);
+  return *info;
+}
+
 Visitor* VisitorOf(MHD_Connection* connection) {
-  const auto* context = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
-  CHECK(context != nullptr);
-  return static_cast<Visitor*>(context->socket_context);
+  return static_cast<Visitor*>(
+      InfoOf(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT).socket_context);
 }
 
 // Returns null for plain HTTP.
@@ -367,12 +373,9 @@ class StatusServer::Impl {
 
   Visitor* Admit(MHD_Connection* connection) {
     auto visitor = std::make_unique<Visitor>();
-    const auto* fd = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
-    const auto* peer = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
-    CHECK(fd != nullptr && peer != nullptr);
     visitor->connection = connection;
-    visitor->fd = fd->connect_fd;
-    visitor->host = HostOf(*peer->client_addr);
+    visitor->fd = InfoOf(connection, MHD_CONNECTION_INFO_CONNECTION_FD).connect_fd;
+    visitor->host = HostOf(*InfoOf(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS).client_addr);
     if (options_.auth.renewed) visitor->credentials = options_.auth.renewed();
     if (visitor->credentials != nullptr) {
       gnutls_credentials_set(FindTlsSession(connection), GNUTLS_CRD_CERTIFICATE,
