@@ -27,6 +27,12 @@ using rpc::kClientProtocol;
 using rpc::kJindoProtocol;
 using testing::HasSubstr;
 
+std::string TextOf(const google::protobuf::Message& message) {
+  std::string text;
+  EXPECT_TRUE(google::protobuf::TextFormat::PrintToString(message, &text));
+  return text;
+}
+
 class DataServerTest : public testing::Test {
  protected:
   DataServerTest() : flags_{.meta_dir = directory_.path() + "/meta"} {
@@ -55,7 +61,7 @@ class DataServerTest : public testing::Test {
     DataServerMessageProto message;
     message.set_encoded(blocks::EncodeMasterRequest({cluster_, call}));
     const std::string answer = Call<DataServerMessageProto, DataServerMessageProto>(
-                                   kJindoProtocol, blocks::MethodOf(call), message.DebugString())
+                                   kJindoProtocol, blocks::MethodOf(call), TextOf(message))
                                    .encoded();
     EXPECT_EQ(refusal_.message, "");
     return std::get<Value>(blocks::DecodeMasterResponse(answer).value().value);
@@ -108,7 +114,7 @@ TEST_F(DataServerTest, AFileIsWrittenAndFoundAgain) {
   const auto complete = [&] {
     return Call<CompleteRequestProto, CompleteResponseProto>(
                kClientProtocol, "complete",
-               "src: '/f' clientName: 'writer' last { " + last.ShortDebugString() + " }")
+               "src: '/f' clientName: 'writer' last { " + TextOf(last) + " }")
         .result();
   };
   EXPECT_FALSE(complete()) << "nothing of it is stored";

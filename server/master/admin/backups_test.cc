@@ -88,6 +88,8 @@ class BackupsTest : public testing::Test {
     });
     return result;
   }
+  // The first file can be an empty write-ahead log.
+  uint32_t LastFile() const { return static_cast<uint32_t>(begun_.content().files_size() - 1); }
   std::vector<std::string> Checkpoints() const {
     std::vector<std::string> out;
     for (const auto& entry : std::filesystem::directory_iterator(directory_.path())) {
@@ -181,7 +183,7 @@ TEST_F(BackupsTest, EndsWhenItsClientIsSilent) {
   ASSERT_TRUE(Begin(1).ok());
   Work();
   ASSERT_TRUE(Begin(1).ok());
-  const auto before = Read(1, 0, 0, 1, kStart + 50 * kSecond);
+  const auto before = Read(1, LastFile(), 0, 1, kStart + 50 * kSecond);
   backups_->EndSilent(kStart + 109 * kSecond);
   Work();
   EXPECT_EQ(before->size(), 1u);
@@ -204,11 +206,11 @@ TEST_F(BackupsTest, RefusesReadsThatItCannotAnswer) {
   Work();
   EXPECT_THAT(*beyond, HasSubstr("bytes, not"));
   std::vector<std::shared_ptr<std::string>> reads;
-  for (int i = 0; i <= Backups::kMaxReads; ++i) reads.push_back(Read(1, 0, 0, 1));
+  for (int i = 0; i <= Backups::kMaxReads; ++i) reads.push_back(Read(1, LastFile(), 0, 1));
   EXPECT_THAT(*reads.back(), HasSubstr("4 reads under way"));
   Work();
   EXPECT_EQ(reads.front()->size(), 1u);
-  const auto again = Read(1, 0, 0, 1);
+  const auto again = Read(1, LastFile(), 0, 1);
   Work();
   EXPECT_EQ(again->size(), 1u);
 }

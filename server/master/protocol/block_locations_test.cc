@@ -123,11 +123,13 @@ TEST(DataServersInAnswers, AServerAsClientsSeeIt) {
   ns::BlockLocations in{.file_length = 100, .blocks = {{.id = 1, .bytes = 9, .object = kStored}}};
   const LocatedBlockProto block = LocationsFor(facts, in, "").blocks(0);
   ASSERT_EQ(block.locs_size(), 1);
-  EXPECT_EQ(block.locs(0).ShortDebugString(),
-            "id { ipAddr: \"10.0.0.1\" hostName: \"host-a\" datanodeUuid: \"a\" xferPort: 8097 "
-            "infoPort: 2 ipcPort: 1 infoSecurePort: 0 } capacity: 30 dfsUsed: 10 remaining: 20 "
-            "blockPoolUsed: 10 lastUpdate: 1700000000000 location: \"/default-rack\" "
-            "adminState: NORMAL");
+  EXPECT_THAT(
+      block.locs(0).ShortDebugString(),
+      ::testing::EndsWith(
+          "id { ipAddr: \"10.0.0.1\" hostName: \"host-a\" datanodeUuid: \"a\" xferPort: 8097 "
+          "infoPort: 2 ipcPort: 1 infoSecurePort: 0 } capacity: 30 dfsUsed: 10 remaining: 20 "
+          "blockPoolUsed: 10 lastUpdate: 1700000000000 location: \"/default-rack\" "
+          "adminState: NORMAL"));
   EXPECT_THAT(block.storageids(), ElementsAre("DS-a"));
   EXPECT_THAT(block.storagetypes(), ElementsAre(DISK));
 }
@@ -350,20 +352,22 @@ TEST(DataServersInAnswers, CorruptFilesBelowAPath) {
                                                                 "path: '/d/' cookie: '7'");
   EXPECT_EQ(QueryOf<ns::ListBlockFaults>(plan).after, 7u);
   const auto answer = [&](const ns::BlockFaults& page) {
-    return Parsed<ListCorruptFileBlocksResponseProto>(AnswerTo(facts, plan, {.value = page}))
-        .corrupt()
-        .ShortDebugString();
+    const auto response =
+        Parsed<ListCorruptFileBlocksResponseProto>(AnswerTo(facts, plan, {.value = page}));
+    std::string text;
+    for (const std::string& file : response.corrupt().files()) text += file + ", ";
+    return text + "cookie " + response.corrupt().cookie();
   };
   ns::BlockFaults page{.blocks = {{kNamespace, 1, "/dd", {.id = 8}, BlockFault::kMissing},
                                   {kNamespace + 1, 2, "/d/f", {.id = 9}, BlockFault::kMissing},
                                   {kNamespace, 3, "/d/g", {.id = 10}, BlockFault::kIncomplete}}};
-  EXPECT_EQ(answer(page), "cookie: \"7\"");
+  EXPECT_EQ(answer(page), "cookie 7");
   EXPECT_FALSE(plan.next_page(plan, {.value = page}).has_value());
   page.next = 10;
   EXPECT_TRUE(plan.next_page(plan, {.value = page}).has_value());
   page.blocks.push_back({kNamespace, 4, "/d/h", {.id = 11}, BlockFault::kCorrupt});
   EXPECT_FALSE(plan.next_page(plan, {.value = page}).has_value());
-  EXPECT_EQ(answer(page), "files: \"/d/h\" cookie: \"11\"");
+  EXPECT_EQ(answer(page), "/d/h, cookie 11");
 
   const LocalState state{.missing_blocks = 1, .corrupt_blocks = 2, .incomplete_blocks = 4};
   const auto stats = Parsed<GetFsStatsResponseProto>(

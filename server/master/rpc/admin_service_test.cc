@@ -202,9 +202,11 @@ TEST_F(AdminServiceTest, TheReportHasVolumesAndFaults) {
   ReportVolume("b",
                {.number = 1, .writable = false, .role = blocks::StoreRole::kOwner, .claims = 1});
   ReportVolume("c", {.number = 1, .claims = 2});
-  EXPECT_EQ(report().volumes(0).ShortDebugString(),
-            "number: 1 uri: \"s3://b/\" id: \"0123456789abcdef\" role: ROLE_OWNER readable: true "
-            "writable: false servers: 3 chartered: 0");
+  EXPECT_THAT(
+      report().volumes(0).ShortDebugString(),
+      ::testing::EndsWith(
+          "number: 1 uri: \"s3://b/\" id: \"0123456789abcdef\" role: ROLE_OWNER readable: true "
+          "writable: false servers: 3 chartered: 0"));
 }
 
 TEST_F(AdminServiceTest, AClaimReachesTheDataServers) {
@@ -273,9 +275,11 @@ TEST_F(AdminServiceTest, FaultsAreThoseOfThePortsNamespace) {
   ASSERT_TRUE(Result(client.get()));
   ListBlockFaultsResponseProto page;
   ASSERT_TRUE(page.ParseFromString(std::exchange(results_, {})[0].response));
-  EXPECT_EQ(page.ShortDebugString(),
-            "faults { path: \"/f\" fileId: 1 block: 8 generationStamp: 9 bytes: 10 fault: CORRUPT "
-            "} next: 8");
+  EXPECT_THAT(
+      page.ShortDebugString(),
+      ::testing::EndsWith(
+          "faults { path: \"/f\" fileId: 1 block: 8 generationStamp: 9 bytes: 10 fault: CORRUPT "
+          "} next: 8"));
 
   // Hadoop's clients would stop at an empty page.
   ::hadoop::hdfs::ListCorruptFileBlocksRequestProto request;

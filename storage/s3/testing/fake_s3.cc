@@ -96,6 +96,9 @@ FakeS3::FakeS3() : server_(std::make_unique<httplib::Server>()) {
   server_->set_keep_alive_timeout(1);
   const auto serve = [this](const httplib::Request& request, httplib::Response& response) {
     Serve(request, response);
+    // Tells every version of the library that nothing is left to read.
+    if (!request.has_header("Content-Length"))
+      const_cast<httplib::Request&>(request).set_header("Content-Length", "0");
   };
   server_->Get(".*", serve);
   server_->Put(".*", serve);

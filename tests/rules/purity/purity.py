@@ -51,6 +51,7 @@ class AllowList:
     def allows(self, sources, symbol):
         """Returns true if the object compiled from `sources` (paths without extension) may use
         `symbol`."""
+        symbol = re.sub(r"\babsl::(debian|lts_)\d+::", "absl::", symbol)
         return any(
             pattern.fullmatch(symbol) and (only is None or not set(only).isdisjoint(sources))
             for _, _, only, pattern in self.groups
