@@ -37,6 +37,14 @@ mkdir -p "$cache"
     "$prefix/share/bazel" "$prefix/wrappers/bazelrc" > "$prefix/wrappers/new"
   chmod +x "$prefix/wrappers/new"
   mv "$prefix/wrappers/new" "$prefix/wrappers/bazel"
+  # Unlike a distribution's Java, this one ignores the system's certificates, such as that of a corporate proxy.
+  for bundle in "${SSL_CERT_FILE:-}" /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt; do
+    [[ -s $bundle ]] || continue
+    "$prefix/bin/openssl" pkcs12 -export -nokeys -jdktrust anyExtendedKeyUsage -certpbe NONE -nomac -passout pass: \
+      -in "$bundle" -out "$prefix/wrappers/new"
+    mv "$prefix/wrappers/new" "$prefix/lib/jvm/lib/security/cacerts"
+    break
+  done
 } 9> "$prefix.lock"
 
 export JFS_CONDA_PREFIX=$prefix JAVA_HOME=$prefix/lib/jvm PATH=$prefix/wrappers:$prefix/bin:$prefix/sbin:$PATH
