@@ -52,7 +52,8 @@ def pytest_configure():
 @pytest.hookimpl(trylast=True)
 def pytest_runtest_call(item):
     if "check" in item.funcargs and (failures := item.funcargs["check"].failures):
-        pytest.fail(f"{len(failures)} check(s) failed: " + "; ".join(dict.fromkeys(failures)), pytrace=False)
+        details = "".join(item.funcargs["check"].details[:3])
+        pytest.fail(f"{len(failures)} check(s) failed: " + "; ".join(dict.fromkeys(failures)) + details, pytrace=False)
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -125,7 +125,7 @@ class Checks:
     """Counts checks. A failed check fails the test when it ends, so one run reports all failures."""
 
     def __init__(self):
-        self.passed, self.failures = 0, []
+        self.passed, self.failures, self.details = 0, [], []
 
     def that(self, name, holds, details=""):
         print(f"ok     {name}" if holds else f"FAILED {name}\n{details}", flush=True)
@@ -133,6 +133,7 @@ class Checks:
             self.passed += 1
         else:
             self.failures.append(name)
+            self.details.append(f"\n{name}: {str(details)[-2000:]}")
 
     def succeeds(self, name, result):
         self.that(name, result.ok, result)

@@ -118,8 +118,9 @@ class DataServerRegistry {
 
   // Returns whether this cluster has, or had, data servers.
   bool exist() const { return last_heard_ != Micros(); }
-  // Returns whether no server is ready, but one is expected soon.
-  bool awaited() const { return CountReady() == 0 && exist() && now_ < last_heard_ + kAwaited; }
+  // Returns whether a writer that found no server should retry: one is expected soon, or has
+  // become ready while the call was being committed.
+  bool awaited() const { return exist() && now_ < last_heard_ + kAwaited; }
   // Returns whether this master has listened long enough to have heard from every live server.
   bool settled() const { return now_ >= listening_since_ + kSettling; }
   size_t CountReady() const;

@@ -181,7 +181,7 @@ TEST_F(DataServerRegistryTest, AreAwaitedForAWhile) {
   servers_.Expect(now_);
   EXPECT_TRUE(servers_.awaited());
   ReportAll({"a"});
-  EXPECT_FALSE(servers_.awaited());
+  EXPECT_TRUE(servers_.awaited());
   servers_.Leave("a");
   EXPECT_TRUE(servers_.awaited());
   Wait(DataServerRegistry::kAwaited);

@@ -224,6 +224,7 @@ TEST(DataServersInAnswers, WritersWaitForADataServerThatIsExpected) {
   };
   EXPECT_THAT(answer(Facts(), refusal).message, HasSubstr("0 of the 1 minReplication nodes"));
   ServiceFacts facts = FactsWith({"a"});
+  EXPECT_EQ(answer(facts, refusal).exception_class, kRetried) << "it has reported since the plan";
   facts.block_manager.servers().Leave("a");
   EXPECT_EQ(answer(facts, refusal).exception_class, kRetried);
   EXPECT_THAT(answer(facts, refusal).message, HasSubstr("No data server is alive at present."));
