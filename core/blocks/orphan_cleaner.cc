@@ -107,8 +107,7 @@ absl::Status OrphanCleaner::Clean(Volume* volume) {
                     Concat(volume->config().uri, " has ", now.objects, " objects. ",
                            now.orphans.size(), " of them are orphans, with ", now.bytes, " bytes. ",
                            now.foreign, " more may belong to another cluster, and are kept"));
-  std::vector<ObjectId> useless =
-      OrphansToDelete(before, now, options.most_orphans_percent, options.bugs);
+  std::vector<ObjectId> useless = OrphansToDelete(before, now, options.most_orphans_percent);
   SpareRetained(volume->number(), search.authority.source(), now, &useless);
   if (options.deletes_orphans && useless.empty() && !now.orphans.empty()) {
     context_.env->Log(

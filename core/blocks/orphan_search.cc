@@ -20,11 +20,7 @@ constexpr int kMostAttempts = 20;
 
 OrphanSearch::OrphanSearch(std::string volume_id, const Options& options, PlantedBugs bugs)
     : volume_id_(std::move(volume_id)), options_(options), bugs_(bugs) {
-  if (bugs_.Has(PlantedBug::kD04StoreListedLast)) {
-    step_ = AskForUsed{};
-  } else {
-    ListFolder();
-  }
+  ListFolder();
 }
 
 void OrphanSearch::ListFolder() {
@@ -46,10 +42,6 @@ void OrphanSearch::OnListed() {
   std::sort(objects_.begin(), objects_.end(),
             [](const Object& a, const Object& b) { return a.id < b.id; });
   attempts_ = 0;
-  if (bugs_.Has(PlantedBug::kD04StoreListedLast)) {
-    for (const ns::UsedObjects::One& one : known_before_) MarkUsed(one);
-    return TakeOrphans();
-  }
   AskFromTheBeginning();
 }
 
@@ -64,12 +56,6 @@ void OrphanSearch::AskFromTheBeginning() {
 void OrphanSearch::OnUsed(const ns::UsedObjects& used, ns::Position position) {
   CHECK(std::holds_alternative<AskForUsed>(step_));
   if (first_.packed == 0) first_ = position;
-  if (bugs_.Has(PlantedBug::kD04StoreListedLast)) {
-    known_before_.insert(known_before_.end(), used.objects.begin(), used.objects.end());
-    if (used.next.empty()) return ListFolder();
-    step_ = AskForUsed{{.from = used.next}};
-    return;
-  }
   if (position.lineage() != options_.authority.source().position.lineage()) {
     return OnFailed("the cluster was restored or recovered meanwhile");
   }
@@ -115,11 +101,8 @@ void OrphanSearch::TakeOrphans() {
 void OrphanSearch::OnFailed(std::string error) { step_ = EndSearch{std::move(error)}; }
 
 std::vector<ObjectId> OrphansToDelete(const OrphanSearch::Result& before,
-                                      const OrphanSearch::Result& now, uint32_t most_percent,
-                                      PlantedBugs bugs) {
+                                      const OrphanSearch::Result& now, uint32_t most_percent) {
   if (!now.alone || now.orphans.size() * 100 > now.objects * most_percent) return {};
-  // The second search would hide this bug.
-  if (bugs.Has(PlantedBug::kD04StoreListedLast)) return now.orphans;
   std::vector<ObjectId> first = before.orphans, second = now.orphans, both;
   std::sort(first.begin(), first.end());
   std::sort(second.begin(), second.end());

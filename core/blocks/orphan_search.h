@@ -106,11 +106,10 @@ class OrphanSearch {
   const Options options_;
   const PlantedBugs bugs_;
   SearchStep step_;
-  int folder_ = 0;                                  // the next one to list
-  std::vector<Object> objects_;                     // listed, and not compared yet
-  ns::Position first_;                              // of the first page; 0: it has not come yet
-  int attempts_ = 0;                                // to read all pages while no block moves
-  std::vector<ns::UsedObjects::One> known_before_;  // only with a planted bug
+  int folder_ = 0;               // the next one to list
+  std::vector<Object> objects_;  // listed, and not compared yet
+  ns::Position first_;           // of the first page; 0: it has not come yet
+  int attempts_ = 0;             // to read all pages while no block moves
   Result result_;
 };
 
@@ -118,8 +117,7 @@ class OrphanSearch {
 // unless `now.alone`. Returns none either if more than `most_percent` percent of all objects are
 // orphans: then something else is wrong, and a person should look at it.
 std::vector<ObjectId> OrphansToDelete(const OrphanSearch::Result& before,
-                                      const OrphanSearch::Result& now, uint32_t most_percent,
-                                      PlantedBugs bugs = {});
+                                      const OrphanSearch::Result& now, uint32_t most_percent);
 
 }  // namespace jfs::blocks
 

@@ -284,7 +284,7 @@ absl::Status MirrorCoordinator::KeepMirror(const Context& context, mirror::Write
 // the store answers, a backfill can begin.
 absl::Status MirrorCoordinator::BeginBackfill(const Context& context, mirror::Writer writer,
                                               Calls* calls, Output* out) {
-  if (context.too_old_for_backfill != NodeId{} && !bugs_.Has(PlantedBug::kU02BackfillInUpgrade)) {
+  if (context.too_old_for_backfill != NodeId{}) {
     EndUpload();
     SetProblem(absl::StrCat("the mirror is stale, and master ", context.too_old_for_backfill.value,
                             " is too old for a backfill. Upgrade it"),

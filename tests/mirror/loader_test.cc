@@ -526,7 +526,6 @@ struct PlantedCase {
 const PlantedCase kPlanted[] = {
     {"DeletesNotLoaded", PlantedBug::kA09DeletesNotLoaded},
     {"JournalNotLoaded", PlantedBug::kA10JournalNotLoaded},
-    {"CursorRowSkipped", PlantedBug::kA11CursorRowSkipped},
     {"ShortPageEndsRange", PlantedBug::kA24ShortPageEndsRange},
 };
 struct LoaderPlanted : testing::TestWithParam<PlantedCase> {};

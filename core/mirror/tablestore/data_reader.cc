@@ -24,7 +24,6 @@ DataReader::DataReader(const LoadLimits& limits, const Fence& sealed, const Data
       sealed_position_(PositionOf(sealed.lineage, sealed.last)),
       journal_(JournalStart(sealed)),
       window_bytes_(limits.window_bytes),
-      skips_row_(bugs.Has(PlantedBug::kA11CursorRowSkipped) && from.next.has_value()),
       slices_(limits, table_, HashOf(from), bugs),
       window_begins_(HashOf(from)),
       chunks_(ChunkOf(from)),
@@ -59,7 +58,6 @@ void DataReader::Collect() {
   while (collected_.bytes() < window_bytes_) {
     std::optional<std::vector<LoadedRow>> rows = slices_.Take();
     if (!rows.has_value()) return;
-    if (!rows->empty() && std::exchange(skips_row_, false)) rows->erase(rows->begin());
     collected_.Add(*std::move(rows));
   }
 }

@@ -49,7 +49,6 @@ class DataReader {
   const uint64_t sealed_position_;
   const JournalPlace journal_;
   const uint64_t window_bytes_;
-  bool skips_row_;  // a planted bug
   TableSlices slices_;
   RowWindow collected_;
   RowWindow window_;                    // being given out

@@ -73,6 +73,10 @@ class SimulatorPageTest(unittest.TestCase):
         if found:
             self.fail("\n" + "\n".join(found))
 
+    def test_the_planted_bugs_are_listed(self):
+        listed = names_on_page(read("docs/internals/simulator/planted-bugs.md"), "The list")
+        self.assertEqual(listed, set(re.findall(r"X\(k([A-Z]\d\d)", read("core/base/planted_bug.h"))))
+
     def test_all_names_in_the_sources_are_found(self):
         """If a pattern no longer fits the sources, a name can be missing on both sides."""
         self.assertIn("election-safety", names_in_sources("Oracles"))
