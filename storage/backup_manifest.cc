@@ -7,10 +7,10 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
+#include "absl/time/time.h"
 #include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
-#include "core/base/civil_time.h"
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
@@ -47,9 +47,9 @@ bool NeedsNoEscape(std::string_view text) {
 }
 
 std::string TimeText(WallMillis time) {
-  const CivilTime civil = ToCivilTime(static_cast<int64_t>(time.value / 1000));
-  return absl::StrFormat("%04d-%02d-%02dT%02d:%02d:%02dZ", civil.year, civil.month, civil.day,
-                         civil.hour, civil.minute, civil.second);
+  return absl::FormatTime("%Y-%m-%dT%H:%M:%SZ",
+                          absl::FromUnixSeconds(static_cast<int64_t>(time.value / 1000)),
+                          absl::UTCTimeZone());
 }
 
 // Reads fields of a parsed object. After the first one that is missing or has another type, ok() is

@@ -98,17 +98,5 @@ TEST(Timestamp, OfTouch) {
   }
 }
 
-TEST(Timestamp, OfCheckpoints) {
-  setenv("TZ", "UTC", 1);
-  tzset();
-  constexpr uint64_t kNow = 1'700'000'000'123;
-  EXPECT_EQ(CheckpointName(kNow), "231114221320");
-  EXPECT_EQ(ParseCheckpointName("231114221320", kNow), 1'700'000'000'000);
-  EXPECT_EQ(ParseCheckpointName("231114221320-1", kNow), 1'700'000'000'000);
-  EXPECT_EQ(ParseCheckpointName("2311142213", kNow), 1'699'999'980'000);
-  EXPECT_EQ(*ParseCheckpointName("500101000000", kNow) < 0, true);  // 1950
-  EXPECT_EQ(ParseCheckpointName("odd", kNow), std::nullopt);
-}
-
 }  // namespace
 }  // namespace jfs::cli

@@ -26,13 +26,6 @@ std::optional<int64_t> MillisOf(tm parts) {
   return static_cast<int64_t>(seconds) * 1000;
 }
 
-int YearOf(uint64_t millis) {
-  const time_t seconds = static_cast<time_t>(millis / 1000);
-  tm parts = {};
-  localtime_r(&seconds, &parts);
-  return parts.tm_year + 1900;
-}
-
 }  // namespace
 
 std::optional<int64_t> ParseTouchTime(std::string_view text) {
@@ -47,44 +40,6 @@ std::optional<int64_t> ParseTouchTime(std::string_view text) {
   if (!second) return std::nullopt;
   tm parts = {};
   parts.tm_year = *year - 1900;
-  parts.tm_mon = *month - 1;
-  parts.tm_mday = *day;
-  parts.tm_hour = *hour;
-  parts.tm_min = *minute;
-  parts.tm_sec = *second;
-  return MillisOf(parts);
-}
-
-std::string CheckpointName(uint64_t millis) {
-  const time_t seconds = static_cast<time_t>(millis / 1000);
-  tm parts = {};
-  localtime_r(&seconds, &parts);
-  char text[32];
-  return std::string(text, strftime(text, sizeof text, "%y%m%d%H%M%S", &parts));
-}
-
-std::optional<int64_t> ParseCheckpointName(std::string_view name, uint64_t now_millis) {
-  const auto year = TakeNumber(2, &name);
-  const auto month = year ? TakeNumber(2, &name) : std::nullopt;
-  const auto day = month ? TakeNumber(2, &name) : std::nullopt;
-  const auto hour = day ? TakeNumber(2, &name) : std::nullopt;
-  if (!hour) return std::nullopt;
-  // If seconds follow, the minute has two digits. Otherwise it is the last field.
-  const std::string_view behind_hour = name;
-  auto minute = TakeNumber(2, &name);
-  auto second = minute ? TakeNumber(0, &name) : std::nullopt;
-  if (!second) {
-    name = behind_hour;
-    minute = TakeNumber(0, &name);
-    second = 0;
-  }
-  if (!minute) return std::nullopt;
-  const int now = YearOf(now_millis);
-  int full_year = now / 100 * 100 + *year;
-  if (full_year > now + 20) full_year -= 100;
-  if (full_year <= now - 80) full_year += 100;
-  tm parts = {};
-  parts.tm_year = full_year - 1900;
   parts.tm_mon = *month - 1;
   parts.tm_mday = *day;
   parts.tm_hour = *hour;

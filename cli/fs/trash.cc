@@ -4,8 +4,8 @@
 #include <string>
 
 #include "cli/fs/read_ahead.h"
-#include "cli/fs/timestamp.h"
 #include "core/base/concat.h"
+#include "core/trash/checkpoint_name.h"
 
 namespace jfs::cli {
 namespace {
@@ -130,12 +130,12 @@ Result<void> DeleteCheckpoints(const Session& session, client::FileSystem* fs,
   for (const client::FileStatus& entry : entries) {
     if (entry.path() == kCurrent) continue;
     const HadoopPath path = trash.Child(entry.path());
-    const std::optional<int64_t> time = ParseCheckpointName(entry.path(), session.now_millis());
+    const auto time = jfs::trash::ParseCheckpoint(entry.path(), absl::LocalTimeZone());
     if (!time.has_value()) {
       Log(session, "WARN", kSource, Concat("Unexpected item in trash: ", path.path, ". Ignoring."));
       continue;
     }
-    if (!all && now - interval <= *time) continue;
+    if (!all && now - interval <= absl::ToUnixMillis(*time)) continue;
     JFS_ASSIGN_OR_FAIL(const bool deleted, fs->Delete(path.path, /*recursive=*/true));
     if (deleted) {
       Log(session, "INFO", kSource, Concat("Deleted trash checkpoint: ", path.path));
@@ -154,7 +154,8 @@ Result<void> MakeCheckpoint(const Session& session, client::FileSystem* fs,
   const HadoopPath current = trash.Child(kCurrent);
   JFS_ASSIGN_OR_FAIL(const std::optional<client::FileStatus> exists, fs->GetFileInfo(current.path));
   if (!exists.has_value()) return {};
-  const HadoopPath base = trash.Child(CheckpointName(session.now_millis()));
+  const absl::Time now = absl::FromUnixMillis(static_cast<int64_t>(session.now_millis()));
+  const HadoopPath base = trash.Child(jfs::trash::NameCheckpoint(now, absl::LocalTimeZone()));
   HadoopPath checkpoint = base;
   constexpr int kAttempts = 1000;
   for (int attempt = 1;; ++attempt) {

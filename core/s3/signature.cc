@@ -5,9 +5,8 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
-#include "absl/strings/str_format.h"
+#include "absl/time/time.h"
 
-#include "core/base/civil_time.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/digest/digest.h"
@@ -21,9 +20,8 @@ std::string Hex(std::string_view bytes) { return absl::BytesToHexString(ToAbsl(b
 
 // Returns a time such as "20240506T070809Z".
 std::string FormatTime(int64_t milliseconds) {
-  const CivilTime time = ToCivilTime(milliseconds / 1000);
-  return absl::StrFormat("%04d%02d%02dT%02d%02d%02dZ", time.year, time.month, time.day, time.hour,
-                         time.minute, time.second);
+  return absl::FormatTime("%Y%m%dT%H%M%SZ", absl::FromUnixMillis(milliseconds),
+                          absl::UTCTimeZone());
 }
 
 }  // namespace

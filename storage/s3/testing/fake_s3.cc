@@ -7,8 +7,9 @@
 #include <cstdio>
 #include <utility>
 
+#include "absl/time/time.h"
+
 #include "core/base/check.h"
-#include "core/base/civil_time.h"
 #include "core/base/concat.h"
 #include "core/s3/request.h"
 #include "httplib.h"
@@ -75,15 +76,14 @@ bool HasGoodSignature(const httplib::Request& request) {
   const s3::Request signed_request =
       RequestOf(request, {"Range", "Content-MD5", "If-None-Match", "x-oss-forbid-overwrite"});
   const std::string digest = request.get_header_value("x-amz-content-sha256");
-  CivilTime time;
-  if (std::sscanf(request.get_header_value("x-amz-date").c_str(), "%4ld%2ld%2ldT%2ld%2ld%2ldZ",
-                  &time.year, &time.month, &time.day, &time.hour, &time.minute,
-                  &time.second) != 6) {
+  absl::Time time;
+  if (!absl::ParseTime("%E4Y%m%dT%H%M%SZ", request.get_header_value("x-amz-date"), &time,
+                       nullptr)) {
     return false;
   }
   const s3::Place place{.host = request.get_header_value("Host"), .region = "us-east-1"};
   const auto headers = s3::SignedHeaders(FakeS3::credentials(), place, signed_request, digest,
-                                         ToSeconds(time) * 1000);
+                                         absl::ToUnixMillis(time));
   CHECK(headers.ok()) << headers.status();
   return headers->back().value == request.get_header_value("Authorization");
 }
