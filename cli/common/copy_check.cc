@@ -8,6 +8,7 @@
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
 #include "net/hdfs/client/file_checksum.h"
+#include "net/hdfs/client/file_writer.h"
 
 namespace jfs::cli {
 namespace {
@@ -27,6 +28,7 @@ bool IsAccessDenied(const Failure& failure) {
 Result<std::string_view> CheckedSource::Next() {
   Result<std::string_view> piece = source_->Next();
   if (!piece.ok()) return piece;
+  if (observer_ && !observer_(piece->size())) return Failure{.message = "interrupted"};
   crc32c_ = Crc32c(*piece, crc32c_);
   bytes_ += piece->size();
   return piece;
@@ -51,6 +53,13 @@ Result<void> CheckCopy(client::FileSystem* fs, const std::string& path,
              absl::StrFormat("%u bytes with the checksum %08x were written, but %u bytes with %08x "
                              "are there. Copy the file again",
                              sent.bytes, sent.crc32c, found->bytes, found->crc32c)));
+}
+
+Result<void> WriteAndCheck(client::FileSystem* fs, const std::string& path,
+                           const client::FileSystem::NewFile& file, CheckedSource* source) {
+  JFS_ASSIGN_OR_FAIL(const auto writer, client::FileWriter::Create(fs, path, file));
+  JFS_RETURN_IF_FAILED(writer->WriteAll(source));
+  return CheckCopy(fs, path, *source);
 }
 
 }  // namespace jfs::cli

@@ -2,8 +2,10 @@
 #define CLI_COMMON_COPY_CHECK_H_
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "net/hdfs/client/byte_source.h"
 #include "net/hdfs/client/file_system.h"
@@ -14,7 +16,11 @@ namespace jfs::cli {
 // Hands on the bytes of another source, and computes their checksum.
 class CheckedSource : public client::ByteSource {
  public:
-  explicit CheckedSource(client::ByteSource* source) : source_(source) {}
+  // Gets the size of each piece. Returns false to interrupt the copy.
+  using Observer = std::function<bool(size_t bytes)>;
+
+  explicit CheckedSource(client::ByteSource* source, Observer observer = nullptr)
+      : source_(source), observer_(std::move(observer)) {}
   Result<std::string_view> Next() override;
   bool Await(Duration timeout) override { return source_->Await(timeout); }
 
@@ -23,6 +29,7 @@ class CheckedSource : public client::ByteSource {
 
  private:
   client::ByteSource* const source_;
+  const Observer observer_;
   uint64_t bytes_ = 0;  // that are in the checksum
   uint32_t crc32c_ = 0;
 };
@@ -32,6 +39,10 @@ class CheckedSource : public client::ByteSource {
 // the user may not read the file, there is nothing to compare, and that is no failure.
 Result<void> CheckCopy(client::FileSystem* fs, const std::string& path,
                        const CheckedSource& written);
+
+// Creates a file with all bytes of `source`, and calls CheckCopy. The file stays after a failure.
+Result<void> WriteAndCheck(client::FileSystem* fs, const std::string& path,
+                           const client::FileSystem::NewFile& file, CheckedSource* source);
 
 }  // namespace jfs::cli
 

@@ -10,37 +10,14 @@
 #include "core/base/concat.h"
 #include "net/hdfs/client/file_checksum.h"
 #include "net/hdfs/client/file_reader.h"
-#include "net/hdfs/client/file_writer.h"
 
 namespace jfs::cli {
 namespace {
 
-// Counts the bytes of another source.
-class CountedSource : public client::ByteSource {
- public:
-  CountedSource(client::ByteSource* source, CopyProgress* progress)
-      : source_(source), progress_(progress) {}
-  Result<std::string_view> Next() override {
-    Result<std::string_view> piece = source_->Next();
-    if (piece.ok()) progress_->AddBytes(piece->size());
-    return piece;
-  }
-  bool Await(Duration timeout) override { return source_->Await(timeout); }
-
- private:
-  client::ByteSource* const source_;
-  CopyProgress* const progress_;
-};
-
-Result<void> WriteItem(const Item& target, const CopyOptions& options, client::ByteSource* source) {
-  if (target.is_local()) {
-    return WriteLocalFile(target.where(), options.file.mode, options.checksums, source);
-  }
-  JFS_ASSIGN_OR_FAIL(const std::unique_ptr<client::FileWriter> writer,
-                     client::FileWriter::Create(target.fs, target.where(), options.file));
-  CheckedSource checked(source);
-  JFS_RETURN_IF_FAILED(writer->WriteAll(&checked));
-  return CheckCopy(target.fs, target.where(), checked);
+Result<void> WriteItem(const Item& target, const CopyOptions& options, CheckedSource* source) {
+  return target.is_local()
+             ? WriteLocalFile(target.where(), options.file.mode, options.checksums, source)
+             : WriteAndCheck(target.fs, target.where(), options.file, source);
 }
 
 // Returns the checksum of what a file has.
@@ -124,7 +101,10 @@ Result<void> CopyBytes(const Session& session, client::ByteSource* source, const
   if (target.exists() && (target.is_directory() || !options.overwrite)) {
     return FileExists(target.shown);
   }
-  CountedSource counted(source, progress);
+  CheckedSource counted(source, [progress](size_t bytes) {
+    progress->AddBytes(bytes);
+    return true;
+  });
   if (options.direct) {
     JFS_RETURN_IF_FAILED(WriteItem(target, options, &counted));
     progress->AddFile();

@@ -26,74 +26,47 @@ Result<void> OwnConnections::Adopt(Item* item) {
 ParallelJobs::ParallelJobs(const Session* session, size_t threads,
                            std::function<Result<void>(Result<void>)> report,
                            std::function<void()> wait)
-    : session_(session),
-      most_threads_(std::max<size_t>(threads, 1)),
+    : most_threads_(std::max<size_t>(threads, 1)),
       report_(std::move(report)),
-      wait_(std::move(wait)) {}
-
-ParallelJobs::~ParallelJobs() {
-  {
-    const std::lock_guard<std::mutex> lock(mutex_);
-    stop_ = true;
-    new_.clear();
-  }
-  changed_.notify_all();
-  for (std::thread& thread : threads_) thread.join();
-}
+      wait_(std::move(wait)),
+      idle_(most_threads_, OwnConnections(session)),
+      pool_({.name = "copy", .max_threads = most_threads_}) {}
 
 Result<void> ParallelJobs::Add(Job job) {
   JFS_RETURN_IF_FAILED(ReportUntil(most_threads_ * kJobsForThread));
-  auto task = std::make_shared<Task>(Task{.job = std::move(job)});
-  const std::lock_guard<std::mutex> lock(mutex_);
-  tasks_.push_back(task);
-  new_.push_back(std::move(task));
-  if (idle_ < new_.size() && threads_.size() < most_threads_) {
-    threads_.emplace_back([this] { Work(); });
-  }
-  changed_.notify_all();
+  auto outcome = std::make_shared<std::promise<Result<void>>>();
+  unreported_.push_back(outcome->get_future());
+  pool_.Run([this, outcome, job = std::move(job)] { outcome->set_value(Perform(job)); });
   return {};
 }
 
 Result<void> ParallelJobs::Finish() { return ReportUntil(0); }
 
 Result<void> ParallelJobs::ReportUntil(size_t most) {
-  std::unique_lock<std::mutex> lock(mutex_);
-  while (!tasks_.empty()) {
-    if (tasks_.front()->done) {
-      const std::shared_ptr<Task> task = std::move(tasks_.front());
-      tasks_.pop_front();
-      lock.unlock();
-      JFS_RETURN_IF_FAILED(report_(std::move(task->outcome)));
-      lock.lock();
-      continue;
+  while (!unreported_.empty()) {
+    const bool waits = unreported_.size() > most;
+    if (waits) wait_();
+    if (unreported_.front().wait_for(waits ? kWaitEvery : std::chrono::milliseconds()) ==
+        std::future_status::ready) {
+      Result<void> outcome = unreported_.front().get();
+      unreported_.pop_front();
+      JFS_RETURN_IF_FAILED(report_(std::move(outcome)));
+    } else if (!waits) {
+      break;
     }
-    if (tasks_.size() <= most) break;
-    changed_.wait_for(lock, kWaitEvery);
-    lock.unlock();
-    wait_();
-    lock.lock();
   }
   return {};
 }
 
-void ParallelJobs::Work() {
-  OwnConnections own(session_);
-  std::unique_lock<std::mutex> lock(mutex_);
-  while (true) {
-    ++idle_;
-    changed_.wait(lock, [&] { return stop_ || !new_.empty(); });
-    --idle_;
-    if (new_.empty()) return;
-    const std::shared_ptr<Task> task = std::move(new_.front());
-    new_.pop_front();
-    lock.unlock();
-    Result<void> outcome = task->job(&own);
-    task->job = nullptr;
-    lock.lock();
-    task->outcome = std::move(outcome);
-    task->done = true;
-    changed_.notify_all();
-  }
+Result<void> ParallelJobs::Perform(const Job& job) {
+  std::unique_lock lock(mutex_);
+  OwnConnections own = std::move(idle_.back());
+  idle_.pop_back();
+  lock.unlock();
+  Result<void> outcome = job(&own);
+  lock.lock();
+  idle_.push_back(std::move(own));
+  return outcome;
 }
 
 }  // namespace jfs::cli

@@ -1,33 +1,33 @@
 #ifndef CLI_FS_PARALLEL_JOBS_H_
 #define CLI_FS_PARALLEL_JOBS_H_
 
-#include <condition_variable>
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <future>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "cli/fs/item.h"
 #include "cli/fs/session.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
+#include "os/thread_pool.h"
 
 namespace jfs::cli {
 
-// The connections of one thread. They are made when they are first needed.
+// The connections of one job at a time. They are made when they are first needed.
 class OwnConnections {
  public:
   explicit OwnConnections(const Session* session) : session_(session) {}
-  // Lets the item use a connection of this thread.
+  // Lets the item use one of them.
   Result<void> Adopt(Item* item);
 
  private:
-  const Session* const session_;
+  const Session* session_;
   std::map<std::string, std::shared_ptr<client::FileSystem>> open_;  // by authority
 };
 
@@ -40,10 +40,6 @@ class ParallelJobs {
   // `wait` is called a few times each second while there is nothing else to do.
   ParallelJobs(const Session* session, size_t threads,
                std::function<Result<void>(Result<void>)> report, std::function<void()> wait);
-  // Waits for the jobs that have begun, and forgets the others.
-  ~ParallelJobs();
-  ParallelJobs(const ParallelJobs&) = delete;
-  ParallelJobs& operator=(const ParallelJobs&) = delete;
 
   // Adds a job. Waits while too many jobs are not done.
   Result<void> Add(Job job);
@@ -51,27 +47,19 @@ class ParallelJobs {
   Result<void> Finish();
 
  private:
-  struct Task {
-    Job job;
-    bool done = false;
-    Result<void> outcome;
-  };
-  void Work();
+  Result<void> Perform(const Job& job);
   // Reports results until at most `most` jobs are left.
   Result<void> ReportUntil(size_t most);
 
-  const Session* const session_;
   const size_t most_threads_;
   const std::function<Result<void>(Result<void>)> report_;
   const std::function<void()> wait_;
 
-  std::mutex mutex_;  // guards all below
-  std::condition_variable changed_;
-  std::deque<std::shared_ptr<Task>> tasks_;  // not reported yet
-  std::deque<std::shared_ptr<Task>> new_;    // not begun yet
-  size_t idle_ = 0;                          // threads
-  bool stop_ = false;
-  std::vector<std::thread> threads_;
+  std::deque<std::future<Result<void>>> unreported_;
+  std::mutex mutex_;  // guards idle_
+  std::vector<OwnConnections> idle_;
+  // Last: its destructor waits for the jobs that have begun, and drops the others.
+  os::ThreadPool pool_;
 };
 
 }  // namespace jfs::cli

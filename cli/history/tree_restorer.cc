@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/common/copy_check.h"
 #include "cli/common/target.h"
 #include "core/base/concat.h"
 #include "core/blocks/block_token.h"
@@ -13,7 +14,6 @@
 #include "core/ns/records.h"
 #include "core/ns/rows.h"
 #include "net/hdfs/client/file_reader.h"
-#include "net/hdfs/client/file_writer.h"
 #include "net/hdfs/storage_policies.h"
 #include "net/jindo/proto/jindo.pb.h"
 
@@ -199,19 +199,18 @@ class Restorer {
     client::FileSystem past(&locations);
     JFS_ASSIGN_OR_FAIL(std::unique_ptr<client::FileReader> reader,
                        client::FileReader::Open(&past, path, /*verify=*/true));
-    JFS_ASSIGN_OR_FAIL(std::unique_ptr<client::FileWriter> writer,
-                       client::FileWriter::Create(&fs_, path,
-                                                  {.mode = 0600,
-                                                   .unmasked = 0600,
-                                                   .replication = old.replication,
-                                                   .block_size = old.block_size,
-                                                   .overwrite = false}));
-    if (const Result<void> result = writer->WriteAll(reader.get()); !result.ok()) {
+    CheckedSource checked(reader.get());
+    const client::FileSystem::NewFile file{.mode = 0600,
+                                           .unmasked = 0600,
+                                           .replication = old.replication,
+                                           .block_size = old.block_size,
+                                           .overwrite = false};
+    if (const Result<void> result = WriteAndCheck(&fs_, path, file, &checked); !result.ok()) {
       // A part of a file must not look like all of it.
       (void)fs_.Delete(path, /*recursive=*/false);
-      return IoFailure(Concat("cannot copy the contents of ", ByName(path), ": ",
-                              result.failure().message,
-                              ". They are kept only for namespace.gc.delay-seconds"));
+      return IoFailure(
+          Concat("cannot copy the contents of ", ByName(path), ": ", result.failure().message,
+                 checked.bytes() < reader->length() ? ". Their retention may have ended" : ""));
     }
     ++done_.files;
     done_.bytes += reader->length();

@@ -18,7 +18,6 @@
 #include "core/base/concat.h"
 #include "core/base/hash.h"
 #include "net/hdfs/client/byte_source.h"
-#include "net/hdfs/client/file_writer.h"
 #include "net/socket.h"
 
 namespace jfs::cli {
@@ -28,25 +27,6 @@ using ::jfs::jindo::OperationProto;
 
 // Until a file is complete, only its owner may read it.
 constexpr uint32_t kModeWhileCopied = 0600;
-
-// Hands on the bytes of a file, until the user interrupts the import.
-class InterruptibleSource : public client::ByteSource {
- public:
-  InterruptibleSource(client::ByteSource* source, const ContentCopyOptions& options)
-      : source_(source), options_(options) {}
-  Result<std::string_view> Next() override {
-    if (options_.interrupted != nullptr && options_.interrupted->load(std::memory_order_relaxed)) {
-      return Failure{.message = "interrupted"};
-    }
-    Result<std::string_view> piece = source_->Next();
-    if (piece.ok() && options_.copied_bytes != nullptr) *options_.copied_bytes += piece->size();
-    return piece;
-  }
-
- private:
-  client::ByteSource* const source_;
-  const ContentCopyOptions& options_;
-};
 
 // Opens a file without changing its access time, because the import keeps that time. Only the owner
 // may ask for this.
@@ -147,20 +127,20 @@ ContentCopier::Copied ContentCopier::Copy(const std::string& source, File file) 
 
 Result<void> ContentCopier::CopyTo(const std::string& copy, int fd, const std::string& source,
                                    const File& file, bool* changed) {
-  JFS_ASSIGN_OR_FAIL(const std::unique_ptr<client::FileWriter> writer,
-                     client::FileWriter::Create(fs_, copy,
-                                                {.mode = kModeWhileCopied,
-                                                 .unmasked = kModeWhileCopied,
-                                                 .replication = file.replication(),
-                                                 .block_size = file.blocksize()}));
   const std::unique_ptr<client::ByteSource> bytes = ReadDescriptor(fd, source);
-  InterruptibleSource interruptible(bytes.get(), options_);
-  CheckedSource checked(&interruptible);
-  JFS_RETURN_IF_FAILED(writer->WriteAll(&checked));
+  CheckedSource checked(bytes.get(), [this](size_t count) {
+    if (options_.interrupted != nullptr && *options_.interrupted) return false;
+    if (options_.copied_bytes != nullptr) *options_.copied_bytes += count;
+    return true;
+  });
+  const client::FileSystem::NewFile created{.mode = kModeWhileCopied,
+                                            .unmasked = kModeWhileCopied,
+                                            .replication = file.replication(),
+                                            .block_size = file.blocksize()};
+  JFS_RETURN_IF_FAILED(WriteAndCheck(fs_, copy, created, &checked));
   File now = file;
   *changed = Refresh(fd, &now) || checked.bytes() != file.length();
   if (*changed) return Failure{.message = "it changed while it was copied. Import it again"};
-  JFS_RETURN_IF_FAILED(CheckCopy(fs_, copy, checked));
 
   BatchChannel::Batch batch;
   if (file.has_user() || file.has_group()) {
