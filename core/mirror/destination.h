@@ -33,6 +33,8 @@ struct Terms {
 class Destination {
  public:
   virtual const Terms& terms() const = 0;
+  // Compares only what a recovery replicates of a sealed fence. A claim makes them differ.
+  virtual bool IsSameSeal(const Fence& a, const Fence& b) const = 0;
   // `options` apply to all its calls.
   virtual std::unique_ptr<Ledger> NewLedger(const ots::CallOptions& options,
                                             PlantedBugs bugs) const = 0;

@@ -1,14 +1,12 @@
 #include "core/mirror/loader.h"
 
 #include <algorithm>
-#include <deque>
-#include <map>
 #include <utility>
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/mirror/backoff.h"
-#include "core/mirror/chunk_reader.h"
+#include "core/mirror/chunk_feed.h"
 #include "core/mirror/fence_watch.h"
 #include "core/mirror/ledger.h"
 #include "core/mirror/position.h"
@@ -31,15 +29,6 @@ std::string WriterText(const Fence& fence) {
   return Concat("cluster ", fence.cluster, " (lineage ", fence.lineage, ", term ", fence.term, ")");
 }
 
-// Returns whether two fences describe the same seal. Claiming a mirror changes its state, and later
-// its lineage. The other columns do not matter for what is loaded, and are not replicated.
-bool SameSeal(const Fence& a, const Fence& b) {
-  if (a.in_bucket()) return a.revision == b.revision;
-  return a.state == b.state && a.cluster == b.cluster && a.lineage == b.lineage &&
-         a.last == b.last && a.chain == b.chain && a.carried == b.carried &&
-         a.checkpoint == b.checkpoint && a.checkpoint_chain == b.checkpoint_chain;
-}
-
 }  // namespace
 
 class Loader::Impl {
@@ -53,7 +42,6 @@ class Loader::Impl {
         ledger_(destination.NewLedger(LoadOptions(limits), bugs)),
         watch_(limits.quiet_time, limits.quiet_time / 3),
         fence_backoff_(limits.retry_first, limits.retry_longest),
-        read_backoff_(limits.retry_first, limits.retry_longest),
         sealed_(std::move(sealed)) {
     CHECK_GT(limits_.chunks_ahead, 0u);
     CHECK_GT(limits_.chunk_rows, 0u);
@@ -65,11 +53,12 @@ class Loader::Impl {
     out_ = {};
     for (const CallEnded& end : ended) OnEnded(end);
     if (!failed_.has_value()) FollowCursor(cursor, sealed_replicated);
-    if (!failed_.has_value() && (!loaded_ || IsClone())) {
+    if (!failed_.has_value() && (!feed_.loaded() || IsClone())) {
       if (sealed_.has_value() && !sealed_replicated) GiveSeal();
-      if (reader_ != nullptr) GiveChunks();
+      out_.chunks = feed_.Give(now, confirmed_);
       CallFence();
-      CallPages();
+      feed_.StartReads(
+          now, [this](StoreRequest read) { return Start(std::move(read), LoadOptions(limits_)); });
       SetDeadline(sealed_replicated);
     }
     out_.failed = failed_;
@@ -81,7 +70,7 @@ class Loader::Impl {
     status.phase = Phase();
     status.problem = problem_;
     status.failure = failed_.value_or("");
-    status.rows = rows_given_;
+    status.rows = feed_.rows_given();
     if (status.phase == LoadPhase::kWaiting) {
       status.waits_for_log = IsLog(*watch_.fence());
       status.waiting_for = Concat(WriterText(*watch_.fence()), "; its mirror has not changed for ",
@@ -99,8 +88,8 @@ class Loader::Impl {
 
   LoadPhase Phase() const {
     if (failed_.has_value()) return LoadPhase::kFailed;
-    if (loaded_) return LoadPhase::kLoaded;
-    if (reader_ != nullptr && reader_->in_journal()) return LoadPhase::kLoadingJournal;
+    if (feed_.loaded()) return LoadPhase::kLoaded;
+    if (feed_.in_journal()) return LoadPhase::kLoadingJournal;
     if (sealed_.has_value()) return LoadPhase::kLoadingData;
     if (may_seal_) return LoadPhase::kSealing;
     return watch_.fence().has_value() ? LoadPhase::kWaiting : LoadPhase::kLooking;
@@ -115,19 +104,9 @@ class Loader::Impl {
   void OnEnded(const CallEnded& end) {
     if (failed_.has_value()) return;
     if (fence_token_ == end.token) return FollowLedger(ledger_->Continue(now_, end.outcome));
-    const auto read = reads_.extract(end.token);
-    if (read.empty()) return;
-    const absl::Status added = reader_->Add(read.mapped(), end.outcome);
-    if (absl::IsUnavailable(added)) {
-      // Calls that fail together make the pause longer only once.
-      if (read_backoff_.Ready(now_)) read_backoff_.Failed(now_);
-      return Trouble(MessageOf(added));
-    }
-    if (!absl::IsNotFound(added)) {
-      NoTrouble();
-      read_backoff_.Succeeded();
-    }
-    if (!added.ok()) Suspect(added);
+    const absl::Status read = feed_.OnEnded(end, now_);
+    if (absl::IsUnavailable(read)) return Trouble(MessageOf(read));
+    if (!absl::IsNotFound(read)) NoTrouble();
   }
 
   void FollowLedger(Ledger::Step step) {
@@ -177,14 +156,7 @@ class Loader::Impl {
   void Fail(std::string why) {
     Say(Event::Severity::kError, Concat("the recovery has failed: ", why));
     failed_ = std::move(why);
-    reader_.reset();
-    given_.clear();
-  }
-
-  // Remembers that something inconsistent was read. This is corruption only if the mirror is still
-  // sealed. Otherwise another cluster has claimed it and may be writing.
-  void Suspect(const absl::Status& why) {
-    if (suspicion_.empty()) suspicion_ = MessageOf(why);
+    feed_.Restart("", nullptr);
   }
 
   std::string AfterCorruption() const {
@@ -195,7 +167,7 @@ class Loader::Impl {
   void OnLook(const Ledger::Result& read) {
     if (read.kind == Ending::kFailed) return FenceTrouble(read.problem);
     NoTrouble();
-    CallFenceAt(fence_begun_ + (loaded_ ? 2 * limits_.quiet_time : limits_.look_interval));
+    CallFenceAt(fence_begun_ + (feed_.loaded() ? 2 * limits_.quiet_time : limits_.look_interval));
     if (read.kind == Ending::kBroken) {
       return Fail(read.problem + (read.too_new
                                       ? ". Recover with the version of this software that wrote it"
@@ -265,7 +237,7 @@ class Loader::Impl {
                  ". Clone a later moment, or raise namespace.mirror.retention-minutes of the "
                  "original first"));
     }
-    if (!IsClone() && !SameSeal(fence, *sealed_)) {
+    if (!IsClone() && !destination_.IsSameSeal(fence, *sealed_)) {
       return Fail(Concat("the mirror has been claimed by cluster ", fence.cluster,
                          " while this cluster was loading it. The fence was: ",
                          FormatFence(*sealed_), "; it is now: ", FormatFence(fence),
@@ -273,9 +245,9 @@ class Loader::Impl {
                          "this mirror, ",
                          kStartAgain));
     }
-    if (!suspicion_.empty())
-      return Fail(Concat("the mirror is corrupt: ", suspicion_, AfterCorruption()));
-    confirmed_ = AllRead();
+    if (!feed_.suspicion().empty())
+      return Fail(Concat("the mirror is corrupt: ", feed_.suspicion(), AfterCorruption()));
+    confirmed_ = feed_.all_read();
     // This is not replicated.
     sealed_->copy = fence.copy;
     copy_known_ = true;
@@ -345,37 +317,22 @@ class Loader::Impl {
       CHECK(cursor.empty()) << "rows were loaded before the seal was replicated";
       return;
     }
-    if (loaded_ || !copy_known_ || cursor == cursor_) return;
-    const auto at = std::find_if(given_.begin(), given_.end(),
-                                 [&](const Chunk& chunk) { return chunk.to == cursor; });
-    if (at == given_.end()) return StartAt(cursor);
-    given_.erase(given_.begin(), at + 1);
-    given_at_ = now_;
-    cursor_ = cursor;
-    loaded_ = cursor == kEnd;
-    if (loaded_) Say(Event::Severity::kInfo, "the whole mirror is loaded");
+    if (feed_.loaded() || !copy_known_) return;
+    if (!feed_.Follow(cursor, now_)) return StartAt(cursor);
+    if (feed_.loaded()) Say(Event::Severity::kInfo, "the whole mirror is loaded");
   }
 
   // Starts to read at the cursor. It is at the beginning, or where an earlier leader has stopped.
   void StartAt(const std::string& cursor) {
-    cursor_ = cursor;
-    given_.clear();
-    reader_.reset();
-    // Calls under way belong to earlier reads.
-    reads_.clear();
+    // A look at the fence that is under way cannot confirm later reads.
     fence_token_.reset();
     confirmed_ = false;
-    end_given_ = false;
-    loaded_ = cursor == kEnd;
-    if (loaded_) return;
-    reader_ = destination_.NewChunkReader(limits_, *sealed_, cursor, bugs_);
+    if (cursor == kEnd) return feed_.Restart(cursor, nullptr);
+    feed_.Restart(cursor, destination_.NewChunkReader(limits_, *sealed_, cursor, bugs_));
     Say(Event::Severity::kInfo, cursor.empty()
                                     ? "loading the mirror"
                                     : "loading the mirror, where an earlier leader has stopped");
   }
-
-  // Returns whether the whole mirror was read, and all chunks except the last one were given out.
-  bool AllRead() const { return reader_ != nullptr && reader_->end().has_value(); }
 
   void GiveSeal() {
     if (seal_given_at_.has_value() && now_ < *seal_given_at_ + limits_.give_again) return;
@@ -383,44 +340,18 @@ class Loader::Impl {
     out_.sealed = sealed_;
   }
 
-  void GiveChunks() {
-    if (!given_.empty() && now_ >= given_at_ + limits_.give_again) {
-      out_.chunks.assign(given_.begin(), given_.end());
-      given_at_ = now_;
-    }
-    while (given_.size() < limits_.chunks_ahead && suspicion_.empty()) {
-      std::optional<Chunk> chunk = NextChunk();
-      if (!chunk.has_value()) break;
-      if (given_.empty()) given_at_ = now_;
-      rows_given_ += chunk->rows.size();
-      out_.chunks.push_back(*chunk);
-      given_.push_back(*std::move(chunk));
-    }
-  }
-
-  std::optional<Chunk> NextChunk() {
-    absl::StatusOr<std::optional<Chunk>> chunk = reader_->Take();
-    if (!chunk.ok()) {
-      Suspect(chunk.status());
-      return std::nullopt;
-    }
-    if (chunk->has_value()) return *std::move(chunk);
-    if (!AllRead() || !confirmed_ || end_given_) return std::nullopt;
-    end_given_ = true;
-    return Chunk{.from = *reader_->end(), .to = kEnd, .rows = {}};
-  }
-
   // ---- Calls ----
 
   bool WantsFence() const {
-    return loaded_ || !copy_known_ || !suspicion_.empty() || (AllRead() && !confirmed_);
+    return feed_.loaded() || !copy_known_ || !feed_.suspicion().empty() ||
+           (feed_.all_read() && !confirmed_);
   }
 
   void CallFence() {
     if (!WantsFence() || fence_token_.has_value()) return;
     // Pause only before the mirror is sealed, or after a failure. Otherwise check the fence at
     // once.
-    const bool waits = loaded_ || !sealed_.has_value() || !problem_.empty();
+    const bool waits = feed_.loaded() || !sealed_.has_value() || !problem_.empty();
     if (waits && !fence_backoff_.Ready(now_)) return;
     fence_begun_ = now_;
     if (may_seal_) {
@@ -444,13 +375,6 @@ class Loader::Impl {
     }
   }
 
-  void CallPages() {
-    if (reader_ == nullptr || !suspicion_.empty() || !read_backoff_.Ready(now_)) return;
-    while (std::optional<ChunkReader::Read> read = reader_->NextRead()) {
-      reads_.emplace(Start(std::move(read->request), LoadOptions(limits_)), read->tag);
-    }
-  }
-
   CallToken Start(StoreRequest request, const ots::CallOptions& options) {
     out_.calls.push_back({++last_token_, std::move(request), options});
     return last_token_;
@@ -461,8 +385,7 @@ class Loader::Impl {
       out_.next_deadline = std::min(out_.next_deadline, std::max(time, now_));
     };
     if (WantsFence() && !fence_token_.has_value()) until(fence_backoff_.until());
-    if (!read_backoff_.Ready(now_)) until(read_backoff_.until());
-    if (!given_.empty()) until(given_at_ + limits_.give_again);
+    until(feed_.NextDeadline(now_));
     if (seal_given_at_.has_value() && !sealed_replicated) {
       until(*seal_given_at_ + limits_.give_again);
     }
@@ -477,12 +400,11 @@ class Loader::Impl {
 
   const std::unique_ptr<Ledger> ledger_;
   FenceWatch watch_;
-  Backoff fence_backoff_, read_backoff_;
+  Backoff fence_backoff_;
   // The ledger's operation, while it is under way.
   FenceCall fence_call_ = FenceCall::kLook;
   std::optional<CallToken> fence_token_;
   Micros fence_begun_;
-  std::map<CallToken, uint64_t> reads_;  // under way, with their tags
   CallToken last_token_;
   bool may_seal_ = false;   // the fence has not changed for long enough
   Fence seal_;              // being written
@@ -494,16 +416,8 @@ class Loader::Impl {
   std::optional<Fence> sealed_;
   bool copy_known_ = false;  // sealed_->copy is right
   std::optional<Micros> seal_given_at_;
-  std::unique_ptr<ChunkReader> reader_;
-  std::string suspicion_;   // what made no sense, until the fence has been looked at
+  ChunkFeed feed_{limits_};
   bool confirmed_ = false;  // all is read, and the mirror was still sealed
-  bool end_given_ = false;
-
-  std::optional<std::string> cursor_;  // the replicated one; unset before reading starts
-  std::deque<Chunk> given_;            // given out and not loaded
-  Micros given_at_;                    // when the last of them moved, or all were given out
-  uint64_t rows_given_ = 0;
-  bool loaded_ = false;
   std::optional<std::string> failed_;
   std::string problem_;
 };

@@ -21,6 +21,9 @@ constexpr Terms kBucketTerms = {.store = "namespace.mirror.uri",
 class BucketDestination final : public Destination {
  public:
   const Terms& terms() const override { return kBucketTerms; }
+  bool IsSameSeal(const Fence& a, const Fence& b) const override {
+    return a.revision == b.revision;
+  }
   std::unique_ptr<Ledger> NewLedger(const ots::CallOptions& options, PlantedBugs) const override {
     return std::make_unique<BucketLedger>(options, /*list_after=*/0);
   }

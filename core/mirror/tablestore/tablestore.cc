@@ -15,6 +15,11 @@ namespace {
 class TablestoreDestination final : public Destination {
  public:
   const Terms& terms() const override { return kTablestoreTerms; }
+  bool IsSameSeal(const Fence& a, const Fence& b) const override {
+    return a.state == b.state && a.cluster == b.cluster && a.lineage == b.lineage &&
+           a.last == b.last && a.chain == b.chain && a.carried == b.carried &&
+           a.checkpoint == b.checkpoint && a.checkpoint_chain == b.checkpoint_chain;
+  }
   std::unique_ptr<Ledger> NewLedger(const ots::CallOptions& options,
                                     PlantedBugs bugs) const override {
     return std::make_unique<TablestoreLedger>(options, bugs);
