@@ -78,6 +78,17 @@ TEST_F(OrphanSearchTest, FindsWhatNothingNeeds) {
   EXPECT_EQ(pages_, 3);
 }
 
+TEST_F(OrphanSearchTest, ABlockThatIsStoredDuringTheSearchIsNoOrphan) {
+  OrphanSearch search(kVolume);
+  for (uint64_t block = 0x1ff; Step(&search); block += 0x100) {
+    if (used_.size() == 3) continue;
+    Store({block, 5});
+    used_.push_back({block, 5});
+  }
+  EXPECT_EQ(search.result().objects, 3u);
+  EXPECT_TRUE(search.result().orphans.empty());
+}
+
 TEST_F(OrphanSearchTest, ABlockThatIsBeingWrittenMayGetAnyObject) {
   Store({0x101, 5});
   Store({0x101, 6});

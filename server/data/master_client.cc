@@ -51,8 +51,9 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   const rpc::IpcClient::Result result = client->Call(rpc::kJindoProtocol, method, message);
   {
     const std::lock_guard lock(mutex_);
-    if (result.status.ok() && !result.error)
-      last_leader_ = {client->current(), client->announced()};
+    const bool same = last_leader_.has_value() && last_leader_->address == client->current() &&
+                      last_leader_->announced == client->announced();
+    if (!same && result.ok()) last_leader_ = {client->current(), client->announced()};
     if (idle_.size() < kMostIdleClients) idle_.push_back(std::move(client));
   }
   if (!result.status.ok()) {

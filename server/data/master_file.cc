@@ -29,24 +29,6 @@ std::string ConfiguredText(const net::MasterList& list) {
   return net::JoinAddresses(addresses);
 }
 
-// An operator who changes the addresses may mean another cluster. Files of earlier builds lack
-// them.
-bool FitsConfiguration(const std::string& line, const net::MasterList& list) {
-  constexpr size_t kConfiguredWord = 4;
-  const std::vector<std::string> words = absl::StrSplit(line, ' ');
-  return words.size() <= kConfiguredWord || words[kConfiguredWord] == ConfiguredText(list);
-}
-
-// Files of earlier builds lack it.
-uint64_t ConfirmedRevisionIn(const std::string& line) {
-  constexpr size_t kConfirmedWord = 5;
-  const std::vector<std::string> words = absl::StrSplit(line, ' ');
-  uint64_t revision = 0;
-  return words.size() > kConfirmedWord && absl::SimpleAtoi(words[kConfirmedWord], &revision)
-             ? revision
-             : 0;
-}
-
 }  // namespace
 
 MasterFile::MasterFile(std::vector<std::string> directories, net::MasterList* list)
@@ -58,8 +40,16 @@ MasterFile::MasterFile(std::vector<std::string> directories, net::MasterList* li
     const std::optional<net::MasterSet> set = net::MasterSet::Decode(line);
     if (!set.has_value() || text != WithChecksum(line)) continue;
     outdated_ = true;
-    if (!FitsConfiguration(line, *list) || set->revision <= list->revision()) continue;
-    list->Confirm({set->cluster, ConfirmedRevisionIn(line), set->members, set->removed});
+    // Files of earlier builds end before these words.
+    constexpr size_t kConfigured = 4, kConfirmed = 5;
+    const std::vector<std::string> words = absl::StrSplit(line, ' ');
+    // An operator who changes the addresses may mean another cluster.
+    if (words.size() > kConfigured && words[kConfigured] != ConfiguredText(*list)) continue;
+    if (set->revision <= list->revision()) continue;
+    uint64_t confirmed = 0;
+    if (words.size() > kConfirmed && !absl::SimpleAtoi(words[kConfirmed], &confirmed))
+      confirmed = 0;
+    list->Confirm({set->cluster, confirmed, set->members, set->removed});
     list->Learn(*set, /*served=*/false);
   }
 }
