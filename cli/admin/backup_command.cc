@@ -21,6 +21,7 @@
 #include "cli/admin/object_hold.h"
 #include "cli/common/complain.h"
 #include "cli/common/interrupt_handler.h"
+#include "cli/common/print_json.h"
 #include "cli/common/progress_line.h"
 #include "cli/common/shown_size.h"
 #include "core/base/concat.h"
@@ -228,7 +229,7 @@ class BackupHold final : private blocks::BackupSteps {
     (void)HoldObjects(&channel, id_, 0, {});
   }
 
-  void PrintOutcome() const {
+  void ReportOutcome(Findings* findings) const {
     if (cover_ == blocks::HoldCover::kLate) {
       Complain(
           kBackup,
@@ -241,8 +242,10 @@ class BackupHold final : private blocks::BackupSteps {
                Concat("WARNING: the contents of its files are NOT held: ", hold_.failure().message,
                       ". Files that are deleted from now on cannot be read after a restore"));
     } else if (cover_ == blocks::HoldCover::kComplete) {
-      std::cout << "The contents of its files are held in the block store until "
-                << absl::FormatTime("%Y-%m-%d %H:%M %Z", until_, absl::LocalTimeZone()) << ".\n";
+      findings->Add(
+          Concat("The contents of its files are held in the block store until ",
+                 absl::FormatTime("%Y-%m-%d %H:%M %Z", until_, absl::LocalTimeZone()), "."),
+          {{"heldUntil", absl::ToUnixMillis(until_)}});
       if (AwaitCharters()) return;
       Complain(
           kBackup,
@@ -393,12 +396,22 @@ int Backup(const ServiceFlags& flags, const BackupOptions& options) {
   storage::BackupManifest manifest;
   if (const int code = DownloadAndHold(kBackup, flags, directory, options.from, &hold, &manifest))
     return code;
-  std::cout << "The backup is in " << directory << ": "
-            << ShownSize(RemoteBackup::BytesOf(manifest)) << " in " << manifest.files.size()
-            << " files, from " << manifest.from << ".\nIt has the metadata as of position "
-            << mirror::PositionText(manifest.position) << " (log entry " << manifest.at.index.value
-            << ").\nTo start new masters with it: nameraft recover --from " << directory << "\n";
-  hold.PrintOutcome();
+  const uint64_t bytes = RemoteBackup::BytesOf(manifest);
+  const std::string position = mirror::PositionText(manifest.position);
+  Findings findings(flags.json);
+  findings.Add(
+      Concat("The backup is in ", directory, ": ", ShownSize(bytes), " in ", manifest.files.size(),
+             " files, from ", manifest.from, ".\nIt has the metadata as of position ", position,
+             " (log entry ", manifest.at.index.value,
+             ").\nTo start new masters with it: nameraft recover --from ", directory),
+      {{"place", directory},
+       {"bytes", bytes},
+       {"from", manifest.from},
+       {"position", position},
+       {"time", manifest.taken.value},
+       {"heldUntil", nullptr}});
+  hold.ReportOutcome(&findings);
+  findings.Finish();
   return 0;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cli/common/complain.h"
+#include "cli/common/print_json.h"
 #include "cli/common/progress_line.h"
 #include "net/hdfs/client/file_system.h"
 
@@ -14,6 +15,21 @@ namespace {
 using client::FsckResult;
 
 constexpr std::string_view kFsck = "fsck";
+// JSON is printed at the end, so it is all in memory.
+constexpr size_t kMaxJsonFindings = 100'000;
+
+// Makes the run fill `report` instead of printing.
+void CollectJson(client::FsckOptions* options, JsonValue* report) {
+  options->print = [](std::string_view) { return true; };
+  options->on_total = [report](const char* name, uint64_t value) { (*report)[name] = value; };
+  options->on_finding = [report](const auto& path, std::string_view kind, const auto& detail) {
+    if ((*report)["findings"].size() == kMaxJsonFindings) {
+      (*report)["truncated"] = true;
+    } else {
+      (*report)["findings"].push_back({{"path", path}, {"kind", kind}, {"detail", detail}});
+    }
+  };
+}
 
 }  // namespace
 
@@ -31,6 +47,8 @@ int Fsck(const ServiceFlags& flags, const std::vector<std::string>& paths,
     progress->Show(describe);
     return true;
   };
+  JsonValue reports = JsonValue::array(), report;
+  if (flags.json) CollectJson(&options, &report);
   FsckResult worst = FsckResult::kHealthy;
   for (const std::string& path : paths) {
     const absl::StatusOr<ServedPath> target = FindServedPath(flags, path);
@@ -38,9 +56,15 @@ int Fsck(const ServiceFlags& flags, const std::vector<std::string>& paths,
     rpc::IpcClient client(ClientOptions(flags, target->masters));
     client::IpcChannel channel(&client);
     client::FileSystem fs(&channel);
+    report = {{"path", path}, {"status", ""}, {"findings", JsonValue::array()}};
     const FsckResult result = client::RunFsck(&fs, target->path, options);
+    constexpr const char* kStatus[] = {"HEALTHY", "CORRUPT", "FAILED"};
+    report["status"] = kStatus[static_cast<int>(result)];
+    reports.push_back(report);
     if (worst != FsckResult::kCorrupt && result != FsckResult::kHealthy) worst = result;
   }
+  progress.reset();
+  if (flags.json) PrintJson({{"paths", reports}});
   return static_cast<int>(worst);
 }
 

@@ -25,6 +25,7 @@ Invocation DeclareFsck(CLI::App* app, ServiceFlags* flags) {
   app->add_option("--parallel", options->parallel, "Blocks checked in parallel")
       ->check(CLI::Range(1, 256))
       ->capture_default_str();
+  OfferJson(app, flags)->excludes("--files", "--list-corruptfileblocks");
   return [=] {
     options->depth = *verify ? FsckOptions::Depth::kBytes : FsckOptions::Depth::kObjects;
     return Fsck(*flags, *paths, *options);

@@ -60,7 +60,7 @@ Invocation DeclareRecover(CLI::App* app, ServiceFlags* flags) {
   for (const char* const name : {"--sample", "--work-dir", "--metrics-file"})
     app->get_option(name)->needs(dry_run);
   DeclareOverrides(app, &options->overrides);
-  OfferJson(app, flags)->excludes(from);
+  OfferJson(app, flags);
   return [=] { return Recover(*flags, *options); };
 }
 
@@ -133,6 +133,7 @@ std::vector<Subcommand> RecoveryCommands() {
          app->add_option("--from", options->from,
                          "The source master's client address; default: the leader. A follower is "
                          "less loaded, but may lag");
+         OfferJson(app, flags);
          return [=] { return Backup(*flags, *options); };
        }},
       {"recover", "", "--from mirror",

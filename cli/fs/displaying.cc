@@ -23,7 +23,7 @@ constexpr uint64_t kAllBytes = ~uint64_t{0};
 
 // What the shell says about a file with a format that it cannot print.
 Failure CannotPrint(const Item& item, std::string_view format) {
-  return PathFailure(item.shown, Concat("is ", format, ", which jindo fs cannot print as text"));
+  return PathFailure(item.shown, Concat("is ", format, ", which nameraft fs cannot print as text"));
 }
 
 class CatCommand : public Command {

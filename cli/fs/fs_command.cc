@@ -100,7 +100,7 @@ std::optional<std::string> TakeOptions(std::vector<std::string>* words, Options*
       *number->second = parsed;
     } else if (const size_t equals = value->find('='); equals != std::string::npos) {
       const std::string key = value->substr(0, equals);
-      if (!IsHonoured(key)) std::cerr << "jindo fs: warning: " << key << " has no effect here\n";
+      if (!IsHonoured(key)) std::cerr << "nameraft fs: warning: " << key << " has no effect here\n";
       options->settings[key] = value->substr(equals + 1);
     }
   }
@@ -211,12 +211,12 @@ int RunFs(ServiceFlags flags, const std::string& more_usage, std::vector<std::st
   Options options{.flags = std::move(flags)};
   if (const char* directory = std::getenv("HADOOP_CONF_DIR"); directory != nullptr) {
     if (const absl::Status read = ReadSiteFiles(directory, &options.settings); !read.ok()) {
-      std::cerr << "jindo fs: " << read.message() << ". Correct it, or unset HADOOP_CONF_DIR\n";
+      std::cerr << "nameraft fs: " << read.message() << ". Correct it, or unset HADOOP_CONF_DIR\n";
       return kUsageError;
     }
   }
   if (const std::optional<std::string> wrong = TakeOptions(&words, &options); wrong.has_value()) {
-    std::cerr << "jindo fs: " << *wrong << '\n';
+    std::cerr << "nameraft fs: " << *wrong << '\n';
     return kUsageError;
   }
   if (words == std::vector<std::string>{"--help"}) words = {"-usage"};
@@ -232,7 +232,7 @@ int RunFs(ServiceFlags flags, const std::string& more_usage, std::vector<std::st
   if (const std::string& text = options.settings[kDefaultFileSystem]; !text.empty()) {
     const Result<HadoopPath> root = HadoopPath::Parse(text);
     if (!root.ok() || root->scheme != "jfs" || !root->authority.has_value()) {
-      std::cerr << "jindo fs: '" << text << "' is not a file system; give jfs://NAMESPACE\n";
+      std::cerr << "nameraft fs: '" << text << "' is not a file system; give jfs://NAMESPACE\n";
       return kUsageError;
     }
     session.root.authority = root->authority;

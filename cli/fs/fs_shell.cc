@@ -12,7 +12,7 @@ namespace jfs::cli {
 namespace {
 
 constexpr int kWronglyCalled = -1;
-constexpr std::string_view kPrefix = "Usage: jindo fs [generic options]";
+constexpr std::string_view kPrefix = "Usage: nameraft fs [generic options]";
 
 void PrintUsageOf(std::ostream& out, const CommandEntry& entry) {
   out << kPrefix << ' ' << UsageOf(entry) << '\n';

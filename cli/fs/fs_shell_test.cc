@@ -94,18 +94,18 @@ TEST_F(FsShellTest, WrongCommandLinesSayHowItIsRight) {
   EXPECT_EQ(code, -1);
   EXPECT_TRUE(
       errors().starts_with("-mkdir: Not enough arguments: expected 1 but got 0\n"
-                           "Usage: jindo fs [generic options]\n\t[-appendToFile"));
+                           "Usage: nameraft fs [generic options]\n\t[-appendToFile"));
   EXPECT_TRUE(
       errors().ends_with("\nown options\n"
-                         "Usage: jindo fs [generic options] -mkdir [-p] <path> ...\n"));
+                         "Usage: nameraft fs [generic options] -mkdir [-p] <path> ...\n"));
   Run({"-frobnicate"});
-  EXPECT_TRUE(errors().starts_with("-frobnicate: Unknown command\nUsage: jindo fs"));
+  EXPECT_TRUE(errors().starts_with("-frobnicate: Unknown command\nUsage: nameraft fs"));
   EXPECT_EQ(code, -1);
   Run({"ls"});
   EXPECT_TRUE(errors().starts_with(
       "ls: Unknown command\nDid you mean -ls?  This command begins with a dash.\n"));
   Run({});
-  EXPECT_TRUE(errors().starts_with("Usage: jindo fs"));
+  EXPECT_TRUE(errors().starts_with("Usage: nameraft fs"));
   EXPECT_EQ(code, -1);
   Run({"-ls", "/d/x:y"});
   EXPECT_TRUE(errors().starts_with(
@@ -115,8 +115,8 @@ TEST_F(FsShellTest, WrongCommandLinesSayHowItIsRight) {
 TEST_F(FsShellTest, HelpAndUsage) {
   EXPECT_EQ(
       Run({"-usage", "mv", "rm"}),
-      "Usage: jindo fs [generic options] -mv <src> ... <dst>\n"
-      "Usage: jindo fs [generic options] -rm [-f] [-r|-R] [-skipTrash] [-safely] <src> ...\n");
+      "Usage: nameraft fs [generic options] -mv <src> ... <dst>\n"
+      "Usage: nameraft fs [generic options] -rm [-f] [-r|-R] [-skipTrash] [-safely] <src> ...\n");
   EXPECT_TRUE(Run({"-help", "mkdir"}).starts_with("-mkdir [-p] <path> ... :\n  Creates "));
   EXPECT_EQ(code, 0);
   Run({"-help", "nonsense"});

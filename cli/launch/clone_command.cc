@@ -61,6 +61,9 @@ class RunningClone {
     JFS_RETURN_IF_ERROR(data_.Start(ServerProcess::Lifetime::kEndsWithParent));
     JFS_ASSIGN_OR_RETURN(const std::string position, AwaitLoaded(service));
     JFS_RETURN_IF_ERROR(AwaitDataServer(service));
+    // The servers have read the access keys, which SIGKILL would otherwise leave behind.
+    std::error_code ignored;
+    std::filesystem::remove_all(directory_ + "/conf", ignored);
     const net::HostPort& address = service.masters[0];
     std::cout << "A read-only clone of position " << position << " is serving at jfs://"
               << address.ToString() << "/\n";

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 
 #include "cli/common/moment.h"
@@ -23,7 +24,7 @@ absl::StatusOr<mirror::RecoveryTarget> ParseMoment(const std::string& at) {
 
 absl::StatusOr<std::unique_ptr<node::OfflineRecovery>> LoadWithProgress(
     const ServiceFlags& flags, const master::MirrorConfig& mirror, const ns::SetLimits& limits,
-    kv::StateStore* into) {
+    kv::StateStore* into, Findings* findings) {
   auto progress =
       std::make_optional<PacedProgress>("recover", PacedProgress::Pauses{3 * kSecond, kSecond});
   bool waited = false;
@@ -45,11 +46,17 @@ absl::StatusOr<std::unique_ptr<node::OfflineRecovery>> LoadWithProgress(
       master::LoadMirror(mirror, limits, flags.timeout_seconds * kSecond, into, show));
   progress.reset();
   const ns::BeginRecovery& source = recovery->state().recovery().source;
-  std::cout << "position:  "
-            << mirror::PositionText(mirror::PositionOf(source.lineage, source.last)) << ", "
-            << FormatSecond(source.wall)
-            << "\nrecounted: " << Counted(source.directories, "directory") << ", "
-            << Counted(source.files, "file") << ", " << ShownSize(source.bytes) << std::endl;
+  const std::string position =
+      mirror::PositionText(mirror::PositionOf(source.lineage, source.last));
+  findings->Add(Concat("position:  ", position, ", ", FormatSecond(source.wall)),
+                {{"position", position}, {"time", source.wall.value}});
+  std::vector<std::string> names;
+  for (const auto& one : recovery->state().namespaces()) names.push_back(one.name);
+  findings->Add("name:      " + absl::StrJoin(names, ","), {{"namespaces", names}});
+  findings->Add(
+      Concat("recounted: ", Counted(source.directories, "directory"), ", ",
+             Counted(source.files, "file"), ", ", ShownSize(source.bytes)),
+      {{"directories", source.directories}, {"files", source.files}, {"bytes", source.bytes}});
   return recovery;
 }
 

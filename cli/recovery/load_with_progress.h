@@ -6,6 +6,7 @@
 
 #include "absl/status/statusor.h"
 
+#include "cli/common/print_json.h"
 #include "cli/common/service.h"
 #include "core/node/offline_recovery.h"
 #include "server/master/config/mirror_config.h"
@@ -15,10 +16,10 @@ namespace jfs::cli {
 // Reads the value of --at, which may be empty or relative.
 absl::StatusOr<mirror::RecoveryTarget> ParseMoment(const std::string& at);
 
-// Calls master::LoadMirror. Shows the progress, and prints what was loaded.
+// Calls master::LoadMirror. Shows the progress, and reports what was loaded.
 absl::StatusOr<std::unique_ptr<node::OfflineRecovery>> LoadWithProgress(
     const ServiceFlags& flags, const master::MirrorConfig& mirror, const ns::SetLimits& limits,
-    kv::StateStore* into);
+    kv::StateStore* into, Findings* findings);
 
 }  // namespace jfs::cli
 

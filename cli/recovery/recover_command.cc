@@ -70,7 +70,9 @@ absl::Status RecoverFromMirror(const ServiceFlags& flags, const daemon::Settings
   if (source.place.empty()) return absl::FailedPreconditionError(source.problem);
   std::cout << "mirror:    " << source.place << std::endl;
   return master::RestoreLoaded(config, [&](kv::StateStore* store) {
-    return LoadWithProgress(flags, config.mirror, master::InitialLimits(config), store).status();
+    Findings findings(/*json=*/false);
+    return LoadWithProgress(flags, config.mirror, master::InitialLimits(config), store, &findings)
+        .status();
   });
 }
 
@@ -111,13 +113,16 @@ int Recover(const ServiceFlags& flags, const RecoverOptions& options) {
   }
   if (options.from.empty()) return ListSources(flags, *settings);
   if (!options.dry_run) {
+    if (flags.json) return Fail(kRecover, "--json with --from needs --dry-run", kUsageError);
     const absl::Status prepared = PrepareDisk(flags, *settings, options);
     return prepared.ok() ? 0 : Fail(kRecover, prepared);
   }
   if (from_bucket) return Rehearse(flags, *settings, options);
-  if (options.from == kFromMirror) return PrintSources({ExamineMirror(flags, *settings)}, false);
+  if (options.from == kFromMirror)
+    return PrintSources({ExamineMirror(flags, *settings)}, flags.json);
   return PrintSources(
-      {options.from == kFromDisk ? ExamineDisk(*settings) : ExamineBackup(options.from)}, false);
+      {options.from == kFromDisk ? ExamineDisk(*settings) : ExamineBackup(options.from)},
+      flags.json);
 }
 
 int ResetMaster(const ServiceFlags& flags, const std::vector<std::string>& overrides, bool force) {

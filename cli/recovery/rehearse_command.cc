@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
-#include <iostream>
 #include <memory>
 #include <optional>
 #include <string>
@@ -132,7 +131,9 @@ absl::Status CheckObject(blocks::ObjectStore* store, const std::string& volume_i
 // Returns the size of the sample.
 absl::StatusOr<size_t> CheckSample(const ns::Namespace& state, const kv::View& rows,
                                    const daemon::ConfigReader& reader,
-                                   const daemon::StoreSettings& mirror, uint64_t count) {
+                                   const daemon::StoreSettings& mirror, uint64_t count,
+                                   Findings* findings) {
+  std::vector<std::string> stores;
   JFS_ASSIGN_OR_RETURN(const std::vector<SampledBlock> sample, SampleBlocks(rows, count));
   for (const ns::VolumeInfo& volume : state.volumes()) {
     daemon::StoreSettings settings;
@@ -141,7 +142,8 @@ absl::StatusOr<size_t> CheckSample(const ns::Namespace& state, const kv::View& r
       if (block.object.volume != volume.number) continue;
       if (store == nullptr) {
         JFS_ASSIGN_OR_RETURN(settings, ChooseStore(state, reader, mirror, volume));
-        std::cout << "blocks:    " << settings.uri << std::endl;
+        stores.push_back(settings.uri);
+        findings->Add("blocks:    " + settings.uri, {{"blockStores", stores}});
         JFS_ASSIGN_OR_RETURN(store, daemon::OpenStore(settings));
       }
       const absl::Status status = CheckObject(store.get(), volume.id, block);
@@ -170,35 +172,39 @@ absl::Status WriteMetrics(const std::filesystem::path& file, absl::Duration took
                                         : os::ErrnoStatus(errno, "publish", file);
 }
 
-absl::Status PrintRetention(storage::MirrorClient* client) {
+absl::Status ReportRetention(storage::MirrorClient* client, Findings* findings) {
   mirror::BucketInspector inspector(std::bind_front(&storage::MirrorClient::CallAndWait, client));
   JFS_ASSIGN_OR_RETURN(const mirror::Fence fence, inspector.ReadFence());
   if (fence.slot.floor.position == 0) return absl::OkStatus();
-  std::cout << "oldest:    " << mirror::PositionText(fence.slot.floor.position) << ", "
-            << FormatSecond(fence.slot.floor.changed) << std::endl;
+  const std::string position = mirror::PositionText(fence.slot.floor.position);
+  const WallMillis time = fence.slot.floor.changed;
+  findings->Add(Concat("oldest:    ", position, ", ", FormatSecond(time)),
+                {{"oldestPosition", position}, {"oldestTime", time.value}});
   return absl::OkStatus();
 }
 
 absl::Status RehearseIn(const std::string& directory, const ServiceFlags& flags,
                         const RehearseOptions& options, const daemon::ConfigReader& reader,
-                        const master::MirrorConfig& config) {
+                        const master::MirrorConfig& config, Findings* findings) {
   const absl::Time begun = absl::Now();
-  std::cout << "mirror:    " << config.bucket->uri << std::endl;
+  findings->Add("mirror:    " + config.bucket->uri, {{"place", config.bucket->uri}});
   JFS_ASSIGN_OR_RETURN(const auto client,
                        storage::MirrorClient::Create(daemon::BucketOptions(*config.bucket)));
   // A corrupt mirror gives a better error below.
-  if (const absl::Status read = PrintRetention(client.get()); absl::IsUnavailable(read))
+  if (const absl::Status read = ReportRetention(client.get(), findings); absl::IsUnavailable(read))
     return read;
   JFS_RETURN_IF_ERROR(os::MakeDirectory(directory));
   JFS_ASSIGN_OR_RETURN(const auto rows, storage::RocksdbState::Open(master::StateOptions({}).state,
                                                                     directory, /*create=*/true));
   const absl::Cleanup skip_flush = [&] { rows->Abandon(); };
-  JFS_ASSIGN_OR_RETURN(const auto loaded, LoadWithProgress(flags, config, {}, rows.get()));
-  JFS_ASSIGN_OR_RETURN(const size_t sampled,
-                       CheckSample(loaded->state(), *rows, reader, *config.bucket, options.sample));
+  JFS_ASSIGN_OR_RETURN(const auto loaded,
+                       LoadWithProgress(flags, config, {}, rows.get(), findings));
+  JFS_ASSIGN_OR_RETURN(const size_t sampled, CheckSample(loaded->state(), *rows, reader,
+                                                         *config.bucket, options.sample, findings));
   const absl::Duration took = absl::Now() - begun;
-  std::cout << "sampled:   " << Counted(sampled, "object")
-            << absl::StrFormat("\nduration:  %.1f s\n", absl::ToDoubleSeconds(took));
+  findings->Add("sampled:   " + Counted(sampled, "object"), {{"sampledObjects", sampled}});
+  findings->Add(absl::StrFormat("duration:  %.1f s", absl::ToDoubleSeconds(took)),
+                {{"duration", absl::ToInt64Milliseconds(took)}});
   return options.metrics_file.empty() ? absl::OkStatus() : WriteMetrics(options.metrics_file, took);
 }
 
@@ -227,7 +233,12 @@ int Rehearse(const ServiceFlags& flags, const daemon::Settings& settings,
   const absl::StatusOr<master::MirrorConfig> config = ReadCloneConfig(reader, options.at);
   if (!config.ok()) return Fail(kRehearse, config.status(), kUsageError);
   const ScratchDirectory scratch(ScratchDirectory::NewName(options.work_directory, kRehearse));
-  const absl::Status status = RehearseIn(scratch.path(), flags, options, reader, *config);
+  Findings findings(flags.json);
+  const absl::Status status =
+      RehearseIn(scratch.path(), flags, options, reader, *config, &findings);
+  JsonValue verdict = {{"name", "mirror"}, {"usable", status.ok()}};
+  if (!status.ok()) verdict["problem"] = MessageOf(status);
+  findings.Finish(verdict);
   if (status.ok()) return 0;
   Complain(kRehearse, MessageOf(status));
   if (absl::StrContains(status.message(), "the mirror is corrupt"))

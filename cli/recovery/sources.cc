@@ -21,6 +21,7 @@
 #include "server/master/config/storage_options.h"
 #include "storage/meta_directory.h"
 #include "storage/state/rocksdb_state.h"
+#include "storage/state/state_directory.h"
 
 namespace jfs::cli {
 namespace {
@@ -46,17 +47,16 @@ absl::Status ReadMirrorSpan(const ServiceFlags& flags, const daemon::Settings& s
 // The times of the files say nothing: a master that starts on an empty disk writes a log, too.
 absl::Status ReadFlushedPosition(RecoverySource* out) {
   std::error_code error;
-  std::filesystem::path newest;
-  for (const auto& entry : std::filesystem::directory_iterator(out->place + "/state", error)) {
-    if (entry.path().filename().string().starts_with("generation-"))
-      newest = std::max(newest, entry.path());
-  }
+  const bool empty = std::filesystem::is_empty(out->place + "/state", error) || error;
   if (error == std::errc::permission_denied)
     return absl::PermissionDeniedError("permission denied");
-  if (newest.empty() || !storage::MetaDirectory::HasLog(out->place))
+  if (empty || !storage::MetaDirectory::HasLog(out->place))
     return absl::NotFoundError("it has no log or no state");
+  const storage::StateDirectoryOptions options = master::StateOptions({});
+  JFS_ASSIGN_OR_RETURN(const std::string current,
+                       storage::StateDirectory::FindCurrent(options, out->place + "/state"));
   JFS_ASSIGN_OR_RETURN(const auto rows,
-                       storage::RocksdbState::OpenReadOnly(master::StateOptions({}).state, newest));
+                       storage::RocksdbState::OpenReadOnly(options.state, current));
   JFS_ASSIGN_OR_RETURN(const auto row, ns::ReadRow(*rows, ns::MetaKey(ns::MetaRow::kCounters)));
   ns::CountersRecord counters;
   if (!row.has_value() || !ns::DecodeRecord(*row, &counters) || counters.sequence == 0) {
@@ -140,7 +140,7 @@ int PrintSources(const std::vector<RecoverySource>& sources, bool json) {
     list.push_back(SourceAsJson(source));
     if (!json) std::cout << SourceAsText(source);
   }
-  if (json) PrintJson({{"sources", list}});
+  if (json) PrintJson(sources.size() == 1 ? list[0] : JsonValue{{"sources", list}});
   return std::ranges::count(sources, std::string(), &RecoverySource::problem) > 0 ? 0 : 1;
 }
 

@@ -28,7 +28,7 @@ RecoverySource ExamineMirror(const ServiceFlags& flags, const daemon::Settings& 
 RecoverySource ExamineDisk(const daemon::Settings& settings);
 RecoverySource ExamineBackup(const std::string& directory);
 
-// Returns the exit code: 0 if one of them can be used.
+// Returns the exit code: 0 if one of them can be used. In JSON, a single source is not in a list.
 int PrintSources(const std::vector<RecoverySource>& sources, bool json);
 
 }  // namespace jfs::cli

@@ -111,6 +111,15 @@ absl::StatusOr<std::unique_ptr<StateDirectory>> StateDirectory::Open(StateDirect
   return directory;
 }
 
+absl::StatusOr<std::string> StateDirectory::FindCurrent(StateDirectoryOptions options,
+                                                        const std::string& path) {
+  StateDirectory directory(std::move(options), path);
+  const std::string file = os::JoinPath(path, kPointer);
+  JFS_ASSIGN_OR_RETURN(const std::string content, directory.io_.Read(file));
+  JFS_ASSIGN_OR_RETURN(const Pointer pointer, DecodePointer(file, content));
+  return directory.GenerationPath(pointer.generation);
+}
+
 absl::Status StateDirectory::Begin() {
   JFS_ASSIGN_OR_RETURN(const bool exists, io_.Exists(os::JoinPath(path_, kPointer)));
   if (!exists) JFS_RETURN_IF_ERROR(CreatePointer());

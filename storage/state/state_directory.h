@@ -65,6 +65,9 @@ class StateDirectory {
   // because the disk may be able to read them later.
   static absl::StatusOr<std::unique_ptr<StateDirectory>> Open(StateDirectoryOptions options,
                                                               const std::string& path);
+  // Returns the path of the database that CURRENT names. Only reads, so a master may be running.
+  static absl::StatusOr<std::string> FindCurrent(StateDirectoryOptions options,
+                                                 const std::string& path);
 
   const absl::Status& corruption() const { return corruption_; }
   // Makes Open verify every block of the state, until that succeeds or Install replaces the state.

@@ -51,6 +51,7 @@ def clone(work, *flags):
     """Yields the URI of a clone, which must end cleanly."""
     with spawn("nameraft", "clone", "--work-dir", work, *flags, stdout=subprocess.PIPE) as process:
         yield re.search(r"(jfs://\S+)/", process.stdout.readline().decode())[1]
+        assert not list(work.glob("*-clone-*/conf")), "the access keys are still on disk"
         process.terminate()
         assert process.wait() == 0 and not list(work.glob("*-clone-*"))
 
@@ -134,8 +135,16 @@ def test_reports_and_local_cluster(check, nameraft, home, work):
     nameraft("fs", "-mkdir", "/a").must()
     mirrored_position(nameraft)
     for command, key in {"status": "ready", "master status": "masters", "master list": "masters", "history /a": "events",
-                         "master compare --wait 60": "equal", "mirror verify": "rows"}.items():
+                         "master compare --wait 60": "equal", "mirror verify": "rows", f"backup {work}/backup": "heldUntil",
+                         "recover --from mirror --dry-run": "directories", f"recover --from {work}/backup --dry-run": "usable"}.items():
         check.that(f"{command} --json", json.loads(nameraft(*command.split(), "--json").must())[key])
+    failed = json.loads(nameraft("recover", "--from", "mirror", "--dry-run", "--at", "9:9", "--json").out)
+    check.that("a failed dry run", not failed["usable"] and failed["problem"], failed)
+    nameraft("fs", "-put", random_file(work / "file", 12345), "/file").must()
+    next(path for path in home.glob("**/??/4*_*") if "data-" not in str(path.relative_to(home))).unlink()
+    reports = json.loads(nameraft("fsck", "/a", "/", "/none", "--json").out)["paths"]
+    check.that("fsck --json", [(one["status"], one.get("missingBlocks"), [each["path"] for each in one["findings"]]) for one in reports]
+               == [("HEALTHY", 0, []), ("CORRUPT", 1, ["/file"]), ("FAILED", None, ["/none"])], reports)
 
     check.prints("another store", "contradicts", nameraft("recover", "--from", "mirror", env={"NAMERAFT_STORE_URI": "file:///x"}))
     for variable in "JINDO_MASTERS", "NAMERAFT_MASTERS":

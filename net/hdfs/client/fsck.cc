@@ -53,6 +53,7 @@ class FsckRun {
   FsckResult Run(const std::string& path) {
     const Result<std::optional<FileStatus>> top = fs_->GetLocatedFileInfo(path);
     if (top.ok() && !top->has_value()) {
+      NoteFinding(path, "unchecked", "does not exist");
       Print("Path '", path, "' does not exist");
       return FsckResult::kFailed;
     }
@@ -91,6 +92,10 @@ class FsckRun {
   template <typename... Parts>
   void Print(const Parts&... parts) {
     if (!options_.print(WithoutUnprintable(Concat(parts...)))) cancelled_ = true;
+  }
+
+  void NoteFinding(const std::string& path, std::string_view kind, const std::string& detail = "") {
+    if (options_.on_finding) options_.on_finding(path, kind, detail);
   }
 
   void ShowProgress() {
@@ -227,6 +232,7 @@ class FsckRun {
     bytes_ += entry->status.length();
     blocks_ += file.blocks_size();
     open_files_ += file.underconstruction() ? 1 : 0;
+    if (options_.open_files && file.underconstruction()) NoteFinding(entry->path, "open");
     corrupt_files_ += any(IsBad) ? 1 : 0;
     if (lists_files_ ||
         (options_.open_files && file.underconstruction() && !options_.list_corrupt)) {
@@ -240,6 +246,7 @@ class FsckRun {
     }
     if (incomplete_.contains(entry->status.fileid()) && !options_.list_corrupt) {
       ++incomplete_files_;
+      NoteFinding(entry->path, "forcedRecovery");
       Print(entry->path, ": WARNING closed by a forced recovery; flushed bytes may be absent");
     }
   }
@@ -260,6 +267,7 @@ class FsckRun {
       return ReportUnchecked(path, Concat(name, ": ", health.why));
     const bool missing = health.state == Health::kMissing;
     Corruption& corruption = missing ? missing_ : corrupt_;
+    NoteFinding(path, missing ? "missing" : "corrupt", name);
     ++corruption.blocks;
     corruption.bytes += block.b().numbytes();
     if (!options_.list_corrupt) {
@@ -273,31 +281,35 @@ class FsckRun {
 
   void ReportUnchecked(const std::string& path, const std::string& why) {
     ++unchecked_;
+    NoteFinding(path, "unchecked", why);
     Print(path, ": could not be checked: ", why);
   }
 
   void PrintSummary(std::string_view status) {
-    const auto row = [this](std::string_view name, uint64_t count, std::string_view unit = "") {
+    const auto row = [this](const char* key, std::string_view name, uint64_t count,
+                            std::string_view unit = "") {
+      if (options_.on_total) options_.on_total(key, count);
       Print(" ", PadRight(Concat(name, ":"), 28), count, unit);
     };
     Print("");
     Print("Status: ", status);
-    row("Total size", bytes_, " B");
-    row("Total dirs", directories_);
-    row("Total files", files_);
-    row("Files being written", open_files_);
-    row("Total blocks", blocks_);
-    row("Blocks without an object", without_object_);
-    if (active_) row("Blocks checked now", checked_);
-    row("Missing blocks", missing_.blocks);
-    row("Corrupt blocks", corrupt_.blocks);
+    row("bytes", "Total size", bytes_, " B");
+    row("directories", "Total dirs", directories_);
+    row("files", "Total files", files_);
+    row("openFiles", "Files being written", open_files_);
+    row("blocks", "Total blocks", blocks_);
+    row("blocksWithoutObject", "Blocks without an object", without_object_);
+    if (active_) row("checkedBlocks", "Blocks checked now", checked_);
+    row("missingBlocks", "Missing blocks", missing_.blocks);
+    row("corruptBlocks", "Corrupt blocks", corrupt_.blocks);
     if (corrupt_files_ > 0) {
-      row("CORRUPT FILES", corrupt_files_);
-      row("MISSING SIZE", missing_.bytes, " B");
-      row("CORRUPT SIZE", corrupt_.bytes, " B");
+      row("corruptFiles", "CORRUPT FILES", corrupt_files_);
+      row("missingBytes", "MISSING SIZE", missing_.bytes, " B");
+      row("corruptBytes", "CORRUPT SIZE", corrupt_.bytes, " B");
     }
-    if (incomplete_files_ > 0) row("Forced recoveries", incomplete_files_, " files");
-    if (unchecked_ > 0) row("Could not be checked", unchecked_);
+    if (incomplete_files_ > 0)
+      row("forcedRecoveries", "Forced recoveries", incomplete_files_, " files");
+    if (unchecked_ > 0) row("unchecked", "Could not be checked", unchecked_);
     if (!knows_faults_) Print(" Only superusers also see what the scrub has found.");
     Print("");
   }

@@ -35,6 +35,11 @@ struct FsckOptions {
   // Gets a summary of what is done, at least once a second while the masters answer. Returns false
   // to cancel.
   std::function<bool(const std::function<std::string()>& describe)> progress;
+  // Optional, for programs: the same report as data. `kind` is missing, corrupt, unchecked, open or
+  // forcedRecovery. The totals come last.
+  std::function<void(const std::string& path, std::string_view kind, const std::string& detail)>
+      on_finding;
+  std::function<void(const char* name, uint64_t value)> on_total;
   // For tests: replaces the BlockChecker. Several threads call it.
   std::function<BlockHealth(const LocatedBlock&)> check_block;
 };

@@ -231,7 +231,7 @@ public final class JindoLines {
   /** Removes what may differ: the program's name and options, help texts, the present time, stack traces of a server. */
   private String normalize(String line, String text) {
     text = text.replace(hadoopFiles.directory().toString(), "<local>").replace(jindoFiles.directory().toString(), "<local>");
-    text = text.replace("Usage: hadoop fs", "Usage: jindo fs");
+    text = text.replace("Usage: hadoop fs", "Usage: nameraft fs");
     text = text.replaceAll("(?s)Generic options supported are:\n.*?commandOptions\\]\n\n", "<options>\n");
     text = text.replaceAll("(?s)Options in front of the command:\n.*?\n  jindo fs -verify[^\n]*\n(  jindo fs -[^\n]*\n)*", "<options>\n");
     if (line.startsWith("-help")) {
@@ -268,7 +268,7 @@ public final class JindoLines {
   }
 
   private static List<String> shortened(Result result) {
-    return result.toString().replaceAll("(?s)Usage: jindo fs \\[generic options\\]\n\t.*?<options>\n", "(usage of all commands)\n")
+    return result.toString().replaceAll("(?s)Usage: nameraft fs \\[generic options\\]\n\t.*?<options>\n", "(usage of all commands)\n")
         .lines().toList();
   }
 }
