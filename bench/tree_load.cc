@@ -17,10 +17,11 @@
 #include "net/jindo/proto/jindo.pb.h"
 #include "os/system_names.h"
 
-// The client of bench/namespace, bench/scale and tools/seed_scale.sh. It fills a namespace with a
-// tree, waits until a tree is served, and measures for how long writes stop. It speaks
-// ClientProtocol, both to our masters and to a NameNode. Only `import` works with our masters
-// alone. Prints one line of JSON. Exit codes: 0 for success, 1 if it failed, 2 for wrong options.
+// The client of bench/namespace, bench/scale and tests/compat/test_seed_scale.py. It fills a
+// namespace with a tree, waits until a tree is served, and measures for how long writes stop. It
+// speaks ClientProtocol, both to our masters and to a NameNode. Only `import` works with our
+// masters alone. Prints one line of JSON. Exit codes: 0 for success, 1 if it failed, 2 for wrong
+// options.
 namespace jfs::bench {
 namespace {
 

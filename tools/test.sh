@@ -105,14 +105,13 @@ step_quickstart() {
   if $all; then counted_once tools/quickstart.sh --tablestore --bin "$bin"; fi
 }
 
-# Data servers on a real MinIO. Other stores: tests/s3/stores.sh --store.
+# Data servers on a real MinIO. Other stores: pytest-3 tests/compat/test_stores.py --store.
 step_s3() {
   if ! command -v micromamba > /dev/null; then
     skip "MinIO is installed with micromamba, which is not on the PATH"
     return 0
   fi
-  counted tests/s3/stores.sh --bin="$bin" &&
-    counted run_pytest tests/integration/test_{cache,locality,one_file}.py --bin="$bin"
+  counted run_pytest tests/compat/test_stores.py tests/integration/test_{cache,locality,one_file}.py --bin="$bin"
 }
 
 # Real engines in front of real clusters. Not among the default steps: they fetch much, and take long.

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Only a list of jars, beside those of pom.xml: distcp.sh lets Maven fetch them. -->
+<!-- Only a list of jars, beside those of pom.xml: test_distcp.py lets Maven fetch them. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>jfs</groupId>

@@ -1,5 +1,5 @@
-// The object store with a real service. tests/s3/stores.sh starts one, and runs this test. Without
-// a service, the test does nothing.
+// The object store with a real service. tests/compat/test_stores.py starts one, and runs this test.
+// Without a service, the test does nothing.
 
 #include <fcntl.h>
 #include <unistd.h>

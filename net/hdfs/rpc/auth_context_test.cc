@@ -1,5 +1,5 @@
-// Authentications between IpcLink and IpcSession. The mechanism is a fake; tests/hadoop/kerberos.sh
-// has the real one.
+// Authentications between IpcLink and IpcSession. The mechanism is a fake;
+// tests/compat/test_kerberos.py has the real one.
 
 #include <memory>
 #include <optional>

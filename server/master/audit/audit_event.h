@@ -9,7 +9,7 @@
 #include "core/ns/request.h"
 
 // What the audit log says about one call. Names of commands, and the choice of their fields, are
-// those of a NameNode 3.5.0. tests/hadoop/records.sh compares both. Pure functions.
+// those of a NameNode 3.5.0. tests/compat/test_records.py compares both. Pure functions.
 namespace jfs::master {
 
 // Owner, group and mode of a file. A part that is not set is not known.

@@ -1,4 +1,4 @@
-"""Two Spark jobs for spark.sh. The second one reads what the first one has committed.
+"""Two Spark jobs for test_spark.py. The second one reads what the first one has committed.
 
     spark-submit job.py write DIRECTORY
     spark-submit job.py read DIRECTORY LOCAL_COPY
@@ -75,7 +75,7 @@ def read(spark, directory, local_copy):
 
 
 def main():
-    spark = SparkSession.builder.appName("spark.sh").getOrCreate()
+    spark = SparkSession.builder.appName("test_spark.py").getOrCreate()
     {"write": write, "read": read}[sys.argv[1]](spark, *sys.argv[2:])
     spark.stop()
     sys.exit(1 if failed else 0)

@@ -167,7 +167,7 @@ public final class Session {
     return names.toString().trim();
   }
 
-  /** Asks clients.sh for something, and waits until it is done. */
+  /** Asks test_clients.py for something, and waits until it is done. */
   private static void ask(BufferedReader answers, String what) throws IOException {
     System.out.println(what);
     answers.readLine();

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Only a list of jars: clients.sh lets Maven fetch them, once for each version of Hadoop's client. -->
+<!-- Only a list of jars: test_clients.py lets Maven fetch them, once for each version of Hadoop's client. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>jfs</groupId>
@@ -8,7 +8,7 @@
   <packaging>pom</packaging>
 
   <dependencies>
-    <!-- clients.sh names the version with -Dhadoop.version. -->
+    <!-- test_clients.py names the version with -Dhadoop.version. -->
     <dependency>
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-common</artifactId>

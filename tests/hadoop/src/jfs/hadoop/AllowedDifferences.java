@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>A fifth line, {@code trees: differ}, means that the outcomes may be equal, but that the operation may leave another tree at
- * the path it names, and other counts above it; differential.sh lets both sides begin again then.
+ * the path it names, and other counts above it; test_differential.py lets both sides begin again then.
  *
  * <p>A line {@code rare: WHY} means that a full run may well do without the row.
  *

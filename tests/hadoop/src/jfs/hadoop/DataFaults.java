@@ -21,7 +21,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
 
 /**
- * Writers and readers under faults; data_faults.sh starts it.
+ * Writers and readers under faults; test_data_faults.py starts it.
  *
  * <p>Faults come in rounds. A round ends when all servers are back and every change that it has touched is closed. So the
  * faults of two rounds never add up on one block, and each error can be held against one round.
@@ -31,7 +31,7 @@ public final class DataFaults {
   static final long FUTURE = Long.MAX_VALUE;
   /** Far more than a recovery needs, and far less than the time after which a silent server is given up. */
   private static final long CLOSE_TIMEOUT_MS = 150_000;
-  /** Also storage.pipeline.timeout-seconds in data_faults.sh. */
+  /** Also storage.pipeline.timeout-seconds in test_data_faults.py. */
   private static final int PIPELINE_TIMEOUT_MS = 10_000;
   private static final long START = System.nanoTime();
 

@@ -14,7 +14,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
 
-/** Calls that write and read the contents of files, for differential.sh --data. */
+/** Calls that write and read the contents of files, for test_differential.py --data. */
 final class DataOperations {
   private static final long BLOCK = 1 << 20;
   /** So many streams can be open. */

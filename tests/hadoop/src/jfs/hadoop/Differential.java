@@ -34,7 +34,7 @@ public final class Differential {
     this.options = options;
   }
 
-  /** The command line; tests/hadoop/differential.sh explains it. */
+  /** The command line; tests/compat/test_differential.py explains it. */
   private static final class Options {
     private String reference;
     private String second;
@@ -124,7 +124,7 @@ public final class Differential {
         passed++;
       } else {
         failed++;
-        System.out.println("  again: tests/hadoop/differential.sh --seeds " + seed + " --operations " + options.count
+        System.out.println("  again: pytest-3 tests/compat/test_differential.py --seeds " + seed + " --operations " + options.count
             + " --compare-every 1");
       }
     }

@@ -24,7 +24,7 @@ import org.apache.hadoop.hdfs.security.token.block.BlockTokenIdentifier;
 import org.apache.hadoop.security.token.Token;
 
 /**
- * Writes and reads files in a cluster with Kerberos, for kerberos.sh. Each argument is a value of
+ * Writes and reads files in a cluster with Kerberos, for test_kerberos.py. Each argument is a value of
  * dfs.data.transfer.protection, or "none". With "+aes" after it, the client asks for that cipher. At
  * the end, it shows a data server several tokens without a login.
  */

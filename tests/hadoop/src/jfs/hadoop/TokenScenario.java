@@ -14,7 +14,7 @@ import org.apache.hadoop.security.token.Token;
 
 /**
  * Uses delegation tokens as YARN does: a client fetches them, the resource manager renews and
- * cancels them, and tasks have nothing else. Prints the outcome of each step, for kerberos.sh.
+ * cancels them, and tasks have nothing else. Prints the outcome of each step, for test_kerberos.py.
  *
  * <p>Arguments: the URI of the file system, and the directory with the keytabs.
  */

@@ -1,1 +1,0 @@
-../tests/scenario.sh
