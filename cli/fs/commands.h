@@ -3,7 +3,7 @@
 
 #include "cli/fs/command.h"
 
-// The commands of `jindo fs`, by source file. command_table.cc gives them their names.
+// The commands of `jindo fs`, by source file. fs_shell.cc gives them their names.
 namespace jfs::cli {
 
 // attributes.cc

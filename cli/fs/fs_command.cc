@@ -10,10 +10,13 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <thread>
 #include <utility>
 
+#include "absl/status/status.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 
 #include "cli/common/complain.h"
@@ -22,7 +25,6 @@
 #include "cli/common/target.h"
 #include "cli/common/unfinished_files.h"
 #include "cli/fs/fs_shell.h"
-#include "cli/fs/hadoop_settings.h"
 #include "cli/fs/read_ahead.h"
 #include "cli/fs/session.h"
 #include "core/base/concat.h"
@@ -31,9 +33,47 @@
 #include "net/hdfs/result.h"
 #include "net/hdfs/rpc/ipc_client.h"
 #include "os/wall_clock.h"
+#include "pugixml.hpp"
 
 namespace jfs::cli {
 namespace {
+
+// The client settings of Hadoop that `jindo fs` honours (docs/reference/jindo-fs.md).
+
+inline constexpr char kDefaultFileSystem[] = "fs.defaultFS";
+inline constexpr char kUseHostNames[] = "dfs.client.use.datanode.hostname";
+
+bool IsHonoured(std::string_view key) {
+  constexpr std::string_view kKeys[] = {
+      kDefaultFileSystem,          kUseHostNames,
+      "fs.permissions.umask-mode", "fs.trash.interval",
+      "dfs.replication",           "dfs.blocksize",
+      "dfs.checksum.combine.mode", "hadoop.shell.safely.delete.limit.num.files"};
+  return std::ranges::count(kKeys, key) > 0;
+}
+
+// Sets the honoured keys that core-site.xml and hdfs-site.xml in `directory` have, except
+// fs.defaultFS. A missing file is no error; a malformed one, or a variable in such a value, is.
+absl::Status ReadSiteFiles(const std::string& directory,
+                           std::map<std::string, std::string>* settings) {
+  for (const char* name : {"core-site.xml", "hdfs-site.xml"}) {
+    const std::string path = Concat(directory, "/", name);
+    pugi::xml_document document;
+    const pugi::xml_parse_result parsed = document.load_file(path.c_str());
+    if (parsed.status == pugi::status_file_not_found) continue;
+    if (!parsed) return absl::InvalidArgumentError(Concat(path, ": ", parsed.description()));
+    for (const pugi::xml_node property : document.child("configuration").children("property")) {
+      const std::string key(absl::StripAsciiWhitespace(property.child_value("name")));
+      const std::string value(absl::StripAsciiWhitespace(property.child_value("value")));
+      if (!IsHonoured(key) || key == kDefaultFileSystem || value.empty()) continue;
+      if (value.find("${") != std::string::npos) {
+        return absl::InvalidArgumentError(Concat(path, ": ", key, " has a variable"));
+      }
+      (*settings)[key] = value;
+    }
+  }
+  return absl::OkStatus();
+}
 
 constexpr std::string_view kOptions =
     "Options in front of the command:\n"

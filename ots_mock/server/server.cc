@@ -1,28 +1,59 @@
 #include "ots_mock/server/server.h"
 
 #include <sys/socket.h>
+#include <zlib.h>
 
 #include <array>
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
+#include <cstddef>
 #include <map>
 #include <mutex>
+#include <string>
+#include <string_view>
 #include <thread>
 #include <utility>
 
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/str_format.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/ots/error.h"
 #include "httplib.h"
-#include "ots_mock/server/inflate.h"
 #include "ots_mock/server/rocksdb_store.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::ots_mock {
 namespace {
+
+// Decompresses a zlib stream. Returns InvalidArgument if it is wrong, is cut short, or has more
+// than `max` bytes.
+absl::StatusOr<std::string> Inflate(std::string_view compressed, size_t max) {
+  z_stream stream{};
+  if (inflateInit(&stream) != Z_OK) return absl::InternalError("zlib cannot start");
+  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(compressed.data()));
+  stream.avail_in = static_cast<uInt>(compressed.size());
+  std::string out;
+  int result = Z_OK;
+  while (result == Z_OK && out.size() <= max) {
+    char chunk[16 << 10];
+    stream.next_out = reinterpret_cast<Bytef*>(chunk);
+    stream.avail_out = sizeof chunk;
+    result = inflate(&stream, Z_NO_FLUSH);
+    out.append(chunk, sizeof chunk - stream.avail_out);
+  }
+  inflateEnd(&stream);
+  if (out.size() > max) {
+    return absl::InvalidArgumentError("The decompressed body of the request is too large.");
+  }
+  if (result != Z_STREAM_END) {
+    return absl::InvalidArgumentError("The body of the request is not deflated data.");
+  }
+  return out;
+}
 
 using ots::ErrorCode;
 using std::chrono::steady_clock;

@@ -1,18 +1,64 @@
 #include "sim/blocks/data_path.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <deque>
+#include <string>
 
 #include "core/base/concat.h"
 #include "sim/blocks/check_objects.h"
 #include "sim/blocks/content_reader.h"
 #include "sim/blocks/content_writer.h"
-#include "sim/blocks/drill.h"
+#include "sim/blocks/data_server.h"
 #include "sim/blocks/rehearsal.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
 namespace {
+
+constexpr char kDrillPath[] = "/drill";
+constexpr int kDrillPolls = 20;  // a second apart
+
+void ExpectRecovery(Site* site, const char* of) {
+  if (!site->masters->Do<ns::Truth>(ns::RecoverLease{kDrillPath, "recoverer"}).ok()) return;
+  for (int poll = 0; poll < kDrillPolls; ++poll) {
+    const auto closed = site->masters->Read<ns::Truth>(ns::IsFileClosed{kDrillPath});
+    if (!closed.ok() || closed->value) return site->probes->Hit(Probe::kDrills);
+    Sleep(kSecond);
+  }
+  Violate("liveness", Concat("the recovery of ", of, " takes more than ", kDrillPolls, " s"));
+}
+
+void ExpectOneObject(const Site& site, ns::BlockId block, Micros began) {
+  const auto& objects = site.store->objects();
+  const auto count = std::count_if(objects.begin(), objects.end(), [&](const auto& object) {
+    const std::string_view bytes = object.second;
+    if (bytes.size() < blocks::kFooterBytes) return false;
+    const auto footer = blocks::DecodeFooter(bytes.substr(bytes.size() - blocks::kFooterBytes));
+    return footer.has_value() && footer->id.block == block;
+  });
+  if (count != 1 && site.world->now() - began < site.options.fan_out_step) {
+    Violate("blocks", Concat("a fan-out writer has stored block ", block, " ", count, " times"));
+  }
+}
+
+// Checks what can only be demanded of a cluster without faults: a fan-out writer stores one object,
+// and a block recovery waits neither for a server without a replica, nor for a dead one if another
+// one suffices. Runs on the calling thread. `number` is as for a ContentWriter. REQUIRES:
+// recoveries wait for a dead server for `gone`, which is 40 s at least.
+void RunDrill(Site* site, uint64_t number, Duration gone) {
+  ContentWriter writer(site, number);
+  const auto begin = [&] { return writer.Create(kDrillPath, 3).ok() && writer.AddBlock().ok(); };
+  const Micros began = site->world->now();
+  if (begin() && writer.Fill(100, /*ends=*/true, /*fan_out=*/true).ok()) {
+    ExpectOneObject(*site, writer.job().block.id, began);
+  }
+  if (begin()) ExpectRecovery(site, "a block without replicas");
+  if (begin() && writer.job().servers.size() > 1 && writer.Fill(100, false, false).ok()) {
+    site->servers.at(writer.job().servers.back())->Crash(DataServer::Loss::kUnsynced, gone * 3 / 4);
+    ExpectRecovery(site, "a block with one dead server");
+  }
+}
 
 constexpr blocks::RecoveryTimeouts kTimeouts = {3 * kSecond, 12 * kSecond, 40 * kSecond};
 constexpr Duration kShortGcDelay = kSecond, kLongGcDelay = 25 * kSecond;

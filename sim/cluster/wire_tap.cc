@@ -59,9 +59,6 @@ void WireTap::SeeSent(const Process& sender, const SharedBytes& payload) {
     }
   }
   auto* const reply = std::get_if<raft::AppendReply>(&message->body);
-  // A known bug of 0.2.0: its rejection of a message from an earlier term echoes that term's round.
-  if (reply != nullptr && !reply->accepted && sender.master().current() == nullptr)
-    reply->round = 0;
   if (reply != nullptr && reply->accepted && ++acknowledgements_ % kCheckedAcknowledgement == 0) {
     CheckAcknowledged(sender, message->term, reply->match);
   }

@@ -9,20 +9,66 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <cstdint>
 #include <cstdio>
+#include <future>
 #include <span>
+#include <string>
 #include <string_view>
 #include <thread>
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/crc32c.h"
 #include "net/thread_monitor.h"
 #include "os/posix.h"
-#include "storage/objects/file_checksum.h"
 #include "storage/objects/sync_ahead.h"
 
 namespace jfs::storage {
 namespace {
+
+struct FileChecksum {
+  uint32_t crc32c = 0;  // counts only without an error
+  int read_error = 0;   // an errno; ENODATA if the file is too short
+};
+
+// Small enough to stay in the CPU's cache between the read and the checksum.
+constexpr uint64_t kChecksumBufferBytes = 256 << 10;
+// A thread is worth its start for so many bytes.
+constexpr uint64_t kMinBytesPerReader = uint64_t{8} << 20;
+constexpr int kMaxReaders = 4;
+
+FileChecksum Scan(int fd, uint64_t begin, uint64_t end) {
+  std::string buffer(std::min(kChecksumBufferBytes, end - begin), '\0');
+  uint32_t crc32c = 0;
+  while (begin < end) {
+    const uint64_t bytes = std::min(kChecksumBufferBytes, end - begin);
+    uint64_t got = 0;
+    if (const int error = os::ReadAt(fd, begin, buffer.data(), bytes, &got)) {
+      return {.read_error = error};
+    }
+    if (got < bytes) return {.read_error = ENODATA};
+    crc32c = Crc32c(std::string_view(buffer.data(), bytes), crc32c);
+    begin += bytes;
+  }
+  return {.crc32c = crc32c};
+}
+
+FileChecksum ScanInParallel(int fd, uint64_t begin, uint64_t end, int readers) {
+  const uint64_t half = (end - begin) / 2;
+  if (readers == 1 || half < kMinBytesPerReader) return Scan(fd, begin, end);
+  // With the default policy, get() does the work if there is no thread for it.
+  auto other = std::async(&ScanInParallel, fd, end - half, end, readers / 2);
+  const FileChecksum first = ScanInParallel(fd, begin, end - half, readers / 2);
+  const FileChecksum second = other.get();
+  return {.crc32c = JoinCrc32c(first.crc32c, second.crc32c, half),
+          .read_error = first.read_error != 0 ? first.read_error : second.read_error};
+}
+
+// Returns the CRC-32C of the first `bytes` bytes of a file. Several threads read a large one.
+FileChecksum ChecksumFile(int fd, uint64_t bytes) {
+  return ScanInParallel(fd, 0, bytes, kMaxReaders);
+}
 
 constexpr int kFolderFlags = O_RDONLY | O_DIRECTORY | O_CLOEXEC;
 

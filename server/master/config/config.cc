@@ -1,19 +1,47 @@
 #include "server/master/config/config.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <string_view>
 #include <thread>
 #include <utility>
+#include <vector>
+
+#include "absl/strings/match.h"
 
 #include "core/base/concat.h"
 #include "core/base/hash.h"
 #include "core/base/status_macros.h"
+#include "net/socket.h"
 #include "server/daemon/config_reader.h"
 #include "server/daemon/exposure.h"
-#include "server/master/config/host_names.h"
 #include "server/master/config/mirror_config.h"
 
 namespace jfs::master {
 namespace {
+
+// Compares names of machines without asking DNS.
+
+// Returns whether the names are equal, or one is the other with a domain: "emr-header-1" and
+// "emr-header-1.cluster-12345". Case makes no difference.
+bool IsSameHost(std::string_view a, std::string_view b) {
+  if (a.size() > b.size()) std::swap(a, b);
+  if (!absl::StartsWithIgnoreCase(ToAbsl(b), ToAbsl(a))) return false;
+  if (a.size() == b.size()) return true;
+  // 10.0.0.1 is not the machine "10" with a domain.
+  return b[a.size()] == '.' && a.find_first_not_of("0123456789.") != std::string_view::npos;
+}
+
+// Returns the places of the addresses with exactly this host. If there are none, returns those that
+// IsSameHost accepts.
+std::vector<size_t> FindHost(const std::vector<net::HostPort>& addresses, std::string_view host) {
+  std::vector<size_t> exact, same;
+  for (size_t i = 0; i < addresses.size(); ++i) {
+    if (addresses[i].host == host) exact.push_back(i);
+    if (IsSameHost(addresses[i].host, host)) same.push_back(i);
+  }
+  return exact.empty() ? same : exact;
+}
 
 constexpr char kType[] = "namespace.backend.type";
 constexpr char kInitialConf[] = "namespace.backend.raft.initial-conf";
