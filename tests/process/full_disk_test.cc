@@ -82,6 +82,18 @@ TEST_F(FullDisk, WritesAreRefusedUntilThereIsRoomAndReadsGoOn) {
   EXPECT_TRUE(master.running());
 }
 
+TEST_F(FullDisk, ReadOnlyFileSystem) {
+  const auto disk = Disk("disk", 64 * kMiB);
+  const MasterFlags flags{.meta_dir = disk->path() + "/meta"};
+  disk->SetReadOnly(true);
+  MasterProcess refused(flags.ToVector(), Log("first"));
+  EXPECT_EQ(refused.WaitForEnd(), 1);
+  EXPECT_THAT(refused.log(), HasSubstr("lies on a read-only file system: remount"));
+  disk->SetReadOnly(false);
+  MasterProcess master(flags.ToVector(), Log("second"));
+  EXPECT_EQ(TestClient({flags.rpc_port}).Mkdirs("/after"), "");
+}
+
 // A master that starts on an almost full disk serves reads at once, and refuses writes.
 TEST_F(FullDisk, StartWithTooLittle) {
   const auto disk = Disk("disk", 128 * kMiB);

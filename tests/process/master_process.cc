@@ -45,7 +45,7 @@ void SleepMillis(int millis) { std::this_thread::sleep_for(std::chrono::millisec
 uint16_t FreePort() {
   // Use only ports below those that the kernel assigns itself. One of those could be in use by the
   // time the master starts. No port is returned twice.
-  constexpr int kFirst = 10'000, kPorts = 22'000;
+  constexpr int kFirst = 10'000, kPorts = 12'000;
   // Tests that start together have consecutive process ids. The factor keeps their ports apart.
   static int next = static_cast<int>(int64_t{getpid()} * 131 % kPorts);
   for (int tried = 0; tried < kPorts; ++tried) {

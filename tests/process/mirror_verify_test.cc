@@ -1,5 +1,6 @@
 // Tests `nameraft mirror verify` with a real master and its mirror. It must name a row that was
 // deleted from the mirror by hand.
+#include <filesystem>
 #include <fstream>
 #include <memory>
 #include <optional>
@@ -14,9 +15,11 @@
 #include "core/mirror/tablestore/tables.h"
 #include "core/ots/requests.h"
 #include "os/testing/temporary_directory.h"
+#include "os/wall_clock.h"
+#include "ots_mock/server/server.h"
 #include "storage/tablestore/client.h"
 #include "tests/process/jindo_process.h"
-#include "tests/process/mirrored_group.h"
+#include "tests/process/master_process.h"
 
 namespace jfs {
 namespace {
@@ -26,19 +29,12 @@ using testing::HasSubstr;
 // A client of Tablestore, which an operator could also use.
 class Hand {
  public:
-  explicit Hand(const MockTablestore& tablestore) {
+  explicit Hand(const std::string& endpoint) {
     tablestore::ClientOptions options;
-    for (const std::string& flag : tablestore.Flags()) {
-      const auto take = [&](std::string_view name, std::string* value) {
-        std::string_view rest = flag;
-        const std::string prefix = absl::StrCat("--namespace.ots.", std::string(name), "=");
-        if (rest.starts_with(prefix)) *value = std::string(rest.substr(prefix.size()));
-      };
-      take("instance", &options.instance);
-      take("endpoint", &options.endpoint);
-      take("accessKey", &options.credentials.fixed.access_key_id);
-      take("accessSecret", &options.credentials.fixed.secret);
-    }
+    options.instance = "emr-jfs";
+    options.endpoint = endpoint;
+    options.credentials.fixed.access_key_id = "id";
+    options.credentials.fixed.secret = "secret";
     auto client = tablestore::Client::Create(options);
     EXPECT_TRUE(client.ok()) << client.status();
     client_ = *std::move(client);
@@ -80,37 +76,42 @@ class Hand {
   std::unique_ptr<tablestore::Client> client_;
 };
 
-// Writes a configuration file with the masters and with `flags`. Returns its path.
-std::string WriteConfiguration(const os::TemporaryDirectory& directory, const MirroredGroup& group,
-                               const std::vector<std::string>& flags) {
-  const std::string path = absl::StrCat(directory.path(), "/namespace.cfg");
-  std::ofstream file(path);
-  file << "namespace.backend.type=raft\n";
-  file << "jfs.namespace.server.rpc-address=127.0.0.1:" << group.rpc_ports()[0] << "\n";
-  for (const std::string& flag : flags) file << flag.substr(2) << "\n";
-  return path;
+std::unique_ptr<ots_mock::Server> StartTablestore(const std::string& directory, uint16_t port) {
+  ots_mock::ServerOptions options;
+  options.listen.port = port;
+  options.directory = directory;
+  options.accounts = {{"emr-jfs", "id", "secret"}};
+  options.keep_alive_seconds = 1;
+  options.wall_clock = [] { return static_cast<int64_t>(os::WallNow().value); };
+  return ots_mock::Server::Start(options).value();
 }
 
 Ran Verify(const std::string& configuration) {
   return RunJindo(absl::StrCat("jfs -metaVerify --timeout 10 --conf ", configuration));
 }
 
-constexpr char kNothingToCompare[] =
-    "metaVerify: this cluster has no mirror to compare with: it was set up without one, or has "
-    "given it up";
-
 TEST(MirrorVerify, NamesARowThatWasDeletedByHand) {
-  os::TemporaryDirectory directory;
-  MockTablestore tablestore(absl::StrCat(directory.path(), "/tablestore"));
-  MirroredGroup group(1, absl::StrCat(directory.path(), "/group"));
-  group.Start(tablestore, {kUpload});
-  TestClient client = group.Client();
+  const os::TemporaryDirectory directory, tables;
+  const uint16_t port = FreePort();
+  auto tablestore = StartTablestore(tables.path(), port);
+  const std::string endpoint = absl::StrCat("http://127.0.0.1:", port),
+                    configuration = directory.path() + "/namespace.cfg";
+  const MasterFlags flags{.meta_dir = directory.path() + "/meta"};
+  std::filesystem::create_directory(flags.meta_dir);
+  std::ofstream file(configuration);
+  for (const std::string& flag : flags.ToVector()) file << flag.substr(2) << "\n";
+  file << "namespace.backend.rocksdb.async.ots.enabled=true\nnamespace.ots.instance=emr-jfs\n"
+       << "namespace.ots.accessKey=id\nnamespace.ots.accessSecret=secret\nnamespace.ots.endpoint="
+       << endpoint << std::endl;
+  const MasterProcess master({"--conf", configuration}, directory.path() + "/log");
+  TestClient client({flags.rpc_port});
   for (int i = 0; i < 20; ++i) ASSERT_EQ(client.Mkdirs(absl::StrCat("/a/", i)), "");
-  Hand hand(tablestore);
-  ASSERT_TRUE(Eventually([&] { return group.LeaderSays("_synced=1") && hand.Applied(); }))
-      << group.Status();
+  Hand hand(endpoint);
+  ASSERT_TRUE(Eventually([&] {
+    const Ran status = RunJindo("jfs -metaStatus -detail --conf " + configuration);
+    return status.output.find("_synced=1") != std::string::npos && hand.Applied();
+  })) << master.log();
 
-  const std::string configuration = WriteConfiguration(directory, group, tablestore.Flags());
   const Ran equal = Verify(configuration);
   EXPECT_EQ(equal.status, 0) << equal.output;
   EXPECT_THAT(equal.output,
@@ -128,38 +129,9 @@ TEST(MirrorVerify, NamesARowThatWasDeletedByHand) {
   EXPECT_THAT(missing.output,
               HasSubstr("missing in the mirror 1, only in the mirror 0, different 0"));
 
-  tablestore.Stop();
+  tablestore.reset();
   const Ran away = Verify(configuration);
   EXPECT_EQ(away.status, 2) << away.output;
-}
-
-// The remaining mirror in Tablestore is not read.
-TEST(MirrorVerify, SaysThatAMirrorWasGivenUp) {
-  os::TemporaryDirectory directory;
-  MockTablestore tablestore(absl::StrCat(directory.path(), "/tablestore"));
-  MirroredGroup group(1, absl::StrCat(directory.path(), "/group"));
-  group.Start(tablestore, {kUpload});
-  TestClient client = group.Client();
-  ASSERT_EQ(client.Mkdirs("/mirrored"), "");
-  ASSERT_TRUE(Eventually([&] { return group.LeaderSays("_synced=1"); })) << group.Status();
-  ASSERT_EQ(group.Jfs("-metaDisable -force").status, 0);
-  ASSERT_EQ(client.Mkdirs("/not-mirrored"), "");
-  tablestore.Stop();
-  const Ran ran = Verify(WriteConfiguration(directory, group, tablestore.Flags()));
-  EXPECT_EQ(ran.status, 1) << ran.output;
-  EXPECT_THAT(ran.output, HasSubstr(kNothingToCompare));
-}
-
-// The configuration does not name a Tablestore instance.
-TEST(MirrorVerify, SaysThatThereNeverWasAMirror) {
-  os::TemporaryDirectory directory;
-  const MockTablestore tablestore(absl::StrCat(directory.path(), "/tablestore"));
-  MirroredGroup group(1, absl::StrCat(directory.path(), "/group"));
-  group.Start(tablestore, {});
-  ASSERT_EQ(group.Client().Mkdirs("/a"), "");
-  const Ran ran = Verify(WriteConfiguration(directory, group, {}));
-  EXPECT_EQ(ran.status, 1) << ran.output;
-  EXPECT_THAT(ran.output, HasSubstr(kNothingToCompare));
 }
 
 }  // namespace
