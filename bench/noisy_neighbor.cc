@@ -1,5 +1,5 @@
 // Measures the latency of one user while another sends the most expensive legal requests.
-// docs/reference/benchmarks.md has results.
+// docs/benchmarks.md has results.
 
 #include <algorithm>
 #include <atomic>

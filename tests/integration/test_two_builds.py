@@ -1,4 +1,4 @@
-"""Disks, backups and the mirror move between builds with different versions of RocksDB.
+"""Disks, snapshots, backups and the mirror move between builds with different versions of RocksDB.
 
   --bin DIR  the programs of one build, such as that of tools/conda.sh
   --old DIR  those of the other build, from the same sources
@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from harness import random_file, run, wait_for
+from process.masters import Group, numbered
 from processes import is_free
 
 
@@ -51,3 +52,18 @@ def test_what_one_build_wrote(check, option, programs, work, monkeypatch, direct
             start_and_check(Path(source).name)
     finally:
         nameraft("local", "stop")
+
+
+@pytest.mark.parametrize("direction", [1, -1])
+def test_a_snapshot_of_the_other_build(request, option, programs, work, direction):
+    sender, receiver = [programs, Path(option("old")).resolve()][::direction]
+    group = Group(work / "group", sender, 3, "raft", [])
+    request.addfinalizer(group.kill)
+    group.daemons[0].command[0] = receiver / "namespaced"
+    group.start().mkdirs(*numbered("/directory-", 1000))
+    group.stop(0)
+    for table in group.disks[0].glob("state/**/*.sst"):
+        table.write_bytes(bytes(table.stat().st_size))
+    group.start(only=0).wait_for_log("state restored from a snapshot")
+    group.restart().wait_for_success("jfs -stateHash")
+    assert group.exists("/directory-999")
