@@ -34,6 +34,7 @@
 #include "net/hdfs/rpc/ipc_client.h"
 #include "net/hdfs/rpc/ipc_message.h"
 #include "net/jindo/proto/jindo.pb.h"
+#include "os/time_zone.h"
 #include "os/wall_clock.h"
 #include "storage/backup_manifest.h"
 #include "storage/free_space.h"
@@ -242,10 +243,9 @@ class BackupHold final : private blocks::BackupSteps {
                Concat("WARNING: the contents of its files are NOT held: ", hold_.failure().message,
                       ". Files that are deleted from now on cannot be read after a restore"));
     } else if (cover_ == blocks::HoldCover::kComplete) {
-      findings->Add(
-          Concat("The contents of its files are held in the block store until ",
-                 absl::FormatTime("%Y-%m-%d %H:%M %Z", until_, absl::LocalTimeZone()), "."),
-          {{"heldUntil", absl::ToUnixMillis(until_)}});
+      findings->Add(Concat("The contents of its files are held in the block store until ",
+                           absl::FormatTime("%Y-%m-%d %H:%M %Z", until_, os::LocalZone()), "."),
+                    {{"heldUntil", absl::ToUnixMillis(until_)}});
       if (AwaitCharters()) return;
       Complain(
           kBackup,

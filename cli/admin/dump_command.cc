@@ -13,6 +13,7 @@
 #include "core/history/find_namespace.h"
 #include "core/mirror/position.h"
 #include "net/event_loop.h"
+#include "os/time_zone.h"
 #include "server/master/admin/new_cluster.h"
 #include "server/master/config/storage_options.h"
 #include "storage/state/rocksdb_state.h"
@@ -36,7 +37,7 @@ absl::StatusOr<uint64_t> PrintTree(const kv::View& rows, const DumpOptions& opti
                        history::FindNamespace(rows, options.name));
   const bool json = options.format == "json";
   if (!json) JFS_RETURN_IF_ERROR(PrintLine(FormatDelimitedHeader(options.delimiter)));
-  const absl::TimeZone zone = absl::LocalTimeZone();
+  const absl::TimeZone zone = os::LocalZone();
   // The tree may go to the same terminal.
   PacedProgress progress(kDump, {.first = 10 * kSecond, .on_terminal = 10 * kSecond});
   uint64_t count = 0;

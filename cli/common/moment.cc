@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_replace.h"
 
+#include "os/time_zone.h"
 #include "server/daemon/units.h"
 
 namespace jfs::cli {
@@ -27,7 +28,7 @@ std::string ResolveRelativeTime(const std::string& text, absl::Time now) {
 std::string FormatSecond(WallMillis time) {
   return absl::FormatTime("%Y-%m-%d %H:%M:%S",
                           absl::FromUnixMillis(static_cast<int64_t>(time.value + 999)),
-                          absl::LocalTimeZone());
+                          os::LocalZone());
 }
 
 }  // namespace jfs::cli

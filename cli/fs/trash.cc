@@ -6,6 +6,7 @@
 #include "cli/fs/read_ahead.h"
 #include "core/base/concat.h"
 #include "core/trash/checkpoint_name.h"
+#include "os/time_zone.h"
 
 namespace jfs::cli {
 namespace {
@@ -130,7 +131,7 @@ Result<void> DeleteCheckpoints(const Session& session, client::FileSystem* fs,
   for (const client::FileStatus& entry : entries) {
     if (entry.path() == kCurrent) continue;
     const HadoopPath path = trash.Child(entry.path());
-    const auto time = jfs::trash::ParseCheckpoint(entry.path(), absl::LocalTimeZone());
+    const auto time = jfs::trash::ParseCheckpoint(entry.path(), os::LocalZone());
     if (!time.has_value()) {
       Log(session, "WARN", kSource, Concat("Unexpected item in trash: ", path.path, ". Ignoring."));
       continue;
@@ -155,7 +156,7 @@ Result<void> MakeCheckpoint(const Session& session, client::FileSystem* fs,
   JFS_ASSIGN_OR_FAIL(const std::optional<client::FileStatus> exists, fs->GetFileInfo(current.path));
   if (!exists.has_value()) return {};
   const absl::Time now = absl::FromUnixMillis(static_cast<int64_t>(session.now_millis()));
-  const HadoopPath base = trash.Child(jfs::trash::NameCheckpoint(now, absl::LocalTimeZone()));
+  const HadoopPath base = trash.Child(jfs::trash::NameCheckpoint(now, os::LocalZone()));
   HadoopPath checkpoint = base;
   constexpr int kAttempts = 1000;
   for (int attempt = 1;; ++attempt) {

@@ -28,6 +28,7 @@
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 #include "net/jindo/proto/jindo.pb.h"
+#include "os/time_zone.h"
 
 namespace jfs::cli {
 namespace {
@@ -89,7 +90,7 @@ absl::Status WithJournal(const ServiceFlags& flags, const Inquiry& inquiry,
 
 std::string FormatMoment(const Moment& moment) {
   const absl::Time time = absl::FromUnixMillis(static_cast<int64_t>(moment.wall.value));
-  return Concat(absl::FormatTime("%Y-%m-%d %H:%M:%S", time, absl::LocalTimeZone()), " (",
+  return Concat(absl::FormatTime("%Y-%m-%d %H:%M:%S", time, os::LocalZone()), " (",
                 mirror::PositionText(moment.position), ")");
 }
 

@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "os/time_zone.h"
 #include "server/master/log_events.h"
 
 namespace jfs::master {
@@ -27,7 +28,7 @@ TrashService::TrashService(const Config& config, NodeClient* node,
       caller_{FindOwnUser(config.security), {config.superuser_group}, true, "127.0.0.1"},
       emptier_({.keep = ToDuration(config.trash_interval_minutes),
                 .round_interval = ToDuration(config.trash_checkpoint_minutes),
-                .zone = absl::LocalTimeZone()},
+                .zone = os::LocalZone()},
                clock_()) {}
 
 void TrashService::Tick() {

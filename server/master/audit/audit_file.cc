@@ -20,6 +20,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "os/posix.h"
+#include "os/time_zone.h"
 #include "os/wall_clock.h"
 #include "server/master/audit/audit_line.h"
 #include "spdlog/spdlog.h"
@@ -175,7 +176,7 @@ class AuditFile::Writer {
 
   // Only for the thread.
   RotatedFile file_;
-  AuditLineFormat format_{absl::LocalTimeZone()};
+  AuditLineFormat format_{os::LocalZone()};
   uint64_t told_dropped_ = 0;
   bool fails_ = false;
 

@@ -9,6 +9,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/node/node.h"
+#include "os/time_zone.h"
 #include "server/master/audit/audit_file.h"
 #include "server/master/audit/audit_line.h"
 #include "server/master/audit/audit_trail.h"
@@ -46,7 +47,7 @@ class AuditLog : private AuditTrail::Host {
   const node::Node* const node_;
   const bool names_namespaces_;
   const std::unique_ptr<AuditFile> file_;
-  AuditLineFormat format_{absl::LocalTimeZone()};
+  AuditLineFormat format_{os::LocalZone()};
   AuditTrail trail_;
   std::string line_;  // keeps its memory
 };

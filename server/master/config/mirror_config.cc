@@ -10,6 +10,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/mirror/position.h"
+#include "os/time_zone.h"
 #include "server/daemon/config_reader.h"
 
 namespace jfs::master {
@@ -196,7 +197,7 @@ absl::StatusOr<mirror::RecoveryTarget> ParseRecoveryTarget(const std::string& te
     return mirror::RecoveryTarget{.position = position};
   for (const char* const format : {absl::RFC3339_full, "%Y-%m-%d %H:%M:%E*S", "%Y-%m-%d %H:%M"}) {
     absl::Time time;
-    if (!absl::ParseTime(format, text, absl::LocalTimeZone(), &time, nullptr) ||
+    if (!absl::ParseTime(format, text, os::LocalZone(), &time, nullptr) ||
         time < absl::UnixEpoch() || time == absl::InfiniteFuture())
       continue;
     // With the wrong time zone, it would load the state after the accident.
