@@ -13,6 +13,9 @@
 
 namespace jfs::cli {
 
+// Ends the name of a file while it is copied.
+inline constexpr std::string_view kCopyingSuffix = "._COPYING_";
+
 // Hands on the bytes of another source, and computes their checksum.
 class CheckedSource : public client::ByteSource {
  public:

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/common/copy_check.h"
 #include "cli/common/local_disk.h"
 #include "cli/common/shown_size.h"
 #include "cli/fs/command_with_target.h"
@@ -26,6 +27,13 @@ namespace {
 constexpr char kResume[] = "-resume";  // our own, as --resume
 const std::set<Attribute> kUsualAttributes = {Attribute::kTimes, Attribute::kOwner,
                                               Attribute::kPermission};
+
+// Is the same for a file and for its temporary name.
+std::string ConflictKey(const Item& target) {
+  std::string path = target.where();
+  while (path.ends_with(kCopyingSuffix)) path.resize(path.size() - kCopyingSuffix.size());
+  return path;
+}
 
 // Copies trees. This thread walks and makes the directories, others copy the files.
 class TreeCommand : public CommandWithTarget {
@@ -83,23 +91,33 @@ class TreeCommand : public CommandWithTarget {
     return result;
   }
 
+  // Copies to the same name must take turns, or they would mix their bytes.
+  Result<void> AwaitTurn(Item* target) {
+    if (!jobs_->IsPending(ConflictKey(*target))) return {};
+    JFS_RETURN_IF_FAILED(jobs_->Finish());
+    JFS_ASSIGN_OR_FAIL(target->status, target->fs->GetFileInfo(target->where()));
+    return {};
+  }
+
   Result<void> ProcessPair(Item* source, const Item& target) override {
     if (source->is_directory()) return {};
-    return jobs_->Add(
-        [this, from = *source, to = target](OwnConnections* own) mutable -> Result<void> {
-          JFS_RETURN_IF_FAILED(own->Adopt(&from));
-          JFS_RETURN_IF_FAILED(own->Adopt(&to));
-          if (resumes_ && to.exists()) {
-            JFS_ASSIGN_OR_FAIL(const bool is_there, IsCopied(from, to, options_));
-            if (is_there) {
-              ++there_;
-              return {};
-            }
-          }
-          JFS_RETURN_IF_FAILED(CopyFile(*session_, from, to, options_, &progress_));
-          ++copied_;
-          return AfterFile(from);
-        });
+    Item to = target;
+    JFS_RETURN_IF_FAILED(AwaitTurn(&to));
+    return jobs_->Add(ConflictKey(to),
+                      [this, from = *source, to](OwnConnections* own) mutable -> Result<void> {
+                        JFS_RETURN_IF_FAILED(own->Adopt(&from));
+                        JFS_RETURN_IF_FAILED(own->Adopt(&to));
+                        if (resumes_ && to.exists()) {
+                          JFS_ASSIGN_OR_FAIL(const bool is_there, IsCopied(from, to, options_));
+                          if (is_there) {
+                            ++there_;
+                            return {};
+                          }
+                        }
+                        JFS_RETURN_IF_FAILED(CopyFile(*session_, from, to, options_, &progress_));
+                        ++copied_;
+                        return AfterFile(from);
+                      });
   }
 
   // Is called when a file is copied, by the thread that did it.
@@ -107,6 +125,7 @@ class TreeCommand : public CommandWithTarget {
 
   Result<void> Descend(const Item& directory) override {
     JFS_ASSIGN_OR_FAIL(Item target, TargetOf(directory));
+    JFS_RETURN_IF_FAILED(AwaitTurn(&target));
     if (!target.exists()) {
       JFS_ASSIGN_OR_FAIL(const bool made, MakeDirectory(*session_, target));
       if (!made) return StepFailure("mkdir", target.shown);

@@ -110,10 +110,9 @@ Result<void> CopyBytes(const Session& session, client::ByteSource* source, const
     progress->AddFile();
     return {};
   }
-  constexpr std::string_view kEnding = "._COPYING_";
   Item copy = target;
-  copy.path.path += kEnding;
-  copy.shown += kEnding;
+  copy.path.path += kCopyingSuffix;
+  copy.shown += kCopyingSuffix;
   if (session.unfinished != nullptr) session.unfinished->Add(copy.path);
   Result<void> result = WriteItem(copy, options, &counted);
   if (result.ok()) result = RenameCopy(copy, target);

@@ -32,12 +32,16 @@ ParallelJobs::ParallelJobs(const Session* session, size_t threads,
       idle_(most_threads_, OwnConnections(session)),
       pool_({.name = "copy", .max_threads = most_threads_}) {}
 
-Result<void> ParallelJobs::Add(Job job) {
+Result<void> ParallelJobs::Add(std::string key, Job job) {
   JFS_RETURN_IF_FAILED(ReportUntil(most_threads_ * kJobsForThread));
   auto outcome = std::make_shared<std::promise<Result<void>>>();
-  unreported_.push_back(outcome->get_future());
+  unreported_.emplace_back(std::move(key), outcome->get_future());
   pool_.Run([this, outcome, job = std::move(job)] { outcome->set_value(Perform(job)); });
   return {};
+}
+
+bool ParallelJobs::IsPending(const std::string& key) const {
+  return std::ranges::any_of(unreported_, [&](const auto& job) { return job.first == key; });
 }
 
 Result<void> ParallelJobs::Finish() { return ReportUntil(0); }
@@ -46,9 +50,9 @@ Result<void> ParallelJobs::ReportUntil(size_t most) {
   while (!unreported_.empty()) {
     const bool waits = unreported_.size() > most;
     if (waits) wait_();
-    if (unreported_.front().wait_for(waits ? kWaitEvery : std::chrono::milliseconds()) ==
+    if (unreported_.front().second.wait_for(waits ? kWaitEvery : std::chrono::milliseconds()) ==
         std::future_status::ready) {
-      Result<void> outcome = unreported_.front().get();
+      Result<void> outcome = unreported_.front().second.get();
       unreported_.pop_front();
       JFS_RETURN_IF_FAILED(report_(std::move(outcome)));
     } else if (!waits) {

@@ -42,7 +42,9 @@ class ParallelJobs {
                std::function<Result<void>(Result<void>)> report, std::function<void()> wait);
 
   // Adds a job. Waits while too many jobs are not done.
-  Result<void> Add(Job job);
+  Result<void> Add(std::string key, Job job);
+  // Returns whether a job with this key has not been reported yet.
+  bool IsPending(const std::string& key) const;
   // Waits until all jobs are done and reported.
   Result<void> Finish();
 
@@ -55,8 +57,8 @@ class ParallelJobs {
   const std::function<Result<void>(Result<void>)> report_;
   const std::function<void()> wait_;
 
-  std::deque<std::future<Result<void>>> unreported_;
-  std::mutex mutex_;  // guards idle_
+  std::deque<std::pair<std::string, std::future<Result<void>>>> unreported_;  // with their keys
+  std::mutex mutex_;                                                          // guards idle_
   std::vector<OwnConnections> idle_;
   // Last: its destructor waits for the jobs that have begun, and drops the others.
   os::ThreadPool pool_;

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -53,14 +54,18 @@ bool Refresh(int fd, ContentCopier::File* file) {
   return changed;
 }
 
+std::string HashedName(const std::string& path) {
+  return ChildOf(ParentOf(path),
+                 Concat(absl::StrFormat("%016x", Hash64(NameOf(path))), kCopyingSuffix));
+}
+
 }  // namespace
 
 std::string NameWhileCopied(const std::string& path) {
-  constexpr std::string_view kEnding = "._COPYING_";
   constexpr size_t kMostBytes = 255;
   const std::string_view name = NameOf(path);
-  if (name.size() + kEnding.size() <= kMostBytes) return Concat(path, kEnding);
-  return ChildOf(ParentOf(path), Concat(absl::StrFormat("%016x", Hash64(name)), kEnding));
+  if (name.size() + kCopyingSuffix.size() <= kMostBytes) return Concat(path, kCopyingSuffix);
+  return HashedName(path);
 }
 
 bool LacksContents(const client::FileStatus& found) {
@@ -111,7 +116,10 @@ ContentCopier::Copied ContentCopier::Copy(const std::string& source, File file) 
   if (!options_.new_tree) {
     if (std::optional<Copied> result = LookAt(file, &exists)) return *std::move(result);
   }
-  const std::string copy = NameWhileCopied(file.path());
+  std::string copy = NameWhileCopied(file.path());
+  // The source directory may have an entry of that name, which is imported, too.
+  while (access(Concat(source.substr(0, source.rfind('/') + 1), NameOf(copy)).c_str(), F_OK) == 0)
+    copy = HashedName(copy);
   bool changed = false;
   Result<void> result = CopyTo(copy, fd.get(), source, file, &changed);
   if (result.ok()) {

@@ -163,6 +163,22 @@ def test_reports_and_local_cluster(check, nameraft, home, work):
     check.prints("a copy", "was copied or moved", nameraft("local", "stop", "--dir", work / "copy"))
 
 
+def test_copies_with_colliding_names(check, nameraft, home, work):
+    contents = lambda directory: {path.name: path.read_bytes() for path in directory.iterdir()}
+    for name in "tree", "other", "one":
+        (work / name).mkdir()
+    for number in range(30):
+        random_file(work / f"tree/{number}", 200_000)
+        random_file(work / f"tree/{number}._COPYING_", 100)
+    for target, command in {"put": ["fs", "-put"], "imported": ["import"]}.items():
+        check.succeeds(target, nameraft(*command, work / "tree", f"/{target}"))
+        nameraft("fs", "-get", f"/{target}", work / target)
+        check.that("and back", contents(work / target) == contents(work / "tree"))
+    nameraft("fs", "-put", random_file(work / "other/0", 300_000), "/0").must()
+    check.prints("two sources of one name", "File exists", nameraft("fs", "-get", "/0", "/put/0", work / "one"))
+    check.that("the first one stays", contents(work / "one") == contents(work / "other"))
+
+
 def test_completion(check, nameraft):
     for line, word in {"rec": "recover", "master tr": "transfer", "clone --a": "--at", "fs -cop": "-copyFromLocal",
                        "master run --check": "--check-config"}.items():
