@@ -245,7 +245,7 @@ class BackupHold final : private blocks::BackupSteps {
     } else if (cover_ == blocks::HoldCover::kComplete) {
       findings->Add(Concat("The contents of its files are held in the block store until ",
                            absl::FormatTime("%Y-%m-%d %H:%M %Z", until_, os::LocalZone()), "."),
-                    {{"heldUntil", absl::ToUnixMillis(until_)}});
+                    {{"held_until", absl::ToUnixMillis(until_)}});
       if (AwaitCharters()) return;
       Complain(
           kBackup,
@@ -409,7 +409,7 @@ int Backup(const ServiceFlags& flags, const BackupOptions& options) {
        {"from", manifest.from},
        {"position", position},
        {"time", manifest.taken.value},
-       {"heldUntil", nullptr}});
+       {"held_until", nullptr}});
   hold.ReportOutcome(&findings);
   findings.Finish();
   return 0;

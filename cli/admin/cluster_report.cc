@@ -205,7 +205,7 @@ std::string WhyNotReady(const ReportFacts& facts) {
     return "the leader refuses changes, because its disk is nearly full";
   }
   const DataTotals totals = AddUp(*facts.cluster);
-  if (totals.live == 0) return "no data server is alive. Start one (storaged)";
+  if (totals.live == 0) return "no data server is alive. Start one (nameraft data run)";
   if (totals.ready == 0) {
     return "no data server serves clients yet. Their status pages and logs say why";
   }
@@ -243,6 +243,7 @@ std::string FormatReport(const ReportFacts& facts) {
     const DataTotals totals = AddUp(*facts.cluster);
     if (!facts.cluster->disagreement().empty())
       line("  ", WithoutUnprintable(facts.cluster->disagreement()));
+    if (!FieldOfLeader(facts, "mirror").empty()) line("Mirror: ", ExplainMirror(facts.masters));
     line("Data Servers: ", totals.live, " live, ", totals.dead, " dead");
     for (const auto& server : facts.cluster->dataservers()) out += ShownServer(server);
     if (!facts.cluster->volumes().empty()) line("Volumes:");

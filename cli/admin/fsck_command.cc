@@ -50,14 +50,18 @@ int Fsck(const ServiceFlags& flags, const std::vector<std::string>& paths,
   JsonValue reports = JsonValue::array(), report;
   if (flags.json) CollectJson(&options, &report);
   FsckResult worst = FsckResult::kHealthy;
+  std::vector<std::pair<std::string, ServedPath>> targets;
   for (const std::string& path : paths) {
     const absl::StatusOr<ServedPath> target = FindServedPath(flags, path);
     if (!target.ok()) return Fail(kFsck, target.status(), kUsageError);
-    rpc::IpcClient client(ClientOptions(flags, target->masters));
+    targets.emplace_back(path, *target);
+  }
+  for (const auto& [path, target] : targets) {
+    rpc::IpcClient client(ClientOptions(flags, target.masters));
     client::IpcChannel channel(&client);
     client::FileSystem fs(&channel);
     report = {{"path", path}, {"status", ""}, {"findings", JsonValue::array()}};
-    const FsckResult result = client::RunFsck(&fs, target->path, options);
+    const FsckResult result = client::RunFsck(&fs, target.path, options);
     constexpr const char* kStatus[] = {"HEALTHY", "CORRUPT", "FAILED"};
     report["status"] = kStatus[static_cast<int>(result)];
     reports.push_back(report);

@@ -133,7 +133,7 @@ int ListMasters(const ServiceFlags& flags, bool hdfs_site) {
       masters.push_back(
           {{"node", one.node()},
            {"address", one.address()},
-           {"clientAddress", one.clientaddress()},
+           {"client_address", one.clientaddress()},
            {"voter", one.voter()},
            {"transition", ::jfs::jindo::MasterProto::Transition_Name(one.transition())}});
     }

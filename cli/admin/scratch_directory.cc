@@ -12,7 +12,7 @@ namespace jfs::cli {
 std::string ScratchDirectory::NewName(std::string parent, std::string_view command) {
   const char* const temporary = std::getenv("TMPDIR");
   if (parent.empty()) parent = temporary != nullptr ? temporary : "/tmp";
-  return Concat(parent, "/jindo-", command, "-", master::TrueRandom());
+  return Concat(parent, "/nameraft-", command, "-", master::TrueRandom());
 }
 
 ScratchDirectory::ScratchDirectory(std::string path)

@@ -124,6 +124,17 @@ std::vector<std::string> WithTwoDashes(const CLI::App& app, std::vector<std::str
   return arguments;
 }
 
+// A command that has --set also takes the flags of the server: --dir=/data.
+Words WithServerFlags(const CLI::App& app, Words arguments) {
+  if (app.get_option_no_throw("--set") == nullptr) return arguments;
+  for (std::string& argument : arguments) {
+    const std::string name = argument.substr(0, argument.find('='));
+    if (name.starts_with("--") && name != argument && app.get_option_no_throw(name) == nullptr)
+      argument.insert(2, "set=");
+  }
+  return arguments;
+}
+
 ServiceFlags FlagsOfEnvironment() {
   ServiceFlags flags;
   if (const char* const masters = std::getenv("JINDO_MASTERS")) flags.environment = masters;
@@ -158,7 +169,7 @@ int RunSubcommand(const Subcommand& command, bool as_jindo, Words arguments) {
   const Invocation run = command.declare(&app, &flags);
   DeclareSharedFlags(command.flags, &app, &flags);
   try {
-    arguments = WithTwoDashes(app, std::move(arguments));
+    arguments = WithServerFlags(app, WithTwoDashes(app, std::move(arguments)));
     std::reverse(arguments.begin(), arguments.end());  // CLI11 takes them from the end
     app.parse(std::move(arguments));
   } catch (const CLI::CallForHelp&) {
@@ -172,7 +183,8 @@ int RunSubcommand(const Subcommand& command, bool as_jindo, Words arguments) {
     return Fail(called.substr(called.rfind(' ') + 1),
                 Concat(error.what(), "\nTry ", called, " --help"), kUsageError);
   }
-  return run();
+  const int code = run();
+  return std::cout.flush() || code != 0 ? code : Fail(called, "cannot write to standard output");
 }
 
 // For a command line that names no command, but perhaps a family of them.

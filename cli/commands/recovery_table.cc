@@ -142,7 +142,7 @@ std::vector<Subcommand> RecoveryCommands() {
        "as the master's user. It prepares that disk, and says what to do next.",
        DeclareRecover, Subcommand::Flags::kOfFile},
       {"master reset", "", "--conf cluster.cfg",
-       "Empties the directory of a stopped master.\n"
+       "Sets the disk of a stopped master aside.\n"
        "Deletes nothing: the content moves into a subdirectory.",
        DeclareReset, Subcommand::Flags::kOfFile},
       {"", "jfs -rehearse", "--conf cluster.cfg",

@@ -221,7 +221,8 @@ class ImportRun {
     }
     if (CountLive(*report) > 0) return true;
     Complain(kImport,
-             "no data server is alive, so contents cannot be copied. Start one (storaged), or give "
+             "no data server is alive, so contents cannot be copied. Start one (nameraft data "
+             "run), or give "
              "--names-only to import everything but the contents");
     return false;
   }

@@ -1,6 +1,8 @@
 #include "cli/launch/clone_command.h"
 
+#include <sys/mman.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
@@ -24,6 +26,7 @@
 #include "core/base/status_macros.h"
 #include "net/socket.h"
 #include "os/posix.h"
+#include "os/unique_fd.h"
 #include "server/daemon/config_reader.h"
 #include "server/daemon/server_keys.h"
 #include "server/daemon/settings.h"
@@ -124,16 +127,13 @@ class RunningClone {
   absl::Status Serve(const std::string& file) {
     for (const char* const folder : {"/conf", "/log", "/run"})
       JFS_RETURN_IF_ERROR(os::MakeDirectory(directory_ + folder));
-    for (const char* const name : {"master.cfg", "data.cfg"})
-      JFS_RETURN_IF_ERROR(os::ReplaceFile(directory_ + "/conf", name, file));
+    JFS_RETURN_IF_ERROR(PublishConfiguration(file));
     JFS_ASSIGN_OR_RETURN(const Service service, FindService(flags_));
     JFS_RETURN_IF_ERROR(master_.Start(ServerProcess::Lifetime::kEndsWithParent));
     JFS_RETURN_IF_ERROR(data_.Start(ServerProcess::Lifetime::kEndsWithParent));
     JFS_ASSIGN_OR_RETURN(const std::string position, AwaitLoaded(service));
+    Complain(kCloneCommand, "the metadata is loaded; waiting for the data server");
     JFS_RETURN_IF_ERROR(AwaitDataServer(service));
-    // The servers have read the access keys, which SIGKILL would otherwise leave behind.
-    std::error_code ignored;
-    std::filesystem::remove_all(directory_ + "/conf", ignored);
     const net::HostPort& address = service.masters[0];
     std::cout << "A read-only clone of position " << position << " is serving at jfs://"
               << address.ToString() << "/\n";
@@ -147,6 +147,19 @@ class RunningClone {
   }
 
  private:
+  // It has the access keys, so it stays in memory: SIGKILL would leave a file behind.
+  absl::Status PublishConfiguration(const std::string& text) {
+    configuration_ = os::UniqueFd(memfd_create("clone.cfg", MFD_CLOEXEC));
+    const int fd = configuration_.get();
+    if (fd < 0 || fchmod(fd, 0600) != 0 || write(fd, text.data(), text.size()) != std::ssize(text))
+      return os::ErrnoStatus(errno, "write", "the clone's configuration");
+    for (const std::string& link : {flags_.conf, directory_ + "/conf/data.cfg"}) {
+      if (symlink(Concat("/proc/", getpid(), "/fd/", fd).c_str(), link.c_str()) != 0)
+        return os::ErrnoStatus(errno, "create", link);
+    }
+    return absl::OkStatus();
+  }
+
   absl::Status Pause() const {
     constexpr timespec kPause = {.tv_nsec = 200'000'000};
     if (sigtimedwait(&signals_, nullptr, &kPause) > 0) return absl::CancelledError("interrupted");
@@ -185,6 +198,7 @@ class RunningClone {
   const std::string directory_;
   const ServiceFlags flags_;
   const ServerProcess master_, data_;
+  os::UniqueFd configuration_;
   sigset_t signals_;
 };
 
@@ -201,7 +215,6 @@ absl::Status ServeClone(const ServiceFlags& flags, const CloneOptions& options) 
                        MakeCloneFile(settings, directory, {options.host, options.port}, at));
   for (int i = 0; i < kClonePorts; ++i)
     JFS_RETURN_IF_ERROR(CheckPortIsFree(options.host, options.port + i));
-  // The file has the access keys.
   if (mkdir(directory.c_str(), 0700) != 0) return os::ErrnoStatus(errno, "create", directory);
   return RunningClone(directory, flags.timeout_seconds).Serve(file);
 }

@@ -107,8 +107,10 @@ int Recover(const ServiceFlags& flags, const RecoverOptions& options) {
       options.from == kFromMirror && !daemon::ConfigReader(*settings, master::kNamespaced.keys)
                                           .Text("namespace.mirror.uri")
                                           .empty();
-  if (!options.at.empty() && !from_bucket) {
-    return Fail(kRecover, "--at needs --from mirror, with a mirror in a bucket or a directory",
+  if (!(options.at.empty() && options.metrics_file.empty()) && !from_bucket) {
+    return Fail(kRecover,
+                Concat(options.at.empty() ? "--metrics-file" : "--at",
+                       " needs --from mirror, with a mirror in a bucket or a directory"),
                 kUsageError);
   }
   if (options.from.empty()) return ListSources(flags, *settings);

@@ -15,6 +15,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
@@ -143,14 +144,15 @@ absl::StatusOr<size_t> CheckSample(const ns::Namespace& state, const kv::View& r
       if (store == nullptr) {
         JFS_ASSIGN_OR_RETURN(settings, ChooseStore(state, reader, mirror, volume));
         stores.push_back(settings.uri);
-        findings->Add("blocks:    " + settings.uri, {{"blockStores", stores}});
+        findings->Add("blocks:    " + settings.uri, {{"block_stores", stores}});
         JFS_ASSIGN_OR_RETURN(store, daemon::OpenStore(settings));
       }
       const absl::Status status = CheckObject(store.get(), volume.id, block);
       if (status.ok()) continue;
       return absl::Status(status.code(),
-                          Concat("the metadata is sound, but a block of ", ns::KeyText(entry),
-                                 " cannot be read from ", settings.uri, ": ", MessageOf(status)));
+                          Concat("the metadata is sound, but a block of ",
+                                 absl::Utf8SafeCEscape(ns::KeyText(entry)), " cannot be read from ",
+                                 settings.uri, ": ", MessageOf(status)));
     }
   }
   return sample.size();
@@ -179,21 +181,19 @@ absl::Status ReportRetention(storage::MirrorClient* client, Findings* findings) 
   const std::string position = mirror::PositionText(fence.slot.floor.position);
   const WallMillis time = fence.slot.floor.changed;
   findings->Add(Concat("oldest:    ", position, ", ", FormatSecond(time)),
-                {{"oldestPosition", position}, {"oldestTime", time.value}});
+                {{"oldest_position", position}, {"oldest_time", time.value}});
   return absl::OkStatus();
 }
 
 absl::Status RehearseIn(const std::string& directory, const ServiceFlags& flags,
                         const RehearseOptions& options, const daemon::ConfigReader& reader,
                         const master::MirrorConfig& config, Findings* findings) {
-  const absl::Time begun = absl::Now();
   findings->Add("mirror:    " + config.bucket->uri, {{"place", config.bucket->uri}});
   JFS_ASSIGN_OR_RETURN(const auto client,
                        storage::MirrorClient::Create(daemon::BucketOptions(*config.bucket)));
   // A corrupt mirror gives a better error below.
   if (const absl::Status read = ReportRetention(client.get(), findings); absl::IsUnavailable(read))
     return read;
-  JFS_RETURN_IF_ERROR(os::MakeDirectory(directory));
   JFS_ASSIGN_OR_RETURN(const auto rows, storage::RocksdbState::Open(master::StateOptions({}).state,
                                                                     directory, /*create=*/true));
   const absl::Cleanup skip_flush = [&] { rows->Abandon(); };
@@ -201,11 +201,8 @@ absl::Status RehearseIn(const std::string& directory, const ServiceFlags& flags,
                        LoadWithProgress(flags, config, {}, rows.get(), findings));
   JFS_ASSIGN_OR_RETURN(const size_t sampled, CheckSample(loaded->state(), *rows, reader,
                                                          *config.bucket, options.sample, findings));
-  const absl::Duration took = absl::Now() - begun;
-  findings->Add("sampled:   " + Counted(sampled, "object"), {{"sampledObjects", sampled}});
-  findings->Add(absl::StrFormat("duration:  %.1f s", absl::ToDoubleSeconds(took)),
-                {{"duration", absl::ToInt64Milliseconds(took)}});
-  return options.metrics_file.empty() ? absl::OkStatus() : WriteMetrics(options.metrics_file, took);
+  findings->Add("sampled:   " + Counted(sampled, "object"), {{"sampled_objects", sampled}});
+  return absl::OkStatus();
 }
 
 absl::StatusOr<master::MirrorConfig> ReadCloneConfig(const daemon::ConfigReader& reader,
@@ -233,12 +230,19 @@ int Rehearse(const ServiceFlags& flags, const daemon::Settings& settings,
   const absl::StatusOr<master::MirrorConfig> config = ReadCloneConfig(reader, options.at);
   if (!config.ok()) return Fail(kRehearse, config.status(), kUsageError);
   const ScratchDirectory scratch(ScratchDirectory::NewName(options.work_directory, kRehearse));
+  if (const absl::Status made = os::MakeDirectory(scratch.path()); !made.ok())
+    return Fail(kRehearse, made);
+  const absl::Time begun = absl::Now();
   Findings findings(flags.json);
-  const absl::Status status =
-      RehearseIn(scratch.path(), flags, options, reader, *config, &findings);
+  absl::Status status = RehearseIn(scratch.path(), flags, options, reader, *config, &findings);
+  const absl::Duration took = absl::Now() - begun;
+  findings.Add(absl::StrFormat("duration:  %.1f s", absl::ToDoubleSeconds(took)),
+               {{"duration", absl::ToInt64Milliseconds(took)}});
   JsonValue verdict = {{"name", "mirror"}, {"usable", status.ok()}};
   if (!status.ok()) verdict["problem"] = MessageOf(status);
   findings.Finish(verdict);
+  if (status.ok() && !options.metrics_file.empty())
+    status = WriteMetrics(options.metrics_file, took);
   if (status.ok()) return 0;
   Complain(kRehearse, MessageOf(status));
   if (absl::StrContains(status.message(), "the mirror is corrupt"))

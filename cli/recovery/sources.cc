@@ -96,8 +96,8 @@ JsonValue SourceAsJson(const RecoverySource& source) {
   if (source.position != 0) out["time"] = source.time.value;
   if (source.position != 0) out["position"] = mirror::PositionText(source.position);
   if (source.oldest_position == 0) return out;
-  out["oldestTime"] = source.oldest_time.value;
-  out["oldestPosition"] = mirror::PositionText(source.oldest_position);
+  out["oldest_time"] = source.oldest_time.value;
+  out["oldest_position"] = mirror::PositionText(source.oldest_position);
   return out;
 }
 

@@ -87,7 +87,9 @@ absl::Status Master::OpenNode() {
   if (config_.self != config_.place) JFS_RETURN_IF_ERROR(meta_->KeepNumber(config_.self));
   // Before log and state are opened, which may take long: /livez says that this process is at work.
   status_server_ = std::make_unique<net::StatusServer>(MakeWebOptions(config_, redirector_));
-  JFS_RETURN_IF_ERROR(status_server_->Start({config_.security.http_bind_host, config_.http_port}));
+  const absl::Status started =
+      status_server_->Start({config_.security.http_bind_host, config_.http_port});
+  if (!started.ok()) return {started.code(), Concat("namespace.http.port: ", started.message())};
   JFS_ASSIGN_OR_RETURN(driver_, NodeDriver::Open(&config_, meta_.get(), loop_));
   return absl::OkStatus();
 }

@@ -56,7 +56,7 @@ wants 0 '{"path":"/own/f","type":"FILE",' jindo jfs -dumpMetadata -work-dir "$wo
 wants 0 "/in/d/file with blanks|3|" jindo jfs -dumpMetadata -format delimited -delimiter '|' -work-dir "$work"
 wants 1 "name one of these namespaces: test" jindo jfs -dumpMetadata -namespace other -work-dir "$work"
 jindo jfs -dumpMetadata -work-dir "$work" 2> /dev/null | head -n 1 > /dev/null || true
-[[ -z $(find "$work" -maxdepth 1 -name 'jindo-dump-*') ]] || fail "-dumpMetadata leaves its download behind"
+[[ -z $(find "$work" -maxdepth 1 -name 'nameraft-dump-*') ]] || fail "-dumpMetadata leaves its download behind"
 wants 1 "Superuser privilege is required" jindo jfs -dumpMetadata -work-dir "$work" --user carol
 
 cluster kill-leader

@@ -51,7 +51,7 @@ def clone(work, *flags):
     """Yields the URI of a clone, which must end cleanly."""
     with spawn("nameraft", "clone", "--work-dir", work, *flags, stdout=subprocess.PIPE) as process:
         yield re.search(r"(jfs://\S+)/", process.stdout.readline().decode())[1]
-        assert not list(work.glob("*-clone-*/conf")), "the access keys are still on disk"
+        assert [path.is_symlink() for path in work.glob("*-clone-*/conf/*")] == [True, True], "the access keys are on disk"
         process.terminate()
         assert process.wait() == 0 and not list(work.glob("*-clone-*"))
 
@@ -135,7 +135,7 @@ def test_reports_and_local_cluster(check, nameraft, home, work):
     nameraft("fs", "-mkdir", "/a").must()
     mirrored_position(nameraft)
     for command, key in {"status": "ready", "master status": "masters", "master list": "masters", "history /a": "events",
-                         "master compare --wait 60": "equal", "mirror verify": "rows", f"backup {work}/backup": "heldUntil",
+                         "master compare --wait 60": "equal", "mirror verify": "rows", f"backup {work}/backup": "held_until",
                          "recover --from mirror --dry-run": "directories", f"recover --from {work}/backup --dry-run": "usable"}.items():
         check.that(f"{command} --json", json.loads(nameraft(*command.split(), "--json").must())[key])
     failed = json.loads(nameraft("recover", "--from", "mirror", "--dry-run", "--at", "9:9", "--json").out)
@@ -143,9 +143,14 @@ def test_reports_and_local_cluster(check, nameraft, home, work):
     nameraft("fs", "-put", random_file(work / "file", 12345), "/file").must()
     next(path for path in home.glob("**/??/4*_*") if "data-" not in str(path.relative_to(home))).unlink()
     reports = json.loads(nameraft("fsck", "/a", "/", "/none", "--json").out)["paths"]
-    check.that("fsck --json", [(one["status"], one.get("missingBlocks"), [each["path"] for each in one["findings"]]) for one in reports]
+    check.that("fsck --json", [(one["status"], one.get("missing_blocks"), [each["path"] for each in one["findings"]]) for one in reports]
                == [("HEALTHY", 0, []), ("CORRUPT", 1, ["/file"]), ("FAILED", None, ["/none"])], reports)
 
+    check.prints("a full disk", "cannot write", run("sh", "-c", "nameraft recover --json > /dev/full"))
+    check.prints("a flag of the server", "/elsewhere", nameraft("recover", "--namespace.meta-dir=/elsewhere"))
+    address = json.loads(nameraft("master", "list", "--json").must())["masters"][1]["client_address"]
+    check.succeeds("an entry of masters", nameraft("master", "run", "--check-config", f"--namespace.backend.raft.hostname={address}"))
+    check.prints("the status", "Mirror: ", nameraft("status"))
     check.prints("another store", "contradicts", nameraft("recover", "--from", "mirror", env={"NAMERAFT_STORE_URI": "file:///x"}))
     for variable in "JINDO_MASTERS", "NAMERAFT_MASTERS":
         check.prints(variable, "different masters", nameraft("fs", "-ls", "/", env={variable: "localhost:1"}))

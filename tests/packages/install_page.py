@@ -26,8 +26,9 @@ def read_commands(heading):
     """Returns the first block of commands below a heading of the page."""
     with open(os.path.join(ROOT, "docs/start/install.md")) as page:
         section = page.read().split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    # The machines have no bucket, and the page says that this line can go.
-    return section.split("```\n")[1].replace("store.uri=s3://BUCKET/DIRECTORY\n", "")
+    # The machines have no bucket, so they do what the page says about a trial.
+    trial = "store.uri=file:///var/lib/jfs/blocks\n" if heading == "Set up a data server" else ""
+    return section.split("```\n")[1].replace("store.uri=s3://BUCKET/DIRECTORY\n", trial)
 
 
 def do(machine, script, status=0):

@@ -246,7 +246,7 @@ class FsckRun {
     }
     if (incomplete_.contains(entry->status.fileid()) && !options_.list_corrupt) {
       ++incomplete_files_;
-      NoteFinding(entry->path, "forcedRecovery");
+      NoteFinding(entry->path, "forced_recovery");
       Print(entry->path, ": WARNING closed by a forced recovery; flushed bytes may be absent");
     }
   }
@@ -296,20 +296,21 @@ class FsckRun {
     row("bytes", "Total size", bytes_, " B");
     row("directories", "Total dirs", directories_);
     row("files", "Total files", files_);
-    row("openFiles", "Files being written", open_files_);
+    row("open_files", "Files being written", open_files_);
     row("blocks", "Total blocks", blocks_);
-    row("blocksWithoutObject", "Blocks without an object", without_object_);
-    if (active_) row("checkedBlocks", "Blocks checked now", checked_);
-    row("missingBlocks", "Missing blocks", missing_.blocks);
-    row("corruptBlocks", "Corrupt blocks", corrupt_.blocks);
+    row("blocks_without_object", "Blocks without an object", without_object_);
+    if (active_) row("checked_blocks", "Blocks checked now", checked_);
+    row("missing_blocks", "Missing blocks", missing_.blocks);
+    row("corrupt_blocks", "Corrupt blocks", corrupt_.blocks);
     if (corrupt_files_ > 0) {
-      row("corruptFiles", "CORRUPT FILES", corrupt_files_);
-      row("missingBytes", "MISSING SIZE", missing_.bytes, " B");
-      row("corruptBytes", "CORRUPT SIZE", corrupt_.bytes, " B");
+      row("corrupt_files", "CORRUPT FILES", corrupt_files_);
+      row("missing_bytes", "MISSING SIZE", missing_.bytes, " B");
+      row("corrupt_bytes", "CORRUPT SIZE", corrupt_.bytes, " B");
     }
     if (incomplete_files_ > 0)
-      row("forcedRecoveries", "Forced recoveries", incomplete_files_, " files");
+      row("forced_recoveries", "Forced recoveries", incomplete_files_, " files");
     if (unchecked_ > 0) row("unchecked", "Could not be checked", unchecked_);
+    if (options_.on_total) options_.on_total("includes_scrub", knows_faults_ ? 1 : 0);
     if (!knows_faults_) Print(" Only superusers also see what the scrub has found.");
     Print("");
   }

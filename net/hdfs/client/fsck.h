@@ -36,7 +36,7 @@ struct FsckOptions {
   // to cancel.
   std::function<bool(const std::function<std::string()>& describe)> progress;
   // Optional, for programs: the same report as data. `kind` is missing, corrupt, unchecked, open or
-  // forcedRecovery. The totals come last.
+  // forced_recovery. The totals come last.
   std::function<void(const std::string& path, std::string_view kind, const std::string& detail)>
       on_finding;
   std::function<void(const char* name, uint64_t value)> on_total;

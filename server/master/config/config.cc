@@ -112,9 +112,11 @@ absl::Status FindSelf(const daemon::ConfigReader& reader, std::string_view machi
                       Config* out) {
   const bool given = reader.Has(kHostname);
   const std::string wanted = given ? reader.Text(kHostname) : std::string(machine_name);
+  const auto clients = daemon::Split(reader.Text(kRpcAddress), ',');
   std::vector<size_t> matches;
   for (size_t i = 0; i < out->masters.size(); ++i) {
-    if (wanted == out->masters[i].host || wanted == out->masters[i].ToString())
+    if (wanted == out->masters[i].host || wanted == out->masters[i].ToString() ||
+        (i < clients.size() && wanted == clients[i]))
       matches.push_back(i);
   }
   if (!given) matches = FindHost(out->masters, machine_name);
