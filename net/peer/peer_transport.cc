@@ -260,6 +260,7 @@ class PeerTransport::Incoming : public Connection::Owner {
   Incoming(PeerTransport* transport, uint64_t id, os::UniqueFd fd, const Endpoint& peer,
            bool trusted)
       : transport_(transport),
+        loop_(transport->loop_),
         id_(id),
         trusted_(trusted),
         connection_(transport->loop_, std::move(fd), false, peer.ToString(), this) {
@@ -269,7 +270,8 @@ class PeerTransport::Incoming : public Connection::Owner {
       transport_->Forget(this);
     });
   }
-  ~Incoming() override { transport_->loop_->Cancel(timer_); }
+  // The loop can keep a closed one longer than its transport lives.
+  ~Incoming() override { loop_->Cancel(timer_); }
 
   absl::Status Start() { return connection_.Start(); }
   void Close() {
@@ -407,6 +409,7 @@ class PeerTransport::Incoming : public Connection::Owner {
   }
 
   PeerTransport* const transport_;
+  EventLoop* const loop_;
   const uint64_t id_;
   const bool trusted_;  // otherwise it comes from the host of a removed master
   Connection connection_;

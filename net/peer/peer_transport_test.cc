@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <cstring>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -134,6 +135,24 @@ TEST_F(PeerTransportTest, PayloadsGoBothWaysOnEveryLane) {
   EXPECT_TRUE(two->Send(NodeId(1), node::Lane::kSnapshot, SharedBytes(std::string())));
   ASSERT_TRUE(Until([&] { return inbox1.received.size() == 2; }));
   EXPECT_THAT(inbox1.received, testing::UnorderedElementsAre("2/1:" + large, "2/2:"));
+}
+
+// A new master replaces its transport when it joins.
+TEST_F(PeerTransportTest, CanEndInTheIterationInWhichAConnectionCloses) {
+  Inbox inbox;
+  alignas(PeerTransport) char memory[sizeof(PeerTransport)];
+  auto* const one = new (memory) PeerTransport(loop_.get(), &resolver_, &inbox, OptionsOf(1));
+  ASSERT_TRUE(one->Listen(ports_[0].where()).ok());
+  one->SetIdentity(Incarnation(101), ClusterId(5));
+  {
+    const os::UniqueFd peer = Dial(1);
+    for (int i = 0; i < 5; ++i) loop_->RunOnce(kMillisecond);
+  }
+  loop_->Post([&] {
+    std::destroy_at(one);
+    std::memset(memory, 0, sizeof memory);  // so that a later use crashes
+  });
+  loop_->RunOnce(kMillisecond);
 }
 
 TEST_F(PeerTransportTest, ReconnectsWhenThePeerComesBack) {

@@ -1,14 +1,20 @@
 #include "server/daemon/program.h"
 
+#include <execinfo.h>
 #include <signal.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <iterator>
 #include <utility>
+
+#include "absl/debugging/failure_signal_handler.h"
+#include "absl/debugging/stacktrace.h"
+#include "absl/debugging/symbolize.h"
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
@@ -143,6 +149,24 @@ int Refuse(std::string_view program, const absl::Status& why) {
   return kMisconfigured;
 }
 
+// There are no core files, so this stack trace is all that a crash leaves. Sanitizers have their
+// own.
+void ReportCrashes([[maybe_unused]] const char* program) {
+#ifndef JFS_SANITIZED
+  // Abseil's own unwinder needs frame pointers, which the system's libraries lack.
+  absl::SetStackUnwinder([](void** frames, int* sizes, int most, int, const void*, int* dropped) {
+    if (sizes != nullptr) std::fill_n(sizes, most, 0);
+    if (dropped != nullptr) *dropped = 0;
+    return backtrace(frames, most);
+  });
+  void* frame = nullptr;
+  backtrace(&frame, 1);  // the first call loads a library, which a signal handler must not do
+  absl::InitializeSymbolizer(program);
+  absl::InstallFailureSignalHandler({});
+  std::signal(SIGTERM, SIG_DFL);  // Abseil counts it as a crash
+#endif
+}
+
 }  // namespace
 
 int RunProgram(const ProgramInfo& program, Configure configure, int argc, const char* const* argv) {
@@ -150,6 +174,7 @@ int RunProgram(const ProgramInfo& program, Configure configure, int argc, const 
   if (!command_line.ok()) return Refuse(program.name, command_line.status());
   HideSecretFlags(argc, const_cast<char* const*>(argv));
   ForbidCoreFiles();
+  ReportCrashes(argv[0]);
   if (command_line->action == CommandLine::Action::kPrint) {
     std::fputs(command_line->text.c_str(), stdout);
     return 0;

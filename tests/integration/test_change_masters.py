@@ -197,7 +197,8 @@ def test_mistakes_and_absent_masters(check, work, pool):
         (work / "d.log").write_text("")
         pool.start("d")
         pool.jindo("jfs", "-addMaster", address, "--wait", 0)
-        check.that(f"a wrong new master ends: {text}", pool.daemons["d"].child.wait(60) == 1 and text in (work / "d.log").read_text())
+        check.that(f"a wrong new master ends: {text}", pool.daemons["d"].child.wait(60) == 1 and text in (work / "d.log").read_text(),
+                   pool.daemons["d"].log_end())
         check.that("it has no vote", HOSTS["d"][-3:] + ":" not in pool.jindo("jfs", "-abortMasterChange").must())
         pool.wipe("d")
 

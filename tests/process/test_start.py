@@ -1,6 +1,7 @@
 """Starts and restarts of masters. Exit code 1 means that one cannot start, and 2 a wrong configuration."""
 
 import shutil
+import signal
 import time
 
 import pytest
@@ -38,6 +39,13 @@ def test_port_that_is_taken(plain):
     port = serving(plain()).ports[0]
     log = plain().run_to_exit(1, f"namespace.rpc.port={port}", f"jfs.namespace.server.rpc-address=127.0.0.1:{port}")
     assert f"127.0.0.1:{port}" in log and "Address already in use" in log
+
+
+def test_a_crash_leaves_a_stack_trace(plain):
+    group = serving(plain())
+    group.daemons[0].process.send(signal.SIGSEGV)
+    assert group.daemons[0].child.wait() != 0 and "SEGV" in group.log() and "RunProgram" in group.log()
+    open(group.daemons[0].log_path, "w").close()  # A sanitizer's report would fail the test.
 
 
 def test_directory_of_another_node(plain):
