@@ -149,7 +149,7 @@ def test_refusals_abort_and_learners(check, request, work, pool, superuser):
 
     pool.start_new("e")
     pool.change("e", "", "--learner")
-    check.prints("a learner", "OBSERVER", pool.jindo("jfs", "-metaStatus"))
+    wait_for("the learner to hear of the commit", lambda: "OBSERVER" in pool.jindo("jfs", "-metaStatus").out, 60)
     refused("cannot lead", "-transferLeadership", pool.peers("e"))
     pool.change("", leader := pool.leader())
     check.that("a leader that is removed has a successor", pool.leader() not in (leader, "e"))
