@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/hash.h"
 #include "core/raft/codec.h"
