@@ -26,10 +26,10 @@ Result<void> OwnConnections::Adopt(Item* item) {
 ParallelJobs::ParallelJobs(const Session* session, size_t threads,
                            std::function<Result<void>(Result<void>)> report,
                            std::function<void()> wait)
-    : most_threads_(std::max<size_t>(threads, 1)),
+    : session_(session),
+      most_threads_(std::max<size_t>(threads, 1)),
       report_(std::move(report)),
       wait_(std::move(wait)),
-      idle_(most_threads_, OwnConnections(session)),
       pool_({.name = "copy", .max_threads = most_threads_}) {}
 
 Result<void> ParallelJobs::Add(std::string key, Job job) {
@@ -64,6 +64,7 @@ Result<void> ParallelJobs::ReportUntil(size_t most) {
 
 Result<void> ParallelJobs::Perform(const Job& job) {
   std::unique_lock lock(mutex_);
+  if (idle_.empty()) idle_.emplace_back(session_);
   OwnConnections own = std::move(idle_.back());
   idle_.pop_back();
   lock.unlock();

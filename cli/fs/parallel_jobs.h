@@ -53,6 +53,7 @@ class ParallelJobs {
   // Reports results until at most `most` jobs are left.
   Result<void> ReportUntil(size_t most);
 
+  const Session* const session_;
   const size_t most_threads_;
   const std::function<Result<void>(Result<void>)> report_;
   const std::function<void()> wait_;
