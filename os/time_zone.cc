@@ -1,7 +1,6 @@
 #include "os/time_zone.h"
 
 #include <sys/mman.h>
-#include <unistd.h>
 
 #include <cstdint>
 #include <cstdlib>
@@ -9,16 +8,16 @@
 #include <initializer_list>
 #include <string>
 
+#include "core/base/codec.h"
 #include "core/base/concat.h"
+#include "os/posix.h"
 
 namespace jfs::os {
 namespace {
 
 std::string BigEndianWords(std::initializer_list<int64_t> words) {
   std::string out;
-  for (const int64_t word : words) {
-    for (const int shift : {24, 16, 8, 0}) out.push_back(static_cast<char>(word >> shift));
-  }
+  for (const int64_t word : words) Encoder(&out).U32(static_cast<uint32_t>(word));
   return out;
 }
 
@@ -46,7 +45,7 @@ absl::TimeZone LoadLocalZone() {
   // Abseil reads such a rule only from a file. It stays open, because zones are cached by name.
   const std::string file = ZoneFileOf(rule, -timezone, tzname[0]);
   const int fd = memfd_create("zone", MFD_CLOEXEC);
-  const bool loaded = write(fd, file.data(), file.size()) == std::ssize(file) &&
+  const bool loaded = WriteAt(fd, 0, file.data(), file.size()) == 0 &&
                       absl::LoadTimeZone(Concat("/proc/self/fd/", fd), &zone);
   return loaded ? zone : absl::FixedTimeZone(static_cast<int>(-timezone));
 }

@@ -11,7 +11,7 @@ from pathlib import Path
 import object_stores
 import pytest
 from harness import GROUPS, ROOT, SUPERUSER, Checks, Cluster, Kdc, free_port, java, run
-from processes import Daemon, wait_until
+from processes import Daemon, is_free, wait_until
 
 totals = {"passed": 0, "failed": 0}
 
@@ -131,6 +131,12 @@ def new_cluster(request, work):
 @pytest.fixture
 def cluster(new_cluster):
     return new_cluster()
+
+
+@pytest.fixture
+def port():
+    """The first of 80 free ports."""
+    return next(base for base in range(24100, 24900, 100) if all(map(is_free, range(base, base + 80))))
 
 
 @pytest.fixture

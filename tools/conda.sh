@@ -40,9 +40,11 @@ mkdir -p "$cache"
   # Unlike a distribution's Java, this one ignores the system's certificates, such as that of a corporate proxy.
   for bundle in "${SSL_CERT_FILE:-}" /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt; do
     [[ -s $bundle ]] || continue
+    cmp -s "$bundle" "$prefix/wrappers/trusted.pem" && break
     "$prefix/bin/openssl" pkcs12 -export -nokeys -jdktrust anyExtendedKeyUsage -certpbe NONE -nomac -passout pass: \
       -in "$bundle" -out "$prefix/wrappers/new"
     mv "$prefix/wrappers/new" "$prefix/lib/jvm/lib/security/cacerts"
+    cat "$bundle" > "$prefix/wrappers/trusted.pem"
     break
   done
 } 9> "$prefix.lock"

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 
 #include "cli/admin/ask_masters.h"
@@ -99,8 +100,8 @@ int MetaVerify(const ServiceFlags& flags, uint64_t show) {
       CompareMirror({}, &sources, [&](const MirrorDifference& difference) {
         if (shown++ >= show) return;
         (flags.json ? std::cerr : std::cout)
-            << Text(difference.kind) << ": " << ns::KeyText(difference.key) << " (at "
-            << mirror::PositionText(difference.position) << ")\n";
+            << Text(difference.kind) << ": " << absl::Utf8SafeCEscape(ns::KeyText(difference.key))
+            << " (at " << mirror::PositionText(difference.position) << ")\n";
       });
   if (shown > show)
     Complain(kMetaVerify, Concat("and ", shown - show, " more; --show N prints more"));

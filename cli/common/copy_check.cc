@@ -25,10 +25,15 @@ bool IsAccessDenied(const Failure& failure) {
 
 }  // namespace
 
+Result<std::string_view> ObservedSource::Next() {
+  Result<std::string_view> piece = source_->Next();
+  if (piece.ok() && !observer_(piece->size())) return Failure{.message = "interrupted"};
+  return piece;
+}
+
 Result<std::string_view> CheckedSource::Next() {
   Result<std::string_view> piece = source_->Next();
   if (!piece.ok()) return piece;
-  if (observer_ && !observer_(piece->size())) return Failure{.message = "interrupted"};
   crc32c_ = Crc32c(*piece, crc32c_);
   bytes_ += piece->size();
   return piece;

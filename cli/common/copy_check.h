@@ -16,14 +16,26 @@ namespace jfs::cli {
 // Ends the name of a file while it is copied.
 inline constexpr std::string_view kCopyingSuffix = "._COPYING_";
 
-// Hands on the bytes of another source, and computes their checksum.
-class CheckedSource : public client::ByteSource {
+// Passes on the bytes of another source, and reports the size of each piece.
+class ObservedSource : public client::ByteSource {
  public:
-  // Gets the size of each piece. Returns false to interrupt the copy.
+  // Returns false to interrupt the copy.
   using Observer = std::function<bool(size_t bytes)>;
 
-  explicit CheckedSource(client::ByteSource* source, Observer observer = nullptr)
+  ObservedSource(client::ByteSource* source, Observer observer)
       : source_(source), observer_(std::move(observer)) {}
+  Result<std::string_view> Next() override;
+  bool Await(Duration timeout) override { return source_->Await(timeout); }
+
+ private:
+  client::ByteSource* const source_;
+  const Observer observer_;
+};
+
+// Passes on the bytes of another source, and computes their checksum.
+class CheckedSource : public client::ByteSource {
+ public:
+  explicit CheckedSource(client::ByteSource* source) : source_(source) {}
   Result<std::string_view> Next() override;
   bool Await(Duration timeout) override { return source_->Await(timeout); }
 
@@ -32,7 +44,6 @@ class CheckedSource : public client::ByteSource {
 
  private:
   client::ByteSource* const source_;
-  const Observer observer_;
   uint64_t bytes_ = 0;  // that are in the checksum
   uint32_t crc32c_ = 0;
 };

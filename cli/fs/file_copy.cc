@@ -14,10 +14,11 @@
 namespace jfs::cli {
 namespace {
 
-Result<void> WriteItem(const Item& target, const CopyOptions& options, CheckedSource* source) {
-  return target.is_local()
-             ? WriteLocalFile(target.where(), options.file.mode, options.checksums, source)
-             : WriteAndCheck(target.fs, target.where(), options.file, source);
+Result<void> WriteItem(const Item& target, const CopyOptions& options, client::ByteSource* source) {
+  if (target.is_local())
+    return WriteLocalFile(target.where(), options.file.mode, options.checksums, source);
+  CheckedSource checked(source);
+  return WriteAndCheck(target.fs, target.where(), options.file, &checked);
 }
 
 // Returns the checksum of what a file has.
@@ -101,7 +102,7 @@ Result<void> CopyBytes(const Session& session, client::ByteSource* source, const
   if (target.exists() && (target.is_directory() || !options.overwrite)) {
     return FileExists(target.shown);
   }
-  CheckedSource counted(source, [progress](size_t bytes) {
+  ObservedSource counted(source, [progress](size_t bytes) {
     progress->AddBytes(bytes);
     return true;
   });

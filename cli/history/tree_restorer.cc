@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/escaping.h"
+
 #include "cli/common/copy_check.h"
 #include "cli/common/target.h"
 #include "core/base/concat.h"
@@ -29,7 +31,7 @@ Result<void> ReadRecord(const kv::View& rows, const std::string& key, Record* re
   std::string value;
   bool found = false;
   if (rows.Get(key, &value, &found).ok() && found && ns::DecodeRecord(value, record)) return {};
-  return IoFailure(Concat("the journal lacks the row ", ns::KeyText(key)));
+  return IoFailure(Concat("the journal lacks the row ", absl::Utf8SafeCEscape(ns::KeyText(key))));
 }
 
 client::AclEntry ToProto(const ns::AclEntry& entry) {

@@ -136,7 +136,7 @@ ContentCopier::Copied ContentCopier::Copy(const std::string& source, File file) 
 Result<void> ContentCopier::CopyTo(const std::string& copy, int fd, const std::string& source,
                                    const File& file, bool* changed) {
   const std::unique_ptr<client::ByteSource> bytes = ReadDescriptor(fd, source);
-  CheckedSource checked(bytes.get(), [this](size_t count) {
+  ObservedSource observed(bytes.get(), [this](size_t count) {
     if (options_.interrupted != nullptr && *options_.interrupted) return false;
     if (options_.copied_bytes != nullptr) *options_.copied_bytes += count;
     return true;
@@ -145,6 +145,7 @@ Result<void> ContentCopier::CopyTo(const std::string& copy, int fd, const std::s
                                             .unmasked = kModeWhileCopied,
                                             .replication = file.replication(),
                                             .block_size = file.blocksize()};
+  CheckedSource checked(&observed);
   JFS_RETURN_IF_FAILED(WriteAndCheck(fs_, copy, created, &checked));
   File now = file;
   *changed = Refresh(fd, &now) || checked.bytes() != file.length();

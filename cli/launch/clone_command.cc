@@ -151,8 +151,9 @@ class RunningClone {
   absl::Status PublishConfiguration(const std::string& text) {
     configuration_ = os::UniqueFd(memfd_create("clone.cfg", MFD_CLOEXEC));
     const int fd = configuration_.get();
-    if (fd < 0 || fchmod(fd, 0600) != 0 || write(fd, text.data(), text.size()) != std::ssize(text))
-      return os::ErrnoStatus(errno, "write", "the clone's configuration");
+    const int error =
+        fd < 0 || fchmod(fd, 0600) != 0 ? errno : os::WriteAt(fd, 0, text.data(), text.size());
+    if (error != 0) return os::ErrnoStatus(error, "write", "the clone's configuration");
     for (const std::string& link : {flags_.conf, directory_ + "/conf/data.cfg"}) {
       if (symlink(Concat("/proc/", getpid(), "/fd/", fd).c_str(), link.c_str()) != 0)
         return os::ErrnoStatus(errno, "create", link);

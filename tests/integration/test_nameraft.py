@@ -13,7 +13,6 @@ import subprocess
 
 import pytest
 from harness import random_file, run, spawn, wait_for
-from processes import is_free
 
 
 @pytest.fixture
@@ -21,11 +20,6 @@ def nameraft(work, programs, monkeypatch):
     (work / "nameraft").symlink_to(programs / "jindo")
     monkeypatch.setenv("PATH", f"{work}:{os.environ['PATH']}")
     return lambda *words, **options: run("nameraft", *words, **options)
-
-
-@pytest.fixture
-def port():
-    return next(base for base in range(24100, 24900, 100) if all(map(is_free, range(base, base + 80))))
 
 
 @pytest.fixture

@@ -10,14 +10,12 @@ from pathlib import Path
 import pytest
 from harness import random_file, run, wait_for
 from process.masters import Group, numbered
-from processes import is_free
 
 
 @pytest.mark.parametrize("direction", [1, -1])
-def test_what_one_build_wrote(check, option, programs, work, monkeypatch, direction):
+def test_what_one_build_wrote(check, option, programs, work, port, monkeypatch, direction):
     assert option("old"), "--old must name the other build"
     first, second = [programs, Path(option("old")).resolve()][::direction]
-    port = next(base for base in range(25100, 25900, 100) if all(map(is_free, range(base, base + 60))))
     monkeypatch.setenv("JFS_CLUSTER_DIR", str(work / "local"))
     monkeypatch.setenv("NAMERAFT_CONF", str(work / "local/conf/master-2.cfg"))
     monkeypatch.setenv("NAMERAFT_NAMESPACE_MIRROR_SEAL_AFTER_MS", "1s")
