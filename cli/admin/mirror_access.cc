@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "cli/admin/ask_masters.h"
+#include "cli/common/complain.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/base/time.h"
@@ -96,6 +98,18 @@ absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectMirror(const ServiceFl
   if (reader.Text("namespace.mirror.uri").empty())
     return InspectTablestore(flags, reader, std::move(on_read));
   return InspectBucket(reader, std::move(on_read));
+}
+
+void WarnOfOutdatedMirror(std::string_view command, const ServiceFlags& flags) {
+  const absl::StatusOr<Service> service = FindService(flags);
+  if (!service.ok()) return;
+  const std::vector<MasterLine> lines = ViewOf(AskStatus(flags, *service));
+  const MasterLine* const leader = LeaderOf(lines);
+  if (leader == nullptr || MirrorStandingOf(lines) == MirrorStanding::kRecovering) return;
+  const std::string* const state = FieldOf(*leader, "mirror");
+  if (state != nullptr && *state == "on" && FieldOf(*leader, "mirror_problem") == nullptr) return;
+  Complain(command, Concat("warning: the mirror may lack changes of the running cluster: ",
+                           ExplainMirror(lines)));
 }
 
 }  // namespace jfs::cli

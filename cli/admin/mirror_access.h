@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string_view>
 
 #include "absl/status/statusor.h"
 
@@ -23,6 +24,10 @@ absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectMirror(
 absl::StatusOr<std::unique_ptr<mirror::Inspector>> InspectMirror(
     const ServiceFlags& flags, const daemon::Settings& settings,
     std::function<void(uint64_t bytes)> on_read);
+
+// Warns if a cluster is serving whose changes do not reach the mirror, for example after a restore.
+// Masters that cannot be asked cause no warning: the mirror must be readable without them.
+void WarnOfOutdatedMirror(std::string_view command, const ServiceFlags& flags);
 
 }  // namespace jfs::cli
 

@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <iostream>
 #include <set>
+#include <sstream>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -11,6 +12,7 @@
 
 #include "cli/commands/command.h"
 #include "cli/common/complain.h"
+#include "cli/common/print_json.h"
 #include "core/base/concat.h"
 #include "os/version.h"
 #include "server/daemon/help.h"
@@ -159,6 +161,17 @@ void DeclareSharedFlags(Subcommand::Flags which, CLI::App* app, ServiceFlags* fl
                   "to impersonate; default: HADOOP_PROXY_USER, else none");
 }
 
+// Scripts get an object even from a command that fails before it has anything to report.
+int RunForJson(const Invocation& run) {
+  std::stringbuf printed;
+  std::streambuf* const output = std::cout.rdbuf(&printed);
+  const int code = run();
+  std::cout.rdbuf(output);
+  std::cout << printed.view();
+  if (code != 0 && printed.view().empty()) PrintJson({{"error", LastComplaint()}});
+  return code;
+}
+
 int RunSubcommand(const Subcommand& command, bool as_jindo, Words arguments) {
   ServiceFlags flags = FlagsOfEnvironment();
   if (command.forward) return command.forward(flags, std::move(arguments));
@@ -183,7 +196,7 @@ int RunSubcommand(const Subcommand& command, bool as_jindo, Words arguments) {
     return Fail(called.substr(called.rfind(' ') + 1),
                 Concat(error.what(), "\nTry ", called, " --help"), kUsageError);
   }
-  const int code = run();
+  const int code = flags.json ? RunForJson(run) : run();
   return std::cout.flush() || code != 0 ? code : Fail(called, "cannot write to standard output");
 }
 

@@ -8,6 +8,7 @@ namespace jfs::cli {
 namespace {
 
 std::string_view typed_command;
+thread_local std::string last_complaint;
 
 }  // namespace
 
@@ -22,9 +23,12 @@ bool Confirm(std::string_view command, std::string_view warning) {
 }
 
 void Complain(std::string_view command, std::string_view text) {
+  last_complaint = text;
   std::cout.flush();
   std::cerr << (typed_command.empty() ? command : typed_command) << ": " << text << std::endl;
 }
+
+std::string LastComplaint() { return last_complaint; }
 
 int Fail(std::string_view command, std::string_view text, int code) {
   Complain(command, text);

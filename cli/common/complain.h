@@ -1,6 +1,7 @@
 #ifndef CLI_COMMON_COMPLAIN_H_
 #define CLI_COMMON_COMPLAIN_H_
 
+#include <string>
 #include <string_view>
 
 #include "absl/status/status.h"
@@ -18,6 +19,9 @@ bool Confirm(std::string_view command, std::string_view warning);
 
 // Prints "command: text" to standard error, after all earlier output.
 void Complain(std::string_view command, std::string_view text);
+
+// Returns the text of this thread's last complaint, or an empty string.
+std::string LastComplaint();
 
 // Complain, and return the exit code.
 int Fail(std::string_view command, std::string_view text, int code = 1);

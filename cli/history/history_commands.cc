@@ -200,6 +200,7 @@ int History(const ServiceFlags& flags, const HistoryOptions& options) {
   constexpr std::string_view kCommand = "history";
   const absl::StatusOr<Inquiry> inquiry = Prepare(kCommand, flags, options);
   if (!inquiry.ok()) return Fail(kCommand, inquiry.status(), kUsageError);
+  WarnOfOutdatedMirror(kCommand, flags);
   PathHistory history;
   const absl::Status read = WithJournal(flags, *inquiry, [&](const KeptJournal& journal) {
     JFS_ASSIGN_OR_RETURN(history, ReadPathHistory(journal, inquiry->namespace_name,

@@ -15,6 +15,7 @@
 #include "absl/time/clock.h"
 
 #include "cli/admin/ask_masters.h"
+#include "cli/admin/mirror_access.h"
 #include "cli/admin/scratch_directory.h"
 #include "cli/common/complain.h"
 #include "cli/common/moment.h"
@@ -216,6 +217,7 @@ absl::Status ServeClone(const ServiceFlags& flags, const CloneOptions& options) 
                        MakeCloneFile(settings, directory, {options.host, options.port}, at));
   for (int i = 0; i < kClonePorts; ++i)
     JFS_RETURN_IF_ERROR(CheckPortIsFree(options.host, options.port + i));
+  WarnOfOutdatedMirror(kCloneCommand, flags);
   if (mkdir(directory.c_str(), 0700) != 0) return os::ErrnoStatus(errno, "create", directory);
   return RunningClone(directory, flags.timeout_seconds).Serve(file);
 }

@@ -79,6 +79,21 @@ def test_clone_and_go_back(check, nameraft, home, work, port):
         check.succeeds("a write", nameraft("fs", "-put", file, "/new"))
 
 
+def test_the_mirror_of_the_former_cluster(check, nameraft, home, work, port):
+    nameraft("fs", "-mkdir", "/a").must()
+    mirrored_position(nameraft)
+    check.that("a current mirror", "warning" not in run("sh", "-c", "nameraft history /a 2>&1").must())
+    nameraft("backup", work / "backup").must()
+    nameraft("local", "stop").must()
+    check.succeeds("the history without masters", nameraft("history", "/a"))
+    for conf in home.glob("conf/master-*.cfg"):
+        nameraft("master", "reset", "--force", "--conf", conf).must()
+    nameraft("recover", "--from", work / "backup").must()
+    nameraft("local", "start").must()
+    for command in ["history", "/a"], ["clone", "--at", "9:9", "--port", port + 70]:
+        check.prints(command[0], "may lack changes of the running cluster", nameraft(*command))
+
+
 def test_an_empty_disk_is_not_the_newest_source(check, nameraft, home):
     nameraft("fs", "-mkdir", "/a").must()
     mirrored_position(nameraft)
@@ -132,6 +147,8 @@ def test_reports_and_local_cluster(check, nameraft, home, work):
                          "master compare --wait 60": "equal", "mirror verify": "rows", f"backup {work}/backup": "held_until",
                          "recover --from mirror --dry-run": "directories", f"recover --from {work}/backup --dry-run": "usable"}.items():
         check.that(f"{command} --json", json.loads(nameraft(*command.split(), "--json").must())[key])
+    for command in f"backup {work}/backup", "history /a --conf /none":
+        check.that(f"a failed {command}", json.loads(nameraft(*command.split(), "--json").out)["error"])
     failed = json.loads(nameraft("recover", "--from", "mirror", "--dry-run", "--at", "9:9", "--json").out)
     check.that("a failed dry run", not failed["usable"] and failed["problem"], failed)
     nameraft("fs", "-put", random_file(work / "file", 12345), "/file").must()
