@@ -205,6 +205,13 @@ class Cluster:
         assert samples, f"there is no metric {name}"
         return sum(samples)
 
+    def data_port(self, number, kind="rpc"):
+        return re.search(rf"storage.{kind}.port=(\d+)", self.configurations(f"data-{number}")[0].read_text())[1]
+
+    def terminate(self, name):
+        """Sends SIGTERM to a server such as data-1, and waits for its end."""
+        processes.stop_all([self.files.daemon(name, [])], 90)
+
     def audit_log(self):
         return "".join(path.read_text() for path in self.directory.glob("master-*/audit.log"))
 

@@ -7,6 +7,7 @@
 
 #include "cli/common/shown_size.h"
 #include "core/base/concat.h"
+#include "core/blocks/data_server_registry.h"
 #include "core/blocks/ownership.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/client/java_text.h"
@@ -20,7 +21,7 @@ using Dead = ::jfs::jindo::CountDeadObjectsResponseProto;
 
 // Sums over the data servers that are alive.
 struct DataTotals {
-  uint64_t live = 0, dead = 0, ready = 0;  // servers
+  uint64_t live = 0, dead = 0, ready = 0, drained = 0;  // servers
   uint64_t capacity = 0, used = 0, remaining = 0;
   uint64_t open_blocks = 0, written_blocks = 0, lost_and_found = 0;
 };
@@ -34,6 +35,7 @@ DataTotals AddUp(const ClusterReport& report) {
     }
     ++out.live;
     out.ready += server.ready() ? 1 : 0;
+    out.drained += server.adminstate() != ::jfs::jindo::IN_SERVICE ? 1 : 0;
     out.capacity += server.capacity();
     out.used += server.used();
     out.remaining += server.remaining();
@@ -82,12 +84,20 @@ std::string WhyTheyWait(const ReportFacts& facts) {
   return "they are kept for a recovery from a mirror that this cluster no longer writes";
 }
 
+const char* AdminStateOf(const ClusterReport::DataServer& server) {
+  return blocks::AdminStateName(static_cast<blocks::AdminState>(server.adminstate()));
+}
+
 std::string ShownServer(const ClusterReport::DataServer& server) {
   std::string out = Concat("  ", server.hostname(), " ", server.address(), ":", server.dataport());
   if (!server.alive()) return Concat(out, " dead\n");
   out += Concat(server.ready() ? " live" : " not ready", ", ", ShownSize(server.remaining()),
                 " free of ", ShownSize(server.capacity()), ", ", ShownSize(server.used()), " in ",
                 Counted(server.openblocks(), "block"), " not stored yet\n");
+  if (server.adminstate() != ::jfs::jindo::IN_SERVICE) {
+    out += Concat("    ", AdminStateOf(server), server.obstacle().empty() ? "" : ": ",
+                  WithoutUnprintable(server.obstacle()), "\n");
+  }
   if (!server.problem().empty()) out += Concat("    ", WithoutUnprintable(server.problem()), "\n");
   if (server.lostandfound() > 0) {
     out += Concat("    ", server.lostandfound(), " replicas in lost+found\n");
@@ -209,7 +219,8 @@ std::string WhyNotReady(const ReportFacts& facts) {
   if (totals.ready == 0) {
     return "no data server serves clients yet. Their status pages and logs say why";
   }
-  if (totals.remaining == 0) return "the disks of all data servers are full";
+  if (totals.drained == totals.live) return "all data servers are drained";
+  if (totals.remaining == 0) return "the disks of all data servers are full or have failed";
   if (!facts.unreachable.empty()) {
     return Concat("no data server can be reached from here: ", facts.unreachable);
   }
@@ -228,7 +239,7 @@ std::string FormatReport(const ReportFacts& facts) {
     const DataTotals totals = AddUp(cluster);
     line("Version: ", cluster.version());
     line("Live Nodes: ", totals.live);
-    line("Decommission Nodes: 0");
+    line("Decommission Nodes: ", totals.drained);
     line("Mode: BLOCK");
     line("Total Capacity: ", ShownSize(totals.capacity));
     line("Used Capacity: ", ShownSize(totals.used));
@@ -305,6 +316,8 @@ std::string FormatReportJson(const ReportFacts& facts) {
                                      {"open_blocks", server.openblocks()},
                                      {"written_blocks", server.writtenblocks()},
                                      {"lost_and_found", server.lostandfound()},
+                                     {"admin_state", AdminStateOf(server)},
+                                     {"failed_disks", server.faileddisks()},
                                      {"problem", server.problem()}});
     }
   }

@@ -1,3 +1,4 @@
+#include "cli/admin/drain_command.h"
 #include "cli/admin/jfs_commands.h"
 #include "cli/commands/command.h"
 #include "cli/common/complain.h"
@@ -48,6 +49,21 @@ std::vector<Subcommand> ClusterCommands() {
        [](CLI::App* app, ServiceFlags* flags) -> Invocation {
          OfferJson(app, flags);
          return [=] { return Report(*flags); };
+       }},
+      {"drain", "", "worker-7",
+       "Takes a data server out of service, and waits until it is safe to stop.\n"
+       "Its writers move to other servers, and its open blocks to the store. The drain goes on if "
+       "this command is interrupted, and ends with --cancel or a restart of the server. Superusers "
+       "only.\n"
+       "Exit code 0: its disks may be discarded. 3: drained, but a disk has failed or has files in "
+       "lost+found. 1: failed, with the reason.",
+       [](CLI::App* app, ServiceFlags* flags) -> Invocation {
+         auto server = Keep<std::string>();
+         auto cancel = Keep<bool>();
+         app->add_option("SERVER", *server, "Its host, or HOST:PORT as in nameraft status")
+             ->required();
+         app->add_flag("--cancel", *cancel, "Put it back into service");
+         return [=] { return DrainDataServer(*flags, *server, *cancel); };
        }},
       {"namespace rename", "jfs -renameNamespace", "test prod",
        "Renames a namespace online. Superusers only.\n"

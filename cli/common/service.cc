@@ -183,6 +183,7 @@ absl::StatusOr<daemon::Settings> ParseMasterSettings(const std::string& file,
   std::erase_if(variables, [&](const auto& one) {
     const std::string& key = one.first;
     const bool credential = key.ends_with(".access.key") || key.ends_with(".access.secret") ||
+                            key.ends_with(".encryption.key") ||
                             key.starts_with("namespace.ots.access");
     return !file.empty() && (!credential || settings.contains(key));
   });

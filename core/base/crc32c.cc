@@ -10,9 +10,11 @@ namespace {
 // ISA-L takes the length of some checksums as an int.
 constexpr size_t kPiece = size_t{1} << 30;
 
-// Multiplies two polynomials modulo that of CRC-32C. The highest bit is the lowest power.
+constexpr uint32_t kCastagnoli = 0x82f63b78, kIso3309 = 0xedb88320;
+
+// Multiplies two polynomials modulo that of a CRC. The highest bit is the lowest power.
+template <uint32_t kPolynomial = kCastagnoli>
 constexpr uint32_t MultiplyPolynomials(uint32_t a, uint32_t b) {
-  constexpr uint32_t kPolynomial = 0x82f63b78;
   uint32_t product = 0;
   for (uint32_t bit = uint32_t{1} << 31; bit != 0; bit >>= 1) {
     if ((a & bit) != 0) product ^= b;
@@ -22,12 +24,13 @@ constexpr uint32_t MultiplyPolynomials(uint32_t a, uint32_t b) {
 }
 
 // Returns what a checksum is multiplied by when `bytes` bytes follow: x^8 for each of them.
+template <uint32_t kPolynomial = kCastagnoli>
 constexpr uint32_t PowerOf(uint64_t bytes) {
   uint32_t power = uint32_t{1} << 23;
   uint32_t product = uint32_t{1} << 31;
   for (; bytes != 0; bytes >>= 1) {
-    if ((bytes & 1) != 0) product = MultiplyPolynomials(product, power);
-    power = MultiplyPolynomials(power, power);
+    if ((bytes & 1) != 0) product = MultiplyPolynomials<kPolynomial>(product, power);
+    power = MultiplyPolynomials<kPolynomial>(power, power);
   }
   return product;
 }
@@ -70,9 +73,13 @@ uint32_t JoinChunkCrc32c(uint32_t first, uint32_t chunk) {
          kBeforeChunk[2][first >> 16 & 0xff] ^ kBeforeChunk[3][first >> 24] ^ chunk;
 }
 
-uint32_t Crc32(std::string_view bytes) {
+uint32_t Crc32(std::string_view bytes, uint32_t seed) {
   // Here ISA-L inverts by itself.
-  return crc32_gzip_refl(0, reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+  return crc32_gzip_refl(seed, reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+}
+
+uint32_t JoinCrc32(uint32_t first, uint32_t second, uint64_t second_bytes) {
+  return MultiplyPolynomials<kIso3309>(PowerOf<kIso3309>(second_bytes), first) ^ second;
 }
 
 }  // namespace jfs

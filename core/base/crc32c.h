@@ -20,7 +20,9 @@ uint32_t JoinChunkCrc32c(uint32_t first, uint32_t chunk);
 
 // Returns the CRC-32 of ISO 3309, which zlib and Ethernet use. Our own formats do not. Some HDFS
 // clients can be configured for it. Crc32("123456789") is 0xcbf43926.
-uint32_t Crc32(std::string_view bytes);
+uint32_t Crc32(std::string_view bytes, uint32_t seed = 0);
+// As JoinCrc32c.
+uint32_t JoinCrc32(uint32_t first, uint32_t second, uint64_t second_bytes);
 
 }  // namespace jfs
 

@@ -1,6 +1,7 @@
 #include "core/blocks/block_manager.h"
 
 #include <algorithm>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 
@@ -25,8 +26,15 @@ constexpr Duration kReportLifetime = 5 * kSecond;
 constexpr Duration kRejoinTime = 30 * kSecond;
 // Longer than a failover, so that only recoveries that have ended are dropped.
 constexpr Duration kRecoveryLifetime = 120 * kSecond;
-// A claim must not take effect long after its operator has given up.
+// A claim or a drain must not take effect long after its operator has given up.
 constexpr Duration kClaimLifetime = 6 * kSecond;
+
+// Returns what an operator may call a server.
+std::vector<std::string> NamesOf(const DataServerInfo& server) {
+  return {server.id, server.host_name, server.address,
+          Concat(server.host_name, ":", server.data_port),
+          Concat(server.address, ":", server.data_port)};
+}
 
 absl::Status ForeignCluster(uint64_t theirs, uint64_t ours) {
   return absl::FailedPreconditionError(
@@ -49,6 +57,9 @@ void BlockManager::FollowStanding(const ns::Namespace& state) {
   const ns::MirrorRecord mirror = state.mirror().record;
   oldest_retained_ = {mirror.state == ns::MirrorState::kOn ? mirror.floor.value_or(UINT64_MAX)
                                                            : UINT64_MAX};
+  // A mirror that has only the writer's new stamp takes its block for complete.
+  if (std::exchange(resumed_blocks_, state.resumed_blocks()) != state.resumed_blocks())
+    awaited_ = {};
   if (mirror.state != ns::MirrorState::kOn || mirror.whole) {
     mirrored_stamp_ = UINT64_MAX;
     awaited_ = {};
@@ -89,6 +100,8 @@ absl::Status BlockManager::OnHeartbeat(DataServerInfo server, Micros now) {
     server.ready = false;
     server.problem = "it still works for the masters of another cluster on this block store";
   }
+  if (server.admin_state == AdminState::kInService && IsExcluded(server))
+    server.admin_state = AdminState::kDraining;
   return servers_.Report(std::move(server), now);
 }
 
@@ -140,6 +153,24 @@ MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Rep
   return response;
 }
 
+bool BlockManager::IsExcluded(const DataServerInfo& server) const {
+  return !excluded_.empty() &&
+         std::ranges::any_of(NamesOf(server),
+                             [this](const std::string& name) { return excluded_.contains(name); });
+}
+
+Tasks BlockManager::OrdersFor(const std::string& server, Micros now) const {
+  Tasks tasks;
+  const auto order = orders_.find(server);
+  if (order != orders_.end() && now < order->second.second) tasks.order = order->second.first;
+  const DataServerInfo* const known = servers_.Find(server);
+  tasks.excluded = known != nullptr && IsExcluded(*known);
+  for (const DataServerInfo& other : servers_.live()) {
+    if (&other != known && other.takes_replicas()) ++tasks.other_servers;
+  }
+  return tasks;
+}
+
 Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, Micros now) {
   if (now > swept_ + kRecoveryLifetime) {
     swept_ = now;
@@ -148,7 +179,11 @@ Tasks BlockManager::Assign(const Poll& poll, const ns::BlockRecoveries& listed, 
   }
   // The store may be that of a living cluster.
   if (standing_.mode == ns::Standing::Mode::kPast) return {};
-  Tasks tasks{.next = listed.next, .maintained = MaintainedBy(poll.server)};
+  Tasks tasks = OrdersFor(poll.server, now);
+  // A restart ends a drain, so the next process must not get the order again.
+  orders_.erase(poll.server);
+  tasks.next = listed.next;
+  tasks.maintained = MaintainedBy(poll.server);
   for (const Tasks::Claim& claim : claims_) {
     if (now < claims_until_ && std::ranges::count(tasks.maintained, claim.volume) > 0) {
       tasks.claims.push_back(claim);
@@ -263,8 +298,8 @@ std::string BlockManager::ChoosePipeline(const std::set<std::string>& excluded, 
   while (chosen.size() < kMaxPipeline) {
     const DataServerInfo* const server = servers_.ChooseWriter(others, sequence, score);
     if (server == nullptr) break;
-    // An excluded server is better than none.
-    if (!others.insert(server->id).second && !chosen.empty()) break;
+    // An excluded or full server is better than none.
+    if ((!others.insert(server->id).second || !server->takes_replicas()) && !chosen.empty()) break;
     chosen.push_back(server);
     ids.push_back(server->id);
   }
@@ -278,7 +313,8 @@ std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
   // Readers at the same distance spread over the copies.
   const uint64_t spread = HashCombine(Hash64(reader.address), block.id);
   std::ranges::sort(found, {}, [&](const DataServerInfo* server) {
-    return std::pair(server->DistanceTo(reader), HashCombine(Hash64(server->id), spread));
+    return std::tuple(!server->takes_readers(), server->DistanceTo(reader),
+                      HashCombine(Hash64(server->id), spread));
   });
   if (found.size() < (for_scheduler ? 1 : kReaders)) {
     std::vector<const DataServerInfo*> homes = servers_.RankFor(block.id, kReaders);
@@ -293,17 +329,56 @@ std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
   return found;
 }
 
-const DataServerInfo* BlockManager::ChooseReplacement(const std::set<std::string>& excluded,
-                                                      uint64_t sequence) const {
-  const DataServerInfo* const server = servers_.ChooseWriter(excluded, sequence);
-  return server == nullptr || excluded.contains(server->id) ? nullptr : server;
+BlockManager::Replacement BlockManager::ChooseReplacement(const std::set<std::string>& pipeline,
+                                                          const std::set<std::string>& failed,
+                                                          uint64_t sequence, Micros asked,
+                                                          Micros now) const {
+  // The writer may not know yet that a server has been replaced at its address.
+  std::set<std::string> taken = pipeline;
+  for (const std::string& id : pipeline) {
+    const DataServerInfo* const old = servers_.IsReplaced(id) ? servers_.Find(id) : nullptr;
+    if (old == nullptr) continue;
+    for (const DataServerInfo& one : servers_.live()) {
+      if (one.address == old->address && one.data_port == old->data_port) taken.insert(one.id);
+    }
+  }
+  std::set<std::string> excluded = failed;
+  excluded.insert(taken.begin(), taken.end());
+  const DataServerInfo* const best = servers_.ChooseWriter(excluded, sequence);
+  if (best != nullptr && best->takes_replicas() && !excluded.contains(best->id)) return {best};
+
+  bool expected = !servers_.settled();
+  size_t restarting = 0;
+  for (const std::string& id : failed) {
+    if (servers_.Find(id) == nullptr && servers_.IsRestarting(id)) ++restarting;
+    const DataServerInfo* const server = servers_.FindLive(id);
+    // The operator may take it back into service, or start its successor.
+    if (server != nullptr && server->admin_state != AdminState::kInService) ++restarting;
+    if (server == nullptr || taken.contains(id) || !server->in_service() || !server->healthy() ||
+        asked > server->in_service_since + DataServerRegistry::kAwaited) {
+      continue;
+    }
+    if (server->heard > asked) return {server};
+    expected = expected || now < server->heard + DataServerRegistry::kSettling;
+  }
+  for (const auto* const servers : {&servers_.live(), &servers_.dead()}) {
+    for (const DataServerInfo& server : *servers)
+      restarting += servers_.IsRestarting(server.id) ? 1 : 0;
+  }
+  // The writers of a smaller cluster do not insist on a replacement.
+  return {.expected =
+              expected || (restarting > 0 && servers_.CountReady() + restarting >= kMaxPipeline)};
 }
 
 uint32_t BlockManager::WritersReplication(uint32_t replication) const {
-  size_t servers = servers_.live().size();
-  for (const DataServerInfo& dead : servers_.dead()) {
-    if (servers >= kMaxPipeline) break;
-    if (servers_.SilenceOf(dead.id) < options_.recovery.gone) ++servers;
+  size_t servers = 0;
+  for (const auto* const list : {&servers_.live(), &servers_.dead()}) {
+    for (const DataServerInfo& one : *list) {
+      if (servers >= kMaxPipeline) break;
+      if (one.admin_state != AdminState::kInService || one.staging == Staging::kNone) continue;
+      if (list == &servers_.live() || servers_.SilenceOf(one.id) < options_.recovery.gone)
+        ++servers;
+    }
   }
   return servers < kMaxPipeline ? 1 : std::min<uint32_t>(replication, kMaxPipeline);
 }
@@ -350,6 +425,34 @@ absl::StatusOr<bool> BlockManager::ClaimVolumes(Micros now) {
   }
   claims_until_ = now + kClaimLifetime;
   return claims_.empty();
+}
+
+absl::StatusOr<const DataServerInfo*> BlockManager::Drain(std::string_view name, bool drains,
+                                                          Micros now) {
+  std::vector<const DataServerInfo*> named;
+  for (const DataServerInfo& server : servers_.live()) {
+    if (std::ranges::count(NamesOf(server), name) > 0) named.push_back(&server);
+  }
+  if (named.size() != 1) {
+    return absl::NotFoundError(
+        Concat(named.empty() ? "No live data server has" : "Several data servers have",
+               " this name. Give ADDRESS:PORT as `nameraft status` shows it."));
+  }
+  const DataServerInfo& server = *named.front();
+  if (!Source{.standing = standing_}.acts())
+    return absl::FailedPreconditionError("This cluster is read-only, and cannot store replicas.");
+  if (!drains && IsExcluded(server))
+    return absl::FailedPreconditionError(
+        "Remove it from dfs.hosts.exclude, and run hdfs dfsadmin -refreshNodes.");
+  if (drains && server.in_service() && servers_.CountReady() == 1)
+    return absl::FailedPreconditionError(
+        "This is the last data server in service. Start another one, or just stop it.");
+  std::erase_if(
+      orders_, [&](const auto& one) { return one.second.second <= now || one.first == server.id; });
+  if (drains == (server.admin_state == AdminState::kInService))
+    orders_[server.id] = {drains ? Tasks::Order::kDrain : Tasks::Order::kResume,
+                          now + kClaimLifetime};
+  return &server;
 }
 
 }  // namespace jfs::blocks

@@ -94,9 +94,16 @@ class BlockManager {
   static constexpr size_t kReaders = 3;
   std::vector<const DataServerInfo*> Locate(const ns::Block& block, const NetworkPlace& reader,
                                             bool for_scheduler = false) const;
-  // Returns a server that can replace a failed one in a pipeline, or null. It is not in `excluded`.
-  const DataServerInfo* ChooseReplacement(const std::set<std::string>& excluded,
-                                          uint64_t sequence) const;
+  // Chooses a server that joins a `pipeline`. `failed` are those that the writer has dropped, for
+  // whatever reason. If there is no other, it gets one of them that has come back into service, and
+  // has sent a heartbeat since the writer has `asked`.
+  struct Replacement {
+    const DataServerInfo* server = nullptr;
+    bool expected = false;  // there is none, but the writer should wait
+  };
+  Replacement ChooseReplacement(const std::set<std::string>& pipeline,
+                                const std::set<std::string>& failed, uint64_t sequence,
+                                Micros asked, Micros now) const;
   // Returns the replication that a writer is told. Java clients replace failed servers from 3 on,
   // and fail if they cannot. So it is 1 in a cluster with fewer than three servers.
   uint32_t WritersReplication(uint32_t replication) const;
@@ -111,6 +118,12 @@ class BlockManager {
   // servers are told for some seconds, so the caller has to repeat it. FailedPrecondition if no
   // live data server has read the owner markers.
   absl::StatusOr<bool> ClaimVolumes(Micros now);
+  // An operator wants a server drained, or back in service. It is told for some seconds, so the
+  // caller has to repeat it until the heartbeats show the change. `name` is its id, host or
+  // host:port. Returns the server, or says why it cannot.
+  absl::StatusOr<const DataServerInfo*> Drain(std::string_view name, bool drains, Micros now);
+  // The servers with these names stay drained.
+  void Exclude(std::set<std::string, std::less<>> names) { excluded_ = std::move(names); }
 
  private:
   struct Recovery {
@@ -130,6 +143,9 @@ class BlockManager {
 
   void FollowStanding(const ns::Namespace& state);
   bool IsForeign(uint64_t cluster) const;
+  bool IsExcluded(const DataServerInfo& server) const;
+  // Returns the tasks that concern the server itself.
+  Tasks OrdersFor(const std::string& server, Micros now) const;
   Tasks Assign(const Poll& poll, const ns::BlockRecoveries& listed, Micros now);
   std::optional<RecoveryTask> TaskFor(const std::string& server, const ns::BlockState& state,
                                       const Recovery& recovery, Micros now) const;
@@ -144,12 +160,15 @@ class BlockManager {
   uint64_t mirrored_stamp_ = UINT64_MAX;         // see MasterResponse
   ns::Position oldest_retained_ = {UINT64_MAX};  // likewise
   Awaited awaited_;
+  uint64_t resumed_blocks_ = 0;
   std::map<uint32_t, uint64_t> volume_tags_;  // by number
   std::map<ns::BlockId, Recovery> recoveries_;
   Micros swept_;  // when recoveries that nobody polls were last dropped
   std::vector<Tasks::Claim> claims_;
   Micros claims_until_;
   std::set<blocks::Suspect> suspects_;
+  std::map<std::string, std::pair<Tasks::Order, Micros>> orders_;  // by server, with their ends
+  std::set<std::string, std::less<>> excluded_;
 };
 
 }  // namespace jfs::blocks

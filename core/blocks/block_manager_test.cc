@@ -149,14 +149,57 @@ TEST_F(BlockManagerTest, PipelinesAndReplacements) {
   Heartbeat("b");
   EXPECT_EQ(manager_.ChoosePipeline({}, 0, {}), "a,b");
   EXPECT_EQ(manager_.ChoosePipeline({"a", "b"}, 0, {}), "a");
-  EXPECT_EQ(manager_.ChooseReplacement({"a", "b"}, 0), nullptr);
+  EXPECT_EQ(manager_.ChooseReplacement({"a"}, {"b"}, 0, now_, now_).server, nullptr);
   EXPECT_EQ(manager_.WritersReplication(3), 1u);
   Heartbeat("c");
   Heartbeat("d");
   EXPECT_EQ(manager_.ChoosePipeline({}, 0, {}), "a,b,c");
   EXPECT_EQ(manager_.ChoosePipeline({"b"}, 0, {}), "a,c,d");
-  EXPECT_EQ(manager_.ChooseReplacement({"a", "b", "c"}, 0)->id, "d");
+  EXPECT_EQ(manager_.ChooseReplacement({"a", "b"}, {"c"}, 0, now_, now_).server->id, "d");
   EXPECT_EQ(manager_.WritersReplication(10), 3u);
+}
+
+TEST_F(BlockManagerTest, AWriterWaitsOnlyForAServerThatHasLeftAsPlanned) {
+  const auto pass = [&](Duration time, std::initializer_list<const char*> alive) {
+    for (const Micros end = now_ + time; now_ < end; manager_.servers().Expire(now_)) {
+      now_ = now_ + kSecond;
+      for (const char* const id : alive) Heartbeat(id);
+    }
+  };
+  Micros asked;
+  const auto replace = [&] {
+    return manager_.ChooseReplacement({"a", "b"}, {"c"}, 0, asked, now_);
+  };
+  pass(2 * DataServerRegistry::kAwaited, {"a", "b", "c"});
+  asked = now_;
+  EXPECT_FALSE(replace().expected);
+
+  manager_.servers().Leave("c");
+  pass(60 * kSecond, {"a", "b"});
+  EXPECT_TRUE(replace().expected);
+  pass(kSecond, {"a", "b", "c"});
+  EXPECT_EQ(replace().server->id, "c");
+
+  manager_.servers().Leave("c");
+  pass(DataServerRegistry::kAwaited, {"a", "b"});
+  EXPECT_FALSE(replace().expected);
+}
+
+TEST_F(BlockManagerTest, DrainsByOrderOrExcludeList) {
+  Heartbeat("a");
+  EXPECT_TRUE(absl::IsFailedPrecondition(manager_.Drain("a", true, now_).status()));
+  Heartbeat("b");
+  EXPECT_TRUE(absl::IsNotFound(manager_.Drain("x", true, now_).status()));
+  ASSERT_TRUE(manager_.Drain("a", true, now_).ok());
+  EXPECT_EQ(PollAs("b").order, Tasks::Order::kNone);
+  EXPECT_EQ(PollAs("a").order, Tasks::Order::kDrain);
+  EXPECT_EQ(PollAs("a").order, Tasks::Order::kNone);
+
+  manager_.Exclude({"b:0"});
+  Heartbeat("b");
+  EXPECT_TRUE(PollAs("b").excluded);
+  EXPECT_EQ(manager_.ChoosePipeline({}, 0, {}), "a");
+  EXPECT_FALSE(manager_.Drain("b", false, now_).ok());
 }
 
 TEST_F(BlockManagerTest, ATokenNamesClusterAndVolume) {

@@ -49,7 +49,8 @@ absl::StatusOr<uint64_t> VisibleLength(const Context& context, ns::BlockId block
   if (const std::optional<Replica>& replica = *found) {
     JFS_RETURN_IF_ERROR(
         CheckKnownWriter(context, block, replica->block.generation_stamp, generation_stamp));
-    if (!replica->restarted) return replica->visible;
+    // A reader may have seen stored bytes that the writer is only now sending again.
+    if (!replica->restarted) return std::max(replica->visible, known_bytes);
     if (bugs.Has(PlantedBug::kD40RestartedReplicaVisible)) return replica->block.bytes;
   } else if (const auto length =
                  context.replicas->FindFinalLength(block, generation_stamp, &final_stamp)) {
@@ -206,7 +207,7 @@ absl::Status BlockReader::Recheck() {
   readahead_.reset();
   return Follow(bytes_, [&]() -> absl::Status {
     JFS_ASSIGN_OR_RETURN(const uint64_t size, stored_.volume->store().SizeOf(object_name()));
-    if (size == ObjectBytes(stored_.object.bytes)) return stored_.VerifyFooter();
+    if (size == ObjectBytes(stored_.object.bytes)) return stored_.VerifyFooter().status();
     return absl::DataLossError(
         Concat("it has ", size, " bytes instead of ", ObjectBytes(stored_.object.bytes)));
   });
@@ -261,15 +262,35 @@ absl::Status BlockReader::Verify(uint64_t begin, const Piece& piece) const {
 
 absl::StatusOr<uint32_t> BlockReader::Crc32cOf(uint64_t bytes) {
   if (bytes == stored_.object.bytes) return stored_.object.crc32c;
+  JFS_ASSIGN_OR_RETURN(const std::string sum, ComputeSums(bytes, SumType::kCrc32c, bytes));
+  return sum.empty() ? 0 : Decoder(sum).U32();
+}
+
+absl::StatusOr<std::string> BlockReader::ComputeSums(uint64_t bytes, SumType type,
+                                                     uint64_t chunk_bytes) {
+  std::string sums;
   uint32_t crc = 0;
   Expect(0, bytes, /*certain=*/true);
-  for (uint64_t at = 0; at < bytes; at += kChecksumPieceBytes) {
+  for (uint64_t at = 0; at < bytes;) {
     Piece piece;
     JFS_RETURN_IF_ERROR(Read(at, std::min(bytes, at + kChecksumPieceBytes), &piece));
     JFS_RETURN_IF_ERROR(Verify(at, piece));
-    crc = Crc32c(piece.data, crc);
+    while (!piece.data.empty()) {
+      const std::string_view part = piece.data.substr(0, chunk_bytes - at % chunk_bytes);
+      crc = type == SumType::kCrc32 ? Crc32(part, crc) : Crc32c(part, crc);
+      piece.data.remove_prefix(part.size());
+      at += part.size();
+      if (at % chunk_bytes == 0 || at == bytes) Encoder(&sums).U32(std::exchange(crc, 0));
+    }
   }
-  return crc;
+  return sums;
+}
+
+absl::StatusOr<SumFormat> BlockReader::FindFormat() {
+  if (replica_.has_value()) return replica_->block.format;
+  absl::StatusOr<Footer> footer;
+  JFS_RETURN_IF_ERROR(Follow(bytes_, [&] { return (footer = stored_.VerifyFooter()).status(); }));
+  return footer->format;
 }
 
 }  // namespace jfs::blocks

@@ -49,6 +49,11 @@ class BlockReader {
   void Expect(uint64_t begin, uint64_t end, bool certain);
   // Returns the checksum of the first `bytes` bytes. REQUIRES: bytes <= bytes().
   absl::StatusOr<uint32_t> Crc32cOf(uint64_t bytes);
+  // Returns the checksums that a writer with this format has had for the first `bytes` bytes, which
+  // it has to read. REQUIRES: bytes <= bytes(), and the type is not kNone.
+  absl::StatusOr<std::string> ComputeSums(uint64_t bytes, SumType type, uint64_t chunk_bytes);
+  // Returns OpenBlock::format. For an object, that takes a request to the store.
+  absl::StatusOr<SumFormat> FindFormat();
 
   // Bytes of a block, and one checksum for each chunk that has begun. Both are valid until the next
   // call.

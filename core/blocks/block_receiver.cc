@@ -76,12 +76,34 @@ absl::Status BlockReceiver::AwaitPacket(Packet* packet) {
     if (taken.value_or(false)) return status;
     // The writer may wait for us, too. And what came before an error is kept.
     JFS_RETURN_IF_ERROR(Flush());
-    status = taken.ok() ? upstream_->AwaitMore(context_.options.packet_timeout) : taken.status();
+    if (!taken.ok()) {
+      status = taken.status();
+      break;
+    }
+    const bool watches = downstream_ != nullptr && !downstream_lost_;
+    status = upstream_->AwaitMore(context_.options.packet_timeout, watches);
+    if (status.ok() && watches && downstream_->HasNews()) status = RelayRestart();
   }
   if (!absl::IsCancelled(status)) return status;
-  if (!context_.tasks->stopped()) return absl::AbortedError("another writer has taken over");
-  upstream_->AnnounceRestart();
-  return absl::AbortedError("this data server ends");
+  if (claim_->eviction() == Eviction::kAsRestart) return LeavePipeline();
+  return absl::AbortedError(claim_->eviction() == Eviction::kNone ? "another writer has taken over"
+                                                                  : "the writer was evicted");
+}
+
+absl::Status BlockReceiver::RelayRestart() {
+  // A failure is reported with the next packet.
+  Gather(kRestartSequence);
+  downstream_lost_ = true;
+  return restart_notice_ ? upstream_->SendAcks({&*restart_notice_, 1}) : absl::OkStatus();
+}
+
+absl::Status BlockReceiver::LeavePipeline() {
+  const Ack notice{kRestartSequence, {AckStatus::kRestart}};
+  (void)upstream_->SendAcks({&notice, 1});
+  // The machine may be rebooted next.
+  JFS_RETURN_IF_ERROR(claim_->files().Sync(&block_));
+  claim_->Publish(block_);
+  return absl::AbortedError("this data server leaves the pipeline");
 }
 
 absl::Status BlockReceiver::CheckStillOpen() {
@@ -196,10 +218,20 @@ Ack BlockReceiver::Gather(int64_t sequence) {
   if (downstream_ == nullptr) {
     return ack;
   }
+  if (restart_notice_.has_value()) return *restart_notice_;
   absl::StatusOr<Ack> next =
       downstream_lost_ ? absl::UnavailableError("") : downstream_->AwaitAck();
+  if (next.ok() && !next->replies.empty() && next->replies.back() == AckStatus::kRestart) {
+    downstream_lost_ = true;
+    next->replies.insert(next->replies.begin(), AckStatus::kOk);
+    return restart_notice_.emplace(*std::move(next));
+  }
   if (!next.ok() || next->sequence != sequence || next->replies.empty()) {
     downstream_lost_ = true;
+    // The eviction has closed that connection.
+    if (claim_->eviction() == Eviction::kAsFailure) return {sequence, {AckStatus::kError}};
+    if (claim_->eviction() == Eviction::kAsRestart)
+      return {kRestartSequence, {AckStatus::kRestart}};
     next = Ack{sequence, {AckStatus::kError}};
   }
   if (!AllOk(*next) && context_.options.bugs.Has(PlantedBug::kD41NextServerBlamed)) {
@@ -233,8 +265,9 @@ absl::Status BlockReceiver::EndBlock(int64_t sequence) {
   if (transfer) ended = claim_->Reveal(&block_, operation_.request.min_bytes);
   if (stores && !transfer) ended = AwaitOrStore();
   Ack ack = Gather(sequence);
-  if (AllOk(ack) || ack.replies[1] == AckStatus::kOk) ended = Delegate(std::move(ended));
-  ack.replies.front() = AckStatusOf(ended);
+  if (ack.replies.size() == 1 || ack.replies[1] == AckStatus::kOk)
+    ended = Delegate(std::move(ended));
+  if (!ended.ok()) ack.replies.front() = AckStatus::kError;
   const absl::Status sent = upstream_->SendAcks({&ack, 1});
   if (transfer) return ended.ok() ? sent : ended;
   if (operation_.forwarded) return sent.ok() ? FollowVerdict() : sent;

@@ -48,6 +48,9 @@ class BlockReceiver {
   };
 
   absl::Status AwaitPacket(Packet* packet);
+  // An idle writer must hear of a restart downstream before the next server restarts, too.
+  absl::Status RelayRestart();
+  absl::Status LeavePipeline();
   // Fails if the writer has outlived its cluster, so that no file would get its bytes.
   absl::Status CheckStillOpen();
   absl::Status AddToReplica(Packet packet);
@@ -56,7 +59,8 @@ class BlockReceiver {
   absl::Status Flush();
   absl::Status Fail(int64_t sequence, AckStatus status, absl::Status why);
   void Forward(const Packet& packet);
-  // Waits for the servers downstream, and puts their replies behind this one's, which is kOk.
+  // Waits for the servers downstream, and puts their replies behind this one's, which is kOk. If a
+  // server leaves the pipeline as planned, returns its notice instead.
   Ack Gather(int64_t sequence);
   // Keeps the writer from timing out while this server waits for a slow store.
   void SendHeartbeat();
@@ -79,7 +83,8 @@ class BlockReceiver {
   Upstream* const upstream_;
   const std::unique_ptr<Downstream> downstream_;
   bool downstream_lost_ = false;
-  bool synced_ = false;  // the writer has asked for that
+  std::optional<Ack> restart_notice_;  // why it is lost, if that was planned
+  bool synced_ = false;                // the writer has asked for that
   ReplicaUploader uploader_;
   std::optional<Owner> confirmed_by_;  // a later cluster that has the block open, too
   std::optional<size_t> rank_;

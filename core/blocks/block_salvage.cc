@@ -137,6 +137,7 @@ absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
 
 absl::Status CopyIntoReplica(BlockReader* reader, uint64_t bytes, ReplicaMap::Claim* claim,
                              OpenBlock* block) {
+  JFS_ASSIGN_OR_RETURN(block->format, reader->FindFormat());
   reader->Expect(0, bytes, /*certain=*/true);
   for (uint64_t at = 0; at < bytes; at += kSalvagePieceBytes) {
     BlockReader::Piece piece;

@@ -31,7 +31,8 @@ struct CacheDiskConfig {
 
 struct CacheOptions {
   uint64_t page_bytes = 16 << 10;  // a multiple of kChunkBytes
-  // The most that is requested ahead of one reader, and of all readers together.
+  // The most that is requested ahead of one reader, and of all readers together. What readers wait
+  // for may take as much memory again.
   uint64_t readahead_bytes = 32 << 20, readahead_memory = 256 << 20;
   Duration retry_time = 10 * kSecond;  // nothing is written to a disk for so long after an error
   Duration hang_time = 10 * kSecond;   // a disk is bypassed while a request takes longer

@@ -20,6 +20,8 @@
 
 namespace jfs::blocks {
 
+class Drainer;
+
 struct DataNodeOptions {
   uint64_t reserve_bytes = 0;  // of each staging disk, which new replicas do not use
 
@@ -40,8 +42,8 @@ struct DataNodeOptions {
   Duration cleanup_interval = 60 * kSecond;  // a replica is also left alone for so long
   uint32_t page_rows = 4'000;                // of garbage; other lists have smaller pages
 
-  uint64_t scrub_bytes_per_second = 1 << 20;  // 0: never
-  Duration scrub_pause = 3600 * kSecond;      // before each pass
+  uint64_t scrub_bytes_per_second = 1 << 20;       // 0: never
+  Duration scrub_period = 504 * (3600 * kSecond);  // from the start of a pass to the next
 
   Duration orphan_interval = 0;       // 0: never
   bool deletes_orphans = false;       // If not, they are only counted.
@@ -64,6 +66,7 @@ struct Context {
   WorkQueue<Suspect>* suspects = nullptr;
   BlockCache* cache = nullptr;
   SegmentFetcher* fetcher = nullptr;
+  Drainer* drainer = nullptr;
 
   // Returns OK if this server is ready, and belongs to the cluster that has made the token.
   absl::Status CheckToken(const BlockToken& token) const;

@@ -3,34 +3,22 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/escaping.h"
-
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/cache_upkeep.h"
 #include "core/blocks/replica_cleaner.h"
+#include "core/blocks/server_identity.h"
 
 namespace jfs::blocks {
 namespace {
 
-constexpr char kIdFile[] = "server-id";
-constexpr size_t kIdDigits = 32;
 constexpr size_t kMostQueuedSuspects = 1'000;
 // While a recovery is under way, the server polls so many times as often.
 constexpr Duration kHurry = 10;
 
-// The id is beside the replicas, because the masters find them by it.
-absl::StatusOr<std::string> ReadServerId(Env* env, Disk* disk) {
-  absl::StatusOr<std::string> known = ReadSmallFile(disk, kIdFile);
-  if (known.ok() && known->size() != kIdDigits) {
-    return absl::DataLossError(
-        Concat(disk->path(), "/", kIdFile, " is corrupt: it should have 32 hexadecimal digits"));
-  }
-  if (!absl::IsNotFound(known.status())) return known;
-  std::string id = absl::BytesToHexString(env->RandomId());
-  JFS_RETURN_IF_ERROR(ReplaceFile(disk, kIdFile, id));
-  return id;
-}
+constexpr Duration kAbortInterval = 6 * (3600 * kSecond);
+// Servers that maintain no volume together check the stores about as often as so many would.
+constexpr Duration kCheckingServers = 3;
 
 }  // namespace
 
@@ -47,25 +35,30 @@ DataNode::DataNode(Env* env, Masters* masters, const DataNodeOptions& options,
                .masters = &masters_,
                .suspects = &suspects_,
                .cache = &cache_,
-               .fetcher = &fetcher_},
+               .fetcher = &fetcher_,
+               .drainer = &drainer_},
+      drainer_(context_),
       recovery_(context_),
       collector_(context_),
       orphans_(context_),
+      orphan_searches_(context_, "orphans", options.orphan_interval, options.orphan_interval),
+      upload_aborts_(context_, "uploads", kAbortInterval, 0),
+      scrubber_(context_, [this] { return maintained(); }),
       monitor_(env->NewMonitor()) {}
 
 absl::StatusOr<std::unique_ptr<DataNode>> DataNode::Open(
     Env* env, const std::vector<Disk*>& disks, Masters* masters, std::vector<StoreConfig> stores,
     const DataNodeOptions& options, const std::vector<CacheDiskConfig>& cache_disks) {
   std::unique_ptr<DataNode> node(new DataNode(env, masters, options, cache_disks));
-  JFS_ASSIGN_OR_RETURN(node->id_, ReadServerId(env, disks.front()));
+  JFS_ASSIGN_OR_RETURN(const ServerIdentity identity, LoadIdentity(env, disks));
+  node->id_ = identity.id;
+  node->masters_.set_cluster(identity.cluster);
   JFS_ASSIGN_OR_RETURN(node->replicas_,
                        ReplicaMap::Open(env, disks, options.reserve_bytes, options.bugs));
-  JFS_ASSIGN_OR_RETURN(node->volumes_, Volumes::Open(env, disks.front(), &node->masters_,
-                                                     std::move(stores), options.bugs));
+  node->volumes_ = std::make_unique<Volumes>(env, &node->replicas_->disks(), &node->masters_,
+                                             std::move(stores), options.bugs);
   node->context_.replicas = node->replicas_.get();
   node->context_.volumes = node->volumes_.get();
-  node->scrubber_ = std::make_unique<Scrubber>(node->context_, disks.front(),
-                                               [self = node.get()] { return self->maintained(); });
   return node;
 }
 
@@ -78,15 +71,8 @@ absl::Status DataNode::Start() {
   const auto poll_pause = [this, &options] {
     return options.poll_interval / (recovery_.busy() ? kHurry : 1);
   };
-  const auto search_orphans = [this, first = true]() mutable {
-    if (!std::exchange(first, false)) return orphans_.Run(maintained());
-    context_.env->Log(Env::Severity::kInfo,
-                      Concat("the first orphan scan starts in ",
-                             context_.options.orphan_interval / (3600 * kSecond), " h"));
-    return absl::OkStatus();
-  };
   const bool started =
-      StartCache() &&
+      StartDiskChecks() && StartCache() && tasks_.Spawn([this] { drainer_.Run(); }) &&
       tasks_.Repeat("reach the cluster", refresh_pause, [this] { return Refresh(); }) &&
       tasks_.Repeat("ask for block recoveries", poll_pause, [this] { return PollMasters(); }) &&
       tasks_.Repeat("delete objects", every(options.gc_interval),
@@ -96,12 +82,43 @@ absl::Status DataNode::Start() {
       tasks_.Repeat("check an object", every(options.poll_interval),
                     [this] { return CheckSuspects(context_); }) &&
       tasks_.Repeat("scrub", every(options.refresh_interval),
-                    [this] { return scrubber_->Scrub(); }) &&
+                    [this] { return scrubber_.Scrub(); }) &&
       tasks_.Repeat("check lost objects again", every(options.cleanup_interval),
-                    [this] { return scrubber_->RecheckFaults(); }) &&
+                    [this] { return scrubber_.RecheckFaults(); }) &&
       (options.orphan_interval == 0 ||
-       tasks_.Repeat("search for orphans", every(options.orphan_interval), search_orphans));
+       tasks_.Repeat("search for orphans",
+                     every(std::min(options.orphan_interval, options.gc_interval)),
+                     [this] { return SearchOrphans(); }));
   return started ? absl::OkStatus() : absl::ResourceExhaustedError("cannot start a thread");
+}
+
+bool DataNode::StartDiskChecks() {
+  return std::ranges::all_of(replicas_->disks().all(), [this](const DiskHealth::Status& one) {
+    return tasks_.Spawn([this, disk = one.disk] {
+      DiskHealth& health = replicas_->disks();
+      do {
+        health.Check(disk, [&] { return CheckDisk(disk); }).IgnoreError();
+      } while (tasks_.Sleep(health.StatusOf(disk).staging() == Staging::kNone
+                                ? context_.options.poll_interval
+                                : context_.options.refresh_interval));
+    });
+  });
+}
+
+absl::Status DataNode::CheckDisk(Disk* disk) {
+  DiskHealth& health = replicas_->disks();
+  const absl::StatusOr<bool> is_new = disk->Attach();
+  if (is_new.value_or(true)) health.SetScanned(disk, false);
+  JFS_RETURN_IF_ERROR(is_new.status());
+  const bool scanned = health.StatusOf(disk).scanned;
+  const uint64_t cluster = masters_.cluster();
+  bool named = true;
+  if (cluster != 0 || !scanned) {
+    JFS_ASSIGN_OR_RETURN(named, HasClusterId(disk, cluster));
+  }
+  if (!scanned) JFS_RETURN_IF_ERROR(replicas_->Scan(disk));
+  if (!named && cluster != 0) JFS_RETURN_IF_ERROR(WriteClusterId(disk, cluster));
+  return WriteServerId(disk, id_);
 }
 
 // Each disk has its own threads, so that one that hangs delays no other.
@@ -124,8 +141,13 @@ bool DataNode::StartCache() {
   });
 }
 
-bool DataNode::Stop(Duration timeout) {
+void DataNode::BeginStop() {
   tasks_.Stop();
+  drainer_.Stop();
+}
+
+bool DataNode::Stop(Duration timeout) {
+  BeginStop();
   const bool ended = tasks_.Join(context_.env->Now() + timeout);
   replicas_->Close();
   return ended;
@@ -138,19 +160,28 @@ std::vector<uint32_t> DataNode::maintained() {
 
 absl::Status DataNode::CollectGarbage() {
   const std::vector<uint32_t> numbers = maintained();
-  if (numbers.empty() || !volumes_->ready().ok()) return absl::OkStatus();
-  JFS_RETURN_IF_ERROR(volumes_->Refresh(numbers));
-  JFS_RETURN_IF_ERROR(collector_.Collect(numbers));
-  for (const uint32_t number : numbers) {
-    const absl::StatusOr<Volume*> volume = volumes_->Numbered(number);
-    if (!volume.ok() || !(*volume)->problem().empty()) continue;
-    (*volume)->AbortAbandonedUploads();
+  if (!numbers.empty() && volumes_->ready().ok()) {
+    JFS_RETURN_IF_ERROR(volumes_->Refresh(numbers));
+    JFS_RETURN_IF_ERROR(collector_.Collect(numbers));
   }
-  return absl::OkStatus();
+  return upload_aborts_.RunIfDue(numbers, [](Volume* volume) {
+    volume->AbortAbandonedUploads();
+    return absl::OkStatus();
+  });
+}
+
+absl::Status DataNode::SearchOrphans() {
+  const std::vector<uint32_t> numbers = maintained();
+  orphans_.KeepOnly(numbers);
+  return orphan_searches_.RunIfDue(numbers,
+                                   [this](Volume* volume) { return orphans_.Clean(volume); });
 }
 
 absl::Status DataNode::Refresh() {
-  const absl::Status joined = volumes_->Refresh();
+  Duration fresh_for = 0;
+  if (const MonitorLock lock(*monitor_); maintained_.empty())
+    fresh_for = context_.options.refresh_interval * other_servers_ / kCheckingServers;
+  const absl::Status joined = volumes_->Refresh({}, fresh_for);
   // It has logged why it is not ready.
   if (!volumes_->ready().ok() && joined == volumes_->ready()) return absl::OkStatus();
   JFS_RETURN_IF_ERROR(joined);
@@ -180,31 +211,49 @@ absl::Status DataNode::PollMasters() {
     for (const Tasks::Claim& claim : tasks.claims) {
       JFS_RETURN_IF_ERROR(volumes_->Claim(source.cluster(), claim));
     }
+    drainer_.OnTasks(tasks);
     recovery_.OnTasks(after, tasks);
     for (const Suspect& suspect : tasks.suspects) suspects_.Add(suspect);
     after = tasks.next;
     const MonitorLock lock(*monitor_);
     maintained_ = tasks.maintained;
+    other_servers_ = tasks.other_servers;
   } while (after != 0 && !tasks_.stopped());
   return absl::OkStatus();
 }
 
 DataServerInfo DataNode::Describe() {
   const ReplicaMap::Totals totals = replicas_->GetTotals();
+  const Drainer::Progress drain = drainer_.progress();
   const absl::Status ready = volumes_->ready();
   DataServerInfo info{.id = id_,
                       .cluster = masters_.cluster(),
                       .seen = volumes_->seen(),
-                      .capacity = totals.capacity,
+
                       .used = totals.bytes,
-                      .remaining = totals.free,
+
                       .open_blocks = totals.replicas,
                       .written_blocks = totals.written,
-                      .lost_and_found = totals.quarantined,
-                      .problem = MessageOf(ready)};
+
+                      .problem = MessageOf(ready),
+                      .staging = Staging::kNone,
+                      .admin_state = drain.state,
+                      .obstacle = drain.obstacle};
   for (const Volume* const volume : volumes_->all()) {
     info.volumes.push_back(volume->status());
     if (info.problem.empty()) info.problem = volume->problem();
+  }
+  for (const DiskHealth::Status& disk : replicas_->disks().all()) {
+    info.staging = std::min(info.staging, disk.staging());
+    info.lost_and_found += disk.quarantined;
+    if (disk.failure.ok()) {
+      info.capacity += disk.capacity;
+      info.remaining += disk.full ? 0 : disk.free;
+    } else {
+      ++info.failed_disks;
+    }
+    if (const std::string problem = disk.problem(); !problem.empty())
+      info.problem += Concat(info.problem.empty() ? "" : "; ", problem);
   }
   const MonitorLock lock(*monitor_);
   info.ready = ready.ok() && announced_;

@@ -12,9 +12,11 @@
 
 #include "core/blocks/context.h"
 #include "core/blocks/data_server_registry.h"
+#include "core/blocks/drainer.h"
 #include "core/blocks/garbage_collector.h"
 #include "core/blocks/orphan_cleaner.h"
 #include "core/blocks/replica_recovery.h"
+#include "core/blocks/schedule.h"
 #include "core/blocks/scrubber.h"
 
 namespace jfs::blocks {
@@ -24,21 +26,21 @@ namespace jfs::blocks {
 // its own, so that none waits for another. Any thread may call any function.
 class DataNode {
  public:
-  // Finds the replicas on the disks, of which there is one at least. The first one also has the ids
-  // of server and cluster. The masters need not run yet. All pointers must outlive the node.
+  // Finds the replicas on the disks, one of which must work. The masters need not run yet. All
+  // pointers must outlive the node.
   static absl::StatusOr<std::unique_ptr<DataNode>> Open(
       Env* env, const std::vector<Disk*>& disks, Masters* masters, std::vector<StoreConfig> stores,
       const DataNodeOptions& options, const std::vector<CacheDiskConfig>& cache_disks = {});
 
   // ResourceExhausted if there are too many threads.
   absl::Status Start();
-  // Ends the background work soon. Writers that are interrupted from now on hear of a restart.
-  void BeginStop() { tasks_.Stop(); }
+  // Ends the background work soon. A graceful stop calls Drainer::Leave before.
+  void BeginStop();
   // Returns true when the background work has ended, and false if it still waits for something
   // after `timeout`. A node that was started must not be destroyed before it has returned true.
   bool Stop(Duration timeout);
 
-  // Stays the same as long as the first disk does.
+  // Stays the same as long as one disk does.
   const std::string& id() const { return id_; }
   const Context& context() const { return context_; }
   // Returns the heartbeat, without addresses and times.
@@ -49,10 +51,13 @@ class DataNode {
   DataNode(Env* env, Masters* masters, const DataNodeOptions& options,
            const std::vector<CacheDiskConfig>& cache_disks);
 
+  bool StartDiskChecks();
   bool StartCache();
+  absl::Status CheckDisk(Disk* disk);
   absl::Status Refresh();
   absl::Status PollMasters();
   absl::Status CollectGarbage();
+  absl::Status SearchOrphans();
   std::vector<uint32_t> maintained();
 
   std::string id_;
@@ -64,14 +69,17 @@ class DataNode {
   std::unique_ptr<ReplicaMap> replicas_;
   std::unique_ptr<Volumes> volumes_;
   Context context_;
+  Drainer drainer_;
   ReplicaRecovery recovery_;
   GarbageCollector collector_;
   OrphanCleaner orphans_;
-  std::unique_ptr<Scrubber> scrubber_;
+  Schedules orphan_searches_, upload_aborts_;
+  Scrubber scrubber_;
   std::optional<Owner> begun_for_;          // see ReplicaMap::BeginAt; only for Refresh
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   bool announced_ = false;                  // it has tried all that comes before the first client
   std::vector<uint32_t> maintained_;
+  uint32_t other_servers_ = 0;
 };
 
 }  // namespace jfs::blocks

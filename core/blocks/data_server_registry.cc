@@ -48,14 +48,23 @@ bool IsServerId(std::string_view id) {
   return IsWord(id, kMaxIdBytes) && id.find(',') == std::string_view::npos;
 }
 
+const char* AdminStateName(AdminState state) {
+  constexpr const char* kNames[] = {"in service", "draining", "drained"};
+  return kNames[static_cast<size_t>(state)];
+}
+
 int DataServerInfo::DistanceTo(const NetworkPlace& place) const {
   return address == place.address ? 0 : rack == place.rack ? 1 : 2;
 }
 
 bool DataServerInfo::healthy() const {
-  return ready && std::all_of(volumes.begin(), volumes.end(), [](const VolumeStatus& volume) {
-           return volume.readable && volume.writable;
-         });
+  return ready && staging == Staging::kGood &&
+         std::all_of(volumes.begin(), volumes.end(),
+                     [](const VolumeStatus& volume) { return volume.readable && volume.writable; });
+}
+
+bool DataServerInfo::takes_readers() const {
+  return in_service() && std::ranges::all_of(volumes, &VolumeStatus::readable);
 }
 
 absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
@@ -71,6 +80,10 @@ absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
   }
   Advance(now);
   server.heard = now;
+  const DataServerInfo* const before = Find(server.id);
+  const bool stays = FindLive(server.id) != nullptr && before->takes_replicas();
+  server.in_service_since = stays ? before->in_service_since : now;
+  if (before != nullptr && !server.ready) server.left = before->left;
   std::erase_if(server.predecessors, [](const std::string& id) { return !IsServerId(id); });
   if (server.predecessors.size() > kMaxPredecessors) server.predecessors.resize(kMaxPredecessors);
   server.capacity = std::min(server.capacity, kMaxBytes);
@@ -86,7 +99,7 @@ absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
     return other.address == server.address && other.data_port == server.data_port;
   };
   if (const auto old = std::find_if(live_.begin(), live_.end(), same_address); old != live_.end()) {
-    Leave(std::string(old->id));
+    MarkDead(std::string(old->id), /*left=*/false);
   }
   for (const DataServerInfo& old : dead_) {
     if (same_address(old)) replaced_.insert(old.id);
@@ -106,11 +119,14 @@ absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
   return absl::OkStatus();
 }
 
-void DataServerRegistry::Leave(std::string_view id) {
+void DataServerRegistry::Leave(std::string_view id) { MarkDead(id, /*left=*/true); }
+
+void DataServerRegistry::MarkDead(std::string_view id, bool left) {
   const auto at = FindIn(live_, id);
   if (at == live_.end()) return;
   DataServerInfo server = std::move(*at);
   live_.erase(at);
+  server.left = left ? now_ : Micros();
   dead_.insert(Place(dead_, server.id), std::move(server));
 }
 
@@ -120,7 +136,7 @@ std::vector<DataServerInfo> DataServerRegistry::Expire(Micros now) {
   for (const DataServerInfo& server : live_) {
     if (server.heard + kSilence <= now) silent.push_back(server);
   }
-  for (const DataServerInfo& server : silent) Leave(server.id);
+  for (const DataServerInfo& server : silent) MarkDead(server.id, /*left=*/false);
   std::erase_if(dead_,
                 [&](const DataServerInfo& server) { return server.heard + kRemembered <= now; });
   std::erase_if(replaced_, [&](const std::string& id) { return Find(id) == nullptr; });
@@ -158,8 +174,9 @@ const DataServerInfo* DataServerRegistry::ChooseWriter(
   std::vector<const DataServerInfo*> fit;
   int best = 0;
   for (const DataServerInfo& server : live_) {
-    if (!server.ready) continue;
-    const int rank = (excluded.contains(server.id) ? 0 : 256) + (server.healthy() ? 128 : 0) +
+    if (!server.in_service()) continue;
+    const int rank = (excluded.contains(server.id) ? 0 : 512) +
+                     (server.takes_replicas() ? 256 : 0) + (server.healthy() ? 128 : 0) +
                      (server.remaining >= kRoomBytes ? 64 + score(server) : 0);
     if (rank > best) fit.clear();
     best = std::max(best, rank);
@@ -186,8 +203,10 @@ const DataServerInfo* DataServerRegistry::ChooseWriter(
 std::vector<const DataServerInfo*> DataServerRegistry::RankFor(uint64_t block, size_t count) const {
   std::vector<std::pair<uint64_t, const DataServerInfo*>> ranked;
   ranked.reserve(live_.size());
+  const bool any_fit = std::ranges::any_of(live_, &DataServerInfo::takes_readers);
   for (const DataServerInfo& server : live_) {
-    if (server.ready) ranked.emplace_back(HashCombine(Hash64(server.id), block), &server);
+    if (any_fit ? server.takes_readers() : server.ready)
+      ranked.emplace_back(HashCombine(Hash64(server.id), block), &server);
   }
   count = std::min(count, ranked.size());
   std::partial_sort(ranked.begin(), ranked.begin() + static_cast<ptrdiff_t>(count), ranked.end());
@@ -197,8 +216,13 @@ std::vector<const DataServerInfo*> DataServerRegistry::RankFor(uint64_t block, s
 }
 
 size_t DataServerRegistry::CountReady() const {
-  return static_cast<size_t>(std::count_if(live_.begin(), live_.end(),
-                                           [](const DataServerInfo& one) { return one.ready; }));
+  return static_cast<size_t>(std::ranges::count_if(live_, &DataServerInfo::in_service));
+}
+
+bool DataServerRegistry::IsRestarting(std::string_view id) const {
+  const DataServerInfo* const server = Find(id);
+  if (server == nullptr) return now_ < listening_since_ + kAwaited;
+  return server->left != Micros() && now_ < server->left + kAwaited;
 }
 
 Duration DataServerRegistry::SilenceOf(std::string_view id) const {

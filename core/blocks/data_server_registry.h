@@ -12,6 +12,7 @@
 #include "absl/status/status.h"
 
 #include "core/base/time.h"
+#include "core/blocks/disk_health.h"
 #include "core/blocks/ownership.h"
 #include "core/ns/reply.h"
 
@@ -46,6 +47,10 @@ struct SeenPosition {
   uint64_t last_stamp = 0;  // as in Sighting
 };
 
+// The numbers are those of HDFS, which speaks of decommissioning.
+enum class AdminState : uint8_t { kInService = 0, kDraining = 1, kDrained = 2 };
+const char* AdminStateName(AdminState state);
+
 // A data server as it describes itself in a heartbeat.
 struct DataServerInfo {
   std::string id;       // stays the same when the server restarts
@@ -61,7 +66,7 @@ struct DataServerInfo {
   uint32_t open_blocks = 0, written_blocks = 0;
   uint32_t lost_and_found = 0;  // replicas that wait for an operator
   bool ready = true;            // it serves clients
-  std::string problem;          // why it is not ready, or what is wrong with a store; or empty
+  std::string problem;          // why it is not ready, or what is wrong; or empty
   std::vector<VolumeStatus> volumes;
   WallMillis reported;  // time of its last heartbeat, for people
   Micros heard;         // the same moment; the registry sets it
@@ -71,11 +76,22 @@ struct DataServerInfo {
   // The ids of the servers that it has replaced at its address, as masters have told it.
   std::vector<std::string> predecessors = {};
   std::string version = {};  // the master sets it
+  Staging staging = Staging::kGood;
+  uint32_t failed_disks = 0;
+  AdminState admin_state = AdminState::kInService;
+  std::string obstacle = {};  // why it is not drained yet
+  // The registry sets these.
+  Micros in_service_since = {};
+  Micros left = {};  // when it has announced its end, unless it has been ready since
 
   // Returns 0 for its own host, 1 for its rack, and 2 for any other place.
   int DistanceTo(const NetworkPlace& place) const;
-  // Returns whether it is ready, and all its stores work.
+  // Returns whether it is ready, has a good disk, and all its stores work.
   bool healthy() const;
+  bool in_service() const { return ready && admin_state == AdminState::kInService; }
+  bool takes_replicas() const { return in_service() && staging != Staging::kNone; }
+  // Returns whether readers are sent to it for blocks that it has not cached.
+  bool takes_readers() const;
 };
 
 // The data servers that one master knows. Every server sends heartbeats to every master, so a new
@@ -113,6 +129,8 @@ class DataServerRegistry {
   // Returns the server, alive or dead, or null.
   const DataServerInfo* Find(std::string_view id) const;
   const DataServerInfo* FindLive(std::string_view id) const;
+  // Returns whether another server has taken the address of this one.
+  bool IsReplaced(const std::string& id) const { return replaced_.contains(id); }
   // Returns those of the servers with these ids that serve clients now, in the same order.
   std::vector<const DataServerInfo*> FindReady(const std::vector<std::string>& ids) const;
 
@@ -123,6 +141,10 @@ class DataServerRegistry {
   bool awaited() const { return exist() && now_ < last_heard_ + kAwaited; }
   // Returns whether this master has listened long enough to have heard from every live server.
   bool settled() const { return now_ >= listening_since_ + kSettling; }
+  // Returns whether a server has been stopped as planned within kAwaited, and is not back yet, or
+  // if this master is too new to know.
+  bool IsRestarting(std::string_view id) const;
+  // Counts those that are in service.
   size_t CountReady() const;
 
   // Returns for how long a server has certainly sent no heartbeat. Time in which this master did
@@ -138,10 +160,10 @@ class DataServerRegistry {
   };
   Succession SuccessionOf(std::string_view id) const;
 
-  // Chooses a ready server for a new replica, or null if there is none. It is one of `excluded`
-  // only if there is no other, and likewise one whose store fails. Next counts the highest `score`,
-  // from 0 to 63, of those with room for a block. Among equals, servers with more free space are
-  // chosen more often, and successive values of `sequence` give different ones.
+  // Chooses a server in service for a new replica, or null if there is none. It is one of
+  // `excluded` only if there is no other, and likewise one whose store fails. Next counts the
+  // highest `score`, from 0 to 63, of those with room for a block. Among equals, servers with more
+  // free space are chosen more often, and successive values of `sequence` give different ones.
   const DataServerInfo* ChooseWriter(
       const std::set<std::string>& excluded, uint64_t sequence,
       absl::FunctionRef<int(const DataServerInfo&)> score = [](const DataServerInfo&) {
@@ -153,6 +175,7 @@ class DataServerRegistry {
 
  private:
   void Advance(Micros now);
+  void MarkDead(std::string_view id, bool left);
 
   std::vector<DataServerInfo> live_, dead_;      // by id
   std::set<std::string, std::less<>> replaced_;  // ids of dead servers

@@ -50,6 +50,9 @@ class Disk {
 
   virtual ~Disk() = default;
   virtual const std::string& path() const = 0;
+  // Takes the directory that is at path() now, which may have been mounted or replaced since the
+  // last call, and returns whether it is a new one. For one thread.
+  virtual absl::StatusOr<bool> Attach() { return false; }
   virtual absl::StatusOr<std::unique_ptr<File>> Open(const std::string& name, Mode mode) = 0;
   // Returns the names in a subdirectory, or in the directory itself if `folder` is empty. A missing
   // subdirectory is empty.

@@ -21,10 +21,11 @@ enum class Event : uint8_t {
   kBytesWritten,
   kBlockStored,
   kBlockRecovered,
-  kChecksumError,   // in a packet of a writer
-  kWriterReplaced,  // by another one, or by a recovery
-  kReplicaCorrupt,  // found on the way to the store
-  kStoreDelegated,  // to the next server of the pipeline
+  kOpenBlockStored,  // by a drain
+  kChecksumError,    // in a packet of a writer
+  kWriterReplaced,   // by another one, or by a recovery
+  kReplicaCorrupt,   // found on the way to the store
+  kStoreDelegated,   // to the next server of the pipeline
   kReplicaTransferred,
   kReplicaQuarantined,
   kReaderRedirected,  // to the object that has replaced the one in its token
@@ -45,7 +46,8 @@ class Env {
   enum class Severity : uint8_t { kInfo, kWarning, kError };
 
   virtual ~Env() = default;
-  virtual Micros Now() = 0;  // monotonic
+  virtual Micros Now() = 0;          // monotonic
+  virtual WallMillis WallNow() = 0;  // only to schedule work; no data may depend on it
   virtual std::unique_ptr<Monitor> NewMonitor() = 0;
   // Runs `task` on a thread of its own. Returns false if there are too many threads.
   virtual bool Spawn(std::function<void()> task) = 0;

@@ -10,6 +10,8 @@ namespace jfs::blocks {
 namespace {
 
 constexpr std::string_view kHeaderMagic = "NROPEN01";
+// With an unusual OpenBlock::format, that follows in place of the rest.
+constexpr size_t kShortMagicBytes = 3;
 
 // Returns the length of the longest beginning of `chunk` that has this checksum, or 0.
 size_t BytesWithSum(std::string_view chunk, uint32_t sum) {
@@ -27,7 +29,13 @@ size_t BytesWithSum(std::string_view chunk, uint32_t sum) {
 std::string EncodeLocalId(const OpenBlock& block) {
   std::string bytes;
   Encoder out(&bytes);
-  out.Raw(kHeaderMagic);
+  if (block.format == SumFormat{}) {
+    out.Raw(kHeaderMagic);
+  } else {
+    out.Raw(kHeaderMagic.substr(0, kShortMagicBytes));
+    out.U8(static_cast<uint8_t>(block.format.type));
+    out.U32(block.format.chunk_bytes);
+  }
   out.U64(block.file_id);
   out.U64(block.id);
   out.U64(block.generation_stamp);
@@ -59,7 +67,9 @@ std::optional<LocalBlockCheck> LocalBlockCheck::Begin(std::string_view header, P
   if (header.size() != kLocalHeaderBytes) return std::nullopt;
   LocalBlockCheck check;
   OpenBlock& block = check.block_;
-  Decoder in(header.substr(kHeaderMagic.size()));
+  Decoder in(header.substr(kShortMagicBytes));
+  if (const SumFormat format{static_cast<SumType>(in.U8()), in.U32()}; format.has_sums())
+    block.format = format;
   block.file_id = in.U64();
   block.id = in.U64();
   block.generation_stamp = in.U64();

@@ -42,8 +42,11 @@ absl::StatusOr<uint64_t> MasterLink::TakeStamp(bool fresh) {
   };
   const uint64_t attempts = count_attempts(0);
   const MonitorLock lock(*reserving_);
-  // The stamps of another cluster, before a restore, are not for the objects of this one.
-  if (fresh || !last_source().Owns(next_stamp_)) next_stamp_ = stamps_end_;
+  // The stamps of another cluster, such as a copy or the one before a restore, are not for the
+  // objects of this one.
+  const Source source = last_source();
+  const bool unknown = source.standing.last_stamp != 0 && source.standing.last_stamp < next_stamp_;
+  if (fresh || unknown || !source.Owns(next_stamp_)) next_stamp_ = stamps_end_;
   if (next_stamp_ == stamps_end_) {
     // Who has waited for an attempt that failed does not wait for another one.
     if (count_attempts(0) != attempts) JFS_RETURN_IF_ERROR(last_attempt_);

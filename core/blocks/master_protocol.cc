@@ -140,6 +140,10 @@ void StandingFields(Archive& a, S& standing, T& value) {
     a.Number(value.epoch);
     ns::GapFields(a, value.gaps);
     a.Number(value.last_stamp);
+  } else if constexpr (kIs<T, Tasks>) {
+    a.Choice(value.order, Tasks::Order::kResume);
+    a.Flag(value.excluded);
+    a.Number(value.other_servers);
   }
 }
 

@@ -74,6 +74,12 @@ struct Tasks {
   };
   std::vector<Claim> claims = {};
   std::vector<Suspect> suspects = {};  // to check now
+
+  // Legacy responses lack the rest.
+  enum class Order : uint8_t { kNone = 0, kDrain = 1, kResume = 2 };
+  Order order = Order::kNone;  // of an operator; it holds until the next one, or a restart
+  bool excluded = false;       // the server is to stay drained for as long as this is set
+  uint32_t other_servers = 0;  // that take new replicas
   friend bool operator==(const Tasks&, const Tasks&) = default;
 };
 

@@ -14,8 +14,7 @@ namespace jfs::blocks {
 namespace {
 
 constexpr std::string_view kFooterMagic = "NRBLOCK1";
-constexpr uint8_t kCrc32c = 2;    // as HDFS numbers its checksums
-constexpr size_t kSealBytes = 4;  // the footer's own checksum, at its end
+constexpr uint8_t kCrc32c = 2;  // as HDFS numbers its checksums
 
 // Reads a hexadecimal number, and removes it from *text.
 uint64_t TakeHex(std::string_view* text) {
@@ -35,12 +34,14 @@ std::string EncodeFooter(const Footer& footer) {
   out.U64(footer.id.stamp);
   out.U64(footer.bytes);
   out.U8(kCrc32c);
-  out.Raw(std::string_view("\0\0\0", 3));
+  const bool usual = footer.format == SumFormat{};
+  out.U8(usual ? 0 : static_cast<uint8_t>(footer.format.type));
+  out.U16(0);
   out.U32(kChunkBytes);
   out.U32(footer.crc32c);
   out.U32(footer.sums_crc32c);
   out.U64(footer.generation_stamp);
-  bytes.resize(kFooterBytes - kSealBytes);
+  out.U32(usual ? 0 : footer.format.chunk_bytes);
   out.U32(Crc32c(bytes));
   return bytes;
 }
@@ -52,11 +53,14 @@ std::optional<Footer> DecodeFooter(std::string_view bytes) {
   footer.id.block = in.U64();
   footer.id.stamp = in.U64();
   footer.bytes = in.U64();
-  in.U32();  // the checksum's type
+  in.U8();  // the checksum's type
+  const auto writers_type = static_cast<SumType>(in.U8());
+  in.U16();
   in.U32();  // the chunk's size
   footer.crc32c = in.U32();
   footer.sums_crc32c = in.U32();
   footer.generation_stamp = in.U64();
+  if (const SumFormat format{writers_type, in.U32()}; format.has_sums()) footer.format = format;
   // The encoding of a footer is unique. So this compares the fixed parts and the checksum, too.
   if (EncodeFooter(footer) != bytes) return std::nullopt;
   return footer;

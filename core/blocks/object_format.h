@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/blocks/sum_format.h"
 #include "core/ns/request.h"
 
 // An object of a block store: the bytes of one block, from the first byte on, so that any tool can
@@ -53,6 +54,7 @@ struct Footer {
   // The generation stamp of the replica that became the object. 0 if older data servers, which
   // reject any other value, may still read it.
   uint64_t generation_stamp = 0;
+  SumFormat format = {};  // see OpenBlock
   friend bool operator==(const Footer&, const Footer&) = default;
 };
 

@@ -40,7 +40,8 @@ WritePlan Continue(const WriteRequest& request, uint64_t stamp, const OpenBlock&
 // Plans to go on with a block of which the server has no replica.
 WritePlan ContinueStored(const WriteRequest& request, uint64_t stamp, const ns::BlockState* known) {
   const bool ends = request.stage == WriteStage::kCloseRecovery;
-  if (request.stage == WriteStage::kStreamingRecovery || known == nullptr) {
+  const bool streaming = request.stage == WriteStage::kStreamingRecovery;
+  if (known == nullptr) {
     return Refuse(absl::StrCat(NameOf(request), " is not being written here"));
   }
   if (known->stored_bytes() < request.min_bytes) {
@@ -48,7 +49,7 @@ WritePlan ContinueStored(const WriteRequest& request, uint64_t stamp, const ns::
                                request.min_bytes, " bytes"));
   }
   if (ends) return {.kind = WritePlan::Kind::kConfirm, .generation_stamp = stamp};
-  if (known->stored_bytes() > request.min_bytes) {
+  if (known->stored_bytes() > (streaming ? request.max_bytes : request.min_bytes)) {
     return Refuse(absl::StrCat(NameOf(request), " has ", known->stored_bytes(), " bytes, not ",
                                request.min_bytes));
   }
@@ -98,6 +99,7 @@ PacketError AddPacket(const SumFormat& format, const Packet& packet, OpenBlock* 
 
 Footer FooterOf(const OpenBlock& block, uint64_t stamp) {
   Footer footer{{block.id, stamp}, block.bytes, block.crc32c, block.sums_crc32c};
+  footer.format = block.format;
   if (block.bytes % kChunkBytes != 0) {
     std::string last;
     Encoder(&last).U32(block.chunk_crc32c);
@@ -113,6 +115,9 @@ WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* replica,
   const bool current = replica != nullptr && replica->generation_stamp >= request.generation_stamp;
   const bool begins =
       request.stage == WriteStage::kCreate || request.stage == WriteStage::kTransfer;
+  if (current && request.stage == WriteStage::kTransfer && replica->bytes >= request.min_bytes) {
+    return {.kind = WritePlan::Kind::kSkip};
+  }
   if (current && begins) return Refuse(absl::StrCat(NameOf(request), " is being written already"));
   if (current) return Continue(request, stamp, *replica);
   if (known != nullptr &&

@@ -29,6 +29,8 @@ struct OpenBlock {
   bool second_mark_next = false;
   // Bytes that were synced are missing or changed. Another server may have all of them.
   bool corrupt = false;
+  // What its first writer has chosen, for the checksum of the file. The local files do not use it.
+  SumFormat format = {};
   friend bool operator==(const OpenBlock&, const OpenBlock&) = default;
 };
 
@@ -83,6 +85,7 @@ struct WritePlan {
     kContinue,  // with the block that this server has
     kFinish,    // the same, but the writer sends nothing more
     kConfirm,   // there is nothing to do: everything is stored
+    kSkip,      // the transfer is needless: this server has been in the pipeline, and has the bytes
   };
   Kind kind = Kind::kRefuse;
   uint64_t generation_stamp = 0;  // of the block from now on

@@ -29,18 +29,10 @@ OrphanCleaner::Totals OrphanCleaner::totals() {
   return totals;
 }
 
-absl::Status OrphanCleaner::Run(const std::vector<uint32_t>& volumes) {
-  JFS_RETURN_IF_ERROR(context_.volumes->ready());
-  absl::Status problem;
-  for (Volume* const volume : context_.volumes->all()) {
-    if (std::ranges::count(volumes, volume->number()) > 0) {
-      problem.Update(Clean(volume));
-    } else {
-      const MonitorLock lock(*monitor_);
-      last_.erase(volume->number());
-    }
-  }
-  return problem;
+void OrphanCleaner::KeepOnly(const std::vector<uint32_t>& volumes) {
+  const MonitorLock lock(*monitor_);
+  std::erase_if(last_,
+                [&](const auto& one) { return std::ranges::count(volumes, one.first) == 0; });
 }
 
 absl::StatusOr<OrphanSearch::Result> OrphanCleaner::Search(const Volume& volume,

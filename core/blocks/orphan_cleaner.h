@@ -20,9 +20,11 @@ class OrphanCleaner {
   explicit OrphanCleaner(const Context& context)
       : context_(context), monitor_(context.env->NewMonitor()) {}
 
-  // Searches these volumes once, and deletes what the search before found, too. For one caller at a
+  // Searches a volume once, and deletes what the search before found, too. For one caller at a
   // time.
-  absl::Status Run(const std::vector<uint32_t>& volumes);
+  absl::Status Clean(Volume* volume);
+  // Forgets what it has found in all other volumes.
+  void KeepOnly(const std::vector<uint32_t>& volumes);
 
   // What the last complete searches have found, in all volumes together. Any thread may ask.
   struct Totals {
@@ -33,7 +35,7 @@ class OrphanCleaner {
  private:
   absl::StatusOr<OrphanSearch::Result> Search(const Volume& volume,
                                               const OrphanSearch::Options& options);
-  absl::Status Clean(Volume* volume);
+
   // Takes those out of *useless that a retained moment may need.
   void SpareRetained(uint32_t volume, const Source& source, const OrphanSearch::Result& result,
                      std::vector<ObjectId>* useless);

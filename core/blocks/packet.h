@@ -6,23 +6,9 @@
 #include <string_view>
 
 #include "core/base/planted_bug.h"
+#include "core/blocks/sum_format.h"
 
 namespace jfs::blocks {
-
-// How a writer computes its checksums. The numbers are those of HDFS.
-enum class SumType : uint8_t { kNone = 0, kCrc32 = 1, kCrc32c = 2 };
-
-struct SumFormat {
-  SumType type = SumType::kCrc32c;
-  uint32_t chunk_bytes = 512;  // above 0
-
-  // Returns the size of all checksums of `data_bytes` bytes: 4 for each chunk that has begun.
-  uint64_t SizeFor(uint32_t data_bytes) const {
-    if (type == SumType::kNone) return 0;
-    return (uint64_t{data_bytes} + chunk_bytes - 1) / chunk_bytes * 4;
-  }
-  friend bool operator==(const SumFormat&, const SumFormat&) = default;
-};
 
 // The sequence number of a packet that only keeps the connection alive.
 inline constexpr int64_t kHeartbeatSequence = -1;

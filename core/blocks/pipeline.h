@@ -35,7 +35,11 @@ struct WriteOperation {
 };
 
 // The numbers are those of HDFS.
-enum class AckStatus : uint8_t { kOk = 0, kError = 1, kChecksumError = 2 };
+enum class AckStatus : uint8_t { kOk = 0, kError = 1, kChecksumError = 2, kRestart = 8 };
+
+// The sequence of an Ack that ends with kRestart: that server leaves the pipeline as planned. A
+// Java client waits 30 s for it if it is on its host or the only one, and otherwise replaces it.
+inline constexpr int64_t kRestartSequence = -2;
 
 struct Ack {
   int64_t sequence = 0;
@@ -56,6 +60,8 @@ class Downstream {
   // DeadlineExceeded if the server takes nothing. After other errors, it may have sent acks.
   virtual absl::Status Send(const Packet& packet) = 0;
   virtual absl::StatusOr<Ack> AwaitAck() = 0;
+  // Returns whether the server has sent something, or has closed.
+  virtual bool HasNews() = 0;
   virtual absl::Status SendVerdict(Verdict verdict) = 0;
 };
 
@@ -72,17 +78,17 @@ class Upstream {
   // token, and waits until all have accepted it. `timeout` limits each wait of the new connection,
   // which must be destroyed before this object.
   virtual absl::StatusOr<std::unique_ptr<Downstream>> Connect(const WriteRequest& request,
+                                                              const SumFormat& sums,
                                                               Duration timeout) = 0;
 
   // Takes the next packet, if it has arrived completely. Its views are valid until AwaitMore. Its
   // checksums may be missing. Cancelled after Interrupt.
   virtual absl::StatusOr<bool> TakePacket(Packet* packet) = 0;
-  // Waits until more has arrived. Cancelled after Interrupt.
-  virtual absl::Status AwaitMore(Duration timeout) = 0;
+  // Waits until more has arrived, or with `or_downstream` until the connection from Connect has
+  // news. Cancelled after Interrupt.
+  virtual absl::Status AwaitMore(Duration timeout, bool or_downstream) = 0;
   virtual absl::Status SendAcks(std::span<const Ack> acks) = 0;
   virtual absl::StatusOr<Verdict> AwaitVerdict(Duration timeout) = 0;
-  // Tells the writer that this server restarts, and will be back.
-  virtual void AnnounceRestart() = 0;
 
   // Ends all present and later waits, also for the connection from Connect. Any thread may call it,
   // and it does not wait.

@@ -53,8 +53,12 @@ void Readahead::Expect(uint64_t begin, uint64_t end, bool certain) {
   // A client that reads one range after the other will find the next one in the cache.
   const uint64_t before = context_.fetcher->NoteRequest(stored_.object.stamp, begin, end);
   if (before == 0) return;
-  window_ = std::min(options_.readahead_bytes, before + end - begin);
+  window_ = std::min(ShareOf(cache_->status().limit / 2), before + end - begin);
   limit_ = RoundUp(end + window_);
+}
+
+uint64_t Readahead::ShareOf(uint64_t bytes) {
+  return std::min(options_.readahead_bytes, bytes / context_.fetcher->CountReaders(&mark_));
 }
 
 void Readahead::Grow(uint64_t at) {
@@ -63,7 +67,7 @@ void Readahead::Grow(uint64_t at) {
   const bool sequential = first_ == 0 || taken >= options_.readahead_bytes / kSmallSegmentsInWindow;
   const uint64_t wanted =
       certain_ ? limit_ - std::min(limit_, first_) : taken * (sequential ? 3 : 1);
-  window_ = std::clamp(wanted, window_, options_.readahead_bytes);
+  window_ = std::min(std::max(wanted, window_), ShareOf(options_.readahead_memory));
 }
 
 SegmentFetcher::Order Readahead::OrderAt(uint64_t at) const {
@@ -105,6 +109,7 @@ absl::Status Readahead::Read(uint64_t begin, uint64_t end, Chunks* out) {
   };
   if (std::exchange(next_, end) != begin) start_over();
   out->data.clear();
+  out->data.reserve(end - begin);
   out->sums.clear();
   out->verified = true;
   for (uint64_t at = begin; at < end;) {
@@ -144,6 +149,7 @@ absl::Status Readahead::Read(uint64_t begin, uint64_t end, Chunks* out) {
     context_.env->Count(Event::kCacheMissBytes, bytes);
     at += bytes;
   }
+  while (!segments_.empty() && segments_.front()->end() <= end) segments_.pop_front();
   if (end == stored_.object.bytes && !certain_)
     context_.fetcher->LeaveWindow(item_.file_id, window_);
   return absl::OkStatus();

@@ -17,12 +17,17 @@ namespace jfs::blocks {
 // A window of bytes is requested ahead of the reader, in concurrent segments. It grows only when
 // the reader has to wait, so it follows the store's latency and the reader's speed, and only in
 // proportion to what the reader has taken, so a random read fetches little more than it asks for.
+// It shrinks when many readers compete for the memory or the cache.
 //
 // For one thread. The context must outlive it.
 class Readahead {
  public:
   Readahead(const Context& context, const StoredObject& stored, ns::InodeId file_id,
             ns::StoragePolicy policy);
+
+  ~Readahead() { context_.fetcher->RemoveReader(mark_); }
+  Readahead(const Readahead&) = delete;
+  Readahead& operator=(const Readahead&) = delete;
 
   // Says that the client has asked for [begin, end). Unless that is `certain`, it may leave at any
   // time: a stream asks for the rest of the block. Without this call, nothing is read ahead.
@@ -39,6 +44,8 @@ class Readahead {
   // Returns the order for a segment that has byte `at`.
   SegmentFetcher::Order OrderAt(uint64_t at) const;
   std::shared_ptr<const Segment> Fetch(SegmentFetcher::Order order);
+  // Returns this reader's part of `bytes`, as a limit for its window.
+  uint64_t ShareOf(uint64_t bytes);
   void Grow(uint64_t at);
   void FillWindow(uint64_t at);
 
@@ -53,6 +60,7 @@ class Readahead {
   uint64_t limit_ = 0;  // nothing after it is read ahead
   bool certain_ = false;
   uint64_t window_ = 0;
+  uint64_t mark_ = 0;     // for SegmentFetcher::CountReaders
   uint64_t next_ = 0;     // the end of the last read
   uint64_t planned_ = 0;  // the bytes before it are cached or in segments_
   std::deque<std::shared_ptr<const Segment>> segments_;  // by offset

@@ -7,13 +7,17 @@
 
 namespace jfs::blocks {
 
-absl::Status PreserveReplica(const Context& context, const Source& source,
-                             ReplicaMap::Claim* claim) {
+absl::StatusOr<ns::Object> UploadReplica(const Context& context, ReplicaMap::Claim* claim) {
   const OpenBlock block = *claim->header();
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Numbered(block.volume));
   JFS_RETURN_IF_ERROR(claim->Continue(block));
-  JFS_ASSIGN_OR_RETURN(const ns::Object object,
-                       ReplicaUploader(context, claim, volume).Finish(block));
+  return ReplicaUploader(context, claim, volume).Finish(block);
+}
+
+absl::Status PreserveReplica(const Context& context, const Source& source,
+                             ReplicaMap::Claim* claim) {
+  const OpenBlock block = *claim->header();
+  JFS_ASSIGN_OR_RETURN(const ns::Object object, UploadReplica(context, claim));
   // A guest does not know for how long the owner needs it.
   if (!context.volumes->AuthorityOf(source, block.volume)
            .MayRemoveReplica(block.generation_stamp)) {

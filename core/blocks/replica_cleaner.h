@@ -15,6 +15,9 @@ absl::Status DisposeOfReplica(const Context& context, const Source& source,
                               const ns::BlockState& known, bool needs_room,
                               ReplicaMap::Claim* claim);
 
+// Stores the replica of a claim that has looked at it. The masters are not told.
+absl::StatusOr<ns::Object> UploadReplica(const Context& context, ReplicaMap::Claim* claim);
+
 // Stores a replica as an object that no file has, where a block recovery after a return to an
 // earlier state finds it (block_salvage.h). REQUIRES: the claim has looked at the replica.
 absl::Status PreserveReplica(const Context& context, const Source& source,

@@ -18,6 +18,7 @@ constexpr std::string_view kDataSuffix = ".data";
 constexpr std::string_view kSumsSuffix = ".sums";
 constexpr std::string_view kSpareSuffix = ".spare";
 constexpr std::string_view kCopySuffix = ".data.copy";
+constexpr std::string_view kNewSumsSuffix = ".sums.tmp";  // of ReplaceFile
 constexpr uint64_t kFilePieceBytes = uint64_t{64} << 10;
 constexpr uint64_t kAllocatedBytes = uint64_t{8} << 20;
 
@@ -99,7 +100,8 @@ absl::StatusOr<std::vector<ns::BlockId>> ReplicaFiles::List(Disk* disk) {
     if (data != 0 && all.contains(FileName(data, kSumsSuffix))) {
       both.push_back(data);
     } else if (data != 0 || (sums != 0 && !all.contains(FileName(sums, kDataSuffix))) ||
-               IdOf(name, kCopySuffix) != 0 || IdOf(name, kSpareSuffix) != 0) {
+               IdOf(name, kCopySuffix) != 0 || IdOf(name, kNewSumsSuffix) != 0 ||
+               IdOf(name, kSpareSuffix) != 0) {
       (void)disk->Remove(name);
     }
   }
@@ -134,7 +136,7 @@ absl::StatusOr<std::string> ReplicaFiles::QuarantineCopy(const OpenBlock& block)
   const std::string name = QuarantinedName(block, kDataSuffix);
   const std::string copy = FileName(id_, kCopySuffix);
   JFS_RETURN_IF_ERROR(disk_->MakeFolder(kLostAndFound));
-  JFS_RETURN_IF_ERROR(CopyData(copy, UINT64_MAX));
+  JFS_RETURN_IF_ERROR(CopyData(disk_, copy, UINT64_MAX));
   // An earlier attempt may have saved more, and then cut the replica.
   const absl::Status moved = disk_->Rename(copy, name, Disk::Mode::kNew);
   JFS_RETURN_IF_ERROR(absl::IsAlreadyExists(moved) ? disk_->Remove(copy) : moved);
@@ -187,9 +189,9 @@ absl::StatusOr<OpenBlock> ReplicaFiles::Check(PlantedBugs bugs) const {
   }
 }
 
-absl::Status ReplicaFiles::CopyData(const std::string& name, uint64_t bytes) const {
-  JFS_RETURN_IF_ERROR(disk_->Remove(name));
-  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<File> copy, disk_->Open(name, Disk::Mode::kNew));
+absl::Status ReplicaFiles::CopyData(Disk* disk, const std::string& name, uint64_t bytes) const {
+  JFS_RETURN_IF_ERROR(disk->Remove(name));
+  JFS_ASSIGN_OR_RETURN(const std::unique_ptr<File> copy, disk->Open(name, Disk::Mode::kNew));
   std::string piece(std::min(bytes, kFilePieceBytes), '\0');
   for (uint64_t at = 0, got = 1; at < bytes && got > 0; at += got) {
     const uint64_t wanted = std::min<uint64_t>(piece.size(), bytes - at);
@@ -208,7 +210,7 @@ absl::StatusOr<ReplicaFiles> ReplicaFiles::Continue(const OpenBlock& block) {
   // Objects must not change.
   if (shared || distrusted_) {
     const std::string copy = FileName(id_, kCopySuffix);
-    JFS_RETURN_IF_ERROR(CopyData(copy, block.bytes));
+    JFS_RETURN_IF_ERROR(CopyData(disk_, copy, block.bytes));
     JFS_RETURN_IF_ERROR(disk_->Rename(copy, FileName(id_, kDataSuffix), Disk::Mode::kExisting));
     files.names_are_durable_ = false;
   }
@@ -224,6 +226,17 @@ absl::StatusOr<ReplicaFiles> ReplicaFiles::Continue(const OpenBlock& block) {
   JFS_RETURN_IF_ERROR(files.Write(block.bytes, {&last_sum, 1}));
   JFS_RETURN_IF_ERROR(SyncFile(files.sums_.get()));
   return files;
+}
+
+absl::StatusOr<ReplicaFiles> ReplicaFiles::ContinueOn(Disk* disk, const OpenBlock& block) const {
+  std::string sums(kLocalHeaderBytes + block.bytes / kChunkBytes * kSumBytes, '\0');
+  JFS_RETURN_IF_ERROR(ReadExactly(*sums_, 0, sums.size(), sums.data()));
+  sums.replace(0, kLocalIdBytes, EncodeLocalId(block));
+  JFS_RETURN_IF_ERROR(Remove(disk, id_));
+  // The checksums come last, because List removes bytes without them.
+  JFS_RETURN_IF_ERROR(CopyData(disk, FileName(id_, kDataSuffix), block.bytes));
+  JFS_RETURN_IF_ERROR(ReplaceFile(disk, FileName(id_, kSumsSuffix), sums + LastSumOf(block).sums));
+  return Open(disk, id_);
 }
 
 absl::Status ReplicaFiles::WriteHeader(const OpenBlock& block) {

@@ -51,6 +51,8 @@ class ReplicaFiles {
   // from these files can go on. The stamp is durable: after a power cut, a replica with the old one
   // would count as stale, and its synced bytes would be lost.
   absl::StatusOr<ReplicaFiles> Continue(const OpenBlock& block);
+  // Like Continue, but the new files are a durable copy on another disk.
+  absl::StatusOr<ReplicaFiles> ContinueOn(Disk* disk, const OpenBlock& block) const;
   // Puts a copy of the bytes into lost+found. Returns its path.
   absl::StatusOr<std::string> QuarantineCopy(const OpenBlock& block) const;
   absl::Status WriteHeader(const OpenBlock& block);
@@ -80,7 +82,7 @@ class ReplicaFiles {
   bool Adopt(SpareFiles::Spare spare, std::string_view header);
   absl::Status SyncFile(File* file);
   // Writes the first `bytes` bytes, or all if there are fewer, durably to a new file.
-  absl::Status CopyData(const std::string& name, uint64_t bytes) const;
+  absl::Status CopyData(Disk* disk, const std::string& name, uint64_t bytes) const;
   absl::Status ReadExactly(const File& file, uint64_t offset, uint64_t bytes, char* to) const;
 
   Disk* disk_;

@@ -14,19 +14,26 @@ constexpr size_t kMostFinalLengths = 100'000;
 
 }  // namespace
 
-ReplicaMap::ReplicaMap(Env* env, std::vector<Disk*> disks, uint64_t reserve_bytes, PlantedBugs bugs)
+ReplicaMap::ReplicaMap(Env* env, const std::vector<Disk*>& disks, uint64_t reserve_bytes,
+                       PlantedBugs bugs)
     : env_(env),
-      disks_(std::move(disks)),
+      disks_(env, disks, reserve_bytes),
       reserve_bytes_(reserve_bytes),
       bugs_(bugs),
       spares_(env),
       monitor_(env->NewMonitor()) {}
 
-absl::StatusOr<std::unique_ptr<ReplicaMap>> ReplicaMap::Open(Env* env, std::vector<Disk*> disks,
+absl::StatusOr<std::unique_ptr<ReplicaMap>> ReplicaMap::Open(Env* env,
+                                                             const std::vector<Disk*>& disks,
                                                              uint64_t reserve_bytes,
                                                              PlantedBugs bugs) {
-  std::unique_ptr<ReplicaMap> map(new ReplicaMap(env, std::move(disks), reserve_bytes, bugs));
-  for (Disk* const disk : map->disks_) JFS_RETURN_IF_ERROR(map->Scan(disk));
+  std::unique_ptr<ReplicaMap> map(new ReplicaMap(env, disks, reserve_bytes, bugs));
+  absl::Status any = absl::InvalidArgumentError("there is no disk");
+  for (Disk* const disk : disks) {
+    const absl::Status scanned = map->disks_.Check(disk, [&] { return map->Scan(disk); });
+    if (!any.ok()) any = scanned;
+  }
+  JFS_RETURN_IF_ERROR(any);
   return map;
 }
 
@@ -36,7 +43,7 @@ absl::Status ReplicaMap::Scan(Disk* disk) {
     JFS_ASSIGN_OR_RETURN(const ReplicaFiles files, ReplicaFiles::Open(disk, id));
     const absl::StatusOr<OpenBlock> header = files.ReadHeader();
     if (absl::IsNotFound(header.status())) {
-      JFS_RETURN_IF_ERROR(ReplicaFiles::Remove(disk, id));
+      (void)ReplicaFiles::Remove(disk, id);
       continue;
     }
     if (absl::IsDataLoss(header.status())) {
@@ -49,26 +56,41 @@ absl::Status ReplicaMap::Scan(Disk* disk) {
     JFS_RETURN_IF_ERROR(
         AddFound({.disk = disk, .block = *header, .restarted = true, .used = env_->Now()}));
   }
+  disks_.SetScanned(disk, true);
   return absl::OkStatus();
 }
 
 absl::Status ReplicaMap::AddFound(Entry found) {
   const ns::BlockId id = found.block.id;
-  std::shared_ptr<Entry>& entry = entries_[id];
-  if (entry == nullptr) {
-    entry = std::make_shared<Entry>(std::move(found));
+  Entry known;
+  {
+    const MonitorLock lock(*monitor_);
+    const auto [at, is_new] = entries_.try_emplace(id, std::make_shared<Entry>(found));
+    if (is_new || at->second->disk == found.disk) return absl::OkStatus();
+    known = *at->second;
+  }
+  // A power cut has undone the removal of a replica, or a failed disk has prevented it.
+  if (known.hidden || known.block.generation_stamp <= found.block.generation_stamp) {
+    std::optional<Claim> claim = known.disk == nullptr ? std::nullopt : TakeIdle(known.block);
+    if (!claim.has_value()) return absl::UnavailableError(Concat("block ", id, " is in use"));
+    const auto rank = [&](const Entry& one) -> absl::StatusOr<std::pair<uint64_t, uint64_t>> {
+      JFS_ASSIGN_OR_RETURN(const ReplicaFiles files, ReplicaFiles::Open(one.disk, id));
+      JFS_ASSIGN_OR_RETURN(const OpenBlock block, files.Check());
+      return std::pair(block.generation_stamp, block.bytes);
+    };
+    JFS_ASSIGN_OR_RETURN(const auto found_rank, rank(found));
+    JFS_ASSIGN_OR_RETURN(const auto known_rank, rank(known));
+    if (found_rank > known_rank) {
+      const MonitorLock lock(*monitor_);
+      lock.Await([&] { return !claim->entry_->loading; });
+      found.taken = true;
+      std::swap(found, *claim->entry_);
+    }
+    (void)ReplicaFiles::Remove(found.disk, id);
     return absl::OkStatus();
   }
-  // A power cut has undone the removal of a replica on another disk.
-  const auto rank = [&](const Entry& one) -> absl::StatusOr<std::pair<uint64_t, uint64_t>> {
-    JFS_ASSIGN_OR_RETURN(const ReplicaFiles files, ReplicaFiles::Open(one.disk, id));
-    JFS_ASSIGN_OR_RETURN(const OpenBlock block, files.Check());
-    return std::pair(block.generation_stamp, block.bytes);
-  };
-  JFS_ASSIGN_OR_RETURN(const auto found_rank, rank(found));
-  JFS_ASSIGN_OR_RETURN(const auto known_rank, rank(*entry));
-  if (found_rank > known_rank) std::swap(found, *entry);
-  return ReplicaFiles::Remove(found.disk, id);
+  (void)ReplicaFiles::Remove(found.disk, id);
+  return absl::OkStatus();
 }
 
 void ReplicaMap::ReportQuarantine(ns::BlockId id, const std::string& path) {
@@ -161,8 +183,6 @@ void ReplicaMap::BeginAt(uint64_t stamp) {
   final_lengths_.clear();
   final_order_.clear();
   fenced_through_ = 0;
-  final_lengths_.clear();
-  final_order_.clear();
 }
 
 bool ReplicaMap::KnowsHistory(uint64_t generation_stamp) {
@@ -201,40 +221,29 @@ bool ReplicaMap::MayHaveEnded(ns::BlockId id, uint64_t generation_stamp) {
          final_lengths_.contains(id);
 }
 
-absl::StatusOr<Disk*> ReplicaMap::ChooseDisk(uint64_t bytes) {
-  size_t first = 0;
-  {
-    const MonitorLock lock(*monitor_);
-    first = next_disk_++;
+std::vector<ReplicaMap::Listed> ReplicaMap::List() {
+  const MonitorLock lock(*monitor_);
+  std::vector<Listed> all;
+  for (const auto& [id, entry] : entries_) {
+    all.push_back({entry->block, entry->taken, entry->interrupt != nullptr});
+    all.back().block.id = id;
   }
-  uint64_t most = 0;
-  absl::Status failure;
-  for (size_t i = 0; i < disks_.size(); ++i) {
-    Disk* const disk = disks_[(first + i) % disks_.size()];
-    const absl::StatusOr<Disk::Space> space = disk->GetSpace();
-    failure.Update(space.status());
-    if (!space.ok()) continue;
-    if (space->free >= reserve_bytes_ + bytes) return disk;
-    most = std::max(most, space->free);
-  }
-  JFS_RETURN_IF_ERROR(failure);
-  return absl::ResourceExhaustedError(
-      Concat("there is no room for a block of ", bytes,
-             " bytes: the emptiest disk of storage.temp-data-dirs has ", most,
-             " bytes free, and storage.disk.reserve-bytes keeps ", reserve_bytes_));
+  return all;
 }
 
-ReplicaMap::Totals ReplicaMap::GetTotals() {
+void ReplicaMap::Evict(ns::BlockId id, Eviction how) {
+  const MonitorLock lock(*monitor_);
+  const auto at = entries_.find(id);
+  if (at == entries_.end() || !at->second->interrupt) return;
+  at->second->eviction = how;
+  std::exchange(at->second->interrupt, nullptr)();
+}
+
+ReplicaMap::Totals ReplicaMap::GetTotals(const Disk* disk) {
   Totals totals;
-  for (Disk* const disk : disks_) {
-    const Disk::Space space = disk->GetSpace().value_or(Disk::Space());
-    totals.capacity += space.capacity;
-    totals.free += space.free - std::min(space.free, reserve_bytes_);
-    // Counted each time, because an operator removes these files by hand.
-    totals.quarantined += ReplicaFiles::CountQuarantined(disk).value_or(0);
-  }
   const MonitorLock lock(*monitor_);
   for (const auto& [id, entry] : entries_) {
+    if (disk != nullptr && entry->disk != disk) continue;
     ++totals.replicas;
     totals.written += entry->taken ? 1 : 0;
     totals.bytes += entry->block.bytes;
@@ -249,6 +258,7 @@ ReplicaMap::Claim::~Claim() {
   if (entry_->hidden) Remove(std::nullopt);
   const MonitorLock lock(*map_->monitor_);
   entry_->taken = false;
+  entry_->eviction = Eviction::kNone;
   entry_->interrupt = nullptr;
   entry_->used = map_->env_->Now();
   if (entry_->disk == nullptr) map_->entries_.erase(id_);
@@ -263,15 +273,22 @@ std::optional<OpenBlock> ReplicaMap::Claim::header() const {
   return entry_->block;
 }
 
+Eviction ReplicaMap::Claim::eviction() const {
+  const MonitorLock lock(*map_->monitor_);
+  return entry_->eviction;
+}
+
 absl::Status ReplicaMap::Claim::Create(const OpenBlock& block, uint64_t bytes, bool hidden) {
-  JFS_ASSIGN_OR_RETURN(Disk* const disk, map_->ChooseDisk(bytes));
-  Remove(std::nullopt);
-  JFS_ASSIGN_OR_RETURN(
-      ReplicaFiles files,
-      ReplicaFiles::Create(disk, id_, hidden ? OpenBlock() : block, &map_->spares_));
+  absl::StatusOr<ReplicaFiles> files;
+  const auto create = [&](Disk* disk) {
+    Remove(std::nullopt);
+    files = ReplicaFiles::Create(disk, id_, hidden ? OpenBlock() : block, &map_->spares_);
+    return files.status();
+  };
+  JFS_ASSIGN_OR_RETURN(Disk* const disk, map_->disks_.Choose(bytes, create));
   const MonitorLock lock(*map_->monitor_);
   entry_->disk = disk;
-  entry_->files = std::make_shared<ReplicaFiles>(std::move(files));
+  entry_->files = std::make_shared<ReplicaFiles>(*std::move(files));
   entry_->block = block;
   entry_->hidden = hidden;
   return absl::OkStatus();
@@ -288,8 +305,31 @@ absl::Status ReplicaMap::Claim::Reveal(OpenBlock* block, uint64_t visible) {
   return absl::OkStatus();
 }
 
+absl::Status ReplicaMap::Claim::MoveToAnotherDisk(const OpenBlock& block) {
+  absl::Status failure = absl::UnavailableError("no other disk works");
+  for (const DiskHealth::Status& other : map_->disks_.all()) {
+    if (other.disk == entry_->disk || other.staging() != Staging::kGood) continue;
+    absl::StatusOr<ReplicaFiles> moved = files().ContinueOn(other.disk, block);
+    failure = moved.status();
+    (void)ReplicaFiles::Remove(moved.ok() ? entry_->disk : other.disk, id_);
+    if (!moved.ok()) continue;
+    const MonitorLock lock(*map_->monitor_);
+    entry_->disk = other.disk;
+    entry_->files = std::make_shared<ReplicaFiles>(*std::move(moved));
+    entry_->block = block;
+    break;
+  }
+  return failure;
+}
+
 absl::Status ReplicaMap::Claim::Continue(const OpenBlock& block) {
-  JFS_ASSIGN_OR_RETURN(ReplicaFiles continued, files().Continue(block));
+  if (map_->disks_.StatusOf(entry_->disk).staging() == Staging::kNone &&
+      MoveToAnotherDisk(block).ok())
+    return absl::OkStatus();
+  // If another disk has been mounted there, only our descriptors still reach the bytes.
+  const bool detached = absl::IsNotFound(ReplicaFiles::Open(entry_->disk, id_).status());
+  JFS_ASSIGN_OR_RETURN(ReplicaFiles continued, detached ? files().ContinueOn(entry_->disk, block)
+                                                        : files().Continue(block));
   const MonitorLock lock(*map_->monitor_);
   entry_->files = std::make_shared<ReplicaFiles>(std::move(continued));
   entry_->block = block;
@@ -335,6 +375,7 @@ void ReplicaMap::Claim::Recheck() {
   intact.id = known.id;
   intact.generation_stamp = known.generation_stamp;
   intact.volume = known.volume;
+  intact.format = known.format;
   intact.corrupt = true;
   entry_->block = intact;
 }
@@ -343,7 +384,8 @@ ReplicaMap::Entry ReplicaMap::Claim::Clear(std::optional<uint64_t> final_bytes) 
   const MonitorLock lock(*map_->monitor_);
   while (entry_->loading) map_->monitor_->WaitUntil(kNever);
   if (final_bytes.has_value()) map_->Remember(id_, {entry_->block.generation_stamp, *final_bytes});
-  return std::exchange(*entry_, Entry{.taken = true, .interrupt = entry_->interrupt});
+  return std::exchange(
+      *entry_, Entry{.taken = true, .eviction = entry_->eviction, .interrupt = entry_->interrupt});
 }
 
 void ReplicaMap::Claim::Remove(std::optional<uint64_t> final_bytes) {

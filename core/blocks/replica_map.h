@@ -16,6 +16,7 @@
 #include "core/base/planted_bug.h"
 #include "core/base/time.h"
 #include "core/blocks/disk.h"
+#include "core/blocks/disk_health.h"
 #include "core/blocks/env.h"
 #include "core/blocks/open_block.h"
 #include "core/blocks/replica_files.h"
@@ -31,15 +32,21 @@ struct Replica {
   std::shared_ptr<const ReplicaFiles> files;
 };
 
+// What a writer is told that this server has interrupted of its own accord.
+enum class Eviction : uint8_t { kNone, kAsFailure, kAsRestart };
+
 // The replicas of this server: those that are being written, and those that a writer has left. They
 // survive a restart. Any thread may call any function.
 class ReplicaMap {
  public:
   // Finds the replicas on the disks, which must outlive the map. New replicas leave `reserve_bytes`
-  // of each disk free.
-  static absl::StatusOr<std::unique_ptr<ReplicaMap>> Open(Env* env, std::vector<Disk*> disks,
+  // of each disk free. Fails only if no disk can be read.
+  static absl::StatusOr<std::unique_ptr<ReplicaMap>> Open(Env* env, const std::vector<Disk*>& disks,
                                                           uint64_t reserve_bytes,
                                                           PlantedBugs bugs = {});
+  // Finds the replicas on a disk that has not been scanned. One thread for each disk.
+  absl::Status Scan(Disk* disk);
+  DiskHealth& disks() { return disks_; }
   // Removes temporary files.
   void Close() { spares_.Clear(); }
 
@@ -56,6 +63,13 @@ class ReplicaMap {
   std::optional<Claim> TakeIdle(const OpenBlock& listed);
   // Returns the replicas that nobody has used for so long. Their lengths may be missing.
   std::vector<OpenBlock> ListIdle(Duration idle);
+  struct Listed {
+    OpenBlock block;  // as in ListIdle; only the id if it has no files yet
+    bool taken = false, has_writer = false;
+  };
+  std::vector<Listed> List();
+  // Interrupts the writer of a block, if it has one.
+  void Evict(ns::BlockId id, Eviction how);
 
   // ---- What this process knows about blocks without a replica ----
 
@@ -76,11 +90,11 @@ class ReplicaMap {
 
   struct Totals {
     uint32_t replicas = 0, written = 0;  // `written`: that are claimed
-    uint32_t quarantined = 0;            // in lost+found
-    uint64_t bytes = 0;                  // of the replicas, as far as that is known
-    uint64_t capacity = 0, free = 0;     // of the disks; `free` without the reserve
+
+    uint64_t bytes = 0;  // of the replicas, as far as that is known
   };
-  Totals GetTotals();
+  // Of one disk, or of all.
+  Totals GetTotals(const Disk* disk = nullptr);
 
  private:
   struct Entry {
@@ -93,6 +107,7 @@ class ReplicaMap {
     bool loading = false;    // a thread reads the files
     bool looked_at = false;  // so somebody may still read the files
     bool taken = false;
+    Eviction eviction = Eviction::kNone;
     std::function<void()> interrupt;
     Micros used;
   };
@@ -100,16 +115,16 @@ class ReplicaMap {
     uint64_t generation_stamp = 0, bytes = 0;
   };
 
-  ReplicaMap(Env* env, std::vector<Disk*> disks, uint64_t reserve_bytes, PlantedBugs bugs);
-  absl::Status Scan(Disk* disk);
+  ReplicaMap(Env* env, const std::vector<Disk*>& disks, uint64_t reserve_bytes, PlantedBugs bugs);
+
   absl::Status AddFound(Entry found);
   absl::Status Load(ns::BlockId id, Entry* entry);
-  absl::StatusOr<Disk*> ChooseDisk(uint64_t bytes);
+
   void Remember(ns::BlockId id, FinalLength length);
   void ReportQuarantine(ns::BlockId id, const std::string& path);
 
   Env* const env_;
-  const std::vector<Disk*> disks_;
+  DiskHealth disks_;
   const uint64_t reserve_bytes_;
   const PlantedBugs bugs_;
   SpareFiles spares_;
@@ -119,7 +134,6 @@ class ReplicaMap {
   std::deque<ns::BlockId> final_order_;  // the oldest first
   uint64_t known_from_ = UINT64_MAX;     // see KnowsHistory
   uint64_t fenced_through_ = 0;
-  size_t next_disk_ = 0;
 };
 
 class ReplicaMap::Claim {
@@ -132,6 +146,7 @@ class ReplicaMap::Claim {
   absl::StatusOr<std::optional<Replica>> Look();
   // Returns the block as far as it is known without reading the files, or nothing.
   std::optional<OpenBlock> header() const;
+  Eviction eviction() const;
   // REQUIRES: Look has returned a replica, or Create has succeeded.
   ReplicaFiles& files() const { return *entry_->files; }
 
@@ -141,7 +156,8 @@ class ReplicaMap::Claim {
   absl::Status Create(const OpenBlock& block, uint64_t bytes, bool hidden);
   // Makes a hidden replica durable with all bytes of *block, and lets readers see `visible` ones.
   absl::Status Reveal(OpenBlock* block, uint64_t visible);
-  // Prepares the files for more writes, with the generation stamp of `block`.
+  // Prepares the files for more writes, with the generation stamp of `block`. If their disk has
+  // failed, they move to another one.
   absl::Status Continue(const OpenBlock& block);
   // A writer has found all its `acknowledged` bytes here.
   void Confirm(uint64_t acknowledged);
@@ -166,6 +182,7 @@ class ReplicaMap::Claim {
   friend class ReplicaMap;
   Claim(ReplicaMap* map, ns::BlockId id, std::shared_ptr<Entry> entry)
       : map_(map), id_(id), entry_(std::move(entry)) {}
+  absl::Status MoveToAnotherDisk(const OpenBlock& block);
   // Makes the entry an empty one, and returns what it was.
   Entry Clear(std::optional<uint64_t> final_bytes);
 

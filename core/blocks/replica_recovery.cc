@@ -136,6 +136,9 @@ absl::StatusOr<ReplicaReport> ReplicaRecovery::Inspect(const ns::BlockState& sta
        !takes_stale)) {
     const bool ended = context_.replicas->FindFinalLength(state.block.id, stamp).has_value();
     const bool knows = context_.replicas->KnowsHistory(stamp) && !ended;
+    if (!knows &&
+        !std::ranges::all_of(context_.replicas->disks().all(), &DiskHealth::Status::scanned))
+      return absl::UnavailableError("its replica may be on a disk that cannot be read");
     report.state = knows ? ReportState::kComplete : ReportState::kUnknown;
     return report;
   }

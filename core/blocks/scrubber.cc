@@ -13,12 +13,12 @@
 namespace jfs::blocks {
 namespace {
 
-constexpr char kScrubFile[] = "scrub-progress";
 constexpr uint32_t kScrubRows = 200, kRecheckedRows = 100;
 constexpr uint64_t kScrubPieceBytes = uint64_t{1} << 20;
 // A request to the store counts as so many bytes at least.
 constexpr uint64_t kRequestBytes = 64 << 10;
-constexpr Duration kQuickPause = 2 * kMillisecond, kSaveEvery = 60 * kSecond;
+constexpr Duration kQuickPause = 2 * kMillisecond, kSaveEvery = 300 * kSecond;
+constexpr Duration kFirstScrubDelay = 3600 * kSecond, kLongestRecheckPause = 24 * (3600 * kSecond);
 
 enum class Depth : uint8_t { kExistence, kPaced, kAtOnce };
 
@@ -96,80 +96,106 @@ absl::Status CheckSuspects(const Context& context) {
   return problem;
 }
 
-Scrubber::Scrubber(const Context& context, Disk* disk,
-                   std::function<std::vector<uint32_t>()> maintained)
-    : context_(context),
-      disk_(disk),
-      maintained_(std::move(maintained)),
-      due_(context.env->Now() + context.options.scrub_pause) {
-  // Without the file, a pass only begins again.
-  const std::string saved = ReadSmallFile(disk, kScrubFile).value_or("");
-  Decoder in(saved);
-  const std::string_view surveyed = in.Bytes(), cursor = in.Bytes();
-  if (!in.Done()) return;
-  surveyed_ = surveyed;
-  cursor_ = cursor;
-}
+struct Scrubber::Progress {
+  enum class Pass : uint8_t { kNone = 0, kQuick = 1, kFull = 2 };
 
-absl::Status Scrubber::Save() {
-  saved_ = context_.env->Now();
-  std::string bytes;
-  Encoder out(&bytes);
-  out.Bytes(surveyed_);
-  out.Bytes(cursor_);
-  return ReplaceFile(disk_, kScrubFile, bytes);
-}
-
-std::string Scrubber::DescribePlace() const {
-  const Owner self = context_.volumes->self();
-  uint32_t uris = 0;
-  for (const Volume* const volume : context_.volumes->all()) {
-    uris = Crc32c(volume->config().uri, uris);
+  // Anything else is the progress of a new volume.
+  static Progress Decode(std::string_view bytes) {
+    Decoder in(bytes);
+    Progress progress{in.U32(), static_cast<Pass>(in.U8()), std::string(in.Bytes()), in.U64()};
+    return in.Done() ? progress : Progress();
   }
-  return Concat(self.lineage, " ", self.branch, " ", uris);
-}
 
-absl::Status Scrubber::ScrubPage(const ns::UsedObjects& page, bool quick) {
-  const std::vector<uint32_t> volumes = maintained_();
-  for (const ns::UsedObjects::One& one : page.objects) {
-    if (one.file_id == 0 || !Contains(volumes, one.object.volume)) continue;
-    const absl::Status checked =
-        CheckObject(context_, one.file_id, {.id = one.block, .object = one.object},
+  std::string Encode() const {
+    std::string bytes;
+    Encoder out(&bytes);
+    out.U32(place);
+    out.U8(static_cast<uint8_t>(pass));
+    out.Bytes(page);
+    out.U64(last_stamp);
+    return bytes;
+  }
+
+  uint32_t place = 0;  // the checksum of the URI at the last quick pass
+  Pass pass = Pass::kNone;
+  std::string page = {};    // as in ns::ListUsedObjects
+  uint64_t last_stamp = 0;  // of the object in that page that was checked last
+};
+
+Scrubber::Scrubber(const Context& context, std::function<std::vector<uint32_t>()> maintained)
+    : context_(context),
+      maintained_(std::move(maintained)),
+      schedules_(context, "scrub", context.options.scrub_period, kFirstScrubDelay),
+      saved_(context.env->Now()) {}
+
+absl::Status Scrubber::ScrubPage(const Volume& volume, Schedule* schedule, Progress* progress) {
+  const bool quick = progress->pass == Progress::Pass::kQuick;
+  JFS_ASSIGN_OR_RETURN(const ns::UsedObjects page,
+                       context_.masters->Ask<ns::UsedObjects>(ns::ListUsedObjects{
+                           progress->page, std::min(kScrubRows, context_.options.page_rows)}));
+  auto at = std::ranges::find(page.objects, progress->last_stamp,
+                              [](const auto& one) { return one.object.stamp; });
+  for (at = at == page.objects.end() ? page.objects.begin() : at + 1; at != page.objects.end();
+       ++at) {
+    if (at->file_id == 0 || at->object.volume != volume.number()) continue;
+    if (!context_.tasks->Sleep(quick ? kQuickPause : 0) ||
+        !Contains(maintained_(), volume.number()))
+      return absl::CancelledError("");
+    absl::Status checked =
+        CheckObject(context_, at->file_id, {.id = at->block, .object = at->object},
                     quick ? Depth::kExistence : Depth::kPaced);
     // One object that cannot be read, such as an archived one, must not end every pass.
-    if (absl::IsUnavailable(checked) || absl::IsDeadlineExceeded(checked)) return checked;
+    if (absl::IsUnavailable(checked) || absl::IsDeadlineExceeded(checked) ||
+        absl::IsCancelled(checked))
+      return checked;
     if (!checked.ok()) {
       context_.env->Log(Env::Severity::kWarning,
-                        Concat("cannot check block ", one.block, ": ", checked.message()));
+                        Concat("cannot check block ", at->block, ": ", checked.message()));
     }
-    if (!context_.tasks->Sleep(quick ? kQuickPause : 0)) return absl::CancelledError("");
+    progress->last_stamp = at->object.stamp;
+    if (context_.env->Now() < saved_ + kSaveEvery) continue;
+    saved_ = context_.env->Now();
+    schedule->progress() = progress->Encode();
+    schedule->Save();
   }
+  *progress = {progress->place, page.next.empty() ? Progress::Pass::kNone : progress->pass,
+               page.next};
+  if (page.next.empty())
+    context_.env->Log(Env::Severity::kInfo, quick ? "finished the scan for missing objects"
+                                                  : "finished a pass of the scrub");
+  return context_.tasks->Sleep(kQuickPause) ? absl::OkStatus() : absl::CancelledError("");
+}
+
+absl::Status Scrubber::ScrubVolume(Volume* volume, Schedule* schedule) {
+  using Pass = Progress::Pass;
+  const bool enabled = context_.options.scrub_bytes_per_second > 0;
+  JFS_ASSIGN_OR_RETURN(const bool due, schedule->IsDue());
+  Progress progress = Progress::Decode(schedule->progress());
+  if (const uint32_t place = Crc32c(volume->config().uri); place != progress.place) {
+    progress = {place, Pass::kQuick};
+  } else if (progress.pass == Pass::kNone && due && enabled) {
+    progress.pass = Pass::kFull;
+    schedule->Begin();
+  }
+  if (progress.pass == Pass::kNone || (progress.pass != Pass::kQuick && !enabled))
+    return absl::OkStatus();
+
+  // Other volumes get their turns.
+  const Micros end = context_.env->Now() + kSaveEvery;
+  absl::Status status;
+  while (status.ok() && progress.pass != Pass::kNone && context_.env->Now() < end) {
+    status = ScrubPage(*volume, schedule, &progress);
+  }
+  schedule->progress() = progress.Encode();
+  if (!status.ok() && !absl::IsCancelled(status)) return status;
+  schedule->Save();
   return absl::OkStatus();
 }
 
 absl::Status Scrubber::Scrub() {
-  while (!maintained_().empty() && context_.volumes->ready().ok()) {
-    const std::string place = DescribePlace();
-    const bool quick = place != surveyed_;
-    if (!quick && (context_.env->Now() < due_ || context_.options.scrub_bytes_per_second == 0)) {
-      break;
-    }
-    std::string& cursor = quick ? quick_cursor_ : cursor_;
-    JFS_ASSIGN_OR_RETURN(const ns::UsedObjects page,
-                         context_.masters->Ask<ns::UsedObjects>(ns::ListUsedObjects{
-                             cursor, std::min(kScrubRows, context_.options.page_rows)}));
-    JFS_RETURN_IF_ERROR(ScrubPage(page, quick));
-    cursor = page.next;
-    if (cursor.empty() && quick) {
-      surveyed_ = place;
-      context_.env->Log(Env::Severity::kInfo, "finished the scan for missing objects");
-    } else if (cursor.empty()) {
-      due_ = context_.env->Now() + context_.options.scrub_pause;
-    }
-    if (cursor.empty() || context_.env->Now() > saved_ + kSaveEvery) JFS_RETURN_IF_ERROR(Save());
-    if (!context_.tasks->Sleep(kQuickPause)) break;
-  }
-  return absl::OkStatus();
+  return schedules_.ForEach(maintained_(), [this](Volume* volume, Schedule* schedule) {
+    return ScrubVolume(volume, schedule);
+  });
 }
 
 absl::Status Scrubber::RecheckFaults() {
@@ -178,6 +204,12 @@ absl::Status Scrubber::RecheckFaults() {
   JFS_ASSIGN_OR_RETURN(
       const ns::BlockFaults page,
       context_.masters->Ask<ns::BlockFaults>(ns::ListBlockFaults{faults_after_, kRecheckedRows}));
+  if (faults_after_ == 0) {
+    const Micros now = context_.env->Now();
+    if (std::exchange(first_faults_, page) != page) faults_changed_ = recheck_due_ = now;
+    if (now < recheck_due_) return absl::OkStatus();
+    recheck_due_ = now + std::min((now - faults_changed_) / 4, kLongestRecheckPause);
+  }
   faults_after_ = page.next;
   const Depth depth = context_.options.scrub_bytes_per_second == 0 ? Depth::kAtOnce : Depth::kPaced;
   absl::Status problem;

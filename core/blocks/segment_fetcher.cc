@@ -15,6 +15,7 @@ namespace {
 constexpr Duration kSegmentIdleTime = kSecond;
 // Each segment takes threads, so a small one counts as this part of the memory.
 constexpr uint64_t kMostSegments = 256;
+constexpr Duration kMemoryPoll = 20 * kMillisecond;
 
 }  // namespace
 
@@ -52,6 +53,20 @@ uint64_t SegmentFetcher::Reclaim(uint64_t wanted_bytes) {
   return used;
 }
 
+uint64_t SegmentFetcher::CountReaders(uint64_t* mark) {
+  RemoveReader(*mark);
+  const MonitorLock lock(*monitor_);
+  *mark = env_->Now().value / kSecond + 2;
+  readers_.erase(readers_.begin(), readers_.lower_bound(*mark - 1));
+  return ++readers_[*mark] + readers_[*mark - 1];
+}
+
+void SegmentFetcher::RemoveReader(uint64_t mark) {
+  if (mark == 0) return;
+  const MonitorLock lock(*monitor_);
+  if (const auto at = readers_.find(mark); at != readers_.end()) --at->second;
+}
+
 void SegmentFetcher::Sweep() {
   const MonitorLock lock(*monitor_);
   Reclaim(0);
@@ -61,6 +76,9 @@ std::shared_ptr<const Segment> SegmentFetcher::Fetch(Order order) {
   std::shared_ptr<Segment> segment;
   {
     const MonitorLock lock(*monitor_);
+    // Readers give segments back without a word.
+    while (order.needed_end != 0 && Reclaim(0) > 2 * options_.readahead_memory)
+      monitor_->WaitUntil(env_->Now() + kMemoryPoll);
     for (const std::shared_ptr<Segment>& other : segments_) {
       if (other->key_ != order.item.key || other->end_ <= order.begin || other->begin_ >= order.end)
         continue;

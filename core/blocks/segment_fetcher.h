@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <list>
+#include <map>
 #include <memory>
 
 #include "absl/status/statusor.h"
@@ -59,10 +60,13 @@ class SegmentFetcher {
     std::shared_ptr<SharedSums> sums = nullptr;  // may be null; covers the order
   };
   // Returns a segment that has the first byte of the order. It may begin earlier, and end earlier
-  // or later. Readahead gets null if memory is short.
+  // or later. If memory is short, readahead gets null, and other orders wait.
   std::shared_ptr<const Segment> Fetch(Order order);
   // Waits until the cache has been offered all present segments of an object.
   void Settle(const CacheKey& key);
+  // Returns how many readers have recently asked this, at least 1. Each has its own *mark.
+  uint64_t CountReaders(uint64_t* mark);
+  void RemoveReader(uint64_t mark);
   // Frees the segments that no reader has. Call it every second.
   void Sweep();
 
@@ -94,6 +98,7 @@ class SegmentFetcher {
   const CacheOptions options_;
   const std::unique_ptr<Monitor> monitor_;        // guards all below; taken before a segment's
   std::list<std::shared_ptr<Segment>> segments_;  // that use memory, the oldest first
+  std::map<uint64_t, uint64_t> readers_;          // by the second in which they have last asked
   std::array<Streak, 256> streaks_ = {};          // by the remainders of their stamps
   std::array<Window, 256> windows_ = {};          // by the remainders of their files
 };

@@ -11,6 +11,7 @@ namespace {
 
 absl::Status ReadRange(const StoredObject& stored, uint64_t offset, std::string* to) {
   absl::Status status = stored.volume->store().Read(stored.name(), offset, to->size(), to->data());
+  if (!status.ok()) stored.volume->NoteFailedRead();
   // The masters know how long the object is.
   if (absl::IsOutOfRange(status)) return absl::DataLossError(status.message());
   // The store has answered wrongly, which says nothing about the object.
@@ -22,14 +23,14 @@ absl::Status ReadSumsAt(const StoredObject& stored, uint64_t begin, std::string*
   return ReadRange(stored, stored.object.bytes + begin / kChunkBytes * kSumBytes, sums);
 }
 
-absl::Status MatchFooter(const StoredObject& stored, std::string_view bytes) {
+absl::StatusOr<Footer> MatchFooter(const StoredObject& stored, std::string_view bytes) {
   const std::optional<Footer> footer = DecodeFooter(bytes);
   if (!footer || footer->id != ObjectId{stored.block, stored.object.stamp} ||
       footer->bytes != stored.object.bytes || footer->crc32c != stored.object.crc32c) {
     return absl::DataLossError("its footer is not that of the object that was stored");
   }
   stored.volume->NoteVerified(stored.object.stamp);
-  return absl::OkStatus();
+  return *footer;
 }
 
 }  // namespace
@@ -38,14 +39,14 @@ CacheKey StoredObject::key() const {
   return {TagOf(volume->id()), block, object.stamp, object.bytes, object.crc32c};
 }
 
-absl::Status StoredObject::VerifyFooter() const {
+absl::StatusOr<Footer> StoredObject::VerifyFooter() const {
   std::string footer(kFooterBytes, '\0');
   JFS_RETURN_IF_ERROR(ReadRange(*this, ObjectBytes(object.bytes) - kFooterBytes, &footer));
   return MatchFooter(*this, footer);
 }
 
 absl::Status StoredObject::ReadSums(uint64_t chunks, std::string* sums) const {
-  if (!volume->IsVerified(object.stamp)) JFS_RETURN_IF_ERROR(VerifyFooter());
+  if (!volume->IsVerified(object.stamp)) JFS_RETURN_IF_ERROR(VerifyFooter().status());
   sums->resize(chunks * kSumBytes);
   return chunks == 0 ? absl::OkStatus() : ReadSumsAt(*this, 0, sums);
 }
@@ -58,13 +59,13 @@ absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Ch
     out->data.resize(ObjectBytes(end));
     JFS_RETURN_IF_ERROR(ReadRange(*this, 0, &out->data));
     JFS_RETURN_IF_ERROR(
-        MatchFooter(*this, std::string_view(out->data).substr(end + out->sums.size())));
+        MatchFooter(*this, std::string_view(out->data).substr(end + out->sums.size())).status());
     out->sums.assign(out->data, end, out->sums.size());
     out->data.resize(end);
     return absl::OkStatus();
   }
   absl::Status footer, sums;
-  const auto read_footer = [&] { footer = VerifyFooter(); };
+  const auto read_footer = [&] { footer = VerifyFooter().status(); };
   const auto read_sums = [&] {
     sums = shared != nullptr ? shared->Read(*this, begin, &out->sums)
                              : ReadSumsAt(*this, begin, &out->sums);
@@ -72,7 +73,7 @@ absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Ch
   const bool verified = volume->IsVerified(object.stamp);
   out->data.resize(end - begin);
   if (env == nullptr) {
-    if (!verified) JFS_RETURN_IF_ERROR(VerifyFooter());
+    if (!verified) JFS_RETURN_IF_ERROR(VerifyFooter().status());
     JFS_RETURN_IF_ERROR(ReadRange(*this, begin, &out->data));
     read_sums();
     return sums;

@@ -36,7 +36,7 @@ struct StoredObject {
   absl::Status ReadSums(uint64_t chunks, std::string* sums) const;
   // Compares the footer with `object`. The checksums of an intact object in the wrong place fit its
   // bytes, so only this tells.
-  absl::Status VerifyFooter() const;
+  absl::StatusOr<Footer> VerifyFooter() const;
 };
 
 // The checksums of the whole chunks [begin, end) of an object. One request fetches them for several

@@ -58,6 +58,16 @@ void Volume::NoteUpload(const absl::Status& result) {
   write_error_ = result;
 }
 
+void Volume::NoteFailedRead() {
+  const MonitorLock lock(*monitor_);
+  read_failed_ = true;
+}
+
+bool Volume::IsCalm() const {
+  const MonitorLock lock(*monitor_);
+  return role_ == StoreRole::kOwner && !read_failed_ && read_error_.ok() && write_error_.ok();
+}
+
 // Without an underscore, which only the names of blocks have.
 std::string Volume::OwnerMarkerName(size_t number) const {
   return NameInVolume(id_, Concat("owner", number));
@@ -146,6 +156,7 @@ void Volume::Refresh() {
               Concat(config_.uri, read.ok() ? " is back" : " cannot be read: ", read.message()));
   }
   read_error_ = read;
+  read_failed_ = false;
 }
 
 void Volume::Follow(const Source& source, const ns::VolumeList& list, bool in_doubt) {
@@ -218,9 +229,6 @@ void Volume::WriteSighting(const Owner& self, const Sighting& reached,
 }
 
 void Volume::AbortAbandonedUploads() {
-  constexpr Duration kInterval = 6 * 3600 * kSecond;
-  if (env_->Now() < next_abort_) return;
-  next_abort_ = env_->Now() + kInterval;
   const absl::StatusOr<uint64_t> count = store().AbortAbandonedUploads(NameInVolume(id_, ""));
   if (!count.ok()) {
     env_->Log(Env::Severity::kWarning, Concat("abandoned multipart uploads stay in ", config_.uri,

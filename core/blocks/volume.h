@@ -50,6 +50,9 @@ class Volume {
   std::string problem() const;
   // Takes the result of an upload that has reached the store.
   void NoteUpload(const absl::Status& result);
+  void NoteFailedRead();
+  // Returns whether the cluster owns the volume, and nothing has failed since the last Refresh.
+  bool IsCalm() const;
 
   // Checks that the store works, and reads the owner markers. One thread at a time may call these.
   void Refresh();
@@ -67,8 +70,7 @@ class Volume {
   void WriteSighting(const Owner& self, const Sighting& reached,
                      const std::vector<Sighting>& replaced);
 
-  // Calls ObjectStore::AbortAbandonedUploads if some hours have passed since the last time, and
-  // logs the result. For one thread.
+  // Calls ObjectStore::AbortAbandonedUploads, and logs the result.
   void AbortAbandonedUploads();
 
   // Remember recent objects whose footers were right, so that not every read needs a request more.
@@ -90,13 +92,14 @@ class Volume {
   const uint32_t number_;
   const std::string id_;
   const StoreConfig config_;
-  Micros next_abort_, next_probe_;
+  Micros next_probe_;
   std::vector<Owner> owners_;  // see RoleOf; only for Refresh, Follow and Claim
   CharterBoard board_;         // likewise
   // Likewise: who has taken over the promises, and how many owners there were then.
   std::optional<std::pair<Owner, size_t>> promised_;
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   absl::Status read_error_, write_error_;
+  bool read_failed_ = false;
   StoreRole role_ = StoreRole::kUnknown;
   uint32_t claims_ = 0;
   ns::Position chartered_;

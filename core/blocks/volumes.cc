@@ -1,16 +1,15 @@
 #include "core/blocks/volumes.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/blocks/server_identity.h"
 
 namespace jfs::blocks {
 namespace {
 
-constexpr char kClusterFile[] = "cluster-id";
 constexpr char kMarkerText[] =
     "This folder has the contents of files of a NameRaft cluster. Do not change anything in it.\n";
 
@@ -60,10 +59,10 @@ Sighting SightingOf(Source source, const ns::VolumeList& list) {
 
 }  // namespace
 
-Volumes::Volumes(Env* env, Disk* disk, MasterLink* masters, std::vector<StoreConfig> stores,
+Volumes::Volumes(Env* env, DiskHealth* disks, MasterLink* masters, std::vector<StoreConfig> stores,
                  PlantedBugs bugs)
     : env_(env),
-      disk_(disk),
+      disks_(disks),
       masters_(masters),
       stores_(std::move(stores)),
       bugs_(bugs),
@@ -71,23 +70,16 @@ Volumes::Volumes(Env* env, Disk* disk, MasterLink* masters, std::vector<StoreCon
       monitor_(env->NewMonitor()),
       ready_(absl::UnavailableError("no master has answered yet")) {}
 
-absl::StatusOr<std::unique_ptr<Volumes>> Volumes::Open(Env* env, Disk* disk, MasterLink* masters,
-                                                       std::vector<StoreConfig> stores,
-                                                       PlantedBugs bugs) {
-  const absl::StatusOr<std::string> name = ReadSmallFile(disk, kClusterFile);
-  if (!absl::IsNotFound(name.status())) {
-    JFS_RETURN_IF_ERROR(name.status());
-    const std::string digits = name->substr(name->find('-') + 1);
-    uint64_t cluster = 0;
-    std::from_chars(digits.data(), digits.data() + digits.size(), cluster, 16);
-    if (*name != ClusterName(cluster) + "\n") {
-      return absl::DataLossError(Concat(disk->path(), "/", kClusterFile,
-                                        " is corrupt: it should have the id of the cluster, as "
-                                        "`nameraft status` shows it"));
-    }
-    masters->set_cluster(cluster);
+// The checks of the disks bring the id to those that fail now.
+absl::Status Volumes::RecordCluster(uint64_t cluster) {
+  absl::Status any = absl::UnavailableError("no disk works");
+  for (const DiskHealth::Status& one : disks_->all()) {
+    if (!one.scanned) continue;
+    const absl::Status written = WriteClusterId(one.disk, cluster);
+    if (!any.ok()) any = written;
   }
-  return std::unique_ptr<Volumes>(new Volumes(env, disk, masters, std::move(stores), bugs));
+  if (any.ok()) masters_->set_cluster(cluster);
+  return any;
 }
 
 absl::Status Volumes::CheckCluster(const ns::VolumeList& list) {
@@ -100,8 +92,7 @@ absl::Status Volumes::CheckCluster(const ns::VolumeList& list) {
       Concat("this data server belongs to cluster ", ClusterName(ours), ", but the masters to ",
              theirs == 0 ? "a cluster without data" : ClusterName(theirs),
              ". If they have lost their disks, restore or recover them. To join the other cluster "
-             "instead, stop this server and empty ",
-             disk_->path()));
+             "instead, stop this server and empty its directories"));
 }
 
 absl::Status Volumes::Add(const StoreConfig& config, const ns::VolumeInfo& info) {
@@ -185,14 +176,10 @@ absl::Status Volumes::Join(const ns::VolumeList& list) {
   }
   JFS_RETURN_IF_ERROR(opened);
   const uint64_t cluster = ClusterOf(list.volumes.front().id);
-  if (masters_->cluster() == 0) {
-    JFS_RETURN_IF_ERROR(ReplaceFile(disk_, kClusterFile, ClusterName(cluster) + "\n"));
-    masters_->set_cluster(cluster);
-  }
-  return absl::OkStatus();
+  return masters_->cluster() == 0 ? RecordCluster(cluster) : absl::OkStatus();
 }
 
-absl::Status Volumes::Refresh(const std::vector<uint32_t>& maintained) {
+absl::Status Volumes::Refresh(const std::vector<uint32_t>& maintained, Duration fresh_for) {
   const MonitorLock refreshing(*refreshing_);
   absl::Status joined = absl::AbortedError("");
   Source source;
@@ -203,8 +190,13 @@ absl::Status Volumes::Refresh(const std::vector<uint32_t>& maintained) {
     joined = Join(list);
   }
   if (joined.ok()) {
-    for (Volume* const volume : all()) volume->Refresh();
-    NoteSource(source, list, maintained);
+    const bool fresh = env_->Now() < stores_checked_ + fresh_for && source.cluster() == self() &&
+                       std::ranges::all_of(all(), &Volume::IsCalm);
+    if (!fresh) {
+      stores_checked_ = env_->Now();
+      for (Volume* const volume : all()) volume->Refresh();
+    }
+    NoteSource(source, list, maintained, fresh);
   }
   const MonitorLock lock(*monitor_);
   if (!joined.ok() && joined != ready_) {
@@ -215,7 +207,7 @@ absl::Status Volumes::Refresh(const std::vector<uint32_t>& maintained) {
 }
 
 void Volumes::NoteSource(const Source& source, const ns::VolumeList& list,
-                         const std::vector<uint32_t>& maintained) {
+                         const std::vector<uint32_t>& maintained, bool stores_are_fresh) {
   const Owner owner = source.cluster();
   const bool past = source.standing.mode == ns::Standing::Mode::kPast;
   const Sighting now = SightingOf(source, list);
@@ -243,7 +235,8 @@ void Volumes::NoteSource(const Source& source, const ns::VolumeList& list,
   std::map<uint32_t, StoreRole> roles;
   bool witnessed = false;
   for (const auto& [volume, stored] : reads) {
-    volume->Follow(source, list, /*in_doubt=*/!stored.ok() || contradicted.has_value());
+    if (!stores_are_fresh)
+      volume->Follow(source, list, /*in_doubt=*/!stored.ok() || contradicted.has_value());
     if (!stored.ok()) continue;
     roles[volume->number()] = volume->status().role;
     if (maintains(volume) && (stored->empty() || std::ranges::max(*stored) < seen))

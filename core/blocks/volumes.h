@@ -11,7 +11,7 @@
 #include "absl/status/statusor.h"
 
 #include "core/base/planted_bug.h"
-#include "core/blocks/disk.h"
+#include "core/blocks/disk_health.h"
 #include "core/blocks/env.h"
 #include "core/blocks/master_link.h"
 #include "core/blocks/ownership.h"
@@ -23,17 +23,18 @@ namespace jfs::blocks {
 // any function. The volumes that it returns are valid as long as this object.
 class Volumes {
  public:
-  // `disk` has the id of the cluster, once the server has joined one. All must outlive this object.
-  static absl::StatusOr<std::unique_ptr<Volumes>> Open(Env* env, Disk* disk, MasterLink* masters,
-                                                       std::vector<StoreConfig> stores,
-                                                       PlantedBugs bugs = {});
+  // `disks` get the id of the cluster when the server joins one. All must outlive this object.
+  Volumes(Env* env, DiskHealth* disks, MasterLink* masters, std::vector<StoreConfig> stores,
+          PlantedBugs bugs);
 
   // Asks the masters for their volumes, opens those that are not open yet, and checks all stores.
   // Needs no write to a store whose volume exists. A store that fails shows in its Volume.
   //
   // In the volumes `maintained`, it also compares the masters' state with the one that the store
   // remembers, and records it there. Do that before deleting objects.
-  absl::Status Refresh(const std::vector<uint32_t>& maintained = {});
+  //
+  // It skips the stores if they have worked within `fresh_for`, for the same cluster.
+  absl::Status Refresh(const std::vector<uint32_t>& maintained = {}, Duration fresh_for = 0);
   // Makes a cluster the owner of a volume, as its operator has asked, if it still answers.
   absl::Status Claim(const Owner& cluster, const Tasks::Claim& claim);
   // For a server that reaches several leaders: it should work for one with the highest rank. A
@@ -59,23 +60,24 @@ class Volumes {
   std::vector<Volume*> all() const;
 
  private:
-  Volumes(Env* env, Disk* disk, MasterLink* masters, std::vector<StoreConfig> stores,
-          PlantedBugs bugs);
   absl::Status Join(const ns::VolumeList& list);
   void NoteSource(const Source& source, const ns::VolumeList& list,
-                  const std::vector<uint32_t>& maintained);
+                  const std::vector<uint32_t>& maintained, bool stores_are_fresh);
   absl::Status CheckCluster(const ns::VolumeList& list);
+  absl::Status RecordCluster(uint64_t cluster);
   // Returns true if it has changed the masters' volumes.
   absl::StatusOr<bool> OpenStore(const StoreConfig& config, const ns::VolumeList& list);
   absl::Status Bind(const StoreConfig& config, ns::NamespaceId ns, const ns::VolumeList& list);
   absl::Status Add(const StoreConfig& config, const ns::VolumeInfo& info);
 
   Env* const env_;
-  Disk* const disk_;
+  DiskHealth* const disks_;
   MasterLink* const masters_;
   const std::vector<StoreConfig> stores_;
   const PlantedBugs bugs_;
-  const std::unique_ptr<Monitor> refreshing_;  // held during Refresh and Claim; guards the next two
+  const std::unique_ptr<Monitor>
+      refreshing_;  // held during Refresh and Claim; guards the next three
+  Micros stores_checked_;
   bool reads_copies_ = false;  // the masters write nothing, so a copy of a store will do
   // By URI: the ids for new volumes whose markers are written. All attempts use the same one, or
   // each would leave a marker behind.

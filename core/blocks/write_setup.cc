@@ -11,7 +11,9 @@
 #include "core/blocks/block_reader.h"
 #include "core/blocks/block_receiver.h"
 #include "core/blocks/block_salvage.h"
+#include "core/blocks/drainer.h"
 #include "core/blocks/replica_cleaner.h"
+#include "core/ns/server_list.h"
 
 namespace jfs::blocks {
 namespace {
@@ -45,6 +47,19 @@ absl::Status CheckWriter(const Context& context, const WriteOperation& operation
       Concat("the block token is for generation stamp ", granted, ", not ", stamp));
 }
 
+// Acknowledges the packets of a transfer without writing them.
+absl::Status SkipTransfer(const Context& context, Upstream* upstream) {
+  JFS_RETURN_IF_ERROR(upstream->Accept());
+  for (Packet packet; !packet.last;) {
+    JFS_ASSIGN_OR_RETURN(const bool taken, upstream->TakePacket(&packet));
+    const Ack ack{packet.sequence, {AckStatus::kOk}};
+    JFS_RETURN_IF_ERROR(
+        taken ? upstream->SendAcks({&ack, 1})
+              : upstream->AwaitMore(context.options.pipeline_timeout, /*or_downstream=*/false));
+  }
+  return absl::OkStatus();
+}
+
 // The steps from the operation to a replica and a pipeline that are ready for packets.
 class WriteSetup {
  public:
@@ -55,11 +70,12 @@ class WriteSetup {
         upstream_(upstream) {}
 
   absl::Status Run(const std::string& server) {
-    if (absl::Status prepared = Prepare(); !prepared.ok()) {
+    if (absl::Status prepared = Prepare(server); !prepared.ok()) {
       upstream_->Refuse(prepared);
       return prepared;
     }
     if (plan_.kind == PlanKind::kConfirm) return upstream_->Accept();
+    if (plan_.kind == PlanKind::kSkip) return SkipTransfer(context_, upstream_);
     BlockReceiver receiver(context_, server, operation_, &*claim_, block_, volume_, upstream_,
                            std::move(downstream_));
     if (plan_.kind == PlanKind::kFinish) return receiver.Close();
@@ -69,31 +85,47 @@ class WriteSetup {
   }
 
  private:
-  absl::Status Prepare() {
+  absl::Status Prepare(const std::string& server) {
     JFS_RETURN_IF_ERROR(CheckWriter(context_, operation_));
     JFS_ASSIGN_OR_RETURN(volume_, context_.volumes->Of(operation_.token.ns));
     // A request that is refused must not disturb the present writer.
     JFS_ASSIGN_OR_RETURN(const std::optional<Replica> seen,
                          context_.replicas->Look(request_.block));
+    JFS_RETURN_IF_ERROR(context_.drainer->Admit(operation_));
     if (IsCurrent(seen)) JFS_RETURN_IF_ERROR(Decide(seen));
+    if (plan_.kind == PlanKind::kSkip) return absl::OkStatus();
     Upstream* const upstream = upstream_;
     JFS_ASSIGN_OR_RETURN(
         ReplicaMap::Claim claim,
         context_.replicas->Take(request_.block, [upstream] { upstream->Interrupt(); }));
     claim_.emplace(std::move(claim));
+    // From here on the drainer sees this writer.
+    JFS_RETURN_IF_ERROR(context_.drainer->Admit(operation_));
     // The older writer may have gone on, or ended the block.
     JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, claim_->Look());
     JFS_RETURN_IF_ERROR(Decide(replica));
-    if (plan_.kind == PlanKind::kConfirm) return absl::OkStatus();
+    if (plan_.kind == PlanKind::kConfirm || plan_.kind == PlanKind::kSkip) return absl::OkStatus();
     const bool is_new = plan_.kind == PlanKind::kStart || plan_.kind == PlanKind::kCopy;
+    if (is_new) JFS_RETURN_IF_ERROR(CheckIsMeant(server));
     JFS_RETURN_IF_ERROR(is_new ? CreateReplica() : ContinueReplica(*replica));
     if (operation_.targets == 0) return absl::OkStatus();
     absl::StatusOr<std::unique_ptr<Downstream>> downstream =
-        upstream_->Connect(request_, DownstreamTimeout(context_, operation_));
+        upstream_->Connect(request_, operation_.sums, DownstreamTimeout(context_, operation_));
     // The client begins a new block elsewhere. It only goes on with what it has written before.
     if (!downstream.ok() && is_new) claim_->Remove(std::nullopt);
     JFS_ASSIGN_OR_RETURN(downstream_, std::move(downstream));
     return absl::OkStatus();
+  }
+
+  // A writer connects to an address. If this server has taken that from another one since, no block
+  // recovery would ask it for the replica.
+  absl::Status CheckIsMeant(const std::string& server) const {
+    if (!known_.has_value() || request_.stage == WriteStage::kTransfer ||
+        context_.replicas->KnowsHistory(request_.generation_stamp) ||
+        std::ranges::count(ns::ServersIn(known_->writers), server) > 0) {
+      return absl::OkStatus();
+    }
+    return absl::FailedPreconditionError("this data server is not in the pipeline of the block");
   }
 
   bool IsCurrent(const std::optional<Replica>& replica) const {
@@ -105,7 +137,7 @@ class WriteSetup {
     // Most blocks begin without a call to the masters.
     const bool fresh = request_.stage == WriteStage::kCreate && !replica.has_value() &&
                        !context_.replicas->MayHaveEnded(request_.block, request_.generation_stamp);
-    if (!fresh && !IsCurrent(replica) && request_.stage != WriteStage::kStreamingRecovery) {
+    if (!fresh && !IsCurrent(replica)) {
       JFS_ASSIGN_OR_RETURN(
           known_, context_.masters->FindBlock(operation_.token.file_id, request_.block, &source_));
     }
@@ -141,6 +173,10 @@ class WriteSetup {
               .id = request_.block,
               .generation_stamp = plan_.generation_stamp,
               .volume = volume_->number()};
+    // Earlier builds can read neither a replica nor an object that names another format.
+    if (context_.masters->last_source().standing.finalized &&
+        operation_.sums.type != SumType::kNone)
+      block_.format = operation_.sums;
     const bool copies = plan_.kind == PlanKind::kCopy;
     const uint64_t room = std::min(operation_.size_hint, kMostReserved);
     const auto create = [&] {
@@ -177,7 +213,7 @@ class WriteSetup {
 };
 
 // Sends all bytes of a replica, and returns when the target has them durably.
-absl::Status SendReplica(BlockReader* reader, Downstream* target) {
+absl::Status SendReplica(BlockReader* reader, const SumFormat& format, Downstream* target) {
   int64_t sent = 0, acknowledged = 0;
   for (Packet packet; !packet.last; packet.offset += packet.data.size()) {
     BlockReader::Piece piece;
@@ -186,7 +222,8 @@ absl::Status SendReplica(BlockReader* reader, Downstream* target) {
       JFS_RETURN_IF_ERROR(reader->Read(packet.offset, end, &piece));
       JFS_RETURN_IF_ERROR(reader->Verify(packet.offset, piece));
     }
-    packet = {sent++, packet.offset, piece.data, piece.sums, false, piece.data.empty()};
+    const std::string sums = SumsOf(format, piece.data);
+    packet = {sent++, packet.offset, piece.data, sums, false, piece.data.empty()};
     JFS_RETURN_IF_ERROR(target->Send(packet));
     while (sent - acknowledged > (packet.last ? 0 : kTransferWindow)) {
       JFS_ASSIGN_OR_RETURN(const Ack ack, target->AwaitAck());
@@ -198,27 +235,36 @@ absl::Status SendReplica(BlockReader* reader, Downstream* target) {
   return absl::OkStatus();
 }
 
+// There is no replica if an append has not begun, or a drain has stored the block.
+absl::StatusOr<BlockReader> FindTransferSource(const Context& context,
+                                               const WriteOperation& operation) {
+  const WriteRequest& request = operation.request;
+  JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, context.replicas->Look(request.block));
+  if (replica.has_value() && replica->block.generation_stamp >= request.generation_stamp) {
+    if (replica->block.bytes >= request.min_bytes) return BlockReader(*replica);
+    return absl::DataLossError(Concat("block ", request.block, " has only ", replica->block.bytes,
+                                      " bytes here, not ", request.min_bytes));
+  }
+  JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
+                       context.masters->FindBlock(operation.token.file_id, request.block));
+  if (!known.open || known.stored_bytes() < request.min_bytes)
+    return absl::NotFoundError(Concat("block ", request.block, " is not being written here"));
+
+  if (known.stored_bytes() == 0) return BlockReader(Replica());
+  return BlockReader::OfStored(context, known);
+}
+
 absl::Status Transfer(const Context& context, const WriteOperation& operation, Upstream* upstream) {
   JFS_RETURN_IF_ERROR(CheckWriter(context, operation));
   if (operation.targets != 1) return absl::InvalidArgumentError("a transfer needs one target");
   WriteRequest request = operation.request;
-  JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, context.replicas->Look(request.block));
-  if (!replica.has_value() || replica->block.generation_stamp < request.generation_stamp) {
-    // The append has not begun, or the block has ended. The target needs only the store then.
-    JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                         context.masters->FindBlock(operation.token.file_id, request.block));
-    if (known.open && known.stored_bytes() >= request.min_bytes) return absl::OkStatus();
-    return absl::NotFoundError(Concat("block ", request.block, " is not being written here"));
-  }
-  if (replica->block.bytes < request.min_bytes) {
-    return absl::DataLossError(Concat("block ", request.block, " has only ", replica->block.bytes,
-                                      " bytes here, not ", request.min_bytes));
-  }
+  JFS_ASSIGN_OR_RETURN(BlockReader reader, FindTransferSource(context, operation));
+  JFS_ASSIGN_OR_RETURN(const SumFormat format, reader.FindFormat());
   request.stage = WriteStage::kTransfer;
   JFS_ASSIGN_OR_RETURN(const std::unique_ptr<Downstream> target,
-                       upstream->Connect(request, DownstreamTimeout(context, operation)));
-  BlockReader reader(*replica);
-  JFS_RETURN_IF_ERROR(SendReplica(&reader, target.get()));
+                       upstream->Connect(request, format, DownstreamTimeout(context, operation)));
+  reader.Expect(0, reader.bytes(), /*certain=*/true);
+  JFS_RETURN_IF_ERROR(SendReplica(&reader, format, target.get()));
   context.env->Count(Event::kReplicaTransferred, 1);
   return absl::OkStatus();
 }

@@ -498,6 +498,8 @@ const Settings& Namespace::settings() const { return impl_->state().settings(); 
 
 uint64_t Namespace::setting(std::string_view name) const { return impl_->state().setting(name); }
 
+uint64_t Namespace::resumed_blocks() const { return impl_->state().resumed_blocks; }
+
 Standing Namespace::standing() const { return impl_->state().DescribeStanding(); }
 
 const SetLimits& Namespace::limits() const { return impl_->state().limits; }

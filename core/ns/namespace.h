@@ -148,6 +148,8 @@ class Namespace {
   const Settings& settings() const;
   uint64_t setting(std::string_view name) const;
   Standing standing() const;
+  // Returns how often a writer has gone on with a stored block, since this object was opened.
+  uint64_t resumed_blocks() const;
 
   const SetLimits& limits() const;
   // Returns the number of delegation tokens, with those that have just expired.

@@ -124,7 +124,8 @@ struct State {
   // start, nothing is known of the time before.
   Position blocks_moved;
   std::optional<ChangedDirectories>
-      changes;  // only while they are watched; no result depends on it
+      changes;                  // only while they are watched; no result depends on it
+  uint64_t resumed_blocks = 0;  // see Namespace
   PlantedBugs bugs;
 
   Position position() const { return Position::Of(counters.lineage, counters.sequence); }

@@ -193,6 +193,7 @@ absl::StatusOr<HttpAnswer> Client::Send(const Action& call, const Digests& diges
                        .to = call.to,
                        .body_options = call.body_options};
   Request request = call.request;
+  ApplyPolicy(place_.policy, &request);
   if (!digests.md5.empty()) {
     request.headers.push_back({"Content-MD5", absl::Base64Escape(digests.md5)});
   }

@@ -21,7 +21,7 @@ constexpr Known kKnown[] = {
     // Rights and settings.
     {"AccessDenied", Code::kPermissionDenied, false,
      "The access key may not do this. Allow it to read, write, delete and list objects in the "
-     "bucket"},
+     "bucket. Its owner may also demand store.encryption or store.requester-pays"},
     {"SignatureDoesNotMatch", Code::kPermissionDenied, false,
      "The secret does not belong to the access key. Check both"},
     {"InvalidAccessKeyId", Code::kPermissionDenied, false,

@@ -90,6 +90,7 @@ absl::StatusOr<Place> FindPlace(const Address& address) {
   Place place;
   if (!directory.empty()) place.directory = Concat(directory, "/");
   place.region = address.region;
+  place.policy = address.policy;
   std::string endpoint = address.endpoint;
   if (oss) {
     const size_t dot = std::min(bucket.find('.'), bucket.size());

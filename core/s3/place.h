@@ -17,6 +17,16 @@ enum class Addressing : uint8_t {
   kHost,  // https://BUCKET.HOST/NAME
 };
 
+// What the owner of a bucket demands of each request.
+struct BucketPolicy {
+  enum class Encryption : uint8_t { kDefault, kS3, kKms, kCustomer };
+  Encryption encryption = Encryption::kDefault;
+  // kKms: the id of a key, or empty. kCustomer: the secret key and its MD5, in Base64.
+  std::string key = {}, key_md5 = {};
+  std::string storage_class = {};  // empty: the default
+  bool requester_pays = false;
+};
+
 // How people say where a store is.
 struct Address {
   // "s3://BUCKET/DIRECTORY" or "oss://BUCKET.ENDPOINT/DIRECTORY". The second form is Alibaba
@@ -30,6 +40,7 @@ struct Address {
   std::string region;
   // For oss addresses kAuto means kHost, because their service refuses the other form.
   Addressing addressing = Addressing::kAuto;
+  BucketPolicy policy = {};
 };
 
 // The same, as requests need it.
@@ -40,6 +51,7 @@ struct Place {
   std::string directory;    // empty, or ends with '/'
   std::string region;
   std::string bucket;
+  BucketPolicy policy = {};
 };
 
 // InvalidArgument says what is wrong with the address.

@@ -56,6 +56,30 @@ std::string EncodeTarget(const Request& request) {
   return out;
 }
 
+void ApplyPolicy(const BucketPolicy& policy, Request* request) {
+  using enum BucketPolicy::Encryption;
+  const auto add = [request](std::string_view name, const std::string& value) {
+    if (!value.empty()) request->headers.push_back({Concat("x-amz-", name), value});
+  };
+  const auto add_key = [&](const std::string& prefix) {
+    add(prefix + "server-side-encryption-customer-algorithm", "AES256");
+    add(prefix + "server-side-encryption-customer-key", policy.key);
+    add(prefix + "server-side-encryption-customer-key-MD5", policy.key_md5);
+  };
+  if (policy.requester_pays) add("request-payer", "requester");
+  if (request->path.ends_with('/') || request->method == "DELETE") return;
+  if (policy.encryption == kCustomer) add_key("");
+  if (policy.encryption == kCustomer && request->copies) add_key("copy-source-");
+  // Stores reject the rest in any request that does not begin an object.
+  if (request->query.empty() ? request->method != "PUT" : request->query.front().name != "uploads")
+    return;
+  add("storage-class", policy.storage_class);
+  if (policy.encryption == kS3) add("server-side-encryption", "AES256");
+  if (policy.encryption != kKms) return;
+  add("server-side-encryption", "aws:kms");
+  add("server-side-encryption-aws-kms-key-id", policy.key);
+}
+
 Request PutObject(const Place& place, std::string_view name) {
   return ForObject("PUT", place, name);
 }

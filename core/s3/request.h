@@ -39,6 +39,9 @@ struct Request {
 // Returns what follows the host in the request's URL. The signature covers exactly this text.
 std::string EncodeTarget(const Request& request);
 
+// Adds the headers with which a request of this file complies with a policy.
+void ApplyPolicy(const BucketPolicy& policy, Request* request);
+
 // Parts of an upload must have at least 5 MiB, except the last one. There may be 10,000.
 inline constexpr uint64_t kMaxParts = 10'000;
 // So many objects can be deleted with one request.

@@ -128,6 +128,13 @@ groups:
           severity: warning
         annotations:
           summary: "Replicas that wait for an operator in lost+found: {{ $value }}."
+      - alert: DataDiskFails
+        expr: jfs_data_disk_good == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A disk of {{ $labels.instance }} is full, slow or has failed."
       - alert: CacheDiskFails
         expr: jfs_data_cache_writable == 0
         for: 10m

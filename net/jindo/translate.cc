@@ -183,6 +183,10 @@ void FillHeartbeat(const blocks::DataServerInfo& server,
   out->set_lostandfound(server.lost_and_found);
   out->set_ready(server.ready);
   out->set_problem(BoundedProblem(server.problem));
+  out->set_staging(static_cast<uint32_t>(server.staging));
+  out->set_faileddisks(server.failed_disks);
+  out->set_adminstate(static_cast<::jfs::jindo::AdminStateProto>(server.admin_state));
+  out->set_obstacle(BoundedProblem(server.obstacle));
   out->clear_volumes();
   for (const blocks::VolumeStatus& volume : server.volumes) {
     ::jfs::jindo::VolumeStatusProto* const to = out->add_volumes();
@@ -217,6 +221,11 @@ absl::StatusOr<blocks::DataServerInfo> DataServerOf(
   server.lost_and_found = in.lostandfound();
   server.ready = in.ready();
   server.problem = BoundedProblem(in.problem());
+  server.staging = static_cast<blocks::Staging>(
+      std::min(in.staging(), static_cast<uint32_t>(blocks::Staging::kNone)));
+  server.failed_disks = in.faileddisks();
+  server.admin_state = static_cast<blocks::AdminState>(in.adminstate());
+  server.obstacle = BoundedProblem(in.obstacle());
   for (const ::jfs::jindo::VolumeStatusProto& volume : in.volumes()) {
     server.volumes.push_back({.number = volume.number(),
                               .readable = volume.readable(),

@@ -9,6 +9,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/ns/namespace_name.h"
+#include "os/memory_limit.h"
 #include "server/daemon/units.h"
 
 namespace jfs::daemon {
@@ -188,6 +189,11 @@ absl::Status ConfigReader::CheckPortsDiffer(
     }
   }
   return absl::OkStatus();
+}
+
+absl::Status ConfigReader::Memory(std::string_view key, uint64_t* out) const {
+  *out = std::max(os::MemoryLimit(), keys_.Find(key)->range.min);
+  return Text(key).empty() ? absl::OkStatus() : Number(key, out);
 }
 
 }  // namespace jfs::daemon

@@ -41,6 +41,8 @@ class ConfigReader {
   absl::Status Number(std::string_view key, uint64_t* out) const;
   absl::Status Time(std::string_view key, Duration* out) const;
 
+  // The default is what the process may use.
+  absl::Status Memory(std::string_view key, uint64_t* out) const;
   absl::Status Port(std::string_view key, uint16_t* out) const;
   absl::Status Bool(std::string_view key, bool* out) const;
   // Reads one of several words.

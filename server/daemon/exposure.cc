@@ -16,7 +16,8 @@ namespace {
 bool IsProxyKey(std::string_view key) { return key.ends_with(".proxy"); }
 
 bool IsSecretKey(std::string_view key) {
-  return key.ends_with(".accessSecret") || key.ends_with(".access.secret");
+  return key.ends_with(".accessSecret") || key.ends_with(".access.secret") ||
+         key.ends_with(".encryption.key");
 }
 
 // The id of an access key is no secret, but it is half of what a thief needs.

@@ -24,6 +24,7 @@
 #include "server/daemon/exposure.h"
 #include "server/daemon/log_file.h"
 #include "server/daemon/log_sink.h"
+#include "server/daemon/reconfiguration.h"
 #include "server/daemon/resolve.h"
 #include "server/daemon/server_keys.h"
 #include "spdlog/spdlog.h"
@@ -88,16 +89,6 @@ void ReopenLogs() {
   }
 }
 
-void ReloadLogLevel(const KeyTable& keys, const absl::StatusOr<Settings>& settings) {
-  const auto key = std::ranges::find(keys.keys, kLogLevelKey.name, &KeyInfo::alias_of);
-  if (key == keys.keys.end()) return;
-  std::string level;
-  const absl::Status read =
-      settings.ok() ? ConfigReader(*settings, keys).LogLevel(key->name, &level) : settings.status();
-  if (!read.ok()) return spdlog::error(Concat("SIGHUP: keeping the log level: ", MessageOf(read)));
-  spdlog::set_level(spdlog::level::from_str(level));
-}
-
 std::vector<std::string> ListWarnings(const KeyTable& keys, const Settings& settings,
                                       Settings left_out, const Startup& startup) {
   std::vector<std::string> out = startup.warnings;
@@ -111,18 +102,17 @@ std::vector<std::string> ListWarnings(const KeyTable& keys, const Settings& sett
   return out;
 }
 
-int Serve(const Startup& startup, const KeyTable& keys,
+int Serve(const Startup& startup, const KeyTable& keys, const Settings& settings,
           const std::function<absl::StatusOr<Settings>()>& load_settings) {
   constexpr char kCannotStart[] = "cannot start";
   absl::StatusOr<std::unique_ptr<net::EventLoop>> loop = net::EventLoop::Create();
   if (!loop.ok()) return Fail(kCannotStart, loop.status());
   std::unique_ptr<Daemon> daemon;
+  std::optional<Reconfiguration> reconfiguration;
   const auto obey = [&](int signal_number) {
-    if (signal_number == SIGHUP) {
-      ReloadLogLevel(keys, load_settings());
-      ReopenLogs();
-    }
-    if (daemon != nullptr) signal_number == SIGHUP ? daemon->Reload() : daemon->Drain();
+    if (signal_number != SIGHUP) return daemon->Drain();
+    ReopenLogs();
+    reconfiguration->Run();
   };
   std::vector<int> signals(std::begin(kEndSignals), std::end(kEndSignals));
   signals.push_back(SIGHUP);
@@ -134,6 +124,8 @@ int Serve(const Startup& startup, const KeyTable& keys,
   if (!started.ok()) return Fail(kCannotStart, started.status());
   daemon = *std::move(started);
   daemon->load_settings = load_settings;
+  daemon->reconfigure = std::bind_front(&Reconfiguration::Answer,
+                                        &reconfiguration.emplace(keys, settings, daemon.get()));
   (*loop)->Run();
   StopHandlingSignals();
   const absl::Status fatal = daemon->fatal();
@@ -227,7 +219,8 @@ int RunProgram(const ProgramInfo& program, Configure configure, int argc, const 
     const absl::Status done = startup->perform(command_line->task, command_line->task_value);
     if (!done.ok()) code = Fail(Concat("--", command_line->task, " failed"), done);
   } else {
-    code = Serve(*startup, program.keys, [&] { return LoadSettings(*command_line, program.keys); });
+    code = Serve(*startup, program.keys, *settings,
+                 [&] { return LoadSettings(*command_line, program.keys); });
   }
   // Writes what is left of the log, as far as somebody takes it.
   spdlog::shutdown();

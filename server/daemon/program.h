@@ -12,29 +12,12 @@
 
 #include "net/event_loop.h"
 #include "server/daemon/command_line.h"
+#include "server/daemon/daemon.h"
 #include "server/daemon/settings.h"
 
 // The frame of a program that runs until somebody ends it: command line, configuration, log,
 // signals and exit codes. SIGHUP opens all log files again (log_file.h), and calls Reload.
 namespace jfs::daemon {
-
-// What the program runs. The loop's thread calls all functions.
-class Daemon {
- public:
-  virtual ~Daemon() = default;
-  // SIGTERM or SIGINT has arrived. Finishes its work and then stops the loop. A second call stops
-  // the loop at once.
-  virtual void Drain() = 0;
-  // After the loop has ended: returns why the daemon gave up, or OK if it ended on request.
-  virtual absl::Status fatal() const = 0;
-  // Also after the loop: returns whether it has ended for good, and must not be started again.
-  virtual bool retired() const { return false; }
-  // SIGHUP has arrived. Takes those settings that may change while the program runs.
-  virtual void Reload() {}
-
-  // Reads the configuration as it is now. It is set before the loop runs.
-  std::function<absl::StatusOr<Settings>()> load_settings;
-};
 
 // What the configuration says about the start.
 struct Startup {

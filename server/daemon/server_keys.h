@@ -25,6 +25,12 @@ inline constexpr KeyInfo kDiskReserveKey = {
     "free space that a server leaves on each disk. Below it, a master rejects writes, until 25% "
     "more is free; at least two log segments, or 0",
     {0, kAnyNumber, kBytesUnit}};
+inline constexpr KeyInfo kMemoryKey = {
+    "memory",
+    "",
+    "memory of a server, from which it derives its buffers and caches; default: the limit of its "
+    "cgroup, or else that of the machine",
+    {256 << 20, kAnyNumber, kBytesUnit}};
 inline constexpr KeyInfo kHttpCertificateKey = {
     "http.certificate-file", "",
     "certificate of the HTTP port, with its chain (PEM); with it, the port speaks only HTTPS"};
@@ -55,10 +61,18 @@ inline constexpr KeyInfo kClusterKeys[] = {
      "CA certificates for verifying the endpoint (PEM); default: the system's"},
     {"store.proxy", "", "proxy for the bucket, as in http://proxy.example:3128"},
     {"store.addressing", "", "where URLs have the bucket's name: auto, path or host"},
+    {"store.encryption", "",
+     "server-side encryption of new objects: SSE-S3, SSE-KMS or SSE-C; default: the bucket's"},
+    {"store.encryption.key", "",
+     "for SSE-KMS the id of a key, if not the default one; for SSE-C 32 bytes in Base64"},
+    {"store.storage-class", "",
+     "storage class of new objects, such as INTELLIGENT_TIERING; default: the bucket's"},
+    {"store.requester-pays", "", "true for a bucket whose requests are billed to the requester"},
     kRetentionKey,
     kBindHostKey,
     kLogLevelKey,
     kDiskReserveKey,
+    kMemoryKey,
     kHttpCertificateKey,
     kHttpPrivateKey,
     kHttpClientCaKey,

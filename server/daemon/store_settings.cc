@@ -5,9 +5,12 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
+#include "core/digest/digest.h"
 #include "spdlog/spdlog.h"
 #include "storage/objects/file_store.h"
 
@@ -30,8 +33,9 @@ absl::Status CheckDirectory(const ConfigReader& reader, const std::string& prefi
                                "' does not name a directory from the root on, as in "
                                "file:///mnt/share/blocks"));
   }
-  for (const char* const field : {"endpoint", "region", "addressing", "access.key", "access.secret",
-                                  "profile", "ca-file", "proxy"}) {
+  for (const char* const field :
+       {"endpoint", "region", "addressing", "access.key", "access.secret", "profile", "ca-file",
+        "proxy", "encryption", "encryption.key", "storage-class", "requester-pays"}) {
     const std::string key = prefix + field;
     if (!reader.Text(key).empty()) {
       return reader.Error(
@@ -78,6 +82,47 @@ absl::Status CheckBucket(const ConfigReader& reader, const std::string& prefix,
   return reader.Error(wrong_endpoint ? endpoint_key : uri_key, MessageOf(found));
 }
 
+absl::Status ReadEncryption(const ConfigReader& reader, const std::string& prefix,
+                            StoreSettings* store) {
+  using enum s3::BucketPolicy::Encryption;
+  s3::BucketPolicy& policy = store->policy;
+  const std::string kind_key = prefix + "encryption", key = prefix + "encryption.key";
+  if (std::string word = reader.Text(kind_key); !word.empty()) {
+    // AES256 is what S3A calls SSE-S3.
+    JFS_RETURN_IF_ERROR(reader.Choice(kind_key, {"SSE-S3", "SSE-KMS", "SSE-C", "AES256"}, &word));
+    policy.encryption = word == "SSE-KMS" ? kKms : word == "SSE-C" ? kCustomer : kS3;
+  }
+  policy.key = reader.Text(key);
+  if (!FitsIntoHeader(policy.key))
+    return reader.Error(key, "has a blank or another character in it that it cannot have");
+  if (policy.encryption != kCustomer) {
+    return policy.key.empty() || policy.encryption == kKms
+               ? absl::OkStatus()
+               : reader.Error(key, "is only for SSE-KMS and SSE-C");
+  }
+  std::string secret;
+  if (!absl::Base64Unescape(policy.key, &secret) || secret.size() != 32)
+    return reader.Error(key, "needs 32 bytes in Base64, as from: openssl rand -base64 32");
+  if (s3::FindPlace(store->address())->scheme != "https")
+    return reader.Error(kind_key,
+                        "SSE-C sends the key with each request, and needs an https:// endpoint");
+  JFS_ASSIGN_OR_RETURN(const std::string md5, Md5(secret));
+  policy.key = absl::Base64Escape(secret);
+  policy.key_md5 = absl::Base64Escape(md5);
+  return absl::OkStatus();
+}
+
+absl::Status ReadPolicy(const ConfigReader& reader, const std::string& prefix,
+                        StoreSettings* store) {
+  const std::string class_key = prefix + "storage-class", payer_key = prefix + "requester-pays";
+  const std::string& name = store->policy.storage_class = reader.Text(class_key);
+  if (!FitsIntoHeader(name) || name == "GLACIER" || absl::EndsWithIgnoreCase(name, "archive"))
+    return reader.Error(class_key, "is no class whose objects can be read at once");
+  if (!reader.Text(payer_key).empty())
+    JFS_RETURN_IF_ERROR(reader.Bool(payer_key, &store->policy.requester_pays));
+  return ReadEncryption(reader, prefix, store);
+}
+
 absl::Status ReadRoute(const ConfigReader& reader, const std::string& prefix,
                        StoreSettings* store) {
   const std::string key = prefix + "addressing";
@@ -110,6 +155,7 @@ absl::StatusOr<StoreSettings> ReadStoreSettings(const ConfigReader& reader,
   } else if (store.uri.starts_with("s3://") || store.uri.starts_with("oss://")) {
     JFS_RETURN_IF_ERROR(CheckBucket(reader, prefix, store));
     JFS_RETURN_IF_ERROR(ReadRoute(reader, prefix, &store));
+    JFS_RETURN_IF_ERROR(ReadPolicy(reader, prefix, &store));
   } else {
     // The text may contain a user and a password.
     return reader.Error(prefix + "uri",

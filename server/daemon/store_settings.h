@@ -26,8 +26,9 @@ struct StoreSettings {
   std::string ca_file = {};  // empty: the authorities of the system
   std::string proxy = {};
   s3::Addressing addressing = s3::Addressing::kAuto;
+  s3::BucketPolicy policy = {};
 
-  s3::Address address() const { return {uri, endpoint, region, addressing}; }
+  s3::Address address() const { return {uri, endpoint, region, addressing, policy}; }
   // Returns the path of a file:// address, and an empty one for a bucket.
   std::string directory() const;
   bool is_bucket() const { return directory().empty(); }

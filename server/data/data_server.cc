@@ -1,6 +1,7 @@
 #include "server/data/data_server.h"
 
 #include <algorithm>
+#include <chrono>
 #include <functional>
 #include <utility>
 
@@ -18,6 +19,10 @@ namespace {
 constexpr Duration kPublishEvery = kSecond;
 // A block that is being stored takes less than its client waits.
 constexpr Duration kDrainTimeout = 60 * kSecond;
+// Kubernetes kills a process after 30 s, and so long the writers wait that have no other server.
+constexpr Duration kLeaveTimeout = 20 * kSecond;
+// For writers that the masters have just sent here. They would avoid a server that refuses them.
+constexpr auto kArrivalTime = std::chrono::milliseconds(200);
 // Background work can be cut off at any point.
 constexpr Duration kTaskTimeout = 5 * kSecond;
 
@@ -33,10 +38,14 @@ absl::StatusOr<std::unique_ptr<DataServer>> DataServer::Create(const Config& con
 absl::Status DataServer::OpenNode(const Config& config, const rpc::IpcClient::Options& masters) {
   Parts& parts = *parts_;
   std::vector<blocks::Disk*> disks;
+  absl::Status any;
   for (const std::string& directory : config.staging_dirs) {
-    JFS_ASSIGN_OR_RETURN(parts.disks.emplace_back(), PosixDisk::Lock(directory));
-    disks.push_back(parts.disks.back().get());
+    disks.push_back(parts.disks.emplace_back(std::make_unique<PosixDisk>(directory)).get());
+    absl::Status attached = disks.back()->Attach().status();
+    if (absl::IsAlreadyExists(attached)) return attached;
+    if (disks.size() == 1 || !any.ok()) any = attached;
   }
+  JFS_RETURN_IF_ERROR(any);
   std::vector<blocks::CacheDiskConfig> caches;
   if (std::ranges::any_of(config.namespaces, &daemon::StoreSettings::is_bucket)) {
     for (const CacheDirectory& directory : config.cache_dirs) {
@@ -66,11 +75,12 @@ absl::Status DataServer::Open(const Config& config) {
   if (config.kerberos)
     parts.verifier = std::make_shared<BlockTokenVerifier>(config.data_protections);
   parts.services = {.node = parts.node.get(),
+                    .buffers = &parts.buffers,
                     .memory = &parts.memory,
                     .counters = &parts.counters,
                     .verifier = parts.verifier.get()};
   JFS_RETURN_IF_ERROR(status_.Start({config.bind_host, config.http_port}));
-  ipc_ = std::make_unique<IpcPort>(parts.services, loop_, config.kerberos);
+  ipc_ = std::make_unique<IpcPort>(parts.services, loop_, config, this);
   JFS_RETURN_IF_ERROR(ipc_->Start({config.bind_host, config.ipc_port}));
   parts.data = std::make_unique<DataPort>(parts.services, config.max_connections);
   JFS_RETURN_IF_ERROR(parts.data->Start({config.bind_host, config.data_port}));
@@ -107,11 +117,12 @@ absl::Status DataServer::Open(const Config& config) {
 
 DataServer::~DataServer() {
   loop_->Cancel(timer_);
+  if (parts_->node != nullptr) parts_->node->BeginStop();
   if (drain_.joinable()) drain_.join();
   heartbeats_.reset();
   ipc_.reset();
   if (parts_->node == nullptr) return;
-  const bool clients_ended = parts_->data == nullptr || parts_->data->Stop(0);
+  const bool clients_ended = parts_->data == nullptr || parts_->data->Stop(kSecond);
   if (parts_->node->Stop(kTaskTimeout) && clients_ended) return;
   // Some threads still wait for a disk, a store or a master, and use all this. The process ends.
   (void)parts_.release();
@@ -119,11 +130,15 @@ DataServer::~DataServer() {
 
 void DataServer::Drain() {
   if (drain_.joinable()) return loop_->Stop();
-  spdlog::info("shutting down after the running uploads");
-  parts_->node->BeginStop();
+  spdlog::info("shutting down once all replicas are safe");
   drain_ = std::thread([this] {
+    heartbeats_->Stop(net::EventLoop::Now() + kSecond);
+    std::this_thread::sleep_for(kArrivalTime);
+    const absl::Status safe = parts_->node->context().drainer->Leave(kLeaveTimeout);
+    if (!safe.ok())
+      spdlog::warn(Concat("keep the disks of this server, and start it again: ", safe.message()));
+    parts_->node->BeginStop();
     (void)parts_->data->Stop(kDrainTimeout);
-    heartbeats_->Stop();
     loop_->Stop();
   });
 }

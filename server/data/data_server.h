@@ -37,8 +37,7 @@ class DataServer : public daemon::Daemon {
                                                             net::EventLoop* loop);
   ~DataServer() override;
 
-  // Tells writers that the server will be back, waits for blocks that are being stored, and stops
-  // the loop.
+  // Leaves the cluster as blocks::Drainer does, and stops the loop.
   void Drain() override;
   absl::Status fatal() const override { return absl::OkStatus(); }
 
@@ -49,9 +48,12 @@ class DataServer : public daemon::Daemon {
  private:
   // What the threads of clients use. In the order in which the later ones need the earlier ones.
   struct Parts {
+    explicit Parts(const Config& config)
+        : buffers(config.buffer_bytes), memory(config.large_buffer_bytes) {}
+
     ThreadEnv env;
     Counters counters;
-    MemoryBudget memory{256 << 20};
+    MemoryBudget buffers, memory;
     std::vector<std::unique_ptr<PosixDisk>> disks;  // for replicas, and for the cache
     std::unique_ptr<MasterClient> masters;
     std::unique_ptr<blocks::DataNode> node;
@@ -65,7 +67,7 @@ class DataServer : public daemon::Daemon {
       : loop_(loop),
         masters_(std::make_shared<net::MasterList>(config.masters)),
         master_file_(config.staging_dirs, masters_.get()),
-        parts_(new Parts),
+        parts_(new Parts(config)),
         web_(config, masters_),
         status_(web_.MakePortOptions()) {}
   absl::Status Open(const Config& config);

@@ -1,6 +1,7 @@
 #include "server/data/heartbeats.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "core/base/concat.h"
@@ -48,9 +49,9 @@ absl::Status Heartbeats::Follow() {
   return absl::OkStatus();
 }
 
-void Heartbeats::Stop() {
+void Heartbeats::Stop(Micros deadline) {
   threads_.Stop();
-  threads_.Join();
+  threads_.Join(deadline);
 }
 
 std::vector<Heartbeats::Master> Heartbeats::masters() {
@@ -93,6 +94,7 @@ void Heartbeats::Run(size_t master, const net::HostPort& address) {
   // A new master opens its port a moment after it is announced.
   options.backoff_max = kShortInterval;
   rpc::IpcClient client(options);
+  blocks::DataServerInfo server;
   int quick = kStartingHeartbeats;
   do {
     if (std::ranges::count(options_.masters->addresses(/*with_removed=*/true), address) == 0) {
@@ -103,7 +105,7 @@ void Heartbeats::Run(size_t master, const net::HostPort& address) {
       followed_.reset();  // the address may come back with the same set
       return;
     }
-    const blocks::DataServerInfo server = describe_();
+    server = describe_();
     absl::Status status =
         absl::CancelledError("is another name of a master that is reached already");
     if (IsSuperseded(address)) {
@@ -121,14 +123,17 @@ void Heartbeats::Run(size_t master, const net::HostPort& address) {
           Concat("master ", address.ToString(), ": ", status.ok() ? "reached" : MessageOf(status)));
     }
     known = std::move(status);
-  } while (Pause(master, /*starting=*/quick > 0));
+  } while (Pause(master, server, /*starting=*/quick > 0));
   if (!IsSuperseded(address)) (void)Send(master, address, describe_(), /*leaving=*/true, &client);
 }
 
-bool Heartbeats::Pause(size_t master, bool starting) {
+bool Heartbeats::Pause(size_t master, const blocks::DataServerInfo& sent, bool starting) {
+  const auto fitness = [](const blocks::DataServerInfo& one) {
+    return std::tuple(one.ready, one.healthy(), one.staging, one.admin_state);
+  };
   for (Duration waited = 0; waited < kHeartbeatInterval; waited += kShortInterval) {
     if (!threads_.Sleep(kShortInterval)) return false;
-    if (starting || reports_->HasNews(master)) break;
+    if (starting || reports_->HasNews(master) || fitness(describe_()) != fitness(sent)) break;
   }
   return true;
 }

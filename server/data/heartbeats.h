@@ -35,8 +35,8 @@ class Heartbeats {
   // Starts the heartbeats to masters that have none yet. Each new set does that again.
   // ResourceExhausted if there are too many threads.
   absl::Status Follow();
-  // Tells the masters that this server leaves.
-  void Stop();
+  // Tells the masters that this server leaves, and waits for that until `deadline`.
+  void Stop(Micros deadline = kNever);
 
   struct Master {
     std::string address;
@@ -51,8 +51,9 @@ class Heartbeats {
   void Run(size_t master, const net::HostPort& address);
   // Returns whether `address` is only configured, and its master answers at the announced one.
   bool IsSuperseded(const net::HostPort& address);
-  // Waits until the next heartbeat is due. Returns false after Stop.
-  bool Pause(size_t master, bool starting);
+  // Waits until the next heartbeat is due, or until `sent` would mislead clients. Returns false
+  // after Stop.
+  bool Pause(size_t master, const blocks::DataServerInfo& sent, bool starting);
   absl::Status Send(size_t master, const net::HostPort& address,
                     const blocks::DataServerInfo& server, bool leaving, rpc::IpcClient* client);
   void UpdatePredecessors(const ::jfs::jindo::ReportDataServerResponseProto& answer);

@@ -1,15 +1,19 @@
 #include "server/data/ipc_port.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "core/base/concat.h"
 #include "core/base/version.h"
 #include "core/blocks/block_reader.h"
+#include "core/blocks/drainer.h"
 #include "net/hdfs/proto/client_datanode.pb.h"
 #include "net/hdfs/rpc/block_access.h"
 #include "net/hdfs/rpc/ipc_errors.h"
 #include "net/hdfs/transfer/protocol.h"
 #include "net/security/principal.h"
+#include "os/system_names.h"
+#include "spdlog/spdlog.h"
 
 namespace jfs::data_server {
 namespace {
@@ -18,6 +22,39 @@ constexpr size_t kThreads = 4;
 
 using ::hadoop::hdfs::GetReplicaVisibleLengthRequestProto;
 using ::hadoop::hdfs::GetReplicaVisibleLengthResponseProto;
+
+constexpr std::string_view kAdminMethods[] = {"shutdownDatanode",
+                                              "evictWriters",
+                                              "triggerBlockReport",
+                                              "getVolumeReport",
+                                              "startReconfiguration",
+                                              "getReconfigurationStatus",
+                                              "listReconfigurableProperties"};
+
+net::HostList LocalOrMasters(const Config& config) {
+  std::vector<std::string> hosts(config.masters.size());
+  std::ranges::transform(config.masters, hosts.begin(), &net::HostPort::host);
+  net::HostList list = net::ListOfHosts(hosts);
+  list.local = true;
+  return list;
+}
+
+std::string ReportDisks(const blocks::Context& context) {
+  ::hadoop::hdfs::GetVolumeReportResponseProto out;
+  for (const blocks::DiskHealth::Status& disk : context.replicas->disks().all()) {
+    if (!disk.failure.ok()) continue;
+    const blocks::ReplicaMap::Totals totals = context.replicas->GetTotals(disk.disk);
+    ::hadoop::hdfs::DatanodeVolumeInfoProto* const to = out.add_volumeinfo();
+    to->set_path(disk.disk->path());
+    to->set_storagetype(::hadoop::hdfs::DISK);
+    to->set_usedspace(totals.bytes);
+    to->set_freespace(disk.free);
+    to->set_reservedspace(context.options.reserve_bytes);
+    to->set_reservedspaceforreplicas(0);
+    to->set_numblocks(totals.replicas);
+  }
+  return out.SerializeAsString();
+}
 
 rpc::IpcServer::Options MakePortOptions(const BlockTokenVerifier* verifier,
                                         const std::optional<security::KerberosClient>& kerberos) {
@@ -28,7 +65,7 @@ rpc::IpcServer::Options MakePortOptions(const BlockTokenVerifier* verifier,
       .name = own.name,
       .host = own.host,
       .accept = [kerberos] { return AcceptKerberos(kerberos->own, kerberos->protections); },
-      // No answer of this port depends on a name.
+      // Administrators are known by their principals.
       .find_user = [](std::string_view) { return std::string("reader"); },
       .find_password =
           [verifier = verifier->shared_from_this()](const std::string& identifier) {
@@ -41,11 +78,15 @@ rpc::IpcServer::Options MakePortOptions(const BlockTokenVerifier* verifier,
 
 }  // namespace
 
-IpcPort::IpcPort(const Services& services, net::EventLoop* loop,
-                 const std::optional<security::KerberosClient>& kerberos)
+IpcPort::IpcPort(const Services& services, net::EventLoop* loop, const Config& config,
+                 daemon::Daemon* daemon)
     : services_(services),
+      daemon_(daemon),
+      user_(os::ProcessUser()),
+      kerberos_(config.kerberos),
+      admin_hosts_(LocalOrMasters(config)),
       started_(net::EventLoop::Now()),
-      server_(loop, this, MakePortOptions(services.verifier, kerberos)),
+      server_(loop, this, MakePortOptions(services.verifier, kerberos_)),
       threads_(loop, kThreads) {}
 
 absl::Status IpcPort::Start(const net::HostPort& where) { return server_.Listen(where, 0); }
@@ -63,7 +104,42 @@ void IpcPort::OnCall(const rpc::IncomingCall& call) {
     out.mutable_localinfo()->set_uptime((net::EventLoop::Now() - started_) / kSecond);
     return server_.Reply(call.handle, std::nullopt, out);
   }
-  server_.ReplyError(call.handle, std::nullopt, rpc::NoSuchMethodError(in.protocol, in.method));
+  if (std::ranges::count(kAdminMethods, in.method) == 0) {
+    return server_.ReplyError(call.handle, std::nullopt,
+                              rpc::NoSuchMethodError(in.protocol, in.method));
+  }
+  if (!IsAdministrator(call)) {
+    return server_.ReplyError(
+        call.handle, std::nullopt,
+        rpc::AccessError(Concat("Superuser privilege is required: call as the user ", user_,
+                                kerberos_
+                                    ? ", with a ticket."
+                                    : ", from the host of this data server or of a master.")));
+  }
+  spdlog::info(Concat(in.method, " from ", call.address));
+  server_.Reply(call.handle, std::nullopt, Administer(in.method));
+}
+
+bool IpcPort::IsAdministrator(const rpc::IncomingCall& call) const {
+  if (!kerberos_.has_value()) return call.user == user_ && admin_hosts_.Contains(call.address);
+  const rpc::AuthContext::Facts& facts = call.auth->facts();
+  if (facts.method != rpc::AuthContext::Method::kKerberos) return false;
+  const auto own = security::ParsePrincipal(kerberos_->own.principal),
+             caller = security::ParsePrincipal(facts.full_name);
+  return caller.ok() && caller->realm == own->realm &&
+         (caller->name == own->name || (caller->name == user_ && caller->host.empty()));
+}
+
+std::string IpcPort::Administer(const std::string& method) {
+  if (method == "getVolumeReport") return ReportDisks(services_.context());
+  if (method.find("Reconfigur") != std::string::npos) return *daemon_->reconfigure(method);
+  if (method == "evictWriters") services_.context().drainer->EvictWriters();
+  // A second Drain would cut the first one short.
+  if (method == "shutdownDatanode" && !services_.context().drainer->leaving() &&
+      !std::exchange(shutting_down_, true))
+    daemon_->Drain();
+  // There is no block report to trigger: every heartbeat has the changes.
+  return "";
 }
 
 void IpcPort::TellVisibleLength(const rpc::IncomingCall& call) {

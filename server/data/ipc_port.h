@@ -14,18 +14,22 @@
 #include "net/lookup_threads.h"
 #include "net/security/kerberos.h"
 #include "net/socket.h"
+#include "net/trusted_hosts.h"
+#include "server/daemon/program.h"
+#include "server/data/config/config.h"
 #include "server/data/transfer/services.h"
 
 namespace jfs::data_server {
 
 // The port for questions about blocks that are being written. Java clients ask it how many bytes a
-// reader may see (ClientDatanodeProtocol). Lives on the loop's thread.
+// reader may see, and `hdfs dfsadmin` sends its commands here (ClientDatanodeProtocol). Lives on
+// the loop's thread.
 class IpcPort : public rpc::CallHandler {
  public:
-  // Both must outlive the port. With `kerberos`, clients must authenticate, mostly with a block
-  // token.
-  IpcPort(const Services& services, net::EventLoop* loop,
-          const std::optional<security::KerberosClient>& kerberos = std::nullopt);
+  // All but `config` must outlive the port. With Kerberos, clients must authenticate, mostly with a
+  // block token.
+  IpcPort(const Services& services, net::EventLoop* loop, const Config& config,
+          daemon::Daemon* daemon);
 
   // Port 0 lets the kernel choose. The error names address and cause.
   absl::Status Start(const net::HostPort& where);
@@ -35,8 +39,16 @@ class IpcPort : public rpc::CallHandler {
 
  private:
   void TellVisibleLength(const rpc::IncomingCall& call);
+  bool IsAdministrator(const rpc::IncomingCall& call) const;
+  // Returns the serialized response.
+  std::string Administer(const std::string& method);
 
   const Services services_;
+  daemon::Daemon* const daemon_;
+  const std::string user_;
+  const std::optional<security::KerberosClient> kerberos_;
+  const net::TrustedHosts admin_hosts_;
+  bool shutting_down_ = false;
   const Micros started_;
   rpc::IpcServer server_;
   // A block that was found after a restart is read before its length is known.

@@ -66,7 +66,9 @@ TEST_F(IpcPortTest, ABlockThatIsOnlyStoredHasTheLengthThatTheMastersKnow) {
 TEST_F(IpcPortTest, OtherCalls) {
   const auto info = Call("getDatanodeInfo", ::hadoop::hdfs::GetDatanodeInfoRequestProto());
   EXPECT_TRUE(info.ok());
-  const auto unknown = Call("shutdownDatanode", ::hadoop::hdfs::GetDatanodeInfoRequestProto());
+  const auto denied = Call("shutdownDatanode", ::hadoop::hdfs::GetDatanodeInfoRequestProto());
+  EXPECT_THAT(denied.error.value().exception_class, HasSubstr("AccessControlException"));
+  const auto unknown = Call("deleteBlockPool", ::hadoop::hdfs::GetDatanodeInfoRequestProto());
   ASSERT_TRUE(unknown.error.has_value());
   EXPECT_THAT(unknown.error->exception_class, HasSubstr("RpcNoSuchMethodException"));
 }

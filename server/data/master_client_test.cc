@@ -54,6 +54,27 @@ TEST(MasterClientTest, NoStampIsTakenTwice) {
   EXPECT_EQ(stamps.size(), 1200u);
 }
 
+TEST(MasterClientTest, StampsFromACopyOfTheMastersAreDropped) {
+  struct Counter final : blocks::Masters {
+    absl::StatusOr<blocks::MasterResponse> Call(const blocks::MasterRequest& request) override {
+      ns::NewStamps stamps{.first = last + 1};
+      if (const auto* reserve = std::get_if<ns::ReserveStamps>(&request.call))
+        stamps.count = reserve->count;
+      last += stamps.count;
+      return blocks::MasterResponse{ns::Position::Of(1, 1), stamps,
+                                    ns::Standing{.last_stamp = last}};
+    }
+    uint64_t last = 9000;
+  } masters;
+  ThreadEnv env;
+  blocks::MasterLink link(&env, &masters);
+  EXPECT_EQ(link.TakeStamp().value(), 9001u);
+  EXPECT_EQ(link.TakeStamp().value(), 9002u);
+  masters.last = 2000;
+  ASSERT_TRUE(link.Ask<ns::NewStamps>(ns::FindBlock{}).ok());
+  EXPECT_EQ(link.TakeStamp().value(), 2001u);
+}
+
 // Many writers end their blocks while the masters are away. They wait together, and not in a row.
 TEST(MasterClientTest, WhoWaitsForStampsWaitsOnce) {
   constexpr int kWriters = 8;

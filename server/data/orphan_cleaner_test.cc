@@ -28,8 +28,9 @@ class OrphanCleanerTest : public testing::Test {
     return blocks::OrphanCleaner(node.context());
   }
 
+  blocks::Volume* volume() const { return nodes_.front().volumes().all().front(); }
   std::string PathOf(const blocks::ObjectId& id) const {
-    return Concat(root_.path(), "/", nodes_.front().volumes().all().front()->NameOf(id));
+    return Concat(root_.path(), "/", volume()->NameOf(id));
   }
   void Store(const blocks::ObjectId& id) const {
     std::filesystem::create_directories(std::filesystem::path(PathOf(id)).parent_path());
@@ -48,13 +49,13 @@ TEST_F(OrphanCleanerTest, DeletesWhatItFindsTwice) {
   Store(used);
   Store(orphan);
   fake_.SetBlock({.block = {.id = used.block, .object = {FakeMasters::kFirstVolume, used.stamp}}});
-  ASSERT_EQ(cleaner.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
+  ASSERT_EQ(cleaner.Clean(volume()), absl::OkStatus());
   EXPECT_TRUE(Exists(orphan));
   EXPECT_EQ(cleaner.totals().orphans, 1u);
   EXPECT_EQ(cleaner.totals().bytes, 10u);
 
   Store(late);
-  ASSERT_EQ(cleaner.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
+  ASSERT_EQ(cleaner.Clean(volume()), absl::OkStatus());
   EXPECT_FALSE(Exists(orphan));
   EXPECT_TRUE(Exists(late));
   EXPECT_TRUE(Exists(used));
@@ -65,8 +66,8 @@ TEST_F(OrphanCleanerTest, OnlyCountsUnlessItMayDelete) {
   blocks::OrphanCleaner careful = Cleaner(/*deletes=*/true, 1);
   Store({2, 11});
   for (int i = 0; i < 3; ++i) {
-    ASSERT_EQ(counting.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
-    ASSERT_EQ(careful.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
+    ASSERT_EQ(counting.Clean(volume()), absl::OkStatus());
+    ASSERT_EQ(careful.Clean(volume()), absl::OkStatus());
   }
   EXPECT_TRUE(Exists({2, 11}));
 }
@@ -76,8 +77,7 @@ TEST_F(OrphanCleanerTest, KeepsThoseOfAPredecessorForTheRetention) {
     fake_.Recover(floor);
     blocks::OrphanCleaner cleaner = Cleaner(/*deletes=*/true, 100);
     Store({2, 11});
-    for (int i = 0; i < 3; ++i)
-      ASSERT_EQ(cleaner.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
+    for (int i = 0; i < 3; ++i) ASSERT_EQ(cleaner.Clean(volume()), absl::OkStatus());
     EXPECT_EQ(Exists({2, 11}), floor == 99);
   }
 }
@@ -85,9 +85,9 @@ TEST_F(OrphanCleanerTest, KeepsThoseOfAPredecessorForTheRetention) {
 TEST_F(OrphanCleanerTest, DeletesNothingWithoutTheMasters) {
   blocks::OrphanCleaner cleaner = Cleaner(/*deletes=*/true, 100);
   Store({2, 11});
-  ASSERT_EQ(cleaner.Run({FakeMasters::kFirstVolume}), absl::OkStatus());
+  ASSERT_EQ(cleaner.Clean(volume()), absl::OkStatus());
   fake_.Refuse("listUsedObjects", "not now");
-  EXPECT_FALSE(cleaner.Run({FakeMasters::kFirstVolume}).ok());
+  EXPECT_FALSE(cleaner.Clean(volume()).ok());
   EXPECT_TRUE(Exists({2, 11}));
 }
 

@@ -54,7 +54,8 @@ class PipelineTest : public testing::Test {
   static size_t FilesIn(const std::string& directory, std::string_view extension = ".data") {
     size_t files = 0;
     for (const auto& file : std::filesystem::recursive_directory_iterator(directory)) {
-      if (file.path().parent_path().filename() == "position") continue;  // they come and go
+      const std::string folder = file.path().parent_path().filename();
+      if (folder == "position" || folder == "schedule") continue;  // they come and go
       if (file.path().extension() == extension && !file.is_directory()) ++files;
     }
     return files;
@@ -123,7 +124,7 @@ TEST_F(PipelineTest, WithoutTheSecondServerTheWriterGoesOn) {
   EXPECT_EQ(Replies(&writing, 0, 0, data.substr(0, 700)), kBoth);
   second_.Stop();
   EXPECT_THAT(Replies(&writing, 1, 700, data.substr(700, 100)),
-              ElementsAre(TransferStatus::kSuccess, TransferStatus::kError));
+              ElementsAre(TransferStatus::kSuccess, TransferStatus::kRestart));
   block.bytes = 700;
   transfer::WriteBlock rest = WriteRequest(block, WriteStage::kStreamingRecovery);
   rest.max_bytes = 800;
@@ -187,7 +188,8 @@ TEST_F(PipelineTest, AThirdServerThatFailsIsNamed) {
   BlockWriting writing(first_.data_port(), request);
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
   ASSERT_EQ(writing.Write("some"), absl::OkStatus());
-  third.Stop();
+  // The stream breaks without a notice.
+  third.Kill();
   EXPECT_THAT(
       Replies(&writing, 1, 4, " bytes"),
       ElementsAre(TransferStatus::kSuccess, TransferStatus::kSuccess, TransferStatus::kError));

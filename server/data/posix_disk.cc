@@ -68,19 +68,34 @@ class PosixFile final : public blocks::File {
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<PosixDisk>> PosixDisk::Lock(const std::string& path) {
-  JFS_ASSIGN_OR_RETURN(os::UniqueFd directory, os::OpenDirectory(path));
+  auto disk = std::make_unique<PosixDisk>(path);
+  JFS_RETURN_IF_ERROR(disk->Attach().status());
+  return disk;
+}
+
+absl::StatusOr<bool> PosixDisk::Attach() {
+  struct stat held = {}, found = {};
+  if (stat(path_.c_str(), &found) != 0) return ErrnoStatus(errno, "open", path_);
+  if (fstat(directory_.get(), &held) == 0 && held.st_dev == found.st_dev &&
+      held.st_ino == found.st_ino)
+    return false;
+  JFS_ASSIGN_OR_RETURN(os::UniqueFd directory, os::OpenDirectory(path_));
   if (flock(directory.get(), LOCK_EX | LOCK_NB) == 0) {
-    return std::unique_ptr<PosixDisk>(new PosixDisk(path, std::move(directory)));
+    directory_ = std::move(directory);
+    return true;
   }
-  if (errno != EWOULDBLOCK) return ErrnoStatus(errno, "lock", path);
-  return absl::FailedPreconditionError(
-      Concat(path, " is in use by another data server: give each its own storage.temp-data-dirs"));
+  if (errno != EWOULDBLOCK) return ErrnoStatus(errno, "lock", path_);
+  return absl::AlreadyExistsError(
+      Concat(path_, " is in use by another data server: give each its own storage.temp-data-dirs"));
 }
 
 absl::StatusOr<std::unique_ptr<blocks::File>> PosixDisk::Open(const std::string& name, Mode mode) {
   std::string path = PathOf(name);
   const int creates = mode == Mode::kNew ? O_CREAT | O_EXCL : 0;
   os::UniqueFd fd(open(path.c_str(), O_RDWR | O_CLOEXEC | O_NOFOLLOW | creates, 0640));
+  // What is on a read-only disk can still be saved.
+  if (!fd.valid() && creates == 0 && (errno == EROFS || errno == EACCES))
+    fd = os::UniqueFd(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
   if (!fd.valid()) return ErrnoStatus(errno, creates != 0 ? "create" : "open", path);
   return std::make_unique<PosixFile>(std::move(fd), std::move(path));
 }
@@ -125,16 +140,13 @@ absl::Status PosixDisk::MakeFolder(const std::string& folder) {
 }
 
 absl::Status PosixDisk::SyncNames(const std::string& folder) {
-  if (folder.empty() && directory_.valid()) return os::SyncDirectory(directory_.get(), path_);
   JFS_ASSIGN_OR_RETURN(const os::UniqueFd opened, os::OpenDirectory(PathOf(folder)));
   return os::SyncDirectory(opened.get(), PathOf(folder));
 }
 
 absl::StatusOr<blocks::Disk::Space> PosixDisk::GetSpace() {
   struct statvfs facts = {};
-  const int result =
-      directory_.valid() ? fstatvfs(directory_.get(), &facts) : statvfs(path_.c_str(), &facts);
-  if (result != 0) return ErrnoStatus(errno, "examine", path_);
+  if (statvfs(path_.c_str(), &facts) != 0) return ErrnoStatus(errno, "examine", path_);
   return Space{facts.f_blocks * facts.f_frsize, facts.f_bavail * facts.f_frsize};
 }
 

@@ -17,13 +17,14 @@ namespace jfs::data_server {
 // A directory in the local file system.
 class PosixDisk final : public blocks::Disk {
  public:
-  // For the cache. The directory may be missing, or be replaced later.
+  // The directory may be missing, or be replaced later.
   explicit PosixDisk(std::string path) : path_(std::move(path)) {}
-  // For replicas. The directory is locked as long as the result exists. FailedPrecondition if
-  // another server has it.
+  // Returns an attached disk.
   static absl::StatusOr<std::unique_ptr<PosixDisk>> Lock(const std::string& path);
 
   const std::string& path() const override { return path_; }
+  // Locks the directory, as replicas need it. AlreadyExists if another server has it.
+  absl::StatusOr<bool> Attach() override;
   absl::StatusOr<std::unique_ptr<blocks::File>> Open(const std::string& name, Mode mode) override;
   absl::StatusOr<std::vector<std::string>> List(const std::string& folder) override;
   absl::Status Rename(const std::string& from, const std::string& to, Mode mode) override;
@@ -34,12 +35,10 @@ class PosixDisk final : public blocks::Disk {
   absl::StatusOr<Space> GetSpace() override;
 
  private:
-  PosixDisk(std::string path, os::UniqueFd directory)
-      : path_(std::move(path)), directory_(std::move(directory)) {}
   std::string PathOf(const std::string& name) const { return os::JoinPath(path_, name); }
 
   const std::string path_;
-  const os::UniqueFd directory_;  // holds the lock, if there is one
+  os::UniqueFd directory_;  // holds the lock, if there is one
 };
 
 }  // namespace jfs::data_server

@@ -178,7 +178,7 @@ TEST(RandomLifeTest, ManyAtOnce) {
 }
 
 // A client whose network comes and goes may have many connections, and each believes to be the
-// writer. Only one can end the block.
+// writer. One may resume the block that another has stored.
 TEST(RandomLifeTest, WritersThatFightForABlock) {
   TestServer server;
   ASSERT_EQ(server.Serve(), absl::OkStatus());
@@ -187,7 +187,6 @@ TEST(RandomLifeTest, WritersThatFightForABlock) {
   BlockWriting first(server.data_port(), WriteRequest(block, WriteStage::kCreate));
   ASSERT_EQ(first.Begin(), absl::OkStatus());
   ASSERT_EQ(first.Write(std::string_view(data).substr(0, 700)), absl::OkStatus());
-  std::atomic<int> finished = 0;
   std::vector<std::thread> writers;
   for (int i = 0; i < 6; ++i) {
     writers.emplace_back([&] {
@@ -199,23 +198,20 @@ TEST(RandomLifeTest, WritersThatFightForABlock) {
         if (writing.Begin().ok() &&
             writing.WriteAll(std::string_view(data).substr(700), 500).ok() &&
             writing.Finish().ok()) {
-          ++finished;
+          const auto stored = server.FindStored(block);
+          EXPECT_TRUE(stored.ok() && stored->data == data) << stored.status();
         }
       }
     });
   }
   for (std::thread& writer : writers) writer.join();
-  EXPECT_LE(finished, 1);
-  block.bytes = finished == 1 ? data.size() : 700;
-  transfer::WriteBlock request = WriteRequest(
-      block, finished == 1 ? WriteStage::kCloseRecovery : WriteStage::kStreamingRecovery);
+  block.bytes = 700;
+  transfer::WriteBlock request = WriteRequest(block, WriteStage::kStreamingRecovery);
   request.max_bytes = data.size();
   BlockWriting last(server.data_port(), request);
   ASSERT_EQ(last.Begin(), absl::OkStatus());
-  if (finished == 0) {
-    ASSERT_EQ(last.WriteAll(std::string_view(data).substr(700), 500), absl::OkStatus());
-    ASSERT_EQ(last.Finish(), absl::OkStatus());
-  }
+  ASSERT_EQ(last.WriteAll(std::string_view(data).substr(700), 500), absl::OkStatus());
+  ASSERT_EQ(last.Finish(), absl::OkStatus());
   const auto stored = server.FindStored(block);
   ASSERT_TRUE(stored.ok()) << stored.status();
   EXPECT_TRUE(stored->data == data);

@@ -76,7 +76,7 @@ class ReplicaMapTest : public testing::Test {
 
 TEST_F(ReplicaMapTest, OnlyOneProcessUsesADirectory) {
   const auto refused = PosixDisk::Lock(first_path_.path() + "/.");
-  EXPECT_TRUE(absl::IsFailedPrecondition(refused.status())) << refused.status();
+  EXPECT_TRUE(absl::IsAlreadyExists(refused.status())) << refused.status();
   EXPECT_THAT(MessageOf(refused.status()), HasSubstr(first_path_.path()));
   first_.reset();
   EXPECT_TRUE(PosixDisk::Lock(first_path_.path()).ok());
@@ -87,7 +87,7 @@ TEST_F(ReplicaMapTest, RefusesABlockWithoutRoom) {
       absl::IsResourceExhausted(Take().Create({.id = kId}, uint64_t{1} << 62, /*hidden=*/false)));
   EXPECT_EQ(See(), std::nullopt);
   Restart(/*reserve_bytes=*/uint64_t{1} << 62);
-  EXPECT_EQ(blocks_->GetTotals().free, 0u);
+  EXPECT_EQ(blocks_->disks().all()[0].free, 0u);
   EXPECT_TRUE(absl::IsResourceExhausted(Take().Create({.id = kId}, 1, /*hidden=*/false)));
 }
 
@@ -154,7 +154,7 @@ TEST_F(ReplicaMapTest, ACorruptHeaderGoesToLostAndFound) {
   Restart();
   EXPECT_EQ(See(kId + 1), "whole");
   EXPECT_EQ(See(), std::nullopt);
-  EXPECT_EQ(blocks_->GetTotals().quarantined, 1u);
+  EXPECT_EQ(blocks_->disks().all()[0].quarantined, 1u);
   Leave("again");
   EXPECT_EQ(See(), "again");
 }

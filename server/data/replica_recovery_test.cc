@@ -77,11 +77,13 @@ TEST_F(ReplicaRecoveryTest, StoresWhatTheWriterHasLeft) {
 TEST_F(ReplicaRecoveryTest, AfterAPowerCutTheChecksumsFitTheBytes) {
   const std::string data = RandomBytes(700, 1);
   const ClientBlock block = server_.NewBlock();
-  BlockWriting writing(server_.data_port(), WriteRequest(block, WriteStage::kCreate));
-  ASSERT_EQ(writing.Begin(), absl::OkStatus());
-  ASSERT_EQ(writing.Write(data.substr(0, 600), /*sync=*/true), absl::OkStatus());
-  ASSERT_EQ(writing.Write(data.substr(600)), absl::OkStatus());
-  server_.Stop();
+  {
+    BlockWriting writing(server_.data_port(), WriteRequest(block, WriteStage::kCreate));
+    ASSERT_EQ(writing.Begin(), absl::OkStatus());
+    ASSERT_EQ(writing.Write(data.substr(0, 600), /*sync=*/true), absl::OkStatus());
+    ASSERT_EQ(writing.Write(data.substr(600)), absl::OkStatus());
+  }
+  server_.Kill();
   std::filesystem::resize_file(server_.ReplicaPath(block), 600);
   ASSERT_EQ(server_.Serve(), absl::OkStatus());
   server_.Recover(block);

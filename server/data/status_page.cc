@@ -4,6 +4,9 @@
 #include <utility>
 
 #include "core/base/concat.h"
+#include "core/blocks/ownership.h"
+#include "net/http/jmx.h"
+#include "os/version.h"
 
 namespace jfs::data_server {
 namespace {
@@ -24,6 +27,8 @@ constexpr EventMetric kEventMetrics[] = {
     {Event::kBlockStored, "jfs_data_blocks_stored", "Blocks uploaded to the block store."},
     {Event::kBlockRecovered, "jfs_data_blocks_recovered",
      "Block recoveries completed by this server."},
+    {Event::kOpenBlockStored, "jfs_data_open_blocks_stored",
+     "Open blocks that a drain has moved to the block store."},
     {Event::kChecksumError, "jfs_data_checksum_errors",
      "Packets received with a checksum mismatch."},
     {Event::kWriterReplaced, "jfs_data_writers_replaced",
@@ -57,9 +62,23 @@ void MeasureBlocks(const blocks::DataServerInfo& self, StatusSnapshot* out) {
   Gauge(out, "jfs_data_unstored_bytes",
         "Bytes in replicas. After startup, a replica counts once it has been read.",
         static_cast<double>(self.used));
+  Gauge(out, "jfs_data_capacity_bytes", "Size of the disks for replicas that have not failed.",
+        static_cast<double>(self.capacity));
+  Gauge(out, "jfs_data_failed_disks", "Disks for replicas that have failed.", self.failed_disks);
   Gauge(out, "jfs_data_free_bytes", "Free space for replicas.",
         static_cast<double>(self.remaining));
   Gauge(out, "jfs_data_lost_and_found", "Replicas in lost+found.", self.lost_and_found);
+}
+
+void DescribeDisks(blocks::DiskHealth& disks, StatusSnapshot* out) {
+  StatusTable table{.name = "disks", .columns = {"directory", "free bytes", "state"}, .rows = {}};
+  for (const blocks::DiskHealth::Status& disk : disks.all()) {
+    const std::string problem = disk.problem();
+    table.rows.push_back({disk.disk->path(), Concat(disk.free), problem.empty() ? "ok" : problem});
+    Gauge(out, "jfs_data_disk_good", "0 while a disk for replicas is full, slow or has failed.",
+          problem.empty() ? 1 : 0, {{"directory", disk.disk->path()}});
+  }
+  out->tables.push_back(std::move(table));
 }
 
 void DescribeVolumes(const blocks::Volumes& volumes, StatusSnapshot* out) {
@@ -157,14 +176,19 @@ std::shared_ptr<const net::StatusSnapshot> DescribeStatus(
   out->title = Concat("data server ", self.id);
   out->overview.figures = {net::UptimeTile()};
   out->healthy = self.healthy();
-  out->health = out->healthy ? "serves clients" : self.problem;
+  out->health = self.problem;
+  if (out->healthy)
+    out->health =
+        Concat(self.in_service() ? "serves clients" : blocks::AdminStateName(self.admin_state),
+               self.problem.empty() ? "" : "; ", self.problem);
   out->tables.push_back(
       {.name = "server",
        .columns = {"state", "connections", "open blocks", "bytes not stored yet", "free bytes",
-                   "in lost+found"},
+                   "in lost+found", "cluster"},
        .rows = {{out->health, std::to_string(connections), std::to_string(self.open_blocks),
                  std::to_string(self.used), std::to_string(self.remaining),
-                 std::to_string(self.lost_and_found)}}});
+                 std::to_string(self.lost_and_found),
+                 self.cluster == 0 ? "" : blocks::ClusterName(self.cluster)}}});
   StatusTable reached{.name = "masters", .columns = {"address", "state"}, .rows = {}};
   for (const Heartbeats::Master& master : masters) {
     reached.rows.push_back(
@@ -174,6 +198,7 @@ std::shared_ptr<const net::StatusSnapshot> DescribeStatus(
   }
   out->tables.push_back(std::move(reached));
   DescribeVolumes(*services.context().volumes, out.get());
+  DescribeDisks(services.context().replicas->disks(), out.get());
   Gauge(out.get(), "jfs_data_connections", "Open client connections.", connections);
   MeasureBlocks(self, out.get());
   MeasureWork(*services.counters, env, out.get());
@@ -185,6 +210,28 @@ std::shared_ptr<const net::StatusSnapshot> DescribeStatus(
   Gauge(out.get(), "jfs_data_orphan_bytes", "Size of the objects that belong to no file.",
         static_cast<double>(found.bytes));
   return out;
+}
+
+net::HttpResponse AnswerJmx(const net::HttpRequest& request, const net::StatusSnapshot& snapshot) {
+  const auto sum = [&](const char* metric) { return net::SumMetric(snapshot, metric); };
+  return net::AnswerJmx(request, "DataNode",
+                        {{"DataNodeInfo",
+                          {{"ClusterId", net::RowsOf(snapshot, "server")[0]["cluster"]},
+                           {"SoftwareVersion", os::FullVersion()},
+                           {"XceiverCount", sum("jfs_data_connections")}}},
+                         {"FSDatasetState",
+                          {{"Capacity", sum("jfs_data_capacity_bytes")},
+                           {"DfsUsed", sum("jfs_data_unstored_bytes")},
+                           {"Remaining", sum("jfs_data_free_bytes")},
+                           {"NumFailedVolumes", sum("jfs_data_failed_disks")},
+                           {"CacheCapacity", sum("jfs_data_cache_limit_bytes")},
+                           {"CacheUsed", sum("jfs_data_cache_bytes")},
+                           {"NumBlocksCached", sum("jfs_data_cache_objects")}}},
+                         {"DataNodeActivity",
+                          {{"BytesRead", sum("jfs_data_read_bytes")},
+                           {"BytesWritten", sum("jfs_data_written_bytes")},
+                           {"ReadBlockOpNumOps", sum("jfs_data_reads")},
+                           {"WriteBlockOpNumOps", sum("jfs_data_writes")}}}});
 }
 
 }  // namespace jfs::data_server

@@ -18,6 +18,9 @@ std::shared_ptr<const net::StatusSnapshot> DescribeStatus(
     const Services& services, const ThreadEnv& env, uint32_t connections,
     const std::vector<Heartbeats::Master>& masters);
 
+// Answers /jmx with a DataNode's beans, from such a snapshot.
+net::HttpResponse AnswerJmx(const net::HttpRequest& request, const net::StatusSnapshot& snapshot);
+
 }  // namespace jfs::data_server
 
 #endif  // SERVER_DATA_STATUS_PAGE_H_

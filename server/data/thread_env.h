@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "core/blocks/env.h"
+#include "os/wall_clock.h"
 
 namespace jfs::data_server {
 
@@ -17,6 +18,7 @@ namespace jfs::data_server {
 class ThreadEnv final : public blocks::Env {
  public:
   Micros Now() override;
+  WallMillis WallNow() override { return os::WallNow(); }
   std::unique_ptr<Monitor> NewMonitor() override;
   bool Spawn(std::function<void()> task) override;
   std::string RandomId() override;

@@ -9,6 +9,7 @@
 #include "net/host_list.h"
 #include "net/master_hosts.h"
 #include "os/system_names.h"
+#include "server/data/status_page.h"
 #include "spdlog/spdlog.h"
 
 namespace jfs::data_server {
@@ -16,7 +17,9 @@ namespace jfs::data_server {
 net::StatusServer::Options WebService::MakePortOptions() {
   net::StatusServer::Options options = webhdfs::MakePortLimits(config_.max_web_requests);
   options.route = [this](const net::HttpRequest& request,
-                         const net::StatusSnapshot*) -> net::HttpRoute {
+                         const net::StatusSnapshot* snapshot) -> net::HttpRoute {
+    if (request.method == "GET" && request.path() == "/jmx" && snapshot != nullptr)
+      return AnswerJmx(request, *snapshot);
     if (!webhdfs::IsWebHdfs(request.path())) return {};
     if (const auto current = gateway()) return current->Route(request);
     // A master may not know yet that this server has restarted.

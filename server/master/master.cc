@@ -1,6 +1,7 @@
 #include "server/master/master.h"
 
 #include <algorithm>
+#include <sstream>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "net/hdfs/rpc/ipc_threads.h"
 #include "net/security/cipher.h"
 #include "net/socket.h"
+#include "os/posix.h"
 #include "os/system_names.h"
 #include "server/master/config/policy_config.h"
 #include "server/master/status/master_status.h"
@@ -31,6 +33,8 @@ rpc::IpcServer::Options ClientLimits(const Config& config,
     };
     options.auth_service = std::move(auth_service);
   }
+  options.max_total_input_bytes = config.FitToMemory(options.max_total_input_bytes);
+  options.max_total_output_bytes = config.FitToMemory(options.max_total_output_bytes);
   const size_t files = net::RaiseOpenFileLimit();
   // A request of WebHDFS has three connections.
   const size_t least = config.web.webhdfs ? 640 : 256;
@@ -75,6 +79,7 @@ Master::~Master() {
 
 absl::StatusOr<std::unique_ptr<Master>> Master::Create(const Config& config, net::EventLoop* loop) {
   std::unique_ptr<Master> master(new Master(config, loop));
+  JFS_RETURN_IF_ERROR(master->ReadExcludeFile(config.exclude_file));
   JFS_RETURN_IF_ERROR(master->OpenNode());
   master->CreateServices();
   JFS_RETURN_IF_ERROR(master->OpenClientPorts());
@@ -113,7 +118,8 @@ void Master::CreateServices() {
                                              .static_groups = config_.static_groups});
   authorizer_.set_policy(config_.security.policy);
   group_waiter_.emplace(&*groups_, &authorizer_.hosts());
-  namenode_.emplace(driver, &facts_, &*group_waiter_, [this] { return ReloadPolicy(); });
+  namenode_.emplace(driver, &facts_, &*group_waiter_, [this] { return Reload(); });
+  namenode_->set_reconfigure([this](std::string_view method) { return *reconfigure(method); });
   if (config_.router_observer_delay > 0)
     namenode_->ObserveForRouters(config_.router_observer_delay);
   admin_.emplace(&config_, driver, &facts_, &*namenode_, [this](auto* out) {
@@ -172,6 +178,7 @@ void Master::Start() {
     disk_.Check();
     backups_->EndSilent(net::EventLoop::Now());
     data_servers_->Tick();
+    namenode_->AnswerHeldCalls();
     redirector_->SetDataServers(ListWebServers(facts_.block_manager.servers()));
     if (trash_.has_value() && !driver_->draining()) trash_->Tick();
     driver_->AcceptPlace();
@@ -201,6 +208,7 @@ void Master::OnDiskSpace(bool low) {
 
 void Master::PublishStatus() {
   const node::NodeStatus node = driver_->status();
+  if (driver_->state() != nullptr) census_.Step(driver_->rows(), node.state_hash);
   const MirrorFacts mirror = status_.WithTimeLeft(driver_->Mirror());
   status_.Publish(net::EventLoop::Now(),
                   {.config = config_,
@@ -212,8 +220,40 @@ void Master::PublishStatus() {
                    .data_servers = &facts_.block_manager.servers(),
                    .mirror = &mirror,
                    .steps = &driver_->step_times(),
-                   .audit = driver_->audit()},
+                   .audit = driver_->audit(),
+                   .census = census_.counts(),
+                   .open_calls = driver_->open_calls()},
                   &driver_->write_times(), disk_.free_bytes());
+}
+
+absl::Status Master::ReadExcludeFile(const std::string& path) {
+  const absl::StatusOr<std::string> text =
+      path.empty() ? std::string() : os::ReadSmallFile(path, 4 << 20);
+  if (!text.ok())
+    return absl::InvalidArgumentError(Concat("dfs.hosts.exclude: ", text.status().message()));
+  std::set<std::string, std::less<>> names;
+  std::istringstream lines(*text);
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream words(line.substr(0, line.find('#')));
+    for (std::string word; words >> word;) names.insert(word);
+  }
+  facts_.block_manager.Exclude(std::move(names));
+  return absl::OkStatus();
+}
+
+bool Master::Reloads(std::string_view key) const {
+  return key.starts_with("hadoop.proxyuser.") || key.starts_with("security.") ||
+         key == "hadoop.security.authorization" || key == "dfs.namenode.ip-proxy-users" ||
+         key == "dfs.hosts.exclude";
+}
+
+absl::Status Master::Reload() {
+  JFS_RETURN_IF_ERROR(ReloadPolicy());
+  JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, load_settings());
+  absl::Status read =
+      ReadExcludeFile(daemon::ConfigReader(settings, kNamespaced.keys).Text("dfs.hosts.exclude"));
+  if (!read.ok()) spdlog::error(Concat("keeping the old list: ", read.message()));
+  return read;
 }
 
 absl::Status Master::ReloadPolicy() {

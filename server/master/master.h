@@ -20,6 +20,7 @@
 #include "server/master/rack_resolver.h"
 #include "server/master/rpc/rpc_router.h"
 #include "server/master/rpc/token_lookup.h"
+#include "server/master/status/block_census.h"
 #include "server/master/status/status_publisher.h"
 #include "server/master/trash_service.h"
 #include "server/master/user_groups.h"
@@ -41,7 +42,8 @@ class Master : public daemon::Daemon {
   void Drain() override;
   absl::Status fatal() const override { return driver_->fatal(); }
   bool retired() const override { return driver_->status().raft.removed; }
-  void Reload() override { ReloadPolicy().IgnoreError(); }
+  absl::Status Reload() override;
+  bool Reloads(std::string_view key) const override;
 
  private:
   Master(const Config& config, net::EventLoop* loop);
@@ -59,6 +61,7 @@ class Master : public daemon::Daemon {
   void OnDiskSpace(bool low);
   void PublishStatus();
   absl::Status ReloadPolicy();
+  absl::Status ReadExcludeFile(const std::string& path);
 
   // A part may use those above it, which end later.
   const Config config_;
@@ -68,6 +71,7 @@ class Master : public daemon::Daemon {
   Authorizer authorizer_;
   DiskMonitor disk_;
   StatusPublisher status_;
+  BlockCensus census_;
   std::unique_ptr<storage::MetaDirectory> meta_;
   std::unique_ptr<NodeDriver> driver_;
   std::optional<Backups> backups_;

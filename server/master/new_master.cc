@@ -53,6 +53,7 @@ void NewMaster::BecomeMaster() {
   }
   master_ = *std::move(master);
   master_->load_settings = load_settings;
+  master_->reconfigure = reconfigure;
 }
 
 }  // namespace jfs::master

@@ -26,8 +26,11 @@ class NewMaster : public daemon::Daemon, private net::PeerTransport::Receiver {
   void Drain() override { master_ != nullptr ? master_->Drain() : loop_->Stop(); }
   absl::Status fatal() const override { return master_ != nullptr ? master_->fatal() : fatal_; }
   bool retired() const override { return master_ != nullptr && master_->retired(); }
-  void Reload() override {
-    if (master_ != nullptr) master_->Reload();
+  absl::Status Reload() override {
+    return master_ != nullptr ? master_->Reload() : absl::OkStatus();
+  }
+  bool Reloads(std::string_view key) const override {
+    return master_ != nullptr && master_->Reloads(key);
   }
 
  private:

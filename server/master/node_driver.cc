@@ -49,6 +49,9 @@ node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& me
   config.raft.address = from.own_peer.ToString();
   config.raft.promotion_delay = kPromotionDelay;
   config.raft.election_timeout = from.election_timeout;
+  for (size_t* const bytes : {&config.raft.uncommitted_bytes, &config.raft.unapplied_bytes,
+                              &config.raft.unstable_bytes, &config.raft.cached_bytes})
+    *bytes = from.FitToMemory(*bytes);
   config.raft.heartbeat_interval = from.heartbeat_interval;
   config.raft.spare_append_interval = kSpareAppendInterval;
   config.raft.trailing_bytes = kKeptSegments * from.log_segment_bytes;

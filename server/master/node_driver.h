@@ -76,6 +76,7 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   node::NodeStatus status() const override { return node_->status(); }
   const ns::Namespace* state() const override { return node_->state(); }
   const kv::View& rows() const override { return node_->rows(); }
+  size_t open_calls() const { return calls_.size(); }
 
   // Leaves `time_left` unset.
   MirrorFacts Mirror() const;

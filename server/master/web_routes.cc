@@ -84,10 +84,10 @@ net::StatusServer::Options MakeWebOptions(const Config& config,
   // A proxy on this machine can look like a local user. So fsck lists healthy files only where
   // users authenticate, or where the operator has accepted that risk for WebHDFS.
   const bool fsck_lists_files = config.web.webhdfs || config.security.kerberos.has_value();
-  const auto route = [gateway = MakeGateway(config, std::move(redirector)),
-                      browser = MakeBrowserPage(config), webhdfs = config.web.webhdfs,
-                      fsck_lists_files](const net::HttpRequest& request,
-                                        const net::StatusSnapshot* snapshot) -> net::HttpRoute {
+  const auto route =
+      [rpc_port = config.rpc_port, gateway = MakeGateway(config, std::move(redirector)),
+       browser = MakeBrowserPage(config), webhdfs = config.web.webhdfs, fsck_lists_files](
+          const net::HttpRequest& request, const net::StatusSnapshot* snapshot) -> net::HttpRoute {
     if (webhdfs::IsWebHdfs(request.path())) {
       if (webhdfs) return gateway->Route(request);
       return webhdfs::RefuseWebHdfs(
@@ -96,7 +96,7 @@ net::StatusServer::Options MakeWebOptions(const Config& config,
     if (request.path() == webhdfs::kFsckPath) return gateway->RouteFsck(request, fsck_lists_files);
     if (request.method != "GET" && request.method != "HEAD") return {};
     if (request.path() == "/browse") return browser;
-    if (auto page = AnswerLikeNameNode(request, snapshot)) return *std::move(page);
+    if (auto page = AnswerLikeNameNode(request, snapshot, rpc_port)) return *std::move(page);
     return {};
   };
   net::StatusServer::Options options = webhdfs::MakePortLimits(config.web.max_requests);
@@ -131,8 +131,8 @@ std::vector<webhdfs::Redirector::DataServer> ListWebServers(
   std::vector<webhdfs::Redirector::DataServer> out;
   for (const blocks::DataServerInfo& server : servers.live()) {
     if (!server.ready || !server.webhdfs) continue;
-    out.push_back(
-        {server.address, server.host_name, server.http_port, server.https, server.healthy()});
+    out.push_back({server.address, server.host_name, server.http_port, server.https,
+                   server.healthy() && server.in_service()});
   }
   return out;
 }

@@ -41,8 +41,8 @@ absl::Status BlockStreamer::Run() {
     return absl::AbortedError("the pipeline cannot be set up");
   }
   if (dice_->Fault(FaultKind::kNetCorrupt, {1, 10}, 210)) ForgeOperation();
-  for (int recoveries = 0; !Stream(); ++recoveries) {
-    if (job_.fan_out || recoveries == kMostRecoveries || dice_->Percent(15)) {
+  for (int recoveries = 0; !Stream(); recoveries += bad_restarts_ ? 0 : 1) {
+    if (job_.fan_out || recoveries == kMostRecoveries || (!job_.keeps_open && dice_->Percent(15))) {
       return absl::UnavailableError("the writer gives up");
     }
     site_->probes->Hit(Probe::kPipelinesRecovered);
@@ -87,20 +87,27 @@ bool BlockStreamer::Connect(WriteStage stage, uint64_t new_stamp) {
 
 absl::Status BlockStreamer::Recover(WriteStage stage) {
   uint64_t stamp = 0;
+  const std::string restarting = bad_restarts_ ? bad_ : "";
+  // Java waits for the last server of a pipeline, and for one on its own host.
+  int waits = bad_restarts_ && (job_.servers.size() == 1 || dice_->Percent(20)) ? 7 : 0;
   do {
     pipes_.clear();
-    if (!bad_.empty()) {
+    if (bad_ == restarting && waits-- > 0) {
+      Sleep(2 * kSecond);
+    } else if (!bad_.empty()) {
       std::erase(job_.servers, bad_);
       std::erase(joined_, bad_);
       excluded_->insert(bad_);
       if (job_.servers.empty()) return absl::UnavailableError("all data servers are bad");
-      if (stage != WriteStage::kCloseRecovery && dice_->Percent(70)) JFS_RETURN_IF_ERROR(Replace());
+      if (stage != WriteStage::kCloseRecovery && (job_.keeps_open || dice_->Percent(70)))
+        JFS_RETURN_IF_ERROR(Replace());
     }
     JFS_ASSIGN_OR_RETURN(
         const ns::Block renewed,
         site_->masters->Do<ns::Block>(ns::UpdateBlockForPipeline{job_.block, job_.holder}));
     stamp = job_.token.generation_stamp = renewed.generation_stamp;
   } while (!Connect(stage, stamp));
+  excluded_->erase(restarting);
   CheckVisibleLength();
   const ns::Block before = job_.block;
   job_.block.generation_stamp = stamp;
@@ -128,23 +135,37 @@ void BlockStreamer::CheckVisibleLength() {
 
 // Goes on with fewer servers if there is no replacement, as with the client's best-effort setting.
 absl::Status BlockStreamer::Replace() {
+  std::set<std::string> failed = *excluded_;
+  // Java blames the target of a failed transfer, and takes the next source.
+  for (size_t tried = 0; tried < 3; ++tried) {
+    JFS_ASSIGN_OR_RETURN(const std::string target, AskForReplacement(failed));
+    if (target.empty()) break;
+    DataServer* const source = site_->servers.at(job_.servers[tried % job_.servers.size()]);
+    const std::unique_ptr<Pipe> pipe = source->Connect(
+        OperationOf(WriteStage::kTransfer, 0), {target}, /*transfer=*/true, 2 * timeout(), nullptr);
+    failed.insert(target);
+    if (!pipe->AwaitAnswer().status.ok()) continue;
+    job_.servers.push_back(target);
+    joined_.push_back(target);
+    return absl::OkStatus();
+  }
+  return job_.keeps_open ? absl::UnavailableError("no replacement") : absl::OkStatus();
+}
+
+absl::StatusOr<std::string> BlockStreamer::AskForReplacement(const std::set<std::string>& failed) {
   JFS_ASSIGN_OR_RETURN(const MasterGroup::Answer answer, site_->masters->Ask([&](auto&) {
     return MasterGroup::Plan(ns::UpdateBlockForPipeline{job_.block, job_.holder});
   }));
-  std::set<std::string> others = *excluded_;
-  others.insert(job_.servers.begin(), job_.servers.end());
-  const auto* const chosen = answer.manager->ChooseReplacement(others, dice_->Between(0, 999));
-  if (answer.reply.code != ns::Code::kOk || chosen == nullptr) return absl::OkStatus();
-  const std::string target = chosen->id;
-  DataServer* const source =
-      site_->servers.at(job_.servers[dice_->Between(0, job_.servers.size() - 1)]);
-  const std::unique_ptr<Pipe> pipe =
-      source->Connect(OperationOf(WriteStage::kTransfer, 0), {target},
-                      /*transfer=*/true, 2 * timeout(), nullptr);
-  if (!pipe->AwaitAnswer().status.ok()) return absl::OkStatus();
-  job_.servers.push_back(target);
-  joined_.push_back(target);
-  return absl::OkStatus();
+  const Micros asked = site_->world->now();
+  const Micros end = asked + (job_.keeps_open ? 100 : dice_->Between(0, 4)) * kSecond;
+  for (; answer.reply.code == ns::Code::kOk && site_->world->now() <= end; Sleep(kSecond)) {
+    const auto [server, expected] =
+        answer.manager->ChooseReplacement({job_.servers.begin(), job_.servers.end()}, failed,
+                                          dice_->Between(0, 999), asked, site_->world->now());
+    if (server != nullptr) return server->id;
+    if (!expected) break;
+  }
+  return "";
 }
 
 // ---- Packets ----
@@ -165,11 +186,26 @@ blocks::Packet BlockStreamer::NextPacket(uint64_t* offset, std::string* bytes) {
           dice_->Percent(25)};
 }
 
+// Java listens to its pipeline also while it has nothing to send.
+bool BlockStreamer::Idle() {
+  const Duration pause = dice_->Between(0, dice_->Percent(50) ? 20 * kSecond : kSecond);
+  if (absl::IsDeadlineExceeded(pipes_.front()->Await(pause))) return true;
+  return CheckAck(pipes_.front()->AwaitAck(), blocks::kHeartbeatSequence);
+}
+
 bool BlockStreamer::Stream() {
+  bad_restarts_ = false;
   while (job_.block.bytes < job_.bytes) {
     if (dice_->Fault(FaultKind::kNetCorrupt, {1, 60}, 211)) {
       SkipBytes();
       return false;
+    }
+    if (dice_->Fault(FaultKind::kDrain, {1, 15}, 201)) {
+      const std::string& id = job_.servers[dice_->Between(0, job_.servers.size() - 1)];
+      site_->world->After(dice_->Between(0, 10 * kMillisecond),
+                          [server = site_->servers.at(id), replace = dice_->Percent(30)] {
+                            server->Stop(kSecond, replace);
+                          });
     }
     std::deque<std::string> buffers;
     std::vector<blocks::Packet> packets;
@@ -178,6 +214,10 @@ bool BlockStreamer::Stream() {
       packets.push_back(NextPacket(&offset, &buffers.emplace_back()));
     }
     if (!Exchange(packets)) return false;
+    if (job_.keeps_open) {
+      if (job_.keeps_open() && !Idle()) return false;
+      continue;
+    }
     Sleep(dice_->Between(0, dice_->Percent(15) ? kSecond : 20 * kMillisecond));
   }
   closing_ = job_.ends;
@@ -215,7 +255,8 @@ bool BlockStreamer::CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t seq
   for (size_t i = ack->replies.size(); i-- > 0;) {
     if (ack->replies[i] == blocks::AckStatus::kOk) continue;
     bad_ = job_.servers.at(i);
-    if (i == 0 || site_->servers.at(bad_)->TroubledSince(connected_) ||
+    bad_restarts_ = ack->replies[i] == blocks::AckStatus::kRestart;
+    if (i == 0 || bad_restarts_ || site_->servers.at(bad_)->TroubledSince(connected_) ||
         site_->last_takeover >= connected_) {
       return false;
     }

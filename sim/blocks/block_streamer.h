@@ -2,6 +2,7 @@
 #define SIM_BLOCKS_BLOCK_STREAMER_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <set>
 #include <string>
@@ -32,6 +33,8 @@ class BlockStreamer {
     bool fan_out = false;
     uint64_t bytes = 0;  // that the block is to have
     bool ends = true;    // it sends the last packet
+    // If set, it writes slowly until this is false, and gives up only where Java does by default.
+    std::function<bool()> keeps_open = nullptr;
   };
 
   // Servers that fail are added to *excluded.
@@ -46,6 +49,7 @@ class BlockStreamer {
   // These set `bad_` when they fail.
   bool Connect(blocks::WriteStage stage, uint64_t new_stamp);
   bool Stream();
+  bool Idle();
   bool Exchange(const std::vector<blocks::Packet>& packets);
   bool CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t sequence);
   blocks::Packet NextPacket(uint64_t* offset, std::string* bytes);
@@ -54,6 +58,8 @@ class BlockStreamer {
   absl::Status Recover(blocks::WriteStage stage);
   void CheckVisibleLength();
   absl::Status Replace();
+  // Returns the id of a server, or an empty one.
+  absl::StatusOr<std::string> AskForReplacement(const std::set<std::string>& failed);
   blocks::WriteOperation OperationOf(blocks::WriteStage stage, uint64_t new_stamp) const;
   Duration timeout() const;
 
@@ -70,6 +76,8 @@ class BlockStreamer {
   bool closing_ = false;  // the last packet was sent
   int64_t sequence_ = 0;
   std::string bad_;
+  bool bad_restarts_ = false;
+
   std::vector<std::string> joined_;  // replacements that the masters do not know yet
   std::vector<std::unique_ptr<Pipe>> pipes_;
   Micros connected_;

@@ -117,4 +117,10 @@ absl::StatusOr<MasterGroup::Answer> ClusterMasters::Ask(Planner plan) {
   return absl::UnavailableError("no master has answered");
 }
 
+void ClusterMasters::Leave(const std::string& server) {
+  for (const NodeId node : cluster_->nodes()) {
+    if (const auto manager = ManagerOf(node)) manager->servers().Leave(server);
+  }
+}
+
 }  // namespace jfs::sim

@@ -41,6 +41,7 @@ class ClusterMasters final : public MasterGroup {
   void Start() override;
   absl::StatusOr<Answer> Ask(Planner plan) override;
   void Heartbeat(const blocks::DataServerInfo& server) override;
+  void Leave(const std::string& server) override;
   kv::MemoryStore::Map Checkpoint(uint64_t master) const override;
   void Watch(Watcher watcher) override { cluster_->history().Watch(std::move(watcher)); }
   const ns::Namespace& state() const override { return cluster_->history().state(); }

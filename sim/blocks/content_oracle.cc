@@ -72,6 +72,7 @@ void ContentOracle::KeepOnly(ns::BlockId block, const std::vector<std::string>& 
   if (!epochs_.contains(block)) return;
   const auto left = [&](const std::string& one) { return std::ranges::count(servers, one) == 0; };
   Epoch& epoch = epochs_.at(block).back();
+  if (epoch.ended.has_value()) epoch.resumed_at = *std::exchange(epoch.ended, std::nullopt);
   std::erase_if(epoch.synced_on, left);
   std::erase_if(epoch.flushed_on, [&](const auto& one) { return left(one.first); });
 }
@@ -85,12 +86,13 @@ void ContentOracle::End(ns::BlockId block, const ns::Object& object, bool forced
         blocks::ObjectName(std::string(16, '\0'), {block, object.stamp}).substr(32));
     if (stored == nullptr)
       Violate("blocks", Concat("block ", block, " is stored without an object"));
-    if (object.bytes < epoch.base || !Matches(epoch, stored->substr(0, object.bytes))) {
+    if (object.bytes < std::max(epoch.base, epoch.resumed_at) ||
+        !Matches(epoch, stored->substr(0, object.bytes))) {
       Violate("blocks", Concat("block ", block, " is stored with ", object.bytes,
                                " bytes that are not those of ", epoch.holder));
     }
   }
-  epoch.ended = object.exists() ? object.bytes : epoch.base;
+  epoch.ended = object.exists() ? object.bytes : std::max(epoch.base, epoch.resumed_at);
   epoch.forced = forced;
   if (forced) probes_->Hit(Probe::kRecoveriesForced);
   // A server can have been silent to the masters for a while when it acknowledged.
@@ -118,7 +120,7 @@ void ContentOracle::CheckReport(const std::string& server,
       corrupt_.contains({server, report.block}))
     return;
   const uint64_t flushed = epoch.flushed.rbegin()->second;
-  if (flushed <= std::max(report.bytes, epoch.base)) return;
+  if (flushed <= std::max({report.bytes, epoch.base, epoch.resumed_at})) return;
   Violate("acknowledged-bytes", Concat(server, " calls ", report.bytes, " bytes of block ",
                                        report.block, " complete, but has acknowledged ", flushed));
 }

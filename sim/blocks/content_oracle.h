@@ -94,6 +94,7 @@ class ContentOracle {
     std::set<std::string> synced_on = {};
     std::optional<uint64_t> ended = {};  // bytes that the block has kept
     bool forced = false;
+    uint64_t resumed_at = 0;  // bytes that were stored when the writer went on
   };
 
   void Open(const ns::Block& block, const std::string& holder);

@@ -93,6 +93,12 @@ absl::Status ContentWriter::FillSomehow(bool own_file) {
 
 // Faults at random times rarely meet a block whose acknowledged bytes are only on its replicas.
 void ContentWriter::StrikePipeline() {
+  if (dice_.Fault(FaultKind::kDrain, {1, 4}, 200)) {
+    for (const std::string& id : job_.servers) {
+      site_->servers.at(id)->Stop(dice_.Between(kMillisecond, kSecond), /*replace=*/true);
+      Sleep(dice_.Between(0, kSecond));
+    }
+  }
   if (!dice_.Fault(FaultKind::kDataServerCrash, {1, 2}, 200)) return;
   const bool all = dice_.Percent(30);
   Duration silence = dice_.Fault(FaultKind::kDataServerSilent, {1, 2}, 200) ? 4 * kSecond : 0;
@@ -124,6 +130,9 @@ void ContentWriter::Adopt(const MasterGroup::Answer& answer, const ns::Block& bl
   stored_ = false;
   job_.token = answer.manager->MakeToken(1, job_.file, block, /*open=*/true);
   job_.servers = ns::ServersIn(answer.reply.server);
+  unreachable_ = std::ranges::any_of(job_.servers, [&](const std::string& id) {
+    return answer.manager->servers().IsReplaced(id);
+  });
 }
 
 absl::Status ContentWriter::Create(const std::string& path, uint32_t replication) {
@@ -180,7 +189,9 @@ absl::Status ContentWriter::Fill(uint64_t bytes, bool ends, bool fan_out) {
   job_.ends = ends;
   job_.fan_out = fan_out;
   BlockStreamer streamer(site_, &dice_, job_, &excluded_);
-  absl::Status status = streamer.Run();
+  absl::Status status = unreachable_ && !job_.appends
+                            ? absl::AbortedError("a server has no address")
+                            : streamer.Run();
   last_ = streamer.block();
   stored_ = status.ok() && ends;
   if (stored_ && fan_out) site_->probes->Hit(Probe::kFanOutBlocks);

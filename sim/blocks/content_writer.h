@@ -40,6 +40,7 @@ class ContentWriter {
   absl::Status AddBlock();
   // Fills the last block up to `bytes`. Aborted: the block has been abandoned.
   absl::Status Fill(uint64_t bytes, bool ends, bool fan_out);
+  void KeepOpenWhile(std::function<bool()> condition) { job_.keeps_open = std::move(condition); }
   // Violates if the masters do not know a block whose end was acknowledged.
   absl::Status Complete();
   const BlockStreamer::Job& job() const { return job_; }
@@ -62,6 +63,7 @@ class ContentWriter {
   std::string path_;
   BlockStreamer::Job job_;
   std::optional<ns::Block> before_, last_;  // the file's last two blocks, as far as they are known
+  bool unreachable_ = false;                // the masters gave no address for a server of the block
   bool stored_ = false;                     // the end of the last block was acknowledged
   std::set<std::string> excluded_;
 };

@@ -60,6 +60,34 @@ void RunDrill(Site* site, uint64_t number, Duration gone) {
   }
 }
 
+// Restarts, drains or replaces each server in turn. A stock writer must not notice. REQUIRES: there
+// are no faults, and three servers at least.
+void RollUnderWriter(Site* site, uint64_t number,
+                     const std::vector<std::unique_ptr<DataServer>>& servers, Dice* dice,
+                     Threads* threads) {
+  for (const auto& server : servers) server->Drain(false, 10 * kSecond);
+  ContentWriter writer(site, number);
+  if (!writer.Create("/rolled", 3).ok() || !writer.AddBlock().ok())
+    Violate("liveness", "a writer gets no block");
+  const auto rolling = std::make_shared<bool>(true);
+  threads->Spawn([&servers, dice, rolling] {
+    for (const auto& server : servers) {
+      Sleep(8 * kSecond);
+      if (servers.size() > 3 && dice->Percent(50) && !server->Drain(true, 60 * kSecond))
+        Violate("liveness", "a drain does not end");
+      server->Stop(dice->Between(kSecond, 10 * kSecond), /*replace=*/dice->Percent(50));
+      while (!server->DescribeIfCalm().value_or(blocks::DataServerInfo{.ready = false}).ready)
+        Sleep(kSecond);
+    }
+    *rolling = false;
+  });
+  writer.KeepOpenWhile([rolling] { return *rolling; });
+  const absl::Status written = writer.Fill(10'000, /*ends=*/true, /*fan_out=*/false);
+  if (!written.ok() || !writer.Complete().ok())
+    Violate("pipeline", Concat("a rolling restart fails a writer: ", written.message()));
+  site->probes->Hit(Probe::kRollingRestarts);
+}
+
 constexpr blocks::RecoveryTimeouts kTimeouts = {3 * kSecond, 12 * kSecond, 40 * kSecond};
 constexpr Duration kShortGcDelay = kSecond, kLongGcDelay = 25 * kSecond;
 // Much less than the delay, because a command can take long to be committed.
@@ -76,7 +104,7 @@ blocks::DataNodeOptions DrawNodeOptions(const RunConfig& config, Dice* dice) {
                                   .gc_interval = 2 * kSecond,
                                   .cleanup_interval = 3 * kSecond,
                                   .page_rows = config.options.small_limits ? 2u : 28u,
-                                  .scrub_pause = 30 * kSecond,
+                                  .scrub_period = 30 * kSecond,
                                   .deletes_orphans = true,
                                   .most_orphans_percent = 100,
                                   .bugs = config.options.bugs,
@@ -219,15 +247,25 @@ void DataPath::Strike(size_t index, Dice* dice) {
                                         : Loss::kNothing;
   const Duration time = dice->Between(kMillisecond, dice->Percent(50) ? kSecond : 10 * kSecond);
   if (strikes(FaultKind::kDataServerCrash, 50)) server->Crash(loss, time);
-  if (strikes(FaultKind::kDrain, 100)) server->Drain(time);
+  if (strikes(FaultKind::kDrain, 100)) server->Stop(time, dice->Percent(50));
+  if (strikes(FaultKind::kDrain, 200)) server->EvictWriters();
+  if (strikes(FaultKind::kDrain, 150)) {
+    operator_.Spawn([server, time] {
+      server->Drain(true, 2 * time);
+      server->Stop(time, /*replace=*/true);
+    });
+  }
+  StagingDisk& disk = server->disk(dice->Between(0, 1));
+  if (strikes(FaultKind::kDataDiskError, 120))
+    disk.MakeReadOnlyUntil(site_.world->now() + 2 * time);
   if (strikes(FaultKind::kDataServerSilent, 70)) server->Pause(time);
   if (strikes(FaultKind::kDataServerAbsent, 250)) {
     server->Crash(loss, kTimeouts.gone + 2 * time);
   }
   if (strikes(FaultKind::kDataDiskError, 150)) {
-    server->disk().FillUntil(site_.world->now() + time);
+    disk.FillUntil(site_.world->now() + time);
   }
-  if (strikes(FaultKind::kDataDiskRot, 10)) server->disk().Rot();
+  if (strikes(FaultKind::kDataDiskRot, 10)) disk.Rot();
   if (strikes(FaultKind::kDataDiskRot, 8)) server->cache_disk().RotCache();
   if (strikes(FaultKind::kDataDiskError, 100))
     server->cache_disk().FillUntil(site_.world->now() + time);
@@ -253,6 +291,15 @@ bool DataPath::AllServersCalm() {
 void DataPath::ClaimStore() {
   const auto answer = masters_->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
   if (answer.ok()) (void)answer->manager->ClaimVolumes(site_.world->now());
+}
+
+void DataPath::StartRollingRestart() {
+  if (servers_.size() < 3 || !dice_.Percent(20)) return;
+  operator_.Spawn([this] {
+    // The last faults wear off.
+    Sleep(30 * kSecond);
+    RollUnderWriter(&site_, first_number_ + kDrillNumber, servers_, &dice_, &operator_);
+  });
 }
 
 void DataPath::RunOperator() {
@@ -288,9 +335,7 @@ std::string DataPath::FindUnrest() {
 
 void DataPath::CheckAtRest() {
   if (servers_.empty()) return;
-  for (const auto& server : servers_) {
-    oracle_.CheckLostAndFound(server->id(), server->disk().Files());
-  }
+  for (const auto& [id, server] : site_.servers) oracle_.CheckLostAndFound(id, server->Files());
   if (masters_->state().block_faults().missing > 0) {
     Violate("blocks", "an object is reported as missing, but none is");
   }

@@ -21,6 +21,7 @@ std::optional<Probe> ProbeOf(blocks::Event event) {
   constexpr std::pair<blocks::Event, Probe> kEventProbes[] = {
       {kBlockStored, Probe::kBlocksStored},
       {kBlockRecovered, Probe::kBlocksRecovered},
+      {kOpenBlockStored, Probe::kOpenBlocksStored},
       {kChecksumError, Probe::kSumsRefused},
       {kWriterReplaced, Probe::kWritersReplaced},
       {kReplicaCorrupt, Probe::kReplicasCorrupt},
@@ -66,14 +67,17 @@ class DataServer::Connection final : public blocks::Upstream {
   }
 
   absl::StatusOr<std::unique_ptr<blocks::Downstream>> Connect(const blocks::WriteRequest& request,
+                                                              const blocks::SumFormat& sums,
                                                               Duration timeout) override {
     server_->MayPause(Callee::kPeer);
     blocks::WriteOperation next = operation_;
     next.request = request;
     next.forwarded = true;
+    next.sums = sums;
     std::unique_ptr<Pipe> pipe = server_->site_->servers.at(targets_.front())
                                      ->Connect(next, {targets_.begin() + 1, targets_.end()},
                                                /*transfer=*/false, timeout, server_);
+    downstream_ = pipe.get();
     interrupt_downstream_ = pipe->Interrupter();
     if (pipe_->interrupted()) interrupt_downstream_();
     const Pipe::Answer answer = pipe->AwaitAnswer();
@@ -91,9 +95,9 @@ class DataServer::Connection final : public blocks::Upstream {
     packet->sums = taken_.back().sums;
     return true;
   }
-  absl::Status AwaitMore(Duration timeout) override {
+  absl::Status AwaitMore(Duration timeout, bool or_downstream) override {
     taken_.clear();
-    return pipe_->Await(timeout);
+    return pipe_->Await(timeout, or_downstream ? downstream_ : nullptr);
   }
   absl::Status SendAcks(std::span<const blocks::Ack> acks) override {
     server_->MayPause(Callee::kPeer);
@@ -103,7 +107,7 @@ class DataServer::Connection final : public blocks::Upstream {
   absl::StatusOr<blocks::Verdict> AwaitVerdict(Duration timeout) override {
     return pipe_->Receive<blocks::Verdict>(timeout);
   }
-  void AnnounceRestart() override {}
+
   void Interrupt() override {
     pipe_->Interrupter()();
     if (interrupt_downstream_) interrupt_downstream_();
@@ -115,6 +119,7 @@ class DataServer::Connection final : public blocks::Upstream {
   const blocks::WriteOperation operation_;
   const std::vector<std::string> targets_;
   std::string bad_target_;
+  Pipe* downstream_ = nullptr;
   std::function<void()> interrupt_downstream_;
   std::deque<Pipe::OwnedPacket> taken_;
 };
@@ -123,18 +128,30 @@ DataServer::DataServer(Site* site, uint64_t number)
     : site_(site),
       number_(number),
       dice_(site->world, DecisionKey::Of(5200, number)),
-      disk_(
-          site->world, site->probes, DecisionKey::Of(5300, number),
-          [this](ns::BlockId block) {
-            Trouble(0);
-            Trace(block == 0 ? "its disk fails" : Concat("its disk corrupts block ", block));
-            if (block != 0) site_->oracle->OnCorruption(id_, block);
-          },
-          [this] { MayPause(Callee::kDisk); }),
       cache_disk_(
           site->world, site->probes, DecisionKey::Of(5301, number), [](ns::BlockId) {}, [] {},
           "/cache"),
-      threads_(site->world) {}
+      threads_(site->world) {
+  const auto on_fault = [this](ns::BlockId block) {
+    Trouble(0);
+    Trace(block == 0 ? "its disk fails" : Concat("its disk corrupts block ", block));
+    if (block != 0) site_->oracle->OnCorruption(id_, block);
+  };
+  for (uint64_t i = 0; i < (number % 3 == 1 ? 2 : 1); ++i) {
+    disks_.emplace_back(
+        site->world, site->probes, DecisionKey::Of(5300, number, i), on_fault,
+        [this] { MayPause(Callee::kDisk); }, Concat("/staging", i));
+    disks_.back().ShareDescriptorsWith(disks_.front());
+  }
+}
+
+std::map<std::string, std::string> DataServer::Files() const {
+  std::map<std::string, std::string> files;
+  for (const StagingDisk& one : disks_) {
+    for (auto& [name, bytes] : one.Files()) files[Concat(one.path(), "/", name)] = std::move(bytes);
+  }
+  return files;
+}
 
 // ---- The process ----
 
@@ -143,15 +160,17 @@ void DataServer::Start() {
 }
 
 void DataServer::Main() {
-  const auto store = ConnectStore(site_->world, site_->store, &disk_, &threads_, dice_.Next(),
+  const auto store = ConnectStore(site_->world, site_->store, &disk(0), &threads_, dice_.Next(),
                                   [this] { MayPause(Callee::kStore); });
   std::vector<blocks::CacheDiskConfig> caches;
   if (site_->cache_bytes > 0) caches.push_back({&cache_disk(), site_->cache_bytes, 1, 0.5});
+  std::vector<blocks::Disk*> disks;
+  for (StagingDisk& one : disks_) disks.push_back(&one);
+  leaving_ = false;
   while (node_ == nullptr) {
     auto opened = blocks::DataNode::Open(
-        this, {&disk_}, this,
-        {{site_->namespace_name, site_->store->uri(), store, !caches.empty()}}, site_->options,
-        caches);
+        this, disks, this, {{site_->namespace_name, site_->store->uri(), store, !caches.empty()}},
+        site_->options, caches);
     if (absl::IsDataLoss(opened.status())) Violate("stopped", MessageOf(opened.status()));
     node_ = std::move(opened).value_or(nullptr);
     if (node_ == nullptr) Sleep(kSecond);
@@ -168,7 +187,7 @@ void DataServer::Main() {
     self.address = "10.0.0.1";
     self.host_name = "data";
     self.data_port = self.ipc_port = self.http_port = static_cast<uint16_t>(number_);
-    masters()->Heartbeat(self);
+    if (!leaving_) masters()->Heartbeat(self);
     // Short runs would be over before the masters know that the server is ready.
     Sleep(!self.ready && ++beats < 5 ? kHeartbeatEvery / 20 : kHeartbeatEvery);
   }
@@ -185,7 +204,7 @@ void DataServer::Halt() {
 }
 
 std::optional<blocks::DataServerInfo> DataServer::DescribeIfCalm() {
-  if (node_ == nullptr || TroubledSince(Now())) return std::nullopt;
+  if (node_ == nullptr || leaving_ || TroubledSince(Now())) return std::nullopt;
   return node_->Describe();
 }
 
@@ -252,28 +271,64 @@ void DataServer::Crash(Loss loss, Duration down) {
   Trouble(down);
   Kill();
   site_->oracle->OnRestart(id_);
-  if (loss == Loss::kUnsynced) disk_.CutPower();
+  if (loss == Loss::kUnsynced) std::ranges::for_each(disks_, &StagingDisk::CutPower);
   if (loss != Loss::kNothing) cache_disk_.CutPower();
   if (loss == Loss::kDisk) {
     site_->probes->Hit(Probe::kServerDisksLost);
     site_->oracle->OnCorruption(id_, 0);
-    disk_.Empty();
+    std::ranges::for_each(disks_, &StagingDisk::Empty);
     // With an empty disk, it would rightly join the other cluster.
     misdirected_until_ = {};
   }
   site_->world->After(down, [this] { Start(); });
 }
 
-void DataServer::Drain(Duration down) {
-  if (node_ == nullptr) return;
-  constexpr Duration kPatience = 2 * kSecond;
+void DataServer::ReplaceMachine(Duration down) {
+  const auto is_quarantined = [](const auto& file) {
+    return file.first.find(blocks::kLostAndFound) != std::string::npos;
+  };
+  if (std::ranges::any_of(Files(), is_quarantined)) return Crash(Loss::kNothing, down);
+  // The oracle hears of no loss, so it goes on demanding what this server has acknowledged.
+  Trace("is replaced");
+  site_->probes->Hit(Probe::kMachinesReplaced);
+  Kill();
+  std::ranges::for_each(disks_, &StagingDisk::Empty);
+  misdirected_until_ = {};
+  site_->world->After(down, [this] { Start(); });
+}
+
+void DataServer::Stop(Duration down, bool replace) {
+  if (node_ == nullptr || std::exchange(leaving_, true)) return;
+  constexpr Duration kPatience = 8 * kSecond;
   Trace("is told to stop");
-  Trouble(kPatience + down);
-  threads_.Spawn([this, down] {
-    node_->BeginStop();
-    (void)node_->Stop(kPatience);
-    site_->world->After(0, [this, down] { Crash(Loss::kNothing, down); });
+  masters()->Leave(id_);
+  threads_.Spawn([this, down, replace] {
+    const bool safe = node_->context().drainer->Leave(kPatience).ok();
+    (void)node_->Stop(kPatience / 4);
+    site_->world->After(0, [this, down, replaces = replace && safe] {
+      replaces ? ReplaceMachine(down) : Crash(Loss::kNothing, down);
+    });
   });
+}
+
+bool DataServer::Drain(bool drains, Duration timeout) {
+  Trace(drains ? "is drained" : "is put into service");
+  const auto wanted = drains ? blocks::AdminState::kDrained : blocks::AdminState::kInService;
+  for (const Micros end = Now() + timeout; Now() < end; Sleep(kSecond)) {
+    const auto answer =
+        site_->masters->Ask([](auto&) { return MasterGroup::Plan(ns::GetSafeMode{}); });
+    if (!answer.ok()) continue;
+    const auto server = answer->manager->Drain(id_, drains, Now());
+    if (server.ok() && (*server)->admin_state == wanted) return true;
+  }
+  return false;
+}
+
+void DataServer::EvictWriters() {
+  if (node_ == nullptr) return;
+  Trace("evicts its writers");
+  Trouble(30 * kSecond);
+  threads_.Spawn([this] { node_->context().drainer->EvictWriters(); });
 }
 
 void DataServer::Pause(Duration time) {

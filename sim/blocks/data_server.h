@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -67,14 +68,21 @@ class DataServer final : public blocks::Env, public blocks::Masters {
 
   enum class Loss : uint8_t { kNothing, kUnsynced, kDisk };
   void Crash(Loss loss, Duration down);
-  // Stops the process as SIGTERM does.
-  void Drain(Duration down);
+  // Stops the process as SIGTERM does. With `replace`, a new machine starts if the process has
+  // called that safe, and has nothing in lost+found.
+  void Stop(Duration down, bool replace);
+  // Runs `nameraft drain`, and returns whether it has ended within `timeout`.
+  bool Drain(bool drains, Duration timeout);
+  void EvictWriters();
   void Pause(Duration time);
   // For that time it reaches these masters in place of its own. They must outlive the process.
   void Misdirect(MasterGroup* masters, Duration time);
-  StagingDisk& disk() { return disk_; }
+  // Every third server has two staging disks, and the others one for any `pick`.
+  StagingDisk& disk(uint64_t pick) { return disks_[pick % disks_.size()]; }
+  // Returns the files of all of them, by their paths.
+  std::map<std::string, std::string> Files() const;
   // Every second server has a disk only for the cache. Its faults excuse nothing.
-  StagingDisk& cache_disk() { return number_ % 2 == 0 ? cache_disk_ : disk_; }
+  StagingDisk& cache_disk() { return number_ % 2 == 0 ? cache_disk_ : disk(0); }
 
   // ---- For oracles ----
 
@@ -87,6 +95,9 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   // ---- For its process ----
 
   Micros Now() override { return site_->world->now(); }
+  WallMillis WallNow() override {
+    return WallMillis(1'700'000'000'000 + Now().value / kMillisecond);
+  }
   std::unique_ptr<Monitor> NewMonitor() override;
   bool Spawn(std::function<void()> task) override;
   std::string RandomId() override;
@@ -99,6 +110,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
 
   void Main();
   void Kill();
+  void ReplaceMachine(Duration down);
   // Sometimes suspends the process right here, at a call of this kind.
   enum class Callee : uint8_t { kDisk, kStore, kPeer, kMasters };
   void MayPause(Callee callee);
@@ -109,9 +121,10 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   Site* const site_;
   const uint64_t number_;
   Dice dice_;
-  StagingDisk disk_, cache_disk_;
+  std::deque<StagingDisk> disks_;
+  StagingDisk cache_disk_;
   std::string id_;
-  bool halted_ = false;
+  bool halted_ = false, leaving_ = false;
   Micros troubled_until_, misdirected_until_;
   MasterGroup* misdirected_ = nullptr;
   std::unique_ptr<blocks::DataNode> node_;  // null while the process is down, or starts

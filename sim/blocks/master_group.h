@@ -32,6 +32,7 @@ class MasterGroup {
   // nobody knows whether the call was executed.
   virtual absl::StatusOr<Answer> Ask(Planner plan) = 0;
   virtual void Heartbeat(const blocks::DataServerInfo& server) = 0;
+  virtual void Leave(const std::string& server) = 0;
   // Returns the state of the master that this number picks, which may lag.
   virtual kv::MemoryStore::Map Checkpoint(uint64_t /*master*/) const { return rows(); }
   // Begins to let the masters notice silent data servers.

@@ -19,6 +19,7 @@ struct Pipe::Inbox {
   bool closed = false, interrupted = false;
   Micros last_arrival;
   Signal changed;
+  std::weak_ptr<Signal> watcher;  // hears of messages, too
 };
 
 struct Pipe::Link {
@@ -54,6 +55,7 @@ void Pipe::Deliver(absl::AnyInvocable<void(Inbox&) &&> change) {
                    [link = link_, other, change = std::move(change)]() mutable {
                      if (!other->closed) std::move(change)(*other);
                      other->changed.Notify();
+                     if (const auto watcher = other->watcher.lock()) watcher->Notify();
                    });
 }
 
@@ -77,11 +79,15 @@ absl::Status Pipe::Post(Message message) {
   return absl::OkStatus();
 }
 
-absl::Status Pipe::Await(Duration timeout) {
+bool Pipe::HasNews() { return !inbox().messages.empty() || inbox().closed; }
+
+absl::Status Pipe::Await(Duration timeout, Pipe* other) {
   Inbox& in = inbox();
+  if (other != nullptr) other->inbox().watcher = std::shared_ptr<Signal>(link_, &in.changed);
+  const auto came = [&] { return !in.messages.empty() || (other != nullptr && other->HasNews()); };
   in.changed.Await(link_->world->now() + timeout,
-                   [&] { return !in.messages.empty() || in.closed || in.interrupted; });
-  if (!in.messages.empty()) return absl::OkStatus();
+                   [&] { return came() || in.closed || in.interrupted; });
+  if (came()) return absl::OkStatus();
   if (in.interrupted) return absl::CancelledError("the connection was interrupted here");
   if (in.closed) return absl::UnavailableError("the connection has ended");
   return absl::DeadlineExceededError("the other end is silent");

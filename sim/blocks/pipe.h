@@ -41,7 +41,8 @@ class Pipe final : public blocks::Downstream {
   absl::Status Post(Message message);
   // Waits until a message is there. Unavailable if the connection has ended, Cancelled after
   // Interrupt, DeadlineExceeded.
-  absl::Status Await(Duration timeout);
+  // Also returns OK as soon as `other`, if not null, has news.
+  absl::Status Await(Duration timeout, Pipe* other = nullptr);
   // Returns the next message if it is there, or null.
   Message* Peek();
   template <typename Expected>
@@ -59,6 +60,7 @@ class Pipe final : public blocks::Downstream {
   Answer AwaitAnswer();
   absl::Status Send(const blocks::Packet& packet) override;
   absl::StatusOr<blocks::Ack> AwaitAck() override { return Receive<blocks::Ack>(timeout_); }
+  bool HasNews() override;
   absl::Status SendVerdict(blocks::Verdict verdict) override { return Post(verdict); }
 
  private:

@@ -54,6 +54,14 @@ void RunPipelineTier(World* world, Probes* probes, const RunConfig& config) {
   }
   CheckObjects("the namespace", master->rows(), store);
   data_path.CheckAtRest();
+
+  world->FreezeFaults();
+  data_path.StartRollingRestart();
+  for (Duration waited = 0; !at_rest(); waited += kSecond) {
+    if (waited == 2 * kRestBound)
+      Violate("liveness", "after a rolling restart, " + data_path.FindUnrest());
+    world->RunUntil(kSecond, [] { return false; });
+  }
 }
 
 }  // namespace jfs::sim

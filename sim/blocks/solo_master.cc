@@ -88,4 +88,6 @@ void SoloMaster::Heartbeat(const blocks::DataServerInfo& server) {
     Violate("blocks", "a data server with a bad id is registered");
 }
 
+void SoloMaster::Leave(const std::string& server) { manager_->servers().Leave(server); }
+
 }  // namespace jfs::sim

@@ -29,6 +29,7 @@ class SoloMaster final : public MasterGroup {
 
   absl::StatusOr<Answer> Ask(Planner plan) override;
   void Heartbeat(const blocks::DataServerInfo& server) override;
+  void Leave(const std::string& server) override;
   void Start() override;
   void Watch(Watcher watcher) override { watcher_ = std::move(watcher); }
   const ns::Namespace& state() const override { return *state_; }

@@ -31,10 +31,10 @@ bool IsCached(const std::string& name) { return name.starts_with(blocks::CacheFi
 class StagingDisk::Handle final : public blocks::File {
  public:
   Handle(StagingDisk* disk, std::shared_ptr<Inode> inode)
-      : disk_(disk), inode_(std::move(inode)), descriptor_(++disk->last_descriptor_) {
-    disk_->descriptors_[descriptor_] = inode_;
+      : disk_(disk), inode_(std::move(inode)), descriptor_(++disk->descriptors_->last) {
+    disk_->descriptors_->open[descriptor_] = inode_;
   }
-  ~Handle() override { disk_->descriptors_.erase(descriptor_); }
+  ~Handle() override { disk_->descriptors_->open.erase(descriptor_); }
 
   absl::StatusOr<uint64_t> Read(uint64_t offset, uint64_t bytes, char* to) const override {
     JFS_RETURN_IF_ERROR(disk_->Work(kReadFails, inode_->block));
@@ -42,6 +42,7 @@ class StagingDisk::Handle final : public blocks::File {
   }
 
   absl::Status Write(uint64_t offset, std::span<const std::string_view> parts) override {
+    JFS_RETURN_IF_ERROR(disk_->CheckWritable());
     std::string all;
     for (const std::string_view part : parts) all += part;
     absl::Status status = disk_->Work(kWriteFails, 0);
@@ -74,6 +75,7 @@ class StagingDisk::Handle final : public blocks::File {
   }
 
   absl::Status Truncate(uint64_t bytes) override {
+    JFS_RETURN_IF_ERROR(disk_->CheckWritable());
     JFS_RETURN_IF_ERROR(disk_->DrawError(kNameFails));
     inode_->bytes.resize(bytes);
     return absl::OkStatus();
@@ -123,6 +125,12 @@ void StagingDisk::WriteBack(Inode* inode, uint64_t sector) {
   if (begin < end) inode->durable.replace(begin, end - begin, inode->bytes, begin, end - begin);
 }
 
+absl::Status StagingDisk::CheckWritable() {
+  if (world_->now() >= read_only_until_) return absl::OkStatus();
+  on_fault_(0);
+  return absl::UnavailableError("read-only file system");
+}
+
 absl::Status StagingDisk::CheckFolderOf(const std::string& name) const {
   const size_t slash = name.find('/');
   const bool exists = slash == std::string::npos || folders_.contains(name.substr(0, slash));
@@ -140,6 +148,7 @@ absl::StatusOr<std::unique_ptr<blocks::File>> StagingDisk::Open(const std::strin
                                                                 Mode mode) {
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   JFS_RETURN_IF_ERROR(CheckFolderOf(name));
+  if (mode == Mode::kNew) JFS_RETURN_IF_ERROR(CheckWritable());
   const bool exists = names_.contains(name);
   if (exists && mode == Mode::kNew) return absl::AlreadyExistsError(name);
   if (!exists && mode == Mode::kExisting) return absl::NotFoundError(name);
@@ -161,6 +170,7 @@ absl::StatusOr<std::vector<std::string>> StagingDisk::List(const std::string& fo
 }
 
 absl::Status StagingDisk::Rename(const std::string& from, const std::string& to, Mode mode) {
+  JFS_RETURN_IF_ERROR(CheckWritable());
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   if (!names_.contains(from)) return absl::NotFoundError(from);
   if (mode == Mode::kNew && names_.contains(to)) return absl::AlreadyExistsError(to);
@@ -170,6 +180,7 @@ absl::Status StagingDisk::Rename(const std::string& from, const std::string& to,
 }
 
 absl::Status StagingDisk::Link(const std::string& path, const std::string& name) {
+  JFS_RETURN_IF_ERROR(CheckWritable());
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   if (!path.starts_with(path_ + "/")) return absl::InternalError(path + " is on another disk");
   const auto file = names_.find(path.substr(path_.size() + 1));
@@ -181,6 +192,7 @@ absl::Status StagingDisk::Link(const std::string& path, const std::string& name)
 }
 
 absl::Status StagingDisk::Remove(const std::string& name) {
+  JFS_RETURN_IF_ERROR(CheckWritable());
   JFS_RETURN_IF_ERROR(DrawError(kNameFails));
   if (names_.erase(name) > 0) versions_.push_back(names_);
   return absl::OkStatus();
@@ -203,7 +215,7 @@ absl::StatusOr<blocks::Disk::Space> StagingDisk::GetSpace() {
 }
 
 std::shared_ptr<const std::string> StagingDisk::BytesOf(int descriptor) const {
-  const std::shared_ptr<Inode> inode = descriptors_.at(descriptor).lock();
+  const std::shared_ptr<Inode> inode = descriptors_->open.at(descriptor).lock();
   return {inode, &inode->bytes};
 }
 

@@ -42,6 +42,8 @@ class StagingDisk final : public blocks::Disk {
 
   // Returns the bytes of an open file. They grow with it, and outlive the descriptor.
   std::shared_ptr<const std::string> BytesOf(int descriptor) const;
+  // For the disks of one machine, before any file is opened.
+  void ShareDescriptorsWith(const StagingDisk& other) { descriptors_ = other.descriptors_; }
   // Returns all files by their names, for oracles.
   std::map<std::string, std::string> Files() const;
 
@@ -50,6 +52,7 @@ class StagingDisk final : public blocks::Disk {
   void CutPower();
   void Empty();
   void FillUntil(Micros until) { full_until_ = until; }
+  void MakeReadOnlyUntil(Micros until) { read_only_until_ = until; }
   // Flips a bit in the files of a replica, if there is one.
   void Rot();
   // Flips a bit in a file of the cache, or gives it the bytes of another one.
@@ -68,6 +71,7 @@ class StagingDisk final : public blocks::Disk {
   absl::Status Work(Ratio failure, ns::BlockId lost);
   // The same for a request that takes no time.
   absl::Status DrawError(Ratio failure, ns::BlockId lost = 0);
+  absl::Status CheckWritable();
   absl::Status CheckFolderOf(const std::string& name) const;
   void Name(const std::string& name, std::shared_ptr<Inode> inode);
   void FlipBit(Inode* inode);
@@ -82,9 +86,12 @@ class StagingDisk final : public blocks::Disk {
   std::set<std::string> folders_;
   Names names_;
   std::vector<Names> versions_;  // of the names, from the durable one on
-  std::map<int, std::weak_ptr<Inode>> descriptors_;
-  int last_descriptor_ = 0;
-  Micros full_until_;
+  struct Descriptors {
+    std::map<int, std::weak_ptr<Inode>> open;
+    int last = 0;
+  };
+  std::shared_ptr<Descriptors> descriptors_ = std::make_shared<Descriptors>();
+  Micros full_until_, read_only_until_;
 };
 
 }  // namespace jfs::sim

@@ -179,6 +179,8 @@ class ReferenceNamespace::Execution {
   std::optional<uint64_t> Branch() const;
   // Returns whether another cluster gave out the block's stamp, and later `stamp`.
   bool IsFromLaterMoment(uint64_t stamp, const ns::Block& block) const;
+  // Returns the bytes of an open block that no report of its writer takes back.
+  uint64_t SettledBytes(const Node& file) const;
 
   // A file that is being written.
   struct OpenFile {

@@ -174,13 +174,19 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::AbandonBlock& call
   return std::monostate{};
 }
 
+uint64_t ReferenceNamespace::Execution::SettledBytes(const Node& file) const {
+  if (state_.limits.rules < ns::kAuthorityRules) return 0;
+  const ns::Block& last = file.blocks.back();
+  return std::min({last.bytes, last.object.bytes, file.truncate_last_to.value_or(last.bytes)});
+}
+
 ns::Value ReferenceNamespace::Execution::operator()(const ns::Fsync& call) {
   const OpenFile found = FindOpen(call.path, call.file_id, call.client_name);
   if (call.last_block_length.value_or(0) == 0) return std::monostate{};
   Node file = *found.node;
   // HDFS fails with a NullPointerException here.
   if (!file.last_block_open) throw WithAnyMessage(IOException("no block is being written"));
-  file.blocks.back().bytes = *call.last_block_length;
+  file.blocks.back().bytes = std::max(*call.last_block_length, SettledBytes(file));
   Update(found.names, file);
   return std::monostate{};
 }
@@ -196,14 +202,14 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::UpdatePipeline& ca
   const OpenFile found = FindByBlock(call.old_block, call.client_name);
   Node file = *found.node;
   ns::Block& last = file.blocks.back();
+  const uint64_t bytes = std::max(call.new_block.bytes, SettledBytes(file));
   // HDFS does not check whether the stamp was ever given out. NameRaft does.
   if (call.new_block.generation_stamp <= last.generation_stamp ||
-      call.new_block.generation_stamp >= state_.next.generation_stamp ||
-      call.new_block.bytes < last.bytes) {
+      call.new_block.generation_stamp >= state_.next.generation_stamp || bytes < last.bytes) {
     throw WithAnyMessage(IOException("an older state"));
   }
   last.generation_stamp = call.new_block.generation_stamp;
-  last.bytes = call.new_block.bytes;
+  last.bytes = bytes;
   if (!call.server.empty()) file.server = call.server;
   Update(found.names, file);
   return std::monostate{};

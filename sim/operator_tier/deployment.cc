@@ -118,6 +118,10 @@ void Deployment::Heartbeat(const blocks::DataServerInfo& server) {
   }
 }
 
+void Deployment::Leave(const std::string& server) {
+  for (const auto& [node, manager] : managers_) manager->servers().Leave(server);
+}
+
 ns::Reply Deployment::Query(ns::Query query) const {
   ns::Reply reply;
   CHECK(state().Read(leader()->node().rows(), {1, Superuser(), std::move(query)}, &reply).ok());

@@ -43,6 +43,7 @@ class Deployment final : public MasterGroup, private ProcessHost {
 
   absl::StatusOr<Answer> Ask(Planner plan) override;
   void Heartbeat(const blocks::DataServerInfo& server) override;
+  void Leave(const std::string& server) override;
   void Watch(Watcher /*watcher*/) override {}
   // These REQUIRE a leader.
   const ns::Namespace& state() const override { return *leader()->node().state(); }

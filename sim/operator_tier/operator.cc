@@ -79,6 +79,7 @@ class Operator {
   // The procedures. Each leaves a production cluster that owns the store and keeps its mirror.
   void Wait() { Sleep(dice_.Between(kCleanupTime, 2 * Runbook::kRetention)); }
   void Restart();
+  void ReplaceDataServers();
   void BackUp();
   void Restore();
   void Rescue();
@@ -128,6 +129,7 @@ std::vector<Operator::Procedure> Operator::ListProcedures() const {
   const bool moment = !ListWaysBack(/*backups=*/false).empty();
   return {{"wait", true, &Operator::Wait},
           {"restart", true, &Operator::Restart},
+          {"replace the data servers", true, &Operator::ReplaceDataServers},
           {"back up", true, &Operator::BackUp},
           {"restore", backup, &Operator::Restore},
           {"add masters", production_->masters().size() == 1, &Operator::AddMasters},
@@ -319,6 +321,12 @@ void Operator::Restart() {
   users_.ConnectTo(rack_->site());
   book_.Restart(production_, mirror_);
   book_.Connect(rack_, production_);
+}
+
+void Operator::ReplaceDataServers() {
+  users_.ConnectTo(rack_->site());
+  rack_->ReplaceServers();
+  book_.AwaitReady(production_);
 }
 
 void Operator::BackUp() {

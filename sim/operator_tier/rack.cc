@@ -18,13 +18,21 @@ void Rack::CutPower(Duration down) {
   for (const auto& server : servers_) server->Crash(DataServer::Loss::kUnsynced, down);
 }
 
+void Rack::ReplaceServers() {
+  for (const auto& server : servers_) {
+    server->Drain(true, 15 * kSecond);
+    server->Stop(kSecond, /*replace=*/true);
+    Sleep(15 * kSecond);
+  }
+}
+
 void Rack::Halt() {
   for (const auto& server : servers_) server->Halt();
 }
 
 bool Rack::Has(const std::string& bytes) const {
   return std::ranges::any_of(servers_, [&](const auto& server) {
-    return std::ranges::any_of(server->disk().Files(),
+    return std::ranges::any_of(server->Files(),
                                [&](const auto& file) { return file.second.starts_with(bytes); });
   });
 }

@@ -20,6 +20,8 @@ class Rack {
   // Other masters take the address.
   void ConnectTo(MasterGroup* masters) { site_.masters = masters; }
   void CutPower(Duration down);
+  // Drains each server, and replaces its machine if that is called safe.
+  void ReplaceServers();
   void Halt();
 
   const Site& site() const { return site_; }

@@ -162,6 +162,9 @@ namespace jfs::sim {
   X(kImportRetries, "import batches sent again")                        \
   X(kHistoryEvents, "events of a path's history checked")               \
   X(kUndeletes, "deleted trees read from the journal")                  \
+  X(kOpenBlocksStored, "open blocks stored by a drain")                 \
+  X(kMachinesReplaced, "drained machines replaced")                     \
+  X(kRollingRestarts, "rolling restarts under a writer")                \
   X(kDrills, "block recoveries timed without faults")                   \
   X(kSumsRefused, "corrupt bytes refused")                              \
   X(kWritersReplaced, "writers replaced by another one")                \

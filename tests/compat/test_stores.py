@@ -117,6 +117,30 @@ def test_two_namespaces_behind_tls_and_a_proxy(check, programs, work, cluster):
         check.prints("the proxy gets its password", base64.b64encode(b"user:hush").decode(), heads[-1])
 
 
+@pytest.mark.parametrize("kind, key, header", [("SSE-S3", None, "AES256"), ("SSE-KMS", "lake", "aws:kms"),
+                                               ("SSE-C", base64.b64encode(b"c" * 32).decode(), "400 Bad Request")])
+def test_encryption(check, work, cluster, kind, key, header):
+    certs = work / "store/certs"
+    certs.mkdir(parents=True)
+    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store", "-addext", "subjectAltName=IP:127.0.0.1",
+        "-keyout", certs / "private.key", "-out", certs / "public.crt").must()
+    with object_stores.minio(work / "store", tls=True, MINIO_KMS_SECRET_KEY=f"lake:{base64.b64encode(b'k' * 32).decode()}") as store:
+        policy = {"ca_file": certs / "public.crt", "encryption": kind, "encryption.key": key,
+                  "storage_class": "REDUCED_REDUNDANCY", "requester_pays": "true"}
+        cluster.start(*store.mirror_settings("lake", **policy), masters=1, data_servers=1, data_settings=store.settings("lake", **policy))
+        file = random_file(work / "file", 9_000_000)
+        for _ in range(2):
+            cluster.fs("-appendToFile", file, "/file").must()
+        cluster.wait_for_synced(120)
+        check.succeeds("mirror and blocks can be read", cluster.jfs("-rehearse"))
+        run(cluster.bin / "jindo", "cache", "evict", "/file", "--conf", cluster.conf).must()
+        check.that("a file with an append", cluster.fs("-cat", "/file").stdout == 2 * file.read_bytes())
+        cluster("stop")
+        heads = [store.request("HEAD", f"lake/{name}", "--head").out for name in store.objects("lake")]
+        check.that("every object is encrypted", all(header in head for head in heads), heads)
+        check.that("and has its class", "STANDARD" not in store.request("GET", "lake?list-type=2").must())
+
+
 class IdentityProvider:
     """Signs OpenID tokens, as Kubernetes does for its pods."""
 

@@ -4,10 +4,12 @@ Rows are written while servers are killed, and every acknowledged row must be th
 The settings only choose addresses and directories, and turn on Kerberos.
 
   --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
+  --old DIR  programs of an earlier build, from which test_rolling_restart upgrades first
 """
 
 import os
 import select
+from pathlib import Path
 from subprocess import PIPE
 
 import pytest
@@ -26,6 +28,12 @@ def start_region_server(site):
 def data_servers():
     """With three, every data server that is killed has a replica of the WAL."""
     return 3
+
+
+@pytest.fixture
+def cluster(request, option, new_cluster):
+    upgrades = option("old") and request.function is test_rolling_restart
+    return new_cluster(programs=Path(option("old")).resolve() if upgrades else None)
 
 
 @pytest.fixture
@@ -122,3 +130,22 @@ def test_rows(check, site, cluster, ask):
         users = site.users("/hbase/")
         check.that("HBase uses its keytab", users == {"hbase/localhost@JFS.TEST (auth:KERBEROS)"},
                    users)
+
+
+@pytest.mark.parametrize("data_servers", [4])
+def test_rolling_restart(check, site, cluster, programs, ask):
+    ask("create")
+    rounds = ["restart"] if cluster.bin == programs else ["upgrade", "restart"]
+    cluster.bin = programs
+    for name in rounds:
+        ask("begin")
+        for server in *cluster.configurations("master-*"), *cluster.configurations("data-*"):
+            cluster.terminate(server.stem)
+            cluster("start")
+            ask("more")
+        rows = ask("stop")
+        check.that(f"{name}: the RegionServer goes on", not site.lines("regionserver", "ABORTING"))
+        site.client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", "-finalizeUpgrade")
+        # The rows are read from the WAL, and not from memory.
+        start_region_server(site)
+        check.that(f"{name}: all {rows} rows are there", ask("lost") == "0")

@@ -107,8 +107,8 @@ class MetricsTest(unittest.TestCase):
         self.cluster("start", "--mirror")
         conf = f"{self.folder}/conf/master-1.cfg"
         self.run_program(f"{self.folder}/bin/jindo", "fs", "--conf", conf, "-mkdir", "jfs://test/a")
-        # Only data servers with a bucket print those of the cache.
-        self.wait_for({name for name in used - of_recovery if not name.startswith("jfs_data_cache_")})
+        # Only data servers print those of their caches and disks.
+        self.wait_for({name for name in used - of_recovery if not name.startswith(("jfs_data_cache_", "jfs_data_disk_"))})
 
         self.cluster("kill-all")
         self.cluster("wipe")

@@ -160,7 +160,9 @@ class GatewayTest(unittest.TestCase):
             return sorted(bean["State"] for one in answers if one.status == 200 for bean in json.loads(one.body)["beans"])
 
         wait_for("one master is active", lambda: read_states() == ["active", "standby", "standby"])
-        self.assertEqual(len(json.loads(ask("GET", self.origin + "/jmx").body)["beans"]), 3)
+        self.assertEqual(len(json.loads(ask("GET", self.origin + "/jmx").body)["beans"]), 5)
+        for query in "get=Hadoop:name=FSNamesystemState,service=NameNode::FSState", "qry=*:name=FS*State,*":
+            self.assertEqual([bean["FSState"] for bean in json.loads(ask("GET", f"{self.origin}/jmx?{query}").body)["beans"]], ["Operational"])
         self.assertIn(b"nameraft backup", ask("GET", self.origin + "/imagetransfer?getimage=1").body)
         self.assertEqual(ask("GET", self.origin + "/explorer.html").headers["Location"], "/browse")
 

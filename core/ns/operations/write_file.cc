@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <string>
@@ -26,6 +27,13 @@ absl::StatusOr<std::optional<Reply>> FindWritten(Transaction* tx, const CallCont
                                                  FileAt* at) {
   JFS_RETURN_IF_REFUSED(FindFile(tx, call, path, id, client, operation, at));
   return CheckLease(tx, *at, id, client);
+}
+
+// Returns the length that an open block gets if its writer reports `bytes`. A draining data server
+// may have stored bytes whose acknowledgement the writer has not seen.
+uint64_t AtLeastStored(Transaction* tx, const FileRecord& file, const Block& last, uint64_t bytes) {
+  if (tx->limits().rules < kAuthorityRules) return bytes;
+  return std::max(bytes, std::min(last.bytes, StoredBytes(file, last)));
 }
 
 // Returns what another block adds to the space in use. The new block counts as a full one from the
@@ -111,8 +119,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Fs
   FileRecord file = at.file->record.file;
   if (!file.open_block_bytes) return Refuse(Code::kNoOpenBlock, {at.path});
   JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
-  CommitLastBlock(tx, &file, *last, *op.last_block_length);
-  file.open_block_bytes = *op.last_block_length;
+  const uint64_t bytes = AtLeastStored(tx, file, last->block, *op.last_block_length);
+  CommitLastBlock(tx, &file, *last, bytes);
+  file.open_block_bytes = bytes;
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   return Reply{};
 }
@@ -199,18 +208,21 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Up
   StoredBlock stored;
   JFS_RETURN_IF_REFUSED(FindByBlock(tx, call, op.client_name, op.old_block, &at, &stored));
   const Block& old = stored.block;
+  FileRecord file = at.file->record.file;
+  const uint64_t bytes = AtLeastStored(tx, file, old, op.new_block.bytes);
   // The new stamp must have been given out after the old one, and the block must not get shorter.
   if (op.new_block.id != old.id || op.new_block.generation_stamp <= old.generation_stamp ||
-      op.new_block.generation_stamp > tx->LastGenerationStamp() || op.new_block.bytes < old.bytes) {
+      op.new_block.generation_stamp > tx->LastGenerationStamp() || bytes < old.bytes) {
     return Refuse(Code::kPipelineMismatch,
                   {BlockText(op.old_block), std::to_string(old.bytes), BlockText(op.new_block),
                    std::to_string(op.new_block.bytes)});
   }
-  FileRecord file = at.file->record.file;
-  file.length += op.new_block.bytes - old.bytes;
-  file.open_block_bytes = op.new_block.bytes;
+  file.length += bytes - old.bytes;
+  file.open_block_bytes = bytes;
+  if (file.writer.empty()) ++tx->state().resumed_blocks;
   if (!op.server.empty()) file.writer = op.server;
   Block block = op.new_block;
+  block.bytes = bytes;
   block.object = old.object;
   SetBlock(tx, &file, file.block_count - 1, block, stored.row_hash);
   UpdateFile(tx, at.parent, at.name, *at.file, file);

@@ -17,7 +17,8 @@ absl::Status ReadChecksums(const LocatedBlock& block, transfer::Connection* conn
                                                           .token = block.blocktoken().identifier(),
                                                           .password = block.blocktoken().password(),
                                                           .length = block.b().numbytes(),
-                                                          .digest = transfer::DigestType::kMd5}));
+                                                          .digest = transfer::DigestType::kMd5,
+                                                          .as_stored = true}));
   if (answer.status == transfer::TransferStatus::kSuccess) return absl::OkStatus();
   return absl::FailedPreconditionError(answer.message);
 }

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string_view>
 
 #include "core/base/codec.h"
@@ -20,7 +21,7 @@ constexpr size_t kFirstBufferBytes = 32;
 
 absl::StatusOr<transfer::Answer> AskForDigest(const LocatedBlock& block,
                                               const DataServerInfo& server,
-                                              transfer::DigestType digest) {
+                                              transfer::DigestType digest, bool as_stored) {
   JFS_ASSIGN_OR_RETURN(transfer::Connection connection,
                        transfer::Connection::Open(DataAddressOf(server), kDataServerTimeout));
   JFS_ASSIGN_OR_RETURN(transfer::Answer answer, connection.Begin(transfer::BlockChecksum{
@@ -28,16 +29,17 @@ absl::StatusOr<transfer::Answer> AskForDigest(const LocatedBlock& block,
                                                     .token = block.blocktoken().identifier(),
                                                     .password = block.blocktoken().password(),
                                                     .length = block.b().numbytes(),
-                                                    .digest = digest}));
+                                                    .digest = digest,
+                                                    .as_stored = as_stored}));
   if (answer.status == transfer::TransferStatus::kSuccess) return answer;
   return absl::FailedPreconditionError(answer.message);
 }
 
 Result<transfer::Answer> FindDigest(const std::string& path, const LocatedBlock& block,
-                                    transfer::DigestType digest) {
+                                    transfer::DigestType digest, bool as_stored) {
   std::string why = "no data server has it";
   for (const DataServerInfo& server : block.locs()) {
-    absl::StatusOr<transfer::Answer> answer = AskForDigest(block, server, digest);
+    absl::StatusOr<transfer::Answer> answer = AskForDigest(block, server, digest, as_stored);
     if (answer.ok()) return *std::move(answer);
     why = Concat("data server ", DataAddressOf(server).ToString(), ": ",
                  ToStd(answer.status().message()));
@@ -71,48 +73,52 @@ Result<LocatedBlocks> FindAllBlocks(FileSystem* fs, const std::string& path) {
   return IoFailure(Concat("Fail to get checksum, since file ", path, " is under construction."));
 }
 
-// Joins the checksums of all blocks.
-Result<ContentsChecksum> JoinBlocks(const std::string& path, const LocatedBlocks& blocks) {
-  ContentsChecksum out;
-  for (const LocatedBlock& block : blocks.blocks()) {
-    JFS_ASSIGN_OR_FAIL(const transfer::Answer answer,
-                       FindDigest(path, block, transfer::DigestType::kComposite));
-    const uint64_t bytes = block.b().numbytes();
-    out.crc32c = JoinCrc32c(out.crc32c, Decoder(answer.digest).U32(), bytes);
-    out.bytes += bytes;
-  }
-  return out;
-}
+bool IsCrc32(const blocks::SumFormat& format) { return format.type == blocks::SumType::kCrc32; }
 
 }  // namespace
 
 Result<FileChecksum> GetFileChecksum(FileSystem* fs, const std::string& path, bool composite) {
   JFS_ASSIGN_OR_FAIL(const LocatedBlocks blocks, FindAllBlocks(fs, path));
   if (blocks.blocks().empty()) return Md5Checksum(0, 0, "", "CRC32");
-  if (composite) {
-    JFS_ASSIGN_OR_FAIL(const ContentsChecksum joined, JoinBlocks(path, blocks));
-    FileChecksum out{.algorithm = "COMPOSITE-CRC32C"};
-    Encoder(&out.bytes).U32(joined.crc32c);
-    return out;
-  }
   std::string digests;
-  uint32_t chunk_bytes = 0;
-  uint64_t chunks = 0;
+  uint32_t crc = 0;
+  std::optional<transfer::Answer> first;
   for (const LocatedBlock& block : blocks.blocks()) {
-    JFS_ASSIGN_OR_FAIL(const transfer::Answer answer,
-                       FindDigest(path, block, transfer::DigestType::kMd5));
-    if (chunk_bytes == 0) {
-      chunk_bytes = answer.checksum.chunk_bytes;
-      if (blocks.blocks_size() > 1) chunks = answer.chunks;
-    }
+    JFS_ASSIGN_OR_FAIL(
+        const transfer::Answer answer,
+        FindDigest(path, block,
+                   composite ? transfer::DigestType::kComposite : transfer::DigestType::kMd5,
+                   /*as_stored=*/false));
+    if (!first.has_value()) first = answer;
+    if (composite ? answer.checksum.type != first->checksum.type
+                  : answer.checksum != first->checksum)
+      return IoFailure(
+          Concat("The blocks of ", path, " were written with different checksum settings."));
     digests += answer.digest;
+    crc = (IsCrc32(answer.checksum) ? JoinCrc32 : JoinCrc32c)(crc, Decoder(answer.digest).U32(),
+                                                              block.b().numbytes());
   }
-  return Md5Checksum(chunk_bytes, chunks, std::move(digests), "CRC32C");
+  const char* const type = IsCrc32(first->checksum) ? "CRC32" : "CRC32C";
+  if (!composite)
+    return Md5Checksum(first->checksum.chunk_bytes, blocks.blocks_size() > 1 ? first->chunks : 0,
+                       std::move(digests), type);
+  FileChecksum out{.algorithm = Concat("COMPOSITE-", type)};
+  Encoder(&out.bytes).U32(crc);
+  return out;
 }
 
 Result<ContentsChecksum> GetContentsChecksum(FileSystem* fs, const std::string& path) {
   JFS_ASSIGN_OR_FAIL(const LocatedBlocks blocks, FindAllBlocks(fs, path));
-  return JoinBlocks(path, blocks);
+  ContentsChecksum out;
+  for (const LocatedBlock& block : blocks.blocks()) {
+    JFS_ASSIGN_OR_FAIL(
+        const transfer::Answer answer,
+        FindDigest(path, block, transfer::DigestType::kComposite, /*as_stored=*/true));
+    const uint64_t bytes = block.b().numbytes();
+    out.crc32c = JoinCrc32c(out.crc32c, Decoder(answer.digest).U32(), bytes);
+    out.bytes += bytes;
+  }
+  return out;
 }
 
 }  // namespace jfs::client

@@ -34,6 +34,8 @@ inline constexpr char kGetUserMappingsProtocol[] =
     "org.apache.hadoop.tools.GetUserMappingsProtocol";
 inline constexpr char kRefreshUserMappingsProtocol[] =
     "org.apache.hadoop.security.RefreshUserMappingsProtocol";
+inline constexpr char kReconfigurationProtocol[] =
+    "org.apache.hadoop.hdfs.protocol.ReconfigurationProtocol";
 inline constexpr char kRefreshPolicyProtocol[] =
     "org.apache.hadoop.security.authorize.RefreshAuthorizationPolicyProtocol";
 // Our own protocol on the same port: status, administration and import

@@ -10,9 +10,6 @@ namespace {
 
 using ::hadoop::hdfs::BlockOpResponseProto;
 
-// The number of a message that acknowledges no packet.
-constexpr int64_t kOutOfBand = -2;
-
 // Some clients read 5 bytes of an answer before they look at its length, and would wait for ever.
 void AppendAnswer(const BlockOpResponseProto& answer, std::string* out) {
   CHECK_GE(answer.ByteSizeLong(), size_t{4});
@@ -102,7 +99,5 @@ void AppendAck(int64_t sequence, std::span<const TransferStatus> replies, std::s
   ack.set_downstreamacktimenanos(0);
   net::AppendMessage(ack, out);
 }
-
-void AppendRestartNotice(std::string* out) { AppendAck(kOutOfBand, TransferStatus::kRestart, out); }
 
 }  // namespace jfs::transfer

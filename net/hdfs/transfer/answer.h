@@ -47,11 +47,6 @@ void AppendAck(int64_t sequence, TransferStatus status, std::string* out);
 // Does the same for a write pipeline: our own status first, then the replies of the next server.
 void AppendAck(int64_t sequence, std::span<const TransferStatus> replies, std::string* out);
 
-// Tells a writer, between two acknowledgements, that this server restarts. The server closes after
-// it. Java clients then wait some seconds, and go on with kStreamingRecovery. Without this notice a
-// write to a single server fails.
-void AppendRestartNotice(std::string* out);
-
 }  // namespace jfs::transfer
 
 #endif  // NET_HDFS_TRANSFER_ANSWER_H_

@@ -50,7 +50,8 @@ TEST(Ack, Bytes) {
             "09080110001800220100");
   EXPECT_EQ(HexOf([](std::string* out) { AppendAck(0, TransferStatus::kErrorChecksum, out); }),
             "09080010021800220102");
-  EXPECT_EQ(HexOf(AppendRestartNotice), "09080310081800220108");
+  EXPECT_EQ(HexOf([](std::string* out) { AppendAck(-2, TransferStatus::kRestart, out); }),
+            "09080310081800220108");
 }
 
 TEST(Ack, OfAChainHasAReplyOfEachServer) {

@@ -51,6 +51,8 @@ class Connection {
   // Returns whether the server has sent something that was not read yet, or has closed. Does not
   // wait.
   bool HasNews() const;
+  // For poll, once HasNews has returned false.
+  int descriptor() const { return socket_.get(); }
 
   // Ends the present wait and all later ones with an error. Any thread may call it.
   void Shutdown() const;

@@ -91,6 +91,7 @@ void AppendRead(const ReadBlock& read, std::string* out) {
 void AppendChecksum(const BlockChecksum& checksum, std::string* out) {
   ::hadoop::hdfs::OpBlockChecksumProto message;
   FillHeader(checksum, checksum.length, message.mutable_header());
+  if (checksum.as_stored) message.set_asstored(true);
   message.mutable_blockchecksumoptions()->set_blockchecksumtype(
       static_cast<::hadoop::hdfs::BlockChecksumTypeProto>(checksum.digest));
   net::AppendMessage(message, out);

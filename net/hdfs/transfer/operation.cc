@@ -111,6 +111,7 @@ absl::StatusOr<bool> TakeChecksum(std::string_view* in, Operation* operation) {
   BlockChecksum& checksum = operation->emplace<BlockChecksum>();
   ReadHeader(message.header(), &checksum);
   checksum.length = message.header().block().numbytes();
+  checksum.as_stored = message.asstored();
   checksum.digest = static_cast<DigestType>(message.blockchecksumoptions().blockchecksumtype());
   return true;
 }

@@ -109,6 +109,7 @@ struct BlockChecksum {
   std::string password = {};
   uint64_t length = 0;
   DigestType digest = DigestType::kMd5;
+  bool as_stored = false;  // of the stored checksums, not of the writer's
   friend bool operator==(const BlockChecksum&, const BlockChecksum&) = default;
 };
 

@@ -146,6 +146,19 @@ absl::Status ReadNamespaces(const ConfigReader& reader, Config* out) {
   return absl::OkStatus();
 }
 
+// docs/operating/data-servers.md has the table of these shares.
+absl::Status DivideMemory(const ConfigReader& reader, Config* out) {
+  uint64_t memory = 0;
+  JFS_RETURN_IF_ERROR(reader.Memory("storage.memory", &memory));
+  out->buffer_bytes = memory / 3;
+  out->large_buffer_bytes = std::min(out->large_buffer_bytes, memory / 12);
+  out->node.cache.readahead_memory = std::min(out->node.cache.readahead_memory, memory / 12);
+  out->max_connections =
+      static_cast<uint32_t>(std::min<uint64_t>(out->max_connections, memory >> 18));
+  out->max_web_requests = std::min(out->max_web_requests, memory >> 23);
+  return absl::OkStatus();
+}
+
 absl::Status ReadNodeOptions(const ConfigReader& reader, blocks::DataNodeOptions* out) {
   JFS_RETURN_IF_ERROR(reader.Number("storage.disk.reserve-bytes", &out->reserve_bytes));
   JFS_RETURN_IF_ERROR(reader.Time("storage.pipeline.timeout-seconds", &out->pipeline_timeout));
@@ -153,7 +166,9 @@ absl::Status ReadNodeOptions(const ConfigReader& reader, blocks::DataNodeOptions
   JFS_RETURN_IF_ERROR(reader.Time("storage.replica-cleanup.seconds", &out->cleanup_interval));
   JFS_RETURN_IF_ERROR(
       reader.Number("storage.scrub.bytes-per-second", &out->scrub_bytes_per_second));
-  JFS_RETURN_IF_ERROR(reader.Time("storage.scrub.pause-seconds", &out->scrub_pause));
+  constexpr char kPeriod[] = "storage.scrub.period", kFormer[] = "storage.scrub.pause-seconds";
+  JFS_RETURN_IF_ERROR(reader.Time(reader.Has(kFormer) && !reader.Has(kPeriod) ? kFormer : kPeriod,
+                                  &out->scrub_period));
   JFS_RETURN_IF_ERROR(reader.Time("storage.orphan-search.hours", &out->orphan_interval));
   uint64_t percent = 0;
   JFS_RETURN_IF_ERROR(reader.Number("storage.orphan-search.max-percent", &percent));
@@ -185,6 +200,7 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   JFS_RETURN_IF_ERROR(reader.Number("storage.max-connections", &connections));
   out.max_connections = static_cast<uint32_t>(connections);
   JFS_RETURN_IF_ERROR(reader.Number("storage.webhdfs.max-requests", &out.max_web_requests));
+  JFS_RETURN_IF_ERROR(DivideMemory(reader, &out));
   JFS_RETURN_IF_ERROR(reader.LogLevel("storage.log.level", &out.log_level));
   out.shown = daemon::ShowSettings(settings, kStoraged.keys);
   return out;

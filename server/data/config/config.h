@@ -54,6 +54,7 @@ struct Config {
   blocks::DataNodeOptions node;
   uint32_t max_connections = 0;
   uint64_t max_web_requests = 64;
+  uint64_t buffer_bytes = 1 << 30, large_buffer_bytes = 256 << 20;  // see Services
   std::string log_level;  // trace, debug, info, warn, error
   std::string shown;      // for /conf
 };

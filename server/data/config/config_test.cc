@@ -105,7 +105,7 @@ TEST(Config, TimersOfTheDataPath) {
   const auto timers = [](const blocks::DataNodeOptions& node) {
     return std::vector<uint64_t>{node.pipeline_timeout / kSecond, node.gc_interval / kSecond,
                                  node.cleanup_interval / kSecond, node.scrub_bytes_per_second,
-                                 node.scrub_pause / kSecond,      node.orphan_interval / kSecond};
+                                 node.scrub_period / kSecond,     node.orphan_interval / kSecond};
   };
   EXPECT_EQ(timers(Read(kShortest).value().node), timers({.orphan_interval = 24 * 3600 * kSecond}));
   const absl::StatusOr<Config> config =

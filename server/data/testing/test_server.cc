@@ -89,6 +89,12 @@ void TestServer::BeginStop() {
   loop_->Post([this] { server_->Drain(); });
 }
 
+void TestServer::Kill() {
+  running_ = false;
+  loop_->Stop();
+  Stop();
+}
+
 void TestServer::Stop() {
   BeginStop();
   if (thread_.joinable()) thread_.join();

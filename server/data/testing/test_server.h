@@ -36,6 +36,8 @@ class TestServer {
   void Stop();
   // Begins to end it, and returns at once.
   void BeginStop();
+  // Stops it without a word to its writers, and without syncing their replicas.
+  void Kill();
 
   // For the next start.
   Config& config() { return config_; }

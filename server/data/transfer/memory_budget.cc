@@ -20,4 +20,15 @@ void MemoryBudget::Return(size_t bytes) {
   returned_.notify_all();
 }
 
+bool MemoryBudget::IsPlenty() {
+  const std::lock_guard lock(mutex_);
+  return free_ >= size_ / 4 * 3;
+}
+
+absl::Status MemoryLease::status() const {
+  if (granted_) return absl::OkStatus();
+  return absl::ResourceExhaustedError(
+      "open streams use all memory of this data server: raise the key 'memory', or add servers");
+}
+
 }  // namespace jfs::data_server

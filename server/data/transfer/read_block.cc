@@ -25,8 +25,9 @@ using blocks::SumType;
 
 // The data of a packet to a reader. It is a multiple of kChunkBytes.
 constexpr uint64_t kReadPacketBytes = 256 << 10;
-// A reader that has sought asks for the rest of the block, and may leave after a few bytes.
-constexpr uint64_t kFirstPacketBytes = 64 << 10;
+// A reader that has sought asks for the rest of the block, and may leave after a few bytes. Such
+// packets also save memory.
+constexpr uint64_t kSmallPacketBytes = 64 << 10;
 // A client that has everything says so at once, or closes.
 constexpr Duration kStatusTimeout = 60 * kSecond;
 // The checksums of a block of 16 GiB.
@@ -40,20 +41,20 @@ std::string NameOf(const transfer::Block& block) {
 // Sends the packets of one read.
 class BlockSender {
  public:
-  BlockSender(const SumFormat& format, BlockReader* reader, Stream* stream)
-      : format_(format), reader_(reader), stream_(stream) {}
+  BlockSender(const SumFormat& format, uint64_t packet_bytes, BlockReader* reader, Stream* stream)
+      : format_(format), packet_bytes_(packet_bytes), reader_(reader), stream_(stream) {}
 
   // Accepts the read, and sends the bytes [begin, end).
   absl::Status Send(uint64_t begin, uint64_t end, Counters* counters) {
     const uint64_t first_bytes =
-        begin > 0 && end == reader_->bytes() ? kFirstPacketBytes : kReadPacketBytes;
+        begin > 0 && end == reader_->bytes() ? kSmallPacketBytes : packet_bytes_;
     header_.offset = begin;
     transfer::AppendReadAccepted(format_, begin, &unsent_);
     while (header_.offset < end) {
       // The client goes on at another server, or here after the restart.
       if (stream_->interrupted()) return absl::UnavailableError("this data server ends");
       const uint64_t piece_end = std::min(
-          end, header_.offset + std::clamp(header_.offset - begin, first_bytes, kReadPacketBytes));
+          end, header_.offset + std::clamp(header_.offset - begin, first_bytes, packet_bytes_));
       JFS_RETURN_IF_ERROR(SendPacket(piece_end));
       counters->bytes_read += piece_end - header_.offset;
       unsent_.clear();
@@ -106,6 +107,7 @@ class BlockSender {
   }
 
   const SumFormat format_;
+  const uint64_t packet_bytes_;
   BlockReader* const reader_;
   Stream* const stream_;
   transfer::PacketHeader header_;
@@ -119,6 +121,34 @@ absl::StatusOr<BlockReader> OpenBlock(const Services& services, const transfer::
   JFS_ASSIGN_OR_RETURN(const blocks::BlockToken token, ReadToken(identifier));
   return BlockReader::Open(services.context(), token, block.id, block.generation_stamp,
                            wanted_bytes);
+}
+
+absl::StatusOr<std::string> ComputeDigest(const transfer::BlockChecksum& request,
+                                          const SumFormat& format, uint64_t bytes,
+                                          BlockReader* reader, MemoryBudget* memory) {
+  std::string sums;
+  if (request.digest == transfer::DigestType::kComposite) {
+    if (format.type == SumType::kCrc32 && bytes > 0)
+      return reader->ComputeSums(bytes, format.type, bytes);
+    JFS_ASSIGN_OR_RETURN(const uint32_t crc, reader->Crc32cOf(bytes));
+    Encoder(&sums).U32(crc);
+    return sums;
+  }
+  const uint64_t size = blocks::PagesOf(bytes, format.chunk_bytes) * blocks::kSumBytes;
+  if (size > std::min<uint64_t>(kMostSumBytes, memory->size())) {
+    return absl::InvalidArgumentError(Concat(
+        NameOf(request.block),
+        " is too large for an MD5 of its checksums. Use dfs.checksum.combine.mode=COMPOSITE_CRC"));
+  }
+  const MemoryLease lease(memory, size);
+  JFS_RETURN_IF_ERROR(lease.status());
+  if (format == kStoredFormat) {
+    JFS_RETURN_IF_ERROR(reader->Recheck());  // fsck asks for this digest
+    JFS_RETURN_IF_ERROR(reader->ReadSums(bytes, &sums));
+  } else {
+    JFS_ASSIGN_OR_RETURN(sums, reader->ComputeSums(bytes, format.type, format.chunk_bytes));
+  }
+  return Md5(sums);
 }
 
 // Does what our own tools mean by their names.
@@ -161,13 +191,18 @@ absl::Status ReadBlock(const Services& services, const transfer::ReadBlock& requ
                                                request.offset, " on")),
                   stream);
   }
+  const uint64_t packet_bytes = services.buffers->IsPlenty() ? kReadPacketBytes : kSmallPacketBytes;
+  // With its checksums, and what the allocator adds.
+  const MemoryLease lease(services.buffers, packet_bytes * 3 / 2);
+  if (!lease.status().ok()) return Refuse(lease.status(), stream);
   if (const absl::Status served = ServeTool(request, &*reader); !served.ok())
     return Refuse(served, stream);
   const SumFormat format =
       request.send_checksums ? kStoredFormat : SumFormat{SumType::kNone, kChunkBytes};
   const uint64_t begin = length == 0 ? end : request.offset / kChunkBytes * kChunkBytes;
   if (length > 0) reader->Expect(begin, end, /*certain=*/end < reader->bytes());
-  JFS_RETURN_IF_ERROR(BlockSender(format, &*reader, stream).Send(begin, end, services.counters));
+  JFS_RETURN_IF_ERROR(
+      BlockSender(format, packet_bytes, &*reader, stream).Send(begin, end, services.counters));
   return stream->AwaitStatus(kStatusTimeout).status();
 }
 
@@ -178,32 +213,18 @@ absl::Status ChecksumBlock(const Services& services, const transfer::BlockChecks
       OpenBlock(services, request.block, request.token, request.length);
   if (!reader.ok()) return Refuse(reader.status(), stream);
   const uint64_t bytes = std::min(request.length, reader->bytes());
-  std::string digest;
-  if (request.digest == transfer::DigestType::kComposite) {
-    const absl::StatusOr<uint32_t> crc = reader->Crc32cOf(bytes);
-    if (!crc.ok()) return Refuse(crc.status(), stream);
-    Encoder(&digest).U32(*crc);
-  } else {
-    if (blocks::ChunksOf(bytes) * blocks::kSumBytes > kMostSumBytes) {
-      return Refuse(
-          absl::InvalidArgumentError(Concat(NameOf(request.block),
-                                            " is too large for an MD5 of its checksums. "
-                                            "Use dfs.checksum.combine.mode=COMPOSITE_CRC")),
-          stream);
-    }
-    std::string sums;
-    absl::Status read = reader->Recheck();  // fsck asks for this digest
-    if (read.ok()) read = reader->ReadSums(bytes, &sums);
-    if (!read.ok()) return Refuse(read, stream);
-    absl::StatusOr<std::string> md5 = Md5(sums);
-    if (!md5.ok()) return Refuse(md5.status(), stream);
-    digest = *std::move(md5);
-  }
+  const MemoryLease lease(services.buffers, kReadPacketBytes);
+  if (!lease.status().ok()) return Refuse(lease.status(), stream);
+  const absl::StatusOr<SumFormat> format = request.as_stored ? kStoredFormat : reader->FindFormat();
+  if (!format.ok()) return Refuse(format.status(), stream);
+  const absl::StatusOr<std::string> digest =
+      ComputeDigest(request, *format, bytes, &*reader, services.memory);
+  if (!digest.ok()) return Refuse(digest.status(), stream);
   std::string answer;
   transfer::AppendDigest({.type = request.digest,
-                          .bytes = digest,
-                          .checksum = kStoredFormat,
-                          .chunks = blocks::ChunksOf(bytes)},
+                          .bytes = *digest,
+                          .checksum = *format,
+                          .chunks = blocks::PagesOf(bytes, format->chunk_bytes)},
                          &answer);
   return stream->Send({answer});
 }

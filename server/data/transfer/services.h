@@ -21,7 +21,8 @@ struct Counters {
 // live longer than any operation.
 struct Services {
   blocks::DataNode* node = nullptr;
-  MemoryBudget* memory = nullptr;
+  MemoryBudget* buffers = nullptr;  // that every operation needs; taken first
+  MemoryBudget* memory = nullptr;   // for buffers of unusual size, such as packets of 16 MiB
   Counters* counters = nullptr;
   BlockTokenVerifier* verifier = nullptr;  // null without Kerberos
 

@@ -37,12 +37,15 @@ class SocketDownstream final : public blocks::Downstream {
     JFS_ASSIGN_OR_RETURN(const transfer::Ack ack, connection_->ReadAck());
     blocks::Ack out{.sequence = ack.sequence};
     for (const TransferStatus reply : ack.replies) {
-      const bool known = reply <= TransferStatus::kErrorChecksum;
+      const bool known =
+          reply <= TransferStatus::kErrorChecksum || reply == TransferStatus::kRestart;
       out.replies.push_back(known ? static_cast<blocks::AckStatus>(reply)
                                   : blocks::AckStatus::kError);
     }
     return out;
   }
+
+  bool HasNews() override { return connection_->HasNews(); }
 
   absl::Status SendVerdict(blocks::Verdict verdict) override {
     std::string bytes;
@@ -86,7 +89,7 @@ void SocketUpstream::Refuse(const absl::Status& why) {
 }
 
 absl::StatusOr<std::unique_ptr<blocks::Downstream>> SocketUpstream::Connect(
-    const blocks::WriteRequest& request, Duration timeout) {
+    const blocks::WriteRequest& request, const blocks::SumFormat& sums, Duration timeout) {
   const transfer::Target& target = operation_.targets.front();
   bad_target_ = target.address;
   JFS_ASSIGN_OR_RETURN(const net::HostPort address, AddressOf(target));
@@ -100,6 +103,7 @@ absl::StatusOr<std::unique_ptr<blocks::Downstream>> SocketUpstream::Connect(
   transfer::WriteBlock next = operation_;
   next.targets.erase(next.targets.begin());
   next.forwarded = true;
+  next.checksum = sums;
   if (request.stage == blocks::WriteStage::kTransfer) {
     next.stage = transfer::WriteStage::kTransferOpen;
   }
@@ -135,7 +139,11 @@ absl::StatusOr<bool> SocketUpstream::TakePacket(blocks::Packet* packet) {
   return true;
 }
 
-absl::Status SocketUpstream::AwaitMore(Duration timeout) { return stream_->Fill(wanted_, timeout); }
+absl::Status SocketUpstream::AwaitMore(Duration timeout, bool or_downstream) {
+  const auto next = or_downstream ? downstream_.lock() : nullptr;
+  if (next != nullptr && next->HasNews()) return absl::OkStatus();
+  return stream_->Fill(wanted_, timeout, next != nullptr ? next->descriptor() : -1);
+}
 
 absl::Status SocketUpstream::SendAcks(std::span<const blocks::Ack> acks) {
   std::string bytes;
@@ -155,12 +163,6 @@ absl::StatusOr<blocks::Verdict> SocketUpstream::AwaitVerdict(Duration timeout) {
   if (status == TransferStatus::kSuccess) return blocks::Verdict::kStored;
   if (status == TransferStatus::kErrorChecksum) return blocks::Verdict::kStoreIt;
   return absl::InvalidArgumentError("the server upstream has sent no verdict");
-}
-
-void SocketUpstream::AnnounceRestart() {
-  std::string notice;
-  transfer::AppendRestartNotice(&notice);
-  (void)stream_->Send({notice});
 }
 
 void SocketUpstream::Interrupt() {

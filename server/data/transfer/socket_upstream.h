@@ -26,12 +26,13 @@ class SocketUpstream final : public blocks::Upstream {
   absl::Status Accept() override;
   void Refuse(const absl::Status& why) override;
   absl::StatusOr<std::unique_ptr<blocks::Downstream>> Connect(const blocks::WriteRequest& request,
+                                                              const blocks::SumFormat& sums,
                                                               Duration timeout) override;
   absl::StatusOr<bool> TakePacket(blocks::Packet* packet) override;
-  absl::Status AwaitMore(Duration timeout) override;
+  absl::Status AwaitMore(Duration timeout, bool or_downstream) override;
   absl::Status SendAcks(std::span<const blocks::Ack> acks) override;
   absl::StatusOr<blocks::Verdict> AwaitVerdict(Duration timeout) override;
-  void AnnounceRestart() override;
+
   void Interrupt() override;
 
  private:
@@ -39,7 +40,7 @@ class SocketUpstream final : public blocks::Upstream {
   Stream* const stream_;
   size_t wanted_ = 1;       // bytes that the stream needs for the next packet
   std::string bad_target_;  // whom a refusal blames; empty: this server
-  std::mutex mutex_;        // guards the next one
+  std::mutex mutex_;        // guards the next one against Interrupt
   std::weak_ptr<const transfer::Connection> downstream_;
 };
 

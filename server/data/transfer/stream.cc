@@ -23,6 +23,8 @@ namespace {
 
 // Room for some packets of the usual 64 KiB.
 constexpr size_t kUsualBytes = 256 << 10;
+// Enough for a client that only reads.
+constexpr size_t kRequestBytes = 4 << 10;
 // HDFS's data servers wait as long for a client that does not read.
 constexpr Duration kSendTimeout = 480 * kSecond;
 // Nobody waits longer for a client at the end.
@@ -51,7 +53,8 @@ void Stream::FreeBuffer() {
 bool Stream::MakeRoom(size_t bytes) {
   const size_t held = end_ - begin_;
   if (begin_ + bytes <= capacity_) return true;
-  const size_t capacity = std::max(bytes, kUsualBytes);
+  const size_t capacity =
+      std::max(bytes, std::max(bytes, capacity_) <= kRequestBytes ? kRequestBytes : kUsualBytes);
   // A large buffer goes as soon as its packet is done.
   if (capacity > capacity_ || (capacity < capacity_ && held <= capacity)) {
     const std::string kept(data());
@@ -72,7 +75,7 @@ bool Stream::MakeRoom(size_t bytes) {
   return true;
 }
 
-absl::Status Stream::Fill(size_t bytes, Duration timeout) {
+absl::Status Stream::Fill(size_t bytes, Duration timeout, int other) {
   if (end_ - begin_ >= bytes) return absl::OkStatus();
   if (!MakeRoom(bytes)) {
     return absl::ResourceExhaustedError("other clients send so large packets that memory is short");
@@ -108,10 +111,12 @@ absl::Status Stream::Fill(size_t bytes, Duration timeout) {
         return absl::DeadlineExceededError("the client's request came too slowly");
       timeout = std::min(timeout, deadline_ - now);
     }
-    if (!Await(POLLIN, timeout, /*until_interrupt=*/true)) {
+    pollfd watched = {.fd = other, .events = POLLIN, .revents = 0};
+    if (!Await(POLLIN, timeout, /*until_interrupt=*/true, &watched)) {
       return absl::DeadlineExceededError(
           Concat("the client has sent nothing for ", timeout / kSecond, " s"));
     }
+    if (watched.revents != 0) break;
   }
   return absl::OkStatus();
 }
@@ -173,10 +178,13 @@ absl::Status Stream::SendFile(std::initializer_list<std::string_view> parts, int
   return Sent(error != 0 ? error : net::SendFile(socket_.get(), file, offset, bytes, wait));
 }
 
-bool Stream::Await(int16_t events, Duration timeout, bool until_interrupt) {
+bool Stream::Await(int16_t events, Duration timeout, bool until_interrupt, pollfd* other) {
   pollfd ready[] = {{.fd = socket_.get(), .events = events, .revents = 0},
-                    {.fd = interrupt_.get(), .events = POLLIN, .revents = 0}};
-  return poll(ready, until_interrupt ? 2 : 1, static_cast<int>(timeout / kMillisecond)) != 0;
+                    {.fd = until_interrupt ? interrupt_.get() : -1, .events = POLLIN, .revents = 0},
+                    other != nullptr ? *other : pollfd{.fd = -1, .events = 0, .revents = 0}};
+  const int found = poll(ready, std::size(ready), static_cast<int>(timeout / kMillisecond));
+  if (other != nullptr) *other = ready[2];
+  return found != 0;
 }
 
 void Stream::Interrupt() {

@@ -1,6 +1,8 @@
 #ifndef SERVER_DATA_TRANSFER_STREAM_H_
 #define SERVER_DATA_TRANSFER_STREAM_H_
 
+#include <poll.h>
+
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -38,7 +40,8 @@ class Stream {
   // Waits until data() has at least `bytes` bytes. `timeout` is the longest time without any byte.
   // Unavailable if the client has closed or the connection broke, Cancelled after Interrupt,
   // DeadlineExceeded if nothing came, ResourceExhausted if there is no memory for so many bytes.
-  absl::Status Fill(size_t bytes, Duration timeout);
+  // Also returns OK as soon as the descriptor `other` is readable.
+  absl::Status Fill(size_t bytes, Duration timeout, int other = -1);
 
   // Until it is set to kNever again, Fill also fails with DeadlineExceeded at `deadline`, however
   // steadily bytes come.
@@ -78,7 +81,8 @@ class Stream {
   static absl::Status Sent(int error);
   // Waits until the socket is ready for `events` of poll, and also until Interrupt if that is
   // wanted. Returns false if nothing happens.
-  bool Await(int16_t events, Duration timeout, bool until_interrupt);
+  // It watches *other as well, unless that is null.
+  bool Await(int16_t events, Duration timeout, bool until_interrupt, pollfd* other = nullptr);
 
   const os::UniqueFd socket_;
   const os::UniqueFd interrupt_;  // becomes readable with Interrupt

@@ -6,6 +6,9 @@
 namespace jfs::data_server {
 namespace {
 
+// The buffers of both connections, and that of an upload.
+constexpr size_t kWriterBytes = 640 << 10;
+
 blocks::WriteStage StageOf(transfer::WriteStage stage) {
   switch (stage) {
     case transfer::WriteStage::kCreate:
@@ -46,6 +49,8 @@ absl::Status WriteBlock(const Services& services, const transfer::WriteBlock& re
   ++services.counters->writes;
   const absl::StatusOr<blocks::BlockToken> token = ReadToken(request.token);
   if (!token.ok()) return Refuse(token.status(), stream);
+  const MemoryLease lease(services.buffers, kWriterBytes);
+  if (!lease.status().ok()) return Refuse(lease.status(), stream);
   SocketUpstream upstream(request, stream);
   return blocks::WriteBlock(services.context(), services.node->id(), OperationOf(request, *token),
                             &upstream);
@@ -55,6 +60,8 @@ absl::Status TransferBlock(const Services& services, const transfer::TransferBlo
                            Stream* stream) {
   const absl::StatusOr<blocks::BlockToken> token = ReadToken(request.token);
   if (!token.ok()) return Refuse(token.status(), stream);
+  const MemoryLease lease(services.buffers, kWriterBytes);
+  if (!lease.status().ok()) return Refuse(lease.status(), stream);
   // What the target gets.
   const transfer::WriteBlock write{.block = request.block,
                                    .client_name = request.client_name,

@@ -355,6 +355,18 @@ absl::Status ReadNumbers(const daemon::ConfigReader& reader, Config* out) {
   return absl::OkStatus();
 }
 
+// A cache whose size is set keeps it.
+absl::Status DivideMemory(const daemon::ConfigReader& reader, Config* out) {
+  JFS_RETURN_IF_ERROR(reader.Memory("namespace.memory", &out->memory_bytes));
+  for (const auto& [key, value] :
+       {std::pair("namespace.state-cache.bytes", &out->state_cache_bytes),
+        {"namespace.directory-cache.entries", &out->directory_cache_entries},
+        {"namespace.data-server.cache-locations", &out->block_manager.cache_locations}}) {
+    if (!reader.Has(key)) *value = out->FitToMemory(*value);
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 uint64_t Config::configuration_hash() const {
@@ -420,6 +432,8 @@ absl::StatusOr<Config> Interpret(const daemon::Settings& settings, std::string_v
   JFS_RETURN_IF_ERROR(
       reader.Choice("namespace.log.writer", {"auto", "io_uring", "thread"}, &out.log_writer));
   JFS_RETURN_IF_ERROR(reader.LogLevel("namespace.log.level", &out.log_level));
+  JFS_RETURN_IF_ERROR(DivideMemory(reader, &out));
+  out.exclude_file = reader.Text("dfs.hosts.exclude");
   out.shown = daemon::ShowSettings(settings, kNamespaced.keys);
   out.mirror.secured = out.security.kerberos.has_value();
   out.mirror.refuses_secured = !reader.Has("hadoop.security.authentication");

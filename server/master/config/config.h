@@ -1,6 +1,7 @@
 #ifndef SERVER_MASTER_CONFIG_CONFIG_H_
 #define SERVER_MASTER_CONFIG_CONFIG_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -81,6 +82,13 @@ struct Config {
   uint64_t retry_cache_bytes = 0;
   uint64_t directory_cache_entries = 0;
   uint64_t state_cache_bytes = uint64_t{256} << 20;
+  // The usual sizes of all buffers and caches fit into so much. With less, they shrink alike.
+  static constexpr uint64_t kAmpleMemory = uint64_t{2} << 30;
+  uint64_t memory_bytes = kAmpleMemory;
+  uint64_t FitToMemory(uint64_t usual) const {
+    return usual * std::min(memory_bytes, kAmpleMemory) / kAmpleMemory;
+  }
+  std::string exclude_file;  // of data servers; may be empty
   uint64_t min_block_size = 0;
   Duration lease_hard_limit = 0;  // microseconds
   uint64_t default_block_size = 0;

@@ -31,6 +31,7 @@ storage::StateDirectoryOptions StateOptions(const Config& config) {
     return free - std::min(free, reserve);
   };
   options.state.block_cache_bytes = config.state_cache_bytes;
+  options.state.write_buffer_bytes = config.FitToMemory(options.state.write_buffer_bytes);
   options.state.applied_key = std::string(node::kAppliedKey);
   options.state.decode_applied = [](std::string_view bytes) -> absl::StatusOr<raft::EntryId> {
     absl::StatusOr<node::AppliedRow> row = node::DecodeAppliedRow(bytes);

@@ -43,7 +43,7 @@ void FillServer(const blocks::DataServerInfo& in, DatanodeInfoProto* out) {
   out->set_blockpoolused(in.used);
   out->set_lastupdate(in.reported.value);
   out->set_location(in.rack);
-  out->set_adminstate(DatanodeInfoProto::NORMAL);
+  out->set_adminstate(static_cast<DatanodeInfoProto::AdminState>(in.admin_state));
 }
 
 blocks::NetworkPlace PlaceOfCaller(const ServiceFacts& facts, const Plan& plan) {

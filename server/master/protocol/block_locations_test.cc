@@ -281,6 +281,7 @@ constexpr char kOpenBlock[] = "{ poolId: 'BP-1' blockId: 5 generationStamp: 6 nu
 
 TEST(DataServersInAnswers, APipelineGetsAReplacement) {
   ServiceFacts facts = FactsWith({"a", "b", "c"});
+  facts.now = kNow;
   const auto plan = [&](const std::string& more) {
     return PlanWith<GetAdditionalDatanodeRequestProto>(
         facts, "getAdditionalDatanode",
@@ -304,7 +305,8 @@ TEST(DataServersInAnswers, APipelineGetsAReplacement) {
   EXPECT_THAT(AnswerTo(facts, plan(without_c), reply).error.value().exception_class,
               HasSubstr("RetriableException"))
       << "a master that has just started may know too few";
-  facts.block_manager.servers().Expire(kNow + blocks::DataServerRegistry::kSettling);
+  facts.now = kNow + blocks::DataServerRegistry::kSettling;
+  facts.block_manager.servers().Expire(facts.now);
   EXPECT_THAT(ServersAt(answer(without_c)), ElementsAre("a", "unheard"));
   const ns::Reply refusal{.code = ns::Code::kBlockOfOtherHolder, .arguments = {"blk_5_6", "c"}};
   EXPECT_TRUE(AnswerTo(facts, plan(""), refusal).error.has_value());

@@ -52,6 +52,7 @@ std::span<const MethodEntry> NamenodeCalls();
 std::span<const MethodEntry> GetUserMappingsCalls();
 std::span<const MethodEntry> RefreshUserMappingsCalls();
 std::span<const MethodEntry> RefreshPolicyCalls();
+std::span<const MethodEntry> ReconfigurationCalls();
 
 // ---- Requests ----
 

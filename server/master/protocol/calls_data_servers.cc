@@ -88,32 +88,31 @@ void PlanListCorruptFileBlocks(const ServiceFacts&, const ListCorruptFileBlocksR
   plan->next_page = NextPageOfFaults;
 }
 
-template <bool kLive, bool kDead>
-std::vector<const blocks::DataServerInfo*> ServersOf(const ServiceFacts& facts) {
+// No server is ever in maintenance, which would only spare its replicas from being copied.
+std::vector<const blocks::DataServerInfo*> ServersOf(const ServiceFacts& facts, const Plan& plan) {
   std::vector<const blocks::DataServerInfo*> out;
-  if (kLive) {
-    for (const blocks::DataServerInfo& server : facts.block_manager.servers().live())
+  for (const blocks::DataServerInfo& server : facts.block_manager.servers().live()) {
+    const bool draining = server.admin_state == blocks::AdminState::kDraining;
+    if (plan.report_type == ALL || plan.report_type == LIVE ||
+        (plan.report_type == DECOMMISSIONING && draining))
       out.push_back(&server);
   }
-  if (kDead) {
-    for (const blocks::DataServerInfo& server : facts.block_manager.servers().dead())
-      out.push_back(&server);
+  for (const blocks::DataServerInfo& server : facts.block_manager.servers().dead()) {
+    if (plan.report_type == ALL || plan.report_type == DEAD) out.push_back(&server);
   }
   return out;
 }
 
-template <bool kLive, bool kDead>
-Answer DatanodeReportAnswer(const ServiceFacts& facts, const Plan&, const LocalState&) {
+Answer DatanodeReportAnswer(const ServiceFacts& facts, const Plan& plan, const LocalState&) {
   GetDatanodeReportResponseProto out;
-  for (const blocks::DataServerInfo* server : ServersOf<kLive, kDead>(facts))
+  for (const blocks::DataServerInfo* server : ServersOf(facts, plan))
     FillServer(*server, out.add_di());
   return Serialized(out);
 }
 
-template <bool kLive, bool kDead>
-Answer StorageReportAnswer(const ServiceFacts& facts, const Plan&, const LocalState&) {
+Answer StorageReportAnswer(const ServiceFacts& facts, const Plan& plan, const LocalState&) {
   GetDatanodeStorageReportResponseProto out;
-  for (const blocks::DataServerInfo* server : ServersOf<kLive, kDead>(facts)) {
+  for (const blocks::DataServerInfo* server : ServersOf(facts, plan)) {
     DatanodeStorageReportProto* report = out.add_datanodestoragereports();
     FillServer(*server, report->mutable_datanodeinfo());
     StorageReportProto* storage = report->add_storagereports();
@@ -127,24 +126,24 @@ Answer StorageReportAnswer(const ServiceFacts& facts, const Plan&, const LocalSt
   return Serialized(out);
 }
 
-// No data server is ever taken out of service in steps. So reports of the other types are empty.
 void PlanGetDatanodeReport(const ServiceFacts&, const GetDatanodeReportRequestProto& in,
                            Plan* plan) {
-  AnswerWith(plan, in.type() == ALL    ? DatanodeReportAnswer<true, true>
-                   : in.type() == LIVE ? DatanodeReportAnswer<true, false>
-                   : in.type() == DEAD ? DatanodeReportAnswer<false, true>
-                                       : DatanodeReportAnswer<false, false>);
+  plan->report_type = in.type();
+  AnswerWith(plan, DatanodeReportAnswer);
 }
 
 void PlanGetDatanodeStorageReport(const ServiceFacts&,
                                   const GetDatanodeStorageReportRequestProto& in, Plan* plan) {
-  AnswerWith(plan, in.type() == ALL    ? StorageReportAnswer<true, true>
-                   : in.type() == LIVE ? StorageReportAnswer<true, false>
-                   : in.type() == DEAD ? StorageReportAnswer<false, true>
-                                       : StorageReportAnswer<false, false>);
+  plan->report_type = in.type();
+  AnswerWith(plan, StorageReportAnswer);
+}
+
+void PlanRefreshNodes(const ServiceFacts&, const RefreshNodesRequestProto&, Plan* plan) {
+  plan->action = RefreshPolicy{};
 }
 
 constexpr MethodEntry kDataServerCalls[] = {
+    {"refreshNodes", kServed, kUnchecked, "refreshNodes", Planned<PlanRefreshNodes>},
     {"getFsStats", kServed, kRead, "", Planned<PlanLocal<GetFsStatusRequestProto, FsStatsAnswer>>},
     {"getFsReplicatedBlockStats", kServed, kRead, "",
      Planned<PlanLocal<GetFsReplicatedBlockStatsRequestProto, ReplicatedStatsAnswer>>},

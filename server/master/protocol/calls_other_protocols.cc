@@ -110,6 +110,20 @@ constexpr MethodEntry kRefreshUserMappingsCalls[] = {
      "refreshSuperUserGroupsConfiguration", Planned<PlanRefreshPolicy>},
 };
 
+// These requests have no fields either.
+void PlanReconfigure(const ServiceFacts&, const VersionRequestProto&, Plan* plan) {
+  plan->action = Reconfigure{};
+}
+
+constexpr MethodEntry kReconfigurationCalls[] = {
+    {"startReconfiguration", Support::kServed, Category::kUnchecked, "startReconfiguration",
+     Planned<PlanReconfigure>},
+    {"getReconfigurationStatus", Support::kServed, Category::kUnchecked, "getReconfigurationStatus",
+     Planned<PlanReconfigure>},
+    {"listReconfigurableProperties", Support::kServed, Category::kUnchecked,
+     "listReconfigurableProperties", Planned<PlanReconfigure>},
+};
+
 constexpr MethodEntry kRefreshPolicyCalls[] = {
     {"refreshServiceAcl", Support::kServed, Category::kUnchecked, "refreshServiceAcl",
      Planned<PlanRefreshPolicy>},
@@ -122,6 +136,7 @@ std::span<const MethodEntry> NamenodeCalls() { return kNamenodeCalls; }
 std::span<const MethodEntry> GetUserMappingsCalls() { return kGetUserMappingsCalls; }
 std::span<const MethodEntry> RefreshUserMappingsCalls() { return kRefreshUserMappingsCalls; }
 std::span<const MethodEntry> RefreshPolicyCalls() { return kRefreshPolicyCalls; }
+std::span<const MethodEntry> ReconfigurationCalls() { return kReconfigurationCalls; }
 
 Answer GroupsAnswer(const std::vector<std::string>& groups) {
   GetGroupsForUserResponseProto out;

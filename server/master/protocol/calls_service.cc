@@ -290,8 +290,6 @@ constexpr MethodEntry kServiceCalls[] = {
     // The operation depends on the argument.
     {"restoreFailedStorage", kFeatureOff, kUnchecked, "restoreFailedStorage",
      Planned<PlanRestoreFailedStorage>},
-    {"refreshNodes", kFeatureOff, kUnchecked, "refreshNodes",
-     Planned<PlanLocal<RefreshNodesRequestProto, EmptyLocally<RefreshNodesResponseProto>>>},
     {"finalizeUpgrade", kServed, kUnchecked, "finalizeUpgrade", Planned<PlanFinalizeUpgrade>},
     {"upgradeStatus", kServed, kUnchecked, "",
      Planned<PlanLocal<UpgradeStatusRequestProto, UpgradeStatusAnswer>>},

@@ -93,7 +93,9 @@ bool AddWriters(const ServiceFacts& facts, const ns::Reply& reply, LocatedBlockP
   for (const std::string& id : ns::ServersIn(reply.server)) {
     const blocks::DataServerInfo nowhere{.id = id, .address = "0.0.0.0", .host_name = "0.0.0.0"};
     const blocks::DataServerInfo* server = facts.block_manager.servers().Find(id);
-    AddLocation(server != nullptr ? *server : nowhere, block);
+    // Its successor would hold a replica that no block recovery asks for.
+    const bool replaced = facts.block_manager.servers().IsReplaced(id);
+    AddLocation(server != nullptr && !replaced ? *server : nowhere, block);
     any_known = any_known || server != nullptr;
   }
   return any_known;
@@ -324,26 +326,29 @@ void PlanUpdatePipeline(const ServiceFacts& facts, const UpdatePipelineRequestPr
   plan->answers_refusals = true;
 }
 
-// Adds the servers that a pipeline still has, and those that can replace its failed ones.
-void AddPipeline(const ServiceFacts& facts, const GetAdditionalDatanodeRequestProto& in,
-                 LocatedBlockProto* out) {
-  std::set<std::string> excluded;
-  for (const DatanodeInfoProto& node : in.excludes()) excluded.insert(node.id().datanodeuuid());
+// Adds the servers that a pipeline still has, and those that can replace its failed ones. Returns
+// whether one is missing that is expected soon.
+bool AddPipeline(const ServiceFacts& facts, Micros asked,
+                 const GetAdditionalDatanodeRequestProto& in, LocatedBlockProto* out) {
+  std::set<std::string> pipeline, failed;
+  for (const DatanodeInfoProto& node : in.excludes()) failed.insert(node.id().datanodeuuid());
   // The client looks for them in the answer, although this master may not have heard of them.
   for (int i = 0; i < in.existings_size(); ++i) {
     const std::string& id = in.existings(i).id().datanodeuuid();
-    excluded.insert(id);
+    pipeline.insert(id);
     *out->add_locs() = in.existings(i);
     out->add_storagetypes(DISK);
     out->add_storageids(i < in.existingstorageuuids_size() ? in.existingstorageuuids(i)
                                                            : StorageIdOf(id));
   }
   for (uint32_t i = 0; i < in.numadditionalnodes() && out->locs_size() < kMaxWriters; ++i) {
-    const auto* const server = facts.block_manager.ChooseReplacement(excluded, facts.rotation);
-    if (server == nullptr) break;
-    excluded.insert(server->id);
+    const auto [server, expected] =
+        facts.block_manager.ChooseReplacement(pipeline, failed, facts.rotation, asked, facts.now);
+    if (server == nullptr) return expected && i == 0;
+    pipeline.insert(server->id);
     AddLocation(*server, out);
   }
+  return false;
 }
 
 Answer AdditionalDatanodeAnswer(const ServiceFacts& facts, const Plan& plan,
@@ -357,13 +362,11 @@ Answer AdditionalDatanodeAnswer(const ServiceFacts& facts, const Plan& plan,
   FillWritableBlock(facts, plan, Get<ns::Block>(reply), UINT64_MAX, reply.file_id,
                     out.mutable_block());
   *out.mutable_block()->mutable_b() = in.blk();
-  AddPipeline(facts, in, out.mutable_block());
+  if (!AddPipeline(facts, plan.asked, in, out.mutable_block())) return Serialized(out);
   // Without a replacement, Java's client fails the write.
-  const bool none = in.numadditionalnodes() > 0 && out.block().locs_size() == in.existings_size();
-  if (none && !facts.block_manager.servers().settled()) {
-    return Failed(rpc::RetriableError("This master has not heard from all data servers yet."));
-  }
-  return Serialized(out);
+  return {
+      .error = rpc::RetriableError("No data server can join the pipeline yet. One is expected."),
+      .provisional = true};
 }
 
 // The answer has a token to write, so the caller must hold the lease. The command checks that, and
@@ -373,6 +376,7 @@ void PlanGetAdditionalDatanode(const ServiceFacts& facts,
   if (!ArePaths({in.src()}, plan) || !IsKnownBlock(facts, in.blk(), plan)) return;
   if (!IsPipelineSize(in.existings_size(), plan)) return;
   plan->request = in.SerializeAsString();
+  plan->asked = facts.now;
   Mutate(plan,
          ns::UpdateBlockForPipeline{.block = BlockOf(in.blk()), .client_name = in.clientname()},
          AdditionalDatanodeAnswer);

@@ -42,7 +42,8 @@ std::vector<Protocol> MakeProtocols() {
           {rpc::kNamenodeProtocol, sorted({NamenodeCalls()})},
           {rpc::kGetUserMappingsProtocol, sorted({GetUserMappingsCalls()})},
           {rpc::kRefreshUserMappingsProtocol, sorted({RefreshUserMappingsCalls()})},
-          {rpc::kRefreshPolicyProtocol, sorted({RefreshPolicyCalls()})}};
+          {rpc::kRefreshPolicyProtocol, sorted({RefreshPolicyCalls()})},
+          {rpc::kReconfigurationProtocol, sorted({ReconfigurationCalls()})}};
 }
 
 const Protocol* FindProtocol(std::string_view name) {

@@ -61,6 +61,7 @@ struct ServiceFacts {
   // Returns the rack of a host at once. Its name may be empty.
   std::function<std::string(const std::string& address, const std::string& name)> find_rack =
       [](const std::string&, const std::string&) { return blocks::kDefaultRack; };
+  Micros now = {};
   uint64_t rotation = 0;      // counts calls, so that writers get different data servers
   std::string cluster_id;     // as clients see it: "CID-…"
   std::string block_pool_id;  // "BP-…"; blocks of another pool are refused
@@ -72,6 +73,8 @@ struct ServiceFacts {
 struct Answer {
   std::string response;  // serialized response message, if there is no error
   std::optional<rpc::IpcError> error;
+  // The same reply may soon make a better answer. Only HA clients would retry, so hold the call.
+  bool provisional = false;
 };
 
 // ---- The plan for a call ----
@@ -102,8 +105,10 @@ struct GroupsOf {
 };
 // Forgets the remembered groups of all users.
 struct RefreshGroups {};
-// Reads the proxy users and the lists of services again.
+// Reads the proxy users, the lists of services and the excluded data servers again.
 struct RefreshPolicy {};
+// A call of ReconfigurationProtocol.
+struct Reconfigure {};
 // A reader has found wrong checksums in these blocks. A file id is 0 if the reader has not told it.
 struct SuspectBlocks {
   std::vector<blocks::Suspect> suspects;
@@ -121,7 +126,7 @@ struct Plan {
   // text names the operation in the refusal.
   std::string_view superuser_operation;
   std::variant<Refusal, Mutation, Read, Reads, Confirm, Local, RenewLease, GroupsOf, RefreshGroups,
-               RefreshPolicy, SuspectBlocks>
+               RefreshPolicy, Reconfigure, SuspectBlocks>
       action;
 
   // The namespace that the call is about. If it is 0, set it to the one whose port was called,
@@ -148,7 +153,9 @@ struct Plan {
   uint32_t subjects_checksum = 0;
   uint64_t block_bytes = 0;  // size of the block that the call is about
   uint64_t cookie = 0;       // listCorruptFileBlocks: the block after which the client goes on
+  Micros asked = {};         // getAdditionalDatanode: when
   std::string request;       // serialized, if the answer repeats much of it
+  int report_type = 0;       // a DatanodeReportTypeProto
   bool names_types = false;  // listOpenFiles: the client said which types it wants
 
   // Who calls. If `needs_caller` is true, set this between Translate and AnswerTo.

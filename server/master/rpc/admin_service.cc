@@ -23,8 +23,8 @@ namespace {
 
 using ClusterReportProto = ::jfs::jindo::ClusterReportResponseProto;
 
-void ReportServer(const blocks::DataServerInfo& server, bool alive, ClusterReportProto* out) {
-  auto* const to = out->add_dataservers();
+void ReportServer(const blocks::DataServerInfo& server, bool alive,
+                  ClusterReportProto::DataServer* to) {
   to->set_id(server.id);
   to->set_hostname(server.host_name);
   to->set_address(server.address);
@@ -40,6 +40,9 @@ void ReportServer(const blocks::DataServerInfo& server, bool alive, ClusterRepor
   to->set_ready(server.ready);
   to->set_problem(server.problem);
   to->set_lostandfound(server.lost_and_found);
+  to->set_adminstate(static_cast<::jfs::jindo::AdminStateProto>(server.admin_state));
+  to->set_obstacle(server.obstacle);
+  to->set_faileddisks(server.failed_disks);
 }
 
 void ReportVolume(const ns::VolumeInfo& volume, const VolumeHealth& health,
@@ -133,6 +136,7 @@ AdminService::Handler AdminService::FindHandler(std::string_view method) {
       {"mirroredRows", &AdminService::MirroredRows},
       {"holdObjects", &AdminService::HoldObjects},
       {"claimStore", &AdminService::ClaimStore},
+      {"drainDataServer", &AdminService::DrainDataServer},
       {"moveVolume", &AdminService::MoveVolume},
       {"listBlockFaults", &AdminService::ListBlockFaults},
       {"grantOldBlock", &AdminService::GrantOldBlock},
@@ -190,8 +194,10 @@ void AdminService::ClusterReport(RpcCall& call) {
     for (const auto& info : state->namespaces()) out.add_namespaces(info.name);
   }
   const blocks::DataServerRegistry& servers = facts_->block_manager.servers();
-  for (const blocks::DataServerInfo& server : servers.live()) ReportServer(server, true, &out);
-  for (const blocks::DataServerInfo& server : servers.dead()) ReportServer(server, false, &out);
+  for (const blocks::DataServerInfo& server : servers.live())
+    ReportServer(server, true, out.add_dataservers());
+  for (const blocks::DataServerInfo& server : servers.dead())
+    ReportServer(server, false, out.add_dataservers());
   for (const ns::VolumeInfo& volume : VolumesOf(node_->state())) {
     ReportVolume(volume, HealthOfVolume(servers, volume.number), &out);
   }
@@ -356,6 +362,25 @@ void AdminService::ClaimStore(RpcCall& call) {
   if (*owned && node_->status().superseded) return Replicate(call, ns::Reinstate{}, AnswerNothing);
   call.Audit(/*allowed=*/true);
   call.responder.Succeed();
+}
+
+void AdminService::DrainDataServer(RpcCall& call) {
+  ::jfs::jindo::DrainDataServerRequestProto in;
+  if (!call.Parse(&in) || !call.RequireServing(*node_, protocol::Category::kWrite)) return;
+  blocks::BlockManager& manager = facts_->block_manager;
+  const auto server = manager.Drain(in.server(), !in.cancel(), net::EventLoop::Now());
+  if (!server.ok()) {
+    const std::string why = MessageOf(server.status());
+    return call.responder.Refuse(manager.servers().settled() ? rpc::IoError(why)
+                                                             : rpc::RetriableError(why));
+  }
+  if ((*server)->feature_level < ns::kAuthorityFeatureLevel)
+    return call.responder.Refuse(
+        rpc::IoError("That data server runs an older release, which cannot be drained."));
+  if ((*server)->in_service() != in.cancel()) call.Audit(/*allowed=*/true);
+  ClusterReportProto::DataServer out;
+  ReportServer(**server, /*alive=*/true, &out);
+  call.responder.Succeed(out.SerializeAsString());
 }
 
 void AdminService::MoveVolume(RpcCall& call) {

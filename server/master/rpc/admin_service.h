@@ -55,6 +55,7 @@ class AdminService {
   void MirroredRows(RpcCall& call);
   void HoldObjects(RpcCall& call);
   void ClaimStore(RpcCall& call);
+  void DrainDataServer(RpcCall& call);
   void MoveVolume(RpcCall& call);
   void ListBlockFaults(RpcCall& call);
   void GrantOldBlock(RpcCall& call);

@@ -17,6 +17,10 @@
 namespace jfs::master {
 namespace {
 
+// Java's client waits 120 s for an answer.
+constexpr Duration kLongestHold = 100 * kSecond;
+constexpr size_t kMostHeldCalls = 10'000, kLargestHeldRequest = 4 << 10;
+
 // Returns the name under which a call is counted. Unknown names are not kept.
 std::string_view StatsName(std::string_view method, const protocol::Plan& plan) {
   using Header = ::hadoop::common::RpcResponseHeaderProto;
@@ -86,6 +90,7 @@ void BindLeasesToUser(const std::string& user, protocol::Plan* plan) {
 
 void NameNodeService::Handle(RpcCall& call) {
   ++facts_->rotation;
+  facts_->now = net::EventLoop::Now();
   protocol::Plan plan = protocol::Translate(*facts_, call.ipc.protocol, call.ipc.protocol_version,
                                             call.ipc.method, call.ipc.request, call.caller.address);
   call.responder.CountAs(StatsName(call.ipc.method, plan));
@@ -126,50 +131,52 @@ void NameNodeService::Execute(RpcCall& call, protocol::Plan plan) {
     ns::ReadRequest request{plan.ns, std::move(call.caller), std::move(query)};
     node_->Submit(std::move(request), at_least, call.context(), later());
   };
-  std::visit(Overload{
-                 [&](const protocol::Refusal& refusal) { responder.Refuse(refusal.error); },
-                 [&](protocol::Mutation& mutation) {
-                   if (plan.answer_locally != nullptr && !node_->serving()) {
-                     return AnswerLocally(call, plan);
-                   }
-                   ns::Command command = call.TakeCommand(plan.ns, std::move(mutation.operation));
-                   node_->Submit(std::move(command), call.context(), later());
-                 },
-                 [&](protocol::Read& wanted) {
-                   if (plan.answer_locally != nullptr && !node_->serving()) {
-                     return AnswerLocally(call, plan);
-                   }
-                   read(std::move(wanted.query), seen);
-                 },
-                 [&](const protocol::Reads&) { ReadAll(call, std::move(plan), seen); },
-                 // Any read works here. It makes the leader confirm that it still leads.
-                 [&](const protocol::Confirm&) { read(ns::GetFileInfo{.path = "/"}, {}); },
-                 [&](const protocol::Local&) {
-                   if (plan.category == protocol::Category::kUnchecked || node_->serving()) {
-                     return AnswerLocally(call, plan);
-                   }
-                   // Any read works here. It waits until this master has what the client has seen.
-                   if (seen != ns::Position{}) return read(ns::GetFileInfo{.path = "/"}, seen);
-                   responder.Refuse(NotServingError(*node_, plan.category));
-                 },
-                 [&](protocol::RenewLease& renewal) {
-                   // Client names are globally unique, so the namespace does not matter.
-                   std::vector<std::string> holders = std::move(renewal.holders);
-                   node_->RenewLeases(std::move(holders), later());
-                 },
-                 [&](const protocol::GroupsOf& wanted) { AnswerGroups(call, wanted.user); },
-                 [&](const protocol::RefreshGroups&) {
-                   groups_->resolver().Refresh();
-                   responder.Respond(protocol::GroupsRefreshedAnswer());
-                 },
-                 [&](const protocol::RefreshPolicy&) {
-                   const absl::Status reloaded = reload_policy_();
-                   if (!reloaded.ok()) return responder.Refuse(reloaded);
-                   responder.Succeed();
-                 },
-                 [&](const protocol::SuspectBlocks& reported) { Suspect(call, reported); },
-             },
-             plan.action);
+  std::visit(
+      Overload{
+          [&](const protocol::Refusal& refusal) { responder.Refuse(refusal.error); },
+          [&](protocol::Mutation& mutation) {
+            if (plan.answer_locally != nullptr && !node_->serving()) {
+              return AnswerLocally(call, plan);
+            }
+            ns::Command command = call.TakeCommand(plan.ns, std::move(mutation.operation));
+            node_->Submit(std::move(command), call.context(), later());
+          },
+          [&](protocol::Read& wanted) {
+            if (plan.answer_locally != nullptr && !node_->serving()) {
+              return AnswerLocally(call, plan);
+            }
+            read(std::move(wanted.query), seen);
+          },
+          [&](const protocol::Reads&) { ReadAll(call, std::move(plan), seen); },
+          // Any read works here. It makes the leader confirm that it still leads.
+          [&](const protocol::Confirm&) { read(ns::GetFileInfo{.path = "/"}, {}); },
+          [&](const protocol::Local&) {
+            if (plan.category == protocol::Category::kUnchecked || node_->serving()) {
+              return AnswerLocally(call, plan);
+            }
+            // Any read works here. It waits until this master has what the client has seen.
+            if (seen != ns::Position{}) return read(ns::GetFileInfo{.path = "/"}, seen);
+            responder.Refuse(NotServingError(*node_, plan.category));
+          },
+          [&](protocol::RenewLease& renewal) {
+            // Client names are globally unique, so the namespace does not matter.
+            std::vector<std::string> holders = std::move(renewal.holders);
+            node_->RenewLeases(std::move(holders), later());
+          },
+          [&](const protocol::GroupsOf& wanted) { AnswerGroups(call, wanted.user); },
+          [&](const protocol::RefreshGroups&) {
+            groups_->resolver().Refresh();
+            responder.Respond(protocol::GroupsRefreshedAnswer());
+          },
+          [&](const protocol::RefreshPolicy&) {
+            const absl::Status reloaded = reload_policy_();
+            if (!reloaded.ok()) return responder.Refuse(reloaded);
+            responder.Succeed();
+          },
+          [&](const protocol::Reconfigure&) { responder.Succeed(reconfigure_(call.ipc.method)); },
+          [&](const protocol::SuspectBlocks& reported) { Suspect(call, reported); },
+      },
+      plan.action);
 }
 
 void NameNodeService::ObserveForRouters(Duration delay) {
@@ -217,10 +224,25 @@ void NameNodeService::OnReply(Responder& responder, protocol::Plan& plan,
   if (const auto* file = std::get_if<ns::BlockLocations>(&reply.reply.value); file != nullptr) {
     recent_blocks_.Note(*file);
   }
-  responder.Respond(std::holds_alternative<protocol::Local>(plan.action)
-                        ? protocol::AnswerLocally(*facts_, plan, node_->Local(plan.ns))
-                        : protocol::AnswerTo(*facts_, plan, reply.reply),
-                    reply.reply.position);
+  protocol::Answer answer = std::holds_alternative<protocol::Local>(plan.action)
+                                ? protocol::AnswerLocally(*facts_, plan, node_->Local(plan.ns))
+                                : protocol::AnswerTo(*facts_, plan, reply.reply);
+  if (answer.provisional && held_.size() < kMostHeldCalls &&
+      plan.request.size() <= kLargestHeldRequest) {
+    return held_.push_back({std::move(responder), std::move(plan), reply.reply});
+  }
+  responder.Respond(std::move(answer), reply.reply.position);
+}
+
+void NameNodeService::AnswerHeldCalls() {
+  facts_->now = net::EventLoop::Now();
+  held_.remove_if([this](HeldCall& held) {
+    ++facts_->rotation;
+    protocol::Answer answer = protocol::AnswerTo(*facts_, held.plan, held.reply);
+    if (answer.provisional && facts_->now < held.plan.asked + kLongestHold) return false;
+    held.responder.Respond(std::move(answer), held.reply.position);
+    return true;
+  });
 }
 
 void NameNodeService::ReadAll(RpcCall& call, protocol::Plan plan, ns::Position seen) {

@@ -2,6 +2,7 @@
 #define SERVER_MASTER_RPC_NAMENODE_SERVICE_H_
 
 #include <functional>
+#include <list>
 #include <optional>
 #include <string>
 #include <utility>
@@ -30,11 +31,24 @@ class NameNodeService {
   // Makes this master an observer for Routers whenever it follows. `delay` is for RouterObserver.
   void ObserveForRouters(Duration delay);
 
+  // `reconfigure` returns the response to a method of ReconfigurationProtocol.
+  void set_reconfigure(std::function<std::string(std::string_view)> reconfigure) {
+    reconfigure_ = std::move(reconfigure);
+  }
+
   void Handle(RpcCall& call);
+  // Looks at the calls again that have had provisional answers. Call it once a second.
+  void AnswerHeldCalls();
   // REQUIRES: the call is counted, and the caller may do what is planned.
   void Execute(RpcCall& call, protocol::Plan plan);
 
  private:
+  struct HeldCall {
+    Responder responder;
+    protocol::Plan plan;
+    ns::Reply reply;
+  };
+
   // Returns a callback that answers the call from the node's reply.
   NodeClient::Done AnswerLater(Responder responder, protocol::Plan&& plan);
   // Returns the position that a follower must have to answer a read, or Position{} if none may.
@@ -54,6 +68,8 @@ class NameNodeService {
   ObserverClients observer_clients_;
   std::optional<RouterObserver> router_observer_;
   RecentBlocks recent_blocks_;
+  std::function<std::string(std::string_view)> reconfigure_;
+  std::list<HeldCall> held_;
 };
 
 }  // namespace jfs::master

@@ -1,17 +1,15 @@
 #include "server/master/status/namenode_pages.h"
 
-#include <fnmatch.h>
-
 #include <cstdint>
 #include <initializer_list>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/str_replace.h"
-#include "absl/strings/str_split.h"
-
 #include "core/base/concat.h"
+#include "net/http/jmx.h"
+#include "os/version.h"
 
 namespace jfs::master {
 namespace {
@@ -30,77 +28,93 @@ constexpr std::pair<std::string_view, const char*> kMissingPages[] = {
     {"/logs/", "Read the log on the machine of the master."},
     {"/stacks", "A master is no Java program. See jfs_turn_seconds in /metrics."},
     {"/startupProgress", "/health says what a master is waiting for."},
-    {"/topology", "There are no racks. Use 'hdfs dfsadmin 'nameraft status'' or /status."},
+    {"/topology", "Use 'hdfs dfsadmin -printTopology'."},
 };
 
-uint64_t SumMetric(const net::StatusSnapshot& snapshot, std::string_view name) {
-  double sum = 0;
-  for (const net::Metric& metric : snapshot.metrics) {
-    if (metric.name == name) sum += metric.value;
+using Json = nlohmann::json;
+
+// Adds what NameNodeInfo and FSNamesystemState say about the data servers.
+void AddDataServers(const net::StatusSnapshot& snapshot, Json* info, Json* state) {
+  std::map<std::string, int> count;
+  Json live = Json::object(), dead = Json::object(), draining = Json::object();
+  for (const Json& row : net::RowsOf(snapshot, "data servers")) {
+    const auto text = [&](const char* column) { return row[column].get<std::string>(); };
+    const std::string is = text("state"), address = text("address");
+    const std::string name = text("host") + address.substr(address.rfind(':'));
+    const Json node = {{"xferaddr", address},
+                       {"uuid", text("id")},
+                       {"version", text("version")},
+                       {"lastContact", std::stoull(text("last heartbeat"))},
+                       {"used", std::stoull(text("used bytes"))},
+                       {"remaining", std::stoull(text("free bytes"))},
+                       {"adminState", is == "draining" ? "Decommission In Progress"
+                                      : is == "drained" || is == "removed" ? "Decommissioned"
+                                                                           : "In Service"}};
+    (is == "dead" || is == "removed" ? dead : live)[name] = node;
+    if (is == "draining") draining[name] = node;
+    ++count[is];
   }
-  return static_cast<uint64_t>(sum);
+  const auto dump = [](const Json& nodes) {
+    return nodes.dump(-1, ' ', false, Json::error_handler_t::replace);
+  };
+  info->update(
+      {{"LiveNodes", dump(live)}, {"DeadNodes", dump(dead)}, {"DecomNodes", dump(draining)}});
+  state->update({{"NumDecommissioningDataNodes", count["draining"]},
+                 {"NumDecomLiveDataNodes", count["drained"]},
+                 {"NumDecomDeadDataNodes", count["removed"]}});
 }
 
-// Returns the pattern of ?qry=, in which clients encode only these characters.
-std::string ReadBeanPattern(const net::HttpRequest& request) {
-  for (const absl::string_view part : absl::StrSplit(request.target, absl::ByAnyChar("?&"))) {
-    if (!ToStd(part).starts_with("qry=")) continue;
-    return absl::StrReplaceAll(part.substr(4),
-                               {{"%3A", ":"}, {"%3D", "="}, {"%2C", ","}, {"%2A", "*"}});
-  }
-  return "*";
-}
-
-// Tools use these beans to find the active NameNode, and to show its size.
-net::HttpResponse AnswerJmx(const net::HttpRequest& request, const net::StatusSnapshot& snapshot) {
-  const auto field = [&](const char* name, const char* metric) {
-    return Concat(", \"", name, "\": ", SumMetric(snapshot, metric));
-  };
-  const char* const state = SumMetric(snapshot, "jfs_serving") > 0 ? "active" : "standby";
-  const std::string sizes =
-      Concat(", \"FilesTotal\": ",
-             SumMetric(snapshot, "jfs_files") + SumMetric(snapshot, "jfs_directories"),
-             field("CapacityTotal", "jfs_data_servers_capacity_bytes"),
-             field("CapacityUsed", "jfs_data_servers_used_bytes"),
-             field("CapacityRemaining", "jfs_data_servers_remaining_bytes"),
-             field("NumLiveDataNodes", "jfs_data_servers_live"),
-             field("NumDeadDataNodes", "jfs_data_servers_dead"),
-             field("CorruptBlocks", "jfs_corrupt_blocks"),
-             // As in HDFS, these are all blocks without a good replica.
-             ", \"MissingBlocks\": ",
-             SumMetric(snapshot, "jfs_missing_blocks") + SumMetric(snapshot, "jfs_corrupt_blocks"));
-  // Hadoop's Router demands these. There is no re-replication and no decommissioning, and the
-  // masters keep no count of blocks.
-  const auto zeros = [](std::initializer_list<const char*> names) {
-    std::string out;
-    for (const char* const name : names) out += Concat(", \"", name, "\": 0");
-    return out;
-  };
-  const std::pair<const char*, std::string> beans[] = {
-      {"NameNodeStatus", Concat(R"(, "NNRole": "NameNode", "State": ")", state, "\"")},
-      {"FSNamesystem",
-       Concat(R"(, "tag.HAState": ")", state, "\"", sizes,
-              zeros({"BlocksTotal", "PendingReplicationBlocks", "UnderReplicatedBlocks",
-                     "PendingDeletionBlocks", "PendingSPSPaths"}))},
-      {"FSNamesystemState", sizes + zeros({"NumStaleDataNodes", "NumDecommissioningDataNodes",
-                                           "NumDecomLiveDataNodes", "NumDecomDeadDataNodes"})},
-  };
-  const std::string pattern = ReadBeanPattern(request);
-  std::string found;
-  for (const auto& [short_name, fields] : beans) {
-    const std::string name = Concat("Hadoop:service=NameNode,name=", short_name);
-    if (fnmatch(pattern.c_str(), name.c_str(), 0) != 0) continue;
-    found += Concat(found.empty() ? "" : ",", "\n  {\"name\": \"", name, "\"", fields, "}");
-  }
-  return {.type = net::kJsonText,
-          .body = Concat("{\"beans\": [", found,
-                         "\n], \"note\": \"A master has only a few beans. Use /metrics.\"}\n")};
+Json DescribeBeans(const net::StatusSnapshot& snapshot, uint16_t rpc_port) {
+  const auto sum = [&](const char* metric) { return net::SumMetric(snapshot, metric); };
+  const char* const role = sum("jfs_serving") > 0 ? "active" : "standby";
+  const bool safe_mode = sum("jfs_safe_mode") > 0;
+  // As in HDFS, these are all blocks without a good replica.
+  const uint64_t missing = sum("jfs_missing_blocks") + sum("jfs_corrupt_blocks");
+  // A block store has no capacity, so it counts with what the files have in it.
+  const uint64_t used = sum("jfs_file_bytes") + sum("jfs_data_servers_used_bytes");
+  const uint64_t total = sum("jfs_file_bytes") + sum("jfs_data_servers_capacity_bytes"),
+                 free = sum("jfs_data_servers_remaining_bytes");
+  Json state = {{"tag.HAState", role},
+                {"FSState", safe_mode ? "safeMode" : "Operational"},
+                {"FilesTotal", sum("jfs_files") + sum("jfs_directories")},
+                {"BlocksTotal", sum("jfs_blocks")},
+                {"CapacityTotal", total},
+                {"CapacityUsed", used},
+                {"CapacityRemaining", free},
+                {"NumLiveDataNodes", sum("jfs_data_servers_live")},
+                {"NumDeadDataNodes", sum("jfs_data_servers_dead")},
+                {"VolumeFailuresTotal", sum("jfs_data_servers_failed_disks")},
+                {"CorruptBlocks", sum("jfs_corrupt_blocks")},
+                {"MissingBlocks", missing},
+                {"PendingDeletionBlocks", sum("jfs_garbage_objects")}};
+  // Hadoop's Router demands these. Nothing is re-replicated or moved, and a server is dead before
+  // it would be stale.
+  for (const char* const name : {"PendingReplicationBlocks", "UnderReplicatedBlocks",
+                                 "PendingSPSPaths", "NumStaleDataNodes"})
+    state[name] = 0;
+  Json info = {{"SoftwareVersion", os::FullVersion()},
+               {"Safemode", safe_mode ? "Safe mode is ON." : ""},
+               {"Total", total},
+               {"Used", used},
+               {"Free", free},
+               {"TotalBlocks", sum("jfs_blocks")},
+               {"NumberOfMissingBlocks", missing}};
+  AddDataServers(snapshot, &info, &state);
+  return {{"NameNodeStatus", {{"NNRole", "NameNode"}, {"State", role}}},
+          {"FSNamesystem", state},
+          {"FSNamesystemState", state},
+          {"NameNodeInfo", info},
+          {Concat("RpcActivityForPort", rpc_port),
+           {{"CallQueueLength", sum("jfs_client_open_calls")},
+            {"NumOpenConnections", sum("jfs_client_connections")},
+            {"RpcProcessingTimeNumOps", sum("jfs_client_calls")}}}};
 }
 
 }  // namespace
 
 std::optional<net::HttpResponse> AnswerLikeNameNode(const net::HttpRequest& request,
-                                                    const net::StatusSnapshot* snapshot) {
+                                                    const net::StatusSnapshot* snapshot,
+                                                    uint16_t rpc_port) {
   const std::string_view path = request.path();
   for (const auto& [old_path, new_path] : kMovedPages) {
     if (path == old_path)
@@ -113,7 +127,8 @@ std::optional<net::HttpResponse> AnswerLikeNameNode(const net::HttpRequest& requ
   }
   if (path != "/jmx" && path != "/isActive") return std::nullopt;
   if (snapshot == nullptr) return net::HttpResponse{.status = 503, .body = "starting\n"};
-  if (path == "/jmx") return AnswerJmx(request, *snapshot);
+  if (path == "/jmx")
+    return net::AnswerJmx(request, "NameNode", DescribeBeans(*snapshot, rpc_port));
   if (SumMetric(*snapshot, "jfs_serving") > 0) return net::HttpResponse{.body = "I am Active!"};
   return net::HttpResponse{.status = 405, .body = "I am not Active!"};
 }

@@ -12,7 +12,8 @@ namespace jfs::master {
 // Where a master has no such thing, the answer says what to use. Returns nothing for other paths.
 // `snapshot` is null while the master starts.
 std::optional<net::HttpResponse> AnswerLikeNameNode(const net::HttpRequest& request,
-                                                    const net::StatusSnapshot* snapshot);
+                                                    const net::StatusSnapshot* snapshot,
+                                                    uint16_t rpc_port);
 
 }  // namespace jfs::master
 

@@ -98,6 +98,7 @@ void DescribeRaft(const node::NodeStatus& node, StatusSnapshot* out) {
 }
 
 void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
+  Gauge(out, "jfs_safe_mode", "1 in safe mode.", state.safe_mode() ? 1 : 0);
   StatusTable table{.name = "namespaces", .columns = {"name", "directories", "files", "bytes"}};
   for (const ns::Namespace::NamespaceInfo& info : state.namespaces()) {
     const ns::Namespace::Totals totals = state.totals(info.id);
@@ -130,6 +131,8 @@ void DescribeClients(const StatusSources& sources, StatusSnapshot* out) {
   const rpc::IpcStats stats = sources.clients->stats();
   Gauge(out, "jfs_client_connections", "Open client connections.",
         static_cast<double>(stats.connections));
+  Gauge(out, "jfs_client_open_calls", "RPCs that wait for the log or for a read.",
+        static_cast<double>(sources.open_calls));
   Count(out, "jfs_client_calls", "RPCs received.", static_cast<double>(stats.calls));
   Count(out, "jfs_client_protocol_errors", "Connections closed because of a protocol error.",
         static_cast<double>(stats.protocol_errors));
@@ -142,7 +145,8 @@ void DescribeClients(const StatusSources& sources, StatusSnapshot* out) {
 }
 
 void DescribeDataServers(const blocks::DataServerRegistry& servers, StatusSnapshot* out) {
-  uint64_t capacity = 0, used = 0, remaining = 0, lost_and_found = 0, unhealthy = 0;
+  uint64_t capacity = 0, used = 0, remaining = 0, lost_and_found = 0, unhealthy = 0,
+           failed_disks = 0;
   StatusTable table{.name = "data servers",
                     .columns = {"host", "address", "id", "state", "used bytes", "free bytes",
                                 "lost+found", "problem", "last heartbeat", "version"}};
@@ -162,15 +166,24 @@ void DescribeDataServers(const blocks::DataServerRegistry& servers, StatusSnapsh
     remaining += server.remaining;
     lost_and_found += server.lost_and_found;
     if (!server.healthy()) ++unhealthy;
-    add(server, server.ready ? "alive" : "not ready");
+    failed_disks += server.failed_disks;
+    add(server, server.in_service() ? "alive"
+                : server.ready      ? blocks::AdminStateName(server.admin_state)
+                                    : "not ready");
   }
-  for (const blocks::DataServerInfo& server : servers.dead()) add(server, "dead");
+  for (const blocks::DataServerInfo& server : servers.dead())
+    add(server, server.admin_state == blocks::AdminState::kDrained ? "removed" : "dead");
   if (!table.rows.empty()) out->tables.push_back(std::move(table));
   Gauge(out, "jfs_data_servers_live", "Data servers that send heartbeats to this master.",
         static_cast<double>(servers.live().size()));
   Gauge(out, "jfs_data_servers_unhealthy",
-        "Live data servers that are not ready, or whose store is failing.",
+        "Live data servers that are not ready, have no good disk, or whose store is failing.",
         static_cast<double>(unhealthy));
+  Gauge(out, "jfs_data_servers_failed_disks", "Failed disks of the live data servers.",
+        static_cast<double>(failed_disks));
+  Gauge(out, "jfs_data_servers_in_service",
+        "Data servers that are ready, and neither draining nor drained.",
+        static_cast<double>(servers.CountReady()));
   Gauge(out, "jfs_data_servers_lost_and_found", "Replicas in lost+found on all data servers.",
         static_cast<double>(lost_and_found));
   Gauge(out, "jfs_data_servers_known", "1 if this cluster has, or had, data servers.",
@@ -185,7 +198,12 @@ void DescribeDataServers(const blocks::DataServerRegistry& servers, StatusSnapsh
         "Free space for replicas on the live data servers.", static_cast<double>(remaining));
 }
 
-void DescribeBlockFaults(const ns::Namespace::FaultCounts& faults, StatusSnapshot* out) {
+void DescribeBlocks(const ns::Namespace::FaultCounts& faults, const BlockCensus::Counts& census,
+                    StatusSnapshot* out) {
+  Gauge(out, "jfs_blocks", "Blocks of all files, as of the last count.",
+        static_cast<double>(census.blocks));
+  Gauge(out, "jfs_garbage_objects", "Objects that wait to be deleted, as of the last count.",
+        static_cast<double>(census.dead_objects));
   Gauge(out, "jfs_missing_blocks", "Blocks whose object is missing from the store.",
         static_cast<double>(faults.missing));
   Gauge(out, "jfs_corrupt_blocks", "Blocks whose object does not match its checksums.",
@@ -303,7 +321,8 @@ std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& source
     DescribeDataServers(servers, out.get());
     if (sources.state != nullptr) DescribeVolumes(*sources.state, servers, out.get());
   }
-  if (sources.state != nullptr) DescribeBlockFaults(sources.state->block_faults(), out.get());
+  if (sources.state != nullptr)
+    DescribeBlocks(sources.state->block_faults(), sources.census, out.get());
   if (sources.peers != nullptr) DescribePeers(sources, out.get());
   if (sources.mirror != nullptr) DescribeMirrorTable(*sources.mirror, out.get());
   if (sources.audit != nullptr) DescribeAudit(sources.audit->file().counts(), out.get());

@@ -16,6 +16,7 @@
 #include "server/master/latency/step_times.h"
 #include "server/master/latency/write_times.h"
 #include "server/master/rpc/rpc_call.h"
+#include "server/master/status/block_census.h"
 #include "server/master/status/mirror_status.h"
 
 namespace jfs::master {
@@ -35,6 +36,8 @@ struct StatusSources {
   const MirrorFacts* mirror = nullptr;
   const StepTimes* steps = nullptr;
   const AuditLog* audit = nullptr;  // null if it is off
+  BlockCensus::Counts census = {};
+  size_t open_calls = 0;
 };
 
 }  // namespace jfs::master

@@ -1,0 +1,35 @@
+#include "server/master/status/block_census.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/ns/keys.h"
+#include "core/ns/records.h"
+
+namespace jfs::master {
+
+void BlockCensus::Step(const kv::View& rows, uint64_t version) {
+  if (next_.empty() && std::exchange(version_, version) == version) return;
+  const auto [first, second] = std::minmax({ns::Prefix::kEntry, ns::Prefix::kDeadObject});
+  int left = kRowsPerStep;
+  for (const ns::Prefix prefix : {first, second}) {
+    const std::string begin = std::max(ns::PrefixOf(prefix), next_),
+                      end = ns::EndOf(ns::PrefixOf(prefix));
+    if (begin >= end) continue;
+    for (const auto at = rows.Scan(begin, end); at->Valid(); at->Next()) {
+      if (left-- == 0) {
+        next_ = at->key();
+        return;
+      }
+      if (prefix == ns::Prefix::kDeadObject) {
+        ++running_.dead_objects;
+      } else if (ns::EntryRecord entry; ns::DecodeRecord(at->value(), &entry)) {
+        running_.blocks += entry.file.block_count;
+      }
+    }
+  }
+  last_ = std::exchange(running_, {});
+  next_.clear();
+}
+
+}  // namespace jfs::master

@@ -1,0 +1,183 @@
+"""Planned work on data servers, and their failed disks, as in docs/operating/maintenance.md.
+
+  --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
+"""
+
+import contextlib
+import json
+import os
+import shutil
+from subprocess import PIPE
+
+import pytest
+from harness import java, random_file, run, spawn, wait_for
+
+
+@contextlib.contextmanager
+def open_logs(check, work, cluster):
+    """Yields a function that makes all writers flush."""
+    with open(work / "writers.log", "w") as log, spawn(*java("jfs.hadoop.OpenLogs", cluster.masters, "/logs"),
+                                                       stdin=PIPE, stdout=PIPE, stderr=log, text=True) as writers:
+        def flush():
+            print(file=writers.stdin, flush=True)
+            assert writers.stdout.readline() == "ok\n", "a writer has failed"
+
+        flush()
+        yield flush
+        writers.stdin.close()
+        check.that("no writer fails, and all bytes are there", writers.wait(300) == 0)
+
+
+@pytest.fixture
+def tell(cluster):
+    """tell(COMMAND) returns the answer of a stock client; see CommandedWriter.java."""
+    with spawn(*java("jfs.hadoop.CommandedWriter", "dfs.checksum.type=CRC32"), stdin=PIPE, stdout=PIPE, text=True) as client:
+        def answer(command):
+            print(cluster.masters, command, file=client.stdin, flush=True)
+            line = client.stdout.readline()
+            assert line.startswith("ok "), line
+            return line[3:].strip()
+
+        yield answer
+
+
+def describe(cluster, number):
+    servers = json.loads(cluster.jfs("-report", "--json").out)["data_servers"]
+    return next((one for one in servers if one["alive"] and one["address"].endswith(f":{cluster.data_port(number)}")), None)
+
+
+def restart(cluster, number, replace=False):
+    cluster.terminate(f"data-{number}")
+    if replace:
+        shutil.rmtree(cluster.directory / f"data-{number}")
+        (cluster.directory / f"data-{number}").mkdir()
+    cluster("start")
+
+
+def drain(cluster, number, *flags):
+    return run(cluster.bin / "jindo", "drain", f"127.0.0.1:{cluster.data_port(number)}", *flags, "--conf", cluster.conf, timeout=200)
+
+
+def dfsadmin(cluster, *words, **options):
+    return run(*java("org.apache.hadoop.hdfs.tools.DFSAdmin", "-fs", f"hdfs://{cluster.masters}", *words), **options)
+
+
+def test_three_servers_are_restarted_and_replaced_under_writers(check, work, cluster):
+    cluster.start(masters=1, data_servers=3)
+    with open_logs(check, work, cluster):
+        for turn in range(6):
+            restart(cluster, turn % 3 + 1, replace=turn >= 3)
+
+
+def test_the_block_of_a_dead_writer_outlives_all_servers(check, cluster, tell):
+    cluster.start(masters=1, data_servers=3)
+    synced = os.urandom(3000).hex()
+    for command in "create /wal", f"sync /wal {synced}", "die /":
+        tell(command)
+    for number in 1, 2, 3:
+        restart(cluster, number, replace=True)
+    check.that("the open file can be read", tell("read /wal") == synced)
+    tell("recover /wal")
+    check.that("it is closed at once, with all bytes", tell("closed /wal") == "true" and tell("read /wal") == synced)
+    check.succeeds("the recovery was not forced", cluster.fs("-fsck", "/"))
+    cluster.fs("-appendToFile", __file__, "/wal").must()
+    check.prints("it keeps its checksum type", "512CRC32\t", cluster.fs("-checksum", "/wal"))
+    jmx = f"http://127.0.0.1:{cluster.files.setting('namespace.http.port')}/jmx?get=Hadoop:name=FSNamesystem,*::BlocksTotal"
+    wait_for("the count of blocks", lambda: '"BlocksTotal": 1,' in run("curl", "-s", "--noproxy", "*", jmx).out)
+
+
+def test_drain_and_dfsadmin(check, work, cluster):
+    excluded = work / "excluded"
+    excluded.touch()
+    cluster.start(f"dfs.hosts.exclude={excluded}", masters=1, data_servers=4)
+    ipc = f"127.0.0.1:{cluster.data_port(3, 'ipc')}"
+    with open_logs(check, work, cluster) as flush:
+        check.prints("drain", "safe to stop", drain(cluster, 1))
+        flush()
+        check.that("it has no writers", describe(cluster, 1)["written_blocks"] == 0)
+        check.succeeds("cancel", drain(cluster, 1, "--cancel"))
+
+        excluded.write_text(f"# retired\n127.0.0.1:{cluster.data_port(2)}\n")
+        dfsadmin(cluster, "-refreshNodes").must()
+        wait_for("the excluded server", lambda: describe(cluster, 2)["admin_state"] == "drained", pause=1)
+        check.prints("dfsadmin -report", "Decommission Status : Decommissioned", dfsadmin(cluster, "-report"))
+        check.prints("the file wins", "dfs.hosts.exclude", drain(cluster, 2, "--cancel"))
+        cluster.remove("dfs.hosts.exclude")
+        cluster.append("master-*", "namespace.rpc.threads=1")
+        dfsadmin(cluster, "-reconfig", "namenode", cluster.masters, "start").must()
+        status = dfsadmin(cluster, "-reconfig", "namenode", cluster.masters, "status")
+        check.prints("-reconfig", "SUCCESS: Changed property dfs.hosts.exclude", status)
+        check.prints("-reconfig", "needs a restart", status)
+        wait_for("its return", lambda: describe(cluster, 2)["admin_state"] == "in service")
+
+        check.prints("-getVolumeReport", str(cluster.directory / "data-3"), dfsadmin(cluster, "-getVolumeReport", ipc))
+        check.prints("only for superusers", "Superuser privilege", dfsadmin(cluster, "-shutdownDatanode", ipc, env={"HADOOP_USER_NAME": "bob"}))
+        dfsadmin(cluster, "-evictWriters", ipc).must()
+        wait_for("the eviction", lambda: cluster.data_metric("jfs_data_writes_failed", 3) > 0)
+        flush()
+        dfsadmin(cluster, "-shutdownDatanode", ipc, "upgrade").must()
+        wait_for("its end", lambda: describe(cluster, 3) is None)
+
+
+def test_a_server_does_without_any_one_disk(check, work, cluster, tell):
+    first, second = work / "first", work / "second"
+    first.mkdir()
+    second.mkdir()
+    cluster.start(masters=1, data_servers=1, data_settings=[f"storage.temp-data-dirs={first},{second}"])
+    identity = describe(cluster, 1)["id"]
+    for command in "create /a", "sync /a 01", "create /b", "sync /b 02", "die /":
+        tell(command)
+    cluster("kill-data", 1)
+    first.rename(work / "unplugged")
+    cluster("start")
+    check.that("it keeps its id", describe(cluster, 1)["id"] == identity)
+    check.prints("the report names the disk", f"failed disk {first}", cluster.jfs("-report"))
+    file = random_file(work / "file", 1000)
+    check.that("writes go on", all(cluster.fs("-appendToFile", file, "/file").ok for _ in range(4)))
+
+    closed = lambda: [tell(f"closed {path}") for path in ("/a", "/b")].count("true")
+    tell("recover /a")
+    tell("recover /b")
+    wait_for("the file on the other disk", closed)
+    (work / "unplugged").rename(first)
+    wait_for("both files", lambda: closed() == 2)
+    check.that("the recovery has waited for the disk", tell("read /a") + tell("read /b") == "0102")
+    wait_for("the disk's return", lambda: not describe(cluster, 1)["problem"])
+
+
+def test_a_replica_outlives_the_exchange_of_its_disk(check, work, cluster, tell):
+    cluster.start(masters=1, data_servers=1)
+    for command in "create /wal", "sync /wal 0102", "die /":
+        tell(command)
+    (cluster.directory / "data-1").rename(work / "unplugged")
+    (cluster.directory / "data-1").mkdir()
+    wait_for("the new disk", (cluster.directory / "data-1/server-id").exists)
+    tell("recover /wal")
+    wait_for("the recovery", lambda: tell("closed /wal") == "true")
+    check.that("the synced bytes are there", tell("read /wal") == "0102")
+
+
+def test_a_drain_waits_in_safe_mode(check, cluster, tell):
+    cluster.start(masters=1, data_servers=4)
+    tell("create /wal")
+    tell("sync /wal 01")
+    busy = wait_for("the pipeline", lambda: [one for one in range(1, 5) if describe(cluster, one)["written_blocks"]])[0]
+    dfsadmin(cluster, "-safemode", "enter").must()
+    with spawn(cluster.bin / "jindo", "drain", f"127.0.0.1:{cluster.data_port(busy)}", "--conf", cluster.conf):
+        wait_for("the reason", lambda: "its writer cannot move" in cluster.jfs("-report").out, pause=1)
+    tell("sync /wal 02")
+    check.that("the writer goes on", tell("read /wal") == "0102")
+
+
+def test_a_new_server_does_not_repeat_the_scrub(check, work, cluster):
+    cluster.start(masters=1, data_servers=1, data_settings=["storage.scrub.period=1s"])
+    cluster.fs("-put", random_file(work / "file", 1000), "/file").must()
+    wait_for("a pass", lambda: cluster.data_metric("jfs_data_objects_checked") > 1)
+    conf = cluster.configurations("data-1")[0]
+    conf.write_text(conf.read_text().replace("period=1s", "period=1d"))
+    restart(cluster, 1, replace=True)
+    # Garbage collection starts after the scrub has looked at its schedule.
+    markers = lambda: set(cluster.directory.glob("blocks/**/position/*"))
+    before = markers()
+    wait_for("a round of maintenance", lambda: markers() - before)
+    check.that("not even the scan for missing objects", (cluster.directory / "log/data-1.log").read_text().count("finished the scan") == 1)
