@@ -12,6 +12,7 @@ from harness import CACHE, ROOT, free_port, run, spawn, wait_for
 
 VARIABLES = ["JFS_S3_ENDPOINT", "JFS_S3_ACCESS_KEY", "JFS_S3_SECRET"]
 KEY, SECRET = "tester", "only-for-tests"
+MINIO_VERSION = "2025.01.20.14.49.07"
 
 
 class Store:
@@ -62,7 +63,7 @@ def installed(package, program):
 
 
 @contextlib.contextmanager
-def minio(home, tls=False, version="2025.01.20.14.49.07", host="127.0.0.1", **variables):
+def minio(home, tls=False, version=MINIO_VERSION, host="127.0.0.1", **variables):
     """With `tls`, HOME/certs has public.crt and private.key."""
     port, program = free_port(), installed(f"minio-server={version}", "minio")
     home.mkdir(exist_ok=True)

@@ -33,7 +33,7 @@ HADOOP_PACKAGES=(golang-go python3-venv)
 # What tests/ots needs to install and run the official Tablestore SDKs.
 SDK_PACKAGES=(nodejs npm default-jdk-headless maven golang-go python3-venv)
 # What tools/package.sh needs, and what tests/packages needs to make machines.
-PACKAGING_PACKAGES=(debhelper dpkg-dev lintian mmdebstrap systemd-container iproute2 dnsmasq-base)
+PACKAGING_PACKAGES=(debhelper dpkg-dev lintian mmdebstrap systemd-container iproute2 dnsmasq-base buildah)
 # Tools that many machines have from elsewhere. Where the command is there, its package is not installed: it could
 # even replace what is there.
 declare -A COMMAND_OF=([nodejs]=node [npm]=npm [default-jdk-headless]=javac [maven]=mvn [golang-go]=go)
