@@ -224,23 +224,24 @@ void NameNodeService::OnReply(Responder& responder, protocol::Plan& plan,
   if (const auto* file = std::get_if<ns::BlockLocations>(&reply.reply.value); file != nullptr) {
     recent_blocks_.Note(*file);
   }
-  protocol::Answer answer = std::holds_alternative<protocol::Local>(plan.action)
-                                ? protocol::AnswerLocally(*facts_, plan, node_->Local(plan.ns))
-                                : protocol::AnswerTo(*facts_, plan, reply.reply);
+  const protocol::Answer answer =
+      std::holds_alternative<protocol::Local>(plan.action)
+          ? protocol::AnswerLocally(*facts_, plan, node_->Local(plan.ns))
+          : protocol::AnswerTo(*facts_, plan, reply.reply);
   if (answer.provisional && held_.size() < kMostHeldCalls &&
       plan.request.size() <= kLargestHeldRequest) {
     return held_.push_back({std::move(responder), std::move(plan), reply.reply});
   }
-  responder.Respond(std::move(answer), reply.reply.position);
+  responder.Respond(answer, reply.reply.position);
 }
 
 void NameNodeService::AnswerHeldCalls() {
   facts_->now = net::EventLoop::Now();
   held_.remove_if([this](HeldCall& held) {
     ++facts_->rotation;
-    protocol::Answer answer = protocol::AnswerTo(*facts_, held.plan, held.reply);
+    const protocol::Answer answer = protocol::AnswerTo(*facts_, held.plan, held.reply);
     if (answer.provisional && facts_->now < held.plan.asked + kLongestHold) return false;
-    held.responder.Respond(std::move(answer), held.reply.position);
+    held.responder.Respond(answer, held.reply.position);
     return true;
   });
 }
