@@ -202,10 +202,10 @@ bool BlockStreamer::Stream() {
     }
     if (dice_->Fault(FaultKind::kDrain, {1, 15}, 201)) {
       const std::string& id = job_.servers[dice_->Between(0, job_.servers.size() - 1)];
-      site_->world->After(dice_->Between(0, 10 * kMillisecond),
-                          [server = site_->servers.at(id), replace = dice_->Percent(30)] {
-                            server->Stop(kSecond, replace);
-                          });
+      const bool replace = dice_->Percent(30);
+      site_->world->After(
+          dice_->Between(0, 10 * kMillisecond),
+          [server = site_->servers.at(id), replace] { server->Stop(kSecond, replace); });
     }
     std::deque<std::string> buffers;
     std::vector<blocks::Packet> packets;

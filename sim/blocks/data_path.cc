@@ -75,7 +75,8 @@ void RollUnderWriter(Site* site, uint64_t number,
       Sleep(8 * kSecond);
       if (servers.size() > 3 && dice->Percent(50) && !server->Drain(true, 60 * kSecond))
         Violate("liveness", "a drain does not end");
-      server->Stop(dice->Between(kSecond, 10 * kSecond), /*replace=*/dice->Percent(50));
+      const bool replace = dice->Percent(50);
+      server->Stop(dice->Between(kSecond, 10 * kSecond), replace);
       while (!server->DescribeIfCalm().value_or(blocks::DataServerInfo{.ready = false}).ready)
         Sleep(kSecond);
     }
