@@ -30,7 +30,8 @@ std::vector<Method> AllMethods() {
   for (const std::string_view protocol :
        {std::string_view(kClientProtocol), std::string_view(kHaServiceProtocol),
         std::string_view(kNamenodeProtocol), std::string_view(kGetUserMappingsProtocol),
-        std::string_view(kRefreshUserMappingsProtocol), std::string_view(kRefreshPolicyProtocol)}) {
+        std::string_view(kMetaInfoProtocol), std::string_view(kRefreshUserMappingsProtocol),
+        std::string_view(kRefreshPolicyProtocol)}) {
     for (const auto& method : jfs::protocol::MethodsOf(protocol))
       out.push_back({protocol, method.name});
   }

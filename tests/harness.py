@@ -296,7 +296,7 @@ class Kdc:
     """The realm JFS.TEST, the settings of servers that use it, and a ticket cache for each user."""
 
     SCRIPT = ROOT / "net/security/testing/kdc.sh"
-    USERS = ["hdfs", "alice", "bob", "hive", "oozie", "yarn", "eve", "stray/localhost"]
+    USERS = ["hdfs", "alice", "bob", "hive", "oozie", "yarn", "eve", "stray/localhost", f"{SUPERUSER}/localhost"]
     ENGINES = ["yarn", "hbase", "hive"]
     GROUPS = "hdfs=supergroup;alice=staff;bob=staff;carol=other;hive=tools;oozie=tools;yarn=tools;eve=other"
     COMMON = ["hadoop.security.authentication=kerberos", "dfs.namenode.kerberos.principal=nn/_HOST@JFS.TEST"]

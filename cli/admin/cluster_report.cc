@@ -37,9 +37,12 @@ DataTotals AddUp(const ClusterReport& report) {
     out.ready += server.ready() ? 1 : 0;
     out.drained += server.adminstate() != ::jfs::jindo::IN_SERVICE ? 1 : 0;
     out.capacity += server.capacity();
-    out.used += server.used();
     out.remaining += server.remaining();
-    out.open_blocks += server.openblocks();
+    // What a drained server still has is safe elsewhere.
+    if (server.adminstate() != ::jfs::jindo::DRAINED) {
+      out.used += server.used();
+      out.open_blocks += server.openblocks();
+    }
     out.written_blocks += server.writtenblocks();
     out.lost_and_found += server.lostandfound();
   }

@@ -190,9 +190,11 @@ class RunningClone {
   }
 
   absl::Status AwaitDataServer(const Service& service) const {
+    PacedProgress progress(kCloneCommand, {.first = 3 * kSecond, .on_terminal = kSecond});
     for (const absl::Time deadline = NewDeadline();;) {
       absl::Status ready = CheckDataServerReady(flags_, service, WallMillis());
       if (ready.ok() || absl::Now() > deadline) return ready;
+      progress.Show([&] { return MessageOf(ready); });
       JFS_RETURN_IF_ERROR(Pause());
     }
   }

@@ -71,8 +71,7 @@ absl::Status RecoverFromMirror(const ServiceFlags& flags, const daemon::Settings
   std::cout << "mirror:    " << source.place << std::endl;
   return master::RestoreLoaded(config, [&](kv::StateStore* store) {
     Findings findings(/*json=*/false);
-    return LoadWithProgress(flags, config.mirror, master::InitialLimits(config), store, &findings)
-        .status();
+    return LoadWithProgress(flags, config.mirror, config.limits, store, &findings).status();
   });
 }
 

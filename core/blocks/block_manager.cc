@@ -18,6 +18,7 @@ constexpr size_t kMaxListed = 16;  // cached copies of a block
 
 // Limit for the rows behind one response. The server asks again for the rest.
 constexpr uint32_t kMaxListedRows = 10'000;
+constexpr size_t kMaxFavoredBlocks = 20'000;
 constexpr uint32_t kRecoveriesPerPage = 1'000;
 constexpr size_t kMaxSuspects = 1'000, kSuspectsPerPoll = 16;
 // Servers repeat their reports every second. An older one may be from a process that has ended.
@@ -279,9 +280,13 @@ std::string BlockManager::ChoosePipeline(const std::set<std::string>& excluded, 
                                          const Writer& writer) const {
   std::vector<const DataServerInfo*> chosen;
   const auto score = [&](const DataServerInfo& server) {
-    const bool favored = std::ranges::any_of(writer.favored, [&](const std::string& host) {
-      return host == server.address || host == server.host_name;
-    });
+    int favor = 0;
+    for (const std::string& node : writer.favored) {
+      // HBase names its region servers, so the host is enough.
+      const std::string host = node.substr(0, node.rfind(':'));
+      if (host == server.address || host == server.host_name)
+        favor = std::max(favor, node == Concat(host, ":", server.data_port) ? 32 : 16);
+    }
     const bool new_host = std::ranges::none_of(
         chosen, [&](const DataServerInfo* other) { return other->address == server.address; });
     const int distance = server.DistanceTo(writer.place);
@@ -290,8 +295,7 @@ std::string BlockManager::ChoosePipeline(const std::set<std::string>& excluded, 
       const bool two_racks = chosen.back()->rack != chosen.front()->rack;
       place = (server.rack == chosen.back()->rack) == two_racks ? 1 : 0;
     }
-    return (favored ? 16 : 0) + (writer.avoids_local && distance == 0 ? 0 : 8) +
-           (new_host ? 4 : 0) + place;
+    return favor + (writer.avoids_local && distance == 0 ? 0 : 8) + (new_host ? 4 : 0) + place;
   };
   std::vector<std::string> ids;
   std::set<std::string> others = excluded;
@@ -306,9 +310,26 @@ std::string BlockManager::ChoosePipeline(const std::set<std::string>& excluded, 
   return ns::ServerList(ids);
 }
 
+void BlockManager::NoteFavored(ns::BlockId block, const std::string& pipeline) {
+  favored_[block] = pipeline;
+  if (favored_.size() > kMaxFavoredBlocks) favored_.erase(favored_.begin());
+}
+
+std::vector<const DataServerInfo*> BlockManager::HomesOf(ns::BlockId block, size_t count) const {
+  std::vector<const DataServerInfo*> homes = servers_.RankFor(block, count);
+  const auto pipeline = favored_.find(block);
+  if (pipeline == favored_.end()) return homes;
+  for (const DataServerInfo* const server : servers_.FindReady(ns::ServersIn(pipeline->second))) {
+    if (!server->takes_readers()) continue;
+    std::erase(homes, server);
+    homes.insert(homes.begin(), server);
+  }
+  return homes;
+}
+
 std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
                                                         const NetworkPlace& reader,
-                                                        bool for_scheduler) const {
+                                                        bool for_scheduler, size_t count) const {
   std::vector<const DataServerInfo*> found = servers_.FindReady(caches_.Find(block.object.stamp));
   // Readers at the same distance spread over the copies.
   const uint64_t spread = HashCombine(Hash64(reader.address), block.id);
@@ -316,16 +337,16 @@ std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
     return std::tuple(!server->takes_readers(), server->DistanceTo(reader),
                       HashCombine(Hash64(server->id), spread));
   });
-  if (found.size() < (for_scheduler ? 1 : kReaders)) {
-    std::vector<const DataServerInfo*> homes = servers_.RankFor(block.id, kReaders);
+  if (found.size() < (for_scheduler ? 1 : count)) {
+    std::vector<const DataServerInfo*> homes = HomesOf(block.id, count);
     std::erase_if(homes,
                   [&](const DataServerInfo* home) { return std::ranges::count(found, home) > 0; });
-    homes.resize(std::min(homes.size(), kReaders - found.size()));
+    homes.resize(std::min(homes.size(), count - found.size()));
     std::ranges::stable_sort(homes, {},
                              [&](const DataServerInfo* home) { return home->DistanceTo(reader); });
     found.insert(found.end(), homes.begin(), homes.end());
   }
-  found.resize(std::min(found.size(), for_scheduler ? kMaxListed : kReaders));
+  found.resize(std::min(found.size(), for_scheduler ? kMaxListed : count));
   return found;
 }
 
@@ -339,7 +360,7 @@ BlockManager::Replacement BlockManager::ChooseReplacement(const std::set<std::st
     const DataServerInfo* const old = servers_.IsReplaced(id) ? servers_.Find(id) : nullptr;
     if (old == nullptr) continue;
     for (const DataServerInfo& one : servers_.live()) {
-      if (one.address == old->address && one.data_port == old->data_port) taken.insert(one.id);
+      if (one.HasAddressOf(*old)) taken.insert(one.id);
     }
   }
   std::set<std::string> excluded = failed;

@@ -49,6 +49,7 @@ class BlockManager {
   const DataServerRegistry& servers() const { return servers_; }
 
   CacheMap& caches() { return caches_; }
+  const CacheMap& caches() const { return caches_; }
 
   // Call it after each step of the node, before its replies leave. `state` is null if the master
   // has none. Returns whether there are new volumes.
@@ -81,19 +82,23 @@ class BlockManager {
   struct Writer {
     NetworkPlace place;
     bool avoids_local = false;              // it wants no replica on its own host
-    std::vector<std::string> favored = {};  // addresses or names of hosts
+    std::vector<std::string> favored = {};  // addresses or names of hosts, with or without a port
   };
   // Returns the servers for a new pipeline, as ns::AddBlock wants them. Empty if none is ready. As
   // in HDFS, the first is on the writer's host, and the others share another rack, if possible.
   std::string ChoosePipeline(const std::set<std::string>& excluded, uint64_t sequence,
                              const Writer& writer) const;
-  // Returns up to kReaders ready servers at which a stored block is read: first those that have
+  // Returns up to `count` ready servers at which a stored block is read: first those that have
   // cached it, and then those that should. Each group begins with the nearest to `reader`.
   // A scheduler takes every location for a replica, so for it the second group is left out if the
   // first is not empty, and the first may be longer.
   static constexpr size_t kReaders = 3;
   std::vector<const DataServerInfo*> Locate(const ns::Block& block, const NetworkPlace& reader,
-                                            bool for_scheduler = false) const;
+                                            bool for_scheduler = false,
+                                            size_t count = kReaders) const;
+  // A block is written to the servers that its writer favors. They are the ones that should cache
+  // it, for as long as this master remembers.
+  void NoteFavored(ns::BlockId block, const std::string& pipeline);
   // Chooses a server that joins a `pipeline`. `failed` are those that the writer has dropped, for
   // whatever reason. If there is no other, it gets one of them that has come back into service, and
   // has sent a heartbeat since the writer has `asked`.
@@ -144,6 +149,8 @@ class BlockManager {
   void FollowStanding(const ns::Namespace& state);
   bool IsForeign(uint64_t cluster) const;
   bool IsExcluded(const DataServerInfo& server) const;
+  // Returns at least `count` servers that should cache a block, if there are so many.
+  std::vector<const DataServerInfo*> HomesOf(ns::BlockId block, size_t count) const;
   // Returns the tasks that concern the server itself.
   Tasks OrdersFor(const std::string& server, Micros now) const;
   Tasks Assign(const Poll& poll, const ns::BlockRecoveries& listed, Micros now);
@@ -167,6 +174,7 @@ class BlockManager {
   std::vector<Tasks::Claim> claims_;
   Micros claims_until_;
   std::set<blocks::Suspect> suspects_;
+  std::map<ns::BlockId, std::string> favored_;
   std::map<std::string, std::pair<Tasks::Order, Micros>> orders_;  // by server, with their ends
   std::set<std::string, std::less<>> excluded_;
 };

@@ -312,7 +312,7 @@ void CacheDisk::Maintain(const std::function<bool()>& stopped) {
       const auto capacity = static_cast<double>(config_.capacity_bytes != 0 ? config_.capacity_bytes
                                                                             : space->capacity);
       index_.emplace(options_.page_bytes, static_cast<uint64_t>(capacity * config_.high_ratio),
-                     static_cast<uint64_t>(capacity * config_.low_ratio));
+                     static_cast<uint64_t>(capacity * config_.low_ratio), options_.max_objects);
     }
     failed = !problem_.ok();
     due = env_->Now() >= retry_at_;

@@ -37,6 +37,7 @@ struct CacheOptions {
   Duration retry_time = 10 * kSecond;  // nothing is written to a disk for so long after an error
   Duration hang_time = 10 * kSecond;   // a disk is bypassed while a request takes longer
   Duration review_interval = 500 * kMillisecond;
+  uint64_t max_objects = 1'000'000;  // on one disk
 };
 
 // An object, with what the cache needs to know about its file.

@@ -4,17 +4,13 @@
 #include <utility>
 
 namespace jfs::blocks {
-namespace {
 
-// An entry counts for at least this part of the cache, which bounds the memory of the index.
-constexpr uint64_t kMostEntries = 1'000'000;
-
-}  // namespace
-
-CacheIndex::CacheIndex(uint64_t page_bytes, uint64_t high_bytes, uint64_t low_bytes)
+CacheIndex::CacheIndex(uint64_t page_bytes, uint64_t high_bytes, uint64_t low_bytes,
+                       uint64_t max_entries)
     : page_bytes_(page_bytes),
       high_bytes_(high_bytes),
       low_bytes_(low_bytes),
+      least_charge_(high_bytes / max_entries),
       kept_bytes_(std::min(low_bytes, high_bytes / 5 * 4)) {}
 
 const CacheIndex::Entry* CacheIndex::Find(const CacheKey& key) const {
@@ -59,7 +55,7 @@ void CacheIndex::AddPages(const Entry* entry, uint64_t first, uint64_t end) {
   }
   // Scattered pages can touch every disk block with checksums.
   const uint64_t overhead = ChunksOf(grown.key.bytes) * kSumBytes + page_bytes_ / 4;
-  const uint64_t charge = std::max(grown.cached_bytes + overhead, high_bytes_ / kMostEntries);
+  const uint64_t charge = std::max(grown.cached_bytes + overhead, least_charge_);
   TierOf(grown.tier).bytes += charge - std::exchange(grown.charge, charge);
   SetTier(entry, grown.tier);
 }

@@ -29,8 +29,10 @@ class CacheIndex {
     uint64_t charge = 0;      // what it counts for
   };
 
+  // An entry counts for at least `high_bytes / max_entries`, which bounds the memory of the index.
   // REQUIRES: low_bytes <= high_bytes.
-  CacheIndex(uint64_t page_bytes, uint64_t high_bytes, uint64_t low_bytes);
+  CacheIndex(uint64_t page_bytes, uint64_t high_bytes, uint64_t low_bytes,
+             uint64_t max_entries = 1'000'000);
 
   // Entries are valid until they are removed. These return null if there is none.
   const Entry* Find(const CacheKey& key) const;
@@ -66,7 +68,7 @@ class CacheIndex {
   Tier& TierOf(CacheTier tier) { return tiers_[static_cast<size_t>(tier)]; }
   void Move(Entries::iterator entry, CacheTier tier);
 
-  const uint64_t page_bytes_, high_bytes_, low_bytes_;
+  const uint64_t page_bytes_, high_bytes_, low_bytes_, least_charge_;
   const uint64_t kept_bytes_;  // the limit for protected and pinned entries
   uint64_t last_serial_ = 0;
   std::array<Tier, 3> tiers_;

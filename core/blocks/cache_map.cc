@@ -21,9 +21,10 @@ bool CacheMap::Apply(const std::string& server, const CacheReport& report) {
   }
   if (report.sequence != series.sequence + 1) return false;
   series.sequence = report.sequence;
-  for (const uint64_t stamp : report.removed) cached_.erase({stamp, series.number});
+  for (const uint64_t stamp : report.removed)
+    series.objects -= cached_.erase({stamp, series.number});
   for (const uint64_t stamp : report.added) {
-    if (cached_.size() < limit_) cached_.insert({stamp, series.number});
+    if (cached_.size() < limit_ && cached_.insert({stamp, series.number}).second) ++series.objects;
   }
   return true;
 }
@@ -35,6 +36,11 @@ std::vector<std::string> CacheMap::Find(uint64_t stamp) const {
       servers.push_back(server->second);
   }
   return servers;
+}
+
+uint64_t CacheMap::CountOf(const std::string& server) const {
+  const auto at = by_server_.find(server);
+  return at == by_server_.end() ? 0 : at->second.objects;
 }
 
 void CacheMap::Sweep(absl::FunctionRef<bool(const std::string&)> exists) {

@@ -29,12 +29,14 @@ class CacheMap {
   // reports. Takes a few milliseconds at most. Call it every second.
   void Sweep(absl::FunctionRef<bool(const std::string&)> exists);
 
+  // Returns how many objects a server is known to have.
+  uint64_t CountOf(const std::string& server) const;
   uint64_t size() const { return cached_.size(); }
 
  private:
   // A series of reports has a number, so that all of them can be forgotten at once.
   struct Series {
-    uint64_t number = 0, sequence = 0;
+    uint64_t number = 0, sequence = 0, objects = 0;
   };
   using Cached = std::pair<uint64_t, uint64_t>;  // a stamp and a series
 

@@ -108,7 +108,13 @@ bool DataNode::StartDiskChecks() {
 absl::Status DataNode::CheckDisk(Disk* disk) {
   DiskHealth& health = replicas_->disks();
   const absl::StatusOr<bool> is_new = disk->Attach();
-  if (is_new.value_or(true)) health.SetScanned(disk, false);
+  if (is_new.value_or(true)) {
+    health.SetScanned(disk, false);
+    // No restart would find what they sync there. If one comes back, its replica moves.
+    for (const ReplicaMap::Listed& one : replicas_->List()) {
+      if (one.disk == disk) replicas_->Evict(one.block.id, Eviction::kAsRestart);
+    }
+  }
   JFS_RETURN_IF_ERROR(is_new.status());
   const bool scanned = health.StatusOf(disk).scanned;
   const uint64_t cluster = masters_.cluster();
@@ -164,7 +170,7 @@ absl::Status DataNode::CollectGarbage() {
     JFS_RETURN_IF_ERROR(volumes_->Refresh(numbers));
     JFS_RETURN_IF_ERROR(collector_.Collect(numbers));
   }
-  return upload_aborts_.RunIfDue(numbers, [](Volume* volume) {
+  return upload_aborts_.RunIfDue(numbers, [](Volume* volume, Schedule*) {
     volume->AbortAbandonedUploads();
     return absl::OkStatus();
   });
@@ -173,8 +179,9 @@ absl::Status DataNode::CollectGarbage() {
 absl::Status DataNode::SearchOrphans() {
   const std::vector<uint32_t> numbers = maintained();
   orphans_.KeepOnly(numbers);
-  return orphan_searches_.RunIfDue(numbers,
-                                   [this](Volume* volume) { return orphans_.Clean(volume); });
+  return orphan_searches_.RunIfDue(numbers, [this](Volume* volume, Schedule* schedule) {
+    return orphans_.Clean(volume, &schedule->progress());
+  });
 }
 
 absl::Status DataNode::Refresh() {
@@ -239,6 +246,10 @@ DataServerInfo DataNode::Describe() {
                       .staging = Staging::kNone,
                       .admin_state = drain.state,
                       .obstacle = drain.obstacle};
+  for (const auto& [number, why] : volumes_->unopened()) {
+    info.volumes.push_back({.number = number, .readable = false, .writable = false});
+    if (info.problem.empty()) info.problem = MessageOf(why);
+  }
   for (const Volume* const volume : volumes_->all()) {
     info.volumes.push_back(volume->status());
     if (info.problem.empty()) info.problem = volume->problem();

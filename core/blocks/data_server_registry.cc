@@ -95,9 +95,7 @@ absl::Status DataServerRegistry::Report(DataServerInfo server, Micros now) {
     return absl::OkStatus();
   }
   // A server that lost its disk has a new id. Clients must not be sent to the old one.
-  const auto same_address = [&](const DataServerInfo& other) {
-    return other.address == server.address && other.data_port == server.data_port;
-  };
+  const auto same_address = [&](const DataServerInfo& other) { return other.HasAddressOf(server); };
   if (const auto old = std::find_if(live_.begin(), live_.end(), same_address); old != live_.end()) {
     MarkDead(std::string(old->id), /*left=*/false);
   }
@@ -242,7 +240,7 @@ DataServerRegistry::Succession DataServerRegistry::SuccessionOf(std::string_view
   if (server == nullptr) return out;
   for (const std::string& other : replaced_) {
     const DataServerInfo* const old = Find(other);
-    if (old != nullptr && old->address == server->address && old->data_port == server->data_port) {
+    if (old != nullptr && old->HasAddressOf(*server)) {
       out.replaced.push_back(other);
     }
   }

@@ -86,6 +86,9 @@ struct DataServerInfo {
 
   // Returns 0 for its own host, 1 for its rack, and 2 for any other place.
   int DistanceTo(const NetworkPlace& place) const;
+  bool HasAddressOf(const DataServerInfo& other) const {
+    return address == other.address && data_port == other.data_port;
+  }
   // Returns whether it is ready, has a good disk, and all its stores work.
   bool healthy() const;
   bool in_service() const { return ready && admin_state == AdminState::kInService; }

@@ -42,11 +42,11 @@ ns::BlockLocations WithStoredBytesOnly(ns::BlockLocations file) {
 
 LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
                        const ns::BlockLocations& file, std::optional<std::string_view> writers,
-                       const NetworkPlace& reader) {
+                       const NetworkPlace& reader, size_t locations) {
   const ns::Block last = file.last_block.value_or(ns::Block());
   const bool open = file.under_construction && !file.last_block_complete;
   if (open && manager.standing().mode == ns::Standing::Mode::kPast) {
-    return LocateFile(manager, ns, WithStoredBytesOnly(file), writers, reader);
+    return LocateFile(manager, ns, WithStoredBytesOnly(file), writers, reader, locations);
   }
   // All of the last block is stored, and its writer has not gone on yet.
   const bool stored = open && writers == "" && last.object.exists();
@@ -62,7 +62,8 @@ LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
     if (written) {
       located.servers = FindReadyWriters(manager, writers.value_or(""), reader);
     } else if (block.object.exists() && block.bytes > 0) {
-      located.servers = manager.Locate(block, reader, /*for_scheduler=*/!writers.has_value());
+      located.servers =
+          manager.Locate(block, reader, /*for_scheduler=*/!writers.has_value(), locations);
     }
     return located;
   };

@@ -29,9 +29,10 @@ struct LocatedFile {
 };
 
 // `writers` is ns::Reply::server. It is unset for a listing, which does not say who writes a file.
+// A stored block gets `locations` servers, if there are so many.
 LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
                        const ns::BlockLocations& file, std::optional<std::string_view> writers,
-                       const NetworkPlace& reader);
+                       const NetworkPlace& reader, size_t locations = BlockManager::kReaders);
 
 }  // namespace jfs::blocks
 

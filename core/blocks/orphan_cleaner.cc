@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/codec.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/garbage_collector.h"
@@ -15,6 +16,25 @@ namespace {
 // most of their time for clients.
 constexpr uint32_t kSearchRows = 200;
 constexpr Duration kBetweenPages = 5 * kMillisecond;
+constexpr size_t kMostSavedOrphans = 4'000;  // what fits into the record of a Schedule
+
+std::string EncodeFindings(const OrphanSearch::Result& result) {
+  std::string bytes;
+  Encoder out(&bytes);
+  out.U64(result.ended.packed);
+  for (size_t i = 0; i < std::min(result.orphans.size(), kMostSavedOrphans); ++i) {
+    out.U64(result.orphans[i].block);
+    out.U64(result.orphans[i].stamp);
+  }
+  return bytes;
+}
+
+std::optional<OrphanSearch::Result> DecodeFindings(std::string_view bytes) {
+  Decoder in(bytes);
+  OrphanSearch::Result result{.ended = {in.U64()}};
+  while (in.ok() && !in.rest().empty()) result.orphans.push_back({in.U64(), in.U64()});
+  return in.ok() ? std::optional(result) : std::nullopt;
+}
 
 }  // namespace
 
@@ -78,28 +98,32 @@ void OrphanCleaner::SpareRetained(uint32_t volume, const Source& source,
   });
 }
 
-absl::Status OrphanCleaner::Clean(Volume* volume) {
+absl::Status OrphanCleaner::Clean(Volume* volume, std::string* saved) {
   const DataNodeOptions& options = context_.options;
   OrphanSearch::Options search;
   JFS_ASSIGN_OR_RETURN(search.before_stamp, context_.masters->TakeStamp(/*fresh=*/true));
   search.authority =
       context_.volumes->AuthorityOf(context_.masters->last_source(), volume->number());
+  std::optional<OrphanSearch::Result> before =
+      saved != nullptr ? DecodeFindings(*saved) : std::nullopt;
   if (const MonitorLock lock(*monitor_); last_.contains(volume->number()))
-    search.previous = last_[volume->number()].ended;
+    before = last_[volume->number()];
+  if (before.has_value()) search.previous = before->ended;
   // With the backend ots, the stamp is a change, which proves that an idle cluster has its mirror.
   if (options.deletes_orphans)
     context_.tasks->Sleep(std::min(2 * kSecond, options.orphan_interval / 4));
   JFS_ASSIGN_OR_RETURN(const OrphanSearch::Result now, Search(*volume, search));
-  OrphanSearch::Result before;
+  if (saved != nullptr) *saved = EncodeFindings(now);
   {
     const MonitorLock lock(*monitor_);
-    before = std::exchange(last_[volume->number()], now);
+    last_[volume->number()] = now;
   }
   context_.env->Log(Env::Severity::kInfo,
                     Concat(volume->config().uri, " has ", now.objects, " objects. ",
                            now.orphans.size(), " of them are orphans, with ", now.bytes, " bytes. ",
                            now.foreign, " more may belong to another cluster, and are kept"));
-  std::vector<ObjectId> useless = OrphansToDelete(before, now, options.most_orphans_percent);
+  std::vector<ObjectId> useless =
+      OrphansToDelete(before.value_or(OrphanSearch::Result()), now, options.most_orphans_percent);
   SpareRetained(volume->number(), search.authority.source(), now, &useless);
   if (options.deletes_orphans && useless.empty() && !now.orphans.empty()) {
     context_.env->Log(

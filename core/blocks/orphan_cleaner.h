@@ -22,7 +22,8 @@ class OrphanCleaner {
 
   // Searches a volume once, and deletes what the search before found, too. For one caller at a
   // time.
-  absl::Status Clean(Volume* volume);
+  // *saved, if given, carries some of the findings over to another process.
+  absl::Status Clean(Volume* volume, std::string* saved = nullptr);
   // Forgets what it has found in all other volumes.
   void KeepOnly(const std::vector<uint32_t>& volumes);
 

@@ -225,7 +225,7 @@ std::vector<ReplicaMap::Listed> ReplicaMap::List() {
   const MonitorLock lock(*monitor_);
   std::vector<Listed> all;
   for (const auto& [id, entry] : entries_) {
-    all.push_back({entry->block, entry->taken, entry->interrupt != nullptr});
+    all.push_back({entry->block, entry->taken, entry->interrupt != nullptr, entry->disk});
     all.back().block.id = id;
   }
   return all;

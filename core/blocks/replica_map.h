@@ -66,6 +66,7 @@ class ReplicaMap {
   struct Listed {
     OpenBlock block;  // as in ListIdle; only the id if it has no files yet
     bool taken = false, has_writer = false;
+    const Disk* disk = nullptr;
   };
   std::vector<Listed> List();
   // Interrupts the writer of a block, if it has one.

@@ -88,12 +88,11 @@ absl::Status Schedules::ForEach(const std::vector<uint32_t>& maintained, Work wo
   return problem;
 }
 
-absl::Status Schedules::RunIfDue(const std::vector<uint32_t>& maintained,
-                                 absl::FunctionRef<absl::Status(Volume*)> work) {
+absl::Status Schedules::RunIfDue(const std::vector<uint32_t>& maintained, Work work) {
   return ForEach(maintained, [&](Volume* volume, Schedule* schedule) -> absl::Status {
     JFS_ASSIGN_OR_RETURN(const bool due, schedule->IsDue());
     if (!due) return absl::OkStatus();
-    absl::Status done = work(volume);
+    absl::Status done = work(volume, schedule);
     if (context_.tasks->stopped()) return done;
     schedule->Begin();
     schedule->Save();

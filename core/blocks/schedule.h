@@ -64,9 +64,8 @@ class Schedules {
   // Calls `work` for each of these volumes whose store can be read, and returns the first error.
   using Work = absl::FunctionRef<absl::Status(Volume*, Schedule*)>;
   absl::Status ForEach(const std::vector<uint32_t>& maintained, Work work);
-  // The same for a duty without progress, if it is due. A failed run counts, too.
-  absl::Status RunIfDue(const std::vector<uint32_t>& maintained,
-                        absl::FunctionRef<absl::Status(Volume*)> work);
+  // The same for a duty that is done in one run, if it is due. A failed run counts, too.
+  absl::Status RunIfDue(const std::vector<uint32_t>& maintained, Work work);
 
  private:
   const Context& context_;

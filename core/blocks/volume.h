@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -28,6 +29,8 @@ struct StoreConfig {
   std::string uri;
   std::shared_ptr<ObjectStore> store;
   bool cached = false;  // its requests are slow, so clients read through the cache
+  // Tries again while `store` is null.
+  std::function<absl::StatusOr<std::shared_ptr<ObjectStore>>()> open = nullptr;
 };
 
 // Each volume has this object from the beginning. A store without it is another one than that of

@@ -142,7 +142,10 @@ absl::Status Volumes::Bind(const StoreConfig& config, ns::NamespaceId ns,
   return absl::OkStatus();
 }
 
-absl::StatusOr<bool> Volumes::OpenStore(const StoreConfig& config, const ns::VolumeList& list) {
+absl::StatusOr<bool> Volumes::OpenStore(StoreConfig& config, const ns::VolumeList& list) {
+  if (config.store == nullptr) {
+    JFS_ASSIGN_OR_RETURN(config.store, config.open());
+  }
   const auto name = std::find_if(list.names.begin(), list.names.end(), [&](const auto& one) {
     return one.name == config.namespace_name;
   });
@@ -169,12 +172,30 @@ absl::StatusOr<bool> Volumes::OpenStore(const StoreConfig& config, const ns::Vol
 absl::Status Volumes::Join(const ns::VolumeList& list) {
   JFS_RETURN_IF_ERROR(CheckCluster(list));
   absl::Status opened;
-  for (const StoreConfig& config : stores_) {
+  std::map<uint32_t, absl::Status> unopened;
+  for (StoreConfig& config : stores_) {
     const absl::StatusOr<bool> changed = OpenStore(config, list);
     if (changed.ok() && *changed) return absl::AbortedError("the volumes have changed");
-    opened.Update(changed.status());
+    if (changed.ok()) continue;
+    const auto name = std::ranges::find_if(
+        list.names, [&](const auto& one) { return one.name == config.namespace_name; });
+    const ns::VolumeInfo* const bound =
+        name == list.names.end() ? nullptr : FindBound(list, name->ns);
+    // A volume that is open must not be used after such an error.
+    if (bound != nullptr && !Numbered(bound->number).ok()) {
+      unopened[bound->number] = absl::IsNotFound(changed.status())
+                                    ? absl::UnavailableError(changed.status().message())
+                                    : changed.status();
+    } else {
+      opened.Update(changed.status());
+    }
   }
   JFS_RETURN_IF_ERROR(opened);
+  if (!unopened.empty() && all().empty()) return unopened.begin()->second;
+  {
+    const MonitorLock lock(*monitor_);
+    unopened_ = std::move(unopened);
+  }
   const uint64_t cluster = ClusterOf(list.volumes.front().id);
   return masters_->cluster() == 0 ? RecordCluster(cluster) : absl::OkStatus();
 }
@@ -316,6 +337,7 @@ absl::StatusOr<Volume*> Volumes::Of(ns::NamespaceId ns) const {
   const MonitorLock lock(*monitor_);
   const auto number = numbers_.find(ns);
   if (number != numbers_.end()) return volumes_.at(number->second).get();
+  if (!unopened_.empty()) return unopened_.begin()->second;
   return absl::FailedPreconditionError(
       Concat("namespace ", ns, " is not in jfs.namespaces of this data server"));
 }
@@ -324,6 +346,7 @@ absl::StatusOr<Volume*> Volumes::Numbered(uint32_t number) const {
   const MonitorLock lock(*monitor_);
   const auto at = volumes_.find(number);
   if (at != volumes_.end()) return at->second.get();
+  if (unopened_.contains(number)) return unopened_.at(number);
   return absl::FailedPreconditionError(
       Concat("this data server does not have volume ", number,
              ": its namespace is not in jfs.namespaces. `nameraft status` lists the volumes"));
@@ -335,6 +358,11 @@ std::vector<Volume*> Volumes::all() const {
   all.reserve(volumes_.size());
   for (const auto& [number, volume] : volumes_) all.push_back(volume.get());
   return all;
+}
+
+std::map<uint32_t, absl::Status> Volumes::unopened() const {
+  const MonitorLock lock(*monitor_);
+  return unopened_;
 }
 
 }  // namespace jfs::blocks

@@ -58,6 +58,9 @@ class Volumes {
   absl::StatusOr<Volume*> Of(ns::NamespaceId ns) const;
   absl::StatusOr<Volume*> Numbered(uint32_t number) const;
   std::vector<Volume*> all() const;
+  // Returns the volumes that this server goes without, because their stores have been away since it
+  // started.
+  std::map<uint32_t, absl::Status> unopened() const;
 
  private:
   absl::Status Join(const ns::VolumeList& list);
@@ -66,14 +69,14 @@ class Volumes {
   absl::Status CheckCluster(const ns::VolumeList& list);
   absl::Status RecordCluster(uint64_t cluster);
   // Returns true if it has changed the masters' volumes.
-  absl::StatusOr<bool> OpenStore(const StoreConfig& config, const ns::VolumeList& list);
+  absl::StatusOr<bool> OpenStore(StoreConfig& config, const ns::VolumeList& list);
   absl::Status Bind(const StoreConfig& config, ns::NamespaceId ns, const ns::VolumeList& list);
   absl::Status Add(const StoreConfig& config, const ns::VolumeInfo& info);
 
   Env* const env_;
   DiskHealth* const disks_;
   MasterLink* const masters_;
-  const std::vector<StoreConfig> stores_;
+  std::vector<StoreConfig> stores_;  // only for Refresh
   const PlantedBugs bugs_;
   const std::unique_ptr<Monitor>
       refreshing_;  // held during Refresh and Claim; guards the next three
@@ -84,6 +87,7 @@ class Volumes {
   std::map<std::string, std::string> new_ids_;
   const std::unique_ptr<Monitor> monitor_;  // guards all below. Volumes are only added.
   absl::Status ready_;
+  std::map<uint32_t, absl::Status> unopened_;
   Owner self_;
   Sighting seen_;
   bool store_asked_ = false;

@@ -151,6 +151,12 @@ struct DiskSpace {
   bool low = false;
 };
 
+// The operator has changed Config::limits, and with them Config::settings.
+struct LimitsReloaded {
+  ns::SetLimits limits;
+  ns::Settings settings;
+};
+
 // The process wants to end: hand leadership over. Output::drained turns true when it may.
 struct Drain {};
 
@@ -173,10 +179,11 @@ struct PositionSeen {
   uint64_t last_stamp = 0;  // as in blocks::Sighting
 };
 
-using Input = std::variant<Tick, PeerPayload, DiskDone, ClientCommand, ClientRead, RenewLeases,
-                           StateFlushed, CheckpointTaken, CheckpointRead, StagingPrepared,
-                           StagedWritten, StagedInstalled, StoreFailed, MirrorAnswered, DiskSpace,
-                           Drain, TransferLeadership, PositionSeen, CancelCommands, ChangeMasters>;
+using Input =
+    std::variant<Tick, PeerPayload, DiskDone, ClientCommand, ClientRead, RenewLeases, StateFlushed,
+                 CheckpointTaken, CheckpointRead, StagingPrepared, StagedWritten, StagedInstalled,
+                 StoreFailed, MirrorAnswered, DiskSpace, Drain, TransferLeadership, PositionSeen,
+                 CancelCommands, ChangeMasters, LimitsReloaded>;
 
 // ---- Outputs ----
 

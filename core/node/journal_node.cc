@@ -223,6 +223,7 @@ void JournalNode::Take(const Input& input, std::vector<Input>* inputs) {
             if (falls && leads && !recovers_ && !gives_up_since_.has_value())
               gives_up_since_ = now_;
           }
+          if constexpr (std::is_same_v<In, LimitsReloaded>) config_.Reload(in);
           if (leads) inputs->push_back(in);
         }
       },

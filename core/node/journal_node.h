@@ -126,7 +126,7 @@ class JournalNode final : public Node {
   void PassReply(ClientReply reply);
   absl::Status StepDown(const std::string& why);
 
-  const Config config_;
+  Config config_;
   const mirror::FollowLimits limits_;
   kv::StateStore* const store_;
   Random random_;

@@ -59,8 +59,7 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
   if (!state().has_namespaces()) {
     // The first change gives the tree its first timestamp.
     if (!peers_->time_confirmed()) return absl::OkStatus();
-    // The limits belong to the cluster, not to one master. They are set once, before the first
-    // namespace is created or recovered.
+    // The limits are set before the first namespace is created or recovered.
     if (state().recovery().state == ns::RecoveryState::kNone &&
         !(state().limits() == config_.limits)) {
       if (set_limits_.Allow(step)) calls_->AddInternal(config_.limits);
@@ -85,6 +84,7 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
   if (!*decided) return absl::OkStatus();
 
   JFS_RETURN_IF_ERROR(CreateNamespaces(step));
+  UpdateLimits(step);
   SkipStamps(step);
   if (state().anything_can_expire() && step.now >= AdvanceDue()) {
     calls_->AddInternal(ns::Advance{});
@@ -92,6 +92,22 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
   ReleaseExpiredLeases(step);
   if (state().deletes_pending() && step.now >= FinishDeletesDue()) FinishDeletes(step);
   return absl::OkStatus();
+}
+
+// As with NameNodes, the file of the master that leads counts.
+void LeaderTasks::UpdateLimits(const StepContext& step) {
+  if (state().limits() == config_.limits || !set_limits_.Allow(step)) return;
+  ns::SetLimits wanted = config_.limits;
+  wanted.rules = state().limits().rules;
+  if (wanted == state().limits()) return;
+  // Earlier, this could undo a FinalizeUpgrade that is in flight, or stop an older master.
+  if (wanted.rules == ns::kNewestRules) {
+    calls_->AddInternal(std::move(wanted));
+  } else if (!std::exchange(warned_of_limits_, true)) {
+    step.out->events.push_back({Event::Severity::kWarning,
+                                "changed limits, permission keys and protected directories take "
+                                "effect only when the upgrade is finalized"});
+  }
 }
 
 // These disks may be a copy or a snapshot, which cannot be told from a restart. Its block ids come

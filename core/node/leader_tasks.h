@@ -66,6 +66,7 @@ class LeaderTasks {
   Micros FinishDeletesDue() const;
   FileLeases& LeasesOfTerm(const StepContext& step);
   void SkipStamps(const StepContext& step);
+  void UpdateLimits(const StepContext& step);
   template <typename Op>
   absl::StatusOr<bool> CheckLeaseAt(const StepContext& step, ns::NamespaceId ns, Op* op);
   void ReleaseExpiredLeases(const StepContext& step);
@@ -81,6 +82,7 @@ class LeaderTasks {
   Micros last_stamp_, skipped_at_, idle_since_;
   ns::Position idle_at_;
   Throttle set_limits_, create_namespaces_;
+  bool warned_of_limits_ = false;
   Micros last_finish_deletes_;
   raft::LogIndex finish_deletes_applied_;  // the applied index at that time
   uint64_t finish_deletes_before_ = 0;     // the number of the call after it

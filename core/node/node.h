@@ -37,7 +37,7 @@ struct Config {
   // Set: the log of the cluster is in Tablestore, and there is no Raft (journal_node.h).
   std::optional<mirror::FollowLimits> journal;
   std::vector<std::string> namespaces = {"test"};  // created by the first leader
-  ns::SetLimits limits;                            // replicated by the first leader
+  ns::SetLimits limits;                            // replicated while this master leads
   // What must be equal on all masters (settings_agreement.h), besides `mirror`.
   ns::Settings settings;
   std::map<std::string, std::string> ports;  // names of namespaces, by the settings of their ports
@@ -82,6 +82,11 @@ struct Config {
   MirrorConfig mirror;
 
   PlantedBugs bugs;
+
+  void Reload(const LimitsReloaded& reloaded) {
+    limits = reloaded.limits;
+    settings = reloaded.settings;
+  }
 };
 
 enum class Phase : uint8_t {

@@ -202,6 +202,7 @@ void RaftNode::HandleWhileRecovering(const Input& input) {
                  [&](const DiskDone& done) { OnRecovery(recovery_->Step(done.completion)); },
                  [&](const Drain&) { out_.drained = true; },
                  [&](const DiskSpace& space) { disk_low_at_start_ = space.low; },
+                 [&](const LimitsReloaded& reloaded) { config_.Reload(reloaded); },
                  [&](const auto& other) {
                    if constexpr (requires { other.call; }) {
                      out_.replies.push_back(
@@ -235,6 +236,7 @@ void RaftNode::Handle(const Input& input) {
           [&](const StoreFailed& failed) { CheckState(failed.status); },
           [&](const MirrorAnswered& answered) { mirror_.OnAnswer(answered, now_); },
           [&](const DiskSpace& space) { StepRaft(raft::DiskSpace{space.low}); },
+          [&](const LimitsReloaded& reloaded) { config_.Reload(reloaded); },
           [&](const Drain&) {
             if (!draining_since_.has_value()) draining_since_ = now_;
             StepRaft(raft::TransferLeadership{NodeId{}});

@@ -35,6 +35,7 @@ constexpr uint8_t kOperationVersion = 1;
 constexpr uint8_t kSecondVersion = 2;
 constexpr uint8_t kThirdVersion = 3;
 constexpr uint8_t kFourthVersion = 4;
+constexpr uint8_t kFifthVersion = 5;
 
 template <typename Op>
 constexpr bool kNamesServer =
@@ -65,6 +66,7 @@ uint8_t VersionOf(const Operation& operation) {
         } else if constexpr (std::is_same_v<Op, SetQuota>) {
           if (op.storage_type != 0) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, SetLimits>) {
+          if (op.site != SitePolicy()) return kFifthVersion;
           if (op.rules > kIsolationRules) return kFourthVersion;
           if (op.rules > kExactRules) return kThirdVersion;
           if (op.rules == kExactRules) return kSecondVersion;
@@ -92,8 +94,8 @@ uint8_t NewestVersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
-        if (std::is_same_v<Op, EndBlockRecovery> || std::is_same_v<Op, SetLimits>)
-          return kFourthVersion;
+        if (std::is_same_v<Op, SetLimits>) return kFifthVersion;
+        if (std::is_same_v<Op, EndBlockRecovery>) return kFourthVersion;
         if (std::is_same_v<Op, ClaimRecovered>) return kThirdVersion;
         const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> || kChecksSubtree<Op> ||
                                 std::is_same_v<Op, SetQuota> || std::is_same_v<Op, ReleaseLease> ||
@@ -358,8 +360,9 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetQuota>) {
     if (version >= kSecondVersion) a.Choice(op.storage_type, kLastStorageType);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetLimits>) {
-    // Later versions have the same fields. They keep older masters from misreading the number.
+    // Versions 3 and 4 only keep older masters from misreading the number.
     if (version >= kSecondVersion) a.Number(op.rules);
+    if (version >= kFifthVersion) SitePolicyFields(a, op.site);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, ReleaseLease>) {
     if (version >= kSecondVersion) a.Number(op.max_files);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, OpenVolume>) {

@@ -163,6 +163,20 @@ void SettingsFields(Archive& a, S& settings) {
   }
 }
 
+template <typename Archive, typename P>
+void SitePolicyFields(Archive& a, P& site) {
+  a.Number(site.max_xattrs);
+  a.Number(site.max_xattr_bytes);
+  a.Number(site.max_objects);
+  a.Flag(site.checks_permissions);
+  a.Flag(site.owners_set_quotas);
+  a.List(site.protected_directories, [&a](auto& path) { a.Text(path); });
+  a.Flag(site.protects_subdirectories);
+  if constexpr (!std::is_const_v<P>) {
+    if (!std::ranges::is_sorted(site.protected_directories)) a.Fail();
+  }
+}
+
 // ---- Values that masters also send to data servers ----
 
 template <typename Archive, typename G>

@@ -272,4 +272,11 @@ JFS_NS_CODE(kSubtreeNotChecked, 170, "org.apache.hadoop.ipc.RetriableException",
             "{0} has changed while its permissions were checked. Try again")
 JFS_NS_CODE(kSuperseded, 172, kIoException,
             "This cluster is read-only, because another one has taken over its mirror or its block store. Use that cluster, or see 'A superseded cluster' in docs/operating/recover.md.")
+// SitePolicy.
+JFS_NS_CODE(kProtectedDirectory, 173, kAccessControl,
+            "Cannot delete/rename {0} {1}")
+JFS_NS_CODE(kTooManyObjects, 174, kIoException,
+            "Exceeded the configured number of objects {0} in the filesystem.")
+JFS_NS_CODE(kNotOwnerOfParent, 175, kAccessControl,
+            "Access denied for user {0}. Superuser or owner of parent folder privilege is required")
 // clang-format on

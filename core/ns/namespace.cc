@@ -120,6 +120,22 @@ Reply BeginBackfillNow(Transaction* tx, const Caller& caller, const BeginBackfil
   return Reply{};
 }
 
+// As in HDFS, modes, owners and ACLs stay guarded, so that permissions can be enabled again.
+template <typename Op>
+constexpr bool kAlwaysChecked =
+    std::is_same_v<Op, SetPermission> || std::is_same_v<Op, SetOwner> ||
+    std::is_same_v<Op, SetAcl> || std::is_same_v<Op, ModifyAclEntries> ||
+    std::is_same_v<Op, RemoveAclEntries> || std::is_same_v<Op, RemoveDefaultAcl> ||
+    std::is_same_v<Op, RemoveAcl>;
+
+// Returns `caller`, or an unchecked copy in *copy if permissions are disabled.
+const Caller& EffectiveCaller(const State& state, const Caller& caller,
+                              std::optional<Caller>* copy) {
+  if (state.limits.site.checks_permissions) return caller;
+  copy->emplace(caller).unchecked = true;
+  return **copy;
+}
+
 absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
   return std::visit(
       [&](const auto& op) -> absl::StatusOr<Reply> {
@@ -173,12 +189,18 @@ absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
           JFS_RETURN_IF_ERROR(ReleaseLeaseNow(tx, op));
           return Reply{};
         } else {
+          std::optional<Caller> copy;
+          const Caller& caller = kAlwaysChecked<Op>
+                                     ? command.caller
+                                     : EffectiveCaller(tx->state(), command.caller, &copy);
           // For setQuota, HDFS checks the caller's rights before safe mode.
-          const bool first_by_right = std::is_same_v<Op, SetQuota> && !command.caller.superuser;
+          const bool first_by_right = std::is_same_v<Op, SetQuota> &&
+                                      !caller.bypasses_permissions() &&
+                                      !tx->limits().site.owners_set_quotas;
           if (tx->state().counters.safe_mode && !first_by_right) return RefuseInSafeMode(op);
           Directory* const root = tx->state().Root(command.ns);
           if (root == nullptr) return Refuse(Code::kNoSuchNamespace, {std::to_string(command.ns)});
-          const CallContext call{command.caller, root};
+          const CallContext call{caller, root};
           if constexpr (requires { Execute(tx, call, op); }) {
             return Execute(tx, call, op);
           } else {
@@ -258,7 +280,8 @@ Namespace::LargeCheck TrySubtree(const State& state, const kv::View& view, Names
                                  const Caller& caller, const std::string& path,
                                  SubtreeCheck::Kind kind, uint64_t rows, SubtreeVerdict* verdict) {
   Directory* const root = state.Root(ns);
-  if (root == nullptr || caller.superuser) return std::nullopt;
+  if (root == nullptr || caller.superuser || !state.limits.site.checks_permissions)
+    return std::nullopt;
   state.TrimTree();
   JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at, Locate(state, view, root, path));
   if (!at || !at->is_directory() || CheckTraverse(caller, *at, /*creating=*/false).has_value()) {
@@ -315,7 +338,9 @@ class Namespace::Impl {
     } else if (std::holds_alternative<GetSafeMode>(request.query)) {
       *reply = jfs::ns::Answer(Truth{state_->counters.safe_mode});
     } else {
-      const CallContext call{request.caller, root, &request.subtree};
+      std::optional<Caller> copy;
+      const CallContext call{EffectiveCaller(*state_, request.caller, &copy), root,
+                             &request.subtree};
       const auto answer = [&](const auto& query) -> absl::StatusOr<Reply> {
         if constexpr (requires { jfs::ns::Answer(*state_, view, call, query); }) {
           return jfs::ns::Answer(*state_, view, call, query);

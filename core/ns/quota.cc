@@ -33,6 +33,13 @@ std::optional<Reply> CheckQuota(const State& state, const Directory* from,
   if (change.space > 0 && PassesAllNumbers(state, change.space)) {
     return Refuse(Code::kSpaceUncountable, {});
   }
+  if (const uint64_t limit = state.limits.site.max_objects;
+      limit != 0 && common == nullptr && change.names > 0) {
+    // HDFS counts inodes and blocks. Most files have one block, and the state has no total of them.
+    const TreeTotals totals = state.Totals();
+    if (totals.directories + 2 * (totals.files - change.freed_names) >= limit)
+      return Refuse(Code::kTooManyObjects, {std::to_string(limit)});
+  }
   size_t left = state.tree.size();  // a cycle, made by a planted bug, must not hang us
   for (const Directory* at = from; at != nullptr && at != common && left > 0;
        at = at->parent, --left) {

@@ -594,7 +594,9 @@ std::string EncodeRecord(const SetLimits& record) {
     out.Varint(record.min_replication);
     out.Varint(record.max_replication);
     out.Varint(record.access_time_precision_millis);
-    if (record.rules != kFirstRules) out.Varint(record.rules);
+    const bool has_site = record.site != SitePolicy();
+    if (record.rules != kFirstRules || has_site) out.Varint(record.rules);
+    if (Out archive(&out); has_site) SitePolicyFields(archive, record.site);
   });
 }
 
@@ -613,7 +615,11 @@ bool DecodeRecord(std::string_view bytes, SetLimits* record) {
   record->access_time_precision_millis = in.Varint();
   const bool has_rules = !in.rest().empty();
   record->rules = has_rules ? in.Varint() : kFirstRules;
-  if (has_rules && record->rules == kFirstRules) in.Fail();
+  const bool has_site = !in.rest().empty();
+  record->site = {};
+  if (In archive(&in); has_site) SitePolicyFields(archive, record->site);
+  if (has_site ? record->site == SitePolicy() : has_rules && record->rules == kFirstRules)
+    in.Fail();
   return in.Done();
 }
 

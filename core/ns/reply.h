@@ -71,6 +71,7 @@ struct BlockLocations {
   InodeId file_id = 0;
   WallMillis atime;
   StoragePolicy policy = StoragePolicy::kNone;  // as in FileStatus, but not encoded
+  uint32_t replication = 0;                     // not encoded either
   friend bool operator==(const BlockLocations&, const BlockLocations&) = default;
 };
 

@@ -35,6 +35,10 @@ struct Caller {
   std::vector<std::string> groups;  // the primary group comes first
   bool superuser = false;
   std::string address;  // the client's, for messages
+  // The namespace sets this for one call if permissions are disabled. It is not encoded.
+  bool unchecked = false;
+
+  bool bypasses_permissions() const { return superuser || unchecked; }
 };
 
 // Identifies one call of one client; a retry has the same id. If the client id is empty or the call
@@ -409,6 +413,19 @@ struct FinalizeUpgrade {
   uint64_t rules = kNewestRules;
 };
 
+// What a site may change from kAuthorityRules on. The defaults are those of HDFS.
+struct SitePolicy {
+  uint32_t max_xattrs = 32;          // of one inode, in the namespaces user and trusted
+  uint32_t max_xattr_bytes = 16384;  // name without its prefix, and value
+  uint64_t max_objects = 0;          // a directory counts as one, a file as two; 0: no limit
+  bool checks_permissions = true;
+  bool owners_set_quotas = false;  // of the subdirectories of their directories
+  // Normalized paths in ascending order. Unless they are empty, they cannot be deleted or renamed.
+  std::vector<std::string> protected_directories = {};
+  bool protects_subdirectories = false;
+  friend bool operator==(const SitePolicy&, const SitePolicy&) = default;
+};
+
 // Replicated limits and settings. They hold for every command after this one.
 struct SetLimits {
   uint64_t retry_cache_bytes = uint64_t{256} << 20;
@@ -422,6 +439,7 @@ struct SetLimits {
   uint32_t min_replication = 1, max_replication = 512;
   uint64_t access_time_precision_millis = 3600000;
   uint64_t rules = kFirstRules;
+  SitePolicy site = {};
   friend bool operator==(const SetLimits&, const SetLimits&) = default;
 };
 

@@ -131,7 +131,7 @@ absl::StatusOr<Resolved> Resolve(const DirectoryTree& tree, const kv::View& view
 std::optional<Reply> CheckTraverse(const Caller& caller, const Resolved& at, bool creating) {
   if (at.path.depth() == 0) return std::nullopt;
   const size_t ancestors = at.ancestor_depth() + 1;
-  if (!caller.superuser) {
+  if (!caller.bypasses_permissions()) {
     for (size_t i = 0; i < ancestors; ++i) {
       const Attributes inode = AttributesOf(*at.directories[i]);
       if (!Allows(caller, inode, Access::kExecute)) {
@@ -149,7 +149,7 @@ std::optional<Reply> CheckNoFileAbove(const Resolved& at, bool creating) {
 }
 
 std::optional<Reply> CheckAncestorWrite(const Caller& caller, const Resolved& at) {
-  if (caller.superuser || at.path.depth() == 0) return std::nullopt;
+  if (caller.bypasses_permissions() || at.path.depth() == 0) return std::nullopt;
   const size_t depth = at.ancestor_depth();
   const Attributes inode = AttributesOf(*at.directories[depth]);
   if (Allows(caller, inode, Access::kWrite)) return std::nullopt;
@@ -158,7 +158,7 @@ std::optional<Reply> CheckAncestorWrite(const Caller& caller, const Resolved& at
 
 std::optional<Reply> CheckParentWrite(const Caller& caller, const Resolved& at) {
   const Directory* const parent = at.parent();
-  if (caller.superuser || parent == nullptr) return std::nullopt;
+  if (caller.bypasses_permissions() || parent == nullptr) return std::nullopt;
   const Attributes directory = AttributesOf(*parent);
   if (at.exists() && (parent->mode & kStickyBit) != 0) {
     const Attributes inode = at.attributes();
@@ -171,14 +171,14 @@ std::optional<Reply> CheckParentWrite(const Caller& caller, const Resolved& at) 
 }
 
 std::optional<Reply> CheckAccess(const Caller& caller, const Resolved& at, Access access) {
-  if (caller.superuser || !at.exists()) return std::nullopt;
+  if (caller.bypasses_permissions() || !at.exists()) return std::nullopt;
   const Attributes inode = at.attributes();
   if (Allows(caller, inode, access)) return std::nullopt;
   return PermissionDenied(caller, access, at.path.text(), inode);
 }
 
 std::optional<Reply> CheckOwner(const Caller& caller, const Resolved& at) {
-  if (caller.superuser || at.attributes().owner == caller.user) return std::nullopt;
+  if (caller.bypasses_permissions() || at.attributes().owner == caller.user) return std::nullopt;
   return Refuse(Code::kNotOwner, {caller.user, at.path.text()});
 }
 
@@ -198,7 +198,7 @@ absl::StatusOr<std::optional<Reply>> Walk(const State& state, const kv::View& vi
     JFS_ASSIGN_OR_RETURN(path, PathBehind(state.tree, view, root, *path, &refused));
     if (refused) return refused;
   }
-  if (asks_raw && purpose != Purpose::kRead && !caller.superuser) {
+  if (asks_raw && purpose != Purpose::kRead && !caller.bypasses_permissions()) {
     return Refuse(Code::kSuperuserRequired, {caller.user, operation});
   }
   JFS_RETURN_IF_ERROR(ResolveInto(state.tree, view, root, *std::move(path), at));
@@ -242,7 +242,7 @@ std::optional<Reply> CheckNotReservedDirectory(const std::string& raw) {
 }
 
 std::optional<Reply> CheckNewName(const SetLimits& limits, const Path& path, size_t i,
-                                  const Directory* parent) {
+                                  const Directory* parent, bool adds_entry) {
   const std::string_view name = path.name(i);
   if (name.size() > limits.max_name_bytes) {
     return Refuse(Code::kNameTooLong,
@@ -250,13 +250,42 @@ std::optional<Reply> CheckNewName(const SetLimits& limits, const Path& path, siz
                    std::to_string(name.size())});
   }
   const uint64_t items = parent->counts.directories + parent->counts.files;
-  if (items >= limits.max_directory_items) {
+  if (adds_entry && items >= limits.max_directory_items) {
     return Refuse(
         Code::kTooManyDirectoryItems,
         {path.Prefix(i), std::to_string(limits.max_directory_items), std::to_string(items)});
   }
   if (name == kSnapshotName) return Refuse(Code::kReservedName, {std::string(name)});
   if (i == 0 && name == kReservedName) return Refuse(Code::kReservedRootName, {std::string(name)});
+  return std::nullopt;
+}
+
+absl::StatusOr<std::optional<Reply>> CheckNotProtected(const State& state, const kv::View& view,
+                                                       const Resolved& at) {
+  const std::vector<std::string>& paths = state.limits.site.protected_directories;
+  const auto has_entries = [](const Resolved& one) {
+    return one.is_directory() && !one.directory()->empty();
+  };
+  if (paths.empty() || !has_entries(at)) return std::nullopt;
+  if (std::ranges::binary_search(paths, at.path.text()))
+    return Refuse(Code::kProtectedDirectory, {"non-empty protected directory", at.path.text()});
+
+  const std::string prefix = at.path.text() + "/";
+  for (auto path = std::ranges::lower_bound(paths, prefix);
+       path != paths.end() && path->starts_with(prefix); ++path) {
+    JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> below,
+                         Locate(state, view, at.directories.front(), *path));
+    if (below.has_value() && has_entries(*below))
+      return Refuse(Code::kProtectedDirectory, {"non-empty protected subdirectory", *path});
+  }
+
+  for (size_t depth = at.path.depth(); depth > 1 && state.limits.site.protects_subdirectories;
+       --depth) {
+    if (const std::string above = at.path.Prefix(depth - 1);
+        std::ranges::binary_search(paths, above))
+      return Refuse(Code::kProtectedDirectory,
+                    {"subdirectory under protected subdirectory", above});
+  }
   return std::nullopt;
 }
 

@@ -97,7 +97,10 @@ std::optional<Reply> CheckNotReservedDirectory(const std::string& raw);
 // Checks name `i` of `path`, before it is created in `parent`: its length, the number of entries in
 // `parent`, and whether the name is reserved.
 std::optional<Reply> CheckNewName(const SetLimits& limits, const Path& path, size_t i,
-                                  const Directory* parent);
+                                  const Directory* parent, bool adds_entry = true);
+// Refuses to delete or rename what SitePolicy::protected_directories covers, even for superusers.
+absl::StatusOr<std::optional<Reply>> CheckNotProtected(const State& state, const kv::View& view,
+                                                       const Resolved& at);
 // Checks that the directory above exists, for calls with createParent = false.
 std::optional<Reply> CheckParentExists(const Resolved& at);
 

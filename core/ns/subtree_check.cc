@@ -181,7 +181,7 @@ absl::StatusOr<std::optional<Reply>> CheckSubtree(const State& state, const kv::
                                                   const Caller& caller, const Resolved& at,
                                                   SubtreeCheck::Kind kind,
                                                   const SubtreeVerdict& verdict) {
-  if (caller.superuser || !at.is_directory()) return std::nullopt;
+  if (caller.bypasses_permissions() || !at.is_directory()) return std::nullopt;
   std::optional<SubtreeVerdict> found = verdict;
   if (verdict.top != at.directory()->id) {
     const bool bounded = verdict.top != 0 || (kind == SubtreeCheck::Kind::kRemove &&

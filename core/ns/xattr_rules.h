@@ -15,15 +15,10 @@
 // (docs/reference/hdfs-semantics.md, "Extended attributes").
 namespace jfs::ns {
 
-// How many attributes of the namespaces user and trusted an inode may have.
-inline constexpr uint32_t kMaxXAttrs = 32;
-// How many bytes the name (without its prefix) and the value of one attribute may have together.
-inline constexpr size_t kMaxXAttrBytes = 16384;
-
 // Returns the name with its prefix: "user.a".
 std::string PrefixedName(const XAttrName& name);
 
-// Returns whether attributes of this namespace count towards kMaxXAttrs.
+// Returns whether attributes of this namespace count towards SitePolicy::max_xattrs.
 bool CountsAsVisible(XAttrNamespace space);
 
 // Returns the name of an attribute without a value that keeps superusers from reading a file. Every

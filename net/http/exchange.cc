@@ -86,6 +86,11 @@ bool HttpExchange::answered() const {
   return head_.has_value();
 }
 
+bool HttpExchange::refused() const {
+  const std::lock_guard lock(mutex_);
+  return head_.has_value() && !head_->streams && head_->response.status >= 400;
+}
+
 bool HttpExchange::answered_whole() const {
   const std::lock_guard<std::mutex> lock(mutex_);
   return head_.has_value() && !head_->streams;

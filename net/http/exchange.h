@@ -59,6 +59,7 @@ class HttpExchange {
   bool wants_body() const;
   bool answered() const;
   bool answered_whole() const;  // with Answer
+  bool refused() const;         // that, and with an error
   // Takes all of `bytes`, or returns false because there is no room now.
   bool Offer(std::string_view bytes);
   void EndBody();

@@ -31,6 +31,8 @@ namespace jfs::net {
 namespace {
 
 constexpr int kBacklog = 4096;
+// So much of a refused body is still read, because not every client survives a reset.
+constexpr uint64_t kMostDroppedBytes = 4 << 20;
 constexpr Duration kWorkAtStop = 2 * kSecond;
 
 Micros Now() {
@@ -60,8 +62,10 @@ struct Visitor {
   Duration timeout = 0;
   // Set when its worker has given a whole answer. A slow body then cannot keep the connection.
   Micros last_deadline = kNever;
-  bool in_body = false;    // the library has gone on behind the headers
-  bool suspended = false;  // it waits for its worker
+  uint64_t dropped_bytes = 0;  // of the body, since then
+  bool answering = false;      // the answer is taken from the exchange
+  bool in_body = false;        // the library has gone on behind the headers
+  bool suspended = false;      // it waits for its worker
 
   bool at_work() const { return exchange != nullptr && last_deadline == kNever; }
   void NoteProgress() { deadline = std::min(Now() + timeout, last_deadline); }
@@ -172,12 +176,31 @@ ssize_t TakeFromWorker(void* context, uint64_t, char* to, size_t size) {
 }
 
 MHD_Result QueueWorkersAnswer(Visitor* visitor) {
+  visitor->answering = true;
   HttpExchange::Head head = visitor->exchange->TakeHead();
   if (!head.streams) return Queue(visitor->connection, std::move(head.response));
   constexpr size_t kPieceBytes = 64 << 10;
   return Queue(visitor->connection, std::move(head.response),
                MHD_create_response_from_callback(head.length.value_or(MHD_SIZE_UNKNOWN),
                                                  kPieceBytes, TakeFromWorker, visitor, nullptr));
+}
+
+// The library answers only before or after a body. So a refusal in the middle of one goes to the
+// socket directly, which must then be closed. Clients read it when their next write fails.
+void RefuseRestOfBody(Visitor* visitor) {
+  if (visitor->exchange == nullptr || !visitor->exchange->refused() ||
+      std::exchange(visitor->answering, true))
+    return;
+  const HttpResponse page = visitor->exchange->TakeHead().response;
+  const std::string text =
+      Concat("HTTP/1.1 ", page.status, " ", MHD_get_reason_phrase_for(page.status),
+             "\r\nContent-Type: ", page.type, "\r\nContent-Length: ", page.body.size(),
+             "\r\nX-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n", page.body);
+  if (gnutls_session_t session = FindTlsSession(visitor->connection)) {
+    (void)gnutls_record_send(session, text.data(), text.size());
+  } else {
+    (void)send(visitor->fd, text.data(), text.size(), MSG_NOSIGNAL);
+  }
 }
 
 bool HasHungUp(int fd) {
@@ -206,6 +229,13 @@ MHD_Result Relay(Visitor* visitor, const char* piece, size_t* size) {
     visitor->in_body = true;
     RepeatHangUp(visitor->fd);
     return MHD_YES;
+  }
+  if (*size > 0 && exchange.refused()) {
+    visitor->dropped_bytes += *size;
+    if (visitor->dropped_bytes > kMostDroppedBytes) {
+      RefuseRestOfBody(visitor);
+      return MHD_NO;
+    }
   }
   if (*size > 0) {
     if (!exchange.Offer({piece, *size})) return Suspend(visitor);
@@ -434,6 +464,7 @@ class StatusServer::Impl {
 
   // Closing is the library's business: it reads the end of the stream and lets go.
   static void Dismiss(Visitor* visitor) {
+    RefuseRestOfBody(visitor);
     shutdown(visitor->fd, SHUT_RDWR);
     visitor->dismissed = true;
   }

@@ -38,12 +38,19 @@ absl::StatusOr<std::unique_ptr<DataServer>> DataServer::Create(const Config& con
 absl::Status DataServer::OpenNode(const Config& config, const rpc::IpcClient::Options& masters) {
   Parts& parts = *parts_;
   std::vector<blocks::Disk*> disks;
-  absl::Status any;
+  std::vector<std::shared_future<void>> trials;
   for (const std::string& directory : config.staging_dirs) {
     disks.push_back(parts.disks.emplace_back(std::make_unique<PosixDisk>(directory)).get());
-    absl::Status attached = disks.back()->Attach().status();
+    if (config.staging_dirs.size() > 1) trials.push_back(parts.disks.back()->BeginTrial());
+  }
+  const auto deadline =
+      std::chrono::steady_clock::now() + std::chrono::microseconds(blocks::DiskHealth::kSlowCheck);
+  for (const std::shared_future<void>& trial : trials) trial.wait_until(deadline);
+  absl::Status any;
+  for (blocks::Disk* const disk : disks) {
+    absl::Status attached = disk->Attach().status();
     if (absl::IsAlreadyExists(attached)) return attached;
-    if (disks.size() == 1 || !any.ok()) any = attached;
+    if (disk == disks.front() || !any.ok()) any = attached;
   }
   JFS_RETURN_IF_ERROR(any);
   std::vector<blocks::CacheDiskConfig> caches;
@@ -98,6 +105,10 @@ absl::Status DataServer::Open(const Config& config) {
         self.http_port = http;
         self.https = https;
         self.webhdfs = web->enabled();
+        if (self.admin_state == blocks::AdminState::kDrained && web->busy()) {
+          self.admin_state = blocks::AdminState::kDraining;
+          self.obstacle = "WebHDFS clients still transfer files through it";
+        }
         return self;
       },
       std::bind_front(&DataServer::OnHeartbeat, this));
@@ -132,11 +143,16 @@ void DataServer::Drain() {
   if (drain_.joinable()) return loop_->Stop();
   spdlog::info("shutting down once all replicas are safe");
   drain_ = std::thread([this] {
-    heartbeats_->Stop(net::EventLoop::Now() + kSecond);
+    const Micros began = net::EventLoop::Now();
+    heartbeats_->Stop(began + kSecond);
     std::this_thread::sleep_for(kArrivalTime);
     const absl::Status safe = parts_->node->context().drainer->Leave(kLeaveTimeout);
     if (!safe.ok())
       spdlog::warn(Concat("keep the disks of this server, and start it again: ", safe.message()));
+    // WebHDFS clients cannot resume an upload, and readers may have been sent here a moment ago.
+    while (web_.busy() && net::EventLoop::Now() < began + kLeaveTimeout &&
+           parts_->node->context().tasks->Sleep(100 * kMillisecond)) {
+    }
     parts_->node->BeginStop();
     (void)parts_->data->Stop(kDrainTimeout);
     loop_->Stop();

@@ -10,6 +10,7 @@
 #include "net/hdfs/proto/client_datanode.pb.h"
 #include "net/hdfs/rpc/block_access.h"
 #include "net/hdfs/rpc/ipc_errors.h"
+#include "net/hdfs/rpc/protocol_signature.h"
 #include "net/hdfs/transfer/protocol.h"
 #include "net/security/principal.h"
 #include "os/system_names.h"
@@ -23,13 +24,11 @@ constexpr size_t kThreads = 4;
 using ::hadoop::hdfs::GetReplicaVisibleLengthRequestProto;
 using ::hadoop::hdfs::GetReplicaVisibleLengthResponseProto;
 
-constexpr std::string_view kAdminMethods[] = {"shutdownDatanode",
-                                              "evictWriters",
-                                              "triggerBlockReport",
-                                              "getVolumeReport",
-                                              "startReconfiguration",
-                                              "getReconfigurationStatus",
-                                              "listReconfigurableProperties"};
+constexpr std::string_view kAdminMethods[] = {
+    "shutdownDatanode",         "evictWriters",
+    "triggerBlockReport",       "refreshNamenodes",
+    "getVolumeReport",          "startReconfiguration",
+    "getReconfigurationStatus", "listReconfigurableProperties"};
 
 net::HostList LocalOrMasters(const Config& config) {
   std::vector<std::string> hosts(config.masters.size());
@@ -37,6 +36,16 @@ net::HostList LocalOrMasters(const Config& config) {
   net::HostList list = net::ListOfHosts(hosts);
   list.local = true;
   return list;
+}
+
+std::string DescribeMethods(const std::string& request) {
+  ::hadoop::common::GetProtocolSignatureRequestProto in;
+  if (!in.ParsePartialFromString(request) ||
+      rpc::ProtocolAskedFor(in) != transfer::kClientDatanodeProtocol)
+    return "";
+  std::vector<std::string_view> methods(std::begin(kAdminMethods), std::end(kAdminMethods));
+  methods.insert(methods.end(), {"getReplicaVisibleLength", "getDatanodeInfo"});
+  return rpc::MakeSignature(transfer::kClientDatanodeProtocol, methods).SerializeAsString();
 }
 
 std::string ReportDisks(const blocks::Context& context) {
@@ -93,6 +102,8 @@ absl::Status IpcPort::Start(const net::HostPort& where) { return server_.Listen(
 
 void IpcPort::OnCall(const rpc::IncomingCall& call) {
   const rpc::IpcCall& in = call.call;
+  if (in.protocol == rpc::kMetaInfoProtocol && in.method == "getProtocolSignature")
+    return server_.Reply(call.handle, std::nullopt, DescribeMethods(in.request));
   if (in.protocol != transfer::kClientDatanodeProtocol) {
     return server_.ReplyError(call.handle, std::nullopt, rpc::NoSuchProtocolError(in.protocol));
   }
@@ -138,7 +149,7 @@ std::string IpcPort::Administer(const std::string& method) {
   if (method == "shutdownDatanode" && !services_.context().drainer->leaving() &&
       !std::exchange(shutting_down_, true))
     daemon_->Drain();
-  // There is no block report to trigger: every heartbeat has the changes.
+  // The others have nothing to do: each heartbeat reports changes, and learns of new masters.
   return "";
 }
 

@@ -91,5 +91,17 @@ TEST_F(OrphanCleanerTest, DeletesNothingWithoutTheMasters) {
   EXPECT_TRUE(Exists({2, 11}));
 }
 
+TEST_F(OrphanCleanerTest, TheSecondSearchMayBeThatOfAnotherProcess) {
+  const blocks::ObjectId orphan{2, 11}, late{3, 12};
+  std::string saved;
+  Store(orphan);
+  ASSERT_EQ(Cleaner(/*deletes=*/true, 100).Clean(volume(), &saved), absl::OkStatus());
+  EXPECT_TRUE(Exists(orphan));
+  Store(late);
+  ASSERT_EQ(Cleaner(/*deletes=*/true, 100).Clean(volume(), &saved), absl::OkStatus());
+  EXPECT_FALSE(Exists(orphan));
+  EXPECT_TRUE(Exists(late));
+}
+
 }  // namespace
 }  // namespace jfs::data_server

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
+#include <thread>
 
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
@@ -73,7 +74,25 @@ absl::StatusOr<std::unique_ptr<PosixDisk>> PosixDisk::Lock(const std::string& pa
   return disk;
 }
 
+std::shared_future<void> PosixDisk::BeginTrial() {
+  // An error is an answer, too.
+  std::packaged_task<void()> trial([path = path_] {
+    const os::UniqueFd file(open(path.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600));
+    if (file.valid()) (void)fsync(file.get());
+  });
+  trial_ = trial.get_future();
+  std::thread(std::move(trial)).detach();
+  return trial_;
+}
+
+absl::Status PosixDisk::CheckAnswered() const {
+  if (!trial_.valid() || trial_.wait_for(std::chrono::seconds(0)) == std::future_status::ready)
+    return absl::OkStatus();
+  return absl::UnavailableError(Concat(path_, " does not answer"));
+}
+
 absl::StatusOr<bool> PosixDisk::Attach() {
+  JFS_RETURN_IF_ERROR(CheckAnswered());
   struct stat held = {}, found = {};
   if (stat(path_.c_str(), &found) != 0) return ErrnoStatus(errno, "open", path_);
   if (fstat(directory_.get(), &held) == 0 && held.st_dev == found.st_dev &&
@@ -90,17 +109,19 @@ absl::StatusOr<bool> PosixDisk::Attach() {
 }
 
 absl::StatusOr<std::unique_ptr<blocks::File>> PosixDisk::Open(const std::string& name, Mode mode) {
+  JFS_RETURN_IF_ERROR(CheckAnswered());
   std::string path = PathOf(name);
   const int creates = mode == Mode::kNew ? O_CREAT | O_EXCL : 0;
   os::UniqueFd fd(open(path.c_str(), O_RDWR | O_CLOEXEC | O_NOFOLLOW | creates, 0640));
   // What is on a read-only disk can still be saved.
-  if (!fd.valid() && creates == 0 && (errno == EROFS || errno == EACCES))
+  if (!fd.valid() && creates == 0 && (errno == EROFS || errno == EACCES || errno == EPERM))
     fd = os::UniqueFd(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
   if (!fd.valid()) return ErrnoStatus(errno, creates != 0 ? "create" : "open", path);
   return std::make_unique<PosixFile>(std::move(fd), std::move(path));
 }
 
 absl::StatusOr<std::vector<std::string>> PosixDisk::List(const std::string& folder) {
+  JFS_RETURN_IF_ERROR(CheckAnswered());
   std::vector<std::string> names;
   std::error_code error;
   for (std::filesystem::directory_iterator entry(PathOf(folder), error), end;
@@ -145,6 +166,7 @@ absl::Status PosixDisk::SyncNames(const std::string& folder) {
 }
 
 absl::StatusOr<blocks::Disk::Space> PosixDisk::GetSpace() {
+  JFS_RETURN_IF_ERROR(CheckAnswered());
   struct statvfs facts = {};
   if (statvfs(path_.c_str(), &facts) != 0) return ErrnoStatus(errno, "examine", path_);
   return Space{facts.f_blocks * facts.f_frsize, facts.f_bavail * facts.f_frsize};

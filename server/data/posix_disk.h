@@ -1,6 +1,7 @@
 #ifndef SERVER_DATA_POSIX_DISK_H_
 #define SERVER_DATA_POSIX_DISK_H_
 
+#include <future>
 #include <memory>
 #include <string>
 #include <utility>
@@ -22,6 +23,10 @@ class PosixDisk final : public blocks::Disk {
   // Returns an attached disk.
   static absl::StatusOr<std::unique_ptr<PosixDisk>> Lock(const std::string& path);
 
+  // Tries the disk on another thread. Until the result is ready, attaching, opening, listing and
+  // measuring fail at once, so a disk that hangs does not block a start. Call it before all else.
+  std::shared_future<void> BeginTrial();
+
   const std::string& path() const override { return path_; }
   // Locks the directory, as replicas need it. AlreadyExists if another server has it.
   absl::StatusOr<bool> Attach() override;
@@ -35,9 +40,11 @@ class PosixDisk final : public blocks::Disk {
   absl::StatusOr<Space> GetSpace() override;
 
  private:
+  absl::Status CheckAnswered() const;
   std::string PathOf(const std::string& name) const { return os::JoinPath(path_, name); }
 
   const std::string path_;
+  std::shared_future<void> trial_;
   os::UniqueFd directory_;  // holds the lock, if there is one
 };
 

@@ -11,8 +11,8 @@
 
 namespace jfs::data_server {
 
-// Makes the clients of the block stores; buckets are not contacted yet. The error names the
-// setting.
+// Makes the clients of the block stores; buckets are not contacted yet. A directory that cannot be
+// opened is left for later, unless there is no other store. The error names the setting.
 absl::StatusOr<std::vector<blocks::StoreConfig>> OpenStores(
     const std::vector<daemon::StoreSettings>& namespaces);
 

@@ -113,5 +113,20 @@ TEST_F(VolumesTest, AMissingDirectoryIsNamedWithItsSetting) {
   EXPECT_THAT(MessageOf(missing.status()), HasSubstr(root_.path() + "/missing"));
 }
 
+TEST_F(VolumesTest, AServerStartsWithoutOneOfItsStores) {
+  const std::vector<daemon::StoreSettings> stores = {{"a", Uri("near")}, {"b", Uri("far")}};
+  ASSERT_EQ(LocalNode(fake_, stores).volumes().Refresh(), absl::OkStatus());
+  std::filesystem::rename(root_.path() + "/far", root_.path() + "/away");
+  const LocalNode node(fake_, stores);
+  ASSERT_EQ(node.volumes().Refresh(), absl::OkStatus());
+  EXPECT_TRUE(node.volumes().Of(11).ok());
+  EXPECT_THAT(MessageOf(node.volumes().Of(12).status()), HasSubstr("jfs.namespaces.b.oss.uri"));
+  EXPECT_THAT(node.volumes().unopened(), SizeIs(1));
+  std::filesystem::rename(root_.path() + "/away", root_.path() + "/far");
+  ASSERT_EQ(node.volumes().Refresh(), absl::OkStatus());
+  EXPECT_TRUE(node.volumes().Of(12).ok());
+  EXPECT_THAT(node.volumes().unopened(), SizeIs(0));
+}
+
 }  // namespace
 }  // namespace jfs::data_server

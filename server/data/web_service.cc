@@ -21,7 +21,15 @@ net::StatusServer::Options WebService::MakePortOptions() {
     if (request.method == "GET" && request.path() == "/jmx" && snapshot != nullptr)
       return AnswerJmx(request, *snapshot);
     if (!webhdfs::IsWebHdfs(request.path())) return {};
-    if (const auto current = gateway()) return current->Route(request);
+    if (const auto current = gateway()) {
+      net::HttpRoute route = current->Route(request);
+      if (auto* const work = std::get_if<net::HttpWork>(&route)) {
+        work->run = [run = std::move(work->run), counted = requests_](net::HttpExchange* exchange) {
+          run(exchange);
+        };
+      }
+      return route;
+    }
     // A master may not know yet that this server has restarted.
     return net::HttpWork{.run = [](net::HttpExchange* exchange) {
       exchange->AnswerAndBreak(webhdfs::RefuseWebHdfs(

@@ -31,6 +31,8 @@ class WebService {
   // Takes what the master with this number in Heartbeats has said. While masters differ, the
   // first one that answers counts.
   void OnHeartbeat(size_t master, const ::jfs::jindo::ReportDataServerResponseProto& answer);
+  // Returns whether a request is being served, or waits for that.
+  bool busy() const { return requests_.use_count() > 1; }
   bool enabled() { return gateway() != nullptr; }
 
  private:
@@ -38,6 +40,8 @@ class WebService {
   absl::StatusOr<webhdfs::Gateway::Options> Adopt(const ::jfs::jindo::WebHdfsProto& settings) const;
   std::shared_ptr<const webhdfs::Gateway> gateway();
 
+  // Each request holds a reference.
+  const std::shared_ptr<const bool> requests_ = std::make_shared<bool>();
   const Config config_;
   const std::shared_ptr<const net::MasterList> masters_;
   std::mutex mutex_;  // guards all below

@@ -13,6 +13,8 @@
 #include "net/socket.h"
 #include "os/posix.h"
 #include "os/system_names.h"
+#include "server/master/config/key_classes.h"
+#include "server/master/config/namenode_config.h"
 #include "server/master/config/policy_config.h"
 #include "server/master/status/master_status.h"
 #include "server/master/web_routes.h"
@@ -51,6 +53,7 @@ protocol::ServiceFacts Facts(const Config& config) {
   facts.default_replication = config.default_replication;
   facts.trash_interval_minutes = config.trash_interval_minutes;
   facts.block_manager = blocks::BlockManager(config.block_manager);
+  facts.options = config.namenode;
   facts.software_version = kVersion;
   facts.host_name = config.own_peer.host;
   if (const auto& kerberos = config.security.kerberos; kerberos.has_value()) {
@@ -179,7 +182,8 @@ void Master::Start() {
     backups_->EndSilent(net::EventLoop::Now());
     data_servers_->Tick();
     namenode_->AnswerHeldCalls();
-    redirector_->SetDataServers(ListWebServers(facts_.block_manager.servers()));
+    redirector_->SetDataServers(ListWebServers(facts_.block_manager.servers()),
+                                facts_.block_manager.servers().awaited());
     if (trash_.has_value() && !driver_->draining()) trash_->Tick();
     driver_->AcceptPlace();
     PublishStatus();
@@ -244,16 +248,28 @@ absl::Status Master::ReadExcludeFile(const std::string& path) {
 bool Master::Reloads(std::string_view key) const {
   return key.starts_with("hadoop.proxyuser.") || key.starts_with("security.") ||
          key == "hadoop.security.authorization" || key == "dfs.namenode.ip-proxy-users" ||
-         key == "dfs.hosts.exclude";
+         key == "dfs.hosts.exclude" || IsLimitKey(key);
 }
 
 absl::Status Master::Reload() {
   JFS_RETURN_IF_ERROR(ReloadPolicy());
   JFS_ASSIGN_OR_RETURN(const daemon::Settings settings, load_settings());
-  absl::Status read =
-      ReadExcludeFile(daemon::ConfigReader(settings, kNamespaced.keys).Text("dfs.hosts.exclude"));
-  if (!read.ok()) spdlog::error(Concat("keeping the old list: ", read.message()));
+  const daemon::ConfigReader reader(settings, kNamespaced.keys);
+  absl::Status read = ReloadLimits(reader);
+  read.Update(ReadExcludeFile(reader.Text("dfs.hosts.exclude")));
+  if (!read.ok()) spdlog::error(Concat("keeping the old value: ", read.message()));
   return read;
+}
+
+absl::Status Master::ReloadLimits(const daemon::ConfigReader& reader) {
+  node::LimitsReloaded reloaded{.settings = config_.cluster_settings};
+  JFS_ASSIGN_OR_RETURN(reloaded.limits, ReadLimits(reader));
+  for (const auto& [key, value] : ListClusterSettings(reader, config_)) {
+    if (IsLimitKey(key)) reloaded.settings[key] = value;
+  }
+  facts_.options.min_replication = reloaded.limits.min_replication;
+  driver_->Deliver(std::move(reloaded));
+  return absl::OkStatus();
 }
 
 absl::Status Master::ReloadPolicy() {

@@ -61,6 +61,7 @@ class Master : public daemon::Daemon {
   void OnDiskSpace(bool low);
   void PublishStatus();
   absl::Status ReloadPolicy();
+  absl::Status ReloadLimits(const daemon::ConfigReader& reader);
   absl::Status ReadExcludeFile(const std::string& path);
 
   // A part may use those above it, which end later.

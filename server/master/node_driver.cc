@@ -71,7 +71,7 @@ node::Config MakeNodeConfig(const Config& from, const storage::MetaDirectory& me
   for (size_t i = 0; i < from.namespaces.size(); ++i)
     config.ports[PortSetting(from, i)] = from.namespaces[i].name;
   config.directory_cache_size = from.directory_cache_entries;
-  config.limits = InitialLimits(from);
+  config.limits = from.limits;
   config.file_leases.hard = from.lease_hard_limit;
   config.mirror = MakeNodeMirrorConfig(from.mirror, mirror_id);
   // As a NameNode's: the superuser is who runs it.

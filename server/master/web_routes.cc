@@ -130,9 +130,9 @@ std::vector<webhdfs::Redirector::DataServer> ListWebServers(
     const blocks::DataServerRegistry& servers) {
   std::vector<webhdfs::Redirector::DataServer> out;
   for (const blocks::DataServerInfo& server : servers.live()) {
-    if (!server.ready || !server.webhdfs) continue;
-    out.push_back({server.address, server.host_name, server.http_port, server.https,
-                   server.healthy() && server.in_service()});
+    if (!server.in_service() || !server.webhdfs) continue;
+    out.push_back(
+        {server.address, server.host_name, server.http_port, server.https, server.healthy()});
   }
   return out;
 }

@@ -6,6 +6,7 @@
 
 #include "core/base/concat.h"
 #include "net/event_loop.h"
+#include "net/hdfs/client/block_search.h"
 #include "net/hdfs/client/fsck.h"
 #include "net/hdfs/client/java_text.h"
 
@@ -23,7 +24,6 @@ constexpr UnsupportedOption kUnsupportedOptions[] = {
     {"move", "-move is not supported. Move the files that fsck names with 'hdfs dfs -mv'."},
     {"delete", "-delete is not supported. Delete the files that fsck names with 'hdfs dfs -rm'."},
     {"replicate", "-replicate is not supported: the block store replicates the objects."},
-    {"blockid", "-blockId is not supported. '-files -blocks' prints the blocks of each file."},
 };
 // These only add to the report, and there is nothing to add here.
 constexpr std::string_view kIgnoredOptions[] = {"racks",          "replicadetails",
@@ -62,6 +62,16 @@ OperationResult ServeFsck(const Call& call) {
   };
   call.exchange->BeginAnswer({}, std::nullopt);
   call.exchange->Send(DescribeFsck(call.request, kListsFiles));
+  if (has("blockid")) {
+    if (kListsFiles) {
+      client::SearchBlocks(call.fs, call.request.path, call.request.text("blockid"),
+                           {.print = print, .progress = progress});
+    } else {
+      print("-blockId needs dfs.webhdfs.enabled=true: fsck FAILED");
+    }
+    call.exchange->EndAnswer();
+    return std::optional<net::HttpResponse>();
+  }
   const client::FsckResult result =
       client::RunFsck(call.fs, call.request.path,
                       {.files = kListsFiles && has("files"),

@@ -55,6 +55,11 @@ class Gateway::Masters {
              const Identity& identity, Redirector* redirector, net::HttpExchange* exchange) {
     const Result<std::vector<net::HostPort>> addresses = ListAddresses();
     if (!addresses.ok()) return exchange->AnswerAndBreak(AnswerFailure(addresses.failure()));
+    const bool uploads = operation.name == "CREATE" || operation.name == "APPEND";
+    if (uploads && !request.data.value_or(false) && !redirector->AwaitAnyDataServer()) {
+      return exchange->Answer(
+          AnswerFailure(IoFailure("Failed to find datanode: no data server is alive.")));
+    }
     rpc::IpcClient ipc({.addresses = *addresses,
                         .user = identity.effective_name,
                         // A leader that hangs must leave time to find the next one.

@@ -113,8 +113,17 @@ OperationResult SetTimes(const Call& call) {
                                     call.request.access_time.value_or(-1)));
 }
 
+constexpr int64_t kAsItIs = std::numeric_limits<int64_t>::max();
+
+OperationResult SetTypeQuota(const Call& call) {
+  ::hadoop::hdfs::StorageTypeProto type = ::hadoop::hdfs::DISK;
+  if (!StorageTypeProto_Parse(absl::AsciiStrToUpper(call.request.text("storagetype")), &type))
+    return RefuseParameter("storagetype", "it is no storage type, such as DISK.");
+  return Conclude(call.fs->SetQuota(call.request.path, kAsItIs,
+                                    call.request.space_quota.value_or(kAsItIs), type));
+}
+
 OperationResult SetQuota(const Call& call) {
-  constexpr int64_t kAsItIs = std::numeric_limits<int64_t>::max();
   return Conclude(call.fs->SetQuota(call.request.path, call.request.names_quota.value_or(kAsItIs),
                                     call.request.space_quota.value_or(kAsItIs)));
 }
@@ -176,6 +185,7 @@ constexpr Operation kChangingOperations[] = {
     {"PUT", "SETOWNER", SetOwner},
     {"PUT", "SETPERMISSION", SetPermission},
     {"PUT", "SETQUOTA", SetQuota},
+    {"PUT", "SETQUOTABYSTORAGETYPE", SetTypeQuota},
     {"PUT", "SETREPLICATION", SetReplication},
     {"PUT", "SETSTORAGEPOLICY", SetStoragePolicy},
     {"PUT", "SETTIMES", SetTimes},

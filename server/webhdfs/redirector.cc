@@ -13,9 +13,16 @@
 
 namespace jfs::webhdfs {
 
-void Redirector::SetDataServers(std::vector<DataServer> servers) {
+void Redirector::SetDataServers(std::vector<DataServer> servers, bool any) {
   const std::lock_guard lock(mutex_);
   servers_ = std::move(servers);
+  any_ = any;
+  updated_.notify_all();
+}
+
+bool Redirector::AwaitAnyDataServer() {
+  std::unique_lock lock(mutex_);
+  return updated_.wait_for(lock, std::chrono::seconds(3), [this] { return any_; });
 }
 
 std::optional<std::string> Redirector::Choose(const net::HttpRequest& http,

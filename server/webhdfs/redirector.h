@@ -1,6 +1,7 @@
 #ifndef SERVER_WEBHDFS_REDIRECTOR_H_
 #define SERVER_WEBHDFS_REDIRECTOR_H_
 
+#include <condition_variable>
 #include <cstdint>
 #include <map>
 #include <mutex>
@@ -28,7 +29,11 @@ class Redirector {
   };
 
   // Replaces the list of the data servers that serve WebHDFS.
-  void SetDataServers(std::vector<DataServer> servers);
+  // `any`: some data server, with or without WebHDFS, is alive or expected back.
+  void SetDataServers(std::vector<DataServer> servers, bool any);
+  // Returns that flag. If it is false, waits a moment first, because a server may just have
+  // started.
+  bool AwaitAnyDataServer();
 
   // Returns the origin of a data server, as in "http://10.0.0.5:6104". Returns nothing if there is
   // none that would admit this client with the rights that it has here. Then the master serves it.
@@ -42,7 +47,9 @@ class Redirector {
  private:
   const net::TrustedHosts this_machine_{{.local = true}};
   std::mutex mutex_;  // guards all below
+  std::condition_variable updated_;
   std::vector<DataServer> servers_;
+  bool any_ = false;
   uint64_t rotation_ = 0;
   std::map<std::string, std::string> tokens_;
   Micros tokens_since_;

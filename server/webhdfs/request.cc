@@ -137,10 +137,8 @@ Result<void> ReadTypedParameters(Request* out) {
 
 bool IsUserName(std::string_view name) {
   if (name.ends_with('$')) name.remove_suffix(1);
-  const auto begins = [](unsigned char c) { return absl::ascii_isalpha(c) || c == '_'; };
-  const auto goes_on = [&](unsigned char c) {
-    return begins(c) || absl::ascii_isdigit(c) || c == '.' || c == '-';
-  };
+  const auto begins = [](unsigned char c) { return absl::ascii_isalnum(c) || c == '_'; };
+  const auto goes_on = [&](unsigned char c) { return begins(c) || c == '.' || c == '-'; };
   return !name.empty() && begins(name[0]) && std::all_of(name.begin(), name.end(), goes_on);
 }
 
@@ -175,7 +173,7 @@ Result<Request> ParseRequest(std::string_view target) {
   if (out.user.empty()) out.user = "dr.who";
   if (!IsUserName(out.user)) {
     return RefuseParameter(
-        "user.name", Concat("\"", out.user, "\" does not match ^[A-Za-z_][A-Za-z0-9._-]*[$]?$"));
+        "user.name", Concat("\"", out.user, "\" does not match ^[A-Za-z0-9_][A-Za-z0-9._-]*[$]?$"));
   }
   return out;
 }

@@ -19,7 +19,8 @@ inline constexpr std::string_view kPrefix = "/webhdfs/v1";
 // Returns whether this path of a URL belongs to WebHDFS.
 bool IsWebHdfs(std::string_view path);
 
-// The rule of a NameNode. It keeps out "root/x" and "root@x", which the masters would shorten.
+// The rule of a NameNode, but a digit may come first. It keeps out "root/x" and "root@x", which the
+// masters would shorten.
 bool IsUserName(std::string_view name);
 
 // All texts are decoded, and are UTF-8 without NUL. A parameter that is absent has no value here.

@@ -93,7 +93,8 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::SetStoragePolicy& 
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::SetQuota& call) {
   using ns::SetQuota;
-  if (!caller_.superuser) {
+  const bool ordinary = !caller_.superuser && !caller_.unchecked;
+  if (ordinary && (!state_.limits.site.owners_set_quotas || PlaceOf(root(), call.path).raw)) {
     // HDFS has four names for this call. The values decide which one it uses.
     const bool keeps_names = call.names == SetQuota::kUnchanged;
     const bool keeps_space = call.space == SetQuota::kUnchanged;
@@ -103,6 +104,9 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::SetQuota& call) {
                                                                             : "setSpaceQuota");
   }
   const Walk walk = Resolve(call.path);
+  if (ordinary &&
+      (walk.is_root() || walk.parent() == nullptr || walk.parent()->owner != caller_.user))
+    throw WithAnyMessage(AccessControl("the parent belongs to somebody else"));
   const auto illegal = [](int64_t quota) { return quota < 0 && quota != SetQuota::kReset; };
   if (illegal(call.names) || illegal(call.space)) {
     throw JavaIllegalArgument(
@@ -199,11 +203,11 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::SetAcl& call) {
 ns::Value ReferenceNamespace::Execution::operator()(const ns::SetXAttr& call) {
   const ns::XAttr& xattr = call.xattr;
   const size_t size = xattr.name.name.size() + xattr.value.size();
-  if (size > kMostXAttrBytes) {
+  if (size > state_.limits.site.max_xattr_bytes) {
     throw IllegalArgument(
         absl::StrCat("The XAttr is too big. The maximum combined size of the "
                      "name and value is ",
-                     kMostXAttrBytes, ", but the total size is ", size));
+                     state_.limits.site.max_xattr_bytes, ", but the total size is ", size));
   }
   CheckXAttrName(caller_, xattr.name, xattr.value, IsSeenRaw(call.path));
   const Walk walk = Resolve(call.path);
@@ -227,9 +231,9 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::SetXAttr& call) {
     return row.first.space == ns::XAttrNamespace::kUser ||
            row.first.space == ns::XAttrNamespace::kTrusted;
   });
-  if (counted > kMostXAttrs) {
-    throw IOException(
-        absl::StrCat("Cannot add additional XAttr to inode, would exceed limit of ", kMostXAttrs));
+  if (counted > state_.limits.site.max_xattrs) {
+    throw IOException(absl::StrCat("Cannot add additional XAttr to inode, would exceed limit of ",
+                                   state_.limits.site.max_xattrs));
   }
   if (node.directory && xattr.name == UnreadableBySuperuser()) {
     throw IOException(absl::StrCat("Can only set '", XAttrText(xattr.name), "' on a file."));

@@ -59,11 +59,18 @@ Tree& ReferenceNamespace::Execution::root() {
 }
 
 ns::Value ReferenceNamespace::Execution::Run() {
+  if (!state_.limits.site.checks_permissions) {
+    const std::string name = OperationName(command_.operation);
+    caller_.unchecked =
+        name != "setPermission" && name != "setOwner" && name.find("Acl") == std::string::npos;
+  }
   if (state_.safe_mode) {
     const std::optional<Refusal> refusal = RefusalInSafeMode(command_.operation);
     // For setQuota, rights are checked before safe mode.
     const bool quota = std::holds_alternative<ns::SetQuota>(command_.operation);
-    if (refusal.has_value() && (!quota || caller_.superuser)) throw *refusal;
+    const bool may_try =
+        caller_.superuser || caller_.unchecked || state_.limits.site.owners_set_quotas;
+    if (refusal.has_value() && (!quota || may_try)) throw *refusal;
   }
   ns::Value value = std::visit(*this, command_.operation);
   EndLeases();
@@ -79,7 +86,7 @@ void ReferenceNamespace::Execution::Keep() {
 Walk ReferenceNamespace::Execution::Resolve(const std::string& path, Purpose purpose) {
   if (purpose == Purpose::kCreate) CheckNewPath(path);
   const Place place = PlaceOf(root(), path);
-  if (place.raw) CheckSuperuser(caller_, OperationName(command_.operation));
+  if (place.raw && !caller_.unchecked) CheckSuperuser(caller_, OperationName(command_.operation));
   const Walk walk(root(), place.names);
   CheckTraverse(walk, caller_, purpose);
   // Only the root may have snapshots, and they cannot be changed.
@@ -109,6 +116,16 @@ void ReferenceNamespace::Execution::Add(const Names& names, Node node,
                                         std::optional<uint16_t> unmasked) {
   const Names parent = ParentOf(names);
   CheckLimits(parent, names.back());
+  if (const uint64_t limit = state_.limits.site.max_objects; limit != 0) {
+    uint64_t objects = 0;
+    for (const auto& [id, tree] : state_.trees) {
+      const Count count = CountAll(tree.root);
+      objects += count.names() + count.files;
+    }
+    if (objects >= limit)
+      throw IOException(
+          absl::StrCat("Exceeded the configured number of objects ", limit, " in the filesystem."));
+  }
   CheckQuota(root(), parent, ChargeOf(std::make_shared<Node>(node)));
   Inherit(*Find(root(), parent), unmasked, &node);
   Put(names, std::make_shared<Node>(node));
@@ -159,6 +176,17 @@ void ReferenceNamespace::Execution::MakeParents(const Walk& walk, uint16_t mode,
     made.directory = true;
     Add(names, std::move(made), unmasked);
     Keep();
+  }
+}
+
+void ReferenceNamespace::Execution::CheckProtection(const Walk& walk) {
+  if (walk.last() == nullptr || walk.last()->children.empty()) return;
+  for (const std::string& path : state_.limits.site.protected_directories) {
+    const Tree node = Find(root(), PlaceOf(root(), path).names);
+    if (node == nullptr || node->children.empty()) continue;
+    if ((path + "/").starts_with(walk.path() + "/") ||
+        (state_.limits.site.protects_subdirectories && walk.path().starts_with(path + "/")))
+      throw WithAnyMessage(AccessControl("it is protected"));
   }
 }
 

@@ -141,6 +141,8 @@ class ReferenceNamespace::Execution {
   // Makes the missing directories above the last name, from the top, with `mode` and u+wx. They
   // stay if the call is refused later.
   void MakeParents(const Walk& walk, uint16_t mode, std::optional<uint16_t> unmasked);
+  // Refuses to delete or move a protected directory.
+  void CheckProtection(const Walk& walk);
   void CheckParentExists(const Walk& walk) const;
   Node NewNode(const std::string& group, uint16_t mode);
   // Applies `change` to the access control list of the node at `path`.
@@ -196,7 +198,7 @@ class ReferenceNamespace::Execution {
   State state_;
   State kept_;
   const ns::Command& command_;
-  const ns::Caller& caller_;
+  ns::Caller caller_;
   ns::NamespaceId ns_;
   const uint64_t now_;
   const uint64_t log_millis_;

@@ -52,6 +52,7 @@ ns::BlockLocations LocationsOf(const Node& file, uint64_t offset, uint64_t lengt
   locations.file_id = file.id;
   locations.atime = WallMillis(file.atime);
   locations.block_size = file.block_size;
+  locations.replication = file.replication;
   locations.under_construction = file.open;
   locations.file_length = file.Length();
   if (!file.blocks.empty()) {
@@ -178,7 +179,7 @@ ns::Value Locate(const Walk& walk, const ns::Caller& caller, const ns::GetBlockL
   const Node& file = FileAt(walk, walk.path());
   CheckTraverse(walk, caller, Purpose::kOther);
   CheckAccess(walk, walk.names.size(), caller, kRead);
-  if (caller.superuser && file.xattrs.count(UnreadableBySuperuser()) != 0) {
+  if (caller.superuser && !caller.unchecked && file.xattrs.count(UnreadableBySuperuser()) != 0) {
     throw AccessControl(
         absl::StrCat("Access is denied for ", caller.user,
                      " since the superuser is not allowed to perform this operation."));

@@ -19,8 +19,17 @@ ReferenceNamespace::ReferenceNamespace(FirstIds first) {
 }
 
 ReferenceNamespace::Version ReferenceNamespace::Newest() const {
-  return {state_.trees,      state_.safe_mode, state_.sequence, state_.recovery, state_.leases,
-          state_.next_lease, state_.volumes,   state_.faults,   state_.tokens,   state_.lineage};
+  return {state_.trees,
+          state_.safe_mode,
+          state_.sequence,
+          state_.recovery,
+          state_.leases,
+          state_.next_lease,
+          state_.volumes,
+          state_.faults,
+          state_.tokens,
+          state_.lineage,
+          state_.limits.site.checks_permissions};
 }
 
 std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
@@ -138,7 +147,9 @@ Outcome ReferenceNamespace::Read(uint64_t version, const ns::ReadRequest& reques
       outcome.value = at->second.tokens.FindValid(find->identifier, at->second.lineage).token;
       return outcome;
     }
-    outcome.value = Answer(tree->second.root, at->second.safe_mode, request.caller, request.query);
+    ns::Caller caller = request.caller;
+    caller.unchecked = !at->second.checks_permissions;
+    outcome.value = Answer(tree->second.root, at->second.safe_mode, caller, request.query);
   } catch (const Refusal& refusal) {
     outcome.refusal = refusal;
   }

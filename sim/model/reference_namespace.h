@@ -102,6 +102,7 @@ class ReferenceNamespace {
     // Reads need these, but a recovery does not bring them back.
     Tokens tokens = {};
     uint16_t lineage = 1;
+    bool checks_permissions = true;
   };
 
   // Everything that a command can change. Copying it costs little, because trees are shared.

@@ -27,6 +27,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename& call) {
   CheckLength(call.target, "rename", state_.limits);
   const Walk source = Resolve(call.source);
   Walk target = Resolve(call.target, Purpose::kCreate);
+  CheckProtection(source);
   if (target.last() != nullptr && target.last()->directory && !source.is_root()) {
     Names inside = target.names;
     inside.push_back(source.names.back());
@@ -58,6 +59,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename2& call) {
   CheckLength(call.target, "rename", state_.limits);
   const Walk source = Resolve(call.source);
   const Walk target = Resolve(call.target, Purpose::kCreate);
+  CheckProtection(source);
   CheckRemoval(source, caller_);
   if (call.to_trash) CheckSubtree(source, caller_, Subtree::kRemove);
   CheckAncestor(target, caller_, kWrite);

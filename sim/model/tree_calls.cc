@@ -140,6 +140,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Delete& call) {
   if (!call.recursive && !walk.last()->children.empty()) {
     throw NotEmpty(absl::StrCat("`", walk.path(), " is non empty': Directory is not empty"));
   }
+  CheckProtection(walk);
   if (walk.is_root()) return ns::Truth{false};
   Put(walk.names, nullptr);
   return ns::Truth{true};

@@ -11,9 +11,6 @@
 // attributes").
 namespace jfs::sim::model {
 
-inline constexpr ptrdiff_t kMostXAttrs = 32;      // in the name spaces user and trusted together
-inline constexpr size_t kMostXAttrBytes = 16384;  // name and value together
-
 // Returns the only name of the name space security that users may set. It keeps superusers from
 // reading the file.
 ns::XAttrName UnreadableBySuperuser();

@@ -62,6 +62,18 @@ ns::CommandBatch CallGenerator::Formation() {
   if (random_.Chance(1, 2)) limits_.access_time_precision_millis = random_.Below(3'000);
   busy_with_contents_ = random_.Chance(1, 3);
   limits_.rules = std::min(random_.Below(4), ns::kNewestRules);
+  if (ns::SitePolicy& site = limits_.site;
+      limits_.rules == ns::kNewestRules && random_.Chance(1, 2)) {
+    if (random_.Chance(1, 3)) site.max_xattrs = random_.Below(3);
+    if (random_.Chance(1, 3)) site.max_xattr_bytes = random_.Between(1, 20);
+    if (random_.Chance(1, 3)) site.max_objects = random_.Between(10, 60);
+    site.checks_permissions = random_.Chance(2, 3);
+    site.owners_set_quotas = random_.Chance(1, 2);
+    site.protects_subdirectories = random_.Chance(1, 2);
+    for (const char* const path : {"/a", "/a/b", "/b/a", "/b/b/a", "/c"}) {
+      if (random_.Chance(1, 2)) site.protected_directories.emplace_back(path);
+    }
+  }
   batch.commands.push_back({1, Superuser(), {}, limits_});
   // All users may work in the root. Otherwise most calls would fail at its permissions.
   if (random_.Chance(3, 4)) {

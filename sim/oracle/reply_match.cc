@@ -13,6 +13,17 @@ namespace {
 // The model knows only the first line of a message.
 std::string FirstLine(const std::string& text) { return text.substr(0, text.find('\n')); }
 
+// The last release does not put the replication into the locations of a file.
+ns::Value WithoutReplication(ns::Value value) {
+  if (auto* const file = std::get_if<ns::BlockLocations>(&value)) file->replication = 0;
+  if (auto* const status = std::get_if<ns::LocatedStatus>(&value); status && status->locations)
+    status->locations->replication = 0;
+  if (auto* const listing = std::get_if<ns::Listing>(&value)) {
+    for (ns::BlockLocations& file : listing->locations) file.replication = 0;
+  }
+  return value;
+}
+
 bool SameMessage(const std::string& message, const model::Refusal& refusal) {
   if (refusal.any_message || FirstLine(message) == FirstLine(refusal.message)) return true;
   return std::any_of(refusal.also.begin(), refusal.also.end(), [&](const std::string& also) {
@@ -22,7 +33,8 @@ bool SameMessage(const std::string& message, const model::Refusal& refusal) {
 
 bool SameAnswer(const ns::Reply& reply, const model::Outcome& expected) {
   if (reply.code == ns::Code::kOk) {
-    return !expected.refusal.has_value() && reply.value == expected.value;
+    return !expected.refusal.has_value() &&
+           (reply.value == expected.value || reply.value == WithoutReplication(expected.value));
   }
   if (!expected.refusal.has_value()) return false;
   const ns::ErrorText error = ns::TextOf(reply.code, reply.arguments);

@@ -9,7 +9,7 @@ hdfs-cli write and read blocks at each protection level. Needs tools/setup.sh --
 import shutil
 import signal
 
-from harness import random_file, run, wait_for
+from harness import SUPERUSER, random_file, run, wait_for
 
 PRIVACY = "-Dhadoop.rpc.protection=privacy"
 
@@ -52,6 +52,11 @@ def test_kerberos(check, work, kdc, reference, cluster):
 
     def hdfs_cli(*arguments, env=None):
         return run("hdfs", *arguments, env={"HADOOP_CONF_DIR": work / "go", **(env or {})})
+
+    check.prints("a service that is named like a data server's user", "Superuser privilege is required",
+                 client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", "-Ddfs.datanode.kerberos.principal=dn/localhost@JFS.TEST",
+                            "-Dhadoop.security.auth_to_local=RULE:[2:$1] DEFAULT",
+                            "-evictWriters", f"localhost:{cluster.data_port(1, 'ipc')}", env=kdc.ticket(SUPERUSER)))
 
     # Without a rule for the principal, a NameNode only closes the connection.
     theirs = check_authentication(check, kdc, client, "NameNode", f"hdfs://{namenode}", "EOFException")

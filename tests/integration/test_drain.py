@@ -7,10 +7,11 @@ import contextlib
 import json
 import os
 import shutil
+import socket
 from subprocess import PIPE
 
 import pytest
-from harness import java, random_file, run, spawn, wait_for
+from harness import SUPERUSER, java, random_file, run, spawn, wait_for
 
 
 @contextlib.contextmanager
@@ -100,6 +101,9 @@ def test_drain_and_dfsadmin(check, work, cluster):
         excluded.write_text(f"# retired\n127.0.0.1:{cluster.data_port(2)}\n")
         dfsadmin(cluster, "-refreshNodes").must()
         wait_for("the excluded server", lambda: describe(cluster, 2)["admin_state"] == "drained", pause=1)
+        restart(cluster, 2)
+        flush()
+        wait_for("the restarted server", lambda: describe(cluster, 2)["admin_state"] == "drained", pause=1)
         check.prints("dfsadmin -report", "Decommission Status : Decommissioned", dfsadmin(cluster, "-report"))
         check.prints("the file wins", "dfs.hosts.exclude", drain(cluster, 2, "--cancel"))
         cluster.remove("dfs.hosts.exclude")
@@ -181,3 +185,56 @@ def test_a_new_server_does_not_repeat_the_scrub(check, work, cluster):
     before = markers()
     wait_for("a round of maintenance", lambda: markers() - before)
     check.that("not even the scan for missing objects", (cluster.directory / "log/data-1.log").read_text().count("finished the scan") == 1)
+
+
+def test_a_writer_leaves_a_disk_that_is_gone(check, work, cluster, tell):
+    disks = [work / "first", work / "second"]
+    for disk in disks:
+        disk.mkdir()
+    cluster.start(masters=1, data_servers=1, data_settings=["storage.temp-data-dirs={},{}".format(*disks)])
+    for command in "create /a", "sync /a 01", "create /b", "sync /b 01":
+        tell(command)
+    disks[0].rename(work / "unplugged")
+    wait_for("the failure", lambda: describe(cluster, 1)["problem"])
+    for command in "sync /a 02", "sync /b 02", "die /":
+        tell(command)
+    cluster("kill-data", 1)
+    disks[0].mkdir()
+    cluster("start")
+    for path in "/a", "/b":
+        tell(f"recover {path}")
+        wait_for("the recovery", lambda: tell(f"closed {path}") == "true")
+        check.that(f"{path} has all synced bytes", tell(f"read {path}") == "0102")
+
+
+def test_a_local_writer_outlives_two_drains_in_a_row(check, cluster, tell):
+    cluster.start(masters=1, data_servers=5)
+    tell("create /wal")
+    tell("sync /wal 01")
+    pipeline = lambda: [one for one in range(1, 6) if describe(cluster, one)["written_blocks"]]
+    wait_for("the pipeline", lambda: len(pipeline()) == 3)
+    for number in pipeline()[:2]:
+        drain(cluster, number).must()
+        cluster("kill-data", number)
+    tell("sync /wal 02")
+    check.that("the writer goes on", tell("read /wal") == "0102")
+
+
+def test_a_drain_waits_for_a_webhdfs_upload(check, cluster):
+    cluster.start("dfs.webhdfs.enabled=true", masters=1, data_servers=2)
+    with socket.create_connection(("127.0.0.1", cluster.data_port(1, "http"))) as client:
+        client.sendall(f"PUT /webhdfs/v1/file?op=CREATE&user.name={SUPERUSER} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n".encode())
+        wait_for("the file", lambda: cluster.fs("-test", "-e", "/file").ok)
+        with spawn(cluster.bin / "jindo", "drain", f"127.0.0.1:{cluster.data_port(1)}", "--conf", cluster.conf) as command:
+            wait_for("the reason", lambda: "WebHDFS clients" in cluster.jfs("-report").out, pause=1)
+            client.sendall(b"ab")
+            check.prints("the upload", "201 Created", client.recv(100).decode())
+            check.that("the drain ends", command.wait(100) == 0)
+
+
+def test_a_cluster_with_full_disks_is_not_ready(check, cluster):
+    cluster.start(masters=1, data_servers=1)
+    cluster.terminate("data-1")
+    with spawn(cluster.bin / "storaged", "--conf", cluster.configurations("data-1")[0], "--storage.disk.reserve-bytes=1000t"):
+        wait_for("the problem", lambda: "full disk" in (describe(cluster, 1) or {}).get("problem", "") and describe(cluster, 1)["ready"])
+        check.prints("the report", "Ready: no", cluster.jfs("-report"))

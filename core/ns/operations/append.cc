@@ -34,7 +34,7 @@ absl::StatusOr<uint64_t> StartOfBlockAt(Transaction* tx, const FileRecord& file,
 // Returns whether the caller may write to the file. Two planted bugs change the result for a file
 // with an ACL, whose group bits are the mask.
 bool MayWrite(const State& state, const Caller& caller, Attributes inode) {
-  if (caller.superuser) return true;
+  if (caller.bypasses_permissions()) return true;
   if (!inode.acl.empty()) {
     if (state.bugs.Has(PlantedBug::kN19AclMaskIgnored)) inode.mode |= 0070;
     const bool others = (inode.mode & 0002) != 0;

@@ -20,6 +20,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const De
   if (at.is_directory() && !at.directory()->empty() && !op.recursive) {
     return Refuse(Code::kDirectoryNotEmpty, {at.path.text()});
   }
+  JFS_RETURN_IF_REFUSED(CheckNotProtected(tx->state(), tx->view(), at));
   if (!at.exists() || at.path.depth() == 0) return Answer(Truth{false});
 
   if (at.is_file()) {

@@ -213,7 +213,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
     return Refuse(Code::kSuperuserRequired, {call.caller.user, "listOpenFiles"});
   }
   const std::optional<Path> below = Path::Parse(query.below);
-  if (!below) return Refuse(Code::kInvalidPath, {query.below});
+  if (!below) return Refuse(Code::kPathNotAbsolute, {query.below});
   OpenFileList list;
   const auto& files = state.open_files.files();
   for (auto at = files.upper_bound(query.start_after); at != files.end(); ++at) {

@@ -26,11 +26,9 @@ bool LiesUnder(const State& state, const Resolved& target, const Resolved& sourc
 // before.
 std::optional<Reply> CheckTargetLimits(const State& state, const Resolved& source,
                                        const Resolved& target) {
-  SetLimits applied = state.limits;
-  if (source.parent() == target.parent()) applied.max_directory_items = UINT64_MAX;
-  JFS_RETURN_IF_REFUSED(
-      CheckNewName(applied, target.path, target.path.depth() - 1, target.parent()));
-
+  JFS_RETURN_IF_REFUSED(CheckNewName(state.limits, target.path, target.path.depth() - 1,
+                                     target.parent(),
+                                     /*adds_entry=*/source.parent() != target.parent()));
   const Usage moved = UsageOf(source);
   const Usage replaced = UsageOf(target);
   QuotaChange change;
@@ -60,8 +58,9 @@ absl::StatusOr<std::optional<Reply>> WalkBoth(Transaction* tx, const CallContext
   JFS_RETURN_IF_REFUSED(CheckPathLength(to, "rename", tx->limits()));
   JFS_RETURN_IF_REFUSED(Walk(tx->state(), tx->view(), call.caller, call.root, from,
                              Purpose::kChange, "rename", source));
-  return Walk(tx->state(), tx->view(), call.caller, call.root, to, Purpose::kCreate, "rename",
-              target);
+  JFS_RETURN_IF_REFUSED(Walk(tx->state(), tx->view(), call.caller, call.root, to, Purpose::kCreate,
+                             "rename", target));
+  return CheckNotProtected(tx->state(), tx->view(), *source);
 }
 
 Reply RefuseReserved() {

@@ -25,12 +25,16 @@ const char* QuotaCommand(const SetQuota& op) {
 }  // namespace
 
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const SetQuota& op) {
-  if (!call.caller.superuser) {
+  const bool privileged = call.caller.bypasses_permissions();
+  if (!privileged && !tx->limits().site.owners_set_quotas) {
     return Refuse(Code::kSuperuserRequired, {call.caller.user, QuotaCommand(op)});
   }
   Resolved at;
   JFS_RETURN_IF_REFUSED(Walk(tx->state(), tx->view(), call.caller, call.root, op.path,
                              Purpose::kChange, QuotaCommand(op), &at));
+  if (!privileged && (at.parent() == nullptr || at.parent()->owner != call.caller.user)) {
+    return Refuse(Code::kNotOwnerOfParent, {call.caller.user});
+  }
   if (op.names < SetQuota::kReset || op.space < SetQuota::kReset) {
     return Refuse(Code::kIllegalQuota, {std::to_string(op.names), std::to_string(op.space)});
   }

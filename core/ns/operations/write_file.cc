@@ -234,7 +234,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   JFS_RETURN_IF_REFUSED(FindExistingFile(tx, call, op.path, "recoverLease", Access::kNone, &at));
   const FileRecord& file = at.file->record.file;
   if (!file.open) return Answer(Truth{true});
-  if (!call.caller.superuser && !Allows(call.caller, AttributesOf(file), Access::kWrite)) {
+  if (!call.caller.bypasses_permissions() &&
+      !Allows(call.caller, AttributesOf(file), Access::kWrite)) {
     return PermissionDenied(call.caller, Access::kWrite, at.path, AttributesOf(file));
   }
   JFS_ASSIGN_OR_RETURN(const bool closed, ReleaseFromWriter(tx, at, op.client_name));

@@ -42,25 +42,26 @@ std::optional<Reply> CheckFlags(const SetXAttr& op, bool exists) {
   return std::nullopt;
 }
 
-// Checks the number of attributes before one is added. HDFS also checks it when one is replaced,
-// but that cannot exceed the limit.
+// Checks the number of attributes before one is added.
 absl::StatusOr<std::optional<Reply>> CheckNumber(const kv::View& view, const Resolved& at,
-                                                 XAttrNamespace space) {
-  if (!CountsAsVisible(space) || XAttrCountOf(at) < kMaxXAttrs) return std::nullopt;
+                                                 XAttrNamespace space, uint32_t limit) {
+  if (!CountsAsVisible(space) || XAttrCountOf(at) < limit) return std::nullopt;
   JFS_ASSIGN_OR_RETURN(const std::vector<XAttr> all, ReadXAttrs(view, InodeOf(at)));
   uint32_t visible = 0;
   for (const XAttr& xattr : all) visible += CountsAsVisible(xattr.name.space) ? 1 : 0;
-  if (visible >= kMaxXAttrs) return Refuse(Code::kTooManyXAttrs, {std::to_string(kMaxXAttrs)});
+  if (visible >= limit) return Refuse(Code::kTooManyXAttrs, {std::to_string(limit)});
   return std::nullopt;
 }
 
 }  // namespace
 
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const SetXAttr& op) {
+  const SitePolicy& site = tx->limits().site;
   const XAttrName& name = op.xattr.name;
   const size_t bytes = name.name.size() + op.xattr.value.size();
-  if (bytes > kMaxXAttrBytes) {
-    return Refuse(Code::kXAttrTooBig, {std::to_string(kMaxXAttrBytes), std::to_string(bytes)});
+  if (bytes > site.max_xattr_bytes) {
+    return Refuse(Code::kXAttrTooBig,
+                  {std::to_string(site.max_xattr_bytes), std::to_string(bytes)});
   }
   JFS_RETURN_IF_REFUSED(
       CheckXAttrName(call.caller, name, !op.xattr.value.empty(), IsRawPath(op.path)));
@@ -69,7 +70,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
 
   JFS_ASSIGN_OR_RETURN(const std::optional<XAttrRow> old, ReadXAttr(tx->view(), InodeOf(at), name));
   JFS_RETURN_IF_REFUSED(CheckFlags(op, old.has_value()));
-  if (!old) JFS_RETURN_IF_REFUSED(CheckNumber(tx->view(), at, name.space));
+  if (!old) JFS_RETURN_IF_REFUSED(CheckNumber(tx->view(), at, name.space, site.max_xattrs));
   if (at.is_directory() && name == UnreadableBySuperuser()) {
     return Refuse(Code::kXAttrOnlyOnFile, {PrefixedName(name)});
   }

@@ -102,11 +102,16 @@ std::string EncodeAttributeValue(std::string_view bytes, ValueEncoding encoding)
 }
 
 Result<ExtendedAttribute> ParseAttributeName(std::string_view text) {
-  const Failure no_prefix = Misuse(
+  const auto refuse = [](const char* message) {
+    return Failure{.exception_class = "org.apache.hadoop.HadoopIllegalArgumentException",
+                   .message = message,
+                   .misuse = true};
+  };
+  const Failure no_prefix = refuse(
       "An XAttr name must be prefixed with user/trusted/security/system/raw, followed by a '.'");
   const size_t dot = text.find('.');
   if (dot == std::string_view::npos || dot < 3) return no_prefix;
-  if (dot + 1 == text.size()) return Misuse("XAttr name cannot be empty.");
+  if (dot + 1 == text.size()) return refuse("XAttr name cannot be empty.");
   ExtendedAttribute out;
   ExtendedAttribute::XAttrNamespaceProto name_space = ExtendedAttribute::USER;
   if (!ExtendedAttribute::XAttrNamespaceProto_Parse(ToUpperAscii(text.substr(0, dot)),

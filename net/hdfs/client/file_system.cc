@@ -426,8 +426,10 @@ Result<void> FileSystem::SetTimes(const std::string& path, uint64_t mtime, uint6
   return Do<hdfs::SetTimesResponseProto>("setTimes", request);
 }
 
-Result<void> FileSystem::SetQuota(const std::string& path, int64_t names, int64_t bytes) {
+Result<void> FileSystem::SetQuota(const std::string& path, int64_t names, int64_t bytes,
+                                  std::optional<hdfs::StorageTypeProto> type) {
   hdfs::SetQuotaRequestProto request;
+  if (type.has_value()) request.set_storagetype(*type);
   request.set_path(path);
   request.set_namespacequota(static_cast<uint64_t>(names));
   request.set_storagespacequota(static_cast<uint64_t>(bytes));

@@ -182,7 +182,8 @@ class FileSystem {
   Result<void> SetTimes(const std::string& path, uint64_t mtime, uint64_t atime);
 
   // Sets the quotas of names and of bytes. -1 removes one, and INT64_MAX leaves it as it is.
-  Result<void> SetQuota(const std::string& path, int64_t names, int64_t bytes);
+  Result<void> SetQuota(const std::string& path, int64_t names, int64_t bytes,
+                        std::optional<::hadoop::hdfs::StorageTypeProto> type = std::nullopt);
 
   Result<AclStatus> GetAclStatus(const std::string& path);
   Result<void> ModifyAclEntries(const std::string& path, const std::vector<AclEntry>& entries);

@@ -138,7 +138,9 @@ class FsckRun {
   }
 
   void Visit(const std::string& path, const FileStatus& status) {
-    if (!active_ || status.filetype() == FileStatus::IS_DIR)
+    // A listing does not say who writes a file.
+    const bool lacks_writers = options_.locations && status.locations().underconstruction();
+    if (!(active_ || lacks_writers) || status.filetype() == FileStatus::IS_DIR)
       return Add({.path = path, .status = status});
     // A listing has no tokens with which the blocks can be read.
     Result<std::optional<FileStatus>> located = fs_->GetLocatedFileInfo(path, /*to_read=*/true);
@@ -241,9 +243,12 @@ class FsckRun {
             file.underconstruction() ? ", OPENFORWRITE" : "", ":", healthy ? "  OK" : "");
     }
     for (int i = 0; i < file.blocks_size(); ++i) {
-      if (lists_files_ && options_.blocks) PrintBlock(i, file.blocks(i));
+      if (lists_files_ && options_.blocks) PrintBlock(i, file, file.blocks(i));
       ReportBlock(entry->path, file.blocks(i), entry->health[i]);
     }
+    // The masters need not know of any bytes in the first block yet.
+    if (lists_files_ && options_.blocks && file.blocks().empty() && file.has_lastblock())
+      PrintBlock(0, file, file.lastblock());
     if (incomplete_.contains(entry->status.fileid()) && !options_.list_corrupt) {
       ++incomplete_files_;
       NoteFinding(entry->path, "forced_recovery");
@@ -251,7 +256,8 @@ class FsckRun {
     }
   }
 
-  void PrintBlock(int index, const LocatedBlock& block) {
+  void PrintBlock(int index, const LocatedBlocks& file, const LocatedBlock& block) {
+    if (IsBeingWritten(file, block)) Print("Under Construction Block:");
     std::string servers;
     for (const DataServerInfo& server : block.locs()) {
       servers += Concat(servers.empty() ? "" : ", ", DataAddressOf(server).ToString());

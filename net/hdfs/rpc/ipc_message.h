@@ -36,6 +36,9 @@ inline constexpr char kRefreshUserMappingsProtocol[] =
     "org.apache.hadoop.security.RefreshUserMappingsProtocol";
 inline constexpr char kReconfigurationProtocol[] =
     "org.apache.hadoop.hdfs.protocol.ReconfigurationProtocol";
+inline constexpr char kRefreshCallQueueProtocol[] =
+    "org.apache.hadoop.ipc.RefreshCallQueueProtocol";
+inline constexpr char kMetaInfoProtocol[] = "org.apache.hadoop.ipc.ProtocolMetaInfoPB";
 inline constexpr char kRefreshPolicyProtocol[] =
     "org.apache.hadoop.security.authorize.RefreshAuthorizationPolicyProtocol";
 // Our own protocol on the same port: status, administration and import

@@ -155,6 +155,10 @@ absl::Status DivideMemory(const ConfigReader& reader, Config* out) {
   out->node.cache.readahead_memory = std::min(out->node.cache.readahead_memory, memory / 12);
   out->max_connections =
       static_cast<uint32_t>(std::min<uint64_t>(out->max_connections, memory >> 18));
+  constexpr uint64_t kIndexBytesPerObject = 512;
+  out->node.cache.max_objects =
+      std::min(out->node.cache.max_objects,
+               memory / 16 / kIndexBytesPerObject / std::max<size_t>(out->cache_dirs.size(), 1));
   out->max_web_requests = std::min(out->max_web_requests, memory >> 23);
   return absl::OkStatus();
 }

@@ -16,6 +16,7 @@
 #include "server/daemon/config_reader.h"
 #include "server/daemon/exposure.h"
 #include "server/master/config/mirror_config.h"
+#include "server/master/config/namenode_config.h"
 
 namespace jfs::master {
 namespace {
@@ -312,11 +313,11 @@ absl::Status ReadNumbers(const daemon::ConfigReader& reader, Config* out) {
                " bytes each, namespace.log.segment-bytes): raise it, or set it to 0 to do without "
                "a reserve"));
   }
-  JFS_RETURN_IF_ERROR(reader.Number("namespace.retry-cache.bytes", &out->retry_cache_bytes));
+  JFS_ASSIGN_OR_RETURN(out->limits, ReadLimits(reader));
+  JFS_ASSIGN_OR_RETURN(out->namenode, ReadNameNodeOptions(reader));
   JFS_RETURN_IF_ERROR(
       reader.Number("namespace.directory-cache.entries", &out->directory_cache_entries));
   JFS_RETURN_IF_ERROR(reader.Number("namespace.state-cache.bytes", &out->state_cache_bytes));
-  JFS_RETURN_IF_ERROR(reader.Number("dfs.namenode.fs-limits.min-block-size", &out->min_block_size));
   // On a small machine, more threads only take the CPUs from each other.
   out->rpc_threads = std::thread::hardware_concurrency() >= 4 ? 2 : 0;
   if (reader.Has("namespace.rpc.threads")) {
@@ -347,10 +348,10 @@ absl::Status ReadNumbers(const daemon::ConfigReader& reader, Config* out) {
   }
   out->election_timeout = election * kMillisecond;
   out->heartbeat_interval = heartbeat * kMillisecond;
-  if (out->default_block_size < out->min_block_size) {
-    return reader.Error("dfs.blocksize",
-                        Concat(out->default_block_size, " is less than ",
-                               "dfs.namenode.fs-limits.min-block-size ", out->min_block_size));
+  if (out->default_block_size < out->limits.min_block_size) {
+    return reader.Error("dfs.blocksize", Concat(out->default_block_size, " is less than ",
+                                                "dfs.namenode.fs-limits.min-block-size ",
+                                                out->limits.min_block_size));
   }
   return absl::OkStatus();
 }

@@ -13,6 +13,7 @@
 #include "core/base/identity.h"
 #include "core/base/time.h"
 #include "core/blocks/block_manager.h"
+#include "net/hdfs/namenode_options.h"
 #include "net/socket.h"
 #include "server/daemon/command_line.h"
 #include "server/daemon/settings.h"
@@ -79,7 +80,6 @@ struct Config {
   uint64_t rpc_threads = 0;         // 0: the loop serves the connections of clients
   std::string log_writer;           // auto, io_uring, thread
   uint64_t disk_reserve_bytes = 0;  // with less free space, writes are refused
-  uint64_t retry_cache_bytes = 0;
   uint64_t directory_cache_entries = 0;
   uint64_t state_cache_bytes = uint64_t{256} << 20;
   // The usual sizes of all buffers and caches fit into so much. With less, they shrink alike.
@@ -89,7 +89,8 @@ struct Config {
     return usual * std::min(memory_bytes, kAmpleMemory) / kAmpleMemory;
   }
   std::string exclude_file;  // of data servers; may be empty
-  uint64_t min_block_size = 0;
+  ns::SetLimits limits;
+  net::NameNodeOptions namenode;
   Duration lease_hard_limit = 0;  // microseconds
   uint64_t default_block_size = 0;
   uint32_t default_replication = 0;

@@ -162,7 +162,7 @@ TEST(Config, ThreeMastersAsInTheManual) {
   EXPECT_EQ(config->namespaces[0].rpc_port, 8101);
   EXPECT_EQ(config->log_segment_bytes, 64u << 20);
   EXPECT_EQ(config->log_writer, "auto");
-  EXPECT_EQ(config->retry_cache_bytes, 256u << 20);
+  EXPECT_EQ(config->limits.retry_cache_bytes, 256u << 20);
   EXPECT_EQ(config->election_timeout, kSecond);
   EXPECT_EQ(config->superuser_group, "supergroup");
 }

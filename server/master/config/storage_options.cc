@@ -42,12 +42,6 @@ storage::StateDirectoryOptions StateOptions(const Config& config) {
   return options;
 }
 
-ns::SetLimits InitialLimits(const Config& config) {
-  return {.retry_cache_bytes = config.retry_cache_bytes,
-          .min_block_size = config.min_block_size,
-          .rules = ns::kNewestRules};
-}
-
 storage::LogDisk::Writer LogWriter(const Config& config) {
   if (config.log_writer == "io_uring") return storage::LogDisk::Writer::kIoUring;
   if (config.log_writer == "thread") return storage::LogDisk::Writer::kThread;

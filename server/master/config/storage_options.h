@@ -17,8 +17,6 @@ namespace jfs::master {
 uint64_t TrueRandom();
 
 storage::StateDirectoryOptions StateOptions(const Config& config);
-// The limits of a cluster that this master creates or recovers.
-ns::SetLimits InitialLimits(const Config& config);
 storage::LogDisk::Writer LogWriter(const Config& config);
 
 // Calls ns::EnsureIndexes, and logs its progress. Cancelled if SIGTERM or SIGINT is pending.

@@ -65,8 +65,12 @@ void AddLocation(const blocks::DataServerInfo& server, LocatedBlockProto* out) {
 
 void FillLocations(const ServiceFacts& facts, const Plan& plan, const ns::BlockLocations& in,
                    std::optional<std::string_view> writer, LocatedBlocksProto* out) {
+  // Any server can read a stored block, so readers get several whatever the replication. But tools
+  // such as `-setrep -w` count the locations. Unlike Java's readers, they ask for the exact length.
+  const bool counts = in.replication > 0 && plan.range_end == in.file_length;
   const blocks::LocatedFile file =
-      blocks::LocateFile(facts.block_manager, plan.ns, in, writer, PlaceOfCaller(facts, plan));
+      blocks::LocateFile(facts.block_manager, plan.ns, in, writer, PlaceOfCaller(facts, plan),
+                         counts ? in.replication : blocks::BlockManager::kReaders);
   const auto fill = [&](const blocks::LocatedBlock& located, LocatedBlockProto* to) {
     FillBlock(facts, located.block, located.offset, located.token, to);
     for (const blocks::DataServerInfo* server : located.servers) AddLocation(*server, to);

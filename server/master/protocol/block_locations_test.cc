@@ -410,5 +410,25 @@ TEST(DataServersInAnswers, ReportsAndSums) {
   EXPECT_THAT(stats(Facts()), ElementsAre(5, 6, 7)) << "there has never been a data server";
 }
 
+TEST(DataServersInAnswers, AWriterIsNotSentToTheSuccessorOfItsServer) {
+  // Both have one address.
+  const ServiceFacts facts = FactsWith({"a1", "a2"});
+  const Plan plan = PlanWith<AddBlockRequestProto>(facts, "addBlock", "src: '/f' clientName: 'c'");
+  const auto out = Parsed<AddBlockResponseProto>(
+      AnswerTo(facts, plan, {.value = ns::Block{1, 2}, .server = "a1"}));
+  EXPECT_EQ(out.block().locs(0).id().ipaddr(), "0.0.0.0");
+}
+
+TEST(DataServersInAnswers, FavoredNodesAreChosenAndThenNamed) {
+  ServiceFacts facts = FactsWith({"a", "b", "c", "d", "e", "f"});
+  const Plan plan = PlanWith<AddBlockRequestProto>(
+      facts, "addBlock",
+      "src: '/f' clientName: 'c' favoredNodes: ['10.0.0.1:8098', '10.0.0.1:8100', 'host-f:8102']");
+  facts.block_manager.NoteFavored(
+      1, std::get<ns::AddBlock>(std::get<Mutation>(plan.action).operation).server);
+  const ns::BlockLocations file{.file_length = 100, .blocks = {{1, 2, 100, kStored}}};
+  EXPECT_THAT(ServersAt(LocationsFor(facts, file, "").blocks(0)), ElementsAre("b", "d", "f"));
+}
+
 }  // namespace
 }  // namespace jfs::protocol

@@ -53,6 +53,8 @@ std::span<const MethodEntry> GetUserMappingsCalls();
 std::span<const MethodEntry> RefreshUserMappingsCalls();
 std::span<const MethodEntry> RefreshPolicyCalls();
 std::span<const MethodEntry> ReconfigurationCalls();
+std::span<const MethodEntry> CallQueueCalls();
+std::span<const MethodEntry> MetaInfoCalls();
 
 // ---- Requests ----
 

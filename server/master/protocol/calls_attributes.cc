@@ -48,19 +48,10 @@ void PlanSetReplication(const ServiceFacts&, const SetReplicationRequestProto& i
          TruthAnswer<SetReplicationResponseProto>);
 }
 
-// Returns the name of the call in refusals. HDFS has four names for it.
-const char* QuotaCommand(int64_t names, int64_t space) {
-  const bool keeps_space = space == ns::SetQuota::kUnchanged;
-  if (names == ns::SetQuota::kReset && keeps_space) return "clearQuota";
-  if (names == ns::SetQuota::kUnchanged && space == ns::SetQuota::kReset) return "clearSpaceQuota";
-  return keeps_space ? "setQuota" : "setSpaceQuota";
-}
-
 void PlanSetQuota(const ServiceFacts&, const SetQuotaRequestProto& in, Plan* plan) {
   if (!ArePaths({in.path()}, plan)) return;
   const auto names = static_cast<int64_t>(in.namespacequota());
   const auto space = static_cast<int64_t>(in.storagespacequota());
-  plan->superuser_operation = QuotaCommand(names, space);
   if (in.has_storagetype() && names != ns::SetQuota::kUnchanged) {
     return Refuse(plan, rpc::UnsupportedError("A storage type cannot have a quota of names."));
   }
@@ -193,7 +184,7 @@ constexpr MethodEntry kAttributeCalls[] = {
     {"setOwner", Support::kServed, Category::kWrite, "", Planned<PlanSetOwner>},
     {"setTimes", Support::kServed, Category::kWrite, "", Planned<PlanSetTimes>},
     {"setReplication", Support::kServed, Category::kWrite, "", Planned<PlanSetReplication>},
-    {"setQuota", Support::kServed, Category::kWrite, "setQuota", Planned<PlanSetQuota>},
+    {"setQuota", Support::kServed, Category::kWrite, "", Planned<PlanSetQuota>},
     {"modifyAclEntries", Support::kServed, Category::kWrite, "",
      Planned<PlanAclEntries<ns::ModifyAclEntries, ModifyAclEntriesRequestProto,
                             ModifyAclEntriesResponseProto>>},

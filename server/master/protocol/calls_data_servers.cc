@@ -103,10 +103,17 @@ std::vector<const blocks::DataServerInfo*> ServersOf(const ServiceFacts& facts, 
   return out;
 }
 
+void FillReport(const ServiceFacts& facts, const blocks::DataServerInfo& server,
+                DatanodeInfoProto* out) {
+  FillServer(server, out);
+  out->set_numblocks(
+      static_cast<uint32_t>(server.open_blocks + facts.block_manager.caches().CountOf(server.id)));
+}
+
 Answer DatanodeReportAnswer(const ServiceFacts& facts, const Plan& plan, const LocalState&) {
   GetDatanodeReportResponseProto out;
   for (const blocks::DataServerInfo* server : ServersOf(facts, plan))
-    FillServer(*server, out.add_di());
+    FillReport(facts, *server, out.add_di());
   return Serialized(out);
 }
 
@@ -114,7 +121,7 @@ Answer StorageReportAnswer(const ServiceFacts& facts, const Plan& plan, const Lo
   GetDatanodeStorageReportResponseProto out;
   for (const blocks::DataServerInfo* server : ServersOf(facts, plan)) {
     DatanodeStorageReportProto* report = out.add_datanodestoragereports();
-    FillServer(*server, report->mutable_datanodeinfo());
+    FillReport(facts, *server, report->mutable_datanodeinfo());
     StorageReportProto* storage = report->add_storagereports();
     storage->set_storageuuid(StorageIdOf(server->id));
     storage->set_capacity(server->capacity);

@@ -5,6 +5,7 @@
 #include "net/hdfs/proto/ha_service.pb.h"
 #include "net/hdfs/proto/namenode.pb.h"
 #include "net/hdfs/proto/user_mappings.pb.h"
+#include "net/hdfs/rpc/protocol_signature.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {
@@ -77,7 +78,15 @@ void PlanVersionRequest(const ServiceFacts&, const VersionRequestProto&, Plan* p
   AnswerWith(plan, VersionAnswer);
 }
 
+// The first call of a SecondaryNameNode's checkpoint. Its request has no fields.
+void PlanRollEditLog(const ServiceFacts&, const VersionRequestProto&, Plan* plan) {
+  Refuse(plan, rpc::UnsupportedError(
+                   "The masters take their own checkpoints, and need no SecondaryNameNode."));
+}
+
 constexpr MethodEntry kNamenodeCalls[] = {
+    {"rollEditLog", Support::kRefused, Category::kUnchecked, "rollEditLog",
+     Planned<PlanRollEditLog>},
     {"versionRequest", Support::kServed, Category::kUnchecked, "", Planned<PlanVersionRequest>},
 };
 
@@ -124,6 +133,29 @@ constexpr MethodEntry kReconfigurationCalls[] = {
      "listReconfigurableProperties", Planned<PlanReconfigure>},
 };
 
+// The fair queue has no settings to refresh.
+constexpr MethodEntry kCallQueueCalls[] = {
+    {"refreshCallQueue", Support::kFeatureOff, Category::kUnchecked, "refreshCallQueue",
+     Planned<PlanLocal<VersionRequestProto, EmptyLocally<VersionRequestProto>>>},
+};
+
+Answer SignatureAnswer(const ServiceFacts&, const Plan& plan, const LocalState&) {
+  std::vector<std::string_view> methods;
+  for (const MethodInfo& method : MethodsOf(plan.subject)) methods.push_back(method.name);
+  return Serialized(rpc::MakeSignature(plan.subject, methods));
+}
+
+void PlanGetProtocolSignature(const ServiceFacts&, const GetProtocolSignatureRequestProto& in,
+                              Plan* plan) {
+  plan->subject = rpc::ProtocolAskedFor(in);
+  AnswerWith(plan, SignatureAnswer);
+}
+
+constexpr MethodEntry kMetaInfoCalls[] = {
+    {"getProtocolSignature", Support::kServed, Category::kUnchecked, "",
+     Planned<PlanGetProtocolSignature>},
+};
+
 constexpr MethodEntry kRefreshPolicyCalls[] = {
     {"refreshServiceAcl", Support::kServed, Category::kUnchecked, "refreshServiceAcl",
      Planned<PlanRefreshPolicy>},
@@ -137,6 +169,8 @@ std::span<const MethodEntry> GetUserMappingsCalls() { return kGetUserMappingsCal
 std::span<const MethodEntry> RefreshUserMappingsCalls() { return kRefreshUserMappingsCalls; }
 std::span<const MethodEntry> RefreshPolicyCalls() { return kRefreshPolicyCalls; }
 std::span<const MethodEntry> ReconfigurationCalls() { return kReconfigurationCalls; }
+std::span<const MethodEntry> CallQueueCalls() { return kCallQueueCalls; }
+std::span<const MethodEntry> MetaInfoCalls() { return kMetaInfoCalls; }
 
 Answer GroupsAnswer(const std::vector<std::string>& groups) {
   GetGroupsForUserResponseProto out;

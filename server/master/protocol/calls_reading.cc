@@ -88,14 +88,13 @@ void PlanGetListing(const ServiceFacts& facts, const GetListingRequestProto& in,
   Ask(plan,
       ns::GetListing{.path = in.src(),
                      .start_after = in.startafter(),
-                     .limit = facts.listing_limit,
+                     .limit = facts.options.listing_limit,
                      .need_locations = in.needlocation()},
       ListingAnswer);
 }
 
 // ---- getBatchedListing ----
 
-constexpr int kMaxBatchedPaths = 100;  // HDFS's limit for one call
 // Limit for one answer. The client asks again for the rest.
 constexpr size_t kPathsAtOnce = 10;
 
@@ -122,7 +121,7 @@ Answer BatchedListingAnswer(const ServiceFacts& facts, const Plan& plan,
   size_t blocks = 0;
   for (size_t i = 0; i < replies.size(); ++i) {
     const auto index = static_cast<uint32_t>(plan.first_subject + i);
-    if (blocks >= facts.listing_limit) {
+    if (blocks >= facts.options.listing_limit) {
       next.set_pathindex(index);
       break;
     }
@@ -155,10 +154,10 @@ Answer BatchedListingAnswer(const ServiceFacts& facts, const Plan& plan,
 
 void PlanGetBatchedListing(const ServiceFacts& facts, const GetBatchedListingRequestProto& in,
                            Plan* plan) {
-  if (in.paths_size() > kMaxBatchedPaths) {
+  if (std::cmp_greater(in.paths_size(), facts.options.batched_paths)) {
     return Refuse(plan, {.exception_class = "java.lang.IllegalArgumentException",
                          .message = Concat("Too many source paths (", in.paths_size(), " > ",
-                                           kMaxBatchedPaths, ")")});
+                                           facts.options.batched_paths, ")")});
   }
   for (const std::string& path : in.paths()) {
     if (!ArePaths({path}, plan)) return;
@@ -181,7 +180,7 @@ void PlanGetBatchedListing(const ServiceFacts& facts, const GetBatchedListingReq
     reads.queries.push_back(
         ns::GetListing{.path = plan->subjects[i],
                        .start_after = i == cursor.pathindex() ? cursor.startafter() : std::string(),
-                       .limit = facts.listing_limit,
+                       .limit = facts.options.listing_limit,
                        .need_locations = in.needlocation()});
   }
   plan->action = std::move(reads);
@@ -265,6 +264,7 @@ void PlanGetBlockLocations(const ServiceFacts&, const GetBlockLocationsRequestPr
   };
   if (static_cast<int64_t>(in.offset()) < 0) return negative("offset");
   if (static_cast<int64_t>(in.length()) < 0) return negative("length");
+  if (in.offset() == 0) plan->range_end = in.length();
   Ask(plan, ns::GetBlockLocations{.path = in.src(), .offset = in.offset(), .length = in.length()},
       BlockLocationsAnswer);
 }

@@ -27,7 +27,7 @@ Answer ServerDefaultsAnswer(const ServiceFacts& facts, const Plan&, const LocalS
   defaults->set_checksumtype(CHECKSUM_CRC32C);
   // Set but empty: there are no encryption zones. So clients need not ask about them for each file.
   defaults->set_keyprovideruri("");
-  defaults->set_policyid(7);  // HOT, HDFS's default
+  defaults->set_policyid(static_cast<uint32_t>(facts.options.default_policy));
   defaults->set_snapshottrashrootenabled(false);
   return Serialized(out);
 }
@@ -188,12 +188,12 @@ void PlanListOpenFiles(const ServiceFacts& facts, const ListOpenFilesRequestProt
   plan->names_types = in.types_size() > 0;
   const bool all = in.types_size() == 0 || std::find(in.types().begin(), in.types().end(),
                                                      ALL_OPEN_FILES) != in.types().end();
-  // Data servers are never taken out of service here.
+  // A drain moves or stores open blocks, and names the file if it cannot.
   if (!all) return AnswerWith(plan, NoOpenFilesAnswer);
   Ask(plan,
       ns::ListOpenFiles{.start_after = static_cast<uint64_t>(std::max<int64_t>(in.id(), 0)),
                         .below = in.path().empty() ? "/" : in.path(),
-                        .limit = facts.listing_limit},
+                        .limit = facts.options.open_files_limit},
       OpenFilesAnswer);
 }
 

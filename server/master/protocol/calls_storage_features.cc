@@ -77,7 +77,7 @@ std::string FirstArgument(const ns::Reply& reply) {
   return reply.arguments.empty() ? std::string() : reply.arguments.front();
 }
 
-Answer StoragePolicyAnswer(const ServiceFacts&, const Plan&,
+Answer StoragePolicyAnswer(const ServiceFacts& facts, const Plan&,
                            const std::vector<ns::Reply>& replies) {
   const ns::Reply& reply = replies[0];
   if (reply.code == ns::Code::kFileNotFound) {
@@ -87,7 +87,9 @@ Answer StoragePolicyAnswer(const ServiceFacts&, const Plan&,
   if (reply.code != ns::Code::kOk) return Failed(ErrorOf(reply));
   if (replies[1].code != ns::Code::kOk) return Failed(ErrorOf(replies[1]));
   GetStoragePolicyResponseProto out;
-  FillPolicy(net::ShownStoragePolicy(Get<ns::FileStatus>(reply).policy),
+  const ns::StoragePolicy policy = Get<ns::FileStatus>(reply).policy;
+  FillPolicy(net::ShownStoragePolicy(
+                 policy == ns::StoragePolicy::kNone ? facts.options.default_policy : policy),
              out.mutable_storagepolicy());
   return Serialized(out);
 }

@@ -11,13 +11,14 @@ namespace {
 
 using namespace ::hadoop::hdfs;  // NOLINT: many message names of one package
 
-void PlanMkdirs(const ServiceFacts&, const MkdirsRequestProto& in, Plan* plan) {
+void PlanMkdirs(const ServiceFacts& facts, const MkdirsRequestProto& in, Plan* plan) {
   if (!ArePaths({in.src()}, plan)) return;
   Mutate(plan,
          ns::Mkdirs{.path = in.src(),
                     .mode = ModeOf(in.masked()),
                     .create_parent = in.createparent(),
-                    .unmasked = UnmaskedOf(in.has_unmasked(), in.unmasked())},
+                    .unmasked = UnmaskedOf(in.has_unmasked() && facts.options.posix_acl_inheritance,
+                                           in.unmasked())},
          TruthAnswer<MkdirsResponseProto>);
 }
 

@@ -54,7 +54,11 @@ bool IsStorable(const CreateRequestProto& in, Plan* plan) {
 void FillWritersStatus(const ServiceFacts& facts, const ns::FileStatus& in,
                        HdfsFileStatusProto* out) {
   FillStatus(in, out);
-  out->set_block_replication(facts.block_manager.WritersReplication(in.replication));
+  // A client compares its pipeline with its minimum only when it tries to replace a server.
+  out->set_block_replication(
+      facts.options.clients_min_replication > 0
+          ? std::min<uint32_t>(in.replication, blocks::BlockManager::kMaxPipeline)
+          : facts.block_manager.WritersReplication(in.replication));
 }
 
 Answer CreateAnswer(const ServiceFacts& facts, const Plan&, const ns::Reply& reply) {
@@ -80,7 +84,8 @@ void PlanCreate(const ServiceFacts& facts, const CreateRequestProto& in, Plan* p
                     .create_parent = in.createparent(),
                     .replication = ReplicationOf(in.replication()),
                     .block_size = in.blocksize(),
-                    .unmasked = UnmaskedOf(in.has_unmasked(), in.unmasked()),
+                    .unmasked = UnmaskedOf(in.has_unmasked() && facts.options.posix_acl_inheritance,
+                                           in.unmasked()),
                     .policy = *policy},
          CreateAnswer);
 }
@@ -170,13 +175,13 @@ Answer AddBlockAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Rep
 
 blocks::BlockManager::Writer WriterOf(const ServiceFacts& facts, const AddBlockRequestProto& in,
                                       const Plan& plan) {
+  constexpr size_t kMaxNodeBytes = 300;  // HOST:PORT
   const auto has = [&](AddBlockFlagProto flag) { return std::ranges::count(in.flags(), flag) > 0; };
   blocks::BlockManager::Writer out{.avoids_local = has(NO_LOCAL_WRITE)};
   if (!has(IGNORE_CLIENT_LOCALITY)) out.place = PlaceOfCaller(facts, plan);
-  // Each is HOST:PORT. HBase names its region servers, so the port does not count.
   for (const std::string& node : in.favorednodes()) {
     if (out.favored.size() < blocks::BlockManager::kMaxPipeline)
-      out.favored.push_back(node.substr(0, node.rfind(':')));
+      out.favored.push_back(node.substr(0, kMaxNodeBytes));
   }
   return out;
 }
@@ -197,6 +202,17 @@ void PlanAddBlock(const ServiceFacts& facts, const AddBlockRequestProto& in, Pla
     if (!IsOurPool(facts, in.previous(), plan) || !HasLength(in.previous(), plan)) return;
     out.previous = BlockOf(in.previous());
   }
+  const size_t least =
+      std::clamp<size_t>(facts.options.clients_min_replication, facts.options.min_replication,
+                         blocks::BlockManager::kMaxPipeline);
+  if (least > 1 && ns::ServersIn(out.server).size() < least) {
+    rpc::IpcError error = NoServerNowError();
+    error.message =
+        Concat("File ", in.src(), " could only be written to ", ns::ServersIn(out.server).size(),
+               " of the ", least, " minReplication nodes.");
+    return Refuse(plan, std::move(error));
+  }
+  plan->favors_nodes = in.favorednodes_size() > 0;
   Mutate(plan, std::move(out), AddBlockAnswer);
   plan->answers_refusals = true;
 }
@@ -256,6 +272,9 @@ void PlanComplete(const ServiceFacts& facts, const CompleteRequestProto& in, Pla
 // Adds the pool to a refusal that begins with the name of a block, as HDFS does.
 Answer RefusedBlock(const ServiceFacts& facts, const ns::Reply& reply) {
   rpc::IpcError error = ErrorOf(facts, reply);
+  // The namespace finds only open blocks by their ids.
+  if (reply.code == ns::Code::kBlockNotFound)
+    error.message.insert(error.message.size() - 1, ", or is not UNDER_CONSTRUCTION");
   if (error.message.starts_with("blk_")) {
     error.message = Concat(facts.block_pool_id, ":", error.message);
   }
@@ -327,7 +346,7 @@ void PlanUpdatePipeline(const ServiceFacts& facts, const UpdatePipelineRequestPr
 }
 
 // Adds the servers that a pipeline still has, and those that can replace its failed ones. Returns
-// whether one is missing that is expected soon.
+// whether the client needs one that is expected soon.
 bool AddPipeline(const ServiceFacts& facts, Micros asked,
                  const GetAdditionalDatanodeRequestProto& in, LocatedBlockProto* out) {
   std::set<std::string> pipeline, failed;
@@ -344,7 +363,8 @@ bool AddPipeline(const ServiceFacts& facts, Micros asked,
   for (uint32_t i = 0; i < in.numadditionalnodes() && out->locs_size() < kMaxWriters; ++i) {
     const auto [server, expected] =
         facts.block_manager.ChooseReplacement(pipeline, failed, facts.rotation, asked, facts.now);
-    if (server == nullptr) return expected && i == 0;
+    const uint32_t enough = facts.options.clients_min_replication;
+    if (server == nullptr) return expected && i == 0 && (enough == 0 || pipeline.size() < enough);
     pipeline.insert(server->id);
     AddLocation(*server, out);
   }

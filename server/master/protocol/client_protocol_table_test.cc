@@ -173,7 +173,8 @@ TEST(ClientProtocolTable, NamesEveryMethodOnce) {
   EXPECT_THAT(protocols, testing::UnorderedElementsAre(
                              rpc::kClientProtocol, rpc::kHaServiceProtocol, rpc::kNamenodeProtocol,
                              rpc::kGetUserMappingsProtocol, rpc::kRefreshUserMappingsProtocol,
-                             rpc::kRefreshPolicyProtocol));
+                             rpc::kRefreshPolicyProtocol, rpc::kRefreshCallQueueProtocol,
+                             rpc::kMetaInfoProtocol));
   for (const std::string& protocol : protocols) {
     std::set<std::string> rows, known;
     for (const auto& [method, row] : table.at(protocol)) rows.insert(method);

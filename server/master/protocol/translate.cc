@@ -43,6 +43,8 @@ std::vector<Protocol> MakeProtocols() {
           {rpc::kGetUserMappingsProtocol, sorted({GetUserMappingsCalls()})},
           {rpc::kRefreshUserMappingsProtocol, sorted({RefreshUserMappingsCalls()})},
           {rpc::kRefreshPolicyProtocol, sorted({RefreshPolicyCalls()})},
+          {rpc::kRefreshCallQueueProtocol, sorted({CallQueueCalls()})},
+          {rpc::kMetaInfoProtocol, sorted({MetaInfoCalls()})},
           {rpc::kReconfigurationProtocol, sorted({ReconfigurationCalls()})}};
 }
 
@@ -59,6 +61,25 @@ const MethodEntry* FindMethod(const Protocol& protocol, std::string_view name) {
       protocol.methods.begin(), protocol.methods.end(), name,
       [](const MethodEntry& entry, std::string_view wanted) { return entry.name < wanted; });
   return it != protocol.methods.end() && it->name == name ? &*it : nullptr;
+}
+
+// Refuses the calls of a feature that the operator has disabled, in the words of HDFS.
+std::optional<rpc::IpcError> CheckEnabled(const net::NameNodeOptions& options,
+                                          std::string_view method) {
+  const auto rejected = [](std::string_view feature, std::string_view key) {
+    return Concat("The ", feature, " operation has been rejected.  Support for ", feature,
+                  "s has been disabled by setting dfs.namenode.", key, ".enabled to false.");
+  };
+  if (!options.acls && method.find("Acl") != std::string_view::npos)
+    return rpc::IpcError{.exception_class = "org.apache.hadoop.hdfs.protocol.AclException",
+                         .message = rejected("ACL", "acls")};
+  if (!options.xattrs && method.find("XAttr") != std::string_view::npos)
+    return rpc::IoError(rejected("XAttr", "xattrs"));
+  if (!options.storage_policies && method.ends_with("setStoragePolicy"))
+    return rpc::IoError(
+        Concat("Failed to ", method.substr(0, method.find('S')),
+               " storage policy since dfs.storage.policy.enabled is set to false."));
+  return std::nullopt;
 }
 
 // Returns the length of the longest client name that a call brings into the namespace.
@@ -102,6 +123,7 @@ Plan Translate(const ServiceFacts& facts, std::string_view protocol, uint64_t ve
         "The request is ", request.size(), " bytes long; the limit is ", kMaxRequestBytes, ".")));
   }
   if (auto error = CheckFieldCount(request); error.has_value()) return refuse(*std::move(error));
+  if (auto error = CheckEnabled(facts.options, method)) return refuse(*std::move(error));
   entry->plan(facts, method, request, &plan);
   if (const size_t bytes = ClientNameBytes(plan); bytes > kMaxClientNameBytes) {
     return refuse(

@@ -14,6 +14,7 @@
 #include "core/blocks/block_manager.h"
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
+#include "net/hdfs/namenode_options.h"
 #include "net/hdfs/proto/security.pb.h"
 #include "net/hdfs/rpc/block_access.h"
 #include "net/hdfs/rpc/ipc_errors.h"
@@ -56,7 +57,7 @@ struct ServiceFacts {
   uint32_t write_packet_bytes = 64 << 10;
   uint32_t file_buffer_bytes = 4096;
   uint64_t trash_interval_minutes = 0;
-  uint32_t listing_limit = 1000;
+  net::NameNodeOptions options;
   blocks::BlockManager block_manager;
   // Returns the rack of a host at once. Its name may be empty.
   std::function<std::string(const std::string& address, const std::string& name)> find_rack =
@@ -137,6 +138,8 @@ struct Plan {
   bool looks_for_observer = false;
   std::string caller_address;  // numeric, for locality; empty: unknown
 
+  bool favors_nodes = false;  // addBlock: the writer has named favored nodes
+
   // The fields below are only for the functions that make the answer.
   Answer (*answer)(const ServiceFacts&, const Plan&, const ns::Reply&) = nullptr;
   // A Read can have this too: a master that does not lead uses it to answer.
@@ -155,8 +158,9 @@ struct Plan {
   uint64_t cookie = 0;       // listCorruptFileBlocks: the block after which the client goes on
   Micros asked = {};         // getAdditionalDatanode: when
   std::string request;       // serialized, if the answer repeats much of it
-  int report_type = 0;       // a DatanodeReportTypeProto
-  bool names_types = false;  // listOpenFiles: the client said which types it wants
+  std::optional<uint64_t> range_end;  // getBlockLocations from offset 0
+  int report_type = 0;                // a DatanodeReportTypeProto
+  bool names_types = false;           // listOpenFiles: the client said which types it wants
 
   // Who calls. If `needs_caller` is true, set this between Translate and AnswerTo.
   bool needs_caller = false;

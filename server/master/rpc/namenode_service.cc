@@ -224,6 +224,10 @@ void NameNodeService::OnReply(Responder& responder, protocol::Plan& plan,
   if (const auto* file = std::get_if<ns::BlockLocations>(&reply.reply.value); file != nullptr) {
     recent_blocks_.Note(*file);
   }
+  if (const auto* block = std::get_if<ns::Block>(&reply.reply.value);
+      block != nullptr && plan.favors_nodes) {
+    facts_->block_manager.NoteFavored(block->id, reply.reply.server);
+  }
   const protocol::Answer answer =
       std::holds_alternative<protocol::Local>(plan.action)
           ? protocol::AnswerLocally(*facts_, plan, node_->Local(plan.ns))
