@@ -157,8 +157,8 @@ class SteadyLoad:
 
 
 @contextlib.contextmanager
-def steady_load(pool):
-    command = java("jfs.hadoop.SteadyLoad", pool.clients(HOSTS))
+def steady_load(pool, masters=HOSTS, *flags):
+    command = java("jfs.hadoop.SteadyLoad", pool.clients(masters), *flags)
     with open(pool.directory / "client.log", "w") as log, spawn(
             *command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True, env={"HADOOP_USER_NAME": SUPERUSER}) as process:
         yield SteadyLoad(process)

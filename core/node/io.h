@@ -20,6 +20,7 @@
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 #include "core/ots/retrying_call.h"
+#include "core/raft/io.h"
 #include "core/raft/reconfiguration.h"
 #include "core/raft/types.h"
 
@@ -183,7 +184,7 @@ using Input =
     std::variant<Tick, PeerPayload, DiskDone, ClientCommand, ClientRead, RenewLeases, StateFlushed,
                  CheckpointTaken, CheckpointRead, StagingPrepared, StagedWritten, StagedInstalled,
                  StoreFailed, MirrorAnswered, DiskSpace, Drain, TransferLeadership, PositionSeen,
-                 CancelCommands, ChangeMasters, LimitsReloaded>;
+                 CancelCommands, ChangeMasters, LimitsReloaded, raft::PeerGone>;
 
 // ---- Outputs ----
 

@@ -146,6 +146,8 @@ class Node {
   virtual bool LeaseValid(Micros now) const = 0;
   // Returns NodeStatus::serving. It is cheap, unlike status(): drivers ask for every call.
   virtual bool serving() const = 0;
+  // Returns Raft's leader, or NodeId{} if none is known. It is as cheap.
+  virtual NodeId leader() const { return {}; }
   NodeStatus status() const {
     NodeStatus result;
     ReadStatus(&result);

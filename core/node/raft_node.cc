@@ -243,6 +243,7 @@ void RaftNode::Handle(const Input& input) {
           },
           [&](const TransferLeadership& order) { StepRaft(raft::TransferLeadership{order.to}); },
           [&](const ChangeMasters& change) { OnChangeMasters(change); },
+          [&](const raft::PeerGone& gone) { StepRaft(gone); },
           [&](const PositionSeen& seen) {
             if (running()) rollback_guard_.OnReport(context(), *state(), seen, /*diverged=*/false);
             // It has an address of the real cluster, whose clients would read its old tree.

@@ -41,6 +41,9 @@ class RaftNode final : public Node {
   Output Step(Micros now, WallMillis wall, std::span<const Input> inputs) override;
   bool LeaseValid(Micros now) const override;
   bool serving() const override;
+  NodeId leader() const override {
+    return raft_ == nullptr ? NodeId{} : raft_->role_summary().leader;
+  }
   void ReadStatus(NodeStatus* status) const override;
   MirrorStatus mirror_status() const override;
   const ns::Namespace* state() const override {

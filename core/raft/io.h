@@ -123,9 +123,16 @@ struct TransferLeadership {
 // A new master is not fit to lead. Config::promotion_delay begins again.
 struct DelayPromotion {};
 
+// The process of `peer` seems to have ended. If it is the leader, this node waits only for its
+// lease, and not for an election timeout. Safety does not depend on this being true. Repeat it for
+// as long as it holds, because any message of that leader revokes it.
+struct PeerGone {
+  NodeId peer;
+};
+
 using Input = std::variant<Tick, Received, Proposed, Durable, Applied, ReadRequested, StateDurable,
                            SnapshotSent, SnapshotInstalled, StateLost, FollowerLostState, LogRead,
-                           DiskSpace, TransferLeadership, ChangeRequest, DelayPromotion>;
+                           DiskSpace, TransferLeadership, ChangeRequest, DelayPromotion, PeerGone>;
 
 // ---- Outputs ----
 

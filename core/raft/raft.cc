@@ -45,6 +45,16 @@ constexpr Duration kLongestSnapshotPause = 10 * kSecond;
 // A follower without a state asks again sooner than that. If it does not, it has found its state.
 constexpr Duration kStateLostFor = 120 * kSecond;
 
+// After PeerGone, the voters campaign one after the other. A pre-vote is repeated, because another
+// voter may have heard the leader a moment later.
+constexpr Duration kSuccessorStagger = 100 * kMillisecond, kPreVoteRetry = 10 * kMillisecond;
+
+// Returns whether `a` comes before `b` in the ring of nodes after `leader`. Clients fail over in
+// this order, and Hadoop's sleeps before each attempt but the first.
+bool SucceedsFirst(NodeId leader, NodeId a, NodeId b) {
+  return std::pair(a <= leader, a) < std::pair(b <= leader, b);
+}
+
 }  // namespace
 
 class Raft::Impl {
@@ -119,6 +129,13 @@ class Raft::Impl {
   void OnVoteRequest(const Message& message, const VoteRequest& request);
   void OnVoteReply(const Message& message, const VoteReply& reply);
   void OnTimeoutNow(const Message& message);
+  void On(const PeerGone& input);
+  // Returns whether the leader is gone, and an ordinary election could not have begun yet.
+  bool Hurries() const {
+    return gone_ != NodeId{} && now_ < leader_heard_ + config_.election_timeout;
+  }
+  // Lets only one of this node and the sender of a pre-vote go on.
+  void SettleSuccession(NodeId rival, const EntryId& rivals_last);
   // Returns whether a log that ends with `candidate` has all that may be committed, as far as this
   // node knows.
   bool UpToDate(const EntryId& candidate) const;
@@ -301,6 +318,7 @@ class Raft::Impl {
   LeadershipEnd last_end_ = LeadershipEnd::kNone;
   LogIndex matched_;  // up to here the log is known to agree with the current leader's
   Micros leader_heard_;
+  NodeId gone_;  // the leader that was heard then, after PeerGone
   Micros election_deadline_;
   bool disk_low_ = false;
   bool state_lost_ = false;  // see StateLost
@@ -951,7 +969,29 @@ bool Raft::Impl::Sticky() const {
   if (role_ == Role::kLeader) return true;
   // leader_heard_ begins with the start of the process, because the run before may have heard from
   // a leader.
-  return now_ < leader_heard_ + config_.election_timeout;
+  return now_ < leader_heard_ + (gone_ != NodeId{} ? kLeasePromise : config_.election_timeout);
+}
+
+void Raft::Impl::On(const PeerGone& input) {
+  if (role_ != Role::kFollower || leader_ == NodeId{} || input.peer != leader_) return;
+  gone_ = leader_;
+  if (state_lost_) return;
+  const auto ahead = std::ranges::count_if(hard_.membership.voters(), [this](NodeId voter) {
+    return SucceedsFirst(gone_, voter, config_.self);
+  });
+  election_deadline_ =
+      std::min(election_deadline_, std::max(now_, leader_heard_ + kLeasePromise) +
+                                       static_cast<uint64_t>(ahead) * kSuccessorStagger);
+}
+
+void Raft::Impl::SettleSuccession(NodeId rival, const EntryId& rivals_last) {
+  if (state_lost_) return;
+  if (!UpToDate(rivals_last)) {
+    if (role_ == Role::kFollower) election_deadline_ = now_;
+  } else if (rivals_last != log_.last() || SucceedsFirst(gone_, rival, config_.self)) {
+    BecomeFollower(term(), NodeId{});
+    election_deadline_ = now_ + kSuccessorStagger;
+  }
 }
 
 bool Raft::Impl::UpToDate(const EntryId& candidate) const {
@@ -978,6 +1018,7 @@ void Raft::Impl::BecomePreCandidate() {
   leader_ = NodeId{};
   matched_ = commit_;
   ResetElectionTimer();
+  if (Hurries()) election_deadline_ = now_ + kPreVoteRetry;
   RequestVotes(/*pre_vote=*/true, /*transfer=*/false);
   votes_[config_.self] = {.from = self(), .granted = true};
   CountVotes();
@@ -1041,6 +1082,8 @@ void Raft::Impl::OnVoteRequest(const Message& message, const VoteRequest& reques
     // A grant carries the term that it is for. A refusal carries this node's own term, so that a
     // candidate with an older term learns of it.
     SendInTerm(message.from.node, granted ? message.term : term(), reply);
+    if (Hurries() && message.term > term() && role_ != Role::kCandidate)
+      SettleSuccession(message.from.node, last);
     return;
   }
   if (message.term < term()) {
@@ -1107,6 +1150,7 @@ void Raft::Impl::OnTimeoutNow(const Message& message) {
 void Raft::Impl::BecomeLeader() {
   role_ = Role::kLeader;
   leader_ = config_.self;
+  gone_ = NodeId{};
   votes_.clear();
   // Not emplace(): clang 14 cannot yet default-construct a nested struct with initialised members
   // at the place where the optional is declared.
@@ -1149,6 +1193,7 @@ void Raft::Impl::RefuseStale(const Message& message) {
 void Raft::Impl::HeardFromLeader(NodeId leader) {
   if (role_ != Role::kFollower || leader_ != leader) BecomeFollower(term(), leader);
   leader_heard_ = now_;
+  gone_ = NodeId{};
   ResetElectionTimer();
 }
 
@@ -1353,13 +1398,15 @@ void Raft::Impl::SendAppends() {
 }
 
 // Returns whether quicker members are a majority without this follower. The leader is one of them,
-// unless its disk is behind.
+// unless its disk is behind. Among equals its successor is the quicker one, which can then win an
+// election.
 bool Raft::Impl::IsSpare(const Progress& progress) const {
   const NodeId node = progress.member().node;
   if (progress.state() != Progress::State::kReplicate || node == lead_->transfer_to) return false;
   return QuorumReached(durability_.durable_index() >= progress.match(), [&](const Progress& other) {
     return other.match() > progress.match() ||
-           (other.match() == progress.match() && other.member().node < node);
+           (other.match() == progress.match() &&
+            SucceedsFirst(config_.self, other.member().node, node));
   });
 }
 

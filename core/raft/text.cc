@@ -234,6 +234,7 @@ std::string ToText(const Input& input) {
           },
           [](const TransferLeadership& in) { return absl::StrCat("transfer to ", Num(in.to)); },
           [](const ChangeRequest& in) { return RequestText(in); },
+          [](const PeerGone& in) { return absl::StrCat("hears that ", Num(in.peer), " is gone"); },
           [](const DelayPromotion&) { return std::string("delay promotion"); },
       },
       input);

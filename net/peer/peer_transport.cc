@@ -8,6 +8,8 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/match.h"
+
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
@@ -225,6 +227,11 @@ class PeerTransport::Outgoing : public Connection::Owner {
       transport_->loop_->Dispose(std::exchange(connection_, nullptr));
     }
     transport_->loop_->Cancel(timer_);
+    if (lane_ == node::Lane::kControl &&
+        absl::StrContains(why.message(), absl::ErrnoToStatus(ECONNREFUSED, "").message()) &&
+        !transport_->Hears(peer_.id)) {
+      transport_->receiver_->OnGone(peer_.id);
+    }
     idle_ = transport_->FindPeer(peer_.id)->removed;
     if (idle_) return;
     transport_->Warn(
@@ -519,6 +526,12 @@ bool PeerTransport::Send(NodeId to, node::Lane lane, SharedBytes payload) {
   if (it == outgoing_.end()) return false;
   CHECK_LE(payload.size(), node::kMaxFrameBytes);
   return it->second[static_cast<int>(lane)]->Send(std::move(payload));
+}
+
+bool PeerTransport::Hears(NodeId peer) const {
+  return std::ranges::any_of(incoming_, [peer](const auto& one) {
+    return one.second->IsFrom(peer, node::Lane::kControl);
+  });
 }
 
 PeerTransport::LaneStats PeerTransport::stats(NodeId peer, node::Lane lane) const {

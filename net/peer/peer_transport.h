@@ -85,6 +85,8 @@ class PeerTransport {
     virtual ~Receiver() = default;
     // `hello` is the one that the sender has begun this connection with.
     virtual void OnPayload(const node::PeerHello& hello, SharedBytes payload) = 0;
+    // The peer's connection has ended, and its port refuses ours. Comes with each further attempt.
+    virtual void OnGone(NodeId /*peer*/) {}
   };
 
   struct LaneStats {
@@ -119,6 +121,8 @@ class PeerTransport {
   // payload fits into a frame.
   bool Send(NodeId to, node::Lane lane, SharedBytes payload);
 
+  // Returns whether the control connection from a peer is open.
+  bool Hears(NodeId peer) const;
   LaneStats stats(NodeId peer, node::Lane lane) const;
   // Returns sentences for operators: which peers are connected without TLS although it is
   // accepted, and what PeerWatch has seen.

@@ -45,7 +45,9 @@ struct Inbox : PeerTransport::Receiver {
                        std::to_string(static_cast<int>(hello.lane)) + ":" +
                        std::string(payload.view()));
   }
+  void OnGone(NodeId peer) override { gone.push_back(peer); }
   std::vector<std::string> received;
+  std::vector<NodeId> gone;
 };
 
 class PeerTransportTest : public testing::Test {
@@ -135,6 +137,23 @@ TEST_F(PeerTransportTest, PayloadsGoBothWaysOnEveryLane) {
   EXPECT_TRUE(two->Send(NodeId(1), node::Lane::kSnapshot, SharedBytes(std::string())));
   ASSERT_TRUE(Until([&] { return inbox1.received.size() == 2; }));
   EXPECT_THAT(inbox1.received, testing::UnorderedElementsAre("2/1:" + large, "2/2:"));
+}
+
+TEST_F(PeerTransportTest, APeerIsGoneOnlyIfItRefusesUsAndIsNotHeard) {
+  Inbox inbox1, inbox2;
+  const HeldPort closed;
+  PeerTransport::Options misled = OptionsOf(1);
+  misled.peers = {{NodeId(2), closed.where()}};
+  auto one = Start(misled, &inbox1);
+  auto two = Start(OptionsOf(2), &inbox2);
+  ASSERT_TRUE(Until([&] { return one->Hears(NodeId(2)); }));
+  inbox1.gone.clear();
+  const Micros after_attempts = EventLoop::Now() + 10 * misled.max_backoff;
+  Until([&] { return EventLoop::Now() > after_attempts; });
+  EXPECT_THAT(inbox1.gone, IsEmpty());
+  two.reset();
+  ASSERT_TRUE(Until([&] { return inbox1.gone.size() > 1; }));
+  EXPECT_THAT(inbox1.gone, testing::Each(NodeId(2)));
 }
 
 // A new master replaces its transport when it joins.

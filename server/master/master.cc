@@ -141,6 +141,7 @@ void Master::CreateServices() {
       RpcRouter::Services{&*namenode_, &*admin_, &*backup_service_, &*data_servers_, &*imports_},
       &*group_waiter_, &authorizer_,
       driver->audit() == nullptr ? nullptr : &driver->audit()->trail());
+  router_->HoldDuringElections([driver] { return driver->AwaitsLeader(); });
   tokens_ = std::make_shared<TokenLookup>(loop_, driver);
   driver->set_hooks(
       {.before_replies = [this] { data_servers_->UpdateVolumes(); },
@@ -193,7 +194,7 @@ void Master::Start() {
     imports_->SubmitNext();
     disk_.OnLogged(driver_->devices().logged_bytes());
     driver_->Step();
-    if (imports_->ready()) loop_->Post([] {});
+    if (router_->ReleaseHeldCalls() || imports_->ready()) loop_->Post([] {});
   });
   loop_->Post([] {});
 }

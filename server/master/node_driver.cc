@@ -298,6 +298,22 @@ void NodeDriver::UpdateIdentity(bool reconfigured) {
   hooks_.on_cluster(cluster);
 }
 
+bool NodeDriver::AwaitsLeader() {
+  // After that, this master is more likely cut off, and its clients should try the others.
+  constexpr Duration kLongestWait = kSecond;
+  const bool follows = !serving() && peers_ != nullptr && peers_->Hears(node_->leader());
+  const bool lost = std::exchange(followed_, follows) && !follows;
+  if (follows || serving() || draining_) {
+    awaits_leader_until_ = {};
+    return false;
+  }
+  if (lost) {
+    awaits_leader_until_ = net::EventLoop::Now() + kLongestWait;
+    loop_->At(awaits_leader_until_, [] {});
+  }
+  return net::EventLoop::Now() < awaits_leader_until_;
+}
+
 void NodeDriver::AcceptPlace() {
   if (!meta_->copied() || !node_->status().counts()) return;
   const absl::Status accepted = meta_->AcceptPlace();

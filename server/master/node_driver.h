@@ -60,6 +60,8 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   // If the meta directory is a copy and the master votes again, records that the master's promises
   // are in this place from now on. Call it now and then.
   void AcceptPlace();
+  // Returns whether this master has just lost its leader, and expects another one at any moment.
+  bool AwaitsLeader();
 
   // NodeClient
   void Submit(ns::Command command, CallContext context, Done done) override;
@@ -96,6 +98,7 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   absl::Status ListenForPeers(const Config& config);
   absl::Status FollowMasters(const raft::Membership& membership);
   void OnPayload(const node::PeerHello& hello, SharedBytes payload) override;
+  void OnGone(NodeId peer) override { Deliver(raft::PeerGone{peer}); }
   void Perform(node::Output output);
   void UpdateIdentity(bool reconfigured);
 
@@ -134,6 +137,8 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   net::EventLoop::TimerId timer_;
   std::optional<ClusterId> cluster_;  // unset while the node reads its log
   bool identity_final_ = false;
+  bool followed_ = false;  // a leader that it heard, at the last call of AwaitsLeader
+  Micros awaits_leader_until_;
   bool started_ = false;
   bool draining_ = false;
   absl::Status fatal_;

@@ -89,6 +89,12 @@ void Nemesis::StrikeRaftCluster() {
     StrikeNode(node);
     Destroy(node);
   }
+  for (const NodeId node : cluster_->nodes()) {
+    Process& process = cluster_->process(node);
+    if (!process.running() || !Strikes(FaultKind::kLeaderGone, node.value, Ratio{2, 3})) continue;
+    Trace(node, "hears that its leader is gone");
+    process.Take(raft::PeerGone{process.status().raft.leader});
+  }
 }
 
 void Nemesis::StrikeNode(NodeId node) {

@@ -21,7 +21,7 @@ constexpr std::array<std::string_view, kVerbs> kVerbNames = {
     "receive", "write",     "tick",      "wait",    "propose",      "read",
     "apply",   "flush",     "read-log",  "install", "end-snapshot", "ask-for-state",
     "start",   "transfer",  "free-disk", "change",  "drop",         "duplicate",
-    "crash",   "fill-disk", "lose-disk", "rot",     "lose-state"};
+    "crash",   "fill-disk", "lose-disk", "rot",     "lose-state",   "leader-gone"};
 
 constexpr std::array<std::string_view, std::variant_size_v<raft::Body> + 2> kMessageNames = {
     "hello",     "vote-request",    "vote-reply",  "append",           "append-reply",

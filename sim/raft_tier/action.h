@@ -56,8 +56,9 @@ enum class Verb : uint8_t {
   kLoseDisk,
   kRot,  // crashes, and its log loses the vote and the last `number` entries
   kLoseState,
+  kLeaderGone,  // hears that the process of its leader has ended, whether or not it has
 };
-inline constexpr size_t kVerbs = static_cast<size_t>(Verb::kLoseState) + 1;
+inline constexpr size_t kVerbs = static_cast<size_t>(Verb::kLeaderGone) + 1;
 constexpr bool IsFault(Verb verb) { return verb >= Verb::kDrop; }
 constexpr bool NamesMessage(Verb verb) {
   return verb == Verb::kReceive || verb == Verb::kDrop || verb == Verb::kDuplicate;

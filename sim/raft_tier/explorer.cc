@@ -12,12 +12,13 @@ struct EventOdds {
   uint32_t one_in;
 };
 constexpr EventOdds kEvents[] = {
-    {Verb::kTick, 24, 1},    {Verb::kStart, 24, 1},    {Verb::kAskForState, 8, 1},
-    {Verb::kFreeDisk, 4, 1}, {Verb::kPropose, 6, 1},   {Verb::kRead, 6, 3},
-    {Verb::kWait, 3, 2},     {Verb::kFlush, 16, 2},    {Verb::kEndSnapshot, 8, 2},
-    {Verb::kTransfer, 3, 3}, {Verb::kDrop, 12, 2},     {Verb::kDuplicate, 12, 3},
-    {Verb::kCrash, 6, 2},    {Verb::kFillDisk, 1, 8},  {Verb::kLoseDisk, 2, 6},
-    {Verb::kRot, 2, 6},      {Verb::kLoseState, 2, 6}, {Verb::kChange, 6, 1},
+    {Verb::kTick, 24, 1},       {Verb::kStart, 24, 1},    {Verb::kAskForState, 8, 1},
+    {Verb::kFreeDisk, 4, 1},    {Verb::kPropose, 6, 1},   {Verb::kRead, 6, 3},
+    {Verb::kWait, 3, 2},        {Verb::kFlush, 16, 2},    {Verb::kEndSnapshot, 8, 2},
+    {Verb::kTransfer, 3, 3},    {Verb::kDrop, 12, 2},     {Verb::kDuplicate, 12, 3},
+    {Verb::kCrash, 6, 2},       {Verb::kFillDisk, 1, 8},  {Verb::kLoseDisk, 2, 6},
+    {Verb::kRot, 2, 6},         {Verb::kLoseState, 2, 6}, {Verb::kChange, 6, 1},
+    {Verb::kLeaderGone, 24, 1},
 };
 
 bool HasBit(uint64_t bits, NodeId node) { return (bits >> (node.value - 1) & 1) != 0; }
@@ -31,7 +32,9 @@ Explorer::Explorer(uint64_t seed, const Setup& setup)
       in_order_(random_.Chance(1, 2)),
       loses_(random_.Chance(1, 2)) {
   for (const auto& [verb, weight, one_in] : kEvents) {
-    if ((verb == Verb::kChange && !setup.changes) || !random_.Chance(1, one_in)) continue;
+    if ((verb == Verb::kChange && !setup.changes) || (verb == Verb::kLeaderGone && !setup.rumors) ||
+        !random_.Chance(1, one_in))
+      continue;
     weights_[static_cast<size_t>(verb)] = weight << random_.Below(3);
     all_weights_ += weights_[static_cast<size_t>(verb)];
   }

@@ -323,6 +323,8 @@ bool Group::Dispatch(Peer& peer, const Action& action) {
     case Verb::kFillDisk:
       return !std::exchange(peer.memory->disk_low, true) &&
              Give(peer, raft::DiskSpace{true}, Timeline::Kind::kFault);
+    case Verb::kLeaderGone:
+      return Give(peer, raft::PeerGone{peer.memory->role.leader}, Timeline::Kind::kFault);
     case Verb::kCrash:
       return Crash(peer, action.number);
     case Verb::kLoseDisk:

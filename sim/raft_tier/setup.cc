@@ -18,6 +18,7 @@ constexpr Setting kSettings[] = {
     {"unformed", &Setup::unformed, 0, 1},
     {"instant-disks", &Setup::instant_disks, 0, 1},
     {"uneven-clocks", &Setup::uneven_clocks, 0, 1},
+    {"rumors", &Setup::rumors, 0, 1},
     {"codec", &Setup::codec, 0, 1},
     {"timeless", &Setup::timeless, 0, 1},
     {"link-messages", &Setup::link_messages, 1, 1000},
@@ -56,6 +57,7 @@ Setup DrawSetup(uint64_t seed) {
   setup.trailing_entries = one_of({0, 2, 100});
   setup.waiting_entries = one_of({2, 100, 100});
   setup.in_flight_messages = one_of({1, 8});
+  setup.rumors = Mix64(seed + 1) % 3 == 0;
   setup.changes = random.Chance(1, 3);
   if (!setup.changes) return setup;
   setup.masters = one_of({1, 2, 3, 3, 3, 4});
@@ -91,7 +93,7 @@ raft::Membership FirstMembership(const Setup& setup) {
 }
 
 Duration ElectionTimeoutOf(const Setup& setup, NodeId node) {
-  return setup.uneven_clocks && node == NodeId(1) ? kSecond : raft::kLeasePromise;
+  return setup.rumors || (setup.uneven_clocks && node == NodeId(1)) ? kSecond : raft::kLeasePromise;
 }
 
 raft::Config MakeConfig(const Setup& setup, const Subject& subject, raft::Member self) {

@@ -29,6 +29,7 @@ struct Setup {
   uint64_t unformed = 0;       // switch: the masters begin with empty disks
   uint64_t instant_disks = 0;  // switch: a write ends in the action that begins it
   uint64_t uneven_clocks = 0;  // switch: clock rates and election timeouts differ between masters
+  uint64_t rumors = 0;         // switch: Verb::kLeaderGone occurs, and election timeouts are long
   uint64_t codec = 0;          // switch: messages are encoded and decoded
   // Switch: every timer runs out between any two actions, and no leader gives up by itself. Then
   // no time that a master remembers decides anything.

@@ -10,21 +10,21 @@ namespace jfs::sim {
 namespace {
 
 constexpr std::array<std::string_view, kFaultKinds> kNames = {
-    "net-drop",      "net-reset",      "net-duplicate", "net-reorder",
-    "net-clog",      "net-partition",  "net-half-open", "net-corrupt",
-    "crash",         "send-crash",     "pause",         "drain",
-    "transfer",      "disk-torn",      "disk-slow",     "disk-hang",
-    "disk-error",    "disk-full",      "lying-sync",    "misdirect",
-    "rot",           "lost-rename",    "disk-lost",     "state-loss",
-    "install-crash", "staged-corrupt", "clock-rate",    "clock-step",
-    "ots-outage",    "ots-throttle",   "ots-error",     "ots-late",
-    "ots-lost",      "ots-partial",    "data-crash",    "store-outage",
-    "store-late",    "store-lost",     "store-rot",     "state-rot",
-    "old-copy",      "last-disk",      "data-silent",   "data-absent",
-    "data-disk",     "data-rot",       "empty-masters", "second-cluster",
-    "call-pause",    "data-pause",     "state-error",   "state-slow",
-    "ots-slow",      "no-thread",      "ots-denied",    "ots-garbled",
-    "store-error",   "store-unfit",    "change-masters"};
+    "net-drop",      "net-reset",      "net-duplicate",  "net-reorder",
+    "net-clog",      "net-partition",  "net-half-open",  "net-corrupt",
+    "crash",         "send-crash",     "pause",          "drain",
+    "transfer",      "disk-torn",      "disk-slow",      "disk-hang",
+    "disk-error",    "disk-full",      "lying-sync",     "misdirect",
+    "rot",           "lost-rename",    "disk-lost",      "state-loss",
+    "install-crash", "staged-corrupt", "clock-rate",     "clock-step",
+    "ots-outage",    "ots-throttle",   "ots-error",      "ots-late",
+    "ots-lost",      "ots-partial",    "data-crash",     "store-outage",
+    "store-late",    "store-lost",     "store-rot",      "state-rot",
+    "old-copy",      "last-disk",      "data-silent",    "data-absent",
+    "data-disk",     "data-rot",       "empty-masters",  "second-cluster",
+    "call-pause",    "data-pause",     "state-error",    "state-slow",
+    "ots-slow",      "no-thread",      "ots-denied",     "ots-garbled",
+    "store-error",   "store-unfit",    "change-masters", "leader-gone"};
 
 }  // namespace
 

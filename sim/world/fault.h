@@ -75,6 +75,7 @@ enum class FaultKind : uint8_t {
   kStoreError,          // a bucket rejects a request, garbles its answer, or forgets uploads
   kStoreUnfit,          // the bucket of a mirror ignores the condition of a create
   kChangeMasters,       // an operator adds and removes masters
+  kLeaderGone,          // masters hear that the process of their leader has ended, rightly or not
   kCount,
 };
 

@@ -353,6 +353,8 @@ std::string ScenarioHarness::Run(const std::string& command) {
                      .kind = lease ? ReadRequested::Kind::kLease : ReadRequested::Kind::kConfirm});
   } else if (verb == "transfer") {
     Step(node(), TransferLeadership{.to = NodeId(Number(words.at(2)))});
+  } else if (verb == "gone") {
+    Step(node(), PeerGone{NodeId(Number(words.at(2)))});
   } else if (verb == "disk-space") {
     Step(node(), DiskSpace{.low = words.at(2) == "low"});
   } else if (verb == "crash") {

@@ -36,6 +36,7 @@
 //   propose N ID [BYTES]          proposes a command of this size
 //   read N ID lease|confirm       asks for a read
 //   transfer N M                  asks N to hand leadership to M
+//   gone N M                      tells N that the process of M has ended
 //   disk-space N low|ok           reports the free space on N's disk
 //   crash N                       stops N; what is not durable is lost
 //   restart N [corrupt|copied]    starts N; "corrupt" means that its log reports rot, and "copied"

@@ -87,6 +87,26 @@ void RpcRouter::Route(RpcCall& call, const CallerGroups& groups, const std::stri
   }
   call.caller.superuser = decision.superuser;
   call.responder.set_hint(std::move(decision.hint));
+  if (awaits_leader_() && MayHold(call.ipc)) return held_.push_back(std::move(call));
+  Dispatch(call);
+}
+
+bool RpcRouter::MayHold(const rpc::IpcCall& call) const {
+  constexpr size_t kMaxCalls = 10'000, kMaxCallBytes = 4 << 10;
+  if (held_.size() >= kMaxCalls || call.request.size() + call.method.size() > kMaxCallBytes)
+    return false;
+  // Heartbeats and questions about this master need no leader.
+  if (call.protocol == rpc::kJindoProtocol) return blocks::IsMasterMethod(call.method);
+  return call.protocol == rpc::kClientProtocol && call.method != "getHAServiceState";
+}
+
+bool RpcRouter::ReleaseHeldCalls() {
+  if (awaits_leader_() || held_.empty()) return false;
+  for (RpcCall& call : std::exchange(held_, {})) Dispatch(call);
+  return true;
+}
+
+void RpcRouter::Dispatch(RpcCall& call) {
   if (call.ipc.protocol == rpc::kJindoProtocol) {
     RouteJindo(call);
   } else {

@@ -1,7 +1,9 @@
 #ifndef SERVER_MASTER_RPC_RPC_ROUTER_H_
 #define SERVER_MASTER_RPC_RPC_ROUTER_H_
 
+#include <functional>
 #include <string>
+#include <vector>
 
 #include "net/hdfs/rpc/ipc_server.h"
 #include "server/master/audit/audit_trail.h"
@@ -36,10 +38,20 @@ class RpcRouter : public rpc::CallHandler {
 
   void OnCall(const rpc::IncomingCall& in) override;
 
+  // While `awaits_leader` returns true, calls for a leader wait for the result of the election. A
+  // refusal would make their clients back off.
+  void HoldDuringElections(std::function<bool()> awaits_leader) {
+    awaits_leader_ = std::move(awaits_leader);
+  }
+  // Passes them on once that is over, and returns whether there were any. Call it after each step.
+  bool ReleaseHeldCalls();
+
   const MethodCounts& counts() const { return counts_; }
 
  private:
   void Route(RpcCall& call, const CallerGroups& groups, const std::string& gateway);
+  bool MayHold(const rpc::IpcCall& call) const;
+  void Dispatch(RpcCall& call);
   void RouteJindo(RpcCall& call);
 
   const Services services_;
@@ -48,6 +60,8 @@ class RpcRouter : public rpc::CallHandler {
   AuditTrail* const audit_;
   rpc::IpcPorts* server_ = nullptr;
   MethodCounts counts_;
+  std::function<bool()> awaits_leader_ = [] { return false; };
+  std::vector<RpcCall> held_;
 };
 
 }  // namespace jfs::master

@@ -83,6 +83,20 @@ TEST_F(RpcRouterTest, NamesThatNobodyServesAreCountedTogether) {
   EXPECT_EQ(services_.router.counts().at("(unknown)").errors, 4u);
 }
 
+TEST_F(RpcRouterTest, CallsForALeaderWaitForTheElection) {
+  bool electing = true;
+  services_.router.HoldDuringElections([&] { return electing; });
+  auto client = Client("alice");
+  client->Submit(kClientProtocol, "mkdirs", Mkdirs());
+  client->Submit(kClientProtocol, "getHAServiceState", "");
+  ASSERT_TRUE(Result(client.get()));
+  EXPECT_FALSE(services_.router.ReleaseHeldCalls());
+  EXPECT_TRUE(node_.commands.empty());
+  electing = false;
+  EXPECT_TRUE(services_.router.ReleaseHeldCalls());
+  EXPECT_EQ(node_.commands.size(), 1u);
+}
+
 TEST_F(RpcRouterTest, AProxyUserIsCheckedWithoutKerberosToo) {
   services_.authorizer.set_policy(AllowHive());
   EXPECT_EQ(Try({.user = "bob", .real_user = "hive"}, "mkdirs", Mkdirs()), "submitted");

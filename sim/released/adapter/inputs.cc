@@ -141,6 +141,7 @@ released::node::Input ToReleased(const node::Input& input) {
           [](const node::CancelCommands&) -> Input { return old_node::Tick{}; },
           [](const node::ChangeMasters&) -> Input { return old_node::Tick{}; },
           [](const node::LimitsReloaded&) -> Input { return old_node::Tick{}; },
+          [](const raft::PeerGone&) -> Input { return old_node::Tick{}; },
           [](const node::PositionSeen&) -> Input { return old_node::Tick{}; },
           [](const node::StoreFailed& in) -> Input { return old_node::StoreFailed{in.status}; },
       },

@@ -21,7 +21,7 @@ import org.apache.hadoop.fs.Path;
  * exception ends it with status 1. For each line of input, it waits for more operations, and prints the longest time in
  * milliseconds that a mkdirs has taken since the previous line.
  *
- * <p>Usage: {@code SteadyLoad ADDRESSES}
+ * <p>Usage: {@code SteadyLoad ADDRESSES [--default-backoff]}
  */
 public final class SteadyLoad {
   private interface Call {
@@ -49,8 +49,12 @@ public final class SteadyLoad {
     });
     // The settings that jindo jfs -listMasters --hdfs-site prints.
     Configuration conf = Binding.configuration("jfs", "test", arguments[0]);
-    conf.setInt("dfs.client.failover.sleep.base.millis", 10);
-    conf.setInt("dfs.client.failover.sleep.max.millis", 50);
+    if (!List.of(arguments).contains("--default-backoff")) {
+      conf.setInt("dfs.client.failover.sleep.base.millis", 10);
+      conf.setInt("dfs.client.failover.sleep.max.millis", 50);
+    } else {
+      conf.setBoolean("dfs.client.failover.random.order", false);
+    }
     conf.setInt("dfs.client.failover.max.attempts", 3600);
     conf.setInt("dfs.replication", 1);
     new SteadyLoad(FileSystem.newInstance(URI.create("jfs://test/"), conf)).run();
