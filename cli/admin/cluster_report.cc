@@ -94,9 +94,11 @@ const char* AdminStateOf(const ClusterReport::DataServer& server) {
 std::string ShownServer(const ClusterReport::DataServer& server) {
   std::string out = Concat("  ", server.hostname(), " ", server.address(), ":", server.dataport());
   if (!server.alive()) return Concat(out, " dead\n");
-  out += Concat(server.ready() ? " live" : " not ready", ", ", ShownSize(server.remaining()),
-                " free of ", ShownSize(server.capacity()), ", ", ShownSize(server.used()), " in ",
-                Counted(server.openblocks(), "block"), " not stored yet\n");
+  out += Concat(
+      server.ready() ? " live" : " not ready", ", ", ShownSize(server.remaining()), " free of ",
+      ShownSize(server.capacity()), ", ", ShownSize(server.used()), " in ",
+      Counted(server.openblocks(), "block"),
+      server.adminstate() == ::jfs::jindo::DRAINED ? " no longer needed\n" : " not stored yet\n");
   if (server.adminstate() != ::jfs::jindo::IN_SERVICE) {
     out += Concat("    ", AdminStateOf(server), server.obstacle().empty() ? "" : ": ",
                   WithoutUnprintable(server.obstacle()), "\n");

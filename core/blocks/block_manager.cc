@@ -19,6 +19,13 @@ constexpr size_t kMaxListed = 16;  // cached copies of a block
 // Limit for the rows behind one response. The server asks again for the rest.
 constexpr uint32_t kMaxListedRows = 10'000;
 constexpr size_t kMaxFavoredBlocks = 20'000;
+
+// Clients send what a reverse lookup gives them, with or without the domain.
+bool IsNameOf(const std::string& host, const DataServerInfo& server) {
+  return (host == "localhost" ? "127.0.0.1" : host) == server.address || host == server.host_name ||
+         host.starts_with(server.host_name + ".") || server.host_name.starts_with(host + ".");
+}
+
 constexpr uint32_t kRecoveriesPerPage = 1'000;
 constexpr size_t kMaxSuspects = 1'000, kSuspectsPerPoll = 16;
 // Servers repeat their reports every second. An older one may be from a process that has ended.
@@ -284,7 +291,7 @@ std::string BlockManager::ChoosePipeline(const std::set<std::string>& excluded, 
     for (const std::string& node : writer.favored) {
       // HBase names its region servers, so the host is enough.
       const std::string host = node.substr(0, node.rfind(':'));
-      if (host == server.address || host == server.host_name)
+      if (IsNameOf(host, server))
         favor = std::max(favor, node == Concat(host, ":", server.data_port) ? 32 : 16);
     }
     const bool new_host = std::ranges::none_of(

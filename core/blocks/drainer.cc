@@ -171,9 +171,13 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
   });
   if (shown == results.end() || shown->ok()) return absl::OkStatus();
   const auto left = std::ranges::count(results, false, &absl::Status::ok);
+  std::string disks;
+  for (const DiskHealth::Status& disk : context_.replicas->disks().all()) {
+    if (disk.slow) disks += "; " + disk.problem();
+  }
   return {shown->code(),
           Concat(left, left == 1 ? " replica is" : " replicas are", " left; /.reserved/.inodes/",
-                 listed[shown - results.begin()].block.file_id, ": ", shown->message())};
+                 listed[shown - results.begin()].block.file_id, ": ", shown->message(), disks)};
 }
 
 absl::Status Drainer::EvictWriter(Goal goal, const OpenBlock& block) {

@@ -12,7 +12,18 @@ namespace {
 std::vector<const DataServerInfo*> FindReadyWriters(const BlockManager& manager,
                                                     std::string_view writers,
                                                     const NetworkPlace& reader) {
-  auto servers = manager.servers().FindReady(ns::ServersIn(std::string(writers)));
+  const DataServerRegistry& registry = manager.servers();
+  const std::vector<std::string> ids = ns::ServersIn(std::string(writers));
+  auto servers = registry.FindReady(ids);
+  // A server that leaves serves its replicas until they are stored. Java does not ask again when
+  // it opens a file and gets no location.
+  if (servers.empty()) {
+    for (const std::string& id : ids) {
+      if (registry.Find(id) != nullptr && registry.FindLive(id) == nullptr &&
+          registry.IsRestarting(id) && !registry.IsReplaced(id))
+        servers.push_back(registry.Find(id));
+    }
+  }
   std::ranges::stable_sort(servers, {},
                            [&](const auto* server) { return server->DistanceTo(reader); });
   return servers;

@@ -186,6 +186,8 @@ absl::Status Volumes::Join(const ns::VolumeList& list) {
       unopened[bound->number] = absl::IsNotFound(changed.status())
                                     ? absl::UnavailableError(changed.status().message())
                                     : changed.status();
+      // A share may yet be mounted over the directory that is open.
+      if (!config.cached && config.open != nullptr) config.store = nullptr;
     } else {
       opened.Update(changed.status());
     }

@@ -21,6 +21,8 @@ constexpr Duration kPublishEvery = kSecond;
 constexpr Duration kDrainTimeout = 60 * kSecond;
 // Kubernetes kills a process after 30 s, and so long the writers wait that have no other server.
 constexpr Duration kLeaveTimeout = 20 * kSecond;
+// Before that, for WebHDFS uploads: their clients cannot resume them.
+constexpr Duration kUploadTimeout = 8 * kSecond;
 // For writers that the masters have just sent here. They would avoid a server that refuses them.
 constexpr auto kArrivalTime = std::chrono::milliseconds(200);
 // Background work can be cut off at any point.
@@ -94,9 +96,9 @@ absl::Status DataServer::Open(const Config& config) {
 
   heartbeats_ = std::make_unique<Heartbeats>(
       &parts.env, masters, &parts.node->context().cache->reports(),
-      [node = parts.node.get(), web = &web_, https = !config.http_auth.certificate.empty(),
-       address = config.advertised_address, name = config.host_name, data = data_port(),
-       ipc = ipc_port(), http = http_port()] {
+      [node = parts.node.get(), web = &web_, stopping = &stopping_,
+       https = !config.http_auth.certificate.empty(), address = config.advertised_address,
+       name = config.host_name, data = data_port(), ipc = ipc_port(), http = http_port()] {
         blocks::DataServerInfo self = node->Describe();
         self.address = address;
         self.host_name = name;
@@ -104,7 +106,7 @@ absl::Status DataServer::Open(const Config& config) {
         self.ipc_port = ipc;
         self.http_port = http;
         self.https = https;
-        self.webhdfs = web->enabled();
+        self.webhdfs = web->enabled() && !*stopping;
         if (self.admin_state == blocks::AdminState::kDrained && web->busy()) {
           self.admin_state = blocks::AdminState::kDraining;
           self.obstacle = "WebHDFS clients still transfer files through it";
@@ -142,17 +144,21 @@ DataServer::~DataServer() {
 void DataServer::Drain() {
   if (drain_.joinable()) return loop_->Stop();
   spdlog::info("shutting down once all replicas are safe");
+  stopping_ = true;
   drain_ = std::thread([this] {
     const Micros began = net::EventLoop::Now();
-    heartbeats_->Stop(began + kSecond);
+    const auto await_web = [&](Duration timeout) {
+      while (web_.busy() && net::EventLoop::Now() < began + timeout &&
+             parts_->node->context().tasks->Sleep(100 * kMillisecond)) {
+      }
+    };
+    await_web(kUploadTimeout);
+    heartbeats_->Stop(net::EventLoop::Now() + kSecond);
     std::this_thread::sleep_for(kArrivalTime);
     const absl::Status safe = parts_->node->context().drainer->Leave(kLeaveTimeout);
     if (!safe.ok())
       spdlog::warn(Concat("keep the disks of this server, and start it again: ", safe.message()));
-    // WebHDFS clients cannot resume an upload, and readers may have been sent here a moment ago.
-    while (web_.busy() && net::EventLoop::Now() < began + kLeaveTimeout &&
-           parts_->node->context().tasks->Sleep(100 * kMillisecond)) {
-    }
+    await_web(kLeaveTimeout);
     parts_->node->BeginStop();
     (void)parts_->data->Stop(kDrainTimeout);
     loop_->Stop();

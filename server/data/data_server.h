@@ -1,6 +1,7 @@
 #ifndef SERVER_DATA_DATA_SERVER_H_
 #define SERVER_DATA_DATA_SERVER_H_
 
+#include <atomic>
 #include <memory>
 #include <thread>
 #include <vector>
@@ -85,6 +86,7 @@ class DataServer : public daemon::Daemon {
   std::unique_ptr<Heartbeats> heartbeats_;
   net::EventLoop::TimerId timer_;
   std::thread drain_;
+  std::atomic<bool> stopping_ = false;
 };
 
 }  // namespace jfs::data_server

@@ -94,8 +94,9 @@ TEST_F(OrphanCleanerTest, DeletesNothingWithoutTheMasters) {
 TEST_F(OrphanCleanerTest, TheSecondSearchMayBeThatOfAnotherProcess) {
   const blocks::ObjectId orphan{2, 11}, late{3, 12};
   std::string saved;
+  blocks::OrphanCleaner first = Cleaner(/*deletes=*/true, 100);
   Store(orphan);
-  ASSERT_EQ(Cleaner(/*deletes=*/true, 100).Clean(volume(), &saved), absl::OkStatus());
+  ASSERT_EQ(first.Clean(volume(), &saved), absl::OkStatus());
   EXPECT_TRUE(Exists(orphan));
   Store(late);
   ASSERT_EQ(Cleaner(/*deletes=*/true, 100).Clean(volume(), &saved), absl::OkStatus());

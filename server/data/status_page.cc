@@ -181,6 +181,10 @@ std::shared_ptr<const net::StatusSnapshot> DescribeStatus(
     out->health =
         Concat(self.in_service() ? "serves clients" : blocks::AdminStateName(self.admin_state),
                self.problem.empty() ? "" : "; ", self.problem);
+  if (services.node->context().drainer->leaving()) {
+    out->healthy = false;
+    out->health = Concat("shutting down", self.problem.empty() ? "" : "; ", self.problem);
+  }
   out->tables.push_back(
       {.name = "server",
        .columns = {"state", "connections", "open blocks", "bytes not stored yet", "free bytes",

@@ -122,6 +122,10 @@ TEST_F(VolumesTest, AServerStartsWithoutOneOfItsStores) {
   EXPECT_TRUE(node.volumes().Of(11).ok());
   EXPECT_THAT(MessageOf(node.volumes().Of(12).status()), HasSubstr("jfs.namespaces.b.oss.uri"));
   EXPECT_THAT(node.volumes().unopened(), SizeIs(1));
+  std::filesystem::create_directory(root_.path() + "/far");
+  ASSERT_EQ(node.volumes().Refresh(), absl::OkStatus());
+  EXPECT_THAT(MessageOf(node.volumes().Of(12).status()), HasSubstr("is mounted"));
+  std::filesystem::rename(root_.path() + "/far", root_.path() + "/mount-point");
   std::filesystem::rename(root_.path() + "/away", root_.path() + "/far");
   ASSERT_EQ(node.volumes().Refresh(), absl::OkStatus());
   EXPECT_TRUE(node.volumes().Of(12).ok());

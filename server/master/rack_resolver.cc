@@ -64,16 +64,21 @@ std::string RackResolver::Find(const std::string& address, const std::string& na
   if (address.empty() || (config_.script.empty() && config_.table.empty()))
     return blocks::kDefaultRack;
   const Micros now = net::EventLoop::Now();
-  if (hosts_.size() >= kMaxHosts && !hosts_.contains(address)) {
+  // An address can pass to a server with another name.
+  const auto first = hosts_.find(address);
+  const bool renamed = first != hosts_.end() && !name.empty() && !first->second.name.empty() &&
+                       first->second.name != name;
+  const std::string key = renamed ? Concat(address, " ", name) : address;
+  if (hosts_.size() >= kMaxHosts && !hosts_.contains(key)) {
     // Data servers have names, and their racks matter most.
     if (!busy_) std::erase_if(hosts_, [](const auto& host) { return host.second.name.empty(); });
     if (hosts_.size() >= kMaxHosts) return blocks::kDefaultRack;
   }
-  Host& host = hosts_[address];
+  Host& host = hosts_[key];
   if (host.name.empty() && !name.empty())
     host = {.name = name, .rack = host.rack, .queued = host.queued};
   if (now >= host.due && !std::exchange(host.queued, true)) {
-    queue_.push_back(address);
+    queue_.push_back(key);
     host.due = now + kFresh;
     LookUpNext();
   }
@@ -83,24 +88,25 @@ std::string RackResolver::Find(const std::string& address, const std::string& na
 void RackResolver::LookUpNext() {
   if (busy_ || queue_.empty()) return;
   busy_ = true;
-  Words addresses, names;
+  Words keys, addresses, names;
   while (!queue_.empty() &&
          (!config_.table.empty() || addresses.size() < config_.script_arguments)) {
     names.push_back(hosts_.at(queue_.front()).name);
-    addresses.push_back(std::move(queue_.front()));
+    addresses.push_back(queue_.front().substr(0, queue_.front().find(' ')));
+    keys.push_back(std::move(queue_.front()));
     queue_.pop_front();
   }
-  threads_.Run([this, config = config_, addresses, names] {
+  threads_.Run([this, config = config_, keys, addresses, names] {
     const auto racks = config.table.empty() ? AskScript(config.script, addresses)
                                             : AskTable(config.table, addresses, names);
-    return [this, addresses, racks] { Learn(addresses, racks); };
+    return [this, keys, racks] { Learn(keys, racks); };
   });
 }
 
-void RackResolver::Learn(const Words& addresses, const absl::StatusOr<Words>& racks) {
+void RackResolver::Learn(const Words& keys, const absl::StatusOr<Words>& racks) {
   const Micros now = net::EventLoop::Now();
-  for (size_t i = 0; i < addresses.size(); ++i) {
-    Host& host = hosts_.at(addresses[i]);
+  for (size_t i = 0; i < keys.size(); ++i) {
+    Host& host = hosts_.at(keys[i]);
     host.queued = false;
     if (racks.ok()) {
       host.rack = NormalizeRack((*racks)[i]);
@@ -109,8 +115,8 @@ void RackResolver::Learn(const Words& addresses, const absl::StatusOr<Words>& ra
     }
   }
   if (const auto more = racks.ok() ? std::nullopt : log_limit_.Admit("racks", now)) {
-    spdlog::warn(Concat("cannot look up the rack of ", addresses.front(), ": ",
-                        racks.status().message(), "; known racks stay in use", *more));
+    spdlog::warn(Concat("cannot look up the rack of ", keys.front(), ": ", racks.status().message(),
+                        "; known racks stay in use", *more));
   }
   busy_ = false;
   LookUpNext();

@@ -41,11 +41,11 @@ class RackResolver {
   };
 
   void LookUpNext();
-  void Learn(const std::vector<std::string>& addresses,
+  void Learn(const std::vector<std::string>& keys,
              const absl::StatusOr<std::vector<std::string>>& racks);
 
   const TopologyConfig config_;
-  std::map<std::string, Host> hosts_;  // by address
+  std::map<std::string, Host> hosts_;  // by address; for further names, by "ADDRESS NAME"
   std::deque<std::string> queue_;
   bool busy_ = false;
   net::LogLimit log_limit_{60 * kSecond};

@@ -99,7 +99,9 @@ net::StatusServer::Options MakeWebOptions(const Config& config,
     if (auto page = AnswerLikeNameNode(request, snapshot, rpc_port)) return *std::move(page);
     return {};
   };
-  net::StatusServer::Options options = webhdfs::MakePortLimits(config.web.max_requests);
+  constexpr uint64_t kMemoryPerRequest = 8 << 20;
+  net::StatusServer::Options options = webhdfs::MakePortLimits(
+      std::min(config.web.max_requests, config.memory_bytes / kMemoryPerRequest));
   options.route = route;
   options.configuration = config.shown;
   options.auth = config.security.http;

@@ -4,8 +4,10 @@
 #include <utility>
 
 #include "core/base/concat.h"
+#include "core/ns/path.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/rpc/ipc_client.h"
+#include "net/hdfs/rpc/ipc_errors.h"
 #include "net/master_list.h"
 #include "server/webhdfs/answers.h"
 #include "server/webhdfs/fsck_page.h"
@@ -55,6 +57,10 @@ class Gateway::Masters {
              const Identity& identity, Redirector* redirector, net::HttpExchange* exchange) {
     const Result<std::vector<net::HostPort>> addresses = ListAddresses();
     if (!addresses.ok()) return exchange->AnswerAndBreak(AnswerFailure(addresses.failure()));
+    if (operation.name == "CREATE" && !ns::IsValidNewPath(request.path)) {
+      const rpc::IpcError error = rpc::InvalidPathError(request.path);
+      return exchange->Answer(AnswerFailure({error.exception_class, error.message}));
+    }
     const bool uploads = operation.name == "CREATE" || operation.name == "APPEND";
     if (uploads && !request.data.value_or(false) && !redirector->AwaitAnyDataServer()) {
       return exchange->Answer(

@@ -8,6 +8,7 @@ import json
 import os
 import shutil
 import socket
+import threading
 from subprocess import PIPE
 
 import pytest
@@ -238,3 +239,15 @@ def test_a_cluster_with_full_disks_is_not_ready(check, cluster):
     with spawn(cluster.bin / "storaged", "--conf", cluster.configurations("data-1")[0], "--storage.disk.reserve-bytes=1000t"):
         wait_for("the problem", lambda: "full disk" in (describe(cluster, 1) or {}).get("problem", "") and describe(cluster, 1)["ready"])
         check.prints("the report", "Ready: no", cluster.jfs("-report"))
+
+
+def test_the_only_server_finishes_an_upload_before_it_stops(check, cluster):
+    cluster.start("dfs.webhdfs.enabled=true", masters=1, data_servers=1)
+    with socket.create_connection(("127.0.0.1", cluster.data_port(1, "http"))) as client:
+        client.sendall(f"PUT /webhdfs/v1/file?op=CREATE&user.name={SUPERUSER} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n".encode())
+        wait_for("the file", lambda: cluster.fs("-test", "-e", "/file").ok)
+        (stop := threading.Thread(target=cluster.terminate, args=["data-1"])).start()
+        wait_for("the signal", lambda: "shutting down" in (cluster.directory / "log/data-1.log").read_text())
+        client.sendall(b"ab")
+        check.prints("the upload", "201 Created", client.recv(100).decode())
+        stop.join()

@@ -6,7 +6,7 @@
 import http.client
 
 import pytest
-from harness import SUPERUSER, java, run, wait_for
+from harness import SUPERUSER, Client, run, wait_for
 
 
 def reload(cluster):
@@ -30,7 +30,7 @@ def test_protected_directories(check, cluster):
                  run(cluster.bin / "namespaced", "--conf", cluster.conf, "--check-config", "--fs.protected.directories=later"))
 
 
-def test_replication(check, cluster):
+def test_replication(check, work, cluster):
     cluster.start("dfs.namenode.replication.min=2", masters=1, data_servers=4)
     cluster.fs("-put", __file__, "/file").must()
     for factor in 2, 4:
@@ -38,9 +38,9 @@ def test_replication(check, cluster):
     check.prints("below the minimum", "required minimum of 2", cluster.fs("-setrep", 1, "/file"))
     for number in 1, 2, 3:
         cluster.terminate(f"data-{number}")
+    client = Client(work / "conf", ",".join(3 * [cluster.masters]))
     check.prints("too few servers", "1 of the 2 minReplication nodes",
-                 run(*java("org.apache.hadoop.fs.FsShell", "-Ddfs.client.block.write.locateFollowingBlock.retries=0",
-                           "-put", __file__, f"hdfs://{cluster.masters}/other")))
+                 client.fs("-Ddfs.client.block.write.locateFollowingBlock.retries=0", "-put", __file__, "/other"))
 
 
 def test_webhdfs_refuses_an_upload_before_its_end(check, cluster):

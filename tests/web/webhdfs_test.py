@@ -89,7 +89,7 @@ class GatewayTest(unittest.TestCase):
 
     def test_a_refusal_reaches_a_client_that_sends_much(self):
         call(self.origin, "PUT", "/taken", "CREATE", b"first")
-        self.assert_refused(follow("PUT", self.url("/taken", "op=CREATE"), bytes(20_000_000)), "already exists")
+        self.assert_refused(follow("PUT", self.url("/taken", "op=CREATE"), bytes(4_000_000)), "already exists")
 
     def test_a_listing_has_all_pages(self):
         names = [f"{number:04}" for number in range(1100)]

@@ -189,6 +189,14 @@ TEST(DataServersInAnswers, AnOpenBlockWithoutReachableWritersIsNotEmpty) {
   EXPECT_EQ(OperationOf<ns::AddBlock>(add).live_data_servers, 1u);
 }
 
+TEST(DataServersInAnswers, AnOpenBlockIsReadAtALeavingWriterIfThereIsNoOther) {
+  ServiceFacts facts = FactsWith({"a", "b"});
+  facts.block_manager.servers().Leave("b");
+  const ns::BlockLocations in{.under_construction = true, .last_block = ns::Block{.id = 2}};
+  EXPECT_THAT(ServersAt(LocationsFor(facts, in, "b").lastblock()), ElementsAre("b"));
+  EXPECT_THAT(ServersAt(LocationsFor(facts, in, "b,a").lastblock()), ElementsAre("a"));
+}
+
 constexpr char kAddBlock[] = "src: '/f' clientName: 'c' fileId: 16390";
 
 TEST(DataServersInAnswers, AddBlockChoosesTheWriter) {
@@ -254,6 +262,9 @@ TEST(DataServersInAnswers, Append) {
   EXPECT_EQ(Parsed<AppendResponseProto>(of_three).stat().block_replication(), 3u);
   const auto new_block = Parsed<AppendResponseProto>(AnswerTo(facts, plan, {.value = point}));
   EXPECT_THAT(ServersAt(new_block.block()), IsEmpty());
+  facts.options.min_replication = 2;
+  EXPECT_NE(PlanWith<AppendRequestProto>(facts, "append", kAppend).action.index(),
+            plan.action.index());
   // Without a server, the file must not be opened.
   facts.block_manager.servers().Leave("a");
   const auto refused = [&] {

@@ -127,6 +127,26 @@ Answer NoAppendAnswer(const ServiceFacts& facts, const Plan&, const LocalState&)
   return Failed(rpc::IoError("No data server is alive that could append to the file."));
 }
 
+// Stock clients answer this one with pauses, and ask again for about 12 seconds.
+rpc::IpcError NoServerNowError() {
+  return {.exception_class = "org.apache.hadoop.hdfs.server.namenode.NotReplicatedYetException",
+          .message = kNoServerNow};
+}
+
+// Refuses a pipeline that is shorter than the minimum replication, with the class of `error`.
+bool IsLongEnough(const ServiceFacts& facts, const std::string& path, const std::string& pipeline,
+                  rpc::IpcError error, Plan* plan) {
+  const size_t least =
+      std::clamp<size_t>(facts.options.clients_min_replication, facts.options.min_replication,
+                         blocks::BlockManager::kMaxPipeline);
+  if (least <= 1 || ns::ServersIn(pipeline).size() >= least) return true;
+  error.message =
+      Concat("File ", path, " could only be written to ", ns::ServersIn(pipeline).size(),
+             " of the ", least, " minReplication nodes.");
+  Refuse(plan, std::move(error));
+  return false;
+}
+
 void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* plan) {
   if (!ArePaths({in.src()}, plan)) return;
   // Successive appends go to the same servers, which have the last block in their caches.
@@ -135,6 +155,7 @@ void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* p
   // Without a data server the client could not write, and the file would stay open.
   if (writers.empty() && facts.block_manager.servers().exist())
     return AnswerWith(plan, NoAppendAnswer);
+  if (!IsLongEnough(facts, in.src(), writers, rpc::RetriableError(""), plan)) return;
   // Ignore the other flags. HDFS appends with any of them.
   Mutate(plan,
          ns::Append{.path = in.src(),
@@ -145,12 +166,6 @@ void PlanAppend(const ServiceFacts& facts, const AppendRequestProto& in, Plan* p
 }
 
 // ---- Blocks ----
-
-// Stock clients answer this one with pauses, and ask again for about 12 seconds.
-rpc::IpcError NoServerNowError() {
-  return {.exception_class = "org.apache.hadoop.hdfs.server.namenode.NotReplicatedYetException",
-          .message = kNoServerNow};
-}
 
 Answer AddBlockAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
   if (reply.code == ns::Code::kNoDataServers && facts.block_manager.servers().awaited()) {
@@ -202,16 +217,7 @@ void PlanAddBlock(const ServiceFacts& facts, const AddBlockRequestProto& in, Pla
     if (!IsOurPool(facts, in.previous(), plan) || !HasLength(in.previous(), plan)) return;
     out.previous = BlockOf(in.previous());
   }
-  const size_t least =
-      std::clamp<size_t>(facts.options.clients_min_replication, facts.options.min_replication,
-                         blocks::BlockManager::kMaxPipeline);
-  if (least > 1 && ns::ServersIn(out.server).size() < least) {
-    rpc::IpcError error = NoServerNowError();
-    error.message =
-        Concat("File ", in.src(), " could only be written to ", ns::ServersIn(out.server).size(),
-               " of the ", least, " minReplication nodes.");
-    return Refuse(plan, std::move(error));
-  }
+  if (!IsLongEnough(facts, in.src(), out.server, NoServerNowError(), plan)) return;
   plan->favors_nodes = in.favorednodes_size() > 0;
   Mutate(plan, std::move(out), AddBlockAnswer);
   plan->answers_refusals = true;
