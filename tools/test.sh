@@ -9,9 +9,9 @@ source tools/steps.sh
 # A new step is a function step_NAME and a word here. tools/steps.sh says how a step counts.
 STEPS=(unit simulator quickstart)
 ALL_STEPS=("${STEPS[@]}" browser hadoop s3 determinism upgrade release lint)
-EXTRA_STEPS=("${ALL_STEPS[@]:${#STEPS[@]}}" engines coverage)
+EXTRA_STEPS=("${ALL_STEPS[@]:${#STEPS[@]}}" engines suite coverage)
 # These mostly wait for real processes, so they run beside the steps that compute.
-WAITING_STEPS=(quickstart hadoop s3 engines)
+WAITING_STEPS=(quickstart hadoop s3 engines suite)
 bin=$work/bin
 
 step_unit() {
@@ -96,7 +96,7 @@ step_hadoop() {
   tests/hadoop/setup.sh || return 1
   counted run_pytest tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
     tests/compat/test_{client_settings,rollback}.py \
-    tests/integration/test_{loads,options,directory_mirror,change_masters,self_repair,nameraft,drain}.py \
+    tests/integration/test_{loads,options,directory_mirror,change_masters,self_repair,nameraft,drain,namenode_keys}.py \
     --seeds=1..2 --operations=400 --seconds=120 --bin="$bin"
 }
 
@@ -116,6 +116,7 @@ step_s3() {
 
 # Real engines in front of real clusters. Not among the default steps: they fetch much, and take long.
 step_engines() { counted run_pytest tests/engines --bin="$bin"; }
+step_suite() { counted run_pytest tests/suite --bin="$bin"; }
 
 # Not among the default steps, because it is one more build.
 step_coverage() { counted tools/coverage.py -- "${BAZEL_FLAGS[@]}"; }
@@ -134,6 +135,7 @@ declare -A ABOUT=(
   [quickstart]="a real cluster with the stock Hadoop client; with --all, also with Tablestore"
   [s3]="data servers and mirrors on MinIO, with TLS, a proxy, expiring credentials, a slow line, the cache and racks; needs micromamba"
   [engines]="YARN, HBase, Flink, Spark, Hive, native clients and Hadoop's Router; runs only if it is named"
+  [suite]="Hadoop's own HDFS tests against real servers; runs only if it is named"
   [coverage]="the branches of core/ that a fixed sample of simulated runs takes; runs only if it is named"
   [lint]="clang-format and clang-tidy"
 )
