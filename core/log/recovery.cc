@@ -327,7 +327,13 @@ void Recovery::Impl::SortFile(File& file) {
   if (file.spare_number)
     start_.next_spare_number = std::max(start_.next_spare_number, *file.spare_number + 1);
 
-  const uint32_t block_bytes = file.header ? file.header->block_bytes : options_.block_bytes;
+  uint32_t block_bytes = file.header ? file.header->block_bytes : options_.block_bytes;
+  // Without a header, only the first block shows that the file has another block size.
+  for (const uint32_t size : {kSmallBlockBytes, kLargeBlockBytes}) {
+    if (!file.header && file.head.size() >= 2 * size_t{size} &&
+        OwnerOfBlock(std::string_view(file.head).substr(size, size)))
+      block_bytes = size;
+  }
   if (file.head.size() >= 2 * size_t{block_bytes}) {
     const std::string_view block = std::string_view(file.head).substr(block_bytes, block_bytes);
     file.first_block = DecodeBlock(block, epoch, incarnation_, 1).kind;

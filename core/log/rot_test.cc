@@ -318,6 +318,26 @@ TEST(RotTest, CorruptionIsRememberedUntilRepaired) {
   }
 }
 
+TEST(RotTest, ALostHeaderIsNoticedAfterAChangeOfTheBlockSize) {
+  LogWorld world(LogWorld::TinyOptions());
+  world.options().segment_bytes = 64 << 10;
+  world.options().block_bytes = kLargeBlockBytes;
+  for (int life = 0; life < 2; ++life) {
+    ASSERT_EQ(world.Recover(), "");
+    world.AppendEntries(2, 20);
+    world.CompleteAll();
+    world.Kill();
+  }
+  // A segment that was made ahead would name its predecessor.
+  std::erase_if(world.disk().files(), [](const auto& file) {
+    return file.second.find_first_not_of('\0', kLargeBlockBytes) == std::string::npos;
+  });
+  world.disk().files().rbegin()->second[30] ^= 4;
+  world.options().block_bytes = kSmallBlockBytes;
+  ASSERT_EQ(world.Recover(), "");
+  EXPECT_TRUE(world.recovered().corrupt);
+}
+
 TEST(RotTest, ReadingBackMeetsRot) {
   LogWorld world(LogWorld::TinyOptions());
   ASSERT_EQ(world.Recover(), "");
