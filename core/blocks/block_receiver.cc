@@ -119,6 +119,7 @@ absl::Status BlockReceiver::CheckStillOpen() {
                        context_.masters->AskOf<ns::BlockState>(
                            source.cluster(), ns::FindBlock{block_.file_id, block_.id}));
   if (!known.open || known.block.generation_stamp != block_.generation_stamp) {
+    context_.env->Count(Event::kWriterReplaced, 1);
     return absl::FailedPreconditionError(
         "the cluster was recovered or restored to a state that does not know this writer");
   }

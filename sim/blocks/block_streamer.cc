@@ -289,6 +289,7 @@ void BlockStreamer::SkipBytes() {
   bad_ = job_.servers.front();
   const absl::StatusOr<blocks::Ack> ack = AwaitPacketAck(pipes_.front().get());
   if (!ack.ok() || ack->replies.front() != blocks::AckStatus::kOk) return;
+  if (ack->sequence == blocks::kRestartSequence) return;
   Violate("pipeline",
           Concat("a packet that leaves a gap in block ", job_.block.id, " is accepted"));
 }

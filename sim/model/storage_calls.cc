@@ -112,8 +112,8 @@ void ReferenceNamespace::Execution::RefuseLate(ns::InodeId id, ns::BlockId block
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::ReserveStamps& call) {
   CheckSuperuser(caller_, "storage");
-  const ns::NewStamps stamps{state_.next.generation_stamp, call.count};
-  state_.next.generation_stamp += call.count;
+  const ns::NewStamps stamps{state_.next.generation_stamp, std::max(call.count, 1u)};
+  state_.next.generation_stamp += stamps.count;
   return stamps;
 }
 

@@ -129,7 +129,9 @@ void TryCorruptLog(const VirtualDisk::Files& original, const VirtualDisk::Files&
       std::max(log->base.index + log->entries.size(), state ? state->at.index.value : 0);
   if (kept < last && !log->torn_tail && !NewestHasVanished(original, files, written_with) &&
       !EndHasVanished(original, files, written_with, kept)) {
-    Violate("corruption", Concat("after ", what, "a master that has lost entries goes on voting"));
+    Violate("corruption",
+            Concat("after ", what, "a master that has lost entries goes on voting: it has ", kept,
+                   " of ", last, "; ", startup->note));
   }
 }
 

@@ -431,10 +431,16 @@ TEST(DataServersInAnswers, AWriterIsNotSentToTheSuccessorOfItsServer) {
 }
 
 TEST(DataServersInAnswers, FavoredNodesAreChosenAndThenNamed) {
-  ServiceFacts facts = FactsWith({"a", "b", "c", "d", "e", "f"});
-  const Plan plan = PlanWith<AddBlockRequestProto>(
-      facts, "addBlock",
-      "src: '/f' clientName: 'c' favoredNodes: ['10.0.0.1:8098', '10.0.0.1:8100', 'host-f:8102']");
+  ServiceFacts facts = FactsWith({});
+  for (const char* const id : {"a", "b", "c", "d", "e", "f"}) {
+    blocks::DataServerInfo server = ServerNamed(id);
+    server.capacity = server.remaining = 1 << 30;
+    ASSERT_TRUE(facts.block_manager.servers().Report(server, kNow).ok());
+  }
+  const Plan plan =
+      PlanWith<AddBlockRequestProto>(facts, "addBlock",
+                                     "src: '/f' clientName: 'c' favoredNodes: ['10.0.0.1:8098', "
+                                     "'host-d.lan:8100', 'host-f:8102']");
   facts.block_manager.NoteFavored(
       1, std::get<ns::AddBlock>(std::get<Mutation>(plan.action).operation).server);
   const ns::BlockLocations file{.file_length = 100, .blocks = {{1, 2, 100, kStored}}};

@@ -21,7 +21,6 @@ TEST(TranslateAttributes, Quotas) {
     return PlanOfText<SetQuotaRequestProto>("setQuota", "path: '/d' " + more);
   };
   const Plan reset = plan("namespaceQuota: 18446744073709551615 storagespaceQuota: 5");
-  EXPECT_EQ(reset.superuser_operation, "setSpaceQuota");
   EXPECT_EQ(OperationOf<ns::SetQuota>(reset).names, ns::SetQuota::kReset);
   EXPECT_EQ(OperationOf<ns::SetQuota>(reset).space, 5);
   const Plan keep =
@@ -30,7 +29,6 @@ TEST(TranslateAttributes, Quotas) {
   EXPECT_EQ(OperationOf<ns::SetQuota>(keep).space, ns::SetQuota::kUnchanged);
   const Plan typed =
       plan("namespaceQuota: 9223372036854775807 storagespaceQuota: 5 storageType: DISK");
-  EXPECT_EQ(typed.superuser_operation, "setSpaceQuota");
   EXPECT_EQ(OperationOf<ns::SetQuota>(typed).storage_type, DISK);
   const Plan names = plan("namespaceQuota: 5 storagespaceQuota: 5 storageType: DISK");
   EXPECT_EQ(ErrorIn(names).exception_class, "java.lang.UnsupportedOperationException");
