@@ -13,6 +13,10 @@
 #include "server/data/stores.h"
 #include "spdlog/spdlog.h"
 
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/lsan_interface.h>
+#endif
+
 namespace jfs::data_server {
 namespace {
 
@@ -137,7 +141,10 @@ DataServer::~DataServer() {
   if (parts_->node == nullptr) return;
   const bool clients_ended = parts_->data == nullptr || parts_->data->Stop(kSecond);
   if (parts_->node->Stop(kTaskTimeout) && clients_ended) return;
-  // Some threads still wait for a disk, a store or a master, and use all this. The process ends.
+    // Some threads still wait for a disk, a store or a master, and use all this. The process ends.
+#ifdef __SANITIZE_ADDRESS__
+  __lsan_ignore_object(parts_.get());
+#endif
   (void)parts_.release();
 }
 
