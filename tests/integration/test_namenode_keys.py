@@ -43,6 +43,14 @@ def test_replication(check, work, cluster):
                  client.fs("-Ddfs.client.block.write.locateFollowingBlock.retries=0", "-put", __file__, "/other"))
 
 
+def test_disabled_acls_leave_service_acls_alone(check, work, cluster):
+    cluster.start("dfs.namenode.acls.enabled=false", "hadoop.security.authorization=true", masters=1, data_servers=0)
+    client = Client(work / "conf", ",".join(3 * [cluster.masters]))
+    check.prints("an ACL", "Support for ACLs has been disabled", cluster.fs("-setfacl", "-m", "user:bob:r--", "/"))
+    check.succeeds("-refreshServiceAcl",
+                   client.run("org.apache.hadoop.hdfs.tools.DFSAdmin", "-fs", f"hdfs://{cluster.masters}", "-refreshServiceAcl"))
+
+
 def test_webhdfs_refuses_an_upload_before_its_end(check, cluster):
     cluster.start("dfs.webhdfs.enabled=true", "dfs.namenode.fs-limits.max-blocks-per-file=1", masters=1, data_servers=1)
     client = http.client.HTTPConnection("127.0.0.1", cluster.data_port(1, "http"))

@@ -123,7 +123,9 @@ Plan Translate(const ServiceFacts& facts, std::string_view protocol, uint64_t ve
         "The request is ", request.size(), " bytes long; the limit is ", kMaxRequestBytes, ".")));
   }
   if (auto error = CheckFieldCount(request); error.has_value()) return refuse(*std::move(error));
-  if (auto error = CheckEnabled(facts.options, method)) return refuse(*std::move(error));
+  if (protocol == rpc::kClientProtocol) {
+    if (auto error = CheckEnabled(facts.options, method)) return refuse(*std::move(error));
+  }
   entry->plan(facts, method, request, &plan);
   if (const size_t bytes = ClientNameBytes(plan); bytes > kMaxClientNameBytes) {
     return refuse(
