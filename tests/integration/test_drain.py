@@ -221,11 +221,18 @@ def test_a_local_writer_outlives_two_drains_in_a_row(check, cluster, tell):
     check.that("the writer goes on", tell("read /wal") == "0102")
 
 
-def test_a_drain_waits_for_a_webhdfs_upload(check, cluster):
-    cluster.start("dfs.webhdfs.enabled=true", masters=1, data_servers=2)
+@contextlib.contextmanager
+def begun_upload(cluster):
+    """Yields the socket of a WebHDFS upload to the first server, which still lacks its two bytes."""
     with socket.create_connection(("127.0.0.1", cluster.data_port(1, "http"))) as client:
         client.sendall(f"PUT /webhdfs/v1/file?op=CREATE&user.name={SUPERUSER} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n".encode())
         wait_for("the file", lambda: cluster.fs("-test", "-e", "/file").ok)
+        yield client
+
+
+def test_a_drain_waits_for_a_webhdfs_upload(check, cluster):
+    cluster.start("dfs.webhdfs.enabled=true", masters=1, data_servers=2)
+    with begun_upload(cluster) as client:
         with spawn(cluster.bin / "jindo", "drain", f"127.0.0.1:{cluster.data_port(1)}", "--conf", cluster.conf) as command:
             wait_for("the reason", lambda: "WebHDFS clients" in cluster.jfs("-report").out, pause=1)
             client.sendall(b"ab")
@@ -243,9 +250,7 @@ def test_a_cluster_with_full_disks_is_not_ready(check, cluster):
 
 def test_the_only_server_finishes_an_upload_before_it_stops(check, cluster):
     cluster.start("dfs.webhdfs.enabled=true", masters=1, data_servers=1)
-    with socket.create_connection(("127.0.0.1", cluster.data_port(1, "http"))) as client:
-        client.sendall(f"PUT /webhdfs/v1/file?op=CREATE&user.name={SUPERUSER} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n".encode())
-        wait_for("the file", lambda: cluster.fs("-test", "-e", "/file").ok)
+    with begun_upload(cluster) as client:
         (stop := threading.Thread(target=cluster.terminate, args=["data-1"])).start()
         wait_for("the signal", lambda: "shutting down" in (cluster.directory / "log/data-1.log").read_text())
         client.sendall(b"ab")

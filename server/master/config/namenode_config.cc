@@ -10,6 +10,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/ns/path.h"
+#include "core/ns/reserved_path.h"
 #include "net/comma_list.h"
 #include "net/hdfs/storage_policies.h"
 
@@ -42,8 +43,7 @@ absl::Status ReadField(const daemon::ConfigReader& reader, std::string_view key,
   std::set<std::string> paths;
   for (const std::string& text : net::SplitAtCommas(list)) {
     const std::optional<ns::Path> path = ns::Path::Parse(text);
-    if (!path.has_value() || !ns::IsValidNewPath(path->text()) ||
-        (path->depth() > 0 && path->name(0) == ".reserved"))
+    if (!path.has_value() || !ns::IsValidNewPath(path->text()) || ns::IsReserved(*path))
       return reader.Error(key,
                           Concat("'", text, "' is not a plain absolute path, such as /user/hive"));
     paths.insert(path->text());
