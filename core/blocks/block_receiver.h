@@ -33,8 +33,6 @@ class BlockReceiver {
                 ReplicaMap::Claim* claim, const OpenBlock& block, Volume* volume,
                 Upstream* upstream, std::unique_ptr<Downstream> downstream);
 
-  // As ReplicaUploader::Extend.
-  void Extend(const ns::Object& base, uint64_t bytes) { uploader_.Extend(base, bytes); }
   // Receives packets up to the last one, and ends the block. The operation has been accepted.
   absl::Status Receive();
   // Ends a block that has all its bytes already, and answers the operation.

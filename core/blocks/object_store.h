@@ -42,9 +42,6 @@ class ObjectStore {
   class Upload {
    public:
     virtual ~Upload() = default;
-    // A hint that the first `bytes` bytes of the file are those of the object `base`, and need not
-    // be sent. It may be wrong. Call it before the other functions.
-    virtual void Extend(const std::string& /*base*/, uint64_t /*bytes*/) {}
     // Tells that the first `bytes` bytes of the file will not change any more. May store them now.
     // `bytes` never becomes smaller. Blocks while too much waits to be stored. An error is not
     // final: Complete tries everything again that is missing.
@@ -94,7 +91,6 @@ class ObjectStore {
   struct Traffic {
     uint64_t reads = 0, writes = 0, others = 0, failed = 0;
     uint64_t received_bytes = 0, sent_bytes = 0;
-    uint64_t copied_bytes = 0;  // by the store itself, for Upload::Extend
   };
   virtual Traffic traffic() const { return {}; }
 

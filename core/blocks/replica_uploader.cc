@@ -27,14 +27,7 @@ absl::Status ReplicaUploader::Start(const OpenBlock& block) {
   upload_ =
       volume_->store().StartUpload(volume_->NameOf({block.id, stamp_}), claim_->files().file());
   upload_->while_waiting = while_waiting_;
-  if (base_bytes_ > 0) upload_->Extend(volume_->NameOf({block.id, base_stamp_}), base_bytes_);
   return absl::OkStatus();
-}
-
-void ReplicaUploader::Extend(const ns::Object& base, uint64_t bytes) {
-  if (base.volume != volume_->number()) return;
-  base_stamp_ = base.stamp;
-  base_bytes_ = bytes;
 }
 
 void ReplicaUploader::Advance(const OpenBlock& block) {

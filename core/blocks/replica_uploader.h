@@ -25,9 +25,6 @@ class ReplicaUploader {
         volume_(volume),
         while_waiting_(std::move(while_waiting)) {}
 
-  // Says that the block begins with the first `bytes` bytes of its object `base`, so that the store
-  // can copy them.
-  void Extend(const ns::Object& base, uint64_t bytes);
   // Uploads what it can of a block that still grows. Errors do not matter: Finish tries again.
   void Advance(const OpenBlock& block);
   // Returns the object when the store has all of `block`; none if that is empty. The bytes are
@@ -46,7 +43,6 @@ class ReplicaUploader {
   Volume* const volume_;
   const std::function<void()> while_waiting_;
   uint64_t stamp_ = 0;
-  uint64_t base_stamp_ = 0, base_bytes_ = 0;
   std::unique_ptr<ObjectStore::Upload> upload_;
   Micros paused_until_;  // since Advance has failed
 };

@@ -79,7 +79,6 @@ class WriteSetup {
     BlockReceiver receiver(context_, server, operation_, &*claim_, block_, volume_, upstream_,
                            std::move(downstream_));
     if (plan_.kind == PlanKind::kFinish) return receiver.Close();
-    if (plan_.kind == PlanKind::kCopy) receiver.Extend(known_->block.object, request_.min_bytes);
     JFS_RETURN_IF_ERROR(upstream_->Accept());
     return receiver.Receive();
   }

@@ -100,11 +100,6 @@ absl::StatusOr<std::string> ParseUploadId(std::string_view body) {
   return id;
 }
 
-std::string ParseCopiedEtag(std::string_view body) {
-  pugi::xml_document document;
-  return ParseRoot(body, "CopyPartResult", &document).child_value("ETag");
-}
-
 std::optional<Error> FindLateError(std::string_view body) {
   pugi::xml_document document;
   if (ParseRoot(body, "CompleteMultipartUploadResult", &document)) return std::nullopt;

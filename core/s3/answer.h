@@ -58,8 +58,6 @@ absl::StatusOr<Deletions> ParseDeletions(std::string_view body);
 // Returns the upload's id from the answer to CreateUpload.
 absl::StatusOr<std::string> ParseUploadId(std::string_view body);
 
-// Returns the ETag in the answer to CopyPart. Empty if there is none: status 200 may hold an error.
-std::string ParseCopiedEtag(std::string_view body);
 // Decodes an answer to CompleteUpload with status 200. Such an answer can still hold an error,
 // because stores send the status before they know the outcome.
 std::optional<Error> FindLateError(std::string_view body);

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/match.h"
 
 #include "core/base/concat.h"
 #include "core/base/crc32c.h"
@@ -35,7 +34,7 @@ absl::Status Client::CorruptFile(std::string_view what) {
 absl::StatusOr<Client::Digests> Client::DigestsOf(const Action& call) const {
   if (call.file.fd >= 0) return DigestsOfFile(call);
   Digests digests{.payload = PayloadDigest(call.request.body)};
-  if ((call.request.method == "PUT" && !call.request.copies) || !call.request.body.empty()) {
+  if (call.request.method == "PUT" || !call.request.body.empty()) {
     JFS_ASSIGN_OR_RETURN(digests.md5, Md5(call.request.body));
   }
   return digests;
@@ -47,7 +46,7 @@ absl::StatusOr<Client::Digests> Client::DigestsOfFile(const Action& call) const 
   const FilePart& file = call.file;
   std::string buffer(std::min(kPieceBytes, file.bytes), '\0');
   // TLS keeps others from changing the body, so save the time for SHA-256.
-  const bool sign = place_.scheme != "https" && !call.request.copies;
+  const bool sign = place_.scheme != "https";
   DigestStream sha256(DigestStream::Algorithm::kSha256);
   DigestStream md5(DigestStream::Algorithm::kMd5);
   Digests digests{.payload = std::string(kUnsignedPayload)};
@@ -81,25 +80,6 @@ Outcome Client::Call(const Action& call, const Deadline& deadline) {
   const MonitorLock lock(*monitor_);
   outage_ = away ? answer.status : absl::OkStatus();
   outage_seen_ = env_->Now();
-  return answer;
-}
-
-Outcome Client::Copy(Action call, const Deadline& deadline) {
-  const absl::StatusOr<Digests> digests = DigestsOfFile(call);
-  if (!digests.ok()) return {.status = digests.status()};
-  const uint64_t bytes = std::exchange(call.file, {}).bytes;
-  Outcome answer = Repeat(call, deadline);
-  if (!answer.status.ok()) return answer;
-  answer.http.etag = ParseCopiedEtag(answer.http.body);
-  answer.crc32c = digests->crc32c;
-  const std::string md5 = absl::BytesToHexString(digests->md5);
-  if (!absl::EqualsIgnoreCase(answer.http.etag, md5) &&
-      !absl::EqualsIgnoreCase(answer.http.etag, Concat("\"", md5, "\""))) {
-    return {.status = absl::UnavailableError(
-                Concat("cannot ", call.what, ": the copy has another ETag than its MD5"))};
-  }
-  const MonitorLock lock(*monitor_);
-  traffic_.copied_bytes += bytes;
   return answer;
 }
 

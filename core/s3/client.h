@@ -80,10 +80,6 @@ class Client {
   // Makes the call, and waits for its end. A body goes with digests, which the store checks. Unless
   // the call has `to`, DataLoss means that its file is bad.
   Outcome Call(const Action& call, const Deadline& deadline);
-  // Makes a call whose request is a CopyPart, and whose `file` has the bytes that the part must
-  // get. It fails unless the store's ETag is their MD5, so the part is as good as one that was
-  // sent.
-  Outcome Copy(Action call, const Deadline& deadline);
   absl::StatusOr<uint64_t> SizeOf(const std::string& name, const Deadline& deadline);
 
   // Returns whether the last part of an upload took so little time that more can be sent at once.

@@ -61,15 +61,13 @@ void ApplyPolicy(const BucketPolicy& policy, Request* request) {
   const auto add = [request](std::string_view name, const std::string& value) {
     if (!value.empty()) request->headers.push_back({Concat("x-amz-", name), value});
   };
-  const auto add_key = [&](const std::string& prefix) {
-    add(prefix + "server-side-encryption-customer-algorithm", "AES256");
-    add(prefix + "server-side-encryption-customer-key", policy.key);
-    add(prefix + "server-side-encryption-customer-key-MD5", policy.key_md5);
-  };
   if (policy.requester_pays) add("request-payer", "requester");
   if (request->path.ends_with('/') || request->method == "DELETE") return;
-  if (policy.encryption == kCustomer) add_key("");
-  if (policy.encryption == kCustomer && request->copies) add_key("copy-source-");
+  if (policy.encryption == kCustomer) {
+    add("server-side-encryption-customer-algorithm", "AES256");
+    add("server-side-encryption-customer-key", policy.key);
+    add("server-side-encryption-customer-key-MD5", policy.key_md5);
+  }
   // Stores reject the rest in any request that does not begin an object.
   if (request->query.empty() ? request->method != "PUT" : request->query.front().name != "uploads")
     return;
@@ -136,17 +134,6 @@ Request PutPart(const Place& place, std::string_view name, std::string_view uplo
   Request request = ForObject("PUT", place, name);
   request.query.push_back({"partNumber", Concat(number)});
   request.query.push_back({"uploadId", std::string(upload_id)});
-  return request;
-}
-
-Request CopyPart(const Place& place, std::string_view name, std::string_view upload_id,
-                 uint64_t number, std::string_view source, uint64_t offset, uint64_t length) {
-  CHECK_GT(length, 0u);
-  Request request = PutPart(place, name, upload_id, number);
-  request.headers = {
-      {"x-amz-copy-source", Encode(Concat("/", place.bucket, "/", place.directory, source), true)},
-      {"x-amz-copy-source-range", Concat("bytes=", offset, "-", offset + length - 1)}};
-  request.copies = true;
   return request;
 }
 

@@ -33,7 +33,6 @@ struct Request {
   std::string body;             // empty if the body is part of a file
   // Whether an answer with status 200 can still be an error: see FindLateError.
   bool late_errors = false;
-  bool copies = false;  // the store takes the content from another object
 };
 
 // Returns what follows the host in the request's URL. The signature covers exactly this text.
@@ -65,9 +64,6 @@ Request CreateUpload(const Place& place, std::string_view name);
 // REQUIRES: 1 <= number <= kMaxParts.
 Request PutPart(const Place& place, std::string_view name, std::string_view upload_id,
                 uint64_t number);
-// Like PutPart, with the bytes [offset, offset + length) of the object `source`.
-Request CopyPart(const Place& place, std::string_view name, std::string_view upload_id,
-                 uint64_t number, std::string_view source, uint64_t offset, uint64_t length);
 // `etags` are the ETag headers of the answers to PutPart, in the order of the parts.
 Request CompleteUpload(const Place& place, std::string_view name, std::string_view upload_id,
                        std::span<const std::string> etags);

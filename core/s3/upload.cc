@@ -1,7 +1,6 @@
 #include "core/s3/upload.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 #include <vector>
 
@@ -20,7 +19,6 @@ constexpr size_t kMaxBusyWhileWriting = 2;
 constexpr size_t kMaxBusyAtEnd = 4;
 // One connection to a store is much slower than its network.
 constexpr size_t kMaxBusyIfQuick = 12;
-constexpr Duration kCopyDeadline = 15 * kSecond;
 constexpr Duration kAbortDeadline = 10 * kSecond;
 
 struct Part {
@@ -92,22 +90,8 @@ void FileUpload::Abort() {
   });
 }
 
-void FileUpload::Extend(const std::string& base, uint64_t bytes) {
-  // Stores demand 5 MiB of a part.
-  if (bytes < part_bytes_ / 8 * 5) return;
-  base_ = base;
-  base_bytes_ = bytes;
-  copied_parts_ = std::max<uint64_t>(bytes / part_bytes_, 1);
-}
-
-uint64_t FileUpload::OffsetOf(size_t index) const {
-  return index < copied_parts_ ? index * part_bytes_
-                               : base_bytes_ + (index - copied_parts_) * part_bytes_;
-}
-
 absl::Status FileUpload::Advance(uint64_t bytes) {
-  const uint64_t whole_parts =
-      bytes < base_bytes_ ? 0 : bytes - (bytes - base_bytes_) % part_bytes_;
+  const uint64_t whole_parts = bytes - bytes % part_bytes_;
   if (whole_parts == 0) return absl::OkStatus();
   JFS_RETURN_IF_ERROR(CheckOpen());
   return SendParts(whole_parts, kMaxBusyWhileWriting);
@@ -115,7 +99,7 @@ absl::Status FileUpload::Advance(uint64_t bytes) {
 
 absl::Status FileUpload::Complete(uint64_t bytes, uint32_t crc32c) {
   JFS_RETURN_IF_ERROR(CheckOpen());
-  if (upload_id_.empty() && bytes <= part_bytes_ && base_bytes_ == 0) {
+  if (upload_id_.empty() && bytes <= part_bytes_) {
     return client_
         ->Call({.request = PutObject(client_->place(), name_),
                 .what = Concat("write ", name_),
@@ -154,7 +138,7 @@ absl::Status FileUpload::Begin() {
 }
 
 absl::Status FileUpload::SendParts(uint64_t bytes, size_t max_busy) {
-  if (bytes > OffsetOf(kMaxParts)) {
+  if (bytes > kMaxParts * part_bytes_) {
     return absl::ResourceExhaustedError(
         Concat("cannot write ", name_, ": a store with S3 takes at most ", kMaxParts, " parts of ",
                part_bytes_, " bytes. Use smaller blocks"));
@@ -162,10 +146,10 @@ absl::Status FileUpload::SendParts(uint64_t bytes, size_t max_busy) {
   JFS_RETURN_IF_ERROR(Begin());
   State& state = *state_;
   const MonitorLock lock(*state.monitor);
-  for (size_t i = 0; OffsetOf(i) < bytes; ++i) {
-    const FilePart file{.fd = *state.file,
-                        .offset = OffsetOf(i),
-                        .bytes = std::min(OffsetOf(i + 1), bytes) - OffsetOf(i)};
+  for (size_t i = 0; i * part_bytes_ < bytes; ++i) {
+    const uint64_t offset = i * part_bytes_;
+    const FilePart file{
+        .fd = *state.file, .offset = offset, .bytes = std::min(part_bytes_, bytes - offset)};
     if (i == state.parts.size()) state.parts.emplace_back();
     const Part& part = state.parts[i];
     if (part.state != Part::State::kMissing && part.bytes == file.bytes) continue;
@@ -187,23 +171,12 @@ void FileUpload::StartPart(size_t index, const FilePart& file) {
               .what = Concat("write part ", index + 1, " of ", name_),
               .file = file,
               .queued = env_->Now()};
-  std::optional<Action> copy;
-  if (index < copied_parts_) {
-    copy = call;
-    copy->request =
-        CopyPart(client_->place(), name_, upload_id_, index + 1, base_, file.offset, file.bytes);
-  }
-  env_->RunInBackground([client = client_, state = state_, index, call = std::move(call), copy] {
-    const auto cancelled = [&] { return state->Is(&State::cancelled); };
-    Outcome answer;
-    if (copy)
-      answer = client->Copy(*copy, {.until = call.queued + kCopyDeadline, .cancelled = cancelled});
-    if (!copy || !answer.status.ok()) {
-      answer = client->Call(call, {.cancelled = cancelled});
-      // The last part of an upload can be tiny.
-      if (call.file.bytes >= client->options().part_bytes)
-        client->NotePart(answer.status.ok() ? client->env()->Now() - call.queued : 0);
-    }
+  env_->RunInBackground([client = client_, state = state_, index, call = std::move(call)] {
+    Outcome answer =
+        client->Call(call, {.cancelled = [&] { return state->Is(&State::cancelled); }});
+    // The last part of an upload can be tiny.
+    if (call.file.bytes >= client->options().part_bytes)
+      client->NotePart(answer.status.ok() ? client->env()->Now() - call.queued : 0);
     if (answer.status.ok() && answer.http.etag.empty()) {
       answer.status = absl::UnavailableError(
           Concat("cannot ", call.what, ": the answer has no ETag, so this is no store with S3"));

@@ -21,9 +21,6 @@ class FileUpload : public blocks::ObjectStore::Upload {
   FileUpload(Client* client, std::string name, const blocks::LocalFile& file);
   ~FileUpload() override { Abort(); }
 
-  // The store copies the parts with these bytes, if they are enough for one. A part that it cannot
-  // copy is sent.
-  void Extend(const std::string& base, uint64_t bytes) override;
   // Waits while many parts are on their way: two if the store is slow.
   absl::Status Advance(uint64_t bytes) override;
   absl::Status Complete(uint64_t bytes, uint32_t crc32c) override;
@@ -31,8 +28,6 @@ class FileUpload : public blocks::ObjectStore::Upload {
  private:
   struct State;
 
-  // Returns where a part begins. The last one that is copied also has the rest of the base.
-  uint64_t OffsetOf(size_t index) const;
   // Begins to send those of the first `bytes` bytes that are not stored yet. Waits while `max_busy`
   // parts are on their way.
   absl::Status SendParts(uint64_t bytes, size_t max_busy);
@@ -53,9 +48,6 @@ class FileUpload : public blocks::ObjectStore::Upload {
   Env* const env_;
   const uint64_t part_bytes_;
   const std::string name_;
-  std::string base_;
-  uint64_t base_bytes_ = 0;
-  size_t copied_parts_ = 0;
   std::string upload_id_;  // empty: there are no parts
   Micros began_;
   bool may_be_object_ = false;

@@ -111,11 +111,9 @@ void MeasureStores(const blocks::Volumes& volumes, StatusSnapshot* out) {
     Count(out, "jfs_data_store_requests_failed",
           "Requests to a bucket that failed, except with 404.", static_cast<double>(traffic.failed),
           {{"store", uri}});
-    for (const auto& [way, bytes] : {std::pair("received", traffic.received_bytes),
-                                     {"sent", traffic.sent_bytes},
-                                     {"copied", traffic.copied_bytes}}) {
-      Count(out, "jfs_data_store_bytes",
-            "Bytes received from a bucket, sent to it, or copied inside it for an append.",
+    for (const auto& [way, bytes] :
+         {std::pair("received", traffic.received_bytes), {"sent", traffic.sent_bytes}}) {
+      Count(out, "jfs_data_store_bytes", "Bytes received from a bucket, or sent to it.",
             static_cast<double>(bytes), {{"store", uri}, {"direction", way}});
     }
   }

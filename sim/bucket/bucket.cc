@@ -38,8 +38,7 @@ std::string FormatWall(const char* format, WallMillis wall) {
 
 // Returns the code of the error, or nothing. Unlike real services, demands an MD5 with every PUT.
 std::string CheckDigests(const s3::Request& request) {
-  const bool copies = FindField(request.headers, "x-amz-copy-source").has_value();
-  if ((request.method == "PUT" && !copies) || FindField(request.query, "delete")) {
+  if (request.method == "PUT" || FindField(request.query, "delete")) {
     const auto md5 = FindField(request.headers, "Content-MD5");
     if (!md5) return "MissingContentMD5";
     if (*md5 != absl::Base64Escape(*Md5(request.body))) return "BadDigest";
@@ -111,16 +110,7 @@ s3::HttpAnswer Bucket::ServeUpload(const s3::Request& request, const std::string
   Upload& upload = found->second;
   if (request.method == "PUT") {
     const uint64_t number = std::stoull(FindField(request.query, "partNumber").value());
-    const auto source = FindField(request.headers, "x-amz-copy-source");
-    if (!source) return {.status = 200, .etag = EtagOf(upload.parts[number] = request.body)};
-    // The source always names the bucket. The path does not if the host does.
-    const s3::HttpAnswer read = Read(
-        {.path = objects.contains(*source) ? *source : source->substr(source->find('/', 1)),
-         .headers = {{"Range", FindField(request.headers, "x-amz-copy-source-range").value()}}});
-    if (read.status != 206) return read;
-    return {.status = 200,
-            .body = Concat("<CopyPartResult><ETag>", EtagOf(upload.parts[number] = read.body),
-                           "</ETag></CopyPartResult>")};
+    return {.status = 200, .etag = EtagOf(upload.parts[number] = request.body)};
   }
   if (request.method == "DELETE") {
     if (upload.is_object) objects.erase(upload.path);

@@ -120,8 +120,6 @@ class BucketRun {
     std::string content;
     bool acknowledged = false, doomed = false;
     Micros last_absent;
-    std::string base;  // that it is said to begin with
-    uint64_t base_bytes = 0;
   };
 
   void Start(Server* server) {
@@ -205,18 +203,9 @@ class BucketRun {
 
   std::string NewObject(uint64_t call, Dice* dice) {
     std::string name = Concat("v/", call);
-    const auto base =
-        objects_.empty() || dice->Percent(60) ? objects_.end() : std::prev(objects_.end());
-    Object& object = objects_[name];
-    std::string& content = object.content;
+    std::string& content = objects_[name].content;
     content.resize(dice->Between(1, dice->Percent(30) ? kSmallPartBytes : 5 * kSmallPartBytes));
     for (char& byte : content) byte = static_cast<char>(dice->Between('a', 'z'));
-    if (base == objects_.end()) return name;
-    object.base = base->first;
-    object.base_bytes = dice->Between(1, base->second.content.size());
-    content.insert(0, base->second.content, 0, object.base_bytes);
-    // To the store, that is the same as a base that has rotted.
-    if (dice->Percent(20)) content[dice->Between(0, object.base_bytes - 1)] = '!';
     return name;
   }
 
@@ -231,7 +220,6 @@ class BucketRun {
     const uint64_t size = object.content.size();
     const UploadedFile& file = files_.emplace_back(UploadedFile{object.content});
     const auto upload = store->StartUpload(name, {.fd = static_cast<int>(files_.size() - 1)});
-    upload->Extend(object.base, object.base_bytes);
     if (dice->Percent(50)) upload->while_waiting = [] {};
     for (uint64_t written = dice->Between(0, size); written < size;
          written += dice->Between(1, size)) {

@@ -116,7 +116,6 @@ TEST_P(ObjectStoreContract, AnUploadAppearsAtItsEnd) {
   InFiber([&] {
     const std::string first(3000, 'x');
     const auto upload = StartUpload("v/a", first);
-    upload->Extend("v/none", 2000);
     ASSERT_EQ(upload->Advance(3000), absl::OkStatus());
     EXPECT_EQ(List(""), Sizes());
     ASSERT_EQ(replica_->WriteUncached(3000, "end, and more"), absl::OkStatus());
