@@ -1,5 +1,5 @@
-// What data servers and masters send each other, block tokens, owner markers, and the names of
-// cached objects.
+// What data servers and masters send each other, block tokens, owner markers, footers, the
+// local files of a replica, and the names of cached objects.
 
 #include <cstddef>
 #include <cstdint>
@@ -9,8 +9,11 @@
 #include "core/base/check.h"
 #include "core/blocks/block_token.h"
 #include "core/blocks/cache_file.h"
+#include "core/blocks/local_block.h"
 #include "core/blocks/master_protocol.h"
+#include "core/blocks/object_format.h"
 #include "core/blocks/ownership.h"
+#include "core/blocks/sync_journal.h"
 
 namespace {
 
@@ -37,5 +40,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   CheckRoundTrip(bytes, blocks::CacheFile::KeyOf, [](const blocks::CacheKey& key) {
     return blocks::CacheFile::NameOf(key).substr(sizeof blocks::CacheFile::kFolder);
   });
+  CheckRoundTrip(bytes, blocks::DecodeFooter, blocks::EncodeFooter);
+  if (auto check = blocks::LocalBlockCheck::Begin(bytes)) {
+    check->Add(bytes.substr(0, blocks::kChunkBytes), 0);
+    CHECK(check->block().bytes >= check->block().prefix.bytes);
+  }
+  const blocks::Chunks journal = blocks::SyncJournal::Parse(bytes, 1).chunks;
+  CHECK(journal.sums.size() == blocks::ChunksOf(journal.data.size()) * blocks::kSumBytes);
   return 0;
 }

@@ -119,14 +119,16 @@ absl::StatusOr<daemon::StoreSettings> ChooseStore(const ns::Namespace& state,
 
 absl::Status CheckObject(blocks::ObjectStore* store, const std::string& volume_id,
                          const ns::Block& block) {
-  const std::string name = blocks::ObjectName(volume_id, {block.id, block.object.stamp});
-  std::string bytes(blocks::kFooterBytes, '\0');
-  JFS_RETURN_IF_ERROR(store->Read(name, blocks::ObjectBytes(block.object.bytes) - bytes.size(),
-                                  bytes.size(), bytes.data()));
-  const std::optional<blocks::Footer> footer = blocks::DecodeFooter(bytes);
-  if (footer.has_value() && footer->id.block == block.id && footer->crc32c == block.object.crc32c)
-    return absl::OkStatus();
-  return absl::DataLossError(Concat(name, " does not end with the footer of its block"));
+  for (const ns::Extent& extent : block.object.extents()) {
+    const std::string name = blocks::ObjectName(volume_id, {block.id, extent.stamp});
+    std::string bytes(blocks::kFooterBytes, '\0');
+    JFS_RETURN_IF_ERROR(store->Read(name, blocks::ObjectBytes(extent.bytes()) - bytes.size(),
+                                    bytes.size(), bytes.data()));
+    const std::optional<blocks::Footer> footer = blocks::DecodeFooter(bytes);
+    if (!footer.has_value() || footer->id.block != block.id || footer->extent() != extent)
+      return absl::DataLossError(Concat(name, " does not end with the footer of its block"));
+  }
+  return absl::OkStatus();
 }
 
 // Returns the size of the sample.

@@ -36,11 +36,12 @@ CacheDisk* BlockCache::Open(const CacheItem& item) {
   return disks_[std::ranges::upper_bound(ends, place) - ends.begin()].get();
 }
 
-void BlockCache::EvictOlder(const CacheKey& key) {
+void BlockCache::EvictReplaced(const CacheKey& key, const ns::Object& stored) {
   for (const std::unique_ptr<CacheDisk>& disk : disks_) {
     for (std::optional<CacheItem> old = disk->FindAfter({key.volume, key.block}, false);
-         old.has_value() && old->key < key; old = disk->FindAfter(old->key, false)) {
-      disk->Evict(old->key);
+         old.has_value() && old->key.volume == key.volume && old->key.block == key.block;
+         old = disk->FindAfter(old->key, false)) {
+      if (!stored.HasExtent(old->key.stamp)) disk->Evict(old->key);
     }
   }
 }

@@ -21,8 +21,8 @@ class BlockCache {
   // Returns the disk that has the object or would get it, after applying the item's policy. Null
   // if the object is not to be cached.
   CacheDisk* Open(const CacheItem& item);
-  // Evicts the objects of this block with smaller stamps, which an append has replaced.
-  void EvictOlder(const CacheKey& key);
+  // Evicts the objects of the key's block that `stored` does not have, such as merged extents.
+  void EvictReplaced(const CacheKey& key, const ns::Object& stored);
   void Evict(const CacheKey& key);
 
   const std::vector<std::unique_ptr<CacheDisk>>& disks() const { return disks_; }

@@ -158,6 +158,9 @@ MasterResponse BlockManager::Respond(const MasterRequest& request, const ns::Rep
         }
       },
       reply.value);
+  // Earlier data servers cannot decode the flag.
+  if (auto* const state = std::get_if<ns::BlockState>(&response.value))
+    state->block.object.lost &= standing_.extents;
   return response;
 }
 
@@ -337,7 +340,12 @@ std::vector<const DataServerInfo*> BlockManager::HomesOf(ns::BlockId block, size
 std::vector<const DataServerInfo*> BlockManager::Locate(const ns::Block& block,
                                                         const NetworkPlace& reader,
                                                         bool for_scheduler, size_t count) const {
-  std::vector<const DataServerInfo*> found = servers_.FindReady(caches_.Find(block.object.stamp));
+  // The largest extent stands for the block.
+  ns::Extent largest = block.object.last();
+  for (const ns::Extent& extent : block.object.base) {
+    if (extent.bytes() > largest.bytes()) largest = extent;
+  }
+  std::vector<const DataServerInfo*> found = servers_.FindReady(caches_.Find(largest.stamp));
   // Readers at the same distance spread over the copies.
   const uint64_t spread = HashCombine(Hash64(reader.address), block.id);
   std::ranges::sort(found, {}, [&](const DataServerInfo* server) {
@@ -417,6 +425,7 @@ BlockToken BlockManager::MakeToken(ns::NamespaceId ns, ns::InodeId file, const n
   if (open) token.generation_stamp = block.generation_stamp;
   if (!block.object.exists()) return token;
   token.object = block.object;
+  token.object.lost &= standing_.extents;  // as in Respond
   token.policy = CachePolicyOf(policy);
   token.bytes = std::min(block.bytes, block.object.bytes);
   const auto tag = volume_tags_.find(block.object.volume);

@@ -158,7 +158,10 @@ absl::Status BlockReceiver::AddToReplica(Packet packet) {
                                                                  block_.id + block_.bytes);
   if (!sync) return absl::OkStatus();
   absl::Status synced = WriteHeldBack();
-  if (synced.ok()) synced = claim_->files().Sync(&block_);
+  // Earlier builds would not read a journal.
+  const bool journals = context_.masters->last_source().standing.extents;
+  if (synced.ok())
+    synced = claim_->files().Sync(&block_, journals ? context_.options.sync_journal_bytes : 0);
   if (!synced.ok()) return Fail(packet.sequence, AckStatus::kError, std::move(synced));
   claim_->Publish(block_);
   return synced;
@@ -194,7 +197,8 @@ absl::Status BlockReceiver::Flush() {
   claim_->MakeVisible(visible);
   JFS_RETURN_IF_ERROR(upstream_->SendAcks(acks));
   last_ack_ = context_.env->Now();
-  if (!operation_.forwarded && written_ >= context_.options.early_upload_bytes && FindRank() == 0) {
+  if (!operation_.forwarded && block_.local_bytes() >= context_.options.early_upload_bytes &&
+      FindRank() == 0) {
     uploader_.Advance(block_);
   }
   return absl::OkStatus();
@@ -263,7 +267,10 @@ absl::Status BlockReceiver::EndBlock(int64_t sequence) {
   const bool stores =
       !operation_.forwarded && !context_.options.bugs.Has(PlantedBug::kD02AckBeforeStored);
   absl::Status ended;
-  if (transfer) ended = claim_->Reveal(&block_, operation_.request.min_bytes);
+  if (transfer) {
+    block_.EndCopy(operation_.request.crc32c);
+    ended = claim_->Reveal(&block_, operation_.request.min_bytes);
+  }
   if (stores && !transfer) ended = AwaitOrStore();
   Ack ack = Gather(sequence);
   if (ack.replies.size() == 1 || ack.replies[1] == AckStatus::kOk)

@@ -33,6 +33,8 @@ class BlockReceiver {
                 ReplicaMap::Claim* claim, const OpenBlock& block, Volume* volume,
                 Upstream* upstream, std::unique_ptr<Downstream> downstream);
 
+  // Says that the replica replaces one which was waiting for the mirror, so it must wait, too.
+  void InheritSync() { synced_ = true; }
   // Receives packets up to the last one, and ends the block. The operation has been accepted.
   absl::Status Receive();
   // Ends a block that has all its bytes already, and answers the operation.

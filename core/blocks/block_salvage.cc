@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -13,110 +14,152 @@
 namespace jfs::blocks {
 namespace {
 
-constexpr uint64_t kSalvagePieceBytes = 1 << 20;
 // No block has an id with this bit.
 constexpr ns::BlockId kScratchBlock = uint64_t{1} << 63;
+// Under retention, a block has an object for each recent append.
+constexpr size_t kFootersAtOnce = 16;
+
+ns::Object ObjectOf(const Volume& volume, const Footer& footer) {
+  const ns::Extent extent = footer.extent();
+  return {volume.number(), extent.stamp, extent.end, extent.crc32c, extent.start};
+}
+
+// NotFound if the object has been deleted since it was listed.
+absl::StatusOr<Footer> ReadListedFooter(Volume* volume, const std::string& name, uint64_t size) {
+  std::string bytes(kFooterBytes, '\0');
+  JFS_RETURN_IF_ERROR(volume->store().Read(name, size - kFooterBytes, kFooterBytes, bytes.data()));
+  if (const std::optional<Footer> footer = DecodeFooter(bytes)) return *footer;
+  return absl::DataLossError(
+      Concat("the footer of ", name, " is corrupt. To do without that object, move it away"));
+}
+
+// Returns the footers of all objects of a block, except the extents of `known`.
+absl::StatusOr<std::vector<Footer>> ListFooters(Env* env, Volume* volume, ns::BlockId block,
+                                                const ns::Object& known) {
+  const std::string any = volume->NameOf({block, 0});
+  std::vector<std::pair<std::string, uint64_t>> listed;
+  JFS_RETURN_IF_ERROR(volume->store().List(
+      any.substr(0, any.rfind('_') + 1), [&](const std::string& name, uint64_t bytes) {
+        const std::optional<ObjectId> id = ParseObjectName(volume->id(), name);
+        if (id.has_value() && !known.HasExtent(id->stamp) && bytes > kFooterBytes)
+          listed.emplace_back(name, bytes);
+      }));
+  std::vector<absl::StatusOr<Footer>> results(listed.size());
+  TaskGroup readers(env);
+  for (size_t first = 0; first < std::min(kFootersAtOnce, listed.size()); ++first) {
+    readers.Run([&, first] {
+      for (size_t i = first; i < listed.size(); i += kFootersAtOnce) {
+        results[i] = ReadListedFooter(volume, listed[i].first, listed[i].second);
+        if (!results[i].ok() && !absl::IsNotFound(results[i].status())) return;
+      }
+    });
+  }
+  readers.Join();
+  std::vector<Footer> footers;
+  for (const absl::StatusOr<Footer>& result : results) {
+    if (absl::IsNotFound(result.status())) continue;
+    JFS_RETURN_IF_ERROR(result.status());
+    footers.push_back(*result);
+  }
+  return footers;
+}
 
 // The contents that a block has had at some time.
 struct BlockVersion {
   uint64_t generation_stamp = 0;
-  uint64_t bytes = 0;
-  ns::Object object = {};  // if it does not exist, the version is the replica
+  uint64_t start = 0, bytes = 0;  // it does not have the bytes before `start` itself
+  ns::Object object = {};
+  bool is_replica = false;
 };
 
 class Salvage {
  public:
   Salvage(const Context& context, Volume* volume, const ns::BlockState& state,
           const std::optional<Replica>& replica)
-      : context_(context), volume_(volume), state_(state), replica_(replica) {}
+      : context_(context),
+        volume_(volume),
+        state_(state),
+        replica_(replica),
+        present_(context.masters->last_source().Owns(state.block.generation_stamp)),
+        best_{state.block.generation_stamp, 0, state.stored_bytes(), state.block.object},
+        stored_(best_) {}
 
   absl::StatusOr<std::optional<ns::Object>> Run() {
-    JFS_ASSIGN_OR_RETURN(std::vector<BlockVersion> versions, ListVersions());
-    const uint64_t stamp = state_.block.generation_stamp;
-    // In the present state, all later stamps are those of the same writer.
-    const bool present = context_.masters->last_source().Owns(stamp);
-    if (replica_.has_value())
-      versions.insert(versions.begin(), {replica_->block.generation_stamp, replica_->block.bytes});
-    std::ranges::stable_sort(versions, {}, &BlockVersion::generation_stamp);
-    BlockVersion best{stamp, state_.stored_bytes(), state_.block.object};
+    JFS_ASSIGN_OR_RETURN(const std::vector<BlockVersion> versions, ListVersions());
     for (const BlockVersion& version : versions) {
-      if (version.bytes <= best.bytes) continue;
-      if (!present && best.bytes > 0 && version.generation_stamp != best.generation_stamp) {
-        JFS_ASSIGN_OR_RETURN(const bool extends, Extends(version, best));
-        if (!extends) break;
-      }
-      best = version;
+      JFS_ASSIGN_OR_RETURN(const bool goes_on, Consider(version));
+      if (!goes_on) break;
     }
-    if (best.bytes == state_.stored_bytes()) return ns::Object();
-    if (!best.object.exists()) return std::nullopt;
-    return Copy(best);
+    if (best_.bytes == state_.stored_bytes()) return ns::Object();
+    if (best_.is_replica && best_.start <= state_.stored_bytes()) return std::nullopt;
+    return CopyBest();
   }
 
  private:
-  BlockReader Open(const BlockVersion& version) const {
-    return version.object.exists() ? BlockReader(volume_, state_.block.id, version.object)
-                                   : BlockReader(*replica_);
-  }
-
-  // Returns the objects of the block's writer, and of later ones in the same cluster.
-  absl::StatusOr<std::vector<BlockVersion>> ListVersions() const {
-    const std::string any = volume_->NameOf({state_.block.id, 0});
-    std::vector<std::pair<std::string, uint64_t>> listed;
-    JFS_RETURN_IF_ERROR(volume_->store().List(any.substr(0, any.rfind('_') + 1),
-                                              [&](const std::string& name, uint64_t bytes) {
-                                                if (bytes > ObjectBytes(state_.stored_bytes()))
-                                                  listed.emplace_back(name, bytes);
-                                              }));
-    const uint64_t stamp = state_.block.generation_stamp;
-    // An object without a generation stamp will do if no other writer can have made it.
-    const bool sole = listed.size() == 1 && !state_.block.object.exists();
-    std::vector<BlockVersion> versions;
-    for (const auto& [name, size] : listed) {
-      std::string bytes(kFooterBytes, '\0');
-      JFS_RETURN_IF_ERROR(
-          volume_->store().Read(name, size - kFooterBytes, kFooterBytes, bytes.data()));
-      const std::optional<Footer> footer = DecodeFooter(bytes);
-      if (!footer.has_value()) {
-        return absl::DataLossError(
-            Concat("the footer of ", name, " is corrupt. To do without that object, move it away"));
-      }
-      const uint64_t written =
-          footer->generation_stamp == 0 && sole ? stamp : footer->generation_stamp;
-      if (!FollowsInSameCluster(written, stamp)) continue;
-      versions.push_back({written,
-                          footer->bytes,
-                          {volume_->number(), footer->id.stamp, footer->bytes, footer->crc32c}});
+  // Returns false if the version lies behind a truncation, and so do all later ones.
+  absl::StatusOr<bool> Consider(const BlockVersion& version) {
+    const bool longer = version.bytes > best_.bytes;
+    if (!longer && (version.is_replica || version.bytes <= stored_.bytes)) return true;
+    if (version.start > stored_.bytes) return !longer;
+    JFS_ASSIGN_OR_RETURN(const bool agrees, AgreesWithBest(version));
+    if (!agrees) return !longer;
+    if (!version.is_replica) {
+      stored_ = {version.generation_stamp, 0, version.bytes,
+                 stored_.object.ExtendedBy(version.object)};
     }
-    return versions;
-  }
-
-  // Returns whether `longer` begins with the bytes of `shorter`.
-  absl::StatusOr<bool> Extends(const BlockVersion& longer, const BlockVersion& shorter) const {
-    BlockReader first = Open(longer), second = Open(shorter);
-    JFS_ASSIGN_OR_RETURN(const uint32_t first_sum, first.Crc32cOf(shorter.bytes));
-    JFS_ASSIGN_OR_RETURN(const uint32_t second_sum, second.Crc32cOf(shorter.bytes));
-    if (first_sum == second_sum) return true;
-    // A corrupt checksum must not pass for a truncation.
-    for (uint64_t at = 0; at < shorter.bytes; at += kSalvagePieceBytes) {
-      const uint64_t end = std::min(shorter.bytes, at + kSalvagePieceBytes);
-      BlockReader::Piece a, b;
-      JFS_RETURN_IF_ERROR(first.Read(at, end, &a));
-      JFS_RETURN_IF_ERROR(first.Verify(at, a));
-      JFS_RETURN_IF_ERROR(second.Read(at, end, &b));
-      JFS_RETURN_IF_ERROR(second.Verify(at, b));
-      if (a.data != b.data) return false;
-    }
+    if (longer) best_ = version.is_replica ? version : stored_;
     return true;
   }
 
-  // The cluster that has written the object may delete it, so the block gets one of its own.
-  absl::StatusOr<ns::Object> Copy(const BlockVersion& version) const {
-    OpenBlock block{state_.file_id, state_.block.id, version.generation_stamp, volume_->number()};
+  BlockReader Open(const BlockVersion& version) const {
+    if (!version.is_replica) return {volume_, state_.block.id, version.object};
+    return BlockReader::OfReplica(*replica_, {volume_, state_.block.id, stored_.object});
+  }
+
+  // Returns the replica and the objects of the block's writer, and of later ones in the same
+  // cluster, in the order in which they were written.
+  absl::StatusOr<std::vector<BlockVersion>> ListVersions() const {
+    JFS_ASSIGN_OR_RETURN(const std::vector<Footer> footers,
+                         ListFooters(context_.env, volume_, state_.block.id, state_.block.object));
+    const uint64_t stamp = state_.block.generation_stamp;
+    // An object without a generation stamp will do if no other writer can have made it.
+    const bool sole = footers.size() == 1 && !state_.block.object.exists();
+    std::vector<BlockVersion> versions;
+    if (replica_.has_value()) {
+      const OpenBlock& block = replica_->block;
+      versions.push_back({block.generation_stamp, block.prefix.bytes, block.bytes, {}, true});
+    }
+    for (const Footer& footer : footers) {
+      const uint64_t written =
+          footer.generation_stamp == 0 && sole ? stamp : footer.generation_stamp;
+      if (!FollowsInSameCluster(written, stamp)) continue;
+      const ns::Object object = ObjectOf(*volume_, footer);
+      versions.push_back({written, object.start, object.bytes, object});
+    }
+    std::ranges::stable_sort(versions, {}, [](const BlockVersion& version) {
+      return std::tuple(version.generation_stamp, version.start);
+    });
+    return versions;
+  }
+
+  // Returns whether the longer one of the two begins with the bytes of the other.
+  absl::StatusOr<bool> AgreesWithBest(const BlockVersion& version) const {
+    // In the present state, all later stamps are those of the same writer.
+    if (present_ || version.generation_stamp == best_.generation_stamp) return true;
+    const uint64_t bytes = std::min(version.bytes, best_.bytes);
+    JFS_ASSIGN_OR_RETURN(const uint32_t first, Open(version).Crc32cOf(bytes));
+    JFS_ASSIGN_OR_RETURN(const uint32_t second, Open(best_).Crc32cOf(bytes));
+    return first == second;
+  }
+
+  // The cluster that has written the objects may delete them, so the block gets one of its own.
+  absl::StatusOr<ns::Object> CopyBest() const {
+    OpenBlock block{state_.file_id, state_.block.id, best_.generation_stamp, volume_->number()};
     JFS_ASSIGN_OR_RETURN(ReplicaMap::Claim scratch,
                          context_.replicas->Take(block.id | kScratchBlock, nullptr));
-    JFS_RETURN_IF_ERROR(scratch.Create(block, version.bytes, /*hidden=*/true));
-    BlockReader reader = Open(version);
-    JFS_RETURN_IF_ERROR(CopyIntoReplica(&reader, version.bytes, &scratch, &block));
+    JFS_RETURN_IF_ERROR(scratch.Create(block, best_.bytes, /*hidden=*/true));
+    BlockReader reader = Open(best_);
+    JFS_RETURN_IF_ERROR(CopyIntoReplica(&reader, best_.bytes, &scratch, &block));
     return ReplicaUploader(context_, &scratch, volume_).Finish(block);
   }
 
@@ -124,7 +167,62 @@ class Salvage {
   Volume* const volume_;
   const ns::BlockState& state_;
   const std::optional<Replica>& replica_;
+  const bool present_;
+  BlockVersion best_;
+  BlockVersion stored_;  // as much of the best one as objects have
 };
+
+// Returns whether the object has the last bytes of a prefix, and its footer the same before them.
+absl::StatusOr<bool> EndsPrefix(Volume* volume, ns::BlockId block, const ns::Object& object,
+                                const Prefix& prefix) {
+  const uint64_t start = object.base.empty() ? object.start : 0;
+  if (start >= prefix.bytes || object.bytes < prefix.bytes) return false;
+  const absl::StatusOr<uint32_t> crc32c = BlockReader(volume, block, object).Crc32cOf(prefix.bytes);
+  if (absl::IsNotFound(crc32c.status())) return false;
+  JFS_RETURN_IF_ERROR(crc32c.status());
+  return *crc32c == prefix.crc32c;
+}
+
+// Returns extents with the prefix of a replica. After a recovery of the masters, some of them may
+// be unknown to the state. NotFound if the store lacks one.
+absl::StatusOr<ns::Object> FindPrefix(Env* env, Volume* volume, const OpenBlock& replica,
+                                      const ns::Object& known) {
+  JFS_ASSIGN_OR_RETURN(const bool is_known, EndsPrefix(volume, replica.id, known, replica.prefix));
+  if (is_known) return known;
+  JFS_ASSIGN_OR_RETURN(std::vector<Footer> footers, ListFooters(env, volume, replica.id, {}));
+  // The fewest extents are best.
+  std::ranges::sort(footers, {},
+                    [](const Footer& one) { return std::pair(one.prefix.bytes, one.id); });
+  std::vector<ns::Object> backwards;
+  Prefix missing = replica.prefix;
+  for (size_t i = 0; missing.bytes > 0;) {
+    if (i == footers.size()) return absl::NotFoundError("no object has them any more");
+    const Footer& footer = footers[i++];
+    const ns::Object object = ObjectOf(*volume, footer);
+    JFS_ASSIGN_OR_RETURN(const bool fits, EndsPrefix(volume, replica.id, object, missing));
+    if (!fits) continue;
+    backwards.push_back(object);
+    missing = footer.prefix;
+    i = 0;
+  }
+  ns::Object whole;
+  for (auto at = backwards.rbegin(); at != backwards.rend(); ++at) whole = whole.ExtendedBy(*at);
+  return whole;
+}
+
+absl::Status QuarantineWithPrefix(const Context& context, const ns::BlockState& known,
+                                  ReplicaMap::Claim* claim) {
+  const OpenBlock block = *claim->header();
+  JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Numbered(block.volume));
+  JFS_ASSIGN_OR_RETURN(const ns::Object object,
+                       FindPrefix(context.env, volume, block, known.block.object));
+  return claim->QuarantineCopy([&](File* copy) {
+    return BlockReader(volume, block.id, object)
+        .Scan(0, block.prefix.bytes, [copy](uint64_t at, std::string_view data) {
+          return copy->Write(at, {&data, 1});
+        });
+  });
+}
 
 }  // namespace
 
@@ -135,21 +233,33 @@ absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
   return Salvage(context, volume, state, replica).Run();
 }
 
+absl::Status QuarantineCopy(const Context& context, const ns::BlockState& known,
+                            ReplicaMap::Claim* claim) {
+  const OpenBlock block = *claim->header();
+  if (block.prefix.bytes > 0) {
+    absl::Status copied = QuarantineWithPrefix(context, known, claim);
+    if (!absl::IsNotFound(copied) && !absl::IsDataLoss(copied)) return copied;
+    context.env->Log(Env::Severity::kError,
+                     Concat("the copy of block ", block.id, " in lost+found lacks its first ",
+                            block.prefix.bytes, " bytes: ", copied.message()));
+  }
+  return claim->QuarantineCopy(nullptr);
+}
+
 absl::Status CopyIntoReplica(BlockReader* reader, uint64_t bytes, ReplicaMap::Claim* claim,
                              OpenBlock* block) {
   JFS_ASSIGN_OR_RETURN(block->format, reader->FindFormat());
-  reader->Expect(0, bytes, /*certain=*/true);
-  for (uint64_t at = 0; at < bytes; at += kSalvagePieceBytes) {
-    BlockReader::Piece piece;
-    JFS_RETURN_IF_ERROR(reader->Read(at, std::min(bytes, at + kSalvagePieceBytes), &piece));
-    // The copy gets new checksums. They must not hide corruption.
-    JFS_RETURN_IF_ERROR(reader->Verify(at, piece));
+  JFS_RETURN_IF_ERROR(reader->Scan(block->bytes, bytes, [&](uint64_t at, std::string_view data) {
     Addition addition;
-    CHECK(AddPacket({SumType::kNone}, {.offset = at, .data = piece.data}, block, &addition) ==
+    CHECK(AddPacket({SumType::kNone}, {.offset = at, .data = data}, block, &addition) ==
           PacketError::kNone);
-    JFS_RETURN_IF_ERROR(claim->files().Write(at, {&addition, 1}));
-  }
-  return absl::OkStatus();
+    return claim->files().Write(at, {&addition, 1});
+  }));
+  if (block->prefix.bytes == 0 && bytes < reader->bytes()) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(const uint32_t crc32c, reader->Crc32cOf(bytes));
+  block->EndCopy(crc32c);
+  if (block->crc32c == crc32c) return absl::OkStatus();
+  return absl::DataLossError(Concat("the extents of block ", block->id, " do not belong together"));
 }
 
 }  // namespace jfs::blocks

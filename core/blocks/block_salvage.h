@@ -23,7 +23,13 @@ absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
                                                        const ns::BlockState& state,
                                                        const std::optional<Replica>& replica);
 
-// Fills the empty replica of a claim with the first `bytes` bytes of `reader`, and updates *block.
+// Puts a copy of the claim's replica into lost+found. It begins with the first byte of the block if
+// the store still has its prefix. `known` is what the masters say. REQUIRES: Claim::files().
+absl::Status QuarantineCopy(const Context& context, const ns::BlockState& known,
+                            ReplicaMap::Claim* claim);
+
+// Fills the empty replica of a claim from the end of its prefix up to the first `bytes` bytes of
+// `reader`, and updates *block.
 absl::Status CopyIntoReplica(BlockReader* reader, uint64_t bytes, ReplicaMap::Claim* claim,
                              OpenBlock* block);
 

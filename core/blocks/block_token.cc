@@ -1,9 +1,11 @@
 #include "core/blocks/block_token.h"
 
+#include <algorithm>
 #include <cstdint>
 
 #include "core/base/codec.h"
 #include "core/blocks/object_format.h"
+#include "core/ns/codec_fields.h"
 
 namespace jfs::blocks {
 namespace {
@@ -26,11 +28,8 @@ std::string EncodeBlockToken(const BlockToken& token) {
   out.Varint(token.file_id);
   out.Bool(token.open);
   if (token.open) out.Varint(token.generation_stamp);
-  out.Varint(token.object.volume);
+  ns::WholeObjectFields(ns::Out(&out), token.object);
   if (!token.object.exists()) return bytes;
-  out.Varint(token.object.stamp);
-  out.Varint(token.object.bytes);
-  out.U32(token.object.crc32c);
   out.U64(token.volume);
   out.Varint(token.bytes);
   if (token.policy != ns::StoragePolicy::kNone) out.U8(static_cast<uint8_t>(token.policy));
@@ -46,11 +45,8 @@ std::optional<BlockToken> DecodeBlockToken(std::string_view bytes) {
   token.file_id = in.Varint();
   token.open = in.Bool();
   if (token.open) token.generation_stamp = in.Varint();
-  token.object.volume = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
+  ns::WholeObjectFields(ns::In(&in), token.object);
   if (token.object.exists()) {
-    token.object.stamp = in.Varint();
-    token.object.bytes = in.Varint();
-    token.object.crc32c = in.U32();
     token.volume = in.U64();
     token.bytes = in.VarintUpTo(token.object.bytes);
     if (!in.rest().empty()) {
@@ -58,7 +54,11 @@ std::optional<BlockToken> DecodeBlockToken(std::string_view bytes) {
       if (token.policy == ns::StoragePolicy::kNone) in.Fail();
     }
   }
-  if (!in.Done() || token.object.bytes > kMaxBlockBytes) return std::nullopt;
+  const auto too_large = [](const ns::Extent& extent) { return extent.end > kMaxBlockBytes; };
+  if (!in.Done() || too_large(token.object.last()) ||
+      std::ranges::any_of(token.object.base, too_large)) {
+    return std::nullopt;
+  }
   return token;
 }
 

@@ -1,5 +1,8 @@
 #include "core/blocks/block_token.h"
 
+#include <utility>
+#include <vector>
+
 #include "gtest/gtest.h"
 
 #include "core/blocks/object_format.h"
@@ -39,6 +42,21 @@ TEST(BlockTokenTest, RefusesOtherBytes) {
   for (size_t size = 1; size < bytes.size(); ++size) {
     EXPECT_FALSE(DecodeBlockToken(bytes.substr(0, size))) << size;
   }
+}
+
+TEST(BlockTokenTest, HasExtentsOnlyIfTheyCoverTheBlock) {
+  const auto token = [](std::vector<ns::Extent> base) {
+    return BlockToken{.object = {1, 9, 3000, 7, 2048, std::move(base), true, std::nullopt, true}};
+  };
+  const BlockToken whole = token({{7, 0, 1100, 1}, {8, 1024, 2048, 2}});
+  EXPECT_EQ(DecodeBlockToken(EncodeBlockToken(whole)), whole);
+  const std::vector<ns::Extent> wrong[] = {{},
+                                           {{7, 0, 2047, 1}},
+                                           {{7, 512, 2048, 1}},
+                                           {{7, 0, 2048, 1}, {8, 1000, 2048, 2}},
+                                           {{7, 0, 2048, 1}, {8, 2048, 2500, 2}},
+                                           {{7, 0, kMaxBlockBytes + 1, 1}}};
+  for (const auto& base : wrong) EXPECT_FALSE(DecodeBlockToken(EncodeBlockToken(token(base))));
 }
 
 }  // namespace

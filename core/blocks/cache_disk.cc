@@ -207,7 +207,7 @@ void CacheDisk::Adopt(const CacheItem& item, const ReplicaFiles& replica, std::s
   for (uint64_t at = 0; at < bytes && has_room(); at += piece_bytes) {
     piece.data.resize(std::min(piece_bytes, bytes - at));
     piece.sums = sums.substr(at / kChunkBytes * kSumBytes, ChunksOf(piece.data.size()) * kSumBytes);
-    if (!replica.Read(at, piece.data.size(), piece.data.data()).ok()) return;
+    if (!replica.Read(replica.start() + at, piece.data.size(), piece.data.data()).ok()) return;
     Write(item, at, piece, 0);
   }
 }

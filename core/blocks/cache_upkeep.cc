@@ -1,5 +1,6 @@
 #include "core/blocks/cache_upkeep.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 
@@ -17,15 +18,17 @@ void CacheReplica(const Context& context, Volume* volume, const ReplicaFiles& fi
   const absl::StatusOr<ns::BlockState> known = context.masters->FindBlock(block.file_id, block.id);
   if (!known.ok()) return;
   const ns::Object& object = known->block.object;
-  if (object != ns::Object{volume->number(), object.stamp, block.bytes, block.crc32c}) return;
-  const CacheItem item{StoredObject{volume, block.id, object}.key(), block.file_id, known->policy};
-  context.cache->EvictOlder(item.key);
+  const Footer footer = FooterOf(block, object.stamp);
+  if (object.volume != volume->number() || object.last() != footer.extent()) return;
+  const CacheItem item{StoredObject{volume, block.id, object.last()}.key(), block.file_id,
+                       known->policy};
+  context.cache->EvictReplaced(item.key, object);
   CacheDisk* const disk = context.cache->Open(item);
   if (disk == nullptr) return;
   // Readers verify the data. The checksums must be the writer's for that.
-  std::string sums(ChunksOf(block.bytes) * kSumBytes, '\0');
-  if (files.ReadSums(0, ChunksOf(block.bytes), sums.data()).ok() &&
-      Crc32c(sums) == FooterOf(block, object.stamp).sums_crc32c) {
+  std::string sums(ChunksOf(footer.bytes) * kSumBytes, '\0');
+  if (files.ReadSums(object.start / kChunkBytes, ChunksOf(footer.bytes), sums.data()).ok() &&
+      Crc32c(sums) == footer.sums_crc32c) {
     disk->Adopt(item, files, sums);
   }
 }
@@ -40,7 +43,10 @@ absl::Status CacheReview::Step() {
   JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
                        context_.masters->FindBlock(item->file_id, item->key.block));
   const absl::StatusOr<Volume*> volume = context_.volumes->Numbered(known.block.object.volume);
-  if (volume.ok() && StoredObject{*volume, known.block.id, known.block.object}.key() == item->key) {
+  const auto is_cached = [&](const ns::Extent& extent) {
+    return StoredObject{*volume, known.block.id, extent}.key() == item->key;
+  };
+  if (volume.ok() && std::ranges::any_of(known.block.object.extents(), is_cached)) {
     item->policy = known.policy;
     disk_->Apply(*item);
   } else {

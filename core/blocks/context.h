@@ -33,6 +33,8 @@ struct DataNodeOptions {
   Duration packet_timeout = 600 * kSecond;
   // Smaller blocks are stored at their end. Larger ones are also stored while they are written.
   uint64_t early_upload_bytes = uint64_t{8} << 20;
+  // The most that the journal of a replica takes, if its writer syncs often.
+  uint64_t sync_journal_bytes = uint64_t{1} << 20;
   // How long each server of a fan-out writer leaves the block to the one before it.
   Duration fan_out_step = 10 * kSecond;
 

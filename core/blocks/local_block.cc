@@ -12,6 +12,7 @@ namespace {
 constexpr std::string_view kHeaderMagic = "NROPEN01";
 // With an unusual OpenBlock::format, that follows in place of the rest.
 constexpr size_t kShortMagicBytes = 3;
+constexpr std::string_view kPrefixMagic = "NRX";  // is always followed by the format
 
 // Returns the length of the longest beginning of `chunk` that has this checksum, or 0.
 size_t BytesWithSum(std::string_view chunk, uint32_t sum) {
@@ -29,10 +30,10 @@ size_t BytesWithSum(std::string_view chunk, uint32_t sum) {
 std::string EncodeLocalId(const OpenBlock& block) {
   std::string bytes;
   Encoder out(&bytes);
-  if (block.format == SumFormat{}) {
+  if (block.format == SumFormat{} && block.prefix.bytes == 0) {
     out.Raw(kHeaderMagic);
   } else {
-    out.Raw(kHeaderMagic.substr(0, kShortMagicBytes));
+    out.Raw(block.prefix.bytes > 0 ? kPrefixMagic : kHeaderMagic.substr(0, kShortMagicBytes));
     out.U8(static_cast<uint8_t>(block.format.type));
     out.U32(block.format.chunk_bytes);
   }
@@ -40,7 +41,16 @@ std::string EncodeLocalId(const OpenBlock& block) {
   out.U64(block.id);
   out.U64(block.generation_stamp);
   out.U32(block.volume);
-  out.U32(Crc32c(bytes));
+  out.U32(Crc32c(EncodeLocalPrefix(block.prefix), Crc32c(bytes)));
+  return bytes;
+}
+
+std::string EncodeLocalPrefix(const Prefix& prefix) {
+  std::string bytes;
+  if (prefix.bytes == 0) return bytes;
+  Encoder out(&bytes);
+  out.U32(static_cast<uint32_t>(prefix.bytes / kChunkBytes));
+  out.U32(prefix.crc32c);
   return bytes;
 }
 
@@ -64,7 +74,7 @@ Addition LastSumOf(const OpenBlock& block) {
 }
 
 std::optional<LocalBlockCheck> LocalBlockCheck::Begin(std::string_view header, PlantedBugs bugs) {
-  if (header.size() != kLocalHeaderBytes) return std::nullopt;
+  if (header.size() < kLocalHeaderBytes) return std::nullopt;
   LocalBlockCheck check;
   OpenBlock& block = check.block_;
   Decoder in(header.substr(kShortMagicBytes));
@@ -74,6 +84,13 @@ std::optional<LocalBlockCheck> LocalBlockCheck::Begin(std::string_view header, P
   block.id = in.U64();
   block.generation_stamp = in.U64();
   block.volume = in.U32();
+  if (header.starts_with(kPrefixMagic)) {
+    Decoder prefix(header.substr(kLocalHeaderBytes));
+    block.prefix = {uint64_t{prefix.U32()} * kChunkBytes, prefix.U32()};
+    if (!prefix.ok() || block.prefix.bytes >= kMaxBlockBytes) return std::nullopt;
+    block.bytes = block.prefix.bytes;
+    block.crc32c = block.prefix.crc32c;
+  }
   if (EncodeLocalId(block) != header.substr(0, kLocalIdBytes)) return std::nullopt;
 
   for (size_t i = 0; i < check.marks_.size(); ++i) {
@@ -101,8 +118,8 @@ bool LocalBlockCheck::Add(std::string_view chunk, uint32_t sum) {
   // The chunk is what a writer would have sent. So its checksums become the same as then.
   const Packet packet{.offset = block_.bytes, .data = chunk.substr(0, whole)};
   Addition unused;
-  CHECK(AddPacket({SumType::kNone}, packet, &block_, &unused) == PacketError::kNone);
-  return whole == kChunkBytes;
+  return AddPacket({SumType::kNone}, packet, &block_, &unused) == PacketError::kNone &&
+         whole == kChunkBytes;
 }
 
 OpenBlock LocalBlockCheck::block() const {

@@ -20,8 +20,16 @@ inline constexpr uint64_t kLocalIdBytes = 40;
 inline constexpr uint64_t kSyncMarkBytes = 16;
 inline constexpr uint64_t kLocalHeaderBytes = kLocalIdBytes + 2 * kSyncMarkBytes;
 
+// A replica with a prefix describes it in so many more bytes.
+inline constexpr uint64_t kLocalPrefixBytes = 8;
+constexpr uint64_t LocalHeaderBytes(uint64_t prefix_bytes) {
+  return kLocalHeaderBytes + (prefix_bytes > 0 ? kLocalPrefixBytes : 0);
+}
+
 // Returns the first kLocalIdBytes bytes of the header.
 std::string EncodeLocalId(const OpenBlock& block);
+// Returns what follows the marks, which is nothing without a prefix. The id covers it.
+std::string EncodeLocalPrefix(const Prefix& prefix);
 
 // Says how many bytes were synced, and has the checksum of those after the last whole chunk.
 //
@@ -42,7 +50,7 @@ Addition LastSumOf(const OpenBlock& block);
 // acknowledged are among them. After a loss of power, all bytes that were synced.
 class LocalBlockCheck {
  public:
-  // `header` has kLocalHeaderBytes bytes. Returns nothing if it does not say which block it is.
+  // `header` is the beginning of the file. Returns nothing if it does not say which block it is.
   static std::optional<LocalBlockCheck> Begin(std::string_view header, PlantedBugs bugs = {});
 
   // Takes the next chunk and its checksum, both from the files. The last chunk may be shorter than

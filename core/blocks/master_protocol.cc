@@ -129,7 +129,13 @@ void StandingFields(Archive& a, S& standing, T& value) {
   a.Choice(standing.mode, ns::Standing::Mode::kPast);
   a.Number(standing.branch);
   a.Number(standing.last_stamp);
-  a.Flag(standing.finalized);
+  // One byte has both, as it had the first alone.
+  auto rules = static_cast<uint8_t>(standing.extents ? 2 : standing.finalized ? 1 : 0);
+  a.Choice(rules, uint8_t{2});
+  if constexpr (!std::is_const_v<S>) {
+    standing.finalized = rules >= 1;
+    standing.extents = rules >= 2;
+  }
   a.Flag(standing.mirrored);
   if constexpr (kIs<T, ns::VolumeList>) {
     ns::TitleFields(a, value.charter.mirror);

@@ -14,6 +14,8 @@ namespace jfs::blocks {
 namespace {
 
 constexpr std::string_view kFooterMagic = "NRBLOCK1";
+// With a prefix, its checksum follows in place of the rest.
+constexpr std::string_view kExtentMagic = "NRX1";
 constexpr uint8_t kCrc32c = 2;  // as HDFS numbers its checksums
 
 // Reads a hexadecimal number, and removes it from *text.
@@ -26,10 +28,24 @@ uint64_t TakeHex(std::string_view* text) {
 
 }  // namespace
 
+uint32_t Crc32cOfFirst(uint32_t both, uint32_t second, uint64_t second_bytes) {
+  // Joining shifts the first checksum by the length of the second text. The shifts repeat with this
+  // period, so shifting on undoes that.
+  constexpr uint64_t kPeriod = (uint64_t{1} << 31) - 1;
+  return JoinCrc32c(both ^ second, 0, kPeriod - second_bytes % kPeriod);
+}
+
+uint32_t Footer::Crc32cOfObject() const {
+  const uint32_t own = crc32c ^ JoinCrc32c(prefix.crc32c, 0, bytes);
+  return Crc32c(EncodeFooter(*this), JoinCrc32c(own, sums_crc32c, ChunksOf(bytes) * kSumBytes));
+}
+
 std::string EncodeFooter(const Footer& footer) {
   std::string bytes;
   Encoder out(&bytes);
-  out.Raw(kFooterMagic);
+  const bool has_prefix = footer.prefix.bytes > 0;
+  out.Raw(has_prefix ? kExtentMagic : kFooterMagic);
+  if (has_prefix) out.U32(footer.prefix.crc32c);
   out.U64(footer.id.block);
   out.U64(footer.id.stamp);
   out.U64(footer.bytes);
@@ -37,7 +53,7 @@ std::string EncodeFooter(const Footer& footer) {
   const bool usual = footer.format == SumFormat{};
   out.U8(usual ? 0 : static_cast<uint8_t>(footer.format.type));
   out.U16(0);
-  out.U32(kChunkBytes);
+  out.U32(has_prefix ? static_cast<uint32_t>(footer.prefix.bytes / kChunkBytes) : kChunkBytes);
   out.U32(footer.crc32c);
   out.U32(footer.sums_crc32c);
   out.U64(footer.generation_stamp);
@@ -49,14 +65,16 @@ std::string EncodeFooter(const Footer& footer) {
 std::optional<Footer> DecodeFooter(std::string_view bytes) {
   if (bytes.size() != kFooterBytes) return std::nullopt;
   Footer footer;
-  Decoder in(bytes.substr(kFooterMagic.size()));
+  Decoder in(bytes.substr(kExtentMagic.size()));
+  const uint32_t prefix_crc32c = in.U32();
   footer.id.block = in.U64();
   footer.id.stamp = in.U64();
   footer.bytes = in.U64();
   in.U8();  // the checksum's type
   const auto writers_type = static_cast<SumType>(in.U8());
   in.U16();
-  in.U32();  // the chunk's size
+  const uint64_t prefix_chunks = in.U32();  // without a prefix, the size of a chunk
+  if (bytes.starts_with(kExtentMagic)) footer.prefix = {prefix_chunks * kChunkBytes, prefix_crc32c};
   footer.crc32c = in.U32();
   footer.sums_crc32c = in.U32();
   footer.generation_stamp = in.U64();

@@ -9,13 +9,14 @@
 #include "core/blocks/sum_format.h"
 #include "core/ns/request.h"
 
-// An object of a block store: the bytes of one block, from the first byte on, so that any tool can
-// read them. After them come the CRC-32C of each chunk of the block, and a footer. The format is
-// described in docs/internals/formats/objects.md.
+// An object of a block store: the bytes of one extent of a block, unchanged, so that any tool can
+// read them. After them come the CRC-32C of each chunk, and a footer. The format is described in
+// docs/internals/formats/objects.md.
 namespace jfs::blocks {
 
 // The bytes that one checksum covers. Only the last chunk of a block may be shorter.
 inline constexpr uint32_t kChunkBytes = 512;
+static_assert(kChunkBytes == ns::kExtentAlignment);
 inline constexpr uint64_t kSumBytes = 4;
 inline constexpr uint64_t kFooterBytes = 64;
 // No client writes larger blocks.
@@ -34,7 +35,7 @@ struct Chunks {
   bool verified = false;  // the data matches the checksums
 };
 
-// Returns the size of the object of a block.
+// Returns the size of an object with so many bytes of a block.
 constexpr uint64_t ObjectBytes(uint64_t block_bytes) {
   return block_bytes + ChunksOf(block_bytes) * kSumBytes + kFooterBytes;
 }
@@ -46,15 +47,30 @@ struct ObjectId {
   friend auto operator<=>(const ObjectId&, const ObjectId&) = default;
 };
 
+// The first bytes of a block, which a replica or an extent lacks because they were stored before.
+struct Prefix {
+  uint64_t bytes = 0;   // whole chunks
+  uint32_t crc32c = 0;  // of these bytes, which tells the versions of a truncated block apart
+  friend bool operator==(const Prefix&, const Prefix&) = default;
+};
+
+// Returns the CRC-32C of the first of two texts, from that of both and that of the second.
+uint32_t Crc32cOfFirst(uint32_t both, uint32_t second, uint64_t second_bytes);
+
 struct Footer {
   ObjectId id;
-  uint64_t bytes = 0;        // of the block
-  uint32_t crc32c = 0;       // of the whole block
-  uint32_t sums_crc32c = 0;  // of all the checksums between block and footer
+  uint64_t bytes = 0;        // of the block, in this object
+  uint32_t crc32c = 0;       // of the block up to the last of them, with the prefix
+  uint32_t sums_crc32c = 0;  // of all the checksums between bytes and footer
   // The generation stamp of the replica that became the object. 0 if older data servers, which
   // reject any other value, may still read it.
   uint64_t generation_stamp = 0;
   SumFormat format = {};  // see OpenBlock
+  Prefix prefix = {};
+
+  ns::Extent extent() const { return {id.stamp, prefix.bytes, prefix.bytes + bytes, crc32c}; }
+  // Returns the CRC-32C of the whole object that ends with this footer.
+  uint32_t Crc32cOfObject() const;
   friend bool operator==(const Footer&, const Footer&) = default;
 };
 

@@ -4,6 +4,8 @@
 
 #include "gtest/gtest.h"
 
+#include "core/base/crc32c.h"
+
 namespace jfs::blocks {
 namespace {
 
@@ -76,6 +78,18 @@ TEST(ObjectFormatTest, RefusesOtherNames) {
        }) {
     EXPECT_EQ(ParseObjectName(volume, name), std::nullopt) << name;
   }
+}
+
+TEST(ObjectFormatTest, AFooterNamesThePrefixOfAnExtent) {
+  const Footer footer{.id = {5, 6}, .bytes = 7, .prefix = {kMaxBlockBytes - kChunkBytes, 8}};
+  EXPECT_EQ(EncodeFooter(footer).size(), kFooterBytes);
+  EXPECT_EQ(DecodeFooter(EncodeFooter(footer)), footer);
+}
+
+TEST(ObjectFormatTest, TheChecksumOfAPrefixFollowsFromThatOfTheRest) {
+  EXPECT_EQ(Crc32cOfFirst(Crc32c("123456789"), Crc32c("6789"), 4), Crc32c("12345"));
+  for (const uint64_t bytes : {uint64_t{1}, (uint64_t{1} << 31) - 1, kMaxBlockBytes})
+    EXPECT_EQ(Crc32cOfFirst(JoinCrc32c(0xfeedbeef, 77, bytes), 77, bytes), 0xfeedbeef);
 }
 
 }  // namespace

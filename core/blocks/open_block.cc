@@ -97,9 +97,16 @@ PacketError AddPacket(const SumFormat& format, const Packet& packet, OpenBlock* 
   return PacketError::kNone;
 }
 
+void OpenBlock::EndCopy(uint32_t whole_crc32c) {
+  if (prefix.bytes == 0) return;
+  prefix.crc32c = Crc32cOfFirst(whole_crc32c, crc32c, local_bytes());
+  crc32c = whole_crc32c;
+}
+
 Footer FooterOf(const OpenBlock& block, uint64_t stamp) {
-  Footer footer{{block.id, stamp}, block.bytes, block.crc32c, block.sums_crc32c};
+  Footer footer{{block.id, stamp}, block.local_bytes(), block.crc32c, block.sums_crc32c};
   footer.format = block.format;
+  footer.prefix = block.prefix;
   if (block.bytes % kChunkBytes != 0) {
     std::string last;
     Encoder(&last).U32(block.chunk_crc32c);
@@ -123,6 +130,12 @@ WritePlan PlanWrite(const WriteRequest& request, const OpenBlock* replica,
   if (known != nullptr &&
       (!known->open || known->recovering || known->block.generation_stamp > stamp)) {
     return Refuse(absl::StrCat("the writer of ", NameOf(request), " has lost its lease"));
+  }
+  if (request.start > 0 &&
+      (request.stage != WriteStage::kTransfer || request.start % kChunkBytes != 0 ||
+       request.start >= request.min_bytes || known == nullptr ||
+       request.start > known->stored_bytes())) {
+    return Refuse(absl::StrCat(NameOf(request), " cannot begin at byte ", request.start));
   }
   if (!begins) return ContinueStored(request, stamp, known);
   if (request.stage == WriteStage::kCreate && known != nullptr && known->block.object.exists()) {

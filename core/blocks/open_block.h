@@ -11,7 +11,8 @@
 #include "core/ns/request.h"
 
 // A block that is being written, as a data server has it. Its bytes are in a local file until they
-// are in an object of the block store. The file only grows.
+// are in an object of the block store. The file only grows. For an append, it begins near the end
+// of what is stored.
 namespace jfs::blocks {
 
 struct OpenBlock {
@@ -19,11 +20,11 @@ struct OpenBlock {
   ns::BlockId id = 0;
   uint64_t generation_stamp = 0;
   uint32_t volume = 0;  // the number of the one that gets the object
-  uint64_t bytes = 0;   // written to the local file
+  uint64_t bytes = 0;   // of the prefix and the local file together
   // Checksums: of all these bytes, and of those after the last whole chunk.
   uint32_t crc32c = 0;
   uint32_t chunk_crc32c = 0;
-  // Checksum of the checksums of all whole chunks.
+  // Checksum of the checksums of all whole chunks in the local file.
   uint32_t sums_crc32c = 0;
   // Where the next sync leaves its mark (local_block.h).
   bool second_mark_next = false;
@@ -31,6 +32,14 @@ struct OpenBlock {
   bool corrupt = false;
   // What its first writer has chosen, for the checksum of the file. The local files do not use it.
   SumFormat format = {};
+  Prefix prefix = {};  // which only the store has
+
+  uint64_t local_bytes() const { return bytes - prefix.bytes; }
+  // Leaves the first `start` bytes of an empty block to the store. Until EndCopy, `crc32c` covers
+  // only the bytes after them.
+  void BeginCopy(uint64_t start) { bytes = prefix.bytes = start; }
+  // Takes the CRC-32C that all `bytes` have, and derives that of the prefix from it.
+  void EndCopy(uint32_t whole_crc32c);
   friend bool operator==(const OpenBlock&, const OpenBlock&) = default;
 };
 
@@ -75,13 +84,17 @@ struct WriteRequest {
   // How many bytes the writer knows to be acknowledged, and how many it has sent.
   uint64_t min_bytes = 0;
   uint64_t max_bytes = 0;
+  // Only for kTransfer: the offset of the first packet. Unless that is 0, the CRC-32C of the block
+  // from its first byte to the end of the last packet.
+  uint64_t start = 0;
+  uint32_t crc32c = 0;
 };
 
 struct WritePlan {
   enum class Kind : uint8_t {
     kRefuse,
     kStart,     // with a new, empty block
-    kCopy,      // with the first min_bytes bytes of the stored object
+    kCopy,      // after the first min_bytes bytes of the stored object
     kContinue,  // with the block that this server has
     kFinish,    // the same, but the writer sends nothing more
     kConfirm,   // there is nothing to do: everything is stored

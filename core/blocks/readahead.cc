@@ -18,6 +18,8 @@ namespace {
 constexpr uint64_t kSegmentsInWindow = 8, kSmallSegmentsInWindow = 32;
 // One request fetches the checksums of so many windows.
 constexpr uint64_t kWindowsOfSums = 4;
+// The window of a stream is so many times what it has taken.
+constexpr uint64_t kGrowth = 3;
 
 }  // namespace
 
@@ -35,7 +37,8 @@ Readahead::Readahead(const Context& context, const StoredObject& stored, ns::Ino
 }
 
 uint64_t Readahead::RoundUp(uint64_t offset) const {
-  return std::min(stored_.object.bytes, PagesOf(offset, options_.page_bytes) * options_.page_bytes);
+  return std::min(stored_.extent.bytes(),
+                  PagesOf(offset, options_.page_bytes) * options_.page_bytes);
 }
 
 uint64_t Readahead::CachedUntil(uint64_t begin, uint64_t end) const {
@@ -51,10 +54,20 @@ void Readahead::Expect(uint64_t begin, uint64_t end, bool certain) {
   if (!certain && begin == 0) window_ = context_.fetcher->TakeWindow(item_.file_id);
   if (!certain || cache_ == nullptr) return;
   // A client that reads one range after the other will find the next one in the cache.
-  const uint64_t before = context_.fetcher->NoteRequest(stored_.object.stamp, begin, end);
+  const uint64_t before = context_.fetcher->NoteRequest(stored_.extent.stamp, begin, end);
   if (before == 0) return;
   window_ = std::min(ShareOf(cache_->status().limit / 2), before + end - begin);
   limit_ = RoundUp(end + window_);
+}
+
+void Readahead::Prefetch(uint64_t bytes) {
+  window_ = std::min(std::max(bytes, window_), ShareOf(options_.readahead_memory));
+  FillWindow(first_);
+}
+
+uint64_t Readahead::Reach(const CacheOptions& options, uint64_t taken, bool certain) {
+  const uint64_t most = options.readahead_bytes;
+  return certain ? most : std::clamp(taken * kGrowth, most / kSmallSegmentsInWindow, most);
 }
 
 uint64_t Readahead::ShareOf(uint64_t bytes) {
@@ -66,7 +79,7 @@ void Readahead::Grow(uint64_t at) {
   // After a seek, the first bytes only fill the buffers of the socket.
   const bool sequential = first_ == 0 || taken >= options_.readahead_bytes / kSmallSegmentsInWindow;
   const uint64_t wanted =
-      certain_ ? limit_ - std::min(limit_, first_) : taken * (sequential ? 3 : 1);
+      certain_ ? limit_ - std::min(limit_, first_) : taken * (sequential ? kGrowth : 1);
   window_ = std::min(std::max(wanted, window_), ShareOf(options_.readahead_memory));
 }
 
@@ -150,7 +163,7 @@ absl::Status Readahead::Read(uint64_t begin, uint64_t end, Chunks* out) {
     at += bytes;
   }
   while (!segments_.empty() && segments_.front()->end() <= end) segments_.pop_front();
-  if (end == stored_.object.bytes && !certain_)
+  if (end == stored_.extent.bytes() && !certain_)
     context_.fetcher->LeaveWindow(item_.file_id, window_);
   return absl::OkStatus();
 }

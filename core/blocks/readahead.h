@@ -32,6 +32,10 @@ class Readahead {
   // Says that the client has asked for [begin, end). Unless that is `certain`, it may leave at any
   // time: a stream asks for the rest of the block. Without this call, nothing is read ahead.
   void Expect(uint64_t begin, uint64_t end, bool certain);
+  // Requests the first `bytes` of what is expected, while the client still reads an earlier extent.
+  void Prefetch(uint64_t bytes);
+  // Returns how far ahead of a client that has `taken` so many bytes that is worth doing.
+  static uint64_t Reach(const CacheOptions& options, uint64_t taken, bool certain);
   // Replaces *out by the whole chunks [begin, end). Errors are those of StoredObject.
   absl::Status Read(uint64_t begin, uint64_t end, Chunks* out);
   // Waits until the cache has what was read. ResourceExhausted says why it lacks some of [begin,

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "core/base/status_macros.h"
+#include "core/blocks/block_salvage.h"
 #include "core/blocks/replica_uploader.h"
 
 namespace jfs::blocks {
@@ -46,7 +47,10 @@ absl::Status DisposeOfReplica(const Context& context, const Source& source,
     // The object has added its footer to the file, and may share it.
     if (quarantines) JFS_RETURN_IF_ERROR(claim->Continue(*block));
   }
-  if (quarantines) return claim->Quarantine(known.stored_bytes());
+  if (quarantines) {
+    if (block->prefix.bytes == 0 || !replica.ok()) return claim->Quarantine(known.stored_bytes());
+    JFS_RETURN_IF_ERROR(QuarantineCopy(context, known, claim));
+  }
   claim->Remove(known.stored_bytes());
   return absl::OkStatus();
 }

@@ -74,8 +74,8 @@ absl::Status ReplicaMap::AddFound(Entry found) {
     std::optional<Claim> claim = known.disk == nullptr ? std::nullopt : TakeIdle(known.block);
     if (!claim.has_value()) return absl::UnavailableError(Concat("block ", id, " is in use"));
     const auto rank = [&](const Entry& one) -> absl::StatusOr<std::pair<uint64_t, uint64_t>> {
-      JFS_ASSIGN_OR_RETURN(const ReplicaFiles files, ReplicaFiles::Open(one.disk, id));
-      JFS_ASSIGN_OR_RETURN(const OpenBlock block, files.Check());
+      JFS_ASSIGN_OR_RETURN(ReplicaFiles files, ReplicaFiles::Open(one.disk, id));
+      JFS_ASSIGN_OR_RETURN(const OpenBlock block, files.Recover());
       return std::pair(block.generation_stamp, block.bytes);
     };
     JFS_ASSIGN_OR_RETURN(const auto found_rank, rank(found));
@@ -108,7 +108,7 @@ absl::Status ReplicaMap::Load(ns::BlockId id, Entry* entry) {
   entry->loading = true;
   monitor_->Unlock();
   absl::StatusOr<ReplicaFiles> files = ReplicaFiles::Open(entry->disk, id);
-  const absl::StatusOr<OpenBlock> block = files.ok() ? files->Check(bugs_) : files.status();
+  const absl::StatusOr<OpenBlock> block = files.ok() ? files->Recover(bugs_) : files.status();
   monitor_->Lock();
   entry->loading = false;
   monitor_->NotifyAll();
@@ -246,7 +246,7 @@ ReplicaMap::Totals ReplicaMap::GetTotals(const Disk* disk) {
     if (disk != nullptr && entry->disk != disk) continue;
     ++totals.replicas;
     totals.written += entry->taken ? 1 : 0;
-    totals.bytes += entry->block.bytes;
+    totals.bytes += entry->block.local_bytes();
   }
   return totals;
 }
@@ -282,7 +282,8 @@ absl::Status ReplicaMap::Claim::Create(const OpenBlock& block, uint64_t bytes, b
   absl::StatusOr<ReplicaFiles> files;
   const auto create = [&](Disk* disk) {
     Remove(std::nullopt);
-    files = ReplicaFiles::Create(disk, id_, hidden ? OpenBlock() : block, &map_->spares_);
+    files = ReplicaFiles::Create(disk, id_, hidden ? OpenBlock{.prefix = block.prefix} : block,
+                                 &map_->spares_);
     return files.status();
   };
   JFS_ASSIGN_OR_RETURN(Disk* const disk, map_->disks_.Choose(bytes, create));
@@ -295,9 +296,7 @@ absl::Status ReplicaMap::Claim::Create(const OpenBlock& block, uint64_t bytes, b
 }
 
 absl::Status ReplicaMap::Claim::Reveal(OpenBlock* block, uint64_t visible) {
-  // Otherwise a server that starts after a crash could take an incomplete copy for the replica.
-  JFS_RETURN_IF_ERROR(files().Sync(block));
-  JFS_RETURN_IF_ERROR(files().WriteHeader(*block));
+  JFS_RETURN_IF_ERROR(files().EndCopy(block));
   const MonitorLock lock(*map_->monitor_);
   entry_->block = *block;
   entry_->visible = visible;
@@ -367,9 +366,10 @@ void ReplicaMap::Claim::Recheck() {
   const absl::StatusOr<OpenBlock> checked = files().Check(map_->bugs_);
   // Other errors can pass.
   if (!checked.ok() && !absl::IsDataLoss(checked.status())) return;
-  OpenBlock intact = checked.value_or(OpenBlock());
   const MonitorLock lock(*map_->monitor_);
   const OpenBlock& known = entry_->block;
+  OpenBlock intact = checked.value_or(OpenBlock{
+      .bytes = known.prefix.bytes, .crc32c = known.prefix.crc32c, .prefix = known.prefix});
   if (intact.bytes >= known.bytes) return;
   intact.file_id = known.file_id;
   intact.id = known.id;
@@ -405,8 +405,8 @@ absl::Status ReplicaMap::Claim::Quarantine(uint64_t final_bytes) {
   return absl::OkStatus();
 }
 
-absl::Status ReplicaMap::Claim::QuarantineCopy() {
-  JFS_ASSIGN_OR_RETURN(const std::string path, files().QuarantineCopy(entry_->block));
+absl::Status ReplicaMap::Claim::QuarantineCopy(const ReplicaFiles::PrefixWriter& write_prefix) {
+  JFS_ASSIGN_OR_RETURN(const std::string path, files().QuarantineCopy(entry_->block, write_prefix));
   map_->ReportQuarantine(id_, path);
   return absl::OkStatus();
 }

@@ -177,7 +177,7 @@ class ReplicaMap::Claim {
   void Remove(std::optional<uint64_t> final_bytes);
   // Move the replica, or a copy of it, to lost+found.
   absl::Status Quarantine(uint64_t final_bytes);
-  absl::Status QuarantineCopy();
+  absl::Status QuarantineCopy(const ReplicaFiles::PrefixWriter& write_prefix);
 
  private:
   friend class ReplicaMap;

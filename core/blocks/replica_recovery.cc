@@ -178,7 +178,7 @@ absl::Status ReplicaRecovery::Store(const RecoveryTask& task, ReplicaMap::Claim*
   if (found.has_value()) return End(task, *found);
   OpenBlock block = *claim->header();
   // The bytes behind the corruption were acknowledged, too.
-  if (block.corrupt && task.forced) JFS_RETURN_IF_ERROR(claim->QuarantineCopy());
+  if (block.corrupt && task.forced) JFS_RETURN_IF_ERROR(QuarantineCopy(context_, state, claim));
   block.file_id = state.file_id;
   block.volume = volume->number();
   JFS_RETURN_IF_ERROR(claim->Continue(block));

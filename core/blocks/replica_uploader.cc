@@ -1,10 +1,12 @@
 #include "core/blocks/replica_uploader.h"
 
+#include <algorithm>
 #include <string>
+#include <string_view>
 
 #include "core/base/concat.h"
-#include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
+#include "core/digest/digest.h"
 
 namespace jfs::blocks {
 namespace {
@@ -12,11 +14,12 @@ namespace {
 // Without the masters or the store, an attempt takes up to a minute, and the writer waits for it.
 constexpr Duration kPauseOfUpload = 300 * kSecond;
 
-// Comes from the writer's packets alone, so it shows whatever the disk has done to the bytes.
-uint32_t ChecksumOfObject(const Footer& footer) {
-  const uint32_t body =
-      JoinCrc32c(footer.crc32c, footer.sums_crc32c, ChunksOf(footer.bytes) * kSumBytes);
-  return Crc32c(EncodeFooter(footer), body);
+// Adds what spares later checksum calls and appends their requests to the store.
+void DescribeSums(const SumFormat& format, std::string_view sums, ns::Object* object) {
+  object->usual_sums = format == SumFormat{};
+  if (!object->usual_sums || object->start > 0) return;
+  if (const absl::StatusOr<std::string> md5 = Md5(sums); md5.ok())
+    std::ranges::copy(*md5, object->sums_md5.emplace().begin());
 }
 
 }  // namespace
@@ -32,29 +35,29 @@ absl::Status ReplicaUploader::Start(const OpenBlock& block) {
 
 void ReplicaUploader::Advance(const OpenBlock& block) {
   if (context_.env->Now() < paused_until_) return;
-  if (Start(block).ok() && upload_->Advance(block.bytes).ok()) return;
+  if (Start(block).ok() && upload_->Advance(block.local_bytes()).ok()) return;
   paused_until_ = context_.env->Now() + kPauseOfUpload;
 }
 
-absl::Status ReplicaUploader::Complete(const Footer& footer) {
-  if (const absl::Status added = claim_->files().AddFooter(footer); !added.ok()) {
-    return absl::DataLossError(added.message());
-  }
-  const uint64_t bytes = ObjectBytes(footer.bytes);
-  uint32_t crc32c = ChecksumOfObject(footer);
-  absl::Status stored = upload_->Complete(bytes, crc32c);
+absl::Status ReplicaUploader::Complete(const Footer& footer, std::string* sums) {
+  absl::StatusOr<std::string> added = claim_->files().AddFooter(footer);
+  if (!added.ok()) return absl::DataLossError(added.status().message());
+  *sums = *std::move(added);
+  // It comes from the writer's packets alone, so it shows whatever the disk has done to the bytes.
+  absl::Status stored = upload_->Complete(ObjectBytes(footer.bytes), footer.Crc32cOfObject());
   if (absl::IsDataLoss(stored)) return stored;
   volume_->NoteUpload(stored);
   return stored;
 }
 
 absl::StatusOr<ns::Object> ReplicaUploader::Finish(const OpenBlock& block) {
-  if (block.bytes == 0) return ns::Object();
+  if (block.local_bytes() == 0) return ns::Object();
   JFS_RETURN_IF_ERROR(Start(block));
   Footer footer = FooterOf(block, stamp_);
-  if (context_.masters->last_source().standing.finalized)
-    footer.generation_stamp = block.generation_stamp;
-  const absl::Status stored = Complete(footer);
+  const ns::Standing standing = context_.masters->last_source().standing;
+  if (standing.finalized) footer.generation_stamp = block.generation_stamp;
+  std::string sums;
+  const absl::Status stored = Complete(footer, &sums);
   upload_.reset();
   if (absl::IsDataLoss(stored)) {
     context_.env->Count(Event::kReplicaCorrupt, 1);
@@ -64,7 +67,9 @@ absl::StatusOr<ns::Object> ReplicaUploader::Finish(const OpenBlock& block) {
   }
   JFS_RETURN_IF_ERROR(stored);
   context_.env->Count(Event::kBlockStored, 1);
-  return ns::Object{volume_->number(), stamp_, block.bytes, block.crc32c};
+  ns::Object object{volume_->number(), stamp_, block.bytes, block.crc32c, block.prefix.bytes};
+  if (standing.extents) DescribeSums(block.format, sums, &object);
+  return object;
 }
 
 }  // namespace jfs::blocks

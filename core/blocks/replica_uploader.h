@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -27,7 +28,7 @@ class ReplicaUploader {
 
   // Uploads what it can of a block that still grows. Errors do not matter: Finish tries again.
   void Advance(const OpenBlock& block);
-  // Returns the object when the store has all of `block`; none if that is empty. The bytes are
+  // Returns the new extent when the store has all of `block`; none if it is empty. The bytes are
   // compared with the writer's checksums on their way. DataLoss: this replica is corrupt or cannot
   // be read, and another one has to be stored.
   absl::StatusOr<ns::Object> Finish(const OpenBlock& block);
@@ -36,7 +37,7 @@ class ReplicaUploader {
 
  private:
   absl::Status Start(const OpenBlock& block);
-  absl::Status Complete(const Footer& footer);
+  absl::Status Complete(const Footer& footer, std::string* sums);
 
   const Context& context_;
   ReplicaMap::Claim* const claim_;

@@ -22,38 +22,46 @@ constexpr Duration kFirstScrubDelay = 3600 * kSecond, kLongestRecheckPause = 24 
 
 enum class Depth : uint8_t { kExistence, kPaced, kAtOnce };
 
-absl::Status ReadWhole(const Context& context, BlockReader* reader, Depth depth) {
-  uint32_t crc32c = 0;
-  for (uint64_t at = 0; at < reader->bytes(); at += kScrubPieceBytes) {
+// Reads what the block has of one extent, and continues *crc32c with it.
+absl::Status ReadExtent(const Context& context, BlockReader* reader, const BlockReader::Part& part,
+                        Depth depth, uint32_t* crc32c) {
+  for (uint64_t at = part.start(); at < part.end; at += kScrubPieceBytes) {
     BlockReader::Piece piece;
-    JFS_RETURN_IF_ERROR(reader->Read(at, std::min(reader->bytes(), at + kScrubPieceBytes), &piece));
+    JFS_RETURN_IF_ERROR(reader->Read(at, std::min(part.end, at + kScrubPieceBytes), &piece));
     JFS_RETURN_IF_ERROR(reader->Verify(at, piece));
-    crc32c = Crc32c(piece.data, crc32c);
+    *crc32c = Crc32c(piece.data, *crc32c);
     const uint64_t cost = std::max<uint64_t>(piece.data.size(), kRequestBytes);
     const Duration pause =
         depth == Depth::kPaced ? cost * kSecond / context.options.scrub_bytes_per_second : 0;
     if (!context.tasks->Sleep(pause)) return absl::CancelledError("this data server ends");
   }
-  if (crc32c == reader->object().crc32c) return absl::OkStatus();
-  return absl::DataLossError(Concat("object ", reader->object_name(), " has other bytes"));
+  return absl::OkStatus();
 }
 
-absl::Status Examine(const Context& context, Volume* volume, const ns::Block& block, Depth depth) {
+// Sets *stamp to that of the last extent that it has looked at.
+absl::Status Examine(const Context& context, Volume* volume, const ns::Block& block, Depth depth,
+                     uint64_t* stamp) {
   BlockReader reader(volume, block.id, block.object);
-  JFS_ASSIGN_OR_RETURN(const uint64_t size, volume->store().SizeOf(reader.object_name()));
-  if (size != ObjectBytes(block.object.bytes)) {
-    return absl::DataLossError(Concat("object ", reader.object_name(), " has ", size, " bytes"));
+  uint32_t crc32c = 0;
+  for (const BlockReader::Part& part : reader.parts()) {
+    *stamp = part.stored.extent.stamp;
+    if (const absl::Status size = part.stored.VerifySize(); !size.ok())
+      return {size.code(), Concat("object ", part.stored.name(), ": ", size.message())};
+    if (depth != Depth::kExistence)
+      JFS_RETURN_IF_ERROR(ReadExtent(context, &reader, part, depth, &crc32c));
   }
-  return depth == Depth::kExistence ? absl::OkStatus() : ReadWhole(context, &reader, depth);
+  if (depth == Depth::kExistence || crc32c == block.object.crc32c) return absl::OkStatus();
+  return absl::DataLossError(Concat("the objects of block ", block.id, " have other bytes"));
 }
 
 // Tells the masters if the block's object is not as `marked` says.
 absl::Status CheckObject(const Context& context, ns::InodeId file, const ns::Block& block,
                          Depth depth, ns::BlockFault marked = ns::BlockFault::kNone) {
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Numbered(block.object.volume));
-  absl::Status found = Examine(context, volume, block, depth);
+  uint64_t stamp = 0;
+  absl::Status found = Examine(context, volume, block, depth, &stamp);
   // Bytes can also change on the way.
-  if (absl::IsDataLoss(found)) found = Examine(context, volume, block, depth);
+  if (absl::IsDataLoss(found)) found = Examine(context, volume, block, depth, &stamp);
   context.env->Count(Event::kObjectChecked, 1);
   ns::BlockFault fault = ns::BlockFault::kNone;
   if (absl::IsNotFound(found)) {
@@ -69,13 +77,13 @@ absl::Status CheckObject(const Context& context, ns::InodeId file, const ns::Blo
   if (fault != ns::BlockFault::kNone) {
     // It may have become garbage since it was listed.
     JFS_ASSIGN_OR_RETURN(const ns::BlockState now, context.masters->FindBlock(file, block.id));
-    if (now.block.object != block.object) return absl::OkStatus();
+    if (!now.block.object.HasExtent(stamp)) return absl::OkStatus();
     context.env->Count(Event::kObjectLost, 1);
     context.env->Log(Env::Severity::kError,
                      Concat("block ", block.id, " of inode ", file, " is lost: ", found.message(),
                             ". `nameraft fsck /` names the file"));
   }
-  return context.masters->Tell(ns::MarkBlock{file, block.id, block.object.stamp, fault});
+  return context.masters->Tell(ns::MarkBlock{file, block.id, stamp, fault});
 }
 
 bool Contains(const std::vector<uint32_t>& volumes, uint32_t volume) {

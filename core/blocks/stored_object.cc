@@ -3,6 +3,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/task_group.h"
 
@@ -20,33 +21,39 @@ absl::Status ReadRange(const StoredObject& stored, uint64_t offset, std::string*
 
 // Fills all of *sums from the chunk at `begin` on.
 absl::Status ReadSumsAt(const StoredObject& stored, uint64_t begin, std::string* sums) {
-  return ReadRange(stored, stored.object.bytes + begin / kChunkBytes * kSumBytes, sums);
+  return ReadRange(stored, stored.extent.bytes() + begin / kChunkBytes * kSumBytes, sums);
 }
 
 absl::StatusOr<Footer> MatchFooter(const StoredObject& stored, std::string_view bytes) {
   const std::optional<Footer> footer = DecodeFooter(bytes);
-  if (!footer || footer->id != ObjectId{stored.block, stored.object.stamp} ||
-      footer->bytes != stored.object.bytes || footer->crc32c != stored.object.crc32c) {
+  if (!footer || footer->id.block != stored.block || footer->extent() != stored.extent) {
     return absl::DataLossError("its footer is not that of the object that was stored");
   }
-  stored.volume->NoteVerified(stored.object.stamp);
+  stored.volume->NoteVerified(stored.extent.stamp);
   return *footer;
 }
 
 }  // namespace
 
 CacheKey StoredObject::key() const {
-  return {TagOf(volume->id()), block, object.stamp, object.bytes, object.crc32c};
+  return {TagOf(volume->id()), block, extent.stamp, extent.bytes(), extent.crc32c};
+}
+
+absl::Status StoredObject::VerifySize() const {
+  JFS_ASSIGN_OR_RETURN(const uint64_t size, volume->store().SizeOf(name()));
+  const uint64_t expected = ObjectBytes(extent.bytes());
+  if (size == expected) return absl::OkStatus();
+  return absl::DataLossError(Concat("it has ", size, " bytes instead of ", expected));
 }
 
 absl::StatusOr<Footer> StoredObject::VerifyFooter() const {
   std::string footer(kFooterBytes, '\0');
-  JFS_RETURN_IF_ERROR(ReadRange(*this, ObjectBytes(object.bytes) - kFooterBytes, &footer));
+  JFS_RETURN_IF_ERROR(ReadRange(*this, ObjectBytes(extent.bytes()) - kFooterBytes, &footer));
   return MatchFooter(*this, footer);
 }
 
 absl::Status StoredObject::ReadSums(uint64_t chunks, std::string* sums) const {
-  if (!volume->IsVerified(object.stamp)) JFS_RETURN_IF_ERROR(VerifyFooter().status());
+  if (!volume->IsVerified(extent.stamp)) JFS_RETURN_IF_ERROR(VerifyFooter().status());
   sums->resize(chunks * kSumBytes);
   return chunks == 0 ? absl::OkStatus() : ReadSumsAt(*this, 0, sums);
 }
@@ -55,7 +62,7 @@ absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Ch
                                       SharedSums* shared) const {
   out->verified = false;
   out->sums.resize(ChunksOf(end - begin) * kSumBytes);
-  if (begin == 0 && end == object.bytes) {
+  if (begin == 0 && end == extent.bytes()) {
     out->data.resize(ObjectBytes(end));
     JFS_RETURN_IF_ERROR(ReadRange(*this, 0, &out->data));
     JFS_RETURN_IF_ERROR(
@@ -70,7 +77,7 @@ absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Ch
     sums = shared != nullptr ? shared->Read(*this, begin, &out->sums)
                              : ReadSumsAt(*this, begin, &out->sums);
   };
-  const bool verified = volume->IsVerified(object.stamp);
+  const bool verified = volume->IsVerified(extent.stamp);
   out->data.resize(end - begin);
   if (env == nullptr) {
     if (!verified) JFS_RETURN_IF_ERROR(VerifyFooter().status());

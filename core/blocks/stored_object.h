@@ -17,14 +17,15 @@ namespace jfs::blocks {
 
 class SharedSums;
 
-// The object of a block in its store. Errors are those of ObjectStore, but DataLoss means that the
-// object is corrupt, and its message says how. Any thread may call any function.
+// The object with one extent of a block. Offsets count from the start of the extent. Errors are
+// those of ObjectStore, but DataLoss means that the object is corrupt, and its message says how.
+// Any thread may call any function.
 struct StoredObject {
   Volume* volume = nullptr;
   ns::BlockId block = 0;
-  ns::Object object;
+  ns::Extent extent;
 
-  std::string name() const { return volume->NameOf({block, object.stamp}); }
+  std::string name() const { return volume->NameOf({block, extent.stamp}); }
   CacheKey key() const;
 
   // Replaces *out by the whole chunks [begin, end), which are not verified. That takes up to three
@@ -34,7 +35,9 @@ struct StoredObject {
                           SharedSums* shared = nullptr) const;
   // Reads the checksums of the first `chunks` chunks.
   absl::Status ReadSums(uint64_t chunks, std::string* sums) const;
-  // Compares the footer with `object`. The checksums of an intact object in the wrong place fit its
+  // Compares the size of the object with `extent`.
+  absl::Status VerifySize() const;
+  // Compares the footer with `extent`. The checksums of an intact object in the wrong place fit its
   // bytes, so only this tells.
   absl::StatusOr<Footer> VerifyFooter() const;
 };

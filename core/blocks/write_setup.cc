@@ -12,6 +12,7 @@
 #include "core/blocks/block_receiver.h"
 #include "core/blocks/block_salvage.h"
 #include "core/blocks/drainer.h"
+#include "core/blocks/extent_merge.h"
 #include "core/blocks/replica_cleaner.h"
 #include "core/ns/server_list.h"
 
@@ -60,6 +61,18 @@ absl::Status SkipTransfer(const Context& context, Upstream* upstream) {
   return absl::OkStatus();
 }
 
+// Returns where a replica begins that continues the first `bytes` stored bytes of a block.
+uint64_t ChooseReplicaStart(const Context& context, const ns::BlockState& known, uint64_t bytes) {
+  const ns::Object& stored = known.block.object;
+  const absl::StatusOr<Volume*> volume = context.volumes->Of(known.ns);
+  // Nothing is built on lost bytes: the copy fails unless they are back.
+  if (bytes == 0 || stored.lost || !volume.ok() || stored.volume != (*volume)->number() ||
+      !context.masters->last_source().standing.extents) {
+    return 0;
+  }
+  return ChooseExtentStart(stored, bytes);
+}
+
 // The steps from the operation to a replica and a pipeline that are ready for packets.
 class WriteSetup {
  public:
@@ -79,6 +92,7 @@ class WriteSetup {
     BlockReceiver receiver(context_, server, operation_, &*claim_, block_, volume_, upstream_,
                            std::move(downstream_));
     if (plan_.kind == PlanKind::kFinish) return receiver.Close();
+    if (replaces_unmirrored_) receiver.InheritSync();
     JFS_RETURN_IF_ERROR(upstream_->Accept());
     return receiver.Receive();
   }
@@ -107,13 +121,20 @@ class WriteSetup {
     const bool is_new = plan_.kind == PlanKind::kStart || plan_.kind == PlanKind::kCopy;
     if (is_new) JFS_RETURN_IF_ERROR(CheckIsMeant(server));
     JFS_RETURN_IF_ERROR(is_new ? CreateReplica() : ContinueReplica(*replica));
-    if (operation_.targets == 0) return absl::OkStatus();
-    absl::StatusOr<std::unique_ptr<Downstream>> downstream =
-        upstream_->Connect(request_, operation_.sums, DownstreamTimeout(context_, operation_));
+    // All servers of the pipeline wait for the store at the same time.
+    absl::Status copied;
+    TaskGroup copier(context_.env);
+    if (plan_.kind == PlanKind::kCopy) copier.Run([&] { copied = CopyObject(); });
+    absl::StatusOr<std::unique_ptr<Downstream>> downstream = nullptr;
+    if (operation_.targets > 0) {
+      downstream =
+          upstream_->Connect(request_, operation_.sums, DownstreamTimeout(context_, operation_));
+    }
+    copier.Join();
     // The client begins a new block elsewhere. It only goes on with what it has written before.
     if (!downstream.ok() && is_new) claim_->Remove(std::nullopt);
     JFS_ASSIGN_OR_RETURN(downstream_, std::move(downstream));
-    return absl::OkStatus();
+    return copied;
   }
 
   // A writer connects to an address. If this server has taken that from another one since, no block
@@ -165,6 +186,8 @@ class WriteSetup {
 
   absl::Status CreateReplica() {
     if (known_.has_value()) {
+      const std::optional<OpenBlock> old = claim_->header();
+      replaces_unmirrored_ = old.has_value() && source_.MirrorLacks(old->generation_stamp);
       JFS_RETURN_IF_ERROR(
           DisposeOfReplica(context_, source_, *known_, /*needs_room=*/true, &*claim_));
     }
@@ -177,7 +200,10 @@ class WriteSetup {
         operation_.sums.type != SumType::kNone)
       block_.format = operation_.sums;
     const bool copies = plan_.kind == PlanKind::kCopy;
-    const uint64_t room = std::min(operation_.size_hint, kMostReserved);
+    block_.BeginCopy(copies ? ChooseReplicaStart(context_, *known_, request_.min_bytes)
+                            : request_.start);
+    const uint64_t room = std::min(
+        operation_.size_hint - std::min(operation_.size_hint, block_.bytes), kMostReserved);
     const auto create = [&] {
       return claim_->Create(block_, room, copies || request_.stage == WriteStage::kTransfer);
     };
@@ -186,11 +212,10 @@ class WriteSetup {
       for (const std::unique_ptr<CacheDisk>& disk : context_.cache->disks()) disk->MakeRoom(room);
       created = create();
     }
-    JFS_RETURN_IF_ERROR(created);
-    return copies ? CopyObject() : absl::OkStatus();
+    return created;
   }
 
-  // Begins the replica with the bytes that the block had before the append.
+  // Begins the replica with the last bytes that the block had before the append.
   absl::Status CopyObject() {
     const uint64_t bytes = request_.min_bytes;
     JFS_ASSIGN_OR_RETURN(BlockReader reader, BlockReader::OfStored(context_, *known_));
@@ -206,15 +231,18 @@ class WriteSetup {
   Volume* volume_ = nullptr;
   std::optional<ns::BlockState> known_;
   WritePlan plan_;
+  bool replaces_unmirrored_ = false;
   std::optional<ReplicaMap::Claim> claim_;
   OpenBlock block_;
   std::unique_ptr<Downstream> downstream_;
 };
 
-// Sends all bytes of a replica, and returns when the target has them durably.
-absl::Status SendReplica(BlockReader* reader, const SumFormat& format, Downstream* target) {
+// Sends the bytes of a block from `start` on, and returns when the target has them durably.
+absl::Status SendReplica(BlockReader* reader, uint64_t start, const SumFormat& format,
+                         Downstream* target) {
   int64_t sent = 0, acknowledged = 0;
-  for (Packet packet; !packet.last; packet.offset += packet.data.size()) {
+  reader->Expect(start, reader->bytes(), /*certain=*/true);
+  for (Packet packet{.offset = start}; !packet.last; packet.offset += packet.data.size()) {
     BlockReader::Piece piece;
     const uint64_t end = std::min(reader->bytes(), packet.offset + kTransferPacketBytes);
     if (packet.offset < end) {
@@ -234,13 +262,15 @@ absl::Status SendReplica(BlockReader* reader, const SumFormat& format, Downstrea
   return absl::OkStatus();
 }
 
-// There is no replica if an append has not begun, or a drain has stored the block.
+// There is no replica if an append has not begun, or a drain has stored the block. The bytes before
+// *start stay in the store.
 absl::StatusOr<BlockReader> FindTransferSource(const Context& context,
-                                               const WriteOperation& operation) {
+                                               const WriteOperation& operation, uint64_t* start) {
   const WriteRequest& request = operation.request;
   JFS_ASSIGN_OR_RETURN(const std::optional<Replica> replica, context.replicas->Look(request.block));
   if (replica.has_value() && replica->block.generation_stamp >= request.generation_stamp) {
-    if (replica->block.bytes >= request.min_bytes) return BlockReader(*replica);
+    *start = replica->block.prefix.bytes;
+    if (replica->block.bytes >= request.min_bytes) return BlockReader::OfReplica(*replica);
     return absl::DataLossError(Concat("block ", request.block, " has only ", replica->block.bytes,
                                       " bytes here, not ", request.min_bytes));
   }
@@ -248,8 +278,8 @@ absl::StatusOr<BlockReader> FindTransferSource(const Context& context,
                        context.masters->FindBlock(operation.token.file_id, request.block));
   if (!known.open || known.stored_bytes() < request.min_bytes)
     return absl::NotFoundError(Concat("block ", request.block, " is not being written here"));
-
-  if (known.stored_bytes() == 0) return BlockReader(Replica());
+  *start = ChooseReplicaStart(context, known, request.min_bytes);
+  if (known.stored_bytes() == 0) return BlockReader::OfReplica(Replica());
   return BlockReader::OfStored(context, known);
 }
 
@@ -257,13 +287,15 @@ absl::Status Transfer(const Context& context, const WriteOperation& operation, U
   JFS_RETURN_IF_ERROR(CheckWriter(context, operation));
   if (operation.targets != 1) return absl::InvalidArgumentError("a transfer needs one target");
   WriteRequest request = operation.request;
-  JFS_ASSIGN_OR_RETURN(BlockReader reader, FindTransferSource(context, operation));
+  JFS_ASSIGN_OR_RETURN(BlockReader reader, FindTransferSource(context, operation, &request.start));
+  if (request.start > 0) {
+    JFS_ASSIGN_OR_RETURN(request.crc32c, reader.Crc32cOf(reader.bytes()));
+  }
   JFS_ASSIGN_OR_RETURN(const SumFormat format, reader.FindFormat());
   request.stage = WriteStage::kTransfer;
   JFS_ASSIGN_OR_RETURN(const std::unique_ptr<Downstream> target,
                        upstream->Connect(request, format, DownstreamTimeout(context, operation)));
-  reader.Expect(0, reader.bytes(), /*certain=*/true);
-  JFS_RETURN_IF_ERROR(SendReplica(&reader, format, target.get()));
+  JFS_RETURN_IF_ERROR(SendReplica(&reader, request.start, format, target.get()));
   context.env->Count(Event::kReplicaTransferred, 1);
   return absl::OkStatus();
 }

@@ -36,6 +36,7 @@ constexpr uint8_t kSecondVersion = 2;
 constexpr uint8_t kThirdVersion = 3;
 constexpr uint8_t kFourthVersion = 4;
 constexpr uint8_t kFifthVersion = 5;
+constexpr uint8_t kSixthVersion = 6;
 
 template <typename Op>
 constexpr bool kNamesServer =
@@ -66,11 +67,13 @@ uint8_t VersionOf(const Operation& operation) {
         } else if constexpr (std::is_same_v<Op, SetQuota>) {
           if (op.storage_type != 0) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, SetLimits>) {
+          if (op.rules > kAuthorityRules) return kSixthVersion;
           if (op.site != SitePolicy()) return kFifthVersion;
           if (op.rules > kIsolationRules) return kFourthVersion;
           if (op.rules > kExactRules) return kThirdVersion;
           if (op.rules == kExactRules) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, FinalizeUpgrade>) {
+          if (op.rules > kAuthorityRules) return kThirdVersion;
           if (op.rules > kIsolationRules) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, ReleaseLease>) {
           if (op.max_files != 0) return kSecondVersion;
@@ -94,13 +97,13 @@ uint8_t NewestVersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
-        if (std::is_same_v<Op, SetLimits>) return kFifthVersion;
+        if (std::is_same_v<Op, SetLimits>) return kSixthVersion;
         if (std::is_same_v<Op, EndBlockRecovery>) return kFourthVersion;
-        if (std::is_same_v<Op, ClaimRecovered>) return kThirdVersion;
+        if (std::is_same_v<Op, ClaimRecovered> || std::is_same_v<Op, FinalizeUpgrade>)
+          return kThirdVersion;
         const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> || kChecksSubtree<Op> ||
                                 std::is_same_v<Op, SetQuota> || std::is_same_v<Op, ReleaseLease> ||
                                 std::is_same_v<Op, OpenVolume> ||
-                                std::is_same_v<Op, FinalizeUpgrade> ||
                                 std::is_same_v<Op, MirrorProgress> ||
                                 std::is_same_v<Op, BeginRecovery> || std::is_same_v<Op, Create>;
         return has_second ? kSecondVersion : kOperationVersion;
@@ -360,7 +363,7 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetQuota>) {
     if (version >= kSecondVersion) a.Choice(op.storage_type, kLastStorageType);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetLimits>) {
-    // Versions 3 and 4 only keep older masters from misreading the number.
+    // Versions 3, 4 and 6 only keep older masters from misreading the number.
     if (version >= kSecondVersion) a.Number(op.rules);
     if (version >= kFifthVersion) SitePolicyFields(a, op.site);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, ReleaseLease>) {
@@ -387,7 +390,7 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
     a.Number(op.skip);
     TitleFields(a, op.title);
   } else if constexpr (std::is_same_v<Op, FinalizeUpgrade>) {
-    op.rules = version >= kSecondVersion ? kAuthorityRules : kIsolationRules;
+    op.rules = kIsolationRules + version - kOperationVersion;
   }
 }
 

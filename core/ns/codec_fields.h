@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -19,8 +20,10 @@ class Out {
  public:
   explicit Out(Encoder* encoder) : encoder_(encoder) {}
   void Number(uint64_t v) { encoder_->Varint(v); }
+  void Checksum(uint32_t v) { encoder_->U32(v); }
   void Flag(bool v) { encoder_->Bool(v); }
   void Text(const std::string& v) { encoder_->Bytes(v); }
+  void Raw(std::span<const char> v) { encoder_->Raw({v.data(), v.size()}); }
   template <typename T>
   void Choice(T v, T) {
     encoder_->Varint(static_cast<uint64_t>(v));
@@ -54,9 +57,11 @@ class In {
     const uint64_t count = decoder_->VarintUpTo(decoder_->rest().size());
     for (uint64_t i = 0; i < count && decoder_->ok(); ++i) one(list.emplace_back());
   }
+  void Checksum(uint32_t& v) { v = decoder_->U32(); }
   void Flag(bool& v) { v = decoder_->Bool(); }
   void Fail() { decoder_->Fail(); }
   void Text(std::string& v) { v = std::string(decoder_->Bytes()); }
+  void Raw(std::span<char> v) { decoder_->Raw(v.size()).copy(v.data(), v.size()); }
 
  private:
   Decoder* decoder_;
@@ -84,12 +89,64 @@ void BlockFields(Archive& a, B& block) {
   a.Number(block.bytes);
 }
 
+// The first number of an object has its volume, and above that a bit for each extra. So one
+// without extras has the encoding of earlier builds. Returns whether an extent list follows.
+template <typename Archive, typename O>
+bool ObjectHeadFields(Archive& a, O& object) {
+  constexpr uint64_t kUsualSums = uint64_t{1} << 32, kHasMd5 = kUsualSums << 1,
+                     kHasStart = kUsualSums << 2, kLost = kUsualSums << 3;
+  uint64_t head = object.volume | (object.usual_sums ? kUsualSums : 0) |
+                  (object.sums_md5.has_value() ? kHasMd5 : 0) |
+                  (object.start != 0 ? kHasStart : 0) | (object.lost ? kLost : 0);
+  a.Number(head);
+  if constexpr (!std::is_const_v<O>) {
+    object.volume = static_cast<uint32_t>(head);
+    object.usual_sums = (head & kUsualSums) != 0;
+    object.lost = (head & kLost) != 0;
+    if ((head & kHasMd5) != 0) object.sums_md5.emplace();
+    if (head >= 2 * kLost || (head != 0 && !object.exists())) a.Fail();
+  }
+  return (head & kHasStart) != 0;
+}
+
+template <typename Archive, typename O>
+void ObjectExtraFields(Archive& a, bool has_start, O& object) {
+  if (object.sums_md5.has_value()) a.Raw(*object.sums_md5);
+  if (!has_start) return;
+  a.Number(object.start);
+  a.List(object.base, [&a](auto& extent) {
+    a.Number(extent.stamp);
+    a.Number(extent.start);
+    a.Number(extent.end);
+    a.Checksum(extent.crc32c);
+  });
+  if constexpr (!std::is_const_v<O>) {
+    if (object.start == 0 || !object.IsWellFormed()) a.Fail();
+  }
+}
+
+// An object in commands and messages.
 template <typename Archive, typename O>
 void ObjectFields(Archive& a, O& object) {
-  a.Number(object.volume);
+  const bool has_start = ObjectHeadFields(a, object);
   a.Number(object.stamp);
   a.Number(object.bytes);
   a.Number(object.crc32c);
+  ObjectExtraFields(a, has_start, object);
+}
+
+// An object with all its extents, in rows and block tokens.
+template <typename Archive, typename O>
+void WholeObjectFields(Archive a, O& object) {
+  const bool has_start = ObjectHeadFields(a, object);
+  if (!object.exists()) return;
+  a.Number(object.stamp);
+  a.Number(object.bytes);
+  a.Checksum(object.crc32c);
+  ObjectExtraFields(a, has_start, object);
+  if constexpr (!std::is_const_v<O>) {
+    if (has_start && object.base.empty()) a.Fail();
+  }
 }
 
 template <typename Archive, typename I>

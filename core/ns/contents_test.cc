@@ -547,5 +547,77 @@ TEST(ContentsRecordTest, RowsWithoutContentsAreAsBefore) {
   EXPECT_FALSE(DecodeRecord(std::string("\x03\x01\x02\x03\0", 5), &decoded)) << "two encodings";
 }
 
+// ---- Extents ----
+
+class ExtentsTest : public ContentsTest {
+ protected:
+  // Appends to "/f", whose block gets an extent with the bytes [start, end).
+  Reply Extend(uint64_t start, uint64_t end) {
+    Block last =
+        *std::get<AppendPoint>(world_.Run(Append{"/f", "w", false, 0, "s"}).value).last_block;
+    call_ = {file_, last.id, last.generation_stamp, NewObject(end)};
+    call_.object.start = start;
+    Reply reply = world_.Run(call_);
+    if (reply.code == Code::kOk) last.bytes = end;
+    EXPECT_EQ(Outcome(world_.Run(Complete{"/f", "w", file_, last})), "true");
+    return reply;
+  }
+  std::vector<uint64_t> Starts() {
+    std::vector<uint64_t> starts;
+    for (const Extent& extent : BlocksOf("/f").at(0).object.extents())
+      starts.push_back(extent.start);
+    return starts;
+  }
+  std::vector<uint64_t> DeadBytes() {
+    Wait(kTenMinutes);
+    std::vector<uint64_t> bytes;
+    for (const DeadObjects::One& one : Dead()) bytes.push_back(one.object.bytes);
+    return bytes;
+  }
+
+  using Numbers = std::vector<uint64_t>;
+  const InodeId file_ =
+      (world_.Run(OpenVolume{"file:///store", kVolumeId, 1}), Write("/f", {5000}));
+  StoreBlock call_;
+};
+
+TEST_F(ExtentsTest, OnlyThoseDieThatANewOneCovers) {
+  ASSERT_EQ(Outcome(Extend(4608, 6000)), "done");
+  ASSERT_EQ(Outcome(Extend(5632, 6100)), "done");
+  EXPECT_EQ(Starts(), Numbers({0, 4608, 5632}));
+  EXPECT_EQ(world_.ns().feature_level(), kExtentFeatureLevel);
+  EXPECT_EQ(DeadBytes(), Numbers());
+  ASSERT_EQ(Outcome(Extend(4608, 7000)), "done");
+  EXPECT_EQ(Starts(), Numbers({0, 4608}));
+  EXPECT_EQ(DeadBytes(), Numbers({6000 - 4608, 6100 - 5632}));
+  world_.Run(Delete{"/f"});
+  EXPECT_EQ(DeadBytes(), Numbers({6000 - 4608, 6100 - 5632, 5000, 7000 - 4608}));
+}
+
+TEST_F(ExtentsTest, ALateDuplicateDoesNotBuryOneThatIsStillInUse) {
+  ASSERT_EQ(Outcome(Extend(4608, 6000)), "done");
+  const StoreBlock duplicate = call_;
+  ASSERT_EQ(Outcome(Extend(5632, 6100)), "done");
+  EXPECT_EQ(world_.Run(duplicate).code, Code::kBlockNotWritten);
+  EXPECT_EQ(DeadBytes(), Numbers());
+}
+
+TEST_F(ExtentsTest, NoneBeginsAfterTheStoredBytesOrATruncation) {
+  EXPECT_EQ(Extend(5120, 6000).code, Code::kBlockNotWritten);
+  world_.Run(Truncate{"/f", 4000, "w"});
+  EXPECT_EQ(Extend(4096, 6000).code, Code::kBlockNotWritten);
+  EXPECT_EQ(Outcome(Extend(3584, 6000)), "done");
+  EXPECT_EQ(DeadBytes(), Numbers({6000 - 5120, 6000 - 4096}));
+}
+
+TEST_F(ExtentsTest, ABlockStaysLostAsLongAsItHasTheLostOne) {
+  const Block block = BlocksOf("/f").at(0);
+  world_.Run(MarkBlock{file_, block.id, block.object.stamp, BlockFault::kMissing});
+  ASSERT_EQ(Outcome(Extend(4608, 6000)), "done");
+  EXPECT_TRUE(BlocksOf("/f").at(0).object.lost);
+  world_.Run(MarkBlock{file_, block.id, call_.object.stamp, BlockFault::kNone});
+  EXPECT_FALSE(BlocksOf("/f").at(0).object.lost);
+}
+
 }  // namespace
 }  // namespace jfs::ns

@@ -37,6 +37,15 @@ absl::StatusOr<std::vector<FaultRow>> FaultTable::Find(const kv::View& view, Blo
   return found;
 }
 
+absl::StatusOr<std::vector<FaultRow>> FaultTable::FindLosses(const kv::View& view,
+                                                             BlockId block) const {
+  if (missing_ == 0 && corrupt_ == 0) return std::vector<FaultRow>();
+  JFS_ASSIGN_OR_RETURN(std::vector<FaultRow> found, Find(view, block));
+  std::erase_if(found,
+                [](const FaultRow& row) { return row.record.fault == BlockFault::kIncomplete; });
+  return found;
+}
+
 void FaultTable::Insert(const FaultRow& row, RowWriter* rows) {
   rows->Insert(FaultKey(row.block, row.stamp), EncodeRecord(row.record));
   Restore(row);

@@ -39,6 +39,8 @@ class FaultTable {
 
   // Returns the rows of a block. Reads nothing while no block has any.
   absl::StatusOr<std::vector<FaultRow>> Find(const kv::View& view, BlockId block) const;
+  // Returns only the rows of missing and corrupt objects.
+  absl::StatusOr<std::vector<FaultRow>> FindLosses(const kv::View& view, BlockId block) const;
 
   // REQUIRES: there is no row with this key.
   void Insert(const FaultRow& row, RowWriter* rows);

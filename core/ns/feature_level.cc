@@ -13,7 +13,9 @@ constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
 
 template <typename Op>
 uint64_t FindLevel(const Op& op) {
-  if constexpr (kIsOneOf<Op, ClaimRecovered>) {
+  if constexpr (kIsOneOf<Op, StoreBlock, EndBlockRecovery, DiscardObject>) {
+    if (op.object.has_extras()) return kExtentFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, ClaimRecovered>) {
     if (op.skip != 0) return kAuthorityFeatureLevel;
   }
   if constexpr (kIsOneOf<Op, SetMirrorTitle, Supersede, Reinstate, SetSettings, DiscardObject>) {
@@ -47,6 +49,7 @@ uint64_t FindLevel(const Op& op) {
   } else if constexpr (kIsOneOf<Op, SetMirror, ClaimRecovered>) {
     return op.whole ? kWholeFeatureLevel : kRecoveryFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetLimits, FinalizeUpgrade>) {
+    if (op.rules >= kExtentRules) return kExtentFeatureLevel;
     if (op.rules >= kAuthorityRules) return kAuthorityFeatureLevel;
     if (op.rules >= kIsolationRules) return kIsolationFeatureLevel;
     return op.rules == kExactRules ? kExactFeatureLevel : kRecoveryFeatureLevel;

@@ -26,7 +26,8 @@ inline constexpr uint64_t kPolicyFeatureLevel = 12;     // storage policies
 // Changes of the set of masters. Servers announce this level, but no state has it.
 inline constexpr uint64_t kMembershipFeatureLevel = 13;
 inline constexpr uint64_t kAuthorityFeatureLevel = 14;  // kAuthorityRules, AuthorityRecord
-inline constexpr uint64_t kKnownFeatureLevel = kAuthorityFeatureLevel;
+inline constexpr uint64_t kExtentFeatureLevel = 15;     // kExtentRules, Object::has_extras
+inline constexpr uint64_t kKnownFeatureLevel = kExtentFeatureLevel;
 
 // Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
 // because no older master was ever released.

@@ -338,12 +338,13 @@ class RowReader {
     if (!added)
       findings_.Add("block ", block.id, " is in file ", at->second, " and in file ", file);
     rows_.highest_block = std::max(rows_.highest_block, block.id);
-    rows_.highest_stamp =
-        std::max({rows_.highest_stamp, block.generation_stamp, block.object.stamp});
-    if (!block.object.exists()) return;
-    rows_.object_volumes.insert(block.object.volume);
-    if (!rows_.object_stamps.insert(block.object.stamp).second) {
-      findings_.Add("object ", block.object.stamp, " of block ", block.id, " has two blocks");
+    rows_.highest_stamp = std::max(rows_.highest_stamp, block.generation_stamp);
+    if (block.object.exists()) rows_.object_volumes.insert(block.object.volume);
+    for (const Extent& extent : block.object.extents()) {
+      rows_.highest_stamp = std::max(rows_.highest_stamp, extent.stamp);
+      if (!rows_.object_stamps.insert(extent.stamp).second) {
+        findings_.Add("object ", extent.stamp, " of block ", block.id, " has two blocks");
+      }
     }
   }
 

@@ -79,7 +79,11 @@ class Parser {
     }
   }
 
-  void BlockIds(const Block& block) { Ids({block.id, block.generation_stamp, block.object.stamp}); }
+  void BlockIds(const Block& block) {
+    Ids({block.id, block.generation_stamp, block.object.stamp});
+    for (const Extent& extent : block.object.base) Ids({extent.stamp});
+    if (block.object.has_extras()) out_.feature_level = kExtentFeatureLevel;
+  }
 
   void ParseBlock() {
     InodeId file = 0;

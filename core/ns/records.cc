@@ -69,20 +69,11 @@ void GetBlock(Decoder& in, Block* block) {
   block->bytes = in.Varint();
 }
 
-void PutObject(const Object& object, Encoder& out) {
-  out.Varint(object.volume);
-  if (!object.exists()) return;
-  out.Varint(object.stamp);
-  out.Varint(object.bytes);
-  out.U32(object.crc32c);
-}
+void PutObject(const Object& object, Encoder& out) { WholeObjectFields(Out(&out), object); }
 
 void GetObject(Decoder& in, Object* object) {
-  object->volume = static_cast<uint32_t>(in.VarintUpTo(UINT32_MAX));
-  if (!object->exists()) return;
-  object->stamp = in.Varint();
-  object->bytes = in.Varint();
-  object->crc32c = in.U32();
+  WholeObjectFields(In(&in), *object);
+  if (object->lost) in.Fail();
 }
 
 bool HasObjects(const FileRecord& file) {

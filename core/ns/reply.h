@@ -192,6 +192,7 @@ struct Standing {
   uint64_t last_stamp = 0;  // that it has handed out
   bool finalized = false;   // it follows kAuthorityRules
   bool mirrored = false;    // a recovery can bring back an earlier state
+  bool extents = false;     // it also follows kExtentRules
   friend bool operator==(const Standing&, const Standing&) = default;
 };
 // Each leader skips a random number of stamps. Two histories that go on from one snapshot of the
@@ -280,7 +281,7 @@ struct UsedObjects {
   struct One {
     BlockId block = 0;
     uint64_t stamp = 0;  // 0: the block is being written, and may get any object
-    // Unset for garbage, and if the stamp is 0.
+    // Only set for the last extent of a block.
     InodeId file_id = 0;
     Object object = {};
     friend bool operator==(const One&, const One&) = default;

@@ -11,6 +11,7 @@
 
 #include "core/base/time.h"
 #include "core/ns/acl_entry.h"
+#include "core/ns/object.h"
 #include "core/ns/query.h"
 #include "core/ns/storage_policy.h"
 #include "core/ns/token.h"
@@ -48,17 +49,6 @@ struct CallId {
   int32_t call = -1;
   bool remembered() const { return !client.empty() && call >= 0; }
   friend auto operator<=>(const CallId&, const CallId&) = default;
-};
-
-// Where the bytes of a block are stored: in one object of a block store. An object never changes.
-// If a block gets other bytes, it gets another object.
-struct Object {
-  uint32_t volume = 0;  // the number of the volume that has it; 0: there is no object
-  uint64_t stamp = 0;   // from ReserveStamps; no two objects have the same one
-  uint64_t bytes = 0;   // of the block
-  uint32_t crc32c = 0;  // of all these bytes
-  bool exists() const { return volume != 0; }
-  friend bool operator==(const Object&, const Object&) = default;
 };
 
 struct Block {
@@ -320,7 +310,8 @@ struct ReserveStamps {
 
 // Reports that all bytes of the block at the end of an open file are in the store. Without an
 // object the block is empty. Refused if the writer has lost the file, or if its block has a newer
-// generation stamp. The object of a refused call becomes garbage.
+// generation stamp, or if the object begins after the stored bytes. The object of a refused call
+// becomes garbage.
 struct StoreBlock {
   InodeId file_id = 0;
   BlockId block = 0;
@@ -405,7 +396,10 @@ inline constexpr uint64_t kIsolationRules = 2;
 // A recovery begins a branch, holds last by log time, and the leader replicates the settings and
 // the title to the mirror (docs/internals/decisions/0029-authority.md).
 inline constexpr uint64_t kAuthorityRules = 3;
-inline constexpr uint64_t kNewestRules = kAuthorityRules;
+// Data servers store what an append adds as an extent, report the checksums of a block, and sync
+// replicas through a journal (docs/internals/decisions/0031-extents.md).
+inline constexpr uint64_t kExtentRules = 4;
+inline constexpr uint64_t kNewestRules = kExtentRules;
 
 // Switches the cluster to newer rules, after which no older master can join. Superuser only; also
 // in safe mode.

@@ -305,7 +305,8 @@ Standing State::DescribeStanding() const {
       .last_stamp = WithLineage(counters.lineage, counters.next_stamp - 1),
       .finalized = limits.rules >= kAuthorityRules,
       .mirrored = (outbox.record().state != MirrorState::kOff && !outbox.record().foreign) ||
-                  holds.InheritedMillis(counters) > 0};
+                  holds.InheritedMillis(counters) > 0,
+      .extents = limits.rules >= kExtentRules};
   if (counters.safe_mode) standing.mode = Standing::Mode::kSafeMode;
   if (authority.superseded) standing.mode = Standing::Mode::kSuperseded;
   if (recovery.state != RecoveryState::kNone) standing.mode = Standing::Mode::kPast;

@@ -285,20 +285,21 @@ void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& bl
   }
 }
 
-void BuryObject(Transaction* tx, const Block& block) {
-  if (!block.object.exists()) return;
+void BuryObject(Transaction* tx, const Block& block, const Object& successor) {
   const CountersRecord& counters = tx->state().counters;
   // The mutation gets its position when it is complete.
   const Position died = Position::Of(counters.lineage, counters.sequence + 1);
-  const DeadObjectRecord record{block.object.volume, block.object.bytes, counters.log_time_millis};
-  tx->rows().Insert(DeadObjectKey({died.packed, block.id, block.object.stamp}),
-                    EncodeRecord(record));
+  for (const Extent& extent : block.object.extents()) {
+    if (successor.HasExtent(extent.stamp)) continue;
+    const DeadObjectRecord record{block.object.volume, extent.bytes(), counters.log_time_millis};
+    tx->rows().Insert(DeadObjectKey({died.packed, block.id, extent.stamp}), EncodeRecord(record));
+  }
+  if (!block.object.exists()) return;
   FaultTable& faults = tx->state().faults;
-  if (faults.missing() + faults.corrupt() == 0) return;
-  const absl::StatusOr<std::vector<FaultRow>> found = faults.Find(tx->view(), block.id);
+  const absl::StatusOr<std::vector<FaultRow>> found = faults.FindLosses(tx->view(), block.id);
   if (!found.ok()) return tx->Fail(found.status());
   for (const FaultRow& row : *found) {
-    if (row.stamp == block.object.stamp && row.record.fault != BlockFault::kIncomplete) {
+    if (block.object.HasExtent(row.stamp) && !successor.HasExtent(row.stamp)) {
       faults.Remove(row, &tx->rows());
     }
   }

@@ -66,10 +66,10 @@ void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& bl
 // of its row, if it has one. The caller must then write the record back.
 void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_t row_hash);
 
-// Notes that a block does not need its object any more. Does nothing if it has none. The object is
-// deleted from the store when no recovery can need it (ListDeadObjects). If it was missing or
-// corrupt, that is forgotten.
-void BuryObject(Transaction* tx, const Block& block);
+// Notes that a block does not need the extents of its object any more, except those that
+// `successor` has. They are deleted from the store when no recovery can need them
+// (ListDeadObjects). If they were missing or corrupt, that is forgotten.
+void BuryObject(Transaction* tx, const Block& block, const Object& successor = {});
 
 // Removes at most `max_rows` rows of deleted inodes, in the order of their ids.
 absl::Status RemoveUnlinked(Transaction* tx, uint64_t max_rows);

@@ -54,7 +54,7 @@ class BlockReaderTest : public testing::Test {
     blocks::OpenBlock block = {.file_id = 1, .id = kBlock, .generation_stamp = 1001};
     auto files = ReplicaFiles::Create(disk_.get(), kBlock, block, nullptr);
     CHECK(files.ok() && Append(data, &block, &*files).ok());
-    return BlockReader(
+    return BlockReader::OfReplica(
         {.block = block, .files = std::make_shared<const ReplicaFiles>(*std::move(files))});
   }
 
@@ -107,10 +107,10 @@ TEST_F(BlockReaderTest, SeesTheBlockAsItWas) {
   ASSERT_TRUE(created.ok()) << created.status();
   const auto files = std::make_shared<ReplicaFiles>(*std::move(created));
   ASSERT_EQ(Append(data.substr(0, 700), &block, files.get()), absl::OkStatus());
-  BlockReader reader({.block = block, .files = files});
+  BlockReader reader = BlockReader::OfReplica({.block = block, .files = files});
   ASSERT_EQ(Append(data.substr(700), &block, files.get()), absl::OkStatus());
   CheckAllRanges(data.substr(0, 700), &reader);
-  ASSERT_EQ(files->AddFooter(blocks::FooterOf(block, kStamp)), absl::OkStatus());
+  ASSERT_EQ(files->AddFooter(blocks::FooterOf(block, kStamp)).status(), absl::OkStatus());
   CheckAllRanges(data.substr(0, 700), &reader);
 }
 

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -54,10 +55,10 @@ class ReplicaFilesTest : public testing::Test {
   }
   // Opens and checks the files as a new process does.
   absl::StatusOr<blocks::OpenBlock> Find(ns::BlockId id = 1073741825) const {
-    JFS_ASSIGN_OR_RETURN(const ReplicaFiles files, ReplicaFiles::Open(disk_.get(), id));
+    JFS_ASSIGN_OR_RETURN(ReplicaFiles files, ReplicaFiles::Open(disk_.get(), id));
     JFS_ASSIGN_OR_RETURN(const blocks::OpenBlock head, files.ReadHeader());
-    EXPECT_EQ(head.bytes, 0u);
-    auto found = files.Check();
+    EXPECT_EQ(head.local_bytes(), 0u);
+    auto found = files.Recover();
     EXPECT_TRUE(!found.ok() || found->generation_stamp == head.generation_stamp);
     return found;
   }
@@ -144,7 +145,7 @@ TEST_F(ReplicaFilesTest, AnObjectNeverChanges) {
     blocks::OpenBlock block = NewBlock();
     ReplicaFiles first = Create(block);
     ASSERT_EQ(Append(data, &block, &first), absl::OkStatus());
-    ASSERT_EQ(first.AddFooter(blocks::FooterOf(block, kStamp)), absl::OkStatus());
+    ASSERT_EQ(first.AddFooter(blocks::FooterOf(block, kStamp)).status(), absl::OkStatus());
     const std::string expected = ObjectOf(data, block);
     EXPECT_TRUE(ReadFile(first.file().path) == expected);
     ASSERT_EQ(link(first.file().path.c_str(), object.c_str()), 0);
@@ -164,7 +165,7 @@ TEST_F(ReplicaFilesTest, AnObjectNeverChanges) {
     EXPECT_EQ(first.Read(0, size, old.data()), absl::OkStatus());
     EXPECT_TRUE(old == data);
 
-    ASSERT_EQ(second->AddFooter(blocks::FooterOf(block, kStamp)), absl::OkStatus());
+    ASSERT_EQ(second->AddFooter(blocks::FooterOf(block, kStamp)).status(), absl::OkStatus());
     EXPECT_TRUE(ReadFile(second->file().path) == ObjectOf(data + "more", block));
 
     // Somebody writes the block again from its beginning.
@@ -345,6 +346,76 @@ TEST_F(ReplicaFilesTest, ErrorsNameThePath) {
   const std::string missing = path() + "/missing";
   EXPECT_THAT(MessageOf(PosixDisk::Lock(missing).status()), HasSubstr(missing));
   EXPECT_THAT(MessageOf(Find().status()), HasSubstr(path()));
+}
+
+// ---- The journal ----
+
+class JournalTest : public ReplicaFilesTest {
+ protected:
+  // Appends and syncs, and returns whether that has used the journal.
+  bool SyncMore(size_t bytes) {
+    const bool mark = block_.second_mark_next;
+    EXPECT_EQ(Append(RandomBytes(bytes, block_.bytes), &block_, &files_), absl::OkStatus());
+    EXPECT_EQ(files_.Sync(&block_, 8 << 10), absl::OkStatus());
+    if (mark == block_.second_mark_next) return true;
+    for (auto& [name, durable] : durable_) durable = ReadFile(name);
+    return false;
+  }
+  // Leaves the two files of the replica as they were when they were synced themselves.
+  void LosePower(const std::string& kept_suffix = "none") {
+    for (const auto& [name, durable] : durable_) {
+      if (!name.ends_with(kept_suffix)) std::ofstream(name, std::ios::binary) << durable;
+    }
+  }
+  std::string PathOf(const char* suffix) const { return path() + "/0000000040000001" + suffix; }
+
+  blocks::OpenBlock block_ = NewBlock();
+  ReplicaFiles files_ = Create(block_);
+  std::map<std::string, std::string> durable_ = {{PathOf(".data"), ""}, {PathOf(".sums"), ""}};
+};
+
+TEST_F(JournalTest, RestoresEverySyncAlsoAfterItHasWrapped) {
+  int journaled = 0;
+  for (size_t i = 0; i < 200; ++i) {
+    journaled += SyncMore(i == 100 ? 5000 : 1 + i * 7 % 600) ? 1 : 0;
+    const std::string sums = ReadFile(PathOf(".sums"));
+    LosePower();
+    const auto found = Find();
+    ASSERT_TRUE(found.ok()) << found.status();
+    ASSERT_EQ(found->bytes, block_.bytes);
+    ASSERT_EQ(found->crc32c, block_.crc32c);
+    ASSERT_FALSE(found->corrupt);
+    std::ofstream(PathOf(".sums"), std::ios::binary) << sums;
+  }
+  EXPECT_GT(journaled, 170);
+  EXPECT_LE(std::filesystem::file_size(PathOf(".journal")), 8u << 10);
+}
+
+TEST_F(JournalTest, TakesNoFlushedBytesAwayAfterACrash) {
+  SyncMore(100);
+  ASSERT_TRUE(SyncMore(100));
+  ASSERT_EQ(Append("flushed", &block_, &files_), absl::OkStatus());
+  EXPECT_EQ(Find()->bytes, 207u);
+}
+
+TEST_F(JournalTest, TheMarkRevealsItsCorruption) {
+  SyncMore(100);
+  ASSERT_TRUE(SyncMore(1000));
+  LosePower(".sums");
+  FlipByte(PathOf(".journal"), 300);
+  EXPECT_TRUE(Find()->corrupt);
+}
+
+TEST_F(JournalTest, GoesWithTheNextStampAndWithItsReplica) {
+  SyncMore(100);
+  ASSERT_TRUE(SyncMore(100));
+  ++block_.generation_stamp;
+  files_ = *files_.Continue(block_);
+  EXPECT_FALSE(std::filesystem::exists(PathOf(".journal")));
+  ASSERT_FALSE(SyncMore(100));
+  ASSERT_TRUE(SyncMore(100));
+  ASSERT_EQ(files_.Retire(nullptr), absl::OkStatus());
+  EXPECT_THAT(Names(), IsEmpty());
 }
 
 }  // namespace

@@ -258,7 +258,7 @@ TEST_F(ReplicaMapTest, ReadersBesideAWriterSeeRightChecksums) {
         ASSERT_TRUE(view.ok() && view->has_value());
         const uint64_t bytes = (*view)->block.bytes;
         if (bytes == 0) continue;
-        BlockReader reader(**view);
+        BlockReader reader = BlockReader::OfReplica(**view);
         BlockReader::Piece piece;
         ASSERT_EQ(reader.Read(0, bytes, &piece), absl::OkStatus());
         ASSERT_TRUE(piece.data == data.substr(0, bytes));

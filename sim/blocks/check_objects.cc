@@ -22,27 +22,31 @@ namespace {
 // what it had before.
 void CheckBlock(const ns::Block& block, bool writing, std::string_view whose,
                 const std::string& volume_id, const BlockStore& store) {
-  const blocks::ObjectId id{block.id, block.object.stamp};
-  const auto fail = [&](std::string_view what) {
-    Violate("blocks",
-            Concat("block ", block.id, " of ", whose, " with stamp ", id.stamp, ": ", what));
-  };
-  const auto found = store.objects().find(blocks::ObjectName(volume_id, id));
-  if (found == store.objects().end()) fail("its object is gone");
-  const std::string_view object = found->second;
-  const uint64_t bytes = block.object.bytes;
-  if (object.size() != blocks::ObjectBytes(bytes)) fail("its object has another size");
-  const std::optional<blocks::Footer> footer =
-      blocks::DecodeFooter(object.substr(object.size() - blocks::kFooterBytes));
-  if (!footer || footer->id != id || footer->bytes != bytes ||
-      footer->crc32c != block.object.crc32c) {
-    fail("its object has a wrong footer");
+  std::string content;  // of the block, as the extents so far have it
+  for (const ns::Extent& extent : block.object.extents()) {
+    const blocks::ObjectId id{block.id, extent.stamp};
+    const auto fail = [&](std::string_view what) {
+      Violate("blocks",
+              Concat("block ", block.id, " of ", whose, " with stamp ", id.stamp, ": ", what));
+    };
+    const auto found = store.objects().find(blocks::ObjectName(volume_id, id));
+    if (found == store.objects().end()) fail("its object is gone");
+    const std::string_view object = found->second;
+    const uint64_t bytes = extent.bytes();
+    if (object.size() != blocks::ObjectBytes(bytes)) fail("its object has another size");
+    const std::optional<blocks::Footer> footer =
+        blocks::DecodeFooter(object.substr(object.size() - blocks::kFooterBytes));
+    if (!footer || footer->id != id || footer->extent() != extent)
+      fail("its object has a wrong footer");
+    if (extent.start > content.size()) fail("its extents leave a gap");
+    content.resize(extent.start);
+    if (Crc32c(content) != footer->prefix.crc32c) fail("it continues other bytes");
+    content += object.substr(0, bytes);
+    const std::string_view sums = object.substr(bytes, blocks::ChunksOf(bytes) * blocks::kSumBytes);
+    if (Crc32c(content) != footer->crc32c || Crc32c(sums) != footer->sums_crc32c)
+      fail("its object has wrong checksums");
+    if (block.bytes > block.object.bytes && !writing) fail("it is longer than its object");
   }
-  const std::string_view sums = object.substr(bytes, blocks::ChunksOf(bytes) * blocks::kSumBytes);
-  if (Crc32c(object.substr(0, bytes)) != footer->crc32c || Crc32c(sums) != footer->sums_crc32c) {
-    fail("its object has wrong checksums");
-  }
-  if (block.bytes > bytes && !writing) fail("it is longer than its object");
 }
 
 ns::BlockId LastBlock(const kv::MemoryStore::Map& rows, const ns::FileRecord& file) {
@@ -112,7 +116,8 @@ NamedObjects NamesOf(const Contents& contents) {
   NamedObjects objects;
   for (const auto& [block, file] : contents.stored) {
     const std::string& volume = FindVolume(contents, block.object.volume, block.id);
-    objects.needed.emplace(blocks::ObjectName(volume, {block.id, block.object.stamp}), file);
+    for (const ns::Extent& extent : block.object.extents())
+      objects.needed.emplace(blocks::ObjectName(volume, {block.id, extent.stamp}), file);
   }
   for (const auto& [id, volume] : contents.dead) {
     objects.dead.emplace(

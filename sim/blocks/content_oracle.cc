@@ -4,6 +4,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/base/hash.h"
 #include "core/base/overload.h"
 #include "core/blocks/ownership.h"
@@ -86,12 +87,17 @@ void ContentOracle::End(ns::BlockId block, const ns::Object& object, bool forced
         blocks::ObjectName(std::string(16, '\0'), {block, object.stamp}).substr(32));
     if (stored == nullptr)
       Violate("blocks", Concat("block ", block, " is stored without an object"));
-    if (object.bytes < std::max(epoch.base, epoch.resumed_at) ||
-        !Matches(epoch, stored->substr(0, object.bytes))) {
+    // CheckObjects verifies that the earlier extents have the bytes before this one.
+    const std::string content =
+        epoch.content.substr(0, object.start) + stored->substr(0, object.bytes - object.start);
+    const bool whole_known = epoch.unknown == 0;
+    if (object.bytes < std::max(epoch.base, epoch.resumed_at) || !Matches(epoch, content) ||
+        (whole_known && Crc32c(content) != object.crc32c)) {
       Violate("blocks", Concat("block ", block, " is stored with ", object.bytes,
                                " bytes that are not those of ", epoch.holder));
     }
   }
+  if (object.start > 0) probes_->Hit(Probe::kExtentsAdded);
   epoch.ended = object.exists() ? object.bytes : std::max(epoch.base, epoch.resumed_at);
   epoch.forced = forced;
   if (forced) probes_->Hit(Probe::kRecoveriesForced);

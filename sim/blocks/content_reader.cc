@@ -6,6 +6,7 @@
 #include "core/blocks/block_reader.h"
 #include "core/blocks/file_locator.h"
 #include "core/blocks/packet.h"
+#include "core/digest/digest.h"
 #include "sim/blocks/content_writer.h"
 #include "sim/oracle/violation.h"
 
@@ -17,6 +18,10 @@ constexpr Duration kReadTimeout = 5 * kSecond;
 // Makes the calls of getFileChecksum and fsck. Internal if they contradict the bytes. The checksums
 // of chunks are sent unverified, so they can have rotted.
 absl::Status CompareChecksums(blocks::BlockReader* reader, const std::string& data, bool rots) {
+  JFS_RETURN_IF_ERROR(reader->CheckNotLost());
+  const std::optional<std::string> md5 = reader->FindSumsMd5(data.size());
+  if (md5.has_value() && *md5 != *Md5(blocks::SumsOf({}, data)))
+    return absl::InternalError("the masters have a wrong MD5 for a block");
   JFS_RETURN_IF_ERROR(reader->Recheck());
   std::string sums;
   JFS_RETURN_IF_ERROR(reader->ReadSums(data.size(), &sums));
@@ -42,7 +47,7 @@ absl::StatusOr<std::string> ReadPieces(blocks::BlockReader* reader, uint64_t byt
     for (uint64_t at = begin; at < end; at += plan.piece_bytes) {
       blocks::BlockReader::Piece piece;
       JFS_RETURN_IF_ERROR(reader->Read(at, std::min(end, at + plan.piece_bytes), &piece));
-      if (!piece.verified) JFS_RETURN_IF_ERROR(reader->Verify(at, piece));
+      JFS_RETURN_IF_ERROR(reader->Verify(at, piece));
       data.replace(at, piece.data.size(), piece.data);
     }
   }

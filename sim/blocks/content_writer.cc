@@ -43,6 +43,26 @@ void ContentWriter::DoSomething(uint64_t call, bool own_file) {
   }
   const bool appends = dice_.Percent(own_file ? 75 : 40) && Exists(path);
   left_open_ = !WriteFile(path, appends, own_file).ok();
+  if (!left_open_ && dice_.Percent(50)) left_open_ = !GrowLikeALog(path).ok();
+}
+
+// Only a series of appends gives a block several extents, and merges them.
+absl::Status ContentWriter::GrowLikeALog(const std::string& path) {
+  for (uint64_t left = dice_.Between(1, 10); left > 0; --left) {
+    if (last_.has_value() && last_->bytes > 0 && dice_.Percent(15)) {
+      JFS_ASSIGN_OR_RETURN(const ns::FileStatus status,
+                           site_->masters->Read<ns::FileStatus>(ns::GetFileInfo{path}));
+      const uint64_t less = std::min(status.length, dice_.Between(1, last_->bytes));
+      (void)site_->masters->Do(ns::Truncate{path, status.length - less, "truncater"});
+    }
+    JFS_RETURN_IF_ERROR(Append(path, /*new_block=*/false));
+    if (last_.has_value()) {
+      JFS_RETURN_IF_ERROR(left == 1 ? FillSomehow(/*own_file=*/true)
+                                    : Fill(last_->bytes + dice_.Between(1, 1500), true, false));
+    }
+    JFS_RETURN_IF_ERROR(Complete());
+  }
+  return absl::OkStatus();
 }
 
 bool ContentWriter::Exists(const std::string& path) const {

@@ -47,6 +47,7 @@ class ContentWriter {
 
  private:
   absl::Status Append(const std::string& path, bool new_block);
+  absl::Status GrowLikeALog(const std::string& path);
   bool Exists(const std::string& path) const;
   absl::Status WriteFile(const std::string& path, bool appends, bool own_file);
   absl::Status FillSomehow(bool own_file);

@@ -113,6 +113,7 @@ blocks::DataNodeOptions DrawNodeOptions(const RunConfig& config, Dice* dice) {
   if (dice->Percent(50)) options.early_upload_bytes = 600;
   if (dice->Percent(50)) options.cleanup_interval = 20 * kSecond;
   if (dice->Percent(50)) options.orphan_interval = 3 * kSecond;
+  options.sync_journal_bytes = dice->Percent(50) ? 3 << 10 : 16 << 10;
   return options;
 }
 

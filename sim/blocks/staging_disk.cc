@@ -247,7 +247,8 @@ void StagingDisk::Empty() {
 void StagingDisk::Rot() {
   std::vector<Inode*> files;
   for (const auto& [name, inode] : names_) {
-    const bool of_replica = name.ends_with(".data") || name.ends_with(".sums");
+    const bool of_replica =
+        name.ends_with(".data") || name.ends_with(".sums") || name.ends_with(".journal");
     if (of_replica && !inode->bytes.empty()) files.push_back(inode.get());
   }
   if (!files.empty()) FlipBit(files[dice_.Between(0, files.size() - 1)]);

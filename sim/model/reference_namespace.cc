@@ -150,6 +150,11 @@ Outcome ReferenceNamespace::Read(uint64_t version, const ns::ReadRequest& reques
     ns::Caller caller = request.caller;
     caller.unchecked = !at->second.checks_permissions;
     outcome.value = Answer(tree->second.root, at->second.safe_mode, caller, request.query);
+    if (auto* const locations = std::get_if<ns::BlockLocations>(&outcome.value)) {
+      const auto marked = [&](const auto& one) { return at->second.faults.contains(one.stamp); };
+      for (ns::Block& block : locations->blocks)
+        block.object.lost = marked(block.object) || std::ranges::any_of(block.object.base, marked);
+    }
   } catch (const Refusal& refusal) {
     outcome.refusal = refusal;
   }

@@ -17,11 +17,36 @@ namespace {
 
 ns::Volume VolumeOf(const ns::VolumeInfo& info) { return {info.number, info.id, info.uri}; }
 
+std::vector<uint64_t> StampsOf(const ns::Object& object) {
+  std::vector<uint64_t> stamps;
+  if (object.exists()) stamps.push_back(object.stamp);
+  for (const ns::Extent& extent : object.base) stamps.push_back(extent.stamp);
+  return stamps;
+}
+
 bool HasObject(const Tree& file, ns::BlockId id, uint64_t stamp) {
   if (file == nullptr) return false;
   return std::any_of(file->blocks.begin(), file->blocks.end(), [&](const ns::Block& block) {
-    return block.id == id && block.object.exists() && block.object.stamp == stamp;
+    return block.id == id && std::ranges::count(StampsOf(block.object), stamp) > 0;
   });
+}
+
+// Returns false, and changes nothing, if stored bytes are missing before the new extent.
+bool AddExtent(ns::Object added, Node* file) {
+  ns::Block& last = file->blocks.back();
+  const ns::Object& old = last.object;
+  if (added.start > 0) {
+    if (added.volume != old.volume || added.start > old.bytes ||
+        added.start > file->truncate_last_to.value_or(old.bytes)) {
+      return false;
+    }
+    added.base = old.base;
+    added.base.push_back({old.stamp, old.start, old.bytes, old.crc32c});
+    while (added.base.back().start >= added.start) added.base.pop_back();
+  }
+  last.bytes = added.bytes;
+  last.object = std::move(added);
+  return true;
 }
 
 // Returns the branch of a cluster whose volumes an earlier build has opened.
@@ -138,14 +163,12 @@ Names ReferenceNamespace::Execution::FindForServer(ns::InodeId id, ns::BlockId b
 ns::Value ReferenceNamespace::Execution::operator()(const ns::StoreBlock& call) {
   const Names names = FindForServer(call.file_id, call.block, call.object, /*recovering=*/false);
   Node file = *Find(root(), names);
-  ns::Block& last = file.blocks.back();
+  const ns::Block& last = file.blocks.back();
   const bool shortens = call.object.bytes < last.bytes && call.object.bytes < last.object.bytes;
   if (call.generation_stamp < last.generation_stamp || shortens ||
-      IsFromLaterMoment(call.generation_stamp, last)) {
+      IsFromLaterMoment(call.generation_stamp, last) || !AddExtent(call.object, &file)) {
     RefuseLate(call.file_id, call.block, call.object);
   }
-  last.object = call.object;
-  last.bytes = call.object.bytes;
   file.truncate_last_to.reset();
   file.server.clear();
   Update(names, file);
@@ -161,8 +184,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::EndBlockRecovery& 
     RefuseLate(call.file_id, call.block, call.object);
   }
   if (call.object.exists()) {
-    file.blocks.back().object = call.object;
-    file.blocks.back().bytes = call.object.bytes;
+    if (!AddExtent(call.object, &file)) RefuseLate(call.file_id, call.block, call.object);
     if (!file.server.empty()) file.truncate_last_to.reset();
   } else {
     std::vector<std::string> writers = absl::StrSplit(file.server, ',', absl::SkipEmpty());
@@ -190,11 +212,14 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::ForgetObjects& cal
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::MarkBlock& call) {
   CheckSuperuser(caller_, "storage");
-  const bool used = HasObject(FindAnywhere(call.file_id), call.block, call.stamp);
-  if (!used || call.fault == ns::BlockFault::kIncomplete) return std::monostate{};
-  changed_ = state_.faults[call.stamp] != call.fault;
-  state_.faults[call.stamp] = call.fault;
-  if (call.fault == ns::BlockFault::kNone) state_.faults.erase(call.stamp);
+  const Tree file = FindAnywhere(call.file_id);
+  if (!HasObject(file, call.block, call.stamp) || call.fault == ns::BlockFault::kIncomplete)
+    return std::monostate{};
+  const auto before = state_.faults;
+  const ns::Block& block = *std::ranges::find(file->blocks, call.block, &ns::Block::id);
+  for (const uint64_t stamp : StampsOf(block.object)) state_.faults.erase(stamp);
+  if (call.fault != ns::BlockFault::kNone) state_.faults[call.stamp] = call.fault;
+  changed_ = state_.faults != before;
   return std::monostate{};
 }
 

@@ -530,7 +530,10 @@ std::string TextOf(const ns::Block& block) {
 }
 
 std::string TextOf(const ns::Object& object) {
-  return absl::StrCat(object.volume, "_", object.stamp, ":", object.bytes);
+  std::string text = absl::StrCat(object.volume, "_", object.stamp, ":", object.bytes);
+  if (object.start > 0) absl::StrAppend(&text, "/", object.start);
+  for (const ns::Extent& extent : object.base) absl::StrAppend(&text, "+", extent.stamp);
+  return object.lost ? text + "!" : text;
 }
 
 }  // namespace jfs::sim::model

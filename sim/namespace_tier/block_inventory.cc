@@ -53,14 +53,16 @@ void CheckFiles(const model::Node& node, Ask ask, Inventory* all) {
     Violate("liveness", Concat("nobody is told to recover the last block of file ", node.id));
   }
   for (const ns::Block& block : node.blocks) {
-    const auto found = std::get<ns::BlockState>(ask(ns::FindBlock{node.id, block.id}).value);
+    auto found = std::get<ns::BlockState>(ask(ns::FindBlock{node.id, block.id}).value);
+    found.block.object.lost = false;  // the model checks it in locations
     if (found.block.id != block.id || found.block.object != block.object) {
       Violate("blocks",
               Concat("block ", model::TextOf(block), " is found as ", model::TextOf(found.block)));
     }
-    const std::pair object(block.id, block.object.stamp);
-    if (block.object.exists() && (!all->used.contains(object) || all->dead.contains(object))) {
-      Violate("blocks", Concat("the object of block ", model::TextOf(block), " could be deleted"));
+    for (const ns::Extent& extent : block.object.extents()) {
+      const std::pair object(block.id, extent.stamp);
+      if (all->used.contains(object) && !all->dead.contains(object)) continue;
+      Violate("blocks", Concat("an object of block ", model::TextOf(block), " could be deleted"));
     }
   }
 }

@@ -61,9 +61,9 @@ ns::CommandBatch CallGenerator::Formation() {
   if (random_.Chance(1, 3)) limits_.max_replication = random_.Between(1, 4);
   if (random_.Chance(1, 2)) limits_.access_time_precision_millis = random_.Below(3'000);
   busy_with_contents_ = random_.Chance(1, 3);
-  limits_.rules = std::min(random_.Below(4), ns::kNewestRules);
+  limits_.rules = std::min(random_.Below(6), ns::kNewestRules);
   if (ns::SitePolicy& site = limits_.site;
-      limits_.rules == ns::kNewestRules && random_.Chance(1, 2)) {
+      limits_.rules >= ns::kAuthorityRules && random_.Chance(1, 2)) {
     if (random_.Chance(1, 3)) site.max_xattrs = random_.Below(3);
     if (random_.Chance(1, 3)) site.max_xattr_bytes = random_.Between(1, 20);
     if (random_.Chance(1, 3)) site.max_objects = random_.Between(10, 60);
@@ -324,7 +324,9 @@ ns::Operation CallGenerator::AnyCreate() {
   call.create_parent = !random_.Chance(1, 4);
   call.replication = random_.Chance(1, 8) ? static_cast<uint32_t>(random_.Below(600))
                                           : static_cast<uint32_t>(random_.Between(1, 3));
-  call.block_size = limits_.min_block_size + random_.Below(100);
+  // Only blocks of several chunks can have extents.
+  const uint64_t most_bytes = busy_with_contents_ && random_.Chance(1, 2) ? 5000 : 100;
+  call.block_size = limits_.min_block_size + random_.Below(most_bytes);
   if (random_.Chance(1, 20)) call.block_size = random_.Below(limits_.min_block_size + 1);
   if (random_.Chance(1, 2)) call.unmasked = Mode();
   call.expired_lease = Verdict(call.path);
@@ -404,6 +406,8 @@ ns::Operation CallGenerator::AnyMark() {
       if (mark.stamp != 0 && (!block.object.exists() || random_.Chance(1, 2))) continue;
       mark.block = block.id;
       mark.stamp = block.object.stamp;
+      if (!block.object.base.empty() && random_.Chance(1, 2))
+        mark.stamp = block.object.base[0].stamp;
     }
   }
   if (random_.Chance(1, 10)) ++mark.stamp;
@@ -426,12 +430,15 @@ ns::Operation CallGenerator::AnyStorageCall() {
   if (!random_.Chance(1, 6) && objects_ < 1000) {
     const auto volume = static_cast<uint32_t>(random_.Chance(1, 15) ? 9 : 1);
     object = {volume, ++objects_, random_.Between(1, file.block_size + 1), 7};
+    if (random_.Chance(2, 3))
+      object.start = random_.Below(object.bytes) / ns::kExtentAlignment * ns::kExtentAlignment;
   }
   ns::Block last = file.blocks.empty() ? ns::Block{5, 5, 5} : file.blocks.back();
   if (random_.Chance(1, 20)) {
     ++last.id;
   } else if (random_.Chance(1, 6) && may_repeat) {
     object = last.object;  // a data server repeats its call
+    object.base.clear();
   }
   if (random_.Chance(1, 10)) last.generation_stamp += random_.Below(3) - 1;
   const bool recovery = file.recovering != random_.Chance(1, 15);

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
+#include "core/blocks/object_format.h"
 #include "sim/operator_tier/runbook.h"
 #include "sim/operator_tier/users.h"
 #include "sim/oracle/violation.h"
@@ -62,7 +66,10 @@ class Operator {
   WayBack ChooseWayBack(bool backup);
   void Begin(const char* procedure);
   void WorkAndNoteMoment();
-  bool IsStored(const std::string& bytes) const;
+  // Returns how many of a block's first bytes the store has, in any extents.
+  size_t CountStored(const std::string& bytes) const;
+  // Also looks for the rest in replicas.
+  bool IsStoredOrStaged(const std::string& bytes) const;
   void CheckPromises() const;
   void CheckSpaceReturns();
 
@@ -215,9 +222,33 @@ WayBack Operator::ChooseWayBack(bool backup) {
   return usable[dice_.Between(0, usable.size() - 1)];
 }
 
-bool Operator::IsStored(const std::string& bytes) const {
-  return std::ranges::any_of(book_.store().objects(),
-                             [&](const auto& object) { return object.second.starts_with(bytes); });
+size_t Operator::CountStored(const std::string& bytes) const {
+  std::set<std::pair<size_t, size_t>> ranges;
+  for (const auto& [name, object] : book_.store().objects()) {
+    const std::optional<blocks::Footer> footer = blocks::DecodeFooter(
+        object.substr(object.size() - std::min(object.size(), blocks::kFooterBytes)));
+    if (!footer.has_value() || footer->prefix.bytes > bytes.size()) continue;
+    const std::string_view all = bytes, own = std::string_view(object).substr(0, footer->bytes);
+    const size_t start = footer->prefix.bytes;
+    if (Crc32c(all.substr(0, start)) != footer->prefix.crc32c) continue;
+    ranges.emplace(start, std::ranges::mismatch(all.substr(start), own).in1 - all.begin());
+  }
+  size_t stored = 0;
+  for (const auto& [start, end] : ranges) {
+    if (start <= stored) stored = std::max(stored, end);
+  }
+  return stored;
+}
+
+bool Operator::IsStoredOrStaged(const std::string& bytes) const {
+  const size_t stored = CountStored(bytes);
+  if (stored == bytes.size()) return true;
+  // After a power cut, the last chunks may be in a journal.
+  for (size_t at = stored - stored % blocks::kChunkBytes; at < bytes.size();
+       at += blocks::kChunkBytes) {
+    if (!rack_->Has(bytes.substr(at, blocks::kChunkBytes), /*anywhere=*/true)) return false;
+  }
+  return true;
 }
 
 // Most promises are never used, so this looks for their bytes directly.
@@ -226,7 +257,7 @@ void Operator::CheckPromises() const {
     if (world_->now() >= way.until) continue;
     for (const auto& [path, file] : way.files) {
       const std::string bytes = file.synced.substr(0, way.backup ? file.closed_bytes : SIZE_MAX);
-      if (IsStored(bytes) || (file.open() && rack_->Has(bytes))) continue;
+      if (file.open() ? IsStoredOrStaged(bytes) : CountStored(bytes) == bytes.size()) continue;
       Violate("promise", Concat(way.backup ? "a backup" : "a retained moment", " has lost the ",
                                 file.open() ? "open" : "closed", " file ", path));
     }
@@ -237,7 +268,7 @@ void Operator::CheckSpaceReturns() {
   const std::string heirloom = users_.files().at(kHeirloom).synced;
   users_.DeleteAll();
   const Micros limit = world_->now() + 2 * Runbook::kBackupHold;
-  while (IsStored(heirloom)) {
+  while (CountStored(heirloom) == heirloom.size()) {
     if (world_->now() > limit) Violate("garbage", "a deleted file occupies the store for good");
     Sleep(5 * kSecond);
     CheckPromises();
@@ -388,10 +419,12 @@ void Operator::RecoverWithLag() {
   production_->SetMirrorLink(false);
   users_.CloseAll();
   if (dice_.Percent(50)) users_.Work();
-  users_.Put("/unmirrored");
+  // After an append, only the store has the beginning of the block.
+  for (uint64_t left = dice_.Between(1, 6); left > 0; --left) users_.Put("/unmirrored");
   const std::string unmirrored = users_.files().at("/unmirrored").synced;
   Sleep(dice_.Between(0, kCleanupTime));
   Recover();
+  Sleep(2 * kCleanupTime);
   if (!rack_->Has(unmirrored))
     Violate("open-files", "a synced file that the mirror lacks is not in lost+found");
   users_.GoBackTo(mirrored, /*keeps_synced=*/true);

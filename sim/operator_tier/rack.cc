@@ -30,10 +30,12 @@ void Rack::Halt() {
   for (const auto& server : servers_) server->Halt();
 }
 
-bool Rack::Has(const std::string& bytes) const {
+bool Rack::Has(const std::string& bytes, bool anywhere) const {
   return std::ranges::any_of(servers_, [&](const auto& server) {
-    return std::ranges::any_of(server->Files(),
-                               [&](const auto& file) { return file.second.starts_with(bytes); });
+    return std::ranges::any_of(server->Files(), [&](const auto& file) {
+      return anywhere ? file.second.find(bytes) != std::string::npos
+                      : file.second.starts_with(bytes);
+    });
   });
 }
 

@@ -25,8 +25,8 @@ class Rack {
   void Halt();
 
   const Site& site() const { return site_; }
-  // Returns whether a file on a staging disk begins with these bytes.
-  bool Has(const std::string& bytes) const;
+  // Returns whether a file on a staging disk begins with these bytes, or has them `anywhere`.
+  bool Has(const std::string& bytes, bool anywhere = false) const;
 
  private:
   ContentOracle unused_;  // it hears of no writer

@@ -52,7 +52,7 @@ void Users::Work() {
 
 void Users::Sync(const std::string& path) {
   const uint64_t salt = dice_->Between(0, UINT32_MAX);
-  const std::string bytes = BlockContent(salt, path, 0, dice_->Between(16, 700));
+  const std::string bytes = BlockContent(salt, path, 0, dice_->Between(16, 1200));
   ExpectDone(client_->Sync(path, bytes), "write", path);
   versions_[path].push_back(files_[path].synced += bytes);
 }

@@ -146,6 +146,7 @@ namespace jfs::sim {
   X(kReplicasTransferred, "replicas copied to a replacement")           \
   X(kReplicasCorrupt, "corrupt replicas found")                         \
   X(kUploadsDelegated, "blocks stored by the next server")              \
+  X(kExtentsAdded, "appends stored as an extent")                       \
   X(kFanOutBlocks, "blocks of fan-out writers")                         \
   X(kRecoveriesForced, "forced block recoveries")                       \
   X(kReplicasQuarantined, "replicas put into lost+found")               \

@@ -4,6 +4,7 @@ Stock clients write, flush, sync, append, truncate, die and read, while servers 
 corrupt or empty disks. No reader may get a wrong byte or an early EOF, and no guaranteed byte may be lost.
 
   --seconds N  duration of the faults (default: 120); on a slow machine they continue until enough work is done
+  --changes N  of each file: its creation, and then appends and truncations (default: 6)
   --seed S     chooses the faults and the workload, but not their timing (default: 1)
   --store KIND minio, seaweedfs or swift: a bucket, with caches so small that they evict (default: directory)
   --bin DIR    directory of the programs (default: JFS_BIN, else they are built)
@@ -24,7 +25,7 @@ def test_data_faults(request, check, option, cluster):
     cluster.start("dfs.namenode.fs-limits.min-block-size=65536", "namespace.log.segment-bytes=4194304", "namespace.gc.delay-seconds=4",
                   data_servers=4, data_settings=["storage.gc.interval-seconds=1", "storage.replica-cleanup.seconds=5",
                                                  "storage.pipeline.timeout-seconds=10", *bucket])
-    clients = stream(*java("jfs.hadoop.DataFaults", ROOT / "tools/cluster", cluster.bin, cluster.directory, cluster.masters,
+    clients = stream(*java(f"-Dchanges={option('changes', 6)}", "jfs.hadoop.DataFaults", ROOT / "tools/cluster", cluster.bin, cluster.directory, cluster.masters,
                            option("seconds", 120), option("seed", 1)))
     check.passed += len(re.findall(r"^ok ", clients.out, re.M))
     check.failures += re.findall(r"^FAILED +(.*)", clients.out, re.M)

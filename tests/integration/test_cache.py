@@ -108,7 +108,7 @@ def test_an_append_costs_what_it_adds(check, cached, work):
     for _ in range(10):
         cached.cluster.fs("-appendToFile", more, "/log").must()
     moved = sum(cached.metric(f'store_bytes.*direction="{way}"') - count for way, count in before.items())
-    check.that("ten appends to 16 MiB move less than 3 MiB, mostly checksums", moved < 3 * MIB, moved)
+    check.that("ten appends to 16 MiB move less than 100 KiB", moved < 100 << 10, moved)
     with open(work / "_log", "ab") as file:
         file.write(more.read_bytes() * 10)
     cached.cluster.jfs("-uncache", "/log").must()

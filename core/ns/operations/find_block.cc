@@ -112,6 +112,13 @@ absl::StatusOr<std::optional<BlockAt>> FindBlockOf(const kv::View& view, const F
   return SearchBlockRows(view, file.id, id);
 }
 
+absl::Status NoteLoss(const State& state, const kv::View& view, Block* block) {
+  if (!block->object.exists()) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(const std::vector<FaultRow> rows, state.faults.FindLosses(view, block->id));
+  block->object.lost = !rows.empty();
+  return absl::OkStatus();
+}
+
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const FindBlock& query) {
   if (!call.caller.superuser) {
@@ -123,6 +130,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
     JFS_ASSIGN_OR_RETURN(at, FindBlockOf(view, file.record, query.block));
   }
   JFS_ASSIGN_OR_RETURN(BlockState found, DescribeBlock(state, view, file, query.block, at));
+  JFS_RETURN_IF_ERROR(NoteLoss(state, view, &found.block));
   if (at) found.policy = PolicyIn(file.parent, file.record.policy);
   return Answer(std::move(found));
 }

@@ -33,6 +33,9 @@ struct BlockAt {
 absl::StatusOr<std::optional<BlockAt>> FindBlockOf(const kv::View& view, const FileRecord& file,
                                                    BlockId id);
 
+// Sets Object::lost in a block of an answer.
+absl::Status NoteLoss(const State& state, const kv::View& view, Block* block);
+
 }  // namespace jfs::ns
 
 #endif  // CORE_NS_OPERATIONS_FIND_BLOCK_H_

@@ -7,6 +7,7 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
+#include "core/ns/operations/find_block.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/path.h"
@@ -99,6 +100,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   }
   JFS_ASSIGN_OR_RETURN(BlockLocations locations,
                        LocationsOf(view, file, policy, query.offset, query.length));
+  for (Block& block : locations.blocks) JFS_RETURN_IF_ERROR(NoteLoss(state, view, &block));
   return WithWriter(Answer(std::move(locations)), file);
 }
 

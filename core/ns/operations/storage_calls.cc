@@ -38,25 +38,36 @@ absl::StatusOr<bool> FindLastBlock(Transaction* tx, InodeId file, BlockId block,
   return true;
 }
 
-// Refuses an object that cannot be: its volume is not known, or its stamp was never handed out.
+// Refuses an object that cannot be: its volume is not known, its stamp was never handed out, or it
+// has fields that only the namespace sets.
 std::optional<Reply> CheckObject(Transaction* tx, const Object& object) {
   if (object == Object{}) return std::nullopt;
   if (tx->state().volumes.count(object.volume) == 0) {
     return Refuse(Code::kUnfitVolume, {absl::StrCat("number ", object.volume)});
   }
-  if (object.stamp > tx->LastGenerationStamp()) {
+  if (object.stamp > tx->LastGenerationStamp() || !object.base.empty() || object.lost) {
     return Refuse(Code::kUnfitVolume, {absl::StrCat("stamp ", object.stamp)});
   }
   return std::nullopt;
 }
 
-// Gives the last block its object, and all bytes of it. The object that it had dies.
-void PutObject(Transaction* tx, FileRecord* file, const Object& object, StoredBlock* last) {
-  const bool stays = tx->state().bugs.Has(PlantedBug::kD24ReplacedObjectStays);
-  if (last->block.object != object && !stays) BuryObject(tx, last->block);
+// Returns whether the stored bytes of the last block reach up to the start of a new extent.
+bool Continues(const Object& object, const FileRecord& file, const Block& last) {
+  if (object.start == 0) return true;
+  return object.volume == last.object.volume && object.start <= StoredBytes(file, last) &&
+         last.object.ExtendedBy(object).IsWellFormed();
+}
+
+// Gives the last block a new last extent, and all bytes of it. The extents that it covers die.
+void PutObject(Transaction* tx, FileRecord* file, const Object& tail, StoredBlock* last) {
+  Object object = last->block.object.ExtendedBy(tail);
+  if (!tx->state().bugs.Has(PlantedBug::kD24ReplacedObjectStays)) {
+    BuryObject(tx, last->block, object);
+  }
+  if (object.has_extras()) tx->RaiseFeatureLevel(kExtentFeatureLevel);
   file->length += object.bytes - last->block.bytes;
   last->block.bytes = object.bytes;
-  last->block.object = object;
+  last->block.object = std::move(object);
   UpdateLastBlock(tx, file, last);
 }
 
@@ -73,7 +84,7 @@ absl::Status BuryRefused(Transaction* tx, InodeId file_id, BlockId block, const 
   if (file.ns == 0 && block <= tx->state().counters.highest_moved_block) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(const std::optional<BlockAt> at,
                        FindBlockOf(tx->view(), file.record, block));
-  const bool has_it = at && at->block.object.exists() && at->block.object.stamp == object.stamp;
+  const bool has_it = at && at->block.object.HasExtent(object.stamp);
   if (!has_it) BuryObject(tx, Block{.id = block, .object = object});
   // FinishDeletes buries the objects of a deleted file. Its progress must not show in positions.
   if (!has_it || file.ns == 0) tx->MarkChanged();
@@ -160,6 +171,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreBlock& op) {
     return RefuseLate(tx, op);
   }
   FileRecord file = at.file->record.file;
+  if (!Continues(op.object, file, last.block)) return RefuseLate(tx, op);
   PutObject(tx, &file, op.object, &last);
   file.open_block_bytes = last.block.bytes;
   file.truncated_block_bytes.reset();
@@ -180,6 +192,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& 
     return RefuseLate(tx, op);
   }
   FileRecord file = at.file->record.file;
+  if (!Continues(op.object, file, last.block)) return RefuseLate(tx, op);
   if (op.object.exists()) {
     PutObject(tx, &file, op.object, &last);
     if (!file.writer.empty()) file.truncated_block_bytes.reset();
@@ -228,12 +241,14 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MarkBlock& op) {
   if (file.ns == 0) return Reply{};
   JFS_ASSIGN_OR_RETURN(const std::optional<BlockAt> at,
                        FindBlockOf(tx->view(), file.record, op.block));
-  if (!at || !at->block.object.exists() || at->block.object.stamp != op.stamp) return Reply{};
+  if (!at || !at->block.object.HasExtent(op.stamp)) return Reply{};
+  // The verdict is about the whole block, so it replaces one about another extent.
   FaultTable& faults = tx->state().faults;
-  JFS_ASSIGN_OR_RETURN(const std::vector<FaultRow> earlier, faults.Find(tx->view(), op.block));
+  JFS_ASSIGN_OR_RETURN(const std::vector<FaultRow> earlier,
+                       faults.FindLosses(tx->view(), op.block));
   for (const FaultRow& row : earlier) {
-    if (row.stamp != op.stamp) continue;
-    if (row.record.fault == op.fault) return Reply{};
+    if (!at->block.object.HasExtent(row.stamp)) continue;
+    if (row.stamp == op.stamp && row.record.fault == op.fault) return Reply{};
     faults.Remove(row, &tx->rows());
     tx->MarkChanged();
   }

@@ -16,6 +16,7 @@ namespace {
 
 void Add(InodeId file, const Block& block, UsedObjects* used) {
   if (!block.object.exists()) return;
+  for (const Extent& extent : block.object.base) used->objects.push_back({block.id, extent.stamp});
   used->objects.push_back({block.id, block.object.stamp, file, block.object});
 }
 

@@ -36,8 +36,11 @@ std::optional<ns::Object> FindObjectOf(const LocatedBlock& block) {
 std::string DescribeObject(const LocatedBlock& block) {
   const std::optional<ns::Object> object = FindObjectOf(block);
   if (!object.has_value() || !object->exists()) return "marked by a data server";
-  return Concat("a data server has marked its object ", absl::Hex(block.b().blockid()), "_",
-                absl::Hex(object->stamp));
+  std::string text = object->base.empty() ? "a data server has marked its object"
+                                          : "a data server has marked one of its objects";
+  for (const ns::Extent& extent : object->extents())
+    text += Concat(" ", absl::Hex(block.b().blockid()), "_", absl::Hex(extent.stamp));
+  return text;
 }
 
 bool IsBad(Health health) { return health == Health::kMissing || health == Health::kCorrupt; }

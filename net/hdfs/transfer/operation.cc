@@ -75,6 +75,8 @@ absl::StatusOr<bool> TakeWrite(std::string_view* in, Operation* operation) {
   write.forwarded = message.has_source();
   write.targets = TargetsOf(message);
   write.caching = HintsOf(message.cachingstrategy());
+  write.start = message.firstoffset();
+  write.crc32c = write.start > 0 ? message.blockcrc32c() : 0;
   return true;
 }
 

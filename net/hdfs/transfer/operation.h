@@ -69,6 +69,8 @@ struct WriteBlock {
   std::vector<Target> targets;  // this server forwards the packets to the first one
   bool forwarded = false;       // the packets come from another server, which stores the block
   CachingHints caching;
+  uint64_t start = 0;  // these two are as in blocks::WriteRequest
+  uint32_t crc32c = 0;
   friend bool operator==(const WriteBlock&, const WriteBlock&) = default;
 };
 

@@ -92,6 +92,11 @@ void FakeMasters::SetVolumes(std::vector<ns::VolumeInfo> volumes) {
   manager_.SetVolumes(volumes_);
 }
 
+void FakeMasters::Finalize() {
+  const std::lock_guard lock(mutex_);
+  finalized_ = true;
+}
+
 void FakeMasters::Recover(uint64_t floor) {
   const std::lock_guard lock(mutex_);
   oldest_retained_ = ns::Position::Of(++lineage_, floor);
@@ -171,6 +176,11 @@ absl::StatusOr<std::string> FakeMasters::Execute(const std::string& method,
   jindo::DataServerMessageProto out;
   blocks::MasterResponse response = manager_.Respond(in, reply, net::EventLoop::Now());
   response.oldest_retained = oldest_retained_;
+  if (finalized_) {
+    response.standing->finalized = response.standing->extents = true;
+    if (std::holds_alternative<ns::BlockState>(reply.value))
+      response.value = std::get<ns::BlockState>(reply.value);
+  }
   out.set_encoded(blocks::EncodeMasterResponse(response));
   return out.SerializeAsString();
 }
@@ -198,11 +208,11 @@ ns::Value FakeMasters::Do(const ns::ReserveStamps& call) {
 
 ns::Value FakeMasters::Do(const ns::StoreBlock& call) {
   stored_[call.block] = call;
-  blocks_[call.block] = {
-      .file_id = call.file_id,
-      .ns = kNamespace,
-      .block = {call.block, call.generation_stamp, call.object.bytes, call.object},
-      .open = true};
+  const ns::Object object = blocks_[call.block].block.object.ExtendedBy(call.object);
+  blocks_[call.block] = {.file_id = call.file_id,
+                         .ns = kNamespace,
+                         .block = {call.block, call.generation_stamp, object.bytes, object},
+                         .open = true};
   return {};
 }
 

@@ -65,6 +65,8 @@ class FakeMasters : public rpc::CallHandler {
   uint64_t cluster();
   std::vector<ns::VolumeInfo> volumes();
   void SetVolumes(std::vector<ns::VolumeInfo> volumes);
+  // Follows the newest rules from now on.
+  void Finalize();
   // Begins the next lineage, with a mirror that retains the moments from `floor` on. The sequence
   // is always 100.
   void Recover(uint64_t floor);
@@ -114,6 +116,7 @@ class FakeMasters : public rpc::CallHandler {
   std::map<std::string, Held, std::less<>> held_;
   blocks::BlockManager manager_;
   std::vector<ns::VolumeInfo> volumes_;
+  bool finalized_ = false;
   uint16_t lineage_ = 1;
   ns::Position oldest_retained_ = {UINT64_MAX};
   uint64_t next_stamp_ = 5000;

@@ -72,7 +72,8 @@ class BlockSender {
     transfer::AppendPacketHeader(header_, &unsent_);
     // The reader gets the first bytes: it checks the footer, and an error can still be answered.
     if (header_.sequence == 1) OpenFile();
-    if (file_.valid() && (end % kChunkBytes == 0 || end == object_bytes_) && ReadSumsFromFile()) {
+    if (file_.valid() && end <= file_end_ && (end % kChunkBytes == 0 || end == object_bytes_) &&
+        ReadSumsFromFile()) {
       return stream_->SendFile({unsent_, sums_}, file_.get(), header_.offset, header_.data_bytes);
     }
     BlockReader::Piece piece;
@@ -81,21 +82,22 @@ class BlockSender {
     }
     // Java clients report wrong checksums to the masters. Others do not, so this makes a suspect.
     // Only an object can be one.
-    if (reader_->volume() != nullptr && !piece.verified)
-      (void)reader_->Verify(header_.offset, piece);
+    if (!reader_->parts().empty()) (void)reader_->Verify(header_.offset, piece);
     if (format_.type == SumType::kNone) piece.sums = {};
     return stream_->Send({unsent_, piece.sums, piece.data});
   }
 
-  // An object in a directory can be sent without a copy. If anything is wrong, the reader says
-  // what.
+  // The first extent can be sent from a directory without a copy. If anything is wrong, the reader
+  // says what.
   void OpenFile() {
-    if (reader_->volume() == nullptr) return;
-    const auto* const store = dynamic_cast<const storage::FileStore*>(&reader_->volume()->store());
+    if (reader_->parts().empty() || header_.offset >= reader_->parts().front().end) return;
+    const BlockReader::Part& part = reader_->parts().front();
+    const auto* const store = dynamic_cast<const storage::FileStore*>(&part.stored.volume->store());
     if (store == nullptr) return;
-    absl::StatusOr<os::UniqueFd> opened = store->Open(reader_->object_name());
+    absl::StatusOr<os::UniqueFd> opened = store->Open(part.stored.name());
     if (opened.ok()) file_ = *std::move(opened);
-    object_bytes_ = reader_->object().bytes;
+    object_bytes_ = part.stored.extent.end;
+    file_end_ = part.end;
   }
 
   bool ReadSumsFromFile() {
@@ -114,6 +116,7 @@ class BlockSender {
   std::string unsent_, sums_;
   os::UniqueFd file_;
   uint64_t object_bytes_ = 0;  // of the block in that file
+  uint64_t file_end_ = 0;      // of those that the block still uses
 };
 
 absl::StatusOr<BlockReader> OpenBlock(const Services& services, const transfer::Block& block,
@@ -126,6 +129,7 @@ absl::StatusOr<BlockReader> OpenBlock(const Services& services, const transfer::
 absl::StatusOr<std::string> ComputeDigest(const transfer::BlockChecksum& request,
                                           const SumFormat& format, uint64_t bytes,
                                           BlockReader* reader, MemoryBudget* memory) {
+  JFS_RETURN_IF_ERROR(reader->CheckNotLost());
   std::string sums;
   if (request.digest == transfer::DigestType::kComposite) {
     if (format.type == SumType::kCrc32 && bytes > 0)
@@ -133,6 +137,12 @@ absl::StatusOr<std::string> ComputeDigest(const transfer::BlockChecksum& request
     JFS_ASSIGN_OR_RETURN(const uint32_t crc, reader->Crc32cOf(bytes));
     Encoder(&sums).U32(crc);
     return sums;
+  }
+  // fsck asks for the stored checksums, to learn whether the store has them.
+  if (request.as_stored) {
+    JFS_RETURN_IF_ERROR(reader->Recheck());
+  } else if (std::optional<std::string> md5 = reader->FindSumsMd5(bytes)) {
+    return *std::move(md5);
   }
   const uint64_t size = blocks::PagesOf(bytes, format.chunk_bytes) * blocks::kSumBytes;
   if (size > std::min<uint64_t>(kMostSumBytes, memory->size())) {
@@ -143,7 +153,6 @@ absl::StatusOr<std::string> ComputeDigest(const transfer::BlockChecksum& request
   const MemoryLease lease(memory, size);
   JFS_RETURN_IF_ERROR(lease.status());
   if (format == kStoredFormat) {
-    JFS_RETURN_IF_ERROR(reader->Recheck());  // fsck asks for this digest
     JFS_RETURN_IF_ERROR(reader->ReadSums(bytes, &sums));
   } else {
     JFS_ASSIGN_OR_RETURN(sums, reader->ComputeSums(bytes, format.type, format.chunk_bytes));

@@ -106,6 +106,8 @@ absl::StatusOr<std::unique_ptr<blocks::Downstream>> SocketUpstream::Connect(
   next.checksum = sums;
   if (request.stage == blocks::WriteStage::kTransfer) {
     next.stage = transfer::WriteStage::kTransferOpen;
+    next.start = request.start;
+    next.crc32c = request.crc32c;
   }
   const absl::StatusOr<transfer::Answer> answer = connection->Begin(next);
   // The target is not at fault if this server ends.

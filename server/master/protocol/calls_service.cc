@@ -225,7 +225,7 @@ void PlanRestoreFailedStorage(const ServiceFacts&, const RestoreFailedStorageReq
 void PlanFinalizeUpgrade(const ServiceFacts& facts, const FinalizeUpgradeRequestProto&,
                          Plan* plan) {
   for (const blocks::DataServerInfo& server : facts.block_manager.servers().live()) {
-    if (server.feature_level >= ns::kAuthorityFeatureLevel) continue;
+    if (server.feature_level >= ns::kKnownFeatureLevel) continue;
     return Refuse(plan, rpc::IoError(Concat("The data server on ", server.host_name,
                                             " runs an older version. Upgrade it first.")));
   }

@@ -18,7 +18,7 @@ import org.apache.hadoop.hdfs.protocol.DatanodeInfo;
 
 /** Changes one file after the other. Each change ends when the file is closed and has been read back. */
 final class FaultWriter implements Callable<Void> {
-  private static final int CHANGES_PER_FILE = 6;
+  private static final int CHANGES_PER_FILE = Integer.getInteger("changes", 6);
 
   /** Of the present file, for readers. Null until there is one. */
   volatile FileVersion latest;
