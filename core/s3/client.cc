@@ -20,6 +20,7 @@ namespace {
 // How soon a pause notices that it is cancelled.
 constexpr Duration kNap = 100 * kMillisecond;
 constexpr Duration kQuickPart = 2 * kSecond;
+constexpr Duration kProbePeriod = 3600 * kSecond;
 
 }  // namespace
 
@@ -34,7 +35,9 @@ absl::Status Client::CorruptFile(std::string_view what) {
 absl::StatusOr<Client::Digests> Client::DigestsOf(const Action& call) const {
   if (call.file.fd >= 0) return DigestsOfFile(call);
   Digests digests{.payload = PayloadDigest(call.request.body)};
-  if (call.request.method == "PUT" || !call.request.body.empty()) {
+  if (call.checksum != Checksum::kMd5) {
+    digests.crc32c = Crc32c(call.request.body);
+  } else if (call.request.method == "PUT" || !call.request.body.empty()) {
     JFS_ASSIGN_OR_RETURN(digests.md5, Md5(call.request.body));
   }
   return digests;
@@ -47,6 +50,7 @@ absl::StatusOr<Client::Digests> Client::DigestsOfFile(const Action& call) const 
   std::string buffer(std::min(kPieceBytes, file.bytes), '\0');
   // TLS keeps others from changing the body, so save the time for SHA-256.
   const bool sign = place_.scheme != "https";
+  const bool with_md5 = call.checksum == Checksum::kMd5;
   DigestStream sha256(DigestStream::Algorithm::kSha256);
   DigestStream md5(DigestStream::Algorithm::kMd5);
   Digests digests{.payload = std::string(kUnsignedPayload)};
@@ -59,12 +63,14 @@ absl::StatusOr<Client::Digests> Client::DigestsOfFile(const Action& call) const 
     }
     const std::string_view piece(buffer.data(), got);
     digests.crc32c = Crc32c(piece, digests.crc32c);
-    md5.Add(piece);
+    if (with_md5) md5.Add(piece);
     if (sign) sha256.Add(piece);
     done += piece.size();
   }
   if (call.crc32c.has_value() && *call.crc32c != digests.crc32c) return CorruptFile(call.what);
-  JFS_ASSIGN_OR_RETURN(digests.md5, md5.Finish());
+  if (with_md5) {
+    JFS_ASSIGN_OR_RETURN(digests.md5, md5.Finish());
+  }
   if (sign) digests.payload = absl::BytesToHexString(*sha256.Finish());
   return digests;
 }
@@ -93,12 +99,26 @@ void Client::NotePart(Duration took) {
   part_time_ = took;
 }
 
+Crc32cSupport Client::crc32c_support() const {
+  const MonitorLock lock(*monitor_);
+  const bool expired = crc32c_support_ == Crc32cSupport::kMissing &&
+                       env_->Now() - crc32c_support_seen_ > kProbePeriod;
+  return expired ? Crc32cSupport::kUnknown : crc32c_support_;
+}
+
+void Client::NoteCrc32cSupport(Crc32cSupport support) {
+  const MonitorLock lock(*monitor_);
+  crc32c_support_ = support;
+  crc32c_support_seen_ = env_->Now();
+}
+
 blocks::ObjectStore::Traffic Client::traffic() const {
   const MonitorLock lock(*monitor_);
   return traffic_;
 }
 
-bool Client::MayPass(const Outcome& failed) {
+bool Client::MayPass(const Action& call, const Outcome& failed) {
+  if (call.checksum == Checksum::kWrongCrc32c && IsChecksumMismatch(failed.error)) return false;
   if (failed.error.http_status == 0) return absl::IsUnavailable(failed.status);
   if (IsAboutCredentials(failed.error)) return env_->RefreshCredentials();
   return IsTemporary(failed.error);
@@ -115,7 +135,7 @@ Outcome Client::Repeat(const Action& call, const Deadline& deadline) {
   for (uint32_t attempts = 1;; ++attempts) {
     if (!digests.ok()) return {.status = digests.status()};
     Outcome answer = Attempt(call, *digests, deadline, &moving);
-    if (answer.status.ok() || !MayPass(answer) ||
+    if (answer.status.ok() || !MayPass(call, answer) ||
         !PauseAfter(attempts, deadline, began + moving + options_.retry_time)) {
       // If there was no time left for an answer, the attempt before says more.
       const bool late = absl::IsDeadlineExceeded(answer.status) && !earlier.status.ok();
@@ -174,7 +194,12 @@ absl::StatusOr<HttpAnswer> Client::Send(const Action& call, const Digests& diges
                        .body_options = call.body_options};
   Request request = call.request;
   ApplyPolicy(place_.policy, &request);
-  if (!digests.md5.empty()) {
+  const bool wrong = call.checksum == Checksum::kWrongCrc32c;
+  if (call.checksum != Checksum::kMd5) {
+    // No single flipped bit of the body inverts all bits of its checksum.
+    request.headers.push_back(
+        {kCrc32cHeader, EncodeCrc32c(wrong ? ~digests.crc32c : digests.crc32c)});
+  } else if (!digests.md5.empty()) {
     request.headers.push_back({"Content-MD5", absl::Base64Escape(digests.md5)});
   }
   JFS_ASSIGN_OR_RETURN(http.headers, SignedHeaders(credentials, place_, request, digests.payload,
@@ -186,8 +211,9 @@ absl::StatusOr<HttpAnswer> Client::Send(const Action& call, const Digests& diges
                             : traffic_.others);
   traffic_.sent_bytes += http.body.size() + http.file.bytes;
   if (answer.ok()) traffic_.received_bytes += answer->received + answer->body.size();
-  // Probes look for objects that do not exist.
-  if (!answer.ok() || (answer->status >= 300 && answer->status != 404)) ++traffic_.failed;
+  // Probes look for objects that do not exist, or expect a refusal.
+  if (!answer.ok() || (answer->status >= 300 && answer->status != (wrong ? 400 : 404)))
+    ++traffic_.failed;
   return answer;
 }
 

@@ -43,6 +43,16 @@ struct Options {
   PlantedBugs bugs;
 };
 
+// What lets the store verify the body of a request.
+enum class Checksum : uint8_t {
+  kMd5,
+  kCrc32c,
+  kWrongCrc32c,  // for probing a store: a mismatch is the expected answer
+};
+
+// What is known about whether a store verifies the CRC-32C of a part.
+enum class Crc32cSupport : uint8_t { kUnknown, kVerified, kMissing };
+
 // A request with what goes with it.
 struct Action {
   Request request;
@@ -55,6 +65,7 @@ struct Action {
   // in a queue would take the whole retry time to find that out.
   Micros queued = kNever;
   BodyOptions body_options;
+  Checksum checksum = Checksum::kMd5;
 };
 
 struct Outcome {
@@ -85,14 +96,17 @@ class Client {
   // Returns whether the last part of an upload took so little time that more can be sent at once.
   bool parts_are_quick() const;
   void NotePart(Duration took);
+  // kMissing becomes kUnknown after an hour, because a passing error may have caused it.
+  Crc32cSupport crc32c_support() const;
+  void NoteCrc32cSupport(Crc32cSupport support);
   blocks::ObjectStore::Traffic traffic() const;
 
  private:
   // What one pass over the body of a request finds.
   struct Digests {
     std::string payload;  // for the signature
-    std::string md5;      // for Content-MD5; empty if the request has no body
-    uint32_t crc32c = 0;  // only of a file
+    std::string md5;      // for Content-MD5; empty if the request has no body, or another checksum
+    uint32_t crc32c = 0;
   };
 
   absl::StatusOr<Digests> DigestsOf(const Action& call) const;
@@ -103,7 +117,7 @@ class Client {
                   Duration* moving);
   absl::StatusOr<HttpAnswer> Send(const Action& call, const Digests& digests,
                                   const Deadline& deadline, Duration* moving);
-  bool MayPass(const Outcome& failed);
+  bool MayPass(const Action& call, const Outcome& failed);
   Error Explain(const Action& head, const Error& error, const Deadline& deadline);
   // Returns false if there is no time for a pause and another attempt.
   bool PauseAfter(uint32_t attempts, const Deadline& deadline, Micros last_start) const;
@@ -114,6 +128,8 @@ class Client {
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   blocks::ObjectStore::Traffic traffic_;
   Duration part_time_ = 0;
+  Crc32cSupport crc32c_support_ = Crc32cSupport::kUnknown;
+  Micros crc32c_support_seen_;
   // How and when the last queued call has ended, if it found the store away.
   absl::Status outage_;
   Micros outage_seen_;

@@ -55,6 +55,8 @@ constexpr Known kKnown[] = {
     {"BadDigest", Code::kUnavailable, true, "The data was corrupted on its way to the store"},
     {"XAmzContentSHA256Mismatch", Code::kUnavailable, true,
      "The data was corrupted on its way to the store"},
+    {"XAmzContentChecksumMismatch", Code::kUnavailable, true,
+     "The data was corrupted on its way to the store"},
     {"IncompleteBody", Code::kUnavailable, true, "The data did not arrive completely"},
     {"RequestTimeout", Code::kUnavailable, true, "The data did not arrive in time"},
     {"OperationAborted", Code::kUnavailable, true, "The store is busy with the same object"},
@@ -96,7 +98,11 @@ bool IsAboutCredentials(const Error& error) {
 }
 
 bool IsDigestMismatch(const Error& error) {
-  return error.code == "BadDigest" || error.code == "XAmzContentSHA256Mismatch";
+  return IsChecksumMismatch(error) || error.code == "XAmzContentSHA256Mismatch";
+}
+
+bool IsChecksumMismatch(const Error& error) {
+  return error.code == "BadDigest" || error.code == "XAmzContentChecksumMismatch";
 }
 
 bool MayBeUnsupported(const Error& error) {

@@ -24,6 +24,8 @@ bool IsAboutCredentials(const Error& error);
 
 // Returns whether the store got another body than the request's digests describe.
 bool IsDigestMismatch(const Error& error);
+// The same for an MD5 or a CRC-32C, but not for the signature's digest.
+bool IsChecksumMismatch(const Error& error);
 
 // Returns whether the store may not implement this kind of request. Stores say so in many ways.
 bool MayBeUnsupported(const Error& error);

@@ -49,6 +49,7 @@ struct HttpAnswer {
   std::string content_range;    // the same
   std::string date;             // the same
   std::string last_modified;    // the same
+  std::string crc32c;           // the same, for kCrc32cHeader
 };
 
 // When to give up.

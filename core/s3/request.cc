@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
 
 #include "core/base/check.h"
@@ -78,6 +79,12 @@ void ApplyPolicy(const BucketPolicy& policy, Request* request) {
   add("server-side-encryption-aws-kms-key-id", policy.key);
 }
 
+std::string EncodeCrc32c(uint32_t crc32c) {
+  std::string big_endian;
+  for (const int shift : {24, 16, 8, 0}) big_endian += static_cast<char>(crc32c >> shift);
+  return absl::Base64Escape(big_endian);
+}
+
 Request PutObject(const Place& place, std::string_view name) {
   return ForObject("PUT", place, name);
 }
@@ -122,9 +129,10 @@ Request ListObjects(const Place& place, std::string_view prefix, std::string_vie
   return request;
 }
 
-Request CreateUpload(const Place& place, std::string_view name) {
+Request CreateUpload(const Place& place, std::string_view name, bool with_crc32c) {
   Request request = ForObject("POST", place, name);
   request.query.push_back({"uploads", ""});
+  if (with_crc32c) request.headers.push_back({"x-amz-checksum-algorithm", "CRC32C"});
   return request;
 }
 
@@ -138,14 +146,17 @@ Request PutPart(const Place& place, std::string_view name, std::string_view uplo
 }
 
 Request CompleteUpload(const Place& place, std::string_view name, std::string_view upload_id,
-                       std::span<const std::string> etags) {
+                       std::span<const std::string> etags, std::span<const uint32_t> crc32cs) {
+  CHECK(crc32cs.empty() || crc32cs.size() == etags.size());
   Request request = ForObject("POST", place, name);
   request.query.push_back({"uploadId", std::string(upload_id)});
   request.body = "<CompleteMultipartUpload>";
-  uint64_t number = 0;
-  for (const std::string& etag : etags) {
-    request.body += Concat("<Part><PartNumber>", ++number, "</PartNumber><ETag>", EscapeXml(etag),
-                           "</ETag></Part>");
+  for (size_t i = 0; i < etags.size(); ++i) {
+    request.body +=
+        Concat("<Part><PartNumber>", i + 1, "</PartNumber><ETag>", EscapeXml(etags[i]), "</ETag>");
+    if (!crc32cs.empty())
+      request.body += Concat("<ChecksumCRC32C>", EncodeCrc32c(crc32cs[i]), "</ChecksumCRC32C>");
+    request.body += "</Part>";
   }
   request.body += "</CompleteMultipartUpload>";
   request.late_errors = true;

@@ -41,6 +41,10 @@ std::string EncodeTarget(const Request& request);
 // Adds the headers with which a request of this file complies with a policy.
 void ApplyPolicy(const BucketPolicy& policy, Request* request);
 
+inline constexpr char kCrc32cHeader[] = "x-amz-checksum-crc32c";
+// Returns the value of that header.
+std::string EncodeCrc32c(uint32_t crc32c);
+
 // Parts of an upload must have at least 5 MiB, except the last one. There may be 10,000.
 inline constexpr uint64_t kMaxParts = 10'000;
 // So many objects can be deleted with one request.
@@ -60,13 +64,15 @@ Request DeleteObjects(const Place& place, std::span<const std::string> names);
 Request ListObjects(const Place& place, std::string_view prefix, std::string_view token);
 
 // An upload in parts: CreateUpload, PutPart for each part, and then CompleteUpload or AbortUpload.
-Request CreateUpload(const Place& place, std::string_view name);
+// `with_crc32c` announces that each part has a kCrc32cHeader.
+Request CreateUpload(const Place& place, std::string_view name, bool with_crc32c = false);
 // REQUIRES: 1 <= number <= kMaxParts.
 Request PutPart(const Place& place, std::string_view name, std::string_view upload_id,
                 uint64_t number);
-// `etags` are the ETag headers of the answers to PutPart, in the order of the parts.
+// `etags` are the ETag headers of the answers to PutPart, in the order of the parts. `crc32cs`
+// has the parts' checksums if CreateUpload has announced them, and is empty otherwise.
 Request CompleteUpload(const Place& place, std::string_view name, std::string_view upload_id,
-                       std::span<const std::string> etags);
+                       std::span<const std::string> etags, std::span<const uint32_t> crc32cs = {});
 Request AbortUpload(const Place& place, std::string_view name, std::string_view upload_id);
 // Asks for one page of the unfinished uploads whose names begin with `prefix`. The markers are
 // those of the UploadPage before, or empty.

@@ -21,7 +21,7 @@ namespace jfs::s3 {
 // Keeps objects in a bucket of a service with Amazon's S3 protocol, also of Alibaba Cloud's OSS.
 //
 // Needs nothing from the service that some of them lack: no conditional requests, no checksum
-// header but Content-MD5.
+// header but Content-MD5. See FileUpload for when it uses another one.
 class Store : public blocks::ObjectStore {
  public:
   // Does not connect.

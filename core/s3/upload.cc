@@ -29,6 +29,11 @@ struct Part {
   uint32_t crc32c = 0;  // of what the store has
 };
 
+// Returns whether the store may have refused a request because of its CRC-32C.
+bool MayLackCrc32c(const Error& error) {
+  return MayBeUnsupported(error) && error.code != "NoSuchUpload";
+}
+
 }  // namespace
 
 struct FileUpload::State {
@@ -41,7 +46,7 @@ struct FileUpload::State {
 
   const std::unique_ptr<Monitor> monitor;  // guards all below
   bool cancelled = false;
-  bool lost = false;  // the store does not know the parts any more
+  bool lost = false;  // the store does not know the parts any more, or they are of no use
   std::vector<Part> parts;
   size_t busy = 0;
   absl::Status failure;  // of a part, since somebody last looked
@@ -120,15 +125,50 @@ absl::Status FileUpload::Begin() {
   if (!upload_id_.empty()) {
     const bool old = env_->Now() - began_ > client_->options().upload_lifetime;
     if (!old && !state_->Is(&State::lost)) return absl::OkStatus();
-    Abort();
-    state_ = std::make_shared<State>(env_, state_->file);
-    upload_id_.clear();
-    may_be_object_ = false;
+    Reset();
   }
+  const Crc32cSupport support = client_->crc32c_support();
+  if (support == Crc32cSupport::kVerified) {
+    absl::Status created = Create(Checksum::kCrc32c, deadline());
+    if (created.ok() || client_->crc32c_support() == support) return created;
+  } else if (support == Crc32cSupport::kUnknown) {
+    const bool verified = CreateAndProbe();
+    client_->NoteCrc32cSupport(verified ? Crc32cSupport::kVerified : Crc32cSupport::kMissing);
+    if (verified) return absl::OkStatus();
+    Reset();
+  }
+  return Create(Checksum::kMd5, deadline());
+}
+
+void FileUpload::Reset() {
+  Abort();
+  state_ = std::make_shared<State>(env_, state_->file);
+  upload_id_.clear();
+  may_be_object_ = false;
+}
+
+bool FileUpload::CreateAndProbe() {
+  // Whatever the store makes of these requests, the writer must not wait long for the MD5.
+  const Deadline soon{.until = env_->Now() + blocks::ObjectStore::kProbeTimeout,
+                      .while_waiting = while_waiting};
+  if (!Create(Checksum::kCrc32c, soon).ok()) return false;
+  Action probe{.request = PutPart(client_->place(), name_, upload_id_, 1),
+               .what = Concat("probe the checksums of ", name_),
+               .checksum = Checksum::kWrongCrc32c};
+  probe.request.body = "probe";
+  return IsChecksumMismatch(client_->Call(probe, soon).error);
+}
+
+absl::Status FileUpload::Create(Checksum checksum, const Deadline& deadline) {
+  const bool with_crc32c = checksum == Checksum::kCrc32c;
+  checksum_ = checksum;
   began_ = env_->Now();
-  const Outcome begun = client_->Call(
-      {.request = CreateUpload(client_->place(), name_), .what = Concat("begin to write ", name_)},
-      deadline());
+  const Outcome begun =
+      client_->Call({.request = CreateUpload(client_->place(), name_, with_crc32c),
+                     .what = Concat("begin to write ", name_)},
+                    deadline);
+  if (with_crc32c && MayLackCrc32c(begun.error))
+    client_->NoteCrc32cSupport(Crc32cSupport::kMissing);
   JFS_RETURN_IF_ERROR(begun.status);
   const absl::StatusOr<std::string> id = ParseUploadId(begun.http.body);
   // Not DataLoss, which would blame the local file.
@@ -170,7 +210,8 @@ void FileUpload::StartPart(size_t index, const FilePart& file) {
   Action call{.request = PutPart(client_->place(), name_, upload_id_, index + 1),
               .what = Concat("write part ", index + 1, " of ", name_),
               .file = file,
-              .queued = env_->Now()};
+              .queued = env_->Now(),
+              .checksum = checksum_};
   env_->RunInBackground([client = client_, state = state_, index, call = std::move(call)] {
     Outcome answer =
         client->Call(call, {.cancelled = [&] { return state->Is(&State::cancelled); }});
@@ -181,13 +222,22 @@ void FileUpload::StartPart(size_t index, const FilePart& file) {
       answer.status = absl::UnavailableError(
           Concat("cannot ", call.what, ": the answer has no ETag, so this is no store with S3"));
     }
+    // Another server may stand behind the store's address than the one that was probed.
+    const bool unverified = call.checksum == Checksum::kCrc32c &&
+                            (answer.status.ok() ? answer.http.crc32c != EncodeCrc32c(answer.crc32c)
+                                                : MayLackCrc32c(answer.error));
+    if (unverified) {
+      client->NoteCrc32cSupport(Crc32cSupport::kMissing);
+      answer.status.Update(absl::UnavailableError(
+          Concat("cannot ", call.what, ": the store does not confirm its CRC-32C")));
+    }
     const MonitorLock lock(*state->monitor);
     Part& part = state->parts[index];
     part.state = answer.status.ok() ? Part::State::kStored : Part::State::kMissing;
     part.etag = answer.http.etag;
     part.crc32c = answer.crc32c;
     --state->busy;
-    if (answer.error.code == "NoSuchUpload") state->lost = true;
+    if (unverified || answer.error.code == "NoSuchUpload") state->lost = true;
     state->failure.Update(answer.status);
     state->monitor->NotifyAll();
   });
@@ -215,11 +265,13 @@ absl::Status FileUpload::FinishParts(uint64_t bytes) {
 
 absl::Status FileUpload::JoinParts(uint64_t bytes, uint32_t crc32c) {
   std::vector<std::string> etags;
+  std::vector<uint32_t> crc32cs;
   uint32_t stored_crc32c = 0;
   {
     const MonitorLock lock(*state_->monitor);
     for (const Part& part : state_->parts) {
       etags.push_back(part.etag);
+      if (checksum_ == Checksum::kCrc32c) crc32cs.push_back(part.crc32c);
       stored_crc32c = JoinCrc32c(stored_crc32c, part.crc32c, part.bytes);
     }
   }
@@ -228,7 +280,7 @@ absl::Status FileUpload::JoinParts(uint64_t bytes, uint32_t crc32c) {
   }
   may_be_object_ = true;
   const Outcome joined =
-      client_->Call({.request = CompleteUpload(client_->place(), name_, upload_id_, etags),
+      client_->Call({.request = CompleteUpload(client_->place(), name_, upload_id_, etags, crc32cs),
                      .what = Concat("finish writing ", name_)},
                     deadline());
   if (joined.status.ok()) return absl::OkStatus();
@@ -236,8 +288,11 @@ absl::Status FileUpload::JoinParts(uint64_t bytes, uint32_t crc32c) {
   // do not know the upload. So look after every error.
   const absl::StatusOr<uint64_t> size = client_->SizeOf(name_, deadline());
   if (size.ok() && *size == bytes) return absl::OkStatus();
+  const bool unsupported = checksum_ == Checksum::kCrc32c && MayLackCrc32c(joined.error);
+  if (unsupported) client_->NoteCrc32cSupport(Crc32cSupport::kMissing);
   const MonitorLock lock(*state_->monitor);
-  state_->lost = joined.error.code == "NoSuchUpload" || joined.error.code == "InvalidPart";
+  state_->lost =
+      unsupported || joined.error.code == "NoSuchUpload" || joined.error.code == "InvalidPart";
   return joined.status;
 }
 

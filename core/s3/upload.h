@@ -15,6 +15,11 @@ namespace jfs::s3 {
 
 // Stores one file in a store with S3. Sends parts in the background while the file grows. A file
 // that is no larger than a part is sent as a whole, with one request.
+//
+// Parts go with their CRC-32C instead of an MD5, which takes far longer to compute, if the store
+// has refused a wrong one. The store must also repeat it in each answer, or the upload begins again
+// with MD5. A whole file always has an MD5, because it is an object before its answer can be
+// checked.
 class FileUpload : public blocks::ObjectStore::Upload {
  public:
   // `client` must live longer.
@@ -33,6 +38,11 @@ class FileUpload : public blocks::ObjectStore::Upload {
   absl::Status SendParts(uint64_t bytes, size_t max_busy);
   // Makes sure that there is an upload which may still be completed.
   absl::Status Begin();
+  absl::Status Create(Checksum checksum, const Deadline& deadline);
+  // Creates an upload with CRC-32C, and returns whether the store refuses a part with a wrong one.
+  bool CreateAndProbe();
+  // Aborts the upload, so that another one can be created.
+  void Reset();
   void StartPart(size_t index, const FilePart& file);
   // Sends what is missing, and waits until all parts are stored.
   absl::Status FinishParts(uint64_t bytes);
@@ -48,7 +58,8 @@ class FileUpload : public blocks::ObjectStore::Upload {
   Env* const env_;
   const uint64_t part_bytes_;
   const std::string name_;
-  std::string upload_id_;  // empty: there are no parts
+  std::string upload_id_;               // empty: there are no parts
+  Checksum checksum_ = Checksum::kMd5;  // of its parts
   Micros began_;
   bool may_be_object_ = false;
   std::shared_ptr<State> state_;  // the parts of upload_id_; shared with the threads

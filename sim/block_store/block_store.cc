@@ -18,9 +18,9 @@ BlockStore::BlockStore(World* world, Probes* probes, BlockStoreOptions options)
   // One call of a real store makes several requests.
   const Ratio rate = {1, 5 * options.lost.denominator};
   if (options.kind == BlockStoreOptions::Kind::kBucket) {
-    bucket_ = std::make_unique<BucketSite>(
-        BucketSite{world, rate, Bucket(kPartBytes / 8 * 5), [this] { RecordBucket(); }, has_room,
-                   std::min<uint64_t>(options.latency_high / kMillisecond, 50)});
+    bucket_ = std::make_unique<BucketSite>(BucketSite{
+        world, rate, Bucket(kPartBytes / 8 * 5, DrawCrc32cMode(world)), [this] { RecordBucket(); },
+        has_room, std::min<uint64_t>(options.latency_high / kMillisecond, 50)});
   } else if (options.kind == BlockStoreOptions::Kind::kDirectory) {
     files_ = std::make_unique<FileSystem>(
         world, DecisionKey::Of(5001),

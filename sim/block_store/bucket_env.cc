@@ -74,6 +74,12 @@ s3::HttpAnswer ServeChecked(BucketSite* site, const s3::Request& request) {
 
 }  // namespace
 
+Bucket::Crc32cMode DrawCrc32cMode(World* world) {
+  Dice dice(world, DecisionKey::Of(6503));
+  if (dice.Percent(50)) return Bucket::Crc32cMode::kVerifies;
+  return static_cast<Bucket::Crc32cMode>(dice.Between(1, Bucket::kCrc32cModes - 1));
+}
+
 WallMillis BucketEnv::WallNow() { return BucketTime(*site_->world); }
 
 void BucketEnv::RunInParallel(size_t count, size_t, absl::FunctionRef<void(size_t)> task) {
@@ -148,6 +154,9 @@ s3::HttpAnswer BucketEnv::Misbehave(s3::Request request) {
   // A rule of the bucket removes uploads.
   if (how == 2)
     std::erase_if(bucket.uploads, [](const auto& one) { return !one.second.is_object; });
+  // One of the service's servers is older than the others.
+  const Bucket::Crc32cMode mode = bucket.crc32c_mode;
+  if (how == 4 && !completes) bucket.crc32c_mode = Bucket::Crc32cMode::kIgnores;
   if (how == 3 || how == 4) {
     bucket.completes_halfway = true;
     std::erase_if(request.headers, [](const s3::Header& header) { return header.name == "Range"; });
@@ -157,6 +166,7 @@ s3::HttpAnswer BucketEnv::Misbehave(s3::Request request) {
     }
   }
   s3::HttpAnswer answer = ServeChecked(site_, request);
+  bucket.crc32c_mode = mode;
   bucket.completes_halfway = false;
   bucket.refused_in_batch.clear();
   if (how == 5) {

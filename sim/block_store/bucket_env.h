@@ -25,6 +25,9 @@ struct BucketSite {
   Micros away_until = {};
 };
 
+// Half of all buckets verify the CRC-32C of a part.
+Bucket::Crc32cMode DrawCrc32cMode(World* world);
+
 // The surroundings of one run of one server's s3::Store, with all faults of the line to the bucket.
 // Subclasses have the local files.
 class BucketEnv : public s3::Env {

@@ -10,6 +10,7 @@
 #include "absl/time/time.h"
 
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/digest/digest.h"
 #include "core/s3/signature.h"
 
@@ -36,9 +37,13 @@ std::string FormatWall(const char* format, WallMillis wall) {
                           absl::UTCTimeZone());
 }
 
-// Returns the code of the error, or nothing. Unlike real services, demands an MD5 with every PUT.
-std::string CheckDigests(const s3::Request& request) {
-  if (request.method == "PUT" || FindField(request.query, "delete")) {
+// Returns the code of the error, or nothing. Unlike real services, demands a checksum with every
+// PUT.
+std::string CheckDigests(const s3::Request& request, Bucket::Crc32cMode mode) {
+  if (const auto crc32c = FindField(request.headers, s3::kCrc32cHeader)) {
+    if (mode == Bucket::Crc32cMode::kVerifies && *crc32c != s3::EncodeCrc32c(Crc32c(request.body)))
+      return "BadDigest";
+  } else if (request.method == "PUT" || FindField(request.query, "delete")) {
     const auto md5 = FindField(request.headers, "Content-MD5");
     if (!md5) return "MissingContentMD5";
     if (*md5 != absl::Base64Escape(*Md5(request.body))) return "BadDigest";
@@ -63,13 +68,20 @@ std::string Bucket::BeginUpload(const std::string& path, WallMillis now) {
 }
 
 s3::HttpAnswer Bucket::Serve(const s3::Request& request, WallMillis now) {
-  if (const std::string code = CheckDigests(request); !code.empty()) return Error(400, code);
+  const bool announced = FindField(request.headers, "x-amz-checksum-algorithm") == "CRC32C";
+  if (crc32c_mode == Crc32cMode::kRejects &&
+      (announced || FindField(request.headers, s3::kCrc32cHeader))) {
+    return Error(501, "NotImplemented");
+  }
+  if (const std::string code = CheckDigests(request, crc32c_mode); !code.empty())
+    return Error(400, code);
   if (FindField(request.query, "uploads")) {
     if (request.method == "GET") return ListUploads(request, now);
-    return {
-        .status = 200,
-        .body = Concat("<InitiateMultipartUploadResult><UploadId>", BeginUpload(request.path, now),
-                       "</UploadId></InitiateMultipartUploadResult>")};
+    const std::string id = BeginUpload(request.path, now);
+    uploads[id].has_crc32c = announced;
+    return {.status = 200,
+            .body = Concat("<InitiateMultipartUploadResult><UploadId>", id,
+                           "</UploadId></InitiateMultipartUploadResult>")};
   }
   if (const auto id = FindField(request.query, "uploadId")) return ServeUpload(request, *id);
   if (FindField(request.query, "list-type")) return ListObjects(request);
@@ -110,7 +122,11 @@ s3::HttpAnswer Bucket::ServeUpload(const s3::Request& request, const std::string
   Upload& upload = found->second;
   if (request.method == "PUT") {
     const uint64_t number = std::stoull(FindField(request.query, "partNumber").value());
-    return {.status = 200, .etag = EtagOf(upload.parts[number] = request.body)};
+    const std::optional<std::string> crc32c = FindField(request.headers, s3::kCrc32cHeader);
+    if (crc32c.has_value() != upload.has_crc32c) return Error(400, "InvalidRequest");
+    return {.status = 200,
+            .etag = EtagOf(upload.parts[number] = request.body),
+            .crc32c = crc32c_mode == Crc32cMode::kIgnores ? "" : crc32c.value_or("")};
   }
   if (request.method == "DELETE") {
     if (upload.is_object) objects.erase(upload.path);
@@ -123,7 +139,18 @@ s3::HttpAnswer Bucket::ServeUpload(const s3::Request& request, const std::string
       return Error(400, "EntityTooSmall");
     content += part;
     expected +=
-        Concat("<Part><PartNumber>", number, "</PartNumber><ETag>", EtagOf(part), "</ETag></Part>");
+        Concat("<Part><PartNumber>", number, "</PartNumber><ETag>", EtagOf(part), "</ETag>");
+    if (upload.has_crc32c) {
+      // Only a service that verifies knows the true checksum.
+      constexpr std::string_view kTag = "<ChecksumCRC32C>";
+      const size_t at = std::min(expected.size() + kTag.size(), request.body.size());
+      const std::string crc32c = s3::EncodeCrc32c(Crc32c(part));
+      expected += Concat(
+          kTag,
+          crc32c_mode == Crc32cMode::kVerifies ? crc32c : request.body.substr(at, crc32c.size()),
+          "</ChecksumCRC32C>");
+    }
+    expected += "</Part>";
   }
   if (request.body != expected + "</CompleteMultipartUpload>") return Error(400, "InvalidPart");
   objects[upload.path] = std::move(content);

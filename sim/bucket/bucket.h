@@ -22,9 +22,19 @@ class Bucket {
     WallMillis initiated;
     std::map<uint64_t, std::string> parts;
     bool is_object = false;
+    bool has_crc32c = false;
   };
+  // What the service does with the CRC-32C of a part.
+  enum class Crc32cMode : uint8_t {
+    kVerifies,
+    kIgnores,
+    kEchoes,   // repeats it in the answer, but does not verify it
+    kRejects,  // answers 501
+  };
+  static constexpr uint64_t kCrc32cModes = 4;
 
-  explicit Bucket(size_t min_part_bytes) : min_part_bytes_(min_part_bytes) {}
+  explicit Bucket(size_t min_part_bytes, Crc32cMode mode = Crc32cMode::kVerifies)
+      : crc32c_mode(mode), min_part_bytes_(min_part_bytes) {}
 
   static s3::HttpAnswer Error(int http_status, std::string_view code);
   // Answers HEAD like GET.
@@ -41,6 +51,7 @@ class Bucket {
   bool completes_halfway = false;
   // Has the conditional create of Alibaba Cloud's OSS, as documented, instead of Amazon's.
   bool is_oss = false;
+  Crc32cMode crc32c_mode;
 
  private:
   s3::HttpAnswer Read(const s3::Request& request) const;

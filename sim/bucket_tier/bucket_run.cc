@@ -87,7 +87,7 @@ class BucketRun {
       : world_(world),
         bugs_(config.options.bugs),
         dice_(world, DecisionKey::Of(6500)),
-        site_{world, config.blocks.lost, Bucket(kSmallPartBytes / 8 * 5),
+        site_{world, config.blocks.lost, Bucket(kSmallPartBytes / 8 * 5, DrawCrc32cMode(world)),
               [this] { CheckBucket(); }},
         servers_{Server{.threads = Threads(world)}, Server{.threads = Threads(world)}} {
     site_.fault_rate.denominator = std::min(site_.fault_rate.denominator, 20u);

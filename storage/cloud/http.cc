@@ -259,6 +259,7 @@ absl::StatusOr<HttpAnswer> HttpClient::Exchange(const OutgoingRequest& request,
   answer.content_range = HeaderOf(easy, "Content-Range");
   answer.date = HeaderOf(easy, "Date");
   answer.last_modified = HeaderOf(easy, "Last-Modified");
+  answer.crc32c = HeaderOf(easy, s3::kCrc32cHeader);
   return std::move(answer);
 }
 

@@ -31,6 +31,7 @@ using testing::HasSubstr;
 using testing::Not;
 using testing::SizeIs;
 using Fault = FakeS3::Fault;
+using Crc32cMode = sim::Bucket::Crc32cMode;
 
 constexpr uint64_t kPart = s3::kPartBytes;
 constexpr char kObject[] = "/bucket/dir/a";
@@ -78,7 +79,10 @@ class S3StoreTest : public testing::Test {
     auto store = OpenBucket(options);
     ASSERT_TRUE(store.ok()) << store.status();
     store_ = *std::move(store);
+    // Tests count requests and spoil them, so only some want the probe among these.
+    store_->client().NoteCrc32cSupport(s3::Crc32cSupport::kVerified);
   }
+  void ForgetProbe() { store_->client().NoteCrc32cSupport(s3::Crc32cSupport::kUnknown); }
 
   absl::Status Put(const std::string& name, const std::string& content) {
     StagedFile staged;
@@ -148,6 +152,59 @@ TEST_F(S3StoreTest, ALargeFileGoesInPartsWhileItGrows) {
 
 TEST_F(S3StoreTest, ALargeFileThatIsCompleteAtOnce) {
   const std::string content = RandomBytes(2 * kPart);
+  ASSERT_EQ(Put("a", content), absl::OkStatus());
+  EXPECT_TRUE(service_.Objects()[kObject] == content);
+}
+
+TEST_F(S3StoreTest, PartsNeedNoMd5IfTheStoreRefusesAWrongCrc32c) {
+  ForgetProbe();
+  const std::string content = RandomBytes(kPart + 1);
+  for (int i = 0; i < 2; ++i) ASSERT_EQ(Put("a", content), absl::OkStatus());
+  EXPECT_TRUE(service_.Objects()[kObject] == content);
+  // One probe, and two parts for each upload. Only the completions have an MD5.
+  EXPECT_EQ(service_.CountHeader(s3::kCrc32cHeader), 5u);
+  EXPECT_EQ(service_.CountHeader("Content-MD5"), 2u);
+  EXPECT_EQ(store_->traffic().failed, 0u);
+}
+
+TEST_F(S3StoreTest, PartsHaveAnMd5IfTheProbeFails) {
+  const std::string content = RandomBytes(kPart + 1);
+  for (const auto mode : {Crc32cMode::kIgnores, Crc32cMode::kEchoes, Crc32cMode::kRejects}) {
+    SCOPED_TRACE(static_cast<int>(mode));
+    service_.SetCrc32cMode(mode);
+    ForgetProbe();
+    const size_t before = service_.CountHeader(s3::kCrc32cHeader);
+    for (int i = 0; i < 2; ++i) ASSERT_EQ(Put("a", content), absl::OkStatus());
+    EXPECT_TRUE(service_.Objects()[kObject] == content);
+    EXPECT_LE(service_.CountHeader(s3::kCrc32cHeader), before + 1);
+    EXPECT_TRUE(Eventually([&] { return service_.OpenUploads() == 0; }));
+  }
+}
+
+TEST_F(S3StoreTest, AnUploadBeginsAgainIfTheStoreNoLongerVerifiesCrc32c) {
+  const std::string content = RandomBytes(kPart + 1);
+  for (const auto mode : {Crc32cMode::kIgnores, Crc32cMode::kRejects}) {
+    Connect([](S3Options&) {});
+    service_.SetCrc32cMode(mode);
+    ASSERT_EQ(Put("a", content), absl::OkStatus());
+    EXPECT_TRUE(service_.Objects()[kObject] == content);
+    EXPECT_EQ(store_->client().crc32c_support(), s3::Crc32cSupport::kMissing);
+  }
+  EXPECT_EQ(Count("POST /bucket/dir/a?uploads"), 4u);
+}
+
+TEST_F(S3StoreTest, AnUploadBeginsAgainIfTheStoreCannotJoinPartsWithCrc32c) {
+  service_.Refuse("POST /bucket/dir/a?uploadId", 400, "MalformedXML");
+  ASSERT_EQ(Put("a", RandomBytes(kPart + 1)), absl::OkStatus());
+  EXPECT_EQ(service_.CountHeader(s3::kCrc32cHeader), 2u);
+  EXPECT_EQ(Count("PUT"), 4u);
+}
+
+TEST_F(S3StoreTest, APartIsSignedOverPlainHttp) {
+  // This store would take the corrupt part if only its CRC-32C described it.
+  service_.SetCrc32cMode(Crc32cMode::kEchoes);
+  service_.Inject(Fault::kCorruptBody, "PUT");
+  const std::string content = RandomBytes(kPart + 1);
   ASSERT_EQ(Put("a", content), absl::OkStatus());
   EXPECT_TRUE(service_.Objects()[kObject] == content);
 }

@@ -10,6 +10,7 @@ import base64
 import contextlib
 import http.server
 import json
+import os
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -26,11 +27,14 @@ def check_store(programs, work, settings, **variables):
     return run(programs / "storaged", "--conf", conf, "--check-store", env={"HOME": work, "AWS_EC2_METADATA_DISABLED": "true", **variables})
 
 
-def test_requests(check, programs, store):
+def test_requests(check, option, programs, store):
     """The client of the data servers, without a cluster."""
     program = programs / "service_test"
     command = [program] if program.exists() else ["bazel", "run", "//tests/s3:service_test"]
-    check.succeeds("tests/s3/service_test.cc", run(*command, env=store.variables, cwd=ROOT))
+    result = run(*command, env=store.variables, cwd=ROOT)
+    check.succeeds("tests/s3/service_test.cc", result)
+    if option("store") == "minio" and "JFS_S3_ENDPOINT" not in os.environ:
+        check.that("MinIO passes the probe", "Parts go with CRC-32C" in result.out, result)
 
 
 def test_check_store(check, programs, work, store):

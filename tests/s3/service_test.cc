@@ -164,6 +164,16 @@ TEST_F(ServiceTest, RefusesAWrongDigest) {
   EXPECT_EQ(send("abc").status, 200);
 }
 
+TEST_F(ServiceTest, UsesCrc32cWhereItIsVerified) {
+  const std::string content = RandomBytes(s3::kPartBytes + 1);
+  ASSERT_EQ(Put("a", content, content.size()), absl::OkStatus());
+  std::string got(content.size(), '\0');
+  ASSERT_EQ(store_->Read("a", 0, got.size(), got.data()), absl::OkStatus());
+  EXPECT_TRUE(got == content);
+  const bool verified = store_->client().crc32c_support() == s3::Crc32cSupport::kVerified;
+  std::cout << "Parts go with " << (verified ? "CRC-32C" : "MD5") << ".\n";
+}
+
 TEST_F(ServiceTest, DeletesManyObjects) {
   std::vector<std::string> names(5'000);
   std::atomic<size_t> next = 0;

@@ -41,6 +41,7 @@ void SetAnswer(const httplib::Request& request, httplib::Response& response,
     response.status = answer.status;
   }
   if (!answer.etag.empty()) response.set_header("ETag", answer.etag);
+  if (!answer.crc32c.empty()) response.set_header(s3::kCrc32cHeader, answer.crc32c);
   if (!answer.date.empty()) response.set_header("Date", answer.date);
   if (answer.status != 204) response.set_content(answer.body, kXml);
 }
@@ -74,7 +75,8 @@ std::string Describe(const httplib::Request& request) {
 
 bool HasGoodSignature(const httplib::Request& request) {
   const s3::Request signed_request =
-      RequestOf(request, {"Range", "Content-MD5", "If-None-Match", "x-oss-forbid-overwrite"});
+      RequestOf(request, {"Range", "Content-MD5", s3::kCrc32cHeader, "x-amz-checksum-algorithm",
+                          "If-None-Match", "x-oss-forbid-overwrite"});
   const std::string digest = request.get_header_value("x-amz-content-sha256");
   absl::Time time;
   if (!absl::ParseTime("%E4Y%m%dT%H%M%SZ", request.get_header_value("x-amz-date"), &time,
@@ -158,6 +160,11 @@ void FakeS3::BeginUpload(const std::string& path, absl::Duration age) {
   bucket_.BeginUpload(path, WallMillis(os::WallNow().value - absl::ToInt64Milliseconds(age)));
 }
 
+size_t FakeS3::CountHeader(const std::string& name) const {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  return headers_.count(name);
+}
+
 void FakeS3::DropUploads() {
   const std::lock_guard<std::mutex> lock(mutex_);
   bucket_.uploads.clear();
@@ -218,9 +225,11 @@ void FakeS3::Serve(const httplib::Request& request, httplib::Response& response)
 
 void FakeS3::Answer(const httplib::Request& request, httplib::Response& response) {
   if (!HasGoodSignature(request)) return SetError(request, response, 403, "SignatureDoesNotMatch");
-  const s3::Request decoded = RequestOf(
-      request, {"Content-MD5", "x-amz-content-sha256", "If-None-Match", "x-oss-forbid-overwrite"});
+  const s3::Request decoded =
+      RequestOf(request, {"Content-MD5", s3::kCrc32cHeader, "x-amz-checksum-algorithm",
+                          "x-amz-content-sha256", "If-None-Match", "x-oss-forbid-overwrite"});
   const std::lock_guard<std::mutex> lock(mutex_);
+  for (const s3::Header& header : decoded.headers) headers_.insert(header.name);
   SetAnswer(request, response, bucket_.Serve(decoded, os::WallNow()));
 }
 

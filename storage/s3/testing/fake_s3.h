@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -66,6 +67,12 @@ class FakeS3 {
     const std::lock_guard<std::mutex> lock(mutex_);
     bucket_.is_oss = true;
   }
+  void SetCrc32cMode(sim::Bucket::Crc32cMode mode) {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    bucket_.crc32c_mode = mode;
+  }
+  // Returns how many requests had this header.
+  size_t CountHeader(const std::string& name) const;
   // Forgets the parts of all uploads.
   void DropUploads();
 
@@ -87,6 +94,7 @@ class FakeS3 {
   sim::Bucket bucket_{/*min_part_bytes=*/5 << 20};
   std::vector<Rule> rules_;
   std::vector<std::string> requests_;
+  std::multiset<std::string> headers_;  // their names
 
   std::unique_ptr<httplib::Server> server_;
   int port_ = 0;
