@@ -41,6 +41,8 @@ constexpr auto kCompactionLookInterval = std::chrono::milliseconds(20);
 // The table file that is being written. RocksDB leaves a file with this name alone.
 constexpr char kIncomingFile[] = "incoming";
 constexpr size_t kReadAheadBytes = size_t{2} << 20;
+// Nobody has asked for the rows of a ReadAhead, so it must not wade through a deleted tree.
+constexpr uint64_t kMostTombstonesAhead = 64;
 
 rocksdb::Slice ToSlice(std::string_view bytes) { return {bytes.data(), bytes.size()}; }
 std::string_view ToView(const rocksdb::Slice& slice) { return {slice.data(), slice.size()}; }
@@ -133,9 +135,11 @@ void RemoveEmptyLogs(const StateFiles& io, const std::string& path) {
 
 class StateIterator : public kv::Iterator {
  public:
-  StateIterator(rocksdb::DB* db, std::string path, std::string_view lower, std::string_view upper)
+  StateIterator(rocksdb::DB* db, std::string path, std::string_view lower, std::string_view upper,
+                uint64_t most_tombstones = 0)
       : path_(std::move(path)), upper_(upper), upper_slice_(upper_) {
     rocksdb::ReadOptions read;
+    read.max_skippable_internal_keys = most_tombstones;  // 0: no limit
     if (!upper_.empty()) read.iterate_upper_bound = &upper_slice_;
     iterator_.reset(db->NewIterator(read));
     iterator_->Seek(ToSlice(lower));
@@ -164,6 +168,11 @@ absl::Status FromRocksdb(const rocksdb::Status& status, const std::string& what,
   return absl::Status(CodeOf(status),
                       absl::StrCat("cannot ", what, " state in ", path, ": ", status.ToString()));
 }
+
+RocksdbState::RocksdbState(const StateOptions& options, std::string path)
+    : options_(options), path_(std::move(path)), read_ahead_([this](std::string_view lower) {
+        return std::make_unique<StateIterator>(db_.get(), path_, lower, "", kMostTombstonesAhead);
+      }) {}
 
 absl::StatusOr<std::unique_ptr<RocksdbState>> RocksdbState::Open(const StateOptions& options,
                                                                  const std::string& path,
@@ -214,9 +223,11 @@ RocksdbState::~RocksdbState() {
 }
 
 absl::Status RocksdbState::Get(std::string_view key, std::string* value, bool* found) const {
+  uint64_t version = 0;
   {
     const std::lock_guard<std::mutex> lock(mutex_);
     if (!failed_.ok()) return failed_;
+    version = ingested_;
     std::optional<WriteBuffer::Change> change = open_->Find(key);
     for (auto older = sealed_.rbegin(); !change && older != sealed_.rend(); ++older) {
       change = (*older)->Find(key);
@@ -227,6 +238,7 @@ absl::Status RocksdbState::Get(std::string_view key, std::string* value, bool* f
       return absl::OkStatus();
     }
   }
+  if (read_ahead_.Get(version, key, value, found)) return absl::OkStatus();
   rocksdb::PinnableSlice pinned;
   const rocksdb::Status status =
       db_->Get(rocksdb::ReadOptions(), db_->DefaultColumnFamily(), ToSlice(key), &pinned);
@@ -240,16 +252,18 @@ absl::Status RocksdbState::Get(std::string_view key, std::string* value, bool* f
 std::unique_ptr<kv::Iterator> RocksdbState::Scan(std::string_view lower,
                                                  std::string_view upper) const {
   std::vector<std::shared_ptr<const WriteBuffer>> buffers;
+  uint64_t version = 0;
   {
     const std::lock_guard<std::mutex> lock(mutex_);
     if (!failed_.ok()) return std::make_unique<FailedIterator>(failed_);
+    version = ingested_;
     open_->Sort();
     buffers.assign(sealed_.begin(), sealed_.end());
     buffers.push_back(open_);
   }
   // RocksDB comes second. It may have ingested some of these buffers by now, which does no harm.
-  std::unique_ptr<kv::Iterator> rows =
-      std::make_unique<StateIterator>(db_.get(), path_, lower, upper);
+  std::unique_ptr<kv::Iterator> rows = read_ahead_.Scan(version, lower, upper);
+  if (rows == nullptr) rows = std::make_unique<StateIterator>(db_.get(), path_, lower, upper);
   for (auto& buffer : buffers) rows = ScanThrough(std::move(buffer), std::move(rows), lower, upper);
   return rows;
 }

@@ -22,6 +22,7 @@
 #include "core/kv/state_store.h"
 #include "core/kv/write_batch.h"
 #include "core/raft/types.h"
+#include "storage/state/read_ahead.h"
 #include "storage/state/write_buffer.h"
 
 namespace jfs::storage {
@@ -102,8 +103,7 @@ class RocksdbState : public kv::StateStore {
   void Abandon();
 
  private:
-  RocksdbState(const StateOptions& options, std::string path)
-      : options_(options), path_(std::move(path)) {}
+  RocksdbState(const StateOptions& options, std::string path);
 
   // Hands the open buffer to the writer, unless it is empty. REQUIRES: mutex_ is held.
   void Seal();
@@ -124,6 +124,9 @@ class RocksdbState : public kv::StateStore {
   const StateOptions options_;
   const std::string path_;
   std::unique_ptr<rocksdb::DB> db_;
+  // Of db_, whose rows change only by ingestion, so ingested_ is their version. Until that counts a
+  // buffer, the buffer hides the rows that it changes.
+  mutable ReadAhead read_ahead_;
   // By first byte: the last key in the last buffer that had one. Only for the writer's thread.
   std::array<std::string, 256> last_keys_;
 

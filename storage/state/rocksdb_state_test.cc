@@ -97,6 +97,26 @@ TEST_F(RocksdbStateTest, WhatIsBufferedIsThereForReadersAndWalks) {
   EXPECT_FALSE(all->Valid());
 }
 
+TEST_F(RocksdbStateTest, RowsThatWereReadAheadDoNotHideLaterChanges) {
+  constexpr int kRows = 2000;
+  const auto key = [](int i) { return "directory-" + std::to_string(kRows + i); };
+  for (int i = 0; i < kRows; ++i) ASSERT_TRUE(Put(key(i), "old").ok());
+  ASSERT_TRUE(state_->Flush().ok());
+  for (int i = 0; i < 1000; ++i) ASSERT_EQ(Get(key(i)), "old");
+  // More deletions than a read ahead skips.
+  kv::WriteBatch batch;
+  batch.Put(key(1000), "new");
+  for (int i = 1001; i < 1500; ++i) batch.Delete(key(i));
+  ASSERT_TRUE(state_->Write(batch).ok());
+  EXPECT_EQ(Get(key(1000)), "new");
+  ASSERT_TRUE(state_->Flush().ok());
+  EXPECT_EQ(Get(key(1000)), "new");
+  for (int i = 1001; i < kRows; ++i) {
+    ASSERT_EQ(Get(key(i)), i < 1500 ? "nothing" : "old");
+    ASSERT_EQ(state_->Scan(key(i), key(i + 1))->Valid(), i >= 1500);
+  }
+}
+
 TEST_F(RocksdbStateTest, AfterAFailedWriteNobodyReadsTheStateBeforeIt) {
   ASSERT_TRUE(Put("a", "1").ok());
   ASSERT_TRUE(state_->Flush().ok());
