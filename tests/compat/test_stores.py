@@ -33,7 +33,7 @@ def test_requests(check, option, programs, store):
     command = [program] if program.exists() else ["bazel", "run", "//tests/s3:service_test"]
     result = run(*command, env=store.variables, cwd=ROOT)
     check.succeeds("tests/s3/service_test.cc", result)
-    if option("store") == "minio" and "JFS_S3_ENDPOINT" not in os.environ:
+    if option("store", "minio") == "minio" and "JFS_S3_ENDPOINT" not in os.environ:
         check.that("MinIO passes the probe", "Parts go with CRC-32C" in result.out, result)
 
 
