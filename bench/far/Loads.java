@@ -10,6 +10,7 @@ public class Loads {
   static FileSystem fs;
   static Path root;
   static final byte[] data = new byte[MIB];
+  static { new Random(1).nextBytes(data); }
 
   interface Job { void run(int i) throws Exception; }
 
@@ -43,12 +44,15 @@ public class Loads {
     }
   }
 
-  public static void main(String[] args) throws Exception {
+  static Configuration configuration() {
     Configuration conf = new Configuration();
     for (String key : System.getProperties().stringPropertyNames()) if (key.matches("d?fs\\..*")) conf.set(key, System.getProperty(key));
-    new Random(1).nextBytes(data);
+    return conf;
+  }
+
+  public static void main(String[] args) throws Exception {
     root = new Path(args[0]);
-    fs = root.getFileSystem(conf);
+    fs = root.getFileSystem(configuration());
     for (int i = 2; i < args.length; i++) {
       URI.create(args[1]).toURL().openStream().close();
       long start = System.nanoTime();

@@ -1,0 +1,54 @@
+"""Code that the benchmarks with a distant bucket share: the proxy in front of it, a cluster, and the
+settings of Hadoop's client."""
+import json
+import os
+import sys
+from pathlib import Path
+
+from daemons import REPOSITORY, fetch
+
+sys.path.insert(0, os.path.join(REPOSITORY, "tests"))
+from harness import Cluster, free_port, run, spawn, wait_for  # noqa: E402
+from processes import listens  # noqa: E402
+
+SOURCES = Path(REPOSITORY, "bench/far")
+PROGRAMS = ["namespaced", "storaged", "jindo"]
+
+
+class Proxy:
+    """far/far.go in front of a store, until `stack` ends."""
+
+    def __init__(self, work, store, stack):
+        if not (work / "far").exists():
+            run("go", "build", "-o", work / "far", SOURCES / "far.go").must()
+        port = free_port()
+        self.endpoint = f"http://127.0.0.1:{port}"
+        self.count_url = f"{self.endpoint}/__count"
+        stack.enter_context(spawn(work / "far", "-listen", f"127.0.0.1:{port}", "-store", store.endpoint))
+        wait_for("the proxy", lambda: listens(port), 30)
+
+    def take_counts(self):
+        """Returns the requests by method, `bytes-up` and `bytes-down` since the last call."""
+        return json.loads(fetch(self.count_url))
+
+
+def new_cluster(directory, options, stack):
+    """Returns a cluster of the programs in `options`. It is not started yet, and is killed when `stack` ends."""
+    programs = Path(f"{directory}-bin")
+    programs.mkdir()
+    for name in PROGRAMS:
+        (programs / name).symlink_to(os.path.abspath(getattr(options, name)))
+    cluster = Cluster(directory, programs)
+    stack.callback(cluster.kill)
+    return cluster
+
+
+def client_settings(clusters):
+    """Returns the settings with which hdfs://NAME reaches `clusters[NAME]`."""
+    settings = {"dfs.nameservices": ",".join(clusters)}
+    for name, cluster in clusters.items():
+        addresses = cluster.masters.split(",")
+        settings[f"dfs.ha.namenodes.{name}"] = ",".join(map(str, range(len(addresses))))
+        settings |= {f"dfs.namenode.rpc-address.{name}.{number}": address for number, address in enumerate(addresses)}
+        settings[f"dfs.client.failover.proxy.provider.{name}"] = "org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider"
+    return settings
