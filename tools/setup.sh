@@ -23,8 +23,8 @@ CHECK_PACKAGES=(
   "${TEST_PACKAGES[@]}" clang-14 libclang-rt-14-dev llvm-14 clang-format-14 clang-tidy-14 shellcheck chromium iproute2
   libnss-wrapper
 )
-# What bench/commit_path compares itself with: etcd and the load generator that drives it.
-BENCH_PACKAGES=(etcd-server etcd-client nghttp2-client)
+# What bench/commit_path compares itself with: etcd and the load generator that drives it. And what draws charts.
+BENCH_PACKAGES=(etcd-server etcd-client nghttp2-client gnuplot-nox)
 # Clients of other makes that tests and the quickstart talk to us with.
 CLIENT_PACKAGES=(hdfs-cli)
 # What Hadoop's own command line needs: a JDK, and Maven, which fetches Hadoop's jars.
@@ -51,7 +51,7 @@ Installs the Debian 12 packages that this project needs and that are missing.
   --clients    also clients of other makes: ${CLIENT_PACKAGES[*]}
   --shell      also what Hadoop's own command line needs: ${SHELL_PACKAGES[*]}
   --hadoop     also what tests/hadoop needs: --clients, --shell and ${HADOOP_PACKAGES[*]}
-  --bench      also what the benchmarks compare with: ${BENCH_PACKAGES[*]}
+  --bench      also what the benchmarks compare and draw with: ${BENCH_PACKAGES[*]}
   --sdks       also what tests/ots needs: ${SDK_PACKAGES[*]}
   --packages   also what builds and tests the Debian packages: ${PACKAGING_PACKAGES[*]}
   --all        all of these
