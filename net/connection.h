@@ -67,6 +67,8 @@ class Connection : public Pollable, public Flushable {
 
   bool open() const { return fd_.valid(); }
   bool connecting() const { return connecting_; }
+  // Returns the error number with which connecting has failed, or 0.
+  int connect_error() const { return connect_error_; }
   size_t output_bytes() const { return output_bytes_; }
   // Returns when bytes last arrived, or when the connection started. last_sent() returns when the
   // socket last took bytes or there were none to send. If output is waiting, it has been stuck
@@ -110,6 +112,7 @@ class Connection : public Pollable, public Flushable {
   bool close_after_flush_ = false;
   bool started_ = false;
   uint32_t interest_ = 0;
+  int connect_error_ = 0;
   Micros last_received_, last_sent_;
 };
 

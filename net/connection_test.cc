@@ -181,6 +181,7 @@ TEST_F(ConnectionTest, RefusedConnectIsReported) {
   for (int i = 0; i < 100 && owner.closed == 0; ++i) loop_->RunOnce(10 * kMillisecond);
   EXPECT_EQ(owner.closed, 1);
   EXPECT_FALSE(owner.status.ok());
+  EXPECT_EQ(connection.connect_error(), ECONNREFUSED);
 }
 
 }  // namespace

@@ -8,8 +8,6 @@
 #include <optional>
 #include <utility>
 
-#include "absl/strings/match.h"
-
 #include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
@@ -222,14 +220,13 @@ class PeerTransport::Outgoing : public Connection::Owner {
     Stats().failure = MessageOf(why);
     waiting_.clear();
     waiting_bytes_ = 0;
+    const bool refused = connection_ != nullptr && connection_->connect_error() == ECONNREFUSED;
     if (connection_ != nullptr) {
       connection_->Close();
       transport_->loop_->Dispose(std::exchange(connection_, nullptr));
     }
     transport_->loop_->Cancel(timer_);
-    if (lane_ == node::Lane::kControl &&
-        absl::StrContains(why.message(), absl::ErrnoToStatus(ECONNREFUSED, "").message()) &&
-        !transport_->Hears(peer_.id)) {
+    if (lane_ == node::Lane::kControl && refused && !transport_->Hears(peer_.id)) {
       transport_->receiver_->OnGone(peer_.id);
     }
     idle_ = transport_->FindPeer(peer_.id)->removed;
