@@ -22,6 +22,21 @@ constexpr uint64_t kChunkBytes = uint64_t{1} << 20;
 // follower that is slightly behind needs no snapshot.
 constexpr uint64_t kKeptShareOfSegment = 8;
 
+struct FirstBlock {
+  uint32_t bytes;
+  BlockOwner owner;
+};
+
+// Finds the block after the header in the head of a file whose block size is not known.
+std::optional<FirstBlock> FindFirstBlock(std::string_view head) {
+  for (const uint32_t bytes : {kSmallBlockBytes, kLargeBlockBytes}) {
+    if (head.size() < 2 * size_t{bytes}) continue;
+    if (const auto owner = OwnerOfBlock(head.substr(bytes, bytes)))
+      return FirstBlock{bytes, *owner};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 Recovery::Recovery(Options options, EntryId applied)
@@ -265,12 +280,8 @@ absl::Status Recovery::Impl::FindIdentity() {
   bool anything = false;
   for (const File& file : files_) {
     if (!file.named_epoch) continue;
-    for (const uint32_t block_bytes : {kSmallBlockBytes, kLargeBlockBytes}) {
-      const std::string_view block = std::string_view(file.head).substr(0, 2 * size_t{block_bytes});
-      if (block.size() < 2 * size_t{block_bytes}) continue;
-      const std::optional<BlockOwner> owner = OwnerOfBlock(block.substr(block_bytes));
-      if (!owner) continue;
-      incarnation_ = owner->incarnation;
+    if (const std::optional<FirstBlock> block = FindFirstBlock(file.head)) {
+      incarnation_ = block->owner.incarnation;
       return absl::OkStatus();
     }
     const std::string_view first = std::string_view(file.head).substr(
@@ -329,10 +340,9 @@ void Recovery::Impl::SortFile(File& file) {
 
   uint32_t block_bytes = file.header ? file.header->block_bytes : options_.block_bytes;
   // Without a header, only the first block shows that the file has another block size.
-  for (const uint32_t size : {kSmallBlockBytes, kLargeBlockBytes}) {
-    if (!file.header && file.head.size() >= 2 * size_t{size} &&
-        OwnerOfBlock(std::string_view(file.head).substr(size, size)))
-      block_bytes = size;
+  if (!file.header) {
+    if (const std::optional<FirstBlock> block = FindFirstBlock(file.head))
+      block_bytes = block->bytes;
   }
   if (file.head.size() >= 2 * size_t{block_bytes}) {
     const std::string_view block = std::string_view(file.head).substr(block_bytes, block_bytes);
