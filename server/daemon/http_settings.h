@@ -1,6 +1,7 @@
 #ifndef SERVER_DAEMON_HTTP_SETTINGS_H_
 #define SERVER_DAEMON_HTTP_SETTINGS_H_
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -13,6 +14,9 @@
 // The keys that guard the HTTP ports of masters and data servers. docs/operating/https.md explains
 // them.
 namespace jfs::daemon {
+
+// A server allows one WebHDFS request at a time for so many bytes of its memory.
+inline constexpr uint64_t kMemoryPerWebRequest = 8 << 20;
 
 inline constexpr KeyInfo kHttpAuthentication = {
     "hadoop.http.authentication.type", "simple",

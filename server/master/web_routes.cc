@@ -9,6 +9,7 @@
 
 #include "core/base/concat.h"
 #include "net/http/html.h"
+#include "server/daemon/http_settings.h"
 #include "server/master/config/master_set.h"
 #include "server/master/status/namenode_pages.h"
 #include "server/webhdfs/fsck_page.h"
@@ -99,9 +100,8 @@ net::StatusServer::Options MakeWebOptions(const Config& config,
     if (auto page = AnswerLikeNameNode(request, snapshot, rpc_port)) return *std::move(page);
     return {};
   };
-  constexpr uint64_t kMemoryPerRequest = 8 << 20;
   net::StatusServer::Options options = webhdfs::MakePortLimits(
-      std::min(config.web.max_requests, config.memory_bytes / kMemoryPerRequest));
+      std::min(config.web.max_requests, config.memory_bytes / daemon::kMemoryPerWebRequest));
   options.route = route;
   options.configuration = config.shown;
   options.auth = config.security.http;

@@ -10,6 +10,7 @@
 #include "core/s3/place.h"
 #include "server/daemon/config_reader.h"
 #include "server/daemon/exposure.h"
+#include "server/daemon/http_settings.h"
 #include "server/daemon/kerberos_settings.h"
 
 namespace jfs::data_server {
@@ -159,7 +160,7 @@ absl::Status DivideMemory(const ConfigReader& reader, Config* out) {
   out->node.cache.max_objects =
       std::min(out->node.cache.max_objects,
                memory / 16 / kIndexBytesPerObject / std::max<size_t>(out->cache_dirs.size(), 1));
-  out->max_web_requests = std::min(out->max_web_requests, memory >> 23);
+  out->max_web_requests = std::min(out->max_web_requests, memory / daemon::kMemoryPerWebRequest);
   return absl::OkStatus();
 }
 
