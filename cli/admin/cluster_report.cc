@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include <nlohmann/json.hpp>
 
@@ -22,6 +23,7 @@ using Dead = ::jfs::jindo::CountDeadObjectsResponseProto;
 // Sums over the data servers that are alive.
 struct DataTotals {
   uint64_t live = 0, dead = 0, ready = 0, drained = 0;  // servers
+  uint64_t writable = 0;                                // servers that can join a new pipeline
   uint64_t capacity = 0, used = 0, remaining = 0;
   uint64_t open_blocks = 0, written_blocks = 0, lost_and_found = 0;
 };
@@ -36,6 +38,10 @@ DataTotals AddUp(const ClusterReport& report) {
     ++out.live;
     out.ready += server.ready() ? 1 : 0;
     out.drained += server.adminstate() != ::jfs::jindo::IN_SERVICE ? 1 : 0;
+    out.writable +=
+        server.ready() && server.adminstate() == ::jfs::jindo::IN_SERVICE && server.remaining() > 0
+            ? 1
+            : 0;
     out.capacity += server.capacity();
     out.remaining += server.remaining();
     // What a drained server still has is safe elsewhere.
@@ -56,6 +62,22 @@ std::string_view FieldOfLeader(const ReportFacts& facts, std::string_view name) 
     if (field == name) return value;
   }
   return "";
+}
+
+// Returns an empty text if enough masters answer to elect a leader, or if none answers.
+std::string FindLostQuorum(const std::vector<MasterLine>& masters) {
+  size_t voters = 0, present = 0;
+  for (const MasterLine& master : masters) {
+    // With this backend, one master is enough.
+    if (master.role == "LEADER" || FieldOf(master, "backend") != nullptr) return "";
+    if (master.role == "OBSERVER") continue;
+    ++voters;
+    if (master.role != "UNREACHABLE" && master.role != "LEARNER") ++present;
+  }
+  if (present == 0 || present > voters / 2) return "";
+  return Concat("the quorum is lost: only ", present, " of ", voters,
+                " masters can be reached and may vote. Start the others, or see 'What to do' in "
+                "docs/operating/recover.md");
 }
 
 std::string WhyTheyWait(const ReportFacts& facts) {
@@ -196,6 +218,7 @@ std::string WhyNotReady(const ReportFacts& facts) {
     return ExplainMirror(facts.masters);
   }
   if (LeaderOf(facts.masters) == nullptr) {
+    if (std::string lost = FindLostQuorum(facts.masters); !lost.empty()) return lost;
     return "there is no leader that serves clients: " + ExplainMirror(facts.masters);
   }
   if (!facts.cluster.has_value()) return Concat("the leader does not answer: ", facts.trouble);
@@ -226,6 +249,13 @@ std::string WhyNotReady(const ReportFacts& facts) {
   }
   if (totals.drained == totals.live) return "all data servers are drained";
   if (totals.remaining == 0) return "the disks of all data servers are full or have failed";
+  if (uint64_t least = 0;
+      absl::SimpleAtoi(std::string(FieldOfLeader(facts, "min_replication")), &least) &&
+      totals.writable < least) {
+    return Concat("only ", Counted(totals.writable, "data server"),
+                  " can take new blocks, but the minimum replication is ", least,
+                  ". Start more (nameraft data run)");
+  }
   if (!facts.unreachable.empty()) {
     return Concat("no data server can be reached from here: ", facts.unreachable);
   }

@@ -125,6 +125,30 @@ TEST(ClusterReport, IsReadyWhileOneDataServerCanUseTheStore) {
   EXPECT_EQ(WhyNotReady(facts), "");
 }
 
+TEST(ClusterReport, NamesALostQuorum) {
+  ReportFacts facts{.masters = {{.role = "CANDIDATE"},
+                                {.role = "UNREACHABLE"},
+                                {.role = "LEARNER"},
+                                {.role = "OBSERVER"}}};
+  EXPECT_THAT(WhyNotReady(facts), HasSubstr("the quorum is lost: only 1 of 3 masters"));
+  facts.masters[1].role = "FOLLOWER";
+  EXPECT_THAT(WhyNotReady(facts), HasSubstr("there is no leader"));
+  facts.masters[1].role = "UNREACHABLE";
+  facts.masters[0].fields.emplace_back("backend", "ots");
+  EXPECT_THAT(WhyNotReady(facts), HasSubstr("there is no leader"));
+}
+
+TEST(ClusterReport, IsNotReadyBelowTheMinimumReplication) {
+  ReportFacts facts = FineCluster();
+  facts.masters[0].fields.emplace_back("min_replication", "2");
+  EXPECT_THAT(WhyNotReady(facts), HasSubstr("only 1 data server can take new blocks"));
+  const ClusterReport::DataServer healthy = facts.cluster->dataservers(0);
+  *facts.cluster->add_dataservers() = healthy;
+  EXPECT_EQ(WhyNotReady(facts), "");
+  facts.cluster->mutable_dataservers(0)->set_adminstate(::jfs::jindo::DRAINED);
+  EXPECT_THAT(WhyNotReady(facts), HasSubstr("the minimum replication is 2"));
+}
+
 TEST(ClusterReport, IsReadyIfClientsCanReadAndWrite) {
   EXPECT_EQ(WhyNotReady(FineCluster()), "");
   ReportFacts facts = FineCluster();

@@ -11,6 +11,7 @@
 #include "core/blocks/block_token.h"
 #include "core/ns/server_list.h"
 #include "server/master/protocol/calls.h"
+#include "server/master/protocol/shortest_pipeline.h"
 
 namespace jfs::protocol {
 namespace {
@@ -136,9 +137,7 @@ rpc::IpcError NoServerNowError() {
 // Refuses a pipeline that is shorter than the minimum replication, with the class of `error`.
 bool IsLongEnough(const ServiceFacts& facts, const std::string& path, const std::string& pipeline,
                   rpc::IpcError error, Plan* plan) {
-  const size_t least =
-      std::clamp<size_t>(facts.options.clients_min_replication, facts.options.min_replication,
-                         blocks::BlockManager::kMaxPipeline);
+  const size_t least = ShortestPipeline(facts);
   if (least <= 1 || ns::ServersIn(pipeline).size() >= least) return true;
   error.message =
       Concat("File ", path, " could only be written to ", ns::ServersIn(pipeline).size(),

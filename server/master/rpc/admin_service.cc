@@ -17,6 +17,7 @@
 #include "server/master/admin/mirrored_rows.h"
 #include "server/master/admin/volume_health.h"
 #include "server/master/config/master_set.h"
+#include "server/master/protocol/shortest_pipeline.h"
 
 namespace jfs::master {
 namespace {
@@ -172,6 +173,13 @@ bool AdminService::RequireState(RpcCall& call) const {
 void AdminService::MetaStatus(RpcCall& call) {
   ::jfs::jindo::MetaStatusResponseProto out;
   describe_masters_(&out);
+  const size_t least = protocol::ShortestPipeline(*facts_);
+  for (auto& master : *out.mutable_masters()) {
+    if (master.node() != out.answeredby() || least <= 1) continue;
+    auto* const field = master.add_fields();
+    field->set_name("min_replication");
+    field->set_value(Concat(least));
+  }
   call.responder.Succeed(out.SerializeAsString());
 }
 

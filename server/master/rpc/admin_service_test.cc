@@ -22,6 +22,18 @@ using testing::HasSubstr;
 
 using AdminServiceTest = RpcTest;
 
+TEST_F(AdminServiceTest, TheStatusHasTheMinimumReplication) {
+  services_.facts.options.min_replication = 2;
+  auto root = Client("root");
+  root->Submit(kJindoProtocol, "metaStatus", MetaStatusRequestProto());
+  ASSERT_TRUE(Result(root.get()));
+  MetaStatusResponseProto status;
+  ASSERT_TRUE(status.ParseFromString(results_[0].response));
+  ASSERT_EQ(status.masters(0).fields_size(), 1);
+  EXPECT_EQ(status.masters(0).fields(0).name(), "min_replication");
+  EXPECT_EQ(status.masters(0).fields(0).value(), "2");
+}
+
 TEST_F(AdminServiceTest, AdministrationOverTheJindoProtocol) {
   auto root = Client("root");
   root->Submit(kJindoProtocol, "metaStatus", ::jfs::jindo::MetaStatusRequestProto());

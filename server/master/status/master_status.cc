@@ -118,6 +118,7 @@ void DescribeMasters(const Config& config, const node::NodeStatus& status,
     master->set_node(0);
     master->set_address(config.shown_address().ToString());
     DescribeSelf(status, mirror, master);
+    AddField(master, "backend", "ots");
     return AddClientAddresses(config.all_rpc_addresses, master);
   }
   out->set_answeredby(static_cast<uint32_t>(config.self.value));
