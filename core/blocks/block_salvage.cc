@@ -91,7 +91,7 @@ class Salvage {
       if (!goes_on) break;
     }
     if (best_.bytes == state_.stored_bytes()) return ns::Object();
-    if (best_.is_replica && best_.start <= state_.stored_bytes()) return std::nullopt;
+    if (best_.is_replica && best_.start == first_new_) return std::nullopt;
     return CopyBest();
   }
 
@@ -99,15 +99,16 @@ class Salvage {
   // Returns false if the version lies behind a truncation, and so do all later ones.
   absl::StatusOr<bool> Consider(const BlockVersion& version) {
     const bool longer = version.bytes > best_.bytes;
-    if (!longer && (version.is_replica || version.bytes <= stored_.bytes)) return true;
+    if (!longer && (version.is_replica || version.bytes < stored_.bytes)) return true;
     if (version.start > stored_.bytes) return !longer;
     JFS_ASSIGN_OR_RETURN(const bool agrees, AgreesWithBest(version));
     if (!agrees) return !longer;
+    first_new_ = std::min(first_new_, version.start);
     if (!version.is_replica) {
       stored_ = {version.generation_stamp, 0, version.bytes,
                  stored_.object.ExtendedBy(version.object)};
     }
-    if (longer) best_ = version.is_replica ? version : stored_;
+    if (longer || !best_.is_replica) best_ = version.is_replica ? version : stored_;
     return true;
   }
 
@@ -155,9 +156,10 @@ class Salvage {
   // The cluster that has written the objects may delete them, so the block gets one of its own.
   absl::StatusOr<ns::Object> CopyBest() const {
     OpenBlock block{state_.file_id, state_.block.id, best_.generation_stamp, volume_->number()};
+    block.BeginCopy(first_new_);
     JFS_ASSIGN_OR_RETURN(ReplicaMap::Claim scratch,
                          context_.replicas->Take(block.id | kScratchBlock, nullptr));
-    JFS_RETURN_IF_ERROR(scratch.Create(block, best_.bytes, /*hidden=*/true));
+    JFS_RETURN_IF_ERROR(scratch.Create(block, best_.bytes - first_new_, /*hidden=*/true));
     BlockReader reader = Open(best_);
     JFS_RETURN_IF_ERROR(CopyIntoReplica(&reader, best_.bytes, &scratch, &block));
     return ReplicaUploader(context_, &scratch, volume_).Finish(block);
@@ -170,6 +172,9 @@ class Salvage {
   const bool present_;
   BlockVersion best_;
   BlockVersion stored_;  // as much of the best one as objects have
+  // The state's extents are needed only before this offset. Later ones were merged, and may be
+  // gone.
+  uint64_t first_new_ = UINT64_MAX;
 };
 
 // Returns whether the object has the last bytes of a prefix, and its footer the same before them.

@@ -21,6 +21,8 @@ constexpr std::string_view kJournalSuffix = ".journal";
 constexpr std::string_view kSpareSuffix = ".spare";
 constexpr std::string_view kCopySuffix = ".data.copy";
 constexpr std::string_view kNewSumsSuffix = ".sums.tmp";  // of ReplaceFile
+// Even a corrupt header that begins so is not that of an append.
+constexpr std::string_view kMagicWithoutPrefix = "NRO";
 constexpr uint64_t kFilePieceBytes = uint64_t{64} << 10;
 constexpr uint64_t kAllocatedBytes = uint64_t{8} << 20;
 
@@ -129,6 +131,11 @@ absl::StatusOr<std::string> ReplicaFiles::Quarantine(Disk* disk, const OpenBlock
   JFS_RETURN_IF_ERROR(disk->MakeFolder(kLostAndFound));
   // The bytes are safe before the checksums go, because List removes bytes without checksums.
   std::string stem = QuarantinedStem(block, block.prefix.bytes);
+  if (block.file_id == 0) {
+    JFS_ASSIGN_OR_RETURN(const std::string header,
+                         ReadSmallFile(disk, FileName(block.id, kSumsSuffix)));
+    if (!header.starts_with(kMagicWithoutPrefix)) stem += "_from_unknown";
+  }
   // Bytes that were synced through the journal must not depend on it any longer.
   if (const auto data = disk->Open(FileName(block.id, kDataSuffix), Disk::Mode::kExisting);
       !absl::IsNotFound(data.status())) {
@@ -154,13 +161,19 @@ absl::StatusOr<std::string> ReplicaFiles::Quarantine(Disk* disk, const OpenBlock
 
 absl::StatusOr<std::string> ReplicaFiles::QuarantineCopy(const OpenBlock& block,
                                                          const PrefixWriter& write_prefix) const {
-  const std::string name = Concat(QuarantinedStem(block, write_prefix ? 0 : start_), kDataSuffix);
+  const std::string stem = QuarantinedStem(block, write_prefix ? 0 : start_);
+  const std::string name = Concat(stem, kDataSuffix);
   const std::string copy = FileName(id_, kCopySuffix);
   JFS_RETURN_IF_ERROR(disk_->MakeFolder(kLostAndFound));
   JFS_RETURN_IF_ERROR(CopyData(disk_, copy, UINT64_MAX, write_prefix));
   // An earlier attempt may have saved more, and then cut the replica.
   const absl::Status moved = disk_->Rename(copy, name, Disk::Mode::kNew);
   JFS_RETURN_IF_ERROR(absl::IsAlreadyExists(moved) ? disk_->Remove(copy) : moved);
+  // The records after a corrupt one were not restored. Not every file system can keep them so.
+  if (block.corrupt && journaled_) {
+    (void)disk_->Link(Concat(disk_->path(), "/", FileName(id_, kJournalSuffix)),
+                      Concat(stem, kJournalSuffix));
+  }
   JFS_RETURN_IF_ERROR(disk_->SyncNames(kLostAndFound));
   return Concat(disk_->path(), "/", name);
 }
@@ -229,12 +242,13 @@ absl::StatusOr<OpenBlock> ReplicaFiles::Recover(PlantedBugs bugs) {
   JFS_ASSIGN_OR_RETURN(const SyncJournal::Contents journal,
                        SyncJournal::Read(**file, intact.generation_stamp));
   // After a crash of the process alone, the files have more than the journal.
-  if (journal.offset > intact.bytes || journal.offset + journal.chunks.data.size() <= intact.bytes)
-    return intact;
+  if (journal.offset + journal.chunks.data.size() <= intact.bytes) return intact;
   // Objects must not change.
   JFS_ASSIGN_OR_RETURN(const bool shared, data_->IsShared());
-  if (shared) JFS_RETURN_IF_ERROR(Unshare(intact.bytes));
-  const uint64_t chunk = intact.bytes / kChunkBytes, skipped = chunk - journal.offset / kChunkBytes;
+  if (shared) JFS_RETURN_IF_ERROR(Unshare(UINT64_MAX));
+  // Bytes behind a corruption are restored, too, because a copy in lost+found must have them.
+  const uint64_t chunk = std::max(intact.bytes, journal.offset) / kChunkBytes;
+  const uint64_t skipped = chunk - journal.offset / kChunkBytes;
   const Addition lost{std::string_view(journal.chunks.data).substr(skipped * kChunkBytes), chunk,
                       journal.chunks.sums.substr(skipped * kSumBytes)};
   JFS_RETURN_IF_ERROR(Write(chunk * kChunkBytes, {&lost, 1}));

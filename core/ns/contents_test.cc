@@ -619,5 +619,16 @@ TEST_F(ExtentsTest, ABlockStaysLostAsLongAsItHasTheLostOne) {
   EXPECT_FALSE(BlocksOf("/f").at(0).object.lost);
 }
 
+TEST_F(ExtentsTest, ATruncationRemovesThoseBeyondTheEndWithTheirFaults) {
+  const Object first = BlocksOf("/f").at(0).object;
+  ASSERT_EQ(Outcome(Extend(4608, 6000)), "done");
+  world_.Run(MarkBlock{file_, call_.block, call_.object.stamp, BlockFault::kMissing});
+  world_.Run(Truncate{"/f", 4609, "w"});
+  EXPECT_TRUE(BlocksOf("/f").at(0).object.lost);
+  world_.Run(Truncate{"/f", 4608, "w"});
+  EXPECT_EQ(BlocksOf("/f").at(0).object, first);
+  EXPECT_EQ(DeadBytes(), Numbers({6000 - 4608}));
+}
+
 }  // namespace
 }  // namespace jfs::ns

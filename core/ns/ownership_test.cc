@@ -403,7 +403,9 @@ TEST(FaultTest, AFaultLastsAsLongAsItsObject) {
   cluster.Reopen();
   EXPECT_EQ(cluster.Counts(), "1 1 0");
   const BlockFaults first = cluster.Get<BlockFaults>(ListBlockFaults{0, 1});
-  EXPECT_EQ(first.blocks.at(0).block, cluster.Find(a.file_id, a.block).block);
+  Block lost = first.blocks.at(0).block;
+  lost.object.lost = true;
+  EXPECT_EQ(lost, cluster.Find(a.file_id, a.block).block);
   const Block moved{b.block, b.generation_stamp, 5, b.object};
   EXPECT_EQ(cluster.Get<BlockFaults>(ListBlockFaults{first.next, 1}),
             (BlockFaults{{{1, a.file_id, "/d/a", moved, BlockFault::kCorrupt}}}));

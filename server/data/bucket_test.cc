@@ -100,7 +100,8 @@ TEST_F(BucketTest, TheCacheHidesNeitherCorruptionNorItsRepair) {
 // Attempts can take nearly a minute, and the writer waits for them.
 TEST_F(BucketTest, WritersGoOnWithoutTheStore) {
   const std::string data = RandomBytes(12 << 20, 2);
-  service_.Refuse("POST /bucket/dir", 403, "AccessDenied");
+  // An upload is tried with CRC-32C, and then with MD5.
+  for (int i = 0; i < 2; ++i) service_.Refuse("POST /bucket/dir", 403, "AccessDenied");
   ClientBlock block = server_.NewBlock();
   BlockWriting writing(server_.data_port(), WriteRequest(block, WriteStage::kCreate));
   ASSERT_EQ(writing.Begin(), absl::OkStatus());
@@ -113,9 +114,9 @@ TEST_F(BucketTest, WritersGoOnWithoutTheStore) {
       return request.starts_with("POST /bucket/dir") && request.ends_with("?uploads");
     });
   };
-  EXPECT_EQ(begun(), 1);
-  ASSERT_EQ(writing.Finish(), absl::OkStatus());
   EXPECT_EQ(begun(), 2);
+  ASSERT_EQ(writing.Finish(), absl::OkStatus());
+  EXPECT_EQ(begun(), 3);
   EXPECT_TRUE(std::string_view(Stored(&block)).substr(0, data.size()) == data);
 }
 

@@ -128,7 +128,7 @@ TEST_F(ReplicaFilesTest, TheStampSurvivesToo) {
   ReplicaFiles files = Create(block);
   ASSERT_EQ(Append("some bytes", &block, &files), absl::OkStatus());
   block.generation_stamp = 2002;
-  ASSERT_EQ(files.WriteHeader(block), absl::OkStatus());
+  ASSERT_EQ(files.EndCopy(&block), absl::OkStatus());
   const auto found = Find();
   ASSERT_TRUE(found.ok()) << found.status();
   EXPECT_EQ(*found, block);
@@ -159,7 +159,7 @@ TEST_F(ReplicaFilesTest, AnObjectNeverChanges) {
     ASSERT_TRUE(second.ok()) << second.status();
     ASSERT_EQ(Append("more", &block, &*second), absl::OkStatus());
     block.generation_stamp = 3003;
-    ASSERT_EQ(second->WriteHeader(block), absl::OkStatus());
+    ASSERT_EQ(second->EndCopy(&block), absl::OkStatus());
     EXPECT_TRUE(ReadFile(object) == expected);
     std::string old(size, '\0');
     EXPECT_EQ(first.Read(0, size, old.data()), absl::OkStatus());
@@ -416,6 +416,29 @@ TEST_F(JournalTest, GoesWithTheNextStampAndWithItsReplica) {
   ASSERT_TRUE(SyncMore(100));
   ASSERT_EQ(files_.Retire(nullptr), absl::OkStatus());
   EXPECT_THAT(Names(), IsEmpty());
+}
+
+TEST_F(JournalTest, ACopyOfACorruptReplicaHasItsBytes) {
+  SyncMore(2000);
+  ASSERT_TRUE(SyncMore(1000));
+  ASSERT_TRUE(SyncMore(1000));
+  const std::string synced = ReadFile(PathOf(".data"));
+  LosePower();
+  FlipByte(PathOf(".data"), 600);
+  auto files = ReplicaFiles::Open(disk_.get(), block_.id);
+  const auto found = files->Recover();
+  ASSERT_TRUE(found.ok() && found->corrupt);
+  const auto copy = files->QuarantineCopy(*found, nullptr);
+  ASSERT_TRUE(copy.ok()) << copy.status();
+  EXPECT_TRUE(ReadFile(*copy).substr(601) == synced.substr(601));
+}
+
+TEST_F(ReplicaFilesTest, TheNameSaysIfACorruptHeaderHidesThePrefix) {
+  blocks::OpenBlock block = NewBlock();
+  block.BeginCopy(1024);
+  Create(block);
+  EXPECT_THAT(*ReplicaFiles::Quarantine(disk_.get(), {.id = block.id}),
+              testing::EndsWith("_0_from_unknown.data"));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "absl/strings/str_cat.h"
 
@@ -38,6 +39,12 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Truncate& call) {
   if (!state_.volumes.empty() && file.Length() > call.new_length) {
     file.blocks.back().bytes -= file.Length() - call.new_length;
     file.blocks.back().generation_stamp = state_.next.generation_stamp++;
+    for (ns::Object& object = file.blocks.back().object; object.start >= file.blocks.back().bytes;
+         object.base.pop_back()) {
+      const ns::Extent& kept = object.base.back();
+      std::tie(object.stamp, object.start, object.bytes, object.crc32c) =
+          std::tuple(kept.stamp, kept.start, kept.end, kept.crc32c);
+    }
   }
   const bool at_boundary = file.Length() == call.new_length;
   if (!at_boundary) {

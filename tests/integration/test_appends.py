@@ -4,10 +4,17 @@
   --old DIR  programs of an earlier build, which then writes the first half
 """
 
+import shutil
 from pathlib import Path
+from subprocess import PIPE
 
 import pytest
-from harness import Client, random_file, wait_for
+from harness import Client, random_file, spawn, wait_for
+
+
+def flip_first_byte(path):
+    content = path.read_bytes()
+    path.write_bytes(bytes([content[0] ^ 1]) + content[1:])
 
 
 class Log:
@@ -96,3 +103,36 @@ def test_a_lost_extent_is_reported_until_it_is_back(check, work, log):
     log.append(1)
     check.reads("the repaired file takes appends", cluster.fs("-cat", "/log"), log.copy)
     check.succeeds("fsck", cluster.fs("-fsck", "/"))
+
+
+@pytest.mark.parametrize("damage", ["a corrupt first extent", "collected extents"])
+def test_a_file_that_the_mirror_has_open_gets_its_later_appends(check, work, cluster, damage):
+    cluster.start("namespace.mirror.seal-after-ms=1000", masters=1, data_servers=1, flags=["--mirror-dir"], groups=None)
+    log, mirror = Log(work, cluster), cluster.directory / "mirror"
+    first = set(log.objects())
+    log.append(2)
+    replaced = set(log.objects()) - first
+    with spawn(*cluster.fs_command("-appendToFile", "-", "/log"), stdin=PIPE) as writer:
+        wait_for("the append", lambda: "OPENFORWRITE" in cluster.fs("-fsck", "/", "-openforwrite").text)
+        cluster.wait_for_synced(120)
+        shutil.copytree(mirror, work / "lagging")
+        writer.stdin.close()
+        assert writer.wait(120) == 0
+    log.append(20)
+    cluster("kill-all")
+    for path in (cluster.directory / "master-1").iterdir():
+        shutil.rmtree(path) if path.is_dir() else path.unlink()
+    shutil.rmtree(mirror)
+    (work / "lagging").rename(mirror)
+    if damage == "collected extents":
+        for path in replaced:
+            path.unlink()
+    else:
+        flip_first_byte(*first)
+    cluster.recover(120)
+    cluster.end_recovery()
+    client = Client(work / "client", ",".join([cluster.masters] * 3))
+    client.run("org.apache.hadoop.hdfs.tools.DebugAdmin", "recoverLease", "-path", "/log", "-retries", 12).must()
+    if damage != "collected extents":
+        flip_first_byte(*first)
+    check.reads(f"in spite of {damage}", cluster.fs("-cat", "/log"), log.copy)

@@ -31,6 +31,20 @@ absl::StatusOr<uint64_t> StartOfBlockAt(Transaction* tx, const FileRecord& file,
   return start;
 }
 
+// Returns an object without the extents that begin after its first `bytes` bytes.
+// REQUIRES: bytes > 0.
+Object WithoutExtentsAfter(Object object, uint64_t bytes) {
+  while (object.start >= bytes) {
+    const Extent last = object.base.back();
+    object.base.pop_back();
+    object.stamp = last.stamp;
+    object.start = last.start;
+    object.bytes = last.end;
+    object.crc32c = last.crc32c;
+  }
+  return object;
+}
+
 // Returns whether the caller may write to the file. Two planted bugs change the result for a file
 // with an ACL, whose group bits are the mask.
 bool MayWrite(const State& state, const Caller& caller, Attributes inode) {
@@ -141,6 +155,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Tr
       // A data server remembers how long the block was with its old stamp.
       StoredBlock cut = *last;
       cut.block.generation_stamp = tx->NewGenerationStamp();
+      cut.block.object = WithoutExtentsAfter(last->block.object, op.new_length - start);
+      BuryObject(tx, last->block, cut.block.object);
       CommitLastBlock(tx, &file, cut, op.new_length - start);
       break;
     }

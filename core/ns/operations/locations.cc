@@ -57,6 +57,7 @@ absl::StatusOr<BlockLocations> LocationsOf(const kv::View& view, const FileRecor
   locations.block_size = file.block_size;
   locations.under_construction = file.open;
   const uint64_t end = offset + std::min(length, UINT64_MAX - offset);
+  if (offset == 0 && end > file.length) locations.blocks.reserve(file.block_count);
   uint64_t start = 0;  // where the block begins in the file
   for (uint64_t i = 0; i < file.block_count; ++i) {
     uint64_t unused_hash = 0;

@@ -85,11 +85,14 @@ class Words {
     CHECK_EQ(parts.size(), 3u) << line_;
     return ns::Block{Parse(parts[0], 10), Parse(parts[1], 10), Parse(parts[2], 10)};
   }
-  // "VOLUME_STAMP:BYTES", or no object
+  // "VOLUME_STAMP:BYTES", perhaps with "/START", or no object
   ns::Object ObjectIn(const std::string& key) {
-    const std::optional<ns::Block> numbers = BlockIn(key);
-    if (!numbers.has_value()) return {};
-    return {static_cast<uint32_t>(numbers->id), numbers->generation_stamp, numbers->bytes, 0};
+    const std::string text = Get(key, "");
+    if (text.empty()) return {};
+    const std::vector<std::string> parts = absl::StrSplit(text, absl::ByAnyChar("_:/"));
+    CHECK(parts.size() == 3 || parts.size() == 4) << line_;
+    return {static_cast<uint32_t>(Parse(parts[0], 10)), Parse(parts[1], 10), Parse(parts[2], 10), 0,
+            parts.size() == 4 ? Parse(parts[3], 10) : 0};
   }
   // Returns a number, which may be negative, or kUnchanged if the key is missing.
   int64_t Quota(const std::string& key) {
