@@ -30,6 +30,7 @@ enum class Kind : uint8_t {
   kCommitReached = 13,
   kPositionReached = 14,
   kSettingsReport = 15,
+  // 16 is for forwarded calls, which do not pass through the node.
 };
 
 // A checkpoint of the largest state has a few thousand files. A larger number is refused before

@@ -16,6 +16,7 @@
 #include "server/master/config/key_classes.h"
 #include "server/master/config/namenode_config.h"
 #include "server/master/config/policy_config.h"
+#include "server/master/config/storage_options.h"
 #include "server/master/status/master_status.h"
 #include "server/master/web_routes.h"
 #include "spdlog/spdlog.h"
@@ -142,12 +143,21 @@ void Master::CreateServices() {
       &*group_waiter_, &authorizer_,
       driver->audit() == nullptr ? nullptr : &driver->audit()->trail());
   router_->HoldDuringElections([driver] { return driver->AwaitsLeader(); });
+  namenode_->set_forwarder(&forwarder_.emplace(driver, driver, TrueRandom()));
+  forwarded_calls_.emplace(driver, driver, &*router_,
+                           static_cast<uint32_t>(config_.namespaces.size()));
   tokens_ = std::make_shared<TokenLookup>(loop_, driver);
   driver->set_hooks(
       {.before_replies = [this] { data_servers_->UpdateVolumes(); },
        .on_cluster = [this](ClusterId cluster) { data_servers_->SetCluster(cluster); },
        .on_masters = [this] { OfferWebHdfs(); },
-       .read_config = [this] { return ReadConfig(); }});
+       .read_config = [this] { return ReadConfig(); },
+       .on_forwarding = std::bind_front(&Master::OnForwarding, this)});
+}
+
+void Master::OnForwarding(NodeId from, const Forwarding& message) {
+  if (message.has_call()) return forwarded_calls_->OnCall(from, message);
+  forwarder_->OnAnswer(from, message);
 }
 
 void Master::OfferWebHdfs() {
@@ -194,6 +204,7 @@ void Master::Start() {
     imports_->SubmitNext();
     disk_.OnLogged(driver_->devices().logged_bytes());
     driver_->Step();
+    forwarder_->Expire(net::EventLoop::Now());
     if (router_->ReleaseHeldCalls() || imports_->ready()) loop_->Post([] {});
   });
   loop_->Post([] {});

@@ -18,6 +18,8 @@
 #include "server/master/disk_monitor.h"
 #include "server/master/node_driver.h"
 #include "server/master/rack_resolver.h"
+#include "server/master/rpc/call_forwarder.h"
+#include "server/master/rpc/forwarded_calls.h"
 #include "server/master/rpc/rpc_router.h"
 #include "server/master/rpc/token_lookup.h"
 #include "server/master/status/block_census.h"
@@ -58,6 +60,7 @@ class Master : public daemon::Daemon {
   void Every(Duration interval, std::function<void()> task);
   void OfferWebHdfs();
   absl::StatusOr<Config> ReadConfig() const;
+  void OnForwarding(NodeId from, const Forwarding& message);
   void OnDiskSpace(bool low);
   void PublishStatus();
   absl::Status ReloadPolicy();
@@ -79,12 +82,14 @@ class Master : public daemon::Daemon {
   std::optional<TrashService> trash_;  // unset if the trash is off
   std::optional<UserGroups> groups_;
   std::optional<GroupWaiter> group_waiter_;
+  std::optional<CallForwarder> forwarder_;
   std::optional<NameNodeService> namenode_;
   std::optional<AdminService> admin_;
   std::optional<BackupService> backup_service_;
   std::optional<DataServerService> data_servers_;
   std::optional<ImportQueue> imports_;
   std::optional<RpcRouter> router_;
+  std::optional<ForwardedCalls> forwarded_calls_;
   std::shared_ptr<TokenLookup> tokens_;
   std::unique_ptr<rpc::IpcPorts> ipc_server_;
   const std::shared_ptr<webhdfs::Redirector> redirector_ = std::make_shared<webhdfs::Redirector>();

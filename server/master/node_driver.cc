@@ -1,5 +1,7 @@
 #include "server/master/node_driver.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 
 #include "core/base/concat.h"
@@ -30,6 +32,8 @@ constexpr uint64_t kSegmentsForSnapshots = 16;
 // Data servers learn of a new master with their next heartbeat, and must have reported to it before
 // it leads.
 constexpr Duration kPromotionDelay = 4 * kSecond;
+// The first byte of a payload with a ForwardingProto.
+constexpr char kForwardingPayload = 16;
 
 // Masters on one host differ in their first port, which clients find in one list.
 std::string PortSetting(const Config& config, size_t listener) {
@@ -194,7 +198,31 @@ absl::Status NodeDriver::FollowMasters(const raft::Membership& membership) {
 // ---- Inputs ----
 
 void NodeDriver::OnPayload(const node::PeerHello& hello, SharedBytes payload) {
+  if (payload.view().starts_with(kForwardingPayload))
+    return OnForwarding(hello.from, payload.view().substr(1));
   inputs_.push_back(node::PeerPayload{hello.from, std::move(payload), hello.feature_level});
+}
+
+void NodeDriver::OnForwarding(NodeId from, std::string_view bytes) {
+  // Removed masters may connect, too, but must not speak for clients.
+  const std::vector<MasterInfo> masters = ListMasters(config_, node_->status().raft.membership);
+  if (!running() || std::ranges::count(masters, from, &MasterInfo::node) == 0) return;
+  Forwarding message;
+  if (message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+    hooks_.on_forwarding(from, message);
+}
+
+NodeId NodeDriver::ForwardingTarget() const {
+  // Until the upgrade is finalized, the leader may not know the payload.
+  const bool known = state() != nullptr && state()->limits().rules >= ns::kExtentRules;
+  return known && peers_ != nullptr && peers_->Hears(node_->leader()) ? node_->leader() : NodeId{};
+}
+
+bool NodeDriver::SendForwarding(NodeId to, const Forwarding& message) {
+  // On this lane, clients cannot delay heartbeats or log entries.
+  return peers_ != nullptr &&
+         peers_->Send(to, node::Lane::kSnapshot,
+                      SharedBytes(kForwardingPayload + message.SerializeAsString()));
 }
 
 void NodeDriver::Submit(ns::Command command, CallContext context, Done done) {

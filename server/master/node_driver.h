@@ -23,6 +23,7 @@
 #include "server/master/latency/step_times.h"
 #include "server/master/node_devices.h"
 #include "server/master/open_calls.h"
+#include "server/master/rpc/forwarding_link.h"
 #include "server/master/rpc/node_client.h"
 #include "server/master/rpc/write_shares.h"
 #include "server/master/status/mirror_status.h"
@@ -32,7 +33,9 @@ namespace jfs::master {
 
 // Runs the pure node between real disks and peers. It collects the inputs of a loop iteration,
 // steps the node once with all of them, and performs the output. Lives on the loop's thread.
-class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver {
+class NodeDriver final : public NodeClient,
+                         public ForwardingLink,
+                         private net::PeerTransport::Receiver {
  public:
   struct Hooks {
     // The node has stepped, and its replies are about to be answered.
@@ -43,6 +46,8 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
     std::function<void()> on_masters = [] {};
     // Returns the configuration as it is on disk now.
     std::function<absl::StatusOr<Config>()> read_config;
+    // Another master has forwarded a call, or answered one.
+    std::function<void(NodeId, const Forwarding&)> on_forwarding = [](NodeId, const Forwarding&) {};
   };
 
   // Opens log, state, audit log and the port for peers. All pointers must outlive the driver.
@@ -78,6 +83,10 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   node::NodeStatus status() const override { return node_->status(); }
   const ns::Namespace* state() const override { return node_->state(); }
   const kv::View& rows() const override { return node_->rows(); }
+  // ForwardingLink
+  NodeId ForwardingTarget() const override;
+  bool SendForwarding(NodeId to, const Forwarding& message) override;
+
   size_t open_calls() const { return calls_.size(); }
 
   // Leaves `time_left` unset.
@@ -98,6 +107,7 @@ class NodeDriver final : public NodeClient, private net::PeerTransport::Receiver
   absl::Status ListenForPeers(const Config& config);
   absl::Status FollowMasters(const raft::Membership& membership);
   void OnPayload(const node::PeerHello& hello, SharedBytes payload) override;
+  void OnForwarding(NodeId from, std::string_view bytes);
   void OnGone(NodeId peer) override { Deliver(raft::PeerGone{peer}); }
   void Perform(node::Output output);
   void UpdateIdentity(bool reconfigured);

@@ -52,6 +52,7 @@ security::SaslStarter StartWithToken(const std::string& identifier, const std::s
 // a name, or acts for another user.
 class AuthContext {
  public:
+  // The numbers are those of ForwardingProto.
   enum class Method : uint8_t { kSimple, kKerberos, kToken };
   struct Facts {
     Method method = Method::kSimple;

@@ -144,10 +144,9 @@ void IpcClient::SendDue(Micros now) {
     // The server limits how much it reads ahead. Do not send more than that.
     if (link_->output().size() > (4 << 20)) break;
     frame.clear();
-    AppendCall({.call_id = id,
-                .retry_count = static_cast<int32_t>(call.attempts),
-                .client_id = options_.client_id},
-               call.protocol, kVersion, call.method, call.request, &frame, options_.relayed_for);
+    // A follower would forward a declared retry, and this client would take it for the leader.
+    AppendCall({.call_id = id, .retry_count = 0, .client_id = options_.client_id}, call.protocol,
+               kVersion, call.method, call.request, &frame, options_.relayed_for);
     if (const absl::Status sent = link_->Send(frame); !sent.ok()) return FailOver(sent);
     ++call.attempts;
     call.sent = true;

@@ -138,7 +138,7 @@ TEST(IpcClient, GoesOnToTheOneThatLeadsWithTheSameCall) {
   });
   Server leader([&](IpcServer* s, const IncomingCall& call) {
     note(call);
-    EXPECT_EQ(call.call.identity.retry_count, 1);
+    EXPECT_EQ(call.call.identity.retry_count, 0);
     Echo(s, call);
   });
   // Between them is an address where no process listens.

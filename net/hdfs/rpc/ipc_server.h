@@ -64,19 +64,10 @@ struct IpcStats {
   IpcStats& operator+=(const IpcStats& other);
 };
 
-// The ports for clients, as their handler sees them. IpcServer serves them in the handler's thread,
-// and IpcThreads in others.
-class IpcPorts {
+// Takes the answers to calls.
+class ReplySink {
  public:
-  virtual ~IpcPorts() = default;
-
-  // Opens one more port. Its calls carry `tag`.
-  virtual absl::Status Listen(const net::HostPort& where, uint32_t tag) = 0;
-  // Returns the port for `tag`, also if Listen was called with port 0. REQUIRES: Listen(tag)
-  // succeeded.
-  virtual uint16_t port(uint32_t tag) const = 0;
-  // Accepts no new connections from now on.
-  virtual void StopListening() = 0;
+  virtual ~ReplySink() = default;
 
   // `state_id` is the log position that the answer reflects.
   virtual void Reply(IpcHandle handle, std::optional<int64_t> state_id,
@@ -85,6 +76,19 @@ class IpcPorts {
                           const IpcError& error) = 0;
   // Closes the client's connection without an answer. For calls whose outcome is unknown.
   virtual void Abandon(IpcHandle handle) = 0;
+};
+
+// The ports for clients, as their handler sees them. IpcServer serves them in the handler's thread,
+// and IpcThreads in others.
+class IpcPorts : public ReplySink {
+ public:
+  // Opens one more port. Its calls carry `tag`.
+  virtual absl::Status Listen(const net::HostPort& where, uint32_t tag) = 0;
+  // Returns the port for `tag`, also if Listen was called with port 0. REQUIRES: Listen(tag)
+  // succeeded.
+  virtual uint16_t port(uint32_t tag) const = 0;
+  // Accepts no new connections from now on.
+  virtual void StopListening() = 0;
 
   virtual IpcStats stats() const = 0;
 };

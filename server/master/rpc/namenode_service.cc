@@ -94,6 +94,10 @@ void NameNodeService::Handle(RpcCall& call) {
   protocol::Plan plan = protocol::Translate(*facts_, call.ipc.protocol, call.ipc.protocol_version,
                                             call.ipc.method, call.ipc.request, call.caller.address);
   call.responder.CountAs(StatsName(call.ipc.method, plan));
+  const bool needs_leader =
+      plan.category != protocol::Category::kUnchecked &&
+      (plan.answer_locally == nullptr || std::holds_alternative<protocol::Local>(plan.action));
+  if (needs_leader && forwarder_ != nullptr && forwarder_->Forward(call, facts_->now)) return;
   auto* const mutation = std::get_if<protocol::Mutation>(&plan.action);
   ns::Operation* const operation = mutation != nullptr ? &mutation->operation : nullptr;
   if (operation != nullptr && facts_->security.has_value()) {

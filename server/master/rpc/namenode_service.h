@@ -10,6 +10,7 @@
 #include "absl/status/status.h"
 
 #include "server/master/protocol/translate.h"
+#include "server/master/rpc/call_forwarder.h"
 #include "server/master/rpc/group_waiter.h"
 #include "server/master/rpc/node_client.h"
 #include "server/master/rpc/observer_clients.h"
@@ -35,6 +36,9 @@ class NameNodeService {
   void set_reconfigure(std::function<std::string(std::string_view)> reconfigure) {
     reconfigure_ = std::move(reconfigure);
   }
+
+  // Lets a follower pass calls on to the leader. `forwarder` must outlive the service.
+  void set_forwarder(CallForwarder* forwarder) { forwarder_ = forwarder; }
 
   void Handle(RpcCall& call);
   // Looks at the calls again that have had provisional answers. Call it once a second.
@@ -65,6 +69,7 @@ class NameNodeService {
   protocol::ServiceFacts* const facts_;
   GroupWaiter* const groups_;
   const std::function<absl::Status()> reload_policy_;
+  CallForwarder* forwarder_ = nullptr;
   ObserverClients observer_clients_;
   std::optional<RouterObserver> router_observer_;
   RecentBlocks recent_blocks_;

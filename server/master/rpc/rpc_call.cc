@@ -67,7 +67,7 @@ void Responder::CountAs(std::string_view method) {
 
 void Responder::CountError() { ++(stats_ != nullptr ? *stats_ : StatsOf(kUnknownMethod)).errors; }
 
-rpc::IpcPorts* Responder::TakeServer() {
+rpc::ReplySink* Responder::TakeServer() {
   CHECK(open()) << "a call is answered once";
   return std::exchange(server_, nullptr);
 }

@@ -34,7 +34,7 @@ inline constexpr std::string_view kUnknownMethod = "(unknown)";
 class Responder {
  public:
   // `server` and `counts` must live until the answer.
-  Responder(rpc::IpcPorts* server, rpc::IpcHandle handle, MethodCounts* counts)
+  Responder(rpc::ReplySink* server, rpc::IpcHandle handle, MethodCounts* counts)
       : server_(server), handle_(handle), counts_(counts) {}
   Responder(Responder&& other) noexcept;
   Responder& operator=(Responder&&) = delete;
@@ -53,6 +53,7 @@ class Responder {
   void Respond(const protocol::Answer& answer, std::optional<ns::Position> position = {});
   void Refuse(rpc::IpcError error, std::optional<ns::Position> position = {});
   void Refuse(const absl::Status& status);  // as an IOException
+  void Abandon();                           // for a call whose outcome is unknown
 
   // Answers the call and returns true, unless `reply` comes from the namespace.
   bool RefuseIfFailed(const node::ClientReply& reply, protocol::Category category);
@@ -64,10 +65,9 @@ class Responder {
  private:
   MethodStats& StatsOf(std::string_view method);
   void CountError();
-  rpc::IpcPorts* TakeServer();
-  void Abandon();
+  rpc::ReplySink* TakeServer();
 
-  rpc::IpcPorts* server_;
+  rpc::ReplySink* server_;
   rpc::IpcHandle handle_;
   MethodCounts* counts_;
   MethodStats* stats_ = nullptr;

@@ -36,7 +36,7 @@ std::string MakeRetryId(const rpc::RouterClient& client, const rpc::IncomingCall
 
 }  // namespace
 
-void RpcRouter::OnCall(const rpc::IncomingCall& in) {
+void RpcRouter::Accept(const rpc::IncomingCall& in, rpc::ReplySink* sink) {
   auto& [relayed_for, router_client] = in.call.context;
   const bool from_router = authorizer_->policy().IsRouter(in.user, in.auth.get(), in.address);
   if (!from_router) router_client.reset();
@@ -59,7 +59,7 @@ void RpcRouter::OnCall(const rpc::IncomingCall& in) {
                .closed = in.closed,
                .from_router = from_router,
                .audit = audit_,
-               .responder = Responder(server_, in.handle, &counts_)};
+               .responder = Responder(sink, in.handle, &counts_)};
   if (const CallerGroups* groups = groups_->resolver().Find(in.user); groups != nullptr) {
     return Route(call, *groups, gateway);
   }

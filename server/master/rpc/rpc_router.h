@@ -36,7 +36,9 @@ class RpcRouter : public rpc::CallHandler {
   // Call this before the first call arrives.
   void set_server(rpc::IpcPorts* server) { server_ = server; }
 
-  void OnCall(const rpc::IncomingCall& in) override;
+  void OnCall(const rpc::IncomingCall& in) override { Accept(in, server_); }
+  // Handles a call whose answer goes to `sink`.
+  void Accept(const rpc::IncomingCall& in, rpc::ReplySink* sink);
 
   // While `awaits_leader` returns true, calls for a leader wait for the result of the election. A
   // refusal would make their clients back off.

@@ -52,8 +52,6 @@ public final class SteadyLoad {
     if (!List.of(arguments).contains("--default-backoff")) {
       conf.setInt("dfs.client.failover.sleep.base.millis", 10);
       conf.setInt("dfs.client.failover.sleep.max.millis", 50);
-    } else {
-      conf.setBoolean("dfs.client.failover.random.order", false);
     }
     conf.setInt("dfs.client.failover.max.attempts", 3600);
     conf.setInt("dfs.replication", 1);
