@@ -3,6 +3,8 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
+
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/task_group.h"
@@ -19,9 +21,20 @@ absl::Status ReadRange(const StoredObject& stored, uint64_t offset, std::string*
   return absl::IsDataLoss(status) ? absl::UnavailableError(status.message()) : status;
 }
 
-// Fills all of *sums from the chunk at `begin` on.
-absl::Status ReadSumsAt(const StoredObject& stored, uint64_t begin, std::string* sums) {
-  return ReadRange(stored, stored.extent.bytes() + begin / kChunkBytes * kSumBytes, sums);
+// Runs two reads, concurrently unless `env` is null. An error of the first one takes precedence.
+absl::Status ReadBoth(Env* env, absl::FunctionRef<absl::Status()> first,
+                      absl::FunctionRef<absl::Status()> second) {
+  if (env == nullptr) {
+    JFS_RETURN_IF_ERROR(first());
+    return second();
+  }
+  absl::Status status;
+  TaskGroup requests(env);
+  requests.Run([&] { status = first(); });
+  const absl::Status other = second();
+  requests.Join();
+  status.Update(other);
+  return status;
 }
 
 absl::StatusOr<Footer> MatchFooter(const StoredObject& stored, std::string_view bytes) {
@@ -29,8 +42,27 @@ absl::StatusOr<Footer> MatchFooter(const StoredObject& stored, std::string_view 
   if (!footer || footer->id.block != stored.block || footer->extent() != stored.extent) {
     return absl::DataLossError("its footer is not that of the object that was stored");
   }
-  stored.volume->NoteVerified(stored.extent.stamp);
   return *footer;
+}
+
+// Fills all of *sums from the chunk at `begin` on. Every read of checksums includes the footer,
+// which ties them, and so the data, to the extent.
+absl::Status ReadSumsAt(Env* env, const StoredObject& stored, uint64_t begin, std::string* sums) {
+  // Reading so much in vain is cheaper than another request.
+  constexpr uint64_t kMostSkippedBytes = 16 << 10;
+  const uint64_t offset = stored.extent.bytes() + begin / kChunkBytes * kSumBytes;
+  const uint64_t wanted = sums->size(), rest = ObjectBytes(stored.extent.bytes()) - offset;
+  if (rest - wanted <= kMostSkippedBytes) {
+    sums->resize(rest);
+    JFS_RETURN_IF_ERROR(ReadRange(stored, offset, sums));
+    JFS_RETURN_IF_ERROR(
+        MatchFooter(stored, std::string_view(*sums).substr(rest - kFooterBytes)).status());
+    sums->resize(wanted);
+    return absl::OkStatus();
+  }
+  return ReadBoth(
+      env, [&] { return stored.VerifyFooter().status(); },
+      [&] { return ReadRange(stored, offset, sums); });
 }
 
 }  // namespace
@@ -53,9 +85,8 @@ absl::StatusOr<Footer> StoredObject::VerifyFooter() const {
 }
 
 absl::Status StoredObject::ReadSums(uint64_t chunks, std::string* sums) const {
-  if (!volume->IsVerified(extent.stamp)) JFS_RETURN_IF_ERROR(VerifyFooter().status());
   sums->resize(chunks * kSumBytes);
-  return chunks == 0 ? absl::OkStatus() : ReadSumsAt(*this, 0, sums);
+  return chunks == 0 ? absl::OkStatus() : ReadSumsAt(nullptr, *this, 0, sums);
 }
 
 absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Chunks* out,
@@ -71,28 +102,12 @@ absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Ch
     out->data.resize(end);
     return absl::OkStatus();
   }
-  absl::Status footer, sums;
-  const auto read_footer = [&] { footer = VerifyFooter().status(); };
   const auto read_sums = [&] {
-    sums = shared != nullptr ? shared->Read(*this, begin, &out->sums)
-                             : ReadSumsAt(*this, begin, &out->sums);
+    return shared != nullptr ? shared->Read(*this, begin, &out->sums)
+                             : ReadSumsAt(env, *this, begin, &out->sums);
   };
-  const bool verified = volume->IsVerified(extent.stamp);
   out->data.resize(end - begin);
-  if (env == nullptr) {
-    if (!verified) JFS_RETURN_IF_ERROR(VerifyFooter().status());
-    JFS_RETURN_IF_ERROR(ReadRange(*this, begin, &out->data));
-    read_sums();
-    return sums;
-  }
-  TaskGroup requests(env);
-  if (!verified) requests.Run(read_footer);
-  requests.Run(read_sums);
-  const absl::Status data = ReadRange(*this, begin, &out->data);
-  requests.Join();
-  footer.Update(data);
-  footer.Update(sums);
-  return footer;
+  return ReadBoth(env, read_sums, [&] { return ReadRange(*this, begin, &out->data); });
 }
 
 bool SharedSums::Covers(uint64_t begin, uint64_t end) const {
@@ -105,7 +120,7 @@ absl::Status SharedSums::Read(const StoredObject& stored, uint64_t begin, std::s
   if (!std::exchange(requested_, true)) {
     monitor_->Unlock();
     std::string all(ChunksOf(end_ - begin_) * kSumBytes, '\0');
-    const absl::Status read = ReadSumsAt(stored, begin_, &all);
+    const absl::Status read = ReadSumsAt(env_, stored, begin_, &all);
     monitor_->Lock();
     sums_ = read.ok() ? absl::StatusOr<std::string>(std::move(all)) : read;
     monitor_->NotifyAll();

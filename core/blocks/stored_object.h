@@ -47,7 +47,7 @@ struct StoredObject {
 class SharedSums {
  public:
   SharedSums(Env* env, uint64_t begin, uint64_t end)
-      : begin_(begin), end_(end), monitor_(env->NewMonitor()) {}
+      : env_(env), begin_(begin), end_(end), monitor_(env->NewMonitor()) {}
 
   // Returns whether it has the checksums of this range, or may still get them.
   bool Covers(uint64_t begin, uint64_t end) const;
@@ -55,6 +55,7 @@ class SharedSums {
   absl::Status Read(const StoredObject& stored, uint64_t begin, std::string* sums);
 
  private:
+  Env* const env_;
   const uint64_t begin_, end_;
   const std::unique_ptr<Monitor> monitor_;  // guards all below
   bool requested_ = false;

@@ -239,14 +239,4 @@ void Volume::AbortAbandonedUploads() {
   }
 }
 
-bool Volume::IsVerified(uint64_t stamp) const {
-  const MonitorLock lock(*monitor_);
-  return verified_[stamp % verified_.size()] == stamp;
-}
-
-void Volume::NoteVerified(uint64_t stamp) {
-  const MonitorLock lock(*monitor_);
-  verified_[stamp % verified_.size()] = stamp;
-}
-
 }  // namespace jfs::blocks

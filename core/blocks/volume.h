@@ -1,7 +1,6 @@
 #ifndef CORE_BLOCKS_VOLUME_H_
 #define CORE_BLOCKS_VOLUME_H_
 
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -76,10 +75,6 @@ class Volume {
   // Calls ObjectStore::AbortAbandonedUploads, and logs the result.
   void AbortAbandonedUploads();
 
-  // Remember recent objects whose footers were right, so that not every read needs a request more.
-  bool IsVerified(uint64_t stamp) const;
-  void NoteVerified(uint64_t stamp);
-
  private:
   absl::Status ReadOwners();
   absl::Status AddOwner(const Owner& self);
@@ -106,7 +101,6 @@ class Volume {
   StoreRole role_ = StoreRole::kUnknown;
   uint32_t claims_ = 0;
   ns::Position chartered_;
-  std::array<uint64_t, 1024> verified_ = {};  // stamps, by their remainders
 };
 
 }  // namespace jfs::blocks

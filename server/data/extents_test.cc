@@ -158,6 +158,20 @@ TEST_F(ExtentsTest, ABlockThatIsKnownToBeLostGetsNeitherAChecksumNorAnAppend) {
   Append("again");
 }
 
+TEST_F(ExtentsTest, AnObjectThatIsSwappedAfterAReadIsNoticed) {
+  // The footer of the small one comes with the checksums.
+  for (const uint64_t bytes : {5000, 3'000'000}) {
+    block_ = server_.NewBlock();
+    Write(RandomBytes(bytes, 1));
+    const std::string other = PathOf(block_.object.last());
+    block_ = server_.NewBlock();
+    Write(RandomBytes(bytes, 2));
+    EXPECT_TRUE(Read(1000, 10) == content_.substr(1000, 10));
+    std::filesystem::rename(other, PathOf(block_.object.last()));
+    EXPECT_THAT(Read(1000, 10), HasSubstr("its footer is not that of"));
+  }
+}
+
 TEST_F(ExtentsTest, OnlyATransferMayLeaveOutStoredBytes) {
   Write(RandomBytes(5000, 1));
   for (const auto& [stage, start] : {std::pair(WriteStage::kAppend, 512),
