@@ -126,7 +126,8 @@ class Salvage {
     // An object without a generation stamp will do if no other writer can have made it.
     const bool sole = footers.size() == 1 && !state_.block.object.exists();
     std::vector<BlockVersion> versions;
-    if (replica_.has_value()) {
+    // What was appended after a concat belongs to its target.
+    if (replica_.has_value() && replica_->block.file_id == state_.file_id) {
       const OpenBlock& block = replica_->block;
       versions.push_back({block.generation_stamp, block.prefix.bytes, block.bytes, {}, true});
     }
@@ -134,6 +135,7 @@ class Salvage {
       const uint64_t written =
           footer.generation_stamp == 0 && sole ? stamp : footer.generation_stamp;
       if (!FollowsInSameCluster(written, stamp)) continue;
+      if (footer.file_tag != 0 && footer.file_tag != FileTagOf(state_.file_id)) continue;
       const ns::Object object = ObjectOf(*volume_, footer);
       versions.push_back({written, object.start, object.bytes, object});
     }
@@ -149,8 +151,11 @@ class Salvage {
     if (present_ || version.generation_stamp == best_.generation_stamp) return true;
     const uint64_t bytes = std::min(version.bytes, best_.bytes);
     JFS_ASSIGN_OR_RETURN(const uint32_t first, Open(version).Crc32cOf(bytes));
-    JFS_ASSIGN_OR_RETURN(const uint32_t second, Open(best_).Crc32cOf(bytes));
-    return first == second;
+    const absl::StatusOr<uint32_t> second = Open(best_).Crc32cOf(bytes);
+    // A state that has outlived its hold lacks objects. Then the file is closed, and fsck names it.
+    if (absl::IsNotFound(second.status()) && best_.object == state_.block.object) return false;
+    JFS_RETURN_IF_ERROR(second.status());
+    return first == *second;
   }
 
   // The cluster that has written the objects may delete them, so the block gets one of its own.

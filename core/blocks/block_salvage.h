@@ -16,9 +16,9 @@
 namespace jfs::blocks {
 
 // Returns the object with which the recovery of a block ends: a new one with everything that was
-// ever appended to the bytes of `state`, up to the first truncation. It does not exist if nothing
-// was. Returns nothing if the store knows no better than `replica`, which is the one that the
-// masters have chosen, if any.
+// ever appended to the bytes of `state`, up to the first truncation or concat. It does not exist if
+// nothing was. Returns nothing if the store knows no better than `replica`, which is the one that
+// the masters have chosen, if any.
 absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
                                                        const ns::BlockState& state,
                                                        const std::optional<Replica>& replica);

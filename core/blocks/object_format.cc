@@ -14,9 +14,12 @@ namespace jfs::blocks {
 namespace {
 
 constexpr std::string_view kFooterMagic = "NRBLOCK1";
-// With a prefix, its checksum follows in place of the rest.
+// For a footer with a prefix or a file tag. The checksum of the prefix follows in place of the
+// rest.
 constexpr std::string_view kExtentMagic = "NRX1";
 constexpr uint8_t kCrc32c = 2;  // as HDFS numbers its checksums
+// Such a footer has the writer's checksum type in the first byte of its length.
+constexpr int kLengthBits = 56;
 
 // Reads a hexadecimal number, and removes it from *text.
 uint64_t TakeHex(std::string_view* text) {
@@ -43,17 +46,24 @@ uint32_t Footer::Crc32cOfObject() const {
 std::string EncodeFooter(const Footer& footer) {
   std::string bytes;
   Encoder out(&bytes);
-  const bool has_prefix = footer.prefix.bytes > 0;
-  out.Raw(has_prefix ? kExtentMagic : kFooterMagic);
-  if (has_prefix) out.U32(footer.prefix.crc32c);
+  const bool extended = footer.prefix.bytes > 0 || footer.file_tag != 0;
+  const bool usual = footer.format == SumFormat{};
+  const uint8_t writers_type = usual ? 0 : static_cast<uint8_t>(footer.format.type);
+  out.Raw(extended ? kExtentMagic : kFooterMagic);
+  if (extended) out.U32(footer.prefix.crc32c);
   out.U64(footer.id.block);
   out.U64(footer.id.stamp);
-  out.U64(footer.bytes);
-  out.U8(kCrc32c);
-  const bool usual = footer.format == SumFormat{};
-  out.U8(usual ? 0 : static_cast<uint8_t>(footer.format.type));
-  out.U16(0);
-  out.U32(has_prefix ? static_cast<uint32_t>(footer.prefix.bytes / kChunkBytes) : kChunkBytes);
+  if (extended) {
+    out.U64(uint64_t{writers_type} << kLengthBits | footer.bytes);
+    out.U32(footer.file_tag);
+    out.U32(static_cast<uint32_t>(footer.prefix.bytes / kChunkBytes));
+  } else {
+    out.U64(footer.bytes);
+    out.U8(kCrc32c);
+    out.U8(writers_type);
+    out.U16(0);
+    out.U32(kChunkBytes);
+  }
   out.U32(footer.crc32c);
   out.U32(footer.sums_crc32c);
   out.U64(footer.generation_stamp);
@@ -70,11 +80,18 @@ std::optional<Footer> DecodeFooter(std::string_view bytes) {
   footer.id.block = in.U64();
   footer.id.stamp = in.U64();
   footer.bytes = in.U64();
-  in.U8();  // the checksum's type
-  const auto writers_type = static_cast<SumType>(in.U8());
-  in.U16();
-  const uint64_t prefix_chunks = in.U32();  // without a prefix, the size of a chunk
-  if (bytes.starts_with(kExtentMagic)) footer.prefix = {prefix_chunks * kChunkBytes, prefix_crc32c};
+  SumType writers_type = SumType::kNone;
+  if (bytes.starts_with(kExtentMagic)) {
+    writers_type = static_cast<SumType>(footer.bytes >> kLengthBits);
+    footer.bytes %= uint64_t{1} << kLengthBits;
+    footer.file_tag = in.U32();
+    footer.prefix = {uint64_t{in.U32()} * kChunkBytes, prefix_crc32c};
+  } else {
+    in.U8();  // the checksum's type
+    writers_type = static_cast<SumType>(in.U8());
+    in.U16();
+    in.U32();  // the size of a chunk
+  }
   footer.crc32c = in.U32();
   footer.sums_crc32c = in.U32();
   footer.generation_stamp = in.U64();

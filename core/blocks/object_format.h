@@ -57,6 +57,12 @@ struct Prefix {
 // Returns the CRC-32C of the first of two texts, from that of both and that of the second.
 uint32_t Crc32cOfFirst(uint32_t both, uint32_t second, uint64_t second_bytes);
 
+// Returns a number above 0. Two files have the same one only if their ids are billions apart.
+constexpr uint32_t FileTagOf(ns::InodeId file) {
+  constexpr uint64_t kPrime = 4'000'000'007;
+  return static_cast<uint32_t>(file % kPrime) + 1;
+}
+
 struct Footer {
   ObjectId id;
   uint64_t bytes = 0;        // of the block, in this object
@@ -67,6 +73,9 @@ struct Footer {
   uint64_t generation_stamp = 0;
   SumFormat format = {};  // see OpenBlock
   Prefix prefix = {};
+  // FileTagOf the file that had the block; a concat moves blocks to another one. 0 before
+  // ns::kExtentRules.
+  uint32_t file_tag = 0;
 
   ns::Extent extent() const { return {id.stamp, prefix.bytes, prefix.bytes + bytes, crc32c}; }
   // Returns the CRC-32C of the whole object that ends with this footer.

@@ -38,6 +38,17 @@ TEST(ObjectFormatTest, FooterKeepsItsPlaces) {
   EXPECT_EQ(EncodeFooter(kFooter).substr(0, 60), expected);
 }
 
+TEST(ObjectFormatTest, ExtendedFooterKeepsItsPlaces) {
+  Footer footer = kFooter;
+  footer.format = {SumType::kCrc32, 100};
+  footer.prefix = {1024, 0x61626364};
+  footer.file_tag = FileTagOf(0x4001);
+  const std::string bytes = EncodeFooter(footer);
+  EXPECT_EQ(bytes.substr(0, 8), "NRX1abcd");
+  EXPECT_EQ(bytes.substr(24, 16), std::string("\x01\0\0\0\0\0\x04\x01\0\0\x40\x02\0\0\0\x02", 16));
+  EXPECT_EQ(DecodeFooter(bytes), footer);
+}
+
 TEST(ObjectFormatTest, RefusesEveryCorruptFooter) {
   const std::string bytes = EncodeFooter(kFooter);
   for (size_t i = 0; i < bytes.size(); ++i) {

@@ -56,6 +56,7 @@ absl::StatusOr<ns::Object> ReplicaUploader::Finish(const OpenBlock& block) {
   Footer footer = FooterOf(block, stamp_);
   const ns::Standing standing = context_.masters->last_source().standing;
   if (standing.finalized) footer.generation_stamp = block.generation_stamp;
+  if (standing.extents) footer.file_tag = FileTagOf(block.file_id);
   std::string sums;
   const absl::Status stored = Complete(footer, &sums);
   upload_.reset();

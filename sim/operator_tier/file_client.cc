@@ -13,6 +13,7 @@ namespace jfs::sim {
 namespace {
 
 constexpr Duration kFileTimeout = 20 * kSecond;
+constexpr uint64_t kFileBlockBytes = 1 << 20;
 
 absl::StatusOr<std::string> ReadLocated(const blocks::Context& context,
                                         const blocks::LocatedBlock& located) {
@@ -30,8 +31,8 @@ absl::StatusOr<std::string> ReadLocated(const blocks::Context& context,
 
 absl::StatusOr<FileClient::Output> FileClient::Create(const std::string& path) {
   JFS_ASSIGN_OR_RETURN(const ns::FileStatus status,
-                       site_->masters->Do<ns::FileStatus>(
-                           ns::Create{.path = path, .client_name = name_, .block_size = 1 << 20}));
+                       site_->masters->Do<ns::FileStatus>(ns::Create{
+                           .path = path, .client_name = name_, .block_size = kFileBlockBytes}));
   const auto added = site_->masters->Ask([&](auto& manager) {
     return MasterGroup::Plan(ns::AddBlock{path,
                                           name_,
@@ -133,6 +134,15 @@ absl::Status FileClient::AwaitClosed(const std::string& path) const {
 absl::Status FileClient::Truncate(const std::string& path, uint64_t length) {
   JFS_RETURN_IF_ERROR(site_->masters->Do<ns::Truth>(ns::Truncate{path, length, name_}).status());
   return AwaitClosed(path);
+}
+
+absl::Status FileClient::ConcatToNew(const std::string& source, const std::string& target) {
+  MasterGroup& masters = *site_->masters;
+  JFS_ASSIGN_OR_RETURN(const ns::FileStatus status,
+                       masters.Do<ns::FileStatus>(ns::Create{
+                           .path = target, .client_name = name_, .block_size = kFileBlockBytes}));
+  JFS_RETURN_IF_ERROR(masters.Do<ns::Truth>(ns::Complete{target, name_, status.id, {}}).status());
+  return masters.Do(ns::Concat{target, {source}}).status();
 }
 
 absl::Status FileClient::Delete(const std::string& path) {

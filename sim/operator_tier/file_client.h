@@ -24,6 +24,8 @@ class FileClient {
   // Recovers the lease if this client does not write the file.
   absl::Status Close(const std::string& path);
   absl::Status Truncate(const std::string& path, uint64_t length);
+  // Creates an empty `target`, and moves the block of `source` there.
+  absl::Status ConcatToNew(const std::string& source, const std::string& target);
   absl::Status Delete(const std::string& path);
   // NotFound if there is no such file.
   absl::StatusOr<std::string> Read(const std::string& path) const;

@@ -38,6 +38,8 @@ void Users::Work() {
       continue;
     }
     if (!client_->Writes(path) || dice_->Percent(50)) Close(path);
+    if (!files_.contains(path) && dice_->Percent(50))
+      ConcatToNew(Concat("/f", dice_->Between(0, 4)), path);
     if (files_.contains(path) && !files_[path].open() && dice_->Percent(30)) {
       FileRecord& file = files_[path];
       // So much that its contents still identify the file.
@@ -73,6 +75,14 @@ void Users::Close(const std::string& path) {
   }
   file.closed_bytes = file.synced.size();
   if (file.synced.empty()) Delete(path);
+}
+
+void Users::ConcatToNew(const std::string& source, const std::string& target) {
+  Close(source);
+  if (!files_.contains(source)) return;
+  ExpectDone(client_->ConcatToNew(source, target), "concat", source);
+  files_[target] = files_.extract(source).mapped();
+  versions_[target].push_back(files_[target].synced);
 }
 
 void Users::Put(const std::string& path) {

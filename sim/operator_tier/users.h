@@ -50,6 +50,8 @@ class Users {
  private:
   void Sync(const std::string& path);
   void Close(const std::string& path);
+  // Makes a new file of another one, if that exists.
+  void ConcatToNew(const std::string& source, const std::string& target);
   // Returns the contents of a file, which are a prefix of what it has had at some time.
   std::string ReadAtLeast(const std::string& path, const std::string& least) const;
 

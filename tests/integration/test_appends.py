@@ -4,6 +4,7 @@
   --old DIR  programs of an earlier build, which then writes the first half
 """
 
+import contextlib
 import shutil
 from pathlib import Path
 from subprocess import PIPE
@@ -105,34 +106,56 @@ def test_a_lost_extent_is_reported_until_it_is_back(check, work, log):
     check.succeeds("fsck", cluster.fs("-fsck", "/"))
 
 
-@pytest.mark.parametrize("damage", ["a corrupt first extent", "collected extents"])
-def test_a_file_that_the_mirror_has_open_gets_its_later_appends(check, work, cluster, damage):
+@pytest.fixture
+def single_log(work, cluster):
     cluster.start("namespace.mirror.seal-after-ms=1000", masters=1, data_servers=1, flags=["--mirror-dir"], groups=None)
-    log, mirror = Log(work, cluster), cluster.directory / "mirror"
-    first = set(log.objects())
-    log.append(2)
-    replaced = set(log.objects()) - first
+    return Log(work, cluster)
+
+
+@contextlib.contextmanager
+def lost_to_the_mirror(work, cluster):
+    """The mirror ends while /log is open for an append. After the body, the master is recovered from it, and then that lease."""
+    mirror = cluster.directory / "mirror"
     with spawn(*cluster.fs_command("-appendToFile", "-", "/log"), stdin=PIPE) as writer:
         wait_for("the append", lambda: "OPENFORWRITE" in cluster.fs("-fsck", "/", "-openforwrite").text)
         cluster.wait_for_synced(120)
         shutil.copytree(mirror, work / "lagging")
         writer.stdin.close()
         assert writer.wait(120) == 0
-    log.append(20)
+    yield
     cluster("kill-all")
     for path in (cluster.directory / "master-1").iterdir():
         shutil.rmtree(path) if path.is_dir() else path.unlink()
     shutil.rmtree(mirror)
     (work / "lagging").rename(mirror)
-    if damage == "collected extents":
-        for path in replaced:
-            path.unlink()
-    else:
-        flip_first_byte(*first)
     cluster.recover(120)
     cluster.end_recovery()
     client = Client(work / "client", ",".join([cluster.masters] * 3))
     client.run("org.apache.hadoop.hdfs.tools.DebugAdmin", "recoverLease", "-path", "/log", "-retries", 12).must()
+
+
+@pytest.mark.parametrize("damage", ["a corrupt first extent", "collected extents"])
+def test_a_file_that_the_mirror_has_open_gets_its_later_appends(check, work, cluster, single_log, damage):
+    first = set(single_log.objects())
+    single_log.append(2)
+    replaced = set(single_log.objects()) - first
+    with lost_to_the_mirror(work, cluster):
+        single_log.append(20)
+        if damage == "collected extents":
+            for path in replaced:
+                path.unlink()
+        else:
+            flip_first_byte(*first)
     if damage != "collected extents":
         flip_first_byte(*first)
-    check.reads(f"in spite of {damage}", cluster.fs("-cat", "/log"), log.copy)
+    check.reads(f"in spite of {damage}", cluster.fs("-cat", "/log"), single_log.copy)
+
+
+def test_a_truncated_file_whose_object_is_gone_is_closed_and_reported(check, work, cluster, single_log):
+    (first,) = single_log.objects()
+    single_log.truncate(3_000_000)
+    with lost_to_the_mirror(work, cluster):
+        single_log.append(1)
+        first.unlink()
+    check.that("a read fails", not cluster.fs("-cat", "/log").ok)
+    check.that("fsck fails", not cluster.fs("-fsck", "/").ok)
