@@ -4,6 +4,7 @@
 
 #include "absl/strings/numbers.h"
 
+#include "core/base/check.h"
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "net/hdfs/transfer/answer.h"
@@ -16,12 +17,16 @@ namespace {
 using transfer::Connection;
 using transfer::TransferStatus;
 
+// Packets that have arrived together are forwarded with one system call, so that the next server
+// also writes and acknowledges them together.
 class SocketDownstream final : public blocks::Downstream {
  public:
-  explicit SocketDownstream(std::shared_ptr<Connection> connection)
-      : connection_(std::move(connection)) {}
+  SocketDownstream(std::shared_ptr<Connection> connection, const Stream* source,
+                   const std::string_view* taken)
+      : connection_(std::move(connection)), source_(source), taken_(taken) {}
 
   absl::Status Send(const blocks::Packet& packet) override {
+    if (!taken_->empty()) return ForwardTaken(packet.sync || packet.last);
     std::string header;
     transfer::AppendPacketHeader({.offset = packet.offset,
                                   .sequence = packet.sequence,
@@ -34,6 +39,8 @@ class SocketDownstream final : public blocks::Downstream {
   }
 
   absl::StatusOr<blocks::Ack> AwaitAck() override {
+    // After other errors, its last acks may still say which server is at fault.
+    if (absl::Status sent = SendBatch(); absl::IsDeadlineExceeded(sent)) return sent;
     JFS_ASSIGN_OR_RETURN(const transfer::Ack ack, connection_->ReadAck());
     blocks::Ack out{.sequence = ack.sequence};
     for (const TransferStatus reply : ack.replies) {
@@ -56,7 +63,22 @@ class SocketDownstream final : public blocks::Downstream {
   }
 
  private:
+  absl::Status ForwardTaken(bool urgent) {
+    CHECK(batch_.empty() || batch_.end() == taken_->begin());
+    batch_ = {taken_->begin() - batch_.size(), taken_->end()};
+    const bool another_is_there = source_->data().size() >= taken_->size();
+    return another_is_there && !urgent ? absl::OkStatus() : SendBatch();
+  }
+
+  absl::Status SendBatch() {
+    return batch_.empty() ? absl::OkStatus() : connection_->Send(std::exchange(batch_, {}));
+  }
+
   const std::shared_ptr<Connection> connection_;
+  const Stream* const source_;
+  const std::string_view* const taken_;
+  // In the buffer of `source_`, which the receiver refills only after it has awaited all acks.
+  std::string_view batch_;
 };
 
 absl::StatusOr<net::HostPort> AddressOf(const transfer::Target& target) {
@@ -119,7 +141,7 @@ absl::StatusOr<std::unique_ptr<blocks::Downstream>> SocketUpstream::Connect(
         Concat("data server ", target.address, " refuses the block: ", answer->message));
   }
   bad_target_.clear();
-  return std::make_unique<SocketDownstream>(std::move(connection));
+  return std::make_unique<SocketDownstream>(std::move(connection), stream_, &taken_);
 }
 
 absl::StatusOr<bool> SocketUpstream::TakePacket(blocks::Packet* packet) {
@@ -137,6 +159,7 @@ absl::StatusOr<bool> SocketUpstream::TakePacket(blocks::Packet* packet) {
              .sums = rest.substr(0, header.checksum_bytes),
              .sync = header.sync,
              .last = header.last};
+  taken_ = stream_->data().substr(0, wanted_);
   stream_->Consume(wanted_);
   return true;
 }

@@ -6,6 +6,7 @@
 #include <mutex>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "core/blocks/pipeline.h"
@@ -39,6 +40,7 @@ class SocketUpstream final : public blocks::Upstream {
   const transfer::WriteBlock operation_;
   Stream* const stream_;
   size_t wanted_ = 1;       // bytes that the stream needs for the next packet
+  std::string_view taken_;  // the last packet as it has arrived; none in a transfer
   std::string bad_target_;  // whom a refusal blames; empty: this server
   std::mutex mutex_;        // guards the next one against Interrupt
   std::weak_ptr<const transfer::Connection> downstream_;

@@ -52,6 +52,8 @@ void Stream::FreeBuffer() {
 
 bool Stream::MakeRoom(size_t bytes) {
   const size_t held = end_ - begin_;
+  // The more one read can take, the fewer writes and acknowledgements follow.
+  if (held == 0 && capacity_ <= kUsualBytes) begin_ = end_ = 0;
   if (begin_ + bytes <= capacity_) return true;
   const size_t capacity =
       std::max(bytes, std::max(bytes, capacity_) <= kRequestBytes ? kRequestBytes : kUsualBytes);
