@@ -1,8 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-# Sourced by the scripts of this folder: where Hadoop's jars and our classes are, the reference, three masters, and their end.
-#
-# A script that sources this and calls `need_work` gets a directory $work of its own and, on exit, whatever it started
-# through the functions below ends. The directory stays if the script failed.
+# Sourced by the scripts of this folder: where Hadoop's jars and our classes are.
 
 hadoop_tests=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 repository=$(cd "$hadoop_tests/../.." && pwd)
@@ -49,71 +46,3 @@ fetch_jars() {
 }
 
 hadoop_class_path() { echo "$hadoop_classes:$hadoop_jars/*"; }
-
-# run_java ARGUMENTS...: a small JVM with our classes and Hadoop's. -Xrs: a signal ends it at once, without the hooks by
-# which clients would try for minutes to close their files on servers that are gone.
-run_java() {
-  java -Xrs -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$(hadoop_class_path)" "$@"
-}
-
-# Started by this script, and ended with it.
-references=()
-masters_dirs=()
-need_work() {
-  work=$(mktemp -d "${TMPDIR:-/tmp}/jfs-$script-XXXXXX")
-  trap at_end EXIT
-  trap 'exit 130' INT
-  trap 'exit 143' TERM
-}
-at_end() {
-  local status=$? directory
-  trap - EXIT INT TERM
-  for directory in "${references[@]}"; do "$hadoop_tests/namenode.sh" stop "$directory" > /dev/null || true; done
-  for directory in "${masters_dirs[@]}"; do
-    "$repository/tools/cluster" stop --dir "$directory" --bin "$bin" > /dev/null || true
-  done
-  if ((status == 0)); then
-    rm -rf "$work"
-  else
-    echo "$script: logs and data are left in $work" >&2
-  fi
-  exit "$status"
-}
-
-# start_reference NAME [--data-node] [KEY=VALUE]...: a NameNode in $work/NAME; its address in `reference_address`.
-start_reference() {
-  local directory=$work/$1
-  shift
-  references+=("$directory")
-  "$hadoop_tests/namenode.sh" start "$directory" "$@" > "$work/reference.out" || {
-    cat "$work/reference.out" >&2
-    die "the reference did not start"
-  }
-  reference_address=$(cat "$directory/address")
-}
-
-# need_masters [DIRECTORY]: our programs from DIRECTORY, or else JFS_BIN, or else built now; sets `bin`. Only tests with data
-# servers need storaged there.
-need_masters() {
-  bin=${1:-${JFS_BIN:-}}
-  if [[ -z $bin ]]; then
-    # shellcheck source=tools/import_load.sh
-    . "$repository/tools/import_load.sh"
-    say "builds the masters"
-    bin=$repository/.cache/hadoop/bin
-    (cd "$repository" && build_programs "$bin") || die "the masters do not build, see above"
-  fi
-  [[ -x $bin/namespaced && -x $bin/jindo ]] || die "there are no programs namespaced and jindo in $bin"
-}
-
-# start_masters NAME: three masters and a data server in $work/NAME; their client addresses in `masters`, with commas.
-start_masters() {
-  local directory=$work/$1
-  masters_dirs+=("$directory")
-  "$repository/tools/cluster" start --dir "$directory" --bin "$bin" --data-servers 1 \
-    --set "hadoop.user.group.static.mapping.overrides=$user_groups" > "$work/masters.out" 2>&1 || {
-    cat "$work/masters.out" >&2
-    die "the masters did not start"
-  }
-  masters=$("$repository/tools/cluster" masters --dir "$directory" --bin "$bin")
-}
