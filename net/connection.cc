@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "net/socket.h"
 
 namespace jfs::net {
 namespace {
@@ -124,10 +125,8 @@ void Connection::Fail(const absl::Status& why) {
 
 void Connection::OnReady(uint32_t events) {
   if (connecting_) {
-    socklen_t size = sizeof connect_error_;
-    if (getsockopt(fd_.get(), SOL_SOCKET, SO_ERROR, &connect_error_, &size) != 0)
-      connect_error_ = errno;
-    if (connect_error_ != 0) return Fail(absl::ErrnoToStatus(connect_error_, "cannot connect"));
+    const absl::Status outcome = ConnectOutcome(fd_.get(), &connect_error_);
+    if (!outcome.ok()) return Fail(outcome);
     connecting_ = false;
     last_received_ = last_sent_ = EventLoop::Now();
     UpdateInterest();

@@ -170,10 +170,11 @@ absl::StatusOr<os::UniqueFd> StartConnect(const Endpoint& to) {
   return fd;
 }
 
-absl::Status ConnectOutcome(int fd) {
+absl::Status ConnectOutcome(int fd, int* error_number) {
   int error = 0;
   socklen_t size = sizeof error;
   if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
+  if (error_number != nullptr) *error_number = error;
   return error == 0 ? absl::OkStatus() : absl::ErrnoToStatus(error, "cannot connect");
 }
 

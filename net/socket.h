@@ -55,7 +55,7 @@ absl::StatusOr<Endpoint> LocalEndpoint(int fd);
 
 // Starts to connect. When the socket becomes writable, ConnectOutcome returns the result.
 absl::StatusOr<os::UniqueFd> StartConnect(const Endpoint& to);
-absl::Status ConnectOutcome(int fd);
+absl::Status ConnectOutcome(int fd, int* error_number = nullptr);
 // Connects to the first address of `to` that accepts within `timeout`. Blocks, so it is not for a
 // loop's thread.
 absl::StatusOr<os::UniqueFd> Connect(const HostPort& to, Duration timeout);

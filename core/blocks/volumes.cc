@@ -13,6 +13,14 @@ namespace {
 constexpr char kMarkerText[] =
     "This folder has the contents of files of a NameRaft cluster. Do not change anything in it.\n";
 
+// Returns 0 if the masters have no such namespace.
+ns::NamespaceId FindNamespace(const ns::VolumeList& list, const std::string& name) {
+  for (const auto& one : list.names) {
+    if (one.name == name) return one.ns;
+  }
+  return 0;
+}
+
 const ns::VolumeInfo* FindBound(const ns::VolumeList& list, ns::NamespaceId ns) {
   for (const ns::VolumeInfo& volume : list.volumes) {
     if (std::count(volume.namespaces.begin(), volume.namespaces.end(), ns) > 0) return &volume;
@@ -146,16 +154,14 @@ absl::StatusOr<bool> Volumes::OpenStore(StoreConfig& config, const ns::VolumeLis
   if (config.store == nullptr) {
     JFS_ASSIGN_OR_RETURN(config.store, config.open());
   }
-  const auto name = std::find_if(list.names.begin(), list.names.end(), [&](const auto& one) {
-    return one.name == config.namespace_name;
-  });
-  if (name == list.names.end()) {
+  const ns::NamespaceId ns = FindNamespace(list, config.namespace_name);
+  if (ns == 0) {
     return absl::UnavailableError(Concat("the masters have no namespace ", config.namespace_name,
                                          " yet: check jfs.namespaces"));
   }
-  const ns::VolumeInfo* const bound = FindBound(list, name->ns);
+  const ns::VolumeInfo* const bound = FindBound(list, ns);
   if (bound == nullptr) {
-    JFS_RETURN_IF_ERROR(Bind(config, name->ns, list));
+    JFS_RETURN_IF_ERROR(Bind(config, ns, list));
     return true;
   }
   JFS_RETURN_IF_ERROR(Add(config, *bound));
@@ -164,7 +170,7 @@ absl::StatusOr<bool> Volumes::OpenStore(StoreConfig& config, const ns::VolumeLis
     if (other.namespaces.empty() && config.store->IsAt(other.uri)) (void)Add(config, other);
   }
   const MonitorLock lock(*monitor_);
-  numbers_[name->ns] = bound->number;
+  numbers_[ns] = bound->number;
   return false;
 }
 
@@ -177,10 +183,7 @@ absl::Status Volumes::Join(const ns::VolumeList& list) {
     const absl::StatusOr<bool> changed = OpenStore(config, list);
     if (changed.ok() && *changed) return absl::AbortedError("the volumes have changed");
     if (changed.ok()) continue;
-    const auto name = std::ranges::find_if(
-        list.names, [&](const auto& one) { return one.name == config.namespace_name; });
-    const ns::VolumeInfo* const bound =
-        name == list.names.end() ? nullptr : FindBound(list, name->ns);
+    const ns::VolumeInfo* const bound = FindBound(list, FindNamespace(list, config.namespace_name));
     // A volume that is open must not be used after such an error.
     if (bound != nullptr && !Numbered(bound->number).ok()) {
       unopened[bound->number] = absl::IsNotFound(changed.status())
