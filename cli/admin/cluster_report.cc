@@ -28,11 +28,15 @@ struct DataTotals {
   uint64_t open_blocks = 0, written_blocks = 0, lost_and_found = 0;
 };
 
+bool IsRetired(const ClusterReport::DataServer& server) {
+  return !server.alive() && server.adminstate() == ::jfs::jindo::DRAINED;
+}
+
 DataTotals AddUp(const ClusterReport& report) {
   DataTotals out;
   for (const auto& server : report.dataservers()) {
     if (!server.alive()) {
-      ++out.dead;
+      out.dead += IsRetired(server) ? 0 : 1;
       continue;
     }
     ++out.live;
@@ -115,7 +119,7 @@ const char* AdminStateOf(const ClusterReport::DataServer& server) {
 
 std::string ShownServer(const ClusterReport::DataServer& server) {
   std::string out = Concat("  ", server.hostname(), " ", server.address(), ":", server.dataport());
-  if (!server.alive()) return Concat(out, " dead\n");
+  if (!server.alive()) return Concat(out, IsRetired(server) ? " drained and stopped\n" : " dead\n");
   out += Concat(
       server.ready() ? " live" : " not ready", ", ", ShownSize(server.remaining()), " free of ",
       ShownSize(server.capacity()), ", ", ShownSize(server.used()), " in ",

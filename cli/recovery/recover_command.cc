@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "cli/admin/ask_masters.h"
+#include "cli/admin/mirror_access.h"
 #include "cli/common/complain.h"
 #include "cli/common/server_settings.h"
 #include "cli/recovery/load_with_progress.h"
@@ -118,6 +119,7 @@ int Recover(const ServiceFlags& flags, const RecoverOptions& options) {
     const absl::Status prepared = PrepareDisk(flags, *settings, options);
     return prepared.ok() ? 0 : Fail(kRecover, prepared);
   }
+  if (options.from == kFromMirror) WarnOfOutdatedMirror(kRecover, flags);
   if (from_bucket) return Rehearse(flags, *settings, options);
   if (options.from == kFromMirror)
     return PrintSources({ExamineMirror(flags, *settings)}, flags.json);

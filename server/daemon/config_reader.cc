@@ -71,6 +71,10 @@ absl::Status ConfigReader::NumberIn(std::string_view key, const KeyInfo::Range& 
     return absl::OkStatus();
   }
   const char* const suffixes = range.unit.millis == 0 ? "k, m, g and t" : "ms, s, m, h and d";
+  if (range.unit.millis > 1 && !ParseQuantity(text, range.unit).has_value() &&
+      ParseQuantity(text, kMillisUnit).has_value()) {
+    return Error(key, Concat("'", text, "' is not a whole number of ", range.unit.name));
+  }
   return Error(key, Concat("'", text, "' is not a number from ", range.min, " to ", range.max,
                            range.unit.name.empty()
                                ? ""

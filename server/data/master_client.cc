@@ -67,7 +67,8 @@ absl::StatusOr<blocks::MasterResponse> MasterClient::Call(const blocks::MasterRe
   }
   if (!response.has_value() || !response->standing.has_value()) {
     return absl::UnavailableError(
-        Concat("a master has answered ", method, " in another format. Upgrade the masters first"));
+        Concat("a master has answered ", method,
+               " in another format. Upgrade whichever is older: the masters, or this data server"));
   }
   return *std::move(response);
 }
