@@ -198,6 +198,7 @@ absl::Status NodeDriver::FollowMasters(const raft::Membership& membership) {
 // ---- Inputs ----
 
 void NodeDriver::OnPayload(const node::PeerHello& hello, SharedBytes payload) {
+  stalls_.OnHeard(hello.from, serving(), net::EventLoop::Now());
   if (payload.view().starts_with(kForwardingPayload))
     return OnForwarding(hello.from, payload.view().substr(1));
   inputs_.push_back(node::PeerPayload{hello.from, std::move(payload), hello.feature_level});
@@ -208,14 +209,21 @@ void NodeDriver::OnForwarding(NodeId from, std::string_view bytes) {
   const std::vector<MasterInfo> masters = ListMasters(config_, node_->status().raft.membership);
   if (!running() || std::ranges::count(masters, from, &MasterInfo::node) == 0) return;
   Forwarding message;
-  if (message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-    hooks_.on_forwarding(from, message);
+  if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return;
+  if (message.has_call() && !stalls_.AllowsForwarding(from, net::EventLoop::Now())) {
+    message.clear_content();
+    SendForwarding(from, message);
+    return;
+  }
+  hooks_.on_forwarding(from, message);
 }
 
 NodeId NodeDriver::ForwardingTarget() const {
   // Until the upgrade is finalized, the leader may not know the payload.
   const bool known = state() != nullptr && state()->limits().rules >= ns::kExtentRules;
-  return known && peers_ != nullptr && peers_->Hears(node_->leader()) ? node_->leader() : NodeId{};
+  const NodeId leader = node_->leader();
+  if (!known || peers_ == nullptr || !peers_->Hears(leader)) return {};
+  return stalls_.AllowsForwarding(leader, net::EventLoop::Now()) ? leader : NodeId{};
 }
 
 bool NodeDriver::SendForwarding(NodeId to, const Forwarding& message) {

@@ -25,6 +25,7 @@
 #include "server/master/open_calls.h"
 #include "server/master/rpc/forwarding_link.h"
 #include "server/master/rpc/node_client.h"
+#include "server/master/rpc/stall_detector.h"
 #include "server/master/rpc/write_shares.h"
 #include "server/master/status/mirror_status.h"
 #include "storage/meta_directory.h"
@@ -143,6 +144,7 @@ class NodeDriver final : public NodeClient,
       std::make_shared<net::MasterList>(std::vector<net::HostPort>());
   OpenCalls calls_;
   WriteShares write_shares_;
+  StallDetector stalls_{net::EventLoop::Now()};
   Micros deadline_;  // of the next step without inputs
   net::EventLoop::TimerId timer_;
   std::optional<ClusterId> cluster_;  // unset while the node reads its log

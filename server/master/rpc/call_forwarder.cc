@@ -12,6 +12,7 @@ namespace {
 constexpr size_t kMaxForwardedRequestBytes = 4 << 10;
 
 bool SuitsForwarding(const RpcCall& call) {
+  if (call.closed != nullptr && *call.closed) return false;
   const rpc::IpcCall& ipc = call.ipc;
   // Routers and gateways do not sleep, and take whoever answers for the leader.
   const bool relayed = call.from_router || ipc.context.relayed_for.has_value() ||
