@@ -47,7 +47,7 @@ namespace {
 constexpr std::string_view kRehearse = "rehearse";
 
 struct SampledBlock {
-  std::string entry;  // the key of its file
+  std::string file;  // its name and inode id
   ns::Block block;
 };
 
@@ -67,7 +67,11 @@ absl::StatusOr<std::vector<SampledBlock>> SampleBlocks(const kv::View& rows, uin
     if (!block.object.exists()) continue;
     const uint64_t place = ++seen <= count ? seen - 1 : random.Below(seen);
     if (place == sample.size() && place < count) sample.emplace_back();
-    if (place < count) sample[place] = {std::string(at->key()), block};
+    if (place >= count) continue;
+    ns::InodeId directory = 0;
+    std::string_view name;
+    if (!ns::ParseEntryKey(at->key(), &directory, &name)) name = at->key();
+    sample[place] = {Concat(name, " (inode ", entry.file.id, ")"), block};
   }
   JFS_RETURN_IF_ERROR(at->status());
   return sample;
@@ -141,7 +145,7 @@ absl::StatusOr<size_t> CheckSample(const ns::Namespace& state, const kv::View& r
   for (const ns::VolumeInfo& volume : state.volumes()) {
     daemon::StoreSettings settings;
     std::shared_ptr<blocks::ObjectStore> store;
-    for (const auto& [entry, block] : sample) {
+    for (const auto& [file, block] : sample) {
       if (block.object.volume != volume.number) continue;
       if (store == nullptr) {
         JFS_ASSIGN_OR_RETURN(settings, ChooseStore(state, reader, mirror, volume));
@@ -151,10 +155,10 @@ absl::StatusOr<size_t> CheckSample(const ns::Namespace& state, const kv::View& r
       }
       const absl::Status status = CheckObject(store.get(), volume.id, block);
       if (status.ok()) continue;
-      return absl::Status(status.code(),
-                          Concat("the metadata is sound, but a block of ",
-                                 absl::Utf8SafeCEscape(ns::KeyText(entry)), " cannot be read from ",
-                                 settings.uri, ": ", MessageOf(status)));
+      return absl::Status(
+          status.code(),
+          Concat("the metadata is sound, but a block of the file ", absl::Utf8SafeCEscape(file),
+                 " cannot be read from ", settings.uri, ": ", MessageOf(status)));
     }
   }
   return sample.size();
@@ -203,7 +207,7 @@ absl::Status RehearseIn(const std::string& directory, const ServiceFlags& flags,
                        LoadWithProgress(flags, config, {}, rows.get(), findings));
   JFS_ASSIGN_OR_RETURN(const size_t sampled, CheckSample(loaded->state(), *rows, reader,
                                                          *config.bucket, options.sample, findings));
-  findings->Add("sampled:   " + Counted(sampled, "object"), {{"sampled_objects", sampled}});
+  findings->Add("sampled:   " + Counted(sampled, "block"), {{"sampled_objects", sampled}});
   return absl::OkStatus();
 }
 

@@ -152,10 +152,11 @@ def test_a_file_that_the_mirror_has_open_gets_its_later_appends(check, work, clu
 
 
 def test_a_truncated_file_whose_object_is_gone_is_closed_and_reported(check, work, cluster, single_log):
-    (first,) = single_log.objects()
     single_log.truncate(3_000_000)
     with lost_to_the_mirror(work, cluster):
+        earlier = single_log.objects()
         single_log.append(1)
-        first.unlink()
+        for path in earlier:
+            path.unlink()
     check.that("a read fails", not cluster.fs("-cat", "/log").ok)
     check.that("fsck fails", not cluster.fs("-fsck", "/").ok)

@@ -58,7 +58,7 @@ def test_a_clone_brings_a_deleted_table_back(check, work, cluster, new_cluster):
     check.reads("it has its data again", cluster.fs("-cat", "/table/part-0"), table)
 
     cluster.wait_for_synced(120)
-    check.prints("a rehearsal", "sampled:   1 object", show(cluster.jfs("-rehearse", "--metrics-file", work / "rehearsal.prom")).text)
+    check.prints("a rehearsal", "sampled:   1 block", show(cluster.jfs("-rehearse", "--metrics-file", work / "rehearsal.prom")).text)
     check.prints("its metric", "jfs_rehearsal_success_timestamp_seconds 1", (work / "rehearsal.prom").read_text())
     for block in (cluster.directory / "blocks").rglob("*_*"):
         block.unlink()
