@@ -80,8 +80,10 @@ bool MustReach(const RunOptions& run, Probe probe) {
     if (run.part == Tier::kRetention) return probe >= kFirstSlotProbe && probe <= kWentBack;
     if (run.part == Tier::kJournal) return among({kFencesTaken, kFencesHandedOver, kRunsExpired});
     return run.part == Tier::kPipeline &&
-           among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted});
+           among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted,
+                  kRollingRestarts});
   }
+  if (probe == Probe::kRollingRestarts) return false;  // only the tier pipeline has them
   if (run.released != nullptr) return probe >= kFirstMixedProbe && probe < kFirstSlotProbe;
   if (run.backend == Backend::kRaft) return probe < kFirstJournalProbe;
   return probe >= kFirstJournalProbe && probe < kFirstMixedProbe;
