@@ -50,7 +50,7 @@ class DataServer::Connection final : public blocks::Upstream {
              std::vector<std::string> targets)
       : server_(server),
         pipe_(std::move(pipe)),
-        operation_(operation),
+        operation_(std::move(operation)),
         targets_(std::move(targets)) {}
 
   void Serve(bool transfer) {

@@ -335,7 +335,8 @@ ns::Operation CallGenerator::AnyCreate() {
 }
 
 ns::Operation CallGenerator::AnyBlockCall(const Place& place, std::string path, ns::InodeId id,
-                                          std::string holder, std::optional<ns::Block> last) {
+                                          std::string holder,
+                                          const std::optional<ns::Block>& last) {
   const Node& file = *place.node;
   const uint64_t kind = random_.Below(10);
   if (kind < 2) {

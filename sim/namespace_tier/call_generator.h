@@ -72,7 +72,7 @@ class CallGenerator {
   ns::Operation AnyImport();
   ns::Operation AnyWrite();
   ns::Operation AnyBlockCall(const Place& place, std::string path, ns::InodeId id,
-                             std::string holder, std::optional<ns::Block> last);
+                             std::string holder, const std::optional<ns::Block>& last);
   ns::Operation AnyContentCall();
   ns::Operation AnyConcat();
   ns::Operation AnyStorageCall();
