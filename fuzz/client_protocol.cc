@@ -151,7 +151,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   Plan plan = jfs::protocol::Translate(facts, (*methods)[choice].protocol, 1,
                                        (*methods)[choice].name, request);
-  plan.user = "alice";
   std::visit(
       jfs::Overload{
           [&](const jfs::protocol::Refusal& refusal) {

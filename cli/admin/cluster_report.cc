@@ -307,6 +307,8 @@ std::string FormatReport(const ReportFacts& facts) {
   if (facts.dead_objects.has_value()) {
     const DeadObjects& dead = *facts.dead_objects;
     const std::string why = WhyTheyWait(facts);
+    if (dead.snapshots > 0)
+      line("Snapshots: ", dead.snapshots, ", keeping ", ShownSize(dead.snapshot_bytes));
     line("Waiting To Be Deleted: ", dead.all ? "" : "more than ", Counted(dead.objects, "object"),
          ", ", ShownSize(dead.bytes));
     if (!why.empty()) line("  ", why);
@@ -362,6 +364,7 @@ std::string FormatReportJson(const ReportFacts& facts) {
   }
   if (facts.dead_objects.has_value()) {
     const DeadObjects& dead = *facts.dead_objects;
+    out["snapshots"] = {{"count", dead.snapshots}, {"kept_bytes", dead.snapshot_bytes}};
     out["waiting_to_be_deleted"] = {{"objects", dead.objects},
                                     {"bytes", dead.bytes},
                                     {"all_counted", dead.all},

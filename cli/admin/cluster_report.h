@@ -27,6 +27,7 @@ struct DeadObjects {
   bool all = true;  // false: there are more
   ::jfs::jindo::CountDeadObjectsResponseProto::Reason oldest =
       ::jfs::jindo::CountDeadObjectsResponseProto::NOTHING_WAITS;
+  uint64_t snapshots = 0, snapshot_bytes = 0;  // these bytes die with the snapshots
 };
 
 struct ReportFacts {

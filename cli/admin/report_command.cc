@@ -31,6 +31,8 @@ std::optional<DeadObjects> CountDeadObjects(const ServiceFlags& flags,
     out.objects += page.response->objects();
     out.bytes += page.response->bytes();
     out.oldest = page.response->oldest();
+    out.snapshots = page.response->snapshots();
+    out.snapshot_bytes = page.response->snapshotbytes();
     out.all = !page.response->has_next();
     if (out.all || net::EventLoop::Now() > deadline) return out;
     request.set_startafter(page.response->next());

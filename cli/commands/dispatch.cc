@@ -24,6 +24,7 @@ namespace {
 constexpr std::pair<const char*, std::vector<Subcommand> (*)()> kCommandGroups[] = {
     {"Cluster", ClusterCommands},
     {"Files", FileCommands},
+    {"Snapshots and events", SnapshotCommands},
     {"Recovery", RecoveryCommands},
     {"Masters", MasterCommands},
     {"Mirror and block store", StoreCommands}};
@@ -66,7 +67,7 @@ std::string ListSubcommands(std::string_view Subcommand::*spelling, const std::s
       const std::string_view name = command.*spelling, help = command.help;
       if (name.empty() || !name.starts_with(prefix)) continue;
       const size_t end = std::min({help.find(". "), help.find(".\n"), help.size() - 1});
-      absl::StrAppendFormat(&lines, "  %-*s %s\n", jindo ? 30 : 17,
+      absl::StrAppendFormat(&lines, "  %-*s %s\n", jindo ? 30 : 18,
                             Concat(jindo ? "jindo " : "", name), ToAbsl(help.substr(0, end)));
     }
     if (!lines.empty()) out += Concat("\n", title, ":\n", lines);

@@ -21,6 +21,7 @@ Invocation DeclareFsck(CLI::App* app, ServiceFlags* flags) {
   app->add_flag("--openforwrite", options->open_files, "Print the files that are being written");
   app->add_flag("--list-corruptfileblocks", options->list_corrupt,
                 "Print only the missing and corrupt blocks, with their files");
+  app->add_flag("--includeSnapshots", options->snapshots, "Also check the files in snapshots");
   app->add_flag("--verify", *verify, "Read all data and verify its checksums");
   app->add_option("--parallel", options->parallel, "Blocks checked in parallel")
       ->check(CLI::Range(1, 256))
@@ -125,7 +126,7 @@ std::vector<Subcommand> FileCommands() {
          return [=] { return Verify(*flags, *logs, *options); };
        }},
       {"dump", "jfs -dumpMetadata", "--format delimited > files.tsv",
-       "Prints a consistent snapshot of all files and directories. Superusers only.\n"
+       "Prints a consistent list of all files and directories. Superusers only.\n"
        "Downloads a temporary backup and reads it. Exit code 0: the list is complete.",
        [](CLI::App* app, ServiceFlags* flags) -> Invocation {
          auto options = Keep<DumpOptions>();

@@ -5,9 +5,6 @@
 namespace jfs::cli {
 namespace {
 
-constexpr std::string_view kNoSnapshots =
-    "Not available: the masters have no snapshots and refuse this command.";
-
 constexpr std::pair<std::string_view, std::string_view> kTexts[] = {
     {"appendToFile",
      R"(Adds local files to the end of <dst>, in the given order. Creates <dst> if there
@@ -59,8 +56,8 @@ counts itself.
               instead. TYPES is a list with commas of ssd, disk, archive,
               provided, nvdimm and ram_disk. Default: all but ram_disk
   -e          add the erasure coding policy; files are always Replicated
-  -s          add four columns about snapshots, which are always 0
-  -x          leave out snapshots; changes nothing, because there are none
+  -s          add four columns about what only snapshots have
+  -x          leave out what only snapshots have
 If there is no limit, its columns show none and inf. Only files with a storage
 policy use up the limit of a storage type, and no file has one.)"},
     {"cp", R"(Copies files and directories. If there are several sources, <dst> must be a
@@ -74,8 +71,10 @@ directory.
   -q        accepted, but has no effect
   --resume  go on with an interrupted copy; see -help put
 A path that begins with file:// is on this machine.)"},
-    {"createSnapshot", kNoSnapshots},
-    {"deleteSnapshot", kNoSnapshots},
+    {"createSnapshot", R"(Takes a read-only snapshot of a directory that you own. It appears in
+<snapshotDir>/.snapshot. The default name is made of the time.
+A superuser must first run: nameraft snapshot allow <snapshotDir>)"},
+    {"deleteSnapshot", "Deletes a snapshot of a directory that you own."},
     {"df", R"(Prints the size of each path's file system: total, used and free bytes, and
 the used part in percent. Default path: /
   -h  print short numbers, such as 1.5 K or 2 G (1 K is 1024)
@@ -85,7 +84,7 @@ A directory gets a line for each entry in it, with the sum of its files.
   -s  print one line for the directory itself
   -h  print short numbers, such as 1.5 K or 2 G (1 K is 1024)
   -v  print the names of the columns first
-  -x  leave out snapshots; changes nothing, because there are none)"},
+  -x  leave out what only snapshots have)"},
     {"expunge", R"(Cleans up your trash. First it deletes old checkpoints, then it makes a new
 checkpoint of what you have deleted since the last one.
   -immediate  delete the whole trash now
@@ -161,7 +160,7 @@ sources, <dst> must be a directory. - stands for standard input.
       and time. If one directory is copied, <dst> is the name of the copy,
       even if it exists
 The temporary file is <dst>._COPYING_.)"},
-    {"renameSnapshot", kNoSnapshots},
+    {"renameSnapshot", "Renames a snapshot of a directory that you own."},
     {"rm", R"(Deletes files. If the trash is on, they go to /user/NAME/.Trash/Current.
   -f          accept paths that do not exist
   -r, -R      delete directories too, with everything below them

@@ -4,7 +4,7 @@
 #include "core/base/concat.h"
 #include "net/hdfs/result.h"
 
-// -createSnapshot, -deleteSnapshot, -renameSnapshot. The server says whether it supports them.
+// -createSnapshot, -deleteSnapshot, -renameSnapshot.
 namespace jfs::cli {
 namespace {
 

@@ -35,6 +35,7 @@
 #include "core/mirror/position.h"
 #include "core/ns/keys.h"
 #include "core/ns/rows.h"
+#include "core/ns/snapshot_rows.h"
 #include "os/posix.h"
 #include "server/master/config/config.h"
 #include "server/master/config/storage_options.h"
@@ -51,6 +52,14 @@ struct SampledBlock {
   ns::Block block;
 };
 
+// Reservoir sampling. Returns where candidate number `seen` goes, or null.
+SampledBlock* DrawPlace(uint64_t seen, uint64_t count, Random* random,
+                        std::vector<SampledBlock>* sample) {
+  if (seen <= count) return &sample->emplace_back();
+  const uint64_t place = random->Below(seen);
+  return place < count ? &(*sample)[place] : nullptr;
+}
+
 // Draws one stored block each from `count` random files.
 absl::StatusOr<std::vector<SampledBlock>> SampleBlocks(const kv::View& rows, uint64_t count) {
   Random random(master::TrueRandom());
@@ -65,13 +74,31 @@ absl::StatusOr<std::vector<SampledBlock>> SampleBlocks(const kv::View& rows, uin
         const ns::Block block,
         ns::ReadBlock(rows, entry.file, random.Below(entry.file.block_count), &hash));
     if (!block.object.exists()) continue;
-    const uint64_t place = ++seen <= count ? seen - 1 : random.Below(seen);
-    if (place == sample.size() && place < count) sample.emplace_back();
-    if (place >= count) continue;
+    SampledBlock* const place = DrawPlace(++seen, count, &random, &sample);
+    if (place == nullptr) continue;
     ns::InodeId directory = 0;
     std::string_view name;
     if (!ns::ParseEntryKey(at->key(), &directory, &name)) name = at->key();
-    sample[place] = {Concat(name, " (inode ", entry.file.id, ")"), block};
+    *place = {Concat(name, " (inode ", entry.file.id, ")"), block};
+  }
+  JFS_RETURN_IF_ERROR(at->status());
+  return sample;
+}
+
+// Draws `count` of the extents that only snapshots need.
+absl::StatusOr<std::vector<SampledBlock>> SampleKeptExtents(const kv::View& rows, uint64_t count) {
+  Random random(master::TrueRandom());
+  std::vector<SampledBlock> sample;
+  const std::string lower = ns::PrefixOf(ns::Prefix::kKeptExtent);
+  const auto at = rows.Scan(lower, ns::EndOf(lower));
+  for (uint64_t seen = 0; count > 0 && at->Valid(); at->Next()) {
+    SampledBlock* const place = DrawPlace(++seen, count, &random, &sample);
+    if (place == nullptr) continue;
+    ns::KeptRow row;
+    ns::KeptExtent kept;
+    if (!ns::DecodeKept(at->value(), &row, &kept)) return ns::CorruptRow(at->key());
+    *place = {Concat("with inode ", kept.file_id, " in a snapshot"),
+              {.id = ns::BlockOfKeptKey(at->key()), .object = kept.object}};
   }
   JFS_RETURN_IF_ERROR(at->status());
   return sample;
@@ -141,7 +168,9 @@ absl::StatusOr<size_t> CheckSample(const ns::Namespace& state, const kv::View& r
                                    const daemon::StoreSettings& mirror, uint64_t count,
                                    Findings* findings) {
   std::vector<std::string> stores;
-  JFS_ASSIGN_OR_RETURN(const std::vector<SampledBlock> sample, SampleBlocks(rows, count));
+  JFS_ASSIGN_OR_RETURN(std::vector<SampledBlock> sample, SampleBlocks(rows, count));
+  JFS_ASSIGN_OR_RETURN(const std::vector<SampledBlock> kept, SampleKeptExtents(rows, count));
+  sample.insert(sample.end(), kept.begin(), kept.end());
   for (const ns::VolumeInfo& volume : state.volumes()) {
     daemon::StoreSettings settings;
     std::shared_ptr<blocks::ObjectStore> store;
@@ -208,6 +237,11 @@ absl::Status RehearseIn(const std::string& directory, const ServiceFlags& flags,
   JFS_ASSIGN_OR_RETURN(const size_t sampled, CheckSample(loaded->state(), *rows, reader,
                                                          *config.bucket, options.sample, findings));
   findings->Add("sampled:   " + Counted(sampled, "block"), {{"sampled_objects", sampled}});
+  if (const auto status = loaded->state().snapshots(); status.counts.snapshots > 0) {
+    findings->Add(Concat("snapshots: ", status.counts.snapshots, ", with ",
+                         Counted(status.unstored, "open file"), " not stored"),
+                  {{"snapshots", status.counts.snapshots}, {"unstored_files", status.unstored}});
+  }
   return absl::OkStatus();
 }
 

@@ -49,6 +49,9 @@ namespace jfs {
   X(kN19AclMaskIgnored, "a named ACL entry is applied without the mask")                          \
   X(kN20AclFallsThrough, "others decide after an ACL entry has refused")                          \
   X(kN21UnmaskedIgnored, "below a default ACL a directory gets the mode after the umask")         \
+  X(kN40SnapshotLosesObject, "an object becomes garbage although a snapshot has it")              \
+  X(kN41MoveLeavesSnapshots, "a moved inode forgets the snapshots of its old place")              \
+  X(kN42GapUnreported, "a reader of events is not told that some were dropped")                   \
   X(kN27LeaseByOwnTimeout, "the leader's lease lasts as long as its own election timeout")        \
   X(kN30OwnClockDecides, "files get the time of the leader's clock, however wrong it is")         \
   X(kA01CheckpointBeforeApply, "the checkpoint moves when rows are sent, not when they arrive")   \
@@ -92,6 +95,7 @@ namespace jfs {
   X(kD45FanOutStoresAll, "each server of a fan-out writer stores an object")                      \
   X(kD47BackupBeforeHold, "a backup that is older than its hold counts as held")                  \
   X(kD49CacheIgnoresStamp, "the cache serves another object of the same block")                   \
+  X(kD60CaptureNotStored, "the bytes of an open file in a snapshot stay on the data servers")     \
   X(kJ01AnswerBeforeAppend, "a write is answered before the journal has it")                      \
   X(kJ03FenceNotTaken, "a master begins to lead without a new revision of the fence")             \
   X(kJ04FollowerSkipsRow, "a follower leaves out a changed row")                                  \

@@ -34,6 +34,16 @@ bool Source::IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const {
          (replica_stamp > block_stamp && Owns(replica_stamp));
 }
 
+bool Source::HasCapture(const OpenBlock& replica, const ns::Capture& capture) const {
+  const uint64_t stamp = replica.generation_stamp, first = capture.block.generation_stamp;
+  // A later stamp of an earlier cluster may follow a truncation.
+  const bool same_writer =
+      stamp == first ||
+      (stamp > first && Owns(stamp) && (capture.last_stamp == 0 || stamp <= capture.last_stamp));
+  return same_writer && replica.bytes >= capture.block.bytes &&
+         replica.prefix.bytes <= capture.stored_bytes;
+}
+
 bool DescendsFrom(const Sighting& seen, const Sighting& now, std::span<const ns::StampGap> gaps) {
   if (seen.position > now.position) return false;
   if (seen.last_stamp == 0) return true;
@@ -75,6 +85,7 @@ Disposal Authority::Dispose(const OpenBlock& replica, const ns::BlockState& know
   const bool can_preserve = source_.standing.finalized && replica.bytes > 0;
   // Also a stale one: it has the beginning of the block, and the others may yet be lost.
   if (!needs_room && known.open && !known.writers.empty()) return {kKeep};
+  if (!needs_room && known.IsCapturedIn(replica.bytes)) return {kKeep};
   if (!needs_room && source_.MirrorLacks(stamp)) return {kKeep};
   const bool own = source_.Owns(stamp);
   if (!MayRemoveReplica(stamp)) {

@@ -47,6 +47,9 @@ struct Source {
   // Returns whether a replica belongs to the writer that has a block with `block_stamp`, or to a
   // later one. The stamps of a cluster beside this one say nothing about that.
   bool IsCurrent(uint64_t replica_stamp, uint64_t block_stamp) const;
+  // Returns whether a replica begins with the bytes of a capture. REQUIRES: this state has given
+  // the capture after the replica was looked at.
+  bool HasCapture(const OpenBlock& replica, const ns::Capture& capture) const;
 };
 
 // Returns whether the state `now`, which has these gaps, may be `seen` or have come from it. If it

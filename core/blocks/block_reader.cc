@@ -38,6 +38,25 @@ absl::Status CheckKnownWriter(const Context& context, ns::BlockId block, uint64_
       " was written after the moment that this cluster has loaded. Recover the lease of the file"));
 }
 
+absl::StatusOr<BlockReader> OpenCapture(const Context& context, const BlockToken& token,
+                                        ns::BlockId block, uint64_t generation_stamp) {
+  std::optional<Replica> replica = context.replicas->Look(block).value_or(std::nullopt);
+  Source source;
+  JFS_ASSIGN_OR_RETURN(const ns::Capture capture,
+                       context.masters->FindCapture(block, token.snapshot, &source));
+  if (capture.block.generation_stamp != generation_stamp ||
+      !(capture.stored() || (replica && source.HasCapture(replica->block, capture)))) {
+    return absl::NotFoundError(Concat("the bytes that a snapshot has of block ", block,
+                                      " are neither stored yet nor on this server"));
+  }
+  if (!capture.block.object.exists()) return BlockReader::OfReplica(*std::move(replica));
+  JFS_ASSIGN_OR_RETURN(
+      BlockReader stored,
+      BlockReader::OfStored(context, {.file_id = capture.file_id, .block = capture.block}));
+  if (capture.stored()) return stored;
+  return BlockReader::OfReplica(*std::move(replica), std::move(stored));
+}
+
 absl::StatusOr<BlockReader> OpenObjectOf(const Context& context, const BlockToken& token,
                                          ns::BlockId block) {
   JFS_ASSIGN_OR_RETURN(const Volume* const volume, context.volumes->Numbered(token.object.volume));
@@ -119,6 +138,16 @@ absl::StatusOr<BlockReader> BlockReader::OfStored(const Context& context,
   return reader;
 }
 
+absl::StatusOr<BlockReader> BlockReader::OfSnapshot(const Context& context, const BlockToken& token,
+                                                    ns::BlockId block, uint64_t generation_stamp) {
+  JFS_ASSIGN_OR_RETURN(BlockReader reader,
+                       token.object.exists()
+                           ? OpenObjectOf(context, token, block)
+                           : OpenCapture(context, token, block, generation_stamp));
+  reader.in_snapshot_ = true;
+  return reader;
+}
+
 absl::StatusOr<BlockReader> BlockReader::OpenReplica(const Context& context,
                                                      const BlockToken& token, Replica replica) {
   const OpenBlock& block = replica.block;
@@ -140,6 +169,7 @@ absl::StatusOr<BlockReader> BlockReader::Open(const Context& context, const Bloc
                                               ns::BlockId block, uint64_t generation_stamp,
                                               uint64_t wanted_bytes) {
   JFS_RETURN_IF_ERROR(context.CheckToken(token));
+  if (token.snapshot != 0) return OfSnapshot(context, token, block, generation_stamp);
   std::optional<Replica> replica;
   // Replicas of a block that was closed are left over.
   if (token.open) {
@@ -206,10 +236,16 @@ std::string BlockReader::Describe(uint64_t offset) const {
   return part == parts_.end() ? Concat("block ", block_) : Concat("object ", part->stored.name());
 }
 
+void BlockReader::SuspectAt(uint64_t offset) const {
+  const auto part = std::ranges::upper_bound(parts_, offset, {}, &Part::end);
+  context_->suspects->Add(
+      {file_id_, block_, in_snapshot_ && part != parts_.end() ? part->stored.extent.stamp : 0});
+}
+
 absl::Status BlockReader::Corrupt(uint64_t offset, std::string_view how) const {
   std::string what = Describe(offset);
   if (!IsInReplica(offset) && !parts_.empty()) {
-    if (context_ != nullptr) context_->suspects->Add({file_id_, block_});
+    if (context_ != nullptr) SuspectAt(offset);
     what += " in " + parts_.front().stored.volume->config().uri;
   }
   return absl::DataLossError(Concat(what, " is corrupt: ", how));
@@ -223,8 +259,9 @@ absl::Status BlockReader::Follow(const Reading& read) {
   while (absl::IsNotFound(status) && context_ != nullptr && !IsInReplica(visited_)) {
     JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
                          context_->masters->FindBlock(file_id_, block_));
-    if (!parts_.empty() && known.block.object.extents() == object_.extents()) {
-      context_->suspects->Add({file_id_, block_});
+    if (in_snapshot_ && parts_.empty()) break;
+    if (!parts_.empty() && (in_snapshot_ || known.block.object.extents() == object_.extents())) {
+      SuspectAt(visited_);
       return absl::NotFoundError(Concat(Describe(visited_), " is missing from ",
                                         parts_.front().stored.volume->config().uri));
     }

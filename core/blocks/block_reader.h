@@ -41,6 +41,10 @@ class BlockReader {
                                           uint64_t wanted_bytes);
   // Reads what is stored of a block. REQUIRES: it has an object.
   static absl::StatusOr<BlockReader> OfStored(const Context& context, const ns::BlockState& known);
+  // Reads a block as a snapshot has it, which never follows the live block.
+  static absl::StatusOr<BlockReader> OfSnapshot(const Context& context, const BlockToken& token,
+                                                ns::BlockId block, uint64_t generation_stamp);
+
   // Reads all of an object, past the cache, and without suspecting it. NotFound if it is missing,
   // and for the bytes before its first extent.
   BlockReader(Volume* volume, ns::BlockId block, const ns::Object& object);
@@ -137,6 +141,7 @@ class BlockReader {
   // Returns the longest prefix of the first `bytes` bytes that is known without reading them.
   absl::StatusOr<Prefix> FindPrefixWithin(uint64_t bytes);
   std::string Describe(uint64_t offset) const;
+  void SuspectAt(uint64_t offset) const;
   absl::Status Corrupt(uint64_t offset, std::string_view how) const;
 
   const Context* context_ = nullptr;  // only for the stored blocks of clients
@@ -147,6 +152,7 @@ class BlockReader {
   std::vector<Part> parts_;
   std::optional<Replica> replica_;
   bool rechecked_ = false;
+  bool in_snapshot_ = false;
   uint64_t bytes_ = 0;
   Expected expected_;
   uint64_t visited_ = 0;  // an offset in the part that was used last

@@ -100,7 +100,9 @@ class Salvage {
   absl::StatusOr<bool> Consider(const BlockVersion& version) {
     const bool longer = version.bytes > best_.bytes;
     if (!longer && (version.is_replica || version.bytes < stored_.bytes)) return true;
-    if (version.start > stored_.bytes) return !longer;
+    // The extents of a deleted snapshot go one by one. No truncation hides in such a gap.
+    const bool same_writer = present_ || version.generation_stamp == state_.block.generation_stamp;
+    if (version.start > stored_.bytes) return !longer || same_writer;
     JFS_ASSIGN_OR_RETURN(const bool agrees, AgreesWithBest(version));
     if (!agrees) return !longer;
     first_new_ = std::min(first_new_, version.start);
@@ -160,14 +162,9 @@ class Salvage {
 
   // The cluster that has written the objects may delete them, so the block gets one of its own.
   absl::StatusOr<ns::Object> CopyBest() const {
-    OpenBlock block{state_.file_id, state_.block.id, best_.generation_stamp, volume_->number()};
-    block.BeginCopy(first_new_);
-    JFS_ASSIGN_OR_RETURN(ReplicaMap::Claim scratch,
-                         context_.replicas->Take(block.id | kScratchBlock, nullptr));
-    JFS_RETURN_IF_ERROR(scratch.Create(block, best_.bytes - first_new_, /*hidden=*/true));
-    BlockReader reader = Open(best_);
-    JFS_RETURN_IF_ERROR(CopyIntoReplica(&reader, best_.bytes, &scratch, &block));
-    return ReplicaUploader(context_, &scratch, volume_).Finish(block);
+    return StoreCopy(context_,
+                     {state_.file_id, state_.block.id, best_.generation_stamp, volume_->number()},
+                     Open(best_), first_new_, best_.bytes);
   }
 
   const Context& context_;
@@ -270,6 +267,17 @@ absl::Status CopyIntoReplica(BlockReader* reader, uint64_t bytes, ReplicaMap::Cl
   block->EndCopy(crc32c);
   if (block->crc32c == crc32c) return absl::OkStatus();
   return absl::DataLossError(Concat("the extents of block ", block->id, " do not belong together"));
+}
+
+absl::StatusOr<ns::Object> StoreCopy(const Context& context, OpenBlock block, BlockReader reader,
+                                     uint64_t start, uint64_t end) {
+  JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Numbered(block.volume));
+  block.BeginCopy(start);
+  JFS_ASSIGN_OR_RETURN(ReplicaMap::Claim scratch,
+                       context.replicas->Take(block.id | kScratchBlock, nullptr));
+  JFS_RETURN_IF_ERROR(scratch.Create(block, end - start, /*hidden=*/true));
+  JFS_RETURN_IF_ERROR(CopyIntoReplica(&reader, end, &scratch, &block));
+  return ReplicaUploader(context, &scratch, volume).Finish(block);
 }
 
 }  // namespace jfs::blocks

@@ -33,6 +33,11 @@ absl::Status QuarantineCopy(const Context& context, const ns::BlockState& known,
 absl::Status CopyIntoReplica(BlockReader* reader, uint64_t bytes, ReplicaMap::Claim* claim,
                              OpenBlock* block);
 
+// Stores the bytes [start, end) of `reader` as a new extent of `block`, which is empty. No writer
+// is disturbed, and the masters are not told.
+absl::StatusOr<ns::Object> StoreCopy(const Context& context, OpenBlock block, BlockReader reader,
+                                     uint64_t start, uint64_t end);
+
 }  // namespace jfs::blocks
 
 #endif  // CORE_BLOCKS_BLOCK_SALVAGE_H_

@@ -10,7 +10,7 @@
 namespace jfs::blocks {
 namespace {
 
-constexpr uint8_t kTokenVersion = 2;
+constexpr uint8_t kTokenVersion = 2, kSnapshotTokenVersion = 3;
 
 }  // namespace
 
@@ -22,7 +22,8 @@ ns::StoragePolicy CachePolicyOf(ns::StoragePolicy policy) {
 std::string EncodeBlockToken(const BlockToken& token) {
   std::string bytes;
   Encoder out(&bytes);
-  out.U8(kTokenVersion);
+  out.U8(token.snapshot == 0 ? kTokenVersion : kSnapshotTokenVersion);
+  if (token.snapshot != 0) out.Varint(token.snapshot);
   out.U64(token.cluster);
   out.Varint(token.ns);
   out.Varint(token.file_id);
@@ -38,8 +39,10 @@ std::string EncodeBlockToken(const BlockToken& token) {
 
 std::optional<BlockToken> DecodeBlockToken(std::string_view bytes) {
   Decoder in(bytes);
-  if (in.U8() != kTokenVersion) return std::nullopt;
   BlockToken token;
+  const uint8_t version = in.U8();
+  if (version == kSnapshotTokenVersion) token.snapshot = in.Varint();
+  if (version != kTokenVersion && token.snapshot == 0) return std::nullopt;
   token.cluster = in.U64();
   token.ns = static_cast<ns::NamespaceId>(in.VarintUpTo(UINT32_MAX));
   token.file_id = in.Varint();

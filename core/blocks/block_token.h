@@ -25,6 +25,8 @@ struct BlockToken {
   uint64_t generation_stamp = 0;  // if `open`: the one under which its holder may write
   // Of the file, if it is kHot or kCold. Data servers that predate policies reject such a token.
   ns::StoragePolicy policy = ns::StoragePolicy::kNone;
+  // If set, the block is read as this snapshot has it. Without an object, it is an ns::Capture.
+  ns::SnapshotId snapshot = 0;
   friend bool operator==(const BlockToken&, const BlockToken&) = default;
 };
 

@@ -40,8 +40,9 @@ absl::Status CacheReview::Step() {
   std::optional<CacheItem> item = disk_->FindAfter(cursor, pinned_);
   cursor = item.has_value() ? item->key : CacheKey();
   if (!item.has_value()) return absl::OkStatus();
-  JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                       context_.masters->FindBlock(item->file_id, item->key.block));
+  JFS_ASSIGN_OR_RETURN(
+      const ns::BlockState known,
+      context_.masters->FindExtent(item->file_id, item->key.block, item->key.stamp));
   const absl::StatusOr<Volume*> volume = context_.volumes->Numbered(known.block.object.volume);
   const auto is_cached = [&](const ns::Extent& extent) {
     return StoredObject{*volume, known.block.id, extent}.key() == item->key;

@@ -6,6 +6,7 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/cache_upkeep.h"
+#include "core/blocks/capture_uploader.h"
 #include "core/blocks/replica_cleaner.h"
 #include "core/blocks/server_identity.h"
 
@@ -75,6 +76,10 @@ absl::Status DataNode::Start() {
       StartDiskChecks() && StartCache() && tasks_.Spawn([this] { drainer_.Run(); }) &&
       tasks_.Repeat("reach the cluster", refresh_pause, [this] { return Refresh(); }) &&
       tasks_.Repeat("ask for block recoveries", poll_pause, [this] { return PollMasters(); }) &&
+      tasks_.Repeat("store the open files of snapshots", every(options.poll_interval),
+                    [this, captures = CaptureUploader(context_, id_)]() mutable {
+                      return captures.Step(!maintained().empty());
+                    }) &&
       tasks_.Repeat("delete objects", every(options.gc_interval),
                     [this] { return CollectGarbage(); }) &&
       tasks_.Repeat("clean the staging disks", every(options.cleanup_interval),

@@ -233,6 +233,9 @@ absl::Status Drainer::Evacuate(Goal goal, const OpenBlock& listed) {
   if (!known.open)
     JFS_RETURN_IF_ERROR(DisposeOfReplica(context_, source, known, /*needs_room=*/false, &*claim));
   if (!claim->header().has_value()) return absl::OkStatus();
+  if (!needed && known.IsCapturedIn(claim->header()->bytes) &&
+      stamp >= known.block.generation_stamp)
+    return absl::UnavailableError("its bytes are being stored for a snapshot");
   if (!needed && source.Owns(stamp) && stamp > known.forced_stamp) {
     return source.MirrorLacks(stamp)
                ? Obstacle(IsWithin(kPollsToSettle), "the mirror does not have its file yet")

@@ -70,7 +70,10 @@ LocatedFile LocateFile(const BlockManager& manager, ns::NamespaceId ns,
     LocatedBlock located{
         block, offset,
         manager.MakeToken(ns, file.file_id, is_last && open ? last : block, written, file.policy)};
-    if (written) {
+    located.token.snapshot = file.snapshot;
+    if (is_last && file.unstored_at.has_value()) {
+      located.servers = FindReadyWriters(manager, *file.unstored_at, reader);
+    } else if (written) {
       located.servers = FindReadyWriters(manager, writers.value_or(""), reader);
     } else if (block.object.exists() && block.bytes > 0) {
       located.servers =

@@ -61,4 +61,19 @@ absl::StatusOr<uint64_t> MasterLink::TakeStamp(bool fresh) {
   return next_stamp_++;
 }
 
+absl::StatusOr<ns::BlockState> MasterLink::FindExtent(ns::InodeId file, ns::BlockId block,
+                                                      uint64_t stamp) {
+  // Earlier masters do not know the call.
+  if (!last_source().standing.snapshots) return FindBlock(file, block);
+  return Ask<ns::BlockState>(ns::FindExtent{file, block, stamp});
+}
+
+absl::StatusOr<ns::Capture> MasterLink::FindCapture(ns::BlockId block, ns::SnapshotId snapshot,
+                                                    Source* source) {
+  JFS_ASSIGN_OR_RETURN(ns::Captures found,
+                       Ask<ns::Captures>(ns::FindCapture{block, snapshot}, source));
+  if (found.captures.empty()) return absl::NotFoundError("the snapshot was deleted");
+  return std::move(found.captures.front());
+}
+
 }  // namespace jfs::blocks

@@ -66,6 +66,12 @@ class MasterLink {
     return Ask<ns::BlockState>(ns::FindBlock{file, block}, source);
   }
 
+  // See ns::FindExtent.
+  absl::StatusOr<ns::BlockState> FindExtent(ns::InodeId file, ns::BlockId block, uint64_t stamp);
+  // NotFound if its snapshot was deleted.
+  absl::StatusOr<ns::Capture> FindCapture(ns::BlockId block, ns::SnapshotId snapshot,
+                                          Source* source);
+
   // Returns a number for a new object. No other object ever gets the same one. With `fresh`, it is
   // above all stamps that were handed out before this call.
   absl::StatusOr<uint64_t> TakeStamp(bool fresh = false);

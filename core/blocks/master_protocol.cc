@@ -17,9 +17,10 @@ constexpr uint8_t kLegacyMessageVersion = 1, kMessageVersion = 2;
 constexpr size_t kMaxRequestBytes = 512 << 10;
 
 constexpr std::array<std::string_view, std::variant_size_v<MasterRequest::Call>> kMethods = {
-    "listVolumes", "openVolume",       "reserveStamps",   "storeBlock",    "findBlock",
-    "pollTasks",   "endBlockRecovery", "listDeadObjects", "forgetObjects", "listUsedObjects",
-    "markBlock",   "listFaultyBlocks", "supersede",       "inheritHolds",  "discardObject"};
+    "listVolumes",  "openVolume",       "reserveStamps",   "storeBlock",    "findBlock",
+    "pollTasks",    "endBlockRecovery", "listDeadObjects", "forgetObjects", "listUsedObjects",
+    "markBlock",    "listFaultyBlocks", "supersede",       "inheritHolds",  "discardObject",
+    "listCaptures", "findCapture",      "storeCapture",    "findExtent"};
 
 template <typename T, typename Wanted>
 constexpr bool kIs = std::is_same_v<std::remove_const_t<T>, Wanted>;
@@ -59,7 +60,7 @@ void CallFields(Archive& a, T& call) {
     ns::DeadObjectIdFields(a, call.after);
   } else if constexpr (kIs<T, ns::ForgetObjects>) {
     a.List(call.objects, [&a](auto& id) { ns::DeadObjectIdFields(a, id); });
-  } else if constexpr (kIs<T, ns::ListUsedObjects>) {
+  } else if constexpr (kIs<T, ns::ListUsedObjects> || kIs<T, ns::ListCaptures>) {
     a.Text(call.from);
   } else if constexpr (kIs<T, ns::MarkBlock>) {
     a.Number(call.stamp);
@@ -71,6 +72,13 @@ void CallFields(Archive& a, T& call) {
   } else if constexpr (kIs<T, ns::HoldObjects>) {
     a.Number(call.millis);
     if constexpr (!std::is_const_v<T>) call.id = ns::kInheritedHold;
+  } else if constexpr (kIs<T, ns::FindCapture>) {
+    a.Number(call.block);
+    a.Number(call.snapshot);
+  } else if constexpr (kIs<T, ns::StoreCapture>) {
+    ns::StoreCaptureFields(a, call);
+  } else if constexpr (kIs<T, ns::FindExtent>) {
+    a.Number(call.stamp);
   } else if constexpr (kIs<T, ns::DiscardObject>) {
     a.Number(call.block);
     ns::ObjectFields(a, call.object);
@@ -120,6 +128,8 @@ void ValueFields(Archive& a, T& value) {
     ns::UsedObjectsFields(a, value);
   } else if constexpr (kIs<T, ns::BlockFaults>) {
     ns::BlockFaultsFields(a, value);
+  } else if constexpr (kIs<T, ns::Captures>) {
+    ns::CapturesFields(a, value);
   }
 }
 
@@ -129,12 +139,20 @@ void StandingFields(Archive& a, S& standing, T& value) {
   a.Choice(standing.mode, ns::Standing::Mode::kPast);
   a.Number(standing.branch);
   a.Number(standing.last_stamp);
-  // One byte has both, as it had the first alone.
-  auto rules = static_cast<uint8_t>(standing.extents ? 2 : standing.finalized ? 1 : 0);
-  a.Choice(rules, uint8_t{2});
+  // One byte has all three, as it had the first alone.
+  auto rules = static_cast<uint8_t>(standing.snapshots   ? 3
+                                    : standing.extents   ? 2
+                                    : standing.finalized ? 1
+                                                         : 0);
+  a.Choice(rules, uint8_t{3});
   if constexpr (!std::is_const_v<S>) {
     standing.finalized = rules >= 1;
     standing.extents = rules >= 2;
+    standing.snapshots = rules >= 3;
+  }
+  if (standing.snapshots) {
+    a.Flag(standing.captures);
+    if constexpr (kIs<T, ns::BlockState>) a.Number(value.captured_bytes);
   }
   a.Flag(standing.mirrored);
   if constexpr (kIs<T, ns::VolumeList>) {

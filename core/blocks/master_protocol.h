@@ -59,6 +59,7 @@ struct RecoveryTask {
 struct Suspect {
   ns::InodeId file_id = 0;
   ns::BlockId block = 0;
+  uint64_t stamp = 0;  // of the extent, if it was read in a snapshot; not encoded
   friend auto operator<=>(const Suspect&, const Suspect&) = default;
 };
 
@@ -88,7 +89,8 @@ struct MasterRequest {
   using Call = std::variant<ns::ListVolumes, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock,
                             ns::FindBlock, Poll, ns::EndBlockRecovery, ns::ListDeadObjects,
                             ns::ForgetObjects, ns::ListUsedObjects, ns::MarkBlock,
-                            ns::ListBlockFaults, ns::Supersede, ns::HoldObjects, ns::DiscardObject>;
+                            ns::ListBlockFaults, ns::Supersede, ns::HoldObjects, ns::DiscardObject,
+                            ns::ListCaptures, ns::FindCapture, ns::StoreCapture, ns::FindExtent>;
   // The cluster that the server belongs to. Masters of another one refuse all calls but
   // ListVolumes. 0 is only good for ListVolumes and OpenVolume.
   uint64_t cluster = 0;
@@ -99,7 +101,7 @@ struct MasterRequest {
 struct MasterResponse {
   using Value =
       std::variant<std::monostate, ns::VolumeList, ns::Volume, ns::NewStamps, ns::BlockState, Tasks,
-                   ns::DeadObjects, ns::UsedObjects, ns::BlockFaults>;
+                   ns::DeadObjects, ns::UsedObjects, ns::BlockFaults, ns::Captures>;
   ns::Position position;  // of the state that has answered
   Value value;
   std::optional<ns::Standing> standing =

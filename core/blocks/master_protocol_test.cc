@@ -54,6 +54,10 @@ TEST(MasterProtocolTest, CallsArriveWithAllTheirFields) {
                 [](auto& c) { return std::tie(c.id, c.millis); });
   ExpectArrives(ns::DiscardObject{1, kObject}, "discardObject",
                 [](auto& c) { return std::tie(c.block, c.object); });
+  ExpectArrives(ns::StoreCapture{1, 2, 3, kObject}, "storeCapture",
+                [](auto& c) { return std::tie(c.block, c.snapshot, c.last_stamp, c.object); });
+  ExpectArrives(ns::FindExtent{1, 2, 3}, "findExtent",
+                [](auto& c) { return std::tie(c.file_id, c.block, c.stamp); });
   ExpectArrives(ns::ListBlockFaults{1, 2}, "listFaultyBlocks",
                 [](auto& c) { return std::tie(c.after, c.limit); });
 }
@@ -76,7 +80,8 @@ TEST(MasterProtocolTest, ResponsesArriveWithAllTheirFields) {
       Tasks{{{state, RecoveryTask::Action::kStore, 1, true}}, 2, {3}, {{4, 5}}, {{6, 7}}},
       ns::DeadObjects{{{kDead, kObject}}, kDead, true, true, 1, 2},
       ns::UsedObjects{{{1, 2, 3, kObject}}, "next", {4}, {5}},
-      ns::BlockFaults{{{1, 2, "/f", state.block, ns::BlockFault::kIncomplete}}, 3}};
+      ns::BlockFaults{{{1, 2, "/f", state.block, ns::BlockFault::kIncomplete}}, 3},
+      ns::Captures{{{1, 2, 3, 4, state.block, 5, "a,b", 6}}, "next"}};
   ASSERT_EQ(values.size(), std::variant_size_v<MasterResponse::Value>);
   for (const MasterResponse::Value& value : values) {
     const MasterResponse response{ns::Position::Of(2, 9), value,

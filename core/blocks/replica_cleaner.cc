@@ -34,12 +34,15 @@ absl::Status DisposeOfReplica(const Context& context, const Source& source,
   std::optional<OpenBlock> block = claim->header();
   if (!block.has_value()) return absl::OkStatus();
   const Authority authority = context.volumes->AuthorityOf(source, block->volume);
-  // Its length takes a while to find, and does not matter for this.
+  // Its length takes a while to find, and seldom matters for this.
   if (authority.Dispose(*block, known, needs_room).action == Action::kKeep) return absl::OkStatus();
   const absl::StatusOr<std::optional<Replica>> replica = claim->Look();
   if (replica.ok() && replica->has_value()) block = (*replica)->block;
+  // The error may pass, and a snapshot may have no other copy.
+  if (!replica.ok() && known.captured_bytes != 0 && !needs_room) return replica.status();
   if (!replica.ok()) block->corrupt = true;
   const Disposal disposal = authority.Dispose(*block, known, needs_room);
+  if (disposal.action == Action::kKeep) return absl::OkStatus();
   // Preserving cuts a corrupt replica, all of which an operator may need.
   const bool quarantines = disposal.action == Action::kQuarantine;
   if (disposal.preserve && replica.ok() && !(quarantines && block->corrupt)) {

@@ -43,6 +43,11 @@ absl::Status Examine(const Context& context, Volume* volume, const ns::Block& bl
                      uint64_t* stamp) {
   BlockReader reader(volume, block.id, block.object);
   uint32_t crc32c = 0;
+  // Snapshots keep single extents, whose footers have the checksum of the bytes before them.
+  if (depth != Depth::kExistence && block.object.start > 0 && block.object.base.empty()) {
+    *stamp = block.object.stamp;
+    JFS_ASSIGN_OR_RETURN(crc32c, reader.Crc32cOf(block.object.start));
+  }
   for (const BlockReader::Part& part : reader.parts()) {
     *stamp = part.stored.extent.stamp;
     if (const absl::Status size = part.stored.VerifySize(); !size.ok())
@@ -76,7 +81,8 @@ absl::Status CheckObject(const Context& context, ns::InodeId file, const ns::Blo
   if (fault == marked) return absl::OkStatus();
   if (fault != ns::BlockFault::kNone) {
     // It may have become garbage since it was listed.
-    JFS_ASSIGN_OR_RETURN(const ns::BlockState now, context.masters->FindBlock(file, block.id));
+    JFS_ASSIGN_OR_RETURN(const ns::BlockState now,
+                         context.masters->FindExtent(file, block.id, stamp));
     if (!now.block.object.HasExtent(stamp)) return absl::OkStatus();
     context.env->Count(Event::kObjectLost, 1);
     context.env->Log(Env::Severity::kError,
@@ -96,8 +102,9 @@ absl::Status CheckSuspects(const Context& context) {
   absl::Status problem;
   while (const std::optional<Suspect> suspect = context.suspects->Take()) {
     if (context.tasks->stopped()) break;
-    JFS_ASSIGN_OR_RETURN(const ns::BlockState known,
-                         context.masters->FindBlock(suspect->file_id, suspect->block));
+    JFS_ASSIGN_OR_RETURN(
+        const ns::BlockState known,
+        context.masters->FindExtent(suspect->file_id, suspect->block, suspect->stamp));
     if (!known.block.object.exists()) continue;
     problem.Update(CheckObject(context, known.file_id, known.block, Depth::kAtOnce));
   }

@@ -30,6 +30,7 @@ ClientReply::Outcome OutcomeOf(const raft::ProposalOutcome& outcome) {
 // the data servers.
 bool MakesRoom(const ns::Operation& operation) {
   return std::holds_alternative<ns::Delete>(operation) ||
+         std::holds_alternative<ns::DeleteSnapshot>(operation) ||
          std::holds_alternative<ns::FinishDeletes>(operation) ||
          std::holds_alternative<ns::ForgetObjects>(operation) ||
          std::holds_alternative<ns::MirrorProgress>(operation) ||

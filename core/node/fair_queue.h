@@ -22,6 +22,8 @@ class FairQueue {
     return found == queues_.end() ? 0 : found->second.size();
   }
   void Push(const std::string& user, T item) { queues_[user].push_back(std::move(item)); }
+  void PushFront(const std::string& user, T item) { queues_[user].push_front(std::move(item)); }
+
   // REQUIRES: !empty().
   T Pop() {
     auto at = spent_ < quantum_ ? queues_.lower_bound(user_) : queues_.upper_bound(user_);

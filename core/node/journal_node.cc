@@ -49,15 +49,28 @@ log::DiskCompletion Forget(const log::DiskRequest& request) {
   return done;
 }
 
-// Returns mirror::UploadLimits::oldest_call.
+// Returns the sequence of the oldest row of the event log.
+absl::StatusOr<uint64_t> FindOldestEvents(const kv::View& state) {
+  const std::string events = ns::PrefixOf(ns::Prefix::kEvents);
+  const auto oldest = state.Scan(events, ns::EndOf(events));
+  JFS_RETURN_IF_ERROR(oldest->status());
+  if (!oldest->Valid()) return UINT64_MAX;
+  ns::Position last;
+  if (!ns::ParseInodeKey(oldest->key(), ns::Prefix::kEvents, &last.packed))
+    return ns::CorruptRow(oldest->key());
+  return last.sequence();
+}
+
+// Returns mirror::UploadLimits::oldest_call. Like calls, events are only in the journal.
 absl::StatusOr<uint64_t> FindOldestCall(const kv::View& state) {
+  JFS_ASSIGN_OR_RETURN(const uint64_t events, FindOldestEvents(state));
   const std::string calls = ns::PrefixOf(ns::Prefix::kRetry);
   const auto oldest = state.Scan(calls, ns::EndOf(calls));
   JFS_RETURN_IF_ERROR(oldest->status());
-  if (!oldest->Valid()) return UINT64_MAX;
+  if (!oldest->Valid()) return events;
   ns::RetryRecord record;
   if (!ns::DecodeRecord(oldest->value(), &record)) return ns::CorruptRow(oldest->key());
-  return record.reply.position.sequence();
+  return std::min(events, record.reply.position.sequence());
 }
 
 }  // namespace

@@ -89,6 +89,7 @@ absl::Status LeaderTasks::Run(const StepContext& step, ClusterId cluster) {
   if (state().anything_can_expire() && step.now >= AdvanceDue()) {
     calls_->AddInternal(ns::Advance{});
   }
+  RunSchedules(step);
   ReleaseExpiredLeases(step);
   if (state().deletes_pending() && step.now >= FinishDeletesDue()) FinishDeletes(step);
   return absl::OkStatus();
@@ -146,6 +147,8 @@ Micros LeaderTasks::NextDeadline(raft::Term term) const {
   Micros next = mirror_->next_deadline();
   if (state().anything_can_expire()) next = std::min(next, AdvanceDue());
   if (state().deletes_pending()) next = std::min(next, FinishDeletesDue());
+  if (state().snapshots().schedules > 0 && state().recovery().state == ns::RecoveryState::kNone)
+    next = std::min(next, next_schedules_);
   if (state().has_open_files() && leases_term_ == term) next = std::min(next, leases_.next_look());
   return next;
 }
@@ -162,6 +165,17 @@ absl::Status LeaderTasks::CreateNamespaces(const StepContext& step) {
   return absl::OkStatus();
 }
 
+void LeaderTasks::RunSchedules(const StepContext& step) {
+  constexpr size_t kMaxAtOnce = 32;
+  if (step.now < next_schedules_) return;
+  next_schedules_ = step.now + kSecond / 2;
+  if (!IsLive(state()) || !calls_->DecidedBefore(schedules_before_)) return;
+  for (const ns::InodeId root : state().DueSchedules(step.wall, kMaxAtOnce)) {
+    calls_->AddInternal(ns::RunSchedule{root});
+    schedules_before_ = calls_->next_number();
+  }
+}
+
 void LeaderTasks::FinishDeletes(const StepContext& step) {
   last_finish_deletes_ = step.now;
   finish_deletes_applied_ = applier_->applied().index;
@@ -171,7 +185,13 @@ void LeaderTasks::FinishDeletes(const StepContext& step) {
                            state().position().sequence() > mirror.record.mirrored + kMaxUnmirrored;
   const bool memory_short = mirror.record.whole && mirror.outbox_bytes > kMaxHeldBytes &&
                             mirror_->recoverable(state()) < mirror.record.last;
-  if (disks_short || memory_short) return;
+  // Snapshots multiply the rows that change, and an overflow would leave a gap in the retention.
+  const ns::Namespace::SnapshotStatus snapshots = state().snapshots();
+  const bool outbox_short = snapshots.counts.snapshots + snapshots.deleting > 0 &&
+                            mirror.record.recording() && !mirror.record.whole &&
+                            mirror.record.mirrored < mirror.record.last &&
+                            mirror.outbox_bytes > mirror.record.cap_bytes / 2;
+  if (disks_short || memory_short || outbox_short) return;
   calls_->AddInternal(ns::FinishDeletes{config_.finish_deletes_rows});
   finish_deletes_before_ = calls_->next_number();
 }

@@ -62,6 +62,7 @@ class LeaderTasks {
   const ns::Namespace& state() const { return *applier_->state(); }
   absl::Status CreateNamespaces(const StepContext& step);
   void FinishDeletes(const StepContext& step);
+  void RunSchedules(const StepContext& step);
   Micros AdvanceDue() const;
   Micros FinishDeletesDue() const;
   FileLeases& LeasesOfTerm(const StepContext& step);
@@ -83,6 +84,8 @@ class LeaderTasks {
   ns::Position idle_at_;
   Throttle set_limits_, create_namespaces_;
   bool warned_of_limits_ = false;
+  Micros next_schedules_;
+  uint64_t schedules_before_ = 0;  // the number of the call after the last RunSchedule
   Micros last_finish_deletes_;
   raft::LogIndex finish_deletes_applied_;  // the applied index at that time
   uint64_t finish_deletes_before_ = 0;     // the number of the call after it

@@ -12,6 +12,9 @@ namespace {
 constexpr char kNoState[] = "This master has no state at present.";
 constexpr char kUnreadable[] = "This master cannot read its state.";
 
+// What a slice of a read in snapshots counts as.
+constexpr uint64_t kRowsOfSlice = 4096;
+
 // Returns how much of Config::read_rows_per_step a read uses.
 uint64_t RowsOf(const ns::ReadRequest& request, const ns::Reply& reply) {
   constexpr uint64_t kSmallSubtree = 64, kBytesPerRow = 256;
@@ -30,6 +33,11 @@ uint64_t RowsOf(const ns::ReadRequest& request, const ns::Reply& reply) {
                           return listing.entries.size() + blocks(listing.locations);
                         },
                         [](const ns::BlockLocations& one) -> uint64_t { return one.blocks.size(); },
+                        [](const ns::SnapshotDiff&) -> uint64_t { return kRowsOfSlice; },
+                        [](const ns::EventPage& page) -> uint64_t { return page.events.size(); },
+                        [](const ns::SnapshotList& list) -> uint64_t {
+                          return list.roots.size() + list.snapshots.size();
+                        },
                         [](const ns::OpenFileList& list) -> uint64_t { return list.files.size(); },
                         [](const ns::LocatedStatus& one) -> uint64_t {
                           return one.locations ? one.locations->blocks.size() : 0;
@@ -74,7 +82,7 @@ bool ReadQueue::Execute(const StepContext& step, const ns::ReadRequest& request,
   }
   const auto* const query = std::get_if<ns::GetBlockLocations>(&request.query);
   const auto* const found = std::get_if<ns::BlockLocations>(&reply->value);
-  if (query == nullptr || found == nullptr) return true;
+  if (query == nullptr || found == nullptr || found->snapshot != 0) return true;
   const uint64_t precision = state.limits().access_time_precision_millis;
   if (precision != 0 && step.wall.value > found->atime.value + precision) {
     served->accessed.push_back({request.ns, found->file_id, query->path});
@@ -126,6 +134,16 @@ bool ReadQueue::HasIndexApplied() const {
   return !indexed_.empty() && indexed_.begin()->first <= applier_->applied().index;
 }
 
+// A user's long reads have their own queue, and run one at a time, which bounds their memory.
+void ReadQueue::QueueNextSlice(Read read) {
+  const std::string queue = read.request.caller.user + '\0';
+  if (std::exchange(read.continued, true)) {
+    ready_.PushFront(queue, std::move(read));
+  } else {
+    ready_.Push(queue, std::move(read));
+  }
+}
+
 uint64_t ReadQueue::ServeAsLeader(const StepContext& step, Read read, Renew renew, Served* served) {
   const ns::Namespace& state = *applier_->state();
   ClientReply reply{.call = read.call, .at = applier_->applied(), .by_lease = read.by_lease};
@@ -146,6 +164,10 @@ uint64_t ReadQueue::ServeAsLeader(const StepContext& step, Read read, Renew rene
                    **std::move(check));
     return kRowsPerTurn;
   } else if (Execute(step, read.request, &reply.reply, served)) {
+    if (ns::ContinueRead(&read.request, &reply.reply)) {
+      QueueNextSlice(std::move(read));
+      return kRowsOfSlice;
+    }
     ++served_as_leader_;
   } else {
     RejectRead(step, read.call);
@@ -223,6 +245,9 @@ ReadQueue::Served ReadQueue::ServeFollowerReads(const StepContext& step) {
     rows += cost;
     if (large) {
       Redirect(step, read.call, "Only the leader checks the permissions of large subtrees.");
+    } else if (ns::ContinueRead(&read.request, &reply.reply)) {
+      rows += kRowsOfSlice;
+      Redirect(step, read.call, "Only the leader serves reads that take several slices.");
     } else {
       ++served_as_follower_;
       step.out->replies.push_back(std::move(reply));

@@ -76,11 +76,13 @@ class ReadQueue {
     ns::ReadRequest request;
     bool by_lease = false;
     std::vector<std::string> renew;  // if set, a renewal for these holders instead of a read
+    bool continued = false;          // this is not its first slice
   };
 
   static constexpr uint64_t kRowsPerTurn = 256;
 
   bool HasIndexApplied() const;
+  void QueueNextSlice(Read read);
   // Returns the rows that it took.
   uint64_t ServeAsLeader(const StepContext& step, Read read, Renew renew, Served* served);
   // Reads the state into `reply`. Returns false after an error, which is then in `served`.

@@ -50,6 +50,11 @@ absl::Status SubtreeChecker::Step(const StepContext& step) {
 
 absl::Status SubtreeChecker::Advance(const StepContext& step) {
   if (!due(step.raft.term)) return absl::OkStatus();
+  if (const ns::SnapshotId id = active_->check.snapshot();
+      id != 0 && !applier_->state()->HasSnapshot(id)) {
+    Reject(step, TakeActive(), ClientReply::Outcome::kBusy);
+    return absl::OkStatus();
+  }
   const ns::DirectoryTree& tree = applier_->state()->tree();
   const ns::ChangedDirectories changes = applier_->TakeChanges(/*watch=*/true);
   JFS_ASSIGN_OR_RETURN(const bool valid, active_->check.Survives(tree, applier_->rows(), changes));

@@ -12,6 +12,8 @@ uint64_t WeightOf(const ns::Operation& operation) {
       []<typename Op>(const Op& op) {
         // It moves the rows of up to 10,000 blocks, and can be repeated at no cost.
         if (std::is_same_v<Op, ns::Concat>) return kWriteShare;
+        // It looks at all open files with synced bytes.
+        if (std::is_same_v<Op, ns::CreateSnapshot>) return kWriteShare;
         uint64_t rows = 0, bytes = 0;
         if constexpr (requires { op.path; }) {
           // Each name can be a new directory.

@@ -87,24 +87,6 @@ std::optional<Reply> CheckCount(const AclSubject& inode, const Entries& entries)
   return std::nullopt;
 }
 
-// Returns the whole list, as getfacl shows it, with the entries that are in the mode.
-Entries FullAcl(const KeptAcl& acl) {
-  const auto access_end =
-      std::find_if(acl.entries.begin(), acl.entries.end(),
-                   [](const AclEntry& entry) { return entry.scope == AclScope::kDefault; });
-  Entries full;
-  full.push_back({AclScope::kAccess, AclType::kUser, "", ClassOf(acl.mode, 6)});
-  if (access_end == acl.entries.begin()) {
-    full.push_back({AclScope::kAccess, AclType::kGroup, "", ClassOf(acl.mode, 3)});
-  } else {
-    full.insert(full.end(), acl.entries.begin(), access_end);
-    full.push_back({AclScope::kAccess, AclType::kMask, "", ClassOf(acl.mode, 3)});
-  }
-  full.push_back({AclScope::kAccess, AclType::kOther, "", ClassOf(acl.mode, 0)});
-  full.insert(full.end(), access_end, acl.entries.end());
-  return full;
-}
-
 // Returns what an inode keeps of a whole list. REQUIRES: `full` is in order, and its access ACL has
 // all entries that it must have.
 KeptAcl KeptFrom(uint16_t sticky_of, const Entries& full) {
@@ -321,6 +303,23 @@ KeptAcl InheritedAcl(const std::vector<AclEntry>& parent, uint16_t mode,
   }
   if (directory) full.insert(full.end(), defaults, parent.end());
   return KeptFrom(asked, full);
+}
+
+Entries FullAcl(const KeptAcl& acl) {
+  const auto access_end =
+      std::find_if(acl.entries.begin(), acl.entries.end(),
+                   [](const AclEntry& entry) { return entry.scope == AclScope::kDefault; });
+  Entries full;
+  full.push_back({AclScope::kAccess, AclType::kUser, "", ClassOf(acl.mode, 6)});
+  if (access_end == acl.entries.begin()) {
+    full.push_back({AclScope::kAccess, AclType::kGroup, "", ClassOf(acl.mode, 3)});
+  } else {
+    full.insert(full.end(), acl.entries.begin(), access_end);
+    full.push_back({AclScope::kAccess, AclType::kMask, "", ClassOf(acl.mode, 3)});
+  }
+  full.push_back({AclScope::kAccess, AclType::kOther, "", ClassOf(acl.mode, 0)});
+  full.insert(full.end(), access_end, acl.entries.end());
+  return full;
 }
 
 }  // namespace jfs::ns

@@ -61,6 +61,9 @@ KeptAcl WithoutAcl(KeptAcl acl);
 KeptAcl InheritedAcl(const std::vector<AclEntry>& parent, uint16_t mode,
                      std::optional<uint16_t> unmasked, bool directory);
 
+// Returns the whole list, as getfacl shows it, with the entries that are in the mode.
+std::vector<AclEntry> FullAcl(const KeptAcl& acl);
+
 }  // namespace jfs::ns
 
 #endif  // CORE_NS_ACL_H_

@@ -17,7 +17,7 @@ constexpr uint8_t kBatchVersion = 2;
 // The number of an operation is its place in Operation, counted from 1. Numbers are in the log, so
 // new alternatives must be added at the end. Each operation also has a version byte. It is 1, but 2
 // for calls that use a field which was added later.
-constexpr size_t kOperations = 64;
+constexpr size_t kOperations = 71;
 static_assert(std::variant_size_v<Operation> == kOperations);
 static_assert(std::is_same_v<std::variant_alternative_t<0, Operation>, Mkdirs>);
 static_assert(std::is_same_v<std::variant_alternative_t<14, Operation>, SetLimits>);
@@ -37,6 +37,7 @@ constexpr uint8_t kThirdVersion = 3;
 constexpr uint8_t kFourthVersion = 4;
 constexpr uint8_t kFifthVersion = 5;
 constexpr uint8_t kSixthVersion = 6;
+constexpr uint8_t kSeventhVersion = 7;
 
 template <typename Op>
 constexpr bool kNamesServer =
@@ -67,12 +68,14 @@ uint8_t VersionOf(const Operation& operation) {
         } else if constexpr (std::is_same_v<Op, SetQuota>) {
           if (op.storage_type != 0) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, SetLimits>) {
+          if (op.rules > kExtentRules) return kSeventhVersion;
           if (op.rules > kAuthorityRules) return kSixthVersion;
           if (op.site != SitePolicy()) return kFifthVersion;
           if (op.rules > kIsolationRules) return kFourthVersion;
           if (op.rules > kExactRules) return kThirdVersion;
           if (op.rules == kExactRules) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, FinalizeUpgrade>) {
+          if (op.rules > kExtentRules) return kFourthVersion;
           if (op.rules > kAuthorityRules) return kThirdVersion;
           if (op.rules > kIsolationRules) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, ReleaseLease>) {
@@ -97,10 +100,10 @@ uint8_t NewestVersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
-        if (std::is_same_v<Op, SetLimits>) return kSixthVersion;
-        if (std::is_same_v<Op, EndBlockRecovery>) return kFourthVersion;
-        if (std::is_same_v<Op, ClaimRecovered> || std::is_same_v<Op, FinalizeUpgrade>)
-          return kThirdVersion;
+        if (std::is_same_v<Op, SetLimits>) return kSeventhVersion;
+        if (std::is_same_v<Op, EndBlockRecovery> || std::is_same_v<Op, FinalizeUpgrade>)
+          return kFourthVersion;
+        if (std::is_same_v<Op, ClaimRecovered>) return kThirdVersion;
         const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> || kChecksSubtree<Op> ||
                                 std::is_same_v<Op, SetQuota> || std::is_same_v<Op, ReleaseLease> ||
                                 std::is_same_v<Op, OpenVolume> ||
@@ -336,6 +339,24 @@ void Fields(Archive& a, Op& op) {
   } else if constexpr (std::is_same_v<T, DiscardObject>) {
     a.Number(op.block);
     ObjectFields(a, op.object);
+  } else if constexpr (std::is_same_v<T, AllowSnapshots>) {
+    a.Text(op.path);
+    a.Flag(op.allow);
+  } else if constexpr (std::is_same_v<T, CreateSnapshot> || std::is_same_v<T, DeleteSnapshot>) {
+    a.Text(op.path);
+    a.Text(op.name);
+  } else if constexpr (std::is_same_v<T, RenameSnapshot>) {
+    a.Text(op.path);
+    a.Text(op.name);
+    a.Text(op.new_name);
+  } else if constexpr (std::is_same_v<T, ScheduleSnapshots>) {
+    a.Text(op.path);
+    a.Number(op.schedule.every_seconds);
+    a.Number(op.schedule.keep);
+  } else if constexpr (std::is_same_v<T, RunSchedule>) {
+    a.Number(op.root);
+  } else if constexpr (std::is_same_v<T, StoreCapture>) {
+    StoreCaptureFields(a, op);
   } else if constexpr (!std::is_same_v<T, FinalizeUpgrade> && !std::is_same_v<T, Reinstate>) {
     static_assert(std::is_same_v<T, SetLimits>);
     a.Number(op.retry_cache_bytes);
@@ -366,6 +387,9 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
     // Versions 3, 4 and 6 only keep older masters from misreading the number.
     if (version >= kSecondVersion) a.Number(op.rules);
     if (version >= kFifthVersion) SitePolicyFields(a, op.site);
+    if (version < kSeventhVersion) return;
+    a.Number(op.max_snapshots);
+    a.Number(op.event_bytes);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, ReleaseLease>) {
     if (version >= kSecondVersion) a.Number(op.max_files);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, OpenVolume>) {

@@ -234,7 +234,79 @@ void SitePolicyFields(Archive& a, P& site) {
   }
 }
 
+// Without type and policy.
+template <typename Archive, typename Status>
+void StatusFields(Archive& a, Status& status) {
+  a.Text(status.name);
+  a.Number(status.length);
+  a.Number(status.mode);
+  a.Text(status.owner);
+  a.Text(status.group);
+  Wall(a, status.mtime);
+  Wall(a, status.atime);
+  a.Number(status.replication);
+  a.Number(status.block_size);
+  a.Number(status.id);
+  a.Number(status.children);
+  a.Flag(status.has_acl);
+}
+
+template <typename Archive, typename V>
+void ViewersFields(Archive a, V& viewers) {
+  a.List(viewers, [&a](auto& range) {
+    a.Number(range.root);
+    a.Number(range.first);
+    a.Number(range.last);
+  });
+}
+
+template <typename Archive, typename U>
+void SnapshotUsageFields(Archive a, U& usage) {
+  a.Number(usage.directories);
+  a.Number(usage.files);
+  a.Number(usage.bytes);
+  a.Number(usage.space);
+}
+
+// Records leave these out if they are all zero, so that is no valid encoding.
+template <typename Archive, typename C>
+void SnapshotCountsFields(Archive a, C& counts) {
+  a.Number(counts.roots);
+  a.Number(counts.snapshots);
+  SnapshotUsageFields(a, counts.usage);
+  if constexpr (!std::is_const_v<C>) {
+    if (counts == C()) a.Fail();
+  }
+}
+
 // ---- Values that masters also send to data servers ----
+
+template <typename Archive, typename S>
+void StoreCaptureFields(Archive& a, S& call) {
+  a.Number(call.block);
+  a.Number(call.snapshot);
+  a.Number(call.last_stamp);
+  ObjectFields(a, call.object);
+}
+
+template <typename Archive, typename C>
+void CaptureFields(Archive& a, C& capture) {
+  a.Number(capture.snapshot);
+  a.Number(capture.ns);
+  a.Number(capture.file_id);
+  a.Number(capture.replication);
+  BlockFields(a, capture.block);
+  WholeObjectFields(a, capture.block.object);
+  a.Number(capture.stored_bytes);
+  a.Text(capture.writers);
+  a.Number(capture.last_stamp);
+}
+
+template <typename Archive, typename C>
+void CapturesFields(Archive& a, C& page) {
+  a.List(page.captures, [&a](auto& capture) { CaptureFields(a, capture); });
+  a.Text(page.next);
+}
 
 template <typename Archive, typename G>
 void GapFields(Archive& a, G& gaps) {

@@ -14,22 +14,6 @@ namespace {
 constexpr uint8_t kReplyVersion = 2;
 constexpr uint8_t kReplyWithServerVersion = 3;
 
-template <typename Archive, typename Status>
-void StatusFields(Archive& a, Status& status) {
-  a.Text(status.name);
-  a.Number(status.length);
-  a.Number(status.mode);
-  a.Text(status.owner);
-  a.Text(status.group);
-  Wall(a, status.mtime);
-  Wall(a, status.atime);
-  a.Number(status.replication);
-  a.Number(status.block_size);
-  a.Number(status.id);
-  a.Number(status.children);
-  a.Flag(status.has_acl);
-}
-
 template <typename Archive, typename L>
 void LocationsFields(Archive& a, L& locations) {
   a.Number(locations.file_length);
@@ -119,9 +103,7 @@ void EncodeReply(const Reply& reply, Encoder* out) {
   out->U8(static_cast<uint8_t>(reply.value.index()));
   Out archive(out);
   std::visit(
-      Overload{[](std::monostate) {},
-               [](Absent) {},
-               [&](const Truth& v) { archive.Flag(v.value); },
+      Overload{[](std::monostate) {}, [](Absent) {}, [&](const Truth& v) { archive.Flag(v.value); },
                [&](const FileStatus& v) { EncodeStatus(v, out); },
                [&](const Listing& v) {
                  out->Varint(v.entries.size());
@@ -157,7 +139,11 @@ void EncodeReply(const Reply& reply, Encoder* out) {
                [&](const TokenExpiry& v) { Wall(archive, v.at); },
                [&](const VolumeList& v) { VolumeListFields(archive, v); },
                [&](const BlockState& v) { BlockStateFields(archive, v); },
-               [&](const BlockFaults& v) { BlockFaultsFields(archive, v); }},
+               [&](const BlockFaults& v) { BlockFaultsFields(archive, v); },
+               [&](const NewSnapshot& v) { archive.Text(v.path); },
+               [&](const Captures& v) { CapturesFields(archive, v); },
+               // These are neither remembered nor sent between servers.
+               [](const SnapshotList&) {}, [](const SnapshotDiff&) {}, [](const EventPage&) {}},
       reply.value);
   if (reply.file_id == 0) return;
   out->Bytes(reply.server);
@@ -165,7 +151,7 @@ void EncodeReply(const Reply& reply, Encoder* out) {
 }
 
 Reply DecodeReply(Decoder* in) {
-  static_assert(std::variant_size_v<Value> == 25, "a new alternative needs a case here");
+  static_assert(std::variant_size_v<Value> == 30, "a new alternative needs a case here");
   Reply reply;
   const uint8_t version = in->U8();
   if (version != kReplyVersion && version != kReplyWithServerVersion) in->Fail();
@@ -265,6 +251,12 @@ Reply DecodeReply(Decoder* in) {
       break;
     case 24:
       BlockFaultsFields(archive, reply.value.emplace<BlockFaults>());
+      break;
+    case 25:
+      archive.Text(reply.value.emplace<NewSnapshot>().path);
+      break;
+    case 26:
+      CapturesFields(archive, reply.value.emplace<Captures>());
       break;
     default:
       in->Fail();

@@ -160,7 +160,7 @@ JFS_NS_CODE(kInodePathNotFound, 76, kFileNotFoundException,
             "File for given inode path does not exist: {0}")
 JFS_NS_CODE(kSnapshotReadOnly, 77, "org.apache.hadoop.hdfs.protocol.SnapshotAccessControlException",
             "Modification on a read-only snapshot is disallowed")
-JFS_NS_CODE(kNotSnapshottable, 78, "org.apache.hadoop.hdfs.protocol.SnapshotException",
+JFS_NS_CODE(kNotSnapshottable, 78, kSnapshotException,
             "Directory is not a snapshottable directory: {0}")
 JFS_NS_CODE(kStartAfterNotFound, 79, "org.apache.hadoop.fs.DirectoryListingStartAfterNotFoundException",
             "Can't find startAfter {0}")
@@ -279,4 +279,40 @@ JFS_NS_CODE(kTooManyObjects, 174, kIoException,
             "Exceeded the configured number of objects {0} in the filesystem.")
 JFS_NS_CODE(kNotOwnerOfParent, 175, kAccessControl,
             "Access denied for user {0}. Superuser or owner of parent folder privilege is required")
+// Snapshots and inotify.
+JFS_NS_CODE(kNestedSnapshottable, 180, kSnapshotException,
+            "Nested snapshottable directories not allowed: path={0}, the {1} {2} is already a snapshottable directory.")
+JFS_NS_CODE(kStillHasSnapshots, 181, kSnapshotException,
+            "The directory {0} has snapshot(s). Please redo the operation after removing all the snapshots.")
+JFS_NS_CODE(kSnapshotsBelow, 182, kSnapshotException,
+            "The directory {0} cannot be deleted since {0} is snapshottable and already has snapshots")
+JFS_NS_CODE(kRenameWouldNest, 183, kSnapshotException,
+            "Unable to rename because {0} has snapshottable descendant directories and {1} is a descent of a snapshottable directory, and HDFS does not support nested snapshottable directory.")
+JFS_NS_CODE(kSnapshotExists, 184, kSnapshotException,
+            "Failed to add snapshot: there is already a snapshot with the same name \"{0}\".")
+JFS_NS_CODE(kTooManySnapshots, 185, kSnapshotException,
+            "Failed to create snapshot: there are already {0} snapshot(s) and the {1} snapshot limit is {2}")
+JFS_NS_CODE(kRootNotSnapshottable, 186, kSnapshotException,
+            "Failed to add snapshot: there are already 0 snapshot(s) and the snapshot quota is 0")
+JFS_NS_CODE(kTooManyCaptures, 187, kSnapshotException,
+            "Failed to add snapshot: more than {1} open files below {0} have synced bytes that are not stored. Close some of them")
+JFS_NS_CODE(kNoSnapshotToDelete, 188, kSnapshotException,
+            "Cannot delete snapshot {0} from path {1}: the snapshot does not exist.")
+JFS_NS_CODE(kNoSnapshotToRename, 189, kSnapshotException,
+            "The snapshot {0} does not exist for directory {1}")
+JFS_NS_CODE(kSnapshotNameTaken, 190, kSnapshotException,
+            "The snapshot {0} already exists for directory {1}")
+JFS_NS_CODE(kNoSnapshotToDiff, 191, kSnapshotException,
+            "Cannot find the snapshot of directory {0} with name {1}")
+JFS_NS_CODE(kNoSnapshotRootAbove, 192, kSnapshotException,
+            "The path {0} is neither snapshottable nor under a snapshot root!")
+JFS_NS_CODE(kDiffFailed, 193, kSnapshotException,
+            "Cannot compare the snapshots of {0}: {1}")
+JFS_NS_CODE(kConcatInSnapshot, 194, kSnapshotException,
+            "Concat: the source file {0} is in snapshot")
+JFS_NS_CODE(kSlashInSnapshotName, 195, kIllegalArgument, "Snapshot name cannot contain \"/\"")
+JFS_NS_CODE(kUnfitSchedule, 196, kIllegalArgument,
+            "A schedule must keep at least one snapshot, and fewer than {0}")
+JFS_NS_CODE(kNotFinalized, 197, kUnsupportedOperation,
+            "{0} needs a finalized upgrade: run 'hdfs dfsadmin -finalizeUpgrade'")
 // clang-format on

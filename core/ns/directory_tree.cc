@@ -191,12 +191,15 @@ void DirectoryTree::UpdateOwnTotals(Directory* directory, const RecursiveTotals&
   AddToChain(directory->parent, change);
 }
 
-void DirectoryTree::WriteTotals(kv::WriteBatch* batch) {
+void DirectoryTree::WriteTotals(
+    kv::WriteBatch* batch,
+    absl::FunctionRef<void(const Directory&, const RecursiveTotals&)> before) {
   for (const InodeId id : totals_dirty_) {
     Directory* const directory = FindCached(id);
     if (directory == nullptr) continue;  // this entry removed it
     RecursiveTotals below = directory->totals;
-    WriteTotalsBelow(id, below -= OwnTotalsOf(*directory), batch);
+    before(*directory, below -= OwnTotalsOf(*directory));
+    WriteTotalsBelow(id, below, batch);
     directory->totals_dirty = false;
   }
   totals_dirty_.clear();
@@ -251,13 +254,13 @@ void DirectoryTree::AddFiles(Directory* directory, uint64_t files, uint64_t byte
   UpdateOwnTotals(directory, before);
 }
 
-bool DirectoryTree::IsLive(const Directory* directory) const {
+NamespaceId DirectoryTree::NamespaceOf(const Directory* directory) const {
   size_t steps = 0;
   for (const Directory* at = directory; at != nullptr && steps <= size();
        at = at->parent, ++steps) {
-    if (at->root_of != 0) return true;
+    if (at->root_of != 0) return at->root_of;
   }
-  return false;
+  return 0;
 }
 
 bool DirectoryTree::IsAtOrUnder(const Directory* directory, const Directory* ancestor) const {

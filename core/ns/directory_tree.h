@@ -67,6 +67,7 @@ struct Directory {
   // Returns false only if no directory in this one that is outside of memory has that name.
   bool MayHaveUncachedChild(std::string_view child_name) const;
   const DirectoryFeatures& features() const;
+  bool snapshottable() const { return features().snapshots.roots != 0; }
   bool empty() const { return counts.directories == 0 && counts.files == 0; }
   DirectoryRecord Record() const;
 };
@@ -114,10 +115,14 @@ class DirectoryTree {
   // differences.
   void AddFiles(Directory* directory, uint64_t files, uint64_t bytes, uint64_t space);
   // Writes the totals that have changed. Call it at the end of each log entry.
-  void WriteTotals(kv::WriteBatch* batch);
+  // `before` gets each directory, with the totals of its subdirectories, before they are written.
+  void WriteTotals(kv::WriteBatch* batch,
+                   absl::FunctionRef<void(const Directory&, const RecursiveTotals&)> before);
 
   // Returns whether the chain of parents ends at the root of a namespace.
-  bool IsLive(const Directory* directory) const;
+  bool IsLive(const Directory* directory) const { return NamespaceOf(directory) != 0; }
+  // Returns that namespace, or 0.
+  NamespaceId NamespaceOf(const Directory* directory) const;
   // Returns whether `directory` is `ancestor` or lies below it.
   bool IsAtOrUnder(const Directory* directory, const Directory* ancestor) const;
   std::string PathOf(const Directory* directory) const;

@@ -25,6 +25,7 @@ constexpr std::string_view kLeaseExpired =
     "org.apache.hadoop.hdfs.server.namenode.LeaseExpiredException";
 constexpr std::string_view kInvalidToken =
     "org.apache.hadoop.security.token.SecretManager$InvalidToken";
+constexpr std::string_view kSnapshotException = "org.apache.hadoop.hdfs.protocol.SnapshotException";
 constexpr std::string_view kAclException = "org.apache.hadoop.hdfs.protocol.AclException";
 constexpr std::string_view kIllegalArgument = "org.apache.hadoop.HadoopIllegalArgumentException";
 constexpr std::string_view kUnsupportedOperation = "java.lang.UnsupportedOperationException";

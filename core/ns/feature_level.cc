@@ -6,7 +6,7 @@
 namespace jfs::ns {
 namespace {
 
-static_assert(std::variant_size_v<Operation> == 64, "a new operation needs a new feature level");
+static_assert(std::variant_size_v<Operation> == 71, "a new operation needs a new feature level");
 
 template <typename Op, typename... Ops>
 constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
@@ -20,6 +20,9 @@ uint64_t FindLevel(const Op& op) {
   }
   if constexpr (kIsOneOf<Op, SetMirrorTitle, Supersede, Reinstate, SetSettings, DiscardObject>) {
     return kAuthorityFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot,
+                                ScheduleSnapshots, RunSchedule, StoreCapture>) {
+    return kSnapshotFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetStoragePolicy>) {
     return kPolicyFeatureLevel;
   } else if constexpr (kIsOneOf<Op, Create>) {
@@ -49,6 +52,7 @@ uint64_t FindLevel(const Op& op) {
   } else if constexpr (kIsOneOf<Op, SetMirror, ClaimRecovered>) {
     return op.whole ? kWholeFeatureLevel : kRecoveryFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetLimits, FinalizeUpgrade>) {
+    if (op.rules >= kSnapshotRules) return kSnapshotFeatureLevel;
     if (op.rules >= kExtentRules) return kExtentFeatureLevel;
     if (op.rules >= kAuthorityRules) return kAuthorityFeatureLevel;
     if (op.rules >= kIsolationRules) return kIsolationFeatureLevel;

@@ -27,7 +27,8 @@ inline constexpr uint64_t kPolicyFeatureLevel = 12;     // storage policies
 inline constexpr uint64_t kMembershipFeatureLevel = 13;
 inline constexpr uint64_t kAuthorityFeatureLevel = 14;  // kAuthorityRules, AuthorityRecord
 inline constexpr uint64_t kExtentFeatureLevel = 15;     // kExtentRules, Object::has_extras
-inline constexpr uint64_t kKnownFeatureLevel = kExtentFeatureLevel;
+inline constexpr uint64_t kSnapshotFeatureLevel = 16;   // kSnapshotRules
+inline constexpr uint64_t kKnownFeatureLevel = kSnapshotFeatureLevel;
 
 // Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
 // because no older master was ever released.

@@ -27,6 +27,7 @@ class Checker {
     CheckPendingDeletes();
     CheckXAttrs();
     CheckBlocks();
+    CheckSnapshots();
     CheckOwnership();
     CheckRetryRows();
     CheckOutbox();
@@ -267,6 +268,18 @@ class Checker {
     }
   }
 
+  void CheckSnapshots() {
+    for (const auto& [id, facts] : rows_.directories) {
+      const SnapshotCounts& counts = facts.record.features.snapshots;
+      rows_.snapshots.AddDirectory(counts);
+      const auto kept = rows_.kept_usage.find(id);
+      if (counts.usage != (kept == rows_.kept_usage.end() ? SnapshotUsage() : kept->second))
+        findings_.Add("the snapshots of directory ", id, " do not keep what it says");
+    }
+    if (const std::string problem = rows_.snapshots.Finish(); !problem.empty())
+      findings_.Add(problem);
+  }
+
   void CheckOwnership() {
     std::set<NamespaceId> bound;
     std::set<uint64_t> branches;
@@ -290,7 +303,7 @@ class Checker {
 
   void CheckRetryRows() {
     if (!rows_.counters || rows_.remembered.empty()) return;
-    if (rows_.retry_bytes > rows_.limits.retry_cache_bytes) {
+    if (rows_.retry_bytes > rows_.limits.retry_cache_bytes && rows_.limits.rules < kSnapshotRules) {
       findings_.Add("retry rows take ", rows_.retry_bytes, " bytes, the limit is ",
                     rows_.limits.retry_cache_bytes);
     }

@@ -8,6 +8,7 @@
 #include "core/base/status_macros.h"
 #include "core/ns/authority_record.h"
 #include "core/ns/call_index.h"
+#include "core/ns/event_log.h"
 #include "core/ns/fault_table.h"
 #include "core/ns/keys.h"
 #include "core/ns/token_table.h"
@@ -77,6 +78,20 @@ class RowReader {
       case Prefix::kVolume:
         good = VolumeRow(key, value);
         break;
+      case Prefix::kKeptNames:
+      case Prefix::kCapture:
+      case Prefix::kKeptIndex:
+      case Prefix::kKeptExtent:
+      case Prefix::kSavedRow:
+      case Prefix::kStoredCapture:
+      case Prefix::kSnapshot:
+        good = SnapshotRow(key, value);
+        break;
+      case Prefix::kEvents: {
+        EventRow row;
+        good = DecodeRecord(value, &row);
+        break;
+      }
       case Prefix::kXAttr:
         good = XAttrRow(key, value);
         break;
@@ -114,10 +129,27 @@ class RowReader {
     return true;
   }
 
+  bool SnapshotRow(std::string_view key, std::string_view value) {
+    if (!rows_.snapshots.Add(key, value)) return false;
+    const auto prefix = static_cast<Prefix>(key[0]);
+    KeptRow row;
+    if (prefix == Prefix::kSnapshot || !DecodeRecord(value, &row)) return true;
+    for (const SnapshotRange& range : row.viewers) rows_.kept_usage[range.root].Add(row.usage);
+    if (KeptExtent extent; prefix == Prefix::kKeptExtent && DecodeRecord(row.value, &extent)) {
+      rows_.kept_stamps.insert(extent.object.stamp);
+      rows_.object_volumes.insert(extent.object.volume);
+      if (!rows_.object_stamps.insert(extent.object.stamp).second)
+        findings_.Add("object ", extent.object.stamp,
+                      " would go with a snapshot, but a live file has it");
+    }
+    return true;
+  }
+
   bool FaultRowOf(std::string_view key, std::string_view value) {
     const std::optional<FaultRow> row = DecodeFaultRow(key, value);
     if (!row) return false;
     ++rows_.faults;
+    if (rows_.kept_stamps.contains(row->stamp)) return true;
     const auto owner = rows_.block_owners.find(row->block);
     const bool exists = owner != rows_.block_owners.end();
     if (exists && owner->second != row->record.file_id) {

@@ -20,6 +20,7 @@
 #include "core/ns/recovery_record.h"
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
+#include "core/ns/snapshot_audit.h"
 
 // The first half of fsck: reads every row once, checks it, and keeps what the second half (fsck.cc)
 // compares.
@@ -88,6 +89,9 @@ struct Rows {
   std::set<uint32_t> object_volumes;  // of these, and of dead objects
   std::map<uint32_t, VolumeRecord> volumes;
   uint64_t holds = 0, faults = 0;
+  SnapshotAudit snapshots;
+  std::set<uint64_t> kept_stamps;               // of objects that only snapshots need
+  std::map<InodeId, SnapshotUsage> kept_usage;  // by root
   std::map<InodeId, uint64_t> xattr_rows;
   std::map<InodeId, DirectoryFacts> directories;
   std::map<InodeId, FileFacts> files;

@@ -4,6 +4,7 @@
 
 #include "core/base/codec.h"
 #include "core/base/status_macros.h"
+#include "core/ns/codec_fields.h"
 #include "core/ns/keys.h"
 #include "core/ns/rows.h"
 
@@ -26,6 +27,7 @@ RecursiveTotals& RecursiveTotals::operator+=(const RecursiveTotals& other) {
   bytes += other.bytes;
   space += other.space;
   restricted += other.restricted;
+  snapshots.Add(other.snapshots);
   return *this;
 }
 
@@ -35,13 +37,19 @@ RecursiveTotals& RecursiveTotals::operator-=(const RecursiveTotals& other) {
   bytes -= other.bytes;
   space -= other.space;
   restricted -= other.restricted;
+  snapshots.Add(other.snapshots, -1);
   return *this;
 }
 
 RecursiveTotals OwnTotals(const DirectCounts& counts, uint16_t mode,
                           const DirectoryFeatures& features) {
   const bool access_acl = !features.acl.empty() && features.acl.front().scope == AclScope::kAccess;
-  return {1, counts.files, counts.bytes, counts.space, (mode & 0555) != 0555 || access_acl};
+  return {1,
+          counts.files,
+          counts.bytes,
+          counts.space,
+          (mode & 0555) != 0555 || access_acl,
+          features.snapshots};
 }
 
 std::string TotalsKey(InodeId directory) { return IndexKey(IndexPrefix::kTotals, directory); }
@@ -53,6 +61,7 @@ std::string EncodeTotals(const RecursiveTotals& below) {
        {below.directories, below.files, below.bytes, below.space, below.restricted}) {
     out.Varint(number);
   }
+  if (below.snapshots != SnapshotCounts()) SnapshotCountsFields(Out(&out), below.snapshots);
   return value;
 }
 
@@ -61,7 +70,8 @@ absl::StatusOr<RecursiveTotals> ReadTotalsBelow(const kv::View& view, InodeId di
   JFS_ASSIGN_OR_RETURN(const std::optional<std::string> value, ReadRow(view, key));
   if (!value.has_value()) return RecursiveTotals{};
   Decoder in(*value);
-  const RecursiveTotals below{in.Varint(), in.Varint(), in.Varint(), in.Varint(), in.Varint()};
+  RecursiveTotals below{in.Varint(), in.Varint(), in.Varint(), in.Varint(), in.Varint()};
+  if (!in.rest().empty()) SnapshotCountsFields(In(&in), below.snapshots);
   if (!in.Done()) return CorruptRow(key);
   return below;
 }

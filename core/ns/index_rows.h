@@ -40,6 +40,7 @@ struct RecursiveTotals {
   // Directories that some users may not list and enter: owner, group or others lack READ_EXECUTE,
   // or there is an access ACL. If this is 0, a content summary need not check permissions.
   uint64_t restricted = 0;
+  SnapshotCounts snapshots = {};
 
   RecursiveTotals& operator+=(const RecursiveTotals& other);
   RecursiveTotals& operator-=(const RecursiveTotals& other);

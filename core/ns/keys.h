@@ -31,6 +31,15 @@ enum class Prefix : char {
   kOutbox = 'u',         // last sequence in it       -> how a log entry changed the mirrored rows
   kVolume = 'v',         // number                    -> where objects are stored
   kXAttr = 'x',          // inode id, space, name     -> the value of an extended attribute
+  kEvents = 'w',         // last position in it       -> events for inotify
+  // Snapshots (snapshot_rows.h).
+  kKeptNames = 'a',      // viewers                   -> how many deleted inodes they contain
+  kCapture = 'c',        // block, snapshot           -> a Capture that is not stored yet
+  kKeptIndex = 'i',      // range, key of a kept row  -> nothing
+  kKeptExtent = 'j',     // block, stamp              -> an extent that only snapshots need
+  kSavedRow = 'p',       // key of a row, snapshot    -> an earlier value of that row
+  kStoredCapture = 'q',  // block, snapshot           -> a Capture that is stored
+  kSnapshot = 's',       // directory id, snapshot    -> a snapshot, or a snapshottable directory
 };
 
 enum class MetaRow : uint8_t {

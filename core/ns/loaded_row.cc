@@ -6,6 +6,7 @@
 
 #include "core/ns/keys.h"
 #include "core/ns/records.h"
+#include "core/ns/snapshot_audit.h"
 
 namespace jfs::ns {
 namespace {
@@ -41,6 +42,15 @@ class Parser {
         return ParseVolume();
       case Prefix::kXAttr:
         return ParseXAttr();
+      case Prefix::kKeptNames:
+      case Prefix::kCapture:
+      case Prefix::kKeptIndex:
+      case Prefix::kKeptExtent:
+      case Prefix::kSavedRow:
+      case Prefix::kStoredCapture:
+      case Prefix::kSnapshot:
+        return ParseSnapshotRow();
+      case Prefix::kEvents:
       case Prefix::kFilePlace:
       case Prefix::kMeta:
       case Prefix::kOutbox:
@@ -180,6 +190,12 @@ class Parser {
     Ids({id});
     PendingDeleteRecord record;
     Value(&record);
+  }
+
+  // A state with traces of snapshots always has their header row, which sets the level.
+  void ParseSnapshotRow() {
+    out_.feature_level = kSnapshotFeatureLevel;
+    if (value_ && !SnapshotAudit().Add(key_, *value_)) Fail("cannot be decoded");
   }
 
   void ParseXAttr() {

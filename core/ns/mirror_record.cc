@@ -39,6 +39,14 @@ bool BeginsWithInode(Prefix prefix) {
     case Prefix::kOutbox:
     case Prefix::kRetry:
     case Prefix::kToken:
+    case Prefix::kKeptNames:
+    case Prefix::kCapture:
+    case Prefix::kKeptIndex:
+    case Prefix::kKeptExtent:
+    case Prefix::kSavedRow:
+    case Prefix::kStoredCapture:
+    case Prefix::kSnapshot:
+    case Prefix::kEvents:
     case Prefix::kVolume:
       return false;
   }
@@ -112,6 +120,13 @@ bool IsMirrored(std::string_view key) {
     case Prefix::kNamespace:
     case Prefix::kOpenFile:
     case Prefix::kPendingDelete:
+    case Prefix::kKeptNames:
+    case Prefix::kCapture:
+    case Prefix::kKeptIndex:
+    case Prefix::kKeptExtent:
+    case Prefix::kSavedRow:
+    case Prefix::kStoredCapture:
+    case Prefix::kSnapshot:
     case Prefix::kVolume:
     case Prefix::kXAttr:
       return true;
@@ -120,6 +135,7 @@ bool IsMirrored(std::string_view key) {
     case Prefix::kMeta:
     case Prefix::kOutbox:
     case Prefix::kRetry:
+    case Prefix::kEvents:
     case Prefix::kToken:
       return false;
   }
@@ -129,7 +145,7 @@ bool IsMirrored(std::string_view key) {
 bool IsCarriedOn(std::string_view key) {
   if (key.empty()) return false;
   const auto kind = static_cast<Prefix>(key[0]);
-  if (kind == Prefix::kFilePlace || kind == Prefix::kRetry) return true;
+  if (kind == Prefix::kFilePlace || kind == Prefix::kRetry || kind == Prefix::kEvents) return true;
   return key == MetaKey(MetaRow::kSchema) || key == MetaKey(MetaRow::kCounters) ||
          key == MetaKey(MetaRow::kLimits) || key == MetaKey(MetaRow::kAuthority);
 }

@@ -28,10 +28,13 @@ namespace {
 // A batch moves log time forward by at most this much, even if the leader says more. So a wrong
 // clock cannot make log time faster than real time.
 constexpr uint64_t kMaxElapsedMillis = 10'000;
-// The longest argument of a refusal; the rest is cut. Refusals repeat texts of the request. They
-// are remembered, and all remembered answers share one limit, which no client should fill with one
-// long name.
-constexpr size_t kMaxArgumentBytes = 16 << 10;
+// The longest argument of a refusal, and of a remembered one from kSnapshotRules on; the rest is
+// cut. Refusals repeat texts of the request, which no client should fill the disks with.
+constexpr size_t kMaxArgumentBytes = 16 << 10, kMaxRememberedArgumentBytes = 1 << 10;
+
+// Of a diff without pages, in memory.
+constexpr uint64_t kMaxWholeDiffBytes = 32 << 20;
+
 constexpr uint16_t kRootMode = 0755;
 constexpr char kDefaultGroup[] = "supergroup";
 
@@ -59,7 +62,9 @@ Reply CreateNamespaceNow(Transaction* tx, const Caller& caller, const CreateName
 void SetLimitsNow(Transaction* tx, const SetLimits& limits) {
   State& state = tx->state();
   if (state.limits == limits) return;
+  const bool had_events = state.limits.rules >= kSnapshotRules;
   state.limits = limits;
+  if (!had_events) tx->RestartEvents();
   if (limits.rules != kFirstRules) tx->RaiseFeatureLevel(FeatureLevelOf(limits));
   // Before the first Finish there is no row to replace. That Finish will write this value.
   if (state.limits_row_hash == 0) return;
@@ -211,6 +216,14 @@ absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
       command.operation);
 }
 
+absl::Status RememberCall(Transaction* tx, uint64_t index, uint32_t ordinal, RetryRecord record) {
+  if (tx->limits().rules >= kSnapshotRules) {
+    for (std::string& argument : record.reply.arguments)
+      CutText(kMaxRememberedArgumentBytes, &argument);
+  }
+  return tx->state().retry_cache.Insert(tx->view(), index, ordinal, record, &tx->rows());
+}
+
 // Applies one command: looks for a remembered answer, executes it, gives it a position, and
 // remembers its answer.
 absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ordinal,
@@ -237,30 +250,29 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
   }
   JFS_ASSIGN_OR_RETURN(Reply reply, ExecuteCommand(tx, command));
   for (std::string& argument : reply.arguments) CutText(kMaxArgumentBytes, &argument);
-  bool changed = tx->TakeChanged();
+  JFS_RETURN_IF_ERROR(tx->ChargeSnapshots());
+  const bool changed = tx->TakeChanged();
   // The answer tells something that the next master must know, too, if only a new number. So it has
   // to wait for the journal. But to report the progress of the journal must not make it longer.
   const bool reports = std::holds_alternative<MirrorProgress>(command.operation);
-  if (state.outbox.record().whole && !reports) changed = true;
-  if (changed) {
+  if (changed || (state.outbox.record().whole && !reports)) {
     // These rows are mirrored, so they can only go as a part of a mutation.
     state.faults.RemoveExpired(counters.wall, &tx->rows());
     ++counters.sequence;
     CHECK_EQ(counters.sequence >> 48, 0u);
   }
+  state.events.EndCommand(changed, &counters, &tx->rows());
   reply.position = state.position();
   // Clients retry such a call under the same id until it gets through.
   const bool postponed = reply.code == Code::kSubtreeNotChecked ||
                          (reply.code == Code::kSafeMode && state.limits.rules >= kIsolationRules);
   if (remembered && !postponed) {
-    RetryRecord record;
-    record.call = command.call;
-    record.user = command.caller.user;
-    record.operation = operation;
-    record.log_time_millis = counters.log_time_millis;
-    record.reply = reply;
-    JFS_RETURN_IF_ERROR(state.retry_cache.Insert(tx->view(), index, ordinal, record, &tx->rows()));
+    JFS_RETURN_IF_ERROR(RememberCall(
+        tx, index, ordinal,
+        {command.call, command.caller.user, operation, counters.log_time_millis, reply}));
   }
+  // With a limit in bytes, one busy user could make the retries of all others run twice.
+  if (state.limits.rules >= kSnapshotRules) return reply;
   JFS_RETURN_IF_ERROR(state.retry_cache.EvictTo(tx->view(), state.limits.retry_cache_bytes,
                                                 counters.log_time_millis, &tx->rows()));
   return reply;
@@ -272,7 +284,9 @@ bool IsClusterWide(const Query& query) {
          std::holds_alternative<ListBlockRecoveries>(query) ||
          std::holds_alternative<ListBlockFaults>(query) ||
          std::holds_alternative<ListDeadObjects>(query) ||
-         std::holds_alternative<ListUsedObjects>(query);
+         std::holds_alternative<ListUsedObjects>(query) ||
+         std::holds_alternative<ListCaptures>(query) ||
+         std::holds_alternative<FindCapture>(query) || std::holds_alternative<FindExtent>(query);
 }
 
 // Sets `verdict` if `rows` rows suffice to check the subtree at `path`, and else returns the check.
@@ -283,11 +297,12 @@ Namespace::LargeCheck TrySubtree(const State& state, const kv::View& view, Names
   if (root == nullptr || caller.superuser || !state.limits.site.checks_permissions)
     return std::nullopt;
   state.TrimTree();
-  JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at, Locate(state, view, root, path));
-  if (!at || !at->is_directory() || CheckTraverse(caller, *at, /*creating=*/false).has_value()) {
+  Resolved at;
+  JFS_ASSIGN_OR_RETURN(const std::optional<Reply> refused,
+                       Walk(state, view, caller, root, path, Purpose::kRead, "", &at));
+  if (refused || !at.is_directory() || (at.snapshot && kind == SubtreeCheck::Kind::kRemove))
     return std::nullopt;
-  }
-  SubtreeCheck check(kind, caller, at->directory()->id);
+  SubtreeCheck check(kind, caller, at);
   JFS_ASSIGN_OR_RETURN(std::optional<SubtreeVerdict> found, check.Advance(state.tree, view, rows));
   if (found.has_value()) {
     *verdict = *std::move(found);
@@ -423,14 +438,16 @@ bool Namespace::anything_can_expire() const {
   // The state's time, by which a hold expires, stands still without log entries.
   const bool holds =
       state.recovery.state == RecoveryState::kNone && state.holds.AnyActive(state.counters);
-  return state.retry_cache.totals().rows > 0 || !state.tokens.empty() || holds;
+  const bool events = state.outbox.record().whole && state.events.may_have_rows();
+  return state.retry_cache.totals().rows > 0 || !state.tokens.empty() || holds || events;
 }
 
 uint64_t Namespace::tokens() const { return impl_->state().tokens.size(); }
 
 bool Namespace::deletes_pending() const {
   const State& state = impl_->state();
-  return !state.pending_deletes.empty() && state.recovery.state == RecoveryState::kNone;
+  return (!state.pending_deletes.empty() || !state.snapshots.deleted().empty()) &&
+         state.recovery.state == RecoveryState::kNone;
 }
 
 Position Namespace::position() const { return impl_->state().position(); }
@@ -537,6 +554,74 @@ Namespace::RetryCacheStatus Namespace::retry_cache() const {
 Namespace::DirectoryCacheStatus Namespace::directory_cache() const {
   const DirectoryTree& tree = impl_->state().tree;
   return {tree.size(), tree.loads()};
+}
+
+Namespace::SnapshotStatus Namespace::snapshots() const {
+  const State& state = impl_->state();
+  const SnapshotTable& table = state.snapshots;
+  SnapshotStatus status{
+      {}, table.deleted().size(), table.header().captures, table.schedules().size()};
+  if (table.roots().empty()) return status;
+  for (const auto& [id, record] : state.namespaces)
+    status.counts.Add(state.Root(id)->totals.snapshots);
+  return status;
+}
+
+bool Namespace::HasSnapshot(SnapshotId id) const {
+  return impl_->state().snapshots.Find(id) != nullptr;
+}
+
+std::vector<InodeId> Namespace::DueSchedules(WallMillis now, size_t limit) const {
+  const State& state = impl_->state();
+  std::vector<InodeId> roots;
+  for (const auto& [due, root] : state.snapshots.schedules()) {
+    if (due > std::max(now, state.counters.wall) || roots.size() == limit ||
+        state.recovery.state != RecoveryState::kNone)
+      break;
+    roots.push_back(root);
+  }
+  return roots;
+}
+
+Namespace::ScheduleLag Namespace::schedule_lag(WallMillis now) const {
+  const SnapshotTable& table = impl_->state().snapshots;
+  ScheduleLag lag;
+  for (const auto& [due, root] : table.schedules()) {
+    const SnapshotRootRecord& record = table.roots().at(root).record;
+    const uint64_t age = (now.value - std::min(now, record.taken).value) / 1000;
+    lag.age = std::max(lag.age, age);
+    lag.overdue =
+        std::max(lag.overdue, age - std::min<uint64_t>(age, record.schedule.every_seconds));
+  }
+  return lag;
+}
+
+bool ContinueRead(ReadRequest* request, Reply* reply) {
+  if (auto* const listing = std::get_if<Listing>(&reply->value);
+      listing != nullptr && !listing->passed.empty()) {
+    std::get<GetListing>(request->query).start_after = std::move(listing->passed);
+    return true;
+  }
+  auto* const query = std::get_if<DiffSnapshots>(&request->query);
+  auto* const page = std::get_if<SnapshotDiff>(&reply->value);
+  if (page == nullptr || query == nullptr || !query->whole) return false;
+  for (SnapshotChange& change : page->changes) {
+    query->found_bytes += sizeof(change) + change.path.size() + change.target.size();
+    query->found.push_back(std::move(change));
+  }
+  if (query->found_bytes > kMaxWholeDiffBytes) {
+    *reply = {Code::kDiffFailed,
+              {query->path,
+               "there are too many changes for one response. Compare two snapshots, page by page"},
+              {},
+              reply->position};
+    return false;
+  }
+  query->cursor = page->cursor;
+  if (!query->cursor.empty()) return true;
+  page->changes = std::move(query->found);
+  std::ranges::sort(page->changes);
+  return false;
 }
 
 }  // namespace jfs::ns

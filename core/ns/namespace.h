@@ -71,9 +71,9 @@ class Namespace {
   // Returns the changes since the last call, if that had `watch` set.
   ChangedDirectories TakeChanges(bool watch);
 
-  // Return whether a remembered call or a token can still expire, and whether a deleted subtree
-  // waits for removal. The leader then proposes Advance every 5 s, or FinishDeletes. During a
-  // recovery no subtree waits.
+  // Return whether a remembered call or a token can still expire, and whether a deleted subtree or
+  // snapshot waits for removal. The leader then proposes Advance every 5 s, or FinishDeletes.
+  // During a recovery no subtree waits.
   bool anything_can_expire() const;
   bool deletes_pending() const;
 
@@ -154,6 +154,23 @@ class Namespace {
   const SetLimits& limits() const;
   // Returns the number of delegation tokens, with those that have just expired.
   uint64_t tokens() const;
+  struct SnapshotStatus {
+    SnapshotCounts counts;
+    uint64_t deleting = 0;  // snapshots that are not cleaned up yet
+    uint64_t unstored = 0;  // captures
+    uint64_t schedules = 0;
+  };
+  SnapshotStatus snapshots() const;
+  bool HasSnapshot(SnapshotId id) const;
+  // Returns up to `limit` directories whose scheduled snapshot is due.
+  std::vector<InodeId> DueSchedules(WallMillis now, size_t limit) const;
+  // The greatest values among all schedules, in seconds: the age of the last snapshot, and by how
+  // much that exceeds the interval.
+  struct ScheduleLag {
+    uint64_t age = 0, overdue = 0;
+  };
+  ScheduleLag schedule_lag(WallMillis now) const;
+
   struct RetryCacheStatus {
     uint64_t rows = 0, bytes = 0;
     // How old, in log time, the youngest row is that the byte limit pushed out. 0: none was.
@@ -171,6 +188,10 @@ class Namespace {
   explicit Namespace(std::unique_ptr<Impl> impl);
   std::unique_ptr<Impl> impl_;
 };
+
+// Some reads in snapshots take several slices. Call this after each Namespace::Read. If it returns
+// true, *request is the next slice, and *reply means nothing. The state may change in between.
+bool ContinueRead(ReadRequest* request, Reply* reply);
 
 }  // namespace jfs::ns
 

@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/ns/snapshot.h"
 #include "core/ns/token.h"
 #include "core/ns/xattr.h"
 
@@ -120,11 +121,54 @@ struct ListBlockFaults {
   uint32_t limit = 1000;  // blocks to look at, above 0
 };
 
+// Lists the snapshots of a directory. With an empty path, it lists the snapshottable directories
+// of the caller instead; for a superuser, all.
+struct ListSnapshots {
+  std::string path;
+};
+
+// Compares two snapshots at or below a snapshottable directory. An empty name is the live tree.
+struct DiffSnapshots {
+  std::string path, from, to;
+  std::string cursor = {};  // SnapshotDiff::cursor of the page before
+  uint32_t limit = 1000;    // rows to look at, above 0
+  // All pages make one answer: see ContinueRead, which collects them here.
+  bool whole = false;
+  std::vector<SnapshotChange> found = {};
+  uint64_t found_bytes = 0;
+};
+
+// Lists the events of the request's namespace. Superuser only.
+struct ListEvents {
+  uint64_t from = 0;      // a packed Position
+  uint32_t limit = 1000;  // events to look at; a page never splits those of one mutation
+};
+
+// Lists the captures that are not stored yet, by block. Superuser only.
+struct ListCaptures {
+  std::string from = {};  // Captures::next of the page before
+  uint32_t limit = 1000;
+};
+
+// Finds one capture, stored or not. Superuser only.
+struct FindCapture {
+  BlockId block = 0;
+  SnapshotId snapshot = 0;
+};
+
+// Like FindBlock. But if only snapshots need this extent, the answer has it as the block's object.
+struct FindExtent {
+  InodeId file_id = 0;
+  BlockId block = 0;
+  uint64_t stamp = 0;
+};
+
 using Query =
     std::variant<GetFileInfo, GetListing, GetContentSummary, GetBlockLocations, GetLocatedFileInfo,
                  GetQuotaUsage, IsFileClosed, CheckAccess, GetAclStatus, GetXAttrs, ListXAttrs,
                  ListOpenFiles, GetSafeMode, ListDeadObjects, ListBlockRecoveries, ListUsedObjects,
-                 FindToken, ListVolumes, FindBlock, ListBlockFaults>;
+                 FindToken, ListVolumes, FindBlock, ListBlockFaults, ListSnapshots, DiffSnapshots,
+                 ListEvents, ListCaptures, FindCapture, FindExtent>;
 
 }  // namespace jfs::ns
 

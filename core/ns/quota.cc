@@ -45,13 +45,15 @@ std::optional<Reply> CheckQuota(const State& state, const Directory* from,
        at = at->parent, --left) {
     const DirectoryFeatures& limits = at->features();
     if (!limits.has_quota()) continue;
-    const uint64_t names = at->totals.directories + at->totals.files - change.freed_names;
+    const SnapshotUsage& kept = at->totals.snapshots.usage;
+    const uint64_t names =
+        at->totals.directories + at->totals.files + kept.names() - change.freed_names;
     if (Exceeds(limits.name_quota, names, change.names)) {
       return Refuse(Code::kNameQuotaExceeded,
                     {state.tree.PathOf(at), std::to_string(limits.name_quota),
                      std::to_string(names + static_cast<uint64_t>(change.names))});
     }
-    const uint64_t space = at->totals.space - change.freed_space;
+    const uint64_t space = at->totals.space + kept.space - change.freed_space;
     if (Exceeds(limits.space_quota, space, change.space)) {
       return Refuse(Code::kSpaceQuotaExceeded,
                     {state.tree.PathOf(at), std::to_string(limits.space_quota),

@@ -34,10 +34,13 @@ constexpr uint64_t kHasWriter = 128;      // files
 constexpr uint64_t kHasObjects = 256;     // files
 constexpr uint64_t kHasTypeQuotas = 512;  // directories
 constexpr uint64_t kHasPolicy = 1024;
-constexpr uint64_t kDirectoryFeatures =
-    kHasPolicy | kHasTypeQuotas | kHasAcl | kHasXAttrs | kHasNameQuota | kHasSpaceQuota;
+constexpr uint64_t kHasTrace = 2048;
+constexpr uint64_t kHasSnapshots = 4096;  // directories
+constexpr uint64_t kDirectoryFeatures = kHasPolicy | kHasTypeQuotas | kHasAcl | kHasXAttrs |
+                                        kHasNameQuota | kHasSpaceQuota | kHasTrace | kHasSnapshots;
 constexpr uint64_t kFileFeatures = kHasAcl | kHasXAttrs | kHasOpenBlock | kIsRecovering |
-                                   kHasTruncation | kHasWriter | kHasObjects | kHasPolicy;
+                                   kHasTruncation | kHasWriter | kHasObjects | kHasPolicy |
+                                   kHasTrace;
 
 constexpr uint64_t kRowSeed = 0x6a66732d726f77;
 
@@ -137,6 +140,16 @@ StoragePolicy GetPolicy(Decoder& in) {
   return static_cast<StoragePolicy>(id);
 }
 
+template <typename Archive, typename T>
+void TraceFields(Archive a, T& trace) {
+  a.Number(trace.moved);
+  ViewersFields(a, trace.viewers);
+  a.Number(trace.digest);
+  if constexpr (!std::is_const_v<T>) {
+    if (trace == T()) a.Fail();
+  }
+}
+
 uint64_t Bit(bool set, uint64_t bit) { return set ? bit : 0; }
 
 void PutFeatures(const DirectoryFeatures& features, Encoder& out) {
@@ -146,8 +159,12 @@ void PutFeatures(const DirectoryFeatures& features, Encoder& out) {
   bits |= Bit(features.name_quota >= 0, kHasNameQuota);
   bits |= Bit(features.space_quota >= 0, kHasSpaceQuota);
   bits |= Bit(!features.type_quotas.empty(), kHasTypeQuotas);
+  bits |= Bit(features.trace != SnapshotTrace(), kHasTrace);
+  bits |= Bit(features.snapshots != SnapshotCounts(), kHasSnapshots);
   bits |= Bit(features.policy != StoragePolicy::kNone, kHasPolicy);
   out.Varint(bits);
+  if ((bits & kHasTrace) != 0) TraceFields(Out(&out), features.trace);
+  if ((bits & kHasSnapshots) != 0) SnapshotCountsFields(Out(&out), features.snapshots);
   if ((bits & kHasPolicy) != 0) out.Varint(static_cast<uint8_t>(features.policy));
   if ((bits & kHasAcl) != 0) PutAcl(features.acl, out);
   if ((bits & kHasXAttrs) != 0) out.Varint(features.xattr_count);
@@ -176,6 +193,8 @@ void GetTypeQuotas(Decoder& in, TypeQuotas* quotas) {
 void GetFeatures(Decoder& in, DirectoryFeatures* features) {
   const uint64_t bits = in.Varint();
   if ((bits & ~kDirectoryFeatures) != 0) in.Fail();
+  if ((bits & kHasTrace) != 0) TraceFields(In(&in), features->trace);
+  if ((bits & kHasSnapshots) != 0) SnapshotCountsFields(In(&in), features->snapshots);
   if ((bits & kHasPolicy) != 0) features->policy = GetPolicy(in);
   if ((bits & kHasAcl) != 0) GetAcl(in, &features->acl);
   if ((bits & kHasXAttrs) != 0) features->xattr_count = GetCount(in);
@@ -197,8 +216,10 @@ void PutFeatures(const FileRecord& file, Encoder& out) {
   bits |= Bit(file.truncated_block_bytes.has_value(), kHasTruncation);
   bits |= Bit(!file.writer.empty(), kHasWriter);
   bits |= Bit(HasObjects(file), kHasObjects);
+  bits |= Bit(file.trace != SnapshotTrace(), kHasTrace);
   bits |= Bit(file.policy != StoragePolicy::kNone, kHasPolicy);
   out.Varint(bits);
+  if ((bits & kHasTrace) != 0) TraceFields(Out(&out), file.trace);
   if ((bits & kHasPolicy) != 0) out.Varint(static_cast<uint8_t>(file.policy));
   if ((bits & kHasAcl) != 0) PutAcl(file.acl, out);
   if ((bits & kHasXAttrs) != 0) out.Varint(file.xattr_count);
@@ -211,6 +232,7 @@ void PutFeatures(const FileRecord& file, Encoder& out) {
 void GetFeatures(Decoder& in, FileRecord* file, bool* has_objects) {
   const uint64_t bits = in.Varint();
   if ((bits & ~kFileFeatures) != 0) in.Fail();
+  if ((bits & kHasTrace) != 0) TraceFields(In(&in), file->trace);
   if ((bits & kHasPolicy) != 0) file->policy = GetPolicy(in);
   if ((bits & kHasAcl) != 0) GetAcl(in, &file->acl);
   if ((bits & kHasXAttrs) != 0) file->xattr_count = GetCount(in);
@@ -509,6 +531,9 @@ std::string EncodeRecord(const PendingDeleteRecord& record) {
   return Record([&](Encoder& out) {
     out.Bool(record.directory);
     out.Bytes(record.cursor);
+    if (record.viewers.empty()) return;
+    ViewersFields(Out(&out), record.viewers);
+    out.Varint(record.replication);
   });
 }
 
@@ -516,7 +541,10 @@ bool DecodeRecord(std::string_view bytes, PendingDeleteRecord* record) {
   Decoder in = Start(bytes);
   record->directory = in.Bool();
   record->cursor = std::string(in.Bytes());
-  return in.Done();
+  if (in.rest().empty()) return in.Done();
+  ViewersFields(In(&in), record->viewers);
+  In(&in).Number(record->replication);
+  return in.Done() && !record->viewers.empty();
 }
 
 std::string EncodeRecord(const SchemaRecord& record) {
@@ -547,9 +575,14 @@ std::string EncodeRecord(const CountersRecord& record) {
     out.Varint(record.wall.value);
     out.Varint(record.log_time_millis);
     out.Bool(record.safe_mode);
-    if (record.lineage_began_millis == 0 && record.highest_moved_block == 0) return;
+    if (record.lineage_began_millis == 0 && record.highest_moved_block == 0 &&
+        record.last_event == 0)
+      return;
     out.Varint(record.lineage_began_millis);
     out.Varint(record.highest_moved_block);
+    if (record.last_event == 0) return;
+    out.Varint(record.last_event);
+    out.Varint(record.event_bytes);
   });
 }
 
@@ -566,9 +599,15 @@ bool DecodeRecord(std::string_view bytes, CountersRecord* record) {
   record->log_time_millis = in.Varint();
   record->safe_mode = in.Bool();
   record->lineage_began_millis = record->highest_moved_block = 0;
+  record->last_event = record->event_bytes = 0;
   if (in.rest().empty()) return in.Done();
   record->lineage_began_millis = in.Varint();
   record->highest_moved_block = in.Varint();
+  if (!in.rest().empty()) {
+    record->last_event = in.Varint();
+    record->event_bytes = in.Varint();
+    return in.Done() && record->last_event != 0;
+  }
   return in.Done() && (record->lineage_began_millis != 0 || record->highest_moved_block != 0);
 }
 
@@ -587,6 +626,10 @@ std::string EncodeRecord(const SetLimits& record) {
     out.Varint(record.access_time_precision_millis);
     const bool has_site = record.site != SitePolicy();
     if (record.rules != kFirstRules || has_site) out.Varint(record.rules);
+    if (record.rules >= kSnapshotRules) {
+      out.Varint(record.max_snapshots);
+      out.Varint(record.event_bytes);
+    }
     if (Out archive(&out); has_site) SitePolicyFields(archive, record.site);
   });
 }
@@ -606,6 +649,10 @@ bool DecodeRecord(std::string_view bytes, SetLimits* record) {
   record->access_time_precision_millis = in.Varint();
   const bool has_rules = !in.rest().empty();
   record->rules = has_rules ? in.Varint() : kFirstRules;
+  if (record->rules >= kSnapshotRules) {
+    In(&in).Number(record->max_snapshots);
+    record->event_bytes = in.Varint();
+  }
   const bool has_site = !in.rest().empty();
   record->site = {};
   if (In archive(&in); has_site) SitePolicyFields(archive, record->site);

@@ -49,6 +49,7 @@ struct FileRecord {
   std::vector<AclEntry> acl;  // in order; without owner, mask and others
   uint32_t xattr_count = 0;   // rows of its own
   StoragePolicy policy = StoragePolicy::kNone;
+  SnapshotTrace trace = {};
 
   // The bytes that count towards a space quota, for each replica. A block that is being written
   // counts as a full one.
@@ -63,6 +64,7 @@ struct EntryRecord {
   FileType type = FileType::kFile;
   InodeId directory = 0;  // of a directory; its attributes are in its own row
   FileRecord file;        // of a file
+  InodeId id() const { return type == FileType::kFile ? file.id : directory; }
   friend bool operator==(const EntryRecord&, const EntryRecord&) = default;
 };
 
@@ -81,6 +83,8 @@ struct DirectoryFeatures {
   uint32_t xattr_count = 0;                   // rows of its own
   TypeQuotas type_quotas = {};
   StoragePolicy policy = StoragePolicy::kNone;
+  SnapshotTrace trace = {};
+  SnapshotCounts snapshots = {};  // its own
   bool none() const { return *this == DirectoryFeatures{}; }
   bool has_quota() const { return name_quota >= 0 || space_quota >= 0; }
   friend bool operator==(const DirectoryFeatures&, const DirectoryFeatures&) = default;
@@ -175,6 +179,9 @@ struct DeadObjectRecord {
 struct PendingDeleteRecord {
   bool directory = false;  // false: a file with rows of blocks or attributes
   std::string cursor;      // entries up to this name are removed already
+  // Only for a file that snapshots contain.
+  Viewers viewers = {};
+  uint32_t replication = 0;
 };
 
 struct SchemaRecord {
@@ -199,6 +206,10 @@ struct CountersRecord {
   // These two stay 0 until a volume is bound.
   uint64_t lineage_began_millis = 0;  // in log time
   BlockId highest_moved_block = 0;    // that a concat has moved to another file
+  // From kSnapshotRules on: the packed position of the newest event, or of a later moment before
+  // which events are unknown; and the bytes that the event log has ever had.
+  uint64_t last_event = 0, event_bytes = 0;
+
   friend bool operator==(const CountersRecord&, const CountersRecord&) = default;
 };
 

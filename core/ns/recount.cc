@@ -53,8 +53,11 @@ absl::StatusOr<bool> Recount::Step(const kv::View& view, uint64_t max_rows) {
             CountParts(view, Prefix::kOpenFile, Stage::kXAttrs, open_files_due_, "leases", &left);
         break;
       case Stage::kXAttrs:
-        status = CountParts(view, Prefix::kXAttr, Stage::kDone, xattrs_due_, "extended attributes",
-                            &left);
+        status = CountParts(view, Prefix::kXAttr, Stage::kSnapshots, xattrs_due_,
+                            "extended attributes", &left);
+        break;
+      case Stage::kSnapshots:
+        status = AuditSnapshots(view, &left);
         break;
       case Stage::kDone:
         break;
@@ -95,6 +98,15 @@ absl::Status Recount::CountParts(const kv::View& view, Prefix prefix, Stage next
   return absl::OkStatus();
 }
 
+absl::Status Recount::AuditSnapshots(const kv::View& view, uint64_t* left) {
+  JFS_RETURN_IF_ERROR(Scan(view, static_cast<Prefix>(snapshot_prefixes_.front()), stage_, left));
+  if (resume_.empty()) snapshot_prefixes_.remove_prefix(1);
+  if (!snapshot_prefixes_.empty()) return absl::OkStatus();
+  Problem(snapshots_.Finish());
+  stage_ = Stage::kDone;
+  return absl::OkStatus();
+}
+
 absl::Status Recount::Row(std::string_view key, std::string_view value) {
   switch (stage_) {
     case Stage::kNamespaces:
@@ -113,6 +125,8 @@ absl::Status Recount::Row(std::string_view key, std::string_view value) {
     case Stage::kXAttrs:
       ++parts_;
       return absl::OkStatus();
+    case Stage::kSnapshots:
+      return snapshots_.Add(key, value) ? absl::OkStatus() : Corrupt(key);
     case Stage::kReachability:
     case Stage::kDone:
       break;
@@ -148,6 +162,7 @@ absl::Status Recount::OnDirectory(std::string_view key, std::string_view value) 
   directory.parent = record.parent;
   directory.name_hash = Hash64(record.name);
   directory.counts = record.counts;
+  snapshots_.AddDirectory(record.features.snapshots);
   const bool unlinked = std::binary_search(unlinked_.begin(), unlinked_.end(), directory.id);
   if (!unlinked) xattrs_due_ += record.features.xattr_count;
   if (roots_.count(directory.id) != 0) {

@@ -16,6 +16,7 @@
 #include "core/ns/records.h"
 #include "core/ns/recovery_record.h"
 #include "core/ns/request.h"
+#include "core/ns/snapshot_audit.h"
 
 namespace jfs::ns {
 
@@ -48,6 +49,7 @@ class Recount {
     kBlocks,
     kOpenFiles,
     kXAttrs,
+    kSnapshots,
     kDone,
   };
   enum class Reached : uint8_t {
@@ -79,6 +81,7 @@ class Recount {
   void CloseDirectoriesBefore(size_t directory);
   void CheckDirectory(const Directory& directory, const DirectCounts& counted);
   void CheckPlaces();
+  absl::Status AuditSnapshots(const kv::View& view, uint64_t* left);
   // Counts the rows of one kind that belong to inodes, and compares them with `due` at the end.
   absl::Status CountParts(const kv::View& view, Prefix prefix, Stage next, uint64_t due,
                           const char* what, uint64_t* left);
@@ -97,6 +100,8 @@ class Recount {
   uint64_t places_ = 0;
   // Rows that the reachable inodes say they have, and those counted in this stage.
   uint64_t blocks_due_ = 0, open_files_due_ = 0, xattrs_due_ = 0, parts_ = 0;
+  SnapshotAudit snapshots_;
+  std::string_view snapshot_prefixes_ = SnapshotAudit::kPrefixes;  // that are left
   TreeTotals totals_;
   std::string problem_;
 };

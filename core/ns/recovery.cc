@@ -31,7 +31,8 @@ constexpr size_t kMaxFailureBytes = 1000;
 Reply NotPossible(std::string why) { return Refuse(Code::kRecoveryNotPossible, {std::move(why)}); }
 
 // Ids contain the lineage, so the counters of a new one can start again.
-void StartLineage(uint16_t lineage, uint64_t skip, State* state) {
+void StartLineage(uint16_t lineage, uint64_t skip, Transaction* tx) {
+  State* const state = &tx->state();
   const CountersRecord first;
   CountersRecord& counters = state->counters;
   counters.lineage = lineage;
@@ -39,6 +40,7 @@ void StartLineage(uint16_t lineage, uint64_t skip, State* state) {
   counters.next_block = first.next_block + skip;
   counters.next_stamp = first.next_stamp + skip;
   if (state->Bound()) counters.lineage_began_millis = counters.log_time_millis;
+  tx->RestartEvents();
 }
 
 void BeginBranch(Transaction* tx, uint64_t branch) {
@@ -310,6 +312,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const FinishRecovery& op) {
   counters.wall = std::max(counters.wall, recovery.source.wall);
   counters.next_lease = recovery.source.next_lease;
   counters.next_namespace = recovery.source.next_namespace;
+  tx->RestartEvents();
   recovery.state = RecoveryState::kFinished;
   state.loaded_keys.reset();
   tx->WriteRecovery();
@@ -333,7 +336,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const ClaimRecovered& op) {
   }
   // A cluster that recovers from a copy of the mirror comes to a lineage with the same number.
   const uint64_t branch = op.skip != 0 ? std::min(op.skip, kMostSkipped) : state.Branch();
-  StartLineage(op.lineage, state.Bound() ? branch : 0, &state);
+  StartLineage(op.lineage, state.Bound() ? branch : 0, tx);
   if (state.bugs.Has(PlantedBug::kD14VolumeRenamed)) RenameVolumes(tx);
   state.outbox.Continue(op.mirror_on, op.outbox_bytes, source.last, source.chain, op.whole);
   // Until the mirror reports its floor, all earlier moments count as retained.
@@ -358,7 +361,7 @@ absl::StatusOr<Reply> Recover(Transaction* tx, const BeginLineage& op) {
   }
   const uint64_t skip =
       state.bugs.Has(PlantedBug::kR38RestoreRepeatsIds) ? 0 : std::min(op.skip, kMostSkipped);
-  StartLineage(static_cast<uint16_t>(counters.lineage + 1), skip, &state);
+  StartLineage(static_cast<uint16_t>(counters.lineage + 1), skip, tx);
   // The earlier cluster may have cancelled them since.
   if (!state.bugs.Has(PlantedBug::kS02TokenOutlivesLineage)) state.tokens.RemoveAll(&tx->rows());
   state.outbox.Leave();

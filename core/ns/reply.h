@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "core/ns/file_event.h"
 #include "core/ns/request.h"
 
 namespace jfs::ns {
@@ -57,6 +58,8 @@ struct FileStatus {
   bool has_acl = false;
   // Its own or the inherited one.
   StoragePolicy policy = StoragePolicy::kNone;
+  bool snapshottable = false;  // not encoded: no remembered answer describes a directory
+
   friend bool operator==(const FileStatus&, const FileStatus&) = default;
 };
 
@@ -72,6 +75,11 @@ struct BlockLocations {
   WallMillis atime;
   StoragePolicy policy = StoragePolicy::kNone;  // as in FileStatus, but not encoded
   uint32_t replication = 0;                     // not encoded either
+  // The rest is for a file in a snapshot, and not encoded.
+  SnapshotId snapshot = 0;
+  bool captured = false;                        // its last block is a Capture
+  std::optional<std::string> unstored_at = {};  // if that is not stored: Capture::writers
+
   friend bool operator==(const BlockLocations&, const BlockLocations&) = default;
 };
 
@@ -80,6 +88,10 @@ struct Listing {
   uint64_t remaining = 0;
   // One for each entry, if the client asked for them. Those of directories are empty.
   std::vector<BlockLocations> locations = {};
+  // If set, the read has only passed entries that its snapshot lacks, up to this one: see
+  // ContinueRead.
+  std::string passed = {};
+
   friend bool operator==(const Listing&, const Listing&) = default;
 };
 
@@ -87,6 +99,8 @@ struct ContentSummary {
   uint64_t length = 0, files = 0, directories = 0, space_consumed = 0;
   int64_t name_quota = -1, space_quota = -1;  // -1: none
   TypeQuotas type_quotas = {};                // not encoded: answers to reads are not remembered
+  SnapshotUsage snapshots = {};               // in addition to the counts above; not encoded
+
   friend bool operator==(const ContentSummary&, const ContentSummary&) = default;
 };
 
@@ -95,6 +109,8 @@ struct QuotaUsage {
   uint64_t space_consumed = 0;
   int64_t name_quota = -1, space_quota = -1;  // -1: none
   TypeQuotas type_quotas = {};                // not encoded: answers to reads are not remembered
+  SnapshotUsage snapshots = {};               // as in ContentSummary
+
   friend bool operator==(const QuotaUsage&, const QuotaUsage&) = default;
 };
 
@@ -193,6 +209,9 @@ struct Standing {
   bool finalized = false;   // it follows kAuthorityRules
   bool mirrored = false;    // a recovery can bring back an earlier state
   bool extents = false;     // it also follows kExtentRules
+  bool snapshots = false;   // and kSnapshotRules
+  bool captures = false;    // ListCaptures has some
+
   friend bool operator==(const Standing&, const Standing&) = default;
 };
 // Each leader skips a random number of stamps. Two histories that go on from one snapshot of the
@@ -253,7 +272,11 @@ struct BlockState {
   // got. Also set if the block or its file has been removed since. Otherwise both are 0.
   uint64_t forced_stamp = 0, forced_bytes = 0;
   StoragePolicy policy = StoragePolicy::kNone;  // of the file; only in the answer to FindBlock
+  // The length of its shortest capture that is not stored, or 0. Also only from FindBlock.
+  uint64_t captured_bytes = 0;
 
+  // Returns whether a snapshot may still need a replica of this length.
+  bool IsCapturedIn(uint64_t bytes) const { return captured_bytes != 0 && bytes >= captured_bytes; }
   // Returns how many bytes of the block are in its object.
   uint64_t stored_bytes() const { return std::min(block.bytes, block.object.bytes); }
   friend bool operator==(const BlockState&, const BlockState&) = default;
@@ -296,11 +319,85 @@ struct UsedObjects {
   friend bool operator==(const UsedObjects&, const UsedObjects&) = default;
 };
 
+struct NewSnapshot {
+  std::string path;
+
+  friend bool operator==(const NewSnapshot&, const NewSnapshot&) = default;
+};
+
+struct SnapshotList {
+  struct Root {
+    std::string path;
+    FileStatus status;
+    SnapshotCounts counts;
+    SnapshotSchedule schedule;
+
+    friend bool operator==(const Root&, const Root&) = default;
+  };
+  struct One {
+    SnapshotId id = 0;
+    FileStatus status;  // with the snapshot's name
+    bool scheduled = false;
+    uint64_t unstored = 0;  // open files with bytes that only data servers have
+    bool durable = false;   // the block store and the mirror have all of it
+
+    friend bool operator==(const One&, const One&) = default;
+  };
+
+  std::vector<Root> roots;          // by path; only one if the query has named it
+  std::vector<One> snapshots = {};  // of that one, by name
+  bool mirrored = false;            // the cluster has a current mirror
+
+  friend bool operator==(const SnapshotList&, const SnapshotList&) = default;
+};
+
+struct SnapshotDiff {
+  std::vector<SnapshotChange> changes;
+  bool reversed = false;    // `from` is the later snapshot
+  std::string cursor = {};  // empty: this is the last page
+
+  friend bool operator==(const SnapshotDiff&, const SnapshotDiff&) = default;
+};
+
+// All events of a namespace at the packed positions [first, last], which is empty if there is
+// nothing new. If `first` is later than what was asked for, the events before it are lost.
+struct EventPage {
+  uint64_t first = 0, last = 0;
+  std::vector<FileEvent> events = {};
+
+  friend bool operator==(const EventPage&, const EventPage&) = default;
+};
+
+// The last block of a file that was open when a snapshot was taken, if the masters knew of more
+// bytes than the block store had.
+struct Capture {
+  SnapshotId snapshot = 0;
+  NamespaceId ns = 0;
+  InodeId file_id = 0;
+  uint32_t replication = 0;
+  Block block;                // with its length and generation stamp in the snapshot
+  uint64_t stored_bytes = 0;  // so many of them are in block.object
+  std::string writers = {};   // the data servers with the rest
+  // Replicas with a later generation stamp belong to another writer. 0: there has been none.
+  uint64_t last_stamp = 0;
+
+  bool stored() const { return stored_bytes >= block.bytes; }
+  friend bool operator==(const Capture&, const Capture&) = default;
+};
+
+struct Captures {
+  std::vector<Capture> captures;
+  std::string next = {};  // empty: this is the last page
+
+  friend bool operator==(const Captures&, const Captures&) = default;
+};
+
 using Value =
     std::variant<std::monostate, Truth, Absent, FileStatus, Listing, ContentSummary, BlockLocations,
                  Block, NewNamespace, AppendPoint, LocatedStatus, QuotaUsage, AclStatus, XAttrs,
                  OpenFileList, Volume, NewStamps, DeadObjects, BlockRecoveries, UsedObjects, Token,
-                 TokenExpiry, VolumeList, BlockState, BlockFaults>;
+                 TokenExpiry, VolumeList, BlockState, BlockFaults, NewSnapshot, Captures,
+                 SnapshotList, SnapshotDiff, EventPage>;
 
 struct Reply {
   Code code = Code::kOk;

@@ -222,9 +222,10 @@ struct SetSafeMode {
 // The outcome of a recursive permission check (subtree_check.h). Only the leader puts one into a
 // request, and only if nothing changes the tree between the check and that request.
 struct SubtreeVerdict {
-  InodeId top = 0;         // the directory where the check began; 0: there is no verdict
-  InodeId denied = 0;      // the first directory that denies access; 0: none
-  std::string entry = {};  // if its sticky bit denies it: the entry of another user
+  InodeId top = 0;          // the directory where the check began; 0: there is no verdict
+  InodeId denied = 0;       // the first directory that denies access; 0: none
+  std::string entry = {};   // if its sticky bit denies it: the entry of another user
+  SnapshotId snapshot = 0;  // in which `top` was checked; only for reads
   friend bool operator==(const SubtreeVerdict&, const SubtreeVerdict&) = default;
 };
 
@@ -363,7 +364,7 @@ struct ForgetObjects {
 // Only carries log time forward. The leader sends it while something can expire.
 struct Advance {};
 
-// Removes the next rows of deleted subtrees, at most `max_rows`.
+// Removes the next rows of deleted subtrees and snapshots, at most `max_rows`.
 struct FinishDeletes {
   uint32_t max_rows = 1000;
 };
@@ -399,7 +400,10 @@ inline constexpr uint64_t kAuthorityRules = 3;
 // Data servers store what an append adds as an extent, report the checksums of a block, and sync
 // replicas through a journal (docs/internals/decisions/0031-extents.md).
 inline constexpr uint64_t kExtentRules = 4;
-inline constexpr uint64_t kNewestRules = kExtentRules;
+// Directories can have snapshots, changes are recorded for inotify, and the retry cache forgets
+// calls only by their age.
+inline constexpr uint64_t kSnapshotRules = 5;
+inline constexpr uint64_t kNewestRules = kSnapshotRules;
 
 // Switches the cluster to newer rules, after which no older master can join. Superuser only; also
 // in safe mode.
@@ -434,6 +438,9 @@ struct SetLimits {
   uint64_t access_time_precision_millis = 3600000;
   uint64_t rules = kFirstRules;
   SitePolicy site = {};
+  // These are encoded from kSnapshotRules on.
+  uint32_t max_snapshots = 65536;              // of one directory
+  uint64_t event_bytes = uint64_t{256} << 20;  // of the event log
   friend bool operator==(const SetLimits&, const SetLimits&) = default;
 };
 
@@ -618,16 +625,61 @@ struct DiscardObject {
   Object object;
 };
 
-using Operation = std::variant<
-    Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes, SetPermission, SetOwner,
-    ImportFile, CreateNamespace, Advance, FinishDeletes, SetLimits, Append, AbandonBlock, Fsync,
-    UpdateBlockForPipeline, UpdatePipeline, RecoverLease, Truncate, Concat, SetReplication,
-    SetQuota, ModifyAclEntries, RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr,
-    RemoveXAttr, SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
-    BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps, StoreBlock,
-    EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill, FinishBackfill, RenameNamespace,
-    IssueToken, RenewToken, CancelToken, MarkBlock, MoveVolume, HoldObjects, FinalizeUpgrade,
-    SetStoragePolicy, SetMirrorTitle, Supersede, Reinstate, SetSettings, DiscardObject>;
+// ---- Snapshots ----
+
+// Makes a directory snapshottable, or ends that. Superuser only.
+struct AllowSnapshots {
+  std::string path;
+  bool allow = true;
+};
+
+struct CreateSnapshot {
+  std::string path;
+  std::string name;  // empty: one is made of the time
+};
+
+struct DeleteSnapshot {
+  std::string path, name;
+};
+
+// A renamed snapshot no longer belongs to the schedule that has taken it.
+struct RenameSnapshot {
+  std::string path, name, new_name;
+};
+
+// Replaces the schedule of a snapshottable directory. For its owner.
+struct ScheduleSnapshots {
+  std::string path;
+  SnapshotSchedule schedule;
+};
+
+// Takes a scheduled snapshot if it is due, and then deletes the oldest. The leader proposes it.
+struct RunSchedule {
+  InodeId root = 0;
+};
+
+// Reports that a data server has stored the bytes of a Capture. An object that comes too late
+// becomes garbage.
+struct StoreCapture {
+  BlockId block = 0;
+  SnapshotId snapshot = 0;
+  uint64_t last_stamp = 0;  // as the server knew it when it chose the bytes
+  Object object;
+};
+
+using Operation =
+    std::variant<Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes,
+                 SetPermission, SetOwner, ImportFile, CreateNamespace, Advance, FinishDeletes,
+                 SetLimits, Append, AbandonBlock, Fsync, UpdateBlockForPipeline, UpdatePipeline,
+                 RecoverLease, Truncate, Concat, SetReplication, SetQuota, ModifyAclEntries,
+                 RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr, RemoveXAttr,
+                 SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
+                 BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps,
+                 StoreBlock, EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill,
+                 FinishBackfill, RenameNamespace, IssueToken, RenewToken, CancelToken, MarkBlock,
+                 MoveVolume, HoldObjects, FinalizeUpgrade, SetStoragePolicy, SetMirrorTitle,
+                 Supersede, Reinstate, SetSettings, DiscardObject, AllowSnapshots, CreateSnapshot,
+                 DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule, StoreCapture>;
 
 // One mutating call, as it is replicated.
 struct Command {

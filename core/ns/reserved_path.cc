@@ -61,10 +61,6 @@ bool IsByInodeId(const Path& path) {
   return path.depth() > 1 && IsReserved(path) && path.name(1) == kInodes;
 }
 
-bool IsInSnapshots(const Path& path) { return path.depth() > 0 && path.name(0) == kSnapshotName; }
-
-bool IsSnapshotDirectory(const Path& path) { return path.depth() == 1 && IsInSnapshots(path); }
-
 absl::StatusOr<std::optional<Path>> PathOfInode(const DirectoryTree& tree, const kv::View& view,
                                                 const Directory* root, InodeId id) {
   JFS_ASSIGN_OR_RETURN(const Directory* directory, tree.Find(view, id));

@@ -32,12 +32,6 @@ bool IsRaw(const Path& path);
 // inode's id.
 bool IsByInodeId(const Path& path);
 
-// Returns whether the path is "/.snapshot" or lies below it. Only the root may have snapshots, and
-// it has none.
-bool IsInSnapshots(const Path& path);
-// Returns whether the path is "/.snapshot" itself.
-bool IsSnapshotDirectory(const Path& path);
-
 // Returns the path in the tree that `path` stands for. Returns `path` itself if it is not reserved,
 // or if nothing can be there. Sets `refused` if the path names an inode that does not exist.
 absl::StatusOr<Path> PathBehind(const DirectoryTree& tree, const kv::View& view,

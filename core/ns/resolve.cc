@@ -13,13 +13,9 @@
 namespace jfs::ns {
 namespace {
 
-// A Resolved is large. So this fills the one of the caller, and does not return one.
-absl::Status ResolveInto(const DirectoryTree& tree, const kv::View& view, Directory* root,
-                         Path path, Resolved* at) {
-  at->path = std::move(path);
-  at->directories.assign(1, root);
-  at->file.reset();
-  for (size_t i = 0; i < at->path.depth(); ++i) {
+// Follows the path on from the last of at->directories.
+absl::Status Descend(const DirectoryTree& tree, const kv::View& view, Resolved* at) {
+  for (size_t i = at->directories.size() - 1; i < at->path.depth(); ++i) {
     Directory* const here = at->directories.back();
     const std::string_view name = at->path.name(i);
     Directory* child = here->FindCachedChild(name);
@@ -39,6 +35,31 @@ absl::Status ResolveInto(const DirectoryTree& tree, const kv::View& view, Direct
     at->directories.push_back(child);
   }
   return absl::OkStatus();
+}
+
+// A Resolved is large. So this fills the one of the caller, and does not return one.
+absl::Status ResolveInto(const DirectoryTree& tree, const kv::View& view, Directory* root,
+                         Path path, Resolved* at) {
+  at->path = std::move(path);
+  at->directories.assign(1, root);
+  at->file.reset();
+  at->snapshot.reset();
+  return Descend(tree, view, at);
+}
+
+// Goes on in the snapshot that the path names, if it exists. REQUIRES: at->stops_at_snapshots().
+absl::Status EnterSnapshot(const State& state, const kv::View& view, Resolved* at) {
+  const size_t named = at->directories.size();
+  const Directory* const live = at->directory();
+  const SnapshotId id =
+      named < at->path.depth() ? state.snapshots.FindByName(live->id, at->path.name(named)) : 0;
+  if (id == 0) return absl::OkStatus();
+  at->snapshot = std::make_shared<SnapshotTree>(&view, live->id, id, at->path.Prefix(named + 1),
+                                                PolicyIn(live->parent));
+  JFS_ASSIGN_OR_RETURN(Directory* const root, at->tree(state).Find(*at->snapshot, live->id));
+  at->directories.pop_back();
+  at->directories.resize(named + 2, root);
+  return Descend(at->tree(state), *at->snapshot, at);
 }
 
 StoragePolicy OwnOr(StoragePolicy own, StoragePolicy inherited) {
@@ -71,6 +92,7 @@ FileStatus StatusOf(const Directory& directory, StoragePolicy inherited) {
   status.id = directory.id;
   status.children = directory.counts.directories + directory.counts.files;
   status.has_acl = !directory.features().acl.empty();
+  status.snapshottable = directory.snapshottable();
   status.policy = OwnOr(directory.features().policy, inherited);
   return status;
 }
@@ -102,6 +124,11 @@ FileStatus StatusOf(const FileRecord& file, StoragePolicy inherited) {
 Directory* Resolved::parent() const {
   if (path.depth() == 0 || directories.size() < path.depth()) return nullptr;
   return directories[path.depth() - 1];
+}
+
+bool Resolved::stops_at_snapshots() const {
+  return directories.size() <= path.depth() && path.name(directories.size() - 1) == kSnapshotName &&
+         (directories.size() == 1 || directory()->snapshottable());
 }
 
 size_t Resolved::ancestor_depth() const {
@@ -202,8 +229,10 @@ absl::StatusOr<std::optional<Reply>> Walk(const State& state, const kv::View& vi
     return Refuse(Code::kSuperuserRequired, {caller.user, operation});
   }
   JFS_RETURN_IF_ERROR(ResolveInto(state.tree, view, root, *std::move(path), at));
+  const bool in_snapshots = at->stops_at_snapshots();
+  if (in_snapshots) JFS_RETURN_IF_ERROR(EnterSnapshot(state, view, at));
   JFS_RETURN_IF_REFUSED(CheckTraverse(caller, *at, creating));
-  if (purpose != Purpose::kRead && IsInSnapshots(at->path)) {
+  if (purpose != Purpose::kRead && in_snapshots) {
     return Refuse(Code::kSnapshotReadOnly, {});
   }
   return std::nullopt;

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,7 @@
 #include "core/ns/reply.h"
 #include "core/ns/request.h"
 #include "core/ns/rows.h"
+#include "core/ns/snapshot_tree.h"
 #include "core/ns/state.h"
 
 // Finds what a path leads to, and makes the checks that every call needs on the way
@@ -31,6 +33,23 @@ struct Resolved {
   absl::InlinedVector<Directory*, 12> directories;
   // The file that the walk met, if any: at the end of the path, or earlier.
   std::optional<EntryRow> file;
+  // Set if the path leads into a snapshot. In `directories`, its root then stands for the
+  // snapshottable directory, for ".snapshot" and for the snapshot's name.
+  std::shared_ptr<const SnapshotTree> snapshot;
+
+  // Return where the inode's other rows and its subdirectories are.
+  const kv::View& view(const kv::View& live) const { return snapshot ? *snapshot : live; }
+  const DirectoryTree& tree(const State& state) const {
+    return snapshot ? snapshot->directories() : state.tree;
+  }
+  SnapshotId snapshot_id() const { return snapshot ? snapshot->id() : 0; }
+  // Returns whether the walk has stopped at the ".snapshot" of a directory that has one. As in
+  // HDFS, the root always does.
+  bool stops_at_snapshots() const;
+  // Returns whether that is the end of the path, too.
+  bool is_snapshot_directory() const {
+    return stops_at_snapshots() && directories.size() == path.depth();
+  }
 
   bool is_directory() const { return directories.size() == path.depth() + 1; }
   bool is_file() const { return file.has_value() && directories.size() == path.depth(); }
@@ -85,7 +104,7 @@ absl::StatusOr<std::optional<Reply>> Walk(const State& state, const kv::View& vi
                                           const std::string& raw, Purpose purpose,
                                           const char* operation, Resolved* at);
 // Does the same without checking rights, for work that no client asked for. Returns nothing where
-// Walk would refuse.
+// Walk would refuse. It does not enter snapshots.
 absl::StatusOr<std::optional<Resolved>> Locate(const State& state, const kv::View& view,
                                                Directory* root, const std::string& raw);
 

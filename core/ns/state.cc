@@ -100,6 +100,12 @@ absl::Status LoadHolds(const kv::View& view, State* state) {
   });
 }
 
+absl::Status LoadSnapshots(const kv::View& view, State* state) {
+  return ForEachRow(view, Prefix::kSnapshot, [&](std::string_view key, std::string_view value) {
+    return state->snapshots.Restore(key, value) ? absl::OkStatus() : CorruptRow(key);
+  });
+}
+
 absl::Status LoadFaults(const kv::View& view, State* state) {
   return ForEachRow(view, Prefix::kFault, [&](std::string_view key, std::string_view value) {
     const std::optional<FaultRow> row = DecodeFaultRow(key, value);
@@ -124,7 +130,7 @@ absl::Status LoadOpenBlocks(const kv::View& view, State* state) {
     JFS_ASSIGN_OR_RETURN(const std::optional<EntryRow> entry,
                          ReadEntry(view, file.record.directory, file.record.name));
     if (!entry) continue;  // fsck reports it
-    state->open_files.SetRecovering(id, entry->record.file.recovering);
+    state->open_files.NoteEntry(id, entry->record.file);
     JFS_ASSIGN_OR_RETURN(const BlockId block, ReadOpenBlockId(view, entry->record.file));
     if (block != 0) state->open_files.SetOpenBlock(id, block);
   }
@@ -204,16 +210,16 @@ void OpenFiles::Remove(InodeId id, RowWriter* rows) {
   CHECK(file != nullptr) << "file " << id << " is not open";
   rows->Remove(OpenFileKey(id), file->row_hash);
   Forget(id);
+  synced_.erase(id);
   recovering_.erase(id);
   ForgetOpenBlock(id);
 }
 
-void OpenFiles::SetRecovering(InodeId id, bool recovering) {
-  if (recovering) {
-    recovering_.insert(id);
-  } else {
-    recovering_.erase(id);
-  }
+void OpenFiles::NoteEntry(InodeId id, const FileRecord& file) {
+  recovering_.erase(id);
+  synced_.erase(id);
+  if (file.recovering) recovering_.insert(id);
+  if (file.open_block_bytes.value_or(0) > 0 && !file.writer.empty()) synced_.insert(id);
 }
 
 void OpenFiles::SetOpenBlock(InodeId id, BlockId block) {
@@ -306,7 +312,9 @@ Standing State::DescribeStanding() const {
       .finalized = limits.rules >= kAuthorityRules,
       .mirrored = (outbox.record().state != MirrorState::kOff && !outbox.record().foreign) ||
                   holds.InheritedMillis(counters) > 0,
-      .extents = limits.rules >= kExtentRules};
+      .extents = limits.rules >= kExtentRules,
+      .snapshots = limits.rules >= kSnapshotRules,
+      .captures = snapshots.header().captures > 0};
   if (counters.safe_mode) standing.mode = Standing::Mode::kSafeMode;
   if (authority.superseded) standing.mode = Standing::Mode::kSuperseded;
   if (recovery.state != RecoveryState::kNone) standing.mode = Standing::Mode::kPast;
@@ -346,6 +354,7 @@ absl::Status LoadTree(const kv::View& view, State* state) {
   JFS_RETURN_IF_ERROR(LoadVolumes(view, state));
   JFS_RETURN_IF_ERROR(LoadHolds(view, state));
   JFS_RETURN_IF_ERROR(LoadFaults(view, state));
+  JFS_RETURN_IF_ERROR(LoadSnapshots(view, state));
   JFS_RETURN_IF_ERROR(LoadOpenFiles(view, state));
   return LoadOpenBlocks(view, state);
 }
@@ -355,6 +364,7 @@ void ForgetTree(State* state) {
   state->volumes.clear();
   state->holds = HoldTable();
   state->faults = FaultTable();
+  state->snapshots = SnapshotTable();
   state->pending_deletes.Clear();
   state->open_files = OpenFiles();
   state->tree.Clear();
@@ -437,6 +447,60 @@ void Transaction::TouchEntries(Directory* directory) {
   Touch(directory);
 }
 
+void Transaction::ChangeFeatures(Directory* directory,
+                                 absl::FunctionRef<void(DirectoryFeatures&)> change) {
+  DirectoryFeatures features = directory->features();
+  change(features);
+  tree().SetFeatures(directory, std::move(features));
+  Touch(directory);
+}
+
+void Transaction::WriteDirectories() {
+  for (const InodeId id : dirty_) {
+    Directory* const directory = tree().FindCached(id);
+    if (directory == nullptr) continue;  // this entry removed it
+    directory->row_hash = WriteTreeRow(snapshots().ViewersOf(directory), DirectoryKey(id),
+                                       directory->row_hash, EncodeRecord(directory->Record()));
+    directory->dirty = false;
+  }
+  dirty_.clear();
+  // With its totals saved, every directory of a snapshot has its content summary at once.
+  tree().WriteTotals(batch_, [this](const Directory& directory, const RecursiveTotals& below) {
+    const Viewers viewers = snapshots().ViewersOf(&directory);
+    if (viewers.empty()) return;
+    Fail(kept_.Save(viewers, TotalsKey(directory.id),
+                    below == RecursiveTotals() ? "" : EncodeTotals(below)));
+  });
+}
+
+uint64_t Transaction::WriteTreeRow(const Viewers& viewers, std::string_view key, uint64_t old_hash,
+                                   std::string_view value) {
+  if (!viewers.empty()) Fail(kept_.Save(viewers, key, value));
+  if (!value.empty()) return rows_.Replace(key, old_hash, value);
+  rows_.Remove(key, old_hash);
+  return 0;
+}
+
+void Transaction::AddEvent(const Directory* directory, FileEvent event) {
+  if (limits().rules < kSnapshotRules) return;
+  event.ns = tree().NamespaceOf(directory);
+  state_.events.Add(std::move(event));
+}
+
+void Transaction::RestartEvents() {
+  if (limits().rules >= kSnapshotRules) state_.events.Restart(&state_.counters, &rows_);
+}
+
+absl::Status Transaction::ChargeSnapshots() {
+  for (const auto& charge : kept_.TakeCharges()) {
+    JFS_ASSIGN_OR_RETURN(Directory* const root, tree().Find(view(), charge.first));
+    if (root == nullptr) continue;  // it was deleted after its last snapshot
+    ChangeFeatures(
+        root, [&](DirectoryFeatures& features) { features.snapshots.usage.Add(charge.second); });
+  }
+  return status_;
+}
+
 Directory* Transaction::AddDirectory(InodeId id, const DirectoryRecord& record) {
   Directory* const directory = tree().Add(id, record);
   Touch(directory);
@@ -444,7 +508,12 @@ Directory* Transaction::AddDirectory(InodeId id, const DirectoryRecord& record) 
 }
 
 void Transaction::RemoveDirectory(Directory* directory) {
-  if (directory->row_hash != 0) rows_.Remove(DirectoryKey(directory->id), directory->row_hash);
+  const Viewers viewers = snapshots().ViewersOf(directory);
+  if (directory->row_hash != 0)
+    WriteTreeRow(viewers, DirectoryKey(directory->id), directory->row_hash, "");
+  if (directory->totals_dirty) Fail(kept_.Save(viewers, TotalsKey(directory->id), ""));
+  Fail(kept_.KeepNames(viewers, {.directories = 1}));
+  snapshots().RemoveRoot(directory->id, &rows_);
   tree().Remove(directory, batch_);
 }
 
@@ -546,18 +615,15 @@ void Transaction::FillOutbox() {
 }
 
 absl::Status Transaction::Finish() {
+  WriteDirectories();
   JFS_RETURN_IF_ERROR(status_);
-  for (const InodeId id : dirty_) {
-    Directory* const directory = tree().FindCached(id);
-    if (directory == nullptr) continue;  // this entry removed it
-    directory->row_hash =
-        rows_.Replace(DirectoryKey(id), directory->row_hash, EncodeRecord(directory->Record()));
-    directory->dirty = false;
-  }
-  dirty_.clear();
-  tree().WriteTotals(batch_);
+  snapshots().Finish(&rows_);
   JFS_RETURN_IF_ERROR(changes_.status());
   const bool whole = state_.outbox.record().whole;
+  state_.events.Flush(&state_.counters, &rows_);
+  // If the journal is the log, a master with an empty disk reads all of it since the oldest event.
+  JFS_RETURN_IF_ERROR(state_.events.Trim(view(), state_.counters, limits().event_bytes,
+                                         whole ? limits().retry_cache_millis : UINT64_MAX, &rows_));
   // The journal needs every entry, also if it has changed nothing in the tree.
   if (whole && state_.counters.sequence < first_sequence_) ++state_.counters.sequence;
   // A master that begins with the mirror and the end of the journal finds these rows there.

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
@@ -22,8 +23,10 @@
 #include "core/ns/changed_directories.h"
 #include "core/ns/directory_tree.h"
 #include "core/ns/entry_changes.h"
+#include "core/ns/event_log.h"
 #include "core/ns/fault_table.h"
 #include "core/ns/hold_table.h"
+#include "core/ns/kept_rows.h"
 #include "core/ns/loaded_keys.h"
 #include "core/ns/outbox.h"
 #include "core/ns/pending_deletes.h"
@@ -33,6 +36,7 @@
 #include "core/ns/request.h"
 #include "core/ns/retry_cache.h"
 #include "core/ns/rows.h"
+#include "core/ns/snapshot_table.h"
 #include "core/ns/token_table.h"
 
 namespace jfs::ns {
@@ -51,8 +55,11 @@ class OpenFiles {
   // Adds the file, or replaces its record.
   void Put(InodeId id, const OpenFileRecord& record, RowWriter* rows);
   void Remove(InodeId id, RowWriter* rows);
-  // Notes whether the file waits for the recovery of its last block. It is not a part of the row.
-  void SetRecovering(InodeId id, bool recovering);
+  // Notes what the entry says about the last block. It is not a part of the row.
+  void NoteEntry(InodeId id, const FileRecord& file);
+  // The files whose last block has known bytes and is being written by data servers.
+  const std::set<InodeId>& synced() const { return synced_; }
+  // The files that wait for the recovery of their last block.
   const std::set<InodeId>& recovering() const { return recovering_; }
   // Notes that a block was opened at the end of the file. It is not a part of the row either.
   void SetOpenBlock(InodeId id, BlockId block);
@@ -79,7 +86,7 @@ class OpenFiles {
   std::map<InodeId, File> files_;
   std::map<std::string, Lease> by_holder_;
   std::map<InodeId, uint64_t> by_directory_;  // how many files each has
-  std::set<InodeId> recovering_;
+  std::set<InodeId> recovering_, synced_;
   std::map<InodeId, BlockId> open_blocks_;
   std::map<BlockId, InodeId> by_block_;
 };
@@ -120,6 +127,8 @@ struct State {
   std::map<uint32_t, VolumeRecord> volumes;
   HoldTable holds;
   FaultTable faults;
+  SnapshotTable snapshots;
+  EventLog events;
   // Blocks may have moved from one file to another up to this position, and not since. After a
   // start, nothing is known of the time before.
   Position blocks_moved;
@@ -172,6 +181,7 @@ class Transaction {
         overlay_(view, batch),
         changes_(&overlay_),
         rows_(batch, &state->state_hash, state->outbox.recording() ? &changes_ : nullptr),
+        kept_(&state->snapshots, &overlay_, &rows_),
         batch_(batch),
         first_sequence_(state->counters.sequence + 1),
         recording_(state->outbox.recording()) {
@@ -183,6 +193,8 @@ class Transaction {
   State& state() { return state_; }
   const kv::View& view() const { return overlay_; }
   RowWriter& rows() { return rows_; }
+  KeptRows& kept() { return kept_; }
+  SnapshotTable& snapshots() { return state_.snapshots; }
   kv::WriteBatch* batch() { return batch_; }  // for index rows
   DirectoryTree& tree() { return state_.tree; }
   const SetLimits& limits() const { return state_.limits; }
@@ -207,6 +219,24 @@ class Transaction {
   // Does the same, and sets the modification time to now, because an entry of the directory
   // changed.
   void TouchEntries(Directory* directory);
+  // Changes the features of a directory, and touches it.
+  void ChangeFeatures(Directory* directory, absl::FunctionRef<void(DirectoryFeatures&)> change);
+  // Writes the directories that were touched, and their totals. Finish includes it.
+  void WriteDirectories();
+
+  // Writes a row of an inode that `viewers` contain, or removes it if `value` is empty. `old_hash`
+  // is as for RowWriter::Replace. Returns the new hash.
+  uint64_t WriteTreeRow(const Viewers& viewers, std::string_view key, uint64_t old_hash,
+                        std::string_view value);
+
+  // Records an event at or below `directory`, in case the command turns out to be a mutation.
+  void AddEvent(const Directory* directory, FileEvent event);
+  // Call it when the position has jumped, or events were not recorded so far.
+  void RestartEvents();
+
+  // Updates the usage of snapshots. Call it after each command. A status is a read error.
+  absl::Status ChargeSnapshots();
+
   // Adds a new directory.
   Directory* AddDirectory(InodeId id, const DirectoryRecord& record);
   // Forgets an unlinked directory, and removes its row.
@@ -248,6 +278,7 @@ class Transaction {
   kv::Overlay overlay_;
   EntryChanges changes_;
   RowWriter rows_;
+  KeptRows kept_;
   kv::WriteBatch* batch_;
   uint64_t first_sequence_;  // of the first mutation of this entry, if it has one
   std::vector<InodeId> dirty_;

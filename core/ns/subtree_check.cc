@@ -26,6 +26,13 @@ bool IsStickyFor(const Caller& caller, const Directory& directory) {
 
 }  // namespace
 
+SubtreeCheck::SubtreeCheck(Kind kind, Caller caller, const Resolved& at)
+    : kind_(at.snapshot ? Kind::kSummary : kind),
+      caller_(std::move(caller)),
+      top_(at.directory()->id),
+      snapshot_root_(at.snapshot ? at.snapshot->root() : 0),
+      snapshot_(at.snapshot_id()) {}
+
 std::optional<SubtreeVerdict> SubtreeCheck::Enter(const Directory& directory) {
   if (kind_ == Kind::kRemove && directory.empty()) return std::nullopt;
   if (kind_ == Kind::kSummary && directory.totals.restricted == 0) return std::nullopt;
@@ -76,7 +83,8 @@ absl::Status SubtreeCheck::ReadAhead(const kv::View& view, Frame* frame) const {
                                                    EndOf(entries), kChildrenAhead));
     for (const auto& [key, value] : rows) {
       EntryRecord entry;
-      if (!DecodeRecord(value, &entry)) return CorruptRow(key);
+      const bool absent = snapshot_ != 0 && value.empty();
+      if (!absent && !DecodeRecord(value, &entry)) return CorruptRow(key);
       frame->ahead.emplace_back(entry.directory, key.substr(entries.size()));
     }
   } else {
@@ -105,6 +113,17 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::EnterNext(const Dire
 absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Advance(const DirectoryTree& tree,
                                                                     const kv::View& view,
                                                                     uint64_t rows) {
+  if (snapshot_ == 0) return Visit(tree, view, rows);
+  const SnapshotTree past(&view, snapshot_root_, snapshot_);
+  JFS_ASSIGN_OR_RETURN(std::optional<SubtreeVerdict> verdict,
+                       Visit(past.directories(), past, rows));
+  if (verdict.has_value()) verdict->snapshot = snapshot_;
+  return verdict;
+}
+
+absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Visit(const DirectoryTree& tree,
+                                                                  const kv::View& view,
+                                                                  uint64_t rows) {
   std::optional<SubtreeVerdict> denied;
   // Each slice visits the whole stack. With slices of a fixed size, a deep chain would be
   // quadratic.
@@ -118,7 +137,7 @@ absl::StatusOr<std::optional<SubtreeVerdict>> SubtreeCheck::Advance(const Direct
   if (stack_.empty()) {
     JFS_ASSIGN_OR_RETURN(const Directory* const top, tree.Find(view, top_));
     // No path leads to a deleted directory, so this verdict applies to nothing.
-    if (top == nullptr || !tree.IsLive(top)) return SubtreeVerdict{top_, top_};
+    if (top == nullptr || (snapshot_ == 0 && !tree.IsLive(top))) return SubtreeVerdict{top_, top_};
     denied = Enter(*top);
   }
   // Only a cycle, which a planted bug can make, is deeper than the tree is large.
@@ -159,7 +178,7 @@ bool SubtreeCheck::WasVisited(const Directory* directory) const {
 
 absl::StatusOr<bool> SubtreeCheck::Survives(const DirectoryTree& tree, const kv::View& view,
                                             const ChangedDirectories& changes) const {
-  if (stack_.empty()) return true;
+  if (stack_.empty() || snapshot_ != 0) return true;
   for (size_t depth = 0; depth < stack_.size(); ++depth) {
     JFS_ASSIGN_OR_RETURN(const Directory* const directory, tree.Find(view, stack_[depth].id));
     if (directory == nullptr || (directory->parent == nullptr && directory->root_of == 0))
@@ -183,19 +202,19 @@ absl::StatusOr<std::optional<Reply>> CheckSubtree(const State& state, const kv::
                                                   const SubtreeVerdict& verdict) {
   if (caller.bypasses_permissions() || !at.is_directory()) return std::nullopt;
   std::optional<SubtreeVerdict> found = verdict;
-  if (verdict.top != at.directory()->id) {
+  if (verdict.top != at.directory()->id || verdict.snapshot != at.snapshot_id()) {
     const bool bounded = verdict.top != 0 || (kind == SubtreeCheck::Kind::kRemove &&
                                               state.limits.rules >= kIsolationRules);
-    SubtreeCheck check(kind, caller, at.directory()->id);
+    SubtreeCheck check(kind, caller, at);
     JFS_ASSIGN_OR_RETURN(
         found,
         check.Advance(state.tree, view, bounded ? SubtreeCheck::kMaxRowsInCommand : UINT64_MAX));
   }
   if (found.has_value() && found->denied == 0) return std::nullopt;
   JFS_ASSIGN_OR_RETURN(const Directory* const denied,
-                       state.tree.Find(view, found.has_value() ? found->denied : 0));
+                       at.tree(state).Find(at.view(view), found.has_value() ? found->denied : 0));
   if (denied == nullptr) return Refuse(Code::kSubtreeNotChecked, {at.path.text()});
-  const std::string path = state.tree.PathOf(denied);
+  const std::string path = at.tree(state).PathOf(denied);
   if (found->entry.empty()) {
     return PermissionDenied(caller, AccessFor(kind), path, AttributesOf(*denied));
   }

@@ -37,6 +37,11 @@ class SubtreeCheck {
 
   SubtreeCheck(Kind kind, Caller caller, InodeId top)
       : kind_(kind), caller_(std::move(caller)), top_(top) {}
+  // For the directory at the end of a path. In a snapshot, every check is of the kind kSummary.
+  SubtreeCheck(Kind kind, Caller caller, const Resolved& at);
+
+  // Returns the snapshot with the subtree, or 0. Advance REQUIRES that it still exists.
+  SnapshotId snapshot() const { return snapshot_; }
 
   // Visits up to `rows` rows, or a quarter of the depth that it has reached, and returns the
   // verdict if there is one by then. If the tree has changed since the last call, Survives must
@@ -60,6 +65,8 @@ class SubtreeCheck {
     bool ends = false;  // nothing follows `ahead`, whose last element comes first
   };
 
+  absl::StatusOr<std::optional<SubtreeVerdict>> Visit(const DirectoryTree& tree,
+                                                      const kv::View& view, uint64_t rows);
   // These return a verdict only if access is denied.
   std::optional<SubtreeVerdict> Enter(const Directory& directory);
   absl::StatusOr<std::optional<SubtreeVerdict>> ScanEntries(const DirectoryTree& tree,
@@ -73,6 +80,8 @@ class SubtreeCheck {
   Kind kind_;
   Caller caller_;
   InodeId top_;
+  InodeId snapshot_root_ = 0;
+  SnapshotId snapshot_ = 0;
   bool recursive_ = true;
   std::vector<Frame> stack_;  // from the top down; empty before the first Advance
 };

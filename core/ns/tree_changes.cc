@@ -6,11 +6,13 @@
 #include <vector>
 
 #include "core/base/check.h"
+#include "core/base/hash.h"
 #include "core/base/status_macros.h"
 #include "core/ns/acl.h"
 #include "core/ns/keys.h"
 #include "core/ns/quota.h"
 #include "core/ns/refusal.h"
+#include "core/ns/retired_objects.h"
 
 namespace jfs::ns {
 namespace {
@@ -28,9 +30,51 @@ std::string FileEntry(const FileRecord& file) {
   return EncodeRecord(record);
 }
 
-void RemoveDirectoryEntry(Transaction* tx, InodeId parent, std::string_view name, InodeId id) {
-  const std::string key = EntryKey(parent, name);
-  tx->rows().Remove(key, RowHash(key, DirectoryEntry(id)));
+// Adds the entry of an inode, or removes it if `value` is empty.
+void WriteEntry(Transaction* tx, Directory* parent, std::string_view name, InodeId id,
+                uint64_t old_hash, std::string_view value) {
+  const Viewers viewers = tx->snapshots().ViewersOf(parent);
+  tx->WriteTreeRow(viewers, EntryKey(parent->id, name), old_hash, value);
+  if (viewers.empty()) return;
+  const uint64_t hash = Hash64(name, Mix64(id));
+  tx->ChangeFeatures(parent, [&](DirectoryFeatures& features) {
+    features.trace.digest += value.empty() ? 0 - hash : hash;
+  });
+}
+
+void RemoveDirectoryEntry(Transaction* tx, const Directory& directory) {
+  const uint64_t hash =
+      RowHash(EntryKey(directory.parent->id, directory.name), DirectoryEntry(directory.id));
+  WriteEntry(tx, directory.parent, directory.name, directory.id, hash, "");
+}
+
+// Keeps an inode that was moved or unlinked in the snapshots that contained it `before`, and out of
+// those at its new place.
+void MarkMoved(Transaction* tx, const Viewers& before, SnapshotTrace* trace) {
+  if (tx->state().bugs.Has(PlantedBug::kN41MoveLeavesSnapshots)) return;
+  trace->moved = tx->snapshots().header().next;
+  trace->viewers = before;
+}
+
+// Takes a directory out of its parent, and puts it into `to` unless that is null.
+void Relink(Transaction* tx, Directory* directory, Directory* to = nullptr,
+            std::string_view name = {}) {
+  const Viewers before = tx->snapshots().ViewersOf(directory);
+  tx->tree().Unlink(directory, tx->batch());
+  if (to != nullptr) tx->tree().Link(directory, to, name, tx->batch());
+  if (tx->snapshots().ViewersOf(directory) == before) return;
+  tx->ChangeFeatures(directory,
+                     [&](DirectoryFeatures& features) { MarkMoved(tx, before, &features.trace); });
+}
+
+// For callers that do not have the file's directory.
+Viewers FindViewers(Transaction* tx, const FileRecord& file) {
+  if (tx->snapshots().empty()) return {};
+  const auto place = ReadFilePlace(tx->view(), file.id);
+  tx->Fail(place.status());
+  // The command has resolved the file, unless it is creating it.
+  if (!place.ok() || !place->has_value()) return {};
+  return tx->snapshots().ViewersOf(tx->tree().FindCached((*place)->directory), file);
 }
 
 uint64_t Space(const FileRecord& file) { return file.charged_bytes() * file.replication; }
@@ -47,12 +91,6 @@ std::string PlaceOf(InodeId directory, std::string_view name) {
   return EncodeRecord(FilePlaceRecord{directory, std::string(name)});
 }
 
-// Removes the row that leads from the file's id to its entry.
-void RemovePlace(Transaction* tx, InodeId file, InodeId directory, std::string_view name) {
-  const std::string key = FilePlaceKey(file);
-  tx->rows().Remove(key, RowHash(key, PlaceOf(directory, name)));
-}
-
 void PutLease(Transaction* tx, const Directory* parent, std::string_view name,
               const FileRecord& file) {
   const LeaseId lease = tx->LeaseFor(file.holder);
@@ -60,42 +98,57 @@ void PutLease(Transaction* tx, const Directory* parent, std::string_view name,
                              &tx->rows());
 }
 
-// Ends the lease of a removed file, and marks its other rows for removal.
-void ReleaseFile(Transaction* tx, const FileRecord& file, Blocks blocks = Blocks::kRemoved) {
+// Ends the lease of a file whose entry was removed, and removes its other rows or marks them for
+// it.
+void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name,
+                 const FileRecord& file, Blocks blocks = Blocks::kRemoved) {
+  const Viewers viewers = tx->snapshots().ViewersOf(parent, file);
+  const std::string place = FilePlaceKey(file.id);
+  tx->WriteTreeRow(viewers, place, RowHash(place, PlaceOf(parent->id, name)), "");
+  tx->Fail(tx->kept().KeepNames(viewers, {.files = 1}));
   if (file.open) tx->state().open_files.Remove(file.id, &tx->rows());
   if (blocks == Blocks::kRemoved || tx->state().bugs.Has(PlantedBug::kD22ConcatBuriesBlocks)) {
-    for (const Block& block : file.inline_blocks) BuryObject(tx, block);
+    for (size_t i = 0; i < file.inline_blocks.size(); ++i)
+      RetireObject(tx, {viewers, file.id, file.replication, i}, file.inline_blocks[i]);
   }
   const bool block_rows = blocks == Blocks::kRemoved && file.block_count > kInlineBlocks;
-  if (block_rows || file.xattr_count > 0) PutPendingDelete(tx, file.id, {});
+  if (block_rows || file.xattr_count > 0)
+    PutPendingDelete(tx, file.id, {.viewers = viewers, .replication = file.replication});
 }
 
 // Removes at most *left rows whose keys start with `prefix`, and subtracts their number from *left.
 // If *left is 0 then, there may be more rows.
-absl::Status RemoveRows(Transaction* tx, const std::string& prefix, uint64_t* left) {
+absl::Status RemoveRows(Transaction* tx, const Viewers& viewers, const std::string& prefix,
+                        uint64_t* left) {
   JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
-  for (const CopiedRow& row : rows) tx->rows().Remove(row.key, RowHash(row.key, row.value));
+  for (const CopiedRow& row : rows)
+    tx->WriteTreeRow(viewers, row.key, RowHash(row.key, row.value), "");
   *left -= rows.size();
   return absl::OkStatus();
 }
 
 // Removes at most *left rows of a removed file's blocks, like RemoveRows.
-absl::Status RemoveBlockRows(Transaction* tx, InodeId file, uint64_t* left) {
+absl::Status RemoveBlockRows(Transaction* tx, InodeId file, const PendingDeleteRecord& pending,
+                             uint64_t* left) {
+  const Viewers& viewers = pending.viewers;
   const std::string prefix = BlocksOf(file);
   JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
   for (const CopiedRow& row : rows) {
     Block block;
-    if (!DecodeRecord(row.value, &block)) return CorruptRow(row.key);
-    BuryObject(tx, block);
-    tx->rows().Remove(row.key, RowHash(row.key, row.value));
+    uint32_t index = 0;
+    if (!ParseBlockKey(row.key, &file, &index) || !DecodeRecord(row.value, &block))
+      return CorruptRow(row.key);
+    RetireObject(tx, {viewers, file, pending.replication, index}, block);
+    tx->WriteTreeRow(viewers, row.key, RowHash(row.key, row.value), "");
   }
   *left -= rows.size();
   return absl::OkStatus();
 }
 
-absl::Status RemoveUnlinkedFile(Transaction* tx, InodeId id, uint64_t* left) {
-  JFS_RETURN_IF_ERROR(RemoveBlockRows(tx, id, left));
-  if (*left > 0) JFS_RETURN_IF_ERROR(RemoveRows(tx, XAttrsOf(id), left));
+absl::Status RemoveUnlinkedFile(Transaction* tx, InodeId id, const PendingDeleteRecord& pending,
+                                uint64_t* left) {
+  JFS_RETURN_IF_ERROR(RemoveBlockRows(tx, id, pending, left));
+  if (*left > 0) JFS_RETURN_IF_ERROR(RemoveRows(tx, pending.viewers, XAttrsOf(id), left));
   if (*left == 0) return absl::OkStatus();
   --*left;
   return RemovePendingDelete(tx, id);
@@ -105,6 +158,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
                                      uint64_t* left) {
   JFS_ASSIGN_OR_RETURN(Directory* const directory, tx->tree().Find(tx->view(), id));
   CHECK(directory != nullptr) << "unlinked directory " << id << " is not known";
+  const Viewers viewers = tx->snapshots().ViewersOf(directory);
   const std::string entries = EntriesOf(id);
   // Starts after the rows that earlier steps removed. Otherwise the store would have to skip all
   // its deleted rows again.
@@ -118,21 +172,20 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
     if (!ParseEntryKey(row.key, &parent, &name) || !DecodeRecord(row.value, &entry)) {
       return CorruptRow(row.key);
     }
-    tx->rows().Remove(row.key, RowHash(row.key, row.value));
+    tx->WriteTreeRow(viewers, row.key, RowHash(row.key, row.value), "");
     progress.cursor = std::string(name);
     if (entry.type == FileType::kFile) {
-      RemovePlace(tx, entry.file.id, id, name);
-      ReleaseFile(tx, entry.file);
+      ReleaseFile(tx, directory, name, entry.file);
       continue;
     }
     JFS_ASSIGN_OR_RETURN(Directory* const child,
                          FindSubdirectory(tx->tree(), tx->view(), *directory, entry.directory));
-    tx->tree().Unlink(child, tx->batch());
+    Relink(tx, child);
     PutPendingDelete(tx, child->id, {.directory = true});
   }
   *left -= rows.size();
   if (*left > 0 && directory->features().xattr_count > 0) {
-    JFS_RETURN_IF_ERROR(RemoveRows(tx, XAttrsOf(id), left));
+    JFS_RETURN_IF_ERROR(RemoveRows(tx, viewers, XAttrsOf(id), left));
   }
   if (*left == 0) {
     PutPendingDelete(tx, id, progress);
@@ -167,7 +220,12 @@ std::optional<Reply> MakeDirectories(Transaction* tx, Resolved* at, size_t depth
     tx->tree().Link(made, parent, name, tx->batch());
     ++parent->counts.directories;
     tx->TouchEntries(parent);
-    tx->rows().Insert(EntryKey(parent->id, name), DirectoryEntry(id));
+    WriteEntry(tx, parent, name, id, 0, DirectoryEntry(id));
+    tx->AddEvent(at->directories.front(), {.kind = FileEvent::Kind::kCreateDirectory,
+                                           .path = at->path.Prefix(i + 1),
+                                           .owner = owner,
+                                           .group = record.group,
+                                           .mode = record.mode});
     at->directories.push_back(made);
     tx->MarkChanged();
   }
@@ -175,7 +233,7 @@ std::optional<Reply> MakeDirectories(Transaction* tx, Resolved* at, size_t depth
 }
 
 void AddFile(Transaction* tx, Directory* parent, std::string_view name, const FileRecord& file) {
-  tx->rows().Insert(EntryKey(parent->id, name), FileEntry(file));
+  WriteEntry(tx, parent, name, file.id, 0, FileEntry(file));
   tx->rows().Insert(FilePlaceKey(file.id), PlaceOf(parent->id, name));
   tx->tree().AddFiles(parent, 1, file.length, Space(file));
   tx->TouchEntries(parent);
@@ -188,7 +246,12 @@ void AddFile(Transaction* tx, Directory* parent, std::string_view name, const Fi
 void UpdateFile(Transaction* tx, Directory* parent, std::string_view name, const EntryRow& old,
                 const FileRecord& file) {
   if (old.record.file == file) return;
-  tx->rows().Replace(EntryKey(parent->id, name), old.hash, FileEntry(file));
+  EntryRecord entry{.file = file};
+  // The file may grow to its old length again, with other bytes.
+  if (file.length < old.record.file.length && !tx->snapshots().ViewersOf(parent, file).empty())
+    ++entry.file.trace.digest;
+  tx->WriteTreeRow(tx->snapshots().ViewersOf(parent), EntryKey(parent->id, name), old.hash,
+                   EncodeRecord(entry));
   const uint64_t bytes = file.length - old.record.file.length;
   const bool closing = old.record.file.open && !file.open;
   uint64_t space = Space(file) - Space(old.record.file);
@@ -202,29 +265,28 @@ void UpdateFile(Transaction* tx, Directory* parent, std::string_view name, const
   } else if (file.open && (!old.record.file.open || file.holder != old.record.file.holder)) {
     PutLease(tx, parent, name, file);
   }
-  if (file.open) tx->state().open_files.SetRecovering(file.id, file.recovering);
+  if (file.open) tx->state().open_files.NoteEntry(file.id, file);
   tx->MarkChanged();
 }
 
 void RemoveFile(Transaction* tx, Directory* parent, std::string_view name, const EntryRow& old,
                 Counted counted, Blocks blocks) {
   const FileRecord& file = old.record.file;
-  tx->rows().Remove(EntryKey(parent->id, name), old.hash);
-  RemovePlace(tx, file.id, parent->id, name);
+  WriteEntry(tx, parent, name, file.id, old.hash, "");
   if (counted == Counted::kYes) {
     tx->tree().AddFiles(parent, uint64_t{0} - 1, uint64_t{0} - file.length,
                         uint64_t{0} - Space(file));
   }
   tx->TouchEntries(parent);
-  ReleaseFile(tx, file, blocks);
+  ReleaseFile(tx, parent, name, file, blocks);
   tx->MarkChanged();
 }
 
 void RemoveDirectory(Transaction* tx, Directory* directory, Counted counted) {
   Directory* const parent = directory->parent;
   CHECK(parent != nullptr);
-  RemoveDirectoryEntry(tx, parent->id, directory->name, directory->id);
-  tx->tree().Unlink(directory, tx->batch());
+  RemoveDirectoryEntry(tx, *directory);
+  Relink(tx, directory);
   if (counted == Counted::kYes) --parent->counts.directories;
   tx->TouchEntries(parent);
   if (directory->empty() && directory->features().xattr_count == 0) {
@@ -237,11 +299,14 @@ void RemoveDirectory(Transaction* tx, Directory* directory, Counted counted) {
 
 void MoveFile(Transaction* tx, Directory* from, std::string_view from_name, const EntryRow& old,
               Directory* to, std::string_view to_name) {
-  const FileRecord& file = old.record.file;
-  tx->rows().Remove(EntryKey(from->id, from_name), old.hash);
-  tx->rows().Insert(EntryKey(to->id, to_name), FileEntry(file));
+  FileRecord file = old.record.file;
+  const Viewers viewers = tx->snapshots().ViewersOf(from, file);
+  if (tx->snapshots().ViewersOf(to, file) != viewers) MarkMoved(tx, viewers, &file.trace);
+  WriteEntry(tx, from, from_name, file.id, old.hash, "");
+  WriteEntry(tx, to, to_name, file.id, 0, FileEntry(file));
   const std::string place = FilePlaceKey(file.id);
-  tx->rows().Replace(place, RowHash(place, PlaceOf(from->id, from_name)), PlaceOf(to->id, to_name));
+  tx->WriteTreeRow(viewers, place, RowHash(place, PlaceOf(from->id, from_name)),
+                   PlaceOf(to->id, to_name));
   if (from != to) {
     tx->tree().AddFiles(from, uint64_t{0} - 1, uint64_t{0} - file.length,
                         uint64_t{0} - Space(file));
@@ -255,12 +320,11 @@ void MoveFile(Transaction* tx, Directory* from, std::string_view from_name, cons
 
 void MoveDirectory(Transaction* tx, Directory* directory, Directory* to, std::string_view to_name) {
   Directory* const from = directory->parent;
-  RemoveDirectoryEntry(tx, from->id, directory->name, directory->id);
-  tx->tree().Unlink(directory, tx->batch());
-  tx->tree().Link(directory, to, to_name, tx->batch());
+  RemoveDirectoryEntry(tx, *directory);
+  Relink(tx, directory, to, to_name);
   --from->counts.directories;
   ++to->counts.directories;
-  tx->rows().Insert(EntryKey(to->id, to_name), DirectoryEntry(directory->id));
+  WriteEntry(tx, to, to_name, directory->id, 0, DirectoryEntry(directory->id));
   tx->NoteChange(directory, /*moved=*/true);
   tx->Touch(directory);
   tx->TouchEntries(from);
@@ -272,8 +336,8 @@ void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& bl
               uint64_t old_hash) {
   CHECK_LT(index, file->block_count);
   if (index >= kInlineBlocks) {
-    tx->rows().Replace(BlockKey(file->id, static_cast<uint32_t>(index)), old_hash,
-                       EncodeRecord(block));
+    tx->WriteTreeRow(FindViewers(tx, *file), BlockKey(file->id, static_cast<uint32_t>(index)),
+                     old_hash, EncodeRecord(block));
     // The file's own row may stay the same, so that UpdateFile would not mark a change.
     tx->MarkChanged();
     return;
@@ -285,45 +349,39 @@ void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& bl
   }
 }
 
-void BuryObject(Transaction* tx, const Block& block, const Object& successor) {
-  const CountersRecord& counters = tx->state().counters;
-  // The mutation gets its position when it is complete.
-  const Position died = Position::Of(counters.lineage, counters.sequence + 1);
-  for (const Extent& extent : block.object.extents()) {
-    if (successor.HasExtent(extent.stamp)) continue;
-    const DeadObjectRecord record{block.object.volume, extent.bytes(), counters.log_time_millis};
-    tx->rows().Insert(DeadObjectKey({died.packed, block.id, extent.stamp}), EncodeRecord(record));
-  }
-  if (!block.object.exists()) return;
-  FaultTable& faults = tx->state().faults;
-  const absl::StatusOr<std::vector<FaultRow>> found = faults.FindLosses(tx->view(), block.id);
-  if (!found.ok()) return tx->Fail(found.status());
-  for (const FaultRow& row : *found) {
-    if (block.object.HasExtent(row.stamp) && !successor.HasExtent(row.stamp)) {
-      faults.Remove(row, &tx->rows());
-    }
-  }
+void RetireLastObject(Transaction* tx, const FileRecord& file, const Block& last,
+                      const Object& successor) {
+  if (!last.object.exists()) return;
+  RetireObject(tx, {FindViewers(tx, file), file.id, file.replication, file.block_count - 1}, last,
+               successor);
 }
 
 void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_t row_hash) {
   CHECK(file->block_count > 0);
+  if (!tx->state().bugs.Has(PlantedBug::kD11DeathNotNoted)) RetireLastObject(tx, *file, last);
   --file->block_count;
   file->length -= last.bytes;
-  if (!tx->state().bugs.Has(PlantedBug::kD11DeathNotNoted)) BuryObject(tx, last);
   if (file->block_count >= kInlineBlocks) {
-    tx->rows().Remove(BlockKey(file->id, static_cast<uint32_t>(file->block_count)), row_hash);
+    tx->WriteTreeRow(FindViewers(tx, *file),
+                     BlockKey(file->id, static_cast<uint32_t>(file->block_count)), row_hash, "");
   } else {
     file->inline_blocks.pop_back();
   }
 }
 
 absl::Status RemoveUnlinked(Transaction* tx, uint64_t max_rows) {
-  uint64_t left = max_rows;
+  // A row that snapshots keep, or have kept, changes about so many.
+  constexpr uint64_t kRowsPerKeptRow = 4;
+  const uint64_t max_kept = (max_rows + kRowsPerKeptRow - 1) / kRowsPerKeptRow;
+  JFS_ASSIGN_OR_RETURN(const std::vector<Block> freed, tx->kept().CleanUp(max_kept));
+  for (const Block& block : freed) BuryExtent(tx, block.id, block.object);
+
+  uint64_t left = tx->snapshots().empty() ? max_rows : max_kept;
   while (left > 0 && !tx->state().pending_deletes.empty()) {
     const auto [id, pending] = tx->state().pending_deletes.front();
     JFS_RETURN_IF_ERROR(pending.record.directory
                             ? RemoveUnlinkedDirectory(tx, id, pending.record, &left)
-                            : RemoveUnlinkedFile(tx, id, &left));
+                            : RemoveUnlinkedFile(tx, id, pending.record, &left));
   }
   return absl::OkStatus();
 }

@@ -66,12 +66,12 @@ void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& bl
 // of its row, if it has one. The caller must then write the record back.
 void DropLastBlock(Transaction* tx, FileRecord* file, const Block& last, uint64_t row_hash);
 
-// Notes that a block does not need the extents of its object any more, except those that
-// `successor` has. They are deleted from the store when no recovery can need them
-// (ListDeadObjects). If they were missing or corrupt, that is forgotten.
-void BuryObject(Transaction* tx, const Block& block, const Object& successor = {});
+// Call it before the file's last block loses the extents that `successor` lacks.
+void RetireLastObject(Transaction* tx, const FileRecord& file, const Block& last,
+                      const Object& successor = {});
 
-// Removes at most `max_rows` rows of deleted inodes, in the order of their ids.
+// Removes at most `max_rows` rows of deleted inodes, in the order of their ids, and of deleted
+// snapshots.
 absl::Status RemoveUnlinked(Transaction* tx, uint64_t max_rows);
 
 }  // namespace jfs::ns

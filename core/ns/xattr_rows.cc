@@ -12,18 +12,23 @@
 namespace jfs::ns {
 namespace {
 
-void SetCount(Transaction* tx, const Resolved& at, uint32_t count) {
-  if (at.is_file()) {
-    FileRecord file = at.file->record.file;
-    file.xattr_count = count;
-    UpdateFile(tx, at.parent(), at.path.last(), *at.file, file);
-    return;
-  }
-  Directory* const directory = at.directory();
-  DirectoryFeatures features = directory->features();
-  features.xattr_count = count;
-  tx->tree().SetFeatures(directory, std::move(features));
-  tx->Touch(directory);
+// Writes an attribute's row, or removes it if `value` is empty, and updates its inode.
+void WriteXAttr(Transaction* tx, const Resolved& at, const XAttrName& name, uint64_t old_hash,
+                std::string_view value) {
+  const Viewers viewers = at.is_file()
+                              ? tx->snapshots().ViewersOf(at.parent(), at.file->record.file)
+                              : tx->snapshots().ViewersOf(at.directory());
+  const uint64_t hash = tx->WriteTreeRow(viewers, XAttrKey(InodeOf(at), name), old_hash, value);
+  tx->MarkChanged();
+  const auto update = [&](auto& inode) {
+    if (old_hash == 0) ++inode.xattr_count;
+    if (value.empty()) --inode.xattr_count;
+    if (!viewers.empty()) inode.trace.digest += hash - old_hash;
+  };
+  if (!at.is_file()) return tx->ChangeFeatures(at.directory(), update);
+  FileRecord file = at.file->record.file;
+  update(file);
+  UpdateFile(tx, at.parent(), at.path.last(), *at.file, file);
 }
 
 }  // namespace
@@ -68,17 +73,17 @@ uint32_t XAttrCountOf(const Resolved& at) {
 void PutXAttr(Transaction* tx, const Resolved& at, const XAttr& xattr,
               const std::optional<XAttrRow>& old) {
   if (old && old->value == xattr.value) return;
-  tx->rows().Replace(XAttrKey(InodeOf(at), xattr.name), old ? old->hash : 0,
-                     EncodeXAttrValue(xattr.value));
-  if (!old) SetCount(tx, at, XAttrCountOf(at) + 1);
-  tx->MarkChanged();
+  WriteXAttr(tx, at, xattr.name, old ? old->hash : 0, EncodeXAttrValue(xattr.value));
+  tx->AddEvent(at.directory(),
+               {.kind = FileEvent::Kind::kSetXAttr, .path = at.path.text(), .xattr = xattr});
 }
 
 void DropXAttr(Transaction* tx, const Resolved& at, const XAttrName& name, const XAttrRow& old) {
   CHECK(XAttrCountOf(at) > 0);
-  tx->rows().Remove(XAttrKey(InodeOf(at), name), old.hash);
-  SetCount(tx, at, XAttrCountOf(at) - 1);
-  tx->MarkChanged();
+  WriteXAttr(tx, at, name, old.hash, "");
+  tx->AddEvent(
+      at.directory(),
+      {.kind = FileEvent::Kind::kRemoveXAttr, .path = at.path.text(), .xattr = {name, ""}});
 }
 
 }  // namespace jfs::ns

@@ -81,7 +81,21 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} forgets calls that clients may still repeat. Raise namespace.retry-cache.bytes."
+          summary: "{{ $labels.instance }} forgets calls that clients may still repeat. Finalize the upgrade, or raise namespace.retry-cache.bytes."
+      - alert: SnapshotScheduleIsOverdue
+        expr: jfs_fs_snapshot_schedule_overdue_seconds > 900 and jfs_serving == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A scheduled snapshot is more than 15 minutes late.
+      - alert: SnapshotIsNotStored
+        expr: jfs_fs_snapshot_unstored_files > 0 and jfs_serving == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: Snapshots have bytes of open files that are not in the block store.
       - alert: NoDataServerIsAlive
         expr: jfs_data_servers_live == 0 and jfs_data_servers_known == 1 and jfs_serving == 1
         for: 1m

@@ -26,9 +26,8 @@ constexpr UnsupportedOption kUnsupportedOptions[] = {
     {"replicate", "-replicate is not supported: the block store replicates the objects."},
 };
 // These only add to the report, and there is nothing to add here.
-constexpr std::string_view kIgnoredOptions[] = {"racks",          "replicadetails",
-                                                "upgradedomains", "storagepolicies",
-                                                "maintenance",    "includesnapshots"};
+constexpr std::string_view kIgnoredOptions[] = {"racks", "replicadetails", "upgradedomains",
+                                                "storagepolicies", "maintenance"};
 
 // Returns the lines that come before the report.
 std::string DescribeFsck(const Request& request, bool lists_files) {
@@ -79,6 +78,7 @@ OperationResult ServeFsck(const Call& call) {
                        .locations = has("locations"),
                        .open_files = kListsFiles && has("openforwrite"),
                        .list_corrupt = list_corrupt,
+                       .snapshots = has("includesnapshots"),
                        .print = print,
                        .progress = progress});
   if (list_corrupt) {

@@ -24,8 +24,9 @@ constexpr char kRouterParameter[] = "namenoderpcaddress";
 
 Result<const Operation*> FindOperation(std::string_view method, const std::string& name,
                                        bool at_master) {
-  for (const auto& list : {ListReadingOperations(), ListChangingOperations(),
-                           ListContentOperations(), ListTokenOperations()}) {
+  for (const auto& list :
+       {ListReadingOperations(), ListChangingOperations(), ListContentOperations(),
+        ListTokenOperations(), ListSnapshotOperations()}) {
     for (const Operation& operation : list) {
       if (operation.name != name) continue;
       if (!at_master && list.data() != ListContentOperations().data()) {

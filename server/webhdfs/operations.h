@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/concat.h"
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 #include "net/http/exchange.h"
@@ -37,6 +38,12 @@ std::span<const Operation> ListReadingOperations();
 std::span<const Operation> ListChangingOperations();
 std::span<const Operation> ListContentOperations();
 std::span<const Operation> ListTokenOperations();
+std::span<const Operation> ListSnapshotOperations();
+
+inline Failure Miss(const Call& call, std::string_view parameter) {
+  return Misuse(
+      Concat("Required param ", parameter, " for op: ", call.request.op, " is null or empty"));
+}
 
 inline OperationResult Succeed(net::HttpResponse response) {
   return std::optional(std::move(response));

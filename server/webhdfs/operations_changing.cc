@@ -28,11 +28,6 @@ OperationResult AnswerTruth(const Result<bool>& truth) {
   return truth.ok() ? Succeed(AnswerJson("boolean", *truth)) : truth.failure();
 }
 
-Failure Miss(const Call& call, std::string_view parameter) {
-  return Misuse(
-      Concat("Required param ", parameter, " for op: ", call.request.op, " is null or empty"));
-}
-
 std::vector<std::string> SplitList(const std::string& text) {
   return absl::StrSplit(text, ',', absl::SkipEmpty());
 }

@@ -245,6 +245,8 @@ bool BlockStreamer::Exchange(const std::vector<blocks::Packet>& packets) {
     site_->oracle->OnAcknowledged(job_.block.id, job_.holder, job_.block.bytes, packet.sync,
                                   job_.servers, since_);
   }
+  if (site_->snapshots && !packets.empty() && !packets.back().last)
+    (void)site_->masters->Do(ns::Fsync{"/", job_.holder, job_.file, job_.block.bytes});
   return true;
 }
 

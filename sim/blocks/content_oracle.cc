@@ -213,8 +213,17 @@ void ContentOracle::CheckLength(ns::BlockId block, uint64_t bytes, Tick start) c
 void ContentOracle::CheckBytes(ns::BlockId block, std::string_view bytes, Tick start) const {
   if (!epochs_.contains(block)) return;
   const std::vector<Epoch>& epochs = epochs_.at(block);
+  // As on HDFS, a read that overlaps a truncation and an append can get chunks of both versions.
+  std::set<size_t> unexplained;
+  for (size_t at = 0; at < bytes.size(); at += blocks::kChunkBytes) unexplained.insert(at);
   for (auto epoch = epochs.rbegin(); epoch != epochs.rend(); ++epoch) {
     if (Matches(*epoch, bytes)) return;
+    std::erase_if(unexplained, [&](size_t at) {
+      return at < epoch->content.size() && std::string_view(epoch->content)
+                                               .substr(at)
+                                               .starts_with(bytes.substr(at, blocks::kChunkBytes));
+    });
+    if (unexplained.empty() && WasReshaped(start)) return;
     if (epoch->opened >= start) continue;
     Violate("reader", Concat("a reader gets ", bytes.size(), " bytes of block ", block,
                              " that are not those of ", epoch->holder, " or a later writer"));

@@ -11,6 +11,7 @@
 #include "sim/blocks/content_writer.h"
 #include "sim/blocks/data_server.h"
 #include "sim/blocks/rehearsal.h"
+#include "sim/blocks/snapshot_reader.h"
 #include "sim/oracle/violation.h"
 
 namespace jfs::sim {
@@ -176,6 +177,15 @@ void DataPath::Start() {
                            options_.gc_delay == kLongGcDelay ? kReadersGrace : 0);
       RunClient(i, [&](uint64_t call) {
         reader.ReadSomething(call, own_files ? config_.content_writers : 0);
+      });
+    });
+  }
+  // Whole clusters have quotas, whose usage by snapshots the model does not know.
+  if (config_.snapshots && config_.options.part == Tier::kPipeline) {
+    site_.snapshots = true;
+    clients_.Spawn([this] {
+      RunClient(kContentWriters + config_.content_readers, [this](uint64_t call) {
+        WatchSnapshot(&site_, Dice(site_.world, DecisionKey::Of(5517, call)));
       });
     });
   }

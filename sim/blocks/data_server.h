@@ -40,6 +40,7 @@ struct Site {
   uint64_t cache_bytes = 0;
   bool policies = false;      // writers give files storage policies
   Micros last_takeover = {};  // of a replica from its writer, on any server
+  bool snapshots = false;     // a client takes them, and writers report their lengths
 };
 
 // The machine of a data server. Its process is the blocks::DataNode of `storaged`, on simulated

@@ -81,9 +81,10 @@ bool MustReach(const RunOptions& run, Probe probe) {
     if (run.part == Tier::kJournal) return among({kFencesTaken, kFencesHandedOver, kRunsExpired});
     return run.part == Tier::kPipeline &&
            among({kBlocksStored, kBlocksRecovered, kPipelinesRecovered, kObjectsDeleted,
-                  kRollingRestarts});
+                  kRollingRestarts, kCapturesRead});
   }
-  if (probe == Probe::kRollingRestarts) return false;  // only the tier pipeline has them
+  // Only the tier pipeline has these.
+  if (probe == Probe::kRollingRestarts || probe == Probe::kCapturesRead) return false;
   if (run.released != nullptr) return probe >= kFirstMixedProbe && probe < kFirstSlotProbe;
   if (run.backend == Backend::kRaft) return probe < kFirstJournalProbe;
   return probe >= kFirstJournalProbe && probe < kFirstMixedProbe;

@@ -137,7 +137,7 @@ void FitToPipeline(Random& random, RunConfig& config) {
   config.content_readers = random.Between(0, 1);
   config.own_files = random.Chance(3, 4);
   config.think_high = 150 * kMillisecond;
-  config.safety_time = random.Between(200, 1500) * kMillisecond;
+  config.safety_time = random.Between(200, 1500) * kMillisecond * (config.snapshots ? 3 : 1);
   config.data_nemesis_interval = 100 * kMillisecond;
   config.blocks.latency_high = std::min(config.blocks.latency_high, 10 * kMillisecond);
   config.blocks.outage_slot = kSecond / 4;

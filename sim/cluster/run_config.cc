@@ -222,7 +222,7 @@ void MakeLimitsSmall(node::Config& node) {
 void LimitToRelease(const Swarm& swarm, RunConfig& config) {
   config.node.limits.rules = std::min(config.node.limits.rules, ns::kExactRules);
   config.data_servers = 0;
-  config.tokens = false;
+  config.tokens = config.snapshots = false;
   config.node.mirror.wait = false;
   config.backfill_after = 0;
   // It ends the way back.
@@ -308,6 +308,7 @@ RunConfig DrawConfig(const RunOptions& options) {
   config.node.follower_reads.waiting = swarm.OneOf(332, {1, 10'000, 10'000});
   config.narrow_writers = static_cast<int>(swarm.OneOf(247, {0, 0, 0, 1}));
   config.tokens = swarm.Between(248, 0, options.backend == Backend::kOts ? 19 : 4) == 0;
+  config.snapshots = swarm.Between(393, 0, 3) == 0;
   config.pounces = swarm.Between(233, 0, 2) == 0;
   if (swarm.Coin(310)) config.buggify = Buggify(options.seed);
   raft.buggify = config.node.log.buggify = config.node.mirror.upload_limits.buggify =
@@ -348,8 +349,9 @@ std::string RunConfig::ToString() const {
       ", segments ", node.log.segment_bytes, " B in blocks of ", node.log.block_bytes,
       ", flush after ", node.flush_after_log_bytes, " B, cached ", node.raft.cached_bytes, " B, ",
       clients + narrow_writers, " clients", follower_reads ? ", reads from followers" : "",
-      search_history ? ", history searched" : "", tokens ? ", tokens" : "", trash ? ", trash" : "",
-      imports ? ", imports" : "", history ? ", history" : "",
+      search_history ? ", history searched" : "", tokens ? ", tokens" : "",
+      snapshots ? ", snapshots" : "", trash ? ", trash" : "", imports ? ", imports" : "",
+      history ? ", history" : "",
       data_servers > 0 ? absl::StrCat(", ", data_servers, " data servers") : "",
       upload ? absl::StrCat(
                    ", mirror",

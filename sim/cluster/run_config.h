@@ -125,6 +125,7 @@ struct RunConfig {
   bool loyal_reader = false;                             // one more client: see LoyalReader
   int narrow_writers = 0;                                // more clients: see NarrowWriter
   bool tokens = false;                                   // two more clients: see TokenUser
+  bool snapshots = false;                                // one more client: see SnapshotUser
   bool own_files = false;                                // see ContentWriter
   bool trash = false, imports = false, history = false;  // see Maintenance
   // An operator begins one backfill at this time. 0: never.

@@ -8,6 +8,7 @@
 
 #include "sim/model/execution.h"
 #include "sim/model/path.h"
+#include "sim/model/snapshots.h"
 
 namespace jfs::sim::model {
 
@@ -93,6 +94,8 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Concat& call) {
       throw unfit("Source file ", path, source,
                   absl::StrCat(" is not in the same directory with the target ", target.path()));
     }
+    if (IsInAnySnapshot(root(), source.last()->id))
+      throw SnapshotException("Concat: the source file " + path + " is in snapshot");
     if (source.names == target.names) {
       throw unfit("concat: the src file ", path, source,
                   absl::StrCat(" is the same with the target file ", target.path()));

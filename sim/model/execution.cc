@@ -44,6 +44,10 @@ std::string OperationName(const ns::Operation& operation) {
                         [](const ns::SetAcl&) { return "setAcl"; },
                         [](const ns::SetXAttr&) { return "setXAttr"; },
                         [](const ns::RemoveXAttr&) { return "removeXAttr"; },
+                        [](const ns::CreateSnapshot&) { return "createSnapshot"; },
+                        [](const ns::DeleteSnapshot&) { return "deleteSnapshot"; },
+                        [](const ns::RenameSnapshot&) { return "renameSnapshot"; },
+                        [](const ns::ScheduleSnapshots&) { return "scheduleSnapshots"; },
                         // Calls that name no path, or that are only for superusers anyway.
                         [](const auto&) { return ""; },
                     },
@@ -89,14 +93,16 @@ Walk ReferenceNamespace::Execution::Resolve(const std::string& path, Purpose pur
   if (place.raw && !caller_.unchecked) CheckSuperuser(caller_, OperationName(command_.operation));
   const Walk walk(root(), place.names);
   CheckTraverse(walk, caller_, purpose);
-  // Only the root may have snapshots, and they cannot be changed.
-  if (!walk.is_root() && walk.names[0] == ".snapshot") throw SnapshotReadOnly();
+  if (walk.snapshots_depth != 0) throw SnapshotReadOnly();
   return walk;
 }
 
 void ReferenceNamespace::Execution::Update(const Names& names, const Node& node) {
-  if (*Find(root(), names) == node) return;
-  root() = Replace(root(), names, std::make_shared<Node>(node));
+  const Tree old = Find(root(), names);
+  if (*old == node) return;
+  auto updated = std::make_shared<Node>(node);
+  updated->cuts = old->cuts + (node.Length() < old->Length() ? 1 : 0);
+  root() = Replace(root(), names, std::move(updated));
   changed_ = true;
 }
 

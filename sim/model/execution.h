@@ -105,6 +105,15 @@ class ReferenceNamespace::Execution {
   ns::Value operator()(const ns::DiscardObject&) { return Unseen(/*mutation=*/true); }
   ns::Value Unseen(bool mutation);
 
+  // snapshot_calls.cc
+  ns::Value operator()(const ns::AllowSnapshots& call);
+  ns::Value operator()(const ns::CreateSnapshot& call);
+  ns::Value operator()(const ns::DeleteSnapshot& call);
+  ns::Value operator()(const ns::RenameSnapshot& call);
+  ns::Value operator()(const ns::ScheduleSnapshots& call);
+  ns::Value operator()(const ns::RunSchedule& call);
+  ns::Value operator()(const ns::StoreCapture&) { return Unseen(/*mutation=*/true); }
+
   // token_calls.cc
   ns::Value operator()(const ns::IssueToken& call);
   ns::Value operator()(const ns::RenewToken& call);
@@ -148,6 +157,10 @@ class ReferenceNamespace::Execution {
   // Applies `change` to the access control list of the node at `path`.
   template <typename Change>
   ns::Value ChangeAcl(const std::string& path, Change change);
+
+  // Resolves the directory of a call about snapshots, which the caller must own.
+  Walk ResolveOwned(const std::string& path);
+  void TakeSnapshot(const std::string& name, bool scheduled, Node* directory);
 
   // ---- Leases ----
 

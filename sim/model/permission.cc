@@ -88,9 +88,18 @@ struct SubtreeCheck {
 
 Walk::Walk(const Tree& root, Names path) : names(std::move(path)) {
   nodes.push_back(root);
-  for (const std::string& name : names) {
-    const Tree& at = nodes.back();
-    nodes.push_back(at == nullptr ? nullptr : Find(at, {name}));
+  while (nodes.size() <= names.size()) {
+    const size_t depth = nodes.size();
+    const Tree at = nodes.back();
+    nodes.push_back(at == nullptr ? nullptr : Find(at, {names[depth - 1]}));
+    if (at == nullptr || names[depth - 1] != ".snapshot" || !(at->snapshottable || depth == 1))
+      continue;
+    snapshots_depth = depth;
+    if (depth == names.size() || !at->snapshots.contains(names[depth])) continue;
+    const Node::Snapshot& named = at->snapshots.at(names[depth]);
+    snapshot = named.id;
+    nodes.resize(depth - 1);
+    nodes.resize(depth + 2, named.copy);
   }
 }
 

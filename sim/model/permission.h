@@ -17,6 +17,10 @@ constexpr int kExecute = 1, kWrite = 2, kRead = 4;
 struct Walk {
   Names names;
   std::vector<Tree> nodes;
+  // How many names lead to a ".snapshot" that exists, or 0; and the snapshot that comes next, or 0.
+  // Its root then stands for the snapshottable directory and for ".snapshot", too.
+  size_t snapshots_depth = 0;
+  ns::SnapshotId snapshot = 0;
 
   Walk(const Tree& root, Names path);
   bool is_root() const { return names.empty(); }

@@ -9,6 +9,7 @@
 #include "sim/model/permission.h"
 #include "sim/model/reference_namespace.h"
 #include "sim/model/refusal.h"
+#include "sim/model/snapshots.h"
 #include "sim/model/xattr.h"
 
 namespace jfs::sim::model {
@@ -16,7 +17,9 @@ namespace {
 
 // Two directories are shown although they are not in the tree.
 bool IsReserved(const Walk& walk) { return walk.names == Names{".reserved"}; }
-bool IsSnapshots(const Walk& walk) { return walk.names == Names{".snapshot"}; }
+bool IsSnapshots(const Walk& walk) {
+  return !walk.is_root() && walk.snapshots_depth == walk.names.size();
+}
 
 ns::FileStatus Shown(uint16_t mode) {
   ns::FileStatus status;
@@ -47,8 +50,13 @@ ns::Value Info(const Walk& walk, const ns::Caller& caller, const ns::GetFileInfo
   return ns::Absent{};
 }
 
-ns::BlockLocations LocationsOf(const Node& file, uint64_t offset, uint64_t length) {
+ns::BlockLocations LocationsOf(const Walk& walk, Node file, uint64_t offset, uint64_t length) {
+  if (walk.snapshot != 0 && std::exchange(file.last_block_open, false) &&
+      file.blocks.back().bytes == 0)
+    file.blocks.pop_back();
   ns::BlockLocations locations;
+  locations.snapshot = walk.snapshot;
+  locations.captured = file.captured;
   locations.file_id = file.id;
   locations.atime = WallMillis(file.atime);
   locations.block_size = file.block_size;
@@ -78,7 +86,7 @@ ns::BlockLocations LocationsOf(const Node& file, uint64_t offset, uint64_t lengt
 
 ns::BlockLocations AllLocations(const Walk& walk, const Node& node) {
   return node.directory ? ns::BlockLocations{}
-                        : WithPolicy(walk, node, LocationsOf(node, 0, UINT64_MAX));
+                        : WithPolicy(walk, node, LocationsOf(walk, node, 0, UINT64_MAX));
 }
 
 // Answers a listing of a path that is not in the tree.
@@ -93,10 +101,26 @@ ns::Value ListNothing(const Walk& walk) {
     return listing;
   }
   if (walk.names.back() != ".snapshot") return ns::Absent{};
-  if (IsSnapshots(walk)) return listing;
+
   const std::string above = Join(walk.names, walk.names.size() - 1);
   if (walk.parent() == nullptr) throw FileNotFound("Directory does not exist: " + above);
   throw SnapshotException("Directory is not a snapshottable directory: " + above);
+}
+
+ns::Value ListSnapshotNames(const Walk& walk, const ns::GetListing& query) {
+  Walk above = walk;
+  above.nodes.resize(walk.nodes.size() - 2);
+  ns::Listing listing;
+  for (const auto& [name, snapshot] : walk.parent()->snapshots) {
+    if (name <= query.start_after) continue;
+    if (listing.entries.size() >= query.limit) {
+      ++listing.remaining;
+      continue;
+    }
+    listing.entries.push_back(WithPolicy(above, *snapshot.copy, StatusOf(*snapshot.copy, name)));
+    if (query.need_locations) listing.locations.emplace_back();
+  }
+  return listing;
 }
 
 ns::Value List(const Tree& root, const Walk& walk, const ns::Caller& caller, ns::GetListing query) {
@@ -109,6 +133,7 @@ ns::Value List(const Tree& root, const Walk& walk, const ns::Caller& caller, ns:
       throw StartAfterNotFound("Can't find startAfter " + query.start_after);
     }
   }
+  if (IsSnapshots(walk)) return ListSnapshotNames(walk, query);
   if (walk.last() == nullptr) return ListNothing(walk);
   ns::Listing listing;
   const auto add = [&](const Node& node, const std::string& name) {
@@ -153,7 +178,7 @@ ns::Value Summarize(const Walk& walk, const ns::Caller& caller) {
 
 ns::Value Usage(const Walk& walk, const ns::Caller& caller) {
   CheckTraverse(walk, caller, Purpose::kOther);
-  CheckSubtree(walk, caller, Subtree::kUsage);
+  CheckSubtree(walk, caller, walk.snapshot != 0 ? Subtree::kSummarize : Subtree::kUsage);
   if (walk.last() == nullptr) {
     throw FileNotFound(absl::StrCat("File/Directory does not exist: ", walk.path()));
   }
@@ -184,7 +209,7 @@ ns::Value Locate(const Walk& walk, const ns::Caller& caller, const ns::GetBlockL
         absl::StrCat("Access is denied for ", caller.user,
                      " since the superuser is not allowed to perform this operation."));
   }
-  return WithPolicy(walk, file, LocationsOf(file, query.offset, query.length));
+  return WithPolicy(walk, file, LocationsOf(walk, file, query.offset, query.length));
 }
 
 ns::Value LocatedInfo(const Walk& walk, const ns::Caller& caller) {
@@ -286,6 +311,7 @@ ns::FileStatus StatusOf(const Node& node, const std::string& name) {
   status.has_acl = !node.acl.empty();
   if (node.directory) {
     status.children = node.children.size();
+    status.snapshottable = node.snapshottable;
   } else {
     status.length = node.Length();
     status.replication = node.replication;
@@ -317,6 +343,7 @@ ns::Value Answer(const Tree& root, bool safe_mode, const ns::Caller& caller,
             return XAttrNamesOf(walk(q.path), caller, IsSeenRaw(q.path));
           },
           [&](const ns::ListOpenFiles& q) { return OpenFiles(root, caller, q); },
+          [&](const ns::DiffSnapshots& q) -> ns::Value { return Diff(walk(q.path), q); },
           [&](const ns::GetSafeMode&) -> ns::Value { return ns::Truth{safe_mode}; },
           // The model has no rows. What is answered here is checked by what data servers do with
           // it.
@@ -326,6 +353,11 @@ ns::Value Answer(const Tree& root, bool safe_mode, const ns::Caller& caller,
           [](const ns::ListVolumes&) -> ns::Value { return std::monostate{}; },
           [](const ns::FindBlock&) -> ns::Value { return std::monostate{}; },
           [](const ns::ListBlockFaults&) -> ns::Value { return std::monostate{}; },
+          [](const ns::ListCaptures&) -> ns::Value { return std::monostate{}; },
+          [](const ns::FindCapture&) -> ns::Value { return std::monostate{}; },
+          [](const ns::FindExtent&) -> ns::Value { return std::monostate{}; },
+          [](const ns::ListSnapshots&) -> ns::Value { return std::monostate{}; },
+          [](const ns::ListEvents&) -> ns::Value { return std::monostate{}; },
           // Tokens are no part of a tree.
           [](const ns::FindToken&) -> ns::Value { return std::monostate{}; },
       },

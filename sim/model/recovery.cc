@@ -97,6 +97,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::FinishRecovery& ca
   state_.next_lease = lost.next_lease;
   state_.volumes = lost.volumes;
   state_.faults = lost.faults;
+  state_.next_snapshot = lost.next_snapshot;
   state_.least_wall = source.wall.value;
   state_.sequence = source.last;
   state_.lineage = source.lineage;

@@ -29,7 +29,8 @@ ReferenceNamespace::Version ReferenceNamespace::Newest() const {
           state_.faults,
           state_.tokens,
           state_.lineage,
-          state_.limits.site.checks_permissions};
+          state_.limits.site.checks_permissions,
+          state_.next_snapshot};
 }
 
 std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
@@ -53,6 +54,9 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
       const Remembered& first = before->second;
       if (first.operation == command.operation.index() && first.user == command.caller.user) {
         outcomes.push_back(first.outcome);
+        // Long texts in it may be cut.
+        if (auto& again = outcomes.back().refusal; again && again->message.size() > 1024)
+          again->any_message = true;
       } else {
         outcomes.emplace_back();
         outcomes.back().refusal = IOException(

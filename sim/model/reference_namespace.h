@@ -103,6 +103,7 @@ class ReferenceNamespace {
     Tokens tokens = {};
     uint16_t lineage = 1;
     bool checks_permissions = true;
+    ns::SnapshotId next_snapshot = 1;  // a recovery brings it back
   };
 
   // Everything that a command can change. Copying it costs little, because trees are shared.
@@ -121,6 +122,7 @@ class ReferenceNamespace {
     bool journal_is_log = false;          // then each command has a position of its own
     std::vector<ns::VolumeInfo> volumes;  // by number, from 1; only bound ones have a branch
     Faults faults;
+    ns::SnapshotId next_snapshot = 1;
     ns::BlockId highest_moved = 0;  // by a concat, while a volume was bound
     Tokens tokens;
     Recovery recovery = Recovery::kNone;

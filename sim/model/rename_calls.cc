@@ -6,6 +6,7 @@
 
 #include "sim/model/execution.h"
 #include "sim/model/path.h"
+#include "sim/model/snapshots.h"
 
 namespace jfs::sim::model {
 namespace {
@@ -38,6 +39,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename& call) {
   CheckTraverse(target, caller_, Purpose::kCreate);
   CheckAncestor(target, caller_, kWrite);
   if (source.last() == nullptr || source.is_root()) return ns::Truth{false};
+  CheckNoSnapshots(source.last());
   if (source.names == target.names) return ns::Truth{true};
   const size_t depth = source.names.size();
   const bool under = target.names.size() > depth &&
@@ -47,6 +49,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename& call) {
   if (target.is_root() || target.last() != nullptr || target.parent() == nullptr) {
     return ns::Truth{false};
   }
+  CheckNoNesting(source, target);
   const bool other_parent = ParentOf(source.names) != ParentOf(target.names);
   CheckLimits(ParentOf(target.names), target.names.back(), other_parent);
   CheckQuota(root(), ParentOf(target.names), ChargeOf(source.last()), CommonDepth(source, target));
@@ -68,6 +71,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename2& call) {
   const Tree& moved = source.last();
   if (moved == nullptr) throw FileNotFound(absl::StrCat("rename source ", from, " is not found."));
   if (source.is_root()) throw IOException("rename source cannot be the root");
+  CheckNoSnapshots(moved);
   if (from == to) {
     throw FileAlreadyExists(
         absl::StrCat("The source ", from, " and destination ", to, " are the same"));
@@ -90,10 +94,12 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename2& call) {
     if (!old->children.empty()) {
       throw IOException(absl::StrCat("rename destination directory is not empty: ", to));
     }
+    CheckNoSnapshots(old);
   }
   if (target.parent() == nullptr) {
     throw FileNotFound(absl::StrCat("rename destination parent ", to, " not found."));
   }
+  CheckNoNesting(source, target);
   const bool other_parent = ParentOf(source.names) != ParentOf(target.names);
   // HDFS counts the name as a new one even if it replaces another.
   CheckLimits(ParentOf(target.names), target.names.back(), other_parent);

@@ -54,6 +54,14 @@ std::string WhatCannot(const ns::Operation& operation) {
           [](const ns::IssueToken&) { return std::string("issue delegation token"); },
           [](const ns::RenewToken&) { return std::string("renew delegation token"); },
           [](const ns::CancelToken&) { return std::string("cancel delegation token"); },
+          [](const ns::AllowSnapshots& c) {
+            return StrCat(c.allow ? "" : "dis", "allow snapshot for ", c.path);
+          },
+          [](const ns::CreateSnapshot& c) { return StrCat("create snapshot for ", c.path); },
+          [](const ns::DeleteSnapshot& c) { return StrCat("delete snapshot for ", c.path); },
+          [](const ns::RenameSnapshot& c) { return StrCat("rename snapshot for ", c.path); },
+          [](const ns::ScheduleSnapshots& c) { return StrCat("schedule snapshots for ", c.path); },
+          [](const ns::RunSchedule&) { return std::string("take a scheduled snapshot"); },
           // Commands of the leader itself, and the one that ends safe mode.
           [](const auto&) { return std::string(); },
       },

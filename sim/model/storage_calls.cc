@@ -212,6 +212,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::ForgetObjects& cal
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::MarkBlock& call) {
   CheckSuperuser(caller_, "storage");
+  changed_ = state_.next_snapshot > 1 && call.fault != ns::BlockFault::kIncomplete;
   const Tree file = FindAnywhere(call.file_id);
   if (!HasObject(file, call.block, call.stamp) || call.fault == ns::BlockFault::kIncomplete)
     return std::monostate{};
@@ -219,7 +220,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::MarkBlock& call) {
   const ns::Block& block = *std::ranges::find(file->blocks, call.block, &ns::Block::id);
   for (const uint64_t stamp : StampsOf(block.object)) state_.faults.erase(stamp);
   if (call.fault != ns::BlockFault::kNone) state_.faults[call.stamp] = call.fault;
-  changed_ = state_.faults != before;
+  changed_ = changed_ || state_.faults != before;
   return std::monostate{};
 }
 

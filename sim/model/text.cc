@@ -249,6 +249,30 @@ struct OperationText {
   std::string operator()(const ns::Supersede&) const { return "supersede"; }
   std::string operator()(const ns::Reinstate&) const { return "reinstate"; }
   std::string operator()(const ns::SetSettings&) const { return "settings"; }
+  std::string operator()(const ns::AllowSnapshots& c) const {
+    return absl::StrCat(c.allow ? "" : "dis", "allow-snapshots ", Printable(c.path));
+  }
+  std::string operator()(const ns::CreateSnapshot& c) const {
+    return absl::StrCat("create-snapshot ", Printable(c.path), " name=", Printable(c.name));
+  }
+  std::string operator()(const ns::DeleteSnapshot& c) const {
+    return absl::StrCat("delete-snapshot ", Printable(c.path), " name=", Printable(c.name));
+  }
+  std::string operator()(const ns::RenameSnapshot& c) const {
+    return absl::StrCat("rename-snapshot ", Printable(c.path), " name=", Printable(c.name),
+                        " to=", Printable(c.new_name));
+  }
+  std::string operator()(const ns::ScheduleSnapshots& c) const {
+    return absl::StrCat("schedule ", Printable(c.path), " every=", c.schedule.every_seconds,
+                        " keep=", c.schedule.keep);
+  }
+  std::string operator()(const ns::RunSchedule& c) const {
+    return absl::StrCat("run-schedule id=", c.root);
+  }
+  std::string operator()(const ns::StoreCapture& c) const {
+    return absl::StrCat("store-capture block=", c.block, " snapshot=", c.snapshot,
+                        " stamp=", c.object.stamp);
+  }
   std::string operator()(const ns::DiscardObject& c) const {
     return absl::StrCat("discard block=", c.block, " stamp=", c.object.stamp);
   }
@@ -336,6 +360,25 @@ struct QueryText {
   std::string operator()(const ns::ListVolumes&) const { return "volumes"; }
   std::string operator()(const ns::FindBlock& q) const {
     return absl::StrCat("find-block id=", q.file_id, " block=", q.block);
+  }
+  std::string operator()(const ns::ListSnapshots& q) const {
+    return absl::StrCat("snapshots ", Printable(q.path));
+  }
+  std::string operator()(const ns::DiffSnapshots& q) const {
+    return absl::StrCat("diff ", Printable(q.path), " from=", Printable(q.from),
+                        " to=", Printable(q.to));
+  }
+  std::string operator()(const ns::ListEvents& q) const {
+    return absl::StrCat("events from=", q.from);
+  }
+  std::string operator()(const ns::ListCaptures& q) const {
+    return absl::StrCat("captures limit=", q.limit);
+  }
+  std::string operator()(const ns::FindCapture& q) const {
+    return absl::StrCat("capture block=", q.block, " snapshot=", q.snapshot);
+  }
+  std::string operator()(const ns::FindExtent& q) const {
+    return absl::StrCat("extent block=", q.block, " stamp=", q.stamp);
   }
   std::string operator()(const ns::ListBlockFaults& q) const {
     return absl::StrCat("block-faults after=", q.after, " limit=", q.limit);
@@ -459,6 +502,27 @@ struct ValueText {
   std::string operator()(const ns::BlockState& v) const {
     return absl::StrCat(v.file_id, " ", TextOf(v.block), v.open ? ", open" : "",
                         v.recovering ? ", recovering" : "");
+  }
+  std::string operator()(const ns::NewSnapshot& v) const {
+    return absl::StrCat("snapshot ", Printable(v.path));
+  }
+  std::string operator()(const ns::Captures& v) const {
+    return absl::StrCat(v.captures.size(), " captures");
+  }
+  std::string operator()(const ns::SnapshotList& v) const {
+    return absl::StrCat(v.snapshots.size(), " snapshots");
+  }
+  std::string operator()(const ns::EventPage& v) const {
+    return absl::StrCat(v.events.size(), " events");
+  }
+  std::string operator()(const ns::SnapshotDiff& v) const {
+    std::string text = v.reversed ? "reversed diff" : "diff";
+    for (const ns::SnapshotChange& line : v.changes) {
+      absl::StrAppend(&text, " ", std::string(1, "M+-R"[static_cast<int>(line.kind)]),
+                      Printable("./" + line.path),
+                      line.target.empty() ? "" : ">" + Printable(line.target));
+    }
+    return text;
   }
   std::string operator()(const ns::BlockFaults& v) const {
     return absl::StrCat(v.blocks.size(), " faults", v.next == 0 ? "" : ", and more");

@@ -55,6 +55,8 @@ void DumpFrom(const std::string& path, const Node& node, std::string* out) {
     absl::StrAppend(out, " type_", type, "=", quota);
   if (node.policy != ns::StoragePolicy::kNone)
     absl::StrAppend(out, " policy=", static_cast<int>(node.policy));
+  for (const auto& [name, snapshot] : node.snapshots)
+    absl::StrAppend(out, " snapshot=", Printable(name));
   if (!node.acl.empty()) absl::StrAppend(out, " acl=", TextOf(node.acl));
   for (const auto& [name, value] : node.xattrs) {
     absl::StrAppend(out, " ", TextOf(name), "=", Printable(value));

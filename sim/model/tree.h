@@ -40,11 +40,27 @@ struct Node {
   std::optional<uint64_t> truncate_last_to;
   // The data server that writes the last block, until it has stored all bytes.
   std::string server;
+  // How often it has become shorter.
+  uint64_t cuts = 0;
+  // In a snapshot: the store lacked bytes of the last block when it was taken.
+  bool captured = false;
+
   // Directories only.
   int64_t name_quota = -1, space_quota = -1;  // -1: none
   ns::TypeQuotas type_quotas;
   // Ordered by name, as unsigned bytes.
   absl::btree_map<std::string, std::shared_ptr<const Node>> children;
+  struct Snapshot {
+    ns::SnapshotId id = 0;
+    std::shared_ptr<const Node> copy;  // of the whole directory
+    bool scheduled = false;
+
+    friend bool operator==(const Snapshot&, const Snapshot&) = default;
+  };
+  bool snapshottable = false;
+  std::map<std::string, Snapshot> snapshots;
+  ns::SnapshotSchedule schedule;
+  uint64_t schedule_due = 0;
 
   uint64_t Length() const {
     uint64_t length = 0;

@@ -8,6 +8,7 @@
 
 #include "sim/model/execution.h"
 #include "sim/model/path.h"
+#include "sim/model/snapshots.h"
 
 namespace jfs::sim::model {
 
@@ -142,6 +143,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Delete& call) {
   }
   CheckProtection(walk);
   if (walk.is_root()) return ns::Truth{false};
+  CheckNoSnapshots(walk.last());
   Put(walk.names, nullptr);
   return ns::Truth{true};
 }

@@ -39,15 +39,38 @@ Inventory ReadInventory(uint32_t page, Ask ask) {
   }
   for (ns::ListBlockFaults query{.limit = page}; true;) {
     const auto faults = std::get<ns::BlockFaults>(ask(query).value);
-    for (const auto& one : faults.blocks) all.faulty.insert(one.file_id);
+    for (const auto& one : faults.blocks) {
+      // An extent stays for snapshots that lie between those which have had it.
+      if (!one.path.ends_with("/.snapshot")) all.faulty.insert(one.file_id);
+    }
     if ((query.after = faults.next) == 0) break;
   }
   return all;
 }
 
+void CheckKept(const ns::Block& block, const Inventory& all) {
+  for (const ns::Extent& extent : block.object.extents()) {
+    const std::pair object(block.id, extent.stamp);
+    if (all.used.contains(object) && !all.dead.contains(object)) continue;
+    Violate("blocks", Concat("an object of block ", model::TextOf(block), " could be deleted"));
+  }
+}
+
+void CheckSnapshot(const model::Node& node, ns::SnapshotId id, Ask ask, Inventory* all) {
+  for (const auto& [name, child] : node.children) CheckSnapshot(*child, id, ask, all);
+  all->faulty.erase(node.id);
+  for (const ns::Block& block : node.blocks) CheckKept(block, *all);
+  if (!node.captured) return;
+  const ns::Reply found = ask(ns::FindCapture{node.blocks.back().id, id});
+  for (const ns::Capture& capture : std::get<ns::Captures>(found.value).captures)
+    CheckKept(capture.block, *all);
+}
+
 // Removes each file from `all->faulty`.
 void CheckFiles(const model::Node& node, Ask ask, Inventory* all) {
   for (const auto& [name, child] : node.children) CheckFiles(*child, ask, all);
+  for (const auto& [name, snapshot] : node.snapshots)
+    CheckSnapshot(*snapshot.copy, snapshot.id, ask, all);
   all->faulty.erase(node.id);
   if (node.recovering && !node.blocks.empty() && !all->recovering.contains(node.id)) {
     Violate("liveness", Concat("nobody is told to recover the last block of file ", node.id));
@@ -59,11 +82,7 @@ void CheckFiles(const model::Node& node, Ask ask, Inventory* all) {
       Violate("blocks",
               Concat("block ", model::TextOf(block), " is found as ", model::TextOf(found.block)));
     }
-    for (const ns::Extent& extent : block.object.extents()) {
-      const std::pair object(block.id, extent.stamp);
-      if (all->used.contains(object) && !all->dead.contains(object)) continue;
-      Violate("blocks", Concat("an object of block ", model::TextOf(block), " could be deleted"));
-    }
+    CheckKept(block, *all);
   }
 }
 

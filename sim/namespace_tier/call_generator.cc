@@ -74,6 +74,13 @@ ns::CommandBatch CallGenerator::Formation() {
       if (random_.Chance(1, 2)) site.protected_directories.emplace_back(path);
     }
   }
+  with_snapshots_ = limits_.rules >= ns::kAuthorityRules && random_.Chance(2, 3);
+  if (with_snapshots_) {
+    limits_.rules = ns::kNewestRules;
+    limits_.site.max_objects = 0;
+    if (random_.Chance(1, 4)) limits_.max_snapshots = 3;
+    if (random_.Chance(1, 3)) limits_.event_bytes = random_.Below(1000);
+  }
   batch.commands.push_back({1, Superuser(), {}, limits_});
   // All users may work in the root. Otherwise most calls would fail at its permissions.
   if (random_.Chance(3, 4)) {
@@ -240,6 +247,7 @@ std::string CallGenerator::ReservedPath() {
 std::string CallGenerator::Path(bool fresh) {
   const uint64_t kind = random_.Below(20);
   if (kind == 0) return "/";
+  if (with_snapshots_ && kind == 4) return SnapshotPath();
   if (kind == 3 && random_.Chance(1, 2)) return ReservedPath();
   // A deep path, sometimes beyond the limits.
   if (kind == 1 && random_.Chance(1, 3)) {
@@ -285,7 +293,7 @@ ns::CommandBatch CallGenerator::Next(const ReferenceNamespace& model) {
     command.ns = static_cast<ns::NamespaceId>(random_.Between(1, namespaces_));
     Look(model, command.ns);
     command.operation = AnyOperation();
-    const bool own = ByLeader(command.operation);
+    const bool own = ByLeader(command.operation) || (with_snapshots_ && random_.Chance(1, 2));
     command.caller = own ? Superuser() : AnyCaller();
     if (!own) command.call = AnyCallId();
     if (command.call.remembered()) recent_.push_back(command);
@@ -708,6 +716,7 @@ ns::Operation CallGenerator::AnyOperation() {
   if (safe_mode_ ? random_.Chance(1, 3) : random_.Chance(1, 200)) {
     return ns::SetSafeMode{!safe_mode_ || random_.Chance(1, 6)};
   }
+  if (with_snapshots_ && random_.Chance(1, 3)) return AnySnapshotCall();
   if (busy_with_contents_ && random_.Chance(3, 4)) {
     const uint64_t kind = random_.Below(20);
     if (kind < 2) return AnyImport();
@@ -723,7 +732,7 @@ ns::Operation CallGenerator::AnyOperation() {
   if (kind < 63) return AnyImport();
   if (kind < 71) return AnyContentCall();
   if (kind < 75) return AnyLeaseCall();
-  if (kind < 79) return AnyQuota();
+  if (kind < 79 && !with_snapshots_) return AnyQuota();
   if (kind < 98) return AnyAttributeCall();
   if (kind < 99) return ns::FinishDeletes{static_cast<uint32_t>(random_.Between(1, 5))};
   if (random_.Chance(1, 2)) return AnyNamespaceRename();
@@ -788,6 +797,53 @@ ns::Query CallGenerator::AnyQuery() {
       return query;
     }
   }
+}
+
+const CallGenerator::Place& CallGenerator::Snapshottable() {
+  for (int attempt = 0; attempt < 30; ++attempt) {
+    if (const Place& place = AnyPlace(); place.node->snapshottable) return place;
+  }
+  return AnyPlace();
+}
+
+std::string CallGenerator::SnapshotPath() {
+  const Place& root = Snapshottable();
+  std::vector<std::pair<Names, Tree>> all = {{root.names, nullptr}};
+  all[0].first.emplace_back(".snapshot");
+  for (const auto& [name, snapshot] : root.node->snapshots) {
+    Names names = all[0].first;
+    names.push_back(name);
+    Collect(snapshot.copy, &names, &all);
+  }
+  Names names = all[random_.Below(all.size())].first;
+  if (random_.Chance(1, 8)) names.push_back(Name());
+  return Join(names);
+}
+
+ns::Operation CallGenerator::AnySnapshotCall() {
+  const uint64_t kind = random_.Below(24);
+  const Place& root = Snapshottable();
+  const std::string path = random_.Chance(1, 12) ? Path(false) : Join(root.names);
+  if (kind < 2 || (!root.node->snapshottable && kind < 12)) {
+    const Names& names = Existing(/*directory=*/true).names;
+    // Mostly beside each other, so that inodes move between them.
+    const bool allow = random_.Chance(1, names.empty() && !busy_with_contents_ ? 8 : 1);
+    return ns::AllowSnapshots{Join(names, std::min<size_t>(names.size(), kind == 0 ? 2 : 1)),
+                              allow};
+  }
+  if (kind < 8) return ns::CreateSnapshot{path, random_.Chance(1, 20) ? "" : Name()};
+  if (kind < 12) return ns::DeleteSnapshot{path, Name()};
+  if (kind == 12) return ns::RenameSnapshot{path, Name(), Name()};
+  if (kind == 13)
+    return random_.Chance(1, 2) ? ns::Operation(ns::AllowSnapshots{path, false})
+                                : ns::ScheduleSnapshots{path,
+                                                        {static_cast<uint32_t>(random_.Below(3)),
+                                                         static_cast<uint32_t>(random_.Below(3))}};
+  if (kind == 14) return ns::RunSchedule{root.node->id};
+  if (kind < 18) return ns::FinishDeletes{static_cast<uint32_t>(random_.Between(1, 30))};
+  const std::string source = Join(AnyPlace().names);
+  if (kind == 18) return ns::Delete{source, true};
+  return ns::Rename{source, Join(kind < 21 ? root.names : Existing(/*directory=*/true).names)};
 }
 
 }  // namespace jfs::sim::model

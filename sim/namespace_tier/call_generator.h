@@ -67,6 +67,10 @@ class CallGenerator {
   // Calls
   ns::Operation AnyOperation();
   ns::Operation AnyNamespaceRename();
+  ns::Operation AnySnapshotCall();
+  // Returns a path in a snapshot, if there is one.
+  std::string SnapshotPath();
+  const Place& Snapshottable();
   ns::Operation AnyCreate();
   ns::Operation AnyMove();
   ns::Operation AnyImport();
@@ -101,6 +105,8 @@ class CallGenerator {
   std::vector<Place> places_;
   std::map<std::string, ns::LeaseId> leases_;
   bool safe_mode_ = false;
+  // Then there are no quotas, since the model does not know when snapshots are charged.
+  bool with_snapshots_ = false;
   bool busy_with_contents_ = false;  // so that blocks get far in their lives
 };
 

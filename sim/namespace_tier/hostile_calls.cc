@@ -151,7 +151,8 @@ absl::Status AskEverything(const ns::Namespace& state, const kv::View& rows,
   for (const ns::Query& query : std::initializer_list<ns::Query>{
            ns::ListVolumes{}, ns::ListBlockRecoveries{}, ns::ListBlockFaults{},
            ns::ListDeadObjects{.dead_for_millis = 0}, ns::ListUsedObjects{}, ns::ListOpenFiles{},
-           ns::ListOpenFiles{.below = odd_path}, ns::FindBlock{}}) {
+           ns::ListOpenFiles{.below = odd_path}, ns::FindBlock{}, ns::ListSnapshots{},
+           ns::ListSnapshots{"/"}, ns::ListCaptures{}, ns::ListEvents{}}) {
     ask(query);
   }
   // A corrupt tree can have a cycle.

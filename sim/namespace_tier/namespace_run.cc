@@ -19,12 +19,14 @@
 #include "core/ns/namespace.h"
 #include "core/ns/recount.h"
 #include "core/ns/recovery_record.h"
+#include "core/ns/snapshot_audit.h"
 #include "core/outbox/outbox_row.h"
 #include "sim/model/reference_namespace.h"
 #include "sim/model/text.h"
 #include "sim/namespace_tier/bad_state.h"
 #include "sim/namespace_tier/block_inventory.h"
 #include "sim/namespace_tier/call_generator.h"
+#include "sim/namespace_tier/event_reader.h"
 #include "sim/namespace_tier/hostile_calls.h"
 #include "sim/namespace_tier/production.h"
 #include "sim/oracle/reply_match.h"
@@ -75,6 +77,7 @@ class NamespaceRun {
       CompareAll();
     }
     CompareAll();
+    DeleteAllSnapshots();
   }
 
  private:
@@ -143,9 +146,9 @@ class NamespaceRun {
                                   reply.position.lineage(), "-", reply.position.sequence()));
   }
 
-  void ApplyOne(ns::Operation operation) {
+  void ApplyOne(ns::Operation operation, ns::NamespaceId ns = 1) {
     ns::CommandBatch batch;
-    batch.commands.push_back({1, CallGenerator::Superuser(), {}, std::move(operation)});
+    batch.commands.push_back({ns, CallGenerator::Superuser(), {}, std::move(operation)});
     if (world_->Possible(FaultKind::kStateRot) && random_.Chance(1, 4)) FailReads(batch);
     administration_.push_back(batch.commands.front());
     if (world_->Possible(FaultKind::kNetCorrupt))
@@ -265,11 +268,13 @@ class NamespaceRun {
                               const std::vector<ns::LoadRows::Row>& rows) {
     kv::MemoryStore::Map corrupt;
     for (const auto& row : rows) corrupt[row.key] = row.value.value_or("");
-    // Any row of a file or a directory is missed, unless it could be left over from a deleted one.
-    const auto lost = corrupt.lower_bound(std::string(1, "bdeox"[random_.Below(5)]));
-    const bool loses =
-        random_.Chance(1, 3) && !steady_.get().deletes_pending() && lost != corrupt.end() &&
-        std::string_view("bdeox").find(lost->first.front()) != std::string_view::npos;
+    constexpr std::string_view kNeededRows = "abcdeijopqx";
+    // Any row of an inode or a snapshot is missed, unless it could be left over from a deleted one.
+    const auto lost =
+        corrupt.lower_bound(std::string(1, kNeededRows[random_.Below(kNeededRows.size())]));
+    const bool loses = random_.Chance(1, 3) && !steady_.get().deletes_pending() &&
+                       lost != corrupt.end() &&
+                       kNeededRows.find(lost->first.front()) != std::string_view::npos;
     const std::string what = loses
                                  ? "row " + ns::KeyText(corrupt.extract(lost).key()) + " is removed"
                                  : CorruptOneRow(&random_, &corrupt);
@@ -390,6 +395,7 @@ class NamespaceRun {
       }
       return steady_.Read(read);
     });
+    if (model_.limits().rules >= ns::kSnapshotRules) CompareEvents();
     const std::vector<std::string> findings = ns::Fsck(steady_.store()).value();
     if (!findings.empty()) Violate("fsck", findings.front());
     const std::string problem = Recount(steady_.store(), random_.Between(1, 50)).value();
@@ -416,6 +422,57 @@ class NamespaceRun {
     for (const auto& [name, child] : node->children) {
       CompareTree(ns, absl::StrCat(path == "/" ? "" : path, "/", name), child);
     }
+    if (!node->snapshots.empty()) CompareSnapshots(ns, path, *node);
+  }
+
+  void CompareEvents() {
+    const auto read = [this](uint64_t from) {
+      const ns::ListEvents query{from, static_cast<uint32_t>(random_.Between(1, 5))};
+      return std::get<ns::EventPage>(reopened_.Read({1, CallGenerator::Superuser(), query}).value);
+    };
+    events_.CatchUp(read, model_.root(1),
+                    model_.limits().event_bytes < ns::SetLimits().event_bytes);
+  }
+
+  // Reads each snapshot, and compares it with all others in slices of a few rows.
+  void CompareSnapshots(ns::NamespaceId ns, const std::string& path, const model::Node& root) {
+    const auto diff = [&](const std::string& top, const std::string& from, const std::string& to) {
+      const ns::ReadRequest read = {
+          ns, CallGenerator::Superuser(),
+          ns::DiffSnapshots{top, from, to, "", static_cast<uint32_t>(random_.Between(1, 20)),
+                            true}};
+      CompareRead(read);
+      if (world_->Possible(FaultKind::kStateRot) && random_.Chance(1, 20)) FailReads(read);
+    };
+    CompareRead({ns, CallGenerator::Superuser(), ns::GetListing{path + "/.snapshot", "a", 2}});
+    for (const auto& [name, snapshot] : root.snapshots) {
+      CompareTree(ns, path + "/.snapshot/" + name, snapshot.copy);
+      diff(path, name, "");
+      if (!root.children.empty()) diff(path + "/" + root.children.begin()->first, name, "");
+      for (const auto& [other, unused] : root.snapshots) {
+        if (other < name) diff(path, name, other);
+      }
+    }
+  }
+
+  void DeleteSnapshotsBelow(ns::NamespaceId ns, const model::Node& node) {
+    for (const auto& [name, child] : node.children) DeleteSnapshotsBelow(ns, *child);
+    for (const auto& [name, snapshot] : node.snapshots)
+      ApplyOne(ns::DeleteSnapshot{absl::StrCat("/.reserved/.inodes/", node.id), name}, ns);
+  }
+
+  // Nothing that snapshots have kept may outlive them.
+  void DeleteAllSnapshots() {
+    if (!steady_.store().contents().contains(ns::SnapshotKey(0, 0))) return;
+    ApplyOne(ns::SetSafeMode{false});
+    for (const auto& info : steady_.get().namespaces())
+      DeleteSnapshotsBelow(info.id, *model::Tree(model_.root(info.id)));
+    while (steady_.get().deletes_pending()) ApplyOne(ns::FinishDeletes{200});
+    CompareAll();
+    for (const auto& [key, value] : steady_.store().contents()) {
+      if (key[0] != 's' && ns::SnapshotAudit::kPrefixes.find(key[0]) != std::string_view::npos)
+        Violate("garbage", "row " + ns::KeyText(key) + " outlives all snapshots");
+    }
   }
 
   World* const world_;
@@ -427,6 +484,7 @@ class NamespaceRun {
   model::ReferenceNamespace model_;
   model::Production steady_, reopened_;
   std::optional<ns::SubtreeCheck> check_;
+  EventReader events_;
   std::vector<ns::Command> reports_;         // of data servers, which have had an effect
   std::vector<ns::Command> administration_;  // all that ApplyOne has got
 };

@@ -40,8 +40,11 @@ std::vector<ns::Reply> Production::Apply(const ns::CommandBatch& batch) {
 
 ns::Reply Production::Read(const ns::ReadRequest& request) const {
   ns::Reply reply;
-  const absl::Status read = namespace_->Read(store_, request, &reply);
-  CHECK(read.ok()) << read;
+  ns::ReadRequest slice = request;
+  do {
+    const absl::Status read = namespace_->Read(store_, slice, &reply);
+    CHECK(read.ok()) << read;
+  } while (ns::ContinueRead(&slice, &reply));
   return reply;
 }
 

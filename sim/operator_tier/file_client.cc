@@ -8,24 +8,13 @@
 #include "core/blocks/block_reader.h"
 #include "core/blocks/file_locator.h"
 #include "core/ns/server_list.h"
+#include "sim/blocks/snapshot_reader.h"
 
 namespace jfs::sim {
 namespace {
 
 constexpr Duration kFileTimeout = 20 * kSecond;
 constexpr uint64_t kFileBlockBytes = 1 << 20;
-
-absl::StatusOr<std::string> ReadLocated(const blocks::Context& context,
-                                        const blocks::LocatedBlock& located) {
-  const ns::Block& block = located.block;
-  JFS_ASSIGN_OR_RETURN(blocks::BlockReader reader,
-                       blocks::BlockReader::Open(context, located.token, block.id,
-                                                 block.generation_stamp, block.bytes));
-  if (reader.bytes() < block.bytes) return absl::OutOfRangeError("the block is shorter");
-  blocks::BlockReader::Piece piece;
-  JFS_RETURN_IF_ERROR(reader.Read(0, block.bytes, &piece));
-  return std::string(piece.data);
-}
 
 }  // namespace
 
@@ -172,6 +161,29 @@ absl::StatusOr<std::string> FileClient::Read(const std::string& path) const {
       kFileTimeout);
   if (!read.ok()) return absl::DataLossError(read.status().message());
   return read;
+}
+
+absl::Status FileClient::CreateSnapshot(const std::string& name) {
+  MasterGroup& masters = *site_->masters;
+  for (const auto& [path, out] : streams_)
+    JFS_RETURN_IF_ERROR(masters.Do(ns::Fsync{path, name_, out.file, out.block.bytes}).status());
+  JFS_RETURN_IF_ERROR(masters.Do(ns::AllowSnapshots{"/"}).status());
+  return masters.Do<ns::NewSnapshot>(ns::CreateSnapshot{"/", name}).status();
+}
+
+absl::Status FileClient::DeleteSnapshot(const std::string& name) {
+  return site_->masters->Do(ns::DeleteSnapshot{"/", name}).status();
+}
+
+absl::Status FileClient::AwaitSnapshotsStored() const {
+  for (int poll = 0; poll < 240; ++poll) {
+    JFS_ASSIGN_OR_RETURN(const auto list,
+                         site_->masters->Read<ns::SnapshotList>(ns::ListSnapshots{"/"}));
+    if (std::ranges::none_of(list.snapshots, &ns::SnapshotList::One::unstored))
+      return absl::OkStatus();
+    Sleep(kSecond / 4);
+  }
+  return absl::DeadlineExceededError("only data servers have some bytes");
 }
 
 }  // namespace jfs::sim

@@ -27,6 +27,11 @@ class FileClient {
   // Creates an empty `target`, and moves the block of `source` there.
   absl::Status ConcatToNew(const std::string& source, const std::string& target);
   absl::Status Delete(const std::string& path);
+  // Reports the lengths of the files that it writes, and takes a snapshot of the root.
+  absl::Status CreateSnapshot(const std::string& name);
+  absl::Status DeleteSnapshot(const std::string& name);
+  // Waits until the block store has all bytes of all snapshots.
+  absl::Status AwaitSnapshotsStored() const;
   // NotFound if there is no such file.
   absl::StatusOr<std::string> Read(const std::string& path) const;
   bool Writes(const std::string& path) const { return streams_.contains(path); }

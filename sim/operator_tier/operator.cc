@@ -256,8 +256,11 @@ void Operator::CheckPromises() const {
   for (const WayBack& way : ways_back_) {
     if (world_->now() >= way.until) continue;
     for (const auto& [path, file] : way.files) {
+      if (file.unstored && way.backup) continue;
       const std::string bytes = file.synced.substr(0, way.backup ? file.closed_bytes : SIZE_MAX);
-      if (file.open() ? IsStoredOrStaged(bytes) : CountStored(bytes) == bytes.size()) continue;
+      if (file.open() || file.unstored ? IsStoredOrStaged(bytes)
+                                       : CountStored(bytes) == bytes.size())
+        continue;
       Violate("promise", Concat(way.backup ? "a backup" : "a retained moment", " has lost the ",
                                 file.open() ? "open" : "closed", " file ", path));
     }

@@ -8,6 +8,8 @@
 namespace jfs::sim {
 namespace {
 
+constexpr const char* kSnapshotNames[] = {"a", "b", "c"};
+
 void ExpectDone(const absl::Status& status, const char* verb, const std::string& path) {
   if (!status.ok()) Violate("files", Concat("cannot ", verb, " ", path, ": ", MessageOf(status)));
 }
@@ -48,7 +50,47 @@ void Users::Work() {
       ExpectDone(client_->Truncate(path, file.closed_bytes), "truncate", path);
     }
     Sync(path);
+    if (dice_->Percent(25)) ChangeSnapshot();
+    // The next snapshot continues what this one has stored of the file.
+    if (client_->Writes(path) && files_[path].in_snapshot && dice_->Percent(40)) {
+      ExpectDone(client_->AwaitSnapshotsStored(), "store", "the snapshots");
+      Sync(path);
+      ChangeSnapshot();
+    }
     if (dice_->Percent(60)) Close(path);
+  }
+  // Otherwise the next procedure may come before they are stored.
+  if (dice_->Percent(50)) return;
+  ExpectDone(client_->AwaitSnapshotsStored(), "store", "the snapshots");
+  for (auto& [path, file] : files_) file.unstored = false;
+}
+
+bool Users::DeleteSnapshot(const std::string& name) {
+  const std::string root = "/.snapshot/" + name;
+  if (std::erase_if(files_, [&](const auto& one) { return one.first.starts_with(root); }) == 0)
+    return false;
+  ExpectDone(client_->DeleteSnapshot(name), "delete", root);
+  return true;
+}
+
+void Users::ChangeSnapshot() {
+  const std::string name = kSnapshotNames[dice_->Between(0, std::size(kSnapshotNames) - 1)];
+  if (DeleteSnapshot(name)) return;
+  // Only the writer of a file knows which length the masters have.
+  for (const auto& [path, unused] : versions_) {
+    if (!client_->Writes(path)) Close(path);
+  }
+  ExpectDone(client_->CreateSnapshot(name), "take snapshot", name);
+  for (const auto& [path, file] : FileRecords(files_)) {
+    if (path.starts_with("/.snapshot/")) continue;
+    const std::string copy = Concat("/.snapshot/", name, path);
+    files_[path].in_snapshot = true;
+    files_[copy] = {
+        .synced = file.synced, .closed_bytes = file.synced.size(), .unstored = file.open()};
+    versions_[copy].push_back(file.synced);
+    if (file.open() && dice_->Percent(30)) Delete(path);
+    if (file.open() && ReadAtLeast(copy, file.synced) != file.synced)
+      Violate("files", copy + " has grown");
   }
 }
 
@@ -79,7 +121,7 @@ void Users::Close(const std::string& path) {
 
 void Users::ConcatToNew(const std::string& source, const std::string& target) {
   Close(source);
-  if (!files_.contains(source)) return;
+  if (!files_.contains(source) || files_[source].in_snapshot) return;
   ExpectDone(client_->ConcatToNew(source, target), "concat", source);
   files_[target] = files_.extract(source).mapped();
   versions_[target].push_back(files_[target].synced);
@@ -101,7 +143,10 @@ void Users::CloseAll() {
 }
 
 void Users::DeleteAll() {
-  for (const auto& [path, unused] : versions_) Delete(path);
+  for (const char* const name : kSnapshotNames) DeleteSnapshot(name);
+  for (const auto& [path, unused] : versions_) {
+    if (!path.starts_with("/.snapshot/")) Delete(path);
+  }
 }
 
 std::string Users::ReadAtLeast(const std::string& path, const std::string& least) const {
@@ -125,6 +170,7 @@ void Users::Verify() const {
       if (!absl::IsNotFound(read.status())) Violate("files", path + " should not exist");
       continue;
     }
+    if (file->second.unstored && !read.ok()) continue;
     ExpectDone(read.status(), "read", path);
     if (*read != file->second.synced) Violate("files", path + " has other contents");
   }
@@ -133,6 +179,9 @@ void Users::Verify() const {
 void Users::VerifyReadOnly() const {
   Verify();
   for (const auto& [path, file] : files_) {
+    // Its length was reported for a snapshot, and a clone has only the stored bytes.
+    if (file.open() && file.in_snapshot && absl::IsUnavailable(client_->Read(path).status()))
+      continue;
     if (file.open()) ReadAtLeast(path, file.synced.substr(0, file.closed_bytes));
   }
 }

@@ -14,10 +14,12 @@ namespace jfs::sim {
 // A file as its writer knows it.
 struct FileRecord {
   std::string synced;
-  size_t closed_bytes = 0;  // its length when it was last closed
+  size_t closed_bytes = 0;   // its length when it was last closed
+  bool in_snapshot = false;  // it has been in one
+  bool unstored = false;     // a path in a snapshot, whose bytes only data servers may have
   bool open() const { return closed_bytes < synced.size(); }
 };
-using FileRecords = std::map<std::string, FileRecord>;  // by path
+using FileRecords = std::map<std::string, FileRecord>;  // by path, also in snapshots
 
 // The users of one file system. They keep their own record of what was acknowledged, and throw a
 // Violation if a call fails or a file differs from it. For one simulated thread.
@@ -48,6 +50,9 @@ class Users {
   void VerifyReadOnly() const;
 
  private:
+  void ChangeSnapshot();
+  // Returns false if there is none with this name.
+  bool DeleteSnapshot(const std::string& name);
   void Sync(const std::string& path);
   void Close(const std::string& path);
   // Makes a new file of another one, if that exists.

@@ -38,6 +38,7 @@ bool ByLeader(const ns::Operation& operation) {
          std::holds_alternative<ns::SetSettings>(operation) ||
          std::holds_alternative<ns::Advance>(operation) ||
          std::holds_alternative<ns::FinishDeletes>(operation) ||
+         std::holds_alternative<ns::RunSchedule>(operation) ||
          std::holds_alternative<ns::ReleaseLease>(operation) ||
          std::holds_alternative<ns::SetAccessTime>(operation) ||
          std::holds_alternative<ns::SetLimits>(operation) ||

@@ -13,15 +13,35 @@ namespace {
 // The model knows only the first line of a message.
 std::string FirstLine(const std::string& text) { return text.substr(0, text.find('\n')); }
 
+template <typename Change>
+ns::Value WithLocations(ns::Value value, const Change& change) {
+  if (auto* const file = std::get_if<ns::BlockLocations>(&value)) change(*file);
+  if (auto* const status = std::get_if<ns::LocatedStatus>(&value); status && status->locations)
+    change(*status->locations);
+  if (auto* const listing = std::get_if<ns::Listing>(&value))
+    std::ranges::for_each(listing->locations, change);
+  return value;
+}
+
 // The last release does not put the replication into the locations of a file.
 ns::Value WithoutReplication(ns::Value value) {
-  if (auto* const file = std::get_if<ns::BlockLocations>(&value)) file->replication = 0;
-  if (auto* const status = std::get_if<ns::LocatedStatus>(&value); status && status->locations)
-    status->locations->replication = 0;
-  if (auto* const listing = std::get_if<ns::Listing>(&value)) {
-    for (ns::BlockLocations& file : listing->locations) file.replication = 0;
-  }
-  return value;
+  return WithLocations(std::move(value), [](ns::BlockLocations& file) { file.replication = 0; });
+}
+
+// Leaves out what depends on the progress of uploads and clean-ups for snapshots. The model does
+// not know it, and other oracles check it.
+ns::Value WithoutProgress(ns::Value value) {
+  if (auto* const summary = std::get_if<ns::ContentSummary>(&value)) summary->snapshots = {};
+  if (auto* const usage = std::get_if<ns::QuotaUsage>(&value)) usage->snapshots = {};
+  return WithLocations(std::move(value), [](ns::BlockLocations& file) {
+    if (file.snapshot == 0) return;
+    for (ns::Block& block : file.blocks) block.object.lost = false;
+    if (!file.captured) return;
+    file.unstored_at.reset();
+    file.last_block->object = {};
+    if (!file.blocks.empty() && file.blocks.back().id == file.last_block->id)
+      file.blocks.back().object = {};
+  });
 }
 
 bool SameMessage(const std::string& message, const model::Refusal& refusal) {
@@ -34,7 +54,9 @@ bool SameMessage(const std::string& message, const model::Refusal& refusal) {
 bool SameAnswer(const ns::Reply& reply, const model::Outcome& expected) {
   if (reply.code == ns::Code::kOk) {
     return !expected.refusal.has_value() &&
-           (reply.value == expected.value || reply.value == WithoutReplication(expected.value));
+           (reply.value == expected.value ||
+            WithoutProgress(reply.value) == WithoutProgress(expected.value) ||
+            reply.value == WithoutReplication(expected.value));
   }
   if (!expected.refusal.has_value()) return false;
   const ns::ErrorText error = ns::TextOf(reply.code, reply.arguments);

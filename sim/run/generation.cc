@@ -13,6 +13,7 @@
 #include "sim/workload/narrow_writer.h"
 #include "sim/workload/safe_mode_ender.h"
 #include "sim/workload/search_source.h"
+#include "sim/workload/snapshot_user.h"
 #include "sim/workload/token_user.h"
 
 namespace jfs::sim {
@@ -76,6 +77,7 @@ Generation::Generation(World* world, Probes* probes, const RunConfig& config, ui
     add(client, std::make_unique<TokenUser>(world, probes, client, config.options.bugs, &tokens_));
     if (i == 1) clients_.back()->ReadFromFollowers();
   }
+  if (config.snapshots) add(client, std::make_unique<SnapshotUser>(world, client));
 }
 
 void Generation::GoOnFrom(const Generation& before) {

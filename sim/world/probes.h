@@ -173,6 +173,7 @@ namespace jfs::sim {
   X(kBlocksRecovered, "block recoveries ended")                         \
   X(kStoresRefused, "blocks of replaced writers refused")               \
   X(kBlocksRead, "blocks read")                                         \
+  X(kCapturesRead, "open files read in a snapshot")                     \
   X(kOldLocations, "old locations whose objects are gone")              \
   X(kDeathsWithheld, "garbage that the mirror still needs")             \
   X(kObjectsMoved, "objects that went to another file")                 \

@@ -124,7 +124,6 @@ ns::Reply CostMeter::Read(const kv::View& view, ns::Query query) {
 void CostMeter::Execute(const kv::View& view, protocol::Plan plan, Cost* cost) {
   if (!plan.superuser_operation.empty()) return;
   plan.ns = 1;
-  plan.user = "alice";
   const auto mutate = [&](protocol::Mutation& mutation) {
     std::vector<std::string> commands = {ns::EncodeCommand(
         {.caller = ns::User("alice"), .operation = std::move(mutation.operation)})};

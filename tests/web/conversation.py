@@ -13,7 +13,7 @@ from web_cluster import SUPERUSER, follow
 
 FOLDER = os.path.dirname(os.path.abspath(__file__))
 # Of these, only the type of the value is compared.
-OWN_VALUES = {"fileId", "capacity", "remaining", "used", "hosts", "names", "topologyPaths", "Location"}
+OWN_VALUES = {"fileId", "dirId", "capacity", "remaining", "used", "hosts", "names", "topologyPaths", "Location"}
 # Later times are those of the clock, not of a request.
 LATEST_TIME_OF_A_REQUEST = 10**12
 

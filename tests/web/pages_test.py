@@ -63,6 +63,19 @@ class PagesTest(unittest.TestCase):
     def click(self, selector):
         self.browser.evaluate(f"document.querySelector({json.dumps(selector)}).click()")
 
+    def test_browser_enters_snapshots(self):
+        call(self.origin, "PUT", "/kept/root/old", "CREATE", b"old")
+        call(self.origin, "PUT", "/kept/root", "ALLOWSNAPSHOT")
+        call(self.origin, "PUT", "/kept/root", "CREATESNAPSHOT", snapshotname="monday")
+        call(self.origin, "DELETE", "/kept/root/old", "DELETE")
+        self.browser.visit(self.origin + "/explorer.html#/kept")
+        self.await_text("#entries td", "root/ (snapshots)")
+        self.click("#entries a.snapshots")
+        self.await_names(["monday/"])
+        self.click("a.directory")
+        self.await_names(["old"])
+        self.assertEqual(self.browser.evaluate("fetch(document.querySelector('a.file').href).then(a => a.text())"), "old")
+
     def test_browser_of_the_tree(self):
         call(self.origin, "PUT", f"/data/{HOSTILE}/deep/report.csv", "CREATE", bytes(3072))
         call(self.origin, "PUT", "/data/a\u202eb" + "c" * 200, "CREATE", b"turned")

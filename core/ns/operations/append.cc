@@ -4,6 +4,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
+#include "core/ns/captures.h"
 #include "core/ns/operations/locations.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
@@ -88,6 +89,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), at.parent, change));
   }
   if (into_last && !op.new_block) {
+    // This writer may put other bytes where a forced recovery has cut the block.
+    JFS_RETURN_IF_ERROR(UpdateCaptures(tx, last->block.id, [tx](Capture& capture) {
+      capture.last_stamp = tx->LastGenerationStamp();
+    }));
     // Replicas of earlier writers become stale, also if this client never asks for a new stamp.
     if (tx->state().Bound() && !tx->state().bugs.Has(PlantedBug::kD31AppendKeepsStamp)) {
       RenewGenerationStamp(tx, &file, &*last);
@@ -111,6 +116,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
   Open(&file, op.client_name, call.caller.address);
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   point.status = StatusOf(file, PolicyIn(at.parent));
+  tx->AddEvent(call.root,
+               {.kind = FileEvent::Kind::kAppend, .path = at.path, .flag = op.new_block});
   return WithWriter(Answer(std::move(point)), file);
 }
 
@@ -156,7 +163,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Tr
       StoredBlock cut = *last;
       cut.block.generation_stamp = tx->NewGenerationStamp();
       cut.block.object = WithoutExtentsAfter(last->block.object, op.new_length - start);
-      BuryObject(tx, last->block, cut.block.object);
+      RetireLastObject(tx, file, last->block, cut.block.object);
       CommitLastBlock(tx, &file, cut, op.new_length - start);
       break;
     }
@@ -172,6 +179,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Tr
     DropLastBlock(tx, &file, last->block, last->row_hash);
   }
   UpdateFile(tx, at.parent, at.name, *at.file, file);
+  tx->AddEvent(call.root,
+               {.kind = FileEvent::Kind::kTruncate, .path = at.path, .bytes = op.new_length});
+  // HDFS closes the file when it has cut a block.
+  if (at_once && cut_start < op.new_length) AddCloseEvent(tx, at, file);
   return Answer(Truth{!file.recovering});
 }
 

@@ -30,7 +30,7 @@ absl::StatusOr<XAttrs> VisibleXAttrs(const kv::View& view, const Caller& caller,
                                      const std::string& raw) {
   XAttrs visible;
   if (XAttrCountOf(at) == 0) return visible;
-  JFS_ASSIGN_OR_RETURN(std::vector<XAttr> all, ReadXAttrs(view, InodeOf(at)));
+  JFS_ASSIGN_OR_RETURN(std::vector<XAttr> all, ReadXAttrs(at.view(view), InodeOf(at)));
   for (XAttr& xattr : all) {
     if (MaySee(caller, xattr.name, IsRawPath(raw))) visible.xattrs.push_back(std::move(xattr));
   }
@@ -54,9 +54,9 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   JFS_ASSIGN_OR_RETURN(const std::optional<Reply> refused,
                        ResolveExisting(state, view, call, query.path, Code::kInodeNotFound, &at));
   if (refused) {
-    // "/.snapshot" is not in the tree, and has neither owner nor mode.
+    // ".snapshot" is not in the tree, and has neither owner nor mode.
     const bool absent = refused->code == Code::kInodeNotFound;
-    return absent && IsSnapshotDirectory(at.path) ? Answer(AclStatus{}) : *refused;
+    return absent && at.is_snapshot_directory() ? Answer(AclStatus{}) : *refused;
   }
   const Attributes inode = at.attributes();
   AclStatus status;
@@ -82,7 +82,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   }
   XAttrs wanted;
   for (const XAttrName& name : query.names) {
-    JFS_ASSIGN_OR_RETURN(std::optional<XAttrRow> row, ReadXAttr(view, InodeOf(at), name));
+    JFS_ASSIGN_OR_RETURN(std::optional<XAttrRow> row, ReadXAttr(at.view(view), InodeOf(at), name));
     if (!row) return Refuse(Code::kXAttrNotFound, {});
     wanted.xattrs.push_back({name, std::move(row->value)});
   }

@@ -56,6 +56,10 @@ absl::StatusOr<Reply> ExecuteAcl(Transaction* tx, const CallContext& call, const
   AclOutcome outcome = change(subject);
   if (Reply* const reply = std::get_if<Reply>(&outcome)) return std::move(*reply);
   const KeptAcl& acl = std::get<KeptAcl>(outcome);
+  const bool removed = std::string_view(operation) == "removeAcl";
+  tx->AddEvent(call.root, {.kind = FileEvent::Kind::kAcl,
+                           .path = subject.path,
+                           .acl = removed ? std::vector<AclEntry>() : FullAcl(acl)});
   Change(
       tx, at,
       [&](Directory* directory) {
@@ -84,6 +88,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
     if (op.atime) inode->atime = *op.atime;
   };
   Change(tx, at, set, set);
+  tx->AddEvent(call.root, {.kind = FileEvent::Kind::kTimes,
+                           .path = at.path.text(),
+                           .mtime = op.mtime,
+                           .atime = op.atime});
   return Reply{};
 }
 
@@ -119,6 +127,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
   const uint64_t precision = tx->limits().access_time_precision_millis;
   if (precision == 0 || tx->wall().value <= file.atime.value + precision) return Reply{};
   file.atime = tx->wall();
+  tx->AddEvent(call.root,
+               {.kind = FileEvent::Kind::kTimes, .path = at.path.text(), .atime = file.atime});
   UpdateFile(tx, at.parent(), at.path.last(), *at.file, file);
   return Reply{};
 }
@@ -129,6 +139,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
   JFS_RETURN_IF_REFUSED(ResolveOwned(tx, call, op.path, "setPermission", &at));
   // An ACL stays. The group's bits are then its mask.
   const auto mode = static_cast<uint16_t>(op.mode & 01777);
+  tx->AddEvent(call.root, {.kind = FileEvent::Kind::kMode, .path = at.path.text(), .mode = mode});
   Change(
       tx, at, [&](Directory* directory) { tx->tree().SetMode(directory, mode); },
       [&](FileRecord* file) { file->mode = mode; });
@@ -158,6 +169,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
         if (op.group) file->group = *op.group;
       });
   tx->NoteChange(at.parent());  // it may be sticky
+  tx->AddEvent(call.root, {.kind = FileEvent::Kind::kOwner,
+                           .path = at.path.text(),
+                           .owner = op.user.value_or(""),
+                           .group = op.group.value_or("")});
   return Reply{};
 }
 

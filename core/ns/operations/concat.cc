@@ -43,13 +43,16 @@ Reply AsSent(Reply refused, const std::string& path) {
 }
 
 // Checks one source, in HDFS's order. `sent` is its path as the client sent it.
-std::optional<Reply> CheckSource(const FileAt& target, const FileAt& source,
+std::optional<Reply> CheckSource(const State& state, const FileAt& target, const FileAt& source,
                                  const std::string& sent) {
   const FileRecord& to = target.file->record.file;
   const FileRecord& from = source.file->record.file;
   if (source.parent != target.parent) {
     return Refuse(Code::kConcatOtherDirectory, {sent, target.path});
   }
+  // Snapshots find their objects by the file and index at which they have them.
+  if (!state.snapshots.ViewersOf(source.parent, from).empty())
+    return Refuse(Code::kConcatInSnapshot, {sent});
   if (from.id == to.id) return Refuse(Code::kConcatOntoItself, {sent, target.path});
   if (from.open || from.block_count == 0) return Refuse(Code::kConcatSourceUnfit, {sent});
   if (from.block_size > to.block_size) {
@@ -125,7 +128,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Co
   for (const std::string& path : op.sources) {
     FileAt& source = sources.emplace_back();
     JFS_RETURN_IF_REFUSED(FindSource(tx, call, path, &source));
-    JFS_RETURN_IF_REFUSED(CheckSource(target, source, path));
+    JFS_RETURN_IF_REFUSED(CheckSource(tx->state(), target, source, path));
     const FileRecord& from = source.file->record.file;
     blocks += from.block_count;
     const int64_t more =
@@ -143,7 +146,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Co
 
   const PlantedBugs planted = tx->state().bugs;
   if (planted.Has(PlantedBug::kN17ConcatOrder)) std::reverse(sources.begin(), sources.end());
+  tx->AddEvent(call.root, {.kind = FileEvent::Kind::kAppend, .path = target.path});
   for (const FileAt& source : sources) {
+    tx->AddEvent(call.root, {.kind = FileEvent::Kind::kUnlink, .path = source.path});
     JFS_RETURN_IF_ERROR(MoveBlocks(tx, source.file->record.file, &file));
     RemoveFile(tx, source.parent, source.name, *source.file, Counted::kYes, Blocks::kMoved);
   }
@@ -152,6 +157,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Co
   tx->state().blocks_moved = Position::Of(counters.lineage, counters.sequence + 1);
   file.mtime = tx->wall();
   UpdateFile(tx, target.parent, target.name, *target.file, file);
+  tx->AddEvent(
+      call.root,
+      {.kind = FileEvent::Kind::kClose, .path = target.path, .bytes = FileEvent::kUnknownLength});
   return Reply{};
 }
 

@@ -62,6 +62,17 @@ void SetModeAndAcl(const Directory& parent, uint16_t mode, std::optional<uint16_
   file->acl = std::move(acl.entries);
 }
 
+void AddCreateEvent(Transaction* tx, const Resolved& at, const FileRecord& file, bool overwrite) {
+  tx->AddEvent(at.directories.front(), {.kind = FileEvent::Kind::kCreateFile,
+                                        .path = at.path.text(),
+                                        .owner = file.owner,
+                                        .group = file.group,
+                                        .mode = file.mode,
+                                        .replication = file.replication,
+                                        .bytes = file.block_size,
+                                        .flag = overwrite});
+}
+
 // Checks the text of the path, before anything is looked up. HDFS compares these prefixes as text.
 std::optional<Reply> CheckCreatable(const std::string& raw) {
   const auto begins = [&raw](std::string_view with) {
@@ -114,6 +125,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
     const FileRecord& old = at.file->record.file;
     QuotaChange change{.names = 1, .freed_names = 1};
     change.freed_space = old.charged_bytes() * old.replication;
+    if (!tx->snapshots().ViewersOf(at.parent(), old).empty()) change = {.names = 1};
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), at.parent(), change));
     RemoveFile(tx, at.parent(), at.path.last(), *at.file);
   } else {
@@ -135,6 +147,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
   file.holder = op.client_name;
   file.holder_address = call.caller.address;
   AddFile(tx, parent, at.path.last(), file);
+  AddCreateEvent(tx, at, file, overwrite);
   return Answer(StatusOf(file, PolicyIn(parent)));
 }
 
@@ -187,6 +200,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Im
     SetBlock(tx, &file, i, block, 0);
   }
   AddFile(tx, parent, at.path.last(), file);
+  AddCreateEvent(tx, at, file, /*overwrite=*/false);
+  tx->AddEvent(call.root,
+               {.kind = FileEvent::Kind::kClose, .path = at.path.text(), .bytes = file.length});
   // The reply is part of the state hash, and masters of earlier versions leave the policy out.
   return Answer(StatusOf(file, StoragePolicy::kNone));
 }

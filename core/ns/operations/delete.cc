@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "core/ns/operations/operations.h"
+#include "core/ns/operations/snapshot_roots.h"
 #include "core/ns/refusal.h"
 #include "core/ns/resolve.h"
 #include "core/ns/subtree_check.h"
@@ -22,6 +23,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const De
   }
   JFS_RETURN_IF_REFUSED(CheckNotProtected(tx->state(), tx->view(), at));
   if (!at.exists() || at.path.depth() == 0) return Answer(Truth{false});
+  JFS_RETURN_IF_REFUSED(CheckNoSnapshots(tx, at));
+  tx->AddEvent(call.root, {.kind = FileEvent::Kind::kUnlink, .path = at.path.text()});
 
   if (at.is_file()) {
     RemoveFile(tx, at.parent(), at.path.last(), *at.file);

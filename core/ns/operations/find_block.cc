@@ -5,21 +5,20 @@
 #include <vector>
 
 #include "core/base/status_macros.h"
+#include "core/ns/captures.h"
+#include "core/ns/inode_locator.h"
 #include "core/ns/keys.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
+#include "core/ns/refusal.h"
+#include "core/ns/reserved_path.h"
 #include "core/ns/resolve.h"
+#include "core/ns/retired_objects.h"
 #include "core/ns/rows.h"
+#include "core/ns/snapshot_view.h"
 
 namespace jfs::ns {
 namespace {
-
-// Returns 0 for a deleted directory.
-NamespaceId NamespaceAbove(const DirectoryTree& tree, const Directory* directory) {
-  if (!tree.IsLive(directory)) return 0;
-  while (directory->root_of == 0) directory = directory->parent;
-  return directory->root_of;
-}
 
 absl::StatusOr<std::optional<BlockAt>> SearchBlockRows(const kv::View& view, InodeId file,
                                                        BlockId id) {
@@ -67,9 +66,37 @@ absl::StatusOr<BlockState> DescribeBlock(const State& state, const kv::View& vie
   return found;
 }
 
-// Adds the fault, unless its file is deleted.
+// Adds the fault of an extent that only snapshots have, with its path in the newest one of a root.
+absl::Status ListKeptFault(const State& state, const kv::View& view, const FaultRow& row,
+                           const KeptExtent& extent, const SnapshotRange& viewers,
+                           BlockFaults* faults) {
+  JFS_ASSIGN_OR_RETURN(const Directory* const root, state.tree.Find(view, viewers.root));
+  const SnapshotView past(&view, viewers.root, viewers.last);
+  InodeLocator locator(&past, viewers.root);
+  JFS_ASSIGN_OR_RETURN(const InodeLocator::Inode* const file,
+                       locator.Find(extent.file_id, FileType::kFile));
+  Path path = Path::Parse(state.tree.PathOf(root))->Child(kSnapshotName);
+  if (file != nullptr)
+    path = path.Child(state.snapshots.Find(viewers.last)->record.status.name).Child(file->Path());
+  faults->blocks.push_back({state.tree.NamespaceOf(root),
+                            extent.file_id,
+                            path.text(),
+                            {row.block, 0, extent.object.bytes, extent.object},
+                            row.record.fault});
+  return absl::OkStatus();
+}
+
+// Adds the fault, unless its file is deleted and in no snapshot.
 absl::Status ListFault(const State& state, const kv::View& view, const FaultRow& row,
                        BlockFaults* faults) {
+  Viewers viewers;
+  JFS_ASSIGN_OR_RETURN(const auto kept,
+                       ReadKeptExtent(state, view, row.block, row.stamp, &viewers));
+  if (kept.has_value()) {
+    viewers = state.snapshots.Span(std::move(viewers));
+    return viewers.empty() ? absl::OkStatus()
+                           : ListKeptFault(state, view, row, *kept, viewers.front(), faults);
+  }
   JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(state, view, row.record.file_id));
   if (file.ns == 0) return absl::OkStatus();
   Block block;
@@ -93,7 +120,7 @@ absl::StatusOr<FileById> FindFileById(const State& state, const kv::View& view, 
   JFS_ASSIGN_OR_RETURN(std::optional<EntryRow> row, ReadEntry(view, place->directory, place->name));
   if (!row || row->record.file.id != id) return CorruptRow(EntryKey(place->directory, place->name));
   JFS_ASSIGN_OR_RETURN(file.parent, state.tree.Find(view, place->directory));
-  file.ns = NamespaceAbove(state.tree, file.parent);
+  file.ns = state.tree.NamespaceOf(file.parent);
   file.name = std::move(place->name);
   file.record = std::move(row->record.file);
   return file;
@@ -115,7 +142,8 @@ absl::StatusOr<std::optional<BlockAt>> FindBlockOf(const kv::View& view, const F
 absl::Status NoteLoss(const State& state, const kv::View& view, Block* block) {
   if (!block->object.exists()) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(const std::vector<FaultRow> rows, state.faults.FindLosses(view, block->id));
-  block->object.lost = !rows.empty();
+  block->object.lost = std::ranges::any_of(
+      rows, [block](const FaultRow& row) { return block->object.HasExtent(row.stamp); });
   return absl::OkStatus();
 }
 
@@ -132,7 +160,48 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   JFS_ASSIGN_OR_RETURN(BlockState found, DescribeBlock(state, view, file, query.block, at));
   JFS_RETURN_IF_ERROR(NoteLoss(state, view, &found.block));
   if (at) found.policy = PolicyIn(file.parent, file.record.policy);
+  JFS_ASSIGN_OR_RETURN(const std::vector<Capture> captures,
+                       ReadCaptures(state, view, query.block, /*stored=*/false));
+  for (const Capture& capture : captures) {
+    if (found.captured_bytes == 0 || capture.block.bytes < found.captured_bytes)
+      found.captured_bytes = capture.block.bytes;
+  }
   return Answer(std::move(found));
+}
+
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const FindExtent& query) {
+  JFS_ASSIGN_OR_RETURN(const auto kept, ReadKeptExtent(state, view, query.block, query.stamp));
+  if (!kept.has_value() || !call.caller.superuser)
+    return Answer(state, view, call, FindBlock{query.file_id, query.block});
+  return Answer(BlockState{.file_id = kept->file_id,
+                           .block = {query.block, 0, kept->object.bytes, kept->object}});
+}
+
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const FindCapture& query) {
+  if (!call.caller.superuser)
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, "findCapture"});
+  JFS_ASSIGN_OR_RETURN(std::optional<Capture> capture,
+                       ReadCapture(view, query.block, query.snapshot));
+  if (!capture.has_value() || state.snapshots.Find(query.snapshot) == nullptr)
+    return Answer(Captures{});
+  return Answer(Captures{{*std::move(capture)}});
+}
+
+absl::StatusOr<Reply> Answer(const State&, const kv::View& view, const CallContext& call,
+                             const ListCaptures& query) {
+  if (!call.caller.superuser)
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, "listCaptures"});
+  const std::string all = PrefixOf(Prefix::kCapture);
+  Captures page;
+  const auto at = view.Scan(std::clamp(query.from, all, EndOf(all)), EndOf(all));
+  for (KeptRow row; at->Valid() && page.captures.size() < std::max(query.limit, 1u); at->Next()) {
+    if (!DecodeKept(at->value(), &row, &page.captures.emplace_back())) return CorruptRow(at->key());
+  }
+  JFS_RETURN_IF_ERROR(at->status());
+  if (at->Valid()) page.next = at->key();
+  return Answer(std::move(page));
 }
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,

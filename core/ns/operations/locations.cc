@@ -7,6 +7,7 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
+#include "core/ns/captures.h"
 #include "core/ns/operations/find_block.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
@@ -26,42 +27,66 @@ namespace {
 // are checked.
 absl::StatusOr<std::optional<Reply>> FindForReading(const State& state, const kv::View& view,
                                                     const CallContext& call, const std::string& raw,
-                                                    FileRecord* file, StoragePolicy* policy) {
+                                                    Resolved* found) {
   // Walk as a superuser, so that the first check refuses only what is not there. Not so for an
   // inode id: those refusals would name a path that the caller has not sent.
   const std::optional<Path> asked =
       raw.find(".inodes") != std::string::npos ? Path::Parse(raw) : std::nullopt;
   Caller walker = call.caller;
   if (!asked || !IsByInodeId(*asked)) walker.superuser = true;
-  Resolved at;
+  Resolved& at = *found;
   JFS_RETURN_IF_REFUSED(Walk(state, view, walker, call.root, raw, Purpose::kRead, "", &at));
   if (!at.is_file()) {
     return Refuse(at.exists() ? Code::kNotAFile : Code::kFileNotFound, {at.path.text()});
   }
   JFS_RETURN_IF_REFUSED(CheckTraverse(call.caller, at, /*creating=*/false));
-  JFS_RETURN_IF_REFUSED(CheckAccess(call.caller, at, Access::kRead));
-  *file = std::move(at.file->record.file);
-  *policy = PolicyIn(at.parent(), file->policy);
-  return std::nullopt;
+  return CheckAccess(call.caller, at, Access::kRead);
+}
+
+// Gives the last block of a file that was open in a snapshot the object that has its bytes, if any.
+absl::Status ResolveCapture(const kv::View& live, const FileRecord& file, Block* last,
+                            BlockLocations* locations) {
+  locations->captured = !IsStored(file, *last, last->bytes);
+  if (!locations->captured) return absl::OkStatus();
+  JFS_ASSIGN_OR_RETURN(const std::optional<Capture> capture,
+                       ReadCapture(live, last->id, locations->snapshot));
+  const bool stored = capture.has_value() && capture->stored();
+  last->object = stored ? capture->block.object : Object();
+  if (!stored) locations->unstored_at = capture.has_value() ? capture->writers : "";
+  return absl::OkStatus();
+}
+
+Reply WithLiveWriter(Reply reply, const Resolved& at) {
+  if (at.snapshot) return reply;
+  return WithWriter(std::move(reply), at.file->record.file);
 }
 
 }  // namespace
 
-absl::StatusOr<BlockLocations> LocationsOf(const kv::View& view, const FileRecord& file,
-                                           StoragePolicy policy, uint64_t offset, uint64_t length) {
+absl::StatusOr<BlockLocations> LocationsOf(const kv::View& view, const Resolved& at,
+                                           const FileRecord& file, StoragePolicy policy,
+                                           uint64_t offset, uint64_t length) {
   BlockLocations locations;
   locations.file_id = file.id;
   locations.atime = file.atime;
   locations.policy = policy;
   locations.replication = file.replication;
   locations.block_size = file.block_size;
-  locations.under_construction = file.open;
+  // In a snapshot, an open file is closed at the length that it had.
+  locations.snapshot = at.snapshot_id();
+  locations.under_construction = file.open && !at.snapshot;
+  const bool grows = file.open_block_bytes.has_value() && !at.snapshot;
+  const bool frozen = file.open_block_bytes.has_value() && at.snapshot;
+  const uint64_t count =
+      file.block_count - (frozen && *file.open_block_bytes == 0 && file.block_count > 0 ? 1 : 0);
   const uint64_t end = offset + std::min(length, UINT64_MAX - offset);
   if (offset == 0 && end > file.length) locations.blocks.reserve(file.block_count);
   uint64_t start = 0;  // where the block begins in the file
-  for (uint64_t i = 0; i < file.block_count; ++i) {
+  for (uint64_t i = 0; i < count; ++i) {
     uint64_t unused_hash = 0;
-    JFS_ASSIGN_OR_RETURN(const Block block, ReadBlock(view, file, i, &unused_hash));
+    JFS_ASSIGN_OR_RETURN(Block block, ReadBlock(at.view(view), file, i, &unused_hash));
+    if (frozen && i + 1 == file.block_count)
+      JFS_RETURN_IF_ERROR(ResolveCapture(view, file, &block, &locations));
     // As in HDFS, these are the blocks from the one that contains the offset to the one that
     // contains the end. An empty last block is one of them if the range reaches beyond the blocks
     // before it.
@@ -72,13 +97,13 @@ absl::StatusOr<BlockLocations> LocationsOf(const kv::View& view, const FileRecor
       locations.blocks.push_back(block);
     }
     start += block.bytes;
-    if (i + 1 == file.block_count) {
+    if (i + 1 == count) {
       locations.last_block = block;
-      locations.last_block->bytes = KnownBytes(file, block);
+      if (!at.snapshot) locations.last_block->bytes = KnownBytes(file, block);
     }
   }
-  locations.last_block_complete = locations.last_block.has_value() && !file.open_block_bytes;
-  locations.file_length = file.length - file.open_block_bytes.value_or(0);
+  locations.last_block_complete = locations.last_block.has_value() && !grows;
+  locations.file_length = file.length - (grows ? *file.open_block_bytes : 0);
   return locations;
 }
 
@@ -91,18 +116,19 @@ Reply WithWriter(Reply reply, const FileRecord& file) {
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const GetBlockLocations& query) {
-  FileRecord file;
-  StoragePolicy policy = StoragePolicy::kNone;
-  JFS_RETURN_IF_REFUSED(FindForReading(state, view, call, query.path, &file, &policy));
+  Resolved at;
+  JFS_RETURN_IF_REFUSED(FindForReading(state, view, call, query.path, &at));
+  const FileRecord& file = at.file->record.file;
   if (call.caller.superuser && !call.caller.unchecked && file.xattr_count != 0) {
     JFS_ASSIGN_OR_RETURN(const std::optional<XAttrRow> unreadable,
-                         ReadXAttr(view, file.id, UnreadableBySuperuser()));
+                         ReadXAttr(at.view(view), file.id, UnreadableBySuperuser()));
     if (unreadable) return Refuse(Code::kUnreadableBySuperuser, {call.caller.user});
   }
-  JFS_ASSIGN_OR_RETURN(BlockLocations locations,
-                       LocationsOf(view, file, policy, query.offset, query.length));
+  JFS_ASSIGN_OR_RETURN(
+      BlockLocations locations,
+      LocationsOf(view, at, file, PolicyIn(at.parent(), file.policy), query.offset, query.length));
   for (Block& block : locations.blocks) JFS_RETURN_IF_ERROR(NoteLoss(state, view, &block));
-  return WithWriter(Answer(std::move(locations)), file);
+  return WithLiveWriter(Answer(std::move(locations)), at);
 }
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
@@ -114,7 +140,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   if (!at.is_file()) {
     return Refuse(at.exists() ? Code::kNotAFile : Code::kFileNotFound, {query.path});
   }
-  return Answer(Truth{!at.file->record.file.open});
+  return Answer(Truth{!at.file->record.file.open || at.snapshot});
 }
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
@@ -126,12 +152,13 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   LocatedStatus located;
   located.status = *status;
   if (status->type != FileType::kFile) return Answer(std::move(located));
-  JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at,
-                       Locate(state, view, call.root, query.path));
-  CHECK(at && at->is_file());  // GetFileInfo has just found it
-  const FileRecord& file = at->file->record.file;
-  JFS_ASSIGN_OR_RETURN(located.locations, LocationsOf(view, file, status->policy, 0, UINT64_MAX));
-  return WithWriter(Answer(std::move(located)), file);
+  Resolved at;
+  JFS_RETURN_IF_REFUSED(
+      Walk(state, view, call.caller, call.root, query.path, Purpose::kRead, "", &at));
+  CHECK(at.is_file());  // GetFileInfo has just found it
+  JFS_ASSIGN_OR_RETURN(located.locations,
+                       LocationsOf(view, at, at.file->record.file, status->policy, 0, UINT64_MAX));
+  return WithLiveWriter(Answer(std::move(located)), at);
 }
 
 }  // namespace jfs::ns

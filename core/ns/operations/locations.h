@@ -8,13 +8,15 @@
 #include "core/kv/view.h"
 #include "core/ns/records.h"
 #include "core/ns/reply.h"
+#include "core/ns/resolve.h"
 
 namespace jfs::ns {
 
 // Returns the blocks of a file that overlap with the `length` bytes from `offset` on. `policy` is
-// its own or the inherited one.
-absl::StatusOr<BlockLocations> LocationsOf(const kv::View& view, const FileRecord& file,
-                                           StoragePolicy policy, uint64_t offset, uint64_t length);
+// its own or the inherited one. `at` is the file or its directory.
+absl::StatusOr<BlockLocations> LocationsOf(const kv::View& view, const Resolved& at,
+                                           const FileRecord& file, StoragePolicy policy,
+                                           uint64_t offset, uint64_t length);
 
 // Adds to a reply which data server writes the last block of the file, if there is one.
 Reply WithWriter(Reply reply, const FileRecord& file);

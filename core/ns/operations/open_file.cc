@@ -228,6 +228,11 @@ void Close(FileRecord* file, WallMillis now) {
   file->mtime = now;
 }
 
+void AddCloseEvent(Transaction* tx, const FileAt& at, const FileRecord& closed) {
+  tx->AddEvent(at.parent,
+               {.kind = FileEvent::Kind::kClose, .path = at.path, .bytes = closed.length});
+}
+
 absl::StatusOr<bool> ReleaseFromWriter(Transaction* tx, const FileAt& at,
                                        const std::string& recovery_holder) {
   FileRecord file = at.file->record.file;
@@ -250,6 +255,7 @@ absl::StatusOr<bool> ReleaseFromWriter(Transaction* tx, const FileAt& at,
     Close(&file, tx->wall());
   }
   UpdateFile(tx, at.parent, at.name, *at.file, file);
+  AddCloseEvent(tx, at, file);
   return true;
 }
 

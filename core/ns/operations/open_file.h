@@ -90,6 +90,7 @@ void AddOpenBlock(Transaction* tx, FileRecord* file, const Block& block);
 void Open(FileRecord* file, const std::string& client, const std::string& address);
 // Closes the file, and sets its modification time to now.
 void Close(FileRecord* file, WallMillis now);
+void AddCloseEvent(Transaction* tx, const FileAt& at, const FileRecord& closed);
 
 // The holder of files that no client writes, while their last block waits for data servers.
 inline constexpr char kRecoveryHolder[] = "HDFS_NameNode";

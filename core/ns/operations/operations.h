@@ -61,6 +61,14 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Is
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const RenewToken& op);
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const CancelToken& op);
 
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const AllowSnapshots& op);
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const CreateSnapshot& op);
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const DeleteSnapshot& op);
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const RenameSnapshot& op);
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call,
+                              const ScheduleSnapshots& op);
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const RunSchedule& op);
+
 // Execute one call of a data server. They work on all namespaces, also in safe mode, because they
 // report what has happened already. The caller has been checked.
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const OpenVolume& op);
@@ -70,6 +78,7 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& 
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ForgetObjects& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MarkBlock& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const DiscardObject& op);
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreCapture& op);
 // The same holds for these calls of operators.
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MoveVolume& op);
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const HoldObjects& op);
@@ -118,6 +127,18 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
                              const FindBlock& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const ListBlockFaults& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListSnapshots& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const DiffSnapshots& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListEvents& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListCaptures& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const FindCapture& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const FindExtent& query);
 
 }  // namespace jfs::ns
 

@@ -9,6 +9,7 @@
 #include "core/ns/keys.h"
 #include "core/ns/operations/locations.h"
 #include "core/ns/operations/operations.h"
+#include "core/ns/operations/snapshot_roots.h"
 #include "core/ns/quota.h"
 #include "core/ns/refusal.h"
 #include "core/ns/reserved_path.h"
@@ -21,10 +22,18 @@ namespace {
 // How many entries a listing counts after a page, if it is not the first one. Clients only use the
 // number to reserve memory, and ask for more until it is 0.
 constexpr uint64_t kCountAhead = 1000;
+// How many entries that its snapshot lacks one listing passes.
+constexpr uint64_t kMaxPassed = 2000;
 
-ContentSummary SummaryOf(const Directory& directory) {
+SnapshotUsage KeptBelow(const Resolved& at) {
+  return at.snapshot ? SnapshotUsage() : at.directory()->totals.snapshots.usage;
+}
+
+ContentSummary SummaryOf(const Resolved& at) {
+  const Directory& directory = *at.directory();
   const RecursiveTotals& totals = directory.totals;
   ContentSummary summary;
+  summary.snapshots = KeptBelow(at);
   summary.length = totals.bytes;
   summary.files = totals.files;
   summary.directories = totals.directories;
@@ -36,28 +45,36 @@ ContentSummary SummaryOf(const Directory& directory) {
 }
 
 // Adds a file to a listing, without its name.
-absl::Status ListFile(const kv::View& view, const FileRecord& file, StoragePolicy inherited,
-                      const GetListing& query, Listing* listing) {
+absl::Status ListFile(const kv::View& view, const Resolved& at, const FileRecord& file,
+                      StoragePolicy inherited, const GetListing& query, Listing* listing) {
   const StoragePolicy policy = listing->entries.emplace_back(StatusOf(file, inherited)).policy;
   if (!query.need_locations) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(listing->locations.emplace_back(),
-                       LocationsOf(view, file, policy, 0, UINT64_MAX));
+                       LocationsOf(view, at, file, policy, 0, UINT64_MAX));
   return absl::OkStatus();
 }
 
 // Returns one page of a directory's entries. With locations, a page also ends when its blocks,
 // times their replication, reach `limit`.
 absl::StatusOr<Listing> ListDirectory(const State& state, const kv::View& view,
-                                      const Directory& directory, const GetListing& query) {
+                                      const Resolved& listed, const GetListing& query) {
+  const Directory& directory = *listed.directory();
   Listing listing;
   const uint64_t limit = std::max<uint32_t>(query.limit, 1);
   std::string lower = EntryKey(directory.id, query.start_after);
   if (!query.start_after.empty()) lower.push_back('\0');  // the first key after it
-  uint64_t behind = 0;
-  const auto at = view.Scan(lower, EndOf(EntriesOf(directory.id)));
+  uint64_t behind = 0, passed = 0;
+  const auto at = listed.view(view).Scan(lower, EndOf(EntriesOf(directory.id)));
   uint64_t copies = 0;
   const StoragePolicy policy = PolicyIn(&directory);
   for (; at->Valid() && behind < kCountAhead; at->Next()) {
+    if (listed.snapshot && at->value().empty()) {
+      if (++passed < kMaxPassed) continue;
+      if (listing.entries.empty())
+        listing.passed = at->key().substr(EntriesOf(directory.id).size());
+      ++behind;  // so the client asks again
+      break;
+    }
     if (listing.entries.size() == limit || copies >= limit) {
       // The directory knows how many entries it has, so for the first page the rest is known.
       if (query.start_after.empty()) {
@@ -75,12 +92,13 @@ absl::StatusOr<Listing> ListDirectory(const State& state, const kv::View& view,
       return CorruptRow(at->key());
     }
     if (entry.type == FileType::kDirectory) {
-      JFS_ASSIGN_OR_RETURN(const Directory* const child,
-                           FindSubdirectory(state.tree, view, directory, entry.directory));
+      JFS_ASSIGN_OR_RETURN(
+          const Directory* const child,
+          FindSubdirectory(listed.tree(state), listed.view(view), directory, entry.directory));
       listing.entries.push_back(StatusOf(*child, policy));
       if (query.need_locations) listing.locations.emplace_back();
     } else {
-      JFS_RETURN_IF_ERROR(ListFile(view, entry.file, policy, query, &listing));
+      JFS_RETURN_IF_ERROR(ListFile(view, listed, entry.file, policy, query, &listing));
       if (query.need_locations)
         copies += listing.locations.back().blocks.size() * entry.file.replication;
     }
@@ -115,7 +133,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   }
   if (!anything) return Refuse(Code::kFileNotFound, {at.path.text()});
   if (IsReservedDirectory(at.path)) return Answer(StatusOfReservedDirectory());
-  if (IsSnapshotDirectory(at.path)) return Answer(StatusOfSnapshotDirectory());
+  if (at.is_snapshot_directory()) return Answer(StatusOfSnapshotDirectory());
   return Answer(Absent{});
 }
 
@@ -125,8 +143,6 @@ namespace {
 Reply ListWhatIsNotThere(const State& state, const Resolved& at) {
   if (IsReservedDirectory(at.path)) return Answer(ListingOfReservedDirectory(state.counters.wall));
   if (at.path.last() != kSnapshotName) return Answer(Absent{});
-  // Only the root may have snapshots, and it has none.
-  if (at.path.depth() == 1) return Answer(Listing{});
   const std::string above = at.path.Parent();
   return Refuse(at.parent() == nullptr ? Code::kQuotaTargetNotFound : Code::kNotSnapshottable,
                 {above});
@@ -154,15 +170,17 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
       Walk(state, view, call.caller, call.root, query.path, Purpose::kRead, "", &at));
   GetListing page = query;
   JFS_RETURN_IF_REFUSED(FindStart(state, view, call.root, &page.start_after));
+  if (at.is_snapshot_directory())
+    return Answer(ListSnapshotDirectory(state, *at.directory(), page));
   if (!at.exists()) return ListWhatIsNotThere(state, at);
   if (at.is_file()) {
     Listing listing;
     const FileRecord& file = at.file->record.file;
-    JFS_RETURN_IF_ERROR(ListFile(view, file, PolicyIn(at.parent()), query, &listing));
+    JFS_RETURN_IF_ERROR(ListFile(view, at, file, PolicyIn(at.parent()), query, &listing));
     return Answer(std::move(listing));
   }
   JFS_RETURN_IF_REFUSED(CheckAccess(call.caller, at, Access::kReadExecute));
-  JFS_ASSIGN_OR_RETURN(Listing listing, ListDirectory(state, view, *at.directory(), page));
+  JFS_ASSIGN_OR_RETURN(Listing listing, ListDirectory(state, view, at, page));
   return Answer(std::move(listing));
 }
 
@@ -183,7 +201,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   // A summary needs the same rights on each directory as a listing of it.
   JFS_RETURN_IF_REFUSED(
       CheckSubtree(state, view, call.caller, at, SubtreeCheck::Kind::kSummary, *call.subtree));
-  return Answer(SummaryOf(*at.directory()));
+  return Answer(SummaryOf(at));
 }
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
@@ -200,6 +218,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   usage.names = used.names;
   usage.space_consumed = used.space;
   if (at.is_directory()) {
+    usage.snapshots = KeptBelow(at);
     usage.name_quota = ShownNameQuota(*at.directory());
     usage.space_quota = ShownSpaceQuota(*at.directory());
     usage.type_quotas = at.directory()->features().type_quotas;
@@ -236,6 +255,16 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
     list.files.push_back({at->first, path.text(), record.holder, row->record.file.holder_address});
   }
   return Answer(std::move(list));
+}
+
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListEvents& query) {
+  if (!call.caller.bypasses_permissions())
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, "getEditsFromTxid"});
+  if (state.limits.rules < kSnapshotRules) return Refuse(Code::kNotFinalized, {"inotify"});
+  JFS_ASSIGN_OR_RETURN(EventPage page,
+                       ReadEvents(view, state.counters, call.root->root_of, query, state.bugs));
+  return Answer(std::move(page));
 }
 
 }  // namespace jfs::ns

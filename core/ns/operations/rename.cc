@@ -4,6 +4,7 @@
 
 #include "core/base/status_macros.h"
 #include "core/ns/operations/operations.h"
+#include "core/ns/operations/snapshot_roots.h"
 #include "core/ns/quota.h"
 #include "core/ns/refusal.h"
 #include "core/ns/reserved_path.h"
@@ -26,6 +27,10 @@ bool LiesUnder(const State& state, const Resolved& target, const Resolved& sourc
 // before.
 std::optional<Reply> CheckTargetLimits(const State& state, const Resolved& source,
                                        const Resolved& target) {
+  if (source.is_directory() && source.directory()->totals.snapshots.roots != 0 &&
+      SnapshotRootAbove(target.parent()) != nullptr) {
+    return Refuse(Code::kRenameWouldNest, {source.path.text(), target.path.Parent()});
+  }
   JFS_RETURN_IF_REFUSED(CheckNewName(state.limits, target.path, target.path.depth() - 1,
                                      target.parent(),
                                      /*adds_entry=*/source.parent() != target.parent()));
@@ -42,7 +47,10 @@ std::optional<Reply> CheckTargetLimits(const State& state, const Resolved& sourc
   return CheckQuota(state, target.parent(), change, target.directories[common]);
 }
 
-void Move(Transaction* tx, const Resolved& source, Directory* to, std::string_view name) {
+void Move(Transaction* tx, const Resolved& source, Directory* to, const Path& target) {
+  const std::string_view name = target.last();
+  tx->AddEvent(
+      to, {.kind = FileEvent::Kind::kRename, .path = source.path.text(), .target = target.text()});
   if (source.is_file()) {
     MoveFile(tx, source.parent(), source.path.last(), *source.file, to, name);
   } else {
@@ -89,13 +97,14 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   JFS_RETURN_IF_REFUSED(CheckAncestorWrite(call.caller, target));
 
   if (!source.exists() || source_is_root) return Answer(Truth{false});
+  JFS_RETURN_IF_REFUSED(CheckNoSnapshots(tx, source));
   if (source.path.text() == target.path.text()) return Answer(Truth{true});
   if (LiesUnder(tx->state(), target, source)) return Answer(Truth{false});
   if (IsReservedDirectory(target.path)) return RefuseReserved();
   if (target.exists() || target.parent() == nullptr) return Answer(Truth{false});
   JFS_RETURN_IF_REFUSED(CheckTargetLimits(tx->state(), source, target));
 
-  Move(tx, source, target.parent(), target.path.last());
+  Move(tx, source, target.parent(), target.path);
   return Answer(Truth{true});
 }
 
@@ -117,6 +126,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   const std::string& to = target.path.text();
   if (!source.exists()) return Refuse(Code::kRenameSourceNotFound, {from});
   if (source.path.depth() == 0) return Refuse(Code::kRenameSourceRoot, {});
+  JFS_RETURN_IF_REFUSED(CheckNoSnapshots(tx, source));
   if (from == to) return Refuse(Code::kRenameSamePath, {from, to});
   if (LiesUnder(tx->state(), target, source)) {
     return Refuse(Code::kRenameUnderSource, {to, from});
@@ -131,6 +141,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
     if (target.is_directory() && !target.directory()->empty()) {
       return Refuse(Code::kRenameTargetNotEmpty, {to});
     }
+    JFS_RETURN_IF_REFUSED(CheckNoSnapshots(tx, target));
   } else if (target.parent() == nullptr) {
     return Refuse(Code::kRenameParentNotFound, {to});
   }
@@ -147,7 +158,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
       RemoveDirectory(tx, target.directory(), counted);
     }
   }
-  Move(tx, source, to_parent, target.path.last());
+  Move(tx, source, to_parent, target.path);
   return Reply{};
 }
 

@@ -51,7 +51,16 @@ std::string SafeModeText(const Operation& operation) {
           [](const IssueToken&) { return std::string("issue delegation token"); },
           [](const RenewToken&) { return std::string("renew delegation token"); },
           [](const CancelToken&) { return std::string("cancel delegation token"); },
+          [](const AllowSnapshots& op) {
+            return (op.allow ? "allow" : "disallow") + (" snapshot for " + op.path);
+          },
+          [](const CreateSnapshot& op) { return "create snapshot for " + op.path; },
+          [](const DeleteSnapshot& op) { return "delete snapshot for " + op.path; },
+          [](const RenameSnapshot& op) { return "rename snapshot for " + op.path; },
+          [](const ScheduleSnapshots& op) { return "schedule snapshots for " + op.path; },
+          [](const RunSchedule&) { return std::string("take a scheduled snapshot"); },
           // Commands of the cluster itself. Safe mode does not stop them.
+          [](const StoreCapture&) { return std::string(); },
           [](const CreateNamespace&) { return std::string(); },
           [](const Advance&) { return std::string(); },
           [](const FinishDeletes&) { return std::string(); },

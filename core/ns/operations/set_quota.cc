@@ -89,6 +89,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), at.parent(), change));
   }
   file.replication = replication;
+  tx->AddEvent(
+      call.root,
+      {.kind = FileEvent::Kind::kReplication, .path = at.path.text(), .replication = replication});
   UpdateFile(tx, at.parent(), at.path.last(), *at.file, file);
   return Answer(Truth{true});
 }

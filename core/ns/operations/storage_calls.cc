@@ -8,12 +8,14 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/base/status_macros.h"
+#include "core/ns/captures.h"
 #include "core/ns/keys.h"
 #include "core/ns/operations/find_block.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
 #include "core/ns/refusal.h"
 #include "core/ns/resolve.h"
+#include "core/ns/retired_objects.h"
 #include "core/ns/rows.h"
 #include "core/ns/server_list.h"
 #include "core/ns/tree_changes.h"
@@ -62,8 +64,13 @@ bool Continues(const Object& object, const FileRecord& file, const Block& last) 
 void PutObject(Transaction* tx, FileRecord* file, const Object& tail, StoredBlock* last) {
   Object object = last->block.object.ExtendedBy(tail);
   if (!tx->state().bugs.Has(PlantedBug::kD24ReplacedObjectStays)) {
-    BuryObject(tx, last->block, object);
+    RetireLastObject(tx, *file, last->block, object);
   }
+  tx->Fail(UpdateCaptures(tx, last->block.id, [&object](Capture& capture) {
+    if (!object.exists() || object.bytes < capture.block.bytes) return;
+    capture.block.object = object;
+    capture.stored_bytes = capture.block.bytes;
+  }));
   if (object.has_extras()) tx->RaiseFeatureLevel(kExtentFeatureLevel);
   file->length += object.bytes - last->block.bytes;
   last->block.bytes = object.bytes;
@@ -85,7 +92,7 @@ absl::Status BuryRefused(Transaction* tx, InodeId file_id, BlockId block, const 
   JFS_ASSIGN_OR_RETURN(const std::optional<BlockAt> at,
                        FindBlockOf(tx->view(), file.record, block));
   const bool has_it = at && at->block.object.HasExtent(object.stamp);
-  if (!has_it) BuryObject(tx, Block{.id = block, .object = object});
+  if (!has_it) BuryExtent(tx, block, object);
   // FinishDeletes buries the objects of a deleted file. Its progress must not show in positions.
   if (!has_it || file.ns == 0) tx->MarkChanged();
   return absl::OkStatus();
@@ -209,14 +216,31 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const EndBlockRecovery& 
   if (bytes > 0) RenewGenerationStamp(tx, &file, &last);
   const BlockAt recovered{file.block_count - 1, last.block};
   CloseWithBytes(tx, &file, last, bytes);
+  AddCloseEvent(tx, at, file);
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   if (op.forced) JFS_RETURN_IF_ERROR(RecordForced(tx, file.id, recovered, bytes));
   return Answer(Truth{true});
 }
 
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const DiscardObject& op) {
-  if (IsOwnObject(tx, op.object)) BuryObject(tx, Block{.id = op.block, .object = op.object});
+  if (IsOwnObject(tx, op.object)) BuryExtent(tx, op.block, op.object);
   tx->MarkChanged();
+  return Reply{};
+}
+
+absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const StoreCapture& op) {
+  tx->MarkChanged();
+  if (!IsOwnObject(tx, op.object)) return Reply{};
+  JFS_ASSIGN_OR_RETURN(const std::vector<Capture> captures,
+                       ReadCaptures(tx->state(), tx->view(), op.block, /*stored=*/false));
+  // Earlier captures of the same writer can share the object. But if the one that was meant does
+  // not take it, this may be the repetition of a call whose object is garbage.
+  for (auto at = std::ranges::find(captures, op.snapshot, &Capture::snapshot);
+       at != captures.end() && at->last_stamp == op.last_stamp; ++at) {
+    JFS_ASSIGN_OR_RETURN(const bool taken, CompleteCapture(tx, *at, op.object));
+    if (!taken) break;
+  }
+  BuryExtent(tx, op.block, op.object);
   return Reply{};
 }
 
@@ -237,10 +261,17 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const ForgetObjects& op)
 
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MarkBlock& op) {
   if (op.fault == BlockFault::kIncomplete) return Reply{};
+  // How far snapshots are cleaned up must not show in positions.
+  if (tx->snapshots().header().next > 1) tx->MarkChanged();
+  JFS_ASSIGN_OR_RETURN(const auto kept,
+                       ReadKeptExtent(tx->state(), tx->view(), op.block, op.stamp));
   JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(tx->state(), tx->view(), op.file_id));
-  if (file.ns == 0) return Reply{};
-  JFS_ASSIGN_OR_RETURN(const std::optional<BlockAt> at,
-                       FindBlockOf(tx->view(), file.record, op.block));
+  std::optional<BlockAt> at;
+  if (kept.has_value()) {
+    at = {0, {.id = op.block, .object = kept->object}};
+  } else if (file.ns != 0) {
+    JFS_ASSIGN_OR_RETURN(at, FindBlockOf(tx->view(), file.record, op.block));
+  }
   if (!at || !at->block.object.HasExtent(op.stamp)) return Reply{};
   // The verdict is about the whole block, so it replaces one about another extent.
   FaultTable& faults = tx->state().faults;

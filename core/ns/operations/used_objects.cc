@@ -10,6 +10,7 @@
 #include "core/ns/operations/operations.h"
 #include "core/ns/resolve.h"
 #include "core/ns/rows.h"
+#include "core/ns/snapshot_rows.h"
 
 namespace jfs::ns {
 namespace {
@@ -51,6 +52,17 @@ absl::Status AddRow(const kv::View& view, Prefix prefix, std::string_view key,
     Add(file, block, used);
     return absl::OkStatus();
   }
+  if (prefix == Prefix::kCapture) {
+    used->objects.push_back({BlockOfKeptKey(key), 0});
+    return absl::OkStatus();
+  }
+  if (prefix == Prefix::kKeptExtent) {
+    KeptRow row;
+    KeptExtent extent;
+    if (!DecodeKept(value, &row, &extent)) return CorruptRow(key);
+    Add(extent.file_id, {.id = BlockOfKeptKey(key), .object = std::move(extent.object)}, used);
+    return absl::OkStatus();
+  }
   DeadObjectId id;
   if (!ParseDeadObjectKey(key, &id)) return CorruptRow(key);
   used->objects.push_back({id.block, id.stamp});
@@ -77,8 +89,10 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   }
   UsedObjects used{.moved = state.blocks_moved, .alone = LastAlone(state)};
   uint32_t left = std::max(query.limit, 1u);
-  // Dead objects come last. So what dies meanwhile is found among the blocks, or here.
-  for (const Prefix prefix : {Prefix::kBlock, Prefix::kFilePlace, Prefix::kDeadObject}) {
+  // Objects move from files to snapshots, and from there to the garbage. So one that moves
+  // meanwhile is found on a later page.
+  for (const Prefix prefix : {Prefix::kBlock, Prefix::kCapture, Prefix::kFilePlace,
+                              Prefix::kKeptExtent, Prefix::kDeadObject}) {
     if (prefix == Prefix::kDeadObject && state.bugs.Has(PlantedBug::kD19DeadNotUsed)) break;
     const std::string begin = PrefixOf(prefix);
     const std::string end = EndOf(begin);

@@ -6,6 +6,7 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
+#include "core/ns/captures.h"
 #include "core/ns/operations/locations.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
@@ -157,6 +158,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Co
     CommitLastBlock(tx, &file, *last, op.last->bytes);
   }
   Close(&file, tx->wall());
+  AddCloseEvent(tx, at, file);
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   return Answer(Truth{true});
 }
@@ -221,6 +223,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Up
   file.open_block_bytes = bytes;
   if (file.writer.empty()) ++tx->state().resumed_blocks;
   if (!op.server.empty()) file.writer = op.server;
+  JFS_RETURN_IF_ERROR(
+      UpdateCaptures(tx, old.id, [&file](Capture& capture) { capture.writers = file.writer; }));
   Block block = op.new_block;
   block.bytes = bytes;
   block.object = old.object;

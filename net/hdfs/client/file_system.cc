@@ -544,4 +544,76 @@ Result<void> FileSystem::RenameSnapshot(const std::string& root, const std::stri
   return Do<hdfs::RenameSnapshotResponseProto>("renameSnapshot", request);
 }
 
+Result<void> FileSystem::AllowSnapshots(const std::string& root, bool allow) {
+  hdfs::AllowSnapshotRequestProto request;  // both calls have the same fields
+  request.set_snapshotroot(root);
+  return Do<hdfs::AllowSnapshotResponseProto>(allow ? "allowSnapshot" : "disallowSnapshot",
+                                              request);
+}
+
+Result<void> FileSystem::ScheduleSnapshots(const std::string& root, uint32_t every_seconds,
+                                           uint32_t keep) {
+  hdfs::ScheduleSnapshotsRequestProto request;
+  request.set_snapshotroot(root);
+  request.mutable_schedule()->set_everyseconds(every_seconds);
+  request.mutable_schedule()->set_keep(keep);
+  return Do<hdfs::ScheduleSnapshotsResponseProto>("scheduleSnapshots", request);
+}
+
+Result<hdfs::SnapshottableDirectoryListingProto> FileSystem::ListSnapshottable() {
+  const hdfs::GetSnapshottableDirListingRequestProto request;
+  JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::GetSnapshottableDirListingResponseProto>(
+                                        "getSnapshottableDirListing", request));
+  return std::move(*response.mutable_snapshottabledirlist());
+}
+
+Result<hdfs::SnapshotListingProto> FileSystem::ListSnapshots(const std::string& root) {
+  hdfs::GetSnapshotListingRequestProto request;
+  request.set_snapshotroot(root);
+  JFS_ASSIGN_OR_FAIL(auto response,
+                     Call<hdfs::GetSnapshotListingResponseProto>("getSnapshotListing", request));
+  return std::move(*response.mutable_snapshotlist());
+}
+
+Result<hdfs::SnapshotDiffReportProto> FileSystem::DiffSnapshots(const std::string& path,
+                                                                const std::string& from,
+                                                                const std::string& to) {
+  hdfs::GetSnapshotDiffReportRequestProto request;
+  request.set_snapshotroot(path);
+  request.set_fromsnapshot(from);
+  request.set_tosnapshot(to);
+  JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::GetSnapshotDiffReportResponseProto>(
+                                        "getSnapshotDiffReport", request));
+  return std::move(*response.mutable_diffreport());
+}
+
+Result<DiffPage> FileSystem::DiffSnapshots(const std::string& path, const std::string& from,
+                                           const std::string& to, const std::string& cursor_path,
+                                           int32_t cursor_index) {
+  hdfs::GetSnapshotDiffReportListingRequestProto request;
+  request.set_snapshotroot(path);
+  request.set_fromsnapshot(from);
+  request.set_tosnapshot(to);
+  request.mutable_cursor()->set_startpath(cursor_path);
+  request.mutable_cursor()->set_index(cursor_index);
+  JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::GetSnapshotDiffReportListingResponseProto>(
+                                        "getSnapshotDiffReportListing", request));
+  return std::move(*response.mutable_diffreport());
+}
+
+Result<int64_t> FileSystem::GetCurrentTxid() {
+  const hdfs::GetCurrentEditLogTxidRequestProto request;
+  JFS_ASSIGN_OR_FAIL(const auto response, Call<hdfs::GetCurrentEditLogTxidResponseProto>(
+                                              "getCurrentEditLogTxid", request));
+  return response.txid();
+}
+
+Result<hdfs::EventsListProto> FileSystem::ListEvents(int64_t first_txid) {
+  hdfs::GetEditsFromTxidRequestProto request;
+  request.set_txid(first_txid);
+  JFS_ASSIGN_OR_FAIL(auto response,
+                     Call<hdfs::GetEditsFromTxidResponseProto>("getEditsFromTxid", request));
+  return std::move(*response.mutable_eventslist());
+}
+
 }  // namespace jfs::client

@@ -33,6 +33,7 @@ using LocatedBlock = ::hadoop::hdfs::LocatedBlockProto;
 using LocatedBlocks = ::hadoop::hdfs::LocatedBlocksProto;
 using Token = ::hadoop::common::TokenProto;
 using DataServerInfo = ::hadoop::hdfs::DatanodeInfoProto;
+using DiffPage = ::hadoop::hdfs::SnapshotDiffReportListingProto;
 using BlockFault = ::jfs::jindo::BlockFaultProto;
 using BlockFaults = ::jfs::jindo::ListBlockFaultsResponseProto;
 
@@ -214,6 +215,24 @@ class FileSystem {
   Result<void> DeleteSnapshot(const std::string& root, const std::string& name);
   Result<void> RenameSnapshot(const std::string& root, const std::string& old_name,
                               const std::string& new_name);
+  Result<void> AllowSnapshots(const std::string& root, bool allow);
+  // An interval of 0 ends the schedule.
+  Result<void> ScheduleSnapshots(const std::string& root, uint32_t every_seconds, uint32_t keep);
+  // Returns those of the user; for a superuser, all.
+  Result<::hadoop::hdfs::SnapshottableDirectoryListingProto> ListSnapshottable();
+  Result<::hadoop::hdfs::SnapshotListingProto> ListSnapshots(const std::string& root);
+  // An empty name is the live tree.
+  Result<::hadoop::hdfs::SnapshotDiffReportProto> DiffSnapshots(const std::string& path,
+                                                                const std::string& from,
+                                                                const std::string& to);
+  // Returns one page of a diff. The cursor is "" and -1 before the first and after the last.
+  Result<DiffPage> DiffSnapshots(const std::string& path, const std::string& from,
+                                 const std::string& to, const std::string& cursor_path,
+                                 int32_t cursor_index);
+
+  // The two calls of inotify. Superusers only.
+  Result<int64_t> GetCurrentTxid();
+  Result<::hadoop::hdfs::EventsListProto> ListEvents(int64_t first_txid);
 
  private:
   template <typename Response>

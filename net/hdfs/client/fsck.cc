@@ -45,6 +45,10 @@ std::string DescribeObject(const LocatedBlock& block) {
 
 bool IsBad(Health health) { return health == Health::kMissing || health == Health::kCorrupt; }
 
+bool IsInSnapshot(const std::string& path) {
+  return (path + "/").find("/.snapshot/") != std::string::npos;
+}
+
 class FsckRun {
  public:
   FsckRun(FileSystem* fs, const FsckOptions& options)
@@ -63,14 +67,7 @@ class FsckRun {
     if (const Result<void> result = top.ok() ? LoadKnownFaults() : top.failure(); !result.ok()) {
       ReportUnchecked(path, result.failure().message);
     } else if (!options_.list_corrupt || active_ || !known_.empty()) {
-      WalkTree(fs_, path, **top,
-               {.visit =
-                    [this](auto& at, auto& status) {
-                      Visit(at, status);
-                      return !cancelled_;
-                    },
-                .fail = [this](auto& at, auto& why) { Add({.path = at, .failure = why}); },
-                .with_locations = !active_});
+      Walk(path, **top);
       Flush();
     }
     return Conclude(path);
@@ -82,6 +79,7 @@ class FsckRun {
     FileStatus status;
     std::vector<BlockHealth> health = {};  // of each block
     std::string failure = {};              // why it could not be listed or located
+    bool may_be_unstored = false;
   };
   struct Job {
     const LocatedBlock* block;
@@ -135,8 +133,54 @@ class FsckRun {
     if (fault.fault() == BlockFault::INCOMPLETE) {
       incomplete_.insert(fault.fileid());
     } else {
-      known_[fault.block()] =
+      known_[{fault.block(), IsInSnapshot(fault.path())}] =
           fault.fault() == BlockFault::MISSING ? Health::kMissing : Health::kCorrupt;
+    }
+  }
+
+  std::optional<Health> FindKnownFault(const std::string& path, const LocatedBlock& block) {
+    auto known = known_.find({block.b().blockid(), false});
+    if (known == known_.end() && IsInSnapshot(path))
+      known = known_.find({block.b().blockid(), true});
+    if (known == known_.end()) return std::nullopt;
+    if (!IsInSnapshot(path)) return known->second;
+    // Each snapshot may have other objects of the block. Only this call tells if they are affected.
+    const Result<LocatedBlocks> own = fs_->GetBlockLocations(path, block.offset(), 1);
+    if (!own.ok() || own->blocks().empty()) return known->second;
+    const std::optional<ns::Object> object = FindObjectOf(own->blocks(0));
+    return object.has_value() && !object->lost ? std::nullopt : std::optional(known->second);
+  }
+
+  void Walk(const std::string& path, const FileStatus& top) {
+    WalkTree(fs_, path, top,
+             {.visit =
+                  [this](auto& at, auto& status) {
+                    Visit(at, status);
+                    if (options_.snapshots &&
+                        (status.flags() & FileStatus::SNAPSHOT_ENABLED) != 0 && !IsInSnapshot(at))
+                      WalkSnapshots(at);
+                    return !cancelled_;
+                  },
+              .fail = [this](auto& at, auto& why) { Add({.path = at, .failure = why}); },
+              .with_locations = !active_});
+  }
+
+  void WalkSnapshots(const std::string& root) {
+    const auto listing = fs_->ListSnapshots(root);
+    if (!listing.ok()) return Add({.path = root, .failure = listing.failure().message});
+    for (const auto& one : listing->snapshotlisting()) {
+      if (cancelled_) return;
+      const std::string path =
+          Concat(root == "/" ? "" : root, "/.snapshot/", one.dirstatus().path());
+      if (one.unstoredfiles() > 0 && !options_.list_corrupt) {
+        const std::string what = Concat("the block store lacks the end of ", one.unstoredfiles(),
+                                        " file(s) that were open");
+        NoteFinding(path, "unstored", what);
+        Print(path, ": WARNING ", what);
+      }
+      in_unstored_snapshot_ = one.unstoredfiles() > 0;
+      Walk(path, one.dirstatus());
+      in_unstored_snapshot_ = false;
     }
   }
 
@@ -152,6 +196,7 @@ class FsckRun {
   }
 
   void Add(Entry entry) {
+    entry.may_be_unstored = in_unstored_snapshot_;
     batch_size_ += 1 + entry.status.locations().blocks_size();
     batch_.push_back(std::move(entry));
     ShowProgress();
@@ -175,12 +220,14 @@ class FsckRun {
     for (int i = 0; i < file.blocks_size(); ++i) {
       const LocatedBlock& block = file.blocks(i);
       const std::optional<ns::Object> object = FindObjectOf(block);
-      if (const auto known = known_.find(block.b().blockid()); known != known_.end()) {
-        entry->health[i] = {.state = known->second};
+      if (const std::optional<Health> known = FindKnownFault(entry->path, block)) {
+        entry->health[i] = {.state = *known};
       } else if (IsBeingWritten(file, block) || block.b().numbytes() == 0) {
         continue;
       } else if (object.has_value() && !object->exists()) {
         ++without_object_;
+        if (entry->may_be_unstored && block.locs().empty())
+          entry->health[i] = {Health::kUnchecked, "it is not stored, and on no live data server"};
       } else if (active_) {
         jobs->push_back({&block, &entry->health[i]});
       }
@@ -320,6 +367,9 @@ class FsckRun {
       row("forced_recoveries", "Forced recoveries", incomplete_files_, " files");
     if (unchecked_ > 0) row("unchecked", "Could not be checked", unchecked_);
     if (options_.on_total) options_.on_total("includes_scrub", knows_faults_ ? 1 : 0);
+    if (!options_.snapshots &&
+        std::ranges::any_of(known_, [](const auto& one) { return one.first.second; }))
+      Print(" Snapshots in this namespace have bad blocks: see -includeSnapshots.");
     if (!knows_faults_) Print(" Only superusers also see what the scrub has found.");
     Print("");
   }
@@ -344,10 +394,12 @@ class FsckRun {
   bool active_;  // data servers are asked
   const bool lists_files_;
   bool knows_faults_ = true;
+  bool in_unstored_snapshot_ = false;
   std::atomic<bool> cancelled_ = false;
 
-  std::map<uint64_t, Health> known_;  // by block
-  std::set<uint64_t> incomplete_;     // ids of files
+  // By block, and by whether only snapshots have the bad object.
+  std::map<std::pair<uint64_t, bool>, Health> known_;
+  std::set<uint64_t> incomplete_;  // ids of files
   std::vector<Entry> batch_;
   size_t batch_size_ = 0;  // its entries and their blocks
 

@@ -28,6 +28,7 @@ struct FsckOptions {
   bool locations = false;     // with `blocks`: the data servers at which it is read
   bool open_files = false;    // a line for each file that is being written
   bool list_corrupt = false;  // nothing but a line for each bad block, and their number
+  bool snapshots = false;     // also the files in each snapshot
   size_t parallel = 4;        // blocks that are checked at once
 
   // Gets the report, line by line. Returns false if nobody reads it any more.
@@ -35,8 +36,8 @@ struct FsckOptions {
   // Gets a summary of what is done, at least once a second while the masters answer. Returns false
   // to cancel.
   std::function<bool(const std::function<std::string()>& describe)> progress;
-  // Optional, for programs: the same report as data. `kind` is missing, corrupt, unchecked, open or
-  // forced_recovery. The totals come last.
+  // Optional, for programs: the same report as data. `kind` is missing, corrupt, unchecked, open,
+  // unstored or forced_recovery. The totals come last.
   std::function<void(const std::string& path, std::string_view kind, const std::string& detail)>
       on_finding;
   std::function<void(const char* name, uint64_t value)> on_total;

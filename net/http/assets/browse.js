@@ -62,6 +62,7 @@ async function list(of, directory, shown, after) {
     last: status.pathSuffix,
     path: join(directory, status.pathSuffix),
     directory: status.type == 'DIRECTORY',
+    snapshottable: status.snapshotEnabled,
     size: status.type == 'DIRECTORY' ? -1 : status.length,
     owner: status.owner,
     group: status.group,
@@ -93,6 +94,8 @@ async function measure(of, entry) {
   entry.row?.cells[1].replaceChildren(drawSize(entry));
 }
 
+const linkSnapshots = path => make('a', 'snapshots', {className: 'snapshots', href: '#' + encodePath(join(path, '.snapshot'))});
+
 function drawRow(entry) {
   const link = entry.directory ?
       make('a', entry.name + '/', {className: 'directory', href: '#' + encodePath(entry.path)}) :
@@ -101,6 +104,7 @@ function drawRow(entry) {
   for (const content of [link, drawSize(entry), reveal(entry.owner), reveal(entry.group), entry.mode, formatTime(entry.time)]) {
     row.insertCell().append(content);
   }
+  if (entry.snapshottable) row.cells[0].append(' (', linkSnapshots(entry.path), ')');
   return row;
 }
 
@@ -179,10 +183,17 @@ async function loadMore(of) {
 }
 
 async function drawSummary(of) {
+  if (of.path.endsWith('/.snapshot')) {
+    element('summary').textContent = 'Snapshots are read-only.';
+    return;
+  }
+  const {FileStatus: status} = await call(of, of.path, 'GETFILESTATUS');
+  if (status.snapshotEnabled) element('trail').append(' (', linkSnapshots(of.path), ')');
   const {ContentSummary: sum} = await call(of, of.path, 'GETCONTENTSUMMARY');
   element('summary').textContent =
       `${formatBytes(sum.length)} in ${countOf(sum.fileCount, 'file', 'files')} and ` +
       `${countOf(sum.directoryCount, 'directory', 'directories')}.` +
+      (sum.snapshotLength ? ` Only in snapshots: ${formatBytes(sum.snapshotLength)}.` : '') +
       (sum.quota >= 0 && sum.quota < 2 ** 62 ? ` Quota of names: ${count(sum.quota)}.` : '') +
       (sum.spaceQuota >= 0 ? ` Quota of space: ${formatBytes(sum.spaceQuota)}.` : '');
 }

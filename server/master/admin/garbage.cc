@@ -78,6 +78,9 @@ absl::Status CountGarbage(const ns::Namespace& state, const kv::View& rows,
   if (row->Valid()) out->set_next(last);
   out->set_objects(objects);
   out->set_bytes(bytes);
+  const ns::SnapshotCounts kept = state.snapshots().counts;
+  out->set_snapshots(kept.snapshots);
+  out->set_snapshotbytes(kept.usage.bytes);
   out->set_oldest(Counted::NOTHING_WAITS);
   if (objects == 0 && start_after.empty()) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(const Counted::Reason why, WhyTheOldestWaits(state, rows, manager));

@@ -111,6 +111,33 @@ Described Describe(const ns::RemoveXAttr& call) {
   return WithOwnership(Name("removeXAttr", call.path));
 }
 
+// An empty name is the live tree.
+std::string InSnapshot(const std::string& path, const std::string& name) {
+  return name.empty() ? path : Concat(path, "/.snapshot/", name);
+}
+
+Described Describe(const ns::AllowSnapshots& call) {
+  return Name(call.allow ? "allowSnapshot" : "disallowSnapshot", call.path);
+}
+Described Describe(const ns::CreateSnapshot& call) { return Name("createSnapshot", call.path); }
+Described Describe(const ns::DeleteSnapshot& call) {
+  return Name("deleteSnapshot", InSnapshot(call.path, call.name));
+}
+Described Describe(const ns::RenameSnapshot& call) {
+  return Name("renameSnapshot", InSnapshot(call.path, call.name),
+              InSnapshot(call.path, call.new_name));
+}
+Described Describe(const ns::ScheduleSnapshots& call) {
+  return Name("scheduleSnapshots", call.path);
+}
+Described Describe(const ns::ListSnapshots& call) {
+  return Name(call.path.empty() ? "listSnapshottableDirectory" : "ListSnapshot", call.path);
+}
+Described Describe(const ns::DiffSnapshots& call) {
+  return Name("computeSnapshotDiff", InSnapshot(call.path, call.from),
+              InSnapshot(call.path, call.to));
+}
+
 Described Describe(const ns::SetSafeMode& call) {
   return Name(call.on ? "safemode_enter" : "safemode_leave");
 }
@@ -165,17 +192,18 @@ concept DataServerCall =
     OneOf<Call, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock, ns::EndBlockRecovery,
           ns::ForgetObjects, ns::DiscardObject, ns::SetMirrorTitle, ns::SetSettings,
           ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects, ns::MarkBlock,
-          ns::ListVolumes, ns::FindBlock, ns::ListBlockFaults>;
+          ns::ListVolumes, ns::FindBlock, ns::ListBlockFaults, ns::StoreCapture, ns::ListCaptures,
+          ns::FindCapture, ns::FindExtent>;
 template <typename Call>
 concept LeaderCommand =
     OneOf<Call, ns::CreateNamespace, ns::Advance, ns::FinishDeletes, ns::SetLimits,
           ns::ReleaseLease, ns::SetAccessTime, ns::SetMirror, ns::MirrorProgress, ns::BeginRecovery,
           ns::LoadRows, ns::FinishRecovery, ns::ClaimRecovered, ns::BeginLineage,
-          ns::FinishBackfill>;
+          ns::FinishBackfill, ns::RunSchedule>;
 
 template <typename Call>
 requires WriterStep<Call> || DataServerCall<Call> || LeaderCommand<Call> ||
-    OneOf<Call, ns::GetSafeMode, ns::FindToken>
+    OneOf<Call, ns::GetSafeMode, ns::FindToken, ns::ListEvents>
         Described Describe(const Call&) {
   return std::nullopt;
 }

@@ -68,6 +68,9 @@ void AuditTrail::OnReply(const node::ClientReply& reply) {
     if (!waiting.changes && level_ != AuditConfig::Level::kAll) return;
     if (waiting.false_is_failure && reply.reply.value == ns::Value(ns::Truth{false})) return;
     if (event.tells_ownership) AddOwnership(reply.reply, &event);
+    // The master may have chosen its name.
+    if (const auto* const made = std::get_if<ns::NewSnapshot>(&reply.reply.value))
+      event.target = made->path;
   }
   host_->Record(event);
 }

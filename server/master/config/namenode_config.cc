@@ -67,6 +67,8 @@ std::vector<KeyField> LimitFields(ns::SetLimits* out) {
           {"dfs.namenode.fs-limits.max-directory-items", &out->max_directory_items},
           {"dfs.namenode.fs-limits.max-xattrs-per-inode", &out->site.max_xattrs},
           {"dfs.namenode.fs-limits.max-xattr-size", &out->site.max_xattr_bytes},
+          {"dfs.namenode.snapshot.max.limit", &out->max_snapshots},
+          {"namespace.inotify.bytes", &out->event_bytes},
           {"dfs.namenode.max.objects", &out->site.max_objects},
           {"dfs.namenode.accesstime.precision", &out->access_time_precision_millis},
           {"dfs.namenode.replication.min", &out->min_replication},

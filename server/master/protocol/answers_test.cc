@@ -25,7 +25,6 @@ constexpr char kNotFound[] = "java.io.FileNotFoundException";
 template <typename Request>
 Answer AnswerFor(std::string_view method, const std::string& request, const ns::Reply& reply) {
   Plan plan = PlanOfText<Request>(method, request);
-  plan.user = "carol";
   return AnswerTo(Facts(), plan, reply);
 }
 
@@ -387,7 +386,7 @@ TEST(AnswerTo, PositionsAreWhatMsyncAndTheEditLogsNumberAreAbout) {
   EXPECT_EQ((ResponseFor<GetCurrentEditLogTxidRequestProto, GetCurrentEditLogTxidResponseProto>(
                  "getCurrentEditLogTxid", "", refused)
                  .txid()),
-            static_cast<int64_t>(ns::Position::Of(1, 9).packed));
+            9);
 }
 
 TEST(AnswerTo, SafeModeAndSavingInIt) {
@@ -411,84 +410,16 @@ TEST(AnswerTo, SafeModeAndSavingInIt) {
 
 // ---- Features that do not exist here. The texts are those of a NameNode 3.5.0 ----
 
-TEST(AnswerTo, SnapshotsOfDirectoriesThatAreNotSnapshottable) {
-  struct Row {
-    ns::Reply reply;
-    std::string exception_class, message;
+TEST(AnswerTo, AGapIsReportedEvenIfNoEventFollowsIt) {
+  const auto first_txid = [](uint64_t first) {
+    const uint64_t position = ns::Position::Of(1, first).packed;
+    return ResponseFor<GetEditsFromTxidRequestProto, GetEditsFromTxidResponseProto>(
+               "getEditsFromTxid", "txid: 5", {.value = ns::EventPage{position, position - 1}})
+        .eventslist()
+        .firsttxid();
   };
-  const std::string not_directory = "org.apache.hadoop.fs.PathIsNotDirectoryException";
-  const std::string snapshot = "org.apache.hadoop.hdfs.protocol.SnapshotException";
-  const std::string access = "org.apache.hadoop.security.AccessControlException";
-  ns::FileStatus carols = Directory(), carols_file = File();
-  carols.owner = carols_file.owner = "carol";
-
-  const Row owners[] = {
-      {kAbsent, kNotFound, "Directory/File does not exist /p"},
-      {{.value = Directory()},
-       access,
-       "Permission denied. user=carol is not the owner of inode=/p"},
-      {{.value = carols_file}, not_directory, "`/p': Is not a directory"},
-      {{.value = carols}, snapshot, "Directory is not a snapshottable directory: /p"}};
-  for (const Row& row : owners) {
-    for (const Answer& answer :
-         {AnswerFor<CreateSnapshotRequestProto>("createSnapshot", "snapshotRoot: '/p'", row.reply),
-          AnswerFor<DeleteSnapshotRequestProto>("deleteSnapshot",
-                                                "snapshotRoot: '/p' snapshotName: 's'", row.reply),
-          AnswerFor<RenameSnapshotRequestProto>(
-              "renameSnapshot", "snapshotRoot: '/p' snapshotOldName: 's' snapshotNewName: 't'",
-              row.reply)}) {
-      EXPECT_EQ(ErrorFor(answer).exception_class, row.exception_class);
-      EXPECT_EQ(ErrorFor(answer).message, row.message);
-    }
-  }
-  EXPECT_TRUE(
-      PlanOfText<CreateSnapshotRequestProto>("createSnapshot", "snapshotRoot: '/p'").needs_caller);
-  EXPECT_EQ(
-      ErrorFor(AnswerFor<CreateSnapshotRequestProto>(
-                   "createSnapshot", "snapshotRoot: '/p' snapshotName: 'a:b'", {.value = carols}))
-          .message,
-      "Invalid path name Invalid snapshot name: a:b");
-  EXPECT_EQ(ErrorIn(PlanOfText<DeleteSnapshotRequestProto>("deleteSnapshot",
-                                                           "snapshotRoot: '/p' snapshotName: ''"))
-                .message,
-            "The snapshot name is null or empty.");
-  EXPECT_EQ(
-      ErrorIn(PlanOfText<RenameSnapshotRequestProto>(
-                  "renameSnapshot", "snapshotRoot: '/p' snapshotOldName: 's' snapshotNewName: ''"))
-          .message,
-      "The new snapshot name is null or empty.");
-
-  const Row listings[] = {
-      {kAbsent, kNotFound, "Directory does not exist: /p"},
-      {{.value = File()}, not_directory, "`/p': Is not a directory"},
-      {{.value = Directory()}, snapshot, "Directory is not a snapshottable directory: /p"}};
-  for (const Row& row : listings) {
-    const rpc::IpcError error = ErrorFor(AnswerFor<GetSnapshotListingRequestProto>(
-        "getSnapshotListing", "snapshotRoot: '/p'", row.reply));
-    EXPECT_EQ(error.exception_class, row.exception_class);
-    EXPECT_EQ(error.message, row.message);
-  }
-  const auto allow = [](const ns::Reply& reply) {
-    return AnswerFor<AllowSnapshotRequestProto>("allowSnapshot", "snapshotRoot: '/p'", reply);
-  };
-  const auto disallow = [](const ns::Reply& reply) {
-    return AnswerFor<DisallowSnapshotRequestProto>("disallowSnapshot", "snapshotRoot: '/p'", reply);
-  };
-  EXPECT_EQ(ErrorFor(allow(kAbsent)).message, "Directory does not exist: /p");
-  EXPECT_EQ(ErrorFor(disallow({.value = File()})).message, "`/p': Is not a directory");
-  EXPECT_EQ(ErrorFor(allow({.value = Directory()})).message,
-            "Snapshots are not supported: /p cannot be made snapshottable.");
-  EXPECT_FALSE(disallow({.value = Directory()}).error.has_value());
-
-  const std::string range = "snapshotRoot: '/p' fromSnapshot: '' toSnapshot: ''";
-  EXPECT_EQ(ErrorFor(AnswerFor<GetSnapshotDiffReportRequestProto>("getSnapshotDiffReport", range,
-                                                                  {.value = Directory()}))
-                .message,
-            "The path /p is neither snapshottable nor under a snapshot root!");
-  EXPECT_EQ(ErrorFor(AnswerFor<GetSnapshotDiffReportListingRequestProto>(
-                         "getSnapshotDiffReportListing", range, {.value = File()}))
-                .message,
-            "/p (is not a directory)");
+  EXPECT_EQ(first_txid(5), -1);
+  EXPECT_EQ(first_txid(8), 8);
 }
 
 TEST(AnswerTo, LinksZonesPoliciesCodes) {

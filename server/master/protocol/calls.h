@@ -43,6 +43,7 @@ std::span<const MethodEntry> ReadingCalls();
 std::span<const MethodEntry> WritingCalls();
 std::span<const MethodEntry> AttributeCalls();
 std::span<const MethodEntry> SnapshotCalls();
+std::span<const MethodEntry> EventCalls();
 std::span<const MethodEntry> StorageFeatureCalls();
 std::span<const MethodEntry> ServiceCalls();
 std::span<const MethodEntry> TokenCalls();
@@ -164,6 +165,7 @@ Answer TruthAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
 }
 
 void FillStatus(const ns::FileStatus& in, ::hadoop::hdfs::HdfsFileStatusProto* out);
+void FillAclEntry(const ns::AclEntry& entry, ::hadoop::hdfs::AclEntryProto* to);
 void FillServer(const blocks::DataServerInfo& in, ::hadoop::hdfs::DatanodeInfoProto* out);
 blocks::NetworkPlace PlaceOfCaller(const ServiceFacts& facts, const Plan& plan);
 // HDFS has an id for each disk. Here a data server counts as one.

@@ -102,13 +102,7 @@ Answer AclStatusAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply)
   status->set_group(in.group);
   status->set_sticky((in.mode & 01000) != 0);
   if (!in.owner.empty()) status->mutable_permission()->set_perm(in.mode);
-  for (const ns::AclEntry& entry : in.entries) {
-    AclEntryProto* to = status->add_entries();
-    to->set_type(static_cast<AclEntryProto::AclEntryTypeProto>(entry.type));
-    to->set_scope(static_cast<AclEntryProto::AclEntryScopeProto>(entry.scope));
-    to->set_permissions(static_cast<AclEntryProto::FsActionProto>(entry.permission & 7));
-    if (!entry.name.empty()) to->set_name(entry.name);
-  }
+  for (const ns::AclEntry& entry : in.entries) FillAclEntry(entry, status->add_entries());
   return Serialized(out);
 }
 

@@ -210,17 +210,17 @@ Answer ContentSummaryAnswer(const ServiceFacts&, const Plan&, const ns::Reply& r
   const auto& in = Get<ns::ContentSummary>(reply);
   GetContentSummaryResponseProto out;
   ContentSummaryProto* summary = out.mutable_summary();
-  summary->set_length(in.length);
-  summary->set_filecount(in.files);
-  summary->set_directorycount(in.directories);
+  summary->set_length(in.length + in.snapshots.bytes);
+  summary->set_filecount(in.files + in.snapshots.files);
+  summary->set_directorycount(in.directories + in.snapshots.directories);
   summary->set_quota(static_cast<uint64_t>(in.name_quota));
-  summary->set_spaceconsumed(in.space_consumed);
+  summary->set_spaceconsumed(in.space_consumed + in.snapshots.space);
   summary->set_spacequota(static_cast<uint64_t>(in.space_quota));
   FillTypeQuotas(in.type_quotas, summary);
-  summary->set_snapshotlength(0);
-  summary->set_snapshotfilecount(0);
-  summary->set_snapshotdirectorycount(0);
-  summary->set_snapshotspaceconsumed(0);
+  summary->set_snapshotlength(in.snapshots.bytes);
+  summary->set_snapshotfilecount(in.snapshots.files);
+  summary->set_snapshotdirectorycount(in.snapshots.directories);
+  summary->set_snapshotspaceconsumed(in.snapshots.space);
   // A directory counts itself. So this is a file if there are no directories.
   summary->set_erasurecodingpolicy(in.directories == 0 ? "Replicated" : "");
   return Serialized(out);
@@ -235,9 +235,9 @@ void PlanGetContentSummary(const ServiceFacts&, const GetContentSummaryRequestPr
 Answer QuotaUsageAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
   const auto& in = Get<ns::QuotaUsage>(reply);
   GetQuotaUsageResponseProto out;
-  out.mutable_usage()->set_fileanddirectorycount(in.names);
+  out.mutable_usage()->set_fileanddirectorycount(in.names + in.snapshots.names());
   out.mutable_usage()->set_quota(static_cast<uint64_t>(in.name_quota));
-  out.mutable_usage()->set_spaceconsumed(in.space_consumed);
+  out.mutable_usage()->set_spaceconsumed(in.space_consumed + in.snapshots.space);
   out.mutable_usage()->set_spacequota(static_cast<uint64_t>(in.space_quota));
   FillTypeQuotas(in.type_quotas, out.mutable_usage());
   return Serialized(out);

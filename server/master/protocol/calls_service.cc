@@ -76,24 +76,6 @@ void PlanMsync(const ServiceFacts&, const MsyncRequestProto&, Plan* plan) {
   plan->answers_refusals = true;
 }
 
-Answer EditLogTxidAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
-  GetCurrentEditLogTxidResponseProto out;
-  out.set_txid(static_cast<int64_t>(reply.position.packed));
-  return Serialized(out);
-}
-
-// HDFS counts transactions. We count mutations, and that number is the position.
-void PlanGetCurrentEditLogTxid(const ServiceFacts&, const GetCurrentEditLogTxidRequestProto&,
-                               Plan* plan) {
-  plan->action = Confirm{};
-  plan->answer = EditLogTxidAnswer;
-  plan->answers_refusals = true;
-}
-
-void PlanGetEditsFromTxid(const ServiceFacts&, const GetEditsFromTxidRequestProto&, Plan* plan) {
-  Refuse(plan, rpc::UnsupportedError("Following the edit log (inotify) is not supported."));
-}
-
 // ---- Safe mode ----
 
 Answer SafeModeAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
@@ -226,8 +208,9 @@ void PlanFinalizeUpgrade(const ServiceFacts& facts, const FinalizeUpgradeRequest
                          Plan* plan) {
   for (const blocks::DataServerInfo& server : facts.block_manager.servers().live()) {
     if (server.feature_level >= ns::kKnownFeatureLevel) continue;
-    return Refuse(plan, rpc::IoError(Concat("The data server on ", server.host_name,
-                                            " runs an older version. Upgrade it first.")));
+    return Refuse(
+        plan, rpc::IoError(Concat("The data server on ", server.host_name, ":", server.data_port,
+                                  " runs an older version. Upgrade it first.")));
   }
   // `hdfs dfsadmin -finalizeUpgrade` checks that a master leads, and then calls all of them.
   plan->answer_locally = EmptyLocally<FinalizeUpgradeResponseProto>;
@@ -279,9 +262,6 @@ constexpr MethodEntry kServiceCalls[] = {
      Planned<PlanLocal<GetFsECBlockGroupStatsRequestProto, BlockGroupStatsAnswer>>},
     {"msync", kServed, kRead, "", Planned<PlanMsync>},
     {"getHAServiceState", kServed, kUnchecked, "", Planned<PlanGetHaState>},
-    {"getCurrentEditLogTxid", kServed, kRead, "getCurrentEditLogTxid",
-     Planned<PlanGetCurrentEditLogTxid>},
-    {"getEditsFromTxid", kRefused, kRead, "getEditsFromTxid", Planned<PlanGetEditsFromTxid>},
 
     {"setSafeMode", kServed, kWrite, "", Planned<PlanSetSafeMode>},
     {"saveNamespace", kServed, kRead, "saveNamespace", Planned<PlanSaveNamespace>},

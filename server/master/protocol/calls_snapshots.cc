@@ -1,166 +1,198 @@
-// Calls about snapshots. No directory can be made snapshottable here. So these calls answer like
-// HDFS does for a directory that is not snapshottable.
+#include <span>
+#include <string_view>
 
-#include <iterator>
-
-#include "core/base/concat.h"
+#include "core/ns/path.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {
 namespace {
 
 using namespace ::hadoop::hdfs;  // NOLINT: many message names of one package
+using ChangeKind = ns::SnapshotChange::Kind;
 
-constexpr char kSnapshotException[] = "org.apache.hadoop.hdfs.protocol.SnapshotException";
+// HDFS shows this number, whatever its configured limit is.
+constexpr uint32_t kShownSnapshotQuota = 65536;
 
-rpc::IpcError NotSnapshottable(const std::string& path) {
-  return {.exception_class = kSnapshotException,
-          .message = Concat("Directory is not a snapshottable directory: ", path)};
+template <typename Request, bool kAllow>
+void PlanAllowSnapshots(const ServiceFacts&, const Request& in, Plan* plan) {
+  if (!ArePaths({in.snapshotroot()}, plan)) return;
+  Mutate(plan, ns::AllowSnapshots{in.snapshotroot(), kAllow},
+         EmptyAnswer<AllowSnapshotResponseProto>);
 }
 
-// Returns HDFS's error for a snapshot root that is not a directory, or nothing if it is one.
-std::optional<rpc::IpcError> NotADirectory(const std::string& path, const ns::Reply& reply) {
-  if (std::holds_alternative<ns::Absent>(reply.value)) {
-    return rpc::NotFoundError(Concat("Directory does not exist: ", path));
-  }
-  if (Get<ns::FileStatus>(reply).type == ns::FileType::kDirectory) return std::nullopt;
-  return rpc::IpcError{.exception_class = "org.apache.hadoop.fs.PathIsNotDirectoryException",
-                       .message = Concat("`", path, "': Is not a directory")};
-}
-
-// Does the same for calls that only the directory's owner may make.
-std::optional<rpc::IpcError> NotTheOwners(const Plan& plan, const ns::Reply& reply) {
-  if (std::holds_alternative<ns::Absent>(reply.value)) {
-    return rpc::NotFoundError(Concat("Directory/File does not exist ", plan.subject));
-  }
-  if (!plan.superuser && Get<ns::FileStatus>(reply).owner != plan.user) {
-    return rpc::AccessError(
-        Concat("Permission denied. user=", plan.user, " is not the owner of inode=", plan.subject));
-  }
-  return NotADirectory(plan.subject, reply);
-}
-
-void AskAbout(const std::string& path, decltype(Plan::answer) answer, Plan* plan) {
-  if (!ArePaths({path}, plan)) return;
-  plan->subject = path;
-  Ask(plan, ns::GetFileInfo{.path = path}, answer);
-}
-
-Answer AllowAnswer(const ServiceFacts&, const Plan& plan, const ns::Reply& reply) {
-  if (auto error = NotADirectory(plan.subject, reply); error.has_value()) {
-    return Failed(*std::move(error));
-  }
-  return Failed(rpc::UnsupportedError(
-      Concat("Snapshots are not supported: ", plan.subject, " cannot be made snapshottable.")));
-}
-
-void PlanAllowSnapshot(const ServiceFacts&, const AllowSnapshotRequestProto& in, Plan* plan) {
-  AskAbout(in.snapshotroot(), AllowAnswer, plan);
-}
-
-Answer DisallowAnswer(const ServiceFacts&, const Plan& plan, const ns::Reply& reply) {
-  if (auto error = NotADirectory(plan.subject, reply); error.has_value()) {
-    return Failed(*std::move(error));
-  }
-  return Serialized(DisallowSnapshotResponseProto());
-}
-
-void PlanDisallowSnapshot(const ServiceFacts&, const DisallowSnapshotRequestProto& in, Plan* plan) {
-  AskAbout(in.snapshotroot(), DisallowAnswer, plan);
-}
-
-// Answers the calls that change a snapshot.
-Answer OwnersAnswer(const ServiceFacts&, const Plan& plan, const ns::Reply& reply) {
-  if (auto error = NotTheOwners(plan, reply); error.has_value()) return Failed(*std::move(error));
-  return Failed(NotSnapshottable(plan.subject));
-}
-
-// createSnapshot checks the owner first, then the name, then the directory.
-Answer BadNameAnswer(const ServiceFacts&, const Plan& plan, const ns::Reply& reply) {
-  auto error = NotTheOwners(plan, reply);
-  const bool owner_first =
-      error.has_value() && !error->exception_class.ends_with("PathIsNotDirectoryException");
-  if (owner_first) return Failed(*std::move(error));
-  return Failed(rpc::InvalidPathError(Concat("Invalid snapshot name: ", plan.subjects.at(0))));
-}
-
-bool IsSnapshotName(const std::string& name) {
-  return name != "." && name != ".." && name.find_first_of("/:") == std::string::npos;
+Answer CreateSnapshotAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
+  CreateSnapshotResponseProto out;
+  out.set_snapshotpath(Get<ns::NewSnapshot>(reply).path);
+  return Serialized(out);
 }
 
 void PlanCreateSnapshot(const ServiceFacts&, const CreateSnapshotRequestProto& in, Plan* plan) {
-  if (!ArePaths({in.snapshotname()}, plan)) return;
-  plan->subjects = {in.snapshotname()};
-  AskAbout(in.snapshotroot(), IsSnapshotName(in.snapshotname()) ? OwnersAnswer : BadNameAnswer,
-           plan);
-  plan->needs_caller = true;
+  if (!ArePaths({in.snapshotroot(), in.snapshotname()}, plan)) return;
+  Mutate(plan, ns::CreateSnapshot{in.snapshotroot(), in.snapshotname()}, CreateSnapshotAnswer);
 }
 
 void PlanDeleteSnapshot(const ServiceFacts&, const DeleteSnapshotRequestProto& in, Plan* plan) {
   if (in.snapshotname().empty()) {
     return Refuse(plan, rpc::IoError("The snapshot name is null or empty."));
   }
-  AskAbout(in.snapshotroot(), OwnersAnswer, plan);
-  plan->needs_caller = true;
+  if (!ArePaths({in.snapshotroot(), in.snapshotname()}, plan)) return;
+  Mutate(plan, ns::DeleteSnapshot{in.snapshotroot(), in.snapshotname()},
+         EmptyAnswer<DeleteSnapshotResponseProto>);
 }
 
 void PlanRenameSnapshot(const ServiceFacts&, const RenameSnapshotRequestProto& in, Plan* plan) {
   if (in.snapshotnewname().empty()) {
     return Refuse(plan, rpc::IoError("The new snapshot name is null or empty."));
   }
-  AskAbout(in.snapshotroot(), OwnersAnswer, plan);
-  plan->needs_caller = true;
+  if (!ArePaths({in.snapshotroot(), in.snapshotoldname(), in.snapshotnewname()}, plan)) return;
+  Mutate(plan, ns::RenameSnapshot{in.snapshotroot(), in.snapshotoldname(), in.snapshotnewname()},
+         EmptyAnswer<RenameSnapshotResponseProto>);
+}
+
+void PlanScheduleSnapshots(const ServiceFacts&, const ScheduleSnapshotsRequestProto& in,
+                           Plan* plan) {
+  if (!ArePaths({in.snapshotroot()}, plan)) return;
+  Mutate(plan,
+         ns::ScheduleSnapshots{in.snapshotroot(),
+                               {in.schedule().everyseconds(), in.schedule().keep()}},
+         EmptyAnswer<ScheduleSnapshotsResponseProto>);
+}
+
+// ---- Listings ----
+
+// As in HDFS, these statuses have no flags.
+void FillPlainStatus(const ns::FileStatus& in, HdfsFileStatusProto* out) {
+  FillStatus(in, out);
+  out->set_flags(0);
+}
+
+void FillSnapshotRoot(const ns::SnapshotList::Root& in, SnapshottableDirectoryStatusProto* out) {
+  FillPlainStatus(in.status, out->mutable_dirstatus());
+  out->set_snapshot_quota(kShownSnapshotQuota);
+  out->set_snapshot_number(static_cast<uint32_t>(in.counts.snapshots));
+  out->set_parent_fullpath(in.path == "/" ? "" : ns::Path::Parse(in.path)->Parent());
+  out->mutable_schedule()->set_everyseconds(in.schedule.every_seconds);
+  out->mutable_schedule()->set_keep(in.schedule.keep);
+  out->set_keptbytes(in.counts.usage.bytes);
+}
+
+Answer SnapshotRootsAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
+  GetSnapshottableDirListingResponseProto out;
+  for (const ns::SnapshotList::Root& root : Get<ns::SnapshotList>(reply).roots)
+    FillSnapshotRoot(root, out.mutable_snapshottabledirlist()->add_snapshottabledirlisting());
+  return Serialized(out);
 }
 
 void PlanGetSnapshottableDirListing(const ServiceFacts&,
                                     const GetSnapshottableDirListingRequestProto&, Plan* plan) {
-  AnswerWith(plan, EmptyLocally<GetSnapshottableDirListingResponseProto>);
+  Ask(plan, ns::ListSnapshots{}, SnapshotRootsAnswer);
 }
 
-Answer SnapshotListingAnswer(const ServiceFacts&, const Plan& plan, const ns::Reply& reply) {
-  if (auto error = NotADirectory(plan.subject, reply); error.has_value()) {
-    return Failed(*std::move(error));
+Answer SnapshotListingAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
+  const auto& in = Get<ns::SnapshotList>(reply);
+  GetSnapshotListingResponseProto out;
+  SnapshotListingProto* const list = out.mutable_snapshotlist();
+  FillSnapshotRoot(in.roots.front(), list->mutable_directory());
+  list->set_mirrored(in.mirrored);
+  for (const ns::SnapshotList::One& one : in.snapshots) {
+    SnapshotStatusProto* const status = list->add_snapshotlisting();
+    FillPlainStatus(one.status, status->mutable_dirstatus());
+    status->set_snapshotid(static_cast<uint32_t>((one.id - 1) & INT32_MAX));
+    status->set_parent_fullpath(in.roots.front().path);
+    status->set_isdeleted(false);
+    status->set_scheduled(one.scheduled);
+    status->set_unstoredfiles(one.unstored);
+    status->set_durable(one.durable);
   }
-  return Failed(NotSnapshottable(plan.subject));
+  return Serialized(out);
 }
 
 void PlanGetSnapshotListing(const ServiceFacts&, const GetSnapshotListingRequestProto& in,
                             Plan* plan) {
-  AskAbout(in.snapshotroot(), SnapshotListingAnswer, plan);
+  if (in.snapshotroot().empty()) return Refuse(plan, rpc::InvalidPathError("it is empty"));
+  if (!ArePaths({in.snapshotroot()}, plan)) return;
+  Ask(plan, ns::ListSnapshots{in.snapshotroot()}, SnapshotListingAnswer);
 }
 
-Answer DiffAnswer(const ServiceFacts&, const Plan& plan, const ns::Reply& reply) {
-  const auto* status = std::get_if<ns::FileStatus>(&reply.value);
-  if (status != nullptr && status->type == ns::FileType::kFile) {
-    return Failed(rpc::AccessError(Concat(plan.subject, " (is not a directory)")));
+// ---- Diffs ----
+
+// The `subjects` of the plan are the path and the two names.
+Answer DiffReportAnswer(const ServiceFacts&, const Plan& plan, const ns::Reply& reply) {
+  const auto& diff = Get<ns::SnapshotDiff>(reply);
+  GetSnapshotDiffReportResponseProto out;
+  SnapshotDiffReportProto* const report = out.mutable_diffreport();
+  report->set_snapshotroot(plan.subjects[0]);
+  report->set_fromsnapshot(plan.subjects[1]);
+  report->set_tosnapshot(plan.subjects[2]);
+  const std::string_view labels = diff.reversed ? "M-+R" : "M+-R";
+  for (const ns::SnapshotChange& change : diff.changes) {
+    SnapshotDiffReportEntryProto* const entry = report->add_diffreportentries();
+    entry->set_modificationlabel(std::string(1, labels[static_cast<size_t>(change.kind)]));
+    entry->set_fullpath(change.path);
+    if (change.kind != ChangeKind::kRenamed) continue;
+    entry->set_targetpath(change.target);
+    if (diff.reversed) entry->mutable_fullpath()->swap(*entry->mutable_targetpath());
   }
-  return Failed({.exception_class = kSnapshotException,
-                 .message = Concat("The path ", plan.subject,
-                                   " is neither snapshottable nor under a snapshot root!")});
+  return Serialized(out);
 }
 
-// Plans both calls: the report in one piece, and the report in pages.
-template <typename Request>
-void PlanDiff(const ServiceFacts&, const Request& in, Plan* plan) {
-  AskAbout(in.snapshotroot(), DiffAnswer, plan);
+void PlanDiffReport(const ServiceFacts&, const GetSnapshotDiffReportRequestProto& in, Plan* plan) {
+  if (!ArePaths({in.snapshotroot(), in.fromsnapshot(), in.tosnapshot()}, plan)) return;
+  plan->subjects = {in.snapshotroot(), in.fromsnapshot(), in.tosnapshot()};
+  Ask(plan,
+      ns::DiffSnapshots{.path = in.snapshotroot(),
+                        .from = in.fromsnapshot(),
+                        .to = in.tosnapshot(),
+                        .whole = true},
+      DiffReportAnswer);
+}
+
+// The client joins the pages, and turns a reversed diff round. It shows created and deleted entries
+// behind the modified entry of their directory, which must be a "reference".
+Answer DiffPageAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
+  const auto& diff = Get<ns::SnapshotDiff>(reply);
+  GetSnapshotDiffReportListingResponseProto out;
+  SnapshotDiffReportListingProto* const page = out.mutable_diffreport();
+  page->set_isfromearlier(!diff.reversed);
+  page->mutable_cursor()->set_startpath(diff.cursor);
+  page->mutable_cursor()->set_index(diff.cursor.empty() ? -1 : 0);
+  for (const ns::SnapshotChange& change : diff.changes) {
+    const bool modified = change.kind == ChangeKind::kModified,
+               renamed = change.kind == ChangeKind::kRenamed;
+    auto* const entry = modified                              ? page->add_modifiedentries()
+                        : change.kind == ChangeKind::kCreated ? page->add_createdentries()
+                                                              : page->add_deletedentries();
+    entry->set_fullpath(change.path);
+    entry->set_dirid(change.modified);
+    entry->set_fileid(change.inode);
+    entry->set_isreference(renamed || (modified && change.directory));
+    if (renamed) entry->set_targetpath(change.target);
+  }
+  return Serialized(out);
+}
+
+void PlanDiffPage(const ServiceFacts&, const GetSnapshotDiffReportListingRequestProto& in,
+                  Plan* plan) {
+  if (!ArePaths({in.snapshotroot(), in.fromsnapshot(), in.tosnapshot()}, plan)) return;
+  Ask(plan,
+      ns::DiffSnapshots{in.snapshotroot(), in.fromsnapshot(), in.tosnapshot(),
+                        in.cursor().startpath()},
+      DiffPageAnswer);
 }
 
 constexpr MethodEntry kSnapshotCalls[] = {
-    {"allowSnapshot", Support::kRefused, Category::kWrite, "allowSnapshot",
-     Planned<PlanAllowSnapshot>},
-    {"disallowSnapshot", Support::kFeatureOff, Category::kWrite, "disallowSnapshot",
-     Planned<PlanDisallowSnapshot>},
-    {"createSnapshot", Support::kFeatureOff, Category::kWrite, "", Planned<PlanCreateSnapshot>},
-    {"deleteSnapshot", Support::kFeatureOff, Category::kWrite, "", Planned<PlanDeleteSnapshot>},
-    {"renameSnapshot", Support::kFeatureOff, Category::kWrite, "", Planned<PlanRenameSnapshot>},
-    {"getSnapshottableDirListing", Support::kFeatureOff, Category::kRead, "",
-     Planned<PlanGetSnapshottableDirListing>},
-    {"getSnapshotListing", Support::kFeatureOff, Category::kRead, "",
-     Planned<PlanGetSnapshotListing>},
-    {"getSnapshotDiffReport", Support::kFeatureOff, Category::kRead, "",
-     Planned<PlanDiff<GetSnapshotDiffReportRequestProto>>},
-    {"getSnapshotDiffReportListing", Support::kFeatureOff, Category::kRead, "",
-     Planned<PlanDiff<GetSnapshotDiffReportListingRequestProto>>},
+    {"allowSnapshot", kServed, kWrite, "allowSnapshot",
+     Planned<PlanAllowSnapshots<AllowSnapshotRequestProto, true>>},
+    {"disallowSnapshot", kServed, kWrite, "disallowSnapshot",
+     Planned<PlanAllowSnapshots<DisallowSnapshotRequestProto, false>>},
+    {"createSnapshot", kServed, kWrite, "", Planned<PlanCreateSnapshot>},
+    {"deleteSnapshot", kServed, kWrite, "", Planned<PlanDeleteSnapshot>},
+    {"renameSnapshot", kServed, kWrite, "", Planned<PlanRenameSnapshot>},
+    {"scheduleSnapshots", kServed, kWrite, "", Planned<PlanScheduleSnapshots>},
+    {"getSnapshottableDirListing", kServed, kRead, "", Planned<PlanGetSnapshottableDirListing>},
+    {"getSnapshotListing", kServed, kRead, "", Planned<PlanGetSnapshotListing>},
+    {"getSnapshotDiffReport", kServed, kRead, "", Planned<PlanDiffReport>},
+    {"getSnapshotDiffReportListing", kServed, kRead, "", Planned<PlanDiffPage>},
 };
 
 }  // namespace

@@ -149,7 +149,6 @@ std::optional<rpc::IpcError> RefusalOf(Plan plan) {
   }
   const auto* read = std::get_if<Read>(&plan.action);
   if (read == nullptr || !std::holds_alternative<ns::GetFileInfo>(read->query)) return std::nullopt;
-  plan.user = "bob";
   const ns::FileStatus directory{.type = ns::FileType::kDirectory, .owner = "alice"};
   return AnswerTo(Facts(), plan, {.value = directory}).error;
 }
@@ -166,7 +165,7 @@ TEST(ClientProtocolTable, NamesEveryMethodOnce) {
   for (const MethodInfo& method : MethodsOf(rpc::kClientProtocol)) answered.emplace(method.name);
   EXPECT_EQ(documented, defined);
   EXPECT_EQ(answered, defined);
-  EXPECT_EQ(defined.size(), 111u) << "Hadoop 3.5.0 has that many";
+  EXPECT_EQ(defined.size(), 112u) << "those of Hadoop 3.5.0, and scheduleSnapshots";
 
   std::set<std::string> protocols;
   for (const auto& [protocol, methods] : table) protocols.insert(protocol);

@@ -154,18 +154,13 @@ struct Plan {
   std::vector<std::string> subjects;
   size_t first_subject = 0;
   uint32_t subjects_checksum = 0;
-  uint64_t block_bytes = 0;  // size of the block that the call is about
-  uint64_t cookie = 0;       // listCorruptFileBlocks: the block after which the client goes on
-  Micros asked = {};         // getAdditionalDatanode: when
-  std::string request;       // serialized, if the answer repeats much of it
+  uint64_t block_bytes = 0;           // size of the block that the call is about
+  uint64_t cookie = 0;                // where the client goes on: a corrupt block, or a position
+  Micros asked = {};                  // getAdditionalDatanode: when
+  std::string request;                // serialized, if the answer repeats much of it
   std::optional<uint64_t> range_end;  // getBlockLocations from offset 0
   int report_type = 0;                // a DatanodeReportTypeProto
   bool names_types = false;           // listOpenFiles: the client said which types it wants
-
-  // Who calls. If `needs_caller` is true, set this between Translate and AnswerTo.
-  bool needs_caller = false;
-  std::string user;
-  bool superuser = false;
 };
 
 // Decides what to do for one call. The plan is a Refusal for an unknown protocol, method or

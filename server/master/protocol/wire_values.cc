@@ -82,6 +82,14 @@ void FillStatus(const ns::FileStatus& in, HdfsFileStatusProto* out) {
   out->set_childrennum(static_cast<int32_t>(std::min<uint64_t>(in.children, INT32_MAX)));
   out->set_storagepolicy(static_cast<uint32_t>(in.policy));
   out->set_flags(in.has_acl ? static_cast<uint32_t>(HdfsFileStatusProto::HAS_ACL) : 0);
+  if (in.snapshottable) out->set_flags(out->flags() | HdfsFileStatusProto::SNAPSHOT_ENABLED);
+}
+
+void FillAclEntry(const ns::AclEntry& entry, AclEntryProto* to) {
+  to->set_type(static_cast<AclEntryProto::AclEntryTypeProto>(entry.type));
+  to->set_scope(static_cast<AclEntryProto::AclEntryScopeProto>(entry.scope));
+  to->set_permissions(static_cast<AclEntryProto::FsActionProto>(entry.permission & 7));
+  if (!entry.name.empty()) to->set_name(entry.name);
 }
 
 }  // namespace jfs::protocol

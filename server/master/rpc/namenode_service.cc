@@ -122,10 +122,7 @@ void NameNodeService::Handle(RpcCall& call) {
 void NameNodeService::Execute(RpcCall& call, protocol::Plan plan) {
   if (RestsOnFacts(plan) && !call.RequireServing(*node_, plan.category)) return;
   if (plan.ns == 0) plan.ns = node_->NamespaceOf(call.listener);
-  if (plan.needs_caller) {
-    plan.user = call.caller.user;
-    plan.superuser = call.caller.superuser;
-  }
+
   if (call.auth != nullptr && call.auth->proved()) BindLeasesToUser(call.caller.user, &plan);
   const ns::Position seen = FindSeen(call, plan);
   Responder& responder = call.responder;
@@ -312,7 +309,7 @@ void NameNodeService::AnswerGroups(RpcCall& call, const std::string& user) {
 
 void NameNodeService::Suspect(RpcCall& call, const protocol::SuspectBlocks& reported) {
   if (!call.RequireServing(*node_, protocol::Category::kWrite)) return;
-  for (const auto& [told, block] : reported.suspects) {
+  for (const auto& [told, block, stamp] : reported.suspects) {
     const ns::InodeId file = told != 0 ? told : recent_blocks_.FileOf(block);
     if (file != 0) facts_->block_manager.Suspect(file, block);
   }

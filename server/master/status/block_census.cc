@@ -10,9 +10,11 @@ namespace jfs::master {
 
 void BlockCensus::Step(const kv::View& rows, uint64_t version) {
   if (next_.empty() && std::exchange(version_, version) == version) return;
-  const auto [first, second] = std::minmax({ns::Prefix::kEntry, ns::Prefix::kDeadObject});
+  constexpr ns::Prefix kCounted[] = {ns::Prefix::kEntry, ns::Prefix::kKeptExtent,
+                                     ns::Prefix::kDeadObject};
+  static_assert(std::ranges::is_sorted(kCounted));
   int left = kRowsPerStep;
-  for (const ns::Prefix prefix : {first, second}) {
+  for (const ns::Prefix prefix : kCounted) {
     const std::string begin = std::max(ns::PrefixOf(prefix), next_),
                       end = ns::EndOf(ns::PrefixOf(prefix));
     if (begin >= end) continue;
@@ -23,6 +25,8 @@ void BlockCensus::Step(const kv::View& rows, uint64_t version) {
       }
       if (prefix == ns::Prefix::kDeadObject) {
         ++running_.dead_objects;
+      } else if (prefix == ns::Prefix::kKeptExtent) {
+        ++running_.kept_objects;
       } else if (ns::EntryRecord entry; ns::DecodeRecord(at->value(), &entry)) {
         running_.blocks += entry.file.block_count;
       }

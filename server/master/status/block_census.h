@@ -17,6 +17,7 @@ class BlockCensus {
 
   struct Counts {
     uint64_t blocks = 0, dead_objects = 0;
+    uint64_t kept_objects = 0;  // that only snapshots need
   };
 
   // Does nothing if a whole pass has seen this `version` of the rows.

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "net/event_loop.h"
+#include "os/wall_clock.h"
 #include "server/master/admin/volume_health.h"
 #include "server/master/config/master_set.h"
 #include "server/master/config/security_warnings.h"
@@ -125,6 +126,35 @@ void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
   Gauge(out, "jfs_retry_cache_evicted_age_milliseconds",
         "Age of the youngest entry that the retry cache evicted for its size limit; 0: none.",
         static_cast<double>(retry.evicted_age_millis));
+}
+
+// The prefix keeps them apart from Raft's snapshots.
+void DescribeFsSnapshots(const ns::Namespace& state, const BlockCensus::Counts& census,
+                         StatusSnapshot* out) {
+  const ns::Namespace::SnapshotStatus status = state.snapshots();
+  const ns::Namespace::ScheduleLag lag = state.schedule_lag(os::WallNow());
+  Gauge(out, "jfs_fs_snapshots", "Snapshots of directories.",
+        static_cast<double>(status.counts.snapshots));
+  Gauge(out, "jfs_fs_snapshot_directories", "Snapshottable directories.",
+        static_cast<double>(status.counts.roots));
+  Gauge(out, "jfs_fs_snapshot_pending_deletes", "Deleted snapshots that are not cleaned up yet.",
+        static_cast<double>(status.deleting));
+  Gauge(out, "jfs_fs_snapshot_kept_bytes", "Bytes in the block store that only snapshots need.",
+        static_cast<double>(status.counts.usage.bytes));
+  Gauge(out, "jfs_fs_snapshot_kept_objects",
+        "Objects that only snapshots need, counted in the background.",
+        static_cast<double>(census.kept_objects));
+  Gauge(out, "jfs_fs_snapshot_unstored_files",
+        "Open files in snapshots whose last bytes are not in the block store yet.",
+        static_cast<double>(status.unstored));
+  Gauge(out, "jfs_fs_snapshot_schedules", "Directories with a snapshot schedule.",
+        static_cast<double>(status.schedules));
+  Gauge(out, "jfs_fs_snapshot_schedule_age_seconds",
+        "Age of the last snapshot of a schedule; the maximum of all schedules.",
+        static_cast<double>(lag.age));
+  Gauge(out, "jfs_fs_snapshot_schedule_overdue_seconds",
+        "How late the next snapshot of a schedule is; the maximum of all schedules.",
+        static_cast<double>(lag.overdue));
 }
 
 void DescribeClients(const StatusSources& sources, StatusSnapshot* out) {
@@ -321,8 +351,10 @@ std::shared_ptr<const StatusSnapshot> DescribeStatus(const StatusSources& source
     DescribeDataServers(servers, out.get());
     if (sources.state != nullptr) DescribeVolumes(*sources.state, servers, out.get());
   }
-  if (sources.state != nullptr)
+  if (sources.state != nullptr) {
     DescribeBlocks(sources.state->block_faults(), sources.census, out.get());
+    DescribeFsSnapshots(*sources.state, sources.census, out.get());
+  }
   if (sources.peers != nullptr) DescribePeers(sources, out.get());
   if (sources.mirror != nullptr) DescribeMirrorTable(*sources.mirror, out.get());
   if (sources.audit != nullptr) DescribeAudit(sources.audit->file().counts(), out.get());

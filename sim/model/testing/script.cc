@@ -577,6 +577,32 @@ const std::map<std::string, OperationReader>& TreeReaders() {
          return call;
        }},
       {"advance", [](Words*) -> ns::Operation { return ns::Advance{}; }},
+      {"allow-snapshots", [](Words* w) -> ns::Operation { return ns::AllowSnapshots{Path(w)}; }},
+      {"disallow-snapshots",
+       [](Words* w) -> ns::Operation {
+         return ns::AllowSnapshots{Path(w), false};
+       }},
+      {"create-snapshot",
+       [](Words* w) -> ns::Operation {
+         return ns::CreateSnapshot{Path(w), Unescape(w->Get("name", ""))};
+       }},
+      {"delete-snapshot",
+       [](Words* w) -> ns::Operation {
+         return ns::DeleteSnapshot{Path(w), Unescape(w->Get("name", ""))};
+       }},
+      {"rename-snapshot",
+       [](Words* w) -> ns::Operation {
+         return ns::RenameSnapshot{Path(w), Unescape(w->Get("name", "")),
+                                   Unescape(w->Get("to", ""))};
+       }},
+      {"schedule",
+       [](Words* w) -> ns::Operation {
+         return ns::ScheduleSnapshots{Path(w),
+                                      {static_cast<uint32_t>(w->Number("every", 0)),
+                                       static_cast<uint32_t>(w->Number("keep", 0))}};
+       }},
+      {"run-schedule",
+       [](Words* w) -> ns::Operation { return ns::RunSchedule{w->Number("id", 0)}; }},
       {"finish-deletes",
        [](Words* w) -> ns::Operation {
          return ns::FinishDeletes{static_cast<uint32_t>(w->Number("rows", 1000))};

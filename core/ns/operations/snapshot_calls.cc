@@ -1,0 +1,249 @@
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/time/time.h"
+
+#include "core/base/status_macros.h"
+#include "core/ns/captures.h"
+#include "core/ns/operations/open_file.h"
+#include "core/ns/operations/operations.h"
+#include "core/ns/operations/snapshot_roots.h"
+#include "core/ns/refusal.h"
+#include "core/ns/reserved_path.h"
+
+namespace jfs::ns {
+namespace {
+
+// These bound the work of one command.
+constexpr size_t kMaxCaptures = 10'000, kMaxExpiredSnapshots = 64;
+constexpr uint64_t kMaxUnstored = 100'000;  // captures in all snapshots of a directory
+
+std::string NameOfTime(const char* format, WallMillis time) {
+  return absl::FormatTime(format, absl::FromUnixMillis(static_cast<int64_t>(time.value)),
+                          absl::UTCTimeZone());
+}
+
+absl::StatusOr<std::optional<Reply>> WalkAsOwner(Transaction* tx, const CallContext& call,
+                                                 const std::string& path, const char* operation,
+                                                 Resolved* at) {
+  JFS_RETURN_IF_REFUSED(
+      Walk(tx->state(), tx->view(), call.caller, call.root, path, Purpose::kChange, operation, at));
+  if (!at->exists()) return Refuse(Code::kAttributeTargetNotFound, {at->path.text()});
+  return CheckOwner(call.caller, *at);
+}
+
+std::optional<Reply> CheckSnapshotName(const SetLimits& limits, const std::string& name,
+                                       const Resolved& at) {
+  if (name.empty() || name == "." || name == ".." || name == kSnapshotName ||
+      name.find_first_of("/:") != std::string::npos) {
+    return Refuse(Code::kInvalidPath, {"Invalid snapshot name: " + name});
+  }
+  if (name.size() <= limits.max_name_bytes) return std::nullopt;
+  return Refuse(Code::kNameTooLong, {name, at.path.text(), absl::StrCat(limits.max_name_bytes),
+                                     absl::StrCat(name.size())});
+}
+
+std::optional<Reply> CheckSnapshotCount(uint64_t count, const char* scope, uint64_t limit) {
+  if (count < limit) return std::nullopt;
+  return Refuse(Code::kTooManySnapshots, {absl::StrCat(count), scope, absl::StrCat(limit)});
+}
+
+// Returns the captures that a snapshot of `root` needs now, up to one more than the limit.
+absl::StatusOr<std::vector<Capture>> PlanCaptures(Transaction* tx, const Directory* root) {
+  std::vector<Capture> captures;
+  const OpenFiles& open = tx->state().open_files;
+  for (const InodeId id : open.synced()) {
+    const OpenFileRecord& place = open.Find(id)->record;
+    if (!tx->tree().IsAtOrUnder(tx->tree().FindCached(place.directory), root)) continue;
+    JFS_ASSIGN_OR_RETURN(const std::optional<FileAt> at, FindOpenFile(tx, id));
+    const FileRecord& file = at->file->record.file;
+    JFS_ASSIGN_OR_RETURN(const std::optional<StoredBlock> last, BlockFromEnd(tx, file, 1));
+    if (IsStored(file, last->block, last->block.bytes)) continue;
+    captures.push_back({tx->snapshots().header().next, tx->tree().NamespaceOf(root), id,
+                        file.replication, last->block, StoredBytes(file, last->block),
+                        file.writer});
+    if (captures.size() > kMaxCaptures) break;
+  }
+  return captures;
+}
+
+// A writer can report bytes that it never sends. Their captures stay, and delay all others.
+uint64_t CountUnstored(const SnapshotTable& table, InodeId root) {
+  uint64_t count = 0;
+  for (const SnapshotId id : table.In({root, 0, UINT64_MAX}))
+    count += table.Find(id)->record.unstored;
+  return count;
+}
+
+absl::StatusOr<std::optional<Reply>> AddSnapshot(Transaction* tx, Directory* root,
+                                                 const std::string& name, bool scheduled) {
+  SnapshotTable& table = tx->snapshots();
+  if (!root->snapshottable()) return Refuse(Code::kRootNotSnapshottable, {});
+  JFS_RETURN_IF_REFUSED(CheckSnapshotCount(table.size() + table.deleted().size(), "file system",
+                                           SnapshotTable::kMaxSnapshots));
+  JFS_RETURN_IF_REFUSED(CheckSnapshotCount(root->features().snapshots.snapshots, "per directory",
+                                           tx->limits().max_snapshots));
+  if (table.FindByName(root->id, name) != 0) return Refuse(Code::kSnapshotExists, {name});
+  JFS_ASSIGN_OR_RETURN(const std::vector<Capture> captures, PlanCaptures(tx, root));
+  if (captures.size() > kMaxCaptures ||
+      (!captures.empty() && CountUnstored(table, root->id) > kMaxUnstored))
+    return Refuse(Code::kTooManyCaptures, {tx->tree().PathOf(root), absl::StrCat(kMaxCaptures)});
+
+  tx->ChangeFeatures(root, [](DirectoryFeatures& features) { ++features.snapshots.snapshots; });
+  tx->TouchEntries(root);
+  // The snapshot reads rows, which must have the earlier commands of this log entry.
+  tx->WriteDirectories();
+  SnapshotRecord record{.status = StatusOf(*root, StoragePolicy::kNone),
+                        .next_inode = tx->NextInodeId(),
+                        .scheduled = scheduled,
+                        .sequence = tx->state().counters.sequence + 1};
+  record.status.name = name;
+  record.status.snapshottable = false;
+  table.Put(table.header().next, {root->id, std::move(record)}, &tx->rows());
+  for (const Capture& capture : captures) JFS_RETURN_IF_ERROR(AddCapture(tx, capture));
+  tx->MarkChanged();
+  return std::nullopt;
+}
+
+// FinishDeletes removes what the snapshot has kept.
+void RemoveSnapshot(Transaction* tx, Directory* root, SnapshotId id) {
+  tx->snapshots().Put(id, {root->id, {.status = {}, .deleted = true}}, &tx->rows());
+  tx->ChangeFeatures(root, [](DirectoryFeatures& features) { --features.snapshots.snapshots; });
+  tx->TouchEntries(root);
+  tx->MarkChanged();
+}
+
+// By count and never by age, so that neither a wrong clock nor a schedule that fails deletes any.
+void ExpireSnapshots(Transaction* tx, Directory* root, size_t keep) {
+  std::vector<SnapshotId> ids = tx->snapshots().roots().at(root->id).ids;
+  std::erase_if(ids, [tx](SnapshotId id) { return !tx->snapshots().Find(id)->record.scheduled; });
+  for (size_t i = 0; i + keep < ids.size() && i < kMaxExpiredSnapshots; ++i)
+    RemoveSnapshot(tx, root, ids[i]);
+}
+
+absl::StatusOr<std::optional<Reply>> CheckNotNested(Transaction* tx, const Resolved& at) {
+  if (const Directory* const above = SnapshotRootAbove(at.directory())) {
+    return Refuse(Code::kNestedSnapshottable,
+                  {at.path.text(), "ancestor", tx->tree().PathOf(above)});
+  }
+  if (at.directory()->totals.snapshots.roots == 0) return std::nullopt;
+  JFS_ASSIGN_OR_RETURN(const std::string below,
+                       FindSnapshotRootBelow(tx->state(), tx->view(), at.directory(), 0));
+  return Refuse(Code::kNestedSnapshottable, {at.path.text(), "subdirectory", below});
+}
+
+}  // namespace
+
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const AllowSnapshots& op) {
+  const char* const operation = op.allow ? "allowSnapshot" : "disallowSnapshot";
+  if (!call.caller.bypasses_permissions())
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, operation});
+  Resolved at;
+  JFS_RETURN_IF_REFUSED(Walk(tx->state(), tx->view(), call.caller, call.root, op.path,
+                             Purpose::kChange, operation, &at));
+  JFS_RETURN_IF_REFUSED(CheckIsDirectory(at));
+  Directory* const root = at.directory();
+  if (root->snapshottable() == op.allow) return Reply{};
+  if (op.allow) {
+    if (tx->limits().rules < kSnapshotRules) return Refuse(Code::kNotFinalized, {operation});
+    JFS_RETURN_IF_REFUSED(CheckNotNested(tx, at));
+    tx->snapshots().PutRoot(root->id, {}, &tx->rows());
+  } else {
+    if (root->features().snapshots.snapshots != 0)
+      return Refuse(Code::kStillHasSnapshots, {at.path.text()});
+    tx->snapshots().RemoveRoot(root->id, &tx->rows());
+  }
+  tx->ChangeFeatures(
+      root, [&op](DirectoryFeatures& features) { features.snapshots.roots = op.allow ? 1 : 0; });
+  tx->MarkChanged();
+  return Reply{};
+}
+
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const CreateSnapshot& op) {
+  JFS_RETURN_IF_REFUSED(CheckPathLength(op.path, "createSnapshot", tx->limits()));
+  Resolved at;
+  JFS_RETURN_IF_REFUSED(WalkAsOwner(tx, call, op.path, "createSnapshot", &at));
+  const std::string name = op.name.empty() ? NameOfTime("s%Y%m%d-%H%M%E3S", tx->wall()) : op.name;
+  JFS_RETURN_IF_REFUSED(CheckSnapshotName(tx->limits(), name, at));
+  JFS_RETURN_IF_REFUSED(CheckIsSnapshottable(at));
+  JFS_RETURN_IF_REFUSED(AddSnapshot(tx, at.directory(), name, /*scheduled=*/false));
+  return Answer(NewSnapshot{at.path.Child(kSnapshotName).Child(name).text()});
+}
+
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const DeleteSnapshot& op) {
+  Resolved at;
+  JFS_RETURN_IF_REFUSED(WalkAsOwner(tx, call, op.path, "deleteSnapshot", &at));
+  JFS_RETURN_IF_REFUSED(CheckIsSnapshottable(at));
+  const SnapshotId id = tx->snapshots().FindByName(at.directory()->id, op.name);
+  if (id == 0) return Refuse(Code::kNoSnapshotToDelete, {op.name, at.path.text()});
+  RemoveSnapshot(tx, at.directory(), id);
+  return Reply{};
+}
+
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const RenameSnapshot& op) {
+  Resolved at;
+  JFS_RETURN_IF_REFUSED(WalkAsOwner(tx, call, op.path, "renameSnapshot", &at));
+  if (op.new_name.find('/') != std::string::npos) return Refuse(Code::kSlashInSnapshotName, {});
+  if (op.new_name == kSnapshotName) return Refuse(Code::kReservedName, {op.new_name});
+  JFS_RETURN_IF_REFUSED(CheckSnapshotName(tx->limits(), op.new_name, at));
+  JFS_RETURN_IF_REFUSED(CheckIsSnapshottable(at));
+  SnapshotTable& table = tx->snapshots();
+  const SnapshotId id = table.FindByName(at.directory()->id, op.name);
+  if (id == 0) return Refuse(Code::kNoSnapshotToRename, {op.name, at.path.text()});
+  if (op.new_name == op.name) return Reply{};
+  if (table.FindByName(at.directory()->id, op.new_name) != 0)
+    return Refuse(Code::kSnapshotNameTaken, {op.new_name, at.path.text()});
+  SnapshotTable::Snapshot snapshot = *table.Find(id);
+  snapshot.record.status.name = op.new_name;
+  snapshot.record.scheduled = false;
+  table.Put(id, snapshot, &tx->rows());
+  tx->MarkChanged();
+  return Reply{};
+}
+
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call,
+                              const ScheduleSnapshots& op) {
+  Resolved at;
+  JFS_RETURN_IF_REFUSED(WalkAsOwner(tx, call, op.path, "scheduleSnapshots", &at));
+  JFS_RETURN_IF_REFUSED(CheckIsDirectory(at));
+  const auto known = tx->snapshots().roots().find(at.directory()->id);
+  if (known == tx->snapshots().roots().end())
+    return Refuse(Code::kNotSnapshottable, {at.path.text()});
+  // The new snapshot is taken before the oldest goes.
+  const uint32_t limit = tx->limits().max_snapshots;
+  if (op.schedule.every_seconds != 0 && (op.schedule.keep == 0 || op.schedule.keep >= limit))
+    return Refuse(Code::kUnfitSchedule, {absl::StrCat(limit)});
+  // Configuration management repeats the call, which must not push out older snapshots.
+  if (op.schedule == known->second.record.schedule) return Reply{};
+  tx->snapshots().PutRoot(known->first, {op.schedule, tx->wall(), tx->wall()}, &tx->rows());
+  tx->MarkChanged();
+  return Reply{};
+}
+
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext&, const RunSchedule& op) {
+  // Whether a deleted directory still has its rows must not show in positions.
+  tx->MarkChanged();
+  const auto known = tx->snapshots().roots().find(op.root);
+  if (known == tx->snapshots().roots().end()) return Reply{};
+  SnapshotRootRecord record = known->second.record;
+  const uint64_t every = uint64_t{record.schedule.every_seconds} * 1000;
+  if (every == 0 || tx->wall() < record.due) return Reply{};
+  record.due = WallMillis((tx->wall().value / every + 1) * every);
+
+  JFS_ASSIGN_OR_RETURN(Directory* const root, tx->tree().Find(tx->view(), op.root));
+  if (tx->tree().IsLive(root)) {
+    JFS_ASSIGN_OR_RETURN(
+        const std::optional<Reply> refused,
+        AddSnapshot(tx, root, NameOfTime("auto-%Y%m%d-%H%M%S", tx->wall()), /*scheduled=*/true));
+    if (!refused.has_value()) record.taken = tx->wall();
+    ExpireSnapshots(tx, root, record.schedule.keep);
+  }
+  tx->snapshots().PutRoot(op.root, record, &tx->rows());
+  return Reply{};
+}
+
+}  // namespace jfs::ns

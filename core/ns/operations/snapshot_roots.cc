@@ -1,0 +1,116 @@
+#include "core/ns/operations/snapshot_roots.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "core/base/status_macros.h"
+#include "core/ns/operations/operations.h"
+#include "core/ns/refusal.h"
+
+namespace jfs::ns {
+namespace {
+
+SnapshotList::Root DescribeRoot(const State& state, const Directory& directory) {
+  const auto known = state.snapshots.roots().find(directory.id);
+  FileStatus status = StatusOf(directory, StoragePolicy::kNone);
+  status.name = directory.name;
+  return {
+      state.tree.PathOf(&directory), std::move(status), directory.features().snapshots,
+      known == state.snapshots.roots().end() ? SnapshotSchedule() : known->second.record.schedule};
+}
+
+absl::Status ListRoots(const State& state, const kv::View& view, const CallContext& call,
+                       SnapshotList* list) {
+  for (const auto& [id, root] : state.snapshots.roots()) {
+    JFS_ASSIGN_OR_RETURN(const Directory* const directory, state.tree.Find(view, id));
+    if (!state.tree.IsAtOrUnder(directory, call.root)) continue;
+    if (call.caller.superuser || directory->owner == call.caller.user)
+      list->roots.push_back(DescribeRoot(state, *directory));
+  }
+  std::ranges::sort(list->roots, {}, &SnapshotList::Root::path);
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+const Directory* SnapshotRootAbove(const Directory* directory) {
+  while (directory != nullptr && !directory->snapshottable()) directory = directory->parent;
+  return directory;
+}
+
+absl::StatusOr<std::string> FindSnapshotRootBelow(const State& state, const kv::View& view,
+                                                  const Directory* top, size_t snapshots) {
+  if (top->snapshottable()) return state.tree.PathOf(top);
+  for (const auto& [id, root] : state.snapshots.roots()) {
+    if (root.ids.size() < snapshots) continue;
+    JFS_ASSIGN_OR_RETURN(const Directory* const directory, state.tree.Find(view, id));
+    if (state.tree.IsAtOrUnder(directory, top)) return state.tree.PathOf(directory);
+  }
+  return CorruptRow(TotalsKey(top->id));
+}
+
+absl::StatusOr<std::optional<Reply>> CheckNoSnapshots(Transaction* tx, const Resolved& at) {
+  if (!at.is_directory() || at.directory()->totals.snapshots.snapshots == 0) return std::nullopt;
+  JFS_ASSIGN_OR_RETURN(const std::string path,
+                       FindSnapshotRootBelow(tx->state(), tx->view(), at.directory(), 1));
+  return Refuse(Code::kSnapshotsBelow, {path});
+}
+
+std::optional<Reply> CheckIsDirectory(const Resolved& at) {
+  if (at.is_directory()) return std::nullopt;
+  return Refuse(at.exists() ? Code::kQuotaTargetNotDirectory : Code::kQuotaTargetNotFound,
+                {at.path.text()});
+}
+
+std::optional<Reply> CheckIsSnapshottable(const Resolved& at) {
+  JFS_RETURN_IF_REFUSED(CheckIsDirectory(at));
+  if (at.directory()->snapshottable() || at.path.depth() == 0) return std::nullopt;
+  return Refuse(Code::kNotSnapshottable, {at.path.text()});
+}
+
+Listing ListSnapshotDirectory(const State& state, const Directory& root, const GetListing& query) {
+  Listing listing;
+  const auto known = state.snapshots.roots().find(root.id);
+  if (known == state.snapshots.roots().end()) return listing;
+  const auto& names = known->second.names;
+  auto at = names.upper_bound(query.start_after);
+  for (; at != names.end() && listing.entries.size() < std::max(query.limit, 1u); ++at) {
+    FileStatus& status =
+        listing.entries.emplace_back(state.snapshots.Find(at->second)->record.status);
+    status.policy = PolicyIn(root.parent, status.policy);
+  }
+  if (query.need_locations) listing.locations.resize(listing.entries.size());
+  listing.remaining = static_cast<uint64_t>(std::distance(at, names.end()));
+  return listing;
+}
+
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListSnapshots& query) {
+  const MirrorRecord& mirror = state.outbox.record();
+  SnapshotList list{.roots = {}, .mirrored = mirror.state == MirrorState::kOn};
+  if (query.path.empty()) {
+    JFS_RETURN_IF_ERROR(ListRoots(state, view, call, &list));
+    return Answer(std::move(list));
+  }
+  Resolved at;
+  JFS_RETURN_IF_REFUSED(
+      Walk(state, view, call.caller, call.root, query.path, Purpose::kRead, "", &at));
+  JFS_RETURN_IF_REFUSED(CheckAccess(call.caller, at, Access::kRead));
+  JFS_RETURN_IF_REFUSED(CheckIsSnapshottable(at));
+  list.roots.push_back(DescribeRoot(state, *at.directory()));
+  const auto known = state.snapshots.roots().find(at.directory()->id);
+  if (known == state.snapshots.roots().end()) return Answer(std::move(list));
+  for (const auto& [name, id] : known->second.names) {
+    const SnapshotRecord& record = state.snapshots.Find(id)->record;
+    // If the journal is the log, no answer leaves before the journal has what it shows.
+    const bool mirrored = list.mirrored && (mirror.whole || mirror.mirrored >= record.sequence);
+    list.snapshots.push_back(
+        {id, record.status, record.scheduled, record.unstored, mirrored && record.unstored == 0});
+  }
+  return Answer(std::move(list));
+}
+
+}  // namespace jfs::ns
