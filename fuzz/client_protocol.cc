@@ -60,6 +60,7 @@ ns::Value ValueFor(const ns::Operation& operation) {
       [](const auto& op) -> ns::Value {
         using T = std::decay_t<decltype(op)>;
         if constexpr (std::is_same_v<T, ns::Create>) return ns::FileStatus{.name = "n"};
+        if constexpr (std::is_same_v<T, ns::CreateSnapshot>) return ns::NewSnapshot{"/.snapshot/s"};
         if constexpr (std::is_same_v<T, ns::Append>) {
           return ns::AppendPoint{.last_block = ns::Block{.id = 1}};
         }
@@ -92,6 +93,13 @@ ns::Value ValueFor(const ns::Query& query) {
           [](const ns::ListXAttrs&) -> ns::Value { return ns::XAttrs{.xattrs = {ns::XAttr{}}}; },
           [](const ns::ListOpenFiles&) -> ns::Value {
             return ns::OpenFileList{.files = {ns::OpenFileList::File{.id = 1}}};
+          },
+          [](const ns::ListSnapshots&) -> ns::Value {
+            return ns::SnapshotList{{{.path = "/d"}}, {{.id = 1}}};
+          },
+          [](const ns::DiffSnapshots&) -> ns::Value { return ns::SnapshotDiff{{{.path = "f"}}}; },
+          [](const ns::ListEvents&) -> ns::Value {
+            return ns::EventPage{1, 1, {{.path = "/f"}}};
           },
           [](const ns::ListBlockFaults&) -> ns::Value {
             return ns::BlockFaults{.blocks = {{.path = "/f", .fault = ns::BlockFault::kMissing}}};

@@ -44,7 +44,7 @@ absl::StatusOr<BlockReader> OpenCapture(const Context& context, const BlockToken
   Source source;
   JFS_ASSIGN_OR_RETURN(const ns::Capture capture,
                        context.masters->FindCapture(block, token.snapshot, &source));
-  if (capture.block.generation_stamp != generation_stamp ||
+  if (!FollowsInSameCluster(capture.block.generation_stamp, generation_stamp) ||
       !(capture.stored() || (replica && source.HasCapture(replica->block, capture)))) {
     return absl::NotFoundError(Concat("the bytes that a snapshot has of block ", block,
                                       " are neither stored yet nor on this server"));

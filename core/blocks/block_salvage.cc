@@ -84,9 +84,10 @@ class Salvage {
         best_{state.block.generation_stamp, 0, state.stored_bytes(), state.block.object},
         stored_(best_) {}
 
-  absl::StatusOr<std::optional<ns::Object>> Run() {
+  absl::StatusOr<std::optional<ns::Object>> Run(uint64_t last_stamp) {
     JFS_ASSIGN_OR_RETURN(const std::vector<BlockVersion> versions, ListVersions());
     for (const BlockVersion& version : versions) {
+      if (version.generation_stamp > last_stamp) break;
       JFS_ASSIGN_OR_RETURN(const bool goes_on, Consider(version));
       if (!goes_on) break;
     }
@@ -235,9 +236,10 @@ absl::Status QuarantineWithPrefix(const Context& context, const ns::BlockState& 
 
 absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
                                                        const ns::BlockState& state,
-                                                       const std::optional<Replica>& replica) {
+                                                       const std::optional<Replica>& replica,
+                                                       uint64_t last_stamp) {
   JFS_ASSIGN_OR_RETURN(Volume* const volume, context.volumes->Of(state.ns));
-  return Salvage(context, volume, state, replica).Run();
+  return Salvage(context, volume, state, replica).Run(last_stamp);
 }
 
 absl::Status QuarantineCopy(const Context& context, const ns::BlockState& known,

@@ -18,10 +18,11 @@ namespace jfs::blocks {
 // Returns the object with which the recovery of a block ends: a new one with everything that was
 // ever appended to the bytes of `state`, up to the first truncation or concat. It does not exist if
 // nothing was. Returns nothing if the store knows no better than `replica`, which is the one that
-// the masters have chosen, if any.
+// the masters have chosen, if any. Objects with a generation stamp above `last_stamp` are ignored.
 absl::StatusOr<std::optional<ns::Object>> SalvageBlock(const Context& context,
                                                        const ns::BlockState& state,
-                                                       const std::optional<Replica>& replica);
+                                                       const std::optional<Replica>& replica,
+                                                       uint64_t last_stamp = UINT64_MAX);
 
 // Puts a copy of the claim's replica into lost+found. It begins with the first byte of the block if
 // the store still has its prefix. `known` is what the masters say. REQUIRES: Claim::files().

@@ -21,6 +21,28 @@ constexpr Duration kPollsPerPlace = 5, kPollsBeforeSearch = 20;
 constexpr Duration kLongestCapturePause = 3600 * kSecond;
 constexpr size_t kCapturesAtOnce = 8;
 
+absl::StatusOr<ns::Object> StoreFromReplica(const Context& context, const ns::Capture& capture,
+                                            const Replica& replica) {
+  const ns::Block& block = capture.block;
+  // Like an append, it adds to the extents of earlier captures.
+  const uint64_t start =
+      capture.stored_bytes == 0 ? 0 : ChooseExtentStart(block.object, capture.stored_bytes);
+  return StoreCopy(
+      context, {capture.file_id, block.id, block.generation_stamp, replica.block.volume},
+      BlockReader::OfReplica(replica), std::max(start, replica.block.prefix.bytes), block.bytes);
+}
+
+absl::StatusOr<std::optional<ns::Object>> StoreFromObjects(const Context& context,
+                                                           const Source& source,
+                                                           const ns::Capture& capture) {
+  ns::BlockState state{.file_id = capture.file_id, .ns = capture.ns, .block = capture.block};
+  state.block.bytes = capture.stored_bytes;
+  uint64_t last_stamp = capture.last_stamp == 0 ? UINT64_MAX : capture.last_stamp;
+  // An earlier cluster may have lost these bytes, and appended others under a later stamp.
+  if (!source.Owns(capture.block.generation_stamp)) last_stamp = capture.block.generation_stamp;
+  return SalvageBlock(context, state, std::nullopt, last_stamp);
+}
+
 }  // namespace
 
 std::optional<CaptureUploader::Job> CaptureUploader::Plan(const ns::Capture& capture,
@@ -52,32 +74,11 @@ absl::Status CaptureUploader::Store(const Job& job) const {
   if (absl::IsNotFound(capture.status())) return absl::OkStatus();
   if (!capture.ok() || capture->stored() || !source.acts()) return capture.status();
 
-  // Unset: the replica has the bytes.
   std::optional<ns::Object> object;
-  if (!replica.has_value() || !source.HasCapture(replica->block, *capture)) {
-    const bool inherited =
-        replica.has_value() && !source.Owns(replica->block.generation_stamp) &&
-        source.IsCurrent(replica->block.generation_stamp, capture->block.generation_stamp);
-    // The search does not tell the objects of a later writer in this cluster from the right ones.
-    const bool ambiguous =
-        capture->last_stamp != 0 &&
-        FollowsInSameCluster(capture->last_stamp, capture->block.generation_stamp);
-    if (ambiguous || !(job.searches || inherited)) return absl::OkStatus();
-    ns::BlockState state{.file_id = capture->file_id, .ns = capture->ns, .block = capture->block};
-    state.block.bytes = capture->stored_bytes;
-    JFS_ASSIGN_OR_RETURN(object, SalvageBlock(context_, state, inherited ? replica : std::nullopt));
-  }
-  if (!object.has_value() && replica->block.bytes >= capture->block.bytes) {
-    const OpenBlock& block = replica->block;
-    // Like an append, it adds to the extents of earlier captures.
-    const uint64_t start = capture->stored_bytes == 0
-                               ? 0
-                               : ChooseExtentStart(capture->block.object, capture->stored_bytes);
-    JFS_ASSIGN_OR_RETURN(
-        object,
-        StoreCopy(context_, {capture->file_id, block.id, block.generation_stamp, block.volume},
-                  BlockReader::OfReplica(*replica), std::max(start, block.prefix.bytes),
-                  capture->block.bytes));
+  if (replica.has_value() && source.HasCapture(replica->block, *capture)) {
+    JFS_ASSIGN_OR_RETURN(object, StoreFromReplica(context_, *capture, *replica));
+  } else if (job.searches) {
+    JFS_ASSIGN_OR_RETURN(object, StoreFromObjects(context_, source, *capture));
   }
   if (!object.has_value() || !object->exists()) return absl::OkStatus();
   return context_.masters

@@ -41,7 +41,7 @@ absl::StatusOr<const InodeLocator::Inode*> InodeLocator::Find(InodeId id, FileTy
   std::vector<Inode*> chain;
   const Inode* above = nullptr;
   // A cycle ends at an inode of this chain, which has no parent yet.
-  for (; id != 0; type = FileType::kDirectory) {
+  for (; id != 0 && chain.size() <= kMaxDepth; type = FileType::kDirectory) {
     const auto [at, is_new] = known_.try_emplace(id, Inode{id});
     Inode& inode = at->second;
     if (is_new) {
@@ -51,8 +51,14 @@ absl::StatusOr<const InodeLocator::Inode*> InodeLocator::Find(InodeId id, FileTy
     if (above != nullptr || !is_new) break;
     chain.push_back(&inode);
   }
-  for (; above != nullptr && !chain.empty(); chain.pop_back())
+  if (chain.size() + (above == nullptr ? 0 : above->depth) > kMaxDepth) {
+    too_deep_ = true;
+    return nullptr;
+  }
+  for (; above != nullptr && !chain.empty(); chain.pop_back()) {
+    chain.back()->depth = above->depth + 1;
     chain.back()->parent = std::exchange(above, chain.back());
+  }
   return above;
 }
 

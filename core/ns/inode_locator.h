@@ -17,11 +17,15 @@ namespace jfs::ns {
 // read errors or corrupt rows.
 class InodeLocator {
  public:
+  // Only renames can make a tree of more than half this depth.
+  static constexpr size_t kMaxDepth = 2000;
+
   struct Inode {
     InodeId id = 0;
     const Inode* parent = nullptr;  // null for the top
     std::string name = {};
     std::variant<DirectoryRecord, FileRecord> record = {};
+    size_t depth = 0;
 
     // Returns its path from the top, without a leading slash.
     std::string Path() const;
@@ -34,6 +38,8 @@ class InodeLocator {
   absl::StatusOr<const Inode*> Find(InodeId id, FileType type);
 
   const kv::View& view() const { return view_; }
+  // Returns whether Find has given up on an inode below kMaxDepth.
+  bool too_deep() const { return too_deep_; }
   size_t lookups() const { return known_.size(); }
 
  private:
@@ -43,6 +49,7 @@ class InodeLocator {
   const kv::View& view_;
   const InodeId top_;
   std::map<InodeId, Inode> known_;
+  bool too_deep_ = false;
 };
 
 }  // namespace jfs::ns

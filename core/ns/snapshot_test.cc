@@ -161,6 +161,30 @@ TEST_F(SnapshotTest, CaptureTakesNoBytesOfALaterWriter) {
   EXPECT_FALSE(FileIn("a").last_block->object.exists());
 }
 
+TEST_F(SnapshotTest, CaptureTakesNothingThatIsSalvagedAfterGoingBack) {
+  OpenAndSync();
+  Take("a");
+  Do(BeginLineage{uint64_t{1} << 40});
+  Do(RecoverLease{"/d/f", "r"});
+  Do(EndBlockRecovery{.file_id = file_, .block = block_.id, .object = Upload(150)});
+  EXPECT_FALSE(FileIn("a").last_block->object.exists());
+}
+
+TEST_F(SnapshotTest, DiffRefusesAChangeThatRenamesHavePutTooDeep) {
+  std::string chain;
+  for (int i = 0; i < 900; ++i) chain += "/x";
+  Do(Mkdirs{"/d" + chain});
+  const InodeId bottom = IdOf(world_, "/d" + chain);
+  for (int i = 0; i < 2; ++i) {
+    Do(Mkdirs{"/out" + chain});
+    Do(Rename{"/d/x", "/out" + chain});
+    Do(Rename{"/out/x", "/d"});
+  }
+  Take("a");
+  Do(SetPermission{absl::StrCat("/.reserved/.inodes/", bottom), 0700});
+  EXPECT_EQ(world_.Ask(DiffSnapshots{"/d", "a", "", "", UINT32_MAX}).code, Code::kDiffFailed);
+}
+
 TEST_F(SnapshotTest, RowOfADeletedSnapshotHidesNoEarlierOne) {
   Take("a");
   world_.Make("/d/f");

@@ -250,20 +250,20 @@ struct OperationText {
   std::string operator()(const ns::Reinstate&) const { return "reinstate"; }
   std::string operator()(const ns::SetSettings&) const { return "settings"; }
   std::string operator()(const ns::AllowSnapshots& c) const {
-    return absl::StrCat(c.allow ? "" : "dis", "allow-snapshots ", Printable(c.path));
+    return absl::StrCat(c.allow ? "" : "dis", "allow-snapshots ", Word(c.path));
   }
   std::string operator()(const ns::CreateSnapshot& c) const {
-    return absl::StrCat("create-snapshot ", Printable(c.path), " name=", Printable(c.name));
+    return absl::StrCat("create-snapshot ", Word(c.path), " name=", Word(c.name));
   }
   std::string operator()(const ns::DeleteSnapshot& c) const {
-    return absl::StrCat("delete-snapshot ", Printable(c.path), " name=", Printable(c.name));
+    return absl::StrCat("delete-snapshot ", Word(c.path), " name=", Word(c.name));
   }
   std::string operator()(const ns::RenameSnapshot& c) const {
-    return absl::StrCat("rename-snapshot ", Printable(c.path), " name=", Printable(c.name),
-                        " to=", Printable(c.new_name));
+    return absl::StrCat("rename-snapshot ", Word(c.path), " name=", Word(c.name),
+                        " to=", Word(c.new_name));
   }
   std::string operator()(const ns::ScheduleSnapshots& c) const {
-    return absl::StrCat("schedule ", Printable(c.path), " every=", c.schedule.every_seconds,
+    return absl::StrCat("schedule ", Word(c.path), " every=", c.schedule.every_seconds,
                         " keep=", c.schedule.keep);
   }
   std::string operator()(const ns::RunSchedule& c) const {

@@ -20,7 +20,6 @@ namespace {
 
 // These bound the work of one command.
 constexpr size_t kMaxCaptures = 10'000, kMaxExpiredSnapshots = 64;
-constexpr uint64_t kMaxUnstored = 100'000;  // captures in all snapshots of a directory
 
 std::string NameOfTime(const char* format, WallMillis time) {
   return absl::FormatTime(format, absl::FromUnixMillis(static_cast<int64_t>(time.value)),
@@ -71,14 +70,6 @@ absl::StatusOr<std::vector<Capture>> PlanCaptures(Transaction* tx, const Directo
   return captures;
 }
 
-// A writer can report bytes that it never sends. Their captures stay, and delay all others.
-uint64_t CountUnstored(const SnapshotTable& table, InodeId root) {
-  uint64_t count = 0;
-  for (const SnapshotId id : table.In({root, 0, UINT64_MAX}))
-    count += table.Find(id)->record.unstored;
-  return count;
-}
-
 absl::StatusOr<std::optional<Reply>> AddSnapshot(Transaction* tx, Directory* root,
                                                  const std::string& name, bool scheduled) {
   SnapshotTable& table = tx->snapshots();
@@ -89,8 +80,7 @@ absl::StatusOr<std::optional<Reply>> AddSnapshot(Transaction* tx, Directory* roo
                                            tx->limits().max_snapshots));
   if (table.FindByName(root->id, name) != 0) return Refuse(Code::kSnapshotExists, {name});
   JFS_ASSIGN_OR_RETURN(const std::vector<Capture> captures, PlanCaptures(tx, root));
-  if (captures.size() > kMaxCaptures ||
-      (!captures.empty() && CountUnstored(table, root->id) > kMaxUnstored))
+  if (captures.size() > kMaxCaptures)
     return Refuse(Code::kTooManyCaptures, {tx->tree().PathOf(root), absl::StrCat(kMaxCaptures)});
 
   tx->ChangeFeatures(root, [](DirectoryFeatures& features) { ++features.snapshots.snapshots; });
@@ -143,8 +133,12 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Al
   if (!call.caller.bypasses_permissions())
     return Refuse(Code::kSuperuserRequired, {call.caller.user, operation});
   Resolved at;
-  JFS_RETURN_IF_REFUSED(Walk(tx->state(), tx->view(), call.caller, call.root, op.path,
-                             Purpose::kChange, operation, &at));
+  JFS_ASSIGN_OR_RETURN(std::optional<Reply> refused,
+                       Walk(tx->state(), tx->view(), call.caller, call.root, op.path,
+                            Purpose::kChange, operation, &at));
+  if (refused && refused->code == Code::kAncestorNotDirectory)
+    refused->code = Code::kParentNotDirectory;
+  if (refused) return *std::move(refused);
   JFS_RETURN_IF_REFUSED(CheckIsDirectory(at));
   Directory* const root = at.directory();
   if (root->snapshottable() == op.allow) return Reply{};

@@ -84,6 +84,8 @@ class Differ {
     return before_.lookups() + after_.lookups() + path_bytes_ / kPathBytesPerRow;
   }
 
+  bool too_deep() const { return before_.too_deep() || after_.too_deep(); }
+
   std::vector<SnapshotChange> changes;
   std::optional<Reply> denied;
 
@@ -92,6 +94,7 @@ class Differ {
   absl::StatusOr<bool> IsFollowed(const Inode* directory) {
     for (const Inode* at = directory; at != nullptr; at = at->parent) {
       JFS_ASSIGN_OR_RETURN(const Inode* const now, after_.Find(at->id, FileType::kDirectory));
+      path_bytes_ += at->name.size() + 1;
       if (now == nullptr) return false;
     }
     return directory != nullptr;
@@ -215,6 +218,10 @@ absl::StatusOr<Reply> DiffPage(const kv::View& view, const Caller& caller, const
   JFS_ASSIGN_OR_RETURN(const std::string next,
                        CompareSavedRows(view, both, resume, query.limit, &differ));
   JFS_RETURN_IF_REFUSED(std::move(differ.denied));
+  if (differ.too_deep())
+    return Refuse(Code::kDiffFailed,
+                  {at.path.text(), absl::StrCat("a change lies more than ", InodeLocator::kMaxDepth,
+                                                " levels deep")});
   diff.changes = std::move(differ.changes);
   std::ranges::sort(diff.changes);
   if (!next.empty()) diff.cursor = subject + absl::WebSafeBase64Escape(next);

@@ -66,8 +66,12 @@ void PutObject(Transaction* tx, FileRecord* file, const Object& tail, StoredBloc
   if (!tx->state().bugs.Has(PlantedBug::kD24ReplacedObjectStays)) {
     RetireLastObject(tx, *file, last->block, object);
   }
-  tx->Fail(UpdateCaptures(tx, last->block.id, [&object](Capture& capture) {
-    if (!object.exists() || object.bytes < capture.block.bytes) return;
+  // The recovery of a block from an earlier cluster can bring bytes that a later writer has
+  // appended
+  // there, in place of lost ones.
+  const bool salvaged = file->recovering && !IsOwnStamp(tx, last->block.generation_stamp);
+  tx->Fail(UpdateCaptures(tx, last->block.id, [&](Capture& capture) {
+    if (salvaged || !object.exists() || object.bytes < capture.block.bytes) return;
     capture.block.object = object;
     capture.stored_bytes = capture.block.bytes;
   }));

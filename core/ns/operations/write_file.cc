@@ -223,8 +223,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Up
   file.open_block_bytes = bytes;
   if (file.writer.empty()) ++tx->state().resumed_blocks;
   if (!op.server.empty()) file.writer = op.server;
-  JFS_RETURN_IF_ERROR(
-      UpdateCaptures(tx, old.id, [&file](Capture& capture) { capture.writers = file.writer; }));
+  JFS_RETURN_IF_ERROR(UpdateCaptures(tx, old.id, [&](Capture& capture) {
+    capture.writers = file.writer;
+    capture.block.generation_stamp = op.new_block.generation_stamp;
+  }));
   Block block = op.new_block;
   block.bytes = bytes;
   block.object = old.object;

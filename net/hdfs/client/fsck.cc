@@ -79,7 +79,6 @@ class FsckRun {
     FileStatus status;
     std::vector<BlockHealth> health = {};  // of each block
     std::string failure = {};              // why it could not be listed or located
-    bool may_be_unstored = false;
   };
   struct Job {
     const LocatedBlock* block;
@@ -178,9 +177,7 @@ class FsckRun {
         NoteFinding(path, "unstored", what);
         Print(path, ": WARNING ", what);
       }
-      in_unstored_snapshot_ = one.unstoredfiles() > 0;
       Walk(path, one.dirstatus());
-      in_unstored_snapshot_ = false;
     }
   }
 
@@ -196,7 +193,6 @@ class FsckRun {
   }
 
   void Add(Entry entry) {
-    entry.may_be_unstored = in_unstored_snapshot_;
     batch_size_ += 1 + entry.status.locations().blocks_size();
     batch_.push_back(std::move(entry));
     ShowProgress();
@@ -226,8 +222,11 @@ class FsckRun {
         continue;
       } else if (object.has_value() && !object->exists()) {
         ++without_object_;
-        if (entry->may_be_unstored && block.locs().empty())
+        if (IsInSnapshot(entry->path) && block.locs().empty())
           entry->health[i] = {Health::kUnchecked, "it is not stored, and on no live data server"};
+        // The scrub does not see these bytes.
+        if (IsInSnapshot(entry->path) && !block.locs().empty())
+          jobs->push_back({&block, &entry->health[i]});
       } else if (active_) {
         jobs->push_back({&block, &entry->health[i]});
       }
@@ -394,7 +393,6 @@ class FsckRun {
   bool active_;  // data servers are asked
   const bool lists_files_;
   bool knows_faults_ = true;
-  bool in_unstored_snapshot_ = false;
   std::atomic<bool> cancelled_ = false;
 
   // By block, and by whether only snapshots have the bad object.

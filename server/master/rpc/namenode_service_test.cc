@@ -220,20 +220,6 @@ TEST_F(NameNodeServiceTest, ReadsOfOneCallAreAnsweredTogether) {
   EXPECT_EQ(node_.open.size(), 0u);
 }
 
-TEST_F(NameNodeServiceTest, WhoOwnsADirectoryIsAskedInTheCallersName) {
-  auto client = Client("carol");
-  ::hadoop::hdfs::CreateSnapshotRequestProto request;
-  request.set_snapshotroot("/d");
-  client->Submit(kClientProtocol, "createSnapshot", request);
-  ASSERT_TRUE(Until(client.get(), [&] { return node_.reads.size() == 1; }));
-  node_.Reply(
-      {.call = node_.reads[0].call,
-       .reply = {.value = ns::FileStatus{.type = ns::FileType::kDirectory, .owner = "alice"}}});
-  ASSERT_TRUE(Result(client.get()));
-  EXPECT_EQ(results_[0].error->message,
-            "Permission denied. user=carol is not the owner of inode=/d");
-}
-
 TEST_F(NameNodeServiceTest, GroupsOfAUserAndTheirRefresh) {
   auto client = Client("alice");
   ::hadoop::common::GetGroupsForUserRequestProto request;
