@@ -1,6 +1,7 @@
 """Makes the same random calls on a NameNode and on three masters, as four users, and compares replies and trees.
 
 A seed always makes the same calls, and counts as one check. Intended differences are in tests/hadoop/differences.txt.
+The seeds run twice: `-k plain` selects the run without snapshots, and `-k snapshots` the one with them.
 
   --seeds A..B       seeds to run (default: 1..20; with --kill: 1)
   --operations N     calls per seed (default: 1000); with --kill: kills per seed (default: 6)
@@ -23,6 +24,7 @@ import re
 import subprocess
 import time
 
+import pytest
 from harness import HADOOP, Result, java, run, spawn, stream
 
 
@@ -44,12 +46,15 @@ def write_during_kills(check, cluster, seeds, kills):
         check.adopt(Result(writers.args, writers.returncode, output, b""))
 
 
-def test_differential(check, option, sides, new_cluster):
+@pytest.mark.parametrize("snapshots", [False, True], ids=["plain", "snapshots"])
+def test_differential(check, option, work, sides, new_cluster, snapshots):
+    if snapshots and (option("kill") or option("paths")):
+        pytest.skip("--kill and --paths make no snapshots")
     data, plant = option("data"), option("plant", "none")
     assert plant != "content" or data, "--plant content needs --data"
     assert plant == "none" or option("reference-against-reference"), "--plant needs --reference-against-reference"
     assert plant == "none" or not option("paths"), "--paths plants nothing"
-    command = java(*["-Djfs.data=yes"] * data, "jfs.hadoop.Differential")
+    command = java(*["-Djfs.data=yes"] * data, *["-Djfs.snapshots=yes"] * snapshots, "jfs.hadoop.Differential")
     if option("list"):
         stream(*command, "--list").must()
         return
@@ -60,9 +65,11 @@ def test_differential(check, option, sides, new_cluster):
     if option("paths"):
         check.adopt(stream(*java("jfs.hadoop.PathMatrix", first, scheme, name, second, HADOOP / "differences.txt", *filter(None, [option("only")]))))
         return
+    tables = ["data_differences.txt" if data else "differences.txt", *["snapshot_differences.txt"] * snapshots]
+    (work / "allowed").write_text("\n".join((HADOOP / table).read_text() for table in tables))
     command += ["--reference", first, "--second", second, "--second-scheme", scheme, "--second-name", name,
                 "--seeds", option("seeds", "1..20"), "--operations", option("operations", 1000),
-                "--allowed", HADOOP / ("data_differences.txt" if data else "differences.txt")]
+                "--allowed", work / "allowed"]
     for flag in "only", "except", "compare-every", "show", "transcript":
         if option(flag) is not None:
             command += [f"--{flag}", option(flag)]

@@ -139,6 +139,33 @@ def test_quotas(check, work, router):
         wait_for("the quota to go", lambda: router.fs("-put", "-f", file, "/both/d/last").ok)
 
 
+def test_moving_a_directory(check, work, router):
+    """The Router's FedBalance copies with snapshots and `distcp -diff`, and then changes the mount table."""
+    east, west = router.clusters.values()
+    file = random_file(work / "file", 300_000)
+    router.mount("/moving", "east", "/moving")
+    east.fs("-mkdir", "-p", "/moving/d").must()
+    router.fs("-put", file, "/moving/d/old").must()
+    settings = {"hadoop.tmp.dir": work / "tmp", "mapreduce.jobtracker.staging.root.dir": work / "staging",
+                "hdfs.fedbalance.procedure.scheduler.journal.uri": "hdfs://west/journal"}
+    command = router.command(HERE / "Move.java", *(f"-D{key}={value}" for key, value in settings.items()),
+                             *(f"-Ddfs.client.failover.proxy.provider.{name}={HA}.ConfiguredFailoverProxyProvider" for name in router.clusters),
+                             "-moveToTrash", "delete", "submit", "/moving", "hdfs://west/moving")
+    # The move waits for open files, so the changes come before its last copy.
+    with spawn(*east.fs_command("-appendToFile", "-", "/moving/open"), stdin=PIPE) as writer:
+        wait_for("the open file", lambda: east.fs("-ls", "/moving/open").ok)
+        with spawn(*command) as mover:
+            wait_for("the first copy", lambda: west.fs("-ls", "/moving/d/old").ok or mover.poll() is not None, pause=1)
+            router.fs("-mv", "/moving/d", "/moving/e").must()
+            writer.communicate(file.read_bytes())
+            check.that("the move ends", mover.wait(300) == 0)
+    router.admin("-refresh")
+    for path in "/moving/e/old", "/moving/open":
+        check.reads(f"{path} is in west", west.fs("-cat", path), file)
+        check.reads("the Router finds it", router.fs("-cat", path), file)
+    check.that("the directory has left east", not east.fs("-ls", "/moving").ok)
+
+
 def load(router, **settings):
     return spawn(*router.client_command(HERE / "RouterClient.java", "load", "/east/d", **settings), stdin=PIPE, stdout=PIPE, text=True, bufsize=1)
 

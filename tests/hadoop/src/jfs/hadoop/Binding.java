@@ -8,6 +8,9 @@ final class Binding {
   /** Whether both sides have data servers. The scripts say so with -Djfs.data=yes. */
   static final boolean WITH_DATA = System.getProperty("jfs.data") != null;
 
+  /** Whether the random calls make snapshots: -Djfs.snapshots=yes. */
+  static final boolean WITH_SNAPSHOTS = System.getProperty("jfs.snapshots") != null;
+
   private Binding() {}
 
   /**

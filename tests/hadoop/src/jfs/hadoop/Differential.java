@@ -78,7 +78,7 @@ public final class Differential {
           default -> throw new IllegalArgumentException("unknown option " + arguments[i]);
         }
       }
-      out.partial = !out.only.isEmpty() || !out.except.isEmpty();
+      out.partial = Binding.WITH_SNAPSHOTS || !out.only.isEmpty() || !out.except.isEmpty();
       return out;
     }
   }

@@ -83,14 +83,27 @@ final class Draw {
     } else if (at < 75 && !directories.isEmpty()) {
       path = below(directories.get(random.nextInt(directories.size())));
     } else {
-      path = "";
+      path = top();
       int depth = 1 + random.nextInt(3);
       for (int i = 0; i < depth; i++) {
         path = below(path);
       }
     }
     keep(recent, RECENT, path);
-    return path;
+    return sometimesInSnapshot(path, 40);
+  }
+
+  /** The name of a snapshot. */
+  String snapshot() {
+    return oneIn(40) ? of("a/b", "a:b", "..", ".snapshot", "e f") : of("s", "t", "u");
+  }
+
+  private String top() {
+    return Binding.WITH_SNAPSHOTS && !oneIn(4) ? of(SnapshotOperations.ROOTS) : "";
+  }
+
+  private String sometimesInSnapshot(String path, int rarity) {
+    return Binding.WITH_SNAPSHOTS && oneIn(rarity) ? path.replaceFirst("^/[^/]+", "$0/.snapshot/" + of("s", "t", "u")) : path;
   }
 
   /** A path at which a user is about to make a directory. */
@@ -115,7 +128,7 @@ final class Draw {
       return newFile(user());
     }
     int number = random.nextInt(6);
-    String path = "/file" + number;
+    String path = top() + "/file" + number;
     keep(files, MADE, path);
     makers.put(path, Side.USERS[number % Side.USERS.length]);
     return path;
@@ -123,12 +136,13 @@ final class Draw {
 
   /** A path at which something was made, if that went well and nothing came since; now and then any other. */
   String oldPath() {
-    return coin() ? oldFile() : directories.isEmpty() || oneIn(6) ? path() : directories.get(random.nextInt(directories.size()));
+    return coin() ? oldFile() : directories.isEmpty() || oneIn(6) ? path()
+        : sometimesInSnapshot(directories.get(random.nextInt(directories.size())), 6);
   }
 
   /** The same, mostly of a file. */
   String oldFile() {
-    return files.isEmpty() || oneIn(6) ? path() : files.get(random.nextInt(files.size()));
+    return files.isEmpty() || oneIn(6) ? path() : sometimesInSnapshot(files.get(random.nextInt(files.size())), 6);
   }
 
   /** Mostly the user who made what is at a path: others may do little with it. */

@@ -122,7 +122,8 @@ final class FileOperations {
       String user = draw.userOf(from);
       String target = draw.path();
       return new Operation(name, user, from + ", " + target, (side, fs) ->
-          side.hasFutureTime(from) ? "skipped" : fs.rename(new Path(from), new Path(target)));
+          side.hasFutureTime(from) || side.movesSnapshottableToRoot(from, target) ? "skipped"
+              : fs.rename(new Path(from), new Path(target)));
     });
     to.add("rename2", 70, (name, draw) -> {
       String from = draw.oldPath();
@@ -136,7 +137,7 @@ final class FileOperations {
         options.add(Rename.TO_TRASH);
       }
       return new Operation(name, user, from + ", " + target + ", " + options, (side, fs) -> {
-        if (side.hasFutureTime(from)) {
+        if (side.hasFutureTime(from) || side.movesSnapshottableToRoot(from, target)) {
           return "skipped";
         }
         fs.rename(new Path(from), new Path(target), options.toArray(new Rename[0]));

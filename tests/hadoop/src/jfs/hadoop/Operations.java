@@ -34,6 +34,10 @@ final class Operations {
     } else {
       new ProtocolOperations().addTo(this);
     }
+    if (Binding.WITH_SNAPSHOTS) {
+      restrict(Set.of(), SnapshotOperations.LEFT_OUT);
+      new SnapshotOperations().addTo(this);
+    }
   }
 
   void add(String name, int weight, Kind kind) {

@@ -131,14 +131,13 @@ final class Outcome {
         + attributes(status);
   }
 
-  /**
-   * All but whether snapshots may be made of a directory: HDFS says so of its root, always, although it lets nobody make
-   * one; our masters offer none and say so of no directory. A difference on purpose.
-   */
+  /** All but whether a directory is snapshottable, which HDFS always says of its root. {@link Tree} compares that of the others. */
   static String attributes(FileStatus status) {
+    // In HDFS's snapshots, a directory can have the time of the live one.
+    boolean timeless = Binding.WITH_SNAPSHOTS && status.isDirectory();
     return status.getPermission() + (status.hasAcl() ? "+" : "") + " " + status.getOwner() + ":" + status.getGroup()
         + " length " + status.getLen() + " replication " + status.getReplication() + " block " + status.getBlockSize()
-        + " mtime " + time(status.getModificationTime()) + " atime " + time(status.getAccessTime())
+        + (timeless ? "" : " mtime " + time(status.getModificationTime())) + " atime " + time(status.getAccessTime())
         + (status.isEncrypted() ? " encrypted" : "") + (status.isErasureCoded() ? " erasure-coded" : "")
         + (status instanceof HdfsFileStatus hdfs && hdfs.getStoragePolicy() != 0 ? " policy " + hdfs.getStoragePolicy() : "");
   }

@@ -115,6 +115,7 @@ public final class ReferenceNameNode {
     conf.setBoolean("dfs.permissions.enabled", true);
     conf.setBoolean("dfs.namenode.acls.enabled", true);
     conf.setBoolean("dfs.namenode.xattrs.enabled", true);
+    conf.setBoolean("dfs.namenode.snapshot.capture.openfiles", true);
     conf.setInt("dfs.namenode.safemode.extension", 0);
     conf.setInt("dfs.namenode.handler.count", 4);
     conf.setInt("dfs.namenode.service.handler.count", 1);

@@ -96,9 +96,11 @@ final class Side {
 
   /** Whether the file of a stream was deleted, or closed by somebody else. */
   boolean isLost(FSDataOutputStream stream) throws IOException {
-    String file = "/.reserved/.inodes/" + ((DFSOutputStream) stream.getWrappedStream()).getFileId();
+    long id = ((DFSOutputStream) stream.getWrappedStream()).getFileId();
+    String file = "/.reserved/.inodes/" + id;
     try {
-      return protocol(SUPERUSER).isFileClosed(file);
+      // If only a snapshot has the file, HDFS resolves the id to whatever has its path now.
+      return protocol(SUPERUSER).isFileClosed(file) || inodeId(file) != id;
     } catch (RemoteException e) {
       if (e.getClassName().equals(FileNotFoundException.class.getName())) {
         return true;
@@ -145,6 +147,7 @@ final class Side {
         open.remove(number);
       }
     }
+    SnapshotOperations.deleteAll(fs);
     fs.setQuota(root, HdfsConstants.QUOTA_RESET, HdfsConstants.QUOTA_RESET);
     for (FileStatus status : fs.listStatus(root)) {
       fs.delete(status.getPath(), true);
@@ -155,7 +158,16 @@ final class Side {
     }
     fs.setOwner(root, System.getProperty("user.name"), "supergroup");
     fs.setPermission(root, new FsPermission((short) 0777));
+    if (Binding.WITH_SNAPSHOTS) {
+      SnapshotOperations.makeRoots(fs);
+    }
     fs.setTimes(root, 0, 0);
+  }
+
+  /** HDFS refuses such a rename as nesting, because it always takes its root as snapshottable. */
+  boolean movesSnapshottableToRoot(String from, String target) throws IOException {
+    return target.lastIndexOf('/') == 0 && SnapshotOperations.listOf(as(SUPERUSER).getSnapshottableDirListing()).stream()
+        .anyMatch(root -> (root.getFullPath() + "/").startsWith(from + "/"));
   }
 
   /** Such a path is not renamed, because HDFS would pass its time on (findings/hdfs_rename_spreads_future_mtime.sh). */

@@ -54,22 +54,31 @@ final class Tree {
     if (!attributes.isEmpty()) {
       text.append(" xattrs ").append(Outcome.text(attributes));
     }
-    if (status.isDirectory()) {
+    boolean live = !path.contains("/.snapshot/");
+    if (status.isDirectory() && Binding.WITH_SNAPSHOTS) {
+      if (live && !name.isRoot() && status.isSnapshotEnabled()) {
+        text.append(" snapshottable");
+        addEntries(side, path + "/.snapshot", tree);
+      }
+    } else if (status.isDirectory()) {
       ContentSummary summary = fs.getContentSummary(name);
       text.append(' ').append(Outcome.text(summary));
       if (summary.getQuota() != -1 || summary.getSpaceQuota() != -1) {
         text.append("; ").append(Outcome.text(fs.getQuotaUsage(name)));
       }
     } else {
-      text.append(fs.isFileClosed(name) ? "" : " open");
+      text.append(!live || fs.isFileClosed(name) ? "" : " open");
       if (Binding.WITH_DATA) {
         text.append(' ').append(DataOperations.contents(fs, name));
       }
     }
     tree.put(path, side.normalize(text.toString()));
-    if (!status.isDirectory()) {
-      return;
+    if (status.isDirectory()) {
+      addEntries(side, path, tree);
     }
+  }
+
+  private static void addEntries(Side side, String path, Map<String, String> tree) throws IOException {
     byte[] startAfter = HdfsFileStatus.EMPTY_NAME;
     while (true) {
       DirectoryListing page = side.protocol(Side.SUPERUSER).getListing(path, startAfter, false);

@@ -1,0 +1,245 @@
+"""Snapshots and inotify through the stock client: `distcp -diff`, open files, disasters, garbage, failovers and gaps.
+
+  --runs N   rounds of `distcp -update -diff` from the reference HDFS and back (default: 10)
+  --seed N   seed of the changes between them (default: 1)
+  --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
+"""
+
+import contextlib
+import difflib
+import json
+import random
+import re
+from subprocess import PIPE
+
+import pytest
+from harness import HADOOP, JVM, Client, class_path, jars, run, spawn, wait_for
+
+HERE = "jfs://test"
+TREE = f"{HERE}/tree"
+BLOCK = 1 << 20
+
+
+class Session:
+    """Calling it runs a command of SnapshotClient.java."""
+
+    def __init__(self, process):
+        self.process = process
+
+    def __call__(self, *words):
+        print(*words, file=self.process.stdin, flush=True)
+        reply = self.process.stdout.readline()
+        assert reply, f"{words} failed, see above"
+        return json.loads(reply)
+
+    def write(self, path, *lengths, begin="create", end="close"):
+        if begin:
+            self(begin, path)
+        for length in lengths:
+            self("write", path, length)
+        self(end, path)
+
+    def make_root(self, path):
+        self("mkdir", path)
+        self("allow", path)
+
+    def events(self, watch):
+        return [re.sub(r"\b1\d{12}\b", "now", event) for event in self("events", watch)]
+
+
+@pytest.fixture
+def connect(work, superuser):
+    """connect(CLUSTER) returns a Session."""
+    with contextlib.ExitStack() as stack:
+        def start(cluster):
+            conf = Client(work / "conf", cluster.masters).conf
+            settings = {"dfs.blocksize": BLOCK, "dfs.replication": 1, "dfs.client.block.write.locateFollowingBlock.initial.delay.ms": 20}
+            site = conf / "hdfs-site.xml"
+            site.write_text(site.read_text().replace("</configuration>", "".join(
+                f"<property><name>{key}</name><value>{value}</value></property>" for key, value in settings.items()) + "</configuration>"))
+            path = f"{conf}:{class_path()}:{jars(HADOOP / 'distcp.xml', 'distcp')}/*"
+            return Session(stack.enter_context(spawn(*JVM, "-cp", path, "jfs.hadoop.SnapshotClient", stdin=PIPE, stdout=PIPE, text=True)))
+
+        yield start
+
+
+def same(check, name, expected, found):
+    lines = [list(map(str, one.items() if isinstance(one, dict) else one)) for one in (expected, found)]
+    check.that(name, expected and expected == found, "\n".join(difflib.unified_diff(*lines, n=0)))
+
+
+def change(client, root, chance, count):
+    for _ in range(count):
+        lengths = {root + name: fields[0] for name, fields in client("names", root).items()}
+        files = [path for path, length in lengths.items() if length >= 0]
+        parent = chance.choice([root, *(path for path in lengths if path not in files)])
+        new, length = f"{parent}/{chance.getrandbits(32):x}", chance.randrange(chance.choice([600, 600, 70_000, 2 * BLOCK]))
+        file, entry = chance.choice(files or [new]), chance.choice([*lengths] or [new])
+        match chance.choice("create create mkdir overwrite append truncate chmod rename rename delete".split()) if files else "create":
+            case "create":
+                client.write(new, length)
+            case "mkdir":
+                client("mkdir", new)
+            case "overwrite":
+                client.write(file, length)
+            case "append":
+                client.write(file, length, begin="append")
+            case "truncate":
+                client("truncate", file, chance.randint(0, lengths[file]))
+                wait_for("the truncation", lambda: client("closed", file))
+            case "chmod":
+                client("chmod", entry, chance.choice([700, 750, 777]))
+            case "rename":
+                client("rename", entry, new)
+            case "delete":
+                client("delete", entry)
+
+
+def test_distcp(check, option, work, reference, cluster, connect):
+    chance, client = random.Random(option("seed", 1)), connect(cluster.start(data_servers=1))
+    source, target = f"hdfs://{reference(data_node=True)}/tree", TREE
+    for root in source, target:
+        client.make_root(root)
+        client("snapshot", root, 0)
+    for number in range(1, 2 * option("runs", 10) + 1):
+        change(client, source, chance, 8 if number > 1 else 30)
+        client("snapshot", source, number)
+        status = client("tool", target, "tools.DistCp", "-fs", "file:///", f"-Dhadoop.tmp.dir={work}/tmp",
+                        f"-Dmapreduce.jobtracker.staging.root.dir={work}/staging", "-Dmapreduce.client.completion.pollinterval=20",
+                        "-Dmapreduce.client.progressmonitor.pollinterval=20", "-pbp", "-update", "-diff", number - 1, number, source, target)
+        client("snapshot", target, number)
+        same(check, f"copy {number}, to {target}", client("tree", source), client("tree", target))
+        assert status == 0 and not check.failures, client("diff", source, number - 1, number)
+        source, target = target, source
+    same(check, "all snapshots", *(client("tree", f"{root}/.snapshot") for root in (source, target)))
+
+
+def snapshot_open_files(check, client):
+    """Takes the snapshot `open` of files that are being written, and then changes them. Returns its tree."""
+    starts = {"short": (0, 700), "long": (0, BLOCK + 700), "appended": (900, 700)}
+    paths = {f"{TREE}/{start}-{fate}": start for start in starts for fate in ("idle", "grown", "closed", "deleted", "replaced", "cut")}
+    for path, start in paths.items():
+        stored, synced = starts[start]
+        client.write(path.replace(TREE, f"{HERE}/closed"), stored, synced)
+        client.write(path, stored)
+        client.write(path, synced, begin="append", end="sync")
+    expected = client("tree", f"{HERE}/closed")
+    client("delete", f"{HERE}/closed")
+    client("snapshot", TREE, "open")
+    for start in starts:
+        client("delete", f"{TREE}/{start}-deleted")
+        client.write(f"{TREE}/{start}-grown", 333, begin=None, end="sync")
+    same(check, "open files at once", expected, client("tree", f"{TREE}/.snapshot/open"))
+    for start, lengths in starts.items():
+        client.write(f"{TREE}/{start}-replaced", 555)
+        client.write(f"{TREE}/{start}-closed", BLOCK, begin=None)
+        client("close", f"{TREE}/{start}-cut")
+        client("truncate", f"{TREE}/{start}-cut", sum(lengths) - 400)
+        client.write(f"{TREE}/{start}-cut", 800, begin="append")
+    same(check, "open files after their changes", expected, client("tree", f"{TREE}/.snapshot/open"))
+    return expected
+
+
+def make_history(check, client):
+    """Returns the tree of each snapshot."""
+    chance, trees = random.Random(1), {}
+    client.make_root(TREE)
+    trees["open"] = snapshot_open_files(check, client)
+    client("mkdir", f"{TREE}/random")
+    for name in "first", "second", "third":
+        change(client, f"{TREE}/random", chance, 20)
+        trees[name] = client("tree", f"{TREE}/random")
+        client("snapshot", TREE, name)
+    client("delete", f"{TREE}/random")
+    return trees
+
+
+def read_history(check, client, trees):
+    for name, tree in trees.items():
+        same(check, f"snapshot {name}", tree, client("tree", f"{TREE}/.snapshot/{name}" + "/random" * (name != "open")))
+
+
+def all_durable(cluster):
+    listing = run("nameraft", "snapshot", "list", "/tree", "--json", "--conf", cluster.conf, executable=cluster.bin / "jindo").must()
+    return all(snapshot["durable"] for snapshot in json.loads(listing)["snapshots"])
+
+
+@pytest.mark.parametrize("store", ["mirror-dir", "mirror", "backend=ots"])
+def test_all_servers_lost(check, cluster, connect, store):
+    client = connect(cluster.start("namespace.mirror.seal-after-ms=1000", "namespace.ots.seal-after-ms=2000",
+                                   data_servers=2, flags=[f"--{store}"]))
+    trees = make_history(check, client)
+    diff = client("diff", TREE, "first", "third")
+    client("watch", HERE + "/")
+    wait_for("the snapshots to be durable", lambda: all_durable(cluster))
+    cluster("kill-all")
+    cluster("wipe")
+    recovered = store != "backend=ots"
+    if recovered:
+        cluster.recover(120)
+        cluster.end_recovery()
+    else:
+        cluster("start")
+    read_history(check, client, trees)
+    same(check, "their diff", [diff], [client("diff", TREE, "first", "third")])
+    client("mkdir", f"{HERE}/later")
+    events = client.events(HERE + "/")
+    check.that("only a recovery is a gap in the events", events.count("gap") == recovered and "path=/later," in "".join(events), events)
+
+
+def test_only_live_data_stays(check, cluster, connect):
+    def objects():
+        return {path.name for path in (cluster.directory / "blocks").rglob("*_*") if path.is_file()}
+
+    client = connect(cluster.start("namespace.gc.delay-seconds=1", data_servers=1, data_settings=["storage.gc.interval-seconds=1"]))
+    client.write(f"{HERE}/live/file", BLOCK + 1)
+    live, contents = objects(), client("tree", f"{HERE}/live")
+    trees = make_history(check, client)
+    for name in client("names", TREE):
+        client("delete", TREE + name)
+    client("rename", f"{HERE}/live/file", TREE)
+    client("snapshot", TREE, "last")
+    for name in "second", "first", "third", "open":
+        before = objects()
+        client.write(f"{HERE}/garbage", 1)
+        garbage = objects() - before
+        client("delete", f"{HERE}/garbage")
+        wait_for("a garbage collection", lambda: garbage - objects())
+        read_history(check, client, trees)
+        client("drop", TREE, name)
+        del trees[name]
+    client("drop", TREE, "last")
+    check.that("the store has only the live objects", wait_for("the other objects to go", lambda: objects() == live, 120))
+    same(check, "the live file", contents, client("tree", TREE))
+
+
+def test_events_across_failovers(check, reference, cluster, connect):
+    client = connect(cluster.start(data_servers=1))
+    sides = [f"hdfs://{reference(data_node=True)}/", HERE + "/"]
+    steps = [["-mkdir -p /a/b/c", "-touchz /a/empty", "-cp /one /a/f", "-cp -f -d /two /a/f", "-mv /a/f /a/b", "-chmod 700 /a"],
+             ["-chown bob /a", "-chgrp staff /a", "-setrep 2 /a/b/f", "-touch -m -t 19990101:000000 /a/b/f", "-truncate 0 /a/b/f",
+              "-appendToFile /etc/passwd /a/b/f", "-concat /one /two /three"],
+             ["-setfacl -m user:alice:r-x /a", "-setfacl -m default:user:bob:r-x /a", "-setfacl -k /a", "-setfacl -b /a",
+              "-setfattr -n user.a -v 1 /a", "-setfattr -x user.a /a", "-rm -r -skipTrash /a"]]
+    for side in sides:
+        client("watch", side)
+        for name in "one", "two", "three":
+            client.write(side + name, 100)
+    for number, lines in enumerate(steps):
+        for side in sides:
+            for line in lines:
+                assert client("tool", side, "fs.FsShell", *line.split()) == 0, line
+        if number:
+            cluster("kill-leader")
+            cluster("start")
+        same(check, f"the events of HDFS after {number} failovers", *map(client.events, sides))
+
+
+def test_a_slow_reader_is_told(check, cluster, connect):
+    client = connect(cluster.start("namespace.inotify.bytes=4096"))
+    client("watch", TREE)
+    names = [f"/{number}-{'x' * 200}" for number in range(100)]
+    for name in names:
+        client("mkdir", HERE + name)
+    events = [re.sub(r".*path=(.*?),.*", r"\1", event) for event in client.events(TREE)]
+    same(check, "one gap, and then the newest events", ["gap", *names[1 - len(events):]], events)
