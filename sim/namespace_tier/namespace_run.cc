@@ -446,7 +446,7 @@ class NamespaceRun {
     };
     CompareRead({ns, CallGenerator::Superuser(), ns::GetListing{path + "/.snapshot", "a", 2}});
     for (const auto& [name, snapshot] : root.snapshots) {
-      CompareTree(ns, path + "/.snapshot/" + name, snapshot.copy);
+      CompareTree(ns, absl::StrCat(path, "/.snapshot/", name), snapshot.copy);
       diff(path, name, "");
       if (!root.children.empty()) diff(path + "/" + root.children.begin()->first, name, "");
       for (const auto& [other, unused] : root.snapshots) {
