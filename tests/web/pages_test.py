@@ -64,11 +64,11 @@ class PagesTest(unittest.TestCase):
         self.browser.evaluate(f"document.querySelector({json.dumps(selector)}).click()")
 
     def test_browser_enters_snapshots(self):
-        call(self.origin, "PUT", "/kept/root/old", "CREATE", b"old")
-        call(self.origin, "PUT", "/kept/root", "ALLOWSNAPSHOT")
-        call(self.origin, "PUT", "/kept/root", "CREATESNAPSHOT", snapshotname="monday")
-        call(self.origin, "DELETE", "/kept/root/old", "DELETE")
-        self.browser.visit(self.origin + "/explorer.html#/kept")
+        call(self.origin, "PUT", "/backup/root/old", "CREATE", b"old")
+        call(self.origin, "PUT", "/backup/root", "ALLOWSNAPSHOT")
+        call(self.origin, "PUT", "/backup/root", "CREATESNAPSHOT", snapshotname="monday")
+        call(self.origin, "DELETE", "/backup/root/old", "DELETE")
+        self.browser.visit(self.origin + "/explorer.html#/backup")
         self.await_text("#entries td", "root/ (snapshots)")
         self.click("#entries a.snapshots")
         self.await_names(["monday/"])
