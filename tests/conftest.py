@@ -22,7 +22,7 @@ OPTIONS = {
     "store": {"choices": ["minio", "seaweedfs", "swift", "directory"]},
     "transcript": {"nargs": "?", "const": True},
     **dict.fromkeys("data explain keep kill list paths record reference reference-against-reference soft-only token".split(), {"action": "store_true"}),
-    **dict.fromkeys("changes compare-every delay files kills operations runs seconds seed show with-contents".split(), {"type": int}),
+    **dict.fromkeys("changes compare-every delay files kills operations retention runs seconds seed show with-contents".split(), {"type": int}),
     **dict.fromkeys("except lines old only seeds share tree".split(), {}),
 }
 

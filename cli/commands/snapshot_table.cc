@@ -6,6 +6,7 @@
 #include "cli/changes/watch_command.h"
 #include "cli/commands/command.h"
 #include "cli/common/complain.h"
+#include "net/hdfs/client/trash_roots.h"
 #include "server/daemon/units.h"
 
 namespace jfs::cli {
@@ -40,8 +41,12 @@ auto DeclarePath(CLI::App* app, ServiceFlags* flags, const char* name = "DIR") {
 }
 
 Invocation DeclareAllow(bool allow, CLI::App* app, ServiceFlags* flags) {
-  return DeclarePath(
-      app, flags)([=](FileSystem* fs, auto& root) { return fs->AllowSnapshots(root, allow); });
+  return DeclarePath(app, flags)([=](FileSystem* fs, const std::string& root) -> Result<void> {
+    JFS_RETURN_IF_FAILED(fs->AllowSnapshots(root, allow));
+    JFS_ASSIGN_OR_FAIL(const client::ServerDefaults defaults, fs->GetServerDefaults());
+    if (!allow || !defaults.snapshottrashrootenabled()) return {};
+    return client::ProvisionTrash(fs, root);
+  });
 }
 
 Invocation DeclareCreateSnapshot(CLI::App* app, ServiceFlags* flags) {

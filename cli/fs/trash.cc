@@ -6,6 +6,7 @@
 #include "cli/fs/read_ahead.h"
 #include "core/base/concat.h"
 #include "core/trash/checkpoint_name.h"
+#include "net/hdfs/client/trash_roots.h"
 #include "os/time_zone.h"
 
 namespace jfs::cli {
@@ -59,7 +60,10 @@ Result<bool> MoveToTrash(const Session& session, const Item& item) {
                              : session.Number(kIntervalKey, 0);
   if (minutes * kMillisInMinute < 1) return false;
 
-  const HadoopPath trash = TrashOf(session, item.path);
+  JFS_ASSIGN_OR_FAIL(const std::string shared,
+                     client::FindSharedTrash(item.fs, *defaults, item.where(), session.user));
+  HadoopPath trash = TrashOf(session, item.path);
+  if (!shared.empty()) trash.path = shared;
   const std::string full = item.path.ToString();
   if (full.starts_with(trash.ToString())) return false;
   if (trash.Parent()->ToString().starts_with(full)) {
@@ -174,10 +178,8 @@ Result<void> MakeCheckpoint(const Session& session, client::FileSystem* fs,
   return {};
 }
 
-}  // namespace
-
-Result<void> Expunge(const Session& session, client::FileSystem* fs, bool immediately) {
-  const HadoopPath trash = TrashOf(session, session.root);
+Result<void> ExpungeRoot(const Session& session, client::FileSystem* fs, const HadoopPath& trash,
+                         bool immediately) {
   const Result<std::optional<client::FileStatus>> exists = fs->GetFileInfo(trash.path);
   if (!exists.ok()) {
     Log(session, "WARN", "fs.FileSystem", "Cannot get all trash roots");
@@ -190,6 +192,19 @@ Result<void> Expunge(const Session& session, client::FileSystem* fs, bool immedi
   }
   JFS_RETURN_IF_FAILED(DeleteCheckpoints(session, fs, trash, /*all=*/false));
   return MakeCheckpoint(session, fs, trash);
+}
+
+}  // namespace
+
+Result<void> Expunge(const Session& session, client::FileSystem* fs, bool immediately) {
+  HadoopPath trash = TrashOf(session, session.root);
+  JFS_RETURN_IF_FAILED(ExpungeRoot(session, fs, trash, immediately));
+  JFS_ASSIGN_OR_FAIL(const auto shared, client::ListSharedTrashes(fs, session.user));
+  for (const std::string& path : shared) {
+    trash.path = path;
+    JFS_RETURN_IF_FAILED(ExpungeRoot(session, fs, trash, immediately));
+  }
+  return {};
 }
 
 }  // namespace jfs::cli

@@ -64,6 +64,7 @@ void WriteBatch::Clear() {
   newest_.clear();
   older_.clear();
   ordered_.clear();
+  ordered_kinds_.reset();
   bytes_ = sorted_ = in_ordered_ = 0;
 }
 
@@ -76,6 +77,7 @@ void WriteBatch::Swap(WriteBatch& other) noexcept {
   std::swap(older_, other.older_);
   std::swap(ordered_, other.ordered_);
   std::swap(in_ordered_, other.in_ordered_);
+  std::swap(ordered_kinds_, other.ordered_kinds_);
 }
 
 std::span<const WriteBatch::Change> WriteBatch::changes() const {
@@ -100,9 +102,18 @@ std::span<const WriteBatch::Change> WriteBatch::changes() const {
   return changes_;
 }
 
-const WriteBatch::Index& WriteBatch::ordered() const {
+const WriteBatch::Index& WriteBatch::ordered(std::string_view lower, std::string_view upper) const {
+  const auto kind_of = [](std::string_view key) -> size_t {
+    return key.empty() ? 0 : static_cast<uint8_t>(key[0]);
+  };
+  const size_t last = upper.empty() ? ordered_kinds_.size() - 1 : kind_of(upper);
+  for (size_t kind = kind_of(lower); kind <= last; ++kind) {
+    if (!ordered_kinds_[kind]) in_ordered_ = 0;
+    ordered_kinds_[kind] = true;
+  }
   for (; in_ordered_ < changes_.size(); ++in_ordered_) {
-    ordered_[changes_[in_ordered_].key] = in_ordered_;
+    const std::string_view key = changes_[in_ordered_].key;
+    if (ordered_kinds_[kind_of(key)]) ordered_[key] = in_ordered_;
   }
   return ordered_;
 }

@@ -1,6 +1,7 @@
 #ifndef CORE_KV_WRITE_BATCH_H_
 #define CORE_KV_WRITE_BATCH_H_
 
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -59,8 +60,9 @@ class WriteBatch {
   const Change* Find(std::string_view key) const;
   // Returns the place in history() of each key's last change. Unlike changes(), it costs only what
   // was added since the last call, so it suits scans between writes. It is valid as long as Find's.
+  // It may lack keys outside of [lower, upper), which are as for View::Scan.
   using Index = absl::btree_map<std::string_view, size_t>;
-  const Index& ordered() const;
+  const Index& ordered(std::string_view lower, std::string_view upper) const;
 
  private:
   struct Block {
@@ -91,6 +93,7 @@ class WriteBatch {
   mutable std::vector<size_t> older_;
   mutable Index ordered_;  // of the first `in_ordered_` changes
   mutable size_t in_ordered_ = 0;
+  mutable std::bitset<256> ordered_kinds_;  // the first bytes of the keys that ordered_ takes
 };
 
 }  // namespace jfs::kv

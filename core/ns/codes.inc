@@ -315,4 +315,5 @@ JFS_NS_CODE(kUnfitSchedule, 196, kIllegalArgument,
             "A schedule must keep at least one snapshot, and fewer than {0}")
 JFS_NS_CODE(kNotFinalized, 197, kUnsupportedOperation,
             "{0} needs a finalized upgrade: run 'hdfs dfsadmin -finalizeUpgrade'")
+JFS_NS_CODE(kTreeTooDeep, 198, kIoException, "The tree at {0} could become more than {1} levels deep")
 // clang-format on

@@ -65,6 +65,7 @@ uint64_t PackedPosition(const CountersRecord& counters) {
 // Each path is stored as the length of its common prefix with the one before, and the rest.
 std::string EncodeRecord(const EventRow& row) {
   std::string bytes;
+  bytes.reserve(kUsualEncodedBytes);
   Encoder out(&bytes);
   out.U8(kEventRowVersion);
   for (const uint64_t number :
@@ -136,7 +137,7 @@ absl::StatusOr<EventPage> ReadEvents(const kv::View& view, const CountersRecord&
   return page;
 }
 
-void EventLog::Add(FileEvent event) {
+void EventLog::Add(FileEvent&& event) {
   command_bytes_ += BytesOfEvent(event);
   if (command_bytes_ <= kMaxCommandEventBytes) row_.events.push_back(std::move(event));
 }

@@ -38,7 +38,7 @@ absl::StatusOr<EventPage> ReadEvents(const kv::View& view, const CountersRecord&
 class EventLog {
  public:
   // Adds an event of the present command.
-  void Add(FileEvent event);
+  void Add(FileEvent&& event);
 
   // Ends the command. If it was a mutation, its events get the position of *counters. Otherwise
   // nothing has happened, and they are dropped.

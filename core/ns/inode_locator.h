@@ -17,9 +17,6 @@ namespace jfs::ns {
 // read errors or corrupt rows.
 class InodeLocator {
  public:
-  // Only renames can make a tree of more than half this depth.
-  static constexpr size_t kMaxDepth = 2000;
-
   struct Inode {
     InodeId id = 0;
     const Inode* parent = nullptr;  // null for the top
@@ -38,7 +35,8 @@ class InodeLocator {
   absl::StatusOr<const Inode*> Find(InodeId id, FileType type);
 
   const kv::View& view() const { return view_; }
-  // Returns whether Find has given up on an inode below kMaxDepth.
+  // Returns whether Find has given up on an inode below kMaxDepth, where only renames under earlier
+  // rules can have put it.
   bool too_deep() const { return too_deep_; }
   size_t lookups() const { return known_.size(); }
 

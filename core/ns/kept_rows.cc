@@ -45,14 +45,16 @@ void KeptRows::Write(std::string_view key, const KeptRow& before, const KeptRow&
   }
 }
 
-absl::Status KeptRows::Save(const Viewers& viewers, std::string_view key, std::string_view next) {
+absl::Status KeptRows::Save(const Viewers& viewers, std::string_view key, std::string_view next,
+                            std::optional<std::string_view> old) {
   if (viewers.empty()) return absl::OkStatus();
-  // Most rows are saved at most once, and a lookup costs less than a seek. A removal must know the
-  // newest saved row, though, even one of deleted snapshots.
-  std::string newest_key = SavedRowKey(key, viewers.front().first);
-  JFS_ASSIGN_OR_RETURN(KeptRow newest, ReadKeptRow(view_, newest_key));
-  if (newest.viewers != viewers ||
-      (next.empty() && viewers.back().last + 1 != table_.header().next)) {
+  std::string newest_key;
+  KeptRow newest;
+  // A row that is updated has often been saved already, and a lookup costs less than a seek.
+  if (!next.empty() && old != "") {
+    JFS_ASSIGN_OR_RETURN(newest, ReadKeptRow(view_, SavedRowKey(key, viewers.front().first)));
+  }
+  if (newest.viewers != viewers) {
     const auto at = view_.Scan(SavedRowKey(key, kNewestSaved), SavedRowKey(key, kAfterOldestSaved));
     if (at->Valid()) newest_key = at->key();
     if (at->Valid() && !DecodeRecord(at->value(), &newest)) return CorruptRow(newest_key);
@@ -68,7 +70,10 @@ absl::Status KeptRows::Save(const Viewers& viewers, std::string_view key, std::s
       Write(newest_key, newest, {});
     return absl::OkStatus();
   }
-  JFS_ASSIGN_OR_RETURN(std::optional<std::string> value, ReadRow(view_, key));
+  std::optional<std::string> value(old);
+  if (!old.has_value()) {
+    JFS_ASSIGN_OR_RETURN(value, ReadRow(view_, key));
+  }
   saved.value = std::move(value).value_or("");
   if (saved.value == next) return absl::OkStatus();
   Write(SavedRowKey(key, std::ranges::min(saved.viewers, {}, &SnapshotRange::first).first), {},

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -31,8 +32,11 @@ class KeptRows {
   void Write(std::string_view key, const KeptRow& before, const KeptRow& after);
 
   // Call it before a row of the tree becomes `next`, which is empty for a removal. Saves its value
-  // for those of the `viewers` of its inode that still read the live row.
-  absl::Status Save(const Viewers& viewers, std::string_view key, std::string_view next);
+  // for those of the `viewers` of its inode that still read the live row. A caller that knows this
+  // value
+  // passes it as `old`, which is empty if there is no row.
+  absl::Status Save(const Viewers& viewers, std::string_view key, std::string_view next,
+                    std::optional<std::string_view> old = std::nullopt);
 
   // Counts deleted inodes for as long as one of `viewers` exists.
   absl::Status KeepNames(const Viewers& viewers, const SnapshotUsage& names);

@@ -151,6 +151,7 @@ class Parser {
     Ids({record.parent});
     if (!record.features.type_quotas.empty()) out_.feature_level = kExactFeatureLevel;
     if (record.features.policy != StoragePolicy::kNone) out_.feature_level = kPolicyFeatureLevel;
+    if (record.features.extra_levels != 0) out_.feature_level = kSnapshotFeatureLevel;
   }
 
   void ParseEntry() {

@@ -160,7 +160,7 @@ struct FindCapture {
 struct FindExtent {
   InodeId file_id = 0;
   BlockId block = 0;
-  uint64_t stamp = 0;
+  uint64_t stamp = 0;  // 0, as in a client's report: the first, unless a live file has the block
 };
 
 using Query =

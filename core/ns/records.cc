@@ -35,9 +35,11 @@ constexpr uint64_t kHasObjects = 256;     // files
 constexpr uint64_t kHasTypeQuotas = 512;  // directories
 constexpr uint64_t kHasPolicy = 1024;
 constexpr uint64_t kHasTrace = 2048;
-constexpr uint64_t kHasSnapshots = 4096;  // directories
-constexpr uint64_t kDirectoryFeatures = kHasPolicy | kHasTypeQuotas | kHasAcl | kHasXAttrs |
-                                        kHasNameQuota | kHasSpaceQuota | kHasTrace | kHasSnapshots;
+constexpr uint64_t kHasSnapshots = 4096;    // directories
+constexpr uint64_t kHasExtraLevels = 8192;  // directories
+constexpr uint64_t kDirectoryFeatures = kHasExtraLevels | kHasPolicy | kHasTypeQuotas | kHasAcl |
+                                        kHasXAttrs | kHasNameQuota | kHasSpaceQuota | kHasTrace |
+                                        kHasSnapshots;
 constexpr uint64_t kFileFeatures = kHasAcl | kHasXAttrs | kHasOpenBlock | kIsRecovering |
                                    kHasTruncation | kHasWriter | kHasObjects | kHasPolicy |
                                    kHasTrace;
@@ -161,10 +163,12 @@ void PutFeatures(const DirectoryFeatures& features, Encoder& out) {
   bits |= Bit(!features.type_quotas.empty(), kHasTypeQuotas);
   bits |= Bit(features.trace != SnapshotTrace(), kHasTrace);
   bits |= Bit(features.snapshots != SnapshotCounts(), kHasSnapshots);
+  bits |= Bit(features.extra_levels != 0, kHasExtraLevels);
   bits |= Bit(features.policy != StoragePolicy::kNone, kHasPolicy);
   out.Varint(bits);
   if ((bits & kHasTrace) != 0) TraceFields(Out(&out), features.trace);
   if ((bits & kHasSnapshots) != 0) SnapshotCountsFields(Out(&out), features.snapshots);
+  if ((bits & kHasExtraLevels) != 0) out.Varint(features.extra_levels);
   if ((bits & kHasPolicy) != 0) out.Varint(static_cast<uint8_t>(features.policy));
   if ((bits & kHasAcl) != 0) PutAcl(features.acl, out);
   if ((bits & kHasXAttrs) != 0) out.Varint(features.xattr_count);
@@ -195,6 +199,7 @@ void GetFeatures(Decoder& in, DirectoryFeatures* features) {
   if ((bits & ~kDirectoryFeatures) != 0) in.Fail();
   if ((bits & kHasTrace) != 0) TraceFields(In(&in), features->trace);
   if ((bits & kHasSnapshots) != 0) SnapshotCountsFields(In(&in), features->snapshots);
+  if ((bits & kHasExtraLevels) != 0) features->extra_levels = GetCount(in);
   if ((bits & kHasPolicy) != 0) features->policy = GetPolicy(in);
   if ((bits & kHasAcl) != 0) GetAcl(in, &features->acl);
   if ((bits & kHasXAttrs) != 0) features->xattr_count = GetCount(in);

@@ -76,6 +76,10 @@ struct DirectCounts {
   friend bool operator==(const DirectCounts&, const DirectCounts&) = default;
 };
 
+// A directory is created at most kMaxNewDepth levels deep. Renames can take it down to kMaxDepth,
+// which bounds every walk to the root. Both hold from kSnapshotRules on.
+inline constexpr uint32_t kMaxNewDepth = 1000, kMaxDepth = 2000;
+
 // Attributes that only few directories have.
 struct DirectoryFeatures {
   std::vector<AclEntry> acl;  // in order; without owner, mask and others of the access ACL
@@ -85,6 +89,8 @@ struct DirectoryFeatures {
   StoragePolicy policy = StoragePolicy::kNone;
   SnapshotTrace trace = {};
   SnapshotCounts snapshots = {};  // its own
+  // There are at most kMaxNewDepth plus so many levels of directories below it. It never falls.
+  uint32_t extra_levels = 0;
   bool none() const { return *this == DirectoryFeatures{}; }
   bool has_quota() const { return name_quota >= 0 || space_quota >= 0; }
   friend bool operator==(const DirectoryFeatures&, const DirectoryFeatures&) = default;

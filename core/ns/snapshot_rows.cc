@@ -59,6 +59,7 @@ void SnapshotRowFields(Archive a, R& record) {
 template <typename R>
 std::string EncodeSnapshotRow(const R& record) {
   std::string bytes;
+  bytes.reserve(kUsualEncodedBytes);
   Encoder out(&bytes);
   out.U8(kSnapshotRowVersion);
   SnapshotRowFields(Out(&out), record);
@@ -91,10 +92,13 @@ bool ParseSnapshotKey(std::string_view key, InodeId* root, SnapshotId* id) {
 std::string SavedRowKey(std::string_view original, SnapshotId first) {
   std::string key = PrefixOf(Prefix::kSavedRow);
   key.reserve(original.size() + 16);
-  for (size_t i = 0; i < original.size(); ++i) {
-    key.push_back(original[i]);
-    if (i >= kPlainKeyBytes && original[i] == '\0') key.push_back('\1');
+  size_t done = 0;
+  for (size_t zero = original.find('\0', kPlainKeyBytes); zero != std::string_view::npos;
+       zero = original.find('\0', done)) {
+    key.append(original.substr(done, zero + 1 - done)).push_back('\1');
+    done = zero + 1;
   }
+  key.append(original.substr(done));
   // The bound of a scan can be shorter than any key.
   if (original.size() < kPlainKeyBytes) return key;
   key.append(2, '\0');

@@ -57,10 +57,13 @@ Viewers SnapshotTable::Collect(const Directory* directory, InodeId file,
   const auto add = [&](const SnapshotRange& range) {
     const std::span<const SnapshotId> ids =
         In({range.root, std::max(range.first, since), range.last});
-    const auto first = std::partition_point(ids.begin(), ids.end(), [&](SnapshotId id) {
-      return Find(id)->record.next_inode <= youngest;
-    });
-    if (first != ids.end()) found.push_back({range.root, *first, ids.back()});
+    const auto too_early = [&](SnapshotId id) { return Find(id)->record.next_inode <= youngest; };
+    // Most inodes are in none of the snapshots, or in all.
+    if (ids.empty() || too_early(ids.back())) return;
+    const SnapshotId first = too_early(ids.front())
+                                 ? *std::partition_point(ids.begin(), ids.end(), too_early)
+                                 : ids.front();
+    found.push_back({range.root, first, ids.back()});
   };
   const auto pass = [&](InodeId id, const SnapshotTrace& passed) {
     std::ranges::for_each(passed.viewers, add);

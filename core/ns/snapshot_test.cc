@@ -170,19 +170,30 @@ TEST_F(SnapshotTest, CaptureTakesNothingThatIsSalvagedAfterGoingBack) {
   EXPECT_FALSE(FileIn("a").last_block->object.exists());
 }
 
-TEST_F(SnapshotTest, DiffRefusesAChangeThatRenamesHavePutTooDeep) {
+TEST_F(SnapshotTest, ReportWithoutStampFindsTheExtentOfADeletedFile) {
+  OpenAndSync();
+  const Object object = StoreAndClose(100).object;
+  Take("a");
+  Do(Delete{"/d/f"});
+  EXPECT_EQ(Get<BlockState>(FindExtent{file_, block_.id}).block.object, object);
+}
+
+TEST_F(SnapshotTest, RenamesCannotMakeATreeTooDeepForADiff) {
   std::string chain;
   for (int i = 0; i < 900; ++i) chain += "/x";
   Do(Mkdirs{"/d" + chain});
-  const InodeId bottom = IdOf(world_, "/d" + chain);
-  for (int i = 0; i < 2; ++i) {
-    Do(Mkdirs{"/out" + chain});
-    Do(Rename{"/d/x", "/out" + chain});
-    Do(Rename{"/out/x", "/d"});
-  }
+  const std::string bottom = absl::StrCat("/.reserved/.inodes/", IdOf(world_, "/d" + chain));
+  Do(Mkdirs{"/out" + chain});
+  Do(Rename{"/d/x", "/out" + chain});
+  Do(Rename{"/out/x", "/d"});
+  world_.Reopen();
+  Do(Mkdirs{"/out" + chain});
+  EXPECT_EQ(world_.Run(Rename{"/d/x", "/out" + chain}).code, Code::kTreeTooDeep);
+  EXPECT_EQ(world_.Run(Rename{"/out/x", bottom}).code, Code::kTreeTooDeep);
+  EXPECT_EQ(world_.Run(Mkdirs{bottom + "/x"}).code, Code::kTreeTooDeep);
   Take("a");
-  Do(SetPermission{absl::StrCat("/.reserved/.inodes/", bottom), 0700});
-  EXPECT_EQ(world_.Ask(DiffSnapshots{"/d", "a", "", "", UINT32_MAX}).code, Code::kDiffFailed);
+  Do(SetPermission{bottom, 0700});
+  EXPECT_EQ(Get<SnapshotDiff>(DiffSnapshots{"/d", "a", "", "", UINT32_MAX}).changes.size(), 1u);
 }
 
 TEST_F(SnapshotTest, RowOfADeletedSnapshotHidesNoEarlierOne) {

@@ -475,13 +475,20 @@ void Transaction::WriteDirectories() {
 
 uint64_t Transaction::WriteTreeRow(const Viewers& viewers, std::string_view key, uint64_t old_hash,
                                    std::string_view value) {
-  if (!viewers.empty()) Fail(kept_.Save(viewers, key, value));
+  if (!viewers.empty())
+    Fail(old_hash == 0 ? kept_.Save(viewers, key, value, "") : kept_.Save(viewers, key, value));
   if (!value.empty()) return rows_.Replace(key, old_hash, value);
   rows_.Remove(key, old_hash);
   return 0;
 }
 
-void Transaction::AddEvent(const Directory* directory, FileEvent event) {
+void Transaction::RemoveTreeRow(const Viewers& viewers, std::string_view key,
+                                std::string_view old) {
+  Fail(kept_.Save(viewers, key, "", old));
+  rows_.Remove(key, RowHash(key, old));
+}
+
+void Transaction::AddEvent(const Directory* directory, FileEvent&& event) {
   if (limits().rules < kSnapshotRules) return;
   event.ns = tree().NamespaceOf(directory);
   state_.events.Add(std::move(event));

@@ -229,8 +229,11 @@ class Transaction {
   uint64_t WriteTreeRow(const Viewers& viewers, std::string_view key, uint64_t old_hash,
                         std::string_view value);
 
+  // Removes such a row, which has the value `old`.
+  void RemoveTreeRow(const Viewers& viewers, std::string_view key, std::string_view old);
+
   // Records an event at or below `directory`, in case the command turns out to be a mutation.
-  void AddEvent(const Directory* directory, FileEvent event);
+  void AddEvent(const Directory* directory, FileEvent&& event);
   // Call it when the position has jumped, or events were not recorded so far.
   void RestartEvents();
 

@@ -103,8 +103,7 @@ void PutLease(Transaction* tx, const Directory* parent, std::string_view name,
 void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name,
                  const FileRecord& file, Blocks blocks = Blocks::kRemoved) {
   const Viewers viewers = tx->snapshots().ViewersOf(parent, file);
-  const std::string place = FilePlaceKey(file.id);
-  tx->WriteTreeRow(viewers, place, RowHash(place, PlaceOf(parent->id, name)), "");
+  tx->RemoveTreeRow(viewers, FilePlaceKey(file.id), PlaceOf(parent->id, name));
   tx->Fail(tx->kept().KeepNames(viewers, {.files = 1}));
   if (file.open) tx->state().open_files.Remove(file.id, &tx->rows());
   if (blocks == Blocks::kRemoved || tx->state().bugs.Has(PlantedBug::kD22ConcatBuriesBlocks)) {
@@ -121,8 +120,7 @@ void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name
 absl::Status RemoveRows(Transaction* tx, const Viewers& viewers, const std::string& prefix,
                         uint64_t* left) {
   JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), *left));
-  for (const CopiedRow& row : rows)
-    tx->WriteTreeRow(viewers, row.key, RowHash(row.key, row.value), "");
+  for (const CopiedRow& row : rows) tx->RemoveTreeRow(viewers, row.key, row.value);
   *left -= rows.size();
   return absl::OkStatus();
 }
@@ -139,7 +137,7 @@ absl::Status RemoveBlockRows(Transaction* tx, InodeId file, const PendingDeleteR
     if (!ParseBlockKey(row.key, &file, &index) || !DecodeRecord(row.value, &block))
       return CorruptRow(row.key);
     RetireObject(tx, {viewers, file, pending.replication, index}, block);
-    tx->WriteTreeRow(viewers, row.key, RowHash(row.key, row.value), "");
+    tx->RemoveTreeRow(viewers, row.key, row.value);
   }
   *left -= rows.size();
   return absl::OkStatus();
@@ -172,7 +170,7 @@ absl::Status RemoveUnlinkedDirectory(Transaction* tx, InodeId id, PendingDeleteR
     if (!ParseEntryKey(row.key, &parent, &name) || !DecodeRecord(row.value, &entry)) {
       return CorruptRow(row.key);
     }
-    tx->WriteTreeRow(viewers, row.key, RowHash(row.key, row.value), "");
+    tx->RemoveTreeRow(viewers, row.key, row.value);
     progress.cursor = std::string(name);
     if (entry.type == FileType::kFile) {
       ReleaseFile(tx, directory, name, entry.file);
@@ -204,6 +202,9 @@ std::optional<Reply> MakeDirectories(Transaction* tx, Resolved* at, size_t depth
   for (size_t i = at->directories.size() - 1; i < depth; ++i) {
     Directory* const parent = at->directories.back();
     const std::string_view name = at->path.name(i);
+    // A path by inode id is shorter than the one that it stands for.
+    if (i >= kMaxNewDepth && tx->limits().rules >= kSnapshotRules)
+      return Refuse(Code::kTreeTooDeep, {at->path.Prefix(i), std::to_string(kMaxNewDepth)});
     JFS_RETURN_IF_REFUSED(CheckNewName(tx->limits(), at->path, i, parent));
     JFS_RETURN_IF_REFUSED(CheckQuota(tx->state(), parent, {.names = 1}));
     const InodeId id = tx->NewInodeId();
@@ -247,11 +248,12 @@ void UpdateFile(Transaction* tx, Directory* parent, std::string_view name, const
                 const FileRecord& file) {
   if (old.record.file == file) return;
   EntryRecord entry{.file = file};
+  const bool in_snapshot = !tx->snapshots().ViewersOf(parent, file).empty();
   // The file may grow to its old length again, with other bytes.
-  if (file.length < old.record.file.length && !tx->snapshots().ViewersOf(parent, file).empty())
-    ++entry.file.trace.digest;
-  tx->WriteTreeRow(tx->snapshots().ViewersOf(parent), EntryKey(parent->id, name), old.hash,
-                   EncodeRecord(entry));
+  if (file.length < old.record.file.length && in_snapshot) ++entry.file.trace.digest;
+  // If no snapshot has the file, its entry was saved when the file came here.
+  tx->WriteTreeRow(in_snapshot ? tx->snapshots().ViewersOf(parent) : Viewers(),
+                   EntryKey(parent->id, name), old.hash, EncodeRecord(entry));
   const uint64_t bytes = file.length - old.record.file.length;
   const bool closing = old.record.file.open && !file.open;
   uint64_t space = Space(file) - Space(old.record.file);

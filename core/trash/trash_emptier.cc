@@ -18,6 +18,10 @@ constexpr absl::Duration kPauseAfterFailure = absl::Minutes(1);
 constexpr uint32_t kMostAttempts = 1000;
 constexpr uint64_t kMostRefusalsTold = 10;
 
+std::string SharedTrashOf(const std::string& directory) {
+  return Concat(directory == "/" ? "" : directory, "/", kTrash);
+}
+
 // Returns the time that the leader has given to the last entry.
 std::optional<absl::Time> ReadClusterTime(const kv::View& rows) {
   std::string row;
@@ -50,6 +54,7 @@ std::optional<TrashEmptier::Call> TrashEmptier::Tick(
   deleted_ = made_ = refused_ = 0;
   for (const ns::NamespaceId ns : namespaces) {
     steps_.push_back({.kind = Step::Kind::kListUsers, .ns = ns, .path = kHomes});
+    if (options_.snapshot_trash) steps_.push_back({Step::Kind::kListSnapshottable, ns});
   }
   steps_.push_back({.kind = Step::Kind::kAskTime, .ns = namespaces.front()});
   return CallNext(now);
@@ -69,6 +74,9 @@ std::optional<TrashEmptier::Call> TrashEmptier::CallNext(absl::Time now) {
   switch (step.kind) {
     case Step::Kind::kAskTime:
       break;
+    case Step::Kind::kListSnapshottable:
+      return Call{step.ns, ns::Query(ns::ListSnapshots{})};
+    case Step::Kind::kListShared:
     case Step::Kind::kListUsers:
     case Step::Kind::kListTrash:
       return Call{step.ns, ns::Query(ns::GetListing{step.path, step.after, options_.page_entries})};
@@ -121,6 +129,9 @@ bool TrashEmptier::Take(Step step, const node::ClientReply& reply) {
     TakeRefusal(std::move(step), reply.reply);
   } else if (const auto* listing = std::get_if<ns::Listing>(&reply.reply.value)) {
     TakeListing(step, *listing);
+  } else if (const auto* list = std::get_if<ns::SnapshotList>(&reply.reply.value)) {
+    for (const auto& root : list->roots)
+      steps_.push_back({Step::Kind::kListShared, step.ns, SharedTrashOf(root.path)});
   } else if (step.kind == Step::Kind::kDelete) {
     ++deleted_;
   } else if (step.kind == Step::Kind::kCheckpoint) {
@@ -153,6 +164,10 @@ void TrashEmptier::TakeListing(const Step& step, const ns::Listing& listing) {
     const std::string path = Concat(step.path, "/", entry->name);
     if (step.kind == Step::Kind::kListUsers) {
       steps_.push_back({Step::Kind::kListTrash, step.ns, Concat(path, "/", kTrash)});
+    } else if (step.kind == Step::Kind::kListShared) {
+      // A home directory can have both kinds of trash.
+      if (entry->name != kCurrent && !ParseCheckpoint(entry->name, options_.zone))
+        steps_.push_back({Step::Kind::kListTrash, step.ns, path});
     } else if (entry->name == kCurrent) {
       steps_.push_back({Step::Kind::kCheckpoint, step.ns, step.path});
     } else if (const auto time = ParseCheckpoint(entry->name, options_.zone);

@@ -19,8 +19,9 @@
 namespace jfs::trash {
 
 // Empties the trash of all users, as a NameNode does. Clients move deleted files to
-// /user/NAME/.Trash/Current. A *round* deletes the checkpoints in each trash that are old enough,
-// and renames Current to a new checkpoint.
+// /user/NAME/.Trash/Current, or to a *shared* trash: DIRECTORY/.Trash/NAME/Current. A *round*
+// deletes the checkpoints in each trash that are old enough, and renames Current to a new
+// checkpoint.
 //
 // This is a pure state machine. It makes one call at a time, like a client. It keeps nothing that
 // another leader would need: a round that is cut short is begun again.
@@ -36,6 +37,7 @@ class TrashEmptier {
     // are too old.
     absl::Duration most_clock_error = absl::Seconds(30);
     PlantedBugs bugs;
+    bool snapshot_trash = false;  // snapshottable directories have a shared trash
   };
 
   // To be made as a superuser.
@@ -66,7 +68,15 @@ class TrashEmptier {
 
  private:
   struct Step {
-    enum class Kind : uint8_t { kAskTime, kListUsers, kListTrash, kDelete, kCheckpoint };
+    enum class Kind : uint8_t {
+      kAskTime,
+      kListUsers,
+      kListSnapshottable,
+      kListShared,
+      kListTrash,
+      kDelete,
+      kCheckpoint
+    };
     Kind kind = Kind::kAskTime;
     ns::NamespaceId ns = 0;
     std::string path = {};

@@ -29,8 +29,10 @@ class TrashWorld {
   void ChangeLeader(absl::Duration clock_error = absl::ZeroDuration()) {
     clock_error_ = clock_error;
     call_.reset();
-    emptier.emplace(TrashEmptier::Options{kKeep, kKeep, absl::UTCTimeZone(), /*page_entries=*/2},
-                    clock());
+    emptier.emplace(
+        TrashEmptier::Options{
+            .keep = kKeep, .round_interval = kKeep, .page_entries = 2, .snapshot_trash = true},
+        clock());
   }
 
   void StepClock(absl::Duration step) { clock_error_ += step; }
@@ -102,6 +104,18 @@ TEST(TrashEmptierTest, TouchesNothingButCheckpoints) {
   trash.Pass(kKeep);
   EXPECT_EQ(trash.world.Tree(), before);
   EXPECT_EQ(trash.TakeLog(), "");
+}
+
+TEST(TrashEmptierTest, DoesNotTakeTrashedDirectoriesOfASnapshottableHomeForCheckpoints) {
+  TrashWorld trash;
+  trash.world.Run(ns::SetLimits{.rules = ns::kNewestRules});
+  for (const char* path : {"a/Current/new", "a/200101000000/old", "Current/200101000000/x",
+                           "261226040900/200101000000/y"})
+    trash.world.Run(ns::Mkdirs{Concat("/user/a/.Trash/", path)});
+  trash.world.Run(ns::AllowSnapshots{"/user/a"});
+  trash.Pass(kKeep);
+  EXPECT_THAT(trash.world.Tree(), testing::AllOf(HasSubstr("/a/261226041005/new"), HasSubstr("/x"),
+                                                 HasSubstr("/y"), testing::Not(HasSubstr("/old"))));
 }
 
 TEST(TrashEmptierTest, FindsAFreeName) {

@@ -15,6 +15,7 @@ struct NameNodeOptions {
   uint32_t min_replication = 1, clients_min_replication = 0;
   bool acls = true, xattrs = true, storage_policies = true;
   bool posix_acl_inheritance = true;
+  bool snapshot_trash = false;  // each snapshottable directory has its own trash
   ns::StoragePolicy default_policy = ns::StoragePolicy::kHot;
 };
 

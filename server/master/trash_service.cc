@@ -28,7 +28,8 @@ TrashService::TrashService(const Config& config, NodeClient* node,
       caller_{FindOwnUser(config.security), {config.superuser_group}, true, "127.0.0.1"},
       emptier_({.keep = ToDuration(config.trash_interval_minutes),
                 .round_interval = ToDuration(config.trash_checkpoint_minutes),
-                .zone = os::LocalZone()},
+                .zone = os::LocalZone(),
+                .snapshot_trash = config.namenode.snapshot_trash},
                clock_()) {}
 
 void TrashService::Tick() {

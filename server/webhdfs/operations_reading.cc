@@ -12,6 +12,7 @@
 #include "net/hdfs/client/acl_spec.h"
 #include "net/hdfs/client/attribute_value.h"
 #include "net/hdfs/client/data_servers.h"
+#include "net/hdfs/client/trash_roots.h"
 #include "net/hdfs/storage_policies.h"
 #include "nlohmann/json.hpp"
 #include "server/webhdfs/answers.h"
@@ -115,7 +116,14 @@ OperationResult AnswerPathInHome(const Call& call, const char* below) {
 }
 
 OperationResult GetHomeDirectory(const Call& call) { return AnswerPathInHome(call, ""); }
-OperationResult GetTrashRoot(const Call& call) { return AnswerPathInHome(call, "/.Trash"); }
+
+OperationResult GetTrashRoot(const Call& call) {
+  JFS_ASSIGN_OR_FAIL(const client::ServerDefaults defaults, call.fs->GetServerDefaults());
+  JFS_ASSIGN_OR_FAIL(
+      const std::string shared,
+      client::FindSharedTrash(call.fs, defaults, call.request.path, call.request.user));
+  return shared.empty() ? AnswerPathInHome(call, "/.Trash") : Succeed(AnswerJson("Path", shared));
+}
 
 OperationResult GetStatus(const Call& call) {
   JFS_ASSIGN_OR_FAIL(const auto stats, call.fs->GetStats());

@@ -12,6 +12,8 @@ constexpr size_t kFewestRows = 16, kMostRows = 512;
 // Keys begin with their kind and an id of 8 bytes. So these are ids that are near each other.
 constexpr size_t kNearPrefixBytes = 7;
 constexpr uint64_t kMissesBeforeReadAhead = 3;
+// A window that finds only deleted rows costs the most, and serves no read.
+constexpr uint64_t kReadsAfterEmptyWindow = 512;
 
 // The budget's unit is what a miss earns, about a hundredth of its time.
 constexpr uint64_t kCostOfRow = 8, kCostOfSeek = 100, kGainOfHit = 100;
@@ -96,7 +98,8 @@ const ReadAhead::Stream* ReadAhead::Find(uint64_t version, std::string_view firs
   }
   budget_ = std::min(budget_ + 1, kMostBudget);
   Stream* const stream = Continue(first);
-  if (stream->misses < kMissesBeforeReadAhead || budget_ < kCostOfSeek + kFewestRows * kCostOfRow)
+  if (stream->misses < kMissesBeforeReadAhead || reads_ < paused_until_ ||
+      budget_ < kCostOfSeek + kFewestRows * kCostOfRow)
     return nullptr;
   // The window grows while its hits pay for it.
   const size_t before = stream->window == nullptr ? 0 : stream->window->rows.size();
@@ -107,6 +110,7 @@ const ReadAhead::Stream* ReadAhead::Find(uint64_t version, std::string_view firs
   stream->window = Read(first, rows);
   const bool covers = stream->window->Covers(first, last);
   budget_ -= kCostOfSeek + rows * kCostOfRow;
+  if (!covers && stream->window->rows.empty()) paused_until_ = reads_ + kReadsAfterEmptyWindow;
   return covers ? stream : nullptr;
 }
 

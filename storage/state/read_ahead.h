@@ -56,6 +56,7 @@ class ReadAhead {
   std::array<Stream, kStreams> streams_;
   uint64_t version_ = 0;
   uint64_t reads_ = 0;
+  uint64_t paused_until_ = 0;  // by reads_
   uint64_t budget_ = 0;
 };
 

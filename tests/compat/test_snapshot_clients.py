@@ -1,6 +1,7 @@
 """Snapshots and inotify through the stock client: `distcp -diff`, open files, disasters, garbage, failovers and gaps.
 
   --runs N   rounds of `distcp -update -diff` from the reference HDFS and back (default: 10)
+  --retention N  minutes for which a mirror keeps the garbage (default: no mirror)
   --seed N   seed of the changes between them (default: 1)
   --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
 """
@@ -187,11 +188,14 @@ def test_all_servers_lost(check, cluster, connect, store):
     check.that("only a recovery is a gap in the events", events.count("gap") == recovered and "path=/later," in "".join(events), events)
 
 
-def test_only_live_data_stays(check, cluster, connect):
+def test_only_live_data_stays(check, option, cluster, connect):
     def objects():
         return {path.name for path in (cluster.directory / "blocks").rglob("*_*") if path.is_file()}
 
-    client = connect(cluster.start("namespace.gc.delay-seconds=1", data_servers=1, data_settings=["storage.gc.interval-seconds=1"]))
+    minutes = option("retention", 0)
+    client = connect(cluster.start("namespace.gc.delay-seconds=1", f"namespace.mirror.retention-minutes={minutes}", data_servers=1,
+                                   data_settings=["storage.gc.interval-seconds=1"], flags=["--mirror-dir"] * (minutes > 0)))
+    patience = 120 + 240 * minutes
     client.write(f"{HERE}/live/file", BLOCK + 1)
     live, contents = objects(), client("tree", f"{HERE}/live")
     trees = make_history(check, client)
@@ -204,12 +208,12 @@ def test_only_live_data_stays(check, cluster, connect):
         client.write(f"{HERE}/garbage", 1)
         garbage = objects() - before
         client("delete", f"{HERE}/garbage")
-        wait_for("a garbage collection", lambda: garbage - objects())
+        wait_for("a garbage collection", lambda: garbage - objects(), patience)
         read_history(check, client, trees)
         client("drop", TREE, name)
         del trees[name]
     client("drop", TREE, "last")
-    check.that("the store has only the live objects", wait_for("the other objects to go", lambda: objects() == live, 120))
+    check.that("the store has only the live objects", wait_for("the other objects to go", lambda: objects() == live, patience))
     same(check, "the live file", contents, client("tree", TREE))
 
 

@@ -68,7 +68,9 @@ std::string FindExcess(std::string_view method, const Cost& cost) {
   // Two of the deepest paths may have to be read from the state, with three rows for each name.
   const uint64_t paths = 3 * std::min<uint64_t>(cost.uncached_directories, 2'000);
   const uint64_t index_rows = method == "mkdirs" ? 2'000 : 0;  // of the directories that it creates
-  const uint64_t rows = 2'100 + paths + index_rows + files * kBlocks, allocations = 100'000;
+  // One slice of a read in snapshots, where a row takes a seek and a lookup on each side.
+  const uint64_t slice = method.starts_with("getSnapshotDiff") ? 6'000 : 0;
+  const uint64_t rows = 2'100 + paths + slice + index_rows + files * kBlocks, allocations = 100'000;
   const uint64_t bytes = uint64_t{32} << 20;
   if (cost.rows > rows) return Concat(cost.rows, " rows");
   if (cost.allocations > allocations) return Concat(cost.allocations, " allocations");
@@ -76,7 +78,10 @@ std::string FindExcess(std::string_view method, const Cost& cost) {
 }
 
 std::vector<std::string> CostMeter::Paths() {
-  return {"/w", "/t", "/s", DeepPath(), "/f/b", "/f/c", "/f/x", "/f", "/n" + DeepPath()};
+  return {"/w",       "/t",           "/s",
+          DeepPath(), "/f/b",         "/f/c",
+          "/f/x",     "/f",           "/n" + DeepPath(),
+          "/p",       "/p/.snapshot", "/p/.snapshot/old"};
 }
 
 CostMeter::CostMeter() {
@@ -94,11 +99,17 @@ CostMeter::CostMeter() {
   run(ns::Mkdirs{.path = DeepPath(), .create_parent = true});
   run(ns::Mkdirs{.path = "/w"});
   run(ns::Mkdirs{.path = "/f"});
+  run(ns::Mkdirs{.path = "/p"});
+  run(ns::AllowSnapshots{"/p"}, ns::Superuser());
+  run(ns::CreateSnapshot{"/p", "old"});
   for (int i = 0; i < kEntries; ++i) {
     run(ns::Mkdirs{.path = Concat("/t/", i % 50, "/", i), .mode = 0700, .create_parent = true});
     run(ns::ImportFile{.path = Concat("/w/", std::string(240, 'n'), i), .length = 1});
     run(ns::ImportFile{.path = Concat("/s/", i)});
+    run(ns::ImportFile{.path = Concat("/p/", i)});
+    if (i % 10 == 0) run(ns::CreateSnapshot{"/p", Concat(i)});
   }
+  run(ns::CreateSnapshot{"/p", "new"});
   const auto import = [&](const char* path, uint64_t blocks) {
     run(ns::ImportFile{.path = path, .block_size = kBlockBytes, .length = blocks * kBlockBytes});
   };

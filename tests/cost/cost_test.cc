@@ -35,7 +35,9 @@ std::string TextFor(const FieldDescriptor* field, const Recipe& recipe) {
   const std::string name(field->name());
   if (field == recipe.extreme && !recipe.text.empty()) return recipe.text;
   if (name == "poolId") return "BP-1";
-  if (name == "startAfter") return "";
+  if (name == "startAfter" || name == "startPath") return "";
+  if (name == "fromSnapshot" || name == "snapshotName" || name == "snapshotOldName") return "old";
+  if (name == "toSnapshot") return "new";
   if (name == "trg") return "/f/c";
   if (name == "dst") return "/f/b";
   return name == "name" ? "1" : recipe.path;

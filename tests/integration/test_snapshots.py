@@ -13,7 +13,8 @@ from harness import random_file, run, spawn, wait_for
 @pytest.fixture
 def nameraft(cluster, monkeypatch):
     """Runs a command, given as words with blanks, in a cluster where /top/d is snapshottable."""
-    cluster.start("namespace.mirror.seal-after-ms=1000", "fs.trash.interval=60", data_servers=1, flags=["--mirror-dir"])
+    cluster.start("namespace.mirror.seal-after-ms=1000", "fs.trash.interval=60", "dfs.namenode.snapshot.trashroot.enabled=true",
+                  data_servers=1, flags=["--mirror-dir"])
     monkeypatch.setenv("NAMERAFT_CONF", str(cluster.conf))
 
     def command(words, *more):
@@ -70,6 +71,10 @@ def test_commands(check, nameraft, cluster, work):
     for flags in "-r", "-r -skipTrash":
         check.prints(f"-rm {flags}", "already has snapshots", nameraft(f"fs -rm {flags} /top"))
     check.that("-rm in a snapshot", not nameraft("fs -rm /top/d/.snapshot/a/moved").ok)
+
+    check.prints("its own trash", "/top/d/.Trash/", nameraft("fs -rm /top/d/there"))
+    check.prints("which is for all users", "1777", nameraft("fs -stat %a /top/d/.Trash"))
+    check.prints("-expunge", "Deleted trash checkpoint: /top/d/.Trash/", nameraft("fs -expunge -immediate"))
 
     (work / "many").mkdir()
     for number in range(2500):

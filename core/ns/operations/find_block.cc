@@ -171,9 +171,18 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
 
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const FindExtent& query) {
-  JFS_ASSIGN_OR_RETURN(const auto kept, ReadKeptExtent(state, view, query.block, query.stamp));
-  if (!kept.has_value() || !call.caller.superuser)
-    return Answer(state, view, call, FindBlock{query.file_id, query.block});
+  JFS_ASSIGN_OR_RETURN(Reply live,
+                       Answer(state, view, call, FindBlock{query.file_id, query.block}));
+  if (live.code != Code::kOk) return live;
+  JFS_ASSIGN_OR_RETURN(auto kept, ReadKeptExtent(state, view, query.block, query.stamp));
+  if (query.stamp == 0 && std::get<BlockState>(live.value).block.id == 0) {
+    const auto at =
+        view.Scan(KeptExtentKey(query.block, 0), KeptExtentKey(query.block, UINT64_MAX));
+    if (KeptRow row; at->Valid() && !DecodeKept(at->value(), &row, &kept.emplace()))
+      return CorruptRow(at->key());
+    JFS_RETURN_IF_ERROR(at->status());
+  }
+  if (!kept.has_value()) return live;
   return Answer(BlockState{.file_id = kept->file_id,
                            .block = {query.block, 0, kept->object.bytes, kept->object}});
 }

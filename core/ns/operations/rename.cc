@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -22,6 +23,23 @@ bool LiesUnder(const State& state, const Resolved& target, const Resolved& sourc
   return target.path.IsUnder(source.path);
 }
 
+// Returns an upper bound. The exact number would take a walk after each deletion.
+uint64_t LevelsBelow(const Directory& directory) {
+  const uint64_t siblings = std::max<uint64_t>(directory.counts.directories, 1);
+  return std::min<uint64_t>(directory.totals.directories - siblings,
+                            kMaxNewDepth + directory.features().extra_levels);
+}
+
+// Call it before `moved` enters the directory `to`, in which it will be `depth` levels deep.
+void RaiseLevels(Transaction* tx, const Directory& moved, Directory* to, size_t depth) {
+  for (uint64_t levels = LevelsBelow(moved) + 1; depth > 0; --depth, ++levels, to = to->parent) {
+    if (levels <= kMaxNewDepth + to->features().extra_levels) continue;
+    tx->ChangeFeatures(to, [levels](DirectoryFeatures& features) {
+      features.extra_levels = static_cast<uint32_t>(levels - kMaxNewDepth);
+    });
+  }
+}
+
 // Checks the limits for the target's name, and the quotas for what moves there. A move within one
 // directory adds no entry to it. What moves within a directory with a quota was counted there
 // before.
@@ -34,6 +52,11 @@ std::optional<Reply> CheckTargetLimits(const State& state, const Resolved& sourc
   JFS_RETURN_IF_REFUSED(CheckNewName(state.limits, target.path, target.path.depth() - 1,
                                      target.parent(),
                                      /*adds_entry=*/source.parent() != target.parent()));
+  if (source.is_directory() && state.limits.rules >= kSnapshotRules &&
+      target.path.depth() > source.path.depth() &&
+      target.path.depth() + LevelsBelow(*source.directory()) > kMaxDepth) {
+    return Refuse(Code::kTreeTooDeep, {target.path.text(), std::to_string(kMaxDepth)});
+  }
   const Usage moved = UsageOf(source);
   const Usage replaced = UsageOf(target);
   QuotaChange change;
@@ -54,6 +77,8 @@ void Move(Transaction* tx, const Resolved& source, Directory* to, const Path& ta
   if (source.is_file()) {
     MoveFile(tx, source.parent(), source.path.last(), *source.file, to, name);
   } else {
+    if (tx->limits().rules >= kSnapshotRules)
+      RaiseLevels(tx, *source.directory(), to, target.depth());
     MoveDirectory(tx, source.directory(), to, name);
   }
 }

@@ -219,9 +219,8 @@ absl::StatusOr<Reply> DiffPage(const kv::View& view, const Caller& caller, const
                        CompareSavedRows(view, both, resume, query.limit, &differ));
   JFS_RETURN_IF_REFUSED(std::move(differ.denied));
   if (differ.too_deep())
-    return Refuse(Code::kDiffFailed,
-                  {at.path.text(), absl::StrCat("a change lies more than ", InodeLocator::kMaxDepth,
-                                                " levels deep")});
+    return Refuse(Code::kDiffFailed, {at.path.text(), absl::StrCat("a change lies more than ",
+                                                                   kMaxDepth, " levels deep")});
   diff.changes = std::move(differ.changes);
   std::ranges::sort(diff.changes);
   if (!next.empty()) diff.cursor = subject + absl::WebSafeBase64Escape(next);

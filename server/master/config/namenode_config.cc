@@ -102,6 +102,7 @@ absl::StatusOr<net::NameNodeOptions> ReadNameNodeOptions(const daemon::ConfigRea
                {"dfs.client.block.write.replace-datanode-on-failure.min-replication",
                 &out.clients_min_replication},
                {"dfs.namenode.acls.enabled", &out.acls},
+               {"dfs.namenode.snapshot.trashroot.enabled", &out.snapshot_trash},
                {"dfs.namenode.xattrs.enabled", &out.xattrs},
                {"dfs.storage.policy.enabled", &out.storage_policies},
                {"dfs.namenode.posix.acl.inheritance.enabled", &out.posix_acl_inheritance}}));

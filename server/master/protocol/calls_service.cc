@@ -28,7 +28,7 @@ Answer ServerDefaultsAnswer(const ServiceFacts& facts, const Plan&, const LocalS
   // Set but empty: there are no encryption zones. So clients need not ask about them for each file.
   defaults->set_keyprovideruri("");
   defaults->set_policyid(static_cast<uint32_t>(facts.options.default_policy));
-  defaults->set_snapshottrashrootenabled(false);
+  defaults->set_snapshottrashrootenabled(facts.options.snapshot_trash);
   return Serialized(out);
 }
 

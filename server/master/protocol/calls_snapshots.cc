@@ -12,6 +12,8 @@ using ChangeKind = ns::SnapshotChange::Kind;
 
 // HDFS shows this number, whatever its configured limit is.
 constexpr uint32_t kShownSnapshotQuota = 65536;
+// getSnapshotListing has no pages, and repeats the directory's path for each snapshot.
+constexpr size_t kMaxRepeatedPathBytes = 8 << 20;
 
 template <typename Request, bool kAllow>
 void PlanAllowSnapshots(const ServiceFacts&, const Request& in, Plan* plan) {
@@ -90,6 +92,9 @@ void PlanGetSnapshottableDirListing(const ServiceFacts&,
 
 Answer SnapshotListingAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply) {
   const auto& in = Get<ns::SnapshotList>(reply);
+  if (in.snapshots.size() * in.roots.front().path.size() > kMaxRepeatedPathBytes)
+    return Failed(rpc::IoError(
+        "Too many snapshots for one response. List the directory's .snapshot instead"));
   GetSnapshotListingResponseProto out;
   SnapshotListingProto* const list = out.mutable_snapshotlist();
   FillSnapshotRoot(in.roots.front(), list->mutable_directory());
