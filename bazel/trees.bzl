@@ -37,6 +37,8 @@ _UNITS = {
     "server/master/config": "master_cold",
     "server/master/status": "master_cold",
     "core/trash": "master_cold",
+    "core/zones": "core_warm",
+    "storage/kms": "master_cold",
 }
 
 # Marks the libraries of jfs_cc_library, and among them those with a program's main().

@@ -101,6 +101,10 @@ ns::Value ValueFor(const ns::Query& query) {
           [](const ns::ListEvents&) -> ns::Value {
             return ns::EventPage{1, 1, {{.path = "/f"}}};
           },
+          [](const ns::GetZone&) -> ns::Value { return ns::ZoneList{}; },
+          [](const ns::ListZones&) -> ns::Value {
+            return ns::ZoneList{{{1, "/z", {"k", ns::CipherSuite::kAesCtr}}}};
+          },
           [](const ns::ListBlockFaults&) -> ns::Value {
             return ns::BlockFaults{.blocks = {{.path = "/f", .fault = ns::BlockFault::kMissing}}};
           },

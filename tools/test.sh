@@ -95,7 +95,7 @@ install_programs() {
 step_hadoop() {
   tests/hadoop/setup.sh || return 1
   counted run_pytest tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
-    tests/compat/test_{client_settings,rollback,snapshot_clients}.py \
+    tests/compat/test_{client_settings,rollback,snapshot_clients,zones}.py \
     tests/integration/test_{loads,options,directory_mirror,change_masters,self_repair,nameraft,drain,namenode_keys,appends,snapshots}.py \
     --seeds=1..2 --operations=400 --seconds=120 --runs=3 --bin="$bin"
 }

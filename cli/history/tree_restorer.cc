@@ -15,6 +15,8 @@
 #include "core/ns/operations/open_file.h"
 #include "core/ns/records.h"
 #include "core/ns/rows.h"
+#include "core/ns/xattr_rows.h"
+#include "core/ns/zones.h"
 #include "net/hdfs/client/file_reader.h"
 #include "net/hdfs/storage_policies.h"
 #include "net/jindo/proto/jindo.pb.h"
@@ -124,9 +126,10 @@ class Restorer {
     unfinished_ = target + kUnfinished;
     JFS_RETURN_IF_FAILED(FindDataServers());
     JFS_RETURN_IF_FAILED(CheckPlace(target, unfinished_));
+    JFS_ASSIGN_OR_FAIL(const auto zone, fs_.GetZone(ParentOf(target)));
     JFS_RETURN_IF_FAILED(MakeStaging());
     const std::string top = ChildOf(staging_, NameOf(target));
-    Result<void> result = Restore(tree_.entry_key, top);
+    Result<void> result = Restore(tree_.entry_key, top, zone.keyname());
     if (result.ok()) result = fs_.RenameStrictly(top, target, /*to_trash=*/false);
     // This fails unless the directory is empty.
     const bool removed = fs_.Delete(staging_, /*recursive=*/false).ok();
@@ -162,21 +165,26 @@ class Restorer {
                " is missing. Undelete or make it first, or choose another place with -to"));
   }
 
-  Result<void> Restore(const std::string& entry_key, const std::string& path) {
+  // `zone_key` is that of the encryption zone in which `path` will be, or empty.
+  Result<void> Restore(const std::string& entry_key, const std::string& path,
+                       const std::string& zone_key) {
     ns::EntryRecord entry;
     JFS_RETURN_IF_FAILED(ReadRecord(tree_.rows, entry_key, &entry));
-    return entry.type == ns::FileType::kFile ? RestoreFile(entry.file, path)
-                                             : RestoreDirectory(entry.directory, path);
+    return entry.type == ns::FileType::kFile ? RestoreFile(entry.file, path, zone_key)
+                                             : RestoreDirectory(entry.directory, path, zone_key);
   }
 
-  Result<void> RestoreDirectory(ns::InodeId id, const std::string& path) {
+  Result<void> RestoreDirectory(ns::InodeId id, const std::string& path, std::string zone_key) {
+    const auto zone = ns::ReadXAttr(tree_.rows, id, ns::ZoneXAttrName());
+    if (!zone.ok()) return IoFailure(MessageOf(zone.status()));
+    if (const auto own = ns::ParseZoneKey(*zone ? (*zone)->value : "")) zone_key = own->name;
     ns::DirectoryRecord old;
     JFS_RETURN_IF_FAILED(ReadRecord(tree_.rows, ns::DirectoryKey(id), &old));
     if (const Result<bool> made = fs_.Mkdirs(path, 0700, 0700); !made.ok()) return made.failure();
     const std::string prefix = ns::EntriesOf(id);
     for (auto it = tree_.rows.Scan(prefix, ns::EndOf(prefix)); it->Valid(); it->Next()) {
       const std::string key(it->key());
-      JFS_RETURN_IF_FAILED(Restore(key, ChildOf(path, key.substr(prefix.size()))));
+      JFS_RETURN_IF_FAILED(Restore(key, ChildOf(path, key.substr(prefix.size())), zone_key));
     }
     ++done_.directories;
     if (old.features.has_quota()) {
@@ -186,7 +194,15 @@ class Restorer {
                                 old.atime, old.features.policy});
   }
 
-  Result<void> RestoreFile(const ns::FileRecord& old, const std::string& path) {
+  Result<void> RestoreFile(const ns::FileRecord& old, const std::string& path,
+                           const std::string& zone_key) {
+    const auto edek = ns::ReadEdek(tree_.rows, old);
+    if (!edek.ok()) return IoFailure(MessageOf(edek.status()));
+    if (*edek && (zone_key.empty() || !ns::MayBeVersionOf((*edek)->version, zone_key))) {
+      return IoFailure(Concat(NameOf(path), " is encrypted with ", (*edek)->version,
+                              ". Choose a place in an encryption zone with that key"));
+    }
+    const std::string written = *edek ? client::kRawPrefix + ByName(path) : path;
     std::vector<ns::Block> blocks;
     for (uint64_t index = 0; index < old.block_count; ++index) {
       uint64_t unused_hash = 0;
@@ -207,7 +223,7 @@ class Restorer {
                                            .replication = old.replication,
                                            .block_size = old.block_size,
                                            .overwrite = false};
-    if (const Result<void> result = WriteAndCheck(&fs_, path, file, &checked); !result.ok()) {
+    if (const Result<void> result = WriteAndCheck(&fs_, written, file, &checked); !result.ok()) {
       // A part of a file must not look like all of it.
       (void)fs_.Delete(path, /*recursive=*/false);
       return IoFailure(
@@ -264,7 +280,7 @@ class Restorer {
       // A raw path cannot contain an inode id. These attributes grant no rights.
       const bool raw = name.space == ns::XAttrNamespace::kRaw;
       JFS_RETURN_IF_FAILED(
-          fs_.SetAttribute(raw ? "/.reserved/raw" + ByName(path) : path, attribute));
+          fs_.SetAttribute(raw ? client::kRawPrefix + ByName(path) : path, attribute));
     }
     return {};
   }

@@ -113,6 +113,8 @@ namespace jfs {
   X(kM04DroppedCountsAsDone, "operations behind a refused one are answered, but not executed")    \
   X(kM05HistoryTrustsNewerRow, "a row that has changed during the scan counts as the old one")    \
   X(kM06UndeleteBeforeLastStep, "a deleted tree is read before it is complete")                   \
+  X(kM07LastEdekUsedAgain, "the last EDEK of a pool is used until the KMS sends more")            \
+  X(kM08ResponseNotMatched, "re-encrypted EDEKs are taken in the order of the response")          \
   X(kO15FloorByOneClock, "retention ends by the leader's clock alone")                            \
   X(kCanary, "fails on purpose, to show that failures are reported")
 

@@ -25,7 +25,7 @@ bool FollowerMayAnswer(const ns::Query& query) {
         return kIsOneOf<Query, ns::GetFileInfo, ns::GetListing, ns::GetContentSummary,
                         ns::GetBlockLocations, ns::GetLocatedFileInfo, ns::IsFileClosed,
                         ns::CheckAccess, ns::GetAclStatus, ns::GetXAttrs, ns::ListXAttrs,
-                        ns::ListOpenFiles, ns::FindToken>;
+                        ns::ListOpenFiles, ns::GetZone, ns::FindToken>;
       },
       query);
 }

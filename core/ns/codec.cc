@@ -17,7 +17,7 @@ constexpr uint8_t kBatchVersion = 2;
 // The number of an operation is its place in Operation, counted from 1. Numbers are in the log, so
 // new alternatives must be added at the end. Each operation also has a version byte. It is 1, but 2
 // for calls that use a field which was added later.
-constexpr size_t kOperations = 71;
+constexpr size_t kOperations = 74;
 static_assert(std::variant_size_v<Operation> == kOperations);
 static_assert(std::is_same_v<std::variant_alternative_t<0, Operation>, Mkdirs>);
 static_assert(std::is_same_v<std::variant_alternative_t<14, Operation>, SetLimits>);
@@ -38,6 +38,7 @@ constexpr uint8_t kFourthVersion = 4;
 constexpr uint8_t kFifthVersion = 5;
 constexpr uint8_t kSixthVersion = 6;
 constexpr uint8_t kSeventhVersion = 7;
+constexpr uint8_t kEighthVersion = 8;
 
 template <typename Op>
 constexpr bool kNamesServer =
@@ -68,6 +69,7 @@ uint8_t VersionOf(const Operation& operation) {
         } else if constexpr (std::is_same_v<Op, SetQuota>) {
           if (op.storage_type != 0) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, SetLimits>) {
+          if (op.rules > kSnapshotRules) return kEighthVersion;
           if (op.rules > kExtentRules) return kSeventhVersion;
           if (op.rules > kAuthorityRules) return kSixthVersion;
           if (op.site != SitePolicy()) return kFifthVersion;
@@ -75,6 +77,7 @@ uint8_t VersionOf(const Operation& operation) {
           if (op.rules > kExactRules) return kThirdVersion;
           if (op.rules == kExactRules) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, FinalizeUpgrade>) {
+          if (op.rules > kSnapshotRules) return kFifthVersion;
           if (op.rules > kExtentRules) return kFourthVersion;
           if (op.rules > kAuthorityRules) return kThirdVersion;
           if (op.rules > kIsolationRules) return kSecondVersion;
@@ -89,6 +92,7 @@ uint8_t VersionOf(const Operation& operation) {
         } else if constexpr (std::is_same_v<Op, BeginRecovery>) {
           if (!op.slot.empty()) return kSecondVersion;
         } else if constexpr (std::is_same_v<Op, Create>) {
+          if (op.key.has_value()) return kThirdVersion;
           if (op.policy != StoragePolicy::kNone) return kSecondVersion;
         }
         return kOperationVersion;
@@ -100,18 +104,25 @@ uint8_t NewestVersionOf(const Operation& operation) {
   return std::visit(
       [](const auto& op) {
         using Op = std::decay_t<decltype(op)>;
-        if (std::is_same_v<Op, SetLimits>) return kSeventhVersion;
-        if (std::is_same_v<Op, EndBlockRecovery> || std::is_same_v<Op, FinalizeUpgrade>)
-          return kFourthVersion;
-        if (std::is_same_v<Op, ClaimRecovered>) return kThirdVersion;
+        if (std::is_same_v<Op, SetLimits>) return kEighthVersion;
+        if (std::is_same_v<Op, FinalizeUpgrade>) return kFifthVersion;
+        if (std::is_same_v<Op, EndBlockRecovery>) return kFourthVersion;
+        if (std::is_same_v<Op, ClaimRecovered> || std::is_same_v<Op, Create>) return kThirdVersion;
         const bool has_second = kNamesServer<Op> || kBeginsMirror<Op> || kChecksSubtree<Op> ||
                                 std::is_same_v<Op, SetQuota> || std::is_same_v<Op, ReleaseLease> ||
                                 std::is_same_v<Op, OpenVolume> ||
                                 std::is_same_v<Op, MirrorProgress> ||
-                                std::is_same_v<Op, BeginRecovery> || std::is_same_v<Op, Create>;
+                                std::is_same_v<Op, BeginRecovery>;
         return has_second ? kSecondVersion : kOperationVersion;
       },
       operation);
+}
+
+template <typename Archive, typename E>
+void EdekFields(Archive& a, E& edek) {
+  a.Text(edek.material);
+  a.Text(edek.iv);
+  a.Text(edek.version);
 }
 
 // Op is const when the fields are written.
@@ -357,6 +368,26 @@ void Fields(Archive& a, Op& op) {
     a.Number(op.root);
   } else if constexpr (std::is_same_v<T, StoreCapture>) {
     StoreCaptureFields(a, op);
+  } else if constexpr (std::is_same_v<T, CreateZone>) {
+    a.Text(op.path);
+    a.Text(op.key.name);
+    a.Choice(op.key.suite, CipherSuite::kSm4Ctr);
+  } else if constexpr (std::is_same_v<T, ReencryptZone>) {
+    a.Text(op.path);
+    a.Flag(op.start);
+    a.Text(op.key_name);
+    a.Text(op.version);
+  } else if constexpr (std::is_same_v<T, ReplaceEdeks>) {
+    a.Number(op.zone);
+    a.Number(op.began);
+    a.Text(op.from);
+    a.Text(op.to);
+    a.List(op.files, [&a](auto& file) {
+      a.Number(file.file_id);
+      EdekFields(a, file.before);
+      EdekFields(a, file.after);
+    });
+    a.Number(op.failures);
   } else if constexpr (!std::is_same_v<T, FinalizeUpgrade> && !std::is_same_v<T, Reinstate>) {
     static_assert(std::is_same_v<T, SetLimits>);
     a.Number(op.retry_cache_bytes);
@@ -384,7 +415,7 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetQuota>) {
     if (version >= kSecondVersion) a.Choice(op.storage_type, kLastStorageType);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, SetLimits>) {
-    // Versions 3, 4 and 6 only keep older masters from misreading the number.
+    // Versions 3, 4, 6 and 8 only keep older masters from misreading the number.
     if (version >= kSecondVersion) a.Number(op.rules);
     if (version >= kFifthVersion) SitePolicyFields(a, op.site);
     if (version < kSeventhVersion) return;
@@ -400,6 +431,12 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
     if (version >= kSecondVersion) a.Text(op.slot);
   } else if constexpr (std::is_same_v<std::remove_const_t<Op>, Create>) {
     if (version >= kSecondVersion) a.Choice(op.policy, StoragePolicy::kLast);
+    if (version < kThirdVersion) return;
+    Optional(a, op.key, [&a](auto& key) {
+      a.Text(key.key_name);
+      EdekFields(a, key.edek);
+      a.Number(key.after);
+    });
   } else if constexpr (kChecksSubtree<std::remove_const_t<Op>>) {
     if (version < kSecondVersion) return;
     a.Number(op.subtree.top);

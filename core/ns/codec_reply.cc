@@ -13,6 +13,8 @@ namespace {
 // Replies that name a data server have the second of these.
 constexpr uint8_t kReplyVersion = 2;
 constexpr uint8_t kReplyWithServerVersion = 3;
+// In the first byte of a status, between its policy and its type.
+constexpr int kInZoneBit = 8;
 
 template <typename Archive, typename L>
 void LocationsFields(Archive& a, L& locations) {
@@ -71,15 +73,18 @@ void BlockRecoveriesFields(Archive& a, R& recoveries) {
 }
 
 void EncodeStatus(const FileStatus& status, Encoder* out) {
-  out->U8(
-      static_cast<uint8_t>(static_cast<int>(status.policy) << 4 | static_cast<int>(status.type)));
+  out->U8(static_cast<uint8_t>(static_cast<int>(status.policy) << 4 |
+                               (status.in_zone ? kInZoneBit : 0) | static_cast<int>(status.type)));
   Out archive(out);
+  if (status.in_zone) archive.Text(status.encryption);
   StatusFields(archive, status);
 }
 
 FileStatus DecodeStatus(Decoder* in) {
   FileStatus status;
-  const uint8_t first = in->U8(), type = first & 0xf;
+  const uint8_t first = in->U8(), type = first & (kInZoneBit - 1);
+  status.in_zone = (first & kInZoneBit) != 0;
+  if (status.in_zone) status.encryption = in->Bytes();
   status.policy = static_cast<StoragePolicy>(first >> 4);
   if (type != static_cast<uint8_t>(FileType::kDirectory) &&
       type != static_cast<uint8_t>(FileType::kFile)) {
@@ -143,7 +148,8 @@ void EncodeReply(const Reply& reply, Encoder* out) {
                [&](const NewSnapshot& v) { archive.Text(v.path); },
                [&](const Captures& v) { CapturesFields(archive, v); },
                // These are neither remembered nor sent between servers.
-               [](const SnapshotList&) {}, [](const SnapshotDiff&) {}, [](const EventPage&) {}},
+               [](const SnapshotList&) {}, [](const SnapshotDiff&) {}, [](const EventPage&) {},
+               [](const ZoneList&) {}, [](const OldEdeks&) {}},
       reply.value);
   if (reply.file_id == 0) return;
   out->Bytes(reply.server);
@@ -151,7 +157,7 @@ void EncodeReply(const Reply& reply, Encoder* out) {
 }
 
 Reply DecodeReply(Decoder* in) {
-  static_assert(std::variant_size_v<Value> == 30, "a new alternative needs a case here");
+  static_assert(std::variant_size_v<Value> == 32, "a new alternative needs a case here");
   Reply reply;
   const uint8_t version = in->U8();
   if (version != kReplyVersion && version != kReplyWithServerVersion) in->Fail();

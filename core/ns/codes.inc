@@ -316,4 +316,31 @@ JFS_NS_CODE(kUnfitSchedule, 196, kIllegalArgument,
 JFS_NS_CODE(kNotFinalized, 197, kUnsupportedOperation,
             "{0} needs a finalized upgrade: run 'hdfs dfsadmin -finalizeUpgrade'")
 JFS_NS_CODE(kTreeTooDeep, 198, kIoException, "The tree at {0} could become more than {1} levels deep")
+// Encryption zones. The leader acts on kKeyNeeded, which is not remembered.
+JFS_NS_CODE(kKeyNeeded, 199, kIoException,
+            "{1} needs the encryption key {0}, but the masters have no key provider: set hadoop.security.key.provider.path")
+JFS_NS_CODE(kKmsFailed, 200, kIoException,
+            "{0}")
+JFS_NS_CODE(kCannotEncrypt, 201, "org.apache.hadoop.hdfs.UnknownCryptoProtocolVersionException",
+            "No crypto protocol versions provided by the client are supported. {0} is in an encryption zone: use a client that encrypts, such as 'hadoop fs'")
+JFS_NS_CODE(kAlreadyZone, 202, kIoException,
+            "Directory {0} is already an encryption zone.")
+JFS_NS_CODE(kUnfitZone, 203, kIoException,
+            "Attempt to create an encryption zone for {0}.")
+JFS_NS_CODE(kZoneBorder, 204, kIoException,
+            "{0} can't be moved {1}.")
+JFS_NS_CODE(kConcatInZone, 205, kIllegalArgument,
+            "concat can not be called for files in an encryption zone.")
+JFS_NS_CODE(kKeyPermanent, 206, "java.lang.IllegalArgumentException",
+            "The {0} xattr should never be deleted.")
+JFS_NS_CODE(kUnfitKey, 207, kIoException,
+            "Cannot set {0} on {1}: {2}")
+JFS_NS_CODE(kOutsideZone, 208, kIoException,
+            "{0} is encrypted, but lies in no encryption zone. Its ciphertext is at /.reserved/raw{0}")
+JFS_NS_CODE(kNotZoneRoot, 209, kIoException,
+            "Path {0} is not the root of an encryption zone.")
+JFS_NS_CODE(kReencrypting, 210, kIoException,
+            "Zone {0} is already submitted for re-encryption.")
+JFS_NS_CODE(kNotReencrypting, 211, kIoException,
+            "Zone {0} is not under re-encryption")
 // clang-format on

@@ -20,6 +20,7 @@ RecursiveTotals OwnTotalsOf(const Directory& directory) {
 }
 
 void SetFeaturesOf(Directory* directory, DirectoryFeatures features) {
+  directory->is_no_zone = false;
   directory->features_or_null =
       features.none() ? nullptr : std::make_unique<const DirectoryFeatures>(std::move(features));
 }

@@ -60,7 +60,8 @@ struct Directory {
   uint64_t row_hash = 0;
   bool dirty = false;
   bool totals_dirty = false;
-  bool used = false;  // since eviction last passed it
+  bool used = false;                // since eviction last passed it
+  mutable bool is_no_zone = false;  // its extended attributes were read since they last changed
 
   // Returns null if no directory in this one has that name, or if it is not in memory.
   Directory* FindCachedChild(std::string_view child_name) const;

@@ -6,7 +6,7 @@
 namespace jfs::ns {
 namespace {
 
-static_assert(std::variant_size_v<Operation> == 71, "a new operation needs a new feature level");
+static_assert(std::variant_size_v<Operation> == 74, "a new operation needs a new feature level");
 
 template <typename Op, typename... Ops>
 constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
@@ -25,7 +25,10 @@ uint64_t FindLevel(const Op& op) {
     return kSnapshotFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetStoragePolicy>) {
     return kPolicyFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, CreateZone, ReencryptZone, ReplaceEdeks>) {
+    return kZoneFeatureLevel;
   } else if constexpr (kIsOneOf<Op, Create>) {
+    if (op.key.has_value()) return kZoneFeatureLevel;
     return op.policy != StoragePolicy::kNone ? kPolicyFeatureLevel : kRecoveryFeatureLevel;
   } else if constexpr (kIsOneOf<Op, MirrorProgress>) {
     return op.floor.has_value() ? kBucketFeatureLevel : kRecoveryFeatureLevel;
@@ -52,6 +55,7 @@ uint64_t FindLevel(const Op& op) {
   } else if constexpr (kIsOneOf<Op, SetMirror, ClaimRecovered>) {
     return op.whole ? kWholeFeatureLevel : kRecoveryFeatureLevel;
   } else if constexpr (kIsOneOf<Op, SetLimits, FinalizeUpgrade>) {
+    if (op.rules >= kZoneRules) return kZoneFeatureLevel;
     if (op.rules >= kSnapshotRules) return kSnapshotFeatureLevel;
     if (op.rules >= kExtentRules) return kExtentFeatureLevel;
     if (op.rules >= kAuthorityRules) return kAuthorityFeatureLevel;

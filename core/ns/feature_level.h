@@ -28,7 +28,8 @@ inline constexpr uint64_t kMembershipFeatureLevel = 13;
 inline constexpr uint64_t kAuthorityFeatureLevel = 14;  // kAuthorityRules, AuthorityRecord
 inline constexpr uint64_t kExtentFeatureLevel = 15;     // kExtentRules, Object::has_extras
 inline constexpr uint64_t kSnapshotFeatureLevel = 16;   // kSnapshotRules
-inline constexpr uint64_t kKnownFeatureLevel = kSnapshotFeatureLevel;
+inline constexpr uint64_t kZoneFeatureLevel = 17;       // kZoneRules
+inline constexpr uint64_t kKnownFeatureLevel = kZoneFeatureLevel;
 
 // Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
 // because no older master was ever released.

@@ -92,6 +92,9 @@ class RowReader {
         good = DecodeRecord(value, &row);
         break;
       }
+      case Prefix::kZone:
+        good = ZoneRow(key, value);
+        break;
       case Prefix::kXAttr:
         good = XAttrRow(key, value);
         break;
@@ -353,6 +356,15 @@ class RowReader {
     if (!rows_.outbox_begin) rows_.outbox_begin = row.first;
     rows_.outbox_end = last;
     rows_.outbox_chain = outbox::NextChain(row.previous_chain, value);
+    return true;
+  }
+
+  bool ZoneRow(std::string_view key, std::string_view value) {
+    InodeId root = 0;
+    Reencryption record;
+    if (!ParseInodeKey(key, Prefix::kZone, &root) || !DecodeRecord(value, &record)) return false;
+    if (!rows_.directories.contains(root))
+      findings_.Add("encryption zone ", root, " has no directory");
     return true;
   }
 

@@ -91,6 +91,8 @@ std::string DeadObjectKey(const DeadObjectId& id) {
   return key;
 }
 
+std::string ZoneRowKey(InodeId root) { return PrefixOf(Prefix::kZone, root); }
+
 std::string HoldKey(uint64_t id) { return WithNumber(Prefix::kHold, id); }
 
 std::string FaultKey(BlockId block, uint64_t stamp) {

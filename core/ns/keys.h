@@ -32,7 +32,8 @@ enum class Prefix : char {
   kVolume = 'v',         // number                    -> where objects are stored
   kXAttr = 'x',          // inode id, space, name     -> the value of an extended attribute
   kEvents = 'w',         // last position in it       -> events for inotify
-  // Snapshots (snapshot_rows.h).
+  kZone = 'z',           // directory id              -> the re-encryption of an encryption zone
+                         // Snapshots (snapshot_rows.h).
   kKeptNames = 'a',      // viewers                   -> how many deleted inodes they contain
   kCapture = 'c',        // block, snapshot           -> a Capture that is not stored yet
   kKeptIndex = 'i',      // range, key of a kept row  -> nothing
@@ -67,6 +68,7 @@ std::string TokenKey(uint64_t id);
 std::string VolumeKey(uint32_t number);
 std::string DeadObjectKey(const DeadObjectId& id);
 std::string HoldKey(uint64_t id);
+std::string ZoneRowKey(InodeId root);
 std::string FaultKey(BlockId block, uint64_t stamp);
 
 // Returns the first key after all keys that start with `prefix`, for scans. REQUIRES: `prefix` has

@@ -42,6 +42,8 @@ class Parser {
         return ParseVolume();
       case Prefix::kXAttr:
         return ParseXAttr();
+      case Prefix::kZone:
+        return ParseZone();
       case Prefix::kKeptNames:
       case Prefix::kCapture:
       case Prefix::kKeptIndex:
@@ -197,6 +199,13 @@ class Parser {
   void ParseSnapshotRow() {
     out_.feature_level = kSnapshotFeatureLevel;
     if (value_ && !SnapshotAudit().Add(key_, *value_)) Fail("cannot be decoded");
+  }
+
+  void ParseZone() {
+    InodeId root = 0;
+    Key(ParseInodeKey(key_, Prefix::kZone, &root));
+    Ids({root});
+    if (Reencryption record; Value(&record)) out_.feature_level = kZoneFeatureLevel;
   }
 
   void ParseXAttr() {

@@ -30,6 +30,7 @@ bool BeginsWithInode(Prefix prefix) {
     case Prefix::kOpenFile:
     case Prefix::kPendingDelete:
     case Prefix::kXAttr:
+    case Prefix::kZone:
       return true;
     case Prefix::kDeadObject:
     case Prefix::kFault:
@@ -129,6 +130,7 @@ bool IsMirrored(std::string_view key) {
     case Prefix::kSnapshot:
     case Prefix::kVolume:
     case Prefix::kXAttr:
+    case Prefix::kZone:
       return true;
     // Recovery derives this row from the entries.
     case Prefix::kFilePlace:

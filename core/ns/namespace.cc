@@ -264,7 +264,7 @@ absl::StatusOr<Reply> ApplyCommand(Transaction* tx, uint64_t index, uint32_t ord
   state.events.EndCommand(changed, &counters, &tx->rows());
   reply.position = state.position();
   // Clients retry such a call under the same id until it gets through.
-  const bool postponed = reply.code == Code::kSubtreeNotChecked ||
+  const bool postponed = reply.code == Code::kSubtreeNotChecked || reply.code == Code::kKeyNeeded ||
                          (reply.code == Code::kSafeMode && state.limits.rules >= kIsolationRules);
   if (remembered && !postponed) {
     JFS_RETURN_IF_ERROR(RememberCall(

@@ -163,12 +163,32 @@ struct FindExtent {
   uint64_t stamp = 0;  // 0, as in a client's report: the first, unless a live file has the block
 };
 
+// Finds the nearest encryption zone at or above a path, which need not exist.
+struct GetZone {
+  std::string path;
+};
+
+// Lists the encryption zones of the live tree, by id. Superuser only.
+struct ListZones {
+  enum class Which : uint8_t { kAll, kEverReencrypted, kReencrypting };
+  InodeId after = 0;
+  uint32_t limit = 100;
+  Which which = Which::kAll;
+};
+
+// Lists the next files for the re-encryption of a zone, from its cursor on. Superuser only.
+struct ListOldEdeks {
+  InodeId zone = 0;
+  uint32_t limit = 256;
+};
+
 using Query =
     std::variant<GetFileInfo, GetListing, GetContentSummary, GetBlockLocations, GetLocatedFileInfo,
                  GetQuotaUsage, IsFileClosed, CheckAccess, GetAclStatus, GetXAttrs, ListXAttrs,
                  ListOpenFiles, GetSafeMode, ListDeadObjects, ListBlockRecoveries, ListUsedObjects,
                  FindToken, ListVolumes, FindBlock, ListBlockFaults, ListSnapshots, DiffSnapshots,
-                 ListEvents, ListCaptures, FindCapture, FindExtent>;
+                 ListEvents, ListCaptures, FindCapture, FindExtent, GetZone, ListZones,
+                 ListOldEdeks>;
 
 }  // namespace jfs::ns
 

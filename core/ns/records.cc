@@ -251,6 +251,18 @@ void GetFeatures(Decoder& in, FileRecord* file, bool* has_objects) {
   *has_objects = (bits & kHasObjects) != 0;
 }
 
+template <typename Archive, typename R>
+void ReencryptionFields(Archive a, R& record) {
+  a.Choice(record.state, Reencryption::State::kCanceled);
+  a.Number(record.began);
+  a.Text(record.version);
+  a.Text(record.cursor);
+  a.Number(record.files);
+  a.Number(record.failures);
+  Wall(a, record.submitted);
+  Wall(a, record.ended);
+}
+
 uint8_t VersionOfNamespace(const NamespaceRecord& record) {
   if (!record.settings.empty()) return kSettingsNamespaceVersion;
   return record.former_names.empty() ? kRecordVersion : kRenamedNamespaceVersion;
@@ -614,6 +626,16 @@ bool DecodeRecord(std::string_view bytes, CountersRecord* record) {
     return in.Done() && record->last_event != 0;
   }
   return in.Done() && (record->lineage_began_millis != 0 || record->highest_moved_block != 0);
+}
+
+std::string EncodeRecord(const Reencryption& record) {
+  return Record([&](Encoder& out) { ReencryptionFields(Out(&out), record); });
+}
+
+bool DecodeRecord(std::string_view bytes, Reencryption* record) {
+  Decoder in = Start(bytes);
+  ReencryptionFields(In(&in), *record);
+  return in.Done();
 }
 
 std::string EncodeRecord(const SetLimits& record) {

@@ -247,6 +247,7 @@ std::string EncodeRecord(const SchemaRecord& record);
 std::string EncodeRecord(const CountersRecord& record);
 std::string EncodeRecord(const SetLimits& record);
 std::string EncodeRecord(const RetryRecord& record);
+std::string EncodeRecord(const Reencryption& record);
 // Returns the value of an extended attribute's row. The attribute's name is in the key.
 std::string EncodeXAttrValue(const std::string& value);
 
@@ -266,6 +267,7 @@ bool DecodeRecord(std::string_view bytes, SchemaRecord* record);
 bool DecodeRecord(std::string_view bytes, CountersRecord* record);
 bool DecodeRecord(std::string_view bytes, SetLimits* record);
 bool DecodeRecord(std::string_view bytes, RetryRecord* record);
+bool DecodeRecord(std::string_view bytes, Reencryption* record);
 bool DecodeXAttrValue(std::string_view bytes, std::string* value);
 
 // Returns how many bytes a retry row counts towards the replicated limit: its own, and a fixed

@@ -59,6 +59,9 @@ struct FileStatus {
   // Its own or the inherited one.
   StoragePolicy policy = StoragePolicy::kNone;
   bool snapshottable = false;  // not encoded: no remembered answer describes a directory
+  bool in_zone = false;
+  // See EncodeEncryptionInfo. Empty unless it is an encrypted file in a zone, and its path not raw.
+  std::string encryption = {};
 
   friend bool operator==(const FileStatus&, const FileStatus&) = default;
 };
@@ -75,6 +78,7 @@ struct BlockLocations {
   WallMillis atime;
   StoragePolicy policy = StoragePolicy::kNone;  // as in FileStatus, but not encoded
   uint32_t replication = 0;                     // not encoded either
+  std::string encryption = {};                  // as in FileStatus, but not encoded
   // The rest is for a file in a snapshot, and not encoded.
   SnapshotId snapshot = 0;
   bool captured = false;                        // its last block is a Capture
@@ -392,12 +396,27 @@ struct Captures {
   friend bool operator==(const Captures&, const Captures&) = default;
 };
 
+struct ZoneList {
+  std::vector<Zone> zones;
+  bool more = false;
+
+  friend bool operator==(const ZoneList&, const ZoneList&) = default;
+};
+
+struct OldEdeks {
+  std::vector<FileEdek> files;  // may be empty before the end
+  uint64_t began = 0;           // these three are for ReplaceEdeks
+  std::string from = {}, to = {};
+
+  friend bool operator==(const OldEdeks&, const OldEdeks&) = default;
+};
+
 using Value =
     std::variant<std::monostate, Truth, Absent, FileStatus, Listing, ContentSummary, BlockLocations,
                  Block, NewNamespace, AppendPoint, LocatedStatus, QuotaUsage, AclStatus, XAttrs,
                  OpenFileList, Volume, NewStamps, DeadObjects, BlockRecoveries, UsedObjects, Token,
                  TokenExpiry, VolumeList, BlockState, BlockFaults, NewSnapshot, Captures,
-                 SnapshotList, SnapshotDiff, EventPage>;
+                 SnapshotList, SnapshotDiff, EventPage, ZoneList, OldEdeks>;
 
 struct Reply {
   Code code = Code::kOk;

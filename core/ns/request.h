@@ -11,6 +11,7 @@
 
 #include "core/base/time.h"
 #include "core/ns/acl_entry.h"
+#include "core/ns/encryption.h"
 #include "core/ns/object.h"
 #include "core/ns/query.h"
 #include "core/ns/storage_policy.h"
@@ -71,6 +72,13 @@ struct Mkdirs {
   std::optional<uint16_t> unmasked = std::nullopt;
 };
 
+// An EDEK that no other command has.
+struct NewEdek {
+  std::string key_name;
+  Edek edek;
+  uint64_t after = 0;  // the KMS was asked after the mutation at this packed position
+};
+
 struct Create {
   static constexpr uint32_t kCreate = 1, kOverwrite = 2, kAppend = 4;
   std::string path;
@@ -85,6 +93,8 @@ struct Create {
   // its soft limit. Applying the command uses it only if the file still has this lease.
   LeaseId expired_lease = 0;
   StoragePolicy policy = StoragePolicy::kNone;
+  // The leader sets this. In an encryption zone, the answer is kKeyNeeded unless it fits.
+  std::optional<NewEdek> key = std::nullopt;
 };
 
 // Opens an existing file for writing at its end.
@@ -403,7 +413,9 @@ inline constexpr uint64_t kExtentRules = 4;
 // Directories can have snapshots, changes are recorded for inotify, and the retry cache forgets
 // calls only by their age.
 inline constexpr uint64_t kSnapshotRules = 5;
-inline constexpr uint64_t kNewestRules = kSnapshotRules;
+// Directories can be encryption zones.
+inline constexpr uint64_t kZoneRules = 6;
+inline constexpr uint64_t kNewestRules = kZoneRules;
 
 // Switches the cluster to newer rules, after which no older master can join. Superuser only; also
 // in safe mode.
@@ -667,19 +679,48 @@ struct StoreCapture {
   Object object;
 };
 
-using Operation =
-    std::variant<Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes,
-                 SetPermission, SetOwner, ImportFile, CreateNamespace, Advance, FinishDeletes,
-                 SetLimits, Append, AbandonBlock, Fsync, UpdateBlockForPipeline, UpdatePipeline,
-                 RecoverLease, Truncate, Concat, SetReplication, SetQuota, ModifyAclEntries,
-                 RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr, RemoveXAttr,
-                 SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
-                 BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps,
-                 StoreBlock, EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill,
-                 FinishBackfill, RenameNamespace, IssueToken, RenewToken, CancelToken, MarkBlock,
-                 MoveVolume, HoldObjects, FinalizeUpgrade, SetStoragePolicy, SetMirrorTitle,
-                 Supersede, Reinstate, SetSettings, DiscardObject, AllowSnapshots, CreateSnapshot,
-                 DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule, StoreCapture>;
+// ---- Encryption zones, only for superusers ----
+
+// Makes a zone of an empty directory. The answer is kKeyNeeded until the leader adds the suite.
+struct CreateZone {
+  std::string path;
+  ZoneKey key;
+};
+
+// Starts or cancels the re-encryption of the zone at `path`. The answer to a start is kKeyNeeded
+// until the leader adds the zone's key and its newest version.
+struct ReencryptZone {
+  std::string path;
+  bool start = true;
+  std::string key_name = {}, version = {};
+};
+
+// Records one page of a re-encryption, unless that has ended or its cursor is no longer `from`.
+// Leaves out files that are gone or have another EDEK by now. The leader proposes it.
+struct ReplaceEdeks {
+  struct One {
+    InodeId file_id = 0;
+    Edek before, after;
+  };
+  InodeId zone = 0;
+  uint64_t began = 0;    // as in Reencryption
+  std::string from, to;  // an empty `to` completes it
+  std::vector<One> files = {};
+  uint64_t failures = 0;
+};
+
+using Operation = std::variant<
+    Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes, SetPermission, SetOwner,
+    ImportFile, CreateNamespace, Advance, FinishDeletes, SetLimits, Append, AbandonBlock, Fsync,
+    UpdateBlockForPipeline, UpdatePipeline, RecoverLease, Truncate, Concat, SetReplication,
+    SetQuota, ModifyAclEntries, RemoveAclEntries, RemoveDefaultAcl, RemoveAcl, SetAcl, SetXAttr,
+    RemoveXAttr, SetSafeMode, ReleaseLease, SetAccessTime, SetMirror, MirrorProgress, DisableMirror,
+    BeginRecovery, LoadRows, FinishRecovery, ClaimRecovered, OpenVolume, ReserveStamps, StoreBlock,
+    EndBlockRecovery, ForgetObjects, BeginLineage, BeginBackfill, FinishBackfill, RenameNamespace,
+    IssueToken, RenewToken, CancelToken, MarkBlock, MoveVolume, HoldObjects, FinalizeUpgrade,
+    SetStoragePolicy, SetMirrorTitle, Supersede, Reinstate, SetSettings, DiscardObject,
+    AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule,
+    StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks>;
 
 // One mutating call, as it is replicated.
 struct Command {

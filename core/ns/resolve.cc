@@ -229,6 +229,7 @@ absl::StatusOr<std::optional<Reply>> Walk(const State& state, const kv::View& vi
     return Refuse(Code::kSuperuserRequired, {caller.user, operation});
   }
   JFS_RETURN_IF_ERROR(ResolveInto(state.tree, view, root, *std::move(path), at));
+  at->raw = asks_raw;
   const bool in_snapshots = at->stops_at_snapshots();
   if (in_snapshots) JFS_RETURN_IF_ERROR(EnterSnapshot(state, view, at));
   JFS_RETURN_IF_REFUSED(CheckTraverse(caller, *at, creating));

@@ -36,6 +36,7 @@ struct Resolved {
   // Set if the path leads into a snapshot. In `directories`, its root then stands for the
   // snapshottable directory, for ".snapshot" and for the snapshot's name.
   std::shared_ptr<const SnapshotTree> snapshot;
+  bool raw = false;  // the path was sent below /.reserved/raw
 
   // Return where the inode's other rows and its subdirectories are.
   const kv::View& view(const kv::View& live) const { return snapshot ? *snapshot : live; }

@@ -521,6 +521,11 @@ void Transaction::RemoveDirectory(Directory* directory) {
   if (directory->totals_dirty) Fail(kept_.Save(viewers, TotalsKey(directory->id), ""));
   Fail(kept_.KeepNames(viewers, {.directories = 1}));
   snapshots().RemoveRoot(directory->id, &rows_);
+  if (directory->features().xattr_count > 0) {
+    const auto zone = ReadRecord<Reencryption>(view(), ZoneRowKey(directory->id));
+    Fail(zone.status());
+    if (zone.ok() && zone->has_value()) rows_.Remove(ZoneRowKey(directory->id), (*zone)->hash);
+  }
   tree().Remove(directory, batch_);
 }
 

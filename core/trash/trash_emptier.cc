@@ -54,6 +54,7 @@ std::optional<TrashEmptier::Call> TrashEmptier::Tick(
   deleted_ = made_ = refused_ = 0;
   for (const ns::NamespaceId ns : namespaces) {
     steps_.push_back({.kind = Step::Kind::kListUsers, .ns = ns, .path = kHomes});
+    steps_.push_back({Step::Kind::kListZones, ns});
     if (options_.snapshot_trash) steps_.push_back({Step::Kind::kListSnapshottable, ns});
   }
   steps_.push_back({.kind = Step::Kind::kAskTime, .ns = namespaces.front()});
@@ -76,6 +77,8 @@ std::optional<TrashEmptier::Call> TrashEmptier::CallNext(absl::Time now) {
       break;
     case Step::Kind::kListSnapshottable:
       return Call{step.ns, ns::Query(ns::ListSnapshots{})};
+    case Step::Kind::kListZones:
+      return Call{step.ns, ns::Query(ns::ListZones{step.last_zone, options_.page_entries})};
     case Step::Kind::kListShared:
     case Step::Kind::kListUsers:
     case Step::Kind::kListTrash:
@@ -132,6 +135,11 @@ bool TrashEmptier::Take(Step step, const node::ClientReply& reply) {
   } else if (const auto* list = std::get_if<ns::SnapshotList>(&reply.reply.value)) {
     for (const auto& root : list->roots)
       steps_.push_back({Step::Kind::kListShared, step.ns, SharedTrashOf(root.path)});
+  } else if (const auto* page = std::get_if<ns::ZoneList>(&reply.reply.value)) {
+    if (page->more)
+      steps_.push_back({.kind = step.kind, .ns = step.ns, .last_zone = page->zones.back().id});
+    for (const ns::Zone& zone : page->zones)
+      steps_.push_back({Step::Kind::kListShared, step.ns, SharedTrashOf(zone.path)});
   } else if (step.kind == Step::Kind::kDelete) {
     ++deleted_;
   } else if (step.kind == Step::Kind::kCheckpoint) {

@@ -37,7 +37,7 @@ class TrashEmptier {
     // are too old.
     absl::Duration most_clock_error = absl::Seconds(30);
     PlantedBugs bugs;
-    bool snapshot_trash = false;  // snapshottable directories have a shared trash
+    bool snapshot_trash = false;  // like zones, snapshottable directories have a shared trash
   };
 
   // To be made as a superuser.
@@ -72,6 +72,7 @@ class TrashEmptier {
       kAskTime,
       kListUsers,
       kListSnapshottable,
+      kListZones,
       kListShared,
       kListTrash,
       kDelete,
@@ -80,8 +81,9 @@ class TrashEmptier {
     Kind kind = Kind::kAskTime;
     ns::NamespaceId ns = 0;
     std::string path = {};
-    std::string after = {};  // where a listing goes on
-    uint32_t attempt = 0;    // to find a free name for a checkpoint
+    std::string after = {};     // where a listing goes on
+    uint32_t attempt = 0;       // to find a free name for a checkpoint
+    ns::InodeId last_zone = 0;  // where their listing goes on
   };
 
   absl::Time FindNextRound(absl::Time now) const;

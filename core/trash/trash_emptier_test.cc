@@ -118,6 +118,18 @@ TEST(TrashEmptierTest, DoesNotTakeTrashedDirectoriesOfASnapshottableHomeForCheck
                                                  HasSubstr("/y"), testing::Not(HasSubstr("/old"))));
 }
 
+TEST(TrashEmptierTest, EmptiesTheTrashOfEachZone) {
+  TrashWorld trash;
+  trash.world.Run(ns::SetLimits{.rules = ns::kNewestRules});
+  for (const char* zone : {"/a", "/b", "/c"}) {
+    trash.world.Run(ns::Mkdirs{zone});
+    trash.world.Run(ns::CreateZone{zone, {"k", ns::CipherSuite::kAesCtr}});
+    trash.world.Run(ns::Mkdirs{Concat(zone, "/.Trash/u/200101000000")});
+  }
+  trash.Pass(kKeep);
+  EXPECT_THAT(trash.TakeLog(), HasSubstr("3 checkpoints were deleted"));
+}
+
 TEST(TrashEmptierTest, FindsAFreeName) {
   TrashWorld trash;
   trash.world.Make(

@@ -2,6 +2,7 @@
 #define NET_HDFS_NAMENODE_OPTIONS_H_
 
 #include <cstdint>
+#include <string>
 
 #include "core/ns/storage_policy.h"
 
@@ -17,6 +18,8 @@ struct NameNodeOptions {
   bool posix_acl_inheritance = true;
   bool snapshot_trash = false;  // each snapshottable directory has its own trash
   ns::StoragePolicy default_policy = ns::StoragePolicy::kHot;
+  std::string key_provider = {};  // a valid URI of a KMS, or empty
+  std::string kms_ca_file = {};
 };
 
 }  // namespace jfs::net

@@ -124,6 +124,10 @@ void Master::CreateServices() {
   group_waiter_.emplace(&*groups_, &authorizer_.hosts());
   namenode_.emplace(driver, &facts_, &*group_waiter_, [this] { return Reload(); });
   namenode_->set_reconfigure([this](std::string_view method) { return *reconfigure(method); });
+  if (!config_.namenode.key_provider.empty()) {
+    namenode_->set_submit_with_key(
+        std::bind_front(&ZoneService::Submit, &zones_.emplace(config_, driver, loop_)));
+  }
   if (config_.router_observer_delay > 0)
     namenode_->ObserveForRouters(config_.router_observer_delay);
   admin_.emplace(&config_, driver, &facts_, &*namenode_, [this](auto* out) {
@@ -196,6 +200,7 @@ void Master::Start() {
     redirector_->SetDataServers(ListWebServers(facts_.block_manager.servers()),
                                 facts_.block_manager.servers().awaited());
     if (trash_.has_value() && !driver_->draining()) trash_->Tick();
+    if (zones_.has_value()) zones_->Tick();
     driver_->AcceptPlace();
     PublishStatus();
   });

@@ -26,6 +26,7 @@
 #include "server/master/status/status_publisher.h"
 #include "server/master/trash_service.h"
 #include "server/master/user_groups.h"
+#include "server/master/zone_service.h"
 #include "server/webhdfs/redirector.h"
 #include "storage/meta_directory.h"
 
@@ -80,6 +81,7 @@ class Master : public daemon::Daemon {
   std::unique_ptr<NodeDriver> driver_;
   std::optional<Backups> backups_;
   std::optional<TrashService> trash_;  // unset if the trash is off
+  std::optional<ZoneService> zones_;   // unset without a KMS
   std::optional<UserGroups> groups_;
   std::optional<GroupWaiter> group_waiter_;
   std::optional<CallForwarder> forwarder_;

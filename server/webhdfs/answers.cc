@@ -59,6 +59,7 @@ Json DescribeFile(const client::FileStatus& status) {
               {"storagePolicy", status.storagepolicy()},
               {"type", status.filetype() == client::FileStatus::IS_DIR ? "DIRECTORY" : "FILE"}};
   if ((status.flags() & client::FileStatus::HAS_ACL) != 0) out["aclBit"] = true;
+  if ((status.flags() & client::FileStatus::HAS_CRYPT) != 0) out["encBit"] = true;
   if ((status.flags() & client::FileStatus::SNAPSHOT_ENABLED) != 0) out["snapshotEnabled"] = true;
   return out;
 }

@@ -90,7 +90,8 @@ class Gateway::Masters {
       next->parameters.erase(kRouterParameter);
       return server.value_or(http.origin());
     };
-    OperationResult result = operation.run({request, http.origin(), &fs, exchange, redirect});
+    OperationResult result = operation.run({request, http.origin(), &fs, exchange, redirect,
+                                            http.header("x-hadoop-accept-ez") == "true"});
     if (!result.ok()) return exchange->Answer(AnswerFailure(result.failure()));
     if (result->has_value()) exchange->Answer(*std::move(*result));
   }

@@ -24,6 +24,7 @@ struct Call {
   // Returns the origin for the second step of an operation with data, and adds to its request what
   // that server needs.
   std::function<std::string(Request* next)> redirect;
+  bool decrypts = false;  // the client does, if it gets the ciphertext and the EDEK
 };
 
 // The whole answer, or nothing if the operation has sent it through the exchange.

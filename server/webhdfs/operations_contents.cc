@@ -27,6 +27,8 @@ namespace {
 using client::FileWriter;
 
 constexpr char kBytesType[] = "application/octet-stream";
+// Names the file whose EDEK the client got in the first step.
+constexpr char kFileIdParameter[] = "fileid";
 
 class RequestBody : public client::ByteSource {
  public:
@@ -47,17 +49,30 @@ class RequestBody : public client::ByteSource {
 template <OperationResult (*kSecondStep)(const Call&), bool kMustExist>
 OperationResult TakeStep(const Call& call) {
   if (call.request.data.value_or(false)) return kSecondStep(call);
+  std::string encryption;
+  uint64_t file_id = 0;
   if (kMustExist) {
     JFS_ASSIGN_OR_FAIL(const auto status, call.fs->GetFileInfo(call.request.path));
     if (!status.has_value()) return FileNotFound("File " + call.request.path + " not found.");
+    file_id = status->fileid();
+    if (call.request.op == "OPEN") encryption = status->fileencryptioninfo();
   }
   Request next = call.request;
+  if (!encryption.empty()) {
+    if (!call.decrypts) return client::CannotEncrypt(next.path);
+    next.path.insert(0, client::kRawPrefix);
+    next.parameters[kFileIdParameter] = {Concat(file_id)};
+  }
   next.parameters.erase("noredirect");
   next.parameters["data"] = {"true"};
   std::string location = call.redirect(&next);
   location += FormatTarget(next);
-  if (call.request.no_redirect.value_or(false)) return Succeed(AnswerJson("Location", location));
-  return Succeed({.status = 307, .type = kBytesType, .headers = {{"Location", location}}});
+  net::HttpResponse response{
+      .status = 307, .type = kBytesType, .headers = {{"Location", location}}};
+  if (call.request.no_redirect.value_or(false)) response = AnswerJson("Location", location);
+  if (!encryption.empty())
+    response.headers.emplace_back("X-Hadoop-feInfo", absl::Base64Escape(encryption));
+  return Succeed(std::move(response));
 }
 
 // Some clients do not look at the status in the second step, and would take an error for the file.
@@ -70,6 +85,11 @@ OperationResult SendFile(const Call& call) {
   JFS_ASSIGN_OR_FAIL(const auto opened,
                      client::FileReader::Open(call.fs, call.request.path, /*verify=*/true));
   client::FileReader& reader = *opened;
+  if (const std::string id = call.request.text(kFileIdParameter); !id.empty()) {
+    JFS_ASSIGN_OR_FAIL(const auto status, call.fs->GetFileInfo(call.request.path));
+    if (!status.has_value() || Concat(status->fileid()) != id)
+      return FileNotFound(call.request.path + " was replaced while it was read");
+  }
   const uint64_t offset = call.request.offset.value_or(0);
   if (offset > 0 && offset >= reader.length()) {
     return IoFailure(Concat("Offset=", offset, " out of the range [0, ", reader.length(),

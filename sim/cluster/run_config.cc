@@ -328,6 +328,7 @@ RunConfig DrawConfig(const RunOptions& options) {
     DrawBucketMirror(swarm, config);
   if (whole && options.released == nullptr) {
     config.trash = swarm.Between(360, 0, 4) == 0;
+    config.zones = swarm.Between(470, 0, 4) == 0;
     config.imports = swarm.Between(361, 0, 4) == 0;
     config.history = config.upload && swarm.Between(362, 0, 3) == 0;
   }
@@ -351,7 +352,7 @@ std::string RunConfig::ToString() const {
       clients + narrow_writers, " clients", follower_reads ? ", reads from followers" : "",
       search_history ? ", history searched" : "", tokens ? ", tokens" : "",
       snapshots ? ", snapshots" : "", trash ? ", trash" : "", imports ? ", imports" : "",
-      history ? ", history" : "",
+      history ? ", history" : "", zones ? ", zones" : "",
       data_servers > 0 ? absl::StrCat(", ", data_servers, " data servers") : "",
       upload ? absl::StrCat(
                    ", mirror",

@@ -6,6 +6,7 @@
 #include "sim/maintenance/history_chore.h"
 #include "sim/maintenance/import_chore.h"
 #include "sim/maintenance/trash_chore.h"
+#include "sim/maintenance/zone_chore.h"
 
 namespace jfs::sim {
 
@@ -15,6 +16,7 @@ void Maintenance::Start() {
   if (config.trash) Plan(2001, 30, std::make_unique<TrashChore>(&setting_));
   if (config.imports) Plan(2002, 10, std::make_unique<ImportChore>(&setting_));
   if (config.history) Plan(2003, 30, std::make_unique<HistoryChore>(&setting_));
+  if (config.zones) Plan(2004, 40, std::make_unique<ZoneChore>(&setting_));
 }
 
 void Maintenance::Plan(uint64_t client, uint64_t most_calls, std::unique_ptr<Chore> chore) {

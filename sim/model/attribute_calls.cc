@@ -238,6 +238,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::SetXAttr& call) {
   if (node.directory && xattr.name == UnreadableBySuperuser()) {
     throw IOException(absl::StrCat("Can only set '", XAttrText(xattr.name), "' on a file."));
   }
+  CheckKeyChange(*walk.last(), node, xattr.name);
   Update(walk.names, node);
   return std::monostate{};
 }
@@ -254,6 +255,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::RemoveXAttr& call)
   if (node.xattrs.erase(call.name) == 0) {
     throw IOException("No matching attributes found for remove operation");
   }
+  CheckKeyChange(*walk.last(), node, call.name);
   Update(walk.names, node);
   return std::monostate{};
 }

@@ -74,6 +74,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Concat& call) {
   const Walk target = Resolve(call.target);
   CheckAccess(target, target.names.size(), caller_, kWrite);
   CheckFile(target, call.target);
+  CheckConcatenable(target);
   // Most of these texts name the path as it was sent.
   const auto unfit = [](const std::string& before, const std::string& sent, const Walk& walk,
                         const std::string& after) {
@@ -90,6 +91,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Concat& call) {
     CheckAccess(source, source.names.size(), caller_, kRead);
     CheckRemoval(source, caller_);
     CheckFile(source, path);
+    CheckConcatenable(source);
     if (ParentOf(source.names) != ParentOf(target.names)) {
       throw unfit("Source file ", path, source,
                   absl::StrCat(" is not in the same directory with the target ", target.path()));

@@ -91,7 +91,8 @@ Walk ReferenceNamespace::Execution::Resolve(const std::string& path, Purpose pur
   if (purpose == Purpose::kCreate) CheckNewPath(path);
   const Place place = PlaceOf(root(), path);
   if (place.raw && !caller_.unchecked) CheckSuperuser(caller_, OperationName(command_.operation));
-  const Walk walk(root(), place.names);
+  Walk walk(root(), place.names);
+  walk.raw = place.raw;
   CheckTraverse(walk, caller_, purpose);
   if (walk.snapshots_depth != 0) throw SnapshotReadOnly();
   return walk;

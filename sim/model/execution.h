@@ -8,6 +8,7 @@
 #include "sim/model/acl.h"
 #include "sim/model/quota.h"
 #include "sim/model/reference_namespace.h"
+#include "sim/model/zones.h"
 
 namespace jfs::sim::model {
 
@@ -114,6 +115,11 @@ class ReferenceNamespace::Execution {
   ns::Value operator()(const ns::RunSchedule& call);
   ns::Value operator()(const ns::StoreCapture&) { return Unseen(/*mutation=*/true); }
 
+  // zone_calls.cc
+  ns::Value operator()(const ns::CreateZone& call);
+  ns::Value operator()(const ns::ReencryptZone& call);
+  ns::Value operator()(const ns::ReplaceEdeks& call);
+
   // token_calls.cc
   ns::Value operator()(const ns::IssueToken& call);
   ns::Value operator()(const ns::RenewToken& call);
@@ -161,6 +167,10 @@ class ReferenceNamespace::Execution {
   // Resolves the directory of a call about snapshots, which the caller must own.
   Walk ResolveOwned(const std::string& path);
   void TakeSnapshot(const std::string& name, bool scheduled, Node* directory);
+
+  Walk ResolveZone(const std::string& path, const std::string& operation);
+  // Returns the attributes of a new file. Throws if it needs another key.
+  std::map<ns::XAttrName, std::string> TakeEdek(const Walk& walk, const ns::Create& call);
 
   // ---- Leases ----
 
@@ -236,14 +246,18 @@ inline Names ParentOf(Names names) {
   return names;
 }
 
-// Adds the last policy on the way from the root to `node`, which ends the walk or is a child there.
+// Adds the last policy and zone on the way from the root to `node`, which ends the walk or is a
+// child there.
 template <typename Described>
-Described WithPolicy(const Walk& walk, const Node& node, Described described) {
+Described WithInherited(const Walk& walk, const Node& node, Described described) {
   for (const Tree& above : walk.nodes) {
     if (above != nullptr && above->policy != ns::StoragePolicy::kNone)
       described.policy = above->policy;
   }
   if (node.policy != ns::StoragePolicy::kNone) described.policy = node.policy;
+  described.encryption = EncryptionOf(walk, node);
+  if constexpr (requires { described.in_zone; })
+    described.in_zone = ZoneOf(walk) || ZoneKeyOf(node);
   return described;
 }
 

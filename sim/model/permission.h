@@ -21,6 +21,7 @@ struct Walk {
   // Its root then stands for the snapshottable directory and for ".snapshot", too.
   size_t snapshots_depth = 0;
   ns::SnapshotId snapshot = 0;
+  bool raw = false;  // as in Place
 
   Walk(const Tree& root, Names path);
   bool is_root() const { return names.empty(); }

@@ -11,6 +11,7 @@
 #include "sim/model/refusal.h"
 #include "sim/model/snapshots.h"
 #include "sim/model/xattr.h"
+#include "sim/model/zones.h"
 
 namespace jfs::sim::model {
 namespace {
@@ -42,7 +43,7 @@ ns::Value Info(const Walk& walk, const ns::Caller& caller, const ns::GetFileInfo
     if (walk.last()->directory && query.wanted == Wanted::kFile) {
       throw FileNotFound(absl::StrCat("Path is not a file: ", walk.path()));
     }
-    return WithPolicy(walk, *walk.last(), StatusOf(*walk.last(), ""));
+    return WithInherited(walk, *walk.last(), StatusOf(*walk.last(), ""));
   }
   if (!anything) throw FileNotFound(absl::StrCat("File does not exist: ", walk.path()));
   if (IsReserved(walk)) return Shown(01770);
@@ -86,7 +87,7 @@ ns::BlockLocations LocationsOf(const Walk& walk, Node file, uint64_t offset, uin
 
 ns::BlockLocations AllLocations(const Walk& walk, const Node& node) {
   return node.directory ? ns::BlockLocations{}
-                        : WithPolicy(walk, node, LocationsOf(walk, node, 0, UINT64_MAX));
+                        : WithInherited(walk, node, LocationsOf(walk, node, 0, UINT64_MAX));
 }
 
 // Answers a listing of a path that is not in the tree.
@@ -117,7 +118,8 @@ ns::Value ListSnapshotNames(const Walk& walk, const ns::GetListing& query) {
       ++listing.remaining;
       continue;
     }
-    listing.entries.push_back(WithPolicy(above, *snapshot.copy, StatusOf(*snapshot.copy, name)));
+    listing.entries.push_back(WithInherited(above, *snapshot.copy, StatusOf(*snapshot.copy, name)));
+    listing.entries.back().in_zone = ZoneOf(walk).has_value();
     if (query.need_locations) listing.locations.emplace_back();
   }
   return listing;
@@ -137,7 +139,7 @@ ns::Value List(const Tree& root, const Walk& walk, const ns::Caller& caller, ns:
   if (walk.last() == nullptr) return ListNothing(walk);
   ns::Listing listing;
   const auto add = [&](const Node& node, const std::string& name) {
-    listing.entries.push_back(WithPolicy(walk, node, StatusOf(node, name)));
+    listing.entries.push_back(WithInherited(walk, node, StatusOf(node, name)));
     if (query.need_locations) listing.locations.push_back(AllLocations(walk, node));
   };
   if (!walk.last()->directory) {
@@ -209,7 +211,8 @@ ns::Value Locate(const Walk& walk, const ns::Caller& caller, const ns::GetBlockL
         absl::StrCat("Access is denied for ", caller.user,
                      " since the superuser is not allowed to perform this operation."));
   }
-  return WithPolicy(walk, file, LocationsOf(walk, file, query.offset, query.length));
+  CheckDecryptable(walk);
+  return WithInherited(walk, file, LocationsOf(walk, file, query.offset, query.length));
 }
 
 ns::Value LocatedInfo(const Walk& walk, const ns::Caller& caller) {
@@ -322,7 +325,12 @@ ns::FileStatus StatusOf(const Node& node, const std::string& name) {
 
 ns::Value Answer(const Tree& root, bool safe_mode, const ns::Caller& caller,
                  const ns::Query& query) {
-  const auto walk = [&](const std::string& path) { return Walk(root, PlaceOf(root, path).names); };
+  const auto walk = [&](const std::string& path) {
+    Place place = PlaceOf(root, path);
+    Walk found(root, std::move(place.names));
+    found.raw = place.raw;
+    return found;
+  };
   return std::visit(
       Overload{
           [&](const ns::GetFileInfo& q) { return Info(walk(q.path), caller, q); },
@@ -344,6 +352,16 @@ ns::Value Answer(const Tree& root, bool safe_mode, const ns::Caller& caller,
           },
           [&](const ns::ListOpenFiles& q) { return OpenFiles(root, caller, q); },
           [&](const ns::DiffSnapshots& q) -> ns::Value { return Diff(walk(q.path), q); },
+          [&](const ns::GetZone& q) -> ns::Value {
+            const Walk at = walk(q.path);
+            CheckTraverse(at, caller, Purpose::kOther);
+            CheckAccess(at, at.names.size(), caller, kRead);
+            return ZoneOf(at) ? ns::ZoneList{{*ZoneOf(at)}} : ns::ZoneList{};
+          },
+          [&](const ns::ListZones& q) -> ns::Value {
+            CheckSuperuser(caller, "listEncryptionZones");
+            return AllZones(root, q);
+          },
           [&](const ns::GetSafeMode&) -> ns::Value { return ns::Truth{safe_mode}; },
           // The model has no rows. What is answered here is checked by what data servers do with
           // it.
@@ -357,6 +375,7 @@ ns::Value Answer(const Tree& root, bool safe_mode, const ns::Caller& caller,
           [](const ns::FindCapture&) -> ns::Value { return std::monostate{}; },
           [](const ns::FindExtent&) -> ns::Value { return std::monostate{}; },
           [](const ns::ListSnapshots&) -> ns::Value { return std::monostate{}; },
+          [](const ns::ListOldEdeks&) -> ns::Value { return std::monostate{}; },
           [](const ns::ListEvents&) -> ns::Value { return std::monostate{}; },
           // Tokens are no part of a tree.
           [](const ns::FindToken&) -> ns::Value { return std::monostate{}; },

@@ -71,7 +71,7 @@ std::vector<Outcome> ReferenceNamespace::Apply(const ns::CommandBatch& batch) {
     const std::optional<Refusal>& refusal = outcomes.back().refusal;
     const bool postponed = refusal.has_value() && refusal->exception == SafeMode("").exception &&
                            state_.limits.rules >= ns::kIsolationRules;
-    if (command.call.remembered() && !postponed) {
+    if (command.call.remembered() && !postponed && (!refusal || refusal->remembered)) {
       remembered_[command.call] = {outcomes.back(), log_millis_, command.operation.index(),
                                    command.caller.user};
     }

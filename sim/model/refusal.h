@@ -21,6 +21,7 @@ struct Refusal {
   bool any_message = false;
 
   friend bool operator==(const Refusal&, const Refusal&) = default;
+  bool remembered = true;  // for a retry
 };
 
 inline Refusal IOException(std::string message) {

@@ -49,6 +49,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename& call) {
   if (target.is_root() || target.last() != nullptr || target.parent() == nullptr) {
     return ns::Truth{false};
   }
+  CheckZoneBorder(source, target);
   CheckNoNesting(source, target);
   const bool other_parent = ParentOf(source.names) != ParentOf(target.names);
   CheckLimits(ParentOf(target.names), target.names.back(), other_parent);
@@ -99,6 +100,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename2& call) {
   if (target.parent() == nullptr) {
     throw FileNotFound(absl::StrCat("rename destination parent ", to, " not found."));
   }
+  CheckZoneBorder(source, target);
   CheckNoNesting(source, target);
   const bool other_parent = ParentOf(source.names) != ParentOf(target.names);
   // HDFS counts the name as a new one even if it replaces another.

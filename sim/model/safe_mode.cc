@@ -62,6 +62,9 @@ std::string WhatCannot(const ns::Operation& operation) {
           [](const ns::RenameSnapshot& c) { return StrCat("rename snapshot for ", c.path); },
           [](const ns::ScheduleSnapshots& c) { return StrCat("schedule snapshots for ", c.path); },
           [](const ns::RunSchedule&) { return std::string("take a scheduled snapshot"); },
+          [](const ns::CreateZone& c) { return StrCat("create encryption zone on ", c.path); },
+          [](const ns::ReencryptZone& c) { return StrCat("re-encrypt ", c.path); },
+          [](const ns::ReplaceEdeks&) { return std::string("re-encrypt"); },
           // Commands of the leader itself, and the one that ends safe mode.
           [](const auto&) { return std::string(); },
       },

@@ -269,6 +269,18 @@ struct OperationText {
   std::string operator()(const ns::RunSchedule& c) const {
     return absl::StrCat("run-schedule id=", c.root);
   }
+  std::string operator()(const ns::CreateZone& c) const {
+    return absl::StrCat("zone ", Word(c.path), " key=", Word(c.key.name),
+                        " suite=", static_cast<int>(c.key.suite));
+  }
+  std::string operator()(const ns::ReencryptZone& c) const {
+    return absl::StrCat("reencrypt ", Word(c.path), c.start ? "" : " cancel",
+                        " key=", Word(c.key_name), " version=", Word(c.version));
+  }
+  std::string operator()(const ns::ReplaceEdeks& c) const {
+    return absl::StrCat("replace-edeks zone=", c.zone, " files=", c.files.size(),
+                        c.to.empty() ? " last" : "");
+  }
   std::string operator()(const ns::StoreCapture& c) const {
     return absl::StrCat("store-capture block=", c.block, " snapshot=", c.snapshot,
                         " stamp=", c.object.stamp);
@@ -371,6 +383,15 @@ struct QueryText {
   std::string operator()(const ns::ListEvents& q) const {
     return absl::StrCat("events from=", q.from);
   }
+  std::string operator()(const ns::GetZone& q) const {
+    return absl::StrCat("zone-of ", Word(q.path));
+  }
+  std::string operator()(const ns::ListZones& q) const {
+    return absl::StrCat("zones after=", q.after);
+  }
+  std::string operator()(const ns::ListOldEdeks& q) const {
+    return absl::StrCat("old-edeks zone=", q.zone);
+  }
   std::string operator()(const ns::ListCaptures& q) const {
     return absl::StrCat("captures limit=", q.limit);
   }
@@ -410,6 +431,7 @@ struct ValueText {
     } else {
       absl::StrAppend(&text, " children=", v.children);
     }
+    if (v.in_zone) absl::StrAppend(&text, " encryption=", Printable(v.encryption));
     return text + If("policy", static_cast<uint64_t>(v.policy));
   }
   std::string operator()(const ns::Listing& v) const {
@@ -511,6 +533,16 @@ struct ValueText {
   }
   std::string operator()(const ns::SnapshotList& v) const {
     return absl::StrCat(v.snapshots.size(), " snapshots");
+  }
+  std::string operator()(const ns::ZoneList& v) const {
+    std::string text = "zones";
+    for (const ns::Zone& zone : v.zones)
+      absl::StrAppend(&text, " ", Printable(zone.path), ":", zone.key.name,
+                      If("files", zone.reencryption.files));
+    return text;
+  }
+  std::string operator()(const ns::OldEdeks& v) const {
+    return absl::StrCat(v.files.size(), " old EDEKs");
   }
   std::string operator()(const ns::EventPage& v) const {
     return absl::StrCat(v.events.size(), " events");

@@ -61,6 +61,7 @@ struct Node {
   std::map<std::string, Snapshot> snapshots;
   ns::SnapshotSchedule schedule;
   uint64_t schedule_due = 0;
+  ns::Reencryption reencryption;
 
   uint64_t Length() const {
     uint64_t length = 0;

@@ -69,6 +69,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Create& call) {
     throw FileAlreadyExists(
         absl::StrCat(walk.path(), " for client ", caller_.address, " already exists"));
   }
+  auto xattrs = TakeEdek(walk, call);
   if (old == nullptr) {
     size_t existing = walk.names.size() - 1;
     while (walk.nodes[existing] == nullptr) --existing;
@@ -83,12 +84,13 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Create& call) {
   made.replication = call.replication;
   made.block_size = call.block_size;
   made.policy = call.policy;
+  made.xattrs = std::move(xattrs);
   Walk above = walk;
   above.nodes.pop_back();  // a file that is overwritten
   Open(&made, call.client_name, caller_.address);
   Add(walk.names, std::move(made), call.unmasked);
   const Tree file = Find(root(), walk.names);
-  return WithPolicy(above, *file, StatusOf(*file, ""));
+  return WithInherited(above, *file, StatusOf(*file, ""));
 }
 
 ns::Value ReferenceNamespace::Execution::operator()(const ns::ImportFile& call) {
@@ -106,6 +108,8 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::ImportFile& call) 
                          ? std::string(" already exists as a directory")
                          : absl::StrCat(" for client ", caller_.address, " already exists")));
   }
+  if (ZoneOf(walk))
+    throw WithAnyMessage({"org.apache.hadoop.hdfs.UnknownCryptoProtocolVersionException", ""});
   const auto& groups = caller_.groups;
   const bool other_user = !call.user.empty() && call.user != caller_.user;
   const bool other_group =

@@ -53,6 +53,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Append& call) {
     throw FileNotFound(absl::StrCat("Failed to append to non-existent file ", walk.path(),
                                     " for client ", caller_.address));
   }
+  CheckDecryptable(walk);
   TakeOver(walk, "APPEND_FILE", call.client_name, call.expired_lease);
   Node file = *Find(root(), walk.names);
   ns::AppendPoint point;
@@ -79,7 +80,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Append& call) {
   }
   Open(&file, call.client_name, caller_.address);
   Update(walk.names, file);
-  point.status = WithPolicy(walk, file, StatusOf(file, ""));
+  point.status = WithInherited(walk, file, StatusOf(file, ""));
   return point;
 }
 

@@ -9,6 +9,7 @@
 #include "core/base/hash.h"
 #include "sim/model/text.h"
 #include "sim/model/xattr.h"
+#include "sim/model/zones.h"
 
 namespace jfs::sim::model {
 namespace {
@@ -89,6 +90,7 @@ ns::CommandBatch CallGenerator::Formation() {
       batch.commands.push_back({ns, Superuser(), {}, ns::SetPermission{"/", 0777}});
     }
   }
+  with_zones_ = limits_.rules >= ns::kZoneRules && random_.Chance(1, 2);
   return batch;
 }
 
@@ -716,6 +718,7 @@ ns::Operation CallGenerator::AnyOperation() {
   if (safe_mode_ ? random_.Chance(1, 3) : random_.Chance(1, 200)) {
     return ns::SetSafeMode{!safe_mode_ || random_.Chance(1, 6)};
   }
+  if (with_zones_ && random_.Chance(1, 4)) return AnyZoneCall();
   if (with_snapshots_ && random_.Chance(1, 3)) return AnySnapshotCall();
   if (busy_with_contents_ && random_.Chance(3, 4)) {
     const uint64_t kind = random_.Below(20);
@@ -748,6 +751,11 @@ ns::Operation CallGenerator::AnyNamespaceRename() {
 
 ns::Query CallGenerator::AnyQuery() {
   std::string path = Path(false);
+  if (with_zones_ && random_.Chance(1, 5)) {
+    if (random_.Chance(1, 2)) return ns::GetZone{std::move(path)};
+    return ns::ListZones{AnyPlace().node->id - 1, 2,
+                         static_cast<ns::ListZones::Which>(random_.Below(3))};
+  }
   switch (random_.Below(14)) {
     case 0:
       return ns::GetFileInfo{std::move(path)};
@@ -844,6 +852,52 @@ ns::Operation CallGenerator::AnySnapshotCall() {
   const std::string source = Join(AnyPlace().names);
   if (kind == 18) return ns::Delete{source, true};
   return ns::Rename{source, Join(kind < 21 ? root.names : Existing(/*directory=*/true).names)};
+}
+
+ns::NewEdek CallGenerator::AnyEdek() {
+  const std::string key = random_.Chance(1, 4) ? "other" : "key";
+  return {key,
+          {absl::StrCat(random_.Next()), std::string(16, random_.Chance(1, 2) ? 'a' : 'b'),
+           absl::StrCat(key, "@", random_.Below(3))},
+          random_.Chance(1, 4) ? 0 : UINT64_MAX};
+}
+
+ns::Operation CallGenerator::AnyReencryptionCall() {
+  const Place* zone = &AnyPlace();
+  for (int attempt = 0; attempt < 20 && !ZoneKeyOf(*zone->node); ++attempt) zone = &AnyPlace();
+  const ns::NewEdek key = AnyEdek();
+  if (random_.Chance(1, 2))
+    return ns::ReencryptZone{Join(zone->names), random_.Chance(3, 4), key.key_name,
+                             key.edek.version};
+  const ns::Reencryption& progress = zone->node->reencryption;
+  ns::ReplaceEdeks call{zone->node->id, random_.Chance(1, 8) ? 1 : progress.began,
+                        random_.Chance(1, 8) ? "" : progress.cursor,
+                        random_.Chance(1, 3) ? "" : Name()};
+  for (int i = 0; i < 3; ++i) {
+    const Node& file = *Existing(/*directory=*/false).node;
+    call.files.push_back(
+        {file.id, random_.Chance(1, 8) ? key.edek : EdekOf(file).value_or(key.edek), key.edek});
+  }
+  return call;
+}
+
+ns::Operation CallGenerator::AnyZoneCall() {
+  const uint64_t kind = random_.Below(20);
+  const ns::NewEdek key = AnyEdek();
+  const ns::ZoneKey zone{key.key_name,
+                         random_.Chance(1, 8) ? ns::CipherSuite::kNone : ns::CipherSuite::kAesCtr};
+  if (kind < 2) return ns::CreateZone{Path(false), zone};
+  if (kind < 7) return AnyReencryptionCall();
+  if (kind < 10) {
+    const std::string path = "/.reserved/raw" + Join(AnyPlace().names);
+    const ns::XAttr xattr = random_.Chance(1, 3)
+                                ? ns::XAttr{ns::ZoneXAttrName(), ns::EncodeZoneKey(zone)}
+                                : ns::XAttr{ns::EdekXAttrName(), ns::EncodeEdek(key.edek)};
+    return kind == 7 ? ns::Operation(ns::RemoveXAttr{path, xattr.name}) : ns::SetXAttr{path, xattr};
+  }
+  ns::Operation call = AnyCreate();
+  if (auto* const create = std::get_if<ns::Create>(&call)) create->key = key;
+  return call;
 }
 
 }  // namespace jfs::sim::model

@@ -68,6 +68,9 @@ class CallGenerator {
   ns::Operation AnyOperation();
   ns::Operation AnyNamespaceRename();
   ns::Operation AnySnapshotCall();
+  ns::Operation AnyZoneCall();
+  ns::Operation AnyReencryptionCall();
+  ns::NewEdek AnyEdek();
   // Returns a path in a snapshot, if there is one.
   std::string SnapshotPath();
   const Place& Snapshottable();
@@ -107,6 +110,7 @@ class CallGenerator {
   bool safe_mode_ = false;
   // Then there are no quotas, since the model does not know when snapshots are charged.
   bool with_snapshots_ = false;
+  bool with_zones_ = false;
   bool busy_with_contents_ = false;  // so that blocks get far in their lives
 };
 

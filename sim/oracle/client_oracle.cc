@@ -73,7 +73,8 @@ void ClientOracle::ReadAnswered(const ns::ReadRequest& request, const node::Clie
   }
   // The model cannot answer what data servers ask. Oracles of the contents check what they do.
   if (IsAnyOf<ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects, ns::ListVolumes,
-              ns::FindBlock, ns::FindExtent, ns::ListBlockFaults>(request.query)) {
+              ns::FindBlock, ns::FindExtent, ns::ListBlockFaults, ns::ListOldEdeks>(
+          request.query)) {
     return;
   }
   const std::string difference = DifferenceOf(reply.reply, history_->Read(index, request));

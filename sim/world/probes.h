@@ -158,6 +158,7 @@ namespace jfs::sim {
   X(kObjectsScrubbed, "objects scrubbed")                               \
   X(kRehearsals, "backups restored beside their cluster")               \
   X(kLateBackups, "backups that were older than their hold")            \
+  X(kEdekReplaced, "EDEKs re-encrypted")                                \
   X(kTrashEmptied, "trash checkpoints deleted")                         \
   X(kImportsChecked, "imports compared with their source")              \
   X(kImportRetries, "import batches sent again")                        \

@@ -6,67 +6,15 @@
   --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
 """
 
-import contextlib
-import difflib
 import json
 import random
 import re
-from subprocess import PIPE
 
 import pytest
-from harness import HADOOP, JVM, Client, class_path, jars, run, spawn, wait_for
+from harness import run, wait_for
+from stock_session import BLOCK, HERE, connect, same  # noqa: F401
 
-HERE = "jfs://test"
 TREE = f"{HERE}/tree"
-BLOCK = 1 << 20
-
-
-class Session:
-    """Calling it runs a command of SnapshotClient.java."""
-
-    def __init__(self, process):
-        self.process = process
-
-    def __call__(self, *words):
-        print(*words, file=self.process.stdin, flush=True)
-        reply = self.process.stdout.readline()
-        assert reply, f"{words} failed, see above"
-        return json.loads(reply)
-
-    def write(self, path, *lengths, begin="create", end="close"):
-        if begin:
-            self(begin, path)
-        for length in lengths:
-            self("write", path, length)
-        self(end, path)
-
-    def make_root(self, path):
-        self("mkdir", path)
-        self("allow", path)
-
-    def events(self, watch):
-        return [re.sub(r"\b1\d{12}\b", "now", event) for event in self("events", watch)]
-
-
-@pytest.fixture
-def connect(work, superuser):
-    """connect(CLUSTER) returns a Session."""
-    with contextlib.ExitStack() as stack:
-        def start(cluster):
-            conf = Client(work / "conf", cluster.masters).conf
-            settings = {"dfs.blocksize": BLOCK, "dfs.replication": 1, "dfs.client.block.write.locateFollowingBlock.initial.delay.ms": 20}
-            site = conf / "hdfs-site.xml"
-            site.write_text(site.read_text().replace("</configuration>", "".join(
-                f"<property><name>{key}</name><value>{value}</value></property>" for key, value in settings.items()) + "</configuration>"))
-            path = f"{conf}:{class_path()}:{jars(HADOOP / 'distcp.xml', 'distcp')}/*"
-            return Session(stack.enter_context(spawn(*JVM, "-cp", path, "jfs.hadoop.SnapshotClient", stdin=PIPE, stdout=PIPE, text=True)))
-
-        yield start
-
-
-def same(check, name, expected, found):
-    lines = [list(map(str, one.items() if isinstance(one, dict) else one)) for one in (expected, found)]
-    check.that(name, expected and expected == found, "\n".join(difflib.unified_diff(*lines, n=0)))
 
 
 def change(client, root, chance, count):
@@ -105,12 +53,10 @@ def test_distcp(check, option, work, reference, cluster, connect):
     for number in range(1, 2 * option("runs", 10) + 1):
         change(client, source, chance, 8 if number > 1 else 30)
         client("snapshot", source, number)
-        status = client("tool", target, "tools.DistCp", "-fs", "file:///", f"-Dhadoop.tmp.dir={work}/tmp",
-                        f"-Dmapreduce.jobtracker.staging.root.dir={work}/staging", "-Dmapreduce.client.completion.pollinterval=20",
-                        "-Dmapreduce.client.progressmonitor.pollinterval=20", "-pbp", "-update", "-diff", number - 1, number, source, target)
+        copied = client.distcp(work, "-pbp", "-update", "-diff", number - 1, number, source, target)
         client("snapshot", target, number)
         same(check, f"copy {number}, to {target}", client("tree", source), client("tree", target))
-        assert status == 0 and not check.failures, client("diff", source, number - 1, number)
+        assert copied and not check.failures, client("diff", source, number - 1, number)
         source, target = target, source
     same(check, "all snapshots", *(client("tree", f"{root}/.snapshot") for root in (source, target)))
 

@@ -13,6 +13,7 @@
 #include "core/ns/resolve.h"
 #include "core/ns/server_list.h"
 #include "core/ns/tree_changes.h"
+#include "core/ns/zones.h"
 
 // Append and truncate: calls that open an existing file.
 namespace jfs::ns {
@@ -75,6 +76,13 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
   if (!MayWrite(tx->state(), call.caller, inode)) {
     return PermissionDenied(call.caller, Access::kWrite, at.path, inode);
   }
+  FileStatus crypto;
+  if (EnforcesZones(tx->state())) {
+    Resolved resolved;
+    JFS_RETURN_IF_REFUSED(Walk(tx->state(), tx->view(), call.caller, call.root, op.path,
+                               Purpose::kChange, "append", &resolved));
+    JFS_RETURN_IF_REFUSED(OpenEncryption(tx->state(), tx->view(), resolved, &crypto));
+  }
   JFS_RETURN_IF_REFUSED(
       TakeFromWriter(tx, call.caller, "APPEND_FILE", op.client_name, op.expired_lease, &at));
 
@@ -116,6 +124,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ap
   Open(&file, op.client_name, call.caller.address);
   UpdateFile(tx, at.parent, at.name, *at.file, file);
   point.status = StatusOf(file, PolicyIn(at.parent));
+  point.status.in_zone = crypto.in_zone;
+  point.status.encryption = std::move(crypto.encryption);
   tx->AddEvent(call.root,
                {.kind = FileEvent::Kind::kAppend, .path = at.path, .flag = op.new_block});
   return WithWriter(Answer(std::move(point)), file);

@@ -15,6 +15,7 @@
 #include "core/ns/refusal.h"
 #include "core/ns/resolve.h"
 #include "core/ns/tree_changes.h"
+#include "core/ns/zones.h"
 
 namespace jfs::ns {
 namespace {
@@ -62,6 +63,15 @@ std::optional<Reply> CheckSource(const State& state, const FileAt& target, const
   return std::nullopt;
 }
 
+// Each file has its own key.
+absl::StatusOr<std::optional<Reply>> CheckNotEncrypted(Transaction* tx, const FileAt& at) {
+  if (!EnforcesZones(tx->state())) return std::nullopt;
+  JFS_ASSIGN_OR_RETURN(const ZoneAt zone, FindZone(tx->view(), at.parent));
+  JFS_ASSIGN_OR_RETURN(const std::optional<Edek> edek, ReadEdek(tx->view(), at.file->record.file));
+  if (zone.root == nullptr && !edek.has_value()) return std::nullopt;
+  return Refuse(Code::kConcatInZone, {});
+}
+
 // Finds a source. The caller needs READ on it, and the right to remove it from its directory.
 absl::StatusOr<std::optional<Reply>> FindSource(Transaction* tx, const CallContext& call,
                                                 const std::string& path, FileAt* source) {
@@ -74,7 +84,7 @@ absl::StatusOr<std::optional<Reply>> FindSource(Transaction* tx, const CallConte
     return Refuse(at.exists() ? Code::kNotAFile : Code::kFileNotFound, {path});
   }
   *source = FileOf(std::move(at));
-  return std::nullopt;
+  return CheckNotEncrypted(tx, *source);
 }
 
 // Notes that a block of another file has become the last one of `to`.
@@ -118,6 +128,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Co
   JFS_ASSIGN_OR_RETURN(std::optional<Reply> refused,
                        FindExistingFile(tx, call, op.target, "concat", Access::kWrite, &target));
   if (refused) return AsSent(*std::move(refused), op.target);
+  JFS_RETURN_IF_REFUSED(CheckNotEncrypted(tx, target));
   FileRecord file = target.file->record.file;
   if (file.open) return Refuse(Code::kConcatTargetOpen, {target.path});
 

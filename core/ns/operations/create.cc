@@ -11,6 +11,7 @@
 #include "core/ns/refusal.h"
 #include "core/ns/resolve.h"
 #include "core/ns/tree_changes.h"
+#include "core/ns/zones.h"
 
 namespace jfs::ns {
 namespace {
@@ -118,6 +119,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
   JFS_RETURN_IF_REFUSED(
       CheckShape(tx->limits(), at.path.text(), call.caller.address, op.replication, op.block_size));
   if (at.is_file() && !overwrite) return RefuseExisting(tx, call.caller, op, at);
+  JFS_ASSIGN_OR_RETURN(const ZoneAt zone, FindEnforcedZone(tx, at.directory()));
+  const bool encrypted = zone.root != nullptr && !at.raw;
+  if (encrypted) JFS_RETURN_IF_REFUSED(CheckNewEdek(tx, zone, op.key, at.path));
 
   if (at.is_file()) {
     // The old file no longer counts when the new one is added. HDFS removes it even if the new one
@@ -146,9 +150,16 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
   file.open = true;
   file.holder = op.client_name;
   file.holder_address = call.caller.address;
+  if (encrypted) {
+    file.xattr_count = 1;
+    tx->rows().Insert(XAttrKey(file.id, EdekXAttrName()),
+                      EncodeXAttrValue(EncodeEdek(op.key->edek)));
+  }
   AddFile(tx, parent, at.path.last(), file);
   AddCreateEvent(tx, at, file, overwrite);
-  return Answer(StatusOf(file, PolicyIn(parent)));
+  FileStatus status = StatusOf(file, PolicyIn(parent));
+  JFS_RETURN_IF_ERROR(DescribeEncryption(tx->view(), zone, file, at.raw, &status));
+  return Answer(std::move(status));
 }
 
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const ImportFile& op) {
@@ -172,6 +183,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Im
   JFS_RETURN_IF_REFUSED(CheckAncestorWrite(caller, at));
   if (at.is_directory()) return Refuse(Code::kExistsAsDirectory, {at.path.text()});
   if (at.is_file()) return Refuse(Code::kFileExists, {at.path.text(), caller.address});
+  JFS_ASSIGN_OR_RETURN(const ZoneAt zone, FindEnforcedZone(tx, at.directory()));
+  if (zone.root != nullptr) return Refuse(Code::kCannotEncrypt, {at.path.text()});
   if (!caller.superuser) {
     if (!op.user.empty() && op.user != caller.user) {
       return Refuse(Code::kOwnerChangeDenied, {caller.user});

@@ -18,6 +18,7 @@
 #include "core/ns/rows.h"
 #include "core/ns/xattr_rows.h"
 #include "core/ns/xattr_rules.h"
+#include "core/ns/zones.h"
 
 // Queries about one file: where its blocks are, and whether it is being written.
 namespace jfs::ns {
@@ -127,6 +128,9 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   JFS_ASSIGN_OR_RETURN(
       BlockLocations locations,
       LocationsOf(view, at, file, PolicyIn(at.parent(), file.policy), query.offset, query.length));
+  FileStatus crypto;
+  JFS_RETURN_IF_REFUSED(OpenEncryption(state, view, at, &crypto));
+  locations.encryption = std::move(crypto.encryption);
   for (Block& block : locations.blocks) JFS_RETURN_IF_ERROR(NoteLoss(state, view, &block));
   return WithLiveWriter(Answer(std::move(locations)), at);
 }
@@ -158,6 +162,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   CHECK(at.is_file());  // GetFileInfo has just found it
   JFS_ASSIGN_OR_RETURN(located.locations,
                        LocationsOf(view, at, at.file->record.file, status->policy, 0, UINT64_MAX));
+  located.locations->encryption = status->encryption;
   return WithLiveWriter(Answer(std::move(located)), at);
 }
 

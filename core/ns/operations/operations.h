@@ -69,6 +69,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call,
                               const ScheduleSnapshots& op);
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const RunSchedule& op);
 
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const CreateZone& op);
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const ReencryptZone& op);
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const ReplaceEdeks& op);
+
 // Execute one call of a data server. They work on all namespaces, also in safe mode, because they
 // report what has happened already. The caller has been checked.
 absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const OpenVolume& op);
@@ -139,6 +143,12 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
                              const FindCapture& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const FindExtent& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const GetZone& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListZones& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const ListOldEdeks& query);
 
 }  // namespace jfs::ns
 

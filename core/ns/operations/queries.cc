@@ -15,6 +15,7 @@
 #include "core/ns/reserved_path.h"
 #include "core/ns/resolve.h"
 #include "core/ns/subtree_check.h"
+#include "core/ns/zones.h"
 
 namespace jfs::ns {
 namespace {
@@ -45,19 +46,23 @@ ContentSummary SummaryOf(const Resolved& at) {
 }
 
 // Adds a file to a listing, without its name.
-absl::Status ListFile(const kv::View& view, const Resolved& at, const FileRecord& file,
-                      StoragePolicy inherited, const GetListing& query, Listing* listing) {
-  const StoragePolicy policy = listing->entries.emplace_back(StatusOf(file, inherited)).policy;
+absl::Status ListFile(const kv::View& view, const Resolved& at, const ZoneAt& zone,
+                      const FileRecord& file, StoragePolicy inherited, const GetListing& query,
+                      Listing* listing) {
+  FileStatus& status = listing->entries.emplace_back(StatusOf(file, inherited));
+  JFS_RETURN_IF_ERROR(DescribeEncryption(at.view(view), zone, file, at.raw, &status));
   if (!query.need_locations) return absl::OkStatus();
   JFS_ASSIGN_OR_RETURN(listing->locations.emplace_back(),
-                       LocationsOf(view, at, file, policy, 0, UINT64_MAX));
+                       LocationsOf(view, at, file, status.policy, 0, UINT64_MAX));
+  listing->locations.back().encryption = status.encryption;
   return absl::OkStatus();
 }
 
 // Returns one page of a directory's entries. With locations, a page also ends when its blocks,
 // times their replication, reach `limit`.
 absl::StatusOr<Listing> ListDirectory(const State& state, const kv::View& view,
-                                      const Resolved& listed, const GetListing& query) {
+                                      const Resolved& listed, const ZoneAt& zone,
+                                      const GetListing& query) {
   const Directory& directory = *listed.directory();
   Listing listing;
   const uint64_t limit = std::max<uint32_t>(query.limit, 1);
@@ -96,9 +101,13 @@ absl::StatusOr<Listing> ListDirectory(const State& state, const kv::View& view,
           const Directory* const child,
           FindSubdirectory(listed.tree(state), listed.view(view), directory, entry.directory));
       listing.entries.push_back(StatusOf(*child, policy));
+      const bool may_be_root = zone.root == nullptr && child->features().xattr_count > 0;
+      JFS_ASSIGN_OR_RETURN(const ZoneAt own,
+                           FindZone(listed.view(view), may_be_root ? child : nullptr));
+      listing.entries.back().in_zone = zone.root != nullptr || own.root != nullptr;
       if (query.need_locations) listing.locations.emplace_back();
     } else {
-      JFS_RETURN_IF_ERROR(ListFile(view, listed, entry.file, policy, query, &listing));
+      JFS_RETURN_IF_ERROR(ListFile(view, listed, zone, entry.file, policy, query, &listing));
       if (query.need_locations)
         copies += listing.locations.back().blocks.size() * entry.file.replication;
     }
@@ -128,8 +137,14 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   }
   if (at.exists()) {
     const StoragePolicy policy = PolicyIn(at.parent());
-    return Answer(at.is_directory() ? StatusOf(*at.directory(), policy)
-                                    : StatusOf(at.file->record.file, policy));
+    FileStatus status = at.is_directory() ? StatusOf(*at.directory(), policy)
+                                          : StatusOf(at.file->record.file, policy);
+    JFS_ASSIGN_OR_RETURN(const ZoneAt zone, FindZone(state, view, at));
+    status.in_zone = zone.root != nullptr;
+    if (at.is_file())
+      JFS_RETURN_IF_ERROR(
+          DescribeEncryption(at.view(view), zone, at.file->record.file, at.raw, &status));
+    return Answer(std::move(status));
   }
   if (!anything) return Refuse(Code::kFileNotFound, {at.path.text()});
   if (IsReservedDirectory(at.path)) return Answer(StatusOfReservedDirectory());
@@ -170,17 +185,21 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
       Walk(state, view, call.caller, call.root, query.path, Purpose::kRead, "", &at));
   GetListing page = query;
   JFS_RETURN_IF_REFUSED(FindStart(state, view, call.root, &page.start_after));
-  if (at.is_snapshot_directory())
-    return Answer(ListSnapshotDirectory(state, *at.directory(), page));
+  JFS_ASSIGN_OR_RETURN(const ZoneAt zone, FindZone(state, view, at));
+  if (at.is_snapshot_directory()) {
+    Listing snapshots = ListSnapshotDirectory(state, *at.directory(), page);
+    for (FileStatus& status : snapshots.entries) status.in_zone = zone.root != nullptr;
+    return Answer(std::move(snapshots));
+  }
   if (!at.exists()) return ListWhatIsNotThere(state, at);
   if (at.is_file()) {
     Listing listing;
     const FileRecord& file = at.file->record.file;
-    JFS_RETURN_IF_ERROR(ListFile(view, at, file, PolicyIn(at.parent()), query, &listing));
+    JFS_RETURN_IF_ERROR(ListFile(view, at, zone, file, PolicyIn(at.parent()), query, &listing));
     return Answer(std::move(listing));
   }
   JFS_RETURN_IF_REFUSED(CheckAccess(call.caller, at, Access::kReadExecute));
-  JFS_ASSIGN_OR_RETURN(Listing listing, ListDirectory(state, view, at, page));
+  JFS_ASSIGN_OR_RETURN(Listing listing, ListDirectory(state, view, at, zone, page));
   return Answer(std::move(listing));
 }
 

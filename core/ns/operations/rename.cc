@@ -12,6 +12,7 @@
 #include "core/ns/resolve.h"
 #include "core/ns/subtree_check.h"
 #include "core/ns/tree_changes.h"
+#include "core/ns/zones.h"
 
 namespace jfs::ns {
 namespace {
@@ -127,6 +128,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   if (LiesUnder(tx->state(), target, source)) return Answer(Truth{false});
   if (IsReservedDirectory(target.path)) return RefuseReserved();
   if (target.exists() || target.parent() == nullptr) return Answer(Truth{false});
+  JFS_RETURN_IF_REFUSED(CheckSameZone(tx, source, target));
   JFS_RETURN_IF_REFUSED(CheckTargetLimits(tx->state(), source, target));
 
   Move(tx, source, target.parent(), target.path);
@@ -170,6 +172,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   } else if (target.parent() == nullptr) {
     return Refuse(Code::kRenameParentNotFound, {to});
   }
+  JFS_RETURN_IF_REFUSED(CheckSameZone(tx, source, target));
   JFS_RETURN_IF_REFUSED(CheckTargetLimits(tx->state(), source, target));
 
   Directory* const to_parent = target.parent();

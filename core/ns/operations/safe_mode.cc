@@ -59,6 +59,9 @@ std::string SafeModeText(const Operation& operation) {
           [](const RenameSnapshot& op) { return "rename snapshot for " + op.path; },
           [](const ScheduleSnapshots& op) { return "schedule snapshots for " + op.path; },
           [](const RunSchedule&) { return std::string("take a scheduled snapshot"); },
+          [](const CreateZone& op) { return "create encryption zone on " + op.path; },
+          [](const ReencryptZone& op) { return "re-encrypt " + op.path; },
+          [](const ReplaceEdeks&) { return std::string("re-encrypt"); },
           // Commands of the cluster itself. Safe mode does not stop them.
           [](const StoreCapture&) { return std::string(); },
           [](const CreateNamespace&) { return std::string(); },

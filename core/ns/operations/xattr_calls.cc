@@ -9,6 +9,7 @@
 #include "core/ns/resolve.h"
 #include "core/ns/xattr_rows.h"
 #include "core/ns/xattr_rules.h"
+#include "core/ns/zones.h"
 
 namespace jfs::ns {
 namespace {
@@ -74,6 +75,13 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Se
   if (at.is_directory() && name == UnreadableBySuperuser()) {
     return Refuse(Code::kXAttrOnlyOnFile, {PrefixedName(name)});
   }
+  if (EnforcesZones(tx->state())) {
+    JFS_RETURN_IF_REFUSED(CheckKeyXAttr(at, op.xattr, old ? old->value : ""));
+    if (name == ZoneXAttrName()) {
+      JFS_ASSIGN_OR_RETURN(const auto listed, ReadReencryption(tx->view(), InodeOf(at)));
+      if (listed.hash == 0) WriteReencryption(tx, InodeOf(at), listed);
+    }
+  }
   PutXAttr(tx, at, op.xattr, old);
   return Reply{};
 }
@@ -92,6 +100,10 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   JFS_ASSIGN_OR_RETURN(const std::optional<XAttrRow> old,
                        ReadXAttr(tx->view(), InodeOf(at), op.name));
   if (!old) return Refuse(Code::kXAttrNotRemoved, {});
+  if (EnforcesZones(tx->state())) {
+    if (op.name == ZoneXAttrName()) return Refuse(Code::kKeyPermanent, {"encryption zone"});
+    if (op.name == EdekXAttrName()) return Refuse(Code::kKeyPermanent, {"file encryption"});
+  }
   DropXAttr(tx, at, op.name, *old);
   return Reply{};
 }

@@ -42,6 +42,7 @@ Result<std::unique_ptr<FileReader>> FileReader::Open(FileSystem* fs, const std::
 Result<void> FileReader::FindBlocks() {
   Result<LocatedBlocks> blocks = fs_->GetBlockLocations(path_, offset_, kAskedBytes);
   if (!blocks.ok()) return blocks.failure();
+  if (blocks->has_fileencryptioninfo()) return CannotEncrypt(path_);
   if (first_block_ != 0) {
     // Another file may have the path by now. Its bytes must not follow those of the first one.
     JFS_ASSIGN_OR_FAIL(const LocatedBlocks start,

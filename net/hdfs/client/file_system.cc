@@ -206,8 +206,10 @@ Result<FileSystem::OpenFile> FileSystem::Append(const std::string& path, bool ne
   request.set_flag(new_block ? hdfs::APPEND | hdfs::NEW_BLOCK : hdfs::APPEND);
   JFS_ASSIGN_OR_FAIL(auto response, Call<hdfs::AppendResponseProto>("append", request));
   *last = std::move(*response.mutable_block());
-  return OpenFile{
-      .path = path, .id = response.stat().fileid(), .block_size = response.stat().blocksize()};
+  return OpenFile{.path = path,
+                  .id = response.stat().fileid(),
+                  .block_size = response.stat().blocksize(),
+                  .needs_encryption = NeedsEncryption(path, response.stat())};
 }
 
 Result<LocatedBlock> FileSystem::AddBlock(const OpenFile& file, const BlockName* previous,
@@ -614,6 +616,39 @@ Result<hdfs::EventsListProto> FileSystem::ListEvents(int64_t first_txid) {
   JFS_ASSIGN_OR_FAIL(auto response,
                      Call<hdfs::GetEditsFromTxidResponseProto>("getEditsFromTxid", request));
   return std::move(*response.mutable_eventslist());
+}
+
+Result<hdfs::EncryptionZoneProto> FileSystem::GetZone(const std::string& path) {
+  hdfs::GetEZForPathRequestProto request;
+  request.set_src(path);
+  JFS_ASSIGN_OR_FAIL(const auto response,
+                     Call<hdfs::GetEZForPathResponseProto>("getEZForPath", request));
+  return response.zone();
+}
+
+Result<std::vector<std::string>> FileSystem::ListZones() {
+  std::vector<std::string> paths;
+  hdfs::ListEncryptionZonesRequestProto request;
+  request.set_id(0);
+  while (true) {
+    JFS_ASSIGN_OR_FAIL(const auto page, Call<hdfs::ListEncryptionZonesResponseProto>(
+                                            "listEncryptionZones", request));
+    for (const auto& zone : page.zones()) paths.push_back(zone.path());
+    if (!page.hasmore() || page.zones().empty()) return paths;
+    request.set_id(page.zones().rbegin()->id());
+  }
+}
+
+bool NeedsEncryption(const std::string& path, const FileStatus& status) {
+  return status.has_fileencryptioninfo() ||
+         ((status.flags() & FileStatus::HAS_CRYPT) != 0 && !path.starts_with(kRawPrefix));
+}
+
+Failure CannotEncrypt(const std::string& path) {
+  return IoFailure(jfs::Concat(path,
+                               " is in an encryption zone: use a client that encrypts, such as "
+                               "'hadoop fs'. The ciphertext is below ",
+                               kRawPrefix));
 }
 
 }  // namespace jfs::client

@@ -134,6 +134,7 @@ class FileSystem {
     std::string path;
     uint64_t id = 0;
     uint64_t block_size = 0;
+    bool needs_encryption = false;  // set by Append
   };
   Result<OpenFile> Create(const std::string& path, const NewFile& file);
   // Opens an existing file. *last is its last block if there is room in it, and otherwise has no
@@ -230,6 +231,11 @@ class FileSystem {
                                  const std::string& to, const std::string& cursor_path,
                                  int32_t cursor_index);
 
+  // Returns the nearest encryption zone at or above a path. Its path is empty if there is none.
+  Result<::hadoop::hdfs::EncryptionZoneProto> GetZone(const std::string& path);
+  // Returns the paths of all zones. Superusers only.
+  Result<std::vector<std::string>> ListZones();
+
   // The two calls of inotify. Superusers only.
   Result<int64_t> GetCurrentTxid();
   Result<::hadoop::hdfs::EventsListProto> ListEvents(int64_t first_txid);
@@ -242,6 +248,11 @@ class FileSystem {
   CallChannel* channel_;
   std::chrono::steady_clock::time_point lease_renewed_;
 };
+
+// This client neither encrypts nor decrypts. In a zone, it reaches contents only by raw paths.
+inline constexpr char kRawPrefix[] = "/.reserved/raw";
+bool NeedsEncryption(const std::string& path, const FileStatus& status);
+Failure CannotEncrypt(const std::string& path);
 
 // Fails if the call got no response, or an exception.
 Result<void> CheckResponse(const rpc::IpcClient::Result& result);

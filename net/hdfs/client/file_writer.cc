@@ -27,9 +27,17 @@ Result<std::unique_ptr<FileWriter>> FileWriter::Create(FileSystem* fs, const std
 
 Result<std::unique_ptr<FileWriter>> FileWriter::Append(FileSystem* fs, const std::string& path,
                                                        bool new_block) {
+  // Opening the file would change its time. Other errors are left to the append.
+  if (const auto status = fs->GetFileInfo(path);
+      status.ok() && status->has_value() && NeedsEncryption(path, **status))
+    return CannotEncrypt(path);
   LocatedBlock last;
   JFS_ASSIGN_OR_FAIL(FileSystem::OpenFile open, fs->Append(path, new_block, &last));
   std::unique_ptr<FileWriter> writer(new FileWriter(fs, std::move(open)));
+  if (writer->file_.needs_encryption) {
+    writer->GiveUp();
+    return CannotEncrypt(path);
+  }
   if (!last.locs().empty()) {
     writer->partly_ = std::move(last);
   } else if (last.has_b()) {

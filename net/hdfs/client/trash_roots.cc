@@ -28,6 +28,12 @@ Result<std::string> FindSharedTrash(FileSystem* fs, const ServerDefaults& defaul
                                     const std::string& path, const std::string& user) {
   JFS_ASSIGN_OR_FAIL(const auto directories, ListSnapshottableWithTrash(fs, defaults));
   std::string nearest;
+  if (!defaults.keyprovideruri().empty()) {
+    // The root of a zone goes to the trash above it. Unlike the parent, the missing name "." in it
+    // needs no permission to read.
+    JFS_ASSIGN_OR_FAIL(const auto zone, fs->GetZone(path.substr(0, path.rfind('/')) + "/."));
+    nearest = zone.path();
+  }
   for (const std::string& directory : directories) {
     if (path.starts_with(WithSlash(directory)) && directory.size() > nearest.size())
       nearest = directory;
@@ -38,6 +44,11 @@ Result<std::string> FindSharedTrash(FileSystem* fs, const ServerDefaults& defaul
 Result<std::vector<std::string>> ListSharedTrashes(FileSystem* fs, const std::string& user) {
   JFS_ASSIGN_OR_FAIL(const ServerDefaults defaults, fs->GetServerDefaults());
   JFS_ASSIGN_OR_FAIL(std::vector<std::string> paths, ListSnapshottableWithTrash(fs, defaults));
+  if (!defaults.keyprovideruri().empty()) {
+    // As with Hadoop's shell, only a superuser finds these.
+    if (const auto zones = fs->ListZones(); zones.ok())
+      paths.insert(paths.end(), zones->begin(), zones->end());
+  }
   for (std::string& path : paths) path = TrashRootIn(path, user);
   return paths;
 }

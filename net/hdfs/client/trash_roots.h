@@ -10,7 +10,8 @@
 namespace jfs::client {
 
 // Besides the trash in each home directory there are *shared* ones, DIRECTORY/.Trash/USER, in
-// snapshottable directories if the server asks for that. Hadoop's client chooses alike.
+// encryption zones, and in snapshottable directories if the server asks for that. Hadoop's client
+// chooses alike.
 
 // Returns the root of the shared trash that takes `path`, or "" for the one in the home directory.
 Result<std::string> FindSharedTrash(FileSystem* fs, const ServerDefaults& defaults,

@@ -159,6 +159,12 @@ Described Describe(const ns::MoveVolume& call) {
   return event;
 }
 
+Described Describe(const ns::CreateZone& call) { return Name("createEncryptionZone", call.path); }
+Described Describe(const ns::ReencryptZone& call) {
+  return Name("reencryptEncryptionZone", call.path);
+}
+Described Describe(const ns::GetZone& call) { return Name("getEZForPath", call.path); }
+
 Described Describe(const ns::IssueToken&) { return Name("getDelegationToken"); }
 Described Describe(const ns::RenewToken& call) {
   return Name("renewDelegationToken", NameToken(call.token.identifier));
@@ -199,11 +205,11 @@ concept LeaderCommand =
     OneOf<Call, ns::CreateNamespace, ns::Advance, ns::FinishDeletes, ns::SetLimits,
           ns::ReleaseLease, ns::SetAccessTime, ns::SetMirror, ns::MirrorProgress, ns::BeginRecovery,
           ns::LoadRows, ns::FinishRecovery, ns::ClaimRecovered, ns::BeginLineage,
-          ns::FinishBackfill, ns::RunSchedule>;
+          ns::FinishBackfill, ns::RunSchedule, ns::ReplaceEdeks, ns::ListOldEdeks>;
 
 template <typename Call>
 requires WriterStep<Call> || DataServerCall<Call> || LeaderCommand<Call> ||
-    OneOf<Call, ns::GetSafeMode, ns::FindToken, ns::ListEvents>
+    OneOf<Call, ns::GetSafeMode, ns::FindToken, ns::ListEvents, ns::ListZones>
         Described Describe(const Call&) {
   return std::nullopt;
 }

@@ -13,6 +13,7 @@
 #include "core/ns/reserved_path.h"
 #include "net/comma_list.h"
 #include "net/hdfs/storage_policies.h"
+#include "storage/kms/kms_protocol.h"
 
 namespace jfs::master {
 namespace {
@@ -110,6 +111,12 @@ absl::StatusOr<net::NameNodeOptions> ReadNameNodeOptions(const daemon::ConfigRea
   if (policy == nullptr)
     return reader.Error(kDefaultPolicy, "is no storage policy, such as HOT or WARM");
   out.default_policy = static_cast<ns::StoragePolicy>(policy->id);
+  constexpr char kProvider[] = "hadoop.security.key.provider.path";
+  out.key_provider = reader.Text(kProvider);
+  out.kms_ca_file = reader.Text("namespace.kms.ca-file");
+  if (const auto servers = storage::ParseKmsUri(out.key_provider);
+      !servers.ok() && !out.key_provider.empty())
+    return reader.Error(kProvider, MessageOf(servers.status()));
   return out;
 }
 

@@ -432,14 +432,10 @@ TEST(AnswerTo, LinksZonesPoliciesCodes) {
   // The path is readable, missing, or not readable.
   const ns::Reply missing{.code = ns::Code::kAccessTargetNotFound, .arguments = {"/p"}};
   const ns::Reply denied{.code = ns::Code::kPermissionDenied, .arguments = {}};
-  for (const ns::Reply& reply : {ns::Reply(), missing}) {
-    EXPECT_FALSE(
-        AnswerFor<GetEZForPathRequestProto>("getEZForPath", "src: '/p'", reply).error.has_value());
-    EXPECT_EQ((ResponseFor<GetEnclosingRootRequestProto, GetEnclosingRootResponseProto>(
-                   "getEnclosingRoot", "filename: '/p'", reply)
-                   .enclosingrootpath()),
-              "/");
-  }
+  EXPECT_EQ((ResponseFor<GetEnclosingRootRequestProto, GetEnclosingRootResponseProto>(
+                 "getEnclosingRoot", "filename: '/p'", {.value = ns::ZoneList{}})
+                 .enclosingrootpath()),
+            "/");
   EXPECT_TRUE(
       AnswerFor<GetEZForPathRequestProto>("getEZForPath", "src: '/p'", denied).error.has_value());
   EXPECT_TRUE(AnswerFor<GetEnclosingRootRequestProto>("getEnclosingRoot", "filename: '/p'", denied)
@@ -518,7 +514,7 @@ TEST(AnswerLocally, BytesAsRecordedFromANameNode) {
   EXPECT_EQ(locally("rollingUpgrade", "\x08\x03"), "");
   EXPECT_EQ(locally("getECTopologyResultForPolicies"),
             "0a260a224e6f206572617375726520636f64696e6720706f6c69637920697320676976656e2e1001");
-  EXPECT_EQ(locally("listReencryptionStatus", std::string("\x08\0", 2)), "1000");
+
   EXPECT_EQ(locally("getDelegationToken", "\x0a\x01r"), "");
   EXPECT_EQ(locally("getSlowDatanodeReport"), "");
 }

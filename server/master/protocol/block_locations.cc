@@ -78,6 +78,7 @@ void FillLocations(const ServiceFacts& facts, const Plan& plan, const ns::BlockL
   for (const blocks::LocatedBlock& located : file.blocks) fill(located, out->add_blocks());
   if (file.last.has_value()) fill(*file.last, out->mutable_lastblock());
   out->set_filelength(file.length);
+  if (!in.encryption.empty()) out->set_fileencryptioninfo(in.encryption);
   out->set_underconstruction(in.under_construction);
   out->set_islastblockcomplete(file.last_complete);
 }

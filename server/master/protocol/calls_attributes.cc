@@ -122,11 +122,6 @@ void PlanSetXAttr(const ServiceFacts&, const SetXAttrRequestProto& in, Plan* pla
   if (!in.has_xattr())
     return Refuse(plan, rpc::IllegalArgumentError("setXAttr names no attribute."));
   ns::XAttr xattr = {.name = NameOf(in.xattr()), .value = in.xattr().value()};
-  if (in.xattr().namespace_() == XAttrProto::RAW && in.xattr().name().starts_with("hdfs.crypto.")) {
-    return Refuse(
-        plan, rpc::IoError("There are no encryption zones, so clients would read the ciphertext of "
-                           "this raw copy. Copy the files without /.reserved/raw."));
-  }
   // This one is refused with any value, also an empty one. But to the namespace, that is none.
   if (in.xattr().has_value() && xattr.value.empty() && xattr.name == ns::UnreadableBySuperuser())
     xattr.value = " ";

@@ -305,21 +305,6 @@ void PlanGetLinkTarget(const ServiceFacts&, const GetLinkTargetRequestProto& in,
   Ask(plan, ns::GetFileInfo{.path = in.path()}, LinkTargetAnswer);
 }
 
-// All paths have the same root, also a missing one. A caller that may not read the path is refused.
-Answer EnclosingRootAnswer(const ServiceFacts& facts, const Plan&, const ns::Reply& reply) {
-  const bool missing = reply.code == ns::Code::kAccessTargetNotFound;
-  if (reply.code != ns::Code::kOk && !missing) return Failed(ErrorOf(facts, reply));
-  GetEnclosingRootResponseProto out;
-  out.set_enclosingrootpath("/");
-  return Serialized(out);
-}
-
-void PlanGetEnclosingRoot(const ServiceFacts&, const GetEnclosingRootRequestProto& in, Plan* plan) {
-  if (!ArePaths({in.filename()}, plan)) return;
-  Ask(plan, ns::CheckAccess{.path = in.filename(), .access = 4}, EnclosingRootAnswer);
-  plan->answers_refusals = true;
-}
-
 constexpr MethodEntry kReadingCalls[] = {
     {"getFileInfo", Support::kServed, Category::kRead, "", Planned<PlanGetFileInfo>},
     {"getFileLinkInfo", Support::kServed, Category::kRead, "", Planned<PlanGetFileLinkInfo>},
@@ -334,7 +319,7 @@ constexpr MethodEntry kReadingCalls[] = {
     {"isFileClosed", Support::kServed, Category::kRead, "", Planned<PlanIsFileClosed>},
     {"checkAccess", Support::kServed, Category::kRead, "", Planned<PlanCheckAccess>},
     {"getLinkTarget", Support::kFeatureOff, Category::kRead, "", Planned<PlanGetLinkTarget>},
-    {"getEnclosingRoot", Support::kServed, Category::kRead, "", Planned<PlanGetEnclosingRoot>},
+
 };
 
 }  // namespace

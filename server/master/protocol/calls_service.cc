@@ -25,8 +25,8 @@ Answer ServerDefaultsAnswer(const ServiceFacts& facts, const Plan&, const LocalS
   defaults->set_encryptdatatransfer(facts.security && facts.security->encrypts_data);
   defaults->set_trashinterval(std::max(facts.trash_interval_minutes, state.trash_minutes));
   defaults->set_checksumtype(CHECKSUM_CRC32C);
-  // Set but empty: there are no encryption zones. So clients need not ask about them for each file.
-  defaults->set_keyprovideruri("");
+  // If it is set but empty, clients need not ask about encryption zones for each file.
+  defaults->set_keyprovideruri(facts.options.key_provider);
   defaults->set_policyid(static_cast<uint32_t>(facts.options.default_policy));
   defaults->set_snapshottrashrootenabled(facts.options.snapshot_trash);
   return Serialized(out);

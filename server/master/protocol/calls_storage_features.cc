@@ -1,5 +1,5 @@
-// Calls about the storage of blocks: storage policies, erasure coding, encryption zones, caching.
-// Here every file is replicated, not encrypted, and in no cache pool. Calls that want something
+// Calls about the storage of blocks: storage policies, erasure coding, caching.
+// Here every file is replicated, and in no cache pool. Calls that want something
 // else get the answers of an HDFS where that is switched off.
 
 #include <algorithm>
@@ -18,14 +18,6 @@ namespace jfs::protocol {
 namespace {
 
 using namespace ::hadoop::hdfs;  // NOLINT: many message names of one package
-
-// Answers with an empty `Response` if the caller may read the path, or if it does not exist.
-template <typename Response>
-Answer EmptyIfReadable(const ServiceFacts& facts, const Plan&, const ns::Reply& reply) {
-  const bool missing = reply.code == ns::Code::kAccessTargetNotFound;
-  if (reply.code != ns::Code::kOk && !missing) return Failed(ErrorOf(facts, reply));
-  return Serialized(Response());
-}
 
 constexpr uint8_t kReadAccess = 4;
 constexpr uint8_t kWriteAccess = 2;
@@ -228,26 +220,7 @@ void PlanGetCodingTopology(const ServiceFacts&,
   AnswerWith(plan, CodingTopologyAnswer);
 }
 
-// ---- Encryption zones ----
-
-void PlanGetEzForPath(const ServiceFacts&, const GetEZForPathRequestProto& in, Plan* plan) {
-  if (!ArePaths({in.src()}, plan)) return;
-  Ask(plan, ns::CheckAccess{.path = in.src(), .access = kReadAccess},
-      EmptyIfReadable<GetEZForPathResponseProto>);
-  plan->answers_refusals = true;
-}
-
-void PlanCreateEncryptionZone(const ServiceFacts&, const CreateEncryptionZoneRequestProto& in,
-                              Plan* plan) {
-  if (!ArePaths({in.src()}, plan)) return;
-  Refuse(plan, rpc::IoError(Concat("Can't create an encryption zone for ", in.src(),
-                                   " since no key provider is available.")));
-}
-
-void PlanReencryptEncryptionZone(const ServiceFacts&, const ReencryptEncryptionZoneRequestProto&,
-                                 Plan* plan) {
-  Refuse(plan, rpc::IoError("No key provider configured, re-encryption operation is rejected"));
-}
+// ---- Centralized cache management ----
 
 // Answers the calls that list something in pages: there is nothing.
 template <typename Response>
@@ -260,8 +233,6 @@ template <typename Request, typename Response>
 void PlanEmptyPage(const ServiceFacts&, const Request&, Plan* plan) {
   AnswerWith(plan, EmptyPage<Response>);
 }
-
-// ---- Centralized cache management ----
 
 rpc::IpcError InvalidRequest(std::string message) {
   return {.exception_class = "org.apache.hadoop.fs.InvalidRequestException",
@@ -333,17 +304,6 @@ constexpr MethodEntry kStorageFeatureCalls[] = {
      Planned<PlanNamedPolicy<DisableErasureCodingPolicyRequestProto>>},
     {"getECTopologyResultForPolicies", kFeatureOff, kUnchecked, "getECTopologyResultForPolicies",
      Planned<PlanGetCodingTopology>},
-
-    {"getEZForPath", kFeatureOff, kRead, "", Planned<PlanGetEzForPath>},
-    {"createEncryptionZone", kFeatureOff, kWrite, "createEncryptionZone",
-     Planned<PlanCreateEncryptionZone>},
-    {"reencryptEncryptionZone", kFeatureOff, kWrite, "reencryptEncryptionZone",
-     Planned<PlanReencryptEncryptionZone>},
-    {"listEncryptionZones", kFeatureOff, kRead, "listEncryptionZones",
-     Planned<PlanEmptyPage<ListEncryptionZonesRequestProto, ListEncryptionZonesResponseProto>>},
-    {"listReencryptionStatus", kFeatureOff, kRead, "listReencryptionStatus",
-     Planned<
-         PlanEmptyPage<ListReencryptionStatusRequestProto, ListReencryptionStatusResponseProto>>},
 
     {"addCacheDirective", kFeatureOff, kWrite, "", Planned<PlanAddCacheDirective>},
     {"modifyCacheDirective", kFeatureOff, kWrite, "", Planned<PlanModifyCacheDirective>},

@@ -62,7 +62,10 @@ void FillWritersStatus(const ServiceFacts& facts, const ns::FileStatus& in,
           : facts.block_manager.WritersReplication(in.replication));
 }
 
-Answer CreateAnswer(const ServiceFacts& facts, const Plan&, const ns::Reply& reply) {
+Answer CreateAnswer(const ServiceFacts& facts, const Plan& plan, const ns::Reply& reply) {
+  if (reply.code == ns::Code::kKeyNeeded && !plan.takes_key && reply.arguments.size() == 2)
+    return Failed(ErrorOf({.code = ns::Code::kCannotEncrypt, .arguments = {reply.arguments[1]}}));
+  if (reply.code != ns::Code::kOk) return Failed(ErrorOf(facts, reply));
   CreateResponseProto out;
   FillWritersStatus(facts, Get<ns::FileStatus>(reply), out.mutable_fs());
   return Serialized(out);
@@ -89,6 +92,8 @@ void PlanCreate(const ServiceFacts& facts, const CreateRequestProto& in, Plan* p
                                            in.unmasked()),
                     .policy = *policy},
          CreateAnswer);
+  plan->takes_key = std::ranges::count(in.cryptoprotocolversion(), int{ENCRYPTION_ZONES}) > 0;
+  plan->answers_refusals = true;
 }
 
 // Adds the data servers that write a block. Returns false if this master has not heard of any of

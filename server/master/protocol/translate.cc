@@ -35,18 +35,18 @@ std::vector<Protocol> MakeProtocols() {
     }
     return out;
   };
-  return {
-      {rpc::kClientProtocol, sorted({TreeCalls(), ReadingCalls(), WritingCalls(), AttributeCalls(),
-                                     SnapshotCalls(), EventCalls(), StorageFeatureCalls(),
-                                     ServiceCalls(), TokenCalls(), DataServerCalls()})},
-      {rpc::kHaServiceProtocol, sorted({HaServiceCalls()})},
-      {rpc::kNamenodeProtocol, sorted({NamenodeCalls()})},
-      {rpc::kGetUserMappingsProtocol, sorted({GetUserMappingsCalls()})},
-      {rpc::kRefreshUserMappingsProtocol, sorted({RefreshUserMappingsCalls()})},
-      {rpc::kRefreshPolicyProtocol, sorted({RefreshPolicyCalls()})},
-      {rpc::kRefreshCallQueueProtocol, sorted({CallQueueCalls()})},
-      {rpc::kMetaInfoProtocol, sorted({MetaInfoCalls()})},
-      {rpc::kReconfigurationProtocol, sorted({ReconfigurationCalls()})}};
+  return {{rpc::kClientProtocol,
+           sorted({TreeCalls(), ReadingCalls(), WritingCalls(), AttributeCalls(), SnapshotCalls(),
+                   EventCalls(), ZoneCalls(), StorageFeatureCalls(), ServiceCalls(), TokenCalls(),
+                   DataServerCalls()})},
+          {rpc::kHaServiceProtocol, sorted({HaServiceCalls()})},
+          {rpc::kNamenodeProtocol, sorted({NamenodeCalls()})},
+          {rpc::kGetUserMappingsProtocol, sorted({GetUserMappingsCalls()})},
+          {rpc::kRefreshUserMappingsProtocol, sorted({RefreshUserMappingsCalls()})},
+          {rpc::kRefreshPolicyProtocol, sorted({RefreshPolicyCalls()})},
+          {rpc::kRefreshCallQueueProtocol, sorted({CallQueueCalls()})},
+          {rpc::kMetaInfoProtocol, sorted({MetaInfoCalls()})},
+          {rpc::kReconfigurationProtocol, sorted({ReconfigurationCalls()})}};
 }
 
 const Protocol* FindProtocol(std::string_view name) {

@@ -139,6 +139,7 @@ struct Plan {
   std::string caller_address;  // numeric, for locality; empty: unknown
 
   bool favors_nodes = false;  // addBlock: the writer has named favored nodes
+  bool takes_key = false;     // the Mutation may need the KMS, and the caller can deal with that
 
   // The fields below are only for the functions that make the answer.
   Answer (*answer)(const ServiceFacts&, const Plan&, const ns::Reply&) = nullptr;

@@ -82,6 +82,8 @@ void FillStatus(const ns::FileStatus& in, HdfsFileStatusProto* out) {
   out->set_childrennum(static_cast<int32_t>(std::min<uint64_t>(in.children, INT32_MAX)));
   out->set_storagepolicy(static_cast<uint32_t>(in.policy));
   out->set_flags(in.has_acl ? static_cast<uint32_t>(HdfsFileStatusProto::HAS_ACL) : 0);
+  if (in.in_zone) out->set_flags(out->flags() | HdfsFileStatusProto::HAS_CRYPT);
+  if (!in.encryption.empty()) out->set_fileencryptioninfo(in.encryption);
   if (in.snapshottable) out->set_flags(out->flags() | HdfsFileStatusProto::SNAPSHOT_ENABLED);
 }
 

@@ -40,6 +40,10 @@ class NameNodeService {
   // Lets a follower pass calls on to the leader. `forwarder` must outlive the service.
   void set_forwarder(CallForwarder* forwarder) { forwarder_ = forwarder; }
 
+  // Takes the place of NodeClient::Submit for commands that may need the KMS.
+  using SubmitWithKey = std::function<void(ns::Command, const RpcCall&, NodeClient::Done)>;
+  void set_submit_with_key(SubmitWithKey submit) { submit_with_key_ = std::move(submit); }
+
   void Handle(RpcCall& call);
   // Looks at the calls again that have had provisional answers. Call it once a second.
   void AnswerHeldCalls();
@@ -74,6 +78,7 @@ class NameNodeService {
   std::optional<RouterObserver> router_observer_;
   RecentBlocks recent_blocks_;
   std::function<std::string(std::string_view)> reconfigure_;
+  SubmitWithKey submit_with_key_;
   std::list<HeldCall> held_;
 };
 

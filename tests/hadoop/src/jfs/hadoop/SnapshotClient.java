@@ -22,11 +22,12 @@ import org.apache.hadoop.hdfs.HdfsConfiguration;
 import org.apache.hadoop.hdfs.client.HdfsDataOutputStream;
 import org.apache.hadoop.hdfs.inotify.EventBatch;
 import org.apache.hadoop.hdfs.inotify.MissingEventsException;
+import org.apache.hadoop.hdfs.tools.CryptoAdmin;
 import org.apache.hadoop.util.ReflectionUtils;
 import org.apache.hadoop.util.Tool;
 import org.apache.hadoop.util.ToolRunner;
 
-/** The stock client of test_snapshot_clients.py. Answers each line {@code COMMAND URI ARGUMENT...} with JSON, and ends at an error. */
+/** The stock client of tests/stock_session.py. Answers each line {@code COMMAND URI ARGUMENT...} with JSON, and ends at an error. */
 public final class SnapshotClient {
   private final Configuration conf = new HdfsConfiguration();
   private final Map<Path, HdfsDataOutputStream> streams = new HashMap<>();
@@ -77,6 +78,16 @@ public final class SnapshotClient {
       case "names", "tree" -> result = tree(fs, path, "", command.equals("tree"));
       case "watch" -> watches.put(path, fs.getInotifyEventStream());
       case "events" -> result = events(watches.get(path));
+      case "crypto" -> {
+        Configuration own = new Configuration(conf);
+        own.set("fs.defaultFS", fs.getUri().toString());
+        result = new CryptoAdmin(own).run(words);
+      }
+      case "version" -> result = fs.getFileEncryptionInfo(path).getEzKeyVersionName();
+      case "reencryption" -> {
+        var status = fs.listReencryptionStatus().next();
+        result = List.of(status.getState(), status.getFilesReencrypted(), status.getNumReencryptionFailures());
+      }
       case "tool" -> {
         Configuration own = new Configuration(conf);
         own.set("fs.defaultFS", fs.getUri().toString());

@@ -1,0 +1,48 @@
+#ifndef SERVER_MASTER_ZONE_SERVICE_H_
+#define SERVER_MASTER_ZONE_SERVICE_H_
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "core/zones/key_broker.h"
+#include "core/zones/reencryptor.h"
+#include "net/lookup_threads.h"
+#include "server/master/config/config.h"
+#include "server/master/rpc/node_client.h"
+#include "server/master/rpc/rpc_call.h"
+#include "storage/kms/kms_client.h"
+
+namespace jfs::master {
+
+// Connects the machines of core/zones with the node and the KMS. Lives on the loop's thread.
+class ZoneService {
+ public:
+  // Both pointers must outlive the service. REQUIRES: the configuration names a KMS.
+  ZoneService(const Config& config, NodeClient* node, net::EventLoop* loop);
+  ~ZoneService() { client_->Stop(); }
+  ZoneService(const ZoneService&) = delete;
+  ZoneService& operator=(const ZoneService&) = delete;
+
+  // See NameNodeService::SubmitWithKey.
+  void Submit(ns::Command command, const RpcCall& call, NodeClient::Done done);
+  // Call it once a second.
+  void Tick();
+
+ private:
+  zones::Kms MakeKms();
+  zones::Reencryptor::Submit MakeSubmit(ns::NamespaceId ns);
+  // Returns the key of the zone in which a Create would land now, or "".
+  std::string GuessKey(const ns::Command& command) const;
+
+  NodeClient* const node_;
+  const ns::Caller caller_;
+  const std::shared_ptr<storage::KmsClient> client_;
+  net::LookupThreads threads_;
+  zones::KeyBroker broker_;
+  std::map<ns::NamespaceId, zones::Reencryptor> reencryptors_;
+};
+
+}  // namespace jfs::master
+
+#endif  // SERVER_MASTER_ZONE_SERVICE_H_

@@ -1,0 +1,187 @@
+"""Encryption zones with Hadoop's KMS and client: outages, re-encryption, undelete, a disaster, distcp, and Kerberos with TLS.
+
+  --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
+"""
+
+import json
+import socket
+
+import pytest
+from harness import HADOOP, JVM, SUPERUSER, free_port, jars, random_file, run, spawn, wait_for
+from processes import Daemon, wait_until
+from stock_session import BLOCK, HERE, connect, same  # noqa: F401
+
+SECRET = b"a known plaintext. "
+
+
+class Kms:
+    def __init__(self, home):
+        self.home, self.port, self.daemon = home, free_port(), None
+        home.mkdir()
+
+    def configure(self, name, settings):
+        properties = "".join(f"<property><name>{key}</name><value>{value}</value></property>" for key, value in settings.items())
+        (self.home / f"{name}.xml").write_text(f"<configuration>{properties}</configuration>")
+
+    def start(self, settings=(), scheme="http"):
+        """Returns the setting for masters. Their first server is down."""
+        self.url = f"{scheme}://localhost:{self.port}/kms/v1"
+        self.configure("kms-site", {"hadoop.kms.http.host": "127.0.0.1", "hadoop.kms.http.port": self.port, "hadoop.http.temp.dir": self.home / "tmp",
+                                    "hadoop.kms.key.provider.uri": f"jceks://file@{self.home}/keys", **dict(settings)})
+        self.configure("core-site", {})
+        self.configure("kms-acls", {"hadoop.kms.blacklist.DECRYPT_EEK": "nn", "hadoop.kms.blacklist.GET": "nn",
+                                    **{f"default.key.acl.{right}": "*" for right in ("MANAGEMENT", "GENERATE_EEK", "DECRYPT_EEK", "READ")}})
+        log = self.home / "log4j.properties"
+        log.write_text("log4j.rootLogger=WARN,out\nlog4j.appender.out=org.apache.log4j.ConsoleAppender\n"
+                       "log4j.appender.out.layout=org.apache.log4j.SimpleLayout\n")
+        self.daemon = Daemon("the KMS", [*JVM, "--add-opens=java.base/java.lang=ALL-UNNAMED", f"-Dkms.config.dir={self.home}",
+                                         f"-Dlog4j.configuration=file://{log}", "-cp", f"{self.home}:{jars(HADOOP / 'kms.xml', 'kms')}/*",
+                                         "org.apache.hadoop.crypto.key.kms.server.KMSWebServer"], f"{self.home}.log")
+        self.daemon.start()
+        wait_until("the KMS does not serve", [self.daemon], 300, lambda: socket.create_connection(("127.0.0.1", self.port))).close()
+        return f"hadoop.security.key.provider.path=kms://{scheme}@127.0.0.2;localhost:{self.port}/kms"
+
+    def post(self, resource, **body):
+        run("curl", "-sSfk", "--noproxy", "*", "--negotiate", "-u:", "--json", json.dumps(body), f"{self.url}/{resource}?user.name={SUPERUSER}").must()
+
+    def create(self, name):
+        self.post("keys", name=name, cipher="AES/CTR/NoPadding", length=128)
+
+    def roll(self, name):
+        self.post(f"key/{name}")
+        self.post(f"key/{name}/_invalidatecache")
+
+
+@pytest.fixture
+def kms(work):
+    server = Kms(work / "kms")
+    yield server
+    if server.daemon:
+        server.daemon.kill()
+
+
+def make_zone(client, side, path, key):
+    client("mkdir", side + path)
+    return client("crypto", side + "/", "-createZone", "-keyName", key, "-path", path) == 0
+
+
+def contents(client, path):
+    """Without the checksums, which are those of the ciphertext."""
+    return {name: fields[2].rpartition(" ")[0] for name, fields in client("tree", path).items() if fields[0] >= 0}
+
+
+def check_own_clients(check, cluster, shell, secret):
+    for command in ["-cat", "/z/secret"], ["-cp", "/z/secret", "/out"], ["-put", secret, "/z/new"], ["-appendToFile", secret, "/z/secret"]:
+        result = cluster.fs(*command)
+        check.that(f"our {command[0]} refuses", not result.ok and not result.stdout and "is in an encryption zone" in result.text, result)
+    raw = cluster.fs("-cat", "/.reserved/raw/z/secret").stdout
+    check.that("the raw path has ciphertext", len(raw) == secret.stat().st_size and SECRET not in raw)
+    web = f"127.0.0.1:{cluster.files.setting('namespace.http.port')}"
+    for method, query in ("GET", "secret?op=OPEN"), ("GET", "secret?op=OPEN&data=true"), ("PUT", "web?op=CREATE"), ("POST", "secret?op=APPEND"):
+        check.prints(f"WebHDFS {query}", "is in an encryption zone",
+                     run("curl", "-sL", "--noproxy", "*", "-X", method, f"http://{web}/webhdfs/v1/z/{query}&user.name={SUPERUSER}"))
+    copy = secret.with_name("copy")
+    check.that("Hadoop's WebHDFS client decrypts", shell(f"-get webhdfs://{web}/z/secret {copy}") and copy.read_bytes() == secret.read_bytes())
+    check.prints("our -rm", "/z/.Trash/", cluster.fs("-rm", "/z/secret"))
+
+
+def test_life_of_a_zone(check, work, kms, cluster, connect):
+    client = connect(cluster.start(kms.start(), "fs.trash.interval=60", "namespace.mirror.seal-after-ms=1000", "dfs.webhdfs.enabled=true",
+                                   data_servers=1, flags=["--mirror-dir"]))
+
+    def shell(line):
+        return client("tool", HERE + "/", "fs.FsShell", *line.split()) == 0
+
+    check.that("no zone without its key", not make_zone(client, HERE, "/z", "one"))
+    for path, key in ("/z", "one"), ("/other", "two"):
+        kms.create(key)
+        assert make_zone(client, HERE, path, key)
+    for top in f"{HERE}/plain", f"{HERE}/z/d":
+        client.write(f"{top}/long", BLOCK + 777)
+        client.write(f"{top}/changed", 1000)
+        client("truncate", f"{top}/changed", 333)
+        client.write(f"{top}/changed", 500, begin="append")
+        client.write(f"{top}/open", 700, end="sync")
+    client("close", f"{HERE}/plain/open")
+    expected = contents(client, f"{HERE}/plain")
+    for line in "-mv /z/d /out", "-mv /plain /z", "-mv /z/d /other", "-concat /z/d/long /z/d/changed /z/d/open":
+        check.that(f"{line} is refused", not shell(line))
+    (secret := work / "secret").write_bytes(SECRET * 5000)
+    assert shell(f"-put {secret} /z/secret")
+    check_own_clients(check, cluster, shell, secret)
+
+    client("allow", f"{HERE}/z")
+    client("snapshot", f"{HERE}/z", "old")
+    client("close", f"{HERE}/z/d/open")
+    same(check, "the contents", expected, contents(client, f"{HERE}/z/d"))
+    kms.roll("one")
+    assert client("crypto", HERE + "/", "-reencryptZone", "-start", "-path", "/z") == 0
+    kms.daemon.kill()
+    cluster("kill-leader")
+    cluster("start")
+    # The new leader has no EDEK.
+    with spawn(*client.shell_command("-touchz", f"{HERE}/other/delayed")) as writer:
+        wait_for("a warning", lambda: any("EDEK of key two" in log.read_text() for log in cluster.directory.glob("log/master*")))
+        check.that("an outage of the KMS delays only creates in zones", shell("-touchz /outside") and shell("-mkdir /z/e") and writer.poll() is None)
+        kms.start()
+        writer.wait(300)
+    wait_for("the re-encryption", lambda: client("reencryption", HERE + "/")[0] == "Completed")
+    same(check, "its counts", ["Completed", 4, 0], client("reencryption", HERE + "/"))
+    client.write(f"{HERE}/z/later", 1)
+    same(check, "the versions", ["one@1", "one@1", "one@0"], [client("version", f"{HERE}/z/{name}") for name in ("d/long", "later", ".snapshot/old/d/long")])
+
+    client("delete", f"{HERE}/z/d")
+    cluster.wait_for_synced(60)
+    for place in "/d", "/other/d":
+        check.prints(f"undelete to {place}", "is encrypted with one@1", cluster.jfs("-undelete", "/z/d", "-to", place))
+    check.succeeds("undelete", cluster.jfs("-undelete", "/z/d"))
+    cluster.wait_for_synced(60)
+    cluster("kill-all")
+    check.that("no server has the plaintext", run("grep", "-rqF", SECRET.decode(), cluster.directory).returncode == 1)
+    cluster("wipe")
+    cluster.recover(120)
+    same(check, "the contents during a recovery", expected, contents(client, f"{HERE}/z/d"))
+    cluster.end_recovery()
+    same(check, "those of the snapshot", expected, contents(client, f"{HERE}/z/.snapshot/old/d"))
+    client.write(f"{HERE}/z/recovered", 1)
+    check.that("new files are encrypted", client("version", f"{HERE}/z/recovered") == "one@1")
+
+
+def test_raw_distcp(check, work, kms, reference, cluster, connect):
+    provider = kms.start()
+    kms.create("one")
+    client, there = connect(cluster.start(provider, data_servers=1)), f"hdfs://{reference(provider, data_node=True)}"
+
+    def copy(source, path, target, to):
+        return client.distcp(work, "-pb", f"{source}/.reserved/raw{path}", f"{target}/.reserved/raw{to}")
+
+    assert make_zone(client, there, "/z", "one")
+    client.write(f"{there}/z/d/theirs", 5000)
+    assert copy(there, "/z", HERE, "/")
+    expected = contents(client, f"{there}/z")
+    same(check, "a zone from HDFS", expected, contents(client, f"{HERE}/z"))
+    client.write(f"{there}/z/d/theirs", 5000)
+    check.that("a skipped file does not get the EDEK of its successor", not copy(there, "/z", HERE, "/") and contents(client, f"{HERE}/z") == expected)
+    assert copy(there, "/z/d", HERE, "/part")
+    check.prints("a part of a zone", "lies in no encryption zone", cluster.fs("-cat", "/part/theirs"))
+    client.write(f"{HERE}/z/d/ours", 7000)
+    assert copy(HERE, "/z", there, "/back")
+    same(check, "a zone for HDFS", contents(client, f"{HERE}/z"), contents(client, f"{there}/back"))
+
+
+def test_kerberos_and_tls(check, work, kdc, kms, cluster):
+    store = ["-keystore", work / "tls.jks", "-storepass", "for-tests"]
+    run("keytool", "-genkeypair", "-keyalg", "EC", "-dname", "CN=localhost", "-ext", "san=dns:localhost", *store).must()
+    run("keytool", "-exportcert", "-rfc", "-file", work / "ca.pem", *store).must()
+    kms.configure("ssl-server", {"ssl.server.keystore.location": store[1], "ssl.server.keystore.password": store[3]})
+    kms.configure("ssl-client", {"ssl.client.truststore.location": store[1], "ssl.client.truststore.password": store[3]})
+    prefix = "hadoop.kms.authentication"
+    provider = kms.start({f"{prefix}.type": "kerberos", f"{prefix}.kerberos.principal": "HTTP/localhost@JFS.TEST",
+                          f"{prefix}.kerberos.keytab": kdc.directory / "HTTP.keytab", "hadoop.kms.ssl.enabled": "true"}, "https")
+    kms.create("one")
+    client, file = kdc.secure(cluster, provider, f"namespace.kms.ca-file={work}/ca.pem", data_servers=1), random_file(work / "file", 5000)
+    (kms.home / "ssl-client.xml").rename(client.conf / "ssl-client.xml")
+    cluster.fs("-mkdir", "/z").must()
+    check.succeeds("a zone", client.run("org.apache.hadoop.hdfs.tools.CryptoAdmin", "-createZone", "-keyName", "one", "-path", "/z"))
+    check.succeeds("a file", client.fs("-put", file, "/z/file"))
+    check.reads("its contents", client.fs("-cat", "/z/file", env=kdc.ticket("alice")), file)
