@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <cstdint>
 #include <iostream>
 #include <optional>
@@ -6,6 +7,7 @@
 #include "cli/changes/watch_command.h"
 #include "cli/commands/command.h"
 #include "cli/common/complain.h"
+#include "core/base/concat.h"
 #include "net/hdfs/client/trash_roots.h"
 #include "server/daemon/units.h"
 
@@ -42,10 +44,11 @@ auto DeclarePath(CLI::App* app, ServiceFlags* flags, const char* name = "DIR") {
 
 Invocation DeclareAllow(bool allow, CLI::App* app, ServiceFlags* flags) {
   return DeclarePath(app, flags)([=](FileSystem* fs, const std::string& root) -> Result<void> {
-    JFS_RETURN_IF_FAILED(fs->AllowSnapshots(root, allow));
     JFS_ASSIGN_OR_FAIL(const client::ServerDefaults defaults, fs->GetServerDefaults());
-    if (!allow || !defaults.snapshottrashrootenabled()) return {};
-    return client::ProvisionTrash(fs, root);
+    const bool has_trash = defaults.snapshottrashrootenabled();
+    if (has_trash && !allow) return client::DisallowSnapshotsWithTrash(fs, root);
+    JFS_RETURN_IF_FAILED(fs->AllowSnapshots(root, allow));
+    return has_trash ? client::ProvisionTrash(fs, root) : Result<void>();
   });
 }
 
@@ -93,26 +96,44 @@ Invocation DeclareSnapshotDiff(CLI::App* app, ServiceFlags* flags) {
   auto to = DeclareWord(app, "TO", "Another one; default: the live tree", /*required=*/false);
   OfferJson(app, flags);
   return invoke([=](FileSystem* fs, auto& path) {
-    return PrintSnapshotDiff(fs, path, *from == "." ? "" : *from, *to == "." ? "" : *to,
-                             flags->json);
+    const auto name = [](const std::string& word) -> std::string {
+      return word == "." ? ""
+                         : word.substr(word.starts_with(".snapshot/") ? word.find('/') + 1 : 0);
+    };
+    return PrintSnapshotDiff(fs, path, name(*from), name(*to), flags->json);
   });
+}
+
+Result<void> CheckKeepsAll(FileSystem* fs, const std::string& root, uint32_t keep) {
+  JFS_ASSIGN_OR_FAIL(const auto listing, fs->ListSnapshots(root));
+  const auto scheduled = std::ranges::count_if(listing.snapshotlisting(),
+                                               [](const auto& one) { return one.scheduled(); });
+  if (scheduled <= keep) return {};
+  return IoFailure(Concat(root, " has ", scheduled,
+                          " scheduled snapshots, and only one schedule. To delete all but ", keep,
+                          ", add --prune"));
 }
 
 Invocation DeclareSchedule(CLI::App* app, ServiceFlags* flags) {
   const auto invoke = DeclarePath(app, flags);
   auto interval = Keep<std::string>();
   auto count = Keep<uint32_t>();
-  auto off = Keep<bool>();
+  auto off = Keep<bool>(), prune = Keep<bool>();
   CLI::Option* const every = app->add_option("--every", *interval, "The interval: 15m, 1h, 7d");
   every->needs(app->add_option("--keep", *count, "How many scheduled snapshots stay")
                    ->check(CLI::Range(1, 65535)));
   app->add_flag("--off", *off, "End the schedule, and keep its snapshots")
       ->excludes("--every", "--keep");
+  app->add_flag("--prune", *prune,
+                "Allow a --keep below the present number of scheduled snapshots");
   return [=] {
     const uint64_t seconds = daemon::ParseQuantity(*interval, daemon::kSecondsUnit).value_or(0);
-    if (!*off && (seconds == 0 || seconds > UINT32_MAX))
-      return Fail("snapshot", "give --every with an interval such as 1h, or --off", kUsageError);
-    return invoke([&](FileSystem* fs, auto& root) {
+    if (!*off && (seconds == 0 || seconds > UINT32_MAX ||
+                  interval->find_first_of("smhd") == std::string::npos))
+      return Fail("snapshot", "give --every with a number and s, m, h or d, such as 1h; or --off",
+                  kUsageError);
+    return invoke([&](FileSystem* fs, const std::string& root) -> Result<void> {
+      if (!*off && !*prune) JFS_RETURN_IF_FAILED(CheckKeepsAll(fs, root, *count));
       return fs->ScheduleSnapshots(root, static_cast<uint32_t>(seconds), *count);
     })();
   };

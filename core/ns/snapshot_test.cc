@@ -194,6 +194,12 @@ TEST_F(SnapshotTest, RenamesCannotMakeATreeTooDeepForADiff) {
   Take("a");
   Do(SetPermission{bottom, 0700});
   EXPECT_EQ(Get<SnapshotDiff>(DiffSnapshots{"/d", "a", "", "", UINT32_MAX}).changes.size(), 1u);
+  Do(Rename{"/d" + chain + "/x", "/out/lower"});
+  for (int i = 0; i < 50; ++i) Do(Mkdirs{absl::StrCat("/d", chain, "/", i)});
+  DiffSnapshots query{"/d", "a", "", "", 1000};
+  int pages = 1;
+  while (!(query.cursor = Get<SnapshotDiff>(query).cursor).empty()) ++pages;
+  EXPECT_LT(pages, 18);
 }
 
 TEST_F(SnapshotTest, RowOfADeletedSnapshotHidesNoEarlierOne) {

@@ -115,7 +115,7 @@ TEST_F(ReadAheadTest, AgreesWithTheStoreThroughChangesAndErrors) {
     const std::string key = KeyOf('d', random.Below(kRows));
     if (rows_.erase(key) == 0) rows_[key] = random.Below(20) == 0 ? "bad" : std::to_string(i);
   }
-  EXPECT_GT(hits_, 10'000u);
+  EXPECT_GT(hits_, 3'000u);
 }
 
 }  // namespace

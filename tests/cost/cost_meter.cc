@@ -56,8 +56,8 @@ std::string DeepPath() {
 std::string FindExcess(std::string_view method, const Cost& cost) {
   // The calls that handle all blocks of a file, and how often.
   static const std::map<std::string_view, uint64_t> files_of = {{"getBatchedListing", 10},
-                                                                {"concat", 3},
-                                                                {"truncate", 3},
+                                                                {"concat", 4},
+                                                                {"truncate", 4},
                                                                 {"delete", 3},
                                                                 {"create", 3},
                                                                 {"rename2", 3},

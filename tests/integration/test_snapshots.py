@@ -82,14 +82,17 @@ def test_commands(check, nameraft, cluster, work):
     nameraft("import --names-only", work / "many", "/top/d/new").must()
     check.that("a diff of several pages", nameraft("snapshot diff /top/d b").must().count("+ new/") == 2500)
 
+    check.prints("disallow with a trash", "would never be emptied", nameraft("snapshot disallow /top/d"))
+    nameraft("fs -rm -r -skipTrash /top/d/.Trash/*").must()
     check.that("disallow with snapshots", nameraft("snapshot disallow /top/d").returncode == 1)
     for command in "delete /top/d a", "delete /top/d b", "disallow /top/d":
         nameraft(f"snapshot {command}").must()
+    check.that("the empty trash is gone", not nameraft("fs -test -e /top/d/.Trash").ok)
     check.prints("the trash", "Moved", nameraft("fs -rm -r /top"))
 
 
 def test_schedule_and_watch_across_a_failover(check, nameraft, cluster, work):
-    for flags in "", "--every 1h", "--every 0 --keep 1", "--every soon --keep 1", "--off --keep 1":
+    for flags in "", "--every 1h", "--every 0s --keep 1", "--every 24 --keep 1", "--every soon --keep 1", "--off --keep 1":
         check.that(f"schedule {flags}", nameraft(f"snapshot schedule /top/d {flags}").returncode == 255)
     nameraft("snapshot create /top/d manual").must()
     nameraft("snapshot schedule /top/d --every 1s --keep 2").must()
@@ -111,6 +114,7 @@ def test_schedule_and_watch_across_a_failover(check, nameraft, cluster, work):
     newest = snapshots(nameraft)[-1]["id"]
     wait_for("three more snapshots", lambda: snapshots(nameraft)[-1]["id"] >= newest + 3, 60)
     nameraft("snapshot schedule /top/d --off").must()
+    check.prints("a schedule that keeps fewer", "add --prune", nameraft("snapshot schedule /top/d --every 1d --keep 1"))
     check.that("it deletes only its own", [one["scheduled"] for one in snapshots(nameraft)] == [False, True, True])
 
 

@@ -79,9 +79,11 @@ class Differ {
     return absl::OkStatus();
   }
 
-  // In rows, besides those that were passed to CompareRow.
+  // In rows, besides those that were passed to CompareRow. One path in each snapshot is free, or
+  // every page of a deep tree would end after its first row.
   uint64_t effort() const {
-    return before_.lookups() + after_.lookups() + path_bytes_ / kPathBytesPerRow;
+    const uint64_t lookups = before_.lookups() + after_.lookups();
+    return lookups - std::min<uint64_t>(lookups, 2 * kMaxDepth) + path_bytes_ / kPathBytesPerRow;
   }
 
   bool too_deep() const { return before_.too_deep() || after_.too_deep(); }

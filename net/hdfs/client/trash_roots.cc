@@ -53,11 +53,31 @@ Result<std::vector<std::string>> ListSharedTrashes(FileSystem* fs, const std::st
   return paths;
 }
 
+Result<void> DisallowSnapshotsWithTrash(FileSystem* fs, const std::string& directory) {
+  const std::string path = WithSlash(directory) + ".Trash";
+  JFS_ASSIGN_OR_FAIL(const auto trash, fs->GetFileInfo(path));
+  JFS_ASSIGN_OR_FAIL(const auto zone, fs->GetZone(directory));
+  const bool needless =
+      trash && trash->filetype() == FileStatus::IS_DIR && zone.path() != directory;
+  if (needless && trash->childrennum() > 0)
+    return IoFailure(path + " would never be emptied. Rename or delete it first");
+  JFS_RETURN_IF_FAILED(fs->AllowSnapshots(directory, false));
+  if (!needless) return {};
+  const Result<bool> deleted = fs->Delete(path, /*recursive=*/false);
+  return deleted.ok() ? Result<void>() : deleted.failure();
+}
+
 Result<void> ProvisionTrash(FileSystem* fs, const std::string& directory) {
   constexpr uint32_t kSticky = 01777;
-  const Result<bool> made = fs->Mkdirs(WithSlash(directory) + ".Trash", kSticky, kSticky);
+  const std::string path = WithSlash(directory) + ".Trash";
+  const Result<bool> made = fs->Mkdirs(path, kSticky, kSticky);
   if (!made.ok()) return made.failure();
-  return {};
+  JFS_ASSIGN_OR_FAIL(const auto trash, fs->GetFileInfo(path));
+  JFS_ASSIGN_OR_FAIL(const auto above, fs->GetFileInfo(directory));
+  // The owner of a home directory has a private trash there.
+  if (!trash || !above || trash->owner() == above->owner() || trash->permission().perm() == kSticky)
+    return {};
+  return IoFailure("snapshots are allowed, but " + path + " needs the mode 1777");
 }
 
 }  // namespace jfs::client

@@ -20,7 +20,10 @@ Result<std::string> FindSharedTrash(FileSystem* fs, const ServerDefaults& defaul
 // Returns the roots that the user may have in shared trashes. They need not exist.
 Result<std::vector<std::string>> ListSharedTrashes(FileSystem* fs, const std::string& user);
 
-// Creates DIRECTORY/.Trash for all users, unless it exists.
+// Disallows snapshots, and removes DIRECTORY/.Trash unless a zone needs it. Fails if it is in use.
+Result<void> DisallowSnapshotsWithTrash(FileSystem* fs, const std::string& directory);
+
+// Creates DIRECTORY/.Trash for all users. Fails if it exists and they cannot use it.
 Result<void> ProvisionTrash(FileSystem* fs, const std::string& directory);
 
 }  // namespace jfs::client
