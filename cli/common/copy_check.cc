@@ -61,8 +61,10 @@ Result<void> CheckCopy(client::FileSystem* fs, const std::string& path,
 }
 
 Result<void> WriteAndCheck(client::FileSystem* fs, const std::string& path,
-                           const client::FileSystem::NewFile& file, CheckedSource* source) {
+                           const client::FileSystem::NewFile& file, CheckedSource* source,
+                           const std::vector<client::ExtendedAttribute>& attributes) {
   JFS_ASSIGN_OR_FAIL(const auto writer, client::FileWriter::Create(fs, path, file));
+  for (const auto& attribute : attributes) JFS_RETURN_IF_FAILED(fs->SetAttribute(path, attribute));
   JFS_RETURN_IF_FAILED(writer->WriteAll(source));
   return CheckCopy(fs, path, *source);
 }

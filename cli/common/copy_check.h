@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "net/hdfs/client/byte_source.h"
 #include "net/hdfs/client/file_system.h"
@@ -55,8 +56,10 @@ Result<void> CheckCopy(client::FileSystem* fs, const std::string& path,
                        const CheckedSource& written);
 
 // Creates a file with all bytes of `source`, and calls CheckCopy. The file stays after a failure.
+// It gets `attributes` before its first byte, so that ciphertext is never there without its EDEK.
 Result<void> WriteAndCheck(client::FileSystem* fs, const std::string& path,
-                           const client::FileSystem::NewFile& file, CheckedSource* source);
+                           const client::FileSystem::NewFile& file, CheckedSource* source,
+                           const std::vector<client::ExtendedAttribute>& attributes = {});
 
 }  // namespace jfs::cli
 

@@ -126,6 +126,7 @@ class TreeCommand : public CommandWithTarget {
   Result<void> Descend(const Item& directory) override {
     JFS_ASSIGN_OR_FAIL(Item target, TargetOf(directory));
     JFS_RETURN_IF_FAILED(AwaitTurn(&target));
+    JFS_ASSIGN_OR_FAIL(const auto raw_attributes, RawAttributesToCopy(directory, target));
     if (!target.exists()) {
       JFS_ASSIGN_OR_FAIL(const bool made, MakeDirectory(*session_, target));
       if (!made) return StepFailure("mkdir", target.shown);
@@ -133,6 +134,8 @@ class TreeCommand : public CommandWithTarget {
     } else if (!target.is_directory()) {
       return IsNotDirectory(target.shown);
     }
+    for (const auto& attribute : raw_attributes)
+      JFS_RETURN_IF_FAILED(target.fs->SetAttribute(target.where(), attribute));
     const Item outer = std::exchange(target_, target);
     names_copy_ = false;
     Result<void> result = CommandWithTarget::Descend(directory);
@@ -176,6 +179,7 @@ class PutCommand : public TreeCommand {
       return TreeCommand::ProcessItems(std::move(items));
     }
     JFS_ASSIGN_OR_FAIL(const Item target, TargetOf(items[0]));
+    if (const auto raw = RawAttributesToCopy(items[0], target); !raw.ok()) return raw.failure();
     const std::unique_ptr<client::ByteSource> input = ReadDescriptor(session_->input);
     return CopyBytes(*session_, input.get(), target, options_, &progress_);
   }

@@ -18,7 +18,7 @@ Result<void> WriteItem(const Item& target, const CopyOptions& options, client::B
   if (target.is_local())
     return WriteLocalFile(target.where(), options.file.mode, options.checksums, source);
   CheckedSource checked(source);
-  return WriteAndCheck(target.fs, target.where(), options.file, &checked);
+  return WriteAndCheck(target.fs, target.where(), options.file, &checked, options.raw_attributes);
 }
 
 // Returns the checksum of what a file has.
@@ -75,6 +75,27 @@ Result<std::unique_ptr<client::ByteSource>> OpenItem(const Item& item, bool veri
   return std::unique_ptr<client::ByteSource>(std::move(reader));
 }
 
+Result<std::vector<client::ExtendedAttribute>> RawAttributesToCopy(const Item& source,
+                                                                   const Item& target) {
+  const auto is_raw = [](const Item& item) {
+    return !item.is_local() && item.where().starts_with(client::kRawPrefix);
+  };
+  if (is_raw(source) != is_raw(target)) {
+    return IoFailure(Concat("`", source.shown, "' to `", target.shown,
+                            "': Either both source and target must be in '", client::kRawPrefix,
+                            "' or neither."));
+  }
+  std::vector<client::ExtendedAttribute> attributes;
+  if (!is_raw(source)) return attributes;
+  JFS_ASSIGN_OR_FAIL(attributes, source.fs->GetAttributes(source.where(), {}));
+  JFS_ASSIGN_OR_FAIL(const auto now, source.fs->GetFileInfo(source.where()));
+  if (!now || now->fileid() != source.status->fileid())
+    return IoFailure(Concat("`", source.shown, "' was replaced during the copy"));
+  std::erase_if(attributes,
+                [](const auto& one) { return one.namespace_() != client::ExtendedAttribute::RAW; });
+  return attributes;
+}
+
 Result<bool> IsCopied(const Item& source, const Item& target, const CopyOptions& options) {
   if (!target.is_file() || target.status->length() != source.status->length()) return false;
   if (options.keep.contains(Attribute::kTimes) &&
@@ -93,7 +114,9 @@ Result<void> CopyFile(const Session& session, const Item& source, const Item& ta
                       const CopyOptions& options, CopyProgress* progress) {
   JFS_ASSIGN_OR_FAIL(const std::unique_ptr<client::ByteSource> bytes,
                      OpenItem(source, options.verify));
-  JFS_RETURN_IF_FAILED(CopyBytes(session, bytes.get(), target, options, progress));
+  CopyOptions with_raw = options;
+  JFS_ASSIGN_OR_FAIL(with_raw.raw_attributes, RawAttributesToCopy(source, target));
+  JFS_RETURN_IF_FAILED(CopyBytes(session, bytes.get(), target, with_raw, progress));
   return CopyAttributes(source, target, options.keep);
 }
 

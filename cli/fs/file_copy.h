@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <set>
+#include <vector>
 
 #include "cli/fs/copy_progress.h"
 #include "cli/fs/item.h"
@@ -30,10 +31,16 @@ struct CopyOptions {
   bool checksums = false;  // written beside a target on this machine
   std::set<Attribute> keep;
   client::FileSystem::NewFile file;
+  std::vector<client::ExtendedAttribute> raw_attributes;  // of the new file
 };
 
 // Opens a file to read it.
 Result<std::unique_ptr<client::ByteSource>> OpenItem(const Item& item, bool verify);
+
+// Returns the raw attributes of the source if both paths are raw. Fails if only one is, because
+// ciphertext would be separated from its EDEK.
+Result<std::vector<client::ExtendedAttribute>> RawAttributesToCopy(const Item& source,
+                                                                   const Item& target);
 
 // Copies a file with its attributes. Its bytes go to TARGET._COPYING_, which gets its name at the
 // end, and is deleted after a failure. What is written into the cluster is compared with what the

@@ -45,6 +45,11 @@ client::AclEntry ToProto(const ns::AclEntry& entry) {
   return out;
 }
 
+bool IsOfEncryption(const client::ExtendedAttribute& attribute) {
+  return attribute.namespace_() == client::ExtendedAttribute::RAW &&
+         attribute.name().starts_with("hdfs.crypto.");
+}
+
 // Tells a FileReader where the blocks of a deleted file are, in place of the masters.
 class OldLocations : public client::CallChannel {
  public:
@@ -202,7 +207,12 @@ class Restorer {
       return IoFailure(Concat(NameOf(path), " is encrypted with ", (*edek)->version,
                               ". Choose a place in an encryption zone with that key"));
     }
-    const std::string written = *edek ? client::kRawPrefix + ByName(path) : path;
+    const std::string written = *edek ? client::kRawPrefix + path : path;
+    std::vector<client::ExtendedAttribute> first;
+    if (*edek) {
+      JFS_ASSIGN_OR_FAIL(first, ReadExtendedAttributes(old.id));
+      std::erase_if(first, [](const auto& one) { return !IsOfEncryption(one); });
+    }
     std::vector<ns::Block> blocks;
     for (uint64_t index = 0; index < old.block_count; ++index) {
       uint64_t unused_hash = 0;
@@ -223,12 +233,14 @@ class Restorer {
                                            .replication = old.replication,
                                            .block_size = old.block_size,
                                            .overwrite = false};
-    if (const Result<void> result = WriteAndCheck(&fs_, written, file, &checked); !result.ok()) {
+    if (const Result<void> result = WriteAndCheck(&fs_, written, file, &checked, first);
+        !result.ok()) {
       // A part of a file must not look like all of it.
-      (void)fs_.Delete(path, /*recursive=*/false);
-      return IoFailure(
-          Concat("cannot copy the contents of ", ByName(path), ": ", result.failure().message,
-                 checked.bytes() < reader->length() ? ". Their retention may have ended" : ""));
+      const Result<bool> was_created = fs_.Delete(path, /*recursive=*/false);
+      const bool cut_short = was_created.ok() && *was_created && checked.bytes() < reader->length();
+      return IoFailure(Concat("cannot copy the contents of ", ByName(path), ": ",
+                              result.failure().message,
+                              cut_short ? ". Their retention may have ended" : ""));
     }
     ++done_.files;
     done_.bytes += reader->length();
@@ -265,11 +277,12 @@ class Restorer {
     return unfinished_ + path.substr(staging_.size());
   }
 
-  Result<void> SetExtendedAttributes(const std::string& path, ns::InodeId id) {
+  Result<std::vector<client::ExtendedAttribute>> ReadExtendedAttributes(ns::InodeId id) const {
+    std::vector<client::ExtendedAttribute> attributes;
     const std::string prefix = ns::XAttrsOf(id);
     for (auto it = tree_.rows.Scan(prefix, ns::EndOf(prefix)); it->Valid(); it->Next()) {
       ns::XAttrName name;
-      client::ExtendedAttribute attribute;
+      client::ExtendedAttribute& attribute = attributes.emplace_back();
       if (!ns::ParseXAttrKey(it->key(), &id, &name) ||
           !ns::DecodeXAttrValue(it->value(), attribute.mutable_value())) {
         return IoFailure(MessageOf(ns::CorruptRow(it->key())));
@@ -277,10 +290,19 @@ class Restorer {
       attribute.set_namespace_(
           static_cast<client::ExtendedAttribute::XAttrNamespaceProto>(name.space));
       attribute.set_name(name.name);
-      // A raw path cannot contain an inode id. These attributes grant no rights.
-      const bool raw = name.space == ns::XAttrNamespace::kRaw;
-      JFS_RETURN_IF_FAILED(
-          fs_.SetAttribute(raw ? client::kRawPrefix + ByName(path) : path, attribute));
+    }
+    return attributes;
+  }
+
+  Result<void> SetExtendedAttributes(const std::string& path, ns::InodeId id) {
+    JFS_ASSIGN_OR_FAIL(const auto attributes, ReadExtendedAttributes(id));
+    for (const client::ExtendedAttribute& attribute : attributes) {
+      std::string where = path;
+      // Before encryption zones, a raw path cannot contain an inode id. Other raw attributes have
+      // no effect, so a redirected name does no harm.
+      if (attribute.namespace_() == client::ExtendedAttribute::RAW)
+        where = client::kRawPrefix + (IsOfEncryption(attribute) ? path : ByName(path));
+      JFS_RETURN_IF_FAILED(fs_.SetAttribute(where, attribute));
     }
     return {};
   }

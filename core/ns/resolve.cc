@@ -9,9 +9,19 @@
 #include "core/ns/keys.h"
 #include "core/ns/refusal.h"
 #include "core/ns/reserved_path.h"
+#include "core/ns/zones.h"
 
 namespace jfs::ns {
 namespace {
+
+// Like PathBehind, but a raw path may go on with an inode id, which no rename can redirect.
+absl::StatusOr<Path> TranslateReserved(const State& state, const kv::View& view,
+                                       const Directory* root, const Path& asked,
+                                       std::optional<Reply>* refused) {
+  JFS_ASSIGN_OR_RETURN(Path path, PathBehind(state.tree, view, root, asked, refused));
+  if (!IsRaw(asked) || !IsByInodeId(path) || !EnforcesZones(state)) return path;
+  return PathBehind(state.tree, view, root, path, refused);
+}
 
 // Follows the path on from the last of at->directories.
 absl::Status Descend(const DirectoryTree& tree, const kv::View& view, Resolved* at) {
@@ -222,7 +232,7 @@ absl::StatusOr<std::optional<Reply>> Walk(const State& state, const kv::View& vi
   const bool asks_raw = IsRaw(*path);
   if (IsReserved(*path)) {
     std::optional<Reply> refused;
-    JFS_ASSIGN_OR_RETURN(path, PathBehind(state.tree, view, root, *path, &refused));
+    JFS_ASSIGN_OR_RETURN(path, TranslateReserved(state, view, root, *path, &refused));
     if (refused) return refused;
   }
   if (asks_raw && purpose != Purpose::kRead && !caller.bypasses_permissions()) {
@@ -244,7 +254,7 @@ absl::StatusOr<std::optional<Resolved>> Locate(const State& state, const kv::Vie
   const std::optional<Path> asked = Path::Parse(raw);
   if (!asked) return std::nullopt;
   std::optional<Reply> refused;
-  JFS_ASSIGN_OR_RETURN(Path path, PathBehind(state.tree, view, root, *asked, &refused));
+  JFS_ASSIGN_OR_RETURN(Path path, TranslateReserved(state, view, root, *asked, &refused));
   if (refused) return std::nullopt;
   return Resolve(state.tree, view, root, std::move(path));
 }

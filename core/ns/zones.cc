@@ -75,7 +75,8 @@ absl::StatusOr<std::optional<Reply>> CheckNewEdek(Transaction* tx, const ZoneAt&
 absl::StatusOr<std::optional<Reply>> CheckSameZone(Transaction* tx, const Resolved& source,
                                                    const Resolved& target) {
   JFS_ASSIGN_OR_RETURN(const ZoneAt from, FindEnforcedZone(tx, source.parent()));
-  JFS_ASSIGN_OR_RETURN(const ZoneAt to, FindEnforcedZone(tx, target.parent()));
+  JFS_ASSIGN_OR_RETURN(const ZoneAt to,
+                       FindEnforcedZone(tx, target.directories[target.ancestor_depth()]));
   if (from.root == to.root) return std::nullopt;
   const std::string& path = source.path.text();
   if (to.root == nullptr) return Refuse(Code::kZoneBorder, {path, "from an encryption zone"});

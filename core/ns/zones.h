@@ -47,7 +47,8 @@ absl::StatusOr<std::optional<Reply>> OpenEncryption(const State& state, const kv
 absl::StatusOr<std::optional<Reply>> CheckNewEdek(Transaction* tx, const ZoneAt& zone,
                                                   const std::optional<NewEdek>& key,
                                                   const Path& path);
-// Refuses a rename across the border of a zone. REQUIRES: both have a parent.
+// Refuses a rename across the border of a zone. REQUIRES: neither is the root, and the source
+// exists.
 absl::StatusOr<std::optional<Reply>> CheckSameZone(Transaction* tx, const Resolved& source,
                                                    const Resolved& target);
 // Refuses to give one of the two attributes a value that is invalid, or makes stored bytes

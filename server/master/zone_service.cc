@@ -32,8 +32,11 @@ zones::Kms ZoneService::MakeKms() {
   return [this](zones::KmsRequest request, auto done) {
     // `done` moves on, because what it owns must end on the loop's thread.
     threads_.Run(
-        [client = client_, request = std::move(request), done = std::move(done)]() mutable {
-          return [done = std::move(done), response = client->Ask(request)] { done(response); };
+        [this, client = client_, request = std::move(request), done = std::move(done)]() mutable {
+          return [this, done = std::move(done), response = client->Ask(request)] {
+            if (!response.ok()) ++kms_failures_;
+            done(response);
+          };
         });
   };
 }

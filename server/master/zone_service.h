@@ -1,6 +1,7 @@
 #ifndef SERVER_MASTER_ZONE_SERVICE_H_
 #define SERVER_MASTER_ZONE_SERVICE_H_
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
@@ -29,6 +30,9 @@ class ZoneService {
   // Call it once a second.
   void Tick();
 
+  // Returns how many requests to the KMS have failed.
+  uint64_t kms_failures() const { return kms_failures_; }
+
  private:
   zones::Kms MakeKms();
   zones::Reencryptor::Submit MakeSubmit(ns::NamespaceId ns);
@@ -41,6 +45,7 @@ class ZoneService {
   net::LookupThreads threads_;
   zones::KeyBroker broker_;
   std::map<ns::NamespaceId, zones::Reencryptor> reencryptors_;
+  uint64_t kms_failures_ = 0;
 };
 
 }  // namespace jfs::master

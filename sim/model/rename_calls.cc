@@ -83,6 +83,7 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename2& call) {
   }
   CheckTargetIsNotReserved(target);
   if (target.is_root()) throw IOException("rename destination cannot be the root");
+  CheckZoneBorder(source, target);
   const Tree& old = target.last();
   if (old != nullptr) {
     if (old->directory != moved->directory) {
@@ -100,7 +101,6 @@ ns::Value ReferenceNamespace::Execution::operator()(const ns::Rename2& call) {
   if (target.parent() == nullptr) {
     throw FileNotFound(absl::StrCat("rename destination parent ", to, " not found."));
   }
-  CheckZoneBorder(source, target);
   CheckNoNesting(source, target);
   const bool other_parent = ParentOf(source.names) != ParentOf(target.names);
   // HDFS counts the name as a new one even if it replaces another.

@@ -76,6 +76,10 @@ def check_own_clients(check, cluster, shell, secret):
         check.that(f"our {command[0]} refuses", not result.ok and not result.stdout and "is in an encryption zone" in result.text, result)
     raw = cluster.fs("-cat", "/.reserved/raw/z/secret").stdout
     check.that("the raw path has ciphertext", len(raw) == secret.stat().st_size and SECRET not in raw)
+    for command in ["-cp", "/.reserved/raw/z/secret", "/out"], ["-put", secret, "/.reserved/raw/z/new"], ["-get", "/.reserved/raw/z", secret.parent]:
+        check.prints(f"our {command[0]} with one raw path", "or neither", cluster.fs(*command))
+    inode = "/.reserved/raw/.reserved/.inodes/16385/z"
+    check.that("a raw path with an inode id", cluster.fs("-cat", f"{inode}/secret").stdout == raw)
     web = f"127.0.0.1:{cluster.files.setting('namespace.http.port')}"
     for method, query in ("GET", "secret?op=OPEN"), ("GET", "secret?op=OPEN&data=true"), ("PUT", "web?op=CREATE"), ("POST", "secret?op=APPEND"):
         check.prints(f"WebHDFS {query}", "is in an encryption zone",
@@ -114,6 +118,8 @@ def test_life_of_a_zone(check, work, kms, cluster, connect):
     client("snapshot", f"{HERE}/z", "old")
     client("close", f"{HERE}/z/d/open")
     same(check, "the contents", expected, contents(client, f"{HERE}/z/d"))
+    cluster.fs("-cp", "/.reserved/raw/z", "/.reserved/raw/twin").must()
+    same(check, "our copy between raw paths", expected, contents(client, f"{HERE}/twin/d"))
     kms.roll("one")
     assert client("crypto", HERE + "/", "-reencryptZone", "-start", "-path", "/z") == 0
     kms.daemon.kill()

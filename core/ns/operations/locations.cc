@@ -34,7 +34,7 @@ absl::StatusOr<std::optional<Reply>> FindForReading(const State& state, const kv
   const std::optional<Path> asked =
       raw.find(".inodes") != std::string::npos ? Path::Parse(raw) : std::nullopt;
   Caller walker = call.caller;
-  if (!asked || !IsByInodeId(*asked)) walker.superuser = true;
+  if (!asked || !IsReserved(*asked)) walker.superuser = true;
   Resolved& at = *found;
   JFS_RETURN_IF_REFUSED(Walk(state, view, walker, call.root, raw, Purpose::kRead, "", &at));
   if (!at.is_file()) {

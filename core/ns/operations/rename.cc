@@ -160,6 +160,7 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   }
   if (IsReservedDirectory(target.path)) return RefuseReserved();
   if (target.path.depth() == 0) return Refuse(Code::kRenameTargetRoot, {});
+  JFS_RETURN_IF_REFUSED(CheckSameZone(tx, source, target));
   if (target.exists()) {
     if (source.is_directory() != target.is_directory()) {
       return Refuse(Code::kRenameTypeMismatch, {from, to});
@@ -172,7 +173,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Re
   } else if (target.parent() == nullptr) {
     return Refuse(Code::kRenameParentNotFound, {to});
   }
-  JFS_RETURN_IF_REFUSED(CheckSameZone(tx, source, target));
   JFS_RETURN_IF_REFUSED(CheckTargetLimits(tx->state(), source, target));
 
   Directory* const to_parent = target.parent();

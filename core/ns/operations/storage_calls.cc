@@ -67,8 +67,7 @@ void PutObject(Transaction* tx, FileRecord* file, const Object& tail, StoredBloc
     RetireLastObject(tx, *file, last->block, object);
   }
   // The recovery of a block from an earlier cluster can bring bytes that a later writer has
-  // appended
-  // there, in place of lost ones.
+  // appended there, in place of lost ones.
   const bool salvaged = file->recovering && !IsOwnStamp(tx, last->block.generation_stamp);
   tx->Fail(UpdateCaptures(tx, last->block.id, [&](Capture& capture) {
     if (salvaged || !object.exists() || object.bytes < capture.block.bytes) return;

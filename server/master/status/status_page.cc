@@ -163,6 +163,8 @@ void DescribeClients(const StatusSources& sources, StatusSnapshot* out) {
         static_cast<double>(stats.connections));
   Gauge(out, "jfs_client_open_calls", "RPCs that wait for the log or for a read.",
         static_cast<double>(sources.open_calls));
+  Count(out, "jfs_kms_failures", "Failed requests to the KMS.",
+        static_cast<double>(sources.kms_failures));
   Count(out, "jfs_client_calls", "RPCs received.", static_cast<double>(stats.calls));
   Count(out, "jfs_client_protocol_errors", "Connections closed because of a protocol error.",
         static_cast<double>(stats.protocol_errors));

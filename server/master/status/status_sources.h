@@ -38,6 +38,7 @@ struct StatusSources {
   const AuditLog* audit = nullptr;  // null if it is off
   BlockCensus::Counts census = {};
   size_t open_calls = 0;
+  uint64_t kms_failures = 0;
 };
 
 }  // namespace jfs::master
