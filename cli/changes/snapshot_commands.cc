@@ -17,6 +17,7 @@
 #include "cli/fs/text_table.h"
 #include "core/base/concat.h"
 #include "net/hdfs/client/java_text.h"
+#include "net/hdfs/client/trash_roots.h"
 
 namespace jfs::cli {
 namespace {
@@ -88,6 +89,14 @@ Result<std::vector<DiffLine>> ReadDiff(client::FileSystem* fs, const std::string
 }
 
 }  // namespace
+
+Result<void> AllowSnapshots(client::FileSystem* fs, const std::string& root, bool allow) {
+  JFS_ASSIGN_OR_FAIL(const client::ServerDefaults defaults, fs->GetServerDefaults());
+  const bool has_trash = defaults.snapshottrashrootenabled();
+  if (has_trash && !allow) return client::DisallowSnapshotsWithTrash(fs, root);
+  JFS_RETURN_IF_FAILED(fs->AllowSnapshots(root, allow));
+  return has_trash ? client::ProvisionTrash(fs, root) : Result<void>();
+}
 
 Result<void> PrintSnapshottable(client::FileSystem* fs, bool json) {
   JFS_ASSIGN_OR_FAIL(const auto listing, fs->ListSnapshottable());

@@ -6,8 +6,11 @@
 #include "net/hdfs/client/file_system.h"
 #include "net/hdfs/result.h"
 
-// What `nameraft snapshot list` and `nameraft snapshot diff` print.
+// The commands of `nameraft snapshot` that are more than one call.
 namespace jfs::cli {
+
+// Also creates or removes the trash in `root`, if the masters ask for one.
+Result<void> AllowSnapshots(client::FileSystem* fs, const std::string& root, bool allow);
 
 Result<void> PrintSnapshottable(client::FileSystem* fs, bool json);
 // Prints the oldest first.

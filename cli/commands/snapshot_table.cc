@@ -8,7 +8,6 @@
 #include "cli/commands/command.h"
 #include "cli/common/complain.h"
 #include "core/base/concat.h"
-#include "net/hdfs/client/trash_roots.h"
 #include "server/daemon/units.h"
 
 namespace jfs::cli {
@@ -44,11 +43,7 @@ auto DeclarePath(CLI::App* app, ServiceFlags* flags, const char* name = "DIR") {
 
 Invocation DeclareAllow(bool allow, CLI::App* app, ServiceFlags* flags) {
   return DeclarePath(app, flags)([=](FileSystem* fs, const std::string& root) -> Result<void> {
-    JFS_ASSIGN_OR_FAIL(const client::ServerDefaults defaults, fs->GetServerDefaults());
-    const bool has_trash = defaults.snapshottrashrootenabled();
-    if (has_trash && !allow) return client::DisallowSnapshotsWithTrash(fs, root);
-    JFS_RETURN_IF_FAILED(fs->AllowSnapshots(root, allow));
-    return has_trash ? client::ProvisionTrash(fs, root) : Result<void>();
+    return AllowSnapshots(fs, root, allow);
   });
 }
 

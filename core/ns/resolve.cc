@@ -6,10 +6,10 @@
 
 #include "core/base/check.h"
 #include "core/base/status_macros.h"
+#include "core/ns/feature_level.h"
 #include "core/ns/keys.h"
 #include "core/ns/refusal.h"
 #include "core/ns/reserved_path.h"
-#include "core/ns/zones.h"
 
 namespace jfs::ns {
 namespace {
@@ -19,7 +19,8 @@ absl::StatusOr<Path> TranslateReserved(const State& state, const kv::View& view,
                                        const Directory* root, const Path& asked,
                                        std::optional<Reply>* refused) {
   JFS_ASSIGN_OR_RETURN(Path path, PathBehind(state.tree, view, root, asked, refused));
-  if (!IsRaw(asked) || !IsByInodeId(path) || !EnforcesZones(state)) return path;
+  if (!IsRaw(asked) || !IsByInodeId(path) || state.schema.feature_level < kZoneFeatureLevel)
+    return path;
   return PathBehind(state.tree, view, root, path, refused);
 }
 

@@ -34,8 +34,8 @@ TEST(TrashService, OnlyALeaderMakesCheckpointsAndOnlyItsChangesAreAudited) {
     }
   }
   EXPECT_THAT(fake.world.Tree(), testing::Not(testing::HasSubstr("Current")));
-  // The time, two listings, and the rename.
-  EXPECT_THAT(fake.internal, testing::ElementsAre(true, true, true, false));
+  // The time, the zones, two listings, and the rename.
+  EXPECT_THAT(fake.internal, testing::ElementsAre(true, true, true, true, false));
 }
 
 }  // namespace

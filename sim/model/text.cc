@@ -278,8 +278,16 @@ struct OperationText {
                         " key=", Word(c.key_name), " version=", Word(c.version));
   }
   std::string operator()(const ns::ReplaceEdeks& c) const {
-    return absl::StrCat("replace-edeks zone=", c.zone, " files=", c.files.size(),
-                        c.to.empty() ? " last" : "");
+    std::string text =
+        absl::StrCat("replace-edeks zone=", c.zone, " began=", c.began, " from=", Word(c.from),
+                     " to=", Word(c.to), If("failures", c.failures));
+    for (const auto& file : c.files) {
+      absl::StrAppend(&text, " ", file.file_id);
+      for (const ns::Edek* edek : {&file.before, &file.after})
+        absl::StrAppend(&text, " ", Word(edek->material), " ", Word(edek->iv), " ",
+                        Word(edek->version));
+    }
+    return text;
   }
   std::string operator()(const ns::StoreCapture& c) const {
     return absl::StrCat("store-capture block=", c.block, " snapshot=", c.snapshot,
@@ -387,7 +395,8 @@ struct QueryText {
     return absl::StrCat("zone-of ", Word(q.path));
   }
   std::string operator()(const ns::ListZones& q) const {
-    return absl::StrCat("zones after=", q.after);
+    return absl::StrCat("zones after=", q.after, " limit=", q.limit,
+                        " which=", static_cast<int>(q.which));
   }
   std::string operator()(const ns::ListOldEdeks& q) const {
     return absl::StrCat("old-edeks zone=", q.zone);

@@ -22,7 +22,7 @@ class MirroredRows : public testing::Test {
   MirroredRows() {
     kv::WriteBatch batch;
     for (const char* key : {"w1", "b1", "y", "d1", "d2", "e1", "e2", "e3", "f1", "g1", "m1", "n1",
-                            "o1", "r1", "u1", "x1", "z", "\x01"}) {
+                            "o1", "r1", "u1", "x1", "y", "\x01"}) {
       batch.Put(key, std::string("value of ") + key);
     }
     EXPECT_TRUE(store_.Write(batch).ok());

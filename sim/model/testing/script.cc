@@ -189,6 +189,12 @@ const std::map<std::string, QueryReader>& QueryReaders() {
       {"closed", [](Words* w) -> ns::Query { return OfPath<ns::IsFileClosed>(w); }},
       {"acl", [](Words* w) -> ns::Query { return OfPath<ns::GetAclStatus>(w); }},
       {"xattr-names", [](Words* w) -> ns::Query { return OfPath<ns::ListXAttrs>(w); }},
+      {"zone-of", [](Words* w) -> ns::Query { return OfPath<ns::GetZone>(w); }},
+      {"zones",
+       [](Words* w) -> ns::Query {
+         return ns::ListZones{w->Number("after", 0), static_cast<uint32_t>(w->Number("limit", 100)),
+                              static_cast<ns::ListZones::Which>(w->Number("which", 0))};
+       }},
       {"in-safemode", [](Words*) -> ns::Query { return ns::GetSafeMode{}; }},
       {"list",
        [](Words* w) -> ns::Query {
@@ -612,9 +618,38 @@ const std::map<std::string, OperationReader>& TreeReaders() {
   return readers;
 }
 
+ns::Operation ReadReplaceEdeks(Words* w) {
+  ns::ReplaceEdeks call{w->Number("zone", 0), w->Number("began", 0), Unescape(w->Get("from", "")),
+                        Unescape(w->Get("to", ""))};
+  call.failures = w->Number("failures", 0);
+  const auto edek = [w] {
+    return ns::Edek{Unescape(w->Next()), Unescape(w->Next()), Unescape(w->Next())};
+  };
+  while (w->more()) call.files.push_back({w->Parse(w->Next(), 10), edek(), edek()});
+  return call;
+}
+
+const std::map<std::string, OperationReader>& ZoneReaders() {
+  static const std::map<std::string, OperationReader> readers = {
+      {"zone",
+       [](Words* w) -> ns::Operation {
+         return ns::CreateZone{
+             Path(w),
+             {Unescape(w->Get("key", "")), static_cast<ns::CipherSuite>(w->Number("suite", 0))}};
+       }},
+      {"reencrypt",
+       [](Words* w) -> ns::Operation {
+         return ns::ReencryptZone{Path(w), !w->Flag("cancel"), Unescape(w->Get("key", "")),
+                                  Unescape(w->Get("version", ""))};
+       }},
+      {"replace-edeks", ReadReplaceEdeks},
+  };
+  return readers;
+}
+
 ns::Operation ReadOperation(const std::string& verb, Words* words) {
   for (const auto* readers :
-       {&WriterReaders(), &StorageReaders(), &AttributeReaders(), &TreeReaders()}) {
+       {&WriterReaders(), &StorageReaders(), &AttributeReaders(), &TreeReaders(), &ZoneReaders()}) {
     const auto reader = readers->find(verb);
     if (reader != readers->end()) return reader->second(words);
   }
