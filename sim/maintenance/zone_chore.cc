@@ -86,8 +86,8 @@ void ZoneChore::RunMaster(Process& process, Dice* dice) {
       const bool guesses = std::holds_alternative<ns::Create>(wanted_.front());
       broker.Run(
           {.operation = wanted_.front()}, guesses ? "outer" : "",
-          [&](ns::Command command, auto done) {
-            submit(std::move(command.operation), std::move(done));
+          [&](const ns::Command& command, auto done) {
+            submit(command.operation, std::move(done));
           },
           [](const node::ClientReply&) {});
     }
