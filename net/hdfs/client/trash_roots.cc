@@ -8,8 +8,10 @@ namespace {
 
 std::string WithSlash(const std::string& path) { return path.ends_with('/') ? path : path + "/"; }
 
+std::string SharedTrashIn(const std::string& directory) { return WithSlash(directory) + ".Trash"; }
+
 std::string TrashRootIn(const std::string& directory, const std::string& user) {
-  return WithSlash(directory) + ".Trash/" + user;
+  return SharedTrashIn(directory) + "/" + user;
 }
 
 Result<std::vector<std::string>> ListSnapshottableWithTrash(FileSystem* fs,
@@ -54,7 +56,7 @@ Result<std::vector<std::string>> ListSharedTrashes(FileSystem* fs, const std::st
 }
 
 Result<void> DisallowSnapshotsWithTrash(FileSystem* fs, const std::string& directory) {
-  const std::string path = WithSlash(directory) + ".Trash";
+  const std::string path = SharedTrashIn(directory);
   JFS_ASSIGN_OR_FAIL(const auto trash, fs->GetFileInfo(path));
   JFS_ASSIGN_OR_FAIL(const auto zone, fs->GetZone(directory));
   const bool needless =
@@ -69,7 +71,7 @@ Result<void> DisallowSnapshotsWithTrash(FileSystem* fs, const std::string& direc
 
 Result<void> ProvisionTrash(FileSystem* fs, const std::string& directory) {
   constexpr uint32_t kSticky = 01777;
-  const std::string path = WithSlash(directory) + ".Trash";
+  const std::string path = SharedTrashIn(directory);
   const Result<bool> made = fs->Mkdirs(path, kSticky, kSticky);
   if (!made.ok()) return made.failure();
   JFS_ASSIGN_OR_FAIL(const auto trash, fs->GetFileInfo(path));
