@@ -103,7 +103,7 @@ TEST_F(ReadAheadTest, AWindowOfLargeRowsIsShort) {
 TEST_F(ReadAheadTest, AgreesWithTheStoreThroughChangesAndErrors) {
   constexpr uint64_t kRows = 300;
   Random random(2);
-  for (uint64_t i = 0, at = 0; i < 50'000 && !HasFailure(); ++i) {
+  for (uint64_t i = 0, at = 0; i < 200'000 && !HasFailure(); ++i) {
     at = (at + random.Below(3)) % kRows;
     if (random.Below(2) == 0) {
       Get(KeyOf('d', at));
@@ -115,7 +115,7 @@ TEST_F(ReadAheadTest, AgreesWithTheStoreThroughChangesAndErrors) {
     const std::string key = KeyOf('d', random.Below(kRows));
     if (rows_.erase(key) == 0) rows_[key] = random.Below(20) == 0 ? "bad" : std::to_string(i);
   }
-  EXPECT_GT(hits_, 3'000u);
+  EXPECT_GT(hits_, 10'000u);
 }
 
 }  // namespace
