@@ -83,16 +83,23 @@ bool NewestHasVanished(VirtualDisk::Files intact, const VirtualDisk::Files& dama
   return without.ok() && without->entries.size() == entries;
 }
 
-// Returns whether the damage to one file alone erases the end of the log after `kept` without a
-// trace, as if it had never been written.
+// Returns whether the damage to the rest of one file, from some block on, alone erases the end of
+// the log after `kept` without a trace, as if it had never been written.
 bool EndHasVanished(const VirtualDisk::Files& intact, const VirtualDisk::Files& damaged,
                     const log::Options& options, uint64_t kept) {
-  return std::ranges::any_of(damaged, [&](const auto& file) {
+  for (const auto& [name, bytes] : damaged) {
     VirtualDisk::Files files = intact;
-    files[file.first] = file.second;
-    const absl::StatusOr<log::RecoveredLog> log = RecoverFiles(files, options);
-    return log.ok() && !log->corrupt && log->base.index + log->entries.size() <= kept;
-  });
+    const std::string before = files[name];
+    for (size_t from = 0; from <= std::min(before.size(), bytes.size());
+         from += options.block_bytes) {
+      if (before.compare(from, options.block_bytes, bytes, from, options.block_bytes) == 0)
+        continue;
+      files[name] = before.substr(0, from) + bytes.substr(from);
+      const absl::StatusOr<log::RecoveredLog> log = RecoverFiles(files, options);
+      if (log.ok() && !log->corrupt && log->base.index + log->entries.size() <= kept) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace
