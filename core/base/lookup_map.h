@@ -23,6 +23,7 @@ class LookupMap : private absl::flat_hash_map<Key, Value> {
   using typename Base::iterator;
 
   using Base::at;
+  using Base::capacity;
   using Base::clear;
   using Base::contains;
   using Base::emplace;
@@ -31,6 +32,7 @@ class LookupMap : private absl::flat_hash_map<Key, Value> {
   using Base::erase;
   using Base::find;
   using Base::insert_or_assign;
+  using Base::rehash;
   using Base::reserve;
   using Base::size;
   using Base::try_emplace;

@@ -25,6 +25,13 @@ void SetFeaturesOf(Directory* directory, DirectoryFeatures features) {
       features.none() ? nullptr : std::make_unique<const DirectoryFeatures>(std::move(features));
 }
 
+void EraseChild(Directory* parent, const Directory& child) {
+  auto& children = parent->children;
+  CHECK_EQ(children.erase(child.name), 1u);
+  // Otherwise memory would grow with every directory that was ever large.
+  if (children.size() <= children.capacity() / 8) children.rehash(0);
+}
+
 Directory MakeDirectory(InodeId id, DirectoryRecord record) {
   Directory directory;
   directory.id = id;
@@ -44,11 +51,8 @@ Directory MakeDirectory(InodeId id, DirectoryRecord record) {
 }  // namespace
 
 Directory* Directory::FindCachedChild(std::string_view child_name) const {
-  const kv::SoughtKey sought(child_name);
-  // Programs number their directories, so a new name is often the last one.
-  if (children.empty() || kv::HeadOrder()(*children.rbegin(), sought)) return nullptr;
-  const auto at = children.find(sought);
-  return at == children.end() ? nullptr : at->directory;
+  const auto at = children.find(child_name);
+  return at == children.end() ? nullptr : at->second;
 }
 
 bool Directory::MayHaveUncachedChild(std::string_view child_name) const {
@@ -109,7 +113,7 @@ absl::StatusOr<Directory*> DirectoryTree::Find(const kv::View& view, InodeId id)
   if (chain.empty()) return nullptr;
   for (Directory& directory : chain) {
     // If the parent is missing, or two rows have the same parent and name, fsck reports it.
-    if (above != nullptr && above->children.insert(Child(&directory)).second) {
+    if (above != nullptr && above->children.try_emplace(directory.name, &directory).second) {
       directory.parent = above;
     }
     above = &directory;
@@ -139,7 +143,7 @@ void DirectoryTree::Evict(Directory* directory) const {
       greatest = std::make_unique<std::string>();
     }
     if (greatest != nullptr && *greatest < directory->name) *greatest = directory->name;
-    parent->children.erase(Child(directory));
+    EraseChild(parent, *directory);
   }
   Erase(directory);
 }
@@ -213,8 +217,7 @@ void DirectoryTree::Link(Directory* directory, Directory* parent, std::string_vi
   directory->parent_id = parent->id;
   AddToChain(parent, directory->totals);
   directory->parent = parent;
-  const auto at = parent->children.insert(parent->children.end(), Child(directory));
-  CHECK(at->directory == directory)
+  CHECK(parent->children.try_emplace(directory->name, directory).second)
       << "directory " << parent->id << " has a directory of that name already";
   batch->Put(SubdirectoryKey(parent->id, name, directory->id), "");
 }
@@ -222,8 +225,7 @@ void DirectoryTree::Link(Directory* directory, Directory* parent, std::string_vi
 void DirectoryTree::Unlink(Directory* directory, kv::WriteBatch* batch) {
   CHECK(directory->parent != nullptr);
   Directory* const parent = std::exchange(directory->parent, nullptr);
-  const size_t erased = parent->children.erase(Child(directory));
-  CHECK_EQ(erased, 1u);
+  EraseChild(parent, *directory);
   AddToChain(parent, RecursiveTotals() -= directory->totals);
   batch->Delete(SubdirectoryKey(parent->id, directory->name, directory->id));
 }

@@ -9,12 +9,11 @@
 #include <vector>
 
 #include "absl/container/btree_map.h"
-#include "absl/container/btree_set.h"
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 
+#include "core/base/lookup_map.h"
 #include "core/base/time.h"
-#include "core/kv/key_head.h"
 #include "core/kv/view.h"
 #include "core/kv/write_batch.h"
 #include "core/ns/index_rows.h"
@@ -23,17 +22,6 @@
 #include "core/ns/request.h"
 
 namespace jfs::ns {
-
-struct Directory;
-
-// A directory among those of its parent. Its key is its name, which must not change meanwhile.
-struct Child {
-  explicit Child(Directory* child);
-  std::string_view key() const;
-
-  kv::KeyHead head;
-  Directory* directory;
-};
 
 // One directory in memory: the contents of its row, and its totals.
 struct Directory {
@@ -50,7 +38,8 @@ struct Directory {
   // What else the row has; null for most directories. Set by DirectoryTree::SetFeatures.
   std::unique_ptr<const DirectoryFeatures> features_or_null;
   RecursiveTotals totals;
-  absl::btree_set<Child, kv::HeadOrder> children;  // only those in memory
+  // Only those in memory. The keys point to their names.
+  LookupMap<std::string_view, Directory*> children;
   // If set, no subdirectory outside of memory has a greater name. Programs number their
   // directories, so this often shows without a read that a name is new.
   std::unique_ptr<std::string> greatest_evicted;
@@ -72,9 +61,6 @@ struct Directory {
   bool empty() const { return counts.directories == 0 && counts.files == 0; }
   DirectoryRecord Record() const;
 };
-
-inline Child::Child(Directory* child) : head(child->name), directory(child) {}
-inline std::string_view Child::key() const { return directory->name; }
 
 // A cache of the directories of all namespaces, linked into trees. With a directory, all above it
 // are in memory. Each change updates their totals, in time linear in the depth, and the index rows.
