@@ -35,6 +35,7 @@ TIERS = {
     "pipeline": (["--tier", "pipeline"], 4_000),
     "bucket": (["--tier", "bucket"], 4_000),
     "directory": (["--tier", "directory"], 5_000),
+    "migration": (["--tier", "migration"], 500),
     "slots": (["--tier", "slots"], 1_500),
     "retention": (["--tier", "retention"], 30),
 }

@@ -52,6 +52,8 @@ namespace jfs {
   X(kN40SnapshotLosesObject, "an object becomes garbage although a snapshot has it")              \
   X(kN41MoveLeavesSnapshots, "a moved inode forgets the snapshots of its old place")              \
   X(kN42GapUnreported, "a reader of events is not told that some were dropped")                   \
+  X(kN43StaleCopyAdopted, "a migration adopts bytes that were read before a truncation")          \
+  X(kN44CutoverNotFenced, "an abandoned cutover can still finish the migration")                  \
   X(kN27LeaseByOwnTimeout, "the leader's lease lasts as long as its own election timeout")        \
   X(kN30OwnClockDecides, "files get the time of the leader's clock, however wrong it is")         \
   X(kA01CheckpointBeforeApply, "the checkpoint moves when rows are sent, not when they arrive")   \

@@ -10,9 +10,6 @@ namespace {
 constexpr Duration kShortestAskPause = kMillisecond;
 constexpr Duration kLongestAskPause = 64 * kMillisecond;
 
-template <typename Query, typename... Kinds>
-constexpr bool kIsOneOf = (std::is_same_v<Query, Kinds> || ...);
-
 }  // namespace
 
 // These stay with the leader:
@@ -22,10 +19,10 @@ constexpr bool kIsOneOf = (std::is_same_v<Query, Kinds> || ...);
 bool FollowerMayAnswer(const ns::Query& query) {
   return std::visit(
       []<typename Query>(const Query&) {
-        return kIsOneOf<Query, ns::GetFileInfo, ns::GetListing, ns::GetContentSummary,
-                        ns::GetBlockLocations, ns::GetLocatedFileInfo, ns::IsFileClosed,
-                        ns::CheckAccess, ns::GetAclStatus, ns::GetXAttrs, ns::ListXAttrs,
-                        ns::ListOpenFiles, ns::GetZone, ns::FindToken>;
+        return ns::kIsOneOf<Query, ns::GetFileInfo, ns::GetListing, ns::GetContentSummary,
+                            ns::GetBlockLocations, ns::GetLocatedFileInfo, ns::IsFileClosed,
+                            ns::CheckAccess, ns::GetAclStatus, ns::GetXAttrs, ns::ListXAttrs,
+                            ns::ListOpenFiles, ns::GetZone, ns::FindToken>;
       },
       query);
 }

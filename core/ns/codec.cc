@@ -17,7 +17,7 @@ constexpr uint8_t kBatchVersion = 2;
 // The number of an operation is its place in Operation, counted from 1. Numbers are in the log, so
 // new alternatives must be added at the end. Each operation also has a version byte. It is 1, but 2
 // for calls that use a field which was added later.
-constexpr size_t kOperations = 74;
+constexpr size_t kOperations = 75;
 static_assert(std::variant_size_v<Operation> == kOperations);
 static_assert(std::is_same_v<std::variant_alternative_t<0, Operation>, Mkdirs>);
 static_assert(std::is_same_v<std::variant_alternative_t<14, Operation>, SetLimits>);
@@ -388,6 +388,10 @@ void Fields(Archive& a, Op& op) {
       EdekFields(a, file.after);
     });
     a.Number(op.failures);
+  } else if constexpr (std::is_same_v<T, Migrate>) {
+    a.Choice(op.step, Migrate::Step::kAbort);
+    a.Number(op.id);
+    a.Text(op.arguments);
   } else if constexpr (!std::is_same_v<T, FinalizeUpgrade> && !std::is_same_v<T, Reinstate>) {
     static_assert(std::is_same_v<T, SetLimits>);
     a.Number(op.retry_cache_bytes);
@@ -528,6 +532,25 @@ absl::Status DecodeCommand(Decoder* in, Command* command) {
 
 uint8_t OperationNumber(const Operation& operation) {
   return static_cast<uint8_t>(operation.index() + 1);
+}
+
+std::string EncodeOperation(const Operation& operation) {
+  std::string bytes;
+  Encoder out(&bytes);
+  out.U8(OperationNumber(operation));
+  out.U8(VersionOf(operation));
+  Out archive(&out);
+  std::visit([&](const auto& op) { FieldsOf(VersionOf(operation), archive, op); }, operation);
+  return bytes;
+}
+
+bool DecodeOperation(std::string_view bytes, Operation* operation) {
+  Decoder in(bytes);
+  if (!Make(in.U8(), operation)) return false;
+  const uint8_t version = in.U8();
+  In archive(&in);
+  std::visit([&](auto& op) { FieldsOf(version, archive, op); }, *operation);
+  return in.Done() && version == VersionOf(*operation);
 }
 
 std::string EncodeCommand(const Command& command) {

@@ -21,6 +21,10 @@ namespace jfs::ns {
 // (docs/internals/formats/state.md).
 uint8_t OperationNumber(const Operation& operation);
 
+// An operation without a caller: its number, its version and its fields.
+std::string EncodeOperation(const Operation& operation);
+bool DecodeOperation(std::string_view bytes, Operation* operation);
+
 // Returns the payload of a log entry.
 std::string EncodeCommandBatch(const CommandBatch& batch);
 // The same in two steps. A caller that collects a batch of encoded commands knows its exact size.

@@ -149,7 +149,7 @@ void EncodeReply(const Reply& reply, Encoder* out) {
                [&](const Captures& v) { CapturesFields(archive, v); },
                // These are neither remembered nor sent between servers.
                [](const SnapshotList&) {}, [](const SnapshotDiff&) {}, [](const EventPage&) {},
-               [](const ZoneList&) {}, [](const OldEdeks&) {}},
+               [](const ZoneList&) {}, [](const OldEdeks&) {}, [](const EncodedMigration&) {}},
       reply.value);
   if (reply.file_id == 0) return;
   out->Bytes(reply.server);
@@ -157,7 +157,7 @@ void EncodeReply(const Reply& reply, Encoder* out) {
 }
 
 Reply DecodeReply(Decoder* in) {
-  static_assert(std::variant_size_v<Value> == 32, "a new alternative needs a case here");
+  static_assert(std::variant_size_v<Value> == 33, "a new alternative needs a case here");
   Reply reply;
   const uint8_t version = in->U8();
   if (version != kReplyVersion && version != kReplyWithServerVersion) in->Fail();

@@ -343,4 +343,11 @@ JFS_NS_CODE(kReencrypting, 210, kIoException,
             "Zone {0} is already submitted for re-encryption.")
 JFS_NS_CODE(kNotReencrypting, 211, kIoException,
             "Zone {0} is not under re-encryption")
+// Migration from HDFS.
+JFS_NS_CODE(kMigrating, 212, kIoException,
+            "This namespace is being migrated from {0}, and is read-only until the cutover.")
+JFS_NS_CODE(kNotCopiedYet, 213, kIoException,
+            "{0} has not been copied from {1} yet")
+JFS_NS_CODE(kMigrationRefused, 214, kIoException, "{0}")
+JFS_NS_CODE(kMigrationWaits, 215, "org.apache.hadoop.ipc.RetriableException", "{0}")
 // clang-format on

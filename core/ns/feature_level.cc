@@ -6,10 +6,7 @@
 namespace jfs::ns {
 namespace {
 
-static_assert(std::variant_size_v<Operation> == 74, "a new operation needs a new feature level");
-
-template <typename Op, typename... Ops>
-constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
+static_assert(std::variant_size_v<Operation> == 75, "a new operation needs a new feature level");
 
 template <typename Op>
 uint64_t FindLevel(const Op& op) {
@@ -27,6 +24,8 @@ uint64_t FindLevel(const Op& op) {
     return kPolicyFeatureLevel;
   } else if constexpr (kIsOneOf<Op, CreateZone, ReencryptZone, ReplaceEdeks>) {
     return kZoneFeatureLevel;
+  } else if constexpr (kIsOneOf<Op, Migrate>) {
+    return kMigrationFeatureLevel;
   } else if constexpr (kIsOneOf<Op, Create>) {
     if (op.key.has_value()) return kZoneFeatureLevel;
     return op.policy != StoragePolicy::kNone ? kPolicyFeatureLevel : kRecoveryFeatureLevel;

@@ -29,7 +29,8 @@ inline constexpr uint64_t kAuthorityFeatureLevel = 14;  // kAuthorityRules, Auth
 inline constexpr uint64_t kExtentFeatureLevel = 15;     // kExtentRules, Object::has_extras
 inline constexpr uint64_t kSnapshotFeatureLevel = 16;   // kSnapshotRules
 inline constexpr uint64_t kZoneFeatureLevel = 17;       // kZoneRules
-inline constexpr uint64_t kKnownFeatureLevel = kZoneFeatureLevel;
+inline constexpr uint64_t kMigrationFeatureLevel = 18;
+inline constexpr uint64_t kKnownFeatureLevel = kMigrationFeatureLevel;
 
 // Returns a level whose masters can all apply `operation`. It is kRecoveryFeatureLevel at least,
 // because no older master was ever released.

@@ -29,6 +29,7 @@ class Checker {
     CheckBlocks();
     CheckSnapshots();
     CheckOwnership();
+    if (rows_.backlog != rows_.migration.backlog) findings_.Add("the backlog is miscounted");
     CheckRetryRows();
     CheckOutbox();
     CheckRecovery();

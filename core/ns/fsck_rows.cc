@@ -92,6 +92,9 @@ class RowReader {
         good = DecodeRecord(value, &row);
         break;
       }
+      case Prefix::kMigration:
+        good = MigrationRow(key, value);
+        break;
       case Prefix::kZone:
         good = ZoneRow(key, value);
         break;
@@ -356,6 +359,17 @@ class RowReader {
     if (!rows_.outbox_begin) rows_.outbox_begin = row.first;
     rows_.outbox_end = last;
     rows_.outbox_chain = outbox::NextChain(row.previous_chain, value);
+    return true;
+  }
+
+  bool MigrationRow(std::string_view key, std::string_view value) {
+    InodeId file = 0;
+    if (!ParseInodeKey(key, Prefix::kMigration, &file)) return false;
+    if (file == 0) return DecodeRecord(value, &rows_.migration);
+    UnfinishedFile record;
+    if (!DecodeRecord(value, &record)) return false;
+    if (!rows_.files.contains(file)) findings_.Add("file ", file, " of the backlog has no entry");
+    rows_.backlog.Replace({}, record);
     return true;
   }
 

@@ -15,6 +15,7 @@
 
 #include "core/kv/view.h"
 #include "core/ns/index_rows.h"
+#include "core/ns/migration.h"
 #include "core/ns/mirror_record.h"
 #include "core/ns/records.h"
 #include "core/ns/recovery_record.h"
@@ -108,6 +109,8 @@ struct Rows {
   std::optional<CountersRecord> counters;
   SetLimits limits;
   MirrorRecord mirror;
+  Migration migration;
+  Backlog backlog;  // of the rows
   RecoveryRecord recovery;
   bool incomplete = false;  // rows of the tree are still being loaded
   std::optional<uint64_t> outbox_begin, outbox_end;

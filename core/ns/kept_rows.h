@@ -33,8 +33,7 @@ class KeptRows {
 
   // Call it before a row of the tree becomes `next`, which is empty for a removal. Saves its value
   // for those of the `viewers` of its inode that still read the live row. A caller that knows this
-  // value
-  // passes it as `old`, which is empty if there is no row.
+  // value passes it as `old`, which is empty if there is no row.
   absl::Status Save(const Viewers& viewers, std::string_view key, std::string_view next,
                     std::optional<std::string_view> old = std::nullopt);
 

@@ -33,7 +33,9 @@ enum class Prefix : char {
   kXAttr = 'x',          // inode id, space, name     -> the value of an extended attribute
   kEvents = 'w',         // last position in it       -> events for inotify
   kZone = 'z',           // directory id              -> the re-encryption of an encryption zone
-                         // Snapshots (snapshot_rows.h).
+  kMigration = 'y',      // 0, or a file id           -> the migration, or a file of its backlog
+
+  // Snapshots (snapshot_rows.h).
   kKeptNames = 'a',      // viewers                   -> how many deleted inodes they contain
   kCapture = 'c',        // block, snapshot           -> a Capture that is not stored yet
   kKeptIndex = 'i',      // range, key of a kept row  -> nothing

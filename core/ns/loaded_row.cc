@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 
 #include "core/ns/keys.h"
+#include "core/ns/migration.h"
 #include "core/ns/records.h"
 #include "core/ns/snapshot_audit.h"
 
@@ -42,6 +43,8 @@ class Parser {
         return ParseVolume();
       case Prefix::kXAttr:
         return ParseXAttr();
+      case Prefix::kMigration:
+        return ParseMigration();
       case Prefix::kZone:
         return ParseZone();
       case Prefix::kKeptNames:
@@ -199,6 +202,15 @@ class Parser {
   void ParseSnapshotRow() {
     out_.feature_level = kSnapshotFeatureLevel;
     if (value_ && !SnapshotAudit().Add(key_, *value_)) Fail("cannot be decoded");
+  }
+
+  void ParseMigration() {
+    InodeId file = 0;
+    Key(ParseInodeKey(key_, Prefix::kMigration, &file));
+    Migration migration;
+    UnfinishedFile unfinished;
+    if (file == 0 ? Value(&migration) : Value(&unfinished))
+      out_.feature_level = kMigrationFeatureLevel;
   }
 
   void ParseZone() {

@@ -30,6 +30,7 @@ bool BeginsWithInode(Prefix prefix) {
     case Prefix::kOpenFile:
     case Prefix::kPendingDelete:
     case Prefix::kXAttr:
+    case Prefix::kMigration:
     case Prefix::kZone:
       return true;
     case Prefix::kDeadObject:
@@ -130,6 +131,7 @@ bool IsMirrored(std::string_view key) {
     case Prefix::kSnapshot:
     case Prefix::kVolume:
     case Prefix::kXAttr:
+    case Prefix::kMigration:
     case Prefix::kZone:
       return true;
     // Recovery derives this row from the entries.

@@ -205,6 +205,8 @@ absl::StatusOr<Reply> ExecuteCommand(Transaction* tx, const Command& command) {
           if (tx->state().counters.safe_mode && !first_by_right) return RefuseInSafeMode(op);
           Directory* const root = tx->state().Root(command.ns);
           if (root == nullptr) return Refuse(Code::kNoSuchNamespace, {std::to_string(command.ns)});
+          if (tx->state().IsMigrating(root) && !IsAllowedInMigration(caller, command.operation))
+            return Refuse(Code::kMigrating, {tx->state().migration.record().source});
           const CallContext call{caller, root};
           if constexpr (requires { Execute(tx, call, op); }) {
             return Execute(tx, call, op);
@@ -543,6 +545,8 @@ uint64_t Namespace::setting(std::string_view name) const { return impl_->state()
 uint64_t Namespace::resumed_blocks() const { return impl_->state().resumed_blocks; }
 
 Standing Namespace::standing() const { return impl_->state().DescribeStanding(); }
+
+const Migration& Namespace::migration() const { return impl_->state().migration.record(); }
 
 const SetLimits& Namespace::limits() const { return impl_->state().limits; }
 

@@ -24,6 +24,8 @@
 
 namespace jfs::ns {
 
+struct Migration;
+
 // The namespace as a pure state machine over a key-value view. On every node, the same commands on
 // the same state give the same bytes. One thread at a time may use it.
 //
@@ -134,6 +136,7 @@ class Namespace {
     bool trim_pending = false;
   };
   MirrorStatus mirror() const;
+  const Migration& migration() const;
 
   // Returns what this store is being recovered from, and how far that is. The state is kNone in an
   // ordinary store, and after a recovered one was claimed.

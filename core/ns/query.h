@@ -182,13 +182,19 @@ struct ListOldEdeks {
   uint32_t limit = 256;
 };
 
+// Describes the migration from HDFS, with a page of its backlog. Superuser only.
+struct GetMigration {
+  InodeId after = 0;   // MigrationPage::next of the page before
+  uint32_t limit = 0;  // files and blocks to look at; a page never splits a file
+};
+
 using Query =
     std::variant<GetFileInfo, GetListing, GetContentSummary, GetBlockLocations, GetLocatedFileInfo,
                  GetQuotaUsage, IsFileClosed, CheckAccess, GetAclStatus, GetXAttrs, ListXAttrs,
                  ListOpenFiles, GetSafeMode, ListDeadObjects, ListBlockRecoveries, ListUsedObjects,
                  FindToken, ListVolumes, FindBlock, ListBlockFaults, ListSnapshots, DiffSnapshots,
                  ListEvents, ListCaptures, FindCapture, FindExtent, GetZone, ListZones,
-                 ListOldEdeks>;
+                 ListOldEdeks, GetMigration>;
 
 }  // namespace jfs::ns
 

@@ -411,12 +411,18 @@ struct OldEdeks {
   friend bool operator==(const OldEdeks&, const OldEdeks&) = default;
 };
 
+// A MigrationPage (migration.h), as it is sent to the tool.
+struct EncodedMigration {
+  std::string bytes;
+  friend bool operator==(const EncodedMigration&, const EncodedMigration&) = default;
+};
+
 using Value =
     std::variant<std::monostate, Truth, Absent, FileStatus, Listing, ContentSummary, BlockLocations,
                  Block, NewNamespace, AppendPoint, LocatedStatus, QuotaUsage, AclStatus, XAttrs,
                  OpenFileList, Volume, NewStamps, DeadObjects, BlockRecoveries, UsedObjects, Token,
                  TokenExpiry, VolumeList, BlockState, BlockFaults, NewSnapshot, Captures,
-                 SnapshotList, SnapshotDiff, EventPage, ZoneList, OldEdeks>;
+                 SnapshotList, SnapshotDiff, EventPage, ZoneList, OldEdeks, EncodedMigration>;
 
 struct Reply {
   Code code = Code::kOk;

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <variant>
 #include <vector>
 
@@ -709,6 +710,14 @@ struct ReplaceEdeks {
   uint64_t failures = 0;
 };
 
+// One step of a migration from HDFS (migration.h). Superuser only. Each step may be repeated.
+struct Migrate {
+  enum class Step : uint8_t { kBegin, kReplay, kAdopt, kRecopy, kCutover, kFinish, kAbort };
+  Step step = Step::kBegin;
+  uint64_t id = 0;             // Migration::id; ignored by kBegin
+  std::string arguments = {};  // as the tool has encoded them
+};
+
 using Operation = std::variant<
     Mkdirs, Create, AddBlock, Complete, Delete, Rename, Rename2, SetTimes, SetPermission, SetOwner,
     ImportFile, CreateNamespace, Advance, FinishDeletes, SetLimits, Append, AbandonBlock, Fsync,
@@ -720,7 +729,10 @@ using Operation = std::variant<
     IssueToken, RenewToken, CancelToken, MarkBlock, MoveVolume, HoldObjects, FinalizeUpgrade,
     SetStoragePolicy, SetMirrorTitle, Supersede, Reinstate, SetSettings, DiscardObject,
     AllowSnapshots, CreateSnapshot, DeleteSnapshot, RenameSnapshot, ScheduleSnapshots, RunSchedule,
-    StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks>;
+    StoreCapture, CreateZone, ReencryptZone, ReplaceEdeks, Migrate>;
+
+template <typename Op, typename... Ops>
+inline constexpr bool kIsOneOf = (std::is_same_v<Op, Ops> || ...);
 
 // One mutating call, as it is replicated.
 struct Command {

@@ -307,7 +307,7 @@ absl::StatusOr<std::optional<Reply>> CheckNotProtected(const State& state, const
   const auto has_entries = [](const Resolved& one) {
     return one.is_directory() && !one.directory()->empty();
   };
-  if (paths.empty() || !has_entries(at)) return std::nullopt;
+  if (paths.empty() || !has_entries(at) || state.IsMigrating(at.directory())) return std::nullopt;
   if (std::ranges::binary_search(paths, at.path.text()))
     return Refuse(Code::kProtectedDirectory, {"non-empty protected directory", at.path.text()});
 

@@ -355,6 +355,7 @@ absl::Status LoadTree(const kv::View& view, State* state) {
   JFS_RETURN_IF_ERROR(LoadHolds(view, state));
   JFS_RETURN_IF_ERROR(LoadFaults(view, state));
   JFS_RETURN_IF_ERROR(LoadSnapshots(view, state));
+  JFS_RETURN_IF_ERROR(state->migration.Load(view));
   JFS_RETURN_IF_ERROR(LoadOpenFiles(view, state));
   return LoadOpenBlocks(view, state);
 }
@@ -365,6 +366,7 @@ void ForgetTree(State* state) {
   state->holds = HoldTable();
   state->faults = FaultTable();
   state->snapshots = SnapshotTable();
+  state->migration = MigrationTable();
   state->pending_deletes.Clear();
   state->open_files = OpenFiles();
   state->tree.Clear();
@@ -489,7 +491,7 @@ void Transaction::RemoveTreeRow(const Viewers& viewers, std::string_view key,
 }
 
 void Transaction::AddEvent(const Directory* directory, FileEvent&& event) {
-  if (limits().rules < kSnapshotRules) return;
+  if (limits().rules < kSnapshotRules || state_.IsMigrating(directory)) return;
   event.ns = tree().NamespaceOf(directory);
   state_.events.Add(std::move(event));
 }
@@ -630,6 +632,7 @@ absl::Status Transaction::Finish() {
   WriteDirectories();
   JFS_RETURN_IF_ERROR(status_);
   snapshots().Finish(&rows_);
+  state_.migration.Finish(&rows_);
   JFS_RETURN_IF_ERROR(changes_.status());
   const bool whole = state_.outbox.record().whole;
   state_.events.Flush(&state_.counters, &rows_);

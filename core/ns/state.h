@@ -28,6 +28,7 @@
 #include "core/ns/hold_table.h"
 #include "core/ns/kept_rows.h"
 #include "core/ns/loaded_keys.h"
+#include "core/ns/migration_table.h"
 #include "core/ns/outbox.h"
 #include "core/ns/pending_deletes.h"
 #include "core/ns/records.h"
@@ -129,6 +130,7 @@ struct State {
   FaultTable faults;
   SnapshotTable snapshots;
   EventLog events;
+  MigrationTable migration;
   // Blocks may have moved from one file to another up to this position, and not since. After a
   // start, nothing is known of the time before.
   Position blocks_moved;
@@ -144,6 +146,10 @@ struct State {
   Directory* Root(NamespaceId ns) const;
   // Returns the namespace that has this name, or had it before it was renamed.
   std::optional<NamespaceId> FindNamespace(std::string_view name) const;
+  // Returns whether a directory follows an HDFS, which has checked quotas and protections already.
+  bool IsMigrating(const Directory* directory) const {
+    return migration.record().active() && tree.NamespaceOf(directory) == kMigratedNamespace;
+  }
   // Returns the totals of all namespaces together.
   TreeTotals Totals() const;
   // Returns how many files `holder` has open in directories that are not deleted.
@@ -198,7 +204,9 @@ class Transaction {
   kv::WriteBatch* batch() { return batch_; }  // for index rows
   DirectoryTree& tree() { return state_.tree; }
   const SetLimits& limits() const { return state_.limits; }
-  WallMillis wall() const { return state_.counters.wall; }
+  WallMillis wall() const { return source_time_.value_or(state_.counters.wall); }
+  // While it is set, changes get this time: that of an edit which a migration replays.
+  void set_source_time(std::optional<WallMillis> time) { source_time_ = time; }
 
   InodeId NewInodeId();
   // Returns what NewInodeId will return next.
@@ -286,6 +294,7 @@ class Transaction {
   uint64_t first_sequence_;  // of the first mutation of this entry, if it has one
   std::vector<InodeId> dirty_;
   absl::Status status_;
+  std::optional<WallMillis> source_time_;
   bool changed_ = false;
   bool recording_;
 };

@@ -106,6 +106,7 @@ void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name
   tx->RemoveTreeRow(viewers, FilePlaceKey(file.id), PlaceOf(parent->id, name));
   tx->Fail(tx->kept().KeepNames(viewers, {.files = 1}));
   if (file.open) tx->state().open_files.Remove(file.id, &tx->rows());
+  tx->Fail(tx->state().migration.Put(tx->view(), file.id, {}, &tx->rows()));
   if (blocks == Blocks::kRemoved || tx->state().bugs.Has(PlantedBug::kD22ConcatBuriesBlocks)) {
     for (size_t i = 0; i < file.inline_blocks.size(); ++i)
       RetireObject(tx, {viewers, file.id, file.replication, i}, file.inline_blocks[i]);
@@ -217,20 +218,25 @@ std::optional<Reply> MakeDirectories(Transaction* tx, Resolved* at, size_t depth
     record.owner = owner;
     record.group = parent->group;
     record.mtime = tx->wall();
-    Directory* const made = tx->AddDirectory(id, record);
-    tx->tree().Link(made, parent, name, tx->batch());
-    ++parent->counts.directories;
-    tx->TouchEntries(parent);
-    WriteEntry(tx, parent, name, id, 0, DirectoryEntry(id));
+    at->directories.push_back(AddSubdirectory(tx, parent, name, id, record));
     tx->AddEvent(at->directories.front(), {.kind = FileEvent::Kind::kCreateDirectory,
                                            .path = at->path.Prefix(i + 1),
                                            .owner = owner,
                                            .group = record.group,
                                            .mode = record.mode});
-    at->directories.push_back(made);
-    tx->MarkChanged();
   }
   return std::nullopt;
+}
+
+Directory* AddSubdirectory(Transaction* tx, Directory* parent, std::string_view name, InodeId id,
+                           const DirectoryRecord& record) {
+  Directory* const made = tx->AddDirectory(id, record);
+  tx->tree().Link(made, parent, name, tx->batch());
+  ++parent->counts.directories;
+  tx->TouchEntries(parent);
+  WriteEntry(tx, parent, name, id, 0, DirectoryEntry(id));
+  tx->MarkChanged();
+  return made;
 }
 
 void AddFile(Transaction* tx, Directory* parent, std::string_view name, const FileRecord& file) {
@@ -349,6 +355,23 @@ void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& bl
   } else {
     file->inline_blocks[index] = block;
   }
+}
+
+absl::Status NoteBlockMoved(Transaction* tx, BlockId block, InodeId file, uint64_t index) {
+  State& state = tx->state();
+  // The position that this mutation gets.
+  state.blocks_moved = Position::Of(state.counters.lineage, state.counters.sequence + 1);
+  if (state.Bound()) {
+    state.counters.highest_moved_block = std::max(state.counters.highest_moved_block, block);
+  }
+  JFS_ASSIGN_OR_RETURN(std::vector<FaultRow> faults, state.faults.Find(tx->view(), block));
+  for (FaultRow& row : faults) {
+    state.faults.Remove(row, &tx->rows());
+    row.record.file_id = file;
+    row.record.index = index;
+    state.faults.Insert(row, &tx->rows());
+  }
+  return absl::OkStatus();
 }
 
 void RetireLastObject(Transaction* tx, const FileRecord& file, const Block& last,

@@ -32,6 +32,10 @@ std::optional<Reply> MakeDirectories(Transaction* tx, Resolved* at, size_t depth
                                      uint16_t last_mode, std::optional<uint16_t> unmasked,
                                      const std::string& owner);
 
+// REQUIRES: `parent` has no entry with this name, and the id is new.
+Directory* AddSubdirectory(Transaction* tx, Directory* parent, std::string_view name, InodeId id,
+                           const DirectoryRecord& record);
+
 // Adds a file, and a lease on it if it is open. REQUIRES: `parent` has no entry with this name.
 void AddFile(Transaction* tx, Directory* parent, std::string_view name, const FileRecord& file);
 // Rewrites a file's entry, and its lease if that changes. Does not change the times of the
@@ -61,6 +65,9 @@ void MoveDirectory(Transaction* tx, Directory* directory, Directory* to, std::st
 // UpdateFile or AddFile. REQUIRES: index < file->block_count.
 void SetBlock(Transaction* tx, FileRecord* file, uint64_t index, const Block& block,
               uint64_t old_hash);
+
+// Call it when a block of another file has become block `index` of `file`.
+absl::Status NoteBlockMoved(Transaction* tx, BlockId block, InodeId file, uint64_t index);
 
 // Removes the last block of a file, and its object. `last` is that block, and `row_hash` the hash
 // of its row, if it has one. The caller must then write the record back.

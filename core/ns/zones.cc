@@ -77,7 +77,7 @@ absl::StatusOr<std::optional<Reply>> CheckSameZone(Transaction* tx, const Resolv
   JFS_ASSIGN_OR_RETURN(const ZoneAt from, FindEnforcedZone(tx, source.parent()));
   JFS_ASSIGN_OR_RETURN(const ZoneAt to,
                        FindEnforcedZone(tx, target.directories[target.ancestor_depth()]));
-  if (from.root == to.root) return std::nullopt;
+  if (from.root == to.root || tx->state().IsMigrating(source.parent())) return std::nullopt;
   const std::string& path = source.path.text();
   if (to.root == nullptr) return Refuse(Code::kZoneBorder, {path, "from an encryption zone"});
   if (from.root == nullptr) return Refuse(Code::kZoneBorder, {path, "into an encryption zone"});

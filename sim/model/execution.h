@@ -120,6 +120,9 @@ class ReferenceNamespace::Execution {
   ns::Value operator()(const ns::ReencryptZone& call);
   ns::Value operator()(const ns::ReplaceEdeks& call);
 
+  // The tier `migration` has its own model.
+  ns::Value operator()(const ns::Migrate&) { return {}; }
+
   // token_calls.cc
   ns::Value operator()(const ns::IssueToken& call);
   ns::Value operator()(const ns::RenewToken& call);

@@ -375,6 +375,7 @@ ns::Value Answer(const Tree& root, bool safe_mode, const ns::Caller& caller,
           [](const ns::FindCapture&) -> ns::Value { return std::monostate{}; },
           [](const ns::FindExtent&) -> ns::Value { return std::monostate{}; },
           [](const ns::ListSnapshots&) -> ns::Value { return std::monostate{}; },
+          [](const ns::GetMigration&) -> ns::Value { return std::monostate{}; },
           [](const ns::ListOldEdeks&) -> ns::Value { return std::monostate{}; },
           [](const ns::ListEvents&) -> ns::Value { return std::monostate{}; },
           // Tokens are no part of a tree.

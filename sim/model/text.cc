@@ -277,6 +277,9 @@ struct OperationText {
     return absl::StrCat("reencrypt ", Word(c.path), c.start ? "" : " cancel",
                         " key=", Word(c.key_name), " version=", Word(c.version));
   }
+  std::string operator()(const ns::Migrate& c) const {
+    return absl::StrCat("migrate step=", static_cast<int>(c.step));
+  }
   std::string operator()(const ns::ReplaceEdeks& c) const {
     std::string text =
         absl::StrCat("replace-edeks zone=", c.zone, " began=", c.began, " from=", Word(c.from),
@@ -398,6 +401,7 @@ struct QueryText {
     return absl::StrCat("zones after=", q.after, " limit=", q.limit,
                         " which=", static_cast<int>(q.which));
   }
+  std::string operator()(const ns::GetMigration&) const { return "migration"; }
   std::string operator()(const ns::ListOldEdeks& q) const {
     return absl::StrCat("old-edeks zone=", q.zone);
   }
@@ -550,6 +554,7 @@ struct ValueText {
                       If("files", zone.reencryption.files));
     return text;
   }
+  std::string operator()(const ns::EncodedMigration&) const { return "a migration"; }
   std::string operator()(const ns::OldEdeks& v) const {
     return absl::StrCat(v.files.size(), " old EDEKs");
   }

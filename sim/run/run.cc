@@ -20,6 +20,7 @@
 #include "sim/bucket_tier/bucket_run.h"
 #include "sim/cluster/process.h"
 #include "sim/directory_tier/directory_run.h"
+#include "sim/migration_tier/migration_run.h"
 #include "sim/mirror_store/mirror_service.h"
 #include "sim/mirror_store/slot_oracles.h"
 #include "sim/mirror_tier/mirror_run.h"
@@ -684,6 +685,7 @@ RunResult RunPart(const RunConfig& config, std::ostream* trace, const RunHooks& 
     if (options.part == Tier::kNamespace) RunNamespaceTier(&world, options.bugs);
     if (options.part == Tier::kMirror || options.part == Tier::kSlots)
       RunMirrorTier(&world, &result.probes, config);
+    if (options.part == Tier::kMigration) RunMigrationTier(&world, options.bugs);
     if (options.part == Tier::kDirectory) RunDirectoryTier(&world);
     if (options.part == Tier::kBucket) RunBucketTier(&world, config);
     if (options.part == Tier::kOperator)

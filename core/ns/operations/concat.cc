@@ -55,7 +55,9 @@ std::optional<Reply> CheckSource(const State& state, const FileAt& target, const
   if (!state.snapshots.ViewersOf(source.parent, from).empty())
     return Refuse(Code::kConcatInSnapshot, {sent});
   if (from.id == to.id) return Refuse(Code::kConcatOntoItself, {sent, target.path});
-  if (from.open || from.block_count == 0) return Refuse(Code::kConcatSourceUnfit, {sent});
+  // A migration drops empty blocks.
+  if (from.open || (from.block_count == 0 && !state.IsMigrating(source.parent)))
+    return Refuse(Code::kConcatSourceUnfit, {sent});
   if (from.block_size > to.block_size) {
     return Refuse(Code::kConcatBlockSize,
                   {sent, std::to_string(from.block_size), std::to_string(to.block_size)});
@@ -87,22 +89,6 @@ absl::StatusOr<std::optional<Reply>> FindSource(Transaction* tx, const CallConte
   return CheckNotEncrypted(tx, *source);
 }
 
-// Notes that a block of another file has become the last one of `to`.
-absl::Status NoteMove(Transaction* tx, BlockId block, const FileRecord& to) {
-  State& state = tx->state();
-  if (state.Bound()) {
-    state.counters.highest_moved_block = std::max(state.counters.highest_moved_block, block);
-  }
-  JFS_ASSIGN_OR_RETURN(std::vector<FaultRow> faults, state.faults.Find(tx->view(), block));
-  for (FaultRow& row : faults) {
-    state.faults.Remove(row, &tx->rows());
-    row.record.file_id = to.id;
-    row.record.index = to.block_count - 1;
-    state.faults.Insert(row, &tx->rows());
-  }
-  return absl::OkStatus();
-}
-
 // Appends the blocks of `from` to `to`, and removes their rows from `from`: a block must never
 // belong to two files.
 absl::Status MoveBlocks(Transaction* tx, const FileRecord& from, FileRecord* to) {
@@ -115,7 +101,7 @@ absl::Status MoveBlocks(Transaction* tx, const FileRecord& from, FileRecord* to)
     ++to->block_count;
     to->length += block.bytes;
     SetBlock(tx, to, to->block_count - 1, block, 0);
-    JFS_RETURN_IF_ERROR(NoteMove(tx, block.id, *to));
+    JFS_RETURN_IF_ERROR(NoteBlockMoved(tx, block.id, to->id, to->block_count - 1));
   }
   return absl::OkStatus();
 }
@@ -163,9 +149,6 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Co
     JFS_RETURN_IF_ERROR(MoveBlocks(tx, source.file->record.file, &file));
     RemoveFile(tx, source.parent, source.name, *source.file, Counted::kYes, Blocks::kMoved);
   }
-  // The position that this mutation gets.
-  const CountersRecord& counters = tx->state().counters;
-  tx->state().blocks_moved = Position::Of(counters.lineage, counters.sequence + 1);
   file.mtime = tx->wall();
   UpdateFile(tx, target.parent, target.name, *target.file, file);
   tx->AddEvent(

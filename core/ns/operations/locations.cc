@@ -128,6 +128,9 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
   JFS_ASSIGN_OR_RETURN(
       BlockLocations locations,
       LocationsOf(view, at, file, PolicyIn(at.parent(), file.policy), query.offset, query.length));
+  if (state.IsMigrating(call.root) &&
+      std::ranges::any_of(locations.blocks, [](const Block& one) { return !one.object.exists(); }))
+    return Refuse(Code::kNotCopiedYet, {at.path.text(), state.migration.record().source});
   FileStatus crypto;
   JFS_RETURN_IF_REFUSED(OpenEncryption(state, view, at, &crypto));
   locations.encryption = std::move(crypto.encryption);

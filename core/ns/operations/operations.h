@@ -72,6 +72,9 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Ru
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const CreateZone& op);
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const ReencryptZone& op);
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const ReplaceEdeks& op);
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Migrate& op);
+// Returns whether a call may change a namespace that is being migrated.
+bool IsAllowedInMigration(const Caller& caller, const Operation& operation);
 
 // Execute one call of a data server. They work on all namespaces, also in safe mode, because they
 // report what has happened already. The caller has been checked.
@@ -149,6 +152,8 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
                              const ListZones& query);
 absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
                              const ListOldEdeks& query);
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const GetMigration& query);
 
 }  // namespace jfs::ns
 

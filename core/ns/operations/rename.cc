@@ -73,6 +73,11 @@ std::optional<Reply> CheckTargetLimits(const State& state, const Resolved& sourc
 
 void Move(Transaction* tx, const Resolved& source, Directory* to, const Path& target) {
   const std::string_view name = target.last();
+  if (tx->state().IsMigrating(to)) {
+    // HDFS gives a directory the time of a new entry, even if that lies in the future.
+    to->mtime = std::max(
+        to->mtime, source.is_file() ? source.file->record.file.mtime : source.directory()->mtime);
+  }
   tx->AddEvent(
       to, {.kind = FileEvent::Kind::kRename, .path = source.path.text(), .target = target.text()});
   if (source.is_file()) {

@@ -62,6 +62,7 @@ std::string SafeModeText(const Operation& operation) {
           [](const CreateZone& op) { return "create encryption zone on " + op.path; },
           [](const ReencryptZone& op) { return "re-encrypt " + op.path; },
           [](const ReplaceEdeks&) { return std::string("re-encrypt"); },
+          [](const Migrate&) { return std::string("migrate"); },
           // Commands of the cluster itself. Safe mode does not stop them.
           [](const StoreCapture&) { return std::string(); },
           [](const CreateNamespace&) { return std::string(); },

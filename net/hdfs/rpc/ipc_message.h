@@ -29,6 +29,7 @@ inline constexpr int32_t kNoCallId = -1;  // for errors that concern the whole c
 inline constexpr char kClientProtocol[] = "org.apache.hadoop.hdfs.protocol.ClientProtocol";
 inline constexpr char kNamenodeProtocol[] =
     "org.apache.hadoop.hdfs.server.protocol.NamenodeProtocol";
+inline constexpr char kMigrationProtocol[] = "jfs.MigrationProtocol";
 inline constexpr char kHaServiceProtocol[] = "org.apache.hadoop.ha.HAServiceProtocol";
 inline constexpr char kGetUserMappingsProtocol[] =
     "org.apache.hadoop.tools.GetUserMappingsProtocol";

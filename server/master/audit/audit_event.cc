@@ -165,6 +165,13 @@ Described Describe(const ns::ReencryptZone& call) {
 }
 Described Describe(const ns::GetZone& call) { return Name("getEZForPath", call.path); }
 
+Described Describe(const ns::Migrate& call) {
+  constexpr std::string_view kSteps[] = {"migrateBegin",  "migrateReplay",  "migrateAdopt",
+                                         "migrateRecopy", "migrateCutover", "migrateFinish",
+                                         "migrateAbort"};
+  return Name(kSteps[static_cast<size_t>(call.step)]);
+}
+
 Described Describe(const ns::IssueToken&) { return Name("getDelegationToken"); }
 Described Describe(const ns::RenewToken& call) {
   return Name("renewDelegationToken", NameToken(call.token.identifier));
@@ -209,7 +216,7 @@ concept LeaderCommand =
 
 template <typename Call>
 requires WriterStep<Call> || DataServerCall<Call> || LeaderCommand<Call> ||
-    OneOf<Call, ns::GetSafeMode, ns::FindToken, ns::ListEvents, ns::ListZones>
+    OneOf<Call, ns::GetSafeMode, ns::FindToken, ns::ListEvents, ns::ListZones, ns::GetMigration>
         Described Describe(const Call&) {
   return std::nullopt;
 }

@@ -45,6 +45,7 @@ std::span<const MethodEntry> AttributeCalls();
 std::span<const MethodEntry> SnapshotCalls();
 std::span<const MethodEntry> EventCalls();
 std::span<const MethodEntry> ZoneCalls();
+std::span<const MethodEntry> MigrationCalls();
 std::span<const MethodEntry> StorageFeatureCalls();
 std::span<const MethodEntry> ServiceCalls();
 std::span<const MethodEntry> TokenCalls();

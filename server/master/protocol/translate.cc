@@ -40,6 +40,7 @@ std::vector<Protocol> MakeProtocols() {
                    EventCalls(), ZoneCalls(), StorageFeatureCalls(), ServiceCalls(), TokenCalls(),
                    DataServerCalls()})},
           {rpc::kHaServiceProtocol, sorted({HaServiceCalls()})},
+          {rpc::kMigrationProtocol, sorted({MigrationCalls()})},
           {rpc::kNamenodeProtocol, sorted({NamenodeCalls()})},
           {rpc::kGetUserMappingsProtocol, sorted({GetUserMappingsCalls()})},
           {rpc::kRefreshUserMappingsProtocol, sorted({RefreshUserMappingsCalls()})},

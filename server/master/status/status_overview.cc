@@ -7,6 +7,7 @@
 #include "absl/strings/str_replace.h"
 
 #include "core/base/concat.h"
+#include "core/ns/migration.h"
 #include "net/http/html.h"
 #include "server/master/admin/volume_health.h"
 #include "server/master/config/master_set.h"
@@ -248,6 +249,15 @@ void ShowThisMaster(const StatusSources& sources, const net::StatusSnapshot& sna
     Notice(out, Mood::kBad,
            "The disks of the masters were rolled back. Do not leave safe mode: see 'After a "
            "rollback' in docs/operating/recover.md.");
+  }
+  if (sources.state != nullptr && sources.state->migration().active()) {
+    const ns::Migration& migration = sources.state->migration();
+    const std::optional<uint64_t> pause = migration.ExpectedPauseSeconds();
+    Notice(out, Mood::kWarning,
+           Concat("Read-only during the migration from ", migration.source, ": ",
+                  migration.PhaseName(), " at transaction ", migration.txid,
+                  ". Blocks: ", migration.copied_blocks, " copied, ", migration.backlog.blocks,
+                  " to go. Expected pause: ", pause ? Concat(*pause, " s.") : "not known yet."));
   }
   for (const std::string& name : sources.in_safe_mode) {
     Notice(out, Mood::kWarning, Concat("Namespace ", name, " is in safe mode: it is read-only."));

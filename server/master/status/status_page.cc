@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "core/ns/migration.h"
 #include "net/event_loop.h"
 #include "os/wall_clock.h"
 #include "server/master/admin/volume_health.h"
@@ -100,6 +101,12 @@ void DescribeRaft(const node::NodeStatus& node, StatusSnapshot* out) {
 
 void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
   Gauge(out, "jfs_safe_mode", "1 in safe mode.", state.safe_mode() ? 1 : 0);
+  const ns::Migration& migration = state.migration();
+  Gauge(out, "jfs_migration_backlog_bytes", "Bytes that a migration has yet to copy.",
+        static_cast<double>(migration.backlog.bytes));
+  Gauge(out, "jfs_migration_replay_timestamp_seconds",
+        "When a migration last followed its source; 0 without one.",
+        migration.active() ? static_cast<double>(migration.replayed.value) / 1000 : 0);
   StatusTable table{.name = "namespaces", .columns = {"name", "directories", "files", "bytes"}};
   for (const ns::Namespace::NamespaceInfo& info : state.namespaces()) {
     const ns::Namespace::Totals totals = state.totals(info.id);

@@ -1,0 +1,118 @@
+#include "core/ns/migration.h"
+
+#include <string>
+#include <vector>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+#include "core/ns/error_text.h"
+#include "core/ns/testing/test_mirror.h"
+#include "core/ns/testing/test_world.h"
+
+namespace jfs::ns {
+namespace {
+
+// The tier `migration` of the simulator checks the replay and the cutover.
+class MigrationTest : public ::testing::Test {
+ protected:
+  MigrationTest() { world_.Run(FinalizeUpgrade{}); }
+
+  const Migration& migration() { return world_.ns().migration(); }
+
+  // Returns the refusal, or nothing.
+  std::string Take(const MigrationStep& step) {
+    const Reply reply = world_.Run(EncodeStep(migration().id, step));
+    return reply.code == Code::kOk ? "" : TextOf(reply.code, reply.arguments).message;
+  }
+
+  void Load() {
+    ASSERT_EQ(Take(BeginMigration{"hdfs://old", "pool", 10}), "");
+    ASSERT_EQ(
+        Take(ReplayEdits{ReplayEdits::Origin::kEndOfImage, 0, 1, {{1, {}, File("/f", 20'000, 3)}}}),
+        "");
+  }
+
+  static std::vector<SourceEdit::Change> File(const std::string& path, InodeId id,
+                                              uint64_t blocks) {
+    return {AddInode{path, id, 0644, "alice", "staff", {}, {}, 1, 100},
+            SetContents{.path = path, .lengths = {100 * blocks}}};
+  }
+
+  std::string Replay(std::vector<SourceEdit::Change> changes) {
+    const uint64_t txid = migration().txid + 1;
+    return Take(
+        ReplayEdits{.from = txid - 1, .to = txid, .edits = {{txid, {}, std::move(changes)}}});
+  }
+
+  TestWorld world_{SetMirror{.on = true}};
+};
+
+TEST_F(MigrationTest, NeverBeginsOverFiles) {
+  world_.Make("/precious");
+  EXPECT_THAT(Take(BeginMigration{}), ::testing::HasSubstr("without files"));
+  Take(AbortMigration{});
+  EXPECT_EQ(world_.Tree(), "/precious");
+}
+
+TEST_F(MigrationTest, StopsAtAnEditThatDoesNotFit) {
+  Load();
+  for (const auto& changes : {File("/no/parent", 20'001, 1),
+                              File("/same-id", 20'000, 1),
+                              File("/own-id", kFirstOwnInode + 9, 1),
+                              {Delete{"/missing"}},
+                              {Rename{"/missing", "/b"}},
+                              {Mkdirs{"/d"}},
+                              {SetContents{"/f", SetContents::How::kTruncate, {301}}}})
+    EXPECT_THAT(Replay(changes), ::testing::StartsWith("cannot apply transaction 11: "));
+  EXPECT_EQ(world_.Tree(), "/.nameraft-migration/ /f");
+}
+
+TEST_F(MigrationTest, GoesOnAfterALimitIsRaised) {
+  Load();
+  EXPECT_THAT(Replay(File("/long", 20'001, 10'001)), ::testing::HasSubstr("max-blocks-per-file"));
+  world_.Run(SetLimits{.max_blocks_per_file = 20'000, .rules = kNewestRules});
+  EXPECT_EQ(Replay(File("/long", 20'001, 10'001)), "");
+  EXPECT_EQ(migration().backlog.blocks, 10'004u);
+}
+
+TEST_F(MigrationTest, BoundsTheWorkOfOneStep) {
+  Load();
+  const ReplayEdits run{
+      .from = 10,
+      .to = 12,
+      .edits = {{11, {}, File("/a", 20'001, 5000)}, {12, {}, File("/b", 20'002, 1)}}};
+  for (const uint64_t txid : {11, 12, 12}) {
+    EXPECT_EQ(Take(run), "");
+    EXPECT_EQ(migration().txid, txid);
+  }
+}
+
+TEST_F(MigrationTest, IgnoresOnlyAccessTimesOfItsOwnDuration) {
+  Load();
+  Replay({SetTimes{"/f", {}, WallMillis(7)}, SetTimes{"/f", {}, WallMillis(world_.wall)}});
+  EXPECT_EQ(std::get<FileStatus>(world_.Ask(GetFileInfo{"/f"}).value).atime, WallMillis(7));
+}
+
+TEST_F(MigrationTest, WaitsForAMirrorThatIsBehind) {
+  Load();
+  world_.Run(SetMirror{.on = true, .outbox_bytes = world_.ns().mirror().outbox_bytes * 3 / 2});
+  EXPECT_EQ(Replay({}), "the mirror is behind");
+  world_.Run(MirrorProgress{world_.ns().position().sequence()});
+  EXPECT_EQ(Replay({}), "");
+}
+
+TEST_F(MigrationTest, SurvivesARecovery) {
+  Load();
+  TestMirror mirror;
+  mirror.Take(world_);
+  TestWorld recovered{TestWorld::Empty()};
+  Random random(1);
+  RecoverFrom(mirror, 1, &random, &recovered);
+  EXPECT_TRUE(recovered.ns().migration() == migration());
+  EXPECT_EQ(recovered.Run(Mkdirs{"/d"}).code, Code::kMigrating);
+  EXPECT_EQ(recovered.Findings(), "");
+}
+
+}  // namespace
+}  // namespace jfs::ns

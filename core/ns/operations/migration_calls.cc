@@ -1,0 +1,348 @@
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "core/base/concat.h"
+#include "core/base/status_macros.h"
+#include "core/ns/error_text.h"
+#include "core/ns/keys.h"
+#include "core/ns/operations/edit_replayer.h"
+#include "core/ns/operations/find_block.h"
+#include "core/ns/operations/operations.h"
+#include "core/ns/refusal.h"
+#include "core/ns/tree_changes.h"
+
+namespace jfs::ns {
+namespace {
+
+using Phase = Migration::Phase;
+
+constexpr uint32_t kRowsPerMigrationStep = 2000;
+
+template <typename... Words>
+Reply RefuseStep(const Words&... words) {
+  return Refuse(Code::kMigrationRefused, {jfs::Concat(words...)});
+}
+
+const Migration& MigrationOf(Transaction* tx) { return tx->state().migration.record(); }
+
+Migration& ChangeMigration(Transaction* tx) {
+  tx->MarkChanged();
+  return tx->state().migration.mutable_record();
+}
+
+bool IsStagingPath(std::string_view path) {
+  const std::string prefix = jfs::Concat("/.reserved/raw", kStagingDirectory, "/");
+  return path.size() > prefix.size() && path.starts_with(prefix) &&
+         path.find('/', prefix.size()) == std::string_view::npos;
+}
+
+bool HasDeletedRows(const State& state) {
+  return !state.pending_deletes.empty() || !state.snapshots.deleted().empty();
+}
+
+// Gives the root the attributes of a new one.
+absl::Status ResetRoot(Transaction* tx, const CallContext& call) {
+  Directory* const root = call.root;
+  for (const std::string& prefix : {XAttrsOf(root->id), ZoneRowKey(root->id)}) {
+    JFS_ASSIGN_OR_RETURN(const auto rows, CopyRows(tx->view(), prefix, EndOf(prefix), UINT32_MAX));
+    for (const CopiedRow& row : rows) tx->rows().Remove(row.key, RowHash(row.key, row.value));
+  }
+  tx->snapshots().RemoveRoot(root->id, &tx->rows());
+  root->owner = call.caller.user;
+  tx->tree().SetMode(root, 0755);
+  tx->ChangeFeatures(root, [](DirectoryFeatures& features) { features = {}; });
+  return absl::OkStatus();
+}
+
+absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call,
+                               const BeginMigration& step) {
+  State& state = tx->state();
+  if (const Migration& old = MigrationOf(tx); old.active()) {
+    if (old.block_pool == step.block_pool && old.phase != Phase::kAborting) return Reply{};
+    return RefuseStep("there is a migration from ", old.source,
+                      ": end it with 'nameraft migrate abort'");
+  }
+  if (tx->limits().rules < kZoneRules) return Refuse(Code::kNotFinalized, {"A migration"});
+  // No row may name an inode id that the source can have.
+  if (state.namespaces.size() != 1 || call.root->id != CountersRecord().next_inode ||
+      !call.root->empty() || call.root->totals.snapshots.snapshots != 0 ||
+      state.faults.incomplete() != 0)
+    return RefuseStep(
+        "a migration keeps inode ids, so it needs a cluster with one namespace and without files, "
+        "snapshots or incomplete blocks");
+  if (HasDeletedRows(state))
+    return Refuse(Code::kMigrationWaits, {"deleted files are being removed"});
+  if (step.source.size() + step.block_pool.size() > 1024)
+    return RefuseStep("the name of the source is too long");
+
+  tx->RaiseFeatureLevel(kMigrationFeatureLevel);
+  CountersRecord& counters = state.counters;
+  counters.next_inode = std::max(counters.next_inode, kFirstOwnInode);
+  ChangeMigration(tx) = {.phase = Phase::kLoading,
+                         .id = Position::Of(counters.lineage, counters.sequence + 1).packed,
+                         .source = step.source,
+                         .block_pool = step.block_pool,
+                         .txid = step.image_txid,
+                         .began = counters.wall,
+                         .replayed = counters.wall};
+  JFS_RETURN_IF_ERROR(ResetRoot(tx, call));
+  DirectoryRecord staging = call.root->Record();
+  staging.mode = 0700;
+  staging.features.policy = StoragePolicy::kCold;  // or the copy would flood the caches
+  AddSubdirectory(tx, call.root, kStagingDirectory.substr(1), tx->NewInodeId(), staging);
+  return Reply{};
+}
+
+absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call, const ReplayEdits& step) {
+  const bool from_log = step.origin == ReplayEdits::Origin::kLog;
+  if (from_log == (MigrationOf(tx).phase == Phase::kLoading))
+    return from_log ? RefuseStep("the image is not loaded yet") : Reply{};
+  Migration& migration = ChangeMigration(tx);
+  uint64_t& cursor = from_log ? migration.txid : migration.loaded;
+  const char* const unit = from_log ? "transaction" : "image record";
+  if (step.from > cursor)
+    return RefuseStep("there is a gap: ", unit, "s ", cursor + 1, " to ", step.from,
+                      " are missing");
+  uint64_t previous = step.from;
+  for (const SourceEdit& edit : step.edits) {
+    if (edit.number <= std::exchange(previous, edit.number) || edit.number > step.to)
+      return RefuseStep(unit, " ", edit.number, " is out of order");
+  }
+
+  EditReplayer replayer(tx, call);
+  for (const SourceEdit& edit : step.edits) {
+    if (edit.number <= cursor) continue;
+    if (replayer.cost() > kRowsPerMigrationStep) return Reply{};
+    JFS_ASSIGN_OR_RETURN(const Reply reply, replayer.Replay(edit));
+    if (reply.code != Code::kOk)
+      return RefuseStep("cannot apply ", unit, " ", edit.number, ": ",
+                        TextOf(reply.code, reply.arguments).message);
+    cursor = edit.number;
+  }
+  cursor = std::max(cursor, step.to);
+  migration.replayed = tx->state().counters.wall;
+  if (step.origin == ReplayEdits::Origin::kEndOfImage) migration.phase = Phase::kFollowing;
+  return Reply{};
+}
+
+// Returns nothing unless the migrated namespace has this file.
+absl::StatusOr<std::optional<FileAt>> FindMigrated(Transaction* tx, const CallContext& call,
+                                                   InodeId id) {
+  FileAt at;
+  JFS_ASSIGN_OR_RETURN(const std::optional<Reply> refused,
+                       FindFile(tx, call, "/", id, "", "migrate", &at));
+  if (refused || !at.file) return std::nullopt;
+  return at;
+}
+
+// Returns false if the missing block is no longer in its place.
+absl::StatusOr<bool> ReplaceMissing(Transaction* tx, const CallContext& call,
+                                    const MissingBlock& missing, const Block& copy) {
+  JFS_ASSIGN_OR_RETURN(const std::optional<FileAt> at, FindMigrated(tx, call, missing.file_id));
+  if (!at || missing.index >= at->file->record.file.block_count) return false;
+  FileRecord file = at->file->record.file;
+  uint64_t row_hash = 0;
+  JFS_ASSIGN_OR_RETURN(const Block old, ReadBlock(tx->view(), file, missing.index, &row_hash));
+  JFS_ASSIGN_OR_RETURN(auto row, tx->state().migration.Find(tx->view(), file.id));
+  const bool same = old.id == missing.id || tx->state().bugs.Has(PlantedBug::kN43StaleCopyAdopted);
+  if (!same || old.object.exists() || old.bytes != copy.bytes || row.record.blocks == 0)
+    return false;
+
+  SetBlock(tx, &file, missing.index, copy, row_hash);
+  UpdateFile(tx, at->parent, at->name, *at->file, file);
+  JFS_RETURN_IF_ERROR(NoteBlockMoved(tx, copy.id, file.id, missing.index));
+  --row.record.blocks;
+  row.record.bytes -= copy.bytes;
+  JFS_RETURN_IF_ERROR(tx->state().migration.Put(tx->view(), file.id, row.record, &tx->rows()));
+  return true;
+}
+
+absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call, const AdoptBlock& step) {
+  JFS_ASSIGN_OR_RETURN(const std::optional<FileAt> staged, FindMigrated(tx, call, step.staged));
+  if (!staged) return Reply{};
+  const FileRecord& file = staged->file->record.file;
+  if (file.id < kFirstOwnInode || file.open || file.block_count != 1)
+    return RefuseStep(staged->path, " is not a closed staging file with one block");
+  const Block& copy = file.inline_blocks.front();
+  if (!copy.object.exists() || copy.bytes != step.missing.bytes ||
+      copy.object.bytes != copy.bytes || copy.object.crc32c != step.crc32c)
+    return RefuseStep(staged->path, " does not have the bytes that were read from the source");
+  JFS_ASSIGN_OR_RETURN(const bool adopted, ReplaceMissing(tx, call, step.missing, copy));
+  RemoveFile(tx, staged->parent, staged->name, *staged->file, Counted::kYes,
+             adopted ? Blocks::kMoved : Blocks::kRemoved);
+  if (!adopted) return Reply{};
+  Migration& migration = ChangeMigration(tx);
+  ++migration.copied_blocks;
+  migration.copied_bytes += copy.bytes;
+  const WallMillis now = tx->state().counters.wall;
+  migration.copying_millis +=
+      std::min<uint64_t>(step.millis, now.value - std::exchange(migration.copied, now).value);
+  return Reply{};
+}
+
+absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call, const RecopyFile& step) {
+  return EditReplayer(tx, call).Recopy(step.file_id);
+}
+
+absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext&, const SetCutover& step) {
+  const Migration& old = MigrationOf(tx);
+  const Phase phase = step.on ? Phase::kCuttingOver : Phase::kFollowing;
+  if (old.phase == Phase::kLoading) return RefuseStep("the image is not loaded yet");
+  if (step.attempt == old.attempt && phase == old.phase) return Reply{};
+  if (step.attempt <= old.attempt) return RefuseStep("another cutover has begun since");
+  Migration& migration = ChangeMigration(tx);
+  migration.attempt = step.attempt;
+  migration.phase = phase;
+  return Reply{};
+}
+
+absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call,
+                               const FinishMigration& step) {
+  State& state = tx->state();
+  const Migration& old = MigrationOf(tx);
+  if (old.phase != Phase::kCuttingOver ||
+      (step.attempt != old.attempt && !state.bugs.Has(PlantedBug::kN44CutoverNotFenced)))
+    return RefuseStep("this cutover was abandoned");
+  if (step.frozen_txid != old.txid + 1)
+    return RefuseStep("the source is at transaction ", step.frozen_txid, ", but the replay at ",
+                      old.txid);
+  if (step.left_out.size() > kRowsPerMigrationStep)
+    return RefuseStep("at most ", kRowsPerMigrationStep, " files can be left out");
+  std::vector<FileAt> left_out;
+  for (const InodeId id : std::set(step.left_out.begin(), step.left_out.end())) {
+    JFS_ASSIGN_OR_RETURN(std::optional<FileAt> at, FindMigrated(tx, call, id));
+    if (!at) continue;
+    JFS_ASSIGN_OR_RETURN(const auto row, state.migration.Find(tx->view(), id));
+    if (!row.record.finished()) left_out.push_back(*std::move(at));
+  }
+  const uint64_t unfinished = old.backlog.files - left_out.size(),
+                 lost = state.faults.missing() + state.faults.corrupt();
+  if (unfinished + lost > 0 && HasDeletedRows(state))
+    return Refuse(Code::kMigrationWaits, {"deleted files are being removed"});
+  if (unfinished > 0) return RefuseStep(unfinished, " files are open or not copied yet");
+  if (lost > 0)
+    return RefuseStep(
+        lost, " copied blocks are missing or corrupt: run 'nameraft migrate verify --data'");
+
+  for (const FileAt& at : left_out) RemoveFile(tx, at.parent, at.name, *at.file);
+  JFS_RETURN_IF_ERROR(Execute(tx, call, Delete{std::string(kStagingDirectory), true}).status());
+  Migration& migration = ChangeMigration(tx);
+  migration.phase = Phase::kDone;
+  migration.ended = state.counters.sequence + 1;
+  // A reader from before the migration has missed all of it.
+  tx->RestartEvents();
+  return Reply{};
+}
+
+absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call, const AbortMigration&) {
+  ChangeMigration(tx).phase = Phase::kAborting;
+  const std::string all = EntriesOf(call.root->id);
+  JFS_ASSIGN_OR_RETURN(const auto rows,
+                       CopyRows(tx->view(), all, EndOf(all), kRowsPerMigrationStep));
+  for (const CopiedRow& row : rows)
+    JFS_RETURN_IF_ERROR(Execute(tx, call, Delete{"/" + row.key.substr(all.size()), true}).status());
+  if (!call.root->empty() || MigrationOf(tx).backlog.files > 0) return Reply{};
+  JFS_RETURN_IF_ERROR(ResetRoot(tx, call));
+  ChangeMigration(tx) = {};
+  return Reply{};
+}
+
+// Returns the answer to a step that must not be taken now.
+std::optional<Reply> ScreenStep(const State& state, const Migrate& op) {
+  using Step = Migrate::Step;
+  const Migration& migration = state.migration.record();
+  if (op.step == Step::kBegin) return std::nullopt;
+  if (op.step == Step::kAbort && migration.phase == Phase::kNone) return Reply{};
+  if (op.id != migration.id || migration.phase == Phase::kNone ||
+      (migration.phase == Phase::kAborting && op.step != Step::kAbort))
+    return RefuseStep("the migration was aborted");
+  if (migration.phase == Phase::kDone)
+    return op.step == Step::kFinish ? Reply{} : RefuseStep("the cutover is done");
+  // An overflow of the outbox would leave the cluster without a mirror.
+  const MirrorRecord& mirror = state.outbox.record();
+  if ((op.step == Step::kReplay || op.step == Step::kAdopt) && mirror.recording() &&
+      !mirror.whole && mirror.mirrored < mirror.last && state.outbox.bytes() > mirror.cap_bytes / 2)
+    return Refuse(Code::kMigrationWaits, {"the mirror is behind"});
+  return std::nullopt;
+}
+
+// Adds a file to the page unless it is deleted. Returns the number of rows that this took.
+absl::StatusOr<uint64_t> ListUnfinished(const State& state, const kv::View& view, InodeId id,
+                                        const UnfinishedFile& unfinished, MigrationPage* page) {
+  JFS_ASSIGN_OR_RETURN(const FileById file, FindFileById(state, view, id));
+  if (file.ns == 0) return 1;
+  MigrationPage::File listed{
+      id, Path::Parse(state.tree.PathOf(file.parent))->Child(file.name).text(), unfinished.open};
+  const uint64_t end = unfinished.tail.value_or(UINT64_MAX);
+  for (uint64_t i = 0, offset = 0, unused_hash = 0; i < file.record.block_count && offset < end;
+       ++i) {
+    JFS_ASSIGN_OR_RETURN(const Block block, ReadBlock(view, file.record, i, &unused_hash));
+    if (!block.object.exists()) listed.blocks.push_back({id, i, block.id, offset, block.bytes});
+    offset += block.bytes;
+  }
+  page->files.push_back(std::move(listed));
+  return 1 + file.record.block_count;
+}
+
+}  // namespace
+
+bool IsAllowedInMigration(const Caller& caller, const Operation& operation) {
+  return std::visit(
+      [&caller]<typename Op>(const Op& op) {
+        if constexpr (kIsOneOf<Op, Create, Delete>) {
+          return caller.superuser && IsStagingPath(op.path);
+        } else if constexpr (kIsOneOf<Op, AddBlock, AbandonBlock, UpdateBlockForPipeline,
+                                      UpdatePipeline, Fsync, Complete>) {
+          return caller.superuser;  // only staging files are open
+        } else {
+          return kIsOneOf<Op, Migrate, IssueToken, RenewToken, CancelToken, RenameNamespace>;
+        }
+      },
+      operation);
+}
+
+absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Migrate& op) {
+  if (!call.caller.superuser)
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, "migrate"});
+  if (call.root->root_of != kMigratedNamespace)
+    return RefuseStep("only the first namespace can be migrated");
+  JFS_RETURN_IF_REFUSED(ScreenStep(tx->state(), op));
+  const std::optional<MigrationStep> step = DecodeStep(op);
+  if (!step) return RefuseStep("malformed request: use the 'nameraft' of the masters' release");
+  tx->set_source_time(WallMillis());
+  absl::StatusOr<Reply> reply =
+      std::visit([&](const auto& one) { return TakeStep(tx, call, one); }, *step);
+  tx->set_source_time(std::nullopt);
+  return reply;
+}
+
+absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const CallContext& call,
+                             const GetMigration& query) {
+  if (!call.caller.superuser)
+    return Refuse(Code::kSuperuserRequired, {call.caller.user, "getMigration"});
+  MigrationPage page{state.migration.record()};
+  const MirrorRecord& mirror = state.outbox.record();
+  page.unmirrored = mirror.state != MirrorState::kOff &&
+                    (mirror.state != MirrorState::kOn || mirror.mirrored < page.migration.ended);
+  if (query.limit == 0 || page.migration.backlog.files == 0)
+    return Answer(EncodedMigration{EncodeRecord(page)});
+  const auto at = view.Scan(PrefixOf(Prefix::kMigration, query.after) + '\0',
+                            EndOf(PrefixOf(Prefix::kMigration)));
+  for (uint64_t cost = 0; at->Valid() && cost < std::min(query.limit, kRowsPerMigrationStep);
+       at->Next()) {
+    UnfinishedFile unfinished;
+    if (!ParseInodeKey(at->key(), Prefix::kMigration, &page.next) ||
+        !DecodeRecord(at->value(), &unfinished))
+      return CorruptRow(at->key());
+    JFS_ASSIGN_OR_RETURN(const uint64_t rows,
+                         ListUnfinished(state, view, page.next, unfinished, &page));
+    cost += rows;
+  }
+  JFS_RETURN_IF_ERROR(at->status());
+  if (!at->Valid()) page.next = 0;
+  return Answer(EncodedMigration{EncodeRecord(page)});
+}
+
+}  // namespace jfs::ns
