@@ -7,6 +7,7 @@ import re
 from subprocess import PIPE
 
 import pytest
+from engines import write_site
 from harness import HADOOP, JVM, Client, class_path, jars, java, spawn
 
 HERE = "jfs://test"
@@ -50,20 +51,22 @@ class Session:
         return [re.sub(r"\b1\d{12}\b", "now", event) for event in self("events", watch)]
 
 
+@contextlib.contextmanager
+def open_session(conf, cluster, settings=()):
+    Client(conf, ",".join([cluster.masters] * 3))  # The examples name three.
+    site = conf / "hdfs-site.xml"
+    write_site(site, {"dfs.blocksize": BLOCK, "dfs.replication": 1, "dfs.client.block.write.locateFollowingBlock.initial.delay.ms": 20,
+                      **dict(settings)}, site.read_text())
+    path = f"{conf}:{class_path()}:{jars(HADOOP / 'distcp.xml', 'distcp')}/*"
+    with spawn(*JVM, "-cp", path, "jfs.hadoop.SnapshotClient", stdin=PIPE, stdout=PIPE, text=True) as process:
+        yield Session(process, conf)
+
+
 @pytest.fixture
 def connect(work, superuser):
     """connect(CLUSTER) returns a Session."""
     with contextlib.ExitStack() as stack:
-        def start(cluster):
-            conf = Client(work / "conf", cluster.masters).conf
-            settings = {"dfs.blocksize": BLOCK, "dfs.replication": 1, "dfs.client.block.write.locateFollowingBlock.initial.delay.ms": 20}
-            site = conf / "hdfs-site.xml"
-            site.write_text(site.read_text().replace("</configuration>", "".join(
-                f"<property><name>{key}</name><value>{value}</value></property>" for key, value in settings.items()) + "</configuration>"))
-            path = f"{conf}:{class_path()}:{jars(HADOOP / 'distcp.xml', 'distcp')}/*"
-            return Session(stack.enter_context(spawn(*JVM, "-cp", path, "jfs.hadoop.SnapshotClient", stdin=PIPE, stdout=PIPE, text=True)), conf)
-
-        yield start
+        yield lambda cluster: stack.enter_context(open_session(work / "conf", cluster))
 
 
 def same(check, name, expected, found):

@@ -51,6 +51,7 @@ step_simulator() {
   counted_once sample 5000 --tier pipeline
   counted_once sample 5000 --tier bucket
   counted_once sample 10000 --tier directory
+  counted_once sample 1000 --tier migration
   counted_once sample 2000 --tier slots
   counted sample 60 --tier retention
   counted sample 200 --tier operator
@@ -95,7 +96,7 @@ install_programs() {
 step_hadoop() {
   tests/hadoop/setup.sh || return 1
   counted run_pytest tests/compat/test_{differential,shell,observers,kerberos,secure_web,data_faults}.py \
-    tests/compat/test_{client_settings,rollback,snapshot_clients,zones}.py \
+    tests/compat/test_{client_settings,rollback,snapshot_clients,zones,migration}.py \
     tests/integration/test_{loads,options,directory_mirror,change_masters,self_repair,nameraft,drain,namenode_keys,appends,snapshots}.py \
     --seeds=1..2 --operations=400 --seconds=120 --runs=3 --bin="$bin"
 }

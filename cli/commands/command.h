@@ -61,6 +61,7 @@ Invocation DefineConfirmed(CLI::App* app, ServiceFlags* flags) {
 std::vector<Subcommand> ClusterCommands();
 std::vector<Subcommand> FileCommands();
 std::vector<Subcommand> SnapshotCommands();
+std::vector<Subcommand> MigrationCommands();
 std::vector<Subcommand> RecoveryCommands();
 std::vector<Subcommand> MasterCommands();
 std::vector<Subcommand> StoreCommands();

@@ -25,6 +25,7 @@ constexpr std::pair<const char*, std::vector<Subcommand> (*)()> kCommandGroups[]
     {"Cluster", ClusterCommands},
     {"Files", FileCommands},
     {"Snapshots and events", SnapshotCommands},
+    {"Migration from HDFS", MigrationCommands},
     {"Recovery", RecoveryCommands},
     {"Masters", MasterCommands},
     {"Mirror and block store", StoreCommands}};

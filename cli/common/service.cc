@@ -273,6 +273,11 @@ rpc::IpcClient::Options OptionsForOnly(const ServiceFlags& flags, const net::Hos
   return out;
 }
 
+absl::StatusOr<std::optional<security::KerberosClient>> FindKerberos(const ServiceFlags& flags) {
+  JFS_ASSIGN_OR_RETURN(AuthSettings auth, ReadAuthSettings(flags));
+  return std::move(auth.kerberos);
+}
+
 absl::StatusOr<ServedPath> FindServedPath(const ServiceFlags& flags, const std::string& text) {
   JFS_ASSIGN_OR_RETURN(const Target target, ParseTarget(text, UserName(flags)));
   if (target.master.has_value()) return ServedPath{{*target.master}, target.path};

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,6 +11,7 @@
 
 #include "cli/common/target.h"
 #include "net/hdfs/rpc/ipc_client.h"
+#include "net/security/kerberos.h"
 #include "net/socket.h"
 #include "server/daemon/settings.h"
 
@@ -53,6 +55,9 @@ rpc::IpcClient::Options ClientOptions(const ServiceFlags& flags,
                                       std::vector<net::HostPort> masters);
 // That client follows the set of masters. This one talks to `master` alone.
 rpc::IpcClient::Options OptionsForOnly(const ServiceFlags& flags, const net::HostPort& master);
+
+// Returns how ClientOptions would authenticate, or nothing without Kerberos.
+absl::StatusOr<std::optional<security::KerberosClient>> FindKerberos(const ServiceFlags& flags);
 
 // A path, and the masters of its namespace.
 struct ServedPath {

@@ -32,6 +32,7 @@ public final class SnapshotClient {
   private final Configuration conf = new HdfsConfiguration();
   private final Map<Path, HdfsDataOutputStream> streams = new HashMap<>();
   private final Map<Path, DFSInotifyEventInputStream> watches = new HashMap<>();
+  private RandomWriters writers;
 
   private SnapshotClient() {}
 
@@ -88,6 +89,11 @@ public final class SnapshotClient {
         var status = fs.listReencryptionStatus().next();
         result = List.of(status.getState(), status.getFilesReencrypted(), status.getNumReencryptionFailures());
       }
+      case "inventory" -> result = Inventory.of(fs, path);
+      case "busy" -> writers = new RandomWriters(fs, Integer.parseInt(words[0]), List.of(words[1].split(",")));
+      case "changes" -> result = writers.await(Integer.parseInt(words[0]));
+      case "quiet" -> result = writers.stop();
+      case "fill" -> RandomWriters.fill(fs, path, Integer.parseInt(words[0]), Integer.parseInt(words[1]));
       case "tool" -> {
         Configuration own = new Configuration(conf);
         own.set("fs.defaultFS", fs.getUri().toString());

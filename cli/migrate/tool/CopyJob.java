@@ -1,0 +1,206 @@
+package nameraft.migrate;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.hdfs.DFSClient;
+import org.apache.hadoop.io.Text;
+import org.apache.hadoop.mapred.JobConf;
+import org.apache.hadoop.mapreduce.InputFormat;
+import org.apache.hadoop.mapreduce.InputSplit;
+import org.apache.hadoop.mapreduce.Job;
+import org.apache.hadoop.mapreduce.JobContext;
+import org.apache.hadoop.mapreduce.Mapper;
+import org.apache.hadoop.mapreduce.RecordReader;
+import org.apache.hadoop.mapreduce.TaskAttemptContext;
+import org.apache.hadoop.mapreduce.TypeConverter;
+import org.apache.hadoop.mapreduce.lib.input.FileSplit;
+import org.apache.hadoop.mapreduce.lib.output.NullOutputFormat;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.security.token.Token;
+import org.apache.hadoop.yarn.api.records.ApplicationId;
+import org.apache.hadoop.yarn.api.records.ApplicationReport;
+import org.apache.hadoop.yarn.client.api.YarnClient;
+import org.apache.hadoop.yarn.exceptions.ApplicationNotFoundException;
+import org.apache.hadoop.yarn.exceptions.YarnException;
+import org.apache.hadoop.yarn.util.Apps;
+
+/** One pass over the backlog as a MapReduce job. Each map copies a range of file ids. */
+public final class CopyJob {
+  private static final String BOUNDS = "nameraft.bounds";
+  // The calls for one block take about as long as so many bytes.
+  private static final long BLOCK_COST = 1 << 20;
+
+  /** Gives each map a range, and no records. */
+  public static final class Ranges extends InputFormat<Void, Void> {
+    @Override
+    public List<InputSplit> getSplits(JobContext job) {
+      long[] bounds =
+          Arrays.stream(job.getConfiguration().getStrings(BOUNDS))
+              .mapToLong(Long::parseLong)
+              .toArray();
+      return IntStream.range(1, bounds.length)
+          .<InputSplit>mapToObj(
+              i ->
+                  new FileSplit(
+                      new Path("file:///inodes"), bounds[i - 1], bounds[i] - bounds[i - 1], null))
+          .toList();
+    }
+
+    @Override
+    public RecordReader<Void, Void> createRecordReader(InputSplit split, TaskAttemptContext task) {
+      return new RecordReader<>() {
+        @Override
+        public void initialize(InputSplit split, TaskAttemptContext task) {}
+
+        @Override
+        public boolean nextKeyValue() {
+          return false;
+        }
+
+        @Override
+        public Void getCurrentKey() {
+          return null;
+        }
+
+        @Override
+        public Void getCurrentValue() {
+          return null;
+        }
+
+        @Override
+        public float getProgress() {
+          return 0;
+        }
+
+        @Override
+        public void close() {}
+      };
+    }
+  }
+
+  public static final class Task extends Mapper<Void, Void, Void, Void> {
+    @Override
+    public void run(Context context) throws IOException {
+      Configuration conf = context.getConfiguration();
+      Masters masters = new Masters(conf);
+      FileSplit range = (FileSplit) context.getInputSplit();
+      new Copier(conf, Source.connect(masters.status().source, conf), masters, context::progress)
+          .copy(range.getStart(), range.getStart() + range.getLength(), file -> true)
+          .values()
+          .forEach(why -> Main.warn("%s", why));
+    }
+  }
+
+  private final Configuration conf;
+  private final java.nio.file.Path idFile;
+
+  CopyJob(Configuration site, File work) {
+    conf = new JobConf(site);
+    conf.set("mapreduce.framework.name", "yarn");
+    idFile = new File(work, "job").toPath();
+  }
+
+  /** Returns whether the last job runs. It outlives the command that has submitted it. */
+  boolean isRunning() throws IOException {
+    return withApplication(
+        (yarn, id) -> {
+          ApplicationReport report = yarn.getApplicationReport(id);
+          if (!Apps.isApplicationFinalState(report.getYarnApplicationState())) return true;
+          Main.say(
+              "%s has ended: %s %s",
+              id, report.getFinalApplicationStatus(), report.getDiagnostics());
+          return false;
+        });
+  }
+
+  void kill() throws IOException {
+    withApplication(
+        (yarn, id) -> {
+          yarn.killApplication(id);
+          return false;
+        });
+  }
+
+  void submit(Source source, Masters masters) throws IOException {
+    Job job = Job.getInstance(conf, "nameraft migrate " + source.uri);
+    Configuration own = job.getConfiguration();
+    List<String> bounds = divide(masters, conf.getInt("nameraft.yarn", 1));
+    own.set(BOUNDS, String.join(",", bounds));
+    own.setLong("nameraft.bandwidth", conf.getLong("nameraft.bandwidth", 0) / (bounds.size() - 1));
+    // The site's Hadoop may be older, so the job brings all of its own.
+    own.setStrings(
+        "tmpjars",
+        Arrays.stream(System.getProperty("java.class.path").split(":"))
+            .filter(entry -> entry.endsWith(".jar"))
+            .map(jar -> new File(jar).toURI().toString())
+            .toArray(String[]::new));
+    own.set("mapreduce.application.classpath", "$HADOOP_CONF_DIR,$PWD/*");
+    own.unset("mapreduce.application.framework.path");
+    job.setInputFormatClass(Ranges.class);
+    job.setMapperClass(Task.class);
+    job.setOutputFormatClass(NullOutputFormat.class);
+    job.setNumReduceTasks(0);
+    job.setSpeculativeExecution(false);
+    for (DFSClient client :
+        UserGroupInformation.isSecurityEnabled()
+            ? List.of(source.client, masters.client)
+            : List.<DFSClient>of()) {
+      // The ResourceManager does not know NameRaft. When a token expires, the next job goes on.
+      Token<?> token = client.getDelegationToken(new Text(""));
+      if (token != null) job.getCredentials().addToken(token.getService(), token);
+    }
+    try {
+      job.submit();
+    } catch (InterruptedException | ClassNotFoundException e) {
+      throw new IOException(e);
+    }
+    Files.writeString(idFile, TypeConverter.toYarn(job.getJobID()).getAppId().toString());
+    Main.say("copying with %d maps: %s", bounds.size() - 1, job.getTrackingURL());
+  }
+
+  /** Returns the bounds of ranges with about equal work. The job's own files lie beyond them. */
+  private static List<String> divide(Masters masters, int maps) throws IOException {
+    Status status = masters.status();
+    long share = (status.bytes + BLOCK_COST * status.blocks) / maps + 1;
+    List<String> bounds = new ArrayList<>(List.of("0", "0"));
+    AtomicLong work = new AtomicLong();
+    masters.forEachUnfinished(
+        0,
+        Long.MAX_VALUE,
+        file -> {
+          if (work.get() < share * (bounds.size() - 1) || bounds.size() > maps)
+            bounds.remove(bounds.size() - 1);
+          bounds.add(Long.toString(file.id()));
+          file.blocks().forEach(block -> work.addAndGet(block.bytes() + BLOCK_COST));
+        });
+    return bounds;
+  }
+
+  private interface Action {
+    /** Returns whether the application still runs. */
+    boolean apply(YarnClient yarn, ApplicationId id) throws IOException, YarnException;
+  }
+
+  private boolean withApplication(Action action) throws IOException {
+    if (!Files.exists(idFile)) return false;
+    try (YarnClient yarn = YarnClient.createYarnClient()) {
+      yarn.init(conf);
+      yarn.start();
+      if (action.apply(yarn, ApplicationId.fromString(Files.readString(idFile)))) return true;
+    } catch (ApplicationNotFoundException e) {
+      Main.warn("YARN no longer knows the last job");
+    } catch (YarnException e) {
+      throw new IOException(e);
+    }
+    Files.deleteIfExists(idFile);
+    return false;
+  }
+}

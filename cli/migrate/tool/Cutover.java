@@ -1,0 +1,218 @@
+package nameraft.migrate;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
+import org.apache.hadoop.hdfs.protocol.SnapshottableDirectoryStatus;
+import org.apache.hadoop.util.Time;
+
+/** `migrate cutover`: freezes the source, copies the rest, and asks the masters to allow writes. */
+final class Cutover {
+  private static final int FREEZES = 10;
+  private static final long RECOVERY_MILLIS = 60_000;
+
+  private final Configuration conf;
+  private final Masters masters;
+  private final Source source;
+  private final EditLog log;
+  private final Copier copier;
+  private final File work;
+  private final Set<Long> leftOut = new TreeSet<>();
+  private long attempt;
+
+  Cutover(Configuration conf, Masters masters) throws IOException {
+    this.conf = conf;
+    this.masters = masters;
+    source = Source.of(masters.status(), conf);
+    log = new EditLog(source);
+    copier = new Copier(conf, source.client, masters, () -> Main.progress("copying the backlog"));
+    work = Main.workDirectory(conf, source.identity());
+    Main.lock(work, "cutover");
+    attempt = masters.status().attempt;
+  }
+
+  void run() throws IOException {
+    if (masters.status().phase != Status.Phase.DONE) {
+      prepare();
+      Main.confirm(
+          conf,
+          "Ready. Stop all writers of %s now. Its open files will be closed, and it will stay in"
+              + " safe mode.",
+          source.uri);
+      long began = Time.monotonicNow();
+      switchOver();
+      System.out.printf(
+          "NameRaft accepts writes, after a pause of %.2f s.%n",
+          (Time.monotonicNow() - began) / 1e3);
+    }
+    Status done = masters.status();
+    if (source.txid() != done.txid + 1)
+      throw new Refusal(
+          "the cutover is done, but the log of %s has grown since. "
+              + "Changes after transaction %d are not here",
+          source.uri, done.txid);
+    System.out.printf(
+        "Point the clients at NameRaft, and keep them away from %s: a restart ends its safe"
+            + " mode.%n",
+        source.uri);
+    while (masters.status().unmirrored) {
+      Main.progress("waiting for the mirror; see 'nameraft status'");
+      Main.sleep(100);
+    }
+  }
+
+  /** Gives the source back to its writers, if a cutover has not ended. */
+  void cancel() throws IOException {
+    if (masters.status().phase == Status.Phase.FOLLOWING) return;
+    thaw();
+    masters.step(Masters.Step.CUTOVER, ++attempt, false);
+    Main.say("the cutover is canceled, and %s accepts writes", source.uri);
+  }
+
+  /** Does all that needs no pause, and finds what would make the cutover fail. */
+  private void prepare() throws IOException {
+    if (new CopyJob(conf, work).isRunning())
+      throw new Refusal("the YARN job is still copying: wait for its end");
+    checkSource();
+    log.catchUp(masters);
+    for (String path : conf.getPropsWithPrefix("nameraft.leave-out.").values()) {
+      HdfsFileStatus file = masters.client.getFileInfo(path);
+      if (file == null || file.isDirectory()) throw new Refusal("--leave-out: %s is no file", path);
+      leftOut.add(file.getFileId());
+    }
+    Set<Status.Missing> suspects = copyBacklog().keySet();
+    if (!suspects.isEmpty()) {
+      log.catchUp(masters);
+      Map<Status.Missing, String> unreadable = copyBacklog();
+      unreadable.keySet().retainAll(suspects);
+      refuseAny(unreadable.values());
+    }
+    Main.say("%s", masters.status());
+  }
+
+  private void checkSource() throws IOException {
+    if (masters.status().phase == Status.Phase.FOLLOWING && source.inSafeMode()) {
+      throw new Refusal(
+          "%s is in safe mode, so its log cannot be rolled: leave safe mode first", source.uri);
+    }
+    SnapshottableDirectoryStatus[] roots = source.client.getSnapshottableDirListing();
+    int snapshots =
+        roots == null ? 0 : Arrays.stream(roots).mapToInt(root -> root.getSnapshotNumber()).sum();
+    if (snapshots > 0 && !conf.getBoolean("nameraft.without-snapshots", false)) {
+      throw new Refusal(
+          "%s has %d snapshots, which stay behind. To accept that, add --without-snapshots",
+          source.uri, snapshots);
+    }
+  }
+
+  private void switchOver() throws IOException {
+    checkSource();
+    try {
+      freeze();
+      refuseAny(copyBacklog().values());
+      long txid = source.txid();
+      if (!source.inSafeMode()) throw new Refusal("%s has left safe mode", source.uri);
+      masters.step(Masters.Step.FINISH, attempt, txid, leftOut);
+    } catch (IOException failure) {
+      try {
+        if (masters.status().phase == Status.Phase.DONE) return;
+        cancel();
+      } catch (IOException e) {
+        Main.warn(
+            "%s may be in safe mode. Do not leave it by hand: repeat this command, or add --cancel"
+                + " (%s)",
+            source.uri, Main.describe(e));
+      }
+      throw failure;
+    }
+  }
+
+  /** Ends with the source in safe mode, its files closed and its whole log replayed. */
+  private void freeze() throws IOException {
+    for (int round = 0; round < FREEZES; round++) {
+      thaw();
+      log.catchUp(masters);
+      closeFiles();
+      long after = masters.status().txid;
+      // Safe mode forbids a roll, so an edit between these two calls takes another round.
+      log.roll(after);
+      source.setSafeMode(true);
+      if (log.read(after, masters::replay) + 1 == source.txid() && openFiles().isEmpty()) return;
+    }
+    throw new Refusal(
+        "%s keeps changing. Stop its writers, and readers too if it records access times",
+        source.uri);
+  }
+
+  private void thaw() throws IOException {
+    boolean frozen = masters.status().phase == Status.Phase.CUTTING_OVER;
+    masters.step(Masters.Step.CUTOVER, ++attempt, true);
+    if (frozen) source.setSafeMode(false);
+  }
+
+  private List<Status.Unfinished> openFiles() throws IOException {
+    List<Status.Unfinished> open = new ArrayList<>();
+    masters.forEachUnfinished(
+        0,
+        Long.MAX_VALUE,
+        file -> {
+          if (file.open() && !leftOut.contains(file.id())) open.add(file);
+        });
+    return open;
+  }
+
+  private void closeFiles() throws IOException {
+    List<Status.Unfinished> open = new ArrayList<>();
+    List<String> obstacles = new ArrayList<>();
+    for (Status.Unfinished file : openFiles()) {
+      HdfsFileStatus status = source.client.getFileLinkInfo(file.path());
+      if (status == null || status.getFileId() != file.id()) continue;
+      open.add(file);
+      if (status.isSymlink()) obstacles.add(file.path() + " is a symbolic link");
+      if (status.getErasureCodingPolicy() != null) {
+        obstacles.add(
+            file.path()
+                + " is open and erasure-coded: let its writer close it, since 'hdfs debug"
+                + " recoverLease' can drop its data");
+      }
+    }
+    refuseAny(obstacles);
+    for (Status.Unfinished file : open) {
+      Main.say("recovering the lease of %s", file.path());
+      source
+          .client
+          .getNamenode()
+          .recoverLease(Source.pathOf(file.id()), source.client.getClientName());
+    }
+    long deadline = Time.monotonicNow() + RECOVERY_MILLIS;
+    for (Status.Unfinished file : open) {
+      while (!source.client.isFileClosed(Source.pathOf(file.id()))) {
+        if (Time.monotonicNow() > deadline) {
+          obstacles.add(file.path() + " cannot be closed");
+          break;
+        }
+        Main.sleep(50);
+      }
+    }
+    refuseAny(obstacles);
+  }
+
+  private Map<Status.Missing, String> copyBacklog() throws IOException {
+    return copier.copy(0, Long.MAX_VALUE, file -> !leftOut.contains(file));
+  }
+
+  private static void refuseAny(Collection<String> obstacles) throws Refusal {
+    if (obstacles.isEmpty()) return;
+    throw new Refusal(
+        "repair or delete these files on the source, or name each with --leave-out:%n  %s",
+        String.join("\n  ", new TreeSet<>(obstacles)));
+  }
+}

@@ -1,0 +1,174 @@
+package nameraft.migrate;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Paths;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Date;
+import java.util.List;
+import java.util.Locale;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.hdfs.HdfsConfiguration;
+import org.apache.hadoop.security.SecurityUtil;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.util.ThreadUtil;
+import org.apache.hadoop.util.Time;
+import org.apache.log4j.BasicConfigurator;
+import org.apache.log4j.ConsoleAppender;
+import org.apache.log4j.LogManager;
+import org.apache.log4j.PatternLayout;
+
+/**
+ * The side of `nameraft migrate` that faces HDFS. That command checks the flags, and passes COMMAND
+ * KEY=VALUE..., with its own flags as the keys nameraft.FLAG.
+ */
+public final class Main {
+  private static final List<FileLock> LOCKS = new ArrayList<>();
+  private static long nextProgress = Time.monotonicNow() + 5000;
+
+  private Main() {}
+
+  public static void main(String[] arguments) {
+    Locale.setDefault(Locale.ROOT);
+    boolean verbose = List.of(arguments).contains("nameraft.verbose=true");
+    System.setProperty("log4j.defaultInitOverride", "true");
+    BasicConfigurator.configure(
+        new ConsoleAppender(new PatternLayout("%d %p %c{1}: %m%n"), "System.err"));
+    LogManager.getRootLogger()
+        .setLevel(verbose ? org.apache.log4j.Level.INFO : org.apache.log4j.Level.OFF);
+    int code = 1;
+    try {
+      Configuration conf = new HdfsConfiguration();
+      Arrays.stream(arguments)
+          .skip(1)
+          .map(pair -> pair.split("=", 2))
+          .forEach(pair -> conf.set(pair[0], pair[1]));
+      logIn(conf);
+      code = run(arguments[0], conf) ? 0 : 2;
+    } catch (Throwable e) {
+      if (verbose) e.printStackTrace();
+      System.err.println("migrate " + arguments[0] + ": " + describe(e));
+    }
+    // Every step may be killed, so nothing has to be closed.
+    System.out.flush();
+    Runtime.getRuntime().halt(code);
+  }
+
+  /** Returns false if the command has found something. */
+  private static boolean run(String command, Configuration conf) throws IOException {
+    if (command.equals("check")) return check(conf);
+    Masters masters = new Masters(conf);
+    switch (command) {
+      case "start" -> new Follower(conf, masters).run();
+      case "abort" -> abort(conf, masters);
+      case "cutover" -> {
+        Cutover cutover = new Cutover(conf, masters);
+        if (conf.getBoolean("nameraft.cancel", false)) cutover.cancel();
+        else cutover.run();
+      }
+      default -> {
+        return new Verifier(conf, masters).run();
+      }
+    }
+    return true;
+  }
+
+  private static void logIn(Configuration conf) throws IOException {
+    String key = "hadoop.security.authentication", source = conf.getTrimmed(key);
+    if (!conf.get(Masters.OVERRIDE + key, source).equalsIgnoreCase(source)) {
+      conf.set(key, "kerberos");
+      conf.setBoolean("ipc.client.fallback-to-simple-auth-allowed", true);
+    }
+    UserGroupInformation.setConfiguration(conf);
+    if (conf.get("nameraft.keytab") != null)
+      SecurityUtil.login(conf, "nameraft.keytab", "nameraft.principal");
+  }
+
+  private static boolean check(Configuration conf) throws IOException {
+    String name = conf.get("nameraft.source");
+    File scratch = workDirectory(conf, "check"),
+        file = new File(name),
+        download = new File(scratch, "fsimage");
+    lock(scratch, "check");
+    try {
+      if (name.contains("://")) new Source(name, conf).fetchImage("latest", file = download);
+      return Survey.print(new Image(file), scratch);
+    } finally {
+      download.delete();
+    }
+  }
+
+  private static void abort(Configuration conf, Masters masters) throws IOException {
+    Status status = masters.status();
+    if (status.phase == Status.Phase.DONE)
+      throw new Refusal("the cutover is done: see 'The way back' in docs/operating/migrate.md");
+    if (status.phase != Status.Phase.NONE) {
+      confirm(conf, "This deletes all that NameRaft has copied from %s.", status.source);
+      File work = workDirectory(conf, status.blockPool);
+      if (masters.status().phase == Status.Phase.CUTTING_OVER) new Cutover(conf, masters).cancel();
+      for (; masters.status().phase != Status.Phase.NONE; sleep(100)) {
+        masters.step(Masters.Step.ABORT);
+        progress("deleting");
+      }
+      new CopyJob(conf, work).kill();
+      FileUtil.fullyDelete(work);
+    }
+    System.out.println("There is no migration now.");
+  }
+
+  static File workDirectory(Configuration conf, String name) throws IOException {
+    return Files.createDirectories(
+            Paths.get(conf.get("nameraft.work-dir"), name.replaceAll("[^\\w-]", "_")))
+        .toFile();
+  }
+
+  /** Keeps others from running this command until the process ends. */
+  static void lock(File work, String command) throws IOException {
+    FileLock lock = new FileOutputStream(new File(work, command + ".lock")).getChannel().tryLock();
+    if (lock == null) throw new Refusal("another 'nameraft migrate %s' is running", command);
+    LOCKS.add(lock);
+  }
+
+  static void confirm(Configuration conf, String format, Object... arguments) throws IOException {
+    if (conf.getBoolean("nameraft.force", false)) return;
+    System.out.printf(format + "%nType yes to go on: ", arguments).flush();
+    String answer = new BufferedReader(new InputStreamReader(System.in)).readLine();
+    if (answer == null || !answer.trim().equals("yes"))
+      throw new Refusal("not confirmed; --force does not ask");
+  }
+
+  static void say(String format, Object... arguments) {
+    System.err.printf("%tT %s%n", new Date(), format.formatted(arguments));
+  }
+
+  static void warn(String format, Object... arguments) {
+    say("warning: " + format, arguments);
+  }
+
+  /** Prints a line every few seconds, and returns whether this was one. */
+  static synchronized boolean progress(String format, Object... arguments) {
+    if (Time.monotonicNow() < nextProgress) return false;
+    nextProgress = Time.monotonicNow() + 5000;
+    say(format, arguments);
+    return true;
+  }
+
+  /** Returns the message without the stack trace that a NameNode adds. */
+  static String describe(Throwable error) {
+    boolean speaks = error instanceof IOException && error.getMessage() != null;
+    return (speaks ? error.getMessage() : error.toString())
+        .replaceAll("\n\tat .*|; For more details see.*", "")
+        .strip();
+  }
+
+  static void sleep(long millis) {
+    ThreadUtil.sleepAtLeastIgnoreInterrupts(millis);
+  }
+}

@@ -1,0 +1,161 @@
+package nameraft.migrate;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.hdfs.DFSClient;
+import org.apache.hadoop.hdfs.DFSConfigKeys;
+import org.apache.hadoop.hdfs.security.token.delegation.DelegationTokenSelector;
+import org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider;
+import org.apache.hadoop.ipc.ProtobufRpcEngine2;
+import org.apache.hadoop.ipc.ProtocolInfo;
+import org.apache.hadoop.ipc.RPC;
+import org.apache.hadoop.ipc.RemoteException;
+import org.apache.hadoop.net.NetUtils;
+import org.apache.hadoop.security.KerberosInfo;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.security.token.TokenInfo;
+import org.apache.hadoop.thirdparty.protobuf.ByteString;
+import org.apache.hadoop.thirdparty.protobuf.BytesValue;
+import org.apache.hadoop.thirdparty.protobuf.RpcController;
+import org.apache.hadoop.thirdparty.protobuf.ServiceException;
+import org.apache.hadoop.util.Time;
+import org.apache.hadoop.util.functional.ConsumerRaisingIOE;
+
+/** The client of the NameRaft cluster. It follows failovers, and is thread-safe. */
+final class Masters {
+  enum Step {
+    BEGIN,
+    REPLAY,
+    ADOPT,
+    RECOPY,
+    CUTOVER,
+    FINISH,
+    ABORT
+  }
+
+  @ProtocolInfo(protocolName = "jfs.MigrationProtocol", protocolVersion = 1)
+  @KerberosInfo(serverPrincipal = DFSConfigKeys.DFS_NAMENODE_KERBEROS_PRINCIPAL_KEY)
+  @TokenInfo(DelegationTokenSelector.class)
+  public interface Protocol {
+    BytesValue migrate(RpcController unused, BytesValue request) throws ServiceException;
+
+    BytesValue getMigration(RpcController unused, BytesValue request) throws ServiceException;
+  }
+
+  static final int VERSION = 1;
+  static final String STAGING = "/.nameraft-migration";
+
+  /** Keys with this prefix override the site's settings for the connection to NameRaft. */
+  static final String OVERRIDE = "nameraft.target.";
+
+  private static final String SERVICE = "nameraft-target";
+
+  final DFSClient client;
+  private final List<Protocol> proxies = new ArrayList<>();
+  private final long timeoutMillis;
+  private volatile int leader;
+  private volatile long id;
+
+  Masters(Configuration site) throws IOException {
+    String[] addresses = site.getTrimmedStrings("nameraft.masters");
+    timeoutMillis = 1000 * site.getLong("nameraft.timeout", 60);
+    Configuration conf = new Configuration(site);
+    conf.set("dfs.nameservices", SERVICE);
+    conf.setStrings("dfs.ha.namenodes." + SERVICE, addresses);
+    for (String address : addresses)
+      conf.set("dfs.namenode.rpc-address." + SERVICE + "." + address, address);
+    conf.set(
+        "dfs.client.failover.proxy.provider." + SERVICE,
+        ConfiguredFailoverProxyProvider.class.getName());
+    conf.setInt("dfs.client.failover.sleep.base.millis", 20);
+    conf.set("dfs.checksum.type", "CRC32C");
+    conf.setInt("dfs.bytes-per-checksum", 512);
+    site.getPropsWithPrefix(OVERRIDE).forEach(conf::set);
+    client = new DFSClient(URI.create("hdfs://" + SERVICE), conf);
+    RPC.setProtocolEngine(conf, Protocol.class, ProtobufRpcEngine2.class);
+    for (String address : addresses) {
+      proxies.add(
+          RPC.getProxy(
+              Protocol.class,
+              1,
+              NetUtils.createSocketAddr(address),
+              UserGroupInformation.getCurrentUser(),
+              Source.withoutRetries(conf),
+              NetUtils.getDefaultSocketFactory(conf),
+              15_000));
+    }
+  }
+
+  Status status() throws IOException {
+    return page(0, 0);
+  }
+
+  /** Refuses once the migration that this object has seen first is gone. */
+  Status page(long after, int limit) throws IOException {
+    Status status =
+        new Status(
+            call(false, ByteString.copyFrom(new Wire(after, limit).bytes())).newCodedInput());
+    if (id == 0) id = status.id;
+    if (id != status.id && status.id != 0) throw new Refusal("the migration was aborted");
+    return status;
+  }
+
+  /** Visits the unfinished files whose ids are in (after, last]. */
+  void forEachUnfinished(long after, long last, ConsumerRaisingIOE<Status.Unfinished> visit)
+      throws IOException {
+    do {
+      Status status = page(after, 1000);
+      for (Status.Unfinished file : status.page) {
+        if (file.id() > last) return;
+        visit.accept(file);
+      }
+      after = status.next;
+    } while (after != 0);
+  }
+
+  void step(Step step, Object... fields) throws IOException {
+    send(step, new Wire(fields).bytes());
+  }
+
+  void replay(Batcher.Batch batch) throws IOException {
+    Status status;
+    do {
+      send(Step.REPLAY, batch.bytes());
+      status = status();
+    } while ((batch.origin() == Batcher.Origin.LOG ? status.txid : status.loaded) < batch.to());
+  }
+
+  private void send(Step step, byte[] arguments) throws IOException {
+    call(
+        true,
+        ByteString.copyFrom(new Wire(step, id, VERSION).bytes())
+            .concat(ByteString.copyFrom(arguments)));
+  }
+
+  private ByteString call(boolean writes, ByteString bytes) throws IOException {
+    BytesValue request = BytesValue.of(bytes);
+    long deadline = Time.monotonicNow() + timeoutMillis;
+    for (int at = leader, tries = 1; ; tries++) {
+      try {
+        Protocol proxy = proxies.get(at);
+        BytesValue response =
+            writes ? proxy.migrate(null, request) : proxy.getMigration(null, request);
+        leader = at;
+        return response.getValue();
+      } catch (ServiceException failure) {
+        String kind =
+            failure.getCause() instanceof RemoteException remote ? remote.getClassName() : "";
+        String text = Main.describe(failure.getCause());
+        if (!kind.matches("|.*(Standby|Retriable|SafeMode)Exception"))
+          throw new Refusal("%s", text);
+        if (Time.monotonicNow() > deadline)
+          throw new IOException("the masters of NameRaft: " + text);
+        if (kind.matches("|.*StandbyException")) at = (at + 1) % proxies.size();
+        if (tries >= proxies.size()) Main.sleep(100);
+      }
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package nameraft.migrate;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URL;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.hdfs.DFSClient;
+import org.apache.hadoop.hdfs.DFSUtil;
+import org.apache.hadoop.hdfs.DFSUtilClient;
+import org.apache.hadoop.hdfs.HAUtil;
+import org.apache.hadoop.hdfs.NameNodeProxies;
+import org.apache.hadoop.hdfs.protocol.ClientProtocol;
+import org.apache.hadoop.hdfs.protocol.HdfsConstants;
+import org.apache.hadoop.hdfs.server.common.Util;
+import org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider;
+import org.apache.hadoop.hdfs.server.protocol.NamenodeProtocol;
+import org.apache.hadoop.hdfs.server.protocol.NamespaceInfo;
+import org.apache.hadoop.hdfs.util.MD5FileUtils;
+import org.apache.hadoop.security.UserGroupInformation;
+
+/** The NameNodes of the HDFS that is migrated. */
+final class Source {
+  final URI uri;
+  final Configuration conf;
+  final DFSClient client;
+  final NamenodeProtocol active;
+  final NamespaceInfo info;
+  private final Collection<InetSocketAddress> nameNodes;
+
+  Source(String name, Configuration site) throws IOException {
+    if (!name.matches("hdfs://[^/]+/?"))
+      throw new Refusal("the source is a whole HDFS, as in hdfs://prod; not %s", name);
+    uri = URI.create(name);
+    client = connect(name, site);
+    conf = configure(uri, site);
+    nameNodes =
+        isHa()
+            ? DFSUtilClient.getHaNnRpcAddresses(conf).get(uri.getHost()).values()
+            : List.of(DFSUtilClient.getNNAddress(uri));
+    active = NameNodeProxies.createProxy(conf, uri, NamenodeProtocol.class).getProxy();
+    info = active.versionRequest();
+  }
+
+  /** Connects to the source of a migration that has begun. */
+  static Source of(Status status, Configuration site) throws IOException {
+    if (status.phase == Status.Phase.NONE)
+      throw new Refusal("there is no migration: run 'nameraft migrate start'");
+    Source source = new Source(status.source, site);
+    if (source.identity().equals(status.blockPool)) return source;
+    throw new Refusal(
+        "%s is now %s, but the migration began with %s. Check HADOOP_CONF_DIR. After an upgrade or"
+            + " a rollback of the source, abort and start again",
+        status.source, source.identity(), status.blockPool);
+  }
+
+  static DFSClient connect(String name, Configuration site) throws IOException {
+    return new DFSClient(URI.create(name), configure(URI.create(name), site));
+  }
+
+  /** No observer may be asked, since its state could be older than the replay. */
+  private static Configuration configure(URI uri, Configuration site) {
+    Configuration conf = new Configuration(site);
+    if (HAUtil.isHAEnabled(conf, uri.getHost())) {
+      conf.set(
+          "dfs.client.failover.proxy.provider." + uri.getHost(),
+          ConfiguredFailoverProxyProvider.class.getName());
+    }
+    conf.setBoolean("dfs.client.read.shortcircuit", false);
+    conf.setInt("dfs.client.retry.window.base", 300);
+    conf.setInt("dfs.client.failover.sleep.max.millis", 3000);
+    conf.setInt("ipc.client.rpc-timeout.ms", 60_000);
+    return conf;
+  }
+
+  static Configuration withoutRetries(Configuration base) {
+    Configuration conf = new Configuration(base);
+    for (String key : List.of("", ".on.timeouts", ".on.sasl"))
+      conf.setInt("ipc.client.connect.max.retries" + key, 0);
+    return conf;
+  }
+
+  static String pathOf(long inode) {
+    return "/.reserved/.inodes/" + inode;
+  }
+
+  /** A rollback uses txids again, but restores the time of the upgrade before. */
+  String identity() {
+    return info.getBlockPoolID() + "/" + info.getCTime();
+  }
+
+  boolean isHa() {
+    return HAUtil.isHAEnabled(conf, uri.getHost());
+  }
+
+  long txid() throws IOException {
+    return client.getNamenode().getCurrentEditLogTxid();
+  }
+
+  boolean inSafeMode() throws IOException {
+    return client.setSafeMode(HdfsConstants.SafeModeAction.SAFEMODE_GET, true);
+  }
+
+  /** Only the active NameNode has to answer. */
+  void setSafeMode(boolean on) throws IOException {
+    var action =
+        on
+            ? HdfsConstants.SafeModeAction.SAFEMODE_ENTER
+            : HdfsConstants.SafeModeAction.SAFEMODE_LEAVE;
+    client.setSafeMode(action, true);
+    for (InetSocketAddress address : nameNodes) {
+      try {
+        NameNodeProxies.createNonHAProxy(
+                withoutRetries(conf),
+                address,
+                ClientProtocol.class,
+                UserGroupInformation.getCurrentUser(),
+                false)
+            .getProxy()
+            .setSafeMode(action, false);
+      } catch (IOException e) {
+        Main.warn(
+            "cannot turn safe mode %s at %s: %s", on ? "on" : "off", address, Main.describe(e));
+      }
+    }
+  }
+
+  /** Returns the URL of a download at each NameNode. */
+  List<URL> transferUrls(String query) throws IOException {
+    List<URL> urls = new ArrayList<>();
+    for (InetSocketAddress address : nameNodes) {
+      URI server = DFSUtil.getInfoServer(address, conf, DFSUtil.getHttpClientScheme(conf));
+      urls.add(server.resolve("/imagetransfer?" + query).toURL());
+    }
+    return urls;
+  }
+
+  /** Downloads the image with this txid, or the "latest", and writes its digest beside it. */
+  void fetchImage(String txid, File file) throws IOException {
+    List<String> errors = new ArrayList<>();
+    Main.say("downloading the image of %s", uri);
+    Files.deleteIfExists(MD5FileUtils.getDigestFileForFile(file).toPath());
+    for (URL url : transferUrls("getimage=1&txid=" + txid)) {
+      try {
+        MD5FileUtils.saveMD5File(file, Util.doGetUrl(url, List.of(file), null, true, 60_000, null));
+        return;
+      } catch (IOException e) {
+        errors.add(url + ": " + Main.describe(e));
+      }
+    }
+    throw new Refusal(
+        "cannot download the image. HADOOP_CONF_DIR must have the configuration of a NameNode, "
+            + "and with Kerberos you need its keytab.%n  %s",
+        String.join("\n  ", errors));
+  }
+}

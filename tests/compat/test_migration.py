@@ -1,0 +1,136 @@
+"""`nameraft migrate` from a real HDFS: under writers and faults, what it refuses, and the way back.
+
+  --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
+"""
+
+import os
+import shutil
+import signal
+from subprocess import PIPE
+
+from harness import spawn, wait_for
+from migration import PRINCIPAL, new_hdfs, new_migration  # noqa: F401
+from stock_session import BLOCK, HERE, same
+from test_zones import contents, kms, make_zone  # noqa: F401
+
+
+def go_back(check, work, migrate):
+    """The steps of 'The way back' in docs/operating/migrate.md."""
+    client, there = migrate.client, migrate.hdfs.uri
+    assert migrate.on_source("DFSAdmin", f"-fs hdfs://{migrate.hdfs.nodes['b']} -safemode leave")
+    for top in "/plain", "/zone":
+        for side in there, HERE:
+            client("allow", side + top)
+            client("snapshot", side + top, "s0")
+        client.write(f"{HERE}{top}/new", 5000)
+        client.write(f"{HERE}{top}/fixed", 700, begin="append")
+        client("rename", f"{HERE}{top}/fixed", f"{top}/renamed")
+        client("delete", f"{HERE}{top}/d0")
+        client("snapshot", HERE + top, "s1")
+        raw = f"/.reserved/raw{top}"
+        assert client.distcp(work, "-update", "-prbugpaxt", "-diff", "s0", "s1", HERE + raw, there + raw)
+        same(check, f"the way back for {top}", contents(client, HERE + top), contents(client, there + top))
+
+
+def test_ha_with_kerberos(check, work, kdc, kms, cluster, new_hdfs, new_migration):
+    provider = kms.start().replace("127.0.0.2;", "")
+    kms.create("one")
+    hdfs = new_hdfs(ha=True, kdc=kdc, data_nodes=3, settings=[provider.split("="), ("dfs.image.compress", "true"),
+                                                               ("yarn.resourcemanager.principal", PRINCIPAL)]).start()
+    kdc.secure(cluster, provider, data_servers=1)
+    migrate = new_migration(hdfs, cluster, ["--keytab", kdc.directory / "nn.keytab", "--principal", PRINCIPAL])
+    client, there = migrate.client, hdfs.uri
+    assert make_zone(client, there, "/zone", "one")
+    client("mkdir", f"{there}/striped")
+    for line in "-enablePolicy", "-setPolicy -path /striped":
+        hdfs.tool("ECAdmin", *line.split(), "-policy", "XOR-2-1-1024k").must()
+    tops = ["/plain", "/zone", "/striped", "/kept"]
+    for top in tops:
+        client.write(f"{there}{top}/fixed", 5 * BLOCK + 123)
+    client.write(f"{there}/open", BLOCK + 100, end="sync")
+    client("allow", f"{there}/kept")
+    client("snapshot", f"{there}/kept", "old")
+    client("rename", f"{there}/kept/fixed", "/reference")
+    client("busy", f"{there}/", 20, ",".join(tops))
+    assert client("changes", f"{there}/", 200)
+    client("quiet", f"{there}/")
+    migrate.checkpoint()
+    check.prints("check", "erasure-coded files become", migrate("check", there).must())
+
+    def fail_over():
+        hdfs.daemons["a"].kill()
+        hdfs.activate("b")
+
+    client("busy", f"{there}/", 40, ",".join(tops))
+    migrate.start()
+    for fault in fail_over, lambda: (cluster("kill-leader"), cluster("start")), lambda: (migrate.kill(), migrate.start()):
+        migrate.wait_for_progress()
+        fault()
+        assert client("changes", f"{there}/", 100)
+    migrate.wait_for_progress()
+    check.prints("a client's write", "read-only until the cutover", cluster.fs("-mkdir", "/early"))
+    check.succeeds("verify under writers", migrate("verify", "--data"))
+    print(client("quiet", f"{there}/"))
+    check.prints("cutover", "--without-snapshots", migrate("cutover", "--force"))
+    check.prints("cutover", "NameRaft accepts writes", migrate("cutover", "--force", "--without-snapshots").must())
+    check.that("the follower ends", migrate.follower.child.wait(300) == 0)
+    migrate.compare(check)
+    go_back(check, work, migrate)
+
+
+def check_bad_inputs(check, work, migrate):
+    current = migrate.hdfs.home / "a/current"
+    digest = max(current.glob("fsimage_*.md5"))
+    image = work / digest.stem
+    shutil.copy(digest, work)
+    image.write_bytes((current / digest.stem).read_bytes().replace(b"good", b"gold"))
+    check.prints("a corrupt image", "is corrupt", migrate("start", migrate.hdfs.uri, "--image", image))
+    for _ in range(2):
+        assert migrate.on_source("DFSAdmin", "-rollEdits")
+    sorted(current.glob("edits_0*"))[-2].unlink()
+    check.prints("a purged segment", "the edit log has a gap", migrate("start", migrate.hdfs.uri))
+    check.succeeds("abort", migrate("abort", "--force"))
+    check.that("it leaves an empty tree", not migrate.cluster.fs("-ls", "/").must())
+
+
+def test_setbacks(check, work, superuser, cluster, new_hdfs, new_migration):
+    hdfs = new_hdfs().start()
+    migrate = new_migration(hdfs, cluster.start("namespace.mirror.seal-after-ms=1000", data_servers=1, flags=["--mirror-dir"]))
+    client, there = migrate.client, hdfs.uri
+    client.write(f"{there}/rotten", 1000)
+    next(hdfs.home.glob("data-0/**/finalized/**/blk_*[0-9]")).write_bytes(bytes(1000))
+    client.write(f"{there}/good", 2000)
+    migrate.checkpoint()
+    check_bad_inputs(check, work, migrate)
+
+    migrate.checkpoint()
+    migrate.start()
+    migrate.wait_for("the readable block", lambda status: status["copied_blocks"] == 1)
+    check.prints("a block that is not copied", "has not been copied", cluster.fs("-cat", "/rotten"))
+    check.prints("an unreadable block", "cannot read /rotten at offset 0", migrate("cutover", "--force"))
+    migrate.kill()
+    cluster.wait_for_synced(60)
+    cluster("kill-all")
+    cluster("wipe")
+    cluster.recover(120)
+    cluster.end_recovery()
+    check.that("the backlog survives the loss of all servers", migrate.status()["backlog_blocks"] == 1)
+
+    # Without a data server, the cutover cannot end before it is killed.
+    with spawn(*migrate.command("cutover", "--leave-out", "/rotten"), stdin=PIPE, stdout=PIPE, text=True) as cutover:
+        assert "Ready" in cutover.stdout.readline()
+        client.write(f"{there}/late", 3000)
+        server = cluster.files.daemon("data-1", []).pid
+        os.kill(server, signal.SIGSTOP)
+        print("yes", file=cutover.stdin, flush=True)
+        wait_for("safe mode", lambda: "ON" in hdfs.tool("DFSAdmin", "-safemode", "get").out)
+    os.kill(server, signal.SIGCONT)
+    check.succeeds("cutover --cancel", migrate("cutover", "--cancel"))
+    client.write(f"{there}/later", 4000)
+    check.succeeds("cutover --leave-out", migrate("cutover", "--force", "--leave-out", "/rotten"))
+    check.that("the source takes no writes", not migrate.on_source("fs", "-mkdir /too-late"))
+    cluster.fs("-chmod", "600", "/good").must()
+    result = migrate("verify", "--data")
+    for text in "/rotten: missing here", "/good: mode is rw------- here", "3 inodes and 7,000 bytes are equal, 2 inodes differ":
+        check.prints("verify", text, result)
+    check.prints("abort", "the cutover is done", migrate("abort", "--force"))

@@ -1,0 +1,60 @@
+package jfs.hadoop;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.hadoop.fs.ContentSummary;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.StorageType;
+import org.apache.hadoop.hdfs.DistributedFileSystem;
+import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
+
+/** All that a client can see of a tree, except access times. Encrypted files are decrypted. */
+final class Inventory {
+  private Inventory() {}
+
+  static Map<String, String> of(DistributedFileSystem fs, Path top) throws IOException {
+    Map<String, String> out = new TreeMap<>();
+    add(fs, (HdfsFileStatus) fs.getFileStatus(top), out);
+    return out;
+  }
+
+  private static void add(DistributedFileSystem fs, HdfsFileStatus status, Map<String, String> out)
+      throws IOException {
+    Path path = status.getPath();
+    String name = path.toUri().getPath();
+    List<Object> fields =
+        new ArrayList<>(
+            List.of(
+                status.getFileId(),
+                status.getModificationTime(),
+                status.getPermission(),
+                fs.getAclStatus(path),
+                status.getReplication(),
+                status.getBlockSize(),
+                status.getStoragePolicy()));
+    new TreeMap<>(fs.getXAttrs(new Path("/.reserved/raw" + name)))
+        .forEach((key, value) -> fields.add(key + Arrays.toString(value)));
+    if (status.isFile()) {
+      try (InputStream in = fs.open(path)) {
+        fields.add(LocalFiles.summary(in.readAllBytes()));
+      }
+    } else {
+      ContentSummary usage = fs.getContentSummary(path);
+      fields.add(
+          List.of(
+              usage.getQuota() % Long.MAX_VALUE <= 0 ? -1 : usage.getQuota(),
+              usage.getSpaceQuota(),
+              usage.getTypeQuota(StorageType.SSD)));
+      for (FileStatus child : fs.listStatus(path)) {
+        add(fs, (HdfsFileStatus) child, out);
+      }
+    }
+    out.put(name, fields.toString());
+  }
+}
