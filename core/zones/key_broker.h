@@ -44,6 +44,9 @@ class KeyBroker {
   // it only saves an attempt. `done` gets the final reply, which is kKmsFailed after the timeout.
   void Run(ns::Command command, const std::string& likely_key, Submit submit, Done done);
 
+  // Returns whether a `likely_key` could be of any use.
+  bool has_pools() const { return !pools_.empty(); }
+
   // Call it once a second.
   void Tick(bool leads);
 

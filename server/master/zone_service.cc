@@ -54,7 +54,8 @@ zones::Reencryptor::Submit ZoneService::MakeSubmit(ns::NamespaceId ns) {
 
 std::string ZoneService::GuessKey(const ns::Command& command) const {
   const auto* const create = std::get_if<ns::Create>(&command.operation);
-  if (create == nullptr || !node_->serving() || node_->state() == nullptr) return "";
+  if (create == nullptr || !broker_.has_pools() || !node_->serving() || node_->state() == nullptr)
+    return "";
   const ns::GetZone parent{create->path.substr(0, create->path.rfind('/') + 1)};
   ns::Reply reply;
   // The node meets a read error again, and deals with it.

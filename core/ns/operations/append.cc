@@ -62,27 +62,18 @@ bool MayWrite(const State& state, const Caller& caller, Attributes inode) {
 }  // namespace
 
 absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Append& op) {
-  FileAt at;
-  JFS_ASSIGN_OR_RETURN(const std::optional<Reply> refused,
-                       FindExistingFile(tx, call, op.path, "append", Access::kNone, &at));
-  if (refused && refused->code == Code::kNotAFile) {
-    return Refuse(Code::kAppendToDirectory, {at.path});
-  }
-  if (refused && refused->code == Code::kFileNotFound) {
-    return Refuse(Code::kAppendNotFound, {at.path, call.caller.address});
-  }
-  if (refused) return *refused;
-  const Attributes inode = AttributesOf(at.file->record.file);
-  if (!MayWrite(tx->state(), call.caller, inode)) {
-    return PermissionDenied(call.caller, Access::kWrite, at.path, inode);
-  }
+  Resolved found;
+  JFS_RETURN_IF_REFUSED(Walk(tx->state(), tx->view(), call.caller, call.root, op.path,
+                             Purpose::kChange, "append", &found));
+  if (found.is_directory()) return Refuse(Code::kAppendToDirectory, {found.path.text()});
+  if (!found.is_file())
+    return Refuse(Code::kAppendNotFound, {found.path.text(), call.caller.address});
+  if (!MayWrite(tx->state(), call.caller, found.attributes()))
+    return PermissionDenied(call.caller, Access::kWrite, found.path.text(), found.attributes());
   FileStatus crypto;
-  if (EnforcesZones(tx->state())) {
-    Resolved resolved;
-    JFS_RETURN_IF_REFUSED(Walk(tx->state(), tx->view(), call.caller, call.root, op.path,
-                               Purpose::kChange, "append", &resolved));
-    JFS_RETURN_IF_REFUSED(OpenEncryption(tx->state(), tx->view(), resolved, &crypto));
-  }
+  if (EnforcesZones(tx->state()))
+    JFS_RETURN_IF_REFUSED(OpenEncryption(tx->state(), tx->view(), found, &crypto));
+  FileAt at = FileOf(std::move(found));
   JFS_RETURN_IF_REFUSED(
       TakeFromWriter(tx, call.caller, "APPEND_FILE", op.client_name, op.expired_lease, &at));
 
