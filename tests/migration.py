@@ -104,6 +104,7 @@ class Hdfs:
 
     def kill(self):
         processes.kill_all(self.daemons.values())
+        self.daemons.clear()
 
 
 class Migration:

@@ -263,7 +263,10 @@ std::string WhyNotReady(const ReportFacts& facts) {
   if (!facts.unreachable.empty()) {
     return Concat("no data server can be reached from here: ", facts.unreachable);
   }
-  return FindStoreProblem(*facts.cluster);
+  std::string problem = FindStoreProblem(*facts.cluster);
+  if (problem.empty() && FieldOfLeader(facts, "migrating") == "1")
+    return "it is read-only until the cutover: see nameraft migrate status";
+  return problem;
 }
 
 std::string FormatReport(const ReportFacts& facts) {

@@ -55,7 +55,9 @@ int PrintMigrationStatus(const ServiceFlags& flags) {
   const absl::StatusOr<ns::Migration> migration = FetchMigration(flags);
   if (!migration.ok()) return Fail("migrate status", migration.status());
   Findings out(flags.json);
-  out.Add(Concat("Phase:           ", migration->PhaseName()), {{"phase", migration->PhaseName()}});
+  out.Add(Concat("Phase:           ", migration->PhaseName(),
+                 migration->id == 0 ? "; see 'nameraft migrate start'" : ""),
+          {{"phase", migration->PhaseName()}});
   if (migration->phase != ns::Migration::Phase::kNone) {
     out.Add(Concat("Source:          ", migration->source, " at transaction ", migration->txid),
             {{"source", migration->source}, {"txid", migration->txid}});

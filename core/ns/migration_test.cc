@@ -63,6 +63,7 @@ TEST_F(MigrationTest, StopsAtAnEditThatDoesNotFit) {
                               {Delete{"/missing"}},
                               {Rename{"/missing", "/b"}},
                               {Mkdirs{"/d"}},
+                              {Rename{"/f", "/.nameraft-migration"}},
                               {SetContents{"/f", SetContents::How::kTruncate, {301}}}})
     EXPECT_THAT(Replay(changes), ::testing::StartsWith("cannot apply transaction 11: "));
   EXPECT_EQ(world_.Tree(), "/.nameraft-migration/ /f");
@@ -74,6 +75,19 @@ TEST_F(MigrationTest, GoesOnAfterALimitIsRaised) {
   world_.Run(SetLimits{.max_blocks_per_file = 20'000, .rules = kNewestRules});
   EXPECT_EQ(Replay(File("/long", 20'001, 10'001)), "");
   EXPECT_EQ(migration().backlog.blocks, 10'004u);
+}
+
+TEST_F(MigrationTest, TakesWhatOurClientsCouldNotDo) {
+  Load();
+  EXPECT_EQ(Replay({SetContents{.path = "/f", .lengths = {UINT64_MAX}, .open = true},
+                    SetContents{.path = "/f", .lengths = {9}}}),
+            "");
+  EXPECT_EQ(migration().backlog.bytes, 9u);
+  std::string path;
+  for (InodeId id = 30'000; id < 31'010; ++id)
+    ASSERT_EQ(Replay({AddInode{.path = path += "/d", .id = id}}), "");
+  EXPECT_EQ(Replay({Rename{"/f", "/d/.."}}), "");
+  EXPECT_EQ(world_.Findings(), "");
 }
 
 TEST_F(MigrationTest, BoundsTheWorkOfOneStep) {

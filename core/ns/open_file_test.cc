@@ -414,7 +414,7 @@ TEST_F(OpenFileTest, ARetryAfterSafeModeIsExecutedOnceTheUpgradeIsFinalized) {
     EXPECT_EQ(world_.Run(FinalizeUpgrade{}).code, Code::kOk);
     world_.Reopen();
   }
-  EXPECT_EQ(world_.ns().feature_level(), kKnownFeatureLevel);
+  EXPECT_EQ(world_.ns().feature_level(), FeatureLevelOf(FinalizeUpgrade{}));
 }
 
 TEST_F(OpenFileTest, ALeaseIsReleasedInSlices) {

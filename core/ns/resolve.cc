@@ -225,7 +225,7 @@ absl::StatusOr<std::optional<Reply>> Walk(const State& state, const kv::View& vi
                                           const std::string& raw, Purpose purpose,
                                           const char* operation, Resolved* at) {
   const bool creating = purpose == Purpose::kCreate;
-  if (creating && !IsValidNewPath(raw)) {
+  if (creating && !IsValidNewPath(raw) && !state.IsMigrating(root)) {
     return Refuse(Code::kInvalidPath, {"Invalid file name: " + raw});
   }
   std::optional<Path> path = Path::Parse(raw);

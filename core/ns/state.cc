@@ -445,7 +445,12 @@ void Transaction::Touch(Directory* directory) {
 }
 
 void Transaction::TouchEntries(Directory* directory) {
-  directory->mtime = limits().rules >= kExactRules ? std::max(directory->mtime, wall()) : wall();
+  if (!source_time_.has_value()) {
+    directory->mtime = limits().rules >= kExactRules ? std::max(directory->mtime, wall()) : wall();
+  } else if (wall().value != 0 &&
+             static_cast<int64_t>(wall().value) > static_cast<int64_t>(directory->mtime.value)) {
+    directory->mtime = wall();  // the times of HDFS are signed
+  }
   Touch(directory);
 }
 

@@ -239,6 +239,15 @@ Directory* AddSubdirectory(Transaction* tx, Directory* parent, std::string_view 
   return made;
 }
 
+void RaiseLevels(Transaction* tx, Directory* to, size_t depth, uint64_t levels) {
+  for (; depth > 0; --depth, ++levels, to = to->parent) {
+    if (levels <= kMaxNewDepth + to->features().extra_levels) continue;
+    tx->ChangeFeatures(to, [levels](DirectoryFeatures& features) {
+      features.extra_levels = static_cast<uint32_t>(levels - kMaxNewDepth);
+    });
+  }
+}
+
 void AddFile(Transaction* tx, Directory* parent, std::string_view name, const FileRecord& file) {
   WriteEntry(tx, parent, name, file.id, 0, FileEntry(file));
   tx->rows().Insert(FilePlaceKey(file.id), PlaceOf(parent->id, name));

@@ -36,6 +36,9 @@ std::optional<Reply> MakeDirectories(Transaction* tx, Resolved* at, size_t depth
 Directory* AddSubdirectory(Transaction* tx, Directory* parent, std::string_view name, InodeId id,
                            const DirectoryRecord& record);
 
+// Call it before so many `levels` of directories enter `to`, the first of them `depth` levels deep.
+void RaiseLevels(Transaction* tx, Directory* to, size_t depth, uint64_t levels);
+
 // Adds a file, and a lease on it if it is open. REQUIRES: `parent` has no entry with this name.
 void AddFile(Transaction* tx, Directory* parent, std::string_view name, const FileRecord& file);
 // Rewrites a file's entry, and its lease if that changes. Does not change the times of the

@@ -58,6 +58,7 @@ class MigrationRun {
     if (kind < 900) return Deliver();
     if (kind < 930) return void(Apply(ns::FinishDeletes{3}));
     if (kind < 940) return Freeze();
+    if (kind < 950) return LoseObject();
     if (kind < 980) return Thaw();
     if (kind < 990) return Intrude();
     if (kind < 992) return Send(ns::RecopyFile{dice_.Between(16385, 16400)});
@@ -188,6 +189,16 @@ class MigrationRun {
     if (!source_.safe_mode || !Fence(true)) return;
     source_.safe_mode = false;
     if (dice_.Percent(50)) Fence(false);
+  }
+
+  void LoseObject() {
+    const auto used = Ask<ns::UsedObjects>(ns::ListUsedObjects{}).objects;
+    if (used.empty()) return;
+    const ns::UsedObjects::One& lost = used[dice_.Between(0, used.size() - 1)];
+    if (lost.file_id == 0) return;
+    objects_.at(lost.stamp) = "?";
+    Apply(ns::MarkBlock{lost.file_id, lost.block, lost.stamp, ns::BlockFault::kMissing});
+    founded_ = history_.size();  // an older backup would need a scrub
   }
 
   void Intrude() {

@@ -8,7 +8,7 @@ import shutil
 import signal
 from subprocess import PIPE
 
-from harness import spawn, wait_for
+from harness import run, spawn, wait_for
 from migration import PRINCIPAL, new_hdfs, new_migration  # noqa: F401
 from stock_session import BLOCK, HERE, same
 from test_zones import contents, kms, make_zone  # noqa: F401
@@ -106,7 +106,13 @@ def test_setbacks(check, work, superuser, cluster, new_hdfs, new_migration):
     migrate.checkpoint()
     migrate.start()
     migrate.wait_for("the readable block", lambda status: status["copied_blocks"] == 1)
+    check.prints("nameraft status", "until the cutover", run(work / "nameraft", "status", "--conf", cluster.conf))
     check.prints("a block that is not copied", "has not been copied", cluster.fs("-cat", "/rotten"))
+    assert len(good := cluster.fs("-cat", "/good").stdout) == 2000
+    next(file for file in cluster.directory.glob("blocks/**/*_*") if file.is_file() and file.read_bytes().startswith(good)).unlink()
+    cluster.fs("-cat", "/good")
+    migrate.wait_for("a second copy of a lost object", lambda status: status["copied_blocks"] == 2)
+    check.that("it is repaired", cluster.fs("-cat", "/good").stdout == good)
     check.prints("an unreadable block", "cannot read /rotten at offset 0", migrate("cutover", "--force"))
     migrate.kill()
     cluster.wait_for_synced(60)
@@ -134,3 +140,4 @@ def test_setbacks(check, work, superuser, cluster, new_hdfs, new_migration):
     for text in "/rotten: missing here", "/good: mode is rw------- here", "3 inodes and 7,000 bytes are equal, 2 inodes differ":
         check.prints("verify", text, result)
     check.prints("abort", "the cutover is done", migrate("abort", "--force"))
+    check.prints("start", "needs an empty cluster", migrate("start"))

@@ -6,6 +6,7 @@
 import shutil
 
 import pytest
+from engines import write_site
 from migration import PRINCIPAL, new_hdfs, new_migration  # noqa: F401
 from test_hbase import NETTY, ask, start_region_server  # noqa: F401
 from test_yarn import yarn  # noqa: F401
@@ -25,6 +26,8 @@ def site(site, security, new_hdfs, new_migration):
     hdfs = new_hdfs(kdc=site.kdc, settings={"hadoop.rpc.protection": "privacy" if site.kdc else "authentication", **QUICK_CLOSE}).start()
     login = ["--keytab", site.kdc.directory / "nn.keytab", "--principal", PRINCIPAL] if security == "kerberos" else []
     site.migrate = new_migration(hdfs, site.cluster, login)
+    if rules := hdfs.settings.get("hadoop.security.auth_to_local"):
+        write_site(core := site.conf / "core-site.xml", {"hadoop.security.auth_to_local": rules}, core.read_text())
     file = site.conf / "hdfs-site.xml"
     original = text = file.read_text()
     for master in site.cluster.masters.split(","):

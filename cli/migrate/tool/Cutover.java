@@ -53,6 +53,10 @@ final class Cutover {
           "NameRaft accepts writes, after a pause of %.2f s.%n",
           (Time.monotonicNow() - began) / 1e3);
     }
+    for (String path : conf.getPropsWithPrefix("nameraft.leave-out.").values()) {
+      System.out.println(
+          path + (masters.client.exists(path) ? " is complete, so it stays." : " is left out."));
+    }
     Status done = masters.status();
     if (source.txid() != done.txid + 1)
       throw new Refusal(
@@ -60,8 +64,8 @@ final class Cutover {
               + "Changes after transaction %d are not here",
           source.uri, done.txid);
     System.out.printf(
-        "Point the clients at NameRaft, and keep them away from %s: a restart ends its safe"
-            + " mode.%n",
+        "The cutover is done. Point the clients at NameRaft, and keep them away from %s: a restart"
+            + " ends its safe mode.%n",
         source.uri);
     while (masters.status().unmirrored) {
       Main.progress("waiting for the mirror; see 'nameraft status'");
@@ -71,7 +75,10 @@ final class Cutover {
 
   /** Gives the source back to its writers, if a cutover has not ended. */
   void cancel() throws IOException {
-    if (masters.status().phase == Status.Phase.FOLLOWING) return;
+    if (masters.status().phase == Status.Phase.FOLLOWING) {
+      Main.say("there is no cutover to cancel");
+      return;
+    }
     thaw();
     masters.step(Masters.Step.CUTOVER, ++attempt, false);
     Main.say("the cutover is canceled, and %s accepts writes", source.uri);
@@ -82,10 +89,13 @@ final class Cutover {
     if (new CopyJob(conf, work).isRunning())
       throw new Refusal("the YARN job is still copying: wait for its end");
     checkSource();
+    // Even if the source is idle, this shows that its log can be read.
+    if (!source.inSafeMode()) source.client.getNamenode().rollEdits();
     log.catchUp(masters);
     for (String path : conf.getPropsWithPrefix("nameraft.leave-out.").values()) {
       HdfsFileStatus file = masters.client.getFileInfo(path);
-      if (file == null || file.isDirectory()) throw new Refusal("--leave-out: %s is no file", path);
+      if (file == null || file.isDirectory())
+        throw new Refusal("--leave-out: %s is not a file", path);
       leftOut.add(file.getFileId());
     }
     Set<Status.Missing> suspects = copyBacklog().keySet();

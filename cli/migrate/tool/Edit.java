@@ -47,6 +47,7 @@ public final class Edit {
       SET_POLICY = 59,
       ALLOW_SNAPSHOTS = 65;
   private static final int CREATE_OR_REPLACE = 3;
+  private static final int MAX_NAME = 1024, MAX_BYTES = 850 << 10;
   static final String RAW = "/.reserved/raw";
 
   private final String path;
@@ -152,11 +153,17 @@ public final class Edit {
   /** Takes the whole list, with the entries of the mode. Does nothing with null. */
   public Edit acl(List<AclEntry> entries) {
     if (entries == null) return this;
+    List<AclEntry> kept =
+        entries.stream()
+            .filter(one -> Objects.toString(one.getName()).length() <= MAX_NAME)
+            .toList();
+    if (kept.size() < entries.size())
+      Main.warn("%s loses ACL entries whose names no user or group can have", path);
     operation(REMOVE_ACL, path);
     return operation(
         SET_ACL,
         path,
-        entries.stream()
+        kept.stream()
             .map(
                 entry ->
                     new Wire(
@@ -185,8 +192,10 @@ public final class Edit {
     return this;
   }
 
-  Wire encode(long number) {
-    return new Wire(number, time, changes);
+  Wire encode(long number) throws Refusal {
+    Wire encoded = new Wire(number, time, changes);
+    if (encoded.size() <= MAX_BYTES) return encoded;
+    throw new Refusal("cannot apply record %d: the change of %s is too large", number, path);
   }
 
   private Edit inode(long id, PermissionStatus owner, Wire rest) {

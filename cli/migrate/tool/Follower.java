@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 import org.apache.hadoop.hdfs.util.MD5FileUtils;
 import org.apache.hadoop.util.Time;
 import org.apache.hadoop.util.functional.InvocationRaisingIOE;
@@ -41,6 +42,7 @@ final class Follower {
       throw new Refusal(
           "there is a migration from %s: end it with 'nameraft migrate abort'", status.source);
     }
+    if (isNew()) requireEmpty();
     source = isNew() ? new Source(name, conf) : Source.of(status, conf);
     log = new EditLog(source);
     work = Main.workDirectory(conf, source.identity());
@@ -62,7 +64,16 @@ final class Follower {
   }
 
   private boolean isNew() {
-    return status.phase == Status.Phase.NONE;
+    return status.phase == Status.Phase.NONE || status.phase == Status.Phase.DONE;
+  }
+
+  private void requireEmpty() throws IOException {
+    HdfsFileStatus[] entries =
+        masters.client.listPaths("/", HdfsFileStatus.EMPTY_NAME).getPartialListing();
+    if (entries.length == 0) return;
+    if (status.phase == Status.Phase.DONE)
+      throw new Refusal("the cutover is done. Another migration needs an empty cluster");
+    throw new Refusal("NameRaft must be empty, but has /%s", entries[0].getLocalName());
   }
 
   private Image begin() throws IOException {
@@ -74,7 +85,7 @@ final class Follower {
     long txid = image.header.getTransactionId();
     if (image.header.getNamespaceId() != source.info.getNamespaceID())
       throw new Refusal("%s is not an image of %s", file, source.uri);
-    if (isNew()) masters.step(Masters.Step.BEGIN, source.uri.toString(), source.identity(), txid);
+    if (isNew()) masters.begin(source, txid);
     status = masters.status();
     if (status.txid != txid)
       throw new Refusal(
@@ -162,7 +173,7 @@ final class Follower {
       } catch (IOException e) {
         Main.warn("%s", Main.describe(e));
       }
-      if (isNew() || status.phase == Status.Phase.ABORTING)
+      if (status.phase == Status.Phase.NONE || status.phase == Status.Phase.ABORTING)
         throw new Refusal("the migration was aborted");
       if (failed != null && status.phase != Status.Phase.DONE)
         throw new Refusal("%s", Main.describe(failed));

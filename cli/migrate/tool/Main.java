@@ -98,8 +98,20 @@ public final class Main {
         download = new File(scratch, "fsimage");
     lock(scratch, "check");
     try {
-      if (name.contains("://")) new Source(name, conf).fetchImage("latest", file = download);
-      return Survey.print(new Image(file), scratch);
+      if (file.exists()) return Survey.print(new Image(file), scratch);
+      if (!name.contains("://"))
+        throw new Refusal("%s is neither a file nor a URI such as hdfs://prod", name);
+      Source source = new Source(name, conf);
+      source.fetchImage("latest", download);
+      Image image = new Image(download);
+      boolean clean = Survey.print(image, scratch);
+      long behind = source.txid() - image.header.getTransactionId() - 1;
+      if (behind > 0)
+        System.out.printf(
+            "%nNot counted: %,d transactions since that checkpoint. For a new one, run 'hdfs"
+                + " dfsadmin -saveNamespace' in safe mode.%n",
+            behind);
+      return clean;
     } finally {
       download.delete();
     }
@@ -141,7 +153,7 @@ public final class Main {
     System.out.printf(format + "%nType yes to go on: ", arguments).flush();
     String answer = new BufferedReader(new InputStreamReader(System.in)).readLine();
     if (answer == null || !answer.trim().equals("yes"))
-      throw new Refusal("not confirmed; --force does not ask");
+      throw new Refusal("not confirmed, so the migration goes on; --force does not ask");
   }
 
   static void say(String format, Object... arguments) {

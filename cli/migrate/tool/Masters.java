@@ -71,6 +71,7 @@ final class Masters {
         "dfs.client.failover.proxy.provider." + SERVICE,
         ConfiguredFailoverProxyProvider.class.getName());
     conf.setInt("dfs.client.failover.sleep.base.millis", 20);
+    conf.setInt("dfs.client.retry.window.base", 300);
     conf.set("dfs.checksum.type", "CRC32C");
     conf.setInt("dfs.bytes-per-checksum", 512);
     site.getPropsWithPrefix(OVERRIDE).forEach(conf::set);
@@ -120,6 +121,11 @@ final class Masters {
     send(step, new Wire(fields).bytes());
   }
 
+  void begin(Source source, long imageTxid) throws IOException {
+    step(Step.BEGIN, source.uri.toString(), source.identity(), imageTxid);
+    id = 0;
+  }
+
   void replay(Batcher.Batch batch) throws IOException {
     Status status;
     do {
@@ -149,6 +155,7 @@ final class Masters {
         String kind =
             failure.getCause() instanceof RemoteException remote ? remote.getClassName() : "";
         String text = Main.describe(failure.getCause());
+        if (kind.endsWith("AccessControlException")) text = "the masters of NameRaft: " + text;
         if (!kind.matches("|.*(Standby|Retriable|SafeMode)Exception"))
           throw new Refusal("%s", text);
         if (Time.monotonicNow() > deadline)

@@ -68,8 +68,8 @@ final class Survey implements Image.Visitor {
     if (directory.getDsQuota() >= 0) spaceQuotas.push(path.equals("/") ? path : path + "/");
     if (directory.getTypeQuotas().getQuotasCount() > 0)
       count(changes, "quotas of storage types are not enforced", path);
-    if (path.chars().filter(one -> one == '/').count() > 1000)
-      count(obstacles, "directories below 1,000 levels: move them up", path);
+    if (path.chars().filter(one -> one == '/').count() > 2000)
+      count(obstacles, "directories below 2,000 levels: move them up", path);
   }
 
   private void visitFile(String path, INodeSection.INodeFile file) {

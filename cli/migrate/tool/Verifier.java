@@ -24,7 +24,6 @@ import org.apache.hadoop.fs.StorageType;
 import org.apache.hadoop.hdfs.DFSClient;
 import org.apache.hadoop.hdfs.protocol.DirectoryListing;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
-import org.apache.hadoop.hdfs.protocol.LocatedBlock;
 import org.apache.hadoop.ipc.RemoteException;
 import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.util.functional.ConsumerRaisingIOE;
@@ -75,6 +74,8 @@ final class Verifier {
     System.out.printf(
         "%,d inodes and %,d bytes are equal, %,d inodes differ%n",
         equal.get(), bytes.get(), different);
+    if (!conf.getBoolean("nameraft.data", false))
+      System.out.println("Add --data to compare the contents too.");
     if (different >= MAX_DIFFERENCES) System.out.println("The comparison has stopped early.");
     if (changing + uncopied.get() > 0) {
       System.out.printf(
@@ -198,20 +199,10 @@ final class Verifier {
       bytes.addAndGet(length);
     } catch (IOException e) {
       if (!Main.describe(e).contains("has not been copied"))
-        return (isLost(path) ? "the copy is lost: " : "unreadable here: ") + Main.describe(e);
+        return "unreadable here: " + Main.describe(e);
       uncopied.incrementAndGet();
     }
     return "";
-  }
-
-  /** Tells a missing or corrupt object from an outage, which must not discard any copy. */
-  private boolean isLost(String path) {
-    try {
-      return masters.client.getLocatedBlocks(path, 0, Long.MAX_VALUE).getLocatedBlocks().stream()
-          .anyMatch(LocatedBlock::isCorrupt);
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   private static byte[] digest(DFSClient client, String path) throws IOException {
@@ -248,7 +239,8 @@ final class Verifier {
             inode.getStoragePolicy()));
     if (inode.isSymlink()) return fields;
     try {
-      fields.put("ACL", inode.hasAcl() ? client.getAclStatus(path).getEntries() : List.of());
+      fields.put(
+          "ACL", inode.hasAcl() ? Set.copyOf(client.getAclStatus(path).getEntries()) : Set.of());
       Map<String, String> xattrs = new TreeMap<>();
       client
           .getXAttrs(Edit.RAW + path)

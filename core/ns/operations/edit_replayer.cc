@@ -10,6 +10,7 @@
 #include "core/base/status_macros.h"
 #include "core/ns/quota.h"
 #include "core/ns/refusal.h"
+#include "core/ns/retired_objects.h"
 #include "core/ns/tree_changes.h"
 #include "core/ns/xattr_rows.h"
 
@@ -70,6 +71,9 @@ absl::StatusOr<Reply> EditReplayer::Apply(const Operation& operation) {
         } else if constexpr (kIsOneOf<Op, Delete, Rename, Rename2, SetTimes, SetPermission,
                                       SetOwner, SetReplication, SetQuota, RemoveAcl, SetAcl,
                                       SetXAttr, RemoveXAttr, SetStoragePolicy, AllowSnapshots>) {
+          if constexpr (kIsOneOf<Op, Rename, Rename2>) {
+            if (op.target == kStagingDirectory) return Misfit(op.target + " is reserved");
+          }
           JFS_ASSIGN_OR_RETURN(Reply reply, Execute(tx_, call_, op));
           if (reply.value != Value(Truth{false})) return reply;
           if constexpr (requires { op.path; }) {
@@ -113,8 +117,8 @@ absl::StatusOr<Reply> EditReplayer::Apply(const AddInode& inode) {
   if (at.exists() && !(is_file && at.is_file())) return Misfit(inode.path + " exists");
   if (at.parent() == nullptr)
     return Misfit(absl::StrCat("the parent of ", inode.path, " is missing"));
-  if (!is_file && at.path.depth() > kMaxNewDepth)
-    return Refuse(Code::kTreeTooDeep, {inode.path, absl::StrCat(kMaxNewDepth)});
+  if (!is_file && at.path.depth() > kMaxDepth)
+    return Refuse(Code::kTreeTooDeep, {inode.path, absl::StrCat(kMaxDepth)});
   if (inode.mode > 01777 || inode.replication > INT16_MAX || inode.block_size > INT64_MAX)
     return Misfit(inode.path + " has an invalid mode, replication or block size");
   JFS_RETURN_IF_REFUSED(
@@ -130,6 +134,7 @@ absl::StatusOr<Reply> EditReplayer::Apply(const AddInode& inode) {
     return record;
   };
   if (!is_file) {
+    RaiseLevels(tx_, at.parent(), at.path.depth(), 1);
     AddSubdirectory(tx_, at.parent(), at.path.last(), inode.id, with_attributes(DirectoryRecord()));
     return Reply{};
   }
@@ -161,9 +166,12 @@ absl::StatusOr<Reply> EditReplayer::Apply(const SetContents& change) {
                                                                     : record.length);
   const uint64_t max_blocks = tx_->limits().max_blocks_per_file;
   if ((change.how == How::kAllBlocks || completes) &&
-      !AppendLengths(change.lengths, record.block_size, max_blocks, &lengths))
+      !AppendLengths(change.lengths, record.block_size, max_blocks, &lengths)) {
+    // A writer can claim any length. Only that of a closed file is confirmed by DataNodes.
+    if (change.open) return Apply(SetContents{change.path, How::kAppend, {}, true});
     return Misfit(absl::StrCat(change.path, " has more than ", max_blocks,
                                " blocks: raise dfs.namenode.fs-limits.max-blocks-per-file"));
+  }
   const uint64_t length = std::accumulate(lengths.begin(), lengths.end(), uint64_t{0});
   JFS_RETURN_IF_REFUSED(
       CheckQuota(tx_->state(), file.at.parent, {.space = SpaceOf(length, record.replication)}));
@@ -193,6 +201,22 @@ absl::StatusOr<Reply> EditReplayer::Recopy(InodeId id) {
   File file;
   JFS_RETURN_IF_REFUSED(ReadFile(absl::StrCat("/.reserved/.inodes/", id), &file));
   return WriteFile(file, LengthsUpTo(file.blocks, UINT64_MAX), 0);
+}
+
+absl::StatusOr<Reply> EditReplayer::RecopyBlock(InodeId id, uint64_t index) {
+  File file;
+  JFS_RETURN_IF_REFUSED(ReadFile(absl::StrCat("/.reserved/.inodes/", id), &file));
+  FileRecord record = file.at.file->record.file;
+  const StoredBlock& lost = file.blocks[index];
+  RetireObject(tx_, {Viewers(), id, record.replication, index}, lost.block);
+  Block block = tx_->NewBlock();
+  block.bytes = lost.block.bytes;
+  SetBlock(tx_, &record, index, block, lost.row_hash);
+  UpdateFile(tx_, file.at.parent, file.at.name, *file.at.file, record);
+  ++file.unfinished.blocks;
+  file.unfinished.bytes += block.bytes;
+  JFS_RETURN_IF_ERROR(tx_->state().migration.Put(tx_->view(), id, file.unfinished, &tx_->rows()));
+  return Reply{};
 }
 
 absl::StatusOr<std::optional<Reply>> EditReplayer::ReadFile(const std::string& path, File* file) {

@@ -21,7 +21,10 @@ class EditReplayer {
   EditReplayer(Transaction* tx, const CallContext& call) : tx_(tx), call_(call) {}
 
   absl::StatusOr<Reply> Replay(const SourceEdit& edit);
+  // Returns the blocks of a file to the backlog.
   absl::StatusOr<Reply> Recopy(InodeId id);
+  // Does so for one block. REQUIRES: it has an object.
+  absl::StatusOr<Reply> RecopyBlock(InodeId id, uint64_t index);
   // Returns about how many rows it has read or written.
   uint64_t cost() const { return cost_; }
 

@@ -137,7 +137,7 @@ absl::StatusOr<std::optional<FileAt>> FindMigrated(Transaction* tx, const CallCo
   return at;
 }
 
-// Returns false if the missing block is no longer in its place.
+// Returns false if the missing block is no longer in its place, or the copy is lost.
 absl::StatusOr<bool> ReplaceMissing(Transaction* tx, const CallContext& call,
                                     const MissingBlock& missing, const Block& copy) {
   JFS_ASSIGN_OR_RETURN(const std::optional<FileAt> at, FindMigrated(tx, call, missing.file_id));
@@ -147,7 +147,9 @@ absl::StatusOr<bool> ReplaceMissing(Transaction* tx, const CallContext& call,
   JFS_ASSIGN_OR_RETURN(const Block old, ReadBlock(tx->view(), file, missing.index, &row_hash));
   JFS_ASSIGN_OR_RETURN(auto row, tx->state().migration.Find(tx->view(), file.id));
   const bool same = old.id == missing.id || tx->state().bugs.Has(PlantedBug::kN43StaleCopyAdopted);
-  if (!same || old.object.exists() || old.bytes != copy.bytes || row.record.blocks == 0)
+  JFS_ASSIGN_OR_RETURN(const auto losses, tx->state().faults.FindLosses(tx->view(), copy.id));
+  if (!same || !losses.empty() || old.object.exists() || old.bytes != copy.bytes ||
+      row.record.blocks == 0)
     return false;
 
   SetBlock(tx, &file, missing.index, copy, row_hash);
@@ -217,14 +219,11 @@ absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call,
     JFS_ASSIGN_OR_RETURN(const auto row, state.migration.Find(tx->view(), id));
     if (!row.record.finished()) left_out.push_back(*std::move(at));
   }
-  const uint64_t unfinished = old.backlog.files - left_out.size(),
-                 lost = state.faults.missing() + state.faults.corrupt();
-  if (unfinished + lost > 0 && HasDeletedRows(state))
-    return Refuse(Code::kMigrationWaits, {"deleted files are being removed"});
-  if (unfinished > 0) return RefuseStep(unfinished, " files are open or not copied yet");
-  if (lost > 0)
-    return RefuseStep(
-        lost, " copied blocks are missing or corrupt: run 'nameraft migrate verify --data'");
+  if (const uint64_t unfinished = old.backlog.files - left_out.size(); unfinished > 0) {
+    if (HasDeletedRows(state))
+      return Refuse(Code::kMigrationWaits, {"deleted files are being removed"});
+    return RefuseStep(unfinished, " files are open or not copied yet");
+  }
 
   for (const FileAt& at : left_out) RemoveFile(tx, at.parent, at.name, *at.file);
   JFS_RETURN_IF_ERROR(Execute(tx, call, Delete{std::string(kStagingDirectory), true}).status());

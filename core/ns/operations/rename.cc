@@ -31,16 +31,6 @@ uint64_t LevelsBelow(const Directory& directory) {
                             kMaxNewDepth + directory.features().extra_levels);
 }
 
-// Call it before `moved` enters the directory `to`, in which it will be `depth` levels deep.
-void RaiseLevels(Transaction* tx, const Directory& moved, Directory* to, size_t depth) {
-  for (uint64_t levels = LevelsBelow(moved) + 1; depth > 0; --depth, ++levels, to = to->parent) {
-    if (levels <= kMaxNewDepth + to->features().extra_levels) continue;
-    tx->ChangeFeatures(to, [levels](DirectoryFeatures& features) {
-      features.extra_levels = static_cast<uint32_t>(levels - kMaxNewDepth);
-    });
-  }
-}
-
 // Checks the limits for the target's name, and the quotas for what moves there. A move within one
 // directory adds no entry to it. What moves within a directory with a quota was counted there
 // before.
@@ -75,8 +65,9 @@ void Move(Transaction* tx, const Resolved& source, Directory* to, const Path& ta
   const std::string_view name = target.last();
   if (tx->state().IsMigrating(to)) {
     // HDFS gives a directory the time of a new entry, even if that lies in the future.
-    to->mtime = std::max(
-        to->mtime, source.is_file() ? source.file->record.file.mtime : source.directory()->mtime);
+    const WallMillis own =
+        source.is_file() ? source.file->record.file.mtime : source.directory()->mtime;
+    if (static_cast<int64_t>(own.value) > static_cast<int64_t>(to->mtime.value)) to->mtime = own;
   }
   tx->AddEvent(
       to, {.kind = FileEvent::Kind::kRename, .path = source.path.text(), .target = target.text()});
@@ -84,7 +75,7 @@ void Move(Transaction* tx, const Resolved& source, Directory* to, const Path& ta
     MoveFile(tx, source.parent(), source.path.last(), *source.file, to, name);
   } else {
     if (tx->limits().rules >= kSnapshotRules)
-      RaiseLevels(tx, *source.directory(), to, target.depth());
+      RaiseLevels(tx, to, target.depth(), LevelsBelow(*source.directory()) + 1);
     MoveDirectory(tx, source.directory(), to, name);
   }
 }

@@ -10,6 +10,7 @@
 #include "core/base/status_macros.h"
 #include "core/ns/captures.h"
 #include "core/ns/keys.h"
+#include "core/ns/operations/edit_replayer.h"
 #include "core/ns/operations/find_block.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
@@ -276,6 +277,14 @@ absl::StatusOr<Reply> ExecuteForServer(Transaction* tx, const MarkBlock& op) {
     JFS_ASSIGN_OR_RETURN(at, FindBlockOf(tx->view(), file.record, op.block));
   }
   if (!at || !at->block.object.HasExtent(op.stamp)) return Reply{};
+  if (op.fault != BlockFault::kNone && tx->state().IsMigrating(file.parent) &&
+      op.file_id < kFirstOwnInode) {
+    // The source still has it.
+    const Caller superuser{.superuser = true};
+    return EditReplayer(tx, {superuser, tx->state().Root(file.ns)})
+        .RecopyBlock(op.file_id, at->index);
+  }
+
   // The verdict is about the whole block, so it replaces one about another extent.
   FaultTable& faults = tx->state().faults;
   JFS_ASSIGN_OR_RETURN(const std::vector<FaultRow> earlier,

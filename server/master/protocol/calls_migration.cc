@@ -11,8 +11,19 @@ namespace {
 // The messages of docs/internals/formats/migration.md travel in this one.
 using ::google::protobuf::BytesValue;
 
-void PlanMigrate(const ServiceFacts&, const BytesValue& request, Plan* plan) {
-  Decoder in(request.value());
+// Unlike protobuf's parser, this keeps no unknown fields, whose number nothing has limited.
+Decoder Unwrap(std::string_view request) {
+  constexpr uint8_t kTag = BytesValue::kValueFieldNumber << 3 | 2;
+  Decoder in(request);
+  if (request.empty()) return in;
+  const uint8_t tag = in.U8();
+  const uint64_t length = in.Varint();
+  if (tag != kTag || length != in.rest().size()) in.Fail();
+  return in;
+}
+
+void PlanMigrate(const ServiceFacts&, std::string_view, std::string_view request, Plan* plan) {
+  Decoder in = Unwrap(request);
   ns::Migrate op;
   op.step = static_cast<ns::Migrate::Step>(
       in.VarintUpTo(static_cast<uint64_t>(ns::Migrate::Step::kAbort)));
@@ -28,8 +39,8 @@ Answer MigrationAnswer(const ServiceFacts&, const Plan&, const ns::Reply& reply)
   return Serialized(out);
 }
 
-void PlanGetMigration(const ServiceFacts&, const BytesValue& request, Plan* plan) {
-  Decoder in(request.value());
+void PlanGetMigration(const ServiceFacts&, std::string_view, std::string_view request, Plan* plan) {
+  Decoder in = Unwrap(request);
   ns::GetMigration query;
   if (!in.Done()) {
     query.after = in.Varint();
@@ -40,8 +51,8 @@ void PlanGetMigration(const ServiceFacts&, const BytesValue& request, Plan* plan
 }
 
 constexpr MethodEntry kMigrationCalls[] = {
-    {"migrate", kServed, kWrite, "migrate", Planned<PlanMigrate>},
-    {"getMigration", kServed, kRead, "", Planned<PlanGetMigration>},
+    {"migrate", kServed, kWrite, "migrate", PlanMigrate},
+    {"getMigration", kServed, kRead, "", PlanGetMigration},
 };
 
 }  // namespace

@@ -124,7 +124,10 @@ Plan Translate(const ServiceFacts& facts, std::string_view protocol, uint64_t ve
     return refuse(rpc::IllegalArgumentError(Concat(
         "The request is ", request.size(), " bytes long; the limit is ", kMaxRequestBytes, ".")));
   }
-  if (auto error = CheckFieldCount(request); error.has_value()) return refuse(*std::move(error));
+  // The only field of a migration's request is no message, but can look like one.
+  if (protocol != rpc::kMigrationProtocol) {
+    if (auto error = CheckFieldCount(request); error.has_value()) return refuse(*std::move(error));
+  }
   if (protocol == rpc::kClientProtocol) {
     if (auto error = CheckEnabled(facts.options, method)) return refuse(*std::move(error));
   }

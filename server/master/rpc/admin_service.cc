@@ -10,6 +10,7 @@
 #include "core/base/concat.h"
 #include "core/blocks/block_token.h"
 #include "core/ns/feature_level.h"
+#include "core/ns/migration.h"
 #include "net/event_loop.h"
 #include "net/host_list.h"
 #include "server/master/admin/garbage.h"
@@ -175,10 +176,14 @@ void AdminService::MetaStatus(RpcCall& call) {
   describe_masters_(&out);
   const size_t least = protocol::ShortestPipeline(*facts_);
   for (auto& master : *out.mutable_masters()) {
-    if (master.node() != out.answeredby() || least <= 1) continue;
-    auto* const field = master.add_fields();
-    field->set_name("min_replication");
-    field->set_value(Concat(least));
+    if (master.node() != out.answeredby()) continue;
+    const auto add = [&master](const char* name, size_t value) {
+      auto* const field = master.add_fields();
+      field->set_name(name);
+      field->set_value(Concat(value));
+    };
+    if (least > 1) add("min_replication", least);
+    if (node_->state() != nullptr && node_->state()->migration().active()) add("migrating", 1);
   }
   call.responder.Succeed(out.SerializeAsString());
 }
