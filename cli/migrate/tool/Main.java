@@ -124,7 +124,14 @@ public final class Main {
     if (status.phase != Status.Phase.NONE) {
       confirm(conf, "This deletes all that NameRaft has copied from %s.", status.source);
       File work = workDirectory(conf, status.blockPool);
-      if (masters.status().phase == Status.Phase.CUTTING_OVER) new Cutover(conf, masters).cancel();
+      try {
+        if (masters.status().phase == Status.Phase.CUTTING_OVER)
+          new Cutover(conf, masters).cancel();
+      } catch (IOException e) {
+        warn(
+            "when this has succeeded, take %s out of safe mode by hand: %s",
+            status.source, describe(e));
+      }
       for (; masters.status().phase != Status.Phase.NONE; sleep(100)) {
         masters.step(Masters.Step.ABORT);
         progress("deleting");
