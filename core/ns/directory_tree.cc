@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/ns/keys.h"
 #include "core/ns/rows.h"
@@ -51,7 +52,7 @@ Directory MakeDirectory(InodeId id, DirectoryRecord record) {
 }  // namespace
 
 Directory* Directory::FindCachedChild(std::string_view child_name) const {
-  const auto at = children.find(child_name);
+  const auto at = children.find(ToAbsl(child_name));
   return at == children.end() ? nullptr : at->second;
 }
 

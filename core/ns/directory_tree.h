@@ -11,6 +11,7 @@
 #include "absl/container/btree_map.h"
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/string_view.h"
 
 #include "core/base/lookup_map.h"
 #include "core/base/time.h"
@@ -39,7 +40,7 @@ struct Directory {
   std::unique_ptr<const DirectoryFeatures> features_or_null;
   RecursiveTotals totals;
   // Only those in memory. The keys point to their names.
-  LookupMap<std::string_view, Directory*> children;
+  LookupMap<absl::string_view, Directory*> children;
   // If set, no subdirectory outside of memory has a greater name. Programs number their
   // directories, so this often shows without a read that a name is new.
   std::unique_ptr<std::string> greatest_evicted;
