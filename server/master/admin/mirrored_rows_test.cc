@@ -21,8 +21,8 @@ class MirroredRows : public testing::Test {
  protected:
   MirroredRows() {
     kv::WriteBatch batch;
-    for (const char* key : {"w1", "b1", "y", "d1", "d2", "e1", "e2", "e3", "f1", "g1", "m1", "n1",
-                            "o1", "r1", "u1", "x1", "y", "\x01"}) {
+    for (const char* key : {"w1", "b1", "~", "d1", "d2", "e1", "e2", "e3", "f1", "g1", "m1", "n1",
+                            "o1", "r1", "u1", "x1", "~", "\x01"}) {
       batch.Put(key, std::string("value of ") + key);
     }
     EXPECT_TRUE(store_.Write(batch).ok());
