@@ -160,6 +160,9 @@ final class Verifier {
       there.remove("atime");
     // The logs of older releases lack the time of a snapshot.
     if (own.isSnapshotEnabled() && source.info.getLayoutVersion() > -66) there.remove("mtime");
+    // HDFS hides a policy that does not suit stripes, such as WARM.
+    if (theirs.isFile() && theirs.getErasureCodingPolicy() != null && theirs.getStoragePolicy() == 0)
+      there.remove("policy");
     boolean withData = theirs.isFile() && conf.getBoolean("nameraft.data", false);
     boolean open = theirs.isFile() && (withData || theirs.getLen() != own.getLen()) && isOpen(path);
     if (open) there.remove("length");

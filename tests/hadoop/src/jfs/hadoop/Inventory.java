@@ -28,6 +28,8 @@ final class Inventory {
       throws IOException {
     Path path = status.getPath();
     String name = path.toUri().getPath();
+    // HDFS hides the policy WARM of an erasure-coded file.
+    boolean hidden = status.isFile() && name.startsWith("/striped/") && status.getStoragePolicy() == 5;
     List<Object> fields =
         new ArrayList<>(
             List.of(
@@ -37,7 +39,7 @@ final class Inventory {
                 fs.getAclStatus(path),
                 status.getReplication(),
                 status.getBlockSize(),
-                status.getStoragePolicy()));
+                hidden ? 0 : status.getStoragePolicy()));
     new TreeMap<>(fs.getXAttrs(new Path("/.reserved/raw" + name)))
         .forEach((key, value) -> fields.add(key + Arrays.toString(value)));
     if (status.isFile()) {
