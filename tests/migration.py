@@ -2,13 +2,14 @@
 
 import contextlib
 import json
+import os
 import shutil
 import socket
 
 import processes
 import pytest
-from engines import LOG4J, address, hadoop, maven, write_site
-from harness import HADOOP, JVM, class_path, free_port, run, wait_for
+from engines import LOG4J, hadoop, maven, write_site
+from harness import HADOOP, JVM, class_path, run, wait_for
 from object_stores import installed
 from stock_session import HERE, open_session, same
 
@@ -22,8 +23,10 @@ class Hdfs:
     def __init__(self, home, version=None, ha=False, kdc=None, data_nodes=1, settings=()):
         self.home, self.conf, self.ha, self.data_nodes, self.daemons = home, home / "conf", ha, data_nodes, {}
         self.conf.mkdir(parents=True)
-        self.nodes = {name: address() for name in ["a", "b"][:1 + ha]}
-        self.journals = [free_port() for _ in range(3 * ha)]
+        # Below the range from which the kernel gives the DataNodes theirs.
+        self.ports = filter(processes.is_free, range(25000 + os.getpid() % 400 * 10, 30000))
+        self.nodes = {name: f"localhost:{next(self.ports)}" for name in ["a", "b"][:1 + ha]}
+        self.journals = [next(self.ports) for _ in range(3 * ha)]
         self.uri = "hdfs://old" if ha else f"hdfs://{self.nodes['a']}"
         self.settings = {**self.layout(), **(self.security(kdc) if kdc else {}), **dict(settings)}
         for name in "core", "hdfs":
@@ -46,7 +49,7 @@ class Hdfs:
                     **{f"dfs.datanode.{kind}address": "localhost:0" for kind in ("", "ipc.", "http.")}}
         for name, rpc in self.nodes.items():
             suffix = f".old.{name}" * self.ha
-            settings |= {f"dfs.namenode.rpc-address{suffix}": rpc, f"dfs.namenode.http-address{suffix}": address(),
+            settings |= {f"dfs.namenode.rpc-address{suffix}": rpc, f"dfs.namenode.http-address{suffix}": f"localhost:{next(self.ports)}",
                          f"dfs.namenode.name.dir{suffix}": f"file://{self.home}/{name}"}
         if self.ha:
             settings |= {"dfs.nameservices": "old", "dfs.ha.namenodes.old": "a,b", "dfs.ha.namenode.id": "${node}",
