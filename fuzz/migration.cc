@@ -29,6 +29,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     world.Ask(ns::GetMigration{0, 100});
   }
   world.FinishAllDeletes(100);
-  CHECK_EQ(world.Findings(), "");
+  CHECK(world.Findings().empty()) << world.Findings();
   return 0;
 }
