@@ -25,13 +25,13 @@ struct Method {
 };
 
 std::vector<Method> AllMethods() {
-  using namespace jfs::rpc;  // NOLINT: five names of protocols
+  using namespace jfs::rpc;  // NOLINT: the names of protocols
   std::vector<Method> out;
   for (const std::string_view protocol :
        {std::string_view(kClientProtocol), std::string_view(kHaServiceProtocol),
         std::string_view(kNamenodeProtocol), std::string_view(kGetUserMappingsProtocol),
         std::string_view(kMetaInfoProtocol), std::string_view(kRefreshUserMappingsProtocol),
-        std::string_view(kRefreshPolicyProtocol)}) {
+        std::string_view(kRefreshPolicyProtocol), std::string_view(kMigrationProtocol)}) {
     for (const auto& method : jfs::protocol::MethodsOf(protocol))
       out.push_back({protocol, method.name});
   }
@@ -101,6 +101,7 @@ ns::Value ValueFor(const ns::Query& query) {
           [](const ns::ListEvents&) -> ns::Value {
             return ns::EventPage{1, 1, {{.path = "/f"}}};
           },
+          [](const ns::GetMigration&) -> ns::Value { return ns::EncodedMigration{}; },
           [](const ns::GetZone&) -> ns::Value { return ns::ZoneList{}; },
           [](const ns::ListZones&) -> ns::Value {
             return ns::ZoneList{{{1, "/z", {"k", ns::CipherSuite::kAesCtr}}}};

@@ -124,7 +124,7 @@ std::vector<Subcommand> MigrationCommands() {
        "Changes nothing. Exits with 2 if something needs attention. Like the other steps, it "
        "needs\n"
        "a JDK 17, Maven, and a NameNode's configuration in HADOOP_CONF_DIR.",
-       DeclareMigrateCheck},
+       DeclareMigrateCheck, Subcommand::Flags::kNone},
       {"migrate start", "", "hdfs://prod --bandwidth 500M",
        "Copies a running HDFS into this empty cluster, and follows it.\n"
        "Runs until the cutover, and resumes after an interruption. Superusers only.",

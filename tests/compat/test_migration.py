@@ -110,7 +110,10 @@ def test_setbacks(check, work, superuser, cluster, new_hdfs, new_migration):
     check.prints("a block that is not copied", "has not been copied", cluster.fs("-cat", "/rotten"))
     assert len(good := cluster.fs("-cat", "/good").stdout) == 2000
     next(file for file in cluster.directory.glob("blocks/**/*_*") if file.is_file() and file.read_bytes().startswith(good)).unlink()
-    cluster.fs("-cat", "/good")
+    migrate.kill()
+    result = migrate("verify", "--data")
+    check.that("verify reports a lost copy", result.returncode == 2 and "/good: " in result.out)
+    migrate.start()
     migrate.wait_for("a second copy of a lost object", lambda status: status["copied_blocks"] == 2)
     check.that("it is repaired", cluster.fs("-cat", "/good").stdout == good)
     check.prints("an unreadable block", "cannot read /rotten at offset 0", migrate("cutover", "--force"))
@@ -130,7 +133,11 @@ def test_setbacks(check, work, superuser, cluster, new_hdfs, new_migration):
         os.kill(server, signal.SIGSTOP)
         print("yes", file=cutover.stdin, flush=True)
         wait_for("safe mode", lambda: "ON" in hdfs.tool("DFSAdmin", "-safemode", "get").out)
+        check.prints("abort beside a cutover", "is running", migrate("abort", "--force"))
     os.kill(server, signal.SIGCONT)
+    (work / "tool").rename(work / "other-machine")
+    for step in "cutover", "abort":
+        check.prints(f"{step} from elsewhere", "another machine", migrate(step, "--force"))
     check.succeeds("cutover --cancel", migrate("cutover", "--cancel"))
     client.write(f"{there}/later", 4000)
     check.succeeds("cutover --leave-out", migrate("cutover", "--force", "--leave-out", "/rotten"))

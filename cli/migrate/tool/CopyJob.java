@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.hadoop.conf.Configuration;
@@ -20,15 +22,12 @@ import org.apache.hadoop.mapreduce.JobContext;
 import org.apache.hadoop.mapreduce.Mapper;
 import org.apache.hadoop.mapreduce.RecordReader;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
-import org.apache.hadoop.mapreduce.TypeConverter;
 import org.apache.hadoop.mapreduce.lib.input.FileSplit;
 import org.apache.hadoop.mapreduce.lib.output.NullOutputFormat;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.Token;
-import org.apache.hadoop.yarn.api.records.ApplicationId;
 import org.apache.hadoop.yarn.api.records.ApplicationReport;
 import org.apache.hadoop.yarn.client.api.YarnClient;
-import org.apache.hadoop.yarn.exceptions.ApplicationNotFoundException;
 import org.apache.hadoop.yarn.exceptions.YarnException;
 import org.apache.hadoop.yarn.util.Apps;
 
@@ -100,31 +99,37 @@ public final class CopyJob {
   }
 
   private final Configuration conf;
-  private final java.nio.file.Path idFile;
+  private final java.nio.file.Path tagFile;
 
   CopyJob(Configuration site, File work) {
     conf = new JobConf(site);
     conf.set("mapreduce.framework.name", "yarn");
-    idFile = new File(work, "job").toPath();
+    tagFile = new File(work, "job").toPath();
   }
 
   /** Returns whether the last job runs. It outlives the command that has submitted it. */
   boolean isRunning() throws IOException {
     return withApplication(
-        (yarn, id) -> {
-          ApplicationReport report = yarn.getApplicationReport(id);
+        (yarn, report) -> {
           if (!Apps.isApplicationFinalState(report.getYarnApplicationState())) return true;
           Main.say(
               "%s has ended: %s %s",
-              id, report.getFinalApplicationStatus(), report.getDiagnostics());
+              report.getApplicationId(),
+              report.getFinalApplicationStatus(),
+              report.getDiagnostics());
           return false;
         });
   }
 
+  /** Call it when the job has ended. Only its submitter knows that it is not about to begin. */
+  void forget() throws IOException {
+    Files.deleteIfExists(tagFile);
+  }
+
   void kill() throws IOException {
     withApplication(
-        (yarn, id) -> {
-          yarn.killApplication(id);
+        (yarn, report) -> {
+          yarn.killApplication(report.getApplicationId());
           return false;
         });
   }
@@ -157,12 +162,16 @@ public final class CopyJob {
       Token<?> token = client.getDelegationToken(new Text(""));
       if (token != null) job.getCredentials().addToken(token.getService(), token);
     }
+    // Unlike its id, a tag can be recorded before the job exists.
+    String tag = "nameraft-" + UUID.randomUUID();
+    own.set("mapreduce.job.tags", tag);
+    Files.writeString(tagFile, tag);
     try {
       job.submit();
     } catch (InterruptedException | ClassNotFoundException e) {
       throw new IOException(e);
     }
-    Files.writeString(idFile, TypeConverter.toYarn(job.getJobID()).getAppId().toString());
+
     Main.say("copying with %d maps: %s", bounds.size() - 1, job.getTrackingURL());
   }
 
@@ -186,21 +195,21 @@ public final class CopyJob {
 
   private interface Action {
     /** Returns whether the application still runs. */
-    boolean apply(YarnClient yarn, ApplicationId id) throws IOException, YarnException;
+    boolean apply(YarnClient yarn, ApplicationReport report) throws IOException, YarnException;
   }
 
   private boolean withApplication(Action action) throws IOException {
-    if (!Files.exists(idFile)) return false;
+    if (!Files.exists(tagFile)) return false;
     try (YarnClient yarn = YarnClient.createYarnClient()) {
       yarn.init(conf);
       yarn.start();
-      if (action.apply(yarn, ApplicationId.fromString(Files.readString(idFile)))) return true;
-    } catch (ApplicationNotFoundException e) {
-      Main.warn("YARN no longer knows the last job");
+      String tag = Files.readString(tagFile);
+      for (ApplicationReport report : yarn.getApplications(null, null, Set.of(tag))) {
+        if (report.getApplicationTags().contains(tag) && action.apply(yarn, report)) return true;
+      }
     } catch (YarnException e) {
       throw new IOException(e);
     }
-    Files.deleteIfExists(idFile);
     return false;
   }
 }

@@ -2,6 +2,7 @@ package nameraft.migrate;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -9,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 import org.apache.hadoop.hdfs.protocol.SnapshottableDirectoryStatus;
+import org.apache.hadoop.net.NetUtils;
 import org.apache.hadoop.util.Time;
 
 /** `migrate cutover`: freezes the source, copies the rest, and asks the masters to allow writes. */
@@ -24,7 +27,7 @@ final class Cutover {
   private final Source source;
   private final EditLog log;
   private final Copier copier;
-  private final File work;
+  final File work;
   private final Set<Long> leftOut = new TreeSet<>();
   private long attempt;
 
@@ -35,8 +38,23 @@ final class Cutover {
     log = new EditLog(source);
     copier = new Copier(conf, source.client, masters, () -> Main.progress("copying the backlog"));
     work = Main.workDirectory(conf, source.identity());
-    Main.lock(work, "cutover");
-    attempt = masters.status().attempt;
+  }
+
+  /** Refuses while a cutover is under way that the lock in this directory does not keep out. */
+  static void requireOwn(Status status, File work) throws IOException {
+    if (status.phase == Status.Phase.CUTTING_OVER && (int) status.attempt != ownerOf(work))
+      throw new Refusal(
+          "a cutover has begun on another machine, or with another --work-dir. If it no longer"
+              + " runs, end it with 'nameraft migrate cutover --cancel'");
+  }
+
+  /** Returns the lower half of the attempts from this directory. The upper half counts them. */
+  private static int ownerOf(File work) throws IOException {
+    java.nio.file.Path file = new File(work, "owner").toPath();
+    if (!Files.exists(file) || Files.size(file) == 0)
+      Files.writeString(file, UUID.randomUUID().toString());
+    // The directory may have been copied along with the jars.
+    return (Files.readString(file) + NetUtils.getLocalHostname() + file.toRealPath()).hashCode();
   }
 
   void run() throws IOException {
@@ -80,12 +98,13 @@ final class Cutover {
       return;
     }
     thaw();
-    masters.step(Masters.Step.CUTOVER, ++attempt, false);
+    fence(attempt, false);
     Main.say("the cutover is canceled, and %s accepts writes", source.uri);
   }
 
   /** Does all that needs no pause, and finds what would make the cutover fail. */
   private void prepare() throws IOException {
+    requireOwn(masters.status(), work);
     if (new CopyJob(conf, work).isRunning())
       throw new Refusal("the YARN job is still copying: wait for its end");
     checkSource();
@@ -163,9 +182,16 @@ final class Cutover {
   }
 
   private void thaw() throws IOException {
-    boolean frozen = masters.status().phase == Status.Phase.CUTTING_OVER;
-    masters.step(Masters.Step.CUTOVER, ++attempt, true);
-    if (frozen) source.setSafeMode(false);
+    Status status = masters.status();
+    if (!conf.getBoolean("nameraft.cancel", false)) requireOwn(status, work);
+    fence(status.attempt, true);
+    if (status.phase == Status.Phase.CUTTING_OVER) source.setSafeMode(false);
+  }
+
+  /** Begins the attempt after this one, so that no earlier one can finish. */
+  private void fence(long last, boolean on) throws IOException {
+    attempt = (last >> 32) + 1 << 32 | Integer.toUnsignedLong(ownerOf(work));
+    masters.step(Masters.Step.CUTOVER, attempt, on);
   }
 
   private List<Status.Unfinished> openFiles() throws IOException {

@@ -136,6 +136,7 @@ final class Follower {
       Main.sleep(2000);
       return;
     }
+    job.forget();
     Status now = masters.status();
     if (now.phase != Status.Phase.FOLLOWING
         || now.blocks == 0

@@ -70,6 +70,7 @@ public final class Main {
       case "abort" -> abort(conf, masters);
       case "cutover" -> {
         Cutover cutover = new Cutover(conf, masters);
+        lock(cutover.work, "cutover");
         if (conf.getBoolean("nameraft.cancel", false)) cutover.cancel();
         else cutover.run();
       }
@@ -124,6 +125,8 @@ public final class Main {
     if (status.phase != Status.Phase.NONE) {
       confirm(conf, "This deletes all that NameRaft has copied from %s.", status.source);
       File work = workDirectory(conf, status.blockPool);
+      lock(work, "cutover");
+      Cutover.requireOwn(masters.status(), work);
       try {
         if (masters.status().phase == Status.Phase.CUTTING_OVER)
           new Cutover(conf, masters).cancel();

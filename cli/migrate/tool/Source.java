@@ -45,8 +45,8 @@ final class Source {
     }
     if (site.getResource("hdfs-site.xml") == null)
       Main.warn("HADOOP_CONF_DIR is not set, or has no hdfs-site.xml");
-    client = connect(name, site);
     conf = configure(uri, site);
+    client = new DFSClient(uri, conf);
     nameNodes =
         isHa()
             ? DFSUtilClient.getHaNnRpcAddresses(conf).get(uri.getHost()).values()

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +35,7 @@ import org.apache.hadoop.util.functional.ConsumerRaisingIOE;
  * stable.
  */
 final class Verifier {
+  private static final String BAD_COPY = "the copy has other bytes";
   private static final int ROUNDS = 3, MAX_SUSPECTS = 10_000, MAX_DIFFERENCES = 1000;
 
   private final Configuration conf;
@@ -43,6 +45,7 @@ final class Verifier {
   private final EditLog log;
   private final Deque<String> directories = new ConcurrentLinkedDeque<>();
   private final Set<String> suspects = ConcurrentHashMap.newKeySet();
+  private final Map<Long, Long> unreadable = new ConcurrentHashMap<>(); // their mtimes, by id
   private final AtomicLong equal = new AtomicLong(),
       bytes = new AtomicLong(),
       uncopied = new AtomicLong();
@@ -142,7 +145,7 @@ final class Verifier {
 
   private void report(String path, HdfsFileStatus own, String difference) throws IOException {
     different++;
-    boolean repairs = difference.startsWith("the copy") && status.phase != Status.Phase.DONE;
+    boolean repairs = difference.equals(BAD_COPY) && status.phase != Status.Phase.DONE;
     if (repairs) masters.step(Masters.Step.RECOPY, own.getFileId());
     System.out.println(path + ": " + difference + (repairs ? "; it will be copied again" : ""));
   }
@@ -161,8 +164,9 @@ final class Verifier {
     // The logs of older releases lack the time of a snapshot.
     if (own.isSnapshotEnabled() && source.info.getLayoutVersion() > -66) there.remove("mtime");
     // HDFS hides a policy that does not suit stripes, such as WARM.
-    if (theirs.isFile() && theirs.getErasureCodingPolicy() != null && theirs.getStoragePolicy() == 0)
-      there.remove("policy");
+    if (theirs.isFile()
+        && theirs.getErasureCodingPolicy() != null
+        && theirs.getStoragePolicy() == 0) there.remove("policy");
     boolean withData = theirs.isFile() && conf.getBoolean("nameraft.data", false);
     boolean open = theirs.isFile() && (withData || theirs.getLen() != own.getLen()) && isOpen(path);
     if (open) there.remove("length");
@@ -175,10 +179,18 @@ final class Verifier {
                         .formatted(key, here.get(key), there.get(key)))
             .collect(Collectors.joining("; "));
     if (!difference.isEmpty() || !withData) return difference;
-    if (open) uncopied.incrementAndGet();
-    return open || own.getLen() == 0
-        ? ""
-        : compareData(Source.pathOf(own.getFileId()), own.getLen());
+    if (open || own.getLen() > 0 && isInBacklog(own.getFileId())) {
+      // The masters return a block to the backlog when a read finds it lost.
+      if (!open && Objects.equals(unreadable.get(own.getFileId()), own.getModificationTime()))
+        return "its copy was lost; it will be copied again";
+      uncopied.incrementAndGet();
+      return "";
+    }
+    return own.getLen() == 0 ? "" : compareData(own);
+  }
+
+  private boolean isInBacklog(long id) throws IOException {
+    return masters.page(id - 1, 1).page.stream().anyMatch(file -> file.id() == id);
   }
 
   private boolean isOpen(String path) throws IOException {
@@ -189,7 +201,8 @@ final class Verifier {
     }
   }
 
-  private String compareData(String path, long length) {
+  private String compareData(HdfsFileStatus file) {
+    String path = Source.pathOf(file.getFileId());
     byte[] expected;
     try {
       expected = digest(source.client, path);
@@ -197,13 +210,11 @@ final class Verifier {
       return "the source cannot be read: " + Main.describe(e);
     }
     try {
-      if (!Arrays.equals(expected, digest(masters.client, Edit.RAW + path)))
-        return "the copy has other bytes";
-      bytes.addAndGet(length);
+      if (!Arrays.equals(expected, digest(masters.client, Edit.RAW + path))) return BAD_COPY;
+      bytes.addAndGet(file.getLen());
     } catch (IOException e) {
-      if (!Main.describe(e).contains("has not been copied"))
-        return "unreadable here: " + Main.describe(e);
-      uncopied.incrementAndGet();
+      unreadable.put(file.getFileId(), file.getModificationTime());
+      return "unreadable here: " + Main.describe(e);
     }
     return "";
   }
