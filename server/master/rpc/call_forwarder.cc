@@ -1,5 +1,6 @@
 #include "server/master/rpc/call_forwarder.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -43,6 +44,9 @@ void FillForwardedCall(const RpcCall& call, Forwarding::Call* out) {
 
 bool CallForwarder::Forward(RpcCall& call, Micros now) {
   if (!SuitsForwarding(call) || pending_.size() >= kMaxPending) return false;
+  const auto is_own = [&](const auto& one) { return one.second.user == call.caller.user; };
+  if (static_cast<size_t>(std::ranges::count_if(pending_, is_own)) >= kMaxPendingPerUser)
+    return false;
   const NodeId leader = link_->ForwardingTarget();
   const ns::NamespaceId ns = node_->NamespaceOf(call.listener);
   if (leader == NodeId{} || ns == 0) return false;
@@ -52,7 +56,8 @@ bool CallForwarder::Forward(RpcCall& call, Micros now) {
   FillForwardedCall(call, message.mutable_call());
   if (!link_->SendForwarding(leader, message)) return false;
   call.responder.set_hint("");  // the leader adds its own
-  pending_.emplace(message.id(), Pending{leader, now + kTimeout, std::move(call.responder)});
+  pending_.emplace(message.id(),
+                   Pending{leader, now + kTimeout, call.caller.user, std::move(call.responder)});
   return true;
 }
 

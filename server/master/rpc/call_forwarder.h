@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <string>
 
 #include "core/base/identity.h"
 #include "core/base/time.h"
@@ -21,7 +22,7 @@ namespace jfs::master {
 // all its copies. Lives on the loop's thread.
 class CallForwarder {
  public:
-  static constexpr size_t kMaxPending = 256;
+  static constexpr size_t kMaxPending = 256, kMaxPendingPerUser = 128;
   static constexpr Duration kTimeout = 2 * kSecond;
 
   // The pointers must outlive it. `first_id` must be random, because answers to an earlier process
@@ -39,6 +40,7 @@ class CallForwarder {
   struct Pending {
     NodeId leader;
     Micros deadline;
+    std::string user;
     Responder responder;
   };
 

@@ -44,7 +44,7 @@ class CallForwarderTest : public RpcTest, public rpc::ReplySink {
   }
   bool Forwards(rpc::IpcCall call, std::shared_ptr<const rpc::AuthContext> auth = nullptr) {
     const size_t before = link_.sent.size();
-    follower_.router.Accept({0, 1, call, "bob", "192.0.2.7", std::move(auth)}, this);
+    follower_.router.Accept({0, 1, call, user_, "192.0.2.7", std::move(auth)}, this);
     return link_.sent.size() > before;
   }
   void DeliverCall() { leader_.OnCall(NodeId(2), Forwarding(link_.sent.back())); }
@@ -58,6 +58,7 @@ class CallForwarderTest : public RpcTest, public rpc::ReplySink {
   }
   void Abandon(rpc::IpcHandle) override { answers_.emplace_back("unknown"); }
 
+  std::string user_ = "bob";
   FakeLink link_;
   FakeNode follower_node_;
   CallForwarder forwarder_{&follower_node_, &link_, 100};
@@ -120,7 +121,12 @@ TEST_F(CallForwarderTest, AnUnknownOutcomeIsNoError) {
 }
 
 TEST_F(CallForwarderTest, WaitingCallsAreBounded) {
-  for (size_t i = 0; i < CallForwarder::kMaxPending; ++i) ASSERT_TRUE(Forwards(Retry()));
+  for (const char* const user : {"bob", "carol"}) {
+    user_ = user;
+    for (size_t i = 0; i < CallForwarder::kMaxPendingPerUser; ++i) ASSERT_TRUE(Forwards(Retry()));
+    EXPECT_FALSE(Forwards(Retry()));
+  }
+  user_ = "dave";
   EXPECT_FALSE(Forwards(Retry()));
   forwarder_.Expire(net::EventLoop::Now() + CallForwarder::kTimeout);
   EXPECT_EQ(answers_.size(), CallForwarder::kMaxPending);
