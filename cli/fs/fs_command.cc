@@ -190,7 +190,11 @@ class Connections {
  private:
   struct Line {
     explicit Line(rpc::IpcClient::Options options)
-        : client(std::move(options)), channel(&client), fs(&channel) {}
+        : client(WithEarlyFailover(std::move(options))), channel(&client), fs(&channel) {}
+    static rpc::IpcClient::Options WithEarlyFailover(rpc::IpcClient::Options options) {
+      if (options.addresses.size() > 1) options.first_answer_timeout = 5 * kSecond;
+      return options;
+    }
     rpc::IpcClient client;
     client::IpcChannel channel;
     client::FileSystem fs;

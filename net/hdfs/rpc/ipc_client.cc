@@ -302,9 +302,11 @@ void IpcClient::Advance(Micros now, std::vector<Result>* results) {
   }
   if (state_ == State::kOpen) SendDue(now);
   if (state_ == State::kOpen) Write();
-  if (state_ == State::kOpen && last_received_ + options_.answer_timeout < now &&
+  if (state_ == State::kOpen &&
+      last_received_ + options_.first_answer_timeout.value_or(options_.answer_timeout) < now &&
       (!link_->ready() || std::any_of(calls_.begin(), calls_.end(),
                                       [](const auto& call) { return call.second.sent; }))) {
+    options_.first_answer_timeout.reset();
     FailOver(absl::DeadlineExceededError("no answer in time"));
   }
 }

@@ -58,6 +58,9 @@ class IpcClient {
     // `pinned`.
     std::shared_ptr<net::MasterList> masters = nullptr;
     bool pinned = false;
+    // If set, it replaces answer_timeout until it has expired once, so that a frozen master is left
+    // soon, while a slow call still gets its time.
+    std::optional<Duration> first_answer_timeout = {};
   };
 
   struct Result {

@@ -221,6 +221,20 @@ TEST(IpcClient, SilentServerIsTakenForDead) {
   EXPECT_EQ(client.failovers(), 1u);
 }
 
+TEST(IpcClient, OnlyTheFirstTimeoutIsShort) {
+  Server silent([](IpcServer*, const IncomingCall&) {});
+  IpcClient::Options options = OptionsFor({silent.address()});
+  options.first_answer_timeout = kMillisecond;
+  options.answer_timeout = 3600 * kSecond;
+  options.give_up_after = 0;
+  IpcClient client(options);
+  client.Submit(kClientProtocol, "getFileInfo", Request());
+  std::vector<IpcClient::Result> results;
+  while (client.failovers() == 0) client.Poll(10 * kMillisecond, &results);
+  for (int i = 0; i < 10; ++i) client.Poll(10 * kMillisecond, &results);
+  EXPECT_EQ(client.failovers(), 1u);
+}
+
 TEST(IpcClient, FatalRefusalIsTheAnswerOfEveryCall) {
   Server server(Echo);
   IpcClient::Options options = OptionsFor({server.address()});
