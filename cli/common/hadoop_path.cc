@@ -6,32 +6,18 @@
 #include <vector>
 
 #include "core/base/concat.h"
+#include "core/base/percent_encoding.h"
 #include "net/hdfs/client/java_text.h"
 
 namespace jfs::cli {
 namespace {
 
-// Returns true if java.net.URI does not escape the character in a path. It escapes all other ASCII
-// characters as %XX.
-bool IsUriPathCharacter(char c) {
-  if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')) return true;
-  return std::string_view("_-!.~'()*:@&=+$,/;").find(c) != std::string_view::npos;
-}
-
+// Escapes a path as java.net.URI does.
 std::string UriEncoded(std::string_view path) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : path) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x80 || IsUriPathCharacter(c)) {
-      out += c;
-    } else {
-      out += '%';
-      out += kDigits[byte >> 4];
-      out += kDigits[byte & 15];
-    }
-  }
-  return out;
+  return PercentEncode(path, [](unsigned char c) {
+    return c >= 0x80 || std::string_view("_-!.~'()*:@&=+$,/;").find(static_cast<char>(c)) !=
+                            std::string_view::npos;
+  });
 }
 
 }  // namespace

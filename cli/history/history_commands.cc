@@ -284,7 +284,7 @@ int Undelete(const ServiceFlags& flags, const HistoryOptions& options) {
             << describe(*restored) << ".\n";
   if (restored->open_files > 0) {
     std::cout << Counted(restored->open_files, "open file")
-              << " came back with the stored blocks only.\n";
+              << " came back with the stored blocks only. A snapshot may have more.\n";
   }
   return 0;
 }

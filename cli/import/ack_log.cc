@@ -13,6 +13,7 @@
 
 #include "core/base/check.h"
 #include "core/base/concat.h"
+#include "core/base/percent_encoding.h"
 #include "core/base/status_macros.h"
 
 namespace jfs::cli {
@@ -134,17 +135,7 @@ bool SetField(std::string_view name, std::string_view value, OperationProto* ope
 }  // namespace
 
 std::string EscapePath(std::string_view path) {
-  std::string out;
-  out.reserve(path.size());
-  for (const char c : path) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte <= ' ' || byte == 0x7f || c == '%') {
-      out += absl::StrFormat("%%%02X", byte);
-    } else {
-      out += c;
-    }
-  }
-  return out;
+  return PercentEncode(path, [](unsigned char c) { return c > ' ' && c != 0x7f && c != '%'; });
 }
 
 std::optional<std::string> UnescapePath(std::string_view text) {

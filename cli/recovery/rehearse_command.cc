@@ -31,6 +31,7 @@
 #include "core/base/status_macros.h"
 #include "core/base/time.h"
 #include "core/blocks/object_format.h"
+#include "core/blocks/stored_object.h"
 #include "core/mirror/bucket/bucket_inspector.h"
 #include "core/mirror/position.h"
 #include "core/ns/keys.h"
@@ -155,8 +156,7 @@ absl::Status CheckObject(blocks::ObjectStore* store, const std::string& volume_i
     std::string bytes(blocks::kFooterBytes, '\0');
     JFS_RETURN_IF_ERROR(store->Read(name, blocks::ObjectBytes(extent.bytes()) - bytes.size(),
                                     bytes.size(), bytes.data()));
-    const std::optional<blocks::Footer> footer = blocks::DecodeFooter(bytes);
-    if (!footer.has_value() || footer->id.block != block.id || footer->extent() != extent)
+    if (!blocks::StoredObject{.block = block.id, .extent = extent}.MatchFooter(bytes).ok())
       return absl::DataLossError(Concat(name, " does not end with the footer of its block"));
   }
   return absl::OkStatus();

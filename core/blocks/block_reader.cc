@@ -440,11 +440,8 @@ absl::StatusOr<Prefix> BlockReader::FindPrefixWithin(uint64_t bytes) {
     // Only the footer of the first extent knows the bytes before that one.
     const bool first = !parts_.empty() && bytes == parts_.front().start();
     JFS_ASSIGN_OR_RETURN(const Part* const part, Visit(first ? bytes : bytes - 1));
-    JFS_ASSIGN_OR_RETURN(const Footer footer, part->stored.VerifyFooter());
     std::string sums;
-    JFS_RETURN_IF_ERROR(part->stored.ReadSums(ChunksOf(footer.bytes), &sums));
-    if (Crc32c(sums) != footer.sums_crc32c)
-      return absl::DataLossError("its checksums are not those that were stored");
+    JFS_ASSIGN_OR_RETURN(const Footer footer, part->stored.ReadTrailer(&sums));
     prefix = footer.prefix;
     for (Decoder in(sums); prefix.bytes + kChunkBytes <= bytes; prefix.bytes += kChunkBytes)
       prefix.crc32c = JoinChunkCrc32c(prefix.crc32c, in.U32());

@@ -128,4 +128,8 @@ OpenBlock LocalBlockCheck::block() const {
   return block;
 }
 
+bool MayHavePrefix(std::string_view header) {
+  return !header.starts_with(kHeaderMagic.substr(0, kShortMagicBytes));
+}
+
 }  // namespace jfs::blocks

@@ -73,6 +73,9 @@ class LocalBlockCheck {
   std::array<SyncMark, 2> marks_;
 };
 
+// Returns false if even a corrupt header shows that its replica is not that of an append.
+bool MayHavePrefix(std::string_view header);
+
 }  // namespace jfs::blocks
 
 #endif  // CORE_BLOCKS_LOCAL_BLOCK_H_

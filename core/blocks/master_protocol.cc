@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/codec.h"
+#include "core/base/variant.h"
 #include "core/blocks/block_token.h"
 #include "core/ns/codec_fields.h"
 
@@ -173,11 +174,6 @@ void StandingFields(Archive& a, S& standing, T& value) {
 
 bool IsLegacy(std::string_view message) { return Decoder(message).U8() == kLegacyMessageVersion; }
 
-template <typename Variant, size_t... kIndex>
-bool EmplaceNumber(size_t number, Variant* variant, std::index_sequence<kIndex...>) {
-  return ((number == kIndex && (variant->template emplace<kIndex>(), true)) || ...);
-}
-
 template <typename Variant, typename Fields>
 std::string EncodeMessage(bool legacy, uint64_t header, const Variant& body, const Fields& fields) {
   std::string bytes;
@@ -195,9 +191,7 @@ bool DecodeMessage(std::string_view bytes, uint64_t* header, Variant* body, cons
   Decoder in(bytes);
   if (in.U8() != kMessageVersion && !IsLegacy(bytes)) return false;
   *header = in.U64();
-  if (!EmplaceNumber(in.U8(), body, std::make_index_sequence<std::variant_size_v<Variant>>())) {
-    return false;
-  }
+  if (!EmplaceAlternative(in.U8(), body)) return false;
   ns::In archive(&in);
   std::visit(
       [&]<typename T>(T& one) {

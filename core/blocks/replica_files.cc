@@ -21,8 +21,6 @@ constexpr std::string_view kJournalSuffix = ".journal";
 constexpr std::string_view kSpareSuffix = ".spare";
 constexpr std::string_view kCopySuffix = ".data.copy";
 constexpr std::string_view kNewSumsSuffix = ".sums.tmp";  // of ReplaceFile
-// Even a corrupt header that begins so is not that of an append.
-constexpr std::string_view kMagicWithoutPrefix = "NRO";
 constexpr uint64_t kFilePieceBytes = uint64_t{64} << 10;
 constexpr uint64_t kAllocatedBytes = uint64_t{8} << 20;
 
@@ -134,7 +132,7 @@ absl::StatusOr<std::string> ReplicaFiles::Quarantine(Disk* disk, const OpenBlock
   if (block.file_id == 0) {
     JFS_ASSIGN_OR_RETURN(const std::string header,
                          ReadSmallFile(disk, FileName(block.id, kSumsSuffix)));
-    if (!header.starts_with(kMagicWithoutPrefix)) stem += "_from_unknown";
+    if (MayHavePrefix(header)) stem += "_from_unknown";
   }
   // Bytes that were synced through the journal must not depend on it any longer.
   if (const auto data = disk->Open(FileName(block.id, kDataSuffix), Disk::Mode::kExisting);
@@ -245,7 +243,10 @@ absl::StatusOr<OpenBlock> ReplicaFiles::Recover(PlantedBugs bugs) {
   if (journal.offset + journal.chunks.data.size() <= intact.bytes) return intact;
   // Objects must not change.
   JFS_ASSIGN_OR_RETURN(const bool shared, data_->IsShared());
-  if (shared) JFS_RETURN_IF_ERROR(Unshare(UINT64_MAX));
+  if (shared) {
+    JFS_RETURN_IF_ERROR(Unshare(UINT64_MAX));
+    JFS_ASSIGN_OR_RETURN(data_, disk_->Open(FileName(id_, kDataSuffix), Disk::Mode::kExisting));
+  }
   // Bytes behind a corruption are restored, too, because a copy in lost+found must have them.
   const uint64_t chunk = std::max(intact.bytes, journal.offset) / kChunkBytes;
   const uint64_t skipped = chunk - journal.offset / kChunkBytes;
@@ -256,11 +257,9 @@ absl::StatusOr<OpenBlock> ReplicaFiles::Recover(PlantedBugs bugs) {
 }
 
 absl::Status ReplicaFiles::Unshare(uint64_t end) {
-  const std::string copy = FileName(id_, kCopySuffix), name = FileName(id_, kDataSuffix);
+  const std::string copy = FileName(id_, kCopySuffix);
   JFS_RETURN_IF_ERROR(CopyData(disk_, copy, end));
-  JFS_RETURN_IF_ERROR(disk_->Rename(copy, name, Disk::Mode::kExisting));
-  JFS_ASSIGN_OR_RETURN(data_, disk_->Open(name, Disk::Mode::kExisting));
-  return absl::OkStatus();
+  return disk_->Rename(copy, FileName(id_, kDataSuffix), Disk::Mode::kExisting);
 }
 
 absl::Status ReplicaFiles::CopyData(Disk* disk, const std::string& name, uint64_t end,
@@ -287,9 +286,7 @@ absl::StatusOr<ReplicaFiles> ReplicaFiles::Continue(const OpenBlock& block) {
   files.names_are_durable_ = names_are_durable_;
   // Objects must not change.
   if (shared || distrusted_) {
-    const std::string copy = FileName(id_, kCopySuffix);
-    JFS_RETURN_IF_ERROR(CopyData(disk_, copy, block.bytes));
-    JFS_RETURN_IF_ERROR(disk_->Rename(copy, FileName(id_, kDataSuffix), Disk::Mode::kExisting));
+    JFS_RETURN_IF_ERROR(Unshare(block.bytes));
     files.names_are_durable_ = false;
   }
   JFS_RETURN_IF_ERROR(files.OpenBoth(Disk::Mode::kExisting));

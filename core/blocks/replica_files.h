@@ -97,7 +97,8 @@ class ReplicaFiles {
   absl::Status WriteMark(const OpenBlock& block);
   absl::Status SyncFile(File* file);
   absl::Status SyncNames();
-  // Replaces the file with the bytes by a durable copy, up to offset `end`.
+  // Replaces the file with the bytes by a durable copy, up to offset `end`. data_ stays the old
+  // file.
   absl::Status Unshare(uint64_t end);
   absl::Status SyncJournaled(const OpenBlock& block, uint64_t journal_bytes);
   absl::StatusOr<std::string> ReadHeaderBytes() const;

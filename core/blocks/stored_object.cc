@@ -6,6 +6,7 @@
 #include "absl/functional/function_ref.h"
 
 #include "core/base/concat.h"
+#include "core/base/crc32c.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/task_group.h"
 
@@ -37,14 +38,6 @@ absl::Status ReadBoth(Env* env, absl::FunctionRef<absl::Status()> first,
   return status;
 }
 
-absl::StatusOr<Footer> MatchFooter(const StoredObject& stored, std::string_view bytes) {
-  const std::optional<Footer> footer = DecodeFooter(bytes);
-  if (!footer || footer->id.block != stored.block || footer->extent() != stored.extent) {
-    return absl::DataLossError("its footer is not that of the object that was stored");
-  }
-  return *footer;
-}
-
 // Fills all of *sums from the chunk at `begin` on. Every read of checksums includes the footer,
 // which ties them, and so the data, to the extent.
 absl::Status ReadSumsAt(Env* env, const StoredObject& stored, uint64_t begin, std::string* sums) {
@@ -56,7 +49,7 @@ absl::Status ReadSumsAt(Env* env, const StoredObject& stored, uint64_t begin, st
     sums->resize(rest);
     JFS_RETURN_IF_ERROR(ReadRange(stored, offset, sums));
     JFS_RETURN_IF_ERROR(
-        MatchFooter(stored, std::string_view(*sums).substr(rest - kFooterBytes)).status());
+        stored.MatchFooter(std::string_view(*sums).substr(rest - kFooterBytes)).status());
     sums->resize(wanted);
     return absl::OkStatus();
   }
@@ -81,7 +74,25 @@ absl::Status StoredObject::VerifySize() const {
 absl::StatusOr<Footer> StoredObject::VerifyFooter() const {
   std::string footer(kFooterBytes, '\0');
   JFS_RETURN_IF_ERROR(ReadRange(*this, ObjectBytes(extent.bytes()) - kFooterBytes, &footer));
-  return MatchFooter(*this, footer);
+  return MatchFooter(footer);
+}
+
+absl::StatusOr<Footer> StoredObject::MatchFooter(std::string_view bytes) const {
+  const std::optional<Footer> footer = DecodeFooter(bytes);
+  if (!footer || footer->id.block != block || footer->extent() != extent) {
+    return absl::DataLossError("its footer is not that of the object that was stored");
+  }
+  return *footer;
+}
+
+absl::StatusOr<Footer> StoredObject::ReadTrailer(std::string* sums) const {
+  sums->resize(ObjectBytes(extent.bytes()) - extent.bytes());
+  JFS_RETURN_IF_ERROR(ReadRange(*this, extent.bytes(), sums));
+  const size_t length = sums->size() - kFooterBytes;
+  JFS_ASSIGN_OR_RETURN(Footer footer, MatchFooter(std::string_view(*sums).substr(length)));
+  sums->resize(length);
+  if (Crc32c(*sums) == footer.sums_crc32c) return footer;
+  return absl::DataLossError("its checksums are not those that were stored");
 }
 
 absl::Status StoredObject::ReadSums(uint64_t chunks, std::string* sums) const {
@@ -97,7 +108,7 @@ absl::Status StoredObject::ReadChunks(Env* env, uint64_t begin, uint64_t end, Ch
     out->data.resize(ObjectBytes(end));
     JFS_RETURN_IF_ERROR(ReadRange(*this, 0, &out->data));
     JFS_RETURN_IF_ERROR(
-        MatchFooter(*this, std::string_view(out->data).substr(end + out->sums.size())).status());
+        MatchFooter(std::string_view(out->data).substr(end + out->sums.size())).status());
     out->sums.assign(out->data, end, out->sums.size());
     out->data.resize(end);
     return absl::OkStatus();

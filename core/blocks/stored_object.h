@@ -40,6 +40,10 @@ struct StoredObject {
   // Compares the footer with `extent`. The checksums of an intact object in the wrong place fit its
   // bytes, so only this tells.
   absl::StatusOr<Footer> VerifyFooter() const;
+  // Does so for a footer that the caller has read. It needs no `volume`.
+  absl::StatusOr<Footer> MatchFooter(std::string_view bytes) const;
+  // Reads and verifies the footer and all checksums, with one request.
+  absl::StatusOr<Footer> ReadTrailer(std::string* sums) const;
 };
 
 // The checksums of the whole chunks [begin, end) of an object. One request fetches them for several

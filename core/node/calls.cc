@@ -29,6 +29,7 @@ ClientReply::Outcome OutcomeOf(const raft::ProposalOutcome& outcome) {
 // Returns whether the command leads to less data: on the disks of the masters, or in the store of
 // the data servers.
 bool MakesRoom(const ns::Operation& operation) {
+  // Canceling a cutover takes kCutover. A new one stops before its pause, at the first kReplay.
   if (const auto* const migrate = std::get_if<ns::Migrate>(&operation))
     return migrate->step == ns::Migrate::Step::kAbort ||
            migrate->step == ns::Migrate::Step::kCutover;

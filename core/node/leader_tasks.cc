@@ -188,9 +188,7 @@ void LeaderTasks::FinishDeletes(const StepContext& step) {
   // Snapshots multiply the rows that change, and an overflow would leave a gap in the retention.
   const ns::Namespace::SnapshotStatus snapshots = state().snapshots();
   const bool outbox_short = snapshots.counts.snapshots + snapshots.deleting > 0 &&
-                            mirror.record.recording() && !mirror.record.whole &&
-                            mirror.record.mirrored < mirror.record.last &&
-                            mirror.outbox_bytes > mirror.record.cap_bytes / 2;
+                            mirror.record.IsFallingBehind(mirror.outbox_bytes);
   if (disks_short || memory_short || outbox_short) return;
   calls_->AddInternal(ns::FinishDeletes{config_.finish_deletes_rows});
   finish_deletes_before_ = calls_->next_number();

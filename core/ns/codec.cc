@@ -7,6 +7,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 
+#include "core/base/variant.h"
 #include "core/ns/codec_fields.h"
 
 namespace jfs::ns {
@@ -461,13 +462,8 @@ void FieldsOf(uint8_t version, Archive& a, Op& op) {
 
 // Sets *operation to an empty one with this number. Returns false if this version does not know the
 // number.
-template <size_t... kIndex>
-bool Make(uint8_t number, Operation* operation, std::index_sequence<kIndex...>) {
-  return ((number == kIndex + 1 && (operation->emplace<kIndex>(), true)) || ...);
-}
-
 bool Make(uint8_t number, Operation* operation) {
-  return Make(number, operation, std::make_index_sequence<kOperations>());
+  return number > 0 && EmplaceAlternative(number - 1, operation);
 }
 
 void PutCommand(const Command& command, Encoder* out) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/codec.h"
+#include "core/base/variant.h"
 #include "core/ns/codec.h"
 #include "core/ns/codec_fields.h"
 
@@ -12,12 +13,6 @@ namespace jfs::ns {
 namespace {
 
 constexpr uint8_t kMigrationVersion = 1;
-
-template <typename... Types>
-void EmplaceAlternative(size_t index, std::variant<Types...>* variant) {
-  size_t at = 0;
-  ((at++ == index ? void(variant->template emplace<Types>()) : void()), ...);
-}
 
 // One list of fields for each type. They are const when they are written.
 template <typename Archive>

@@ -63,6 +63,11 @@ struct Migration {
   friend bool operator==(const Migration&, const Migration&) = default;
 };
 
+// Compares as HDFS does, whose times are signed.
+inline WallMillis LaterOnSource(WallMillis a, WallMillis b) {
+  return static_cast<int64_t>(a.value) > static_cast<int64_t>(b.value) ? a : b;
+}
+
 // ---- What an image or an edit of the source does ----
 
 // Does nothing if the path has this inode. Replaces another file. The parent must exist.

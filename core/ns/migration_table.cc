@@ -24,10 +24,9 @@ absl::StatusOr<Hashed<UnfinishedFile>> MigrationTable::Find(const kv::View& view
   return row.value_or(Hashed<UnfinishedFile>());
 }
 
-absl::Status MigrationTable::Put(const kv::View& view, InodeId file,
-                                 const UnfinishedFile& unfinished, RowWriter* rows) {
-  JFS_ASSIGN_OR_RETURN(const auto old, Find(view, file));
-  if (old.record.finished() && unfinished.finished()) return absl::OkStatus();
+void MigrationTable::Put(InodeId file, const Hashed<UnfinishedFile>& old,
+                         const UnfinishedFile& unfinished, RowWriter* rows) {
+  if (old.record.finished() && unfinished.finished()) return;
   mutable_record().backlog.Replace(old.record, unfinished);
   const std::string key = PrefixOf(Prefix::kMigration, file);
   if (unfinished.finished()) {
@@ -35,7 +34,6 @@ absl::Status MigrationTable::Put(const kv::View& view, InodeId file,
   } else {
     rows->Replace(key, old.hash, EncodeRecord(unfinished));
   }
-  return absl::OkStatus();
 }
 
 void MigrationTable::Finish(RowWriter* rows) {

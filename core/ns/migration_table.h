@@ -28,8 +28,9 @@ class MigrationTable {
   // A finished file has the hash 0.
   absl::StatusOr<Hashed<UnfinishedFile>> Find(const kv::View& view, InodeId file) const;
   // Updates or removes the row of a file, and the backlog.
-  absl::Status Put(const kv::View& view, InodeId file, const UnfinishedFile& unfinished,
-                   RowWriter* rows);
+  // `old` is what Find returns.
+  void Put(InodeId file, const Hashed<UnfinishedFile>& old, const UnfinishedFile& unfinished,
+           RowWriter* rows);
   // Writes the record. Call it at the end of each log entry.
   void Finish(RowWriter* rows);
 

@@ -108,6 +108,24 @@ TEST_F(MigrationTest, IgnoresOnlyAccessTimesOfItsOwnDuration) {
   EXPECT_EQ(std::get<FileStatus>(world_.Ask(GetFileInfo{"/f"}).value).atime, WallMillis(7));
 }
 
+TEST_F(MigrationTest, ATimeBefore1970IsAnEarlyOne) {
+  Load();
+  EXPECT_EQ(Replay({SetTimes{"/", WallMillis(5), {}},
+                    SetTimes{"/f", WallMillis(UINT64_MAX - 9), {}}, Rename{"/f", "/g"}}),
+            "");
+  EXPECT_EQ(std::get<FileStatus>(world_.Ask(GetFileInfo{"/"}).value).mtime, WallMillis(5));
+}
+
+TEST_F(MigrationTest, AnotherOneCanFollowInAnEmptyCluster) {
+  for (int round = 0; round < 2; ++round) {
+    Load();
+    EXPECT_EQ(Take(SetCutover{1, true}), "");
+    EXPECT_EQ(Take(FinishMigration{1, 11, {20'000}}), "");
+    world_.FinishAllDeletes(100);
+  }
+  EXPECT_EQ(world_.Findings(), "");
+}
+
 TEST_F(MigrationTest, WaitsForAMirrorThatIsBehind) {
   Load();
   world_.Run(SetMirror{.on = true, .outbox_bytes = world_.ns().mirror().outbox_bytes * 3 / 2});

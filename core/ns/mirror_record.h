@@ -56,6 +56,10 @@ struct MirrorRecord {
   std::optional<uint64_t> floor = {};
   // Returns whether the outbox records mutations.
   bool recording() const { return state == MirrorState::kOn || state == MirrorState::kFilling; }
+  // Returns whether bulk work should wait for the mirror, so that the outbox does not overflow.
+  bool IsFallingBehind(uint64_t outbox_bytes) const {
+    return recording() && !whole && mirrored < last && outbox_bytes > cap_bytes / 2;
+  }
   friend bool operator==(const MirrorRecord&, const MirrorRecord&) = default;
 };
 

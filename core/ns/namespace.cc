@@ -448,8 +448,7 @@ uint64_t Namespace::tokens() const { return impl_->state().tokens.size(); }
 
 bool Namespace::deletes_pending() const {
   const State& state = impl_->state();
-  return (!state.pending_deletes.empty() || !state.snapshots.deleted().empty()) &&
-         state.recovery.state == RecoveryState::kNone;
+  return state.deletes_pending() && state.recovery.state == RecoveryState::kNone;
 }
 
 Position Namespace::position() const { return impl_->state().position(); }

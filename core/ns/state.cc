@@ -447,9 +447,8 @@ void Transaction::Touch(Directory* directory) {
 void Transaction::TouchEntries(Directory* directory) {
   if (!source_time_.has_value()) {
     directory->mtime = limits().rules >= kExactRules ? std::max(directory->mtime, wall()) : wall();
-  } else if (wall().value != 0 &&
-             static_cast<int64_t>(wall().value) > static_cast<int64_t>(directory->mtime.value)) {
-    directory->mtime = wall();  // the times of HDFS are signed
+  } else if (wall().value != 0) {
+    directory->mtime = LaterOnSource(wall(), directory->mtime);
   }
   Touch(directory);
 }

@@ -165,6 +165,9 @@ struct State {
   uint64_t Branch() const;
   std::vector<VolumeInfo> DescribeVolumes() const;
   Standing DescribeStanding() const;
+
+  // Returns whether rows of deleted trees or snapshots are still to be removed.
+  bool deletes_pending() const { return !pending_deletes.empty() || !snapshots.deleted().empty(); }
 };
 
 // Reads the roots, open files, tokens, holds, faults and the outbox.

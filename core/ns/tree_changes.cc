@@ -106,7 +106,9 @@ void ReleaseFile(Transaction* tx, const Directory* parent, std::string_view name
   tx->RemoveTreeRow(viewers, FilePlaceKey(file.id), PlaceOf(parent->id, name));
   tx->Fail(tx->kept().KeepNames(viewers, {.files = 1}));
   if (file.open) tx->state().open_files.Remove(file.id, &tx->rows());
-  tx->Fail(tx->state().migration.Put(tx->view(), file.id, {}, &tx->rows()));
+  const auto unfinished = tx->state().migration.Find(tx->view(), file.id);
+  tx->Fail(unfinished.status());
+  if (unfinished.ok()) tx->state().migration.Put(file.id, *unfinished, {}, &tx->rows());
   if (blocks == Blocks::kRemoved || tx->state().bugs.Has(PlantedBug::kD22ConcatBuriesBlocks)) {
     for (size_t i = 0; i < file.inline_blocks.size(); ++i)
       RetireObject(tx, {viewers, file.id, file.replication, i}, file.inline_blocks[i]);

@@ -7,7 +7,9 @@
 #include "absl/strings/str_replace.h"
 
 #include "core/base/check.h"
+#include "core/base/codec.h"
 #include "core/base/concat.h"
+#include "core/base/percent_encoding.h"
 
 namespace jfs::s3 {
 namespace {
@@ -15,21 +17,9 @@ namespace {
 // Encodes all bytes but unreserved characters (RFC 3986), as signatures demand. A path keeps its
 // slashes.
 std::string Encode(std::string_view text, bool keep_slash) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const bool plain = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                       c == '-' || c == '.' || c == '_' || c == '~' || (c == '/' && keep_slash);
-    if (plain) {
-      out += c;
-    } else {
-      const auto byte = static_cast<unsigned char>(c);
-      out += '%';
-      out += kHex[byte >> 4];
-      out += kHex[byte & 15];
-    }
-  }
-  return out;
+  return PercentEncode(text, [keep_slash](unsigned char c) {
+    return c == '-' || c == '.' || c == '_' || c == '~' || (c == '/' && keep_slash);
+  });
 }
 
 std::string EscapeXml(const std::string& text) {
@@ -81,7 +71,7 @@ void ApplyPolicy(const BucketPolicy& policy, Request* request) {
 
 std::string EncodeCrc32c(uint32_t crc32c) {
   std::string big_endian;
-  for (const int shift : {24, 16, 8, 0}) big_endian += static_cast<char>(crc32c >> shift);
+  Encoder(&big_endian).U32(crc32c);
   return absl::Base64Escape(big_endian);
 }
 

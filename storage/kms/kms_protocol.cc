@@ -2,14 +2,13 @@
 
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
-#include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 
 #include "core/base/concat.h"
+#include "core/base/percent_encoding.h"
 #include "core/ns/error_text.h"
 #include "nlohmann/json.hpp"
 
@@ -20,12 +19,7 @@ using KmsJson = nlohmann::json;
 using KmsKind = zones::KmsRequest::Kind;
 
 std::string EscapeForKms(std::string_view text) {
-  std::string escaped;
-  for (const unsigned char byte : text) {
-    escaped +=
-        absl::ascii_isalnum(byte) ? absl::StrFormat("%c", byte) : absl::StrFormat("%%%02X", byte);
-  }
-  return escaped;
+  return PercentEncode(text, [](unsigned char) { return false; });
 }
 
 // Returns "" unless there is a string at this path.

@@ -158,7 +158,8 @@ absl::StatusOr<Reply> Execute(Transaction* tx, const CallContext& call, const Cr
   AddFile(tx, parent, at.path.last(), file);
   AddCreateEvent(tx, at, file, overwrite);
   FileStatus status = StatusOf(file, PolicyIn(parent));
-  JFS_RETURN_IF_ERROR(DescribeEncryption(tx->view(), zone, file, at.raw, &status));
+  status.in_zone = zone.root != nullptr;
+  if (encrypted) status.encryption = EncodeEncryptionInfo(zone.key, op.key->edek);
   return Answer(std::move(status));
 }
 

@@ -20,8 +20,6 @@ namespace {
 // These bound the work of one command, and keep sums of lengths from overflowing.
 constexpr uint64_t kMaxReplayedRows = 10'000, kMaxSourceBlockBytes = uint64_t{1} << 42;
 
-Reply Misfit(std::string why) { return Refuse(Code::kMigrationRefused, {std::move(why)}); }
-
 // Returns the lengths of the blocks that hold the first `bytes` of a file.
 std::vector<uint64_t> LengthsUpTo(const std::vector<StoredBlock>& blocks, uint64_t bytes) {
   std::vector<uint64_t> lengths;
@@ -51,7 +49,7 @@ absl::StatusOr<Reply> EditReplayer::Replay(const SourceEdit& edit) {
   tx_->set_source_time(edit.time);
   for (const SourceEdit::Change& change : edit.changes) {
     if (++cost_ > 8 * tx_->limits().max_blocks_per_file + kMaxReplayedRows)
-      return Misfit("it is too large");
+      return RefuseStep("it is too large");
     JFS_ASSIGN_OR_RETURN(Reply reply,
                          std::visit([this](const auto& one) { return Apply(one); }, change));
     if (reply.code != Code::kOk) return reply;
@@ -72,17 +70,17 @@ absl::StatusOr<Reply> EditReplayer::Apply(const Operation& operation) {
                                       SetOwner, SetReplication, SetQuota, RemoveAcl, SetAcl,
                                       SetXAttr, RemoveXAttr, SetStoragePolicy, AllowSnapshots>) {
           if constexpr (kIsOneOf<Op, Rename, Rename2>) {
-            if (op.target == kStagingDirectory) return Misfit(op.target + " is reserved");
+            if (op.target == kStagingDirectory) return RefuseStep(op.target + " is reserved");
           }
           JFS_ASSIGN_OR_RETURN(Reply reply, Execute(tx_, call_, op));
           if (reply.value != Value(Truth{false})) return reply;
           if constexpr (requires { op.path; }) {
-            return Misfit(op.path + " is missing");
+            return RefuseStep(op.path + " is missing");
           } else {
-            return Misfit(absl::StrCat(op.source, " cannot become ", op.target));
+            return RefuseStep(op.source, " cannot become ", op.target);
           }
         } else {
-          return Misfit("it is no edit of HDFS");
+          return RefuseStep("it is no edit of HDFS");
         }
       },
       operation);
@@ -104,7 +102,7 @@ absl::StatusOr<std::optional<Reply>> EditReplayer::CheckNewId(InodeId id) {
   JFS_ASSIGN_OR_RETURN(const auto deleted, tx_->state().pending_deletes.Find(view, id));
   if (id > call_.root->id && id < kFirstOwnInode && directory == nullptr && !place && !deleted)
     return std::nullopt;
-  return Misfit(absl::StrCat("the inode id ", id, " is in use or out of range"));
+  return RefuseStep("the inode id ", id, " is in use or out of range");
 }
 
 absl::StatusOr<Reply> EditReplayer::Apply(const AddInode& inode) {
@@ -114,13 +112,12 @@ absl::StatusOr<Reply> EditReplayer::Apply(const AddInode& inode) {
   cost_ += at.path.depth() / 8;
   const bool is_file = inode.block_size != 0;
   if (at.exists() && InodeOf(at) == inode.id) return Reply{};
-  if (at.exists() && !(is_file && at.is_file())) return Misfit(inode.path + " exists");
-  if (at.parent() == nullptr)
-    return Misfit(absl::StrCat("the parent of ", inode.path, " is missing"));
+  if (at.exists() && !(is_file && at.is_file())) return RefuseStep(inode.path + " exists");
+  if (at.parent() == nullptr) return RefuseStep("the parent of ", inode.path, " is missing");
   if (!is_file && at.path.depth() > kMaxDepth)
     return Refuse(Code::kTreeTooDeep, {inode.path, absl::StrCat(kMaxDepth)});
   if (inode.mode > 01777 || inode.replication > INT16_MAX || inode.block_size > INT64_MAX)
-    return Misfit(inode.path + " has an invalid mode, replication or block size");
+    return RefuseStep(inode.path + " has an invalid mode, replication or block size");
   JFS_RETURN_IF_REFUSED(
       CheckNewName(tx_->limits(), at.path, at.path.depth() - 1, at.parent(), !at.exists()));
   JFS_RETURN_IF_REFUSED(CheckNewId(inode.id));
@@ -155,7 +152,7 @@ absl::StatusOr<Reply> EditReplayer::Apply(const SetContents& change) {
   const uint64_t last = change.lengths.empty() ? 0 : change.lengths.back();
   std::optional<uint64_t>& tail = file.unfinished.tail;
   if (change.how == How::kTruncate && last > record.length)
-    return Misfit(change.path + " is shorter than its truncation");
+    return RefuseStep(change.path + " is shorter than its truncation");
 
   // Without a tail, the block before a new one has not changed since the file was opened.
   const bool completes = change.how == How::kAddBlock && tail.has_value();
@@ -169,8 +166,8 @@ absl::StatusOr<Reply> EditReplayer::Apply(const SetContents& change) {
       !AppendLengths(change.lengths, record.block_size, max_blocks, &lengths)) {
     // A writer can claim any length. Only that of a closed file is confirmed by DataNodes.
     if (change.open) return Apply(SetContents{change.path, How::kAppend, {}, true});
-    return Misfit(absl::StrCat(change.path, " has more than ", max_blocks,
-                               " blocks: raise dfs.namenode.fs-limits.max-blocks-per-file"));
+    return RefuseStep(change.path, " has more than ", max_blocks,
+                      " blocks: raise dfs.namenode.fs-limits.max-blocks-per-file");
   }
   const uint64_t length = std::accumulate(lengths.begin(), lengths.end(), uint64_t{0});
   JFS_RETURN_IF_REFUSED(
@@ -191,7 +188,7 @@ absl::StatusOr<Reply> EditReplayer::Apply(const SetContents& change) {
 absl::StatusOr<Reply> EditReplayer::Apply(const TouchDirectory& change) {
   JFS_ASSIGN_OR_RETURN(const std::optional<Resolved> at,
                        Locate(tx_->state(), tx_->view(), call_.root, change.path));
-  if (!at || !at->is_directory()) return Misfit(change.path + " is no directory");
+  if (!at || !at->is_directory()) return RefuseStep(change.path + " is no directory");
   tx_->TouchEntries(at->directory());
   tx_->MarkChanged();
   return Reply{};
@@ -205,9 +202,10 @@ absl::StatusOr<Reply> EditReplayer::Recopy(InodeId id) {
 
 absl::StatusOr<Reply> EditReplayer::RecopyBlock(InodeId id, uint64_t index) {
   File file;
-  JFS_RETURN_IF_REFUSED(ReadFile(absl::StrCat("/.reserved/.inodes/", id), &file));
+  JFS_RETURN_IF_REFUSED(ReadInode(absl::StrCat("/.reserved/.inodes/", id), &file));
   FileRecord record = file.at.file->record.file;
-  const StoredBlock& lost = file.blocks[index];
+  StoredBlock lost;
+  JFS_ASSIGN_OR_RETURN(lost.block, ReadBlock(tx_->view(), record, index, &lost.row_hash));
   RetireObject(tx_, {Viewers(), id, record.replication, index}, lost.block);
   Block block = tx_->NewBlock();
   block.bytes = lost.block.bytes;
@@ -215,21 +213,27 @@ absl::StatusOr<Reply> EditReplayer::RecopyBlock(InodeId id, uint64_t index) {
   UpdateFile(tx_, file.at.parent, file.at.name, *file.at.file, record);
   ++file.unfinished.blocks;
   file.unfinished.bytes += block.bytes;
-  JFS_RETURN_IF_ERROR(tx_->state().migration.Put(tx_->view(), id, file.unfinished, &tx_->rows()));
+  tx_->state().migration.Put(id, file.row, file.unfinished, &tx_->rows());
   return Reply{};
 }
 
-absl::StatusOr<std::optional<Reply>> EditReplayer::ReadFile(const std::string& path, File* file) {
+absl::StatusOr<std::optional<Reply>> EditReplayer::ReadInode(const std::string& path, File* file) {
   JFS_RETURN_IF_REFUSED(FindExistingFile(tx_, call_, path, "migrate", Access::kNone, &file->at));
   const FileRecord& record = file->at.file->record.file;
-  if (record.id >= kFirstOwnInode) return Misfit(path + " is a staging file");
+  if (record.id >= kFirstOwnInode) return RefuseStep(path + " is a staging file");
+  JFS_ASSIGN_OR_RETURN(file->row, tx_->state().migration.Find(tx_->view(), record.id));
+  file->unfinished = file->row.record;
+  return std::nullopt;
+}
+
+absl::StatusOr<std::optional<Reply>> EditReplayer::ReadFile(const std::string& path, File* file) {
+  JFS_RETURN_IF_REFUSED(ReadInode(path, file));
+  const FileRecord& record = file->at.file->record.file;
   for (uint64_t i = 0; i < record.block_count; ++i) {
     StoredBlock& one = file->blocks.emplace_back();
     JFS_ASSIGN_OR_RETURN(one.block, ReadBlock(tx_->view(), record, i, &one.row_hash));
   }
   cost_ += record.block_count;
-  JFS_ASSIGN_OR_RETURN(const auto row, tx_->state().migration.Find(tx_->view(), record.id));
-  file->unfinished = row.record;
   return std::nullopt;
 }
 
@@ -252,7 +256,7 @@ absl::StatusOr<Reply> EditReplayer::WriteFile(const File& file,
     ++cost_;
   }
   UpdateFile(tx_, file.at.parent, file.at.name, *file.at.file, record);
-  JFS_RETURN_IF_ERROR(tx_->state().migration.Put(tx_->view(), record.id, unfinished, &tx_->rows()));
+  tx_->state().migration.Put(record.id, file.row, unfinished, &tx_->rows());
   tx_->MarkChanged();
   return Reply{};
 }

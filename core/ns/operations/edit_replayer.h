@@ -7,11 +7,19 @@
 
 #include "absl/status/statusor.h"
 
+#include "core/base/concat.h"
 #include "core/ns/migration.h"
 #include "core/ns/operations/open_file.h"
 #include "core/ns/operations/operations.h"
+#include "core/ns/refusal.h"
 
 namespace jfs::ns {
+
+// Returns the refusal of a step of a migration.
+template <typename... Words>
+Reply RefuseStep(const Words&... words) {
+  return Refuse(Code::kMigrationRefused, {jfs::Concat(words...)});
+}
 
 // Applies the edits of a migration's source to the tree, and keeps the backlog up to date. An edit
 // that does not fit the tree is refused. A status is a read error.
@@ -32,6 +40,7 @@ class EditReplayer {
   struct File {
     FileAt at;
     std::vector<StoredBlock> blocks;
+    Hashed<UnfinishedFile> row;  // as it was read
     UnfinishedFile unfinished;
   };
 
@@ -42,6 +51,8 @@ class EditReplayer {
   absl::StatusOr<Reply> Concatenate(const Concat& op);
 
   absl::StatusOr<std::optional<Reply>> CheckNewId(InodeId id);
+  // Like ReadFile, but leaves out the blocks.
+  absl::StatusOr<std::optional<Reply>> ReadInode(const std::string& path, File* file);
   absl::StatusOr<std::optional<Reply>> ReadFile(const std::string& path, File* file);
   // Gives a file blocks with these lengths, of which the first `kept` are its present ones.
   absl::StatusOr<Reply> WriteFile(const File& file, const std::vector<uint64_t>& lengths,

@@ -20,11 +20,6 @@ using Phase = Migration::Phase;
 
 constexpr uint32_t kRowsPerMigrationStep = 2000;
 
-template <typename... Words>
-Reply RefuseStep(const Words&... words) {
-  return Refuse(Code::kMigrationRefused, {jfs::Concat(words...)});
-}
-
 const Migration& MigrationOf(Transaction* tx) { return tx->state().migration.record(); }
 
 Migration& ChangeMigration(Transaction* tx) {
@@ -36,10 +31,6 @@ bool IsStagingPath(std::string_view path) {
   const std::string prefix = jfs::Concat("/.reserved/raw", kStagingDirectory, "/");
   return path.size() > prefix.size() && path.starts_with(prefix) &&
          path.find('/', prefix.size()) == std::string_view::npos;
-}
-
-bool HasDeletedRows(const State& state) {
-  return !state.pending_deletes.empty() || !state.snapshots.deleted().empty();
 }
 
 // Gives the root the attributes of a new one.
@@ -72,7 +63,7 @@ absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call,
     return RefuseStep(
         "a migration keeps inode ids, so it needs a cluster with one namespace and without files, "
         "snapshots or incomplete blocks");
-  if (HasDeletedRows(state))
+  if (state.deletes_pending())
     return Refuse(Code::kMigrationWaits, {"deleted files are being removed"});
   if (step.source.size() + step.block_pool.size() > 1024)
     return RefuseStep("the name of the source is too long");
@@ -145,7 +136,7 @@ absl::StatusOr<bool> ReplaceMissing(Transaction* tx, const CallContext& call,
   FileRecord file = at->file->record.file;
   uint64_t row_hash = 0;
   JFS_ASSIGN_OR_RETURN(const Block old, ReadBlock(tx->view(), file, missing.index, &row_hash));
-  JFS_ASSIGN_OR_RETURN(auto row, tx->state().migration.Find(tx->view(), file.id));
+  JFS_ASSIGN_OR_RETURN(const auto row, tx->state().migration.Find(tx->view(), file.id));
   const bool same = old.id == missing.id || tx->state().bugs.Has(PlantedBug::kN43StaleCopyAdopted);
   JFS_ASSIGN_OR_RETURN(const auto losses, tx->state().faults.FindLosses(tx->view(), copy.id));
   if (!same || !losses.empty() || old.object.exists() || old.bytes != copy.bytes ||
@@ -155,9 +146,10 @@ absl::StatusOr<bool> ReplaceMissing(Transaction* tx, const CallContext& call,
   SetBlock(tx, &file, missing.index, copy, row_hash);
   UpdateFile(tx, at->parent, at->name, *at->file, file);
   JFS_RETURN_IF_ERROR(NoteBlockMoved(tx, copy.id, file.id, missing.index));
-  --row.record.blocks;
-  row.record.bytes -= copy.bytes;
-  JFS_RETURN_IF_ERROR(tx->state().migration.Put(tx->view(), file.id, row.record, &tx->rows()));
+  UnfinishedFile left = row.record;
+  --left.blocks;
+  left.bytes -= copy.bytes;
+  tx->state().migration.Put(file.id, row, left, &tx->rows());
   return true;
 }
 
@@ -220,7 +212,7 @@ absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call,
     if (!row.record.finished()) left_out.push_back(*std::move(at));
   }
   if (const uint64_t unfinished = old.backlog.files - left_out.size(); unfinished > 0) {
-    if (HasDeletedRows(state))
+    if (state.deletes_pending())
       return Refuse(Code::kMigrationWaits, {"deleted files are being removed"});
     return RefuseStep(unfinished, " files are open or not copied yet");
   }
@@ -260,9 +252,8 @@ std::optional<Reply> ScreenStep(const State& state, const Migrate& op) {
   if (migration.phase == Phase::kDone)
     return op.step == Step::kFinish ? Reply{} : RefuseStep("the cutover is done");
   // An overflow of the outbox would leave the cluster without a mirror.
-  const MirrorRecord& mirror = state.outbox.record();
-  if ((op.step == Step::kReplay || op.step == Step::kAdopt) && mirror.recording() &&
-      !mirror.whole && mirror.mirrored < mirror.last && state.outbox.bytes() > mirror.cap_bytes / 2)
+  if ((op.step == Step::kReplay || op.step == Step::kAdopt) &&
+      state.outbox.record().IsFallingBehind(state.outbox.bytes()))
     return Refuse(Code::kMigrationWaits, {"the mirror is behind"});
   return std::nullopt;
 }

@@ -67,7 +67,7 @@ void Move(Transaction* tx, const Resolved& source, Directory* to, const Path& ta
     // HDFS gives a directory the time of a new entry, even if that lies in the future.
     const WallMillis own =
         source.is_file() ? source.file->record.file.mtime : source.directory()->mtime;
-    if (static_cast<int64_t>(own.value) > static_cast<int64_t>(to->mtime.value)) to->mtime = own;
+    to->mtime = LaterOnSource(own, to->mtime);
   }
   tx->AddEvent(
       to, {.kind = FileEvent::Kind::kRename, .path = source.path.text(), .target = target.text()});

@@ -193,30 +193,29 @@ Described Describe(const ns::GetXAttrs& call) { return Name("getXAttrs", call.pa
 Described Describe(const ns::ListXAttrs& call) { return Name("listXAttrs", call.path); }
 Described Describe(const ns::ListOpenFiles&) { return Name("listOpenFiles"); }
 
-template <typename Call, typename... Calls>
-concept OneOf = (std::same_as<Call, Calls> || ...);
-
 // These have no line. They are listed, so that a new call does not compile until somebody decides.
 template <typename Call>
-concept WriterStep = OneOf<Call, ns::AddBlock, ns::Complete, ns::AbandonBlock, ns::Fsync,
-                           ns::UpdateBlockForPipeline, ns::UpdatePipeline>;
+concept WriterStep = ns::kIsOneOf<Call, ns::AddBlock, ns::Complete, ns::AbandonBlock, ns::Fsync,
+                                  ns::UpdateBlockForPipeline, ns::UpdatePipeline>;
 template <typename Call>
 concept DataServerCall =
-    OneOf<Call, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock, ns::EndBlockRecovery,
-          ns::ForgetObjects, ns::DiscardObject, ns::SetMirrorTitle, ns::SetSettings,
-          ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects, ns::MarkBlock,
-          ns::ListVolumes, ns::FindBlock, ns::ListBlockFaults, ns::StoreCapture, ns::ListCaptures,
-          ns::FindCapture, ns::FindExtent>;
+    ns::kIsOneOf<Call, ns::OpenVolume, ns::ReserveStamps, ns::StoreBlock, ns::EndBlockRecovery,
+                 ns::ForgetObjects, ns::DiscardObject, ns::SetMirrorTitle, ns::SetSettings,
+                 ns::ListDeadObjects, ns::ListBlockRecoveries, ns::ListUsedObjects, ns::MarkBlock,
+                 ns::ListVolumes, ns::FindBlock, ns::ListBlockFaults, ns::StoreCapture,
+                 ns::ListCaptures, ns::FindCapture, ns::FindExtent>;
 template <typename Call>
 concept LeaderCommand =
-    OneOf<Call, ns::CreateNamespace, ns::Advance, ns::FinishDeletes, ns::SetLimits,
-          ns::ReleaseLease, ns::SetAccessTime, ns::SetMirror, ns::MirrorProgress, ns::BeginRecovery,
-          ns::LoadRows, ns::FinishRecovery, ns::ClaimRecovered, ns::BeginLineage,
-          ns::FinishBackfill, ns::RunSchedule, ns::ReplaceEdeks, ns::ListOldEdeks>;
+    ns::kIsOneOf<Call, ns::CreateNamespace, ns::Advance, ns::FinishDeletes, ns::SetLimits,
+                 ns::ReleaseLease, ns::SetAccessTime, ns::SetMirror, ns::MirrorProgress,
+                 ns::BeginRecovery, ns::LoadRows, ns::FinishRecovery, ns::ClaimRecovered,
+                 ns::BeginLineage, ns::FinishBackfill, ns::RunSchedule, ns::ReplaceEdeks,
+                 ns::ListOldEdeks>;
 
 template <typename Call>
 requires WriterStep<Call> || DataServerCall<Call> || LeaderCommand<Call> ||
-    OneOf<Call, ns::GetSafeMode, ns::FindToken, ns::ListEvents, ns::ListZones, ns::GetMigration>
+    ns::kIsOneOf<Call, ns::GetSafeMode, ns::FindToken, ns::ListEvents, ns::ListZones,
+                 ns::GetMigration>
         Described Describe(const Call&) {
   return std::nullopt;
 }
