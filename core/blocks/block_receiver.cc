@@ -94,6 +94,7 @@ absl::Status BlockReceiver::RelayRestart() {
   // A failure is reported with the next packet.
   Gather(kRestartSequence);
   downstream_lost_ = true;
+  claim_->NoteBrokenPipeline();
   return restart_notice_ ? upstream_->SendAcks({&*restart_notice_, 1}) : absl::OkStatus();
 }
 

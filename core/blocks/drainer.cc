@@ -154,7 +154,10 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
   for (size_t first = 0; first < std::min(kEvacuatedAtOnce, listed.size()); ++first) {
     workers.Run([&, first] {
       for (size_t i = first; i < listed.size(); i += kEvacuatedAtOnce) {
-        if (listed[i].has_writer) {
+        if (listed[i].has_writer && listed[i].pipeline_broken && goal != Goal::kLeave) {
+          // It would give up this replica, which may be its last. Its next heartbeat tells it.
+          results[i] = absl::UnavailableError("its writer has yet to replace another server");
+        } else if (listed[i].has_writer) {
           results[i] = EvictWriter(goal, listed[i].block);
         } else if (listed[i].taken || context_.tasks->stopped()) {
           results[i] = absl::UnavailableError("it is being stored");

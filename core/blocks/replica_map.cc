@@ -225,7 +225,8 @@ std::vector<ReplicaMap::Listed> ReplicaMap::List() {
   const MonitorLock lock(*monitor_);
   std::vector<Listed> all;
   for (const auto& [id, entry] : entries_) {
-    all.push_back({entry->block, entry->taken, entry->interrupt != nullptr, entry->disk});
+    all.push_back({entry->block, entry->taken, entry->interrupt != nullptr, entry->disk,
+                   entry->pipeline_broken});
     all.back().block.id = id;
   }
   return all;
@@ -258,6 +259,7 @@ ReplicaMap::Claim::~Claim() {
   if (entry_->hidden) Remove(std::nullopt);
   const MonitorLock lock(*map_->monitor_);
   entry_->taken = false;
+  entry_->pipeline_broken = false;
   entry_->eviction = Eviction::kNone;
   entry_->interrupt = nullptr;
   entry_->used = map_->env_->Now();
@@ -276,6 +278,11 @@ std::optional<OpenBlock> ReplicaMap::Claim::header() const {
 Eviction ReplicaMap::Claim::eviction() const {
   const MonitorLock lock(*map_->monitor_);
   return entry_->eviction;
+}
+
+void ReplicaMap::Claim::NoteBrokenPipeline() {
+  const MonitorLock lock(*map_->monitor_);
+  entry_->pipeline_broken = true;
 }
 
 absl::Status ReplicaMap::Claim::Create(const OpenBlock& block, uint64_t bytes, bool hidden) {

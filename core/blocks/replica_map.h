@@ -67,6 +67,7 @@ class ReplicaMap {
     OpenBlock block;  // as in ListIdle; only the id if it has no files yet
     bool taken = false, has_writer = false;
     const Disk* disk = nullptr;
+    bool pipeline_broken = false;  // see Claim::NoteBrokenPipeline
   };
   std::vector<Listed> List();
   // Interrupts the writer of a block, if it has one.
@@ -108,6 +109,7 @@ class ReplicaMap {
     bool loading = false;    // a thread reads the files
     bool looked_at = false;  // so somebody may still read the files
     bool taken = false;
+    bool pipeline_broken = false;
     Eviction eviction = Eviction::kNone;
     std::function<void()> interrupt;
     Micros used;
@@ -148,6 +150,9 @@ class ReplicaMap::Claim {
   // Returns the block as far as it is known without reading the files, or nothing.
   std::optional<OpenBlock> header() const;
   Eviction eviction() const;
+  // Says that the writer still counts on a server downstream that is gone. It lasts as long as the
+  // claim.
+  void NoteBrokenPipeline();
   // REQUIRES: Look has returned a replica, or Create has succeeded.
   ReplicaFiles& files() const { return *entry_->files; }
 

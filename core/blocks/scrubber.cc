@@ -148,8 +148,11 @@ absl::Status Scrubber::ScrubPage(const Volume& volume, Schedule* schedule, Progr
   JFS_ASSIGN_OR_RETURN(const ns::UsedObjects page,
                        context_.masters->Ask<ns::UsedObjects>(ns::ListUsedObjects{
                            progress->page, std::min(kScrubRows, context_.options.page_rows)}));
-  auto at = std::ranges::find(page.objects, progress->last_stamp,
-                              [](const auto& one) { return one.object.stamp; });
+  // Entries that are not checked, such as open blocks, have the stamp 0, like a page that is not
+  // begun.
+  auto at = std::ranges::find_if(page.objects, [progress](const auto& one) {
+    return progress->last_stamp != 0 && one.object.stamp == progress->last_stamp;
+  });
   for (at = at == page.objects.end() ? page.objects.begin() : at + 1; at != page.objects.end();
        ++at) {
     if (at->file_id == 0 || at->object.volume != volume.number()) continue;

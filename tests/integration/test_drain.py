@@ -31,9 +31,9 @@ def open_logs(check, work, cluster):
 
 
 @pytest.fixture
-def tell(cluster):
+def tell(request, cluster):
     """tell(COMMAND) returns the answer of a stock client; see CommandedWriter.java."""
-    with spawn(*java("jfs.hadoop.CommandedWriter", "dfs.checksum.type=CRC32"), stdin=PIPE, stdout=PIPE, text=True) as client:
+    with spawn(*java("jfs.hadoop.CommandedWriter", getattr(request, "param", "dfs.checksum.type=CRC32")), stdin=PIPE, stdout=PIPE, text=True) as client:
         def answer(command):
             print(cluster.masters, command, file=client.stdin, flush=True)
             line = client.stdout.readline()
@@ -186,6 +186,34 @@ def test_a_new_server_does_not_repeat_the_scrub(check, work, cluster):
     before = markers()
     wait_for("a round of maintenance", lambda: markers() - before)
     check.that("not even the scan for missing objects", (cluster.directory / "log/data-1.log").read_text().count("finished the scan") == 1)
+
+
+def test_an_open_file_hides_nothing_from_the_scrub(check, work, cluster, tell):
+    cluster.start(masters=1, data_servers=1, data_settings=["storage.scrub.period=1s"])
+    cluster.fs("-put", random_file(work / "file", 1000), "/file").must()
+    tell("create /wal")
+    tell("sync /wal 01")
+    passes = lambda: (cluster.directory / "log/data-1.log").read_text().count("finished a pass")
+    checked, before = cluster.data_metric("jfs_data_objects_checked"), passes()
+    wait_for("three passes", lambda: passes() >= before + 3)
+    check.that("the closed file is checked", cluster.data_metric("jfs_data_objects_checked") >= checked + 2)
+
+
+@pytest.mark.parametrize("tell", ["dfs.replication=2"], indirect=True)
+def test_a_drain_keeps_the_last_replica_of_an_idle_writer(check, cluster, tell):
+    cluster.start(masters=1, data_servers=3)
+    cluster.terminate("data-3")  # so that every pipeline has the other two
+    paths = [f"/wal-{number}" for number in range(40)]
+    for path in paths:
+        tell(f"create {path}")
+        tell(f"sync {path} 01")
+    cluster("start")
+    cluster("kill-data", 2)
+    with spawn(cluster.bin / "jindo", "drain", f"127.0.0.1:{cluster.data_port(1)}", "--conf", cluster.conf):
+        wait_for("a writer that has to stay", lambda: any(why in cluster.jfs("-report").out for why in ("no other replica", "can replace")), pause=1)
+        for path in paths:
+            tell(f"close {path}")
+    check.that("no writer fails", all(tell(f"read {path}") == "01" for path in paths))
 
 
 def test_a_writer_leaves_a_disk_that_is_gone(check, work, cluster, tell):
