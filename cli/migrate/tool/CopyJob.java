@@ -138,6 +138,7 @@ public final class CopyJob {
     Job job = Job.getInstance(conf, "nameraft migrate " + source.uri);
     Configuration own = job.getConfiguration();
     List<String> bounds = divide(masters, conf.getInt("nameraft.yarn", 1));
+    own.set("nameraft.masters", masters.addresses());
     own.set(BOUNDS, String.join(",", bounds));
     own.setLong("nameraft.bandwidth", conf.getLong("nameraft.bandwidth", 0) / (bounds.size() - 1));
     // The site's Hadoop may be older, so the job brings all of its own.

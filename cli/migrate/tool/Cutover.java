@@ -30,6 +30,7 @@ final class Cutover {
   final File work;
   private final Set<Long> leftOut = new TreeSet<>();
   private long attempt;
+  private boolean froze; // this command has put the source into safe mode
 
   Cutover(Configuration conf, Masters masters) throws IOException {
     this.conf = conf;
@@ -75,12 +76,9 @@ final class Cutover {
       System.out.println(
           path + (masters.client.exists(path) ? " is complete, so it stays." : " is left out."));
     }
-    Status done = masters.status();
-    if (source.txid() != done.txid + 1)
-      throw new Refusal(
-          "the cutover is done, but the log of %s has grown since. "
-              + "Changes after transaction %d are not here",
-          source.uri, done.txid);
+    // A backup or an earlier moment of this cluster must not take the cutover for its own.
+    Files.deleteIfExists(new File(work, "owner").toPath());
+    requireUnchanged(masters.status());
     System.out.printf(
         "The cutover is done. Point the clients at NameRaft, and keep them away from %s: a restart"
             + " ends its safe mode.%n",
@@ -91,9 +89,17 @@ final class Cutover {
     }
   }
 
+  private void requireUnchanged(Status done) throws IOException {
+    if (source.txid() != done.txid + 1)
+      throw new Refusal(
+          "the cutover is done, but the log of %s has grown since. "
+              + "Changes after transaction %d are not here",
+          source.uri, done.txid);
+  }
+
   /** Gives the source back to its writers, if a cutover has not ended. */
   void cancel() throws IOException {
-    if (masters.status().phase == Status.Phase.FOLLOWING) {
+    if (masters.status().phase == Status.Phase.FOLLOWING && !froze) {
       Main.say("there is no cutover to cancel");
       return;
     }
@@ -173,6 +179,7 @@ final class Cutover {
       long after = masters.status().txid;
       // Safe mode forbids a roll, so an edit between these two calls takes another round.
       log.roll(after);
+      froze = true;
       source.setSafeMode(true);
       if (log.read(after, masters::replay) + 1 == source.txid() && openFiles().isEmpty()) return;
     }
@@ -185,7 +192,16 @@ final class Cutover {
     Status status = masters.status();
     if (!conf.getBoolean("nameraft.cancel", false)) requireOwn(status, work);
     fence(status.attempt, true);
-    if (status.phase == Status.Phase.CUTTING_OVER) source.setSafeMode(false);
+    if (status.phase != Status.Phase.CUTTING_OVER && !froze) return;
+    source.setSafeMode(false);
+    froze = false;
+    // Safe mode has no fencing, so that call may have come after somebody else's whole cutover.
+    Status after = masters.status();
+    if (after.phase != Status.Phase.DONE) return;
+    source.setSafeMode(true);
+    requireUnchanged(after);
+    throw new Refusal(
+        "another command has finished the cutover, so %s stays in safe mode", source.uri);
   }
 
   /** Begins the attempt after this one, so that no earlier one can finish. */

@@ -169,6 +169,7 @@ final class Follower {
       Throwable failed = failure.getNow(null);
       try {
         status = masters.status();
+        masters.discover();
       } catch (Refusal e) {
         throw e;
       } catch (IOException e) {

@@ -19,8 +19,10 @@ import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.TokenInfo;
 import org.apache.hadoop.thirdparty.protobuf.ByteString;
 import org.apache.hadoop.thirdparty.protobuf.BytesValue;
+import org.apache.hadoop.thirdparty.protobuf.Empty;
 import org.apache.hadoop.thirdparty.protobuf.RpcController;
 import org.apache.hadoop.thirdparty.protobuf.ServiceException;
+import org.apache.hadoop.thirdparty.protobuf.UnknownFieldSet;
 import org.apache.hadoop.util.Time;
 import org.apache.hadoop.util.functional.ConsumerRaisingIOE;
 
@@ -45,6 +47,17 @@ final class Masters {
     BytesValue getMigration(RpcController unused, BytesValue request) throws ServiceException;
   }
 
+  @ProtocolInfo(protocolName = "jfs.JindoProtocol", protocolVersion = 1)
+  @KerberosInfo(serverPrincipal = DFSConfigKeys.DFS_NAMENODE_KERBEROS_PRINCIPAL_KEY)
+  public interface Admin {
+    /** The fields of ListMastersResponseProto arrive as unknown ones. */
+    Empty listMasters(RpcController unused, Empty request) throws ServiceException;
+  }
+
+  private record Link(Protocol migration, Admin admin) {}
+
+  private static final int REVISION_FIELD = 1, MASTERS_FIELD = 3, CLIENT_ADDRESS_FIELD = 3;
+
   static final int VERSION = 1;
   static final String STAGING = "/.nameraft-migration";
 
@@ -53,15 +66,47 @@ final class Masters {
 
   private static final String SERVICE = "nameraft-target";
 
-  final DFSClient client;
-  private final List<Protocol> proxies = new ArrayList<>();
+  volatile DFSClient client;
+  private final Configuration site;
+  private volatile List<Link> links;
   private final long timeoutMillis;
   private volatile int leader;
   private volatile long id;
 
   Masters(Configuration site) throws IOException {
-    String[] addresses = site.getTrimmedStrings("nameraft.masters");
+    this.site = site;
     timeoutMillis = 1000 * site.getLong("nameraft.timeout", 60);
+    connect(site.getTrimmedStrings("nameraft.masters"));
+  }
+
+  /**
+   * Learns of masters that were added. The known addresses stay, since a NAT may hide the announced
+   * ones. For one thread.
+   */
+  void discover() throws IOException {
+    Empty none = Empty.getDefaultInstance(), set;
+    try {
+      set = links.get(leader).admin().listMasters(null, none);
+    } catch (ServiceException e) {
+      return; // a failover, or a backend without Raft
+    }
+    if (set.getUnknownFields().getField(REVISION_FIELD).getVarintList().get(0) == 0) return;
+    List<String> addresses = new ArrayList<>(List.of(site.getTrimmedStrings("nameraft.masters")));
+    for (ByteString master :
+        set.getUnknownFields().getField(MASTERS_FIELD).getLengthDelimitedList()) {
+      String address =
+          UnknownFieldSet.parseFrom(master)
+              .getField(CLIENT_ADDRESS_FIELD)
+              .getLengthDelimitedList()
+              .get(0)
+              .toStringUtf8();
+      if (!addresses.contains(address) && !NetUtils.createSocketAddr(address).isUnresolved())
+        addresses.add(address);
+    }
+    if (addresses.size() > links.size()) connect(addresses.toArray(String[]::new));
+  }
+
+  private void connect(String[] addresses) throws IOException {
     Configuration conf = new Configuration(site);
     conf.set("dfs.nameservices", SERVICE);
     conf.setStrings("dfs.ha.namenodes." + SERVICE, addresses);
@@ -76,18 +121,28 @@ final class Masters {
     conf.setInt("dfs.bytes-per-checksum", 512);
     site.getPropsWithPrefix(OVERRIDE).forEach(conf::set);
     client = new DFSClient(URI.create("hdfs://" + SERVICE), conf);
-    RPC.setProtocolEngine(conf, Protocol.class, ProtobufRpcEngine2.class);
-    for (String address : addresses) {
-      proxies.add(
-          RPC.getProxy(
-              Protocol.class,
-              1,
-              NetUtils.createSocketAddr(address),
-              UserGroupInformation.getCurrentUser(),
-              Source.withoutRetries(conf),
-              NetUtils.getDefaultSocketFactory(conf),
-              15_000));
-    }
+    List<Link> all = new ArrayList<>();
+    for (String address : addresses)
+      all.add(new Link(proxy(Protocol.class, address, conf), proxy(Admin.class, address, conf)));
+    links = all;
+    site.setStrings("nameraft.masters", addresses);
+  }
+
+  private static <T> T proxy(Class<T> protocol, String address, Configuration conf)
+      throws IOException {
+    RPC.setProtocolEngine(conf, protocol, ProtobufRpcEngine2.class);
+    return RPC.getProxy(
+        protocol,
+        1,
+        NetUtils.createSocketAddr(address),
+        UserGroupInformation.getCurrentUser(),
+        Source.withoutRetries(conf),
+        NetUtils.getDefaultSocketFactory(conf),
+        15_000);
+  }
+
+  String addresses() {
+    return site.get("nameraft.masters");
   }
 
   Status status() throws IOException {
@@ -146,7 +201,7 @@ final class Masters {
     long deadline = Time.monotonicNow() + timeoutMillis;
     for (int at = leader, tries = 1; ; tries++) {
       try {
-        Protocol proxy = proxies.get(at);
+        Protocol proxy = links.get(at).migration();
         BytesValue response =
             writes ? proxy.migrate(null, request) : proxy.getMigration(null, request);
         leader = at;
@@ -160,8 +215,8 @@ final class Masters {
           throw new Refusal("%s", text);
         if (Time.monotonicNow() > deadline)
           throw new IOException("the masters of NameRaft: " + text);
-        if (kind.matches("|.*StandbyException")) at = (at + 1) % proxies.size();
-        if (tries >= proxies.size()) Main.sleep(100);
+        if (kind.matches("|.*StandbyException")) at = (at + 1) % links.size();
+        if (tries >= links.size()) Main.sleep(100);
       }
     }
   }

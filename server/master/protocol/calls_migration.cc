@@ -22,7 +22,27 @@ Decoder Unwrap(std::string_view request) {
   return in;
 }
 
-void PlanMigrate(const ServiceFacts&, std::string_view, std::string_view request, Plan* plan) {
+bool IsOnlyGuest(const blocks::DataServerRegistry& servers) {
+  bool guest = false;
+  for (const blocks::DataServerInfo& server : servers.live()) {
+    for (const blocks::VolumeStatus& volume : server.volumes) {
+      if (volume.role == blocks::StoreRole::kOwner) return false;
+      guest = guest || volume.role == blocks::StoreRole::kGuest;
+    }
+  }
+  return guest;
+}
+
+void PlanMigrate(const ServiceFacts& facts, std::string_view, std::string_view request,
+                 Plan* plan) {
+  // The tool changes the source only after a step, and a rehearsal shares that source with
+  // production.
+  if (IsOnlyGuest(facts.block_manager.servers())) {
+    return Refuse(
+        plan,
+        rpc::IoError("this cluster is a guest in its block store, so the migration is another "
+                     "cluster's. If that is gone for good, run 'nameraft store claim'"));
+  }
   Decoder in = Unwrap(request);
   ns::Migrate op;
   op.step = static_cast<ns::Migrate::Step>(

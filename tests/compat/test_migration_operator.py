@@ -1,0 +1,58 @@
+"""`nameraft migrate` crossed with other procedures: a change of the masters, a cancel from elsewhere, and a rehearsal.
+
+  --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
+"""
+
+import signal
+from subprocess import PIPE
+from types import SimpleNamespace
+
+from harness import run, spawn, wait_for
+from master_pool import MasterPool
+from migration import new_hdfs, new_migration  # noqa: F401
+
+
+def test_the_follower_outlives_all_its_masters(check, request, work, superuser, cluster, new_hdfs, new_migration):
+    migrate = new_migration(new_hdfs().start(), cluster.start(masters=1, data_servers=0))
+    (work / "pool").mkdir()
+    pool = MasterPool(work / "pool", cluster.bin, "namespace.superuser.hosts=127.0.0.0/8")
+    request.addfinalizer(pool.kill)
+    pool.form("a")
+    pool.start_data_server("a")
+    migrate.cluster = SimpleNamespace(conf=pool.conf("a"))
+    migrate.start()
+    migrate.wait_for("the image", lambda status: True)
+    pool.allow_changes()
+    pool.start_new("bc")
+    pool.change("bc", "a")
+    pool.kill("a")
+    migrate.client.write(f"{migrate.hdfs.uri}/late", 10)
+    check.that("a later file arrives", len(wait_for("the copy", lambda: pool.jindo("fs", "-cat", "/late").stdout, pause=1)) == 10)
+
+
+def test_only_the_real_cutover_keeps_the_source_frozen(check, work, superuser, cluster, new_hdfs, new_migration):
+    hdfs = new_hdfs().start()
+    migrate = new_migration(hdfs, cluster.start(masters=1, data_servers=1))
+    nameraft = lambda *words: run(work / "nameraft", *words, "--conf", cluster.conf).must()
+    frozen = lambda: "ON" in hdfs.tool("DFSAdmin", "-safemode", "get").out
+    migrate.client.write(f"{hdfs.uri}/open", 500, end="sync")
+    migrate.start()
+    migrate.wait_for("the image", lambda status: True)
+    migrate.kill()
+    # Without the DataNode, the lease recovery holds the cutover up.
+    with spawn(*migrate.command("cutover", "--force"), stderr=PIPE, text=True) as cutover:
+        hdfs.daemons["storage"].child.send_signal(signal.SIGSTOP)
+        next(line for line in cutover.stderr if "recovering the lease" in line)
+        nameraft("backup", work / "backup")
+        run(*migrate.command("cutover", "--cancel")[:-1], work / "other-machine").must()
+        hdfs.daemons["storage"].child.send_signal(signal.SIGCONT)
+        check.that("a canceled cutover fails, and leaves the source writable", cutover.wait(300) == 1 and not frozen())
+    migrate("cutover", "--force").must()
+
+    cluster("kill-all")
+    cluster("wipe")
+    nameraft("recover", "--from", work / "backup")
+    cluster("start")
+    wait_for("the role", lambda: "guest" in cluster.jfs("-report").out)
+    check.prints("a restored cluster", "is a guest", migrate("cutover", "--cancel"))
+    check.that("it cannot thaw the source", not migrate("abort", "--force").ok and frozen())
