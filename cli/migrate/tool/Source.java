@@ -106,8 +106,13 @@ final class Source {
     return HAUtil.isHAEnabled(conf, uri.getHost());
   }
 
+  /** Returns the last txid that the active NameNode has written. */
   long txid() throws IOException {
-    return client.getNamenode().getCurrentEditLogTxid();
+    // A NameNode that is becoming active answers -1, 0, or the txid of its last time as the active.
+    // It holds its lock until it knows better, and getFileInfo waits for that lock.
+    long first = client.getNamenode().getCurrentEditLogTxid();
+    client.getFileInfo("/");
+    return Math.max(first, client.getNamenode().getCurrentEditLogTxid());
   }
 
   boolean inSafeMode() throws IOException {
