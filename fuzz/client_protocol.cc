@@ -1,6 +1,7 @@
-// Requests of Hadoop's protocols and of the jindo protocol. The first byte chooses the protocol and
-// the method. The rest is the request.
+// Requests of Hadoop's protocols and of the jindo protocol. The input is the name of a method, a
+// colon, and the request. Any other name stands for the jindo protocol.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -36,7 +37,6 @@ std::vector<Method> AllMethods() {
       out.push_back({protocol, method.name});
   }
   out.push_back({kClientProtocol, "noSuchMethod"});
-  CHECK_LT(out.size(), size_t{255}) << "one byte must be enough to choose a method";
   return out;
 }
 
@@ -150,10 +150,11 @@ void TryAsDataServer(jfs::blocks::BlockManager manager, std::string_view request
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   static const auto* const methods = new std::vector<Method>(AllMethods());
   static const ServiceFacts& facts = *new ServiceFacts(Facts());
-  if (size == 0) return 0;
-  const std::string_view request(reinterpret_cast<const char*>(data) + 1, size - 1);
-  const size_t choice = data[0] % (methods->size() + 1);
-  if (choice == methods->size()) {
+  const std::string_view input(reinterpret_cast<const char*>(data), size);
+  const std::string_view name = input.substr(0, input.find(':'));
+  const std::string_view request = input.substr(std::min(name.size() + 1, size));
+  const auto method = std::ranges::find(*methods, name, &Method::name);
+  if (method == methods->end()) {
     jfs::jindo::ImportBatchRequestProto in;
     if (in.ParseFromArray(request.data(), static_cast<int>(request.size()))) {
       const auto operations = jfs::net::jindo::OperationsOf(in);
@@ -162,8 +163,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     TryAsDataServer(facts.block_manager, request);
     return 0;
   }
-  Plan plan = jfs::protocol::Translate(facts, (*methods)[choice].protocol, 1,
-                                       (*methods)[choice].name, request);
+  Plan plan = jfs::protocol::Translate(facts, method->protocol, 1, method->name, request);
   std::visit(
       jfs::Overload{
           [&](const jfs::protocol::Refusal& refusal) {
