@@ -67,7 +67,7 @@ absl::Status Drainer::Leave(Duration timeout) {
   }
   // Run may be waiting for the masters or the store.
   for (const ReplicaMap::Listed& one : context_.replicas->List()) {
-    if (one.has_writer) EvictWriter(Goal::kLeave, one.block).IgnoreError();
+    if (one.has_writer) EvictWriter(Goal::kLeave, one).IgnoreError();
   }
   const MonitorLock lock(*monitor_);
   while (!result_.ok() && !absl::IsFailedPrecondition(result_) && !stopped_) {
@@ -154,11 +154,8 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
   for (size_t first = 0; first < std::min(kEvacuatedAtOnce, listed.size()); ++first) {
     workers.Run([&, first] {
       for (size_t i = first; i < listed.size(); i += kEvacuatedAtOnce) {
-        if (listed[i].has_writer && listed[i].pipeline_broken && goal != Goal::kLeave) {
-          // It would give up this replica, which may be its last. Its next heartbeat tells it.
-          results[i] = absl::UnavailableError("its writer has yet to replace another server");
-        } else if (listed[i].has_writer) {
-          results[i] = EvictWriter(goal, listed[i].block);
+        if (listed[i].has_writer) {
+          results[i] = EvictWriter(goal, listed[i]);
         } else if (listed[i].taken || context_.tasks->stopped()) {
           results[i] = absl::UnavailableError("it is being stored");
         } else if (goal != Goal::kEvict) {
@@ -183,7 +180,11 @@ absl::Status Drainer::EvacuateAll(Goal goal) {
                  listed[shown - results.begin()].block.file_id, ": ", shown->message(), disks)};
 }
 
-absl::Status Drainer::EvictWriter(Goal goal, const OpenBlock& block) {
+absl::Status Drainer::EvictWriter(Goal goal, const ReplicaMap::Listed& replica) {
+  const OpenBlock& block = replica.block;
+  // It would give up this replica, which may be its last. Its next heartbeat tells it.
+  if (replica.pipeline_broken && goal != Goal::kLeave)
+    return absl::UnavailableError("its writer has yet to replace another server");
   if (goal == Goal::kDrain && IsWithin(kPollsToFinish))
     return absl::UnavailableError("it is being written");
   if (goal != Goal::kLeave) {

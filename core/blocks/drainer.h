@@ -13,6 +13,7 @@
 #include "core/blocks/data_server_registry.h"
 #include "core/blocks/master_protocol.h"
 #include "core/blocks/pipeline.h"
+#include "core/blocks/replica_map.h"
 
 namespace jfs::blocks {
 
@@ -57,7 +58,7 @@ class Drainer {
   // These return OK if the disks are not needed, and FailedPrecondition if more attempts will not
   // change that soon.
   absl::Status EvacuateAll(Goal goal);
-  absl::Status EvictWriter(Goal goal, const OpenBlock& block);
+  absl::Status EvictWriter(Goal goal, const ReplicaMap::Listed& replica);
   absl::Status Evacuate(Goal goal, const OpenBlock& listed);
   absl::Status StoreOpenBlock(const Source& source, const ns::BlockState& known,
                               ReplicaMap::Claim* claim);

@@ -38,6 +38,18 @@ absl::Status ReadBoth(Env* env, absl::FunctionRef<absl::Status()> first,
   return status;
 }
 
+// Fills all of *sums from `offset` on, with one request that runs to the end of the object.
+absl::StatusOr<Footer> ReadWithFooter(const StoredObject& stored, uint64_t offset,
+                                      std::string* sums) {
+  const size_t wanted = sums->size();
+  sums->resize(ObjectBytes(stored.extent.bytes()) - offset);
+  JFS_RETURN_IF_ERROR(ReadRange(stored, offset, sums));
+  absl::StatusOr<Footer> footer =
+      stored.MatchFooter(std::string_view(*sums).substr(sums->size() - kFooterBytes));
+  sums->resize(wanted);
+  return footer;
+}
+
 // Fills all of *sums from the chunk at `begin` on. Every read of checksums includes the footer,
 // which ties them, and so the data, to the extent.
 absl::Status ReadSumsAt(Env* env, const StoredObject& stored, uint64_t begin, std::string* sums) {
@@ -45,14 +57,7 @@ absl::Status ReadSumsAt(Env* env, const StoredObject& stored, uint64_t begin, st
   constexpr uint64_t kMostSkippedBytes = 16 << 10;
   const uint64_t offset = stored.extent.bytes() + begin / kChunkBytes * kSumBytes;
   const uint64_t wanted = sums->size(), rest = ObjectBytes(stored.extent.bytes()) - offset;
-  if (rest - wanted <= kMostSkippedBytes) {
-    sums->resize(rest);
-    JFS_RETURN_IF_ERROR(ReadRange(stored, offset, sums));
-    JFS_RETURN_IF_ERROR(
-        stored.MatchFooter(std::string_view(*sums).substr(rest - kFooterBytes)).status());
-    sums->resize(wanted);
-    return absl::OkStatus();
-  }
+  if (rest - wanted <= kMostSkippedBytes) return ReadWithFooter(stored, offset, sums).status();
   return ReadBoth(
       env, [&] { return stored.VerifyFooter().status(); },
       [&] { return ReadRange(stored, offset, sums); });
@@ -86,11 +91,8 @@ absl::StatusOr<Footer> StoredObject::MatchFooter(std::string_view bytes) const {
 }
 
 absl::StatusOr<Footer> StoredObject::ReadTrailer(std::string* sums) const {
-  sums->resize(ObjectBytes(extent.bytes()) - extent.bytes());
-  JFS_RETURN_IF_ERROR(ReadRange(*this, extent.bytes(), sums));
-  const size_t length = sums->size() - kFooterBytes;
-  JFS_ASSIGN_OR_RETURN(Footer footer, MatchFooter(std::string_view(*sums).substr(length)));
-  sums->resize(length);
+  sums->resize(ObjectBytes(extent.bytes()) - extent.bytes() - kFooterBytes);
+  JFS_ASSIGN_OR_RETURN(Footer footer, ReadWithFooter(*this, extent.bytes(), sums));
   if (Crc32c(*sums) == footer.sums_crc32c) return footer;
   return absl::DataLossError("its checksums are not those that were stored");
 }
