@@ -12,6 +12,7 @@ template <typename Predicate>
 std::string PercentEncode(std::string_view text, Predicate keeps) {
   constexpr std::string_view kHex = "0123456789ABCDEF";
   std::string out;
+  out.reserve(text.size());
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
     if ((c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || keeps(byte)) {

@@ -18,8 +18,7 @@ constexpr uint8_t kBatchVersion = 2;
 // The number of an operation is its place in Operation, counted from 1. Numbers are in the log, so
 // new alternatives must be added at the end. Each operation also has a version byte. It is 1, but 2
 // for calls that use a field which was added later.
-constexpr size_t kOperations = 75;
-static_assert(std::variant_size_v<Operation> == kOperations);
+static_assert(std::variant_size_v<Operation> == 75);
 static_assert(std::is_same_v<std::variant_alternative_t<0, Operation>, Mkdirs>);
 static_assert(std::is_same_v<std::variant_alternative_t<14, Operation>, SetLimits>);
 static_assert(std::is_same_v<std::variant_alternative_t<34, Operation>, SetAccessTime>);
