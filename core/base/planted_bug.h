@@ -54,6 +54,7 @@ namespace jfs {
   X(kN42GapUnreported, "a reader of events is not told that some were dropped")                   \
   X(kN43StaleCopyAdopted, "a migration adopts bytes that were read before a truncation")          \
   X(kN44CutoverNotFenced, "an abandoned cutover can still finish the migration")                  \
+  X(kN45TwoCutovers, "a cutover can begin while another one takes the source out of safe mode")   \
   X(kN27LeaseByOwnTimeout, "the leader's lease lasts as long as its own election timeout")        \
   X(kN30OwnClockDecides, "files get the time of the leader's clock, however wrong it is")         \
   X(kA01CheckpointBeforeApply, "the checkpoint moves when rows are sent, not when they arrive")   \

@@ -55,8 +55,9 @@ class MigrationCodec {
   void Of(Ref<UnfinishedFile> v) { All(v.open, v.tail, v.blocks, v.bytes); }
   void Of(Ref<Backlog> v) { All(v.files, v.open_files, v.blocks, v.bytes); }
   void Of(Ref<Migration> v) {
-    All(v.phase, v.id, v.source, v.block_pool, v.txid, v.loaded, v.attempt, v.backlog,
-        v.copied_blocks, v.copied_bytes, v.copying_millis, v.began, v.replayed, v.copied, v.ended);
+    All(v.phase, v.id, v.source, v.block_pool, v.txid, v.loaded, v.attempt, v.owner, v.lineage,
+        v.backlog, v.copied_blocks, v.copied_bytes, v.copying_millis, v.began, v.replayed, v.copied,
+        v.ended);
   }
   void Of(Ref<AddInode> v) {
     All(v.path, v.id, v.mode, v.owner, v.group, v.mtime, v.atime, v.replication, v.block_size);
@@ -69,7 +70,7 @@ class MigrationCodec {
   void Of(Ref<MissingBlock> v) { All(v.file_id, v.index, v.id, v.offset, v.bytes); }
   void Of(Ref<AdoptBlock> v) { All(v.missing, v.staged, v.crc32c, v.millis); }
   void Of(Ref<RecopyFile> v) { All(v.file_id); }
-  void Of(Ref<SetCutover> v) { All(v.attempt, v.on); }
+  void Of(Ref<SetCutover> v) { All(v.attempt, v.on, v.owner, v.take_over); }
   void Of(Ref<FinishMigration> v) { All(v.attempt, v.frozen_txid, v.left_out); }
   void Of(Ref<AbortMigration>) {}
   void Of(Ref<MigrationPage::File> v) { All(v.id, v.path, v.open, v.blocks); }
@@ -118,6 +119,12 @@ void Backlog::Replace(const UnfinishedFile& before, const UnfinishedFile& after)
   open_files += uint64_t{after.open} - uint64_t{before.open};
   blocks += after.blocks - before.blocks;
   bytes += after.bytes - before.bytes;
+}
+
+Migration Migration::InLineage(uint16_t current) const {
+  Migration seen = *this;
+  if (phase == Phase::kCuttingOver && lineage != current) seen.phase = Phase::kFollowing;
+  return seen;
 }
 
 std::string_view Migration::PhaseName() const {

@@ -46,9 +46,10 @@ struct Migration {
   Phase phase = Phase::kNone;
   uint64_t id = 0;  // the packed position at which it began
   std::string source = {}, block_pool = {};
-  uint64_t txid = 0;     // of the image, and then of the last replayed edit
-  uint64_t loaded = 0;   // records of the image
-  uint64_t attempt = 0;  // see SetCutover
+  uint64_t txid = 0;                // of the image, and then of the last replayed edit
+  uint64_t loaded = 0;              // records of the image
+  uint64_t attempt = 0, owner = 0;  // of the last SetCutover
+  uint16_t lineage = 0;             // in which that was applied
   Backlog backlog = {};
   uint64_t copied_blocks = 0, copied_bytes = 0;
   uint64_t copying_millis = 0;                        // during which at least one worker was busy
@@ -57,6 +58,9 @@ struct Migration {
 
   // Returns whether the namespace is read-only for clients.
   bool active() const { return phase != Phase::kNone && phase != Phase::kDone; }
+  // A restored cluster does not inherit a cutover. The original may have finished it, and then the
+  // source must stay in safe mode.
+  Migration InLineage(uint16_t current) const;
   std::string_view PhaseName() const;
   // Estimates the pause of a cutover that began now, unless no copy has shown the speed yet.
   std::optional<uint64_t> ExpectedPauseSeconds() const;
@@ -153,6 +157,9 @@ struct RecopyFile {
 struct SetCutover {
   uint64_t attempt = 0;
   bool on = false;
+  // Safe mode has no fencing, so others are refused while a cutover is on, unless they take over.
+  uint64_t owner = 0;
+  bool take_over = false;
 };
 
 // Allows writes, if the whole log is replayed and only the files `left_out` are unfinished.
@@ -163,7 +170,7 @@ struct FinishMigration {
   std::vector<InodeId> left_out = {};  // they are deleted
 };
 
-// Deletes a part of what has arrived. Repeat it until the phase is kNone.
+// Deletes a part of what has arrived. Repeat it until the phase is kNone. Refused in a cutover.
 struct AbortMigration {};
 
 using MigrationStep = std::variant<BeginMigration, ReplayEdits, AdoptBlock, RecopyFile, SetCutover,

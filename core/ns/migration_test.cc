@@ -18,7 +18,7 @@ class MigrationTest : public ::testing::Test {
  protected:
   MigrationTest() { world_.Run(FinalizeUpgrade{}); }
 
-  const Migration& migration() { return world_.ns().migration(); }
+  Migration migration() { return world_.ns().migration(); }
 
   // Returns the refusal, or nothing.
   std::string Take(const MigrationStep& step) {
@@ -124,6 +124,27 @@ TEST_F(MigrationTest, AnotherOneCanFollowInAnEmptyCluster) {
     world_.FinishAllDeletes(100);
   }
   EXPECT_EQ(world_.Findings(), "");
+}
+
+TEST_F(MigrationTest, ACutoverHasOneOwner) {
+  Load();
+  EXPECT_EQ(Take(SetCutover{1, true, 7}), "");
+  for (const uint64_t attempt : {1, 2})
+    EXPECT_THAT(Take(SetCutover{attempt, true, 8}), ::testing::HasSubstr("another machine"));
+  EXPECT_EQ(Take(AbortMigration{}), "a cutover has begun");
+  EXPECT_EQ(Take(SetCutover{1, true, 8, true}), "another cutover has begun since");
+  EXPECT_EQ(Take(SetCutover{2, true, 8, true}), "");
+  EXPECT_EQ(Take(FinishMigration{1, 11, {20'000}}), "this cutover was abandoned");
+}
+
+TEST_F(MigrationTest, ARestoredClusterInheritsNoCutover) {
+  Load();
+  EXPECT_EQ(Take(SetCutover{1, true, 7}), "");
+  world_.Run(BeginLineage{1});
+  EXPECT_EQ(migration().PhaseName(), "following");
+  EXPECT_EQ(Take(FinishMigration{1, 11, {20'000}}), "this cutover was abandoned");
+  EXPECT_EQ(Take(SetCutover{2, true, 8}), "");
+  EXPECT_EQ(Take(FinishMigration{2, 11, {20'000}}), "");
 }
 
 TEST_F(MigrationTest, WaitsForAMirrorThatIsBehind) {

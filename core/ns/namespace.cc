@@ -545,7 +545,9 @@ uint64_t Namespace::resumed_blocks() const { return impl_->state().resumed_block
 
 Standing Namespace::standing() const { return impl_->state().DescribeStanding(); }
 
-const Migration& Namespace::migration() const { return impl_->state().migration.record(); }
+Migration Namespace::migration() const {
+  return impl_->state().migration.record().InLineage(impl_->state().counters.lineage);
+}
 
 const SetLimits& Namespace::limits() const { return impl_->state().limits; }
 

@@ -136,7 +136,7 @@ class Namespace {
     bool trim_pending = false;
   };
   MirrorStatus mirror() const;
-  const Migration& migration() const;
+  Migration migration() const;
 
   // Returns what this store is being recovered from, and how far that is. The state is kNone in an
   // ordinary store, and after a recovered one was claimed.

@@ -23,7 +23,7 @@ using F = FaultKind;
 constexpr std::pair<Tier, std::string_view> kBugsOfTier[] = {
     {Tier::kRaft, "R01 R02 R03 R09 R10 R14 R15 R23 R27 R28 R30 R41 R42 N27"},
     {Tier::kNamespace, "N21 N41 N42"},
-    {Tier::kMigration, "N43 N44"},
+    {Tier::kMigration, "N43 N44 N45"},
     {Tier::kOperator, "D60 N40"},
     {Tier::kMirror, "A01 A07 A09 A10 A13"},
     {Tier::kPipeline, "D02 D08 D16 D28 D32 D41 D49"},

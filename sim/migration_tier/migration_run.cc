@@ -41,13 +41,14 @@ class MigrationRun {
       TakeOrderlyTurn();
     }
     while (!in_flight_.empty()) Deliver();
+    EndDelayedThaw();
     CheckResult();
   }
 
  private:
   using Phase = ns::Migration::Phase;
 
-  const ns::Migration& migration() const { return masters_->get().migration(); }
+  ns::Migration migration() const { return masters_->get().migration(); }
   Phase phase() const { return migration().phase; }
 
   void TakeAnyTurn() {
@@ -59,6 +60,7 @@ class MigrationRun {
     if (kind < 930) return void(Apply(ns::FinishDeletes{3}));
     if (kind < 940) return Freeze();
     if (kind < 950) return LoseObject();
+    if (kind < 955) return EndDelayedThaw();
     if (kind < 980) return Thaw();
     if (kind < 990) return Intrude();
     if (kind < 992) return Send(ns::RecopyFile{dice_.Between(16385, 16400)});
@@ -69,6 +71,7 @@ class MigrationRun {
   }
 
   void TakeOrderlyTurn() {
+    if (dice_.Percent(5)) EndDelayedThaw();
     if (migration().backlog.open_files > 0 || source_.finalized() + 1 != source_.txid()) Thaw();
     Follow();
     Copy();
@@ -171,13 +174,15 @@ class MigrationRun {
   }
 
   bool Fence(bool on) {
-    return Apply(ns::EncodeStep(migration().id, ns::SetCutover{migration().attempt + 1, on}))
-               .code == ns::Code::kOk;
+    // The operator takes over only from a command that no longer runs.
+    const ns::SetCutover step{migration().attempt + 1, on, machine_,
+                              !thawing_ && dice_.Percent(50)};
+    return Apply(ns::EncodeStep(migration().id, step)).code == ns::Code::kOk;
   }
 
   // Checks nothing: the masters must refuse a cutover that comes too early.
   void Freeze() {
-    if (phase() != Phase::kCuttingOver && !Fence(true)) return;
+    if ((phase() != Phase::kCuttingOver || migration().owner != machine_) && !Fence(true)) return;
     if (dice_.Percent(80)) source_.RecoverLeases();
     source_.Roll();
     if (dice_.Percent(20)) source_.Change();
@@ -187,8 +192,18 @@ class MigrationRun {
 
   void Thaw() {
     if (!source_.safe_mode || !Fence(true)) return;
+    if (!thawing_ && dice_.Fault(FaultKind::kNetDrop, {1, 4})) {
+      world_->Trace("!operator", "the command hangs, so another one starts elsewhere");
+      thawing_ = true;
+      ++machine_;
+      return;
+    }
     source_.safe_mode = false;
     if (dice_.Percent(50)) Fence(false);
+  }
+
+  void EndDelayedThaw() {
+    if (std::exchange(thawing_, false)) source_.safe_mode = false;
   }
 
   void LoseObject() {
@@ -218,6 +233,7 @@ class MigrationRun {
   // Goes back to a backup. Workers and the follower go on, but a cutover does not wait so long.
   void Restore() {
     world_->Trace("!operator", "restores a backup");
+    EndDelayedThaw();
     history_.resize(dice_.Between(founded_, history_.size()));
     masters_.emplace(bugs_);
     for (const ns::CommandBatch& batch : history_) masters_->Apply(batch);
@@ -273,6 +289,8 @@ class MigrationRun {
   std::map<uint64_t, std::string> objects_;  // by stamp
   std::vector<ns::Migrate> in_flight_;
   ns::InodeId listed_ = 0;
+  uint64_t machine_ = 1;  // on which the operator works
+  bool thawing_ = false;  // the machine before it has yet to take the source out of safe mode
   std::string last_refusal_;
 };
 

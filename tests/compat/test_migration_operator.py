@@ -1,9 +1,10 @@
-"""`nameraft migrate` crossed with other procedures: a change of the masters, a cancel from elsewhere, and a rehearsal.
+"""`nameraft migrate` crossed with other procedures: a failover, a change of the masters, a cancel from elsewhere, and a rehearsal.
 
   --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
 """
 
 import signal
+import threading
 from subprocess import PIPE
 from types import SimpleNamespace
 
@@ -30,6 +31,27 @@ def test_the_follower_outlives_all_its_masters(check, request, work, superuser, 
     check.that("a later file arrives", len(wait_for("the copy", lambda: pool.jindo("fs", "-cat", "/late").stdout, pause=1)) == 10)
 
 
+def test_the_follower_waits_out_a_slow_failover(check, superuser, cluster, new_hdfs, new_migration):
+    hdfs = new_hdfs(ha=True, data_nodes=0, settings={"dfs.ha.tail-edits.period": 3600}).start()
+    migrate = new_migration(hdfs, cluster.start(masters=1, data_servers=1))
+    migrate.start()
+    migrate.wait_for("the image", lambda status: True)
+
+    def replay(name):
+        migrate.client("mkdir", f"{hdfs.uri}/{name}")
+        migrate.wait_for(name, lambda status: cluster.fs("-ls", f"/{name}").ok)
+
+    replay("first")
+    for old, new in "ab", "ba":
+        hdfs.tool("DFSHAAdmin", "-transitionToStandby", old).must()
+        # Without JournalNodes, the transition stalls where the NameNode has an outdated txid. The follower asks meanwhile.
+        hdfs.daemons["storage"].child.send_signal(signal.SIGSTOP)
+        threading.Timer(15, hdfs.daemons["storage"].child.send_signal, [signal.SIGCONT]).start()
+        hdfs.activate(new)
+        replay(new)
+    check.succeeds("cutover", migrate("cutover", "--force"))
+
+
 def test_only_the_real_cutover_keeps_the_source_frozen(check, work, superuser, cluster, new_hdfs, new_migration):
     hdfs = new_hdfs().start()
     migrate = new_migration(hdfs, cluster.start(masters=1, data_servers=1))
@@ -54,5 +76,5 @@ def test_only_the_real_cutover_keeps_the_source_frozen(check, work, superuser, c
     nameraft("recover", "--from", work / "backup")
     cluster("start")
     wait_for("the role", lambda: "guest" in cluster.jfs("-report").out)
-    check.prints("a restored cluster", "is a guest", migrate("cutover", "--cancel"))
-    check.that("it cannot thaw the source", not migrate("abort", "--force").ok and frozen())
+    check.prints("a restored cluster", "no cutover to cancel", migrate("cutover", "--cancel"))
+    check.that("it cannot thaw the source", "is a guest" in migrate("abort", "--force").stderr.decode() and frozen())

@@ -14,6 +14,7 @@ import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 import org.apache.hadoop.hdfs.protocol.SnapshottableDirectoryStatus;
+import org.apache.hadoop.io.MD5Hash;
 import org.apache.hadoop.net.NetUtils;
 import org.apache.hadoop.util.Time;
 
@@ -21,6 +22,9 @@ import org.apache.hadoop.util.Time;
 final class Cutover {
   private static final int FREEZES = 10;
   private static final long RECOVERY_MILLIS = 60_000;
+  private static final String FOREIGN_SAFE_MODE =
+      "%s is in safe mode, but not for a cutover of this cluster. Leave it by hand, unless this is"
+          + " a restored cluster whose original has finished the cutover";
 
   private final Configuration conf;
   private final Masters masters;
@@ -41,21 +45,21 @@ final class Cutover {
     work = Main.workDirectory(conf, source.identity());
   }
 
-  /** Refuses while a cutover is under way that the lock in this directory does not keep out. */
-  static void requireOwn(Status status, File work) throws IOException {
-    if (status.phase == Status.Phase.CUTTING_OVER && (int) status.attempt != ownerOf(work))
-      throw new Refusal(
-          "a cutover has begun on another machine, or with another --work-dir. If it no longer"
-              + " runs, end it with 'nameraft migrate cutover --cancel'");
+  /** Begins the attempt after this one, so that no earlier one can finish, and returns it. */
+  static long fence(Masters masters, File work, long last, boolean on, boolean takeOver)
+      throws IOException {
+    masters.step(Masters.Step.CUTOVER, last + 1, on, ownerOf(work), takeOver);
+    return last + 1;
   }
 
-  /** Returns the lower half of the attempts from this directory. The upper half counts them. */
-  private static int ownerOf(File work) throws IOException {
+  /** Identifies the commands that the lock in this directory keeps apart. */
+  private static long ownerOf(File work) throws IOException {
     java.nio.file.Path file = new File(work, "owner").toPath();
     if (!Files.exists(file) || Files.size(file) == 0)
       Files.writeString(file, UUID.randomUUID().toString());
     // The directory may have been copied along with the jars.
-    return (Files.readString(file) + NetUtils.getLocalHostname() + file.toRealPath()).hashCode();
+    return MD5Hash.digest(Files.readString(file) + NetUtils.getLocalHostname() + file.toRealPath())
+        .halfDigest();
   }
 
   void run() throws IOException {
@@ -76,8 +80,6 @@ final class Cutover {
       System.out.println(
           path + (masters.client.exists(path) ? " is complete, so it stays." : " is left out."));
     }
-    // A backup or an earlier moment of this cluster must not take the cutover for its own.
-    Files.deleteIfExists(new File(work, "owner").toPath());
     requireUnchanged(masters.status());
     System.out.printf(
         "The cutover is done. Point the clients at NameRaft, and keep them away from %s: a restart"
@@ -101,16 +103,19 @@ final class Cutover {
   void cancel() throws IOException {
     if (masters.status().phase == Status.Phase.FOLLOWING && !froze) {
       Main.say("there is no cutover to cancel");
+      if (source.inSafeMode()) Main.warn(FOREIGN_SAFE_MODE, source.uri);
       return;
     }
     thaw();
-    fence(attempt, false);
+    fence(masters, work, attempt, false, false);
     Main.say("the cutover is canceled, and %s accepts writes", source.uri);
   }
 
   /** Does all that needs no pause, and finds what would make the cutover fail. */
   private void prepare() throws IOException {
-    requireOwn(masters.status(), work);
+    Status status = masters.status();
+    if (status.phase == Status.Phase.CUTTING_OVER)
+      fence(masters, work, status.attempt, true, false);
     if (new CopyJob(conf, work).isRunning())
       throw new Refusal("the YARN job is still copying: wait for its end");
     checkSource();
@@ -135,8 +140,7 @@ final class Cutover {
 
   private void checkSource() throws IOException {
     if (masters.status().phase == Status.Phase.FOLLOWING && source.inSafeMode()) {
-      throw new Refusal(
-          "%s is in safe mode, so its log cannot be rolled: leave safe mode first", source.uri);
+      throw new Refusal(FOREIGN_SAFE_MODE, source.uri);
     }
     SnapshottableDirectoryStatus[] roots = source.client.getSnapshottableDirListing();
     int snapshots =
@@ -158,8 +162,10 @@ final class Cutover {
       masters.step(Masters.Step.FINISH, attempt, txid, leftOut);
     } catch (IOException failure) {
       try {
-        if (masters.status().phase == Status.Phase.DONE) return;
-        cancel();
+        Status status = masters.status();
+        if (status.phase != Status.Phase.DONE) cancel();
+        else if (status.attempt == attempt) return; // only the answer was lost
+
       } catch (IOException e) {
         Main.warn(
             "%s may be in safe mode. Do not leave it by hand: repeat this command, or add --cancel"
@@ -190,8 +196,7 @@ final class Cutover {
 
   private void thaw() throws IOException {
     Status status = masters.status();
-    if (!conf.getBoolean("nameraft.cancel", false)) requireOwn(status, work);
-    fence(status.attempt, true);
+    attempt = fence(masters, work, status.attempt, true, conf.getBoolean("nameraft.cancel", false));
     if (status.phase != Status.Phase.CUTTING_OVER && !froze) return;
     source.setSafeMode(false);
     froze = false;
@@ -202,12 +207,6 @@ final class Cutover {
     requireUnchanged(after);
     throw new Refusal(
         "another command has finished the cutover, so %s stays in safe mode", source.uri);
-  }
-
-  /** Begins the attempt after this one, so that no earlier one can finish. */
-  private void fence(long last, boolean on) throws IOException {
-    attempt = (last >> 32) + 1 << 32 | Integer.toUnsignedLong(ownerOf(work));
-    masters.step(Masters.Step.CUTOVER, attempt, on);
   }
 
   private List<Status.Unfinished> openFiles() throws IOException {

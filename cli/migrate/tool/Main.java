@@ -126,14 +126,15 @@ public final class Main {
       confirm(conf, "This deletes all that NameRaft has copied from %s.", status.source);
       File work = workDirectory(conf, status.blockPool);
       lock(work, "cutover");
-      Cutover.requireOwn(masters.status(), work);
-      try {
-        if (masters.status().phase == Status.Phase.CUTTING_OVER)
+      status = masters.status();
+      if (status.phase == Status.Phase.CUTTING_OVER) {
+        try {
           new Cutover(conf, masters).cancel();
-      } catch (IOException e) {
-        warn(
-            "when this has succeeded, take %s out of safe mode by hand: %s",
-            status.source, describe(e));
+        } catch (IOException e) {
+          // The source may be gone. If it was the masters that refused, they refuse this too.
+          Cutover.fence(masters, work, masters.status().attempt, false, false);
+          warn("take %s out of safe mode by hand: %s", status.source, describe(e));
+        }
       }
       for (; masters.status().phase != Status.Phase.NONE; sleep(100)) {
         masters.step(Masters.Step.ABORT);

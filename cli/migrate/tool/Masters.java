@@ -120,6 +120,7 @@ final class Masters {
     conf.set("dfs.checksum.type", "CRC32C");
     conf.setInt("dfs.bytes-per-checksum", 512);
     site.getPropsWithPrefix(OVERRIDE).forEach(conf::set);
+    // The previous client stays open, since workers may be writing through it.
     client = new DFSClient(URI.create("hdfs://" + SERVICE), conf);
     List<Link> all = new ArrayList<>();
     for (String address : addresses)

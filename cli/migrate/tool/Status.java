@@ -38,6 +38,7 @@ final class Status {
     txid = in.readUInt64();
     loaded = in.readUInt64();
     attempt = in.readUInt64();
+    for (int i = 0; i < 2; i++) in.readUInt64(); // owner, lineage
     files = in.readUInt64();
     openFiles = in.readUInt64();
     blocks = in.readUInt64();

@@ -190,7 +190,8 @@ final class Verifier {
   }
 
   private boolean isInBacklog(long id) throws IOException {
-    return masters.page(id - 1, 1).page.stream().anyMatch(file -> file.id() == id);
+    return status.phase != Status.Phase.DONE
+        && masters.page(id - 1, 1).page.stream().anyMatch(file -> file.id() == id);
   }
 
   private boolean isOpen(String path) throws IOException {

@@ -20,7 +20,9 @@ using Phase = Migration::Phase;
 
 constexpr uint32_t kRowsPerMigrationStep = 2000;
 
-const Migration& MigrationOf(Transaction* tx) { return tx->state().migration.record(); }
+Migration MigrationOf(Transaction* tx) {
+  return tx->state().migration.record().InLineage(tx->state().counters.lineage);
+}
 
 Migration& ChangeMigration(Transaction* tx) {
   tx->MarkChanged();
@@ -50,7 +52,7 @@ absl::Status ResetRoot(Transaction* tx, const CallContext& call) {
 absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call,
                                const BeginMigration& step) {
   State& state = tx->state();
-  if (const Migration& old = MigrationOf(tx); old.active()) {
+  if (const Migration old = MigrationOf(tx); old.active()) {
     if (old.block_pool == step.block_pool && old.phase != Phase::kAborting) return Reply{};
     return RefuseStep("there is a migration from ", old.source,
                       ": end it with 'nameraft migrate abort'");
@@ -181,13 +183,20 @@ absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call, const R
 }
 
 absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext&, const SetCutover& step) {
-  const Migration& old = MigrationOf(tx);
+  const Migration old = MigrationOf(tx);
   const Phase phase = step.on ? Phase::kCuttingOver : Phase::kFollowing;
   if (old.phase == Phase::kLoading) return RefuseStep("the image is not loaded yet");
-  if (step.attempt == old.attempt && phase == old.phase) return Reply{};
+  if (old.phase == Phase::kCuttingOver && step.owner != old.owner && !step.take_over &&
+      !tx->state().bugs.Has(PlantedBug::kN45TwoCutovers))
+    return RefuseStep(
+        "a cutover has begun on another machine, or with another --work-dir. If it no longer runs, "
+        "end it with 'nameraft migrate cutover --cancel'");
+  if (step.attempt == old.attempt && step.owner == old.owner && phase == old.phase) return Reply{};
   if (step.attempt <= old.attempt) return RefuseStep("another cutover has begun since");
   Migration& migration = ChangeMigration(tx);
   migration.attempt = step.attempt;
+  migration.owner = step.owner;
+  migration.lineage = tx->state().counters.lineage;
   migration.phase = phase;
   return Reply{};
 }
@@ -195,7 +204,7 @@ absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext&, const SetCut
 absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call,
                                const FinishMigration& step) {
   State& state = tx->state();
-  const Migration& old = MigrationOf(tx);
+  const Migration old = MigrationOf(tx);
   if (old.phase != Phase::kCuttingOver ||
       (step.attempt != old.attempt && !state.bugs.Has(PlantedBug::kN44CutoverNotFenced)))
     return RefuseStep("this cutover was abandoned");
@@ -228,6 +237,7 @@ absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call,
 }
 
 absl::StatusOr<Reply> TakeStep(Transaction* tx, const CallContext& call, const AbortMigration&) {
+  if (MigrationOf(tx).phase == Phase::kCuttingOver) return RefuseStep("a cutover has begun");
   ChangeMigration(tx).phase = Phase::kAborting;
   const std::string all = EntriesOf(call.root->id);
   JFS_ASSIGN_OR_RETURN(const auto rows,
@@ -312,7 +322,7 @@ absl::StatusOr<Reply> Answer(const State& state, const kv::View& view, const Cal
                              const GetMigration& query) {
   if (!call.caller.superuser)
     return Refuse(Code::kSuperuserRequired, {call.caller.user, "getMigration"});
-  MigrationPage page{state.migration.record()};
+  MigrationPage page{state.migration.record().InLineage(state.counters.lineage)};
   const MirrorRecord& mirror = state.outbox.record();
   page.unmirrored = mirror.state != MirrorState::kOff &&
                     (mirror.state != MirrorState::kOn || mirror.mirrored < page.migration.ended);

@@ -7,9 +7,9 @@
 #include "core/base/concat.h"
 #include "core/base/status_macros.h"
 #include "core/blocks/authority.h"
+#include "core/blocks/volume_health.h"
 #include "core/ns/keys.h"
 #include "core/ns/records.h"
-#include "server/master/admin/volume_health.h"
 
 namespace jfs::master {
 namespace {

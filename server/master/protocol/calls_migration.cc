@@ -1,8 +1,10 @@
+#include <set>
 #include <utility>
 
 #include "google/protobuf/wrappers.pb.h"
 
 #include "core/base/codec.h"
+#include "core/blocks/volume_health.h"
 #include "server/master/protocol/calls.h"
 
 namespace jfs::protocol {
@@ -23,14 +25,13 @@ Decoder Unwrap(std::string_view request) {
 }
 
 bool IsOnlyGuest(const blocks::DataServerRegistry& servers) {
-  bool guest = false;
+  std::set<uint32_t> volumes;
   for (const blocks::DataServerInfo& server : servers.live()) {
-    for (const blocks::VolumeStatus& volume : server.volumes) {
-      if (volume.role == blocks::StoreRole::kOwner) return false;
-      guest = guest || volume.role == blocks::StoreRole::kGuest;
-    }
+    for (const blocks::VolumeStatus& volume : server.volumes) volumes.insert(volume.number);
   }
-  return guest;
+  std::set<blocks::StoreRole> roles;
+  for (const uint32_t number : volumes) roles.insert(HealthOfVolume(servers, number).role);
+  return roles.contains(blocks::StoreRole::kGuest) && !roles.contains(blocks::StoreRole::kOwner);
 }
 
 void PlanMigrate(const ServiceFacts& facts, std::string_view, std::string_view request,

@@ -9,6 +9,7 @@
 
 #include "core/base/concat.h"
 #include "core/blocks/block_token.h"
+#include "core/blocks/volume_health.h"
 #include "core/ns/feature_level.h"
 #include "core/ns/migration.h"
 #include "net/event_loop.h"
@@ -16,7 +17,6 @@
 #include "server/master/admin/garbage.h"
 #include "server/master/admin/master_changes.h"
 #include "server/master/admin/mirrored_rows.h"
-#include "server/master/admin/volume_health.h"
 #include "server/master/config/master_set.h"
 #include "server/master/protocol/shortest_pipeline.h"
 
@@ -47,7 +47,7 @@ void ReportServer(const blocks::DataServerInfo& server, bool alive,
   to->set_faileddisks(server.failed_disks);
 }
 
-void ReportVolume(const ns::VolumeInfo& volume, const VolumeHealth& health,
+void ReportVolume(const ns::VolumeInfo& volume, const blocks::VolumeHealth& health,
                   ClusterReportProto* out) {
   auto* const to = out->add_volumes();
   to->set_number(volume.number);

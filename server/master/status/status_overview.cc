@@ -7,9 +7,9 @@
 #include "absl/strings/str_replace.h"
 
 #include "core/base/concat.h"
+#include "core/blocks/volume_health.h"
 #include "core/ns/migration.h"
 #include "net/http/html.h"
-#include "server/master/admin/volume_health.h"
 #include "server/master/config/master_set.h"
 
 namespace jfs::master {
@@ -124,7 +124,8 @@ void ShowBlockFaults(const ns::Namespace::FaultCounts& faults, StatusOverview* o
   show(faults.incomplete, Mood::kWarning, "possibly incomplete after a forced recovery");
 }
 
-void ShowVolume(const ns::VolumeInfo& volume, const VolumeHealth& health, StatusOverview* out) {
+void ShowVolume(const ns::VolumeInfo& volume, const blocks::VolumeHealth& health,
+                StatusOverview* out) {
   if (health.servers == 0) return;
   if (!health.readable) {
     Notice(out, Mood::kBad, Concat("Data servers cannot read the block store ", volume.uri, "."));
@@ -251,7 +252,7 @@ void ShowThisMaster(const StatusSources& sources, const net::StatusSnapshot& sna
            "rollback' in docs/operating/recover.md.");
   }
   if (sources.state != nullptr && sources.state->migration().active()) {
-    const ns::Migration& migration = sources.state->migration();
+    const ns::Migration migration = sources.state->migration();
     const std::optional<uint64_t> pause = migration.ExpectedPauseSeconds();
     Notice(out, Mood::kWarning,
            Concat("Read-only during the migration from ", migration.source, ": ",

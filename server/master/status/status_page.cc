@@ -7,10 +7,10 @@
 
 #include "absl/strings/str_cat.h"
 
+#include "core/blocks/volume_health.h"
 #include "core/ns/migration.h"
 #include "net/event_loop.h"
 #include "os/wall_clock.h"
-#include "server/master/admin/volume_health.h"
 #include "server/master/config/master_set.h"
 #include "server/master/config/security_warnings.h"
 #include "server/master/status/master_status.h"
@@ -101,7 +101,7 @@ void DescribeRaft(const node::NodeStatus& node, StatusSnapshot* out) {
 
 void DescribeNamespaces(const ns::Namespace& state, StatusSnapshot* out) {
   Gauge(out, "jfs_safe_mode", "1 in safe mode.", state.safe_mode() ? 1 : 0);
-  const ns::Migration& migration = state.migration();
+  const ns::Migration migration = state.migration();
   Gauge(out, "jfs_migration_backlog_bytes", "Bytes that a migration has yet to copy.",
         static_cast<double>(migration.backlog.bytes));
   Gauge(out, "jfs_migration_replay_timestamp_seconds",
@@ -255,7 +255,7 @@ void DescribeVolumes(const ns::Namespace& state, const blocks::DataServerRegistr
                      StatusSnapshot* out) {
   StatusTable table{.name = "volumes", .columns = {"number", "uri", "role", "store"}};
   for (const ns::VolumeInfo& volume : state.volumes()) {
-    const VolumeHealth health = HealthOfVolume(servers, volume.number);
+    const blocks::VolumeHealth health = HealthOfVolume(servers, volume.number);
     const char* const store = health.servers == 0 ? "no data server"
                               : !health.readable  ? "unavailable"
                               : !health.writable  ? "not writable"

@@ -1,15 +1,15 @@
-#include "server/master/admin/volume_health.h"
+#include "core/blocks/volume_health.h"
 
 #include <algorithm>
 
-namespace jfs::master {
+namespace jfs::blocks {
 
-VolumeHealth HealthOfVolume(const blocks::DataServerRegistry& servers, uint32_t number) {
-  constexpr blocks::StoreRole kUnknown = blocks::StoreRole::kUnknown;
+VolumeHealth HealthOfVolume(const DataServerRegistry& servers, uint32_t number) {
+  constexpr StoreRole kUnknown = StoreRole::kUnknown;
   VolumeHealth out{.readable = true, .writable = true};
   uint32_t claims = 0;
-  for (const blocks::DataServerInfo& server : servers.live()) {
-    for (const blocks::VolumeStatus& volume : server.volumes) {
+  for (const DataServerInfo& server : servers.live()) {
+    for (const VolumeStatus& volume : server.volumes) {
       if (volume.number != number) continue;
       ++out.servers;
       out.chartered = std::max(out.chartered, volume.chartered);
@@ -24,4 +24,4 @@ VolumeHealth HealthOfVolume(const blocks::DataServerRegistry& servers, uint32_t 
   return out.servers > 0 ? out : VolumeHealth();
 }
 
-}  // namespace jfs::master
+}  // namespace jfs::blocks
