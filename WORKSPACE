@@ -16,7 +16,7 @@ local_repository(
     path = "bazel/remote_coverage_tools",
 )
 
-# The last release, 0.3.0. The simulator runs its masters beside today's (docs/operating/upgrades.md).
+# The release to upgrade from, 0.3.0. The simulator runs its masters beside today's (docs/operating/upgrades.md).
 released_core(
     name = "released",
     commit = "3b5692270b1e2b11fbf27c8c65676e8aaf6c2553",
