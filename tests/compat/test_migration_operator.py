@@ -3,6 +3,7 @@
   --bin DIR  directory of the programs (default: JFS_BIN, else they are built)
 """
 
+import contextlib
 import signal
 import threading
 from subprocess import PIPE
@@ -11,6 +12,19 @@ from types import SimpleNamespace
 from harness import run, spawn, wait_for
 from master_pool import MasterPool
 from migration import new_hdfs, new_migration  # noqa: F401
+
+
+@contextlib.contextmanager
+def held_cutover(migrate):
+    """Yields a cutover whose lease recovery waits for the stopped DataNode."""
+    migrate.client.write(f"{migrate.hdfs.uri}/open", 500, end="sync")
+    migrate.start()
+    migrate.wait_for("the image", lambda status: True)
+    migrate.kill()
+    with spawn(*migrate.command("cutover", "--force"), stderr=PIPE, text=True) as cutover:
+        migrate.hdfs.daemons["storage"].child.send_signal(signal.SIGSTOP)
+        next(line for line in cutover.stderr if "recovering the lease" in line)
+        yield cutover
 
 
 def test_the_follower_outlives_all_its_masters(check, request, work, superuser, cluster, new_hdfs, new_migration):
@@ -50,6 +64,8 @@ def test_the_follower_waits_out_a_slow_failover(check, superuser, cluster, new_h
         hdfs.activate(new)
         replay(new)
     check.succeeds("cutover", migrate("cutover", "--force"))
+    assert migrate.on_source("DFSAdmin", "-safemode leave")
+    check.prints("a repeat", "IS done, but hdfs://old accepts writes", migrate("cutover", "--force"))
 
 
 def test_only_the_real_cutover_keeps_the_source_frozen(check, work, superuser, cluster, new_hdfs, new_migration):
@@ -57,14 +73,7 @@ def test_only_the_real_cutover_keeps_the_source_frozen(check, work, superuser, c
     migrate = new_migration(hdfs, cluster.start(masters=1, data_servers=1))
     nameraft = lambda *words: run(work / "nameraft", *words, "--conf", cluster.conf).must()
     frozen = lambda: "ON" in hdfs.tool("DFSAdmin", "-safemode", "get").out
-    migrate.client.write(f"{hdfs.uri}/open", 500, end="sync")
-    migrate.start()
-    migrate.wait_for("the image", lambda status: True)
-    migrate.kill()
-    # Without the DataNode, the lease recovery holds the cutover up.
-    with spawn(*migrate.command("cutover", "--force"), stderr=PIPE, text=True) as cutover:
-        hdfs.daemons["storage"].child.send_signal(signal.SIGSTOP)
-        next(line for line in cutover.stderr if "recovering the lease" in line)
+    with held_cutover(migrate) as cutover:
         nameraft("backup", work / "backup")
         run(*migrate.command("cutover", "--cancel")[:-1], work / "other-machine").must()
         hdfs.daemons["storage"].child.send_signal(signal.SIGCONT)
@@ -78,3 +87,22 @@ def test_only_the_real_cutover_keeps_the_source_frozen(check, work, superuser, c
     wait_for("the role", lambda: "guest" in cluster.jfs("-report").out)
     check.prints("a restored cluster", "no cutover to cancel", migrate("cutover", "--cancel"))
     check.that("it cannot thaw the source", "is a guest" in migrate("abort", "--force").stderr.decode() and frozen())
+
+
+def test_abort_needs_neither_the_source_nor_the_first_machine(check, work, superuser, cluster, new_hdfs, new_migration):
+    hdfs = new_hdfs().start()
+    migrate = new_migration(hdfs, cluster.start(masters=1, data_servers=1))
+    with held_cutover(migrate):
+        pass
+    hdfs.kill()
+    (work / "tool").rename(work / "lost")
+    check.that("--cancel cannot reach the source", not migrate("cutover", "--cancel").ok)
+    check.prints("abort", "-safemode leave", migrate("abort", "--force"))
+    check.that("the migration is gone", migrate.status()["phase"] == "none")
+
+
+def test_a_cutover_needs_a_data_server(check, superuser, cluster, new_hdfs, new_migration):
+    migrate = new_migration(new_hdfs(data_nodes=0).start(), cluster.start(masters=1, data_servers=0))
+    migrate.start()
+    migrate.wait_for("the image", lambda status: True)
+    check.prints("cutover", "no live data server", migrate("cutover", "--force"))

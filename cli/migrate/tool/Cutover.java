@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.hdfs.protocol.HdfsConstants;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 import org.apache.hadoop.hdfs.protocol.SnapshottableDirectoryStatus;
 import org.apache.hadoop.io.MD5Hash;
@@ -22,16 +23,18 @@ import org.apache.hadoop.util.Time;
 final class Cutover {
   private static final int FREEZES = 10;
   private static final long RECOVERY_MILLIS = 60_000;
+  static final String LEAVE = "'hdfs dfsadmin -safemode leave'";
   private static final String FOREIGN_SAFE_MODE =
-      "%s is in safe mode, but not for a cutover of this cluster. Leave it by hand, unless this is"
-          + " a restored cluster whose original has finished the cutover";
+      "%s is in safe mode, but no cutover is under way here. If this cluster was restored and its"
+          + " original still serves, stop here. Otherwise run "
+          + LEAVE;
 
   private final Configuration conf;
   private final Masters masters;
   private final Source source;
   private final EditLog log;
   private final Copier copier;
-  final File work;
+  private final File work;
   private final Set<Long> leftOut = new TreeSet<>();
   private long attempt;
   private boolean froze; // this command has put the source into safe mode
@@ -80,7 +83,7 @@ final class Cutover {
       System.out.println(
           path + (masters.client.exists(path) ? " is complete, so it stays." : " is left out."));
     }
-    requireUnchanged(masters.status());
+    requireFrozen(masters.status(), froze);
     System.out.printf(
         "The cutover is done. Point the clients at NameRaft, and keep them away from %s: a restart"
             + " ends its safe mode.%n",
@@ -91,12 +94,23 @@ final class Cutover {
     }
   }
 
-  private void requireUnchanged(Status done) throws IOException {
-    if (source.txid() != done.txid + 1)
-      throw new Refusal(
-          "the cutover is done, but the log of %s has grown since. "
-              + "Changes after transaction %d are not here",
-          source.uri, done.txid);
+  /** Only a command that took part may freeze the source again: the way back ends safe mode. */
+  private void requireFrozen(Status done, boolean refreeze) throws IOException {
+    String problem;
+    try {
+      if (refreeze && !source.inSafeMode()) source.setSafeMode(true);
+      problem =
+          !source.inSafeMode()
+              ? "accepts writes"
+              : source.txid() != done.txid + 1 ? "has a longer log now" : null;
+    } catch (IOException e) {
+      problem = "cannot be checked (" + Main.describe(e) + ")";
+    }
+    if (problem == null) return;
+    throw new Refusal(
+        "the cutover IS done, but %s %s. Keep writers away from it. Its changes after transaction"
+            + " %d are not here; 'nameraft migrate verify' lists them",
+        source.uri, problem, done.txid);
   }
 
   /** Gives the source back to its writers, if a cutover has not ended. */
@@ -114,8 +128,16 @@ final class Cutover {
   /** Does all that needs no pause, and finds what would make the cutover fail. */
   private void prepare() throws IOException {
     Status status = masters.status();
-    if (status.phase == Status.Phase.CUTTING_OVER)
+    if (status.phase == Status.Phase.CUTTING_OVER) {
       fence(masters, work, status.attempt, true, false);
+      Main.say(
+          "an earlier cutover may have left %s in safe mode, until one finishes or 'cutover"
+              + " --cancel' runs",
+          source.uri);
+    }
+    // Only its data servers can tell a restored cluster that the migration is another's.
+    if (masters.client.datanodeReport(HdfsConstants.DatanodeReportType.LIVE).length == 0)
+      throw new Refusal("NameRaft has no live data server: see 'nameraft status'");
     if (new CopyJob(conf, work).isRunning())
       throw new Refusal("the YARN job is still copying: wait for its end");
     checkSource();
@@ -163,13 +185,15 @@ final class Cutover {
     } catch (IOException failure) {
       try {
         Status status = masters.status();
-        if (status.phase != Status.Phase.DONE) cancel();
+        if (status.phase == Status.Phase.NONE || status.phase == Status.Phase.ABORTING) {
+          if (froze) source.setSafeMode(false);
+        } else if (status.phase != Status.Phase.DONE) cancel();
         else if (status.attempt == attempt) return; // only the answer was lost
 
       } catch (IOException e) {
         Main.warn(
-            "%s may be in safe mode. Do not leave it by hand: repeat this command, or add --cancel"
-                + " (%s)",
+            "%s may be in safe mode. Do not end that with dfsadmin: repeat this command, or add"
+                + " --cancel (%s)",
             source.uri, Main.describe(e));
       }
       throw failure;
@@ -196,15 +220,14 @@ final class Cutover {
 
   private void thaw() throws IOException {
     Status status = masters.status();
-    attempt = fence(masters, work, status.attempt, true, conf.getBoolean("nameraft.cancel", false));
+    attempt = fence(masters, work, status.attempt, true, false);
     if (status.phase != Status.Phase.CUTTING_OVER && !froze) return;
     source.setSafeMode(false);
     froze = false;
     // Safe mode has no fencing, so that call may have come after somebody else's whole cutover.
     Status after = masters.status();
     if (after.phase != Status.Phase.DONE) return;
-    source.setSafeMode(true);
-    requireUnchanged(after);
+    requireFrozen(after, true);
     throw new Refusal(
         "another command has finished the cutover, so %s stays in safe mode", source.uri);
   }

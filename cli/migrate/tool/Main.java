@@ -68,12 +68,7 @@ public final class Main {
     switch (command) {
       case "start" -> new Follower(conf, masters).run();
       case "abort" -> abort(conf, masters);
-      case "cutover" -> {
-        Cutover cutover = new Cutover(conf, masters);
-        lock(cutover.work, "cutover");
-        if (conf.getBoolean("nameraft.cancel", false)) cutover.cancel();
-        else cutover.run();
-      }
+      case "cutover" -> cutOver(conf, masters);
       default -> {
         return new Verifier(conf, masters).run();
       }
@@ -118,6 +113,20 @@ public final class Main {
     }
   }
 
+  private static void cutOver(Configuration conf, Masters masters) throws IOException {
+    File work = workDirectory(conf, masters.status().blockPool);
+    lock(work, "cutover");
+    if (!conf.getBoolean("nameraft.cancel", false)) {
+      new Cutover(conf, masters).run();
+      return;
+    }
+    // This comes first, so that `abort` works here even if the source is gone.
+    Status status = masters.status();
+    if (status.phase == Status.Phase.CUTTING_OVER)
+      Cutover.fence(masters, work, status.attempt, true, true);
+    new Cutover(conf, masters).cancel();
+  }
+
   private static void abort(Configuration conf, Masters masters) throws IOException {
     Status status = masters.status();
     if (status.phase == Status.Phase.DONE)
@@ -133,8 +142,10 @@ public final class Main {
         } catch (IOException e) {
           // The source may be gone. If it was the masters that refused, they refuse this too.
           Cutover.fence(masters, work, masters.status().attempt, false, false);
-          warn("take %s out of safe mode by hand: %s", status.source, describe(e));
+          warn("run %s on %s: %s", Cutover.LEAVE, status.source, describe(e));
         }
+      } else if (status.attempt > 0) {
+        say("this does not change the safe mode of %s", status.source);
       }
       for (; masters.status().phase != Status.Phase.NONE; sleep(100)) {
         masters.step(Masters.Step.ABORT);
