@@ -86,7 +86,8 @@ def test_only_the_real_cutover_keeps_the_source_frozen(check, work, superuser, c
     cluster("start")
     wait_for("the role", lambda: "guest" in cluster.jfs("-report").out)
     check.prints("a restored cluster", "no cutover to cancel", migrate("cutover", "--cancel"))
-    check.that("it cannot thaw the source", "is a guest" in migrate("abort", "--force").stderr.decode() and frozen())
+    check.prints("abort", "is a guest", result := migrate("abort", "--force"))
+    check.that("it cannot thaw the source", not result.ok and frozen())
 
 
 def test_abort_needs_neither_the_source_nor_the_first_machine(check, work, superuser, cluster, new_hdfs, new_migration):
