@@ -258,8 +258,9 @@ bool BlockStreamer::CheckAck(const absl::StatusOr<blocks::Ack>& ack, int64_t seq
     if (ack->replies[i] == blocks::AckStatus::kOk) continue;
     bad_ = job_.servers.at(i);
     bad_restarts_ = ack->replies[i] == blocks::AckStatus::kRestart;
-    if (i == 0 || bad_restarts_ || site_->servers.at(bad_)->TroubledSince(connected_) ||
-        site_->last_takeover >= connected_) {
+    const DataServer& blamed = *site_->servers.at(bad_);
+    if (i == 0 || bad_restarts_ || blamed.TroubledSince(connected_) ||
+        blamed.FencedSince(connected_) || site_->last_takeover >= connected_) {
       return false;
     }
     Violate("pipeline", Concat("the pipeline of block ", job_.block.id, " blames server ", i + 1,

@@ -411,7 +411,12 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
                        masters()->Ask([&](auto& manager) { return manager.PlanCall(request); }));
   if (answer.reply.code != ns::Code::kOk)
     return absl::FailedPreconditionError("the masters refuse");
-  return answer.manager->Respond(request, answer.reply, Now());
+  blocks::MasterResponse response = answer.manager->Respond(request, answer.reply, Now());
+  if (response.standing.has_value()) {
+    if (fenced_) fenced_until_ = Now();
+    fenced_ = response.standing->mode == ns::Standing::Mode::kSuperseded;
+  }
+  return response;
 }
 
 }  // namespace jfs::sim
