@@ -47,6 +47,11 @@ void DescribeBacklog(const ns::Migration& migration, Findings* out) {
     out->Add(
         "The source may be in safe mode. If no cutover is running, repeat it, or add --cancel.",
         JsonValue::object());
+  else if (migration.attempt > 0)
+    out->Add(
+        "An earlier cutover has ended. If this cluster was restored, the source may still be in "
+        "safe mode.",
+        JsonValue::object());
 }
 
 }  // namespace

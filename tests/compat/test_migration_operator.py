@@ -4,14 +4,18 @@
 """
 
 import contextlib
+import itertools
 import signal
 import threading
 from subprocess import PIPE
 from types import SimpleNamespace
 
-from harness import run, spawn, wait_for
+import pytest
+from harness import ROOT, run, spawn, wait_for
 from master_pool import MasterPool
 from migration import new_hdfs, new_migration  # noqa: F401
+
+FINISH = "masters.step(Masters.Step.FINISH"
 
 
 @contextlib.contextmanager
@@ -25,6 +29,74 @@ def held_cutover(migrate):
         migrate.hdfs.daemons["storage"].child.send_signal(signal.SIGSTOP)
         next(line for line in cutover.stderr if "recovering the lease" in line)
         yield cutover
+
+
+@contextlib.contextmanager
+def suspended(command, statement):
+    """A debugger holds the tool before a statement of Cutover.java. Yields a function that resumes it, and returns its exit status."""
+    source = (ROOT / "cli/migrate/tool/Cutover.java").read_text().splitlines()
+    (line,) = (number for number, text in enumerate(source, 1) if text.strip().startswith(statement))
+    agent = {"JDK_JAVA_OPTIONS": "-agentlib:jdwp=transport=dt_socket,server=y,address=127.0.0.1:0"}
+    with spawn(*command, env=agent, stdout=PIPE, text=True) as tool:
+        port = next(text for text in tool.stdout if "Listening" in text).split()[-1]
+        with spawn("jdb", "-attach", f"127.0.0.1:{port}", stdin=PIPE, stdout=PIPE, bufsize=0) as debugger:
+            def expect(text):
+                assert any(seen.endswith(text) for seen in itertools.accumulate(iter(lambda: debugger.stdout.read(1), b"")))
+
+            def resume():
+                debugger.kill()
+                return tool.wait(300)
+
+            expect(b"main[1]")
+            debugger.stdin.write(b"stop at nameraft.migrate.Cutover:%d\ncont\n" % line)
+            expect(b"line=%d" % line)
+            yield resume
+
+
+@pytest.fixture
+def race(work, superuser, cluster, new_hdfs, new_migration):
+    """A migration from an HA pair. `on` makes a command for another machine, and `frozen` counts the NameNodes in safe mode."""
+    hdfs = new_hdfs(ha=True, data_nodes=0).start()
+    migrate = new_migration(hdfs, cluster.start(masters=1, data_servers=1))
+    migrate.start()
+    migrate.wait_for("the image", lambda status: True)
+    migrate.kill()
+    return SimpleNamespace(hdfs=hdfs, on=lambda machine, words: [*migrate.command(*words.split())[:-1], work / machine],
+                           frozen=lambda: hdfs.tool("DFSAdmin", "-safemode", "get").must().count("is ON"))
+
+
+def test_a_late_cancel_leaves_the_source_frozen(check, race):
+    with (suspended(race.on("a", "cutover --force"), "long after ="),
+          suspended(race.on("b", "cutover --cancel"), "source.setSafeMode(false)") as cancel):
+        run(*race.on("c", "cutover --cancel")).must()
+        with suspended(race.on("c", "cutover --force"), FINISH) as finish:
+            check.that("the cancel fails, but has ended safe mode", cancel() == 1 and race.frozen() == 0)
+            check.that("the cutover restores it", finish() == 0 and race.frozen() == 2)
+
+
+def test_a_cutover_leaves_the_standby_frozen(check, race):
+    with suspended(race.on("a", "cutover --force"), FINISH) as finish:
+        race.hdfs.tool("DFSAdmin", "-fs", f"hdfs://{race.hdfs.nodes['b']}", "-safemode", "leave").must()
+        assert race.frozen() == 1
+        check.that("both NameNodes are in safe mode", finish() == 0 and race.frozen() == 2)
+
+
+def test_an_abort_under_a_cutover_leaves_the_source_writable(check, race):
+    with suspended(race.on("a", "cutover --force"), "froze = true") as freeze:
+        run(*race.on("b", "cutover --cancel")).must()
+        run(*race.on("b", "abort --force")).must()
+        check.that("the cutover fails, and ends its safe mode", freeze() == 1 and race.frozen() == 0)
+
+
+def test_a_cutover_needs_the_store(check, work, cluster, race):
+    store = cluster.directory / "blocks"
+    store.rename(work / "away")
+    wait_for("the outage", lambda: "owner" not in cluster.jfs("-report").must())
+    check.prints("cutover", "owns its block store", result := run(*race.on("a", "cutover --force")))
+    check.that("the source stays writable", not result.ok and race.frozen() == 0)
+    (work / "away").rename(store)
+    wait_for("the store", lambda: "owner" in cluster.jfs("-report").out)
+    check.succeeds("a repeat", run(*race.on("a", "cutover --force")))
 
 
 def test_the_follower_outlives_all_its_masters(check, request, work, superuser, cluster, new_hdfs, new_migration):
@@ -85,6 +157,7 @@ def test_only_the_real_cutover_keeps_the_source_frozen(check, work, superuser, c
     nameraft("recover", "--from", work / "backup")
     cluster("start")
     wait_for("the role", lambda: "guest" in cluster.jfs("-report").out)
+    check.prints("its status", "may still be in safe mode", migrate("status"))
     check.prints("a restored cluster", "no cutover to cancel", migrate("cutover", "--cancel"))
     check.prints("abort", "is a guest", result := migrate("abort", "--force"))
     check.that("it cannot thaw the source", not result.ok and frozen())

@@ -39,19 +39,30 @@ final class Cutover {
   private long attempt;
   private boolean froze; // this command has put the source into safe mode
 
-  Cutover(Configuration conf, Masters masters) throws IOException {
+  Cutover(Configuration conf, Masters masters, File work) throws IOException {
     this.conf = conf;
     this.masters = masters;
     source = Source.of(masters.status(), conf);
     log = new EditLog(source);
     copier = new Copier(conf, source.client, masters, () -> Main.progress("copying the backlog"));
-    work = Main.workDirectory(conf, source.identity());
+    this.work = work;
+  }
+
+  /** What a command does with the ownership of the cutover. */
+  enum Claim {
+    HOLD,
+    TAKE_OVER,
+    RELEASE
   }
 
   /** Begins the attempt after this one, so that no earlier one can finish, and returns it. */
-  static long fence(Masters masters, File work, long last, boolean on, boolean takeOver)
-      throws IOException {
-    masters.step(Masters.Step.CUTOVER, last + 1, on, ownerOf(work), takeOver);
+  static long fence(Masters masters, File work, long last, Claim claim) throws IOException {
+    masters.step(
+        Masters.Step.CUTOVER,
+        last + 1,
+        claim != Claim.RELEASE,
+        ownerOf(work),
+        claim == Claim.TAKE_OVER);
     return last + 1;
   }
 
@@ -98,7 +109,7 @@ final class Cutover {
   private void requireFrozen(Status done, boolean refreeze) throws IOException {
     String problem;
     try {
-      if (refreeze && !source.inSafeMode()) source.setSafeMode(true);
+      if (refreeze) source.setSafeMode(true);
       problem =
           !source.inSafeMode()
               ? "accepts writes"
@@ -121,7 +132,7 @@ final class Cutover {
       return;
     }
     thaw();
-    fence(masters, work, attempt, false, false);
+    fence(masters, work, attempt, Claim.RELEASE);
     Main.say("the cutover is canceled, and %s accepts writes", source.uri);
   }
 
@@ -129,7 +140,7 @@ final class Cutover {
   private void prepare() throws IOException {
     Status status = masters.status();
     if (status.phase == Status.Phase.CUTTING_OVER) {
-      fence(masters, work, status.attempt, true, false);
+      fence(masters, work, status.attempt, Claim.HOLD);
       Main.say(
           "an earlier cutover may have left %s in safe mode, until one finishes or 'cutover"
               + " --cancel' runs",
@@ -185,11 +196,15 @@ final class Cutover {
     } catch (IOException failure) {
       try {
         Status status = masters.status();
-        if (status.phase == Status.Phase.NONE || status.phase == Status.Phase.ABORTING) {
-          if (froze) source.setSafeMode(false);
-        } else if (status.phase != Status.Phase.DONE) cancel();
-        else if (status.attempt == attempt) return; // only the answer was lost
-
+        switch (status.phase) {
+          case NONE, ABORTING -> {
+            if (froze) source.setSafeMode(false);
+          }
+          case DONE -> {
+            if (status.attempt == attempt) return; // only the answer was lost
+          }
+          default -> cancel();
+        }
       } catch (IOException e) {
         Main.warn(
             "%s may be in safe mode. Do not end that with dfsadmin: repeat this command, or add"
@@ -220,7 +235,7 @@ final class Cutover {
 
   private void thaw() throws IOException {
     Status status = masters.status();
-    attempt = fence(masters, work, status.attempt, true, false);
+    attempt = fence(masters, work, status.attempt, Claim.HOLD);
     if (status.phase != Status.Phase.CUTTING_OVER && !froze) return;
     source.setSafeMode(false);
     froze = false;

@@ -117,14 +117,14 @@ public final class Main {
     File work = workDirectory(conf, masters.status().blockPool);
     lock(work, "cutover");
     if (!conf.getBoolean("nameraft.cancel", false)) {
-      new Cutover(conf, masters).run();
+      new Cutover(conf, masters, work).run();
       return;
     }
     // This comes first, so that `abort` works here even if the source is gone.
     Status status = masters.status();
     if (status.phase == Status.Phase.CUTTING_OVER)
-      Cutover.fence(masters, work, status.attempt, true, true);
-    new Cutover(conf, masters).cancel();
+      Cutover.fence(masters, work, status.attempt, Cutover.Claim.TAKE_OVER);
+    new Cutover(conf, masters, work).cancel();
   }
 
   private static void abort(Configuration conf, Masters masters) throws IOException {
@@ -138,10 +138,10 @@ public final class Main {
       status = masters.status();
       if (status.phase == Status.Phase.CUTTING_OVER) {
         try {
-          new Cutover(conf, masters).cancel();
+          new Cutover(conf, masters, work).cancel();
         } catch (IOException e) {
           // The source may be gone. If it was the masters that refused, they refuse this too.
-          Cutover.fence(masters, work, masters.status().attempt, false, false);
+          Cutover.fence(masters, work, masters.status().attempt, Cutover.Claim.RELEASE);
           warn("run %s on %s: %s", Cutover.LEAVE, status.source, describe(e));
         }
       } else if (status.attempt > 0) {

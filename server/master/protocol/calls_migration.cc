@@ -24,21 +24,27 @@ Decoder Unwrap(std::string_view request) {
   return in;
 }
 
-bool IsOnlyGuest(const blocks::DataServerRegistry& servers) {
-  std::set<uint32_t> volumes;
-  for (const blocks::DataServerInfo& server : servers.live()) {
-    for (const blocks::VolumeStatus& volume : server.volumes) volumes.insert(volume.number);
-  }
+// Returns the roles that the data servers report, or none if this cluster owns a volume.
+std::set<blocks::StoreRole> RolesUnlessOwner(const blocks::DataServerRegistry& servers) {
+  std::set<uint32_t> seen;
   std::set<blocks::StoreRole> roles;
-  for (const uint32_t number : volumes) roles.insert(HealthOfVolume(servers, number).role);
-  return roles.contains(blocks::StoreRole::kGuest) && !roles.contains(blocks::StoreRole::kOwner);
+  for (const blocks::DataServerInfo& server : servers.live()) {
+    for (const blocks::VolumeStatus& volume : server.volumes) {
+      if (!seen.insert(volume.number).second) continue;
+      const blocks::StoreRole role = HealthOfVolume(servers, volume.number).role;
+      if (role == blocks::StoreRole::kOwner) return {};
+      roles.insert(role);
+    }
+  }
+  return roles;
 }
 
 void PlanMigrate(const ServiceFacts& facts, std::string_view, std::string_view request,
                  Plan* plan) {
   // The tool changes the source only after a step, and a rehearsal shares that source with
   // production.
-  if (IsOnlyGuest(facts.block_manager.servers())) {
+  const auto roles = RolesUnlessOwner(facts.block_manager.servers());
+  if (roles.contains(blocks::StoreRole::kGuest)) {
     return Refuse(
         plan,
         rpc::IoError("this cluster is a guest in its block store, so the migration is another "
@@ -50,6 +56,11 @@ void PlanMigrate(const ServiceFacts& facts, std::string_view, std::string_view r
       in.VarintUpTo(static_cast<uint64_t>(ns::Migrate::Step::kAbort)));
   op.id = in.Varint();
   if (!in.ok()) return Refuse(plan, rpc::BadRequestError("migrate"));
+  // Following and canceling must work during an outage of the store.
+  if (op.step == ns::Migrate::Step::kFinish && roles.contains(blocks::StoreRole::kUnknown)) {
+    return Refuse(plan, rpc::IoError("no data server can confirm that this cluster owns its block "
+                                     "store: see 'nameraft status'"));
+  }
   op.arguments = in.rest();
   Mutate(plan, std::move(op), EmptyAnswer<BytesValue>);
 }
