@@ -41,7 +41,9 @@ def suspended(command, statement):
         port = next(text for text in tool.stdout if "Listening" in text).split()[-1]
         with spawn("jdb", "-attach", f"127.0.0.1:{port}", stdin=PIPE, stdout=PIPE, bufsize=0) as debugger:
             def expect(text):
-                assert any(seen.endswith(text) for seen in itertools.accumulate(iter(lambda: debugger.stdout.read(1), b"")))
+                output = itertools.accumulate(iter(lambda: debugger.stdout.read(1), b""))
+                seen = next(seen for seen in output if seen.endswith((text, b"Unable to set")))
+                assert seen.endswith(text), "the programs are not built from this source"
 
             def resume():
                 debugger.kill()
@@ -89,12 +91,12 @@ def test_an_abort_under_a_cutover_leaves_the_source_writable(check, race):
 
 
 def test_a_cutover_needs_the_store(check, work, cluster, race):
-    store = cluster.directory / "blocks"
-    store.rename(work / "away")
-    wait_for("the outage", lambda: "owner" not in cluster.jfs("-report").must())
+    (marker,) = cluster.directory.glob("blocks/*/volume")
+    marker.rename(work / "away")
+    wait_for("the outage", lambda: "blocks unknown" in cluster.jfs("-report").out)
     check.prints("cutover", "owns its block store", result := run(*race.on("a", "cutover --force")))
     check.that("the source stays writable", not result.ok and race.frozen() == 0)
-    (work / "away").rename(store)
+    (work / "away").rename(marker)
     wait_for("the store", lambda: "owner" in cluster.jfs("-report").out)
     check.succeeds("a repeat", run(*race.on("a", "cutover --force")))
 
