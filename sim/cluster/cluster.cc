@@ -695,7 +695,9 @@ void Cluster::CheckFlushed(NodeId node, const node::NodeStatus& status) const {
 void Cluster::CheckMembers(NodeId node, const node::NodeStatus& status) const {
   if (status.phase != node::Phase::kRunning || status.raft.recovering) return;
   const auto row = node::ReadAppliedRow(process(node).state().store().intact()).value();
-  if (row && row->membership.as_of > status.raft.membership.as_of) {
+  // The row has the committed membership, which can be ahead of its own position. Raft sees the
+  // entries after that position again.
+  if (row && std::min(row->at.index, row->membership.as_of) > status.raft.membership.as_of) {
     Blame("vote", node, "has applied the admission at index ", row->membership.as_of.value,
           ", but counts the disks from before");
   }
