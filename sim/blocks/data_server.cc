@@ -1,5 +1,6 @@
 #include "sim/blocks/data_server.h"
 
+#include <algorithm>
 #include <deque>
 
 #include "core/base/check.h"
@@ -413,8 +414,8 @@ absl::StatusOr<blocks::MasterResponse> DataServer::Call(const blocks::MasterRequ
     return absl::FailedPreconditionError("the masters refuse");
   blocks::MasterResponse response = answer.manager->Respond(request, answer.reply, Now());
   if (response.standing.has_value()) {
-    if (fenced_) fenced_until_ = Now();
-    fenced_ = response.standing->mode == ns::Standing::Mode::kSuperseded;
+    const bool fenced = response.standing->mode == ns::Standing::Mode::kSuperseded;
+    fenced_until_ = fenced ? kNever : std::min(fenced_until_, Now());
   }
   return response;
 }

@@ -91,7 +91,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   // Returns whether a fault has struck this server or its connections since then.
   bool TroubledSince(Micros time) const { return troubled_until_ >= time; }
   // Returns whether the masters have had it refuse writes since then, as a superseded cluster's do.
-  bool FencedSince(Micros time) const { return fenced_ || fenced_until_ >= time; }
+  bool FencedSince(Micros time) const { return fenced_until_ >= time; }
   // Returns the heartbeat, if the process runs and no fault is at work.
   std::optional<blocks::DataServerInfo> DescribeIfCalm();
 
@@ -127,7 +127,7 @@ class DataServer final : public blocks::Env, public blocks::Masters {
   std::deque<StagingDisk> disks_;
   StagingDisk cache_disk_;
   std::string id_;
-  bool halted_ = false, leaving_ = false, fenced_ = false;
+  bool halted_ = false, leaving_ = false;
   Micros troubled_until_, misdirected_until_, fenced_until_;
   MasterGroup* misdirected_ = nullptr;
   std::unique_ptr<blocks::DataNode> node_;  // null while the process is down, or starts
