@@ -119,8 +119,9 @@ class Migration:
         self.client = stack.enter_context(open_session(work / "session", cluster, {**hdfs.settings, "dfs.nameservices": "test" + ",old" * hdfs.ha}))
         stack.callback(self.kill)
 
-    def command(self, step, *arguments):
-        flags = [] if step == "status" else ["--work-dir", self.work / "tool", *self.flags]
+    def command(self, step, *arguments, machine="tool"):
+        """Each machine has its own work directory."""
+        flags = [] if step == "status" else ["--work-dir", self.work / machine, *self.flags]
         return list(map(str, ["env", f"HADOOP_CONF_DIR={self.hdfs.conf}", f"NAMERAFT_CONF={self.cluster.conf}",
                               self.work / "nameraft", "migrate", step, *arguments, *flags]))
 

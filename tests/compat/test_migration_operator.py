@@ -56,14 +56,14 @@ def suspended(command, statement):
 
 
 @pytest.fixture
-def race(work, superuser, cluster, new_hdfs, new_migration):
+def race(superuser, cluster, new_hdfs, new_migration):
     """A migration from an HA pair. `on` makes a command for another machine, and `frozen` counts the NameNodes in safe mode."""
     hdfs = new_hdfs(ha=True, data_nodes=0).start()
     migrate = new_migration(hdfs, cluster.start(masters=1, data_servers=1))
     migrate.start()
     migrate.wait_for("the image", lambda status: True)
     migrate.kill()
-    return SimpleNamespace(hdfs=hdfs, on=lambda machine, words: [*migrate.command(*words.split())[:-1], work / machine],
+    return SimpleNamespace(hdfs=hdfs, client=migrate.client, on=lambda machine, words: migrate.command(*words.split(), machine=machine),
                            frozen=lambda: hdfs.tool("DFSAdmin", "-safemode", "get").must().count("is ON"))
 
 
@@ -90,15 +90,28 @@ def test_an_abort_under_a_cutover_leaves_the_source_writable(check, race):
         check.that("the cutover fails, and ends its safe mode", freeze() == 1 and race.frozen() == 0)
 
 
-def test_a_cutover_needs_the_store(check, work, cluster, race):
+@contextlib.contextmanager
+def store_outage(cluster):
     (marker,) = cluster.directory.glob("blocks/*/volume")
-    marker.rename(work / "away")
+    away = marker.rename(cluster.directory / "away")
     wait_for("the outage", lambda: "blocks unknown" in cluster.jfs("-report").out)
-    check.prints("cutover", "owns its block store", result := run(*race.on("a", "cutover --force")))
-    check.that("the source stays writable", not result.ok and race.frozen() == 0)
-    (work / "away").rename(marker)
+    yield
+    away.rename(marker)
     wait_for("the store", lambda: "owner" in cluster.jfs("-report").out)
-    check.succeeds("a repeat", run(*race.on("a", "cutover --force")))
+
+
+def test_a_cutover_needs_the_store(check, cluster, race):
+    race.client.write(f"{race.hdfs.uri}/open", 0, end="sync")
+    cutover = race.on("a", "cutover --force --timeout 10")
+    with store_outage(cluster):
+        check.prints("cutover", "owns its block store", result := run(*cutover))
+    check.that("it fails", not result.ok)
+    with suspended(cutover, "long began =") as after_prompt, store_outage(cluster):
+        check.that("an outage since the prompt", after_prompt() == 1)
+    check.prints("the writer keeps its lease", "/open", race.hdfs.tool("DFSAdmin", "-listOpenFiles"))
+    with suspended(cutover, FINISH) as finish, store_outage(cluster):
+        check.that("an outage in the pause ends safe mode", finish() == 1 and race.frozen() == 0)
+    check.succeeds("a repeat", run(*cutover))
 
 
 def test_the_follower_outlives_all_its_masters(check, request, work, superuser, cluster, new_hdfs, new_migration):
@@ -149,7 +162,7 @@ def test_only_the_real_cutover_keeps_the_source_frozen(check, work, superuser, c
     frozen = lambda: "ON" in hdfs.tool("DFSAdmin", "-safemode", "get").out
     with held_cutover(migrate) as cutover:
         nameraft("backup", work / "backup")
-        run(*migrate.command("cutover", "--cancel")[:-1], work / "other-machine").must()
+        run(*migrate.command("cutover", "--cancel", machine="other")).must()
         hdfs.daemons["storage"].child.send_signal(signal.SIGCONT)
         check.that("a canceled cutover fails, and leaves the source writable", cutover.wait(300) == 1 and not frozen())
     migrate("cutover", "--force").must()
@@ -181,4 +194,4 @@ def test_a_cutover_needs_a_data_server(check, superuser, cluster, new_hdfs, new_
     migrate = new_migration(new_hdfs(data_nodes=0).start(), cluster.start(masters=1, data_servers=0))
     migrate.start()
     migrate.wait_for("the image", lambda status: True)
-    check.prints("cutover", "no live data server", migrate("cutover", "--force"))
+    check.prints("cutover", "no live data server", migrate("cutover", "--force", "--timeout", 10))

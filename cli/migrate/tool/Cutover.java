@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.hdfs.protocol.HdfsConstants;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 import org.apache.hadoop.hdfs.protocol.SnapshottableDirectoryStatus;
 import org.apache.hadoop.io.MD5Hash;
@@ -146,12 +145,9 @@ final class Cutover {
               + " --cancel' runs",
           source.uri);
     }
-    // Only its data servers can tell a restored cluster that the migration is another's.
-    if (masters.client.datanodeReport(HdfsConstants.DatanodeReportType.LIVE).length == 0)
-      throw new Refusal("NameRaft has no live data server: see 'nameraft status'");
     if (new CopyJob(conf, work).isRunning())
       throw new Refusal("the YARN job is still copying: wait for its end");
-    checkSource();
+    checkBothSides();
     // Even if the source is idle, this shows that its log can be read.
     if (!source.inSafeMode()) source.client.getNamenode().rollEdits();
     log.catchUp(masters);
@@ -171,7 +167,9 @@ final class Cutover {
     Main.say("%s", masters.status());
   }
 
-  private void checkSource() throws IOException {
+  private void checkBothSides() throws IOException {
+    // A rehearsal must not interrupt the writers of the source that it shares with production.
+    masters.checkStoreOwner();
     if (masters.status().phase == Status.Phase.FOLLOWING && source.inSafeMode()) {
       throw new Refusal(FOREIGN_SAFE_MODE, source.uri);
     }
@@ -186,7 +184,7 @@ final class Cutover {
   }
 
   private void switchOver() throws IOException {
-    checkSource();
+    checkBothSides();
     try {
       freeze();
       refuseAny(copyBacklog().values());

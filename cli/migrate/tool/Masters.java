@@ -45,6 +45,13 @@ final class Masters {
     BytesValue migrate(RpcController unused, BytesValue request) throws ServiceException;
 
     BytesValue getMigration(RpcController unused, BytesValue request) throws ServiceException;
+
+    BytesValue checkStoreOwner(RpcController unused, BytesValue request) throws ServiceException;
+  }
+
+  private interface Method {
+    BytesValue invoke(Protocol proxy, RpcController unused, BytesValue request)
+        throws ServiceException;
   }
 
   @ProtocolInfo(protocolName = "jfs.JindoProtocol", protocolVersion = 1)
@@ -154,7 +161,8 @@ final class Masters {
   Status page(long after, int limit) throws IOException {
     Status status =
         new Status(
-            call(false, ByteString.copyFrom(new Wire(after, limit).bytes())).newCodedInput());
+            call(Protocol::getMigration, ByteString.copyFrom(new Wire(after, limit).bytes()))
+                .newCodedInput());
     if (id == 0) id = status.id;
     if (id != status.id && status.id != 0) throw new Refusal("the migration was aborted");
     return status;
@@ -171,6 +179,11 @@ final class Masters {
       }
       after = status.next;
     } while (after != 0);
+  }
+
+  /** Fails unless a data server confirms, within the timeout, that the cluster owns its store. */
+  void checkStoreOwner() throws IOException {
+    call(Protocol::checkStoreOwner, ByteString.EMPTY);
   }
 
   void step(Step step, Object... fields) throws IOException {
@@ -192,19 +205,17 @@ final class Masters {
 
   private void send(Step step, byte[] arguments) throws IOException {
     call(
-        true,
+        Protocol::migrate,
         ByteString.copyFrom(new Wire(step, id, VERSION).bytes())
             .concat(ByteString.copyFrom(arguments)));
   }
 
-  private ByteString call(boolean writes, ByteString bytes) throws IOException {
+  private ByteString call(Method method, ByteString bytes) throws IOException {
     BytesValue request = BytesValue.of(bytes);
     long deadline = Time.monotonicNow() + timeoutMillis;
     for (int at = leader, tries = 1; ; tries++) {
       try {
-        Protocol proxy = links.get(at).migration();
-        BytesValue response =
-            writes ? proxy.migrate(null, request) : proxy.getMigration(null, request);
+        BytesValue response = method.invoke(links.get(at).migration(), null, request);
         leader = at;
         return response.getValue();
       } catch (ServiceException failure) {
@@ -217,6 +228,7 @@ final class Masters {
         if (Time.monotonicNow() > deadline)
           throw new IOException("the masters of NameRaft: " + text);
         if (kind.matches("|.*StandbyException")) at = (at + 1) % links.size();
+        else Main.progress("waiting: %s", text);
         if (tries >= links.size()) Main.sleep(100);
       }
     }

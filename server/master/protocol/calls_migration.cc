@@ -10,6 +10,8 @@
 namespace jfs::protocol {
 namespace {
 
+using blocks::StoreRole;
+
 // The messages of docs/internals/formats/migration.md travel in this one.
 using ::google::protobuf::BytesValue;
 
@@ -24,43 +26,47 @@ Decoder Unwrap(std::string_view request) {
   return in;
 }
 
-// Returns the roles that the data servers report, or none if this cluster owns a volume.
-std::set<blocks::StoreRole> RolesUnlessOwner(const blocks::DataServerRegistry& servers) {
+// Returns kOwner if this cluster owns a volume, else kGuest if it is a guest in one, else kUnknown.
+StoreRole RoleOfCluster(const ServiceFacts& facts) {
+  const blocks::DataServerRegistry& servers = facts.block_manager.servers();
   std::set<uint32_t> seen;
-  std::set<blocks::StoreRole> roles;
+  StoreRole result = StoreRole::kUnknown;
   for (const blocks::DataServerInfo& server : servers.live()) {
     for (const blocks::VolumeStatus& volume : server.volumes) {
       if (!seen.insert(volume.number).second) continue;
-      const blocks::StoreRole role = HealthOfVolume(servers, volume.number).role;
-      if (role == blocks::StoreRole::kOwner) return {};
-      roles.insert(role);
+      const StoreRole role = HealthOfVolume(servers, volume.number).role;
+      if (role == StoreRole::kOwner) return role;
+      if (role == StoreRole::kGuest) result = role;
     }
   }
-  return roles;
+  return result;
+}
+
+rpc::IpcError NotOwnerError(StoreRole role) {
+  if (role == StoreRole::kGuest) {
+    return rpc::IoError(
+        "this cluster is a guest in its block store, so the migration is another "
+        "cluster's. If that is gone for good, run 'nameraft store claim'");
+  }
+  // A new leader may not have had a heartbeat yet.
+  return rpc::RetriableError(
+      "no live data server confirms that this cluster owns its block store: see 'nameraft status'");
 }
 
 void PlanMigrate(const ServiceFacts& facts, std::string_view, std::string_view request,
                  Plan* plan) {
-  // The tool changes the source only after a step, and a rehearsal shares that source with
-  // production.
-  const auto roles = RolesUnlessOwner(facts.block_manager.servers());
-  if (roles.contains(blocks::StoreRole::kGuest)) {
-    return Refuse(
-        plan,
-        rpc::IoError("this cluster is a guest in its block store, so the migration is another "
-                     "cluster's. If that is gone for good, run 'nameraft store claim'"));
-  }
   Decoder in = Unwrap(request);
   ns::Migrate op;
   op.step = static_cast<ns::Migrate::Step>(
       in.VarintUpTo(static_cast<uint64_t>(ns::Migrate::Step::kAbort)));
   op.id = in.Varint();
   if (!in.ok()) return Refuse(plan, rpc::BadRequestError("migrate"));
-  // Following and canceling must work during an outage of the store.
-  if (op.step == ns::Migrate::Step::kFinish && roles.contains(blocks::StoreRole::kUnknown)) {
-    return Refuse(plan, rpc::IoError("no data server can confirm that this cluster owns its block "
-                                     "store: see 'nameraft status'"));
-  }
+  // A rehearsal shares its source with production. Following, canceling and aborting must work
+  // during an outage of the store.
+  const StoreRole role = RoleOfCluster(facts);
+  if (role == StoreRole::kGuest ||
+      (op.step == ns::Migrate::Step::kFinish && role != StoreRole::kOwner))
+    return Refuse(plan, NotOwnerError(role));
   op.arguments = in.rest();
   Mutate(plan, std::move(op), EmptyAnswer<BytesValue>);
 }
@@ -82,9 +88,22 @@ void PlanGetMigration(const ServiceFacts&, std::string_view, std::string_view re
   Ask(plan, query, MigrationAnswer);
 }
 
+Answer OwnerAnswer(const ServiceFacts& facts, const Plan&, const ns::Reply&) {
+  const StoreRole role = RoleOfCluster(facts);
+  return role == StoreRole::kOwner ? Serialized(BytesValue()) : Failed(NotOwnerError(role));
+}
+
+// The query checks that this master leads, and that the caller is a superuser.
+void PlanCheckStoreOwner(const ServiceFacts&, std::string_view, std::string_view request,
+                         Plan* plan) {
+  if (!Unwrap(request).Done()) return Refuse(plan, rpc::BadRequestError("checkStoreOwner"));
+  Ask(plan, ns::GetMigration(), OwnerAnswer);
+}
+
 constexpr MethodEntry kMigrationCalls[] = {
     {"migrate", kServed, kWrite, "migrate", PlanMigrate},
     {"getMigration", kServed, kRead, "", PlanGetMigration},
+    {"checkStoreOwner", kServed, kRead, "", PlanCheckStoreOwner},
 };
 
 }  // namespace
