@@ -68,19 +68,27 @@ std::string ZoneService::GuessKey(const ns::Command& command) const {
 
 void ZoneService::Submit(ns::Command command, const RpcCall& call, NodeClient::Done done) {
   const std::string key = GuessKey(command);
+  const bool reencrypts = std::holds_alternative<ns::ReencryptZone>(command.operation);
   broker_.Run(
       std::move(command), key,
       [this, auth = call.auth, closed = call.closed](ns::Command attempt, auto then) {
         node_->Submit(std::move(attempt), {.auth = auth.get(), .closed = closed}, std::move(then));
       },
-      [shared = std::make_shared<NodeClient::Done>(std::move(done))](const auto& reply) {
+      [this, reencrypts,
+       shared = std::make_shared<NodeClient::Done>(std::move(done))](const auto& reply) {
         (*shared)(reply);
+        // As in HDFS, a small zone is done before its operator asks.
+        if (reencrypts) RunReencryptors();
       });
 }
 
 void ZoneService::Tick() {
   broker_.Tick(node_->serving());
   LogEvents(broker_.TakeEvents());
+  RunReencryptors();
+}
+
+void ZoneService::RunReencryptors() {
   if (!node_->serving() || node_->state() == nullptr) return;
   for (const ns::Namespace::NamespaceInfo& info : node_->state()->namespaces()) {
     zones::Reencryptor& reencryptor =

@@ -34,6 +34,7 @@ class ZoneService {
   uint64_t kms_failures() const { return kms_failures_; }
 
  private:
+  void RunReencryptors();
   zones::Kms MakeKms();
   zones::Reencryptor::Submit MakeSubmit(ns::NamespaceId ns);
   // Returns the key of the zone in which a Create would land now, or "".
