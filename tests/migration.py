@@ -147,6 +147,11 @@ class Migration:
 
         return processes.wait_until(f"timed out waiting for {what}", [self.follower], 1500, holds, 0.3)
 
+    def load_image(self):
+        self.start()
+        self.wait_for("the image", lambda status: True)
+        self.kill()
+
     def wait_for_progress(self):
         before = self.status().get("copied_blocks", 0)
         self.wait_for("a copied block", lambda status: status["copied_blocks"] > before)

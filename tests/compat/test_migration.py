@@ -128,11 +128,11 @@ def test_setbacks(check, work, superuser, cluster, new_hdfs, new_migration):
     cluster.end_recovery()
     check.that("the backlog survives the loss of all servers", migrate.status()["backlog_blocks"] == 1)
 
-    # Without a data server, the cutover cannot end before it is killed.
+    # Without its DataNode, the cutover cannot end before it is killed.
     with spawn(*migrate.command("cutover", "--leave-out", "/rotten"), stdin=PIPE, stdout=PIPE, text=True) as cutover:
         assert "Ready" in cutover.stdout.readline()
         client.write(f"{there}/late", 3000)
-        server = cluster.files.daemon("data-1", []).pid
+        server = hdfs.daemons["storage"].child.pid
         os.kill(server, signal.SIGSTOP)
         print("yes", file=cutover.stdin, flush=True)
         wait_for("safe mode", lambda: "ON" in hdfs.tool("DFSAdmin", "-safemode", "get").out)

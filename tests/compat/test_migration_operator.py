@@ -22,9 +22,7 @@ FINISH = "masters.step(Masters.Step.FINISH"
 def held_cutover(migrate):
     """Yields a cutover whose lease recovery waits for the stopped DataNode."""
     migrate.client.write(f"{migrate.hdfs.uri}/open", 500, end="sync")
-    migrate.start()
-    migrate.wait_for("the image", lambda status: True)
-    migrate.kill()
+    migrate.load_image()
     with spawn(*migrate.command("cutover", "--force"), stderr=PIPE, text=True) as cutover:
         migrate.hdfs.daemons["storage"].child.send_signal(signal.SIGSTOP)
         next(line for line in cutover.stderr if "recovering the lease" in line)
@@ -60,9 +58,7 @@ def race(superuser, cluster, new_hdfs, new_migration):
     """A migration from an HA pair. `on` makes a command for another machine, and `frozen` counts the NameNodes in safe mode."""
     hdfs = new_hdfs(ha=True, data_nodes=0).start()
     migrate = new_migration(hdfs, cluster.start(masters=1, data_servers=1))
-    migrate.start()
-    migrate.wait_for("the image", lambda status: True)
-    migrate.kill()
+    migrate.load_image()
     return SimpleNamespace(hdfs=hdfs, client=migrate.client, on=lambda machine, words: migrate.command(*words.split(), machine=machine),
                            frozen=lambda: hdfs.tool("DFSAdmin", "-safemode", "get").must().count("is ON"))
 
@@ -77,10 +73,13 @@ def test_a_late_cancel_leaves_the_source_frozen(check, race):
 
 
 def test_a_cutover_leaves_the_standby_frozen(check, race):
+    thaw_standby = lambda: race.hdfs.tool("DFSAdmin", "-fs", f"hdfs://{race.hdfs.nodes['b']}", "-safemode", "leave").must()
     with suspended(race.on("a", "cutover --force"), FINISH) as finish:
-        race.hdfs.tool("DFSAdmin", "-fs", f"hdfs://{race.hdfs.nodes['b']}", "-safemode", "leave").must()
+        thaw_standby()
         assert race.frozen() == 1
         check.that("both NameNodes are in safe mode", finish() == 0 and race.frozen() == 2)
+    thaw_standby()
+    check.prints("a repeat", "after a failover", run(*race.on("a", "cutover")))
 
 
 def test_an_abort_under_a_cutover_leaves_the_source_writable(check, race):
@@ -112,6 +111,46 @@ def test_a_cutover_needs_the_store(check, cluster, race):
     with suspended(cutover, FINISH) as finish, store_outage(cluster):
         check.that("an outage in the pause ends safe mode", finish() == 1 and race.frozen() == 0)
     check.succeeds("a repeat", run(*cutover))
+
+
+def test_a_heartbeat_does_not_prove_a_data_server(check, cluster, race):
+    with suspended(race.on("a", "cutover --force --timeout 5"), "long began =") as after_prompt:
+        cluster("kill-data", 1)
+        check.that("the cutover fails", after_prompt() == 1 and race.frozen() == 0)
+
+
+def test_an_unconfirmed_owner_leaves_shared_things_alone(check, work, cluster, race):
+    with suspended(race.on("a", "cutover --force"), FINISH):
+        pass
+    with store_outage(cluster):
+        check.prints("--cancel", "stays in safe mode", run(*race.on("a", "cutover --cancel --timeout 5")))
+        check.that("a successor may have frozen the source", race.frozen() == 2)
+        check.succeeds("abort", run(*race.on("a", "abort --force")))
+        check.that("production may use the work directory", any(work.glob("a/*/owner")))
+
+
+def test_a_cutover_waits_out_both_sides(check, superuser, cluster, new_hdfs, new_migration):
+    hdfs = new_hdfs(ha=True).start()
+    migrate = new_migration(hdfs, cluster.start(masters=1, data_servers=1))
+    migrate.client.write(f"{hdfs.uri}/open", 500, end="sync")
+    migrate.load_image()
+    with suspended(migrate.command("cutover", "--force"), "refuseAny(copyBacklog") as copy:
+        hdfs.tool("DFSHAAdmin", "-transitionToStandby", "a").must()
+        hdfs.activate("b")
+        cluster("kill-data", 1)
+        (restart := threading.Timer(5, cluster, ["start"])).start()
+        check.that("the cutover succeeds", copy() == 0)
+        restart.join()
+    migrate.compare(check)
+
+
+def test_the_follower_outlives_its_work_directory(work, superuser, cluster, new_hdfs, new_migration):
+    migrate = new_migration(new_hdfs(data_nodes=0).start(), cluster.start(masters=1, data_servers=0))
+    migrate.start()
+    migrate.wait_for("the image", lambda status: True)
+    (work / "tool").rename(work / "lost")
+    migrate.client("mkdir", f"{migrate.hdfs.uri}/late")
+    wait_for("the replay", lambda: cluster.fs("-ls", "/late").ok)
 
 
 def test_the_follower_outlives_all_its_masters(check, request, work, superuser, cluster, new_hdfs, new_migration):

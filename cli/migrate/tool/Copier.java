@@ -3,16 +3,12 @@ package nameraft.migrate;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.BitSet;
-import java.util.EnumSet;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import java.util.zip.CRC32C;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.hdfs.DFSClient;
-import org.apache.hadoop.hdfs.DFSConfigKeys;
 import org.apache.hadoop.hdfs.DFSInputStream;
 import org.apache.hadoop.hdfs.DFSOutputStream;
 import org.apache.hadoop.hdfs.protocol.ErasureCodingPolicy;
@@ -83,21 +79,10 @@ final class Copier {
 
   private void copy(String path, Status.Missing block) throws IOException {
     long began = Time.monotonicNow();
-    String staging = Edit.RAW + Masters.STAGING + "/" + UUID.randomUUID();
-    long blockSize = Math.max(DFSConfigKeys.DFS_BLOCK_SIZE_DEFAULT, (block.bytes() + 511) & ~511L);
+    String staging = Masters.newStagingPath();
     // DFSClient decodes stripes and verifies checksums, but does not decrypt.
     try (DFSInputStream in = fromSource(() -> source.open(Source.pathOf(block.file())))) {
-      DFSOutputStream out =
-          masters.client.create(
-              staging,
-              null,
-              EnumSet.of(CreateFlag.CREATE),
-              false,
-              (short) 1,
-              blockSize,
-              null,
-              4096,
-              null);
+      DFSOutputStream out = masters.stage(staging, block.bytes());
       try {
         long crc;
         try (out) {

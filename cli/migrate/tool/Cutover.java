@@ -24,8 +24,8 @@ final class Cutover {
   private static final long RECOVERY_MILLIS = 60_000;
   static final String LEAVE = "'hdfs dfsadmin -safemode leave'";
   private static final String FOREIGN_SAFE_MODE =
-      "%s is in safe mode, but no cutover is under way here. If this cluster was restored and its"
-          + " original still serves, stop here. Otherwise run "
+      "%s is in safe mode, but no cutover is under way here. If another cluster has taken this"
+          + " migration over, or this one is a rehearsal, stop here. Otherwise run "
           + LEAVE;
 
   private final Configuration conf;
@@ -109,10 +109,7 @@ final class Cutover {
     String problem;
     try {
       if (refreeze) source.setSafeMode(true);
-      problem =
-          !source.inSafeMode()
-              ? "accepts writes"
-              : source.txid() != done.txid + 1 ? "has a longer log now" : null;
+      problem = findThaw(done);
     } catch (IOException e) {
       problem = "cannot be checked (" + Main.describe(e) + ")";
     }
@@ -123,16 +120,43 @@ final class Cutover {
         source.uri, problem, done.txid);
   }
 
-  /** Gives the source back to its writers, if a cutover has not ended. */
-  void cancel() throws IOException {
-    if (masters.status().phase == Status.Phase.FOLLOWING && !froze) {
+  /** Returns how the source differs from what the cutover has left, or null. */
+  private String findThaw(Status done) throws IOException {
+    if (!source.inSafeMode()) return "accepts writes";
+    if (source.txid() != done.txid + 1) return "has a longer log now";
+    var standbys = source.outsideSafeMode("It may not be in safe mode");
+    return standbys.isEmpty() ? null : "would accept writes after a failover to " + standbys;
+  }
+
+  /** Ends a cutover that has not finished. Returns whether the source accepts writes again. */
+  boolean cancel() throws IOException {
+    Status status = masters.status();
+    if (status.phase == Status.Phase.FOLLOWING && !froze) {
       Main.say("there is no cutover to cancel");
-      if (source.inSafeMode()) Main.warn(FOREIGN_SAFE_MODE, source.uri);
-      return;
+      if (!source.inSafeMode()) return true;
+    } else if (status.phase != Status.Phase.CUTTING_OVER || mayThaw()) {
+      thaw();
+      fence(masters, work, attempt, Claim.RELEASE);
+      Main.say("the cutover is canceled, and %s accepts writes", source.uri);
+      return true;
+    } else {
+      fence(masters, work, status.attempt, Claim.RELEASE);
+      Main.say("the cutover is canceled");
     }
-    thaw();
-    fence(masters, work, attempt, Claim.RELEASE);
-    Main.say("the cutover is canceled, and %s accepts writes", source.uri);
+    Main.warn(FOREIGN_SAFE_MODE, source.uri);
+    return false;
+  }
+
+  /** A safe mode from before this command may be that of a successor's finished cutover. */
+  private boolean mayThaw() throws IOException {
+    if (froze || !source.inSafeMode()) return true;
+    try {
+      masters.checkStore();
+      return true;
+    } catch (IOException e) {
+      Main.warn("%s", Main.describe(e));
+      return false;
+    }
   }
 
   /** Does all that needs no pause, and finds what would make the cutover fail. */
@@ -164,12 +188,13 @@ final class Cutover {
       unreadable.keySet().retainAll(suspects);
       refuseAny(unreadable.values());
     }
+    source.outsideSafeMode("That can make the pause longer");
     Main.say("%s", masters.status());
   }
 
   private void checkBothSides() throws IOException {
     // A rehearsal must not interrupt the writers of the source that it shares with production.
-    masters.checkStoreOwner();
+    masters.checkStore();
     if (masters.status().phase == Status.Phase.FOLLOWING && source.inSafeMode()) {
       throw new Refusal(FOREIGN_SAFE_MODE, source.uri);
     }
@@ -186,10 +211,7 @@ final class Cutover {
   private void switchOver() throws IOException {
     checkBothSides();
     try {
-      freeze();
-      refuseAny(copyBacklog().values());
-      long txid = source.txid();
-      if (!source.inSafeMode()) throw new Refusal("%s has left safe mode", source.uri);
+      long txid = freeze();
       masters.step(Masters.Step.FINISH, attempt, txid, leftOut);
     } catch (IOException failure) {
       try {
@@ -213,9 +235,11 @@ final class Cutover {
     }
   }
 
-  /** Ends with the source in safe mode, its files closed and its whole log replayed. */
-  private void freeze() throws IOException {
+  /** Ends with the source in safe mode, and all of it copied. Returns its last txid. */
+  private long freeze() throws IOException {
     for (int round = 0; round < FREEZES; round++) {
+      if (round > 0 && masters.status().attempt != attempt)
+        throw new Refusal("this cutover was abandoned");
       thaw();
       log.catchUp(masters);
       closeFiles();
@@ -224,7 +248,13 @@ final class Cutover {
       log.roll(after);
       froze = true;
       source.setSafeMode(true);
-      if (log.read(after, masters::replay) + 1 == source.txid() && openFiles().isEmpty()) return;
+      long txid = log.read(after, masters::replay) + 1;
+      if (source.txid() != txid || !openFiles().isEmpty()) continue;
+      refuseAny(copyBacklog().values());
+      // A failover begins a segment even in safe mode.
+      boolean unchanged = source.txid() == txid;
+      if (!source.inSafeMode()) throw new Refusal("%s has left safe mode", source.uri);
+      if (unchanged) return txid;
     }
     throw new Refusal(
         "%s keeps changing. Stop its writers, and readers too if it records access times",
@@ -293,7 +323,7 @@ final class Cutover {
   }
 
   private Map<Status.Missing, String> copyBacklog() throws IOException {
-    return copier.copy(0, Long.MAX_VALUE, file -> !leftOut.contains(file));
+    return masters.retry(() -> copier.copy(0, Long.MAX_VALUE, file -> !leftOut.contains(file)));
   }
 
   private static void refuseAny(Collection<String> obstacles) throws Refusal {

@@ -18,6 +18,7 @@ import org.apache.hadoop.hdfs.server.namenode.EditTranslator;
 import org.apache.hadoop.hdfs.server.namenode.FSEditLogOp;
 import org.apache.hadoop.hdfs.server.namenode.NameNode;
 import org.apache.hadoop.hdfs.server.protocol.RemoteEditLog;
+import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.util.functional.ConsumerRaisingIOE;
 
 /** Reads the source's edit log. Only in finalized segments is every edit sure to be committed. */
@@ -93,9 +94,15 @@ final class EditLog {
         if (op == null) throw new EOFException("the segment ends early");
       } while (op.getTransactionId() < txid);
     } catch (IOException e) {
+      boolean lacksKeytab =
+          UserGroupInformation.isSecurityEnabled() && !UserGroupInformation.isLoginKeytabBased();
       throw new IOException(
-          "cannot read transaction %d from %s: %s"
-              .formatted(txid, segment.getName(), Main.describe(e)));
+          "cannot read transaction %d from %s: %s%s"
+              .formatted(
+                  txid,
+                  segment.getName(),
+                  Main.describe(e),
+                  lacksKeytab ? ". With Kerberos, add the --keytab of a NameNode" : ""));
     }
     if (op.getTransactionId() == txid) return op;
     throw new Refusal(

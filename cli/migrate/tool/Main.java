@@ -124,7 +124,8 @@ public final class Main {
     Status status = masters.status();
     if (status.phase == Status.Phase.CUTTING_OVER)
       Cutover.fence(masters, work, status.attempt, Cutover.Claim.TAKE_OVER);
-    new Cutover(conf, masters, work).cancel();
+    if (!new Cutover(conf, masters, work).cancel())
+      throw new Refusal("%s stays in safe mode", status.source);
   }
 
   private static void abort(Configuration conf, Masters masters) throws IOException {
@@ -151,10 +152,21 @@ public final class Main {
         masters.step(Masters.Step.ABORT);
         progress("deleting");
       }
-      new CopyJob(conf, work).kill();
-      FileUtil.fullyDelete(work);
+      cleanUp(conf, masters, work);
     }
     System.out.println("There is no migration now.");
+  }
+
+  /** A rehearsal may share the work directory, and thus the YARN job, with production. */
+  private static void cleanUp(Configuration conf, Masters masters, File work) throws IOException {
+    try {
+      masters.checkStoreOwner();
+    } catch (IOException e) {
+      warn("%s and its YARN job, if any, stay: %s", work, describe(e));
+      return;
+    }
+    new CopyJob(conf, work).kill();
+    FileUtil.fullyDelete(work);
   }
 
   static File workDirectory(Configuration conf, String name) throws IOException {

@@ -1,12 +1,17 @@
 package nameraft.migrate;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.hdfs.DFSClient;
 import org.apache.hadoop.hdfs.DFSConfigKeys;
+import org.apache.hadoop.hdfs.DFSOutputStream;
 import org.apache.hadoop.hdfs.security.token.delegation.DelegationTokenSelector;
 import org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider;
 import org.apache.hadoop.ipc.ProtobufRpcEngine2;
@@ -24,6 +29,7 @@ import org.apache.hadoop.thirdparty.protobuf.RpcController;
 import org.apache.hadoop.thirdparty.protobuf.ServiceException;
 import org.apache.hadoop.thirdparty.protobuf.UnknownFieldSet;
 import org.apache.hadoop.util.Time;
+import org.apache.hadoop.util.functional.CallableRaisingIOE;
 import org.apache.hadoop.util.functional.ConsumerRaisingIOE;
 
 /** The client of the NameRaft cluster. It follows failovers, and is thread-safe. */
@@ -132,8 +138,8 @@ final class Masters {
     List<Link> all = new ArrayList<>();
     for (String address : addresses)
       all.add(new Link(proxy(Protocol.class, address, conf), proxy(Admin.class, address, conf)));
-    links = all;
     site.setStrings("nameraft.masters", addresses);
+    links = all;
   }
 
   private static <T> T proxy(Class<T> protocol, String address, Configuration conf)
@@ -161,7 +167,10 @@ final class Masters {
   Status page(long after, int limit) throws IOException {
     Status status =
         new Status(
-            call(Protocol::getMigration, ByteString.copyFrom(new Wire(after, limit).bytes()))
+            call(
+                    Protocol::getMigration,
+                    ByteString.copyFrom(new Wire(after, limit).bytes()),
+                    timeoutMillis)
                 .newCodedInput());
     if (id == 0) id = status.id;
     if (id != status.id && status.id != 0) throw new Refusal("the migration was aborted");
@@ -181,9 +190,53 @@ final class Masters {
     } while (after != 0);
   }
 
-  /** Fails unless a data server confirms, within the timeout, that the cluster owns its store. */
+  /** Fails unless, within the timeout, the cluster owns its block store and can write to it. */
+  void checkStore() throws IOException {
+
+    retry(
+        () -> {
+          checkStoreOwner();
+          // That answer rests on a heartbeat, whose sender may have died since.
+          String probe = newStagingPath();
+          try (OutputStream out = stage(probe, 1)) {
+            out.write(0);
+          } finally {
+            client.delete(probe, false);
+          }
+          return null;
+        });
+  }
+
+  /** Fails unless a data server has reported that the cluster owns its store. Does not wait. */
   void checkStoreOwner() throws IOException {
-    call(Protocol::checkStoreOwner, ByteString.EMPTY);
+    status(); // finds the leader
+    call(Protocol::checkStoreOwner, ByteString.EMPTY, 0);
+  }
+
+  /** Creates a staging file whose first block has room for so many bytes. */
+  DFSOutputStream stage(String path, long bytes) throws IOException {
+    long blockSize = Math.max(DFSConfigKeys.DFS_BLOCK_SIZE_DEFAULT, (bytes + 511) & ~511L);
+    return client.create(
+        path, null, EnumSet.of(CreateFlag.CREATE), false, (short) 1, blockSize, null, 4096, null);
+  }
+
+  static String newStagingPath() {
+    return Edit.RAW + STAGING + "/" + UUID.randomUUID();
+  }
+
+  /** Repeats a task until the timeout, since Hadoop's client does not wait for a data server. */
+  <T> T retry(CallableRaisingIOE<T> task) throws IOException {
+    for (long deadline = Time.monotonicNow() + timeoutMillis; ; Main.sleep(200)) {
+      try {
+        return task.apply();
+      } catch (Refusal e) {
+        throw e;
+      } catch (IOException e) {
+        if (Time.monotonicNow() > deadline)
+          throw new IOException("cannot write to NameRaft's block store: " + describe(e));
+        Main.progress("waiting: %s", describe(e));
+      }
+    }
   }
 
   void step(Step step, Object... fields) throws IOException {
@@ -207,12 +260,21 @@ final class Masters {
     call(
         Protocol::migrate,
         ByteString.copyFrom(new Wire(step, id, VERSION).bytes())
-            .concat(ByteString.copyFrom(arguments)));
+            .concat(ByteString.copyFrom(arguments)),
+        timeoutMillis);
   }
 
-  private ByteString call(Method method, ByteString bytes) throws IOException {
+  /** With the tool's HADOOP_CONF_DIR, the masters' advice would end the source's safe mode. */
+  private String describe(Throwable error) {
+    return Main.describe(error)
+        .replace(
+            "dfsadmin -safemode",
+            "dfsadmin -fs hdfs://" + addresses().split(",")[leader] + " -safemode");
+  }
+
+  private ByteString call(Method method, ByteString bytes, long waitMillis) throws IOException {
     BytesValue request = BytesValue.of(bytes);
-    long deadline = Time.monotonicNow() + timeoutMillis;
+    long deadline = Time.monotonicNow() + waitMillis;
     for (int at = leader, tries = 1; ; tries++) {
       try {
         BytesValue response = method.invoke(links.get(at).migration(), null, request);
@@ -221,7 +283,7 @@ final class Masters {
       } catch (ServiceException failure) {
         String kind =
             failure.getCause() instanceof RemoteException remote ? remote.getClassName() : "";
-        String text = Main.describe(failure.getCause());
+        String text = describe(failure.getCause());
         if (kind.endsWith("AccessControlException")) text = "the masters of NameRaft: " + text;
         if (!kind.matches("|.*(Standby|Retriable|SafeMode)Exception"))
           throw new Refusal("%s", text);

@@ -16,7 +16,7 @@ import org.apache.hadoop.hdfs.DFSUtilClient;
 import org.apache.hadoop.hdfs.HAUtil;
 import org.apache.hadoop.hdfs.NameNodeProxies;
 import org.apache.hadoop.hdfs.protocol.ClientProtocol;
-import org.apache.hadoop.hdfs.protocol.HdfsConstants;
+import org.apache.hadoop.hdfs.protocol.HdfsConstants.SafeModeAction;
 import org.apache.hadoop.hdfs.server.common.Util;
 import org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider;
 import org.apache.hadoop.hdfs.server.protocol.NamenodeProtocol;
@@ -26,6 +26,8 @@ import org.apache.hadoop.security.UserGroupInformation;
 
 /** The NameNodes of the HDFS that is migrated. */
 final class Source {
+  private static final int STANDBY_TIMEOUT_MILLIS = 3000; // writers are waiting
+
   final URI uri;
   final Configuration conf;
   final DFSClient client;
@@ -116,31 +118,41 @@ final class Source {
   }
 
   boolean inSafeMode() throws IOException {
-    return client.setSafeMode(HdfsConstants.SafeModeAction.SAFEMODE_GET, true);
+    return client.setSafeMode(SafeModeAction.SAFEMODE_GET, true);
   }
 
   /** Only the active NameNode has to answer. */
   void setSafeMode(boolean on) throws IOException {
-    var action =
-        on
-            ? HdfsConstants.SafeModeAction.SAFEMODE_ENTER
-            : HdfsConstants.SafeModeAction.SAFEMODE_LEAVE;
+    var action = on ? SafeModeAction.SAFEMODE_ENTER : SafeModeAction.SAFEMODE_LEAVE;
     client.setSafeMode(action, true);
+    tellEach(action, "Once it does, run 'hdfs dfsadmin -safemode " + (on ? "enter'" : "leave'"));
+  }
+
+  /** Returns the NameNodes that are not in safe mode. Warns of silent ones, with this advice. */
+  List<InetSocketAddress> outsideSafeMode(String advice) {
+    return tellEach(SafeModeAction.SAFEMODE_GET, advice);
+  }
+
+  private List<InetSocketAddress> tellEach(SafeModeAction action, String advice) {
+    Configuration impatient = withoutRetries(conf);
+    impatient.setInt("ipc.client.rpc-timeout.ms", STANDBY_TIMEOUT_MILLIS);
+    List<InetSocketAddress> outside = new ArrayList<>();
     for (InetSocketAddress address : nameNodes) {
       try {
-        NameNodeProxies.createNonHAProxy(
-                withoutRetries(conf),
-                address,
-                ClientProtocol.class,
-                UserGroupInformation.getCurrentUser(),
-                false)
-            .getProxy()
-            .setSafeMode(action, false);
+        ClientProtocol node =
+            NameNodeProxies.createNonHAProxy(
+                    impatient,
+                    address,
+                    ClientProtocol.class,
+                    UserGroupInformation.getCurrentUser(),
+                    false)
+                .getProxy();
+        if (!node.setSafeMode(action, false)) outside.add(address);
       } catch (IOException e) {
-        Main.warn(
-            "cannot turn safe mode %s at %s: %s", on ? "on" : "off", address, Main.describe(e));
+        Main.warn("the NameNode %s does not answer. %s (%s)", address, advice, Main.describe(e));
       }
     }
+    return outside;
   }
 
   /** Returns the URL of a download at each NameNode. */

@@ -32,6 +32,7 @@ final class Spool {
   }
 
   synchronized void add(Batcher.Batch batch) throws IOException {
+    Files.createDirectories(directory.toPath()); // it is a cache, which somebody may have cleaned
     try (var out = new GZIPOutputStream(new FileOutputStream(fileOf(batch.from(), batch.to())))) {
       out.write(batch.bytes());
     }

@@ -4,6 +4,7 @@
 #include "google/protobuf/wrappers.pb.h"
 
 #include "core/base/codec.h"
+#include "core/base/concat.h"
 #include "core/blocks/volume_health.h"
 #include "server/master/protocol/calls.h"
 
@@ -26,7 +27,7 @@ Decoder Unwrap(std::string_view request) {
   return in;
 }
 
-// Returns kOwner if this cluster owns a volume, else kGuest if it is a guest in one, else kUnknown.
+// Returns kOwner if this cluster owns a volume, or else any role that is known.
 StoreRole RoleOfCluster(const ServiceFacts& facts) {
   const blocks::DataServerRegistry& servers = facts.block_manager.servers();
   std::set<uint32_t> seen;
@@ -36,17 +37,18 @@ StoreRole RoleOfCluster(const ServiceFacts& facts) {
       if (!seen.insert(volume.number).second) continue;
       const StoreRole role = HealthOfVolume(servers, volume.number).role;
       if (role == StoreRole::kOwner) return role;
-      if (role == StoreRole::kGuest) result = role;
+      if (role != StoreRole::kUnknown) result = role;
     }
   }
   return result;
 }
 
 rpc::IpcError NotOwnerError(StoreRole role) {
-  if (role == StoreRole::kGuest) {
-    return rpc::IoError(
-        "this cluster is a guest in its block store, so the migration is another "
-        "cluster's. If that is gone for good, run 'nameraft store claim'");
+  if (role != StoreRole::kUnknown) {
+    return rpc::IoError(Concat("this cluster is ",
+                               role == StoreRole::kGuest ? "a guest" : "superseded",
+                               " in its block store, so the migration is another cluster's: see "
+                               "'Restored clusters' in docs/operating/migrate.md"));
   }
   // A new leader may not have had a heartbeat yet.
   return rpc::RetriableError(
